@@ -13,7 +13,7 @@ import (
 )
 
 // errTaken means that the name is owned by another sender or by the local user.
-var errTaken = errors.New("a file of that name did not come from this sender: remove it to receive this one")
+var errTaken = errors.New("an existing file with that name did not come from this sender: remove it to receive this one")
 
 // check returns an error unless the sender may replace the file name with the content next. next is zero
 // for a deletion, or if the digest is unknown. It returns the digest of the existing file, if any.
@@ -29,7 +29,7 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 		if b.rights.c.opt.Overwrite && !present.IsZero() { // a link or directory has no digest
 			return present, nil
 		}
-		err = fmt.Errorf("%w, so it stays: rename or remove it to receive this version", err)
+		err = fmt.Errorf("%w, so it was not replaced: rename or remove it to receive this version", err)
 	}
 	return present, err
 }
@@ -40,7 +40,7 @@ func (b *inbox) isAsDelivered(ctx context.Context, name string) bool {
 	if err != nil {
 		return false
 	}
-	defer f.Close() // it was only read
+	defer f.Close() // opened read-only
 	return b.senders.Get(name).Covers(f.Entry().SHA256)
 }
 
@@ -68,7 +68,7 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 func (b *inbox) followRename(want filemq.Entry) error {
 	return hooks.Of(b.Store).FollowRename(want, func(r hooks.Rename) error {
 		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
-			return fmt.Errorf("this file system takes it for %q: %w", r.Cause, errTaken)
+			return fmt.Errorf("this file system treats the name as equal to %q: %w", r.Cause, errTaken)
 		}
 		for old := range r.Files {
 			if err := b.rights.check(old); err != nil {
@@ -88,7 +88,7 @@ func (b *inbox) quickDigest(next filemq.SHA256) fileguard.Digester {
 			return b.senders.ReadDigest(ctx, name)
 		}
 		known := f.Entry().SHA256
-		_ = f.Close() // it was only read
+		_ = f.Close() // opened read-only
 		if known == next {
 			return b.senders.ReadDigest(ctx, name)
 		}

@@ -83,7 +83,7 @@ func (b *inbox) FetchEarly(want filemq.Entry, from filemq.Origin) {
 	}
 	if f, err := b.Store.Open(b.incoming.ctx, name); err == nil {
 		size := f.Entry().Size
-		_ = f.Close() // it was only read
+		_ = f.Close() // opened read-only
 		if size == want.Size {
 			return
 		}

@@ -23,7 +23,7 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 	case err != nil:
 		return got, 0, err
 	case want.Size < 1 || want.Size > pieces.MaxSize:
-		return got, 0, fmt.Errorf("content: %q: %w: it has %d bytes", name, filemq.ErrPieces, want.Size)
+		return got, 0, fmt.Errorf("content: %q: %w: unsupported size of %d bytes", name, filemq.ErrPieces, want.Size)
 	}
 	for {
 		// An additional publisher supplies piece digests, so it needs the permission too.
@@ -121,7 +121,7 @@ func (c *Content) openWhole(name string, sha256 filemq.SHA256) (filemq.Content, 
 		if is := f.Entry(); is.SHA256 == sha256 {
 			return f, store == out, nil
 		}
-		_ = f.Close() // it was only read
+		_ = f.Close() // opened read-only
 	}
 	return nil, false, fmt.Errorf("content: %q: %w", name, fs.ErrNotExist)
 }

@@ -24,9 +24,9 @@ type fromList struct {
 
 type fromWord struct {
 	text string
-	// proved records that a keyring once contained this name. Removing the key from the keyring must not
-	// let any peer match by claiming the name.
-	proved atomic.Bool
+	// authenticated records that a keyring once contained this name. Removing the key from the
+	// keyring must not let any peer match by claiming the name.
+	authenticated atomic.Bool
 }
 
 // newFromList creates the list, and warns about entries that cannot match any roster member.
@@ -35,10 +35,10 @@ func newFromList(guard *access.Guard, words []string, log *slog.Logger) fromList
 	policy := guard.Policy()
 	for _, text := range words {
 		w := &fromWord{text: text}
-		w.proved.Store(policy.IsProved(text))
+		w.authenticated.Store(policy.IsProved(text))
 		l.words = append(l.words, w)
 		if policy.IsRoster() && !policy.IsProved(text) && !policy.IsRole(text) {
-			log.Warn("no member of the roster has this name or role, so no file is received from it: see zyre roster list", "from", text)
+			log.Warn("no roster member has this name or role, so it matches no sender: see zyre roster list", "from", text)
 		}
 	}
 	return l
@@ -53,9 +53,9 @@ func (l fromList) has(p *zyre.Peer, key curve.Key) bool {
 
 func (w *fromWord) means(policy *access.Policy, p *zyre.Peer, key curve.Key) bool {
 	if policy.IsProved(w.text) {
-		w.proved.Store(true)
+		w.authenticated.Store(true)
 	}
-	if policy.IsRoster() || w.proved.Load() {
+	if policy.IsRoster() || w.authenticated.Load() {
 		return policy.HasName(key, w.text) || policy.HasRole(key, w.text)
 	}
 	id, err := zyre.ParseID(w.text)

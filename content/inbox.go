@@ -23,21 +23,21 @@ type inbox struct {
 	sender      string
 	rights      *rights
 	folder      string // "@group/", or "" for public files
-	offered     string // the name in the store of the only file, or ""
+	offered     string // store name of the offered file, or "" if this is not an offer
 	incoming    *incomingFiles
 	slots       chan struct{}                                     // semaphore for downloads of large files
 	updateSlots chan struct{}                                     // semaphore for delta updates of smaller files
-	ask         func(ctx context.Context, want filemq.Entry) bool // whether to receive a file; nil: yes
+	ask         func(ctx context.Context, want filemq.Entry) bool // reports whether to receive a file; nil accepts all
 	notify      func(filemq.Event)                                // reports events when the sender has left
 }
 
-// name returns the name of a file in the whole store.
+// name validates a path from the sender, and returns its full name in the store.
 func (b *inbox) name(path string) (string, error) {
 	if err := engine.CheckName(path); err != nil {
 		return "", err
 	}
 	if b.folder == "" && isGroupName(path) {
-		return "", fmt.Errorf("%w: %q is in a folder of groups", engine.ErrName, path)
+		return "", fmt.Errorf("%w: %q is in a directory reserved for groups", engine.ErrName, path)
 	}
 	return b.folder + path, nil
 }
@@ -45,7 +45,7 @@ func (b *inbox) name(path string) (string, error) {
 // owns reports whether the sender may replace or delete the file of that name.
 func (b *inbox) owns(name string) bool { return b.rights.owns(name, b.sender) }
 
-// localName removes the directory from a name of the whole store.
+// localName strips the group directory from a full store name.
 func (b *inbox) localName(name string) (path string, ok bool) {
 	if b.folder == "" {
 		return name, isPublicName(name)
@@ -57,7 +57,7 @@ func (b *inbox) localName(name string) (path string, ok bool) {
 // delivered. A local modification therefore does not cause a retransfer, unless Options.Overwrite is
 // set.
 func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
-	arriving := b.incoming.versions() // first, so that a version that is completed meanwhile is in either list
+	arriving := b.incoming.versions() // read first, so that a version that completes meanwhile is in one of the two lists
 	st, err := b.candidates(ctx)
 	if b.Moved() != nil {
 		st.Entries = nil // the transfers then fail, which informs both ends
@@ -84,15 +84,15 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 
 func comparePath(e filemq.Entry, path string) int { return strings.Compare(e.Path, path) }
 
-// candidates returns the files of the store that the sender may publish. An offer has one, so
-// that its cost does not grow with the inbox.
+// candidates returns the stored files that the sender might publish. For an offer, it returns only
+// the offered file, so that the cost does not grow with the inbox.
 func (b *inbox) candidates(ctx context.Context) (st filemq.State, err error) {
 	if b.offered == "" {
 		return b.Store.Snapshot(ctx)
 	}
 	if f, err := b.Store.Open(ctx, b.offered); err == nil { // otherwise, it has to be sent
 		st.Entries = append(st.Entries, f.Entry())
-		_ = f.Close() // it was only read
+		_ = f.Close() // opened read-only
 	}
 	return st, nil
 }
@@ -121,7 +121,7 @@ func (b *inbox) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	return b.create(ctx, want, b.Store.Create)
 }
 
-// create checks a file, and starts or continues it with the given method of the store.
+// create checks a file, and then starts or resumes it with the given store method.
 func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(context.Context, filemq.Entry) (filemq.Partial, error)) (filemq.Partial, error) {
 	name, err := b.name(want.Path)
 	if err != nil {
@@ -168,7 +168,7 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 		return nil // the first version had not arrived yet
 	}
 	if !b.owns(name) {
-		return fmt.Errorf("content: %q is not removed: it did not come from this sender", name)
+		return fmt.Errorf("content: %q was not removed: it did not come from this sender", name)
 	}
 	if err := b.Moved(); err != nil {
 		return err

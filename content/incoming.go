@@ -106,7 +106,7 @@ func (c *incomingFiles) run(a *incomingFile, from filemq.Origin) {
 		close(a.started)
 	}
 	if alone && c.ctx.Err() == nil {
-		a.notifyEnd() // before the next version can begin, so that their events are in order
+		a.notifyEnd() // before the next version can start, to keep the events in order
 	}
 	c.mu.Lock()
 	delete(c.files, a.name)
@@ -132,7 +132,7 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 		return nil
 	}
 	if a.digest != nil {
-		want.SHA256 = filemq.SHA256{} // the part is verified when it is known
+		want.SHA256 = filemq.SHA256{} // the partial file is verified once the digest is known
 	}
 	part, err := a.in.create(a.ctx, want, a.in.Store.Resume)
 	if err != nil {
@@ -219,7 +219,7 @@ func (a *incomingFile) await(ctx context.Context, progress func(int64)) (got fil
 	return a.got, a.had, a.err
 }
 
-// leaveGroups stops files for groups that are not in joined.
+// leaveGroups cancels the downloads for groups that are not in joined.
 func (c *incomingFiles) leaveGroups(joined []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -41,7 +41,7 @@ func folderOf(group string) (string, error) {
 		}
 	}
 	if b.Len() > engine.MaxSegment {
-		return "", fmt.Errorf("content: the name of group %.20q… is too long for a folder", group)
+		return "", fmt.Errorf("content: group name %.20q… is too long for a directory name", group)
 	}
 	return b.String(), nil
 }
@@ -56,7 +56,7 @@ func isPublicName(name string) bool { return !isGroupName(name) }
 func storeName(group, name string) (string, error) {
 	if group == "" {
 		if isGroupName(name) {
-			return "", fmt.Errorf("%w: %q begins with an @, as groups do", engine.ErrName, name)
+			return "", fmt.Errorf("%w: %q begins with @, which is reserved for groups", engine.ErrName, name)
 		}
 		return name, nil
 	}

@@ -24,7 +24,7 @@ type offer struct {
 	File   string `json:"file"`
 	Size   int64  `json:"size"`
 	SHA256 string `json:"sha256"`
-	Port   uint16 `json:"port"` // of the FILEMQ server, at the node's address
+	Port   uint16 `json:"port"` // FILEMQ server port, at the node's address
 }
 
 // Offer returns a message that describes the current version of a file published with Publish. To
@@ -60,7 +60,7 @@ func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 }
 
 // ErrNotTaken is returned by Take when this node rejects the file.
-var ErrNotTaken = errors.New("content: the file is not taken")
+var ErrNotTaken = errors.New("content: the file was rejected")
 
 // Take downloads the file that a peer has offered, and returns once it is in the inbox. text is the
 // result of the peer's [Content.Offer]. The error matches [ErrNotTaken] if a retry would not help, and
@@ -74,19 +74,19 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	err := json.Unmarshal(text, &o)
 	digest, hexErr := hex.DecodeString(o.SHA256)
 	if err != nil || hexErr != nil || len(digest) != len(want.SHA256) || o.Size < 0 || o.Port == 0 {
-		return fmt.Errorf("%w: want the text of Offer", ErrNotTaken)
+		return fmt.Errorf("%w: malformed offer", ErrNotTaken)
 	}
 	want.Path, want.Size, want.SHA256 = path.Base(o.File), o.Size, filemq.SHA256(digest)
 	p, there := c.node.Peer(from)
 	switch {
 	case c.in == nil:
-		return fmt.Errorf("%w: there is no inbox", ErrNotTaken)
+		return fmt.Errorf("%w: the receiver has no inbox", ErrNotTaken)
 	case engine.CheckName(o.File) != nil || isGroupName(o.File):
 		return fmt.Errorf("%w: %w: %q", ErrNotTaken, engine.ErrName, o.File)
 	case !there:
 		return zyre.ErrUnknownPeer
 	case !c.accepts(&p):
-		return fmt.Errorf("%w: not from this peer", ErrNotTaken)
+		return fmt.Errorf("%w: the receiver does not accept files from this peer", ErrNotTaken)
 	}
 	c.mu.Lock()
 	if c.closed {
@@ -176,8 +176,8 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 	return errors.Join(err, client.Close(context.Background()))
 }
 
-// isChangedFailure reports whether a commit has found a change that precheck has missed. That
-// happens on Windows, if an edit keeps the size and the time of a file.
+// isChangedFailure reports whether the commit detected a local modification that precheck missed.
+// That happens on Windows if an edit preserves the file's size and modification time.
 func isChangedFailure(ev filemq.Event) bool {
 	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, fileguard.ErrChanged.Error())
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-var errNotReusable = errors.New("content: the file is not one that this sender has delivered")
+var errNotReusable = errors.New("content: the existing file was not delivered by this sender")
 
-// ReusesOldVersions tells the client of FILEMQ to ask for changed files in pieces.
+// ReusesOldVersions makes the FILEMQ client request changed files as delta updates.
 func (b *inbox) ReusesOldVersions() {}
 
 // openOld opens the current version of a file as the basis for a delta update.
@@ -51,7 +51,7 @@ func (b *inbox) openUnknown(ctx context.Context, name string) (filemq.Content, e
 	return oldFile{file, filemq.Entry{Path: name, Size: info.Size(), SHA256: digest}}, nil
 }
 
-// oldFile is a file of the inbox as a filemq.Content.
+// oldFile adapts an inbox file to filemq.Content.
 type oldFile struct {
 	*os.File
 	entry filemq.Entry

@@ -21,8 +21,8 @@ type outbox struct {
 	temp  string          // guarded by mu; a directory that close removes, or ""
 }
 
-// openOutbox returns the store of published files. Without Options.Outbox, it tries a
-// temporary directory for them.
+// openOutbox returns the store of published files. Without Options.Outbox, it uses a temporary
+// directory if possible.
 func (c *Content) openOutbox() (*dirstore.Store, error) {
 	o := &c.outbox
 	o.mu.Lock()
@@ -58,7 +58,7 @@ func (o *outbox) openTemp(cfg dirstore.Config) error {
 	if err == nil {
 		return nil
 	}
-	cfg.Logger.Info("no temporary folder: copies of files are kept in memory", "error", err)
+	cfg.Logger.Info("no temporary directory is available, so copies of files are stored in memory", "error", err)
 	hooks.Of(&cfg).InMemory = true
 	o.store, err = dirstore.Open(cfg)
 	return err
@@ -84,13 +84,13 @@ func (o *outbox) close() error {
 	return err
 }
 
-// filteredSource is the part of a source with the wanted names.
+// filteredSource exposes only those files of a source for which wanted returns true.
 type filteredSource struct {
 	filemq.Source
 	wanted func(name string) bool
 }
 
-// pick removes the other entries.
+// pick removes the unwanted entries from st.
 func (s *filteredSource) pick(st *filemq.State) {
 	kept := st.Entries[:0]
 	for _, e := range st.Entries {

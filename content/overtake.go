@@ -16,7 +16,7 @@ import (
 // another version is being downloaded, the inbox does not claim to have any version, so that a publisher
 // announces its version even if the inbox already has it.
 
-var errOtherVersion = errors.New("another version is on its way")
+var errOtherVersion = errors.New("another version is being downloaded")
 
 // isContested reports whether a version with a different digest is being downloaded.
 func (c *incomingFiles) isContested(name string, digest filemq.SHA256) bool {
@@ -96,7 +96,8 @@ func (b *inbox) clear(ctx context.Context, name string) {
 	}
 }
 
-// isAbandoned reports whether the publisher has left, and no other one waits for the file.
+// isAbandoned reports whether the publisher has left, and no other publisher is waiting for the
+// file.
 func (a *incomingFile) isAbandoned() bool {
 	r := a.in.rights
 	p, isHere := r.c.node.Peer(r.peer.ID)

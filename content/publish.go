@@ -125,7 +125,7 @@ func (c *Content) RetractFrom(group, name string) error {
 	if err := out.Delete(c.ctx, full, now); err != nil || !c.guard.Policy().IsRoster() {
 		return err
 	}
-	// The file may be that of another member.
+	// The file may belong to another member.
 	if err := hooks.Of(out).MarkDeleted(full, now); err != nil {
 		return err
 	}

@@ -29,7 +29,7 @@ func copyFile(ctx context.Context, w io.Writer, path string, before os.FileInfo)
 	if err != nil {
 		return err
 	}
-	defer f.Close() // it was only read
+	defer f.Close() // opened read-only
 	defer context.AfterFunc(ctx, func() { _ = f.Close() })()
 	_, err = io.Copy(w, io.LimitReader(f, before.Size()))
 	after, statErr := f.Stat()

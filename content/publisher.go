@@ -20,7 +20,7 @@ import (
 // publisherID identifies a server of a peer.
 type publisherID struct {
 	peer     zyre.ID
-	key      curve.Key // an ID can pass to another key
+	key      curve.Key // the same ID may later be used with another key
 	endpoint string
 	groups   bool // the server of files for groups
 }
@@ -32,13 +32,13 @@ type publisher struct {
 	subs   []string // subscribed group directories, sorted; "" for public files
 }
 
-// followPeers connects to the servers of peers, as they come and go.
+// followPeers connects to and disconnects from the servers of peers as they enter and exit.
 func (c *Content) followPeers() {
 	defer close(c.done)
 	if c.in == nil {
 		return
 	}
-	// The node reports changes of peers, but not of its own groups or of the rules.
+	// The node signals peer changes, but not changes to its own groups or to the rules, so poll.
 	for c.ctx.Err() == nil {
 		ctx, cancel := context.WithTimeout(c.ctx, time.Second)
 		err := c.node.WaitFor(ctx, func() bool {
@@ -93,7 +93,7 @@ func (c *Content) syncPublishers() {
 	}
 	for id, subs := range there {
 		if err := c.receive(peers[id.peer], id, subs); err != nil {
-			c.log.Warn("files of this peer are not received", "peer", id.peer, "endpoint", id.endpoint, "error", err)
+			c.log.Warn("cannot receive files from this peer", "peer", id.peer, "endpoint", id.endpoint, "error", err)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (c *Content) disconnect(ctx context.Context, id publisherID) {
 	}
 	c.working.Go(func() {
 		if err := s.client.Close(ctx); err != nil {
-			c.log.Warn("client not closed in time", "peer", id.peer, "error", err)
+			c.log.Warn("timed out closing the FILEMQ client", "peer", id.peer, "error", err)
 		}
 	})
 }
@@ -122,7 +122,7 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 	s := c.publishers[id]
 	if s == nil {
 		s = &publisher{rights: c.rightsOf(&p)}
-		c.publishers[id] = s // also after an error: it is tried only once
+		c.publishers[id] = s // even after an error, so that it is tried only once
 		client, err := c.connect(&p, id.endpoint, c.notifier(&p))
 		if err != nil {
 			return err
@@ -186,7 +186,7 @@ func (c *Content) connect(p *zyre.Peer, endpoint string, notify func(filemq.Even
 	if cfg.Curve != nil {
 		key, err := curve.ParseKey(p.Headers[zre.KeyHeader])
 		if err != nil {
-			return nil, fmt.Errorf("content: it has no key: %w", err)
+			return nil, fmt.Errorf("content: the peer has no valid key: %w", err)
 		}
 		cfg.PeerKey = key
 	}
@@ -220,7 +220,7 @@ func (c *Content) notify(ev Event) {
 	case c.opt.Notify != nil:
 		c.opt.Notify(ev)
 	case ev.Kind == Failed:
-		c.log.Warn("transfer of a file failed", "file", ev.File.Path, "peer", cmp.Or(ev.Member, ev.Name), "reason", ev.Reason)
+		c.log.Warn("file transfer failed", "file", ev.File.Path, "peer", cmp.Or(ev.Member, ev.Name), "reason", ev.Reason)
 	}
 }
 

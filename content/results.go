@@ -50,7 +50,7 @@ func (c *Content) notifySubscription(ev *filemq.Event) {
 	s.Peer, _ = zyre.ParseID(ev.Client) // zero if the client does not run this library
 	group, name := splitPath(ev.Path)
 	s.Group = group
-	if name == "" || s.Ended { // a subscription to one file says nothing of the others
+	if name == "" || s.Ended { // a subscription to one file does not cover the others
 		notify(s)
 	}
 }
@@ -123,7 +123,7 @@ func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {
 	case engine.CheckName(name) != nil:
 		return engine.ErrName
 	case !v.c.accepts(&p):
-		return errors.New("it receives no files from this peer")
+		return errors.New("it does not accept files from this peer")
 	case f.Group != "" && !slices.Contains(v.c.node.Groups(), f.Group):
 		return fmt.Errorf("it is not in the group %q", f.Group)
 	}

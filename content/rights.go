@@ -17,7 +17,7 @@ import (
 )
 
 // errNotFrom rejects a file whose sender no longer has a name or role listed in Options.From.
-var errNotFrom = errtext.New("files of this peer are no longer received", filemq.ErrDeclined)
+var errNotFrom = errtext.New("files from this peer are no longer accepted", filemq.ErrDeclined)
 
 // rights checks one sender's permissions in the inbox. Its methods accept full store names.
 type rights struct {
@@ -38,7 +38,7 @@ func (c *Content) keyOf(p *zyre.Peer) curve.Key {
 	if c.guard == nil {
 		return curve.Key{}
 	}
-	key, _ := curve.ParseKey(p.Headers[zre.KeyHeader]) // the node has compared it with that of the connection
+	key, _ := curve.ParseKey(p.Headers[zre.KeyHeader]) // the node has checked it against the connection's key
 	return key
 }
 
@@ -76,7 +76,7 @@ func (r *rights) refusal(name string) error {
 	return nil
 }
 
-// isAttachment reports whether this node is a chat, and the name is one that chats send.
+// isAttachment reports whether this node is a chat, and name has the form of a chat attachment.
 func (r *rights) isAttachment(name string) bool {
 	return hooks.Of(&r.c.opt).AcceptAttachments && isGroupName(name) && strings.Count(name, "/") == 1
 }
@@ -87,8 +87,8 @@ func (r *rights) isOutdated() bool {
 	return old != nil && old != r.c.guard.Policy()
 }
 
-// owns reports whether the sender may replace or delete a received file. With a roster, the
-// rules decide, and not who has sent it.
+// owns reports whether the sender may replace or delete a received file. With a roster, this
+// depends on the rules rather than on the original sender.
 func (r *rights) owns(name, sender string) bool {
 	policy := r.c.guard.Policy()
 	if !policy.IsRoster() {
@@ -114,7 +114,7 @@ func (c *Content) checkOwn(name string) error {
 	return fmt.Errorf("content: %w", err)
 }
 
-// serverCurve returns the security of the servers of files and pieces.
+// serverCurve returns the CURVE settings for the file and piece servers.
 func (c *Content) serverCurve() *link.Curve {
 	ofNode := c.node.Curve()
 	admits := hooks.Of(&c.opt).ServeOnly

@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 )
 
-// sendersName is the file in the inbox with its receipts. No peer can send a file of that name,
+// sendersName is the inbox file that stores the receipts. No peer can send a file with this name,
 // because it begins with a dot.
 const sendersName = ".senders"
 
@@ -16,7 +16,7 @@ const resultsName = ".results-1"
 // recoverReceipts reports damaged receipts, and rebuilds those that it can. A failure is only logged,
 // because an inbox on a full disk must still open.
 func (c *Content) recoverReceipts(receipts *fileguard.Receipts) {
-	receipts.Damage().Report(c.log, "if it held the only receipt of a file, that file is not replaced until you remove it")
+	receipts.Damage().Report(c.log, "if the only receipt for a file was lost, that file is not updated until you remove it")
 	names, err := receipts.Recover(c.ctx, resultsName)
 	if err != nil {
 		c.log.Warn("cannot recover lost file receipts", "inbox", c.opt.Inbox, "error", err)

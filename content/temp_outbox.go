@@ -33,12 +33,12 @@ func makeTempOutbox(log *slog.Logger) (string, error) {
 		}
 		again, err := dirstore.Open(dirstore.Config{Dir: dir, NoWatch: true})
 		if err == nil {
-			// This system has no locks, so the owner may still run.
+			// This system does not support locks, so the owner may still be running.
 			_ = errors.Join(again.Close(), store.Close())
 			continue
 		}
 		if err := errors.Join(store.Close(), os.RemoveAll(dir)); err != nil {
-			log.Info("cannot remove the temporary folder of a killed program", "folder", dir, "error", err)
+			log.Info("cannot remove the temporary directory of a killed program", "folder", dir, "error", err)
 		}
 	}
 	return os.MkdirTemp("", tempOutboxPrefix)

@@ -11,8 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// clientConn is the connection to the server, or a dial that may become one. It receives
-// the callbacks of the connection.
+// clientConn is the connection to the server, or a dial in progress. It implements link.Handler.
 type clientConn struct {
 	c    *Client
 	link engine.Link

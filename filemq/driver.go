@@ -31,7 +31,7 @@ type driver struct {
 	isBusy        func() bool // sets Tick.Busy; may be nil; the caller must hold mu
 	describeEvent func(*Event, engine.Link)
 	notify        func(Event)
-	callbacks     goroutine.Callbacks // of notify
+	callbacks     goroutine.Callbacks // tracks the calls of notify
 	log           *slog.Logger
 	codec         packing.Codec
 	clock         alarm.Clock
@@ -54,8 +54,8 @@ type driver struct {
 	events    []Event
 	notes     []engine.Note
 	notifying bool                     // a goroutine is doing the deferred work
-	room      *sync.Cond               // of mu: events were passed to Notify
-	logLimit  loglimit.Limiter[string] // by the text of a note
+	room      *sync.Cond               // uses mu; signals that events were passed to Notify
+	logLimit  loglimit.Limiter[string] // keyed by the text of a note
 }
 
 func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger) {
@@ -200,8 +200,8 @@ func (c *driver) await(ctx context.Context, hurry func()) error {
 }
 
 const (
-	// flushPatience is the idle timeout for flushing to a client when the server closes.
-	flushPatience = 3 * time.Second
+	// flushTimeout is the idle timeout for flushing to a client when the server closes.
+	flushTimeout = 3 * time.Second
 	// goodbyeTimeout is how long a closing client waits for the server to close its side. The OS still
 	// sends any remaining bytes after that.
 	goodbyeTimeout = time.Second

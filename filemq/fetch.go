@@ -49,7 +49,7 @@ var (
 	// ErrRetracted is the cause with which a Fetch is canceled when the server deletes its file.
 	ErrRetracted = errors.New("filemq: the file was retracted")
 	// errReplaced is the cause with which a Fetch is canceled when a newer one replaces it.
-	errReplaced = errors.New("filemq: the file has changed, or is announced again")
+	errReplaced = errors.New("filemq: the file has changed or was announced again")
 )
 
 // maxFetches limits the running and queued fetches. Beyond it, the client applies backpressure.

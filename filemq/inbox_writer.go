@@ -22,7 +22,7 @@ const smallFile = 64 << 10
 // commits run at the same time. Operations on the same file stay in order.
 type inboxWriter struct {
 	c    *Client
-	cond *sync.Cond // of c.mu
+	cond *sync.Cond // uses c.mu
 
 	// Guarded by c.mu.
 	queue      []engine.Keep
@@ -195,7 +195,7 @@ func (k *inboxWriter) commit(op *engine.Keep, part Partial) {
 		small = 0
 	}
 	full := func() bool {
-		ahead := k.c.client.Ahead() // twice that may overflow an int64
+		ahead := k.c.client.Ahead() // doubling this may overflow an int64
 		return len(k.commits) >= maxCommits || k.small > 0 && k.small+small-ahead > ahead
 	}
 	if full() {

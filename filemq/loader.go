@@ -163,7 +163,7 @@ func (r *contextReader) Read(p []byte) (int, error) {
 
 func (ln *serverConn) closeContent() {
 	if ln.content != nil {
-		_ = ln.content.Close() // the file was only read
+		_ = ln.content.Close() // opened read-only
 		ln.content = nil
 	}
 }

@@ -37,7 +37,7 @@ func (ln *clientConn) unpackAndDeliver(msgs []wire.Msg) error {
 	var used, delivered, next int
 	unpack := func(packed []byte, size int) ([]byte, error) {
 		if size < 1 || size > len(room) {
-			return nil, fmt.Errorf("%w: %d bytes, want 1 to %d", packing.ErrDamaged, size, len(room))
+			return nil, fmt.Errorf("%w: %d bytes, expected 1 to %d", packing.ErrDamaged, size, len(room))
 		}
 		if room == nil {
 			room = unpackRooms.Get().(*unpackRoom)
@@ -49,7 +49,7 @@ func (ln *clientConn) unpackAndDeliver(msgs []wire.Msg) error {
 		}
 		plain, err := ln.c.codec.Unpack(room[used:used+size], packed)
 		if err == nil && len(plain) != size {
-			err = fmt.Errorf("%w: %d bytes, want %d", packing.ErrDamaged, len(plain), size)
+			err = fmt.Errorf("%w: %d bytes, expected %d", packing.ErrDamaged, len(plain), size)
 		}
 		used += size
 		return plain, err

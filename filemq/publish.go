@@ -43,7 +43,7 @@ func (s *Server) watchSource(mount int) {
 	}
 }
 
-// publish tells the engine entries of a store, with their virtual paths.
+// publish passes a store's entries to the engine, with their virtual paths.
 func (s *Server) publish(mount int, st *State, all bool) {
 	m := &s.cfg.Mounts[mount]
 	in := &engine.Changed{Mount: mount, All: all, Entries: make([]Entry, 0, len(st.Entries))}

@@ -33,7 +33,7 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	l, err := link.Listen(ctx, cfg.Listen, cfg.link(), s.accept)
 	if err != nil {
 		s.cancel()
-		return nil, fmt.Errorf("filemq: cannot listen at %s: %w", cfg.Listen, err)
+		return nil, fmt.Errorf("filemq: cannot listen on %s: %w", cfg.Listen, err)
 	}
 	s.listener = l
 	for i := range cfg.Mounts {

@@ -9,8 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// serverConn is the connection of one client. It receives the callbacks of the
-// connection.
+// serverConn is a connection from one client. It implements link.Handler.
 type serverConn struct {
 	s    *Server
 	link engine.Link
@@ -40,7 +39,7 @@ func (s *Server) accept(conn *link.Conn) {
 // close closes a connection that the engine no longer needs.
 func (ln *serverConn) close(c *engine.Close) {
 	if c.Flush {
-		ln.conn.CloseWhenFlushed(flushPatience)
+		ln.conn.CloseWhenFlushed(flushTimeout)
 		return
 	}
 	ln.conn.Close()

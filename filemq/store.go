@@ -137,11 +137,11 @@ type Partial interface {
 // Errors returned by stores and clients. Test for them with errors.Is.
 var (
 	// ErrRevision means that the store no longer has the changes since the given revision.
-	ErrRevision = errors.New("filemq: revision not remembered: take a snapshot")
+	ErrRevision = errors.New("filemq: revision is no longer available: call Snapshot")
 	// ErrChanged means that the file has changed since it was opened.
-	ErrChanged = errors.New("filemq: file changed while it was read")
+	ErrChanged = errors.New("filemq: file changed while it was being read")
 	// ErrContent means that the content differs from what was announced.
-	ErrContent = errors.New("filemq: content is not what was announced")
+	ErrContent = errors.New("filemq: content does not match the announcement")
 	// ErrBusy means that the same file is already being received.
 	ErrBusy = errors.New("filemq: file is being written")
 	// ErrFull means that the store is out of space.
@@ -151,5 +151,5 @@ var (
 	// ErrClosed means that the client was closed.
 	ErrClosed = errors.New("filemq: closed")
 	// ErrEnded means that the Partial was committed, closed or discarded.
-	ErrEnded = errors.New("filemq: writing has ended")
+	ErrEnded = errors.New("filemq: partial file is no longer open")
 )

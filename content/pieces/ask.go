@@ -13,20 +13,19 @@ import (
 )
 
 var (
-	errStuck         = errors.New("pieces: the publisher has left or changed the file, and no other peer has the rest: what has arrived is kept, and the transfer resumes when the file is published again")
-	errNoAnswer      = fmt.Errorf("%w: no answer in time", filemq.ErrPieces)
+	errStuck         = errors.New("pieces: the publisher has left or changed the file, and no other peer has the rest: the partial file is kept, and the transfer resumes when the file is published again")
+	errNoAnswer      = fmt.Errorf("%w: timed out waiting for the publisher", filemq.ErrPieces)
 	errDigestsDiffer = errors.New("pieces: the digests differ from those of the first publisher")
 )
 
-// answerTimeout is how long a publisher may take to answer that it has a file.
+// answerTimeout is how long a publisher may take to confirm that it has a file.
 const answerTimeout = time.Minute
 
-// Ask adds a publisher of the file as a source of pieces, and later the holders that it
-// names. The error matches filemq.ErrPieces if the publisher can't give pieces.
+// Ask adds a publisher of the file as a source of pieces, along with any holders that it later
+// redirects to. The error matches filemq.ErrPieces if the publisher cannot serve pieces.
 //
-// While the publisher is the only source, the file is verified as a whole, and not piece
-// by piece. To make the digests of the pieces, both ends would have to read the file once
-// more.
+// While the publisher is the only source, only the complete file is verified, because computing the
+// piece digests would make both ends read the file a second time.
 func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -77,8 +76,8 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 	return nil
 }
 
-// present returns how many bytes need not be requested anymore. For a publisher that joins, they
-// were there before.
+// present returns the number of bytes that no longer need to be requested. A publisher that joins
+// the download counts them as already present.
 func (g *Get) present() int64 {
 	g.mu.Lock()
 	begun := map[int]int64{}
@@ -114,7 +113,7 @@ func await(ctx context.Context, limit time.Duration, answer <-chan error) error 
 	}
 }
 
-// isAsked reports whether a publisher is a source already.
+// isAsked reports whether a publisher is already a source.
 func (g *Get) isAsked(who swarm.Holder) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -133,9 +132,9 @@ func (g *Get) underWay() bool {
 	return g.fetch != nil
 }
 
-// prepare gets the digests of all pieces if a part of the file has arrived already, or if
-// other peers have pieces. The first call also checks the existing part. said has the
-// digests that s has sent, or nil if it was not asked. The caller must hold asking.
+// prepare fetches the piece digests if part of the file is already present, or if other peers have
+// pieces. The first call also verifies the partial file. said contains the digests that s has sent,
+// or is nil if they were not requested. The caller must hold asking.
 func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
 	if g.underWay() {
 		return g.compare(ctx, s.holder, said)
@@ -173,8 +172,8 @@ func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
 	return nil
 }
 
-// verify finds the pieces that are complete and correct. With ranges, it also records the gaps of
-// those that are there in part. No source is in use yet.
+// verify finds the pieces that are complete and correct. If ranges is true, it also records the
+// gaps in incomplete pieces. It runs before any source is used.
 func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, ranges bool) error {
 	sum := newPieceDigest()
 	for i := range g.have {
@@ -243,7 +242,7 @@ func (g *Get) requestDigests() {
 			if err == nil {
 				return // step connects to the named holders
 			}
-			g.h.cfg.Logger.Info("pieces come from the publisher only", "file", g.job.Name, "error", err)
+			g.h.cfg.Logger.Info("downloading pieces from the publisher only", "file", g.job.Name, "error", err)
 			later := g.namedLater
 			g.namedLater = nil
 			for _, s := range later {
@@ -253,7 +252,7 @@ func (g *Get) requestDigests() {
 	})
 }
 
-// getDigests asks the publishers in use for the digests, or next if there are none. The
+// getDigests requests the digests from the current publishers, or from next if there are none. The
 // caller must hold asking.
 func (g *Get) getDigests(ctx context.Context, next swarm.Holder) error {
 	var from []swarm.Holder
@@ -305,7 +304,7 @@ func (g *Get) dialNamed() {
 	}
 }
 
-var errDigests = fmt.Errorf("%w: digests of other pieces", errMessages)
+var errDigests = fmt.Errorf("%w: wrong number of piece digests", errMessages)
 
 // checkDigests returns an error if sums does not have a digest for each piece.
 func (g *Get) checkDigests(sums []byte) error {

@@ -16,10 +16,10 @@ type pieceDigest struct{ hash.Hash }
 
 func newPieceDigest() *pieceDigest { return &pieceDigest{sha256.New()} }
 
-// blocks has buffers to read pieces into.
+// blocks is a pool of buffers for reading pieces.
 var blocks = sync.Pool{New: func() any { return new([64 << 10]byte) }}
 
-// read computes the digest of n bytes from off on.
+// read computes the digest of n bytes starting at off.
 func (s *pieceDigest) read(readAt func(b []byte, off int64) error, off, n int64) error {
 	s.Reset()
 	block := blocks.Get().(*[64 << 10]byte)
@@ -35,14 +35,14 @@ func (s *pieceDigest) read(readAt func(b []byte, off int64) error, off, n int64)
 	return nil
 }
 
-// is reports whether the digest is that of a piece.
+// is reports whether the digest matches the given piece.
 func (s *pieceDigest) is(sums []byte, piece int) bool {
 	var b [sha256.Size]byte
 	return string(s.Sum(b[:0])) == string(sums[piece*sha256.Size:(piece+1)*sha256.Size])
 }
 
-// sumAll computes the digests of all pieces, in order, on all processors, because a
-// receiver waits for them.
+// sumAll returns the digests of all pieces, in order. It uses all CPUs, because a receiver is
+// waiting.
 func sumAll(ctx context.Context, readAt func(b []byte, off int64) error, layout swarm.Layout) ([]byte, error) {
 	sums := make([]byte, layout.Count()*sha256.Size)
 	ctx, stop := context.WithCancelCause(ctx)

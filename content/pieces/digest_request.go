@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// digestRequest is a connection that asks a publisher for the digests of all pieces, and
-// maybe for the chunks. It receives the callbacks of the connection.
+// digestRequest is a connection that requests the piece digests, and optionally the chunk list,
+// from a publisher. It implements link.Handler.
 type digestRequest struct {
 	g      *Get
 	answer chan error
@@ -25,12 +25,12 @@ type digestRequest struct {
 	answered bool // used only by the callbacks
 }
 
-// minDiskRate is the lowest expected speed of a disk, in bytes a second. A publisher
-// reads the whole file for the digests.
+// minDiskRate is the lowest expected disk throughput, in bytes per second. A publisher has to read
+// the whole file to compute the digests.
 const minDiskRate = 20 << 20
 
-// maxExtensions is how often the time for an answer begins anew, because firstChunk bytes or more
-// have arrived meanwhile. A list of chunks has up to 800 KB.
+// maxExtensions limits how often the response timeout is restarted because at least firstChunk
+// bytes have arrived. A chunk list can be up to 800 KB.
 const maxExtensions = 30
 
 // fetchDigests asks a publisher for the digests.

@@ -1,26 +1,26 @@
-// Package pieces is part of content: it exchanges pieces of files between peers over TCP, by the
-// rules of package content/swarm. Publishers announce their files by FILEMQ: see
+// Package pieces is part of content: it exchanges file pieces between peers over TCP, following the
+// protocol in package content/swarm. Publishers announce their files over FILEMQ: see
 // filemq.ServerConfig.Pieces.
 //
 // # Verification
 //
-// The digests of all pieces come from the publisher. With security, it has proved its
-// key. Each piece is verified when it is complete, and the whole file before it gets its
-// name. While the publisher is the only source and no part had arrived before, only the
-// whole file is verified, so the digests of the pieces are not needed.
+// The piece digests come from the publisher, which is authenticated on a secure mesh. Each piece is
+// verified when it is complete, and the whole file is verified before it gets its final name. If
+// the publisher is the only source and the download started from nothing, only the whole file is
+// verified, and the piece digests are not needed.
 //
-// A publisher can give a file whose SHA-256 it does not know yet, by a random id in its place
-// (Job.Digest, Host.Identify).
+// A publisher can serve a file before it knows its SHA-256, by identifying it with a random id
+// instead (Job.Digest, Host.Identify).
 //
-// # Updates
+// # Delta updates
 //
-// A Job with an old version takes from it what both have in common, and requests only the
-// gaps. Messages are compressed while the link is slower than the encoder. Both need peers that
-// announce them.
+// If a Job has an old version of the file, the ranges that both versions share are copied from it,
+// and only the rest is requested. Messages are compressed as long as the link is slower than the
+// compressor. Both features are used only with peers that announce support for them.
 //
 // # Goroutines
 //
-// A Host has the goroutines of its listener and connections (package link), and one for
-// each connection over which it is sending pieces. A Get has one for each dial, and one for
-// each source, which writes its pieces while the next ones are read. One more reads the old version.
+// A Host runs the goroutines of its listener and connections (see package link), and one for each
+// connection on which it is sending pieces. A Get runs one for each dial, one that reads the old
+// version, and one for each source, which writes pieces to disk while the next ones are received.
 package pieces

@@ -22,23 +22,23 @@ type fileID struct {
 	sha256 filemq.SHA256
 }
 
-// file is a file whose pieces a Host gives, with the connections that ask for them. While
-// the file arrives, it is read from its part, and later from its final place.
+// file is a file that a Host serves in pieces, with the connections that request them. It is read
+// from the partial file during the download, and from its final location afterwards.
 type file struct {
 	h    *Host
 	id   fileID
 	idle atomic.Int64 // when the last connection ended, in nanoseconds since 1970; 0 while there are connections
 
 	mu        sync.Mutex
-	named     *sync.Cond // of mu: naming or removed has changed
+	named     *sync.Cond // uses mu; signals a change of naming or removed
 	layout    swarm.Layout
-	share     *swarm.Share         // guarded by mu; nil before the file is opened first
+	share     *swarm.Share         // guarded by mu; nil until the file is first opened
 	uploaders map[uint64]*uploader // guarded by mu; the connections that ask for pieces
 	content   io.ReaderAt          // guarded by mu; nil if the file is not open
 	closer    io.Closer            // guarded by mu; nil if the owner of content closes it
 	publishes bool                 // guarded by mu
 	arriving  bool                 // guarded by mu
-	naming    bool                 // guarded by mu; the file is getting its name, and its part may no longer be readable
+	naming    bool                 // guarded by mu; the file is being renamed, so the partial file may be unreadable
 	removed   bool                 // guarded by mu
 	sums      []byte               // guarded by mu; digests of all pieces, one after the other; nil if not known
 	summing   sync.Mutex           // locked while they are computed
@@ -46,8 +46,8 @@ type file struct {
 	cutting   sync.Mutex           // locked while it is computed
 }
 
-// join adds a connection, and tells it and the latest others about each other. The error
-// says why there is no such file.
+// join adds a connection, and introduces it and the most recent other receivers to each other. It
+// returns an error if the file is unavailable.
 func (f *file) join(g *uploader) error {
 	var told []*link.Conn
 	defer func() {
@@ -110,7 +110,7 @@ func (f *file) open() error {
 	return nil
 }
 
-var errSize = errors.New("pieces: files of that size do not come in pieces")
+var errSize = errors.New("pieces: unsupported file size")
 
 // leave removes a connection that has ended.
 func (f *file) leave(g *uploader) {
@@ -131,7 +131,7 @@ func (f *file) closeIfIdle() {
 	f.idle.Store(time.Now().UnixNano())
 	f.chunks = nil
 	if f.closer != nil {
-		_ = f.closer.Close() // the file was only read
+		_ = f.closer.Close() // opened read-only
 	}
 	f.content, f.closer = nil, nil
 }
@@ -184,9 +184,9 @@ func (f *file) digests(ctx context.Context) ([]byte, error) {
 	return sums, nil
 }
 
-// serveWhileIncoming makes f give pieces from part while the file arrives. gives is false
-// if the file is being given already. ok is false if f was removed: the caller then has
-// to get a new one.
+// serveWhileIncoming makes f serve pieces from part during the download. gives is false if the file
+// is already being served. ok is false if f was removed, in which case the caller must get a new
+// one.
 func (f *file) serveWhileIncoming(part io.ReaderAt, layout swarm.Layout, there []bool, sums []byte) (gives, ok bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -204,7 +204,7 @@ func (f *file) serveWhileIncoming(part io.ReaderAt, layout swarm.Layout, there [
 	return true, true
 }
 
-// setDigests sets the digests of all pieces of a file that arrives.
+// setDigests sets the piece digests of a file that is being downloaded.
 func (f *file) setDigests(sums []byte) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -252,8 +252,7 @@ func (f *file) pieceArrived(piece int) {
 	}
 }
 
-// commitName calls commit, which gives the file its name. Reading continues, afterwards
-// from the final place.
+// commitName calls commit, which gives the file its final name. Later reads use the renamed file.
 func (f *file) commitName(commit func() error) error {
 	f.mu.Lock()
 	f.naming = true

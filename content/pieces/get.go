@@ -49,28 +49,29 @@ func (g *Get) discardPartial(s *source, piece int) {
 	})
 }
 
-// Job is a file to get.
+// Job describes a file to download.
 type Job struct {
 	// Name is the published name of the file.
 	Name string
-	// Want has the size and the SHA-256 of the file.
+	// Want contains the size and the SHA-256 of the file.
 	Want filemq.Entry
-	// Digest sends the SHA-256 if it was not known at first. Want.SHA256 is then an early id.
-	// The file is not complete before. If nil, Want has the SHA-256.
+	// Digest delivers the SHA-256 if it was unknown at the start. In that case, Want.SHA256 is an
+	// early id, and the download cannot complete until the digest arrives. If nil, Want contains
+	// the SHA-256.
 	Digest <-chan filemq.SHA256
-	// Part receives the pieces. Pieces that it already has are verified.
+	// Part stores the pieces. Any pieces that it already contains are verified.
 	Part filemq.Partial
-	// Old opens another version of the file. What that has in common with the new one is copied
-	// from it, and not sent. If Old is nil or fails, the whole file is sent.
+	// Old opens another version of the file. Ranges that it shares with the new version are copied
+	// from it instead of being downloaded. If Old is nil or fails, the whole file is downloaded.
 	Old func() (filemq.Content, error)
 	// Progress is called with the number of bytes that have arrived, by one goroutine at
 	// a time.
 	Progress func(there int64)
-	// Commit is called when the file is complete, and gives it its name.
+	// Commit is called when the file is complete, to give it its final name.
 	Commit func() error
 }
 
-// Get is a file that arrives. Call Ask before Run.
+// Get is a download in progress. Call Ask before Run.
 type Get struct {
 	h      *Host
 	job    Job
@@ -88,8 +89,8 @@ type Get struct {
 	have     []bool        // guarded by writing
 	inFlight map[int]int   // guarded by writing; number of sources that are sending a missing piece
 	bytes    int64         // guarded by writing; number of bytes that have arrived
-	had      int64         // guarded by writing; number of bytes that were there before
-	reused   map[int]int64 // guarded by writing; those of them that are in incomplete pieces
+	had      int64         // guarded by writing; number of bytes that were already present
+	reused   map[int]int64 // guarded by writing; bytes already present in incomplete pieces
 
 	mu           sync.Mutex
 	fetch        *swarm.Fetch          // guarded by mu; nil before a publisher has answered
@@ -97,16 +98,16 @@ type Get struct {
 	queue        []*link.Conn          // guarded by mu; connections to flush
 	noPublisher  bool                  // guarded by mu; the last result of fetch.Alone
 	ended        bool                  // guarded by mu; no new connections or requests
-	id           filemq.SHA256         // guarded by mu; by which the file is requested: its SHA-256, or the early id
+	id           filemq.SHA256         // guarded by mu; identifies the file in requests: its SHA-256, or the early id
 	early        bool                  // guarded by mu; id is an early id
 	sums         []byte                // guarded by mu; digests of all pieces; nil while the publisher is the only source
 	learning     bool                  // guarded by mu; requestDigests is running
 	namedLater   []*source             // guarded by mu; holders to connect to when sums is known
-	partialBytes map[int]int64         // guarded by mu; bytes that have arrived of incomplete pieces
-	gaps         map[int][]delta.Range // guarded by mu; what was missing at first of pieces that were there in part
+	partialBytes map[int]int64         // guarded by mu; bytes received of each incomplete piece
+	gaps         map[int][]delta.Range // guarded by mu; ranges initially missing from partly present pieces
 }
 
-// Get starts to get a file of 1 to swarm.MaxSize bytes.
+// Get prepares the download of a file of 1 to swarm.MaxSize bytes.
 func (h *Host) Get(job Job) *Get {
 	g := &Get{h: h, job: job, id: job.Want.SHA256, early: job.Digest != nil, layout: swarm.LayoutOf(job.Want.Size), start: time.Now(), sources: map[int]*source{}, inFlight: map[int]int{}, partialBytes: map[int]int64{}}
 	g.reused = map[int]int64{}
@@ -115,8 +116,8 @@ func (h *Host) Get(job Job) *Get {
 	return g
 }
 
-// Had returns how many correct bytes there were before the transfer, in the part or in the old
-// version.
+// Had returns the number of correct bytes that were already present before the transfer, in the
+// partial file or in the old version.
 func (g *Get) Had() int64 {
 	g.writing.Lock()
 	defer g.writing.Unlock()
@@ -133,8 +134,8 @@ func (g *Get) readPart(b []byte, off int64) error {
 	return errors.Join(err, io.ErrUnexpectedEOF)
 }
 
-// Run waits until the file has its name, can't be completed, or ctx ends. It closes all
-// connections. Pieces that have arrived stay in the part.
+// Run blocks until the file is committed, the download fails, or ctx ends, and then closes all
+// connections. Pieces that were received remain in the partial file.
 func (g *Get) Run(ctx context.Context) error {
 	err := g.wait(ctx)
 	g.stop(err)
@@ -157,10 +158,10 @@ func (g *Get) Run(ctx context.Context) error {
 	return g.job.Commit()
 }
 
-// checkInterval is the time between two checks of the progress.
+// checkInterval is the interval between progress checks.
 const checkInterval = 100 * time.Millisecond
 
-var errDone = errors.New("pieces: all are there")
+var errDone = errors.New("pieces: download complete")
 
 func (g *Get) wait(ctx context.Context) error {
 	tick := time.NewTicker(checkInterval)
@@ -205,7 +206,7 @@ func (g *Get) identify(sha256 filemq.SHA256) {
 	g.id, g.early = sha256, false
 }
 
-// stopIfDone ends the transfer if all pieces are there. The caller must hold mu.
+// stopIfDone ends the transfer if all pieces have arrived. The caller must hold mu.
 func (g *Get) stopIfDone() {
 	if g.fetch.Left() == 0 && !g.early {
 		g.stop(errDone)
@@ -301,7 +302,7 @@ func (g *Get) arrived(s *source, piece int) {
 		g.fetch.Got(g.now(), s.number, piece, fx)
 		g.stopIfDone()
 		if len(fx.Asks) == 0 && g.fetch.Left() > 0 {
-			return // the next requests take the progress along
+			return // the progress is sent with the next requests
 		}
 		for _, s := range g.sources {
 			if s.publishes {

@@ -9,11 +9,11 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// Of a piece that is there in part, only the gaps are requested, from sources that know RANGES.
-// The whole piece is then verified.
+// If a piece is partly present, only its gaps are requested from sources that support RANGES. The
+// whole piece is then verified.
 
-// gapsOf returns the ranges of n bytes from off on that are not in have. If there are too many,
-// the last one covers all further ones.
+// gapsOf returns the ranges within the n bytes at off that have does not cover. If there are too
+// many, the last range extends over all remaining ones.
 func gapsOf(have []filemq.Span, off, n int64) (gaps []delta.Range) {
 	first, _ := slices.BinarySearchFunc(have, off+1, func(s filemq.Span, at int64) int { return cmp.Compare(s.End, at) })
 	var at int64
@@ -40,7 +40,7 @@ func bytesIn(ranges []delta.Range) (n int64) {
 	return n
 }
 
-// rangesFrom returns what is left of ranges from an offset on. It does not change them.
+// rangesFrom returns the parts of ranges at or after an offset, without modifying ranges.
 func rangesFrom(ranges []delta.Range, from int64) (left []delta.Range) {
 	for _, r := range ranges {
 		if r.End > from {

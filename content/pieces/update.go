@@ -12,20 +12,21 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// A receiver with an older version copies what that has into the part, before it requests any
-// piece. From then on, the file is one that has arrived in part: each piece is verified by its
-// digest, and requested whole if it is wrong. So nothing depends on the list of chunks, or on the
-// old version staying as it is.
+// A receiver with an older version copies the matching ranges into the partial file before it
+// requests any piece. The download then proceeds like a resumed one: each piece is verified against
+// its digest, and is requested in full on a mismatch. Correctness therefore depends neither on the
+// chunk list nor on the old version staying unchanged.
 
-// updatesIdentity is the ZMTP identity of an end that knows RANGES, CUT, CHUNKS and PACKED.
-// Earlier versions have none, and ignore that of their peer.
+// updatesIdentity is the ZMTP identity of a peer that supports RANGES, CUT, CHUNKS and PACKED.
+// Earlier releases send no identity, and ignore their peer's.
 const updatesIdentity = "updates"
 
-// knowsUpdates reports whether the other end of a connection knows these messages.
+// knowsUpdates reports whether the other end of a connection supports these messages.
 func knowsUpdates(conn *link.Conn) bool { return string(conn.PeerIdentity()) == updatesIdentity }
 
-// reuseOld copies what the old version has into the part, and returns the digests of all pieces.
-// They are nil if there is no old version, or if the publisher does not tell its chunks.
+// reuseOld copies the matching ranges of the old version into the partial file, and returns the
+// piece digests. It returns nil if there is no old version, or if the publisher does not provide a
+// chunk list.
 func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) {
 	if g.job.Old == nil || !knowsUpdates(s.conn) {
 		return nil, nil
@@ -34,13 +35,13 @@ func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) 
 	if err != nil {
 		return nil, nil
 	}
-	defer old.Close() // it was only read
+	defer old.Close() // opened read-only
 	cutting, stopCutting := context.WithCancel(ctx)
 	defer stopCutting()
 	var older []delta.Chunk
 	var work sync.WaitGroup
 	work.Go(func() {
-		// An old version that can't be read has no chunks.
+		// An old version that cannot be read has no chunks.
 		older, _ = delta.Cut(cutting, io.NewSectionReader(old, 0, old.Entry().Size), g.layout.Size)
 	})
 	sums, newer, err := g.fetchChunks(ctx, s.holder)
@@ -49,13 +50,13 @@ func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) 
 	}
 	work.Wait()
 	if err != nil {
-		g.h.cfg.Logger.Debug("the old version is not used", "file", g.job.Name, "error", err)
+		g.h.cfg.Logger.Debug("cannot use the old version for a delta update", "file", g.job.Name, "error", err)
 		return nil, context.Cause(ctx)
 	}
 	return sums, g.copyMatches(ctx, old, delta.Matches(newer, older))
 }
 
-// copyMatches copies the ranges that the part lacks, until the old version can't be read.
+// copyMatches copies the ranges that the part lacks, until the old version cannot be read.
 func (g *Get) copyMatches(ctx context.Context, old io.ReaderAt, matches []delta.Match) error {
 	buf := buffers.Get().(*buffer)
 	defer buffers.Put(buf)
@@ -101,7 +102,7 @@ func (f *file) cut(ctx context.Context) ([]byte, error) {
 	return list, nil
 }
 
-var errNotPublisher = errors.New("pieces: only a publisher tells the chunks of a file")
+var errNotPublisher = errors.New("pieces: only a publisher provides the chunk list of a file")
 
 // ReadAt implements io.ReaderAt, for ranges within the file.
 func (f *file) ReadAt(b []byte, off int64) (int, error) {
@@ -119,7 +120,8 @@ func (g *uploader) handleCut() {
 		return
 	}
 	frame := (&swarm.Msg{Kind: swarm.Chunks, Data: list}).Append(nil)
-	// The chunks of padding are all the same. g.packer belongs to another goroutine.
+	// Padding produces identical chunks, which compress well. g.packer belongs to another
+	// goroutine.
 	if packed, ok := g.newPacker().Pack(packedHead(nil), frame); ok {
 		frame = packed
 	}

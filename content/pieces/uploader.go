@@ -14,24 +14,24 @@ import (
 )
 
 const (
-	// chunk is the most bytes of a piece that one message has. Each message costs both ends
-	// some system calls, so messages grow to this size during a long transfer.
+	// chunk is the maximum number of piece bytes in one message. Each message costs both ends
+	// several system calls, so messages grow to this size during a long transfer.
 	chunk = 256 << 10
-	// firstChunk is the size of the first message: a message that has arrived in part is
+	// firstChunk is the size of the first message. It is small because a partly received message is
 	// lost if either end is killed.
 	firstChunk = 16 << 10
 	// chunkTime is how long a larger message may take at the average rate of its connection.
 	chunkTime = 250 * time.Millisecond
 	// maxQueued is how many bytes may wait to be written to one connection.
 	maxQueued = 256 << 10
-	// maxBacklog is how many bytes of answers may wait if a receiver does not read them:
-	// more than the digests of all pieces need.
+	// maxBacklog limits the bytes of replies queued for a receiver that does not read them. It is
+	// large enough for all piece digests.
 	maxBacklog = 4 << 20
 	// maxAsked is how many pieces one connection may request at a time.
 	maxAsked = 8 * swarm.Pending
 )
 
-// uploader is the connection of a receiver. It receives the callbacks of the connection.
+// uploader is a connection from a receiver. It implements link.Handler.
 type uploader struct {
 	h      *Host
 	conn   *link.Conn
@@ -54,13 +54,13 @@ type uploader struct {
 	waiting map[int][]delta.Range // guarded by file.mu; requested ranges of pieces that have not arrived
 
 	mu      sync.Mutex
-	moved   *sync.Cond   // of mu: the network has accepted data, or the connection has ended
+	moved   *sync.Cond   // uses mu; signals that the network accepted data, or that the connection closed
 	todo    []pieceRange // guarded by mu; the pieces to send
 	running bool         // guarded by mu
 	closed  bool         // guarded by mu
 }
 
-// pieceRange is a piece from an offset on, or some parts of it.
+// pieceRange is the rest of a piece from an offset, or selected ranges of it.
 type pieceRange struct {
 	piece int
 	from  int64
@@ -73,7 +73,7 @@ func (g *uploader) Receive(conn *link.Conn, b *link.Batch) {
 		m, err := swarm.Parse(b.Head(i))
 		_, queued := conn.Queued()
 		if err != nil || queued > maxBacklog || !g.handle(&m) {
-			g.h.cfg.Logger.Debug("the receiver requests pieces incorrectly", "remote", conn.Remote(), "message", m.Kind, "error", err)
+			g.h.cfg.Logger.Debug("invalid piece request", "remote", conn.Remote(), "message", m.Kind, "error", err)
 			conn.Close()
 			return
 		}
@@ -132,7 +132,7 @@ func (g *uploader) handleWant(m *swarm.Msg) bool {
 		if g.h.ctx.Err() != nil {
 			return false // the connection has ended meanwhile
 		}
-		g.h.cfg.Logger.Warn("file cannot be sent in pieces", "file", m.Name, "error", err)
+		g.h.cfg.Logger.Warn("cannot send file in pieces", "file", m.Name, "error", err)
 		g.send(&swarm.Msg{Kind: swarm.No, Piece: swarm.WholeFile, Reason: err.Error()})
 		return true
 	}
@@ -142,8 +142,8 @@ func (g *uploader) handleWant(m *swarm.Msg) bool {
 
 func (g *uploader) send(m *swarm.Msg) { g.conn.Queue(m.Append(nil), nil) }
 
-// handleAsk sends a piece, or names other holders. A receiver that has to wait for a
-// piece gets it from byte 0, unless it has named ranges.
+// handleAsk sends a piece, or redirects the receiver to other holders. A receiver that has to wait
+// for a piece gets it from byte 0, unless it requested specific ranges.
 func (g *uploader) handleAsk(p pieceRange, need swarm.Need) bool {
 	g.file.mu.Lock()
 	answer, others := g.file.share.Asked(g.number, g.holder, p.piece, need)
@@ -198,7 +198,7 @@ func (g *uploader) upload() {
 		g.todo = slices.Delete(g.todo, 0, 1)
 		g.mu.Unlock()
 		if err := g.piece(p, buf); err != nil {
-			g.h.cfg.Logger.Debug("piece not given", "file", g.file.id.name, "remote", g.conn.Remote(), "error", err)
+			g.h.cfg.Logger.Debug("cannot send piece", "file", g.file.id.name, "remote", g.conn.Remote(), "error", err)
 			g.conn.Close()
 		}
 	}
@@ -253,8 +253,8 @@ func (g *uploader) sendPiece(frame []byte, publishes bool) {
 }
 
 // chunkSize returns the size of the next message. The receiver sees progress only in whole
-// messages, so one should not take longer than chunkTime. The least size is that after
-// compression, because small messages shrink less.
+// messages, so a message should not take longer than chunkTime. The minimum applies to the
+// compressed size, because small messages compress less.
 func (g *uploader) chunkSize() int64 {
 	parts := max(64, int64(time.Since(g.since)/chunkTime))
 	ratio := max(1, g.sentBytes/max(1, g.wireBytes))
@@ -274,7 +274,7 @@ func (g *uploader) room() bool {
 	return false
 }
 
-// report handles how many bytes a receiver has of a file that this host publishes.
+// report records how many bytes a receiver has of a file that this host publishes.
 func (g *uploader) report(there uint64) {
 	there = max(g.reported, min(there, uint64(g.file.layout.Size)))
 	more := there - g.reported

@@ -28,10 +28,10 @@ func (q *queue) pop() (p int, ok bool) {
 	return q.list[q.head-1], true
 }
 
-// window returns how many pieces may be requested from a source at a time. It starts with
-// one if there is no other source, because requested pieces are sent again after a kill.
-// It grows with what has arrived, which keeps that loss a small share of the transfer.
-// For a distant source it doubles with each round trip, or the link would mostly be idle.
+// window returns the number of pieces that may be outstanding at a source. With a single source it
+// starts at one, because outstanding pieces are sent again after a kill. It grows with the data
+// received, which keeps that loss a small share of the transfer. For a high-latency source it
+// doubles every round trip, because the link would otherwise be mostly idle.
 func (f *Fetch) window(s *source) int {
 	for i := range f.sources {
 		if other := &f.sources[i]; other != s && other.state != lost {

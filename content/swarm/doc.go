@@ -1,28 +1,28 @@
-// Package swarm is part of content: it decides which peer sends which piece of a file when several
-// peers want it at the same time. It is pure: package content/pieces has the connections.
+// Package swarm is part of content: it decides which peer sends which piece when several peers
+// download a file concurrently. It does no I/O: package content/pieces manages the connections.
 //
-// # The rule
+// # Distribution
 //
-// The publisher sends each piece to one peer, and every other peer sends it to at most
-// two. To later requests, they answer with the names of those peers. So each piece
-// spreads along a tree: the publisher sends the file once, and no other peer sends more
-// than two copies. Each receiver requests the pieces in its own random order, so that all
-// have something to send from the beginning. If a peer is still waiting for a piece,
-// requests for it wait too.
+// The publisher sends each piece to one peer, and every other peer sends it to at most two. Later
+// requests are redirected to those peers, which are called holders. Each piece thus spreads along a
+// tree: the publisher uploads the file once, and no other peer uploads more than two copies. Each
+// receiver requests the pieces in its own random order, so that all receivers have something to
+// share from the start. A request for a piece that the peer is still waiting for is answered when
+// it arrives.
 //
-// If data from other peers nearly stops, the receiver asks the publisher for the second
-// copy of one piece, and for more while such copies are much faster than the rest.
-// So the publisher sends no piece more than twice, however slow the others are. A
-// receiver reports holders that are slow, unreachable or wrong, and they are not named to
-// it again. The publisher sends more copies only if all holders of a piece were reported.
+// If the data from other peers almost stops, the receiver asks the publisher for a second copy of
+// one piece, and asks for more as long as these copies arrive much faster than the other pieces.
+// Slow peers therefore never make the publisher send a piece more than twice. A receiver reports
+// holders that are slow, unreachable or send corrupt data, and is not redirected to them again. The
+// publisher sends further copies only if all holders of a piece have been reported.
 //
-// When the publisher has left, the receivers ask each other for missing pieces. So the
-// file arrives if the publisher has sent each piece once, and the holders stay.
+// After the publisher has left, the receivers request missing pieces from each other. The download
+// completes as long as the publisher has sent each piece once and its holders stay online.
 //
 // # Messages
 //
-// Each message is one ZeroMQ frame, between a DEALER that wants a file and a ROUTER that
-// may have it. Each connection is about one file. Numbers are big-endian.
+// Each message is one ZeroMQ frame, exchanged between a DEALER that wants a file and a ROUTER that
+// may have it. Each connection is for one file. Numbers are big-endian.
 //
 //	offset  0            2     3
 //	        signature:2  id:1  body
@@ -44,26 +44,31 @@
 //	22  CHUNKS     size:varint  digest:8 …
 //	23  PACKED     data
 //
-// WANT comes first. port is the port where the receiver itself gives pieces. If digests
-// is 1, it is answered with the digests of all pieces, in order. An ASK is answered with
-// PIECEs, whose offsets rise without gaps until the piece is complete; with ELSEWHERE,
-// which names one or two holders; or with NO. need is 1 to ask for the second copy, and 2
-// to ask for a copy in any case. WITHOUT reports a holder that should not be named again.
-// PEERS names up to 16 other receivers: it answers a WANT, and tells them of the new one.
-// Instead of the sha256, WANT may have the id of a file whose digest is not known yet.
-// THERE tells the publisher how many bytes have arrived from all sources. In a NO about
-// the whole file, piece is FFFFFFFF. A LOOK is answered with HAS: a bit for each piece,
-// beginning with the lowest bit of the first byte. If offsets 1 follows the set, an ASK
-// may have the offset from which the piece is wanted; the answer may still begin with
-// byte 0. A holder is port:2 address:16 key:32. An IPv4 address is mapped into IPv6, and
-// the key is zero without CURVE. A longstr has a length of four bytes. data, reason, set
-// and lists extend to the end of the frame.
+// WANT is the first message. Its port is the port on which the receiver itself serves pieces. If
+// digests is 1, the reply is DIGESTS, with the digests of all pieces in order. If the file's digest
+// is not known yet, WANT may carry its early id in place of the sha256. PEERS lists up to 16 other
+// receivers: it is sent in reply to WANT, and to introduce the new receiver to the others.
 //
-// RANGES, CUT, CHUNKS and PACKED go only to an end whose ZMTP identity is "updates". RANGES is an
-// ASK for up to 256 rising parts of a piece, and its PIECEs have exactly those. A publisher answers
-// CUT with CHUNKS, which lists the whole file as package content/internal/delta cuts it. PACKED is
-// the frame of a PIECE or of CHUNKS, of up to 257 KiB, compressed with zstd.
+// The reply to ASK is a series of PIECE messages with contiguous ascending offsets, an ELSEWHERE
+// with one or two holders, or NO. need is 1 to request the second copy, and 2 to request a copy
+// unconditionally. WITHOUT reports a holder that the receiver does not want to be redirected to
+// again. THERE reports to the publisher how many bytes have arrived from all sources. In a NO for
+// the whole file, piece is FFFFFFFF.
 //
-// The size of a piece is a power of two from 256 KiB to 4 MiB: the smallest with which
-// the file has at most 16 384 pieces, or 4 MiB.
+// The reply to LOOK is HAS, with one bit per piece, starting at the lowest bit of the first byte.
+// If the set is followed by offsets = 1, an ASK may include the offset at which to resume the
+// piece, although the reply may still start at byte 0.
+//
+// A holder is port:2 address:16 key:32, with IPv4 addresses mapped to IPv6, and a zero key without
+// CURVE. A longstr has a four-byte length prefix. data, reason, set and lists extend to the end of
+// the frame.
+//
+// RANGES, CUT, CHUNKS and PACKED are sent only to a peer whose ZMTP identity is "updates". RANGES
+// is an ASK for up to 256 ascending ranges of a piece, and the PIECE replies contain exactly those.
+// A publisher answers CUT with CHUNKS, which lists the chunks of the whole file as computed by
+// package content/internal/delta. PACKED is a PIECE or CHUNKS frame of up to 257 KiB, compressed
+// with zstd.
+//
+// The piece size is the smallest power of two from 256 KiB to 4 MiB that divides the file into at
+// most 16,384 pieces, or 4 MiB if there is none.
 package swarm

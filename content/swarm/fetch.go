@@ -10,37 +10,37 @@ import (
 
 // Limits of a Fetch.
 const (
-	// Pending is how many pieces one source is asked for at a time, after it has sent some.
+	// Pending is the number of outstanding requests per source, once it has delivered some pieces.
 	Pending = 8
-	// maxPending replaces Pending for an only source that has sent a thousand pieces, so that
-	// neither end waits when the other pauses. Earlier versions refuse more than 48.
+	// maxPending replaces Pending for a sole source that has delivered a thousand pieces, so that
+	// neither end stalls when the other pauses. Earlier releases reject more than 48.
 	maxPending = 32
-	// Window is how many pieces earlier versions asked for.
+	// Window is the number of outstanding requests in earlier releases.
 	//
 	// Deprecated: use Pending.
 	Window = 6
-	// refill is how many of them must have arrived before more are requested. One message
-	// for each piece would cost both ends more system calls.
+	// refill is the number of requested pieces that must arrive before more are requested. A
+	// separate message for each piece would cost both ends more system calls.
 	refill = 3
-	// MaxSources is how many sources a file can have over its whole transfer.
+	// MaxSources limits the total number of sources during one download.
 	MaxSources = 1024
-	// Late is the least time that a piece may take from the holders that a source has
-	// named. Then a publisher may be asked for its second copy, if fewer than
-	// minRecentPieces have arrived within lateCheckInterval.
+	// Late is the minimum time that holders get to deliver a piece after a redirect. After that, a
+	// second copy may be requested from a publisher, if fewer than minRecentPieces
+	// have arrived within lateCheckInterval.
 	Late            = 2 * time.Second
 	minRecentPieces = 4
-	// Stall is how long a source that was asked may take to answer, or to send 16 KiB more.
+	// Stall is the idle timeout of a source with outstanding requests: within this time, it must
+	// reply or send another 16 KiB.
 	Stall = 2 * time.Minute
 	// nearAnswer is the time within which a source on a fast network begins to answer.
 	nearAnswer = 10 * time.Millisecond
-	// maxHops is how often a request for a piece may be passed on to other holders before
-	// the last source is dropped.
+	// maxHops limits the redirects for one piece. Beyond it, the last source is dropped.
 	maxHops = 64
 
 	lateCheckInterval = time.Second // time between two checks for late pieces
 )
 
-// Fetch is the state of a file that arrives in pieces.
+// Fetch is the state of one download.
 type Fetch struct {
 	pieces        []piece
 	order         []int // the missing pieces, in the order in which publishers are asked for them
@@ -62,7 +62,7 @@ type piece struct {
 	askedAgain    bool  // a publisher was asked for its second copy
 	extraRequests int8  // number of extra sources that may be asked, because the piece is late
 	requested     int8  // number of sources that are asked for it
-	hops          int   // how often a source has named other holders
+	hops          int   // number of redirects
 	at            []int // sources that should have it
 	named         mono.Time
 }
@@ -81,7 +81,7 @@ type source struct {
 	lastAnswer mono.Time
 	progress   int       // bytes of pieces that have not yet counted for lastAnswer
 	wokenAt    mono.Time // when it was asked while idle; 0 once data has come
-	near       bool      // it has once answered within nearAnswer
+	near       bool      // it has answered within nearAnswer at least once
 	far        bool      // it has answered, but never within nearAnswer
 }
 
@@ -99,24 +99,24 @@ type Request struct {
 	Need          Need
 }
 
-// Need says why a piece is requested.
+// Need is the urgency of a request for a piece.
 type Need byte
 
 // The values of Need.
 const (
-	First Need = iota // send it, or name other holders
-	Again             // other holders are late: send the second copy, if there is one left
-	Must              // send it in any case: there is no publisher, and other holders are late
+	First Need = iota // send the piece, or redirect to other holders
+	Again             // other holders are late: send the second copy, unless it was already sent
+	Must              // send it unconditionally: there is no publisher, and other holders are late
 )
 
-// Loss tells a source that a holder that it names is useless.
+// Loss reports to a source that a holder it redirected to is unusable.
 type Loss struct {
 	Source int
 	Lost   Holder
 }
 
-// Effects has what the caller has to do after a call, in the order of the fields. Sources
-// are numbers from 0 up.
+// Effects lists the actions that the caller must perform after a call, in the order of the fields.
+// Sources are numbered from 0.
 type Effects struct {
 	Drops  []int
 	Dials  []int
@@ -125,9 +125,8 @@ type Effects struct {
 	Asks   []Request
 }
 
-// NewFetch returns a Fetch for the pieces that are not there. seed determines the order
-// in which it requests them. With 0 it is that in the file, which is the cheapest for a
-// single receiver.
+// NewFetch returns a Fetch for the pieces whose entry in there is false. seed determines the order
+// of the requests. Seed 0 selects file order, which is cheapest for a single receiver.
 func NewFetch(there []bool, seed uint64) *Fetch {
 	f := &Fetch{pieces: make([]piece, len(there)), next: mono.Never}
 	for i, is := range there {
@@ -148,7 +147,7 @@ func (f *Fetch) Left() int { return f.left }
 // Source returns the holder with that number.
 func (f *Fetch) Source(i int) Holder { return f.sources[i].Holder }
 
-// Next returns when the Fetch needs a Tick.
+// Next returns the time at which to call Tick.
 func (f *Fetch) Next() mono.Time { return f.next }
 
 // Publisher adds a connected publisher, which has all pieces, and returns its number.
@@ -173,8 +172,8 @@ func (f *Fetch) Up(now mono.Time, i int, fx *Effects) {
 	}
 }
 
-// Lost reports that a source is useless: it can't be reached, its connection has ended,
-// or it has sent wrong data.
+// Lost reports that a source is unusable: it is unreachable, has disconnected, or has sent corrupt
+// data.
 func (f *Fetch) Lost(now mono.Time, i int, fx *Effects) {
 	s := &f.sources[i]
 	if s.state == lost {
@@ -214,7 +213,7 @@ func (f *Fetch) answered(now mono.Time, i, p int) bool {
 	return true
 }
 
-// Got reports that a piece is complete and correct. If a piece is wrong, call Lost.
+// Got reports that a piece is complete and verified. For a corrupt piece, call Lost instead.
 func (f *Fetch) Got(now mono.Time, i, p int, fx *Effects) {
 	if f.answered(now, i, p) {
 		f.sources[i].got++
@@ -235,8 +234,8 @@ func (f *Fetch) arrived(now mono.Time, p int) {
 	}
 }
 
-// Spoilt reports that a piece has arrived, but another source has overwritten it with
-// wrong data. It is requested again.
+// Spoilt reports that a piece has arrived, but another source has overwritten it with corrupt data.
+// The piece is requested again.
 func (f *Fetch) Spoilt(now mono.Time, i, p int, fx *Effects) {
 	if f.answered(now, i, p) {
 		f.sources[i].todo.push(p)
@@ -244,8 +243,8 @@ func (f *Fetch) Spoilt(now mono.Time, i, p int, fx *Effects) {
 	}
 }
 
-// Elsewhere reports that a source has named holders that have a piece, or will have it
-// soon.
+// Elsewhere reports that a source has redirected a request to holders that have the piece, or soon
+// will.
 func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects) {
 	if !f.answered(now, i, p) {
 		return
@@ -273,7 +272,7 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 	f.requestMore(now, fx)
 }
 
-// addHolder returns the number of a holder, or -1 if the holder is useless.
+// addHolder returns the number of a holder, or -1 if the holder is unusable.
 func (f *Fetch) addHolder(now mono.Time, h Holder, fx *Effects) int {
 	for i := range f.sources {
 		if s := &f.sources[i]; s.Holder == h {

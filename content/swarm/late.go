@@ -7,18 +7,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// A second copy helps if a holder is slow, and harms if the network is. So a receiver tries
-// one when its data has nearly stopped, and asks for more only while second copies are much
-// faster than the other pieces.
+// A second copy helps if a holder is slow, but hurts if the whole network is slow. A receiver
+// therefore tries one when data has almost stopped arriving, and requests more only while second
+// copies arrive much faster than the other pieces.
 
 const (
 	// minProgress is how many bytes of pieces show that a source is not stalled.
 	minProgress = 16 << 10
-	// trickleRatio says when data has nearly stopped: below this part of the best rate.
+	// trickleRatio defines a lull: throughput is below the peak divided by this ratio.
 	trickleRatio = 16
 	// winRatio is how many times faster than all other pieces second copies have to be.
 	winRatio = 4
-	// lullPieces is the length of a lull, as the number of pieces that the best rate brings.
+	// lullPieces is the duration of a lull, as the number of pieces that would arrive at peak
+	// throughput.
 	lullPieces = 4
 	// maxLull leaves time to ask other holders before a Fetch without a publisher gives up.
 	maxLull = Patience / 2
@@ -97,7 +98,7 @@ func (f *Fetch) Arriving(now mono.Time, i, p, n int) {
 	}
 }
 
-// isLate reports whether the holders of a missing piece have had their time.
+// isLate reports whether the deadline for a missing piece has passed.
 func (p *piece) isLate(now mono.Time) bool {
 	return !p.there && p.named != 0 && now >= p.named.Add(Late)
 }

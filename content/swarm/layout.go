@@ -4,8 +4,7 @@ package swarm
 const (
 	minPiece = 256 << 10
 	maxPiece = 4 << 20
-	// fewPieces is the largest number of pieces, unless they would be larger than
-	// maxPiece.
+	// fewPieces is the maximum number of pieces, unless that would make them larger than maxPiece.
 	fewPieces = 1 << 14
 	// MaxPieces is the largest number of pieces. Larger files are not sent in pieces.
 	MaxPieces = 1 << 16
@@ -13,13 +12,13 @@ const (
 	MaxSize = MaxPieces * maxPiece
 )
 
-// Layout says how a file is divided into pieces.
+// Layout describes how a file is divided into pieces.
 type Layout struct {
 	Size  int64 // size of the file, in bytes
 	Piece int64 // size of each piece but the last, in bytes
 }
 
-// LayoutOf returns the layout of a file with that size, which is 1 to MaxSize.
+// LayoutOf returns the layout for a file size, which must be 1 to MaxSize.
 func LayoutOf(size int64) Layout {
 	l := Layout{Size: size, Piece: minPiece}
 	for l.Piece < maxPiece && l.Count() > fewPieces {

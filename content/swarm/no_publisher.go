@@ -7,10 +7,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// Patience is how long a Fetch without a publisher continues while no data arrives.
+// Patience is the idle timeout of a Fetch that has no publisher.
 const Patience = 30 * time.Second
 
-// Lonely is how long it continues without any source. Other receivers may be about to
+// Lonely is the timeout of a Fetch that has no source at all. It gives other receivers time to
 // connect.
 const Lonely = 5 * time.Second
 
@@ -27,7 +27,7 @@ func (f *Fetch) Alone() bool {
 	return !slices.ContainsFunc(f.sources, func(s source) bool { return s.publishes && s.state != lost })
 }
 
-// Stuck reports whether to give up.
+// Stuck reports whether the download has timed out and should be abandoned.
 func (f *Fetch) Stuck(now mono.Time) bool {
 	patience := Patience
 	if !slices.ContainsFunc(f.sources, func(s source) bool { return s.state != lost }) {
@@ -56,11 +56,11 @@ func (f *Fetch) Peers(now mono.Time, holders []Holder, fx *Effects) {
 	}
 }
 
-// maxKnown bounds Fetch.peers, except for the last message.
+// maxKnown limits Fetch.peers, although the last message may exceed it.
 const maxKnown = 256
 
-// Meet adds peers that have requested pieces from this one. Call it when there is no
-// publisher, as they have other pieces.
+// Meet adds peers that have requested pieces from this one. Call it when no publisher is left,
+// because they may have the missing pieces.
 func (f *Fetch) Meet(now mono.Time, holders []Holder, fx *Effects) {
 	for _, h := range holders {
 		f.addHolder(now, h, fx)
@@ -97,8 +97,8 @@ func (f *Fetch) Lacks(now mono.Time, i, p int, fx *Effects) {
 	f.requestMore(now, fx)
 }
 
-// retryRefused requests refused pieces from other sources. Lacks does not do so at once,
-// because the source that lost its publisher may only be the first to notice.
+// retryRefused requests refused pieces from other sources. Lacks does not do this immediately,
+// because the source that lost its publisher may just be the first to notice.
 func (f *Fetch) retryRefused(now mono.Time, fx *Effects) {
 	if f.Alone() {
 		f.queryHolders(now, fx)
@@ -131,8 +131,8 @@ func SetOf(is []bool) Set {
 // offsets follows the set in a HAS if the sender accepts an ASK with an offset.
 const offsets = 1
 
-// Offsets returns the set with the mark of a sender that accepts an ASK with an offset. A
-// set of MaxPieces has no room for the mark.
+// Offsets returns the set followed by the flag that announces support for an ASK with an offset. A
+// set of MaxPieces has no room for the flag.
 func (s Set) Offsets() Set {
 	if len(s) == MaxPieces/8 {
 		return s
@@ -140,7 +140,7 @@ func (s Set) Offsets() Set {
 	return append(s, offsets)
 }
 
-// HasOffsets reports whether the set has that mark.
+// HasOffsets reports whether the set carries that flag.
 func (s Set) HasOffsets(pieces int) bool {
 	n := (pieces + 7) / 8
 	return len(s) > n && s[n]&offsets != 0

@@ -6,20 +6,20 @@ import "slices"
 const (
 	// maxWaiting is how many pieces one connection may wait for.
 	maxWaiting = 8 * Pending
-	// maxGiven is how many holders of a piece are remembered: the latest.
+	// maxGiven is the number of most recent holders that are remembered for each piece.
 	maxGiven = 8
 )
 
-// Share records to which peers this one has sent which pieces of a file. It outlasts
-// their connections, so that later receivers learn of earlier ones.
+// Share records which pieces of a file this peer has sent to which peers. It outlives their
+// connections, so that later receivers can be redirected to earlier ones.
 type Share struct {
-	first       int // how many peers are sent a piece before holders are named
+	first       int // number of peers that are sent a piece before requests are redirected
 	noPublisher bool
 	have        []bool
 	holders     []Holder   // all peers that have asked for the file
 	given       [][]uint32 // the holders of each piece, as indices in holders
 	waiting     []waiting
-	without     map[uint64][]uint32 // holders not to name to a connection, as sorted indices in holders
+	without     map[uint64][]uint32 // holders to exclude for each connection, as sorted indices in holders
 }
 
 type waiting struct {
@@ -28,20 +28,20 @@ type waiting struct {
 	holder uint32
 }
 
-// Answer says what to do about an ASK.
+// Answer is the action to take for an ASK.
 type Answer int
 
 // The values of Answer.
 const (
-	Refuse Answer = iota // close the connection: there is no such piece, or it has asked for too many
+	Refuse Answer = iota // close the connection: the piece does not exist, or too many were requested
 	Give                 // send the piece
 	Wait                 // send the piece once Got returns the link
-	Name                 // name other holders
+	Name                 // redirect to other holders
 	Lack                 // answer that the piece is missing and not expected
 )
 
-// NewShare returns the Share of a file with that number of pieces. If publishes is true,
-// this peer publishes the file and has all of them. Otherwise, it has none.
+// NewShare returns a Share for a file with the given number of pieces. If publishes is true, this
+// peer is a publisher and has all pieces. Otherwise, it starts with none.
 func NewShare(pieces int, publishes bool) *Share {
 	s := &Share{first: MaxHolders, have: make([]bool, pieces), given: make([][]uint32, pieces), without: map[uint64][]uint32{}}
 	if publishes {
@@ -51,21 +51,21 @@ func NewShare(pieces int, publishes bool) *Share {
 	return s
 }
 
-// All records that all pieces are there.
+// All records that this peer has all pieces.
 func (s *Share) All() {
 	for i := range s.have {
 		s.have[i] = true
 	}
 }
 
-// Have returns the set of existing pieces.
+// Have returns the set of pieces that this peer has.
 func (s *Share) Have() Set { return SetOf(s.have) }
 
 // Holders returns the peers that have asked for the file. The slice belongs to the Share.
 func (s *Share) Holders() []Holder { return s.holders }
 
-// Join adds a receiver. It returns the latest others, which the receiver needs when there
-// is no publisher.
+// Join adds a receiver, and returns the most recent other receivers, which it needs if the
+// publisher leaves.
 func (s *Share) Join(who Holder) (others []Holder) {
 	for _, h := range s.holders {
 		if h != who {
@@ -76,8 +76,8 @@ func (s *Share) Join(who Holder) (others []Holder) {
 	return others[max(0, len(others)-MaxPeers):]
 }
 
-// Asked decides about the request of who for a piece, over the connection link. others
-// has the holders to name.
+// Asked decides how to answer a request from who for a piece, received on the connection link. For
+// a redirect, others contains the holders.
 func (s *Share) Asked(link uint64, who Holder, piece int, need Need) (a Answer, others []Holder) {
 	switch {
 	case piece < 0 || piece >= len(s.have):
@@ -114,7 +114,7 @@ func (s *Share) Asked(link uint64, who Holder, piece int, need Need) (a Answer, 
 	return Wait, nil
 }
 
-// note records that who gets a piece, unless it can't be connected to.
+// note records who as a holder of a piece, unless it does not accept connections.
 func (s *Share) note(who Holder, piece int) (holder uint32) {
 	i := s.add(who)
 	given := s.given[piece]
@@ -140,8 +140,7 @@ const noHolder = 1<<32 - 1
 
 func (s *Share) find(who Holder) int { return slices.Index(s.holders, who) }
 
-// Without records that a holder is useless to a connection, so that it is not named
-// again.
+// Without records that a connection cannot use a holder, so that it is not redirected there again.
 func (s *Share) Without(link uint64, who Holder) {
 	if i := s.find(who); i >= 0 {
 		list := s.without[link]
@@ -151,7 +150,7 @@ func (s *Share) Without(link uint64, who Holder) {
 	}
 }
 
-// Got records that a piece is there, and returns the connections that wait for it.
+// Got records that a piece has arrived, and returns the connections that are waiting for it.
 func (s *Share) Got(piece int) (links []uint64) {
 	s.have[piece] = true
 	s.waiting = slices.DeleteFunc(s.waiting, func(w waiting) bool {
@@ -183,7 +182,7 @@ func (s *Share) Alone(is bool) (lets []Let) {
 	return lets
 }
 
-// Gone removes a connection that has ended.
+// Gone removes a closed connection.
 func (s *Share) Gone(link uint64) {
 	s.waiting = slices.DeleteFunc(s.waiting, func(w waiting) bool { return w.link == link })
 	delete(s.without, link)

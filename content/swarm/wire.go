@@ -7,7 +7,7 @@ import (
 	"net/netip"
 )
 
-// Kind is the id of a message.
+// Kind is the type of a message.
 type Kind byte
 
 // The kinds of messages.
@@ -32,11 +32,11 @@ const (
 const (
 	version   = 1
 	signature = 0xAAA8
-	// WholeFile is the Piece of a No about the whole file.
+	// WholeFile is the value of Msg.Piece in a No that refers to the whole file.
 	WholeFile = 1<<32 - 1
-	// MaxHolders is how many holders an Elsewhere can have.
+	// MaxHolders is the maximum number of holders in an Elsewhere.
 	MaxHolders = 2
-	// MaxPeers is how many holders a Peers can have.
+	// MaxPeers is the maximum number of holders in a Peers.
 	MaxPeers = 16
 	// PieceHead is the size of a Piece without its Data, in bytes.
 	PieceHead = 11
@@ -45,9 +45,9 @@ const (
 	holderBytes        = 2 + 16 + 32
 )
 
-// Holder is a peer that gives pieces.
+// Holder is a peer that serves pieces.
 type Holder struct {
-	Addr netip.AddrPort // the port is 0 if it can't be connected to
+	Addr netip.AddrPort // the port is 0 if the peer does not accept connections
 	Key  [32]byte       // zero without CURVE
 }
 
@@ -76,8 +76,8 @@ type Msg struct {
 	Reason  string   // No
 }
 
-// ErrMessage is returned for a frame that is not a message.
-var ErrMessage = errors.New("swarm: not a message")
+// ErrMessage is returned for a malformed frame.
+var ErrMessage = errors.New("swarm: malformed message")
 
 // Append appends the frame of a message.
 func (m *Msg) Append(dst []byte) []byte {
@@ -134,7 +134,7 @@ func appendHolders(dst []byte, holders []Holder) []byte {
 	return dst
 }
 
-// parseHolders reads one holder or more, up to most.
+// parseHolders parses 1 to most holders.
 func parseHolders(b []byte, most int) (holders []Holder, ok bool) {
 	if len(b) == 0 || len(b)%holderBytes != 0 || len(b) > most*holderBytes {
 		return nil, false
@@ -149,7 +149,7 @@ func parseHolders(b []byte, most int) (holders []Holder, ok bool) {
 // Parse parses a frame. The error matches ErrMessage.
 func Parse(b []byte) (m Msg, err error) {
 	if len(b) < 3 || binary.BigEndian.Uint16(b) != signature {
-		return m, fmt.Errorf("%w: no signature", ErrMessage)
+		return m, fmt.Errorf("%w: missing signature", ErrMessage)
 	}
 	m.Kind, b = Kind(b[2]), b[3:]
 	ok := false
@@ -204,7 +204,7 @@ func (m *Msg) parsePiece(b []byte) bool {
 		}
 		if m.Need = Need(b[0]); len(b) == 5 {
 			m.Offset = binary.BigEndian.Uint32(b[1:])
-			return m.Offset > 0 // the whole piece has no offset
+			return m.Offset > 0 // a request for the whole piece omits the offset
 		}
 	case Ranges:
 		if len(b) <= 1 || Need(b[0]) > Must {

@@ -18,9 +18,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// commitFile gives a complete file its name. It flushes the file first, so that a crash
-// can't leave an incomplete one under the name. It sets entry.ModTime to that of the
-// file, and p.newFolders.
+// commitFile gives a complete file its final name. It flushes the file first, so that a crash
+// cannot leave an incomplete file under that name. It sets entry.ModTime to the file's time, and
+// sets p.newFolders.
 func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) error {
 	if t := entry.ModTime; t.Year() >= 1970 && t.Year() < 2262 { // the range of nanoseconds since 1970
 		if err := s.partDir.root.Chtimes(p.data, time.Time{}, t); err != nil {
@@ -68,23 +68,24 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 		err = errors.Join(err, s.partDir.discard(p.name))
 	}
 	if err != nil {
-		s.log.Warn("part of a file not removed", "file", entry.Path, "error", err)
+		s.log.Warn("cannot remove partial file", "file", entry.Path, "error", err)
 	}
 	return nil
 }
 
-// nameRefused names the cause of an error if the file system can't have a file of that name:
-// exFAT has no x:y.txt, whatever the operating system. Drivers in FUSE answer ENOENT.
+// nameRefused clarifies an error caused by a name that the file system does not support. For
+// example, exFAT rejects x:y.txt on every operating system. FUSE drivers return ENOENT in that
+// case.
 func nameRefused(name string, err error) error {
 	if errors.Is(err, syscall.EINVAL) || errors.Is(err, fs.ErrNotExist) && strings.ContainsAny(path.Base(name), reserved) {
-		return errtext.New("this file system accepts no such name", engine.ErrName, err)
+		return errtext.New("this file system does not accept the name", engine.ErrName, err)
 	}
 	return err
 }
 
-// Conflict returns an error that matches engine.ErrName if the system or the store
-// accepts no file of this name, and fs.ErrExist if something else has the name: a folder,
-// or a file whose name is spelled differently and is the same to the file system.
+// Conflict checks whether a file can be created with this name. The error matches engine.ErrName if
+// the system or the store rejects the name. It matches fs.ErrExist if the name is in use by a
+// directory, or by a file with a different spelling that the file system treats as the same name.
 func (s *Store) Conflict(name string) error {
 	if err := s.rules.check(name); err != nil {
 		return err
@@ -112,21 +113,20 @@ func (s *Store) settleNames(name string, changed []string) error {
 	return nil
 }
 
-// sharedSync lets calls that flush the same folder at the same time share one flush. The
-// zero value is ready.
+// sharedSync coalesces concurrent flushes of the same directory. The zero value is ready to use.
 type sharedSync struct {
-	flushMu sync.Mutex // locked while a folder is flushed
+	flushMu sync.Mutex // locked while a directory is flushed
 	mu      sync.Mutex
-	waiting map[string]*folderSync // guarded by mu; flushes that have not begun, by folder
+	waiting map[string]*folderSync // guarded by mu; flushes that have not begun, by directory
 }
 
-// folderSync is one flush of a folder, for all calls that came before it began.
+// folderSync is one flush of a directory, shared by all calls made before it started.
 type folderSync struct {
 	once sync.Once
 	err  error
 }
 
-// do flushes a folder, with a flush that begins after the call.
+// do flushes a directory, with a flush that begins after the call.
 func (y *sharedSync) do(files folder, dir string) error {
 	y.mu.Lock()
 	fl := y.waiting[dir]

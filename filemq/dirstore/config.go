@@ -18,71 +18,68 @@ const (
 	DefaultPartials  = 1000
 )
 
-// Config is the configuration of a Store. Only Dir is required.
+// Config configures a Store. Only Dir is required.
 type Config struct {
-	// Dir is the folder. It must exist.
+	// Dir is the directory. It must exist.
 	Dir string
-	// Links are folders that link files may point into. A link file NAME.ln has a path in
-	// its first line, and is published as NAME with the content of that path. If empty,
-	// link files are ignored.
+	// Links lists the directories that link files may point into. A link file NAME.ln contains a
+	// path in its first line, and the file at that path is published as NAME. If empty, link files
+	// are ignored.
 	Links []string
-	// AllNames publishes and accepts hidden files, whose names begin with a dot, and
-	// files whose names end in .ln. Other FILEMQ programs refuse or change such names, so
-	// use it only if this package serves both ends. Links must be empty.
+	// AllNames makes the Store publish and accept hidden files, whose names begin with a dot, and
+	// files whose names end in .ln. Other FILEMQ implementations reject or change such names, so
+	// set it only if both ends use this package. Links must be empty.
 	AllNames bool
-	// Quiet is how long the size, times and inode of a file must stay the same before it
-	// is published, and how long a file must be missing before its deletion is published.
-	// If zero, it is DefaultQuiet. If negative, a file is published as soon as its times
-	// would show every later write: 20 ms after the last one, or 2 s on file systems with
-	// times in whole seconds.
+	// Quiet is how long a file's size, timestamps and inode must stay unchanged before it is
+	// published, and how long a file must be missing before its deletion is published. The default
+	// is DefaultQuiet. If negative, a file is published as soon as any later write would change its
+	// timestamps: 20 ms after the last write, or 2 s on file systems that store whole seconds.
 	Quiet time.Duration
-	// Scan is the time between two scans of the whole folder if the system does not
-	// report changes, and between two checks of files behind links. If zero, it is
-	// DefaultScan. After a slow scan, the next one waits ten times as long as the scan
-	// took. If the system reports changes, the whole folder is scanned 30 times less
-	// often, and a large one up to 600 times. Of more than 50 files behind links, each check
-	// covers those that the system reports, and some of the others in turn.
+	// Scan is the interval between full scans if change notifications are unavailable, and between
+	// checks of linked files. The default is DefaultScan. After a slow scan, the Store waits ten
+	// times as long as the scan took. With change notifications, full scans are 30 times less
+	// frequent, or up to 600 times for a large directory. With more than 50 linked files, each
+	// check covers those with a notification, and a rotating subset of the others.
 	Scan time.Duration
-	// Snapshot is the interval at which the present content of a file that keeps
-	// changing, such as a log, is published. If zero, such a file is published once it
-	// has not changed for Quiet, and a warning names it meanwhile. With Snapshot, the log
-	// also names symbolic links and devices, which are never published.
+	// Snapshot is the interval at which to publish the current content of a file that keeps
+	// changing, such as a log. If zero, such a file is published only once it has been unchanged
+	// for Quiet, and a warning is logged in the meantime. If Snapshot is set, the Store also logs
+	// symbolic links and devices, which are never published.
 	Snapshot time.Duration
-	// NoWatch ignores the changes that the system reports. Set it for network folders
-	// that other hosts write to, because the system does not report those changes.
+	// NoWatch turns off change notifications. Set it for network file systems that other hosts
+	// write to, because the operating system does not report those changes.
 	NoWatch bool
-	// ReadOnly makes the Store write nothing to the folder, so that several Stores can
-	// open it. After a restart, it has to compute all digests again, and has forgotten
-	// deletions. Create and Delete fail.
+	// ReadOnly prevents all writes to the directory, so that several Stores can open it. After a
+	// restart, a read-only Store must hash all files again, and does not remember deletions. Create
+	// and Delete fail.
 	ReadOnly bool
 
-	// Files is the maximum number of published files. Others are logged and ignored. If
-	// zero, it is DefaultFiles. A file takes about half a KiB of memory.
+	// Files is the maximum number of published files. Further files are logged and ignored. The
+	// default is DefaultFiles. Each file uses about 0.5 KiB of memory.
 	Files int
-	// Deletions is the maximum number of remembered deletions. If zero, it is
+	// Deletions is the maximum number of tombstones (remembered deletions). The default is
 	// DefaultDeletions.
 	Deletions int
-	// Partials is the maximum number of incomplete files. A new one replaces the oldest.
-	// If zero, it is DefaultPartials.
+	// Partials is the maximum number of partial files. Beyond it, a new one evicts the oldest. The
+	// default is DefaultPartials.
 	Partials int
 
-	// Room limits the files that are delivered to the folder.
+	// Room limits the storage that received files may use.
 	Room Room
 
-	// Reading is called when the Store begins to read a file of ReadingFrom bytes or more
-	// for its digest. Until ended, which it returns, is called, OpenReading opens the file.
-	// ended gets the digest right before the file is published, or zero if it has changed
-	// or can't be read. Reading may be nil.
+	// Reading, if not nil, is called when the Store starts to hash a file of at least ReadingFrom
+	// bytes. OpenReading can open the file until the Store calls the returned function, ended. That
+	// function receives the digest just before the file is published, or zero if the file has
+	// changed or cannot be read.
 	Reading func(is filemq.Entry) (ended func(filemq.SHA256))
 
-	// Logger receives files that can't be published, with the reason. If nil, nothing is
-	// logged.
+	// Logger receives the reasons why files cannot be published. If nil, nothing is logged.
 	Logger *slog.Logger
 
 	configHooks
 }
 
-// ReadingFrom is the size, in bytes, from which Config.Reading is told of files.
+// ReadingFrom is the minimum size, in bytes, of a file for which Config.Reading is called.
 const ReadingFrom = 4 << 20
 
 // withDefaults returns c with defaults for zero fields.

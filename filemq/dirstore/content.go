@@ -20,20 +20,20 @@ type content struct {
 	shared  *sharedRead // or nil
 }
 
-// readingFile is a large file that is being read for its digest.
+// readingFile is a large file that is being hashed.
 type readingFile struct {
 	record
 	shared *sharedRead // or nil
 }
 
-// isCurrent reports whether a file with the stamp st still has the published content. For
-// a growing file, the digest decides in the end.
+// isCurrent reports whether a file with the stamp st still has the published content. For a growing
+// file, the receiver's digest check is the final test.
 func isCurrent(st, published stamp, growing bool) bool {
 	return st.sameContent(published) || growing && st.continues(published)
 }
 
-// Open implements filemq.Source. The error matches filemq.ErrChanged if the file has
-// changed and is not published again yet.
+// Open implements filemq.Source. The error matches filemq.ErrChanged if the file has changed and
+// has not been republished yet.
 func (s *Store) Open(ctx context.Context, name string) (filemq.Content, error) {
 	if err := s.rules.check(name); err != nil {
 		return nil, err
@@ -51,8 +51,7 @@ func (s *Store) Open(ctx context.Context, name string) (filemq.Content, error) {
 	return s.openRecord(r, nil)
 }
 
-// OpenReading opens a file that is being read for its digest: see Config.Reading. Its entry
-// has no digests.
+// OpenReading opens a file that is being hashed: see Config.Reading. Its entry has no digests.
 func (s *Store) OpenReading(name string) (filemq.Content, error) {
 	r := s.reading.Load()
 	if r == nil || r.entry.Path != name {
@@ -66,7 +65,7 @@ func (s *Store) openRecord(r *record, shared *sharedRead) (filemq.Content, error
 	file, st, err := s.open(name, r.at)
 	if errors.Is(err, errNotFile) || err == nil && (!isCurrent(st, r.at.stamp, r.growing) || st.inode != r.at.stamp.inode) {
 		if file != nil {
-			file.Close() // it was only read
+			file.Close() // opened read-only
 		}
 		return nil, fmt.Errorf("dirstore: %q: %w", name, filemq.ErrChanged)
 	}
@@ -82,8 +81,7 @@ func (s *Store) openRecord(r *record, shared *sharedRead) (filemq.Content, error
 // Entry implements filemq.Content.
 func (c *content) Entry() filemq.Entry { return c.entry }
 
-// ReadAt implements filemq.Content. Without an error, it returns bytes of the published
-// content.
+// ReadAt implements filemq.Content. If it succeeds, the bytes belong to the published version.
 func (c *content) ReadAt(p []byte, off int64) (int, error) {
 	n, err := c.file.ReadAt(p, off)
 	if err != nil && !errors.Is(err, io.EOF) {

@@ -12,11 +12,11 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// sha1Below is the size, in bytes, from which no SHA-1 is computed: it would take as long
-// as SHA-256, and few clients ask for it. A server computes it for those.
+// sha1Below is the size, in bytes, at which the store stops computing SHA-1. It would take as long
+// as SHA-256, and few clients need it. A server computes it on demand for those.
 const sha1Below = 4 << 20
 
-// digester computes the digests of a content that is read in order.
+// digester computes the digests of sequentially read data.
 type digester struct {
 	sha256 hash.Hash
 	sha1   hash.Hash // nil if it is not needed
@@ -39,7 +39,7 @@ func (d *digester) write(p []byte) {
 	d.size += int64(len(p))
 }
 
-// readBuffers has buffers to read files into.
+// readBuffers is a pool of file read buffers.
 var readBuffers = sync.Pool{New: func() any { return new([256 << 10]byte) }}
 
 // read adds the bytes of r from the current position up to end, or up to the end of r.
@@ -68,12 +68,12 @@ func (d *digester) read(ctx context.Context, r io.ReaderAt, end int64) error {
 	return nil
 }
 
-// readAheadFrom is the number of bytes from which a second goroutine reads while this one
-// computes digests.
+// readAheadFrom is the minimum number of bytes for which a second goroutine reads ahead of the
+// hashing.
 const readAheadFrom = 4 << 20
 
-// largeBuffers has the buffers of readAhead. They are large so that the two goroutines seldom
-// wait for each other.
+// largeBuffers is the buffer pool of readAhead. The buffers are large so that the two goroutines
+// rarely wait for each other.
 var largeBuffers = sync.Pool{New: func() any { return new([1 << 20]byte) }}
 
 // readAhead is like read, with a goroutine that reads the next bytes.

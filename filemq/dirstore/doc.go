@@ -1,52 +1,52 @@
-// Package dirstore is part of filemq: it makes a folder a filemq.Store. Files in the folder are
-// published, and received files are delivered to it.
+// Package dirstore is part of filemq: it implements filemq.Store for a directory. Files in the
+// directory are published, and received files are written to it.
 //
 // # Published files
 //
-// A Store publishes the regular files in the folder and below whose size, times and inode
-// have not changed for Config.Quiet, nor while they were read. It ignores names that
-// begin with a dot, as FILEMQ requires, and symbolic links, pipes and devices. A link
-// file NAME.ln is published as NAME, with the content of the path in its first line. That
-// path must be absolute and in one of Config.Links. A program can publish any other file
-// with Link.
+// A Store publishes the regular files in the directory tree once their size, timestamps and inode
+// have been unchanged for Config.Quiet, and did not change during hashing. It ignores symbolic
+// links, pipes, devices and, as FILEMQ requires, names that begin with a dot. A link file NAME.ln
+// contains a path in its first line, and the file at that path is published as NAME. The path must
+// be absolute, and inside one of Config.Links. A program can publish any other file with
+// [Store.Link].
 //
-// The system reports changes (inotify, kqueue, ReadDirectoryChangesW), and the whole
-// folder is also scanned now and then. If the system does not report changes, or there is
-// too much to watch, the folder is scanned every Config.Scan. kqueue holds all watched
-// files open, so on macOS and the BSDs, folders with more than about 500 files are only
-// scanned.
+// The Store uses change notifications (inotify, kqueue, ReadDirectoryChangesW), and also scans the
+// whole tree occasionally. If notifications are unavailable, or the tree is too large to watch, it
+// scans every Config.Scan. kqueue keeps every watched file open, so on macOS and the BSDs, a tree
+// of more than about 500 files is only scanned.
 //
-// Systems set the times of a file when a write begins. If a single write takes longer
-// than Config.Quiet, half of it may be published, and the rest only after the next write.
+// Operating systems update a file's timestamps when a write begins. If a single write takes longer
+// than Config.Quiet, the file may be published half written, and is corrected only after the next
+// write.
 //
-// A file is read again if its size, mtime, ctime or inode has changed. On Windows, only
-// size and mtime are compared: an edit that keeps both goes unnoticed.
+// A file is hashed again if its size, mtime, ctime or inode changes. On Windows, only size and
+// mtime are compared, so an edit that preserves both is not detected.
 //
-// # Delivered files
+// # Received files
 //
-// Files arrive in the folder .filemq. There they are verified, flushed and renamed. Then
-// their new folder is flushed. Windows can't flush folders, so a crash of the system may
-// undo the last renames. A rename also replaces a file that is open; on Windows, that
-// needs version 10 and NTFS.
+// Files are downloaded into the subdirectory .filemq, where they are verified and flushed. They are
+// then renamed, and the destination directory is flushed. Windows cannot flush directories, so a
+// system crash may undo the latest renames. The rename replaces an existing file even if it is
+// open; on Windows, this requires version 10 and NTFS.
 //
-// All access goes through an os.Root, so no name or link leads out of the folder. A Store
-// refuses names that the system would change or interpret, names with a segment that
-// begins with a dot, names that end in .ln, and names that the file system treats as
-// equal to another existing name. If that name differs only in case, and was deleted or has
-// the same content, the Store renames its file or folder instead.
+// All access goes through an os.Root, so no name or link can escape the directory. A Store rejects
+// names that the operating system would alter or interpret, names with a segment that begins with a
+// dot, names that end in .ln, and names that the file system treats as equal to a different
+// existing name. As an exception, if the existing name differs only in case, and its file was
+// deleted or has the same content, the Store renames that file or directory.
 //
 // # Stored data
 //
-// The folder .filemq has a journal of digests and deletions. The journal also has the
-// size and times of each file, so that unchanged files are not read again, and deletions
-// are found that happened while no Store was open. For each incomplete file, .filemq has
-// its bytes and a list of the ranges that have arrived. A crash of the program loses at
-// most a hundredth of such a file or 16 KiB, and a crash of the system what was not
-// flushed. The digest decides in the end.
+// The subdirectory .filemq contains a journal of digests and deletions. The journal also records
+// each file's size and timestamps, so that a Store does not hash unchanged files again, and detects
+// files that were deleted while no Store was open. For each partial file, .filemq contains the data
+// and a list of the received ranges. A program crash loses at most 1% of such a file or 16 KiB, and
+// a system crash loses whatever was not flushed. In either case, the complete file is verified
+// against its digest.
 //
 // # Goroutines
 //
-// A Store has one goroutine that scans the folder and reads new files, and one that
-// receives the changes that the system reports, beside that of fsnotify. Many files behind
-// links need two more, and a large file one while it is read or written. Close ends them.
+// A Store runs one goroutine that scans the directory and hashes new files, and one that receives
+// change notifications, in addition to fsnotify's own. It runs two more if there are many linked
+// files, and one while a large file is being read or written. Close stops all of them.
 package dirstore

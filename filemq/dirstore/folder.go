@@ -14,11 +14,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
-// folder has the files below a root. No access leaves the root, even if links on the way
-// change meanwhile. Names have slashes. A store without a folder has no root, and finds no file.
+// folder provides access to the files under a root directory. No access can escape the root, even
+// if symbolic links change concurrently. Names are slash-separated. An in-memory store has no root,
+// and finds no files.
 type folder struct{ root *os.Root }
 
-// errNotFile means that a name belongs to a folder, a link, a device or a pipe.
+// errNotFile means that a name belongs to a directory, a link, a device or a pipe.
 var errNotFile = errors.New("not a regular file")
 
 // lstat describes a name, and does not follow it if it is a link.
@@ -29,8 +30,8 @@ func (f folder) lstat(name string) (fs.FileInfo, error) {
 	return f.root.Lstat(filepath.FromSlash(name))
 }
 
-// stamp returns the stamp of a file. The error matches errNotFile, or fs.ErrNotExist,
-// also if a part of the path is not a folder.
+// stamp returns the stamp of a file. The error matches errNotFile or fs.ErrNotExist. The latter
+// includes the case that a path component is not a directory.
 func (f folder) stamp(name string) (stamp, error) {
 	info, err := f.lstat(name)
 	switch {
@@ -44,7 +45,7 @@ func (f folder) stamp(name string) (stamp, error) {
 	return stampOf(info), nil
 }
 
-// pathBlocked reports whether a part of the path is not a folder, for example a link to
+// pathBlocked reports whether a part of the path is not a directory, for example a link to
 // one.
 func (f folder) pathBlocked(name string) bool {
 	for i, r := range name {
@@ -78,22 +79,22 @@ func (f folder) open(name string) (*os.File, stamp, error) {
 	return file, stampOf(info), nil
 }
 
-// isFolder reports whether name is a folder, and not a link to one.
+// isFolder reports whether name is a directory, and not a link to one.
 func (f folder) isFolder(name string) bool {
 	info, err := f.lstat(name)
 	return err == nil && info.IsDir()
 }
 
-// batch is how many entries of a folder are read at a time.
+// batch is how many entries of a directory are read at a time.
 const batch = 1024
 
-// list calls visit for each entry of a folder, in any order, and returns their number.
+// list calls visit for each entry of a directory, in any order, and returns their number.
 func (f folder) list(name string, visit func(fs.DirEntry)) (n int, err error) {
 	dir, err := f.root.Open(filepath.FromSlash(name))
 	if err != nil {
 		return 0, err
 	}
-	defer dir.Close() // it was only read
+	defer dir.Close() // opened read-only
 	for {
 		entries, err := dir.ReadDir(batch)
 		for _, e := range entries {
@@ -109,8 +110,8 @@ func (f folder) list(name string, visit func(fs.DirEntry)) (n int, err error) {
 	}
 }
 
-// makeFolders makes the missing folders of a file. It returns the folders that have a new
-// one in them, for sync.
+// makeFolders creates the missing parent directories of a file. It returns the directories that
+// gained a subdirectory, which need to be flushed.
 func (f folder) makeFolders(name string) (changed []string, err error) {
 	for i, r := range name {
 		if r != '/' {
@@ -124,14 +125,14 @@ func (f folder) makeFolders(name string) (changed []string, err error) {
 		case !errors.Is(err, fs.ErrExist):
 			return changed, err
 		case !f.isFolder(dir):
-			return changed, fmt.Errorf("%q is in the way: it is not a folder: %w", dir, fs.ErrExist)
+			return changed, fmt.Errorf("%q exists and is not a directory: %w", dir, fs.ErrExist)
 		}
 	}
 	return changed, nil
 }
 
-// prune removes the folders of a removed file that are empty, and returns them. A file or a
-// link that has taken the place of a folder stays.
+// prune removes the empty parent directories of a deleted file, and returns them. It keeps a file
+// or link that has replaced a directory.
 func (f folder) prune(name string) (removed []string) {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
 		if !f.isFolder(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
@@ -145,14 +146,13 @@ func (f folder) prune(name string) (removed []string) {
 // sync flushes a directory, so that its names survive a power cut.
 func (f folder) sync(name string) error { return durable.FlushDirIn(f.root, filepath.FromSlash(name)) }
 
-// errSpelling means that the file system takes a name for another one that exists.
-var errSpelling = fmt.Errorf("exists in another spelling, which is the same name to this file system: %w", fs.ErrExist)
+// errSpelling means that the file system treats a name as equal to a different, existing name.
+var errSpelling = fmt.Errorf("the name exists in another spelling, which this file system treats as the same name: %w", fs.ErrExist)
 
-// nameConflict returns an error if a file can't have a name because something else has
-// it, because a part of the path is a file, or because the file system treats another
-// existing name as equal: "Readme" and "README" if it ignores case, the two encodings of
-// é, or a short name of Windows. The error matches fs.ErrExist. known reports whether a
-// name was listed with exactly this spelling.
+// nameConflict returns an error that matches fs.ErrExist if a name is unavailable: it is in use by
+// something other than a file, a path component is a file, or the file system treats another
+// existing name as equal. Examples of the latter are "Readme" and "README", the two encodings of é,
+// and Windows short names. known reports whether a name was listed with exactly this spelling.
 func (f folder) nameConflict(name string, known func(string) bool) error {
 	for i := 0; i <= len(name); i++ {
 		if i < len(name) && name[i] != '/' {
@@ -166,9 +166,9 @@ func (f folder) nameConflict(name string, known func(string) bool) error {
 		case err != nil:
 			return err
 		case i < len(name) && !info.IsDir():
-			return fmt.Errorf("%q is in the way: it is not a folder: %w", part, fs.ErrExist)
+			return fmt.Errorf("%q exists and is not a directory: %w", part, fs.ErrExist)
 		case i == len(name) && !info.Mode().IsRegular():
-			return fmt.Errorf("the name belongs to something that is not a file: %w", fs.ErrExist)
+			return fmt.Errorf("the name is in use by something other than a regular file: %w", fs.ErrExist)
 		case known(part):
 			continue
 		}
@@ -183,7 +183,7 @@ func (f folder) nameConflict(name string, known func(string) bool) error {
 	return nil
 }
 
-// listed reports whether a folder lists a name with exactly this spelling.
+// listed reports whether a directory lists a name with exactly this spelling.
 func (f folder) listed(name string) (yes bool, err error) {
 	base := path.Base(name)
 	_, err = f.list(path.Dir(name), func(e fs.DirEntry) { yes = yes || e.Name() == base })

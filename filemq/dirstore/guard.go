@@ -65,8 +65,8 @@ func (s *Store) markDeleted(name string, at time.Time) error {
 	return nil
 }
 
-// askGuard asks the guard of ctx, if there is one, whether a file may be replaced or deleted.
-// Call recheck right before that step: it fails if a file is there that the guard has not seen.
+// askGuard asks the guard in ctx, if any, whether a file may be replaced or deleted. Call recheck
+// immediately before doing so: it fails if the file is not the one that the guard saw.
 func (s *Store) askGuard(ctx context.Context, name string, next filemq.SHA256) (recheck func() error, err error) {
 	guard := fileguard.From(ctx)
 	if guard == nil {

@@ -10,9 +10,9 @@ import (
 // Fewer are not worth a goroutine.
 const parallelHashFrom = 1 << 20
 
-// incrementalHash computes the digests of a file while it arrives, up to the first gap.
-// Bytes that come in order are digested while they are written. After a gap, a goroutine
-// reads what was written, which the system still has in memory.
+// incrementalHash hashes a file during its download, up to the first gap. Bytes that arrive in
+// order are hashed as they are written. Once a gap is filled, a goroutine reads back the data,
+// which is normally still in the page cache.
 type incrementalHash struct {
 	sha1  bool // compute SHA-1 too
 	alone bool // write with one goroutine
@@ -23,7 +23,7 @@ type incrementalHash struct {
 	mu         sync.Mutex
 	sum        *digester // guarded by mu; used only by the goroutine while it runs
 	running    bool      // guarded by mu
-	upTo       int64     // guarded by mu; the end of the bytes that are digested or being digested
+	upTo       int64     // guarded by mu; the end of the bytes that are hashed or being hashed
 	contiguous int64     // guarded by mu; number of bytes before the first gap
 	changed    bool      // guarded by mu; bytes below upTo were overwritten
 }
@@ -34,8 +34,8 @@ func newIncrementalHash(wantSHA1 bool) *incrementalHash {
 	return f
 }
 
-// write calls write, which writes b at off. Meanwhile, it digests b, if that continues what
-// is digested.
+// write calls write, which writes b at off. If b directly follows the hashed bytes, it is hashed
+// concurrently.
 func (f *incrementalHash) write(b []byte, off int64, write func() (int, error)) (int, error) {
 	f.mu.Lock()
 	f.changed = f.changed || off < f.upTo // all bytes have to be read again in the end
@@ -62,8 +62,8 @@ func (f *incrementalHash) write(b []byte, off int64, write func() (int, error)) 
 	return n, err
 }
 
-// wrote starts the goroutine if enough bytes without digests have arrived. there is the
-// number of bytes before the first gap.
+// wrote starts the goroutine if enough unhashed bytes have arrived. there is the number of bytes
+// before the first gap.
 func (f *incrementalHash) wrote(file io.ReaderAt, there int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -12,14 +12,14 @@ import (
 // fileState identifies the content of a file without reading it. The zero value means
 // that there is no file.
 type fileState struct {
-	link  string // the path in a link file; "" for a file of the folder itself
+	link  string // the path in a link file; "" for a file of the directory itself
 	stamp stamp
 }
 
 // missing is the state of a file that does not exist.
 var missing fileState
 
-// record is what the store knows of one name: a file, or its deletion.
+// record is the state of one name: a file or a tombstone.
 type record struct {
 	entry    filemq.Entry
 	at       fileState
@@ -37,7 +37,7 @@ func (r *record) size() int64 {
 	return max(r.entry.Size, 0)
 }
 
-// index has the records of a store, and the order of their changes.
+// index contains the records of a store, and the order in which they changed.
 type index struct {
 	deletions int // maximum number of remembered deletions
 
@@ -52,7 +52,7 @@ type index struct {
 	journal *journal           // nil if the store is read-only
 }
 
-// logged says that a name has changed at a revision.
+// logged records that a name changed at a revision.
 type logged struct {
 	rev  filemq.Revision
 	path string
@@ -86,8 +86,8 @@ func (x *index) markSeen(path string, scan uint64) *record {
 	return r
 }
 
-// notSeenSince returns the files that a scan has not found. It leaves out those behind links
-// unless linked is true.
+// notSeenSince returns the files that a scan did not find. It omits linked files unless linked is
+// true.
 func (x *index) notSeenSince(scan uint64, linked bool) (paths []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -99,7 +99,7 @@ func (x *index) notSeenSince(scan uint64, linked bool) (paths []string) {
 	return paths
 }
 
-// below returns the files in some folders, and in their folders.
+// below returns the files in the given directories and their subdirectories.
 func (x *index) below(folders map[string]bool) (paths []string) {
 	if len(folders) == 0 {
 		return nil
@@ -114,7 +114,7 @@ func (x *index) below(folders map[string]bool) (paths []string) {
 	return paths
 }
 
-// within reports whether a file is in one of the folders, or below it.
+// within reports whether a file is in one of the directories, or below it.
 func within(name string, folders map[string]bool) bool {
 	for i := range len(name) {
 		if name[i] == '/' && folders[name[:i]] {
@@ -124,7 +124,7 @@ func within(name string, folders map[string]bool) bool {
 	return folders["."]
 }
 
-// linked returns the files behind links.
+// linked returns the linked files.
 func (x *index) linked() (paths []string) {
 	x.mu.Lock()
 	defer x.mu.Unlock()

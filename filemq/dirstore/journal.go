@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
-// The store's own folder and its files.
+// The store's own directory and its files.
 const (
 	ownFolder   = ".filemq"
 	journalName = ownFolder + "/journal"
@@ -26,12 +26,12 @@ const (
 	partFolder  = ownFolder + "/part"
 )
 
-// journalMagic begins a journal. It has the version of the format.
+// journalMagic is the header of a journal, including the format version.
 var journalMagic = []byte("filemq dirstore 1\n")
 
-// journal is a file with the records of an index. The last record of a name counts. It is
-// not flushed after each record: after a crash of the system, a scan finds the lost ones
-// again, except recent deletions.
+// journal is an append-only file of index records, in which the last record for a name wins. It is
+// not flushed after each record: after a system crash, a scan recovers the lost records, except for
+// recent deletions.
 type journal struct {
 	in     folder
 	log    *slog.Logger
@@ -43,7 +43,7 @@ type journal struct {
 }
 
 // openJournal passes the records of the file to each, in order, and then appends to it.
-// It drops records that it can't read, so that their digests are computed again.
+// It drops records that it cannot read, so that their digests are computed again.
 func openJournal(in folder, log *slog.Logger, each func(*record)) (*journal, error) {
 	file, err := in.root.OpenFile(filepath.FromSlash(journalName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
 	if err != nil {
@@ -66,7 +66,7 @@ func (j *journal) load(each func(*record)) error {
 	}
 	j.replay(bufio.NewReaderSize(j.file, 1<<16), each)
 	if lost := info.Size() - j.size; lost > 0 {
-		j.log.Warn("damaged end of the journal removed", "bytes", lost)
+		j.log.Warn("removed the damaged end of the journal", "bytes", lost)
 	}
 	if err := j.file.Truncate(j.size); err != nil {
 		return err
@@ -102,16 +102,16 @@ func (j *journal) replay(r *bufio.Reader, each func(*record)) {
 	}
 }
 
-// append adds a record. It rewrites the file if most of it is outdated, or if records
-// could not be written. After an error, it tries that less and less often.
+// append adds a record. It rewrites the file if most of it is obsolete, or if earlier records could
+// not be written. After an error, it retries with exponential backoff.
 func (j *journal) append(r *record, all map[string]*record) {
 	if j.missed > 0 || j.frames > 2*len(all)+4*batch {
 		if j.missed&(j.missed-1) == 0 { // 0, 1, 2, 4, 8 …
 			err := j.rewrite(all)
 			if err == nil {
-				return // all has r
+				return // all includes r
 			}
-			j.log.Warn("journal not rewritten", "error", err)
+			j.log.Warn("cannot rewrite the journal", "error", err)
 			j.frames = 0 // so that the next try is not soon
 		}
 		if j.missed > 0 {
@@ -122,16 +122,16 @@ func (j *journal) append(r *record, all map[string]*record) {
 	j.buf = crcframe.Append(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
 	if _, err := j.file.WriteAt(j.buf, j.size); err != nil {
 		j.missed = 1 // the incomplete record will be ignored
-		j.log.Warn("journal not written: digests and deletions would be forgotten in a restart", "error", err)
+		j.log.Warn("cannot write the journal: a restart would lose recent digests and deletions", "error", err)
 		return
 	}
 	j.size += int64(len(j.buf))
 	j.frames++
 }
 
-// rewrite replaces the file with one that has all records and no others. It closes both
-// files before the rename, because some file systems, such as exFAT on Windows, can't
-// replace an open file.
+// rewrite replaces the file with one that contains exactly the given records. It closes both files
+// before the rename, because some file systems, such as exFAT on Windows, cannot replace an open
+// file.
 func (j *journal) rewrite(all map[string]*record) error {
 	file, err := j.in.root.OpenFile(filepath.FromSlash(journalTemp), os.O_RDWR|os.O_CREATE|os.O_TRUNC|nonblock, 0o600)
 	if err != nil {

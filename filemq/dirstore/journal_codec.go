@@ -24,7 +24,7 @@ const (
 //
 //	flags:1, path, [time], and of a file: size, SHA-1, SHA-256, link, mtime, ctime, inode
 //
-// with numbers as varints, and strings behind their length.
+// where numbers are varints, and strings are length-prefixed.
 func appendRecord(b []byte, r *record) []byte {
 	flags, e := byte(0), &r.entry
 	if e.Deleted {

@@ -11,14 +11,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
-// maxTarget bounds the first line of a link file, in bytes.
+// maxTarget limits the first line of a link file, in bytes.
 const maxTarget = 4096
 
-// links has the folders that link files may point into, as absolute paths. They are
-// opened again for each file, so that a disk can be mounted later.
+// links lists the directories that link files may point into, as absolute paths. They are reopened
+// for each file, so that a disk can be mounted later.
 type links []string
 
-// openLinks checks that the folders exist.
+// openLinks checks that the directories exist.
 func openLinks(dirs []string) (links, error) {
 	var l links
 	for _, dir := range dirs {
@@ -28,7 +28,7 @@ func openLinks(dirs []string) (links, error) {
 		}
 		root, err := os.OpenRoot(abs)
 		if err != nil {
-			return nil, fmt.Errorf("dirstore: folder of links: %w", err)
+			return nil, fmt.Errorf("dirstore: link target directory: %w", err)
 		}
 		if err := root.Close(); err != nil {
 			return nil, err
@@ -38,10 +38,9 @@ func openLinks(dirs []string) (links, error) {
 	return l, nil
 }
 
-var errOutside = errors.New("points outside the folders that links may point into")
+var errOutside = errors.New("points outside the directories allowed for links")
 
-// open opens the file that a link file names. It follows symbolic links that stay in the
-// folder.
+// open opens the target of a link file. It follows symbolic links that stay inside the directory.
 func (l links) open(target string) (*os.File, stamp, error) {
 	if !filepath.IsAbs(target) {
 		return nil, stamp{}, errors.New("is not an absolute path")
@@ -67,7 +66,7 @@ func (f folder) target(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer file.Close() // it was only read
+	defer file.Close() // opened read-only
 	b, err := io.ReadAll(io.LimitReader(file, maxTarget+1))
 	if err != nil {
 		return "", err
@@ -80,7 +79,7 @@ func (f folder) target(name string) (string, error) {
 	line = strings.TrimSuffix(line, "\r")
 	switch {
 	case len(line) > maxTarget:
-		return "", fmt.Errorf("has a first line of more than %d bytes", maxTarget)
+		return "", fmt.Errorf("has a first line longer than %d bytes", maxTarget)
 	case line == "" || strings.IndexByte(line, 0) >= 0:
 		return "", errors.New("has no path in its first line")
 	}

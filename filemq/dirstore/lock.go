@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
-// lockFile keeps other stores, in this process or another, from opening the folder until
+// lockFile keeps other stores, in this process or another, from opening the directory until
 // the file is closed. The error matches filemq.ErrBusy if one has it open.
 func lockFile(f folder) (*os.File, error) {
 	file, err := f.root.OpenFile(filepath.FromSlash(lockName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)

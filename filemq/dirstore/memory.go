@@ -13,12 +13,12 @@ import (
 // maxMemoryBytes limits the total size of the files in a store without a directory.
 const maxMemoryBytes = 256 << 20
 
-// inMemory is the state of a file that was delivered to a store without a folder.
+// inMemory is the state of a file that was delivered to a store without a directory.
 var inMemory = fileState{stamp: stamp{size: filemq.Unknown}}
 
 func newMemory() *memstore.Store { return memstore.New(memstore.Options{Bytes: maxMemoryBytes}) }
 
-// createInMemory is Create for a store without a folder.
+// createInMemory is Create for a store without a directory.
 func (s *Store) createInMemory(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	if err := errors.Join(s.rules.check(want.Path), s.checkOpen()); err != nil {
 		return nil, err
@@ -30,16 +30,16 @@ func (s *Store) createInMemory(ctx context.Context, want filemq.Entry) (filemq.P
 	return memoryPartial{p, s}, nil
 }
 
-// explainFull adds the remedy to the error of a full memory.
+// explainFull adds advice to the error for exceeding the memory limit.
 func explainFull(err error) error {
 	if !errors.Is(err, filemq.ErrFull) {
 		return err
 	}
-	return fmt.Errorf("%w: without a temporary folder, copies may take %d MiB of memory: set TMPDIR to a writable folder",
+	return fmt.Errorf("%w: without a temporary directory, copies are limited to %d MiB of memory: set TMPDIR to a writable directory",
 		filemq.ErrFull, maxMemoryBytes>>20)
 }
 
-// A memoryPartial is a file that arrives in a store without a folder.
+// A memoryPartial is a partial file in an in-memory store.
 type memoryPartial struct {
 	filemq.Partial
 	s *Store
@@ -62,7 +62,7 @@ func (p memoryPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entr
 	return got, explainFull(err)
 }
 
-// deleteInMemory is Delete for a store without a folder.
+// deleteInMemory is Delete for a store without a directory.
 func (s *Store) deleteInMemory(ctx context.Context, name string, at time.Time) error {
 	s.names.Lock()
 	defer s.names.Unlock()

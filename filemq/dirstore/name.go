@@ -11,10 +11,10 @@ import (
 // linkSuffix ends the name of a link file: NAME.ln is published as NAME.
 const linkSuffix = ".ln"
 
-// nameRules says which names the files of a store may have. The zero value is for other
-// FILEMQ programs, on Unix.
+// nameRules defines the valid file names in a store. The zero value is compatible with other FILEMQ
+// implementations on Unix.
 type nameRules struct {
-	windows bool // refuse names that Windows does not accept, or changes
+	windows bool // reject names that Windows forbids or alters
 	all     bool // accept hidden files and names that end in .ln: see Config.AllNames
 }
 
@@ -23,7 +23,7 @@ func (c *Config) rules() nameRules {
 	return nameRules{windows: runtime.GOOS == "windows", all: c.AllNames}
 }
 
-// published returns the name under which a file of the folder is published, and
+// published returns the name under which a file of the directory is published, and
 // whether the file is a link file.
 func (s nameRules) published(name string) (as string, isLink bool) {
 	if s.all {
@@ -32,7 +32,7 @@ func (s nameRules) published(name string) (as string, isLink bool) {
 	return strings.CutSuffix(name, linkSuffix)
 }
 
-// maxDepth is the maximum number of segments of a name: the store has to open a folder
+// maxDepth is the maximum number of segments of a name: the store has to open a directory
 // for each.
 const maxDepth = 64
 
@@ -48,7 +48,7 @@ func (s nameRules) check(name string) error {
 	case strings.Count(name, "/") >= maxDepth:
 		return badName(name, fmt.Sprintf("has more than %d segments", maxDepth))
 	case !s.all && strings.HasSuffix(name, linkSuffix):
-		return badName(name, "ends in .ln, as links do")
+		return badName(name, "ends in .ln, which is reserved for link files")
 	}
 	for segment := range strings.SplitSeq(name, "/") {
 		if why := s.checkSegment(segment); why != "" {
@@ -64,7 +64,7 @@ func badName(name, why string) error { return fmt.Errorf("%w: %.80q %s", engine.
 func (s nameRules) checkSegment(part string) string {
 	switch {
 	case strings.EqualFold(part, ownFolder):
-		return "is in the folder that the store keeps for itself"
+		return "is in the directory that the store keeps for internal use"
 	case !s.all && part[0] == '.':
 		return "has a segment that begins with a dot"
 	case s.windows:
@@ -73,19 +73,19 @@ func (s nameRules) checkSegment(part string) string {
 	return ""
 }
 
-// reserved has the characters that no name has on Windows, and on its file systems.
+// reserved contains the characters that Windows and its file systems forbid in names.
 const reserved = `<>:"\|?*`
 
-// windowsProblem returns why Windows would refuse a name, or open something else: a
-// stream of another file, a device, or a file without the last dot or space.
+// windowsProblem returns why Windows would reject a name or open something else instead: an
+// alternate data stream, a device, or the name without its trailing dot or space.
 func windowsProblem(part string) string {
 	for _, r := range part {
 		if r < ' ' || strings.ContainsRune(reserved, r) {
-			return fmt.Sprintf("has %q, which Windows does not take", r)
+			return fmt.Sprintf("contains %q, which Windows does not allow", r)
 		}
 	}
 	if strings.HasSuffix(part, ".") || strings.HasSuffix(part, " ") {
-		return "has a segment that ends in a dot or a space, which Windows drops"
+		return "has a segment that ends in a dot or a space, which Windows removes"
 	}
 	base, _, _ := strings.Cut(part, ".")
 	if isDeviceName(strings.ToUpper(strings.TrimRight(base, " "))) {
@@ -94,8 +94,8 @@ func windowsProblem(part string) string {
 	return ""
 }
 
-// isDeviceName reports whether Windows keeps a name, in upper case and without its
-// extension, for a device.
+// isDeviceName reports whether Windows reserves a name for a device. base is in upper case, without
+// its extension.
 func isDeviceName(base string) bool {
 	switch base {
 	case "CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$":

@@ -2,4 +2,4 @@
 
 package dirstore
 
-const nonblock = 0 // this system has no named pipes in folders
+const nonblock = 0 // this system has no named pipes in directories

@@ -4,5 +4,5 @@ package dirstore
 
 import "syscall"
 
-// nonblock makes opening a named pipe without a writer return at once.
+// nonblock keeps the open of a named pipe without a writer from blocking.
 const nonblock = syscall.O_NONBLOCK

@@ -9,21 +9,21 @@ import (
 	"github.com/fsnotify/fsnotify"
 )
 
-// The number of files behind links that one check covers in turn: if the system reports changes
-// of all of them, and otherwise.
+// The number of linked files that each check polls, round-robin, with and without complete change
+// notifications.
 const (
 	watchedPerCheck   = 50
 	unwatchedPerCheck = 1000
 )
 
-// outsideFiles knows the files behind links. If there are many, it has the system watch their
-// folders, so that they need not be checked all the time. The zero value is ready.
+// outsideFiles tracks the linked files. If there are many, it watches their directories, so that
+// they need not be polled constantly. The zero value is ready to use.
 type outsideFiles struct {
 	// Only the scanner uses these fields.
 	targets map[string]string // the path of each name
 	fresh   []string          // names that are not watched yet
 	turn    []string          // names that this round has not checked yet
-	folders map[string]string // the path without symbolic links of each watched folder
+	folders map[string]string // the path without symbolic links of each watched directory
 	failed  bool              // some file is not watched
 	from    *fsnotify.Watcher // nil while there are few files
 	done    chan struct{}     // closed when the goroutine of from has ended
@@ -31,12 +31,12 @@ type outsideFiles struct {
 	mu    sync.Mutex
 	names map[string][]string // guarded by mu; by watched path
 	dirty map[string]bool     // guarded by mu; watched paths that have changed
-	lost  bool                // guarded by mu; changes were lost, or a watched folder has moved
+	lost  bool                // guarded by mu; changes were lost, or a watched directory has moved
 }
 
-// checkOutside checks the files behind links that the system reports as changed, and some of the
-// others. One of those may have changed because a folder or a symbolic link on its path was
-// replaced. Then all files are checked and watched again.
+// checkOutside checks the linked files that have a change notification, and a subset of the others.
+// One of the others may have changed because a directory or symbolic link in its path was replaced.
+// In that case, all files are checked and watched again.
 func (l *scanner) checkOutside() {
 	o := &l.outside
 	if len(o.turn) == 0 {
@@ -67,8 +67,8 @@ func (l *scanner) checkOutside() {
 	}
 }
 
-// isUnchanged reports whether a file of Link is still what is published. It takes one system
-// call, where a check takes several.
+// isUnchanged reports whether a file added by Link still matches the published version. It needs
+// only one system call, whereas a full check needs several.
 func (l *scanner) isUnchanged(name string) bool {
 	r := l.s.index.get(name)
 	if r == nil || !r.exact || r.at.link == "" || r.at.link != l.s.linkOf(name) {
@@ -78,7 +78,7 @@ func (l *scanner) isUnchanged(name string) bool {
 	return err == nil && stampOf(info) == r.at.stamp
 }
 
-// note records the path that a name has led to. It is empty for a file of the folder itself.
+// note records the target path of a name, which is empty for a file that is not linked.
 func (o *outsideFiles) note(name, target string) {
 	if target == "" || o.targets[name] == target {
 		return
@@ -92,8 +92,8 @@ func (o *outsideFiles) note(name, target string) {
 	o.targets[name] = target
 }
 
-// watchFresh watches the files that are not watched yet, and returns their names. The caller has
-// to check them: changes are reported from here on.
+// watchFresh watches the files that are not watched yet, and returns their names. The caller must
+// check them, because only later changes are reported.
 func (o *outsideFiles) watchFresh() []string {
 	if o.from == nil && !o.start() {
 		return nil
@@ -132,7 +132,7 @@ func (o *outsideFiles) start() bool {
 	return true
 }
 
-// watch has changes of a path reported as those of a name.
+// watch reports future changes of target under the given name.
 func (o *outsideFiles) watch(name, target string) {
 	dir, base := filepath.Split(target)
 	if _, known := o.folders[dir]; !known {
@@ -150,8 +150,8 @@ func (o *outsideFiles) watch(name, target string) {
 	}
 }
 
-// watchFolder returns the path under which a folder is watched, or "" if it is not. The system
-// reports each folder under one path only, however many lead to it.
+// watchFolder returns the path under which a directory is watched, or "" if it is not. The system
+// reports each directory under only one path, even if several paths lead to it.
 func (o *outsideFiles) watchFolder(dir string) string {
 	dir, err := filepath.EvalSymlinks(dir)
 	if err != nil || len(o.folders) >= maxFolders || o.from.Add(dir) != nil {

@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// part is an incomplete file. The store's own folder has a file with its bytes, at their
-// final offsets, and later a second one with its entry and the ranges that have arrived.
+// part is a partial file. It is stored in the internal directory as a data file, with the bytes at
+// their final offsets, and later also a metadata file with the entry and the received ranges.
 type part struct {
 	want   filemq.Entry
 	have   []filemq.Span // the ranges that have arrived; only set while writer is nil
@@ -43,12 +43,12 @@ const (
 // resumes reports whether an incomplete file can be recognized later.
 func resumes(want *filemq.Entry) bool { return want.Size >= 0 && !want.SHA256.IsZero() }
 
-// maybe reports whether a part may be one of want, as one of the digests is not known.
+// maybe reports whether a partial file could belong to want, because one of the digests is unknown.
 func (p *part) maybe(want *filemq.Entry) bool {
 	return p.want.Size == want.Size && (p.want.SHA256.IsZero() || want.SHA256.IsZero())
 }
 
-// loadParts finds the incomplete files of an earlier Store, and removes useless ones.
+// loadParts finds the incomplete files of an earlier Store, and removes unusable ones.
 func (s *Store) loadParts() error {
 	type left struct {
 		name string
@@ -97,7 +97,7 @@ func (s *Store) loadParts() error {
 	return nil
 }
 
-// discard removes a file of the store's own folder, if it exists.
+// discard removes a file of the store's own directory, if it exists.
 func (f folder) discard(name string) error {
 	err := f.root.Remove(filepath.FromSlash(name))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -131,8 +131,8 @@ func (s *Store) Partials(context.Context) ([]filemq.Begun, error) {
 	return all, nil
 }
 
-// Create implements filemq.Store. The error matches filemq.ErrFull if the file is larger
-// than the room that is left.
+// Create implements filemq.Store. The error matches filemq.ErrFull if the file exceeds the
+// remaining space.
 func (s *Store) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	if s.memory != nil {
 		return s.createInMemory(ctx, want)
@@ -140,8 +140,8 @@ func (s *Store) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	return s.create(want, false)
 }
 
-// Resume is like Create, for a caller that verifies what Have returns. It also continues a
-// file of the same size if the SHA-256 of either is unknown, and Close keeps such a file.
+// Resume is like Create, for a caller that verifies the ranges that Have returns. It also resumes a
+// partial file of the same size if either SHA-256 is unknown, and Close keeps such a file.
 func (s *Store) Resume(_ context.Context, want filemq.Entry) (filemq.Partial, error) {
 	return s.create(want, want.Size >= 0)
 }
@@ -160,7 +160,7 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 		return nil, fmt.Errorf("dirstore: %q: %w", want.Path, filemq.ErrBusy)
 	}
 	p := &partial{s: s, part: &part{want: want}, hash: newIncrementalHash(!verified && lacksSHA1(&want)), resumes: verified || resumes(&want)}
-	p.hash.alone = fewProcessors && verified && want.SHA256.IsZero() // the sender is busy with the digest, too
+	p.hash.alone = fewProcessors && verified && want.SHA256.IsZero() // the sender is hashing too
 	p.data, p.name = partNames(want.Path)
 	flag := os.O_RDWR | os.O_CREATE | nonblock
 	if old != nil && (old.want.SameContent(&want) || verified && old.maybe(&want)) {
@@ -193,8 +193,8 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 	return p, nil
 }
 
-// lacksSHA1 reports whether the SHA-1 of a file has to be made as it arrives. A server
-// that tells no SHA-256 may want it in a cache.
+// lacksSHA1 reports whether a file's SHA-1 must be computed during the download. A server that
+// sends no SHA-256 may expect it in the cache list.
 func lacksSHA1(want *filemq.Entry) bool {
 	return want.SHA1.IsZero() && (want.SHA256.IsZero() || want.Size < sha1Below)
 }
@@ -207,7 +207,7 @@ func (s *Store) mayCreate(want *filemq.Entry) error {
 	case want.Deleted || want.Size < filemq.Unknown || want.Size > engine.MaxSize:
 		return fmt.Errorf("dirstore: %q: %w: %d bytes", want.Path, filemq.ErrContent, want.Size)
 	case s.index.count() >= s.cfg.Files && !s.index.has(want.Path):
-		return fmt.Errorf("dirstore: %q: %w: it has %d files", want.Path, filemq.ErrFull, s.cfg.Files)
+		return fmt.Errorf("dirstore: %q: %w: the limit of %d files is reached", want.Path, filemq.ErrFull, s.cfg.Files)
 	}
 	if err := s.Moved(); err != nil {
 		return wrap(want.Path, err)
@@ -240,7 +240,7 @@ func (s *Store) dropOldest() {
 		}
 	}
 	if oldest != nil {
-		s.log.Warn("part of a file dropped for another", "file", oldest.want.Path)
+		s.log.Warn("discarded a partial file to make room for another", "file", oldest.want.Path)
 		s.dropOrWarn(oldest.want.Path)
 	}
 }
@@ -248,6 +248,6 @@ func (s *Store) dropOldest() {
 // dropOrWarn is like dropPart, but logs the error.
 func (s *Store) dropOrWarn(name string) {
 	if err := s.dropPart(name); err != nil {
-		s.log.Warn("part of a file not removed", "file", name, "error", err)
+		s.log.Warn("cannot remove partial file", "file", name, "error", err)
 	}
 }

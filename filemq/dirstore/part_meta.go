@@ -11,14 +11,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
 )
 
-// partMeta records which ranges of an incomplete file have arrived, for a later Store. It
-// is a second file with the entry, followed by the ranges. If the file grows in order, a
-// single mark is enough, because the size of the data file is the end of the range. Only
-// the goroutine that writes uses the fields.
+// partMeta persists the received ranges of a partial file, so that a later Store can resume it. The
+// metadata file contains the entry, followed by the ranges. If the data arrives in order, a single
+// marker is enough, because the size of the data file gives the end of the range. Only the writing
+// goroutine uses the fields.
 type partMeta struct {
-	name    string        // name of the second file
-	exists  bool          // the second file exists, maybe from an earlier Partial
-	noted   bool          // the second file has the entry
+	name    string        // name of the metadata file
+	exists  bool          // the metadata file exists, possibly from an earlier Partial
+	noted   bool          // the metadata file contains the entry
 	unsaved []filemq.Span // ranges that are not recorded yet
 	since   int64         // number of bytes in unsaved
 
@@ -29,8 +29,8 @@ type partMeta struct {
 const (
 	// maxSpans is the maximum number of separate ranges of a file.
 	maxSpans = 1 << 16
-	// minMetaSize is the size, in bytes, up to which a file needs no second file: after a
-	// kill, it is sent again.
+	// minMetaSize is the size, in bytes, up to which no metadata file is written. After a kill,
+	// such a file is sent again.
 	minMetaSize = 64 << 10
 )
 
@@ -38,8 +38,8 @@ const (
 // kill can lose that many.
 func metaInterval(size int64) int64 { return min(max(size/128, 16<<10), 256<<10) }
 
-// before is called before a write. If the write is not in order, the size of the data
-// file no longer tells what has arrived.
+// before prepares for a write at off. After an out-of-order write, the size of the data file no
+// longer indicates what has arrived.
 func (p *partial) before(off int64) error {
 	if !p.grows || off == filemq.Within(p.have, 0) {
 		return nil
@@ -66,7 +66,7 @@ func (p *partial) wrote(s filemq.Span) error {
 	return p.note()
 }
 
-// note records what has arrived since the last time, if the file can be continued later.
+// note persists the ranges received since the last call, if the file is resumable.
 func (p *partial) note() error {
 	if !p.resumes || len(p.unsaved) == 0 {
 		p.unsaved, p.since = nil, 0
@@ -102,14 +102,14 @@ func (p *partial) note() error {
 	return err
 }
 
-// readNotes reads the entry and ranges of a part, or returns nil if they are useless. It
+// readNotes reads the entry and ranges of a part, or returns nil if they are unusable. It
 // ignores a last range that a crash has cut off.
 func (f folder) readNotes(name string) *part {
 	file, _, err := f.open(name)
 	if err != nil {
 		return nil
 	}
-	defer file.Close() // it was only read
+	defer file.Close() // opened read-only
 	r := bufio.NewReader(file)
 	buf, err := crcframe.Read(r, nil, maxFrame)
 	if err != nil {
@@ -134,8 +134,8 @@ func (f folder) readNotes(name string) *part {
 	}
 }
 
-// grownMark, in place of a span, says that the file has grown from its beginning, until a span
-// follows.
+// grownMark, in place of a span, means that the file was written sequentially from its start. A
+// later span supersedes it.
 var grownMark = filemq.Span{}
 
 func appendSpan(b []byte, s filemq.Span) []byte {

@@ -19,7 +19,7 @@ type partial struct {
 	s          *Store
 	data       string   // name of the data file
 	newFolders []string // folders that were made for its name
-	resumes    bool     // a later Create or Resume can continue it
+	resumes    bool     // a later Create or Resume can resume it
 	file       *os.File
 
 	mu    sync.Mutex
@@ -33,8 +33,8 @@ type partial struct {
 	partMeta
 }
 
-// writebackEvery is the number of bytes after which the disk begins to write them, so that
-// it works while the rest arrives.
+// writebackEvery is the number of bytes after which writeback is started, so that disk writes
+// overlap with the download.
 const writebackEvery = 8 << 20
 
 // Have implements filemq.Partial.
@@ -54,7 +54,7 @@ func (p *partial) WriteAt(b []byte, off int64) (int, error) {
 	case off < 0 || off > engine.MaxSize || end > engine.MaxSize:
 		return 0, fmt.Errorf("dirstore: %q: %w: offset %d", want.Path, filemq.ErrContent, off)
 	case want.Size >= 0 && end > want.Size:
-		return 0, fmt.Errorf("dirstore: %q: %w: up to byte %d of %d", want.Path, filemq.ErrContent, end, want.Size)
+		return 0, fmt.Errorf("dirstore: %q: %w: data ends at byte %d, but the size is %d", want.Path, filemq.ErrContent, end, want.Size)
 	}
 	if err := p.s.checkEnd(end); err != nil {
 		return 0, wrap(want.Path, err)
@@ -85,7 +85,7 @@ func (p *partial) add(b []byte, off int64) error {
 	p.mu.Unlock()
 	p.hash.wrote(p.file, there)
 	if many {
-		return fmt.Errorf("%w: it is in more than %d pieces", filemq.ErrFull, maxSpans)
+		return fmt.Errorf("%w: the file consists of more than %d separate ranges", filemq.ErrFull, maxSpans)
 	}
 	return p.wrote(s)
 }
@@ -129,7 +129,7 @@ func (p *partial) Close() error {
 	return p.keep()
 }
 
-// keep closes the files, so that a later Create can continue the part.
+// keep closes the files, so that a later Create can resume the part.
 func (p *partial) keep() error {
 	if !p.resumes || len(p.have) == 0 {
 		return p.discard()
@@ -157,7 +157,7 @@ func (p *partial) discard() error {
 	return wrap(p.part.want.Path, errors.Join(err, p.s.dropPart(p.part.want.Path)))
 }
 
-// Commit implements filemq.Partial. Simultaneous calls share the flush of a folder.
+// Commit implements filemq.Partial. Concurrent calls share directory flushes.
 func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	if !p.end() {
 		return filemq.Entry{}, filemq.ErrEnded
@@ -173,7 +173,7 @@ func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, er
 		return filemq.Entry{}, errors.Join(wrap(is.Path, err), p.keep())
 	}
 	if err := p.s.settleNames(entry.Path, p.newFolders); err != nil {
-		return entry, fmt.Errorf("dirstore: %q is there, but may be gone after a crash: %w", entry.Path, err)
+		return entry, fmt.Errorf("dirstore: %q was stored, but may not survive a crash: %w", entry.Path, err)
 	}
 	return entry, nil
 }
@@ -190,7 +190,7 @@ func (p *partial) verify(ctx context.Context, is *filemq.Entry) (filemq.Entry, e
 		size = p.have[len(p.have)-1].End
 	}
 	if filemq.Within(p.have, 0) != max(size, 0) || len(p.have) > 1 {
-		return got, fmt.Errorf("dirstore: %q: %w: of %d bytes, %v are there", got.Path, filemq.ErrContent, size, p.have)
+		return got, fmt.Errorf("dirstore: %q: %w: the size is %d bytes, but the received ranges are %v", got.Path, filemq.ErrContent, size, p.have)
 	}
 	sum := p.hash.digests(size)
 	if err := sum.read(ctx, p.file, size); err != nil {
@@ -200,11 +200,11 @@ func (p *partial) verify(ctx context.Context, is *filemq.Entry) (filemq.Entry, e
 	for _, e := range []*filemq.Entry{want, is} {
 		switch {
 		case e.Path != got.Path:
-			return got, fmt.Errorf("dirstore: %q: %w: it is called %q", got.Path, filemq.ErrContent, e.Path)
+			return got, fmt.Errorf("dirstore: %q: %w: expected the name %q", got.Path, filemq.ErrContent, e.Path)
 		case e.Size != filemq.Unknown && e.Size != got.Size:
-			return got, fmt.Errorf("dirstore: %q: %w: %d bytes, not %d", got.Path, filemq.ErrContent, got.Size, e.Size)
+			return got, fmt.Errorf("dirstore: %q: %w: %d bytes, expected %d", got.Path, filemq.ErrContent, got.Size, e.Size)
 		case !e.SHA256.IsZero() && e.SHA256 != got.SHA256:
-			return got, fmt.Errorf("dirstore: %q: %w: SHA-256 %s, not %s", got.Path, filemq.ErrContent, got.SHA256, e.SHA256)
+			return got, fmt.Errorf("dirstore: %q: %w: SHA-256 %s, expected %s", got.Path, filemq.ErrContent, got.SHA256, e.SHA256)
 		}
 	}
 	return got, nil

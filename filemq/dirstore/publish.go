@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// publishQuiet publishes the files that have not changed for long enough: deletions, then
-// small files, then large ones. It returns when to call it again, at the latest by.
+// publishQuiet publishes the files that have been unchanged for long enough: first deletions, then
+// small files, then large ones. It returns when to call it again, which is no later than by.
 func (l *scanner) publishQuiet(ctx context.Context, by time.Time) time.Time {
 	type ripe struct {
 		name string
@@ -55,8 +55,8 @@ func (at fileState) rank() int64 {
 	return at.stamp.size
 }
 
-// awaitOldSpellings holds a file back while the deletion of a name is pending that differs from
-// its own only in case. To some receivers, the two are one name.
+// awaitOldSpellings delays a file while the deletion of a name that differs only in case is
+// pending, because some receivers treat the two names as equal.
 func (l *scanner) awaitOldSpellings() {
 	leaving := map[string]time.Time{}
 	for name, w := range l.pending {
@@ -75,8 +75,8 @@ func (l *scanner) awaitOldSpellings() {
 	}
 }
 
-// waiting reports whether a file will soon be published as it is now. It warns of those
-// that keep changing.
+// waiting reports whether any file is about to be published in its current state. It logs a warning
+// for files that keep changing.
 func (l *scanner) waiting(now time.Time) (soon bool) {
 	patience := maxUnquiet
 	if l.s.cfg.Snapshot > 0 { // such a file is published anyway
@@ -89,19 +89,19 @@ func (l *scanner) waiting(now time.Time) (soon bool) {
 		case w.at == missing || !w.due.After(now) || now.Sub(w.since) < patience:
 			soon = true
 		case l.s.cfg.Snapshot == 0:
-			l.logTrouble(name, "file is not published until it stays the same for a while", errKeepsChanging)
+			l.logTrouble(name, "file will not be published until it stops changing", errKeepsChanging)
 		}
 	}
 	return soon
 }
 
-// snapshotDue reports whether to publish the present content of a file that keeps
+// snapshotDue reports whether to publish the current content of a file that keeps
 // changing.
 func (l *scanner) snapshotDue(w pendingFile, now time.Time) bool {
 	return l.s.cfg.Snapshot > 0 && w.at != missing && now.Sub(w.since) >= l.s.cfg.Snapshot
 }
 
-// isOldSpelling reports whether a pending name only leads to a file that has another name.
+// isOldSpelling reports whether a pending name merely resolves to a file with a different spelling.
 func (l *scanner) isOldSpelling(name string, w pendingFile) bool {
 	if w.at == missing {
 		return !l.spellings.exact(name) // names may be equal in other ways than by case
@@ -109,7 +109,7 @@ func (l *scanner) isOldSpelling(name string, w pendingFile) bool {
 	return l.spellings.differs(name)
 }
 
-// publishOne publishes the present content of a name, if it is still that of w.
+// publishOne publishes the current content of a name, if its state still matches w.
 func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 	at, ok := l.stat(name)
 	if at != missing && at.link == "" && l.isOldSpelling(name, w) {
@@ -131,18 +131,18 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 		delete(l.pending, name)
 	case (r == nil || r.entry.Deleted) && l.s.index.count() >= l.s.cfg.Files:
 		delete(l.pending, name)
-		l.logTrouble(name, "file is not published", fmt.Errorf("%w: %d files", filemq.ErrFull, l.s.cfg.Files))
+		l.logTrouble(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files is reached", filemq.ErrFull, l.s.cfg.Files))
 	default:
 		l.read(ctx, name, at, r)
 	}
 }
 
 var (
-	errFileChanged   = errors.New("dirstore: file changed while it was read")
+	errFileChanged   = errors.New("dirstore: file changed while it was being read")
 	errKeepsChanging = errors.New("it keeps changing")
 )
 
-// readSnapshot publishes the present content of a file that keeps changing.
+// readSnapshot publishes the current content of a file that keeps changing.
 func (l *scanner) readSnapshot(ctx context.Context, name string, at fileState, r *record) {
 	begin := time.Now()
 	next := &record{entry: filemq.Entry{Path: name}, at: at, growing: true}
@@ -183,8 +183,8 @@ func (l *scanner) read(ctx context.Context, name string, at fileState, r *record
 	}
 }
 
-// digestPublicly is like digest, and tells Config.Reading of a large file that is new. r is
-// what was published.
+// digestPublicly is like digest, but calls Config.Reading for a new large file. r is the previously
+// published record.
 func (l *scanner) digestPublicly(ctx context.Context, next, r *record) error {
 	if l.s.cfg.Reading == nil || next.at.stamp.size < ReadingFrom || r != nil && r.at == next.at {
 		return l.digest(ctx, next, nil)
@@ -214,7 +214,7 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 	if err != nil {
 		return err
 	}
-	defer file.Close() // it was only read
+	defer file.Close() // opened read-only
 	if r.growing {
 		r.at.stamp, r.entry.ModTime = st, time.Unix(0, st.mtime)
 	}

@@ -10,11 +10,10 @@ import (
 	"slices"
 )
 
-// Link publishes the file at path under a name, until Unlink or Close. The file may be
-// outside the folder and of Config.Links, and is not copied. Its changes are
-// published: see Config.Scan. Symbolic links are followed. A file of that
-// name in the folder hides it. The error matches engine.ErrName or fs.ErrNotExist, or
-// says why the file can't be read.
+// Link publishes the file at path under name, until Unlink or Close. The file is not copied, and
+// may be outside the directory and Config.Links. Later changes are published too: see Config.Scan.
+// Symbolic links are followed. A file with the same name in the directory takes precedence. The
+// error matches engine.ErrName or fs.ErrNotExist, or explains why the file cannot be read.
 func (s *Store) Link(name, path string) error {
 	if err := s.rules.check(name); err != nil {
 		return err
@@ -40,8 +39,8 @@ func (s *Store) Link(name, path string) error {
 	return nil
 }
 
-// Unlink stops publishing a file of Link. The file itself stays. It reports whether there
-// was such a link.
+// Unlink stops publishing a file added by Link, without deleting it. It reports whether the link
+// existed.
 func (s *Store) Unlink(name string) bool {
 	s.mu.Lock()
 	_, ok := s.direct[name]
@@ -76,7 +75,7 @@ func (s *Store) linkOf(name string) string {
 	return s.direct[name]
 }
 
-// elsewhere returns the names of files that are not in the folder.
+// elsewhere returns the names of files that are not in the directory.
 func (s *Store) elsewhere() []string {
 	s.mu.Lock()
 	names := slices.Collect(maps.Keys(s.direct))

@@ -15,9 +15,9 @@ import (
 
 // followRename implements hooks.Store.FollowRename. before may be nil.
 //
-// Two names that differ in case may also be two files of a sender, of which one must not replace
-// the other. So it counts as a rename only if the old name has the same content, or was deleted.
-// Otherwise, the conflict stays.
+// Two names that differ in case may also be two distinct files at the sender, and then one must not
+// replace the other. The change is therefore treated as a rename only if the old name has the same
+// content or was deleted. Otherwise, it remains a conflict.
 func (s *Store) followRename(want filemq.Entry, before func(hooks.Rename) error) error {
 	if s.rules.check(want.Path) != nil || s.cfg.ReadOnly {
 		return nil // Create reports that
@@ -47,7 +47,7 @@ func (s *Store) followRename(want filemq.Entry, before func(hooks.Rename) error)
 	return nil
 }
 
-// wasRenamed reports whether want is what the store has or had under the name old.
+// wasRenamed reports whether want matches what the store has, or had, under the name old.
 func (s *Store) wasRenamed(old string, want *filemq.Entry) bool {
 	r := s.index.get(old)
 	if r == nil {
@@ -56,7 +56,7 @@ func (s *Store) wasRenamed(old string, want *filemq.Entry) bool {
 	return r.entry.Deleted || !want.SHA256.IsZero() && r.entry.SHA256 == want.SHA256
 }
 
-// respell gives a file or a folder a name that differs only in case, and updates the index. The
+// respell gives a file or a directory a name that differs only in case, and updates the index. The
 // caller must hold names.
 func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error) error {
 	rename := hooks.Rename{Cause: cause, Files: map[string]string{}}
@@ -85,20 +85,21 @@ func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error)
 	return s.files.sync(path.Dir(to))
 }
 
-// nameCacheTime bounds how long a system believes in a spelling of a folder that was renamed by
-// another one. With drivers in FUSE, that takes a second.
+// nameCacheTime is the maximum time for which the system may cache the old spelling of a renamed
+// directory. FUSE drivers cache it for a second.
 const nameCacheTime = 2 * time.Second
 
-// changeCase renames a file or a folder to a name that the file system takes for the same.
+// changeCase renames a file or directory to a name that the file system treats as equal.
 func (f folder) changeCase(from, to string) error {
 	err := f.root.Rename(filepath.FromSlash(from), filepath.FromSlash(to))
 	if done, _ := f.listed(to); err == nil && done {
 		return nil
 	}
-	// Some systems refuse such a rename, or do nothing. A crash leaves the detour in plain sight.
+	// Some systems reject or ignore such a rename, so go through a temporary name. That name is not
+	// hidden, so the user can find the file after a crash.
 	detour := filepath.FromSlash(to + ".renaming")
 	if _, err := f.root.Lstat(detour); err == nil {
-		return fmt.Errorf("%q cannot be renamed: %q is in the way", from, detour)
+		return fmt.Errorf("cannot rename %q: %q already exists", from, detour)
 	}
 	if err := f.root.Rename(filepath.FromSlash(from), detour); err != nil {
 		return err

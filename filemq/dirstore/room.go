@@ -9,10 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 )
 
-// Room limits what others can deliver to a folder, in bytes. A zero field sets no limit.
+// Room limits the storage that received files may use, in bytes. A zero field means no limit.
 type Room struct {
 	File   int64 // size of one file
-	Folder int64 // size of all files of the folder, including incomplete ones
+	Folder int64 // size of all files of the directory, including incomplete ones
 	// Reserve is the free space that must remain on the disk. If negative, it is 5% of the disk, but
 	// at most 100 MiB. Open logs a warning if the disk has no free space beyond it.
 	Reserve int64
@@ -36,9 +36,9 @@ func (s *Store) applyReserve() {
 // the free space of the disk.
 const minSpaceCheck = 64 << 10
 
-// checkSpace returns an error if there is no room for a file of which the ranges have
-// have arrived. It drops incomplete files that nobody writes, if that makes the room. A file
-// of unknown size is checked while it arrives: see checkEnd. The caller must hold mu.
+// checkSpace returns an error if there is not enough space for a file, given the ranges in have
+// that are already present. It evicts idle partial files if that frees enough space. A file of
+// unknown size is checked during the download instead: see checkEnd. The caller must hold mu.
 func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	room, size := s.cfg.Room, max(want.Size, 0)
 	if err := s.checkEnd(size); err != nil {
@@ -52,7 +52,7 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 			}
 		}
 		if !s.makeRoom(want.Path, used+size-room.Folder, (*part).finalBytes) {
-			return fmt.Errorf("dirstore: %w: the folder has %d bytes of at most %d, and the file takes %d", filemq.ErrFull, used, room.Folder, size)
+			return fmt.Errorf("dirstore: %w: the directory uses %d of the %d bytes allowed, and the file needs %d", filemq.ErrFull, used, room.Folder, size)
 		}
 	}
 	if size <= minSpaceCheck && room.Reserve == 0 {
@@ -68,15 +68,16 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	if !s.makeRoom(want.Path, size-(free-room.Reserve), (*part).presentBytes) {
 		reserve := ""
 		if room.Reserve > 0 {
-			reserve = fmt.Sprintf(", of which %d must stay free as a reserve", room.Reserve)
+			reserve = fmt.Sprintf(", of which %d are reserved", room.Reserve)
 		}
-		return fmt.Errorf("dirstore: %w: the disk has %d bytes%s, and the file takes %d", filemq.ErrFull, free, reserve, size)
+		return fmt.Errorf("dirstore: %w: the disk has %d bytes free%s, and the file needs %d", filemq.ErrFull, free, reserve, size)
 	}
 	return nil
 }
 
-// makeRoom frees the bytes that a file lacks, and reports whether it could. It drops the oldest
-// other parts that nobody writes, and none if all of them would not be enough. The caller must hold mu.
+// makeRoom tries to free lacking bytes for a file, and reports whether it succeeded. It evicts the
+// oldest idle partial files, but none if evicting all of them would not be enough. The caller must
+// hold mu.
 func (s *Store) makeRoom(name string, lacking int64, bytesOf func(*part) int64) bool {
 	if lacking <= 0 {
 		return true
@@ -96,7 +97,7 @@ func (s *Store) makeRoom(name string, lacking int64, bytesOf func(*part) int64) 
 		return false
 	}
 	for _, p := range idle[:needed] {
-		s.log.Warn("part of a file dropped for another", "file", p.want.Path)
+		s.log.Warn("discarded a partial file to make room for another", "file", p.want.Path)
 		s.dropOrWarn(p.want.Path)
 	}
 	return true
@@ -111,10 +112,10 @@ func (p *part) presentBytes() (n int64) {
 	return n
 }
 
-// checkEnd returns an error if a file must not have bytes up to end.
+// checkEnd returns an error if a file of end bytes would exceed a limit.
 func (s *Store) checkEnd(end int64) error {
 	if most := s.cfg.Room.File; most > 0 && end > most {
-		return fmt.Errorf("dirstore: %w: the file has %d bytes or more, and at most %d are accepted", filemq.ErrFull, end, most)
+		return fmt.Errorf("dirstore: %w: the file is at least %d bytes, and the limit is %d", filemq.ErrFull, end, most)
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ func TestRoomBoundsDeliveries(t *testing.T) {
 	create := func(name string, size int64) (filemq.Partial, error) {
 		return s.Create(t.Context(), filemq.Entry{Path: name, Size: size})
 	}
-	if _, err := create("large", 101); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "at most 100") {
+	if _, err := create("large", 101); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "the limit is 100") {
 		t.Errorf("a large file: %v", err)
 	}
 	first, err := create("first", 100)
@@ -26,7 +26,7 @@ func TestRoomBoundsDeliveries(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer first.Close()
-	if _, err := create("second", 51); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "the folder has 100 bytes of at most 150") {
+	if _, err := create("second", 51); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "the directory uses 100 of the 150 bytes allowed") {
 		t.Errorf("too much in all: %v", err)
 	}
 	endless, err := create("endless", filemq.Unknown)
@@ -48,7 +48,7 @@ func TestRoomKeepsAReserve(t *testing.T) {
 	if _, ok := diskfree.Bytes(s.files.root); !ok {
 		t.Skip("the system does not say how much is free")
 	}
-	if _, err := s.Create(t.Context(), filemq.Entry{Path: "small", Size: 1}); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "must stay free as a reserve") {
+	if _, err := s.Create(t.Context(), filemq.Entry{Path: "small", Size: 1}); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "are reserved") {
 		t.Errorf("%v", err)
 	}
 }

@@ -9,22 +9,22 @@ import (
 	"time"
 )
 
-// watchedScanFactor is how many times less often a folder is scanned if the system
+// watchedScanFactor is how many times less often a directory is scanned if the system
 // reports its changes.
 const watchedScanFactor = 30
 
-// scanPauseFactor times the duration of a scan is the least time to the next one.
+// scanPauseFactor is the minimum pause between scans, as a multiple of the duration of a scan.
 const scanPauseFactor = 10
 
-// restPauseFactor times the duration of a scan is the time to the next one if the system reports
-// changes, so that a large folder costs little at rest. maxRestFactor times the usual time
-// bounds that.
+// restPauseFactor is the pause between scans with change notifications, as a multiple of the
+// duration of a scan, so that a large idle directory costs little CPU time. maxRestFactor limits
+// that pause, as a multiple of the normal interval.
 const (
 	restPauseFactor = 1000
 	maxRestFactor   = 20
 )
 
-// scan checks the whole folder, and returns when to do so again.
+// scan checks the whole directory, and returns when to do so again.
 func (l *scanner) scan(ctx context.Context) time.Time {
 	begin := time.Now()
 	if l.s.files.root == nil {
@@ -44,7 +44,8 @@ func (l *scanner) scan(ctx context.Context) time.Time {
 	if ctx.Err() != nil {
 		return begin
 	}
-	// A scan does not see the files of Link. A journal may have some that are no longer set.
+	// A scan does not see files added by Link, and the journal may contain some that are no longer
+	// linked.
 	mayBeStale := l.scans == 1 || len(l.s.links) > 0
 	for _, name := range l.s.index.notSeenSince(l.scans, mayBeStale) {
 		if !within(name, blind) {
@@ -57,22 +58,22 @@ func (l *scanner) scan(ctx context.Context) time.Time {
 	return time.Now().Add(l.pauseAfter(time.Since(begin)))
 }
 
-// pauseAfter returns the time to the next scan, after one that took a given time.
+// pauseAfter returns the pause before the next scan, given the duration of the last one.
 func (l *scanner) pauseAfter(took time.Duration) time.Duration {
 	pause := max(l.s.cfg.Scan, scanPauseFactor*took)
 	if l.watch == nil {
 		return pause
 	}
 	if err := l.watch.complete(); err != nil {
-		l.logTrouble(".", "folder is not watched as a whole, but scanned", err)
+		l.logTrouble(".", "cannot watch the whole directory, so it is scanned periodically", err)
 		return pause
 	}
 	usual := watchedScanFactor * l.s.cfg.Scan
 	return max(pause, usual, min(restPauseFactor*took, maxRestFactor*usual))
 }
 
-// walk calls visit for every file in a folder and below that may be published, and
-// watches all folders there. It returns the folders that could not be read completely.
+// walk calls visit for every file in a directory and below that may be published, and
+// watches all directories there. It returns the directories that could not be read completely.
 func (l *scanner) walk(ctx context.Context, folder string, visit func(name string, at fileState)) (blind map[string]bool) {
 	blind = map[string]bool{}
 	todo := []string{folder}
@@ -92,21 +93,21 @@ func (l *scanner) walk(ctx context.Context, folder string, visit func(name strin
 			case e.Name() == ownFolder || !l.s.cfg.AllNames && hidden(e.Name()) || ctx.Err() != nil:
 			case e.IsDir():
 				if err := l.s.rules.check(name); err != nil {
-					l.logTrouble(name, "folder cannot be published", err)
+					l.logTrouble(name, "directory cannot be published", err)
 					return
 				}
 				todo = append(todo, name)
 			case e.Type().IsRegular():
 				l.entry(name, e, visit)
 			case l.s.cfg.Snapshot > 0:
-				l.logTrouble(name, "left out", errNotRegular)
+				l.logTrouble(name, "file skipped", errNotRegular)
 			}
 		})
 		if err != nil {
 			blind[dir] = true
 		}
 		if wasRemoved := dir != "." && errors.Is(err, fs.ErrNotExist); err != nil && !wasRemoved {
-			l.logTrouble(dir, "folder cannot be read", err)
+			l.logTrouble(dir, "directory cannot be read", err)
 		}
 		if l.watch != nil {
 			l.watch.setCost(dir, n)
@@ -115,7 +116,7 @@ func (l *scanner) walk(ctx context.Context, folder string, visit func(name strin
 	return blind
 }
 
-// entry visits one file of a folder.
+// entry visits one file of a directory.
 func (l *scanner) entry(name string, e fs.DirEntry, visit func(name string, at fileState)) {
 	file, isLink := l.s.rules.published(name)
 	if err := l.s.rules.check(file); err != nil {

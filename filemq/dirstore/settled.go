@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// Settle waits until the present content of all known files, including those of Link, is
-// published. It does not wait for a file that keeps changing for more than 10 s, or with
-// Config.Snapshot by default 2 s. The error is ctx.Err(), or matches fs.ErrClosed.
+// Settle waits until the current content of all known files is published, including those added by
+// Link. It stops waiting for a file that keeps changing after 10 s or, with Config.Snapshot, after
+// 2 s by default. The error is ctx.Err(), or matches fs.ErrClosed.
 func (s *Store) Settle(ctx context.Context) error {
 	for {
 		s.mu.Lock()

@@ -9,26 +9,26 @@ import (
 )
 
 const (
-	// sharedFrom is the size, in bytes, from which a file may be digested by a sharedRead:
-	// a smaller one is read before it could help.
+	// sharedFrom is the minimum size, in bytes, of a file that uses a sharedRead. A smaller file is
+	// hashed before sharing could help.
 	sharedFrom = 128 << 20
-	// sharedPeriod is how long a sharedRead waits for sharedBytes to be sent. A slower
-	// network leaves enough processor time to read the file twice, and other receivers wait
-	// for the digest.
+	// sharedPeriod is how long a sharedRead waits for sharedBytes to be sent. A slower network
+	// leaves enough CPU time to read the file twice, and other receivers are waiting for the
+	// digest.
 	sharedPeriod = 50 * time.Millisecond
 	sharedBytes  = 8 << 20
 )
 
-// fewProcessors says that a sender and a receiver on this computer hold each other up while both
-// digest a file. Then it is faster to do one thing after another with the same data than to
-// divide the work between goroutines.
+// fewProcessors is true if a sender and a receiver on this host would compete for the CPU while
+// both hash a file. Processing the same data sequentially is then faster than splitting the work
+// between goroutines.
 var fewProcessors = runtime.GOMAXPROCS(0) <= 2
 
-// sharedRead lets a file be read only once, for its digest and for a receiver. While the file is
-// sent fast and in order, the goroutine that sends it also digests it.
+// sharedRead lets one pass over a file serve both the hashing and an upload. As long as the file is
+// sent quickly and in order, the sending goroutine also hashes it.
 type sharedRead struct {
 	size int64
-	full chan struct{} // closed when everything is digested
+	full chan struct{} // closed when everything is hashed
 
 	mu  sync.Mutex
 	sum *digester // guarded by mu; nil before and after read
@@ -38,10 +38,10 @@ func newSharedRead(size int64) *sharedRead {
 	return &sharedRead{size: size, full: make(chan struct{})}
 }
 
-// sent digests b if it continues what is digested.
+// sent hashes b if it directly follows the hashed bytes.
 func (s *sharedRead) sent(b []byte, off int64) {
 	if !s.mu.TryLock() {
-		return // read or another receiver is digesting
+		return // read or another receiver is hashing
 	}
 	defer s.mu.Unlock()
 	if s.sum == nil || off != s.sum.size || len(b) == 0 {

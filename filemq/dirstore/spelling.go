@@ -7,17 +7,17 @@ import (
 	"unicode"
 )
 
-// spellings tells how folders list their names, which a file system that ignores case also finds
-// by other spellings. It reads each folder once, until forget.
+// spellings looks up the exact spelling of names on a case-insensitive file system. It caches each
+// directory listing until forget is called.
 type spellings struct {
 	files  folder
-	listed map[string]map[string]bool // the names in each folder; nil if it can't be read
+	listed map[string]map[string]bool // the names in each directory; nil if it cannot be read
 }
 
 // forget drops what was read.
 func (s *spellings) forget() { s.listed = nil }
 
-// in returns the names in a folder, or nil if it can't be read.
+// in returns the names in a directory, or nil if it cannot be read.
 func (s *spellings) in(dir string) map[string]bool {
 	names, known := s.listed[dir]
 	if known || s.files.root == nil {
@@ -34,7 +34,7 @@ func (s *spellings) in(dir string) map[string]bool {
 	return names
 }
 
-// exact reports whether all segments of a name are listed with this spelling. A folder that can't
+// exact reports whether all segments of a name are listed with this spelling. A directory that cannot
 // be read counts as listing them.
 func (s *spellings) exact(name string) bool {
 	dir := "."
@@ -47,11 +47,11 @@ func (s *spellings) exact(name string) bool {
 	return true
 }
 
-// differs reports whether a name leads to something whose name has another case. It reads no
-// folder if the file system minds case.
+// differs reports whether a name resolves to an entry that is spelled in a different case. It reads
+// no directory on a case-sensitive file system.
 func (s *spellings) differs(name string) bool { return s.files.ignoresCase(name) && !s.exact(name) }
 
-// actual returns a name with the case that the folders list. Missing segments stay as they are.
+// actual returns a name with the case that the directories list. Missing segments stay as they are.
 func (s *spellings) actual(name string) string {
 	found := "."
 	for segment := range strings.SplitSeq(name, "/") {
@@ -60,7 +60,8 @@ func (s *spellings) actual(name string) string {
 	return found
 }
 
-// spelledIn returns the one of names that is segment in any case, or otherwise segment.
+// spelledIn returns the element of names that equals segment ignoring case, or segment if there is
+// none.
 func spelledIn(names map[string]bool, segment string) string {
 	if names[segment] {
 		return segment

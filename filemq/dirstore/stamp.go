@@ -5,10 +5,9 @@ import (
 	"time"
 )
 
-// stamp tells two contents of a file apart without reading them. A write changes mtime
-// and ctime; cp -p and tar restore mtime, but not ctime; a rename over the file changes
-// the inode. If the system has no ctime or inode, they are 0: an edit that keeps size and
-// mtime then goes unnoticed.
+// stamp detects changes to a file without reading it. A write changes mtime and ctime; cp -p and
+// tar restore mtime, but not ctime; a rename over the file changes the inode. On systems without
+// ctime or inodes, these fields are 0, and an edit that preserves size and mtime is not detected.
 type stamp struct {
 	size  int64
 	mtime int64 // Unix time, in nanoseconds
@@ -29,18 +28,18 @@ func (s stamp) lastChange() time.Time { return time.Unix(0, max(s.mtime, s.ctime
 // ignores ctime, which also changes with the name.
 func (s stamp) sameContent(t stamp) bool { return s.size == t.size && s.mtime == t.mtime }
 
-// continues reports whether a file may have all bytes that it had at t, and more.
+// continues reports whether the file may have only been appended to since t.
 func (s stamp) continues(t stamp) bool { return s.inode == t.inode && s.size >= t.size }
 
-// Two writes within this time may leave the same times.
+// Timestamp granularity: two writes within this time may produce the same timestamps.
 const (
 	fineGrain   = 20 * time.Millisecond // a tick of the kernel is at most 10 ms
 	coarseGrain = 2 * time.Second       // on FAT
 )
 
-// isFinal reports whether a digest computed at now is valid while the stamp stays the
-// same, because no later write can leave the same times. A time in whole seconds counts
-// as that of a coarse clock.
+// isFinal reports whether a digest computed at now stays valid as long as the stamp is unchanged,
+// because any later write would change the timestamps. A timestamp in whole seconds is assumed to
+// come from a coarse clock.
 func (s stamp) isFinal(now time.Time) bool { return !now.Before(s.finalAt()) }
 
 // finalAt returns when a digest becomes final.

@@ -4,6 +4,6 @@ package dirstore
 
 import "io/fs"
 
-// changed returns zeros. On Windows, users can set all times of a file, and a folder does
-// not list inodes.
+// changed returns zeros. On Windows, users can set all timestamps of a file, and directory listings
+// do not include inodes.
 func changed(fs.FileInfo) (ctime int64, inode uint64) { return 0, 0 }

@@ -18,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// Store is a folder as a filemq.Store. Its methods are safe for concurrent use.
+// Store implements filemq.Store for a directory. It is safe for concurrent use.
 type Store struct {
 	storeHooks
 
@@ -27,7 +27,7 @@ type Store struct {
 	log         *slog.Logger
 	files       folder
 	partDir     folder          // partFolder, kept open to avoid looking up its path
-	memory      *memstore.Store // has the delivered files if there is no folder; otherwise nil
+	memory      *memstore.Store // stores received files if there is no directory; otherwise nil
 	links       links
 	lock        *os.File // nil if read-only
 	index       *index
@@ -37,13 +37,13 @@ type Store struct {
 	closed  <-chan struct{}
 	stop    context.CancelFunc
 	scanner *scanner
-	reading atomic.Pointer[readingFile] // the large file that is being read for its digest
+	reading atomic.Pointer[readingFile] // the large file that is being hashed
 	done    chan struct{}               // closed when the scanner has ended
 
-	// names is locked while this store changes names in the folder, until the index has
+	// names is locked while this store changes names in the directory, until the index has
 	// the change.
 	names     sync.Mutex
-	caseExact map[string]bool // guarded by names; folders that exist with exactly this spelling
+	caseExact map[string]bool // guarded by names; directories that exist with exactly this spelling
 
 	mu        sync.Mutex
 	parts     map[string]*part  // guarded by mu; by path
@@ -59,7 +59,7 @@ var _ filemq.Store = (*Store)(nil)
 
 var (
 	errClosed   = fmt.Errorf("dirstore: store is closed: %w", fs.ErrClosed)
-	errReadOnly = fmt.Errorf("dirstore: store was opened to be read only: %w", fs.ErrPermission)
+	errReadOnly = fmt.Errorf("dirstore: store is read-only: %w", fs.ErrPermission)
 )
 
 // errInUse matches filemq.ErrBusy, whose text is about a file.
@@ -67,13 +67,15 @@ var errInUse error = inUse{}
 
 type inUse struct{}
 
-func (inUse) Error() string        { return "it is in use: another program delivers to it or publishes it" }
+func (inUse) Error() string {
+	return "it is in use: another program is receiving into it or publishing it"
+}
 func (inUse) Is(target error) bool { return target == filemq.ErrBusy }
 
-// Open opens a folder as a Store and starts to scan it. Unless cfg.ReadOnly is set, it
-// writes incomplete files and a journal of digests and deletions to the folder .filemq in
-// it. The error matches filemq.ErrBusy if another Store has the folder open, in this
-// process or another. Close ends the Store.
+// Open opens a directory as a Store, and starts scanning it. Unless cfg.ReadOnly is set, the Store
+// writes partial files and a journal of digests and deletions to the subdirectory .filemq. The
+// error matches filemq.ErrBusy if another Store, in any process, has the directory open. The caller
+// must call Close.
 func Open(cfg Config) (*Store, error) {
 	cfg = cfg.withDefaults()
 	if cfg.AllNames && len(cfg.Links) > 0 {
@@ -97,7 +99,7 @@ func Open(cfg Config) (*Store, error) {
 	}
 	if err := s.load(); err != nil {
 		stop()
-		return nil, fmt.Errorf("dirstore: folder %s: %w", dir, errors.Join(err, s.release()))
+		return nil, fmt.Errorf("dirstore: directory %s: %w", dir, errors.Join(err, s.release()))
 	}
 	s.scanner = newScanner(s)
 	go func() {
@@ -129,10 +131,10 @@ func (s *Store) load() error {
 	for _, dir := range []string{ownFolder, partFolder} {
 		err := s.files.root.Mkdir(filepath.FromSlash(dir), 0o700)
 		if err != nil && !errors.Is(err, fs.ErrExist) {
-			return fmt.Errorf("it cannot be written to (open it read-only to publish alone): %w", err)
+			return fmt.Errorf("it is not writable (open it read-only if you only publish): %w", err)
 		}
 		if !s.files.isFolder(dir) {
-			return fmt.Errorf("%s is in the way: %w", dir, fs.ErrExist)
+			return fmt.Errorf("%s exists and is not a directory: %w", dir, fs.ErrExist)
 		}
 		if err == nil {
 			_ = s.files.sync(path.Dir(dir)) // a failing disk is reported by the first delivery
@@ -172,8 +174,8 @@ func (s *Store) release() error {
 	return err
 }
 
-// Close closes the store, and every open Partial. Waiting and later calls return an error
-// that matches fs.ErrClosed.
+// Close closes the store and every open Partial. Blocked and later calls return an error that
+// matches fs.ErrClosed.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	select {
@@ -196,18 +198,18 @@ func (s *Store) Close() error {
 	for _, p := range open {
 		err = errors.Join(err, p.Close())
 	}
-	s.names.Lock() // waits for a file that is getting its name
+	s.names.Lock() // waits for a rename in progress
 	defer s.names.Unlock()
 	return errors.Join(err, s.release())
 }
 
-// ErrMoved means that Config.Dir no longer names the folder that the Store has open.
-var ErrMoved = errors.New("dirstore: folder was moved or replaced")
+// ErrMoved means that Config.Dir no longer refers to the directory that the Store has open.
+var ErrMoved = errors.New("dirstore: directory was moved or replaced")
 
-// Moved returns nil while Config.Dir names the folder that the Store has open. Otherwise,
-// it returns an error that matches ErrMoved: the folder was renamed or replaced, or a
-// disk was mounted there. The Store keeps publishing the folder that it has open, and
-// delivers nothing to it. To use the new one, close it and call Open.
+// Moved returns nil as long as Config.Dir refers to the directory that the Store has open. It
+// returns an error that matches ErrMoved if the directory was renamed or replaced, or a disk was
+// mounted over it. The Store then keeps publishing the original directory, but receives no more
+// files. To use the new directory, close the Store and call Open again.
 func (s *Store) Moved() error {
 	if s.files.root == nil {
 		return nil
@@ -221,7 +223,7 @@ func (s *Store) Moved() error {
 	case err != nil:
 		return fmt.Errorf("%w: %w", ErrMoved, err)
 	case !os.SameFile(have, now):
-		return fmt.Errorf("%w: %s is another one now", ErrMoved, s.cfg.Dir)
+		return fmt.Errorf("%w: %s is now a different directory", ErrMoved, s.cfg.Dir)
 	}
 	return nil
 }
@@ -236,8 +238,8 @@ func (s *Store) checkOpen() error {
 	}
 }
 
-// Snapshot implements filemq.Source. It waits for the first scan. Files that have changed
-// since an earlier Store may follow as changes.
+// Snapshot implements filemq.Source. It waits for the first scan. Files that changed while no Store
+// was open may be reported later, by Changes.
 func (s *Store) Snapshot(ctx context.Context) (filemq.State, error) {
 	if err := s.wait(ctx); err != nil {
 		return filemq.State{}, err
@@ -268,7 +270,7 @@ func (s *Store) wait(ctx context.Context) error {
 	}
 }
 
-// Delete implements filemq.Store. For a file behind a link, it removes the link.
+// Delete implements filemq.Store. For a linked file, it removes only the link.
 func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	if err := s.rules.check(name); err != nil {
 		return err
@@ -300,7 +302,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 		return wrap(name, err)
 	}
 	if err := s.files.root.Remove(filepath.FromSlash(file)); err != nil && !errors.Is(err, fs.ErrNotExist) && !s.files.pathBlocked(name) {
-		return fmt.Errorf("dirstore: %q not deleted: %w", name, err)
+		return fmt.Errorf("dirstore: cannot delete %q: %w", name, err)
 	}
 	s.index.put(&record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}})
 	for _, dir := range s.files.prune(name) {
@@ -310,15 +312,15 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 	return s.settleDeletion(name)
 }
 
-// settleDeletion flushes the folder that lost a file, or the one above removed folders,
-// so that the deletion survives a crash.
+// settleDeletion flushes the nearest remaining parent directory of a deleted file, so that the
+// deletion survives a crash.
 func (s *Store) settleDeletion(name string) error {
 	for dir := path.Dir(name); ; dir = path.Dir(dir) {
 		if dir != "." && !s.files.isFolder(dir) {
 			continue
 		}
 		if err := s.files.sync(dir); err != nil {
-			return fmt.Errorf("dirstore: %q is deleted, but may be back after a crash: %w", name, err)
+			return fmt.Errorf("dirstore: %q was deleted, but may reappear after a crash: %w", name, err)
 		}
 		return nil
 	}

@@ -12,14 +12,14 @@ import (
 	"github.com/fsnotify/fsnotify"
 )
 
-// Limits of what the system has to watch. Above them, the folder is only scanned.
+// Limits on watches. Beyond them, the directory is only scanned.
 const (
-	maxFolders = 8192 // the limit of inotify for a user on small machines
-	maxKqueue  = 512  // files and folders, each of which kqueue holds open
+	maxFolders = 8192 // the per-user inotify limit on small machines
+	maxKqueue  = 512  // files and directories, each of which kqueue holds open
 	maxDirty   = 4096 // names; with more, a scan is cheaper
 )
 
-// watchesEachFile reports whether the system watches a folder by opening every file in it.
+// watchesEachFile reports whether the system watches a directory by opening every file in it.
 var watchesEachFile = strings.Contains("darwin ios freebsd netbsd openbsd dragonfly", runtime.GOOS)
 
 // maxCost returns the maximum cost of all watches together.
@@ -30,8 +30,8 @@ func maxCost() int {
 	return maxFolders
 }
 
-// watch collects the changes that the system reports below a folder. They are only hints
-// about what to check again. complete tells whether the system can report all changes.
+// watch collects change notifications for a directory tree. They are only hints about what to check
+// again. complete reports whether the whole tree is being watched.
 type watch struct {
 	dir   string // the path for the system
 	rules nameRules
@@ -41,25 +41,25 @@ type watch struct {
 
 	mu      sync.Mutex
 	changes changes        // guarded by mu
-	failed  error          // guarded by mu; why folders are not watched
-	folders map[string]int // guarded by mu; watched folders, with their cost
-	cost    int            // guarded by mu; sum of folders, up to maxCost()
+	failed  error          // guarded by mu; why directories are not watched
+	folders map[string]int // guarded by mu; watched directories, with their cost
+	cost    int            // guarded by mu; total cost of all watches, up to maxCost()
 }
 
 // changes are what a watch has collected.
 type changes struct {
-	names   map[string]bool // changed files and folders; true if the name was removed or renamed
-	folders map[string]bool // watched folders that were removed
+	names   map[string]bool // changed files and directories; true if the name was removed or renamed
+	folders map[string]bool // watched directories that were removed
 	all     bool            // there are too many names, so everything has to be scanned
-	// stale means that a folder was renamed, or may have been. The system keeps watching it and
-	// the folders in it, but under their old paths. So the watch has to be replaced.
+	// stale means that a directory was renamed, or may have been. The system keeps watching it and
+	// the directories in it, but under their old paths. So the watch has to be replaced.
 	stale bool
 }
 
 func noChanges() changes { return changes{names: map[string]bool{}, folders: map[string]bool{}} }
 
-// newWatch starts the goroutine that receives changes from the system. It fails if the
-// system has none, or allows no more.
+// newWatch starts the goroutine that receives change notifications. It fails if the system does not
+// support them, or its limit is reached.
 func newWatch(dir string, rules nameRules) (*watch, error) {
 	from, err := fsnotify.NewWatcher()
 	if err != nil {
@@ -131,9 +131,9 @@ func (w *watch) take(ev fsnotify.Event) {
 	w.wakeUp()
 }
 
-// forget removes a folder that was deleted or renamed from the watched ones, with those
-// in it, because the next folder of that name is another one. It reports whether the
-// folder was watched. The caller must hold mu.
+// forget removes a deleted or renamed directory and its subdirectories from the watched set,
+// because a later directory with that name needs a new watch. It reports whether the directory was
+// watched. The caller must hold mu.
 func (w *watch) forget(name string) bool {
 	if _, ok := w.folders[name]; !ok {
 		return false
@@ -171,8 +171,8 @@ func (w *watch) fetch() changes {
 	return c
 }
 
-// add watches one folder, "." or a name. The caller has to scan the folder afterwards:
-// changes are reported from here on.
+// add watches one directory, which may be ".". The caller must scan it afterwards, because only
+// later changes are reported.
 func (w *watch) add(name string) {
 	w.mu.Lock()
 	_, known := w.folders[name]
@@ -198,8 +198,8 @@ func (w *watch) add(name string) {
 	}
 }
 
-// setCost sets the number of entries of a watched folder. If each entry has a cost and
-// there are too many, the folder is no longer watched.
+// setCost sets the number of entries of a watched directory. If each entry has a cost and
+// there are too many, the directory is no longer watched.
 func (w *watch) setCost(name string, entries int) {
 	if !watchesEachFile {
 		return
@@ -221,10 +221,10 @@ func (w *watch) setCost(name string, entries int) {
 	}
 }
 
-var errTooMany = errors.New("too many folders to watch")
+var errTooMany = errors.New("too many directories to watch")
 
-// nameLimit adds the name of the setting to the error of a system that refuses to watch
-// more. Linux describes it as a full disk, or as too many open files.
+// nameLimit adds the name of the relevant setting to the error for an exhausted watch limit. Linux
+// misleadingly reports a full disk, or too many open files.
 func nameLimit(err error) error {
 	setting := ""
 	switch {
@@ -237,17 +237,17 @@ func nameLimit(err error) error {
 	if setting == "" {
 		return err
 	}
-	return fmt.Errorf("the system has no watches left: raise %s: %w", setting, err)
+	return fmt.Errorf("the system's limit on file watches is reached: raise %s: %w", setting, err)
 }
 
-// restart prepares for a scan that adds every folder again, in case that works now.
+// restart prepares for a scan that adds every directory again, in case that works now.
 func (w *watch) restart() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.failed = nil
 }
 
-// complete returns nil if every added folder is watched. Otherwise, it returns the
+// complete returns nil if every added directory is watched. Otherwise, it returns the
 // reason, and only a scan finds all changes.
 func (w *watch) complete() error {
 	w.mu.Lock()

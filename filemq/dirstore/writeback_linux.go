@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// startWriteback asks the system to write the changed pages of a file now, without waiting
-// for the disk. Linux would otherwise leave gigabytes to the final flush.
+// startWriteback starts writing a file's dirty pages to disk, without waiting. Linux would
+// otherwise leave gigabytes for the final flush.
 func startWriteback(file *os.File) {
 	if raw, err := file.SyscallConn(); err == nil {
 		// The final flush reports errors.

@@ -4,5 +4,5 @@ package dirstore
 
 import "os"
 
-// startWriteback leaves it to the system when the changed pages of a file are written.
+// startWriteback does nothing: the operating system decides when to write dirty pages.
 func startWriteback(*os.File) {}

@@ -25,14 +25,14 @@ type Client struct {
 	stats    ClientStats
 }
 
-// ClientStats has counters since the start, and the present state.
+// ClientStats contains a client's cumulative counters and current state.
 type ClientStats struct {
 	Connected bool // the server has answered OHAI
 
 	Delivered uint64 // files
 	Deleted   uint64
 	Bytes     uint64 // bytes of content that have arrived
-	Resumed   uint64 // bytes that were not sent again because a file was continued
+	Resumed   uint64 // bytes that were not sent again because a transfer was resumed
 	Failed    uint64 // files
 	Ignored   uint64 // CHEEZBURGERs of files outside the subscriptions
 	Malformed uint64 // dropped frames
@@ -54,7 +54,7 @@ func (c *Client) Start(now mono.Time, fx *Effects) {
 	c.tick(now, false, fx)
 }
 
-// Next returns when the engine needs a Tick, unless another input comes before.
+// Next returns the time at which the engine needs a Tick, unless another input arrives first.
 func (c *Client) Next() mono.Time { return c.next }
 
 // Stats returns the counters.
@@ -97,9 +97,9 @@ func (c *Client) Step(now mono.Time, in Input, fx *Effects) {
 	}
 }
 
-// Subscribe requests all files below a virtual path, and their changes. sub is the number
-// of the subscription, from 0 up without gaps. The error matches ErrName, or ErrOverlap
-// if a file could be below two paths.
+// Subscribe requests all files under a virtual path, and their later changes. sub is the
+// subscription number, which must count up from 0 without gaps. The error matches ErrName, or
+// ErrOverlap if a file could belong to two subscriptions.
 func (c *Client) Subscribe(now mono.Time, sub int, path string, fx *Effects) error {
 	if err := CheckPath(path); err != nil {
 		return err
@@ -117,7 +117,7 @@ func (c *Client) Subscribe(now mono.Time, sub int, path string, fx *Effects) err
 	return nil
 }
 
-// Stop says goodbye. The inbox keeps incomplete files for the next time.
+// Stop disconnects gracefully. The inbox keeps partial files, so that they can be resumed.
 func (c *Client) Stop(fx *Effects) {
 	if c.stopped {
 		return
@@ -135,7 +135,7 @@ func (c *Client) Stop(fx *Effects) {
 // wake makes sure that tick runs at t or earlier.
 func (c *Client) wake(t mono.Time) { c.next = c.next.Min(t) }
 
-// tick does what is due, and sets the time of the next tick.
+// tick handles the expired deadlines, and schedules the next tick.
 func (c *Client) tick(now mono.Time, busy bool, fx *Effects) {
 	c.next = mono.Never
 	c.tickServer(now, busy, fx)

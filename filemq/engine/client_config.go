@@ -6,38 +6,36 @@ import (
 	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
-// ClientConfig is the configuration of a client. NewClient reads it once.
+// ClientConfig configures a Client. It is read only once, by [NewClient].
 type ClientConfig struct {
-	// Interval is how long the client sends nothing before it checks that the server
-	// answers. If the server is silent for four intervals, the client reconnects. If
-	// zero, it is DefaultInterval.
+	// Interval is how long the client stays idle before it sends a heartbeat. If the server is
+	// silent for four intervals, the client reconnects. The default is DefaultInterval.
 	Interval time.Duration
-	// Links accepts files whose names end in ".ln". A C server follows such files as
-	// links if it publishes the folder.
+	// Links accepts files whose names end in ".ln". A C server that publishes the inbox would
+	// follow such files as links.
 	Links bool
 	// Zstd lets the server compress chunks. The driver then has to call Unpack.
 	Zstd bool
-	// Name is the name that the client tells the server, up to MaxClientName bytes. It
-	// may be empty.
+	// Name is the optional name that the client reports to the server, up to MaxClientName bytes.
 	Name   string
 	Limits ClientLimits
 	Seed   uint64 // seed of the random number generator
 }
 
-// MaxClientName is how much of a client's name a server keeps, in bytes.
+// MaxClientName is the length, in bytes, to which a server truncates a client's name.
 const MaxClientName = 255
 
 // DefaultInterval is well below the timeout of servers.
 const DefaultInterval = 5 * time.Second
 
-// ClientLimits limits what a client accepts and sends. Zero means the default.
+// ClientLimits limits what a client accepts and sends. A zero field selects the default.
 type ClientLimits struct {
 	CacheBytes int   // size of the names and digests in one ICANHAZ, in bytes; files beyond it are sent again
-	File       int64 // the largest file, in bytes
-	// Window is how many bytes of content a server may at first have sent that the inbox
-	// has not stored. They are sent again if the client is killed. It grows with the
-	// bytes that have arrived: to a fiftieth of them up to 1 MiB, then to a hundredth up
-	// to 8 MiB, and to 16 MiB if answers take longer than 2 ms. C servers ignore it.
+	File       int64 // maximum file size, in bytes
+	// Window is the initial flow control window: the number of content bytes that the server may
+	// send ahead of what the inbox has stored. These bytes are sent again if the client is killed.
+	// The window grows with the bytes received: to 2% of them up to 1 MiB, and then to 1% up to 8
+	// MiB. It grows to 16 MiB if responses take longer than 2 ms. C servers ignore it.
 	Window int
 }
 
@@ -61,22 +59,21 @@ const (
 	// reconnects.
 	silentIntervals = 4
 
-	// A failed dial is repeated after dialBackoff, which doubles up to dialBackoffMax.
-	// refusedBackoff follows a refusal by the server.
+	// A failed dial is retried with exponential backoff from dialBackoff to dialBackoffMax.
+	// refusedBackoff applies after the server has refused the client.
 	dialBackoff    = 100 * time.Millisecond
 	dialBackoffMax = 5 * time.Second
 	refusedBackoff = 30 * time.Second
 
-	// A file that failed is requested again after resubscribeBackoff, which doubles up to
-	// its maximum. Each time, the whole file is sent again. After a time without
-	// failures, the backoff is short again.
+	// A failed file is requested again with exponential backoff, starting at resubscribeBackoff.
+	// Each retry sends the whole file. The backoff is reset after a period without failures.
 	resubscribeBackoff    = 2 * time.Second
 	resubscribeBackoffMax = 15 * time.Minute
 	resubscribeReset      = 1 * time.Hour
 
-	// firstCredit is the credit that a client grants at once. If a C server has less
-	// credit than its next chunk needs, it repeats its last message forever, so its
-	// credit must never run low. Servers of this library use X-CREDIT instead.
+	// firstCredit is the initial credit that a client grants. A C server with less credit than its
+	// next chunk needs repeats its last message forever, so its credit must never run low. Servers
+	// of this library use X-CREDIT instead.
 	firstCredit = 1 << 40
 	// moreCredit is granted again whenever that many bytes have arrived, for servers that
 	// limit the credit.

@@ -100,15 +100,14 @@ func (c *Client) hangUp(now mono.Time, why string, fx *Effects) {
 func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 	s := &c.server
 	if s.state != dialing || why != s.lastErr {
-		// Report only once that a server can't be reached.
+		// Report only once that a server cannot be reached.
 		fx.Events = append(fx.Events, Event{Kind: Disconnected, Link: s.link, Reason: why})
 	}
 	if s.lastErr = ""; s.state == dialing {
 		s.lastErr = why
 	}
 	c.suspendFile(fx)
-	// Half of the time is random, so that not all clients of a restarted server connect
-	// at the same moment.
+	// Add jitter, so that the clients of a restarted server do not all reconnect simultaneously.
 	wait := s.backoff/2 + time.Duration(c.rng.Int64N(int64(s.backoff/2)+1))
 	s.state, s.dialAt, s.pendingSub = offline, now.Add(wait), nil
 	s.backoff = min(2*s.backoff, max(dialBackoffMax, s.backoff))
@@ -118,7 +117,7 @@ func (c *Client) connLost(now mono.Time, why string, fx *Effects) {
 	c.wake(s.dialAt)
 }
 
-// suspendFile stops the incoming file, so that it can be continued later.
+// suspendFile stops the incoming file, so that it can be resumed later.
 func (c *Client) suspendFile(fx *Effects) {
 	if c.incoming != nil && !c.incoming.skip {
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepStop, Serial: c.incoming.serial, Sub: c.incoming.sub})
@@ -131,7 +130,7 @@ func (c *Client) read(now mono.Time, in *Read, fx *Effects) {
 	for i := range in.Msgs {
 		s := &c.server
 		if in.Link != s.link || s.state != greeting && s.state != open {
-			return // the connection is closed, maybe by one of these messages
+			return // the connection is closed, possibly by one of these messages
 		}
 		s.lastHeard = now
 		c.handleMessage(now, &in.Msgs[i], fx)
@@ -175,6 +174,6 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 		c.hangUp(now, "goodbye", fx)
 	case wire.HUGZOK:
 	default:
-		fx.note("message ignored: it is for servers", m.Kind.String())
+		fx.note("ignored a message that only clients may send", m.Kind.String())
 	}
 }

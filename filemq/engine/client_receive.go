@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// incomingFile is a file that arrives, or a deletion that is being carried out.
+// incomingFile is a file that is being received, or a deletion in progress.
 type incomingFile struct {
 	serial uint64
 	sub    int
@@ -20,7 +20,7 @@ type incomingFile struct {
 	at     int64  // number of bytes that have arrived
 	skip   bool   // the file is no longer wanted; the rest is dropped
 	link   Link   // for a file in pieces: the connection that announced it
-	delta  bool   // for a file in pieces: the server sends it if asked
+	delta  bool   // for a file in pieces: the server can send it whole on request
 }
 
 // finished is the last file that has ended.
@@ -70,8 +70,8 @@ func isAbort(m *wire.Msg) bool {
 	return yes
 }
 
-// grantMore grants credit for the bytes that have arrived, because a server may limit its
-// credit. A server with a very low limit gets it when it falls silent.
+// grantMore replenishes the credit for received bytes, because a server may cap its credit. A
+// server with a very low cap is granted more when it goes silent.
 func (c *Client) grantMore(now mono.Time, n int, fx *Effects) {
 	if c.server.arrived += uint64(n); c.server.arrived >= moreCredit && !c.server.flow.windowed {
 		c.grant(now, fx)
@@ -116,7 +116,7 @@ func (c *Client) inboxFor(m *wire.Msg, fx *Effects) (*subscription, string) {
 	return nil, ""
 }
 
-// startFile starts or continues a file.
+// startFile starts or resumes a file.
 func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.Msg, fx *Effects) {
 	c.serial++
 	e := announced(&m.Headers)
@@ -130,7 +130,7 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 	switch {
 	case m.Offset > uint64(held):
 		c.incoming.skip = true
-		c.fileFailed(now, c.incoming, fmt.Sprintf("begins at byte %d, want %d", m.Offset, held), fx)
+		c.fileFailed(now, c.incoming, fmt.Sprintf("the file starts at byte %d, expected %d", m.Offset, held), fx)
 		return
 	case e.Size > c.cfg.Limits.File:
 		c.incoming.skip = true
@@ -144,11 +144,11 @@ func (c *Client) startFile(now mono.Time, w *subscription, name string, m *wire.
 
 func (c *Client) tooLarge(w *subscription, path string, e Entry, fx *Effects) {
 	fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: w.sub, Path: path, Entry: e,
-		Reason: fmt.Sprintf("%d bytes, limit %d", e.Size, c.cfg.Limits.File)})
+		Reason: fmt.Sprintf("the size of %d bytes exceeds the limit of %d", e.Size, c.cfg.Limits.File)})
 }
 
-// receivePiece handles a part of the incoming file. A part without content ends the file,
-// whatever its eof says, as in C.
+// receivePiece handles a chunk of the incoming file. As in C, an empty chunk ends the file
+// regardless of its eof flag.
 func (c *Client) receivePiece(now mono.Time, m *wire.Msg, fx *Effects) {
 	cur := c.incoming
 	if !cur.skip {
@@ -162,8 +162,7 @@ func (c *Client) receivePiece(now mono.Time, m *wire.Msg, fx *Effects) {
 	switch {
 	case cur.skip:
 	case isAbort(m):
-		// The server could not read the file to its end. That is not an error of the
-		// protocol.
+		// The server could not read the whole file, which is not a protocol error.
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepStop, Serial: cur.serial, Sub: cur.sub})
 	default:
 		cur.entry.Size = cur.at
@@ -184,12 +183,12 @@ func (c *Client) write(now mono.Time, cur *incomingFile, m *wire.Msg, fx *Effect
 	case n > 0 && at < cur.at && at+n <= cur.at:
 		return // a C server without credit repeats its last message
 	case at != cur.at:
-		c.abandonFile(now, cur, fmt.Sprintf("continues at byte %d, want %d", m.Offset, cur.at), fx)
+		c.abandonFile(now, cur, fmt.Sprintf("the file continues at byte %d, expected %d", m.Offset, cur.at), fx)
 	case n > limit-at:
-		c.abandonFile(now, cur, fmt.Sprintf("longer than %d bytes", limit), fx)
+		c.abandonFile(now, cur, fmt.Sprintf("the file is longer than %d bytes", limit), fx)
 	case m.EOF || n == 0:
 		if cur.entry.Size != Unknown && at+n != cur.entry.Size && !isAbort(m) {
-			c.abandonFile(now, cur, fmt.Sprintf("ends at byte %d of %d", at+n, cur.entry.Size), fx)
+			c.abandonFile(now, cur, fmt.Sprintf("the file ends at byte %d of %d", at+n, cur.entry.Size), fx)
 			return
 		}
 		fallthrough
@@ -220,8 +219,7 @@ func (c *Client) fileFailed(now mono.Time, a *incomingFile, why string, fx *Effe
 	}
 }
 
-// remove carries out a deletion. It ignores the offset and the chunk, where C leaves old
-// values.
+// remove performs a deletion. It ignores the offset and the chunk, in which C leaves stale values.
 func (c *Client) remove(w *subscription, name, path string, fx *Effects) {
 	if c.incoming != nil && !c.incoming.skip {
 		fx.Keeps = append(fx.Keeps, Keep{Op: KeepDiscard, Serial: c.incoming.serial, Sub: c.incoming.sub})
@@ -263,7 +261,7 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 	fx.Events = append(fx.Events, ev)
 }
 
-// commitFailed handles a file that the inbox refuses, for now or forever.
+// commitFailed handles a file that the inbox rejects, temporarily or permanently.
 func (c *Client) commitFailed(now mono.Time, a *incomingFile, in *Kept, fx *Effects) {
 	if a.link == 0 && !a.entry.SHA256.IsZero() { // only servers of this library send that digest
 		c.report(&incomingFile{link: c.server.link, path: a.path, entry: a.entry}, false, fx)

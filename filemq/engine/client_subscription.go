@@ -36,7 +36,7 @@ type subscription struct {
 	failed   mono.Time // time of the last failure
 }
 
-// prepare requests the files of the inbox, to tell the server.
+// prepare requests the inbox's file list, which the subscription reports to the server.
 func (c *Client) prepare(w *subscription, fx *Effects) {
 	c.serial++
 	w.state, w.serial = preparing, c.serial
@@ -115,7 +115,7 @@ func (c *Client) subscribeMsg(w *subscription, files []Entry, fx *Effects) wire.
 		}
 	}
 	if full() {
-		fx.note("cache cut: it is larger than Limits.CacheBytes", w.path)
+		fx.note("cache truncated: it exceeds Limits.CacheBytes", w.path)
 	}
 	if len(held) > 0 {
 		m.Options.Add(optionHeld, string(held))
@@ -124,7 +124,7 @@ func (c *Client) subscribeMsg(w *subscription, files []Entry, fx *Effects) wire.
 }
 
 // paths returns the virtual paths that a name in the inbox may have: the subscription may
-// be for a file, or for a folder with a file of the same name.
+// be for a file, or for a directory with a file of the same name.
 func (w *subscription) paths(name string) []string {
 	if own, ok := Below(w.path, w.path); ok && own == name {
 		return []string{w.path, Join(w.path, name)}
@@ -132,8 +132,7 @@ func (w *subscription) paths(name string) []string {
 	return []string{Join(w.path, name)}
 }
 
-// sendSubscribe sends one ICANHAZ after the other, because the answers do not name the
-// path.
+// sendSubscribe sends one ICANHAZ at a time, because the replies do not include the path.
 func (c *Client) sendSubscribe(now mono.Time, fx *Effects) {
 	if c.server.state != open || c.server.pendingSub != nil {
 		return

@@ -2,9 +2,9 @@ package engine
 
 import "github.com/zyremesh/go-zyre/filemq/wire"
 
-// FILEMQ has no acknowledgment, and a slow network holds a file long after it has accepted
-// it. So a server sends HUGZ after its last file, and the answer shows that the client has
-// read everything. RFC 35 allows that, but only clients that send X-CREDIT are known to answer.
+// FILEMQ has no acknowledgments, and a slow network may buffer a file long after accepting it. A
+// server therefore sends HUGZ after its last file, and the reply confirms that the client has read
+// everything. RFC 35 allows this, but only clients that send X-CREDIT are known to reply.
 
 // confirmation records what a client has yet to confirm.
 type confirmation struct {
@@ -13,7 +13,7 @@ type confirmation struct {
 	open int   // number of HUGZ without an answer
 }
 
-// pending reports whether the last file may still be on its way.
+// pending reports whether the last file may still be in transit.
 func (c *confirmation) pending() bool { return c.due || c.open > 0 }
 
 // requestConfirmation sends HUGZ if a file has ended and no other follows it.

@@ -7,12 +7,12 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/wire"
 )
 
-// A server can announce a large file while it is being read for its digest, so that clients
-// get the pieces meanwhile. The announcement has the header "early" with an id in place of
-// the digest. It goes to clients whose X-PIECES is 2. Nothing depends on it: the file is
-// announced as usual once its digest is known, and verified by that.
+// A server can announce a large file while it is still being hashed, so that clients can start
+// downloading pieces. The announcement has the header "early", with an id in place of the digest,
+// and is sent to clients whose X-PIECES is 2. It is only an optimization: once the digest is known,
+// the file is announced and verified as usual.
 
-// early announces a file that is being read, until it is published or can't be.
+// early starts or ends the announcement of a file that is being hashed.
 func (s *Server) early(in *Early, fx *Effects) {
 	e := in.Entry
 	s.reading = slices.DeleteFunc(s.reading, func(f Entry) bool { return f.Path == e.Path })

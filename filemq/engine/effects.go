@@ -8,9 +8,9 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/wire"
 )
 
-// Effects is what the driver has to do after a call. The caller owns and reuses it, and
-// performs the fields in their order before the next call. A server has no Dials, Keeps
-// and Prepares, and a client has no Loads.
+// Effects lists the actions that the driver must perform after a call. The caller owns and reuses
+// it, and must process the fields in order before the next call. A server produces no Dials, Keeps
+// or Prepares, and a client produces no Loads.
 type Effects struct {
 	Dials    []Dial
 	Keeps    []Keep
@@ -25,45 +25,45 @@ type Effects struct {
 // Dial requests a connection to the server, as Link. Up or Lost reports the result.
 type Dial struct{ Link Link }
 
-// Send requests that Msg is queued on Link. Its Chunk is Data or Packed of a Loaded.
+// Send asks the driver to queue Msg on Link. The message's Chunk is the Data or Packed of a Loaded.
 type Send struct {
 	Link Link
 	Msg  wire.Msg
 }
 
-// Load requests N bytes of a file from Offset on, to send them on Link. Each link has one
-// Load at a time, and Loaded reports the result. If N is 0, the link no longer needs the
-// file, which can be closed; there is no Loaded then.
+// Load requests N bytes of a file, starting at Offset, to be sent on Link. Each link has at most
+// one outstanding Load, and Loaded reports the result. If N is 0, the link no longer needs the
+// file, which can be closed, and no Loaded follows.
 type Load struct {
 	Link   Link
-	Entry  Entry // the expected file; another content is an error
+	Entry  Entry // the expected file; different content is an error
 	Offset int64
 	N      int
 	Digest bool // load the N bytes of the SHA-1 of the whole file, not its content
 	Pack   bool // the client accepts the bytes compressed
 }
 
-// Prepare requests the files of an inbox. Prepared reports them, maybe much later.
+// Prepare requests the file list of an inbox. Prepared reports it, possibly much later.
 type Prepare struct {
 	Sub    int
 	Serial uint64
 }
 
-// KeepOp says what a Keep does.
+// KeepOp is the operation that a Keep requests.
 type KeepOp uint8
 
 // Each incoming file has a KeepBegin, any number of KeepWrite, and then KeepCommit,
 // KeepStop or KeepDiscard. A KeepBegin, KeepDelete or KeepFetch ends an earlier KeepFetch
 // of the same path.
 const (
-	KeepBegin   KeepOp = iota + 1 // create or continue Entry
+	KeepBegin   KeepOp = iota + 1 // create or resume Entry
 	KeepWrite                     // write Data at Offset
 	KeepCommit                    // commit the file as Entry; Kept reports the result
-	KeepStop                      // close the file, to continue it later
+	KeepStop                      // close the file, to resume it later
 	KeepDiscard                   // drop the file
 	KeepDelete                    // remove Entry.Path; Kept reports the result
-	KeepFetch                     // get Entry in pieces and commit it; Kept reports the result
-	KeepEarly                     // begin to get Entry in pieces: a KeepFetch with its digest will follow; there is no Kept
+	KeepFetch                     // download Entry in pieces and commit it; Kept reports the result
+	KeepEarly                     // start downloading Entry in pieces; a KeepFetch with its digest follows; no Kept
 )
 
 // Keep requests an operation on a file of an inbox. Kept reports any failure, which ends
@@ -74,20 +74,19 @@ type Keep struct {
 	Sub    int
 	Entry  Entry
 	Offset int64
-	Data   []byte // memory of the Read that caused the Keep
-	Pieces uint16 // the port of the server for pieces
+	Data   []byte // shares memory with the Read that caused the Keep
+	Pieces uint16 // the port on which the server serves pieces
 }
 
-// Close requests that Link is closed. If Flush is set, the driver first sends what is
-// queued, for a limited time.
+// Close asks the driver to close Link. If Flush is set, the driver first sends the queued data,
+// subject to a timeout.
 type Close struct {
 	Link   Link
 	Flush  bool
 	Reason string
 }
 
-// Note is a line for the log. Text is constant, so that the driver can limit the rate of
-// each text.
+// Note is a log line. Text is constant, so that the driver can use it as the key for rate limiting.
 type Note struct {
 	Text string
 	Info string
@@ -188,7 +187,7 @@ func (n *Note) String() string {
 	return "note " + n.Text + ": " + n.Info
 }
 
-// note adds a note unless the last one is the same: a batch may have the same mistake a
+// note adds a note unless it repeats the last one, because a batch may contain the same error a
 // thousand times.
 func (fx *Effects) note(text, info string) {
 	if n := len(fx.Notes); n > 0 && fx.Notes[n-1].Text == text {

@@ -28,8 +28,8 @@ func (d SHA256) IsZero() bool { return d == SHA256{} }
 // Unknown is the Size of a file if the server did not send it.
 const Unknown = -1
 
-// MaxSize is the largest file, in bytes. A double holds it exactly, as JSON parsers of
-// other languages need.
+// MaxSize is the maximum file size, in bytes. A float64 represents it exactly, which JSON parsers
+// in other languages require.
 const MaxSize = 1 << 53
 
 // Entry describes a file at one moment, or its deletion.
@@ -37,8 +37,8 @@ type Entry struct {
 	// Path is the name: with a leading slash in messages, and without one in a store. See
 	// CheckName.
 	Path string
-	// Deleted means that the file was deleted. ModTime is then the time when that was
-	// noticed, and the other fields are zero.
+	// Deleted means that the file was deleted. ModTime is then when the deletion was detected, and
+	// the size and digests are zero.
 	Deleted bool
 	// Size is the size in bytes.
 	Size int64

@@ -2,6 +2,6 @@ package engine
 
 import "errors"
 
-// ErrOverlap means that a file could be below two subscriptions, so that its inbox would
-// not be clear.
+// ErrOverlap means that a file could belong to two subscriptions, which would make its inbox
+// ambiguous.
 var ErrOverlap = errors.New("filemq: subscriptions overlap")

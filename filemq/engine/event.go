@@ -5,30 +5,31 @@ import (
 	"strconv"
 )
 
-// EventKind says what happened.
+// EventKind is the type of an [Event].
 type EventKind uint8
 
-// The kinds of events, at a server for one of its clients, and at a client.
+// The kinds of events. At a server, each event concerns one client.
 const (
-	// Connected: a client has sent OHAI, or the server has answered it.
+	// Connected means that a client has sent OHAI, or that the server has answered it.
 	Connected EventKind = iota + 1
-	// Subscribed: the client has subscribed to Path. Files is the number of files in its
+	// Subscribed means that the client has subscribed to Path. Files is the number of files in its
 	// cache.
 	Subscribed
-	// Progress: Offset bytes of a file have been sent, or have arrived.
+	// Progress means that Offset bytes of a file have been sent or received.
 	Progress
-	// Sent: the server has sent a file completely, or a deletion.
+	// Sent means that the server has sent a complete file, or a deletion.
 	Sent
-	// Delivered: a file is in the inbox, complete and verified.
+	// Delivered means that a file is in the inbox, complete and verified.
 	Delivered
-	// Deleted: a file was removed from the inbox.
+	// Deleted means that a file was removed from the inbox.
 	Deleted
-	// Failed: a file could not be sent or delivered, for Reason. It will be tried again.
+	// Failed means that a file could not be sent or stored, as Reason explains. It will be retried.
 	Failed
-	// Refused: the server has refused this client, or the client has refused a file, for
-	// Reason.
+	// Refused means that the server has rejected this client, or that the client has rejected a
+	// file, as Reason explains.
 	Refused
-	// Disconnected: the connection has ended, for Reason. A client reconnects by itself.
+	// Disconnected means that the connection has closed, as Reason explains. A client reconnects
+	// automatically.
 	Disconnected
 )
 
@@ -45,21 +46,21 @@ func (k EventKind) String() string {
 	return fmt.Sprintf("event %d", uint8(k))
 }
 
-// Event is something that happened, for the application.
+// Event reports a change in a connection or a file transfer to the application.
 type Event struct {
 	Kind EventKind
 	Link Link
-	// Client is the name that a client has told the server.
+	// Client is the name that a client has reported to the server.
 	Client string
 	// Sub is the number of the subscription, at a client.
 	Sub int
-	// Path is the virtual path of the file, or of the folder subscribed to.
+	// Path is the virtual path of the file, or of the subscribed directory.
 	Path string
-	// Entry is the file. For Progress and Failed, some fields may be missing. At a
-	// client, its Path is the name in the inbox.
+	// Entry describes the file. For Progress and Failed, some fields may be unset. At a client, its
+	// Path is the name in the inbox.
 	Entry Entry
-	// Offset is, for Progress, the number of bytes so far; for Sent and Delivered, the
-	// number of bytes that the receiver had before.
+	// Offset is, for Progress, the number of bytes transferred so far. For Sent and Delivered, it
+	// is the number of bytes that the receiver already had.
 	Offset int64
 	// Files is the number of files in a cache.
 	Files  int

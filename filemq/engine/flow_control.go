@@ -9,10 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// After a kill, the server has to send again what the inbox had not stored. So a client
-// limits those bytes at first with the option X-CREDIT, and grants more as it stores
-// them, in NOMs with numbers from 1. The huge first NOM, which C servers need, has no
-// number. A server that supports X-CREDIT ignores it.
+// After a client is killed, the server must resend whatever the inbox had not stored. A client
+// therefore sets an initial window with the X-CREDIT option, and grants more credit as it stores
+// data, in NOMs numbered from 1. The huge first NOM, which C servers need, is unnumbered, and a
+// server that supports X-CREDIT ignores it.
 
 // flowControl limits how far ahead of the inbox the server of one connection may be.
 // Numbers are bytes of content.
@@ -20,30 +20,30 @@ type flowControl struct {
 	windowed bool  // the server may support X-CREDIT: it is not a C server
 	window   int64 // how far the server may be ahead
 	received int64 // bytes that have arrived
-	granted  int64 // bytes that the server may send in all
+	granted  int64 // total bytes that the server may send
 	noms     uint64
 
 	grantedAt   mono.Time // when credit was granted to a server that had too little; mono.Never if it had enough
 	slowAnswers int       // number of consecutive slow answers to that; -1 after a fast one
 
 	askedAt   mono.Time     // when OHAI or the last ICANHAZ was sent
-	rtt       time.Duration // the shortest time to an answer to those
-	roundAt   mono.Time     // when the present measurement of the rate began
+	rtt       time.Duration // the shortest round-trip time of those requests
+	roundAt   mono.Time     // start of the current throughput measurement
 	roundFrom int64         // received at that time
 }
 
 const (
-	// The window is a part of the bytes that have arrived, because up to that part is
-	// sent twice after a kill: a fiftieth up to midWindow bytes, which is soon fast
-	// enough, and then a hundredth up to maxWindow. Only a connection with a long delay
-	// needs more.
+	// The window is a fraction of the bytes received, because up to one window is sent twice after
+	// a kill. It is 2% up to midWindow bytes, which soon allows full throughput, and then 1% up to
+	// maxWindow. Only a high-latency connection needs more.
 	midWindow = 1 << 20
 	maxWindow = 8 << 20
-	// slowAnswer is the time from which an answer counts as slow. Then the window doubles
-	// while the server waits for credit, up to slowWindow bytes.
+	// slowAnswer is the latency at which a response counts as slow. The window then doubles
+	// whenever the server waits for credit, up to slowWindow bytes.
 	slowAnswer = 2 * time.Millisecond
 	slowWindow = 16 << 20
-	// From a round trip of farRTT on, the window holds what arrives in farRounds round trips.
+	// With a round-trip time of at least farRTT, the window covers the data of farRounds round
+	// trips.
 	farRTT    = 10 * time.Millisecond
 	farRounds = 4
 )
@@ -67,7 +67,7 @@ func (p *flowControl) arrived(now mono.Time, n int) {
 	case now.Sub(p.grantedAt) < slowAnswer:
 		p.slowAnswers = -1
 	case p.slowAnswers >= 0:
-		// A few slow answers may be chance.
+		// A few slow responses may be noise.
 		if p.slowAnswers++; p.slowAnswers > 3 {
 			p.window = max(p.window, min(2*p.window, slowWindow))
 		}
@@ -75,7 +75,7 @@ func (p *flowControl) arrived(now mono.Time, n int) {
 	p.grantedAt = mono.Never
 }
 
-// followRate widens the window to a distant server, at most once in a round trip.
+// followRate widens the window for a high-latency server, at most once per round trip.
 func (p *flowControl) followRate(now mono.Time) {
 	elapsed := now.Sub(p.roundAt)
 	if p.rtt < farRTT || elapsed < p.rtt {
@@ -141,7 +141,7 @@ func (s *Server) chunk(c *client, left int64) int {
 		if credit < min(n, c.minCredit) {
 			return 0
 		}
-		// So the client can store one half while the other half is on its way.
+		// This lets the client store one half while the other half is in transit.
 		n = min(n, max(credit/2, c.minCredit))
 	}
 	return int(min(n, credit))

@@ -6,12 +6,12 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/wire"
 )
 
-// Input is an event from outside for Step: one of the types below. Some are only for a
-// server or only for a client.
+// Input is an external event for Step, and is one of the types below. Some apply only to a server,
+// and some only to a client.
 type Input interface{ input() }
 
-// Read is a batch of messages, in the order in which they arrived on one link. The engine
-// does not keep them, but Keeps may refer to their chunks.
+// Read is a batch of messages, in the order in which they arrived on one link. The engine does not
+// retain them, but Keeps may refer to their chunks.
 type Read struct {
 	Link Link
 	Msgs []wire.Msg
@@ -24,23 +24,23 @@ type Malformed struct {
 	What   string // what is wrong with the first frame
 }
 
-// Wrote means that the network has accepted frames of a link with that number of bytes; 0
-// if it has moved a part of a frame, in either direction.
+// Wrote reports the number of bytes in the frames that the network has accepted on a link. The
+// number is 0 if only part of a frame was transferred, in either direction.
 type Wrote struct {
 	Link  Link
 	Bytes int
 }
 
-// Lost means that a link has ended, or that a dial has failed.
+// Lost means that a link has closed, or that a dial has failed.
 type Lost struct {
 	Link Link
 	Why  string
 }
 
-// Tick means that the time of Next has come.
+// Tick means that the deadline returned by Next has passed.
 type Tick struct {
-	// Busy means that the client has stopped reading because its inbox is slow, or that
-	// a long message is moving. The server then does not count as silent.
+	// Busy means that the client has stopped reading because its inbox is slow, or that a long
+	// message is in transit. The server is then not considered silent.
 	Busy bool
 }
 
@@ -50,16 +50,16 @@ type Accepted struct {
 	Remote netip.AddrPort
 }
 
-// Changed has files for a server to publish, and deletions. Paths are virtual. The engine
-// keeps the entries.
+// Changed contains files and deletions for a server to publish. Paths are virtual. The engine
+// retains the entries.
 type Changed struct {
 	Mount   int     // the mount of the files
 	Entries []Entry // in the order in which they changed
-	All     bool    // Entries has all files of the mount
+	All     bool    // Entries contains all files of the mount
 }
 
-// Early has a large file that is being read for its digest: a SHA256 of random bytes stands
-// for it. Ended means that the file is published now, or could not be read.
+// Early announces a large file that is still being hashed, with a random id in place of its SHA256.
+// Ended means that the file has now been published, or could not be read.
 type Early struct {
 	Entry Entry
 	Ended bool
@@ -78,19 +78,19 @@ type Loaded struct {
 // Up means that the link to the server has finished its ZMTP handshake.
 type Up struct{ Link Link }
 
-// Prepared has the files of an inbox.
+// Prepared contains the file list of an inbox.
 type Prepared struct {
 	Sub    int
 	Serial uint64  // serial of the Prepare
 	Files  []Entry // complete files; deletions are ignored
 	Begun  []Held  // incomplete files
-	Pieces bool    // the inbox can get large files in pieces
-	Early  bool    // the inbox can begin to get them before their digests are known
-	Delta  bool    // the inbox takes pieces of a changed file from its old version
+	Pieces bool    // the inbox can download large files in pieces
+	Early  bool    // the inbox can start such downloads before the digest is known
+	Delta  bool    // the inbox supports delta updates
 	Err    string  // why the inbox could not be listed
 }
 
-// Held is an incomplete file, with the number of bytes before its first gap.
+// Held is a partial file, with the number of bytes before its first gap.
 type Held struct {
 	Entry Entry
 	Bytes int64
@@ -101,15 +101,15 @@ type Held struct {
 type Kept struct {
 	Serial uint64
 	Entry  Entry  // the committed file
-	From   int64  // KeepFetch: number of bytes that were there before
+	From   int64  // KeepFetch: number of bytes that were already present
 	Err    string // empty after success
-	Never  bool   // a retry can't succeed, because the name is not possible or the file is declined
+	Never  bool   // the failure is permanent: the name is invalid, or the file was declined
 	Plain  bool   // no pieces are available: the server has to send files itself
-	Ended  bool   // KeepFetch: a later Keep of the same path has ended it
+	Ended  bool   // KeepFetch: a later Keep for the same path canceled it
 }
 
-// Stored means that the inboxes have performed all Keeps so far, except running commits
-// and the last Left bytes.
+// Stored means that the inboxes have performed all Keeps so far, except for commits in progress and
+// the last Left bytes.
 type Stored struct{ Left int64 }
 
 // Fetching reports the progress of a KeepFetch.

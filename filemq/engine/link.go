@@ -2,8 +2,8 @@ package engine
 
 import "fmt"
 
-// Link is the number of a connection, from 1 up. A number is never used again. The driver
-// assigns those of a server, and the engine those of a client.
+// Link identifies a connection. Numbers start at 1 and are never reused. The driver assigns them
+// for a server, and the engine for a client.
 type Link uint64
 
 // String returns a name such as "link7".

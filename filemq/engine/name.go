@@ -7,36 +7,36 @@ import (
 	"unicode/utf8"
 )
 
-// ErrName means that no file can have a name.
-var ErrName = errors.New("filemq: not a name for a file")
+// ErrName means that a file name is invalid.
+var ErrName = errors.New("filemq: invalid file name")
 
-// The maximum length of a name and of a segment, in bytes. Most file systems have the
-// second limit.
+// The maximum lengths of a name and of a segment, in bytes. The segment limit matches most file
+// systems.
 const (
 	MaxName    = 4096
 	MaxSegment = 255
 )
 
-// CheckName checks the name of a file in a store. It has segments between slashes, none
-// of them empty, "." or "..", in UTF-8 without control characters. A store may refuse
-// other names that its system does not allow. The error matches ErrName.
+// CheckName validates the name of a file in a store. A name is UTF-8 without control characters,
+// and consists of slash-separated segments, none of which is empty, "." or "..". A store may also
+// reject names that its operating system does not allow. The error matches ErrName.
 func CheckName(name string) error {
 	switch {
 	case name == "":
 		return fmt.Errorf("%w: it is empty", ErrName)
 	case len(name) > MaxName:
-		return fmt.Errorf("%w: %d bytes, limit %d", ErrName, len(name), MaxName)
+		return fmt.Errorf("%w: %d bytes exceed the limit of %d", ErrName, len(name), MaxName)
 	case !utf8.ValidString(name):
-		return fmt.Errorf("%w: %.80q is not UTF-8", ErrName, name)
+		return fmt.Errorf("%w: %.80q is not valid UTF-8", ErrName, name)
 	case strings.IndexFunc(name, isControl) >= 0:
-		return fmt.Errorf("%w: %.80q has a control character", ErrName, name)
+		return fmt.Errorf("%w: %.80q contains a control character", ErrName, name)
 	}
 	for segment := range strings.SplitSeq(name, "/") {
 		switch {
 		case segment == "" || segment == "." || segment == "..":
-			return fmt.Errorf("%w: %.80q has a segment %q", ErrName, name, segment)
+			return fmt.Errorf("%w: %.80q contains the segment %q", ErrName, name, segment)
 		case len(segment) > MaxSegment:
-			return fmt.Errorf("%w: a segment of %d bytes, limit %d", ErrName, len(segment), MaxSegment)
+			return fmt.Errorf("%w: a segment of %d bytes exceeds the limit of %d", ErrName, len(segment), MaxSegment)
 		}
 	}
 	return nil
@@ -44,8 +44,8 @@ func CheckName(name string) error {
 
 func isControl(r rune) bool { return r < ' ' || r == 0x7f }
 
-// CheckPath checks a virtual path, which is published or subscribed to. It begins with a
-// slash, and may be "/".
+// CheckPath validates a virtual path to publish or subscribe to. It must begin with a slash, and
+// may be "/".
 func CheckPath(path string) error {
 	if path == "/" {
 		return nil
@@ -57,9 +57,9 @@ func CheckPath(path string) error {
 	return CheckName(name)
 }
 
-// Below returns the name of a file below a folder: "a/b" for "/photos/a/b" below
-// "/photos". ok is false if the file is not below the folder, such as "/photosets/a". A
-// file is also below its own path, and its name is then the last segment.
+// Below returns the name of a file relative to a directory: "a/b" for "/photos/a/b" and "/photos".
+// ok is false if the file is not under the directory, such as "/photosets/a". If both paths are
+// equal, the name is the last segment.
 func Below(path, folder string) (name string, ok bool) {
 	if path == folder {
 		return path[strings.LastIndexByte(path, '/')+1:], path != "/"
@@ -71,7 +71,7 @@ func Below(path, folder string) (name string, ok bool) {
 	return name, true
 }
 
-// Join returns the path of name below folder.
+// Join returns the path of name in the given directory.
 func Join(folder, name string) string {
 	if folder == "/" {
 		return "/" + name
@@ -79,7 +79,7 @@ func Join(folder, name string) string {
 	return folder + "/" + name
 }
 
-// Overlap reports whether a file may be below both folders.
+// Overlap reports whether a file could be under both directories.
 func Overlap(a, b string) bool {
 	_, in := Below(a, b)
 	_, out := Below(b, a)

@@ -8,13 +8,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// Clients can get large files in pieces from several peers, over other connections. The
-// server then only announces the file, in a CHEEZBURGER without content, whose header
-// "pieces" has the port to ask first. The client reports that it has the file, or has
-// failed, in an ICANHAZ without RESYNC, which the server does not answer.
+// Clients can download large files in pieces from several peers, over separate connections. The
+// server then only announces the file, in an empty CHEEZBURGER whose "pieces" header contains the
+// port to try first. The client reports success or failure in an ICANHAZ without RESYNC, which the
+// server does not answer.
 
-// reasonNotStored is all that a server knows of a failure that a client reports.
-const reasonNotStored = "the client has not stored it"
+// reasonNotStored is the reason for a failure that a client reports, because the report has no
+// details.
+const reasonNotStored = "the client did not store the file"
 
 // announcePieces announces a file to a client that gets it in pieces.
 func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
@@ -106,8 +107,7 @@ func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, f
 	}
 }
 
-// fetched handles the result of a file in pieces. It reports whether that is worth an
-// event.
+// fetched handles the result of a download in pieces, and reports whether to emit an event.
 func (c *Client) fetched(now mono.Time, a *incomingFile, in *Kept, fx *Effects) bool {
 	if in.Ended {
 		return false

@@ -12,14 +12,14 @@ import (
 type Server struct {
 	cfg     ServerConfig
 	tree    tree
-	reading []Entry   // files that are being read for their digests
+	reading []Entry   // files that are being hashed
 	clients []*client // sorted by link
 	cached  int       // number of entries in all caches
 	next    mono.Time // the earliest deadline, or earlier
 	stats   ServerStats
 }
 
-// ServerStats has counters since the start, and the present state.
+// ServerStats contains a server's cumulative counters and current state.
 type ServerStats struct {
 	Clients   int // clients that have sent OHAI
 	Behind    int // clients that have not received everything yet
@@ -39,7 +39,7 @@ func NewServer(cfg ServerConfig) *Server {
 	return &Server{cfg: cfg.withDefaults(), tree: tree{byPath: map[string]*file{}}, next: mono.Never}
 }
 
-// Next returns when the engine needs a Tick, unless another input comes before.
+// Next returns the time at which the engine needs a Tick, unless another input arrives first.
 func (s *Server) Next() mono.Time { return s.next }
 
 // Stats returns the counters.
@@ -54,7 +54,7 @@ func (s *Server) Stats() ServerStats {
 	return st
 }
 
-// behind reports whether there is something to send to c, or something is still on its way.
+// behind reports whether any data for c is unsent or still in transit.
 func (s *Server) behind(c *client) bool {
 	if c.greeting || c.confirm.pending() {
 		return true
@@ -154,13 +154,13 @@ func (s *Server) read(now mono.Time, in *Read, fx *Effects) {
 	for i := range in.Msgs {
 		c := s.client(in.Link)
 		if c == nil || c.refused {
-			return // the connection is closed, maybe by one of these messages
+			return // the connection is closed, possibly by one of these messages
 		}
 		c.lastHeard = now
 		s.handleMessage(now, c, &in.Msgs[i], fx)
 		if c.queued > s.cfg.Limits.QueueBytes+maxReplies {
-			fx.Closes = append(fx.Closes, Close{Link: c.link, Reason: "takes no answers"})
-			s.remove(c, "takes no answers", fx)
+			fx.Closes = append(fx.Closes, Close{Link: c.link, Reason: "the client does not read replies"})
+			s.remove(c, "the client does not read replies", fx)
 		}
 	}
 }
@@ -174,7 +174,7 @@ func (s *Server) send(c *client, m wire.Msg, fx *Effects) {
 // wake makes sure that tick runs at t or earlier.
 func (s *Server) wake(t mono.Time) { s.next = s.next.Min(t) }
 
-// tick does what is due, and sets the time of the next tick.
+// tick handles the expired deadlines, and schedules the next tick.
 func (s *Server) tick(now mono.Time, fx *Effects) {
 	s.next = mono.Never
 	for _, c := range slices.Clone(s.clients) {

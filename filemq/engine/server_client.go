@@ -16,7 +16,7 @@ type client struct {
 	remote     netip.AddrPort
 	clientName string    // the name that it has sent
 	ready      bool      // it has sent OHAI
-	greeting   bool      // its first OHAI is its last message, so a subscription may be on its way
+	greeting   bool      // it has sent only its first OHAI, so a subscription may follow
 	refused    bool      // a request was refused, and all later ones are ignored
 	lastHeard  mono.Time // when it last sent or accepted something
 	queued     int       // bytes that the network has not accepted yet
@@ -28,7 +28,7 @@ type client struct {
 	sequence  uint64 // number of the next CHEEZBURGER
 	cur       *outgoingFile
 	loading   bool  // waits for a Loaded
-	digesting Entry // whose SHA-1 it loads; without a Path, it loads content
+	digesting Entry // the file whose SHA-1 is being loaded; no Path when loading content
 	retries   []retry
 	confirm   confirmation
 	inPieces  map[string]SHA256 // files that it gets in pieces
@@ -41,7 +41,7 @@ type sub struct {
 	cacheUntil uint64 // up to this revision, the cache is always valid
 	until      uint64 // the subscription ends at this revision, where a larger one takes over
 	pieces     bool   // large files are only announced
-	early      bool   // also before their digests are known
+	early      bool   // even before their digests are known
 	delta      bool   // smaller ones too, if they have changed
 
 	// The files that the client has, without those that were offered since.
@@ -73,7 +73,7 @@ func (s *Server) handleMessage(now mono.Time, c *client, m *wire.Msg, fx *Effect
 			c.emit(Event{Kind: Connected}, fx)
 		}
 	case m.Kind == wire.OHAI:
-		s.refuse(c, wire.RTFM, "want FILEMQ version 2", fx)
+		s.refuse(c, wire.RTFM, "expected FILEMQ version 2", fx)
 	case !c.ready:
 		s.refuse(c, wire.RTFM, "OHAI comes first", fx)
 	case m.Kind == wire.ICANHAZ:
@@ -89,7 +89,7 @@ func (s *Server) handleMessage(now mono.Time, c *client, m *wire.Msg, fx *Effect
 	case m.Kind == wire.KTHXBAI:
 		s.forget(c, "goodbye", fx)
 	default:
-		s.refuse(c, wire.RTFM, m.Kind.String()+" is not for servers", fx)
+		s.refuse(c, wire.RTFM, m.Kind.String()+" is not a client message", fx)
 	}
 }
 
@@ -140,7 +140,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		path = strings.TrimSuffix(path, "/")
 	}
 	if err := CheckPath(path); err != nil {
-		s.refuse(c, wire.SRSLY, "not a path to subscribe to", fx)
+		s.refuse(c, wire.SRSLY, "invalid subscription path", fx)
 		return
 	}
 	value, _ := m.Options.Get(optionResync)
@@ -238,7 +238,7 @@ func (s *Server) readCache(c *client, sub *sub, m *wire.Msg, fx *Effects) {
 		records = rest
 	}
 	if full() {
-		fx.note("cache cut: it has more entries than Limits.CacheEntries", c.name())
+		fx.note("cache truncated: it exceeds Limits.CacheEntries", c.name())
 	}
 	s.cached += len(sub.cache) + len(sub.held)
 }

@@ -6,14 +6,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/preset"
 )
 
-// ServerConfig is the configuration of a server. NewServer reads it once.
+// ServerConfig configures a Server. It is read only once, by [NewServer].
 type ServerConfig struct {
-	// Timeout is how long a client may send nothing and accept nothing before it is
-	// disconnected. If zero, it is DefaultTimeout.
+	// Timeout is the idle timeout: a client that neither sends nor accepts data for this long is
+	// disconnected. The default is DefaultTimeout.
 	Timeout time.Duration
-	// Pieces is the port for files in pieces. Files of PiecesFrom bytes or more are only
-	// announced to clients that support pieces. If zero, the server sends all files
-	// itself.
+	// Pieces is the port on which files are served in pieces. For a client that supports pieces,
+	// the server announces files of at least PiecesFrom bytes instead of sending them. If zero, the
+	// server sends all files itself.
 	Pieces     uint16
 	PiecesFrom int64
 	Limits     ServerLimits
@@ -22,11 +22,12 @@ type ServerConfig struct {
 // DefaultTimeout is the timeout of C servers.
 const DefaultTimeout = 60 * time.Second
 
-// ServerLimits limits what clients can make a server store. Zero means the default.
+// ServerLimits limits the resources that clients can use on a server. A zero field selects the
+// default.
 type ServerLimits struct {
 	Clients       int    // connected clients
 	Subscriptions int    // subscriptions of one client
-	QueueBytes    int    // bytes queued to one client; above it, no more is read for it
+	QueueBytes    int    // bytes queued for one client; beyond it, file reads for that client pause
 	CacheEntries  int    // entries in all caches together; other files are sent again
 	Credit        uint64 // bytes that a client can grant
 	Chunk         int    // bytes of a file in one CHEEZBURGER, up to MaxChunk
@@ -61,13 +62,13 @@ const (
 	// size.
 	MaxChunk = 1_000_000
 
-	// cacheTTL is how long a client's cache is valid for files that are published after
-	// it subscribed. A program that starts publishes its files one after the other, and
-	// large ones take a while. Later, the client may have lost its files.
+	// cacheTTL is how long a client's cache list also applies to files published after it
+	// subscribed. A program that has just started publishes its files one by one, and large ones
+	// take a while. After this time, the client may no longer have its files.
 	cacheTTL = 1 * time.Minute
 
-	// An unreadable file is tried again after retryBackoff, which doubles each time, for
-	// a limited number of times.
+	// An unreadable file is retried a limited number of times, with exponential backoff starting at
+	// retryBackoff.
 	retryBackoff = 1 * time.Second
 	maxRetries   = 5
 

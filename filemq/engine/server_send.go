@@ -25,8 +25,8 @@ type retry struct {
 	tries int
 }
 
-// sendMore sends as much as credit and queue allow. Without credit, it does not even send
-// deletions and end marks, as in C. It uses credit for less than a chunk too.
+// sendMore sends as much as the credit and the queue allow. As in C, not even deletions and end
+// markers are sent without credit. Credit for less than a full chunk is used too.
 func (s *Server) sendMore(now mono.Time, c *client, fx *Effects) {
 	defer s.requestConfirmation(c, fx)
 	for c.ready && c.credit > 0 && !c.loading && (c.queued == 0 || c.queued < s.cfg.Limits.QueueBytes) {
@@ -79,7 +79,7 @@ func (s *Server) loaded(now mono.Time, in *Loaded, fx *Effects) {
 	s.sendMore(now, c, fx)
 }
 
-// sendChunk sends a CHEEZBURGER of the present file.
+// sendChunk sends a CHEEZBURGER of the current file.
 func (s *Server) sendChunk(c *client, m wire.Msg, fx *Effects) {
 	m.Kind, m.Op, m.Name, m.Sequence = wire.CHEEZBURGER, wire.Create, c.cur.entry.Path, c.sequence
 	if !c.cur.started {
@@ -108,7 +108,7 @@ func (s *Server) finish(c *client, fx *Effects) {
 	c.cur = nil
 }
 
-// abort stops a file that can't be read as announced. Usually, it has changed, and the
+// abort stops a file that cannot be read as announced. Usually, it has changed, and the
 // store will report that soon.
 func (s *Server) abort(now mono.Time, c *client, why string, fx *Effects) {
 	cur := c.cur
@@ -189,15 +189,16 @@ func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
 	return false
 }
 
-// needsDigest reports whether a client has told the SHA-1 of a file of which the source
-// knows only the SHA-256.
+// needsDigest reports whether a client has sent the SHA-1 of a file for which the source knows only
+// the SHA-256.
 func (s *Server) needsDigest(now mono.Time, sub *sub, f *file) bool {
 	e := &f.entry
 	_, told := sub.cache[e.Path]
 	return told && !e.Deleted && e.SHA1.IsZero() && !e.SHA256.IsZero() && (f.rev <= sub.cacheUntil || now < sub.cacheExpires)
 }
 
-// digested takes the SHA-1 of a file. Without one, the file is sent whatever the client has.
+// digested handles the computed SHA-1 of a file. Without one, the file is sent regardless of the
+// client's cache.
 func (s *Server) digested(now mono.Time, c *client, sha1 []byte) {
 	f := s.tree.byPath[c.digesting.Path]
 	if f != nil && f.entry.SameContent(&c.digesting) {
@@ -231,7 +232,8 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 		return false
 	}
 	hasOld := f.replaced || !sha1.IsZero() || held.complete
-	// A new version ends the pieces of the last one. A file that keeps changing would never arrive.
+	// A new version cancels the download of the previous one, so a file that keeps changing would
+	// never arrive in pieces.
 	isOvertaken := !getting.IsZero() && getting != e.SHA256
 	if s.inPieces(sub, e, hasOld && !isOvertaken) {
 		if getting == e.SHA256 {

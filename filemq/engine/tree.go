@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// tree has the published files and deletions of a server, by path and in the order of
-// their changes.
+// tree contains a server's published files and deletions, by path and in the order in which they
+// changed.
 type tree struct {
 	byPath map[string]*file
 	log    []change
@@ -15,13 +15,13 @@ type tree struct {
 	files  int    // number of paths that are not deleted
 }
 
-// file is the present state of a path. The pointer stays the same while the path is
+// file is the current state of a path. The pointer stays the same while the path is
 // known, and rev changes with each state.
 type file struct {
 	entry Entry
 	mount int
 	rev   uint64
-	// replaced says that the content has taken the place of another, which clients may have.
+	// replaced is true if the content replaced an earlier version, which clients may have.
 	replaced bool
 }
 
@@ -43,8 +43,8 @@ func (t *tree) set(mount int, e Entry) bool {
 		t.byPath[e.Path] = f
 		t.live++
 	case f.entry.Deleted && e.Deleted, f.entry.SameContent(&e):
-		// A new time alone is no reason to send the content again. Caches do not have the
-		// time either.
+		// A new timestamp alone does not justify resending the content. Cache lists do not include
+		// timestamps either.
 		f.entry = e
 		return false
 	default:

@@ -7,17 +7,18 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// Two additions make updates small. A client that sends X-ZSTD may get chunks that are compressed.
-// The drivers compress and unpack, and offsets and credit count the bytes of the file. A client
-// that sends X-DELTA gets a changed file in pieces even if it is not large, because it takes most
-// of them from its old version. Such an announcement has the header "delta". It is only an offer:
-// if anything goes wrong, the client answers with X-WHOLE, and the server sends the file itself.
+// Two extensions reduce the size of updates. A client that sends X-ZSTD may receive compressed
+// chunks. The drivers compress and decompress them, and offsets and credit count uncompressed
+// bytes. A client that sends X-DELTA downloads a changed file in pieces even if it is not large,
+// because it can copy most pieces from its old version. Such an announcement has the header
+// "delta". It is optional: if anything goes wrong, the client replies with X-WHOLE, and the server
+// sends the file itself.
 
-// deltaFrom is the size, in bytes, from which a changed file is worth the connections for pieces.
+// deltaFrom is the minimum size, in bytes, at which a delta update is worth the extra connections.
 const deltaFrom = 128 << 10
 
-// inPieces reports whether a subscriber gets a file in pieces. mayDelta says that it probably has
-// another version, and is not still getting one.
+// inPieces reports whether a subscriber downloads a file in pieces. mayDelta means that it probably
+// has another version, and is not still downloading one.
 func (s *Server) inPieces(sub *sub, e *Entry, mayDelta bool) bool {
 	if !sub.pieces || s.cfg.Pieces == 0 {
 		return false
@@ -59,9 +60,10 @@ func chunkOf(c *client, in *Loaded) wire.Msg {
 	return m
 }
 
-// Unpack replaces the compressed chunk of a message with what unpack returns, and removes its
-// header "zstd". It does nothing to other messages. unpack gets the size that the header claims,
-// which is 0 if that is not a number. A driver with ClientConfig.Zstd calls Unpack for each message.
+// Unpack replaces the compressed chunk of a message with the result of unpack, and removes the
+// "zstd" header. It leaves other messages unchanged. unpack receives the size stated in the header,
+// or 0 if that is not a number. With ClientConfig.Zstd, the driver must call Unpack for every
+// message.
 func Unpack(m *wire.Msg, unpack func(packed []byte, size int) ([]byte, error)) error {
 	value, isPacked := m.Headers.Get(headerZstd)
 	if !isPacked {

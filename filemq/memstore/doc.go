@@ -1,3 +1,3 @@
-// Package memstore is part of filemq: it keeps files in memory. It has a filemq.Store for tests,
-// and for programs whose files are small and short-lived.
+// Package memstore is part of filemq: it implements filemq.Store in memory, for tests and for
+// programs whose files are small and short-lived.
 package memstore

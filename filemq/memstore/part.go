@@ -57,11 +57,11 @@ func (s *Store) Create(_ context.Context, want filemq.Entry) (filemq.Partial, er
 	return &openPart{part: p}, nil
 }
 
-// nameConflict returns an error if a file has the name of a needed folder, or the
+// nameConflict returns an error if a file has the name of a needed directory, or the
 // reverse. The caller must hold mu.
 func (s *Store) nameConflict(path string) error {
 	if s.folders[path] > 0 {
-		return fmt.Errorf("memstore: %q: it is a folder: %w", path, fs.ErrExist)
+		return fmt.Errorf("memstore: %q is a directory: %w", path, fs.ErrExist)
 	}
 	for i, c := range path {
 		if c != '/' {
@@ -115,7 +115,7 @@ func (h *openPart) WriteAt(b []byte, off int64) (int, error) {
 	case off < 0 || off > engine.MaxSize:
 		return 0, fmt.Errorf("memstore: %w: offset %d", filemq.ErrContent, off)
 	case h.want.Size >= 0 && end > h.want.Size:
-		return 0, fmt.Errorf("memstore: %w: up to byte %d of %d", filemq.ErrContent, end, h.want.Size)
+		return 0, fmt.Errorf("memstore: %w: data ends at byte %d, but the size is %d", filemq.ErrContent, end, h.want.Size)
 	}
 	if more := end - int64(len(h.data)); more > 0 {
 		if err := h.s.checkSpace(more); err != nil {
@@ -183,11 +183,11 @@ func (h *openPart) verify(is *filemq.Entry) (filemq.Entry, error) {
 	for _, e := range []*filemq.Entry{&h.want, is} {
 		switch {
 		case e.Path != got.Path:
-			return got, fmt.Errorf("memstore: %q: %w: it is called %q", got.Path, filemq.ErrContent, e.Path)
+			return got, fmt.Errorf("memstore: %q: %w: expected the name %q", got.Path, filemq.ErrContent, e.Path)
 		case !whole || e.Size != filemq.Unknown && e.Size != got.Size:
-			return got, fmt.Errorf("memstore: %q: %w: %d bytes, of which %v are there, want %d", got.Path, filemq.ErrContent, got.Size, h.have, e.Size)
+			return got, fmt.Errorf("memstore: %q: %w: %d bytes in the ranges %v, expected %d", got.Path, filemq.ErrContent, got.Size, h.have, e.Size)
 		case !e.SHA256.IsZero() && e.SHA256 != got.SHA256:
-			return got, fmt.Errorf("memstore: %q: %w: SHA-256 %s, want %s", got.Path, filemq.ErrContent, got.SHA256, e.SHA256)
+			return got, fmt.Errorf("memstore: %q: %w: SHA-256 %s, expected %s", got.Path, filemq.ErrContent, got.SHA256, e.SHA256)
 		}
 	}
 	return got, nil
@@ -201,7 +201,7 @@ func (h *openPart) Close() error {
 	return nil
 }
 
-// end closes h, and keeps the part if it can be continued. The caller must hold mu.
+// end closes h, and keeps the part if it can be resumed. The caller must hold mu.
 func (h *openPart) end() {
 	if h.ended {
 		return

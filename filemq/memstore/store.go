@@ -22,19 +22,19 @@ const (
 	DefaultDeletions = 1 << 16
 )
 
-// Options limits a Store. Zero means the default.
+// Options sets the limits of a Store. A zero field selects the default.
 type Options struct {
 	Bytes     int64 // size of all files and partials together
 	Deletions int   // number of remembered deletions
 }
 
-// Store is a filemq.Store in memory. Its content is lost when the program ends.
+// Store is an in-memory filemq.Store. Its content is lost when the program exits.
 type Store struct {
 	opt Options
 
 	mu      sync.Mutex
 	files   map[string]*file // includes deletions; guarded by mu
-	folders map[string]int   // number of files below each folder; guarded by mu
+	folders map[string]int   // number of files below each directory; guarded by mu
 	parts   map[string]*part // guarded by mu
 	rev     filemq.Revision  // guarded by mu
 	oldest  filemq.Revision  // first revision whose changes are known; guarded by mu
@@ -89,7 +89,7 @@ func entryOf(path string, data []byte, at time.Time) filemq.Entry {
 	}
 }
 
-// Get returns a copy of a file's content. ok is false if there is none.
+// Get returns a copy of a file's content. ok is false if the file does not exist.
 func (s *Store) Get(path string) (data []byte, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -132,8 +132,8 @@ func (s *Store) set(f *file) {
 	s.changed = make(chan struct{})
 }
 
-// countFolders adds n to the files below each folder that a file is in. The caller must
-// hold mu.
+// countFolders adds n to the file count of each parent directory of a file. The caller must hold
+// mu.
 func (s *Store) countFolders(e *filemq.Entry, n int) {
 	for i, c := range e.Path {
 		if c == '/' && !e.Deleted {
@@ -248,7 +248,7 @@ func (s *Store) sizeOf(path string) int64 {
 // mu.
 func (s *Store) checkSpace(more int64) error {
 	if more > s.opt.Bytes-s.bytes {
-		return fmt.Errorf("memstore: %w: %d bytes and %d more, limit %d", filemq.ErrFull, s.bytes, more, s.opt.Bytes)
+		return fmt.Errorf("memstore: %w: %d bytes are used and %d more are needed, but the limit is %d", filemq.ErrFull, s.bytes, more, s.opt.Bytes)
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func (s *suite) fileAndFolder() {
 	s.deliver("dir", digits)
 	s.holds("dir", digits)
 
-	// A folder appears with the name of a file that is arriving.
+	// A directory appears with the name of a file that is arriving.
 	p := s.create(entry("new", digits))
 	s.write(p, digits, 0, 10)
 	s.deliver("new/file", digits)

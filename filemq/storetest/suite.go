@@ -14,23 +14,22 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// soon is how long the store may take to publish a change from outside.
+// soon is how long the store may take to publish an external change.
 const soon = 20 * time.Second
 
-// Fixture is a new, empty store, with functions that change files outside of it. On an
-// error, these functions fail the test.
+// Fixture is a new, empty store, with functions that change its files externally. These functions
+// fail the test on an error.
 type Fixture struct {
 	Store filemq.Store
-	// Put writes a file without the store, like a user.
+	// Put writes a file directly, bypassing the store, as a user would.
 	Put func(path string, data []byte)
-	// Remove removes a file without the store. If nil, only the store can change files.
+	// Remove removes a file directly, bypassing the store. If nil, only the store can change files.
 	Remove func(path string)
-	// Reopen closes the store and opens it again. If nil, the content is lost with the
-	// store.
+	// Reopen closes the store and opens it again. It is nil if the store is not persistent.
 	Reopen func() filemq.Store
 }
 
-// Run runs the tests, each with a new store of open.
+// Run runs the conformance tests. It calls open to create a new store for each test.
 func Run(t *testing.T, open func(t *testing.T) Fixture) {
 	for _, c := range []struct {
 		name string
@@ -41,20 +40,20 @@ func Run(t *testing.T, open func(t *testing.T) Fixture) {
 		{"an empty file is stored", (*suite).empty},
 		{"pieces may be written in any order", (*suite).anyOrder},
 		{"an incomplete file is resumed", (*suite).continued},
-		{"an incomplete file with another content is dropped", (*suite).otherContent},
+		{"an incomplete file with different content is dropped", (*suite).otherContent},
 		{"an incomplete file of unknown content is not resumed", (*suite).unrecognised},
 		{"only one writer creates a file at a time", (*suite).busy},
 		{"unexpected content is dropped", (*suite).notAnnounced},
-		{"Commit checks the size and digest that it gets", (*suite).toldAtTheEnd},
+		{"Commit checks the size and digest passed to it", (*suite).toldAtTheEnd},
 		{"writes stay within the size", (*suite).bounds},
 		{"an ended Partial returns errors", (*suite).ended},
 		{"invalid names are rejected", (*suite).names},
-		{"a file and a folder can't share a name", (*suite).fileAndFolder},
+		{"a file and a directory cannot share a name", (*suite).fileAndFolder},
 		{"deletions are remembered", (*suite).deletions},
 		{"Changes returns each path once, in order", (*suite).changes},
 		{"Changes waits for a change or for its context", (*suite).waiting},
 		{"an open Content stays unchanged or returns an error", (*suite).contentStays},
-		{"many writers work at the same time", (*suite).many},
+		{"many writers work concurrently", (*suite).many},
 		{"changes from outside of the store are published", (*suite).others},
 		{"a reopened store has the same content", (*suite).reopened},
 		{"random operations", (*suite).sequence},

@@ -11,12 +11,12 @@ const (
 	maxString = 255 // the maximum of a length field with one byte
 )
 
-// MaxPath is the longest accepted path or filename, in bytes: the longest name of a file
-// system, after the path of a subscription.
+// MaxPath is the maximum length of a path or filename, in bytes. It allows for a subscription path
+// followed by the longest file system path.
 const MaxPath = 8192
 
-// Append appends the frame of m. It panics if Kind is invalid or a field exceeds the
-// limits of Msg, because that is a bug of the caller.
+// Append appends the frame of m. It panics if Kind is invalid or a field exceeds the limits of Msg,
+// because that is a bug in the caller.
 func (m *Msg) Append(dst []byte) []byte {
 	dst = m.AppendHead(dst)
 	if m.Kind == CHEEZBURGER {
@@ -25,8 +25,8 @@ func (m *Msg) Append(dst []byte) []byte {
 	return dst
 }
 
-// AppendHead appends the frame of m without the bytes of Chunk. A sender can then read
-// the file directly behind it, without a copy.
+// AppendHead appends the frame of m without the bytes of Chunk. A sender can then read the file
+// data directly after it, which avoids a copy.
 func (m *Msg) AppendHead(dst []byte) []byte {
 	dst = append(dst, signature>>8, signature&0xff, byte(m.Kind))
 	switch m.Kind {

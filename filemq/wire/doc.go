@@ -1,6 +1,6 @@
-// Package wire is part of filemq: it is the codec of FILEMQ, as in the C implementation (filemq
-// 2.0). It differs from RFC 35 in that path and filename are longstr, and that only clients send
-// HUGZ.
+// Package wire is part of filemq: it encodes and decodes FILEMQ messages, following the C
+// implementation (filemq 2.0). It differs from RFC 35 in that path and filename are longstr, and
+// only clients send HUGZ.
 //
 // # Messages
 //
@@ -23,7 +23,6 @@
 //	128 SRSLY        server   reason:string   access refused
 //	129 RTFM         server   reason:string   message not allowed now
 //
-// A string has a length of one byte, and a longstr or chunk a length of four bytes. A
-// hash has a count of four bytes, and then that number of pairs of a string and a
-// longstr.
+// A string has a one-byte length prefix, and a longstr or chunk has a four-byte one. A hash is a
+// four-byte count, followed by that many pairs of a string and a longstr.
 package wire

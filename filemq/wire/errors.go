@@ -5,15 +5,15 @@ import (
 	"fmt"
 )
 
-// ErrMalformed is returned for a frame that is not a message of FILEMQ 2. The receiver drops it and
-// keeps the connection.
+// ErrMalformed is returned for a frame that is not a valid FILEMQ 2 message. The receiver drops the
+// frame and keeps the connection open.
 var ErrMalformed = errors.New("filemq: not a FILEMQ message")
 
 // These errors are allocated once, because peers can cause them at any rate.
 var (
 	errHead    = fmt.Errorf("%w: does not start with AA A3 and an id", ErrMalformed)
 	errUnknown = fmt.Errorf("%w: unknown id", ErrMalformed)
-	errCut     = fmt.Errorf("%w: cut short", ErrMalformed)
-	errLong    = fmt.Errorf("%w: a text or chunk that is longer than allowed or than the message", ErrMalformed)
-	errOp      = fmt.Errorf("%w: CHEEZBURGER that neither creates nor deletes", ErrMalformed)
+	errCut     = fmt.Errorf("%w: truncated", ErrMalformed)
+	errLong    = fmt.Errorf("%w: a string or chunk exceeds its limit or the message size", ErrMalformed)
+	errOp      = fmt.Errorf("%w: CHEEZBURGER with an unknown operation", ErrMalformed)
 )

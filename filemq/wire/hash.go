@@ -8,15 +8,15 @@ import (
 	"strings"
 )
 
-// Hash is an encoded list of names and values, which is only decoded when it is read. The
-// zero value is empty. In a parsed message, it shares the memory of the frame.
+// Hash is an encoded list of name-value pairs, which is decoded lazily. The zero value is empty. In
+// a parsed message, it shares memory with the frame.
 type Hash struct {
 	count uint32
 	pairs []byte // valid
 }
 
-// Add appends a pair. It panics if name has more than 255 bytes, because that is a bug of
-// the caller.
+// Add appends a pair. It panics if name is longer than 255 bytes, because that is a bug in the
+// caller.
 func (h *Hash) Add(name, value string) {
 	if len(name) > maxString {
 		panic("invariant: wire: a name of " + strconv.Itoa(len(name)) + " bytes reached Hash.Add")
@@ -29,7 +29,7 @@ func (h *Hash) Add(name, value string) {
 // Len returns the number of pairs.
 func (h *Hash) Len() int { return int(h.count) }
 
-// Size returns the number of bytes that h takes in a message.
+// Size returns the encoded size of h, in bytes.
 func (h *Hash) Size() int { return 4 + len(h.pairs) }
 
 // All returns the pairs in order. The slices share the memory of h.

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Kind is the id of a message.
+// Kind is the type of a message.
 type Kind byte
 
 // The messages of FILEMQ.
@@ -52,7 +52,7 @@ func (k Kind) String() string {
 	return fmt.Sprintf("message %d", byte(k))
 }
 
-// Op says what a CHEEZBURGER does with its file.
+// Op is the file operation of a CHEEZBURGER.
 type Op byte
 
 // The operations. RFC 35, "The CHEEZBURGER Command".

@@ -1,6 +1,6 @@
-// Package delta finds the parts of a file that an older version has too. Both versions are cut
-// into chunks at places that their content decides, so the chunks stay the same when bytes are
-// inserted or removed before them.
+// Package delta finds the parts of a file that also occur in an older version. It splits both
+// versions by content-defined chunking, so inserting or removing bytes does not change later
+// chunks.
 //
 // Equal chunks are only a hint, because their digests are short. The caller verifies the result.
 package delta
@@ -16,16 +16,17 @@ import (
 	"github.com/restic/chunker"
 )
 
-// Both ends must cut alike, so these constants and leastChunk belong to the protocol.
+// Both ends must find the same boundaries, so these constants and leastChunk are part of the
+// protocol.
 const (
-	// polynomial is an irreducible one, for Rabin fingerprints.
+	// polynomial is the irreducible polynomial for Rabin fingerprints.
 	polynomial = chunker.Pol(0x3beded38c4b69b)
-	// MaxChunks is the most chunks of a file.
+	// MaxChunks is the maximum number of chunks in a file.
 	MaxChunks = 1 << maxChunksBits
-	// minChunkBits is the logarithm of the least size of a chunk in any file.
+	// minChunkBits is the base-2 logarithm of the minimum chunk size for any file.
 	minChunkBits  = 9
 	maxChunksBits = 16
-	// spread is how many times larger than the least size a chunk may be.
+	// spread is the ratio of the maximum chunk size to the minimum.
 	spread = 16
 )
 
@@ -38,16 +39,16 @@ type Chunk struct {
 	Digest uint64 // the first bytes of its SHA-256
 }
 
-// leastChunk returns the logarithm of the least size of a chunk in a file of that size. The average
-// is three times as large. Small chunks make the list long, and large ones make each change
-// costly, so they grow with the square root of the size.
+// leastChunk returns the base-2 logarithm of the minimum chunk size for a file of the given size.
+// The average chunk is three times as large. Small chunks make the list long, and large ones make
+// each change expensive, so the chunk size grows with the square root of the file size.
 func leastChunk(size int64) int {
 	sizeBits := bits.Len64(uint64(size - 1))
 	return max(minChunkBits, sizeBits/2-2, sizeBits-maxChunksBits)
 }
 
-// Cut reads r to its end and returns its chunks, up to MaxChunks. size is that of the new version,
-// also if r is the old one, and must be positive.
+// Cut reads r until EOF and returns its chunks, up to MaxChunks. size must be positive, and is the
+// size of the new version even if r is the old one.
 func Cut(ctx context.Context, r io.Reader, size int64) ([]Chunk, error) {
 	least := leastChunk(size)
 	cutter := chunker.NewBase(polynomial, chunker.WithBaseAverageBits(least+1), chunker.WithBaseBoundaries(1<<least, spread<<least))
@@ -92,13 +93,13 @@ func Cut(ctx context.Context, r io.Reader, size int64) ([]Chunk, error) {
 	return nil, context.Cause(ctx)
 }
 
-// A Match is a range of the new version that the old one has too.
+// A Match is a range of the new version that also occurs in the old one.
 type Match struct {
 	New, Old int64 // offsets
 	Size     int64
 }
 
-// Matches compares the chunks of two versions. The result is in the order of the new one.
+// Matches returns the ranges that two versions share, sorted by their offset in the new one.
 func Matches(newer, older []Chunk) []Match {
 	offsets := make(map[Chunk]int64, len(older))
 	var at int64

@@ -6,8 +6,8 @@ import (
 )
 
 var (
-	errChunks = errors.New("delta: not the chunks of this file")
-	errRanges = errors.New("delta: not a list of ranges")
+	errChunks = errors.New("delta: the chunk list does not match the file")
+	errRanges = errors.New("delta: malformed range list")
 )
 
 // digestBytes is the size of the digest of a chunk.
@@ -41,7 +41,7 @@ func ParseChunks(b []byte, size int64) ([]Chunk, error) {
 	return chunks, nil
 }
 
-// MaxRanges is the most ranges that one request may have.
+// MaxRanges is the maximum number of ranges in one request.
 const MaxRanges = 256
 
 // rangeBytes is the size of a Range in a message.
@@ -50,7 +50,7 @@ const rangeBytes = 8
 // A Range is a part of a piece, from Start up to but not including End.
 type Range struct{ Start, End int64 }
 
-// AppendRanges appends a list of ranges: for each, four bytes for either offset.
+// AppendRanges appends a list of ranges, each encoded as two four-byte offsets.
 func AppendRanges(dst []byte, ranges []Range) []byte {
 	for _, r := range ranges {
 		dst = binary.BigEndian.AppendUint32(dst, uint32(r.Start))
@@ -59,7 +59,7 @@ func AppendRanges(dst []byte, ranges []Range) []byte {
 	return dst
 }
 
-// ParseRanges parses 1 to MaxRanges ranges, which must rise and must not overlap.
+// ParseRanges parses 1 to MaxRanges ranges, which must be in ascending order and must not overlap.
 func ParseRanges(b []byte) ([]Range, error) {
 	if len(b) == 0 || len(b)%rangeBytes != 0 || len(b) > MaxRanges*rangeBytes {
 		return nil, errRanges

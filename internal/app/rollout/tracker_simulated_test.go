@@ -199,7 +199,7 @@ func TestLegacyReceivers(t *testing.T) {
 		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"accepts", "refuses", "library", "picky"}})
 		gw.publish(t, "fw", "v1")
 		gw.run(5 * time.Second)
-		gw.expectVerdicts(t, "CONFIRMED accepts", "CONFIRMED library", "FAILED picky fw: the client has not stored it", "FAILED refuses fw: disk full")
+		gw.expectVerdicts(t, "CONFIRMED accepts", "CONFIRMED library", "FAILED picky fw: the client did not store the file", "FAILED refuses fw: disk full")
 		for h, want := range map[*host]bool{library: true, accepts: false} {
 			if p, _ := gw.mesh.Node().Peer(h.mesh.Node().ID()); gw.tracker.HasConnected(&p) != want {
 				t.Errorf("HasConnected(%s) is not %v", p.Name, want)

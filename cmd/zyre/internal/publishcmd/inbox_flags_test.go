@@ -20,9 +20,9 @@ func TestReceiveIsBounded(t *testing.T) {
 	large, small := clitest.WriteFile(t, "large", strings.Repeat("x", 1025)), clitest.WriteFile(t, "small", "x")
 	// A small file is sent before the receiver can refuse it.
 	alice := clitest.Start(t, nil, clitest.OnLoopback(port, "publish", large, "--name", "alice", "--stay")...)
-	alice.Want("the client has not stored it")
+	alice.Want("the client did not store the file")
 	alice.Interrupt()
-	r.Want("at most 1024 are accepted")
+	r.Want("the limit is 1024")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", small, "--name", "eve", "--wait", "300ms")...)
 	if code != cli.ExitFailure || !strings.Contains(stderr, "nobody receives") {
 		t.Errorf("another sender: exit code %d, stderr %q", code, stderr)

@@ -37,7 +37,7 @@ func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
 		t.Setenv(name, secret)
 	}
 	other := publish("3", "--stay")
-	other.Want("has not stored it")
+	other.Want("did not store the file")
 	if !strings.Contains(other.Stderr.String(), "using a temporary key") {
 		t.Errorf("standard error has:\n%s", other.Stderr)
 	}

@@ -20,7 +20,7 @@ func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
 	id := clitest.WriteFile(t, "id", "CAFE2D3C4B5A69788796A5B4C3D2E1F0")
 	eve := receiver(t, port, t.TempDir(), "cafe", "--roster", r.Dir("eve"), "--id-file", id)
 	cafe := receiver(t, port, in, "kitchen", "--roster", r.Dir("cafe"), "--from", "s1", "--from", "porch")
-	if !cafe.Stderr.Await("no member of the roster has this name or role") {
+	if !cafe.Stderr.Await("no roster member has this name or role") {
 		t.Errorf("standard error has:\n%s", cafe.Stderr)
 	}
 	logs := filepath.Dir(clitest.WriteFile(t, "s1.txt", "mine"))

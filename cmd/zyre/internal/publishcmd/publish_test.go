@@ -150,7 +150,7 @@ func TestPublishRefuses(t *testing.T) {
 		{[]string{os.DevNull}, cli.ExitFailure, "is not a regular file"},
 		{[]string{file, "../up"}, cli.ExitUsage, "publish as \"../up\""},
 		{[]string{file, "/nosuch"}, cli.ExitUsage, "must not begin with a slash"},
-		{[]string{file, "@GROUP/a"}, cli.ExitUsage, "begins with an @"},
+		{[]string{file, "@GROUP/a"}, cli.ExitUsage, "begins with @"},
 		{[]string{file, ".hidden"}, cli.ExitUsage, "publish as"},
 		{[]string{file, "--wait", "-1s"}, cli.ExitUsage, "must not be negative"},
 		{[]string{file, "--wait", "100ms"}, cli.ExitFailure, "waited 100ms: nobody receives files here"},

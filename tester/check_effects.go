@@ -233,7 +233,7 @@ func (w *checker) send(s *node.Send) error {
 	case zre.KindJoin, zre.KindLeave:
 		v.status++
 		if s.Msg.Status != v.status {
-			return fmt.Errorf("want status %d", v.status)
+			return fmt.Errorf("expected status %d", v.status)
 		}
 	case zre.KindElect, zre.KindLeader:
 		w.h.report.Votes++
@@ -250,7 +250,7 @@ func (w *checker) send(s *node.Send) error {
 			return fmt.Errorf("%d messages are queued", v.queued)
 		}
 		if len(s.Msg.Content) == 0 {
-			return fmt.Errorf("no content: C would take the next event for the content")
+			return fmt.Errorf("no content: C would read the next event as the content")
 		}
 	}
 	return nil
@@ -265,10 +265,10 @@ func (w *checker) hello(s *node.Send, v *sentState) error {
 	i, _ := slices.BinarySearch(w.open, s.Link)
 	w.open = slices.Insert(w.open, i, s.Link)
 	if s.Msg.Status != w.status || !slices.Equal(s.Msg.Hello.Groups, w.own) {
-		return fmt.Errorf("want groups %v with status %d", w.own, w.status)
+		return fmt.Errorf("expected groups %v with status %d", w.own, w.status)
 	}
 	if want := fmt.Sprintf("tcp://%s:%d", w.h.links[s.Link].conn.fromAddr, w.h.port); s.Msg.Hello.Endpoint != want {
-		return fmt.Errorf("want endpoint %s", want)
+		return fmt.Errorf("expected endpoint %s", want)
 	}
 	return nil
 }

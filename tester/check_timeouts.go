@@ -132,7 +132,7 @@ func closes(fx *node.Effects, link node.Link) bool {
 func (w *checker) noteLinkEnd(l *linkState, refused bool) {
 	switch w.refused = (zre.ID{}); {
 	case l.seen.greeted && w.peerVisible(w.mailboxPeer(l)):
-		w.timeouts.require(overdue{id: w.mailboxPeer(l), by: w.deadline(w.mailboxPeer(l), reconnectTimeout, dialTrips), why: "the connection of the peer broke", hung: true})
+		w.timeouts.require(overdue{id: w.mailboxPeer(l), by: w.deadline(w.mailboxPeer(l), reconnectTimeout, dialTrips), why: "the connection to the peer broke", hung: true})
 	case refused:
 		w.refused = l.seen.peer
 	}

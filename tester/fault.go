@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Fault is something that goes wrong at one node or between two.
+// Fault is a failure injected at one node, or between two.
 type Fault struct {
 	At   time.Duration // since the start of the run
 	Kind FaultKind
@@ -15,34 +15,34 @@ type Fault struct {
 	X    uint64        // further random choices
 }
 
-// FaultKind says what goes wrong.
+// FaultKind is the type of a [Fault].
 type FaultKind uint8
 
 // The faults.
 const (
 	Cut       FaultKind = iota // the connection from A to B breaks and loses its data
-	HalfOpen                   // it breaks, and only A notices, when it sends
-	Stall                      // it delivers nothing for a time
-	Forget                     // A ends a session for no reason that its peer can see
-	Crash                      // A's process dies and returns, with the same ID or port, new ones, or another node's old port
-	Stop                       // A leaves politely and returns
-	Unplug                     // A's machine loses power, and no peer is told
-	Sleep                      // A's process does not run for a time
-	Suspend                    // A's machine sleeps, with its clock
-	Slow                       // everything takes A long
-	Busy                       // A's application receives nothing
-	Dark                       // nothing passes between A and B
-	OneWay                     // nothing passes from A to B
-	Island                     // nothing passes between two parts of the mesh
+	HalfOpen                   // the connection breaks, and only A notices, when it next sends
+	Stall                      // the connection delivers nothing for a while
+	Forget                     // A closes a session for no reason that its peer can see
+	Crash                      // A crashes and restarts, with the same or a new ID and port, or another node's old port
+	Stop                       // A stops gracefully and restarts
+	Unplug                     // A's host loses power, without notifying any peer
+	Sleep                      // A's process is paused for a while
+	Suspend                    // A's host is suspended, and its clock stops
+	Slow                       // A runs slowly
+	Busy                       // A's application stops receiving
+	Dark                       // all traffic between A and B is dropped
+	OneWay                     // all traffic from A to B is dropped
+	Island                     // the network is partitioned in two
 	Deafness                   // all beacons are lost
 	Refuse                     // A's inbox refuses connections
 	Address                    // A's machine gets another address
 	Stranger                   // A gets a HELLO from a node that does not exist
 	Malformed                  // one of A's connections carries data that is not ZRE
 	Early                      // A reads messages that precede HELLO
-	Spoof                      // A hears a forged beacon that says that B leaves
-	Impostor                   // a stranger says HELLO to A with B's ID
-	Liar                       // a stranger says HELLO to A and names B's endpoint
+	Spoof                      // A receives a forged beacon that announces B's departure
+	Impostor                   // an unknown node sends A a HELLO with B's ID
+	Liar                       // an unknown node sends A a HELLO with B's endpoint
 )
 
 var faultNames = [...]string{
@@ -52,10 +52,10 @@ var faultNames = [...]string{
 	Early: "early", Spoof: "spoof", Impostor: "impostor", Liar: "liar",
 }
 
-// String returns one word.
+// String returns the one-word name of the kind.
 func (k FaultKind) String() string { return faultNames[k] }
 
-// String returns what happens, to which nodes, and for how long.
+// String describes the fault, its nodes and its duration.
 func (f *Fault) String() string {
 	s := fmt.Sprintf("%s %s of n%c", f.At, f.Kind, 'a'+f.A%26)
 	if f.B != f.A {

@@ -14,7 +14,8 @@ import (
 // Kind is an implementation of ZRE.
 type Kind uint8
 
-// The implementations. The behavior of the others is what a peer can observe.
+// The implementations. For third-party implementations, the simulator models only the behavior that
+// a peer can observe.
 const (
 	Ours     Kind = iota
 	C             // zyre and CZMQ

@@ -109,7 +109,7 @@ func (f *foreign) membership(p *foreignPeer, m *zre.Msg, fx *node.Effects) {
 	if p.status != m.Status {
 		if f.asserts {
 			f.crashBy = p.id
-			f.crash = fmt.Sprintf("%s of %.40q with status %d, want %d, from %s", m.Kind, m.Group, m.Status, p.status, p.name)
+			f.crash = fmt.Sprintf("%s of %.40q with status %d, expected %d, from %s", m.Kind, m.Group, m.Status, p.status, p.name)
 		}
 		p.status = m.Status
 	}

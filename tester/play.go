@@ -10,15 +10,15 @@ import (
 
 // Result is the outcome of a run.
 type Result struct {
-	Failure *Failure // nil: nothing was violated
-	Hash    [32]byte // of all inputs and effects of the engines
+	Failure *Failure // nil if there was no violation
+	Hash    [32]byte // covers all inputs and effects of the engines
 	Report  Report
 }
 
-// When the faults have ended, all nodes must be together within this many beacon
-// intervals, plus this many times the longest delay of a message: a beacon, a connection,
-// its handshake and HELLO, in each direction. Nodes of other implementations get as long
-// as TCP may need for what they have queued: see backFor in package node.
+// After the faults, all nodes must reconnect within a number of beacon intervals, plus a multiple
+// of the maximum message delay, which allows for a beacon, a connection, its handshake and HELLO in
+// each direction. Third-party implementations also get the time that TCP may need to deliver their
+// queued data: see recoveryTime in package node.
 const (
 	togetherIntervals = 3
 	togetherForeign   = 5
@@ -30,7 +30,7 @@ const (
 // it counts twice.
 const staleHelloTimeout = 2 * time.Second
 
-// Together returns the time in which all nodes must be together.
+// Together returns the time within which all nodes must reconnect after the faults.
 func (sc *Scenario) Together() time.Duration {
 	interval := max(node.DefaultInterval, sc.longest((*Spec).interval))
 	intervals := time.Duration(togetherIntervals)

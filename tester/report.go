@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Report has the figures of a run.
+// Report contains the statistics of a run.
 type Report struct {
 	Nodes       int
 	Virtual     time.Duration // duration in virtual time
@@ -30,8 +30,8 @@ type Report struct {
 	// Discovery is the time from the start of the later of two nodes to ENTER,
 	// once for each of the two.
 	Discovery Times
-	// These have the time from the end of a node to EXIT at each peer that saw it, by how
-	// the node ended.
+	// These are the times from a node's failure or shutdown to the EXIT at each of its peers, by
+	// cause.
 	Crashed, Stopped, Unplugged Times
 }
 
@@ -45,8 +45,7 @@ func (t *Times) add(d time.Duration) { t.all = append(t.all, d) }
 // Len returns the number of durations.
 func (t *Times) Len() int { return len(t.all) }
 
-// Quantile returns the smallest duration that a share q of all do not exceed, or 0 if
-// there are none.
+// Quantile returns the q-quantile of the durations, or 0 if there are none.
 func (t *Times) Quantile(q float64) time.Duration {
 	if len(t.all) == 0 {
 		return 0
@@ -92,7 +91,7 @@ func (r *Report) detected(how string, d time.Duration) {
 	}
 }
 
-// Add adds the figures of another run.
+// Add adds the statistics of another run.
 func (r *Report) Add(o *Report) {
 	r.Nodes += o.Nodes
 	r.Virtual += o.Virtual

@@ -8,8 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Scenario has everything that a run depends on. It is a value, which Shrink makes
-// smaller.
+// Scenario contains everything that determines a run. It is plain data, so Shrink can minimize it.
 type Scenario struct {
 	Seed    uint64
 	Profile string
@@ -17,7 +16,7 @@ type Scenario struct {
 	Air     Air
 	Talk    Talk
 	Faults  []Fault
-	Span    time.Duration // duration of talk and faults, which calm and quiet follow
+	Span    time.Duration // duration of traffic and faults, which is followed by recovery and idle phases
 
 	Services bool // nodes of this library call each other's services
 }
@@ -30,12 +29,12 @@ type Spec struct {
 	Machine int    // nodes on one machine share its address
 	Start   time.Duration
 	Static  bool // it uses no beacons, and knows the endpoints of all others
-	Keeps   bool // it marks its runs: see node.Config.Incarnation
+	Keeps   bool // it numbers its runs: see node.Config.Incarnation
 	Old     bool // it runs a release in which sessions end with their connections
-	Unread  int  // messages that wait for its application at most
+	Unread  int  // maximum number of messages queued for its application
 
 	Groups   []string // groups besides ALL
-	Contests []string // groups that it wants to lead
+	Contests []string // groups whose elections it enters
 
 	// These are as in node.Config; zero is the default.
 	Interval, Evasive, Expired, SlowPeer time.Duration
@@ -48,10 +47,10 @@ type Air struct {
 	Twice  float64          // share of beacons that arrive twice
 	Beacon [2]time.Duration // shortest and longest delay of a beacon
 	Delay  [2]time.Duration // shortest and longest delay of TCP
-	Rate   int              // bytes a second on one connection
-	Buffer int              // bytes on their way on one connection, at most
-	// Retry is when TCP tries again after an interruption, if that is earlier than
-	// doubling the time. If zero, it is 2 s.
+	Rate   int              // bytes per second on one connection
+	Buffer int              // maximum bytes in flight on one connection
+	// Retry is when TCP retransmits after an outage, if that is earlier than exponential backoff
+	// would allow. The default is 2 s.
 	Retry time.Duration
 }
 
@@ -63,12 +62,12 @@ type Talk struct {
 	Size    int // size of the longest message
 }
 
-// Options choose a scenario. Zero values are drawn.
+// Options constrain a scenario. Zero fields are chosen at random.
 type Options struct {
 	Profile string        // one of Profiles
 	Nodes   int           // 5 to 12 if zero
 	Span    time.Duration // 8 to 20 s if zero
-	// Strain makes half of the worlds harder: see drawStrain.
+	// Strain makes half of the scenarios harder: see drawStrain.
 	Strain bool
 	// Services makes nodes call each other's services.
 	Services bool
@@ -124,7 +123,7 @@ var (
 	}
 )
 
-// Profiles returns the names of the kinds of network.
+// Profiles returns the names of the network profiles.
 func Profiles() []string {
 	var names []string
 	for _, p := range profileTable {
@@ -133,13 +132,13 @@ func Profiles() []string {
 	return names
 }
 
-// Draw returns the scenario of a seed. Its error says which option is wrong.
+// Draw generates the scenario for a seed. It returns an error if an option is invalid.
 func Draw(seed uint64, o Options) (*Scenario, error) {
 	rng := rand.New(rand.NewPCG(seed, 0x5eed))
 	p := &profileTable[rng.IntN(len(profileTable))]
 	if o.Profile != "" {
 		if p = profileNamed(o.Profile); p == nil {
-			return nil, fmt.Errorf("tester: unknown profile %q: want one of %v", o.Profile, Profiles())
+			return nil, fmt.Errorf("tester: unknown profile %q: expected one of %v", o.Profile, Profiles())
 		}
 	}
 	nodes, span := 5+rng.IntN(8), between(rng, 8*time.Second, 20*time.Second)
@@ -150,7 +149,7 @@ func Draw(seed uint64, o Options) (*Scenario, error) {
 		span = o.Span
 	}
 	if nodes < 2 || nodes > 250 || span < time.Second {
-		return nil, fmt.Errorf("tester: %d nodes for %s: want 2 to 250 nodes and at least 1s", nodes, span)
+		return nil, fmt.Errorf("tester: %d nodes for %s: expected 2 to 250 nodes and at least 1s", nodes, span)
 	}
 	sc := &Scenario{Seed: seed, Profile: p.name, Span: span, Air: p.air(rng), Talk: drawTalk(rng, nodes), Services: o.Services}
 	sc.drawNodes(rng, p, nodes)
@@ -335,9 +334,9 @@ func (sc *Scenario) lookEvery() int {
 	return 2048
 }
 
-// Story describes the scenario, one node, network property or fault in each line.
+// Story describes the scenario, with one line for the network and for each node and fault.
 func (sc *Scenario) Story() []string {
-	lines := []string{fmt.Sprintf("air: %.0f%% of beacons lost, delays up to %s, %d KB/s", 100*sc.Air.Loss, sc.Air.Delay[1], sc.Air.Rate>>10)}
+	lines := []string{fmt.Sprintf("network: %.0f%% of beacons lost, delays up to %s, %d KB/s", 100*sc.Air.Loss, sc.Air.Delay[1], sc.Air.Rate>>10)}
 	for i := range sc.Nodes {
 		s := &sc.Nodes[i]
 		lines = append(lines, fmt.Sprintf("%s: %s, started at %s, evasive %s, expired %s", nodeName(s.N), s.Kind, s.Start, s.evasive(), s.expired()))

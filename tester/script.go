@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Script plays a scenario, and returns what one of its nodes did in its last run, as a
-// script for node/testdata.
+// Script runs a scenario, and returns the inputs and effects of one node's last run, as a script
+// for node/testdata.
 func Script(sc *Scenario, host int) string {
 	s := &scripter{host: host}
 	w := newWorld(sc, Watch{})

@@ -48,7 +48,8 @@ type simCall struct {
 	unread     []int // sizes of PARTs that were not taken
 }
 
-// The services of a world. Places are so few, and credit so small, that both run out.
+// The services of a simulation. Their concurrency limit and credit are small, so that both get
+// exhausted.
 const (
 	workService  = "work"
 	probeService = "probe"
@@ -314,7 +315,7 @@ func (s *serviceApp) begin(r *engine.Run) {
 		}
 	}
 	if r.Name == workService && running > 2 {
-		s.fail("service-limit", s.host, "%d handlers run, want at most 2", running)
+		s.fail("service-limit", s.host, "%d handlers are running, expected at most 2", running)
 	}
 	body := string(r.Body)
 	s.soon(between(s.rng, 0, 300*time.Millisecond), func() { s.work(x, token, body) })

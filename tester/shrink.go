@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Shrink looks for the smallest part of a failing scenario that still fails by the same
-// rule: with fewer faults and nodes, less time, or a better network. It plays at most
-// plays runs, and returns sc itself if that does not fail.
+// Shrink searches for the smallest scenario that still violates the same rule as sc, by removing
+// faults and nodes, shortening the run, and improving the network. It performs at most plays runs,
+// and returns sc itself if sc does not fail.
 func Shrink(sc *Scenario, plays int) (*Scenario, *Failure) {
 	return shrink(sc, plays, func(sc *Scenario) *Failure { return Play(sc, Watch{}).Failure })
 }

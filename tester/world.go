@@ -17,7 +17,7 @@ import (
 // nothing depends on that.
 const epoch = mono.Time(time.Hour)
 
-// World plays a scenario. It is not safe for concurrent use.
+// World runs a scenario. It is not safe for concurrent use.
 type World struct {
 	sc     *Scenario
 	rng    *rand.Rand // for the network; applications have their own
@@ -44,7 +44,7 @@ type World struct {
 	watch    Watch
 }
 
-// Watch receives what happens during a run. Each field may be nil.
+// Watch contains callbacks that observe a run. Each field may be nil.
 type Watch struct {
 	Record func(*history.Record) // the record is only valid during the call
 	// Line receives the inputs and effects of each engine, in the syntax of the scripts
@@ -58,12 +58,12 @@ type ending struct {
 	how string
 }
 
-// Failure is the violation that ended a run. It is an error.
+// Failure is the violation that ended a run. It implements error.
 type Failure struct {
 	Rule string
 	At   time.Duration
 	Text string
-	Host int // the node that broke its promise, by its number in the scenario; -1 if unknown
+	Host int // index in the scenario of the node at fault; -1 if unknown
 }
 
 func (f *Failure) Error() string { return f.Text }

@@ -143,7 +143,7 @@ func newBeat(on bool, every time.Duration) *time.Ticker {
 }
 
 // errEnded is the error of a request to an actor that has ended.
-var errEnded = errors.New("the actor has ended")
+var errEnded = errors.New("the actor has stopped")
 
 // do makes run carry out a task, and waits until it is done.
 func (a *actor) do(ctx context.Context, task func()) error {

@@ -8,13 +8,13 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// The requests to a Home. Each comment has the fields of Ask that matter, and the answer.
+// The requests to a Home. Each comment lists the relevant fields of Ask, and then the result.
 const (
 	Start  = "start"  // Spec; a Place
-	Close  = "close"  // Name; nothing. The node says goodbye
+	Close  = "close"  // Name; nothing. The node shuts down gracefully
 	Pause  = "pause"  // Name; nothing. The application stops receiving
 	Resume = "resume" // Name; nothing
-	Hush   = "hush"   // Name; nothing. The application answers probes and says nothing else
+	Hush   = "hush"   // Name; nothing. The application only answers probes
 	View   = "view"   // Name; []zyre.Peer
 	Stats  = "stats"  // Name; zyre.Stats
 	Reach  = "reach"  // Name, Peer, Within; a time.Duration
@@ -24,7 +24,7 @@ const (
 	Read   = "read"   // Name; Content of that map
 )
 
-// These requests concern the process instead of an actor: see package impostor. Spec has
+// These requests apply to the process rather than to an actor: see package impostor. Spec provides
 // the interface and the port.
 const (
 	Greetings = "greetings" // Peer, Within; []impostor.Greeting
@@ -46,27 +46,27 @@ type Ask struct {
 	Where impostor.Where `json:"where,omitzero"`
 }
 
-// Place says where a started node can be reached.
+// Place is the address of a started node.
 type Place struct {
 	ID        string   `json:"id"`
 	Endpoints []string `json:"endpoints"`
 }
 
-// Home runs actors, in this process or another one. Its methods may be called from any
-// goroutine. When the context ends, they cancel the request.
+// Home runs actors, in this process or another one. It is safe for concurrent use. A request is
+// canceled when its context ends.
 type Home interface {
 	// Do carries out a request and decodes its result into answer, a pointer or nil.
 	Do(ctx context.Context, ask Ask, answer any) error
 }
 
-// Launch starts an actor and returns where its node is.
+// Launch starts an actor and returns the address of its node.
 func Launch(ctx context.Context, h Home, s Spec) (Place, error) {
 	var p Place
 	err := h.Do(ctx, Ask{Do: Start, Spec: &s}, &p)
 	return p, err
 }
 
-// Dismiss ends an actor politely.
+// Dismiss stops an actor gracefully.
 func Dismiss(ctx context.Context, h Home, name string) error {
 	return h.Do(ctx, Ask{Do: Close, Name: name}, nil)
 }

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// Now returns the time of records, in nanoseconds since 1970 by the clock at the start of
-// the first process. It never goes back. Processes started by StartProcess agree on it,
-// even if the clock is set meanwhile.
+// Now returns the timestamp for records, in Unix nanoseconds. It is monotonic, and is based on the
+// wall clock at the start of the first process. Processes started by StartProcess agree on it, even
+// if the system clock is changed.
 func Now() int64 { return epoch + monotonic() }
 
 // epoch is the time at which the monotonic clock of all processes was zero.

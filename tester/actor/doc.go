@@ -1,15 +1,15 @@
-// Package actor is part of tester: it runs nodes under test, with applications that greet, answer,
-// join and leave as configured. The applications number their messages, and record everything they
-// do and see as package history defines it.
+// Package actor is part of tester: it runs nodes under test, each with an application that greets
+// peers, answers messages, and joins and leaves groups as configured. The applications number their
+// messages, and record all their actions and events in the format of package history.
 //
-// Actors run in a Home: a House in this process, or a Process of their own, which can be
-// killed and suspended. A program that calls Serve on its standard input and output is
-// such a process:
+// Actors run in a Home, which is either a House in this process, or a separate Process that can be
+// killed and suspended. Any program that calls Serve on its standard input and output can be used
+// as a Process:
 //
 //	p, err := actor.StartProcess(exec.Command("zyre", "tester", "house"), sink)
 //	place, err := actor.Launch(ctx, p, actor.Spec{Name: "alice", ID: id, Life: 1})
 //	…
 //	err = p.Kill()
 //
-// Records have times of Now.
+// Records are timestamped with [Now].
 package actor

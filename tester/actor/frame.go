@@ -14,9 +14,9 @@ import (
 //	kind   = %x52 / %x54 / %x41     ; 'R' record, 'T' time, 'A' answer
 //	length = 4OCTET                 ; of body, big-endian
 //
-// The body of a record is a record of package history, without the header of a file. That
-// of a time has 8 octets, and promises that no later record is older. That of an answer
-// is a JSON object. Standard input has requests, one JSON object in each line.
+// The body of a record frame is a record of package history, without the file header. The body of a
+// time frame is 8 octets, and guarantees that no later record is older. The body of an answer is a
+// JSON object. Requests are read from standard input, one JSON object per line.
 const (
 	frameRecord = 'R'
 	frameTime   = 'T'
@@ -42,7 +42,7 @@ func readFrame(r *bufio.Reader, buf *[]byte) (kind byte, body []byte, err error)
 	}
 	n := int(binary.BigEndian.Uint32(head[1:]))
 	if n > maxFrame {
-		return 0, nil, fmt.Errorf("actor: frame of %d bytes: want at most %d", n, maxFrame)
+		return 0, nil, fmt.Errorf("actor: a frame of %d bytes exceeds the limit of %d", n, maxFrame)
 	}
 	if cap(*buf) < n {
 		*buf = make([]byte, n)
@@ -54,9 +54,9 @@ func readFrame(r *bufio.Reader, buf *[]byte) (kind byte, body []byte, err error)
 
 // request is a request to a House in another process.
 type request struct {
-	N    int  `json:"n"` // the answer repeats it
+	N    int  `json:"n"` // echoed in the answer
 	Ask  Ask  `json:"ask"`
-	Stop bool `json:"stop,omitempty"` // give up on request N
+	Stop bool `json:"stop,omitempty"` // cancel request N
 }
 
 // answer is the result of request N.

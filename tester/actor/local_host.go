@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// House is a Home in this process. One Recorder gets the records of its actors.
+// House is a Home in this process. Its actors share one Recorder.
 type House struct {
 	rec     *Recorder
 	station workload.Station // runs instead of actors in scenarios on slow links
@@ -94,20 +94,20 @@ func (h *House) do(ctx context.Context, ask Ask) (any, error) {
 	case Probe:
 		return a.probeOften(ctx, peer, ask)
 	}
-	return nil, fmt.Errorf("actor: cannot %q", ask.Do)
+	return nil, fmt.Errorf("actor: unknown request %q", ask.Do)
 }
 
 // start starts an actor. If an actor of that name is closing, start returns an error
 // instead of waiting.
 func (h *House) start(ctx context.Context, spec *Spec) (any, error) {
 	if spec == nil || spec.Name == "" {
-		return nil, errors.New("actor: start needs a spec with a name")
+		return nil, errors.New("actor: start requires a spec with a name")
 	}
 	h.mu.Lock()
 	taken := h.actors[spec.Name] != nil || h.closed
 	h.mu.Unlock()
 	if taken {
-		return nil, fmt.Errorf("actor: node %s exists already, or the process is ending", spec.Name)
+		return nil, fmt.Errorf("actor: node %s already exists, or the process is exiting", spec.Name)
 	}
 	a, err := start(ctx, *spec, h.rec)
 	if err != nil {
@@ -141,10 +141,10 @@ func (h *House) find(name string) (*actor, error) {
 	if a := h.actors[name]; a != nil {
 		return a, nil
 	}
-	return nil, fmt.Errorf("actor: no node is called %q", name)
+	return nil, fmt.Errorf("actor: unknown node %q", name)
 }
 
-// Close ends all actors politely, and accepts no new ones.
+// Close stops all actors gracefully, and rejects new ones.
 func (h *House) Close() error {
 	h.mu.Lock()
 	h.closed = true

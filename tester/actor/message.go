@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-// A message of an actor has two frames: the numbered message of package history, and its
-// purpose, with dots up to its size:
+// An actor's message has two frames: the numbered message of package history, and its purpose,
+// padded with dots to the message size:
 //
 //	say ......      an answer is up to the receiver
 //	probe 17 ...    asks for an echo

@@ -72,13 +72,13 @@ func (a *actor) reach(ctx context.Context, peer zyre.ID, within time.Duration) (
 		}
 		break
 	}
-	return 0, fmt.Errorf("%s was not answered by %s within %v: %w", a.spec.Name, peer, within, err)
+	return 0, fmt.Errorf("%s got no answer from %s within %v: %w", a.spec.Name, peer, within, err)
 }
 
 // probeOften sends probes one after the other, and returns how long each answer took.
 func (a *actor) probeOften(ctx context.Context, peer zyre.ID, ask Ask) ([]time.Duration, error) {
 	if ask.Count < 1 || ask.Count > maxProbes {
-		return nil, fmt.Errorf("actor: %d probes: want 1 to %d", ask.Count, maxProbes)
+		return nil, fmt.Errorf("actor: %d probes: expected 1 to %d", ask.Count, maxProbes)
 	}
 	ctx, cancel := context.WithTimeout(ctx, ask.Within)
 	defer cancel()
@@ -96,7 +96,7 @@ func (a *actor) probeOften(ctx context.Context, peer zyre.ID, ask Ask) ([]time.D
 		case <-p.answers:
 			took = append(took, time.Since(began))
 		case <-ctx.Done():
-			return took, fmt.Errorf("%s was not answered by %s within %v: %w", a.spec.Name, peer, ask.Within, ctx.Err())
+			return took, fmt.Errorf("%s got no answer from %s within %v: %w", a.spec.Name, peer, ask.Within, ctx.Err())
 		}
 		select {
 		case <-gap.C:

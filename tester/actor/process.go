@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-// ErrProcess matches the errors of requests to a process that has ended.
-var ErrProcess = errors.New("the process has ended")
+// ErrProcess is matched by the error of a request to a process that has exited.
+var ErrProcess = errors.New("the process has exited")
 
 // Process is a Home in another process, which can be killed and suspended. The process
 // runs a program that calls Serve.
@@ -38,8 +38,8 @@ type Process struct {
 	why     error               // guarded by mu; how it ended
 }
 
-// StartProcess starts cmd, which must not run yet. It uses the command's standard input
-// and output. The caller must call End or Kill.
+// StartProcess starts cmd, which must not have been started, and takes over its standard input and
+// output. The caller must call End or Kill.
 func StartProcess(cmd *exec.Cmd, sink Sink) (*Process, error) {
 	in, err := cmd.StdinPipe()
 	if err != nil {
@@ -122,7 +122,7 @@ func (p *Process) answered(body []byte) error {
 	return nil
 }
 
-// Do implements Home. The error matches ErrProcess if the process has ended.
+// Do implements Home. The error matches ErrProcess if the process has exited.
 func (p *Process) Do(ctx context.Context, ask Ask, into any) error {
 	waits := make(chan answer, 1)
 	p.mu.Lock()
@@ -181,11 +181,11 @@ func (p *Process) send(r request) {
 	_, _ = p.in.Write(append(line, '\n'))
 }
 
-// PID returns the number of the process.
+// PID returns the process ID.
 func (p *Process) PID() int { return p.cmd.Process.Pid }
 
-// Kill kills the process, and waits until all of its output was read. It is no error if
-// the process has already ended.
+// Kill kills the process, and waits until all of its output has been read. It is not an error if
+// the process has already exited.
 func (p *Process) Kill() error {
 	err := p.cmd.Process.Kill()
 	if errors.Is(err, os.ErrProcessDone) {
@@ -195,13 +195,13 @@ func (p *Process) Kill() error {
 	return err
 }
 
-// End lets all actors leave politely, and waits until the process has ended. If that
-// takes longer than patience, End kills it and returns an error.
-func (p *Process) End(patience time.Duration) error {
+// End stops all actors gracefully, and waits for the process to exit. If that takes longer than
+// timeout, End kills the process and returns an error.
+func (p *Process) End(timeout time.Duration) error {
 	p.write.Lock()
 	_ = p.in.Close()
 	p.write.Unlock()
-	late := time.NewTimer(patience)
+	late := time.NewTimer(timeout)
 	defer late.Stop()
 	select {
 	case <-p.ended:
@@ -209,6 +209,6 @@ func (p *Process) End(patience time.Duration) error {
 		defer p.mu.Unlock()
 		return p.why
 	case <-late.C:
-		return errors.Join(fmt.Errorf("process %d did not end within %v: killed", p.PID(), patience), p.Kill())
+		return errors.Join(fmt.Errorf("process %d did not exit within %v and was killed", p.PID(), timeout), p.Kill())
 	}
 }

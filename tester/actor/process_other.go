@@ -9,8 +9,8 @@ import (
 
 func ownProcessGroup(*exec.Cmd) {}
 
-// Suspend stops the process until Wake. This system cannot.
+// Suspend is not supported on this system.
 func (p *Process) Suspend() error { return errors.ErrUnsupported }
 
-// Wake ends Suspend.
+// Wake is not supported on this system.
 func (p *Process) Wake() error { return errors.ErrUnsupported }

@@ -11,8 +11,8 @@ import (
 // only reaches us, and we end it politely.
 func ownProcessGroup(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
 
-// Suspend stops the process until Wake, like a laptop that sleeps.
+// Suspend freezes the process until Wake, like a sleeping laptop.
 func (p *Process) Suspend() error { return p.cmd.Process.Signal(syscall.SIGSTOP) }
 
-// Wake ends Suspend.
+// Wake resumes a suspended process.
 func (p *Process) Wake() error { return p.cmd.Process.Signal(syscall.SIGCONT) }

@@ -10,15 +10,15 @@ import (
 
 // Sink receives the records of a Home in order, one call at a time.
 type Sink interface {
-	// Record receives a record. Its At is a time of Now.
+	// Record receives a record, whose At is a value of [Now].
 	Record(r *history.Record)
-	// Time promises that no later record is older.
+	// Time guarantees that no later record is older than at.
 	Time(at int64)
-	// End says that nothing more follows.
+	// End signals that there are no more records.
 	End()
 }
 
-// Recorder gives records their time, and passes them to its sink in that order.
+// Recorder timestamps records, and passes them to its sink in timestamp order.
 type Recorder struct {
 	mu   sync.Mutex
 	sink Sink // called with mu held
@@ -34,7 +34,7 @@ func (r *Recorder) add(rec history.Record) {
 	r.sink.Record(&rec)
 }
 
-// Tick tells the sink the time when nothing happens.
+// Tick reports the current time to the sink, so that it can advance while there are no records.
 func (r *Recorder) Tick() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

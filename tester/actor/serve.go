@@ -13,9 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-// Serve runs a House for another process. It reads requests from in, and writes answers
-// and records to out. When in ends, all actors leave politely. A Process is the other
-// side.
+// Serve runs a House on behalf of another process, which uses a [Process] to control it. It reads
+// requests from in, and writes answers and records to out. At EOF, all actors stop gracefully.
 func Serve(in io.Reader, out io.Writer) error {
 	w := &frameWriter{w: out}
 	rec := NewRecorder(w)

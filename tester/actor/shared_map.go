@@ -94,7 +94,7 @@ func (m *member) write(ctx context.Context, ask Ask) (n int, err error) {
 	}
 }
 
-// Content tells whether two members of a shared map hold the same.
+// Content summarizes a replica of a shared map, so that replicas can be compared.
 type Content struct {
 	Keys   int    `json:"keys"`
 	Digest string `json:"digest"`

@@ -21,7 +21,7 @@ type Spec struct {
 	BeaconPort int           `json:"port,omitempty"`
 	Peers      []string      `json:"peers,omitempty"`
 	Groups     []string      `json:"groups,omitempty"`
-	Contest    []string      `json:"contest,omitempty"` // groups it wants to lead, in addition to Groups
+	Contest    []string      `json:"contest,omitempty"` // groups whose elections it enters, in addition to Groups
 	Interval   time.Duration `json:"interval,omitempty"`
 	Evasive    time.Duration `json:"evasive,omitempty"`
 	Expired    time.Duration `json:"expired,omitempty"`
@@ -43,7 +43,7 @@ type Talk struct {
 	Churn int `json:"churn,omitempty" yaml:"churn"`
 	// Every, if positive, is the time between whispers to random peers.
 	Every time.Duration `json:"every,omitempty" yaml:"every"`
-	// Size is the least size of a message in bytes.
+	// Size is the minimum message size, in bytes.
 	Size int `json:"size,omitempty" yaml:"size"`
 }
 
@@ -54,15 +54,15 @@ const (
 	MinEvery = time.Millisecond
 )
 
-// Check returns what is wrong with t.
+// Check returns an error if t is invalid.
 func (t Talk) Check() error {
 	switch {
 	case t.Churn < 0 || t.Churn > MaxChurn:
-		return fmt.Errorf("churn %d: want 0 to %d groups", t.Churn, MaxChurn)
+		return fmt.Errorf("churn %d: expected 0 to %d groups", t.Churn, MaxChurn)
 	case t.Size < 0 || t.Size > MaxSize:
-		return fmt.Errorf("size %d: want 0 to %d bytes", t.Size, MaxSize)
+		return fmt.Errorf("size %d: expected 0 to %d bytes", t.Size, MaxSize)
 	case t.Every != 0 && t.Every < MinEvery:
-		return fmt.Errorf("every %v: want 0s or at least %v", t.Every, MinEvery)
+		return fmt.Errorf("every %v: must be 0s or at least %v", t.Every, MinEvery)
 	}
 	return nil
 }

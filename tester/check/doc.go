@@ -1,6 +1,6 @@
-// Package check is part of tester: it compares the history of a mesh with what a node promises its
-// application. A Suite takes one record at a time, during a test or from a file, and reports what
-// was violated, when, and between which nodes.
+// Package check is part of tester: it verifies the history of a mesh against the guarantees that a
+// node gives its application. A Suite processes one record at a time, live or from a file, and
+// reports which rule was violated, when, and between which nodes.
 //
 // The rules:
 //
@@ -15,6 +15,6 @@
 //	together  in the end, each node sees all running nodes of its mesh, and no others
 //	leader    in the end, the members of a group have the same leader, who is a member
 //
-// Memory depends on the running nodes, the peers they see, and the missing messages. It
-// does not grow with the length of the run.
+// Memory use depends on the number of running nodes, visible peers and missing messages. It does
+// not grow with the length of the run.
 package check

@@ -22,7 +22,7 @@ func (s *Suite) checkQuiet(at *history.Record) {
 		for _, v := range n.peers {
 			if o := s.nodes[v.id]; o == nil || !o.up {
 				r := history.Record{At: at.At, Node: n.id, Life: n.life, Peer: v.id}
-				s.fail("together", &r, "the peer has ended but is still visible")
+				s.fail("together", &r, "the peer has stopped but is still visible")
 			}
 		}
 		s.checkLeader(n, at)

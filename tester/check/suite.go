@@ -10,29 +10,29 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Config describes the kind of history that a Suite judges.
+// Config describes the kind of history that a Suite checks.
 type Config struct {
-	// Sync says that each application has handled all events of its node before it acts,
-	// and that records are in the order in which things happened. That holds in a
-	// simulation, and permits stricter checks. Over real sockets, an event may wait while
-	// the application sends, and a message may be recorded as received before it is
-	// recorded as sent.
+	// Sync means that each application handles all pending events before it acts, and that records
+	// are in causal order. This holds in a simulation, and enables stricter checks. Over real
+	// sockets, an event may be queued while the application sends, and a message may be recorded as
+	// received before it is recorded as sent.
 	Sync bool
-	// Violations is how many violations are kept; if zero, 100. All are counted.
+	// Violations is the number of violations to retain. The default is 100. All violations are
+	// counted.
 	Violations int
 }
 
-// Violation is a broken promise.
+// Violation is a breach of one of the rules.
 type Violation struct {
 	Rule string // as in the package comment
 	At   time.Duration
-	Node zre.ID // the node that broke it
+	Node zre.ID // the node that violated it
 	Life uint32
 	Peer zre.ID // the peer concerned, or zero
 	What string
 }
 
-// Error returns one line.
+// Error describes the violation in one line.
 func (v *Violation) Error() string {
 	s := fmt.Sprintf("%s: rule %s: ", v.At, v.Rule)
 	if !v.Node.IsZero() {
@@ -76,7 +76,7 @@ func (s *Suite) fail(rule string, r *history.Record, what string, args ...any) {
 	}
 }
 
-// Take checks the next record, and does not keep it.
+// Take checks the next record. It does not retain r.
 func (s *Suite) Take(r *history.Record) {
 	switch r.Kind {
 	case history.Fault, history.Wire, history.Read:
@@ -114,7 +114,7 @@ func (s *Suite) Take(r *history.Record) {
 	s.visible(n, r)
 }
 
-// End closes the history, and judges the messages that never arrived.
+// End finishes the history, and checks the messages that never arrived.
 func (s *Suite) End(at time.Duration) {
 	for _, n := range s.order {
 		for _, f := range n.flows {
@@ -157,7 +157,7 @@ func (s *Suite) up(r *history.Record) {
 		s.fail("life", r, "the node starts although run %d has not ended", n.life)
 		s.end(n, r)
 	case r.Life <= n.life:
-		s.fail("life", r, "the node starts but had run %d before", n.life)
+		s.fail("life", r, "the node starts, but it has already had run %d", n.life)
 	}
 	*n = node{
 		id: n.id, life: r.Life, up: true, foreign: r.Impl != "", mesh: r.Mesh, heardFrom: map[zre.ID]*heardFrom{},

@@ -15,7 +15,7 @@ func addressScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "wrong-interface", Quick: true, Takes: 3 * time.Second, play: wrongInterface,
-			About: "a host is on two networks and has a docker0; each of its HELLOs must name its address in the receiver's subnet",
+			About: "a host is on two networks and has a docker0 interface; each of its HELLOs must advertise its address in the receiver's subnet",
 		},
 		{
 			Name: "alias-address", Takes: 65 * time.Second, play: aliasAddress,
@@ -81,7 +81,7 @@ func within(endpoint string, subnet netip.Prefix) error {
 		return err
 	}
 	if at, ok := ep.Addr(); !ok || !subnet.Masked().Contains(at) {
-		return fmt.Errorf("the HELLO to %v names %s, which is not in its subnet", subnet, endpoint)
+		return fmt.Errorf("the HELLO to %v advertises %s, which is not in its subnet", subnet, endpoint)
 	}
 	return nil
 }

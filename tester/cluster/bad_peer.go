@@ -18,7 +18,7 @@ func troubleScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "black-hole", Quick: true, Takes: 14 * time.Second,
-			About: "a host sends but drops all packets that arrive; latency and beacons of the others stay the same",
+			About: "a host sends packets but drops all incoming ones; the latency and beacons of the others are unaffected",
 			play: func(ctx context.Context, s *testbed) error {
 				return trouble(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
 					if err := bad.Cut(ctx, eth, netlab.In); err != nil {
@@ -30,7 +30,7 @@ func troubleScenarios() []Scenario {
 		},
 		{
 			Name: "nuisance", Takes: 14 * time.Second,
-			About: "a host accepts connections but never reads, and sends all others only half a HELLO; latency and beacons of the others stay the same",
+			About: "a host accepts connections but never reads, and sends all others only half a HELLO; the latency and beacons of the others are unaffected",
 			play: func(ctx context.Context, s *testbed) error {
 				return trouble(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
 					return bad.waste(ctx)
@@ -39,7 +39,7 @@ func troubleScenarios() []Scenario {
 		},
 		{
 			Name: "stuck-peer", Takes: 14 * time.Second,
-			About: "the process of a host freezes while all others shout to it; latency and beacons of the others stay the same",
+			About: "a host's process freezes while all others shout to it; the latency and beacons of the others are unaffected",
 			play: func(ctx context.Context, s *testbed) error {
 				return trouble(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
 					if err := s.launchAll(ctx, bad); err != nil {
@@ -127,7 +127,7 @@ func (s *testbed) checkLatency(ctx context.Context, before time.Duration, good [
 	s.took("p99 round trip without the bad host", before)
 	s.took("p99 round trip with it", with)
 	if with > max(2*before, latencyFloor) {
-		return fmt.Errorf("the p99 round trip of a whisper rose from %v to %v: want at most twice as much, or %v", before, with, latencyFloor)
+		return fmt.Errorf("the p99 round trip of a whisper rose from %v to %v: expected at most twice the baseline, or %v", before, with, latencyFloor)
 	}
 	if h.err != nil {
 		return h.err

@@ -16,7 +16,7 @@ func chaosScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "chaos", Takes: 70 * time.Second, play: chaosOf(time.Minute),
-			About: "for a minute, random hosts are disconnected, suspended, stopped or killed, and recover; no rule is broken, and within 3 s after the end all nodes have met again",
+			About: "for a minute, random hosts are disconnected, suspended, stopped or killed, and recover; no rule is violated, and all nodes reconnect within 3 s afterwards",
 		},
 		{
 			Name: "chaos-short", Quick: true, Takes: 25 * time.Second, play: chaosOf(20 * time.Second),

@@ -32,7 +32,7 @@ func cutScenarios() []Scenario {
 				Name:  fmt.Sprintf("cut-%s-%gs", d, length.Seconds()),
 				Quick: length == 5*time.Second,
 				Takes: length + 5*time.Second,
-				About: fmt.Sprintf("no packet %s for %v; within 3 s after the end all nodes are ready and whispers pass both ways", what, length),
+				About: fmt.Sprintf("no packet %s for %v; within 3 s afterwards, all nodes are ready and can whisper in both directions", what, length),
 				play:  func(ctx context.Context, s *testbed) error { return cut(ctx, s, d, length) },
 			})
 		}
@@ -51,7 +51,7 @@ func cutScenarios() []Scenario {
 	all = append(all, linkScenarios()...)
 	return append(all, Scenario{
 		Name: "partition", Takes: 45 * time.Second, play: partition,
-		About: "the network splits into two parts for 35 s; each node reports EXIT for exactly the nodes of the other part; within 3 s after the end all have met again",
+		About: "the network is partitioned for 35 s; each node reports EXIT for exactly the nodes on the other side; all reconnect within 3 s afterwards",
 	})
 }
 
@@ -108,12 +108,12 @@ func partition(ctx context.Context, s *testbed) error {
 	across := 0
 	for _, e := range s.exits(from) {
 		if side[e.by] == side[e.peer] {
-			return fmt.Errorf("%s, although both are in the same part", s.describe(e))
+			return fmt.Errorf("%s, although both are on the same side of the partition", s.describe(e))
 		}
 		across++
 	}
 	if want := 2 * len(few) * len(many); across != want {
-		return fmt.Errorf("%d EXIT events across the parts within %v: want %d", across, expired+5*time.Second, want)
+		return fmt.Errorf("%d EXIT events across the partition within %v: expected %d", across, expired+5*time.Second, want)
 	}
 	if err := s.lab.MendAll(ctx); err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 func meetingScenarios() []Scenario {
 	return []Scenario{{
 		Name: "frozen-meeting", Takes: 20 * time.Second, play: frozenMeeting,
-		About: "two halves of the nodes run in turns of 2.5 s while they first meet, as on an overloaded computer; all meet, and none reports EXIT",
+		About: "two halves of the nodes take turns running for 2.5 s during discovery, as on an overloaded host; all connect, and none reports EXIT",
 	}}
 }
 

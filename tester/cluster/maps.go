@@ -17,11 +17,11 @@ func mapScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "map", Takes: 75 * time.Second, play: mapOf(time.Minute, expired+5*time.Second),
-			About: "all nodes write to a shared map for a minute, in which the network is split for 35 s; within 10 s after the last write all have the same content",
+			About: "all nodes write to a shared map for a minute, including a network partition of 35 s; all converge within 10 s after the last write",
 		},
 		{
 			Name: "map-short", Quick: true, Takes: 20 * time.Second, play: mapOf(12*time.Second, 5*time.Second),
-			About: "the same for 12 s, of which the network is split for 5 s",
+			About: "the same for 12 s, with a partition of 5 s",
 		},
 	}
 }

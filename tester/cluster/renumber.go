@@ -19,7 +19,7 @@ func moveScenarios() []Scenario {
 		move("renumber-ipv4", "a host's only address changes", true, renumberOne),
 		move("renumber-gap", "a host loses its address and gets another one after 2 s", false, renumberGap),
 		move("renumber-back", "a host's address changes, and changes back after a second", false, renumberBack),
-		move("renumber-all", "the addresses of all hosts change at once", false, renumberAll),
+		move("renumber-all", "the addresses of all hosts change simultaneously", false, renumberAll),
 	}
 }
 

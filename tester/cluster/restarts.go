@@ -15,27 +15,27 @@ func restartScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "restart-storm", Takes: 25 * time.Second,
-			About: "a node stops politely and restarts with the same ID, 100 times at intervals of 50 ms; each other node reports exactly 100 ENTER and 100 EXIT",
+			About: "a node stops gracefully and restarts with the same ID, 100 times at intervals of 50 ms; every other node reports exactly 100 ENTER and 100 EXIT",
 			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 100, false, stopped) },
 		},
 		{
 			Name: "restart-new", Quick: true, Takes: 8 * time.Second,
-			About: "a node stops politely and restarts with a new ID on the same port, 20 times at intervals of 50 ms; each other node reports exactly 20 ENTER and 20 EXIT",
+			About: "a node stops gracefully and restarts with a new ID on the same port, 20 times at intervals of 50 ms; every other node reports exactly 20 ENTER and 20 EXIT",
 			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 20, true, stopped) },
 		},
 		{
 			Name: "kill-storm", Quick: true, Takes: 12 * time.Second,
-			About: "a node's process is killed (kill -9) and restarts with the same ID and port, 20 times; each other node reports exactly 20 ENTER and 20 EXIT",
+			About: "a node's process is killed (kill -9) and restarts with the same ID and port, 20 times; every other node reports exactly 20 ENTER and 20 EXIT",
 			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 20, false, killed) },
 		},
 		{
 			Name: "kill-new", Takes: 12 * time.Second,
-			About: "a node's process is killed and restarts with a new ID on the same port, 20 times; each other node reports exactly 20 ENTER and 20 EXIT",
+			About: "a node's process is killed and restarts with a new ID on the same port, 20 times; every other node reports exactly 20 ENTER and 20 EXIT",
 			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 20, true, killed) },
 		},
 		{
 			Name: "polite-stop", Quick: true, Takes: 3 * time.Second, play: politeStop,
-			About: "a node stops politely; all others report EXIT with reason goodbye within 100 ms",
+			About: "a node stops gracefully; all others report EXIT with reason goodbye within 100 ms",
 		},
 		{
 			Name: "crash", Quick: true, Takes: 4 * time.Second, play: crash,
@@ -50,7 +50,7 @@ const (
 	crashTimeout    = time.Second            // until all know of a dead process
 )
 
-var errLateExit = errors.New("the last EXIT came late")
+var errLateExit = errors.New("the last EXIT was late")
 
 // endFunc ends a node.
 type endFunc func(context.Context, *testbed, *host) error
@@ -111,7 +111,7 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 	}
 	s.note("ENTER and EXIT events", fmt.Sprintf("%d and %d on %d other nodes", enters, exits, len(others)))
 	if want := times * len(others); enters != want || exits != want {
-		return fmt.Errorf("%d ENTER and %d EXIT events on %d other nodes: want %d of each", enters, exits, len(others), want)
+		return fmt.Errorf("%d ENTER and %d EXIT events on %d other nodes: expected %d of each", enters, exits, len(others), want)
 	}
 	return nil
 }
@@ -152,12 +152,12 @@ func (s *testbed) gone(ctx context.Context, h *host, others []*host, from time.D
 	for _, e := range exits {
 		longest = max(longest, e.at-from)
 		if e.reason != reason {
-			return fmt.Errorf("%s: want reason %s", s.describe(e), reason)
+			return fmt.Errorf("%s: expected reason %s", s.describe(e), reason)
 		}
 	}
 	s.took("all had reported EXIT after", longest)
 	if longest > within {
-		return fmt.Errorf("%w: after %v, want at most %v", errLateExit, longest, within)
+		return fmt.Errorf("%w: after %v, expected at most %v", errLateExit, longest, within)
 	}
 	return nil
 }

@@ -1,7 +1,8 @@
-// Package cluster is part of tester: it runs scenarios on networks of several hosts. Each host is a
-// network namespace with real processes. Links are cut and restored, interfaces go down, addresses
-// change, and processes sleep or are killed. Each scenario has expectations with numbers, and
-// package check looks for broken promises. It needs what package netlab needs.
+// Package cluster is part of tester: it runs fault scenarios on a virtual network of several hosts.
+// Each host is a network namespace with real processes. Links are cut and restored, interfaces go
+// down, addresses change, and processes are suspended or killed. Each scenario has quantitative
+// expectations, and package check verifies the mesh guarantees. The requirements are those of
+// package netlab.
 package cluster
 
 import (
@@ -30,12 +31,12 @@ const (
 	MaxHosts = 50
 )
 
-// Config says how scenarios are run.
+// Config configures how scenarios are run.
 type Config struct {
 	Hosts   int      // MinHosts to MaxHosts
 	Seed    uint64   // seed of random choices
 	Program []string // a program that calls actor.Serve, with its arguments
-	Env     []string // its environment, without variables that choose interfaces; if nil, that of this process
+	Env     []string // its environment, without variables that select interfaces; if nil, inherited
 	Stderr  io.Writer
 	// Trace returns a writer for the history of a scenario. Trace and its result may be
 	// nil.
@@ -58,11 +59,11 @@ type Outcome struct {
 // OK reports whether the scenario succeeded.
 func (o *Outcome) OK() bool { return o.Failed == nil && o.Count == 0 }
 
-// Play runs one scenario on a network of its own, and removes that network. It returns an
-// error if the scenario could not be run: see netlab.ErrUnable.
+// Play runs one scenario on a new network, which it removes afterwards. It returns an error if the
+// scenario could not be run: see netlab.ErrUnable.
 func Play(ctx context.Context, sc Scenario, cfg Config) (out Outcome, err error) {
 	if cfg.Hosts < MinHosts || cfg.Hosts > MaxHosts {
-		return out, fmt.Errorf("cluster: %d hosts: want %d to %d", cfg.Hosts, MinHosts, MaxHosts)
+		return out, fmt.Errorf("cluster: %d hosts: expected %d to %d", cfg.Hosts, MinHosts, MaxHosts)
 	}
 	out = Outcome{Scenario: sc.Name}
 	cfg.Env = withoutInterfaces(cfg.Env)
@@ -128,7 +129,7 @@ func (s *testbed) calm(ctx context.Context) error {
 			last, since = m, time.Now()
 		}
 		if time.Now().After(late) {
-			return errors.New("the nodes don't stop sending messages")
+			return errors.New("the nodes did not stop sending messages")
 		}
 	}
 	if !s.separateMeshes {

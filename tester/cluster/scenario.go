@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Scenario is something that happens to a network of hosts, with its expected result.
+// Scenario is a sequence of faults on a network of hosts, with its expected result.
 type Scenario struct {
 	Name  string
 	About string        // what happens, and what is expected

@@ -19,7 +19,7 @@ func sleepScenarios() []Scenario {
 		},
 		{
 			Name: "suspend-long", Takes: 45 * time.Second, play: suspendLong,
-			About: "a host's process is suspended for 35 s; all others report EXIT with reason expired, and meet it again within 3 s after it resumes",
+			About: "a host's process is suspended for 35 s; all others report EXIT with reason expired, and reconnect within 3 s after it resumes",
 		},
 		{
 			Name: "idle", Takes: 2*time.Minute + 5*time.Second, play: idle,
@@ -62,13 +62,13 @@ func suspendLong(ctx context.Context, s *testbed) error {
 		case e.peer != sleeper:
 			return fmt.Errorf("%s, although neither was suspended", s.describe(e))
 		case e.reason != "expired":
-			return fmt.Errorf("%s: want reason expired", s.describe(e))
+			return fmt.Errorf("%s: expected reason expired", s.describe(e))
 		default:
 			gone++
 		}
 	}
 	if want := len(hosts) - 1; gone != want {
-		return fmt.Errorf("only %d of %d hosts reported EXIT of the suspended one", gone, want)
+		return fmt.Errorf("only %d of %d hosts reported EXIT for the suspended host", gone, want)
 	}
 	took, err := s.reachAll(ctx, recoveryTimeout, hosts...)
 	s.took("all reached after", took)
@@ -114,7 +114,7 @@ func idle(ctx context.Context, s *testbed) error {
 	each := float64(after-before) / float64(len(hosts)*(len(hosts)-1)) / float64(idleTime/evasive)
 	s.note("messages to each peer per evasive interval", fmt.Sprintf("%.2f", each))
 	if each > 2 {
-		return fmt.Errorf("idle nodes sent %.2f messages to each peer in %v: want at most one PING and one answer", each, evasive)
+		return fmt.Errorf("idle nodes sent %.2f messages to each peer in %v: expected at most one PING and one reply", each, evasive)
 	}
 	if all := s.sights(from, history.Evasive, history.Silent); len(all) > 0 {
 		return fmt.Errorf("%d EVASIVE or SILENT events among idle peers, the first: %s", len(all), s.describe(all[0]))

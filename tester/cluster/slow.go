@@ -27,7 +27,7 @@ var (
 var slowLinks = []slowScenario{
 	{
 		name: "slow-goodbye", quick: true, takes: 7 * time.Second, cable: mbit, steps: lastWords,
-		about: "at 1 Mbit/s, a node whispers 300 kB and closes at once; Close succeeds, and the message arrives",
+		about: "at 1 Mbit/s, a node whispers 300 kB and closes immediately; Close succeeds, and the message arrives",
 	},
 	{
 		name: "slow-message", takes: 20 * time.Second, cable: 64_000, steps: longMessage(120_000),
@@ -43,11 +43,11 @@ var slowLinks = []slowScenario{
 	},
 	{
 		name: "slow-map", takes: 10 * time.Second, cable: mbit, steps: mapNewcomer,
-		about: "at 1 Mbit/s, a newcomer opens a map with a value of 400 kB; it has the value when Open returns",
+		about: "at 1 Mbit/s, a new node opens a map with a value of 400 kB; it has the value when Open returns",
 	},
 	{
 		name: "slow-lease", takes: 30 * time.Second, radio: farLink, steps: farLease,
-		about: "at a round trip of almost 1 s, two nodes meet; one gets a lease from the other, and keeps it for 10 s",
+		about: "with a round-trip latency of almost 1 s, two nodes connect; one acquires a lease from the other, and keeps it for 10 s",
 	},
 	{
 		name: "wifi-message", takes: 20 * time.Second, radio: goodWiFi, steps: longMessage(16 * mib),
@@ -75,7 +75,7 @@ var slowLinks = []slowScenario{
 	},
 	{
 		name: "wifi-stream", takes: 25 * time.Second, radio: longPipe, steps: fastStream,
-		about: "at 100 Mbit/s and a round trip of 50 ms, a stream of 100 MB has over half the rate of TCP",
+		about: "at 100 Mbit/s and a round-trip latency of 50 ms, a stream of 100 MB reaches over half the throughput of TCP",
 	},
 	{
 		name: "wifi-files", takes: 30 * time.Second, radio: goodWiFi, clients: 8, steps: fileToAll,
@@ -194,7 +194,7 @@ func fastStream(ctx context.Context, m *slowMesh) {
 	tcp := m.do(ctx, m.client, workload.TCP, size)
 	stream := m.do(ctx, m.client, workload.Stream, size)
 	m.compareRates(size, stream.Took, tcp.Took)
-	m.expect(stream.Took < 2*tcp.Took, "the stream does not fill the link")
+	m.expect(stream.Took < 2*tcp.Took, "the stream does not saturate the link")
 }
 
 func fileToAll(ctx context.Context, m *slowMesh) {

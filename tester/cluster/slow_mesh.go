@@ -119,7 +119,7 @@ func (m *slowMesh) checkSessions(ctx context.Context) {
 		reasons := slices.DeleteFunc(r.Exits, func(reason string) bool { return reason == node.ReasonGoodbye })
 		if len(reasons) > 0 {
 			m.note("EXIT at "+h.spec.Name, fmt.Sprint(reasons))
-			m.check(fmt.Errorf("%s reported EXIT of a peer that did not leave", h.spec.Name))
+			m.check(fmt.Errorf("%s reported EXIT for a peer that did not leave", h.spec.Name))
 		}
 	}
 }

@@ -85,7 +85,7 @@ func (s *testbed) noteExits(from time.Duration) {
 // noExit returns an error if a peer exited.
 func (s *testbed) noExit(from time.Duration) error {
 	if all := s.exits(from); len(all) > 0 {
-		return fmt.Errorf("%d EXIT events, want none; the first: %s", len(all), s.describe(all[0]))
+		return fmt.Errorf("%d EXIT events, expected none; the first: %s", len(all), s.describe(all[0]))
 	}
 	return nil
 }

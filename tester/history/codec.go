@@ -19,10 +19,10 @@ const (
 
 // The errors of a Decoder, for errors.Is.
 var (
-	// ErrCut means that the slice ends within a record. More bytes may complete it.
+	// ErrCut means that the slice ends in the middle of a record. More bytes may complete it.
 	ErrCut = errors.New("history: the last record is incomplete")
-	// ErrFormat means that this is no history, or one of a later version.
-	ErrFormat = errors.New("history: not a history that this program can read")
+	// ErrFormat means that the data is not a history, or was written in a newer format.
+	ErrFormat = errors.New("history: unsupported or malformed trace")
 )
 
 var handle = &codec.MsgpackHandle{WriteExt: true}
@@ -32,7 +32,7 @@ type header struct {
 	Version int    `codec:"version"`
 }
 
-// AppendHeader appends the beginning of a history.
+// AppendHeader appends the header of a history.
 func AppendHeader(dst []byte) []byte {
 	var e Encoder
 	return e.append(dst, &header{Format: format, Version: version})
@@ -65,8 +65,8 @@ func (e *Encoder) append(dst []byte, v any) []byte {
 // use.
 type Decoder struct{ dec *codec.Decoder }
 
-// Header reads the beginning of a history and returns the rest of b. Errors are ErrCut
-// and ErrFormat.
+// Header reads the header of a history and returns the rest of b. The error matches ErrCut or
+// ErrFormat.
 func (d *Decoder) Header(b []byte) (rest []byte, err error) {
 	var h header
 	if rest, err = d.decode(b, &h); err != nil {
@@ -78,8 +78,8 @@ func (d *Decoder) Header(b []byte) (rest []byte, err error) {
 	return rest, nil
 }
 
-// Next reads a record from b into r and returns the rest. Errors are ErrCut and
-// ErrFormat, and b is then returned unchanged.
+// Next reads a record from b into r and returns the rest of b. On an error, which matches ErrCut or
+// ErrFormat, it returns b unchanged.
 func (d *Decoder) Next(b []byte, r *Record) (rest []byte, err error) {
 	*r = Record{}
 	return d.decode(b, r)
@@ -101,9 +101,9 @@ func (d *Decoder) decode(b []byte, v any) (rest []byte, err error) {
 	return b[size:], nil
 }
 
-// Each calls do with every record of a complete history. The record is reused between
-// calls. Each stops at the first error: that of do, ErrFormat, or ErrCut if the history
-// ends within a record.
+// Each calls do with every record of a complete history. The record is reused between calls. Each
+// stops at the first error, which is an error from do, ErrFormat, or ErrCut if the last record is
+// incomplete.
 func Each(b []byte, do func(*Record) error) error {
 	var d Decoder
 	b, err := d.Header(b)

@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Message is the first frame of a test message. It tells the receiver which messages are
-// missing. If Whisper or Shout returned an error, the next message has the same number.
+// Message is the first frame of a test message. Its numbers let the receiver detect missing
+// messages. If Whisper or Shout returned an error, the next message reuses the number.
 type Message struct {
 	Life uint32 // run of the sender
 	N    uint64 // counts all messages of the sender's run, from 1
@@ -55,9 +55,9 @@ func ParseMessage(b []byte) (Message, error) {
 	return m, nil
 }
 
-// Heard completes r, a Whisper or Shout with Node, Peer and Group, from the first frame
-// of the message. If the frame does not fit, r.Reason says why, and check.Suite reports
-// it.
+// Heard fills in r from the first frame of a received message. r must be a Whisper or Shout with
+// Node, Peer and Group set. If the frame is inconsistent with r, r.Reason explains why, and
+// check.Suite reports it.
 func (r *Record) Heard(frame []byte) {
 	m, err := ParseMessage(frame)
 	switch {

@@ -8,19 +8,19 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Kind says what happened.
+// Kind is the type of a [Record].
 type Kind uint8
 
 // Actions of a node or its application.
 const (
 	Up        Kind = iota + 1 // the node starts: Name, Mesh, Impl
-	Crashed                   // it ends without a goodbye
-	Closed                    // it has closed, as its application asked
+	Crashed                   // it exits without notifying its peers
+	Closed                    // it was closed by its application
 	Joined                    // it joins Group; also for each group at its start
 	Left                      // it leaves Group
 	Whispered                 // Whisper to Peer returned nil: N, Seq
 	Shouted                   // Shout to Group returned nil: N, Seq
-	Refused                   // Whisper to Peer returned that the peer does not exist
+	Refused                   // Whisper reported that Peer is unknown
 )
 
 // Events of an application. All of them are about Peer.
@@ -36,10 +36,10 @@ const (
 	Shout                    // Group, N, Seq, From
 )
 
-// Records that do not concern one node, and that checkers skip.
+// Annotations, which are not actions or events of an application.
 const (
-	Quiet Kind = iota + 32 // the faults are over, applications are quiet, all messages have arrived
-	Fault                  // something was broken on purpose: Text
+	Quiet Kind = iota + 32 // the faults are over, applications are idle, and all messages have arrived
+	Fault                  // a fault was injected: Text
 	Wire                   // Node sends a message to Peer: Text
 	Read                   // Node reads a message from Peer: Text
 )
@@ -51,8 +51,8 @@ var kindNames = [...]string{
 	Fault: "fault", Wire: "wire", Read: "read",
 }
 
-// String returns the name in the C API in upper case for events, and a lower-case word
-// for other kinds.
+// String returns the upper-case name from the C API for an event, and a lower-case word for other
+// kinds.
 func (k Kind) String() string {
 	if int(k) < len(kindNames) && kindNames[k] != "" {
 		return kindNames[k]
@@ -67,15 +67,15 @@ func ParseKind(s string) (Kind, error) {
 			return Kind(k), nil
 		}
 	}
-	return 0, fmt.Errorf("history: unknown kind of record %q", s)
+	return 0, fmt.Errorf("history: unknown record kind %q", s)
 }
 
-// Record is one thing that a node did or saw. It shares no memory with other values.
+// Record is one action or event of a node. It shares no memory with other values.
 type Record struct {
-	At   time.Duration `codec:"t"` // time since the start of the history; never goes back within a run of a node
+	At   time.Duration `codec:"t"` // time since the start of the history; monotonic within a run of a node
 	Kind Kind          `codec:"k"`
-	// Node did or saw it, in its run number Life. Runs with the same ID are counted from
-	// 1.
+	// Node is the node that acted or received the event, and Life is the number of its run. The
+	// runs of one ID are counted from 1.
 	Node zre.ID `codec:"n,omitempty"`
 	Life uint32 `codec:"l,omitempty"`
 	Peer zre.ID `codec:"p,omitempty"`
@@ -85,15 +85,15 @@ type Record struct {
 	Reason string `codec:"why,omitempty"`  // Exit: the reason; Whisper and Shout: what is wrong with the message
 	Lost   int    `codec:"lost,omitempty"` // Exit: as in the event
 
-	// These belong to a message: see Message. From is the run of the sender.
+	// These fields are set for a message: see Message. From is the sender's run.
 	N    uint64 `codec:"N,omitempty"`
 	Seq  uint64 `codec:"S,omitempty"`
 	From uint32 `codec:"L,omitempty"`
 
-	// Mesh belongs to Up. Nodes of one mesh must see each other, and no others.
+	// Mesh is set for Up. A node must see all nodes of its mesh, and no others.
 	Mesh string `codec:"mesh,omitempty"`
-	// Impl belongs to Up, and is empty for this library. The views of others are not
-	// judged.
+	// Impl is set for Up, and is empty for this library. What other implementations observe is not
+	// checked.
 	Impl string `codec:"impl,omitempty"`
 	Text string `codec:"x,omitempty"` // Fault, Wire, Read
 }

@@ -21,7 +21,7 @@ func mapSize(b []byte) (int, error) {
 		case err != nil:
 			return 0, err
 		case n > maxRecord-size || more > maxRecord:
-			return 0, fmt.Errorf("%w: a record of more than %d bytes", ErrFormat, maxRecord)
+			return 0, fmt.Errorf("%w: a record exceeds %d bytes", ErrFormat, maxRecord)
 		case n > len(b)-size:
 			return 0, ErrCut
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Heard says how regular the beacons of one node were.
+// Heard describes how regularly one node sent beacons.
 type Heard struct {
 	ID      zre.ID        `json:"id"`
 	Count   int           `json:"count"`
@@ -17,7 +17,7 @@ type Heard struct {
 	Least   time.Duration `json:"least"`   // shortest time between two beacons
 }
 
-// Beacons listens until ctx ends, and returns what it heard from each node. A beacon that
+// Beacons listens until ctx ends, and returns the beacon statistics of each node. A beacon that
 // arrives on several paths counts once.
 func Beacons(ctx context.Context, w Where) ([]Heard, error) {
 	e := &beaconLog{last: map[zre.ID]time.Time{}}

@@ -16,8 +16,8 @@ type Greeting struct {
 	Endpoint string `json:"endpoint"`
 }
 
-// Greetings sends beacons, so that nodes say HELLO, and answers nothing. It returns when
-// all nodes in want have done so, or when ctx ends; then the error names the others.
+// Greetings sends beacons to make nodes send HELLO, and never replies. It returns when all nodes in
+// want have done so. If ctx ends first, the error lists the missing nodes.
 func Greetings(ctx context.Context, w Where, want []zre.ID) ([]Greeting, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

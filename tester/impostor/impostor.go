@@ -1,5 +1,5 @@
-// Package impostor is part of tester: it has peers that are no nodes. One listens to what nodes
-// tell a stranger, and one wastes their connections.
+// Package impostor is part of tester: it implements fake peers that are not real nodes. One records
+// what nodes send to an unknown peer, and another ties up their connections.
 package impostor
 
 import (
@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Where has the interfaces and the beacon port of an impostor.
+// Where specifies the interfaces and the beacon port of an impostor.
 type Where struct {
 	Interface string `json:"interface,omitempty"` // as in zyre.Config
 	Port      int    `json:"port,omitempty"`      // UDP port of beacons

@@ -19,9 +19,9 @@ type Wasted struct {
 	Dialled  int `json:"dialled"`  // dialed, and stopped within a message
 }
 
-// Waste is a bad neighbor until ctx ends. It sends beacons, accepts all connections and
-// reads nothing. It also dials every node, completes the handshake, and stops within its
-// first message.
+// Waste acts as a misbehaving peer until ctx ends. It sends beacons, and accepts all connections
+// without reading from them. It also dials every node, completes the handshake, and stalls in the
+// middle of its first message.
 func Waste(ctx context.Context, w Where) (Wasted, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -156,7 +156,7 @@ func halfHello(c net.Conn, id zre.ID) error {
 		return err
 	}
 	if head[0] != 0x04 {
-		return fmt.Errorf("impostor: want READY, got a frame with flags %#x", head[0])
+		return fmt.Errorf("impostor: expected READY, got a frame with flags %#x", head[0])
 	}
 	if _, err := io.CopyN(io.Discard, c, int64(head[1])); err != nil {
 		return err

@@ -1,6 +1,6 @@
-// Package ledger is part of tester: it combines the records of several homes into one history, and
-// judges it as it grows. Package check looks for broken promises, package tally counts, and package
-// trace can keep it.
+// Package ledger is part of tester: it merges the records of several actor.Home values into one
+// history, and checks it as it grows. Package check finds violations, package tally computes
+// statistics, and package trace can save the history.
 package ledger
 
 import (
@@ -20,19 +20,19 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Config says what else happens with a history.
+// Config sets optional consumers of a history.
 type Config struct {
 	// Trace, if set, receives every record in order. The ledger does not close it.
 	Trace *trace.Writer
-	// Seen, if set, receives every record as soon as it arrives, before it is in order.
-	// Calls may overlap. The record belongs to the caller.
+	// Seen, if set, receives every record as soon as it arrives, before sorting. It may be called
+	// concurrently, and must not retain the record.
 	Seen func(r *history.Record)
 	// Violated, if set, receives one line for every violation when it is found, with its
 	// time and its nodes.
 	Violated func(line string)
 }
 
-// Ledger is a growing history. Its methods may be called from any goroutine.
+// Ledger is a growing history. It is safe for concurrent use.
 type Ledger struct {
 	cfg    Config
 	began  int64 // time 0 of the history
@@ -77,7 +77,7 @@ func (l *Ledger) take(r history.Record) {
 	}
 }
 
-// The texts of Fault records when a node is put to sleep, and when it wakes up.
+// The texts of the Fault records for suspending and resuming a node.
 const (
 	asleepText = "asleep"
 	awakeText  = "awake"
@@ -95,8 +95,8 @@ func (l *Ledger) note(r *history.Record) {
 	}
 }
 
-// Asleep records that a node was put to sleep or woken up. Times are not measured across
-// its sleep.
+// Asleep records that a node was suspended or resumed. Latencies that span a suspension are not
+// measured.
 func (l *Ledger) Asleep(id zre.ID, asleep bool) {
 	text := awakeText
 	if asleep {
@@ -152,15 +152,14 @@ func (l *Ledger) mark(r history.Record) {
 	s.End()
 }
 
-// Called returns the name and the beginning of the ID of a node.
+// Called returns a node's name and the prefix of its ID.
 func (l *Ledger) Called(id zre.ID) string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.nodeName(id)
 }
 
-// Moment returns how many nodes run, how many pairs see each other, and how many messages
-// were sent so far.
+// Moment returns the numbers of running nodes, connected pairs, and messages sent so far.
 func (l *Ledger) Moment() tally.Moment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -170,7 +169,7 @@ func (l *Ledger) Moment() tally.Moment {
 // Result is the outcome of a history.
 type Result struct {
 	Violations []string // the first hundred, one line each
-	Count      int      // of all violations
+	Count      int      // total number of violations
 	Figures    tally.Figures
 	Seconds    []tally.Second
 }
@@ -205,17 +204,17 @@ type Source struct {
 	killed int64             // guarded by mu
 }
 
-// Source adds a home on this computer.
+// Source adds a home on this host.
 func (l *Ledger) Source() *Source { return l.Remote(actor.Now(), 0) }
 
-// Remote adds a home on another computer. Its clock is ahead of ours by skew, and none of
-// its records is older than from, by our clock. See Hold.
+// Remote adds a home on another host, whose clock is ahead of the local one by skew. None of its
+// records may be older than from, in local time. See Hold.
 func (l *Ledger) Remote(from int64, skew time.Duration) *Source {
 	return &Source{l: l, s: l.merger.Source(from), skew: int64(skew), alive: map[zre.ID]uint32{}}
 }
 
-// Hold stops the history at the current time until release is called, because the first
-// records of a new home are still on their way.
+// Hold keeps the history from advancing until release is called. Use it while the first records of
+// a new home are still in transit.
 func (l *Ledger) Hold() (release func()) { return l.merger.Source(actor.Now()).End }
 
 // Record implements actor.Sink.
@@ -248,14 +247,15 @@ func (s *Source) Time(at int64) {
 	s.s.Time(at)
 }
 
-// Killing says that the home is about to be killed. Its nodes crash at this time.
+// Killing records that the home is about to be killed. Its nodes are considered to crash at this
+// time.
 func (s *Source) Killing() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.killed = actor.Now()
 }
 
-// End implements actor.Sink. Nodes that have not ended have crashed.
+// End implements actor.Sink. Nodes that are still running are considered to have crashed.
 func (s *Source) End() {
 	s.mu.Lock()
 	at := s.killed

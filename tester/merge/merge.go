@@ -1,6 +1,6 @@
-// Package merge is part of tester: it puts items of several sources into one order by time, as they
-// arrive. Each source adds its items in order. An item is passed on when no source can add an older
-// one.
+// Package merge is part of tester: it merges items from several sources into timestamp order as
+// they arrive. Each source adds its items in order. An item is emitted once no source can add an
+// older one.
 package merge
 
 import (
@@ -8,8 +8,7 @@ import (
 	"sync"
 )
 
-// Merger combines sources. Its methods and those of its sources may be called from any
-// goroutine.
+// Merger combines sources. A Merger and its sources are safe for concurrent use.
 type Merger[T any] struct {
 	mu      sync.Mutex
 	emit    func(T)      // called with mu held
@@ -34,8 +33,8 @@ type item[T any] struct {
 	v  T
 }
 
-// Source adds a source, which promises to add nothing older than from. Items of other
-// sources wait until it says how far it is.
+// Source adds a source, which must not add items older than from. Later items from other sources
+// are held until this source advances past them.
 func (m *Merger[T]) Source(from int64) *Source[T] {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -44,8 +43,8 @@ func (m *Merger[T]) Source(from int64) *Source[T] {
 	return s
 }
 
-// Tell adds an item. An item that is older than the source promised gets the promised
-// time.
+// Tell adds an item. If at is earlier than the source's watermark (see UpTo), the watermark is used
+// instead.
 func (s *Source[T]) Tell(at int64, v T) {
 	s.m.mu.Lock()
 	defer s.m.mu.Unlock()
@@ -55,7 +54,7 @@ func (s *Source[T]) Tell(at int64, v T) {
 	s.m.flush()
 }
 
-// Time promises that the source will add nothing older than at.
+// Time guarantees that the source will add nothing older than at.
 func (s *Source[T]) Time(at int64) {
 	s.m.mu.Lock()
 	defer s.m.mu.Unlock()
@@ -63,14 +62,14 @@ func (s *Source[T]) Time(at int64) {
 	s.m.flush()
 }
 
-// UpTo returns the latest time that the source has promised.
+// UpTo returns the source's watermark: the time before which it will add no more items.
 func (s *Source[T]) UpTo() int64 {
 	s.m.mu.Lock()
 	defer s.m.mu.Unlock()
 	return s.upTo
 }
 
-// End says that the source adds nothing more. Calling it again does nothing.
+// End closes the source. Calling it again has no effect.
 func (s *Source[T]) End() {
 	s.m.mu.Lock()
 	defer s.m.mu.Unlock()

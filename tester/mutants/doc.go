@@ -1,10 +1,11 @@
-// Package mutants is part of tester: it tests the simulator of package tester. It breaks the engine
-// on purpose, one clause of RFC 36 or one promise at a time, and plays worlds until a checker
-// complains. A simulator without the right faults or rules would accept every engine.
+// Package mutants is part of tester: it runs mutation tests of the simulator in package tester. It
+// deliberately breaks the engine, one RFC 36 clause or one guarantee at a time, and runs
+// simulations until a checker reports a violation. A simulator that lacked the right faults or
+// rules would accept any engine.
 //
-// A mutant is an edit of one function of package node. The tests build it with go build
-// -overlay, so the engine knows nothing of it. All mutants play the same seeds, which the
-// unchanged engine must survive.
+// A mutant is an edit to one function of package node. The tests apply it with go build -overlay,
+// so the engine needs no test hooks. All mutants run the same seeds, which the unmodified engine
+// must pass.
 //
 //	go test ./tester/mutants                  applies all edits, and plays some mutants
 //	go test ./tester/mutants -all             plays every mutant, in minutes

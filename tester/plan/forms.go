@@ -26,12 +26,12 @@ var numbers = []string{"seed", "agents", "port", "count", "churn", "pick", "lost
 
 // noZero are the fields whose zero would be replaced by a default, and what they want.
 var noZero = map[string]string{
-	"seed": "a number over 0", "agents": fmt.Sprintf("1 to %d", MaxAgents), "settle": "1s to 1h",
-	"port": "1 to 65535", "count": fmt.Sprintf("1 to %d", MaxNodes), "pick": "a number over 0, or no pick for all",
+	"seed": "a positive number", "agents": fmt.Sprintf("1 to %d", MaxAgents), "settle": "1s to 1h",
+	"port": "1 to 65535", "count": fmt.Sprintf("1 to %d", MaxNodes), "pick": "a positive number, or omit pick to select all nodes",
 	"interval": "at least 10ms", "evasive": overZero, "expired": overZero, "for": overZero, "discovery": overZero, "detection": overZero,
 }
 
-const overZero = "a time over 0"
+const overZero = "a positive duration"
 
 // canonical returns text with times and the case of keys as the decoder reads them. It
 // leaves text that is not YAML for the decoder to report.
@@ -117,12 +117,12 @@ func (r *rewriter) scalar(path, key string, n *yaml.Node) error {
 	case slices.Contains(numbers, key):
 		var number any
 		if err := yaml.Unmarshal([]byte(n.Value), &number); err != nil || !isWhole(number) {
-			return planError(path, "%q: want a whole number", n.Value)
+			return planError(path, "%q: expected a whole number", n.Value)
 		}
 		old, value = source(n), fmt.Sprint(number)
 	}
 	if want := noZero[key]; want != "" && (value == "0" || value == "0s") {
-		return planError(path, "%s: want %s", n.Value, want)
+		return planError(path, "%s: expected %s", n.Value, want)
 	}
 	if old != value {
 		r.edits = append(r.edits, edit{n.Line, n.Column, old, value})
@@ -172,10 +172,10 @@ func plainError(err error) string {
 	}
 	for i, text := range texts {
 		text = strings.Replace(text, "found character that cannot start any token",
-			"a tab, @, % or ` begins a value: indent with blanks, and put such text in quotes", 1)
+			"a value starts with a tab, @, % or `: indent with spaces, and quote such values", 1)
 		text, _, _ = strings.Cut(text, " in type ")
 		if m := mismatch.FindStringSubmatch(text); m != nil {
-			text = strings.Replace(text, m[0], strings.TrimPrefix(m[1]+": want "+wanted(m[2]), ": "), 1)
+			text = strings.Replace(text, m[0], strings.TrimPrefix(m[1]+": expected "+wanted(m[2]), ": "), 1)
 		}
 		texts[i] = text
 	}
@@ -194,12 +194,12 @@ func wanted(of string) string {
 	case strings.Contains(of, ".") && of != "time.Duration":
 		return "fields, such as name: cook"
 	}
-	return "one value"
+	return "a single value"
 }
 
-// Nothing returns what of the plan happens to nobody on agents of these names: kinds that
-// run on none of them, and faults whose pattern matches no node. It returns "" for a plan
-// of which everything happens.
+// Nothing describes a part of the plan that would have no effect on the given agents: a kind of
+// node that runs on none of them, or a fault whose pattern matches no node. It returns "" if every
+// part has an effect.
 func (p *Plan) Nothing(agents []string) string {
 	var nodes []string
 	for i := range p.Nodes {

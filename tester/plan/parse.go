@@ -18,7 +18,7 @@ import (
 const (
 	MaxBytes    = 1 << 20
 	MaxAgents   = 100
-	MaxNodes    = 200 // of one kind on one agent
+	MaxNodes    = 200 // per kind and agent
 	MaxKinds    = 100
 	MaxFaults   = 1000
 	MaxDuration = 24 * time.Hour
@@ -28,7 +28,7 @@ const (
 	defaultSettle = 10 * time.Second
 )
 
-// ErrPlan matches the errors of Parse. They name the field.
+// ErrPlan is matched by the errors of Parse, which identify the invalid field.
 var ErrPlan = errors.New("plan")
 
 func planError(field, format string, args ...any) error {
@@ -38,7 +38,7 @@ func planError(field, format string, args ...any) error {
 // Parse reads a plan, checks it, and fills in the defaults.
 func Parse(text []byte) (*Plan, error) {
 	if len(text) > MaxBytes {
-		return nil, fmt.Errorf("%w: %d bytes: at most %d", ErrPlan, len(text), MaxBytes)
+		return nil, fmt.Errorf("%w: %d bytes exceed the limit of %d", ErrPlan, len(text), MaxBytes)
 	}
 	decoded, err := textfile.Decode(text)
 	if err != nil {
@@ -55,7 +55,7 @@ func Parse(text []byte) (*Plan, error) {
 		return nil, fmt.Errorf("%w: %s", ErrPlan, plainError(err))
 	}
 	if err := dec.Decode(&Plan{}); !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("%w: there is a second document", ErrPlan)
+		return nil, fmt.Errorf("%w: it contains more than one YAML document", ErrPlan)
 	}
 	p.setDefaults()
 	return p, p.Check()
@@ -77,19 +77,19 @@ func (p *Plan) setDefaults() {
 	}
 }
 
-// Check returns the first mistake of a plan. The error matches ErrPlan.
+// Check returns the first error in a plan. The error matches ErrPlan.
 func (p *Plan) Check() error {
 	switch {
 	case p.Duration < time.Second || p.Duration > MaxDuration:
-		return planError("duration", "%v: want 1s to %v", p.Duration, MaxDuration)
+		return planError("duration", "%v: expected 1s to %v", p.Duration, MaxDuration)
 	case p.Agents < 1 || p.Agents > MaxAgents:
-		return planError("agents", "%d: want 1 to %d", p.Agents, MaxAgents)
+		return planError("agents", "%d: expected 1 to %d", p.Agents, MaxAgents)
 	case p.Settle < time.Second || p.Settle > time.Hour:
-		return planError("settle", "%v: want 1s to %v", p.Settle, time.Hour)
+		return planError("settle", "%v: expected 1s to %v", p.Settle, time.Hour)
 	case len(p.Nodes) == 0 || len(p.Nodes) > MaxKinds:
-		return planError("nodes", "%d kinds: want 1 to %d", len(p.Nodes), MaxKinds)
+		return planError("nodes", "%d kinds: expected 1 to %d", len(p.Nodes), MaxKinds)
 	case len(p.Faults) > MaxFaults:
-		return planError("faults", "%d: want at most %d", len(p.Faults), MaxFaults)
+		return planError("faults", "%d: expected at most %d", len(p.Faults), MaxFaults)
 	}
 	if err := p.Mesh.check(); err != nil {
 		return err
@@ -101,7 +101,7 @@ func (p *Plan) Check() error {
 			return err
 		}
 		if seen[n.Name] {
-			return planError(fmt.Sprintf("nodes[%d].name", i), "there are two kinds called %q", n.Name)
+			return planError(fmt.Sprintf("nodes[%d].name", i), "duplicate name %q", n.Name)
 		}
 		seen[n.Name] = true
 	}
@@ -119,11 +119,11 @@ func (m *Mesh) check() error {
 	expired = cmp.Or(expired, 30*time.Second)
 	switch {
 	case m.Port < 1 || m.Port > 65535:
-		return planError("mesh.port", "%d: want 1 to 65535", m.Port)
+		return planError("mesh.port", "%d: expected 1 to 65535", m.Port)
 	case m.Interval != 0 && m.Interval < 10*time.Millisecond:
-		return planError("mesh.interval", "%v: want at least 10ms", m.Interval)
+		return planError("mesh.interval", "%v: expected at least 10ms", m.Interval)
 	case evasive < 0:
-		return planError("mesh.evasive", "%v: want a time over 0", m.Evasive)
+		return planError("mesh.evasive", "%v: expected a positive duration", m.Evasive)
 	case expired <= evasive:
 		return planError("mesh.expired", "%v: must be longer than evasive, %v", expired, evasive)
 	}
@@ -133,9 +133,9 @@ func (m *Mesh) check() error {
 func (n *Nodes) check(field string) error {
 	switch {
 	case n.Name == "" || len(n.Name) > 32 || strings.ContainsAny(n.Name, "@*?[]\\/ \t\n"):
-		return planError(field+".name", "%q: want 1 to 32 bytes without blanks and @*?[]\\/", n.Name)
+		return planError(field+".name", "%q: expected 1 to 32 bytes without spaces or any of @*?[]\\/", n.Name)
 	case n.Count < 1 || n.Count > MaxNodes:
-		return planError(field+".count", "%d: want 1 to %d", n.Count, MaxNodes)
+		return planError(field+".count", "%d: expected 1 to %d", n.Count, MaxNodes)
 	case !isPattern(n.On):
 		return planError(field+".on", "%q is not a valid pattern", n.On)
 	}
@@ -154,7 +154,7 @@ func (n *Nodes) check(field string) error {
 func checkGroups(field string, groups []string) error {
 	for i, g := range groups {
 		if g == "" || len(g) > 255 {
-			return planError(fmt.Sprintf("%s[%d]", field, i), "a group name has 1 to 255 bytes, this one %d", len(g))
+			return planError(fmt.Sprintf("%s[%d]", field, i), "a group name must be 1 to 255 bytes, not %d", len(g))
 		}
 	}
 	return nil
@@ -164,21 +164,21 @@ func (f *Fault) check(field string, duration time.Duration) error {
 	switch f.Do {
 	case Stop, Kill, Suspend, Pause:
 	default:
-		return planError(field+".do", "%q: want stop, kill, suspend or pause", f.Do)
+		return planError(field+".do", "%q: expected stop, kill, suspend or pause", f.Do)
 	}
 	switch {
 	case f.At < 0 || f.At >= duration:
-		return planError(field+".at", "%v: want 0s to less than the duration, %v", f.At, duration)
+		return planError(field+".at", "%v: must be at least 0s and less than the duration, %v", f.At, duration)
 	case f.Every != 0 && f.Every < minEvery:
-		return planError(field+".every", "%v: want at least %v", f.Every, minEvery)
+		return planError(field+".every", "%v: expected at least %v", f.Every, minEvery)
 	case f.For < 0:
-		return planError(field+".for", "%v: want a time over 0", f.For)
+		return planError(field+".for", "%v: expected a positive duration", f.For)
 	case f.Pick < 0:
-		return planError(field+".pick", "%d: want a number over 0", f.Pick)
+		return planError(field+".pick", "%d: expected a positive number", f.Pick)
 	case !isPattern(f.Nodes):
 		return planError(field+".nodes", "%q is not a valid pattern", f.Nodes)
 	case f.As != Same && f.As != New:
-		return planError(field+".as", "%q: want same or new", f.As)
+		return planError(field+".as", "%q: expected same or new", f.As)
 	}
 	return nil
 }
@@ -186,13 +186,13 @@ func (f *Fault) check(field string, duration time.Duration) error {
 func (e *Expect) check() error {
 	switch {
 	case e.Discovery < 0:
-		return planError("expect.discovery", "%v: want a time over 0", e.Discovery)
+		return planError("expect.discovery", "%v: expected a positive duration", e.Discovery)
 	case e.Detection < 0:
-		return planError("expect.detection", "%v: want a time over 0", e.Detection)
+		return planError("expect.detection", "%v: expected a positive duration", e.Detection)
 	case e.Lost != nil && *e.Lost < 0:
-		return planError("expect.lost", "%d: want 0 or more", *e.Lost)
+		return planError("expect.lost", "%d: must not be negative", *e.Lost)
 	case e.Delivered < 0:
-		return planError("expect.delivered", "%d: want 0 or more", e.Delivered)
+		return planError("expect.delivered", "%d: must not be negative", e.Delivered)
 	}
 	return nil
 }

@@ -1,6 +1,6 @@
-// Package plan is part of tester: it reads the plan of a distributed test. A plan says which nodes
-// run on which agents, how their applications talk, which faults happen when, and what is expected.
-// It is a page of YAML:
+// Package plan is part of tester: it parses the plan of a distributed test. A plan specifies which
+// nodes run on which agents, what their applications send, when faults are injected, and the
+// expected results. It is a short YAML document:
 //
 //	name: kitchen and hall
 //	agents: 2
@@ -28,47 +28,47 @@ import (
 type Plan struct {
 	Name     string        `yaml:"name" json:"name"`
 	Seed     uint64        `yaml:"seed" json:"seed"`         // seed of random choices; 1 by default
-	Agents   int           `yaml:"agents" json:"agents"`     // number that must be there before it starts; 1 by default
-	Duration time.Duration `yaml:"duration" json:"duration"` // time with faults, from the start of the last node
-	Settle   time.Duration `yaml:"settle" json:"settle"`     // time after it in which all must meet again; 10 s by default
+	Agents   int           `yaml:"agents" json:"agents"`     // agents required to start; 1 by default
+	Duration time.Duration `yaml:"duration" json:"duration"` // length of the fault phase, from the start of the last node
+	Settle   time.Duration `yaml:"settle" json:"settle"`     // time allowed for reconnecting afterwards; 10 s by default
 	Mesh     Mesh          `yaml:"mesh" json:"mesh"`
 	Nodes    []Nodes       `yaml:"nodes" json:"nodes"`
 	Faults   []Fault       `yaml:"faults" json:"faults"`
 	Expect   Expect        `yaml:"expect" json:"expect"`
 }
 
-// Mesh has the settings of all nodes under test. Fields that are zero have the defaults
-// of zyre.Config, except Port.
+// Mesh contains the settings of all nodes under test. Zero fields select the defaults of
+// zyre.Config, except for Port.
 type Mesh struct {
-	Port     int           `yaml:"port" json:"port"` // of beacons; 15670 by default, which is not that of the agents
+	Port     int           `yaml:"port" json:"port"` // beacon port; 15670 by default, which differs from the agents' own
 	Interval time.Duration `yaml:"interval" json:"interval"`
 	Evasive  time.Duration `yaml:"evasive" json:"evasive"`
 	Expired  time.Duration `yaml:"expired" json:"expired"`
 }
 
-// Nodes describes nodes of one kind. Those of kind cook on the agent lab are cook-1@lab,
+// Nodes describes one kind of node. Nodes of the kind cook on the agent lab are named cook-1@lab,
 // cook-2@lab and so on.
 type Nodes struct {
 	Name    string     `yaml:"name" json:"name"`
 	Count   int        `yaml:"count" json:"count"` // on each agent; 1 by default
 	On      string     `yaml:"on" json:"on"`       // agents, by a pattern of path.Match; all by default
 	Groups  []string   `yaml:"groups" json:"groups"`
-	Contest []string   `yaml:"contest" json:"contest"` // groups they want to lead, in addition to Groups
+	Contest []string   `yaml:"contest" json:"contest"` // groups whose elections they enter, in addition to Groups
 	Talk    actor.Talk `yaml:"talk" json:"talk"`
 }
 
 // The kinds of Fault.
 const (
-	Stop    = "stop"    // the node says goodbye
+	Stop    = "stop"    // the node stops gracefully
 	Kill    = "kill"    // its process is killed
-	Suspend = "suspend" // its process is stopped, like a laptop that sleeps
-	Pause   = "pause"   // its application receives nothing
+	Suspend = "suspend" // its process is frozen, like a sleeping laptop
+	Pause   = "pause"   // its application stops receiving
 )
 
-// Fault is something that happens to nodes.
+// Fault is a failure to inject into nodes.
 type Fault struct {
 	At    time.Duration `yaml:"at" json:"at"`       // after the start of Duration
-	Every time.Duration `yaml:"every" json:"every"` // time until it happens again, until Duration ends; once by default
+	Every time.Duration `yaml:"every" json:"every"` // repeat interval, until Duration ends; once by default
 	Do    string        `yaml:"do" json:"do"`
 	Nodes string        `yaml:"nodes" json:"nodes"` // names, by a pattern of path.Match; all by default
 	Pick  int           `yaml:"pick" json:"pick"`   // number of nodes, chosen at random; all by default
@@ -82,8 +82,8 @@ const (
 	New  = "new"
 )
 
-// Expect has the expected results, in addition to all promises. Fields that are zero are
-// not checked.
+// Expect contains the expected results, in addition to the mesh guarantees. Zero fields are not
+// checked.
 type Expect struct {
 	Discovery time.Duration `yaml:"discovery" json:"discovery"` // longest time from a node's start to any ENTER
 	Detection time.Duration `yaml:"detection" json:"detection"` // longest time from a node's end to any EXIT

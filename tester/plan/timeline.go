@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Moment is one time at which a fault happens.
+// Moment is one occurrence of a fault.
 type Moment struct {
 	At    time.Duration
 	Fault int // index in Plan.Faults
@@ -31,8 +31,8 @@ func (p *Plan) Timeline() []Moment {
 	return all
 }
 
-// Until returns when the fault of a moment is undone: at the end of the duration, if not
-// before.
+// Until returns when an occurrence of a fault is undone, which is at the end of Duration at the
+// latest.
 func (p *Plan) Until(m Moment) time.Duration {
 	if f := &p.Faults[m.Fault]; f.For > 0 {
 		return min(m.At+f.For, p.Duration)

@@ -35,7 +35,7 @@ func Kinds() []Kind {
 	return all
 }
 
-// Count says how often something was changed, and how many bytes.
+// Count is the number of changes of one kind, and of the bytes that they affected.
 type Count struct {
 	Times, Bytes int
 }
@@ -51,10 +51,10 @@ const (
 // at a low one it lasts for a while.
 var rates = []int{0, 3, 8, 30, 120, 500}
 
-// Meddler changes some of the data that passes.
+// Meddler corrupts some of the data that passes through a proxy.
 type Meddler struct {
-	// Forbid, if set, sees what a frame would become, and returns true to prevent the
-	// change. It may be called from several goroutines, and must not keep the frame.
+	// Forbid, if set, receives each modified frame, and returns true to prevent the change. It may
+	// be called concurrently, and must not retain the frame.
 	Forbid func(changed []byte) bool
 
 	mu          sync.Mutex
@@ -65,13 +65,13 @@ type Meddler struct {
 	savedFrames [][]byte     // earlier frames; guarded by mu
 }
 
-// NewMeddler returns a Meddler. The seed decides what happens to the first connection,
-// the second, and so on.
+// NewMeddler returns a Meddler. The seed determines the changes to each connection, in the order in
+// which they are opened.
 func NewMeddler(seed uint64) *Meddler {
 	return &Meddler{rnd: rand.New(rand.NewPCG(seed, 0x70726f7879))}
 }
 
-// Hands returns the two directions of a new connection, with changes.
+// Hands returns the two directions of a new connection, both of which corrupt data.
 func (m *Meddler) Hands() (there, back Wire) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package proxy is part of tester: it passes on the TCP connections between nodes, and can record
-// and change their data.
+// Package proxy is part of tester: it forwards TCP connections between nodes, and can record and
+// modify their data.
 package proxy
 
 import (
@@ -17,10 +17,10 @@ const (
 	chunk       = 32 << 10 // size of one read
 )
 
-// Wire is one direction of a connection. One goroutine calls its method.
+// Wire is one direction of a connection. It is used by a single goroutine.
 type Wire interface {
-	// Pass receives data, and returns what to send instead, and whether to close the
-	// connection then. It does not keep b, and its result is valid until the next call.
+	// Pass receives data, and returns the data to forward and whether to close the connection
+	// afterwards. It does not retain b, and its result is valid until the next call.
 	Pass(b []byte) (out []byte, end bool)
 }
 
@@ -28,7 +28,7 @@ type Wire interface {
 // It may be called from several goroutines.
 type Hands func() (there, back Wire)
 
-// Proxy accepts connections on loopback, and passes them on to one address.
+// Proxy accepts connections on loopback, and forwards them to one address.
 type Proxy struct {
 	listener net.Listener
 	newWires Hands
@@ -41,8 +41,8 @@ type Proxy struct {
 	passed int                   // number of connections; guarded by mu
 }
 
-// Listen opens a proxy at a free port of 127.0.0.1. Until To is called, it closes all
-// connections.
+// Listen starts a proxy on a free port of 127.0.0.1. Until To is called, it closes every
+// connection.
 func Listen(hands Hands) (*Proxy, error) {
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
@@ -56,7 +56,7 @@ func Listen(hands Hands) (*Proxy, error) {
 // Addr returns the address of the proxy.
 func (p *Proxy) Addr() netip.AddrPort { return p.listener.Addr().(*net.TCPAddr).AddrPort() }
 
-// To sets where new connections go.
+// To sets the destination of new connections.
 func (p *Proxy) To(addr netip.AddrPort) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -70,7 +70,7 @@ func (p *Proxy) Sessions() int {
 	return p.passed
 }
 
-// Close ends all connections and waits for the proxy's goroutines.
+// Close closes all connections and waits for the proxy's goroutines to exit.
 func (p *Proxy) Close() error {
 	p.mu.Lock()
 	p.closed = true

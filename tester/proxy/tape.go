@@ -15,7 +15,7 @@ type Tape struct {
 	size     int        // guarded by mu
 }
 
-// Session has the data of one connection.
+// Session contains the data of one connection.
 type Session struct {
 	There, Back []byte // sent by the dialing side, and by the other
 }

@@ -17,12 +17,12 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// AgentConfig says which controllers an agent obeys, and how it runs nodes.
+// AgentConfig specifies which controllers an agent accepts, and how it runs nodes.
 type AgentConfig struct {
-	// Name is the agent's name in plans: up to 64 letters, digits and -_.
+	// Name is the agent's name in plans: up to 64 letters, digits, dots, hyphens or underscores.
 	Name string
-	// Team names the controllers that the agent obeys. They sign with Token. If that is
-	// shorter than MinToken, the agent and its nodes use loopback only.
+	// Team selects the controllers that the agent accepts. They must sign their messages with
+	// Token. If Token is shorter than MinToken, the agent and its nodes use loopback only.
 	Team, Token string
 	// Node is the configuration of the agent's own node. The nodes under test use its
 	// Interface too.
@@ -30,18 +30,17 @@ type AgentConfig struct {
 	// Process starts a program that calls actor.Serve, for nodes that will be killed or
 	// suspended.
 	Process func(sink actor.Sink) (*actor.Process, error)
-	// Logger receives the runs that the agent takes part in, and refused controllers. If
-	// nil, nothing is logged.
+	// Logger receives the agent's runs and any rejected controllers. If nil, nothing is logged.
 	Logger *slog.Logger
-	// Ready, if set, is called when the agent can be found.
+	// Ready, if set, is called once the agent is discoverable.
 	Ready func(n *zyre.Node)
 }
 
-// Serve runs an agent, which lends this machine to distributed tests, until ctx ends. It
+// Serve runs an agent, which makes this host available for distributed tests, until ctx ends. It
 // returns an error if its node cannot start.
 func Serve(ctx context.Context, cfg AgentConfig) error {
 	if !IsName(cfg.Name) {
-		return fmt.Errorf("remote: agent name %q: want 1 to 64 letters, digits, dots, - and _", cfg.Name)
+		return fmt.Errorf("remote: agent name %q: expected 1 to 64 letters, digits, dots, hyphens or underscores", cfg.Name)
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if err := cfg.confine(); err != nil {
@@ -102,7 +101,7 @@ func (a *agent) refuse(from zre.ID, why string) {
 const leaveTimeout = 5 * time.Second
 
 func (a *agent) leave() {
-	a.end("agent ends")
+	a.end("the agent is exiting")
 	a.parts.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
@@ -114,7 +113,7 @@ func (a *agent) end(why string) {
 	if a.run == nil {
 		return
 	}
-	a.log.Info("run over", "controller", a.run.controller.String(), "why", why)
+	a.log.Info("run ended", "controller", a.run.controller.String(), "why", why)
 	a.parts.Go(a.run.abandon)
 	a.run = nil
 }
@@ -138,7 +137,7 @@ func (a *agent) handleEvent(ev *zyre.Event) {
 		case e.N <= a.last[ev.Peer]:
 			a.refuse(ev.Peer, "it is outdated")
 		case a.last[ev.Peer] == 0 && len(a.last) >= maxControllers:
-			a.refuse(ev.Peer, "this agent has had too many controllers: restart it")
+			a.refuse(ev.Peer, "this agent has reached its limit of controllers: restart it")
 		default:
 			a.last[ev.Peer] = e.N
 			a.handle(ev.Peer, secret, e, body)
@@ -165,7 +164,7 @@ func (a *agent) handle(from zre.ID, secret signer, e envelope, body []byte) {
 		}
 		a.run.ask(e, ask)
 	case kindRelease:
-		a.log.Info("run over", "controller", from.String(), "why", "it is complete")
+		a.log.Info("run ended", "controller", from.String(), "why", "it is complete")
 		run := a.run
 		a.run = nil
 		a.parts.Go(func() { run.release(e.Ask) })
@@ -181,6 +180,6 @@ func (a *agent) claim(from zre.ID, secret signer, e envelope) {
 		return
 	}
 	a.run = p
-	a.log.Info("run begins", "controller", from.String())
+	a.log.Info("run started", "controller", from.String())
 	p.answer(e.Ask, nil, nil)
 }

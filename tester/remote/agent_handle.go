@@ -112,7 +112,7 @@ func (h *agentHandle) call(ctx context.Context, e envelope, v, into any) error {
 		if h.waiting != nil {
 			delete(h.waiting, e.Ask)
 		}
-		return fmt.Errorf("%s does not answer: %w", h.name, ctx.Err())
+		return fmt.Errorf("%s does not respond: %w", h.name, ctx.Err())
 	}
 }
 

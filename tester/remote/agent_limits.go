@@ -15,11 +15,11 @@ import (
 
 // The limits of an agent.
 const (
-	// MinToken is the length of a token, in bytes, from which an agent serves other computers.
+	// MinToken is the minimum token length, in bytes, with which an agent serves other hosts.
 	MinToken = 16
-	// MaxNodes is the number of nodes that an agent starts in one run.
+	// MaxNodes is the maximum number of nodes that an agent starts in one run.
 	MaxNodes = 1000
-	// MaxProcesses is how many of them may have a process of their own.
+	// MaxProcesses is the maximum number of nodes that run in their own process.
 	MaxProcesses = plan.MaxNodes
 
 	maxRequests    = 4 * MaxNodes // in progress
@@ -35,9 +35,9 @@ func (cfg *AgentConfig) confine() error {
 	if !isWeak(cfg.Token) {
 		return nil
 	}
-	advice := fmt.Sprintf("to serve other computers, set a token of %d bytes or more", MinToken)
+	advice := fmt.Sprintf("to serve other hosts, set a token of at least %d bytes", MinToken)
 	if host, _, err := net.SplitHostPort(cfg.Node.Listen); err == nil && host != "" && host != "*" && !isLoopback(host) {
-		return fmt.Errorf("remote: this agent may not listen at %s: %s", cfg.Node.Listen, advice)
+		return fmt.Errorf("remote: this agent is not allowed to listen on %s: %s", cfg.Node.Listen, advice)
 	}
 	if !slices.Contains([]string{"lo", "127.0.0.1", "::1"}, cfg.Node.Interface) {
 		cfg.Node.Interface = "lo"
@@ -55,14 +55,14 @@ func isLoopback(host string) bool {
 // checks the values when it starts.
 func checkSpec(s *actor.Spec) error {
 	if s == nil || s.Name == "" || len(s.Name) > 255 {
-		return errors.New("remote: start needs a spec with a name of 1 to 255 bytes")
+		return errors.New("remote: start requires a spec with a name of 1 to 255 bytes")
 	}
 	planned := actor.Spec{
 		Name: s.Name, ID: s.ID, Life: s.Life, Mesh: s.Mesh, Groups: s.Groups, Contest: s.Contest,
 		BeaconPort: s.BeaconPort, Interval: s.Interval, Evasive: s.Evasive, Expired: s.Expired, Seed: s.Seed, Talk: s.Talk,
 	}
 	if !reflect.DeepEqual(*s, planned) || s.BeaconPort < 0 {
-		return fmt.Errorf("remote: node %q: an agent starts only what a plan can say: beacons, and no interface, address or peers", s.Name)
+		return fmt.Errorf("remote: node %q: an agent accepts only the settings of a plan: the node must use beacons, and must not set an interface, address or peers", s.Name)
 	}
 	return nil
 }
@@ -83,12 +83,12 @@ func (r *roster) admit(name string, apart bool) (*rosterNode, error) {
 	n := r.nodes[name]
 	switch {
 	case n != nil && (n.starting || n.apart != apart):
-		return nil, fmt.Errorf("remote: node %q exists already", name)
+		return nil, fmt.Errorf("remote: node %q already exists", name)
 	case n != nil:
 	case len(r.nodes) >= MaxNodes:
 		return nil, fmt.Errorf("remote: an agent runs at most %d nodes: use more agents", MaxNodes)
 	case apart && r.processes >= MaxProcesses:
-		return nil, fmt.Errorf("remote: an agent kills or suspends at most %d nodes, as each needs a process: use more agents", MaxProcesses)
+		return nil, fmt.Errorf("remote: an agent can kill or suspend at most %d nodes, because each needs its own process: use more agents", MaxProcesses)
 	default:
 		n = &rosterNode{apart: apart}
 		if r.nodes[name] = n; apart {

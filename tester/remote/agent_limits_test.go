@@ -60,7 +60,7 @@ func TestAnAgentRefusesWhatNoPlanSays(t *testing.T) {
 		{BeaconPort: port, Peers: run.a.node.Endpoints()}, {BeaconPort: port, Listen: "127.0.0.1:0"}, {BeaconPort: port, Interface: "lo"}, {BeaconPort: -1},
 	} {
 		s.Name, s.ID = "a", zre.ID{2}.String()
-		if _, err := run.do(actor.Ask{Do: actor.Start, Spec: &s}, false); err == nil || !strings.Contains(err.Error(), "what a plan can say") {
+		if _, err := run.do(actor.Ask{Do: actor.Start, Spec: &s}, false); err == nil || !strings.Contains(err.Error(), "only the settings of a plan") {
 			t.Errorf("%+v: %v", s, err)
 		}
 	}
@@ -82,7 +82,7 @@ func TestAnAgentBoundsControllers(t *testing.T) {
 	frames, err := a.secret.seal(from, a.node.ID(), envelope{Kind: kindClaim, N: 1}, nil)
 	must(t, err)
 	a.handleEvent(&zyre.Event{Kind: zyre.Whisper, Peer: from, Frames: frames})
-	if len(a.last) != maxControllers || !strings.Contains(log.String(), "too many controllers") {
+	if len(a.last) != maxControllers || !strings.Contains(log.String(), "reached its limit of controllers") {
 		t.Errorf("%d controllers, and the log has %q", len(a.last), log.String())
 	}
 }

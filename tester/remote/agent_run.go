@@ -121,7 +121,7 @@ func (p *agentRun) do(ask actor.Ask, apart bool) (any, error) {
 	home := p.homes[ask.Name]
 	p.mu.Unlock()
 	if home == nil {
-		return nil, fmt.Errorf("remote: no node is called %q", ask.Name)
+		return nil, fmt.Errorf("remote: unknown node %q", ask.Name)
 	}
 	return nil, home.Do(p.ctx, ask, nil)
 }
@@ -181,7 +181,7 @@ func (p *agentRun) signal(ask actor.Ask) error {
 	}
 	p.mu.Unlock()
 	if proc == nil {
-		return fmt.Errorf("remote: %q has no process of its own", ask.Name)
+		return fmt.Errorf("remote: %q does not run in its own process", ask.Name)
 	}
 	switch ask.Do {
 	case doKill:

@@ -20,7 +20,7 @@ const (
 	itemHead   = 9
 )
 
-var errBatch = errors.New("remote: not a batch of records")
+var errBatch = errors.New("remote: malformed record batch")
 
 func appendBatch(dst []byte, source uint32, kind byte, body []byte) []byte {
 	dst = binary.BigEndian.AppendUint32(dst, source)

@@ -21,14 +21,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Config says what a controller runs, and with which agents.
+// Config specifies the plan that a controller runs, and the agents to use.
 type Config struct {
 	Plan *plan.Plan
-	// Team and Token are those of the agents.
+	// Team and Token must match those of the agents.
 	Team, Token string
 	// Node is the configuration of the controller's own node.
 	Node zyre.Config
-	// Wait limits the time to find the agents; if zero, 30 s.
+	// Wait is the timeout for discovering the agents. The default is 30 s.
 	Wait time.Duration
 	// Trace, if set, receives the history.
 	Trace *trace.Writer
@@ -43,10 +43,10 @@ const (
 	quietTime   = time.Second // after this time without a message, all have arrived
 )
 
-// ErrNoAgents matches the error of a Run that has not found enough agents.
+// ErrNoAgents is matched by the error of a Run that did not find enough agents.
 var ErrNoAgents = errors.New("not enough agents")
 
-// Run runs a plan. It always returns a report. The error says why the report is
+// Run runs a plan. It always returns a report. A non-nil error explains why the report is
 // incomplete.
 func Run(ctx context.Context, cfg Config) (*report.Report, error) {
 	c := &controller{
@@ -180,7 +180,7 @@ func (c *controller) play(ctx context.Context) error {
 		err = c.calm(ctx)
 	}
 	if others := c.cast.others(); others != "" {
-		c.progress("left out of the results, because they are not in the plan: %s", others)
+		c.progress("excluded from the results, because they are not in the plan: %s", others)
 	}
 	return errors.Join(err, c.release(context.WithoutCancel(ctx)))
 }
@@ -214,7 +214,7 @@ func (c *controller) claimAgents(ctx context.Context) error {
 		case <-late.C:
 			err := fmt.Errorf("%w: found %d of %d agents of team %s within %v", ErrNoAgents, len(team), c.plan.Agents, c.cfg.Team, wait)
 			if isWeak(c.cfg.Token) {
-				err = fmt.Errorf("%w; without a token of %d bytes or more, agents serve loopback only", err, MinToken)
+				err = fmt.Errorf("%w; without a token of at least %d bytes, agents serve loopback only", err, MinToken)
 			}
 			return err
 		case <-ctx.Done():
@@ -241,7 +241,7 @@ func (c *controller) claim(ctx context.Context, team []*agentHandle) error {
 	names := map[string]bool{}
 	for _, h := range team {
 		if names[h.name] {
-			return fmt.Errorf("two agents are called %s: give each another name", h.name)
+			return fmt.Errorf("two agents are named %s: give them distinct names", h.name)
 		}
 		names[h.name] = true
 		if err := h.call(ctx, envelope{Kind: kindClaim}, nil, nil); err != nil {
@@ -294,13 +294,13 @@ func (c *controller) calm(ctx context.Context) error {
 			break
 		}
 		if time.Since(began) > c.plan.Settle {
-			return fmt.Errorf("%v after the last fault, only %d of %d pairs have met", c.plan.Settle, m.Pairs, nodes*(nodes-1))
+			return fmt.Errorf("%v after the last fault, only %d of %d pairs are connected", c.plan.Settle, m.Pairs, nodes*(nodes-1))
 		}
 		if err := pause(ctx, 50*time.Millisecond); err != nil {
 			return err
 		}
 	}
-	c.progress("all nodes have met again after %v", time.Since(began).Round(10*time.Millisecond))
+	c.progress("all nodes reconnected after %v", time.Since(began).Round(10*time.Millisecond))
 	err := c.eachNode(c.present(), func(p *testNode) error {
 		return p.ask(ctx, actor.Ask{Do: actor.Hush, Name: p.spec.Name})
 	})
@@ -316,7 +316,7 @@ func (c *controller) calm(ctx context.Context) error {
 			last, since = m, time.Now()
 		}
 		if time.Now().After(late) {
-			return errors.New("the nodes don't stop sending messages")
+			return errors.New("the nodes did not stop sending messages")
 		}
 	}
 	c.ledger.Mark(history.Quiet, "")

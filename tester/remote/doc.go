@@ -1,20 +1,20 @@
-// Package remote is part of tester: it runs a plan on several machines. Each of them runs an agent,
-// which is an ordinary node of a mesh. A controller, Run, finds the agents on the mesh. It makes
-// them start the nodes under test and cause the faults of the plan, collects their records, and
-// writes one report.
+// Package remote is part of tester: it runs a test plan on several hosts. Each host runs an agent,
+// which is an ordinary mesh node. A controller, [Run], discovers the agents, instructs them to
+// start the nodes under test and inject the plan's faults, collects their records, and produces one
+// report.
 //
-// An agent does only what a plan can say: start nodes of this library with the
-// applications of package actor, and stop, kill, suspend or pause them. It runs no other
-// program, and reads and writes no file. It obeys every controller that knows its team
-// and token. Messages are signed with the token, but not encrypted. Use it only on
-// networks that you trust, because an agent can be told to load the network and its own
-// machine, with up to MaxNodes nodes. Without a token of MinToken bytes, it serves loopback only.
+// An agent does only what a plan can specify: start nodes of this library with the applications of
+// package actor, and stop, kill, suspend or pause them. It runs no other program, and does not read
+// or write files. It accepts any controller that knows its team and token. Messages are signed with
+// the token, but not encrypted. Use agents only on trusted networks, because a controller can put
+// load on the network and the agent's host, with up to MaxNodes nodes. Without a token of at least
+// MinToken bytes, an agent serves loopback only.
 //
 // # Messages
 //
-// All messages are whispers of three frames: a JSON object that says what the message is
-// (see envelope), a body, and an HMAC-SHA256 over both, the sender, the receiver, and a
-// number that prevents replays.
+// Each message is a whisper of three frames: a JSON header (see envelope), a body, and an
+// HMAC-SHA256. The HMAC covers the first two frames, the sender, the receiver, and a number that
+// prevents replays.
 //
 //	controller            agent
 //	claim           →                 one run at a time
@@ -25,6 +25,6 @@
 //	release         →                 all nodes leave
 //	                ←     answer, after the last records
 //
-// If the controller leaves the mesh, the agent ends all nodes. If an agent leaves, the
-// run continues without it.
+// If the controller leaves the mesh, the agent stops all nodes. If an agent leaves, the run
+// continues without it.
 package remote

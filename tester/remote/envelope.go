@@ -90,8 +90,8 @@ func (s signer) open(from, to zre.ID, frames [][]byte) (e envelope, body []byte,
 	return e, frames[1], nil
 }
 
-// IsName reports whether s may be the name of an agent. It appears in names of nodes, in
-// patterns of plans, and on terminals.
+// IsName reports whether s is a valid agent name. The characters are restricted because the name
+// appears in node names, in plan patterns, and on terminals.
 func IsName(s string) bool {
 	for _, c := range s {
 		if (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' {

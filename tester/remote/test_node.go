@@ -46,7 +46,7 @@ func (c *controller) startNodes(ctx context.Context) error {
 		}
 	}
 	if len(c.nodes) < 2 {
-		return fmt.Errorf("the plan puts %d nodes on these agents: want at least 2", len(c.nodes))
+		return fmt.Errorf("the plan puts %d nodes on these agents, but at least 2 are required", len(c.nodes))
 	}
 	return c.each(c.agents, func(h *agentHandle) error {
 		for _, p := range c.nodes {

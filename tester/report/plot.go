@@ -101,7 +101,7 @@ func (r *Report) charts() []chart {
 		r.chart("Nodes", series{"running", "#27c", func(s tally.Second) int { return s.Nodes }}),
 		r.chart("Pairs of nodes",
 			series{"both running", "#aaa", func(s tally.Second) int { return s.Nodes * max(s.Nodes-1, 0) }},
-			series{"see each other", "#282", func(s tally.Second) int { return s.Peers }}),
+			series{"connected", "#282", func(s tally.Second) int { return s.Peers }}),
 		r.chart("Messages per second",
 			series{"delivered", "#27c", func(s tally.Second) int { return s.Delivered }},
 			series{"sent", "#d70", func(s tally.Second) int { return s.Sent }}),

@@ -1,6 +1,6 @@
-// Package report is part of tester: it has the result of a distributed test. That is the agents,
-// what happened, the figures, and whether they are as expected. It writes text, JSON, and a page
-// with plots that loads nothing from elsewhere.
+// Package report is part of tester: it presents the result of a distributed test, including the
+// agents, the faults, the statistics, and whether the expectations were met. It writes text, JSON,
+// or a self-contained HTML page with plots.
 package report
 
 import (
@@ -37,9 +37,9 @@ type Agent struct {
 	Name  string        `json:"name"`
 	Nodes int           `json:"nodes"`
 	Skew  time.Duration `json:"skew_ns"`  // its clock minus that of the controller
-	Error time.Duration `json:"error_ns"` // largest error of Skew
-	// Lost says since when the agent is lost, and what is therefore unknown. It is empty
-	// if the agent stayed until the end.
+	Error time.Duration `json:"error_ns"` // maximum error of Skew
+	// Lost describes when the agent was lost, and what data is missing as a result. It is empty if
+	// the agent stayed until the end.
 	Lost string `json:"lost,omitempty"`
 }
 
@@ -68,7 +68,7 @@ func (r *Report) OK() bool {
 	return r.Failed == "" && r.Count == 0
 }
 
-// Judge compares the figures with the expectations of a plan.
+// Judge compares the statistics with the expectations of a plan.
 func (r *Report) Judge(e plan.Expect) {
 	f := &r.Figures
 	r.check("broken promises", "none", fmt.Sprint(r.Count), r.Count == 0)
@@ -131,7 +131,7 @@ func (r *Report) Text(w io.Writer) error {
 	}
 	b.WriteString("\n")
 	for _, c := range r.Checks {
-		fmt.Fprintf(&b, "  %-6s %-18s want %s, got %s\n", passFail(c.OK), c.Name, c.Want, c.Got)
+		fmt.Fprintf(&b, "  %-6s %-18s expected %s, got %s\n", passFail(c.OK), c.Name, c.Want, c.Got)
 	}
 	if r.Failed != "" {
 		fmt.Fprintf(&b, "\nIncomplete: %s\n", r.Failed)
@@ -175,7 +175,7 @@ func (r *Report) rows() []row {
 	return []row{
 		{"seed", fmt.Sprint(r.Seed)},
 		{"took", tally.Round(r.Took).String()},
-		{"nodes", fmt.Sprintf("%d started, %d stopped politely, %d crashed", f.Starts, f.Stops, f.Crashes)},
+		{"nodes", fmt.Sprintf("%d started, %d stopped gracefully, %d crashed", f.Starts, f.Stops, f.Crashes)},
 		{"events", fmt.Sprintf("%d ENTER, %d EXIT, %d EVASIVE", f.Enters, f.Exits, f.Evasive)},
 		{"messages", fmt.Sprintf("%d whispers and %d shouts sent, %d delivered, %d reported lost", f.Whispers, f.Shouts, f.Delivered, f.Lost)},
 		{"discovery", f.Discovery.String()},

@@ -1,5 +1,5 @@
-// Package sequence is part of tester: it draws a diagram of two nodes of a history. Their messages
-// are arrows, with the events of their applications beside them.
+// Package sequence is part of tester: it draws a sequence diagram for two nodes of a history.
+// Messages are shown as arrows, with application events beside them.
 package sequence
 
 import (
@@ -108,8 +108,8 @@ func (d *Diagram) Len() int { return len(d.rows) }
 
 const width = 56 // characters between the two nodes
 
-// Text draws the diagram in characters, one line for each record. A message that did not
-// arrive ends in an x.
+// Text draws the diagram as plain text, with one line per record. The arrow of a lost message ends
+// in an x.
 func (d *Diagram) Text() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%14s  %-*s%s\n", "", width, d.names[0], d.names[1])
@@ -152,7 +152,7 @@ func arrow(r row) string {
 	return fmt.Sprintf("|%s%s %s -|", head, line, text)
 }
 
-// SVG draws the diagram as a picture. Time runs downwards.
+// SVG draws the diagram as an SVG image. Time runs downwards.
 func (d *Diagram) SVG() string {
 	const left, right, step = 260, 760, 18
 	var b strings.Builder

@@ -46,7 +46,7 @@ func (s *swarm) startHosts(context.Context) error {
 		most = (s.cfg.Files - spareFiles) / each
 	}
 	if most < 1 || most < crowd && s.cfg.Process == nil {
-		return fmt.Errorf("swarm: %d open files per process are too few for %d nodes: raise the limit (ulimit -n)", s.cfg.Files, s.cfg.Nodes)
+		return fmt.Errorf("swarm: the limit of %d open files per process is too low for %d nodes: raise it with ulimit -n", s.cfg.Files, s.cfg.Nodes)
 	}
 	if crowd <= most {
 		s.shared = []*nodeHost{s.localHost()}

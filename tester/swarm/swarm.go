@@ -1,7 +1,7 @@
-// Package swarm is part of tester: it runs the tester of the ZeroMQ Guide ("Testing and
-// Simulation") over real sockets on loopback. Every half second to second, one of many nodes starts
-// or ends, politely or not, while all of them talk and change groups. Their records are judged as
-// they arrive.
+// Package swarm is part of tester: it runs the stress test from the ZeroMQ Guide ("Testing and
+// Simulation") over real sockets on loopback. Every 0.5 to 1 s, one of many nodes starts, stops or
+// is killed, while all nodes exchange messages and change groups. Their records are checked as they
+// arrive.
 package swarm
 
 import (
@@ -19,7 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/trace"
 )
 
-// The numbers of the Guide.
+// The parameters from the Guide.
 const (
 	minToggle = 500 * time.Millisecond // shortest time between two changes
 	maxToggle = time.Second
@@ -36,16 +36,16 @@ const (
 // Config describes a swarm.
 type Config struct {
 	Nodes    int           // 2 or more
-	Duration time.Duration // time in which nodes start and end
-	Seed     uint64        // decides what happens to which node, and what nodes send
+	Duration time.Duration // how long nodes are started and stopped
+	Seed     uint64        // determines what happens to each node, and what nodes send
 	Port     int           // a beacon port that no other node uses
-	// Process starts a program that calls actor.Serve. A node in a process of its own can
-	// be killed. If nil, all nodes run in this process and end politely.
+	// Process starts a program that calls actor.Serve. Only a node in its own process can be
+	// killed. If nil, all nodes run in this process and stop gracefully.
 	Process func(sink actor.Sink) (*actor.Process, error)
 	// Files is the number of files that a process may open; if zero, it is unlimited.
 	Files int
-	// Settle is how long all may take to meet at the end; if zero, it is 3 s, which are
-	// three beacon intervals.
+	// Settle is the time allowed for all nodes to connect at the end. The default is 3 s, or three
+	// beacon intervals.
 	Settle time.Duration
 	// Trace, if set, receives the history.
 	Trace *trace.Writer
@@ -59,14 +59,14 @@ type Config struct {
 type Outcome struct {
 	ledger.Result
 	Processes int           // number of processes with nodes, including this one
-	Met       time.Duration // time until all had met at the end
+	Met       time.Duration // time until all nodes were connected at the end
 }
 
-// Run runs a swarm. It returns an error if the swarm could not run, ctx ended, or the
-// nodes did not meet at the end. The Outcome has the violations, also after an error.
+// Run runs a swarm. It returns an error if the swarm could not run, ctx ended, or the nodes did not
+// connect at the end. The Outcome contains the violations even if there is an error.
 func Run(ctx context.Context, cfg Config) (Outcome, error) {
 	if cfg.Nodes < 2 || cfg.Duration <= 0 {
-		return Outcome{}, fmt.Errorf("swarm: %d nodes for %v: want at least 2 nodes and a time over 0", cfg.Nodes, cfg.Duration)
+		return Outcome{}, fmt.Errorf("swarm: %d nodes for %v: expected at least 2 nodes and a positive duration", cfg.Nodes, cfg.Duration)
 	}
 	cfg.Settle = cmp.Or(cfg.Settle, defaultSettle)
 	s := &swarm{
@@ -145,7 +145,7 @@ func (s *swarm) calm(ctx context.Context) error {
 	pairs, err := s.await(ctx, s.cfg.Settle, func(m tally.Moment) bool { return m.Pairs == want })
 	s.met = time.Since(began)
 	if err != nil {
-		return fmt.Errorf("after %v without a change, only %d of %d pairs have met: %w", s.cfg.Settle, pairs.Pairs, want, err)
+		return fmt.Errorf("after %v without a change, only %d of %d pairs are connected: %w", s.cfg.Settle, pairs.Pairs, want, err)
 	}
 	for _, sl := range s.slots {
 		if err := s.ask(ctx, sl, actor.Ask{Do: actor.Hush, Name: sl.name}); err != nil {
@@ -160,7 +160,7 @@ func (s *swarm) calm(ctx context.Context) error {
 		return time.Since(since) >= quietTime
 	})
 	if err != nil {
-		return fmt.Errorf("the nodes don't stop sending messages: %w", err)
+		return fmt.Errorf("the nodes did not stop sending messages: %w", err)
 	}
 	s.ledger.Mark(history.Quiet, "")
 	return nil

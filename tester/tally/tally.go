@@ -1,5 +1,6 @@
-// Package tally is part of tester: it counts a history. It has the messages sent and received, the
-// time to find peers and to notice their end, and the state of the mesh in each second.
+// Package tally is part of tester: it computes the statistics of a history. These are the messages
+// sent and received, the latency of discovery and failure detection, and the state of the mesh in
+// each second.
 package tally
 
 import (
@@ -9,11 +10,11 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Figures has the counts of a history.
+// Figures contains the statistics of a history.
 type Figures struct {
 	Starts  int `json:"starts"`
-	Stops   int `json:"stops"`   // polite ends
-	Crashes int `json:"crashes"` // all other ends
+	Stops   int `json:"stops"`   // graceful stops
+	Crashes int `json:"crashes"` // all other terminations
 
 	Enters  int            `json:"enters"`
 	Exits   int            `json:"exits"`
@@ -29,14 +30,14 @@ type Figures struct {
 	Changes   int `json:"changes"`   // groups joined and left
 
 	Discovery Times `json:"discovery"` // from the start of the later node to ENTER
-	Parting   Times `json:"parting"`   // from the beginning of a polite stop to EXIT
-	Detection Times `json:"detection"` // from any other end to EXIT
+	Parting   Times `json:"parting"`   // from the start of a graceful stop to EXIT
+	Detection Times `json:"detection"` // from any other termination to EXIT
 }
 
 // Sent returns the number of sent messages.
 func (f *Figures) Sent() int { return f.Whispers + f.Shouts }
 
-// Second has the counts of one second, and the state at its end.
+// Second contains the counts for one second, and the state at its end.
 type Second struct {
 	Nodes     int `json:"nodes"`     // running nodes
 	Peers     int `json:"peers"`     // pairs of nodes of which the first sees the second
@@ -48,9 +49,9 @@ type Second struct {
 // maxSeconds limits the list of seconds to a day.
 const maxSeconds = 24 * 60 * 60
 
-// Tally counts a history. The zero value is ready to use. It is not safe for concurrent
-// use. Its memory is limited by the number of nodes and pairs, and by the seconds of a
-// day.
+// Tally accumulates the statistics of a history. The zero value is ready to use. It is not safe for
+// concurrent use. Its memory use depends on the number of nodes and pairs, and on at most one day
+// of per-second data.
 type Tally struct {
 	figures   Figures
 	seconds   []Second
@@ -119,7 +120,7 @@ func (t *Tally) node(id zre.ID) *node {
 	return n
 }
 
-// Take counts the next record, and does not keep it.
+// Take counts the next record. It does not retain r.
 func (t *Tally) Take(r *history.Record) {
 	s := t.second(r.At)
 	f := &t.figures
@@ -174,17 +175,16 @@ func (t *Tally) start(r *history.Record) {
 	n.entered, n.met = map[zre.ID]uint32{}, map[zre.ID]uint32{}
 }
 
-// Closing says that a node begins to say goodbye.
+// Closing records that a node has started a graceful shutdown.
 func (t *Tally) Closing(r *history.Record) {
 	n := t.node(r.Node)
 	n.ended, n.until, n.polite = r.Life, r.At, true
 }
 
-// Sleeps says that a node was put to sleep, and Wakes that it runs again. Times are not
-// measured across its sleep.
+// Sleeps records that a node was suspended. Latencies that span a suspension are not measured.
 func (t *Tally) Sleeps(id zre.ID) { t.node(id).asleep = true }
 
-// Wakes ends Sleeps.
+// Wakes records that a suspended node has resumed.
 func (t *Tally) Wakes(id zre.ID, at time.Duration) {
 	n := t.node(id)
 	n.asleep, n.woke = false, at

@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// The timeouts of the nodes are short, so that a connection is soon given up if a changed
-// length has swallowed the rest.
+// The nodes use short timeouts, so that they soon close a connection on which a corrupted length
+// has consumed the following data.
 const (
 	interval     = 250 * time.Millisecond
 	evasive      = time.Second

@@ -18,10 +18,10 @@ type Outcome struct {
 	Enters   int           `json:"enters"`
 	Sent     uint64        `json:"sent"`      // number of whispers and shouts
 	Received int           `json:"received"`  // how many of these were received
-	False    int           `json:"false"`     // messages and names that no node sent
+	False    int           `json:"false"`     // messages and names that were forged
 	Odd      int           `json:"odd"`       // messages that were repeated, out of order, missing, or before ENTER
-	Met      time.Duration `json:"met_ns"`    // time until all had heard each other at the end
-	More     Usage         `json:"left_over"` // what the process still uses at the end
+	Met      time.Duration `json:"met_ns"`    // time until all nodes had reconnected at the end
+	More     Usage         `json:"left_over"` // resources leaked by the end
 	Count    int           `json:"violations"`
 }
 
@@ -32,7 +32,7 @@ type Change struct {
 	Bytes int    `json:"bytes"`
 }
 
-// Figure is a number with a name.
+// Figure is a named count.
 type Figure struct {
 	Name  string `json:"name"`
 	Count uint64 `json:"count"`

@@ -10,9 +10,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A message of a member has three frames: a number of 8 octets, any content, and a stamp
-// over both, the sender and the receiver. Only the test knows the key, so a message with
-// a valid stamp was sent as it is.
+// A member's message has three frames: an 8-octet number, arbitrary content, and a stamp that
+// authenticates both frames, the sender and the receiver. Only the test knows the key, so a message
+// with a valid stamp is unmodified.
 const (
 	messageFrames = 3
 	numberSize    = 8

@@ -1,7 +1,7 @@
-// Package tamper is part of tester: it changes the data of live nodes. All their connections and
-// beacons pass through a proxy that flips, removes, repeats, reorders, truncates and inserts bytes.
-// Nodes must survive that, meet again afterwards, and leave nothing behind. Secure nodes must
-// believe nothing that no node sent.
+// Package tamper is part of tester: it corrupts the traffic of running nodes. All their connections
+// and beacons pass through a proxy that flips, removes, repeats, reorders, truncates and inserts
+// bytes. The nodes must survive this, reconnect afterwards, and leak no resources. Secure nodes
+// must not accept forged data.
 package tamper
 
 import (
@@ -23,28 +23,27 @@ import (
 // Config describes a run.
 type Config struct {
 	Nodes    int           // 2 to MaxNodes
-	Duration time.Duration // time with changes
-	Seed     uint64        // decides what happens to each connection
+	Duration time.Duration // how long traffic is corrupted
+	Seed     uint64        // determines the corruption of each connection
 	Secure   bool          // true for CURVE with a passphrase, false for NULL
-	// Settle is how long all may take at the end to hear each other; if zero, 20 s.
+	// Settle is the time allowed for all nodes to reconnect at the end. The default is 20 s.
 	Settle time.Duration
 	// Violated, if set, receives a line for each violation when it is found. It may be
 	// called from several goroutines.
 	Violated func(line string)
 }
 
-// MaxNodes limits a run, since each beacon is sent to each node.
+// MaxNodes limits the number of nodes in a run, because each beacon is sent to every node.
 const MaxNodes = 50
 
 const defaultSettle = 20 * time.Second
 
-// Run starts the nodes, changes their data, and ends them. It returns an error if it
-// could not run, ctx ended, or the nodes did not meet at the end. The Outcome counts the
-// violations. Plain nodes cannot notice changes, so for them only the state at the end
-// can be a violation.
+// Run starts the nodes, corrupts their traffic, and stops them. It returns an error if it could not
+// run, ctx ended, or the nodes did not reconnect at the end. The Outcome counts the violations.
+// Nodes without security cannot detect corruption, so only their final state is checked.
 func Run(ctx context.Context, cfg Config) (Outcome, error) {
 	if cfg.Nodes < 2 || cfg.Nodes > MaxNodes || cfg.Duration <= 0 {
-		return Outcome{}, fmt.Errorf("tamper: %d nodes for %v: want 2 to %d nodes and a time over 0", cfg.Nodes, cfg.Duration, MaxNodes)
+		return Outcome{}, fmt.Errorf("tamper: %d nodes for %v: expected 2 to %d nodes and a positive duration", cfg.Nodes, cfg.Duration, MaxNodes)
 	}
 	cfg.Settle = cmp.Or(cfg.Settle, defaultSettle)
 	if _, err := freePort(); err != nil { // the runtime opens files of its own with the first socket
@@ -64,7 +63,7 @@ func Run(ctx context.Context, cfg Config) (Outcome, error) {
 	out.More = before.since(ctx)
 	if out.More.leak() && ctx.Err() == nil {
 		out.Count++
-		r.reportViolation(fmt.Sprintf("not released: %d goroutines, %d files, %d bytes", out.More.Goroutines, out.More.Files, out.More.Heap))
+		r.reportViolation(fmt.Sprintf("leaked %d goroutines, %d files, %d bytes", out.More.Goroutines, out.More.Files, out.More.Heap))
 	}
 	return out, err
 }
@@ -163,7 +162,7 @@ func (r *run) settle(ctx context.Context) error {
 		select {
 		case <-tick.C:
 		case <-late.C:
-			return fmt.Errorf("%v after the tampering, %d of %d pairs have not reached each other again",
+			return fmt.Errorf("%v after the tampering, %d of %d pairs have not reconnected",
 				r.cfg.Settle, len(sent), r.cfg.Nodes*(r.cfg.Nodes-1))
 		case <-ctx.Done():
 			return ctx.Err()

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// Usage is what a process uses.
+// Usage is the resource usage of a process.
 type Usage struct {
 	Goroutines int   `json:"goroutines"`
-	Files      int   `json:"files"` // open files; 0 if the system does not say
+	Files      int   `json:"files"` // open files; 0 if the system does not report them
 	Heap       int64 `json:"heap_bytes"`
 }
 

@@ -21,7 +21,7 @@ type Writer struct {
 	err  error
 }
 
-// Create begins a history in a new file, or replaces an old one.
+// Create creates or truncates a file, and starts a history in it.
 func Create(path string) (*Writer, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666) // os.Create would read from a pipe too
 	if err != nil {
@@ -32,7 +32,7 @@ func Create(path string) (*Writer, error) {
 	return w, nil
 }
 
-// Put writes r. Close returns the error, if there was one.
+// Put writes r. Any error is returned by Close.
 func (w *Writer) Put(r *history.Record) {
 	if w.err == nil {
 		w.line = w.enc.Append(w.line[:0], r)
@@ -63,8 +63,8 @@ func NewReader(from io.Reader) (*Reader, error) {
 	return r, r.decode(r.dec.Header)
 }
 
-// Next reads the next record into rec. After the last complete one it returns io.EOF,
-// since a killed program leaves an incomplete one: see Cut.
+// Next reads the next record into rec. It returns io.EOF after the last complete record, even if an
+// incomplete one follows, as happens when the writer is killed: see Cut.
 func (r *Reader) Next(rec *history.Record) error {
 	return r.decode(func(b []byte) ([]byte, error) { return r.dec.Next(b, rec) })
 }

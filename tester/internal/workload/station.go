@@ -89,7 +89,7 @@ func (s *Station) Do(ctx context.Context, step Step, n int) (r Result, err error
 	defer s.stepMu.Unlock()
 	starts := step == Server || step == Client
 	if starts != (s.mesh == nil) {
-		return r, errors.New("a station starts once, and before all other steps")
+		return r, errors.New("a station must be started exactly once, before any other step")
 	}
 	began := time.Now()
 	switch step {
@@ -132,7 +132,7 @@ func (s *Station) Do(ctx context.Context, step Step, n int) (r Result, err error
 	case HaveFile:
 		err = awaitBytes(ctx, &s.files, n)
 	default:
-		err = fmt.Errorf("no step is called %q", step)
+		err = fmt.Errorf("unknown step %q", step)
 	}
 	r.Took = time.Since(began)
 	return r, err
@@ -166,7 +166,7 @@ func (s *Station) start(ctx context.Context, role Step) (err error) {
 
 func (s *Station) meet(ctx context.Context, peers int) error {
 	if err := s.node.WaitFor(ctx, func() bool { return len(s.node.Peers()) >= peers }); err != nil {
-		return fmt.Errorf("met %d of %d peers: %w", len(s.node.Peers()), peers, err)
+		return fmt.Errorf("connected to %d of %d peers: %w", len(s.node.Peers()), peers, err)
 	}
 	if found := s.node.PeersByName(string(Server)); len(found) > 0 {
 		s.server = found[0]

@@ -1,7 +1,7 @@
-// Command play plays worlds of package tester until one is violated, and says which. The
-// tests of package mutants build it with a broken engine in place of package node.
+// Command play runs simulations of package tester until one fails, and prints its seed. The tests
+// of package mutants build it with a mutated engine in place of package node.
 //
-// It prints one line: "survived N", or "killed SEED RULE" and what was violated.
+// It prints one line: "survived N", or "killed SEED RULE" followed by the violation.
 package main
 
 import (
@@ -14,7 +14,7 @@ import (
 
 func main() {
 	first := flag.Uint64("first", 1, "the first seed")
-	seeds := flag.Uint64("seeds", 1, "number of seeds to play")
+	seeds := flag.Uint64("seeds", 1, "number of seeds to run")
 	flag.Parse()
 	for seed := *first; seed < *first+*seeds; seed++ {
 		sc, err := tester.Draw(seed, tester.Options{Strain: true})

@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// tokenVariable has the token of an agent and a controller. On a command line, all users
-// of the computer could read it.
+// tokenVariable is the environment variable with the token of agents and controllers. A
+// command-line argument would be visible to all users of the host.
 const tokenVariable = "ZYRE_TESTER_TOKEN"
 
 func newTesterAgent() *cobra.Command {
@@ -20,16 +20,18 @@ func newTesterAgent() *cobra.Command {
 	var team string
 	cmd := &cobra.Command{
 		Use:   "agent",
-		Short: "Make this machine available to distributed tests",
-		Long: `Wait for controllers, "zyre tester run", of the same team and token, and do for
-them what a plan can say: run nodes here that talk, and stop, kill, suspend or
-pause them. No other program is run, and no file is read or written.
+		Short: "Make this host available for distributed tests",
+		Long: `Wait for a controller ("zyre tester run") with the same team and token, and
+carry out its test plan: run nodes on this host that exchange messages, and
+stop, kill, suspend or pause them. The agent runs no other program, and does
+not read or write files.
 
-Controllers find agents by the mesh. The token, in $ZYRE_TESTER_TOKEN, signs
-what is said, and does not hide it. It is a tool for networks whose users you
-trust: anybody with the token can load this machine and its network.
+Controllers discover agents through the mesh. Their messages are signed with
+the token in $ZYRE_TESTER_TOKEN, but are not encrypted. Use agents only on
+trusted networks: anyone with the token can put load on this host and its
+network.
 
-Without a token of 16 bytes or more, the agent and its nodes use loopback only.`,
+Without a token of at least 16 bytes, the agent and its nodes use loopback only.`,
 		Example: `  zyre keygen --passphrase lab.token   # once; copy the file to all machines
   ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester agent --name lab1
   zyre tester agent --name here --interface lo --team mine`,
@@ -61,25 +63,26 @@ Without a token of 16 bytes or more, the agent and its nodes use loopback only.`
 			return out.Flush()
 		},
 	}
-	cmd.Flags().StringVar(&team, "team", defaultTeam, "obey controllers of this `team`")
+	cmd.Flags().StringVar(&team, "team", defaultTeam, "accept controllers from this `team`")
 	flags.Add(cmd)
 	return cmd
 }
 
-// defaultTeam is the team of agents and controllers that name none.
+// defaultTeam is the default value of --team.
 const defaultTeam = "TESTERS"
 
-// agentName returns the name of this agent in plans: given, or the computer's name.
+// agentName returns the name of this agent in plans: given if it is set, and otherwise the host
+// name.
 func agentName(given string) (string, error) {
 	if given == "" {
 		host, err := os.Hostname()
 		if err != nil {
-			return "", console.Usagef("this computer has no name (%w): give one with --name", err)
+			return "", console.Usagef("cannot get the host name (%w): set a name with --name", err)
 		}
 		given = host
 	}
 	if !remote.IsName(given) {
-		return "", console.Usagef("--name %q: want 1 to 64 letters, digits and -_.", given)
+		return "", console.Usagef("--name %q: expected 1 to 64 letters, digits, dots, hyphens or underscores", given)
 	}
 	return given, nil
 }

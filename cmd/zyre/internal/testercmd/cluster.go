@@ -35,17 +35,17 @@ func newTesterCluster() *cobra.Command {
 	var list bool
 	cmd := &cobra.Command{
 		Use:   "cluster",
-		Short: "Test hosts in network namespaces whose connections fail",
-		Long: `Play scenarios on networks of several hosts: network namespaces of this
-computer, with virtual cables, and a process with a node on each. Cables are cut
-in one direction or both and lose packets, interfaces go down and up, addresses
-change, processes sleep and are killed. Each scenario has an expected result,
-and all events are checked against the promises of a mesh. The scenarios slow-*
-and wifi-* limit the rate, and have their own number of hosts.
+		Short: "Test nodes in network namespaces under network faults",
+		Long: `Run scenarios on a virtual network of several hosts. Each host is a network
+namespace on this machine, and runs one node in its own process. The scenarios
+cut links in one or both directions, drop packets, take interfaces down, change
+addresses, and suspend or kill processes. Each scenario has an expected result,
+and all events are checked against the mesh guarantees. The slow-* and wifi-*
+scenarios limit the bandwidth, and ignore --hosts.
 
-It needs root on Linux, with iproute2 and nftables. It changes nothing outside
-its namespaces, and removes them at the end, also after Ctrl-C. The next run
-removes those of a killed run.`,
+This command requires root on Linux, iproute2 and nftables. It changes nothing
+outside its namespaces, and removes them when it exits, even after Ctrl-C. If it
+is killed, the next run removes them.`,
 		Example: `  zyre tester cluster --list
   zyre tester cluster --quick
   zyre tester cluster --scenario cut-in-5s --scenario renumber --hosts 7`,
@@ -64,30 +64,30 @@ removes those of a killed run.`,
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringArrayVar(&o.scenarios, "scenario", nil, "play the scenario with this `name`; may be repeated\n(default: all)")
+	fs.StringArrayVar(&o.scenarios, "scenario", nil, "run the scenario with this `name`; may be repeated (default: all)")
 	fs.BoolVar(&list, "list", false, "list the scenarios")
-	fs.BoolVar(&o.quick, "quick", false, "play a selection that takes about a minute")
+	fs.BoolVar(&o.quick, "quick", false, "run a subset that takes about a minute")
 	fs.IntVar(&o.hosts, "hosts", 5, "`number` of hosts")
-	fs.IntVar(&o.parallel, "parallel", 4, "`number` of scenarios to play at the same time")
-	fs.Uint64Var(&o.seed, "seed", 1, "`seed` of random choices")
-	cli.PathVar(fs, &o.trace, "trace", "write SCENARIO.trace to this `folder`, for zyre tester show")
+	fs.IntVar(&o.parallel, "parallel", 4, "`number` of scenarios to run concurrently")
+	fs.Uint64Var(&o.seed, "seed", 1, "random `seed`")
+	cli.PathVar(fs, &o.trace, "trace", "write SCENARIO.trace to this `directory`, for zyre tester show")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
 
-// chosen returns the scenarios to play. Its errors are usage errors.
+// chosen returns the scenarios to run. Its errors are usage errors.
 func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 	switch {
 	case o.hosts < cluster.MinHosts || o.hosts > cluster.MaxHosts:
-		return nil, console.Usagef("--hosts %d: want %d to %d", o.hosts, cluster.MinHosts, cluster.MaxHosts)
+		return nil, console.Usagef("--hosts %d: expected a number from %d to %d", o.hosts, cluster.MinHosts, cluster.MaxHosts)
 	case o.parallel < 1 || o.parallel > 32:
-		return nil, console.Usagef("--parallel %d: want 1 to 32", o.parallel)
+		return nil, console.Usagef("--parallel %d: expected a number from 1 to 32", o.parallel)
 	case o.quick && len(o.scenarios) > 0:
-		return nil, console.Usagef("--quick and --scenario exclude each other")
+		return nil, console.Usagef("--quick and --scenario cannot be used together")
 	case len(o.scenarios) > 0:
 		found, unknown := cluster.Find(o.scenarios)
 		if len(unknown) > 0 {
-			return nil, console.Usagef("no scenario is called %s; --list lists them", strings.Join(unknown, ", "))
+			return nil, console.Usagef("unknown scenario %s: use --list to see the names", strings.Join(unknown, ", "))
 		}
 		return found, nil
 	}
@@ -100,7 +100,7 @@ func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
 	return all, nil
 }
 
-// run plays scenarios, several at a time, and prints each when it ends.
+// run runs scenarios concurrently, and prints each result as it becomes available.
 func (o *clusterOptions) run(cmd *cobra.Command, out *console.Printer, play []cluster.Scenario) error {
 	if err := netlab.Able(); err != nil {
 		return fmt.Errorf("zyre tester cluster %w", err)
@@ -162,7 +162,7 @@ func (o *clusterOptions) traceOf(scenario string) (*trace.Writer, error) {
 	return trace.Create(filepath.Join(o.trace, scenario+".trace"))
 }
 
-// printScenarios prints a list of them.
+// printScenarios lists the scenarios.
 func printScenarios(p *console.Printer, all []cluster.Scenario) error {
 	for _, s := range all {
 		p.Object(struct {
@@ -182,7 +182,7 @@ func printScenarios(p *console.Printer, all []cluster.Scenario) error {
 			}
 			rows = append(rows, []string{s.Name, s.Takes.Round(time.Second).String(), quick, s.About})
 		}
-		_ = console.WriteTable(p.W, rows) // the error sticks to p
+		_ = console.WriteTable(p.W, rows) // p retains the error
 	}
 	return p.Flush()
 }

@@ -25,30 +25,30 @@ func newTesterMutate() *cobra.Command {
 	var o mutateOptions
 	cmd := &cobra.Command{
 		Use:   "mutate",
-		Short: "Test nodes whose connections and beacons are damaged",
-		Long: `Start nodes on loopback that reach each other only through proxies. The proxies
-flip, cut, repeat, reorder, truncate and insert bytes, on some connections often
-and on others rarely, and forge beacons, while the nodes whisper and shout. The
-damage ends after --duration: then all nodes must hear each other again, and the
-process must use no more goroutines, open files and memory than before.
+		Short: "Test nodes with corrupted connections and forged beacons",
+		Long: `Start nodes on loopback that can reach each other only through proxies. While
+the nodes whisper and shout, the proxies forge beacons, and flip, remove,
+repeat, reorder, truncate and insert bytes, at a rate that varies by connection.
+The corruption stops after --duration. All nodes must then reach each other
+again, and the process must not have leaked goroutines, open files or memory.
 
-With --secure, the nodes use CURVE and a passphrase. Then each received message
-must be one that its sender has sent, once and in order, and no message may be
-missing between ENTER and EXIT. Without --secure, nodes cannot recognize changed
-messages, so these are only counted. A crash ends this command.
+With --secure, the nodes use CURVE and a passphrase. Every received message must
+then be authentic and arrive once and in order, and no message may be missing
+between ENTER and EXIT. Without --secure, nodes cannot detect modified messages,
+so these are only counted. If a node crashes, the command exits.
 
---seed repeats the damage to each connection, but not the timing of the network.`,
+--seed reproduces the corruption of each connection, but not network timing.`,
 		Example: `  zyre tester mutate --secure
   zyre tester mutate --nodes 10 --duration 5m --seed 7`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.Nodes < 2 || o.Nodes > tamper.MaxNodes {
-				return console.Usagef("--nodes %d: want 2 to %d", o.Nodes, tamper.MaxNodes)
+				return console.Usagef("--nodes %d: expected a number from 2 to %d", o.Nodes, tamper.MaxNodes)
 			}
 			if o.Duration < time.Second || o.Settle < time.Second {
-				return console.Usagef("--duration and --settle: want at least 1s")
+				return console.Usagef("--duration and --settle must be at least 1s")
 			}
-			if err := process.EnoughFiles(2 * o.Nodes); err != nil { // each connection is two
+			if err := process.EnoughFiles(2 * o.Nodes); err != nil { // a proxied connection needs twice the sockets
 				return err
 			}
 			if !cmd.Flags().Changed("seed") {
@@ -60,9 +60,9 @@ messages, so these are only counted. A crash ends this command.
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.IntVar(&o.Nodes, "nodes", 6, "`number` of nodes")
-	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "`time` of changes")
-	cli.DurationVar(fs, &o.Settle, "settle", 20*time.Second, "`time` in which all nodes must meet again at the end")
-	fs.Uint64Var(&o.Seed, "seed", 0, "`seed` of random choices (default: a random one)")
+	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "corrupt traffic for this `time`")
+	cli.DurationVar(fs, &o.Settle, "settle", 20*time.Second, "`time` allowed for all nodes to reconnect at the end")
+	fs.Uint64Var(&o.Seed, "seed", 0, "random `seed` (default: chosen at random)")
 	fs.BoolVar(&o.Secure, "secure", false, "encrypt")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd
@@ -114,12 +114,12 @@ func printMutated(p *console.Printer, o *tamper.Outcome, opts *mutateOptions) {
 	}
 	p.Linef("  %-12s %d, with %d bytes", "sessions", o.Sessions, o.Bytes)
 	p.Linef("  %-12s %s", "changed", strings.Join(changes, ", "))
-	p.Linef("  %-12s %d carried, of which %d forged", "beacons", o.Beacons, o.Forged)
+	p.Linef("  %-12s %d relayed, %d of them forged", "beacons", o.Beacons, o.Forged)
 	p.Linef("  %-12s %s", "refused", tallied(o.Refusals))
 	p.Linef("  %-12s %d ENTER; EXIT: %s", "events", o.Enters, tallied(o.Exits))
-	p.Linef("  %-12s %d sent, %d deliveries; %d that nobody sent, %d twice, missing or out of order",
+	p.Linef("  %-12s %d sent, %d deliveries; %d forged, %d duplicated, missing or out of order",
 		"messages", o.Sent, o.Received, o.False, o.Odd)
-	p.Linef("  %-12s all had heard each other after %s; %d goroutines, %d files, %d KiB of heap more than before; 0 crashes",
+	p.Linef("  %-12s all reconnected after %s; %d goroutines, %d files, %d KiB of heap more than before; 0 crashes",
 		"at the end", console.FormatDuration(o.Met), o.More.Goroutines, o.More.Files, o.More.Heap>>10)
 	p.Linef("%d violations", o.Count)
 }

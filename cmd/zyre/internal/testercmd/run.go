@@ -32,14 +32,14 @@ func newTesterRun() *cobra.Command {
 	var o runOptions
 	cmd := &cobra.Command{
 		Use:   "run PLAN",
-		Short: "Run a test on the agents of the network",
-		Long: `Run the plan in the file PLAN ("-" is standard input) on the agents of a
-team, the machines on which "zyre tester agent" runs. They start nodes and cause
-the faults of the plan. All events are checked against the promises of a mesh,
-and the result is one report. If an agent is lost, the run continues, and the
-report says what is not known.
+		Short: "Run a distributed test on a team of agents",
+		Long: `Run the test plan in the file PLAN ("-" for standard input) on a team of agents,
+which are hosts that run "zyre tester agent". The agents start the nodes and
+inject the faults that the plan describes. All events are checked against the
+mesh guarantees, and the results are combined into one report. If an agent
+disconnects, the test continues, and the report states what data is missing.
 
-docs/reference/testing.md describes plans. Progress goes to standard error.`,
+docs/reference/testing.md describes plans. Progress is printed to stderr.`,
 		Example: `  ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester run plan.yaml --html run.html
   zyre tester run - --interface lo --team mine --json <plan.yaml`,
 		Args: cli.Paths(1, 1, "PLAN"),
@@ -65,9 +65,9 @@ docs/reference/testing.md describes plans. Progress goes to standard error.`,
 		},
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&o.team, "team", defaultTeam, "run it on the agents of this `team`")
-	cli.DurationVar(fs, &o.wait, "wait", 30*time.Second, "wait at most this `time` for the agents")
-	cli.PathVar(fs, &o.html, "html", "write the report to this `file` as a page with plots")
+	fs.StringVar(&o.team, "team", defaultTeam, "run the test on the agents of this `team`")
+	cli.DurationVar(fs, &o.wait, "wait", 30*time.Second, "maximum `time` to wait for the agents")
+	cli.PathVar(fs, &o.html, "html", "write an HTML report with plots to this `file`")
 	cli.PathVar(fs, &o.trace, "trace", "write a trace to this `file`, for zyre tester show")
 	o.mesh.Add(cmd)
 	return cmd

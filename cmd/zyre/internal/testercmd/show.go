@@ -33,12 +33,13 @@ func newTesterShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show FILE",
 		Short: "Print and check the trace of a test",
-		Long: `Print the records of a trace, all or those of some nodes and kinds; draw what
-happened between two nodes; or check the trace against the promises again.
+		Long: `Print the records of a trace, optionally filtered by node and kind. You can also
+draw a sequence diagram of two nodes, or check the trace against the mesh
+guarantees again.
 
-A node is a name, or the first digits of an ID. Kinds are those printed: up,
-crashed, closed, joined, left, whispered, shouted, refused, ENTER, EXIT, JOIN,
-LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
+Identify a node by its name or by a prefix of its ID. The kinds of record are
+up, crashed, closed, joined, left, whispered, shouted, refused, ENTER, EXIT,
+JOIN, LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
 		Example: `  zyre tester show 42.trace --node na --kind ENTER,EXIT,fault
   zyre tester show 42.trace --pair na,nb
   zyre tester show 42.trace --pair na,nb --svg pair.svg
@@ -46,10 +47,10 @@ LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
 		Args: cli.Paths(1, 1, "FILE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(o.pair) != 0 && len(o.pair) != 2 {
-				return console.Usagef("--pair wants two nodes, as in na,nb")
+				return console.Usagef("--pair: expected two nodes, such as na,nb")
 			}
 			if o.svg != "" && len(o.pair) == 0 {
-				return console.Usagef("--svg draws a --pair")
+				return console.Usagef("--svg requires --pair")
 			}
 			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
 			return errors.Join(o.show(args[0], out), out.Flush())
@@ -57,13 +58,13 @@ LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&o.node, "node", "", "only what this `node` did or saw")
-	fs.StringVar(&o.peer, "peer", "", "only what is about this `node`")
-	fs.StringSliceVar(&o.kinds, "kind", nil, "only these `kinds`")
-	fs.StringSliceVar(&o.pair, "pair", nil, "draw what happened between these two `nodes`")
-	cli.PathVar(fs, &o.svg, "svg", "draw it as a picture, into this `file`")
-	fs.BoolVar(&o.check, "check", false, "check the trace against the promises")
-	fs.BoolVar(&o.sync, "simulated", false, "with --check: the trace is from zyre tester sim, which has more rules")
+	fs.StringVar(&o.node, "node", "", "print only the actions and events of this `node`")
+	fs.StringVar(&o.peer, "peer", "", "print only records whose peer is this `node`")
+	fs.StringSliceVar(&o.kinds, "kind", nil, "print only records of these `kinds`")
+	fs.StringSliceVar(&o.pair, "pair", nil, "draw a sequence diagram of these two `nodes`")
+	cli.PathVar(fs, &o.svg, "svg", "write the diagram to this `file` as SVG")
+	fs.BoolVar(&o.check, "check", false, "check the trace against the mesh guarantees")
+	fs.BoolVar(&o.sync, "simulated", false, "with --check: apply the stricter rules for traces from zyre tester sim")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
@@ -98,7 +99,7 @@ func (o *showOptions) show(file string, out *console.Printer) error {
 	})
 }
 
-// judge prints what the test itself concluded from the records.
+// judge checks the records with the same rules as the original test, and prints the violations.
 func (o *showOptions) judge(file string, out *console.Printer) error {
 	suite := check.New(check.Config{Sync: o.sync})
 	var last history.Record
@@ -143,7 +144,7 @@ func (o *showOptions) draw(file string, out *console.Printer) error {
 	return nil
 }
 
-// nodeNames are the IDs to which a trace has given names.
+// nodeNames maps the IDs in a trace to node names.
 type nodeNames map[zre.ID]string
 
 func (n nodeNames) note(r *history.Record) {
@@ -152,13 +153,12 @@ func (n nodeNames) note(r *history.Record) {
 	}
 }
 
-// is reports whether who means id.
+// is reports whether who is the name or an ID prefix of id.
 func (n nodeNames) is(id zre.ID, who string) bool {
 	return !id.IsZero() && (n[id] == who || strings.HasPrefix(id.String(), strings.ToUpper(who)))
 }
 
-// find returns the node that who means: of several with the same name, the one with the
-// lowest ID.
+// find returns the node that matches who. If several match, it returns the one with the lowest ID.
 func (n nodeNames) find(who string) (zre.ID, error) {
 	var found zre.ID
 	for id := range n {
@@ -167,7 +167,7 @@ func (n nodeNames) find(who string) (zre.ID, error) {
 		}
 	}
 	if found.IsZero() {
-		return found, fmt.Errorf("no node of the trace is called %q, and no ID begins so", who)
+		return found, fmt.Errorf("no node in the trace has the name or ID prefix %q", who)
 	}
 	return found, nil
 }

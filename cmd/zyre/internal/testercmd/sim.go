@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/trace"
 )
 
-// shrinkPlays bounds the runs for making a failure smaller.
+// shrinkPlays limits the number of runs used to minimize a failure.
 const shrinkPlays = 2000
 
 // simOptions are the flags of zyre tester sim.
@@ -37,16 +37,16 @@ func newTesterSim() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sim",
 		Short: "Test a mesh in a simulated network",
-		Long: `Run real protocol engines in a simulated network, in virtual time, on one
-goroutine. The seed draws everything: how the nodes are configured, what the
-network is like, which other implementations take part, and what goes wrong.
-During faults, no message may be lost, repeated or out of order unless an EXIT
-reports it. After the faults, all nodes must meet again.
+		Long: `Run the real protocol engines in a simulated network, in virtual time, on one
+goroutine. The seed determines the node configurations, the network conditions,
+which third-party implementations take part, and the faults. During the faults,
+no message may be lost, duplicated or reordered unless an EXIT reports it.
+Afterwards, all nodes must reconnect.
 
-The same seed gives the same run, to the byte: the hash covers all inputs and
-outputs of the engines. A failure prints the command that replays it. --shrink
-makes a failure as small as possible, and prints what one of its nodes did as a
-script for node/testdata.`,
+Runs are deterministic: the same seed gives the same hash, which covers all
+inputs and outputs of the engines. A failure prints the command that replays it.
+--shrink minimizes the failing scenario, and prints the inputs and effects of
+one of its nodes as a script for node/testdata.`,
 		Example: `  zyre tester sim --seed 42
   zyre tester sim --seeds 1000 --profile hostile
   zyre tester sim --nodes 100 --duration 10m --profile wifi --seed 1
@@ -54,10 +54,10 @@ script for node/testdata.`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.seeds < 1 {
-				return console.Usagef("--seeds %d: want at least 1", o.seeds)
+				return console.Usagef("--seeds %d: must be at least 1", o.seeds)
 			}
 			if o.trace != "" && o.seeds > 1 {
-				return console.Usagef("--trace is for a single seed")
+				return console.Usagef("--trace requires a single seed")
 			}
 			if !cmd.Flags().Changed("seed") {
 				o.seed = rand.Uint64N(1_000_000_000)
@@ -73,12 +73,12 @@ script for node/testdata.`,
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.IntVar(&o.nodes, "nodes", 0, "`number` of nodes, 2 to 250 (default: random, 5 to 12)")
-	cli.DurationVar(fs, &o.duration, "duration", 0, "virtual `time` with faults (default: random, 8 s to 20 s)")
-	fs.Uint64Var(&o.seed, "seed", 0, "`seed` of all random choices (default: a random one)")
-	fs.IntVar(&o.seeds, "seeds", 1, "`number` of seeds to play, from --seed on")
+	cli.DurationVar(fs, &o.duration, "duration", 0, "inject faults for this virtual `time` (default: random, 8 s to 20 s)")
+	fs.Uint64Var(&o.seed, "seed", 0, "random `seed` (default: chosen at random)")
+	fs.IntVar(&o.seeds, "seeds", 1, "`number` of consecutive seeds to run, starting at --seed")
 	fs.StringVar(&o.profile, "profile", "", "`kind` of network: lan, wifi, phone or hostile (default: random)")
 	cli.PathVar(fs, &o.trace, "trace", "write a trace to this `file`, for zyre tester show")
-	fs.BoolVar(&o.shrink, "shrink", false, "make a failure smaller, and print it as a script")
+	fs.BoolVar(&o.shrink, "shrink", false, "minimize a failing scenario, and print it as a script")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
@@ -136,8 +136,7 @@ func (o *simOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writ
 	return violated(sum.Failed)
 }
 
-// play plays all seeds, one for each processor at a time, and calls each with the results
-// in the order of the seeds.
+// play runs all seeds, one per CPU at a time, and calls each with the results in seed order.
 func (o *simOptions) play(ctx context.Context, watch tester.Watch, each func(*played) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

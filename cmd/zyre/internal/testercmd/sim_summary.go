@@ -18,7 +18,7 @@ type simSummary struct {
 	Seeds  int    `json:"seeds"`
 	Failed int    `json:"failed"`
 	simFigures
-	// Hash is the hash of the only run, or that of the hashes of several runs in order.
+	// Hash is the hash of a single run or, for several runs, a hash over their hashes in order.
 	Hash string `json:"hash"`
 
 	report tester.Report
@@ -96,9 +96,9 @@ func printSimSummary(p *console.Printer, s *simSummary) {
 	s.figures()
 	p.Object(s)
 	r := &s.report
-	p.Linef("%d seeds from %d, %d nodes, %s of their time", s.Seeds, s.Seed, r.Nodes, r.Virtual.Round(time.Second))
+	p.Linef("%d seeds from %d, %d nodes, %s of virtual time", s.Seeds, s.Seed, r.Nodes, r.Virtual.Round(time.Second))
 	p.Linef("  %-12s %s", "faults", howMany(r.Faults[:], func(i int) string { return tester.FaultKind(i).String() }))
-	p.Linef("  %-12s %d whispers and %d shouts sent, %d delivered, %d reported lost, %d refused as a queue was full",
+	p.Linef("  %-12s %d whispers and %d shouts sent, %d delivered, %d reported lost, %d refused because a queue was full",
 		"messages", r.Whispers, r.Shouts, r.Heard, r.Lost, r.Refused)
 	p.Linef("  %-12s %s", "EXIT", howMany(r.Exits[:], tester.ExitReason))
 	for _, t := range []struct {
@@ -106,9 +106,9 @@ func printSimSummary(p *console.Printer, s *simSummary) {
 		times      *tester.Times
 	}{
 		{"discovery", "from the start of the later of two nodes to ENTER", &r.Discovery},
-		{"detection", "from a polite stop to EXIT", &r.Stopped},
+		{"detection", "from a graceful stop to EXIT", &r.Stopped},
 		{"", "from a crash to EXIT", &r.Crashed},
-		{"", "from a loss of power to EXIT", &r.Unplugged},
+		{"", "from a power loss to EXIT", &r.Unplugged},
 	} {
 		p.Linef("  %-12s %s (%s)", t.name, t.times, t.what)
 	}

@@ -27,31 +27,31 @@ type swarmOptions struct {
 	json     bool
 }
 
-// maxSwarmNodes bounds the nodes of a swarm.
+// maxSwarmNodes limits the number of nodes in a swarm.
 const maxSwarmNodes = 1000
 
 func newTesterSwarm() *cobra.Command {
 	var o swarmOptions
 	cmd := &cobra.Command{
 		Use:   "swarm",
-		Short: "Test many nodes that start and stop all the time",
-		Long: `Start many nodes on loopback, on a port of their own, and then start or end
-one of them every 0.5 to 1 s: politely or, if it has a process of its own, by
-kill -9. It returns as the same node or a new one, on its old port or another.
-Meanwhile, each node whispers to peers that enter, answers half of the whispers
-and two thirds of the shouts, and joins or leaves one of ten groups each second.
-At the end, all nodes are started, and must meet.
+		Short: "Test many nodes that constantly start and stop",
+		Long: `Start many nodes on loopback, with a separate beacon port, and then start or
+stop one of them every 0.5 to 1 s. A node stops gracefully or, if it runs in its
+own process, may be killed with SIGKILL. It restarts with the same or a new ID,
+on the same or another port. Meanwhile, each node whispers to new peers, answers
+half of the whispers and two thirds of the shouts, and joins or leaves one of
+ten groups each second. At the end, all nodes are started and must connect.
 
---seed repeats what happens to each node, but not the timing of the network.`,
+--seed reproduces what happens to each node, but not network timing.`,
 		Example: `  zyre tester swarm
   zyre tester swarm --nodes 60 --duration 2m --seed 7 --trace swarm.trace`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.nodes < 2 || o.nodes > maxSwarmNodes {
-				return console.Usagef("--nodes %d: want 2 to %d", o.nodes, maxSwarmNodes)
+				return console.Usagef("--nodes %d: expected a number from 2 to %d", o.nodes, maxSwarmNodes)
 			}
 			if o.duration < time.Second || o.settle < time.Second {
-				return console.Usagef("--duration and --settle: want at least 1s")
+				return console.Usagef("--duration and --settle must be at least 1s")
 			}
 			if !cmd.Flags().Changed("seed") {
 				o.seed = rand.Uint64N(1_000_000)
@@ -66,9 +66,9 @@ At the end, all nodes are started, and must meet.
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.IntVar(&o.nodes, "nodes", 20, "`number` of nodes")
-	cli.DurationVar(fs, &o.duration, "duration", 30*time.Second, "`time` in which nodes start and end")
-	cli.DurationVar(fs, &o.settle, "settle", 3*time.Second, "`time` in which all nodes must meet at the end")
-	fs.Uint64Var(&o.seed, "seed", 0, "`seed` of random choices (default: a random one)")
+	cli.DurationVar(fs, &o.duration, "duration", 30*time.Second, "start and stop nodes for this `time`")
+	cli.DurationVar(fs, &o.settle, "settle", 3*time.Second, "`time` allowed for all nodes to connect at the end")
+	fs.Uint64Var(&o.seed, "seed", 0, "random `seed` (default: chosen at random)")
 	cli.PathVar(fs, &o.trace, "trace", "write a trace to this `file`, for zyre tester show")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd
@@ -96,7 +96,7 @@ func (o *swarmOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Wr
 }
 
 func progressLine(w io.Writer, at time.Duration, m tally.Moment) {
-	_, _ = fmt.Fprintf(w, "%4.0f s: %d nodes, %d of %d pairs have met, %d messages sent, %d delivered\n",
+	_, _ = fmt.Fprintf(w, "%4.0f s: %d nodes, %d of %d pairs connected, %d messages sent, %d delivered\n",
 		at.Seconds(), m.Nodes, m.Pairs, m.Nodes*(m.Nodes-1), m.Sent, m.Delivered)
 }
 
@@ -111,6 +111,6 @@ func printSwarm(p *console.Printer, o *swarm.Outcome, seed uint64) {
 		tally.Figures
 	}{"SWARM", seed, o.Count, o.Processes, o.Met, o.Figures})
 	printFigures(p, &o.Figures)
-	p.Linef("  %-12s %d, and at the end all had met after %s", "processes", o.Processes, console.FormatDuration(o.Met))
+	p.Linef("  %-12s %d; at the end, all nodes connected within %s", "processes", o.Processes, console.FormatDuration(o.Met))
 	p.Linef("%d violations", o.Count)
 }

@@ -21,16 +21,16 @@ import (
 func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tester",
-		Short: "Test your program, or this library, on a network with faults",
-		Long: `Test your program: "zyre tester app" runs it on several hosts, splits their
-network, kills them, and checks the result. Programs in Go can also be tested in
-virtual time, with package zyretest.
+		Short: "Test your program, or this library, under network faults",
+		Long: `To test your program, use "zyre tester app". It runs the program on several
+hosts, partitions their network, kills them, and checks the result. Go programs
+can also be tested in virtual time, with package zyretest.
 
-Spread your tests: "zyre call --each" runs them on all machines that serve them.
-docs/guide/farm.md shows how.
+To distribute a test suite over several machines, use "zyre call --each", as
+described in docs/guide/farm.md.
 
-The other commands test this library. They put nodes under stress, and print
-each broken promise with its time and its nodes. The exit code is then 1.`,
+The other commands stress-test this library. They print each violation of the
+mesh guarantees with its time and nodes, and exit with code 1 if there are any.`,
 		Example: `  zyre tester app --check ./check.sh -- ./myapp
   zyre tester sim --seeds 100
   zyre tester swarm --nodes 20 --duration 30s
@@ -38,7 +38,7 @@ each broken promise with its time and its nodes. The exit code is then 1.`,
   zyre tester cluster --quick`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return console.Usagef("%s wants one of app, sim, swarm, mutate, cluster, agent, run, show", cmd.CommandPath())
+				return console.Usagef("%s requires a command: app, sim, swarm, mutate, cluster, agent, run or show", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
@@ -60,12 +60,12 @@ func addGroup(parent *cobra.Command, title string, commands ...*cobra.Command) {
 	parent.AddCommand(commands...)
 }
 
-// newTesterHouse returns the command of a process in which testers run nodes that they
-// want to kill.
+// newTesterHouse returns the hidden command that testers use to run nodes in a child process, which
+// they can kill.
 func newTesterHouse() *cobra.Command {
 	return &cobra.Command{
 		Use:    "house",
-		Short:  "Run nodes for another process of this program",
+		Short:  "Run nodes on behalf of a tester process",
 		Hidden: true,
 		Args:   cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -74,7 +74,7 @@ func newTesterHouse() *cobra.Command {
 	}
 }
 
-// startHouse starts this program as a house.
+// startHouse starts this program as a child process that runs nodes.
 func startHouse(sink actor.Sink) (*actor.Process, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -87,7 +87,7 @@ func startHouse(sink actor.Sink) (*actor.Process, error) {
 
 var houseArgs = []string{"tester", "house"}
 
-// withTrace lets work write a history to a file; "" is no file.
+// withTrace calls work with a writer for the trace file at path, or with nil if path is empty.
 func withTrace(path string, work func(*trace.Writer) error) error {
 	if path == "" {
 		return work(nil)
@@ -100,17 +100,17 @@ func withTrace(path string, work func(*trace.Writer) error) error {
 	return errors.Join(err, w.Close())
 }
 
-// stopped is the error of a test that was interrupted.
+// stopped returns an error that reports the interruption if ctx has ended, and otherwise err.
 func stopped(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
-		return errors.New("interrupted: the test is not complete")
+		return errors.New("interrupted: the test is incomplete")
 	}
 	return err
 }
 
-// printFigures prints what happened in a history.
+// printFigures prints the statistics of a history.
 func printFigures(p *console.Printer, f *tally.Figures) {
-	p.Linef("  %-12s %d started, %d stopped politely, %d crashed", "nodes", f.Starts, f.Stops, f.Crashes)
+	p.Linef("  %-12s %d started, %d stopped gracefully, %d crashed", "nodes", f.Starts, f.Stops, f.Crashes)
 	p.Linef("  %-12s %d ENTER, %d EXIT, %d EVASIVE", "events", f.Enters, f.Exits, f.Evasive)
 	p.Linef("  %-12s %d joined or left", "groups", f.Changes)
 	p.Linef("  %-12s %d whispers and %d shouts sent, %d delivered, %d reported lost",
@@ -120,27 +120,27 @@ func printFigures(p *console.Printer, f *tally.Figures) {
 		times      tally.Times
 	}{
 		{"discovery", "from a node's start to ENTER", f.Discovery},
-		{"parting", "from a polite stop to EXIT", f.Parting},
+		{"parting", "from a graceful stop to EXIT", f.Parting},
 		{"detection", "from a crash to EXIT", f.Detection},
 	} {
 		p.Linef("  %-12s %v (%s)", t.name, t.times, t.what)
 	}
 }
 
-// printViolation prints a broken promise.
+// printViolation prints one violation.
 func printViolation(p *console.Printer, line string) {
 	p.Object(struct {
 		Type string `json:"type"`
 		Text string `json:"text"`
 	}{"VIOLATION", line})
 	p.Linef("VIOLATION %s", console.Escape(line))
-	_ = p.Flush() // the error sticks
+	_ = p.Flush() // p retains the error
 }
 
-// violated is the error of a test that found n violations.
+// violated returns the error for a test that found n violations, or nil if n is 0.
 func violated(n int) error {
 	if n == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d violations of the promises of a mesh", n)
+	return fmt.Errorf("%d violations of the mesh guarantees", n)
 }

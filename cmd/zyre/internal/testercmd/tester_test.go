@@ -23,7 +23,7 @@ func TestTesterSwarm(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
 	}
-	for _, want := range []string{"4 nodes for 2s, seed 5\n", " started, ", "at the end all had met after ", "\n0 violations\n"} {
+	for _, want := range []string{"4 nodes for 2s, seed 5\n", " started, ", "at the end, all nodes connected within ", "\n0 violations\n"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, stdout)
 		}
@@ -135,7 +135,7 @@ func TestTesterMutate(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
 	}
-	for _, want := range []string{"3 nodes, CURVE, for 1s, seed 4\n", "; 0 that nobody sent, 0 twice", "\n0 violations\n"} {
+	for _, want := range []string{"3 nodes, CURVE, for 1s, seed 4\n", "; 0 forged, 0 duplicated", "\n0 violations\n"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, stdout)
 		}

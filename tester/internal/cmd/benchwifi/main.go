@@ -51,7 +51,7 @@ func run(chosen []string) error {
 	}
 	for _, name := range chosen {
 		if !slices.Contains(names, name) {
-			return fmt.Errorf("no row is called %q: want %s", name, strings.Join(names, ", "))
+			return fmt.Errorf("unknown row %q: expected %s", name, strings.Join(names, ", "))
 		}
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -83,7 +83,7 @@ func play(ctx context.Context, name string) (cluster.Outcome, error) {
 	}
 	found, unknown := cluster.Find([]string{name})
 	if len(unknown) > 0 {
-		return cluster.Outcome{}, fmt.Errorf("no scenario is called %s", name)
+		return cluster.Outcome{}, fmt.Errorf("unknown scenario %s", name)
 	}
 	return cluster.Play(ctx, found[0], cluster.Config{Hosts: cluster.MinHosts, Program: []string{self, hostArgument}, Stderr: os.Stderr})
 }

@@ -67,8 +67,8 @@ type Engine struct {
 	hasCommand bool
 	effects    Effects
 
-	// records has one record for each name that a publisher was allowed to use.
-	records map[string]order.Record // by path
+	records map[string]order.Record // by path; one for each file of the inbox, and each path in absent
+	absent  map[string]bool         // paths with a record but no file; at most maxAbsent
 
 	// There is one job for each file of the inbox, and the queue contains each path at most once,
 	// so the limits of the inbox also apply to these three.
@@ -87,6 +87,7 @@ func New(inbox Inbox, hasCommand bool) *Engine {
 		inbox:      inbox,
 		hasCommand: hasCommand,
 		records:    map[string]order.Record{},
+		absent:     map[string]bool{},
 		jobs:       map[string]*Job{},
 		isQueued:   map[string]bool{},
 		refusals:   map[string]refusal{},

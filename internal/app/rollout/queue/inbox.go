@@ -22,6 +22,7 @@ func (e *Engine) Progressed(f status.File) { delete(e.refusals, e.inbox.Path(f))
 // succeeded for this version, or has failed for this publication.
 func (e *Engine) Delivered(f status.File, from Sender) {
 	e.Progressed(f)
+	delete(e.absent, e.inbox.Path(f))
 	if !e.hasCommand {
 		e.broadcast(f, status.Result{State: status.OK})
 		return

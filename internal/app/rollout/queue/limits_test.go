@@ -1,10 +1,13 @@
 package queue
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -31,6 +34,37 @@ func TestRefusalsAreLimited(t *testing.T) {
 	fail(4096)
 	if len(e.refusals) != 1 {
 		t.Errorf("%d refusals after the limit", len(e.refusals))
+	}
+}
+
+func TestRecordsWithoutAFileAreLimited(t *testing.T) {
+	e := New(new(script), false)
+	admit := func(name string) status.File {
+		f := status.File{Name: name, SHA256: "2"}
+		if err := e.Admit(f, Sender{}, &order.Offer{Stamp: "gw:2", Fresh: true}); err != nil {
+			t.Fatal(err)
+		}
+		return f
+	}
+	stored := []order.Record{{Path: "restored", SHA256: "2", Stamp: "gw:2", Seen: "gw:2"}, {Path: "lost", SHA256: "2"}}
+	e.RestoreRecords([]Delivery{{File: status.File{Name: "restored", SHA256: "2"}}}, stored)
+	e.Delivered(admit("delivered"), Sender{})
+	deleted := admit("deleted")
+	e.Delivered(deleted, Sender{})
+	e.Retracted(deleted)
+	for i := range 100_000 - 2 { // in addition to "lost" and "deleted"
+		admit(strconv.Itoa(i))
+	}
+	if len(e.records) != 100_002 {
+		t.Fatalf("%d records at the limit", len(e.records))
+	}
+	e.TakeEffects()
+	admit("next")
+	if got := slices.Sorted(maps.Keys(e.records)); !slices.Equal(got, []string{"delivered", "next", "restored"}) {
+		t.Errorf("the records after the limit are %.10v", got[:min(len(got), 10)])
+	}
+	if got := len(e.TakeEffects().Records); got != 100_001 {
+		t.Errorf("%d records are stored, want the deletions and the new one", got)
 	}
 }
 

@@ -1,9 +1,16 @@
 package queue
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 )
+
+// maxAbsent is the number of records that are kept for files that have not arrived, or that their
+// publisher has deleted. Forgetting one cannot downgrade a file, because the inbox has none there.
+const maxAbsent = 100_000
 
 // source returns the identity by which publications without a number are ordered.
 func (s Sender) source() order.Source {
@@ -18,8 +25,10 @@ func (s Sender) source() order.Source {
 func (e *Engine) RestoreRecords(inbox []Delivery, records []order.Record) {
 	for _, r := range records {
 		e.records[r.Path] = r
+		e.absent[r.Path] = true
 	}
 	for _, d := range inbox {
+		delete(e.absent, e.inbox.Path(d.File))
 		e.setRecord(e.recordOf(d.File).Reconcile(d.File.SHA256, d.Sender.source()))
 	}
 }
@@ -49,6 +58,9 @@ func (e *Engine) Admit(f status.File, from Sender, offer *order.Offer) error {
 	next, err := old.Accept(f.SHA256, offer, from.source())
 	if err != nil {
 		return err
+	}
+	if old.IsTombstone() {
+		e.markAbsent(next.Path)
 	}
 	if next.SHA256 != old.SHA256 {
 		next.Time = e.inbox.Now()
@@ -89,10 +101,30 @@ func (e *Engine) isNewest(asked *Asked) bool {
 
 // dropRecord forgets the publications of a deleted file, unless a standing offer could return.
 func (e *Engine) dropRecord(f status.File) {
-	if r := e.recordOf(f); r.SHA256 != "" && r.Seen == "" {
-		delete(e.records, r.Path)
-		e.effects.Records = append(e.effects.Records, order.Record{Path: r.Path})
+	switch r := e.recordOf(f); {
+	case r.IsTombstone():
+	case r.Seen == "":
+		e.deleteRecord(r.Path)
+	default:
+		e.markAbsent(r.Path)
 	}
+}
+
+// markAbsent notes that the inbox has no file for a record. At the limit, it first deletes the
+// other such records. A transfer that loses its record is admitted again before it is stored.
+func (e *Engine) markAbsent(path string) {
+	if len(e.absent) >= maxAbsent && !e.absent[path] {
+		for _, other := range slices.Sorted(maps.Keys(e.absent)) {
+			e.deleteRecord(other)
+		}
+	}
+	e.absent[path] = true
+}
+
+func (e *Engine) deleteRecord(path string) {
+	delete(e.records, path)
+	delete(e.absent, path)
+	e.effects.Records = append(e.effects.Records, order.Record{Path: path})
 }
 
 // Describe returns the inventory item of a delivered file.

@@ -57,7 +57,7 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 		return ctx.Err()
 	}
 	peer := &b.rights.peer
-	arrival := hooks.Arrival{Peer: peer.ID, PeerName: peer.Name, Key: b.rights.key, Headers: peer.Headers, IsCommit: isCommit}
+	arrival := hooks.Arrival{Peer: peer.ID, PeerName: peer.Name, Key: b.rights.key, Groups: peer.Groups, IsCommit: isCommit}
 	arrival.File.SHA256 = digest.String()
 	arrival.File.Group, arrival.File.Name = splitPath(name)
 	policy := c.guard.Policy()

@@ -50,9 +50,9 @@ type Arrival struct {
 	File     File
 	Peer     zre.ID
 	PeerName string
-	Key      curve.Key         // zero without security
-	Headers  map[string]string // of the peer; must not be modified
-	IsCommit bool              // the file is complete
+	Key      curve.Key // zero without security
+	Groups   []string  // of the peer; must not be modified
+	IsCommit bool      // the file is complete
 }
 
 // File identifies one version of a published file.

@@ -19,11 +19,17 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
+func role(part string, groups ...string) zyre.Config {
+	return zyre.Config{Headers: map[string]string{rollout.Header: part}, Groups: groups}
+}
+
 // start starts a node that gives one answer to every query, or none if that is empty.
-func start(lan *zyretest.LAN, name string, headers map[string]string, answer string) (m *service.Mesh) {
+func start(lan *zyretest.LAN, name string, cfg zyre.Config, answer string) (m *service.Mesh) {
+	cfg.Name = name
+	cfg.Discard = true
 	started := make(chan *service.Mesh)
 	lan.Host(name, func(ctx context.Context, _ string) error {
-		node, err := zyre.Start(context.WithoutCancel(ctx), zyre.Config{Name: name, Headers: headers, Discard: true})
+		node, err := zyre.Start(context.WithoutCancel(ctx), cfg)
 		if err != nil {
 			return err
 		}
@@ -57,14 +63,14 @@ func run(t *testing.T, m *service.Mesh, asJSON bool) (text, failure string) {
 
 func TestRun(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		desk := start(lan, "desk", nil, "{}")
-		start(lan, "gw", rollout.PublisherHeaders(rollout.AsksAll), "{}")
+		desk := start(lan, "desk", zyre.Config{}, "{}")
+		start(lan, "gw", role(rollout.AsksAll, rollout.NumbersGroup), "{}")
 		if text, failure := run(t, desk, false); text != "" || !strings.Contains(failure, "no receiver found") {
 			t.Errorf("without receivers: %q, %q", text, failure)
 		}
 
-		start(lan, "old", map[string]string{rollout.Header: rollout.Stores}, "{}")
-		start(lan, "lamp", rollout.ReceiverHeaders(rollout.Runs), `{"hidden":2,"files":[
+		start(lan, "old", role(rollout.Stores), "{}")
+		start(lan, "lamp", role(rollout.Runs, rollout.OrdersGroup), `{"hidden":2,"files":[
 			{"name":"fw","sha256":"0123456789abcdef","time":86400,"state":"failed","exit":3,"reason":"no\nroom"},
 			{"group":"G","name":"cfg","sha256":"ab","time":999999999999,"state":"stored"}]}`)
 		const wantJSON = `{"type":"INVENTORY","device":"lamp","peer":"ID","command":true,"files":[` +
@@ -77,9 +83,9 @@ func TestRun(t *testing.T) {
 			t.Errorf("got %q and\n%s", failure, text)
 		}
 
-		start(lan, "empty", rollout.ReceiverHeaders(rollout.Stores), "{}")
-		start(lan, "secret", rollout.ReceiverHeaders(rollout.Stores), `{"hidden":1}`)
-		start(lan, "stuck", rollout.ReceiverHeaders(rollout.Stores), "")
+		start(lan, "empty", role(rollout.Stores, rollout.OrdersGroup), "{}")
+		start(lan, "secret", role(rollout.Stores, rollout.OrdersGroup), `{"hidden":1}`)
+		start(lan, "stuck", role(rollout.Stores, rollout.OrdersGroup), "")
 		const want = `empty ID
   no files
 lamp ID

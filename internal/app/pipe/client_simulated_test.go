@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -36,6 +37,7 @@ type client struct {
 func startClient(t *testing.T, lan *zyretest.LAN, name string, cfg zyre.Config) *client {
 	cfg.Name = name
 	cfg.Headers = Headers()
+	cfg.Groups = slices.Concat(cfg.Groups, Groups())
 	cfg.Limits = NodeLimits()
 	stdin, in := io.Pipe()
 	out, stdout := io.Pipe()

@@ -19,7 +19,10 @@ import (
 func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: minProgressBytes / 2} }
 
 // Headers returns the headers for the node that a Conn serves.
-func Headers() map[string]string { return rollout.ReceiverHeaders(rollout.Undecided) }
+func Headers() map[string]string { return map[string]string{rollout.Header: rollout.Undecided} }
+
+// Groups returns the hidden groups that this node must join at startup.
+func Groups() []string { return []string{rollout.OrdersGroup} }
 
 // A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
 // closes the node, and then calls Close, so a slow client does not delay the node's goodbye.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
@@ -48,7 +49,7 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 // fetchOffer asks the publisher of a file for its publication. It returns nil if the publisher does
 // not number its publications.
 func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *order.Offer, err error) {
-	if a.Headers[OrderHeader] != Numbers {
+	if !slices.Contains(a.Groups, NumbersGroup) {
 		return nil, nil
 	}
 	body, err := json.Marshal(status.File(a.File))

@@ -131,7 +131,7 @@ func TestAFileWithAMalformedPublicationIsDeclined(t *testing.T) {
 		t.Run(offer, func(t *testing.T) {
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 				lamp := (&device{command: succeed}).start(lan)
-				gw := &host{order: Numbers}
+				gw := &host{order: NumbersGroup}
 				gw.start(lan, zyre.Config{Name: "gw"}, AsksCommands, func(ctx context.Context) error {
 					answer := func(context.Context, *service.Request) ([]byte, error) { return []byte(offer), nil }
 					if _, err := gw.mesh.Serve(servicerules.Results, answer); err != nil {

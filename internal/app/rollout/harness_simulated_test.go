@@ -43,7 +43,7 @@ type host struct {
 	*zyretest.Host
 	mesh  *service.Mesh
 	dir   string
-	order string // the value of OrderHeader, if any
+	order string // NumbersGroup, OrdersGroup or empty
 }
 
 // start runs main on a new host, and returns when its node has discovered the others.
@@ -52,7 +52,7 @@ func (h *host) start(lan *zyretest.LAN, cfg zyre.Config, role string, main func(
 	if role != "" {
 		cfg.Headers = map[string]string{Header: role}
 		if h.order != "" {
-			cfg.Headers[OrderHeader] = h.order
+			cfg.Groups = append(slices.Clip(cfg.Groups), h.order)
 		}
 	}
 	// Nodes may share a name, but hosts may not. No two of them start at the same virtual time.
@@ -112,7 +112,7 @@ func (d *device) start(lan *zyretest.LAN) *device {
 	if d.command != nil {
 		role = Runs
 	}
-	d.order = Orders
+	d.order = OrdersGroup
 	d.host.start(lan, d.cfg, role, d.main)
 	return d
 }
@@ -201,7 +201,7 @@ type publisher struct {
 
 func startPublisher(lan *zyretest.LAN, cfg zyre.Config, plan Plan) *publisher {
 	p := &publisher{events: make(chan content.Event, 4096)}
-	p.order = Numbers
+	p.order = NumbersGroup
 	p.how = Publishing{Stay: plan.Stay, Role: plan.Role}
 	if plan.Stay {
 		p.how.Sources = map[string]string{"fw": "/fw"}

@@ -7,14 +7,27 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// partPrefix begins the groups of this package. Like naming.TopicGroup, they are hidden, and are not
+// valid service names.
+const partPrefix = naming.ServiceGroup + "results/#"
+
+// A node announces that it orders publications by joining one of these groups. It must do so at
+// startup, in zyre.Config.Groups, so that no peer sees it without the group.
+const (
+	NumbersGroup = partPrefix + "numbers" // a node with a Publisher
+	OrdersGroup  = partPrefix + "orders"  // a node that may have a Receiver, and an inventory
+)
+
+// KeepsOrder reports whether a peer accepts files by the numbers of their publications.
+func KeepsOrder(p *zyre.Peer) bool { return slices.Contains(p.Groups, OrdersGroup) }
+
 // Undecided is the value of Header for a node that may become a receiver after it has started, when
 // its headers can no longer change. It then joins PartGroup. Publishers that do not know that group
 // query such a node if they expect it, and so still get the result of its command.
 const Undecided = "undecided"
 
-// PartGroup returns the group in which an Undecided node announces Stores or Runs. Like
-// naming.TopicGroup, it is hidden, and is not a valid service name.
-func PartGroup(part string) string { return naming.ServiceGroup + "results/#" + part }
+// PartGroup returns the group in which an Undecided node announces Stores or Runs.
+func PartGroup(part string) string { return partPrefix + part }
 
 // PartOf returns the role of a peer in roll-outs, as a value of Header.
 func PartOf(p *zyre.Peer) string {

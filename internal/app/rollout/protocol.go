@@ -31,28 +31,6 @@ const (
 	AsksCommands = "commands" // a publisher that queries only receivers with a command
 )
 
-// OrderHeader is the name of the header by which a node announces that it orders publications.
-const OrderHeader = "X-PUBLICATIONS"
-
-// The values of OrderHeader.
-const (
-	Numbers = "numbers" // a publisher that numbers its publications
-	Orders  = "orders"  // a receiver that accepts files by these numbers, and has an inventory
-)
-
-// PublisherHeaders returns the headers of a node with a Publisher. part is a value of Header.
-func PublisherHeaders(part string) map[string]string {
-	return map[string]string{Header: part, OrderHeader: Numbers}
-}
-
-// ReceiverHeaders returns the headers of a node with a Receiver. part is a value of Header.
-func ReceiverHeaders(part string) map[string]string {
-	return map[string]string{Header: part, OrderHeader: Orders}
-}
-
-// KeepsOrder reports whether a peer has announced Orders.
-func KeepsOrder(p *zyre.Peer) bool { return p.Headers[OrderHeader] == Orders }
-
 // The codes of failed calls.
 const (
 	codeMalformed = 400

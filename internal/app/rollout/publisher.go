@@ -34,7 +34,7 @@ type Publishing struct {
 }
 
 // Publisher gives each published file a publication, and tells receivers about it. The node must
-// have the headers of PublisherHeaders. It is safe for concurrent use.
+// be in NumbersGroup. It is safe for concurrent use.
 type Publisher struct {
 	Publishing
 	node    *zyre.Node

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -148,7 +149,7 @@ func (r *Receiver) senderOf(ev *content.Event) queue.Sender {
 	p, isConnected := r.node.Peer(ev.Peer)
 	return queue.Sender{
 		ID: ev.Peer, Name: ev.Name, Key: r.inbox.Receipt(hooks.File(fileOf(ev))).Key,
-		IsNumbered: !isConnected || p.Headers[OrderHeader] == Numbers, // in doubt, a failure is not retried
+		IsNumbered: !isConnected || slices.Contains(p.Groups, NumbersGroup), // in doubt, a failure is not retried
 	}
 }
 

@@ -77,7 +77,7 @@ func TestRollOutBetweenReleases(t *testing.T) {
 
 		// So does a standing offer with changed content.
 		m.write("fw.bin", []byte("version 3;"))
-		m.start(a, append(publish, "--stay")...)
+		m.start(a, append(publish, "--stay")...).Expect(fields{"type": "CONFIRMED", "device": "lamp", "command": true})
 		m.expectFile("installed", "version 1;version 2;version 1;version 3;")
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -62,6 +63,7 @@ type MeshFlags struct {
 	report       bool
 	JSON         bool
 	ExtraHeaders map[string]string // headers the command itself sets
+	ExtraGroups  []string          // hidden groups the command itself joins
 	Discard      bool              // the command receives no messages itself
 	Limits       zyre.Limits       // of the node
 	Brief        bool              // sets BriefHeader
@@ -119,7 +121,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 // Config validates the flags and returns the node configuration. Logs go to logs.
 func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	cfg := zyre.Config{
-		Name: f.Name, Groups: f.Groups, Contest: f.contest, Cluster: f.cluster, Interface: f.Interface,
+		Name: f.Name, Groups: slices.Concat(f.Groups, f.ExtraGroups), Contest: f.contest, Cluster: f.cluster, Interface: f.Interface,
 		BeaconPort: f.Port, Interval: f.interval, Evasive: f.evasive, Expired: f.expired,
 		Listen: CleanAddress(f.listen), Peers: cleanEndpoints(f.peers),
 		GossipConnect: cleanEndpoints(f.gossipTo), GossipBind: cleanEndpoints(f.gossipAt), Headers: map[string]string{},

@@ -18,7 +18,7 @@ import (
 
 // New returns the command "pipe".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Limits: pipe.NodeLimits(), ExtraHeaders: pipe.Headers()}
+	flags := cli.MeshFlags{Limits: pipe.NodeLimits(), ExtraHeaders: pipe.Headers(), ExtraGroups: pipe.Groups()}
 	var box string
 	cmd := &cobra.Command{
 		Use:   "pipe",

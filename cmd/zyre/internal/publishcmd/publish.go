@@ -104,7 +104,8 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, a
 	if err != nil {
 		return err
 	}
-	flags.ExtraHeaders = rollout.PublisherHeaders(role)
+	flags.ExtraHeaders = map[string]string{rollout.Header: role}
+	flags.ExtraGroups = []string{rollout.NumbersGroup}
 	opt.Stderr = cmd.ErrOrStderr()
 	opt.Groups = flags.Groups
 	opt.ToTimeout = publish.Forever

@@ -69,7 +69,8 @@ func NewReceive() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			flags.ExtraHeaders = rollout.ReceiverHeaders(part)
+			flags.ExtraHeaders = map[string]string{rollout.Header: part}
+			flags.ExtraGroups = []string{rollout.OrdersGroup}
 			if len(bounds.from) > 0 {
 				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}

@@ -11,11 +11,11 @@ import (
 
 // NoteDuplicateID is the Text of notes on two nodes with one ID, as copies of a machine or of
 // an ID file have. They replace each other without end. Info has an endpoint of each.
-const NoteDuplicateID = "two nodes share this ID and keep replacing each other"
+const NoteDuplicateID = "two nodes have this ID and replace each other"
 
 // NoteOwnID is the Text of notes on another node that has this node's ID. Info has an
 // endpoint of each.
-const NoteOwnID = "another node is using this node's ID"
+const NoteOwnID = "another node has the ID of this node"
 
 // maxRuns is how many runs of nodes that keep their ID an engine remembers.
 const maxRuns = 256

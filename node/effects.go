@@ -82,7 +82,7 @@ type Note struct {
 const NoteSecureBeacon = "beacon of a secure node ignored: this node has no security"
 
 // NotePlainBeacon is the Text of notes on beacons of nodes without security at a secure node.
-const NotePlainBeacon = "beacon without a key ignored: this node connects only to secure nodes"
+const NotePlainBeacon = "beacon without a key ignored: this node talks to secure nodes only"
 
 // Reset empties fx and keeps its memory.
 func (fx *Effects) Reset() {

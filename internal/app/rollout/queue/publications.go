@@ -1,9 +1,6 @@
 package queue
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 )
@@ -114,7 +111,7 @@ func (e *Engine) dropRecord(f status.File) {
 // other such records. A transfer that loses its record is admitted again before it is stored.
 func (e *Engine) markAbsent(path string) {
 	if len(e.absent) >= maxAbsent && !e.absent[path] {
-		for _, other := range slices.Sorted(maps.Keys(e.absent)) {
+		for other := range e.absent { // in any order
 			e.deleteRecord(other)
 		}
 	}

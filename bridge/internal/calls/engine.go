@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	roundTime       = 2 * time.Second  // between two questions about services and calls
+	roundTime       = 2 * time.Second  // interval between polls for services and calls
 	maxSilentRounds = 3                // rounds after which a silent site or a missing service is given up or named
 	maxChecks       = 16               // calls of each direction that one round asks about
-	drainTime       = 30 * time.Second // standstill after which a closing bridge gives up a call
+	drainTime       = 30 * time.Second // idle timeout for calls while the bridge is closing
 
 	// MaxCalls limits the calls of other sites that run here. One site, and one service, may
 	// have half of them.

@@ -73,7 +73,7 @@ wakeups() {
 
 row "program" "$(wc -c <"$device") / 1e6" MB
 wakeups ordinary
-if [[ $("$device" listen --help) == *--low-power* ]]; then wakeups "all with --low-power" --low-power; fi
+if "$device" listen --low-power --help >/dev/null 2>&1; then wakeups "all with --low-power" --low-power; fi
 (umask 077 && echo "a passphrase for a benchmark" >"$dir/secret")
 mesh --secret-file "$dir/secret"
 row "memory, with a passphrase" "$(resident) * 1024 / 1e6" MB

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Measures how the processor time of zyre publish, receive and track grows with the number of
-# files, and what they use at rest. It reads /proc, so it needs Linux.
+# Measures how the CPU time of zyre publish, receive and track grows with the number of
+# files, and what they use when idle. It reads /proc, so it needs Linux.
 #   interop/bench-files.sh [COUNT...]      1000 and 10000 files by default
-# REST is the number of seconds at rest, 60 by default. PER_FOLDER is the number of files in each
-# subfolder; by default all are in one. The files are in a folder of TMPDIR, by default /dev/shm.
+# REST is the number of idle seconds, 60 by default. PER_FOLDER is the number of files in each
+# subdirectory; by default all are in one. The files are in a directory under TMPDIR, by default /dev/shm.
 # ZYRE is the program to measure; if it is unset, the script builds one.
 set -euo pipefail
 rest=${REST:-60} per_folder=${PER_FOLDER:-1000000}
@@ -17,7 +17,7 @@ zyre=${ZYRE:-$dir/zyre}
 cd "$dir"
 port=$((20000 + $$ % 10000))
 
-# used prints the processor time of a process so far, in microseconds.
+# used prints the CPU time of a process so far, in microseconds.
 used() { cat /proc/"$1"/task/*/schedstat | awk '{ sum += $1 } END { printf "%.0f", sum / 1000 }'; }
 
 # await waits up to five minutes for a number of lines with a word in a log.
@@ -38,7 +38,7 @@ start() {
 	pid[$1]=$!
 }
 
-printf '%-8s %-14s %10s %14s\n' files command 'time (ms)' 'at rest (%)'
+printf '%-8s %-14s %10s %14s\n' files command 'time (ms)' 'idle (%)'
 for count; do
 	rm -rf src inbox copy
 	for ((i = 0; i < count; i++)); do

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares this tree with a release on direct paths: throughput, latency, memory and idle wake-ups.
-# The two programs take turns, and each pair starts with the other one. The table has the medians,
+# The two programs alternate, and swap order in each pair. The table shows the medians,
 # and by how much this tree is worse. It takes about four minutes, reads /proc, and uses loopback.
 #   interop/bench-release.sh COMMIT
 # PAIRS is the number of turns, 10 by default. OLD and NEW name programs that are already built.

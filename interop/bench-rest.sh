@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Measures nodes at rest: the size of the program, and for meshes of 8 the resident memory and the
+# Measures idle nodes: the size of the program, and for meshes of 8 the resident memory and the
 # wake-ups of one process. A wake-up is a voluntary context switch of any thread. It then measures
 # what a collector of 8 nodes writes. It reads /proc, so it needs Linux.
 #   interop/bench-rest.sh
 # REST is the number of seconds for wake-ups, 60 by default. COLLECT is that for the collector, 600
-# by default, and 0 skips it. The log is in a folder of TMPDIR, by default /var/tmp: it has to be on
+# by default, and 0 skips it. The log is in a directory under TMPDIR, by default /var/tmp: it has to be on
 # a disk. DEVICE is the program of the nodes, and ZYRE that of the collector. The script builds
 # those that are unset; if only ZYRE is set, it is both. INTERFACE is lo by default; one with IPv4 and
 # IPv6 carries twice as many beacons.
@@ -23,7 +23,7 @@ device=${DEVICE:-${ZYRE:-$(build zyre-device)}}
 ((collect == 0)) || zyre=${ZYRE:-$(build zyre)}
 port=$((20000 + $$ % 10000))
 
-# mesh starts 8 nodes with some flags on a new port, and lists their processes in pids.
+# mesh starts 8 nodes with the given flags on a new port, and lists their processes in pids.
 mesh() {
 	pids=()
 	port=$((port + 1))
@@ -33,12 +33,12 @@ mesh() {
 	done
 	sleep $settle
 	if (($(grep -c ENTER "$dir/1.log") < 7)); then
-		echo "bench-rest: the nodes have not met" >&2
+		echo "bench-rest: the nodes have not connected" >&2
 		exit 1
 	fi
 }
 
-# end ends the nodes of mesh.
+# end stops the nodes that mesh started.
 end() {
 	kill "${pids[@]}"
 	wait "${pids[@]}" || true
@@ -60,13 +60,13 @@ resident() { for pid in "${pids[@]}"; do echo "$(total VmRSS /proc/"$pid"/status
 # row prints a name, the value of an expression, and its unit.
 row() { awk -v name="$1" -v unit="$3" "BEGIN { printf \"%-34s %7.1f %s\\n\", name, $2, unit }"; }
 
-# wakeups measures a mesh with some flags.
+# wakeups measures a mesh with the given flags.
 wakeups() {
 	mesh "${@:2}"
 	local before
 	before=$(switches)
 	sleep "$rest"
-	row "wake-ups, $1" "($(switches) - $before) / 8 / $rest" "a second"
+	row "wake-ups, $1" "($(switches) - $before) / 8 / $rest" "per second"
 	row "memory, $1" "$(resident) * 1024 / 1e6" MB
 	end
 }
@@ -80,8 +80,8 @@ row "memory, with a passphrase" "$(resident) * 1024 / 1e6" MB
 end
 ((collect > 0)) || exit 0
 
-# A shell adds the counts of a child that has ended to its own. So the figure includes what the
-# collector has held back, and its last checkpoint: a longer run gives a little less.
+# A shell adds the counts of a child that has exited to its own. So the figure includes what the
+# collector has buffered, and its last checkpoint: a longer run gives a little less.
 (
 	shell=$BASHPID
 	"$zyre" log collect --db "$dir/mesh.db" --port $((port + 1)) >/dev/null &
@@ -95,7 +95,7 @@ sleep $settle
 sync "$dir"/mesh.db*
 before=$(total write_bytes /proc/"$(<"$dir/collector")"/io)
 if ((before == 0)); then
-	echo "bench-rest: $TMPDIR counts no writes: set TMPDIR to a folder on a disk" >&2
+	echo "bench-rest: $TMPDIR counts no writes: set TMPDIR to a directory on a disk" >&2
 	exit 1
 fi
 sleep "$collect"

@@ -2,10 +2,10 @@
 # Compares zyre with rsync. They take turns to send a large file to one receiver on loopback,
 # and zyre takes a second turn with encryption.
 # Measures the time from the start of the sending program until the receiver has the file
-# under its name, and the processor time of both ends. zyre flushes a file to the disk before
-# it gets its name, so rsync is told to do the same. In memory, that costs nothing.
+# under its final name, and the CPU time of both ends. zyre flushes a file to the disk before
+# it gets its final name, so rsync is told to do the same. In memory, that costs nothing.
 #   interop/bench-rsync.sh [ROUNDS [MIB]]      7 rounds of 1024 MiB by default
-# The files are in a folder of TMPDIR, by default /dev/shm. ZYRE is the program to measure; if
+# The files are in a directory under TMPDIR, by default /dev/shm. ZYRE is the program to measure; if
 # it is unset, the script builds one. If rsync is missing, root on Debian installs it.
 set -euo pipefail
 rounds=${1:-7} mib=${2:-1024}
@@ -29,7 +29,7 @@ port=$((20000 + $$ % 10000))
 # await waits for a line of the receiving program's log.
 await() { until grep -q "$1" "$dir/log" 2>/dev/null; do sleep 0.05; done; }
 
-# report prints the program, the seconds since $begin, and the processor time of the
+# report prints the program, the seconds since $begin, and the CPU time of the
 # processes that this subshell has waited for.
 report() {
 	times >"$dir/cpu" # not in a pipe: its subshell would report its own children
@@ -38,7 +38,7 @@ report() {
 }
 
 # next reads the events of the receiver up to one of that kind. It does not poll, which
-# would take processor time from the transfer.
+# would take CPU time from the transfer.
 next() { while read -r line <&3; do [[ $line != *" $1 "* ]] || return 0; done; }
 
 by_zyre() (

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Compares zyre with rsync on a link of 20 Mbit/s between two network namespaces. Each row
-# starts both programs anew, and gives the bytes on the link in both directions, and the time
+# restarts both programs, and reports the bytes on the link in both directions, and the time
 # from the start of the sending program until the receiver has all files. zyre flushes each
-# one to the disk before it gets its name. rsync does so only in the row many-fsync.
+# one to the disk before it gets its final name. rsync does so only in the row many-fsync.
 #   interop/bench-updates.sh [ROW...]      log small-log changed inserted firmware grown many many-fsync
-# It needs Linux, rsync, ip and tc, and root or user namespaces. The files are in a folder of
+# It needs Linux, rsync, ip and tc, and root or user namespaces. The files are in a directory under
 # TMPDIR. ZYRE is the program to measure; if it is unset, the script builds one. PUBLISHER and
 # RECEIVER replace it at one end. FLAGS are added to both commands, and RATE replaces 20mbit.
 set -euo pipefail
@@ -57,7 +57,7 @@ until grep -qs listening rsyncd.log; do sleep 0.05; done
 # moved prints the bytes that both ends have sent, with the headers of all packets.
 moved() { { tc -s qdisc show dev wire && there tc -s qdisc show dev wire; } | awk '$1 == "Sent" { n += $2 } END { print n }'; }
 
-# by_zyre and by_rsync send the folder out, and print the bytes and the seconds.
+# by_zyre and by_rsync send the directory "out", and print the bytes and the seconds.
 by_zyre() {
 	local files=(out/*) before begin end
 	rm -f events
@@ -84,7 +84,7 @@ by_rsync() {
 	echo "$(($(moved) - before)) $begin $end"
 }
 
-# deliver gives both receivers the old version, without the limit on the rate.
+# deliver gives both receivers the old version, without the bandwidth limit.
 deliver() {
 	tc qdisc change dev wire root tbf rate 10gbit burst 4mb latency 100ms
 	(by_zyre) >/dev/null
@@ -140,7 +140,7 @@ for row; do
 	grown) log $((16 << 20)) >out/file && deliver && log $((17 << 20)) >out/file && options=(-z) ;;
 	many | many-fsync) random 2000K | split --bytes 1K --suffix-length 4 --numeric-suffixes - out/file ;;
 	*)
-		echo "bench-updates: there is no row $row: see the head of $0" >&2
+		echo "bench-updates: there is no row $row: see the comment at the top of $0" >&2
 		exit 2
 		;;
 	esac

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs this project's nodes against foreign programs, in two network namespaces
-# connected by a virtual cable. Installs missing packages. Needs root, Go and node.
+# Runs this project's nodes against third-party implementations, in two network namespaces
+# connected by a veth pair. Installs missing packages. Needs root, Go and node.
 # Arguments are passed to go test:  interop/run.sh -run TestWhispers -race
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -10,8 +10,8 @@ fail() {
 	exit 1
 }
 
-[[ $(uname -s) == Linux ]] || fail "needs Linux: it makes network namespaces"
-[[ $(id -u) == 0 ]] || fail "needs root: it makes network namespaces"
+[[ $(uname -s) == Linux ]] || fail "needs Linux: it creates network namespaces"
+[[ $(id -u) == 0 ]] || fail "needs root: it creates network namespaces"
 for tool in go node npm; do
 	command -v "$tool" >/dev/null || fail "$tool is missing: install it first"
 done
@@ -54,7 +54,7 @@ done
 for ns in "$ours" "$theirs"; do # the link takes a moment to come up
 	for ((try = 0; ; try++)); do
 		[[ $(ip -n "$ns" -br link show zyre0) == *" UP "* ]] && break
-		((try < 100)) || fail "the cable between the namespaces does not come up"
+		((try < 100)) || fail "the link between the namespaces does not come up"
 		sleep 0.05
 	done
 done

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Measures the memory and processor time of an idle node in meshes of several sizes, and plots them:
+# Measures the memory and CPU time of an idle node in meshes of several sizes, and plots them:
 #   docs/reference/mesh-cost.sh ZYRE > docs/reference/mesh-cost.svg     ZYRE is the program
 # Prints the figures to standard error, one row for each mesh. Takes three minutes.
 set -euo pipefail
-zyre=${1:?which program}
+zyre=${1:?pass the path of zyre}
 sizes="5:1 10:1 20:1 35:1 50:1 75:1 95:1 130:8 165:8 200:8" # nodes:processes
 for size in $sizes; do
 	nodes=${size%:*}
@@ -32,8 +32,8 @@ done | tee /dev/stderr | awk '
 			printf "<text x=\"54\" y=\"%d\" text-anchor=\"end\">%d</text>\n", 274 - 60 * i, m * i / 4
 			printf "<text x=\"606\" y=\"%d\">%.1f</text>\n", 274 - 60 * i, c * i / 4
 		}
-		print "<text x=\"330\" y=\"304\" text-anchor=\"middle\">nodes of the mesh</text>"
-		line(rss, m, "#1f5fa8", "KiB resident a node (left)", 38)
-		line(cpu, c, "#c0392b", "ms of processor a second and node, at rest (right)", 56)
+		print "<text x=\"330\" y=\"304\" text-anchor=\"middle\">nodes in the mesh</text>"
+		line(rss, m, "#1f5fa8", "resident memory per node, KiB (left)", 38)
+		line(cpu, c, "#c0392b", "idle CPU time per node, ms/s (right)", 56)
 		print "</svg>"
 	}'

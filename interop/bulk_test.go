@@ -30,8 +30,7 @@ func pattern(size int) []byte {
 	return b
 }
 
-// content is a frame as a foreign program reports it: the frame itself, or the size and digest
-// of a large one.
+// content is a frame as a third-party program reports it: the frame itself, or the size and digest of a large one.
 type content struct {
 	Content []byte `json:"content"`
 	Size    int    `json:"size"`

@@ -34,8 +34,7 @@ type childConfig struct {
 	Seeds     []string
 }
 
-// child is such a process. It reports events like a foreign program, under this project's
-// names.
+// child is such a process. It reports events like a third-party program, under this project's names.
 type child struct{ *program }
 
 func startChild(t *testing.T, cfg childConfig) child {
@@ -76,8 +75,8 @@ func (c child) signal(s os.Signal) {
 }
 
 // id matches events about a node.
-func id(want zyre.ID) func(*told) bool {
-	return func(e *told) bool {
+func id(want zyre.ID) func(*programEvent) bool {
+	return func(e *programEvent) bool {
 		got, err := zyre.ParseID(e.Peer)
 		return err == nil && got == want
 	}
@@ -119,18 +118,18 @@ func TestNodeInAProcessOfItsOwn(t *testing.T) {
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		cancel()
 	}()
-	tell := json.NewEncoder(os.Stdout)
-	say := func(e told) {
-		if err := tell.Encode(e); err != nil {
+	encoder := json.NewEncoder(os.Stdout)
+	say := func(e programEvent) {
+		if err := encoder.Encode(e); err != nil {
 			t.Error(err)
 		}
 	}
-	say(told{Event: "up", PID: os.Getpid(), Peer: node.ID().String(), Endpoint: node.Endpoints()[0]})
+	say(programEvent{Event: "up", PID: os.Getpid(), Peer: node.ID().String(), Endpoint: node.Endpoints()[0]})
 	for ev, err := range node.Events(ctx) {
 		if err != nil {
 			break
 		}
-		e := told{Event: strings.ToLower(ev.Kind.String()), Peer: ev.Peer.String(), Name: ev.Reason}
+		e := programEvent{Event: strings.ToLower(ev.Kind.String()), Peer: ev.Peer.String(), Name: ev.Reason}
 		if len(ev.Frames) > 0 {
 			e.Content = ev.Frames[0]
 		}
@@ -146,14 +145,14 @@ func TestOurKilledNodeComesBackWithItsID(t *testing.T) {
 		t.Fatal(err)
 	}
 	z := loadZyreJS(t, there).start(nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	first := startChild(t, childConfig{ID: ourID})
 	first.await(ctx, "enter", id(z.id))
 	z.await(ctx, "connect", id(ours))
 	first.kill()
 
-	// zyre.js hasn't noticed that the node was away and expects the old session to continue.
-	// The node must detect that and start a new session.
+	// zyre.js hasn't noticed that the node was offline and expects the old session to continue. The node must
+	// detect that and start a new session.
 	began := time.Now()
 	again := startChild(t, childConfig{ID: ourID, Listen: portOf(t, first.up.Endpoint)})
 	_, at := z.awaitAt(ctx, "connect", id(ours))
@@ -168,7 +167,7 @@ func TestOurKilledNodeComesBackWithItsID(t *testing.T) {
 
 func TestASuspendedNodeOfOursExpiresNobody(t *testing.T) {
 	z := loadZyreJS(t, there).start(nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	c := startChild(t, childConfig{
 		ID: "C0FFEE00-1111-4222-8333-444455556677", Evasive: 500 * time.Millisecond, Expired: 3 * time.Second,
 	})

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// keys is a key pair in a form that foreign programs take.
+// keys is a key pair in a form that third-party programs take.
 type keys struct {
 	*curve.Cert
 	public, secret string // Z85
@@ -96,11 +96,11 @@ func (o *conn) expect(t *testing.T, ctx context.Context, want ...[]byte) {
 	}
 }
 
-// gate listens with CURVE at an address that the foreign programs can reach.
+// gate listens with CURVE at an address that the third-party programs can reach.
 func gate(t *testing.T, c *link.Curve) (*link.Listener, <-chan *conn) {
 	t.Helper()
 	accepted := make(chan *conn, 16)
-	l, err := link.Listen(within(t, patience), here.addr()+":0", link.Config{
+	l, err := link.Listen(within(t, stepTimeout), here.addr()+":0", link.Config{
 		Socket: link.Router, Identity: []byte("\x01our own inbox...."), Curve: c,
 	}, func(c *link.Conn) { accepted <- startConn(c) })
 	if err != nil {
@@ -138,7 +138,7 @@ func talk(t *testing.T, ctx context.Context, f *fake, socket string, prefix []an
 		f.do("send", "socket", socket, "frames", theirs)
 		o.expect(t, ctx, frames...)
 		o.send(frames...)
-		m := f.await(ctx, "message", func(e *told) bool { return e.Socket == socket })
+		m := f.await(ctx, "message", func(e *programEvent) bool { return e.Socket == socket })
 		if !slices.EqualFunc(m.Frames, frames, content.is) {
 			t.Errorf("arrived at libzmq as %d frames %.60v", len(m.Frames), m.Frames)
 		}
@@ -147,7 +147,7 @@ func talk(t *testing.T, ctx context.Context, f *fake, socket string, prefix []an
 
 func TestCurveDealerOfLibzmqConnectsToUs(t *testing.T) {
 	f, server, client := libzmq(t), newKeys(t), newKeys(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	l, accepted := gate(t, &link.Curve{Cert: server.Cert})
 	f.connect("tcp://"+l.Addr().String(), "options", client.as(server.public))
 	f.await(ctx, "ready")
@@ -160,7 +160,7 @@ func TestCurveDealerOfLibzmqConnectsToUs(t *testing.T) {
 
 func TestWeConnectToACurveRouterOfLibzmq(t *testing.T) {
 	f, server, client := libzmq(t), newKeys(t), newKeys(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.do("router", "socket", "inbox", "endpoint", "tcp://"+there.addr()+":*",
 		"options", map[string]any{"CURVE_SERVER": 1, "CURVE_SECRETKEY": server.secret})
 	ep, err := zre.ParseEndpoint(f.await(ctx, "bound").Endpoint)
@@ -209,7 +209,7 @@ func TestWeConnectToACurveRouterOfLibzmq(t *testing.T) {
 
 func TestWrongKeysOfLibzmqAreRefused(t *testing.T) {
 	f, server, client, other := libzmq(t), newKeys(t), newKeys(t), newKeys(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	l, accepted := gate(t, &link.Curve{Cert: server.Cert, Authorize: func(c link.Candidate) error {
 		if c.Key != client.PublicKey() {
 			return errors.New("not on the list")
@@ -230,21 +230,21 @@ func TestWrongKeysOfLibzmqAreRefused(t *testing.T) {
 	}
 	// A client that is not on the list gets an ERROR and doesn't retry.
 	f.connect(endpoint, "options", other.as(server.public))
-	f.await(ctx, "refused", func(e *told) bool { return e.Socket == f.dealer })
+	f.await(ctx, "refused", func(e *programEvent) bool { return e.Socket == f.dealer })
 	f.refuteFor(300*time.Millisecond, "refused", "ready")
 	if s := l.Stats(); s.Unauthorized != 1 || s.Accepted != 0 {
 		t.Errorf("%+v", s)
 	}
 	// A client without CURVE can't connect.
 	f.connect(endpoint)
-	f.await(ctx, "broken", func(e *told) bool { return e.Socket == f.dealer })
+	f.await(ctx, "broken", func(e *programEvent) bool { return e.Socket == f.dealer })
 	f.connect(endpoint, "options", client.as(server.public))
 	receive(t, ctx, accepted, "connection")
 }
 
 func TestCurvePingsOfLibzmqAreAnswered(t *testing.T) {
 	f, server, client := libzmq(t), newKeys(t), newKeys(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	l, accepted := gate(t, &link.Curve{Cert: server.Cert})
 	var options []any
 	for name, value := range heartbeats {

@@ -18,7 +18,7 @@ import (
 
 // BenchmarkCurve compares libzmq's own sockets with ours. Both send messages of two frames
 // under CURVE over loopback, in turn, with both ends in one process. It reports messages per
-// second of wall time and of processor time, which other programs disturb less: the best round
+// second of wall time and of CPU time, which other programs disturb less: the best round
 // of each, and their ratios. It needs libzmq's headers, but neither root nor namespaces:
 //
 //	go test -tags interop -run '^$' -bench Curve -benchtime 20x ./interop
@@ -26,21 +26,21 @@ func BenchmarkCurve(b *testing.B) {
 	theirs := compile(b, "libzmq/curvebench.c", "-lzmq", "-lpthread")
 	for _, size := range []int{64, 1 << 10} {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {
-			const bytes = 16 << 20 // about, a round
+			const bytes = 16 << 20 // approximately, per round
 			count := bytes / (size + 200)
 			var libzmq, own, libzmqCPU, ownCPU float64
 			for b.Loop() {
-				before := processorTime(b, syscall.RUSAGE_CHILDREN)
+				before := cpuTime(b, syscall.RUSAGE_CHILDREN)
 				out := output(b, theirs, strconv.Itoa(count), strconv.Itoa(size))
 				rate, err := strconv.ParseFloat(strings.TrimSpace(out), 64)
 				if err != nil {
 					b.Fatal(err)
 				}
 				libzmq = max(libzmq, rate)
-				libzmqCPU = max(libzmqCPU, float64(count)/(processorTime(b, syscall.RUSAGE_CHILDREN)-before))
-				before = processorTime(b, syscall.RUSAGE_SELF)
+				libzmqCPU = max(libzmqCPU, float64(count)/(cpuTime(b, syscall.RUSAGE_CHILDREN)-before))
+				before = cpuTime(b, syscall.RUSAGE_SELF)
 				own = max(own, ourRate(b, count, size))
-				ownCPU = max(ownCPU, float64(count)/(processorTime(b, syscall.RUSAGE_SELF)-before))
+				ownCPU = max(ownCPU, float64(count)/(cpuTime(b, syscall.RUSAGE_SELF)-before))
 			}
 			b.ReportMetric(libzmq, "libzmq-msg/s")
 			b.ReportMetric(own, "own-msg/s")
@@ -53,9 +53,8 @@ func BenchmarkCurve(b *testing.B) {
 	}
 }
 
-// processorTime returns the processor time, in seconds, of this process or of its finished
-// children.
-func processorTime(b *testing.B, who int) float64 {
+// cpuTime returns the CPU time, in seconds, of this process or of its finished children.
+func cpuTime(b *testing.B, who int) float64 {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(who, &u); err != nil {
 		b.Fatal(err)

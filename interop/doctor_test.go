@@ -19,8 +19,8 @@ func (h *cableHost) doctor(flags ...string) zyre.Report {
 	h.t.Helper()
 	argv := h.on(append([]string{zyreBinary(h.t), "doctor", "--json", "--log-level", "off"}, flags...)...)
 	var out []byte
-	atBest(h.t, 5*time.Second, func() time.Duration {
-		cmd := exec.CommandContext(within(h.t, patience), argv[0], argv[1:]...)
+	bestOfThree(h.t, 5*time.Second, func() time.Duration {
+		cmd := exec.CommandContext(within(h.t, stepTimeout), argv[0], argv[1:]...)
 		cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=")
 		cmd.Stderr = h.t.Output()
 		began := time.Now()

@@ -10,8 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// These tests compare elections with the bytes of the C implementation. elector_test.go
-// simulates a C node.
+// These tests compare elections with the wire format of the C implementation. elector_test.go simulates a C node.
 
 var (
 	lowID  = zyre.ID{15: 1}
@@ -23,8 +22,7 @@ func vote(group string, id zyre.ID) []byte {
 	return append(shortString(group), shortString(id.String())...)
 }
 
-// voted returns the next ELECT or LEADER message, and fails the test if it names another node
-// than id.
+// voted returns the next ELECT or LEADER message, and fails the test if it names a node other than id.
 func (f *fake) voted(ctx context.Context, kind byte, group string, id zyre.ID) head {
 	f.t.Helper()
 	h := f.next(ctx, kind)
@@ -34,21 +32,21 @@ func (f *fake) voted(ctx context.Context, kind byte, group string, id zyre.ID) h
 	return h
 }
 
-// unvoted fails the test if the peer has received more votes than the test has read.
-func (f *fake) unvoted() {
+// expectNoVotes fails the test if the peer has received more votes than the test has read.
+func (f *fake) expectNoVotes() {
 	f.t.Helper()
-	if n := f.told.count(func(e *told) bool {
+	if n := f.events.count(func(e *programEvent) bool {
 		return e.Event == "message" && (e.Frames[0].Content[2] == elect || e.Frames[0].Content[2] == leader)
 	}); n > 0 {
-		f.t.Errorf("%d unexpected votes\n%v", n, f.told)
+		f.t.Errorf("%d unexpected votes\n%v", n, f.events)
 	}
 }
 
-// member starts a node of ours and a fake peer in group, and waits until they have met.
+// member starts a node of ours and a fake peer in group, and waits until they have connected.
 func member(t *testing.T, id zyre.ID, group string, cfg zyre.Config) (*ours, *fake) {
 	t.Helper()
 	f, us := startFake(t, id), startOurs(t, cfg)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.connect(us.Endpoints()[0])
 	f.send(helloID, f.hello(1, group))
 	us.await(ctx, zyre.Join, id, inGroup(group))
@@ -59,7 +57,7 @@ func member(t *testing.T, id zyre.ID, group string, cfg zyre.Config) (*ours, *fa
 func TestAnElectionByteForByte(t *testing.T) {
 	// These bytes were captured from a C node.
 	us, f := member(t, plainID, "G", zyre.Config{Groups: []string{"G"}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for _, step := range []struct {
 		kind byte
 		want string
@@ -68,7 +66,7 @@ func TestAnElectionByteForByte(t *testing.T) {
 		{leader, "aaa1090200030147203030303130323033303430353036303730383039304130423043304430453046"},
 	} {
 		f.send(step.kind, vote("G", plainID))
-		m := f.await(ctx, "message", func(e *told) bool { return e.Frames[0].Content[2] == step.kind })
+		m := f.await(ctx, "message", func(e *programEvent) bool { return e.Frames[0].Content[2] == step.kind })
 		if got := hex.EncodeToString(m.Frames[0].Content); got != step.want || len(m.Frames) != 1 {
 			t.Errorf("%d frames, the first\n%s, not\n%s", len(m.Frames), got, step.want)
 		}
@@ -77,41 +75,41 @@ func TestAnElectionByteForByte(t *testing.T) {
 	if id, ok := us.Leader("G"); !ok || id != plainID || ev.Name != "fake" {
 		t.Errorf("%v, %q leads, and the event names %q", ok, id, ev.Name)
 	}
-	f.unvoted()
+	f.expectNoVotes()
 }
 
 func TestOurWavePutsAnEndToAHigherOne(t *testing.T) {
 	us, f := member(t, highID, "G", zyre.Config{ID: lowID, Contest: []string{"G"}})
-	ctx := within(t, patience)
-	f.unvoted() // the peer may be pyre, which would disconnect after an ELECT
+	ctx := within(t, stepTimeout)
+	f.expectNoVotes() // the peer may be pyre, which would disconnect after an ELECT
 	f.send(elect, vote("G", highID))
 	f.voted(ctx, elect, "G", lowID)
 	f.send(elect, vote("G", lowID))
 	f.voted(ctx, leader, "G", lowID)
 	f.send(leader, vote("G", lowID))
 	us.await(ctx, zyre.Leader, lowID, inGroup("G"))
-	f.unvoted()
+	f.expectNoVotes()
 	us.refute(zyre.Exit, f.id)
 }
 
 func TestALowerCNodeLeads(t *testing.T) {
 	us, f := member(t, lowID, "G", zyre.Config{Contest: []string{"G"}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.send(elect, vote("G", lowID))
 	f.voted(ctx, elect, "G", lowID)
 	f.send(leader, vote("G", lowID))
 	f.voted(ctx, leader, "G", lowID)
 	us.await(ctx, zyre.Leader, lowID, inGroup("G"))
-	f.unvoted()
+	f.expectNoVotes()
 	// The peer leaves and our node is the only candidate, so it sends no message.
 	f.send(leave, change("G", 2))
 	us.await(ctx, zyre.Leader, us.ID(), inGroup("G"))
-	f.unvoted()
+	f.expectNoVotes()
 }
 
 func TestAbsurdLeadersChangeNothing(t *testing.T) {
 	us, f := member(t, plainID, "G", zyre.Config{Groups: []string{"G"}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for _, node := range []string{"", "x", zyre.ID{}.String(), highID.String(), us.ID().String(), plainID.String() + "0"} {
 		body := append(shortString("G"), shortString(node)...)
 		f.send(elect, body)
@@ -122,7 +120,7 @@ func TestAbsurdLeadersChangeNothing(t *testing.T) {
 	us.await(ctx, zyre.Whisper, plainID, saying([]byte("still here")))
 	f.send(ping, nil)
 	f.next(ctx, pingOK)
-	f.unvoted()
+	f.expectNoVotes()
 	us.refute(zyre.Leader, plainID)
 	us.refute(zyre.Leader, us.ID())
 	us.refute(zyre.Exit, plainID)
@@ -133,7 +131,7 @@ func TestZyreJSInAContestedGroupStaysConnected(t *testing.T) {
 	us, z := pair(t, zyre.Config{ID: lowID, Contest: []string{"CHAT"}}, nil)
 	other := startOurs(t, zyre.Config{Contest: []string{"CHAT"}})
 	f := startFake(t, highID)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	z.do("join", "group", "CHAT")
 	us.await(ctx, zyre.Join, z.id, inGroup("CHAT"))
 	f.connect(us.Endpoints()[0])

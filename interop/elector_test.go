@@ -28,7 +28,7 @@ type mailbox struct {
 
 type election struct {
 	caw        zyre.ID
-	father     *mailbox
+	parent     *mailbox
 	erec, lrec int
 }
 
@@ -44,8 +44,8 @@ func (c *elector) meet(ctx context.Context, o *ours) {
 	c.initiate()
 }
 
-func (c *elector) from(m *mailbox, kind byte) func(*told) bool {
-	return func(e *told) bool {
+func (c *elector) from(m *mailbox, kind byte) func(*programEvent) bool {
+	return func(e *programEvent) bool {
 		return string(e.Identity) == string(identity(m.id)) && e.Frames[0].Content[2] == kind
 	}
 }
@@ -72,7 +72,7 @@ func (c *elector) initiate() {
 // step handles the next vote as C does.
 func (c *elector) step(ctx context.Context) {
 	c.t.Helper()
-	m := c.await(ctx, "message", func(e *told) bool {
+	m := c.await(ctx, "message", func(e *programEvent) bool {
 		return e.Frames[0].Content[2] == elect || e.Frames[0].Content[2] == leader
 	})
 	b := m.Frames[0].Content
@@ -97,7 +97,7 @@ func (c *elector) step(ctx context.Context) {
 func (c *elector) elect(from *mailbox, id zyre.ID) {
 	el := c.running
 	if el.caw.IsZero() || id.Compare(el.caw) < 0 {
-		*el = election{caw: id, father: from}
+		*el = election{caw: id, parent: from}
 		c.sayAll(from, elect, id)
 	}
 	if id != el.caw {
@@ -109,7 +109,7 @@ func (c *elector) elect(from *mailbox, id zyre.ID) {
 	if el.caw == c.id {
 		c.sayAll(nil, leader, el.caw)
 	} else {
-		c.say(el.father, elect, vote("G", el.caw))
+		c.say(el.parent, elect, vote("G", el.caw))
 	}
 }
 
@@ -153,7 +153,7 @@ func TestACNodeElectsWithUs(t *testing.T) {
 	second := startOurs(t, zyre.Config{Name: "second", ID: highID, Contest: []string{"G"}})
 	third := startOurs(t, zyre.Config{Name: "third", Groups: []string{"G"}})
 	all := []*ours{first, second, third}
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for _, o := range all {
 		c.meet(ctx, o)
 	}

@@ -32,7 +32,9 @@ func filemqC(t *testing.T, args ...string) *program {
 	return startBy(t, nil, "libzmq", append([]string{"/usr/bin/python3", "filemq.py"}, args...)...)
 }
 
-func named(name string) func(*told) bool { return func(e *told) bool { return e.Name == name } }
+func named(name string) func(*programEvent) bool {
+	return func(e *programEvent) bool { return e.Name == name }
+}
 
 // notHalted fails the test if the program received a message that would crash the C
 // implementation.
@@ -85,7 +87,7 @@ func TestAClientInCGetsOurFiles(t *testing.T) {
 	notHalted(t, c)
 }
 
-// writeIn writes a file in a folder and creates missing folders.
+// writeIn writes a file in a directory and creates missing directories.
 func writeIn(t *testing.T, folder, name string, data []byte) {
 	t.Helper()
 	path := filepath.Join(folder, name)
@@ -122,7 +124,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 					return
 				}
 			case <-ctx.Done():
-				t.Fatalf("no %s %s\n%v", kind, path, s.told)
+				t.Fatalf("no %s %s\n%v", kind, path, s.events)
 			}
 		}
 	}

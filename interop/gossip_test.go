@@ -29,13 +29,13 @@ func startZgossip(t *testing.T, h host) *zgossip {
 func (z *zgossip) bind(h host, port string) (endpoint string) {
 	z.t.Helper()
 	z.do("bind", "endpoint", "tcp://"+h.addr()+":"+port)
-	return "tcp://" + h.addr() + ":" + z.await(within(z.t, patience), "bound").Endpoint
+	return "tcp://" + h.addr() + ":" + z.await(within(z.t, stepTimeout), "bound").Endpoint
 }
 
 // delivered waits for a tuple. An empty value means that the node has left.
 func (z *zgossip) delivered(ctx context.Context, key, value string) {
 	z.t.Helper()
-	z.await(ctx, "deliver", func(e *told) bool { return e.Peer == key && e.Endpoint == value })
+	z.await(ctx, "deliver", func(e *programEvent) bool { return e.Peer == key && e.Endpoint == value })
 }
 
 // deliveredToLeaf is like delivered, but for a leaf. A CZMQ hub forgets leaves that are silent
@@ -44,8 +44,8 @@ func (z *zgossip) deliveredToLeaf(ctx context.Context, key, value string) {
 	z.t.Helper()
 	talk := time.NewTicker(300 * time.Millisecond)
 	defer talk.Stop()
-	told := func(e *told) bool { return e.Event == "deliver" && e.Peer == key && e.Endpoint == value }
-	for said := 0; z.told.count(told) == 0 && ctx.Err() == nil; said++ {
+	matches := func(e *programEvent) bool { return e.Event == "deliver" && e.Peer == key && e.Endpoint == value }
+	for said := 0; z.events.count(matches) == 0 && ctx.Err() == nil; said++ {
 		z.do("publish", "key", "still there", "value", fmt.Sprint(said))
 		select {
 		case <-talk.C:
@@ -67,7 +67,7 @@ func startGossipHub(t *testing.T, cfg zyre.Config) *gossipHub {
 	needHosts(t)
 	h := &gossipHub{t: t, finds: newTranscript[zyre.GossipFind]()}
 	cfg.Logger = slog.New(slog.NewTextHandler(t.Output(), nil))
-	hub, err := zyre.ServeGossip(within(t, patience), cfg, h.finds.add)
+	hub, err := zyre.ServeGossip(within(t, stepTimeout), cfg, h.finds.add)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +104,7 @@ func TestOurNodesMeetAtACZMQHub(t *testing.T) {
 	z := startZgossip(t, there)
 	hub := z.bind(there, "*")
 	one, two := startOurs(t, gossipOnly(hub)), startOurs(t, gossipOnly(hub))
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	one.await(ctx, zyre.Enter, two.ID())
 	two.await(ctx, zyre.Enter, one.ID())
 	z.delivered(ctx, one.ID().String(), one.Endpoints()[0])
@@ -133,7 +133,7 @@ func TestOurIdleLeafHearsNews(t *testing.T) {
 	hub := z.bind(there, "*")
 	leaf := startGossipHub(t, zyre.Config{GossipConnect: []string{hub}})
 	node := startOurs(t, gossipOnly(hub))
-	z.delivered(within(t, patience), node.ID().String(), node.Endpoints()[0])
+	z.delivered(within(t, stepTimeout), node.ID().String(), node.Endpoints()[0])
 	pause(t, 5*time.Second)
 	id, value := tupleID(1)
 	other.do("connect", "endpoint", hub)
@@ -148,7 +148,7 @@ func TestACZMQHubThatForgot(t *testing.T) {
 	hub := z.bind(there, "*")
 	leaf := startGossipHub(t, zyre.Config{GossipConnect: []string{hub}})
 	one := startOurs(t, gossipOnly(hub))
-	z.delivered(within(t, patience), one.ID().String(), one.Endpoints()[0])
+	z.delivered(within(t, stepTimeout), one.ID().String(), one.Endpoints()[0])
 	for _, sig := range []os.Signal{syscall.SIGSTOP, syscall.SIGCONT} {
 		if err := z.cmd.Process.Signal(sig); err != nil {
 			t.Fatal(err)
@@ -158,7 +158,7 @@ func TestACZMQHubThatForgot(t *testing.T) {
 	id, value := tupleID(1)
 	other.do("connect", "endpoint", hub)
 	other.do("publish", "key", id.String(), "value", value)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	leaf.found(ctx, id, false)
 	two := startOurs(t, gossipOnly(hub))
 	two.await(ctx, zyre.Enter, one.ID())
@@ -171,7 +171,7 @@ func TestCZMQLeavesAtOurHub(t *testing.T) {
 	first, value := tupleID(1)
 	one.do("connect", "endpoint", hub)
 	one.do("publish", "key", first.String(), "value", value)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	us.found(ctx, first, false)
 	two.do("connect", "endpoint", hub)
 	two.delivered(ctx, first.String(), value)
@@ -180,17 +180,17 @@ func TestCZMQLeavesAtOurHub(t *testing.T) {
 	pause(t, 5*time.Second)
 	second, value := tupleID(2)
 	two.do("publish", "key", second.String(), "value", value)
-	us.found(within(t, patience), second, false)
-	one.delivered(within(t, patience), second.String(), value)
+	us.found(within(t, stepTimeout), second, false)
+	one.delivered(within(t, stepTimeout), second.String(), value)
 
 	// After a leaf was killed, the hub removes its node, and new leaves don't learn of it.
 	one.kill()
 	killed := time.Now()
-	gone := us.found(within(t, patience), first, true)
+	gone := us.found(within(t, stepTimeout), first, true)
 	t.Logf("forgotten %v after it was killed", gone.Sub(killed).Round(time.Millisecond))
 	three := startZgossip(t, there)
 	three.do("connect", "endpoint", hub)
-	three.delivered(within(t, patience), second.String(), value)
+	three.delivered(within(t, stepTimeout), second.String(), value)
 	three.refuteFor(time.Second, "deliver")
 }
 
@@ -198,7 +198,7 @@ func TestACZMQHubRestarts(t *testing.T) {
 	z := startZgossip(t, there)
 	hub := z.bind(there, "*")
 	one, two := startOurs(t, gossipOnly(hub)), startOurs(t, gossipOnly(hub))
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	one.await(ctx, zyre.Enter, two.ID())
 	two.await(ctx, zyre.Enter, one.ID())
 	z.kill()
@@ -218,7 +218,7 @@ func TestOurHubRestartsUnderCZMQLeaves(t *testing.T) {
 	first, value := tupleID(1)
 	one.do("connect", "endpoint", hub)
 	one.do("publish", "key", first.String(), "value", value)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	us.found(ctx, first, false)
 	if err := us.Close(ctx); err != nil {
 		t.Fatal(err)
@@ -238,7 +238,7 @@ func TestHubsOfBothKindsShare(t *testing.T) {
 	})
 	node := startOurs(t, gossipOnly(us.Endpoints()[0]))
 	leaf.do("connect", "endpoint", theirs)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	leaf.deliveredToLeaf(ctx, node.ID().String(), node.Endpoints()[0])
 	id, value := tupleID(1)
 	leaf.do("publish", "key", id.String(), "value", value)
@@ -253,7 +253,7 @@ func TestBeaconAndGossipMeet(t *testing.T) {
 	needHosts(t)
 	both := startOurs(t, zyre.Config{GossipBind: []string{"tcp://" + here.addr() + ":*"}})
 	z := loadZyreJS(t, there).start(nil) // beacons only
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	met(ctx, both, z)
 	rumour := startOurs(t, gossipOnly(both.GossipEndpoints()...))
 	rumour.await(ctx, zyre.Enter, both.ID())
@@ -270,7 +270,7 @@ func TestGossipMeshAfterACut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx := within(t, longPatience)
+	ctx := within(t, longStepTimeout)
 	us.await(ctx, zyre.Enter, farID)
 	mend := cut(t)
 	us.await(ctx, zyre.Exit, farID)
@@ -284,7 +284,7 @@ func TestGossipMeshAfterACut(t *testing.T) {
 	}
 }
 
-// pause waits while nothing may happen, or nothing can be observed.
+// pause sleeps for a period in which nothing must happen, or nothing can be observed.
 func pause(t *testing.T, d time.Duration) {
 	t.Helper()
 	<-within(t, d).Done()

@@ -13,7 +13,7 @@ import (
 func TestLinkWithoutIPv4(t *testing.T) {
 	a, b := twoHosts(t)
 	wire := a.tap()
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	alice := a.listen("alice")
 	bob := b.listen("bob")
 	for _, e := range []heard{alice.await(ctx, "ENTER", "bob"), bob.await(ctx, "ENTER", "alice")} {
@@ -39,7 +39,7 @@ func TestLinkWithoutIPv4(t *testing.T) {
 // Beacons over IPv4 and IPv6 lead to a single session, which stays.
 func TestDualStackIsOneSession(t *testing.T) {
 	a, b := twoHosts(t, [2]string{"10.98.0.1/24", "10.98.0.2/24"}, [2]string{"fd98::1/64", "fd98::2/64"})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	alice := a.listen("alice")
 	bob := b.listen("bob")
 	alice.await(ctx, "ENTER", "bob")
@@ -59,7 +59,7 @@ func TestDualStackIsOneSession(t *testing.T) {
 // that one.
 func TestDualStackSurvivesTheLossOfOneFamily(t *testing.T) {
 	a, b := twoHosts(t, [2]string{"10.98.0.1/24", "10.98.0.2/24"})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	alice := a.listen("alice", "--evasive", "2s", "--expired", "10s")
 	bob := b.listen("bob", "--evasive", "2s", "--expired", "10s")
 	first := alice.await(ctx, "ENTER", "bob")
@@ -71,7 +71,7 @@ func TestDualStackSurvivesTheLossOfOneFamily(t *testing.T) {
 	for _, h := range []*cableHost{a, b} {
 		h.drop("meta nfproto " + lost + " iifname eth0")
 	}
-	// On the failed address family, both would give up after 10 s.
+	// On the failed address family, both would time out after 10 s.
 	alice.quietFor(15*time.Second, "EXIT")
 	bob.refute("EXIT")
 	b.whisper("alice", "by the other way")
@@ -81,7 +81,7 @@ func TestDualStackSurvivesTheLossOfOneFamily(t *testing.T) {
 // The link-local address of a static endpoint doesn't need a zone.
 func TestStaticLinkLocalPeer(t *testing.T) {
 	a, b := twoHosts(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	alice := a.listen("alice", "--port", "-1")
 	bob := b.listen("bob", "--port", "-1", "--peer", alice.self.Endpoint)
 	bob.await(ctx, "ENTER", "alice")

@@ -178,7 +178,7 @@ func (h *cableHost) listen(name string, flags ...string) *listener {
 		<-read
 		_ = cmd.Wait()
 	})
-	l.self = l.await(within(h.t, patience), "READY", "")
+	l.self = l.await(within(h.t, stepTimeout), "READY", "")
 	return l
 }
 

@@ -17,7 +17,7 @@ const beforeExpiry = 20 * time.Second
 
 func TestLibrariesSeeNamesAndHeaders(t *testing.T) {
 	withEachLibrary(t, func(t *testing.T, peer *libraryNode) {
-		ctx := within(t, patience)
+		ctx := within(t, stepTimeout)
 		peer.do("header", "name", "X-ROLE", "value", "sensor")
 		peer.start(ctx)
 		us := startOurs(t, zyre.Config{Name: "küche", Headers: map[string]string{"X-ROOM": "büro"}})
@@ -38,7 +38,7 @@ func TestLibrariesExchangeGroupsAndMessages(t *testing.T) {
 		{bulk(nil, 1, 1<<20)},
 	}
 	withEachLibrary(t, func(t *testing.T, peer *libraryNode) {
-		ctx := within(t, patience)
+		ctx := within(t, stepTimeout)
 		us := startOurs(t, zyre.Config{Groups: []string{"EARLY"}})
 		peer.do("join", "group", "EARLY")
 		peer.start(ctx)
@@ -68,7 +68,7 @@ func TestLibrariesExchangeGroupsAndMessages(t *testing.T) {
 
 func TestLibrariesLeave(t *testing.T) {
 	withEachLibrary(t, func(t *testing.T, peer *libraryNode) {
-		ctx := within(t, patience)
+		ctx := within(t, stepTimeout)
 		peer.start(ctx)
 		leaver := startOurs(t, zyre.Config{})
 		stayer := startOurs(t, zyre.Config{})
@@ -89,7 +89,7 @@ func TestLibrariesLeave(t *testing.T) {
 // others, nor sends it anything about them.
 func TestLibrariesWithARelay(t *testing.T) {
 	withEachLibrary(t, func(t *testing.T, peer *libraryNode) {
-		ctx := within(t, patience)
+		ctx := within(t, stepTimeout)
 		peer.do("join", "group", "CHAT")
 		peer.start(ctx)
 		relay := startOurs(t, zyre.Config{Relay: true, Groups: []string{"CHAT"}})

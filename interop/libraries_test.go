@@ -79,7 +79,7 @@ func (n *libraryNode) start(ctx context.Context) {
 }
 
 // meet waits until both nodes have reported ENTER, and returns both events.
-func (n *libraryNode) meet(ctx context.Context, us *ours) (zyre.Event, told) {
+func (n *libraryNode) meet(ctx context.Context, us *ours) (zyre.Event, programEvent) {
 	n.t.Helper()
 	ours, _ := us.await(ctx, zyre.Enter, n.id)
 	return ours, n.await(ctx, "ENTER", sees(us))
@@ -113,6 +113,6 @@ func hexFrames(frames [][]byte) string {
 }
 
 // hasFrames matches events with exactly these frames.
-func hasFrames(frames [][]byte) func(*told) bool {
-	return func(e *told) bool { return slices.EqualFunc(e.Frames, frames, content.is) }
+func hasFrames(frames [][]byte) func(*programEvent) bool {
+	return func(e *programEvent) bool { return slices.EqualFunc(e.Frames, frames, content.is) }
 }

@@ -11,7 +11,7 @@ import (
 // The bytes are those of docs/protocols/topics.md.
 func TestLibrariesTakePartInTopics(t *testing.T) {
 	withEachLibrary(t, func(t *testing.T, peer *libraryNode) {
-		ctx := within(t, patience)
+		ctx := within(t, stepTimeout)
 		us := startOurs(t, zyre.Config{})
 		sub, err := us.Subscribe("+/attic")
 		check(t, err)

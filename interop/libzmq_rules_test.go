@@ -14,7 +14,7 @@ func TestWrongSequenceEndsThePeer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			us, f := meet(t, plainID, zyre.Config{})
 			f.sendAs(wrong, whisper, nil, []byte("lost before me"))
-			ctx := within(t, patience)
+			ctx := within(t, stepTimeout)
 			if ev, _ := us.await(ctx, zyre.Exit, f.id); ev.Reason != zyre.ReasonSequence {
 				t.Errorf("EXIT has reason %q", ev.Reason)
 			}
@@ -33,7 +33,7 @@ func TestWrongSequenceEndsThePeer(t *testing.T) {
 
 func TestHelloWithAnotherSequenceIsRefused(t *testing.T) {
 	f, us := startFake(t, plainID), startOurs(t, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.connect(us.Endpoints()[0])
 	f.sendAs(7, helloID, f.hello(0))
 	f.connect(us.Endpoints()[0])
@@ -44,7 +44,7 @@ func TestHelloWithAnotherSequenceIsRefused(t *testing.T) {
 
 func TestWrongStatusIsForgiven(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for i, status := range []byte{1, 200, 200, 0, 255} {
 		group := string(rune('A' + i))
 		f.send(join, change(group, status))
@@ -55,7 +55,7 @@ func TestWrongStatusIsForgiven(t *testing.T) {
 
 func TestExtensionsAreCountedAndBreakNothing(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{Groups: []string{"CHAT"}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	vote := append(shortString("CHAT"), shortString(f.id.String())...)
 	f.send(join, change("CHAT", 1))
 	f.send(elect, vote)
@@ -72,15 +72,15 @@ func TestGoodbyeEndsThePeerAtOnce(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
 	began := time.Now()
 	f.send(goodbye, nil)
-	ev, at := us.await(within(t, patience), zyre.Exit, f.id)
-	if ev.Reason != zyre.ReasonGoodbye || at.Sub(began) > politeEnd {
+	ev, at := us.await(within(t, stepTimeout), zyre.Exit, f.id)
+	if ev.Reason != zyre.ReasonGoodbye || at.Sub(began) > gracefulExitTimeout {
 		t.Errorf("EXIT with reason %q after %v", ev.Reason, at.Sub(began))
 	}
 }
 
 func TestPingIsAnswered(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for want := range uint16(3) {
 		f.send(ping, nil)
 		if h := f.next(ctx, pingOK); h.seq != want+2 || len(h.body)+len(h.rest) != 0 {
@@ -92,7 +92,7 @@ func TestPingIsAnswered(t *testing.T) {
 
 func TestAQuietPeerIsPingedAndComesBack(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{Evasive: 200 * time.Millisecond, Expired: 20 * time.Second})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.next(ctx, ping)
 	us.await(ctx, zyre.Evasive, f.id)
 	us.await(ctx, zyre.Silent, f.id)
@@ -105,7 +105,7 @@ func TestAQuietPeerIsPingedAndComesBack(t *testing.T) {
 func TestAPeerThatNeverAnswersExpires(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{Evasive: 200 * time.Millisecond, Expired: time.Second})
 	began := time.Now()
-	ev, at := us.await(within(t, patience), zyre.Exit, f.id)
+	ev, at := us.await(within(t, stepTimeout), zyre.Exit, f.id)
 	if ev.Reason != zyre.ReasonExpired || at.Sub(began) > 10*time.Second { // the default would be 30 s
 
 		t.Errorf("EXIT with reason %q after %v", ev.Reason, at.Sub(began))
@@ -117,7 +117,7 @@ func TestForeignSequencesWrap(t *testing.T) {
 	for name, modulus := range map[string]int{"after 65535": 65536, "after 65534": 65535} {
 		t.Run(name, func(t *testing.T) {
 			us, f := meet(t, plainID, zyre.Config{})
-			ctx := within(t, patience)
+			ctx := within(t, stepTimeout)
 			result := us.tally(f.id, 2*manyMessages)
 			f.do("flood", "socket", f.dealer, "sequence", 2, "modulus", modulus,
 				"count", 2*manyMessages, "size", bulkSize)

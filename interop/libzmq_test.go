@@ -49,7 +49,7 @@ func startFake(t *testing.T, id zyre.ID) *fake {
 	needHosts(t)
 	f := &fake{program: startProgram(t, there, "libzmq", "/usr/bin/python3", "peer.py"), id: id}
 	f.do("router", "socket", "inbox", "endpoint", "tcp://"+there.addr()+":*")
-	f.endpoint = f.await(within(t, patience), "bound").Endpoint
+	f.endpoint = f.await(within(t, stepTimeout), "bound").Endpoint
 	return f
 }
 
@@ -111,7 +111,7 @@ type head struct {
 // next returns the next message of that kind from the inbox.
 func (f *fake) next(ctx context.Context, id byte) head {
 	f.t.Helper()
-	m := f.await(ctx, "message", func(e *told) bool {
+	m := f.await(ctx, "message", func(e *programEvent) bool {
 		return e.Socket == "inbox" && len(e.Frames[0].Content) >= headSize && e.Frames[0].Content[2] == id
 	})
 	b := m.Frames[0].Content
@@ -121,12 +121,11 @@ func (f *fake) next(ctx context.Context, id byte) head {
 	return head{id: id, seq: binary.BigEndian.Uint16(b[4:]), body: b[headSize:], rest: m.Frames[1:]}
 }
 
-// meet starts a node of ours and a fake peer, and waits until they have met. It reads the
-// node's HELLO.
+// meet starts a node of ours and a fake peer, and waits until they have connected. It reads the node's HELLO.
 func meet(t *testing.T, id zyre.ID, cfg zyre.Config) (*ours, *fake) {
 	t.Helper()
 	f, us := startFake(t, id), startOurs(t, cfg)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.connect(us.Endpoints()[0])
 	f.send(helloID, f.hello(0))
 	us.await(ctx, zyre.Enter, id)
@@ -139,7 +138,7 @@ func meet(t *testing.T, id zyre.ID, cfg zyre.Config) (*ours, *fake) {
 func TestHelloByHandIsAnswered(t *testing.T) {
 	f := startFake(t, plainID)
 	us := startOurs(t, zyre.Config{Name: "node-b", Groups: []string{"G1", "G2"}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.connect(us.Endpoints()[0])
 	f.send(helloID, f.hello(2, "GLOBAL", "CHAT"))
 	began := time.Now()
@@ -165,7 +164,7 @@ func TestHelloByHandIsAnswered(t *testing.T) {
 func TestABeaconIsAnsweredWithHello(t *testing.T) {
 	f := startFake(t, plainID)
 	us := startOurs(t, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	port, err := strconv.ParseUint(portOf(t, f.endpoint), 10, 16)
 	if err != nil {
 		t.Fatal(err)
@@ -190,19 +189,19 @@ func TestABeaconIsAnsweredWithHello(t *testing.T) {
 func TestOnlyIdentitiesOf17BytesAreHeard(t *testing.T) {
 	f := startFake(t, plainID)
 	us := startOurs(t, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	full := identity(f.id)
 	for i, id := range [][]byte{{}, full[:16], append(append([]byte{}, full...), 0x10)} {
 		f.dealer = fmt.Sprintf("wrong %d", i)
 		f.do("dealer", "socket", f.dealer, "identity", id, "endpoint", us.Endpoints()[0])
 		f.sendAs(1, helloID, f.hello(0))
-		f.await(ctx, "disconnected", func(e *told) bool { return e.Socket == f.dealer })
+		f.await(ctx, "disconnected", func(e *programEvent) bool { return e.Socket == f.dealer })
 	}
 	f.connect(us.Endpoints()[0])
 	f.send(helloID, f.hello(0))
 	us.await(ctx, zyre.Enter, f.id)
 	f.next(ctx, helloID)
-	if n := f.told.count(func(e *told) bool { return e.Event == "message" }); n > 0 {
-		t.Errorf("%d more messages reached the inbox\n%v", n, f.told)
+	if n := f.events.count(func(e *programEvent) bool { return e.Event == "message" }); n > 0 {
+		t.Errorf("%d more messages reached the inbox\n%v", n, f.events)
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 func TestLargeFramesArriveWhole(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for _, size := range []int{0, 1, 255, 256, 64 << 10, 1 << 20, 10 << 20} {
 		want := pattern(size)
 		f.send(whisper, nil, size)
@@ -28,7 +28,7 @@ func TestLargeFramesArriveWhole(t *testing.T) {
 
 func TestAThousandFramesArriveInOrder(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	var frames [][]byte
 	var theirs []any
 	for i := range 1000 {
@@ -51,7 +51,7 @@ func TestAThousandFramesArriveInOrder(t *testing.T) {
 
 func TestNoFrameAtAllIsAccepted(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.send(whisper, nil)
 	us.await(ctx, zyre.Whisper, f.id, saying())
 	f.send(shout, shortString("CHAT"))
@@ -64,7 +64,7 @@ func TestNoFrameAtAllIsAccepted(t *testing.T) {
 
 func TestAMailboxIsTakenOverByItsIdentity(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.send(whisper, nil, []byte("from the first"))
 	us.await(ctx, zyre.Whisper, f.id, saying([]byte("from the first")))
 	first := f.dealer
@@ -78,7 +78,7 @@ func TestAMailboxIsTakenOverByItsIdentity(t *testing.T) {
 	if h := f.next(ctx, helloID); h.seq != 1 {
 		t.Errorf("HELLO to the second session has sequence %d", h.seq)
 	}
-	f.await(ctx, "disconnected", func(e *told) bool { return e.Socket == first })
+	f.await(ctx, "disconnected", func(e *programEvent) bool { return e.Socket == first })
 	f.do("close", "socket", first)
 
 	f.send(whisper, nil, []byte("from the second"))
@@ -90,7 +90,7 @@ func TestASessionGoesOnOverANewConnection(t *testing.T) {
 	// libzmq reconnects like this after an idle connection broke, as it doesn't know about
 	// sessions. The session continues, as it does in C.
 	us, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.send(whisper, nil, []byte("from the first"))
 	us.await(ctx, zyre.Whisper, f.id, saying([]byte("from the first")))
 	first, seq := f.dealer, f.seq
@@ -98,7 +98,7 @@ func TestASessionGoesOnOverANewConnection(t *testing.T) {
 	f.seq = seq
 	f.send(whisper, nil, []byte("from the second"))
 	us.await(ctx, zyre.Whisper, f.id, saying([]byte("from the second")))
-	f.await(ctx, "disconnected", func(e *told) bool { return e.Socket == first })
+	f.await(ctx, "disconnected", func(e *programEvent) bool { return e.Socket == first })
 	f.do("close", "socket", first)
 	f.send(whisper, nil, []byte("still there"))
 	us.await(ctx, zyre.Whisper, f.id, saying([]byte("still there")))
@@ -107,16 +107,16 @@ func TestASessionGoesOnOverANewConnection(t *testing.T) {
 
 func TestLibzmqReconnectsToARestartedNode(t *testing.T) {
 	first, f := meet(t, plainID, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	port := portOf(t, first.Endpoints()[0])
 	first.close()
 	f.next(ctx, goodbye)
-	f.await(ctx, "disconnected", func(e *told) bool { return e.Socket == f.dealer })
-	f.await(ctx, "ready", func(e *told) bool { return e.Socket == f.dealer }) // the first time
+	f.await(ctx, "disconnected", func(e *programEvent) bool { return e.Socket == f.dealer })
+	f.await(ctx, "ready", func(e *programEvent) bool { return e.Socket == f.dealer }) // the first time
 
 	us := startOurs(t, zyre.Config{Listen: port})
-	f.await(ctx, "ready", func(e *told) bool { return e.Socket == f.dealer }) // the reconnection
-	f.sendAs(2, whisper, nil, []byte("to the node that was"))                 // not known: ignored
+	f.await(ctx, "ready", func(e *programEvent) bool { return e.Socket == f.dealer }) // the reconnection
+	f.sendAs(2, whisper, nil, []byte("to the node that was"))                         // not known: ignored
 	f.seq = 0
 	f.send(helloID, f.hello(0))
 	us.await(ctx, zyre.Enter, f.id)
@@ -135,7 +135,7 @@ var heartbeats = map[string]int{
 
 func TestZMTPPingsOfLibzmqAreAnswered(t *testing.T) {
 	f, us := startFake(t, plainID), startOurs(t, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.connect(us.Endpoints()[0], "options", heartbeats)
 	f.send(helloID, f.hello(0))
 	us.await(ctx, zyre.Enter, f.id)
@@ -147,12 +147,12 @@ func TestZMTPPingsOfLibzmqAreAnswered(t *testing.T) {
 func TestZMTPPingsThatNobodyAnswersEndTheConnection(t *testing.T) {
 	// This validates the previous test: zmq4's own ROUTER doesn't answer PING.
 	f := startFake(t, plainID)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	deaf := zmq4.NewRouter(ctx)
 	defer deaf.Close()
 	if err := deaf.Listen("tcp://" + here.addr() + ":0"); err != nil {
 		t.Fatal(err)
 	}
 	f.connect("tcp://"+deaf.Addr().String(), "options", heartbeats)
-	f.await(ctx, "disconnected", func(e *told) bool { return e.Socket == f.dealer })
+	f.await(ctx, "disconnected", func(e *programEvent) bool { return e.Socket == f.dealer })
 }

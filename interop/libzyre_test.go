@@ -14,7 +14,7 @@ import (
 
 func TestCZyreWithCURVE(t *testing.T) {
 	peer := loadDraftCZyre(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	theirs := newKeys(t)
 	own := newKeys(t)
 	certFile := filepath.Join(t.TempDir(), "theirs")
@@ -49,7 +49,7 @@ const (
 
 func TestCZyreAsAGossipHub(t *testing.T) {
 	peer := loadCZyre(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	peer.do("endpoint", "endpoint", cZyreInbox)
 	peer.do("gossip-bind", "endpoint", cZyreHub)
 	peer.start(ctx)
@@ -69,7 +69,7 @@ func TestCZyreAsAGossipHub(t *testing.T) {
 
 func TestCZyreAsAGossipClient(t *testing.T) {
 	peer := loadCZyre(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	hub := startOurs(t, zyre.Config{BeaconPort: -1, GossipBind: []string{"tcp://" + hereAddr + ":*"}})
 	leaf := startOurs(t, gossipOnly(hub.GossipEndpoints()[0]))
 	hub.await(ctx, zyre.Enter, leaf.ID())
@@ -90,7 +90,7 @@ func TestCZyreElectsTheSameLeader(t *testing.T) {
 	for winner, id := range map[string]zyre.ID{"ours": lowID, "C": highestID} {
 		t.Run(winner, func(t *testing.T) {
 			peer := loadDraftCZyre(t)
-			ctx := within(t, patience)
+			ctx := within(t, stepTimeout)
 			peer.do("contest", "group", "G")
 			peer.do("join", "group", "G")
 			peer.start(ctx)
@@ -100,7 +100,7 @@ func TestCZyreElectsTheSameLeader(t *testing.T) {
 			if winner == "ours" {
 				want = id
 			}
-			peer.await(ctx, "LEADER", of("G"), func(e *told) bool { return e.Peer == want.String() })
+			peer.await(ctx, "LEADER", of("G"), func(e *programEvent) bool { return e.Peer == want.String() })
 			us.await(ctx, zyre.Leader, want, inGroup("G"))
 			peer.whispersBothWays(ctx, us, []byte("agreed"))
 			if got, _ := us.Leader("G"); got != want {

@@ -11,12 +11,12 @@ func TestNamedPeerWhereThereIsNoUDP(t *testing.T) {
 	for _, h := range []*cableHost{a, b} {
 		h.drop("meta l4proto udp")
 	}
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	bob := b.listen("bob", "--listen", "41000")
 	alice := a.listen("alice", "--peer", "tcp://10.98.0.2:41000")
 	alice.await(ctx, "ENTER", "bob")
 	bob.await(ctx, "ENTER", "alice")
-	// A third node that knows only bob meets only bob.
+	// A third node that knows only bob connects only to bob.
 	carol := a.listen("carol", "--peer", "tcp://10.98.0.2:41000")
 	carol.await(ctx, "ENTER", "bob")
 	bob.await(ctx, "ENTER", "carol")

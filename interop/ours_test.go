@@ -29,7 +29,7 @@ func startOurs(t *testing.T, cfg zyre.Config) *ours {
 		cfg.Interface = iface
 	}
 	cfg.Logger = slog.New(slog.NewTextHandler(t.Output(), nil))
-	node, err := zyre.Start(within(t, patience), cfg)
+	node, err := zyre.Start(within(t, stepTimeout), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

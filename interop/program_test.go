@@ -15,20 +15,19 @@ import (
 	"time"
 )
 
-// program is a foreign program. It reads commands and prints events, both as JSON objects, one
-// per line.
+// program is a third-party program. It reads commands and prints events, both as JSON objects, one per line.
 type program struct {
 	t      *testing.T
 	name   string
 	cmd    *exec.Cmd
 	stdin  io.WriteCloser
-	up     told // its first event
-	told   *transcript[told]
+	up     programEvent // its first event
+	events *transcript[programEvent]
 	exited chan struct{}
 }
 
-// told is an event of a foreign program. Each event uses some of the fields.
-type told struct {
+// programEvent is an event of a third-party program. Each event uses some of the fields.
+type programEvent struct {
 	Event    string `json:"event"`
 	PID      int    `json:"pid"`
 	Peer     string `json:"peer"`
@@ -50,8 +49,8 @@ type told struct {
 	} `json:"description"`
 }
 
-// startProgram runs argv in folder dir on host and waits until the program is ready. The
-// program is killed at the end of the test.
+// startProgram runs argv in directory dir on host and waits until the program is ready. The program is killed
+// at the end of the test.
 func startProgram(t *testing.T, host host, dir string, argv ...string) *program {
 	t.Helper()
 	return startBy(t, host.run(), dir, argv...)
@@ -78,11 +77,11 @@ func startBy(t *testing.T, run []string, dir string, argv ...string) *program {
 	}
 	p := &program{
 		t: t, name: argv[len(argv)-1], cmd: cmd, stdin: stdin,
-		told: newTranscript[told](), exited: make(chan struct{}),
+		events: newTranscript[programEvent](), exited: make(chan struct{}),
 	}
 	go p.read(stdout)
 	t.Cleanup(p.kill)
-	p.up = p.await(within(t, patience), "up")
+	p.up = p.await(within(t, stepTimeout), "up")
 	if p.up.PID != cmd.Process.Pid {
 		t.Fatalf("%s runs as process %d under %d: a kill would miss it", p.name, p.up.PID, cmd.Process.Pid)
 	}
@@ -96,14 +95,14 @@ func (p *program) read(stdout io.Reader) {
 	for {
 		line, err := lines.ReadBytes('\n')
 		if err != nil {
-			p.told.end(fmt.Errorf("%s has ended: %w", p.name, errors.Join(err, p.cmd.Wait())))
+			p.events.end(fmt.Errorf("%s has ended: %w", p.name, errors.Join(err, p.cmd.Wait())))
 			return
 		}
-		var event told
+		var event programEvent
 		if err := json.Unmarshal(line, &event); err != nil {
 			event.Event = fmt.Sprintf("unreadable line %.100q: %v", line, err)
 		}
-		p.told.add(event)
+		p.events.add(event)
 	}
 }
 
@@ -124,7 +123,7 @@ func (p *program) do(command string, args ...any) {
 }
 
 // await returns the next event of that name that meets all conditions.
-func (p *program) await(ctx context.Context, event string, conditions ...func(*told) bool) told {
+func (p *program) await(ctx context.Context, event string, conditions ...func(*programEvent) bool) programEvent {
 	p.t.Helper()
 	said, _ := p.awaitAt(ctx, event, conditions...)
 	return said
@@ -132,10 +131,10 @@ func (p *program) await(ctx context.Context, event string, conditions ...func(*t
 
 // awaitAt is like await, and also returns the time of arrival.
 func (p *program) awaitAt(
-	ctx context.Context, event string, conditions ...func(*told) bool,
-) (told, time.Time) {
+	ctx context.Context, event string, conditions ...func(*programEvent) bool,
+) (programEvent, time.Time) {
 	p.t.Helper()
-	said, at, err := p.told.take(ctx, func(e *told) bool {
+	said, at, err := p.events.take(ctx, func(e *programEvent) bool {
 		if e.Event != event {
 			return false
 		}
@@ -147,7 +146,7 @@ func (p *program) awaitAt(
 		return true
 	})
 	if err != nil {
-		p.t.Fatalf("%s did not tell %q: %v\n%v", p.name, event, err, p.told)
+		p.t.Fatalf("%s did not report %q: %v\n%v", p.name, event, err, p.events)
 	}
 	return said, at
 }
@@ -155,19 +154,19 @@ func (p *program) awaitAt(
 // refute fails the test if the program has reported such an event.
 func (p *program) refute(event string) {
 	p.t.Helper()
-	if n := p.told.count(func(e *told) bool { return e.Event == event }); n > 0 {
-		p.t.Errorf("%s told %q %d times\n%v", p.name, event, n, p.told)
+	if n := p.events.count(func(e *programEvent) bool { return e.Event == event }); n > 0 {
+		p.t.Errorf("%s reported %q %d times\n%v", p.name, event, n, p.events)
 	}
 }
 
 // refuteFor fails the test if the program reports one of these events within d.
 func (p *program) refuteFor(d time.Duration, events ...string) {
 	p.t.Helper()
-	said, _, err := p.told.take(within(p.t, d), func(e *told) bool {
+	said, _, err := p.events.take(within(p.t, d), func(e *programEvent) bool {
 		return slices.Contains(events, e.Event)
 	})
 	if !errors.Is(err, context.DeadlineExceeded) {
-		p.t.Errorf("%s told %+v (%v)\n%v", p.name, said, err, p.told)
+		p.t.Errorf("%s reported %+v (%v)\n%v", p.name, said, err, p.events)
 	}
 }
 

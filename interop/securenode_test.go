@@ -23,7 +23,7 @@ func startSecureFake(t *testing.T, id zyre.ID, k keys) *fake {
 	f.id = id
 	f.do("router", "socket", "inbox", "endpoint", "tcp://"+there.addr()+":*",
 		"options", map[string]any{"CURVE_SERVER": 1, "CURVE_SECRETKEY": k.secret})
-	f.endpoint = f.await(within(t, patience), "bound").Endpoint
+	f.endpoint = f.await(within(t, stepTimeout), "bound").Endpoint
 	return f
 }
 
@@ -36,8 +36,8 @@ func (f *fake) helloWith(key string) []byte {
 	return append(b, key...)
 }
 
-// shine sends a beacon of version 3.
-func (f *fake) shine(t *testing.T, port string, key curve.Key) {
+// sendBeacon sends a beacon of version 3.
+func (f *fake) sendBeacon(t *testing.T, port string, key curve.Key) {
 	t.Helper()
 	n, err := strconv.ParseUint(port, 10, 16)
 	if err != nil {
@@ -66,10 +66,10 @@ func TestASecurePeerMeetsUs(t *testing.T) {
 	theirs, own, other := newKeys(t), newKeys(t), newKeys(t)
 	f := startSecureFake(t, plainID, theirs)
 	us := startOurs(t, zyre.Config{Name: "us", Security: &zyre.Security{Cert: own.Cert, Allow: allowed(t, theirs, other)}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 
 	// Our node answers the peer's beacon with a HELLO that contains our key.
-	f.shine(t, portOf(t, f.endpoint), theirs.PublicKey())
+	f.sendBeacon(t, portOf(t, f.endpoint), theirs.PublicKey())
 	h := f.next(ctx, helloID)
 	if h.seq != 1 || !bytes.Contains(h.body, []byte("X-PUBLICKEY")) || !bytes.Contains(h.body, []byte(own.public)) {
 		t.Errorf("our HELLO has sequence %d and says %q", h.seq, h.body)
@@ -90,7 +90,7 @@ func TestASecurePeerMeetsUs(t *testing.T) {
 	f.seq = seq
 	f.send(whisper, nil, []byte("from the second"))
 	us.await(ctx, zyre.Whisper, f.id, saying([]byte("from the second")))
-	f.await(ctx, "disconnected", func(e *told) bool { return e.Socket == first })
+	f.await(ctx, "disconnected", func(e *programEvent) bool { return e.Socket == first })
 	f.do("close", "socket", first)
 
 	// Another key can't replace the mailbox, even if it is allowed to join.
@@ -98,11 +98,11 @@ func TestASecurePeerMeetsUs(t *testing.T) {
 	for _, key := range []string{other.public, theirs.public} {
 		f.connect(us.Endpoints()[0], "options", other.as(own.public))
 		f.send(helloID, f.helloWith(key))
-		f.await(ctx, "disconnected", func(e *told) bool { return e.Socket == f.dealer })
+		f.await(ctx, "disconnected", func(e *programEvent) bool { return e.Socket == f.dealer })
 		f.do("close", "socket", f.dealer)
 	}
-	// A beacon in the peer's name doesn't end the session either.
-	f.shine(t, "0", theirs.PublicKey())
+	// A beacon forged with the peer's ID doesn't end the session either.
+	f.sendBeacon(t, "0", theirs.PublicKey())
 	f.next(ctx, ping)
 	f.dealer, f.seq = second, seq
 	f.send(pingOK, nil)
@@ -118,10 +118,10 @@ func TestASecurePeerThatIsNotOnTheList(t *testing.T) {
 	theirs, own := newKeys(t), newKeys(t)
 	f := startSecureFake(t, plainID, theirs)
 	us := startOurs(t, zyre.Config{Security: &zyre.Security{Cert: own.Cert, Secret: "which C nodes cannot prove", Allow: allowed(t)}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	f.connect(us.Endpoints()[0], "options", theirs.as(own.public))
-	f.await(ctx, "refused", func(e *told) bool { return e.Socket == f.dealer })
-	f.shine(t, portOf(t, f.endpoint), theirs.PublicKey())
+	f.await(ctx, "refused", func(e *programEvent) bool { return e.Socket == f.dealer })
+	f.sendBeacon(t, portOf(t, f.endpoint), theirs.PublicKey())
 	f.refuteFor(time.Second, "message")
 	us.refute(zyre.Enter, f.id)
 }

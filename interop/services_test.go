@@ -35,16 +35,16 @@ func TestZyreJSServesAndCalls(t *testing.T) {
 		t.Fatal(err)
 	}
 	z := startProgram(t, there, "zyrejs", "node", "reverse.js")
-	z.await(within(t, patience), "answer", sees(us), hears([]byte("dlrow\nolleh")))
+	z.await(within(t, stepTimeout), "answer", sees(us), hears([]byte("dlrow\nolleh")))
 
-	theirs, err := us.WaitPeer(within(t, patience), "worker")
+	theirs, err := us.WaitPeer(within(t, stepTimeout), "worker")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, body := range [][]byte{[]byte("hello"), nil, []byte("a\n\nb\x00c"), bytes.Repeat([]byte("x1"), 1<<19)} {
 		want := slices.Clone(body)
 		slices.Reverse(want)
-		got, err := m.Call(within(t, patience), "reverse", body, service.To(theirs.ID))
+		got, err := m.Call(within(t, stepTimeout), "reverse", body, service.To(theirs.ID))
 		if err != nil || !bytes.Equal(got, want) {
 			t.Errorf("%d bytes: %.40q, %v", len(body), got, err)
 		}

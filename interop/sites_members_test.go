@@ -21,7 +21,7 @@ const membersOf = "ZYRE_INTEROP_MEMBERS_OF"
 const siteMembers = 28
 
 // runMembers runs the members of a site, which print what they hear. It takes commands,
-// one a line:
+// one per line:
 //
 //	shout MEMBER TEXT    a member shouts to CHAT
 //	serve, unserve       the first member offers the service "where", or no longer

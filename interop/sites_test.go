@@ -56,7 +56,7 @@ func (b *labBridge) acts() bool {
 	return b.acting
 }
 
-// start runs the bridge and tracks whether it is the acting one.
+// start runs the bridge and tracks whether it is the active one.
 func (b *labBridge) start(t *testing.T) {
 	t.Helper()
 	b.cmd = b.host.Command(context.Background(), zyreBinary(t), "bridge", "--json", "--interface", "eth0", "--site", b.site,
@@ -168,13 +168,13 @@ func (s *labSite) do(format string, args ...any) {
 	}
 }
 
-// complete waits until all nodes have met and both bridges know each other.
+// complete waits until all nodes have connected and both bridges know each other.
 func (s *labSite) complete() {
 	s.t.Helper()
 	zyretest.Wait(s.t, func() bool { s.do("peers"); return <-s.peers == fmt.Sprint(siteMembers+1, 2) }, "the nodes of %s have not met", s.name)
 }
 
-// acting waits until exactly one bridge acts, and returns it.
+// acting waits until exactly one bridge is active, and returns it.
 func (s *labSite) acting() *labBridge {
 	s.t.Helper()
 	var found *labBridge

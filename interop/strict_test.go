@@ -12,24 +12,24 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// The C implementation ends its process on a wrong status, and disconnects on a wrong sequence
-// number. libzmq/audit.py checks both in every message.
+// The C implementation aborts on a wrong status, and disconnects on a wrong sequence number. libzmq/audit.py
+// checks both in every message.
 
-// audited starts a node of ours and a fake peer that audits every message it receives, and
-// waits until they have met.
+// audited starts a node of ours and a fake peer that audits every message it receives, and waits until they
+// have connected.
 func audited(t *testing.T, id zyre.ID) (*ours, *fake) {
 	t.Helper()
 	f, us := startFake(t, id), startOurs(t, zyre.Config{Groups: []string{"A", "B"}})
 	f.do("audit", "socket", "inbox")
 	f.connect(us.Endpoints()[0])
 	f.send(helloID, f.hello(0))
-	us.await(within(t, patience), zyre.Enter, id)
+	us.await(within(t, stepTimeout), zyre.Enter, id)
 	return us, f
 }
 
 // awaitReport waits for count messages of a kind. It fails the test if any message so far was
 // wrong.
-func (f *fake) awaitReport(ctx context.Context, kind byte, count int) told {
+func (f *fake) awaitReport(ctx context.Context, kind byte, count int) programEvent {
 	f.t.Helper()
 	f.do("report", "socket", "inbox", "kind", kind, "count", count)
 	r := f.await(ctx, "report")
@@ -53,7 +53,7 @@ func TestStatusIsExactOverThreeHundredJoinsAndLeaves(t *testing.T) {
 			}
 		}
 	}
-	r := f.awaitReport(within(t, patience), leave, manyToggles)
+	r := f.awaitReport(within(t, stepTimeout), leave, manyToggles)
 	if want := map[string]int{"1": 1, "4": manyToggles, "5": manyToggles}; !maps.Equal(r.Counts, want) {
 		t.Errorf("messages by kind: %v, not %v", r.Counts, want)
 	}
@@ -66,7 +66,7 @@ func TestSequenceIsExactOverTheWrap(t *testing.T) {
 	for name, id := range map[string]zyre.ID{"plain ID": plainID, "random UUID": zyre.ID(uuid.New())} {
 		t.Run(name, func(t *testing.T) {
 			us, f := audited(t, id)
-			ctx := within(t, longPatience)
+			ctx := within(t, longStepTimeout)
 			us.flood(ctx, id, 2*manyMessages, bulkSize)
 			r := f.awaitReport(ctx, whisper, 2*manyMessages)
 			t.Logf("messages by kind: %v", r.Counts)
@@ -85,12 +85,12 @@ func TestEveryMemberSeesTheSameStatus(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A peer that arrives later takes the status from HELLO and counts on.
+	// A peer that arrives later takes the status from HELLO and continues counting from there.
 	late := startFake(t, zyre.ID(uuid.New()))
 	late.do("audit", "socket", "inbox")
 	late.connect(us.Endpoints()[0])
 	late.send(helloID, late.hello(0))
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	us.await(ctx, zyre.Enter, late.id)
 	if err := us.Join("LAST"); err != nil {
 		t.Fatal(err)

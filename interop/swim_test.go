@@ -44,7 +44,7 @@ func TestThreeSubnetsMeetBySwimSeeds(t *testing.T) {
 		}
 		nodes, ids = append(nodes, n), append(ids, id)
 	}
-	ctx := within(t, longPatience)
+	ctx := within(t, longStepTimeout)
 	ready := time.Now()
 	for i, n := range nodes {
 		for k := range nodes {

@@ -99,26 +99,26 @@ func (t *transcript[E]) String() string {
 	return b.String()
 }
 
-// patience limits steps that usually take much less, because a shared machine may suspend a
-// program for seconds. longPatience limits tens of thousands of messages, and tests with many
+// stepTimeout limits steps that usually take much less, because a shared machine may suspend a
+// program for seconds. longStepTimeout limits tens of thousands of messages, and tests with many
 // steps.
 const (
-	patience     = 60 * time.Second
-	longPatience = 4 * time.Minute
+	stepTimeout     = 60 * time.Second
+	longStepTimeout = 4 * time.Minute
 )
 
-// atBest repeats a measurement up to three times and fails if none was within bound. A busy
-// machine may spoil one of them, but a real fault spoils all.
-func atBest(t *testing.T, bound time.Duration, measure func() time.Duration) {
+// bestOfThree repeats a measurement up to three times and fails if none was within limit. A busy machine may spoil
+// one of them, but a real bug spoils all.
+func bestOfThree(t *testing.T, limit time.Duration, measure func() time.Duration) {
 	t.Helper()
 	for try := 1; ; try++ {
 		took := measure()
 		t.Logf("took %v", took.Round(100*time.Microsecond))
-		if took <= bound {
+		if took <= limit {
 			return
 		}
 		if try == 3 {
-			t.Errorf("took %v: want %v at most, once in three times", took, bound)
+			t.Errorf("took %v: want %v at most, once in three times", took, limit)
 			return
 		}
 	}

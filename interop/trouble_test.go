@@ -33,7 +33,7 @@ func cut(t *testing.T) (mend func()) {
 
 func TestACutOfSecondsLosesNothing(t *testing.T) {
 	us, z := pair(t, zyre.Config{Evasive: 500 * time.Millisecond}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	result := us.tally(z.id, 100)
 	z.do("tally", "peer", us.jsID(), "count", 100)
 	z.await(ctx, "tallying")
@@ -57,7 +57,7 @@ func TestACutOfSecondsLosesNothing(t *testing.T) {
 
 func TestASuspendedZyreJSIsSilentAndComesBack(t *testing.T) {
 	us, z := pair(t, zyre.Config{Evasive: 300 * time.Millisecond}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	if err := z.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestASuspendedZyreJSIsSilentAndComesBack(t *testing.T) {
 func TestAPeerThatTakesNothingIsGivenUpAndHurtsNobody(t *testing.T) {
 	stuck, other := loadZyreJS(t, there).start(nil), loadZyreJS(t, there).start(nil)
 	us := startOurs(t, zyre.Config{SlowPeer: time.Second})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	met(ctx, us, stuck)
 	met(ctx, us, other)
 	if err := stuck.cmd.Process.Signal(syscall.SIGSTOP); err != nil {

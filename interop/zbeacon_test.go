@@ -31,14 +31,14 @@ func TestBeaconsOfCZMQOverIPv6(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	told := make(chan string, 1)
+	printed := make(chan string, 1)
 	go func() {
 		all, _ := io.ReadAll(stdout)
-		told <- string(all)
+		printed <- string(all)
 	}()
 	r := a.doctor()
 	_ = stdin.Close()
-	heard := <-told
+	heard := <-printed
 	if err := cmd.Wait(); err != nil {
 		t.Error(err)
 	}

@@ -17,7 +17,7 @@ import (
 
 func TestZmq4SocketsTalkWithUs(t *testing.T) {
 	needHosts(t)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	us := startOurs(t, zyre.Config{Name: "us"})
 	id := zyre.ID(uuid.New())
 

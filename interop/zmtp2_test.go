@@ -23,7 +23,7 @@ func TestZMTP2NodeIsAPeer(t *testing.T) {
 		t.Run("on "+where.String(), func(t *testing.T) {
 			z := startZMTP2(t, where)
 			us := startOurs(t, zyre.Config{Groups: []string{"CHAT"}})
-			ctx := within(t, patience)
+			ctx := within(t, stepTimeout)
 			met(ctx, us, z)
 			converse(t, us, z, pattern(100_000))
 			z.kill()
@@ -35,7 +35,7 @@ func TestZMTP2NodeIsAPeer(t *testing.T) {
 // converse sends a whisper and a shout in each direction.
 func converse(t *testing.T, us *ours, z *zyreJS, content []byte) {
 	t.Helper()
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	z.do("join", "group", "CHAT")
 	us.await(ctx, zyre.Join, z.id, inGroup("CHAT"))
 	us.whisper(ctx, z.id, content)
@@ -63,7 +63,7 @@ func startCZMQ(t *testing.T, where host) *zyreJS {
 func TestMeshOfFourImplementations(t *testing.T) {
 	others := []*zyreJS{loadZyreJS(t, here).start(nil), startZMTP2(t, there), startCZMQ(t, there)}
 	us := startOurs(t, zyre.Config{Groups: []string{"CHAT"}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for _, z := range others {
 		met(ctx, us, z)
 		converse(t, us, z, []byte("between us"))

@@ -42,7 +42,7 @@ func attach(t *testing.T, n *ours) *zrelog.Reporter {
 // logged returns the next message of the SUB that ends with these words.
 func (f *fake) logged(ctx context.Context, words string) []byte {
 	f.t.Helper()
-	m := f.await(ctx, "message", func(e *told) bool {
+	m := f.await(ctx, "message", func(e *programEvent) bool {
 		b := e.Frames[0].Content
 		return len(b) >= len(words) && string(b[len(b)-len(words):]) == words
 	})
@@ -73,7 +73,7 @@ func TestASubOfLibzmqCollects(t *testing.T) {
 		r.Log(zrelog.Warning, "warning", nil)
 		r.Log(zrelog.Error, "error", nil)
 		f.logged(ctx, "error")
-		warnings := f.told.count(func(e *told) bool {
+		warnings := f.events.count(func(e *programEvent) bool {
 			return e.Event == "message" && string(e.Frames[0].Content[18:]) == "warning"
 		})
 		if warnings <= i {
@@ -91,7 +91,7 @@ func TestASubOfLibzmqGetsRecords(t *testing.T) {
 	r.Log(zrelog.Info, "line", map[string]any{"k": int64(7)})
 	var d zrelog.Decoder
 	var rec zrelog.Record
-	f.await(ctx, "message", func(e *told) bool {
+	f.await(ctx, "message", func(e *programEvent) bool {
 		return d.Parse(e.Frames[0].Content, &rec) == nil && rec.Text == "line" && rec.Node == us.ID() && rec.Attrs["k"] == int64(7)
 	})
 }
@@ -109,13 +109,13 @@ func TestACurveSubOfLibzmqCollects(t *testing.T) {
 	f.logged(ctx, "in secret")
 }
 
-// shelf is a Sink that keeps all records.
-type shelf struct {
+// memorySink is a Sink that keeps all records.
+type memorySink struct {
 	mu      sync.Mutex
 	records []zrelog.Record
 }
 
-func (s *shelf) Append(_ context.Context, records []zrelog.Record) error {
+func (s *memorySink) Append(_ context.Context, records []zrelog.Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.records = append(s.records, records...)
@@ -123,7 +123,7 @@ func (s *shelf) Append(_ context.Context, records []zrelog.Record) error {
 }
 
 // find waits for a record with this text.
-func (s *shelf) find(t *testing.T, ctx context.Context, text string) zrelog.Record {
+func (s *memorySink) find(t *testing.T, ctx context.Context, text string) zrelog.Record {
 	t.Helper()
 	for {
 		s.mu.Lock()
@@ -144,7 +144,7 @@ func (s *shelf) find(t *testing.T, ctx context.Context, text string) zrelog.Reco
 
 func TestAPubOfLibzmqReports(t *testing.T) {
 	needHosts(t)
-	var sink shelf
+	var sink memorySink
 	c, err := collector.Start(within(t, 5*time.Second), collector.Config{Node: zyre.Config{Interface: iface}, Sink: &sink})
 	if err != nil {
 		t.Fatal(err)
@@ -158,7 +158,7 @@ func TestAPubOfLibzmqReports(t *testing.T) {
 	f.do("pub", "socket", "log", "endpoint", c.Endpoint())
 	ctx := within(t, 10*time.Second)
 	for _, prefix := range []string{recordPrefix, logPrefix} { // wait until libzmq has received the subscriptions
-		f.await(ctx, "message", func(e *told) bool { return string(e.Frames[0].Content) == "\x01"+prefix })
+		f.await(ctx, "message", func(e *programEvent) bool { return string(e.Frames[0].Content) == "\x01"+prefix })
 	}
 	log, err := hex.DecodeString(enterLog)
 	if err != nil {

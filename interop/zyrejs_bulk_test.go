@@ -20,7 +20,7 @@ const (
 
 func TestSeventyThousandMessagesFromZyreJS(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, longPatience)
+	ctx := within(t, longStepTimeout)
 	for round := range 2 { // the second round starts at another sequence number
 		result := us.tally(z.id, manyMessages)
 		began := time.Now()
@@ -34,7 +34,7 @@ func TestSeventyThousandMessagesFromZyreJS(t *testing.T) {
 
 func TestSeventyThousandMessagesToZyreJS(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, longPatience)
+	ctx := within(t, longStepTimeout)
 	for round := range 2 {
 		z.do("tally", "peer", us.jsID(), "count", manyMessages)
 		z.await(ctx, "tallying")
@@ -49,7 +49,7 @@ func TestSeventyThousandMessagesToZyreJS(t *testing.T) {
 
 func TestSeventyThousandMessagesBothWaysAtOnce(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, longPatience)
+	ctx := within(t, longStepTimeout)
 	for round := range 2 {
 		z.do("tally", "peer", us.jsID(), "count", manyMessages)
 		z.await(ctx, "tallying")
@@ -73,7 +73,7 @@ func logRate(t *testing.T, round int, began time.Time) {
 
 func TestThreeHundredJoinsAndLeavesOfZyreJS(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	z.do("toggle", "group", "BUSY", "count", manyToggles)
 	for range manyToggles {
 		us.await(ctx, zyre.Join, z.id, inGroup("BUSY"))
@@ -88,7 +88,7 @@ func TestThreeHundredJoinsAndLeavesOfZyreJS(t *testing.T) {
 
 func TestThreeHundredJoinsAndLeavesOfOurs(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for i := range manyToggles {
 		if err := us.Join("BUSY"); err != nil {
 			t.Fatalf("join %d: %v", i, err)
@@ -111,7 +111,7 @@ func TestThreeHundredJoinsAndLeavesOfOurs(t *testing.T) {
 func TestContentsArriveWholeBothWays(t *testing.T) {
 	us, z := pair(t, zyre.Config{Groups: []string{"CHAT"}}, nil)
 	z.do("join", "group", "CHAT")
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	us.await(ctx, zyre.Join, z.id, inGroup("CHAT"))
 	z.await(ctx, "join", sees(us), of("CHAT"))
 	texts := map[string][]byte{
@@ -150,7 +150,7 @@ func TestContentsArriveWholeBothWays(t *testing.T) {
 
 func TestZyreJSKeepsTheFirstOfSeveralFrames(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	us.whisper(ctx, z.id, []byte("one"), []byte("two"), nil, []byte("four"))
 	z.await(ctx, "whisper", sees(us), hears([]byte("one")))
 	us.whisper(ctx, z.id) // zero frames arrive as one empty frame

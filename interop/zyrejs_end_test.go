@@ -11,16 +11,16 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// politeEnd is much shorter than the time after which a silent peer is noticed.
-const politeEnd = 300 * time.Millisecond
+// gracefulExitTimeout is much shorter than the time after which a silent peer is noticed.
+const gracefulExitTimeout = 300 * time.Millisecond
 
 func TestPoliteEndOfZyreJSIsSeenAtOnce(t *testing.T) {
-	atBest(t, politeEnd, func() time.Duration {
+	bestOfThree(t, gracefulExitTimeout, func() time.Duration {
 		us, z := pair(t, zyre.Config{}, nil)
 		defer us.close()
 		began := time.Now()
 		z.do("stop")
-		ev, at := us.await(within(t, patience), zyre.Exit, z.id)
+		ev, at := us.await(within(t, stepTimeout), zyre.Exit, z.id)
 		t.Logf("EXIT, reason %s", ev.Reason)
 		if ev.Lost != 0 {
 			t.Errorf("%d messages lost, though none was sent", ev.Lost)
@@ -30,12 +30,12 @@ func TestPoliteEndOfZyreJSIsSeenAtOnce(t *testing.T) {
 }
 
 func TestOurPoliteEndIsSeenByZyreJSAtOnce(t *testing.T) {
-	atBest(t, politeEnd, func() time.Duration {
+	bestOfThree(t, gracefulExitTimeout, func() time.Duration {
 		us, z := pair(t, zyre.Config{}, nil)
 		defer z.kill()
 		began := time.Now()
 		us.close()
-		_, at := z.awaitAt(within(t, patience), "disconnect", sees(us))
+		_, at := z.awaitAt(within(t, stepTimeout), "disconnect", sees(us))
 		z.refute("expired")
 		return at.Sub(began)
 	})
@@ -43,7 +43,7 @@ func TestOurPoliteEndIsSeenByZyreJSAtOnce(t *testing.T) {
 
 func TestWhatWasSentBeforeOurEndArrives(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	z.do("tally", "peer", us.jsID(), "count", 1000)
 	z.await(ctx, "tallying")
 	us.flood(ctx, z.id, 1000, 64)
@@ -54,11 +54,11 @@ func TestWhatWasSentBeforeOurEndArrives(t *testing.T) {
 func TestKilledProcessExitsWithinTwoSeconds(t *testing.T) {
 	for _, where := range []host{here, there} {
 		t.Run("on "+where.String(), func(t *testing.T) {
-			atBest(t, 2*time.Second, func() time.Duration {
+			bestOfThree(t, 2*time.Second, func() time.Duration {
 				z := loadZyreJS(t, where).start(nil)
 				us := startOurs(t, zyre.Config{})
 				defer us.close()
-				ctx := within(t, patience)
+				ctx := within(t, stepTimeout)
 				met(ctx, us, z)
 				began := time.Now()
 				z.kill()
@@ -79,7 +79,7 @@ func TestQuietPeersStayAliveOnPings(t *testing.T) {
 	stays := func(t *testing.T, us *ours, z *zyreJS) {
 		z.refuteFor(8*time.Second, "expired", "disconnect")
 		us.refute(zyre.Exit, z.id)
-		ctx := within(t, patience)
+		ctx := within(t, stepTimeout)
 		us.whisper(ctx, z.id, []byte("still here"))
 		z.await(ctx, "whisper", sees(us), hears([]byte("still here")))
 		z.do("whisper", "peer", us.jsID(), "content", []byte("me too"))
@@ -100,7 +100,7 @@ func TestQuietPeersStayAliveOnPings(t *testing.T) {
 
 func TestZyreJSRestartedOnItsPortEntersAnew(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	next := loadZyreJS(t, there)
 	z.kill()
 	next.start(nil)
@@ -123,7 +123,7 @@ func TestWeRestartOnOurPort(t *testing.T) {
 			if keep {
 				cfg.ID = first.ID()
 			}
-			ctx := within(t, patience)
+			ctx := within(t, stepTimeout)
 			first.close()
 			z.await(ctx, "disconnect", sees(first))
 			us := startOurs(t, cfg)

@@ -19,24 +19,24 @@ func (o *ours) jsID() string { return strings.ToLower(o.ID().String()) }
 func TestNodesMeetInWellUnderASecond(t *testing.T) {
 	for _, where := range []host{here, there} {
 		t.Run("zyre.js first, on "+where.String(), func(t *testing.T) {
-			atBest(t, wellUnderASecond, func() time.Duration {
+			bestOfThree(t, wellUnderASecond, func() time.Duration {
 				z := loadZyreJS(t, where).start(nil)
 				began := time.Now()
 				us := startOurs(t, zyre.Config{})
 				defer z.kill()
 				defer us.close()
-				return met(within(t, patience), us, z).Sub(began)
+				return met(within(t, stepTimeout), us, z).Sub(began)
 			})
 		})
 		t.Run("ours first, zyre.js on "+where.String(), func(t *testing.T) {
-			atBest(t, wellUnderASecond, func() time.Duration {
+			bestOfThree(t, wellUnderASecond, func() time.Duration {
 				z := loadZyreJS(t, where)
 				us := startOurs(t, zyre.Config{})
 				began := time.Now()
 				z.start(nil)
 				defer z.kill()
 				defer us.close()
-				return met(within(t, patience), us, z).Sub(began)
+				return met(within(t, stepTimeout), us, z).Sub(began)
 			})
 		})
 	}
@@ -49,7 +49,7 @@ func TestBothSeeNameHeadersAndEndpoint(t *testing.T) {
 	z := loadZyreJS(t, there).start(options{
 		"name": "zoë", "headers": map[string]string{"X-ROLE": "wörker", "X-EMPTY": ""},
 	})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	headers := map[string]string{"X-TITLE": "Grüße, 世界", "X-NONE": ""}
 	us := startOurs(t, zyre.Config{Name: "ünser", Headers: headers})
 
@@ -76,7 +76,7 @@ func TestGroupsAreKnownOnBothSidesAfterMeeting(t *testing.T) {
 	z.do("join", "group", "THEIRS")
 	z.do("join", "group", "GRÜPPE")
 	us := startOurs(t, zyre.Config{Groups: []string{"OURS", "GRÜPPE"}})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	met(ctx, us, z)
 
 	us.await(ctx, zyre.Join, z.id, inGroup("THEIRS"))
@@ -95,7 +95,7 @@ func TestGroupsAreKnownOnBothSidesAfterMeeting(t *testing.T) {
 
 func TestJoinsAndLeavesAreSeenBothWays(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	if err := us.Join("CHAT"); err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestJoinsAndLeavesAreSeenBothWays(t *testing.T) {
 
 func TestWhispersAndShoutsArriveBothWays(t *testing.T) {
 	us, z := pair(t, zyre.Config{Groups: []string{"CHAT"}}, nil)
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	z.do("join", "group", "CHAT")
 	us.await(ctx, zyre.Join, z.id, inGroup("CHAT"))
 	z.await(ctx, "join", sees(us), of("CHAT"))
@@ -139,7 +139,7 @@ func TestWhispersAndShoutsArriveBothWays(t *testing.T) {
 func TestShoutReachesMembersOnly(t *testing.T) {
 	member, other := loadZyreJS(t, there).start(nil), loadZyreJS(t, here).start(nil)
 	us := startOurs(t, zyre.Config{})
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	met(ctx, us, member)
 	met(ctx, us, other)
 	member.do("join", "group", "NEWS")
@@ -164,7 +164,7 @@ func TestAMeshOfBothKindsIsComplete(t *testing.T) {
 		theirs = append(theirs, loadZyreJS(t, host(i%2)).start(nil))
 	}
 	mine := []*ours{startOurs(t, zyre.Config{}), startOurs(t, zyre.Config{}), startOurs(t, zyre.Config{})}
-	ctx := within(t, patience)
+	ctx := within(t, stepTimeout)
 	for i, o := range mine {
 		for _, z := range theirs {
 			met(ctx, o, z)

@@ -35,7 +35,7 @@ func (z *zyreJS) start(o options) *zyreJS {
 		o = options{}
 	}
 	z.do("start", "options", o)
-	started := z.await(within(z.t, patience), "started")
+	started := z.await(within(z.t, stepTimeout), "started")
 	id, err := zyre.ParseID(started.Peer)
 	if err != nil {
 		z.t.Fatal(err)
@@ -53,21 +53,21 @@ func (z *zyreJS) awaitTally(ctx context.Context) {
 }
 
 // sees matches events about our node.
-func sees(o *ours) func(*told) bool {
-	return func(e *told) bool {
+func sees(o *ours) func(*programEvent) bool {
+	return func(e *programEvent) bool {
 		id, err := zyre.ParseID(e.Peer)
 		return err == nil && id == o.ID()
 	}
 }
 
 // of matches events about a group.
-func of(group string) func(*told) bool {
-	return func(e *told) bool { return e.Group == group }
+func of(group string) func(*programEvent) bool {
+	return func(e *programEvent) bool { return e.Group == group }
 }
 
 // hears matches events with this content.
-func hears(frame []byte) func(*told) bool {
-	return func(e *told) bool { return e.is(frame) }
+func hears(frame []byte) func(*programEvent) bool {
+	return func(e *programEvent) bool { return e.is(frame) }
 }
 
 // met waits until both nodes know each other and returns the time at which the second one did.
@@ -81,11 +81,11 @@ func met(ctx context.Context, o *ours, z *zyreJS) time.Time {
 	return at
 }
 
-// pair starts a zyre.js node and one of ours on different hosts, and waits until they have met.
+// pair starts a zyre.js node and one of ours on different hosts, and waits until they have connected.
 func pair(t *testing.T, cfg zyre.Config, o options) (*ours, *zyreJS) {
 	t.Helper()
 	z := loadZyreJS(t, there).start(o)
 	us := startOurs(t, cfg)
-	met(within(t, patience), us, z)
+	met(within(t, stepTimeout), us, z)
 	return us, z
 }

@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// A program on zyre.js runs under "zyre tester app". The check reads its files, and meets it with
-// a node of ours.
+// A program on zyre.js runs under "zyre tester app". The check reads its files, and connects to it with a node of ours.
 func TestTesterAppRunsZyreJS(t *testing.T) {
 	program := zyreBinary(t)
 	check := `test $(cat host-*/heard | wc -l) = 6 && test $("` + program + `" peers --json | grep -c '"name":"host-') = 3`

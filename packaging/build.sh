@@ -63,7 +63,7 @@ archive() {
 
 build zyre "$work/zyre"
 version=$(go version -m "$work/zyre" | awk '$1 == "mod" { print $3 }')
-[[ $version == v* ]] || { echo "Go finds no commit here: use a clone, not a worktree" >&2 && exit 1; }
+[[ $version == v* ]] || { echo "Go cannot determine the commit: build from a clone, not a worktree" >&2 && exit 1; }
 # Packages name a commit without a tag by its time.
 VERSION=$(sed -E 's/^v//; s/-(0\.)?([0-9]{14})-[0-9a-f]{12}/-git\2/' <<<"$version")
 export VERSION

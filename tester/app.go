@@ -24,11 +24,11 @@ type app struct {
 	toPeer  map[zre.ID]uint64
 	toGroup map[string]uint64
 
-	reading bool        // false: the application has stopped receiving
-	unread  int         // messages it has not received
-	layer   *serviceApp // nil: this world has no services
-	quiet   bool        // it sends nothing more
-	parting bool        // it is leaving
+	reading   bool        // false: the application has stopped receiving
+	unread    int         // messages it has not received
+	layer     *serviceApp // nil: this world has no services
+	quiet     bool        // it sends nothing more
+	isLeaving bool        // it is leaving
 }
 
 // known describes a visible peer.
@@ -140,7 +140,7 @@ func (a *app) content(m *history.Message) [][]byte {
 	return frames
 }
 
-// queueFull reports whether the application's queue takes no more messages.
+// queueFull reports whether the application's queue is full.
 func (a *app) queueFull() bool { return !a.reading && a.unread >= a.spec.Unread }
 
 // stopReading makes the application receive nothing until a time.
@@ -252,7 +252,7 @@ func (a *app) runSoon(do func()) {
 	})
 }
 
-// entered greets a peer, and measures how long it took to meet.
+// entered greets a peer, and measures how long it took to connect.
 func (a *app) entered(id zre.ID) {
 	if !a.quiet {
 		a.runSoon(func() {

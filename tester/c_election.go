@@ -15,7 +15,7 @@ import (
 type cElection struct {
 	group   string
 	leader  zre.ID // zero: none, or the node itself
-	last    zre.ID // the leader that the application was told last
+	last    zre.ID // the last leader that was reported to the application
 	running *cWave // nil: none
 }
 
@@ -28,7 +28,7 @@ type cWave struct {
 // String describes the state of the election, to explain why it does not end.
 func (b *cElection) String() string {
 	if b.running == nil {
-		return "no election runs"
+		return "no election is running"
 	}
 	return fmt.Sprintf("an election is running, with %d ELECT and %d LEADER counted", b.running.elects, b.running.leads)
 }
@@ -118,7 +118,7 @@ func (f *foreign) peerLeft(p *foreignPeer, fx *node.Effects) {
 	}
 }
 
-// vote handles ELECT and LEADER, also of groups that the node is not in.
+// vote handles ELECT and LEADER, even for groups that the node is not in.
 func (f *foreign) vote(p *foreignPeer, m *zre.Msg, fx *node.Effects) {
 	id, err := zre.ParseID(m.Node)
 	if err != nil {
@@ -150,8 +150,8 @@ func (f *foreign) elect(b *cElection, p *foreignPeer, id zre.ID, fx *node.Effect
 	}
 	if w.challenger == f.cfg.ID {
 		f.toMembers(b, zre.ID{}, zre.KindLeader, w.challenger, fx)
-	} else if father := f.peer(w.parent); father != nil {
-		f.send(father, zre.Msg{Kind: zre.KindElect, Group: b.group, Node: w.challenger.String()}, fx)
+	} else if parentPeer := f.peer(w.parent); parentPeer != nil {
+		f.send(parentPeer, zre.Msg{Kind: zre.KindElect, Group: b.group, Node: w.challenger.String()}, fx)
 	}
 }
 

@@ -11,9 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// checker checks all effects of one engine at every step, against what the protocol
-// demands under any network. It knows the links from the driver's side, and the engine
-// only by its effects.
+// checker checks every effect of one engine against the protocol rules that hold on any network. It sees the
+// links as the driver does, and the engine only through its effects.
 type checker struct {
 	h       *host
 	limits  node.Limits
@@ -47,7 +46,7 @@ type checker struct {
 // sentState describes what was sent through a mailbox.
 type sentState struct {
 	up, greeted bool
-	parted      bool // GOODBYE was sent
+	sentGoodbye bool // GOODBYE was sent
 	seq         uint16
 	status      byte
 	peer        zre.ID // the peer that the engine expects there
@@ -55,8 +54,8 @@ type sentState struct {
 	// last accepted one.
 	queued int
 	moved  mono.Time
-	// ahead is how many of these messages end with a PING that no sign of life has
-	// followed, and asked when the network accepted that PING.
+	// ahead is the number of these messages up to and including an unanswered PING. asked is when the network
+	// accepted that PING.
 	ahead int
 	asked mono.Time
 }
@@ -105,7 +104,7 @@ func (w *checker) beforeInput(in node.Input) {
 	}
 }
 
-// checkTick checks that the engine asks to be called later, never at once.
+// checkTick checks that the engine's next deadline is in the future.
 func (w *checker) checkTick(in node.Input) {
 	e := w.h.engine
 	if e == nil {
@@ -238,7 +237,7 @@ func (w *checker) send(s *node.Send) error {
 	case zre.KindElect, zre.KindLeader:
 		w.h.report.Votes++
 	case zre.KindGoodbye:
-		v.parted = true
+		v.sentGoodbye = true
 	case zre.KindPing:
 		to := w.mailboxPeer(l)
 		w.pinged[to] = w.awakeTime()
@@ -316,7 +315,7 @@ func (w *checker) reassignMailbox(enter *node.Event) {
 // beacons.
 func (w *checker) checkGoodbye() {
 	for _, l := range w.open {
-		if o := w.h.links[l]; o != nil && !o.seen.parted {
+		if o := w.h.links[l]; o != nil && !o.seen.sentGoodbye {
 			w.fail("goodbye", "STOP without GOODBYE on %s", l)
 		}
 	}

@@ -14,7 +14,7 @@ type inboundSeq struct {
 	seq     uint16
 }
 
-// verdict says what a Read demands of the engine.
+// verdict is the reaction that a Read requires from the engine.
 type verdict uint8
 
 const (
@@ -90,9 +90,9 @@ func (w *checker) checkVerdict(in node.Input, fx *node.Effects) {
 	switch w.verdict {
 	case noEffect:
 		id := w.ins[link].id
-		told := slices.ContainsFunc(fx.Events, func(ev node.Event) bool { return ev.Peer == id })
+		wasReported := slices.ContainsFunc(fx.Events, func(ev node.Event) bool { return ev.Peer == id })
 		sent := slices.ContainsFunc(fx.Sends, func(s node.Send) bool { return w.leadsTo(s.Link, id) })
-		if closed || told || sent {
+		if closed || wasReported || sent {
 			w.fail("early", "%s precedes HELLO but is not ignored:\n%s", in, fx)
 		}
 	case mustClose:

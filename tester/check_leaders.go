@@ -7,35 +7,35 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// checkLeaders checks that all of our nodes in a group agree on its leader, if a member
-// stands: the lowest of ours that stand, or a lower C node. It is called once all nodes
-// see each other and none comes or goes.
+// checkLeaders checks that all of our nodes in a group agree on its leader, if the group has a contender. The
+// leader must be our contender with the lowest ID, or a C node with a lower one. It is called once the mesh is
+// fully connected and stable.
 func (w *World) checkLeaders() {
 	for _, h := range w.hosts {
 		if h.engine == nil || !h.alive {
 			continue
 		}
 		for _, g := range h.talkerApp.own {
-			if due, stood := w.dueLeader(g, h.spec.Mesh); stood {
+			if due, hasContender := w.dueLeader(g, h.spec.Mesh); hasContender {
 				w.checkFollows(h, g, due)
 			}
 		}
 	}
 }
 
-// dueLeader returns our node that should lead a group: the lowest that stands. It returns
-// the zero ID if other implementations decide, and false if no node stands.
-func (w *World) dueLeader(group, mesh string) (lowest zre.ID, stood bool) {
+// dueLeader returns our node that should lead a group: the contender with the lowest ID. It returns the zero
+// ID if other implementations decide, and false if there is no contender.
+func (w *World) dueLeader(group, mesh string) (lowest zre.ID, hasContender bool) {
 	for _, h := range w.hosts {
 		if !h.alive || h.spec.Mesh != mesh || !slices.Contains(h.spec.Contests, group) || !slices.Contains(h.talkerApp.own, group) {
 			continue
 		}
-		stood = true
+		hasContender = true
 		if h.engine != nil && (lowest.IsZero() || h.id.Compare(lowest) < 0) {
 			lowest = h.id
 		}
 	}
-	return lowest, stood
+	return lowest, hasContender
 }
 
 func (w *World) checkFollows(h *host, group string, due zre.ID) {

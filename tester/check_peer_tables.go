@@ -7,13 +7,13 @@ import (
 )
 
 // checkTables compares what the engine reports about its peers with its events and its
-// limits. It runs after every lookEvery calls.
+// limits. It runs after every checkInterval calls.
 func (w *checker) checkTables() {
 	e := w.h.engine
 	if e == nil || w.stopped {
 		return
 	}
-	if w.steps++; w.steps%w.h.sc.lookEvery() != 0 {
+	if w.steps++; w.steps%w.h.sc.checkInterval() != 0 {
 		return
 	}
 	w.checkSilence()

@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// timeouts tracks when one engine must ask, give up or release each peer. Time in which
-// its process did not run does not count.
+// timeouts tracks when one engine must ping, expire or release each peer. Time in which its process did not
+// run does not count.
 type timeouts struct {
 	lastHeard  map[zre.ID]silentPeer
 	due        []overdue // deadlines for peers to be gone, by ID
@@ -48,12 +48,11 @@ const (
 	dialTrips = 7
 	// keepAlive is how often a peer gets a PING while it is not read.
 	keepAlive = 2 * time.Second
-	// outageGap is the silence from which a peer may be cut off, and not slow.
+	// outageGap is the length of a silence that suggests an outage rather than a slow peer.
 	outageGap = 2500 * time.Millisecond
 	// leeway is how late an engine may be.
 	leeway = 1500 * time.Millisecond
-	// stallLeeway is how much of the time in which it did not run an engine may take for
-	// silence.
+	// stallLeeway is how much of its own stalled time an engine may count as a peer's silence.
 	stallLeeway = 1250 * time.Millisecond
 )
 
@@ -263,7 +262,7 @@ func (w *checker) pingQueued(id zre.ID) bool {
 }
 
 // checkSilence checks the silence of visible peers and the queues of mailboxes. It runs
-// after every lookEvery calls.
+// after every checkInterval calls.
 func (w *checker) checkSilence() {
 	if w.disturbed {
 		return

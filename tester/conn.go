@@ -28,7 +28,7 @@ type conn struct {
 	retry            time.Duration
 
 	queue         fifo[packet] // messages that the network has not accepted
-	flight        fifo[packet] // messages on their way
+	flight        fifo[packet] // messages in flight
 	bytes         int          // in flight
 	idle          mono.Time    // when the next packet can leave
 	last          mono.Time    // when the last packet arrives
@@ -113,7 +113,7 @@ func (c *conn) scheduleArrival() {
 	}
 }
 
-// retryAt tries again later, as TCP repeats unacknowledged data.
+// retryAt tries again later, as TCP retransmits unacknowledged data.
 func (c *conn) retryAt(at mono.Time) {
 	c.arrivalQueued = true
 	c.schedule(simEvent{at: at, kind: eventArrive, conn: c})
@@ -131,7 +131,7 @@ func (c *conn) arrive() {
 		c.retryAt(c.to.asleepUntil.Add(between(c.rng, 0, time.Second)))
 	case c.blackholed():
 		if !c.fromOpen {
-			return // TCP does not repeat it
+			return // TCP does not retransmit it
 		}
 		c.retry = min(2*c.retry+200*time.Millisecond, 5*time.Second)
 		c.retryAt(c.now.Add(c.retry))
@@ -238,7 +238,7 @@ func (c *conn) closeFrom(flush bool) {
 	}
 }
 
-// closeTo closes the receiver's end. Data on its way is lost.
+// closeTo closes the receiver's end. Data in flight is lost.
 func (c *conn) closeTo() {
 	c.toOpen = false
 	c.flight.clear()
@@ -249,9 +249,9 @@ func (c *conn) closeTo() {
 	}
 }
 
-// breakOff breaks the connection and loses the data on its way. Both ends notice at some
-// time or, if quiet, the sender when it sends.
-func (c *conn) breakOff(quiet bool) {
+// sever breaks the connection and loses the data in flight. Both ends notice at some time or, if quiet, the
+// sender when it sends.
+func (c *conn) sever(quiet bool) {
 	c.flight.clear()
 	c.queue.clear()
 	c.bytes = 0

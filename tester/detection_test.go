@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-// mishap is something that happens to the first of five nodes.
-type mishap struct {
+// nodeFault is a fault that affects the first of five nodes.
+type nodeFault struct {
 	name  string
 	quick bool
 	kind  FaultKind
@@ -24,7 +24,7 @@ type mishap struct {
 // never is longer than any test runs.
 const never = time.Hour
 
-var mishaps = []mishap{
+var nodeFaults = []nodeFault{
 	{name: "leaves", quick: true, kind: Stop, lasts: never},
 	{name: "is killed", quick: true, kind: Crash, lasts: never},
 	{name: "is killed; back after 100 ms, same ID and port", quick: true, kind: Crash, lasts: 100 * time.Millisecond},
@@ -59,7 +59,7 @@ func TestDetectionTable(t *testing.T) {
 		long.Only(t)
 	}
 	var rows []row
-	for _, m := range mishaps {
+	for _, m := range nodeFaults {
 		for _, talks := range []bool{false, true} {
 			how := "idle"
 			if talks {
@@ -78,8 +78,8 @@ func TestDetectionTable(t *testing.T) {
 const detectionSeeds = 25
 
 // detection returns a row of the table.
-func (m *mishap) detection(t *testing.T, talks bool) string {
-	var told notices
+func (m *nodeFault) detection(t *testing.T, talks bool) string {
+	var observed notices
 	for seed := range uint64(detectionSeeds) {
 		sc := plainScenario(seed+1, 5, 0)
 		if talks {
@@ -89,13 +89,13 @@ func (m *mishap) detection(t *testing.T, talks bool) string {
 			sc.Nodes[i].Keeps = true
 		}
 		var w *World
-		w = newWorld(sc, Watch{Record: func(r *history.Record) { told.take(w, r) }})
+		w = newWorld(sc, Watch{Record: func(r *history.Record) { observed.take(w, r) }})
 		for _, h := range w.hosts {
 			w.at(epoch.Add(h.spec.Start), nil, h.start)
 		}
-		told.began = never
+		observed.began = never
 		w.run(w.now.Add(between(w.rng, 15*time.Second, 25*time.Second)))
-		told.began = w.since()
+		observed.began = w.since()
 		for _, h := range w.hosts {
 			clear(h.greets)
 		}
@@ -105,10 +105,10 @@ func (m *mishap) detection(t *testing.T, talks bool) string {
 			t.Errorf("%s, seed %d: %v", m.name, seed+1, w.failure)
 		}
 		for _, o := range w.hosts[1:] {
-			told.greets = max(told.greets, w.hosts[0].greets[o.n]+o.greets[0])
+			observed.greets = max(observed.greets, w.hosts[0].greets[o.n]+o.greets[0])
 		}
 	}
-	return told.String()
+	return observed.String()
 }
 
 // notices records what the other nodes report about the first one.
@@ -157,7 +157,7 @@ func (n *notices) String() string {
 	return strings.TrimRight(b.String(), " ")
 }
 
-func (m *mishap) befalls(w *World) {
+func (m *nodeFault) befalls(w *World) {
 	f := Fault{Kind: m.kind, For: m.lasts, X: m.x, B: 1}
 	if m.each == 0 {
 		w.inject(&f)

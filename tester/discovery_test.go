@@ -18,9 +18,9 @@ var allTables = flag.Bool("tables", false, "make every row of the tables in test
 // played more often.
 const discoveryPairs = 1000
 
-// TestDiscoveryTable measures how long it takes until two nodes see each other, by the
-// number of nodes and the share of lost beacons. Virtual time makes the table exact. Two
-// nodes that meet send one HELLO each, however many beacons are lost.
+// TestDiscoveryTable measures how long it takes until two nodes see each other, by the number of nodes and the
+// share of lost beacons. Virtual time makes the table exact. Two nodes that connect send one HELLO each,
+// however many beacons are lost.
 func TestDiscoveryTable(t *testing.T) {
 	var rows []row
 	for _, n := range []int{5, 10, 20, 50, 100, 200} {

@@ -9,11 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// TestElections simulates elections of 2 to 20 nodes that start, crash, stop, sleep, lose
-// connections, join and leave, while the network is split for a time. Afterwards, all members
-// of a group must have the same leader: the candidate with the lowest ID. No more ELECT or
-// LEADER may be sent, not even when a follower dies. When the leader dies, its followers must
-// get another one within the expiry time plus two seconds.
+// TestElections simulates elections of 2 to 20 nodes that start, crash, stop, sleep, lose connections, join
+// and leave, while the network is partitioned for a time. Afterwards, all members of a group must have the
+// same leader: the candidate with the lowest ID. No more ELECT or LEADER may be sent, not even when a follower
+// dies. When the leader dies, its followers must get another one within the expiry time plus two seconds.
 func TestElections(t *testing.T) {
 	t.Parallel()
 	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electoral {
@@ -101,7 +100,7 @@ func playElections(t *testing.T, n uint64, play func(seed uint64) *electoral) {
 	}
 }
 
-// succession ends a follower, and then the leader.
+// succession stops a follower, and then the leader.
 func (e *electoral) succession() {
 	votes := e.report.Votes
 	e.wait(5 * time.Second)
@@ -119,15 +118,15 @@ func (e *electoral) succession() {
 	e.ends(leader, 1)
 }
 
-// ends crashes a host or removes it without a sign. Every other member must then report the
-// given number of new leaders of ALL.
+// ends crashes a host or removes it without notifying its peers. Every other member must then report the given
+// number of new leaders of ALL.
 func (e *electoral) ends(h *host, leaders int) {
 	var others []*host
 	before := map[*host]int{}
 	for _, o := range e.hosts {
 		if o.alive && o != h && slices.Contains(o.talkerApp.own, "ALL") {
 			others = append(others, o)
-			before[o] = e.told[o] + leaders
+			before[o] = e.leaderEvents[o] + leaders
 		}
 	}
 	if e.rng.IntN(3) == 0 {
@@ -137,18 +136,18 @@ func (e *electoral) ends(h *host, leaders int) {
 	}
 	if due, _ := e.dueLeader("ALL", ""); due.IsZero() {
 		for o := range before {
-			before[o] = e.told[o]
+			before[o] = e.leaderEvents[o]
 		}
 		leaders = 0
 	}
-	late := func(o *host) bool { return e.told[o] < before[o] }
+	late := func(o *host) bool { return e.leaderEvents[o] < before[o] }
 	for limit := e.now.Add(3*time.Second + 2*time.Second); e.failure == nil && e.now < limit &&
 		(leaders == 0 || slices.ContainsFunc(others, late)); {
 		e.wait(100 * time.Millisecond)
 	}
 	for _, o := range others {
-		if e.told[o] != before[o] {
-			e.fail("leader", o, "after the end of %s, %d LEADER, not %d", nodeName(h.spec.N), e.told[o], before[o])
+		if e.leaderEvents[o] != before[o] {
+			e.fail("leader", o, "after the end of %s, %d LEADER, not %d", nodeName(h.spec.N), e.leaderEvents[o], before[o])
 		}
 	}
 	e.wait(time.Second) // the host may have led another group too

@@ -16,10 +16,10 @@ import (
 // lowest, and its nodes expire quickly.
 type electoral struct {
 	*World
-	rng   *rand.Rand
-	told  map[*host]int // LEADER events of ALL in the node's current run
-	comes map[*host]int // ENTER
-	goes  map[*host]int // EXIT
+	rng          *rand.Rand
+	leaderEvents map[*host]int // LEADER events of ALL in the node's current run
+	comes        map[*host]int // ENTER
+	goes         map[*host]int // EXIT
 }
 
 // turmoilTime is the length of the time with faults.
@@ -63,7 +63,7 @@ func newElectoral(t *testing.T, seed uint64, voters, simple int) *electoral {
 }
 
 func openElectoral(t *testing.T, sc *Scenario, rng *rand.Rand) *electoral {
-	e := &electoral{rng: rng, told: map[*host]int{}, comes: map[*host]int{}, goes: map[*host]int{}}
+	e := &electoral{rng: rng, leaderEvents: map[*host]int{}, comes: map[*host]int{}, goes: map[*host]int{}}
 	watch := Watch{Record: e.count}
 	if *oneSeed != 0 {
 		t.Logf("%+v", sc)
@@ -84,9 +84,9 @@ func (e *electoral) count(r *history.Record) {
 	h := e.hosts[i]
 	switch {
 	case r.Kind == history.Up:
-		e.told[h] = 0
+		e.leaderEvents[h] = 0
 	case r.Kind == history.Leader && r.Group == "ALL":
-		e.told[h]++
+		e.leaderEvents[h]++
 	case r.Kind == history.Enter:
 		e.comes[h]++
 	case r.Kind == history.Exit:
@@ -127,7 +127,7 @@ func (e *electoral) disturb() {
 		e.inject(&f)
 		return
 	}
-	if h.alive && !h.isBlocked() && !h.talkerApp.parting {
+	if h.alive && !h.isBlocked() && !h.talkerApp.isLeaving {
 		h.talkerApp.toggleGroup([...]string{"ALL", "SOME"}[e.rng.IntN(2)])
 	}
 }
@@ -175,7 +175,7 @@ func (e *electoral) owns(id zre.ID) *host {
 	return nil
 }
 
-// vanish removes a host from the network without a sign.
+// vanish removes a host from the network without notifying its peers.
 func (e *electoral) vanish(h *host) {
 	for n := range e.hosts {
 		e.dark[h.n][n], e.dark[n][h.n] = mono.Never, mono.Never

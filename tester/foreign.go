@@ -37,12 +37,12 @@ func (k Kind) impl() string {
 	return k.String()
 }
 
-// behavior has the differences between implementations.
+// behavior describes the differences between implementations.
 type behavior struct {
 	evasive, expired time.Duration
 	wrap             uint16 // the sequence number after which 0 follows
 	statusWrap       byte   // the group status after which 0 follows
-	beaconsAreLife   bool
+	beaconsKeepAlive bool
 	lateGap          bool // a gap is waited out forever, and does not remove the peer
 	unknown          unknownID
 	asserts          bool // a wrong group status ends the process
@@ -67,15 +67,15 @@ var behaviorOf = [...]behavior{
 	},
 	Pyre: {
 		evasive: 10 * time.Second, expired: 30 * time.Second, wrap: 65534, statusWrap: 255,
-		beaconsAreLife: true, unknown: unknownRemoves, asserts: true, goodbyeBeacon: true, purges: true,
+		beaconsKeepAlive: true, unknown: unknownRemoves, asserts: true, goodbyeBeacon: true, purges: true,
 	},
 	ZyreJS: {
 		evasive: 5 * time.Second, expired: 30 * time.Second, wrap: 65534, statusWrap: 254,
-		beaconsAreLife: true, unknown: unknownSkipped, goodbyeBeacon: true,
+		beaconsKeepAlive: true, unknown: unknownSkipped, goodbyeBeacon: true,
 	},
 	GoZeroMQ: {
 		evasive: 3 * time.Second, expired: 5 * time.Second, wrap: 65535, statusWrap: 255,
-		beaconsAreLife: true, lateGap: true, unknown: unknownCounts, asserts: true,
+		beaconsKeepAlive: true, lateGap: true, unknown: unknownCounts, asserts: true,
 	},
 }
 
@@ -232,12 +232,12 @@ func (f *foreign) heard(now mono.Time, in *node.Heard, fx *node.Effects) {
 		}
 	case p == nil:
 		f.meet(now, in.Beacon.ID, zre.Endpoint{Host: in.From.String(), Port: in.Beacon.Port}, fx)
-	case f.beaconsAreLife:
+	case f.beaconsKeepAlive:
 		p.lastHeard = now
 	}
 }
 
-// meet adds a peer: its DEALER connects, and HELLO is queued at once.
+// meet adds a peer: its DEALER connects, and HELLO is queued immediately.
 func (f *foreign) meet(now mono.Time, id zre.ID, at zre.Endpoint, fx *node.Effects) *foreignPeer {
 	// Another node had this endpoint: its DEALER is closed silently.
 	for _, q := range slices.Clone(f.peers) {
@@ -287,8 +287,7 @@ func (f *foreign) remove(p *foreignPeer, fx *node.Effects) {
 	}
 }
 
-// lost handles a broken connection: libzmq connects again by itself, and continues with
-// the next sequence number.
+// lost handles a broken connection: libzmq reconnects automatically, and continues with the next sequence number.
 func (f *foreign) lost(now mono.Time, in *node.Lost) {
 	f.ins = slices.DeleteFunc(f.ins, func(l foreignIn) bool { return l.link == in.Link })
 	if p := f.outs[in.Link]; p != nil {

@@ -28,7 +28,7 @@ func (f *foreign) read(now mono.Time, in *node.Read, fx *node.Effects) {
 		if isVote(m.Kind) && !f.votes && m.Seq != math.MaxUint16 {
 			f.strayVoter = id
 		}
-		// Messages of strangers, or before HELLO, are dropped.
+		// Messages from unknown peers, or before HELLO, are dropped.
 		if p := f.peer(id); p != nil && p.ready && f.inOrder(p, m, fx) {
 			p.lastHeard = now
 			f.message(p, m, fx)

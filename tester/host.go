@@ -32,7 +32,7 @@ type host struct {
 	alive       bool
 	off         bool          // the machine has no power
 	asleepUntil mono.Time     // the process does not run until then
-	suspended   bool          // the machine sleeps: its clock stands still, and it hears nothing
+	suspended   bool          // the machine is suspended: its clock stops, and it receives nothing
 	busyUntil   mono.Time     // the process is busy until then
 	cost        time.Duration // time that each event takes, if the host is slow
 	slowUntil   mono.Time     // the host is slow until then
@@ -219,7 +219,7 @@ func (h *host) runPostponed() {
 		}
 		e := h.postponed[0]
 		h.postponed = h.postponed[1:]
-		h.carryOut(&e)
+		h.execute(&e)
 		if h.run != run {
 			return
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// attack sends to a what no correct node sends.
+// attack sends node a input that no correct node would send.
 func (w *World) attack(f *Fault, a, b *host) {
 	if !a.alive || a.isBlocked() || a.engine == nil {
 		return

@@ -77,7 +77,7 @@ func (w *World) breakConn(f *Fault, a, b *host, end mono.Time) {
 		case Stall:
 			c.stalledUntil = max(c.stalledUntil, end)
 		default:
-			c.breakOff(f.Kind == HalfOpen)
+			c.sever(f.Kind == HalfOpen)
 		}
 		return
 	}
@@ -104,9 +104,9 @@ func (h *host) endNode(f *Fault) {
 	h.at(h.now.Add(f.For), nil, func() { h.restart(f.X) })
 }
 
-// stop stops the node politely.
+// stop stops the node gracefully.
 func (h *host) stop() {
-	h.talkerApp.quiet, h.talkerApp.parting = true, true
+	h.talkerApp.quiet, h.talkerApp.isLeaving = true, true
 	_ = h.do(&node.StopNode{})
 	h.awaitStop(h.now.Add(2 * flushTimeout))
 }
@@ -227,7 +227,7 @@ func (w *World) endFaults() {
 		clear(h.greets)
 		switch {
 		case !h.alive:
-		case h.talkerApp.parting:
+		case h.talkerApp.isLeaving:
 			h.die(history.Closed, "stop")
 		default:
 			h.talkerApp.startReading()

@@ -7,9 +7,9 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-// TestHeartbeatsSurviveLoad makes one node shout more than its connections carry. So its
-// questions and answers wait for longer than a peer may be silent, and the others send
-// nothing by themselves. No node may appear dead or silent.
+// TestHeartbeatsSurviveLoad makes one node shout more than its connections can carry. Its PINGs and replies
+// are then queued for longer than a peer may be silent, while the other nodes are idle. No node may appear
+// dead or silent.
 func TestHeartbeatsSurviveLoad(t *testing.T) {
 	for _, kinds := range [][2]Kind{{Ours, Ours}, {Ours, C}, {C, Ours}} {
 		t.Run(kinds[0].String()+" shouts to "+kinds[1].String(), func(t *testing.T) {

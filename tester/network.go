@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// dialLimit is how long it may take to connect. TCP tries at once, a second later,
-	// and then too rarely for three beacon intervals.
+	// dialLimit is the connection timeout. TCP tries immediately and a second later; further attempts come too
+	// late for three beacon intervals.
 	dialLimit = 2 * time.Second
 	// handshakeLimit is how long the handshake may take.
 	handshakeLimit = 5 * time.Second
@@ -50,7 +50,7 @@ func (h *host) dial(link node.Link, eps []zre.Endpoint) {
 // connect tries the endpoints, and takes the first that answers.
 func (h *host) connect(link node.Link, eps []zre.Endpoint, giveUp mono.Time) {
 	if w := h.links[link]; w == nil || w.conn != nil {
-		return // the dial was given up meanwhile
+		return // the dial was canceled in the meantime
 	}
 	refused := true
 	for _, ep := range eps {

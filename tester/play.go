@@ -61,7 +61,7 @@ func Play(sc *Scenario, watch Watch) *Result {
 	return &Result{Failure: w.failure, Hash: w.digest.value(), Report: w.report}
 }
 
-// script plays the faults, then the calm, then the quiet.
+// script runs the fault, recovery and idle phases.
 func (w *World) script() {
 	for _, h := range w.hosts {
 		w.at(epoch.Add(h.spec.Start), nil, h.start)
@@ -76,7 +76,7 @@ func (w *World) script() {
 	w.checkTogether(false)
 	w.probeServices()
 
-	// Ends that no peer was told of are noticed by silence.
+	// Peers detect an unannounced exit by timeout.
 	w.run(w.now.Add(max(staticRetry, w.sc.longest((*Spec).expired)) + w.sc.longest((*Spec).evasive) + 2*time.Second))
 	settled := w.hellos()
 	w.run(w.now.Add(w.sc.longest((*Spec).evasive) + 3*time.Second))
@@ -114,7 +114,7 @@ func (sc *Scenario) allOurs() bool {
 	return true
 }
 
-// messagesInFlight reports whether a message is still on its way.
+// messagesInFlight reports whether a message is still in flight.
 func (w *World) messagesInFlight() bool {
 	return slices.ContainsFunc(w.hosts, func(h *host) bool {
 		return h.alive && slices.ContainsFunc(h.conns, func(c *conn) bool {

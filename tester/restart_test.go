@@ -9,9 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// TestRestarts crashes nodes that return with the same ID, at once or later, at the same
-// port or another, with or without a sign from the network. The others must see one EXIT
-// and one ENTER.
+// TestRestarts crashes nodes that return with the same ID, immediately or later, at the same port or another,
+// with or without an error from the network. The others must see one EXIT and one ENTER.
 func TestRestarts(t *testing.T) {
 	t.Parallel()
 	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electoral {

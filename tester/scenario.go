@@ -73,7 +73,7 @@ type Options struct {
 	Services bool
 }
 
-// profile has the bounds within which a scenario is drawn.
+// profile contains the ranges from which a scenario is generated.
 type profile struct {
 	name   string
 	loss   [2]float64
@@ -87,11 +87,11 @@ type profile struct {
 }
 
 var (
-	quietFaults  = []FaultKind{Crash, Stop, Cut, HalfOpen, Busy, Sleep, Forget}
-	airFaults    = []FaultKind{Dark, Dark, OneWay, OneWay, Island, Deafness, Stall, Slow, Sleep, Suspend, Refuse, Unplug}
-	phoneFaults  = []FaultKind{Suspend, Suspend, Address, Address, Dark, OneWay, Unplug}
-	enemyFaults  = []FaultKind{Stranger, Malformed, Early, Spoof, Impostor, Liar, Address}
-	profileTable = []profile{
+	quietFaults   = []FaultKind{Crash, Stop, Cut, HalfOpen, Busy, Sleep, Forget}
+	networkFaults = []FaultKind{Dark, Dark, OneWay, OneWay, Island, Deafness, Stall, Slow, Sleep, Suspend, Refuse, Unplug}
+	phoneFaults   = []FaultKind{Suspend, Suspend, Address, Address, Dark, OneWay, Unplug}
+	hostileFaults = []FaultKind{Stranger, Malformed, Early, Spoof, Impostor, Liar, Address}
+	profileTable  = []profile{
 		{
 			name: "lan", loss: [2]float64{0, 0.02}, twice: 0.01,
 			beacon: [2]time.Duration{1 * time.Millisecond, 5 * time.Millisecond},
@@ -104,21 +104,21 @@ var (
 			beacon: [2]time.Duration{5 * time.Millisecond, 120 * time.Millisecond},
 			delay:  [2]time.Duration{3 * time.Millisecond, 60 * time.Millisecond},
 			rate:   [2]int{200 << 10, 4 << 20}, every: [2]time.Duration{800 * time.Millisecond, 4 * time.Second},
-			faults: append(append([]FaultKind{}, quietFaults...), airFaults...), others: 0.3,
+			faults: append(append([]FaultKind{}, quietFaults...), networkFaults...), others: 0.3,
 		},
 		{
 			name: "phone", loss: [2]float64{0.05, 0.5}, twice: 0.05,
 			beacon: [2]time.Duration{20 * time.Millisecond, 300 * time.Millisecond},
 			delay:  [2]time.Duration{20 * time.Millisecond, 250 * time.Millisecond},
 			rate:   [2]int{50 << 10, 1 << 20}, every: [2]time.Duration{800 * time.Millisecond, 4 * time.Second},
-			faults: append(append([]FaultKind{}, airFaults...), phoneFaults...), others: 0.2,
+			faults: append(append([]FaultKind{}, networkFaults...), phoneFaults...), others: 0.2,
 		},
 		{
 			name: "hostile", loss: [2]float64{0, 0.6}, twice: 0.1,
 			beacon: [2]time.Duration{1 * time.Millisecond, 300 * time.Millisecond},
 			delay:  [2]time.Duration{1 * time.Millisecond, 100 * time.Millisecond},
 			rate:   [2]int{100 << 10, 20 << 20}, every: [2]time.Duration{200 * time.Millisecond, 2 * time.Second},
-			faults: append(append(append(append([]FaultKind{}, quietFaults...), airFaults...), phoneFaults...), enemyFaults...), others: 0.4,
+			faults: append(append(append(append([]FaultKind{}, quietFaults...), networkFaults...), phoneFaults...), hostileFaults...), others: 0.4,
 		},
 	}
 )
@@ -160,7 +160,7 @@ func Draw(seed uint64, o Options) (*Scenario, error) {
 	return sc, nil
 }
 
-// drawStrain makes some worlds hard in ways that belong together.
+// drawStrain makes some worlds harder, with combinations of related conditions.
 func (sc *Scenario) drawStrain(rng *rand.Rand) {
 	if sc.Talk.Burst > 1 {
 		return // the queues of other implementations have no limit, and would still be full at the end
@@ -172,7 +172,7 @@ func (sc *Scenario) drawStrain(rng *rand.Rand) {
 			s := &sc.Nodes[i]
 			s.QueueMsgs, s.Unread, s.SlowPeer = 4, 1, 2*time.Second
 		}
-	case 2: // the mesh is divided until the end, and TCP notices late
+	case 2: // the mesh is partitioned until the end, and TCP notices late
 		sc.Air.Retry = 20 * time.Second
 		sc.Faults = append(sc.Faults, Fault{At: sc.Span / 4, Kind: Island, B: 1, For: sc.Span, X: rng.Uint64()})
 	case 3: // one application receives nothing for longer than peers may be silent
@@ -207,7 +207,7 @@ func (p *profile) air(rng *rand.Rand) Air {
 	return a
 }
 
-// drawTalk draws how much each node sends, whatever their number.
+// drawTalk chooses how much each node sends, regardless of the number of nodes.
 func drawTalk(rng *rand.Rand, nodes int) Talk {
 	t := Talk{Every: between(rng, 60*time.Millisecond, 900*time.Millisecond), Burst: 1, Answers: rng.IntN(2) == 0}
 	switch r := rng.IntN(32); {
@@ -258,8 +258,8 @@ func (sc *Scenario) drawNodes(rng *rand.Rand, p *profile, n int) {
 	sc.drawOld(rand.New(rand.NewPCG(sc.Seed, 0x01d)))
 }
 
-// drawOld makes some of our nodes old in one world of four. Like drawVoters, it uses
-// random numbers of its own.
+// drawOld makes some of our nodes run an old release, in a quarter of the worlds. Like drawVoters, it uses a
+// separate random source.
 func (sc *Scenario) drawOld(rng *rand.Rand) {
 	if rng.IntN(4) > 0 {
 		return
@@ -273,9 +273,9 @@ func (sc *Scenario) drawOld(rng *rand.Rand) {
 // ledGroup is the group that has a leader.
 const ledGroup = "ELECT"
 
-// drawVoters makes our nodes and C nodes stand for election, also beside implementations
-// without elections, if those survive an ELECT, which C sends them. It uses random
-// numbers of its own, so nothing else changes.
+// drawVoters makes our nodes and C nodes contenders. It does so even alongside implementations without
+// elections, provided that those survive the ELECT that C sends them. It uses a separate random source, so the
+// rest of the scenario is unchanged.
 func (sc *Scenario) drawVoters(rng *rand.Rand) {
 	for i := range sc.Nodes {
 		s := &sc.Nodes[i]
@@ -311,7 +311,7 @@ func orElse(d, def time.Duration) time.Duration {
 	return d
 }
 
-// longest returns the longest of a time over all nodes.
+// longest returns the maximum of a duration over all nodes.
 func (sc *Scenario) longest(of func(*Spec) time.Duration) (d time.Duration) {
 	for i := range sc.Nodes {
 		d = max(d, of(&sc.Nodes[i]))
@@ -326,8 +326,8 @@ func (sc *Scenario) maxSteps() int {
 	return perSecond * int((sc.Span+2*time.Minute)/time.Second)
 }
 
-// lookEvery returns after how many calls of an engine its tables are checked.
-func (sc *Scenario) lookEvery() int {
+// checkInterval returns the number of engine calls between two checks of its tables.
+func (sc *Scenario) checkInterval() int {
 	if len(sc.Nodes) <= 12 {
 		return 8
 	}

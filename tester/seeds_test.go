@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// TestKnownSeeds plays the seeds that once found a fault.
+// TestKnownSeeds replays the seeds that have found bugs.
 func TestKnownSeeds(t *testing.T) {
 	long.Only(t)
 	text, err := os.ReadFile("testdata/seeds.txt")

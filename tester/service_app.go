@@ -15,8 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// serviceApp offers services and calls those of others, beside the talk of its node. It
-// checks what the protocol of services promises.
+// serviceApp offers and calls services, alongside its node's other traffic. It checks the guarantees of the
+// service protocol.
 type serviceApp struct {
 	*app
 	e      *engine.Engine
@@ -31,7 +31,7 @@ type serviceApp struct {
 	unsent map[zre.ID][][]byte // messages for peers whose queue is full
 }
 
-// simRun is a handler at work.
+// simRun is a running handler.
 type simRun struct {
 	run      *engine.Run
 	canceled bool
@@ -100,7 +100,7 @@ func (s *serviceApp) offer(name string, parallel, waiting int) {
 	s.settle()
 }
 
-// event takes what concerns services.
+// event handles the events that concern services.
 func (s *serviceApp) event(ev *node.Event) {
 	name, service := engine.ServiceOf(ev.Group)
 	switch {
@@ -152,7 +152,7 @@ func (s *serviceApp) receive(from zre.ID, data []byte) {
 	s.e.Receive(s.ownTime(), from, data)
 }
 
-// checkCredit checks that no more waits at a caller than its credit and one PART.
+// checkCredit checks that a caller buffers no more than its credit plus one PART.
 func (s *serviceApp) checkCredit(c *simCall, size int) {
 	if c == nil || c.ended || !c.stream {
 		return
@@ -199,7 +199,7 @@ func (s *serviceApp) call(req engine.Request, wait time.Duration, probe bool) {
 	s.start(req, c, wait)
 }
 
-// start begins a call, and gives it up after a time.
+// start begins a call, and cancels it after a timeout.
 func (s *serviceApp) start(req engine.Request, c *simCall, wait time.Duration) {
 	req.Timeout = wait
 	call, err := s.e.Call(req)
@@ -214,7 +214,7 @@ func (s *serviceApp) start(req engine.Request, c *simCall, wait time.Duration) {
 	s.soon(wait, func() {
 		if !c.ended {
 			if stop, send, _ := s.e.GiveUp(call, true); send {
-				s.tell(stop)
+				s.sendOrQueue(stop)
 			}
 			s.advance(call)
 			s.settle()
@@ -222,7 +222,7 @@ func (s *serviceApp) start(req engine.Request, c *simCall, wait time.Duration) {
 	})
 }
 
-// advance sends what a call has to send, and takes what there is of its answer.
+// advance sends a call's pending messages, and consumes the available part of its response.
 func (s *serviceApp) advance(call *engine.Call) {
 	c := call.Ref.(*simCall)
 	for !c.ended {
@@ -233,7 +233,7 @@ func (s *serviceApp) advance(call *engine.Call) {
 			if m.Begins != nil {
 				c.unread = nil // the engine has dropped the pieces of an earlier attempt
 			}
-			if !s.tell(m) {
+			if !s.sendOrQueue(m) {
 				s.e.Unsent(m)
 			}
 			continue
@@ -275,7 +275,7 @@ func (s *serviceApp) settle() {
 			r.Ref.(*simRun).canceled = true
 		}
 		for _, m := range fx.Replies {
-			s.tell(m)
+			s.sendOrQueue(m)
 		}
 		for _, a := range fx.Answers {
 			s.answer(a)
@@ -341,7 +341,7 @@ func (s *serviceApp) work(x *simRun, token, body string) {
 	s.settle()
 }
 
-// probeServices has every host call a service that all offer, and which has places.
+// probeServices makes every host call a service that all hosts offer and that has free capacity.
 func (w *World) probeServices() {
 	if !w.sc.Services {
 		return
@@ -359,7 +359,7 @@ func (w *World) checkServicesIdle() {
 	if !w.sc.Services {
 		return
 	}
-	w.run(w.now.Add(2 * maxWait)) // calls made before the quiet end, too
+	w.run(w.now.Add(2 * maxWait)) // calls made before the idle phase must finish too
 	for _, h := range w.hosts {
 		if h.alive && h.talkerApp.layer != nil && !h.talkerApp.layer.e.Idle() {
 			w.fail("service-idle", h, "all calls have ended, but the engine still holds state")

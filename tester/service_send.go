@@ -10,9 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// tell sends a message, behind those that wait for the same peer. It reports whether the
-// peer is there.
-func (s *serviceApp) tell(m engine.Message) bool {
+// sendOrQueue sends a message, after any that are queued for the same peer. It reports whether the peer is connected.
+func (s *serviceApp) sendOrQueue(m engine.Message) bool {
 	if m.Peer == s.id {
 		s.soon(0, func() {
 			s.receive(s.id, m.Data)
@@ -20,7 +19,7 @@ func (s *serviceApp) tell(m engine.Message) bool {
 		})
 		return true
 	}
-	if s.parting {
+	if s.isLeaving {
 		return false
 	}
 	if len(s.unsent[m.Peer]) > 0 {
@@ -30,22 +29,21 @@ func (s *serviceApp) tell(m engine.Message) bool {
 	err := s.whisperWith(m.Peer, m.Data)
 	if err == node.ErrSlowPeer {
 		s.unsent[m.Peer] = [][]byte{m.Data}
-		s.soon(20*time.Millisecond, func() { s.tellAgain(m.Peer) })
+		s.soon(20*time.Millisecond, func() { s.flushQueued(m.Peer) })
 	}
 	return err != node.ErrUnknownPeer
 }
 
-// tellAgain sends what has waited for a peer whose queue was full.
-func (s *serviceApp) tellAgain(peer zre.ID) {
+// flushQueued sends the messages that were held back because a peer's queue was full.
+func (s *serviceApp) flushQueued(peer zre.ID) {
 	waiting := s.unsent[peer]
 	delete(s.unsent, peer)
 	for _, data := range waiting {
-		s.tell(engine.Message{Peer: peer, Data: data})
+		s.sendOrQueue(engine.Message{Peer: peer, Data: data})
 	}
 }
 
-// whisperWith whispers a message of a layer, and behind it the number that the checkers
-// of messages want.
+// whisperWith whispers a layer's message, followed by the sequence number that the message checkers need.
 func (a *app) whisperWith(to zre.ID, data []byte) error {
 	m := history.Message{Life: a.life, N: a.sent + 1, Seq: a.toPeer[to] + 1, To: to}
 	err := a.do(&node.WhisperTo{Peer: to, Content: [][]byte{data, m.Append(nil)}})
@@ -56,7 +54,7 @@ func (a *app) whisperWith(to zre.ID, data []byte) error {
 	return err
 }
 
-// answer sends what there is to send of an answer.
+// answer sends the pending parts of a response.
 func (s *serviceApp) answer(a *engine.Answer) {
 	for {
 		msg, last, over := a.Next()
@@ -67,7 +65,7 @@ func (s *serviceApp) answer(a *engine.Answer) {
 		if s.over[a.Peer().String()+m.Word(0)] {
 			s.fail("service-stop", s.host, "%s is sent for a call that has ended", m.Verb)
 		}
-		s.tell(engine.Message{Peer: a.Peer(), Data: msg})
+		s.sendOrQueue(engine.Message{Peer: a.Peer(), Data: msg})
 		if last {
 			s.e.Sent(a)
 			return

@@ -100,7 +100,7 @@ func (s *shrinker) span() (progress bool) {
 	return progress
 }
 
-// air improves the network and simplifies the talk, if the scenario still fails.
+// air improves the network and simplifies the traffic, if the scenario still fails.
 func (s *shrinker) air() (progress bool) {
 	for _, change := range []struct {
 		done   func(*Scenario) bool

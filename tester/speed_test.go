@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// BenchmarkMesh plays 100 nodes on bad Wi-Fi for a minute, and the calm after it.
+// BenchmarkMesh plays 100 nodes on bad Wi-Fi for a minute, and the recovery afterwards.
 func BenchmarkMesh(b *testing.B) {
 	for b.Loop() {
 		sc, err := Draw(1, Options{Profile: "wifi", Nodes: 100, Span: time.Minute})

@@ -104,12 +104,12 @@ func (w *World) run(until mono.Time) {
 		w.now = e.at
 		switch h := e.host; {
 		case h == nil:
-			w.carryOut(&e)
+			w.execute(&e)
 		case e.run != h.run:
 		case h.isBlocked():
 			h.postpone(e)
 		default:
-			w.carryOut(&e)
+			w.execute(&e)
 			h.chargeCost()
 		}
 	}
@@ -118,7 +118,7 @@ func (w *World) run(until mono.Time) {
 	}
 }
 
-func (w *World) carryOut(e *simEvent) {
+func (w *World) execute(e *simEvent) {
 	if w.report.Steps++; w.report.Steps > w.sc.maxSteps() {
 		w.fail("runaway", e.host, "more than %d steps", w.sc.maxSteps())
 	}

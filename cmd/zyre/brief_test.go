@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// A chat does not announce nodes of commands that only send a message or look around.
+// A chat does not announce nodes of commands that only send a message or observe the mesh.
 func TestChatsDoNotAnnounceCommands(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

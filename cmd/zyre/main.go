@@ -1,9 +1,8 @@
-// Command zyre is a Zyre node for people: it chats, listens, whispers and shouts on the
-// mesh of the local network, lists the nodes there, runs benchmarks, and has a short
-// demo.
+// Command zyre runs a Zyre node from the command line. It chats, listens, whispers and shouts in the local
+// mesh, lists its nodes, and runs benchmarks and a demo.
 //
-// Results go to standard output, logs to standard error. The exit code is 0,
-// 1 for a failure and 2 for wrong usage.
+// Results go to standard output, and logs to standard error. The exit code is 0 for success, 1 for a failure
+// and 2 for a usage error.
 package main
 
 import (

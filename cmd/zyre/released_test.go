@@ -49,7 +49,7 @@ func TestMissingFindsCommandsAndFlags(t *testing.T) {
 	}
 }
 
-// missing returns the commands and flags that then has and now lacks.
+// missing returns the commands and flags that are listed in then but not in now.
 func missing(then, now []string) []string {
 	flags := map[string][]string{}
 	for _, line := range now {

@@ -13,7 +13,7 @@ const quotes = "\"'`“”„‘’«»"
 // object usually comes from the syntax of another language. ParseRules accepts it, because signed
 // rosters may contain it, so check it only in new rules.
 func Malformed(verb Verb, object string) string {
-	if why := foreignSyntax(object); why != "" {
+	if why := unsupportedSyntax(object); why != "" {
 		return why
 	}
 	switch {
@@ -31,8 +31,8 @@ func Malformed(verb Verb, object string) string {
 	return malformedName(object, "/")
 }
 
-// foreignSyntax detects quotes, separators and comment styles that the rule syntax does not support.
-func foreignSyntax(object string) string {
+// unsupportedSyntax detects quotes, separators and comment styles that the rule syntax does not support.
+func unsupportedSyntax(object string) string {
 	words := strings.Fields(object)
 	name := strings.TrimPrefix(object, TopicPrefix)
 	switch {

@@ -9,7 +9,7 @@ import (
 	"strconv"
 )
 
-// An ID stands for one goroutine, and is never used for another.
+// An ID identifies one goroutine, and is never reused.
 type ID uint64
 
 // Current returns the ID of the calling goroutine. It takes some microseconds.

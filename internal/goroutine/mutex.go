@@ -14,10 +14,10 @@ import (
 // one to two such periods.
 const blockedAfter = time.Second
 
-// Fault is a mistake of a callback.
+// Fault is a kind of misbehavior by a callback.
 type Fault uint8
 
-// The mistakes that a Mutex reports.
+// The faults that a Mutex reports.
 const (
 	Reentered Fault = iota // it needed the mutex that it runs under
 	Panicked               // it panicked, or called runtime.Goexit
@@ -33,8 +33,8 @@ var errReentered = errors.New("a callback must not lock the mutex that it runs u
 type Mutex struct {
 	sync.Mutex
 
-	// Report is told about each fault. detail is a stack trace, or empty. Report must not block or
-	// lock the mutex. Set it before the first Call.
+	// Report is called for each fault. detail is a stack trace, or empty. Report must not block or lock the mutex.
+	// Set it before the first Call.
 	Report func(fault Fault, detail string)
 
 	calls atomic.Uint64 // incremented before and after each callback, so odd while one runs
@@ -137,7 +137,7 @@ func (m *Mutex) checkBlocked() {
 	}
 }
 
-// StopWatchdog releases the timer that detects blocked callbacks, for good.
+// StopWatchdog permanently stops the timer that detects blocked callbacks.
 func (m *Mutex) StopWatchdog() {
 	m.watchMu.Lock()
 	defer m.watchMu.Unlock()

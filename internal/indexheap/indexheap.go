@@ -1,16 +1,16 @@
-// Package indexheap is a priority queue whose items know their place in it. So an engine can
-// move or remove any of its deadlines in logarithmic time.
+// Package indexheap is a priority queue whose items store their own index, so that an engine can reschedule or
+// remove any deadline in logarithmic time.
 package indexheap
 
 import "container/heap"
 
-// A Place is the field in which an item has its position. The zero value is in no heap.
+// A Place is the field in which an item stores its position. The zero value means that it is not in a heap.
 type Place struct{ position int } // counted from 1
 
 // Queued reports whether the item is in a heap.
 func (p Place) Queued() bool { return p.position > 0 }
 
-// A Heap has pointers to items, each of which is in one heap at most.
+// A Heap contains pointers to items. An item can be in at most one heap.
 type Heap[T any] struct{ order order[T] }
 
 // New returns an empty heap. before orders two items, and place returns the field of one.
@@ -21,7 +21,7 @@ func New[T any](before func(a, b *T) bool, place func(*T) *Place) *Heap[T] {
 // Len returns the number of items.
 func (h *Heap[T]) Len() int { return h.order.Len() }
 
-// First returns the item that is before all others, or nil if the heap is empty.
+// First returns the smallest item, or nil if the heap is empty.
 func (h *Heap[T]) First() *T {
 	if h.Len() == 0 {
 		return nil

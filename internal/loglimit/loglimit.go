@@ -1,5 +1,4 @@
-// Package loglimit limits how often a log repeats itself, so that a broken network or peer
-// does not fill a disk.
+// Package loglimit rate-limits repeated log lines, so that a broken network or peer does not fill a disk.
 package loglimit
 
 import (
@@ -13,8 +12,7 @@ const (
 	maxKinds  = 1024        // kinds remembered; others are dropped until one has been quiet
 )
 
-// A Limiter allows Burst lines of each kind at once, and then one in each window. It is not
-// for concurrent use.
+// A Limiter allows a burst of Burst lines of each kind, and then one per window. It is not safe for concurrent use.
 type Limiter[Kind comparable] struct {
 	Burst  int           // if zero, 1
 	Window time.Duration // if zero, a minute that doubles while the lines keep coming

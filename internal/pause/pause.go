@@ -1,13 +1,12 @@
-// Package pause defines the log record about a time in which the collector did not run.
-// Without it, such a time would look like one in which nothing happened.
+// Package pause defines the log record for a period in which the collector was not running. Without it, that
+// period would look like one in which nothing happened.
 //
-// The record is a STATUS of no node, so it is neither a line of an application nor a
-// report about the mesh.
+// The record is a STATUS without a node, so it counts as neither an application's log line nor a report about the mesh.
 package pause
 
 import "github.com/zyremesh/go-zyre/zrelog"
 
-// The texts of the records. Word is in both, and finds them in a store.
+// The texts of the records. Both contain Word, so a store can be searched for it.
 const (
 	Word        = "paused"
 	StartedText = "collector started, the log was paused"
@@ -20,8 +19,8 @@ const attrFrom = "from"
 // A Pause is a time in which the collector did not run.
 type Pause struct {
 	From, To int64 // ns since 1970, by the collector's clock
-	// Started is true if the collector was started at To. Otherwise, it was frozen, its
-	// computer slept, or its clock jumped.
+	// Started is true if the collector was started at To. Otherwise, it was frozen, its host was suspended, or its
+	// clock jumped.
 	Started bool
 }
 

@@ -6,11 +6,11 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// maxVerdicts bounds what a Checker remembers, because peers choose the names.
+// maxVerdicts limits the cache of a Checker, because peers choose the names.
 const maxVerdicts = 4096
 
-// Checker applies the current rules of a node. It remembers its verdicts until the rules change,
-// so the cost of a call does not depend on their number. It is not safe for concurrent use.
+// Checker applies the current rules of a node. It caches its verdicts until the rules change, so the cost of a
+// call does not depend on the number of rules. It is not safe for concurrent use.
 type Checker struct {
 	guard    *access.Guard
 	policy   *access.Policy // of the verdicts
@@ -28,7 +28,7 @@ func NewChecker(g *access.Guard) *Checker {
 	return &Checker{guard: g, verdicts: map[question]bool{}}
 }
 
-// Key returns the key that a peer has proved.
+// Key returns a peer's authenticated key.
 func (c *Checker) Key(peer zre.ID) curve.Key { return c.guard.Key(peer) }
 
 // Scope is like the function Scope.
@@ -53,7 +53,7 @@ func (c *Checker) Allows(key curve.Key, verb access.Verb, name string, body []by
 	return allowed
 }
 
-// Check returns an *access.Refusal unless Allows is true. It logs refusals at a bounded rate.
+// Check returns an *access.Refusal unless Allows is true. It logs refusals with rate limiting.
 func (c *Checker) Check(key curve.Key, verb access.Verb, name string, body []byte) error {
 	if c.Allows(key, verb, name, body) {
 		return nil

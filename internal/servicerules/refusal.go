@@ -8,10 +8,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access/denial"
 )
 
-// Code is that of a FAIL by which the rules refuse a call.
+// Code is the code of the FAIL response to a call that the rules deny.
 const Code = denial.Code
 
-// Refusal returns the error which says that the owner of key may not do verb with name.
+// Refusal returns the error for a key whose owner may not perform verb on name.
 func Refusal(p *access.Policy, key curve.Key, verb access.Verb, name string) error {
 	member, _ := p.Member(key)
 	return &access.Refusal{Member: member.String(), Verb: verb, Object: name}
@@ -30,8 +30,8 @@ func CheckOwn(ctx context.Context, g *access.Guard, verb access.Verb, name strin
 	return nil
 }
 
-// Admit returns a refusal unless the owner of key may make a request, and the node of g may serve
-// it. A handler calls it after its request has waited once more.
+// Admit returns a refusal unless the owner of key may make a request, and the node of g may serve it. A
+// handler calls it to recheck a request that had to wait.
 func Admit(g *access.Guard, key curve.Key, name string, body []byte) error {
 	if !g.Policy().IsRoster() {
 		return nil

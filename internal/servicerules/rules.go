@@ -1,7 +1,7 @@
-// Package servicerules says what the rules of a roster mean for the names of services.
+// Package servicerules applies the rules of a roster to service names.
 //
-// A line that names a service covers its endpoints. The library's own services need no line,
-// because their layers check verbs of their own.
+// A rule for a service also covers its endpoints. The library's own services need no rule, because their
+// layers check their own verbs.
 package servicerules
 
 import (
@@ -14,14 +14,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 )
 
-// Results is the service by which a receiver tells a publisher what has become of its files. The
-// receiver checks the verb Publish for each name.
+// Results is the service through which a receiver reports the results for a publisher's files. The receiver
+// checks the verb Publish for each name.
 const Results = "zyre-results"
 
 const (
 	// offers is content.OfferService.
 	offers = "files"
-	// maxOffer bounds the text of an offer, in bytes.
+	// maxOffer limits the text of an offer, in bytes.
 	maxOffer = 64 << 10
 	// digestDigits is the length of the digest in an offer.
 	digestDigits = 64
@@ -38,8 +38,8 @@ var layerEndpoints = map[string][]string{
 // systemEndpoints are those that every service has.
 var systemEndpoints = []string{"$ping", "$info", "$stats"}
 
-// IsReserved reports whether the library itself offers that service or endpoint, so that some
-// or all of its calls need no line.
+// IsReserved reports whether the library itself offers that service or endpoint, so that some or all of its
+// calls need no rule.
 func IsReserved(name string) bool {
 	service, endpoint, _ := strings.Cut(name, ".")
 	layer, _, isLayer := strings.Cut(service, "/")
@@ -71,15 +71,15 @@ func Allows(p *access.Policy, key curve.Key, verb access.Verb, name string, body
 	return p.Allows(key, verb, service) || dotted && p.Allows(key, verb, name)
 }
 
-// MayOffer reports whether the owner of key may serve a service, or an endpoint that a line names.
+// MayOffer reports whether the owner of key may serve a service, or an endpoint that a rule names.
 func MayOffer(p *access.Policy, key curve.Key, service string) bool {
 	layer, _, isLayer := strings.Cut(service, "/")
 	isOwn := service == offers || service == Results || isLayer && layerEndpoints[layer+"/"] != nil
 	return isOwn || p.Allows(key, access.Serve, service) || p.AllowsEndpoint(key, access.Serve, service)
 }
 
-// Scope returns a suffix that separates the keys of one member's letters from those of others.
-// It is empty for a key that no list has, because such a key may change with each run.
+// Scope returns a suffix that separates the keys of one member's letters from those of others. It is empty for
+// an unlisted key, because such a key may change with each run.
 func Scope(p *access.Policy, key curve.Key) string {
 	if _, listed := p.Member(key); !listed {
 		return ""

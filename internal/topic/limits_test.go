@@ -35,7 +35,7 @@ func TestSubscriptionLimit(t *testing.T) {
 	publisher.Joined(bob, "bob", 1<<20)
 	nodesOf(&publisher, "t")
 	subscriber.Receive(ann, [][]byte{[]byte(Watch)}, nil)
-	// Replacing a filter while the list is on its way must not exceed the limit at the publisher.
+	// Replacing a filter while the list is in flight must not exceed the limit at the publisher.
 	for first := true; subscriber.HasOutgoing(); first = false {
 		w := subscriber.Outgoing(nil)[0]
 		if len(w.Body) > filtersSize {

@@ -62,8 +62,8 @@ func (e *Engine[S]) Outgoing(whispers []Whisper) []Whisper {
 
 func (p *peer) hasBatch() bool { return !p.isAwaited && !p.outbox.isEmpty() }
 
-// takeChanges removes and encodes as many changes as fit in a message, and at least one. They leave
-// the queue now, so that a later change cannot cancel one that is already on its way.
+// takeChanges removes and encodes as many changes as fit in a message, and at least one. They leave the queue
+// now, so that a later change cannot cancel one that is already in flight.
 func (p *peer) takeChanges() (body []byte, taken []change) {
 	n := 0
 	for _, c := range p.changes {

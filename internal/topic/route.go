@@ -26,7 +26,7 @@ type Route[S comparable] struct {
 // routeCache makes the cost of a message independent of the number of subscriptions.
 type routeCache[S comparable] struct {
 	byTopic map[string]*Route[S]
-	last    *Route[S] // spares a stream on one topic the hashing
+	last    *Route[S] // avoids hashing for consecutive messages on one topic
 	bytes   int
 }
 

@@ -16,7 +16,7 @@ import (
 type Process struct {
 	Network
 	Seed string        // differs between simulations, hosts and runs
-	Dir  string        // the folder for the program's files
+	Dir  string        // the directory for the program's files
 	Skew *atomic.Int64 // nanoseconds by which the host's wall clock is ahead
 
 	mu    sync.Mutex
@@ -34,8 +34,8 @@ func (p *Process) Enter(ctx context.Context) (_ context.Context, leave func()) {
 	return context.WithValue(ctx, processKey{}, p), func() { byDir.CompareAndDelete(p.Dir, p) }
 }
 
-// Owner returns the network of the simulated host that has a file, or nil. It serves functions
-// that get neither a node nor a context.
+// Owner returns the network of the simulated host that owns a file, or nil. It is for functions that get
+// neither a node nor a context.
 func Owner(path string) Network {
 	if !Active() {
 		return nil

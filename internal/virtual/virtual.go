@@ -1,6 +1,6 @@
-// Package virtual connects the library with the simulations of package zyretest. A simulated
-// host has its own network, wall clock and random numbers, and the network leads to the other
-// two. Outside a simulation, every function here returns what the operating system has.
+// Package virtual connects the library with the simulations of package zyretest. A simulated host has its own
+// network, wall clock and random numbers, and the other two are found through the network. Outside a
+// simulation, every function here falls back to the operating system.
 package virtual
 
 import (

@@ -1,4 +1,4 @@
-"""A receiver as strict as the C implementation. It reports faults for which C ends its process."""
+"""A receiver as strict as the C implementation. It reports the errors on which C aborts."""
 
 import struct
 

@@ -88,7 +88,7 @@ def burger(sequence, operation, name, offset, eof, chunk):
 
 
 class Client:
-    """Subscribes to a path and writes the files that arrive into a folder."""
+    """Subscribes to a path and writes the files that arrive into a directory."""
 
     def __init__(self, endpoint, path, folder):
         self.path, self.folder = path, folder
@@ -174,7 +174,7 @@ class Client:
 
 
 class Server:
-    """Publishes a folder. Clients get only the changes after their subscription."""
+    """Publishes a directory. Clients get only the changes after their subscription."""
 
     def __init__(self, endpoint, folder, alias):
         self.folder, self.alias = folder, alias

@@ -1,6 +1,6 @@
-// Tests the page of zyre chat --web in headless Chromium. ann is the host, with her chat in tmux. Mia is
-// a guest with a phone, and bob one with a large screen. The tests are one story, and run in their
-// order. run.sh runs them and sets ZYRE and CHROMIUM. These are optional:
+// Tests the page of zyre chat --web in headless Chromium. ann is the host, with her chat in tmux. Mia is a
+// guest with a phone, and bob one with a large screen. The tests depend on each other, and run in order.
+// run.sh runs them and sets ZYRE and CHROMIUM. These are optional:
 //
 //   OFFLINE      the seconds for which the phone has no network
 //   SCREENSHOTS  a directory for screenshots

@@ -1,6 +1,6 @@
-// The live page of a real collector with 5 and 40 real nodes: one freezes, one is killed,
-// the network is split, and all recover. The nodes run on two computers, which are network
-// namespaces with a cable to the bridge of this one. Run by run.sh in a namespace of its own.
+// The live page of a real collector with 5 and 40 real nodes: one freezes, one is killed, the network is
+// partitioned, and all recover. The nodes run on two hosts, which are network namespaces with a cable to the
+// bridge of this one. Run by run.sh in a namespace of its own.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -18,7 +18,7 @@ let browser;
 
 const ip = (...args) => execFileSync("ip", args, { stdio: ["ignore", "pipe", "inherit"] });
 
-// start runs a command until stop, and returns once it has printed what fits.
+// start runs a command until stop, and returns once it has printed a matching line.
 async function start(fits, command, ...args) {
   const child = spawn(command, args, { stdio: ["pipe", "pipe", "inherit"] });
   running.add(child);
@@ -67,7 +67,7 @@ after(async () => {
   await Promise.all([...running].map(stop));
 });
 
-// What each event is followed by: the sentence, and the reports from which the page knows.
+// The expected result of each event: the sentence on the page, and the reports that it is based on.
 const trouble = [
   ["frozen", (m) => m.frosty.kill("SIGSTOP"), /^frosty is not answering/, ["SILENT"]],
   ["thawed", (m) => m.frosty.kill("SIGCONT"), /^All is well/, ["HEARD", "ENTER"]],
@@ -120,7 +120,7 @@ for (const count of (process.env.NODES ?? "5 40").split(" ").map(Number)) {
   });
 }
 
-// whenKnown returns after how many ms a share of the reports of a time had been made.
+// whenKnown returns how many ms it took until the given share of a period's reports had been made.
 async function whenKnown([from, to, kinds, share]) {
   const steps = Math.min(1000, to - from);
   const { step, events } = await (await fetch(`api/v1/series?from=${from}&to=${to}&steps=${steps}`)).json();

@@ -4,7 +4,7 @@
 //
 //   ZYRE         the program
 //   CHROMIUM     the browser
-//   SCREENSHOTS  a folder for screenshots; if unset, none are taken
+//   SCREENSHOTS  a directory for screenshots; if unset, none are taken
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,6 +1,6 @@
 // Tests zyre chat --open and linked devices in headless Chromium. ann starts her chat without a terminal, as a
-// desktop entry does. bob chats from a script, and Mia is ann's guest. The tests are one story, and run in their
-// order. run.sh runs them and sets ZYRE and CHROMIUM. BROWSER is a stub that records the URL.
+// desktop entry does. bob chats from a script, and Mia is ann's guest. The tests depend on each other, and run
+// in order. run.sh runs them and sets ZYRE and CHROMIUM. BROWSER is a stub that records the URL.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

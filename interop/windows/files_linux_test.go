@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// names returns the names in a folder that are not hidden, sorted.
+// names returns the names in a directory that are not hidden, sorted.
 func (m *mesh) names(dir string) []string {
-	entries, _ := os.ReadDir(filepath.Join(m.dir, dir)) // a missing folder has none
+	entries, _ := os.ReadDir(filepath.Join(m.dir, dir)) // a missing directory has none
 	var names []string
 	for _, entry := range entries {
 		if !strings.HasPrefix(entry.Name(), ".") {

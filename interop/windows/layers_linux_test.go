@@ -92,7 +92,7 @@ func TestLease(t *testing.T) {
 	m := newMesh(t)
 	one := m.join(windows, "lease", "vote", "job", "--file=one")
 	two := m.join(linux, "lease", "vote", "job", "--file=two")
-	absent := strings.Repeat("3", 32) // so a majority needs both systems
+	absent := strings.Repeat("3", 32) // so a quorum needs both systems
 	hold := []string{"lease", "hold", "job", "--voter", one.ID, "--voter", two.ID, "--voter", absent, "--"}
 
 	first := m.start(linux, slices.Concat(hold, []string{"true"})...)

@@ -20,8 +20,8 @@ import (
 var programs = flag.String("programs", "", "absolute path of a `folder` with zyre, zyre.exe and job.exe")
 
 const (
-	// patience limits the life of a test's processes. Only a failing test waits that long.
-	patience = 2 * time.Minute
+	// processTimeout limits the lifetime of a test's processes. Only a failing test waits that long.
+	processTimeout = 2 * time.Minute
 	// wait gives a command enough time to find its peer on a busy machine.
 	wait = "--wait=1m"
 )
@@ -38,7 +38,7 @@ const (
 type mesh struct {
 	*testing.T
 	ctx   context.Context
-	dir   string   // working folder of all processes
+	dir   string   // working directory of all processes
 	flags []string // of all further nodes
 }
 
@@ -47,7 +47,7 @@ func newMesh(t *testing.T) *mesh {
 		t.Skip("needs Wine: run make windows")
 	}
 	t.Parallel()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), processTimeout)
 	t.Cleanup(cancel)
 	flags := []string{"--json", fmt.Sprint("--port=", testport.Free(t))}
 	return &mesh{T: t, ctx: ctx, dir: t.TempDir(), flags: flags}
@@ -60,7 +60,7 @@ func bothWays(t *testing.T, test func(m *mesh, a, b system)) {
 	t.Run("Linux,Windows", func(t *testing.T) { test(newMesh(t), linux, windows) })
 }
 
-// job returns the command line of testdata/job. Wine's drive Z: is the root folder.
+// job returns the command line of testdata/job. Wine's drive Z: is the root directory.
 func job(args ...string) []string {
 	return append([]string{"Z:" + filepath.Join(*programs, "job.exe")}, args...)
 }
@@ -182,7 +182,7 @@ func (p *process) exit(code int, lines ...fields) {
 	}
 }
 
-// Finish is like that of proctest, but allows for an exit code that Wine has lost.
+// Finish is like proctest's Finish, but tolerates an exit code that Wine has lost.
 func (p *process) Finish(lines ...fields) {
 	p.m.Helper()
 	p.exit(0, lines...)

@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
-// renameCase changes the case of a file and of a folder in "src", and expects the same in
-// "dst". The function mirror starts the programs that copy one to the other.
+// renameCase changes the case of a file and of a directory in "src", and expects the same in "dst". The
+// function mirror starts the programs that copy one to the other.
 func renameCase(m *mesh, mirror func()) {
 	m.flags = []string{"--json"}
 	m.write("src/Notes.txt", []byte("notes"))

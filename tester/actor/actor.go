@@ -159,8 +159,8 @@ func (a *actor) do(ctx context.Context, task func()) error {
 	return nil
 }
 
-// closeNode closes the node. Tests cut off and kill peers on purpose, so unconfirmed
-// messages are no error here: package check judges what had to arrive.
+// closeNode closes the node. Tests cut off and kill peers on purpose, so unconfirmed messages are not an error
+// here: package check judges what had to arrive.
 func (a *actor) closeNode(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()

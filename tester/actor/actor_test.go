@@ -128,22 +128,22 @@ func kindOf(id zre.ID, k history.Kind) func(*history.Record) bool {
 	return func(r *history.Record) bool { return r.Node == id && r.Kind == k }
 }
 
-// village gives the actors of a test their own mesh.
-type village struct {
+// testMesh gives the actors of a test their own mesh.
+type testMesh struct {
 	t    *testing.T
 	port int
 	n    byte
 }
 
-func newVillage(t *testing.T) *village {
+func newTestMesh(t *testing.T) *testMesh {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", ":0")
 	must(t, err)
 	defer func() { _ = c.Close() }()
-	return &village{t: t, port: c.LocalAddr().(*net.UDPAddr).Port}
+	return &testMesh{t: t, port: c.LocalAddr().(*net.UDPAddr).Port}
 }
 
-func (v *village) spec(name string, talk Talk) Spec {
+func (v *testMesh) spec(name string, talk Talk) Spec {
 	v.n++
 	return Spec{
 		Name: name, ID: zre.ID{v.n, 15: 1}.String(), Life: 1, Mesh: "test", Interface: "lo", BeaconPort: v.port,
@@ -152,14 +152,14 @@ func (v *village) spec(name string, talk Talk) Spec {
 }
 
 // house returns a House in the process of the test.
-func (v *village) house(sink Sink) *House {
+func (v *testMesh) house(sink Sink) *House {
 	h := NewHouse(NewRecorder(sink))
 	v.t.Cleanup(func() { must(v.t, h.Close()) })
 	return h
 }
 
 // process returns a home in another process.
-func (v *village) process(sink Sink) *Process {
+func (v *testMesh) process(sink Sink) *Process {
 	v.t.Helper()
 	self, err := os.Executable()
 	must(v.t, err)
@@ -186,7 +186,7 @@ func launch(t *testing.T, h Home, s Spec) zre.ID {
 
 func TestActorsTalk(t *testing.T) {
 	t.Parallel()
-	v, tape := newVillage(t), newTape()
+	v, tape := newTestMesh(t), newTape()
 	h := v.house(tape)
 	chatty := Talk{Greet: true, Answer: true, Churn: 1, Every: 10 * time.Millisecond, Size: 300}
 	a, b := launch(t, h, v.spec("a", chatty)), launch(t, h, v.spec("b", chatty))
@@ -217,7 +217,7 @@ func TestActorsTalk(t *testing.T) {
 }
 
 func TestProbes(t *testing.T) {
-	v, tape := newVillage(t), newTape()
+	v, tape := newTestMesh(t), newTape()
 	h := v.house(tape)
 	launch(t, h, v.spec("a", Talk{}))
 	b := launch(t, h, v.spec("b", Talk{}))
@@ -246,7 +246,7 @@ func TestProbes(t *testing.T) {
 }
 
 func TestKilledAndSuspendedProcesses(t *testing.T) {
-	v, tape := newVillage(t), newTape()
+	v, tape := newTestMesh(t), newTape()
 	here := v.house(tape)
 	a := launch(t, here, v.spec("a", Talk{}))
 	theirs := newTape()
@@ -278,7 +278,7 @@ func TestKilledAndSuspendedProcesses(t *testing.T) {
 }
 
 func TestProcessesEndPolitely(t *testing.T) {
-	v, tape := newVillage(t), newTape()
+	v, tape := newTestMesh(t), newTape()
 	p := v.process(tape)
 	a := launch(t, p, v.spec("a", Talk{}))
 	tape.await(t, "time", func(*history.Record) bool { return true })
@@ -297,7 +297,7 @@ func TestProcessesEndPolitely(t *testing.T) {
 }
 
 func TestWhatAHouseCannotDo(t *testing.T) {
-	v := newVillage(t)
+	v := newTestMesh(t)
 	h := v.house(newTape())
 	spec := v.spec("a", Talk{})
 	launch(t, h, spec)

@@ -152,7 +152,7 @@ func (p *Process) Do(ctx context.Context, ask Ask, into any) error {
 	}
 }
 
-// endedError returns the error of a request to an ended process. Caller holds mu.
+// endedError returns the error of a request to an ended process. The caller must hold mu.
 func (p *Process) endedError() error {
 	if p.why == nil {
 		return ErrProcess

@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// ownProcessGroup gives the process a group of its own, so that Ctrl-C on the terminal
-// only reaches us, and we end it politely.
+// ownProcessGroup gives the process a group of its own, so that Ctrl-C on the terminal only reaches us, and we
+// stop it gracefully.
 func ownProcessGroup(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
 
 // Suspend freezes the process until Wake, like a sleeping laptop.

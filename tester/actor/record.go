@@ -35,8 +35,7 @@ var kinds = map[zyre.EventKind]history.Kind{
 	zyre.Whisper: history.Whisper, zyre.Shout: history.Shout,
 }
 
-// recordEvent records an event. It skips STOP, and messages of programs that are no
-// actors.
+// recordEvent records an event. It skips STOP, and messages of programs that are not actors.
 func (a *actor) recordEvent(ev *zyre.Event, c content) {
 	r := history.Record{
 		Kind: kinds[ev.Kind], Node: a.id, Life: a.spec.Life,

@@ -41,7 +41,7 @@ func (r *Recorder) Tick() {
 	r.sink.Time(Now())
 }
 
-// tick is how often a quiet Home tells the time.
+// tick is the interval at which an idle Home reports the time.
 const tick = 100 * time.Millisecond
 
 // KeepTicking calls Tick regularly until ctx ends.

@@ -78,8 +78,7 @@ func (s *server) stop(n int) {
 	}
 }
 
-// frameWriter writes each frame at once, so that no record is lost when the process is
-// killed.
+// frameWriter writes each frame immediately, so that no record is lost when the process is killed.
 type frameWriter struct {
 	mu  sync.Mutex
 	w   io.Writer

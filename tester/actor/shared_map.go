@@ -68,7 +68,7 @@ func (m *member) close(ctx context.Context) error {
 	return errors.Join(m.shared.Close(ctx), m.services.Close(ctx))
 }
 
-// write writes and deletes keys at random until the time is over, and returns how often.
+// write writes and deletes keys at random until the time is over, and returns the number of writes.
 func (m *member) write(ctx context.Context, ask Ask) (n int, err error) {
 	end := time.After(ask.Within)
 	tick := time.NewTicker(max(ask.Gap, time.Millisecond))

@@ -7,7 +7,7 @@ import (
 
 func TestActorsShareAMap(t *testing.T) {
 	t.Parallel()
-	v := newVillage(t)
+	v := newTestMesh(t)
 	h := v.house(newTape())
 	for _, name := range []string{"a", "b"} {
 		launch(t, h, v.spec(name, Talk{}))

@@ -8,9 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// messageFlow has the messages of one run of a node to one ID that have not arrived, by
-// number. It includes shouts only if the history is Sync: otherwise the members at the
-// time of a shout are unknown.
+// messageFlow tracks, by number, the undelivered messages from one run of a node to one ID. It includes shouts
+// only if the history is Sync, because otherwise the members at the time of a shout are unknown.
 type messageFlow struct {
 	from   zre.ID
 	life   uint32
@@ -79,8 +78,8 @@ func (f *messageFlow) sent(n uint64) {
 	f.unread = append(f.unread, n)
 }
 
-// foreign handles records of other implementations. They promise nothing, but our nodes
-// must receive their messages in order.
+// foreign handles records of other implementations. They are not checked, but our nodes must receive their
+// messages in order.
 func (s *Suite) foreign(n *node, r *history.Record) {
 	if r.Kind == history.Whispered || r.Kind == history.Shouted {
 		n.n = r.N
@@ -181,7 +180,7 @@ func (s *Suite) receiverEnded(f *messageFlow, at time.Duration) {
 	f.unread, f.early, f.claims, f.void = nil, nil, nil, true
 }
 
-// settle judges the claims of a flow to which nothing more will arrive.
+// settle checks the loss counts of a flow that will receive no more messages.
 func (s *Suite) settle(f *messageFlow, at time.Duration) {
 	r := history.Record{At: at, Node: f.from, Life: f.life, Peer: f.to}
 	for _, c := range f.claims {

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// heardFrom has what a node received from one sender. It survives EXIT, because no
-// message may be repeated after the next ENTER.
+// heardFrom tracks what a node received from one sender. It survives EXIT, because no message may be repeated
+// after the next ENTER.
 type heardFrom struct {
 	life       uint32 // the run of the sender
 	n          uint64 // number of its last message here
@@ -34,8 +34,8 @@ type toggled struct {
 	times int
 }
 
-// maxOldChanges is how many earlier changes of a node's membership may still be on their
-// way to a sender when its first shout arrives.
+// maxOldChanges is how many earlier changes of a node's membership may still be in flight to a sender when its
+// first shout arrives.
 const maxOldChanges = 4
 
 // entered allows whispers and shouts of a peer to continue from any number.

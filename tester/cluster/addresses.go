@@ -9,8 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// addressScenarios are about interfaces and addresses: which of them peers are told, and
-// what happens when they change.
+// addressScenarios test which addresses are advertised to peers, and what happens when interfaces and addresses change.
 func addressScenarios() []Scenario {
 	return []Scenario{
 		{
@@ -59,15 +58,15 @@ func wrongInterface(ctx context.Context, s *testbed) error {
 		return err
 	}
 	for _, h := range []*host{near, far} {
-		if _, err := s.reach(ctx, meetTimeout, two, h); err != nil {
+		if _, err := s.reach(ctx, connectTimeout, two, h); err != nil {
 			return err
 		}
-		told, err := h.greeting(ctx, two)
+		advertised, err := h.greeting(ctx, two)
 		if err != nil {
 			return err
 		}
-		s.note(fmt.Sprintf("HELLO to %v names", h.addr.Addr()), told)
-		if err := within(told, h.addr); err != nil {
+		s.note(fmt.Sprintf("HELLO to %v names", h.addr.Addr()), advertised)
+		if err := within(advertised, h.addr); err != nil {
 			return err
 		}
 	}
@@ -148,7 +147,7 @@ func lateNetwork(ctx context.Context, s *testbed) error {
 	if err := s.launchAll(ctx, hosts...); err != nil {
 		return err
 	}
-	if _, err := s.reachAll(ctx, meetTimeout, hosts[1:]...); err != nil {
+	if _, err := s.reachAll(ctx, connectTimeout, hosts[1:]...); err != nil {
 		return err
 	}
 	if err := hosts[0].Up(ctx, eth); err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// troubleScenarios are about one bad peer, which must not affect the others.
+// troubleScenarios test one bad peer, which must not affect the others.
 func troubleScenarios() []Scenario {
 	return []Scenario{
 		{
@@ -45,7 +45,7 @@ func troubleScenarios() []Scenario {
 					if err := s.launchAll(ctx, bad); err != nil {
 						return nil, err
 					}
-					if _, err := s.reachAll(ctx, meetTimeout, s.all...); err != nil {
+					if _, err := s.reachAll(ctx, connectTimeout, s.all...); err != nil {
 						return nil, err
 					}
 					return bad.proc.Wake, bad.proc.Suspend()
@@ -59,8 +59,7 @@ const (
 	probes        = 300
 	probeInterval = 10 * time.Millisecond
 
-	// latencyFloor is the latency below which differences do not matter: the scheduler of
-	// a busy computer costs as much.
+	// latencyFloor is the latency below which differences are ignored, because scheduling on a busy machine adds as much.
 	latencyFloor = 20 * time.Millisecond
 	jitter       = 100 * time.Millisecond // of beacons, at most
 	interval     = time.Second            // between beacons: the default of zyre.Config
@@ -76,7 +75,7 @@ func trouble(ctx context.Context, s *testbed, begin func(context.Context, *host)
 	if err := s.launchAll(ctx, good...); err != nil {
 		return err
 	}
-	if _, err := s.reachAll(ctx, meetTimeout, good...); err != nil {
+	if _, err := s.reachAll(ctx, connectTimeout, good...); err != nil {
 		return err
 	}
 	before, err := s.latency(ctx, good[0], good[1])
@@ -90,7 +89,7 @@ func trouble(ctx context.Context, s *testbed, begin func(context.Context, *host)
 	return errors.Join(s.checkLatency(ctx, before, good), end(), s.recover(ctx))
 }
 
-// recover ends all faults, and waits until all nodes have met.
+// recover ends all faults, and waits until all nodes have connected.
 func (s *testbed) recover(ctx context.Context) error {
 	if err := s.lab.MendAll(ctx); err != nil {
 		return err
@@ -114,13 +113,13 @@ func (s *testbed) checkLatency(ctx context.Context, before time.Duration, good [
 		list []impostor.Heard
 		err  error
 	}
-	ear := make(chan heard, 1)
+	beaconResults := make(chan heard, 1)
 	go func() {
 		list, err := good[1].beacons(ctx, 6*time.Second)
-		ear <- heard{list, err}
+		beaconResults <- heard{list, err}
 	}()
-	with, err := s.calmLatency(ctx, good[0], good[1], max(2*before, latencyFloor))
-	h := <-ear
+	with, err := s.bestLatency(ctx, good[0], good[1], max(2*before, latencyFloor))
+	h := <-beaconResults
 	if err != nil {
 		return err
 	}
@@ -138,9 +137,9 @@ func (s *testbed) checkLatency(ctx context.Context, before time.Duration, good [
 	return s.noExitAmong(from, good...)
 }
 
-// calmLatency returns the best of three latencies, or the first that is low enough. The
-// effect of a busy computer passes; that of a bad peer stays.
-func (s *testbed) calmLatency(ctx context.Context, a, b *host, enough time.Duration) (best time.Duration, err error) {
+// bestLatency returns the best of three latencies, or the first that is low enough. A busy machine has a
+// transient effect, whereas a bad peer has a lasting one.
+func (s *testbed) bestLatency(ctx context.Context, a, b *host, enough time.Duration) (best time.Duration, err error) {
 	for i := range 3 {
 		took, err := s.latency(ctx, a, b)
 		if err != nil {

@@ -25,7 +25,7 @@ func chaosScenarios() []Scenario {
 	}
 }
 
-// chaos causes a fault at a random host every moment, and ends all faults at the end.
+// chaos repeatedly injects a fault at a random host, and finally clears all faults.
 func chaos(ctx context.Context, s *testbed, length time.Duration) error {
 	hosts, err := s.startAll(ctx)
 	if err != nil {

@@ -20,7 +20,7 @@ var cutLengths = []time.Duration{
 	time.Second, 5 * time.Second, 8 * time.Second, 20 * time.Second, 29 * time.Second, 31 * time.Second, 2 * time.Minute,
 }
 
-// cutScenarios are about networks that fail and recover.
+// cutScenarios test networks that fail and recover.
 func cutScenarios() []Scenario {
 	var all []Scenario
 	for _, d := range []netlab.Direction{netlab.In, netlab.Out, netlab.Both} {
@@ -123,7 +123,7 @@ func partition(ctx context.Context, s *testbed) error {
 	return err
 }
 
-// split lets nothing pass between two parts of the network.
+// split partitions the network in two.
 func (s *testbed) split(ctx context.Context, few, many []*host) error {
 	for _, a := range few {
 		for _, b := range many {

@@ -8,15 +8,15 @@ import (
 	"github.com/zyremesh/go-zyre/tester/actor"
 )
 
-// meetingScenarios are about nodes that are held up while they first meet.
-func meetingScenarios() []Scenario {
+// discoveryScenarios test nodes that stall while they first connect.
+func discoveryScenarios() []Scenario {
 	return []Scenario{{
-		Name: "frozen-meeting", Takes: 20 * time.Second, play: frozenMeeting,
+		Name: "frozen-meeting", Takes: 20 * time.Second, play: frozenDiscovery,
 		About: "two halves of the nodes take turns running for 2.5 s during discovery, as on an overloaded host; all connect, and none reports EXIT",
 	}}
 }
 
-func frozenMeeting(ctx context.Context, s *testbed) error {
+func frozenDiscovery(ctx context.Context, s *testbed) error {
 	const turns, turnLength = 6, 2500 * time.Millisecond
 	hosts, err := s.hosts(ctx, s.n)
 	if err != nil {
@@ -33,7 +33,7 @@ func frozenMeeting(ctx context.Context, s *testbed) error {
 	if err := errors.Join(err, signalAll(frozen, wake)); err != nil {
 		return err
 	}
-	took, err := s.reachAll(ctx, meetTimeout, hosts...)
+	took, err := s.reachAll(ctx, connectTimeout, hosts...)
 	s.took("all reached after", took)
 	return errors.Join(err, s.pause(ctx, recoveryTimeout), s.noExit(0))
 }

@@ -17,10 +17,10 @@ import (
 
 const (
 	eth        = workload.Interface // name of a host's interface
-	endTimeout = 10 * time.Second   // how long a process may take to end politely
+	endTimeout = 10 * time.Second   // how long a process may take to exit gracefully
 )
 
-// host is a computer of the network. It has one process with one node.
+// host is a machine on the network. It runs one process with one node.
 type host struct {
 	*netlab.Host
 	addr    netip.Prefix
@@ -74,7 +74,7 @@ func (s *testbed) launchAll(ctx context.Context, hosts ...*host) error {
 	return nil
 }
 
-// relaunch restarts the node of a host: as another one, or as itself on the same port.
+// relaunch restarts the node of a host: with a new ID, or with the same ID and port.
 func (s *testbed) relaunch(ctx context.Context, h *host, as bool) error {
 	if as {
 		h.spec.ID, h.spec.Life = s.newID().String(), 0
@@ -104,11 +104,10 @@ func (s *testbed) newID() (id zre.ID) {
 // sameHost reports whether a node of the host had that ID.
 func (s *testbed) sameHost(id string, h *host) bool { return h.ids[id] }
 
-// greeting returns the endpoint that the node on from names in a HELLO to a stranger on
-// h.
+// greeting returns the endpoint that the node on from advertises in a HELLO to an unknown peer on h.
 func (h *host) greeting(ctx context.Context, from *host) (string, error) {
 	var all []impostor.Greeting
-	err := h.proc.Do(ctx, actor.Ask{Do: actor.Greetings, Peer: from.place.ID, Within: meetTimeout}, &all)
+	err := h.proc.Do(ctx, actor.Ask{Do: actor.Greetings, Peer: from.place.ID, Within: connectTimeout}, &all)
 	if err != nil {
 		return "", err
 	}

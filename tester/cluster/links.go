@@ -10,8 +10,8 @@ import (
 // more than the time after which a peer expires.
 var linkLengths = []time.Duration{time.Second, 5 * time.Second, 29 * time.Second, 31 * time.Second, 2 * time.Minute}
 
-// linkScenarios are about an interface that goes down and up. Unlike a cut, the host
-// notices that, and loses its IPv6 addresses meanwhile.
+// linkScenarios test an interface that goes down and up. Unlike a cut, the host notices that, and loses its
+// IPv6 addresses meanwhile.
 func linkScenarios() []Scenario {
 	var all []Scenario
 	for _, length := range linkLengths {

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/actor"
 )
 
-// mapScenarios are about a shared map that all nodes write to.
+// mapScenarios test a shared map that all nodes write to.
 func mapScenarios() []Scenario {
 	mapOf := func(writing, split time.Duration) func(context.Context, *testbed) error {
 		return func(ctx context.Context, s *testbed) error { return sharedMap(ctx, s, writing, split) }
@@ -64,7 +64,7 @@ func sharedMap(ctx context.Context, s *testbed, writing, split time.Duration) er
 	return s.agree(ctx, hosts)
 }
 
-// agree waits until the maps of all hosts hold the same.
+// agree waits until the maps of all hosts have converged.
 func (s *testbed) agree(ctx context.Context, hosts []*host) error {
 	for began := time.Now(); ; {
 		var first, c actor.Content

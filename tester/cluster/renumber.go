@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// moveScenarios are about hosts whose addresses change while they talk. They have no
-// IPv6, so there is no second address to use.
+// moveScenarios test hosts whose addresses change while they talk. They have no IPv6, so there is no second
+// address to use.
 func moveScenarios() []Scenario {
 	move := func(name, about string, quick bool, play func(context.Context, *testbed, []*host) error) Scenario {
 		return Scenario{

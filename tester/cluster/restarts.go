@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-// restartScenarios are about nodes that restart quickly.
+// restartScenarios test nodes that restart quickly.
 func restartScenarios() []Scenario {
 	return []Scenario{
 		{
@@ -34,7 +34,7 @@ func restartScenarios() []Scenario {
 			play:  func(ctx context.Context, s *testbed) error { return restartStorm(ctx, s, 20, true, killed) },
 		},
 		{
-			Name: "polite-stop", Quick: true, Takes: 3 * time.Second, play: politeStop,
+			Name: "polite-stop", Quick: true, Takes: 3 * time.Second, play: gracefulStop,
 			About: "a node stops gracefully; all others report EXIT with reason goodbye within 100 ms",
 		},
 		{
@@ -46,8 +46,8 @@ func restartScenarios() []Scenario {
 
 const (
 	restartInterval = 50 * time.Millisecond
-	stopTimeout     = 100 * time.Millisecond // until all know of a polite stop
-	crashTimeout    = time.Second            // until all know of a dead process
+	stopTimeout     = 100 * time.Millisecond // until all nodes have detected a graceful stop
+	crashTimeout    = time.Second            // until all nodes have detected a crash
 )
 
 var errLateExit = errors.New("the last EXIT was late")
@@ -76,16 +76,16 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 	if err != nil {
 		return err
 	}
-	restless, others := hosts[0], hosts[1:]
+	restarting, others := hosts[0], hosts[1:]
 	from := s.now()
 	for range times {
-		if err := end(ctx, s, restless); err != nil {
+		if err := end(ctx, s, restarting); err != nil {
 			return err
 		}
 		if err := s.pause(ctx, restartInterval); err != nil {
 			return err
 		}
-		if err := s.relaunch(ctx, restless, as); err != nil {
+		if err := s.relaunch(ctx, restarting, as); err != nil {
 			return err
 		}
 		if err := s.pause(ctx, restartInterval); err != nil {
@@ -97,11 +97,11 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 		}
 	}
 	enters, exits := 0, 0
-	for _, e := range s.sights(from, history.Enter, history.Exit) {
+	for _, e := range s.observationsOf(from, history.Enter, history.Exit) {
 		switch {
-		case e.by == restless.place.ID || s.sameHost(e.by, restless):
+		case e.by == restarting.place.ID || s.sameHost(e.by, restarting):
 			continue
-		case !s.sameHost(e.peer, restless):
+		case !s.sameHost(e.peer, restarting):
 			return fmt.Errorf("%s, although neither was restarted", s.describe(e))
 		case e.kind == history.Enter:
 			enters++
@@ -116,7 +116,7 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 	return nil
 }
 
-func politeStop(ctx context.Context, s *testbed) error {
+func gracefulStop(ctx context.Context, s *testbed) error {
 	hosts, err := s.startAll(ctx)
 	if err != nil {
 		return err
@@ -142,7 +142,7 @@ func crash(ctx context.Context, s *testbed) error {
 
 // gone checks that the others have reported the EXIT of a host in time.
 func (s *testbed) gone(ctx context.Context, h *host, others []*host, from time.Duration, reason string, within time.Duration) error {
-	exits, err := s.awaitSights(ctx, from, len(others), 2*crashTimeout, func(e observation) bool {
+	exits, err := s.awaitObservations(ctx, from, len(others), 2*crashTimeout, func(e observation) bool {
 		return e.kind == history.Exit && e.peer == h.place.ID
 	})
 	if err != nil {

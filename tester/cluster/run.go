@@ -83,7 +83,7 @@ func Play(ctx context.Context, sc Scenario, cfg Config) (out Outcome, err error)
 	if err == nil {
 		out.Failed = sc.play(ctx, s)
 		if out.Failed == nil {
-			out.Failed = s.calm(ctx)
+			out.Failed = s.quiesce(ctx)
 		}
 		err = ctx.Err() // then the interruption is the failure
 	}
@@ -110,8 +110,8 @@ func newTestbed(cfg *Config, lab *netlab.Lab, name string, file *trace.Writer) *
 	return s
 }
 
-// calm makes all applications quiet, and marks the time at which all promises must hold.
-func (s *testbed) calm(ctx context.Context) error {
+// quiesce makes all applications quiet, and marks the time at which all guarantees must hold.
+func (s *testbed) quiesce(ctx context.Context) error {
 	for _, h := range s.all {
 		if h.running {
 			if err := h.proc.Do(ctx, actor.Ask{Do: actor.Hush, Name: h.spec.Name}, nil); err != nil {
@@ -120,7 +120,7 @@ func (s *testbed) calm(ctx context.Context) error {
 		}
 	}
 	last, since := s.ledger.Moment(), time.Now()
-	late := time.Now().Add(calmTimeout)
+	late := time.Now().Add(quiesceTimeout)
 	for time.Since(since) < quietTime {
 		if err := s.pause(ctx, 20*time.Millisecond); err != nil {
 			return err
@@ -139,11 +139,11 @@ func (s *testbed) calm(ctx context.Context) error {
 }
 
 const (
-	calmTimeout = 30 * time.Second
-	quietTime   = time.Second // after this time without a message, all have arrived
+	quiesceTimeout = 30 * time.Second
+	quietTime      = time.Second // after this time without a message, all have arrived
 )
 
-// leave ends all processes politely and at the same time.
+// leave stops all processes gracefully and at the same time.
 func (s *testbed) leave() error {
 	errs := make([]error, len(s.all))
 	var ending sync.WaitGroup

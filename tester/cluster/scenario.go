@@ -19,7 +19,7 @@ type Scenario struct {
 func Scenarios() []Scenario {
 	return slices.Concat(
 		addressScenarios(), moveScenarios(), cutScenarios(), troubleScenarios(), sleepScenarios(), restartScenarios(), mapScenarios(), chaosScenarios(),
-		meetingScenarios(), slowScenarios(),
+		discoveryScenarios(), slowScenarios(),
 	)
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// sleepScenarios are about peers that are silent, but still there.
+// sleepScenarios test peers that are silent, but still there.
 func sleepScenarios() []Scenario {
 	return []Scenario{
 		{
@@ -116,7 +116,7 @@ func idle(ctx context.Context, s *testbed) error {
 	if each > 2 {
 		return fmt.Errorf("idle nodes sent %.2f messages to each peer in %v: expected at most one PING and one reply", each, evasive)
 	}
-	if all := s.sights(from, history.Evasive, history.Silent); len(all) > 0 {
+	if all := s.observationsOf(from, history.Evasive, history.Silent); len(all) > 0 {
 		return fmt.Errorf("%d EVASIVE or SILENT events among idle peers, the first: %s", len(all), s.describe(all[0]))
 	}
 	if err := s.noExit(from); err != nil {

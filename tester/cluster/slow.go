@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	mbit = 1_000_000 // bits a second
+	mbit = 1_000_000 // bits per second
 	mib  = 1 << 20   // bytes
 )
 
@@ -22,11 +22,10 @@ var (
 	farLink  = netlab.Radio{Rate: mbit, Delay: 490 * time.Millisecond}
 )
 
-// slowLinks are the scenarios on slow links. Their bounds are wide, so that they also hold on
-// a busy computer.
+// slowLinks are the scenarios on slow links. Their limits are generous, so that they hold even on a busy machine.
 var slowLinks = []slowScenario{
 	{
-		name: "slow-goodbye", quick: true, takes: 7 * time.Second, cable: mbit, steps: lastWords,
+		name: "slow-goodbye", quick: true, takes: 7 * time.Second, cable: mbit, steps: whisperThenClose,
 		about: "at 1 Mbit/s, a node whispers 300 kB and closes immediately; Close succeeds, and the message arrives",
 	},
 	{
@@ -91,7 +90,7 @@ func slowScenarios() []Scenario {
 	return all
 }
 
-func lastWords(ctx context.Context, m *slowMesh) {
+func whisperThenClose(ctx context.Context, m *slowMesh) {
 	const size = 300_000
 	m.do(ctx, m.client, workload.Whisper, size)
 	left := m.do(ctx, m.client, workload.Leave, 0)
@@ -175,7 +174,7 @@ func smallBesideLarge(size int) func(context.Context, *slowMesh) {
 	}
 }
 
-// compareRates notes the rate of a transfer, and its share of the rate of plain TCP.
+// compareRates records the throughput of a transfer, and its ratio to that of plain TCP.
 func (m *slowMesh) compareRates(size int, ours, tcp time.Duration) {
 	m.figure("rate", "%.3g Mbit/s, %.2f of TCP", float64(size)*8/mbit/ours.Seconds(), tcp.Seconds()/ours.Seconds())
 }

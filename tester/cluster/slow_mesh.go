@@ -21,7 +21,7 @@ type slowScenario struct {
 	name, about string
 	quick       bool
 	takes       time.Duration
-	cable       int          // bits a second that each host can send; if zero, the hosts share radio
+	cable       int          // bits per second that each host can send; if zero, the hosts share radio
 	radio       netlab.Radio // the shared medium
 	clients     int          // if zero, 1
 	steps       func(context.Context, *slowMesh)
@@ -31,7 +31,7 @@ type slowScenario struct {
 type slowMesh struct {
 	*testbed
 	server, client *host
-	patience       time.Duration // for one step
+	stepTimeout    time.Duration // for one step
 	err            error
 }
 
@@ -49,7 +49,7 @@ func (sc slowScenario) play(ctx context.Context, s *testbed) (err error) {
 	if err != nil {
 		return err
 	}
-	m := &slowMesh{testbed: s, server: hosts[0], client: hosts[1], patience: 2*sc.takes + 10*time.Second}
+	m := &slowMesh{testbed: s, server: hosts[0], client: hosts[1], stepTimeout: 2*sc.takes + 10*time.Second}
 	for _, h := range hosts {
 		if sc.cable > 0 {
 			m.check(h.Limit(ctx, eth, sc.cable))
@@ -75,7 +75,7 @@ func (m *slowMesh) check(err error) {
 
 // ask lets a host carry out a step. Any goroutine may call it.
 func (m *slowMesh) ask(ctx context.Context, h *host, step workload.Step, n int) (r workload.Result, err error) {
-	err = h.proc.Do(ctx, actor.Ask{Do: workload.Request, Name: string(step), Count: n, Within: m.patience}, &r)
+	err = h.proc.Do(ctx, actor.Ask{Do: workload.Request, Name: string(step), Count: n, Within: m.stepTimeout}, &r)
 	if err != nil {
 		err = fmt.Errorf("%s, step %s: %w", h.spec.Name, step, err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
-// TestLinksAreSlow checks only lower bounds, which hold on any computer.
+// TestLinksAreSlow checks only lower bounds, which hold on any machine.
 func TestLinksAreSlow(t *testing.T) {
 	long.Only(t)
 	cfg := three(t)

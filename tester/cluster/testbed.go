@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// meetTimeout is how long nodes may take to meet before a scenario begins.
-const meetTimeout = 5 * time.Second
+// connectTimeout is how long nodes may take to meet before a scenario begins.
+const connectTimeout = 5 * time.Second
 
 // testbed is the network of one scenario. Only the goroutine of the scenario calls its
 // methods.
@@ -34,7 +34,7 @@ type testbed struct {
 	watch          *observations
 	notes          []Note
 	ipv4Only       bool // hosts have no IPv6
-	separateMeshes bool // some nodes must not meet, so package check cannot judge which have
+	separateMeshes bool // some nodes must not connect, so package check cannot verify connectivity
 }
 
 // Note is a measured value.
@@ -73,7 +73,7 @@ func (s *testbed) hosts(ctx context.Context, n int) ([]*host, error) {
 	return s.all, nil
 }
 
-// startAll returns all hosts with their nodes, after these have met.
+// startAll returns all hosts with their nodes, after these have connected.
 func (s *testbed) startAll(ctx context.Context) ([]*host, error) {
 	hosts, err := s.hosts(ctx, s.n)
 	if err != nil {
@@ -82,7 +82,7 @@ func (s *testbed) startAll(ctx context.Context) ([]*host, error) {
 	if err := s.launchAll(ctx, hosts...); err != nil {
 		return nil, err
 	}
-	_, err = s.reachAll(ctx, meetTimeout, hosts...)
+	_, err = s.reachAll(ctx, connectTimeout, hosts...)
 	return hosts, err
 }
 

@@ -55,14 +55,16 @@ func (w *observations) since(from time.Duration, match func(observation) bool) (
 	return found, w.changed
 }
 
-// sights returns the observations of some kinds from a time on, in order.
-func (s *testbed) sights(from time.Duration, kinds ...history.Kind) []observation {
+// observationsOf returns the observations of some kinds from a time on, in order.
+func (s *testbed) observationsOf(from time.Duration, kinds ...history.Kind) []observation {
 	found, _ := s.watch.since(from, func(e observation) bool { return slices.Contains(kinds, e.kind) })
 	slices.SortStableFunc(found, func(a, b observation) int { return int(a.at - b.at) })
 	return found
 }
 
-func (s *testbed) exits(from time.Duration) []observation { return s.sights(from, history.Exit) }
+func (s *testbed) exits(from time.Duration) []observation {
+	return s.observationsOf(from, history.Exit)
+}
 
 // noteExits records how many peers exited, and why.
 func (s *testbed) noteExits(from time.Duration) {
@@ -102,8 +104,8 @@ func (s *testbed) noExitAmong(from time.Duration, hosts ...*host) error {
 	return nil
 }
 
-// awaitSights waits for a number of observations.
-func (s *testbed) awaitSights(ctx context.Context, from time.Duration, n int, within time.Duration, match func(observation) bool) ([]observation, error) {
+// awaitObservations waits for a number of observations.
+func (s *testbed) awaitObservations(ctx context.Context, from time.Duration, n int, within time.Duration, match func(observation) bool) ([]observation, error) {
 	late := time.NewTimer(within)
 	defer late.Stop()
 	for {

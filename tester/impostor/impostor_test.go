@@ -23,8 +23,8 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// meadow returns a beacon port on loopback that no other node uses.
-func meadow(t *testing.T) Where {
+// privatePort returns a beacon port on loopback that no other node uses.
+func privatePort(t *testing.T) Where {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", ":0")
 	must(t, err)
@@ -51,7 +51,7 @@ func soon(t *testing.T) context.Context {
 }
 
 func TestGreetings(t *testing.T) {
-	w := meadow(t)
+	w := privatePort(t)
 	a, b := w.node(t, "a"), w.node(t, "b")
 	got, err := Greetings(soon(t), w, []zre.ID{a.ID(), b.ID()})
 	must(t, err)
@@ -69,14 +69,14 @@ func TestGreetings(t *testing.T) {
 func TestGreetingsOfSomebodyWhoIsNotThere(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
-	if got, err := Greetings(ctx, meadow(t), []zre.ID{{1}}); err == nil {
+	if got, err := Greetings(ctx, privatePort(t), []zre.ID{{1}}); err == nil {
 		t.Errorf("got %v", got)
 	}
 }
 
 func TestBeacons(t *testing.T) {
 	long.Only(t)
-	w := meadow(t)
+	w := privatePort(t)
 	n := w.node(t, "a")
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 	defer cancel()
@@ -87,9 +87,9 @@ func TestBeacons(t *testing.T) {
 	}
 }
 
-// TestWaste checks that nodes meet and talk while an impostor wastes their connections.
+// TestWaste checks that nodes connect and talk while an impostor wastes their connections.
 func TestWaste(t *testing.T) {
-	w := meadow(t)
+	w := privatePort(t)
 	ctx, cancel := context.WithCancel(soon(t))
 	n := &waster{ctx: ctx, known: map[netip.AddrPort]bool{}}
 	done := make(chan error, 1)

@@ -83,7 +83,7 @@ const (
 	awakeText  = "awake"
 )
 
-// note tells the tally about a record that changes how it counts. Caller holds mu.
+// note tells the tally about a record that changes how it counts. The caller must hold mu.
 func (l *Ledger) note(r *history.Record) {
 	switch {
 	case actor.IsClosing(r):
@@ -105,7 +105,7 @@ func (l *Ledger) Asleep(id zre.ID, asleep bool) {
 	l.mark(history.Record{Kind: history.Fault, Node: id, Text: text})
 }
 
-// reportViolations passes on new violations. Caller holds mu.
+// reportViolations passes on new violations. The caller must hold mu.
 func (l *Ledger) reportViolations() {
 	found := l.suite.Found()
 	for ; l.reported < len(found); l.reported++ {
@@ -117,8 +117,7 @@ func (l *Ledger) reportViolations() {
 	}
 }
 
-// describe returns a line about a violation: what, when, and between which nodes. Caller
-// holds mu.
+// describe returns a line about a violation: what, when, and between which nodes. The caller must hold mu.
 func (l *Ledger) describe(v *check.Violation) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "at %v, rule %s", v.At.Round(time.Millisecond), v.Rule)
@@ -131,7 +130,7 @@ func (l *Ledger) describe(v *check.Violation) string {
 	return b.String() + ": " + v.What
 }
 
-// nodeName returns a node's name and the beginning of its ID. Caller holds mu.
+// nodeName returns a node's name and the beginning of its ID. The caller must hold mu.
 func (l *Ledger) nodeName(id zre.ID) string {
 	if name := l.names[id]; name != "" {
 		return name + " (" + history.Short(id) + ")"

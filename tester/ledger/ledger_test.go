@@ -25,18 +25,18 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// teller is a home whose records a test writes.
-type teller struct {
+// fakeHome is a home whose records a test writes.
+type fakeHome struct {
 	*Source
 	skew time.Duration
 	at   time.Duration // by its clock
 }
 
-func (l *Ledger) teller(skew time.Duration) *teller {
-	return &teller{l.Remote(l.began, skew), skew, time.Duration(l.began) + skew}
+func (l *Ledger) fakeHome(skew time.Duration) *fakeHome {
+	return &fakeHome{l.Remote(l.began, skew), skew, time.Duration(l.began) + skew}
 }
 
-func (s *teller) tell(after time.Duration, r history.Record) {
+func (s *fakeHome) emit(after time.Duration, r history.Record) {
 	s.at += after
 	r.At, r.Life = s.at, 1
 	s.Record(&r)
@@ -53,19 +53,19 @@ func TestAHistoryOfTwoHomes(t *testing.T) {
 		Trace: w, Seen: func(r *history.Record) { seen = append(seen, r.Kind.String()) },
 		Violated: func(line string) { lines = append(lines, line) },
 	})
-	a, b := l.teller(0), l.teller(time.Minute)
-	b.tell(2*time.Millisecond, history.Record{Kind: history.Up, Node: bob, Name: "bob", Mesh: "m"})
-	b.tell(2*time.Millisecond, history.Record{Kind: history.Enter, Node: bob, Peer: alice, Name: "alice"})
-	a.tell(1*time.Millisecond, history.Record{Kind: history.Up, Node: alice, Name: "alice", Mesh: "m"})
-	a.tell(2*time.Millisecond, history.Record{Kind: history.Enter, Node: alice, Peer: bob, Name: "bob"})
-	b.tell(2*time.Millisecond, history.Record{Kind: history.Whisper, Node: bob, Peer: alice, N: 2, Seq: 2, From: 1})
-	b.tell(1*time.Millisecond, history.Record{Kind: history.Whisper, Node: bob, Peer: alice, N: 4, Seq: 4, From: 1})
+	a, b := l.fakeHome(0), l.fakeHome(time.Minute)
+	b.emit(2*time.Millisecond, history.Record{Kind: history.Up, Node: bob, Name: "bob", Mesh: "m"})
+	b.emit(2*time.Millisecond, history.Record{Kind: history.Enter, Node: bob, Peer: alice, Name: "alice"})
+	a.emit(1*time.Millisecond, history.Record{Kind: history.Up, Node: alice, Name: "alice", Mesh: "m"})
+	a.emit(2*time.Millisecond, history.Record{Kind: history.Enter, Node: alice, Peer: bob, Name: "bob"})
+	b.emit(2*time.Millisecond, history.Record{Kind: history.Whisper, Node: bob, Peer: alice, N: 2, Seq: 2, From: 1})
+	b.emit(1*time.Millisecond, history.Record{Kind: history.Whisper, Node: bob, Peer: alice, N: 4, Seq: 4, From: 1})
 	a.Time(int64(a.at + time.Hour))
 	a.End() // without a goodbye: alice has crashed
 	if got := l.Called(bob); got != "bob (B0000000)" {
 		t.Errorf("bob is called %q", got)
 	}
-	b.tell(time.Millisecond, history.Record{Kind: history.Closed, Node: bob})
+	b.emit(time.Millisecond, history.Record{Kind: history.Closed, Node: bob})
 	b.End()
 	r := l.Finish()
 	must(t, w.Close())
@@ -97,8 +97,8 @@ func TestAHistoryOfTwoHomes(t *testing.T) {
 // was last heard.
 func TestKilling(t *testing.T) {
 	l := New(Config{})
-	a := l.teller(0)
-	a.tell(0, history.Record{Kind: history.Up, Node: alice})
+	a := l.fakeHome(0)
+	a.emit(0, history.Record{Kind: history.Up, Node: alice})
 	a.Killing()
 	before := l.Now()
 	a.End()

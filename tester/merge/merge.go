@@ -84,7 +84,7 @@ func (m *Merger[T]) Held() int {
 	return m.held
 }
 
-// flush passes on all items that need not wait. Caller holds mu.
+// flush passes on all items that need not wait. The caller must hold mu.
 func (m *Merger[T]) flush() {
 	for m.held > 0 {
 		first := m.first()
@@ -100,8 +100,8 @@ func (m *Merger[T]) flush() {
 	m.forgetEnded()
 }
 
-// first returns the source that has the oldest item, or may still add it. Of two, it
-// returns the one that was added first. Caller holds mu.
+// first returns the source that has the oldest item, or may still add it. Of two, it returns the one that was
+// added first. The caller must hold mu.
 func (m *Merger[T]) first() *Source[T] {
 	var first *Source[T]
 	oldest := int64(math.MaxInt64)

@@ -24,12 +24,12 @@ type mutant struct {
 	new    string
 }
 
-// firstSeed has the first seed of mutants that show in few worlds. Others begin with 1.
+// firstSeed lists the starting seed for mutants that few simulations detect. The others start at 1.
 var firstSeed = map[string]int{
 	"wraps-at-65534": 202, // this world lasts until sequence numbers wrap
 }
 
-// unseen is a clause whose violation no world can show, and the reason.
+// unseen is a clause whose violation no simulation can detect, and the reason.
 type unseen struct {
 	clause string
 	why    string

@@ -32,14 +32,14 @@ const (
 	// someMutants is how many mutants run without -all, and someSeeds how many seeds the
 	// unchanged engine must then survive.
 	someMutants, someSeeds = 3, 10
-	patience               = 5 * time.Minute // for one build, and for the worlds of one mutant
+	runTimeout             = 5 * time.Minute // for one build, and for the worlds of one mutant
 )
 
 // table has all mutants, in the order of docs/protocols/zre.md.
 var table = slices.Concat(discovery, interconnection, commands, messages, sessions, elections, promises)
 
-// fate is the result of a mutant.
-type fate struct {
+// outcome is the result of a mutant.
+type outcome struct {
 	mutant
 	killed bool
 	seed   int // the first seed that showed it
@@ -77,25 +77,25 @@ func TestMutants(t *testing.T) {
 	if *all || *only != "" {
 		seeds = maxSeeds
 	}
-	unharmed(t, 1, seeds)
-	fates := make([]fate, len(play))
+	checkUnmodified(t, 1, seeds)
+	outcomes := make([]outcome, len(play))
 	t.Run("each", func(t *testing.T) {
 		for i, m := range play {
 			t.Run(m.name, func(t *testing.T) {
 				t.Parallel()
 				first := max(1, firstSeed[m.name])
 				if first > 1 {
-					unharmed(t, first, 1)
+					checkUnmodified(t, first, 1)
 				}
-				if fates[i] = try(t, m, first, maxSeeds); !fates[i].killed {
+				if outcomes[i] = try(t, m, first, maxSeeds); !outcomes[i].killed {
 					t.Errorf("it survives %d seeds, though it breaks: %s", maxSeeds, m.clause)
 				}
-				t.Logf("seed %d: %s", fates[i].seed, fates[i].what)
+				t.Logf("seed %d: %s", outcomes[i].seed, outcomes[i].what)
 			})
 		}
 	})
 	if *all && *rewrite && !t.Failed() {
-		writeTable(t, fates)
+		writeTable(t, outcomes)
 	}
 }
 
@@ -107,8 +107,8 @@ func needRequest(t *testing.T) {
 	}
 }
 
-// unharmed checks that the unchanged engine passes.
-func unharmed(t *testing.T, first, seeds int) {
+// checkUnmodified checks that the unchanged engine passes.
+func checkUnmodified(t *testing.T, first, seeds int) {
 	if f := try(t, mutant{}, first, seeds); f.killed {
 		t.Fatalf("the engine as it is does not survive seed %d: %s\nto replay: go test ./tester -run TestWorlds -v -strain -seed %[1]d", f.seed, f.what)
 	}
@@ -133,7 +133,7 @@ func named(name string) bool {
 
 // try builds the simulator with a mutant, or with the unchanged engine if m is zero, and
 // runs it.
-func try(t *testing.T, m mutant, first, seeds int) fate {
+func try(t *testing.T, m mutant, first, seeds int) outcome {
 	dir := t.TempDir()
 	exe := filepath.Join(dir, "play")
 	if runtime.GOOS == "windows" {
@@ -145,7 +145,7 @@ func try(t *testing.T, m mutant, first, seeds int) fate {
 	}
 	run(t, "go", append(args, "./play")...)
 	out := run(t, exe, "-first", fmt.Sprint(first), "-seeds", fmt.Sprint(seeds))
-	f := fate{mutant: m}
+	f := outcome{mutant: m}
 	if f.killed = strings.HasPrefix(out, "killed "); f.killed {
 		if _, err := fmt.Sscanf(out, "killed %d %s", &f.seed, &f.rule); err != nil {
 			t.Fatalf("%v: %s", err, out)
@@ -180,7 +180,7 @@ func (m *mutant) overlay(t *testing.T, dir string) string {
 
 // run runs a program and returns its output.
 func run(t *testing.T, name string, args ...string) string {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), runTimeout)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, name, args...).CombinedOutput()
 	if err != nil {

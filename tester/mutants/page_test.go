@@ -9,14 +9,14 @@ import (
 
 const page = "README.md"
 
-// The tables stand between these lines of the page.
+// The tables are between these lines of the page.
 const (
 	tablesBegin = "<!-- mutants: go test ./tester/mutants -all -rewrite -->\n"
 	tablesEnd   = "<!-- end of mutants -->\n"
 )
 
-// TestTableIsComplete checks that the page has a row for each mutant, and for each clause
-// that no world can see broken. The seeds are those of the last full run.
+// TestTableIsComplete checks that the page has a row for each mutant, and for each clause whose violation no
+// simulation can detect. The seeds are those of the last full run.
 func TestTableIsComplete(t *testing.T) {
 	_, tables, _ := cutPage(t)
 	rows := 0
@@ -52,11 +52,11 @@ func cutPage(t *testing.T) (before, tables, after string) {
 	return before, tables, after
 }
 
-func writeTable(t *testing.T, fates []fate) {
+func writeTable(t *testing.T, outcomes []outcome) {
 	before, _, after := cutPage(t)
 	var b strings.Builder
 	b.WriteString(before + tablesBegin + "\n| mutant | breaks | caught by rule | seeds |\n|---|---|---|---|\n")
-	for _, f := range fates {
+	for _, f := range outcomes {
 		seeds := fmt.Sprint(f.seed)
 		if first, ok := firstSeed[f.name]; ok {
 			seeds = fmt.Sprintf("%d, first %d", f.seed-first+1, first)

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// scripted is a mutant that no world can show, with the test that does.
+// scripted is a mutant that no simulation can detect, with the test that does.
 type scripted struct {
 	name   string
 	clause string // one of unseens
@@ -72,8 +72,7 @@ func (s *scripted) play(t *testing.T) {
 	}
 }
 
-// TestUnseenAreHeld checks that each clause that no world can see has a mutant with an
-// existing test.
+// TestUnseenAreHeld checks that each clause that no simulation can check has a mutant with an existing test.
 func TestUnseenAreHeld(t *testing.T) {
 	root := filepath.Join("..", "..")
 	tests := declaredTests(t, root)

@@ -1,6 +1,6 @@
 package mutants
 
-// Mutants for clauses of docs/protocols/zre.md whose violation no world shows.
+// Mutants for clauses of docs/protocols/zre.md whose violation no simulation detects.
 const (
 	ports      = "listens to UDP port 5670; one ROUTER on an ephemeral TCP port"
 	octets     = "the 22 octets of a beacon; an invalid one is discarded"

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// unseens lists the clauses of docs/protocols/zre.md whose violation no world shows. scripts
-// has mutants and tests for them.
+// unseens lists the clauses of docs/protocols/zre.md whose violation no simulation detects. scripts has
+// mutants and tests for them.
 var unseens = []unseen{
 	{ports, "worlds have no sockets"},
 	{octets, "beacons pass as values, not as bytes"},

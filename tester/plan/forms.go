@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
-// maxValues bounds the keys and values of a plan. The YAML decoder takes seconds for more.
+// maxValues limits the keys and values of a plan. The YAML decoder takes seconds for more.
 const maxValues = 20_000
 
 // durations are the fields that hold a time.
@@ -24,7 +24,7 @@ var durations = []string{"duration", "settle", "interval", "evasive", "expired",
 // numbers are the fields that hold a whole number.
 var numbers = []string{"seed", "agents", "port", "count", "churn", "pick", "lost", "delivered"}
 
-// noZero are the fields whose zero would be replaced by a default, and what they want.
+// noZero are the fields whose zero would be replaced by a default, and the values that they accept.
 var noZero = map[string]string{
 	"seed": "a positive number", "agents": fmt.Sprintf("1 to %d", MaxAgents), "settle": "1s to 1h",
 	"port": "1 to 65535", "count": fmt.Sprintf("1 to %d", MaxNodes), "pick": "a positive number, or omit pick to select all nodes",
@@ -44,7 +44,7 @@ func canonical(text string) (string, error) {
 	if err := r.visit("", "", &doc); err != nil {
 		return "", err
 	}
-	// From the end on, so that the columns of earlier values stay right.
+	// Edit backwards, so that the columns of earlier values stay valid.
 	slices.SortFunc(r.edits, func(a, b edit) int { return b.column - a.column })
 	for _, e := range r.edits {
 		r.apply(e)
@@ -158,10 +158,10 @@ func (r *rewriter) apply(e edit) {
 	r.lines[e.line-1] = before + strings.Replace(rest, e.old, e.value, 1)
 }
 
-// mismatch is the decoder's error for a value of another type than that of its field.
+// mismatch matches the decoder's error for a value whose type differs from its field's.
 var mismatch = regexp.MustCompile("cannot unmarshal !!\\w+(?: (`.*`))? into (.*)")
 
-// plainError returns the text of the decoder's error without the names of Go.
+// plainError returns the text of the decoder's error without Go type names.
 func plainError(err error) string {
 	if errors.Is(err, io.EOF) {
 		return "it is empty"
@@ -182,7 +182,7 @@ func plainError(err error) string {
 	return strings.Join(texts, "; ")
 }
 
-// wanted describes the values of a type of Go.
+// wanted describes the values of a Go type.
 func wanted(of string) string {
 	switch {
 	case of == "bool":

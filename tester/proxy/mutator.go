@@ -80,7 +80,7 @@ func (m *Meddler) Hands() (there, back Wire) {
 	return out, in
 }
 
-// wire returns one direction. Caller holds mu.
+// wire returns one direction. The caller must hold mu.
 func (m *Meddler) wire() *mutatedStream {
 	rnd := rand.New(rand.NewPCG(m.rnd.Uint64(), m.rnd.Uint64()))
 	return &mutatedStream{m: m, rnd: rnd, rate: rates[rnd.IntN(len(rates))]}

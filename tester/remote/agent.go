@@ -91,7 +91,7 @@ type agent struct {
 	refusals loglimit.Limiter[string]
 }
 
-// refuse logs a refused message. Strangers can't fill the log with them.
+// refuse logs a refused message. Unauthorized peers cannot fill the log with them.
 func (a *agent) refuse(from zre.ID, why string) {
 	if _, ok := a.refusals.Allow(why, time.Now()); ok {
 		a.log.Warn("refused a message", "from", from.String(), "why", why)
@@ -135,7 +135,7 @@ func (a *agent) handleEvent(ev *zyre.Event) {
 		case err != nil:
 			a.refuse(ev.Peer, err.Error())
 		case e.N <= a.last[ev.Peer]:
-			a.refuse(ev.Peer, "it is outdated")
+			a.refuse(ev.Peer, "the message is outdated or was replayed")
 		case a.last[ev.Peer] == 0 && len(a.last) >= maxControllers:
 			a.refuse(ev.Peer, "this agent has reached its limit of controllers: restart it")
 		default:

@@ -174,7 +174,7 @@ func (h *agentHandle) receive(frames [][]byte) error {
 	return nil
 }
 
-// item handles one record or one time. Caller holds mu.
+// item handles one record or one time. The caller must hold mu.
 func (h *agentHandle) item(number uint32, kind byte, body []byte) error {
 	if !h.clockKnown {
 		return nil // no node has started, so it is only a time
@@ -223,7 +223,7 @@ func (h *agentHandle) markLost(why string) {
 	h.endSources()
 }
 
-// endSources ends all sources of the agent. Caller holds mu.
+// endSources ends all sources of the agent. The caller must hold mu.
 func (h *agentHandle) endSources() {
 	for _, waits := range h.waiting {
 		close(waits)

@@ -26,7 +26,7 @@ const (
 	maxControllers = 1 << 16      // remembered against replays
 )
 
-// isWeak reports whether a token is too short to keep strangers out.
+// isWeak reports whether a token is too short to prevent unauthorized access.
 func isWeak(token string) bool { return len(textfile.Passphrase(token)) < MinToken }
 
 // confine keeps an agent with a weak token, and its nodes, on loopback. Requests only arrive

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// endTimeout is how long a process may take to end politely.
+// endTimeout is how long a process may take to exit gracefully.
 const endTimeout = 20 * time.Second
 
 // agentRun is the part of an agent in one run.
@@ -193,8 +193,8 @@ func (p *agentRun) signal(ask actor.Ask) error {
 	return proc.Wake()
 }
 
-// close ends all nodes, politely or not.
-func (p *agentRun) close(politely bool) error {
+// close stops all nodes, gracefully or not.
+func (p *agentRun) close(gracefully bool) error {
 	p.mu.Lock()
 	procs := p.procs
 	p.procs = nil
@@ -203,7 +203,7 @@ func (p *agentRun) close(politely bool) error {
 	for _, proc := range procs {
 		ending.Go(func() {
 			_ = proc.Wake() // a sleeping process cannot end
-			if politely {
+			if gracefully {
 				_ = proc.End(endTimeout)
 			} else {
 				_ = proc.Kill()

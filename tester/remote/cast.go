@@ -11,10 +11,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// maxStrangers bounds the other nodes that a cast names.
+// maxStrangers limits how many nodes from outside the plan a cast lists.
 const maxStrangers = 20
 
-// A cast tells the nodes of a plan from other nodes on their port. The zero value is ready to use.
+// A cast distinguishes the nodes of a plan from other nodes on their port. The zero value is ready to use.
 type cast struct {
 	mu        sync.Mutex
 	planned   map[zre.ID]bool   // guarded by mu
@@ -32,8 +32,8 @@ func (c *cast) add(id zre.ID) {
 	c.planned[id] = true
 }
 
-// admits reports whether a record belongs in the history. One about a stranger does not, because
-// the history lacks the other side. A stranger can be the leader on which all must agree, though.
+// admits reports whether a record belongs in the history. A record about a node outside the plan does not,
+// because the history lacks that node's side. Such a node can still be the leader that all must agree on.
 func (c *cast) admits(r *history.Record) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -46,7 +46,7 @@ func (c *cast) admits(r *history.Record) bool {
 	return false
 }
 
-// others returns a list of the strangers, or "".
+// others lists the nodes from outside the plan, or returns "".
 func (c *cast) others() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -177,7 +177,7 @@ func (c *controller) play(ctx context.Context) error {
 		err = c.runTimeline(ctx)
 	}
 	if err == nil {
-		err = c.calm(ctx)
+		err = c.quiesce(ctx)
 	}
 	if others := c.cast.others(); others != "" {
 		c.progress("excluded from the results, because they are not in the plan: %s", others)
@@ -185,8 +185,7 @@ func (c *controller) play(ctx context.Context) error {
 	return errors.Join(err, c.release(context.WithoutCancel(ctx)))
 }
 
-// checkAgents refuses a plan of which a part would happen to nobody: its report would
-// say that all is as expected.
+// checkAgents rejects a plan with a part that applies to no node, because its report would falsely indicate success.
 func (c *controller) checkAgents() error {
 	names := make([]string, len(c.agents))
 	for i, h := range c.agents {
@@ -198,8 +197,7 @@ func (c *controller) checkAgents() error {
 	return nil
 }
 
-// claimAgents waits for enough agents, claims all that are there by then, and measures
-// their clocks.
+// claimAgents waits for enough agents, claims all that are connected by then, and measures their clocks.
 func (c *controller) claimAgents(ctx context.Context) error {
 	wait := cmp.Or(c.cfg.Wait, defaultWait)
 	late := time.NewTimer(wait)
@@ -223,7 +221,7 @@ func (c *controller) claimAgents(ctx context.Context) error {
 	}
 }
 
-// team returns the agents that are there, by name.
+// team returns the agents that are connected, by name.
 func (c *controller) team() []*agentHandle {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -265,12 +263,11 @@ func (c *controller) release(ctx context.Context) error {
 	})
 }
 
-// each calls do for all agents that are there, at the same time. A lost agent is no
-// error: the report mentions it.
-func (c *controller) each(hands []*agentHandle, do func(*agentHandle) error) error {
-	errs := make([]error, len(hands))
+// each calls do concurrently for all connected agents. A lost agent is not an error: the report mentions it.
+func (c *controller) each(handles []*agentHandle, do func(*agentHandle) error) error {
+	errs := make([]error, len(handles))
 	var doing sync.WaitGroup
-	for i, h := range hands {
+	for i, h := range handles {
 		if h.isPresent() {
 			doing.Go(func() {
 				if err := do(h); !errors.Is(err, errLost) {
@@ -283,9 +280,8 @@ func (c *controller) each(hands []*agentHandle, do func(*agentHandle) error) err
 	return errors.Join(errs...)
 }
 
-// calm makes all applications quiet once all nodes have met, and marks the time at which
-// all promises must hold.
-func (c *controller) calm(ctx context.Context) error {
+// quiesce makes all applications quiet once all nodes have connected, and marks the time at which all guarantees must hold.
+func (c *controller) quiesce(ctx context.Context) error {
 	began := time.Now()
 	for {
 		nodes := len(c.present())

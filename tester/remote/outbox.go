@@ -11,8 +11,8 @@ import (
 
 const (
 	flushInterval = 100 * time.Millisecond // time between two batches of records
-	flushBytes    = 64 << 10               // size at which a batch is sent at once
-	heldBytes     = 8 << 20                // size that may wait for the network; beyond it, nodes wait too
+	flushBytes    = 64 << 10               // size at which a batch is sent immediately
+	heldBytes     = 8 << 20                // maximum size queued for the network; beyond it, nodes get backpressure
 )
 
 // outbox collects the records of all homes of a run, and sends them in batches.
@@ -68,7 +68,7 @@ func (o *outbox) flush() {
 	}
 }
 
-// add appends an item, and waits while there is too much.
+// add appends an item, and blocks while the buffer is full.
 func (o *outbox) add(item func(dst []byte) []byte) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

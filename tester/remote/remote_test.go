@@ -268,7 +268,7 @@ func TestWhatAnAgentDoesNot(t *testing.T) {
 	t.Parallel()
 	port := freePort(t)
 	startAgent(t, agentConfig("lab1", port))
-	var hands []*agentHandle
+	var handles []*agentHandle
 	for _, typed := range []string{token, " a  token"} {
 		c := &controller{cfg: Config{Team: team, Token: typed}, found: map[zre.ID]*agentHandle{}, agentsChanged: make(chan struct{}, 1)}
 		var err error
@@ -278,11 +278,11 @@ func TestWhatAnAgentDoesNot(t *testing.T) {
 		listening.Go(func() { c.listen(context.Background()) })
 		t.Cleanup(func() { must(t, c.node.Close(context.Background())); listening.Wait() })
 		<-c.agentsChanged
-		hands = append(hands, c.team()[0])
+		handles = append(handles, c.team()[0])
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	first, second := hands[0], hands[1]
+	first, second := handles[0], handles[1]
 	must(t, first.call(ctx, envelope{Kind: kindClaim}, nil, nil))
 	if err := second.call(ctx, envelope{Kind: kindClaim}, nil, nil); err == nil || !strings.Contains(err.Error(), "busy") {
 		t.Errorf("two runs at a time: %v", err)

@@ -92,12 +92,12 @@ func (c *controller) start(ctx context.Context, p *testNode) error {
 	return p.ask(ctx, actor.Ask{Do: actor.Start, Spec: &spec})
 }
 
-// present returns the nodes whose agents are there.
+// present returns the nodes whose agents are connected.
 func (c *controller) present() []*testNode {
 	return slices.DeleteFunc(slices.Clone(c.nodes), func(p *testNode) bool { return !p.agent.isPresent() })
 }
 
-// eachNode calls do for some nodes, at the same time. A lost agent is no error.
+// eachNode calls do concurrently for some nodes. A lost agent is not an error.
 func (c *controller) eachNode(players []*testNode, do func(*testNode) error) error {
 	errs := make([]error, len(players))
 	var doing sync.WaitGroup
@@ -112,8 +112,8 @@ func (c *controller) eachNode(players []*testNode, do func(*testNode) error) err
 	return errors.Join(errs...)
 }
 
-// timedAction is a fault or its end, with its time. It begins at that time, and may last
-// longer than until the next: a polite end can.
+// timedAction is the start or the end of a fault, with its time. It may still be running when the next one
+// starts, as a graceful stop can be.
 type timedAction struct {
 	at    time.Duration
 	begin func()
@@ -162,7 +162,7 @@ func (c *controller) runTimeline(ctx context.Context) error {
 			now.begin()
 		}
 	}
-	_ = pause(a.ctx, c.plan.Duration-time.Since(began)) // the cause of ctx says more
+	_ = pause(a.ctx, c.plan.Duration-time.Since(began)) // the cause of ctx is more informative
 	a.Wait()
 	return context.Cause(a.ctx)
 }
@@ -170,25 +170,25 @@ func (c *controller) runTimeline(ctx context.Context) error {
 // injectFault causes a fault at nodes without one, and returns a function that undoes it.
 func (c *controller) injectFault(a *actions, m plan.Moment) (undo func()) {
 	f := &c.plan.Faults[m.Fault]
-	struck := c.choose(f)
-	if len(struck) == 0 {
+	affected := c.choose(f)
+	if len(affected) == 0 {
 		return nil
 	}
-	c.noteFault(f.Do, struck, false)
+	c.noteFault(f.Do, affected, false)
 	word := map[string]string{plan.Stop: actor.Close, plan.Kill: doKill, plan.Suspend: doSuspend, plan.Pause: actor.Pause}[f.Do]
-	c.sleep(f, struck, true)
+	c.sleep(f, affected, true)
 	done := make(chan struct{})
 	a.begin(func() error {
 		defer close(done)
-		return c.eachNode(struck, func(p *testNode) error {
+		return c.eachNode(affected, func(p *testNode) error {
 			return p.ask(a.ctx, actor.Ask{Do: word, Name: p.spec.Name})
 		})
 	})
-	return func() { c.undo(a, f, struck, done) }
+	return func() { c.undo(a, f, affected, done) }
 }
 
 // choose chooses the nodes of a fault, and marks them.
-func (c *controller) choose(f *plan.Fault) (struck []*testNode) {
+func (c *controller) choose(f *plan.Fault) (affected []*testNode) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	byName := map[string]*testNode{}
@@ -202,28 +202,28 @@ func (c *controller) choose(f *plan.Fault) (struck []*testNode) {
 	slices.Sort(names)
 	for _, name := range f.Choose(names, c.rng) {
 		byName[name].faulted = true
-		struck = append(struck, byName[name])
+		affected = append(affected, byName[name])
 	}
-	return struck
+	return affected
 }
 
 // undo starts, wakes or resumes the nodes of a fault, once that has happened.
-func (c *controller) undo(a *actions, f *plan.Fault, struck []*testNode, done <-chan struct{}) {
-	struck = slices.DeleteFunc(struck, func(p *testNode) bool { return !p.agent.isPresent() })
-	if len(struck) == 0 {
+func (c *controller) undo(a *actions, f *plan.Fault, affected []*testNode, done <-chan struct{}) {
+	affected = slices.DeleteFunc(affected, func(p *testNode) bool { return !p.agent.isPresent() })
+	if len(affected) == 0 {
 		return
 	}
 	word := map[string]string{plan.Suspend: doWake, plan.Pause: actor.Resume}[f.Do]
-	c.noteFault(cmp.Or(word, "start again"), struck, true)
-	c.sleep(f, struck, false)
+	c.noteFault(cmp.Or(word, "start again"), affected, true)
+	c.sleep(f, affected, false)
 	if f.As == plan.New && word == "" {
-		for _, p := range struck {
+		for _, p := range affected {
 			p.spec.ID, p.spec.Life = c.newID().String(), 0
 		}
 	}
 	a.begin(func() error {
 		<-done
-		return c.eachNode(struck, func(p *testNode) error {
+		return c.eachNode(affected, func(p *testNode) error {
 			defer func() {
 				c.mu.Lock()
 				defer c.mu.Unlock()

@@ -20,7 +20,7 @@ type Diagram struct {
 	ids   [2]zre.ID
 	names [2]string
 	rows  []row
-	sent  [2][]int // rows of the messages on their way from each node, oldest first
+	sent  [2][]int // rows of the messages in flight from each node, oldest first
 	cut   int      // number of records left out
 }
 

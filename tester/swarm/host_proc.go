@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	endTimeout = 40 * time.Second // for a process to end politely
+	endTimeout = 40 * time.Second // for a process to exit gracefully
 
 	// sparePerNode is what a node needs besides its connections: UDP sockets, a listener,
 	// and connections that are being opened. spareFiles is what the process itself needs.
@@ -35,11 +35,11 @@ type nodeHost struct {
 // startHosts gives every slot a home. A fifth of the nodes get a process each, and the
 // others share as few as their sockets permit.
 func (s *swarm) startHosts(context.Context) error {
-	mortals := 0
+	killableCount := 0
 	if s.cfg.Process != nil {
-		mortals = min(max(1, s.cfg.Nodes/5), maxKillable)
+		killableCount = min(max(1, s.cfg.Nodes/5), maxKillable)
 	}
-	crowd := s.cfg.Nodes - mortals
+	crowd := s.cfg.Nodes - killableCount
 	most := max(crowd, 1)
 	if s.cfg.Files > 0 {
 		each := 2*(s.cfg.Nodes-1) + sparePerNode // a node has one end of both connections of each pair
@@ -60,7 +60,7 @@ func (s *swarm) startHosts(context.Context) error {
 		}
 	}
 	for i := range s.cfg.Nodes {
-		sl := &slot{name: fmt.Sprintf("n%02d", i+1), killable: i < mortals}
+		sl := &slot{name: fmt.Sprintf("n%02d", i+1), killable: i < killableCount}
 		if !sl.killable {
 			sl.home = s.shared[i%len(s.shared)]
 		}
@@ -99,7 +99,7 @@ func (d *nodeHost) kill() error {
 	return d.process.Kill()
 }
 
-// end lets all nodes leave politely.
+// end lets all nodes exit gracefully.
 func (d *nodeHost) end() error {
 	if d.process != nil {
 		return d.process.End(endTimeout)

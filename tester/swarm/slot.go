@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// slot is a place in the pool, with one node after the other.
+// slot is a position in the pool that runs one node at a time.
 type slot struct {
 	name     string
 	id       zre.ID

@@ -123,16 +123,16 @@ func (s *swarm) run(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
-	return s.calm(ctx)
+	return s.quiesce(ctx)
 }
 
 func (s *swarm) toggleInterval() time.Duration {
 	return minToggle + time.Duration(s.rng.Int64N(int64(maxToggle-minToggle)))
 }
 
-// calm starts all nodes, waits until they have met, makes their applications quiet, and
-// marks the time at which all promises must hold.
-func (s *swarm) calm(ctx context.Context) error {
+// quiesce starts all nodes, waits until they have connected, makes their applications quiet, and marks the time
+// at which all guarantees must hold.
+func (s *swarm) quiesce(ctx context.Context) error {
 	for _, sl := range s.slots {
 		if !sl.up {
 			if err := s.start(ctx, sl); err != nil {
@@ -166,10 +166,10 @@ func (s *swarm) calm(ctx context.Context) error {
 	return nil
 }
 
-// errLate is the error of await when its time is over.
+// errLate is the error of await after a timeout.
 var errLate = errors.New("timed out")
 
-// await waits until the mesh is as wanted.
+// await waits until the mesh is in the expected state.
 func (s *swarm) await(ctx context.Context, within time.Duration, wanted func(tally.Moment) bool) (tally.Moment, error) {
 	late := time.NewTimer(within)
 	defer late.Stop()

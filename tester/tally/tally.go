@@ -75,9 +75,9 @@ type node struct {
 	woke   time.Duration // when it last woke up
 
 	// These concern the last run that ended, or has begun to end.
-	ended  uint32
-	until  time.Duration
-	polite bool
+	ended    uint32
+	until    time.Duration
+	graceful bool
 }
 
 // Figures returns the counts so far.
@@ -178,7 +178,7 @@ func (t *Tally) start(r *history.Record) {
 // Closing records that a node has started a graceful shutdown.
 func (t *Tally) Closing(r *history.Record) {
 	n := t.node(r.Node)
-	n.ended, n.until, n.polite = r.Life, r.At, true
+	n.ended, n.until, n.graceful = r.Life, r.At, true
 }
 
 // Sleeps records that a node was suspended. Latencies that span a suspension are not measured.
@@ -202,7 +202,7 @@ func (t *Tally) end(r *history.Record) {
 		t.figures.Stops++
 	} else {
 		t.figures.Crashes++
-		n.ended, n.until, n.polite = r.Life, r.At, false
+		n.ended, n.until, n.graceful = r.Life, r.At, false
 	}
 	n.up = false
 	t.up--
@@ -241,7 +241,7 @@ func (t *Tally) exit(r *history.Record) {
 	switch {
 	case life != peer.ended: // it still runs: the session ended for another reason
 	case !n.awakeSince(peer.until):
-	case peer.polite:
+	case peer.graceful:
 		t.parting.add(r.At - peer.until)
 	default:
 		t.detection.add(r.At - peer.until)

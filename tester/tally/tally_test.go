@@ -46,8 +46,8 @@ func TestFigures(t *testing.T) {
 	see(history.Evasive, alice, bob)
 	see(history.Silent, alice, bob)
 
-	// A session that ends while both nodes run counts neither as parting nor as detection, and
-	// the next meeting is no discovery.
+	// A session that ends while both nodes are running counts as neither a graceful stop nor a failure detection,
+	// and the reconnection does not count as discovery.
 	s.at = 3 * time.Second
 	see(history.Exit, alice, bob)
 	see(history.Enter, alice, bob)

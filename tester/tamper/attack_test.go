@@ -122,7 +122,7 @@ func TestAMessageComesAgain(t *testing.T) {
 	s.says(t, "comes twice")
 	s.await(t, "a new connection", func() bool { return len(s.tape.Sessions()) > connections })
 	s.await(t, "a message on it", func() bool {
-		_ = s.bob.node.Whisper(t.Context(), s.alice.id, []byte("after")) // fails until they have met again
+		_ = s.bob.node.Whisper(t.Context(), s.alice.id, []byte("after")) // fails until they have reconnected
 		return s.alice.got("after") > 0
 	})
 	if n := s.alice.got("comes twice"); n != 1 || s.repeat.Load() {
@@ -231,7 +231,7 @@ func TestForgedBeacons(t *testing.T) {
 					{ID: s.bob.id, Secure: true, Key: bob, Port: nobody}, {ID: s.bob.id, Port: nobody},
 					{ID: zre.ID{0xEE}, Secure: true, Key: bob, Port: own}, {ID: zre.ID{0xEF}, Secure: true, Key: eve, Port: own},
 				} {
-					s.alice.ear.Send(b.Append(nil))
+					s.alice.beaconSocket.Send(b.Append(nil))
 				}
 				<-time.After(interval)
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// beaconRate is the number of beacons of which one is changed.
+// beaconRate is the forgery rate: one in this many beacons is modified.
 const beaconRate = 4
 
 // beaconRelay carries beacons between members. Each member has a UDP port of its own,
@@ -65,8 +65,8 @@ func (a *beaconRelay) spread(from *member, b zre.Beacon) {
 	}
 }
 
-// change returns a forged beacon: with changed bits or missing bytes, or in the name of
-// another member. Caller holds mu.
+// change returns a forged beacon: with changed bits or missing bytes, or in the name of another member. The
+// caller must hold mu.
 func (a *beaconRelay) change(b zre.Beacon) []byte {
 	other := a.members[a.rnd.IntN(len(a.members))]
 	switch a.rnd.IntN(4) {

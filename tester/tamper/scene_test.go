@@ -41,11 +41,11 @@ type scene struct {
 // actor is a member with its key, its events, and the beacons that it hears.
 type actor struct {
 	*member
-	cert *curve.Cert
-	mu   sync.Mutex
-	evs  []zyre.Event // guarded by mu
-	air  []byte       // all datagrams; guarded by mu
-	ear  *beacon.Beacon
+	cert         *curve.Cert
+	mu           sync.Mutex
+	evs          []zyre.Event // guarded by mu
+	air          []byte       // all datagrams; guarded by mu
+	beaconSocket *beacon.Beacon
 }
 
 // Changed implements beacon.Handler.
@@ -76,9 +76,9 @@ func newScene(t *testing.T, secure func(own *curve.Cert, list string) *zyre.Secu
 		must(t, err)
 		*a = &actor{member: m}
 		t.Cleanup(func() { must(t, m.end()) })
-		(*a).ear, err = beacon.Open(beacon.Config{Port: m.port, Interface: "lo"}, *a)
+		(*a).beaconSocket, err = beacon.Open(beacon.Config{Port: m.port, Interface: "lo"}, *a)
 		must(t, err)
-		t.Cleanup(func() { must(t, (*a).ear.Close()) })
+		t.Cleanup(func() { must(t, (*a).beaconSocket.Close()) })
 		(*a).cert, err = curve.Generate()
 		must(t, err)
 		must(t, (*a).cert.SavePublic(filepath.Join(folder, m.name)))

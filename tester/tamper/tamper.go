@@ -83,13 +83,13 @@ type run struct {
 	exits map[string]uint64 // guarded by mu
 }
 
-// forbid returns the changes that are not allowed. Encrypted data cannot make a node
-// connect elsewhere, so there all are.
+// forbid returns the changes that are not allowed. Encrypted data cannot make a node connect elsewhere, so any
+// change to it is allowed.
 func (r *run) forbid() func([]byte) bool {
 	if r.cfg.Secure {
 		return nil
 	}
-	return func(frame []byte) bool { return leadsAstray(frame, r.own) }
+	return func(frame []byte) bool { return dialsOutsideTest(frame, r.own) }
 }
 
 // live runs the nodes until their end.

@@ -122,7 +122,7 @@ func TestFramesThatLeadAstray(t *testing.T) {
 		"tcp://127.0.0.1:4000":                true, // nothing says where it begins
 		"x\x14tcp://127.0.0.1:4000\x06tcp://": true,
 	} {
-		if got := leadsAstray([]byte(text), own); got != bad {
+		if got := dialsOutsideTest([]byte(text), own); got != bad {
 			t.Errorf("%q: %v", text, got)
 		}
 	}

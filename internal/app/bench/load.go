@@ -18,36 +18,36 @@ import (
 // loadGroup is the group that load shouts to.
 const loadGroup = "LOAD"
 
-// Load measures whisper latency while a group is saturated with shouts. The first troubled member
+// Load measures whisper latency while a group is saturated with shouts. The first unhealthy member
 // does not receive, and the process of the second is suspended. A rate of 0 shouts as fast as
 // possible. The names of the results start with name.
-func Load(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, troubled, rate int, length time.Duration) error {
+func Load(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, unhealthy, rate int, length time.Duration) error {
 	port, err := process.FreePort()
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, length+meshTime(healthy+troubled))
+	ctx, cancel := context.WithTimeout(ctx, length+meshTime(healthy+unhealthy))
 	defer cancel()
 	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: port})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = lifecycle.Leave(node) }()
-	peers, err := startLoadPeers(ctx, port, healthy, troubled)
+	peers, err := startLoadPeers(ctx, port, healthy, unhealthy)
 	defer peers.end(cancel)
 	if err != nil {
 		return err
 	}
-	targets, err := awaitLoad(ctx, node, healthy, troubled)
+	targets, err := awaitLoad(ctx, node, healthy, unhealthy)
 	if err != nil {
 		return err
 	}
-	if troubled > 1 {
+	if unhealthy > 1 {
 		if err := peers.last().Freeze(); err != nil {
 			return fmt.Errorf("suspending a member's process: %w", err)
 		}
 	}
-	_, _ = fmt.Fprintf(progress, "%d members, %d of them unhealthy, for %v\n", healthy+troubled, troubled, length)
+	_, _ = fmt.Fprintf(progress, "%d members, %d of them unhealthy, for %v\n", healthy+unhealthy, unhealthy, length)
 	working, stop := context.WithTimeout(ctx, length)
 	defer stop()
 	shouts := make(chan int, 1)
@@ -110,11 +110,11 @@ func whisperOn(ctx context.Context, node *zyre.Node, targets []zyre.ID) (*hdrhis
 
 // awaitLoad waits until all members are in the group, and returns the healthy
 // ones.
-func awaitLoad(ctx context.Context, node *zyre.Node, healthy, troubled int) (targets []zyre.ID, err error) {
+func awaitLoad(ctx context.Context, node *zyre.Node, healthy, unhealthy int) (targets []zyre.ID, err error) {
 	joined := 0
 	for ev, err := range node.Events(ctx) {
 		if err != nil {
-			return nil, fmt.Errorf("only %d of %d members joined: %w", joined, healthy+troubled, err)
+			return nil, fmt.Errorf("only %d of %d members joined: %w", joined, healthy+unhealthy, err)
 		}
 		if ev.Kind != zyre.Join || ev.Group != loadGroup {
 			continue
@@ -122,7 +122,7 @@ func awaitLoad(ctx context.Context, node *zyre.Node, healthy, troubled int) (tar
 		if joined++; ev.Name == "healthy" {
 			targets = append(targets, ev.Peer)
 		}
-		if joined == healthy+troubled {
+		if joined == healthy+unhealthy {
 			break
 		}
 	}
@@ -134,7 +134,7 @@ type loadPeers []*process.Child
 
 // startLoadPeers starts the healthy members in one process, and each of the others in its
 // own. If it fails, it also returns the processes that it has started.
-func startLoadPeers(ctx context.Context, port, healthy, troubled int) (peers loadPeers, err error) {
+func startLoadPeers(ctx context.Context, port, healthy, unhealthy int) (peers loadPeers, err error) {
 	start := func(nodes int, kind string) {
 		if err != nil {
 			return
@@ -145,7 +145,7 @@ func startLoadPeers(ctx context.Context, port, healthy, troubled int) (peers loa
 		}
 	}
 	start(healthy, "healthy")
-	for range troubled {
+	for range unhealthy {
 		start(1, "deaf")
 	}
 	return peers, err

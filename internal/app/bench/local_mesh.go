@@ -14,15 +14,15 @@ import (
 
 // localMesh is a set of nodes in this process, on loopback with a private beacon port.
 type localMesh struct {
-	members  []*member
-	stop     context.CancelFunc
-	readers  sync.WaitGroup
-	goal     atomic.Int64           // shouts that each member is to receive; 0 for none
-	met      atomic.Int64           // members that are connected to all others
-	received atomic.Int64           // members that have received goal shouts
-	change   chan struct{}          // signaled when met, received or lost changes
-	lost     atomic.Int64           // EXIT events
-	reason   atomic.Pointer[string] // of the first
+	members   []*member
+	stop      context.CancelFunc
+	readers   sync.WaitGroup
+	goal      atomic.Int64           // shouts that each member is to receive; 0 for none
+	connected atomic.Int64           // members that are connected to all others
+	received  atomic.Int64           // members that have received goal shouts
+	change    chan struct{}          // signaled when connected, received or lost changes
+	lost      atomic.Int64           // EXIT events
+	reason    atomic.Pointer[string] // of the first
 }
 
 // member is a node and what its reader has counted.
@@ -47,8 +47,7 @@ func startMesh(ctx context.Context, n int, group string, secure bool) (*localMes
 	return startPart(ctx, n, n, cfg, group)
 }
 
-// startPart starts n of a mesh's all nodes, using cfg as a template. Other processes start the
-// rest.
+// startPart starts n nodes of a mesh whose total size is all, using cfg as a template. Other processes start the rest.
 func startPart(ctx context.Context, n, all int, cfg zyre.Config, group string) (*localMesh, error) {
 	m := &localMesh{change: make(chan struct{}, 1)}
 	reading, quit := context.WithCancel(ctx)
@@ -90,7 +89,7 @@ func (m *localMesh) count(mb *member, ev *zyre.Event, others int) {
 	switch ev.Kind {
 	case zyre.Enter:
 		if mb.peers++; mb.peers == others {
-			m.met.Add(1)
+			m.connected.Add(1)
 			m.changed()
 		}
 	case zyre.Exit:
@@ -98,7 +97,7 @@ func (m *localMesh) count(mb *member, ev *zyre.Event, others int) {
 		m.reason.CompareAndSwap(nil, &reason)
 		m.lost.Add(1)
 		if mb.peers--; mb.peers == others-1 {
-			m.met.Add(-1)
+			m.connected.Add(-1)
 		}
 		m.changed()
 	case zyre.Shout:
@@ -122,16 +121,16 @@ func (m *localMesh) awaitAll(ctx context.Context, atMost time.Duration) (int, er
 	late := time.NewTimer(atMost)
 	defer late.Stop()
 	for {
-		if met := int(m.met.Load()); met == len(m.members) {
-			return met, nil
+		if connected := int(m.connected.Load()); connected == len(m.members) {
+			return connected, nil
 		}
 		select {
 		case <-m.change:
 		case <-late.C:
-			met := int(m.met.Load())
-			return met, fmt.Errorf("only %d of %d nodes connected to all others within %v", met, len(m.members), atMost)
+			connected := int(m.connected.Load())
+			return connected, fmt.Errorf("only %d of %d nodes connected to all others within %v", connected, len(m.members), atMost)
 		case <-ctx.Done():
-			return int(m.met.Load()), ctx.Err()
+			return int(m.connected.Load()), ctx.Err()
 		}
 	}
 }

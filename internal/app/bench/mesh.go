@@ -32,8 +32,8 @@ func Mesh(ctx context.Context, out *console.Printer, progress io.Writer, plan Me
 		return err
 	}
 	defer m.end()
-	met, err := m.awaitAll(ctx, meshTime(plan.Nodes))
-	printMeshReady(out, met, plan.Nodes, time.Since(began))
+	connected, err := m.awaitAll(ctx, meshTime(plan.Nodes))
+	printMeshReady(out, connected, plan.Nodes, time.Since(began))
 	if err := errors.Join(err, out.Flush()); err != nil {
 		return err
 	}
@@ -84,8 +84,8 @@ func openFiles() int {
 	return len(files)
 }
 
-func printMeshReady(p *console.Printer, met, nodes int, took time.Duration) {
-	printFigure(p, "mesh_ready", fmt.Sprintf("%d of %d nodes in %d", met, nodes, took.Milliseconds()), "ms")
+func printMeshReady(p *console.Printer, connected, nodes int, took time.Duration) {
+	printFigure(p, "mesh_ready", fmt.Sprintf("%d of %d nodes in %d", connected, nodes, took.Milliseconds()), "ms")
 }
 
 func printMeshCost(p *console.Printer, c meshCost, plan MeshPlan) {

@@ -38,20 +38,20 @@ func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writ
 		defer cancel() // runs first, so that Wait cannot block forever
 		children[i], parts[i] = c, json.NewDecoder(c.Out)
 	}
-	met, last := 0, began
+	connected, last := 0, began
 	for i, part := range parts {
 		var r partReady
 		if err := part.Decode(&r); err != nil {
 			return fmt.Errorf("process %d of %d: %w", i+1, plan.Processes, err)
 		}
-		met += r.Met
+		connected += r.Met
 		if r.At.After(last) {
 			last = r.At
 		}
 	}
-	printMeshReady(out, met, plan.Nodes, last.Sub(began))
-	if err := out.Flush(); err != nil || met < plan.Nodes {
-		return errors.Join(err, fmt.Errorf("only %d of %d nodes connected to all others", met, plan.Nodes))
+	printMeshReady(out, connected, plan.Nodes, last.Sub(began))
+	if err := out.Flush(); err != nil || connected < plan.Nodes {
+		return errors.Join(err, fmt.Errorf("only %d of %d nodes connected to all others", connected, plan.Nodes))
 	}
 	_, _ = fmt.Fprintf(progress, "idle for %v in %d processes\n", idle, plan.Processes)
 	sum, err := partCosts(children, parts, idle)
@@ -87,9 +87,8 @@ type partReady struct {
 	At  time.Time
 }
 
-// MeshPart is a child process of MeshInProcesses that runs some of all nodes. It reports to out
-// when they have connected, and then measures their idle cost for each duration that it reads from
-// in.
+// MeshPart is a child process of MeshInProcesses that runs a subset of the nodes. It reports to out when they
+// have connected, and then measures their idle cost for each duration that it reads from in.
 func MeshPart(ctx context.Context, in io.Reader, out io.Writer, nodes, all int, cfg zyre.Config) error {
 	before := residentBytes()
 	m, err := startPart(ctx, nodes, all, cfg, "")
@@ -97,9 +96,9 @@ func MeshPart(ctx context.Context, in io.Reader, out io.Writer, nodes, all int, 
 		return err
 	}
 	defer m.end()
-	met, _ := m.awaitAll(ctx, meshTime(all)) // the parent process checks the number
+	connected, _ := m.awaitAll(ctx, meshTime(all)) // the parent process checks the number
 	reports := json.NewEncoder(out)
-	if err := reports.Encode(partReady{Met: met, At: time.Now()}); err != nil {
+	if err := reports.Encode(partReady{Met: connected, At: time.Now()}); err != nil {
 		return err
 	}
 	orders := bufio.NewScanner(in)

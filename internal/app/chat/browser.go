@@ -62,5 +62,5 @@ func startBrowser(url string) <-chan error {
 }
 
 func browserFailure(url string, err error) string {
-	return fmt.Sprintf("No browser could be opened (%s). Open this link on this machine; it works once: %s", console.Escape(err.Error()), url)
+	return fmt.Sprintf("Cannot open a browser (%s). Open this single-use link on this machine: %s", console.Escape(err.Error()), url)
 }

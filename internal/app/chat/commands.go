@@ -10,11 +10,11 @@ import (
 )
 
 // chatHelp is the output of /help. It fits beside the side column of an 80×24 window.
-const chatHelp = `/w NAME TEXT   whisper; it waits if they are offline
+const chatHelp = `/w NAME TEXT   whisper; queued if they are offline
                NAME can be "Ann Lee" or an ID
 /join ROOM     join a room, or make it the current one
 /leave [ROOM]  leave a room, by default the current one
-/peers         list who is here, and who is away
+/peers         list who is online and offline
 /nick NAME     change your name
 /search WORDS  search your rooms and whispers
 /file PATH…    offer files, globs or folders to the room
@@ -22,14 +22,14 @@ const chatHelp = `/w NAME TEXT   whisper; it waits if they are offline
 /get [WHICH]   save the latest, or 3, 3-7, NAME or all
 /files [WHICH] list what /get would save
 /link [new]    show or renew the link for guests
-/kick GUEST    dismiss a guest of yours
+/kick GUEST    dismiss one of your guests
 /quit          leave; Ctrl-C does the same
-//TEXT         send TEXT with a slash before it
+//TEXT         send text that starts with a slash
 ✓ann, ~ann     authenticated name, unverified name
 »              history relayed by someone else
-Tab completes, Alt+Enter breaks the line, PgUp scrolls.`
+Tab completes, Alt+Enter adds a line, PgUp scrolls.`
 
-// runLine executes a line of the user. It returns false when the user wants to leave.
+// runLine executes a line that the user entered. It returns false when the user wants to leave.
 func (c *Session) runLine(ctx context.Context, in ui.Input) bool {
 	visible := strings.TrimLeftFunc(in.Line, ui.IsInvisible)
 	if visible == "" {

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// farewellTimeout limits the wait for undelivered whispers when an interactive user quits.
-	farewellTimeout = 2 * time.Second
+	// quitTimeout limits the wait for undelivered whispers when an interactive user quits.
+	quitTimeout = 2 * time.Second
 	// pollInterval is how often the progress of transfers is checked.
 	pollInterval = 200 * time.Millisecond
 )
@@ -37,7 +37,7 @@ func (c *Session) finish(ctx context.Context) error {
 	}, func(error) {})
 	for c.jobs > 0 || c.talk.IsFetchingHistory() {
 		if !c.poll(ctx) {
-			return errors.New("stopped before the whispers, files and history had arrived")
+			return errors.New("interrupted before all whispers, files and history were delivered")
 		}
 	}
 	if c.talk.Dir() == "" {
@@ -45,7 +45,7 @@ func (c *Session) finish(ctx context.Context) error {
 	}
 	err := c.awaitFiles(ctx)
 	if c.failedTransfers > 0 {
-		err = errors.Join(err, fmt.Errorf("whispers and files that have not arrived: %d", c.failedTransfers))
+		err = errors.Join(err, fmt.Errorf("undelivered whispers and files: %d", c.failedTransfers))
 	}
 	return err
 }
@@ -60,14 +60,14 @@ func (c *Session) poll(ctx context.Context) bool {
 
 // awaitLastWhispers briefly waits for whispers to online people to be delivered.
 func (c *Session) awaitLastWhispers(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), farewellTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), quitTimeout)
 	defer cancel()
 	waiting := c.talk.AwaitWhispers(ctx)
 	c.takeEvents()
 	switch {
 	case waiting == 0:
 	case c.talk.Dir() == "":
-		c.note("Whispers that are lost, because this chat stores nothing: %d.", waiting)
+		c.note("Undelivered whispers that will be lost, because this chat stores nothing: %d.", waiting)
 	default:
 		c.note("Undelivered whispers: %d. They will be sent when you and the receiver are both online.", waiting)
 	}
@@ -84,16 +84,16 @@ func (c *Session) inputEnded() error {
 // awaitFiles keeps a piped session running until its files have been delivered. Receivers have
 // Options.Wait to request them.
 func (c *Session) awaitFiles(ctx context.Context) error {
-	if c.files.stats().Files == 0 && len(c.files.untaken) == 0 && len(c.files.inboxOnly) == 0 && c.files.taken == 0 {
+	if c.files.stats().Files == 0 && len(c.files.unfetched) == 0 && len(c.files.inboxOnly) == 0 && c.files.taken == 0 {
 		return nil
 	}
-	c.note("Waiting until the files have arrived.")
+	c.note("Waiting until the files are delivered.")
 	var last content.Stats
 	taken := c.files.taken
 	stall := c.opt.MTU.NewStall(c.node.Peers)
 	for changed := time.Now(); ; {
 		if !c.poll(ctx) {
-			return errors.New("stopped before the files had arrived")
+			return errors.New("interrupted before the files were delivered")
 		}
 		st := c.files.stats()
 		if hole := stall.Check(&st); hole != nil {
@@ -111,10 +111,10 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 		case quiet >= 0 && c.files.missing() <= int(st.Had):
 			return nil
 		case quiet >= c.opt.Wait && isKept:
-			c.note("A file has reached nobody yet. People can /get it whenever this chat runs.")
+			c.note("Nobody has downloaded one of your files yet. People can /get it whenever this chat is running.")
 			return nil
 		case quiet >= c.opt.Wait:
-			return errors.New("a file has reached nobody: the receivers need to /get it within --wait, or run zyre chat --inbox DIR with enough free space")
+			return errors.New("a file was not delivered to anyone: the receivers need to /get it within --wait, or run zyre chat --inbox DIR with enough free space")
 		}
 	}
 }

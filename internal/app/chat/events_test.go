@@ -14,7 +14,7 @@ func TestOnlyWhispersOfThisRunFailAScript(t *testing.T) {
 	for _, id := range []string{"old", "new", "new"} {
 		c.onStateChange(talk.Message{ID: id, Own: true, State: talk.Failed})
 	}
-	if err := c.finish(t.Context()); err == nil || !strings.HasSuffix(err.Error(), "have not arrived: 1") {
+	if err := c.finish(t.Context()); err == nil || !strings.HasSuffix(err.Error(), "undelivered whispers and files: 1") {
 		t.Errorf("got %v", err)
 	}
 }

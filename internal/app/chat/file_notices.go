@@ -75,7 +75,7 @@ func (c *Session) printJSON(ev any) {
 	}
 }
 
-// onArrival tells the user what has become of an attachment for the inbox.
+// onArrival notifies the user of the result of saving an attachment in the inbox.
 func (c *Session) onArrival(a arrival) {
 	who := c.style.Who(a.From)
 	name := console.Escape(a.File.Name)
@@ -122,7 +122,7 @@ func (c *Session) restOfBatch(m talk.Message) string {
 func (c *Session) onTaken(taken *talk.Event) {
 	m := taken.Message
 	who := c.style.Who(taken.Who)
-	delete(c.files.untaken, m.ID)
+	delete(c.files.unfetched, m.ID)
 	c.files.taken++
 	if taken.ToInbox {
 		ev := fileEvent(content.Sent.String(), m, taken.Who)
@@ -135,12 +135,12 @@ func (c *Session) onTaken(taken *talk.Event) {
 	showFile, showSummary := c.summarize("taken", m, taken.Who.Address)
 	switch {
 	case showSummary:
-		c.note("%s has taken all %d files.", who, m.Batch.Count)
+		c.note("%s has downloaded all %d files.", who, m.Batch.Count)
 	case showFile && taken.ToInbox:
 		c.note("sent %s %s to %s for group %s", console.Escape(m.File.Name), console.SizeText(m.File.Size),
 			console.NameWithID(taken.Who.Name, taken.Who.Node), console.Escape(m.Room))
 	case showFile:
-		c.note("%s has taken %s.", who, console.Escape(m.File.Name))
+		c.note("%s has downloaded %s.", who, console.Escape(m.File.Name))
 	}
 }
 
@@ -158,7 +158,7 @@ func (c *Session) onTransfer(ev *content.Event) {
 	case content.Delivered:
 		c.note("%s sends %s (%s): it is in %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name, console.SizeText(ev.File.Size), console.Escape(ev.Path))
 	case content.Retracted:
-		c.note("%s has taken back %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name)
+		c.note("%s has withdrawn %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name)
 	case content.Sent:
 		c.files.arrived[ev.File.Path] = true
 		if showFile, showSummary := c.summarize("sent", c.files.published[ev.File.Path], talk.Address{Node: ev.Peer}); showSummary {

@@ -32,7 +32,7 @@ type transfers struct {
 	stopOffers func()           // nil without an inbox
 
 	// The files that the user has offered in this run.
-	untaken      map[string]talk.Message   // by message ID: attachments that nobody has fetched
+	unfetched    map[string]talk.Message   // by message ID: attachments that nobody has fetched
 	taken        int                       // how often one was fetched
 	unpublished  map[string][]talk.Message // by room: attachments that are not published with content
 	isPublishing bool
@@ -56,7 +56,7 @@ func newTransfers(core *talk.Chat, opt Options) *transfers {
 		options:     opt.Content,
 		events:      make(chan content.Event, maxTransferEvents),
 		attached:    make(chan struct{}),
-		untaken:     map[string]talk.Message{},
+		unfetched:   map[string]talk.Message{},
 		unpublished: map[string][]talk.Message{},
 		published:   map[string]talk.Message{},
 		arrived:     map[string]bool{},
@@ -178,7 +178,7 @@ func (f *transfers) missing() (count int) {
 	for name, m := range f.published {
 		hasArrived[m.File.SHA256] = hasArrived[m.File.SHA256] || f.arrived[name]
 	}
-	for _, m := range f.untaken {
+	for _, m := range f.unfetched {
 		if m.Room == talk.Whispers || !hasArrived[m.File.SHA256] {
 			count++
 		}
@@ -197,7 +197,7 @@ func (c *Session) suggestInbox(who string, v *announcedPeer, groups []string) {
 		return
 	}
 	v.inboxSuggested = true
-	c.note("%s sends files. To get them, chat with --inbox DIR.", who)
+	c.note("%s is sharing files. To receive them, restart the chat with --inbox DIR.", who)
 }
 
 // isFileGroup reports whether a group is one that package content uses to announce files.

@@ -113,7 +113,7 @@ func (c *Session) onSaved(d *download, m talk.Message, path string, err error) {
 		ev.Type = "NOT_SAVED"
 		ev.Reason = err.Error()
 		if d.failed++; c.isPiped || d.failed <= ui.MaxListed {
-			c.note("%s is not saved: %s", name, console.Escape(ev.Reason))
+			c.note("%s was not saved: %s", name, console.Escape(ev.Reason))
 		}
 	} else {
 		ev.Path = path
@@ -131,7 +131,7 @@ func (c *Session) summarizeDownload(d *download) {
 		c.note("Saved %s (%s) in %s", console.Count(d.saved, "file"), console.SizeText(d.savedBytes), console.Escape(c.files.saver.dir))
 	}
 	if d.failed > 0 {
-		c.note("Files that are not saved: %d of %d. /files lists them, and /get all tries again.", d.failed, len(d.files))
+		c.note("Files that were not saved: %d of %d. /files lists them, and /get all tries again.", d.failed, len(d.files))
 	}
 }
 

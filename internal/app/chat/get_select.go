@@ -142,7 +142,7 @@ func parseRanges(list string) (numbers []int, err error) {
 		case firstErr != nil || lastErr != nil:
 			return nil, errNotRanges
 		case first > last:
-			return nil, sentenceError(fmt.Sprintf("The range %s is reversed: write %d-%d.", word, last, first))
+			return nil, sentenceError(fmt.Sprintf("The range %s is reversed: use %d-%d.", word, last, first))
 		case uint64(len(numbers))+last-first >= maxNumbers:
 			return nil, sentenceError(fmt.Sprintf("Ranges may cover up to %d files. /get all saves every file.", maxNumbers))
 		}

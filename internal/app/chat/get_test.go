@@ -31,7 +31,7 @@ func TestArgumentsOfGet(t *testing.T) {
 	wantFound(t, c, map[string]string{
 		"": "trip/x trip/y z", "all": "a b.txt trip/x trip/y z", "a b.txt": "a b.txt", "2": "own", "2-2 2": "own",
 		"1-4": "a b.txt trip/x trip/y", "5,3–4 4": "trip/x trip/y z", "trip": "trip/x trip/y", "trip/": "trip/x trip/y",
-		"y": "trip/y", "trip/y": "trip/y", "4-6": "“6”", "4-3": "write 3-4", "3-": "“3-”", ",": "“,”",
+		"y": "trip/y", "trip/y": "trip/y", "4-6": "“6”", "4-3": "use 3-4", "3-": "“3-”", ",": "“,”",
 		"1-10000": "“6”", "1-10001": "up to 10000", "1-99999999999": "No file",
 	})
 	c.saved[first.ID] = true
@@ -59,7 +59,7 @@ func TestALargeBatchIsReportedInTwoLines(t *testing.T) {
 	for _, m := range batch {
 		c.onTaken(&talk.Event{Message: m, Who: talk.Who{Name: "bob"}})
 	}
-	if got, want := out.String(), "* bob has taken a.\n* bob has taken all 6 files.\n"; got != want {
+	if got, want := out.String(), "* bob has downloaded a.\n* bob has downloaded all 6 files.\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -49,12 +49,12 @@ func (c *Session) link(argument string) {
 	case argument == "":
 		c.showLink()
 	case !strings.EqualFold(argument, "new"):
-		c.note("Write /link to see the link, or /link new to replace it.")
+		c.note("Enter /link to see the link, or /link new to replace it.")
 	default:
 		if err := c.server.RenewLink(); err != nil {
 			c.note("The new link could not be saved: %s", console.Escape(err.Error()))
 		} else {
-			c.note("The old link no longer admits anybody. Current guests stay; use /kick to dismiss one.")
+			c.note("The old link no longer works. Current guests keep their access; use /kick to dismiss one.")
 		}
 		c.showLink()
 	}
@@ -70,12 +70,12 @@ func (c *Session) kick(name string) {
 	guests := slices.DeleteFunc(c.seat.People(), func(p talk.Person) bool {
 		isCalled := strings.EqualFold(p.Name, name) || lookup.SameName(p.Name, name)
 		hasID := len(name) >= lookup.MinPrefix && strings.HasPrefix(p.Guest, strings.ToLower(name))
-		isMeant := isCalled || hasID
-		return p.Node != c.node.ID() || !isMeant
+		isMatch := isCalled || hasID
+		return p.Node != c.node.ID() || !isMatch
 	})
 	if len(guests) != 1 || !c.talk.Dismiss(guests[0].Guest) {
 		c.note("“%s” is not the name or ID of one of your guests. /peers lists them.", console.Escape(name))
 		return
 	}
-	c.note("%s is dismissed. The link still admits them, until /link new replaces it.", console.Escape(guests[0].Name))
+	c.note("%s was dismissed. They can rejoin with the link until you replace it with /link new.", console.Escape(guests[0].Name))
 }

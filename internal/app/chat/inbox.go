@@ -245,7 +245,7 @@ func (b *inbox) checkSender(m talk.Message) error {
 		return errExcluded
 	}
 	if m.From.Guest != "" || m.FromDevice {
-		return errors.New("--from covers only a host's own machine, not guests or linked devices; use /get")
+		return errors.New("--from does not cover a sender's guests or linked devices; use /get to download the file")
 	}
 	return nil
 }
@@ -263,7 +263,7 @@ func (b *inbox) save(ctx context.Context, m talk.Message) (path string, err erro
 		}
 	}
 	if err := b.received.add(m.ID); err != nil {
-		return "", fmt.Errorf("it is in %s, but may arrive again: %w", path, err)
+		return "", fmt.Errorf("the file is in %s, but may be downloaded again because its receipt cannot be recorded: %w", path, err)
 	}
 	if !downloaded && b.talk.SupportsOffers(m.From.Node) {
 		_ = b.talk.Acknowledge(ctx, m) // it only lets a piped sender exit sooner

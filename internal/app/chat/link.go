@@ -45,7 +45,7 @@ func (c *Session) warnOfGuests(room string) {
 	isOwnGuest := func(p talk.Person) bool { return p.Guest != "" && p.Node == c.node.ID() }
 	switch {
 	case c.server != nil:
-		c.note("Your guests, and anyone who has the link, can now read %s and its history. /leave closes it to them.", console.Escape(room))
+		c.note("Your guests, and anyone who has the link, can now read %s and its history. To revoke their access, /leave the room.", console.Escape(room))
 	case slices.ContainsFunc(c.seat.People(), isOwnGuest):
 		c.note("Your guests can read %s and its history when you next use --web. /kick dismisses a guest.", console.Escape(room))
 	}

@@ -22,7 +22,7 @@ func (c *Session) file(ctx context.Context, argument string) {
 		c.note("Which file? /file PATH")
 		return
 	case c.room == "":
-		c.notSent("You are in no group. /join one.")
+		c.notSent("You are not in any group. Use /join to enter one.")
 		return
 	}
 	room := c.room
@@ -39,11 +39,11 @@ func (c *Session) file(ctx context.Context, argument string) {
 	}, func() {
 		switch {
 		case !c.isPiped:
-			c.note("People in %s can take %s while you are here, or somebody who has taken it.", console.Escape(room), s.title())
+			c.note("People in %s can download %s while you or someone with a copy is online.", console.Escape(room), s.title())
 		case len(s.files) == 1:
-			c.note("%s goes to everybody in %s who has an --inbox, as long as you are here. The others can /get it.", s.title(), console.Escape(room))
+			c.note("%s is sent to everybody in %s who has an --inbox, as long as you are online. The others can /get it.", s.title(), console.Escape(room))
 		default:
-			c.note("%s go to everybody in %s who has an --inbox, as long as you are here. The others can /get them.", s.title(), console.Escape(room))
+			c.note("%s are sent to everybody in %s who has an --inbox, as long as you are online. The others can /get them.", s.title(), console.Escape(room))
 		}
 	})
 }
@@ -58,7 +58,7 @@ func (c *Session) publishOversized(ctx context.Context, room string, s selection
 	c.files.arrived[f.name] = false
 	c.copyFiles(s, func() error { return hooks.Of(c.files.content).PublishCopy(ctx, room, f.path, f.name) }, func() {
 		c.files.inboxOnly[f.name] = true
-		c.note("%s goes only to those in %s who have an --inbox, as long as you are here: attachments are limited to %d GiB.",
+		c.note("%s is sent only to those in %s who have an --inbox, as long as you are online: attachments are limited to %d GiB.",
 			s.title(), console.Escape(room), talk.MaxFile>>30)
 	})
 }
@@ -80,7 +80,7 @@ func (c *Session) send(ctx context.Context, rest string) {
 		}
 		return err
 	}, func() {
-		c.note("%s can take %s while this chat runs.", c.style.Who(to[0].Who), s.title())
+		c.note("%s can download %s while this chat is running.", c.style.Who(to[0].Who), s.title())
 	})
 }
 
@@ -92,7 +92,7 @@ func (c *Session) selectFiles(argument string) (s selection, ok bool) {
 		return s, false
 	}
 	if s.skipped > 0 {
-		c.note("Hidden files, links and special files that are left out: %d.", s.skipped)
+		c.note("Hidden files, links and special files that were skipped: %d.", s.skipped)
 	}
 	return s, true
 }
@@ -164,7 +164,7 @@ func copySnapshot(ctx context.Context, u *talk.Upload, path string) error {
 	}
 	wasRewritten := !after.ModTime().Equal(before.ModTime()) && after.Size() <= before.Size()
 	if wasRewritten || copied < u.Size() {
-		return fmt.Errorf("%s has changed while it was being copied: send it again", path)
+		return fmt.Errorf("%s changed while it was being copied: send it again", path)
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// peers lists who is here, and who is away.
+// peers lists who is online and who is offline.
 func (c *Session) peers() {
 	people := c.seat.People()
 	var lines []string
@@ -19,12 +19,12 @@ func (c *Session) peers() {
 		lines = append(lines, "Nobody else is here.")
 	}
 	for _, p := range people {
-		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), cmp.Or(p.Tag, ui.ShortID(p.Address)), c.whereabouts(p)))
+		lines = append(lines, fmt.Sprintf("%s %s, %s", c.style.Name(console.Escape(p.String())), cmp.Or(p.Tag, ui.ShortID(p.Address)), c.presenceText(p)))
 	}
 	c.display.List(lines)
 }
 
-func (c *Session) whereabouts(p talk.Person) string {
+func (c *Session) presenceText(p talk.Person) string {
 	switch {
 	case !p.Here && p.Seen.IsZero():
 		return "away"
@@ -58,11 +58,11 @@ func (c *Session) hostOf(node zyre.ID, name string) talk.Who {
 
 func (c *Session) nick(name string) {
 	if name == "" {
-		c.note("You are %s. /nick NAME changes that.", c.style.Who(c.seat.Self()))
+		c.note("You are %s. Use /nick NAME to change your name.", c.style.Who(c.seat.Self()))
 		return
 	}
 	if err := c.seat.Rename(unquoted(name)); err != nil {
-		c.note("Not renamed: %s", console.Escape(err.Error()))
+		c.note("Cannot change your name: %s", console.Escape(err.Error()))
 		return
 	}
 	c.note("You are now called %s.", c.style.Who(c.seat.Self()))

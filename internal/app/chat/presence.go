@@ -32,7 +32,7 @@ func (v *announcedPeer) forget(group string) {
 	v.groups = slices.DeleteFunc(v.groups, func(g string) bool { return g == group })
 }
 
-// onNodeEvent tells the user who comes and goes.
+// onNodeEvent notifies the user when peers connect and disconnect.
 func (c *Session) onNodeEvent(ev *zyre.Event, who talk.Who) {
 	if c.out.JSON {
 		c.out.Event(ev)
@@ -53,12 +53,12 @@ func (c *Session) onNodeEvent(ev *zyre.Event, who talk.Who) {
 		if ev.Reason == zyre.ReasonReplaced && ui.IsWindow(c.screen) {
 			c.crowdSince = time.Now()
 		} else if !v.isBrief {
-			c.note("%s %s", c.style.Who(who), v.farewell(ev))
+			c.note("%s %s", c.style.Who(who), v.exitNotice(ev))
 		}
 	case ev.Kind == zyre.Evasive && !ui.IsWindow(c.screen): // its side column shows that
-		c.note("%s is quiet; asking", c.style.Who(who))
+		c.note("%s is quiet; checking the connection", c.style.Who(who))
 	case ev.Kind == zyre.Silent:
-		c.note("%s does not answer", c.style.Who(who))
+		c.note("%s is not responding", c.style.Who(who))
 	}
 }
 
@@ -112,7 +112,7 @@ var exitTexts = map[string]string{
 	zyre.ReasonRevoked:  "may no longer join",
 }
 
-func (v *announcedPeer) farewell(exit *zyre.Event) string {
+func (v *announcedPeer) exitNotice(exit *zyre.Event) string {
 	text, ok := exitTexts[exit.Reason]
 	if !ok {
 		text = "is gone: " + exit.Reason

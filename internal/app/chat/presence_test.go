@@ -22,12 +22,12 @@ func TestPeersAreAnnouncedOnce(t *testing.T) {
 		{zyre.Event{Kind: zyre.Join, Group: "TEA"}, ""},
 		{zyre.Event{Kind: zyre.Join, Group: "CHAT"}, "bob joined CHAT"},
 		{zyre.Event{Kind: zyre.Join, Group: "CHAT"}, ""},
-		{zyre.Event{Kind: zyre.Join, Group: content.Prefix + "/"}, "bob sends files. To get them, chat with --inbox DIR."},
+		{zyre.Event{Kind: zyre.Join, Group: content.Prefix + "/"}, "bob is sharing files. To receive them, restart the chat with --inbox DIR."},
 		{zyre.Event{Kind: zyre.Join, Group: content.Prefix + "/"}, ""},
 		{zyre.Event{Kind: zyre.Leave, Group: "CHAT"}, "bob left CHAT"},
 		{zyre.Event{Kind: zyre.Leave, Group: "CHAT"}, ""},
-		{zyre.Event{Kind: zyre.Evasive}, "bob is quiet; asking"},
-		{zyre.Event{Kind: zyre.Silent}, "bob does not answer"},
+		{zyre.Event{Kind: zyre.Evasive}, "bob is quiet; checking the connection"},
+		{zyre.Event{Kind: zyre.Silent}, "bob is not responding"},
 		{zyre.Event{Kind: zyre.Exit, Reason: zyre.ReasonExpired, Lost: 1}, "bob timed out; 1 of your messages may be lost"},
 		{zyre.Event{Kind: zyre.Exit}, ""},
 	} {
@@ -50,7 +50,7 @@ func TestLostMessagesAreMentionedOnlyIfTheyMatter(t *testing.T) {
 		{announcedPeer{}, zyre.Event{Reason: zyre.ReasonGoodbye, Lost: 2}, "said goodbye"},
 		{announcedPeer{catchesUp: true}, zyre.Event{Reason: zyre.ReasonExpired, Lost: 2}, "timed out"},
 	} {
-		if got := tt.peer.farewell(&tt.exit); got != tt.want {
+		if got := tt.peer.exitNotice(&tt.exit); got != tt.want {
 			t.Errorf("got %q, want %q", got, tt.want)
 		}
 	}

@@ -23,7 +23,7 @@ const maxUnpublished = 10_000
 // onOwnAttachment records a file that the host has sent.
 func (c *Session) onOwnAttachment(m talk.Message) {
 	f := c.files
-	f.untaken[m.ID] = m
+	f.unfetched[m.ID] = m
 	if m.Room != talk.Whispers && !m.FromDevice {
 		waiting := f.unpublished[m.Room]
 		f.unpublished[m.Room] = append(waiting[max(0, len(waiting)+1-maxUnpublished):], m)
@@ -62,7 +62,7 @@ func (c *Session) publishAttachments() {
 		}, func(err error) {
 			f.isPublishing = false
 			if err != nil {
-				c.note("Chats in %s can /get your files, but not all of them reach older inboxes or zyre receive: %s.",
+				c.note("Chats in %s can /get your files, but some could not be published for older chats and zyre receive: %s.",
 					console.Escape(room), console.Escape(err.Error()))
 			}
 			c.publishAttachments()

@@ -59,7 +59,7 @@ func (c *Session) join(room string) {
 	room = c.knownRoom(room)
 	isNew := !c.hasRoom(room)
 	if err := c.talk.Join(room); err != nil {
-		c.notSent("Not joined: %s", console.Escape(err.Error()))
+		c.notSent("Cannot join: %s", console.Escape(err.Error()))
 		if c.isPiped {
 			c.setRoom("") // its next lines are not meant for the current room
 		}
@@ -94,7 +94,7 @@ func (c *Session) leave(room string) {
 	}
 	c.markRead()
 	if err := c.talk.Leave(room); err != nil {
-		c.note("Not left: %s", console.Escape(err.Error()))
+		c.note("Cannot leave: %s", console.Escape(err.Error()))
 		return
 	}
 	for _, v := range c.announced {
@@ -103,9 +103,9 @@ func (c *Session) leave(room string) {
 	rest := c.talk.Rooms()
 	if len(rest) == 0 {
 		c.setRoom("")
-		c.note("You left %s. What you type goes to nobody.", console.Escape(room))
+		c.note("You left %s. Join a group with /join to send messages.", console.Escape(room))
 		return
 	}
 	c.setRoom(rest[0])
-	c.note("You left %s. What you type goes to %s.", console.Escape(room), console.Escape(c.room))
+	c.note("You left %s. Your messages now go to %s.", console.Escape(room), console.Escape(c.room))
 }

@@ -19,7 +19,7 @@ const sendTimeout = 3 * time.Second
 func (c *Session) say(ctx context.Context, text string) {
 	room := c.room
 	if room == "" {
-		c.notSent("You are in no group. /join one, or whisper with /w.")
+		c.notSent("You are not in any group. Use /join to enter one, or /w to whisper.")
 		return
 	}
 	if !c.isPiped { // for a script, this would cost more than sending
@@ -37,7 +37,7 @@ func (c *Session) say(ctx context.Context, text string) {
 	}, func(err error) {
 		switch {
 		case errors.Is(err, talk.ErrAlone):
-			c.notSent("Nobody else is in %s, so it was not sent.", console.Escape(room))
+			c.notSent("Nobody else is in %s, so the message was not sent.", console.Escape(room))
 		case err != nil:
 			c.refuse(err)
 		case isRaw:
@@ -99,9 +99,9 @@ func (c *Session) receivers(command, what, arguments string) (to []talk.Person, 
 	return to, rest, true
 }
 
-// nameAndRest takes a name, in quotes or without blanks, off the arguments of a command.
+// nameAndRest splits a command's arguments into a name, which is quoted or has no spaces, and the rest.
 func nameAndRest(command, what, arguments string) (name, rest string, err error) {
-	form := fmt.Errorf(`write %[1]s NAME %[2]s, or %[1]s "ANN LEE" %[2]s for a name with blanks`, command, what)
+	form := fmt.Errorf(`use %[1]s NAME %[2]s, or %[1]s "ANN LEE" %[2]s for a name with spaces`, command, what)
 	if quoted, ok := strings.CutPrefix(arguments, `"`); ok {
 		name, rest, ok = strings.Cut(quoted, `"`)
 		if !ok {

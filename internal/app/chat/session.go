@@ -169,7 +169,7 @@ func (c *Session) loop(ctx context.Context) error {
 		case in.Err != nil && isService && c.isPiped:
 			// A service has no input, and runs until it gets a signal.
 			if !errors.Is(in.Err, io.EOF) {
-				c.note("No more lines are read: %s", console.Escape(in.Err.Error()))
+				c.note("Stopped reading input: %s", console.Escape(in.Err.Error()))
 			}
 		case errors.Is(in.Err, io.EOF):
 			return errors.Join(c.finish(ctx), c.inputEnded())

@@ -39,7 +39,7 @@ func (d *demo) play(ctx context.Context) error {
 		{"Whisper: a message to one peer", d.whisper},
 		{"Shout: a message to a group", d.shout},
 		{"Crash detection", d.crash},
-		{"Reconnection", d.comeBack},
+		{"Reconnection", d.restartCarol},
 		{"Clean shutdown", d.goodbye},
 	}
 	d.text.para("In a Zyre mesh, programs on the same network discover each other without a server, a name service or " +

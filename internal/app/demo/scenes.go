@@ -38,11 +38,11 @@ func (d *demo) meet(ctx context.Context) error {
 		return err
 	}
 	d.text.fact("alice and bob connected %s after bob started", console.FormatDuration(met.Sub(d.started[bob])))
-	return d.meetCarol(ctx)
+	return d.connectCarol(ctx)
 }
 
-// meetCarol starts carol and waits until all three know each other.
-func (d *demo) meetCarol(ctx context.Context) error {
+// connectCarol starts carol and waits until all three know each other.
+func (d *demo) connectCarol(ctx context.Context) error {
 	if err := d.startCarol(ctx); err != nil {
 		return err
 	}
@@ -172,11 +172,11 @@ func (d *demo) crash(context.Context) error {
 	return nil
 }
 
-func (d *demo) comeBack(ctx context.Context) error {
+func (d *demo) restartCarol(ctx context.Context) error {
 	d.text.para("Carol is restarted with a new ID and a new port. Nothing needs to be reconfigured: the other nodes " +
 		"discover her from her beacon.")
 	d.clearObserved()
-	if err := d.meetCarol(ctx); err != nil {
+	if err := d.connectCarol(ctx); err != nil {
 		return err
 	}
 	const text = "Welcome back!"

@@ -14,7 +14,7 @@ import (
 )
 
 const sharedKeyAdvice = "A device image or a member's directory was probably copied, or the key was stolen. " +
-	"The hosts have the same permissions, can take each other's letters and confirm each other's updates, and cannot be removed separately. " +
+	"The hosts have the same permissions, can receive each other's letters and confirm each other's updates, and cannot be removed separately. " +
 	"Give each host its own key, with zyre roster add or zyre keygen. If the copy is not yours, remove the member."
 
 // A location is what is known about the host of one node.
@@ -49,7 +49,7 @@ func findSharedKeys(r *zyre.Report, keyOf func(zyre.ID) curve.Key) {
 	}
 	users := map[string][]*location{keyOf(r.ID).String(): {here}}
 	members := map[string]string{}
-	for _, p := range metPeers(r) {
+	for _, p := range connectedPeers(r) {
 		key := keyOf(p.ID)
 		if at := locate(&p, here); at != nil && !key.IsZero() {
 			users[key.String()] = append(users[key.String()], at)

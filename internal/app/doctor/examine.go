@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// secondLook is how long two nodes must stay disconnected before the doctor reports it.
-const secondLook = 3 * time.Second
+// recheckDelay is how long two nodes must stay disconnected before the doctor reports it.
+const recheckDelay = 3 * time.Second
 
 // Headers asks peers to report which peers they have. The doctor's node must announce them.
 var Headers = map[string]string{peerview.Header: peerview.Format}
@@ -29,8 +29,8 @@ func (e Exam) Close() { e.ports.close() }
 // Run observes the mesh for about wait, and then prints and returns the report. The node must have
 // the Headers. Run consumes its events.
 func (e Exam) Run(ctx context.Context, node *zyre.Node, wait time.Duration, out *console.Printer, colors console.Palette) (*zyre.Report, error) {
-	told := views{}
-	report, err := diagnose(ctx, node, out, wait, told)
+	peerViews := views{}
+	report, err := diagnose(ctx, node, out, wait, peerViews)
 	if err != nil {
 		return nil, err
 	}
@@ -39,21 +39,21 @@ func (e Exam) Run(ctx context.Context, node *zyre.Node, wait time.Duration, out 
 	if err := show(out, report, colors); err != nil {
 		return nil, err
 	}
-	if silent := len(metPeers(report)) - len(told); silent > 0 {
+	if silent := len(connectedPeers(report)) - len(peerViews); silent > 0 {
 		out.Linef("")
-		out.Linef("Not checked: the peers of %s. Older and foreign nodes do not tell them.", counted(silent, "node", "nodes"))
+		out.Linef("Not checked: the peers of %s. Older releases and third-party implementations do not report their peers.", counted(silent, "node", "nodes"))
 	}
 	return report, nil
 }
 
 // diagnose lets the node run for a while and returns its report. It collects the views of peers in
-// told.
-func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, told views) (*zyre.Report, error) {
+// peerViews.
+func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, peerViews views) (*zyre.Report, error) {
 	var report zyre.Report
 	observe := func(d time.Duration) error {
 		round, cancel := context.WithTimeout(ctx, d)
 		defer cancel()
-		err := console.Follow(round, node, out, told.handleEvent)
+		err := console.Follow(round, node, out, peerViews.handleEvent)
 		lookup.FinishMeetings(ctx, node, wait, node.Curve() != nil)
 		report = node.Diagnose()
 		return err
@@ -61,19 +61,19 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 	if err := observe(wait); err != nil {
 		return nil, err
 	}
-	if len(told) < len(metPeers(&report)) {
-		// The view of a peer that has just entered is still on its way.
+	if len(peerViews) < len(connectedPeers(&report)) {
+		// The view of a peer that has just entered is still in flight.
 		if err := observe(min(wait, lookup.QuietTime+2*lookup.LongestTrip(&report))); err != nil {
 			return nil, err
 		}
 	}
-	if gaps := told.gaps(&report); len(gaps) > 0 {
-		if err := observe(min(wait, secondLook)); err != nil {
+	if gaps := peerViews.gaps(&report); len(gaps) > 0 {
+		if err := observe(min(wait, recheckDelay)); err != nil {
 			return nil, err
 		}
-		told.conclude(&report, gaps)
+		peerViews.conclude(&report, gaps)
 	}
-	told.detectOwnNAT(&report)
+	peerViews.detectOwnNAT(&report)
 	checkKeys(node, &report)
 	return &report, nil
 }

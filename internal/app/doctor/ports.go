@@ -15,11 +15,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// portRange is how far from its own port, and from the standard one, the doctor
-// listens for beacons that go to another.
+// portRange is the range, around the node's own port and the standard one, in which the doctor listens for beacons.
 const portRange = 10
 
-// maxStray bounds the strays of a portListener.
+// maxStray limits the stray beacons that a portListener stores.
 const maxStray = 256
 
 // portListener hears beacons on ports that the node does not listen on: on nearby ones
@@ -124,9 +123,9 @@ func (e *portListener) otherPort(port int, strays []strayBeacon, severity zyre.S
 	}
 	f := zyre.Finding{
 		Severity: severity, Code: "other-port",
-		Text: fmt.Sprintf("%s on UDP port %d (%s), and this node on %d: they do not meet.",
+		Text: fmt.Sprintf("%s on UDP port %d (%s), but this node uses port %d, so they cannot discover each other.",
 			counted(len(strays), "node beacons", "nodes beacon"), port, strings.Join(names, ", "), e.port),
-		Advice: "To let them meet, give all nodes the same port: Config.BeaconPort, --port.",
+		Advice: "Use the same port on all nodes (--port, or Config.BeaconPort).",
 	}
 	if len(strays) == 1 {
 		f.Peer = strays[0].id
@@ -134,7 +133,7 @@ func (e *portListener) otherPort(port int, strays []strayBeacon, severity zyre.S
 	return f
 }
 
-// uses reports whether the node takes beacons on that interface.
+// uses reports whether the node receives beacons on that interface.
 func uses(r *zyre.Report, index int) bool {
 	return slices.ContainsFunc(r.Interfaces, func(i zyre.InterfaceReport) bool {
 		return i.Index == index && slices.ContainsFunc(i.Addresses, func(a zyre.AddressReport) bool { return a.Own })

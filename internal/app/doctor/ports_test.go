@@ -23,8 +23,8 @@ func TestSeveritiesHaveColors(t *testing.T) {
 	}
 }
 
-// earsOn returns a listener without sockets, and a function that passes beacons to its handler.
-func earsOn(port int) (*portListener, func(id byte, port, iface int)) {
+// fakePortListener returns a listener without sockets, and a function that passes beacons to its handler.
+func fakePortListener(port int) (*portListener, func(id byte, port, iface int)) {
 	e := &portListener{port: port}
 	return e, func(id byte, to, iface int) {
 		b := zre.Beacon{ID: zyre.ID{id}, Port: 41000}
@@ -39,7 +39,7 @@ func TestBeaconsToAnotherPort(t *testing.T) {
 			{Name: "docker0", Index: 3, Addresses: []zyre.AddressReport{{}}},
 		}}
 	}
-	e, hear := earsOn(5670)
+	e, hear := fakePortListener(5670)
 	for range 3 {
 		hear(0xA0, 5671, 2)
 		hear(0xA0, 5670, 2) // a beacon that the node hears itself
@@ -49,7 +49,7 @@ func TestBeaconsToAnotherPort(t *testing.T) {
 	r := lan()
 	e.conclude(r)
 	if len(r.Findings) != 1 || r.Findings[0].Code != "other-port" || r.Findings[0].Severity != zyre.Problem ||
-		r.Findings[0].Peer != (zyre.ID{0xA0}) || !strings.Contains(r.Findings[0].Text, "1 node beacons on UDP port 5671 (A00000 at 10.0.0.2), and this node on 5670") {
+		r.Findings[0].Peer != (zyre.ID{0xA0}) || !strings.Contains(r.Findings[0].Text, "1 node beacons on UDP port 5671 (A00000 at 10.0.0.2), but this node uses port 5670") {
 		t.Errorf("%+v", r.Findings)
 	}
 	// A second mesh on the network is only a warning, as this node has a peer.

@@ -25,14 +25,14 @@ type jsonReport struct {
 
 // writeReport prints the findings first, then the facts behind them.
 func writeReport(out *console.Printer, r *zyre.Report, colors console.Palette) error {
-	met := 0
+	connected := 0
 	for _, p := range r.Peers {
 		if p.ReachesUs && p.Reached {
-			met++
+			connected++
 		}
 	}
-	out.Linef("Looked for %s as %s: %s, %s heard.", console.FormatDuration(r.Uptime),
-		console.NameWithID(r.Name, r.ID)+console.OfMember(r.Name, r.Member), counted(met, "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
+	out.Linef("Observed the mesh for %s as %s: %s, %s heard.", console.FormatDuration(r.Uptime),
+		console.NameWithID(r.Name, r.ID)+console.OfMember(r.Name, r.Member), counted(connected, "peer met", "peers met"), counted(int(r.Beacon.Heard), "beacon", "beacons"))
 	if len(r.Findings) == 0 {
 		out.Linef("Nothing is wrong as far as this node can see.")
 	}
@@ -43,7 +43,7 @@ func writeReport(out *console.Printer, r *zyre.Report, colors console.Palette) e
 		long []int // columns that can be cut
 	}{{interfaceTable(r), nil}, {peers, console.ColumnsOf(peers[0], "NAME", "MEMBER", "PATH", "HEARD AT")}, {staticTable(r), nil}, {hubTable(r), nil}} {
 		if len(table.rows) == 1 {
-			continue // the heads alone
+			continue // only the headings
 		}
 		out.Linef("")
 		if err := console.WriteTable(out.W, table.rows, table.long...); err != nil {
@@ -66,7 +66,7 @@ func interfaceTable(r *zyre.Report) [][]string {
 		heard := fmt.Sprint(i.Heard)
 		for _, a := range i.Addresses {
 			rows = append(rows, []string{console.Escape(i.Name), console.Cell(a.Address), yesNo(a.Used), fmt.Sprint(a.Sent), fmt.Sprint(a.Failed), heard, console.Escape(a.Why)})
-			heard = "" // of the interface, said once
+			heard = "" // of the interface, printed once
 		}
 	}
 	return rows
@@ -82,7 +82,7 @@ func peerTable(r *zyre.Report) [][]string {
 		rows = append(rows, []string{console.ShortID(p.ID), console.Cell(console.Escape(p.Name)), p.State, pathText(r, &p), yesNo(p.ReachesUs), yesNo(p.Reached),
 			console.Cell(strings.Join(heard, " ")), console.Cell(console.Escape(p.Cluster)), console.Cell(console.Escape(p.Error))})
 	}
-	// On narrow terminals, columns without news cost the room of others.
+	// On narrow terminals, uninformative columns would take space from the others.
 	for last := len(rows[0]) - 1; !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[last] != "-" }) && last > 6; last-- {
 		for i := range rows {
 			rows[i] = rows[i][:last]
@@ -105,7 +105,7 @@ func pathText(r *zyre.Report, p *zyre.PeerReport) string {
 }
 
 func staticTable(r *zyre.Report) [][]string {
-	rows := [][]string{{"NAMED PEER", "WHO IS THERE", "LAST DIAL ERROR"}}
+	rows := [][]string{{"NAMED PEER", "CONNECTED NODE", "LAST DIAL ERROR"}}
 	for _, s := range r.Static {
 		who := "-"
 		if !s.Peer.IsZero() {

@@ -63,7 +63,7 @@ func (t *tap) run() {
 	}
 }
 
-// parse takes a packet, without its link's header.
+// parse handles a packet without its link-layer header.
 func (t *tap) parse(packet []byte, iface int) {
 	from, port, data, ok := datagram(packet)
 	if ok {

@@ -14,10 +14,10 @@ import (
 // maxNamed is how many nodes or pairs a finding names.
 const maxNamed = 6
 
-// views has the peers of each peer that has told them.
+// views contains the list of peers that each peer has reported.
 type views map[zyre.ID]map[zyre.ID]peerview.Peer
 
-// handleEvent keeps the latest view of each peer that is here.
+// handleEvent keeps the latest view of each connected peer.
 func (v views) handleEvent(ev *zyre.Event) error {
 	if ev.Kind == zyre.Exit {
 		delete(v, ev.Peer)
@@ -34,7 +34,7 @@ func (v views) handleEvent(ev *zyre.Event) error {
 	return nil
 }
 
-// A gap is two nodes that have not met. If one of them is this node, it is the first.
+// A gap is a pair of nodes that are not connected. If one of them is this node, it is the first.
 type gap struct{ first, second zyre.ID }
 
 // gapFacts describes a gap.
@@ -50,11 +50,11 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 	for _, f := range r.Findings {
 		explained[f.Peer] = true
 	}
-	met := metPeers(r)
-	for _, p := range met {
+	connected := connectedPeers(r)
+	for _, p := range connected {
 		explained[p.ID] = true
 	}
-	for i, a := range met {
+	for i, a := range connected {
 		name := console.NameWithID(a.Name, a.ID)
 		for _, p := range v[a.ID] {
 			if p.Ready && !explained[p.ID] {
@@ -62,7 +62,7 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 				gaps[gap{r.ID, p.ID}] = gapFacts{text, lanOf(r, p.Endpoint).IsValid()}
 			}
 		}
-		for _, b := range met[:i] {
+		for _, b := range connected[:i] {
 			otherCluster := a.Cluster != "" && b.Cluster != "" && a.Cluster != b.Cluster
 			if !otherCluster && (v.misses(a.ID, b.ID) || v.misses(b.ID, a.ID)) {
 				lan := lanOf(r, a.Endpoint)
@@ -75,15 +75,15 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 	return gaps
 }
 
-// misses reports whether a has told its peers, and b is not among them.
+// misses reports whether a has reported its peers, and b is not among them.
 func (v views) misses(a, b zyre.ID) bool {
-	view, told := v[a]
+	view, hasView := v[a]
 	_, sees := view[b]
-	return told && !sees
+	return hasView && !sees
 }
 
-// metPeers returns the peers that are connected in both directions.
-func metPeers(r *zyre.Report) []zyre.PeerReport {
+// connectedPeers returns the peers that are connected in both directions.
+func connectedPeers(r *zyre.Report) []zyre.PeerReport {
 	return slices.DeleteFunc(slices.Clone(r.Peers), func(p zyre.PeerReport) bool { return !p.ReachesUs || !p.Reached })
 }
 

@@ -43,10 +43,10 @@ func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 			return err
 		}
 		defer node.Close(ctx)
-		told := views{}
-		r, err := diagnose(ctx, node, console.NewPrinter(io.Discard, false), 4*time.Second, told)
+		peerViews := views{}
+		r, err := diagnose(ctx, node, console.NewPrinter(io.Discard, false), 4*time.Second, peerViews)
 		if err == nil {
-			s.check(t, r, told)
+			s.check(t, r, peerViews)
 			checked <- true
 		}
 		return err
@@ -69,10 +69,10 @@ func (s scene) play(t *testing.T, lan *zyretest.LAN) {
 	}
 }
 
-func (s scene) check(t *testing.T, r *zyre.Report, told views) {
+func (s scene) check(t *testing.T, r *zyre.Report, peerViews views) {
 	if s.code == "" {
-		if len(r.Findings) > 0 || len(told) != 2 {
-			t.Errorf("%d views, findings %+v", len(told), r.Findings)
+		if len(r.Findings) > 0 || len(peerViews) != 2 {
+			t.Errorf("%d views, findings %+v", len(peerViews), r.Findings)
 		}
 		return
 	}

@@ -93,9 +93,9 @@ func (r *Request) AwaitInstances(ctx context.Context, out *console.Printer) erro
 	case ctx.Err() != nil:
 		return cmp.Or(err, ctx.Err())
 	case len(peers) == 0 && refusal != nil:
-		return fmt.Errorf("waited %v: only nodes that may not serve it offer %q: %w", r.Wait, r.baseName(), refusal)
+		return fmt.Errorf("waited %v: none of the nodes that offer %q is allowed to serve it: %w", r.Wait, r.baseName(), refusal)
 	case len(peers) == 0:
-		return fmt.Errorf("waited %v: no node offers %q; \"zyre services\" lists what there is", r.Wait, r.baseName())
+		return fmt.Errorf("waited %v: no node offers %q; \"zyre services\" lists the available services", r.Wait, r.baseName())
 	case err == nil && r.All:
 		_, _, err = lookup.AwaitMembers(ctx, r.Mesh.Node(), out, r.group(), r.Wait)
 	}

@@ -15,19 +15,19 @@ const (
 	slowDial = dialTrips * time.Second
 	// dialTrips is the number of round trips of a secure dial, rounded up.
 	dialTrips = 5
-	// oneRepeat is enough time for a lost SYN or beacon to be sent again.
-	oneRepeat = 1200 * time.Millisecond
+	// retransmitTime is enough time for a lost SYN or beacon to be sent again.
+	retransmitTime = 1200 * time.Millisecond
 	// detourTime and detourTrips limit the wait for a reverse or relayed connection, which starts
 	// only after the direct dial has had its head start.
 	detourTime  = 2500 * time.Millisecond
 	detourTrips = 15
-	// radioTrip is the round-trip time above which a network is assumed to be wireless, and to lose
+	// wirelessRTT is the round-trip time above which a network is assumed to be wireless, and to lose
 	// beacons.
-	radioTrip = 2 * time.Millisecond
+	wirelessRTT = 2 * time.Millisecond
 	// maxOvertime limits how long pending connections extend a wait.
 	maxOvertime = 10 * time.Second
-	// meetingPoll is how often pending connections are checked, as they cause no events.
-	meetingPoll = 50 * time.Millisecond
+	// connectPollInterval is how often pending connections are checked, as they cause no events.
+	connectPollInterval = 50 * time.Millisecond
 )
 
 // FinishMeetings extends a wait while the node is connecting to a peer that it has discovered. It
@@ -37,7 +37,7 @@ func FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration, is
 	if !isSecure {
 		dialTimeout -= time.Second // The plaintext handshake is one round trip shorter.
 	}
-	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isMeeting(r, dialTimeout) })
+	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isConnecting(r, dialTimeout) })
 }
 
 // AwaitFirst waits until isHere returns true, for at most wait plus the time that pending
@@ -48,7 +48,7 @@ func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere
 	if err := node.WaitFor(waiting, isHere); err == nil || waiting.Err() == nil {
 		return err
 	}
-	prolong(ctx, node, wait, func(r *zyre.Report) bool { return !isHere() && isMeeting(r, slowDial) })
+	prolong(ctx, node, wait, func(r *zyre.Report) bool { return !isHere() && isConnecting(r, slowDial) })
 	return nil
 }
 
@@ -57,8 +57,8 @@ func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere
 func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	prolong(ctx, node, wait, func(r *zyre.Report) bool {
 		trip := LongestTrip(r)
-		beaconsMayBeLost := trip >= radioTrip && r.Uptime < min(wait, oneRepeat)
-		return beaconsMayBeLost || isMeeting(r, oneRepeat+dialTrips*trip)
+		beaconsMayBeLost := trip >= wirelessRTT && r.Uptime < min(wait, retransmitTime)
+		return beaconsMayBeLost || isConnecting(r, retransmitTime+dialTrips*trip)
 	})
 }
 
@@ -90,7 +90,7 @@ func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, busy func
 	defer cancel()
 	for {
 		report := node.Diagnose()
-		if !busy(&report) || lifecycle.Pause(ctx, meetingPoll) != nil {
+		if !busy(&report) || lifecycle.Pause(ctx, connectPollInterval) != nil {
 			return
 		}
 	}
@@ -109,14 +109,14 @@ func mayTakeDetour(p *zyre.PeerReport, uptime, limit time.Duration) bool {
 	return hasOneDirection && uptime < limit || (hasOneDirection || mayBeIntroduced) && isDialing
 }
 
-// isMeeting reports whether a peer is likely to enter soon.
-func isMeeting(r *zyre.Report, timeout time.Duration) bool {
+// isConnecting reports whether a peer is likely to enter soon.
+func isConnecting(r *zyre.Report, timeout time.Duration) bool {
 	dialing := func(d zyre.DialReport) bool { return d.Error == "" && d.Dialling > 0 && d.Dialling < timeout }
 	detour := detourTime + detourTrips*LongestTrip(r)
 	for _, p := range r.Peers {
-		halfMet := p.State == "WAITING" && (p.Reached || p.ReachesUs)
+		isHalfConnected := p.State == "WAITING" && (p.Reached || p.ReachesUs)
 		isProbed := p.Path != "" // It has entered, so a dial is only probing for a better path.
-		if halfMet || !isProbed && dialing(p.DialReport) || mayTakeDetour(&p, r.Uptime, detour) {
+		if isHalfConnected || !isProbed && dialing(p.DialReport) || mayTakeDetour(&p, r.Uptime, detour) {
 			return true
 		}
 	}

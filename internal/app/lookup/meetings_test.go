@@ -62,7 +62,7 @@ func TestWhichPeersAreWorthWaitingFor(t *testing.T) {
 		"failed hub":             {hub(0, zyre.HubReport{Error: "refused"}), false},
 		"hub has answered":       {answeredHub, false},
 	} {
-		if got := isMeeting(&c.report, timeout); got != c.want {
+		if got := isConnecting(&c.report, timeout); got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

@@ -146,7 +146,7 @@ func (b *bridge) next(ctx context.Context, ready <-chan struct{}, take func(*eng
 	return engine.Message{}, false
 }
 
-// stayConnected connects to the broker again and again, until ctx is done.
+// stayConnected keeps reconnecting to the broker until ctx is done.
 func (b *bridge) stayConnected(ctx context.Context) error {
 	backoff := minBackoff
 	for {

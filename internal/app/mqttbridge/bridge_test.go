@@ -16,7 +16,7 @@ import (
 // everything has filters that overlap each other, the map and presence.
 var everything = engine.Profile{Export: []string{"#", "t/+"}, Import: []string{"t/+", "#", "+/a"}, Maps: []string{"t"}}
 
-// exchange sends one message from each side, and waits until it has crossed.
+// exchange sends one message from each side, and waits until it has been forwarded.
 func exchange(t *testing.T, d *device, app *client, round string) {
 	t.Helper()
 	d.publish("t/a", "mesh"+round)

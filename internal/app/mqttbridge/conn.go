@@ -17,7 +17,7 @@ const (
 	keepAlive = 30
 	// idleTimeout closes a connection that makes no progress.
 	idleTimeout = 45 * time.Second
-	// chunkSize is the most bytes that are written with one deadline.
+	// chunkSize is the maximum number of bytes that are written with one deadline.
 	chunkSize = 16 << 10
 )
 

@@ -58,7 +58,7 @@ func (b *bridge) readTopics(ctx context.Context, sub *zyre.Subscription) error {
 		m := engine.Message{Topic: p.Topic, Payload: bytes.Clone(p.Payload)}
 		b.update(func(e *engine.Engine) {
 			if p.Dropped > 0 {
-				e.Drop(engine.Export, "", "the mesh publishes faster than the bridge can read", p.Dropped)
+				e.Drop(engine.Export, "", "messages are published in the mesh faster than the bridge can read them", p.Dropped)
 			}
 			e.FromMesh(p.Peer.String(), m)
 		})
@@ -85,7 +85,7 @@ func importFailure(err error) string {
 	case errors.Is(err, access.ErrDenied):
 		return `the roster's rules do not allow the bridge to publish it; add a "write topic:" rule`
 	case errors.Is(err, zyre.ErrInvalidTopic):
-		return "a topic of the mesh has at most 1024 bytes and 32 levels, and no control characters"
+		return "a mesh topic is limited to 1024 bytes and 32 levels, and cannot contain control characters"
 	case errors.Is(err, zyre.ErrTooLarge):
 		return "the message is too large for a node of the mesh"
 	}

@@ -93,7 +93,7 @@ func (r *reporter) reportRole(senior string) {
 		return
 	}
 	r.role = &jsonReport{Type: "STANDBY", Name: senior}
-	r.status(*r.role, "for "+senior+": this bridge forwards only what older ones do not")
+	r.status(*r.role, "for "+senior+": this bridge forwards only what longer-running bridges do not cover")
 }
 
 func (r *reporter) reportDrops(drops []engine.Drop) {

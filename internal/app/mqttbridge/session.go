@@ -21,8 +21,8 @@ const (
 	connectTimeout = 30 * time.Second
 	// sessionExpiry is how many seconds the broker queues imports for a bridge that is disconnected.
 	sessionExpiry = 3600
-	// importWindow is the most imports that the broker may send without an acknowledgment. It is large
-	// because brokers silently drop what does not fit into a short queue behind it.
+	// importWindow is the maximum number of imports that the broker may send without an acknowledgment. It is
+	// large because brokers silently drop what does not fit into a short queue behind it.
 	importWindow = 16384
 	// maxImportPacket is the size of the largest packet that the broker may send.
 	maxImportPacket = 16 << 20
@@ -146,7 +146,7 @@ func (s *session) begin(ctx context.Context) error {
 		return err
 	}
 	if s.wasConnected && !s.connack.SessionPresent && len(s.cfg.Import) > 0 {
-		s.warn("the broker has lost the bridge's session, so messages from the time without a connection are not imported")
+		s.warn("the broker has lost the bridge's session, so messages published while the bridge was disconnected are not imported")
 	}
 	maxPacket := 1<<28 - 1 // the limit of MQTT's length field
 	if offers.MaximumPacketSize != nil {

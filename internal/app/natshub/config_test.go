@@ -20,7 +20,7 @@ var editors = map[string]func(string) string{
 	},
 }
 
-// writeFiles writes hub.conf and users.conf into a new folder, and returns the path of the first.
+// writeFiles writes hub.conf and users.conf into a new directory, and returns the path of the first.
 func writeFiles(t *testing.T, hub, users string) string {
 	t.Helper()
 	folder := t.TempDir()

@@ -150,7 +150,7 @@ func withoutPassword(opts *server.Options) (names []string) {
 func (h *Hub) reloadOnHangup() {
 	for range h.hangups {
 		if err := h.reload(); err != nil {
-			fmt.Fprintf(h.stderr, "zyre: the NATS server keeps its configuration: %s\n", console.Escape(err.Error()))
+			fmt.Fprintf(h.stderr, "zyre: reload failed, so the NATS server keeps its configuration: %s\n", console.Escape(err.Error()))
 		}
 	}
 }

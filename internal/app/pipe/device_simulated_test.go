@@ -87,7 +87,7 @@ func TestInvalidDeviceRequests(t *testing.T) {
 			{"post", `"peer":"a","body64":"?"`, "base64"},
 			{"inbox", `"service":"a.b"`, "a.b"},
 			{"inbox", `"tries":-1`, "tries -1"},
-			{"receive", `"dir":"a","command":["a"],"confirm":true`, "exclude each other"},
+			{"receive", `"dir":"a","command":["a"],"confirm":true`, "cannot be used together"},
 			{"receive", `"dir":"a","command":[]`, "command is empty"},
 			{"receive", `"dir":"a","command":"a"`, "an array"},
 			{"receive", `"dir":"a","command":["no-such-program"]`, "no-such-program"},
@@ -132,7 +132,7 @@ func TestALetterIsAcknowledgedOnlyAfterTheResponse(t *testing.T) {
 		for range 2 {
 			bob.answer(`"error":{"code":500,"message":"broken"}`, `"text":"hard"`)
 		}
-		ann.want(`"id":3,"error":{"code":422`, "after try 2: broken")
+		ann.want(`"id":3,"error":{"code":422`, "after attempt 2 failed: broken")
 		bob.wantNone(`"old"`)
 
 		// The box remembers the name of a node that has left.

@@ -94,17 +94,17 @@ func parse(line []byte, isWhole bool) (message, error) {
 	}
 	if m.ID != nil && !isID(m.ID) {
 		m.ID = nil
-		return m, errorf(codeRequest, "id: want a number or a string")
+		return m, errorf(codeRequest, "id: expected a number or a string")
 	}
 	switch {
 	case bytes.TrimSpace(line)[0] != '{':
-		return m, errorf(codeRequest, "want one object per line; batches are not supported")
+		return m, errorf(codeRequest, "expected one object per line; batches are not supported")
 	case err != nil:
 		return m, errorf(codeRequest, "%s", describeJSONError(err))
 	case m.Version != version:
-		return m, errorf(codeRequest, `want "jsonrpc":"2.0" in each message`)
+		return m, errorf(codeRequest, `expected "jsonrpc":"2.0" in each message`)
 	case m.Method == "" && !m.isResponse():
-		return m, errorf(codeRequest, `want a "method", a "result" or an "error"`)
+		return m, errorf(codeRequest, `expected a "method", a "result" or an "error"`)
 	}
 	return m, nil
 }

@@ -24,7 +24,7 @@ func (s *session) log(p logParams) (task, error) {
 		return task{}, errorf(codeParams, "level %v", err)
 	}
 	if !s.reporter.On() {
-		return task{}, errorf(codeFailed, "--report=false keeps lines from the collectors: remove that flag")
+		return task{}, errorf(codeFailed, "--report=false prevents log lines from reaching the collectors: remove that flag")
 	}
 	convertAttrs(p.Attrs)
 	return task{lane: "log", run: func(context.Context) (any, error) {
@@ -42,7 +42,7 @@ func (s *session) flushLog(ctx context.Context) {
 	if err := logline.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logline.ErrNoCollector) {
 		warn(s.stderr, "no collector is here, so the last log lines may be lost")
 	} else if err != nil {
-		warn(s.stderr, "the last log lines: %s", console.Message(err))
+		warn(s.stderr, "cannot deliver the last log lines: %s", console.Message(err))
 	}
 }
 

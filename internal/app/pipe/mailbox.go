@@ -73,7 +73,7 @@ func (s *session) openBox(ctx context.Context, path string) error {
 	}
 	turn, err := postbox.AwaitTurn(ctx, path, s.rawStderr)
 	if errors.Is(err, letters.ErrInUse) {
-		return errorf(codeFailed, "%s: give zyre pipe its own with --box FILE", console.Message(err))
+		return errorf(codeFailed, "%s: give zyre pipe its own box with --box FILE", console.Message(err))
 	}
 	if err != nil {
 		return err

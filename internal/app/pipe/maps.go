@@ -76,7 +76,7 @@ func (s *session) onMap(name string, work func(context.Context, *openMap) (any, 
 // onMapWith is like onMap, with the options to use if the map is not open yet.
 func (s *session) onMapWith(name string, opts shared.Options, work func(context.Context, *openMap) (any, error)) (task, error) {
 	if service.CheckName(naming.MapService+name+".sync") != nil {
-		return task{}, errorf(codeParams, "map %.80q: want 1 to 64 letters, digits, - and _", name)
+		return task{}, errorf(codeParams, "map %.80q: expected 1 to 64 letters, digits, - and _", name)
 	}
 	return task{lane: "map/" + name, run: func(ctx context.Context) (any, error) {
 		m, err := s.maps.open(ctx, s.mesh, name, opts)

@@ -133,7 +133,7 @@ func TestCallOptions(t *testing.T) {
 
 func TestConcurrentCallsAreLimited(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
-		bob.ask("serve", `"service":"s","parallel":1025`, "want 1 to 1024")
+		bob.ask("serve", `"service":"s","parallel":1025`, "expected 1 to 1024")
 		bob.ask("serve", `"service":"a b"`, `"code":-32602`)
 		bob.ask("serve", `"service":"s","parallel":1024`, `"result":{}`)
 		for range 64 {

@@ -36,7 +36,7 @@ func newBody(content []byte) body {
 func (b body) bytes() ([]byte, error) {
 	switch {
 	case b.Text != nil && b.Body64 != nil:
-		return nil, errorf(codeParams, "want text or body64, not both")
+		return nil, errorf(codeParams, "pass either text or body64, not both")
 	case b.Text != nil:
 		return []byte(*b.Text), nil
 	case b.Body64 == nil:
@@ -44,7 +44,7 @@ func (b body) bytes() ([]byte, error) {
 	}
 	content, err := base64.StdEncoding.DecodeString(*b.Body64)
 	if err != nil {
-		return nil, errorf(codeParams, "body64: want base64 with padding: %v", err)
+		return nil, errorf(codeParams, "body64: expected base64 with padding: %v", err)
 	}
 	return content, nil
 }
@@ -56,7 +56,7 @@ type seconds time.Duration
 func (s *seconds) UnmarshalJSON(text []byte) error {
 	var n float64
 	if err := json.Unmarshal(text, &n); err != nil || n < 0 || n > maxSeconds {
-		return fmt.Errorf("%.40s is not a duration: want a number of seconds, from 0 to ten years", text)
+		return fmt.Errorf("%.40s is not a duration: expected a number of seconds, from 0 to ten years", text)
 	}
 	*s = seconds(n * float64(time.Second))
 	return nil
@@ -149,7 +149,7 @@ func describeJSONError(err error) string {
 	case reflect.Int:
 		want = "a whole number"
 	}
-	text := fmt.Sprintf("want %s, got %.40s", want, typeErr.Value)
+	text := fmt.Sprintf("expected %s, got %.40s", want, typeErr.Value)
 	if typeErr.Field == "" {
 		return text
 	}

@@ -44,7 +44,7 @@ func (p *postParams) letter() (l letters.Letter, name string, err error) {
 	to := cmp.Or(p.Peer, p.To)
 	switch {
 	case p.Peer != "" && p.To != "":
-		return l, "", errorf(codeParams, "peer and to mean the same: pass only one")
+		return l, "", errorf(codeParams, "peer and to are aliases: pass only one")
 	case to == "" && p.Service == "":
 		return l, "", errorf(codeParams, "peer is missing: pass a peer, a service, or both")
 	}
@@ -135,7 +135,7 @@ func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name s
 	}
 	peer, err := findPeer()
 	if errors.Is(err, lookup.ErrNoPeer) {
-		return errorf(codeNoReceiver, "this box has never met a node called %q that takes letters: use its ID, or a service", name)
+		return errorf(codeNoReceiver, "this box has never seen a node named %q that receives letters: use its ID, or a service", name)
 	}
 	l.To = peer.ID
 	return err

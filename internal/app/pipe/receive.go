@@ -45,7 +45,7 @@ type receiveParams struct {
 func (p *receiveParams) check() error {
 	switch {
 	case p.Command != nil && p.Confirm:
-		return errorf(codeParams, "command and confirm exclude each other")
+		return errorf(codeParams, "command and confirm cannot be used together")
 	case p.Command == nil && p.Drain > 0:
 		return errorf(codeParams, "drain needs a command")
 	case p.MaxFile.isZero() || p.MaxInbox.isZero():

@@ -54,7 +54,7 @@ func (s *session) serve(p serveParams) (task, error) {
 		return task{}, errorf(codeParams, "%s", console.Message(err))
 	}
 	if p.Parallel < 0 || p.Parallel > maxParallel {
-		return task{}, errorf(codeParams, "parallel %d: want 1 to %d", p.Parallel, maxParallel)
+		return task{}, errorf(codeParams, "parallel %d: expected 1 to %d", p.Parallel, maxParallel)
 	}
 	var options []service.ServeOption
 	if p.Parallel > 0 {
@@ -163,7 +163,7 @@ func (srv *server) deliver(m *message, invalid error) error {
 	id, _ := strconv.ParseUint(string(m.ID), 10, 64) // A parse error gives 0, which is never issued.
 	wasIssued := id != 0 && id <= srv.lastID
 	if invalid == nil && !wasIssued {
-		return errorf(codeRequest, "no call had the id %.40s: answer with the number of the request", cmp.Or(string(m.ID), "null"))
+		return errorf(codeRequest, "no request had the id %.40s: respond with the id of the request", cmp.Or(string(m.ID), "null"))
 	}
 	if answers, ok := srv.waiting[id]; ok {
 		delete(srv.waiting, id)

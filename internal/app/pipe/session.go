@@ -247,7 +247,7 @@ func (s *session) handle(ctx context.Context, line []byte, isWhole bool) {
 func (s *session) start(ctx context.Context, m *message, size int) error {
 	prepare, ok := methods[m.Method]
 	if !ok {
-		return errorf(codeMethod, "unknown method %.40q: want %s", m.Method, strings.Join(slices.Sorted(maps.Keys(methods)), ", "))
+		return errorf(codeMethod, "unknown method %.40q: expected %s", m.Method, strings.Join(slices.Sorted(maps.Keys(methods)), ", "))
 	}
 	t, err := prepare(s, m.Params)
 	if err != nil {

@@ -54,16 +54,16 @@ func TestBadLinesGetErrors(t *testing.T) {
 		for line, want := range map[string]string{
 			`hello`:                      `"id":null,"error":{"code":-32700`,
 			"\"\xff\"":                   `"id":null,"error":{"code":-32700,"message":"the line is not UTF-8`,
-			`[` + head + `"method":""}]`: `"id":null,"error":{"code":-32600,"message":"want one object per line`,
+			`[` + head + `"method":""}]`: `"id":null,"error":{"code":-32600,"message":"expected one object per line`,
 			`null`:                       `"id":null,"error":{"code":-32600`,
 			`{"id":7,"method":"peers"}`:  `"id":7,"error":{"code":-32600`,
-			`{"jsonrpc":"2.0","id":{}}`:  `"id":null,"error":{"code":-32600,"message":"id: want`,
-			head + `"method":5}`:         `"id":7,"error":{"code":-32600,"message":"method: want a string`,
+			`{"jsonrpc":"2.0","id":{}}`:  `"id":null,"error":{"code":-32600,"message":"id: expected`,
+			head + `"method":5}`:         `"id":7,"error":{"code":-32600,"message":"method: expected a string`,
 			head + `"method":"fly"}`:     `"id":7,"error":{"code":-32601`,
-			head + `"result":"HI"}`:      `"id":null,"error":{"code":-32600,"message":"the response to 7: want an object`,
-			head + `"result":{}}`:        `"id":null,"error":{"code":-32600,"message":"no call had the id 7`,
+			head + `"result":"HI"}`:      `"id":null,"error":{"code":-32600,"message":"the response to 7: expected an object`,
+			head + `"result":{}}`:        `"id":null,"error":{"code":-32600,"message":"no request had the id 7`,
 
-			head + `"method":"join","params":["G"]}`: `"code":-32602,"message":"want an object`,
+			head + `"method":"join","params":["G"]}`: `"code":-32602,"message":"expected an object`,
 			head + strings.Repeat(" ", maxLine):      `"id":7,"error":{"code":413`,
 		} {
 			ann.write(line)
@@ -74,13 +74,13 @@ func TestBadLinesGetErrors(t *testing.T) {
 			{"join", `"grop":"G"`, `unknown field \"grop\"; the fields are group`},
 			{"join", `"group":"` + strings.Repeat("g", 256) + `"`, "-32602"},
 			{"leave", `"group":"@s"`, "reserved for services"},
-			{"shout", `"group":"G","text":21`, "text: want a string"},
+			{"shout", `"group":"G","text":21`, "text: expected a string"},
 			{"shout", `"group":"G","text":"","body64":""`, "not both"},
-			{"shout", `"group":"G","body64":"?"`, "want base64"},
+			{"shout", `"group":"G","body64":"?"`, "expected base64"},
 			{"call", `"service":"a b"`, "-32602"},
-			{"call", `"service":"a","timeout":"5s"`, "want a number of seconds"},
-			{"serve", `"service":"a","parallel":-1`, "want 1 to"},
-			{"map.get", `"map":"a b","key":"k"`, "want 1 to 64 letters"},
+			{"call", `"service":"a","timeout":"5s"`, "expected a number of seconds"},
+			{"serve", `"service":"a","parallel":-1`, "expected 1 to"},
+			{"map.get", `"map":"a b","key":"k"`, "expected 1 to 64 letters"},
 			{"map.set", `"map":"m","key":"a b"`, "-32602"},
 			{"log", `"text":"a","level":"loud"`, "expected error, warning"},
 		} {
@@ -123,7 +123,7 @@ func TestCalls(t *testing.T) {
 	})
 }
 
-// The answers of a program would wait behind the calls that wait for them.
+// Blocking would deadlock: the program's responses would be queued behind the calls that wait for them.
 func TestTooManyCallsToItselfAreRefused(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, _ *client) {
 		ann.send(`"method":"serve","params":{"service":"self"}`)

@@ -57,5 +57,5 @@ func (f *Failures) Refusal(key string) error {
 	if f.Limit == 0 || had.count < f.Limit {
 		return nil
 	}
-	return service.Fail(codeGivenUp, fmt.Sprintf("refused after try %d: %v", had.count, had.last))
+	return service.Fail(codeGivenUp, fmt.Sprintf("rejected after attempt %d failed: %v", had.count, had.last))
 }

@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	errFileRemoved = errors.New("the file was removed before its command had ended")
+	errFileRemoved = errors.New("the file was removed before its command finished")
 	errFileChanged = errors.New("the file was changed before its command ran")
 	errNotStarted  = errors.New("the command was not started")
 )

@@ -61,7 +61,7 @@ func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *ord
 		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot get the number of the publication: %w", err)
+		return nil, fmt.Errorf("cannot get the publication's sequence number: %w", err)
 	}
 	if json.Unmarshal(body, &offer) != nil || offer == nil || !offer.IsValid() {
 		return nil, errtext.New("the publisher sent a malformed publication", filemq.ErrDeclined)

@@ -26,7 +26,7 @@ func (r *Receiver) restore() (err error) {
 	if r.records, err = jsonlog.Open[order.Record](r.inbox.Dir(), RecordsName, nil); err != nil {
 		return err
 	}
-	r.records.Damage().Report(r.log, "standing offers may report conflicts until they are published again")
+	r.records.Damage().Report(r.log, "files published with --stay may report conflicts until they are published again")
 	var delivered []queue.Delivery
 	for _, receipt := range r.inbox.Receipts() {
 		sender := queue.Sender{Name: receipt.Peer, Key: receipt.Key}

@@ -116,7 +116,7 @@ func (f *ledgerFile) read(path string) (ledger order.Ledger, err error) {
 		if err := os.Rename(path, path+".damaged"); err != nil {
 			return ledger, fmt.Errorf("the file is damaged: %w", err)
 		}
-		f.log.Warn("the publication counter is damaged, so standing offers may need --force once", "moved to", path+".damaged")
+		f.log.Warn("the publication counter is damaged, so files published with --stay may need --force once", "moved to", path+".damaged")
 	}
 	// This process still knows its own publications.
 	return order.Ledger{Origin: newOrigin(), Entries: f.last.Entries}, nil

@@ -26,7 +26,7 @@ func NewOne(m *service.Mesh, p *Publisher) One {
 func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
 	all, err := o.publisher.refresh(ctx)
 	if len(all) == 0 {
-		return nil, errors.Join(errors.New("no file is published anymore"), err)
+		return nil, errors.Join(errors.New("the files are no longer published"), err)
 	}
 	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
 	var failures []Report

@@ -22,7 +22,7 @@ import (
 // addition to the time that connecting takes. It covers the receivers that are online.
 const freshTime = 10 * time.Second
 
-// Publishing says how the files of a publisher are numbered, and whom they are for.
+// Publishing configures how a publisher's files are numbered, and who receives them.
 type Publishing struct {
 	Stay  bool   // the files are a standing offer
 	Force bool   // a standing offer is a new publication even if its content is unchanged

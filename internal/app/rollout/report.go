@@ -14,7 +14,7 @@ const (
 	Missing   = tally.Missing
 )
 
-// Report is news about a receiver, or the verdict on a device, in the form that --json prints.
+// Report is an update about a receiver, or the verdict on a device, in the form that --json prints.
 type Report struct {
 	Type    string `json:"type"`
 	Device  string `json:"device"` // the authenticated name, if there is one

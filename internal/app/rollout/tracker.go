@@ -23,7 +23,7 @@ import (
 // OffersGroup is the group of the nodes that accept files addressed to them alone.
 const OffersGroup = naming.ServiceGroup + content.OfferService
 
-// Plan says whom a publisher waits for.
+// Plan specifies the devices that a publisher waits for.
 type Plan struct {
 	Expect []string      // names and roles
 	Wait   time.Duration // for a device that is offline
@@ -164,8 +164,8 @@ func (t *Tracker) Note(ev *content.Event) {
 	})
 }
 
-// Look brings the tracker up to date, and returns the news since the last call. The caller must
-// call it periodically, each time after passing all pending events to Note.
+// Look brings the tracker up to date, and returns the reports since the last call. The caller must call it
+// periodically, each time after passing all pending events to Note.
 func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	if t.hasStalePolicy() {
 		_ = t.resolveDevices() // a device that was removed from the list is reported as missing

@@ -63,7 +63,7 @@ func TestEveryMemberOfARoleGetsAVerdict(t *testing.T) {
 			t.Errorf("waiting for %v", got)
 		}
 		gw.expectVerdicts(t, "CONFIRMED s1", "CONFIRMED s2", "MISSING s3 is not here",
-			"MISSING s4 is here, but does not receive: start zyre receive there")
+			"MISSING s4 is here, but does not receive files: start zyre receive there")
 		expectReports(t, gw.news, "CONFIRMED s1", "CONFIRMED s2")
 		picky.expectRuns(t, "")
 
@@ -111,7 +111,7 @@ func TestAnInterruptedPublisherReportsTheRunningCommand(t *testing.T) {
 		gw.publish(t, "b", "v1")
 		gw.run(5 * time.Second)
 		gw.tracker.Stop()
-		expectReports(t, gw.tracker.Verdicts(), "MISSING lamp a (and 1 more): its command has not ended")
+		expectReports(t, gw.tracker.Verdicts(), "MISSING lamp a (and 1 more): its command has not finished")
 	})
 }
 
@@ -120,7 +120,7 @@ func TestAReceiverThatShutsDownHasNoRunningCommand(t *testing.T) {
 		fake(lan, func(request) (string, error) { return `[{"index":0,"state":"waiting"}]`, nil })
 		gw := startPublisher(lan, zyre.Config{}, Plan{})
 		gw.publish(t, "fw", "v1")
-		gw.expectVerdicts(t, "MISSING lamp fw: its command had not ended")
+		gw.expectVerdicts(t, "MISSING lamp fw: its command had not finished")
 	})
 }
 

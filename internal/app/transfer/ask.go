@@ -36,7 +36,7 @@ type askedAbout struct {
 // to be a terminal.
 func NewAsker(in io.Reader, out io.Writer, done <-chan struct{}) (*Asker, error) {
 	if f, ok := in.(*os.File); ok && !console.IsTerminal(f) {
-		return nil, console.Usagef("--ask needs a terminal to ask at; without one, --from and --max-file bound what is received")
+		return nil, console.Usagef("--ask needs a terminal for its prompts; without one, use --from and --max-file to limit what is received")
 	}
 	a := &Asker{out: out, turn: make(chan struct{}, 1), lines: make(chan string), answers: map[askedAbout]bool{}}
 	go func() {
@@ -95,7 +95,7 @@ func (a *Asker) Ask(ctx context.Context, ev content.Event) bool {
 	}
 }
 
-// question says who sends what.
+// question returns the prompt, which names the sender and the file.
 func question(ev *content.Event) string {
 	size := "of unknown size"
 	if ev.File.Size != filemq.Unknown {
@@ -105,7 +105,7 @@ func question(ev *content.Event) string {
 	if ev.Group != "" {
 		group = " for group " + console.Escape(ev.Group)
 	}
-	return fmt.Sprintf("%s sends %s, %s%s. Receive it? [y/N] ", peerOf(ev), console.Escape(ev.File.Path), size, group)
+	return fmt.Sprintf("%s is sending %s, %s%s. Receive it? [y/N] ", peerOf(ev), console.Escape(ev.File.Path), size, group)
 }
 
 // open makes text the open question, and shows it; "" ends it.

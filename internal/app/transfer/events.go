@@ -55,7 +55,7 @@ func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work
 	close(t.Ended)
 	closeErr := lifecycle.CloseInTime(c)
 	if errors.Is(closeErr, context.DeadlineExceeded) {
-		closeErr = errors.New("stopped while files were on their way; start it again to resume")
+		closeErr = errors.New("stopped while files were being transferred; run the command again to resume")
 	}
 	return errors.Join(err, closeErr)
 }
@@ -73,7 +73,7 @@ type JSONEvent struct {
 	Size   *int64 `json:"size,omitempty"`
 	SHA256 string `json:"sha256,omitempty"`
 	Offset int64  `json:"offset,omitempty"`
-	// Deleted means that the event tells of the file's deletion.
+	// Deleted means that the event reports the file's deletion.
 	Deleted bool   `json:"deleted,omitempty"`
 	Reason  string `json:"reason,omitempty"`
 }

@@ -118,13 +118,13 @@ func (p *Printer) Status(text string) error {
 
 func (p *Printer) draw(text string) {
 	p.shown = true
-	_, _ = io.WriteString(p.W, "\r"+text+"\x1b[K") // the error sticks to w
+	_, _ = io.WriteString(p.W, "\r"+text+"\x1b[K") // w retains the error
 }
 
 // Clear erases the progress bar.
 func (p *Printer) Clear() {
 	if p.shown {
-		_, _ = io.WriteString(p.W, "\r\x1b[K") // the error sticks to w
+		_, _ = io.WriteString(p.W, "\r\x1b[K") // w retains the error
 		p.shown = false
 	}
 }

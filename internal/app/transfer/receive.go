@@ -58,10 +58,10 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 			return err
 		}
 		if opt.Logger != nil {
-			opt.Logger.Warn("the inbox was moved or replaced, and is opened again", "folder", r.Dir)
+			opt.Logger.Warn("the inbox was moved or replaced; reopening it", "folder", r.Dir)
 		}
 		if err != nil && opt.Logger != nil {
-			opt.Logger.Warn("the former inbox was not closed cleanly", "error", err)
+			opt.Logger.Warn("the previous inbox was not closed cleanly", "error", err)
 		}
 		if err := MakeInbox(r.Dir); err != nil {
 			return err
@@ -69,7 +69,7 @@ func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Opt
 	}
 }
 
-// receiveOnce opens the inbox, and receives in it.
+// receiveOnce opens the inbox, and receives files into it.
 func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
 	rollout.Prepare(&opt)
 	attach := WithContent

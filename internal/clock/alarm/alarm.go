@@ -17,13 +17,13 @@ type Clock struct{ start time.Time }
 // StartClock returns a Clock whose epoch is the current time.
 func StartClock() Clock { return Clock{start: time.Now()} }
 
-// Now returns the present time.
+// Now returns the current time.
 func (c Clock) Now() mono.Time { return mono.Time(time.Since(c.start)) }
 
 // At converts a result of time.Now.
 func (c Clock) At(t time.Time) mono.Time { return mono.Time(t.Sub(c.start)) }
 
-// Wake leaves an element in a channel of size 1, unless it is full or nil. It never waits.
+// Wake sends to a channel of capacity 1, unless it is full or nil. It never blocks.
 func Wake(waiter chan<- struct{}) {
 	select {
 	case waiter <- struct{}{}:

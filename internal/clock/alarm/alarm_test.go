@@ -37,7 +37,7 @@ func TestAlarm(t *testing.T) {
 		mu.Lock()
 		a.Stop()
 		mu.Unlock()
-		set(0) // in vain
+		set(0) // has no effect
 		rings.Wait()
 		want := []mono.Time{start.Add(time.Second), start.Add(10 * time.Second)}
 		if len(rang) != 2 || rang[0] != want[0] || rang[1] != want[1] {

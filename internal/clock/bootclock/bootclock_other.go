@@ -6,5 +6,5 @@ import "time"
 
 var started = time.Now()
 
-// bootTime does not count sleep on all systems of this kind: use fencing there.
+// bootTime may exclude suspended time on these systems, so leases need fencing there.
 func bootTime() time.Duration { return time.Since(started) }

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Kind is one way. Its value is the text of a trouble.
+// Kind is one type of mismatch. Its value is the text that a node records in its troubles.
 type Kind string
 
 // The kinds.

@@ -49,7 +49,7 @@ const (
 type prober struct {
 	dial      func(ctx context.Context, network, address string) (net.Conn, error)
 	address   string
-	mechanism string // another one than the peer's would appear in its diagnostics
+	mechanism string // one that differs from the peer's would appear in its diagnostics
 	roundTrip time.Duration
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// sampleInterval is the time between two looks at the sockets during a transfer.
+	// sampleInterval is the interval at which the sockets are sampled during a transfer.
 	sampleInterval = 2 * time.Second
 	// retryGap is how long a host may have no stuck socket while its receiver reconnects.
 	retryGap = 3 * sampleInterval
@@ -53,7 +53,7 @@ type Stall struct {
 	busy      stuckHost // without sockets: the time in which some receiver was behind
 }
 
-// stuckHost is a host to which all backlogged connections retransmit in vain.
+// stuckHost is a host to which all backlogged connections retransmit without success.
 type stuckHost struct {
 	since, seenAt, probedAt time.Time
 	local                   netip.Addr

@@ -18,8 +18,8 @@ const (
 	Header = "X-DOCTOR"
 	// Format begins every view.
 	Format = "zyre-peers/1"
-	// MaxPeers is the most peers in a view. A node with more sends none, as the views of
-	// a mesh grow with the square of its size.
+	// MaxPeers is the maximum number of peers in a view. A node with more sends no view, because their total size
+	// grows quadratically with the mesh.
 	MaxPeers = 256
 )
 

@@ -79,19 +79,19 @@ func (s *Status) Why() string {
 	case !Waits(s.State):
 		return s.Reason
 	case s.Behind:
-		return "an earlier letter goes first"
+		return "an earlier letter must be delivered first"
 	case s.Error != "":
-		return "the last try has failed: " + s.Error
+		return "the last attempt failed: " + s.Error
 	case s.State == Sent:
 		return "the receiver has not answered yet"
 	case s.Crowded:
-		return "when its turn came, too many other large letters were under way to the receiver"
+		return "postponed because too many other large letters were being sent to the receiver"
 	case s.Member != "":
-		return "no node of " + s.Member + " that may take letters for " + s.Service + " has been reached"
+		return "no node of " + s.Member + " that is allowed to receive letters for " + s.Service + " has been reached"
 	case s.To.IsZero():
-		return "no node that takes letters for " + s.Service + " has been reached"
+		return "no node that receives letters for " + s.Service + " has been reached"
 	}
-	return "the receiver has not been reached, or takes no letters for " + s.Service
+	return "the receiver has not been reached, or does not receive letters for " + s.Service
 }
 
 // Head returns the first pending letter of a chain, or nil.

@@ -89,7 +89,7 @@ func TestNamesAndOwners(t *testing.T) {
 	expect(t, must(b.Owners()), []Owner{{ann, "ann"}, {bob, "bob"}})
 	expect(t, must(b.NodeID(ann)), id)
 
-	// A program that knows no ranks may change a name.
+	// A program that does not support ranks may change a name.
 	must(b.write.Exec("UPDATE names SET peer = ?", eve.String()))
 	expect(t, must(b.Find("printer")), Name{Name: "printer", Peer: eve, Rank: HasBox})
 }
@@ -113,13 +113,13 @@ func TestTriesAndWhy(t *testing.T) {
 		{Status{State: Done}, 1, ""},
 		{Status{State: Failed, Failures: 2, Reason: "404"}, 3, "404"},
 		{Status{State: Expired, Failures: 2, Last: bob, Reason: "too late", Error: "busy"}, 2, "too late"},
-		{Status{State: Sent, Failures: 1, Behind: true, Error: "busy"}, 1, "an earlier letter goes first"},
-		{Status{State: Sent, Failures: 1, Error: "busy"}, 1, "the last try has failed: busy"},
+		{Status{State: Sent, Failures: 1, Behind: true, Error: "busy"}, 1, "an earlier letter must be delivered first"},
+		{Status{State: Sent, Failures: 1, Error: "busy"}, 1, "the last attempt failed: busy"},
 		{Status{State: Sent, Last: bob}, 1, "the receiver has not answered yet"},
-		{Status{State: Waiting, Crowded: true}, 0, "when its turn came, too many other large letters were under way to the receiver"},
-		{Status{State: Waiting, Service: "s", Member: "m"}, 0, "no node of m that may take letters for s has been reached"},
-		{Status{State: Waiting, Service: "s"}, 0, "no node that takes letters for s has been reached"},
-		{Status{State: Waiting, Service: "s", To: bob}, 0, "the receiver has not been reached, or takes no letters for s"},
+		{Status{State: Waiting, Crowded: true}, 0, "postponed because too many other large letters were being sent to the receiver"},
+		{Status{State: Waiting, Service: "s", Member: "m"}, 0, "no node of m that is allowed to receive letters for s has been reached"},
+		{Status{State: Waiting, Service: "s"}, 0, "no node that receives letters for s has been reached"},
+		{Status{State: Waiting, Service: "s", To: bob}, 0, "the receiver has not been reached, or does not receive letters for s"},
 	} {
 		expect(t, []any{tc.status.Tries(), tc.status.Why()}, []any{tc.tries, tc.why})
 	}

@@ -17,9 +17,9 @@ import (
 const HeadSize = 8
 
 // ErrDamaged means that a frame is incomplete or too large, or has a wrong checksum.
-var ErrDamaged = errors.New("no whole frame")
+var ErrDamaged = errors.New("truncated or corrupt frame")
 
-// Table is that of the checksum.
+// Table is the CRC-32C table.
 var Table = crc32.MakeTable(crc32.Castagnoli)
 
 // Append appends a frame whose body fill appends.
@@ -32,8 +32,7 @@ func Append(b []byte, fill func([]byte) []byte) []byte {
 	return b
 }
 
-// Parse returns the body of the frame at the beginning of b, as a part of b. It reports whether
-// the frame is whole.
+// Parse returns the body of the first frame in b, as a subslice of b. It reports whether the frame is intact.
 func Parse(b []byte) (body []byte, ok bool) {
 	if len(b) < HeadSize {
 		return nil, false
@@ -46,8 +45,8 @@ func Parse(b []byte) (body []byte, ok bool) {
 	return body, matches(b, body)
 }
 
-// Read reads the next body, of at most limit bytes, into buf, which it may replace. The error is
-// io.EOF at the end, ErrDamaged, or that of r.
+// Read reads the next body, of at most limit bytes, into buf, which it may replace. The error is io.EOF at the
+// end, ErrDamaged, or an error from r.
 func Read(r io.Reader, buf []byte, limit uint32) ([]byte, error) {
 	var head [HeadSize]byte
 	switch _, err := io.ReadFull(r, head[:]); {

@@ -1,6 +1,6 @@
-// Package fileguard keeps a sender from replacing or deleting a received file that its receiver
-// has changed. Receipts tell what was delivered, and a Guard stops a dirstore.Store at the last
-// moment. The content of a file decides, because an edit can keep its size and its time.
+// Package fileguard prevents a sender from replacing or deleting a received file that was modified locally.
+// Receipts record what was delivered, and a Guard can veto a dirstore.Store operation just before it takes
+// effect. Files are compared by content, because an edit can preserve the size and the modification time.
 package fileguard
 
 import (
@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	// ErrChanged means that a file differs from what was delivered.
+	// ErrChanged means that a file differs from what was delivered. Nodes match its text in failure reasons.
 	ErrChanged = errors.New("the file was changed here")
 	// ErrStays is the final refusal to delete such a file.
 	ErrStays = errtext.New("the file was changed here, so it stays", ErrChanged, filemq.ErrDeclined)
@@ -45,10 +45,10 @@ func From(ctx context.Context) Guard {
 	return guard
 }
 
-// A Digester returns the SHA-256 of a regular file in the folder.
+// A Digester returns the SHA-256 of a regular file in the directory.
 type Digester func(ctx context.Context, name string) (filemq.SHA256, error)
 
-// Missing reports whether the folder has nothing with that name.
+// Missing reports whether the directory has no entry with that name.
 func (s *Receipts) Missing(name string) bool {
 	_, err := s.root.Lstat(filepath.FromSlash(name))
 	return isMissing(err)
@@ -93,8 +93,8 @@ func (s *Receipts) ReadDigest(ctx context.Context, name string) (filemq.SHA256, 
 	return filemq.SHA256(sum.Sum(nil)), cmp.Or(ctx.Err(), err)
 }
 
-// Commit commits a file that has arrived from a sender, and gives it a receipt. is.Path is its
-// name in the folder. check is a Guard that also returns the digest of the file to replace.
+// Commit commits a file that has arrived from a sender, and gives it a receipt. is.Path is its name in the
+// directory. check is a Guard that also returns the digest of the file to replace.
 func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry, sender string,
 	check func(next filemq.SHA256) (present filemq.SHA256, err error),
 ) (filemq.Entry, error) {

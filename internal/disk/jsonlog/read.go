@@ -52,7 +52,7 @@ func (l *Log[R]) read(onDamage func(file *os.File, skipped int64)) error {
 	case err != nil:
 		return err
 	case !info.Mode().IsRegular():
-		return fmt.Errorf("the name belongs to something that is not a file: %w", fs.ErrExist)
+		return fmt.Errorf("the path exists, but is not a regular file: %w", fs.ErrExist)
 	}
 	file, err := l.root.Open(l.name)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
-// joined returns the folder of a new member of the owner's mesh.
+// joined returns the directory of a new member of the owner's mesh.
 func joined(t *testing.T, owner Folder, name string) Folder {
 	t.Helper()
 	f := Folder(filepath.Join(t.TempDir(), "roster"))
@@ -48,7 +48,7 @@ func TestJoiningAndLeaving(t *testing.T) {
 		t.Error("a second attempt does not continue the first")
 	}
 
-	// The leftovers of an attempt to found a mesh must not make a member an owner.
+	// The leftovers of an attempt to create a mesh must not make a member an owner.
 	copyFile(t, owner.path(signingFile), f.path(signingFile))
 	r, err := owner.Admit(cert.PublicKey(), "lamp", nil)
 	must(t, err)

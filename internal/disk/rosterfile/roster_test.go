@@ -134,7 +134,7 @@ func FuzzRoster(f *testing.F) {
 		if r, err := Parse(data); err == nil && r.Owner.Equal(want.Owner) && r.Hash != want.Hash {
 			t.Errorf("a changed roster has a good signature:\n%s", r.Text)
 		}
-		// What an owner can sign, every member must be able to read.
+		// Every member must be able to parse anything that an owner can sign.
 		c := want.Draft()
 		name, rules, _ := strings.Cut(string(data), "\n")
 		if c.Add(curve.Key{7}, name, nil) != nil || c.SetRules(rules) != nil {

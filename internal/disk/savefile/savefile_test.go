@@ -121,7 +121,7 @@ func holds(t *testing.T, path, want string) {
 	}
 }
 
-// alone checks that no temporary file is left in a folder.
+// alone checks that no temporary file is left in a directory.
 func alone(t *testing.T, dir string) {
 	t.Helper()
 	if left, err := filepath.Glob(filepath.Join(dir, tempPrefix+"*")); err != nil || len(left) > 0 {

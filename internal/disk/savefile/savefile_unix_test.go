@@ -94,8 +94,8 @@ func TestWriteAppendsToADescriptor(t *testing.T) {
 	holds(t, path, "before after")
 }
 
-// TestWriteCopiesWhereItCannotReplace writes a file in a folder where no new files can be
-// created. A file that is mounted into a container behaves the same way.
+// TestWriteCopiesWhereItCannotReplace writes a file in a directory where no new files can be created. A file
+// that is mounted into a container behaves the same way.
 func TestWriteCopiesWhereItCannotReplace(t *testing.T) {
 	if os.Getuid() == 0 {
 		t.Skip("root can write to every folder")

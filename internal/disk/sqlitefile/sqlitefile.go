@@ -1,5 +1,5 @@
-// Package sqlitefile names SQLite files for package sql, and tells SQLite's errors apart. It
-// does not import the driver "sqlite": the program's store does.
+// Package sqlitefile builds SQLite data source names for package sql, and classifies SQLite's errors. The
+// caller must import the "sqlite" driver.
 package sqlitefile
 
 import (
@@ -24,9 +24,9 @@ func Source(path, mode string, pragmas ...string) string {
 	return u.String()
 }
 
-// tempStore returns the pragma that says where temporary data goes. SQLite sorts and journals
-// large statements in temporary files, and fails with an I/O error if no folder takes them. So it
-// gets memory if the temporary folder can't be written to, as in a container without one.
+// tempStore returns the pragma that selects where temporary data is stored. SQLite sorts and journals large
+// statements in temporary files, and fails with an I/O error if it cannot create them. Memory is therefore
+// used if the temporary directory is not writable, as in a container without one.
 func tempStore() string {
 	probe, err := os.CreateTemp("", "zyre-probe-")
 	if err != nil {
@@ -42,7 +42,7 @@ const (
 	Busy        = 5 // another connection has a lock
 	Locked      = 6
 	ReadOnly    = 8
-	IOFailure   = 10 // also means that the index of the write-ahead log finds no room
+	IOFailure   = 10 // also returned if the disk has no space for the write-ahead log's index
 	Corrupt     = 11 // some pages cannot be read
 	Full        = 13
 	CannotOpen  = 14
@@ -50,7 +50,7 @@ const (
 	NotDatabase = 26
 )
 
-// Code returns the primary result code of an error of SQLite, and 0 for other errors.
+// Code returns the primary result code of an SQLite error, and 0 for other errors.
 func Code(err error) int {
 	var e interface{ Code() int }
 	if errors.As(err, &e) {

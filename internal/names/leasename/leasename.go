@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
-// Check returns an error if no lease can have a name.
+// Check returns an error if name is not a valid lease name.
 func Check(name string) error {
 	_, endpoint, ok := engine.Split(naming.LeaseService + name)
 	if !ok || endpoint != "" {

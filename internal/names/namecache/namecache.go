@@ -1,7 +1,7 @@
 // Package namecache lets a decoder return a name that it has seen before without an allocation.
 package namecache
 
-// maxName is the longest name that is remembered, in bytes. It is that of a group.
+// maxName is the length of the longest cached name, in bytes. It equals the limit for group names.
 const maxName = 255
 
 // Text returns string(b), and remembers it in one of the slots, whose number should be a power

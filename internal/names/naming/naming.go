@@ -9,7 +9,7 @@ const (
 	ChatService  = "zyre-chat/"
 )
 
-// The group of those that offer a service is ServiceGroup and the name of that service.
+// The nodes that offer a service join the group named ServiceGroup plus the service's name.
 const (
 	ServiceGroup = "@"
 	MapGroup     = ServiceGroup + MapService

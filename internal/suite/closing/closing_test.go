@@ -79,7 +79,7 @@ var scenarios = map[string]func(*trial){
 		}
 		<-time.After(brief)
 		for range 3 {
-			closers.Go(func() { tr.close(within(tr.T, patience/4)) })
+			closers.Go(func() { tr.close(within(tr.T, scenarioTimeout/4)) })
 		}
 		closers.Wait()
 		closed.Store(true)
@@ -97,7 +97,7 @@ var scenarios = map[string]func(*trial){
 		tr.checkClosed()
 	},
 	"by Shutdown": func(tr *trial) {
-		tr.shutDown(within(tr.T, patience/4))
+		tr.shutDown(within(tr.T, scenarioTimeout/4))
 	},
 	"by Shutdown from a handler": func(tr *trial) {
 		if tr.provoke != nil {
@@ -140,9 +140,9 @@ var scenarios = map[string]func(*trial){
 var needsLayer = map[string]bool{"by Shutdown": true, "by Shutdown from a handler": true, "after its node": true}
 
 const (
-	brief     = 20 * time.Millisecond
-	patience  = 2 * time.Minute // for one scenario, on a busy machine
-	maxRounds = 200
+	brief           = 20 * time.Millisecond
+	scenarioTimeout = 2 * time.Minute // for one scenario, on a busy machine
+	maxRounds       = 200
 )
 
 func TestEndingIsSafe(t *testing.T) {
@@ -157,7 +157,7 @@ func TestEndingIsSafe(t *testing.T) {
 				}
 				t.Parallel()
 				// A deadlock can't be ended, and only the stacks explain it.
-				defer time.AfterFunc(patience, func() { panic(t.Name() + " hangs\n" + stacks()) }).Stop()
+				defer time.AfterFunc(scenarioTimeout, func() { panic(t.Name() + " hangs\n" + stacks()) }).Stop()
 				tr := &trial{T: t, subject: &s}
 				tr.instance = s.open(t, func() {
 					if hook := tr.hook.Swap(nil); hook != nil {

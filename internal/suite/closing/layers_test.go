@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// pair returns the services of two nodes that have met.
+// pair returns the services of two nodes that have connected.
 func pair(t *testing.T) (own, other *service.Mesh) {
 	nodes := zyretest.Mesh(t, 2)
 	return servicetest.Attach(t, nodes[0]), servicetest.Attach(t, nodes[1])
@@ -25,7 +25,7 @@ func pair(t *testing.T) (own, other *service.Mesh) {
 
 func echo(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }
 
-// serveHook offers a service whose handler calls hook. provoke calls it, and wants its answer.
+// serveHook offers a service whose handler calls hook. provoke calls it, and expects its response.
 func serveHook(t *testing.T, own, other *service.Mesh, hook func()) (s *service.Service, provoke func()) {
 	s = must(own.Serve("hook", func(context.Context, *service.Request) ([]byte, error) {
 		hook()
@@ -148,7 +148,7 @@ func openBridge(t *testing.T, _ func()) instance {
 	hub := must(server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoSigs: true, NoLog: true}))
 	hub.Start()
 	t.Cleanup(hub.Shutdown)
-	hub.ReadyForConnections(patience)
+	hub.ReadyForConnections(scenarioTimeout)
 	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}, Export: []string{"out"}, Import: []string{"in"}}
 	node := zyretest.Start(t, zyre.Config{})
 	return instance{value: must(bridge.Connect(t.Context(), node, cfg)), node: node, layer: `bridge of site "a"`}

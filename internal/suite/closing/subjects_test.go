@@ -41,7 +41,7 @@ var subjects = []subject{
 	{name: "actor.House", open: openHouse},
 }
 
-// exempt gives the reason for each type that is no subject.
+// exempt gives the reason for each type that is not tested.
 var exempt = map[string]string{
 	"link.Conns":     "Close closes the connections of one key, and the set stays open",
 	"netlab.Lab":     "it needs root",

@@ -14,8 +14,7 @@ import (
 )
 
 const (
-	// transferRate, in bits a second, makes a transfer last five seconds, so that the test can
-	// interrupt it.
+	// transferRate, in bits per second, makes a transfer last five seconds, so that the test can interrupt it.
 	transferRate = 8_000_000
 	// resumeTimeout leaves room for a busy machine, but is less than the 30 s after which a silent
 	// connection would expire anyway.

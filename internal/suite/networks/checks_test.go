@@ -89,7 +89,7 @@ func (p pair) startBoth(from *host, fromArgs []string, to *host, toArgs []string
 	return from.startReady(fromArgs...), receiver
 }
 
-// A transfer is a file on its way.
+// A transfer is a file transfer in progress.
 type transfer struct {
 	publisher, receiver *proctest.Process
 	data                []byte

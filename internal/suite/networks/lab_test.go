@@ -24,7 +24,7 @@ var program = flag.String("program", "", "absolute `path` of the zyre program")
 const (
 	// waitTimeout is how long a test waits for a peer or a path. Only a failing test waits that long.
 	waitTimeout = time.Minute
-	// processTimeout limits the life of a process, and thereby every wait for its output.
+	// processTimeout limits the lifetime of a process, and thereby every wait for its output.
 	processTimeout = 3 * time.Minute
 	pollInterval   = 100 * time.Millisecond
 )

@@ -34,8 +34,8 @@ func TestRestrictedNodeStaysOut(t *testing.T) {
 
 			restricted := a.startReady(slices.Concat([]string{"listen", "--name", "restricted"}, restriction)...)
 			control := a.startReady("listen", "--name", "control")
-			// The control node starts later, so the restricted one has had its chance once that is
-			// in. A newcomer then gives it another.
+			// The control node starts later, so by the time it has connected, the restricted node has had its chance. A
+			// new node then gives it another.
 			l.expectEnter(relay, "control", "restricted")
 			l.expectEnter(outsider, "control", "restricted")
 			newcomer := b.startReady("listen", "--name", "newcomer", "--for", "5s")

@@ -25,7 +25,7 @@ var program = flag.String("program", "", "absolute `path` of the zyre program")
 const (
 	// isolatedVariable is set in the copy of the test program that runs in the namespaces.
 	isolatedVariable = "POWERCUT_ISOLATED"
-	// processTimeout limits the life of a process, and thereby every wait for its output.
+	// processTimeout limits the lifetime of a process, and thereby every wait for its output.
 	processTimeout = 2 * time.Minute
 	// onlyWhatIsFlushed keeps ext4 from hiding a missing flush with its periodic commit, or with
 	// its heuristics for renames.

@@ -24,7 +24,7 @@ type host struct {
 	*netlab.Host
 	t    *testing.T
 	name string
-	home string // also the working folder
+	home string // also the working directory
 }
 
 // newHosts returns hosts on one network, by their names.
@@ -64,7 +64,7 @@ func (h *host) command(program string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// try runs a command to its end, and returns its output and what it has complained about.
+// try runs a command to completion, and returns its standard output and standard error.
 func (h *host) try(program string, args ...string) (out, complaint string, err error) {
 	var stderr strings.Builder
 	cmd := h.command(program, args...)
@@ -74,15 +74,14 @@ func (h *host) try(program string, args ...string) (out, complaint string, err e
 	return string(stdout), stderr.String(), err
 }
 
-// run runs a command that must succeed at once.
+// run runs a command that must succeed on the first attempt.
 func (h *host) run(program string, args ...string) {
 	h.t.Helper()
 	_, _, err := h.try(program, args...)
 	check(h.t, err)
 }
 
-// succeeds repeats a command until it succeeds. On a busy machine, it may give up before it has
-// met its peer.
+// succeeds repeats a command until it succeeds. On a busy machine, it may time out before it has connected to its peer.
 func (h *host) succeeds(program string, args ...string) {
 	h.t.Helper()
 	zyretest.Wait(h.t, func() bool {
@@ -100,7 +99,7 @@ func (h *host) prints(want, program string, args ...string) {
 	}, "%s: %v does not print %q", h.name, args, want)
 }
 
-// fails repeats a command until it complains with a text. It must never succeed.
+// fails repeats a command until it fails with the given text. It must never succeed.
 func (h *host) fails(text, program string, args ...string) {
 	h.t.Helper()
 	zyretest.Wait(h.t, func() bool {

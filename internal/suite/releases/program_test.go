@@ -22,7 +22,7 @@ import (
 
 var programs = flag.String("programs", "", "absolute path of a `folder` with the program of each release")
 
-// patience limits the life of a process. Only a failing test waits that long.
+// patience limits the lifetime of a process. Only a failing test waits that long.
 const patience = 90 * time.Second
 
 // current is the path of the program that is built from this tree.
@@ -96,7 +96,7 @@ func bothWays(t *testing.T, feature string, test func(m *mesh, a, b string)) {
 // so the nodes of different tests don't discover each other.
 type mesh struct {
 	*testing.T
-	dir    string   // working folder and home of all processes
+	dir    string   // working directory and home of all processes
 	flags  []string // of all further nodes
 	env    []string // additional environment of all further processes
 	secure bool     // nodes that join need a key, for others to dial them

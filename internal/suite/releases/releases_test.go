@@ -124,7 +124,7 @@ func TestLeaseBetweenReleases(t *testing.T) {
 	bothWays(t, "lease", func(m *mesh, a, b string) {
 		one := m.join(a, "lease", "vote", "job", "--file=one")
 		two := m.join(b, "lease", "vote", "job", "--file=two")
-		absent := strings.Repeat("3", 32) // so a majority needs both programs
+		absent := strings.Repeat("3", 32) // so a quorum needs both programs
 		hold := []string{"lease", "hold", "job", "--voter", one.ID, "--voter", two.ID, "--voter", absent, "--"}
 		// The first job outlasts a promise, so it needs renewals. The second fails if it starts early.
 		first := m.start(a, slices.Concat(hold, []string{"sh", "-c", "sleep 6 && touch ended"})...)

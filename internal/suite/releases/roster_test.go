@@ -16,11 +16,11 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// lastWithoutRoster is the last release that knows no rules. It can still use a member's key.
+// lastWithoutRoster is the last release without access rules. It can still use a member's key.
 const lastWithoutRoster = "9dde00a"
 
-// slowest bounds the times that the test logs. It is less than the expiry of a silent peer, so a
-// removed member must be put out, and not just forgotten.
+// slowest is the limit for the durations that the test logs. It is shorter than the expiry of a silent peer,
+// so a removed member must be actively disconnected instead of timing out.
 const slowest = 25 * time.Second
 
 // office is a mesh of eight hosts that is set up as the guides say.
@@ -95,7 +95,7 @@ func rulesOfGuide(t *testing.T) string {
 	return rules
 }
 
-// setRules returns when all hosts have the rules in their folders.
+// setRules returns when all hosts have the rules in their directories.
 func (o *office) setRules(rules string) {
 	owner := o.hosts["office"]
 	check(o.T, os.WriteFile(owner.path("rules.txt"), []byte(rules), 0o600))
@@ -171,7 +171,7 @@ func (o *office) trySensor() {
 	door.prints("s1/new = 21\ns1/old = 22\ns2/gw = 99\n", current, "map", "ls", "readings")
 }
 
-// expectWords compares words. One that is repeated counts once, since a command may have run again.
+// expectWords compares words. Duplicates count once, because a command may have been retried.
 func (o *office) expectWords(what, got, want string) {
 	o.Helper()
 	if strings.Join(slices.Compact(strings.Fields(got)), " ") != want {
@@ -214,7 +214,7 @@ func (o *office) removeSensor() {
 	o.took("from the start of remove until the member is out everywhere", began)
 	remove.Finish()
 
-	// The lamp first meets only the removed member. It never meets the owner.
+	// The lamp first connects only to the removed member. It never connects to the owner.
 	o.listeners["office"].Kill()
 	lamp := o.hosts["lamp"]
 	for name, other := range o.hosts {

@@ -59,8 +59,8 @@ func slowMesh(w *sites) {
 	inTurn((*zyretest.Host).Stop)(w)
 }
 
-// lateMeetings restarts each bridge, which then meets the other one of its site only after 8 s.
-func lateMeetings(w *sites) {
+// lateConnections restarts each bridge, which then connects to the other bridge of its site only after 8 s.
+func lateConnections(w *sites) {
 	for _, s := range []*site{w.a, w.b} {
 		for _, h := range s.bridges {
 			h.Kill()
@@ -75,7 +75,7 @@ func lateMeetings(w *sites) {
 	}
 }
 
-// fullBacklog has both sites say 16 MB while one of them is cut off.
+// fullBacklog makes both sites shout 16 MB while one of them is disconnected.
 func fullBacklog(w *sites) {
 	w.cutOff(w.a)
 	for range 16 {
@@ -87,7 +87,7 @@ func fullBacklog(w *sites) {
 	w.lan.Heal()
 }
 
-// hourOfLosses cuts a site off for an hour. Its bridge must log how many shouts have not crossed.
+// hourOfLosses cuts a site off for an hour. Its bridge must log how many shouts were not forwarded.
 func hourOfLosses(w *sites) {
 	outage(time.Hour)(w)
 	time.Sleep(time.Minute)
@@ -97,8 +97,8 @@ func hourOfLosses(w *sites) {
 		at.mu.Lock()
 		missing := at.heard[len(at.heard)-1] - len(at.heard)
 		at.mu.Unlock()
-		// Each bridge counts for itself, and the two return within seconds of each other. One stops
-		// counting when the other acts.
+		// Each bridge keeps its own count, and the two reconnect within seconds of each other. One stops counting when
+		// the other becomes active.
 		const slack = 5
 		logged := max(w.a.losses[0].of(from.name), w.a.losses[1].of(from.name))
 		if logged < missing || logged > missing+slack {

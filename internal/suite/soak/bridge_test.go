@@ -136,7 +136,7 @@ func busy(slow ...int) func(*sites) {
 	}
 }
 
-// busyHandovers stops and starts each bridge of the first site while a large shout is leaving.
+// busyHandovers stops and starts each bridge of the first site while a large shout is being sent.
 func busyHandovers(w *sites) {
 	for _, h := range w.a.bridges {
 		setLinks(w.lan, []*zyretest.Host{h, w.hub}, zyretest.Link{Rate: 8000})
@@ -170,7 +170,7 @@ func farOutage(w *sites) {
 	}
 }
 
-// inTurn ends and restarts one bridge after the other.
+// inTurn stops and restarts the bridges one at a time.
 func inTurn(end func(*zyretest.Host)) func(*sites) {
 	return func(w *sites) {
 		for _, h := range slices.Concat(w.a.bridges, w.b.bridges) {
@@ -219,8 +219,8 @@ func wrongClocks(w *sites) {
 	inTurn((*zyretest.Host).Stop)(w)
 }
 
-// Shouts cross once and in order, and services can be called. Some faults may lose or repeat
-// shouts, as docs/guide/sites.md says: then this holds for the shouts after them.
+// Shouts are forwarded once and in order, and services can be called. Some faults may lose or duplicate
+// shouts, as docs/guide/sites.md describes; the guarantee then applies to later shouts.
 func TestBridges(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -246,7 +246,7 @@ func TestBridges(t *testing.T) {
 		{name: "fullBacklog", play: fullBacklog},
 		{name: "overlappingOutages", play: overlappingOutages},
 		{name: "slowMesh", play: slowMesh},
-		{name: "lateMeetings", play: lateMeetings},
+		{name: "lateMeetings", play: lateConnections},
 		{name: "hourApart", play: hourOfLosses, lossy: true},
 		{name: "chaos", lossy: true, play: func(w *sites) {
 			w.lan.Chaos(5*time.Minute, zyretest.AllFaults, append(slices.Concat(w.a.bridges, w.b.bridges), w.hub)...)

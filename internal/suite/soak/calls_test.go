@@ -11,16 +11,16 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// calls checks that a call gets its own answer with each byte once, begins at most once unless it
-// is idempotent, and has not begun if its error says so. A key succeeds once at an instance. A
-// handler ends with its call.
+// calls checks that each call receives exactly its own response, runs at most once unless it is idempotent,
+// and has not run if its error reports that. An idempotency key succeeds once per instance. A handler is
+// canceled when its call ends.
 type calls struct {
 	requests map[string]*request
 	running  atomic.Int32
 	answered int
 }
 
-// request is what has happened to one request.
+// request records what happened to one request.
 type request struct {
 	repeatable bool
 	denied     bool // the error of the call says that it has not begun

@@ -24,7 +24,7 @@ var layers = []func() layer{
 	func() layer { return paths{} },
 }
 
-// A condition is what happens to a world. What play does not undo lasts while the layers settle.
+// A condition is a fault scenario for a world. Faults that play does not undo remain while the layers converge.
 type condition struct {
 	name   string
 	play   func(w *world)
@@ -153,7 +153,7 @@ func clocks(wrong time.Time, hosts ...int) func(*world) {
 	}
 }
 
-// clockIsSet has a host work in 1970 without a network, until it gets the network and the time.
+// clockIsSet runs a host offline with its clock in 1970, and then gives it a network and the correct time.
 func clockIsSet(w *world) {
 	h := w.hosts[2]
 	h.PowerOff()
@@ -166,8 +166,7 @@ func clockIsSet(w *world) {
 	time.Sleep(time.Minute)
 }
 
-// allAtOnce has all members close at one instant. Later they open their layers, post, call and
-// publish at one instant.
+// allAtOnce closes all members simultaneously. Later, they open their layers, post, call and publish simultaneously.
 func allAtOnce(w *world) {
 	time.Sleep(10 * time.Second)
 	w.locked(func() {

@@ -1,6 +1,6 @@
-// Package soak has only tests. They run the layers with their real drivers on the virtual network
-// of package zyretest, and check the promises of their guides.
+// Package soak contains only tests. They run the layers with their real drivers on the virtual network of
+// package zyretest, and check the guarantees that the guides describe.
 //
-// Each layer has one file with its workload and its checks. conditions_test.go has what the
-// network and the clocks do meanwhile. docs/reference/testing.md has the commands.
+// Each layer has one file with its workload and checks. conditions_test.go defines the network and clock
+// faults. docs/reference/testing.md lists the commands.
 package soak

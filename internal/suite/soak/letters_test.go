@@ -26,10 +26,10 @@ type mail struct {
 	tried   map[string]bool // by key
 
 	jobs  map[string]*printJob // by body
-	brief []string             // keys of letters that nobody takes
+	brief []string             // keys of letters that nobody receives
 
 	exitsMu sync.Mutex    // is taken under the lock of a node
-	exits   map[route]int // how often a sender has lost sight of a peer
+	exits   map[route]int // how often a sender has been disconnected from a peer
 }
 
 // A printJob is a letter for a service whose handler always fails on host 0.
@@ -39,8 +39,8 @@ type printJob struct {
 	hosts []int         // that have handled it
 }
 
-// briefLife is the life of the letters that nobody takes.
-const briefLife = 20 * time.Second
+// shortLifetime is the lifetime of the letters that nobody receives.
+const shortLifetime = 20 * time.Second
 
 type route struct{ from, to int }
 
@@ -97,20 +97,20 @@ func (l *mail) start(m *member) error {
 func (l *mail) postBrief(m *member, box *letters.Box) {
 	m.every(20, func(*rand.Rand, int) {
 		began := time.Now()
-		key, err := box.Post(m.ctx, letters.Letter{Service: "nobody", Expires: virtual.Now(m.node.Network()).Add(briefLife)})
+		key, err := box.Post(m.ctx, letters.Letter{Service: "nobody", Expires: virtual.Now(m.node.Network()).Add(shortLifetime)})
 		if err == nil {
 			m.note(func() { l.brief = append(l.brief, key) })
 			_, err = box.Answer(m.ctx, key)
 		}
 		lived := time.Since(began)
-		if onTime := lived > briefLife-time.Second && lived < briefLife+3*time.Second; !onTime || !errors.Is(err, letters.ErrExpired) {
-			m.note(func() { m.broken("%s: a letter with a life of %v ends after %v: %v", m.run, briefLife, lived, err) })
+		if onTime := lived > shortLifetime-time.Second && lived < shortLifetime+3*time.Second; !onTime || !errors.Is(err, letters.ErrExpired) {
+			m.note(func() { m.broken("%s: a letter with a life of %v ends after %v: %v", m.run, shortLifetime, lived, err) })
 		}
 	})
 }
 
-// startPrinting checks that a letter for a service leaves a node that fails, and reaches a second
-// working node only if its sender has lost sight of the first.
+// startPrinting checks that a letter for a service fails over from a node whose handler fails, and reaches a
+// second working node only if its sender was disconnected from the first.
 func (l *mail) startPrinting(m *member, box *letters.Box) error {
 	m.every(15, func(_ *rand.Rand, n int) {
 		body := fmt.Sprint(m.run, "/", n)

@@ -11,10 +11,10 @@ import (
 	"github.com/zyremesh/go-zyre/shared"
 )
 
-// sharedMap checks that all members end with the same entries, which are those that Watch has
-// reported. Bound entries and those with a TTL end, but none before its time. A key with a single
-// writer has its last write, names that writer, and never returns to an earlier value. A keeper
-// opens with what it has confirmed. While nothing is cut, a map opens with all bound entries.
+// sharedMap checks that all members converge on the same entries, and that Watch has reported them. Bound
+// entries and those with a TTL expire, but never early. A key with a single writer contains its last write,
+// identifies that writer, and never reverts to an earlier value. A keeper restarts with everything that it has
+// acknowledged. Unless the network is partitioned, a map opens with all bound entries.
 type sharedMap struct {
 	open    map[*member]*shared.Map
 	watched map[*member]map[string]string

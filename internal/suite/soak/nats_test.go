@@ -65,7 +65,7 @@ func forward(to io.WriteCloser, from io.Reader) {
 type natsDialer struct {
 	network     zyre.Network
 	connections *atomic.Int32 // counts those that it returns
-	attempt     chan net.Conn // nil unless a dial is under way; it yields nil after an error
+	attempt     chan net.Conn // nil unless a dial is in progress; it yields nil after an error
 }
 
 func (d *natsDialer) Dial(_, _ string) (net.Conn, error) {

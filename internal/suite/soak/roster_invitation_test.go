@@ -15,7 +15,7 @@ import (
 
 const (
 	invitedName = "new"
-	// codeRole begins the role that tells with which code a member has come.
+	// codeRole is the prefix of the role that records which invitation code a member used.
 	codeRole = "code-"
 )
 
@@ -37,7 +37,7 @@ func (d *device) invite() {
 		in.attempts++
 		role = fmt.Sprint(codeRole, in.attempts)
 	})
-	// An error is right if an earlier run has succeeded. The end shows whether a device has joined.
+	// An error is expected if an earlier run has succeeded. The end shows whether a device has joined.
 	roster.Invite(d.ctx, string(d.folder), zyre.Config{Logger: d.log}, invitedName, []string{"sensor", role}, func(shown roster.Invitation) {
 		d.note(func() { in.code = shown.Code })
 	})
@@ -59,7 +59,7 @@ func (d *device) join() {
 	}
 }
 
-// interruptInvitation ends one side while both devices join. Slow links widen the steps of that.
+// interruptInvitation stops one side while both devices are joining. Slow links make each step long enough to interrupt.
 func (c *club) interruptInvitation(rng *rand.Rand) {
 	setLinks(c.lan, c.hosts, zyretest.Link{Delay: 20 * time.Millisecond, Jitter: 20 * time.Millisecond})
 	victim := c.hosts[pick(rng, ownerHost, founders, founders+1)]

@@ -23,15 +23,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A deed is a kind of action of one member. An object that ends with a slash stands for all below.
-type deed struct {
+// An operation is a kind of action by one member. An object that ends with a slash covers everything below it.
+type operation struct {
 	member string
 	verb   access.Verb
 	object string
 }
 
-// author tells who has made a request, an answer, an entry or a file. The test does not take the
-// word of a node for that.
+// author records who created a request, response, entry or file, so that the test need not trust what a node reports.
 type author struct {
 	*device
 	at time.Time
@@ -60,12 +59,12 @@ var clubLayers = []clubLayer{
 	{(*device).useLease, access.Hold, []string{"job"}},
 }
 
-// deeds returns what the device tries in the layer of its club.
-func (d *device) deeds() (deeds []deed) {
+// operations returns what the device tries in the layer of its club.
+func (d *device) operations() (operations []operation) {
 	for _, object := range d.club.layer.objects {
-		deeds = append(deeds, deed{d.name, d.club.layer.verb, strings.ReplaceAll(object, "{name}", d.name)})
+		operations = append(operations, operation{d.name, d.club.layer.verb, strings.ReplaceAll(object, "{name}", d.name)})
 	}
-	return deeds
+	return operations
 }
 
 // undone returns an error unless each member has succeeded in all that it may do.
@@ -75,16 +74,16 @@ func (c *club) undone() error {
 		return err
 	}
 	for _, d := range c.running(newest) {
-		for _, deed := range append(d.deeds(), deed{d.name, access.Call, "reboot"}, deed{d.name, access.Serve, "reboot"}) {
-			if _, isDone := c.done[deed]; !isDone && c.allows(newest.Policy, d.key, deed.verb, deed.object) {
-				err = errors.Join(err, fmt.Errorf("%v", deed))
+		for _, operation := range append(d.operations(), operation{d.name, access.Call, "reboot"}, operation{d.name, access.Serve, "reboot"}) {
+			if _, isDone := c.done[operation]; !isDone && c.allows(newest.Policy, d.key, operation.verb, operation.object) {
+				err = errors.Join(err, fmt.Errorf("%v", operation))
 			}
 		}
 	}
 	return err
 }
 
-// witness checks an action that takes effect at this device, which has decided at since or later.
+// witness checks an action that takes effect on this device. The device authorized it at the time since or later.
 func (d *device) witness(since time.Time, actor *device, verb access.Verb, object string) {
 	if d.guard != nil && !d.hasAllowed(since, actor.key, verb, object) {
 		d.broken("%s lets %s %s %s against its roster", d.run, actor.name, verb, object)
@@ -98,11 +97,11 @@ func (d *device) succeeded(actor *device, verb access.Verb, object string) {
 		object = path.Dir(object) + "/"
 	}
 	if d.guard != nil && actor.key != d.key {
-		d.club.done[deed{actor.name, verb, object}] = struct{}{}
+		d.club.done[operation{actor.name, verb, object}] = struct{}{}
 	}
 }
 
-// persist calls work again and again, a second apart. Only the rules may make it fail.
+// persist calls work repeatedly, a second apart. Only a denial by the rules may make it fail.
 func (d *device) persist(work func(rng *rand.Rand) error) {
 	rng := rand.New(rand.NewPCG(d.rng.Uint64(), 0))
 	d.work.Go(func() {
@@ -118,11 +117,11 @@ func (d *device) tolerate(err error) {
 	}
 }
 
-// repeat tries the deeds in turns, with new names, until the program ends.
+// repeat tries the operations in turn, with new names, until the program ends.
 func (d *device) repeat(rng *rand.Rand, pause time.Duration, act func(name string) error) {
-	deeds := d.deeds()
-	for n := rng.IntN(len(deeds)); d.ctx.Err() == nil; n++ {
-		d.tolerate(act(d.sign(deeds[n%len(deeds)].object)))
+	operations := d.operations()
+	for n := rng.IntN(len(operations)); d.ctx.Err() == nil; n++ {
+		d.tolerate(act(d.sign(operations[n%len(operations)].object)))
 		sleep(d.ctx, time.Duration(rng.Int64N(int64(2*pause))))
 	}
 }
@@ -268,7 +267,7 @@ func (d *device) vote(*rand.Rand) error {
 	return voter.Close(context.Background())
 }
 
-// holdLease checks that a term begins with a majority of voters that may vote.
+// holdLease checks that a term begins with a quorum of voters that may vote.
 func (d *device) holdLease(rng *rand.Rand) error {
 	const longestRound = 1800 * time.Millisecond
 	voters := []zyre.ID{hostID(ownerHost), hostID(gatewayHost), hostID(rogueHost)}
@@ -283,7 +282,7 @@ func (d *device) holdLease(rng *rand.Rand) error {
 	}
 	d.note(func() {
 		d.witness(time.Now(), d, access.Hold, "job")
-		d.club.done[deed{d.name, access.Hold, "job"}] = struct{}{}
+		d.club.done[operation{d.name, access.Hold, "job"}] = struct{}{}
 		counted := map[curve.Key]bool{}
 		for _, voter := range d.club.runs {
 			if voter.host <= rogueHost && d.hasAllowed(time.Now().Add(-longestRound), voter.key, access.Vote, "job") {

@@ -16,8 +16,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// startRogue starts a node that has a member's key, knows no rules, and calls itself gw. One host
-// accepts every key, like an older program. The other speaks of rosters, and lies.
+// startRogue starts a node that has a member's key, ignores the rules, and claims the name gw. One host
+// accepts every key, like an older program. The other takes part in the roster exchange, but sends invalid
+// rosters.
 func (d *device) startRogue() error {
 	first, cert, err := d.folder.Open()
 	if err != nil {
@@ -27,7 +28,7 @@ func (d *device) startRogue() error {
 	if d.host == rogueHost {
 		security.Allow = zyre.AllowAny
 	} else {
-		hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return lawless{first.Members} }
+		hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return permissiveRoster{first.Members} }
 	}
 	d.node, err = zyre.Start(d.ctx, zyre.Config{ID: hostID(d.host), Name: "gw", Discard: true, Logger: d.log, Security: security})
 	if err != nil {
@@ -40,18 +41,20 @@ func (d *device) startRogue() error {
 	return d.offerFalseRosters(first)
 }
 
-// lawless is a roster without rules that never changes.
-type lawless struct{ members []access.Member }
+// permissiveRoster is a roster without rules that never changes.
+type permissiveRoster struct{ members []access.Member }
 
-func (l lawless) Reload() (*access.Policy, error) { return access.OfRoster(l.members, nil, nil), nil }
+func (l permissiveRoster) Reload() (*access.Policy, error) {
+	return access.OfRoster(l.members, nil, nil), nil
+}
 
-func (l lawless) AddressBook() access.AddressBook { return l }
+func (l permissiveRoster) AddressBook() access.AddressBook { return l }
 
-func (lawless) Addresses() ([]access.Address, error) { return nil, nil }
+func (permissiveRoster) Addresses() ([]access.Address, error) { return nil, nil }
 
-func (lawless) Remember([]access.Address, *access.Policy) error { return nil }
+func (permissiveRoster) Remember([]access.Address, *access.Policy) error { return nil }
 
-func (lawless) Attach(_ hooks.Ref[zyre.Node], g *access.Guard) (func(<-chan struct{}), error) {
+func (permissiveRoster) Attach(_ hooks.Ref[zyre.Node], g *access.Guard) (func(<-chan struct{}), error) {
 	g.Settle()
 	return func(stop <-chan struct{}) { <-stop }, nil
 }
@@ -88,8 +91,8 @@ func (d *device) offerFalseRosters(old *rosterfile.Roster) error {
 	return err
 }
 
-// askForPromises asks single voters for the lease, and gives it back. A promise is seen only with
-// its answer, so the voter must have allowed it between the request and the answer.
+// askForPromises requests the lease from individual voters, and releases it. A promise is visible only in the
+// response, so the voter's rules must have allowed it at some point between the request and the response.
 func (d *device) askForPromises() {
 	d.every(3, func(rng *rand.Rand, _ int) {
 		voter := pick(rng, ownerHost, gatewayHost)
@@ -121,7 +124,7 @@ func (c *club) checkPromise(voter int, holder *device, asked time.Time) {
 	for _, d := range c.runs {
 		hasEnded := d.isGone && d.blindUntil.Before(asked)
 		if d.host == voter && !hasEnded && d.hasHad(asked, func(p *access.Policy) bool { return isRight(p, d) }) {
-			c.done[deed{holder.name, access.Hold, "job"}] = struct{}{}
+			c.done[operation{holder.name, access.Hold, "job"}] = struct{}{}
 			return
 		}
 	}

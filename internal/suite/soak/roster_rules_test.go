@@ -24,8 +24,8 @@ type grant struct {
 	object string
 }
 
-// An edition is one version of the rules. The test judges by it, and not by what a node makes of
-// its text. The text has one more line, by which the test sees which edition a node has.
+// An edition is one version of the rules. The test evaluates it directly, instead of relying on a node's
+// parser. Its text has an extra line that reveals which edition a node has.
 type edition []grant
 
 // rights are what the rules of a club can grant.
@@ -97,8 +97,8 @@ func (c *club) allows(p *access.Policy, key curve.Key, verb access.Verb, object 
 	})
 }
 
-// govern changes the roster every few seconds, until the club asks for the last change.
-func (d *device) govern() {
+// keepChangingRoster changes the roster every few seconds, until the club asks for the last change.
+func (d *device) keepChangingRoster() {
 	c := d.club
 	d.every(2, func(rng *rand.Rand, _ int) {
 		var isFinal, hasEnded bool
@@ -142,20 +142,20 @@ func (d *device) change(rng *rand.Rand) error {
 	return roster.Remove(dir, name)
 }
 
-// A reign is the time in which a node has one roster.
-type reign struct {
+// A rosterPeriod is the time in which a node has one roster.
+type rosterPeriod struct {
 	policy *access.Policy
 	until  time.Time // zero while it lasts
 }
 
-// followRosters records the rosters of the node, and checks whom it lets in.
+// followRosters records the rosters of the node, and checks which peers it admits.
 func (d *device) followRosters() {
 	record := func() {
 		d.locked(func() {
-			if len(d.reigns) > 0 {
-				d.reigns[len(d.reigns)-1].until = time.Now()
+			if len(d.periods) > 0 {
+				d.periods[len(d.periods)-1].until = time.Now()
 			}
-			d.reigns = append(d.reigns, reign{policy: d.guard.Policy()})
+			d.periods = append(d.periods, rosterPeriod{policy: d.guard.Policy()})
 		})
 	}
 	d.guard.OnChange(record)
@@ -177,11 +177,11 @@ func (d *device) followRosters() {
 	}})
 }
 
-// hasHad reports whether the node has had a roster that meets a condition, at since or later.
-// Computing takes no virtual time. So with time.Now(), only a change at the same instant can come
-// between the check of a node and its effect.
+// hasHad reports whether the node has had a roster that meets a condition, at since or later. Computation
+// takes no virtual time, so with time.Now(), only a simultaneous change can fall between a node's check and
+// the action.
 func (d *device) hasHad(since time.Time, ok func(*access.Policy) bool) bool {
-	return ok(d.guard.Policy()) || slices.ContainsFunc(d.reigns, func(r reign) bool {
+	return ok(d.guard.Policy()) || slices.ContainsFunc(d.periods, func(r rosterPeriod) bool {
 		hasEnded := !r.until.IsZero() && r.until.Before(since)
 		return !hasEnded && ok(r.policy)
 	})
@@ -208,7 +208,7 @@ func (l serialLog) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// hasSerial records the number of the node's roster, and looks at its folder.
+// hasSerial records the number of the node's roster, and looks at its directory.
 func (d *device) hasSerial(serial uint64) {
 	d.serial = serial
 	d.club.rise(fmt.Sprint("the node of h", d.host), serial)
@@ -228,8 +228,8 @@ func (c *club) rise(whose string, serial uint64) {
 	c.serials[whose] = serial
 }
 
-// differenceFrom returns an error unless the node and the folder have a roster, and the node sees
-// exactly its other members.
+// differenceFrom returns an error unless the node and the directory have a roster, and the node sees exactly
+// its other members.
 func (d *device) differenceFrom(want *rosterfile.Roster) error {
 	stored, err := d.folder.Load()
 	if err != nil {

@@ -42,17 +42,17 @@ var founderNames = [founders]string{rostertest.Owner, "gw", "x1", "s1", "s2"}
 // club is a world whose members have a roster. world.mu guards its fields.
 type club struct {
 	*world
-	images     *rostertest.Mesh // has the folders with which the founders begin
+	images     *rostertest.Mesh // contains the initial directories of the founding members
 	layer      clubLayer
 	invitation *invitation // nil if nobody is invited
 
-	runs     []*device         // of all hosts, also those that have ended
-	editions []edition         // of the rules
-	serials  map[string]uint64 // the highest that a node or a folder has had
-	authors  map[string]author // of entries and files, by their names
-	done     map[deed]struct{} // what has succeeded since the last change
-	isFinal  bool              // the owner makes its last change, or has made it
-	hasEnded bool              // it has made it
+	runs     []*device              // of all hosts, including those that have stopped
+	editions []edition              // of the rules
+	serials  map[string]uint64      // the highest that a node or a directory has had
+	authors  map[string]author      // of entries and files, by their names
+	done     map[operation]struct{} // what has succeeded since the last change
+	isFinal  bool                   // the owner makes its last change, or has made it
+	hasEnded bool                   // it has made it
 }
 
 // device is one run of the program of a host in a club.
@@ -65,18 +65,17 @@ type device struct {
 	guard  *access.Guard // nil if the program checks nothing
 
 	// world.mu guards the fields below.
-	reigns     []reign // the rosters that the node has had
-	serial     uint64  // of the last one
+	periods    []rosterPeriod // the rosters that the node has had
+	serial     uint64         // of the last one
 	entries    map[string]bool
-	blindUntil time.Time // the map may have got entries unseen until then
+	blindUntil time.Time // until then, the map may have received entries that the test did not observe
 	isWatching bool
 	isGone     bool
 }
 
-// TestRoster changes a roster while all members try everything, and the network fails. No node
-// lets anything happen against the roster that it has at that moment. No node or folder returns
-// to an older roster, and a code admits one key. In the end, all members have the same roster,
-// and all that it allows succeeds.
+// TestRoster changes a roster while all members attempt every action and the network fails. No node allows an
+// action that its current roster denies. No node or directory reverts to an older roster, and an invitation
+// code admits one key. In the end, all members have the same roster, and every allowed action succeeds.
 func TestRoster(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*rosterSeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -94,10 +93,10 @@ func playClub(t *testing.T, lan *zyretest.LAN, seed uint64) {
 		world:   &world{t: t, lan: lan, seed: seed, began: time.Now(), pace: time.Second},
 		serials: map[string]uint64{},
 		authors: map[string]author{},
-		done:    map[deed]struct{}{},
+		done:    map[operation]struct{}{},
 	}
 	c.images = rostertest.New(t, c.newRules(rng, nil), "gw gateway", "x1 sensor", "s1 sensor", "s2 sensor")
-	// To save processor time, a seed has calls and one more layer, and few have an invitation.
+	// To save CPU time, each seed runs calls and one other layer, and only a few include an invitation.
 	c.layer = clubLayers[seed%uint64(len(clubLayers))]
 	if seed%7 == 3 {
 		c.invitation = newInvitation()
@@ -117,7 +116,7 @@ func playClub(t *testing.T, lan *zyretest.LAN, seed uint64) {
 	c.await("what the rules allow does not succeed", c.undone)
 }
 
-// await gives the club five minutes to mend what problem reports.
+// await gives the club five minutes to recover from what problem reports.
 func (c *club) await(what string, problem func() error) {
 	var err error
 	for range 300 {
@@ -183,7 +182,7 @@ func (d *device) open() error {
 	d.atEnd(d.mesh.Close)
 	d.note(func() { d.club.runs = append(d.club.runs, d) })
 	if d.host == ownerHost {
-		d.govern()
+		d.keepChangingRoster()
 	}
 	d.persist(d.serveReboot)
 	d.every(1, d.callReboot)
@@ -242,7 +241,7 @@ func (c *club) running(listed *rosterfile.Roster) (devices []*device) {
 	return devices
 }
 
-// newest returns the roster in the owner's folder.
+// newest returns the roster in the owner's directory.
 func (c *club) newest() (*rosterfile.Roster, error) {
 	for _, d := range c.runs {
 		if d.host == ownerHost && d.ctx.Err() == nil {
@@ -252,8 +251,8 @@ func (c *club) newest() (*rosterfile.Roster, error) {
 	return nil, errors.New("the owner does not run")
 }
 
-// disagreement returns an error unless all members run, have the owner's last roster in their nodes
-// and folders, and see exactly each other. It calls nodes, which wait for nothing at that time.
+// disagreement returns an error unless all members run, have the owner's last roster in their nodes and
+// directories, and see exactly each other. It calls into the nodes, which are idle at that time.
 func (c *club) disagreement() error {
 	newest, err := c.newest()
 	if err != nil {

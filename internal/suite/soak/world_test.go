@@ -37,7 +37,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// quick names the conditions that are played also outside of a long run.
+// quick lists the conditions that also run in quick mode.
 var quick = []string{"secure", "kills", "outage", "firewallsAndRelay/secure"}
 
 // simulate runs a test once for each seed.
@@ -59,9 +59,9 @@ func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.L
 
 // A layer is a workload with its checks. world.mu guards its fields.
 type layer interface {
-	// start starts the workload of a member, which reports broken promises to world.broken.
+	// start starts the workload of a member, which reports violations to world.broken.
 	start(m *member) error
-	// unsettled returns what is not yet as it must be in the end.
+	// unsettled describes what has not yet reached its expected final state.
 	unsettled(w *world) error
 }
 
@@ -83,7 +83,7 @@ type world struct {
 	mu      sync.Mutex
 	members []*member     // the latest of each host that has started completely
 	quiet   bool          // the workloads have paused
-	calm    bool          // nothing is cut or ended, so nothing may fail
+	calm    bool          // no link is cut and no host is stopped, so nothing may fail
 	gate    chan struct{} // if not nil, programs open their layers when it is closed
 
 	topology        topology
@@ -176,7 +176,7 @@ func (w *world) locked(f func()) {
 	f()
 }
 
-// note calls f with the mutex, unless the member has ended: a killed program still runs.
+// note calls f with the mutex held, unless the member has ended: a killed program still runs.
 func (m *member) note(f func()) {
 	m.locked(func() {
 		if m.ctx.Err() == nil {
@@ -185,7 +185,7 @@ func (m *member) note(f func()) {
 	})
 }
 
-// every acts at once, and then about once in the given number of paces. n counts from 1.
+// every acts immediately, and then about once in the given number of paces. n counts from 1.
 func (m *member) every(paces int, act func(rng *rand.Rand, n int)) {
 	rng := rand.New(rand.NewPCG(m.rng.Uint64(), 0))
 	m.work.Go(func() {

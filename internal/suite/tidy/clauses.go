@@ -8,16 +8,15 @@ import (
 	"strings"
 )
 
-// The pages whose tables name the tests that keep what they say.
+// The pages whose tables list the tests that verify their claims.
 const (
-	// clausePage maps each requirement of RFC 36 to the function that keeps it
-	// and the test that shows it.
+	// clausePage maps each requirement of RFC 36 to the function that implements it and the test that verifies it.
 	clausePage = "docs/protocols/zre.md"
 	// filemqPage does so for RFC 35.
 	filemqPage = "docs/protocols/filemq.md"
-	// interopPage maps what others do to what we do and the test that shows it.
+	// interopPage maps the behavior of other implementations to ours, and to the test that verifies it.
 	interopPage = "docs/reference/interop.md"
-	// securityPage names the tests that hold each defense.
+	// securityPage lists the tests for each defense.
 	securityPage = "SECURITY.md"
 )
 
@@ -31,13 +30,13 @@ var (
 
 // Clauses finds rows of these pages that name something which does not exist,
 // and rows that name no test or, in the page of clauses, no function. A row
-// about what is not kept says so ("not kept: why"). In backquotes stand
+// about what is not kept states that ("not kept: why"). In backquotes stand
 //
 //	zre.Parse  node.Engine.Step  node.(*Engine).hello   a declaration, by package
 //	TestSequenceWraps  FuzzDecode                       a test, in any package
 //	node/testdata/meet.txt                              a golden script or other file
 //
-// found says whether there are all pages.
+// found reports whether all pages exist.
 func Clauses(t *Tree) (findings []Finding, found bool) {
 	known := t.declared()
 	for _, page := range []string{clausePage, filemqPage, interopPage, securityPage} {
@@ -63,16 +62,16 @@ func (d declarations) page(t *Tree, page, body string) (findings []Finding) {
 		}
 		code, test, missing := d.row(t, line)
 		for _, name := range missing {
-			findings = append(findings, Finding{page, n, "no such thing as " + name})
+			findings = append(findings, Finding{page, n, "cannot find " + name})
 		}
 		if notKept.MatchString(line) {
 			continue
 		}
 		if !code && page != interopPage && page != securityPage {
-			findings = append(findings, Finding{page, n, "the row names no function"})
+			findings = append(findings, Finding{page, n, "the row does not name a function"})
 		}
 		if !test {
-			findings = append(findings, Finding{page, n, "the row names no test"})
+			findings = append(findings, Finding{page, n, "the row does not name a test"})
 		}
 	}
 	return findings

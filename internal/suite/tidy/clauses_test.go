@@ -38,15 +38,15 @@ func TestClausesFindsRowsThatNameWhatIsNotThere(t *testing.T) {
 		t.Fatal("the page was not read")
 	}
 	finds(t, findings,
-		clausePage+":8: no such thing as node.Old",
-		clausePage+":9: no such thing as TestGone",
-		clausePage+":9: no such thing as node/testdata/gone.txt",
-		clausePage+":10: the row names no function",
-		clausePage+":10: the row names no test",
-		filemqPage+":3: the row names no function",
-		interopPage+":4: no such thing as TestGone",
-		interopPage+":5: the row names no test",
-		securityPage+":4: the row names no test")
+		clausePage+":8: cannot find node.Old",
+		clausePage+":9: cannot find TestGone",
+		clausePage+":9: cannot find node/testdata/gone.txt",
+		clausePage+":10: the row does not name a function",
+		clausePage+":10: the row does not name a test",
+		filemqPage+":3: the row does not name a function",
+		interopPage+":4: cannot find TestGone",
+		interopPage+":5: the row does not name a test",
+		securityPage+":4: the row does not name a test")
 }
 
 func TestClausesNeedsAllPages(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	// shellWord matches a word with its quotes, or a sign that ends a command.
+	// shellWord matches a word with its quotes, or an operator that ends a command.
 	shellWord = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|[^\s'"|&;()])+|[|&;()]`)
 	// remark matches what follows a command in its line: a comment, or a second column.
 	remark = regexp.MustCompile(`(^| )#.*|\b {3}.*`)
@@ -110,7 +110,7 @@ func (t *Tree) missingInGo(verb string, args []string) []string {
 	return missingInTests(t.testSource(dirs), args)
 }
 
-// testSource returns the text of all tests in these folders.
+// testSource returns the text of all tests in these directories.
 func (t *Tree) testSource(dirs []string) string {
 	var source strings.Builder
 	for _, file := range t.Texts {

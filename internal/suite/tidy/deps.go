@@ -8,8 +8,8 @@ import (
 // module is the path of this repository's module.
 const module = "github.com/zyremesh/go-zyre"
 
-// What most users import is package zyre. It may bring nothing with it that a
-// small device does not want: these modules, however deep, and no others.
+// Most users import package zyre, so it must stay small enough for embedded devices. It may depend, directly
+// or indirectly, only on these modules.
 var zyreModules = []string{
 	module,
 	"github.com/google/uuid",
@@ -21,16 +21,16 @@ var zyreModules = []string{
 	"golang.org/x/text", // of zmq4
 }
 
-// zyreWithout are packages of the standard library that package zyre does not
-// bring either: databases, web servers, pages, profilers, tests.
+// zyreWithout lists the standard packages that package zyre must not depend on: databases, web servers,
+// templates, profilers and testing.
 var zyreWithout = []string{
 	"database/sql", "embed", "expvar", "flag", "go/ast", "html/template", "net/http", "os/exec", "os/signal", "plugin", "testing",
 	"text/template",
 }
 
-// Weight finds what importing package zyre brings beyond that. listing has one
-// line "package<tab>module" for each package that zyre depends on, as printed
-// by go list -deps; the module is empty for the standard library.
+// Weight reports the dependencies of package zyre that are not allowed. listing has one line
+// "package<tab>module" for each package that zyre depends on, as printed by go list -deps; the module is empty
+// for the standard library.
 func Weight(listing string) []Finding {
 	var found []Finding
 	for line := range strings.Lines(listing) {

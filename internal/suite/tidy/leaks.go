@@ -32,8 +32,8 @@ func checksLeaks(name *ast.SelectorExpr) bool {
 	return name.Sel.Name == "VerifyTestMain" || ok && pkg.Name == "clitest" && name.Sel.Name == "Main"
 }
 
-// concurrent reports whether the code of a folder, or of one of ours that it
-// imports, has a go statement. seen stops repetition.
+// concurrent reports whether the code of a directory, or of one of ours that it imports, has a go statement.
+// seen stops repetition.
 func (t *Tree) concurrent(dir string, seen map[string]bool) bool {
 	if seen[dir] {
 		return false

@@ -17,8 +17,8 @@ var link = regexp.MustCompile(`\]\(\s*<?([^)\s>]+)[^)]*\)|^\[[^\]]+\]:\s*<?([^\s
 // span matches a code span, whose brackets are not a link's.
 var span = regexp.MustCompile("`[^`]*`")
 
-// Links finds links in Markdown pages whose target is not in the repository: a
-// file, a folder, or a heading of a page. Links elsewhere are not followed.
+// Links finds links in Markdown pages whose target is not in the repository: a file, a directory, or a heading
+// of a page. Links elsewhere are not followed.
 func Links(t *Tree) []Finding {
 	var found []Finding
 	for _, page := range t.Texts {
@@ -37,8 +37,7 @@ func Links(t *Tree) []Finding {
 	return found
 }
 
-// broken says why the target of a link on a page does not resolve, "" if it
-// does.
+// broken returns why a link's target does not resolve, or "" if it does.
 func (t *Tree) broken(page *Text, target string) string {
 	u, err := url.Parse(target)
 	switch {

@@ -9,20 +9,20 @@ import (
 )
 
 var (
-	// sourceName matches the name of a source file, with or without folders.
+	// sourceName matches the name of a source file, with or without directories.
 	sourceName = regexp.MustCompile(`^[\w.-]+(/[\w.-]+)*\.(go|tsx?|md)$`)
 	// plainPath matches a path of several parts.
 	plainPath = regexp.MustCompile(`^[\w.-]+(/[\w.-]+)+/?$`)
-	// lookalike matches names that only look like paths of the repository: files in the user's
-	// configuration folder, and the services of leases. Add others as needed.
+	// lookalike matches names that only look like paths of the repository: files in the user's configuration
+	// directory, and the services of leases. Add others as needed.
 	lookalike = regexp.MustCompile(`^(zyre|lease)/[\w.]+/?$|^zyre/(chat|roster)/`)
 	// functionRow matches a row of a table that begins with a file and its functions.
 	functionRow = regexp.MustCompile("^\\| `([\\w./]+\\.(?:go|tsx?))` \\| ([^|]+) \\|")
 )
 
-// Names finds what a page names and the repository lacks. In backquotes, it checks paths, tests,
-// fuzzers, benchmarks, and the functions beside a file in a table. In backquotes and in blocks,
-// it checks the commands go, make and .ci/run.
+// Names reports references in the documentation to things that do not exist. In backquotes, it checks paths,
+// tests, fuzzers, benchmarks, and the functions beside a file in a table. In backquotes and in blocks, it
+// checks the commands go, make and .ci/run.
 func Names(t *Tree) []Finding {
 	var found []Finding
 	known := t.declared()
@@ -56,14 +56,13 @@ func (t *Tree) missingName(known declarations, name string) []string {
 		return []string{"there is no " + test}
 	}
 	if t.isPath(name) && !t.hasPath(name) {
-		return []string{"there is no file or folder " + name}
+		return []string{"there is no file or directory " + name}
 	}
 	return nil
 }
 
-// isPath reports whether name means something in the repository, and not a file of the reader or
-// a key of a map. That is so for a source file, and for a path below a folder of the root
-// that has Go files.
+// isPath reports whether name refers to the repository, rather than to a user's file or a map key. That is the
+// case for a source file, and for a path below a top-level directory that contains Go files.
 func (t *Tree) isPath(name string) bool {
 	if sourceName.MatchString(name) {
 		return true
@@ -73,8 +72,8 @@ func (t *Tree) isPath(name string) bool {
 		slices.ContainsFunc(t.Go, func(f *GoFile) bool { return strings.HasPrefix(f.Path, first+"/") })
 }
 
-// hasPath reports whether a file or folder has this path, or one that ends with it. Pages leave
-// out the folder that they are about.
+// hasPath reports whether a file or directory has this path, or one that ends with it. Pages leave out the
+// directory that they are about.
 func (t *Tree) hasPath(name string) bool {
 	name = strings.TrimSuffix(name, "/")
 	if _, err := fs.Stat(t.files, name); err == nil {

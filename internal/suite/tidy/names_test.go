@@ -26,8 +26,8 @@ func TestNamesFindsWhatIsNotThere(t *testing.T) {
 		"´pace.go´ ´a/c´ ´TestTwo´ ´FuzzWrite´",
 		"| ´a/a.go´ | ´T.Here´, ´gone´ | x |",
 		"| ´a/c.tsx´ | ´Shown´ | x |")),
-		"README.md:2: there is no file or folder pace.go",
-		"README.md:2: there is no file or folder a/c",
+		"README.md:2: there is no file or directory pace.go",
+		"README.md:2: there is no file or directory a/c",
 		"README.md:2: there is no TestTwo",
 		"README.md:2: there is no FuzzWrite",
 		"README.md:3: a/a.go has no function gone")

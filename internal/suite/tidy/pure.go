@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// pure are the folders of packages that must be pure, besides those called engine and
-// wire, each with the files that may reach outside all the same.
+// pure lists the directories of the packages that must be pure, in addition to those named engine and wire.
+// Each has a list of exempt files.
 var pure = map[string][]string{
 	"bridge/internal/calls":       nil,
 	"content/swarm":               nil,
@@ -43,15 +43,14 @@ var pure = map[string][]string{
 	"zre":                         nil,
 }
 
-// isPure reports whether the package in a folder must be pure.
+// isPure reports whether the package in a directory must be pure.
 func isPure(dir string) bool {
 	_, listed := pure[dir]
 	return listed || path.Base(dir) == "engine" || path.Base(dir) == "wire"
 }
 
-// pureImports is what a pure package may import besides other pure ones. Not among it
-// are the packages that do I/O, read a clock, lock or log, and maps, whose iterators have
-// no order.
+// pureImports lists what a pure package may import besides other pure packages. It excludes packages that do
+// I/O, read a clock, lock or log, and package maps, whose iterators are unordered.
 var pureImports = []string{
 	"bytes", "cmp", "container/heap", "container/list", "context", "crypto/ecdh", "crypto/hkdf", "crypto/hmac", "crypto/sha256", "crypto/subtle",
 	"encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "hash", "io", "iter", "math", "math/bits", "math/rand/v2", "net/netip", "slices", "sort",
@@ -61,14 +60,14 @@ var pureImports = []string{
 	"golang.org/x/crypto/salsa20/salsa",
 }
 
-// impureFunctions are those of allowed packages that reach outside all the
-// same. The value says what to use instead.
+// impureFunctions lists the functions of allowed packages that nevertheless have side effects. The value
+// describes the alternative.
 var impureFunctions = map[string]map[string]string{
-	"time": each("time is an argument", "Now", "Since", "Until", "After", "AfterFunc", "Tick", "NewTicker", "NewTimer",
+	"time": each("pass the time as an argument", "Now", "Since", "Until", "After", "AfterFunc", "Tick", "NewTicker", "NewTimer",
 		"Sleep", "LoadLocation"),
-	"github.com/google/uuid": each("randomness is an argument", "New", "NewString", "NewRandom", "NewUUID", "NewDCEGroup",
+	"github.com/google/uuid": each("pass the source of randomness as an argument", "New", "NewString", "NewRandom", "NewUUID", "NewDCEGroup",
 		"NewDCEPerson", "NewDCESecurity", "NewV6", "NewV7", "NodeID", "SetNodeInterface"),
-	"context": each("a pure package waits for nothing", "Background", "WithCancel", "WithTimeout", "WithDeadline", "AfterFunc"),
+	"context": each("a pure package must not block", "Background", "WithCancel", "WithTimeout", "WithDeadline", "AfterFunc"),
 	"io":      each("a pure package does no I/O", "Pipe"),
 	"fmt":     each("a pure package does no I/O", "Print", "Printf", "Println", "Scan", "Scanf", "Scanln"),
 }
@@ -81,9 +80,8 @@ func each(advice string, names ...string) map[string]string {
 	return m
 }
 
-// pureFolders returns the folders of the pure packages there are, as the go
-// command's patterns.
-func (t *Tree) pureFolders() []string {
+// pureDirs returns the directories of all pure packages, as patterns for the go command.
+func (t *Tree) pureDirs() []string {
 	var folders []string
 	for _, dir := range t.dirs() {
 		if isPure(dir) {
@@ -127,8 +125,8 @@ func Pure(t *Tree, from types.Importer) ([]Finding, error) {
 	return found, nil
 }
 
-// anyOrder is the comment behind a loop over a map whose result does not depend on the
-// order: it counts, removes, or collects what is sorted afterwards.
+// anyOrder is the comment after a loop over a map whose result does not depend on the order: it counts,
+// removes, or collects what is sorted afterwards.
 const anyOrder = "// in any order"
 
 // linesWith returns the lines of a file that end with a comment.
@@ -156,7 +154,7 @@ func (t *Tree) impureImports(f *GoFile) []Finding {
 	return found
 }
 
-// impure says what is impure about one node of the syntax, "" for nothing.
+// impure returns why a syntax node is impure, or "".
 func impure(n ast.Node, info *types.Info) string {
 	switch n := n.(type) {
 	case *ast.GoStmt:
@@ -173,7 +171,7 @@ func impure(n ast.Node, info *types.Info) string {
 		}
 	case *ast.RangeStmt:
 		if isMap(info.TypeOf(n.X)) {
-			return "a loop over a map, which has no order: keep a sorted slice beside it, or say behind it \"// in any order\" if that cannot matter"
+			return "a loop over a map, whose order is random: keep a sorted slice too, or add the comment \"// in any order\" if the order cannot matter"
 		}
 	case *ast.Ident:
 		return impureUse(info.Uses[n])
@@ -181,8 +179,7 @@ func impure(n ast.Node, info *types.Info) string {
 	return ""
 }
 
-// impureUse says what is impure about naming obj: a function need not be called
-// to be used.
+// impureUse returns why a reference to obj is impure. A function counts as used even if it is not called.
 func impureUse(obj types.Object) string {
 	fn, ok := obj.(*types.Func)
 	if !ok || fn.Pkg() == nil || fn.Signature().Recv() != nil {

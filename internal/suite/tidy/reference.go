@@ -15,9 +15,9 @@ var (
 	number    = regexp.MustCompile(`\b\d+\b`)
 )
 
-// Reference finds what a reader of go doc would miss. The root package lists the packages that
-// applications import. Each of them has an example, and shows the fields of its aliases. Every
-// other public package says what it is part of.
+// Reference reports gaps in the godoc. The root package lists the packages that applications import. Each of
+// them has an example, and shows the fields of its aliases. Every other public package says what it is part
+// of.
 func Reference(t *Tree) []Finding {
 	var listed []string
 	_, index := t.packageComment(".")
@@ -27,7 +27,7 @@ func Reference(t *Tree) []Finding {
 	var found []Finding
 	for _, dir := range listed {
 		if !t.hasExample(dir) {
-			found = append(found, t.whole(dir, "doc.go lists this package, and it has no Example"))
+			found = append(found, t.whole(dir, "doc.go lists this package, but it has no Example"))
 		}
 		found = append(found, t.hiddenFields(dir)...)
 	}
@@ -42,7 +42,7 @@ func Reference(t *Tree) []Finding {
 	return found
 }
 
-// packageComment returns the name and the comment of a package. A folder of tests has neither.
+// packageComment returns the name and the comment of a package. A directory of tests has neither.
 func (t *Tree) packageComment(dir string) (name, comment string) {
 	for _, f := range t.in(dir) {
 		if !f.Test {
@@ -89,8 +89,8 @@ func (t *Tree) exportedTypes(dir string) []typeDecl {
 	return all
 }
 
-// hiddenFields finds the fields that the comment of an alias does not list. go doc shows none of
-// them by itself. The line of a field has all numbers of its own comment, such as a default.
+// hiddenFields finds the fields that the comment of an alias does not list. go doc does not show them
+// automatically. A field's line must repeat all numbers from the field's own comment, such as a default.
 func (t *Tree) hiddenFields(dir string) []Finding {
 	var found []Finding
 	for _, alias := range t.exportedTypes(dir) {

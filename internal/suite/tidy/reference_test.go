@@ -34,6 +34,6 @@ type Limits struct {
 	finds(t, Reference(tree),
 		"good/good.go:9: list the field Stale",
 		"good/good.go:9: list the field Missing",
-		"bare: doc.go lists this package, and it has no Example",
+		"bare: doc.go lists this package, but it has no Example",
 		"stray: begin the comment")
 }

@@ -20,14 +20,14 @@ const releasedList = "internal/suite/tidy/testdata/released.txt"
 var variable = regexp.MustCompile(`^"((?:ZYRE|ZSYS)_[A-Z0-9_]+=?|NO_COLOR)(?:%[a-z])?"$`)
 
 // Surface lists the environment variables that a tree reads or sets, and the JSON that it
-// writes, one a line:
+// writes, one per line:
 //
 //	env ZYRE_INTERFACE
 //	json zyre.SeedReport: answered error error_at seed
 //	json cmd: cert key name
 //
 // An exported type has its name. Other types, and those of commands, have the name of
-// their folder at the root.
+// their directory at the root.
 func Surface(t *Tree) []string {
 	lines := map[string]bool{}
 	declared := t.structs()
@@ -85,7 +85,7 @@ func Lost(t *Tree, released []string) []Finding {
 			return haveName == name && containsAll(strings.Fields(haveFields), strings.Fields(fields))
 		})
 		if !kept {
-			found = append(found, t.whole(releasedList, "released, and gone or no longer in one type: %s", line))
+			found = append(found, t.whole(releasedList, "released names were removed, or are no longer in the same type: %s", line))
 		}
 	}
 	return found

@@ -62,6 +62,6 @@ func TestLostFindsVariablesAndFields(t *testing.T) {
 		"cmd/zyre/internal/b/b.go": "package b\n\ntype Line struct {\n\tType string `json:\"type\"`\n\tName string `json:\"name\"`\n\tMore int `json:\"more\"`\n}\n",
 	}
 	finds(t, Lost(treeOf(t, now), surface),
-		releasedList+": released, and gone or no longer in one type: env ZYRE_INTERFACE",
-		releasedList+": released, and gone or no longer in one type: json zyre.Report: id peers")
+		releasedList+": released names were removed, or are no longer in the same type: env ZYRE_INTERFACE",
+		releasedList+": released names were removed, or are no longer in the same type: json zyre.Report: id peers")
 }

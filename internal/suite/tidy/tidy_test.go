@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 )
 
-// root is the path from this folder to the root of the repository.
+// root is the path from this directory to the root of the repository.
 const root = "../../.."
 
 // TestRepository applies every rule to the repository itself.
@@ -37,7 +37,7 @@ func TestRepository(t *testing.T) {
 		report(t, findings)
 	})
 	t.Run("pure", func(t *testing.T) {
-		from, err := tree.importFrom(root, tree.pureFolders()...)
+		from, err := tree.importFrom(root, tree.pureDirs()...)
 		needGo(t, err)
 		findings, err := Pure(tree, from)
 		if err != nil {

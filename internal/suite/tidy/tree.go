@@ -31,7 +31,7 @@ type GoFile struct {
 	AST  *ast.File
 }
 
-// Dir returns the folder of the file, "." for the root.
+// Dir returns the directory of the file, "." for the root.
 func (f *GoFile) Dir() string { return path.Dir(f.Path) }
 
 // Text is one text file.
@@ -40,10 +40,10 @@ type Text struct {
 	Body string
 }
 
-// Finding is one breach of one rule.
+// Finding is one violation of a rule.
 type Finding struct {
 	Path string
-	Line int // from 1; 0: the whole file or folder
+	Line int // from 1; 0: the whole file or directory
 	Text string
 }
 
@@ -73,8 +73,7 @@ func Load(files fs.FS) (*Tree, error) {
 	return t, err
 }
 
-// skipped names the folders that hold no source of ours: what tools make or
-// fetch, and what fuzzers found.
+// skipped identifies the directories without source code of ours: generated or downloaded files, and fuzz corpora.
 func skipped(dir string) bool {
 	switch path.Base(dir) {
 	case ".git", "node_modules", "bin", "build":
@@ -114,12 +113,12 @@ func (t *Tree) at(pos token.Pos, format string, args ...any) Finding {
 	return Finding{Path: p.Filename, Line: p.Line, Text: fmt.Sprintf(format, args...)}
 }
 
-// whole makes a finding about a whole file or folder.
+// whole makes a finding about a whole file or directory.
 func (t *Tree) whole(path, format string, args ...any) Finding {
 	return Finding{Path: path, Text: fmt.Sprintf(format, args...)}
 }
 
-// dirs returns the folders that hold Go files, in order, each once.
+// dirs returns the directories that hold Go files, in order, each once.
 func (t *Tree) dirs() []string {
 	var dirs []string
 	seen := map[string]bool{}
@@ -132,7 +131,7 @@ func (t *Tree) dirs() []string {
 	return dirs
 }
 
-// in returns the Go files of one folder.
+// in returns the Go files of one directory.
 func (t *Tree) in(dir string) []*GoFile {
 	var files []*GoFile
 	for _, f := range t.Go {

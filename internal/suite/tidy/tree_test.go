@@ -32,7 +32,7 @@ func TestLoadReadsTextAndParsesGo(t *testing.T) {
 	}
 }
 
-// In a git worktree, .git is a file that names a folder elsewhere.
+// In a git worktree, .git is a file that names a directory elsewhere.
 func TestLoadLeavesOutTheFileOfAWorktree(t *testing.T) {
 	tree := treeOf(t, map[string]string{".git": "gitdir: /elsewhere\n", "a.go": "package a\n"})
 	if len(tree.Texts) != 1 {

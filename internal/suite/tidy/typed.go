@@ -16,7 +16,7 @@ import (
 // ErrNoGo is returned when the go command, which type-checks packages, is not on the PATH.
 var ErrNoGo = errors.New("tidy: no go command on the PATH")
 
-// goList runs go list in folder root and returns what it printed.
+// goList runs go list in directory root and returns what it printed.
 func goList(root string, env []string, args ...string) (string, error) {
 	if _, err := exec.LookPath("go"); err != nil {
 		return "", ErrNoGo
@@ -33,9 +33,8 @@ func goList(root string, env []string, args ...string) (string, error) {
 	return string(out), nil
 }
 
-// importFrom returns an importer for the packages that the patterns name and
-// all that those import, from the compiler's export data. root is a folder of
-// the module.
+// importFrom returns an importer for the packages that the patterns name and all that those import, from the
+// compiler's export data. root is a directory of the module.
 func (t *Tree) importFrom(root string, patterns ...string) (types.Importer, error) {
 	out, err := goList(root, nil, append([]string{"-export", "-deps", "-f", "{{.ImportPath}}\t{{.Export}}"}, patterns...)...)
 	if err != nil {
@@ -60,8 +59,8 @@ type typed struct {
 	info  *types.Info
 }
 
-// check type-checks the package in one folder. A pure package has no build
-// constraints, so all its files belong together.
+// check type-checks the package in one directory. A pure package has no build constraints, so all its files
+// belong together.
 func (t *Tree) check(dir string, from types.Importer) (typed, error) {
 	pkg := typed{info: &types.Info{
 		Types: map[ast.Expr]types.TypeAndValue{},

@@ -7,15 +7,14 @@ import (
 	"strings"
 )
 
-// unfinished matches the marks that work left for later. The parts are joined
-// here so that this file does not match itself.
+// unfinished matches the markers for unfinished work. The parts are joined here so that this file does not match itself.
 var unfinished = regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|X` + `XX)\b`)
 
-// planned matches a mark that says who knows more, and why the work is left.
+// planned matches a marker that has an owner and a reason.
 var planned = regexp.MustCompile(`\bTO` + `DO\(\w+\): \w+ \w+`)
 
-// elsewhere matches paths outside the repository, which mean nothing in a clone:
-// a sibling folder, or a folder of one machine.
+// elsewhere matches paths outside the repository, which mean nothing in a clone: a sibling directory, or a
+// directory of one machine.
 var elsewhere = regexp.MustCompile(`\.\./sha` + `red\b|(^|[^\w./])/(ho` + `me|ro` + `ot|wo` + `rk|tm` + `p)/\w`)
 
 // Words finds text that should not be in a finished repository.
@@ -33,7 +32,7 @@ func Words(t *Tree) []Finding {
 				re   *regexp.Regexp
 				says string
 			}{
-				{unfinished, "is a mark of unfinished work: do it, or write TO" + "DO(name): and the reason"},
+				{unfinished, "marks unfinished work: finish it, or write TO" + "DO(name): and the reason"},
 				{elsewhere, "is outside the repository"},
 			} {
 				if hit := rule.re.FindString(line); hit != "" {
@@ -45,7 +44,7 @@ func Words(t *Tree) []Finding {
 	return found
 }
 
-// generated names files that tools write and whose letters are arbitrary.
+// generated identifies generated files, which may contain arbitrary text.
 func generated(p string) bool {
 	return path.Base(p) == "go.sum" || path.Base(p) == "package-lock.json"
 }

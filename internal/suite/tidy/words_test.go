@@ -21,7 +21,7 @@ func TestWordsFindsUnfinishedWorkAndPathsElsewhere(t *testing.T) {
 		"a.go:3: \""+todo,
 		"a_b.go:4: \""+todo,
 		"b.md:2: \""+fixme,
-		"c.sh:2: \"X"+"XX\" is a mark",
+		"c.sh:2: \"X"+"XX\" marks unfinished",
 		"c.sh:3: \" /wo"+"rk/a\" is outside",
 		"d.txt:1: \""+shared+"\"")
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// An Agenda is a clock with the actions that are to happen. Actions of the same time happen in
-// the order in which they were added. The zero value is empty, at time 0.
+// An Agenda is a virtual clock with scheduled actions. Actions that are due at the same time run in the order
+// in which they were added. The zero value is empty, at time 0.
 type Agenda struct {
 	Now    mono.Time
 	events events
@@ -25,8 +25,8 @@ func (a *Agenda) After(d time.Duration, do func()) {
 // Pending returns the number of actions that have not happened.
 func (a *Agenda) Pending() int { return len(a.events) }
 
-// Step advances the clock to the first action and calls it. It reports false, and changes
-// nothing, if no action is due until end.
+// Step advances the clock to the first action and calls it. It reports false, and changes nothing, if no
+// action is due by end.
 func (a *Agenda) Step(end mono.Time) bool {
 	if len(a.events) == 0 || a.events[0].at > end {
 		return false

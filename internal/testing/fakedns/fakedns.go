@@ -1,4 +1,4 @@
-// Package fakedns answers the questions of tests for the addresses of hosts.
+// Package fakedns provides a DNS server for tests.
 package fakedns
 
 import (
@@ -17,11 +17,11 @@ type Server struct {
 	hosts map[string]netip.Addr
 	mute  bool
 	ended bool
-	conns []net.Conn // of the resolver, which waits for answers longer than who asked
+	conns []net.Conn // of the resolver, which may keep waiting after its caller has given up
 }
 
-// Start has this process resolve names by a new server until the test ends. It
-// must not run beside others that resolve names.
+// Start makes this process resolve names through a new server until the test ends. The test must not run in
+// parallel with others that resolve names.
 func Start(t *testing.T) *Server {
 	s := &Server{hosts: map[string]netip.Addr{}}
 	pc, err := net.ListenPacket("udp", "127.0.0.1:0")
@@ -63,7 +63,7 @@ func (s *Server) dial(ctx context.Context, addr string) (net.Conn, error) {
 	return c, nil
 }
 
-// end has the resolver stop waiting.
+// end unblocks the resolver.
 func (s *Server) end() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,15 +73,14 @@ func (s *Server) end() {
 	}
 }
 
-// Set gives a host, with a dot at its end, an address. Hosts without one do not
-// exist.
+// Set assigns an address to a host name, which must end with a dot. Other names do not resolve.
 func (s *Server) Set(host string, addr netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hosts[host] = addr
 }
 
-// Mute has the server answer nothing anymore.
+// Mute makes the server stop responding.
 func (s *Server) Mute() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

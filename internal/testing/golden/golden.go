@@ -1,8 +1,8 @@
 // Package golden runs scripts whose expected output is kept in the script.
 //
-// A script is a text file. Lines that start with # are prose, and so is the first line. Any other
-// line without indentation is a command, and the indented lines under it are its expected output.
-// -rewrite replaces them with the present output, so that a change of behavior is a readable diff.
+// A script is a text file. Lines that start with # are prose, and so is the first line. Any other line without
+// indentation is a command, and the indented lines under it are its expected output. -rewrite replaces them
+// with the current output, so that a change of behavior is a readable diff.
 package golden
 
 import (
@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-var rewrite = flag.Bool("rewrite", false, "rewrite the golden scripts with the present output")
+var rewrite = flag.Bool("rewrite", false, "rewrite the golden scripts with the current output")
 
 // Run runs every script that matches the pattern as a subtest. It calls start once for each
 // script. start returns the function that runs a command and returns its output, without
@@ -38,13 +38,13 @@ func runFile(t *testing.T, file string, do func(string) string) {
 		t.Fatal(err)
 	}
 	if !bytes.HasPrefix(want, []byte("#")) {
-		t.Errorf("%s: a script begins with prose (# …) that says what it shows", file)
+		t.Errorf("%s: a script must begin with a comment (# …) that describes what it tests", file)
 	}
 	got := play(string(want), do)
 	compare(t, file, string(want), got)
 }
 
-// File compares a file, which need not be a script, with the present output.
+// File compares a file, which need not be a script, with the current output.
 func File(t *testing.T, file, got string) {
 	t.Helper()
 	want, err := os.ReadFile(file)

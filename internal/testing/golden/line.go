@@ -20,7 +20,7 @@ type Line struct {
 	rest  string
 }
 
-// Read returns a Line that stands before the first word of command.
+// Read returns a Line positioned before the first word of command.
 func Read(t *testing.T, command string) *Line {
 	return &Line{t: t, whole: command, rest: command}
 }

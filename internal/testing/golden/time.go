@@ -9,8 +9,8 @@ import (
 // maxTicks is far more than an engine needs for one command.
 const maxTicks = 1_000_000
 
-// Pass advances now to end. On the way, it calls tick at each deadline that next returns, also at
-// one that equals end. It fails the test if the deadlines never reach end.
+// Pass advances now to end. On the way, it calls tick at each deadline that next returns, including one that
+// equals end. It fails the test if the deadlines never reach end.
 func (l *Line) Pass(now *mono.Time, end mono.Time, next func() mono.Time, tick func()) {
 	for n := 0; next() <= end; n++ {
 		if n == maxTicks {
@@ -31,8 +31,8 @@ func (l *Line) Time(now mono.Time) mono.Time {
 	return at
 }
 
-// RunTo advances now to the time in the next word, and returns the output of the ticks before it.
-// A deadline at that very time is left, so that the input of this line comes first.
+// RunTo advances now to the time in the next word, and returns the output of the ticks before it. A deadline
+// at exactly that time stays pending, so that the input of this line comes first.
 func (l *Line) RunTo(now *mono.Time, next func() mono.Time, tick func() string) string {
 	var out strings.Builder
 	at := l.Time(*now)

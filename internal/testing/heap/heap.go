@@ -1,17 +1,16 @@
-// Package heap measures for tests what a call allocates.
+// Package heap measures the allocations of a call, for tests.
 package heap
 
 import "runtime"
 
-// tries is how often a call is measured at most.
+// tries is the maximum number of measurements of a call.
 const tries = 5
 
-// Allocated calls f and returns the bytes that it allocated. Others may allocate
-// meanwhile, so f is called again, up to five times, while that is more than bound;
-// the least counts.
-func Allocated(bound uint64, f func()) uint64 {
+// Allocated calls f and returns the number of bytes that it allocated. Other goroutines may allocate
+// concurrently, so it calls f up to five times while the result exceeds limit, and returns the lowest result.
+func Allocated(limit uint64, f func()) uint64 {
 	least := ^uint64(0)
-	for try := 0; try < tries && least > bound; try++ {
+	for try := 0; try < tries && least > limit; try++ {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		f()

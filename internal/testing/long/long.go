@@ -1,5 +1,5 @@
-// Package long keeps a plain go test quick. Tests that take long run in full only if the
-// environment variable ZYRE_TEST_LONG is 1, and tests that mostly wait do so together.
+// Package long keeps a plain go test quick. Slow tests run in full only if the environment variable
+// ZYRE_TEST_LONG is 1, and tests that mostly wait run in parallel.
 package long
 
 import (
@@ -13,8 +13,8 @@ import (
 // Variable is the environment variable that asks for full runs.
 const Variable = "ZYRE_TEST_LONG"
 
-// These many parallel tests run at once after Overlap. Full runs have fewer, since their tests
-// compute more, above all under the race detector.
+// The number of tests that run concurrently after Overlap. It is lower for full runs, whose tests use more
+// CPU, especially under the race detector.
 const (
 	quickWaiters = 16
 	fullWaiters  = 8
@@ -27,7 +27,7 @@ func wanted() bool { return os.Getenv(Variable) == "1" }
 func Only(t testing.TB) {
 	t.Helper()
 	if !wanted() {
-		t.Skip("takes long: set " + Variable + "=1")
+		t.Skip("slow test: set " + Variable + "=1")
 	}
 }
 
@@ -39,8 +39,8 @@ func Pick[T any](quick, full T) T {
 	return quick
 }
 
-// Overlap lets more parallel tests run at once than there are processors, unless the flag -parallel
-// is given. It is for the TestMain of a package whose parallel tests mostly wait.
+// Overlap lets more parallel tests run concurrently than there are CPUs, unless the flag -parallel is given.
+// It is for the TestMain of a package whose parallel tests mostly wait.
 func Overlap() {
 	flag.Parse()
 	keep := false

@@ -2,11 +2,11 @@ package memnet
 
 import "time"
 
-// agenda has what the network does next, by the time in nanoseconds. Everything that is due at
-// one time shares a timer and keeps its order.
+// agenda contains the scheduled network events, keyed by time in nanoseconds. Events that are due at the same
+// time share a timer and keep their order.
 type agenda map[int64][]func()
 
-// after calls f after d, with the mutex.
+// after calls f after d, with the mutex held.
 func (n *Net) after(d time.Duration, f func()) {
 	at := time.Now().Add(d).UnixNano()
 	n.agenda[at] = append(n.agenda[at], f)

@@ -26,7 +26,7 @@ type Net struct {
 // New returns a subnet without hosts. seed decides its delays and losses.
 func New(seed uint64) *Net { return &Net{seed: seed, paths: map[route]*path{}, agenda: agenda{}} }
 
-// A Host is a computer.
+// A Host is a simulated machine.
 type Host struct {
 	net      *Net
 	index    int
@@ -130,7 +130,7 @@ func (n *Net) Heal() {
 	n.sides = nil
 }
 
-// Reset breaks the connections between two hosts, and drops what is on its way.
+// Reset breaks the connections between two hosts, and drops the data in flight.
 func (n *Net) Reset(a, b *Host) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

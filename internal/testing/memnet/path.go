@@ -2,13 +2,14 @@ package memnet
 
 import "time"
 
-// cable is the least delay. Without one, two programs that answer each other would stop time.
+// cable is the minimum latency. Without it, two programs that keep answering each other would stop virtual
+// time from advancing.
 const cable = 100 * time.Microsecond
 
 // A Link is the quality of one direction between two hosts.
 type Link struct {
 	Delay, Jitter time.Duration
-	Rate          int // bytes a second; 0 means no limit
+	Rate          int // bytes per second; 0 means no limit
 	Loss          float64
 }
 
@@ -18,7 +19,7 @@ type route struct{ from, to *Host }
 type path struct {
 	Link
 	cut  bool
-	busy time.Time // until then, earlier bytes use up the rate
+	busy time.Time // until then, earlier bytes occupy the link
 }
 
 // healthy is every path without a fault. It never changes.
@@ -48,7 +49,7 @@ func (h *Host) cutOff(to *Host) bool {
 	return bothIsolated || h.pathTo(to).cut
 }
 
-// delay returns how long a packet of a flow travels if it leaves now.
+// delay returns the latency of a flow's packet that is sent now.
 func (h *Host) delay(to *Host, flow int) time.Duration {
 	p := h.pathTo(to)
 	return cable + p.Delay + time.Duration(h.net.draw(h.index, flow)*float64(cable+p.Jitter))
@@ -60,8 +61,8 @@ func (h *Host) loses(to *Host, flow int) bool {
 	return loss > 0 && h.net.draw(h.index, to.index, flow) < loss
 }
 
-// takeTurn reserves a path with a rate for up to want bytes. It returns their number, and the
-// time until they have left. A turn is one packet, but lasts between 10 and 250 ms.
+// takeTurn reserves a rate-limited path for up to want bytes. It returns their number, and the time until they
+// have been sent. A turn is one packet, but lasts between 10 and 250 ms.
 func (p *path) takeTurn(want int) (size int, wait time.Duration) {
 	const packet = 1460
 	size = min(want, max(packet, p.Rate/100), p.Rate/4+1)

@@ -72,7 +72,7 @@ func (p *Process) exit() {
 // Addrs returns the address of the host.
 func (p *Process) Addrs() []netip.Prefix { return []netip.Prefix{netip.PrefixFrom(p.host.addr, 16)} }
 
-// resolve returns the host and the port of an address. Loopback means the own host.
+// resolve returns the host and the port of an address. Loopback means the process's own host.
 func (p *Process) resolve(address string) (*Host, uint16, error) {
 	if p.ended {
 		return nil, 0, syscall.ENETDOWN

@@ -58,7 +58,7 @@ func (s *socket) wakeAll() {
 	s.writers.Broadcast()
 }
 
-// locked calls f with the mutex.
+// locked calls f with the mutex held.
 func (s *socket) locked(f func()) {
 	s.net.mu.Lock()
 	defer s.net.mu.Unlock()

@@ -136,7 +136,7 @@ func (c *conn) abort() {
 	})
 }
 
-// fail makes the host forget the connection, and tells only its own program.
+// fail makes the host forget the connection, and notifies only its own program.
 func (c *conn) fail(err error) {
 	if c.err != nil {
 		return

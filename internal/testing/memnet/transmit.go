@@ -6,17 +6,17 @@ import (
 	"time"
 )
 
-// These are the times of TCP as package link sets them on Linux.
+// The TCP timeouts that package link sets on Linux.
 const (
 	firstRetry = 200 * time.Millisecond
 	lastRetry  = time.Second
-	giveUp     = 15 * time.Minute // on data that is not confirmed
+	giveUp     = 15 * time.Minute // for unacknowledged data
 	probeIdle  = 15 * time.Second // until the first keep-alive of an accepted connection
 	probeEvery = 5 * time.Second
 	maxProbes  = 3
 )
 
-// segment is a number of bytes on their way. A segment without bytes ends the stream.
+// segment is a number of bytes in flight. A segment without bytes ends the stream.
 type segment struct {
 	size    int
 	arrival time.Time
@@ -34,10 +34,10 @@ type sender struct {
 	ending  bool // the program writes nothing more
 	ended   bool // the last segment has left
 
-	unconfirmedSince time.Time // zero while the peer confirms what it gets
+	unconfirmedSince time.Time // zero while the peer acknowledges what it receives
 }
 
-// send puts unsent bytes on their way. Connections share the rate of a link by turns.
+// send transmits unsent bytes. Connections take turns to share the bandwidth of a link.
 func (c *conn) send() {
 	if c.inTurn || c.stalled || c.broken {
 		return
@@ -92,7 +92,7 @@ func (c *conn) arrive() {
 		c.unconfirmedSince = time.Time{}
 		c.deliver()
 	case passes && !refused && waited < firstRetry:
-		c.deliver() // TCP has not missed the confirmation yet
+		c.deliver() // the acknowledgment is not overdue yet
 	default:
 		if passes && refused {
 			to.abort()
@@ -121,8 +121,7 @@ func (c *conn) deliver() {
 	c.forgetIfDone()
 }
 
-// awaitConfirmation repeats bytes that have arrived while the way back is cut. It leaves the job
-// to arrive when more bytes follow.
+// awaitConfirmation retransmits bytes that arrived while the return path is down. If more bytes follow, arrive takes over.
 func (c *conn) awaitConfirmation() {
 	c.net.after(lastRetry, func() {
 		switch {

@@ -77,7 +77,7 @@ func (p *Process) Kill() {
 	err := p.wait()
 	// On Windows, a killed process has an exit code like any other.
 	if killErr != nil || runtime.GOOS != "windows" && p.Cmd.ProcessState.Exited() {
-		p.t.Errorf("%v has ended before it was killed: %v", p.Cmd, err)
+		p.t.Errorf("%v exited before it was killed: %v", p.Cmd, err)
 	}
 }
 
@@ -106,7 +106,7 @@ func (p *Process) Expect(want Fields) Fields {
 			return line
 		}
 	}
-	p.t.Fatalf("%v has not printed %v: %v", p.Cmd, want, p.wait())
+	p.t.Fatalf("%v did not print %v: %v", p.Cmd, want, p.wait())
 	return nil
 }
 

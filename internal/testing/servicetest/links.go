@@ -6,8 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// AddLinked adds hosts to an empty LAN, lets them meet, and then gives all their links the
-// same quality.
+// AddLinked adds hosts to an empty LAN, lets them connect, and then gives all their links the same quality.
 func AddLinked(lan *zyretest.LAN, link zyretest.Link, names ...string) []*Host {
 	var hosts []*Host
 	for _, name := range names {

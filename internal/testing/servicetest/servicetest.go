@@ -1,4 +1,4 @@
-// Package servicetest has what the tests of services, and of what stands on them, share.
+// Package servicetest contains test helpers for services and the layers built on them.
 package servicetest
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// timeout bounds what a test waits for, on a busy machine too.
+// timeout limits every wait in a test, and allows for a busy machine.
 const timeout = time.Minute
 
 // Context returns a context that ends with the test, or after a minute.

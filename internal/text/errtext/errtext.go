@@ -1,4 +1,4 @@
-// Package errtext gives errors a text of their own.
+// Package errtext creates errors that wrap others but have their own message.
 package errtext
 
 // New returns an error with this text that matches all of errs for errors.Is and errors.As.

@@ -20,12 +20,13 @@ var (
 // Servers is a list of URLs.
 type Servers struct {
 	URLs    string // for the NATS client, with users and passwords escaped
-	Hosts   string // for people; it has nothing that precedes the last "@"
+	Hosts   string // for display; omits everything before the last "@"
 	HasUser bool   // true if a URL has a user or a token
 }
 
-// Parse reads URLs that are separated by commas. All between the scheme and the last "@" of a URL is
-// a token, or a user and a password. Its %XX are decoded only if it is valid in a URL as it stands.
+// Parse parses a comma-separated list of URLs. Everything between the scheme and the last "@" of a URL is a
+// token, or a user and a password. Percent escapes in that part are decoded only if it is already valid in a
+// URL.
 func Parse(text string) (Servers, error) {
 	var s Servers
 	var urls, hosts []string
@@ -90,7 +91,7 @@ func separates(before, after string) bool {
 	return found && (sameUser || sameForm)
 }
 
-// escape returns a token, or a user and a password, as a URL in a list must have them.
+// escape encodes a token, or a user and a password, for use in a list of URLs.
 func escape(text string) string {
 	user := url.User(text)
 	if name, password, found := strings.Cut(text, ":"); found {

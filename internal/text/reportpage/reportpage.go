@@ -1,4 +1,4 @@
-// Package reportpage has the parts that the pages of all testers share.
+// Package reportpage contains the templates that the HTML reports of all testers share.
 package reportpage
 
 import (

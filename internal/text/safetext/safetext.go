@@ -1,6 +1,5 @@
-// Package safetext makes text that peers and plans contain fit for where it is shown. A
-// peer may use any bytes as its name: a terminal would obey some of them, and formats such
-// as XML and Prometheus refuse others.
+// Package safetext escapes untrusted text from peers and plans for display. A peer's name may contain any
+// bytes: a terminal would interpret some of them, and formats such as XML and Prometheus reject others.
 package safetext
 
 import (
@@ -85,8 +84,7 @@ func JSON(text []byte) []byte {
 	return out
 }
 
-// Cell returns s as text for a cell of a spreadsheet. An apostrophe in front keeps the
-// program from taking it for a formula.
+// Cell escapes s for a spreadsheet cell. A leading apostrophe prevents it from being evaluated as a formula.
 func Cell(s string) string {
 	if s != "" && strings.ContainsRune("=+-@\t\r", rune(s[0])) {
 		return "'" + s
@@ -108,7 +106,7 @@ func isPlain(s string) bool {
 	return true
 }
 
-// The joiners hold emoji and words of several scripts together, and move nothing.
+// Emoji and several scripts need the joiners, which do not move or reorder text.
 const (
 	zeroWidthNonJoiner = '\u200c'
 	zeroWidthJoiner    = '\u200d'

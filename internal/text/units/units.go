@@ -1,4 +1,4 @@
-// Package units reads times and sizes as people write them, in flags and plans.
+// Package units parses human-readable durations and sizes in flags and plans.
 package units
 
 import (

@@ -16,8 +16,8 @@ import (
 // maxIoctlAddrs is how many IPv4 addresses one call can list.
 const maxIoctlAddrs = 1024
 
-// ioctlScan lists the interfaces that have an address without AF_NETLINK, by which package
-// net asks and which Android and hardened services forbid.
+// ioctlScan lists the interfaces that have an address. Unlike package net, it does not use AF_NETLINK, which
+// Android and hardened services forbid.
 func ioctlScan() ([]Interface, error) {
 	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
@@ -28,7 +28,7 @@ func ioctlScan() ([]Interface, error) {
 	if err != nil {
 		return nil, err
 	}
-	table, _ := os.ReadFile("/proc/net/if_inet6") // Android hides it: then IPv4 has to do
+	table, _ := os.ReadFile("/proc/net/if_inet6") // Android hides this file, which leaves only IPv4
 	var infos []Interface
 	for _, a := range append(addrs, parseInet6(string(table))...) {
 		i := slices.IndexFunc(infos, func(known Interface) bool { return known.Name == a.iface })
@@ -81,7 +81,7 @@ func ioctlAddrs(fd int) ([]ifaceAddr, error) {
 	return addrs, nil
 }
 
-// ioctlInterface reads everything of an interface but its addresses.
+// ioctlInterface reads all properties of an interface except its addresses.
 func ioctlInterface(fd int, name string) (Interface, error) {
 	info := Interface{Name: name, BondMember: isBondMember(name)}
 	req, err := unix.NewIfreq(name)

@@ -4,5 +4,5 @@ package netif
 
 import "errors"
 
-// Notify returns an error, because only Linux is asked for its changes.
+// Notify returns an error, because change notifications are implemented only for Linux.
 func Notify(func()) (stop func(), err error) { return nil, errors.ErrUnsupported }

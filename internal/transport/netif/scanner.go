@@ -1,5 +1,5 @@
-// Package netif lists the network interfaces of this host, also where package net cannot:
-// on Linux systems that forbid AF_NETLINK.
+// Package netif lists the network interfaces of this host, even where package net cannot: on Linux systems
+// that forbid AF_NETLINK.
 package netif
 
 import (
@@ -33,9 +33,8 @@ func List() ([]Interface, error) { return new(Scanner).Scan() }
 // cannot see an address move from one interface to the next.
 const fullEvery = 10
 
-// A Scanner lists the interfaces of this host again and again. A full scan costs a system
-// call for every interface, so it first compares a cheap one with the last.
-// Not for concurrent use.
+// A Scanner lists the interfaces of this host repeatedly. A full scan costs one system call per interface, so
+// it first runs a cheap scan to detect changes. It is not safe for concurrent use.
 type Scanner struct {
 	links []net.Interface
 	addrs []net.Addr

@@ -1,8 +1,8 @@
-// Package packing compresses the messages of file transfers with zstd, where that makes a
-// transfer faster. Each message is packed on its own, so a connection keeps no history.
+// Package packing compresses the messages of file transfers with zstd, where that makes a transfer faster.
+// Each message is compressed independently, so a connection keeps no history.
 //
-// A Codec has the memory for all connections of a server or a client. A Packer decides for
-// one connection.
+// A Codec owns the memory for all connections of a server or a client. A Packer decides which messages of one
+// connection to compress.
 package packing
 
 import (
@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// MaxPlain is the most bytes that a message may unpack to: 256 KiB, and room for a header.
+	// MaxPlain is the maximum decompressed size of a message: 256 KiB, plus room for a header.
 	MaxPlain = 257 << 10
 	// window is how far back the encoder looks for repetitions, in bytes.
 	window = 256 << 10
@@ -37,7 +37,7 @@ type Codec struct {
 // lent is a value that one goroutine uses at a time, and that is dropped after idleTime.
 type lent[T any] struct {
 	mu    sync.Mutex
-	value *T          // guarded by mu; nil at rest
+	value *T          // guarded by mu; nil while idle
 	idle  *time.Timer // guarded by mu
 }
 
@@ -82,8 +82,8 @@ func newDecoder() (*zstd.Decoder, error) {
 	)
 }
 
-// pack appends the packed form of plain to dst. It also returns how long it waited for the
-// encoder, and how long that worked.
+// pack appends the packed form of plain to dst. It also returns how long it waited for the encoder, and how
+// long encoding took.
 func (c *Codec) pack(dst, plain []byte) (packed []byte, waited, worked time.Duration) {
 	asked := time.Now()
 	c.encoder.use(newEncoder, func(e *zstd.Encoder) {
@@ -95,8 +95,8 @@ func (c *Codec) pack(dst, plain []byte) (packed []byte, waited, worked time.Dura
 	return packed, waited, worked
 }
 
-// Unpack unpacks a message into room, and returns the part that it has filled. The error matches
-// ErrDamaged, also if the message does not fit in room, or exceeds MaxPlain bytes.
+// Unpack unpacks a message into room, and returns the part that it has filled. The error matches ErrDamaged,
+// including when the message does not fit in room, or exceeds MaxPlain bytes.
 func (c *Codec) Unpack(room, packed []byte) (plain []byte, err error) {
 	limit := min(len(room), MaxPlain)
 	c.decoder.use(newDecoder, func(d *zstd.Decoder) {

@@ -10,15 +10,15 @@ const (
 	roundBytes = 2 << 20
 	// busyRatio is the fraction of time spent in the encoder above which uncompressed messages are tried.
 	busyRatio = 3
-	// maxPause is the most rounds between two such trials.
+	// maxPause is the maximum number of rounds between two such trials.
 	maxPause = 64
-	// maxLead is how much of the time that plain messages have saved may make up for a delay,
-	// in rounds. So a pause of either program does not end them.
+	// maxLead limits, in rounds, how much of the time saved by uncompressed messages can offset a later delay.
+	// That way, a brief pause of either program does not turn compression back on.
 	maxLead = 8
 )
 
-// pace decides whether the link of a connection is slower than the encoder. It reads no clock.
-// With the zero value, it is.
+// pace decides whether the link of a connection is slower than the encoder. It reads no clock. The zero value
+// assumes that it is slower.
 type pace struct {
 	plain bool          // messages are not packed in this round
 	began time.Duration // when the round began
@@ -65,7 +65,7 @@ func (p *pace) beginRound(now time.Duration, plain bool) {
 	p.busy = 0
 }
 
-// packed records how long a message has waited for the encoder, and how long that has worked.
+// packed records how long a message waited for the encoder, and how long encoding took.
 func (p *pace) packed(size int64, waited, worked time.Duration) {
 	perByte := float64(worked) / float64(size)
 	if p.busy == 0 || perByte < p.perByte { // each round measures again, as the data may change

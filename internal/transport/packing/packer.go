@@ -10,8 +10,8 @@ const (
 	minPlain = 128
 	// minSaving is the fraction of its size by which a message must shrink for compression to count as useful.
 	minSaving = 32
-	// After data that does not shrink, a skipRatio-th as many bytes are sent without a try, up
-	// to maxSkip. So little is missed where the data changes its kind.
+	// After n incompressible bytes, the next n/skipRatio bytes, up to maxSkip, are sent without trying. Little is
+	// lost that way if the data becomes compressible.
 	skipRatio = 4
 	maxSkip   = 4 << 20
 )

@@ -83,7 +83,7 @@ func TestNoiseIsSeldomTried(t *testing.T) {
 	})
 }
 
-// The encoder needs a millisecond for a message, and leaves a tenth of it.
+// The encoder takes a millisecond per message, and compresses it to a tenth.
 func TestOnlyLinksSlowerThanTheEncoderArePacked(t *testing.T) {
 	const size, messages, encoding = 256 << 10, 2000, time.Millisecond
 	var p pace

@@ -35,7 +35,7 @@ const (
 	Whisper  Step = "whisper"  // whisper n bytes
 	Flood    Step = "flood"    // whisper n bytes in small messages
 	Receive  Step = "receive"  // wait until whispers with n bytes have arrived
-	Sense    Step = "sense"    // shout n readings, 250 kB a second
+	Sense    Step = "sense"    // shout n readings, 250 kB per second
 	Watch    Step = "watch"    // wait for reading n, and return the Median age of the newest
 	Hold     Step = "hold"     // get the lease
 	Keep     Step = "keep"     // fail if the lease ends within n seconds, or has ended
@@ -203,7 +203,7 @@ func repeat(ctx context.Context, interval time.Duration, done func() bool) error
 }
 
 func awaitBytes(ctx context.Context, count *atomic.Int64, want int) error {
-	_ = repeat(ctx, pollInterval, func() bool { return count.Load() >= int64(want) }) // the count says more
+	_ = repeat(ctx, pollInterval, func() bool { return count.Load() >= int64(want) }) // the count is more informative
 	return checkSize(count.Load(), want)
 }
 

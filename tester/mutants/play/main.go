@@ -29,7 +29,7 @@ func main() {
 	fmt.Printf("survived %d\n", *seeds)
 }
 
-// play plays one world. An engine that panics has broken a promise too.
+// play runs one simulation. A panic in the engine also counts as a violation.
 func play(sc *tester.Scenario) (rule, what string) {
 	defer func() {
 		if r := recover(); r != nil {

@@ -1,4 +1,4 @@
-// What the server sends (see views.go and socket.go), and the requests that go beside the WebSocket.
+// What the server sends (see views.go and socket.go), and the requests that do not use the WebSocket.
 import { requestURL, setKeys } from "./auth";
 
 /** A Role is "owner" in the host's own window, and "device" on a linked device of the host. */

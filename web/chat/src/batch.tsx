@@ -22,7 +22,7 @@ type Member = Remote & { path: string };
 
 const batchPath = (id: string) => `api/batches/${id}`;
 
-/** useMembers lists the files of a batch, again whenever a later message stands for it. */
+/** useMembers lists the files of a batch, and reloads them whenever a later message represents the batch. */
 function useMembers(id: string) {
   const [members, setMembers] = useState<Member[]>([]);
   const [failure, setFailure] = useState("");

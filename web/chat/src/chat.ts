@@ -12,7 +12,7 @@ import { pause } from "./time";
 import { Timeline } from "./timeline";
 import { escaped, isWhisperCommand } from "./words";
 
-/** refreshTime is the least time between two refreshes, in milliseconds. */
+/** refreshTime is the minimum interval between two refreshes, in milliseconds. */
 const refreshTime = 300;
 
 /** A Chat is all that the page knows of a guest's seat. It calls onChange when the page should be drawn again. */
@@ -136,7 +136,7 @@ export class Chat {
     }
   }
 
-  /** markRead notes that the guest has seen the end of the open conversation, if that is so. */
+  /** markRead marks the open conversation as read if the guest has seen its end. */
   markRead() {
     const { timeline } = this;
     const summary = timeline && this.summaries[timeline.conversation];
@@ -233,7 +233,7 @@ export class Chat {
     }
   }
 
-  /** noteLeft keeps the draft of a room in sight as not sent. In the box, it could go to the wrong people. */
+  /** noteLeft shows the draft of a room that was left as an unsent message. In the input box, it could be sent to the wrong people. */
   private noteLeft(conversation: string) {
     const text = this.draft(conversation);
     this.leftRoom = conversation;

@@ -19,7 +19,7 @@ export type Ending = "dismissed" | "revoked" | "outdated" | "quit";
 type Listener = {
   /** onOpen is called before the first frame of each WebSocket. */
   onOpen(): void;
-  /** onFrame gets the frames that are no replies. */
+  /** onFrame receives the frames that are not replies. */
   onFrame(frame: Frame): void;
   /** onLost gets the server's reason, if it has given one. */
   onLost(reason: string): void;
@@ -167,7 +167,7 @@ export class Connection {
     this.timer = setTimeout(action, delay);
   }
 
-  /** drop closes the WebSocket, and ends all that waits for it. */
+  /** drop closes the WebSocket, and fails the pending requests. */
   private drop() {
     clearTimeout(this.timer);
     this.attempt.abort();
@@ -188,7 +188,7 @@ export class Connection {
     this.delay = Math.min(2 * this.delay, longestDelay);
   }
 
-  /** rest lets the guest of a hidden page on a phone count as away, so that their whispers wait. */
+  /** rest marks the guest as offline while the page is hidden on a phone, so that their whispers are queued. */
   private rest() {
     if (matchMedia("(pointer: coarse)").matches) {
       this.drop();

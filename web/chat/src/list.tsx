@@ -71,7 +71,7 @@ export class MessageList extends Component<Props> {
       list.scrollTop = list.scrollHeight;
     } else if (anchor) {
       const top = (this.find(anchor)?.offsetTop ?? 0) - anchor.offset;
-      // Setting it without need would stop the swing of a finger.
+      // Setting it unnecessarily would interrupt momentum scrolling.
       if (Math.abs(top - list.scrollTop) >= 1) {
         list.scrollTop = top;
       }

@@ -24,7 +24,7 @@ export function summarize(paths: string[], bytes: number): { icon: IconName; nam
   return { icon: arePhotos ? "photo" : "file", name, detail: size(bytes) };
 }
 
-/** objectionTo returns why a selection can never be sent, if that is so. */
+/** objectionTo returns the reason why a selection can never be sent, if there is one. */
 export function objectionTo({ files, failure }: Selection, maxFile: number): string | undefined {
   const tooLarge = files.find(({ file }) => file.size > maxFile);
   if (failure) {

@@ -2,14 +2,14 @@
 const clockFormat = new Intl.DateTimeFormat(undefined, { timeStyle: "short" });
 const dayFormat = new Intl.DateTimeFormat("en", { weekday: "long", month: "long", day: "numeric" });
 
-/** longestRest bounds the rest after drawing, in milliseconds. */
+/** longestRest limits the pause after drawing, in milliseconds. */
 const longestRest = 500;
 
 export const pause = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
 /**
- * throttled returns a function that calls draw at once, and then rests for as long as drawing has taken.
- * Calls during the rest count as one. So a flood leaves a slow phone time for its user.
+ * throttled returns a function that calls draw immediately, and then pauses for as long as drawing took. Calls during the
+ * pause are coalesced, so a slow phone stays responsive during a flood.
  */
 export function throttled(draw: () => void): () => void {
   let isBusy = false;

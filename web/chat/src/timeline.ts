@@ -1,7 +1,7 @@
 import { type Message, type Place, rowKey } from "./api";
 import type { Connection } from "./connection";
 
-/** maxShown bounds the messages in the page, however long a conversation is. */
+/** maxShown limits the messages in the page, however long a conversation is. */
 const maxShown = 500;
 /** step is how many messages are read on each side of a place. */
 const step = 100;
@@ -56,7 +56,7 @@ export class Timeline {
     return this.read(this.visible, step);
   }
 
-  /** extend is like showVisible for a reader who nears an edge. A failure is mended by the next connection or scroll. */
+  /** extend is like showVisible for a reader who nears an edge. The next connection or scroll retries after a failure. */
   extend() {
     if (this.reads === 0 && !this.isStale) {
       this.showVisible().catch(() => {});

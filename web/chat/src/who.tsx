@@ -60,7 +60,7 @@ export function Author({ message: { from, passedOn } }: { message: Message }) {
   );
 }
 
-/** Name shows a name with the marks that it has in the terminal. Each part keeps its direction to itself. */
+/** Name shows a name with the marks that it has in the terminal. The text direction of each part is isolated. */
 export function Name({ who }: { who: Who }) {
   return (
     <span class="name">

@@ -13,10 +13,10 @@ export function escaped(text: string): string {
   return text.replace(/[^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069]/gu, asEscape);
 }
 
-/** flattened cuts piles of accents, which no language has and which would cover other lines. */
+/** flattened truncates long runs of combining accents, which no language uses and which would cover other lines. */
 export const flattened = (text: string) => text.replace(/(\p{M}{2})\p{M}{5,}/gu, "$1");
 
-/** isWhisperCommand reports whether a text begins like a whisper in a terminal, also after invisible characters. */
+/** isWhisperCommand reports whether a text begins like a whisper in a terminal, even after invisible characters. */
 export function isWhisperCommand(text: string): boolean {
   return /^[\s\p{C}\p{M}\p{DI}\u2800]*\/\p{DI}*(w|whisper|msg)(?![\p{L}\p{N}])/iu.test(text);
 }

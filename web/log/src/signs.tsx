@@ -25,7 +25,7 @@ const shapeOf: Record<string, string> = {
   gap: "diamond",
 };
 
-// Sign shows a state, or a kind of happening, by its shape and color.
+// Sign shows a state, or a kind of event, by its shape and color.
 export function Sign({ of }: { of: State | string }) {
   const shape = shapeOf[of];
   return (

@@ -35,7 +35,7 @@ func TestBenchAllWantsItsOptions(t *testing.T) {
 	}
 }
 
-// "bench floor" plays the other program, as it prints the same figures.
+// "bench floor" stands in for the other program, as it prints the same figures.
 func TestBenchBesideMeasuresInTurn(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the other program is a shell script")

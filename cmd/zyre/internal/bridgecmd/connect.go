@@ -34,7 +34,7 @@ type jsonWaiting struct {
 // connect starts the bridge. It retries while the server is down, but fails if the server rejects
 // the connection.
 func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.Node, out *console.Printer) (*bridge.Bridge, error) {
-	var told time.Time
+	var lastReport time.Time
 	for {
 		cfg := c.cfg
 		cfg.Options = slices.Concat(cfg.Options, c.login.options())
@@ -43,14 +43,14 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 			return br, err
 		}
 		if variables := c.login.dropUnwanted(err); len(variables) > 0 {
-			cmd.PrintErrf("zyre: ignoring %s: %s\n", strings.Join(variables, ", "), lacks(err))
+			cmd.PrintErrf("zyre: ignoring %s: %s\n", strings.Join(variables, ", "), missingFeature(err))
 			continue
 		}
 		if !isDown(err) {
 			return nil, withAdvice(err)
 		}
-		if told.IsZero() || time.Since(told) >= remindTime {
-			told = time.Now()
+		if lastReport.IsZero() || time.Since(lastReport) >= remindTime {
+			lastReport = time.Now()
 			reason := strings.TrimPrefix(err.Error(), "bridge: ")
 			cmd.PrintErrf("zyre: waiting for the NATS server: %s\n", console.Escape(reason))
 			out.Object(jsonWaiting{Type: "WAITING", Site: cfg.Site, Reason: reason})
@@ -67,8 +67,8 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 	}
 }
 
-// lacks describes the server feature that err reports as missing.
-func lacks(err error) string {
+// missingFeature describes the server feature that err reports as missing.
+func missingFeature(err error) string {
 	if errors.Is(err, nats.ErrSecureConnWanted) {
 		return "the NATS server does not support TLS; use a tls:// URL to require it"
 	}

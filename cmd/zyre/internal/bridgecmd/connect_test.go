@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
-// connected is what a bridge prints once it has its server.
+// connected is what a bridge prints once it has connected to its server.
 const connected = "is on standby for site a"
 
 // bridgeArgs returns the command line of a bridge in a mesh of its own.
@@ -37,7 +37,7 @@ func wantConnection(t *testing.T, args ...string) string {
 	return b.Stderr.String()
 }
 
-// wantFailure runs a command that must fail with a text, and print no word "secret".
+// wantFailure runs a command that must fail with the given text, without printing the word "secret".
 func wantFailure(t *testing.T, wantCode int, want string, args ...string) {
 	t.Helper()
 	code, stdout, stderr := clitest.Execute(t, "", args...)

@@ -30,8 +30,8 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// savings has the ways in which people save a text.
-var savings = map[string]func(string) string{
+// fileEncodings lists the ways in which editors save a text file.
+var fileEncodings = map[string]func(string) string{
 	"as it is": func(text string) string { return text },
 	"Notepad":  func(text string) string { return "\ufeff" + strings.ReplaceAll(strings.TrimSpace(text), "\n", "\r\n") },
 	"pasted":   func(text string) string { return "  " + strings.ReplaceAll(text, "\n", " \n  ") },
@@ -53,7 +53,7 @@ func TestCredentialsOfAnOperator(t *testing.T) {
 	h, address := startHubFile(t, fmt.Sprintf("operator: %q\nresolver: MEMORY\nresolver_preload { %s: %q }",
 		must(jwt.NewOperatorClaims(must(operator.PublicKey())).Encode(operator)),
 		must(account.PublicKey()), must(jwt.NewAccountClaims(must(account.PublicKey())).Encode(operator))))
-	for _, save := range savings {
+	for _, save := range fileEncodings {
 		wantConnection(t, "--nats", address, "--creds", clitest.WriteFile(t, "a.creds", save(newCreds(account))))
 	}
 	stranger := clitest.WriteFile(t, "b.creds", newCreds(must(nkeys.CreateAccount())))
@@ -69,7 +69,7 @@ func TestNkey(t *testing.T) {
 	user := must(nkeys.CreateUser())
 	seed := string(must(user.Seed()))
 	_, address := startHubFile(t, fmt.Sprintf("authorization { users: [{nkey: %s}] }", must(user.PublicKey())))
-	file := clitest.WriteFile(t, "a.nk", savings["Notepad"](seed))
+	file := clitest.WriteFile(t, "a.nk", fileEncodings["Notepad"](seed))
 	wantConnection(t, "--nats", address, "--nkey", file)
 	stranger := clitest.WriteFile(t, "b.nk", string(must(must(nkeys.CreateUser()).Seed())))
 	wantFailure(t, 1, "rejected the user", bridgeArgs(t, "--nats", address, "--nkey", stranger)...)
@@ -99,9 +99,9 @@ func TestPrivateAuthorityAndClientCertificate(t *testing.T) {
 	siteCert, siteKey := newCertificate("site")
 	_, address := startHubFile(t, fmt.Sprintf("tls { cert_file: %q, key_file: %q, ca_file: %q, verify: true }",
 		clitest.WriteFile(t, "hub.pem", hubCert), clitest.WriteFile(t, "hub.key", hubKey), clitest.WriteFile(t, "sites.pem", siteCert)))
-	ca := clitest.WriteFile(t, "ca.pem", savings["Notepad"](hubCert))
-	cert := clitest.WriteFile(t, "site.pem", savings["PowerShell"](siteCert))
-	key := clitest.WriteFile(t, "site.key", savings["pasted"](siteKey))
+	ca := clitest.WriteFile(t, "ca.pem", fileEncodings["Notepad"](hubCert))
+	cert := clitest.WriteFile(t, "site.pem", fileEncodings["PowerShell"](siteCert))
+	key := clitest.WriteFile(t, "site.key", fileEncodings["pasted"](siteKey))
 	wantConnection(t, "--nats", address, "--tlsca", ca, "--tlscert", cert, "--tlskey", key)
 	wantFailure(t, 1, "with --tlsca", bridgeArgs(t, "--nats", address)...)
 	wantFailure(t, 1, "with --tlscert and --tlskey", bridgeArgs(t, "--nats", address, "--tlsca", ca)...)

@@ -16,7 +16,7 @@ func TestMain(m *testing.M) {
 		os.Exit(code)
 	}
 	for _, variable := range []string{"NATS_URL", "NATS_CREDS", "NATS_NKEY", "NATS_CA", "NATS_CERT", "NATS_KEY"} {
-		_ = os.Unsetenv(variable) // fails for impossible names only
+		_ = os.Unsetenv(variable) // fails only for invalid names
 	}
 	long.Overlap()
 	goleak.VerifyTestMain(m, clitest.IgnoreProbe())

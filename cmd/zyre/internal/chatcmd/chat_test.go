@@ -26,9 +26,9 @@ func TestChatOfTwo(t *testing.T) {
 	bob.Type("/join TEA")
 	bob.Want("* You are in TEA now, with nobody yet.\n")
 	bob.Type("anybody?")
-	bob.Want("* Nobody else is in TEA, so it was not sent.\n")
+	bob.Want("* Nobody else is in TEA, so the message was not sent.\n")
 	bob.Type("/w alice come to TEA")
-	alice.Want("bob whispers: come to TEA\n") // alice has met bob
+	alice.Want("bob whispers: come to TEA\n") // alice is connected to bob
 	alice.Type("/join TEA")
 	alice.Want("* You are in TEA now, with bob.\n")
 	bob.Want("* alice joined TEA\n")
@@ -38,7 +38,7 @@ func TestChatOfTwo(t *testing.T) {
 	bob.Want("alice in CHAT: dinner\n") // bob's current group is TEA
 	alice.Type("/leave TEA")
 	bob.Want("* alice left TEA\n")
-	alice.Want("* You left TEA. What you type goes to CHAT.\n")
+	alice.Want("* You left TEA. Your messages now go to CHAT.\n")
 
 	bob.Type("/quit")
 	if code := bob.Exit(); code != cli.ExitOK {
@@ -58,26 +58,26 @@ func TestChatCommandsExplainThemselves(t *testing.T) {
 		{"/file no\x1bne.txt", `* Not sent: `},
 		{"/file " + t.TempDir(), "contains no files"},
 		{"/peers", "* Nobody else is here."},
-		{"/w", "* write /w NAME TEXT"},
-		{"/w bob", "* write /w NAME TEXT"},
+		{"/w", "* use /w NAME TEXT"},
+		{"/w bob", "* use /w NAME TEXT"},
 		{`/w "Ann Lee`, "quote after /w is not closed"},
 		{"/w carol hello", `nobody is called "carol"; no peer is here`},
 		{"/join", "* Which group? /join GROUP"},
-		{"/join " + strings.Repeat("g", 256), "* Not joined: "},
-		{"for the boss", "* You are in no group."},
+		{"/join " + strings.Repeat("g", 256), "* Cannot join: "},
+		{"for the boss", "* You are not in any group."},
 		{"/join CHAT", "* You are in CHAT now"},
 		{"/get", "* Nobody has offered you a file."},
 		{"/get 7", "* No file has the number or name “7”."},
-		{"/send bob", "* write /send NAME PATH"},
+		{"/send bob", "* use /send NAME PATH"},
 		{"/search", "* Search for what?"},
-		{"/nick ✓ann", "* Not renamed: "},
+		{"/nick ✓ann", "* Cannot change your name: "},
 		{"/link", "* This chat has no page for guests."},
 		{"/kick Mia", "is not the name or ID of one of your guests"},
 		{"/leave NOWHERE", "* You are not in NOWHERE."},
 		{"/da\x1bnce", `* /da\x1bnce is not a command; /help lists them.`},
-		{"/leave", "* You left CHAT. What you type goes to nobody."},
-		{"hello", "* You are in no group. /join one, or"},
-		{"/file chat.go", "* You are in no group. /join one.\n"},
+		{"/leave", "* You left CHAT. Join a group with /join to send messages."},
+		{"hello", "* You are not in any group. Use /join to enter one, or"},
+		{"/file chat.go", "* You are not in any group. Use /join to enter one.\n"},
 		{"/leave", "* You are not in -."},
 	} {
 		c.Type(tt.line)

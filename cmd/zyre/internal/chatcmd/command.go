@@ -32,7 +32,7 @@ which is initially CHAT or the first --group. Lines that start with a slash are
 commands; /help lists them. Press Ctrl-C or enter /quit to leave.
 
 Rooms keep history for %d days, up to %d messages per person. You receive
-what was said while you were offline, and a whisper waits until its receiver
+what was said while you were offline, and a whisper is queued until its receiver
 reconnects. /file and /send offer files, globs and directories, and /get
 downloads them: /get 3, /get 3-7 or /get all. With --inbox, files for the room
 CHAT are saved automatically in the inbox, under @CHAT. --reserve, --max-file
@@ -55,17 +55,17 @@ or --json, nothing is stored or replayed unless you pass --state or --open.`
 
 // settings are the flags of the command.
 type settings struct {
-	mesh      cli.MeshFlags
-	wait      time.Duration
-	lines     bool
-	open      bool
-	state     string
-	noHistory bool
-	maxUpload string
-	limits    talk.Limits
-	web       web.Options
-	content   content.Options
-	bounds    publishcmd.InboxFlags
+	mesh       cli.MeshFlags
+	wait       time.Duration
+	lines      bool
+	open       bool
+	state      string
+	noHistory  bool
+	maxUpload  string
+	limits     talk.Limits
+	web        web.Options
+	content    content.Options
+	limitFlags publishcmd.InboxFlags
 }
 
 // New returns the command "chat".
@@ -89,18 +89,18 @@ func New() *cobra.Command {
 		},
 	}
 	fs := cmd.Flags()
-	cli.PathVar(fs, &s.state, "state", "`directory` for your ID, history and waiting whispers, or\n--state= for none (default on a terminal or with\n--open: zyre/chat in your configuration)")
-	fs.BoolVar(&s.noHistory, "no-history", false, "keep no history, and leave your messages out of the\nhistory of others")
-	fs.BoolVar(&s.open, "open", false, "open your own chat window in the browser ($BROWSER),\nor that of the chat that is already running")
+	cli.PathVar(fs, &s.state, "state", "`directory` for your ID, history and queued whispers, or\n--state= for none (default on a terminal or with\n--open: zyre/chat in your configuration directory)")
+	fs.BoolVar(&s.noHistory, "no-history", false, "store no history, and ask other chats not to store\nyour messages")
+	fs.BoolVar(&s.open, "open", false, "open the chat in your browser ($BROWSER); if a chat is\nalready running, open that one")
 	fs.StringVar(&s.web.Address, "web", "", "serve a page for guests at this `address`: host:port,\nor :port for all interfaces")
 	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page over HTTPS, with the certificate in this\nPEM `file`")
 	cli.PathVar(fs, &s.web.KeyFile, "web-key", "PEM `file` with the key of --web-cert")
 	fs.StringArrayVar(&s.web.Hosts, "web-host", nil, "host `name` by which guests reach the page; may be\nrepeated")
-	fs.StringVar(&s.maxUpload, "max-upload", "4GiB", "refuse files from guests above this `size`")
-	fs.BoolVar(&s.lines, "lines", false, "show lines and a prompt instead of a full-screen\nwindow")
-	cli.PathVar(fs, &s.content.Inbox, "inbox", "receive files in this `directory`, created if needed\n(default: only those that you /get)")
+	fs.StringVar(&s.maxUpload, "max-upload", "4GiB", "reject files from guests that exceed this `size`")
+	fs.BoolVar(&s.lines, "lines", false, "use a line-based prompt instead of the full-screen\ninterface")
+	cli.PathVar(fs, &s.content.Inbox, "inbox", "save incoming files automatically in this `directory`,\ncreating it if needed (default: save files only with /get)")
 	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before piped lines are\nsent")
-	s.bounds.Add(fs)
+	s.limitFlags.Add(fs)
 	s.mesh.Add(cmd)
 	return cmd
 }
@@ -112,9 +112,9 @@ func (s *settings) check(cmd *cobra.Command) error {
 	case s.wait < 0:
 		return console.Usagef("--wait %v: must not be negative", s.wait)
 	case cmd.Flags().Changed("web") && s.web.Address == "":
-		return console.Usagef("--web is empty: want an address, such as :8080")
+		return console.Usagef("--web is empty: pass an address, such as :8080")
 	case hasWebFlags && s.web.Address == "":
-		return console.Usagef("--web-cert, --web-key and --web-host need --web ADDRESS")
+		return console.Usagef("--web-cert, --web-key and --web-host require --web ADDRESS")
 	}
 	s.content.Quiet = -1
 	hooks.Of(&s.content).AcceptAttachments = true
@@ -123,7 +123,7 @@ func (s *settings) check(cmd *cobra.Command) error {
 
 // applyLimits parses the limits on files, which apply to both the inbox and the store of attachments.
 func (s *settings) applyLimits() error {
-	if err := s.bounds.Apply(&s.content); err != nil {
+	if err := s.limitFlags.Apply(&s.content); err != nil {
 		return err
 	}
 	upload, err := units.Size(s.maxUpload)
@@ -163,7 +163,7 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	return opt, err
 }
 
-// loginName returns the name of the user without the domain of Windows, or "".
+// loginName returns the user's name without the Windows domain, or "".
 func loginName() string {
 	name := cmp.Or(os.Getenv("USER"), os.Getenv("USERNAME"))
 	if me, err := user.Current(); name == "" && err == nil {
@@ -211,7 +211,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 	session := chat.NewSession(core, scr, s.sessionOptions(cmd))
 	err = session.Run(ctx)
 	explained()
-	scr.Close() // Deliver may wait, and Ctrl-C must be able to end that
+	scr.Close() // Deliver may block, and Ctrl-C must be able to interrupt it
 	return errors.Join(err, session.Flush(), cli.Deliver(cmd, core.Node(), mtu))
 }
 

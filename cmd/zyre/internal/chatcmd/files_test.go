@@ -22,7 +22,7 @@ func TestChatSendsFiles(t *testing.T) {
 	alice.Want("* bob is here, in CHAT\n")
 	path := clitest.WriteFile(t, "my notes.txt", "first")
 	alice.Type("/file " + path)
-	alice.Want("* my notes.txt goes to everybody in CHAT who has an --inbox, as long as you are here.")
+	alice.Want("* my notes.txt is sent to everybody in CHAT who has an --inbox, as long as you are online.")
 	at := filepath.Join(inbox, "@CHAT", "my notes.txt")
 	bob.Want("* alice sends my notes.txt (5 bytes): it is in " + at + "\n")
 	alice.Want("* sent my notes.txt 5 bytes to bob ")
@@ -48,11 +48,11 @@ func TestChatSendsFiles(t *testing.T) {
 	bob.Type("/peers")
 	bob.Want("* alice " + idOf(t, alice) + ", in CHAT\n")
 	alice.Type("/leave CHAT")
-	alice.Want("* You left CHAT. What you type goes to nobody.\n")
+	alice.Want("* You left CHAT. Join a group with /join to send messages.\n")
 	carol.Type("/file " + path + "s")
 	carol.Want("* Not sent: " + path + "s: there is no such file\n")
 	carol.Type("/file " + path)
-	carol.Want("* my notes.txt goes to everybody in TEA who has an --inbox")
+	carol.Want("* my notes.txt is sent to everybody in TEA who has an --inbox")
 	if code := alice.Interrupt(); code != cli.ExitOK {
 		t.Errorf("interrupted: exit code %d, stderr %q", code, alice.Stderr)
 	}
@@ -84,7 +84,7 @@ func TestChatNeedsItsInbox(t *testing.T) {
 	}
 }
 
-// A file is sent as it is at that moment, also to a member that joins later.
+// A file is sent as a snapshot, even to a member that joins later.
 func TestASentFileStays(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)

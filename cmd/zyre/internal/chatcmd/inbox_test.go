@@ -119,7 +119,7 @@ func TestAFileThatWasMovedAwayDoesNotComeAgain(t *testing.T) {
 	wantMissing(t, filepath.Join(inbox, "@CHAT", "plan"))
 	wantMissing(t, filepath.Join(inbox, "@CHAT", "old"))
 
-	// Sending it again is deliberate, but makes no duplicate of a file that is there.
+	// Sending it again is deliberate, but does not duplicate an existing file.
 	ann.Type("/file " + clitest.WriteFile(t, "notes", "new") + "\n/file " + plan)
 	bob.Want("ann sends plan")
 	wantMissing(t, filepath.Join(inbox, "@CHAT", "notes (2)"))

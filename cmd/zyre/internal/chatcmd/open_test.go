@@ -39,7 +39,7 @@ func TestOpenOutlivesItsInputAndIsFoundAgain(t *testing.T) {
 
 func TestOpenPrintsTheURLIfThereIsNoBrowser(t *testing.T) {
 	t.Setenv("BROWSER", filepath.Join(t.TempDir(), "missing"))
-	const hint = "it works once: http://127.0.0.1:"
+	const hint = "single-use link on this machine: http://127.0.0.1:"
 	port := clitest.Port(t)
 	state := t.TempDir()
 	bob := clitest.StartChat(t, port, "bob", "--state", state) // without --open

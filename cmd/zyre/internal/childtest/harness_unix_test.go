@@ -82,15 +82,15 @@ func forEach(t *testing.T, users []user, test func(*trial)) {
 
 // A trial is one process of zyre that runs a script once.
 type trial struct {
-	t      *testing.T
-	user   user
-	dir    string
-	port   string
-	zyre   *exec.Cmd
-	output *clitest.Output  // of zyre, both streams
-	peer   *clitest.Command // the trigger
-	said   *bufio.Reader    // what the script writes to its file 8
-	told   *os.File         // what it reads from its file 9
+	t           *testing.T
+	user        user
+	dir         string
+	port        string
+	zyre        *exec.Cmd
+	output      *clitest.Output  // of zyre, both streams
+	peer        *clitest.Command // the trigger
+	said        *bufio.Reader    // what the script writes to its file 8
+	scriptInput *os.File         // what it reads from its file 9
 }
 
 func (r *trial) path(name string) string { return filepath.Join(r.dir, name) }
@@ -128,10 +128,10 @@ func (r *trial) launch() {
 	}
 	r.within("the script begins", func() {
 		said, _ := os.Open(r.path("said"))
-		r.told, _ = os.OpenFile(r.path("told"), os.O_WRONLY, 0)
+		r.scriptInput, _ = os.OpenFile(r.path("told"), os.O_WRONLY, 0)
 		r.said = bufio.NewReader(said)
 	})
-	r.t.Cleanup(func() { r.told.Close() })
+	r.t.Cleanup(func() { r.scriptInput.Close() })
 }
 
 func (r *trial) start(script string, flags ...string) {
@@ -161,8 +161,8 @@ func (r *trial) within(what string, wait func()) {
 	}
 }
 
-// hear returns the next line of the script.
-func (r *trial) hear() (line string) {
+// nextLine returns the next line of the script.
+func (r *trial) nextLine() (line string) {
 	r.t.Helper()
 	r.within("the script says something", func() { line, _ = r.said.ReadString('\n') })
 	return strings.TrimSpace(line)

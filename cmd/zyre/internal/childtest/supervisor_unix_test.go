@@ -31,7 +31,7 @@ func TestACommandStartsWithDefaultSignals(t *testing.T) {
 		r.zyre.Args = append([]string{"sh", "-c", `trap "" HUP INT TERM PIPE; exec "$@"`, "sh"}, r.zyre.Args...)
 		r.zyre.Path = "/bin/sh"
 		r.launch()
-		if line := r.hear(); line != "tried" {
+		if line := r.nextLine(); line != "tried" {
 			r.t.Error(line)
 		}
 	})
@@ -84,7 +84,7 @@ func TestNoProcessOutlivesAKill(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			forEach(t, allUsers, func(r *trial) {
 				r.start(runaways + `wait`)
-				guard, err := strconv.Atoi(strings.TrimPrefix(r.hear(), "up "))
+				guard, err := strconv.Atoi(strings.TrimPrefix(r.nextLine(), "up "))
 				r.must(err)
 				r.must(syscall.Kill(victim(r.zyre.Process.Pid, guard), syscall.SIGKILL))
 				r.wantNoneLeft()
@@ -99,11 +99,11 @@ func TestADaemonLastsAsLongAsZyre(t *testing.T) {
 		r.start(`command -v setsid >/dev/null || { echo skip >&8; exit; }
 			mkfifo attached; sleep 600 >attached 2>&1 &
 			setsid sh -c 'cat attached; echo alone >&8; read line <&9; echo $line >&8; exec sleep 600' >/dev/null 2>&1 &`)
-		if r.hear() == "skip" {
+		if r.nextLine() == "skip" {
 			r.t.Skip("needs setsid")
 		}
-		r.told.WriteString("alive\n")
-		if line := r.hear(); line != "alive" {
+		r.scriptInput.WriteString("alive\n")
+		if line := r.nextLine(); line != "alive" {
 			r.t.Fatalf("the daemon says %q", line)
 		}
 		r.signal(syscall.SIGTERM)
@@ -117,7 +117,7 @@ func TestTheFirstSignalWaitsForTheCommand(t *testing.T) {
 		r.start(`read line <&9; echo $line`)
 		r.must(syscall.Kill(-r.zyre.Process.Pid, syscall.SIGINT)) // as Ctrl-C does
 		r.wantPrinted(r.output, "waiting for 1 command")
-		r.told.WriteString("finished\n")
+		r.scriptInput.WriteString("finished\n")
 		r.wantPrinted(r.answer(), "finished")
 		r.wantExit(0)
 	})
@@ -126,7 +126,7 @@ func TestTheFirstSignalWaitsForTheCommand(t *testing.T) {
 func TestTheSecondSignalStopsAllProcesses(t *testing.T) {
 	forEach(t, []user{serve, inbox, hold}, func(r *trial) {
 		r.start(`trap "" TERM` + runaways + `wait`)
-		r.hear()
+		r.nextLine()
 		r.signal(syscall.SIGTERM)
 		r.wantPrinted(r.output, "another Ctrl-C or SIGTERM")
 		r.signal(syscall.SIGTERM)
@@ -143,7 +143,7 @@ func TestTheSecondSignalStopsAllProcesses(t *testing.T) {
 func TestDrainBoundsTheWait(t *testing.T) {
 	forEach(t, []user{serve, inbox}, func(r *trial) {
 		r.start(`trap "echo asked >&8; exit" TERM; echo up >&8; read line <&9`, "--drain", "10ms")
-		r.hear()
+		r.nextLine()
 		r.signal(syscall.SIGTERM)
 		if rest := r.wantNoneLeft(); rest != "asked\n" {
 			r.t.Errorf("the script has said %q", rest)
@@ -162,7 +162,7 @@ func TestTheFirstSignalReachesTheCommand(t *testing.T) {
 		t.Run(strings.TrimSpace(tt.got), func(t *testing.T) {
 			forEach(t, []user{tt.user}, func(r *trial) {
 				r.start(`for s in INT TERM; do trap "echo $s >&8; exit 5" $s; done` + runaways + `wait`)
-				r.hear()
+				r.nextLine()
 				r.signal(syscall.SIGINT)
 				if rest := r.wantNoneLeft(); rest != tt.got {
 					r.t.Errorf("the script has got %q", rest)
@@ -177,7 +177,7 @@ func TestTheJobOfAFrozenHolderEnds(t *testing.T) {
 	long.Only(t)
 	forEach(t, []user{hold}, func(r *trial) {
 		r.start(runaways + `wait`)
-		r.hear()
+		r.nextLine()
 		r.must(syscall.Kill(-r.zyre.Process.Pid, syscall.SIGSTOP))
 		r.wantNoneLeft()
 		r.signal(syscall.SIGCONT)
@@ -191,7 +191,7 @@ func TestAClosedTerminalStopsTheCommand(t *testing.T) {
 	}
 	forEach(t, allUsers, func(r *trial) {
 		r.start(`trap "echo asked >&8; exit" TERM; echo up >&8; read line <&9`)
-		r.hear()
+		r.nextLine()
 		r.signal(syscall.SIGHUP)
 		if rest := r.wantNoneLeft(); rest != "asked\n" {
 			r.t.Errorf("the script has said %q", rest)

@@ -21,12 +21,12 @@ func TestTheJobOfALeaseHasTheTerminal(t *testing.T) {
 		r.zyre.SysProcAttr.Setctty = true
 		r.launch()
 		keys.WriteString("typed\n")
-		if line := r.hear(); line != "typed" {
+		if line := r.nextLine(); line != "typed" {
 			r.t.Fatalf("the job has read %q", line)
 		}
 		keys.WriteString("\x03")
 		r.wantPrinted(r.output, "waiting for the command")
-		r.told.WriteString("end\n")
+		r.scriptInput.WriteString("end\n")
 		if rest := r.wantNoneLeft(); rest != "INT\n" {
 			r.t.Errorf("one Ctrl-C has arrived as %q", rest)
 		}

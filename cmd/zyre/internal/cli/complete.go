@@ -18,20 +18,19 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A completion looks at the mesh until it has been quiet for lookQuiet since a peer was
-// found, or for lookTime. It takes goodbyeTime at most to leave. With the start of the
-// program, a user should wait for less than 300 ms.
+// A completion observes the mesh until nothing has changed for completionQuietTime since a peer was found, or
+// for at most completionTimeout. Leaving takes at most completionCloseTimeout. Including program startup, the
+// user should wait less than 300 ms.
 const (
-	lookQuiet   = 50 * time.Millisecond
-	lookTime    = 130 * time.Millisecond
-	goodbyeTime = 30 * time.Millisecond
+	completionQuietTime    = 50 * time.Millisecond
+	completionTimeout      = 130 * time.Millisecond
+	completionCloseTimeout = 30 * time.Millisecond
 )
 
-// Words returns the completions of an argument, from a node that has looked around.
+// Words returns the completions of an argument, from a node that has discovered its peers.
 type Words func(*zyre.Node) []string
 
-// CompleteFirst lets the shell complete the first argument of cmd to words of the mesh
-// that the flags on its command line describe.
+// CompleteFirst completes the first argument of cmd with names from the mesh that the command's flags select.
 func (f *MeshFlags) CompleteFirst(cmd *cobra.Command, words Words) {
 	look := f.completion(words)
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
@@ -42,12 +41,12 @@ func (f *MeshFlags) CompleteFirst(cmd *cobra.Command, words Words) {
 	}
 }
 
-// flagWords has the words for flags by what their help calls the value.
+// flagWords maps the placeholder in a flag's help to the completions for its value.
 var flagWords = map[string]Words{
 	"group": GroupNames, "peer": PeerNames, "node": PeerNames, "service": ServiceNames, "ID": peerIDs, "endpoint": endpoints,
 }
 
-// completeFlags lets the shell complete the values of the flags of cmd to words of the mesh.
+// completeFlags completes the values of cmd's flags with names from the mesh.
 func (f *MeshFlags) completeFlags(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 		value, _ := pflag.UnquoteUsage(flag)
@@ -60,8 +59,8 @@ func (f *MeshFlags) completeFlags(cmd *cobra.Command) {
 // pathArgument matches the usage of commands with an argument that is a path.
 var pathArgument = regexp.MustCompile(`FILE|DIR|SRC|PLAN|KEYRING|COMMAND`)
 
-// completeArguments lets the shell complete what is no word of the mesh, for cmd and its
-// subcommands. It offers files only where one is wanted.
+// completeArguments sets up the completions that do not need the mesh, for cmd and its subcommands. It offers
+// files only where a path is expected.
 func completeArguments(cmd *cobra.Command) {
 	if !cmd.HasSubCommands() && cmd.ValidArgsFunction == nil && !pathArgument.MatchString(cmd.Use) {
 		cmd.ValidArgsFunction = cobra.NoFileCompletions
@@ -72,8 +71,8 @@ func completeArguments(cmd *cobra.Command) {
 	}
 }
 
-// completeOther completes the values of the flags of cmd that are no words of the mesh:
-// only paths to files. It makes each flag's help one line, as shells show it.
+// completeOther sets up completion for the remaining flags of cmd, offering files only for paths. It also
+// joins each flag's help into one line, which is how shells display it.
 func completeOther(cmd *cobra.Command) {
 	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		words := cobra.NoFileCompletions
@@ -85,7 +84,7 @@ func completeOther(cmd *cobra.Command) {
 		case flag.Name == "interface":
 			words = func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 				_, have := missingInterfaces("*")
-				if !slices.Contains(have, "lo") { // other systems name it otherwise
+				if !slices.Contains(have, "lo") { // the name differs on other systems
 					have = append(have, "lo")
 				}
 				return have, cobra.ShellCompDirectiveNoFileComp
@@ -93,12 +92,11 @@ func completeOther(cmd *cobra.Command) {
 		case value == "program", value == "folder", strings.Contains(usage, "file"):
 			return
 		}
-		_ = cmd.RegisterFlagCompletionFunc(flag.Name, words) // fails for those of completeFlags
+		_ = cmd.RegisterFlagCompletionFunc(flag.Name, words) // fails for flags that completeFlags has registered
 	})
 }
 
-// completion looks up words in the mesh. It returns none if that fails: the shell has no
-// place for errors.
+// completion looks up names in the mesh. It returns none on failure, because the shell cannot display errors.
 func (f *MeshFlags) completion(words Words) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
 		const none = cobra.ShellCompDirectiveNoFileComp
@@ -118,34 +116,33 @@ func (f *MeshFlags) completion(words Words) cobra.CompletionFunc {
 		if err != nil {
 			return nil, none
 		}
-		lookAround(cmd.Context(), node)
+		awaitDiscovery(cmd.Context(), node)
 		found := slices.DeleteFunc(words(node), func(s string) bool { return !strings.HasPrefix(s, begun) })
 		slices.Sort(found)
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), goodbyeTime)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), completionCloseTimeout)
 		defer cancel()
 		_ = node.Close(ctx)
 		return slices.Compact(found), none
 	}
 }
 
-// lookAround waits until node knows the mesh: see lookQuiet.
-func lookAround(ctx context.Context, node *zyre.Node) {
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+// awaitDiscovery waits until node has discovered its peers; see completionQuietTime.
+func awaitDiscovery(ctx context.Context, node *zyre.Node) {
+	ctx, cancel := context.WithTimeout(ctx, completionTimeout)
 	defer cancel()
 	for changed := true; changed; {
-		wait := lookTime
+		wait := completionTimeout
 		if len(node.Peers()) > 0 {
-			wait = lookQuiet
+			wait = completionQuietTime
 		}
 		round, cancel := context.WithTimeout(ctx, wait)
-		calls := 0 // the first is at once, the second after a change
+		calls := 0 // the first is immediate, and the second follows a change
 		changed = node.WaitFor(round, func() bool { calls++; return calls > 1 }) == nil
 		cancel()
 	}
 }
 
-// PeerNames are the names of all peers, or the IDs of those whose name is not Typable or
-// belongs to several, and the names of their members.
+// PeerNames returns the names of all peers and their members. It uses a peer's ID if its name is ambiguous or not Typable.
 func PeerNames(node *zyre.Node) []string {
 	var words []string
 	for _, p := range node.Peers() {
@@ -180,12 +177,12 @@ func endpoints(node *zyre.Node) []string {
 	return words
 }
 
-// GroupNames are the groups of all peers in which people talk.
+// GroupNames returns the groups of all peers, except for internal ones.
 func GroupNames(node *zyre.Node) []string {
 	return typableGroups(node, func(g string) (string, bool) { return g, console.IsTalk(g) })
 }
 
-// ServiceNames are the services that peers offer.
+// ServiceNames returns the services that peers offer.
 func ServiceNames(node *zyre.Node) []string {
 	return typableGroups(node, func(g string) (string, bool) {
 		name, ok := strings.CutPrefix(g, naming.ServiceGroup)
@@ -193,7 +190,7 @@ func ServiceNames(node *zyre.Node) []string {
 	})
 }
 
-// MapNames are the shared maps that peers have.
+// MapNames returns the shared maps that peers have.
 func MapNames(node *zyre.Node) []string {
 	return typableGroups(node, func(g string) (string, bool) { return strings.CutPrefix(g, naming.MapGroup) })
 }
@@ -208,8 +205,8 @@ func typableGroups(node *zyre.Node, name func(group string) (string, bool)) []st
 	return words
 }
 
-// Typable reports whether a word of a peer can go to a shell: it has letters, digits,
-// blanks inside and a few signs that no shell interprets, and is no flag.
+// Typable reports whether a word from a peer is safe to pass to a shell. It may contain only letters, digits,
+// inner spaces and punctuation that no shell interprets, and must not look like a flag.
 func Typable(word string) bool {
 	return word != "" && word[0] != '-' && strings.TrimSpace(word) == word && !strings.ContainsFunc(word, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsMark(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" -_.+/", r)

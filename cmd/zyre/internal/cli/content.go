@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// maxStdin limits what "-" reads: the default limit of a message.
+// maxStdin limits what "-" reads. It equals the default message size limit.
 const maxStdin = 64 << 20
 
 // Content returns the message given on a command line: its words are joined

@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// quietLeave is how long Deliver waits before it reports what it is waiting for.
-const quietLeave = 3 * time.Second
+// deliveryNoticeDelay is how long Deliver waits before it reports what it is waiting for.
+const deliveryNoticeDelay = 3 * time.Second
 
 // Deliver closes the node of a command whose result is the messages that it has sent. It waits
 // while the transfer makes progress, or until the next signal, and fails if a peer has not confirmed
@@ -25,7 +25,7 @@ func Deliver(cmd *cobra.Command, node *zyre.Node, mtu *pathmtu.Watch) error {
 	}
 	closed := make(chan error, 1)
 	go func() { closed <- node.Close(ctx) }()
-	for slow := time.After(quietLeave); ; {
+	for slow := time.After(deliveryNoticeDelay); ; {
 		select {
 		case <-slow:
 			fmt.Fprintln(cmd.ErrOrStderr(), "zyre: waiting until the messages have arrived; press Ctrl-C to cancel")

@@ -30,7 +30,7 @@ func (d *durationValue) Set(text string) error {
 func (d *durationValue) Type() string   { return "duration" }
 func (d *durationValue) String() string { return time.Duration(*d).String() }
 
-// listValue is a flag that may be repeated. That of fs.StringArrayVar allocates 4 KiB when it is
+// listValue is a flag that may be repeated. A flag from fs.StringArrayVar allocates 4 KiB when it is
 // registered, which comes to a megabyte for the mesh flags of all commands.
 type listValue []string
 
@@ -41,8 +41,8 @@ func (l *listValue) Set(text string) error {
 func (l *listValue) Type() string   { return "stringArray" }
 func (l *listValue) String() string { return strings.Join(*l, ",") }
 
-// PathVar is like fs.StringVar for a path, in which ~ is the home folder: shells do not
-// replace it in --flag=~/path.
+// PathVar is like fs.StringVar for a path. It expands ~ to the home directory, because shells do not expand it
+// in --flag=~/path.
 func PathVar(fs *pflag.FlagSet, to *string, name, usage string) {
 	fs.Var((*pathValue)(to), name, usage)
 }
@@ -53,8 +53,7 @@ func (p *pathValue) Set(text string) error { *p = pathValue(console.ExpandHome(t
 func (p *pathValue) Type() string          { return "string" }
 func (p *pathValue) String() string        { return string(*p) }
 
-// Paths is like Wants for arguments that are paths, in which it replaces ~: the shells of
-// Windows leave that to programs.
+// Paths is like Wants for path arguments. It expands ~, because Windows shells leave that to programs.
 func Paths(least, most int, form string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		for i := range args {
@@ -64,8 +63,7 @@ func Paths(least, most int, form string) cobra.PositionalArgs {
 	}
 }
 
-// CleanEndpoint returns an endpoint in the form that nodes use: people leave out tcp://,
-// write it in capitals, or add a slash at the end.
+// CleanEndpoint normalizes an endpoint. Users may omit tcp://, write it in upper case, or add a trailing slash.
 func CleanEndpoint(s string) string {
 	s, key, keyed := strings.Cut(strings.TrimSpace(s), "|")
 	scheme, address, ok := strings.Cut(s, "://")

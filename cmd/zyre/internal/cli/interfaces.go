@@ -8,9 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
-// missingInterfaces returns the terms of a selector that match no interface of this
-// computer, and the names of its interfaces. An interface may appear later, so this is no
-// error.
+// missingInterfaces returns the terms of a selector that match no interface of this host, and the names of its
+// interfaces. An interface may appear later, so this is not an error.
 func missingInterfaces(selector string) (missing, have []string) {
 	ifaces, err := netif.List()
 	if err != nil || selector == "" {

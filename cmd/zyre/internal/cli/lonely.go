@@ -18,19 +18,19 @@ import (
 )
 
 const (
-	// aloneLook is the time between two looks of a node that is alone. Two in a row must find a
-	// reason, so that a peer that is just learning of this node causes no hint.
-	aloneLook = 1500 * time.Millisecond
-	// farewellTime is how long after the last peer's exit refusals do not count. The nodes of an
-	// invitation end a moment after that of the owner.
-	farewellTime = 2 * time.Second
+	// isolationCheckInterval is the interval between checks while a node has no peers. Two consecutive checks must find a
+	// cause, so that a peer that is still discovering this node does not trigger a hint.
+	isolationCheckInterval = 1500 * time.Millisecond
+	// exitGracePeriod is how long refusals are ignored after the last peer exits. The nodes of an invitation stop
+	// shortly after the owner's node.
+	exitGracePeriod = 2 * time.Second
 	// maxHosts is how many hosts a hint names.
 	maxHosts = 3
 )
 
-// company follows whether a node has peers. With a roster, other nodes of its own member are no
-// company: they still meet when all other members refuse them.
-type company struct {
+// peerTracker tracks whether a node has peers. With a roster, other nodes of the same member do not count, because
+// they connect even if all other members refuse them.
+type peerTracker struct {
 	node *zyre.Node
 	exit chan struct{} // holds a token after a peer has left
 
@@ -40,7 +40,7 @@ type company struct {
 	lastExit time.Time // zero if no peer has left
 }
 
-func (c *company) observe(ev *zyre.Event) {
+func (c *peerTracker) observe(ev *zyre.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch guard := hooks.Guard(c.node); {
@@ -61,8 +61,8 @@ func (c *company) observe(ev *zyre.Event) {
 	}
 }
 
-// awaitSolitude waits while the node has company, or until ctx ends.
-func (c *company) awaitSolitude(ctx context.Context) {
+// awaitNoPeers waits until the node has no peers, or until ctx is done.
+func (c *peerTracker) awaitNoPeers(ctx context.Context) {
 	for ctx.Err() == nil {
 		if news, _ := c.state(); news != nil {
 			return
@@ -74,9 +74,8 @@ func (c *company) awaitSolitude(ctx context.Context) {
 	}
 }
 
-// state returns the kinds of mismatch that the user should learn of at present, and the time of
-// the last exit.
-func (c *company) state() (news []mismatch.Kind, lastExit time.Time) {
+// state returns the kinds of mismatch that should currently be reported, and the time of the last exit.
+func (c *peerTracker) state() (news []mismatch.Kind, lastExit time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -88,11 +87,11 @@ func (c *company) state() (news []mismatch.Kind, lastExit time.Time) {
 	return mismatch.Kinds, c.lastExit
 }
 
-// ExplainSolitude tells the user once if node has no peers because its security does not fit that
-// of the nodes around it. It does so after a few seconds alone, or in stop if the node has never
-// met a peer. The hint goes to ShowHint, or to w.
+// ExplainSolitude reports once if node has no peers because its security settings do not match those of nearby
+// nodes. It does so after a few seconds without peers, or in stop if the node never connected to one. The hint
+// goes to ShowHint, or to w.
 func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) {
-	c := company{node: node, exit: make(chan struct{}, 1), siblings: map[zyre.ID]bool{}}
+	c := peerTracker{node: node, exit: make(chan struct{}, 1), siblings: map[zyre.ID]bool{}}
 	unobserve := node.Observe(zyre.Observer{Event: c.observe, Present: true})
 	hint := func() []string {
 		news, since := c.state()
@@ -101,10 +100,10 @@ func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) 
 		}
 		report := node.Diagnose()
 		if !since.IsZero() {
-			counted := time.Since(since) - farewellTime
+			counted := time.Since(since) - exitGracePeriod
 			report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool { return report.Time.Sub(t.Last) > counted })
 		}
-		return solitudeHint(report.Troubles, news, mismatch.SetupOf(hooks.Guard(node), f.security.secret != ""))
+		return mismatchHint(report.Troubles, news, mismatch.SetupOf(hooks.Guard(node), f.security.secret != ""))
 	}
 	show := f.ShowHint
 	if show == nil {
@@ -112,17 +111,17 @@ func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) 
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var watcher sync.WaitGroup
-	var told []string
+	var reported []string
 	watcher.Go(func() {
-		if told = c.awaitHint(ctx, hint); told != nil {
-			show(told)
+		if reported = c.awaitHint(ctx, hint); reported != nil {
+			show(reported)
 		}
 	})
 	return func() {
 		defer unobserve()
 		cancel()
 		watcher.Wait()
-		if _, since := c.state(); told != nil || !since.IsZero() {
+		if _, since := c.state(); reported != nil || !since.IsZero() {
 			return
 		}
 		if lines := hint(); lines != nil {
@@ -138,22 +137,22 @@ func WriteHint(w io.Writer, lines []string) {
 	}
 }
 
-// awaitHint returns the second of two hints in a row, or nil when ctx ends.
-func (c *company) awaitHint(ctx context.Context, hint func() []string) []string {
+// awaitHint returns a hint once two consecutive checks have produced one, or nil when ctx is done.
+func (c *peerTracker) awaitHint(ctx context.Context, hint func() []string) []string {
 	var earlier []string
-	for lifecycle.Pause(ctx, aloneLook) == nil {
+	for lifecycle.Pause(ctx, isolationCheckInterval) == nil {
 		lines := hint()
 		if lines != nil && earlier != nil {
 			return lines
 		}
 		earlier = lines
-		c.awaitSolitude(ctx)
+		c.awaitNoPeers(ctx)
 	}
 	return nil
 }
 
-// solitudeHint returns a line for each kind in news that keeps nodes away, or nil.
-func solitudeHint(troubles []zyre.Trouble, news []mismatch.Kind, setup mismatch.Setup) (lines []string) {
+// mismatchHint returns a line for each kind in news that prevents nodes from connecting, or nil.
+func mismatchHint(troubles []zyre.Trouble, news []mismatch.Kind, setup mismatch.Setup) (lines []string) {
 	explained := map[zyre.ID]bool{}
 	for _, kind := range mismatch.Kinds {
 		addresses := map[string]bool{}

@@ -26,8 +26,7 @@ func stay(cfg zyre.Config, from, until time.Duration) zyretest.Program {
 	}
 }
 
-// hintsAmong runs a command for a time beside other programs, and returns what it has written
-// while it ran and at its end.
+// hintsAmong runs a command alongside other programs, and returns what it wrote while running and on exit.
 func hintsAmong(t *testing.T, cfg zyre.Config, lasts time.Duration, others ...zyretest.Program) (during, atEnd string) {
 	t.Helper()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

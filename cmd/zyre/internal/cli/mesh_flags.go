@@ -35,7 +35,7 @@ type MeshFlags struct {
 	reporter *zrelog.Reporter
 	mtu      *pathmtu.Watch
 
-	// ShowHint shows the lines of ExplainSolitude, for a command that has its own place for them.
+	// ShowHint displays the lines of ExplainSolitude, for a command that manages its own screen.
 	ShowHint func(lines []string)
 
 	Delivers     bool // WithNode ends with Deliver instead of Leave
@@ -69,7 +69,7 @@ type MeshFlags struct {
 	Brief        bool              // sets BriefHeader
 	command      string            // its name
 	flags        *pflag.FlagSet    // that Add has registered them with
-	ID           zyre.ID           // if not zero, the node's, unless --id-file names one
+	ID           zyre.ID           // if nonzero, the node's ID, unless --id-file overrides it
 }
 
 // DefaultIDFile keeps the node's ID in a file unless --id-file names another.
@@ -145,7 +145,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		}
 		cfg.Headers[key] = value
 	}
-	// 0 stands for the default in a Config, and for a mistake on the command line.
+	// In a Config, 0 selects the default, but on the command line it is a mistake.
 	switch {
 	case f.Port == 0:
 		return zyre.Config{}, console.Usagef("%s is 0: use 1 to %d, or -1 to disable beacons", Source(f.flags, "port"), MaxPort)
@@ -175,8 +175,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	return cfg, err
 }
 
-// leaveTimesToLowPower clears the times that no flag has set, because those of a Config win
-// over LowPower.
+// leaveTimesToLowPower clears the intervals that no flag has set, because explicit values in a Config override LowPower.
 func (f *MeshFlags) leaveTimesToLowPower(cfg *zyre.Config) {
 	if !f.lowPower {
 		return
@@ -197,7 +196,7 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 	if textfile.IsLegacy(secret) {
 		cfg.Logger.Warn("the passphrase is not UTF-8, so it is read as Windows-1252: save the file as UTF-8", "file", f.security.secret)
 	}
-	// The key of SWIM comes from the bytes, as in released nodes.
+	// The SWIM key is derived from the raw bytes, as in earlier releases.
 	if cfg.Swim != nil && len(cfg.Swim.Key) == 0 && secret != textfile.Passphrase(secret) {
 		cfg.Logger.Warn("SWIM finds only nodes whose passphrase has the same bytes: save the file as UTF-8 without a byte-order mark or extra whitespace, or use --swim-key-file",
 			"file", f.security.secret)
@@ -207,8 +206,7 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 // OpenMesh warns that anybody on the network can take part in a mesh that is not secure.
 const OpenMesh = "not encrypted: anybody on this network can read this and use any name; see zyre roster and --secret-file"
 
-// IsOpen reports whether strangers on the network can take part. Nobody else can on
-// loopback.
+// IsOpen reports whether anyone on the network can join the mesh. It is false on loopback.
 func (f *MeshFlags) IsOpen() bool {
 	return !f.secure && cmp.Or(f.Interface, beacon.DefaultSelector()) != "lo"
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// DefaultChatState returns the folder of a chat without --state, or "" if the user has no folder for
-// configuration. Tests replace the function, so that they leave the developer's chat alone.
+// DefaultChatState returns the chat's directory if --state is not set, or "" if the user has no configuration
+// directory. Tests replace it to protect the developer's own chat.
 var DefaultChatState = func() string {
 	dir, err := os.UserConfigDir()
 	if err != nil {
@@ -22,7 +22,7 @@ var DefaultChatState = func() string {
 	return filepath.Join(dir, "zyre", "chat")
 }
 
-// MeshID returns a text that tells secure meshes apart, or "" for an open mesh. It stays the same when
+// MeshID returns a string that identifies a secure mesh, or "" for an open mesh. It stays the same when
 // members come and go. s is the security that Config has returned.
 func (f *MeshFlags) MeshID(s *zyre.Security) (string, error) {
 	if s == nil {
@@ -37,7 +37,7 @@ func (f *MeshFlags) MeshID(s *zyre.Security) (string, error) {
 		parts = append(parts, fmt.Sprintf("roster %x", []byte(r.Owner)))
 	}
 	if s.Secret != "" {
-		// The result names a folder, so guessing the passphrase from it must be as slow as on the network.
+		// The result is visible as a directory name, so guessing the passphrase from it must be as slow as from network traffic.
 		parts = append(parts, fmt.Sprintf("secret %x", curve.NewMeshSecret(textfile.Passphrase(s.Secret)).Derive("mesh id")))
 	}
 	if s.Allow == zyre.AllowAny {

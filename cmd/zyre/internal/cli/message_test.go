@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// An error says once what was wrong, in the words of the command line.
+// An error states the problem once, in terms of the command line.
 func TestMessagesAreForUsers(t *testing.T) {
 	_, noKey := curve.ParseKey("abc")
 	for _, c := range []struct {

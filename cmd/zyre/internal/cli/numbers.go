@@ -16,8 +16,8 @@ func takesText(cmd *cobra.Command) bool {
 	return strings.Contains(cmd.Use, "TEXT") || strings.Contains(cmd.Use, "VALUE")
 }
 
-// escapeNumbers makes sure that a negative number in the text of a command is not taken for a
-// flag. It moves the flags to the front, and the other words behind "--".
+// escapeNumbers prevents a negative number in a command's text from being parsed as a flag. It moves the flags
+// to the front, and the other words after "--".
 func escapeNumbers(root *cobra.Command, args []string) []string {
 	if !slices.ContainsFunc(args, negativeNumber.MatchString) {
 		return args

@@ -26,13 +26,13 @@ type RosterUse int
 
 // The uses of a roster's directory.
 const (
-	RosterIfAny RosterUse = iota // the command is secure by the roster, or as other flags say
-	RosterOnly                   // the command is about the roster, which must exist
+	RosterIfAny RosterUse = iota // the roster secures the command, unless other flags override it
+	RosterOnly                   // the command operates on the roster, which must exist
 	RosterNew                    // the command makes or deletes the directory, and does not open it
 )
 
-// catchUpTime bounds AwaitNewestRoster. On a LAN, a member answers within a tenth of it.
-const catchUpTime = 500 * time.Millisecond
+// rosterSyncTimeout is the timeout of AwaitNewestRoster. On a LAN, a member responds in a tenth of that time.
+const rosterSyncTimeout = 500 * time.Millisecond
 
 // otherSecurity are the flags that take the place of a roster.
 var otherSecurity = []string{"cert", "allow", "secret-file"}
@@ -92,8 +92,8 @@ func (f *SecurityFlags) RosterDir() (string, error) {
 	return DefaultRoster(), nil
 }
 
-// chooseRoster returns the directory whose roster secures the command, or "". If flags turn off the
-// user's roster, it says so on standard error.
+// chooseRoster returns the directory whose roster secures the command, or "". If flags turn off the user's
+// roster, it reports that on standard error.
 func (f *SecurityFlags) chooseRoster() (string, error) {
 	if f.Use != RosterIfAny {
 		return f.RosterDir()
@@ -106,7 +106,7 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 	case other == nil || named.Changed && !other.Changed:
 		return f.roster, nil // the command line wins over the environment
 	case named.Changed == other.Changed:
-		return "", console.Usagef("%s and %s both decide who may join: use one of them", Source(fs, "roster"), Source(fs, other.Name))
+		return "", console.Usagef("%s and %s cannot be used together: both control who may join", Source(fs, "roster"), Source(fs, other.Name))
 	}
 	dir := f.roster
 	if dir == "" && !f.makesOwnMesh() && DefaultRoster() != "" && rosterfile.Folder(DefaultRoster()).IsMember() {
@@ -124,8 +124,7 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 	return "", nil
 }
 
-// otherSecurity returns a flag that takes the place of a roster, or nil. It prefers one of the
-// command line.
+// otherSecurity returns a flag that takes the place of a roster, or nil. It prefers one that was set on the command line.
 func (f *SecurityFlags) otherSecurity() *pflag.Flag {
 	var found *pflag.Flag
 	for _, name := range otherSecurity {
@@ -159,8 +158,8 @@ func (f *SecurityFlags) rosterSecurity(dir string) (*zyre.Security, error) {
 	return s, nil
 }
 
-// AwaitNewestRoster gives a node that has just started the time to get the roster of the members
-// that are there. So the first command of a device that was off obeys their rules.
+// AwaitNewestRoster gives a newly started node time to fetch the roster from online members, so that the first
+// command on a device that was offline follows the current rules.
 func AwaitNewestRoster(ctx context.Context, node *zyre.Node) {
 	guard := hooks.Guard(node)
 	if guard == nil {
@@ -169,14 +168,14 @@ func AwaitNewestRoster(ctx context.Context, node *zyre.Node) {
 	select {
 	case <-guard.Settled():
 	case <-ctx.Done():
-	case <-time.After(catchUpTime):
+	case <-time.After(rosterSyncTimeout):
 	}
 }
 
 // UsedRoster returns the directory that Security has opened, or "".
 func (f *SecurityFlags) UsedRoster() string { return f.usedRoster }
 
-// AddForRoster is like Add for a command about the roster, which has no other flags of security.
+// AddForRoster is like Add for a roster command, which has no other security flags.
 func (f *MeshFlags) AddForRoster(cmd *cobra.Command, use RosterUse) {
 	f.security.Use = use
 	f.Add(cmd)
@@ -185,8 +184,8 @@ func (f *MeshFlags) AddForRoster(cmd *cobra.Command, use RosterUse) {
 // RosterDir returns the directory that a command about the roster works on.
 func (f *MeshFlags) RosterDir() (string, error) { return f.security.RosterDir() }
 
-// HideMeshFlags hides the flags of the network in the help of a command that uses none. Scripts
-// can still pass the same flags to all commands.
+// HideMeshFlags hides the mesh flags in the help of a command that ignores them. Scripts can still pass the
+// same flags to all commands.
 func HideMeshFlags(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 		if _, isMeshFlag := flag.Annotations[meshAnnotation]; isMeshFlag {
@@ -196,7 +195,7 @@ func HideMeshFlags(cmd *cobra.Command) {
 	})
 }
 
-// OverridingVariable returns a variable of the environment that turns off the default roster, or "".
+// OverridingVariable returns an environment variable that turns off the default roster, or "".
 func OverridingVariable() string {
 	for _, flag := range otherSecurity {
 		if os.Getenv(process.FlagVariables[flag]) != "" {

@@ -32,9 +32,9 @@ type ExitError struct{ Code int }
 
 func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) }
 
-// Main runs the command line of the process under root and returns the exit code.
-// SIGINT and SIGTERM let the command leave the mesh first. A second signal ends it at
-// once, unless the command has called SecondSignal.
+// Main runs the command line of the process under root and returns the exit code. SIGINT and SIGTERM let the
+// command leave the mesh first. A second signal terminates it immediately, unless the command has called
+// SecondSignal.
 func Main(root *cobra.Command) int {
 	ctx := lifecycle.UntilSignal()
 	code := Run(ctx, root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
@@ -71,9 +71,8 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 	return ExitFailure
 }
 
-// strict makes wrong usage a UsageError everywhere. Cobra's own commands answer
-// it with the general help and exit code 0 otherwise. Their output must be set
-// before.
+// strict makes every command return a UsageError for incorrect usage. Cobra's built-in commands would
+// otherwise print the general help and exit with code 0. Set their output before calling it.
 func strict(root *cobra.Command) {
 	root.SilenceErrors = true
 	root.SilenceUsage = true
@@ -141,8 +140,7 @@ func countArguments(n int) string {
 	return fmt.Sprintf("%d arguments", n)
 }
 
-// escapeKeyArgs makes sure that a key on the command line of keyring is not taken for
-// a flag: one in 85 begins with a dash.
+// escapeKeyArgs prevents a key argument of "keyring" from being parsed as a flag. One key in 85 begins with a dash.
 func escapeKeyArgs(args []string) []string {
 	if len(args) == 0 || args[0] != "keyring" || slices.Contains(args, "--") {
 		return args

@@ -63,7 +63,7 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 	case f.cert == "" && f.allow == "" && f.secret == "" && f.known == "":
 		return nil, nil
 	case f.allow == "" && f.secret == "" && f.known == "":
-		return nil, console.Usagef("%s needs --allow, --secret-file or --known, which decide who may join", Source(f.flags, "cert"))
+		return nil, console.Usagef("%s needs --allow, --secret-file or --known to specify who may join", Source(f.flags, "cert"))
 	}
 	if f.cert != "" {
 		if s.Cert, err = curve.Load(f.cert); err != nil {

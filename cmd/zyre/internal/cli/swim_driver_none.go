@@ -4,5 +4,5 @@ package cli
 
 import "github.com/zyremesh/go-zyre/zyre"
 
-// swimDriver is nil, which saves the libraries for DNS, TLS and HTTP that SWIM brings.
+// swimDriver is nil, which avoids linking the DNS, TLS and HTTP libraries that SWIM depends on.
 var swimDriver zyre.SwimDriver

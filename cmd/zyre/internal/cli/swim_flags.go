@@ -35,7 +35,7 @@ func (f *swimFlags) config() (*zyre.SwimConfig, error) {
 		return nil, nil
 	}
 	if swimDriver == nil {
-		return nil, console.Usagef("this program was built without SWIM: use --gossip-connect or --peer, or the full program zyre")
+		return nil, console.Usagef("this program was built without SWIM: use --gossip-connect or --peer, or the full zyre program")
 	}
 	cfg := &zyre.SwimConfig{Driver: swimDriver, Bind: CleanAddress(f.at)}
 	if _, err := strconv.ParseUint(cfg.Bind, 10, 16); err == nil {

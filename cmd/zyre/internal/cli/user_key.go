@@ -15,12 +15,12 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// PublishesFiles is the annotation of a command that has the same key in each run, because
-// receivers take a new version of a file only from the key that has sent the first one.
+// PublishesFiles annotates a command that must use the same key in every run, because receivers accept a new
+// version of a file only from the key that sent the first.
 const PublishesFiles = "publishes-files"
 
-// usePublisherKey gives the user's key to a secure node that would get a new one, if cmd has the
-// annotation PublishesFiles. If the key cannot be kept, it says so and changes nothing.
+// usePublisherKey gives the user's key to a secure node that would get a new one, if cmd has the annotation
+// PublishesFiles. If the key cannot be stored, it prints a warning and changes nothing.
 func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
 	if _, publishes := cmd.Annotations[PublishesFiles]; !publishes || s == nil || s.Cert != nil {
 		return
@@ -34,7 +34,7 @@ func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
 	s.Cert = cert
 }
 
-// publisherKey reads the key in the user's configuration. The first of all runs makes it.
+// publisherKey reads the key from the user's configuration directory, creating it on first use.
 func publisherKey() (*curve.Cert, error) {
 	dir, err := os.UserConfigDir()
 	if err != nil {

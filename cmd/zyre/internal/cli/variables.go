@@ -24,8 +24,8 @@ func BindVariables(cmd *cobra.Command, flags ...string) {
 	cmd.PreRunE = readVariables
 }
 
-// readVariables sets the flags of BindVariables that the command line does not have. An
-// empty variable counts as none.
+// readVariables sets the flags registered with BindVariables that are not on the command line. Empty variables
+// are ignored.
 func readVariables(cmd *cobra.Command, _ []string) error {
 	var err error
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -61,6 +61,6 @@ func Source(fs *pflag.FlagSet, name string) string {
 // UnsetVariables removes the variables that set flags from the environment.
 func UnsetVariables() {
 	for _, v := range process.FlagVariables {
-		_ = os.Unsetenv(v) // fails for impossible names only
+		_ = os.Unsetenv(v) // fails only for invalid names
 	}
 }

@@ -29,7 +29,7 @@ func (f *MeshFlags) leaveAfter(ctx context.Context, node *zyre.Node, err error) 
 	if _, isBlocked := errors.AsType[*pathmtu.Hole](err); !isBlocked {
 		return lifecycle.Leave(node)
 	}
-	// What is still queued cannot arrive, and err has said so.
+	// Queued messages cannot be delivered, and err already reports that.
 	hurried, cancel := context.WithCancel(ctx)
 	cancel()
 	_ = node.Close(hurried)

@@ -26,10 +26,10 @@ const (
 	Mute      = "mute"
 )
 
-// DefaultRoster is the variable that has the default folder of a roster in tests.
+// DefaultRoster is the environment variable that sets the default roster directory in tests.
 const DefaultRoster = "ZYRE_TEST_DEFAULT_ROSTER"
 
-// DefaultChatState is the variable that has the default folder of a chat in tests.
+// DefaultChatState is the environment variable that sets the default chat directory in tests.
 const DefaultChatState = "ZYRE_TEST_DEFAULT_CHAT_STATE"
 
 // newTestRoot returns the root command of the program under test.
@@ -62,8 +62,7 @@ func Main(m *testing.M, newRoot func() *cobra.Command, ignored ...goleak.Option)
 	goleak.VerifyTestMain(m, ignored...)
 }
 
-// IgnoreProbe lets goleak ignore a probe of SWIM: one that is under way cannot be
-// canceled.
+// IgnoreProbe makes goleak ignore SWIM probes, which cannot be canceled once started.
 func IgnoreProbe() goleak.Option {
 	return goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode")
 }
@@ -84,7 +83,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return cli.Run(ctx, newTestRoot(), args, stdin, stdout, stderr)
 }
 
-// Timeout bounds everything a test waits for.
+// Timeout limits every wait in a test.
 const Timeout = 2 * time.Minute
 
 // Context is a context for commands, ended with the test.
@@ -134,7 +133,7 @@ func Start(t *testing.T, stdin io.Reader, args ...string) *Command {
 	return r
 }
 
-// Exit waits for the command's end and returns its exit code.
+// Exit waits for the command to exit, and returns its exit code.
 func (r *Command) Exit() int {
 	r.t.Helper()
 	select {
@@ -161,7 +160,7 @@ func (r *Command) Want(s string) {
 	}
 }
 
-// Execute runs a command to its end.
+// Execute runs a command to completion.
 func Execute(t *testing.T, stdin string, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	r := Start(t, strings.NewReader(stdin), args...)

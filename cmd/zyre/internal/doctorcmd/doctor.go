@@ -17,20 +17,21 @@ import (
 // New returns the command "doctor".
 func New() *cobra.Command {
 	flags := cli.MeshFlags{Brief: true, ExtraHeaders: doctor.Headers}
-	flags.ShowHint = func([]string) {} // The findings say more.
+	flags.ShowHint = func([]string) {} // The findings are more detailed.
 	var wait time.Duration
 	var check bool
 	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Find out why nodes do not see each other",
-		Long: `Join the mesh for --wait, and report what keeps nodes apart and how to fix it:
-firewalls, NAT, Wi-Fi client isolation, VPN routes, unused interfaces, and
-mismatched clusters, ports or security. An obstacle that a reverse or relayed
-connection bypasses is a REMARK, not a PROBLEM. Run it on the host of the node
-that has the problem, and with the flags of that node.`,
+		Long: `Join the mesh for the time given by --wait, and report what prevents nodes from
+connecting and how to fix it: firewalls, NAT, Wi-Fi client isolation, VPN
+routes, unused interfaces, and mismatched clusters, ports or security. If a
+reverse or relayed connection works around an obstacle, it is reported as a
+REMARK instead of a PROBLEM. Run this command on the affected node's host, with
+the same flags as that node.`,
 		Example: `  zyre doctor
   zyre doctor --cluster PLANT --port 5671
-  zyre doctor --check || echo "see to the network"
+  zyre doctor --check || echo "check the network"
   zyre doctor --json | jq -r 'select(.type == "REPORT").findings[].text'`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,7 +53,7 @@ that has the problem, and with the flags of that node.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &wait, "wait", 4*time.Second, "`time` to observe the mesh")
-	cmd.Flags().BoolVar(&check, "check", false, "exit with 1 if there is a PROBLEM")
+	cmd.Flags().BoolVar(&check, "check", false, "exit with code 1 if a PROBLEM is found")
 	flags.Add(cmd)
 	return cmd
 }

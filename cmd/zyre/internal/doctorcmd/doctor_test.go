@@ -80,7 +80,7 @@ func TestDoctorOfAHealthyMesh(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	_, id := clitest.StartListen(t, port, "bob")
-	// Use another port than the standard one, where other programs may send beacons.
+	// Avoid the standard port, where other programs may send beacons.
 	code, stdout, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "doctor", "--wait", "1s")...)
 	if code != cli.ExitOK || !strings.Contains(stdout, "1 peer met") || strings.Contains(stdout, "PROBLEM") || !strings.Contains(stdout, id[:6]) {
 		t.Errorf("exit code %d\n%s", code, stdout)

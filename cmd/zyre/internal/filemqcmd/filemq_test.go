@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// writeFiles writes files into a folder. The content of each is its name.
+// writeFiles writes files into a directory. The content of each is its name.
 func writeFiles(t *testing.T, dir string, names ...string) {
 	t.Helper()
 	for _, name := range names {
@@ -29,7 +29,7 @@ func writeFiles(t *testing.T, dir string, names ...string) {
 	}
 }
 
-// filemqServe publishes a folder as /photos. It returns the running command and its endpoint.
+// filemqServe publishes a directory as /photos. It returns the running command and its endpoint.
 func filemqServe(t *testing.T, dir string, args ...string) (*clitest.Command, string) {
 	t.Helper()
 	r := clitest.Start(t, nil, append([]string{"filemq", "server", "--json", "--bind", "tcp://127.0.0.1:*", "--quiet", "20ms",
@@ -70,8 +70,8 @@ func TestFilemqDelivers(t *testing.T) {
 	}
 }
 
-// With --idle, a client of several folders ends when no more files arrive. It does not fetch
-// files that it has already.
+// With --idle, a client of several directories ends when no more files arrive. It does not fetch files that it
+// has already.
 func TestFilemqFetchesAndEnds(t *testing.T) {
 	t.Parallel()
 	source, inbox := t.TempDir(), t.TempDir()

@@ -106,23 +106,23 @@ func showGossip(ctx context.Context, out *console.Printer, hubs []string, securi
 // unreachable, why gives the reason.
 func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples []zyre.GossipTuple, why string, err error) {
 	last := &lastLogRecord{}
-	looker, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{hub}, Security: security, Logger: slog.New(last)}, nil)
+	client, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{hub}, Security: security, Logger: slog.New(last)}, nil)
 	if err != nil {
 		return nil, "", err
 	}
-	defer func() { _ = looker.Close(context.Background()) }()
+	defer func() { _ = client.Close(context.Background()) }()
 	poll := time.NewTicker(showPoll)
 	defer poll.Stop()
 	reached, received, since := false, uint64(0), time.Now()
 	for {
-		s := looker.Stats()
+		s := client.Stats()
 		reached = reached || s.Hubs > 0
 		if s.Received != received || !reached {
 			received = s.Received
 			since = time.Now()
 		}
 		if reached && time.Since(since) >= showQuiet {
-			return looker.Tuples(), "", nil
+			return client.Tuples(), "", nil
 		}
 		select {
 		case <-poll.C:
@@ -130,7 +130,7 @@ func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples 
 			if !reached {
 				return nil, "cannot reach " + hub + last.why(), nil
 			}
-			return looker.Tuples(), "", nil
+			return client.Tuples(), "", nil
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-// keyPairs generates a certificate for each name in a new folder.
+// keyPairs generates a certificate for each name in a new directory.
 func keyPairs(t *testing.T, names ...string) (dir string, public map[string]string) {
 	t.Helper()
 	dir, public = t.TempDir(), map[string]string{}

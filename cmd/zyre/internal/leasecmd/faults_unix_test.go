@@ -41,7 +41,7 @@ type program struct {
 	host *netlab.Host // nil on loopback
 }
 
-// place starts programs that can meet: all on this host, or each on a host of its own.
+// place starts programs that can reach each other: all on this host, or each on a host of its own.
 type place struct {
 	t     *testing.T
 	port  string

@@ -137,7 +137,7 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Pr
 		switch {
 		case closeErr != nil:
 			return errors.Join(err, closeErr)
-		case errors.Is(err, errNotBegun):
+		case errors.Is(err, errNotStarted):
 			return h.endOfWait(ctx, ctx.Err())
 		case errors.Is(err, access.ErrDenied):
 			h.say(out, "LOST", term)

@@ -12,14 +12,14 @@ import (
 	"github.com/zyremesh/go-zyre/lease"
 )
 
-// errNotBegun means that a signal arrived after a term began but before its job started.
-var errNotBegun = errors.New("the command was not started")
+// errNotStarted means that a signal arrived after a term began but before its job started.
+var errNotStarted = errors.New("the command was not started")
 
 // runJob runs the command for one term. When it returns, all of the command's processes have
 // exited.
 func (h *holder) runJob(ctx context.Context, term *lease.Term) error {
 	if ctx.Err() != nil {
-		return errNotBegun
+		return errNotStarted
 	}
 	h.ran = true
 	running, done := context.WithCancel(context.Background())

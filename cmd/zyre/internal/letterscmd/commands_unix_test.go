@@ -33,12 +33,12 @@ func TestTries(t *testing.T) {
 	m := newMesh(t)
 	runs := m.box("runs")
 	m.inbox("ann", "ann", "--tries", "2", "--", "sh", "-c", `echo run >>"$0"; grep -q good`, runs)
-	m.want(cli.ExitFailure, "refused after try 2: the command ended with exit code 1", "post", "bob", "ann", "bad", "--wait", "1m")
+	m.want(cli.ExitFailure, "rejected after attempt 2 failed: the command ended with exit code 1", "post", "bob", "ann", "bad", "--wait", "1m")
 	m.want(cli.ExitOK, "delivered", "post", "bob", "ann", "good", "--wait", "1m")
 	if text, err := os.ReadFile(runs); strings.Count(string(text), "run") != 3 {
 		t.Errorf("the runs are %q: %v", text, err)
 	}
-	m.want(cli.ExitOK, "refused after try 2", "letters ls", "bob")
+	m.want(cli.ExitOK, "rejected after attempt 2 failed", "letters ls", "bob")
 }
 
 func TestALetterLeavesACommandThatFails(t *testing.T) {

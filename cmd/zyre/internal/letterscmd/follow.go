@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/letters"
 )
 
-const unacknowledged = "the receiver has not acknowledged the letter yet: it waits in the box"
+const unacknowledged = "the receiver has not acknowledged the letter yet: it stays in the box"
 
 // follow adds the letter to a box that another program has open, and waits for its outcome. If the box
 // becomes free first, follow returns the turn lock. longRunning is true if the other program is not a

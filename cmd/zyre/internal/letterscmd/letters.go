@@ -148,7 +148,7 @@ func (l *listing) add(s *boxfile.Status) error {
 	state := s.State
 	if boxfile.Waits(state) && !j.Expires.After(time.Now()) {
 		state = "overdue"
-		j.Reason = "its time is up: it expires once a program has the box open, unless it is over 180 days late"
+		j.Reason = "the letter is past its expiry time: it is marked as expired when a program opens the box, unless it is more than 180 days overdue"
 	}
 	to := "@" + s.Service
 	if !s.To.IsZero() {

@@ -20,7 +20,7 @@ func TestListAndCancelInABoxInUse(t *testing.T) {
 	m.want(cli.ExitOK, `"state":"waiting"`, "post", "bob", "@print", "first", "--json")
 	m.want(cli.ExitOK, "in the box", "post", "bob", "@print", "second")
 	m.want(cli.ExitOK, "in the box", "post", "bob", nobody, "brief", "--expires", "1s")
-	m.want(cli.ExitOK, "an earlier letter goes first", "letters ls", "bob")
+	m.want(cli.ExitOK, "an earlier letter must be delivered first", "letters ls", "bob")
 	first := m.awaitListed("bob", func(l listed) bool { return l.Service == "print" && l.State == "waiting" && l.Size == 5 })
 	m.awaitListed("bob", func(l listed) bool { return l.Peer == nobody && l.State == "expired" })
 

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A mesh runs commands on a port of their own, with boxes in one folder.
+// A mesh runs commands on a port of their own, with boxes in one directory.
 type mesh struct {
 	t         *testing.T
 	port, dir string

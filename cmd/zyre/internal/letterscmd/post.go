@@ -141,7 +141,7 @@ func (p *poster) takeOver() error {
 		})
 	})
 	if err != nil && !opened && p.key != "" {
-		return fmt.Errorf("the letter %s waits in the box: %w", p.key, err)
+		return fmt.Errorf("the letter %s stays in the box: %w", p.key, err)
 	}
 	return err
 }
@@ -233,7 +233,7 @@ func (p *poster) obstacle() string {
 	case head == nil || head.Error == "":
 		return ""
 	case head.Key != p.key:
-		return fmt.Sprintf("the earlier letter %s goes first, and %s", head.Key, head.Why())
+		return fmt.Sprintf("the earlier letter %s must be delivered first, and %s", head.Key, head.Why())
 	}
 	return head.Why()
 }

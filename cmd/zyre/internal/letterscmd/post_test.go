@@ -32,7 +32,7 @@ func TestLetters(t *testing.T) {
 	}
 	bob.Want("dinner at eight")
 	bob.Interrupt()
-	if text := post("are you there?", "10ms"); !strings.Contains(text, "waits in the box") {
+	if text := post("are you there?", "10ms"); !strings.Contains(text, "stays in the box") {
 		t.Errorf("bob is away: %s", text)
 	}
 	ann := clitest.Start(t, nil, clitest.OnLoopback(port, "inbox", "--box", box("ann"), "--name", "ann")...)
@@ -45,7 +45,7 @@ func TestLetters(t *testing.T) {
 	bob.Want("the box is in use")
 }
 
-// The box is new, and has never met the receiver.
+// The box is new, and has never seen the receiver.
 func TestParallelPostsAllArrive(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
@@ -69,7 +69,7 @@ func TestParallelPostsToAnAbsentReceiver(t *testing.T) {
 	m := newMesh(t)
 	var all sync.WaitGroup
 	for range 8 {
-		all.Go(func() { m.want(cli.ExitOK, "waits in the box", "post", "bob", "@print", "page", "--wait", "100ms") })
+		all.Go(func() { m.want(cli.ExitOK, "stays in the box", "post", "bob", "@print", "page", "--wait", "100ms") })
 	}
 	all.Wait()
 	if got := strings.Count(m.want(cli.ExitOK, "", "letters ls", "bob"), "@print"); got != 8 {
@@ -98,7 +98,7 @@ func TestANameMeansTheNodeThatTakesLetters(t *testing.T) {
 	m.want(cli.ExitOK, "delivered", "post", "bob", "ann", "first", "--wait", "1m")
 	ann.Interrupt()
 
-	// Ann has a new box. One post finds that out, and another one is told by the box.
+	// Ann has a new box. One post finds that out, and another one learns it from the box.
 	for _, box := range []string{"second", "third"} {
 		ann = m.inbox("ann", box)
 		if box == "third" {

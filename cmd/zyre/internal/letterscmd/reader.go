@@ -79,8 +79,8 @@ func (r *reader) handle(ctx context.Context, d *letters.Delivery) ([]byte, error
 const maxOutput = 64 << 10
 
 var (
-	errTooMuchOutput = service.Fail(413, "the command was stopped, because it has printed more than the 64 KiB of an answer")
-	errShuttingDown  = fmt.Errorf("the inbox ends: %w", service.ErrBusy)
+	errTooMuchOutput = service.Fail(413, "the command was stopped because it printed more than 64 KiB, the limit for a response")
+	errShuttingDown  = fmt.Errorf("the inbox is shutting down: %w", service.ErrBusy)
 )
 
 // run passes a letter to the command, and returns the command's output.

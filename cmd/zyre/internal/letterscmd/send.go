@@ -56,7 +56,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 		}
 	}
 	if !s.isConnected() {
-		return s.printOutcome(s.absence() + ": the letter waits in the box")
+		return s.printOutcome(s.absence() + ": the letter stays in the box")
 	}
 	if err := s.awaitAnswer(ctx); err != nil {
 		return err
@@ -88,7 +88,7 @@ func (s *sender) awaitAnswer(ctx context.Context) error {
 			return err
 		}
 		ahead = head.Seq
-		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+peerwait.ConnectTime(s.node)+s.meetingTime(head))
+		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+peerwait.ConnectTime(s.node)+s.reconnectWait(head))
 		_, _ = s.open.Answer(short, s.key) // The next round reads the outcome.
 		cancel()
 	}
@@ -140,8 +140,8 @@ func (s *sender) hasNamesake() bool {
 	return s.name != "" && slices.ContainsFunc(s.inboxes(), func(p zyre.Peer) bool { return p.Name == s.name })
 }
 
-// meetingTime returns how long the box may wait for a node that may already have handled the letter.
-func (s *sender) meetingTime(head *boxfile.Status) time.Duration {
+// reconnectWait returns how long the box may wait for a node that may already have handled the letter.
+func (s *sender) reconnectWait(head *boxfile.Status) time.Duration {
 	if !head.To.IsZero() {
 		return 0
 	}

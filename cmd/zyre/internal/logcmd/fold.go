@@ -20,11 +20,11 @@ func addFold(cmd *cobra.Command, fold *bool) {
 
 // foldPrinter prints merged records, as the live page shows them.
 type foldPrinter struct {
-	out  *console.Printer
-	pal  console.Palette
-	days recordPrinter
-	last int64                // the ID of the latest row printed
-	told map[int64]printedRow // the content of the latest rows when they were printed
+	out         *console.Printer
+	pal         console.Palette
+	days        recordPrinter
+	last        int64                // the ID of the latest row printed
+	printedRows map[int64]printedRow // the content of the latest rows when they were printed
 }
 
 // printedRow is the printed content of a row.
@@ -34,7 +34,7 @@ type printedRow struct {
 }
 
 func newFoldPrinter(out *console.Printer, pal console.Palette) *foldPrinter {
-	return &foldPrinter{out: out, pal: pal, days: recordPrinter{out: out, pal: pal}, told: map[int64]printedRow{}}
+	return &foldPrinter{out: out, pal: pal, days: recordPrinter{out: out, pal: pal}, printedRows: map[int64]printedRow{}}
 }
 
 func (p *foldPrinter) row(r *story.Row) {
@@ -54,16 +54,16 @@ func (p *foldPrinter) settled(s *story.Story, now time.Time) (printed int) {
 		if r.ID > p.last && now.UnixNano()-r.Last < int64(foldDelay) {
 			break
 		}
-		before, told := p.told[r.ID]
-		if now := (printedRow{r.Kind, len(r.Nodes)}); r.ID > p.last || told && before != now && r.Kind != story.Visits {
+		before, wasPrinted := p.printedRows[r.ID]
+		if now := (printedRow{r.Kind, len(r.Nodes)}); r.ID > p.last || wasPrinted && before != now && r.Kind != story.Visits {
 			p.row(r)
-			p.last, p.told[r.ID] = max(p.last, r.ID), now
+			p.last, p.printedRows[r.ID] = max(p.last, r.ID), now
 			printed++
 		}
 	}
-	for id := range p.told {
+	for id := range p.printedRows {
 		if id < p.last-100 {
-			delete(p.told, id)
+			delete(p.printedRows, id)
 		}
 	}
 	return printed

@@ -31,7 +31,7 @@ func storedLog(t *testing.T) (path string) {
 	defer s.Close()
 	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.Local)
 	alice, bob := zyre.ID{0xA1}, zyre.ID{0xB0}
-	tell := func(at time.Duration, node, peer zyre.ID, e zrelog.Event, text string, attrs map[string]any) zrelog.Record {
+	makeRecord := func(at time.Duration, node, peer zyre.ID, e zrelog.Event, text string, attrs map[string]any) zrelog.Record {
 		r := zrelog.Record{
 			Time: noon.Add(at).UnixNano(), Received: noon.Add(at + time.Millisecond).UnixNano(), Node: node, Name: "alice",
 			Run: 1, Peer: peer, Level: zrelog.Info, Event: e, Text: text, Attrs: attrs,
@@ -42,15 +42,15 @@ func storedLog(t *testing.T) (path string) {
 		}
 		return r
 	}
-	warning := tell(30*time.Second, bob, zyre.ID{}, zrelog.Text, "connection\x1b[31m refused, \"again\"", map[string]any{"attempt": int64(3)})
+	warning := makeRecord(30*time.Second, bob, zyre.ID{}, zrelog.Text, "connection\x1b[31m refused, \"again\"", map[string]any{"attempt": int64(3)})
 	warning.Level = zrelog.Warning
 	if err := s.Append(t.Context(), []zrelog.Record{
-		tell(0, alice, bob, zrelog.Enter, "bob", nil),
-		tell(0, bob, alice, zrelog.Enter, "alice", nil),
-		tell(10*time.Second, alice, zyre.ID{}, zrelog.Text, "=HYPERLINK(0) is no formula here", nil),
+		makeRecord(0, alice, bob, zrelog.Enter, "bob", nil),
+		makeRecord(0, bob, alice, zrelog.Enter, "alice", nil),
+		makeRecord(10*time.Second, alice, zyre.ID{}, zrelog.Text, "=HYPERLINK(0) is no formula here", nil),
 		warning,
-		tell(time.Minute, alice, bob, zrelog.Exit, "bob", map[string]any{zrelog.AttrReason: "expired", zrelog.AttrLost: int64(4)}),
-		tell(36*time.Hour, alice, zyre.ID{}, zrelog.Text, "the next day", nil),
+		makeRecord(time.Minute, alice, bob, zrelog.Exit, "bob", map[string]any{zrelog.AttrReason: "expired", zrelog.AttrLost: int64(4)}),
+		makeRecord(36*time.Hour, alice, zyre.ID{}, zrelog.Text, "the next day", nil),
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
 
-// smallDisk returns a folder on a file system of its own, and a function that fills it
-// until the function that it returns is called.
+// smallDisk returns a directory on a separate file system, and a function that fills it. That function returns
+// another, which frees the space.
 func smallDisk(t *testing.T) (dir string, fill func() (free func())) {
 	t.Helper()
 	dir = t.TempDir()
@@ -139,8 +139,8 @@ func TestWeekOfACollector(t *testing.T) {
 // giveBack does what the collector's warning says about the last records of a moved log.
 func giveBack(t *testing.T, c collecting, moved string) {
 	t.Helper()
-	_, command, told := strings.Cut(c.stderr.String(), "run mv ")
-	if !told {
+	_, command, printedRows := strings.Cut(c.stderr.String(), "run mv ")
+	if !printedRows {
 		t.Fatalf("nothing is said about the last records of %s: %s", moved, c.stderr)
 	}
 	if err := os.Rename(strings.Fields(command)[0], moved+"-wal"); err != nil {

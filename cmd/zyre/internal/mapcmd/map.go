@@ -246,7 +246,7 @@ other members accept from this one only the keys that it is allowed to write.`,
 	}
 	cli.PathVar(c.Flags(), &opts.File, "file", "store the map in this `file`")
 	cli.DurationVar(c.Flags(), &opts.FlushInterval, "flush", 0,
-		"write members' changes to the file at most once per `time`; \"map set\" is still saved immediately")
+		"write members' changes to the file in batches, this `time` apart; \"map set\" is still saved immediately")
 	flags.Add(c)
 	flags.CompleteFirst(c, cli.MapNames)
 	return c

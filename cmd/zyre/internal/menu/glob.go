@@ -13,12 +13,11 @@ import (
 // errNoMatch is returned for a pattern that matches nothing.
 var errNoMatch = errors.New("no file matches")
 
-// glob returns the paths that a pattern matches, sorted within each folder. A path that has
-// no wildcard, or that exists, stands for itself.
+// glob returns the paths that a pattern matches, sorted within each directory. A path that has no wildcard, or
+// that exists, stands for itself.
 //
-// As is usual on Windows, case is ignored, brackets have no meaning, and a final ".*" also
-// matches names without a dot. Wildcards do not match hidden files, unless the pattern of the
-// name begins with a dot.
+// As is usual on Windows, case is ignored, brackets have no meaning, and a final ".*" also matches names
+// without a dot. Wildcards do not match hidden files, unless the pattern of the name begins with a dot.
 func glob(pattern string) ([]string, error) {
 	if !hasWildcard(pattern) || exists(pattern) {
 		return []string{pattern}, nil
@@ -44,7 +43,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// separators are the characters that end the name of a folder.
+// separators are the characters that end the name of a directory.
 const separators = "/" + string(filepath.Separator)
 
 // expandBelow returns the existing paths that consist of prefix and a match of pattern.
@@ -86,7 +85,7 @@ func isDirectory(path string) bool {
 	return err == nil && info.IsDir()
 }
 
-// matchingNames returns the names in a folder that match a pattern without separators.
+// matchingNames returns the names in a directory that match a pattern without separators.
 func matchingNames(dir, pattern string) ([]string, error) {
 	entries, err := os.ReadDir(filepath.Clean(dir))
 	if errors.Is(err, fs.ErrNotExist) {

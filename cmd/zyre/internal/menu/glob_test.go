@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// enterFolderWith makes a new folder with these files the working folder.
+// enterFolderWith makes a new directory with these files the working directory.
 func enterFolderWith(t *testing.T, files ...string) {
 	t.Helper()
 	t.Chdir(t.TempDir())

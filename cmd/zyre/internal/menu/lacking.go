@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logwritecmd"
 )
 
-// lacking returns a hidden command that names the full program, whatever its arguments are.
-func lacking(name string) *cobra.Command {
+// unavailableCommand returns a hidden command that refers the user to the full program, regardless of its arguments.
+func unavailableCommand(name string) *cobra.Command {
 	why := func(cmd *cobra.Command) string {
 		program, path, _ := strings.Cut(cmd.CommandPath(), " ")
 		return fmt.Sprintf("%s has no command %q: run \"zyre %s\" from the full program, on any host in the mesh", program, path, path)
@@ -41,7 +41,7 @@ func writingLog() *cobra.Command {
 	}
 	cmd.AddCommand(logwritecmd.New())
 	for _, name := range []string{"tail", "collect", "query", "stats", "trace", "export", "rotate"} {
-		cmd.AddCommand(lacking(name))
+		cmd.AddCommand(unavailableCommand(name))
 	}
 	return cmd
 }

@@ -25,8 +25,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/trackcmd"
 )
 
-// Large has the commands that would make the program for devices too large. In the place of a nil
-// one, there is a command that names the full program.
+// Large contains the commands that would make zyre-device too large. A nil command is replaced by one that
+// refers the user to the full program.
 type Large struct {
 	Chat, Top, Log, Bridge, MQTT, Demo, Bench, Tester, Man *cobra.Command
 }
@@ -36,7 +36,7 @@ func New(name string, large Large) *cobra.Command {
 	root := &cobra.Command{Use: name, Short: "Communicate with Zyre nodes on your network"}
 	cli.AddVersionFlag(root)
 	group(root, "talk", "Send and receive messages",
-		cmp.Or(large.Chat, lacking("chat")),
+		cmp.Or(large.Chat, unavailableCommand("chat")),
 		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
 		suggest(peerscmd.NewShout(), "send", "broadcast"),
 		suggest(pubcmd.NewPub(), "topic"), suggest(pubcmd.NewSub(), "subscribe", "topic"),
@@ -51,19 +51,19 @@ func New(name string, large Large) *cobra.Command {
 		suggest(leasecmd.New(), "lock"))
 	group(root, "look", "Inspect and connect the mesh",
 		suggest(peerscmd.NewPeers(), "members", "nodes", "who"),
-		suggest(cmp.Or(large.Top, lacking("top")), "status", "monitor"),
+		suggest(cmp.Or(large.Top, unavailableCommand("top")), "status", "monitor"),
 		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
 		suggest(doctorcmd.New(), "status", "diagnose"),
 		cmp.Or(large.Log, writingLog()), gossipcmd.New(),
-		suggest(cmp.Or(large.Bridge, lacking("bridge")), "join", "site", "nats"),
-		suggest(cmp.Or(large.MQTT, lacking("mqtt")), "broker", "mosquitto"))
+		suggest(cmp.Or(large.Bridge, unavailableCommand("bridge")), "join", "site", "nats"),
+		suggest(cmp.Or(large.MQTT, unavailableCommand("mqtt")), "broker", "mosquitto"))
 	group(root, "secure", "Secure a mesh",
 		suggest(rostercmd.New(), "invite", "join", "init"), keycmd.NewKeygen(), keycmd.NewKeyring())
 	group(root, "develop", "Develop and test",
-		cmp.Or(large.Demo, lacking("demo")),
-		cmp.Or(large.Bench, lacking("bench")),
-		suggest(cmp.Or(large.Tester, lacking("tester")), "test"))
-	root.AddCommand(cli.NewVersion(), cli.NewFlagsTopic(), cmp.Or(large.Man, lacking("man")))
+		cmp.Or(large.Demo, unavailableCommand("demo")),
+		cmp.Or(large.Bench, unavailableCommand("bench")),
+		suggest(cmp.Or(large.Tester, unavailableCommand("tester")), "test"))
+	root.AddCommand(cli.NewVersion(), cli.NewFlagsTopic(), cmp.Or(large.Man, unavailableCommand("man")))
 	return root
 }
 

@@ -13,8 +13,8 @@ import (
 // allArguments marks a command that takes any number of paths.
 const allArguments = math.MaxInt
 
-// pathArguments says for each command how many of its first arguments may name existing files
-// or folders. Texts, the commands of other programs, and files to be written are not patterns.
+// pathArguments says for each command how many of its first arguments may name existing files or directories.
+// Texts, the commands of other programs, and files to be written are not patterns.
 var pathArguments = map[string]int{
 	"publish":        allArguments,
 	"receive":        1,

@@ -25,7 +25,7 @@ func TestCommandsShowMembersAndWhisperToAllTheirNodes(t *testing.T) {
 	gw.Want(`"member":"s1","roles":["sensor"]`)
 	top.Want("MEMBER")
 
-	// On a busy machine, a command may end before it has met all nodes.
+	// On a busy machine, a command may exit before it has connected to all nodes.
 	until := func(isComplete func(out string) bool, args ...string) string {
 		for ctx := clitest.Context(t); ; {
 			_, out, errs := clitest.Execute(t, "", as(rostertest.Owner, args...)...)

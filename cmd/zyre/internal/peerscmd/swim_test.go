@@ -36,8 +36,8 @@ func freeAddress(t *testing.T) string {
 	return "127.0.0.1:" + clitest.Port(t)
 }
 
-// Two nodes meet without beacons: the second one knows the address of the first. A third node
-// has another key and meets neither.
+// Two nodes connect without beacons: the second one knows the address of the first. A third node has another
+// key and connects to neither.
 func TestNodesMeetBySwim(t *testing.T) {
 	t.Parallel()
 	key, other := clitest.WriteFile(t, "key", "MDEyMzQ1Njc4OWFiY2RlZg=="), clitest.WriteFile(t, "key", "ZmVkY2JhOTg3NjU0MzIxMA==")

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
-// A pipe proves its key, learns that of its caller, and obeys the rules.
+// A pipe authenticates itself and its caller, and enforces the rules.
 func TestPipeInARoster(t *testing.T) {
 	t.Parallel()
 	port, dir := clitest.Port(t), t.TempDir()

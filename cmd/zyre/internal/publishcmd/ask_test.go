@@ -38,7 +38,7 @@ func TestReceiveAsks(t *testing.T) {
 	}
 
 	p := sends(clitest.WriteFile(t, "plan", "north"), "plan")
-	asks(" sends plan, 5 bytes. Receive it? [y/N] ")
+	asks(" is sending plan, 5 bytes. Receive it? [y/N] ")
 	types("what?\nyes\n")
 	if code := p.Exit(); code != cli.ExitOK {
 		t.Errorf("accepted: exit code %d, stderr %q", code, p.Stderr)
@@ -48,7 +48,7 @@ func TestReceiveAsks(t *testing.T) {
 	for i := range 2 {
 		p = sends(large, "film")
 		if i == 0 { // the second attempt is declined without a question
-			asks(" sends film, 8.0 MiB. Receive it? [y/N] ")
+			asks(" is sending film, 8.0 MiB. Receive it? [y/N] ")
 			types("n\n")
 		}
 		if code := p.Exit(); code != cli.ExitFailure || !strings.Contains(p.Stderr.String(), "does not take film: ") || !strings.Contains(p.Stderr.String(), "declined") {

@@ -33,7 +33,7 @@ func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
 	if err := os.Rename(in, in+".old"); err != nil {
 		t.Fatal(err)
 	}
-	if !r.Stderr.Await("is opened again") {
+	if !r.Stderr.Await("reopening it") {
 		t.Fatalf("standard error has:\n%s", r.Stderr)
 	}
 	send("second")

@@ -61,7 +61,7 @@ func welcome(cmd *cobra.Command, out *console.Printer, dir string) error {
 	case cmd.Flags().Changed("roster") && dir != cli.DefaultRoster():
 		out.Linef("Pass this directory to each command with --roster, or set ZYRE_ROSTER.")
 	case variable != "":
-		cmd.PrintErrf("zyre: %s is set, which keeps other commands from using the roster: unset it\n", variable)
+		cmd.PrintErrf("zyre: %s is set, which prevents other commands from using the roster: unset it\n", variable)
 	default:
 		out.Linef("From now on, new commands are secure and connect only to members.")
 	}

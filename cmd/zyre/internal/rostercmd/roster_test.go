@@ -32,7 +32,7 @@ func (n network) args(dir string, args ...string) []string {
 	return clitest.OnLoopback(n.port, append(append([]string{"roster"}, args...), "--roster", dir)...)
 }
 
-// want runs "zyre roster" with a folder, and checks its exit code and that its output matches.
+// want runs "zyre roster" with a directory, and checks its exit code and that its output matches.
 func (n network) want(code int, pattern, dir string, args ...string) {
 	n.t.Helper()
 	got, stdout, stderr := clitest.Execute(n.t, "", n.args(dir, args...)...)
@@ -191,7 +191,7 @@ func TestWhichSecurityACommandHas(t *testing.T) {
 		{flags: []string{"--secret-file", secret}, stderr: "--secret-file turns off the roster"},
 		{variable: "ZYRE_ALLOW", value: "any", stderr: "ZYRE_ALLOW turns off the roster"},
 		{variable: "ZYRE_ROSTER", value: m.Dir("gw"), flags: []string{"--allow", "any"}, stderr: "--allow turns off the roster"},
-		{flags: []string{"--roster", m.Dir("gw"), "--allow", "any"}, stderr: "use one of them"},
+		{flags: []string{"--roster", m.Dir("gw"), "--allow", "any"}, stderr: "cannot be used together"},
 		{flags: []string{"--roster", t.TempDir()}, stderr: "has no roster"},
 	} {
 		t.Run("", func(t *testing.T) {

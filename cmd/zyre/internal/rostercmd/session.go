@@ -183,9 +183,9 @@ func printHolders(out *console.Printer, dir string, have []string) error {
 	switch {
 	case len(missing) == 0:
 	case len(have) == 1:
-		out.Paragraph("", "Not yet at: "+listNames(missing)+". They receive it when they connect to a command on this host, such as zyre roster list.")
+		out.Paragraph("", "Not yet at: "+listNames(missing)+". They will receive it when they connect to a command on this host, such as zyre roster list.")
 	default:
-		out.Paragraph("", "Not yet at: "+listNames(missing)+". They receive it when they connect to a member that has it.")
+		out.Paragraph("", "Not yet at: "+listNames(missing)+". They will receive it when they connect to a member that has it.")
 	}
 	return out.Flush()
 }

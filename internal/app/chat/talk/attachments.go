@@ -23,7 +23,7 @@ const filePiece = 64 << 10
 // Errors of downloads.
 var (
 	// ErrNotHere means that no online chat has the attachment.
-	ErrNotHere = errors.New("nobody who is here has the file")
+	ErrNotHere = errors.New("nobody who is online has the file")
 	// ErrInterrupted means that a download has stopped. The next attempt continues where it ended.
 	ErrInterrupted = errors.New("the transfer was interrupted: try again to resume it")
 
@@ -194,7 +194,7 @@ func (c *Chat) sources(m Message) []zyre.ID {
 }
 
 func senderOffline(m Message) error {
-	return fmt.Errorf("%w: try again when %s is back", ErrNotHere, m.From.Name)
+	return fmt.Errorf("%w: try again when %s is back online", ErrNotHere, m.From.Name)
 }
 
 // fetchFile tries each source of an attachment.

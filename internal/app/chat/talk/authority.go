@@ -8,7 +8,7 @@ import (
 )
 
 // ErrProgram means that a seat may not send to a peer, because that peer is a program other than the chat.
-var ErrProgram = errors.New("the receiver is a program, and only the host can write to programs, from their own machine")
+var ErrProgram = errors.New("the receiver is a program: only the chat's host can send to programs, and only from the host's own machine")
 
 // ReachesPrograms reports whether this seat may send anything to peers other than chats.
 //

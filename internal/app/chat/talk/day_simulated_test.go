@@ -23,7 +23,7 @@ type office struct {
 	lan      *zyretest.LAN
 	rng      *rand.Rand
 	desks    []*desk
-	backAt   map[*desk]time.Time // of those whose computer is off
+	backAt   map[*desk]time.Time // of those whose machine is off
 	said     []string
 	whispers map[*desk][]string // by receiver
 }
@@ -56,7 +56,7 @@ func TestADayInTheOffice(t *testing.T) {
 	}
 }
 
-// play lets people talk while others are away for up to a third of the day.
+// play lets people talk while others are offline for up to a third of the day.
 func (o *office) play(day time.Duration) {
 	for end := time.Now().Add(day); time.Now().Before(end); {
 		time.Sleep(time.Duration(1+o.rng.IntN(20)) * time.Second)

@@ -169,16 +169,16 @@ func (s *Seat) emit(ev Event) {
 
 // emitMessage sends an event about an entry to the seats that may see it.
 func (c *Chat) emitMessage(kind Kind, e *entry) {
-	tell := func(s *Seat) {
+	emitTo := func(s *Seat) {
 		// Only the author of a whisper sees its state change.
 		isNews := kind == Said || e.Room != Whispers || s.wrote(e)
 		if len(s.watchers) > 0 && s.sees(e) && isNews {
 			s.emit(Event{Kind: kind, Room: e.Room, Message: s.view(e)})
 		}
 	}
-	tell(c.host)
+	emitTo(c.host)
 	for _, guest := range c.guests {
-		tell(guest)
+		emitTo(guest)
 	}
 }
 

@@ -48,7 +48,7 @@ func (c *Chat) addEntry(e *entry) bool {
 	case wasOverfull:
 		c.noticeOnce("full "+e.Room, "The history of %s is full. New messages replace older ones of their author, or are not kept.", roomTitle(e.Room))
 	case len(dropped) > 0 && e.FromAuthor:
-		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has written more than the history of %s keeps of one person. Their oldest messages are deleted.",
+		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has reached the per-person history limit in %s, so their oldest messages are being deleted.",
 			QuoteName(e.Name), roomTitle(e.Room))
 	}
 	if r.byID[e.ID] == nil {
@@ -85,7 +85,7 @@ func (c *Chat) expire() (changed bool) {
 	for name, r := range c.rooms {
 		isLeft := name != Whispers && !slices.Contains(c.joined, name)
 		for _, e := range slices.Clone(r.entries) {
-			// The time of a room that was left stands still, so only the local clock counts there.
+			// The logical clock of a room stops when the chat leaves it, so only the local clock applies there.
 			isAbandoned := isLeft && now.UnixMilli()-e.LocalTime > retention.Milliseconds()
 			isExpired := isAbandoned || r.hasExpired(e, now)
 			if isExpired && e.State != Waiting {

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// startChat starts a chat on loopback that meets only peers, and drops its events.
+// startChat starts a chat on loopback that connects only to the given peers, and drops its events.
 func startChat(t testing.TB, name string, opt Options, peers ...string) (c *Chat, stop func()) {
 	t.Helper()
 	c, err := Start(t.Context(), zyre.Config{Name: name, Interface: "lo", BeaconPort: -1, Peers: peers}, opt)

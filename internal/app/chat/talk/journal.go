@@ -196,9 +196,9 @@ func (c *Chat) save() error {
 	err := cmp.Or(historyErr, profileErr)
 	switch {
 	case err != nil && !st.failing:
-		c.notice("Nothing can be saved: %v. The chat continues in memory, and saves again when it can.", err)
+		c.notice("Cannot save the chat: %v. It continues in memory, and will be saved as soon as possible.", err)
 	case err == nil && st.failing:
-		c.notice("Everything is saved again.")
+		c.notice("Saving works again, and everything has been saved.")
 	}
 	st.failing = err != nil
 	return err

@@ -57,7 +57,7 @@ func TestAFloodIsReportedOnce(t *testing.T) {
 		f.merge(bob, r, 0)
 	}
 	wantEqual(t, "messages", len(f.room(FirstRoom).entries), (16<<20)/(500+len("CHATbob")+MaxText))
-	if notices := f.take(Notice); len(notices) != 1 || !strings.HasPrefix(notices[0].Text, "bob has written more than the history of CHAT keeps") {
+	if notices := f.take(Notice); len(notices) != 1 || !strings.HasPrefix(notices[0].Text, "bob has reached the per-person history limit in CHAT") {
 		t.Errorf("notices: %+v", notices)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A desk is a simulated computer with a chat. Its settings apply from the next start.
+// A desk is a simulated machine with a chat. Its settings apply from the next start.
 type desk struct {
 	*zyretest.Host
 	t   *testing.T
@@ -180,13 +180,13 @@ func (d *desk) wantNotice(text string) {
 	}
 }
 
-// A program is a host whose node is no chat.
+// A program is a host whose node is not a chat.
 type program struct {
 	*zyretest.Host
 	*zyre.Node
 }
 
-// addProgram adds a node in FirstRoom that is no chat, and returns what it has received so far.
+// addProgram adds a node in FirstRoom that is not a chat, and returns what it has received so far.
 func addProgram(lan *zyretest.LAN, name string) (_ program, received func() []string) {
 	var mu sync.Mutex
 	var frames []string

@@ -115,7 +115,7 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if postErr != nil {
-		c.noticeOnce("box", "A whisper cannot be stored: %v. It is sent anyway, but may be lost if you quit while it waits.", postErr)
+		c.noticeOnce("box", "A whisper cannot be stored: %v. It is sent anyway, but may be lost if you quit before it is delivered.", postErr)
 	}
 	c.addWhisper(e)
 	c.trackWhisper(e, life)
@@ -231,13 +231,13 @@ func (c *Chat) AwaitWhispers(ctx context.Context) int {
 	for {
 		c.mu.Lock()
 		waiting := c.outbox.count(c.host.wrote)
-		underWay := c.outbox.count(func(e *entry) bool {
+		inFlight := c.outbox.count(func(e *entry) bool {
 			_, isHere := c.node.Peer(e.To.Node)
 			return isHere && c.host.wrote(e)
 		})
 		settled := c.outbox.settled
 		c.mu.Unlock()
-		if underWay == 0 || ctx.Err() != nil || c.ctx.Err() != nil {
+		if inFlight == 0 || ctx.Err() != nil || c.ctx.Err() != nil {
 			return waiting
 		}
 		select {

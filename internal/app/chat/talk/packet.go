@@ -51,7 +51,7 @@ func (p packet) frames() [][]byte { return [][]byte{[]byte(Header), encode(p)} }
 func encode(v any) []byte {
 	text, err := json.Marshal(v)
 	if err != nil {
-		panic("invariant: the types of the chat have a JSON form: " + err.Error())
+		panic("invariant: the chat's types can be encoded as JSON: " + err.Error())
 	}
 	return text
 }

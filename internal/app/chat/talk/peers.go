@@ -133,7 +133,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 	}
 	if theirs := time.UnixMilli(in.Time); theirs.Sub(c.now()).Abs() > clockWarningSkew {
 		const layout = "2006-01-02 15:04"
-		c.noticeOnce("clock "+p.id.String(), "The clock of %s says %s, and yours %s. Times are shown according to your clock.",
+		c.noticeOnce("clock "+p.id.String(), "The clock of %s shows %s, but yours shows %s. Times are shown according to your clock.",
 			QuoteName(p.who().Name), theirs.Format(layout), c.now().Format(layout))
 	}
 	for _, name := range c.joined {

@@ -54,7 +54,7 @@ func TestPlainTextIsInTheHistoryOnce(t *testing.T) {
 		}
 		shout("ok")
 		shout("ok")
-		// Each laptop is shut once, and so is the one whose turn it is to write the text down.
+		// Each laptop is closed once, including the one whose turn it is to record the text.
 		for _, d := range desks {
 			lan.Partition(d.Host)
 			shout("ok")

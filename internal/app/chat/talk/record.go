@@ -144,7 +144,7 @@ func (r *record) check() error {
 	case hasFile && !r.File.isValid():
 		return errors.New("invalid attachment")
 	case r.Occurrence > 0 && !isBareShout:
-		return errors.New("a record of plain text may contain only text for a room")
+		return errors.New("a plain-text record may contain only text for a room")
 	case !isSigned && len(r.Signer)+len(r.Signature) > 0:
 		return errors.New("invalid signature")
 	}

@@ -186,11 +186,11 @@ func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool
 	c.addEntry(e)
 	// If the author was already connected when it shouted, this chat will receive the shout too.
 	author := c.peers[r.From.Node]
-	isShoutOnItsWay := r.Occurrence > 0 && author != nil && author.enteredAt <= e.LocalTime
+	isShoutInFlight := r.Occurrence > 0 && author != nil && author.enteredAt <= e.LocalTime
 	switch {
 	case wasSeen:
 		c.emit(Event{Kind: Merged, Room: r.Room})
-	case isShoutOnItsWay:
+	case isShoutInFlight:
 		c.room(r.Room).plain.expect(e)
 	}
 	return e, !wasSeen

@@ -183,7 +183,7 @@ func (c *Chat) readProfile(path string) (profile, error) {
 		return profile{}, fmt.Errorf("%s: %w", path, errNewer)
 	}
 	if err != nil {
-		c.notice("%s is damaged. The chat has forgotten your name, your rooms and who is away. %s", path, keepDamaged(path, text))
+		c.notice("%s is damaged. Your name, your rooms and the list of offline people have been reset. %s", path, keepDamaged(path, text))
 		return profile{}, nil
 	}
 	return p, nil

@@ -64,7 +64,7 @@ func TestDamagedState(t *testing.T) {
 		bob.restart()
 		ann.want(FirstRoom, "one", "two", "three")
 
-		for name, notice := range map[string]string{profileFile: "has forgotten", identityFile: "a new ID", boxFile: "is kept as"} {
+		for name, notice := range map[string]string{profileFile: "have been reset", identityFile: "a new ID", boxFile: "is kept as"} {
 			ann.edit(name, func([]byte) []byte { return bytes.Repeat([]byte("garbage\n"), 999) })
 			ann.wantNotice(notice)
 		}
@@ -111,17 +111,17 @@ func TestTheChatOutlivesItsDisk(t *testing.T) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
 		ann.say("one")
-		// Nothing can be written in the place of a folder.
+		// A directory at that path makes every write fail.
 		ann.must(os.Remove(ann.path(historyFile)))
 		ann.must(os.MkdirAll(filepath.Join(ann.path(historyFile), "in the way"), 0o700))
 		ann.say("two")
 		bob.whisper("ann", "psst")
-		ann.wantNotice("Nothing can be saved")
+		ann.wantNotice("Cannot save the chat")
 		bob.want(FirstRoom, "one", "two")
 		bob.Stop()
 		ann.must(os.RemoveAll(ann.path(historyFile)))
 		time.Sleep(2 * saveRetry)
-		ann.wantNotice("Everything is saved again")
+		ann.wantNotice("Saving works again")
 		ann.Kill()
 		ann.restart()
 		ann.want(FirstRoom, "one", "two")

@@ -52,7 +52,7 @@ func TestHistoriesMergeAfterASplit(t *testing.T) {
 				t.Errorf("%q has the time %v", m.Text, m.Time)
 			}
 		}
-		ann.wantNotice("The clock of bob says 1970")
+		ann.wantNotice("The clock of bob shows 1970")
 	})
 }
 
@@ -128,7 +128,7 @@ func TestClustersKeepTheirHistory(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann", func(d *desk) { d.cfg.Cluster = "lab" })
 		ann.say("in the lab")
-		bob := addDesk(t, lan, "bob") // without a cluster, it meets ann
+		bob := addDesk(t, lan, "bob") // without a cluster, it connects to ann
 		ann.say("heard by bob")
 		bob.say("heard by ann")
 		time.Sleep(2 * gossipInterval)

@@ -22,7 +22,7 @@ const uploadIdleTimeout = time.Hour
 // Errors of an Upload.
 var (
 	// ErrOffset means that Append was not called with the current offset.
-	ErrOffset = errors.New("the upload continues at another offset")
+	ErrOffset = errors.New("the offset does not match the number of bytes uploaded so far")
 
 	errUploadGone = errors.New("the upload has expired, or was already sent or canceled")
 )
@@ -269,7 +269,7 @@ func (u *Upload) Edit(ctx context.Context, change func(*os.File) (changed bool, 
 		u.size, err = io.Copy(u.sum, io.NewSectionReader(file, 0, u.Size()+1))
 	}
 	if err == nil && u.size > u.Size() {
-		err = fmt.Errorf("%w: it has grown", ErrTooLarge)
+		err = fmt.Errorf("%w: it grew while it was being copied", ErrTooLarge)
 	}
 	if err = cmp.Or(err, file.Sync(), file.Close()); err != nil {
 		u.Discard()

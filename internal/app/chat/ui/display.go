@@ -19,11 +19,11 @@ type Display interface {
 	Recalled(room string, messages []talk.Message)
 	// Found shows the results of a search.
 	Found(messages []talk.Message)
-	// StateOf shows what has become of a whisper of the user.
+	// StateOf shows the delivery state of one of the user's whispers.
 	StateOf(m talk.Message)
 	// Link shows the addresses of the page for guests, and the QR code of the first.
 	Link(urls, code []string)
-	// Progress shows how far the transfers are, or "" when they have ended.
+	// Progress shows the progress of transfers. An empty text means that they have finished.
 	Progress(text string)
 	// SetRoom sets the current room.
 	SetRoom(room string)

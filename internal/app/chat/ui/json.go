@@ -66,7 +66,7 @@ func (j *jsonLines) Recalled(room string, messages []talk.Message) {
 	}
 }
 
-// print prints a message. proof is what its node proves now.
+// print prints a message. proof is the current authenticated identity of its node.
 func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
 	line := jsonMessage{
 		JSONEvent: console.JSONEvent{Type: kind, Peer: m.From.Node.String(), Name: m.From.Name, Group: m.Room, Frames: &[]string{m.Text}},
@@ -74,7 +74,7 @@ func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
 	}
 	switch {
 	case m.From.Guest != "":
-		// A script must not give a guest the rights of the host, so there is no proof.
+		// A script must not give a guest the rights of the host, so the identity is omitted.
 		line.Guest = &jsonGuest{ID: m.From.Guest, Host: m.From.Host}
 	case m.PassedOn, m.FromDevice:
 	case proof.Member == m.From.Member:

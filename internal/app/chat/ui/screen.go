@@ -18,13 +18,13 @@ import (
 type Screen interface {
 	// Start is called once, when the chat is ready to be shown.
 	Start(core *talk.Chat, st *Style, complete Completer)
-	// ReadLine waits for a line of the user. Its error is io.EOF when there are no more.
+	// ReadLine waits for the user to enter a line. It returns io.EOF at the end of the input.
 	ReadLine() Input
 	// Prompt sets the prompt of the next line.
 	Prompt(text string)
 	// Bell rings the bell of a terminal.
 	Bell()
-	// Logs is where any goroutine can write log lines without spoiling the screen.
+	// Logs returns a writer to which any goroutine can log without corrupting the screen.
 	Logs() io.Writer
 	// Palette returns the colors of the screen.
 	Palette() console.Palette
@@ -35,7 +35,7 @@ type Screen interface {
 // A lineScreen is a screen on which a line stays as it was printed.
 type lineScreen interface {
 	Screen
-	// print shows lines. Any goroutine may call it, also while readLine waits.
+	// print shows lines. Any goroutine may call it, even while readLine waits.
 	print(lines ...string)
 }
 

@@ -91,7 +91,7 @@ func (s *terminalScreen) Close() {
 	})
 }
 
-// A draftWriter shows the characters that stand for others in the input line.
+// A draftWriter renders the placeholder characters in the input line.
 type draftWriter struct{ w io.Writer }
 
 func (d draftWriter) Write(b []byte) (int, error) {

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// indent stands before the further lines of a message.
+	// indent precedes the continuation lines of a message.
 	indent = "        "
 	// readContext is how many messages before the first unread one a prompt shows.
 	readContext = 20
@@ -24,7 +24,7 @@ type transcript struct {
 	screen  lineScreen
 	style   *Style
 	isPiped bool   // the lines are for a script, and live ones have no time
-	bullet  string // stands before each notice
+	bullet  string // the prefix of each notice
 
 	room         string
 	shown        recentMap[string, bool] // by message ID

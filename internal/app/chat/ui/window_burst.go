@@ -25,7 +25,7 @@ type burst struct {
 	checked int             // size at the last burstMsg
 }
 
-// burstMsg tells a window to look whether a burst has ended.
+// burstMsg tells a window to check whether a burst has ended.
 type burstMsg struct{}
 
 func checkBurstLater() tea.Cmd {

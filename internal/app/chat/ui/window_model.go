@@ -34,7 +34,7 @@ type windowModel struct {
 	input         inputLine
 	burst         burst
 	view          tea.View    // the last one
-	hidden        *invitation // the user has put it away
+	hidden        *invitation // the user has hidden it
 	readMessages  int         // how many had been said when the view was last at the end
 	isBlurred     bool        // the terminal has reported that the user is in another window
 	entered       time.Time   // when the user entered the last line
@@ -86,7 +86,7 @@ func (m *windowModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, nil
 }
 
-// read takes over what has changed in the feed and in the chat.
+// read applies the changes in the feed and in the chat.
 func (m *windowModel) read() tea.Cmd {
 	var cmds []tea.Cmd
 	n := m.feed.read()
@@ -111,14 +111,14 @@ func (m *windowModel) read() tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// isReadingAnswers reports whether all that is unread has come right after a line of the user, who is
-// still looking.
+// isReadingAnswers reports whether all unread messages arrived shortly after the user's last line, so that the
+// user is probably still watching.
 func (m *windowModel) isReadingAnswers() bool {
 	isLooking := !m.isBlurred && !m.conversation.isScrolled && time.Since(m.entered) < attentionTime
 	return isLooking && slices.ContainsFunc(m.conversation.items, func(it item) bool { return it.isFirstUnread && it.at.After(m.entered) })
 }
 
-// blur notes that the user has seen the window until now, so that the mark stands before what follows.
+// blur records that the user has seen everything so far, so that the unread marker precedes later messages.
 func (m *windowModel) blur() {
 	if !m.isBlurred && !m.conversation.isScrolled {
 		m.talk.MarkRead(m.snapshot.room)
@@ -197,7 +197,7 @@ func (m *windowModel) enter() {
 	select {
 	case m.lines <- inputOf(draft):
 	default:
-		m.feed.Note("Not sent: too many of your lines are waiting. The up arrow brings it back.")
+		m.feed.Note("Not sent: too many of your lines are queued. Press the up arrow to recall this one.")
 	}
 }
 

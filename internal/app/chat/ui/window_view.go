@@ -19,7 +19,7 @@ const (
 	footRows     = 2  // the rule and the input line
 )
 
-// invitation returns the invitation that the user has not put away, or nil.
+// invitation returns the invitation that the user has not hidden, or nil.
 func (m *windowModel) invitation() *invitation {
 	if m.snapshot.invitation == m.hidden {
 		return nil

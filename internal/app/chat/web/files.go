@@ -44,7 +44,7 @@ func (s *Server) fileRoutes(mux *http.ServeMux) {
 // pictureTypes are the only content types that are served inline. None of them can contain a script.
 var pictureTypes = []string{"image/png", "image/jpeg", "image/gif", "image/webp"}
 
-var errManyFetches = retryLater("you have asked for many files: try again in a moment")
+var errManyFetches = retryLater("you have requested too many files: try again in a moment")
 
 // attachment returns the message whose file a request asks for, if the guest sees it.
 func (g *guest) attachment(r *http.Request) (talk.Message, error) {

@@ -33,7 +33,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		case s.window != nil:
 			s.window.guard(next, idleTimeoutWriter{w}, r)
 		case !s.isOwnHost(r.Host):
-			http.Error(w, fmt.Sprintf("This chat is not served as %.80q. Open it by its address, or ask the host to allow the name with --web-host.", r.Host),
+			http.Error(w, fmt.Sprintf("This chat is not available under the host name %.80q. Open it by its address, or ask the host to allow the name with --web-host.", r.Host),
 				http.StatusForbidden)
 		case !hasOwnOrigin(r):
 			http.Error(w, "This chat accepts requests only from its own page.", http.StatusForbidden)

@@ -101,7 +101,7 @@ func TestRateLimitsApplyAcrossPagesAndRequests(t *testing.T) {
 	allowOnly(g.volume, 256) // 1 MiB
 	mia := b.open()
 	conn, _, _ := b.dial(b.origin)
-	if _, _, err := conn.Read(t.Context()); err == nil || !strings.Contains(err.Error(), "connects too often") {
+	if _, _, err := conn.Read(t.Context()); err == nil || !strings.Contains(err.Error(), "reconnecting too often") {
 		t.Errorf("second page: %v", err)
 	}
 	b.do("GET", "/api/files/0", "").want(http.StatusNotFound, "no such file")
@@ -177,7 +177,7 @@ func TestErrorsHaveTheirStatus(t *testing.T) {
 	s := startServer(t)
 	for err, want := range map[error]refusal{
 		talk.ErrDismissed:      {http.StatusForbidden, "You are no longer a guest of this chat."},
-		talk.ErrNotHere:        {http.StatusNotFound, "Nobody who is here has the file."},
+		talk.ErrNotHere:        {http.StatusNotFound, "Nobody who is online has the file."},
 		errors.New("é\u202e."): {http.StatusUnprocessableEntity, `É\u202e.`},
 	} {
 		wantEqual(t, err.Error(), s.explain(err), want)

@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// enough is more attempts than any limit on a rate lets pass, also on a slow machine.
+// enough is a number of attempts that exceeds every rate limit, even on a slow machine.
 const enough = 2000
 
 func TestGuestsAreLimited(t *testing.T) {
@@ -40,11 +40,11 @@ func TestRatesAreLimited(t *testing.T) {
 		"sending too fast": func(key string) string {
 			return mia.ask(request{Do: "say", Conversation: office, Key: "text" + key, Text: key}).Error
 		},
-		"too many names":     func(key string) string { return mia.ask(request{Do: "rename", Text: key}).Error },
-		"asks too often":     func(string) string { return mia.ask(request{Do: "read"}).Error },
-		"searching too fast": func(string) string { return mia.ask(request{Do: "search"}).Error },
-		"sent many files":    func(key string) string { return b.upload("@nobody", key, "a", "a").body },
-		"people are joining": func(string) string { return visitor.join("").body },
+		"too many names":      func(key string) string { return mia.ask(request{Do: "rename", Text: key}).Error },
+		"Too many requests":   func(string) string { return mia.ask(request{Do: "read"}).Error },
+		"searching too fast":  func(string) string { return mia.ask(request{Do: "search"}).Error },
+		"sent too many files": func(key string) string { return b.upload("@nobody", key, "a", "a").body },
+		"people are joining":  func(string) string { return visitor.join("").body },
 	} {
 		mia.conn.CloseNow()
 		mia = b.open() // an idle page would be taken for a sleeping one

@@ -195,7 +195,7 @@ func (s *Server) Warnings() []string {
 	case s.cert == nil:
 		warnings = append(warnings, "Plain HTTP can be read by others on this network. For HTTPS, use --web-cert and --web-key.")
 	case !s.isCertified(best):
-		warnings = append(warnings, fmt.Sprintf("The certificate is not for %s, so browsers will warn of the link.", best))
+		warnings = append(warnings, fmt.Sprintf("The certificate is not valid for %s, so browsers will show a warning.", best))
 	}
 	return warnings
 }

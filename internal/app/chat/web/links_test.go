@@ -21,7 +21,7 @@ func TestLinksAndWarnings(t *testing.T) {
 		{"192.0.2.7", nil, "http://192.0.2.7:8080/?token=T", plain},
 		{"2001:db8::7", nil, "http://[2001:db8::7]:8080/?token=T", plain},
 		{"192.0.2.7", &x509.Certificate{DNSNames: []string{"*.example", "chat.example"}}, "https://chat.example:8080/?token=T", ""},
-		{"192.0.2.7", &x509.Certificate{}, "https://192.0.2.7:8080/?token=T", "not for 192.0.2.7"},
+		{"192.0.2.7", &x509.Certificate{}, "https://192.0.2.7:8080/?token=T", "not valid for 192.0.2.7"},
 	} {
 		s := &Server{address: &net.TCPAddr{IP: net.ParseIP(c.ip), Port: 8080}, cert: c.cert, token: "T"}
 		warnings := strings.Join(s.Warnings(), " ")

@@ -21,8 +21,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience bounds the waits of a failing test.
-const patience = 2 * time.Minute
+// testTimeout limits the waits of a failing test.
+const testTimeout = 2 * time.Minute
 
 var office = inRoom("office")
 
@@ -33,7 +33,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// startChat starts a chat in the room office. Its events are dropped, so that it never holds up.
+// startChat starts a chat in the room office. Its events are dropped, so that it never blocks.
 func startChat(t *testing.T, name, dir string, peers ...string) (chat *talk.Chat, stop func()) {
 	t.Helper()
 	cfg := zyre.Config{Name: name, Groups: []string{"office"}, Interface: "lo", BeaconPort: -1, Peers: peers}
@@ -71,7 +71,7 @@ func startServer(t *testing.T) *Server {
 	return serve(t, chat, Options{})
 }
 
-// A browser has cookies, and asks as the page does.
+// A browser stores cookies, and sends the same requests as the page.
 type browser struct {
 	t      *testing.T
 	client *http.Client
@@ -175,10 +175,10 @@ func (b *browser) open() *page {
 	return p
 }
 
-// next returns the next frame, and gives a sign of life if it asks for one.
+// next returns the next frame, and answers it if it is a heartbeat.
 func (p *page) next() frame {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(p.t.Context(), testTimeout)
 	defer cancel()
 	var raw json.RawMessage
 	if err := wsjson.Read(ctx, p.conn, &raw); err != nil {

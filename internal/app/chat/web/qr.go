@@ -16,9 +16,9 @@ const (
 	resetColors  = "\x1b[0m"
 )
 
-// QR returns text as a QR code for a terminal, with two rows of modules in each line. It returns nil if
-// text is too long for a code. With colors, the code is black on white on any terminal. Without, it is
-// so on a dark terminal, and inverted on a light one.
+// QR returns text as a QR code for a terminal, with two rows of modules in each line. It returns nil if text
+// is too long for a code. With colors, the code is black on white on any terminal. Without colors, it is black
+// on white on a dark terminal, and inverted on a light one.
 func QR(text string, colors bool) []string {
 	code, err := qr.Encode(text, qr.L)
 	if err != nil {

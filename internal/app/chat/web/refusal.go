@@ -26,7 +26,7 @@ func retryLater(reason string) refusal { return refusal{http.StatusTooManyReques
 
 var (
 	errInterrupted = retryLater("the upload was interrupted")
-	errUnreadable  = refusal{http.StatusBadRequest, "the chat cannot read this request: load the page again"}
+	errUnreadable  = refusal{http.StatusBadRequest, "the chat cannot read this request: reload the page"}
 )
 
 // explain converts an error to the response for a guest. Disk errors contain paths, so only the host sees

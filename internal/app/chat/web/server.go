@@ -23,7 +23,7 @@ type Options struct {
 	Address           string   // where it listens: PORT, :PORT or HOST:PORT; port 0 picks a free one
 	CertFile, KeyFile string   // PEM files for HTTPS; both or neither
 	Hosts             []string // further names under which browsers may ask for the page
-	// Notice, unless nil, gets sentences for the host. It is called from any goroutine, also during Start.
+	// Notice, if not nil, receives messages for the host. It may be called from any goroutine, even during Start.
 	Notice func(text string)
 }
 
@@ -34,7 +34,7 @@ type Server struct {
 	http    *http.Server
 	address *net.TCPAddr
 	cert    *x509.Certificate // nil for plain HTTP
-	names   []string          // of this computer, in the form of hostName
+	names   []string          // of this machine, in the form of hostName
 	joins   *rate.Limiter
 	notices *rate.Limiter
 	tickets tickets
@@ -82,7 +82,7 @@ func (s *Server) serve(ctx context.Context, listener net.Listener) {
 		Handler:           s.guard(connlimit.Admit(s.routes())),
 		BaseContext:       func(net.Listener) context.Context { return s.ctx },
 		ConnContext:       withConn,
-		ErrorLog:          log.New(io.Discard, "", 0), // strangers could fill the host's window
+		ErrorLog:          log.New(io.Discard, "", 0), // unauthenticated clients could flood the host's window
 		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       idleTimeout,
 		WriteTimeout:      idleTimeout,
@@ -107,7 +107,7 @@ func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 	var secure *tls.Config
 	switch {
 	case (s.opt.CertFile == "") != (s.opt.KeyFile == ""):
-		return nil, errors.New("HTTPS needs a certificate and its key: give both --web-cert and --web-key")
+		return nil, errors.New("HTTPS needs a certificate and its key: pass both --web-cert and --web-key")
 	case s.opt.CertFile != "":
 		pair, err := tls.LoadX509KeyPair(s.opt.CertFile, s.opt.KeyFile)
 		if err != nil {
@@ -118,7 +118,7 @@ func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 	}
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("cannot serve the page: %w: give --web another address, or :0 for any free port", err)
+		return nil, fmt.Errorf("cannot serve the page: %w: pass another address to --web, or :0 for any free port", err)
 	}
 	s.address = listener.Addr().(*net.TCPAddr)
 	if secure != nil {

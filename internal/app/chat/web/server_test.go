@@ -21,7 +21,7 @@ func TestBadOptionsAreExplained(t *testing.T) {
 		"such as :8080":          {Address: "office"},
 		"up to 65535":            {Address: ":70000"},
 		"another address":        {Address: s.address.String()},
-		"give both":              {Address: "127.0.0.1:0", CertFile: "cert.pem"},
+		"pass both":              {Address: "127.0.0.1:0", CertFile: "cert.pem"},
 		"cannot use the certifi": {Address: "127.0.0.1:0", CertFile: "cert.pem", KeyFile: "key.pem"},
 		"use a host name":        {Address: "127.0.0.1:0", Hosts: []string{"https://chat.example"}},
 	} {

@@ -26,8 +26,8 @@ const (
 	maxBatch = 50
 	// batchInterval is the minimum interval between frames with events.
 	batchInterval = 50 * time.Millisecond
-	// farewellTimeout is how long a closing server waits for a page to accept its last frame.
-	farewellTimeout = time.Second
+	// finalFrameTimeout is how long a closing server waits for a page to accept its last frame.
+	finalFrameTimeout = time.Second
 )
 
 // A request is a frame from the page. One without Do is a heartbeat, and gets no reply.
@@ -88,7 +88,7 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) er
 	}
 	defer conn.CloseNow() //nolint:errcheck // The page connects again, whatever has happened.
 	if !g.newPages.Allow() {
-		conn.Close(websocket.StatusTryAgainLater, "This page connects too often.")
+		conn.Close(websocket.StatusTryAgainLater, "This page is reconnecting too often. Try again in a moment.")
 		return nil
 	}
 	select {
@@ -107,7 +107,7 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) er
 	defer cancel()
 	leave := func() {
 		defer cancel()
-		c.writeFarewell(ctx)
+		c.writeCloseReason(ctx)
 	}
 	defer context.AfterFunc(s.ctx, leave)()
 	defer context.AfterFunc(l.access, leave)()
@@ -135,9 +135,9 @@ func (c *socket) presence() *presenceView {
 	return v
 }
 
-// writeFarewell tells a page why its connection ends, so that it does not blame the network.
-func (c *socket) writeFarewell(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, farewellTimeout)
+// writeCloseReason tells a page why its connection ends, so that it does not blame the network.
+func (c *socket) writeCloseReason(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, finalFrameTimeout)
 	defer cancel()
 	cause := context.Cause(c.access)
 	f := frame{Stopped: cause == nil, Dismissed: errors.Is(cause, talk.ErrDismissed), Revoked: errors.Is(cause, talk.ErrRevoked)}
@@ -195,7 +195,7 @@ func (c *socket) writeEvents(ctx context.Context) error {
 		}
 	}
 	if err := context.Cause(c.access); err != nil {
-		c.writeFarewell(ctx)
+		c.writeCloseReason(ctx)
 		return err
 	}
 	if len(messages) > maxBatch {
@@ -280,7 +280,7 @@ func (c *socket) act(r request, reply *frame) error {
 		return nil
 	case "read", "summarize", "seen":
 		if !g.queries.Allow() {
-			return retryLater("this page asks too often")
+			return retryLater("too many requests from this page: try again in a moment")
 		}
 		if r.Do == "seen" && g.role != roleGuest {
 			r.Conversation.markRead(c.server.chat, r.Order)

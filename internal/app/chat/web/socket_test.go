@@ -104,7 +104,7 @@ func TestInvalidFramesCloseTheSocket(t *testing.T) {
 		mia.conn.Write(t.Context(), websocket.MessageText, []byte(largest))
 		wantEqual(t, "unknown action", mia.ask(request{Do: "dismiss"}).Error, sentence(errUnreadable))
 		mia.conn.Write(t.Context(), websocket.MessageText, []byte(text))
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 		defer cancel()
 		var err error
 		for err == nil {

@@ -80,7 +80,7 @@ func TestTwoChatsOfOneComputerHaveTwoCookies(t *testing.T) {
 	b.do("GET", "/api/seat", "").want(http.StatusOK, `"seated":true`)
 }
 
-// "zyre chat --web" wrote the sample, which admits to nothing. Never rewrite it.
+// "zyre chat --web" wrote the sample, whose token grants no access. Never rewrite it.
 func TestVersion1OfTheTokenOpens(t *testing.T) {
 	chat, _ := startChat(t, "ann", t.TempDir())
 	os.WriteFile(filepath.Join(chat.Dir(), tokenFile), must(os.ReadFile("testdata/v1-web-token")), 0o600)

@@ -23,7 +23,7 @@ const (
 	minVolumeBase = 256 << 20
 )
 
-var errManyFiles = retryLater("you have sent many files, so this upload is delayed")
+var errManyFiles = retryLater("you have sent too many files, so this upload is delayed")
 
 // A transferView tells a page where to continue.
 type transferView struct {
@@ -144,7 +144,7 @@ func (s *Server) serveAppend(w http.ResponseWriter, r *http.Request, g *guest) e
 func (s *Server) receive(ctx context.Context, g *guest, u *talk.Upload, offset int64, body io.Reader) error {
 	reached, err := u.Append(ctx, offset, body)
 	if errors.Is(err, talk.ErrOffset) {
-		return refusal{http.StatusConflict, fmt.Sprintf("the upload continues at offset %d", reached)}
+		return refusal{http.StatusConflict, fmt.Sprintf("the upload must resume at offset %d", reached)}
 	}
 	unit := max(s.chat.Limits().Upload, minVolumeBase) / volumeUnits
 	if cost := reached/unit - offset/unit; cost > 0 {
@@ -200,7 +200,7 @@ func (s *Server) serveSend(w http.ResponseWriter, r *http.Request, g *guest) err
 // whose location may remain.
 func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) error {
 	if r.ContentLength < 0 {
-		return refusal{http.StatusLengthRequired, "an upload must state its length"}
+		return refusal{http.StatusLengthRequired, "the upload request has no Content-Length"}
 	}
 	query := r.URL.Query()
 	specs := []fileSpec{{Name: baseName(query.Get("name")), Size: r.ContentLength}}

@@ -122,7 +122,7 @@ func (w *Window) guard(next http.Handler, rw http.ResponseWriter, r *http.Reques
 	isPost := r.Method == http.MethodPost
 	switch {
 	case r.Host != host:
-		http.Error(rw, "This window is served only as "+host+".", http.StatusForbidden)
+		http.Error(rw, "This window is available only at "+host+".", http.StatusForbidden)
 	case hasForeignOrigin || !hasOwnOrigin(r):
 		http.Error(rw, "This chat accepts requests only from its own page.", http.StatusForbidden)
 	case onlyReads(r) && !strings.HasPrefix(r.URL.Path, "/api/"):

@@ -168,7 +168,7 @@ func TestTheWindowChecksHostOriginAndKey(t *testing.T) {
 	w, _ := startWindow(t, startServer(t))
 	b := visitWindow(t, w)
 	seat := "/api/seat?auth=" + w.keys.Request
-	b.do("GET", seat, "", "Host", strings.Replace(w.server.address.String(), "127.0.0.1", "rebound.test", 1)).want(http.StatusForbidden, "served only as")
+	b.do("GET", seat, "", "Host", strings.Replace(w.server.address.String(), "127.0.0.1", "rebound.test", 1)).want(http.StatusForbidden, "available only at")
 	for _, origin := range []string{"http://127.0.0.1:1", "https://" + w.server.address.String(), "null", ""} {
 		b.do("POST", seat, "", "Origin", origin).want(http.StatusForbidden, "own page")
 	}

@@ -7,8 +7,7 @@ import (
 )
 
 const (
-	// Window is the most messages that the broker has not acknowledged yet. It limits the duplicates
-	// that one lost connection can cause.
+	// Window is the maximum number of unacknowledged messages. It limits the duplicates that one lost connection can cause.
 	Window = 64
 	// windowBytes is the size from which no further message is sent before an acknowledgment.
 	windowBytes = 1 << 20

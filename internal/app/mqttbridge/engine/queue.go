@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// dropInterval is the least time between two reports of drops for the same reason.
+	// dropInterval is the minimum interval between two reports of drops for the same reason.
 	dropInterval = 10 * time.Second
 	// maxDropReasons limits the reasons that are counted separately.
 	maxDropReasons = 64

@@ -121,7 +121,7 @@ func (e *Engine) markDirty(topic string) {
 	switch {
 	case r.isDirty[topic]:
 	case isFull:
-		e.Drop(Export, topic, "too many retained topics wait for the broker", 1)
+		e.Drop(Export, topic, "too many retained topics are queued for the broker", 1)
 	default:
 		r.isDirty[topic] = true
 		r.dirty = append(r.dirty, topic)

@@ -117,5 +117,5 @@ func TestPendingRemovalsAreLimited(t *testing.T) {
 	h.DeleteKey("m", "b")
 	h.SetKey("m", "c", nil)
 	equal(t, h.retained.dirty[maxTopics-1:], "m/a", "m/c")
-	h.wantDrops("export 1 m/b: too many retained topics wait for the broker")
+	h.wantDrops("export 1 m/b: too many retained topics are queued for the broker")
 }

@@ -53,9 +53,9 @@ func (r Record) Key() string { return r.Path }
 // IsTombstone reports whether the record only deletes earlier ones.
 func (r Record) IsTombstone() bool { return r.SHA256 == "" }
 
-// Accept returns the record after an offer of the content digest, or the reason to keep the present
-// version. offer is nil if the publisher does not number its publications. An offer of the present
-// content is never an error, but changes the record only if it is a newer publication.
+// Accept returns the record after an offer of the content digest, or the reason to keep the current version.
+// offer is nil if the publisher does not number its publications. An offer of the current content is never an
+// error, but changes the record only if it is a newer publication.
 func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error) {
 	isSame := digest == r.SHA256
 	var err error
@@ -123,7 +123,7 @@ func (r Record) pastSource(digest string) (from Source, wasReplaced bool) {
 	return from, false
 }
 
-// replaced returns the record with new content, and its present content in Past.
+// replaced returns the record with new content, and its current content in Past.
 func (r Record) replaced(digest string, from Source) Record {
 	past := slices.DeleteFunc(strings.Fields(r.Past), func(word string) bool { return strings.HasPrefix(word, short(digest)+"/") })
 	if r.SHA256 != "" {

@@ -52,8 +52,8 @@ type Effects struct {
 	// Records lists the publications to store. The driver must flush them before it writes Store, so
 	// that no job survives a crash without its publication.
 	Records []order.Record
-	// Store lists the entries to append to the journal, in order. The driver must flush them before
-	// it sends updates, so that no publisher hears of a result that a crash would forget.
+	// Store lists the entries to append to the journal, in order. The driver must flush them before it sends
+	// updates, so that no publisher receives a result that a crash could lose.
 	Store []Entry
 	// Updated lists the queries that have new updates. It may contain duplicates.
 	Updated []*Query

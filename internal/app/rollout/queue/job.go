@@ -53,7 +53,7 @@ func (e *Engine) replace(next *Job) {
 		next.starts = old.starts // publishing the same version again does not reset maxStarts
 		next.owners = old.owners
 	} else {
-		e.abandon(old, "another version replaced it before its command had ended")
+		e.abandon(old, "another version replaced it before its command finished")
 	}
 	next.owners = next.owners.withProcess(next.Sender)
 	e.enqueue(next)
@@ -61,7 +61,7 @@ func (e *Engine) replace(next *Job) {
 
 // forget drops the job and the journal entry of a deleted file.
 func (e *Engine) forget(path string) {
-	e.abandon(e.jobs[path], "it was deleted before its command had ended")
+	e.abandon(e.jobs[path], "it was deleted before its command finished")
 	delete(e.jobs, path)
 	e.effects.Store = append(e.effects.Store, Entry{Path: path})
 }

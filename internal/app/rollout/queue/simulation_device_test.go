@@ -23,7 +23,7 @@ type simDevice struct {
 
 	volatile
 
-	// The truth.
+	// The ground truth.
 	flashed      map[*act]int
 	succeeded    map[string]bool
 	hasRun       map[string]bool

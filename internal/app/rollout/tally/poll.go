@@ -67,7 +67,7 @@ func (e *Engine) QueryEnded(now time.Time, p *Poll, files []status.File) {
 	for _, file := range files {
 		// Waiting has no timeout, so it must not outlive the query that would report its end.
 		if p.receiver.results[file].State == status.Waiting {
-			e.set(now, p.receiver, file, status.Result{State: status.Absent, Reason: "its command had not ended"})
+			e.set(now, p.receiver, file, status.Result{State: status.Absent, Reason: "its command had not finished"})
 		}
 	}
 }

@@ -94,7 +94,7 @@ func (e *Engine) Sent(now time.Time, id Identity, file status.File) {
 func (e *Engine) updateLegacy(now time.Time, r *receiver) {
 	idle := min(now.Sub(e.lastProgress), now.Sub(r.discovered))
 	if e.view.Behind > 0 || idle < e.cfg.QuietTime+e.view.ConnectTime {
-		return // an offer would compete with the transfer, whose failure may also be on its way
+		return // an offer would compete with the transfer, whose failure may also be in flight
 	}
 	// An offer cannot refer to a file of a group.
 	if r.peer.TakesOffers && r.files[0].Group == "" {

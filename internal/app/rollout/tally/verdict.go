@@ -23,7 +23,7 @@ const (
 	Missing   = "MISSING"   // it gave no result
 )
 
-// Report is news about a receiver, or the verdict on a device.
+// Report is an update about a receiver, or the verdict on a device.
 type Report struct {
 	Type       string
 	Device     string  // the authenticated name, if there is one
@@ -99,13 +99,12 @@ func (e *Engine) bestReceiver(d *Device) (best *receiver) {
 	return best
 }
 
-// rank orders the receivers of one device. Each merit outweighs all later ones, so a node that
-// merely stores the files cannot confirm them on behalf of one that has a command, even if that
-// one declines them.
+// rank orders the receivers of one device. Each criterion outweighs all later ones, so a node that merely
+// stores the files cannot confirm them on behalf of one that has a command, even if that one declines them.
 func (r *receiver) rank() (rank int) {
-	for _, merit := range []bool{len(r.files) > 0, r.peer.Kind == Runs, r.acceptsFiles(), r.isComplete(), r.isOnline} {
+	for _, criterion := range []bool{len(r.files) > 0, r.peer.Kind == Runs, r.acceptsFiles(), r.isComplete(), r.isOnline} {
 		rank *= 2
-		if merit {
+		if criterion {
 			rank++
 		}
 	}
@@ -162,7 +161,7 @@ func (e *Engine) Verdicts(peers []Peer) (all []Report) {
 		}
 		report := Report{Type: Missing, Device: s.device.Name, Reason: "is not here"}
 		if slices.ContainsFunc(peers, func(p Peer) bool { return s.device.Matches(&p) }) {
-			report.Reason = "is here, but does not receive: start zyre receive there"
+			report.Reason = "is here, but does not receive files: start zyre receive there"
 		}
 		all = append(all, report)
 	}
@@ -178,7 +177,7 @@ func (r *receiver) verdict() Report {
 		return r.confirmation()
 	}
 	if len(r.files) == 0 {
-		reason := "is in none of the groups"
+		reason := "is not in any of the groups"
 		if r.version == 0 {
 			reason = "the files had not been read yet"
 		}
@@ -201,11 +200,11 @@ func (r *receiver) explainPending(result status.Result) string {
 	isRunning := result.State == status.Waiting
 	switch {
 	case !r.isOnline && isRunning:
-		return "the receiver has left, and its command had not ended"
+		return "the receiver has left, and its command had not finished"
 	case !r.isOnline:
 		return "the receiver has left, and " + cmp.Or(result.Reason, "had not confirmed it")
 	case isRunning:
-		return "its command has not ended"
+		return "its command has not finished"
 	}
 	return cmp.Or(result.Reason, "it has not arrived")
 }

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	linkRate    = 100_000_000 // bits a second, in each direction of each cable
+	linkRate    = 100_000_000 // bits per second, in each direction of each cable
 	whisperSize = 64 << 10
 )
 

@@ -2,10 +2,10 @@ package tamper
 
 import "strings"
 
-// leadsAstray reports whether a frame could make a node connect to an address outside the
+// dialsOutsideTest reports whether a frame could make a node connect to an address outside the
 // test. It is used as proxy.Meddler.Forbid. An endpoint in a HELLO is a length and
 // tcp://host:port: RFC 36, "TCP Protocol Grammar".
-func leadsAstray(frame []byte, own map[string]bool) bool {
+func dialsOutsideTest(frame []byte, own map[string]bool) bool {
 	const scheme = "tcp://"
 	text := strings.ToLower(string(frame))
 	for at := 0; ; {

@@ -46,7 +46,8 @@ func (h *Host) Cut(ctx context.Context, iface string, d Direction) error {
 }
 
 // CutFrom drops all packets from other to h, on interfaces of the same bridge, until
-// Mend. The other direction stays open.
+// Mend. The other direction stays open: unless it is cut too, ARP and IPv6 neighbor
+// discovery still pass, because h could not send without their replies.
 func (h *Host) CutFrom(ctx context.Context, iface string, other *Host, otherIface string) error {
 	from, to := other.port(otherIface), h.port(iface)
 	return h.lab.change(ctx, func(f *faults) { f.cut[portPair{from, to}] = true })
@@ -61,6 +62,17 @@ func (l *Lab) Split(ctx context.Context, iface string, one, other []*Host) error
 				f.cut[portPair{a.ports[iface], b.ports[iface]}] = true
 				f.cut[portPair{b.ports[iface], a.ports[iface]}] = true
 			}
+		}
+	})
+}
+
+// SetCuts atomically replaces all cuts and splits of the lab. Each pair is a sender and a receiver,
+// and is cut on their interfaces of this name as by [Host.CutFrom]. Packet loss is not affected.
+func (l *Lab) SetCuts(ctx context.Context, iface string, pairs [][2]*Host) error {
+	return l.change(ctx, func(f *faults) {
+		clear(f.cut)
+		for _, pair := range pairs {
+			f.cut[portPair{pair[0].ports[iface], pair[1].ports[iface]}] = true
 		}
 	})
 }
@@ -108,10 +120,7 @@ func (h *Host) Throttle(ctx context.Context, iface string, rate int) error {
 	if err := h.Limit(ctx, iface, rate); err != nil {
 		return err
 	}
-	h.lab.mu.Lock()
-	onRadio := slices.Contains(h.radios, iface)
-	h.lab.mu.Unlock()
-	if onRadio {
+	if h.radio(iface) != nil {
 		return nil
 	}
 	return shape(ctx, h.lab.bridgeNamespace, h.port(iface), rate)
@@ -138,6 +147,13 @@ func (h *Host) port(iface string) string {
 	return h.ports[iface]
 }
 
+// radio returns the relay of an interface, or nil if it is not on a radio.
+func (h *Host) radio(iface string) *relay {
+	h.lab.mu.Lock()
+	defer h.lab.mu.Unlock()
+	return h.radios[iface]
+}
+
 // change changes the faults, and applies all of them at once.
 func (l *Lab) change(ctx context.Context, how func(*faults)) error {
 	l.mu.Lock()
@@ -153,20 +169,30 @@ func (l *Lab) change(ctx context.Context, how func(*faults)) error {
 	return err
 }
 
+// isOneWay reports whether p is cut between two specific ports, while its reverse is not.
+func (f *faults) isOneWay(p portPair) bool {
+	return p.from != "" && p.to != "" && f.cut[p] && !f.cut[portPair{p.to, p.from}]
+}
+
 // drops reports whether a frame between two ports of a radio is lost.
-func (f *faults) drops(from, to string) bool {
-	isCut := f.cut[portPair{from, to}] || f.cut[portPair{from: from}] || f.cut[portPair{to: to}]
+func (f *faults) drops(p portPair, frame []byte) bool {
+	isExempt := f.isOneWay(p) && isAddressResolution(frame)
+	isCut := f.cut[p] && !isExempt || f.cut[portPair{from: p.from}] || f.cut[portPair{to: p.to}]
 	return isCut || f.loss > 0 && rand.IntN(1000) < f.loss
 }
 
 // rules returns a transaction that replaces the whole table. It first adds the table, so
 // that there is one to delete.
 func (f *faults) rules() string {
-	var b strings.Builder
+	var b, oneWay strings.Builder
 	b.WriteString("table bridge zyre {\n}\ndelete table bridge zyre\n" +
 		"table bridge zyre {\n chain wires {\n  type filter hook forward priority 0\n")
 	for _, w := range slices.SortedFunc(maps.Keys(f.cut), comparePortPairs) {
 		if !f.cut[w] {
+			continue
+		}
+		if f.isOneWay(w) {
+			fmt.Fprintf(&oneWay, "  iifname %q oifname %q drop\n", w.from, w.to)
 			continue
 		}
 		b.WriteString("  ")
@@ -183,6 +209,10 @@ func (f *faults) rules() string {
 	}
 	if f.datagramLoss > 0 {
 		fmt.Fprintf(&b, "  meta l4proto udp numgen random mod 1000 <= %d drop\n", f.datagramLoss-1)
+	}
+	if oneWay.Len() > 0 {
+		b.WriteString("  ether type arp accept\n  icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept\n")
+		b.WriteString(oneWay.String())
 	}
 	b.WriteString(" }\n}\n")
 	return b.String()

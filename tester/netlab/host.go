@@ -16,7 +16,7 @@ type Host struct {
 	n        int
 	ns       string
 	ports    map[string]string // ports of its interfaces at their bridges; guarded by lab.mu
-	radios   []string          // its interfaces on a radio; guarded by lab.mu
+	radios   map[string]*relay // its interfaces on a radio; guarded by lab.mu
 	ipv4Only bool              // no interface gets an IPv6 address
 }
 
@@ -33,7 +33,7 @@ func (h *Host) Plug(ctx context.Context, iface string, b *Bridge, addr netip.Pre
 	h.lab.mu.Lock()
 	h.ports[iface] = port
 	if b.relay != nil {
-		h.radios = append(h.radios, iface)
+		h.radios[iface] = b.relay
 	}
 	h.lab.mu.Unlock()
 	up := []string{addAddr(iface, addr), "link set " + iface + " up"}

@@ -112,5 +112,5 @@ func (l *Lab) Host(ctx context.Context) (*Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Host{lab: l, n: n, ns: ns, ports: map[string]string{}}, nil
+	return &Host{lab: l, n: n, ns: ns, ports: map[string]string{}, radios: map[string]*relay{}}, nil
 }

@@ -243,8 +243,10 @@ table bridge zyre {
  chain wires {
   type filter hook forward priority 0
   iifname "p1-eth0" drop
-  iifname "p2-eth0" oifname "p3-eth0" drop
   numgen random mod 1000 <= 49 drop
+  ether type arp accept
+  icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
+  iifname "p2-eth0" oifname "p3-eth0" drop
  }
 }
 `

@@ -121,13 +121,27 @@ func (m *medium) deliver(f frame) {
 	}
 }
 
+// EtherTypes, offsets in a frame, and IP protocol numbers.
+const (
+	arp                = "\x08\x06"
+	ipv4, protocolAt   = "\x08\x00", headerSize + 9
+	ipv6, nextHeaderAt = "\x86\xdd", headerSize + 6
+	icmpv6TypeAt       = headerSize + 40
+	udp, icmpv6        = 17, 58
+)
+
+// isAddressResolution reports whether a frame carries ARP or its IPv6 equivalent.
+func isAddressResolution(data []byte) bool {
+	const solicitation, advertisement = 135, 136
+	kind := string(data[headerSize-2 : headerSize])
+	if kind == ipv6 && len(data) > icmpv6TypeAt && data[nextHeaderAt] == icmpv6 {
+		return data[icmpv6TypeAt] == solicitation || data[icmpv6TypeAt] == advertisement
+	}
+	return kind == arp
+}
+
 // isUDP reports whether a frame carries UDP over IPv4 or IPv6.
 func isUDP(data []byte) bool {
-	const (
-		ipv4, protocolAt   = "\x08\x00", headerSize + 9
-		ipv6, nextHeaderAt = "\x86\xdd", headerSize + 6
-		udp                = 17
-	)
 	if len(data) <= protocolAt {
 		return false
 	}

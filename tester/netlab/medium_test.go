@@ -46,3 +46,23 @@ func TestBroadcastsGetLost(t *testing.T) {
 		t.Errorf("%d of 1000 arrived, want about 700", got)
 	}
 }
+
+func TestOnlyOneWayCutsPassAddressResolution(t *testing.T) {
+	path := portPair{"a", "b"}
+	oneWay := faults{cut: map[portPair]bool{path: true}}
+	bothWays := faults{cut: map[portPair]bool{path: true, {"b", "a"}: true}}
+	for name, c := range map[string]struct {
+		frame  []byte
+		passes bool
+	}{
+		"ARP":                    {[]byte{12: 0x08, 13: 0x06}, true},
+		"neighbor advertisement": {[]byte{12: 0x86, 13: 0xdd, 20: 58, 54: 136}, true},
+		"IPv6 ping":              {[]byte{12: 0x86, 13: 0xdd, 20: 58, 54: 128}, false},
+		"truncated":              {[]byte{12: 0x86, 13: 0xdd}, false},
+		"UDP":                    {datagram(0), false},
+	} {
+		if oneWay.drops(path, c.frame) == c.passes || !bothWays.drops(path, c.frame) {
+			t.Errorf("%s: dropped by a cut: %v, by a split: %v", name, oneWay.drops(path, c.frame), bothWays.drops(path, c.frame))
+		}
+	}
+}

@@ -31,10 +31,11 @@ func (l *Lab) Radio(quality Radio) (*Bridge, error) {
 		return nil, fmt.Errorf("netlab: a rate of %d bit/s: want more than 0", quality.Rate)
 	}
 	r := &relay{
-		medium: newMedium(quality, rand.Uint64()),
-		sent:   make(chan struct{}, 1),
-		closed: make(chan struct{}),
-		ports:  map[hardwareAddr]string{},
+		medium:  newMedium(quality, rand.Uint64()),
+		delayed: newDelayQueue(),
+		sent:    make(chan struct{}, 1),
+		closed:  make(chan struct{}),
+		ports:   map[hardwareAddr]string{},
 	}
 	r.work.Go(r.run)
 	l.mu.Lock()
@@ -63,11 +64,12 @@ type relay struct {
 	closed chan struct{}
 	work   sync.WaitGroup
 
-	mu     sync.Mutex
-	medium *medium                 // guarded by mu
-	taps   []*os.File              // guarded by mu
-	ports  map[hardwareAddr]string // guarded by mu; the port from which each address has sent
-	faults faults                  // guarded by mu
+	mu      sync.Mutex
+	medium  *medium                 // guarded by mu
+	delayed *delayQueue             // guarded by mu
+	taps    []*os.File              // guarded by mu
+	ports   map[hardwareAddr]string // guarded by mu; the port from which each address has sent
+	faults  faults                  // guarded by mu
 }
 
 // hardwareAddr is an Ethernet address.
@@ -97,9 +99,13 @@ func (r *relay) plug(ctx context.Context, h *Host, iface string, addr netip.Pref
 	r.mu.Lock()
 	r.taps = append(r.taps, tap)
 	station := r.medium.Add(func(frame []byte) {
-		if !r.faults.drops(r.ports[senderOf(frame)], port) { // the medium runs under mu
-			_, _ = tap.Write(frame) // an interface that is down loses the frame
+		path := portPair{r.ports[senderOf(frame)], port} // the medium runs under mu
+		if r.faults.drops(path, frame) {
+			return
 		}
+		r.delayed.add(time.Now(), path, func() {
+			_, _ = tap.Write(frame) // an interface that is down loses the frame
+		})
 	})
 	r.mu.Unlock()
 	r.work.Go(func() { r.read(tap, station, port) })
@@ -137,11 +143,15 @@ func (r *relay) run() {
 	for {
 		r.mu.Lock()
 		next, busy := r.medium.Advance(time.Now())
+		due, waiting := r.delayed.advance(time.Now())
 		r.mu.Unlock()
 		sent := r.sent
 		if busy {
 			sent = nil // a new frame cannot arrive before the next one
 			timer.Reset(time.Until(next))
+		}
+		if waiting && (!busy || due.Before(next)) {
+			timer.Reset(time.Until(due))
 		}
 		select {
 		case <-sent:

@@ -23,8 +23,8 @@ const (
 type attempt struct {
 	output  []Event
 	passed  bool
-	stopped bool   // it was killed when the time ran out
-	end     string // its exit code or signal
+	stopped bool   // it was killed at the timeout
+	status  string // its exit code or signal
 }
 
 // awaitCheck repeats the check until it passes or Config.Settle expires. The timeline shows the first
@@ -70,7 +70,7 @@ func (l *lab) awaitCheck(ctx context.Context) (*report.Check, error) {
 	case last.stopped:
 		result.Got = fmt.Sprintf("did not pass within %s: attempt %d hung, and was stopped", limit, count)
 	default:
-		result.Got = fmt.Sprintf("did not pass within %s: attempt %d ended with %s", limit, count, last.end)
+		result.Got = fmt.Sprintf("did not pass within %s: attempt %d ended with %s", limit, count, last.status)
 	}
 	return result, nil
 }
@@ -80,11 +80,11 @@ func (l *lab) awaitCheck(ctx context.Context) (*report.Check, error) {
 func (l *lab) attempt(ctx context.Context) (attempt, error) {
 	var mu sync.Mutex // guards lines, as a process that has left the host may still print
 	var lines tail
-	p, err := l.checker.start([]string{"/bin/sh", "-c", l.Check}, func(line []byte) {
+	p, err := l.checker.start(l.checker.command, func(line []byte) {
 		mu.Lock()
 		defer mu.Unlock()
 		lines.add(line)
-	})
+	}, func(*process, exit) {})
 	if err != nil {
 		return attempt{}, err
 	}
@@ -96,7 +96,7 @@ func (l *lab) attempt(ctx context.Context) (attempt, error) {
 	<-p.exited
 	mu.Lock()
 	defer mu.Unlock()
-	return attempt{output: lines.drain(checkName), passed: p.status == 0, stopped: p.wasKilled(), end: describeEnd(p.status)}, nil
+	return attempt{output: lines.drain(checkName), passed: p.status == 0, stopped: p.wasKilled(), status: describeStatus(p.status)}, nil
 }
 
 // show adds an attempt to the timeline.
@@ -110,6 +110,6 @@ func (l *lab) show(a attempt) {
 	case a.stopped:
 		l.emit(Event{Type: Failed, Source: checkName, Text: "stopped before its end"})
 	default:
-		l.emit(Event{Type: Failed, Source: checkName, Text: "ended with " + a.end})
+		l.emit(Event{Type: Failed, Source: checkName, Text: "ended with " + a.status})
 	}
 }

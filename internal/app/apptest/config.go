@@ -10,39 +10,48 @@ const (
 	MaxDuration = 24 * time.Hour
 )
 
+// DefaultHosts is the number of hosts if neither a flag nor a plan sets it.
+const DefaultHosts = 3
+
 // Config describes a test.
 type Config struct {
-	Hosts    int
-	Duration time.Duration // of the phase in which faults are injected
-	Settle   time.Duration // how long Check may fail afterwards
-	Seed     uint64
-	Kinds    []Kind
-	WiFi     bool     // the hosts share a radio medium instead of a switch
-	Command  []string // runs on each host
-	Check    string   // a shell command that verifies the result, or ""
-	Dir      string   // contains the hosts' directories; if empty, a temporary directory is used
+	Hosts        int
+	Duration     time.Duration // of the phase in which faults are injected
+	Settle       time.Duration // how long Check may fail afterwards
+	Seed         uint64
+	Kinds        []Kind
+	Plan         *Plan    // if not nil, replaces Seed and Kinds; must agree with Hosts and Duration
+	Unprivileged bool     // run all commands as the user nobody
+	WiFi         bool     // the hosts share a radio medium instead of a switch
+	Command      []string // runs on each host
+	Workload     string   // a shell command that runs during the faults, or ""
+	Check        string   // a shell command that verifies the result, or ""
+	Dir          string   // contains the hosts' directories; if empty, a temporary directory is used
 }
 
-// An EventType says what an Event is about.
+// An EventType classifies an Event.
 type EventType string
 
 // The types of events.
 const (
 	Fault  EventType = "FAULT"  // a fault begins
 	Healed EventType = "HEALED" // a fault ends
-	Output EventType = "OUTPUT" // a program or the check has printed a line
-	Failed EventType = "FAILED" // a program or an attempt of the check has failed
+	Output EventType = "OUTPUT" // a program, the workload or the check has printed a line
+	Failed EventType = "FAILED" // a program, the workload or an attempt of the check has failed
 	Note   EventType = "NOTE"   // any other step of the test
 )
 
-// checkName is the source of events about the check.
-const checkName = "check"
+// The sources of events about the check and the workload.
+const (
+	checkName    = "check"
+	workloadName = "workload"
+)
 
 // An Event is one entry in the timeline of a test.
 type Event struct {
 	Type   EventType     `json:"type"`
 	At     time.Duration `json:"at_ns"`            // since the start of the programs
-	Source string        `json:"source,omitempty"` // the name of a host, or "check"
+	Source string        `json:"source,omitempty"` // the name of a host, "workload" or "check"
 	Kind   Kind          `json:"fault,omitempty"`
 	Hosts  []int         `json:"hosts,omitempty"` // the hosts that a fault affects
 	Text   string        `json:"text"`            // contains no control characters except tabs

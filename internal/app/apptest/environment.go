@@ -8,10 +8,16 @@ import (
 	"strings"
 )
 
-// iface is the one interface of each host, besides loopback.
+// iface is the only interface of each host, besides loopback.
 const iface = "eth0"
 
-// The variables that tell a program where it is.
+// The user and group of Config.Unprivileged.
+const (
+	nobodyID   = 65534
+	nobodyName = "nobody"
+)
+
+// The variables that identify a program's host.
 const (
 	hostVariable  = "ZYRE_TESTER_HOST"
 	hostsVariable = "ZYRE_TESTER_HOSTS"
@@ -40,12 +46,37 @@ func sharedEnvironment(inherited []string, cwd string, hosts int) []string {
 			env = append(env, setting)
 		}
 	}
+	env = append(env, proxyExceptions(inherited, hosts)...)
 	return append(env,
 		"ZYRE_INTERFACE="+iface,
 		"ZSYS_INTERFACE="+iface,
 		hostsVariable+"="+strconv.Itoa(hosts),
 		"PYTHONUNBUFFERED=1", // Otherwise Python's output is delayed, or lost in a kill.
 	)
+}
+
+// proxyExceptions returns the variables that make HTTP clients connect to the hosts directly, if the
+// user has configured a proxy.
+func proxyExceptions(inherited []string, hosts int) []string {
+	hasProxy := false
+	var exceptions []string
+	for _, setting := range inherited {
+		name, value, _ := strings.Cut(setting, "=")
+		switch strings.ToLower(name) {
+		case "http_proxy", "https_proxy", "all_proxy":
+			hasProxy = true
+		case "no_proxy":
+			exceptions = append(exceptions, value)
+		}
+	}
+	if !hasProxy || slices.Contains(exceptions, "*") {
+		return nil
+	}
+	for number := 1; number <= hosts; number++ {
+		exceptions = append(exceptions, HostName(number))
+	}
+	list := strings.Join(exceptions, ",")
+	return []string{"no_proxy=" + list, "NO_PROXY=" + list}
 }
 
 // environmentIn returns the variables for a process in dir. Each host gets its own configuration

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -22,16 +23,16 @@ func needFlag(t *testing.T) {
 	}
 }
 
-func TestEachFaultIsFelt(t *testing.T) {
+func TestEachFaultIsObserved(t *testing.T) {
 	needFlag(t)
 	t.Parallel()
 	program, err := os.Executable()
 	must(t, err)
 	for _, c := range []struct {
-		kind  Kind
-		wifi  bool
-		felt  string
-		hosts int // that feel it, at least
+		kind    Kind
+		wifi    bool
+		symptom string
+		hosts   int // that observe it, at least
 	}{
 		{Split, false, "a silence is over", 2},
 		{Split, true, "a silence is over", 2},
@@ -46,16 +47,69 @@ func TestEachFaultIsFelt(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("%s,wifi=%v", c.kind, c.wifi), func(t *testing.T) {
 			cfg := Config{Hosts: 2, Duration: 6 * time.Second, Seed: 1, Kinds: []Kind{c.kind}, WiFi: c.wifi}
-			r, lines := play(t, cfg, Quote("exec", program, probeArg))
+			r, lines := runScript(t, cfg, Quote("exec", program, probeArg))
 			wantVerdict(t, r, "passed", "none ended")
-			feeling := map[string]bool{}
-			for _, match := range regexp.MustCompile(`(host-\d): `+c.felt).FindAllStringSubmatch(lines, -1) {
-				feeling[match[1]] = true
+			observers := map[string]bool{}
+			for _, match := range regexp.MustCompile(`(host-\d): `+c.symptom).FindAllStringSubmatch(lines, -1) {
+				observers[match[1]] = true
 			}
-			if len(feeling) < c.hosts {
-				t.Errorf("%d hosts print %q, want %d", len(feeling), c.felt, c.hosts)
+			if len(observers) < c.hosts {
+				t.Errorf("%d hosts print %q, want %d", len(observers), c.symptom, c.hosts)
 			}
 		})
+	}
+}
+
+// runUnicastProbes runs unicastProbe on two hosts, and returns the timeline. The probes start after the
+// faults at 0s, with empty ARP caches, because the kill delays them.
+func runUnicastProbes(t *testing.T, wifi bool, faults string) string {
+	t.Helper()
+	program, err := os.Executable()
+	must(t, err)
+	cfg := withPlan(t, Config{WiFi: wifi}, "hosts 2\n0s 0.1s kill host-1 host-2\n"+faults)
+	r, lines := runScript(t, cfg, "/sbin/ip neigh flush all; "+Quote("exec", program, unicastArg))
+	wantVerdict(t, r, "passed", "none ended")
+	_, lines, _ = strings.Cut(lines, "restarts\n")
+	return lines
+}
+
+func TestACutIsOneWayAndOutlastsOtherFaults(t *testing.T) {
+	needFlag(t)
+	t.Parallel()
+	for _, wifi := range []bool{false, true} {
+		t.Run(fmt.Sprint("wifi=", wifi), func(t *testing.T) {
+			lines := runUnicastProbes(t, wifi, "0s 5s cut host-1 host-2\n0s 1s split host-1\n0s 1s loss 10%")
+			during, after, _ := strings.Cut(lines, "the cut is over")
+			if !strings.Contains(during, "host-1: received") || strings.Contains(during, "host-2: received") {
+				t.Error("during the cut, only host-1 should receive packets")
+			}
+			if !strings.Contains(after, "host-2: received") {
+				t.Error("the cut was not healed")
+			}
+		})
+	}
+}
+
+func TestADelayAffectsBothDirections(t *testing.T) {
+	needFlag(t)
+	const minLatency = 400 * time.Millisecond
+	during, after, _ := strings.Cut(runUnicastProbes(t, false, "0s 5s delay host-1 500ms 100ms"), "normal latency")
+	lowest := func(lines, host string) time.Duration {
+		var latencies []time.Duration
+		for _, match := range regexp.MustCompile(host+`: received after (.*)`).FindAllStringSubmatch(lines, -1) {
+			latency, err := time.ParseDuration(match[1])
+			must(t, err)
+			latencies = append(latencies, latency)
+		}
+		if len(latencies) == 0 {
+			t.Fatalf("%s received nothing", host)
+		}
+		return slices.Min(latencies)
+	}
+	for _, host := range []string{"host-1", "host-2"} {
+		if lowest(during, host) < minLatency || lowest(after, host) >= minLatency {
+			t.Errorf("%s: %v during the delay, and %v after it", host, lowest(during, host), lowest(after, host))
+		}
 	}
 }
 
@@ -78,11 +132,11 @@ func TestTheExamples(t *testing.T) {
 		{"shouted", nil, time.Minute, "passed", "after the faults"},
 		{"shouted", []Kind{Split}, 5 * time.Second, "failed", "ended with exit code 1"},
 		{"shared", []Kind{Split}, time.Minute, "passed", "after the faults"},
-		{"shared", allKinds, time.Minute, "passed", "after the faults"},
+		{"shared", defaultKinds, time.Minute, "passed", "after the faults"},
 	} {
 		t.Run(c.program+","+FormatKinds(c.kinds), func(t *testing.T) {
 			cfg := Config{Hosts: 3, Duration: 10 * time.Second, Settle: c.settle, Seed: 1, Kinds: c.kinds, Check: Quote(examples + "/check.sh")}
-			r, _ := play(t, cfg, Quote("exec", filepath.Join(bin, c.program)))
+			r, _ := runScript(t, cfg, Quote("exec", filepath.Join(bin, c.program)))
 			wantVerdict(t, r, c.verdict, c.reason)
 			if !r.Checks[0].OK {
 				t.Error(r.Checks[0].Got)
@@ -99,15 +153,15 @@ func TestWithoutRoot(t *testing.T) {
 	}
 	t.Parallel()
 	const nobody = 65534
-	cmd := exec.Command(self, "-test.v", "-test.run", "TestHostsHave|TestAKillHits|TestAnInterrupt")
+	cmd := exec.Command(self, "-test.v", "-test.run", "TestHostsHave|TestAKillHits|TestAnInterrupt|TestUnprivileged")
 	cmd.Dir = "/"
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 	out, err := cmd.CombinedOutput()
 	switch {
-	case err == nil && strings.Contains(string(out), needsNamespaces[:20]):
+	case err == nil && strings.Contains(string(out), namespaceAdvice[:20]):
 		t.Skipf("%s", out)
-	case err != nil || strings.Count(string(out), "--- PASS") != 3:
+	case err != nil || strings.Count(string(out), "--- PASS") != 4:
 		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -9,20 +9,17 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
-// Host I has the address 10.77.0.I. Each move adds addressStep, and the fourth returns to it.
+// Host I has the address 10.77.0.I. Address faults add 1 to spareAddresses times addressStep, in turn.
 const (
-	addressStep  = 50
-	addressCount = 4
-	gateway      = "10.77.0.254" // no host has it
+	addressStep    = 50
+	spareAddresses = 3
+	gateway        = "10.77.0.254" // not assigned to any host
 )
 
 const (
@@ -34,12 +31,17 @@ const (
 // A host is a virtual host of the test. Its processes are those in its network namespace.
 type host struct {
 	*netlab.Host
-	number    int
-	moves     int    // how often its address has changed
-	namespace string // the target of /proc/PID/ns/net for its processes
-	dir       string
-	env       []string
-	last      *process // the most recently started process, or nil
+	name         string
+	number       int
+	moves        int    // the number of address faults so far
+	offset       int    // the distance of its current address from the original one
+	namespace    string // the target of /proc/PID/ns/net for its processes
+	command      []string
+	dir          string
+	env          []string
+	unprivileged bool
+	output       *throttle
+	current      *process // the most recently started process, or nil
 }
 
 // newHost adds a host to a network.
@@ -59,7 +61,7 @@ func newHost(ctx context.Context, lab *netlab.Lab, lan *netlab.Bridge, number in
 }
 
 func (h *host) address() netip.Prefix {
-	last := h.number + h.moves%addressCount*addressStep
+	last := h.number + h.offset
 	return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 77, 0, byte(last)}), 24)
 }
 
@@ -69,14 +71,11 @@ func (h *host) addRoute(ctx context.Context) error {
 	return err
 }
 
-// move gives the host its next address.
-func (h *host) move(ctx context.Context) error {
-	old := h.address()
+// nextOffset returns the offset for the host's next address fault.
+func (h *host) nextOffset() int {
+	offset := (1 + h.moves%spareAddresses) * addressStep
 	h.moves++
-	if err := h.Renumber(ctx, iface, old, h.address()); err != nil {
-		return err
-	}
-	return h.addRoute(ctx)
+	return offset
 }
 
 // tool runs a system utility on the host and returns its output.
@@ -89,75 +88,18 @@ func (h *host) tool(ctx context.Context, name string, args ...string) (string, e
 	return string(out), nil
 }
 
-// A process is one run of the program or of the check.
-type process struct {
-	*os.Process
-	killed  atomic.Bool        // the tester has sent SIGKILL
-	status  syscall.WaitStatus // set before exited is closed
-	exited  chan struct{}
-	drained chan struct{} // closed at the end of the output
-}
-
-// start starts a command, and calls onLine for each line of its standard output and error.
-func (h *host) start(command []string, onLine func(line []byte)) (*process, error) {
-	ours, theirs, err := os.Pipe()
-	if err != nil {
-		return nil, err
-	}
-	defer theirs.Close()
-	cmd := h.Command(context.Background(), command[0], command[1:]...)
-	cmd.Dir = h.dir
-	cmd.Env = h.env
-	cmd.Stdout = theirs
-	cmd.Stderr = theirs
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // "kill 0" in a script stays on its host
-	if err := cmd.Start(); err != nil {
-		_ = ours.Close()
-		return nil, err
-	}
-	p := &process{Process: cmd.Process, exited: make(chan struct{}), drained: make(chan struct{})}
-	go func() {
-		defer close(p.drained)
-		defer ours.Close()
-		readLines(ours, onLine)
-	}()
-	go func() {
-		defer close(p.exited)
-		_ = cmd.Wait() // the status says the same
-		p.status = cmd.ProcessState.Sys().(syscall.WaitStatus)
-	}()
-	h.last = p
-	return p, nil
-}
-
-// awaitOutput waits until the output has ended, or for at most limit.
-func (p *process) awaitOutput(limit time.Duration) {
-	select {
-	case <-p.drained:
-	case <-time.After(limit):
-	}
-}
-
-// wasKilled reports whether the tester killed the process, which must have exited.
-func (p *process) wasKilled() bool { return p.killed.Load() && p.status.Signal() == syscall.SIGKILL }
-
-func describeEnd(status syscall.WaitStatus) string {
-	if status.Signaled() {
-		return "signal " + unix.SignalName(status.Signal())
-	}
-	return fmt.Sprintf("exit code %d", status.ExitStatus())
-}
-
-// processes returns the IDs of the processes of the host.
+// processes returns the IDs of the host's processes, except for the supervisor. The command is included
+// even if it has moved to another network namespace.
 func (h *host) processes() []int {
-	entries, _ := os.ReadDir("/proc") // what it has read before an error is still useful
+	entries, _ := os.ReadDir("/proc") // A partial result is still useful.
 	var ids []int
 	for _, entry := range entries {
 		id, err := strconv.Atoi(entry.Name())
-		if err != nil {
+		if err != nil || id == h.current.supervisor {
 			continue
 		}
-		if namespace, _ := os.Readlink(filepath.Join("/proc", entry.Name(), "ns/net")); namespace == h.namespace {
+		namespace, _ := os.Readlink(filepath.Join("/proc", entry.Name(), "ns/net"))
+		if namespace == h.namespace || h.current.isRunningAs(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -168,7 +110,7 @@ func (h *host) processes() []int {
 func (h *host) signal(sig syscall.Signal) []int {
 	ids := h.processes()
 	for _, id := range ids {
-		_ = syscall.Kill(id, sig) // it may have ended
+		_ = syscall.Kill(id, sig) // It may have exited.
 	}
 	return ids
 }
@@ -176,9 +118,6 @@ func (h *host) signal(sig syscall.Signal) []int {
 // freeze stops all processes of the host. It repeats until it finds no new ones, because they may be
 // forking.
 func (h *host) freeze() {
-	if h.last != nil {
-		_ = h.last.Signal(syscall.SIGSTOP) // it may have ended, or not have entered the namespace yet
-	}
 	stopped := map[int]bool{}
 	for known := -1; known < len(stopped); {
 		known = len(stopped)
@@ -188,25 +127,30 @@ func (h *host) freeze() {
 	}
 }
 
-// thaw resumes the processes that freeze stopped.
-func (h *host) thaw() {
-	h.signal(syscall.SIGCONT)
-	if h.last != nil {
-		_ = h.last.Signal(syscall.SIGCONT) // as in freeze
-	}
+// resume continues the processes that freeze stopped.
+func (h *host) resume() { h.signal(syscall.SIGCONT) }
+
+// terminate sends SIGTERM to all processes of the host. It freezes them first, so that a process that is
+// just being forked is not missed.
+func (h *host) terminate() {
+	h.current.terminated.Store(true)
+	h.freeze()
+	h.signal(syscall.SIGTERM)
+	h.resume()
 }
 
-// kill kills all processes of the host, and waits for their output. It freezes them first, so that
-// none can react to the death of another, as in a power failure.
+// kill kills all processes of the host, and emits their remaining output. It freezes them first, so that
+// none can react to the death of another, as in a power failure. It also waits until they are reaped,
+// because a restarted server may check whether the process in its PID file still exists.
 func (h *host) kill() {
-	if h.last == nil {
-		return
-	}
 	h.freeze()
-	h.last.killed.Store(true)
-	_ = h.last.Kill() // it may have ended
-	for late := time.Now().Add(killTimeout); len(h.signal(syscall.SIGKILL)) > 0 && time.Now().Before(late); {
-		time.Sleep(pollInterval)
+	h.current.killed.Store(true)
+	for deadline := time.Now().Add(killTimeout); time.Now().Before(deadline); {
+		remaining := h.signal(syscall.SIGKILL)
+		if closesWithin(h.current.reaped, pollInterval) && len(remaining) == 0 {
+			break
+		}
 	}
-	h.last.awaitOutput(killTimeout)
+	closesWithin(h.current.drained, killTimeout)
+	h.output.flush()
 }

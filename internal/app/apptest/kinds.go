@@ -18,12 +18,15 @@ const (
 	Freeze  Kind = "freeze"
 	Kill    Kind = "kill"
 	Address Kind = "address"
+	Delay   Kind = "delay"
 )
 
 var (
 	networkKinds = []Kind{Split, Cut, Loss, Slow}
 	hostKinds    = []Kind{Freeze, Kill, Address}
-	allKinds     = slices.Concat(networkKinds, hostKinds)
+	// defaultKinds is what "all" selects. Adding to it would change the schedules of existing seeds.
+	defaultKinds = slices.Concat(networkKinds, hostKinds)
+	allKinds     = slices.Concat(defaultKinds, []Kind{Delay})
 )
 
 // synonyms lists the other accepted names of each kind, such as those that zyretest and the simulator
@@ -36,7 +39,10 @@ var synonyms = map[Kind][]string{
 	Freeze:  {"sleep", "suspend", "pause"},
 	Kill:    {"crash", "restart"},
 	Address: {"newaddress", "renumber"},
+	Delay:   {"latency"},
 }
+
+var wordSeparators = strings.NewReplacer("-", "", "_", "", " ", "")
 
 // needsTwoHosts reports whether the fault separates hosts from each other.
 func (k Kind) needsTwoHosts() bool { return k == Split || k == Cut }
@@ -46,7 +52,6 @@ func (k Kind) canExpirePeers() bool { return k == Split || k == Cut || k == Free
 
 // matches reports whether name means k, in the singular or plural.
 func (k Kind) matches(name string) bool {
-	name = strings.NewReplacer("-", "", "_", "", " ", "").Replace(name)
 	for _, known := range append([]string{string(k)}, synonyms[k]...) {
 		if name == known || name == known+"s" || name == known+"es" {
 			return true
@@ -55,25 +60,36 @@ func (k Kind) matches(name string) bool {
 	return false
 }
 
-// ParseKinds parses a comma-separated list. "all" means every kind that is possible with this number
-// of hosts, and "none" means no faults. The result is always in the same order.
+// kindNamed returns the kind with a lower-case name or synonym, or "" if there is none.
+func kindNamed(name string) Kind {
+	name = wordSeparators.Replace(name)
+	for _, k := range allKinds {
+		if k.matches(name) {
+			return k
+		}
+	}
+	return ""
+}
+
+// ParseKinds parses a comma-separated list. "all" means every kind except Delay that is possible with
+// this number of hosts, and "none" means no faults. The result is always in the same order.
 func ParseKinds(list string, hosts int) ([]Kind, error) {
 	chosen := map[Kind]bool{}
 	for name := range strings.SplitSeq(strings.ToLower(list), ",") {
 		name = strings.TrimSpace(name)
-		found := slices.IndexFunc(allKinds, func(k Kind) bool { return k.matches(name) })
+		kind := kindNamed(name)
 		switch {
 		case name == "none":
 		case name == "all":
-			for _, k := range allKinds {
+			for _, k := range defaultKinds {
 				chosen[k] = hosts > 1 || !k.needsTwoHosts()
 			}
-		case found < 0:
-			return nil, fmt.Errorf("unknown fault %q: want all, none, or some of %s", name, FormatKinds(allKinds))
-		case allKinds[found].needsTwoHosts() && hosts < 2:
-			return nil, fmt.Errorf("the fault %s needs two hosts or more", allKinds[found])
+		case kind == "":
+			return nil, fmt.Errorf("unknown fault %q: use all, none, or a list of %s", name, FormatKinds(allKinds))
+		case kind.needsTwoHosts() && hosts < 2:
+			return nil, fmt.Errorf("the fault %s needs two hosts or more", kind)
 		default:
-			chosen[allKinds[found]] = true
+			chosen[kind] = true
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(allKinds), func(k Kind) bool { return !chosen[k] }), nil

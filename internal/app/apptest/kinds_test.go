@@ -14,6 +14,7 @@ func TestParseKinds(t *testing.T) {
 	}{
 		{"all", 2, all},
 		{"all", 1, "loss,slow,freeze,kill,address"},
+		{"latency,all", 2, all + ",delay"},
 		{"none", 3, "none"},
 		{"kill, Split,kill", 3, "split,kill"},
 		{"splits,one-way cuts,losses,slow-links,freezes,restarts,new_addresses", 3, all},

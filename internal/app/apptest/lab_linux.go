@@ -3,39 +3,41 @@ package apptest
 import (
 	"context"
 	"encoding/gob"
-	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
-// gracePeriod is how long the programs may take to exit after SIGTERM.
-const gracePeriod = 2 * time.Second
-
 // wifi is the medium of Config.WiFi.
 var wifi = netlab.Radio{Rate: 20_000_000, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
+
+// fastRadio replaces the switch in tests with delays, because only a radio can delay packets.
+var fastRadio = netlab.Radio{Rate: 1_000_000_000}
 
 // A lab runs one test inside the sandbox.
 type lab struct {
 	*labRequest
-	network  *netlab.Lab
-	hosts    []*host // host I is at I-1
-	outputs  []*throttle
-	checker  *host
-	began    time.Time
-	abort    context.CancelFunc // ends the test early
-	watchers sync.WaitGroup     // one for each run of a program
-	over     atomic.Bool        // the programs are being stopped, so their exits are not failures
-	failure  atomic.Pointer[string]
+	network    *netlab.Lab
+	hosts      []*host // host I is at I-1
+	workload   *host   // nil without Config.Workload
+	checker    *host
+	began      time.Time
+	abort      context.CancelFunc // ends the test early
+	partitions []*fault           // the active splits and cuts
+
+	// The first failure of a program and of the workload, or nil.
+	programFailure, workloadFailure atomic.Pointer[string]
 
 	mu       sync.Mutex
 	messages *gob.Encoder // guarded by mu
@@ -74,126 +76,117 @@ func (l *lab) emit(e Event) {
 	_ = l.send(message{Event: &e}) // If the caller is gone, the EOF on the input ends the test.
 }
 
-// build makes the network and the hosts.
+// build creates the network and the hosts.
 func (l *lab) build(ctx context.Context) (err error) {
 	if l.network, err = netlab.New(ctx); err != nil {
 		return err
 	}
 	var lan *netlab.Bridge
-	if l.WiFi {
-		lan, err = l.network.Radio(wifi)
-	} else {
+	switch {
+	case l.WiFi:
+		lan, err = l.addRadio(wifi)
+	case slices.Contains(l.effectivePlan().kinds(), Delay):
+		lan, err = l.addRadio(fastRadio)
+	default:
 		lan, err = l.network.Bridge(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	for number := 1; number <= l.Hosts; number++ {
-		h, err := newHost(ctx, l.network, lan, number)
+		h, err := l.addHost(ctx, lan, number, HostName(number), l.Command)
 		if err != nil {
 			return err
 		}
-		h.dir = filepath.Join(l.Dir, HostName(number))
-		h.env = append(environmentIn(l.Env, h.dir), hostVariable+"="+strconv.Itoa(number))
 		l.hosts = append(l.hosts, h)
-		l.outputs = append(l.outputs, newThrottle(HostName(number), l.emit))
 	}
-	if l.checker, err = newHost(ctx, l.network, lan, l.Hosts+1); err != nil {
-		return err
+	if err := mountNames(l.hosts); err != nil {
+		l.Notes = append(l.Notes, fmt.Sprintf("host names may not resolve, so use addresses: %v", err))
 	}
-	l.checker.dir = l.Dir
-	l.checker.env = environmentIn(l.Env, l.Dir)
-	return nil
-}
-
-// test runs the programs, the faults and the check.
-func (l *lab) test(interrupted context.Context) *outcome {
-	ctx, abort := context.WithCancel(interrupted)
-	defer abort()
-	l.abort = abort
-	l.began = time.Now()
-	l.emit(Event{Type: Note, Text: fmt.Sprintf("seed %d, %s of faults: %s", l.Seed, shortDuration(l.Duration), FormatKinds(l.Kinds))})
-	for _, note := range l.Notes {
-		l.emit(Event{Type: Note, Text: note})
-	}
-	var checked *report.Check
-	err := l.startPrograms()
-	if err == nil {
-		err = l.causeFaults(ctx)
-	}
-	if err == nil && l.Check != "" {
-		checked, err = l.awaitCheck(ctx)
-	}
-	l.stopPrograms()
-	programs := report.Check{Name: "programs", Want: "no error", Got: "none ended with an error", OK: true}
-	end := &outcome{}
-	switch failure := l.failure.Load(); {
-	case failure != nil:
-		programs.Got = *failure
-		programs.OK = false
-	case err != nil && interrupted.Err() != nil:
-		end.Incomplete = "interrupted"
-	case err != nil:
-		end.Incomplete = safetext.Line(err.Error())
-	}
-	end.Checks = append(end.Checks, programs)
-	if checked != nil {
-		end.Checks = append(end.Checks, *checked)
-	}
-	return end
-}
-
-func (l *lab) startPrograms() (err error) {
-	for _, h := range l.hosts {
-		err = errors.Join(err, l.startProgram(h))
+	l.checker, err = l.addHost(ctx, lan, l.Hosts+1, checkName, []string{shellPath, "-c", l.Check})
+	if err == nil && l.Workload != "" {
+		l.workload, err = l.addHost(ctx, lan, l.Hosts+2, workloadName, []string{shellPath, "-c", l.Workload})
 	}
 	return err
 }
 
-// startProgram starts the program of a host, and watches for its end.
-func (l *lab) startProgram(h *host) error {
-	name := HostName(h.number)
-	output := l.outputs[h.number-1]
-	p, err := h.start(l.Command, output.onLine)
-	if err != nil {
-		return fmt.Errorf("starting %s: %w", name, err)
+func (l *lab) addRadio(quality netlab.Radio) (*netlab.Bridge, error) {
+	if err := unix.Access("/dev/net/tun", unix.R_OK|unix.W_OK); err != nil {
+		return nil, fmt.Errorf("the delay fault and --link wifi need read and write access to /dev/net/tun: %w", err)
 	}
-	l.watchers.Go(func() {
-		<-p.exited
-		if l.over.Load() || p.wasKilled() {
-			return
-		}
-		at := time.Since(l.began)
-		p.awaitOutput(drainTimeout)
-		output.flush()
-		ended := "ended with " + describeEnd(p.status)
-		if p.status == 0 {
-			l.emit(Event{Type: Note, Source: name, Text: ended})
-			return
-		}
-		l.emit(Event{Type: Failed, Source: name, Text: ended})
-		failure := fmt.Sprintf("%s %s after %.1f s", name, ended, at.Seconds())
-		l.failure.CompareAndSwap(nil, &failure)
-		l.abort()
-	})
-	return nil
+	return l.network.Radio(quality)
 }
 
-// stopPrograms stops all processes of the hosts, and emits their remaining output.
-func (l *lab) stopPrograms() {
-	l.over.Store(true)
-	l.emit(Event{Type: Note, Text: "stopping the programs"})
-	for _, h := range l.hosts {
-		h.signal(syscall.SIGTERM)
-		h.thaw()
+// addHost creates a host for a command. Numbers above l.Hosts are for the check and the workload, which
+// share the top directory.
+func (l *lab) addHost(ctx context.Context, lan *netlab.Bridge, number int, name string, command []string) (*host, error) {
+	h, err := newHost(ctx, l.network, lan, number)
+	if err != nil {
+		return nil, err
 	}
-	late := time.Now().Add(gracePeriod)
-	for i, h := range l.hosts {
-		for len(h.processes()) > 0 && time.Now().Before(late) {
-			time.Sleep(pollInterval)
-		}
-		h.kill()
-		l.outputs[i].flush()
+	h.name = name
+	h.command = command
+	h.unprivileged = l.Unprivileged
+	h.output = newThrottle(name, l.emit)
+	h.dir = l.Dir
+	h.env = environmentIn(l.Env, h.dir)
+	if number <= l.Hosts {
+		h.dir = filepath.Join(l.Dir, name)
+		h.env = append(environmentIn(l.Env, h.dir), hostVariable+"="+strconv.Itoa(number))
 	}
-	l.watchers.Wait()
+	return h, nil
+}
+
+// test runs the programs, the workload, the faults and the check.
+func (l *lab) test(interrupted context.Context) *outcome {
+	ctx, abort := context.WithCancel(interrupted)
+	defer abort()
+	l.abort = abort
+	kinds := FormatKinds(l.effectivePlan().kinds())
+	l.began = time.Now()
+	l.emit(Event{Type: Note, Text: fmt.Sprintf("%s, %s of faults: %s", l.Origin(), shortDuration(l.Duration), kinds)})
+	for _, note := range l.Notes {
+		l.emit(Event{Type: Note, Text: note})
+	}
+	running := slices.Clone(l.hosts)
+	if l.workload != nil {
+		running = append(running, l.workload)
+	}
+	var checked *report.Check
+	err := l.startPrograms(running...)
+	if err == nil {
+		err = l.injectFaults(ctx)
+	}
+	if err == nil && l.workload != nil {
+		err = l.stopWorkload(ctx)
+	}
+	if err == nil && l.Check != "" {
+		checked, err = l.awaitCheck(ctx)
+	}
+	l.stopPrograms(running)
+
+	result := &outcome{Checks: []report.Check{exitCheck("programs", "none ended with an error", l.programFailure.Load())}}
+	if l.workload != nil {
+		result.Checks = append(result.Checks, exitCheck(workloadName, "did not fail during the faults", l.workloadFailure.Load()))
+	}
+	if checked != nil {
+		result.Checks = append(result.Checks, *checked)
+	}
+	aborted := l.programFailure.Load() != nil || l.workloadFailure.Load() != nil
+	switch {
+	case err == nil || aborted:
+	case interrupted.Err() != nil:
+		result.Incomplete = "interrupted"
+	default:
+		result.Incomplete = safetext.Line(err.Error())
+	}
+	return result
+}
+
+// exitCheck returns the result of the programs or the workload, which passed if failure is nil.
+func exitCheck(name, success string, failure *string) report.Check {
+	if failure != nil {
+		return report.Check{Name: name, Want: "no error", Got: *failure}
+	}
+	return report.Check{Name: name, Want: "no error", Got: success, OK: true}
 }

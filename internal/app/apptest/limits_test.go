@@ -82,7 +82,7 @@ func TestVerdicts(t *testing.T) {
 			t.Errorf("got %s, want %s", e.Label(), want)
 		}
 	}
-	cfg := Config{Hosts: 2, Duration: time.Hour, Kinds: allKinds, Command: []string{"app"}}
+	cfg := Config{Hosts: 2, Duration: time.Hour, Kinds: defaultKinds, Command: []string{"app"}}
 	if got := cfg.CommandLine(); got != "zyre tester app --seed 0 --hosts 2 --duration 1h -- app" {
 		t.Errorf("with defaults: %s", got)
 	}

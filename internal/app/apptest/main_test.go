@@ -12,12 +12,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// probeArg makes the test binary run probe.
-const probeArg = "probe"
+// These arguments make the test binary run probe or unicastProbe.
+const (
+	probeArg   = "probe"
+	unicastArg = "unicast"
+)
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == probeArg {
 		fmt.Println(probe())
+		os.Exit(1)
+	}
+	if len(os.Args) == 2 && os.Args[1] == unicastArg {
+		fmt.Println(unicastProbe())
 		os.Exit(1)
 	}
 	long.Overlap()
@@ -70,5 +77,34 @@ func probe() error {
 			fmt.Println("a gap")
 		}
 		address, last, heard = from.IP.String(), number, time.Now()
+	}
+}
+
+// unicastProbe sends timestamps to the other of two hosts, and prints the latency of those it receives.
+func unicastProbe() error {
+	conn, err := net.ListenUDP("udp4", &net.UDPAddr{Port: 7000})
+	if err != nil {
+		return err
+	}
+	other := map[string]string{"1": "host-2", "2": "host-1"}[os.Getenv(hostVariable)]
+	peer, err := net.ResolveUDPAddr("udp4", other+":7000")
+	if err != nil {
+		return err
+	}
+	go func() {
+		for now := range time.Tick(100 * time.Millisecond) {
+			_, _ = conn.WriteToUDP(now.AppendFormat(nil, time.RFC3339Nano), peer)
+		}
+	}()
+	for buf := make([]byte, 100); ; {
+		size, err := conn.Read(buf)
+		if err != nil {
+			return err
+		}
+		sent, err := time.Parse(time.RFC3339Nano, string(buf[:size]))
+		if err != nil {
+			return err
+		}
+		fmt.Println("received after", time.Since(sent))
 	}
 }

@@ -99,17 +99,24 @@ func newThrottle(source string, emit func(Event)) *throttle {
 	return &throttle{source: source, emit: emit, allowed: rate.NewLimiter(linesPerSecond, burstLines)}
 }
 
-func (t *throttle) onLine(line []byte) {
+func (t *throttle) onLine(line []byte) { t.add(Output, line) }
+
+func (t *throttle) add(kind EventType, line []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.release == nil && t.allowed.AllowN(time.Now(), 1+len(line)/lineUnit) {
-		t.emit(Event{Type: Output, Source: t.source, Text: lineText(line)})
+		t.emit(Event{Type: kind, Source: t.source, Text: lineText(line)})
 		return
 	}
 	if t.release == nil {
 		t.release = time.AfterFunc(holdTime, t.flush)
 	}
 	t.held.add(line)
+}
+
+// note emits a note about the host. Over the rate limit, it is treated as a line of output.
+func (t *throttle) note(text string) {
+	t.add(Note, []byte(text))
 }
 
 // flush emits the lines that were held back.

@@ -20,7 +20,7 @@ const (
 	axisLabels   = 8   // at most
 )
 
-// A lane is the row of a host or of the check in the chart.
+// A lane is the row of a host, the workload or the check in the chart.
 type lane struct {
 	Name  string
 	Hue   int
@@ -30,7 +30,7 @@ type lane struct {
 // A mark is a fault, a line or a failure in a lane.
 type mark struct {
 	Class       string
-	Left, Width float64 // percent of the whole time
+	Left, Width float64 // percent of the total time
 	Label       string
 	Title       string
 	Row         int // the index of its event
@@ -40,7 +40,7 @@ type mark struct {
 type chart struct {
 	Lanes []*lane
 	Axis  []mark
-	whole time.Duration
+	total time.Duration
 }
 
 // HTML writes the report as one page that loads nothing from elsewhere.
@@ -53,25 +53,30 @@ func (r *Report) HTML(w io.Writer) error {
 	return page.Execute(w, struct {
 		*Report
 		Title, Repeat string
+		Plan          *Plan
 		Chart         *chart
 		Events        []Event
 	}{
 		Report: r,
 		Title:  safetext.Line(Quote(r.Config.Command...)),
 		Repeat: safetext.Lines(r.Config.CommandLine()),
+		Plan:   r.Config.effectivePlan(),
 		Chart:  newChart(&r.Config, events),
 		Events: events,
 	})
 }
 
 func newChart(cfg *Config, events []Event) *chart {
-	c := &chart{whole: time.Second}
+	c := &chart{total: time.Second}
 	if len(events) > 0 {
-		c.whole = max(c.whole, events[len(events)-1].At)
+		c.total = max(c.total, events[len(events)-1].At)
 	}
 	for number := 1; number <= cfg.Hosts; number++ {
 		const goldenAngle = 137 // keeps the colors of neighbors apart
 		c.Lanes = append(c.Lanes, &lane{Name: HostName(number), Hue: (80 + number*goldenAngle) % 360})
+	}
+	if cfg.Workload != "" {
+		c.Lanes = append(c.Lanes, &lane{Name: workloadName, Hue: 290})
 	}
 	if cfg.Check != "" {
 		c.Lanes = append(c.Lanes, &lane{Name: checkName, Hue: 40})
@@ -84,30 +89,30 @@ func newChart(cfg *Config, events []Event) *chart {
 	for _, l := range c.Lanes {
 		c.addLines(l, events)
 	}
-	step := axisStep(c.whole)
-	for at := time.Duration(0); at < c.whole; at += step {
+	step := axisStep(c.total)
+	for at := time.Duration(0); at < c.total; at += step {
 		c.Axis = append(c.Axis, mark{Left: c.percent(at), Label: shortDuration(at)})
 	}
 	return c
 }
 
-func (c *chart) percent(d time.Duration) float64 { return float64(d*10_000/c.whole) / 100 }
+func (c *chart) percent(d time.Duration) float64 { return float64(d*10_000/c.total) / 100 }
 
 // addFault adds the fault that begins in a row to the lanes of its hosts.
 func (c *chart) addFault(events []Event, row int) {
 	e := events[row]
 	m := mark{Class: "of-host", Left: c.percent(e.At), Label: string(e.Kind), Title: e.Text, Row: row}
-	if slices.Contains(networkKinds, e.Kind) {
+	if !slices.Contains(hostKinds, e.Kind) {
 		m.Class = "of-network"
 	}
-	if e.Kind != Address {
-		until := c.whole
-		heals := func(later Event) bool { return later.Type == Healed && later.Kind == e.Kind }
-		if i := slices.IndexFunc(events[row:], heals); i >= 0 {
-			until = events[row+i].At
-		}
-		m.Width = c.percent(until - e.At)
+	until := c.total
+	heals := func(later Event) bool {
+		return later.Type == Healed && later.Kind == e.Kind && slices.Equal(later.Hosts, e.Hosts)
 	}
+	if i := slices.IndexFunc(events[row:], heals); i >= 0 {
+		until = events[row+i].At
+	}
+	m.Width = c.percent(until - e.At)
 	for _, number := range e.Hosts {
 		l := c.Lanes[number-1]
 		l.Marks = append(l.Marks, m)
@@ -122,7 +127,7 @@ func (c *chart) addLines(l *lane, events []Event) {
 		if e.Source != l.Name || overlapsLastMark {
 			continue
 		}
-		free = e.At + c.whole/ticksPerLane
+		free = e.At + c.total/ticksPerLane
 		m := mark{Class: "line", Left: c.percent(e.At), Title: fmt.Sprintf("%.2f s: %.200s", e.At.Seconds(), e.Text), Row: row}
 		if e.Type == Failed {
 			m.Class = "failure"
@@ -132,13 +137,13 @@ func (c *chart) addLines(l *lane, events []Event) {
 }
 
 // axisStep returns a round time between the labels of an axis.
-func axisStep(whole time.Duration) time.Duration {
+func axisStep(total time.Duration) time.Duration {
 	for _, unit := range []time.Duration{time.Second, time.Minute, time.Hour} {
 		for _, count := range []time.Duration{1, 2, 5, 10, 30} {
-			if whole <= count*unit*axisLabels {
+			if total <= count*unit*axisLabels {
 				return count * unit
 			}
 		}
 	}
-	return whole
+	return total
 }

@@ -13,7 +13,7 @@ func TestTheChart(t *testing.T) {
 		{Type: Fault, At: 1 * s, Kind: Split, Hosts: []int{1, 2}},
 		{Type: Fault, At: 2 * s, Kind: Address, Hosts: []int{1}},
 		{Type: Fault, At: 3 * s, Kind: Kill, Hosts: []int{2}},
-		{Type: Healed, At: 4 * s, Kind: Split},
+		{Type: Healed, At: 4 * s, Kind: Split, Hosts: []int{1, 2}},
 		{Type: Fault, At: 6 * s, Kind: Split, Hosts: []int{1}},
 		{Type: Output, At: 9 * s, Source: "host-1"},
 		{Type: Output, At: 9*s + s/10 - 1, Source: "host-1"}, // too close to be drawn
@@ -32,7 +32,7 @@ func TestTheChart(t *testing.T) {
 	for _, m := range c.Axis {
 		fmt.Fprint(&got, m.Label, " ")
 	}
-	const want = `host-1: 0=of-network@3.33+10 1=of-host@6.66+0 4=of-network@20+80 5=line@30+0 7=line@30.33+0 8=failure@30.33+0
+	const want = `host-1: 0=of-network@3.33+10 1=of-host@6.66+93.33 4=of-network@20+80 5=line@30+0 7=line@30.33+0 8=failure@30.33+0
 host-2: 0=of-network@3.33+10 2=of-host@10+90
 check: 9=failure@100+0
 0s 5s 10s 15s 20s 25s `

@@ -69,7 +69,7 @@ func locateCommand(command []string, cwd string) (located, advice []string, err 
 		case isProgram(arg, before):
 			arg = filepath.Join(cwd, arg)
 		case statErr == nil && looksRelative:
-			advice = append(advice, fmt.Sprintf(`each host looks for %s in its own folder; for yours, write "$PWD"/%[1]s`, Quote(arg)))
+			advice = append(advice, fmt.Sprintf(`each host looks for %s in its own directory; to use your copy, write "$PWD"/%[1]s`, Quote(arg)))
 		}
 		located = append(located, arg)
 	}

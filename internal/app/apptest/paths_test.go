@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// enterProject enters a new folder with some files.
+// enterProject enters a new directory with some files.
 func enterProject(t *testing.T) {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -55,7 +55,7 @@ func TestLocateLine(t *testing.T) {
 	}
 	must(t, os.WriteFile(filepath.Join(dir, "myapp"), nil, 0o755))
 	if got := locateLine("./myapp", "/here", dir); got != "./myapp" {
-		t.Errorf("the program in the folder of the check became %s", got)
+		t.Errorf("the program in the directory of the check became %s", got)
 	}
 }
 
@@ -77,5 +77,12 @@ func TestEnvironment(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestHostsBypassAProxy(t *testing.T) {
+	env := sharedEnvironment([]string{"http_proxy=http://localhost:1", "NO_PROXY=localhost"}, "/here", 2)
+	if !slices.Contains(env, "no_proxy=localhost,host-1,host-2") {
+		t.Errorf("got %q", env)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -21,7 +22,7 @@ type Report struct {
 	Config     Config
 	Began      time.Time
 	Took       time.Duration
-	Checks     []report.Check // the programs' result, and the check's if it finished
+	Checks     []report.Check // the results of the programs, the workload, and the check if it finished
 	Incomplete string         // why the test did not finish, or ""
 	Warning    string         // a caveat about the verdict, or ""
 
@@ -53,7 +54,7 @@ func (r *Report) add(e Event) {
 		r.sources[e.Source] = x
 	}
 	r.count++
-	if len(x.first) < keptFirst || e.Source == "" { // Faults have no source. MaxDuration limits their number.
+	if len(x.first) < keptFirst || e.Source == "" { // Faults have no source. maxPlanFaults limits their number.
 		x.first = append(x.first, entry{e, r.count})
 		return
 	}
@@ -101,15 +102,24 @@ func (r *Report) Verdict() string {
 	return "failed"
 }
 
+// Origin describes where the faults come from, such as "seed 7".
+func (c *Config) Origin() string {
+	if c.Plan != nil {
+		return "plan " + safetext.Line(c.Plan.Path)
+	}
+	return "seed " + strconv.FormatUint(c.Seed, 10)
+}
+
 // CommandLine returns the shell command that repeats this test.
 func (c *Config) CommandLine() string {
-	words := []string{
-		"zyre", "tester", "app",
-		"--seed", strconv.FormatUint(c.Seed, 10),
-		"--hosts", strconv.Itoa(c.Hosts),
-		"--duration", shortDuration(c.Duration),
+	words := []string{"zyre", "tester", "app"}
+	if c.Plan != nil {
+		words = append(words, "--plan", c.Plan.Path)
+	} else {
+		words = append(words, "--seed", strconv.FormatUint(c.Seed, 10))
 	}
-	if !slices.Equal(c.Kinds, allKinds) {
+	words = append(words, "--hosts", strconv.Itoa(c.Hosts), "--duration", shortDuration(c.Duration))
+	if c.Plan == nil && !slices.Equal(c.Kinds, defaultKinds) {
 		words = append(words, "--faults", FormatKinds(c.Kinds))
 	}
 	if c.WiFi {
@@ -117,6 +127,12 @@ func (c *Config) CommandLine() string {
 	}
 	if c.Dir != "" {
 		words = append(words, "--dir", c.Dir)
+	}
+	if c.Unprivileged {
+		words = append(words, "--user")
+	}
+	if c.Workload != "" {
+		words = append(words, "--workload", c.Workload)
 	}
 	if c.Check != "" {
 		words = append(words, "--settle", shortDuration(c.Settle), "--check", c.Check)

@@ -14,7 +14,7 @@ import (
 
 // ErrUnsupported matches the error of Run if this host or user cannot create the virtual hosts. The
 // error explains what is missing.
-var ErrUnsupported = errors.New("cannot make the hosts")
+var ErrUnsupported = errors.New("cannot create the virtual hosts")
 
 // A labRequest tells the lab what to run. Its paths are absolute.
 type labRequest struct {
@@ -52,25 +52,25 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 		defer func() { err = errors.Join(err, os.RemoveAll(temporary)) }()
 		dir = temporary
 	}
-	o, err := prepare(cfg, dir)
+	request, err := prepare(cfg, dir)
 	if err != nil {
 		return nil, err
 	}
 	r := newReport(cfg)
-	r.Warning = o.StaleFiles
-	end, err := runSandbox(ctx, o, temporary, func(e Event) {
+	r.Warning = request.StaleFiles
+	result, err := runSandbox(ctx, request, temporary, func(e Event) {
 		r.add(e)
 		onEvent(e)
 	})
 	switch {
 	case err != nil:
 		return nil, err
-	case end.SetupError != "":
-		return nil, fmt.Errorf("%w: %s", ErrUnsupported, end.SetupError)
+	case result.SetupError != "":
+		return nil, fmt.Errorf("%w: %s", ErrUnsupported, result.SetupError)
 	}
 	r.Took = time.Since(r.Began)
-	r.Checks = end.Checks
-	r.Incomplete = end.Incomplete
+	r.Checks = result.Checks
+	r.Incomplete = result.Incomplete
 	return r, nil
 }
 
@@ -80,17 +80,21 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := &labRequest{Config: cfg, Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
-	if o.Dir, err = filepath.Abs(dir); err != nil {
+	request := &labRequest{Config: cfg, Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
+	if request.Dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
-	if o.Command, o.Notes, err = locateCommand(cfg.Command, cwd); err != nil {
+	if request.Command, request.Notes, err = locateCommand(cfg.Command, cwd); err != nil {
 		return nil, err
 	}
-	o.Check = locateLine(cfg.Check, cwd, o.Dir)
+	request.Check = locateLine(cfg.Check, cwd, request.Dir)
+	request.Workload = locateLine(cfg.Workload, cwd, request.Dir)
+	if cfg.Unprivileged {
+		request.Env = append(request.Env, "USER="+nobodyName, "LOGNAME="+nobodyName)
+	}
 	var used []int
 	for number := 1; number <= cfg.Hosts; number++ {
-		hostDir := filepath.Join(o.Dir, HostName(number))
+		hostDir := filepath.Join(request.Dir, HostName(number))
 		if err := os.MkdirAll(hostDir, 0o777); err != nil {
 			return nil, err
 		}
@@ -99,11 +103,11 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 		}
 	}
 	if len(used) > 0 {
-		o.StaleFiles = safetext.Line(fmt.Sprintf("%s already had files in %s, which may decide the verdict", dir, hostNames(used)))
-		o.Notes = append(o.Notes, o.StaleFiles)
+		request.StaleFiles = safetext.Line(fmt.Sprintf("%s already had files in %s, which may affect the result", dir, hostNames(used)))
+		request.Notes = append(request.Notes, request.StaleFiles)
 	}
-	for i, note := range o.Notes {
-		o.Notes[i] = safetext.Line(note)
+	for i, note := range request.Notes {
+		request.Notes[i] = safetext.Line(note)
 	}
-	return o, nil
+	return request, nil
 }

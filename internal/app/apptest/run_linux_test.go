@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// play runs a shell script as the program, and skips the test if this computer can't. It returns
-// the time line as text. The test is interrupted when a line has the word "interrupt".
-func play(t *testing.T, cfg Config, script string) (*Report, string) {
+// runScript runs a shell script as the program, and skips the test if this machine can't. It returns
+// the timeline as text. The test is interrupted when a line has the word "interrupt".
+func runScript(t *testing.T, cfg Config, script string) (*Report, string) {
 	t.Helper()
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
@@ -45,9 +45,9 @@ func wantVerdict(t *testing.T, r *Report, verdict, reason string) {
 	}
 }
 
-func TestHostsHaveTheirFoldersAndTheCheckIsRepeated(t *testing.T) {
+func TestHostsHaveTheirDirectoriesAndTheCheckIsRepeated(t *testing.T) {
 	dir := t.TempDir()
-	r, lines := play(t, Config{
+	r, lines := runScript(t, Config{
 		Hosts: 2, Duration: MinDuration, Settle: time.Minute, Dir: dir,
 		Check: "test -f tried || { touch tried; exit 1; }; test -s host-1/me && test -s host-2/me",
 	}, `echo "out $ZYRE_TESTER_HOST"; echo err >&2; echo "$ZYRE_TESTER_HOST $ZYRE_INTERFACE" >me`)
@@ -63,7 +63,7 @@ func TestHostsHaveTheirFoldersAndTheCheckIsRepeated(t *testing.T) {
 }
 
 func TestAnErrorOfAProgramEndsTheTest(t *testing.T) {
-	r, lines := play(t, Config{Hosts: 2, Duration: time.Hour},
+	r, lines := runScript(t, Config{Hosts: 2, Duration: time.Hour},
 		`[ $ZYRE_TESTER_HOST = 1 ] && exec sleep 3600; printf 'last words'; exit 3`)
 	wantVerdict(t, r, "failed", "host-2 ended with exit code 3")
 	if !strings.Contains(lines, "host-2: last words\n") {
@@ -72,23 +72,23 @@ func TestAnErrorOfAProgramEndsTheTest(t *testing.T) {
 }
 
 func TestAKillOfItsOwnIsAnError(t *testing.T) {
-	r, _ := play(t, Config{Hosts: 1, Duration: time.Hour}, "kill -9 0")
+	r, _ := runScript(t, Config{Hosts: 1, Duration: time.Hour}, "kill -9 0")
 	wantVerdict(t, r, "failed", "host-1 ended with signal SIGKILL")
 }
 
 func TestAHangingCheckIsStopped(t *testing.T) {
-	r, _ := play(t, Config{Hosts: 1, Duration: MinDuration, Settle: time.Second / 4, Check: "trap '' TERM; sleep 3600 & wait"}, "sleep 3600")
+	r, _ := runScript(t, Config{Hosts: 1, Duration: MinDuration, Settle: time.Second / 4, Check: "trap '' TERM; sleep 3600 & wait"}, "sleep 3600")
 	wantVerdict(t, r, "failed", "attempt 1 hung")
 }
 
 func TestAnInterruptLeavesNothing(t *testing.T) {
-	r, lines := play(t, Config{Hosts: 1, Duration: time.Hour},
+	r, lines := runScript(t, Config{Hosts: 1, Duration: time.Hour},
 		`(setsid sh -c 'echo "interrupt $PWD "; exec sleep 3600' &); sleep 3600`)
 	wantVerdict(t, r, "not complete", "interrupted")
 	_, rest, _ := strings.Cut(lines, "interrupt ")
 	dir, _, _ := strings.Cut(rest, "/host-1 ")
 	if _, err := os.Stat(dir); !strings.Contains(dir, "zyre-app-") || !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the folder %q: %v", dir, err)
+		t.Errorf("the directory %q: %v", dir, err)
 	}
 	links, err := filepath.Glob("/proc/[0-9]*/cwd")
 	must(t, err)
@@ -102,7 +102,7 @@ func TestAnInterruptLeavesNothing(t *testing.T) {
 
 // Each run leaves a daemon that holds a lock. The next run gets it only if a kill has hit the daemon.
 func TestAKillHitsDaemonsAndKeepsFiles(t *testing.T) {
-	r, lines := play(t, Config{Hosts: 1, Duration: 2 * time.Second, Settle: time.Minute, Kinds: []Kind{Kill}, Check: "test -f host-1/lock"},
+	r, lines := runScript(t, Config{Hosts: 1, Duration: 2 * time.Second, Settle: time.Minute, Kinds: []Kind{Kill}, Check: "test -f host-1/lock"},
 		`exec 9>>lock; flock -n 9 || exit 5; (setsid sleep 3600 &); sleep 3600`)
 	wantVerdict(t, r, "passed", "none ended")
 	if !strings.Contains(lines, "HEALED: host-1 restarts\n") {

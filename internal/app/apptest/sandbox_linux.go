@@ -7,19 +7,32 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 )
 
-// The values of argv[0] that make this executable act as the sandbox or the lab.
+// The arguments that select the role of this executable.
 const (
-	sandboxName = "zyre-tester-sandbox"
-	labName     = "zyre-tester-lab"
+	sandboxName    = "zyre-tester-sandbox"
+	labName        = "zyre-tester-lab"
+	supervisorName = "zyre-tester-supervisor"
 )
 
-// init runs the sandbox or the lab instead of main, so any executable that can call Run can also act
-// as both.
+const (
+	// sandboxExecutable is the path of this executable for any process in the sandbox.
+	sandboxExecutable = "/proc/1/exe"
+	// overlayDir contains the sandbox's replacements for files in /etc.
+	overlayDir = "/run/zyre-tester"
+)
+
+// hiddenRunEntries are the entries of /run that the sandbox does not inherit. nscd would resolve host
+// names outside the sandbox.
+var hiddenRunEntries = []string{"netns", "nscd", filepath.Base(overlayDir)}
+
+// init runs the sandbox, the lab or a supervisor instead of main, so any executable that can call Run can
+// also act in these roles.
 func init() {
 	var err error
 	switch {
@@ -27,6 +40,8 @@ func init() {
 		err = runAsSandbox(os.Args[1])
 	case len(os.Args) == 1 && os.Args[0] == labName && os.Getppid() == 1:
 		err = runAsLab(os.Stdin, os.Stdout)
+	case slices.Equal(os.Args, []string{sandboxExecutable, supervisorName}):
+		err = runAsSupervisor(os.Stdin, os.Stdout)
 	default:
 		return
 	}
@@ -46,7 +61,7 @@ func runAsSandbox(temporary string) (err error) {
 		err = errors.Join(err, os.RemoveAll(temporary))
 	}()
 	if err := mountPrivately(); err != nil {
-		reason := fmt.Sprintf("%v.\n%s", err, needsNamespaces)
+		reason := fmt.Sprintf("%v.\n%s", err, namespaceAdvice)
 		return gob.NewEncoder(os.Stdout).Encode(message{Outcome: &outcome{SetupError: reason}})
 	}
 	streams := []*os.File{os.Stdin, os.Stdout, os.Stderr}
@@ -55,7 +70,7 @@ func runAsSandbox(temporary string) (err error) {
 		return err
 	}
 	if status := reapUntil(lab.Pid); status != 0 {
-		return fmt.Errorf("%s: %s", labName, describeEnd(status))
+		return fmt.Errorf("%s: %s", labName, describeStatus(status))
 	}
 	return nil
 }
@@ -63,8 +78,8 @@ func runAsSandbox(temporary string) (err error) {
 // reapUntil reaps children until pid has exited or none remains.
 func reapUntil(pid int) (status syscall.WaitStatus) {
 	for {
-		ended, err := syscall.Wait4(-1, &status, 0, nil)
-		if ended == pid || errors.Is(err, syscall.ECHILD) {
+		reaped, err := syscall.Wait4(-1, &status, 0, nil)
+		if reaped == pid || errors.Is(err, syscall.ECHILD) {
 			return status
 		}
 	}
@@ -93,12 +108,12 @@ func mountPrivately() error {
 		return fmt.Errorf("mounting /run: %w", err)
 	}
 	for _, entry := range entries {
-		if entry.Name() != "netns" {
+		if !slices.Contains(hiddenRunEntries, entry.Name()) {
 			from := fmt.Sprintf("/proc/self/fd/%d/%s", old.Fd(), entry.Name())
 			_ = mirror(from, filepath.Join("/run", entry.Name()), entry.Type()) // it may be gone, or private
 		}
 	}
-	return nil
+	return os.Mkdir(overlayDir, 0o755)
 }
 
 // mirror makes a file, directory or link appear at a second path.

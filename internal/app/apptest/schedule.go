@@ -21,14 +21,16 @@ const (
 	precision   = 10 * time.Millisecond
 )
 
-// A fault is one entry of a schedule.
+// A fault is one entry of a schedule. Its fields are exported for encoding/gob.
 type fault struct {
-	kind        Kind
-	from, until time.Duration // equal for an address change, which is permanent
-	hosts       []int         // one side of a split, sender and receiver of a cut, or the victim
-	others      []int         // the other side of a split
-	percent     int           // of packets that are lost
-	kbits       int           // rate of a slow link, in kbit/s
+	Kind            Kind
+	Start, End      time.Duration
+	Hosts           []int         // the affected hosts: for a split one side, and for a cut the sender and the receiver
+	Others          []int         // the other side of a split
+	Percent         int           // packet loss
+	Kbits           int           // bandwidth of a slow link, in kbit/s
+	Latency, Jitter time.Duration // of a delay, in each direction
+	line            int           // in the plan file, or 0
 }
 
 // A slot is the time allotted to one fault.
@@ -39,28 +41,30 @@ type slot struct {
 
 // schedule returns the faults of a test, sorted by start time. The same seed, hosts, duration and
 // kinds give the same faults. Each kind occurs at least once. A network fault may overlap with a host
-// fault, but not with another network fault.
+// fault, but not with another network fault. Delays may overlap with both: they are drawn last, so
+// that enabling them does not change the other faults.
 func schedule(cfg *Config) []fault {
 	rng := rand.New(rand.NewPCG(cfg.Seed, 0))
 	begin := min(maxWarmUp, cfg.Duration/5)
 	end := cfg.Duration - min(maxCoolDown, cfg.Duration/8)
 	var faults []fault
-	for _, lane := range [][]Kind{networkKinds, hostKinds} {
+	for _, lane := range [][]Kind{networkKinds, hostKinds, {Delay}} {
 		kinds := slices.DeleteFunc(slices.Clone(lane), func(k Kind) bool { return !slices.Contains(cfg.Kinds, k) })
 		at := begin
 		for _, t := range planSlots(rng, kinds, end-begin) {
-			f := drawFault(rng, t.kind, cfg.Hosts)
-			f.from = (at + between(rng, t.length*15/100, t.length*25/100)).Truncate(precision)
+			f := randomFault(rng, t.kind, cfg.Hosts)
+			f.Start = (at + between(rng, t.length*15/100, t.length*25/100)).Truncate(precision)
 			at += t.length
-			f.until = at.Truncate(precision)
-			if f.kind == Address {
-				f.until = f.from
-			}
+			f.End = at.Truncate(precision)
 			faults = append(faults, f)
 		}
 	}
-	slices.SortStableFunc(faults, func(a, b fault) int { return cmp.Compare(a.from, b.from) })
+	sortByStart(faults)
 	return faults
+}
+
+func sortByStart(faults []fault) {
+	slices.SortStableFunc(faults, func(a, b fault) int { return cmp.Compare(a.Start, b.Start) })
 }
 
 // planSlots divides a period among kinds. Each kind gets one slot, which is long if the kind can
@@ -104,48 +108,52 @@ func between(rng *rand.Rand, least, most time.Duration) time.Duration {
 	return least + time.Duration(rng.Int64N(int64(most-least)+1))
 }
 
-// drawFault chooses the hosts and the strength of a fault.
-func drawFault(rng *rand.Rand, kind Kind, hosts int) fault {
+// randomFault chooses the hosts and the severity of a fault.
+func randomFault(rng *rand.Rand, kind Kind, hosts int) fault {
 	shuffled := rng.Perm(hosts)
 	for i := range shuffled {
 		shuffled[i]++
 	}
-	f := fault{kind: kind, hosts: shuffled[:1]}
+	f := fault{Kind: kind, Hosts: shuffled[:1]}
 	switch kind {
 	case Split:
 		size := 1 + rng.IntN(hosts/2)
-		f.hosts = slices.Sorted(slices.Values(shuffled[:size]))
-		f.others = slices.Sorted(slices.Values(shuffled[size:]))
+		f.Hosts = slices.Sorted(slices.Values(shuffled[:size]))
+		f.Others = slices.Sorted(slices.Values(shuffled[size:]))
 	case Cut:
-		f.hosts = shuffled[:2]
+		f.Hosts = shuffled[:2]
 	case Loss:
-		f.hosts = slices.Sorted(slices.Values(shuffled))
-		f.percent = 10 * (1 + rng.IntN(3))
+		f.Hosts = slices.Sorted(slices.Values(shuffled))
+		f.Percent = 10 * (1 + rng.IntN(3))
 	case Slow:
-		f.kbits = 64 << rng.IntN(4)
+		f.Kbits = 64 << rng.IntN(4)
+	case Delay:
+		f.Latency = 50 * time.Millisecond << rng.IntN(4)
+		f.Jitter = f.Latency / 5
 	}
 	return f
 }
 
 // describe returns the texts for the beginning and for the end of f.
 func (f *fault) describe() (begins, ends string) {
-	first := HostName(f.hosts[0])
-	switch f.kind {
+	names := hostNames(f.Hosts)
+	switch f.Kind {
 	case Split:
-		return fmt.Sprintf("split: %s | %s", hostNames(f.hosts), hostNames(f.others)), "the split is over"
+		return fmt.Sprintf("split: %s | %s", hostNames(f.Hosts), hostNames(f.Others)), "the split is over"
 	case Cut:
-		second := HostName(f.hosts[1])
-		return fmt.Sprintf("cut: nothing passes from %s to %s", first, second), "the cut is over"
+		return fmt.Sprintf("cut: nothing passes from %s to %s", HostName(f.Hosts[0]), HostName(f.Hosts[1])), "the cut is over"
 	case Loss:
-		return fmt.Sprintf("loss: %d%% of all packets are lost", f.percent), "the loss is over"
+		return fmt.Sprintf("loss: %d%% of all packets are lost", f.Percent), "the loss is over"
 	case Slow:
-		return fmt.Sprintf("slow: the link of %s carries %d kbit/s", first, f.kbits), first + " is fast again"
+		return fmt.Sprintf("slow: the link of %s carries %d kbit/s", names, f.Kbits), names + " is fast again"
+	case Delay:
+		return fmt.Sprintf("delay: %s has %v ± %v of extra latency", names, f.Latency, f.Jitter), names + " has normal latency again"
 	case Freeze:
-		return "freeze: " + first + " does not run", first + " runs again"
+		return "freeze: " + names + " does not run", names + " runs again"
 	case Kill:
-		return "kill: " + first + " is killed", first + " restarts"
+		return "kill: " + names + " is killed", names + " restarts"
 	}
-	return "address: " + first + " gets a new address", ""
+	return "address: " + names + " gets a new address", names + " has its original address again"
 }
 
 // HostName returns the name of a host and of its directory. Hosts are numbered from 1.
@@ -171,10 +179,8 @@ func steps(faults []fault) []step {
 	var all []step
 	for i := range faults {
 		f := &faults[i]
-		all = append(all, step{at: f.from, fault: f})
-		if f.kind != Address {
-			all = append(all, step{at: f.until, fault: f, ends: true})
-		}
+		all = append(all, step{at: f.Start, fault: f})
+		all = append(all, step{at: f.End, fault: f, ends: true})
 	}
 	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	return all

@@ -21,8 +21,8 @@ const self = "/proc/self/exe"
 // exitTimeout is how long the sandbox may take to exit after an interrupt before it is killed.
 const exitTimeout = 20 * time.Second
 
-// needsNamespaces is the advice for a user who is not allowed to create namespaces.
-const needsNamespaces = `Run it as root, or allow user namespaces: the sysctls user.max_user_namespaces and
+// namespaceAdvice is the advice for a user who is not allowed to create namespaces.
+const namespaceAdvice = `Run it as root, or allow user namespaces: the sysctls user.max_user_namespaces and
 kernel.unprivileged_userns_clone must not be 0, and kernel.apparmor_restrict_unprivileged_userns
 must be 0. A container needs --privileged.`
 
@@ -31,13 +31,13 @@ func toolPath() string { return os.Getenv("PATH") + ":/usr/local/sbin:/usr/sbin:
 
 // CheckSupport returns an error that matches ErrUnsupported if a required network utility is missing.
 func CheckSupport() error {
-	for _, tool := range []struct{ name, of string }{{"ip", "iproute2"}, {"tc", "iproute2"}, {"nft", "nftables"}} {
+	for _, tool := range []struct{ name, pkg string }{{"ip", "iproute2"}, {"tc", "iproute2"}, {"nft", "nftables"}} {
 		hasTool := func(dir string) bool {
 			_, err := exec.LookPath(filepath.Join(dir, tool.name))
 			return err == nil
 		}
 		if !slices.ContainsFunc(filepath.SplitList(toolPath()), hasTool) {
-			return fmt.Errorf("%w: the program %s is missing: install %s", ErrUnsupported, tool.name, tool.of)
+			return fmt.Errorf("%w: the program %s is missing: install %s", ErrUnsupported, tool.name, tool.pkg)
 		}
 	}
 	return nil
@@ -60,7 +60,8 @@ func startSandbox(ctx context.Context, temporary string, newUserNamespace bool) 
 	s.cmd.Cancel = func() error { return s.requests.Close() }
 	s.cmd.WaitDelay = exitTimeout
 	// In a session of its own, the sandbox survives signals to the caller's group, and cleans up.
-	attr := &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET}
+	// The IPC namespace removes the shared memory segments of killed servers.
+	attr := &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET | syscall.CLONE_NEWIPC}
 	if newUserNamespace {
 		attr.Cloneflags |= syscall.CLONE_NEWUSER
 		attr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
@@ -77,7 +78,7 @@ func startSandbox(ctx context.Context, temporary string, newUserNamespace bool) 
 }
 
 // runSandbox runs a test in a new sandbox, and returns when that has exited.
-func runSandbox(ctx context.Context, o *labRequest, temporary string, onEvent func(Event)) (*outcome, error) {
+func runSandbox(ctx context.Context, request *labRequest, temporary string, onEvent func(Event)) (*outcome, error) {
 	isRoot := os.Geteuid() == 0
 	s, err := startSandbox(ctx, temporary, !isRoot)
 	if isRoot && errors.Is(err, syscall.EPERM) {
@@ -85,13 +86,13 @@ func runSandbox(ctx context.Context, o *labRequest, temporary string, onEvent fu
 	}
 	switch refused := syscall.Errno(0); {
 	case errors.Is(err, syscall.ENOSPC):
-		return nil, fmt.Errorf("%w: the kernel allows this user no more namespaces.\n%s", ErrUnsupported, needsNamespaces)
+		return nil, fmt.Errorf("%w: this user has reached the namespace limit.\n%s", ErrUnsupported, namespaceAdvice)
 	case errors.As(err, &refused):
-		return nil, fmt.Errorf("%w: the kernel refuses new namespaces: %w.\n%s", ErrUnsupported, refused, needsNamespaces)
+		return nil, fmt.Errorf("%w: creating namespaces failed: %w.\n%s", ErrUnsupported, refused, namespaceAdvice)
 	case err != nil:
 		return nil, err
 	}
-	_ = gob.NewEncoder(s.requests).Encode(o) // If the sandbox has exited, the reason is read below.
+	_ = gob.NewEncoder(s.requests).Encode(request) // If the sandbox has exited, the reason is read below.
 	messages := gob.NewDecoder(s.messages)
 	var m message
 	for m.Outcome == nil {
@@ -105,7 +106,7 @@ func runSandbox(ctx context.Context, o *labRequest, temporary string, onEvent fu
 	}
 	err = s.cmd.Wait()
 	if m.Outcome == nil {
-		return nil, fmt.Errorf("the lab has ended without a result: %w\n%s", err, bytes.TrimSpace(s.stderr.Bytes()))
+		return nil, fmt.Errorf("the lab exited without a result: %w\n%s", err, bytes.TrimSpace(s.stderr.Bytes()))
 	}
 	return m.Outcome, nil
 }

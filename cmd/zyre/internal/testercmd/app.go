@@ -15,15 +15,17 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// randomSeeds bounds the seeds that the tester chooses, so that people can type them.
+// randomSeeds limits random seeds, so that they are easy to type.
 const randomSeeds = 1_000_000
 
 // appOptions are the flags of zyre tester app.
 type appOptions struct {
 	apptest.Config
 	faults string
+	plan   string
 	link   string
 	html   string
 	json   bool
@@ -33,31 +35,35 @@ func newTesterApp() *cobra.Command {
 	var o appOptions
 	cmd := &cobra.Command{
 		Use:   "app [flags] -- COMMAND...",
-		Short: "Run your program on several hosts, with faults, and check it",
-		Long: `Run COMMAND, in any language, on several hosts: network namespaces of this
-computer. Split their network, slow it down, freeze and kill them, as the seed
-decides. Then heal all faults, and run the check until it passes. The test fails
-if the check does not pass in time, or if a program ends with an error.
+		Short: "Test your program on several virtual hosts with injected faults",
+		Long: `Run COMMAND on several virtual hosts, named host-1, host-2 and so on, while
+injecting network partitions, packet loss, pauses and crashes. Then heal all
+faults, and retry the check until it passes. The test fails if the check times
+out, or if a program, its daemon or the workload fails.
 
-Host I runs in DIR/host-I, which lasts over restarts, with ZYRE_TESTER_HOST=I
-and ZYRE_INTERFACE set. The check is a line for the shell. It runs in DIR, on
-one more host, while the programs still run. Both find the programs and scripts
-of your current folder; other files need their full path.
+Host I runs in DIR/host-I, which persists across restarts, with
+ZYRE_TESTER_HOST=I and ZYRE_INTERFACE set. The workload and the check run in
+DIR, each on its own host. Programs and scripts are found in the current
+directory; other files need an absolute path.
 
-It needs Linux with iproute2 and nftables, and root or user namespaces. It
-leaves nothing behind but DIR. docs/guide/tester-app.md has an example.`,
+Each run saves its faults as a plan, which you can edit and replay with --plan.
+A plan has one fault per line, with its start and end: "5s 10s kill host-1".
+
+Requires Linux with iproute2 and nftables, and either root or user namespaces.
+See docs/guide/tester-app.md for complete examples.`,
 		Example: `  zyre tester app -- ./myapp
   zyre tester app --check 'cmp host-1/state host-2/state' -- python3 app.py
-  zyre tester app --faults split,kill --seed 7 --html run.html -- ./myapp`,
+  zyre tester app --faults split,kill --seed 7 --html run.html -- ./myapp
+  zyre tester app --plan faults.plan --workload ./client -- ./myapp`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Command = args
-			if !cmd.Flags().Changed("seed") {
-				o.Seed = 1 + rand.Uint64N(randomSeeds)
+			if err := o.validate(cmd); err != nil {
+				return err
 			}
-			if cmd.Flags().Changed("check") && strings.TrimSpace(o.Check) == "" {
-				return console.Usagef("--check is empty: want a line for the shell")
+			if err := o.chooseFaults(cmd); err != nil {
+				return err
 			}
-			if err := o.complete(); err != nil {
+			if err := o.checkCommands(); err != nil {
 				return err
 			}
 			return o.run(cmd)
@@ -65,46 +71,100 @@ leaves nothing behind but DIR. docs/guide/tester-app.md has an example.`,
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.SetInterspersed(false) // flags after COMMAND are its own
-	fs.IntVar(&o.Hosts, "hosts", 3, "`number` of hosts")
-	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "`time` with faults")
-	fs.Uint64Var(&o.Seed, "seed", 0, "`seed` that decides the faults (default: random)")
-	fs.StringVar(&o.faults, "faults", "all", "`list` of split, cut, loss, slow, freeze, kill and\naddress, or none")
+	fs.SetInterspersed(false) // flags after COMMAND belong to it
+	fs.IntVar(&o.Hosts, "hosts", apptest.DefaultHosts, "`number` of hosts")
+	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "`time` during which faults are injected")
+	fs.Uint64Var(&o.Seed, "seed", 0, "`seed` that determines the faults (default: random)")
+	fs.StringVar(&o.faults, "faults", "all", "`list` of split, cut, loss, slow, freeze, kill,\naddress and delay, or none; all omits delay")
+	cli.PathVar(fs, &o.plan, "plan", "read the faults from this `file` instead")
 	fs.StringVar(&o.link, "link", "lan", "`kind` of network: lan or wifi")
+	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as nobody instead of root; they\nkeep access to your files")
+	fs.StringVar(&o.Workload, "workload", "", "shell `command` to run during the faults; it gets\nSIGTERM when they end")
 	fs.StringVar(&o.Check, "check", "", "shell `command` that must pass after the faults")
 	cli.DurationVar(fs, &o.Settle, "settle", 30*time.Second, "`time` within which the check must pass")
-	cli.PathVar(fs, &o.Dir, "dir", "keep the files of the hosts in this `folder`\n(default: a temporary one)")
-	cli.PathVar(fs, &o.html, "html", "write the report to this `file` as a page")
+	cli.PathVar(fs, &o.Dir, "dir", "keep the hosts' files in this `directory`\n(default: a temporary one)")
+	cli.PathVar(fs, &o.html, "html", "write an HTML report to this `file`")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
 
-// complete checks the flags, and fills in the rest of the configuration.
-func (o *appOptions) complete() (err error) {
+// validate checks the values of the flags.
+func (o *appOptions) validate(cmd *cobra.Command) error {
+	for _, name := range []string{"check", "workload"} {
+		if flag := cmd.Flag(name); flag.Changed && strings.TrimSpace(flag.Value.String()) == "" {
+			return console.Usagef("--%s is empty: pass a shell command", name)
+		}
+	}
 	switch {
 	case o.Hosts < 1 || o.Hosts > apptest.MaxHosts:
-		return console.Usagef("--hosts %d: want 1 to %d", o.Hosts, apptest.MaxHosts)
+		return console.Usagef("--hosts %d: must be from 1 to %d", o.Hosts, apptest.MaxHosts)
 	case o.Duration < apptest.MinDuration || o.Duration > apptest.MaxDuration:
-		return console.Usagef("--duration %v: want 1s to 24h", o.Duration)
+		return console.Usagef("--duration %v: must be from 1s to 24h", o.Duration)
 	case o.Settle <= 0:
-		return console.Usagef("--settle %v: want more than 0s", o.Settle)
+		return console.Usagef("--settle %v: must be positive", o.Settle)
 	case !strings.EqualFold(o.link, "lan") && !strings.EqualFold(o.link, "wifi"):
-		return console.Usagef("--link %q: want lan or wifi", o.link)
+		return console.Usagef("--link %q: must be lan or wifi", o.link)
 	}
 	o.WiFi = strings.EqualFold(o.link, "wifi")
+	return nil
+}
+
+// chooseFaults reads the plan, or else sets the seed and the kinds of faults.
+func (o *appOptions) chooseFaults(cmd *cobra.Command) (err error) {
+	isSet := cmd.Flags().Changed
 	if o.Kinds, err = apptest.ParseKinds(o.faults, o.Hosts); err != nil {
 		return console.Usagef("--faults: %w", err)
 	}
-	err = execute.Check(o.Command)
+	if !isSet("plan") {
+		if !isSet("seed") {
+			o.Seed = 1 + rand.Uint64N(randomSeeds)
+		}
+		return nil
+	}
+	if o.plan == "" {
+		return console.Usagef("--plan is empty: pass a file name")
+	}
+	// Only explicit flags override the plan's settings.
+	if !isSet("hosts") {
+		o.Hosts = 0
+	}
+	if !isSet("duration") {
+		o.Duration = 0
+	}
+	if o.Plan, err = apptest.ReadPlan(o.plan, o.Hosts, o.Duration); err != nil {
+		return console.Usagef("--plan: %w", err)
+	}
+	o.Hosts = o.Plan.Hosts
+	o.Duration = o.Plan.Duration
+	o.Seed = 0
+	if isSet("seed") || isSet("faults") {
+		cmd.PrintErrln("zyre: warning: --seed and --faults have no effect with --plan")
+	}
+	return nil
+}
+
+// checkCommands verifies that the program, the workload and the check can start on this machine.
+func (o *appOptions) checkCommands() error {
+	err := execute.Check(o.Command)
 	if err != nil && len(o.Command) > 0 && !strings.Contains(o.Command[0], "/") {
 		if local := "./" + o.Command[0]; execute.Check([]string{local}) == nil {
 			return fmt.Errorf("%w; did you mean %s?", err, local)
 		}
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	if err := apptest.CheckSupport(); err != nil {
+		return err
+	}
+	if err := o.CheckCommands(); err != nil {
+		return console.Usagef("%w", err)
+	}
+	return nil
 }
 
-// prepareFiles makes sure that the test can write its files. The page may be in the folder.
+// prepareFiles verifies that the test can write its files. It creates --dir first, because --html may be
+// inside it.
 func (o *appOptions) prepareFiles() error {
 	if o.Dir != "" {
 		if err := os.MkdirAll(o.Dir, 0o777); err != nil {
@@ -120,24 +180,25 @@ func (o *appOptions) prepareFiles() error {
 }
 
 func (o *appOptions) run(cmd *cobra.Command) error {
-	if err := apptest.CheckSupport(); err != nil {
-		return err
-	}
 	if err := o.prepareFiles(); err != nil {
 		return err
+	}
+	planPath, err := o.SavePlan()
+	if err != nil {
+		cmd.PrintErrln("zyre: warning: cannot save the plan; pass a writable --dir:", safetext.Line(err.Error()))
 	}
 	out := appPrinter{console.NewPrinter(cmd.OutOrStdout(), o.json), console.PaletteOf(cmd.OutOrStdout())}
 	r, err := apptest.Run(cmd.Context(), o.Config, out.event)
 	if r == nil {
 		return stopped(cmd.Context(), err)
 	}
-	out.report(r)
+	out.report(r, planPath)
 	if o.html != "" {
 		err = errors.Join(err, savefile.Write(o.html, 0o644, r.HTML))
 	}
 	switch {
 	case r.Incomplete != "":
-		err = errors.Join(fmt.Errorf("the test is not complete: %s", r.Incomplete), err)
+		err = errors.Join(fmt.Errorf("the test did not finish: %s", r.Incomplete), err)
 	case !r.OK():
 		err = errors.Join(errors.New("the test has failed"), err)
 	}

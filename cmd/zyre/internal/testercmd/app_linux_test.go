@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/apptest"
 )
 
-// The folder goes last, so no process is left when it is gone.
+// The directory goes last, so no process is left when it is gone.
 func TestTesterAppCleansUpAfterSIGKILL(t *testing.T) {
 	temporary := t.TempDir()
 	self, err := os.Executable()
@@ -22,7 +22,7 @@ func TestTesterAppCleansUpAfterSIGKILL(t *testing.T) {
 	}
 	cmd := exec.CommandContext(clitest.Context(t), self, "tester", "app", "--hosts", "1", "--faults", "none", "--duration", "1h",
 		"sh", "-c", "touch file; echo started; exec sleep 3600")
-	cmd.Env = append(os.Environ(), clitest.AsProgram+"=yes", "TMPDIR="+temporary)
+	cmd.Env = append(os.Environ(), clitest.AsProgram+"=yes", "TMPDIR="+temporary, "XDG_CACHE_HOME="+t.TempDir())
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	var stderr strings.Builder
 	cmd.Stderr = &stderr

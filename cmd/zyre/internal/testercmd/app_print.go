@@ -15,13 +15,13 @@ type appPrinter struct {
 	colors console.Palette
 }
 
-// event prints a line of the time line. A bar marks what a program has printed.
+// event prints a line of the timeline. A bar marks what a program has printed.
 func (p appPrinter) event(e apptest.Event) {
-	label := fmt.Sprintf("%-7s", e.Label())
-	line := label + "   " + e.Text
+	label := fmt.Sprintf("%-8s", e.Label())
+	line := label + "  " + e.Text
 	switch e.Type {
 	case apptest.Output:
-		line = p.colors.Name(label) + " | " + e.Text
+		line = p.colors.Name(label) + "| " + e.Text
 	case apptest.Fault:
 		line = p.colors.Alarm(line)
 	case apptest.Healed:
@@ -33,11 +33,12 @@ func (p appPrinter) event(e apptest.Event) {
 	}
 	p.Object(e)
 	p.Linef("%7.2fs %s", e.At.Seconds(), line)
-	_ = p.Flush() // the error sticks
+	_ = p.Flush() // The final Flush returns any error.
 }
 
-// report prints the verdict, and the command that repeats the test.
-func (p appPrinter) report(r *apptest.Report) {
+// report prints the verdict, and the command that repeats the test. planPath is "" if the plan was not
+// saved.
+func (p appPrinter) report(r *apptest.Report, planPath string) {
 	repeat := r.Config.CommandLine()
 	p.Object(struct {
 		Type       string         `json:"type"`
@@ -48,7 +49,8 @@ func (p appPrinter) report(r *apptest.Report) {
 		Incomplete string         `json:"failed,omitempty"`
 		Warning    string         `json:"warning,omitempty"`
 		Repeat     string         `json:"repeat"`
-	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, r.Incomplete, r.Warning, repeat})
+		Plan       string         `json:"plan,omitempty"`
+	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, r.Incomplete, r.Warning, repeat, planPath})
 	p.Linef("")
 	for _, c := range r.Checks {
 		word := p.colors.Good("ok    ")
@@ -60,6 +62,9 @@ func (p appPrinter) report(r *apptest.Report) {
 	if r.Warning != "" {
 		p.Linef("%s %s", p.colors.Alarm("note  "), r.Warning)
 	}
-	p.Linef("\n%s after %.1f s, with seed %d. To repeat it:", p.colors.Strong(r.Verdict()), r.Took.Seconds(), r.Config.Seed)
+	if planPath != "" {
+		p.Linef("\nTo change the faults, edit the saved plan and add --plan %s", safetext.Line(apptest.Quote(planPath)))
+	}
+	p.Linef("\n%s after %.1f s, with %s. To repeat it:", p.colors.Strong(r.Verdict()), r.Took.Seconds(), r.Config.Origin())
 	p.Linef("  %s", safetext.Lines(repeat))
 }

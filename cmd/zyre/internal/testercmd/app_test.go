@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/apptest"
 )
 
-// testerApp runs the command, and skips the test if this computer cannot make hosts.
+// testerApp runs the command, and skips the test if this machine cannot make hosts.
 func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	if err := apptest.CheckSupport(); err != nil {
@@ -25,15 +27,17 @@ func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	return code, stdout, stderr
 }
 
-func TestTesterAppRefusesBeforeItMakesAnything(t *testing.T) {
+func TestTesterAppRejectsBadFlags(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "hosts")
 	for args, want := range map[string]string{
 		"--hosts 2":          "want a command",
 		"-- ./missing":       `command "./missing"`,
-		"--hosts 0 -- x":     "--hosts 0: want 1 to 30",
-		"--duration 0s -- x": "--duration 0s: want 1s to 24h",
-		"--settle 0s -- x":   "--settle 0s: want more",
-		"--link dsl -- x":    "want lan or wifi",
+		"--hosts 0 -- x":     "--hosts 0: must be from 1 to 30",
+		"--duration 0s -- x": "--duration 0s: must be from 1s to 24h",
+		"--settle 0s -- x":   "--settle 0s: must be positive",
+		"--workload= -- x":   "--workload is empty",
+		"--plan absent -- x": "--plan: ",
+		"--link dsl -- x":    "must be lan or wifi",
 		"--faults fire -- x": "split,cut,loss,slow,freeze,kill,address",
 	} {
 		code, _, stderr := clitest.Execute(t, "", append([]string{"tester", "app", "--dir", dir}, strings.Fields(args)...)...)
@@ -42,7 +46,7 @@ func TestTesterAppRefusesBeforeItMakesAnything(t *testing.T) {
 		}
 	}
 	if _, err := os.Stat(dir); err == nil {
-		t.Error("the folder was made")
+		t.Error("the directory was made")
 	}
 }
 
@@ -69,7 +73,7 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 }
 
 func TestTesterAppAsJSON(t *testing.T) {
-	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "address", "--duration", "1s", "--json", "true")
+	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "address", "--duration", "1s", "--dir", t.TempDir(), "--json", "true")
 	var types []string
 	var line struct {
 		Type, Fault, Repeat string
@@ -83,7 +87,33 @@ func TestTesterAppAsJSON(t *testing.T) {
 			types = append(types, line.Type)
 		}
 	}
-	if code != cli.ExitOK || strings.Join(types, " ") != "FAULT APP" || line.Fault != "address" || !line.OK || !strings.HasSuffix(line.Repeat, " -- true") {
+	if code != cli.ExitOK || strings.Join(types, " ") != "FAULT HEALED APP" || line.Fault != "address" || !line.OK || !strings.HasSuffix(line.Repeat, " -- true") {
+		t.Errorf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
+	}
+}
+
+func TestTesterAppReplaysItsPlan(t *testing.T) {
+	dir := t.TempDir()
+	plan := filepath.Join(dir, "faults.plan")
+	faults := regexp.MustCompile(`(FAULT|HEALED) .*`)
+	_, first, _ := testerApp(t, "--hosts", "4", "--faults", "split,freeze", "--duration", "1s", "--dir", dir, "true")
+	code, second, stderr := testerApp(t, "--plan", plan, "--dir", dir, "true")
+	want := faults.FindAllString(first, -1)
+	if code != cli.ExitOK || len(want) != 4 || !slices.Equal(faults.FindAllString(second, -1), want) {
+		t.Errorf("first run:\n%s\nreplay, with exit code %d:\n%s%s", first, code, second, stderr)
+	}
+	if !strings.Contains(first, plan) || !strings.Contains(second, "--plan "+apptest.Quote(plan)+" --hosts 4 --duration 1s") {
+		t.Errorf("the plan is not mentioned:\n%s%s", first, second)
+	}
+	code, _, stderr = testerApp(t, "--plan", plan, "--hosts", "3", "true")
+	if code != cli.ExitUsage || !regexp.MustCompile(`line \d: unknown host "host-4"`).MatchString(stderr) {
+		t.Errorf("with fewer hosts: exit code %d, stderr %s", code, stderr)
+	}
+}
+
+func TestTesterAppChecksCommandsFirst(t *testing.T) {
+	code, stdout, stderr := testerApp(t, "--check", "./absent.sh", "true")
+	if code != cli.ExitUsage || stdout != "" || !strings.Contains(stderr, "./absent.sh") {
 		t.Errorf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
 	}
 }

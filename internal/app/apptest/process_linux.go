@@ -1,0 +1,150 @@
+package apptest
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+// A process is one run of the program, the workload or the check, including its descendants.
+type process struct {
+	pid        int                // of the command, or 0 if it could not start
+	supervisor int                // process ID
+	terminated atomic.Bool        // the tester has sent SIGTERM
+	killed     atomic.Bool        // the tester has sent SIGKILL
+	status     syscall.WaitStatus // of the command; set before exited is closed
+	exited     chan struct{}      // closed when the command has exited
+	reaped     chan struct{}      // closed when all its descendants have exited too
+	drained    chan struct{}      // closed at the end of the output
+}
+
+// start starts a command under a supervisor. It calls onLine for each line of standard output and
+// error, and onExit when the command or an orphaned descendant terminates.
+func (h *host) start(command []string, onLine func(line []byte), onExit func(*process, exit)) (*process, error) {
+	var request, stderr bytes.Buffer
+	env := (&exec.Cmd{Env: h.env}).Environ() // removes overridden variables
+	if err := gob.NewEncoder(&request).Encode(startRequest{command, env, h.unprivileged}); err != nil {
+		return nil, err
+	}
+	output, outputWriter, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	defer outputWriter.Close()
+	p := &process{exited: make(chan struct{}), reaped: make(chan struct{}), drained: make(chan struct{})}
+	go func() {
+		defer close(p.drained)
+		defer output.Close()
+		readLines(output, onLine)
+	}()
+	cmd := h.Command(context.Background(), sandboxExecutable, supervisorName)
+	cmd.Dir = h.dir
+	cmd.Stdin = &request
+	cmd.Stderr = &stderr
+	cmd.ExtraFiles = []*os.File{outputWriter}
+	stdout, err := cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	replies := gob.NewDecoder(stdout)
+	if err := replies.Decode(&p.pid); err != nil {
+		err = errors.Join(err, cmd.Wait())
+		return nil, fmt.Errorf("the supervisor failed: %w: %s", err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	p.supervisor = cmd.Process.Pid
+	h.current = p
+	go p.watch(cmd, replies, onExit)
+	return p, nil
+}
+
+// watch passes the reports of a supervisor to onExit until it exits.
+func (p *process) watch(supervisor *exec.Cmd, replies *gob.Decoder, onExit func(*process, exit)) {
+	defer close(p.reaped)
+	commandExited := false
+	handle := func(e exit) {
+		if !e.Orphan && !commandExited {
+			commandExited = true
+			p.status = e.Status
+			close(p.exited)
+		}
+		onExit(p, e)
+	}
+	for {
+		var e exit
+		if replies.Decode(&e) != nil {
+			break
+		}
+		handle(e)
+	}
+	if supervisor.Wait() != nil {
+		// Crashes would now go unnoticed, so this counts as a failure of the command.
+		handle(exit{Status: supervisor.ProcessState.Sys().(syscall.WaitStatus)})
+	}
+}
+
+// closesWithin waits until done is closed, and returns false if the timeout expires first.
+func closesWithin(done <-chan struct{}, timeout time.Duration) bool {
+	select {
+	case <-done:
+		return true
+	case <-time.After(timeout):
+		return false
+	}
+}
+
+// isRunningAs reports whether the command is still running, and has this process ID.
+func (p *process) isRunningAs(pid int) bool {
+	select {
+	case <-p.exited:
+		return false
+	default:
+		return pid == p.pid
+	}
+}
+
+// wasKilled reports whether the tester killed the command, which must have exited.
+func (p *process) wasKilled() bool { return p.killed.Load() && p.status.Signal() == syscall.SIGKILL }
+
+// isFailure reports whether an exit that the tester did not cause fails the test. Healthy programs
+// abandon helper processes and stop their own daemons, so the rules for orphans are more lenient.
+func (e exit) isFailure() bool {
+	if !e.Orphan {
+		return e.Status != 0
+	}
+	switch e.Status.Signal() {
+	case syscall.SIGSEGV, syscall.SIGABRT, syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP, syscall.SIGSYS:
+		return true
+	case syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP:
+		return false
+	}
+	return e.Detached && e.Status != 0
+}
+
+func (e exit) String() string {
+	text := "ended with " + describeStatus(e.Status)
+	if e.Orphan {
+		return "background process " + safetext.Line(e.Name) + " " + text
+	}
+	return text
+}
+
+func describeStatus(status syscall.WaitStatus) string {
+	if status.Signaled() {
+		return "signal " + unix.SignalName(status.Signal())
+	}
+	return fmt.Sprintf("exit code %d", status.ExitStatus())
+}

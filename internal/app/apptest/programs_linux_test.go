@@ -1,0 +1,93 @@
+package apptest
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// withPlan returns cfg with the hosts, duration and faults of a plan.
+func withPlan(t *testing.T, cfg Config, text string) Config {
+	t.Helper()
+	cfg.Plan = mustParsePlan(t, text)
+	cfg.Hosts = cfg.Plan.Hosts
+	cfg.Duration = cfg.Plan.Duration
+	cfg.Settle = time.Minute
+	return cfg
+}
+
+// orphan returns a script that runs action in a process whose parent has exited.
+func orphan(launcher, action string) string {
+	return "ulimit -c 0; mkfifo go; (" + launcher + " sh -c 'read x <go; " + action + "' &); echo >go; "
+}
+
+func TestADaemonCrashFailsTheTest(t *testing.T) {
+	t.Parallel()
+	for want, script := range map[string]string{
+		"signal SIGSEGV": orphan("setsid", "kill -SEGV $$"),
+		"signal SIGKILL": orphan("setsid", "kill -KILL $$"),
+		"exit code 2":    orphan("setsid", "exit 2") + "sleep 3600",
+		"signal SIGABRT": orphan("", "kill -ABRT $$") + "sleep 3600",
+		"exit code 3":    "(while kill -0 $$; do sleep 0.1; done; exit 3) &",
+	} {
+		t.Run(want, func(t *testing.T) {
+			r, _ := runScript(t, Config{Hosts: 1, Duration: time.Hour}, script)
+			wantVerdict(t, r, "failed", "host-1 background process sh ended with "+want)
+		})
+	}
+}
+
+func TestHarmlessOrphansPass(t *testing.T) {
+	t.Parallel()
+	for name, script := range map[string]string{
+		"clean exit":     orphan("setsid", "echo $$ >pid"),
+		"stopped daemon": orphan("setsid", "echo $$ >pid; kill $$"),
+		"failed helper":  orphan("", "echo $$ >pid; exit 1") + "sleep 3600",
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := Config{Hosts: 1, Duration: MinDuration, Settle: time.Minute, Check: "test ! -d /proc/$(cat host-1/pid)"}
+			r, _ := runScript(t, cfg, script)
+			wantVerdict(t, r, "passed", "none ended")
+		})
+	}
+}
+
+func TestAWorkloadErrorFailsTheTest(t *testing.T) {
+	r, _ := runScript(t, Config{Hosts: 1, Duration: time.Hour, Workload: "exit 4"}, "sleep 3600")
+	wantVerdict(t, r, "failed", "none ended with an error; workload ended with exit code 4")
+}
+
+func TestTheWorkloadFinishesBeforeTheCheck(t *testing.T) {
+	needFlag(t)
+	r, _ := runScript(t, withPlan(t, Config{
+		Workload: `sh -c 'trap "sleep 1; readlink /proc/self/ns/net >net; exit" TERM; sleep 3600 & wait'; true`,
+		Check:    `test $(readlink /proc/self/ns/net | sort -u - net host-1/net | wc -l) = 3`,
+	}, "hosts 1\n0s 1s kill host-1"), "readlink /proc/self/ns/net >net")
+	wantVerdict(t, r, "passed", "at attempt 1")
+}
+
+func TestUnprivilegedCommands(t *testing.T) {
+	const unprivileged = `test $(id -u):$(id -g):$USER = 65534:65534:nobody && test -O . && grep -q 'CapEff:.0*$' /proc/self/status`
+	cfg := Config{Unprivileged: true, Workload: unprivileged, Check: unprivileged + " && test -f host-1/file"}
+	r, lines := runScript(t, withPlan(t, cfg, "hosts 1\nduration 1s"), unprivileged+" && touch file")
+	if strings.Contains(lines, "needs user namespaces") {
+		t.Skip(lines)
+	}
+	wantVerdict(t, r, "passed", "after the faults")
+}
+
+func TestNamesFollowAddresses(t *testing.T) {
+	needFlag(t)
+	r, _ := runScript(t, withPlan(t, Config{
+		Workload: "while :; do getent hosts host-2 >>seen; sleep 0.1; done",
+		Check:    "grep -q 10.77.0.52 seen && getent hosts host-2 | grep -w 10.77.0.2 && tail -1 host-2/own | grep 10.77.0.2/",
+	}, "hosts 2\n0s 3s address host-2"), "getent hosts host-1 && while :; do /sbin/ip -br addr show eth0 >>own; sleep 0.1; done")
+	wantVerdict(t, r, "passed", "after the faults")
+}
+
+func TestTheMachinesEntriesForHostsAreHidden(t *testing.T) {
+	got := withoutNames("127.0.0.1 localhost HOST-1\n192.0.2.1 host-1 # old\n192.0.2.2\thost-10", []*host{{name: "host-1"}})
+	if want := "127.0.0.1 localhost\n192.0.2.2 host-10\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -31,7 +31,7 @@ const (
 // implementation.
 const DefaultMulticast = "ff02::1"
 
-// The errors of Open beside *SelectorError, for errors.Is.
+// Errors returned by Open, in addition to *SelectorError. Test for them with errors.Is.
 var (
 	// ErrPort means that a port is above 65535.
 	ErrPort = errors.New("beacon: not a UDP port")
@@ -52,8 +52,8 @@ type Config struct {
 	// it is 1 s. The shortest one in the process applies to all its Beacons. Linux reports changes,
 	// so there it is the minimum interval, and an idle host is rarely scanned.
 	Rescan time.Duration
-	// Logger receives paths that come and go, and failures. A repeated line is logged at
-	// most once a minute, and less and less often. If nil, nothing is logged.
+	// Logger receives path changes and failures. A repeated line is logged at most once a minute, with
+	// exponential backoff. If nil, nothing is logged.
 	Logger *slog.Logger
 }
 
@@ -62,20 +62,20 @@ type Config struct {
 type Packet struct {
 	// Data has 0 to MaxPayload bytes, with any content. It is only valid during the call.
 	Data []byte
-	// From is the address of the sender. Its port has no meaning.
+	// From is the address of the sender. Its port is not significant.
 	From netip.AddrPort
 	// Interface is the index of the interface where the datagram arrived.
 	Interface int
 }
 
-// Handler receives datagrams and changes. Goroutines that all Beacons of the process
-// share call it, one call at a time for each Beacon, maybe before Open has returned. It
-// may call Send, Paths and Report, and must neither wait nor call Close.
+// Handler receives datagrams and address changes. It is called from goroutines that all Beacons of
+// the process share, one call at a time per Beacon, possibly before Open has returned. It may call
+// Send, Paths and Report, but must not block or call Close.
 type Handler interface {
 	// Heard handles a datagram.
 	Heard(p Packet)
-	// Changed handles new paths, and new addresses that peers may dial. The first ones
-	// are in Paths and Own after Open. The slices belong to the handler.
+	// Changed handles new paths, and new addresses that peers may dial. For the initial values, call
+	// Paths and Own after Open. The slices belong to the handler.
 	Changed(paths []Path, own []netip.Prefix)
 }
 
@@ -91,7 +91,7 @@ type Beacon struct {
 	sockets *portSockets // nil if there are no sockets
 	once    sync.Once
 
-	// handlerMu is locked during calls of handler, and comes before mu.
+	// handlerMu is locked during calls of handler, and before mu.
 	handlerMu sync.Mutex
 
 	mu        sync.Mutex
@@ -161,7 +161,7 @@ func (b *Beacon) Send(payload []byte) {
 	}
 }
 
-// Paths returns the present paths, in the order of the system's interfaces.
+// Paths returns the current paths, in the order of the system's interfaces.
 func (b *Beacon) Paths() []Path {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -301,12 +301,12 @@ func (b *Beacon) releaseSender(r *addrState) {
 func (b *Beacon) noteChange(before, after []Path, now time.Time) {
 	for _, p := range before {
 		if !slices.Contains(after, p) {
-			b.note(logEntry{slog.LevelInfo, "beacon path gone", p.Name, p.Prefix.String()}, now)
+			b.note(logEntry{slog.LevelInfo, "stopped sending beacons on an interface", p.Name, p.Prefix.String()}, now)
 		}
 	}
 	for _, p := range after {
 		if !slices.Contains(before, p) {
-			b.note(logEntry{slog.LevelInfo, "beacon path", p.Name, p.Prefix.String()}, now)
+			b.note(logEntry{slog.LevelInfo, "sending beacons on an interface", p.Name, p.Prefix.String()}, now)
 		}
 	}
 	if len(after) == 0 {
@@ -321,7 +321,7 @@ func (b *Beacon) receiveFailed(err error, now time.Time) {
 	b.note(logEntry{slog.LevelWarn, "cannot receive beacons", "", err.Error()}, now)
 }
 
-// logEntry is a line for the log.
+// logEntry is a log line.
 type logEntry struct {
 	level   slog.Level
 	message string // constant

@@ -1,6 +1,6 @@
-// Package beacon is part of zyre: it does discovery over UDP. It broadcasts datagrams on every
-// chosen network interface, over IPv4 and IPv6, receives those of others, and watches interfaces
-// and addresses.
+// Package beacon is part of zyre: it implements discovery over UDP. It broadcasts datagrams on
+// every chosen network interface, over IPv4 and IPv6, receives those of others, and watches
+// interfaces and addresses.
 //
 // It does not know the content of beacons, or when to send them (RFC 36, "Node Discovery
 // and Presence").
@@ -19,9 +19,9 @@
 //
 // # Failure
 //
-// No state of the network is an error. A Beacon opens without any interface, and survives
-// sleep, unplugged cables and changed addresses. It reopens broken sockets within a
-// second, and counts the datagrams that it could not send.
+// Network conditions never cause an error. A Beacon opens without any interface, and survives
+// sleep, unplugged cables and changed addresses. It reopens broken sockets within a second, and
+// counts the datagrams that it could not send.
 //
 // # Sharing
 //

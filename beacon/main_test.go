@@ -19,8 +19,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience bounds every wait for something that should be a matter of
-// milliseconds.
+// patience is the timeout for events that should take milliseconds.
 const patience = time.Minute
 
 // ear is a Handler that records its calls, as long as there is room.

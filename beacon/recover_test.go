@@ -264,7 +264,7 @@ func TestLogSaysTheSameOnce(t *testing.T) {
 	}
 	b.writeLog()
 	b.writeLog()
-	for _, line := range []string{`msg="beacon path gone" interface=lo`, `msg="beacon path" interface=eth9`, `msg="beacon not sent" interface=eth9`} {
+	for _, line := range []string{`msg="stopped sending beacons on an interface" interface=lo`, `msg="sending beacons on an interface" interface=eth9`, `msg="beacon not sent" interface=eth9`} {
 		if n := strings.Count(log.String(), line); n != 1 {
 			t.Errorf("%d times %s in\n%s", n, line, log.String())
 		}

@@ -34,7 +34,7 @@ type Report struct {
 type AddressReport struct {
 	Path
 	Chosen bool   // the address is a path
-	Own    bool   // the address is in Beacon.Own, so datagrams from its subnet count
+	Own    bool   // the address is in Beacon.Own, so datagrams from its subnet are accepted
 	Why    string // the reason for Chosen
 
 	Sent   uint64 // datagrams that were sent

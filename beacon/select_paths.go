@@ -50,8 +50,8 @@ type decision struct {
 	Why    string
 }
 
-// choose decides about every address of every interface, in order. group is the IPv6
-// group of beacons. The result depends only on the arguments.
+// choose accepts or rejects every address of every interface, in order. group is the IPv6 group of
+// beacons. The result depends only on the arguments.
 func choose(ifaces []netif.Interface, sel Selector, group netip.Addr) []decision {
 	var all []decision
 	for _, ifc := range ifaces {
@@ -118,7 +118,7 @@ func unusableBecause(ifc netif.Interface, p netip.Prefix) string {
 	case ifc.Flags&net.FlagUp == 0:
 		return "down"
 	case ifc.BondMember:
-		return "member of a bond, which has the address"
+		return "member of a bond; the bond interface has the address"
 	case !p.IsValid():
 		return "no address"
 	case a.IsUnspecified() || a.IsMulticast() || a == limitedBroadcast || p.Bits() == 0:

@@ -113,8 +113,8 @@ func chooseCases() []chooseCase {
 		{"down", "", []netif.Interface{ifc("eth0", net.FlagBroadcast, "192.168.1.5/24")}, []string{"-eth0 192.168.1.5/24: down"}},
 		{"no address", "", []netif.Interface{ifc("eth0", ethernet)}, []string{"-eth0 none: no address"}},
 		{"no address and left out", "!eth0", []netif.Interface{ifc("eth0", ethernet)}, []string{`-eth0 none: excluded by "!eth0"`}},
-		{"bond slave", "", []netif.Interface{slave}, []string{"-eth7 192.168.9.9/24: member of a bond, which has the address"}},
-		{"bond slave by name", "eth7", []netif.Interface{slave}, []string{"-eth7 192.168.9.9/24: member of a bond, which has the address"}},
+		{"bond slave", "", []netif.Interface{slave}, []string{"-eth7 192.168.9.9/24: member of a bond; the bond interface has the address"}},
+		{"bond slave by name", "eth7", []netif.Interface{slave}, []string{"-eth7 192.168.9.9/24: member of a bond; the bond interface has the address"}},
 		{"no broadcast", "", []netif.Interface{ifc("ib0", net.FlagUp, "10.0.0.1/24")}, []string{
 			"-ib0 10.0.0.1/24: does not support broadcast; use static peers or gossip instead"}},
 		{"subnets of two and of one", "", []netif.Interface{ifc("eth0", ethernet, "10.0.0.1/30", "10.0.1.0/31", "10.0.2.7/32")}, []string{

@@ -195,7 +195,7 @@ func TestShoutsCrossOnce(t *testing.T) {
 	}
 }
 
-// TestAFloodCrossesOnce sends shouts faster than they can cross.
+// TestAFloodCrossesOnce sends shouts faster than they can be forwarded.
 func TestAFloodCrossesOnce(t *testing.T) {
 	long.Only(t)
 	hub := startServer(t, 0)

@@ -135,7 +135,7 @@ func TestKeysMeetAcrossSites(t *testing.T) {
 	}
 }
 
-// cable is a dialer whose connection can be pulled for good.
+// cable is a dialer whose connection can be cut permanently.
 type cable struct {
 	mu   sync.Mutex
 	conn net.Conn
@@ -157,7 +157,7 @@ func (c *cable) pull() {
 	c.conn.Close()
 }
 
-// A bridge ends during a call that has no deadline, or loses its link without a word.
+// A bridge exits, or silently loses its link, during a call that has no deadline.
 func TestADeadBridgeEndsItsCalls(t *testing.T) {
 	t.Parallel()
 	for _, dead := range []string{"exporter", "importer", "link of the exporter", "link of the importer"} {
@@ -234,7 +234,7 @@ func TestStuckCallersHoldUpNobody(t *testing.T) {
 	}
 }
 
-// A piece crosses although the handler neither sends another one nor returns.
+// A piece is forwarded although the handler neither sends another one nor returns.
 func TestAPieceDoesNotWaitForTheNext(t *testing.T) {
 	t.Parallel()
 	_, importer := startOffices(t, startServer(t, 0), func(ctx context.Context, r *service.Request) ([]byte, error) {

@@ -78,10 +78,10 @@ func (b *Bridge) performAtServer(fx *calls.Effects) {
 
 func (b *Bridge) performInMesh(fx *calls.Effects) {
 	if fx.Leave {
-		b.toMesh.put(0, func() { b.report("leave the bridges", b.node.Leave(calls.BridgeGroup(b.cfg.Site))) })
+		b.toMesh.put(0, func() { b.report("leave its site's bridge group", b.node.Leave(calls.BridgeGroup(b.cfg.Site))) })
 	}
 	if fx.Join {
-		b.toMesh.put(0, func() { b.report("join the bridges", b.node.Join(calls.BridgeGroup(b.cfg.Site))) })
+		b.toMesh.put(0, func() { b.report("join its site's bridge group", b.node.Join(calls.BridgeGroup(b.cfg.Site))) })
 	}
 	for i := range fx.Deliver {
 		s := &fx.Deliver[i]

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// This program passes the shouts of a group between Berlin and the other sites, and lets them call
+// This program forwards the shouts of a group between Berlin and the other sites, and lets them call
 // the service "print".
 func ExampleConnect() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
@@ -29,7 +29,7 @@ func ExampleConnect() {
 	}
 	<-ctx.Done()
 
-	// The calls under way get some seconds to finish.
+	// Calls in flight get a few seconds to finish.
 	last, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	if err := br.Close(last); err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// A PING gets no answer. The link is given up when the traffic no longer explains that.
+// A PING gets no answer. The connection is closed when the traffic no longer explains that.
 func TestWhenALinkIsDead(t *testing.T) {
 	for name, c := range map[string]struct {
 		writes, size int // before the PING

@@ -123,7 +123,7 @@ func TestARenamedFolderLeavesChangedFiles(t *testing.T) {
 	bob.lacks("old/same")
 	bob.has("new/edited", "first")
 
-	// The file is bob's own from now on, and its folder gives way to no file.
+	// The file now belongs to bob, and no file may replace its directory.
 	alice.send(bob, "old", "a file", content.Failed)
 	alice.must(alice.Retract("old"))
 	alice.send(bob, "old/edited", "second", content.Failed)
@@ -142,7 +142,7 @@ func TestChangesWhileTheReceiverIsAway(t *testing.T) {
 	alice.must(alice.Retract("deleted"))
 	alice.must(alice.PublishReader(strings.NewReader("second"), "replaced"))
 	alice.must(alice.PublishReader(strings.NewReader("second"), "unchanged"))
-	// Files are committed side by side, so this one may arrive before the other is refused.
+	// Files are committed concurrently, so this one may arrive before the other is refused.
 	arrived, arrive := context.WithTimeout(t.Context(), patience)
 	defer arrive()
 	bob = m.attach(bob.node, content.Options{Inbox: bob.inbox, Notify: func(ev content.Event) {

@@ -25,7 +25,7 @@ func (c *Content) Close(ctx context.Context) error {
 	case first && inCallback:
 		go func() {
 			if err := c.shutDown(context.Background()); err != nil {
-				c.log.Warn("files were not closed cleanly", "error", err)
+				c.log.Warn("file transfer did not shut down cleanly", "error", err)
 			}
 		}()
 	case first:
@@ -53,7 +53,7 @@ func (c *Content) closeWithNode() {
 		return
 	}
 	if err := c.shutDown(c.ctx); err != nil && !errors.Is(err, context.Canceled) {
-		c.log.Warn("files were not closed cleanly", "error", err)
+		c.log.Warn("file transfer did not shut down cleanly", "error", err)
 	}
 }
 

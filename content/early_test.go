@@ -49,7 +49,7 @@ func TestALargeFileIsSentBeforeItsDigestIsKnown(t *testing.T) {
 		t.Errorf("the receivers got nothing from each other: %+v", st)
 	}
 
-	// A receiver that comes later gets it too, and those that have it get it no more.
+	// A receiver that comes later gets it too, and those that have it do not get it again.
 	dave := m.attach(m.node("dave"), content.Options{})
 	dave.until(content.Delivered, "film")
 	dave.has("film", text)
@@ -78,7 +78,7 @@ func TestAnEarlyPartIsContinued(t *testing.T) {
 	}
 }
 
-// A file that changes while it is read arrives as it is in the end.
+// A file that changes while it is read arrives in its final version.
 func TestAnEarlyFileMayChange(t *testing.T) {
 	m := &mesh{t: t}
 	before, after := random(t, 5_000_000, 6), random(t, 5_000_000, 7)

@@ -11,8 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Bob publishes a note, and Alice receives it. The nodes meet on this computer without
-// beacons.
+// Bob publishes a note, and Alice receives it. The nodes connect on this machine without beacons.
 func ExampleAttach() {
 	ctx := context.Background()
 	alice, err := zyre.Start(ctx, zyre.Config{Name: "alice", Interface: "lo", BeaconPort: -1})

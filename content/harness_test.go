@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// patience bounds a wait that should end much sooner.
+// patience is a generous timeout for waits that normally end quickly.
 const patience = time.Minute
 
 // station is a node with content.

@@ -139,7 +139,7 @@ func TestARetractionEndsAnAbortedPublication(t *testing.T) {
 	}
 }
 
-// The receiver takes the first publisher for present until it expires.
+// The receiver considers the first publisher connected until it expires.
 func TestARollbackOutlastsAPublisherWithoutPower(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		first := noise(1, 200_000)

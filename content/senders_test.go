@@ -66,7 +66,7 @@ func TestServersOfTheGuideAreReceivedFrom(t *testing.T) {
 		t.Errorf("%+v", ev)
 	}
 	bob.has("a/b", "text")
-	// A server can't put files into the folders of groups.
+	// A server can't put files into the directories of groups.
 	bob.must(source.Put("@G/x", []byte("text"), time.Now()))
 	if ev := bob.until(content.Failed, "x"); !strings.Contains(ev.Reason, "groups") {
 		t.Errorf("%+v", ev)

@@ -20,7 +20,7 @@ type simulatedHost struct {
 	inbox string
 }
 
-// simulatedHosts starts hosts and lets them meet. Then all links get the given quality.
+// simulatedHosts starts hosts and lets them connect. Then all links get the given quality.
 func simulatedHosts(lan *zyretest.LAN, quality zyretest.Link, names ...string) []*simulatedHost {
 	var hosts []*simulatedHost
 	for _, name := range names {
@@ -52,7 +52,8 @@ func simulatedHosts(lan *zyretest.LAN, quality zyretest.Link, names ...string) [
 }
 
 // distribute publishes a file at the first host. The others must have it when the publisher
-// says so, and within the limit. It returns how many copies were sent for each receiver.
+// reports completion, and within the limit. It returns how many copies were sent for each
+// receiver.
 func distribute(t *testing.T, hosts []*simulatedHost, size int, limit time.Duration) float64 {
 	t.Helper()
 	publisher, receivers := hosts[0].files, hosts[1:]

@@ -23,7 +23,7 @@ func (s *station) shows(what string, ok func(content.Stats) bool) {
 	}
 }
 
-// Everything that was sent is delivered, even if the sender leaves at once.
+// Everything that was sent is delivered, even if the sender leaves immediately.
 func TestWhatWasSentIsDeliveredAfterTheSenderHasLeft(t *testing.T) {
 	m := &mesh{t: t}
 	text := strings.Repeat("parting ", 500_000)

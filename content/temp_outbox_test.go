@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 )
 
-// A node without an outbox uses a temporary folder. The next start removes the folders of
+// A node without an outbox uses a temporary directory. The next start removes the directories of
 // killed processes, and keeps new ones and those in use.
 func TestWhatTheKilledLeaveIsRemoved(t *testing.T) {
 	temp := t.TempDir()

@@ -13,14 +13,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// noise returns bytes that do not shrink.
+// noise returns incompressible bytes.
 func noise(seed byte, size int) []byte {
 	data := make([]byte, size)
 	rand.NewChaCha8([32]byte{seed}).Read(data)
 	return data
 }
 
-// logText returns lines that shrink to about a tenth.
+// logText returns lines that compress to about a tenth.
 func logText(size int) []byte {
 	var text []byte
 	for i := 0; len(text) < size; i++ {

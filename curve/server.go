@@ -43,7 +43,7 @@ func (s *Server) Welcome(dst, hello []byte) ([]byte, error) {
 		return dst, handshakeErr(CmdHello, wrongSize)
 	}
 	if [versionSize]byte(cut(&hello, versionSize)) != version {
-		return dst, handshakeErr(CmdHello, "another version")
+		return dst, handshakeErr(CmdHello, "unsupported version")
 	}
 	cut(&hello, paddingSize)
 	s.client = Key(cut(&hello, keySize))

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/memstore"
 )
 
-// patience bounds a wait that should end much sooner.
+// patience is a generous timeout for waits that normally end quickly.
 const patience = time.Minute
 
 var then = time.Unix(1_700_000_000, 5)
@@ -197,7 +197,7 @@ func TestAFileGoesOnWhereItWas(t *testing.T) {
 	if !slices.Equal(contents(inbox), contents(source)) {
 		t.Errorf("the inbox has %v", contents(inbox))
 	}
-	// Only what was on its way to the closed client is sent twice.
+	// Only what was in flight to the closed client is sent twice.
 	if st := s.Stats(); st.Resumed < 2_000_000 {
 		t.Errorf("%+v", st)
 	}

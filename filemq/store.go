@@ -48,9 +48,9 @@ type State struct {
 // A file appears in it only once it is complete, never while it is being written. All methods must be
 // safe for concurrent use. All names satisfy engine.CheckName.
 type Source interface {
-	// Snapshot returns all files and tombstones (remembered deletions), sorted by Path. The store keeps
-	// a limited number of tombstones, even across restarts, each until its name is used again. This lets
-	// a client that was offline learn of deletions when it reconnects.
+	// Snapshot returns all files and tombstones (remembered deletions), sorted by Path. The store keeps a
+	// limited number of tombstones, even across restarts, each until its name is reused. This lets a client
+	// that was offline learn of deletions when it reconnects.
 	Snapshot(ctx context.Context) (State, error)
 
 	// Changes waits for changes after a revision, and returns them in order. Each path appears once, in
@@ -119,8 +119,8 @@ type Partial interface {
 	// Commit verifies and flushes the content, and atomically gives the file its name, replacing any
 	// existing file. It returns the entry with all digests.
 	//
-	// The argument is supplies the fields that were unknown at Create. Its Path, and every field that
-	// both entries set, must be the same. If is.ModTime is set, the file gets that time.
+	// The entry passed to Commit supplies the fields that were unknown at Create. Its Path, and every
+	// field that both entries set, must be the same. If its ModTime is set, the file gets that time.
 	//
 	// If the size, ranges or SHA-256 are wrong, the content is discarded, and the error matches
 	// ErrContent. After any other error, the content is kept, as with Close.

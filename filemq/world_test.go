@@ -31,10 +31,10 @@ func seeds(many, few uint64) (first, end uint64) {
 	return *firstSeed, *firstSeed + n
 }
 
-// TestWorld runs a server and clients in a random world: files are written, replaced,
-// deleted and changed while they are read, connections break, and both sides crash or
-// can't read or write. Every delivered file must be one that was published. Once the
-// trouble is over, every inbox must equal the folder.
+// TestWorld runs a server and clients in a random world: files are written, replaced, deleted and
+// changed while they are read, connections break, and both sides crash or can't read or write.
+// Every delivered file must be one that was published. Once the faults have stopped, every inbox
+// must equal the directory.
 func TestWorld(t *testing.T) {
 	for seed, end := seeds(600, 40); seed < end; seed++ {
 		w := newWorld(seed)
@@ -190,7 +190,7 @@ func (p *inbox) start() {
 	p.perform()
 }
 
-// trouble does something random.
+// trouble injects a random fault.
 func (w *world) trouble() {
 	switch k := w.rng.IntN(10); {
 	case k < 5 && w.edits:

@@ -11,12 +11,11 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/memstore"
 )
 
-// TestSeveralPublishers runs two or three servers, each in a world like that of
-// TestWorld. A receiver has a client at each server, and one inbox for all of them. The
-// servers publish files of the same names. A name in an inbox belongs to the first
-// publisher that delivers it, as with package content. Every delivered file must be one
-// that its owner has published. Once the trouble is over, the inbox must have every
-// published name, with the content of its owner.
+// TestSeveralPublishers runs two or three servers, each in a world like that of TestWorld. A
+// receiver has a client at each server, and one inbox for all of them. The servers publish files
+// of the same names. A name in an inbox belongs to the first publisher that delivers it, as with
+// package content. Every delivered file must be one that its owner has published. Once the faults
+// have stopped, the inbox must have every published name, with the content of its owner.
 //
 // The test notices a client that does not request a refused file again although its name
 // has become free (Client.repair without a time), and a server that continues a partial

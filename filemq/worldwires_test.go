@@ -19,7 +19,7 @@ type cable struct {
 	atServer engine.Link
 }
 
-// letter is a frame on its way, or another delayed action.
+// letter is a frame in flight, or another delayed action.
 type letter struct {
 	at mono.Time
 	on *cable // nil if it can't be lost with a connection
@@ -77,7 +77,7 @@ func (w *world) cut(c *cable) {
 	c.p.step(&engine.Lost{Link: c.atClient, Why: "cut"})
 }
 
-// lose drops everything that is on its way.
+// lose drops everything that is in flight.
 func (w *world) lose(c *cable) {
 	w.mail = slices.DeleteFunc(w.mail, func(l letter) bool { return l.on == c })
 }

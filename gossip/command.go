@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Command is a request or report of the node: one of the types below.
+// Command is a request or notification from the node: one of the types below.
 type Command interface {
 	fmt.Stringer
 	command()
@@ -30,16 +30,16 @@ type Met struct {
 	Indirect bool
 }
 
-// Gone means that a session has ended, or that a hint was useless. Sure is true if the
-// peer said goodbye or its process has ended. Untried is true if the node had no room for
-// the hint.
+// Gone means that a session has ended, or that a hint did not lead to a connection. Sure is true
+// if the peer said goodbye or its process has ended. Untried is true if the node skipped the hint
+// because of a limit.
 type Gone struct {
 	ID      zre.ID
 	Sure    bool
 	Untried bool
 }
 
-// Stop publishes that this node leaves. The engine accepts nothing afterwards.
+// Stop announces that this node is leaving. The engine accepts nothing afterwards.
 type Stop struct{}
 
 func (*Publish) command() {}

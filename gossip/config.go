@@ -12,7 +12,7 @@ type Config struct {
 	// ID is the ID of the node. Others can't change its tuple. If zero, the engine is a
 	// hub that is not a peer.
 	ID zre.ID
-	// Hubs are the hubs to connect to. They are dialed again and again.
+	// Hubs are the hubs to connect to. They are redialed whenever they are disconnected.
 	Hubs []zre.Endpoint
 	// Secure ignores tuples without a public key, because a secure node cannot connect to their nodes.
 	Secure bool
@@ -38,7 +38,7 @@ const (
 
 // Limits restricts the state that others can make an engine store. A zero field selects the default.
 type Limits struct {
-	Tuples     int // known tuples, including dead ones; one leaf may bring half of them
+	Tuples     int // known tuples, including dead ones; one leaf may publish half of them
 	Value      int // size of a value in bytes
 	QueueBytes int // bytes queued to one hub or leaf
 }
@@ -59,7 +59,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Times that users do not set.
+// Intervals and timeouts that are not configurable.
 const (
 	// pingFast is the interval of PINGs to a CZMQ hub, which forgets a leaf that was
 	// silent for a second. pingSlow is that to a hub of this library, and only shows that
@@ -83,11 +83,11 @@ const (
 	// hub has forgotten this node, it answers INVALID.
 	republishInterval = 10 * time.Second
 
-	// helloInterval is the least time between two HELLOs on one connection.
+	// helloInterval is the minimum time between two HELLOs on one connection.
 	helloInterval = 250 * time.Millisecond
 
-	// dialBackoff is the least time between two dials of one hub. It doubles with each
-	// failure, up to dialBackoffMax.
+	// dialBackoff is the minimum time between two dials of one hub. It doubles with each failure, up
+	// to dialBackoffMax.
 	dialBackoff    = 100 * time.Millisecond
 	dialBackoffMax = 2 * time.Second
 
@@ -101,7 +101,7 @@ const (
 	// hubTupleGrace is how long a tuple is kept while its hub is disconnected.
 	hubTupleGrace = 10 * time.Minute
 
-	// relistInterval is the least time from a HELLO to one that asks for forgotten tuples.
+	// relistInterval is the minimum time from a HELLO to one that asks for forgotten tuples.
 	relistInterval = 30 * time.Second
 
 	// A doubted tuple is tried again after tupleRetry, and is forgotten in the end. With

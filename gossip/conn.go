@@ -35,7 +35,7 @@ func (e *Engine) send(now mono.Time, ln *conn, m Msg, fx *Effects) {
 	e.stats.Sent++
 	if ln.queued += m.Size(); ln.queued > e.cfg.Limits.QueueBytes {
 		e.note("closed: the other end is not reading data", ln.name(), fx)
-		e.close(now, ln, "takes nothing", fx)
+		e.close(now, ln, "not reading", fx)
 	}
 }
 

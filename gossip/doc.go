@@ -3,11 +3,11 @@
 // key and value through it. The package works with hubs and leaves of CZMQ (zgossip). It remembers
 // tuples that they lose, and expires tuples that they would keep forever.
 //
-// It has the codec, and the protocol as a state machine without sockets, clock or
-// goroutines. Package gossip/relay drives it over TCP. The rules for a driver are those
-// of package node: make one call at a time, never let now go back, perform effects in the
-// order of their fields, queue all Sends of a link in order, and never use a link number
-// twice. The engine assigns odd numbers, and the driver even ones.
+// It contains the codec, and the protocol as a state machine without sockets, clock or goroutines.
+// Package gossip/relay drives it over TCP. The rules for a driver are those of package node: make
+// one call at a time, never let now go back, perform effects in the order of their fields, queue
+// all Sends of a link in order, and never use a link number twice. The engine assigns odd numbers,
+// and the driver even ones.
 //
 // # Messages
 //
@@ -23,7 +23,7 @@
 //	4 PONG     hub to leaf
 //	5 INVALID  hub to leaf   I do not know you: HELLO again
 //
-// A string has a length of one byte, and a longstr one of four. ttl is not used: this
+// A string has a one-byte length prefix, and a longstr a four-byte one. ttl is not used: this
 // package writes 0 and ignores it.
 //
 // # Tuples

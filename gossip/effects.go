@@ -29,7 +29,8 @@ type Send struct {
 	Msg  Msg
 }
 
-// Find is a hint for the node. If Gone is true, the hint was withdrawn.
+// Find reports a discovered peer to the node, as a hint about where to dial. If Gone is true, the
+// hint was withdrawn.
 type Find struct {
 	Hint
 	Gone bool
@@ -46,8 +47,7 @@ type Close struct {
 	Reason string
 }
 
-// Note is a line for the log. Text is constant, so that the driver can limit the rate of
-// each text.
+// Note is a log line. Text is constant, so that the driver can limit the rate of each text.
 type Note struct {
 	Text string
 	Info string

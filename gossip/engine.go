@@ -33,7 +33,7 @@ type Engine struct {
 	stats   Stats
 }
 
-// Stats has counters since the start, and the present state.
+// Stats contains the cumulative counters and the current state.
 type Stats struct {
 	Hubs   int // connected hubs
 	Leaves int // connected leaves that have sent HELLO

@@ -139,7 +139,7 @@ func (e *Engine) greet(now mono.Time, h *hub, fx *Effects) {
 func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	h := e.dials[in.Link]
 	if h == nil {
-		return // the dial was dropped, and its Close is on its way
+		return // the dial was dropped, and its Close is in flight
 	}
 	delete(e.dials, in.Link)
 	ln := &conn{link: in.Link, hub: h, since: now, local: in.Local}

@@ -72,7 +72,7 @@ type Lost struct {
 	Why  string
 }
 
-// Tick means that the time of Next has come.
+// Tick means that the deadline returned by Next has passed.
 type Tick struct{}
 
 func (*Up) input()        {}
@@ -109,5 +109,5 @@ func (i *Wrote) String() string { return fmt.Sprintf("wrote %s bytes %d", i.Link
 func (i *Lost) String() string  { return fmt.Sprintf("lost %s %q", i.Link, i.Why) }
 func (*Tick) String() string    { return "tick" }
 
-// short returns the first 8 hex digits of an ID, for people.
+// short returns the first 8 hex digits of an ID, for display.
 func short(id zre.ID) string { return id.String()[:8] }

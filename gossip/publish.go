@@ -147,7 +147,7 @@ func (e *Engine) refreshTuple(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 		e.setSource(now, ln, t, fx)
 		e.retryHint(now, t, fx)
 	case ln.hub != nil && ln.since >= t.sinceAt:
-		// The hub may have been away, and the node too.
+		// The hub may have been offline, and the node too.
 		e.retryHint(now, t, fx)
 	}
 }

@@ -88,7 +88,7 @@ func (t *tuple) source() Source {
 	return FromNobody
 }
 
-// Stats returns the counters and the present state.
+// Stats returns the counters and the current state.
 func (e *Engine) Stats() Stats {
 	s := e.stats
 	for _, h := range e.hubs {

@@ -19,7 +19,7 @@ type tuple struct {
 	isHint bool
 
 	conn          *conn // the connection that brought it; nil if that has ended
-	hub           *hub  // the hub that brought it, also while it is away
+	hub           *hub  // the hub that brought it, even while it is offline
 	met           bool  // this node is in session with its node
 	publishedByUs bool  // this node publishes it for its node
 

@@ -13,10 +13,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// TestWorld runs nodes, hubs of this library and hubs like those of CZMQ in a random
-// world: they start, leave and crash, connections break, and hubs restart. After that,
-// all running nodes have to meet within five seconds. In the end, dead tuples must be
-// forgotten, and only messages that keep connections alive may be sent.
+// TestWorld runs nodes, hubs of this library and hubs like those of CZMQ in a random world: they
+// start, leave and crash, connections break, and hubs restart. After that, all running nodes have
+// to connect within five seconds. In the end, dead tuples must be forgotten, and only messages
+// that keep connections alive may be sent.
 func TestWorld(t *testing.T) {
 	seeds := long.Pick(30, uint64(300))
 	for seed := range seeds {
@@ -217,7 +217,7 @@ func (w *world) run(d time.Duration) {
 	}
 }
 
-// trouble does random things.
+// trouble injects random faults.
 func (w *world) trouble(steps int) {
 	for range steps {
 		w.run(time.Duration(w.rng.IntN(4000)) * time.Millisecond)
@@ -266,7 +266,7 @@ func (w *world) isHub(p *party) bool {
 	return false
 }
 
-// strangers returns an error that names the nodes that have not met.
+// strangers returns an error that names the nodes that have not connected.
 func (w *world) strangers() error {
 	for _, p := range w.parties {
 		for _, q := range w.parties[:p.index] {

@@ -61,7 +61,7 @@ func (w *world) send(from *party, link Link, m Msg) {
 	}
 }
 
-// cut ends a connection of p. Messages on their way arrive if flush is true.
+// cut ends a connection of p. Messages in flight arrive if flush is true.
 func (w *world) cut(p *party, link Link, flush bool) {
 	i := slices.IndexFunc(w.wires, func(x *worldWire) bool {
 		return x.leaf == p && x.atLeaf == link || x.hub == p && x.atHub == link

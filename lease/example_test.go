@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// startMesh starts a node with services, which meets only the given endpoints. An application
-// leaves out Interface, BeaconPort and Peers, and then finds its peers by itself.
+// startMesh starts a node with services, which connects only to the given endpoints. An
+// application omits Interface, BeaconPort and Peers, and then discovers its peers automatically.
 func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func()) {
 	node, err := zyre.Start(ctx, zyre.Config{Discard: true, Interface: "lo", BeaconPort: -1, Peers: peers})
 	if err != nil {
@@ -30,7 +30,7 @@ func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func
 }
 
 // Three nodes vote, and one of them does a job. The first term begins after five seconds, because
-// new voters promise nothing until then.
+// new voters grant no votes until then.
 func Example() {
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "lease")

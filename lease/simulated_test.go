@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A voter's promise runs while its answer travels. A holder that counted from the answer would
-// still work when the next one begins.
+// A voter's promise is already running while its response is in flight. A holder that measured
+// from the response would still be working when the next term begins.
 func TestLateAnswersDoNotLengthenATerm(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ctx := t.Context()

@@ -83,7 +83,7 @@ func TestVoterOnAStuckDisk(t *testing.T) {
 			return nil
 		})
 		servicetest.Must(w.ann.Mesh.Serve("other", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
-		w.wantTrouble(t, "the disk takes more than 2s")
+		w.wantTrouble(t, "writing to the disk takes longer than 2s")
 		for _, name := range []string{"other", "lease/job.show"} {
 			servicetest.Must(w.bob.Mesh.Call(within(t, time.Second), name, nil))
 		}

@@ -13,8 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// startBox opens a box on a node that has the box's ID, and meets only the given endpoints. An
-// application leaves out Interface, BeaconPort and Peers, and then finds its peers by itself.
+// startBox opens a box on a node that has the box's ID, and connects only to the given endpoints.
+// An application omits Interface, BeaconPort and Peers, and then discovers its peers
+// automatically.
 func startBox(ctx context.Context, path string, peers ...string) (box *letters.Box, endpoint string, stop func()) {
 	id, err := letters.NodeID(path)
 	if err != nil {
@@ -39,7 +40,7 @@ func startBox(ctx context.Context, path string, peers ...string) (box *letters.B
 	}
 }
 
-// Bob posts a letter while Ann is away. It arrives when her node starts.
+// Bob posts a letter while Ann is offline. It arrives when her node starts.
 func Example() {
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "letters")

@@ -40,7 +40,7 @@ func newMember(t *testing.T, cfg zyre.Config, path string, peers ...*person) *pe
 	return p
 }
 
-// echoes takes letters, and answers with its own name, the sender's and the body.
+// echoes accepts letters, and answers with its own name, the sender's and the body.
 func (p *person) echoes(name string) <-chan string {
 	p.t.Helper()
 	handled := make(chan string, 16)

@@ -38,7 +38,7 @@ func TestALinkToABoxIsTheSameBox(t *testing.T) {
 	}
 }
 
-// A box that is moved takes no more letters, and has all that it took.
+// A box that is moved accepts no more letters, and keeps all that it has accepted.
 func TestABoxThatIsMoved(t *testing.T) {
 	t.Parallel()
 	ann := newPerson(t, "ann")

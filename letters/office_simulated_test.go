@@ -29,7 +29,7 @@ type office struct {
 	log bytes.Buffer
 }
 
-// simulate runs a test with two offices that have met. Neither takes letters yet.
+// simulate runs a test with two connected offices. Neither accepts letters yet.
 func simulate(t *testing.T, test func(t *testing.T, lan *zyretest.LAN, ann, bob *office)) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := newOffice(t, lan, "ann")

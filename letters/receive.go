@@ -45,7 +45,7 @@ type Delivery struct {
 }
 
 var (
-	errHandlerEnded = errors.New("the handler of this letter has returned")
+	errHandlerEnded = errors.New("the handler of this letter has already returned")
 	errOwed         = service.Fail(box.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
 )
 

@@ -79,7 +79,7 @@ func TestAHandlersErrorIsNoSignalOfItsBox(t *testing.T) {
 	}
 }
 
-// The sender restarts while a node handles its letter, and meets another node first.
+// The sender restarts while a node handles its letter, and connects to another node first.
 func TestALetterStaysWithTheNodeThatMayHaveIt(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
 		var runs atomic.Int32

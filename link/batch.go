@@ -23,7 +23,7 @@ type Batch struct {
 // span is the place of a frame.
 type span struct {
 	off uint32 // offset in data, or separateBit and an index in separate
-	n   uint32 // size in data; in separate, 1 if the memory can be used again
+	n   uint32 // size in data; in separate, 1 if the memory can be reused
 }
 
 const separateBit = 1 << 31
@@ -31,9 +31,8 @@ const separateBit = 1 << 31
 // Len returns the number of messages.
 func (b *Batch) Len() int { return max(b.series, len(b.ends)) }
 
-// Message returns the frames of message i, at least one. Appending to a frame, or to
-// the list, copies it. Unless Keep is called, their memory is used again after Receive
-// returns.
+// Message returns the frames of message i, at least one. Appending to a frame, or to the list,
+// copies it. Unless Keep is called, their memory is reused after Receive returns.
 func (b *Batch) Message(i int) [][]byte {
 	if b.owned == nil {
 		b.buildFrames()
@@ -160,10 +159,10 @@ func (b *Batch) buildFrames() {
 	}
 }
 
-// Keep leaves the frames, and the lists of them, to the handler: their memory is not used
-// again. It may be called before or after Message. One frame keeps all frames of its batch
-// in memory, and 128 bytes more, or 48 bytes for each frame with standard CURVE. A frame that came in
-// several reads keeps up to twice its size.
+// Keep transfers ownership of the frames and their lists to the handler, so that their memory is not
+// reused. It may be called before or after Message. Retaining one frame retains the whole batch, plus
+// 128 bytes, or 48 bytes per frame with standard CURVE. A frame that arrived in several reads retains up
+// to twice its size.
 func (b *Batch) Keep() { b.kept = true }
 
 // Take lets the handler use the batch after Receive, until Free. It reports false if the batch is a

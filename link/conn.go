@@ -21,9 +21,9 @@ type Handler interface {
 	// Receive handles the messages from one read. While it blocks, nothing more is read, and after
 	// some time the peer cannot send.
 	Receive(c *Conn, b *Batch)
-	// Wrote is called after each write that the kernel took bytes of, without a lock
-	// held. msgs is the number of messages that are now written to their end, and bytes
-	// the size of their frames. Both are 0 if no message ended in that write.
+	// Wrote is called after each write in which the kernel accepted data, without a lock held. msgs is
+	// the number of messages that are now completely written, and bytes the size of their frames. Both
+	// are 0 if no message ended in that write.
 	Wrote(c *Conn, msgs, bytes int)
 	// Closed is called once, after all other calls. err is nil if this end closed the
 	// connection, io.EOF if the peer did so between two messages, and otherwise the
@@ -41,7 +41,7 @@ const (
 
 // Conn is an open connection. Its methods may be called by any goroutine.
 type Conn struct {
-	// Small fields stand together, because a mesh has thousands of connections.
+	// Small fields are grouped to avoid padding, because a mesh has thousands of connections.
 
 	nc      net.Conn
 	raw     syscall.RawConn // of nc, to read and write without blocking; nil if there is none
@@ -184,8 +184,8 @@ func (c *Conn) QueueLocked(head []byte, content [][]byte, share bool) {
 	}
 }
 
-// Queued returns the number of messages that are not written to their end, and the size of
-// their frames.
+// Queued returns the number of messages that are not completely written, and the size of their
+// frames.
 func (c *Conn) Queued() (msgs, bytes int) {
 	c.queueMu.Lock()
 	defer c.queueMu.Unlock()

@@ -30,8 +30,8 @@ type Curve struct {
 
 // Property is one entry of a peer's handshake metadata.
 type Property struct {
-	Name  string // 1 to 255 bytes; letters, digits and -_.+; case does not count
-	Value string // together with the rest up to the peer's Limits.Command
+	Name  string // 1 to 255 bytes; letters, digits and -_.+; case-insensitive
+	Value string // all properties together must fit in the peer's Limits.Command
 }
 
 // Candidate is a peer whose key has been authenticated.

@@ -13,7 +13,7 @@ type decoder struct {
 	command func(body []byte) error // takes commands other than subscriptions
 	pubsub  bool                    // subscriptions are delivered as messages
 	opening *Opening                // limits messages instead of limits.Message, unless nil
-	again   bool                    // set by decode: its rest has whole messages, so decode it at once
+	again   bool                    // set by decode: its rest has whole messages, so decode it immediately
 
 	// The unfinished message. doneFrames are its finished frames, which do not lie in
 	// the read buffer.
@@ -293,8 +293,8 @@ func (d *decoder) space() []byte {
 // missing returns how many bytes of the unfinished large frame have not arrived.
 func (d *decoder) missing() int { return d.want - len(d.body) }
 
-// filled notes that n bytes were read into space. If the message ends with them, filled
-// appends it to b.
+// filled records that n bytes were read into space. If the message ends with them, filled appends
+// it to b.
 func (d *decoder) filled(b *Batch, n int) error {
 	d.body = d.body[:len(d.body)+n]
 	if len(d.body) < d.want {

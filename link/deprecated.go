@@ -10,7 +10,7 @@ func (c *Conn) Visit() bool { return c.AcquireReader() }
 // Deprecated: use ReleaseReader.
 func (c *Conn) EndVisit() bool { return c.ReleaseReader() }
 
-// Resume gives a free reader's role to a goroutine of the connection.
+// Resume returns the reader role to the connection's goroutine, if the role is free.
 //
 // Deprecated: use ResumeReader.
 func (c *Conn) Resume() { c.ResumeReader() }

@@ -68,9 +68,9 @@ func (w LargeWrite) Flush() {
 	}
 }
 
-// FlushBlocking is Flush for a caller that has nothing else to do. A message that was
-// not copied stays so: FlushBlocking returns when the kernel has taken all of it, or the
-// connection has ended, however slow the peer is.
+// FlushBlocking is Flush for a caller that has nothing else to do. If QueueLarge did not copy the
+// message, FlushBlocking does not either: it blocks until the kernel has accepted all of it or the
+// connection has closed, however slow the peer is.
 func (w LargeWrite) FlushBlocking() {
 	if w.direct {
 		w.c.finishWriteBlocking()
@@ -184,7 +184,7 @@ func (c *Conn) waitQueued() {
 	}
 }
 
-// bytesWritten is how many bytes the present writer has written, 0 if there is none.
+// bytesWritten is how many bytes the current writer has written, 0 if there is none.
 func (c *Conn) bytesWritten() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()

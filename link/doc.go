@@ -1,6 +1,6 @@
 // Package link is part of zyre: it carries ZMTP messages over TCP. It listens, dials, performs the
-// handshake, and then moves lists of frames both ways, as libzmq's sockets do on the wire. It knows
-// nothing of ZRE.
+// handshake, and then sends and receives multipart messages, as libzmq's sockets do on the wire. It
+// knows nothing of ZRE.
 //
 // It speaks ZMTP 3.0, and understands 3.1. DEALER and ROUTER without encryption also connect to
 // peers that speak ZMTP 2.0, such as NetMQ 4.0.0. Dial greets every peer with ZMTP 3, and connects

@@ -10,34 +10,34 @@ import (
 // Errors that terminate a connection or a handshake; match them with errors.Is. Any other error
 // comes from the network, such as a reset or an unreachable host.
 var (
-	// ErrProtocol: the peer sent something that ZMTP does not allow.
+	// ErrProtocol means that the peer sent something that ZMTP does not allow.
 	ErrProtocol = errors.New("link: ZMTP protocol violation")
-	// ErrTooLarge: a frame, message, command or frame count above Limits.
+	// ErrTooLarge means that a frame, message, command or frame count exceeds Limits.
 	ErrTooLarge = errors.New("link: limit exceeded")
-	// ErrTimeout: no handshake within Limits.Handshake.
+	// ErrTimeout means that a handshake step took longer than Limits.Handshake.
 	ErrTimeout = errors.New("link: handshake timed out")
-	// ErrGreeting: the other end does not speak ZMTP, or not in a version that this end supports.
+	// ErrGreeting means that the other end does not speak ZMTP, or not in a version that this end
+	// supports.
 	ErrGreeting = errors.New("link: not a ZMTP 3 greeting")
-	// ErrMechanism: the peer uses another security mechanism.
+	// ErrMechanism means that the peer uses a different security mechanism.
 	ErrMechanism = errors.New("link: security mechanism mismatch")
-	// ErrMetadata: READY is malformed or lacks the socket type.
+	// ErrMetadata means that READY is malformed or lacks the socket type.
 	ErrMetadata = errors.New("link: malformed READY")
-	// ErrSocketType: the peer's socket type does not go with ours.
+	// ErrSocketType means that the peer's socket type is incompatible with ours.
 	ErrSocketType = errors.New("link: socket type not accepted")
-	// ErrIdentity: Config.CheckIdentity refused the peer's identity.
+	// ErrIdentity means that Config.CheckIdentity refused the peer's identity.
 	ErrIdentity = errors.New("link: identity not accepted")
-	// ErrSecurity: the peer does not have the keys that it should have, or
-	// somebody has tampered with the handshake.
+	// ErrSecurity means that the peer does not have the expected keys, or that the handshake was
+	// tampered with.
 	ErrSecurity = errors.New("link: CURVE handshake failed")
-	// ErrUnauthorized: Curve.Authorize refused the peer.
+	// ErrUnauthorized means that Curve.Authorize refused the peer.
 	ErrUnauthorized = errors.New("link: peer not authorized")
-	// ErrSilent: the peer announced in a PING how soon it would send again,
-	// and did not.
+	// ErrSilent means that the peer sent nothing within the TTL that it announced in a PING.
 	ErrSilent = errors.New("link: peer stopped responding")
-	// ErrUnfinished: the messages that had arrived in part took more memory than
-	// Config.Unfinished allows, and this connection's made the least progress.
+	// ErrUnfinished means that partly received messages exceeded the memory budget Config.Unfinished,
+	// and that this connection's message had been stalled the longest.
 	ErrUnfinished = errors.New("link: too much memory in unfinished messages")
-	// ErrConfig: a Config that cannot work; the caller's error.
+	// ErrConfig means that the caller passed an invalid Config.
 	ErrConfig = errors.New("link: bad configuration")
 )
 

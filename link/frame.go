@@ -47,7 +47,7 @@ func parseHeader(b []byte) (flags byte, size uint64, length int, err error) {
 	case flags&^(flagMore|flagLong|flagCommand) != 0:
 		return 0, 0, 0, fmt.Errorf("%w: frame flags %#02x", ErrProtocol, flags)
 	case flags&flagCommand != 0 && flags&flagMore != 0:
-		return 0, 0, 0, fmt.Errorf("%w: command with MORE", ErrProtocol)
+		return 0, 0, 0, fmt.Errorf("%w: command frame has the MORE flag set", ErrProtocol)
 	case flags&flagLong != 0 && len(b) >= longHeader:
 		return flags, binary.BigEndian.Uint64(b[1:]), longHeader, nil
 	case flags&flagLong == 0 && len(b) >= shortHeader:

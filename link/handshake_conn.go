@@ -33,7 +33,7 @@ type handshakeConn struct {
 	mechanism string
 	maxBody   uint64 // of a command
 	began     time.Time
-	end       time.Time // deadline of the present step
+	end       time.Time // deadline of the current step
 	lenient   bool      // see readLate
 
 	buf     [handshakeBuffer]byte // buf[r:w] was read and not yet passed on
@@ -116,7 +116,7 @@ func (g *handshakeConn) admitGreeting(b []byte) (int, error) {
 		len(b) > signatureEnd && b[signatureEnd] != signatureLast:
 		return 0, fmt.Errorf("%w: begins with % x", ErrGreeting, b[:min(len(b), 10)])
 	case len(b) > majorAt && b[majorAt] == zmtp2Revision && g.cfg.Curve != nil:
-		return 0, fmt.Errorf("%w: ZMTP 2.0 has none, ours is %s", ErrMechanism, g.mechanism)
+		return 0, fmt.Errorf("%w: the peer uses ZMTP 2.0, which has no security, and this side uses %s", ErrMechanism, g.mechanism)
 	case len(b) > majorAt && b[majorAt] == zmtp2Revision:
 		return 0, errZMTP2
 	case len(b) > majorAt && b[majorAt] < oldestMajor:
@@ -126,7 +126,7 @@ func (g *handshakeConn) admitGreeting(b []byte) (int, error) {
 	}
 	theirs := bytes.TrimRight(b[mechanismAt:mechanismEnd], "\x00")
 	if string(theirs) != g.mechanism {
-		return 0, fmt.Errorf("%w: %q, ours is %s", ErrMechanism, theirs, g.mechanism)
+		return 0, fmt.Errorf("%w: the peer uses %q, and this side uses %s", ErrMechanism, theirs, g.mechanism)
 	}
 	return greetingSize, nil
 }

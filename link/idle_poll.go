@@ -9,7 +9,7 @@ const warmWindow = 100 * time.Millisecond
 // epoch is the start of the times that a Conn stores.
 var epoch = time.Now()
 
-// noteArrival notes that data has arrived after a wait. It reports whether that was soon after
+// noteArrival records that data has arrived after a wait. It reports whether that was soon after
 // the last time, so that more is likely to follow soon.
 func (c *Conn) noteArrival() bool {
 	now := time.Since(epoch)

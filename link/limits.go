@@ -90,8 +90,7 @@ const (
 	// largeFrame is the size of a body, in bytes, from which an incomplete frame gets
 	// memory of its own. Its rest is read directly into that.
 	largeFrame = 16 << 10
-	// minBody is the smallest memory of such a frame that is used again, in bytes: see
-	// bodies.
+	// minBody is the smallest memory of such a frame that is reused, in bytes: see bodies.
 	minBody = 32 << 10
 	// readAhead is how much is read after a large frame at first, in bytes. Another large
 	// frame often follows, and this part of it has to be copied.

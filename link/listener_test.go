@@ -141,7 +141,7 @@ func TestCrowdsOfBadClients(t *testing.T) {
 		})
 	}
 	for served := 0; served < 10; {
-		// Good and bad clients share the processor, so an attempt may fail.
+		// Good and bad clients share the CPU, so an attempt may fail.
 		d, err := Dial(ctx, []zre.Endpoint{h.endpoint()}, dealer)
 		if err != nil {
 			t.Log(err)

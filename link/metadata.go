@@ -12,7 +12,7 @@ import (
 type peer struct {
 	socket     SocketType  // empty: the property is missing
 	identity   []byte      // a copy; nil: the property is missing or empty
-	key        curve.Key   // proved by CURVE; zero with NULL
+	key        curve.Key   // authenticated by CURVE; zero with NULL
 	membership *membership // nil unless Curve.Authorize let it in
 	diverts    bool        // it has announced Config.Divert
 }
@@ -88,7 +88,7 @@ func cutProperty(b []byte) (name string, value, rest []byte, err error) {
 	size := binary.BigEndian.Uint32(b[n:])
 	b = b[n+4:]
 	if uint64(size) > uint64(len(b)) {
-		return "", nil, nil, fmt.Errorf("%w: value of %d bytes, %d left", ErrMetadata, size, len(b))
+		return "", nil, nil, fmt.Errorf("%w: property value of %d bytes exceeds the remaining %d", ErrMetadata, size, len(b))
 	}
 	return name, b[:size], b[size:], nil
 }

@@ -102,7 +102,7 @@ func (g *handshakeConn) fail(err error) error {
 	return handshakeError(err, g.cfg.Limits)
 }
 
-// recordedSession remembers why a session refused, in its own words.
+// recordedSession keeps the original error of a failed handshake, before zmq4 wraps it.
 type recordedSession struct {
 	session
 	failure error

@@ -21,10 +21,10 @@ const (
 	fastWrite = 1 << 20
 )
 
-// A ProgressHandler is a Handler that also learns of messages that take long to arrive.
+// A ProgressHandler is a Handler that is also notified of progress within a message.
 type ProgressHandler interface {
-	// Receiving is called like Receive, when a read has ended within a message. At least 1 KiB
-	// lies between two calls, and within one message at least 50 ms.
+	// Receiving is called like Receive, when a read has ended within a message. Calls are at least 1
+	// KiB apart and, within one message, at least 50 ms apart.
 	Receiving(c *Conn)
 }
 
@@ -34,15 +34,15 @@ type traffic struct {
 	roundTrip     time.Duration
 }
 
-// Moved returns the number of bytes that were received and sent. On Linux and macOS, bytes count
-// as sent when the peer's host has confirmed them; elsewhere, when the kernel has accepted them.
-// Only a change of these numbers has a meaning.
+// Moved returns the number of bytes that were received and sent. On Linux and macOS, bytes count as
+// sent when the peer's host has confirmed them; elsewhere, when the kernel has accepted them. Only
+// the difference between two readings is meaningful.
 func (c *Conn) Moved() (in, out int64) {
 	return c.traffic.read.Load(), c.traffic.written.Load() - int64(c.Unconfirmed())
 }
 
-// Unconfirmed returns how many bytes the kernel has accepted, and the peer's host has not confirmed.
-// It returns 0 on other systems than Linux and macOS.
+// Unconfirmed returns how many bytes the kernel has accepted, and the peer's host has not confirmed. It
+// returns 0 on systems other than Linux and macOS.
 func (c *Conn) Unconfirmed() (n int) {
 	if simulated, ok := tunnel.Socket(c.nc).(interface{ Unconfirmed() int }); ok {
 		return simulated.Unconfirmed()

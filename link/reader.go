@@ -18,7 +18,7 @@ type reader struct {
 	dec        decoder
 	partial    []byte        // the beginning of a frame
 	ttl        time.Duration // silence after the last PING that ends the connection; 0 if anything has come since
-	beforePing int           // messages of the present batch that came before that PING
+	beforePing int           // messages of the current batch that came before that PING
 	pongQueued bool          // a PONG is queued and not flushed
 	taken      bool          // the handler has taken the batch
 	shortRead  bool          // the last read returned less than it had room for
@@ -324,8 +324,8 @@ func (r *reader) expectTraffic() error {
 	return r.c.nc.SetReadDeadline(time.Now().Add(r.ttl))
 }
 
-// setTTL notes how long the peer may be silent from now on, 0 for any time. RFC 37,
-// "Connection Heartbeating": the time of a PING counts until anything else arrives.
+// setTTL records how long the peer may be silent from now on, 0 for any time. RFC 37, "Connection
+// Heartbeating": the time of a PING counts until anything else arrives.
 func (r *reader) setTTL(ttl time.Duration) error {
 	if ttl == r.ttl {
 		return nil

@@ -24,7 +24,7 @@ type Relief interface {
 }
 
 // errReaderReleased stops reading so that another reader can continue.
-var errReaderReleased = errors.New("link: another reader continues")
+var errReaderReleased = errors.New("link: another reader has taken over")
 
 // errReadInterrupted fails a Read after InterruptRead.
 var errReadInterrupted = errors.New("link: read interrupted")

@@ -159,7 +159,7 @@ func (r *reader) plainSpace() []byte {
 	return r.plain.memory()[r.plainSize:]
 }
 
-// addPlain notes that n bytes were put into plainSpace.
+// addPlain records that n bytes were put into plainSpace.
 func (r *reader) addPlain(n int) error {
 	if r.plain == nil {
 		if err := r.setTTL(0); err != nil {

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// setRetransmit does nothing: only Linux can.
+// setRetransmit does nothing, because only Linux has the socket option.
 func setRetransmit(net.Conn, time.Duration) {}
 
-// Stranded does nothing: only Linux can.
+// Stranded does nothing on systems other than Linux.
 func (c *Conn) Stranded(bool) {}
 
 func followRoundTrip(int) {}

@@ -130,7 +130,7 @@ func TestSeriesIsReadWithoutIndex(t *testing.T) {
 	}
 }
 
-// The caller of Flush writes many queued messages itself, also right after another write.
+// The caller of Flush writes many queued messages itself, even right after another write.
 func TestFlushWritesManyMessages(t *testing.T) {
 	client, server := tcp(t)
 	d, a := shake(t, client, server, dealer, router)

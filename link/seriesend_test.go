@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// A complete message that follows a series in the same read is delivered at once, even if it is
-// very short.
+// A complete message that follows a series in the same read is delivered immediately, even if it
+// is very short.
 func TestWhatFollowsASeriesIsNotKeptBack(t *testing.T) {
 	_, messages := seriesOf(rand.New(rand.NewPCG(3, 4)), 41, 200)
 	var o outbox

@@ -7,13 +7,13 @@ import (
 
 // ListenerStats counts the outcomes of connections to a Listener.
 type ListenerStats struct {
-	HalfOpen int // in their handshake now
+	HalfOpen int // connections with a handshake in progress
 	Conns    int // accepted and open now
 
 	Accepted uint64 // finished their handshake
 	// Refused, by reason:
 	Full         uint64 // above Limits.Conns or ConnsPerAddr
-	PushedOut    uint64 // from the handshake by newer ones: HalfOpen, HalfOpenPerAddr
+	PushedOut    uint64 // evicted during the handshake by newer connections: HalfOpen, HalfOpenPerAddr
 	TimedOut     uint64 // silent or slow: Limits.Handshake
 	BadGreeting  uint64 // not ZMTP, or too old a version
 	BadMechanism uint64 // another security mechanism

@@ -73,8 +73,8 @@ func (s *Subscriptions) Longest(frame []byte) int {
 	return longest
 }
 
-// MayMatch reports whether a frame that begins with head can match, so that the caller should make
-// it.
+// MayMatch reports whether a frame that begins with head can match, so that the caller can skip
+// encoding unwanted frames.
 func (s *Subscriptions) MayMatch(head []byte) bool {
 	return slices.ContainsFunc(s.prefixes, func(s subscribed) bool {
 		return bytes.HasPrefix(head, s.prefix) || bytes.HasPrefix(s.prefix, head)

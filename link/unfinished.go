@@ -9,7 +9,7 @@ import (
 // Opening limits the messages of a peer that has not introduced itself yet. It may be
 // shared by any number of connections.
 type Opening struct {
-	// Message is the largest message meanwhile, in bytes.
+	// Message is the maximum message size, in bytes, until the peer has introduced itself.
 	Message int64
 	// Ends reports whether a message with this first frame introduces the peer. After that message,
 	// Limits.Message applies. If Ends is nil, no message does.
@@ -34,13 +34,14 @@ const (
 	progressStep = 64 << 10
 )
 
-// NewBudget returns a Budget of limit bytes. It has to have room for the largest message.
+// NewBudget returns a Budget of limit bytes. The limit must be at least the size of the largest
+// message.
 func NewBudget(limit int64) *Budget {
 	return &Budget{limit: limit, shares: map[*Conn]int64{}}
 }
 
-// set notes that c keeps that many bytes of an unfinished message, and closes
-// connections until all fit.
+// set records that c keeps that many bytes of an unfinished message, and closes connections until
+// all fit.
 func (b *Budget) set(c *Conn, bytes int64) {
 	b.mu.Lock()
 	b.used += bytes - b.shares[c]

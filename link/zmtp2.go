@@ -90,9 +90,9 @@ func (g *handshakeConn) peerSpeaksZMTP2() bool {
 	return g.buf[signatureEnd] == signatureLast && g.buf[majorAt] == zmtp2Revision
 }
 
-// openZMTP2 performs the handshake of ZMTP 2.0. It is sent at once: the peer is known to
-// understand it. A peer of a later version answers with its own revision, and uses the
-// frames of ZMTP 2.0 from then on.
+// openZMTP2 performs the handshake of ZMTP 2.0. It is sent immediately: the peer is known to
+// understand it. A peer of a later version answers with its own revision, and uses the frames of
+// ZMTP 2.0 from then on.
 func (g *handshakeConn) openZMTP2() (*Conn, error) {
 	cfg := g.cfg
 	if g.skip == 0 {

@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// beaconClock schedules this node's beacons. After a change, one is sent at once and repeated
+// beaconClock schedules this node's beacons. After a change, one is sent immediately and repeated
 // soon, since Wi-Fi loses broadcasts. Otherwise there is one each interval.
 type beaconClock struct {
 	nextAt    mono.Time

@@ -36,7 +36,7 @@ type WhisperTo struct {
 type ShoutTo struct {
 	Group   string
 	Content [][]byte
-	// Partial sends to those members that have room at present. Effects.Missed lists the
+	// Partial sends only to the members whose queues currently have room. Effects.Missed lists the
 	// others.
 	Partial bool
 }
@@ -125,13 +125,13 @@ var (
 	ErrClosed = errors.New("zyre: node is closed")
 	// ErrUnknownPeer means that no peer with this ID has entered, or that it has exited.
 	ErrUnknownPeer = errors.New("zyre: unknown peer")
-	// ErrInvalidGroup means that the name of a group does not have 1 to 255 bytes.
+	// ErrInvalidGroup means that the name of a group is not 1 to 255 bytes long.
 	ErrInvalidGroup = errors.New("zyre: invalid group name: must be 1 to 255 bytes")
 	// ErrTooLarge means that a message or field exceeds Config.Limits, or the limits of a
 	// peer.
 	ErrTooLarge = errors.New("zyre: message exceeds the limit")
-	// ErrKey means that an endpoint has no key, which a secure node needs, or that it has a
-	// key at a node without security.
+	// ErrKey means that a secure node was given an endpoint without a key, or that a node without
+	// security was given one with a key.
 	ErrKey = errors.New("zyre: endpoint and security do not match")
 	// ErrSlowPeer means that the queue to a peer is full. The driver waits for room and
 	// tries again. The application sees the error if its context ends first.

@@ -54,7 +54,7 @@ type Config struct {
 	Interval time.Duration // between beacons; if zero, DefaultInterval
 	Evasive  time.Duration // silence before PING and EVASIVE; if zero, DefaultEvasive
 	Expired  time.Duration // silence before EXIT; if zero, DefaultExpired
-	SlowPeer time.Duration // time in which a peer accepts nothing before EXIT; if zero, DefaultSlowPeer
+	SlowPeer time.Duration // how long a peer may accept no data before EXIT; if zero, DefaultSlowPeer
 	// LowPower makes an idle node send fewer beacons and PINGs. If zero, Interval is then 2 s and
 	// Expired 60 s. If Evasive is zero, an idle peer may be silent for up to 30 s.
 	LowPower bool
@@ -71,7 +71,7 @@ type Config struct {
 type Target struct {
 	Endpoint zre.Endpoint
 	Key      curve.Key
-	// Remembered means that no user has named the endpoint: a peer was reached there
+	// Remembered means that the endpoint was not configured, but saved when a peer was reached there
 	// earlier. Its dials are guarded (see Dial), and their failures are not reported.
 	Remembered bool
 }

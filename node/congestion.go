@@ -9,7 +9,7 @@ import (
 const (
 	// hungDial is the time from which a failed dial counts as unanswered, and not as rejected.
 	hungDial = 4 * time.Second
-	// congestedPeers is how many peers with such dials indicate a full link.
+	// congestedPeers is how many peers with such dials indicate a saturated link.
 	congestedPeers = 3
 	// maxCongestionPause limits the pause before the next dial.
 	maxCongestionPause = 30 * time.Second

@@ -87,7 +87,7 @@ func (e *Engine) needsCredit(b *mailbox, content [][]byte) bool {
 	return e.cfg.IsLayer == nil || !e.cfg.IsLayer(content)
 }
 
-// lacksCredit reports whether a message has to wait for credit. Any rest of credit admits one
+// lacksCredit reports whether a message has to wait for credit. Any remaining credit admits one
 // message of any size.
 func (e *Engine) lacksCredit(b *mailbox, content [][]byte) bool {
 	return e.needsCredit(b, content) && (b.credit.msgs <= 0 || b.credit.bytes <= 0)

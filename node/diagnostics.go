@@ -17,7 +17,7 @@ type Known struct {
 	Heard   []Source // where its beacons came from, latest first
 	Hinted  []string // where hints say that it may be
 	Offered []string // where its HELLO says that it can be dialed
-	Refused bool     // it is of another cluster
+	Refused bool     // it belongs to another cluster
 	Cluster string   // from its HELLO; "" for none
 
 	Helloed    bool      // its HELLO has arrived: it can reach this node
@@ -40,7 +40,7 @@ type Source struct {
 type Attempt struct {
 	Dialling bool // a dial is in progress
 	Since    mono.Time
-	Targets  []string // endpoints of the present dial, or of the last one
+	Targets  []string // endpoints of the current dial, or of the last one
 
 	// The last dial that failed. Failed is "" if none has, or if a later one succeeded.
 	Failed   string
@@ -65,7 +65,7 @@ func (a *Attempt) failed(now mono.Time, b *mailbox, in *Lost) {
 	a.Failed, a.FailedAt, a.Refused, a.Err = cmp.Or(in.Why, "connection refused"), now, in.Refused, in.Err
 }
 
-// withDial returns a with the present dial, if b is one.
+// withDial returns a with the current dial, if b is one.
 func (a Attempt) withDial(b *mailbox) Attempt {
 	if b != nil {
 		a.Dialling, a.Since, a.Targets = !b.up, b.since, make([]string, len(b.eps))
@@ -111,7 +111,7 @@ func (e *Engine) Known() []Known {
 // OtherCluster returns how many HELLOs of other clusters were refused.
 func (e *Engine) OtherCluster() uint64 { return e.otherClusters }
 
-// Statics returns the static endpoints, in the order in which they were named.
+// Statics returns the static endpoints, in the order in which they were added.
 func (e *Engine) Statics() []KnownStatic {
 	list := make([]KnownStatic, 0, len(e.statics))
 	for _, s := range e.statics {

@@ -99,7 +99,7 @@ func (e *Engine) recordDial(now mono.Time, p *peer) {
 func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	d := e.outs[in.Link]
 	if d == nil {
-		return // the dial was dropped, and its Close is on its way
+		return // the dial was dropped, and its Close is in flight
 	}
 	d.box.connected(in)
 	d.box.localOwned = e.ownsAddr(d.box.local)

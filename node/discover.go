@@ -120,7 +120,7 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 		}
 		e.note(q.id, "another node is using this peer's endpoint", addr.String(), fx)
 		if q.canSend() && !q.recv.helloed && !q.profile.sameLib && q.box.remote == addr {
-			e.dropMailbox(greeted, "greeted twice", fx)
+			e.dropMailbox(greeted, "duplicate HELLO", fx)
 			greeted, q.box = q.box, nil
 		}
 		e.exit(now, q, ReasonReplaced, fx)

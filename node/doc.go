@@ -8,7 +8,7 @@
 // driver of the real program, and package tester that of the simulator.
 //
 // Append, AppendAll and Stream are faster forms of Do and Step for streams of messages. They
-// decline whatever is not plain.
+// handle only the common case, and otherwise do nothing.
 //
 // A driver has to follow these rules:
 //

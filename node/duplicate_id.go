@@ -9,12 +9,13 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// NoteDuplicateID is the Text of notes on two nodes with one ID, as copies of a machine or of
-// an ID file have. They replace each other without end. Info has an endpoint of each.
+// NoteDuplicateID is the Text of the note reporting that two nodes share an ID, typically because
+// a machine or an ID file was cloned. Such nodes keep replacing each other's sessions. Info
+// contains both endpoints.
 const NoteDuplicateID = "two nodes have this ID and replace each other"
 
-// NoteOwnID is the Text of notes on another node that has this node's ID. Info has an
-// endpoint of each.
+// NoteOwnID is the Text of the note reporting that another node uses this node's ID. Info contains
+// both endpoints.
 const NoteOwnID = "another node has the ID of this node"
 
 // maxRuns is how many runs of nodes that keep their ID an engine remembers.

@@ -25,11 +25,11 @@ type Effects struct {
 	Notes     []Note
 }
 
-// HintExpired means that a peer was forgotten that a Found had named and that has never
+// HintExpired reports that the engine has dropped a peer that was hinted by Found but never
 // entered.
 type HintExpired struct {
 	Peer    zre.ID
-	Untried bool // there was no room to dial it, and may be later
+	Untried bool // it was not dialed because of a limit, so a later attempt may succeed
 }
 
 // Dial requests a connection of our DEALER to the first endpoint that answers. Up or Lost
@@ -70,18 +70,20 @@ type Close struct {
 // Beacon requests a beacon on every path. Port 0 announces that this node is leaving.
 type Beacon struct{ Port uint16 }
 
-// Note is a line for the log: a mistake of a peer, or a refusal. Text is constant, so that the
-// driver can limit the rate of each text.
+// Note is a log line about a peer's protocol error, or about a rejection. Text is constant, so
+// that the driver can limit the rate of each text.
 type Note struct {
 	Peer zre.ID
 	Text string
 	Info string
 }
 
-// NoteSecureBeacon is the Text of notes on beacons of secure nodes at a node without security.
+// NoteSecureBeacon is the Text of the note that a node without security logs when it ignores a
+// secure node's beacon.
 const NoteSecureBeacon = "beacon of a secure node ignored: this node has no security"
 
-// NotePlainBeacon is the Text of notes on beacons of nodes without security at a secure node.
+// NotePlainBeacon is the Text of the note that a secure node logs when it ignores the beacon of a
+// node without security.
 const NotePlainBeacon = "beacon without a key ignored: this node talks to secure nodes only"
 
 // Reset empties fx and keeps its memory.

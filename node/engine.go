@@ -58,7 +58,7 @@ type Engine struct {
 	beacons  beaconClock
 	next     mono.Time // when the next tick is due
 	tickedAt mono.Time // when the last tick ran
-	toCheck  []*peer   // the peers of the present tick
+	toCheck  []*peer   // the peers of the current tick
 
 	// The pending dials to peers that are known only by hints.
 	noHintRoomUntil mono.Time // until then there is no room for another such peer
@@ -68,7 +68,7 @@ type Engine struct {
 
 	// scratch is reused by every call, so the data that Effects point to is valid only until the next one.
 	scratch zre.Msg
-	ready   []*peer // the receivers of the present ShoutLatest
+	ready   []*peer // the receivers of the current ShoutLatest
 }
 
 // outbound is where an outgoing link leads: to a peer's mailbox, or to a static endpoint whose
@@ -174,10 +174,10 @@ func (e *Engine) Start(now mono.Time, fx *Effects) {
 // Stopped reports whether the node has left after StopNode. The driver must not call the engine after that.
 func (e *Engine) Stopped() bool { return e.stopped }
 
-// Next returns when the engine needs a Tick, unless another call comes before.
+// Next returns when the engine needs a Tick, unless another call comes first.
 func (e *Engine) Next() mono.Time { return e.next }
 
-// Step handles an input. It cannot fail: a peer's mistake causes a Close.
+// Step handles an input. It cannot fail: a peer's protocol error causes a Close.
 func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	switch {
 	case e.stopped:

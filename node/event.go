@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// EventKind is the kind of an Event, or how well a peer answers (State).
+// EventKind is the kind of an Event, or the responsiveness of a peer (State).
 type EventKind uint8
 
 // The events of the C API, and Ready, which is not an event.
@@ -30,7 +30,7 @@ var eventNames = [...]string{
 	Leave: "LEAVE", Whisper: "WHISPER", Shout: "SHOUT", Leader: "LEADER", Stop: "STOP",
 }
 
-// String returns the upper-case word of the C API.
+// String returns the upper-case event name that the C API uses.
 func (k EventKind) String() string {
 	if int(k) < len(eventNames) {
 		return eventNames[k]
@@ -40,21 +40,21 @@ func (k EventKind) String() string {
 
 // The reasons of Exit.
 const (
-	ReasonGoodbye  = "goodbye"  // the peer said so: GOODBYE or a leaving beacon
+	ReasonGoodbye  = "goodbye"  // the peer sent GOODBYE or a leaving beacon
 	ReasonExpired  = "expired"  // the peer was silent for Config.Expired
 	ReasonRefused  = "refused"  // its connection broke, and its endpoint refuses others
-	ReasonSequence = "sequence" // messages of the peer were lost on the way
+	ReasonSequence = "sequence" // messages from the peer were lost in transit
 	ReasonOverflow = "overflow" // the peer accepted nothing for Config.SlowPeer
 	ReasonReplaced = "replaced" // the peer started a new session or moved, or another node has its endpoint
-	ReasonProtocol = "protocol" // the peer sent what no ZRE node sends
+	ReasonProtocol = "protocol" // the peer violated the protocol
 	ReasonRevoked  = "revoked"  // its key was revoked: see Revoked
 	ReasonClosed   = "closed"   // its connection broke, though its endpoint accepts others
 )
 
 // Event is a notification for the application. It shares no memory with the node. Frames may share
 // one buffer with those of other events that arrived together. They belong to the receiver. A
-// receiver that keeps few of many frames should copy them, so that the buffer can be freed. Copies
-// of an event share Headers: treat it as read-only.
+// receiver that keeps only a few of the frames should copy them, so that the buffer can be freed.
+// Copies of an event share Headers: treat it as read-only.
 type Event struct {
 	Kind     EventKind
 	Peer     zre.ID

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// bulkBytes is the least write that counts as progress. PINGs and their answers are smaller.
+	// bulkBytes is the smallest write that counts as progress. PINGs and their answers are smaller.
 	bulkBytes = 1 << 10
 	// flushByteTime is the longest that a flush waits for one byte, on average: 4 kbit/s. So a peer
 	// that only claims progress cannot keep this node from stopping.
@@ -92,14 +92,14 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	}
 }
 
-// flushDeadline returns when to give up p unless more bytes move.
+// flushDeadline returns when to abandon p unless the transfer makes progress.
 func (e *Engine) flushDeadline(p *peer) mono.Time {
 	movedAt := max(e.flush.since, p.box.bulkAt, p.box.confirmedAt, p.link.receivingAt)
 	movedAt = movedAt.Min(e.flush.since.Add(p.due.flushTime))
 	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips)
 	transfers := e.flush.since < p.box.confirmedAt && p.box.confirmedAt <= movedAt
 	if transfers {
-		timeout = max(timeout, e.cfg.Expired) // an outage or a crowded link may interrupt it
+		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt it
 	}
 	return movedAt.Add(timeout)
 }

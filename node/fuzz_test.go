@@ -58,7 +58,7 @@ type fuzzer struct {
 	fx   Effects
 	outs []Link // all links so far, closed ones too
 	ins  []Link
-	// secure is whether connections prove keys. keys has them.
+	// secure is whether connections are authenticated. keys has them.
 	secure bool
 	keys   map[Link]curve.Key
 	paths  bool // see pathInput

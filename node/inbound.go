@@ -20,7 +20,7 @@ type inbound struct {
 	path   Path
 	closed bool // closed or lost, so no longer in Engine.ins
 
-	resumeDeclined bool // its HELLO asked to resume a session, in vain
+	resumeDeclined bool // its HELLO asked to resume a session, and was declined
 	limited        bool // the peer was told to wait for credit
 	queuedReports  int  // reports and grants that the network has not accepted yet
 }

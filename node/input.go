@@ -39,7 +39,7 @@ type Heard struct {
 	From   netip.Addr
 }
 
-// Up is the end of the ZMTP handshake on a link that the engine dialed.
+// Up reports that the ZMTP handshake has completed on a link that the engine dialed.
 type Up struct {
 	Link   Link
 	Local  netip.AddrPort
@@ -59,7 +59,7 @@ type Accepted struct {
 	Link   Link
 	Peer   zre.ID
 	Remote netip.AddrPort
-	Key    curve.Key // proved by the peer; zero unless Config.Key is set
+	Key    curve.Key // the peer's authenticated key; zero unless Config.Key is set
 	Path   Path
 	Relay  zre.ID // forwards the link, and Remote is ignored; zero unless Path is Relayed
 }
@@ -82,12 +82,12 @@ type Malformed struct {
 	What string
 }
 
-// Lost is the end of a link, or a failed dial.
+// Lost reports that a link has closed, or that a dial has failed.
 type Lost struct {
 	Link Link
 	// Refused means that every address refused the connection.
 	Refused bool
-	// Why is the reason, as a text for people.
+	// Why is the human-readable reason.
 	Why string
 	// Err is the driver's cause, if it has one: Attempt.Err returns it. The engine
 	// does not look at it.
@@ -102,8 +102,8 @@ type Wrote struct {
 	Bytes int
 }
 
-// Drained means that the peer's host has confirmed all that the network has accepted on a link.
-// It matters only after StopNode with Flush.
+// Drained means that the peer's host has acknowledged all data written to a link. It matters only
+// after StopNode with Flush.
 type Drained struct{ Link Link }
 
 // Paused means that the driver has stopped reading a link (On), or resumed it, because the
@@ -127,11 +127,11 @@ type Credit struct {
 	Unlimited   bool
 }
 
-// Addrs is this host's addresses on the chosen interfaces. It comes once at the start, and
-// whenever they change.
+// Addrs lists this host's addresses on the chosen interfaces. The driver reports them once at the
+// start, and whenever they change.
 type Addrs struct{ Own []netip.Prefix }
 
-// Found is a hint where another node can be dialed. Without Endpoints, the source withdraws
+// Found is a hint about where another node can be dialed. Without Endpoints, the source withdraws
 // its hint.
 type Found struct {
 	ID        zre.ID
@@ -141,14 +141,14 @@ type Found struct {
 	Key curve.Key
 }
 
-// Tick means that the time of Next has come.
+// Tick means that the deadline returned by Next has passed.
 type Tick struct{}
 
 // Revoked means that the owner of a key may no longer take part. The driver refuses its
 // connections.
 type Revoked struct{ Key curve.Key }
 
-// Woke means that the machine has slept: wall clock and monotonic clock disagree.
+// Woke means that the machine was suspended: the wall clock and the monotonic clock disagree.
 type Woke struct{}
 
 func (*Heard) input()     {}
@@ -276,5 +276,5 @@ func (*Woke) String() string { return "woke" }
 
 func (i *Revoked) String() string { return "revoked " + shortKey(i.Key) }
 
-// short returns the first 8 hex digits of an ID, for people.
+// short returns the first 8 hex digits of an ID, for display.
 func short(id zre.ID) string { return id.String()[:8] }

@@ -101,7 +101,7 @@ func (e *Engine) applyIntroduction(now mono.Time, in introduction, fx *Effects) 
 	}
 }
 
-// introductionWithdrawn handles verbGone. The relay's word does not end a session: a peer that
+// introductionWithdrawn handles verbGone. The relay's report does not end a session: a peer that
 // depended on it is asked whether it is still there.
 func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, fx *Effects) {
 	id, _ := zre.ParseID(text) // zero after an error, which nobody has introduced

@@ -85,7 +85,7 @@ func (o *observer) saw(fx *Effects) error {
 		l.ended = true
 	}
 	if o.e.stopping {
-		return nil // a stopped engine is not used again
+		return nil // a stopped engine is not reused
 	}
 	if err := o.tables(); err != nil {
 		return err

@@ -98,7 +98,7 @@ func (e *Engine) checkHint(p *peer, in *Found) string {
 	switch {
 	case !e.secure():
 	case in.Key.IsZero():
-		return "hint without a key ignored: this node talks to secure nodes only"
+		return "ignored a hint without a key: this node connects only to secure nodes"
 	case p != nil && p.ownsID() && p.key != in.Key:
 		return "ignored a hint whose key differs from the peer's key"
 	}

@@ -26,7 +26,7 @@ type window struct {
 	least    time.Duration // the shortest time of such a PING lately
 }
 
-// takeWindow counts m as on its way to p, if there is room and credit for it.
+// takeWindow counts m as in flight to p, if there is room and credit for it.
 func (e *Engine) takeWindow(p *peer, m *zre.Msg) bool {
 	if !p.canSend() || e.lacksCredit(p.box, m.Content) {
 		return false

@@ -5,14 +5,15 @@ import (
 	"time"
 )
 
-// The times of Config.LowPower. Peers need not know of them.
+// The intervals and timeouts of Config.LowPower. Peers do not need the same setting.
 const (
 	// LowPowerInterval is the time between beacons. It is below the beaconTimeout of an
 	// ordinary node, which therefore sees no break in them.
 	LowPowerInterval = 2 * time.Second
 	// lowPowerQuiet is how long an idle peer may be silent before it is sent a PING.
 	lowPowerQuiet = 30 * time.Second
-	// LowPowerExpired leaves a peer as much time to answer that PING as ordinary times do.
+	// LowPowerExpired is the default of Config.Expired in low-power mode. It gives an idle peer the
+	// usual time to answer a PING.
 	LowPowerExpired = 60 * time.Second
 )
 
@@ -20,7 +21,7 @@ const (
 // Config is not changed.
 type savings struct {
 	beacons bool // they are sent every LowPowerInterval
-	pings   bool // a peer at rest may be silent for lowPowerQuiet
+	pings   bool // an idle peer may be silent for lowPowerQuiet
 }
 
 // savingsOf returns the savings of cfg, which has no defaults yet.

@@ -33,9 +33,9 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 	}
 }
 
-// addDialAddr adds the address of a beacon to the present dial, see addDialEndpoint. Many
-// hosts have two addresses and send beacons from both, so a first dial keeps its single
-// address for a moment.
+// addDialAddr adds the address of a beacon to the current dial, see addDialEndpoint. Many hosts
+// have two addresses and send beacons from both, so a first dial keeps its single address for a
+// moment.
 func (e *Engine) addDialAddr(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
 	if p.visible() || p.box != nil && now.Sub(p.box.since) >= dialWidenDelay {
 		e.addDialEndpoint(now, p, endpointOf(addr), fx)

@@ -21,9 +21,8 @@ const (
 	StateSilent  = Silent  // still unanswered after a second
 )
 
-// peerPhase is how far the contact with a peer has got. Only these functions change it:
-// emitEnter, lostMailbox, resumeSession, endSession, startSession, rejectCluster and
-// table.remove.
+// peerPhase is the stage of the connection with a peer. Only these functions change it: emitEnter,
+// lostMailbox, resumeSession, endSession, startSession, rejectCluster and table.remove.
 type peerPhase uint8
 
 const (
@@ -41,7 +40,7 @@ type peer struct {
 	id    zre.ID
 	phase peerPhase
 	key   curve.Key // to dial it with; zero unless secure
-	bound bool      // a connection has proved that the ID belongs to key: see bind
+	bound bool      // the ID is pinned to key, which a connection has authenticated: see bind
 	hung  bool      // the last dial got no answer: see congestionPause
 
 	box    *mailbox // nil while there is neither a connection nor a dial
@@ -69,7 +68,7 @@ type addresses struct {
 
 // dialState is when a peer was dialed, and when it will be next.
 type dialState struct {
-	backoff time.Duration // least time between two dials
+	backoff time.Duration // minimum time between two dials
 	last    mono.Time
 	at      mono.Time // mono.Never if no dial is due
 	attempt Attempt   // the last dial that failed

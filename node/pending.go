@@ -12,7 +12,7 @@ const (
 	maxPendingBytes = 4 << 20
 	maxPendingTotal = 64 << 20 // bytes of all peers together
 
-	// From here on the driver should not read more.
+	// Thresholds at which the driver should stop reading.
 	pauseAtPending      = 1024
 	pauseAtPendingBytes = 1 << 20
 

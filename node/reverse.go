@@ -91,7 +91,7 @@ func (e *Engine) reverseNeededAt(p *peer) mono.Time {
 	case p.recv.link == 0, !p.recv.helloed:
 		return p.hello.last.Add(delay)
 	case p.recv.paused:
-		return mono.Never // its silence is our doing
+		return mono.Never // it is silent only because this node is not reading
 	case p.path.in == Relayed:
 		return p.hello.last.Add(delay)
 	case p.box.resumePending && p.live.lastHeard <= p.hello.last:

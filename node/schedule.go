@@ -108,8 +108,8 @@ func (p *peer) beaconsMissing(now mono.Time, gap time.Duration) bool {
 }
 
 // keepAliveDue returns when to send a PING to a peer of another library because this node is
-// silent. The peer's own PING may wait behind everything that it sends us, and it would take
-// this node for dead.
+// silent. The peer's own PING may wait behind everything that it sends us, and it would consider
+// this node dead.
 func (e *Engine) keepAliveDue(p *peer) mono.Time {
 	if p.profile.sameLib || !p.canSend() || p.box.msgs > 0 {
 		return mono.Never

@@ -55,8 +55,8 @@ type script struct {
 	asleep bool
 	// beacons is whether to print beacons, which most scripts do not show.
 	beacons bool
-	// manualWrites is whether the script has a Wrote for each message. Otherwise the
-	// network accepts everything at once.
+	// manualWrites is whether the script has a Wrote for each message. Otherwise the network accepts
+	// everything immediately.
 	manualWrites bool
 }
 

@@ -258,7 +258,7 @@ func (e *Engine) send(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 // peer that does not even accept those is closed.
 func (e *Engine) sendControl(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	if p.box.overLimit(&e.cfg.Limits) {
-		e.note(p.id, "peer is not reading control messages either", "", fx)
+		e.note(p.id, "peer is not reading, and its queue of control messages is full", "", fx)
 		e.exit(now, p, ReasonOverflow, fx)
 		return
 	}

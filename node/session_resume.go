@@ -280,9 +280,9 @@ type sessionInfo struct {
 	peerToken uint64 // names what the sender receives from the receiver; 0 before the receiver's HELLO
 	received  int64  // whispers and shouts that the sender has read of that
 
-	// The fields below are set if the HELLO asks to resume: how many whispers and shouts
-	// the sender had sent before, how many of the last ones follow again, and whether the
-	// sender waits in vain for an answer, so that the receiver's mailbox may be broken too.
+	// The fields below are set if the HELLO asks to resume: how many whispers and shouts the sender
+	// had sent before, how many of the last ones follow again, and whether the sender is still waiting
+	// for an answer, so that the receiver's mailbox may be broken too.
 	resumes      bool
 	sent, resent int64
 	unanswered   int // 0 or 1

@@ -41,7 +41,7 @@ const ownEndpoint = "our own endpoint"
 // awaitingHello reports whether s has sent HELLO to a node that has not answered yet.
 func (s *staticEndpoint) awaitingHello() bool { return s.box != nil && s.box.up }
 
-// retry schedules the next dial, after a longer wait each time.
+// retry schedules the next dial, with exponential backoff.
 func (e *Engine) retry(now mono.Time, s *staticEndpoint) {
 	s.box = nil
 	s.backoff = min(2*s.backoff, staticBackoffMax)

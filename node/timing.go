@@ -36,8 +36,8 @@ const (
 	// same moment could replace each other's session forever.
 	answerWindow = 2 * time.Second
 
-	// dialBackoff is the least time between two dials of one peer. It doubles with each
-	// dial that fails, up to dialBackoffMax.
+	// dialBackoff is the minimum time between two dials of one peer. It doubles with each dial that
+	// fails, up to dialBackoffMax.
 	dialBackoff    = 50 * time.Millisecond
 	dialBackoffMax = 2 * time.Second
 

@@ -39,7 +39,7 @@ func invite(lan *zyretest.LAN, mesh *rostertest.Mesh, host string, cfg zyre.Conf
 	return in
 }
 
-// join adds a host that joins with a folder of mesh.
+// join adds a host that joins with a directory of mesh.
 func join(lan *zyretest.LAN, mesh *rostertest.Mesh, host, folder, code string, cfg zyre.Config) <-chan error {
 	done := make(chan error, 1)
 	lan.Host(host, func(ctx context.Context, _ string) error {
@@ -113,7 +113,7 @@ func TestJoinWithoutBeaconsOnASlowLink(t *testing.T) {
 func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 	for _, sameCode := range []bool{true, false} {
 		mesh := rostertest.New(t, "")
-		obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Join from clearing the folder
+		obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Join from clearing the directory
 		must(t, os.MkdirAll(obstacle, 0o700))
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			in := invite(lan, mesh, "owner", zyre.Config{})

@@ -46,7 +46,7 @@ func Sync(ctx context.Context, node *zyre.Node) (members []string, err error) {
 		case <-x.ctx.Done():
 			return members, zyre.ErrClosed
 		case <-ctx.Done():
-			return members, fmt.Errorf("no response about the roster from %s: %w", strings.Join(x.names(holders.Lack), ", "), ctx.Err())
+			return members, fmt.Errorf("no roster acknowledgment from %s: %w", strings.Join(x.names(holders.Lack), ", "), ctx.Err())
 		}
 	}
 }

@@ -51,7 +51,7 @@ func BenchmarkCall(b *testing.B) {
 func BenchmarkCalls(b *testing.B) {
 	caller, _ := benchMeshes(b)
 	body := make([]byte, 64)
-	b.SetParallelism(32) // times two processors
+	b.SetParallelism(32) // times two CPUs
 	b.RunParallel(func(pb *testing.PB) {
 		for pb.Next() {
 			if _, err := caller.Call(context.Background(), "echo", body); err != nil {
@@ -97,7 +97,7 @@ func BenchmarkWhisper(b *testing.B) {
 }
 
 // BenchmarkCallOverWhisper alternates between calls and plain whispers with a reply, so that a
-// busy computer affects both alike, and compares their medians.
+// busy machine affects both alike, and compares their medians.
 func BenchmarkCallOverWhisper(b *testing.B) {
 	const turn = 200
 	caller, _ := benchMeshes(b)

@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	// lastWords is the time in which finished answers may still leave once the context of
-	// Close has ended.
+	// lastWords is the grace period for sending finished responses after the context of Close has
+	// ended.
 	lastWords = 500 * time.Millisecond
-	// Calls that have crossed the end of a service are refused for lingerTrips round trips and
-	// minLinger, but for at most maxLinger.
+	// Calls that were in flight when a service closed are rejected for lingerTrips round trips plus
+	// minLinger, up to maxLinger.
 	lingerTrips = 2
 	minLinger   = 10 * time.Millisecond
 	maxLinger   = 4 * time.Second
 )
 
-// phase is the stage of the life of a Mesh. It only moves forward.
+// phase is a stage in the lifecycle of a Mesh. It only moves forward.
 type phase uint8
 
 const (
@@ -45,7 +45,7 @@ type lifecycle struct {
 	draining []*Service    // closed services that still have calls
 	left     time.Time     // when this node last left the group of a service
 	active   int           // calls of this node
-	cut      bool          // a call was ended because the context of Close had
+	cut      bool          // a call was aborted because the context of Close ended
 	changed  chan struct{} // closed when a condition of until may have changed; nil if nobody waits
 }
 
@@ -163,7 +163,7 @@ func (m *Mesh) Close(ctx context.Context) error {
 	return nil
 }
 
-// shutDown waits for all that a closed Mesh still does, and detaches it.
+// shutDown waits for the remaining work of a closed Mesh, and detaches it.
 func (m *Mesh) shutDown() {
 	m.do(func(e *engine.Engine, _ mono.Time) { e.Stop() })
 	m.until(m.sending, func() bool { return len(m.draining) == 0 })
@@ -208,7 +208,7 @@ func (m *Mesh) linger() {
 func (m *Mesh) hurry() (cut bool) {
 	m.abort(runningHandlers)
 	m.end()
-	// Answers that are too long for the time get a FAIL, which needs a moment too.
+	// Responses that could not be sent in time are replaced by a FAIL, which also takes time to send.
 	giveUp := time.AfterFunc(lastWords*4/5, func() { m.abort(allCalls) })
 	defer giveUp.Stop()
 	stop := time.AfterFunc(lastWords, m.endSending)

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// simulate runs a test with hosts that have met.
+// simulate runs a test with connected hosts.
 func simulate(t *testing.T, link zyretest.Link, test func(t *testing.T, ann, bob, cat *servicetest.Host)) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := servicetest.AddLinked(lan, link, "ann", "bob", "cat")
@@ -91,7 +91,7 @@ func TestATimeoutIsInDoubt(t *testing.T) {
 		time.Sleep(time.Second)
 		failures := 0
 		for _, caller := range []*servicetest.Host{ann, bob} {
-			// The instance counts whole milliseconds, so its time may be up first.
+			// The instance counts whole milliseconds, so it may time out first.
 			for _, limit := range []time.Duration{30 * ms, 30*ms + 990*time.Microsecond} {
 				_, err := caller.Mesh.Call(within(t, limit), "slow", nil)
 				if !errors.Is(err, service.ErrInDoubt) || !errors.Is(err, context.DeadlineExceeded) {
@@ -195,7 +195,7 @@ func TestStuckCallsHoldUpNoOther(t *testing.T) {
 			go ann.Mesh.Call(t.Context(), "idle", nil)
 			go func() {
 				for range ann.Mesh.Stream(t.Context(), "photo", nil) {
-					<-t.Context().Done() // This caller does not read on.
+					<-t.Context().Done() // This caller stops reading.
 				}
 			}()
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// startMesh starts a node with services, which meets only the given endpoints. An application
-// leaves out Interface, BeaconPort and Peers, and then finds its peers by itself.
+// startMesh starts a node with services, which connects only to the given endpoints. An
+// application omits Interface, BeaconPort and Peers, and then discovers its peers automatically.
 func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func()) {
 	node, err := zyre.Start(ctx, zyre.Config{Discard: true, Interface: "lo", BeaconPort: -1, Peers: peers})
 	if err != nil {
@@ -25,7 +25,7 @@ func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func
 	return m, func() { node.Shutdown(ctx) }
 }
 
-// One node offers a service, and another one calls it. Call waits until the nodes have met.
+// One node offers a service, and another one calls it. Call waits until the nodes have connected.
 func Example() {
 	ctx := context.Background()
 	worker, stopWorker := startMesh(ctx)
@@ -61,7 +61,7 @@ func ExampleFunc() {
 	// Output: 12 <nil>
 }
 
-// The error of a call tells whether it has run.
+// The error of a call shows whether the handler ran.
 func ExampleFailure() {
 	ctx := context.Background()
 	m, stop := startMesh(ctx)
@@ -90,7 +90,7 @@ func ExampleFailure() {
 	// scan did not run
 }
 
-// The caller gets each piece while the handler still runs.
+// The caller receives each piece while the handler is still running.
 func ExampleMesh_Stream() {
 	ctx := context.Background()
 	m, stop := startMesh(ctx)

@@ -117,7 +117,7 @@ func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][]by
 			return n, a, batch, err
 		}
 		if a == nil {
-			continue // it is gathered
+			continue // it is buffered
 		}
 		if a.Peer() == m.node.ID() {
 			return n, a, batch, nil // pull delivers it here
@@ -174,7 +174,7 @@ func (m *Mesh) pull(ctx context.Context, a *engine.Answer, more func() bool) err
 			err = m.transfer(ctx, a.Peer(), msg)
 		}
 		if err != nil && ctx.Err() != nil && m.sending.Err() == nil {
-			return err // The handler has given up one Send, and still answers.
+			return err // The handler has abandoned one Send, but can still respond.
 		}
 		if last || err != nil {
 			m.engine.Sent(a)

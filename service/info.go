@@ -120,7 +120,7 @@ type endpointStats struct {
 	Average    time.Duration `json:"average_processing_time"`
 }
 
-// figures counts what a handler has done.
+// figures holds the statistics of a handler.
 type figures struct {
 	mu               sync.Mutex
 	requests, errors int

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// Peers choose the names of their services, so nothing may stay of one that has ended.
+// Peers choose the names of their services, so a closed service must leave no state behind.
 func TestDetailsEndWithTheirInstances(t *testing.T) {
 	long.Only(t)
 	nodes := zyretest.Mesh(t, 2)

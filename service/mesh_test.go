@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A program attaches while its node meets peers. The node then calls the Mesh, and the two
+// A program attaches while its node connects to peers. The node then calls the Mesh, and the two
 // must not wait for each other.
 func TestAttachWhilePeersJoin(t *testing.T) {
 	nodes := zyretest.Mesh(t, 4)

@@ -74,7 +74,7 @@ func Line(name, value string) CallOption {
 	return func(o *callOptions) {
 		err := wire.CheckLine(name, value)
 		if name == "timeout" || name == "credit" || name == "key" || name == pacer.Line {
-			err = fmt.Errorf("line %q: the protocol uses this name", name)
+			err = fmt.Errorf("header line %q: the name is reserved by the protocol", name)
 		}
 		if err == nil {
 			o.req.Lines = wire.AppendLine(o.req.Lines, name, value)

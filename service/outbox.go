@@ -16,28 +16,28 @@ const (
 	// maxParcel is the largest message that shares a write with others: see
 	// zyre.Node.WhisperBatch.
 	maxParcel = 255
-	// maxParcels is how many of them gather for a peer that does not read.
+	// maxParcels limits how many of them are queued for a peer that is not reading.
 	maxParcels = 1024
 	// maxReplies is the queue limit including replies, whose senders cannot block. Each call of a
 	// peer has at most one.
 	maxReplies = 1 << 17
-	// tryGather is after how many lone messages a sender looks for company again, which
-	// costs a lone caller more than the write that it may spare.
+	// tryGather is the number of unbatched messages after which a sender tries batching again. For a
+	// single caller, trying costs more than the write that it might save.
 	tryGather = 16
 )
 
-// outbox gathers the short messages that many goroutines send to one peer at the same
-// time, since a write of its own for each costs more than all the rest of a call.
+// outbox batches the short messages that goroutines send to one peer concurrently, because a
+// separate write for each would cost more than the rest of the call.
 type outbox struct {
 	peer    zyre.ID
 	mu      sync.Mutex
 	parcels []engine.Message
-	waiters []chan struct{}  // closed when the node has the parcels that were put before
-	busy    bool             // a goroutine sends, which owns the fields below
+	waiters []chan struct{}  // closed when the messages queued so far have been passed to the node
+	busy    bool             // a goroutine is sending, and owns the fields below
 	lone    int              // messages in a row that were sent without others
 	spare   []engine.Message // memory for the next parcels
 	frames  [][]byte         // the messages that are being sent
-	batch   [][][]byte       // these frames, each alone
+	batch   [][][]byte       // the same frames, one per message
 }
 
 // put adds a message. If lead is true, the caller has to flush the outbox. If ok is false,
@@ -73,7 +73,7 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 	return m.node.Whisper(ctx, msg.Peer, msg.Data)
 }
 
-// reply sends a message that nobody waits for. If its peer does not read, it is left out. The
+// reply sends a message that nobody waits for. If its peer does not read, it is dropped. The
 // caller must hold mu.
 func (m *Mesh) reply(msg engine.Message) {
 	if msg.Peer == m.node.ID() {

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// allowanceTrips is how many round trips are added to a time to wait.
+	// allowanceTrips is how many round trips are added to a timeout.
 	allowanceTrips = 4
 	// A message that is sent in one piece shows no progress, so it is allowed byteTime per byte,
 	// which corresponds to 64 kbit/s. The next message of an answer is assumed to have wholeAnswer

@@ -78,7 +78,7 @@ func (m *Mesh) rulesChanged() {
 		for _, g := range m.services {
 			for _, s := range g.own {
 				for _, name := range s.guardedNames() {
-					_ = m.rules.Check(m.key, string(access.Serve), name, nil) // The log has the refusal.
+					_ = m.rules.Check(m.key, string(access.Serve), name, nil) // The denial is logged.
 				}
 			}
 		}

@@ -181,7 +181,7 @@ func TestChangedRulesReachCallsUnderWay(t *testing.T) {
 	}
 	blocking, stop := context.WithCancel(ctx)
 	defer stop()
-	go func() { _, _ = all[3].Call(blocking, "slow", nil) }() // It only occupies the place.
+	go func() { _, _ = all[3].Call(blocking, "slow", nil) }() // It only occupies the slot.
 	posed := call(all[3], "posed")
 	zyretest.Wait(t, func() bool { return runs.Load() == 2 }, "two handlers")
 	queued, waiting := call(all[1], "slow"), call(all[2], "absent")

@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// meshes attaches services to n nodes that have met.
+// meshes attaches services to n connected nodes.
 func meshes(t *testing.T, n int) (all []*service.Mesh) {
 	t.Helper()
 	for _, node := range zyretest.Mesh(t, n) {

@@ -19,7 +19,7 @@ const ms = time.Millisecond
 
 var slowLink = zyretest.Link{Rate: 125_000, Delay: 5 * ms}
 
-// linked is a caller and an instance, whose service "data" moves data in several ways.
+// linked is a caller and an instance, whose service "data" transfers data in several ways.
 type linked struct {
 	caller, instance *servicetest.Host
 	svc              *service.Service
@@ -60,7 +60,7 @@ func (l *linked) handle(ctx context.Context, r *service.Request) ([]byte, error)
 	return nil, nil
 }
 
-// move moves the data once, with little patience.
+// move transfers the data once, with a short idle timeout.
 func (l *linked) move(ctx context.Context, endpoint string) error {
 	var request, want []byte
 	if endpoint == "put" {
@@ -134,7 +134,7 @@ func TestALargePieceArrivesAsOne(t *testing.T) {
 			var pieces [][]byte
 			for piece, err := range l.caller.Mesh.Stream(t.Context(), name, nil, service.Patience(time.Second)) {
 				pieces = append(pieces, servicetest.Must(piece, err))
-				time.Sleep(10 * time.Second) // This does not use up the patience.
+				time.Sleep(10 * time.Second) // This does not count as idle time.
 			}
 			if len(pieces) != 2 || !bytes.Equal(pieces[0], l.data) {
 				t.Errorf("%s: got %d pieces, the first of %d bytes", name, len(pieces), len(pieces[0]))

@@ -42,7 +42,7 @@ func (m *Mesh) startWorker() {
 	m.wake <- struct{}{}
 }
 
-// work runs handlers. Each is started while another goroutine is on its way to the next one. A slow
+// work runs handlers. Each is started while another goroutine is about to take the next one. A slow
 // handler therefore does not delay others, and a few goroutines can run many short handlers.
 func (m *Mesh) work() {
 	id := goroutine.Current()

@@ -81,8 +81,8 @@ func BenchmarkNewcomer(b *testing.B) {
 	b.ReportMetric(float64(used.Milliseconds())/float64(b.N), "processor-ms/op")
 }
 
-// BenchmarkAtRest measures the processor time per second of ten idle nodes, without a map and
-// as members of one.
+// BenchmarkAtRest measures the CPU time per second of ten idle nodes, without a map and as members
+// of one.
 func BenchmarkAtRest(b *testing.B) {
 	for _, members := range []bool{false, true} {
 		b.Run(fmt.Sprint("members=", members), func(b *testing.B) {
@@ -101,7 +101,7 @@ func BenchmarkAtRest(b *testing.B) {
 	}
 }
 
-// processorTime returns the processor time that this process has used.
+// processorTime returns the CPU time that this process has used.
 func processorTime(b *testing.B) time.Duration {
 	b.Helper()
 	var u syscall.Rusage

@@ -85,7 +85,7 @@ func TestAKeeperRestartsWithAnotherClock(t *testing.T) {
 	})
 }
 
-// wantEnd checks that the key "k" ends at a time, give or take some seconds.
+// wantEnd checks that the key "k" expires at the given time, give or take some seconds.
 func (s *scene) wantEnd(end time.Time, maps ...*Map) {
 	s.Helper()
 	time.Sleep(time.Until(end) - time.Millisecond)

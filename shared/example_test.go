@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// startMesh starts a node with services, which meets only the given endpoints. An application
-// leaves out Interface, BeaconPort and Peers, and then finds its peers by itself.
+// startMesh starts a node with services, which connects only to the given endpoints. An
+// application omits Interface, BeaconPort and Peers, and then discovers its peers automatically.
 func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func()) {
 	node, err := zyre.Start(ctx, zyre.Config{Discard: true, Interface: "lo", BeaconPort: -1, Peers: peers})
 	if err != nil {
@@ -28,7 +28,7 @@ func startMesh(ctx context.Context, peers ...string) (m *service.Mesh, stop func
 	}
 }
 
-// Ann writes a key before Bob is there. Bob gets it when the nodes meet.
+// Ann writes a key before Bob has started. Bob receives it when the nodes connect.
 func Example() {
 	ctx := context.Background()
 	ann, stopAnn := startMesh(ctx)
@@ -61,7 +61,7 @@ func Example() {
 	// Output: ann is ready
 }
 
-// A sensor shares its reading, which ends after a minute, and prints those of all sensors.
+// A sensor shares its reading, which expires after a minute, and prints those of all sensors.
 func ExampleOf() {
 	ctx := context.Background()
 	m, stop := startMesh(ctx)

@@ -260,7 +260,7 @@ func TestAFileThatIsEmptiedDuringAWrite(t *testing.T) {
 	})
 }
 
-// A folder in the place of the copy makes writing it fail, as a full disk does.
+// A directory in the place of the copy makes writing it fail, as a full disk does.
 func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 	simulate(t, func(s *scene) {
 		h := s.host("ann", 0)

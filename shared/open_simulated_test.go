@@ -149,7 +149,7 @@ func TestANewcomerCompletesNoMemberThatWasCutOff(t *testing.T) {
 	})
 }
 
-// A caller that knows no STATE takes any answer for the whole map.
+// A caller that does not support STATE treats any response as the whole map.
 func TestANewcomerMisleadsNoScript(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)

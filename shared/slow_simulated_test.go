@@ -22,7 +22,7 @@ var (
 	picture = bytes.Repeat([]byte("0123456789"), 40_000)
 )
 
-// pair is two hosts that have met.
+// pair is two connected hosts.
 type pair struct {
 	*testing.T
 	lan      *zyretest.LAN

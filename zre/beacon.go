@@ -17,8 +17,8 @@ const (
 // the key). It does not contain the node's address, which is the source address of the datagram.
 type Beacon struct {
 	ID     ID
-	Port   uint16   // of the sender's ROUTER; 0 says that it is leaving
-	Secure bool     // version 3: Key is meant
+	Port   uint16   // port of the sender's ROUTER; 0 announces that it is leaving
+	Secure bool     // true for version 3, which includes Key
 	Key    [32]byte // CURVE public key, raw; zero unless Secure
 }
 
@@ -37,9 +37,9 @@ func (b Beacon) Append(dst []byte) []byte {
 	return dst
 }
 
-// ParseBeacon reads a datagram, which it does not keep. 54 bytes of version 1
-// are a plain beacon, whose key is ignored, as early C nodes sent those. An
-// error matches ErrNotBeacon or ErrBeaconKey, and costs no allocation.
+// ParseBeacon parses a datagram, and does not retain it. It accepts 54-byte beacons of version 1,
+// which early C nodes sent, and ignores their key. The error matches ErrNotBeacon or ErrBeaconKey,
+// and does not allocate.
 func ParseBeacon(p []byte) (Beacon, error) {
 	if len(p) != plainBytes && len(p) != secureBytes {
 		return Beacon{}, errBeaconSize

@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-var errCut = errors.New("cut short")
+var errCut = errors.New("truncated")
 
 // cursor reads fields from the front of a frame. After its first failure it returns zero values, so
 // that the caller can read a whole body and check err once.
@@ -66,7 +66,7 @@ func (c *cursor) count(field string, size, limit int) int {
 	n := c.uint32(field)
 	switch {
 	case uint64(n)*uint64(size) > uint64(len(c.rest)):
-		c.fail(field, fmt.Errorf("%d announced in %d bytes", n, len(c.rest)))
+		c.fail(field, fmt.Errorf("count of %d does not fit in the remaining %d bytes", n, len(c.rest)))
 		return 0
 	case int64(n) > int64(limit):
 		c.fail(field, fmt.Errorf("%d, limit %d", n, limit))

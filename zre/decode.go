@@ -135,8 +135,8 @@ func (d *Decoder) Data(head []byte, frames, size int) (kind Kind, seq uint16, gr
 // plainHead is how the header frame of a WHISPER begins: signature, id, version.
 const plainHead = signature<<16 | uint32(KindWhisper)<<8 | version
 
-// WhisperSeq is the sequence in a header frame that is that of a WHISPER and has nothing
-// more, which Data allows too.
+// WhisperSeq returns the sequence number of a WHISPER header frame. Unlike Data, it does not
+// accept trailing bytes.
 func WhisperSeq(head []byte) (seq uint16, ok bool) {
 	if len(head) != headBytes || binary.BigEndian.Uint32(head) != plainHead {
 		return 0, false

@@ -1,7 +1,7 @@
-// Package zre is part of zyre: it is the wire format of ZRE version 2, the protocol of Zyre. It has
-// the messages that nodes exchange over TCP and the beacons they broadcast by UDP (RFC 36, "TCP
-// Protocol Grammar" and "Node Discovery and Presence"; RFC 43 for the secure beacon). It turns
-// bytes into values and back, and does nothing else: no socket, clock or lock.
+// Package zre is part of zyre: it implements the wire format of ZRE version 2, the protocol of Zyre.
+// It defines the messages that nodes exchange over TCP and the beacons they broadcast by UDP (RFC 36,
+// "TCP Protocol Grammar" and "Node Discovery and Presence"; RFC 43 for the secure beacon). It only
+// encodes and decodes, and uses no sockets, clocks or locks.
 //
 // Numbers are unsigned and big-endian. Text comes in two sizes:
 //
@@ -43,6 +43,6 @@
 // is given, and returns only valid values. Bytes after the last field of a frame are ignored, so
 // that a later version of a message may grow.
 //
-// Text is bytes. It need not be UTF-8 and may contain NUL; a C node reads it
-// only up to its first NUL.
+// A text field is a byte string. It need not be UTF-8 and may contain NUL; a C node reads it only
+// up to its first NUL.
 package zre

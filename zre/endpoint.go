@@ -9,9 +9,9 @@ import (
 
 const tcpScheme = "tcp://"
 
-// Endpoint is where a node's ROUTER listens. Endpoints that ParseEndpoint
-// returned are equal if and only if they name the same host and port in the
-// same way; they can be compared and be keys.
+// Endpoint is where a node's ROUTER listens. Endpoints that ParseEndpoint returned are equal if
+// and only if they name the same host and port in the same way; they can be compared and used as
+// map keys.
 type Endpoint struct {
 	// Host is an IP address in its shortest form, or a name in lower case. An
 	// IPv6 address has no brackets and may have a zone.
@@ -19,14 +19,12 @@ type Endpoint struct {
 	Port uint16
 }
 
-// ParseEndpoint reads tcp://host:port or tcp://[v6]:port, of up to 255 bytes;
-// nothing else can be reached over a network. A zone, as in
-// tcp://[fe80::1%eth0]:5670, is kept.
+// ParseEndpoint parses tcp://host:port or tcp://[v6]:port, of up to 255 bytes; other transports
+// are not supported. A zone, as in tcp://[fe80::1%eth0]:5670, is kept.
 //
-// An error matches ErrEndpoint. When nothing but the host is wrong, the
-// Endpoint that comes with it has the port, and no host: nodes that did not
-// know their own address announce tcp://(null):49152 and the like, and the
-// port is good there.
+// The error matches ErrEndpoint. If only the host is invalid, the returned Endpoint still contains
+// the port. This is useful because nodes that do not know their own address announce endpoints
+// such as tcp://(null):49152.
 func ParseEndpoint(s string) (Endpoint, error) {
 	if len(s) > maxText {
 		return Endpoint{}, fmt.Errorf("%w: %.40q: %d bytes, limit %d", ErrEndpoint, s, len(s), maxText)
@@ -96,14 +94,14 @@ func plain(s string) bool {
 	return true
 }
 
-// String is the form that goes into HELLO. It leaves a zone out: that is the
-// name of a link on this machine and means nothing on another.
+// String returns the endpoint as it is sent in HELLO. It omits the IPv6 zone, which names a local
+// interface and is meaningless on other hosts.
 func (e Endpoint) String() string {
 	host, _, _ := strings.Cut(e.Host, "%")
 	return Endpoint{host, e.Port}.Local()
 }
 
-// Local returns String with the zone, for dialing from this machine and for its log.
+// Local is like String, but includes the zone. Use it for dialing and logging on this host.
 func (e Endpoint) Local() string {
 	host := e.Host
 	if strings.Contains(host, ":") {
@@ -112,7 +110,7 @@ func (e Endpoint) Local() string {
 	return tcpScheme + host + ":" + strconv.Itoa(int(e.Port))
 }
 
-// Addr returns the address, with its zone, if Host is one rather than a name.
+// Addr returns the address, with its zone, if Host is an IP address rather than a name.
 func (e Endpoint) Addr() (netip.Addr, bool) {
 	addr, err := netip.ParseAddr(e.Host)
 	return addr, err == nil

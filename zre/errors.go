@@ -8,25 +8,26 @@ import (
 // Errors returned by this package; match them with errors.Is. The error text includes the field and
 // the offending values. It quotes endpoints, which are short, but no other input.
 var (
-	// ErrForeign: not a message of ZRE version 2. The receiver drops it and
-	// keeps the connection. RFC 36, "Protocol Signature" and "Versioning".
+	// ErrForeign means that a message is not ZRE version 2. The receiver drops it and keeps the
+	// connection. RFC 36, "Protocol Signature" and "Versioning".
 	ErrForeign = errors.New("zre: not a ZRE version 2 message")
-	// ErrMalformed: a ZRE message that is truncated, exceeds a limit, or has an empty group. As its
-	// sequence cannot be trusted either, the receiver closes the connection.
+	// ErrMalformed means that a ZRE message is truncated, exceeds a limit, or has an empty group. As
+	// its sequence cannot be trusted either, the receiver closes the connection.
 	ErrMalformed = errors.New("zre: malformed message")
-	// ErrInvalid: a message that must not be sent.
+	// ErrInvalid means that an outgoing message failed validation.
 	ErrInvalid = errors.New("zre: invalid message")
-	// ErrNotBeacon: a datagram that is not a beacon of version 1 or 3.
+	// ErrNotBeacon means that a datagram is not a beacon of version 1 or 3.
 	ErrNotBeacon = errors.New("zre: not a ZRE beacon")
-	// ErrBeaconKey: a secure beacon whose key starts with a zero byte, which C nodes treat as no key.
+	// ErrBeaconKey means that the key in a secure beacon starts with a zero byte, which C nodes treat as
+	// no key.
 	ErrBeaconKey = errors.New("zre: the key of a secure beacon starts with a zero byte")
-	// ErrIdentity: a routing identity that is not that of a ZRE node.
+	// ErrIdentity means that a routing identity does not belong to a ZRE node.
 	ErrIdentity = errors.New("zre: not the routing identity of a ZRE node")
-	// ErrEndpoint: a text that is not an endpoint this package can use.
+	// ErrEndpoint means that a string is not a supported endpoint.
 	ErrEndpoint = errors.New("zre: not a usable endpoint")
 )
 
-// Strangers can send these as fast as they like, so they are made once.
+// These errors are allocated once, because peers can cause them at any rate.
 var (
 	errNoFrame   = fmt.Errorf("%w: no header frame", ErrForeign)
 	errSignature = fmt.Errorf("%w: signature is not AA A1", ErrForeign)

@@ -13,11 +13,11 @@ type ID [16]byte
 
 const (
 	upperHex    = "0123456789ABCDEF"
-	bracedBytes = 38 // uuid.Parse leaves the braces unlooked at
+	bracedBytes = 38 // uuid.Parse does not validate the braces
 )
 
-// ParseID reads the text forms in use: 32 hex digits of either case, with or
-// without dashes, braces or a urn:uuid: prefix.
+// ParseID parses 32 hex digits of either case, with or without dashes, braces or a urn:uuid:
+// prefix.
 func ParseID(s string) (ID, error) {
 	u, err := uuid.Parse(s)
 	if err != nil || (len(s) == bracedBytes && (s[0] != '{' || s[bracedBytes-1] != '}')) {
@@ -26,8 +26,8 @@ func ParseID(s string) (ID, error) {
 	return ID(u), nil
 }
 
-// String is the ID as 32 upper-case hex digits, the form used in events,
-// gossip keys, ELECT and LEADER.
+// String returns the ID as 32 upper-case hex digits, the form used in events, gossip keys, ELECT
+// and LEADER.
 func (id ID) String() string {
 	var text [2 * len(id)]byte
 	for i, b := range id {
@@ -42,7 +42,7 @@ func (id ID) IsZero() bool { return id == ID{} }
 // Compare orders IDs by their bytes, as elections do: -1, 0 or +1.
 func (id ID) Compare(other ID) int { return bytes.Compare(id[:], other[:]) }
 
-// MarshalText writes the form of String.
+// MarshalText implements encoding.TextMarshaler, using the format of String.
 func (id ID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
 
 // UnmarshalText accepts the same forms as ParseID.

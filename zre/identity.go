@@ -6,9 +6,8 @@ const identityBytes = 17
 
 var errIdentitySize = fmt.Errorf("%w: expected 17 bytes", ErrIdentity)
 
-// AppendIdentity appends the routing identity that id's DEALER sockets
-// announce: a 1, because ZeroMQ keeps identities that start with 0 to itself,
-// and the ID (RFC 36, "Interconnection Model").
+// AppendIdentity appends the routing identity that id's DEALER sockets announce: a 1, because
+// ZeroMQ reserves identities that start with 0, and the ID (RFC 36, "Interconnection Model").
 func AppendIdentity(dst []byte, id ID) []byte { return append(append(dst, 1), id[:]...) }
 
 // ParseIdentity reads the routing identity of a peer's DEALER: 17 bytes, of which the first may be

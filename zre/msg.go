@@ -29,7 +29,7 @@ var kindNames = [...]string{
 // Known reports whether this package can read the body of k.
 func (k Kind) Known() bool { return k >= KindHello && k <= KindGoodbye }
 
-// String is the name in RFC 36, or "id 99" for an unknown one.
+// String returns the name in RFC 36, or "id 99" for an unknown one.
 func (k Kind) String() string {
 	if k.Known() {
 		return kindNames[k]
@@ -42,7 +42,7 @@ func (k Kind) String() string {
 type Msg struct {
 	Kind   Kind
 	Status byte   // HELLO, JOIN, LEAVE: the sender's group status after the change
-	Seq    uint16 // counts what the sender sent to this receiver; HELLO has 1
+	Seq    uint16 // sequence number per sender and receiver, starting at 1 with HELLO
 	Group  string // SHOUT, JOIN, LEAVE, ELECT, LEADER: 1 to 255 bytes
 	Node   string // ELECT: the challenger; LEADER: the leader; text as received
 	Hello  *Hello // HELLO only
@@ -59,8 +59,8 @@ type Hello struct {
 	Headers  Headers
 }
 
-// Headers are the name and value pairs of HELLO, in wire order. Order has no
-// meaning: C nodes send them in that of a hash table.
+// Headers are the name and value pairs of HELLO, in wire order. The order is not significant: C
+// nodes send them in hash table order.
 type Headers []Header
 
 // Header is one pair. Name has up to 255 bytes.

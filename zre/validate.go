@@ -5,9 +5,9 @@ import (
 	"fmt"
 )
 
-// Validate reports why m may not be sent: an unknown Kind, an empty group, a
-// text that its length field cannot hold, or a limit. Fields that m's Kind
-// does not have are not looked at. An error matches ErrInvalid.
+// Validate returns an error if m cannot be sent: its Kind is unknown, its group is empty, a string
+// is too long for its length field, or it exceeds a limit. It ignores fields that m's Kind does
+// not use. The error matches ErrInvalid.
 func Validate(m *Msg, limits Limits) error {
 	limits = limits.WithDefaults()
 	if err := validateBody(m, limits); err != nil {

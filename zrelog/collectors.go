@@ -32,7 +32,7 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 	if err != nil {
 		peer, name := ev.Peer, ev.Name
 		r.work.Go(func() { // in the background, because this callback blocks the node
-			r.opt.Logger.Warn("collector not used", "peer", peer, "name", name, "endpoint", header, "error", err)
+			r.opt.Logger.Warn("cannot report to this collector", "peer", peer, "name", name, "endpoint", header, "error", err)
 		})
 		return nil
 	}

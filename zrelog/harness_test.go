@@ -15,7 +15,7 @@ import (
 // waitTimeout limits a wait that should end much sooner.
 const waitTimeout = time.Minute
 
-// mesh returns the configuration of nodes on loopback that only meet each other.
+// mesh returns the configuration of nodes on loopback that discover only each other.
 func mesh(t testing.TB) zyre.Config {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", "127.0.0.1:0")

@@ -82,8 +82,8 @@ func tally(t *testing.T, serve func(net.Conn)) (endpoint string, count *atomic.I
 	return "tcp://" + l.Addr().String(), count
 }
 
-// A peer that names a false collector is dialed less and less often. A real collector is
-// not affected.
+// A peer that names a false collector is dialed with exponential backoff. A real collector is not
+// affected.
 func TestACollectorThatLies(t *testing.T) {
 	long.Only(t)
 	cfg := mesh(t)

@@ -75,8 +75,7 @@ func TestAllocationsPerBatch(t *testing.T) {
 	}
 }
 
-// inBatches whispers n messages from alice to bob, and uses those of batch again and
-// again.
+// inBatches whispers n messages from alice to bob, and reuses the messages in batch.
 func inBatches(t *testing.T, alice, bob *Node, n int, batch [][][]byte) {
 	done := make(chan struct{})
 	go func() { borrowed(bob, n); close(done) }()
@@ -88,9 +87,9 @@ func inBatches(t *testing.T, alice, bob *Node, n int, batch [][][]byte) {
 	<-done
 }
 
-// A long stream allocates almost nothing, as the garbage collector would take a seventh
-// of the receiver's time. The sequence number wraps eight times in each round. Buffers grow
-// in the first rounds, and on a busy computer also later, so the best round counts.
+// A long stream allocates almost nothing, as the garbage collector would take a seventh of the
+// receiver's time. The sequence number wraps eight times in each round. Buffers grow in the first
+// rounds, and later too on a busy machine, so the best round counts.
 func TestAStreamTakesNoMemory(t *testing.T) {
 	const n, enough = 8 << 16 / 500 * 500, 2
 	alice, bob := pair(t, loopback(t))

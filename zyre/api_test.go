@@ -52,7 +52,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 				t.Errorf("connect to %q: %v", ep, err)
 			}
 		}
-		send(t, alice.Shout(ctx, "NOBODY", nil)) // a group without members is no error
+		send(t, alice.Shout(ctx, "NOBODY", nil)) // a group without members is not an error
 		send(t, alice.Leave("NEVER JOINED"))
 		// None of these messages reached bob or used a sequence number.
 		send(t, alice.Whisper(ctx, bob.ID(), []byte("still here")))

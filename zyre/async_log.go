@@ -15,7 +15,7 @@ type asyncRecord struct {
 	record slog.Record
 }
 
-// asyncLog holds the lines on their way to Config.Logger. The node never waits for it.
+// asyncLog buffers log lines for Config.Logger, so that the node never blocks on it.
 type asyncLog struct {
 	*droppingQueue[asyncRecord]
 	missed uint64 // dropped lines that an attribute has reported

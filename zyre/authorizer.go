@@ -63,7 +63,7 @@ func (g *authorizer) properties(peer curve.Key, server bool) []link.Property {
 	return g.secret.prove(g.cert.PublicKey(), peer, server)
 }
 
-// authorize decides about one connection.
+// authorize accepts or rejects one connection.
 func (g *authorizer) authorize(c link.Candidate) error {
 	g.conns.Add(&c)
 	who := Candidate{Key: c.Key, Addr: c.Remote, Accepted: c.Server}
@@ -176,9 +176,8 @@ func (g *authorizer) otherKey() uint64 {
 	return g.known.refused.Load()
 }
 
-// admit decides about a connection that has finished its handshake: its ID may have been
-// claimed since authorize. If the error is nil, the caller must call release later. g may
-// be nil.
+// admit accepts or rejects a connection that has finished its handshake: its ID may have been
+// claimed since authorize. If the error is nil, the caller must call release later. g may be nil.
 func (g *authorizer) admit(conn *link.Conn) error {
 	if g == nil {
 		return nil

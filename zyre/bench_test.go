@@ -116,7 +116,7 @@ func BenchmarkShout50(b *testing.B) {
 	b.ReportMetric(float64(members*b.N)/b.Elapsed().Seconds(), "deliveries/s")
 }
 
-// A whisper there and back.
+// The round-trip latency of a whisper.
 func BenchmarkRoundTrip(b *testing.B) {
 	alice, bob := pair(b, loopback(b))
 	go func() {

@@ -12,13 +12,13 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// phase is the stage of a node's life. It only moves forward.
+// phase is a stage in the node's lifecycle. It only moves forward.
 type phase uint8
 
 const (
 	phaseStarting phase = iota // Start has not started the engine
 	phaseRunning
-	phaseClosing // Close was called, and the engine flushes and says goodbye
+	phaseClosing // Close was called; the engine is flushing and sending GOODBYE
 	phaseStopped // the engine has stopped
 )
 
@@ -31,7 +31,7 @@ type lifecycle struct {
 	stopping chan struct{} // closed when Close begins
 	stopped  chan struct{} // closed when the engine has stopped
 	called   atomic.Bool   // Close was called
-	done     chan struct{} // closed when everything of the node has ended
+	done     chan struct{} // closed when all parts of the node have stopped
 	// work counts goroutines, open connections and pending alarms; mailboxes counts
 	// connected mailboxes. Both grow only while the node is active.
 	work, mailboxes sync.WaitGroup
@@ -84,7 +84,7 @@ func (n *Node) close(ctx context.Context, first bool) error {
 	}
 	<-n.done
 	if n.unconfirmed() == nil && errors.Is(ctx.Err(), context.Canceled) {
-		return nil // only the goodbye was still on its way
+		return nil // only GOODBYE was still in flight
 	}
 	return ctx.Err()
 }
@@ -151,7 +151,7 @@ func (n *Node) stop(atOnce bool) {
 	_ = n.request(&node.StopNode{Now: atOnce, Flush: true}) // fails if it is stopping already
 }
 
-// drainedPoll is the time between two questions to the kernel while the node closes.
+// drainedPoll is the interval at which a closing node polls the kernel's send queues.
 const drainedPoll = 50 * time.Millisecond
 
 // reportDrained reports to the engine which mailboxes TCP has delivered, until the engine has stopped.
@@ -187,7 +187,7 @@ func (n *Node) engineStopped() {
 // crash before they read GOODBYE.
 func (n *Node) shutdown() {
 	if n.gossip != nil {
-		n.gossip.relay.Stop() // says farewell
+		n.gossip.relay.Stop() // announces that this node is leaving
 	}
 	n.leaveSwim(false)
 	n.endDials()

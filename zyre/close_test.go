@@ -59,7 +59,7 @@ func TestWhatWasReadBeforeCloseIsNotLost(t *testing.T) {
 	})
 }
 
-// One arbitrary ID in 68 has the form by which a node knows NetMQ, which gets no GOODBYE.
+// One arbitrary ID in 68 looks like that of a NetMQ node, which gets no GOODBYE.
 func TestGoodbyeReachesAnyIDOfThisLibrary(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
@@ -186,7 +186,7 @@ func TestEverythingDuringClose(t *testing.T) {
 					select {
 					case <-closed:
 						return
-					case <-time.After(time.Millisecond): // or virtual time stands still
+					case <-time.After(time.Millisecond): // otherwise virtual time cannot advance
 					}
 					for range 10 {
 						if err := call(); err != nil && !errors.Is(err, ErrClosed) && !errors.Is(err, ErrUnknownPeer) {

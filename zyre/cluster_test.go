@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Two clusters that share a hub, a UDP port or a list of peers do not meet. A node
-// without a cluster name meets both.
+// Two clusters that share a hub, a UDP port or a list of peers do not connect. A node without a
+// cluster name connects to both.
 func TestClustersOnOneNetwork(t *testing.T) {
 	hub, err := ServeGossip(t.Context(), Config{Interface: "lo", GossipBind: []string{"tcp://127.0.0.1:*"}}, nil)
 	send(t, err)

@@ -11,7 +11,7 @@ import (
 // use errors.As to match it.
 type ConfigError struct {
 	Field string // such as Interval, or Peers[1]
-	Err   error  // what is wrong, in words that follow the name of the field
+	Err   error  // the problem, phrased to follow the field name
 }
 
 func (e *ConfigError) Error() string { return "zyre: Config." + e.Field + " " + e.Err.Error() }

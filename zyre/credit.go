@@ -17,8 +17,8 @@ const (
 	reserveMsgsFactor  = 16
 	reserveBytesFactor = 2
 
-	// The reserve shrinks by 1/repayShare of what the application consumes. Senders get the rest,
-	// and at least 1/minGrantShare, so that they keep moving while the queue is over its limit.
+	// The reserve shrinks by 1/repayShare of what the application consumes. Senders get the rest, and
+	// at least 1/minGrantShare, so that they keep making progress while the queue is over its limit.
 	repayShare    = 2
 	minGrantShare = 4
 )

@@ -27,7 +27,7 @@ type diagnostics struct {
 // diagCounters holds the data that only Diagnose reports. Its size is limited regardless of network
 // input. Guarded by Node.mu.
 type diagCounters struct {
-	troubles []trouble // the latest last
+	troubles []trouble // oldest first
 	foreign  []foreignPacket
 	ifaces   []ifaceBeacons
 	doctors  []*doctor
@@ -55,7 +55,7 @@ type ifaceBeacons struct {
 	last  mono.Time
 }
 
-// noted keeps notes: for each peer and text, the last one.
+// noted records the latest note for each peer and text.
 func (s *diagCounters) noted(now mono.Time, notes []node.Note) {
 	for _, n := range notes {
 		n.Info = n.Info[:min(len(n.Info), maxInfoBytes)]

@@ -60,15 +60,15 @@ func (n *Node) noteUnlisted(b *zre.Beacon, from netip.Addr) {
 // noteFailedDial records a dial that has failed because of security. The caller must hold mu.
 func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
 	kind := n.setup().OfDial(err.Error())
-	// The dial of an unlisted key fails before it is sent, also long after its peer has gone. So
-	// only the first one shows that the peer is there.
+	// Dialing an unlisted key fails locally, even long after the peer has gone, so only the first
+	// failure shows that the peer is online.
 	isNoted := func(t trouble) bool { return t.note.Peer == peer && t.note.Text == string(mismatch.Unlisted) }
 	if errors.Is(err, errUnlisted) && !slices.ContainsFunc(n.diag.troubles, isNoted) {
 		kind = mismatch.Unlisted
 	}
 	switch {
 	case kind == "" || len(eps) == 0:
-	case kind == mismatch.Secure || kind == mismatch.Plain: // Their own texts speak of beacons.
+	case kind == mismatch.Secure || kind == mismatch.Plain: // Their messages refer to beacons.
 		n.noteMismatch(peer, noteOtherMechanism, eps[0].Local()+": "+err.Error())
 	default:
 		n.noteMismatch(peer, kind, eps[0].Local())

@@ -68,7 +68,7 @@ func (r *Report) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
 	f.Text = fmt.Sprintf("%d beacons were sent on %s (%s), but none was received there, not even this node's own: a firewall on this host drops UDP port %d.",
 		a.Sent, i.Name, a.Address, r.Beacon.Port)
 	if slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.isIndirect() }) {
-		f.Text += " This node finds only the peers that it is told about, by --peer, gossip or a relay."
+		f.Text += " This node finds only the peers that it learns of from --peer, gossip or a relay."
 		f.Advice = reach.Optional + r.openHere()
 		r.add(Remark, f)
 		return

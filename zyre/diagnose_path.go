@@ -144,7 +144,7 @@ func (r *Report) natThere(p *PeerReport) (obstacle, bool) {
 	claimed := firstAddr(p.Offered)
 	from := p.facts.from
 	if p.facts.in == node.Relayed && claimed.IsPrivate() {
-		from = firstAddr(p.Hinted) // a relay names the address that it sees first
+		from = firstAddr(p.Hinted) // a relay lists the address that it observes first
 	}
 	isTranslated := claimed.Is4() && from.Is4() && claimed != from && !from.IsLoopback()
 	if isTranslated && len(p.Heard) == 0 {

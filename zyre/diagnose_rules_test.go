@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// healthy returns the report of a node that has met a peer.
+// healthy returns the report of a node that is connected to a peer.
 func healthy() Report {
 	return Report{
 		ID: ID{15: 9}, Name: "alice", Uptime: 4 * time.Second,

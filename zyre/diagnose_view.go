@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// maxDoctors is how many peers at a time get views of this node's peers.
+	// maxDoctors limits how many peers concurrently receive this node's peer list.
 	maxDoctors = 4
-	// viewInterval is the least time between two views to one doctor.
+	// viewInterval is the minimum time between two views to one doctor.
 	viewInterval = 500 * time.Millisecond
 )
 

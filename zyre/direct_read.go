@@ -108,7 +108,7 @@ func (q *eventQueue) readDirect(ctx context.Context) bool {
 	w.readDirect = false
 	recalled := w.conn.ReleaseReader()
 	if !heeds {
-		q.candidate.Store(nil) // not again soon
+		q.candidate.Store(nil) // back off before the next attempt
 	}
 	if recalled || !heeds {
 		q.returnReader(w)
@@ -195,7 +195,7 @@ func (q *eventQueue) checkReader() {
 	switch {
 	case left:
 		q.assigned.Store(nil)
-		q.candidate.Store(nil) // not again soon
+		q.candidate.Store(nil) // back off before the next attempt
 	case w != nil && q.inRead.Load() == nil:
 		q.watchReader()
 	}

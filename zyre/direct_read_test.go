@@ -61,7 +61,7 @@ func reads(t *testing.T, ctx context.Context, alice, bob *Node) <-chan any {
 			}
 			<-time.After(time.Millisecond)
 		}
-		// On a busy computer, alice may be too late and wait like other receivers.
+		// On a busy machine, alice may be too late and wait like other receivers.
 		send(t, bob.Whisper(ctx, alice.ID(), []byte("again")))
 		<-result
 	}
@@ -164,9 +164,8 @@ func TestReceiverWithAContextForEachCallDoesNotRead(t *testing.T) {
 	}
 }
 
-// Several receivers whose contexts end, one peer that sends much, others that interrupt,
-// and pauses: nothing is lost or out of order, and no receiver waits while there are
-// events.
+// Several receivers whose contexts end, one peer that sends heavily, others that interrupt, and
+// pauses: nothing is lost or out of order, and no receiver waits while there are events.
 func TestReceiversThatRead(t *testing.T) {
 	cfg := loopback(t)
 	alice, bob, carol := startReal(t, cfg), startReal(t, cfg), startReal(t, cfg)

@@ -142,7 +142,7 @@ func (n *Node) deliver() {
 			n.counts.peers--
 			n.endStreams(&events[i])
 			n.abortRelayed(&events[i])
-			n.signalRoom() // callers that wait for room at this peer have to give up
+			n.signalRoom() // callers blocked on this peer's queue must fail
 		}
 		if k := events[i].Kind; k != Whisper && k != Shout {
 			n.signalChange()

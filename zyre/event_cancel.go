@@ -19,10 +19,10 @@ type canceler struct {
 	leaders map[string]*Event // by group
 }
 
-// cancel removes unread events that add up to nothing: a Join and its Leave, or the Enter
-// and Exit of a peer that sent no message between them. The rest is a possible order of
-// events that leads to the current state. Its size is bounded by the number of peers and
-// groups. The caller must hold q.mu.
+// cancel removes unread events that cancel each other out: a Join and its Leave, or the Enter and
+// Exit of a peer that sent no message between them. The rest is a possible order of events that
+// leads to the current state. Its size is bounded by the number of peers and groups. The caller
+// must hold q.mu.
 func (q *eventQueue) cancel() {
 	c := canceler{map[ID]*unreadPeer{}, map[string]*Event{}}
 	for k := q.head; k != nil; k = k.next {

@@ -10,7 +10,7 @@ import (
 // chunkSize is the number of events of a chunk, which then has about 8 KiB.
 const chunkSize = 64
 
-// chunk has some events, or the messages of one read (a run).
+// chunk holds several events, or the messages of one read (a run).
 type chunk struct {
 	next        *chunk
 	msgs, bytes int // whispers and shouts that still count, and the bytes of their content
@@ -199,7 +199,7 @@ func (q *eventQueue) close() {
 
 var (
 	errEmptyBuffer = errors.New("zyre: RecvBatch needs a buffer of at least one event")
-	errDiscard     = errors.New("zyre: nothing to receive: this node was started with Config.Discard")
+	errDiscard     = errors.New("zyre: cannot receive events: this node was started with Config.Discard")
 )
 
 // recv waits for an event and fills buf with those that are there.

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Shutdown closes what was opened last first, and continues after an error. Layers such as
+// Shutdown closes layers in reverse order of opening, and continues after an error. Layers such as
 // service.Mesh and shared.Map register themselves.
 func ExampleNode_Shutdown() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)

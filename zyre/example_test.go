@@ -9,9 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// onLoopback is the Config of nodes that stay on this host and meet no other nodes, so
-// that the examples behave the same everywhere. An application leaves Interface and
-// BeaconPort at zero.
+// onLoopback is the Config of nodes that stay on this host and discover no other nodes, so that
+// the examples behave the same everywhere. An application leaves Interface and BeaconPort at zero.
 func onLoopback() zyre.Config {
 	c, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -36,7 +35,7 @@ func startTwo(ctx context.Context) (alice, bob *zyre.Node) {
 	return alice, bob
 }
 
-// Two nodes meet, and one greets the other.
+// Two nodes discover each other, and one greets the other.
 func Example() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -69,7 +68,7 @@ func Example() {
 	// Output: alice whispers: hello, bob
 }
 
-// The life of a peer in the events of another node.
+// The events that a node receives from the time a peer connects until it exits.
 func ExampleNode_Events() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -150,7 +149,7 @@ func ExampleNode_Peers() {
 	// 1 in CHAT
 }
 
-// Peers lists nodes that beacons do not reach.
+// Config.Peers connects nodes that beacons do not reach.
 func ExampleConfig_peers() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -173,7 +172,7 @@ func ExampleConfig_peers() {
 	// Output: alice ENTER <nil>
 }
 
-// Of the members that stand for leadership, the one with the lowest ID leads.
+// The candidate with the lowest ID becomes the leader.
 func ExampleNode_Leader() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()

@@ -15,8 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A thousand silent clients and ten thousand that send nonsense cost a node little
-// memory. It serves its peers, and accepts new ones, all the time.
+// A thousand silent clients and ten thousand that send garbage cost a node little memory. It
+// serves its peers, and accepts new ones, all the time.
 func TestHostileClients(t *testing.T) {
 	long.Only(t)
 	alice, bob := pair(t, loopback(t))
@@ -87,7 +87,7 @@ func roundTrip(t *testing.T, a, b *Node) {
 	awaitEvent(t, a, Whisper, b)
 }
 
-// nonsense has inputs that no node sends.
+// nonsense contains invalid inputs.
 var nonsense = []hostile{
 	raw("\x00"),
 	raw("GET / HTTP/1.1\r\nHost: x\r\n\r\n"),
@@ -134,7 +134,7 @@ func (d dealer) attack(t *testing.T, target string) {
 	id := zre.AppendIdentity(nil, randomID())
 	c, err := link.Open(nc, false, link.Config{Socket: link.Dealer, Identity: id})
 	if err != nil {
-		return // a later client took its place
+		return // a later client displaced it
 	}
 	g := &goneHandler{gone: make(chan error, 1)}
 	c.Queue([]byte(d), [][]byte{[]byte("content")})

@@ -60,7 +60,7 @@ func (v view) differs(n *Node) string {
 	return ""
 }
 
-// The events add up to what the getters return.
+// Replaying the events gives the same state that the getters return.
 func TestSnapshotEqualsFoldOfEvents(t *testing.T) {
 	seed := rand.Uint64()
 	defer func() {

@@ -30,8 +30,8 @@ import (
 //	Ignored   uint64 // ignored messages: about this node, too many, too often, or about dead tuples
 type GossipStats = gossip.Stats
 
-// gossipState connects a node with its gossip relay. The relay's finds are hints for the
-// engine, and the engine's peers are news for the relay.
+// gossipState connects a node with its gossip relay. Nodes that the relay discovers become hints
+// for the engine, and the engine reports its peers to the relay.
 type gossipState struct {
 	relay      *relay.Relay
 	advertises bool // Config.Advertise replaces the addresses of this host

@@ -87,7 +87,7 @@ func TestGossipOnlyNodesMeet(t *testing.T) {
 	})
 }
 
-// A node that uses both beacons and gossip brings the others together. In C, a node uses
+// A node that uses both beacons and gossip lets the others discover each other. In C, a node uses
 // either.
 func TestBeaconOnlyAndGossipOnlyNodesMeet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -181,7 +181,7 @@ func TestRestartWithTheSameID(t *testing.T) {
 	})
 }
 
-// The hub crashes and another takes its place: sessions continue, and new nodes meet all
+// The hub crashes and another takes its place: sessions continue, and new nodes connect to all
 // others.
 func TestHubRestarts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -241,7 +241,7 @@ func TestGossipMeshSurvivesBrokenConnections(t *testing.T) {
 	})
 }
 
-// A tuple of a missing node is dialed for Expired, then ever less often. The application
+// A tuple of a missing node is dialed for Expired, then with exponential backoff. The application
 // gets no event.
 func TestDeadTuplesStopBeingDialled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -260,7 +260,7 @@ func TestDeadTuplesStopBeingDialled(t *testing.T) {
 	})
 }
 
-// Many tuples of missing nodes do not keep a node from meeting real ones.
+// Many tuples of missing nodes do not keep a node from connecting to real ones.
 func TestTupleFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
@@ -314,7 +314,7 @@ func TestPublishedEndpoint(t *testing.T) {
 	})
 }
 
-// GossipHub brings nodes together, and is not their peer.
+// GossipHub lets nodes discover each other, without being their peer.
 func TestGossipHub(t *testing.T) {
 	finds := make(chan GossipFind, 16)
 	h, err := ServeGossip(t.Context(), Config{Interface: "lo", GossipBind: []string{"tcp://*:*"}}, func(f GossipFind) { finds <- f })

@@ -14,7 +14,7 @@ import (
 // gossipNote returns a note that differs for each i.
 func gossipNote(i int) gossip.Note { return gossip.Note{Text: fmt.Sprint("gossip note ", i)} }
 
-// The function for finds blocks. The hub drops the oldest finds, counts them, and serves
+// The discovery callback blocks. The hub drops the oldest results, counts them, and keeps serving
 // its leaves.
 func TestGossipHubWhoseFindsNobodyTakes(t *testing.T) {
 	stuck, told := make(chan struct{}), 0

@@ -62,7 +62,7 @@ func fileStamp(path string) (string, error) {
 		return "", err
 	}
 	for _, f := range files {
-		// Not f.Info: a link has to change with the file that it leads to.
+		// Not f.Info: the stamp of a symbolic link must change with its target.
 		if info, err := os.Stat(filepath.Join(path, f.Name())); err == nil {
 			add(info)
 		}

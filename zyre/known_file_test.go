@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// A file that Windows saved, and that a link leads to, is read, added to, and stays where
-// it is.
+// A file saved on Windows and reached through a symbolic link is read and extended in place.
 func TestKnownFileAsEditorsSaveIt(t *testing.T) {
 	dir := t.TempDir()
 	file, link := filepath.Join(dir, "real"), filepath.Join(dir, "known")

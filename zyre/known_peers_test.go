@@ -32,7 +32,7 @@ func knownLine(id ID, c *curve.Cert, name string) string {
 	return fmt.Sprintln(id, c.PublicKey(), name)
 }
 
-// The first owner of an ID keeps it while it is away, and when the other node restarts.
+// The first owner of an ID keeps it while it is offline, and when the other node restarts.
 func TestKnownPeersKeepTheirIDs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
@@ -163,7 +163,7 @@ func TestKnownFileThatBreaks(t *testing.T) {
 		carol := l.start(t, peer(ID{0xCA}, c))
 		awaitEvent(t, alice, Enter, carol)
 		<-time.After(3 * time.Second)
-		knows(t, file, "junk\n") // it may be the work of a user
+		knows(t, file, "junk\n") // a user may have edited it
 		send(t, bob.Close(t.Context()))
 		send(t, carol.Close(t.Context()))
 		awaitEvent(t, alice, Exit, carol)

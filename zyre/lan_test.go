@@ -39,7 +39,7 @@ func (l *lan) start(t *testing.T, cfg Config) *Node {
 	return n
 }
 
-// startAfter starts a node later. Peers can meet it before start returns, so the end of the
+// startAfter starts a node later. Peers can connect to it before start returns, so the end of the
 // test waits for that.
 func (l *lan) startAfter(t *testing.T, delay time.Duration, cfg Config) {
 	started := make(chan struct{})

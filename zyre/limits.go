@@ -148,7 +148,7 @@ func (l *Limits) codec() zre.Limits {
 	}
 }
 
-// unfinished returns the budget of messages that have arrived in part.
+// unfinished returns the memory budget for partly received messages.
 func (l *Limits) unfinished() *link.Budget {
 	return link.NewBudget(max(int64(l.Unfinished), l.codec().Message))
 }

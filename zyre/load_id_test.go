@@ -110,8 +110,8 @@ func utf16LE(text string) string {
 	return string(data)
 }
 
-// A symbolic link to a missing file stays a link, as in a folder of settings under
-// version control.
+// A symbolic link to a missing file stays a link, as in a directory of settings under version
+// control.
 func TestLoadIDFollowsALink(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "node.id")

@@ -14,8 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// loopback returns the configuration of nodes that only meet each other, on lo and an
-// unused UDP port.
+// loopback returns the configuration of nodes that only discover each other, on lo and an unused
+// UDP port.
 func loopback(t testing.TB) Config {
 	t.Helper()
 	c, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
@@ -37,7 +37,7 @@ func startReal(t testing.TB, cfg Config) *Node {
 	return n
 }
 
-// pair starts two nodes that have met.
+// pair starts two connected nodes.
 func pair(t testing.TB, cfg Config) (alice, bob *Node) {
 	t.Helper()
 	cfg.Name = "alice"
@@ -114,8 +114,7 @@ func eventually(t testing.TB, what string, ok func() bool) {
 	}
 }
 
-// descriptors returns how many file descriptors the process has open, or 0 if the system
-// does not tell.
+// descriptors returns how many file descriptors the process has open, or 0 if that is unknown.
 func descriptors(t *testing.T) int {
 	t.Helper()
 	entries, err := os.ReadDir("/proc/self/fd")
@@ -142,7 +141,7 @@ func TestInboxServesTheChosenInterfaces(t *testing.T) {
 	meet(t, n, startReal(t, cfg))
 }
 
-// On most systems, IPv6 loopback carries no beacons. Nodes meet there with Config.Peers.
+// On most systems, IPv6 loopback carries no beacons. Nodes connect there with Config.Peers.
 func TestLoopbackOverIPv6(t *testing.T) {
 	if c, err := net.Listen("tcp6", "[::1]:0"); err != nil {
 		t.Skipf("no IPv6 on this system: %v", err)

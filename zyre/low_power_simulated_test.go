@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// mixedMesh starts two nodes with LowPower and then two without, and lets them meet.
+// mixedMesh starts two nodes with LowPower and then two without, and lets them connect.
 func mixedMesh(lan *zyretest.LAN, cfg zyre.Config) []*station {
 	var all []*station
 	for i := range 4 {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// patience bounds a wait that should end much sooner.
+// patience is a generous timeout for waits that normally end quickly.
 const patience = time.Minute
 
 // until receives events until one satisfies want, and returns it.

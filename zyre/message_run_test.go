@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Whispers, shouts to two groups and JOINs arrive in order, also when the sequence number
-// wraps, however they are divided into runs and received.
+// Whispers, shouts to two groups and JOINs arrive in order, even when the sequence number wraps,
+// however they are divided into runs and received.
 func TestStreamsMixedWithOtherMessagesKeepTheirOrder(t *testing.T) {
 	for name, receive := range map[string]func(t *testing.T, n *Node, see func(*Event) bool){
 		"RecvBatch": byBatch, "Borrow": byBorrow, "all ways": byAllWays,

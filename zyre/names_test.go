@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/fakedns"
 )
 
-// A host name is resolved with each dial, as it may be missing at first and change later.
-// Diagnose reports why no peer is met there.
+// A host name is resolved with each dial, as it may be missing at first and change later. Diagnose
+// reports why no peer is connected there.
 func TestNamesAreResolvedAgain(t *testing.T) {
 	names := fakedns.Start(t)
 	far := startReal(t, Config{Name: "far", Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0", GossipBind: []string{"tcp://127.0.0.1:*"}})

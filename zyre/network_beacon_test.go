@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/memnet"
 )
 
-// tunnelNetwork is a Network with no more than it must have: no broadcasts, no CloseWrite, and its own
+// tunnelNetwork is a Network with only the required features: no broadcasts, no CloseWrite, and its own
 // type of addresses.
 type tunnelNetwork struct {
 	Network

@@ -77,7 +77,7 @@ func TestStaticPeersAndClusters(t *testing.T) {
 		if len(three.Peers()) != 0 || len(one.Peers()) != 1 {
 			t.Errorf("clusters met: %v", three.Peers())
 		}
-		// A static peer is dialed again and again, also after it has left.
+		// A static peer is dialed repeatedly, even after it has left.
 		host := one.inbox.(*memInbox).at
 		send(t, one.Close(t.Context()))
 		awaitEvent(t, two, Exit, one)
@@ -90,8 +90,8 @@ func TestStaticPeersAndClusters(t *testing.T) {
 	})
 }
 
-// Two nodes behind one NAT advertise the same address and port. They meet at the
-// addresses of their beacons. In C, each takes the other's HELLO for its own.
+// Two nodes behind one NAT advertise the same address and port. They connect at the addresses of
+// their beacons. In C, each mistakes the other's HELLO for its own.
 func TestNodesThatAdvertiseOneEndpointMeet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
@@ -214,8 +214,8 @@ func (f handlerFunc) Handle(context.Context, slog.Record) error { f(); return ni
 func (f handlerFunc) WithAttrs([]slog.Attr) slog.Handler        { return f }
 func (f handlerFunc) WithGroup(string) slog.Handler             { return f }
 
-// A peer finds the advertised endpoint that works, even if the first one does not. A
-// foreign peer only learns the first.
+// A peer finds the advertised endpoint that works, even if the first one does not. A third-party
+// peer only learns the first.
 func TestAdvertiseSeveral(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()

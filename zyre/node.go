@@ -43,7 +43,7 @@ type Node struct {
 	codec       zre.Limits
 	transport   transport
 	network     Network      // nil for the operating system
-	unfinished  *link.Budget // for messages that have arrived in part
+	unfinished  *link.Budget // for partly received messages
 	dialLimiter *dialLimiter
 	auth        *authorizer // nil without security
 	curve       *link.Curve // security of every connection; nil without security
@@ -132,7 +132,7 @@ func (n *Node) Join(group string) error {
 // A node that uses topics cannot leave the group "@topics/#", on which its subscriptions depend.
 func (n *Node) Leave(group string) error {
 	if group == naming.TopicGroup && n.topics.driver.Load() != nil {
-		return errtext.New("zyre: cannot leave "+group+", which carries the subscriptions: close those instead", ErrInvalidGroup)
+		return errtext.New("zyre: cannot leave "+group+", which topic subscriptions depend on: close the subscriptions instead", ErrInvalidGroup)
 	}
 	return n.changeGroup(&node.LeaveGroup{Group: group}, Leave, group)
 }

@@ -19,7 +19,7 @@ const (
 // file, and the normalized words for all others.
 type passphrase struct {
 	exact *curve.MeshSecret
-	words *curve.MeshSecret // nil if the bytes are the words
+	words *curve.MeshSecret // nil if normalization changes nothing
 }
 
 func newPassphrase(secret string) *passphrase {

@@ -6,8 +6,8 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-// Version 0.1 checks one proof only, of the passphrase byte by byte. Nodes with the same
-// file still meet.
+// Version 0.1 checks one proof only, of the passphrase byte by byte. Nodes with the same file
+// still connect.
 func TestPassphraseProvesItsBytesFirst(t *testing.T) {
 	const saved = "\ufefffive random words "
 	prover, verifier := newCert(t).PublicKey(), newCert(t).PublicKey()

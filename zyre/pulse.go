@@ -24,7 +24,7 @@ func (n *Node) newPulse() <-chan struct{} {
 	return tick
 }
 
-// beat ticks, unless the next wake-up is still early enough for that.
+// beat sends a pulse, unless the next wake-up is early enough to send it.
 func (p *pulses) beat(now, next mono.Time) {
 	if next.Sub(p.last) <= pulseInterval {
 		return

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// floodPatience bounds a wait while a flood keeps the machine busy.
+// floodPatience is the timeout while a flood keeps the machine busy.
 const floodPatience = 3 * time.Minute
 
 // rawGossip is one end of a gossip connection that can send anything.

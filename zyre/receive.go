@@ -204,7 +204,7 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 // entryTimeout is the timeout of awaitEntry: the peer may have to send more before it can enter.
 const entryTimeout = 2 * time.Second
 
-// awaitEntry stops reading from a peer that sends much before it has entered, until this
+// awaitEntry stops reading from a peer that sends a lot of data before it has entered, until this
 // node has connected to it too.
 func (w *peerConn) awaitEntry() {
 	n := w.n.Get()

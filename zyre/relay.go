@@ -22,7 +22,7 @@ func (n *Node) forward(nc net.Conn, from, to ID) preamble.Status {
 	case !n.forwarded.take(from, n.limits.Relayed, n.limits.RelayedPerPeer):
 		return preamble.Full
 	}
-	tunnel.Release(nc) // Limits.Relayed counts it, so it takes no room from this node's own sessions
+	tunnel.Release(nc) // Limits.Relayed counts it, so it does not use up the limit for this node's own sessions
 	n.work.Go(func() {
 		n.runForward(n.dials.ctx, nc, from, to)
 		n.mu.Lock()

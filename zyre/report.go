@@ -59,7 +59,7 @@ type Severity string
 const (
 	Problem Severity = "problem" // a peer cannot connect
 	Warning Severity = "warning" // something may not work as intended
-	Remark  Severity = "remark"  // for information
+	Remark  Severity = "remark"  // informational only
 )
 
 // BeaconReport is the state of beacons on all interfaces.
@@ -101,7 +101,7 @@ type InterfaceReport struct {
 type AddressReport struct {
 	Address string `json:"address"` // as a CIDR
 	Used    bool   `json:"used"`    // beacons are sent from it
-	Own     bool   `json:"own"`     // peers may reach this node there, and beacons from its subnet count
+	Own     bool   `json:"own"`     // peers may reach this node at this address, and beacons from its subnet are accepted
 	Why     string `json:"why"`     // why it is used or not
 	To      string `json:"to,omitempty"`
 

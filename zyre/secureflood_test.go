@@ -30,9 +30,8 @@ func halfHandshake(t *testing.T, server curve.Key) []byte {
 	return append(append(b, curve.CmdHello...), hello...)
 }
 
-// Ten thousand clients that know the node's public key stop after WELCOME. Each costs
-// computation and a place until its timeout. The node serves its peers meanwhile, and
-// accepts new ones.
+// Ten thousand clients that know the node's public key stop after WELCOME. Each costs CPU time and
+// a handshake slot until its timeout. The node serves its peers meanwhile, and accepts new ones.
 func TestHalfOpenHandshakesHurtNobody(t *testing.T) {
 	long.Only(t)
 	const attacks, parallel = 10_000, 200

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A hub brings secure nodes together: connections to it are secure, and its tuples have
+// A hub lets secure nodes discover each other: connections to it are secure, and its tuples have
 // the keys that dialing needs.
 func TestSecureGossip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

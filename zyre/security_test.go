@@ -39,7 +39,7 @@ func list(t testing.TB, certs ...*curve.Cert) (path string) {
 	return path
 }
 
-// strangers fails if the nodes meet within a while.
+// strangers fails if the nodes connect within a while.
 func strangers(t *testing.T, nodes ...*Node) {
 	t.Helper()
 	<-time.After(4 * time.Second)

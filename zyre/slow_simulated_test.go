@@ -68,7 +68,7 @@ func (s *station) want(t *testing.T, kind zyre.EventKind, count int) {
 
 type pairTest func(t *testing.T, lan *zyretest.LAN, ann, bob *station)
 
-// overLink runs a test with two nodes that have met over a link.
+// overLink runs a test with two nodes that have connected over a link.
 func overLink(t *testing.T, link zyretest.Link, cfg zyre.Config, test pairTest) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addStation(lan, "ann", cfg)
@@ -113,7 +113,7 @@ func TestCloseWaitsWhileBytesMove(t *testing.T) {
 func TestCloseReportsWhatHasNotArrived(t *testing.T) {
 	for _, end := range []func(*zyretest.Host){(*zyretest.Host).Stop, (*zyretest.Host).Kill, (*zyretest.Host).PowerOff} {
 		overLink(t, slowLinks["1Mbit"], zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
-			ann.Whisper(t.Context(), bob.ID(), make([]byte, 200_000)) // the network accepts it at once
+			ann.Whisper(t.Context(), bob.ID(), make([]byte, 200_000)) // the network accepts it immediately
 			closed := make(chan error)
 			go func() { closed <- ann.Close(t.Context()) }()
 			time.Sleep(time.Second)

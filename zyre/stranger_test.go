@@ -128,8 +128,8 @@ func (m *metronome) check(t *testing.T) {
 	}
 }
 
-// three starts two members of group G and one node that is not a member, and waits until
-// they have met.
+// three starts two members of group G and one node that is not a member, and waits until they have
+// connected.
 func (l *lan) three(t *testing.T) (alice, bob, carol *Node) {
 	t.Helper()
 	alice = l.start(t, Config{Name: "alice", Groups: []string{"G"}})

@@ -123,7 +123,7 @@ func TestStreamHalfClosesOnEveryPath(t *testing.T) {
 		dialed, accepted := dialPair(t, ann.Node, bob.Node)
 		sent := randomBytes(600_000)
 		go func() {
-			// The server never reads the end of the request, which must not cost the response.
+			// The server never reads the end of the request, which must not cause the response to be lost.
 			io.ReadFull(accepted, make([]byte, 3))
 			accepted.Write(sent)
 			accepted.Close()

@@ -19,14 +19,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/topic"
 )
 
-// readerPause is how long a producer gives way to a reader that is falling behind. It has to sleep:
-// after runtime.Gosched, its thread would not take over a reader that waits for another thread.
+// readerPause is how long a producer yields to a reader that is falling behind. It has to sleep: after
+// runtime.Gosched, its thread would not take over a reader that waits for another thread.
 const readerPause = time.Millisecond
 
 // A Publication is a message that was published to a topic.
 type Publication struct {
 	Topic   string
-	Payload []byte // belongs to the receiver; copy it if you keep few of many, as neighbors share a buffer
+	Payload []byte // owned by the receiver; may share a buffer with other messages, so copy it to retain it
 	Peer    ID     // the publisher; pass it to Node.Identity for its authenticated identity
 	Name    string // the publisher's name
 	Dropped int    // messages that this subscription lost just before this one, because its queue was full
@@ -72,11 +72,11 @@ type origin struct {
 // matches any one level, and a final "#" any number of levels, including none. So "home/+/temperature"
 // matches "home/kitchen/temperature", and "home/#" matches "home" and everything below it.
 //
-// Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When
-// it is full, the oldest message is dropped and counted in [Publication.Dropped]. Publishers and other
+// Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When it
+// is full, the oldest message is dropped and counted in [Publication.Dropped]. Publishers and other
 // subscriptions do not wait for it, except that a large burst is slowed down by about 50 ms, with the
-// default limits, to let a reader that was keeping up catch up. Topic messages never appear in
-// [Node.Recv] or [Node.Events], which a program that uses only topics does not have to call.
+// default limits, so that a fast reader has time to catch up. Topic messages never appear in [Node.Recv]
+// or [Node.Events], which a program that uses only topics does not have to call.
 //
 // Publishers learn of the subscription within a round trip. If this node sends a peer a request after
 // Subscribe has returned, it receives the reply that the peer publishes.

@@ -88,7 +88,7 @@ type Swim interface {
 
 // SwimStats contains the counters of SWIM.
 type SwimStats struct {
-	Found uint64 // nodes that members announced when they joined, came back or changed
+	Found uint64 // nodes that members announced when they joined, reconnected or changed
 	// Refused counts members that were refused because they announce no node,
 	// or a node of another cluster, or because there are 8192 others.
 	Refused uint64

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// Nodes must meet during the flood, so the tests run without the race detector.
+// Nodes must connect during the flood, so the tests run without the race detector.
 
 const (
 	floodSize = 1_000_000 // tuples of a flood
@@ -70,8 +70,8 @@ func flooded(cfg Config) Config {
 	return cfg
 }
 
-// served starts nodes that meet alice through the hubs, one after the other, until the
-// flood is over. It returns their number.
+// served starts nodes that connect to alice through the hubs, one after the other, until the flood
+// is over. It returns their number.
 func served(t *testing.T, alice *Node, hubs []string, over <-chan struct{}) (times int) {
 	for {
 		bob := startReal(t, flooded(Config{GossipConnect: hubs}))
@@ -113,7 +113,7 @@ func TestTupleFloodOfANodeThatIsAHub(t *testing.T) {
 	})
 }
 
-// If one hub of a node floods it, it still meets nodes through the other hub.
+// If one hub of a node floods it, it still connects to nodes through the other hub.
 func TestTupleFloodOfALeaf(t *testing.T) {
 	eachWay(t, func(t *testing.T, tuple func(int) *gossip.Msg) {
 		leaves := make(chan *rawGossip, 16)
@@ -139,7 +139,7 @@ func wastedDial(n *Node) bool {
 	return slices.ContainsFunc(n.engine.Known(), func(k node.Known) bool { return k.Attempt.Failed != "" })
 }
 
-// watchFlood floods a hub or node, and checks its counters and whether alice still meets
+// watchFlood floods a hub or node, and checks its counters and whether alice still connects to
 // others.
 func watchFlood(t *testing.T, alice *Node, hubs []string, flood func(), stats func() GossipStats) {
 	t.Helper()

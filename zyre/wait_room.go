@@ -52,7 +52,7 @@ func (n *Node) retryWhileFull(ctx context.Context, peer ID, ask func() error) (w
 	}
 }
 
-// noteStuck notes that a call waits for room while events wait for the application.
+// noteStuck records that a call waits for room while events wait for the application.
 func (n *Node) noteStuck(peer ID) {
 	if !n.events.full.Load() {
 		return
@@ -65,7 +65,7 @@ func (n *Node) noteStuck(peer ID) {
 	n.unlock()
 }
 
-// explainWait adds a likely cause to the error of a call that waited in vain.
+// explainWait adds a likely cause to the error of a call that timed out waiting for room.
 func (n *Node) explainWait(waited bool, err error) error {
 	if err == nil || !waited || !n.events.full.Load() {
 		return err

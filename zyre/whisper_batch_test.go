@@ -28,8 +28,8 @@ func batchOf(first uint64, n int) [][][]byte {
 	return batch
 }
 
-// The messages of batches of any size arrive in order, also when the sequence number
-// wraps, and however they are received.
+// The messages of batches of any size arrive in order, even when the sequence number wraps, and
+// however they are received.
 func TestWhisperBatchIsItsWhispers(t *testing.T) {
 	for name, receive := range map[string]func(t *testing.T, n *Node, see func(*Event) bool){
 		"RecvBatch": byBatch, "Borrow": byBorrow, "all ways": byAllWays,

@@ -54,7 +54,7 @@ func (l *LAN) Chaos(d time.Duration, faults Faults, hosts ...*Host) {
 		}
 	}
 	if len(c.kinds) == 0 || len(hosts) == 0 {
-		l.t.Fatal("zyretest: Chaos needs a kind of fault and a host, or two hosts for Cuts, SlowLinks and Resets")
+		l.t.Fatal("zyretest: Chaos needs at least one fault kind and one host; Cuts, SlowLinks and Resets need two hosts")
 	}
 	for c.left > 0 && !l.t.Failed() {
 		c.round()

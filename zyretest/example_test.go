@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// Two programs meet when a split network has healed.
-// An example has no testing.T, so copy the function into a test to run it.
+// Two programs connect once a network partition has healed. An example has no testing.T, so copy
+// the function into a test to run it.
 func ExampleSimulate() {
 	_ = func(t *testing.T) {
 		var met atomic.Int32

@@ -117,8 +117,8 @@ func (h *Host) crash(what string, end func(stop func())) {
 // connection requests from other hosts, so their dials hang. Established connections, outgoing
 // connections and datagrams still work.
 //
-// The setting survives restarts, Heal and Chaos. Call it directly after LAN.Host, and no
-// connection gets in.
+// The setting survives restarts, Heal and Chaos. To block connections from the start, call it
+// immediately after LAN.Host.
 func (h *Host) BlockIncoming(block bool) {
 	h.lan.note("block incoming connections to %s: %t", h, block)
 	h.net.BlockIncoming(block)
@@ -128,8 +128,8 @@ func (h *Host) BlockIncoming(block bool) {
 // passes between two isolated hosts, as in a Partition, but both reach every host that is not
 // isolated.
 //
-// The setting survives restarts, Heal and Chaos. Call it directly after LAN.Host, and the host
-// never hears from another isolated one.
+// The setting survives restarts, Heal and Chaos. To isolate the host from the start, call it
+// immediately after LAN.Host.
 func (h *Host) Isolate(isolated bool) {
 	h.lan.note("isolate %s: %t", h, isolated)
 	h.net.Isolate(isolated)

@@ -42,7 +42,7 @@ func withPair(t *testing.T, test func(t *testing.T, lan *LAN, a, b *bare)) {
 	Simulate(t, 1, func(t *testing.T, lan *LAN) { test(t, lan, addBare(lan, "a"), addBare(lan, "b")) })
 }
 
-// dial gives up after ten seconds.
+// dial times out after ten seconds.
 func (b *bare) dial(to *bare) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()

@@ -60,7 +60,7 @@ var badPrograms = map[string]struct {
 		return err
 	}},
 	"unready": {"has failed but has not returned", func(context.Context) error { return errors.New("not ready") }},
-	"listen": {"by a host of [culprit]", func(ctx context.Context) error {
+	"listen": {"by one of the hosts [culprit]", func(ctx context.Context) error {
 		l := must(net.Listen("tcp", "127.0.0.1:0"))
 		<-ctx.Done()
 		return l.Close()

@@ -8,23 +8,23 @@ import (
 )
 
 const (
-	askTime    = 5 * time.Second  // between two questions about gaps
+	askTime    = 5 * time.Second  // minimum interval between requests for missing shouts
 	askMargin  = 10 * time.Second // a dead link is noticed late
-	reportTime = time.Second      // between two reports for other sites
+	reportTime = time.Second      // interval between reports to other sites
 	oldRuns    = 32               // a report names this many of the latest runs even if none of their shouts is kept
 )
 
 // Ask requests the shouts that a site has missed.
 type Ask struct {
-	Ago  time.Duration     // how far back the question reaches
-	Have map[string]uint64 // by site, a dot and run: up to which number nothing is missing
+	Ago  time.Duration     // how far into the past the request extends
+	Have map[string]uint64 // the highest number received without a gap, keyed by "site.run"
 }
 
 // Report announces to all sites what one site has sent. It follows the answer to every Ask,
 // including the bridge's own, so a site learns what it has missed even if its request was lost.
 type Report struct {
 	Bridge zre.ID
-	Member bool   // The bridge is in the group of the bridges.
+	Member bool   // The bridge is in its site's bridge group.
 	Runs   []Span // Last is the latest number that was sent, and First the first that is kept.
 }
 
@@ -49,7 +49,7 @@ func (e *Engine) ask(now mono.Time) {
 		since = e.missed
 		e.runs.catching = now.Add(gapTime)
 		clear(e.runs.caughtUp)
-		e.since = now // What is held may have been handled: the answer tells.
+		e.since = now // The response shows whether the buffered shouts were already forwarded.
 	}
 	e.firstMiss = e.firstMiss.Min(since)
 	if since == mono.Never || e.behind || !e.link {
@@ -76,7 +76,7 @@ func (e *Engine) ask(now mono.Time) {
 	e.fx.Ask = a
 }
 
-// Asked answers the question of a bridge.
+// Asked responds to a bridge's request for missed shouts.
 func (e *Engine) Asked(now mono.Time, site string, a Ask) {
 	for _, s := range e.kept.since(now, a.Ago) {
 		if a.Ago > 0 && s.Number > a.Have[haveKey(s.Site, s.Run)] {
@@ -86,7 +86,7 @@ func (e *Engine) Asked(now mono.Time, site string, a Ask) {
 	}
 	e.reportDue = true
 	if site == e.cfg.Site {
-		e.reported = now.Add(-reportTime) // A bridge of this site needs the report before it acts.
+		e.reported = now.Add(-reportTime) // A bridge of this site needs the report before it becomes active.
 	}
 	e.report(now)
 }
@@ -166,8 +166,8 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 	e.ask(now)
 }
 
-// startReported decides from which number on this bridge follows a run that is new to it. Shouts
-// from before its subscription are not wanted: the bridge before it may have delivered them.
+// startReported chooses the first sequence number to deliver from a run that is new to this bridge.
+// Shouts from before its subscription are not wanted: the bridge before it may have delivered them.
 func (e *Engine) startReported(now mono.Time, r *run, span Span) {
 	wanted := mono.Never
 	if e.firstMiss != mono.Never {

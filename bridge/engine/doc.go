@@ -1,5 +1,5 @@
-// Package engine is part of bridge: it decides which shouts cross between the mesh of one site and
-// the other sites, so that each arrives once although several bridges receive it. It does no I/O:
+// Package engine is part of bridge: it decides which shouts to forward between the mesh of one site
+// and the other sites, so that each arrives once although several bridges receive it. It does no I/O:
 // the driver passes it the messages of both sides, and performs its Effects.
 //
 // Every bridge of a site buffers each shout until it sees that the shout was forwarded. A local

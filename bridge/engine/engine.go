@@ -11,18 +11,18 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Times of the protocol.
+// Intervals and timeouts of the protocol.
 const (
-	TickTime     = 50 * time.Millisecond // between two calls of Tick, at most
+	TickTime     = 50 * time.Millisecond // maximum interval between calls of Tick
 	listenTime   = 2 * time.Second       // a new bridge listens in the mesh before it subscribes
 	ignoreTime   = 250 * time.Millisecond
 	joinTime     = 500 * time.Millisecond // between subscribing and joining the bridges
-	probation    = time.Second            // a member does not act before
-	takeoverTime = 250 * time.Millisecond // wait for the last shouts of the bridge that acted before
-	stuckTime    = 2 * time.Second        // without progress, the acting bridge is passed over
-	stillTime    = time.Second            // between two inputs: the process stood still
+	probation    = time.Second            // minimum time before a new member becomes active
+	takeoverTime = 250 * time.Millisecond // wait for the last shouts of the previously active bridge
+	stuckTime    = 2 * time.Second        // time without progress after which the active bridge is bypassed
+	stillTime    = time.Second            // a longer gap between inputs means that the process was suspended
 
-	maxUnderWay = 256 << 10 // bytes of shouts on their way to the server and back
+	maxUnderWay = 256 << 10 // bytes of shouts that the server has not echoed yet
 )
 
 // Config holds the settings that the driver passes to an engine.
@@ -30,32 +30,32 @@ type Config struct {
 	ID     zre.ID // this node
 	Site   string
 	Groups []string
-	Seed   uint64 // drawn at random for each run
+	Seed   uint64 // random for each run
 }
 
 // Effects lists the actions that the driver must perform, in this order.
 type Effects struct {
-	Subscribe bool    // to the subjects of the groups, for the first time
-	Leave     bool    // the group of the bridges
-	Ask       *Ask    // publish it
-	Join      bool    // the group of the bridges
-	Publish   []Shout // to the server
+	Subscribe bool    // subscribe to the subjects of the groups, for the first time
+	Leave     bool    // leave the site's bridge group
+	Ask       *Ask    // publish this request
+	Join      bool    // join the site's bridge group
+	Publish   []Shout // publish these to the server
 	Again     []Again // publish these to one site
 	Deliver   []Shout // shout these in the mesh, with their marks
 	Busy      bool    // tell the other bridges of the site that shouts are in progress
 	Ping      bool    // send a PING to the server, and call Confirmed with its answer
 
-	Report    *Report    // publish it, behind Again
-	Handovers []Handover // whisper these, behind Deliver
+	Report    *Report    // publish this report, after Again
+	Handovers []Handover // whisper these, after Deliver
 	Losses    []Loss     // to report to the user
 	Unmet     []zre.ID   // report that this bridge is waiting for these bridges of its site
 }
 
-// Loss counts shouts that do not cross.
+// Loss counts shouts that could not be forwarded.
 type Loss struct {
-	Site   string // where they were said
+	Site   string // the site where they originated
 	Count  uint64
-	Reason string // for people
+	Reason string // human-readable
 }
 
 // Again is a shout that a site has missed.
@@ -64,7 +64,7 @@ type Again struct {
 	Shout
 }
 
-// Engine is one bridge. Its methods must not be called at the same time.
+// Engine is one bridge. It is not safe for concurrent use.
 type Engine struct {
 	cfg    Config
 	rng    *rand.Rand
@@ -75,8 +75,8 @@ type Engine struct {
 	heed   mono.Time // shouts of the mesh count from then on; Never before the subscription
 	joinAt mono.Time // when to join the bridges; Never if not planned
 	away   mono.Time // when the link was lost
-	behind bool      // messages wait that the driver has not passed on yet
-	missed mono.Time // since when this bridge was away, and has not asked yet; or Never
+	behind bool      // the driver has a backlog of messages
+	missed mono.Time // start of an outage whose shouts have not been requested yet, or Never
 	gap    mono.Time // when it noticed a missing shout, and has not asked yet; or Never
 
 	firstMiss mono.Time // before it, this bridge has missed nothing since its subscription
@@ -89,12 +89,12 @@ type Engine struct {
 
 	meshTrip time.Duration // the longest round trip to another bridge of this site
 	siblings map[zre.ID]*sibling
-	yielded  bool // this bridge has told the actor that it may act
+	yielded  bool // this bridge has told the new active bridge that it may take over
 
 	members []member // sorted by ID
 	foreign map[zre.ID]bool
 	acting  bool
-	since   mono.Time // when the acting bridge changed
+	since   mono.Time // when the active bridge changed
 	actor   zre.ID
 	from    mono.Time // this bridge handles shouts from then on
 
@@ -141,14 +141,14 @@ func (e *Engine) Effects() Effects {
 // Acting reports whether this bridge handles the shouts of its site.
 func (e *Engine) Acting() bool { return e.acting }
 
-// Congested reports whether more than 256 KiB of shouts are on their way to the server and
-// back. The driver should then take no more from the mesh.
+// Congested reports whether more than 256 KiB of shouts are waiting to be echoed by the server.
+// The driver should then stop reading from the mesh.
 func (e *Engine) Congested(now mono.Time) bool {
 	underWay := e.published > e.confirmed || now.Sub(e.out.last) < stuckTime
 	return e.acting && e.out.bytes > maxUnderWay && underWay
 }
 
-// Link notes that the server can be reached, or no longer.
+// Link records whether the server is reachable.
 func (e *Engine) Link(now mono.Time, up bool) {
 	if up == e.link {
 		return
@@ -158,7 +158,7 @@ func (e *Engine) Link(now mono.Time, up bool) {
 	case !up:
 		e.away = now.Min(e.confirmed)
 		for i := range e.members {
-			e.members[i].passed = false // perhaps it was this bridge that did not hear
+			e.members[i].passed = false // this bridge may have been the one that was disconnected
 		}
 		e.renumber(now)
 		e.stepDown(now)
@@ -172,7 +172,7 @@ func (e *Engine) Link(now mono.Time, up bool) {
 	e.advance(now)
 }
 
-// Missed notes that the driver lost messages of the server.
+// Missed records that the driver lost messages of the server.
 func (e *Engine) Missed(now mono.Time) {
 	e.gap = e.gap.Min(now)
 	e.ask(now)
@@ -206,7 +206,7 @@ func (e *Engine) Tick(now mono.Time) {
 	e.advance(now)
 	e.checkProgress(now)
 	if e.actor == e.cfg.ID && !e.acting && e.awaitsOthers(now) {
-		e.sayBusy(now) // Otherwise, they would pass over this bridge.
+		e.sayBusy(now) // Otherwise, they would bypass this bridge.
 	}
 	e.dropped(e.out.expire(now, e.serverTime(now)), "they could not be forwarded from this site in time, or the queue was full")
 	e.dropped(e.in.expire(e.serverTime(now), e.serverTime(now)), "no bridge at this site became active in time")
@@ -214,14 +214,14 @@ func (e *Engine) Tick(now mono.Time) {
 	e.report(now)
 }
 
-// Drop forgets the shouts of this site for which unfit is true. Those that have not crossed are
+// Drop forgets the shouts of this site for which unfit is true. Those that were not forwarded are
 // lost for the given reason, and it returns their number.
 func (e *Engine) Drop(reason string, unfit func(*Shout) bool) int {
 	e.kept.drop(unfit)
 	return e.dropped(e.out.drop(unfit), reason)
 }
 
-// dropped reports held shouts as lost, unless another bridge acts and has handled them.
+// dropped reports held shouts as lost, unless another bridge is active and has handled them.
 func (e *Engine) dropped(items []*item, reason string) (lost int) {
 	anotherActs := !e.actor.IsZero() && e.actor != e.cfg.ID && len(e.foreign) == 0
 	if anotherActs {
@@ -243,7 +243,7 @@ func (e *Engine) lose(site string, count uint64, reason string) {
 	e.fx.Losses = append(e.fx.Losses, Loss{site, count, reason})
 }
 
-// awake notices that the process stood still: others have acted meanwhile.
+// awake detects that the process was suspended, in which case other bridges have taken over.
 func (e *Engine) awake(now mono.Time) {
 	if still := now.Sub(e.last); still > stillTime && e.link && e.heed != mono.Never {
 		e.stepDown(now)
@@ -270,7 +270,7 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 	}
 }
 
-// heardMark notes that another bridge has delivered a shout.
+// heardMark records that another bridge has delivered a shout.
 func (e *Engine) heardMark(now mono.Time, s Shout) {
 	if s.Run == "" || s.Site == e.cfg.Site {
 		return
@@ -298,7 +298,7 @@ func (e *Engine) doubled(now mono.Time) {
 	}
 }
 
-// publish sends a shout to the server. Repeated, it has the same number.
+// publish sends a shout to the server. A retransmission keeps its sequence number.
 func (e *Engine) publish(now mono.Time, it *item) {
 	e.published = now
 	if it.shout.Run == "" {

@@ -54,7 +54,7 @@ func (h *held) hold(now mono.Time, key string, s Shout) *item {
 	return h.add(&item{shout: s, key: key, at: now})
 }
 
-// handle notes that a shout was handled, and reports whether it was held.
+// handle records that a shout was handled, and reports whether it was held.
 func (h *held) handle(now mono.Time, key string) bool {
 	if h.match(now, key, heardFirst) {
 		return true
@@ -96,7 +96,7 @@ func (h *held) end(it *item) {
 // it only after it has handled the input that arrived in the meantime. Early items age up to
 // earlyNow, and the others up to now. It returns the dropped shouts that no bridge has handled.
 func (h *held) expire(earlyNow, now mono.Time) (dropped []*item) {
-	var transfer time.Duration // for the early shouts so far, which still travel in the mesh
+	var transfer time.Duration // for the early shouts so far, which are still in flight in the mesh
 	h.queue = slices.DeleteFunc(h.queue, func(it *item) bool {
 		old := now.Sub(it.at) > holdTime
 		if it.early {

@@ -19,8 +19,8 @@ type keptShout struct {
 	Shout
 }
 
-// add keeps a shout. One that another bridge has sent again is kept too, because either bridge
-// may be the first to answer a question.
+// add keeps a shout. One that another bridge has sent again is kept too, because either bridge may
+// be the first to answer a request.
 func (k *kept) add(now mono.Time, s *Shout) {
 	k.all = append(k.all, keptShout{now, *s})
 	k.bytes += s.size()

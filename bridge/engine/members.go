@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	meetTime    = 15 * time.Second // a new bridge waits at most this long to meet the others of its site
+	meetTime    = 15 * time.Second // a new bridge waits at most this long to connect to the others of its site
 	maxSiblings = 1024
 )
 
@@ -18,7 +18,7 @@ type member struct {
 	id     zre.ID
 	since  mono.Time
 	busy   mono.Time // when it last said that shouts are in progress
-	passed bool      // it did not act when it should have
+	passed bool      // it was bypassed, because it forwarded nothing while active
 	senior bool      // it was in the group before this bridge, and has not yielded since
 }
 
@@ -32,11 +32,11 @@ type sibling struct {
 // Handover informs another bridge of this site which shouts of other sites have been delivered.
 type Handover struct {
 	Peer   zre.ID // the other bridge
-	Yields bool   // The sender has stopped acting, and the server has all its shouts.
+	Yields bool   // The sender is no longer active, and the server has received all its shouts.
 	Runs   []Span
 }
 
-// Member notes that a bridge joined or left the group of the bridges of site.
+// Member records that a bridge joined or left the bridge group of site.
 func (e *Engine) Member(now mono.Time, id zre.ID, site string, joined bool) {
 	e.members = slices.DeleteFunc(e.members, func(m member) bool { return m.id == id && site == e.cfg.Site })
 	switch {
@@ -44,7 +44,7 @@ func (e *Engine) Member(now mono.Time, id zre.ID, site string, joined bool) {
 		e.foreign[id] = true
 	case site != e.cfg.Site:
 		if e.foreign[id] {
-			e.since = now // Nobody could act before.
+			e.since = now // No bridge could be active before.
 		}
 		delete(e.foreign, id)
 	case joined:
@@ -98,7 +98,7 @@ func (e *Engine) sibling(id zre.ID) *sibling {
 	return e.siblings[id]
 }
 
-// siblingReports notes the report of another bridge of this site.
+// siblingReports records the report of another bridge of this site.
 func (e *Engine) siblingReports(now mono.Time, r *Report) {
 	s := e.sibling(r.Bridge)
 	s.reports = true
@@ -141,7 +141,7 @@ func (e *Engine) awaitsHandover(now mono.Time) bool {
 	})
 }
 
-// stepDown leaves the bridges. This bridge joins again after a while.
+// stepDown leaves the bridge group. This bridge joins again after a while.
 func (e *Engine) stepDown(now mono.Time) {
 	joined := e.member(e.cfg.ID) != nil
 	if joined {

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	busyEvery = 250 * time.Millisecond // between two BUSY of a bridge
+	busyEvery = 250 * time.Millisecond // interval between a bridge's BUSY messages
 	busyTime  = time.Second            // after a BUSY and a round trip of the mesh, no other bridge takes over
 
 	slowBlock   = 8000 // bytes that a slow mesh carries in a second
@@ -65,7 +65,7 @@ func (e *Engine) sayBusy(now mono.Time) {
 	}
 }
 
-// Busy notes that another bridge of this site has performed Effects.Busy.
+// Busy records a BUSY message from another bridge of this site: see Effects.Busy.
 func (e *Engine) Busy(now mono.Time, id zre.ID) {
 	if m := e.member(id); m != nil {
 		m.busy = now
@@ -141,9 +141,9 @@ func (e *Engine) checkProgress(now mono.Time) {
 	}
 }
 
-// publishHeld publishes the shouts that nobody has handled. One that went into a broken link
-// may have reached other sites, so it keeps its number. It gets a new one only behind a gap,
-// which arises when another bridge has sent the shouts before it, or when they have expired.
+// publishHeld publishes the shouts that no bridge has handled. One that was sent on a broken link
+// may have reached other sites, so it keeps its number. It gets a new one only after a gap, which
+// arises when another bridge has sent the shouts before it, or when they have expired.
 func (e *Engine) publishHeld(now mono.Time) {
 	repeated := map[string]uint64{} // by run
 	for _, it := range e.out.waiting() {

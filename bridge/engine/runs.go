@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	gapTime   = 10 * time.Second // shouts wait for the next of the missing ones before them
+	gapTime   = 10 * time.Second // how long shouts wait for a missing predecessor
 	firstTime = 3 * time.Second  // the same for a run that is new to this bridge
 	maxRuns   = 4096             // beyond them, the run that has been idle longest is forgotten
 	maxAhead  = 65536            // shouts of a run that wait for a missing one
@@ -66,13 +66,13 @@ func (r *run) follow(ready []Shout) []Shout {
 	return ready
 }
 
-// runs remembers numbers, so that nothing is taken twice.
+// runs tracks sequence numbers, to detect duplicates.
 type runs struct {
 	site      string // the site of this bridge
 	all       map[runName]*run
 	reporting map[string]bool // sites that send reports
-	caughtUp  map[string]bool // sites that have reported since this bridge was last away
-	catching  mono.Time       // until then, unknown runs may have begun while this bridge was away
+	caughtUp  map[string]bool // sites that have reported since this bridge was last disconnected
+	catching  mono.Time       // until then, unknown runs may have begun while this bridge was disconnected
 	asked     mono.Time
 }
 
@@ -116,7 +116,7 @@ func (rs *runs) sorted(wanted func(*run) bool) (found []*run) {
 	return found
 }
 
-// gaps returns the runs that miss a shout, the oldest first.
+// gaps returns the runs that have a gap, the oldest first.
 func (rs *runs) gaps() []*run {
 	found := rs.sorted((*run).hasGap)
 	slices.Reverse(found)
@@ -258,7 +258,7 @@ func (e *Engine) giveUpGaps(now mono.Time) {
 		case r.next > 0:
 			e.lose(r.site, next-r.next, "this site missed them, and the sending site no longer has them")
 		case len(r.ahead) == 0:
-			e.lose(r.site, 1, "this site missed at least these, and the sending site no longer has them")
+			e.lose(r.site, 1, "this site missed at least this many, and the sending site no longer has them")
 		}
 		r.keeper = zre.ID{}
 		e.skip(now, r, next)

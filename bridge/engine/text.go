@@ -10,14 +10,14 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Magic begins the mark, which is the last frame of a shout that came by a bridge.
+// Magic begins the mark, which is the last frame of a shout that a bridge has forwarded.
 const Magic = "ZBR1"
 
-// Shout is a shout of a group that crosses between sites.
+// Shout is a group message that is forwarded between sites.
 type Shout struct {
-	Site   string // where it was said
-	Run    string // of the bridge that sent it, for this group; "" if a program without numbers sent it
-	Number uint64 // from 1 in each run
+	Site   string // the site where it originated
+	Run    string // identifies the sending bridge's sequence for this group; "" if the shout is unnumbered
+	Number uint64 // sequence number, starting at 1 in each run
 	Group  string
 	Peer   zre.ID // the author
 	Name   string // name of the author
@@ -58,7 +58,7 @@ func (s *Shout) Mark() []byte {
 	return wire.AppendBody(wire.AppendLine(b, "name", Encode(s.Name)), nil)
 }
 
-// ParseMark reads the mark of a shout of group; false if the last frame is none.
+// ParseMark parses the mark of a shout to group. It reports false if the last frame is not a mark.
 func ParseMark(group string, frames [][]byte) (s Shout, ok bool) {
 	if len(frames) == 0 {
 		return s, false
@@ -82,8 +82,8 @@ func ParseMark(group string, frames [][]byte) (s Shout, ok bool) {
 	return s, ok && s.Site != ""
 }
 
-// Encode makes one word of a name, for subjects and headers: every byte except letters,
-// digits, "-" and "_" becomes "%" and two hex digits.
+// Encode escapes a name for use in subjects and headers: every byte except letters, digits, "-"
+// and "_" becomes "%" and two hex digits.
 func Encode(name string) string {
 	switch name {
 	case "":

@@ -24,15 +24,15 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience bounds a wait that should end much sooner.
+// patience is a generous timeout for waits that normally end quickly.
 const patience = time.Minute
 
-// peer has a store, and gives pieces of its files.
+// peer has a store, and serves pieces of its files.
 type peer struct {
 	*Host
 	t     *testing.T
 	store *memstore.Store
-	// opened, if set, replaces the content that is given.
+	// opened, if set, replaces the content that is served.
 	opened func(filemq.Content) filemq.Content
 }
 

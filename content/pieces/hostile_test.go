@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// impostor is a peer that has received a file, and gives wrong data.
+// impostor is a peer that has received a file, and serves corrupt data.
 type impostor struct {
 	t      *testing.T
 	layout swarm.Layout

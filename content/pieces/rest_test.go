@@ -7,8 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// leech is a publisher that sends one wrong piece, and then its last byte again and
-// again.
+// leech is a publisher that sends one wrong piece, and then its last byte repeatedly.
 type leech struct{ elder }
 
 func (l *leech) Receive(conn *link.Conn, b *link.Batch) {

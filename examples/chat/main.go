@@ -39,7 +39,7 @@ func main() {
 
 // chat sends and prints messages until ctx or the input ends, and then leaves the mesh.
 func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) error {
-	fmt.Fprintf(out, "You are %s. Ctrl-C leaves.\n", node.Name())
+	fmt.Fprintf(out, "You are %s. Press Ctrl-C to quit.\n", node.Name())
 
 	ctx, done := context.WithCancel(ctx)
 	go func() {

@@ -42,7 +42,7 @@ func echo(ctx context.Context, node *zyre.Node) {
 		for ev := range answers {
 			send, cancel := context.WithTimeout(ctx, time.Second)
 			if err := node.Whisper(send, ev.Peer, ev.Frames...); err != nil {
-				log.Printf("no answer to %q: %v", ev.Name, err)
+				log.Printf("cannot reply to %q: %v", ev.Name, err)
 			}
 			cancel()
 		}
@@ -57,7 +57,7 @@ func echo(ctx context.Context, node *zyre.Node) {
 		select {
 		case answers <- ev:
 		default:
-			log.Printf("no answer to %q: 1000 others wait", ev.Name)
+			log.Printf("dropped the reply to %q: 1000 replies are already queued", ev.Name)
 		}
 	}
 }

@@ -48,7 +48,7 @@ func run(ctx context.Context, args []string, stdout io.Writer) error {
 	count := 10
 	if len(args) == 1 {
 		if count, err = strconv.Atoi(args[0]); err != nil {
-			return fmt.Errorf("want \"worker\" or a number of jobs, not %q", args[0])
+			return fmt.Errorf("expected \"worker\" or a number of jobs, not %q", args[0])
 		}
 	}
 	return give(ctx, m, count, out)

@@ -74,9 +74,9 @@ func describe(ev content.Event) string {
 	case content.Delivered:
 		return fmt.Sprintf("%q has sent %q: %d bytes, in %q", ev.Name, ev.File.Path, ev.File.Size, ev.Path)
 	case content.Retracted:
-		return fmt.Sprintf("%q has taken back %q", ev.Name, ev.File.Path)
+		return fmt.Sprintf("%q has retracted %q", ev.Name, ev.File.Path)
 	case content.Failed:
-		return fmt.Sprintf("%q of %q has not arrived: %s", ev.File.Path, ev.Name, ev.Reason)
+		return fmt.Sprintf("cannot receive %q from %q: %s", ev.File.Path, ev.Name, ev.Reason)
 	}
 	return ""
 }

@@ -58,7 +58,7 @@ func TestFilesArrive(t *testing.T) {
 	if err := c.Retract("films/hello"); err != nil {
 		t.Error(err)
 	}
-	want(`"sender" has taken back "films/hello"`)
+	want(`"sender" has retracted "films/hello"`)
 	stop()
 	if err := <-ended; err != nil {
 		t.Error(err)

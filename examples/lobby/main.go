@@ -70,7 +70,7 @@ func enter(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) er
 		case c.New != nil:
 			fmt.Fprintf(out, "%q: %q\n", c.Key, c.New.Value)
 		case c.Old != nil:
-			fmt.Fprintf(out, "%q is wiped off\n", c.Key)
+			fmt.Fprintf(out, "%q was deleted\n", c.Key)
 		}
 	}
 	return nil

@@ -29,7 +29,7 @@ func TestLobbyOfTwo(t *testing.T) {
 	ann.sees(`"board/topic": "lunch at one"`) // a slow watcher misses a key that comes and goes
 	bob.sees(`"board/topic": "lunch at one"`)
 	bob.types("topic")
-	ann.sees(`"board/topic" is wiped off`)
+	ann.sees(`"board/topic" was deleted`)
 	bob.leaves()
 	ann.sees(fmt.Sprintf("%q has left", nodes[1].Name()))
 	ann.leaves()

@@ -50,7 +50,7 @@ func TestTransferringFiles(t *testing.T) {
 	want(t, string(text), "see you at nine")
 }
 
-// A server publishes folders, and clients keep copies of them, without a mesh.
+// A server publishes directories, and clients keep copies of them, without a mesh.
 func TestFileMQ(t *testing.T) {
 	source, inbox := memstore.New(memstore.Options{}), memstore.New(memstore.Options{})
 	server, err := filemq.Serve(t.Context(), filemq.ServerConfig{Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/photos", Source: source}}})
@@ -118,7 +118,7 @@ func (l logLines) Append(ctx context.Context, records []zrelog.Record) error {
 	return ctx.Err()
 }
 
-// A collector receives the log lines of all programs, which find it by themselves.
+// A collector receives the log lines of all programs, which discover it automatically.
 func TestDistributedLogging(t *testing.T) {
 	node, lines := zyretest.Start(t, zyre.Config{}), make(logLines, 10)
 	c, err := collector.Start(t.Context(), collector.Config{Node: zyre.Config{Interface: "lo", BeaconPort: -1, Peers: node.Endpoints()[:1]}, Sink: lines})

@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// start returns n nodes that have met, each ready for services.
+// start returns n connected nodes, each ready for services.
 func start(t *testing.T, n int) (context.Context, []*service.Mesh) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)

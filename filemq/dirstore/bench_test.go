@@ -16,10 +16,10 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// many is the number of files in a large folder.
+// many is the number of files in a large directory.
 const many = 100_000
 
-// large makes a folder with many files of 100 bytes, all in one folder or a hundred in each.
+// large makes a directory with many files of 100 bytes, all in one directory or a hundred in each.
 func large(b *testing.B, flat bool) string {
 	b.Helper()
 	dir := memoryDir(b)
@@ -57,7 +57,7 @@ func await(b *testing.B, s *Store, rev filemq.Revision, want int) {
 	}
 }
 
-// BenchmarkLargeFolder opens a folder for the first time and again, scans it, also with
+// BenchmarkLargeFolder opens a directory for the first time and again, scans it, also with
 // filepath.WalkDir for comparison, notices one new file, and takes a snapshot.
 func BenchmarkLargeFolder(b *testing.B) {
 	for name, flat := range map[string]bool{"flat": true, "deep": false} {

@@ -83,9 +83,8 @@ func TestAFileThatIsReplacedWhileItIsSentIsSentAsItWas(t *testing.T) {
 	}
 }
 
-// A file is rewritten again and again while it is read, in two steps, so that it is half
-// old and half new in between. A read that reaches the end without an error has the
-// published digest.
+// A file is rewritten repeatedly while it is read, in two steps, so that it is half old and half
+// new in between. A read that reaches the end without an error has the published digest.
 func TestWhatIsPublishedIsWhatCanBeRead(t *testing.T) {
 	both(t, func(t *testing.T, cfg Config) {
 		// A write sets the times before it copies the bytes. If it is interrupted in

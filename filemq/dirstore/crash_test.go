@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// crashDir is the environment variable with the folder for a copy of the test program.
+// crashDir is the environment variable with the directory for a copy of the test program.
 const crashDir = "DIRSTORE_CRASH_DIR"
 
 // The delivered files: one that is large enough for a progress file, and many small ones.

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// These benchmarks deliver files from folder to folder over loopback. TMPDIR chooses the
+// These benchmarks deliver files from directory to directory over loopback. TMPDIR chooses the
 // disk.
 
 func BenchmarkDistributeLargeFile(b *testing.B) { distribute(b, 1, 1<<30) }

@@ -31,7 +31,7 @@ func mounted(t *testing.T, options string) string {
 	return dir
 }
 
-// visible lists a folder without the files of the store.
+// visible lists a directory without the files of the store.
 func visible(t *testing.T, dir string) (names []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
@@ -139,7 +139,7 @@ func TestAnInboxThatCannotBeWritten(t *testing.T) {
 	if _, err := p.WriteAt(data, 0); err != nil {
 		t.Fatal(err)
 	}
-	// A mount can't become read-only while a file is open for writing, but a folder can.
+	// A mount can't become read-only while a file is open for writing, but a directory can.
 	if err := os.Mkdir(filepath.Join(dir, "ro"), 0o777); err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func TestAnInboxThatCannotBeWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		// s is still open, and may be scanning the folder.
+		// s is still open, and may be scanning the directory.
 		if err := unix.Unmount(filepath.Join(dir, "ro"), unix.MNT_DETACH); err != nil {
 			t.Error(err)
 		}
@@ -163,7 +163,7 @@ func TestAnInboxThatCannotBeWritten(t *testing.T) {
 		t.Errorf("there is %q", got)
 	}
 
-	// A read-only folder can't receive files, but it can be published.
+	// A read-only directory can't receive files, but it can be published.
 	ro := filepath.Join(dir, "ro")
 	if _, err := Open(still(ro)); err == nil || !strings.Contains(err.Error(), "read-only") {
 		t.Errorf("opened: %v", err)
@@ -226,7 +226,7 @@ func TestNamesThatAreTheSameToTheFileSystem(t *testing.T) {
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
-	// Names that the file system treats as the store's own folder.
+	// Names that the file system treats as the store's own directory.
 	s = open(t, cfg)
 	for _, name := range []string{".FILEMQ/journal", "Dir/.FILEMQ", "readme"} {
 		if err := deliver(t, s, name, []byte("x")); err == nil {

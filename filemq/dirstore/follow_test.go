@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// tree returns all files of a folder except those of the store, by name.
+// tree returns all files of a directory except those of the store, by name.
 func tree(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -45,7 +45,7 @@ func tree(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// alike waits until two folders have the same files.
+// alike waits until two directories have the same files.
 func alike(t *testing.T, got, want string) {
 	t.Helper()
 	deadline := time.After(2 * soon)
@@ -83,8 +83,8 @@ func difference(got, want map[string]string) string {
 	return "no difference"
 }
 
-// upset changes a folder at random: new files, edits, shorter and empty files, deletions,
-// renamed folders.
+// upset changes a directory at random: new files, edits, shorter and empty files, deletions,
+// renamed directories.
 func upset(t *testing.T, rng *rand.Rand, dir string) {
 	t.Helper()
 	name := fmt.Sprintf("d%d/e%d/f%d", rng.IntN(3), rng.IntN(3), rng.IntN(4))
@@ -105,8 +105,8 @@ func upset(t *testing.T, rng *rand.Rand, dir string) {
 	}
 }
 
-// A folder follows another over FILEMQ, whatever changes in the first, and even if either
-// end restarts.
+// A directory follows another over FILEMQ, whatever changes in the first, and even if either end
+// restarts.
 func TestOneFolderFollowsAnother(t *testing.T) {
 	t.Parallel()
 	seed := rand.Uint64()

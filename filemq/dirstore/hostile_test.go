@@ -23,7 +23,7 @@ type arena struct {
 	s          *Store
 }
 
-// memoryDir returns a folder in memory, if the system has one: flushing is free there.
+// memoryDir returns a directory in memory, if the system has one: flushing is free there.
 func memoryDir(t testing.TB) string {
 	dir, err := os.MkdirTemp("/dev/shm", "dirstore")
 	if err != nil {

@@ -71,7 +71,7 @@ func FuzzRecord(f *testing.F) {
 	})
 }
 
-// reload opens the journal of a folder and returns its records.
+// reload opens the journal of a directory and returns its records.
 func reload(t *testing.T, dir string) (*journal, []*record) {
 	t.Helper()
 	root, err := os.OpenRoot(dir)

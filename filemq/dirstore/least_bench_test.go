@@ -11,9 +11,8 @@ import (
 	"testing"
 )
 
-// These benchmarks show the least time that BenchmarkDistributeLargeFile can take: they
-// copy a file over a bare connection, without a protocol. They also show the share of
-// SHA-256.
+// These benchmarks show the minimum time that BenchmarkDistributeLargeFile can take: they copy a
+// file over a bare connection, without a protocol. They also show the share of SHA-256.
 
 func BenchmarkLeastWritten(b *testing.B) { least(b, nil) }
 

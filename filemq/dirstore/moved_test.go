@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// A store whose folder was moved accepts no files, because users would not find them.
+// A store whose directory was moved accepts no files, because users would not find them.
 func TestAFolderThatMoved(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows moves no folder that is open")

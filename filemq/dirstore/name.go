@@ -89,7 +89,7 @@ func windowsProblem(part string) string {
 	}
 	base, _, _ := strings.Cut(part, ".")
 	if isDeviceName(strings.ToUpper(strings.TrimRight(base, " "))) {
-		return "is the name of a device on Windows"
+		return "is a reserved device name on Windows"
 	}
 	return ""
 }

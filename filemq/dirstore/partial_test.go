@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// still returns the configuration of a store that scans its folder only once.
+// still returns the configuration of a store that scans its directory only once.
 func still(dir string) Config {
 	return Config{Dir: dir, Quiet: time.Hour, Scan: time.Hour, NoWatch: true}
 }
@@ -196,7 +196,7 @@ func TestAPartThatIsContinuedIsNotedAgain(t *testing.T) {
 	}
 }
 
-// A copy of the folder is what a kill would leave at that moment.
+// A copy of the directory is what a kill would leave at that moment.
 func TestAKilledPartHasAllThatWasWrittenAndNoMore(t *testing.T) {
 	const piece = 100_000
 	data := []byte(strings.Repeat("0123456789", piece))

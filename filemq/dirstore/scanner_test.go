@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// both runs a test with a folder that is watched, and with one that is only scanned.
+// both runs a test with a directory that is watched, and with one that is only scanned.
 func both(t *testing.T, test func(t *testing.T, cfg Config)) {
 	for name, noWatch := range map[string]bool{"watched": false, "scanned": true} {
 		t.Run(name, func(t *testing.T) {

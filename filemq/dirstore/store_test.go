@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/storetest"
 )
 
-// soon bounds a wait that should end much sooner.
+// soon is a generous timeout for waits that normally end quickly.
 const soon = time.Minute
 
-// open opens a folder as a store, and closes it with the test.
+// open opens a directory as a store, and closes it with the test.
 func open(t testing.TB, cfg Config) *Store {
 	t.Helper()
 	s, err := Open(cfg)
@@ -35,7 +35,7 @@ func quick(dir string) Config {
 	return Config{Dir: dir, Quiet: 30 * time.Millisecond, Scan: 50 * time.Millisecond}
 }
 
-// write writes a file, and makes its folders.
+// write writes a file, and makes its directories.
 func write(t testing.TB, dir, name, data string) {
 	t.Helper()
 	file := filepath.Join(dir, filepath.FromSlash(name))

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// unscanned opens a folder in which only the reports of the system find changes.
+// unscanned opens a directory in which only the reports of the system find changes.
 func unscanned(t *testing.T, dir string) *Store {
 	t.Helper()
 	probe, err := newWatch(dir, nameRules{})
@@ -43,7 +43,7 @@ func TestARenamedFolderKeepsItsWatches(t *testing.T) {
 	write(t, dir, "new/deep/2", "2")
 	entries(t, s, "new/deep/1", "new/deep/2")
 
-	// Another folder takes the name at once.
+	// Another directory takes the name at once.
 	rename(t, dir, "new", "old")
 	write(t, dir, "new/deep/3", "3")
 	entries(t, s, "new/deep/3", "old/deep/1", "old/deep/2")

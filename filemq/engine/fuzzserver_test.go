@@ -47,7 +47,7 @@ type wildLine struct {
 	ours    bool // it has sent X-CREDIT
 	granted uint64
 	load    *Load
-	path    string // path of the present file
+	path    string // path of the current file
 	at      uint64
 }
 

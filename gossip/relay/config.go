@@ -13,9 +13,9 @@ import (
 type Config struct {
 	// ID is the ID of the node. If zero, the Relay is a hub that is not a peer.
 	ID zre.ID
-	// Bind has the addresses to listen on, as for link.Listen.
+	// Bind lists the addresses to listen on, as for link.Listen.
 	Bind []string
-	// Hubs are the hubs to connect to. They are dialed again and again.
+	// Hubs are the hubs to connect to. They are redialed whenever they are disconnected.
 	Hubs []zre.Endpoint
 	// Secure ignores tuples without a public key.
 	Secure bool
@@ -34,15 +34,15 @@ type Config struct {
 	Handler Handler
 }
 
-// Handler receives the results of a Relay, in order and one call at a time. The Relay
-// holds no lock then. Only Close waits for it: while it blocks, a new find about a node
-// replaces the last one, and old notes are dropped.
+// Handler receives the results of a Relay, in order and one call at a time. The Relay holds no
+// lock then. Only Close waits for it: while it blocks, only the latest result for each node is
+// kept, and old notes are dropped.
 type Handler interface {
 	// Found handles a hint, or its withdrawal.
 	Found(f gossip.Find)
 	// Connected handles the local address of a connection to a hub or a leaf.
 	Connected(local netip.Addr)
-	// Note handles a line for the log. Its Text is constant.
+	// Note handles a log line. Its Text is constant.
 	Note(n gossip.Note)
 }
 

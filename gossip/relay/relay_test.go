@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience bounds a wait that should end much sooner.
+// patience is a generous timeout for waits that normally end quickly.
 const patience = time.Minute
 
 // party is a relay that records the calls of its Handler.

@@ -67,7 +67,7 @@ func (s *swim) joined(n *memberlist.Node) {
 	s.mu.Unlock()
 	switch {
 	case err != nil:
-		s.h.Note("swim member is not a node", n.Address()+": "+err.Error())
+		s.h.Note("swim member does not announce a Zyre node", n.Address()+": "+err.Error())
 	case other:
 		s.h.Note("swim member belongs to a different cluster", n.Address()+": "+m.Cluster)
 	default:
@@ -75,8 +75,7 @@ func (s *swim) joined(n *memberlist.Node) {
 	}
 }
 
-// otherCluster reports whether a member is in another cluster than this node. The caller
-// must hold mu.
+// otherCluster reports whether a member is in a different cluster. The caller must hold mu.
 func (s *swim) otherCluster(m *zyre.SwimMember) bool {
 	return m.Cluster != "" && s.self.Cluster != "" && m.Cluster != s.self.Cluster
 }

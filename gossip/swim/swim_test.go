@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
 }
 
-// patience bounds a wait that should end much sooner.
+// patience is a generous timeout for waits that normally end quickly.
 const patience = time.Minute
 
 // start starts a node on loopback with SWIM, and with beacons if cfg has a port for them,
@@ -65,7 +65,7 @@ func await(t *testing.T, n *zyre.Node, kind zyre.EventKind, id zyre.ID) zyre.Eve
 	}
 }
 
-// eventually waits for what no event tells.
+// eventually polls for a condition that no event reports.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for give := time.Now().Add(patience); !ok(); runtime.Gosched() {
@@ -283,7 +283,7 @@ func TestConfigErrors(t *testing.T) {
 	}
 }
 
-// Starting without a network is no error.
+// Starting without a network is not an error.
 func TestStartsWithoutANetwork(t *testing.T) {
 	n, err := zyre.Start(t.Context(), zyre.Config{
 		Interface: "nosuch0", BeaconPort: -1, Swim: &zyre.SwimConfig{Driver: swim.Driver, Bind: ":0", Seeds: []string{"127.0.0.1:1"}},
@@ -301,7 +301,7 @@ func TestStartsWithoutANetwork(t *testing.T) {
 
 func ExampleDriver() {
 	node, err := zyre.Start(context.Background(), zyre.Config{
-		Interface: "lo", BeaconPort: -1, // so that the example meets no other nodes
+		Interface: "lo", BeaconPort: -1, // so that the example discovers no other nodes
 		Swim: &zyre.SwimConfig{Driver: swim.Driver, Bind: "127.0.0.1:0"},
 	})
 	if err != nil {

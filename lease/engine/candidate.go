@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	lookPause = 500 * time.Millisecond // shortest pause between looks; up to as much is added at random
-	takeTime  = 500 * time.Millisecond // time to win a majority, besides two round trips
+	lookPause = 500 * time.Millisecond // minimum pause between polls; random jitter can double it
+	takeTime  = 500 * time.Millisecond // timeout for winning a quorum, in addition to two round trips
 	keepEvery = time.Second
-	restTime  = time.Second // after giving the lease back
+	restTime  = time.Second // pause after releasing the lease
 	// maxTrip is the longest round trip to a voter that can begin a term. Taking the lease and
 	// renewing it for the first time must both fit into PromiseTime less Margin.
 	maxTrip = 1800 * time.Millisecond
 	// maxLosses limits how far the pause grows with lost rounds.
 	maxLosses = 4
-	// Margin is how long before the promises could run out a term ends.
+	// Margin is the safety margin between the end of a term and the earliest expiry of its promises.
 	Margin = time.Second
 )
 
@@ -34,7 +34,7 @@ const (
 	Free Verb = "free"
 )
 
-// Ask is a request that the driver sends to a voter. Its answer comes back by Answered.
+// Ask is a request that the driver sends to a voter. The driver passes the response to Answered.
 type Ask struct {
 	Voter   zre.ID
 	Verb    Verb
@@ -46,10 +46,10 @@ type phase uint8
 
 const (
 	idle    phase = iota // the lease is not wanted
-	looking              // until a majority is free
+	looking              // polling until a quorum of voters is free
 	taking               // asks for promises
 	holding
-	ended // the majority was lost; the work may not have stopped yet
+	ended // the quorum was lost; the work may not have stopped yet
 )
 
 // Candidate acquires and holds a lease.
@@ -58,13 +58,13 @@ type Candidate struct {
 	voters  []zre.ID
 	rng     *rand.Rand
 	phase   phase
-	next    mono.Time // when to look, to give up taking, or to renew
+	next    mono.Time // when to poll, to abandon the round, or to renew
 	rest    mono.Time // until then others go first
-	highest uint64    // heard or tried
+	highest uint64    // highest epoch seen or requested
 	epoch   uint64
-	free    map[zre.ID]bool      // voters that called the lease free in this round
+	free    map[zre.ID]bool      // voters that reported the lease as free in this round
 	refused map[zre.ID]bool      // voters that did not promise in this round
-	until   map[zre.ID]mono.Time // promises count until then
+	until   map[zre.ID]mono.Time // when the promises expire
 	asks    []Ask
 
 	trip    time.Duration // the longest round trip to the voters in free
@@ -102,7 +102,7 @@ func (c *Candidate) Want(now mono.Time) {
 	}
 }
 
-// pause differs between candidates and rounds, so that they seldom ask at one moment.
+// pause adds jitter, so that candidates rarely send their requests at the same time.
 func (c *Candidate) pause() time.Duration {
 	return lookPause + time.Duration(c.rng.Int64N(int64(lookPause)))
 }
@@ -110,7 +110,7 @@ func (c *Candidate) pause() time.Duration {
 // Epoch returns the epoch of the term while this node holds the lease.
 func (c *Candidate) Epoch() (uint64, bool) { return c.epoch, c.phase == holding }
 
-// Limit returns the latest time until which the promises of a majority count.
+// Limit returns the time until which a quorum's promises are valid.
 func (c *Candidate) Limit() mono.Time {
 	var all []mono.Time
 	for _, t := range c.until { // in any order
@@ -215,18 +215,18 @@ func (c *Candidate) take(now mono.Time) {
 	c.all(Take, c.epoch, c.roundTimeout())
 }
 
-// lose gives back the promises of a round that this node has not won.
+// lose releases the promises of a round that this node has not won.
 func (c *Candidate) lose(now mono.Time) {
 	c.all(Free, c.epoch, c.roundTimeout())
 	c.lost = now
 	c.losses = min(c.losses+1, maxLosses)
-	// Candidates split the votes if they ask within one trip, so far ones spread out more.
+	// Candidates split the vote if they ask within one round trip, so the backoff grows with latency.
 	c.backoff = c.rng.Float64() * float64(2*c.losses)
 	c.phase = looking
 	c.next = now.Add(c.pause())
 }
 
-// Release gives the lease back, or stops waiting for it. The work must have stopped.
+// Release releases the lease, or stops waiting for it. The work must have stopped.
 func (c *Candidate) Release(now mono.Time) {
 	if c.phase != idle && c.phase != looking {
 		c.all(Free, c.epoch, c.roundTimeout())

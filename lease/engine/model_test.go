@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// world simulates computers with voters and candidates for one lease. now is the true time; the
-// clocks of the computers are inaccurate.
+// world simulates machines with voters and candidates for one lease. now is the true time; the
+// clocks of the machines are inaccurate.
 type world struct {
 	agenda.Agenda
 	t      *testing.T
@@ -47,7 +47,7 @@ func (c *computer) clock() mono.Time {
 	return mono.Time(float64(c.w.Now.Add(time.Hour)) * c.rate)
 }
 
-// soon calls do on the computer after a delay. A restart cancels the call, and sleep delays it.
+// soon calls do on the machine after a delay. A restart cancels the call, and sleep delays it.
 func (c *computer) soon(d time.Duration, do func()) {
 	run := c.run
 	c.w.After(d, func() {
@@ -270,7 +270,7 @@ func TestOneHolder(t *testing.T) {
 		for _, c := range w.all {
 			c.side = 0
 		}
-		w.play(2*time.Minute + 15*time.Second) // sleeping computers resume, and late messages arrive
+		w.play(2*time.Minute + 15*time.Second) // sleeping machines resume, and late messages arrive
 		w.free = w.Now
 		w.play(4 * time.Minute)
 		w.checkSupport()

@@ -35,7 +35,7 @@ func (r *register) travel(do func()) {
 	r.w.After(time.Duration(r.w.rng.Int64N(int64(late))), do)
 }
 
-// add repeatedly adds 1 while the computer believes that it holds the lease.
+// add repeatedly adds 1 while the machine believes that it holds the lease.
 func (r *register) add(c *computer, epoch uint64) {
 	if now, _ := c.candidate.Epoch(); !c.working || now != epoch {
 		return

@@ -1,9 +1,9 @@
-// Package engine is part of lease: it has the rules of leases, for voters and for candidates. It
+// Package engine is part of lease: it implements the lease protocol for voters and candidates. It
 // has no clock, socket, file, goroutine or lock. Package lease drives it.
 //
-// A majority of the named voters promises a lease to one node at a time, for five seconds
-// and under an epoch that only grows. The holder renews its promises each second, and stops
-// one second before those of a majority could have run out.
+// A quorum of the configured voters promises a lease to one node at a time, for five seconds and
+// with an increasing epoch. The holder renews the promises every second. If it cannot, it stops
+// one second before it could lose its quorum.
 //
 // Times come from a clock that keeps running while the host is suspended.
 package engine
@@ -19,8 +19,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// PromiseTime is how long a promise lasts. It is the same for all, since a restarted voter
-// has to know how long its last promise can still count.
+// PromiseTime is how long a promise lasts. It is not configurable, because a restarted voter must
+// know how long its last promise may remain valid.
 const PromiseTime = 5 * time.Second
 
 const (
@@ -37,14 +37,14 @@ type Kept struct {
 // State is a voter's response: the highest epoch that it has seen, and its last promise.
 type State struct {
 	Kept
-	Left time.Duration // time that the promise still lasts; 0: the lease is free here
+	Left time.Duration // remaining time of the promise; 0 if this voter considers the lease free
 }
 
 func (s State) String() string {
 	return fmt.Sprintf("%d %d %s %d", s.Highest, s.Epoch, s.Holder, s.Left.Milliseconds())
 }
 
-// ParseState reads an answer. Words that follow the first four are ignored.
+// ParseState parses a voter's response. Words that follow the first four are ignored.
 func ParseState(text string) (s State, err error) {
 	words := strings.Fields(text)
 	if len(words) < 4 {
@@ -86,7 +86,7 @@ func (v *Voter) Show(now mono.Time) State {
 	return State{v.kept, max(0, v.until.Sub(now))}
 }
 
-// CheckEpoch reads the epoch of a request.
+// CheckEpoch parses and validates the epoch of a request.
 func (v *Voter) CheckEpoch(text string) (uint64, error) {
 	epoch, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || epoch < 1 || epoch > maxEpoch {

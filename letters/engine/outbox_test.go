@@ -64,7 +64,7 @@ func TestPausesGrow(t *testing.T) {
 	}
 	o.Again(now, wants(t, o, now, "1 to 1")[0])
 	o.Left(ann, "")
-	o.Joined(now, ann, "inbox") // the peer is back, so there is no pause of five minutes
+	o.Joined(now, ann, "inbox") // the peer has reconnected, so the five-minute backoff does not apply
 	wants(t, o, now, "1 to 1")
 }
 

@@ -12,19 +12,19 @@ import (
 
 // Answer is the outgoing response to one call.
 type Answer struct {
-	Ref    any // the driver's
+	Ref    any // for the driver's use
 	id     string
 	peer   *peer
 	run    *Run
 	number uint64
 
-	streams  bool  // the caller gives credit
-	credit   int64 // bytes of PARTs that it takes
+	streams  bool  // the caller uses flow control
+	credit   int64 // bytes of PARTs that the caller still accepts
 	part     []byte
 	hasPart  bool // part is to be sent
-	blocked  bool // it waited for credit at the last look for stuck calls, and has got none since
+	blocked  bool // it was waiting for credit at the last check for stuck calls, and has received none since
 	rest     []byte
-	done     bool      // rest or failure is the end
+	done     bool      // rest or failure holds the final message
 	over     bool      // nothing more may be sent
 	gone     bool      // the caller has exited; the run continues for its key
 	deadline mono.Time // when the caller stops waiting

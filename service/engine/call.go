@@ -17,18 +17,18 @@ type Request struct {
 	Name       string // service or service.endpoint
 	Body       []byte
 	Lines      []byte        // the application's lines, as wire.AppendLine writes them
-	Key        string        // makes repetitions one call
+	Key        string        // idempotency key, which deduplicates retries
 	Timeout    time.Duration // sent to the instance; 0: none
-	To         zre.ID        // the only instance that will do; zero: any
-	ToKey      curve.Key     // the key that the instance must have proved; zero: any
-	Idempotent bool          // may run twice: it is sent again after an exit
-	NoWait     bool          // fails at once if nobody is there, or all are busy
-	Stream     bool          // pieces are taken one by one; otherwise the answer is gathered
+	To         zre.ID        // the instance that must receive the call; zero for any
+	ToKey      curve.Key     // the key that the instance must authenticate with; zero for any
+	Idempotent bool          // the call may run twice, so it is retried if its instance exits
+	NoWait     bool          // fail immediately if there is no instance, or if all are busy
+	Stream     bool          // the response is read piece by piece instead of being buffered
 }
 
 // Call is a call in progress.
 type Call struct {
-	Ref    any // the driver's
+	Ref    any // for the driver's use
 	req    Request
 	name   string // name of the service
 	id     string
@@ -44,7 +44,7 @@ type Call struct {
 	sentTo  zre.ID
 	busy    []zre.ID // instances that refused it since the last pause
 	backoff time.Duration
-	barred  *Failure      // why the instances that are there may not serve it
+	barred  *Failure      // why the connected instances are not allowed to serve it
 	barEnds mono.Time     // when it fails for that reason
 	service *service      // while it waits for an instance
 	element *list.Element // its place in service.waiting
@@ -52,11 +52,11 @@ type Call struct {
 	ends    mono.Time // end of req.Timeout, counted from the first Pull
 
 	lacking    []zre.ID  // instances that lacked the endpoint since the last pause
-	probing    bool      // the answer under way is that of probeEndpoint
+	probing    bool      // the answer in flight is that of probeEndpoint
 	sentAt     mono.Time // when the last CALL was sent
 	searchEnds mono.Time // when it fails if all instances lack the endpoint; 0 until one does
 
-	window int64 // credit that is in progress at most
+	window int64 // maximum outstanding credit
 	share  int64 // the part of the window that counts against Limits.PeerCredit
 	left   int64 // credit that the instance has left
 	taken  int64 // bytes taken since the last MORE
@@ -81,20 +81,21 @@ const (
 
 func (*Call) owner() {}
 
-// Instance returns the instance to which the call was sent last; zero if to none.
+// Instance returns the instance to which the call was last sent, or zero if it was never sent.
 func (c *Call) Instance() zre.ID { return c.sentTo }
 
-// Call begins a call. The driver pulls its messages with Pull until Result has the end.
+// Call starts a call. The driver fetches its messages with Pull until Result reports that it has
+// finished.
 func (e *Engine) Call(req Request) (*Call, error) {
 	name, _, ok := Split(req.Name)
 	switch {
 	case !ok:
 		return nil, fmt.Errorf("service name %q: expected 1 to 64 letters, digits, - and _, optionally followed by a dot and an endpoint name", req.Name)
 	case len(req.Body) > e.cfg.Limits.Message:
-		const form = "the request has %d bytes, and the limit is %d: send large data as a file"
+		const form = "the request is %d bytes, and the limit is %d: send large data as a file"
 		return nil, &Failure{CodeTooLarge, fmt.Sprintf(form, len(req.Body), e.cfg.Limits.Message)}
 	case len(req.Lines) > wire.MaxHead/2:
-		return nil, fmt.Errorf("the lines of a request have %d bytes: expected at most %d", len(req.Lines), wire.MaxHead/2)
+		return nil, fmt.Errorf("the header lines of the request total %d bytes, and the limit is %d", len(req.Lines), wire.MaxHead/2)
 	}
 	c := &Call{req: req, name: name, id: e.newID(), backoff: firstBackoff}
 	c.number = e.calls
@@ -156,7 +157,7 @@ func (e *Engine) Unsent(m Message) {
 	}
 }
 
-// refused has a call look for another instance.
+// refused makes a rejected call try another instance.
 func (e *Engine) refused(c *Call) {
 	c.busy = append(c.busy, c.peer.id)
 	c.searchEnds = 0 // A busy instance may have the endpoint.
@@ -191,8 +192,9 @@ func (c *Call) Piece() ([]byte, bool) {
 	return p.body, true
 }
 
-// Waits returns why no instance has the call: ErrBusy, a Failure with CodeNoEndpoint, or an error
-// that matches ErrNoInstance. It returns nil if one has it, or if it has ended.
+// Waits returns why the call is waiting for an instance: ErrBusy, a Failure with CodeNoEndpoint, or
+// an error that matches ErrNoInstance. It returns nil if the call has been sent to an instance, or
+// has finished.
 func (c *Call) Waits() error {
 	switch {
 	case c.phase != callWaiting:
@@ -272,8 +274,8 @@ func deniesRun(err error) bool {
 	return err == ErrBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
 }
 
-// instanceExited notes that no answer will come. Whether the call may have run is known
-// when its owner pulls again: perhaps it was never sent.
+// instanceExited records that no answer will come. Whether the call may have run is known when its
+// owner pulls again: perhaps it was never sent.
 func (e *Engine) instanceExited(_ mono.Time, c *Call) {
 	e.release(c)
 	c.lost = true

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// maxCredit limits the credit of a call that has grown, in bytes.
+	// maxCredit is the size, in bytes, to which the flow control window of a call can grow.
 	maxCredit = 8 << 20
 	// maxExtraCredit limits the growth of all calls to one peer together, in bytes.
 	maxExtraCredit = 16 << 20
@@ -38,8 +38,8 @@ func (p *pace) arrived(now mono.Time) {
 	}
 }
 
-// open gives a call its first credit. If other calls hold all that their peer may have, it still
-// gets enough for one PART. So calls that are idle, or are not read, stop no other.
+// open grants a call its initial credit. Even if other calls have used up the peer's limit, it gets
+// enough for one PART, so idle or unread calls cannot block others.
 func (e *Engine) open(now mono.Time, c *Call) {
 	c.pace = pace{sent: now}
 	c.window = min(partSize, e.cfg.Limits.Credit)

@@ -1,5 +1,5 @@
-// Package engine is part of service: it is the protocol of services as a state machine. It has no
-// clock, socket, goroutine or lock, and is deterministic. Package service drives it.
+// Package engine is part of service: it implements the service protocol as a state machine. It has
+// no clock, socket, goroutine or lock, and is deterministic. Package service drives it.
 //
 // A program that offers a service joins the group "@service". A call and its answers
 // are whispers between the caller and one member of that group:

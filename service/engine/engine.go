@@ -23,37 +23,37 @@ const Magic = "ZSV1"
 // Config holds the settings that the driver passes to an engine.
 type Config struct {
 	ID     zre.ID // this node
-	Run    uint64 // drawn at random for each run: it makes the ids of calls unique
+	Run    uint64 // random for each run of the node, which makes call IDs unique
 	Seed   uint64 // seeds the choice among instances
 	Limits Limits
 	Rules  Rules // nil in an open mesh
 
-	Patient bool // Drain sets no limit on the time of running calls
+	Patient bool // Drain lets running calls finish without a timeout
 }
 
 // Limits restricts the state that an engine stores. Zero fields mean the defaults given here. If
 // Credit and PeerCredit are both zero, the credit of a call grows as far as the link needs it: up
 // to 8 MiB, and by 16 MiB for all calls to one peer.
 type Limits struct {
-	Parallel     int   // calls that run at once, for each endpoint; default 64
-	Waiting      int   // calls that wait, for each endpoint; default 1024
-	WaitingBytes int64 // bytes of all requests that wait; default 64 MiB
+	Parallel     int   // concurrent calls per endpoint; default 64
+	Waiting      int   // queued calls per endpoint; default 1024
+	WaitingBytes int64 // total size of queued requests; default 64 MiB
 	Message      int   // bytes of a request, or of an answer that is not streamed; default 16 MiB
-	Credit       int64 // bytes of an answer under way, for each call; default 256 KiB
+	Credit       int64 // response bytes in flight per call; default 256 KiB
 	PeerCredit   int64 // the same for all calls to one peer; default 4 MiB, then 64 KiB for each further call
-	Keys         int   // answers kept for repeated keys; default 10 000
-	KeyBytes     int64 // bytes of these answers; default 64 MiB
+	Keys         int   // responses stored for idempotency keys; default 10 000
+	KeyBytes     int64 // total size of those responses; default 64 MiB
 }
 
 const (
-	maxPart       = 2 << 20 // bytes of a PART that is taken
+	maxPart       = 2 << 20 // maximum size of an incoming PART
 	partSize      = 64 << 10
 	maxText       = 1024 // bytes of the text of a FAIL
 	maxID         = 64
 	maxReplies    = 1 << 17          // refusals that wait to be sent
-	keyTime       = 10 * time.Minute // an answer is kept for its key
-	drainTime     = 30 * time.Second // running calls may take once their service ends
-	stalledTime   = 10 * time.Minute // a finished answer waits for a caller that gives no credit
+	keyTime       = 10 * time.Minute // how long a response is stored for its key
+	drainTime     = 30 * time.Second // how long running calls may continue after their service closes
+	stalledTime   = 10 * time.Minute // idle timeout of a finished response whose caller grants no credit
 	firstBackoff  = 50 * time.Millisecond
 	longerBackoff = time.Second
 )
@@ -71,8 +71,8 @@ func (l Limits) withDefaults() Limits {
 	}
 }
 
-// Engine is the protocol of one node, as caller and as instance. Its methods must not
-// be called at the same time.
+// Engine is the protocol state of one node, both as a caller and as an instance. It is not safe
+// for concurrent use.
 type Engine struct {
 	cfg      Config
 	key      curve.Key // key of this node
@@ -103,7 +103,7 @@ type peer struct {
 	id      zre.ID
 	key     curve.Key
 	answers map[string]*Answer // answers to its calls, by their ids
-	calls   map[string]*Call   // under way there, by their ids
+	calls   map[string]*Call   // calls in flight to it, by ID
 	credit  int64              // credit given for these calls
 	extra   int64              // bytes by which the credit of calls has grown
 	fed     mono.Time          // when it last gave credit
@@ -114,9 +114,9 @@ type Effects struct {
 	Begin   []*Run    // start the handler
 	Cancel  []*Run    // cancel the handler's context
 	Answers []*Answer // send these, each on a goroutine of its own
-	Wake    []Owner   // pull again: there may be something new
-	Replies []Message // short, and nobody waits until they are sent
-	Drained []*Offer  // has no calls anymore
+	Wake    []Owner   // these may have new messages to pull
+	Replies []Message // short messages, sent without waiting
+	Drained []*Offer  // offers that have no calls left
 }
 
 // Owner is a *Call or an *Answer.
@@ -183,7 +183,7 @@ func ServiceOf(group string) (string, bool) {
 	return s, ok && validService(s)
 }
 
-// Split separates a full name into service and endpoint, and reports whether it is one.
+// Split separates a full name into service and endpoint, and reports whether the name is valid.
 func Split(name string) (service, endpoint string, ok bool) {
 	service, endpoint, dotted := strings.Cut(name, ".")
 	return service, endpoint, validService(service) && (!dotted || validPart(strings.TrimPrefix(endpoint, "$")))

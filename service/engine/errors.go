@@ -11,7 +11,7 @@ import (
 var (
 	// ErrNoInstance means that no peer offers the service.
 	ErrNoInstance = errors.New("no peer offers this service")
-	// ErrBusy means that no instance has room: the call has not begun anywhere.
+	// ErrBusy means that every instance is at capacity. The call did not run.
 	ErrBusy = errors.New("all instances are busy")
 	// ErrInDoubt means that the call was sent and its answer is unknown: it may have run.
 	ErrInDoubt = errors.New("no answer: the call may have run")
@@ -22,7 +22,7 @@ var (
 // Failure is an answer reporting that a call failed.
 type Failure struct {
 	Code int    // 400 to 599
-	Text string // the reason, for people; at most 1024 bytes
+	Text string // human-readable reason, at most 1024 bytes
 }
 
 func (f *Failure) Error() string { return fmt.Sprintf("%s (%d)", f.Text, f.Code) }
@@ -54,7 +54,7 @@ var Busy = &Failure{Text: "busy"}
 // busyTooLate replaces Busy once part of the answer has been sent.
 var busyTooLate = &Failure{CodeFailed, "the handler reported that it is busy after it had begun to answer"}
 
-// Codes that the protocol itself answers with.
+// Failure codes that the protocol itself uses.
 const (
 	CodeNoName     = 400
 	CodeNoEndpoint = 404

@@ -22,7 +22,7 @@ type instance struct {
 	id    zre.ID
 	key   curve.Key
 	calls int  // calls of this node that are in progress there
-	late  bool // a call ran out of time here, and nothing was heard since
+	late  bool // a call timed out here, and the instance has not responded since
 
 	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
 }

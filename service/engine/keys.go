@@ -24,10 +24,10 @@ func (e *Engine) keep(now mono.Time, r *Run) {
 	}
 }
 
-var answerGone = &Failure{codeNoAnswer, "the call with this key has succeeded, but its answer is not kept anymore"}
+var answerGone = &Failure{codeNoAnswer, "the call with this key has already succeeded, but its response is no longer stored"}
 
 // forgetAnswer frees the answer of a kept run. Its key stays, so that the call does not run again.
-// The run is replaced, because its answer may still be on its way to a caller.
+// The run is replaced, because its answer may still be in flight to a caller.
 func (e *Engine) forgetAnswer(i int) {
 	old := e.kept[i]
 	if len(old.result) == 0 {

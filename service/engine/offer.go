@@ -10,9 +10,9 @@ import (
 // Offer is one endpoint of a service that this node offers.
 type Offer struct {
 	Name string // service, or service.endpoint
-	Ref  any    // the driver's
+	Ref  any    // for the driver's use
 
-	KeysPerMember bool // a key repeats only calls of the same member
+	KeysPerMember bool // idempotency keys are scoped to the calling member
 
 	parallel int
 	places   int // running and waiting
@@ -22,9 +22,9 @@ type Offer struct {
 	callers  map[zre.ID]int
 	draining bool
 	drained  bool
-	timer    timer // the end of the time to drain, or the next look for stuck calls
+	timer    timer // the drain deadline, or the next check for stuck calls
 
-	turnedAway []zre.ID // up to two callers that have found no free place since the last look
+	turnedAway []zre.ID // up to two callers that found no free slot since the last check
 }
 
 // Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and
@@ -125,7 +125,7 @@ func (e *Engine) checkDrained(o *Offer) {
 	}
 }
 
-// begin starts calls that wait, while there are places.
+// begin starts queued calls while there are free slots.
 func (e *Engine) begin(o *Offer) {
 	for o.running < o.parallel && len(o.queue) > 0 {
 		r := o.queue[0]

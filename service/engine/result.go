@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	errOverCredit  = errors.New("the instance sent more than it was allowed to")
+	errOverCredit  = errors.New("the instance exceeded its flow control window")
 	errOtherAnswer = fmt.Errorf("%w; the call was retried, and the new answer differs from the part already received", ErrInDoubt)
 )
 

@@ -58,7 +58,7 @@ func (e *Engine) admission(caller curve.Key, name string, body []byte) *Failure 
 // failure to Finish.
 func (e *Engine) Admit(r *Run) *Failure {
 	if e.keyOf(r.Caller) != r.CallerKey {
-		return Busy // The caller has left, and the handler would take another peer for it.
+		return Busy // The caller has left, and the handler would mistake another peer for it.
 	}
 	return e.admission(r.CallerKey, r.Name, r.Body)
 }
@@ -87,15 +87,15 @@ func (e *Engine) readmit(r *Run) {
 	for _, a := range slices.Clone(r.answers) {
 		if f := e.admission(a.peer.key, r.Name, r.Body); f != nil {
 			e.giveUp(a, f)
-		} else if isOrphan { // It has repeated the key of a refused call, and asks again for itself.
+		} else if isOrphan { // It reused the key of a denied call, and must retry on its own behalf.
 			e.reply(a.peer.id, "BUSY", "", a.id)
 			e.drop(a)
 		}
 	}
 }
 
-// distrust leaves the instance of a call if that may not serve it anymore, and reports whether
-// it did. The call then continues as after the exit of the instance.
+// distrust abandons a call's instance if it has lost the serve permission, and reports whether it
+// did. The call then continues as if the instance had exited.
 func (e *Engine) distrust(c *Call) bool {
 	f := e.refusal(c.at.key, denial.Serve, c.req.Name, c.req.Body)
 	if f == nil {

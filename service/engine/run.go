@@ -17,19 +17,19 @@ import (
 type Run struct {
 	Offer  *Offer
 	Name   string // the name that was called
-	Caller zre.ID // who asked first
+	Caller zre.ID // the first caller
 	Key    string
 	Body   []byte // the request; it must not be changed
-	Ref    any    // the driver's
+	Ref    any    // for the driver's use
 
-	CallerKey curve.Key // the key that Caller had proved; zero in an open mesh
+	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
 
 	slot     string // its index in Engine.keys; "" without a key
 	lines    []byte // lines of the request's head
 	phase    runPhase
 	canceled bool
 	streamed bool               // a piece of the answer has been passed on
-	holds    bool               // keeps its place until its answer is sent
+	holds    bool               // occupies its slot until its response is sent
 	sum      *[sha256.Size]byte // digest of Body; nil without a key
 	answers  []*Answer
 	result   []byte

@@ -18,7 +18,7 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// script is an engine with a driver that performs its effects at once. The words of a command
+// script is an engine with a driver that performs its effects immediately. The words of a command
 // name calls, runs and peers. In texts, ⏎ is a line feed, and "x*100" is x 100 times.
 type script struct {
 	t      *testing.T

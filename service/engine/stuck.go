@@ -13,7 +13,7 @@ const stuckTime = 30 * time.Second
 
 var callerStuck = &Failure{CodeTimeout, "the caller has stopped reading the answer, and other callers are waiting"}
 
-// crowded notes that a caller has found no free place, and schedules a look for stuck calls.
+// crowded records that a caller found no free slot, and schedules a check for stuck calls.
 func (e *Engine) crowded(now mono.Time, o *Offer, caller zre.ID) {
 	if o.draining {
 		return
@@ -51,7 +51,7 @@ func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 	}
 }
 
-// wantedByOther reports whether another caller waits for a place, or has recently found none.
+// wantedByOther reports whether another caller waits for a slot, or has recently found none.
 func (o *Offer) wantedByOther(caller zre.ID) bool {
 	return slices.ContainsFunc(o.turnedAway, func(id zre.ID) bool { return id != caller }) ||
 		slices.ContainsFunc(o.queue, func(r *Run) bool { return r.Caller != caller })

@@ -97,7 +97,7 @@ func BenchmarkOne(b *testing.B) {
 	}
 }
 
-// BenchmarkMany keeps 64 calls in progress on two processors.
+// BenchmarkMany keeps 64 calls in progress on two CPUs.
 func BenchmarkMany(b *testing.B) {
 	for name, start := range map[string]func(*testing.B) func([]byte) error{"ours": ourCall, "nats": natsCall} {
 		b.Run(name, func(b *testing.B) {

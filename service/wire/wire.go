@@ -1,5 +1,5 @@
 // Package wire is part of service: it reads and writes the messages that services, shared maps and
-// letters exchange in whispers and shouts. This is one:
+// letters exchange in whispers and shouts. For example:
 //
 //	ZSV1 CALL 9f3c1b7ad204e6f8-1 reverse
 //	timeout: 5000
@@ -29,7 +29,7 @@ const (
 	maxDigit = 15
 )
 
-// Message is a message that was read. It refers to the bytes that it was read from.
+// Message is a parsed message. It aliases the buffer that it was parsed from.
 type Message struct {
 	Verb  []byte
 	words []byte // what follows the verb, separated by single spaces
@@ -109,7 +109,7 @@ func (m *Message) ID() []byte {
 	return id
 }
 
-// Word returns the word number i after the verb, from 0; "" if there are fewer.
+// Word returns the word at index i after the verb, or "" if there is none.
 func (m *Message) Word(i int) string {
 	words := m.words
 	for ; i > 0; i-- {
@@ -131,8 +131,7 @@ func Line(lines []byte, name string) (string, bool) {
 // Lines returns all lines of the head as they were received, each with its line feed.
 func (m *Message) Lines() []byte { return m.lines }
 
-// Number returns the value of a line that has a number. A line whose number cannot be
-// read counts as absent.
+// Number returns the value of a numeric header line. A malformed number counts as absent.
 func (m *Message) Number(name string) (int64, bool) {
 	v, ok := find(m.lines, name)
 	if !ok {
@@ -141,7 +140,7 @@ func (m *Message) Number(name string) (int64, bool) {
 	return Number(string(v))
 }
 
-// Number reads 1 to 15 digits.
+// Number parses a decimal number of 1 to 15 digits.
 func Number(s string) (int64, bool) {
 	if len(s) == 0 || len(s) > maxDigit || !all([]byte(s), func(c byte) bool { return c >= '0' && c <= '9' }) {
 		return 0, false
@@ -184,7 +183,7 @@ func AppendNumber(b []byte, name string, n int64) []byte {
 // AppendBody ends the head and appends the body.
 func AppendBody(b, body []byte) []byte { return append(append(b, '\n'), body...) }
 
-// IsWord reports whether w can stand in a first line.
+// IsWord reports whether w is valid as a word of a message's first line.
 func IsWord[T string | []byte](w T) bool {
 	return len(w) > 0 && len(w) <= maxWord && all([]byte(w), func(c byte) bool { return c > ' ' && c != 0x7f })
 }

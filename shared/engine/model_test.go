@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// world simulates members of one map, in a network that splits and heals.
+// world simulates members of one map, in a network with partitions.
 type world struct {
 	t       *testing.T
 	rng     *rand.Rand
@@ -29,7 +29,7 @@ type member struct {
 	clock int64 // difference from the true time
 	side  int   // members with the same number can reach each other
 	seen  map[string]*Entry
-	queue []shouted // messages that are on their way to this member
+	queue []shouted // messages that are in flight to this member
 }
 
 type shouted struct {
@@ -174,7 +174,7 @@ func (w *world) deliver(m *member) {
 	}
 }
 
-// split moves a member to another side. Messages on their way are lost.
+// split moves a member to another side. Messages in flight are lost.
 func (w *world) split(m *member) {
 	m.side = w.rng.IntN(3)
 	m.queue = nil
@@ -207,7 +207,7 @@ func (w *world) run(steps int) {
 	}
 }
 
-// heal ends the split and delivers all messages.
+// heal ends the partition and delivers all messages.
 func (w *world) heal() {
 	for _, m := range w.members {
 		m.side = 0

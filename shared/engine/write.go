@@ -102,7 +102,7 @@ func (m *Map) write(now int64, u update) error {
 func (m *Map) full(e *Entry) error {
 	if e.Bound {
 		o := m.owner(e.Stamp.Writer)
-		return fmt.Errorf("%w: %d entries, %d bytes are bound to this node", ErrFull, len(o.entries), o.bytes)
+		return fmt.Errorf("%w: this node's bound entries are at their limit (%d entries, %d bytes)", ErrFull, len(o.entries), o.bytes)
 	}
 	return fmt.Errorf("%w: %d entries, %d bytes", ErrFull, m.count, m.bytes)
 }

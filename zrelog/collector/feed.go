@@ -55,7 +55,7 @@ func (c *Collector) storeBatch(batch []zrelog.Record) bool {
 		if c.ctx.Err() != nil {
 			return false
 		}
-		c.cfg.Logger.Error("log records not stored", "records", len(batch), "error", err, "retry", retry)
+		c.cfg.Logger.Error("cannot store log records", "records", len(batch), "error", err, "retry", retry)
 		select {
 		case <-time.After(retry):
 		case <-c.ctx.Done():

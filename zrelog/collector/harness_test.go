@@ -81,7 +81,7 @@ func (m *memory) set(change func(*memory)) {
 
 var errDisk = errors.New("disk full")
 
-// mesh returns the configuration of nodes on loopback that only meet each other.
+// mesh returns the configuration of nodes on loopback that discover only each other.
 func mesh(t testing.TB) zyre.Config {
 	t.Helper()
 	c, err := net.ListenPacket("udp4", "127.0.0.1:0")

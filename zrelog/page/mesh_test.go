@@ -160,7 +160,7 @@ func TestSeries(t *testing.T) {
 	}
 }
 
-// countingStore counts what it is asked.
+// countingStore counts its queries.
 type countingStore struct {
 	store.Store
 	asked int
@@ -176,7 +176,7 @@ func (s *countingStore) Counts(ctx context.Context, since, until time.Time, step
 	return s.Store.Counts(ctx, since, until, steps)
 }
 
-// The number of steps does not multiply the questions to the store.
+// The number of steps does not multiply the queries to the store.
 func TestTimelineAsksLittle(t *testing.T) {
 	s := countingStore{Store: three(t).store}
 	if _, err := loadTimeline(t.Context(), &s, now.Add(-time.Hour), now, 240); err != nil || s.asked > 3 {

@@ -101,11 +101,11 @@ func (f *meshMetrics) Collect(c chan<- prometheus.Metric) {
 	}
 	for id, s := range f.status {
 		if pic != nil && !pic.has(id) {
-			delete(f.status, id) // the node has gone, so its last figures are dropped
+			delete(f.status, id) // the node has gone, so its last values are dropped
 			continue
 		}
 		for attr, d := range descStatus {
-			v, _ := number(s.attrs[attr]) // a missing figure is 0
+			v, _ := number(s.attrs[attr]) // a missing value is 0
 			kind := prometheus.GaugeValue
 			switch attr {
 			case zrelog.AttrRTT, zrelog.AttrRTTMax:

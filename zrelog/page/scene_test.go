@@ -162,7 +162,7 @@ func (s *scene) live(state string) {
 	slices.SortStableFunc(s.records, func(a, b zrelog.Record) int { return cmp.Compare(a.Received, b.Received) })
 }
 
-// apart reports whether a split is between two nodes. The collector is on both sides.
+// apart reports whether a partition separates two nodes. The collector is on both sides.
 func (s *scene) apart(a, b int) bool {
 	side := func(i int) bool { return i >= len(s.names)*5/8 }
 	return side(a) != side(b) && s.names[a] != collectorName && s.names[b] != collectorName

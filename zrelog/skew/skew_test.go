@@ -61,7 +61,7 @@ func TestMeetingsTellTheSkew(t *testing.T) {
 func TestBothWaysCancelTheDistance(t *testing.T) {
 	const behind = -70_000
 	records := []zrelog.Record{
-		// Groups from before the meeting are reported when the nodes meet.
+		// Groups joined before two nodes connect are reported when they do.
 		tell(-9000, 0, a, zre.ID{}, zrelog.Join, "OLD"), tell(-5000, behind, b, a, zrelog.Join, "OLD"),
 		tell(-5000, 0, a, b, zrelog.Enter, ""), tell(-5000, behind, b, a, zrelog.Enter, ""),
 	}

@@ -89,7 +89,7 @@ type node struct {
 	member         string
 	run            int64
 	reports        bool
-	first, last    int64 // first and last report of the present session; last counts only its own
+	first, last    int64 // first and last report of the current session; last counts only its own
 	known          int64 // when its state was first known
 	alive          int64 // its latest sign of life: its own report, or a peer's report that it responded
 	collector      bool
@@ -253,7 +253,7 @@ func (s *Story) see(n, peer *node, c *Change) {
 			v.state = Left
 		case "replaced":
 			s.restarted(peer)
-			v.state = Connected // it returns at once
+			v.state = Connected // it reconnects immediately
 		}
 		s.samples.lose(s.now, c.Lost)
 	}
@@ -265,8 +265,8 @@ func (s *Story) see(n, peer *node, c *Change) {
 	s.dirty = true
 }
 
-// MarkCollector notes that a node is a collector. A Story also learns this from the peers
-// of the node, if they report.
+// MarkCollector records that a node is a collector. A Story also learns this from the peers of the
+// node, if they report.
 func (s *Story) MarkCollector(id zre.ID) {
 	if n := s.node(id); n != nil {
 		n.collector = true

@@ -34,7 +34,7 @@ func (w *world) tell(node, peer int, e zrelog.Event, change Change) {
 	w.Add(&change)
 }
 
-// meet returns a world in which n nodes have met.
+// meet returns a world in which n nodes have connected.
 func meet(n int) *world {
 	w := &world{Story: New(), nodes: n, off: map[int]bool{}}
 	for a := 1; a <= n; a++ {
@@ -112,7 +112,7 @@ func TestANodeThatIsKilled(t *testing.T) {
 	}
 }
 
-// A node that has just reported is killed: its computer refuses connections at once.
+// A node that has just reported is killed: its machine refuses connections immediately.
 func TestANodeIsKilledBetweenReports(t *testing.T) {
 	for reason, after := range map[string]time.Duration{"refused": 0, "expired": 13 * time.Second} {
 		w := meet(4)
@@ -252,7 +252,7 @@ func TestSplit(t *testing.T) {
 	}
 }
 
-// A split ends in many single views. So does a mesh that loses packets.
+// A partition produces many single views. So does a mesh that loses packets.
 func TestManySingleViews(t *testing.T) {
 	w := meet(12)
 	w.cut = func(a, b int) bool { return (a+b)%6 == 0 }

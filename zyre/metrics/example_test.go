@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre/metrics"
 )
 
-// A program registers the figures of its node. It would serve the registry with package promhttp.
+// A program registers the metrics of its node. It would serve the registry with package promhttp.
 func Example() {
 	ctx := context.Background()
 	// Interface and BeaconPort keep this example off the network.

@@ -7,14 +7,15 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// strangers collects the figures of a peer whose name is not UTF-8.
+// strangers collects the metrics of a peer whose name is not UTF-8.
 type strangers struct{}
 
 func (strangers) Describe(to chan<- *prometheus.Desc) { to <- peerQueued }
 
 func (strangers) Collect(to chan<- prometheus.Metric) { gauge(to, peerQueued, 1, "id", "Jos\xe9") }
 
-// A peer whose name is not UTF-8 made the collector panic, and with it the whole answer.
+// A peer name that is not UTF-8 must not make the collector panic, which would fail the whole
+// scrape.
 func TestLabelsAreUTF8(t *testing.T) {
 	r := prometheus.NewPedanticRegistry()
 	r.MustRegister(strangers{})

@@ -21,7 +21,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// pair starts two nodes that have met, and measures the first.
+// pair starts two connected nodes, and measures the first.
 func pair(t *testing.T, o metrics.Options) (a, b *zyre.Node, m *metrics.Metrics, r *prometheus.Registry) {
 	t.Helper()
 	start := func(cfg zyre.Config) *zyre.Node {

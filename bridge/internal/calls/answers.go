@@ -32,7 +32,7 @@ func timeIsUp() error {
 }
 
 func tooLarge(what string, size, most int) error {
-	text := fmt.Sprintf("the %s has %d bytes, and the max_payload of the NATS server leaves %d", what, size, max(most, 0))
+	text := fmt.Sprintf("the %s is %d bytes, but the max_payload of the NATS server leaves room for only %d", what, size, max(most, 0))
 	return &engine.Failure{Code: engine.CodeTooLarge, Text: text}
 }
 

@@ -18,12 +18,12 @@ type Request struct {
 	Body    []byte
 	Key     string
 	Timeout string // the line of the call, in milliseconds; "" without one
-	Crossed bool   // It has come by a bridge.
+	Crossed bool   // It arrived through a bridge.
 }
 
-// Call is a request on its way to another site.
+// Call is a request in flight to another site.
 type Call struct {
-	Ref any // the driver's
+	Ref any // for the driver's use
 	Request
 
 	service  *imported
@@ -50,7 +50,7 @@ func (e *Engine) Call(now mono.Time, req Request, ref any) *Call {
 	c := &Call{Ref: ref, Request: req, service: e.imported(service)}
 	c.service.running++
 	if req.Crossed {
-		e.end(now, c, nil, engine.ErrBusy) // Otherwise, it could travel in circles.
+		e.end(now, c, nil, engine.ErrBusy) // This prevents forwarding loops.
 	} else {
 		e.attempt(now, c)
 	}
@@ -141,7 +141,7 @@ func (e *Engine) answer(now mono.Time, in *imported, c *Call, m *Message) {
 	case verb != "PART":
 		e.end(now, c, m.Data, nil)
 	case c.credit <= 0:
-		e.lose(now, c, "the other site has sent more than it was allowed to")
+		e.lose(now, c, "the other site exceeded its flow control window")
 	case len(m.Data) > 0:
 		c.credit -= int64(len(m.Data))
 		c.received += int64(len(m.Data))
@@ -160,7 +160,7 @@ func (c *Call) continues(m *Message) bool {
 // refused offers a call elsewhere.
 func (e *Engine) refused(now mono.Time, c *Call, m *Message) {
 	if c.received > 0 {
-		e.lose(now, c, "the other site has refused the call after it had begun")
+		e.lose(now, c, "the other site rejected the call after it had started to respond")
 		return
 	}
 	if m.noResponders() {
@@ -183,8 +183,8 @@ func failureOf(m *Message) error {
 	return &engine.Failure{Code: code, Text: text}
 }
 
-// checkCalls asks about silent calls. The other bridge answers if it does not have the call, and
-// the server answers if that bridge is gone. So no wait has to be guessed.
+// checkCalls probes idle calls. The other bridge answers if it does not have the call, and the
+// server answers if that bridge is gone. This avoids having to guess a timeout.
 func (e *Engine) checkCalls(now mono.Time) {
 	silent := slices.DeleteFunc(e.sortedCalls(), func(c *Call) bool {
 		return !c.route.isDirect() || now.Sub(c.moved) < roundTime
@@ -207,7 +207,7 @@ func (e *Engine) checked(now mono.Time, c *Call, m *Message) {
 	}
 	c.service.missRoute(c.route.subject)
 	for _, other := range e.sortedCalls() {
-		// Later calls get an answer of the server for themselves.
+		// Later calls get their own response from the server.
 		if other.route == c.route && other.number <= c.checkedUpTo {
 			e.lose(now, other, "the bridge of the other site is gone")
 		}

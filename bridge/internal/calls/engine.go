@@ -13,7 +13,7 @@ import (
 
 const (
 	roundTime       = 2 * time.Second  // interval between polls for services and calls
-	maxSilentRounds = 3                // rounds after which a silent site or a missing service is given up or named
+	maxSilentRounds = 3                // rounds after which a silent site is dropped, or a missing service is logged
 	maxChecks       = 16               // calls of each direction that one round asks about
 	drainTime       = 30 * time.Second // idle timeout for calls while the bridge is closing
 
@@ -32,7 +32,7 @@ type Config struct {
 	Site, Cluster          string
 	Groups, Export, Import []string
 	Inbox                  string // a subject that no other client ever has
-	Seed                   uint64 // drawn at random for each run
+	Seed                   uint64 // random for each run
 	Codec                  Codec
 
 	// MayServe reports whether the rules of the mesh let a peer offer a service. If it is nil, all may.
@@ -69,7 +69,7 @@ type Whisper struct {
 	Data []byte
 }
 
-// Engine is one bridge. Its methods must not be called at the same time.
+// Engine is one bridge. It is not safe for concurrent use.
 type Engine struct {
 	cfg    Config
 	prefix string // begins the subjects of the cluster
@@ -80,7 +80,7 @@ type Engine struct {
 	link       bool
 	maxPayload int
 	nextTick   mono.Time
-	lastRound  mono.Time // when the questions of the last round were sent
+	lastRound  mono.Time // when the requests of the last round were sent
 	answered   mono.Time // when the last answered PING was sent
 	closing    mono.Time // when closing began; Never while the bridge is open
 	left       bool      // The bridge has left the others, and ignores shouts.
@@ -157,7 +157,7 @@ func (e *Engine) Tick(now mono.Time) {
 	}
 	e.takeShoutEffects()
 	e.sayLosses(now)
-	// A question that still waits in a busy link is not repeated.
+	// A request that is still queued on a busy link is not repeated.
 	if now.Sub(e.lastRound) >= roundTime && (e.answered >= e.lastRound || !e.link) {
 		e.round(now)
 	}
@@ -205,7 +205,7 @@ func (e *Engine) LinkUp(now mono.Time, maxPayload int) {
 	e.round(now)
 }
 
-// LinkDown notes that the connection has ended. Any of the latest messages may be lost.
+// LinkDown records that the connection has ended. Any of the latest messages may be lost.
 func (e *Engine) LinkDown(now mono.Time) {
 	e.link = false
 	e.shouts.Link(now, false)
@@ -231,8 +231,8 @@ func (e *Engine) Limit(maxPayload int) {
 	}
 }
 
-// Answered notes that the server has answered a PING of the time sent. Unlike Confirmed, it
-// need not wait for the shouts before the answer.
+// Answered records that the server has answered a PING of the time sent. Unlike Confirmed, it need
+// not wait for the shouts before the answer.
 func (e *Engine) Answered(sent mono.Time) { e.answered = sent }
 
 // Receive handles a message of the server.
@@ -289,7 +289,7 @@ func (e *Engine) Leave(now mono.Time) (lost int) {
 // Idle reports whether no call is in progress.
 func (e *Engine) Idle() bool { return len(e.runs.all)+len(e.calls) == 0 }
 
-// Unanswered returns how many finished answers a closing bridge has given up.
+// Unanswered returns how many finished answers a closing bridge has abandoned.
 func (e *Engine) Unanswered() int { return e.runs.unanswered }
 
 // GiveUp cancels all calls of a closing bridge, which cannot wait any longer.

@@ -16,7 +16,7 @@ const (
 	QueueGroup = "q"
 )
 
-// The questions of NATS micro.
+// The discovery requests of NATS micro.
 const (
 	PingVerb  = "PING"
 	InfoVerb  = "INFO"
@@ -39,9 +39,9 @@ type Endpoint struct {
 	Time             time.Duration // total time of all finished requests
 }
 
-// Codec has the JSON of NATS micro.
+// Codec encodes and decodes the JSON of NATS micro.
 type Codec interface {
-	// Encode returns the answer to a question.
+	// Encode returns the response to a discovery request.
 	Encode(verb string, d Description) []byte
 	// Decode reads an answer to InfoVerb.
 	Decode(data []byte) (Description, error)
@@ -156,7 +156,7 @@ func (e *Engine) Inspected(service string, names []string) {
 	}
 }
 
-// splitName splits the name of a service or an endpoint that may cross.
+// splitName splits the name of a service or an endpoint that can be bridged.
 func splitName(name string) (service, endpoint string, ok bool) {
 	service, endpoint, ok = engine.Split(name)
 	return service, endpoint, ok && !strings.HasPrefix(endpoint, "$")
@@ -174,8 +174,8 @@ func (e *Engine) addEndpoint(x *export, endpoint, fullName string) {
 	}
 }
 
-// microSubjects returns the subjects that an export needs for the questions of NATS micro, and no
-// other export has. The questions to all services are among them if no other one is offered.
+// microSubjects returns the NATS micro discovery subjects that only this export needs. They include
+// the subjects for all services if no other service is offered.
 func (e *Engine) microSubjects(x *export) (subjects []string) {
 	alone := !slices.ContainsFunc(e.exports, func(other *export) bool { return other != x && len(other.endpoints) > 0 })
 	for _, verb := range []string{PingVerb, InfoVerb, StatsVerb} {

@@ -23,7 +23,7 @@ type Served struct {
 type imported struct {
 	name     string
 	remotes  []*remote
-	round    int // number of the latest question
+	round    int // number of the latest request
 	asking   bool
 	served   []string
 	changed  bool // The remotes may differ from what is served.
@@ -117,7 +117,7 @@ func (e *Engine) updateImport(in *imported) {
 	in.served = names
 }
 
-// described handles an answer to the question for a service.
+// described handles a response to a service discovery request.
 func (e *Engine) described(in *imported, m *Message) error {
 	if m.noResponders() || !e.wantsImport(in) {
 		return nil

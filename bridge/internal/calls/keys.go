@@ -13,7 +13,8 @@ const (
 	maxKeys = 10_000
 )
 
-// keys remembers where calls with a key have gone, so that their repetitions follow them.
+// keys remembers where calls with an idempotency key were sent, so that retries go to the same
+// place.
 type keys[Place any] struct {
 	latest map[keyName]*keyUse[Place]
 	queue  []*keyUse[Place] // the oldest first

@@ -25,7 +25,7 @@ func newMesh(names []string, mayServe func(zre.ID, string) bool) mesh {
 	return m
 }
 
-// Offers notes that a peer has joined or left a group. Unlike Member, it must not wait behind
+// Offers records that a peer has joined or left a group. Unlike Member, it must not wait behind
 // shouts.
 func (e *Engine) Offers(peer zre.ID, group string, joined bool) {
 	// Bridges of older releases are only in the group of their site.
@@ -56,7 +56,7 @@ func (m *mesh) noteBridge(peer zre.ID, group string, joined bool) {
 	}
 }
 
-// Exited notes that a peer has exited. Unlike Gone, it must not wait behind shouts.
+// Exited records that a peer has exited. Unlike Gone, it must not wait behind shouts.
 func (e *Engine) Exited(peer zre.ID) {
 	delete(e.mesh.bridges, peer)
 	for name := range e.mesh.offers { // in any order

@@ -20,12 +20,12 @@ const (
 	Error Level = 8
 )
 
-// Notice is a line for the log.
+// Notice is a log line.
 type Notice struct {
 	Level Level
 	Text  string
 	Args  []any // keys and values
-	Vital bool  // It must not be left out, and the engine bounds its rate.
+	Vital bool  // It must not be dropped; the engine rate-limits it.
 }
 
 func (e *Engine) notice(level Level, text string, args ...any) {

@@ -75,8 +75,8 @@ func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
 	return site
 }
 
-// missRoute notes that nobody listens on a direct subject. Its bridge is probably gone, and gets
-// no call until it answers a question again. If it does, and still does not listen, the server
+// missRoute records that nobody listens on a direct subject. Its bridge is probably gone, and gets
+// no call until it answers a request again. If it does, and still does not listen, the server
 // forbids that. Calls then use the shared subject, where the end of a bridge is not noticed.
 func (in *imported) missRoute(subject string) {
 	for _, r := range in.remotes {
@@ -92,7 +92,7 @@ func (in *imported) missRoute(subject string) {
 	}
 }
 
-// closeRoute stops the use of a direct subject until its bridge answers a question again.
+// closeRoute stops the use of a direct subject until its bridge answers a request again.
 func (in *imported) closeRoute(subject string) {
 	for _, r := range in.remotes {
 		if r.direct == subject {
@@ -101,7 +101,7 @@ func (in *imported) closeRoute(subject string) {
 	}
 }
 
-// Denied notes that the server does not allow this bridge to publish on a subject.
+// Denied records that the server does not allow this bridge to publish on a subject.
 func (e *Engine) Denied(now mono.Time, subject string) {
 	for _, in := range e.imports {
 		if slices.ContainsFunc(in.remotes, func(r *remote) bool { return r.direct == subject }) {

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	plainTimeout = 30 * time.Second // timeout for a request of a NATS program that names none
+	plainTimeout = 30 * time.Second // timeout for a NATS client's request that specifies none
 	maxCallTime  = time.Hour
 	maxCredit    = 1 << 40
 	callerTime   = 10 * time.Second // silence after which the bridge checks that a caller exists
@@ -26,7 +26,7 @@ const (
 
 // Run is a call of another site, which the driver passes to an instance of this mesh.
 type Run struct {
-	Ref     any // the driver's
+	Ref     any // for the driver's use
 	Name    string
 	Body    []byte
 	Site    string // the encoded name of the caller's site; "-" for a NATS program

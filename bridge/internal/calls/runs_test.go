@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/golden"
 )
 
-// A site or a service whose calls never end takes half of the places, and leaves the rest to others.
+// A site or a service whose calls never end takes half of the slots, and leaves the rest to others.
 func TestRunsAreBounded(t *testing.T) {
 	names := []string{"print", "scan", "fax"}
 	e := New(0, Config{Site: "here", Export: names})

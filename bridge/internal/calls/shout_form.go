@@ -110,8 +110,8 @@ func parseFrames(m *Message) (frames [][]byte, err error) {
 	return frames, nil
 }
 
-// askMessage returns a question. Runs that do not fit into it are left out, which only makes the
-// answer longer.
+// askMessage encodes a request for missed shouts. Runs that do not fit into it are left out, which
+// only makes the answer longer.
 func (e *Engine) askMessage(ask *engine.Ask) Message {
 	m := newMessage(e.subject("ask", e.site))
 	m.setNumber(agoHeader, ask.Ago.Milliseconds())

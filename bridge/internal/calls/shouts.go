@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// BusyGroup has the bridges that understand BusyMessage, also those without a link.
+	// BusyGroup contains the bridges that understand BusyMessage, including disconnected ones.
 	BusyGroup = naming.BusyBridges
 	// BusyMessage announces that a bridge has shouts in flight to the server.
 	BusyMessage = engine.Magic + " BUSY\n\n"
@@ -26,13 +26,13 @@ func (e *Engine) Acting() bool { return e.shouts.Acting() }
 // Congested reports whether the driver should take no more shouts from the mesh.
 func (e *Engine) Congested(now mono.Time) bool { return e.shouts.Congested(now) }
 
-// Behind notes whether shouts of the server wait that the driver has not passed on yet.
+// Behind records whether the driver has a backlog of shouts from the server.
 func (e *Engine) Behind(now mono.Time, behind bool) { e.shouts.Behind(now, behind) }
 
-// Missed notes that the driver has lost shouts of the server.
+// Missed records that the driver has lost shouts of the server.
 func (e *Engine) Missed(now mono.Time) { e.shouts.Missed(now) }
 
-// Confirmed notes that the server has answered a PING of the time sent, and that Receive has had
+// Confirmed records that the server has answered a PING of the time sent, and that Receive has had
 // all shouts before the answer.
 func (e *Engine) Confirmed(now, sent mono.Time) { e.shouts.Confirmed(now, sent) }
 
@@ -40,10 +40,10 @@ func (e *Engine) Confirmed(now, sent mono.Time) { e.shouts.Confirmed(now, sent) 
 // data is delaying the PING, not just latency.
 func (e *Engine) Carrying(now mono.Time, loaded bool) { e.shouts.Carrying(now, loaded) }
 
-// MeshTrip notes the longest round trip to another bridge of this mesh.
+// MeshTrip records the longest round trip to another bridge of this mesh.
 func (e *Engine) MeshTrip(trip time.Duration) { e.shouts.MeshTrip(trip) }
 
-// Member notes that a peer has joined or left a group, in order with its shouts.
+// Member records that a peer has joined or left a group, in order with its shouts.
 func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
 	word, isBridge := strings.CutPrefix(group, naming.BridgeGroup)
 	site, valid := engine.Decode(word)
@@ -56,7 +56,7 @@ func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
 	e.shouts.Member(now, peer, site, joined)
 }
 
-// Gone notes that a peer has exited, in order with its shouts.
+// Gone records that a peer has exited, in order with its shouts.
 func (e *Engine) Gone(now mono.Time, peer zre.ID) {
 	e.shouts.Member(now, peer, e.cfg.Site, false)
 	e.shouts.Member(now, peer, "", false) // It may have been a bridge of another site.
@@ -112,7 +112,7 @@ func (e *Engine) receiveShouts(now mono.Time, kind, rest string, m *Message) err
 	return err
 }
 
-// receiveAsk handles a question or a report, which share their subject.
+// receiveAsk handles a request or a report, which share their subject.
 func (e *Engine) receiveAsk(now mono.Time, word string, m *Message) error {
 	site, err := decodeName("site", word)
 	if err != nil {

@@ -53,7 +53,7 @@ func run(ctx context.Context, name, dir string) error {
 	}
 	defer file.Close()
 	go post(ctx, board, name)
-	for change, err := range board.Watch(ctx, "") { // first what there is, then what comes
+	for change, err := range board.Watch(ctx, "") { // existing entries first, then changes
 		if err != nil {
 			return err
 		}

@@ -22,7 +22,7 @@ const (
 // A Ticket identifies one wait for the lease. It is not zero.
 type Ticket uint64
 
-// An Ask is a request that the driver sends to a voter. Its result comes back by Answered.
+// An Ask is a request that the driver sends to a voter. The driver passes its result to Answered.
 type Ask struct {
 	engine.Ask
 	Made mono.Time // a promise counts from then, which is before the voter can give it
@@ -35,7 +35,7 @@ type Outcome uint8
 const (
 	Replied   Outcome = iota + 1 // the voter has sent its state
 	Absent                       // the voter is not connected
-	NotVoting                    // the node is connected, but is no voter of this lease
+	NotVoting                    // the node is connected, but is not a voter of this lease
 	TimedOut                     // the voter has not answered in time
 	Failed                       // the voter has reported a failure
 	Detached                     // the services of this node are closed
@@ -57,7 +57,7 @@ type CandidateEffects struct {
 	Epoch     uint64   // the epoch of that term
 	Lost      bool     // the term has ended; the next one waits for Release
 	Refused   []Ticket // these waits end, because no voter can be asked anymore
-	Waiting   *Reason  // if not nil, the user should learn why the wait lasts
+	Waiting   *Reason  // if not nil, the reason for the wait, to be logged
 	Strangers []zre.ID // these nodes vote and are not on the list
 }
 
@@ -111,7 +111,7 @@ func (c *Candidate) GiveUp(now mono.Time, tickets ...Ticket) CandidateEffects {
 	return c.Tick(now)
 }
 
-// Release gives the lease back after a term, also after a lost one. The work must have stopped.
+// Release releases the lease after a term, even a lost one. The work must have stopped.
 func (c *Candidate) Release(now mono.Time) CandidateEffects {
 	if c.term != noTerm {
 		c.term = noTerm

@@ -22,7 +22,7 @@ func TestStrangersAreBounded(t *testing.T) {
 	}
 }
 
-// Timers stand still while the machine is suspended, so a holder must look at the clock often.
+// Timers do not run while the machine is suspended, so a holder must check the clock often.
 func TestAHolderChecksTheClockEvery100ms(t *testing.T) {
 	s := &candidateScript{c: NewCandidate(golden.ID("SELF"), []zre.ID{golden.ID("A")}, 1)}
 	for _, command := range []string{"wait 1", "next", "A show 0 0 - 0s", "A take 1 1 SELF 5s", "A keep 1 1 SELF 5s"} {

@@ -45,7 +45,7 @@ func (v *view) update(ask Ask, result Result, state engine.State) {
 		v.show = faultOf(ask, result)
 		v.promised = state.Left > 0
 		v.holder = state.Holder
-		// A voter that was away may have been repaired.
+		// A voter that was offline may have been repaired.
 		if result.Outcome == Absent || result.Outcome == NotVoting || result.Outcome == Uncounted {
 			v.take = fault{}
 		}
@@ -62,7 +62,7 @@ func (v *view) fault() fault {
 	return v.take
 }
 
-// faultOf puts the result of a request into words.
+// faultOf describes why a request failed.
 func faultOf(ask Ask, result Result) fault {
 	const connected, areConnected = "is connected but does not ", "are connected but do not "
 	switch {
@@ -159,8 +159,8 @@ func (c *Candidate) faults() string {
 	return strings.Join(clauses, "; ")
 }
 
-// A reporter decides when the reason of a wait is reported: once for each change, and less
-// and less often.
+// A reporter decides when the reason of a wait is reported: once for each change, with exponential
+// backoff.
 type reporter struct {
 	reported Reason
 	from     mono.Time // the earliest time of the next report

@@ -23,8 +23,8 @@ type seat struct {
 	until mono.Time // a promise in the last answer may count until then
 }
 
-// SeatsOfEach returns for how many of the voters one key may answer. members is the number of
-// those that may vote. The result is more than one only where members have to run several voters.
+// SeatsOfEach returns how many voters one key may represent. members is the number of members that
+// are allowed to vote. The result exceeds one only if there are more voters than such members.
 func SeatsOfEach(voters, members int) int {
 	members = max(members, 1)
 	return (voters + members - 1) / members

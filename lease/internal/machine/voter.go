@@ -50,8 +50,8 @@ type VoterEffects struct {
 	// Save, if not nil, is the state that the file must contain. The driver writes it unless the
 	// file is up to date, and then calls Saved. One save runs at a time.
 	Save      *engine.Kept
-	Trouble   string // if not empty, the user should learn that this keeps the voter from saving
-	Recovered bool   // the voter saves again
+	Trouble   string // if not empty, why the voter cannot save, to be logged
+	Recovered bool   // the voter can save again
 }
 
 // A held answer gives a promise that is not on disk yet.
@@ -60,8 +60,8 @@ type held struct {
 	state  engine.State
 }
 
-// A Voter answers the requests for one lease. A promise starts when its request is handled,
-// and leaves when it is on disk. Other answers do not wait for the disk.
+// A Voter answers the requests for one lease. A promise starts when its request is handled, and is
+// sent once it is on disk. Other answers do not wait for the disk.
 type Voter struct {
 	rules   *engine.Voter
 	onDisk  *engine.Kept // nil if that is unknown
@@ -106,15 +106,15 @@ func (v *Voter) Request(now mono.Time, r Request) VoterEffects {
 	return fx
 }
 
-// refusal returns why a request must not touch the promises, or "". A running promise belongs
-// to the key that got it, which may always give it back.
+// refusal returns why a request must not touch the promises, or "". A running promise belongs to
+// the key that got it, which may always release it.
 func (v *Voter) refusal(now mono.Time, r Request) string {
 	state := v.rules.Show(now)
 	hasHoldersID := state.Left > 0 && state.Holder == r.Caller && v.holder != Key{}
 	switch {
 	case !hasHoldersID || r.Verb == engine.Show:
 	case r.Key != v.holder:
-		return cmp.Or(r.Refusal, "the promise to this ID belongs to another key")
+		return cmp.Or(r.Refusal, "the lease is promised to a node with the same ID but a different key")
 	case r.Verb == engine.Free:
 		return ""
 	}
@@ -202,7 +202,7 @@ func (v *Voter) Tick(now mono.Time) VoterEffects {
 	var fx VoterEffects
 	if now >= v.Next() {
 		v.overdue = true
-		v.fail("the disk takes more than "+slowSave.String(), &fx)
+		v.fail("writing to the disk takes longer than "+slowSave.String(), &fx)
 	}
 	return fx
 }
@@ -215,7 +215,7 @@ func (v *Voter) Next() mono.Time {
 	return v.began.Add(slowSave)
 }
 
-// fail reports a new trouble, and fails the answers that wait for the disk.
+// fail reports a new problem, and fails the answers that wait for the disk.
 func (v *Voter) fail(trouble string, fx *VoterEffects) {
 	if trouble != v.trouble {
 		v.trouble = trouble

@@ -29,7 +29,7 @@ func post(o *Outbox, now mono.Time, l Letter) {
 	o.First(now, fmt.Sprint(l.Seq), l)
 }
 
-// wantReady checks the letters that leave now, such as "[1:ann 2:bob]".
+// wantReady checks the letters that are sent now, such as "[1:ann 2:bob]".
 func wantReady(t *testing.T, o *Outbox, now mono.Time, want string) {
 	t.Helper()
 	var got []string
@@ -124,7 +124,7 @@ func TestChoiceOfAnInstance(t *testing.T) {
 	}
 }
 
-// fill sends as many letters to a peer as may be under way, numbered from first.
+// fill sends as many letters to a peer as may be in flight, numbered from first.
 func fill(o *Outbox, to zre.ID, first int64) {
 	for i := range int64(Parallel) {
 		post(o, 0, Letter{Seq: first + i, To: to})

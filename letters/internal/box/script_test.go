@@ -41,7 +41,7 @@ type script struct {
 	rows    []*row // the letters that wait
 	view    View   // its Wall is that of time zero
 	lanes   map[string]Receipt
-	broken  bool     // the file takes no writes
+	broken  bool     // writes to the file fail
 	slow    bool     // results of reads are kept in late
 	late    []func() // reports them
 	numbers *Numbers
@@ -107,7 +107,7 @@ func (s *script) sender(verb string, l *golden.Line) bool {
 	case "add": // the same by another program
 		s.insert(l.Word(), l)
 		s.view.Added = s.view.Newest
-	case "fill": // RECEIVER SERVICE; a letter each in as many chains as may be under way
+	case "fill": // RECEIVER SERVICE; a letter each in as many chains as may be in flight
 		for i := range Parallel {
 			s.e.Posted(s.insert(fmt.Sprint(l.Rest(), i), golden.Read(s.t, l.Rest())))
 		}
@@ -347,7 +347,7 @@ func (s *script) chore(c *Chore) Done {
 	return d
 }
 
-// The names of the nodes that take letters outlast any number of passing nodes.
+// The names of nodes that accept letters are not evicted by any number of short-lived nodes.
 func TestNamesAreBounded(t *testing.T) {
 	e := New(Config{Names: []Name{{Name: "ann", Peer: golden.ID("ANN"), Rank: TakesLetters}}})
 	stored := map[string]bool{"ann": true}

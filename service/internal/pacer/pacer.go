@@ -1,6 +1,6 @@
-// Package pacer sends the large messages of services in pieces, under a window that follows
-// the link to each peer. So little waits in a connection, and small messages pass large ones.
-// It has no clock, socket, goroutine or lock. Package service drives it, between its engine
+// Package pacer sends the large messages of services in pieces, with a window that adapts to the
+// link to each peer. This keeps connection queues short, so small messages can overtake large
+// ones. It has no clock, socket, goroutine or lock. Package service drives it, between its engine
 // and the node. docs/protocols/services.md has the messages and rules.
 package pacer
 
@@ -36,8 +36,8 @@ const (
 	overtakeTime = 100 * time.Millisecond
 )
 
-// A Pacer has the windows and the unfinished messages of one node. Its methods must not be
-// called at the same time.
+// A Pacer has the windows and the unfinished messages of one node. It is not safe for concurrent
+// use.
 type Pacer struct {
 	run        uint64
 	maxMessage int64 // bytes of a message in pieces, with its head
@@ -49,7 +49,7 @@ type Pacer struct {
 
 // Effects lists the actions that the driver must perform after calling the Pacer.
 type Effects struct {
-	Replies  []engine.Message // short, and nobody waits until they are sent
+	Replies  []engine.Message // short messages, sent without waiting
 	Wake     []*Transfer      // call Next again
 	Failures []engine.Message // for the engine, as if Peer had sent them
 	Synced   bool             // call Synced again
@@ -118,8 +118,8 @@ func (e *Pacer) Exited(id zre.ID) {
 	delete(e.peers, id)
 }
 
-// Progress returns when pieces last moved to or from a peer, and the latest round trip of
-// one. paced is false if the peer is not known to take pieces.
+// Progress returns when a piece was last sent to or received from a peer, and the latest
+// round-trip time. paced is false unless the peer is known to accept pieces.
 func (e *Pacer) Progress(id zre.ID) (moved mono.Time, rtt time.Duration, paced bool) {
 	p := e.peers[id]
 	if p == nil {

@@ -21,7 +21,7 @@ const (
 	maxPartials = 4 * maxOpen
 	// growth is how many bytes of memory a peer can occupy with each byte that it has sent.
 	growth = 8
-	// staleTime is the time without a piece after which a message gives way to others.
+	// staleTime is the idle time after which a partial message may be evicted.
 	staleTime = time.Minute
 	// maxID limits the id in a refusal, in bytes.
 	maxID = 64
@@ -82,7 +82,7 @@ func announces(call []byte) bool {
 	return bytes.Contains(call[:end+1], []byte("\n"+announcement))
 }
 
-// handle handles a message of this package. It drops one that is against the form.
+// handle handles a message of this package. It drops malformed ones.
 func (e *Pacer) handle(now mono.Time, p *peer, data []byte) []byte {
 	m, err := wire.Parse(engine.Magic, data)
 	if err != nil {
@@ -176,8 +176,8 @@ func (e *Pacer) grow(now mono.Time, p *peer, m *partial, size int64) bool {
 	return true
 }
 
-// evict refuses the message that has not moved for the longest time, and reports whether
-// there was a stale one.
+// evict refuses the message that has been idle for the longest time, and reports whether there was
+// a stale one.
 func (e *Pacer) evict(now mono.Time) bool {
 	var owner *peer
 	var number int64

@@ -135,7 +135,7 @@ func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
 	wantEffects(t, e, "SEEN 1 0, SEEN 2 0, SEEN 3 0, BUSY c")
 	wantEqual(t, "held", e.held, 0)
 
-	// The limits give way to a larger maximum for one message.
+	// The limits are raised if the maximum message size is larger.
 	wantEqual(t, "largest message", e.maxMessage, 100_000+wire.MaxHead)
 	e.maxMessage = New(1, math.MaxInt).maxMessage
 	e.held = maxHeld

@@ -24,13 +24,13 @@ type State uint8
 // The states of a Transfer.
 const (
 	Sending State = iota
-	Over          // all is sent, or is not wanted anymore
+	Over          // everything was sent, or is no longer needed
 	Gone          // the peer has exited
 )
 
-// A Transfer is messages of one call that are sent in order.
+// A Transfer holds the messages of one call that are sent in order.
 type Transfer struct {
-	Ref any // the driver's
+	Ref any // for the driver's use
 
 	peer     *peer
 	messages [][]byte
@@ -41,7 +41,7 @@ type Transfer struct {
 	offset   int       // bytes of it that are sent
 }
 
-// State returns how far the transfer is.
+// State returns the progress of the transfer.
 func (t *Transfer) State() State { return t.state }
 
 // Unsent returns the messages that Next has not returned completely. Only their first line and

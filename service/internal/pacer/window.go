@@ -9,7 +9,7 @@ import (
 // The sizes of windows and pieces, in bytes.
 const (
 	minWindow   = 4 << 10  // half a second at 64 kbit/s
-	firstWindow = 8 << 10  // a lease outlasts it on the slowest link
+	firstWindow = 8 << 10  // small enough that a lease does not expire behind it on the slowest link
 	idleWindow  = 64 << 10 // at most this is left after a pause, since the link may have changed
 	maxWindow   = 16 << 20
 	sampleBytes = 32 << 10 // the rate is an average over one window, and at least this much
@@ -18,7 +18,7 @@ const (
 )
 
 const (
-	// queueTime is how long data may wait on a fast and near link.
+	// queueTime is the allowed queuing delay on a fast, low-latency link.
 	queueTime = 20 * time.Millisecond
 	// TCP needs some packets in flight to detect a loss quickly, so an extra slackBytes may be
 	// queued, for at most slackTime.
@@ -33,8 +33,8 @@ const (
 	headroom = 1.25
 	// idleTime is the shortest time without traffic that counts as a pause.
 	idleTime = time.Second
-	// repeatTime is the silence after which a MARK is repeated. A peer leaves out replies when
-	// too many wait, and makes none while it has no services attached.
+	// repeatTime is the silence after which a MARK is repeated. A peer drops replies when too many are
+	// queued, and sends none while it has no services attached.
 	repeatTime = 5 * time.Second
 )
 
@@ -62,7 +62,7 @@ type window struct {
 	arrived mono.Time // when the last mark arrived, by the peer's clock
 	carried float64   // bytes of recent marks; older ones fade out
 	busy    float64   // seconds that the link needed for them
-	speed   float64   // bytes a second at which pieces may leave; zero if unknown
+	speed   float64   // pacing rate in bytes per second; zero if unknown
 	due     mono.Time // when the next piece may leave
 }
 
@@ -77,7 +77,7 @@ func (w *window) piece() int {
 	return min(max(int(float64(w.size)*w.share/3), minPiece), maxPiece)
 }
 
-// hasRoom reports whether a piece may be sent. Before a measurement, the link runs empty.
+// hasRoom reports whether a piece may be sent. Before a measurement, the link must drain.
 func (w *window) hasRoom(now mono.Time) bool {
 	return len(w.marks) == 0 || w.flight < w.size && now < w.rebase
 }
@@ -152,8 +152,8 @@ func (w *window) confirm(now mono.Time, serial int64, arrived mono.Time) bool {
 	return true
 }
 
-// measureRate adds a mark to the estimate, and returns the link's bytes a second. Time in which
-// the link had nothing to carry does not count.
+// measureRate adds a mark to the estimate, and returns the link's throughput in bytes per second.
+// Time in which the link had nothing to carry does not count.
 func (w *window) measureRate(m mark, arrived mono.Time) float64 {
 	began := max(w.arrived, m.began.Add(w.base))
 	w.arrived = arrived

@@ -20,7 +20,7 @@ func TestWhichBrokenAnswersCountAsCut(t *testing.T) {
 		s := play(t, "start | joins ANN | "+answer+" | wait 1s | broken sync ANN")
 		wantEqual(t, answer, s.m.cut, cut)
 	}
-	// The wait begins when the answer breaks off, or as long ago as a member says.
+	// The wait begins when the response is interrupted, or at the earlier time that a member reports.
 	for commands, waited := range map[string]int64{"sends ANN a=v | wait 1s": 500, "tells-cut ANN 1m | sends ANN a=v": 60_500} {
 		s := play(t, "start | joins ANN | "+commands+" | broken sync ANN | exits ANN | wait 500ms")
 		first, _ := s.m.Asked(s.now, &Question{TakesState: true})

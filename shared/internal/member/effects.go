@@ -106,7 +106,7 @@ const (
 	Error   Level = 8
 )
 
-// A Note is a line for the log.
+// A Note is a log line.
 type Note struct {
 	Level Level
 	Text  string

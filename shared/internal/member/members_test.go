@@ -206,7 +206,7 @@ func TestTheClocksOfKeepersGiveTheTimeOfTheMap(t *testing.T) {
 
 func TestEachKeyWithAKnownClockHasOneVote(t *testing.T) {
 	for commands, want := range map[string]string{
-		"joins ANN | asks ANN 1h":                                                                   "2s", // the own clock wins a tie
+		"joins ANN | asks ANN 1h":                                                                   "2s", // the local clock wins a tie
 		"joins ANN | asks ANN 1h | joins SELF2 | asks SELF2 1h":                                     "2s",
 		"joins ANN | joins ANN2 | joins BOB | asks BOB 1h | asks ANN2 1h":                           "1h0m2s",
 		"joins ANN | joins ANN2 | joins BOB | asks ANN 0s | asks ANN2 1h | asks BOB 1h | exits ANN": "1h0m2s",

@@ -26,9 +26,9 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// script is a machine with a driver that prints its effects. Looks are answered without a word.
-// An entry is written as KEY=VALUE@TIME, where TIME is the age of the script by the writer's clock.
-// Lines follow after commas. "x*100" is x 100 times.
+// script is a machine with a driver that prints its effects. Looks are answered silently. An entry is
+// written as KEY=VALUE@TIME, where TIME is the age of the script by the writer's clock. Lines follow
+// after commas. "x*100" is x 100 times.
 type script struct {
 	t       *testing.T
 	m       *Machine
@@ -39,7 +39,7 @@ type script struct {
 	view    View
 	size    int64
 	write   *Write
-	flushes bool // the disk answers each flush at once, without a word
+	flushes bool // the disk completes each flush immediately, without output
 	quiet   bool // changes and shouts are not printed
 	out     strings.Builder
 }

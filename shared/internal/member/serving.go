@@ -9,7 +9,7 @@ import (
 )
 
 // ErrNeverComplete is the response of a member that closes before its map has opened.
-var ErrNeverComplete = errors.New("this member has never had the whole map")
+var ErrNeverComplete = errors.New("this member closed the map before it finished synchronizing")
 
 // A Question is an incoming sync call.
 type Question struct {

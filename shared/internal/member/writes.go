@@ -22,7 +22,7 @@ const (
 
 // ErrAskAnother is the response to a write that this member is not allowed to relay, but another one
 // is.
-var ErrAskAnother = errors.New("another member must accept this write")
+var ErrAskAnother = errors.New("this member is not allowed to replicate the write: send it to another member")
 
 // Set writes a value. The phase must be Open.
 func (m *Machine) Set(now mono.Time, key string, value []byte, ttl time.Duration, bound bool) error {

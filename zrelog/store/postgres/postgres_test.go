@@ -209,7 +209,7 @@ func TestCollectorsPruneSideBySide(t *testing.T) {
 			for i := 0; i < 3 || time.Now().Before(end); i++ {
 				var batch []zrelog.Record
 				for k := range 500 {
-					n := i*250 + k // half of them are met again
+					n := i*250 + k // half of them are seen again
 					batch = append(batch, zrelog.Record{
 						Time: 1e18 + int64(i)*1e9, Received: 1e18 + int64(i)*1e9, Node: [16]byte{1, byte(n >> 8), byte(n)}, Run: int64(c + 1), Seq: uint64(i + 1),
 						Peer: [16]byte{2, byte(n >> 8), byte(n)}, Group: fmt.Sprint(n), Level: zrelog.Info, Event: zrelog.Enter,

@@ -119,7 +119,7 @@ func (c *conditions) choose(ctx context.Context, s *Store, f *store.Filter) (som
 	if f.Level > 0 {
 		c.add("r.level <= $%d", int16(f.Level))
 		if f.Level < zrelog.Info {
-			c.add("r.level < 3") // as the index has it
+			c.add("r.level < 3") // matches the index condition
 		}
 	}
 	if !f.Since.IsZero() {

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// processorTime returns the processor time of this process on all cores. On a shared
-// computer, it says more than the elapsed time.
+// processorTime returns the CPU time of this process on all cores. On a shared machine, it is more
+// meaningful than the elapsed time.
 func processorTime() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {

@@ -75,8 +75,8 @@ func setAside(path string, log *slog.Logger) error {
 	return nil
 }
 
-// newWriterAfterCrash is like newWriter, but sets aside a log that zeros keep from opening, and
-// starts a new one. A file of another program is left alone.
+// newWriterAfterCrash is like newWriter, but sets aside a log that cannot be opened because parts
+// of it are zeroed, and starts a new one. A file of another program is left alone.
 func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, error) {
 	w, err := newWriter(ctx, path, o)
 	hasZeroHead := sqlitefile.Code(err) == sqlitefile.NotDatabase && durable.StartsWithZeros(path)

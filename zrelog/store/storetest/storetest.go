@@ -149,7 +149,7 @@ func whole(t *testing.T, s store.Store) {
 			t.Fatalf("record %d of %d is\n%+v\nwant\n%+v", i, len(got), got[min(i, len(got)-1)].Record, want)
 		}
 		if got[i].Place.IsZero() {
-			t.Errorf("record %d has no place", i)
+			t.Errorf("record %d has no cursor position", i)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func crowd(t *testing.T, s store.Store) {
 		t.Errorf("found %d of %d", len(seen), many)
 	}
 	if got := texts(t, s, store.Filter{Since: start.Add(1)}); got != "after,behind,behind,behind" {
-		t.Errorf("records after the crowd: %s", got)
+		t.Errorf("records after the burst: %s", got)
 	}
 }
 
@@ -167,7 +167,7 @@ func pruneSize(t *testing.T, s store.Store) {
 		t.Fatal(err)
 	}
 	if st.Bytes > limit || st.Records < many/5 || st.Records > many*4/5 {
-		t.Errorf("%d records in %d bytes became %d in %d, bound %d", full.Records, full.Bytes, st.Records, st.Bytes, limit)
+		t.Errorf("%d records in %d bytes became %d in %d, limit %d", full.Records, full.Bytes, st.Records, st.Bytes, limit)
 	}
 	got := query(t, s, store.Filter{Oldest: true, Limit: 1})
 	want := start.Add(time.Duration(many-st.Records) * time.Second)

@@ -19,8 +19,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience is the timeout for events that should take milliseconds.
-const patience = time.Minute
+// waitTimeout is the timeout for events that should take milliseconds.
+const waitTimeout = time.Minute
 
 // ear is a Handler that records its calls, as long as there is room.
 type ear struct {
@@ -62,7 +62,7 @@ func (e *ear) expect(t *testing.T, data string) Packet {
 // arrive first.
 func (e *ear) expectAll(t *testing.T, data ...string) Packet {
 	t.Helper()
-	deadline := time.After(patience)
+	deadline := time.After(waitTimeout)
 	for {
 		select {
 		case p := <-e.heard:
@@ -82,7 +82,7 @@ func (e *ear) expectAll(t *testing.T, data ...string) Packet {
 // eventually waits until ok holds.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()

@@ -20,7 +20,7 @@ import (
 // TestWithoutNetlink sends and receives a beacon in a process that can't open AF_NETLINK
 // sockets.
 func TestWithoutNetlink(t *testing.T) {
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, os.Args[0])
 	cmd.Env = append(os.Environ(), fmt.Sprint(withoutNetlinkVariable, "=", freePort(t)))

@@ -140,7 +140,7 @@ func TestWatcherBringsBackWhatIsThere(t *testing.T) {
 			if len(paths) == 0 {
 				continue // skip the invented interface
 			}
-		case <-time.After(patience):
+		case <-time.After(waitTimeout):
 			t.Fatal("the watcher did not find loopback again")
 		}
 		break

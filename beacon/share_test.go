@@ -85,7 +85,7 @@ func TestTwoProcessesHearEachOther(t *testing.T) {
 // expectRaw reads these datagrams, in any order, from a socket without a Beacon.
 func expectRaw(t *testing.T, c *net.UDPConn, want ...string) {
 	t.Helper()
-	if err := c.SetReadDeadline(time.Now().Add(patience)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	buf := make([]byte, 1024)

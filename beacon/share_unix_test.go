@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// foreignSocket returns a socket like that of another program, with its options.
-func foreignSocket(t *testing.T, local string, options ...int) *net.UDPConn {
+// thirdPartySocket returns a socket like that of another program, with its options.
+func thirdPartySocket(t *testing.T, local string, options ...int) *net.UDPConn {
 	t.Helper()
 	lc := net.ListenConfig{Control: func(_, _ string, c syscall.RawConn) error {
 		var errs []error
@@ -48,15 +48,15 @@ func TestSharesThePortWithForeignSockets(t *testing.T) {
 				t.Skip("other systems ask the same options of every socket")
 			}
 			port := freePort(t)
-			before := foreignSocket(t, fmt.Sprintf("0.0.0.0:%d", port), tt.options...)
+			before := thirdPartySocket(t, fmt.Sprintf("0.0.0.0:%d", port), tt.options...)
 			e := newEar()
 			b := open(t, port, e)
 			if r := b.Report(); !r.Listening {
 				t.Fatalf("not listening: %s", r.ListenError)
 			}
-			after := foreignSocket(t, fmt.Sprintf("0.0.0.0:%d", port), tt.options...)
+			after := thirdPartySocket(t, fmt.Sprintf("0.0.0.0:%d", port), tt.options...)
 			// C nodes send from the beacon port, with a socket bound to their address.
-			sending := foreignSocket(t, fmt.Sprintf("127.0.0.1:%d", port), tt.options...)
+			sending := thirdPartySocket(t, fmt.Sprintf("127.0.0.1:%d", port), tt.options...)
 			if _, err := sending.WriteToUDPAddrPort([]byte("from them"), broadcast(port)); err != nil {
 				t.Fatal(err)
 			}

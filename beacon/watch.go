@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// restRescan is the time between two scans while the system reports no change.
-	restRescan = 30 * time.Second
+	// idleRescan is the time between two scans while the system reports no change.
+	idleRescan = 30 * time.Second
 	// settleTime is the time from a report of a change to the scan. Changes come in groups, as
 	// when an address replaces another.
 	settleTime = 100 * time.Millisecond
@@ -96,7 +96,7 @@ func (w *watcher) run(stopReports func()) {
 		switch {
 		case polls:
 		case requested.IsZero():
-			wait = max(wait, time.Until(last.Add(restRescan)))
+			wait = max(wait, time.Until(last.Add(idleRescan)))
 		default:
 			wait = max(wait, time.Until(requested.Add(min(every, settleTime))))
 		}

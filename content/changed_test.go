@@ -143,7 +143,7 @@ func TestChangesWhileTheReceiverIsAway(t *testing.T) {
 	alice.must(alice.PublishReader(strings.NewReader("second"), "replaced"))
 	alice.must(alice.PublishReader(strings.NewReader("second"), "unchanged"))
 	// Files are committed concurrently, so this one may arrive before the other is refused.
-	arrived, arrive := context.WithTimeout(t.Context(), patience)
+	arrived, arrive := context.WithTimeout(t.Context(), waitTimeout)
 	defer arrive()
 	bob = m.attach(bob.node, content.Options{Inbox: bob.inbox, Notify: func(ev content.Event) {
 		if ev.Kind == content.Delivered && ev.File.Path == "unchanged" {

@@ -46,7 +46,7 @@ func TestWhatIsPublishedIsDeliveredToAll(t *testing.T) {
 			if ev.Kind != content.Delivered {
 				t.Errorf("%+v", ev)
 			}
-		case <-time.After(patience):
+		case <-time.After(waitTimeout):
 			t.Fatal("carol gets nothing")
 		}
 	}

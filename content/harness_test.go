@@ -15,8 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// patience is a generous timeout for waits that normally end quickly.
-const patience = time.Minute
+// waitTimeout is a generous timeout for waits that normally end quickly.
+const waitTimeout = time.Minute
 
 // station is a node with content.
 type station struct {
@@ -102,7 +102,7 @@ func (s *station) close() {
 // until waits for an event.
 func (s *station) until(kind content.Kind, name string) content.Event {
 	s.t.Helper()
-	timeout := time.After(patience)
+	timeout := time.After(waitTimeout)
 	var seen []string
 	for {
 		select {
@@ -137,7 +137,7 @@ func (s *station) lacks(name string) {
 // becomes waits until the inbox has these files.
 func (s *station) becomes(want string) {
 	s.t.Helper()
-	timeout := time.After(patience)
+	timeout := time.After(waitTimeout)
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for {

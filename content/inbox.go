@@ -22,7 +22,7 @@ type inbox struct {
 	senders     *senders
 	sender      string
 	rights      *rights
-	folder      string // "@group/", or "" for public files
+	groupDir    string // "@group/", or "" for public files
 	offered     string // store name of the offered file, or "" if this is not an offer
 	incoming    *incomingFiles
 	slots       chan struct{}                                     // semaphore for downloads of large files
@@ -36,10 +36,10 @@ func (b *inbox) name(path string) (string, error) {
 	if err := engine.CheckName(path); err != nil {
 		return "", err
 	}
-	if b.folder == "" && isGroupName(path) {
+	if b.groupDir == "" && isGroupName(path) {
 		return "", fmt.Errorf("%w: %q is in a directory reserved for groups", engine.ErrName, path)
 	}
-	return b.folder + path, nil
+	return b.groupDir + path, nil
 }
 
 // owns reports whether the sender may replace or delete the file of that name.
@@ -47,10 +47,10 @@ func (b *inbox) owns(name string) bool { return b.rights.owns(name, b.sender) }
 
 // localName strips the group directory from a full store name.
 func (b *inbox) localName(name string) (path string, ok bool) {
-	if b.folder == "" {
+	if b.groupDir == "" {
 		return name, isPublicName(name)
 	}
-	return strings.CutPrefix(name, b.folder)
+	return strings.CutPrefix(name, b.groupDir)
 }
 
 // Snapshot implements filemq.Source. It lists only the files relevant to this sender, as they were
@@ -72,7 +72,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
 			e = filemq.Entry{SHA256: r.Digest()}
 		}
-		if b.rights.c.opt.Overwrite && !b.isAsDelivered(ctx, b.folder+path) {
+		if b.rights.c.opt.Overwrite && !b.isAsDelivered(ctx, b.groupDir+path) {
 			e = filemq.Entry{}
 		}
 		e.Path = path
@@ -197,7 +197,7 @@ type checkedPartial struct {
 func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	b := p.in
 	path := is.Path
-	is.Path = b.folder + path
+	is.Path = b.groupDir + path
 	got, err := b.senders.Commit(ctx, p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
 		present, err := b.lastCheck(ctx, is.Path, next)
 		if err != nil {

@@ -224,7 +224,7 @@ func (c *incomingFiles) leaveGroups(joined []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, a := range c.files {
-		if folder := strings.TrimSuffix(a.in.folder, "/"); isGroupName(folder) && !slices.Contains(joined, folder) {
+		if groupDir := strings.TrimSuffix(a.in.groupDir, "/"); isGroupName(groupDir) && !slices.Contains(joined, groupDir) {
 			a.stop(errNotWanted)
 		}
 	}

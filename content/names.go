@@ -24,9 +24,9 @@ func announcesServer(group string) bool {
 	return strings.HasPrefix(group, Prefix) || strings.HasPrefix(group, GroupPrefix)
 }
 
-// folderOf returns the directory for a group's files, in stores and virtual paths: @ followed by the
+// groupDirOf returns the directory for a group's files, in stores and virtual paths: @ followed by the
 // group name. Bytes other than letters, digits, - and _ are encoded as %XX.
-func folderOf(group string) (string, error) {
+func groupDirOf(group string) (string, error) {
 	if group == "" || len(group) > 255 {
 		return "", zyre.ErrInvalidGroup
 	}
@@ -60,8 +60,8 @@ func storeName(group, name string) (string, error) {
 		}
 		return name, nil
 	}
-	folder, err := folderOf(group)
-	return folder + "/" + name, err
+	groupDir, err := groupDirOf(group)
+	return groupDir + "/" + name, err
 }
 
 // announced returns the endpoint that a peer announces for its server, or "".
@@ -91,9 +91,9 @@ func endpointOf(p *zyre.Peer, endpoint string) string {
 }
 
 // groupOf returns the group that a directory belongs to.
-func groupOf(folder string) string {
+func groupOf(groupDir string) string {
 	var b []byte
-	for s := strings.TrimPrefix(folder, "@"); s != ""; {
+	for s := strings.TrimPrefix(groupDir, "@"); s != ""; {
 		if s[0] == '%' && len(s) > 2 {
 			if c, err := strconv.ParseUint(s[1:3], 16, 8); err == nil {
 				b, s = append(b, byte(c)), s[3:]

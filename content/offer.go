@@ -98,7 +98,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	defer c.working.Done()
 
 	in := c.inboxOf(c.rightsOf(&p))
-	in.folder = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the directory
+	in.groupDir = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the directory
 	in.offered = o.File
 	if err := in.admit(ctx, o.File, want.SHA256); errors.Is(err, filemq.ErrDeclined) {
 		return fmt.Errorf("%w: %s", ErrNotTaken, strings.TrimPrefix(err.Error(), "content: "))
@@ -145,10 +145,10 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer context.AfterFunc(c.ctx, func() { cancel(ErrClosed) })()
-	tell := c.notifier(p)
+	emit := c.notifier(p)
 	notify := func(ev filemq.Event) {
-		tell(ev)
-		name := in.folder + want.Path
+		emit(ev)
+		name := in.groupDir + want.Path
 		switch {
 		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.has(ctx, name, want): // another transfer delivered it
 			cancel(errArrived)
@@ -164,7 +164,7 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 	if err != nil {
 		return err
 	}
-	if err = client.Subscribe("/"+in.folder+want.Path, in); err == nil {
+	if err = client.Subscribe("/"+in.groupDir+want.Path, in); err == nil {
 		_ = c.node.WaitFor(ctx, func() bool { _, there := c.node.Peer(p.ID); return !there })
 		if err = context.Cause(ctx); err == nil {
 			err = zyre.ErrUnknownPeer

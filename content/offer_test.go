@@ -99,7 +99,7 @@ func TestTakeEndsIfAnotherFileTakesTheRoom(t *testing.T) {
 	}
 	bob = m.attach(m.node("bob"), content.Options{Room: dirstore.Room{Folder: 6}, Ask: ask})
 	bob.must(bob.node.WaitFor(t.Context(), func() bool { _, ok := bob.node.Peer(alice.node.ID()); return ok }))
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	err := bob.Take(ctx, alice.node.ID(), offers["slow"])
 	if !errors.Is(err, content.ErrNotTaken) || !strings.Contains(err.Error(), "no room") {

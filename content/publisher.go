@@ -59,8 +59,8 @@ func (c *Content) syncPublishers() {
 		if announcesServer(g) {
 			continue
 		}
-		if folder, err := folderOf(g); err == nil {
-			mine = append(mine, folder)
+		if groupDir, err := groupDirOf(g); err == nil {
+			mine = append(mine, groupDir)
 		}
 	}
 	slices.Sort(mine)
@@ -132,16 +132,16 @@ func (c *Content) receive(p zyre.Peer, id publisherID, subs []string) error {
 	if s.client == nil {
 		return nil
 	}
-	for _, folder := range subs {
-		if slices.Contains(s.subs, folder) {
+	for _, groupDir := range subs {
+		if slices.Contains(s.subs, groupDir) {
 			continue
 		}
-		s.subs = append(s.subs, folder)
+		s.subs = append(s.subs, groupDir)
 		in := c.inboxOf(s.rights)
-		if folder != "" {
-			in.folder = folder + "/"
+		if groupDir != "" {
+			in.groupDir = groupDir + "/"
 		}
-		if err := s.client.Subscribe("/"+folder, in); err != nil {
+		if err := s.client.Subscribe("/"+groupDir, in); err != nil {
 			return err
 		}
 	}
@@ -230,6 +230,6 @@ func splitPath(path string) (group, name string) {
 	if !isGroupName(name) {
 		return "", name
 	}
-	folder, rest, _ := strings.Cut(name, "/")
-	return groupOf(folder), rest
+	groupDir, rest, _ := strings.Cut(name, "/")
+	return groupOf(groupDir), rest
 }

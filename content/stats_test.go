@@ -11,7 +11,7 @@ import (
 // shows waits until ok accepts the counters.
 func (s *station) shows(what string, ok func(content.Stats) bool) {
 	s.t.Helper()
-	timeout := time.After(patience)
+	timeout := time.After(waitTimeout)
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
 	for !ok(s.Stats()) {

@@ -20,14 +20,14 @@ func TestWhatTheKilledLeaveIsRemoved(t *testing.T) {
 	t.Setenv("TMPDIR", temp)
 	t.Setenv("TMP", temp) // for Windows
 	long := time.Now().Add(-time.Hour)
-	folder := func(name string) string {
+	groupDir := func(name string) string {
 		dir := filepath.Join(temp, "zyre-outbox-"+name)
 		if err := errors.Join(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "file"), []byte("x"), 0o600)); err != nil {
 			t.Fatal(err)
 		}
 		return dir
 	}
-	killed, lives, young := folder("killed"), folder("lives"), folder("young")
+	killed, lives, young := groupDir("killed"), groupDir("lives"), groupDir("young")
 	store, err := dirstore.Open(dirstore.Config{Dir: lives})
 	if err != nil {
 		t.Fatal(err)

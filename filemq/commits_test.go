@@ -31,7 +31,7 @@ func (p *slowPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry
 	select {
 	case p.s.begun <- struct{}{}:
 	case <-p.s.begun:
-	case <-time.After(patience / 6):
+	case <-time.After(waitTimeout / 6):
 		return filemq.Entry{}, context.DeadlineExceeded
 	}
 	return p.Partial.Commit(ctx, is)

@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/memstore"
 )
 
-// patience is a generous timeout for waits that normally end quickly.
-const patience = time.Minute
+// waitTimeout is a generous timeout for waits that normally end quickly.
+const waitTimeout = time.Minute
 
 var then = time.Unix(1_700_000_000, 5)
 
@@ -29,7 +29,7 @@ func watch(t *testing.T) *watcher { return &watcher{t, make(chan filemq.Event, 1
 // until receives events until is returns true.
 func (w *watcher) until(what string, is func(*filemq.Event) bool) filemq.Event {
 	w.t.Helper()
-	timer := time.NewTimer(patience)
+	timer := time.NewTimer(waitTimeout)
 	defer timer.Stop()
 	var seen []string
 	for {
@@ -134,7 +134,7 @@ func TestFilesAreDelivered(t *testing.T) {
 	w.kind(filemq.Deleted, "/photos/small")
 	w.same(inbox, source)
 	st := c.Stats()
-	for end := time.Now().Add(patience); st.Delivered < 4 && time.Now().Before(end); st = c.Stats() {
+	for end := time.Now().Add(waitTimeout); st.Delivered < 4 && time.Now().Before(end); st = c.Stats() {
 		<-time.After(time.Millisecond) // a file gets its name a moment before the counters change
 	}
 	if st.Delivered != 4 || st.Deleted != 1 || st.Failed != 0 || st.Bytes != 3_500_022 {
@@ -244,7 +244,7 @@ func TestAFileIsOnItsWayWhenItIsToldOf(t *testing.T) {
 			select {
 			case <-there:
 				late <- false
-			case <-time.After(patience):
+			case <-time.After(waitTimeout):
 				late <- true
 			}
 		}
@@ -274,7 +274,7 @@ func TestNotifyMayTakeItsTime(t *testing.T) {
 		}
 	})
 	close(gate)
-	timer := time.NewTimer(patience)
+	timer := time.NewTimer(waitTimeout)
 	defer timer.Stop()
 	for range 3000 {
 		select {

@@ -90,7 +90,7 @@ func (d *rude) message(m wire.Msg) {
 // frame returns the next frame, in hex.
 func (d *rude) frame() string {
 	d.t.Helper()
-	timer := time.NewTimer(patience)
+	timer := time.NewTimer(waitTimeout)
 	defer timer.Stop()
 	select {
 	case f := <-d.got:

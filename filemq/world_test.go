@@ -148,12 +148,12 @@ func (w *world) publish(name string) []byte {
 			w.history[published{name, e.SHA256}] = true
 		}
 	}
-	w.tell()
+	w.notifyServer()
 	return data
 }
 
-// tell tells the server what has changed.
-func (w *world) tell() {
+// notifyServer tells the server what has changed.
+func (w *world) notifyServer() {
 	if w.server == nil {
 		return
 	}
@@ -177,7 +177,7 @@ func (w *world) startServer() {
 	w.server = engine.NewServer(engine.ServerConfig{
 		Limits: engine.ServerLimits{Chunk: 50, QueueBytes: 400, Credit: 1 << (10 + w.rng.IntN(40))}})
 	w.known = 0
-	w.tell()
+	w.notifyServer()
 }
 
 func (p *inbox) start() {
@@ -197,7 +197,7 @@ func (w *world) trouble() {
 		name := fmt.Sprintf("f%d", w.rng.IntN(8))
 		if w.rng.IntN(3) == 0 {
 			_ = w.source.Delete(always, name, time.Unix(0, int64(w.now)))
-			w.tell()
+			w.notifyServer()
 			return
 		}
 		w.publish(name)

@@ -239,7 +239,7 @@ func (p *inbox) keep(k *engine.Keep) {
 	w, part := p.w, p.open[k.Serial]
 	var err error
 	in := &engine.Kept{Serial: k.Serial}
-	tell := false
+	notifyServer := false
 	if w.faults && w.rng.IntN(40) == 0 && k.Op <= engine.KeepCommit {
 		err = errors.New("disk is full")
 	}
@@ -251,7 +251,7 @@ func (p *inbox) keep(k *engine.Keep) {
 		_, err = part.WriteAt(k.Data, k.Offset)
 	case k.Op == engine.KeepCommit:
 		in.Entry, err = part.Commit(always, k.Entry)
-		tell = true
+		notifyServer = true
 		if err == nil && !w.history[published{in.Entry.Path, in.Entry.SHA256}] {
 			w.err = fmt.Errorf("delivered what was never published: %s", &in.Entry)
 		}
@@ -261,7 +261,7 @@ func (p *inbox) keep(k *engine.Keep) {
 		err = part.Discard()
 	case k.Op == engine.KeepDelete:
 		err = p.store.Delete(always, k.Entry.Path, time.Unix(0, int64(w.now)))
-		tell = true
+		notifyServer = true
 	}
 	if err != nil {
 		p.failed[k.Serial] = true
@@ -270,7 +270,7 @@ func (p *inbox) keep(k *engine.Keep) {
 			_ = part.Close()
 		}
 	}
-	if err != nil || tell {
+	if err != nil || notifyServer {
 		w.later(nil, func() { p.step(in) })
 	}
 	if err != nil || k.Op >= engine.KeepCommit {

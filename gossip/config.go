@@ -129,9 +129,9 @@ const (
 
 // Rate limits: the burst size, and the time until one more is allowed.
 const (
-	changesAtOnce    = 4 // changes of one tuple
-	changesEvery     = 1 * time.Second
-	contradictAtOnce = 16 // contradictions on one connection
-	contradictEvery  = 250 * time.Millisecond
-	newsEvery        = 10 * time.Millisecond // new and changed tuples of one connection, beyond Limits.Tuples at once
+	changesBurst    = 4 // changes of one tuple
+	changesEvery    = 1 * time.Second
+	contradictBurst = 16 // contradictions on one connection
+	contradictEvery = 250 * time.Millisecond
+	updatesEvery    = 10 * time.Millisecond // new and changed tuples of one connection, beyond Limits.Tuples at once
 )

@@ -90,7 +90,7 @@ func (e *Engine) broadcast(now mono.Time, m Msg, except *conn, fx *Effects) {
 // nodes could contradict each other forever.
 func (e *Engine) contradict(now mono.Time, ln *conn, m Msg, fx *Effects) bool {
 	e.stats.Ignored++
-	if !ln.contradictions.allow(now, contradictAtOnce, contradictEvery) {
+	if !ln.contradictions.allow(now, contradictBurst, contradictEvery) {
 		return false
 	}
 	e.send(now, ln, m, fx)

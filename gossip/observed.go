@@ -135,7 +135,7 @@ func (e *Engine) setObserved(now mono.Time, from *conn, t *tuple, endpoint zre.E
 	if endpoint == t.observed.endpoint {
 		return
 	}
-	if !t.observed.changes.allow(now, changesAtOnce, changesEvery) {
+	if !t.observed.changes.allow(now, changesBurst, changesEvery) {
 		e.stats.Ignored++
 		return
 	}

@@ -102,8 +102,8 @@ func (e *Engine) makeRoom() bool {
 // allowUpdate limits the rate of new and changed tuples of a connection, and of changes
 // of a tuple: two nodes could publish different values of one key forever.
 func (e *Engine) allowUpdate(now mono.Time, ln *conn, t *tuple) bool {
-	if !t.changes.allow(now, changesAtOnce, changesEvery) ||
-		!ln.newTuples.allow(now, e.cfg.Limits.Tuples, newsEvery) {
+	if !t.changes.allow(now, changesBurst, changesEvery) ||
+		!ln.newTuples.allow(now, e.cfg.Limits.Tuples, updatesEvery) {
 		e.stats.Ignored++
 		return false
 	}

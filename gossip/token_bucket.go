@@ -12,9 +12,9 @@ type tokenBucket struct {
 }
 
 // allow reports whether an event is allowed, and counts it.
-func (b *tokenBucket) allow(now mono.Time, atOnce int, every time.Duration) bool {
+func (b *tokenBucket) allow(now mono.Time, burst int, every time.Duration) bool {
 	full := max(b.full, now).Add(every)
-	if full.Sub(now) > time.Duration(atOnce)*every {
+	if full.Sub(now) > time.Duration(burst)*every {
 		return false
 	}
 	b.full = full

@@ -93,7 +93,7 @@ func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
 		waits:        map[machine.Ticket]*wait{},
 	}
 	c.ctx, c.end = context.WithCancel(context.Background())
-	c.alarm = alarm.New(c.ring, &c.work)
+	c.alarm = alarm.New(c.onAlarm, &c.work)
 	c.unlink = context.AfterFunc(hooks.Of(key.mesh).Ended, c.meshEnded)
 	return c
 }
@@ -144,7 +144,7 @@ func (c *candidate) leave(l *Lease) {
 	}
 }
 
-func (c *candidate) ring() {
+func (c *candidate) onAlarm() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.applyRules()

@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	// lastChance is the grace period, after the context of Close has ended, for canceled handlers to
+	// abortGrace is the grace period, after the context of Close has ended, for canceled handlers to
 	// return. Pending writes then get the same period to finish.
-	lastChance = 250 * time.Millisecond
-	// diskChance is how long Close waits for an unresponsive disk after its context has ended.
-	diskChance = 3 * time.Second
+	abortGrace = 250 * time.Millisecond
+	// diskGrace is how long Close waits for an unresponsive disk after its context has ended.
+	diskGrace = 3 * time.Second
 )
 
 // errInTransaction rejects a write that would deadlock on its caller's own transaction.
@@ -54,7 +54,7 @@ func (b *Box) Close(ctx context.Context) error {
 	}
 	select {
 	case <-b.closed:
-	case <-time.After(diskChance):
+	case <-time.After(diskGrace):
 		return fmt.Errorf("%s is still being written: %w", b.file.Path(), ctx.Err())
 	}
 	switch {
@@ -107,13 +107,13 @@ func (b *Box) meshEnded() {
 	})
 }
 
-// afterAbort returns a context that ends lastChance after the handlers are canceled, but not
-// sooner than lastChance from now.
+// afterAbort returns a context that ends abortGrace after the handlers are canceled, but not
+// sooner than abortGrace from now.
 func (b *Box) afterAbort() (context.Context, func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	unlink := context.AfterFunc(b.handling, func() {
 		select {
-		case <-time.After(lastChance):
+		case <-time.After(abortGrace):
 			cancel()
 		case <-ctx.Done():
 		}

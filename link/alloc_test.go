@@ -13,17 +13,17 @@ import (
 // Under the race detector, pools drop objects at random, so these tests run without it.
 
 func TestSendingAllocatesNothing(t *testing.T) {
-	client, c, _ := foreign(t, router)
+	client, c, _ := openForRawPeer(t, router)
 	sendingAllocatesNothing(t, client, c, 0)
 }
 
 func TestSendingUnderCurveAllocatesNothing(t *testing.T) {
-	client, c, _ := foreignCurve(t, router)
+	client, c, _ := openForRawCurve(t, router)
 	sendingAllocatesNothing(t, client, c, curve.SealedOverhead+1)
 }
 
 func TestSendingRecordsAllocatesNothing(t *testing.T) {
-	client, c := foreignRecords(t, tcp, router)
+	client, c := openForRawRecords(t, tcp, router)
 	c.Start(newTape())
 	sendingAllocatesNothing(t, client, c, (shortHeader+16)/2) // one header and tag for both frames
 }

@@ -130,7 +130,7 @@ func TestEndWithinAMessageIsNotAnEnd(t *testing.T) {
 		"after long frame": "03 0000000000000003 616263",
 	} {
 		t.Run(name, func(t *testing.T) {
-			client, _, r := foreign(t, router)
+			client, _, r := openForRawPeer(t, router)
 			write(t, client, unhex(t, sent))
 			client.Close()
 			if err := r.end(t); err != io.ErrUnexpectedEOF {
@@ -141,7 +141,7 @@ func TestEndWithinAMessageIsNotAnEnd(t *testing.T) {
 }
 
 func TestResetIsReported(t *testing.T) {
-	client, _, r := foreign(t, router)
+	client, _, r := openForRawPeer(t, router)
 	if err := client.(*net.TCPConn).SetLinger(0); err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func TestLargeMessagesArriveUnchanged(t *testing.T) {
 
 // A peer that doesn't read blocks the sender for a few milliseconds at most.
 func TestLargeMessagesToAPeerThatDoesNotRead(t *testing.T) {
-	client, c, r := foreign(t, router)
+	client, c, r := openForRawPeer(t, router)
 	body := make([]byte, 1<<20)
 	began := time.Now()
 	for i := range 50 {
@@ -88,7 +88,7 @@ func TestLargeMessagesToAPeerThatDoesNotRead(t *testing.T) {
 func TestLargeMessagesToAConnectionThatCloses(t *testing.T) {
 	long.Only(t)
 	for range 50 {
-		client, c, r := foreign(t, router)
+		client, c, r := openForRawPeer(t, router)
 		done := make(chan bool)
 		go func() {
 			for range 100 {

@@ -38,7 +38,7 @@ func TestCloseAfterFlushDeliversEverything(t *testing.T) {
 
 // The peer may end its direction first, while it still reads.
 func TestBothEndsMayCloseAfterFlush(t *testing.T) {
-	client, c, r := foreign(t, router)
+	client, c, r := openForRawPeer(t, router)
 	large := make([]byte, 20<<20)
 	c.Queue(nil, [][]byte{large})
 	c.CloseAfterFlush(time.Now().Add(soon))
@@ -55,7 +55,7 @@ func TestBothEndsMayCloseAfterFlush(t *testing.T) {
 }
 
 func TestNothingIsDeliveredAfterCloseAfterFlush(t *testing.T) {
-	client, c, r := foreign(t, router)
+	client, c, r := openForRawPeer(t, router)
 	c.CloseAfterFlush(time.Now().Add(soon))
 	if _, err := client.Read(make([]byte, 1)); err != io.EOF {
 		t.Fatalf("%v, want EOF", err)

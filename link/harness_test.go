@@ -176,9 +176,9 @@ const (
 		"08 4964656e74697479 00000000"
 )
 
-// foreign opens server for a peer without a Conn: once the peer has greeted as a DEALER, the
+// openForRawPeer opens server for a peer without a Conn: once the peer has greeted as a DEALER, the
 // test itself reads and writes the bytes of client.
-func foreign(t *testing.T, cfg Config) (client net.Conn, c *Conn, r *tape) {
+func openForRawPeer(t *testing.T, cfg Config) (client net.Conn, c *Conn, r *tape) {
 	t.Helper()
 	client, server := tcp(t)
 	hello := append(greetingBytes("NULL", 1), unhex(t, dealerReady)...)

@@ -16,7 +16,7 @@ func ping(t testing.TB, ttl, context string) []byte {
 }
 
 func TestPingIsAnsweredAndNotDelivered(t *testing.T) {
-	client, _, r := foreign(t, router)
+	client, _, r := openForRawPeer(t, router)
 	for context, echoed := range map[string]string{
 		"": "", "ctx": "ctx", "sixteen bytes ok": "sixteen bytes ok", "seventeen is much": "seventeen is muc",
 	} {
@@ -32,7 +32,7 @@ func TestPingIsAnsweredAndNotDelivered(t *testing.T) {
 
 // libzmq may send PING between the frames of a message.
 func TestPingWithinAMessage(t *testing.T) {
-	client, _, r := foreign(t, router)
+	client, _, r := openForRawPeer(t, router)
 	whole := encode(frames("one", "two"))
 	write(t, client, append(append(whole[:5:5], ping(t, "0000", "")...), whole[5:]...))
 	expect(t, client, appendPong(nil, nil))
@@ -147,7 +147,7 @@ func TestOtherCommands(t *testing.T) {
 		"name of zero length": {"0401 00", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			client, _, r := foreign(t, router)
+			client, _, r := openForRawPeer(t, router)
 			write(t, client, append(unhex(t, tt.wire), encode(frames("next"))...))
 			if tt.check == nil {
 				sameMessage(t, r.message(t), "next")

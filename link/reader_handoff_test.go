@@ -175,7 +175,7 @@ func TestVisitorsComeAndGo(t *testing.T) {
 
 // TestDirectReadWithRecords parks and interrupts the reader while a record is incomplete.
 func TestDirectReadWithRecords(t *testing.T) {
-	p, c := foreignRecords(t, tcp, router)
+	p, c := openForRawRecords(t, tcp, router)
 	r := newRelay()
 	r.wants.Store(true)
 	c.Start(r)

@@ -30,7 +30,7 @@ func TestBudgetKeepsTheConnectionWhoseRecordsArrive(t *testing.T) {
 					<-time.After(time.Second)
 				}
 				begin := func(n int) (recordPeer, *tape) {
-					p, c := foreignRecords(t, pipe, cfg)
+					p, c := openForRawRecords(t, pipe, cfg)
 					r := newTape()
 					c.Start(r)
 					send(p, stream[:n])
@@ -51,7 +51,7 @@ func TestBudgetKeepsTheConnectionWhoseRecordsArrive(t *testing.T) {
 
 func TestALaterRecordEndsThePingTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, c := foreignRecords(t, pipe, router)
+		p, c := openForRawRecords(t, pipe, router)
 		r := newTape()
 		c.Start(r)
 		write(t, p, p.seal(unhex(t, "0407 0450494e47 000a"))) // PING with a timeout of 1 s

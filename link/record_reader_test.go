@@ -27,8 +27,8 @@ func (p recordPeer) seal(payload []byte) []byte { return p.Seal(nil, payload) }
 // message returns the next record, with a message of one frame.
 func (p recordPeer) message(text string) []byte { return p.seal(encode(frames(text))) }
 
-// foreignRecords opens the accepting end for a recordPeer, and does not start it.
-func foreignRecords(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn), cfg Config) (recordPeer, *Conn) {
+// openForRawRecords opens the accepting end for a recordPeer, and does not start it.
+func openForRawRecords(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn), cfg Config) (recordPeer, *Conn) {
 	t.Helper()
 	dialled, accepted := curved(t)
 	cfg.Curve = accepted.Curve
@@ -69,7 +69,7 @@ func TestBadRecordsCloseTheConnection(t *testing.T) {
 			return own.message("bad")
 		}, ErrProtocol},
 		"from another connection": {func(recordPeer, []byte, *Conn) []byte {
-			other, _ := foreignRecords(t, pipe, router)
+			other, _ := openForRawRecords(t, pipe, router)
 			other.message("first")
 			return other.message("bad")
 		}, ErrProtocol},
@@ -88,7 +88,7 @@ func TestBadRecordsCloseTheConnection(t *testing.T) {
 		}, ErrTooLarge},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p, c := foreignRecords(t, tcp, router)
+			p, c := openForRawRecords(t, tcp, router)
 			first := p.message("first")
 			wire := slices.Concat(first, tt.sent(p, first, c))
 			r := newTape()
@@ -113,7 +113,7 @@ func TestBadRecordsCloseTheConnection(t *testing.T) {
 
 // A server may send records right behind READY, so the handshake reads them too.
 func TestRecordsThatArriveWithTheHandshake(t *testing.T) {
-	p, c := foreignRecords(t, tcp, router)
+	p, c := openForRawRecords(t, tcp, router)
 	wire := append(p.message("one"), p.message("two")...)
 	c.surplus = bytes.Clone(wire[:len(wire)-5])
 	r := newTape()
@@ -128,7 +128,7 @@ func TestBudgetCountsPartialRecords(t *testing.T) {
 	cfg.Unfinished = NewBudget(100_000)
 	body := strings.Repeat("x", 60_000)
 	begin := func() (p recordPeer, rest []byte, r *tape) {
-		p, c := foreignRecords(t, pipe, cfg)
+		p, c := openForRawRecords(t, pipe, cfg)
 		r = newTape()
 		c.Start(r)
 		wire := p.message(body)
@@ -152,7 +152,7 @@ func TestBudgetOfOneMessageIsEnoughWithRecords(t *testing.T) {
 	for _, limit := range []int{20_000, 300_000} {
 		cfg := router
 		cfg.Limits.Message, cfg.Unfinished = int64(limit), NewBudget(int64(limit))
-		p, c := foreignRecords(t, pipe, cfg)
+		p, c := openForRawRecords(t, pipe, cfg)
 		r := newTape()
 		c.Start(r)
 		body := strings.Repeat("x", limit)
@@ -177,7 +177,7 @@ func (p progressTape) Receiving(*Conn) { p.receiving <- struct{}{} }
 
 func TestPartialRecordCountsAsProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, c := foreignRecords(t, pipe, router)
+		p, c := openForRawRecords(t, pipe, router)
 		r := progressTape{newTape(), make(chan struct{}, 100)}
 		c.Start(r)
 		wire := p.message(strings.Repeat("x", 60_000))
@@ -195,7 +195,7 @@ func TestPingTimeoutWithRecords(t *testing.T) {
 	ping := unhex(t, "0407 0450494e47 000a") // announces more traffic within 1 s
 	for name, after := range map[string]int{"nothing": 0, "part of a record": 5, "a record": 23} {
 		synctest.Test(t, func(t *testing.T) {
-			p, c := foreignRecords(t, pipe, router)
+			p, c := openForRawRecords(t, pipe, router)
 			r := newTape()
 			c.Start(r)
 			write(t, p, append(p.seal(ping), p.message("one")[:after]...))

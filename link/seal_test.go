@@ -21,8 +21,8 @@ type bare struct {
 	*curve.Session
 }
 
-// foreignCurve opens the accepting end for a bare client.
-func foreignCurve(t *testing.T, cfg Config) (client bare, c *Conn, r *tape) {
+// openForRawCurve opens the accepting end for a bare client.
+func openForRawCurve(t *testing.T, cfg Config) (client bare, c *Conn, r *tape) {
 	t.Helper()
 	cert, server := newCert(t), newCert(t)
 	cfg.Curve = &Curve{Cert: server}
@@ -85,7 +85,7 @@ func (b bare) frame(flags byte, record string) []byte {
 }
 
 func TestOuterFlagsOfRecordsMeanNothing(t *testing.T) {
-	client, _, r := foreignCurve(t, router)
+	client, _, r := openForRawCurve(t, router)
 	write(t, client, client.frame(flagCommand, "\x01one"))
 	write(t, client, client.frame(flagMore, "\x00two"))
 	sameMessage(t, r.message(t), "one", "two")
@@ -95,7 +95,7 @@ func TestOuterFlagsOfRecordsMeanNothing(t *testing.T) {
 }
 
 func TestCurvePing(t *testing.T) {
-	client, _, r := foreignCurve(t, Config{Socket: Router, Limits: Limits{Message: 1 << 10}})
+	client, _, r := openForRawCurve(t, Config{Socket: Router, Limits: Limits{Message: 1 << 10}})
 	want := len("\x02\x04PONGctx") + curve.SealedOverhead
 	for range 200 { // more than Limits.Message in total
 		write(t, client, client.frame(0, "\x02\x04PING\x00\x00ctx"))
@@ -142,7 +142,7 @@ func TestBadCurveTrafficClosesTheConnection(t *testing.T) {
 		"an announced giant": {func(bare) [][]byte { return [][]byte{{2, 0x7f, 255, 255, 255, 255, 255, 255, 255}} }, ErrTooLarge},
 	} {
 		t.Run(name, func(t *testing.T) {
-			client, _, r := foreignCurve(t, Config{Socket: Router, Limits: limits})
+			client, _, r := openForRawCurve(t, Config{Socket: Router, Limits: limits})
 			for _, b := range tt.sent(client) {
 				write(t, client, b)
 			}
@@ -157,7 +157,7 @@ func TestBadCurveTrafficClosesTheConnection(t *testing.T) {
 }
 
 func TestMessageAtTheLimitFitsUnderCurve(t *testing.T) {
-	client, _, r := foreignCurve(t, Config{Socket: Router, Limits: Limits{Message: 40_000}})
+	client, _, r := openForRawCurve(t, Config{Socket: Router, Limits: Limits{Message: 40_000}})
 	body := strings.Repeat("x", 20_000)
 	write(t, client, append(client.frame(0, "\x01"+body), client.frame(0, "\x00"+body)...))
 	sameMessage(t, r.message(t), body, body)
@@ -303,7 +303,7 @@ func TestCommandsAreSentInBoxes(t *testing.T) {
 }
 
 func TestBadBoxClosesTheConnection(t *testing.T) {
-	client, _, r := foreign(t, secured(router))
+	client, _, r := openForRawPeer(t, secured(router))
 	write(t, client, unhex(t, "0003 070000"))
 	if err := r.end(t); !errors.Is(err, ErrProtocol) {
 		t.Errorf("%v, want ErrProtocol", err)

@@ -17,7 +17,7 @@ func introduced() Config {
 
 func TestOpeningLimitsMessages(t *testing.T) {
 	large := strings.Repeat("x", 100_000)
-	client, _, r := foreign(t, introduced())
+	client, _, r := openForRawPeer(t, introduced())
 	write(t, client, encode(frames("other", "content"))) // doesn't end the opening
 	write(t, client, encode(frames(large)))
 	sameMessage(t, r.message(t), "other", "content")
@@ -25,7 +25,7 @@ func TestOpeningLimitsMessages(t *testing.T) {
 		t.Errorf("a large message before the introduction: %v", err)
 	}
 
-	client, _, r = foreign(t, introduced())
+	client, _, r = openForRawPeer(t, introduced())
 	write(t, client, append(encode(frames("hello", "content")), encode(frames(large, large))...)) // in one read
 	sameMessage(t, r.message(t), "hello", "content")
 	sameMessage(t, r.message(t), large, large)
@@ -95,7 +95,7 @@ func TestBudgetClosesTheConnectionWithoutProgress(t *testing.T) {
 func TestBudgetCountsMessagesOfManyFrames(t *testing.T) {
 	cfg := router
 	cfg.Unfinished = NewBudget(1 << 20)
-	client, _, r := foreign(t, cfg)
+	client, _, r := openForRawPeer(t, cfg)
 	var parts []string
 	for range 50 {
 		parts = append(parts, strings.Repeat("x", 10_000))

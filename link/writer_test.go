@@ -46,7 +46,7 @@ func TestQueuedCountsWhatIsNotWritten(t *testing.T) {
 
 // A peer that doesn't read stops the connection's writer, but Flush returns.
 func TestFlushDoesNotWaitForThePeer(t *testing.T) {
-	client, c, r := foreign(t, router)
+	client, c, r := openForRawPeer(t, router)
 	const count, size = 1000, 64 << 10
 	for range count {
 		c.Queue(nil, [][]byte{make([]byte, size)})

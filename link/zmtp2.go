@@ -90,7 +90,7 @@ func (g *handshakeConn) peerSpeaksZMTP2() bool {
 	return g.buf[signatureEnd] == signatureLast && g.buf[majorAt] == zmtp2Revision
 }
 
-// openZMTP2 performs the handshake of ZMTP 2.0. It is sent immediately: the peer is known to
+// openZMTP2 performs the handshake of ZMTP 2.0. It is sent in one piece: the peer is known to
 // understand it. A peer of a later version answers with its own revision, and uses the frames of
 // ZMTP 2.0 from then on.
 func (g *handshakeConn) openZMTP2() (*Conn, error) {

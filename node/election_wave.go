@@ -166,14 +166,14 @@ func (e *Engine) shouldStartWave(el *election) bool {
 	return e.lowestContender(el) == e.cfg.ID && el.wave.challenger != e.cfg.ID
 }
 
-// follow adopts the wave of id, which father brought.
-func (e *Engine) follow(now mono.Time, el *election, father *peer, id zre.ID, fx *Effects) {
+// follow adopts the wave of id, received from sender.
+func (e *Engine) follow(now mono.Time, el *election, sender *peer, id zre.ID, fx *Effects) {
 	w := &el.wave
 	if w.challenger == id {
 		w.end() // and starts again
 	}
-	e.sendElect(now, el, father, id, fx)
-	w.voter(father).elect = id
+	e.sendElect(now, el, sender, id, fx)
+	w.voter(sender).elect = id
 }
 
 // startWave starts a wave for this node.
@@ -183,9 +183,9 @@ func (e *Engine) startWave(now mono.Time, el *election, fx *Effects) {
 }
 
 // sendElect sends ELECT to the electorate, except to the member that brought it.
-func (e *Engine) sendElect(now mono.Time, el *election, father *peer, id zre.ID, fx *Effects) {
+func (e *Engine) sendElect(now mono.Time, el *election, sender *peer, id zre.ID, fx *Effects) {
 	w := &el.wave
-	w.challenger, w.parent, w.timeoutAt = id, father, now.Add(waveTimeout)
+	w.challenger, w.parent, w.timeoutAt = id, sender, now.Add(waveTimeout)
 	e.wake(w.timeoutAt)
 	w.echoed, w.leader, w.relayed = false, zre.ID{}, false
 	for i := range w.voters {
@@ -193,7 +193,7 @@ func (e *Engine) sendElect(now mono.Time, el *election, father *peer, id zre.ID,
 	}
 	m := voteMsg(zre.KindElect, el.group, id)
 	for _, p := range e.electorate(el) {
-		if p != father {
+		if p != sender {
 			w.voter(p).sentElect = true
 			e.sendVote(now, p, m, fx)
 		}

@@ -24,7 +24,7 @@ func (p *peer) repeatsHello() bool { return p.newBox != nil && p.newBox.repeatsH
 func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 	e.note(p.id, "peer does not answer HELLO", p.box.remote.String(), fx)
 	p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)
-	if eps := e.endpoints(p); p.atFirstMeeting() && p.newBox == nil && len(eps) > 0 {
+	if eps := e.endpoints(p); p.atFirstContact() && p.newBox == nil && len(eps) > 0 {
 		e.recordDial(now, p)
 		p.hello.last = now
 		p.newBox = e.dialLink(now, eps, &outbound{peer: p}, fx)
@@ -69,10 +69,10 @@ func (p *peer) isRepeat(t *sessionInfo, h *zre.Hello) bool {
 // missedFirstHello reports whether a HELLO resumes a session from which this node has received
 // nothing, and whose messages will all be resent. Such a HELLO can start that session.
 func (p *peer) missedFirstHello(t *sessionInfo) bool {
-	return p.atFirstMeeting() && p.box.token == t.peerToken && t.sent == t.resent
+	return p.atFirstContact() && p.box.token == t.peerToken && t.sent == t.resent
 }
 
-// atFirstMeeting reports whether p runs this library, has been greeted, and has never sent HELLO.
-func (p *peer) atFirstMeeting() bool {
+// atFirstContact reports whether p runs this library, has been greeted, and has never sent HELLO.
+func (p *peer) atFirstContact() bool {
 	return p.phase == phaseKnown && p.canSend() && p.box.token != 0 && p.recv.token == 0 && !p.recv.helloed
 }

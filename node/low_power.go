@@ -32,8 +32,8 @@ func savingsOf(cfg *Config) savings {
 // beaconInterval returns the time between beacons. Other implementations count beacons as signs
 // of life and report EVASIVE after 5 s without one, so they get the usual number.
 func (e *Engine) beaconInterval() time.Duration {
-	isForeign := func(p *peer) bool { return p.visible() && !p.profile.sameLib }
-	if e.saves.beacons && slices.ContainsFunc(e.peers.sorted, isForeign) {
+	isThirdParty := func(p *peer) bool { return p.visible() && !p.profile.sameLib }
+	if e.saves.beacons && slices.ContainsFunc(e.peers.sorted, isThirdParty) {
 		return DefaultInterval
 	}
 	return e.cfg.Interval

@@ -110,10 +110,10 @@ func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
 		return best.addr, asked && now.Sub(p.live.lastHeard) >= grace
 	}
 	unanswered := p.visible() && p.live.openPings > 0 && now.Sub(p.live.lastHeard) >= grace
-	switch wasAway := p.wasAway(&best); {
+	switch wasOffline := p.wasOffline(&best); {
 	case !unanswered:
 		return best.addr, p.live.openPings > 0 && now >= e.leftAddrDeadline(p) && e.leftAddr(now, p, &best)
-	case wasAway:
+	case wasOffline:
 		return best.addr, best.last > best.since && now >= e.recoveryDeadline(p, &best)
 	case best.addr != p.box.remote:
 		return best.addr, best.last > p.live.lastPingAt && now.Sub(p.live.lastPingAt) >= grace
@@ -121,9 +121,9 @@ func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	return netip.AddrPort{}, false
 }
 
-// wasAway reports whether p's beacons have come back after a break, and this node has neither
+// wasOffline reports whether p's beacons have come back after a break, and this node has neither
 // received anything else from p nor sent HELLO since.
-func (p *peer) wasAway(c *beaconAddr) bool {
+func (p *peer) wasOffline(c *beaconAddr) bool {
 	return c.returned && c.since > max(p.live.lastHeard, p.hello.last)
 }
 
@@ -195,7 +195,7 @@ func (e *Engine) migrateDeadline(p *peer) mono.Time {
 	}
 	at, c := mono.Never, p.latestBeacon()
 	switch {
-	case p.wasAway(&c):
+	case p.wasOffline(&c):
 		at = e.recoveryDeadline(p, &c)
 	case p.canSend() && e.leftAddr(e.tickedAt, p, &c):
 		at = e.leftAddrDeadline(p)

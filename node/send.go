@@ -17,7 +17,7 @@ const shortContent = 255
 // others, it calls Append or Do.
 func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.takesMessages() || p.box.credit.limited || p.profile.limits.bytes < shortContent {
+	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.box.credit.limited || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
 	}
 	b := p.box
@@ -64,8 +64,8 @@ var (
 	goodbyeMsg = zre.Msg{Kind: zre.KindGoodbye}
 )
 
-// takesMessages reports whether a whisper or shout that can wait may be queued for p now.
-func (p *peer) takesMessages() bool { return p.canSend() && !p.isHandingOver() }
+// acceptsMessages reports whether a whisper or shout that can wait may be queued for p now.
+func (p *peer) acceptsMessages() bool { return p.canSend() && !p.isHandingOver() }
 
 // whisper sends a message to one peer.
 func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
@@ -81,7 +81,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	if !p.takesMessages() || !p.box.room(size, &e.cfg.Limits) {
+	if !p.acceptsMessages() || !p.box.room(size, &e.cfg.Limits) {
 		if c.DelaysOthers {
 			e.awaitRoom(now, []*peer{p}, content, size)
 		}
@@ -116,7 +116,7 @@ func (e *Engine) keepCopy(p *peer, content [][]byte) {
 // false, Append has done nothing, and the caller uses Do.
 func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.takesMessages() || p.box.credit.limited {
+	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.box.credit.limited {
 		return 0, 0, false
 	}
 	b, l := p.box, &e.cfg.Limits
@@ -181,7 +181,7 @@ func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effec
 // longer blocks the others.
 func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, size int) (full bool) {
 	for _, p := range members {
-		if !p.takesMessages() {
+		if !p.acceptsMessages() {
 			full = true // it is reconnecting or changing its path, which has its own timeout
 		} else if b := p.box; !b.room(size, &e.cfg.Limits) {
 			full = true

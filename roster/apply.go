@@ -84,9 +84,9 @@ func (x *exchanger) saveOrWarn() error {
 	return err
 }
 
-// confirmMet marks the members that have connected as confirmed, in the owner's directory. This keeps a
+// confirmConnected marks the members that have connected as confirmed, in the owner's directory. This keeps a
 // later invitation from replacing a member whose own confirmation was lost.
-func (x *exchanger) confirmMet() {
+func (x *exchanger) confirmConnected() {
 	x.mu.Lock()
 	met := x.met
 	x.met = nil

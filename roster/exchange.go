@@ -37,7 +37,7 @@ type exchanger struct {
 	engine   *exchange.Engine
 	current  *rosterfile.Roster // the roster last reported to the engine
 	inMemory bool               // current could not be saved
-	met      []curve.Key        // keys that have connected since the last confirmMet
+	met      []curve.Key        // keys that have connected since the last confirmConnected
 	texts    []arrival          // at most one for each request
 	outboxes map[zyre.ID]*outbox
 	changed  chan struct{} // closed and replaced after each input
@@ -129,13 +129,13 @@ func (x *exchanger) receive(ev *zyre.Event) {
 // perform carries out effects without blocking. The caller must hold mu.
 func (x *exchanger) perform(fx exchange.Effects) {
 	for _, id := range fx.Tell {
-		x.outbox(id).tell = true
+		x.outbox(id).sendVersion = true
 	}
 	for _, id := range fx.Ask {
 		x.outbox(id).ask = true
 	}
 	for _, id := range fx.Give {
-		x.outbox(id).give = true
+		x.outbox(id).sendRoster = true
 	}
 	for _, id := range fx.Conflict {
 		x.warnConflict("peer", x.memberOf(id))
@@ -158,7 +158,7 @@ func (x *exchanger) run(stop <-chan struct{}) {
 		select {
 		case <-stop:
 			x.takeTexts() // so that a short-lived command leaves its directory up to date
-			x.confirmMet()
+			x.confirmConnected()
 			return
 		case <-x.wake:
 		case <-deadline.C:
@@ -168,7 +168,7 @@ func (x *exchanger) run(stop <-chan struct{}) {
 			result <- x.checkDir()
 		}
 		x.takeTexts()
-		x.confirmMet()
+		x.confirmConnected()
 		x.tick()
 		x.mu.Lock()
 		if next := x.engine.Next(); next != mono.Never {
@@ -187,14 +187,14 @@ func (x *exchanger) tick() {
 	if !isDue {
 		return
 	}
-	meeting := isMeeting(x.node.Diagnose())
+	meeting := isConnecting(x.node.Diagnose())
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.perform(x.engine.Tick(x.clock.Now(), meeting))
 }
 
-// isMeeting reports whether a peer is likely to connect soon.
-func isMeeting(r zyre.Report) bool {
+// isConnecting reports whether a peer is likely to connect soon.
+func isConnecting(r zyre.Report) bool {
 	isDialing := func(d zyre.DialReport) bool { return d.Dialling > 0 && d.Error == "" }
 	isHalfMet := func(p zyre.PeerReport) bool { return p.Reached != p.ReachesUs || isDialing(p.DialReport) }
 	isHalfConnected := func(s zyre.StaticReport) bool { return s.Greeted || isDialing(s.DialReport) }

@@ -26,7 +26,7 @@ func TestIsMeeting(t *testing.T) {
 		},
 	} {
 		for i, r := range reports {
-			if isMeeting(r) != want {
+			if isConnecting(r) != want {
 				t.Errorf("report %d: want %v", i, want)
 			}
 		}
@@ -35,7 +35,7 @@ func TestIsMeeting(t *testing.T) {
 
 func TestAnOutboxSendsEachMessageOnce(t *testing.T) {
 	id := zyre.ID{1}
-	box := &outbox{tell: true, ask: true, give: true}
+	box := &outbox{sendVersion: true, ask: true, sendRoster: true}
 	x := &exchanger{current: new(rosterfile.Roster), outboxes: map[zyre.ID]*outbox{id: box}}
 	var sent []string
 	for range 4 {

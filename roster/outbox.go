@@ -10,8 +10,8 @@ import (
 // outbox holds the pending messages for one peer. Each outbox has its own goroutine, so that a peer with
 // a full queue does not block the others. The exchanger's mu guards it.
 type outbox struct {
-	tell, ask, give bool
-	sending         bool // its goroutine is running
+	sendVersion, ask, sendRoster bool
+	sending                      bool // its goroutine is running
 }
 
 // outbox returns a peer's outbox, creating it if necessary. The caller must hold mu.
@@ -51,8 +51,8 @@ func (x *exchanger) takeMessage(id zyre.ID, box *outbox) [][]byte {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	switch {
-	case box.tell:
-		box.tell = false
+	case box.sendVersion:
+		box.sendVersion = false
 		frames := [][]byte{[]byte(exchange.Have), versionOf(x.current).Frame()}
 		if x.inMemory {
 			frames = append(frames, []byte(exchange.Unsaved))
@@ -61,8 +61,8 @@ func (x *exchanger) takeMessage(id zyre.ID, box *outbox) [][]byte {
 	case box.ask:
 		box.ask = false
 		return [][]byte{[]byte(exchange.Want), nil}
-	case box.give:
-		box.give = false
+	case box.sendRoster:
+		box.sendRoster = false
 		return [][]byte{[]byte(exchange.Text), x.current.Text}
 	}
 	delete(x.outboxes, id)

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// lastWords is the grace period for sending finished responses after the context of Close has
+	// closeGrace is the grace period for sending finished responses after the context of Close has
 	// ended.
-	lastWords = 500 * time.Millisecond
+	closeGrace = 500 * time.Millisecond
 	// Calls that were in flight when a service closed are rejected for lingerTrips round trips plus
 	// minLinger, up to maxLinger.
 	lingerTrips = 2
@@ -157,7 +157,7 @@ func (m *Mesh) Close(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 	}
-	if m.hurry() {
+	if m.forceClose() {
 		return ctx.Err()
 	}
 	return nil
@@ -204,14 +204,14 @@ func (m *Mesh) linger() {
 	}
 }
 
-// hurry cancels running calls, and waits until the Mesh is detached. It reports whether a call was aborted.
-func (m *Mesh) hurry() (cut bool) {
+// forceClose cancels running calls, and waits until the Mesh is detached. It reports whether a call was aborted.
+func (m *Mesh) forceClose() (cut bool) {
 	m.abort(runningHandlers)
 	m.end()
 	// Responses that could not be sent in time are replaced by a FAIL, which also takes time to send.
-	giveUp := time.AfterFunc(lastWords*4/5, func() { m.abort(allCalls) })
+	giveUp := time.AfterFunc(closeGrace*4/5, func() { m.abort(allCalls) })
 	defer giveUp.Stop()
-	stop := time.AfterFunc(lastWords, m.endSending)
+	stop := time.AfterFunc(closeGrace, m.endSending)
 	defer stop.Stop()
 	<-m.done
 	m.mu.Lock()
@@ -293,5 +293,5 @@ func (m *Mesh) halt() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.alarm.Stop()
-	m.dismissWorkers()
+	m.stopWorkers()
 }

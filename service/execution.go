@@ -58,9 +58,9 @@ func (x *execution) finish(body []byte, failure *Failure) {
 	for _, a := range answers {
 		o := m.outboxOf(a.Peer())
 		var lead, put bool
-		if a.Short(maxParcel) && a.Peer() != m.node.ID() {
+		if a.Short(maxBatchedSize) && a.Peer() != m.node.ID() {
 			msg, _, _ := a.Next()
-			lead, put = o.put(engine.Message{Peer: a.Peer(), Data: msg}, maxParcels)
+			lead, put = o.put(engine.Message{Peer: a.Peer(), Data: msg}, maxBatched)
 		}
 		if !put {
 			go m.answer(a)

@@ -38,7 +38,7 @@ func (x *execution) call() (body []byte, failure *Failure) {
 			failure = &Failure{Code: engine.CodeFailed, Text: text}
 		}
 		if failure != engine.Busy {
-			x.service.figures.add(time.Since(began), failure != nil, text)
+			x.service.handlerStats.add(time.Since(began), failure != nil, text)
 		}
 	}()
 	body, err := x.service.handler(context.WithValue(x.ctx, requestKey{}, r), r)

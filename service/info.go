@@ -120,15 +120,15 @@ type endpointStats struct {
 	Average    time.Duration `json:"average_processing_time"`
 }
 
-// figures holds the statistics of a handler.
-type figures struct {
+// handlerStats holds the statistics of a handler.
+type handlerStats struct {
 	mu               sync.Mutex
 	requests, errors int
 	last             string
 	processing       time.Duration
 }
 
-func (f *figures) add(took time.Duration, failed bool, text string) {
+func (f *handlerStats) add(took time.Duration, failed bool, text string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.requests++
@@ -186,7 +186,7 @@ func (m *Mesh) stats(g *group, own []*Service) any {
 	var all []endpointStats
 	for _, s := range own {
 		_, endpoint, _ := engine.Split(s.name)
-		f := &s.figures
+		f := &s.handlerStats
 		f.mu.Lock()
 		all = append(all, endpointStats{
 			Name:       cmp.Or(endpoint, s.name),

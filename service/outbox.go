@@ -13,31 +13,31 @@ import (
 )
 
 const (
-	// maxParcel is the largest message that shares a write with others: see
+	// maxBatchedSize is the largest message that shares a write with others: see
 	// zyre.Node.WhisperBatch.
-	maxParcel = 255
-	// maxParcels limits how many of them are queued for a peer that is not reading.
-	maxParcels = 1024
+	maxBatchedSize = 255
+	// maxBatched limits how many of them are queued for a peer that is not reading.
+	maxBatched = 1024
 	// maxReplies is the queue limit including replies, whose senders cannot block. Each call of a
 	// peer has at most one.
 	maxReplies = 1 << 17
-	// tryGather is the number of unbatched messages after which a sender tries batching again. For a
+	// retryBatchingAfter is the number of unbatched messages after which a sender tries batching again. For a
 	// single caller, trying costs more than the write that it might save.
-	tryGather = 16
+	retryBatchingAfter = 16
 )
 
 // outbox batches the short messages that goroutines send to one peer concurrently, because a
 // separate write for each would cost more than the rest of the call.
 type outbox struct {
-	peer    zyre.ID
-	mu      sync.Mutex
-	parcels []engine.Message
-	waiters []chan struct{}  // closed when the messages queued so far have been passed to the node
-	busy    bool             // a goroutine is sending, and owns the fields below
-	lone    int              // messages in a row that were sent without others
-	spare   []engine.Message // memory for the next parcels
-	frames  [][]byte         // the messages that are being sent
-	batch   [][][]byte       // the same frames, one per message
+	peer      zyre.ID
+	mu        sync.Mutex
+	batched   []engine.Message
+	waiters   []chan struct{}  // closed when the messages queued so far have been passed to the node
+	busy      bool             // a goroutine is sending, and owns the fields below
+	unbatched int              // messages in a row that were sent without others
+	spare     []engine.Message // memory for the next batch
+	frames    [][]byte         // the messages that are being sent
+	batch     [][][]byte       // the same frames, one per message
 }
 
 // put adds a message. If lead is true, the caller has to flush the outbox. If ok is false,
@@ -45,10 +45,10 @@ type outbox struct {
 func (o *outbox) put(msg engine.Message, limit int) (lead, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if len(o.parcels) >= limit {
+	if len(o.batched) >= limit {
 		return false, false
 	}
-	o.parcels = append(o.parcels, msg)
+	o.batched = append(o.batched, msg)
 	lead = !o.busy
 	o.busy = true
 	return lead, true
@@ -61,9 +61,9 @@ func (m *Mesh) send(ctx context.Context, msg engine.Message) error {
 		m.do(func(e *engine.Engine, now mono.Time) { e.Receive(now, msg.Peer, msg.Data) })
 		return nil
 	}
-	if len(msg.Data) <= maxParcel {
+	if len(msg.Data) <= maxBatchedSize {
 		o := m.outboxOf(msg.Peer)
-		if lead, ok := o.put(msg, maxParcels); ok {
+		if lead, ok := o.put(msg, maxBatched); ok {
 			if lead {
 				m.flush(ctx, o)
 			}
@@ -95,22 +95,22 @@ func (m *Mesh) reply(msg engine.Message) {
 
 // flush sends the queued messages. Messages that are queued in the meantime are left to another goroutine.
 func (m *Mesh) flush(ctx context.Context, o *outbox) {
-	if o.lone%tryGather == 0 {
+	if o.unbatched%retryBatchingAfter == 0 {
 		runtime.Gosched() // goroutines that are ready may have something to send too
 	}
 	o.mu.Lock()
-	parcels := o.parcels
+	batched := o.batched
 	waiters := o.waiters
-	o.parcels = o.spare
+	o.batched = o.spare
 	o.waiters = nil
 	o.mu.Unlock()
-	o.lone++
-	if len(parcels) > 1 {
-		o.lone = 0
+	o.unbatched++
+	if len(batched) > 1 {
+		o.unbatched = 0
 	}
-	o.frames = slices.Grow(o.frames, len(parcels))
+	o.frames = slices.Grow(o.frames, len(batched))
 	o.batch = o.batch[:0]
-	for _, msg := range parcels {
+	for _, msg := range batched {
 		o.frames = append(o.frames, msg.Data)
 		o.batch = append(o.batch, o.frames[len(o.frames)-1:])
 	}
@@ -118,14 +118,14 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	gaveUp := err != nil && ctx.Err() != nil && m.sending.Err() == nil
 	if err != nil && !gaveUp {
 		m.do(func(e *engine.Engine, _ mono.Time) {
-			for _, msg := range parcels[n:] {
+			for _, msg := range batched[n:] {
 				e.Unsent(msg)
 			}
 		})
 	}
 	o.mu.Lock()
 	if gaveUp { // the others still want theirs sent
-		o.parcels = slices.Insert(o.parcels, 0, parcels[n:]...)
+		o.batched = slices.Insert(o.batched, 0, batched[n:]...)
 		o.waiters = append(o.waiters, waiters...)
 	} else {
 		for _, sent := range waiters {
@@ -133,15 +133,15 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 		}
 	}
 	clear(o.frames)
-	clear(parcels)
+	clear(batched)
 	o.frames = o.frames[:0]
-	o.spare = parcels[:0]
-	if len(parcels) > maxParcels { // Free the memory of a burst.
+	o.spare = batched[:0]
+	if len(batched) > maxBatched { // Free the memory of a burst.
 		o.frames = nil
 		o.batch = nil
 		o.spare = nil
 	}
-	o.busy = len(o.parcels)+len(o.waiters) > 0
+	o.busy = len(o.batched)+len(o.waiters) > 0
 	more := o.busy
 	o.mu.Unlock()
 	if more {

@@ -98,7 +98,7 @@ type Service struct {
 	also              []string
 	offer             *engine.Offer
 	group             *group
-	figures           figures
+	handlerStats      handlerStats
 	layer             *hooks.Layer // nil for $ping, $info and $stats
 }
 

@@ -2,8 +2,8 @@ package service
 
 import "time"
 
-// quietWait is how long a call waits for an instance before the wait is logged.
-const quietWait = 5 * time.Second
+// logWaitAfter is how long a call waits for an instance before the wait is logged.
+const logWaitAfter = 5 * time.Second
 
 // noteWaiting starts the timer that reports a call that no instance accepts. The caller must hold mu.
 func (m *Mesh) noteWaiting(c *call) {
@@ -13,7 +13,7 @@ func (m *Mesh) noteWaiting(c *call) {
 	waiting := c.Call
 	name := c.name
 	var report *time.Timer
-	report = time.AfterFunc(quietWait, func() {
+	report = time.AfterFunc(logWaitAfter, func() {
 		m.mu.Lock()
 		why := waiting.Waits()
 		_, _, ended := waiting.Result()
@@ -21,7 +21,7 @@ func (m *Mesh) noteWaiting(c *call) {
 		if why != nil {
 			_, allowed = m.logLimit.Allow(name, time.Now())
 		} else if !ended {
-			report.Reset(quietWait) // The instance that has it may still refuse it.
+			report.Reset(logWaitAfter) // The instance that has it may still refuse it.
 		}
 		m.mu.Unlock()
 		if allowed {

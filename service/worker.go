@@ -12,11 +12,11 @@ const maxIdle = 16
 
 // workers are the goroutines that run handlers. The Mesh's mu guards the fields.
 type workers struct {
-	begun     []*execution // executions that no goroutine has taken yet
-	starting  bool         // a goroutine is about to take one
-	idle      int          // goroutines that wait for wake
-	wake      chan struct{}
-	dismissed bool // wake is closed
+	begun          []*execution // executions that no goroutine has taken yet
+	starting       bool         // a goroutine is about to take one
+	idle           int          // goroutines that wait for wake
+	wake           chan struct{}
+	workersStopped bool // wake is closed
 
 	// callbacks has the goroutines on which the Mesh runs code of the application.
 	callbacks map[goroutine.ID]*callback
@@ -73,7 +73,7 @@ func (m *Mesh) work() {
 // rest waits for more work, and reports whether there is any. The caller must hold mu, which
 // rest unlocks meanwhile.
 func (m *Mesh) rest() bool {
-	if m.idle >= maxIdle || m.dismissed {
+	if m.idle >= maxIdle || m.workersStopped {
 		return false
 	}
 	m.idle++
@@ -83,10 +83,10 @@ func (m *Mesh) rest() bool {
 	return woken
 }
 
-// dismissWorkers stops the idle worker goroutines. The caller must hold mu.
-func (m *Mesh) dismissWorkers() {
-	if !m.dismissed {
-		m.dismissed = true
+// stopWorkers stops the idle worker goroutines. The caller must hold mu.
+func (m *Mesh) stopWorkers() {
+	if !m.workersStopped {
+		m.workersStopped = true
 		m.idle = 0
 		close(m.wake)
 	}

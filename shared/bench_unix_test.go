@@ -34,7 +34,7 @@ func updates(b *testing.B, opts shared.Options) {
 	}
 	ctx := context.Background()
 	n := 0
-	before := processorTime(b)
+	before := cpuTime(b)
 	for b.Loop() {
 		if err := writer.Set(ctx, keys[n%len(keys)], value); err != nil {
 			b.Fatal(err)
@@ -48,7 +48,7 @@ func updates(b *testing.B, opts shared.Options) {
 		_, ok := reader.Get("last")
 		return ok
 	}, "the last update does not arrive")
-	b.ReportMetric(float64((processorTime(b)-before).Nanoseconds())/float64(n), "processor-ns/op")
+	b.ReportMetric(float64((cpuTime(b)-before).Nanoseconds())/float64(n), "processor-ns/op")
 }
 
 // BenchmarkNewcomer joins a map of 100 000 keys.
@@ -64,11 +64,11 @@ func BenchmarkNewcomer(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		node := zyretest.Start(b, zyre.Config{}, first)
-		before := processorTime(b)
+		before := cpuTime(b)
 		b.StartTimer()
 		sm := open(b, node, "bench", shared.Options{})
 		b.StopTimer()
-		used += processorTime(b) - before
+		used += cpuTime(b) - before
 		n := 0
 		for range sm.All("") {
 			n++
@@ -92,17 +92,17 @@ func BenchmarkAtRest(b *testing.B) {
 				}
 			}
 			<-time.After(3 * time.Second) // wait until the members have exchanged their content
-			before := processorTime(b)
+			before := cpuTime(b)
 			for b.Loop() {
 				<-time.After(time.Second)
 			}
-			b.ReportMetric(float64((processorTime(b)-before).Microseconds())/float64(b.N), "processor-µs/op")
+			b.ReportMetric(float64((cpuTime(b)-before).Microseconds())/float64(b.N), "processor-µs/op")
 		})
 	}
 }
 
-// processorTime returns the CPU time that this process has used.
-func processorTime(b *testing.B) time.Duration {
+// cpuTime returns the CPU time that this process has used.
+func cpuTime(b *testing.B) time.Duration {
 	b.Helper()
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

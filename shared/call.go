@@ -29,11 +29,11 @@ const (
 )
 
 const (
-	// answerTime is the idle timeout of a sync response. It is long because a member that does not split
+	// syncIdleTimeout is the idle timeout of a sync response. It is long because a member that does not split
 	// large messages needs over two minutes to send a 1 MiB value at 64 kbit/s.
-	answerTime = 10 * time.Minute
-	putTime    = 10 * time.Second // idle timeout of a put
-	lengthSize = 4                // size of the length prefix of each entry in a put
+	syncIdleTimeout = 10 * time.Minute
+	putIdleTimeout  = 10 * time.Second // idle timeout of a put
+	lengthSize      = 4                // size of the length prefix of each entry in a put
 )
 
 func (sm *Map) endpoint(name string) string { return naming.MapService + sm.name + "." + name }
@@ -47,7 +47,7 @@ func (sm *Map) call(ctx context.Context, c *member.Call) {
 	case member.Probe:
 		_, err = sm.mesh.Call(ctx, sm.endpoint("$ping"), nil, service.To(c.To), service.NoWait())
 	case member.Put:
-		_, err = sm.mesh.Call(ctx, sm.endpoint("put"), encodePut(c.Entries), service.To(c.To), service.Patience(putTime))
+		_, err = sm.mesh.Call(ctx, sm.endpoint("put"), encodePut(c.Entries), service.To(c.To), service.Patience(putIdleTimeout))
 	}
 	if errors.Is(err, zyre.ErrClosed) {
 		sm.halt() // The mesh was closed before the map.
@@ -81,7 +81,7 @@ func (sm *Map) fetch(ctx context.Context, c *member.Call) error {
 	options := []service.CallOption{
 		service.To(c.To),
 		service.NoWait(),
-		service.Patience(answerTime),
+		service.Patience(syncIdleTimeout),
 		service.Line(clockLine, strconv.FormatInt(c.Clock, 10)),
 		service.Line(putLine, "1"),
 		service.Line(stateLine, "1"),
@@ -123,7 +123,7 @@ func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *engine.E
 	results := make(chan error, len(keepers))
 	for _, id := range keepers {
 		go func() {
-			options := []service.CallOption{service.To(id), service.Patience(putTime), service.Line(saveLine, "1")}
+			options := []service.CallOption{service.To(id), service.Patience(putIdleTimeout), service.Line(saveLine, "1")}
 			_, err := sm.mesh.Call(ctx, sm.endpoint("put"), request, options...)
 			results <- notSaved(id, err)
 		}()

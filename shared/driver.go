@@ -128,8 +128,8 @@ func (sm *Map) logNotes(notes []member.Note) {
 	}
 }
 
-// ring is called at the deadline of the machine.
-func (sm *Map) ring() {
+// onAlarm is called at the deadline of the machine.
+func (sm *Map) onAlarm() {
 	sm.input(func(mono.Time) {
 		sm.countSleep()
 		sm.readWall(sm.now())

@@ -108,7 +108,7 @@ func (s *file) read(f *os.File) (member.File, error) {
 	case len(first) < len(s.head) && bytes.HasPrefix(s.head, first): // The file is new, or was truncated in its first line.
 		return member.File{}, nil
 	case !bytes.HasPrefix(first, s.head) && !s.mayHaveLostHead(first):
-		return member.File{}, s.foreign(first)
+		return member.File{}, s.formatError(first)
 	}
 	data, err := os.ReadFile(s.path)
 	if err != nil {
@@ -122,7 +122,7 @@ func (s *file) read(f *os.File) (member.File, error) {
 	}
 	// Many formats begin with zeros. The file is ours if it has entries, or nothing else.
 	if len(stored.Messages) == 0 && !s.isZeroedHead(data) {
-		return member.File{}, s.foreign(first)
+		return member.File{}, s.formatError(first)
 	}
 	stored.Damaged = true
 	return stored, nil
@@ -158,8 +158,8 @@ func (s *file) parse(data []byte) member.File {
 	return stored
 }
 
-// foreign returns an error that says why a file does not belong to this map.
-func (s *file) foreign(data []byte) error {
+// formatError returns an error that says why a file does not belong to this map.
+func (s *file) formatError(data []byte) error {
 	first, _, _ := bytes.Cut(data, []byte("\n"))
 	if s.isZeroedHead(data) {
 		return fmt.Errorf("%s begins with zeros: if this is the map's file after a power cut, move it away; otherwise choose another file", s.path)
@@ -245,8 +245,8 @@ func (s *file) append(w *member.Write) error {
 func (s *file) rewrite(w *member.Write) error {
 	info, err := os.Stat(s.path)
 	exists := err == nil
-	isForeign := exists && (savefile.Moved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
-	if isForeign {
+	isOtherFormat := exists && (savefile.Moved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
+	if isOtherFormat {
 		return fmt.Errorf("%s was replaced by another file, which is left unchanged: remove it, or reopen the map to read it", s.path)
 	}
 	if exists {

@@ -70,7 +70,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	}
 	sm.ctx, sm.end = context.WithCancel(hooks.Of(m).Ended)
 	sm.open, sm.endOpen = context.WithCancel(sm.ctx)
-	sm.alarm = alarm.New(sm.ring, &sm.done)
+	sm.alarm = alarm.New(sm.onAlarm, &sm.done)
 	sm.guard = hooks.Guard(sm.node)
 	sm.hasRoster = sm.guard.Policy().IsRoster()
 	sm.key = sm.guard.Self().Key

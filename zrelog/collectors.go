@@ -104,8 +104,8 @@ func (r *Reporter) serveWaiting() {
 	}
 }
 
-// giveWay replaces the sender for an unreachable collector with one for a waiting collector.
-func (r *Reporter) giveWay(o *recordSender) {
+// replaceUnreachable replaces the sender for an unreachable collector with one for a waiting collector.
+func (r *Reporter) replaceUnreachable(o *recordSender) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.waiting) > 0 && slices.Contains(r.senders, o) {

@@ -85,7 +85,7 @@ func (h *handler) with(s scope) *handler {
 // Handle implements slog.Handler. It never fails or blocks.
 func (h *handler) Handle(_ context.Context, line slog.Record) error {
 	d := drafts.Get().(*pendingRecord)
-	defer d.giveBack(h.reporter.opt.Tap != nil)
+	defer d.recycle(h.reporter.opt.Tap != nil)
 	rec, root := &d.rec, d.attrs
 	rec.Level = levelOf(line.Level)
 	rec.Text = line.Message
@@ -127,8 +127,8 @@ type pendingRecord struct {
 
 var drafts = sync.Pool{New: func() any { return &pendingRecord{attrs: map[string]any{}} }}
 
-// giveBack returns d to the pool. If kept is true, its attribute map is still in use.
-func (d *pendingRecord) giveBack(kept bool) {
+// recycle returns d to the pool. If kept is true, its attribute map is still in use.
+func (d *pendingRecord) recycle(kept bool) {
 	d.rec = Record{}
 	if kept {
 		d.attrs = map[string]any{}

@@ -49,16 +49,16 @@ func received(bob *Node, n int) {
 
 func TestAllocationsPerWhisper(t *testing.T) {
 	for name, c := range map[string]struct {
-		size, atOnce int
-		receive      func(*Node, int)
-		budget       float64
+		size, count int
+		receive     func(*Node, int)
+		budget      float64
 	}{
 		"stream, borrowed":       {64, 50_000, borrowed, 0.1},
 		"stream, received":       {64, 50_000, received, 0.1},
 		"large stream, borrowed": {60_000, 1000, borrowed, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := allocsOf(t, c.atOnce, c.size, c.receive); got > c.budget {
+			if got := allocsOf(t, c.count, c.size, c.receive); got > c.budget {
 				t.Errorf("%.2f allocations a whisper, the budget is %v", got, c.budget)
 			}
 		})

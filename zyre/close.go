@@ -138,7 +138,7 @@ func (n *Node) flushed(ctx context.Context) bool {
 
 // stop makes the engine notify peers that the node is leaving. The engine's STOP then shuts the
 // node down: see engineStopped.
-func (n *Node) stop(atOnce bool) {
+func (n *Node) stop(immediate bool) {
 	n.mu.Lock()
 	defer n.unlock()
 	if n.phase == phaseRunning {
@@ -147,8 +147,8 @@ func (n *Node) stop(atOnce bool) {
 		n.work.Go(n.reportDrained)
 		n.signalRoom()
 	}
-	n.stopStreams(atOnce)
-	_ = n.request(&node.StopNode{Now: atOnce, Flush: true}) // fails if it is stopping already
+	n.stopStreams(immediate)
+	_ = n.request(&node.StopNode{Now: immediate, Flush: true}) // fails if it is stopping already
 }
 
 // drainedPoll is the interval at which a closing node polls the kernel's send queues.
@@ -202,7 +202,7 @@ func (n *Node) shutdown() {
 	if n.gossip != nil {
 		_ = n.gossip.relay.Close(context.Background()) // it was stopped above, and ends in bounded time
 	}
-	if w := n.swimmer(); w != nil {
+	if w := n.swimInstance(); w != nil {
 		w.swim.Wait()
 	}
 	n.mu.StopWatchdog()

@@ -12,10 +12,10 @@ import (
 
 // Limits of diagCounters.
 const (
-	maxTroubles  = 64
-	maxForeign   = 8
-	maxIfaces    = 64
-	maxInfoBytes = 512
+	maxTroubles       = 64
+	maxInvalidPackets = 8
+	maxIfaces         = 64
+	maxInfoBytes      = 512
 )
 
 // diagnostics holds the data that Stats and Diagnose report. Guarded by Node.mu.
@@ -28,7 +28,7 @@ type diagnostics struct {
 // input. Guarded by Node.mu.
 type diagCounters struct {
 	troubles []trouble // oldest first
-	foreign  []foreignPacket
+	foreign  []invalidPacket
 	ifaces   []ifaceBeacons
 	doctors  []*doctor
 
@@ -41,7 +41,7 @@ type trouble struct {
 	first, last mono.Time
 }
 
-type foreignPacket struct {
+type invalidPacket struct {
 	problem string
 	count   uint64
 	from    netip.AddrPort
@@ -73,16 +73,16 @@ func (s *diagCounters) noted(now mono.Time, notes []node.Note) {
 	}
 }
 
-// foreignPacket counts a datagram that is not a beacon, by the constant text of err.
-func (s *diagCounters) foreignPacket(now mono.Time, p *beacon.Packet, err error) {
+// invalidPacket counts a datagram that is not a beacon, by the constant text of err.
+func (s *diagCounters) invalidPacket(now mono.Time, p *beacon.Packet, err error) {
 	what := err.Error()
-	i := slices.IndexFunc(s.foreign, func(f foreignPacket) bool { return f.problem == what })
+	i := slices.IndexFunc(s.foreign, func(f invalidPacket) bool { return f.problem == what })
 	if i < 0 {
-		if len(s.foreign) == maxForeign {
+		if len(s.foreign) == maxInvalidPackets {
 			return
 		}
 		i = len(s.foreign)
-		s.foreign = append(s.foreign, foreignPacket{problem: what})
+		s.foreign = append(s.foreign, invalidPacket{problem: what})
 	}
 	f := &s.foreign[i]
 	f.count++

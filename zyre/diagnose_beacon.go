@@ -69,11 +69,11 @@ func (r *Report) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
 		a.Sent, i.Name, a.Address, r.Beacon.Port)
 	if slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.isIndirect() }) {
 		f.Text += " This node finds only the peers that it learns of from --peer, gossip or a relay."
-		f.Advice = reach.Optional + r.openHere()
+		f.Advice = reach.Optional + r.firewallAdvice()
 		r.add(Remark, f)
 		return
 	}
-	f.Advice = "To let beacons and connections in, " + r.openHere() +
+	f.Advice = "To let beacons and connections in, " + r.firewallAdvice() +
 		"\n\nAlternatively, specify one node with --peer tcp://HOST:PORT. If that node runs with --relay, it introduces the others."
 	r.add(Problem, f)
 }

@@ -86,22 +86,22 @@ func (r *Report) obstacleOf(p *PeerReport) obstacle {
 	}
 	weDialIt := p.State == stateUnanswered || p.isIndirect() && p.facts.out == node.Direct
 	if weDialIt {
-		return r.obstacleHere(p)
+		return r.localObstacle(p)
 	}
-	if o, ok := r.natThere(p); ok {
+	if o, ok := r.remoteNAT(p); ok {
 		return o
 	}
 	if o, ok := r.isolation(p); ok {
 		return o
 	}
-	return r.obstacleThere(p)
+	return r.remoteObstacle(p)
 }
 
 // reverseAdvice applies if one direction works, and still no reverse connection was opened.
 const reverseAdvice = "let a reverse connection bypass it: that needs a current release of go-zyre on both nodes, without --no-reverse"
 
-// obstacleHere explains why a peer that this node can dial does not dial back.
-func (r *Report) obstacleHere(p *PeerReport) obstacle {
+// localObstacle explains why a peer that this node can dial does not dial back.
+func (r *Report) localObstacle(p *PeerReport) obstacle {
 	host, port := p.address()
 	addr := p.addr()
 	inbox, _ := netip.ParseAddrPort(r.Inbox.Address) // an invalid address is not loopback
@@ -117,7 +117,7 @@ func (r *Report) obstacleHere(p *PeerReport) obstacle {
 			cause: fmt.Sprintf("this node appears to be behind NAT: %s cannot dial its private address %s", host, source),
 			fix:   reach.OwnNATAdvice("NAT-ADDRESS", r.Inbox.FixedPorts)}
 	}
-	o := obstacle{code: reach.Unanswered, fix: r.openHere(), bypass: reverseAdvice}
+	o := obstacle{code: reach.Unanswered, fix: r.firewallAdvice(), bypass: reverseAdvice}
 	o.cause = fmt.Sprintf("it cannot connect to TCP port %s of this host, while this node reaches it at %s, port %s: a firewall on this host blocks incoming connections",
 		portOf(r.Inbox.Address), host, port)
 	if isRouted {
@@ -129,8 +129,8 @@ func (r *Report) obstacleHere(p *PeerReport) obstacle {
 	return o
 }
 
-// openHere returns how to open this host's firewall.
-func (r *Report) openHere() string {
+// firewallAdvice returns how to open this host's firewall.
+func (r *Report) firewallAdvice() string {
 	if r.Inbox.FixedPorts != "" {
 		return "open the ports in this host's firewall." + reach.FirewallCommands(r.Inbox.FixedPorts, r.Beacon.Port)
 	}
@@ -138,8 +138,8 @@ func (r *Report) openHere() string {
 		reach.FirewallCommands(reach.SuggestedPorts, r.Beacon.Port)
 }
 
-// natThere detects a peer whose connections come from an address other than the one it announces.
-func (r *Report) natThere(p *PeerReport) (obstacle, bool) {
+// remoteNAT detects a peer whose connections come from an address other than the one it announces.
+func (r *Report) remoteNAT(p *PeerReport) (obstacle, bool) {
 	_, port := p.address()
 	claimed := firstAddr(p.Offered)
 	from := p.facts.from
@@ -181,8 +181,8 @@ func (r *Report) isolation(p *PeerReport) (obstacle, bool) {
 	return o, true
 }
 
-// obstacleThere explains a failed dial by its error.
-func (r *Report) obstacleThere(p *PeerReport) obstacle {
+// remoteObstacle explains a failed dial by its error.
+func (r *Report) remoteObstacle(p *PeerReport) obstacle {
 	host, port := p.address()
 	isRouted := p.addr().IsValid() && !r.isOnLink(p.addr())
 	o := obstacle{bypass: reach.RelayAdvice}

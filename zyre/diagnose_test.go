@@ -86,10 +86,10 @@ func TestSightingsAreBounded(t *testing.T) {
 	for i := range 1000 {
 		id := ID{0: byte(i), 1: byte(i >> 8)}
 		s.noted(mono.Time(i), []node.Note{{Peer: id, Text: "x", Info: string(make([]byte, 10_000))}})
-		s.foreignPacket(mono.Time(i), &beacon.Packet{}, fmt.Errorf("kind %d", i))
+		s.invalidPacket(mono.Time(i), &beacon.Packet{}, fmt.Errorf("kind %d", i))
 		s.beacon(mono.Time(i), 1000-i)
 	}
-	if len(s.troubles) != maxTroubles || len(s.foreign) != maxForeign || len(s.ifaces) != maxIfaces {
+	if len(s.troubles) != maxTroubles || len(s.foreign) != maxInvalidPackets || len(s.ifaces) != maxIfaces {
 		t.Errorf("%d troubles, %d foreign, %d antennas", len(s.troubles), len(s.foreign), len(s.ifaces))
 	}
 	last := s.troubles[maxTroubles-1]

@@ -36,8 +36,8 @@ type directRead struct {
 	timer              *time.Timer
 	// The Done channels of the context that interrupts a direct read, and of the last one
 	// that a receiver waited with.
-	heeded, lastCtx <-chan struct{}
-	unheed          func() bool
+	watchedDone, lastCtx <-chan struct{}
+	stopWatching         func() bool
 }
 
 // readTracker finds the connection that is worth reading directly. Guarded by
@@ -100,17 +100,17 @@ func (q *eventQueue) readDirect(ctx context.Context) bool {
 	if w == nil || !w.conn.AcquireReader() {
 		return false
 	}
-	entered, heeds := q.beginRead(ctx, w)
+	entered, interruptible := q.beginRead(ctx, w)
 	if entered && ctx.Err() == nil {
 		w.conn.Read(w.onData)
 	}
 	q.inRead.CompareAndSwap(w, nil)
 	w.readDirect = false
 	recalled := w.conn.ReleaseReader()
-	if !heeds {
+	if !interruptible {
 		q.candidate.Store(nil) // back off before the next attempt
 	}
-	if recalled || !heeds {
+	if recalled || !interruptible {
 		q.returnReader(w)
 	}
 	q.mu.Lock()
@@ -125,8 +125,8 @@ func (q *eventQueue) readDirect(ctx context.Context) bool {
 }
 
 // beginRead records that a receiver waits in the Read of w. It refuses if there is an
-// event, or if the end of ctx could not interrupt the read (heeds is false).
-func (q *eventQueue) beginRead(ctx context.Context, w *peerConn) (entered, heeds bool) {
+// event, or if the end of ctx could not interrupt the read (interruptible is false).
+func (q *eventQueue) beginRead(ctx context.Context, w *peerConn) (entered, interruptible bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.head != nil || q.closed || q.inRead.Load() != nil || q.assigned.Load() != w {
@@ -144,16 +144,16 @@ func (q *eventQueue) beginRead(ctx context.Context, w *peerConn) (entered, heeds
 // Read.
 func (q *eventQueue) canInterrupt(ctx context.Context) bool {
 	done := ctx.Done()
-	if done == nil || done == q.heeded {
+	if done == nil || done == q.watchedDone {
 		return true
 	}
 	if done != q.lastCtx {
 		return false
 	}
-	if q.unheed != nil {
-		q.unheed()
+	if q.stopWatching != nil {
+		q.stopWatching()
 	}
-	q.heeded, q.unheed = done, context.AfterFunc(ctx, q.interrupt)
+	q.watchedDone, q.stopWatching = done, context.AfterFunc(ctx, q.interrupt)
 	return true
 }
 

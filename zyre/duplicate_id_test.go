@@ -18,13 +18,13 @@ func TestTwoNodesWithOneIDAreTold(t *testing.T) {
 	t.Run("beacons", func(t *testing.T) {
 		cfg := loopback(t)
 		cfg.Interval = 200 * time.Millisecond
-		oneIDIsTold(t, startReal(t, cfg), cfg)
+		wantDuplicateIDReported(t, startReal(t, cfg), cfg)
 	})
 	t.Run("gossip", func(t *testing.T) {
 		cfg := Config{Interface: "lo", BeaconPort: -1, GossipBind: []string{"tcp://127.0.0.1:*"}}
 		hub := startReal(t, cfg)
 		cfg.GossipBind, cfg.GossipConnect = nil, hub.GossipEndpoints()
-		oneIDIsTold(t, hub, cfg)
+		wantDuplicateIDReported(t, hub, cfg)
 	})
 	t.Run("gossip hub and leaf", func(t *testing.T) {
 		cfg := Config{ID: ID{1, 2}, Interface: "lo", BeaconPort: -1, GossipBind: []string{"tcp://127.0.0.1:*"}}
@@ -37,8 +37,8 @@ func TestTwoNodesWithOneIDAreTold(t *testing.T) {
 	})
 }
 
-// oneIDIsTold starts two nodes with cfg and one ID, and awaits their report and peer's.
-func oneIDIsTold(t *testing.T, peer *Node, cfg Config) {
+// wantDuplicateIDReported starts two nodes with cfg and one ID, and awaits their report and peer's.
+func wantDuplicateIDReported(t *testing.T, peer *Node, cfg Config) {
 	cfg.ID = ID{1, 2}
 	twins := []*Node{startReal(t, cfg), startReal(t, cfg)}
 	for _, n := range append(twins, peer) {

@@ -7,7 +7,7 @@ const maxNotices = 4096
 // unreadPeer summarizes the unread events of a peer, starting from its Enter if that is unread.
 type unreadPeer struct {
 	enter           *Event // nil if it was received
-	spoke           bool   // it has sent messages
+	sentMessages    bool   // it has sent messages
 	groups          map[string]*Event
 	evasive, silent *Event
 	leads           []*Event
@@ -27,7 +27,7 @@ func (q *eventQueue) cancel() {
 	c := canceler{map[ID]*unreadPeer{}, map[string]*Event{}}
 	for k := q.head; k != nil; k = k.next {
 		if k.events == nil {
-			c.peer(k.run.peer).spoke = true
+			c.peer(k.run.peer).sentMessages = true
 			continue
 		}
 		for i := k.done; i < k.n; i++ {
@@ -81,7 +81,7 @@ func (c *canceler) add(ev *Event) {
 	p := c.peer(ev.Peer)
 	switch ev.Kind {
 	case Whisper, Shout:
-		p.spoke = true
+		p.sentMessages = true
 	case Enter:
 		c.peers[ev.Peer] = &unreadPeer{enter: ev}
 	case Exit:
@@ -116,7 +116,7 @@ func (c *canceler) exit(p *unreadPeer, ev *Event) {
 	}
 	markCanceled(p.evasive, p.silent)
 	markCanceled(p.leads...)
-	if p.enter != nil && !p.spoke {
+	if p.enter != nil && !p.sentMessages {
 		markCanceled(p.enter, ev)
 	}
 	delete(c.peers, ev.Peer)

@@ -191,8 +191,8 @@ func (q *eventQueue) close() {
 		if w := q.inRead.Load(); w != nil {
 			w.conn.InterruptRead()
 		}
-		if q.unheed != nil {
-			q.unheed()
+		if q.stopWatching != nil {
+			q.stopWatching()
 		}
 	}
 }

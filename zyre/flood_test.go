@@ -79,7 +79,7 @@ func memory() int {
 // roundTrip sends a whisper from a to b and back.
 func roundTrip(t *testing.T, a, b *Node) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	send(t, a.Whisper(ctx, b.ID(), []byte("there")))
 	awaitEvent(t, b, Whisper, a)
@@ -139,7 +139,7 @@ func (d dealer) attack(t *testing.T, target string) {
 	g := &goneHandler{gone: make(chan error, 1)}
 	c.Queue([]byte(d), [][]byte{[]byte("content")})
 	c.Start(g)
-	c.CloseAfterFlush(time.Now().Add(patience))
+	c.CloseAfterFlush(time.Now().Add(waitTimeout))
 	if err := <-g.gone; err != nil && errors.Is(err, link.ErrProtocol) {
 		t.Error(err)
 	}

@@ -121,16 +121,16 @@ func (h gossipHandler) Connected(local netip.Addr) {
 	if n.isOurs(g.local) || local.IsLoopback() {
 		return
 	}
-	tunneled := !g.advertises && n.acceptsFromAfar(local)
+	tunneled := !g.advertises && n.acceptsRemote(local)
 	if tunneled || n.isOurs(local) {
 		g.local, g.tunneled = local, tunneled
 		n.publish()
 	}
 }
 
-// acceptsFromAfar reports whether other hosts can connect to the inbox at local, an address of
+// acceptsRemote reports whether other hosts can connect to the inbox at local, an address of
 // this host. The caller must hold mu.
-func (n *Node) acceptsFromAfar(local netip.Addr) bool {
+func (n *Node) acceptsRemote(local netip.Addr) bool {
 	bound := n.inbox.Addr().Addr().Unmap()
 	listens := bound.IsUnspecified() || bound == local
 	if !listens || !n.serves(local) || !local.IsGlobalUnicast() {

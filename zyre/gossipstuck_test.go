@@ -44,7 +44,7 @@ func TestGossipHubWhoseFindsNobodyTakes(t *testing.T) {
 	})
 	began := time.Now()
 	send(t, h.Close(context.Background()))
-	if took := time.Since(began); took > patience {
+	if took := time.Since(began); took > waitTimeout {
 		t.Errorf("the end took %v", took)
 	}
 	close(stuck)

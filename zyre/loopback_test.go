@@ -107,7 +107,7 @@ func TestStartAndCloseOftenLeavesNothing(t *testing.T) {
 // eventually waits for a condition that no event reports.
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	for give := time.Now().Add(patience); !ok(); runtime.Gosched() {
+	for give := time.Now().Add(waitTimeout); !ok(); runtime.Gosched() {
 		if time.Now().After(give) {
 			t.Fatalf("never %s", what)
 		}

@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// patience is a generous timeout for waits that normally end quickly.
-const patience = time.Minute
+// waitTimeout is a generous timeout for waits that normally end quickly.
+const waitTimeout = time.Minute
 
 // until receives events until one satisfies want, and returns it.
 func until(t testing.TB, n *Node, what string, want func(*Event) bool) Event {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	var seen []string
 	for {

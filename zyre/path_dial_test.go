@@ -28,7 +28,7 @@ func dialingNode(t *testing.T, listen, served string) *Node {
 	send(t, err)
 	n := &Node{inbox: &memInbox{at: netip.AddrPortFrom(netip.MustParseAddr(listen), 40000)}}
 	n.engine = engine
-	n.limits.Handshake = patience
+	n.limits.Handshake = waitTimeout
 	n.dials.ctx = t.Context()
 	if served != "" {
 		n.selective = true
@@ -48,7 +48,7 @@ func listenOnLoopback(t *testing.T) net.Listener {
 func TestGuardedDialsStayInTheNetworksOfTheInbox(t *testing.T) {
 	// With Config.Network, the source address is known only after the dial.
 	custom := &tunnel.Network{DialFunc: func(ctx context.Context, address string) (net.Conn, error) {
-		return tunnel.DialTCP(ctx, nil, address, patience)
+		return tunnel.DialTCP(ctx, nil, address, waitTimeout)
 	}}
 	for _, c := range []struct {
 		name, listen, served string

@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// floodPatience is the timeout while a flood keeps the machine busy.
-const floodPatience = 3 * time.Minute
+// floodTimeout is the timeout while a flood keeps the machine busy.
+const floodTimeout = 3 * time.Minute
 
 // rawGossip is one end of a gossip connection that can send anything.
 type rawGossip struct {
@@ -87,7 +87,7 @@ func (r *rawGossip) settle(t *testing.T) bool {
 		return true
 	case <-r.end:
 		return false
-	case <-time.After(floodPatience):
+	case <-time.After(floodTimeout):
 		t.Error("the hub does not answer PING")
 		return false
 	}

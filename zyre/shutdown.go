@@ -93,7 +93,7 @@ type teardown struct {
 
 	// Set by start.
 	abortLayers context.CancelCauseFunc
-	hurryNode   context.CancelFunc
+	abortNode   context.CancelFunc
 	done        chan struct{}
 	err         error // set before done is closed
 }
@@ -102,11 +102,11 @@ type teardown struct {
 func (s *teardown) start(ctx context.Context, n *Node) {
 	var layerCtx, nodeCtx context.Context
 	layerCtx, s.abortLayers = context.WithCancelCause(context.WithoutCancel(ctx))
-	nodeCtx, s.hurryNode = context.WithCancel(ctx)
+	nodeCtx, s.abortNode = context.WithCancel(ctx)
 	s.done = make(chan struct{})
 	go func() {
 		defer close(s.done)
-		defer s.hurryNode()
+		defer s.abortNode()
 		defer s.abortLayers(nil)
 		if deadline, ok := ctx.Deadline(); ok {
 			var cancel context.CancelFunc
@@ -132,7 +132,7 @@ func (s *teardown) enforce(ctx context.Context, first bool) {
 	if first && !canceled {
 		return // The layers have the same deadline, and should see DeadlineExceeded.
 	}
-	s.hurryNode()
+	s.abortNode()
 	if !canceled {
 		s.abortLayers(ctx.Err())
 		return

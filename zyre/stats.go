@@ -52,12 +52,12 @@ type counts struct {
 func (n *Node) Stats() Stats {
 	events, bytes := n.events.size()
 	in := n.inbox.Stats()
-	var rumours GossipStats
+	var gossipStats GossipStats
 	if n.gossip != nil {
-		rumours = n.gossip.relay.Stats()
+		gossipStats = n.gossip.relay.Stats()
 	}
 	members, swim := 0, SwimStats{}
-	if w := n.swimmer(); w != nil {
+	if w := n.swimInstance(); w != nil {
 		members, swim = w.swim.Members(), w.swim.Stats()
 	}
 	n.mu.Lock()
@@ -71,6 +71,6 @@ func (n *Node) Stats() Stats {
 		Full: in.Full, PushedOut: in.PushedOut, TimedOut: in.TimedOut, HungUp: in.HungUp,
 		BadGreeting: in.BadGreeting, BadCommand: in.BadMetadata, BadSocket: in.BadSocket, BadIdentity: in.BadIdentity,
 		OtherKey: n.auth.otherKey(), OtherCluster: n.engine.OtherCluster(),
-		Events: events, EventBytes: bytes, Discarded: n.events.discarded.Load(), Gossip: rumours, SwimMembers: members, Swim: swim,
+		Events: events, EventBytes: bytes, Discarded: n.events.discarded.Load(), Gossip: gossipStats, SwimMembers: members, Swim: swim,
 	}
 }

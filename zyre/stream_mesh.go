@@ -88,12 +88,12 @@ func (n *Node) endStreams(exit *Event) {
 	}
 }
 
-// stopStreams closes all listeners and streams. Unless atOnce is set, written data is still
+// stopStreams closes all listeners and streams. Unless immediate is set, written data is still
 // delivered. The caller must hold mu.
-func (n *Node) stopStreams(atOnce bool) {
+func (n *Node) stopStreams(immediate bool) {
 	switch {
 	case n.streams == nil:
-	case atOnce:
+	case immediate:
 		n.streams.Abort()
 	default:
 		n.streams.Stop()

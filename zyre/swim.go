@@ -250,7 +250,7 @@ func (m swimHandler) Note(text, info string) {
 
 // swimReport returns the state of SWIM, or nil without SWIM.
 func (n *Node) swimReport() *SwimReport {
-	w := n.swimmer()
+	w := n.swimInstance()
 	if w == nil {
 		return nil
 	}
@@ -259,12 +259,12 @@ func (n *Node) swimReport() *SwimReport {
 
 // leaveSwim starts to leave.
 func (n *Node) leaveSwim(atOnce bool) {
-	if w := n.swimmer(); w != nil {
+	if w := n.swimInstance(); w != nil {
 		w.swim.Leave(atOnce)
 	}
 }
 
-func (n *Node) swimmer() *swimState {
+func (n *Node) swimInstance() *swimState {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.swim
@@ -273,7 +273,7 @@ func (n *Node) swimmer() *swimState {
 // SwimAddr returns the address on which SWIM listens, as host:port, for use in the
 // Seeds of other nodes. It is empty without Config.Swim, and while the network is down.
 func (n *Node) SwimAddr() string {
-	if w := n.swimmer(); w != nil {
+	if w := n.swimInstance(); w != nil {
 		if at := w.swim.Addr(); at.IsValid() {
 			return at.String()
 		}

@@ -33,7 +33,7 @@ func flapOf(n int) *gossip.Msg {
 
 // flood publishes a million tuples as fast as the other end accepts them.
 func (r *rawGossip) flood(t *testing.T, tuple func(int) *gossip.Msg) {
-	late := time.After(2 * floodPatience)
+	late := time.After(2 * floodTimeout)
 	for i := range floodSize {
 		r.queue(tuple(i))
 		if i%500 != 499 {
@@ -75,7 +75,7 @@ func flooded(cfg Config) Config {
 func served(t *testing.T, alice *Node, hubs []string, over <-chan struct{}) (times int) {
 	for {
 		bob := startReal(t, flooded(Config{GossipConnect: hubs}))
-		ctx, cancel := context.WithTimeout(t.Context(), floodPatience)
+		ctx, cancel := context.WithTimeout(t.Context(), floodTimeout)
 		send(t, bob.WaitFor(ctx, func() bool { _, met := bob.Peer(alice.ID()); return met }))
 		send(t, alice.WaitFor(ctx, func() bool { _, met := alice.Peer(bob.ID()); return met }))
 		cancel()
@@ -148,7 +148,7 @@ func watchFlood(t *testing.T, alice *Node, hubs []string, flood func(), stats fu
 	go func() {
 		defer close(over)
 		flood()
-		for late := time.After(floodPatience); stats().Received-was.Received < floodSize; {
+		for late := time.After(floodTimeout); stats().Received-was.Received < floodSize; {
 			select {
 			case <-time.After(10 * time.Millisecond):
 			case <-late:

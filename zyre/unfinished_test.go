@@ -34,7 +34,7 @@ func TestStrangersSendNothingLarge(t *testing.T) {
 	ended := part(t, alice, randomID(), append(whisper, "\x02\x00\x00\x00\x00\x01\x00\x00\x00"...)) // 16 MiB follow
 	select {
 	case <-ended:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Error("a peer without a HELLO may send 16 MiB")
 	}
 }
@@ -59,7 +59,7 @@ func TestUnfinishedMessagesShareOneBudget(t *testing.T) {
 	for i := range peers - 3 { // growing buffers may use some of the budget twice
 		select {
 		case <-all:
-		case <-time.After(patience):
+		case <-time.After(waitTimeout):
 			t.Fatalf("only %d of %d connections with 2 MiB each were closed, for a budget of 4 MiB", i, peers)
 		}
 	}

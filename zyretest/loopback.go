@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// meetTime is the timeout for nodes to connect. It is generous because the machine may be busy.
-const meetTime = time.Minute
+// connectTimeout is the timeout for nodes to connect. It is generous because the machine may be busy.
+const connectTimeout = time.Minute
 
 // Start starts a node on loopback, and returns once it and the given peers are connected in both
 // directions. The node is closed when the test ends. Start overrides cfg.Interface and cfg.BeaconPort,
@@ -23,7 +23,7 @@ func Start(t testing.TB, cfg zyre.Config, peers ...*zyre.Node) *zyre.Node {
 	if virtual.Active() {
 		t.Fatal("zyretest: Start and Mesh use real sockets: in a simulation, call zyre.Start in a program of LAN.Host")
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), meetTime)
+	ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 	defer cancel()
 	cfg.Interface, cfg.BeaconPort = "lo", -1
 	for _, p := range peers {
@@ -67,7 +67,7 @@ func Mesh(t testing.TB, n int) []*zyre.Node {
 // simulation, that is a minute of virtual time.
 func Wait(t testing.TB, ok func() bool, format string, args ...any) {
 	t.Helper()
-	for end := time.Now().Add(meetTime); !ok(); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(connectTimeout); !ok(); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf(format, args...)
 		}

@@ -87,9 +87,9 @@ var badPrograms = map[string]struct {
 func TestBadPrograms(t *testing.T) {
 	long.Only(t)
 	if *badProgram != "" {
-		lookInterval = 50 * time.Millisecond
+		checkInterval = 50 * time.Millisecond
 		if *badProgram == "spin" {
-			workingLooks = 40
+			workingChecks = 40
 		}
 		for *badProgram == "listen" && !watchSockets().on {
 			runtime.Gosched() // the goroutine that has started this test is about to wait for it

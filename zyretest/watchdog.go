@@ -13,10 +13,10 @@ import (
 // that a debugger or a suspended machine does not trigger it. These are variables so that its own tests
 // can run faster.
 var (
-	lookInterval = time.Second
-	blockedLooks = 5   // limit while no goroutine is running
-	failedLooks  = 10  // limit after the test has failed
-	workingLooks = 120 // limit while a goroutine is computing
+	checkInterval = time.Second
+	blockedChecks = 5   // limit while no goroutine is running
+	failedChecks  = 10  // limit after the test has failed
+	workingChecks = 120 // limit while a goroutine is computing
 )
 
 // watchdog runs outside the bubble, and detects that virtual time has stopped advancing.
@@ -38,7 +38,7 @@ func (w *watchdog) start() {
 // abandon stops virtual time permanently, so that the simulation does not outlive its test.
 func (w *watchdog) abandon() {
 	w.abandoned.Store(true)
-	time.Sleep(lookInterval) // for the next beat
+	time.Sleep(checkInterval) // for the next beat
 }
 
 // haltIfAbandoned never returns in a simulation that was abandoned.
@@ -75,9 +75,9 @@ func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 		select {
 		case <-ended:
 			return nil
-		case <-time.After(lookInterval):
+		case <-time.After(checkInterval):
 		}
-		if !deadline.IsZero() && time.Until(deadline) < 2*lookInterval {
+		if !deadline.IsZero() && time.Until(deadline) < 2*checkInterval {
 			return fmt.Errorf("go test is about to time out at %d s of virtual time: the test waits for something that never "+
 				"happens, or needs a longer -timeout\n%s", w.beats.Load(), describe(w.goroutines()))
 		}
@@ -85,7 +85,7 @@ func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 			if t.Failed() && !w.failedBefore {
 				failed++
 			}
-			if failed >= failedLooks {
+			if failed >= failedChecks {
 				return fmt.Errorf("the test has failed but has not returned: giving up at %d s of virtual time", now)
 			}
 			beats = now
@@ -103,9 +103,9 @@ func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 		switch {
 		case slices.ContainsFunc(culprits, goroutine.usesSocket):
 			reason = "a goroutine uses a real socket: " + useNetwork
-		case blocked >= blockedLooks:
+		case blocked >= blockedChecks:
 			reason = "a goroutine is blocked on a mutex whose holder is also blocked, or on something outside the simulation"
-		case still >= workingLooks:
+		case still >= workingChecks:
 			reason = "a goroutine is in a busy loop or stuck in a system call"
 		default:
 			continue

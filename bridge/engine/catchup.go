@@ -171,7 +171,7 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 func (e *Engine) startReported(now mono.Time, r *run, span Span) {
 	wanted := mono.Never
 	if e.firstMiss != mono.Never {
-		wanted = max(e.heed, e.firstMiss.Add(-askMargin))
+		wanted = max(e.acceptFrom, e.firstMiss.Add(-askMargin))
 	}
 	switch {
 	case span.Age >= 0 && now.Add(-span.Age) >= wanted:

@@ -20,9 +20,9 @@ const (
 	probation    = time.Second            // minimum time before a new member becomes active
 	takeoverTime = 250 * time.Millisecond // wait for the last shouts of the previously active bridge
 	stuckTime    = 2 * time.Second        // time without progress after which the active bridge is bypassed
-	stillTime    = time.Second            // a longer gap between inputs means that the process was suspended
+	stallTime    = time.Second            // a longer gap between inputs means that the process was suspended
 
-	maxUnderWay = 256 << 10 // bytes of shouts that the server has not echoed yet
+	maxInFlight = 256 << 10 // bytes of shouts that the server has not echoed yet
 )
 
 // Config holds the settings that the driver passes to an engine.
@@ -66,18 +66,18 @@ type Again struct {
 
 // Engine is one bridge. It is not safe for concurrent use.
 type Engine struct {
-	cfg    Config
-	rng    *rand.Rand
-	fx     Effects
-	link   bool
-	last   mono.Time // time of the last input
-	begin  mono.Time // when the bridge began to listen
-	heed   mono.Time // shouts of the mesh count from then on; Never before the subscription
-	joinAt mono.Time // when to join the bridges; Never if not planned
-	away   mono.Time // when the link was lost
-	behind bool      // the driver has a backlog of messages
-	missed mono.Time // start of an outage whose shouts have not been requested yet, or Never
-	gap    mono.Time // when it noticed a missing shout, and has not asked yet; or Never
+	cfg            Config
+	rng            *rand.Rand
+	fx             Effects
+	link           bool
+	last           mono.Time // time of the last input
+	begin          mono.Time // when the bridge began to listen
+	acceptFrom     mono.Time // shouts of the mesh count from then on; Never before the subscription
+	joinAt         mono.Time // when to join the bridges; Never if not planned
+	disconnectedAt mono.Time // when the link was lost
+	behind         bool      // the driver has a backlog of messages
+	missed         mono.Time // start of an outage whose shouts have not been requested yet, or Never
+	gap            mono.Time // when it noticed a missing shout, and has not asked yet; or Never
 
 	firstMiss mono.Time // before it, this bridge has missed nothing since its subscription
 	reported  mono.Time // when this bridge last sent a report
@@ -85,18 +85,18 @@ type Engine struct {
 
 	confirmed mono.Time // when the last answered PING was sent; Never if the driver sends none
 	published mono.Time // when this bridge last sent a shout to the server
-	saidBusy  mono.Time
+	sentBusy  mono.Time
 
 	meshTrip time.Duration // the longest round trip to another bridge of this site
 	siblings map[zre.ID]*sibling
 	yielded  bool // this bridge has told the new active bridge that it may take over
 
-	members []member // sorted by ID
-	foreign map[zre.ID]bool
-	acting  bool
-	since   mono.Time // when the active bridge changed
-	actor   zre.ID
-	from    mono.Time // this bridge handles shouts from then on
+	members   []member // sorted by ID
+	otherSite map[zre.ID]bool
+	acting    bool
+	since     mono.Time // when the active bridge changed
+	actor     zre.ID
+	from      mono.Time // this bridge handles shouts from then on
 
 	out, in held
 	own     map[string]*ownRun // by group
@@ -114,8 +114,8 @@ type ownRun struct {
 func New(now mono.Time, cfg Config) *Engine {
 	e := &Engine{
 		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, begin: now,
-		heed: mono.Never, joinAt: mono.Never, missed: mono.Never, gap: mono.Never, firstMiss: mono.Never, confirmed: mono.Never,
-		foreign: map[zre.ID]bool{}, siblings: map[zre.ID]*sibling{}, own: map[string]*ownRun{},
+		acceptFrom: mono.Never, joinAt: mono.Never, missed: mono.Never, gap: mono.Never, firstMiss: mono.Never, confirmed: mono.Never,
+		otherSite: map[zre.ID]bool{}, siblings: map[zre.ID]*sibling{}, own: map[string]*ownRun{},
 		out: newHeld(stuckTime), in: newHeld(keepTime + holdTime), runs: newRuns(cfg.Site),
 	}
 	e.renumber(now)
@@ -144,8 +144,8 @@ func (e *Engine) Acting() bool { return e.acting }
 // Congested reports whether more than 256 KiB of shouts are waiting to be echoed by the server.
 // The driver should then stop reading from the mesh.
 func (e *Engine) Congested(now mono.Time) bool {
-	underWay := e.published > e.confirmed || now.Sub(e.out.last) < stuckTime
-	return e.acting && e.out.bytes > maxUnderWay && underWay
+	inFlight := e.published > e.confirmed || now.Sub(e.out.last) < stuckTime
+	return e.acting && e.out.bytes > maxInFlight && inFlight
 }
 
 // Link records whether the server is reachable.
@@ -156,15 +156,15 @@ func (e *Engine) Link(now mono.Time, up bool) {
 	e.link = up
 	switch {
 	case !up:
-		e.away = now.Min(e.confirmed)
+		e.disconnectedAt = now.Min(e.confirmed)
 		for i := range e.members {
 			e.members[i].passed = false // this bridge may have been the one that was disconnected
 		}
 		e.renumber(now)
 		e.stepDown(now)
 		e.joinAt = mono.Never
-	case e.heed != mono.Never:
-		e.missed = e.missed.Min(e.away)
+	case e.acceptFrom != mono.Never:
+		e.missed = e.missed.Min(e.disconnectedAt)
 		e.runs.waitAgain(now)
 		e.ask(now)
 		e.joinAt = now.Add(joinTime)
@@ -190,13 +190,13 @@ func (e *Engine) Behind(now mono.Time, behind bool) {
 // Tick is called every TickTime.
 func (e *Engine) Tick(now mono.Time) {
 	e.awake(now)
-	if e.link && e.heed == mono.Never && now.Sub(e.begin) >= listenTime {
+	if e.link && e.acceptFrom == mono.Never && now.Sub(e.begin) >= listenTime {
 		e.fx.Subscribe = true
 		e.fx.Ask = &Ask{} // It asks for no shout, and all bridges answer with their reports.
-		e.heed = now.Add(ignoreTime)
+		e.acceptFrom = now.Add(ignoreTime)
 		e.joinAt = now.Add(joinTime)
 	}
-	if e.reached(now, e.heed) && now >= e.joinAt {
+	if e.reached(now, e.acceptFrom) && now >= e.joinAt {
 		e.joinAt = mono.Never
 		e.fx.Join = true
 		e.Member(now, e.cfg.ID, e.cfg.Site, true)
@@ -206,7 +206,7 @@ func (e *Engine) Tick(now mono.Time) {
 	e.advance(now)
 	e.checkProgress(now)
 	if e.actor == e.cfg.ID && !e.acting && e.awaitsOthers(now) {
-		e.sayBusy(now) // Otherwise, they would bypass this bridge.
+		e.sendBusy(now) // Otherwise, they would bypass this bridge.
 	}
 	e.dropped(e.out.expire(now, e.serverTime(now)), "they could not be forwarded from this site in time, or the queue was full")
 	e.dropped(e.in.expire(e.serverTime(now), e.serverTime(now)), "no bridge at this site became active in time")
@@ -223,7 +223,7 @@ func (e *Engine) Drop(reason string, unfit func(*Shout) bool) int {
 
 // dropped reports held shouts as lost, unless another bridge is active and has handled them.
 func (e *Engine) dropped(items []*item, reason string) (lost int) {
-	anotherActs := !e.actor.IsZero() && e.actor != e.cfg.ID && len(e.foreign) == 0
+	anotherActs := !e.actor.IsZero() && e.actor != e.cfg.ID && len(e.otherSite) == 0
 	if anotherActs {
 		return 0
 	}
@@ -245,7 +245,7 @@ func (e *Engine) lose(site string, count uint64, reason string) {
 
 // awake detects that the process was suspended, in which case other bridges have taken over.
 func (e *Engine) awake(now mono.Time) {
-	if still := now.Sub(e.last); still > stillTime && e.link && e.heed != mono.Never {
+	if still := now.Sub(e.last); still > stallTime && e.link && e.acceptFrom != mono.Never {
 		e.stepDown(now)
 		e.missed = e.missed.Min(e.last)
 		e.ask(now)
@@ -261,7 +261,7 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 		e.heardMark(now, marked)
 		return
 	}
-	if e.serverTime(now) < e.heed || e.own[s.Group] == nil || len(s.Frames) == 0 || ofLayer(s.Frames[0]) {
+	if e.serverTime(now) < e.acceptFrom || e.own[s.Group] == nil || len(s.Frames) == 0 || ofLayer(s.Frames[0]) {
 		return
 	}
 	s.Site = e.cfg.Site
@@ -279,7 +279,7 @@ func (e *Engine) heardMark(now mono.Time, s Shout) {
 		e.doubled(now)
 	}
 	r := e.runs.find(s.Site, s.Run)
-	if r == nil && (s.Number == 1 || e.heed == mono.Never) {
+	if r == nil && (s.Number == 1 || e.acceptFrom == mono.Never) {
 		r = e.runs.add(now, s.Site, s.Group, s.Run)
 		r.start(s.Number)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	meetTime    = 15 * time.Second // a new bridge waits at most this long to connect to the others of its site
+	connectTime = 15 * time.Second // a new bridge waits at most this long to connect to the others of its site
 	maxSiblings = 1024
 )
 
@@ -41,12 +41,12 @@ func (e *Engine) Member(now mono.Time, id zre.ID, site string, joined bool) {
 	e.members = slices.DeleteFunc(e.members, func(m member) bool { return m.id == id && site == e.cfg.Site })
 	switch {
 	case site != e.cfg.Site && joined:
-		e.foreign[id] = true
+		e.otherSite[id] = true
 	case site != e.cfg.Site:
-		if e.foreign[id] {
+		if e.otherSite[id] {
 			e.since = now // No bridge could be active before.
 		}
-		delete(e.foreign, id)
+		delete(e.otherSite, id)
 	case joined:
 		e.addMember(now, id)
 	}
@@ -109,7 +109,7 @@ func (e *Engine) siblingReports(now mono.Time, r *Report) {
 	s.unmet = unmet
 }
 
-func (e *Engine) isNew(now mono.Time) bool { return now < e.heed.Add(meetTime) }
+func (e *Engine) isNew(now mono.Time) bool { return now < e.acceptFrom.Add(connectTime) }
 
 // awaitsUnmet reports whether a bridge of this site that is not yet connected to this one may be
 // active. The wait is limited, because each side of a network partition needs an active bridge.
@@ -170,7 +170,7 @@ func (e *Engine) advance(now mono.Time) {
 		e.yielded = false
 	}
 	acted := e.acting
-	e.acting = actor == e.cfg.ID && e.link && len(e.foreign) == 0 && (acted || e.mayTakeOver(now))
+	e.acting = actor == e.cfg.ID && e.link && len(e.otherSite) == 0 && (acted || e.mayTakeOver(now))
 	if acted && !e.acting {
 		e.fx.Ping = true // The answer shows whether the next bridge has to wait.
 	}

@@ -54,13 +54,13 @@ func (e *Engine) reached(now, at mono.Time) bool {
 func (e *Engine) Carrying(now mono.Time, loaded bool) {
 	busy := e.published > e.confirmed || e.actor == e.cfg.ID && loaded
 	if busy {
-		e.sayBusy(now)
+		e.sendBusy(now)
 	}
 }
 
-func (e *Engine) sayBusy(now mono.Time) {
-	if e.link && now.Sub(e.saidBusy) >= busyEvery {
-		e.saidBusy = now
+func (e *Engine) sendBusy(now mono.Time) {
+	if e.link && now.Sub(e.sentBusy) >= busyEvery {
+		e.sentBusy = now
 		e.fx.Busy = true
 	}
 }
@@ -123,10 +123,10 @@ func (e *Engine) mayTakeOver(now mono.Time) bool {
 
 // checkProgress bypasses the active bridge if it is neither handling the buffered shouts nor busy.
 func (e *Engine) checkProgress(now mono.Time) {
-	if e.actor == e.cfg.ID || e.actor.IsZero() || !e.link || len(e.foreign) > 0 || e.catchingUp(now) {
+	if e.actor == e.cfg.ID || e.actor.IsZero() || !e.link || len(e.otherSite) > 0 || e.catchingUp(now) {
 		return
 	}
-	free := max(e.since, e.busyUntil(), e.saidBusy.Add(busyTime)) // from then on, it can act
+	free := max(e.since, e.busyUntil(), e.sentBusy.Add(busyTime)) // from then on, it can act
 	for _, h := range []*held{&e.out, &e.in} {
 		first := h.oldest()
 		if first == nil {

@@ -40,7 +40,7 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 	// Wait without the lock: a publisher that does not answer must not delay the others.
 	err := await(ctx, answerTimeout, s.answer)
 	var sums []byte
-	if err == nil && g.underWay() {
+	if err == nil && g.hasStarted() {
 		sums, err = g.fetchDigests(ctx, s.holder)
 	}
 	if err != nil {
@@ -125,8 +125,8 @@ func (g *Get) isAsked(who swarm.Holder) bool {
 	return false
 }
 
-// underWay reports whether a publisher has answered before.
-func (g *Get) underWay() bool {
+// hasStarted reports whether a publisher has answered before.
+func (g *Get) hasStarted() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.fetch != nil
@@ -136,7 +136,7 @@ func (g *Get) underWay() bool {
 // pieces. The first call also verifies the partial file. said contains the digests that s has sent,
 // or is nil if they were not requested. The caller must hold asking.
 func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
-	if g.underWay() {
+	if g.hasStarted() {
 		return g.compare(ctx, s.holder, said)
 	}
 	sums, err := g.reuseOld(ctx, s)
@@ -145,9 +145,9 @@ func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
 	}
 	have := g.job.Part.Have()
 	g.mu.Lock()
-	company := len(s.peers) > 0
+	hasOtherReceivers := len(s.peers) > 0
 	g.mu.Unlock()
-	if sums == nil && (company || len(have) > 0) {
+	if sums == nil && (hasOtherReceivers || len(have) > 0) {
 		if sums, err = g.fetchDigests(ctx, s.holder); err != nil {
 			return err
 		}
@@ -162,7 +162,7 @@ func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
 		g.servesIncoming, ok = g.file.serveWhileIncoming(g.job.Part, g.layout, g.have, sums)
 	}
 	var seed uint64
-	if company {
+	if hasOtherReceivers {
 		seed = virtual.Seed(g.h.cfg.Network, "pieces")
 	}
 	fetch := swarm.NewFetch(g.have, seed)

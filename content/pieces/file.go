@@ -49,9 +49,9 @@ type file struct {
 // join adds a connection, and introduces it and the most recent other receivers to each other. It
 // returns an error if the file is unavailable.
 func (f *file) join(g *uploader) error {
-	var told []*link.Conn
+	var notified []*link.Conn
 	defer func() {
-		for _, conn := range told {
+		for _, conn := range notified {
 			conn.Flush()
 		}
 	}()
@@ -75,7 +75,7 @@ func (f *file) join(g *uploader) error {
 	for _, l := range f.uploaders {
 		if l != g && g.holder.Addr.Port() != 0 && slices.Contains(others, l.holder) {
 			l.send(&swarm.Msg{Kind: swarm.Peers, Holders: []swarm.Holder{g.holder}})
-			told = append(told, l.conn)
+			notified = append(notified, l.conn)
 		}
 	}
 	return nil
@@ -214,17 +214,17 @@ func (f *file) setDigests(sums []byte) {
 // setPublisherGone records whether all publishers of an incoming file have gone. If so,
 // it answers connections that wait for a missing piece. It returns those connections,
 // which the caller has to flush.
-func (f *file) setPublisherGone(is bool) (told []*link.Conn) {
+func (f *file) setPublisherGone(is bool) (notified []*link.Conn) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, l := range f.share.Alone(is) {
 		if g := f.uploaders[l.Link]; g != nil {
 			delete(g.waiting, l.Piece)
 			g.send(&swarm.Msg{Kind: swarm.No, Piece: uint32(l.Piece)})
-			told = append(told, g.conn)
+			notified = append(notified, g.conn)
 		}
 	}
-	return told
+	return notified
 }
 
 // requesters returns the peers that have asked for the file.

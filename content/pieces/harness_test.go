@@ -24,8 +24,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience is a generous timeout for waits that normally end quickly.
-const patience = time.Minute
+// waitTimeout is a generous timeout for waits that normally end quickly.
+const waitTimeout = time.Minute
 
 // peer has a store, and serves pieces of its files.
 type peer struct {
@@ -127,7 +127,7 @@ func (g *getting) end() error {
 	select {
 	case err := <-g.done:
 		return err
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		g.p.t.Fatal("the file does not end")
 		return nil
 	}
@@ -136,7 +136,7 @@ func (g *getting) end() error {
 // awaitDigests fails the test unless the receiver obtains the digests of the pieces.
 func (g *getting) awaitDigests() {
 	g.p.t.Helper()
-	timeout := time.After(patience)
+	timeout := time.After(waitTimeout)
 	for g.digests() == nil {
 		select {
 		case <-time.After(time.Millisecond):

@@ -42,7 +42,7 @@ func TestRevokedHoldersAreClosed(t *testing.T) {
 	node.Revoke(own.PublicKey())
 	select {
 	case <-holder.done:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Error("the holder is still connected")
 	}
 }

@@ -29,11 +29,11 @@ func (f *Fetch) Alone() bool {
 
 // Stuck reports whether the download has timed out and should be abandoned.
 func (f *Fetch) Stuck(now mono.Time) bool {
-	patience := Patience
+	idleTimeout := Patience
 	if !slices.ContainsFunc(f.sources, func(s source) bool { return s.state != lost }) {
-		patience = Lonely
+		idleTimeout = Lonely
 	}
-	return f.Alone() && now >= f.progressAt.Add(patience)
+	return f.Alone() && now >= f.progressAt.Add(idleTimeout)
 }
 
 // queryHolders asks every source which pieces it has, and adds the other known receivers.

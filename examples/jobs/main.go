@@ -51,7 +51,7 @@ func run(ctx context.Context, args []string, stdout io.Writer) error {
 			return fmt.Errorf("expected \"worker\" or a number of jobs, not %q", args[0])
 		}
 	}
-	return give(ctx, m, count, out)
+	return submit(ctx, m, count, out)
 }
 
 // work runs up to two jobs at a time until ctx ends.
@@ -68,9 +68,9 @@ func work(ctx context.Context, m *service.Mesh, out *log.Logger) error {
 	return nil
 }
 
-// give submits all jobs concurrently. A job waits until a worker is free, and is retried on another
+// submit submits all jobs concurrently. A job waits until a worker is free, and is retried on another
 // worker if its worker disconnects.
-func give(ctx context.Context, m *service.Mesh, count int, out *log.Logger) error {
+func submit(ctx context.Context, m *service.Mesh, count int, out *log.Logger) error {
 	var jobs sync.WaitGroup
 	for n := range count {
 		jobs.Go(func() {

@@ -64,7 +64,7 @@ func BenchmarkLargeFolder(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			cfg := Config{Dir: large(b, flat), Quiet: 10 * time.Millisecond, Scan: time.Hour}
 			for b.Loop() {
-				if err := os.RemoveAll(filepath.Join(cfg.Dir, ownFolder)); err != nil {
+				if err := os.RemoveAll(filepath.Join(cfg.Dir, ownDir)); err != nil {
 					b.Fatal(err)
 				}
 				largeFolder(b, cfg)

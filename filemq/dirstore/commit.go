@@ -20,7 +20,7 @@ import (
 
 // commitFile gives a complete file its final name. It flushes the file first, so that a crash
 // cannot leave an incomplete file under that name. It sets entry.ModTime to the file's time, and
-// sets p.newFolders.
+// sets p.newDirs.
 func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry) error {
 	if t := entry.ModTime; t.Year() >= 1970 && t.Year() < 2262 { // the range of nanoseconds since 1970
 		if err := s.partDir.root.Chtimes(p.data, time.Time{}, t); err != nil {
@@ -42,7 +42,7 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 	if err := errors.Join(s.Moved(), s.nameConflict(entry.Path)); err != nil {
 		return err
 	}
-	made, err := s.files.makeFolders(entry.Path)
+	made, err := s.files.makeDirs(entry.Path)
 	for dir := path.Dir(entry.Path); err == nil && dir != "."; dir = path.Dir(dir) {
 		s.caseExact[dir] = true
 	}
@@ -50,12 +50,12 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 		err = recheck()
 	}
 	if err == nil {
-		err = s.files.root.Rename(filepath.FromSlash(partFolder+"/"+p.data), filepath.FromSlash(entry.Path))
+		err = s.files.root.Rename(filepath.FromSlash(partDirName+"/"+p.data), filepath.FromSlash(entry.Path))
 	}
 	if err != nil {
 		return nameRefused(entry.Path, err)
 	}
-	p.newFolders = made
+	p.newDirs = made
 	if st, err := s.files.stamp(entry.Path); err == nil { // otherwise, the file was already removed
 		entry.ModTime = time.Unix(0, st.mtime)
 		s.index.put(&record{entry: *entry, at: fileState{stamp: st}, exact: true})
@@ -95,7 +95,7 @@ func (s *Store) Conflict(name string) error {
 	return wrap(name, s.nameConflict(name))
 }
 
-// nameConflict calls folder.nameConflict with the names that the store knows. The caller
+// nameConflict calls directory.nameConflict with the names that the store knows. The caller
 // must hold names.
 func (s *Store) nameConflict(name string) error {
 	return s.files.nameConflict(name, func(part string) bool { return s.caseExact[part] || s.index.has(part) })
@@ -106,7 +106,7 @@ func (s *Store) nameConflict(name string) error {
 func (s *Store) settleNames(name string, changed []string) error {
 	dirs := append([]string{path.Dir(name)}, changed...)
 	for _, dir := range sortUnique(dirs) {
-		if err := s.folderSyncs.do(s.files, dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := s.dirSyncs.do(s.files, dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -117,24 +117,24 @@ func (s *Store) settleNames(name string, changed []string) error {
 type sharedSync struct {
 	flushMu sync.Mutex // locked while a directory is flushed
 	mu      sync.Mutex
-	waiting map[string]*folderSync // guarded by mu; flushes that have not begun, by directory
+	waiting map[string]*dirSync // guarded by mu; flushes that have not begun, by directory
 }
 
-// folderSync is one flush of a directory, shared by all calls made before it started.
-type folderSync struct {
+// dirSync is one flush of a directory, shared by all calls made before it started.
+type dirSync struct {
 	once sync.Once
 	err  error
 }
 
 // do flushes a directory, with a flush that begins after the call.
-func (y *sharedSync) do(files folder, dir string) error {
+func (y *sharedSync) do(files directory, dir string) error {
 	y.mu.Lock()
 	fl := y.waiting[dir]
 	if fl == nil {
 		if y.waiting == nil {
-			y.waiting = map[string]*folderSync{}
+			y.waiting = map[string]*dirSync{}
 		}
-		fl = &folderSync{}
+		fl = &dirSync{}
 		y.waiting[dir] = fl
 	}
 	y.mu.Unlock()

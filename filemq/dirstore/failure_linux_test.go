@@ -35,7 +35,7 @@ func mounted(t *testing.T, options string) string {
 func visible(t *testing.T, dir string) (names []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
-		if err == nil && d.Name() == ownFolder {
+		if err == nil && d.Name() == ownDir {
 			return filepath.SkipDir
 		}
 		if rel, _ := filepath.Rel(dir, p); rel != "." {

@@ -26,7 +26,7 @@ func tree(t *testing.T, dir string) map[string]string {
 			return nil // the file may have disappeared
 		case err != nil:
 			return err
-		case d.Name() == ownFolder:
+		case d.Name() == ownDir:
 			return filepath.SkipDir
 		case d.IsDir():
 			return nil

@@ -32,7 +32,7 @@ func TestDigestsFollowWhatIsWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	defer func(was bool) { fewProcessors = was }(fewProcessors)
+	defer func(was bool) { fewCPUs = was }(fewCPUs)
 	for name, order := range map[string][]int{
 		"in order":                    steps,
 		"in order, by few processors": steps,
@@ -42,7 +42,7 @@ func TestDigestsFollowWhatIsWritten(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			begin, want := open(t, Config{Dir: t.TempDir()}).Create, entry
 			if strings.HasSuffix(name, "few processors") {
-				begin, want.SHA256, fewProcessors = open(t, Config{Dir: t.TempDir()}).Resume, filemq.SHA256{}, true
+				begin, want.SHA256, fewCPUs = open(t, Config{Dir: t.TempDir()}).Resume, filemq.SHA256{}, true
 			}
 			p, err := begin(t.Context(), want)
 			if err != nil {

@@ -100,14 +100,14 @@ func (x *index) notSeenSince(scan uint64, linked bool) (paths []string) {
 }
 
 // below returns the files in the given directories and their subdirectories.
-func (x *index) below(folders map[string]bool) (paths []string) {
-	if len(folders) == 0 {
+func (x *index) below(directories map[string]bool) (paths []string) {
+	if len(directories) == 0 {
 		return nil
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for path, r := range x.records {
-		if !r.entry.Deleted && within(path, folders) {
+		if !r.entry.Deleted && within(path, directories) {
 			paths = append(paths, path)
 		}
 	}
@@ -115,13 +115,13 @@ func (x *index) below(folders map[string]bool) (paths []string) {
 }
 
 // within reports whether a file is in one of the directories, or below it.
-func within(name string, folders map[string]bool) bool {
+func within(name string, directories map[string]bool) bool {
 	for i := range len(name) {
-		if name[i] == '/' && folders[name[:i]] {
+		if name[i] == '/' && directories[name[:i]] {
 			return true
 		}
 	}
-	return folders["."]
+	return directories["."]
 }
 
 // linked returns the linked files.

@@ -19,11 +19,11 @@ import (
 
 // The store's own directory and its files.
 const (
-	ownFolder   = ".filemq"
-	journalName = ownFolder + "/journal"
-	journalTemp = ownFolder + "/journal.new"
-	lockName    = ownFolder + "/lock"
-	partFolder  = ownFolder + "/part"
+	ownDir      = ".filemq"
+	journalName = ownDir + "/journal"
+	journalTemp = ownDir + "/journal.new"
+	lockName    = ownDir + "/lock"
+	partDirName = ownDir + "/part"
 )
 
 // journalMagic is the header of a journal, including the format version.
@@ -33,7 +33,7 @@ var journalMagic = []byte("filemq dirstore 1\n")
 // not flushed after each record: after a system crash, a scan recovers the lost records, except for
 // recent deletions.
 type journal struct {
-	in     folder
+	in     directory
 	log    *slog.Logger
 	file   *os.File
 	size   int64 // size of the valid part
@@ -44,7 +44,7 @@ type journal struct {
 
 // openJournal passes the records of the file to each, in order, and then appends to it.
 // It drops records that it cannot read, so that their digests are computed again.
-func openJournal(in folder, log *slog.Logger, each func(*record)) (*journal, error) {
+func openJournal(in directory, log *slog.Logger, each func(*record)) (*journal, error) {
 	file, err := in.root.OpenFile(filepath.FromSlash(journalName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
 	if err != nil {
 		return nil, err

@@ -80,7 +80,7 @@ func reload(t *testing.T, dir string) (*journal, []*record) {
 	}
 	t.Cleanup(func() { _ = root.Close() })
 	var got []*record
-	j, err := openJournal(folder{root}, slog.New(slog.DiscardHandler), func(r *record) { got = append(got, r) })
+	j, err := openJournal(directory{root}, slog.New(slog.DiscardHandler), func(r *record) { got = append(got, r) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func reload(t *testing.T, dir string) (*journal, []*record) {
 
 func TestJournalIsCutWhereItIsDamaged(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.Mkdir(filepath.Join(dir, ownFolder), 0o700); err != nil {
+	if err := os.Mkdir(filepath.Join(dir, ownDir), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(dir, filepath.FromSlash(journalName))
@@ -140,7 +140,7 @@ func TestJournalIsCutWhereItIsDamaged(t *testing.T) {
 
 func TestJournalDoesNotGrowForEver(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.Mkdir(filepath.Join(dir, ownFolder), 0o700); err != nil {
+	if err := os.Mkdir(filepath.Join(dir, ownDir), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	j, _ := reload(t, dir)

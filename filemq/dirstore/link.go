@@ -55,13 +55,13 @@ func (l links) open(target string) (*os.File, stamp, error) {
 			return nil, stamp{}, err
 		}
 		defer root.Close() // the opened file stays open
-		return folder{root}.open(filepath.ToSlash(rel))
+		return directory{root}.open(filepath.ToSlash(rel))
 	}
 	return nil, stamp{}, errOutside
 }
 
 // target returns the path in the first line of a link file.
-func (f folder) target(name string) (string, error) {
+func (f directory) target(name string) (string, error) {
 	file, _, err := f.open(name)
 	if err != nil {
 		return "", err

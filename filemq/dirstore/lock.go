@@ -10,7 +10,7 @@ import (
 
 // lockFile keeps other stores, in this process or another, from opening the directory until
 // the file is closed. The error matches filemq.ErrBusy if one has it open.
-func lockFile(f folder) (*os.File, error) {
+func lockFile(f directory) (*os.File, error) {
 	file, err := f.root.OpenFile(filepath.FromSlash(lockName), os.O_RDWR|os.O_CREATE|nonblock, 0o600)
 	if err != nil {
 		return nil, err

@@ -71,7 +71,7 @@ func TestAllNamesArePublishedAndAccepted(t *testing.T) {
 		becomes(t, s, "x.ln", "/etc/hostname")
 		write(t, cfg.Dir, ".new", "3")
 		entries(t, s, ".env", ".git/config", ".new", "x.ln")
-		if _, err := s.Create(t.Context(), filemq.Entry{Path: ownFolder + "/journal", Size: 1}); err == nil {
+		if _, err := s.Create(t.Context(), filemq.Entry{Path: ownDir + "/journal", Size: 1}); err == nil {
 			t.Error("a file for the store's own folder is accepted")
 		}
 		p, err := s.Create(t.Context(), filemq.Entry{Path: ".hidden", Size: 0})

@@ -63,7 +63,7 @@ func badName(name, why string) error { return fmt.Errorf("%w: %.80q %s", engine.
 // checkSegment returns what is wrong with one segment, or "".
 func (s nameRules) checkSegment(part string) string {
 	switch {
-	case strings.EqualFold(part, ownFolder):
+	case strings.EqualFold(part, ownDir):
 		return "is in the directory that the store keeps for internal use"
 	case !s.all && part[0] == '.':
 		return "has a segment that begins with a dot"

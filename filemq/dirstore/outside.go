@@ -20,13 +20,13 @@ const (
 // they need not be polled constantly. The zero value is ready to use.
 type outsideFiles struct {
 	// Only the scanner uses these fields.
-	targets map[string]string // the path of each name
-	fresh   []string          // names that are not watched yet
-	turn    []string          // names that this round has not checked yet
-	folders map[string]string // the path without symbolic links of each watched directory
-	failed  bool              // some file is not watched
-	from    *fsnotify.Watcher // nil while there are few files
-	done    chan struct{}     // closed when the goroutine of from has ended
+	targets     map[string]string // the path of each name
+	fresh       []string          // names that are not watched yet
+	turn        []string          // names that this round has not checked yet
+	directories map[string]string // the path without symbolic links of each watched directory
+	failed      bool              // some file is not watched
+	from        *fsnotify.Watcher // nil while there are few files
+	done        chan struct{}     // closed when the goroutine of from has ended
 
 	mu    sync.Mutex
 	names map[string][]string // guarded by mu; by watched path
@@ -122,7 +122,7 @@ func (o *outsideFiles) start() bool {
 	done := make(chan struct{})
 	o.from = from
 	o.done = done
-	o.folders = map[string]string{}
+	o.directories = map[string]string{}
 	o.names = map[string][]string{}
 	o.dirty = map[string]bool{}
 	go func() {
@@ -135,14 +135,14 @@ func (o *outsideFiles) start() bool {
 // watch reports future changes of target under the given name.
 func (o *outsideFiles) watch(name, target string) {
 	dir, base := filepath.Split(target)
-	if _, known := o.folders[dir]; !known {
-		o.folders[dir] = o.watchFolder(dir)
+	if _, known := o.directories[dir]; !known {
+		o.directories[dir] = o.watchDir(dir)
 	}
-	if o.folders[dir] == "" {
+	if o.directories[dir] == "" {
 		o.failed = true
 		return
 	}
-	watched := filepath.Join(o.folders[dir], base)
+	watched := filepath.Join(o.directories[dir], base)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if !slices.Contains(o.names[watched], name) {
@@ -150,11 +150,11 @@ func (o *outsideFiles) watch(name, target string) {
 	}
 }
 
-// watchFolder returns the path under which a directory is watched, or "" if it is not. The system
+// watchDir returns the path under which a directory is watched, or "" if it is not. The system
 // reports each directory under only one path, even if several paths lead to it.
-func (o *outsideFiles) watchFolder(dir string) string {
+func (o *outsideFiles) watchDir(dir string) string {
 	dir, err := filepath.EvalSymlinks(dir)
-	if err != nil || len(o.folders) >= maxFolders || o.from.Add(dir) != nil {
+	if err != nil || len(o.directories) >= maxDirs || o.from.Add(dir) != nil {
 		return ""
 	}
 	o.mu.Lock()
@@ -171,9 +171,9 @@ func (o *outsideFiles) take(ev fsnotify.Event) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	names, watched := o.names[changed]
-	isFolder := watched && names == nil
+	isDirectory := watched && names == nil
 	switch {
-	case isFolder && (ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)):
+	case isDirectory && (ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)):
 		o.lost = true
 	case watched:
 		o.dirty[changed] = true

@@ -27,7 +27,7 @@ type part struct {
 	order  uint64        // number in the order of creation
 }
 
-// partNames returns the names of the two files of a part, in partFolder. name may have
+// partNames returns the names of the two files of a part, in partDirName. name may have
 // any length and spelling.
 func partNames(name string) (data, notes string) {
 	sum := sha256.Sum256([]byte(name))
@@ -98,7 +98,7 @@ func (s *Store) loadParts() error {
 }
 
 // discard removes a file of the store's own directory, if it exists.
-func (f folder) discard(name string) error {
+func (f directory) discard(name string) error {
 	err := f.root.Remove(filepath.FromSlash(name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -160,7 +160,7 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 		return nil, fmt.Errorf("dirstore: %q: %w", want.Path, filemq.ErrBusy)
 	}
 	p := &partial{s: s, part: &part{want: want}, hash: newIncrementalHash(!verified && lacksSHA1(&want)), resumes: verified || resumes(&want)}
-	p.hash.alone = fewProcessors && verified && want.SHA256.IsZero() // the sender is hashing too
+	p.hash.alone = fewCPUs && verified && want.SHA256.IsZero() // the sender is hashing too
 	p.data, p.name = partNames(want.Path)
 	flag := os.O_RDWR | os.O_CREATE | nonblock
 	if old != nil && (old.want.SameContent(&want) || verified && old.maybe(&want)) {

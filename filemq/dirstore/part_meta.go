@@ -104,7 +104,7 @@ func (p *partial) note() error {
 
 // readNotes reads the entry and ranges of a part, or returns nil if they are unusable. It
 // ignores a last range that a crash has cut off.
-func (f folder) readNotes(name string) *part {
+func (f directory) readNotes(name string) *part {
 	file, _, err := f.open(name)
 	if err != nil {
 		return nil

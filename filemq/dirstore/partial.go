@@ -16,11 +16,11 @@ import (
 
 // partial is an incomplete file that is being written. It implements filemq.Partial.
 type partial struct {
-	s          *Store
-	data       string   // name of the data file
-	newFolders []string // folders that were made for its name
-	resumes    bool     // a later Create or Resume can resume it
-	file       *os.File
+	s       *Store
+	data    string   // name of the data file
+	newDirs []string // directories that were created for its path
+	resumes bool     // a later Create or Resume can resume it
+	file    *os.File
 
 	mu    sync.Mutex
 	part  *part         // guarded by mu
@@ -172,7 +172,7 @@ func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, er
 	if err != nil {
 		return filemq.Entry{}, errors.Join(wrap(is.Path, err), p.keep())
 	}
-	if err := p.s.settleNames(entry.Path, p.newFolders); err != nil {
+	if err := p.s.settleNames(entry.Path, p.newDirs); err != nil {
 		return entry, fmt.Errorf("dirstore: %q was stored, but may not survive a crash: %w", entry.Path, err)
 	}
 	return entry, nil

@@ -42,7 +42,7 @@ func deliver(t testing.TB, s *Store, name string, data []byte) error {
 // own lists the files that a store keeps for incomplete files.
 func own(t *testing.T, dir string) (names []string) {
 	t.Helper()
-	list, err := os.ReadDir(filepath.Join(dir, filepath.FromSlash(partFolder)))
+	list, err := os.ReadDir(filepath.Join(dir, filepath.FromSlash(partDirName)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,7 +113,7 @@ func TestPartsAreOpenedAgainWhateverIsLeftOfThem(t *testing.T) {
 	const piece = 256 << 10
 	cfg := still(t.TempDir())
 	data := []byte(strings.Repeat("x", 3*piece))
-	parts := filepath.Join(cfg.Dir, filepath.FromSlash(partFolder))
+	parts := filepath.Join(cfg.Dir, filepath.FromSlash(partDirName))
 	begin := func(name string) (string, string) {
 		s := open(t, cfg)
 		p, err := s.Create(t.Context(), announced(name, data))

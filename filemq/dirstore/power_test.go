@@ -55,7 +55,7 @@ func TestAJournalAndPartsOfZerosAreDropped(t *testing.T) {
 	for _, journal := range []string{zeros, string(journalMagic) + zeros} {
 		dir := t.TempDir()
 		testfiles.Write(t, filepath.Join(dir, journalName), journal)
-		testfiles.Write(t, filepath.Join(dir, partFolder, "lost"), zeros)
+		testfiles.Write(t, filepath.Join(dir, partDirName, "lost"), zeros)
 		log := openLogged(t, Config{Dir: dir}, func(s *Store) {
 			if begun, err := s.Partials(t.Context()); len(begun) > 0 || err != nil {
 				t.Errorf("the partial files are %v, %v", begun, err)

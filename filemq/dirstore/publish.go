@@ -78,15 +78,15 @@ func (l *scanner) awaitOldSpellings() {
 // waiting reports whether any file is about to be published in its current state. It logs a warning
 // for files that keep changing.
 func (l *scanner) waiting(now time.Time) (soon bool) {
-	patience := maxUnquiet
+	settleTimeout := maxUnquiet
 	if l.s.cfg.Snapshot > 0 { // such a file is published anyway
-		patience = min(patience, 2*max(l.s.cfg.Quiet, DefaultQuiet))
+		settleTimeout = min(settleTimeout, 2*max(l.s.cfg.Quiet, DefaultQuiet))
 	}
 	for name, w := range l.pending {
 		r := l.s.index.get(name)
 		switch {
 		case r != nil && r.at == w.at: // already published, and only checked once more
-		case w.at == missing || !w.due.After(now) || now.Sub(w.since) < patience:
+		case w.at == missing || !w.due.After(now) || now.Sub(w.since) < settleTimeout:
 			soon = true
 		case l.s.cfg.Snapshot == 0:
 			l.logTrouble(name, "file will not be published until it stops changing", errKeepsChanging)
@@ -192,7 +192,7 @@ func (l *scanner) digestPublicly(ctx context.Context, next, r *record) error {
 	is := next.entry
 	is.Size = next.at.stamp.size
 	now := &readingFile{record: record{entry: is, at: next.at}}
-	if fewProcessors && is.Size >= sharedFrom {
+	if fewCPUs && is.Size >= sharedFrom {
 		now.shared = newSharedRead(is.Size)
 	}
 	l.s.reading.Store(now)

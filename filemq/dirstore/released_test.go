@@ -30,7 +30,7 @@ func TestReleasedJournal(t *testing.T) {
 	}
 	defer root.Close()
 	entries := map[string]filemq.Entry{}
-	j, err := openJournal(folder{root}, slog.New(slog.DiscardHandler), func(r *record) {
+	j, err := openJournal(directory{root}, slog.New(slog.DiscardHandler), func(r *record) {
 		entries[r.entry.Path] = r.entry
 	})
 	if err != nil {
@@ -49,7 +49,7 @@ func TestReleasedJournal(t *testing.T) {
 
 func TestReleasedPartIsContinued(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.CopyFS(filepath.Join(dir, partFolder), os.DirFS("testdata/v1.part")); err != nil {
+	if err := os.CopyFS(filepath.Join(dir, partDirName), os.DirFS("testdata/v1.part")); err != nil {
 		t.Fatal(err)
 	}
 	data := []byte(strings.Repeat("0123456789", 10))

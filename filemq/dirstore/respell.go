@@ -90,7 +90,7 @@ func (s *Store) respell(cause, from, to string, before func(hooks.Rename) error)
 const nameCacheTime = 2 * time.Second
 
 // changeCase renames a file or directory to a name that the file system treats as equal.
-func (f folder) changeCase(from, to string) error {
+func (f directory) changeCase(from, to string) error {
 	err := f.root.Rename(filepath.FromSlash(from), filepath.FromSlash(to))
 	if done, _ := f.listed(to); err == nil && done {
 		return nil

@@ -16,12 +16,12 @@ const watchedScanFactor = 30
 // scanPauseFactor is the minimum pause between scans, as a multiple of the duration of a scan.
 const scanPauseFactor = 10
 
-// restPauseFactor is the pause between scans with change notifications, as a multiple of the
-// duration of a scan, so that a large idle directory costs little CPU time. maxRestFactor limits
+// idlePauseFactor is the pause between scans with change notifications, as a multiple of the
+// duration of a scan, so that a large idle directory costs little CPU time. maxIdleFactor limits
 // that pause, as a multiple of the normal interval.
 const (
-	restPauseFactor = 1000
-	maxRestFactor   = 20
+	idlePauseFactor = 1000
+	maxIdleFactor   = 20
 )
 
 // scan checks the whole directory, and returns when to do so again.
@@ -34,9 +34,9 @@ func (l *scanner) scan(ctx context.Context) time.Time {
 	if l.watch != nil {
 		l.watch.restart()
 	}
-	folders := map[string]bool{".": true}
+	directories := map[string]bool{".": true}
 	blind := l.walk(ctx, ".", func(name string, at fileState) {
-		folders[path.Dir(name)] = true
+		directories[path.Dir(name)] = true
 		if r := l.s.index.markSeen(name, l.scans); r == nil || r.at != at || !r.exact {
 			l.compare(name, at, begin)
 		}
@@ -53,7 +53,7 @@ func (l *scanner) scan(ctx context.Context) time.Time {
 		}
 	}
 	l.s.names.Lock()
-	l.s.caseExact = folders
+	l.s.caseExact = directories
 	l.s.names.Unlock()
 	return time.Now().Add(l.pauseAfter(time.Since(begin)))
 }
@@ -69,14 +69,14 @@ func (l *scanner) pauseAfter(took time.Duration) time.Duration {
 		return pause
 	}
 	usual := watchedScanFactor * l.s.cfg.Scan
-	return max(pause, usual, min(restPauseFactor*took, maxRestFactor*usual))
+	return max(pause, usual, min(idlePauseFactor*took, maxIdleFactor*usual))
 }
 
 // walk calls visit for every file in a directory and below that may be published, and
 // watches all directories there. It returns the directories that could not be read completely.
-func (l *scanner) walk(ctx context.Context, folder string, visit func(name string, at fileState)) (blind map[string]bool) {
+func (l *scanner) walk(ctx context.Context, directory string, visit func(name string, at fileState)) (blind map[string]bool) {
 	blind = map[string]bool{}
-	todo := []string{folder}
+	todo := []string{directory}
 	for len(todo) > 0 && ctx.Err() == nil {
 		dir := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
@@ -90,7 +90,7 @@ func (l *scanner) walk(ctx context.Context, folder string, visit func(name strin
 		n, err := l.s.files.list(dir, func(e fs.DirEntry) {
 			name := prefix + e.Name()
 			switch {
-			case e.Name() == ownFolder || !l.s.cfg.AllNames && hidden(e.Name()) || ctx.Err() != nil:
+			case e.Name() == ownDir || !l.s.cfg.AllNames && hidden(e.Name()) || ctx.Err() != nil:
 			case e.IsDir():
 				if err := l.s.rules.check(name); err != nil {
 					l.logTrouble(name, "directory cannot be published", err)

@@ -19,10 +19,10 @@ const (
 	sharedBytes  = 8 << 20
 )
 
-// fewProcessors is true if a sender and a receiver on this host would compete for the CPU while
+// fewCPUs is true if a sender and a receiver on this host would compete for the CPU while
 // both hash a file. Processing the same data sequentially is then faster than splitting the work
 // between goroutines.
-var fewProcessors = runtime.GOMAXPROCS(0) <= 2
+var fewCPUs = runtime.GOMAXPROCS(0) <= 2
 
 // sharedRead lets one pass over a file serve both the hashing and an upload. As long as the file is
 // sent quickly and in order, the sending goroutine also hashes it.

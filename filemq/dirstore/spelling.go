@@ -10,7 +10,7 @@ import (
 // spellings looks up the exact spelling of names on a case-insensitive file system. It caches each
 // directory listing until forget is called.
 type spellings struct {
-	files  folder
+	files  directory
 	listed map[string]map[string]bool // the names in each directory; nil if it cannot be read
 }
 
@@ -75,7 +75,7 @@ func spelledIn(names map[string]bool, segment string) string {
 }
 
 // ignoresCase reports whether a name also exists with its letters in the other case.
-func (f folder) ignoresCase(name string) bool {
+func (f directory) ignoresCase(name string) bool {
 	other := strings.Map(swapASCII, name)
 	if other == name {
 		other = strings.Map(unicode.SimpleFold, name)

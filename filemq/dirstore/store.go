@@ -22,16 +22,16 @@ import (
 type Store struct {
 	storeHooks
 
-	cfg         Config
-	rules       nameRules
-	log         *slog.Logger
-	files       folder
-	partDir     folder          // partFolder, kept open to avoid looking up its path
-	memory      *memstore.Store // stores received files if there is no directory; otherwise nil
-	links       links
-	lock        *os.File // nil if read-only
-	index       *index
-	folderSyncs sharedSync
+	cfg      Config
+	rules    nameRules
+	log      *slog.Logger
+	files    directory
+	partDir  directory       // partDirName, kept open to avoid looking up its path
+	memory   *memstore.Store // stores received files if there is no directory; otherwise nil
+	links    links
+	lock     *os.File // nil if read-only
+	index    *index
+	dirSyncs sharedSync
 
 	ready   chan struct{} // closed after the first scan
 	closed  <-chan struct{}
@@ -81,7 +81,7 @@ func Open(cfg Config) (*Store, error) {
 	if cfg.AllNames && len(cfg.Links) > 0 {
 		return nil, errors.New("dirstore: AllNames publishes link files themselves, so Links must be empty")
 	}
-	files, err := openFolder(&cfg)
+	files, err := openDir(&cfg)
 	if err != nil {
 		return nil, fmt.Errorf("dirstore: %w", err)
 	}
@@ -109,8 +109,8 @@ func Open(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// openFolder opens cfg.Dir, and makes that path absolute.
-func openFolder(cfg *Config) (files folder, err error) {
+// openDir opens cfg.Dir, and makes that path absolute.
+func openDir(cfg *Config) (files directory, err error) {
 	if hooks.Of(cfg).InMemory {
 		cfg.Dir = ""
 		return files, nil
@@ -128,12 +128,12 @@ func (s *Store) load() error {
 	if s.links, err = openLinks(s.cfg.Links); err != nil || s.cfg.ReadOnly || s.memory != nil {
 		return err
 	}
-	for _, dir := range []string{ownFolder, partFolder} {
+	for _, dir := range []string{ownDir, partDirName} {
 		err := s.files.root.Mkdir(filepath.FromSlash(dir), 0o700)
 		if err != nil && !errors.Is(err, fs.ErrExist) {
 			return fmt.Errorf("it is not writable (open it read-only if you only publish): %w", err)
 		}
-		if !s.files.isFolder(dir) {
+		if !s.files.isDirectory(dir) {
 			return fmt.Errorf("%s exists and is not a directory: %w", dir, fs.ErrExist)
 		}
 		if err == nil {
@@ -141,7 +141,7 @@ func (s *Store) load() error {
 		}
 	}
 	s.applyReserve()
-	if s.partDir.root, err = s.files.root.OpenRoot(filepath.FromSlash(partFolder)); err != nil {
+	if s.partDir.root, err = s.files.root.OpenRoot(filepath.FromSlash(partDirName)); err != nil {
 		return err
 	}
 	if s.lock, err = lockFile(s.files); err != nil {
@@ -316,7 +316,7 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 // deletion survives a crash.
 func (s *Store) settleDeletion(name string) error {
 	for dir := path.Dir(name); ; dir = path.Dir(dir) {
-		if dir != "." && !s.files.isFolder(dir) {
+		if dir != "." && !s.files.isDirectory(dir) {
 			continue
 		}
 		if err := s.files.sync(dir); err != nil {

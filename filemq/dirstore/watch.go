@@ -14,9 +14,9 @@ import (
 
 // Limits on watches. Beyond them, the directory is only scanned.
 const (
-	maxFolders = 8192 // the per-user inotify limit on small machines
-	maxKqueue  = 512  // files and directories, each of which kqueue holds open
-	maxDirty   = 4096 // names; with more, a scan is cheaper
+	maxDirs   = 8192 // the per-user inotify limit on small machines
+	maxKqueue = 512  // files and directories, each of which kqueue holds open
+	maxDirty  = 4096 // names; with more, a scan is cheaper
 )
 
 // watchesEachFile reports whether the system watches a directory by opening every file in it.
@@ -27,7 +27,7 @@ func maxCost() int {
 	if watchesEachFile {
 		return maxKqueue
 	}
-	return maxFolders
+	return maxDirs
 }
 
 // watch collects change notifications for a directory tree. They are only hints about what to check
@@ -39,24 +39,24 @@ type watch struct {
 	wake  chan struct{} // holds one token: there are changes
 	done  chan struct{} // closed when the goroutine has ended
 
-	mu      sync.Mutex
-	changes changes        // guarded by mu
-	failed  error          // guarded by mu; why directories are not watched
-	folders map[string]int // guarded by mu; watched directories, with their cost
-	cost    int            // guarded by mu; total cost of all watches, up to maxCost()
+	mu          sync.Mutex
+	changes     changes        // guarded by mu
+	failed      error          // guarded by mu; why directories are not watched
+	directories map[string]int // guarded by mu; watched directories, with their cost
+	cost        int            // guarded by mu; total cost of all watches, up to maxCost()
 }
 
 // changes are what a watch has collected.
 type changes struct {
-	names   map[string]bool // changed files and directories; true if the name was removed or renamed
-	folders map[string]bool // watched directories that were removed
-	all     bool            // there are too many names, so everything has to be scanned
+	names       map[string]bool // changed files and directories; true if the name was removed or renamed
+	directories map[string]bool // watched directories that were removed
+	all         bool            // there are too many names, so everything has to be scanned
 	// stale means that a directory was renamed, or may have been. The system keeps watching it and
 	// the directories in it, but under their old paths. So the watch has to be replaced.
 	stale bool
 }
 
-func noChanges() changes { return changes{names: map[string]bool{}, folders: map[string]bool{}} }
+func noChanges() changes { return changes{names: map[string]bool{}, directories: map[string]bool{}} }
 
 // newWatch starts the goroutine that receives change notifications. It fails if the system does not
 // support them, or its limit is reached.
@@ -67,7 +67,7 @@ func newWatch(dir string, rules nameRules) (*watch, error) {
 	}
 	w := &watch{
 		dir: dir, rules: rules, from: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
-		changes: noChanges(), folders: map[string]int{},
+		changes: noChanges(), directories: map[string]int{},
 	}
 	go func() {
 		defer close(w.done)
@@ -119,7 +119,7 @@ func (w *watch) take(ev fsnotify.Event) {
 	c := &w.changes
 	left := ev.Has(fsnotify.Remove) || ev.Has(fsnotify.Rename)
 	if left && w.forget(name) {
-		c.folders[name] = true
+		c.directories[name] = true
 		c.stale = c.stale || ev.Has(fsnotify.Rename)
 	}
 	if len(c.names) < maxDirty {
@@ -135,12 +135,12 @@ func (w *watch) take(ev fsnotify.Event) {
 // because a later directory with that name needs a new watch. It reports whether the directory was
 // watched. The caller must hold mu.
 func (w *watch) forget(name string) bool {
-	if _, ok := w.folders[name]; !ok {
+	if _, ok := w.directories[name]; !ok {
 		return false
 	}
-	for fold, cost := range w.folders {
+	for fold, cost := range w.directories {
 		if fold == name || strings.HasPrefix(fold, name+"/") {
-			delete(w.folders, fold)
+			delete(w.directories, fold)
 			w.cost -= cost
 		}
 	}
@@ -175,10 +175,10 @@ func (w *watch) fetch() changes {
 // later changes are reported.
 func (w *watch) add(name string) {
 	w.mu.Lock()
-	_, known := w.folders[name]
+	_, known := w.directories[name]
 	full := w.cost >= maxCost()
 	if !known {
-		w.folders[name] = 1 // before the system can report that it was renamed
+		w.directories[name] = 1 // before the system can report that it was renamed
 		w.cost++
 	}
 	w.mu.Unlock()
@@ -193,8 +193,8 @@ func (w *watch) add(name string) {
 	defer w.mu.Unlock()
 	if err != nil {
 		w.failed = nameLimit(err)
-		w.cost -= w.folders[name]
-		delete(w.folders, name)
+		w.cost -= w.directories[name]
+		delete(w.directories, name)
 	}
 }
 
@@ -205,14 +205,14 @@ func (w *watch) setCost(name string, entries int) {
 		return
 	}
 	w.mu.Lock()
-	cost, known := w.folders[name]
+	cost, known := w.directories[name]
 	full := known && w.cost-cost+1+entries > maxCost()
 	if full {
-		delete(w.folders, name)
+		delete(w.directories, name)
 		w.cost -= cost
 		w.failed = errTooMany
 	} else if known {
-		w.folders[name] = 1 + entries
+		w.directories[name] = 1 + entries
 		w.cost += 1 + entries - cost
 	}
 	w.mu.Unlock()

@@ -60,11 +60,11 @@ func CheckPath(path string) error {
 // Below returns the name of a file relative to a directory: "a/b" for "/photos/a/b" and "/photos".
 // ok is false if the file is not under the directory, such as "/photosets/a". If both paths are
 // equal, the name is the last segment.
-func Below(path, folder string) (name string, ok bool) {
-	if path == folder {
+func Below(path, dir string) (name string, ok bool) {
+	if path == dir {
 		return path[strings.LastIndexByte(path, '/')+1:], path != "/"
 	}
-	name, ok = strings.CutPrefix(path, strings.TrimSuffix(folder, "/")+"/")
+	name, ok = strings.CutPrefix(path, strings.TrimSuffix(dir, "/")+"/")
 	if !ok {
 		return "", false
 	}
@@ -72,11 +72,11 @@ func Below(path, folder string) (name string, ok bool) {
 }
 
 // Join returns the path of name in the given directory.
-func Join(folder, name string) string {
-	if folder == "/" {
+func Join(dir, name string) string {
+	if dir == "/" {
 		return "/" + name
 	}
-	return folder + "/" + name
+	return dir + "/" + name
 }
 
 // Overlap reports whether a file could be under both directories.

@@ -33,7 +33,7 @@ func TestNames(t *testing.T) {
 }
 
 func TestBelowIsByWholeSegments(t *testing.T) {
-	for _, c := range []struct{ path, folder, want string }{
+	for _, c := range []struct{ path, dir, want string }{
 		{"/photos/a/b", "/photos", "a/b"},
 		{"/photos/a/b", "/", "photos/a/b"},
 		{"/photos/a/b", "/photos/a/b", "b"},
@@ -42,12 +42,12 @@ func TestBelowIsByWholeSegments(t *testing.T) {
 		{"/photos", "/photos/a", ""},
 		{"/other", "/photos", ""},
 	} {
-		got, ok := Below(c.path, c.folder)
+		got, ok := Below(c.path, c.dir)
 		if got != c.want || ok != (c.want != "") {
-			t.Errorf("%s below %s: %q, %v", c.path, c.folder, got, ok)
+			t.Errorf("%s below %s: %q, %v", c.path, c.dir, got, ok)
 		}
-		if ok && c.path != c.folder && Join(c.folder, got) != c.path {
-			t.Errorf("%s and %s make %s", c.folder, got, Join(c.folder, got))
+		if ok && c.path != c.dir && Join(c.dir, got) != c.path {
+			t.Errorf("%s and %s make %s", c.dir, got, Join(c.dir, got))
 		}
 	}
 }

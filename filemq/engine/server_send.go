@@ -193,8 +193,8 @@ func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
 // the SHA-256.
 func (s *Server) needsDigest(now mono.Time, sub *sub, f *file) bool {
 	e := &f.entry
-	_, told := sub.cache[e.Path]
-	return told && !e.Deleted && e.SHA1.IsZero() && !e.SHA256.IsZero() && (f.rev <= sub.cacheUntil || now < sub.cacheExpires)
+	_, isCached := sub.cache[e.Path]
+	return isCached && !e.Deleted && e.SHA1.IsZero() && !e.SHA256.IsZero() && (f.rev <= sub.cacheUntil || now < sub.cacheExpires)
 }
 
 // digested handles the computed SHA-1 of a file. Without one, the file is sent regardless of the

@@ -60,7 +60,7 @@ func (s *Store) Create(_ context.Context, want filemq.Entry) (filemq.Partial, er
 // nameConflict returns an error if a file has the name of a needed directory, or the
 // reverse. The caller must hold mu.
 func (s *Store) nameConflict(path string) error {
-	if s.folders[path] > 0 {
+	if s.dirs[path] > 0 {
 		return fmt.Errorf("memstore: %q is a directory: %w", path, fs.ErrExist)
 	}
 	for i, c := range path {

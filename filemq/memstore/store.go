@@ -34,7 +34,7 @@ type Store struct {
 
 	mu      sync.Mutex
 	files   map[string]*file // includes deletions; guarded by mu
-	folders map[string]int   // number of files below each directory; guarded by mu
+	dirs    map[string]int   // number of files below each directory; guarded by mu
 	parts   map[string]*part // guarded by mu
 	rev     filemq.Revision  // guarded by mu
 	oldest  filemq.Revision  // first revision whose changes are known; guarded by mu
@@ -57,7 +57,7 @@ func New(opt Options) *Store {
 	preset.Set(&opt.Bytes, DefaultBytes)
 	preset.Set(&opt.Deletions, DefaultDeletions)
 	return &Store{
-		opt: opt, files: map[string]*file{}, folders: map[string]int{}, parts: map[string]*part{},
+		opt: opt, files: map[string]*file{}, dirs: map[string]int{}, parts: map[string]*part{},
 		rev: 1, oldest: 1, changed: make(chan struct{}),
 	}
 }
@@ -120,24 +120,24 @@ func (s *Store) set(f *file) {
 	if old := s.files[f.entry.Path]; old != nil {
 		s.bytes -= int64(len(old.data))
 		s.deleted -= count(old.entry.Deleted)
-		s.countFolders(&old.entry, -1)
+		s.countDirs(&old.entry, -1)
 	}
 	s.rev++
 	f.rev = s.rev
 	s.files[f.entry.Path] = f
 	s.bytes += int64(len(f.data))
 	s.deleted += count(f.entry.Deleted)
-	s.countFolders(&f.entry, 1)
+	s.countDirs(&f.entry, 1)
 	close(s.changed)
 	s.changed = make(chan struct{})
 }
 
-// countFolders adds n to the file count of each parent directory of a file. The caller must hold
+// countDirs adds n to the file count of each parent directory of a file. The caller must hold
 // mu.
-func (s *Store) countFolders(e *filemq.Entry, n int) {
+func (s *Store) countDirs(e *filemq.Entry, n int) {
 	for i, c := range e.Path {
 		if c == '/' && !e.Deleted {
-			s.folders[e.Path[:i]] += n
+			s.dirs[e.Path[:i]] += n
 		}
 	}
 }

@@ -185,7 +185,7 @@ func (s *suite) notAnnounced() {
 	s.lacks("elsewhere")
 }
 
-func (s *suite) toldAtTheEnd() {
+func (s *suite) knownAtCommit() {
 	for _, c := range []struct {
 		is   filemq.Entry
 		want error

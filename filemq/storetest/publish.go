@@ -31,7 +31,7 @@ func (s *suite) names() {
 	}
 }
 
-func (s *suite) fileAndFolder() {
+func (s *suite) fileAndDir() {
 	s.deliver("dir/file", digits)
 	for _, name := range []string{"dir", "dir/file/x", "dir/file/x/y"} {
 		_, err := s.Store.Create(s.Context(), entry(name, digits))

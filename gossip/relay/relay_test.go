@@ -16,8 +16,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience is a generous timeout for waits that normally end quickly.
-const patience = time.Minute
+// waitTimeout is a generous timeout for waits that normally end quickly.
+const waitTimeout = time.Minute
 
 // party is a relay that records the calls of its Handler.
 type party struct {
@@ -85,7 +85,7 @@ func (p *party) do(c gossip.Command) {
 // await receives finds until the last one about that ID has the wanted state.
 func (p *party) await(id byte, gone bool) {
 	p.t.Helper()
-	timer := time.NewTimer(patience)
+	timer := time.NewTimer(waitTimeout)
 	defer timer.Stop()
 	for {
 		if f, ok := p.known[zre.ID{id}]; ok && f.Gone == gone {

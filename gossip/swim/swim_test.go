@@ -25,8 +25,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
 }
 
-// patience is a generous timeout for waits that normally end quickly.
-const patience = time.Minute
+// waitTimeout is a generous timeout for waits that normally end quickly.
+const waitTimeout = time.Minute
 
 // start starts a node on loopback with SWIM, and with beacons if cfg has a port for them,
 // and closes it with the test.
@@ -52,7 +52,7 @@ func start(t *testing.T, cfg zyre.Config, sw zyre.SwimConfig) *zyre.Node {
 // await receives until an event of that kind from that peer.
 func await(t *testing.T, n *zyre.Node, kind zyre.EventKind, id zyre.ID) zyre.Event {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	for {
 		ev, err := n.Recv(ctx)
@@ -68,7 +68,7 @@ func await(t *testing.T, n *zyre.Node, kind zyre.EventKind, id zyre.ID) zyre.Eve
 // eventually polls for a condition that no event reports.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for give := time.Now().Add(patience); !ok(); runtime.Gosched() {
+	for give := time.Now().Add(waitTimeout); !ok(); runtime.Gosched() {
 		if time.Now().After(give) {
 			t.Fatalf("never %s", what)
 		}

@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	lookPause = 500 * time.Millisecond // minimum pause between polls; random jitter can double it
-	takeTime  = 500 * time.Millisecond // timeout for winning a quorum, in addition to two round trips
-	keepEvery = time.Second
-	restTime  = time.Second // pause after releasing the lease
+	pollPause    = 500 * time.Millisecond // minimum pause between polls; random jitter can double it
+	takeTime     = 500 * time.Millisecond // timeout for winning a quorum, in addition to two round trips
+	keepEvery    = time.Second
+	releasePause = time.Second // pause after releasing the lease
 	// maxTrip is the longest round trip to a voter that can begin a term. Taking the lease and
 	// renewing it for the first time must both fit into PromiseTime less Margin.
 	maxTrip = 1800 * time.Millisecond
@@ -78,7 +78,7 @@ func NewCandidate(id zre.ID, voters []zre.ID, seed uint64) *Candidate {
 	return &Candidate{id: id, voters: voters, rng: rand.New(rand.NewPCG(seed, 1)), next: mono.Never}
 }
 
-func (c *Candidate) majority() int { return len(c.voters)/2 + 1 }
+func (c *Candidate) quorum() int { return len(c.voters)/2 + 1 }
 
 // Asks returns the requests to send now.
 func (c *Candidate) Asks() []Ask {
@@ -104,7 +104,7 @@ func (c *Candidate) Want(now mono.Time) {
 
 // pause adds jitter, so that candidates rarely send their requests at the same time.
 func (c *Candidate) pause() time.Duration {
-	return lookPause + time.Duration(c.rng.Int64N(int64(lookPause)))
+	return pollPause + time.Duration(c.rng.Int64N(int64(pollPause)))
 }
 
 // Epoch returns the epoch of the term while this node holds the lease.
@@ -116,11 +116,11 @@ func (c *Candidate) Limit() mono.Time {
 	for _, t := range c.until { // in any order
 		all = append(all, t)
 	}
-	if len(all) < c.majority() {
+	if len(all) < c.quorum() {
 		return 0
 	}
 	slices.Sort(all)
-	return all[len(all)-c.majority()]
+	return all[len(all)-c.quorum()]
 }
 
 // Next returns when Tick has to be called.
@@ -174,14 +174,14 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 		if ok && s.Left == 0 && rested {
 			c.trip = max(c.trip, trip)
 			c.free[a.Voter] = true
-			if len(c.free) >= c.majority() {
+			if len(c.free) >= c.quorum() {
 				c.take(now)
 			}
 		}
 	case a.Verb == Take && c.phase == taking && a.Epoch == c.epoch:
 		if !promised {
 			c.refused[a.Voter] = true
-			if len(c.refused) > len(c.voters)-c.majority() {
+			if len(c.refused) > len(c.voters)-c.quorum() {
 				c.lose(now)
 			}
 			return
@@ -232,7 +232,7 @@ func (c *Candidate) Release(now mono.Time) {
 		c.all(Free, c.epoch, c.roundTimeout())
 	}
 	if c.phase == holding || c.phase == ended {
-		c.rest = now.Add(restTime)
+		c.rest = now.Add(releasePause)
 	}
 	c.phase = idle
 	c.next = mono.Never

@@ -19,17 +19,17 @@ type world struct {
 	t      *testing.T
 	seed   uint64
 	rng    *rand.Rand
-	all    []*computer
+	all    []*simHost
 	voters []zre.ID
 	calm   bool
 	epoch  uint64 // epoch of the last term
 	terms  int
 	free   mono.Time // time since which no node has held the lease
-	began  func(*computer, uint64)
+	began  func(*simHost, uint64)
 }
 
-// computer has a voter, a candidate, or both. It may sleep, restart or lose its connections.
-type computer struct {
+// simHost has a voter, a candidate, or both. It may sleep, restart or lose its connections.
+type simHost struct {
 	w         *world
 	id        zre.ID
 	rate      float64 // speed of its clock, within 1 % of 1
@@ -43,12 +43,12 @@ type computer struct {
 	ticks     mono.Time
 }
 
-func (c *computer) clock() mono.Time {
+func (c *simHost) clock() mono.Time {
 	return mono.Time(float64(c.w.Now.Add(time.Hour)) * c.rate)
 }
 
 // soon calls do on the machine after a delay. A restart cancels the call, and sleep delays it.
-func (c *computer) soon(d time.Duration, do func()) {
+func (c *simHost) soon(d time.Duration, do func()) {
 	run := c.run
 	c.w.After(d, func() {
 		switch {
@@ -63,7 +63,7 @@ func (c *computer) soon(d time.Duration, do func()) {
 }
 
 // delay returns the delay of a message from a to b, or false if the message is lost.
-func (w *world) delay(a, b *computer) (time.Duration, bool) {
+func (w *world) delay(a, b *simHost) (time.Duration, bool) {
 	if w.calm || a == b {
 		return time.Duration(w.rng.IntN(20)) * time.Millisecond, true
 	}
@@ -77,7 +77,7 @@ func (w *world) delay(a, b *computer) (time.Duration, bool) {
 }
 
 // ask sends a request, sometimes twice. The answer may arrive after the timeout.
-func (c *computer) ask(a Ask) {
+func (c *simHost) ask(a Ask) {
 	voter := c.w.find(a.Voter)
 	sent := c.clock()
 	c.soon(a.Timeout, func() { c.candidate.Answered(c.clock(), a, sent, State{}, false) })
@@ -95,7 +95,7 @@ func (c *computer) ask(a Ask) {
 	}
 }
 
-func (c *computer) vote(caller zre.ID, a Ask) (s State) {
+func (c *simHost) vote(caller zre.ID, a Ask) (s State) {
 	switch now := c.clock(); a.Verb {
 	case Show:
 		s = c.voter.Show(now)
@@ -114,7 +114,7 @@ func (c *computer) vote(caller zre.ID, a Ask) (s State) {
 	return s
 }
 
-func (w *world) find(id zre.ID) *computer {
+func (w *world) find(id zre.ID) *simHost {
 	for _, c := range w.all {
 		if c.id == id {
 			return c
@@ -124,7 +124,7 @@ func (w *world) find(id zre.ID) *computer {
 }
 
 // update sends the candidate's requests, and starts or stops its work.
-func (c *computer) update() {
+func (c *simHost) update() {
 	if c.candidate == nil {
 		return
 	}
@@ -159,7 +159,7 @@ func (c *computer) update() {
 }
 
 // stop ends the work, releases the lease and requests it again.
-func (c *computer) stop(epoch uint64) {
+func (c *simHost) stop(epoch uint64) {
 	if now, _ := c.candidate.Epoch(); c.working && now == epoch {
 		c.working = false
 		c.candidate.Release(c.clock())
@@ -190,7 +190,7 @@ func (w *world) check() {
 // seconds.
 func (w *world) checkSupport() {
 	for since, epoch := w.Now, w.epoch; ; w.play(w.Now.Sub(0) + 100*time.Millisecond) {
-		if !slices.ContainsFunc(w.all, func(c *computer) bool { return c.working }) || w.epoch != epoch {
+		if !slices.ContainsFunc(w.all, func(c *simHost) bool { return c.working }) || w.epoch != epoch {
 			since, epoch = w.Now, w.epoch
 		}
 		if w.Now.Sub(since) >= 7*time.Second {
@@ -214,7 +214,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 		w.voters = append(w.voters, zre.ID{byte(n + 1)})
 	}
 	for n := range max(voters, candidates) + w.rng.IntN(2) {
-		c := &computer{w: w, id: zre.ID{byte(n + 1)}, rate: 0.99 + 0.02*w.rng.Float64(), ticks: mono.Never}
+		c := &simHost{w: w, id: zre.ID{byte(n + 1)}, rate: 0.99 + 0.02*w.rng.Float64(), ticks: mono.Never}
 		w.all = append(w.all, c)
 	}
 	for n, c := range w.all {
@@ -223,7 +223,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 	return w
 }
 
-func (c *computer) start(votes, wants bool) {
+func (c *simHost) start(votes, wants bool) {
 	c.run++
 	if votes {
 		c.voter = NewVoter(c.clock(), c.disk)

@@ -36,7 +36,7 @@ func (r *register) travel(do func()) {
 }
 
 // add repeatedly adds 1 while the machine believes that it holds the lease.
-func (r *register) add(c *computer, epoch uint64) {
+func (r *register) add(c *simHost, epoch uint64) {
 	if now, _ := c.candidate.Epoch(); !c.working || now != epoch {
 		return
 	}

@@ -99,8 +99,8 @@ func (a *Answer) Peer() zre.ID { return a.peer.id }
 // Sent reports that the last message of an answer has been sent, or cannot be.
 func (e *Engine) Sent(a *Answer) { e.drop(a) }
 
-// callerSays handles MORE and STOP.
-func (e *Engine) callerSays(now mono.Time, a *Answer, verb, number string) {
+// handleCallerControl handles MORE and STOP.
+func (e *Engine) handleCallerControl(now mono.Time, a *Answer, verb, number string) {
 	if verb == "STOP" {
 		e.drop(a)
 		return
@@ -108,7 +108,7 @@ func (e *Engine) callerSays(now mono.Time, a *Answer, verb, number string) {
 	if n, ok := wire.Number(number); ok && a.streams {
 		a.credit = min(a.credit+n, 1<<50)
 		a.blocked = false
-		a.peer.fed = now
+		a.peer.creditAt = now
 		e.fx.Wake = append(e.fx.Wake, a)
 	}
 }
@@ -124,16 +124,16 @@ func (e *Engine) callerExited(a *Answer) {
 	delete(a.peer.answers, a.id)
 }
 
-// moving reports whether the handler has returned, and the caller has given credit within d.
+// isProgressing reports whether the handler has returned, and the caller has given credit within d.
 // Credit for its other calls counts too, since this one may wait for its turn behind them.
-func (a *Answer) moving(now mono.Time, d time.Duration) bool {
-	return a.done && now.Sub(a.peer.fed) < d
+func (a *Answer) isProgressing(now mono.Time, d time.Duration) bool {
+	return a.done && now.Sub(a.peer.creditAt) < d
 }
 
 // expired cancels an answer whose caller has timed out or stopped reading.
 func (a *Answer) expired(e *Engine, now mono.Time) {
-	if now < a.deadline && a.moving(now, stalledTime) {
-		e.timers.set(&a.timer, a.deadline.Min(a.peer.fed.Add(stalledTime)))
+	if now < a.deadline && a.isProgressing(now, stalledTime) {
+		e.timers.set(&a.timer, a.deadline.Min(a.peer.creditAt.Add(stalledTime)))
 		return
 	}
 	e.giveUp(a, &Failure{CodeTimeout, "the call's deadline has passed"})
@@ -172,7 +172,7 @@ func (e *Engine) drop(a *Answer) {
 	case !a.gone:
 		e.unsentBytes -= int64(len(r.result))
 		if r.holds {
-			e.leavePlace(r)
+			e.releaseSlot(r)
 		}
 	}
 	e.checkDrained(o)

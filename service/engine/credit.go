@@ -18,19 +18,19 @@ const (
 
 // pace holds a caller's measurements of an answer, which adapt its credit to the link.
 type pace struct {
-	sent    mono.Time     // when the CALL was sent
-	moved   mono.Time     // when the last PART arrived
-	trip    time.Duration // from the CALL to the first PART, so at least a round trip
-	granted mono.Time     // time of the last MORE, or of the first PART
-	parts   bool          // a PART has arrived
-	extra   int64         // bytes by which the credit has grown
+	sent       mono.Time     // when the CALL was sent
+	progressAt mono.Time     // when the last PART arrived
+	trip       time.Duration // from the CALL to the first PART, so at least a round trip
+	granted    mono.Time     // time of the last MORE, or of the first PART
+	parts      bool          // a PART has arrived
+	extra      int64         // bytes by which the credit has grown
 }
 
 // Moved returns when the last PART of the answer arrived; zero if none has.
-func (c *Call) Moved() mono.Time { return c.pace.moved }
+func (c *Call) Moved() mono.Time { return c.pace.progressAt }
 
 func (p *pace) arrived(now mono.Time) {
-	p.moved = now
+	p.progressAt = now
 	if !p.parts {
 		p.parts = true
 		p.trip = now.Sub(p.sent)

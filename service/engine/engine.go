@@ -100,13 +100,13 @@ type Engine struct {
 
 // peer is another node, or this one, as caller and as instance.
 type peer struct {
-	id      zre.ID
-	key     curve.Key
-	answers map[string]*Answer // answers to its calls, by their ids
-	calls   map[string]*Call   // calls in flight to it, by ID
-	credit  int64              // credit given for these calls
-	extra   int64              // bytes by which the credit of calls has grown
-	fed     mono.Time          // when it last gave credit
+	id       zre.ID
+	key      curve.Key
+	answers  map[string]*Answer // answers to its calls, by their ids
+	calls    map[string]*Call   // calls in flight to it, by ID
+	credit   int64              // credit given for these calls
+	extra    int64              // bytes by which the credit of calls has grown
+	creditAt mono.Time          // when it last gave credit
 }
 
 // Effects lists the actions that the driver must perform after calling the engine.
@@ -250,7 +250,7 @@ func (e *Engine) Receive(now mono.Time, from zre.ID, data []byte) {
 		e.called(now, from, &m)
 	case "MORE", "STOP":
 		if p := e.peers[from]; p != nil && p.answers[string(m.ID())] != nil {
-			e.callerSays(now, p.answers[string(m.ID())], verb, m.Word(1))
+			e.handleCallerControl(now, p.answers[string(m.ID())], verb, m.Word(1))
 		}
 	case "PART", "DONE", "FAIL", "BUSY":
 		if p := e.peers[from]; p != nil && p.calls[string(m.ID())] != nil {

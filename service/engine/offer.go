@@ -15,7 +15,7 @@ type Offer struct {
 	KeysPerMember bool // idempotency keys are scoped to the calling member
 
 	parallel int
-	places   int // running and waiting
+	slots    int // running and waiting
 	running  int
 	queue    []*Run             // runs that wait to begin
 	answers  map[uint64]*Answer // answers that are not yet sent, by their numbers
@@ -24,7 +24,7 @@ type Offer struct {
 	drained  bool
 	timer    timer // the drain deadline, or the next check for stuck calls
 
-	turnedAway []zre.ID // up to two callers that found no free slot since the last check
+	rejectedCallers []zre.ID // up to two callers that found no free slot since the last check
 }
 
 // Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and
@@ -40,7 +40,7 @@ func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	if waiting == 0 {
 		waiting = e.cfg.Limits.Waiting
 	}
-	o := &Offer{Name: name, parallel: parallel, places: parallel + max(waiting, 0), callers: map[zre.ID]int{}, answers: map[uint64]*Answer{}}
+	o := &Offer{Name: name, parallel: parallel, slots: parallel + max(waiting, 0), callers: map[zre.ID]int{}, answers: map[uint64]*Answer{}}
 	o.timer.owner = o
 	e.offers[name] = o
 	return o
@@ -89,7 +89,7 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 		return // Finished answers have their own timers.
 	}
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
-		if a.moving(now, drainTime) {
+		if a.isProgressing(now, drainTime) {
 			e.timers.set(&o.timer, now.Add(drainTime))
 			continue
 		}

@@ -79,13 +79,13 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	}
 	o := e.offers[name]
 	if o != nil && o.running >= o.parallel {
-		e.crowded(now, o, from)
+		e.recordContention(now, o, from)
 	}
 	switch {
 	case o == nil && e.offersAny(service):
 		e.reply(from, "FAIL", noEndpointText, id, strconv.Itoa(CodeNoEndpoint), notRunWord)
 		return
-	case o == nil || o.draining || !o.hasPlaceFor(from):
+	case o == nil || o.draining || !o.hasSlotFor(from):
 		e.reply(from, "BUSY", "", id)
 		return
 	case len(m.Body) > e.cfg.Limits.Message:
@@ -124,10 +124,10 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	}
 }
 
-// hasPlaceFor reports whether an offer can accept another call. One caller may use a quarter of the slots.
-func (o *Offer) hasPlaceFor(caller zre.ID) bool {
+// hasSlotFor reports whether an offer can accept another call. One caller may use a quarter of the slots.
+func (o *Offer) hasSlotFor(caller zre.ID) bool {
 	taken := max(len(o.answers), o.running+len(o.queue))
-	return taken < o.places && o.callers[caller] < max(1, o.places/4)
+	return taken < o.slots && o.callers[caller] < max(1, o.slots/4)
 }
 
 func (e *Engine) offersAny(service string) bool {
@@ -207,7 +207,7 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 	// The slot is freed immediately, unless too much data is already queued.
 	r.holds = len(r.answers) > 0 && e.unsentBytes > e.cfg.Limits.WaitingBytes
 	if !r.holds {
-		e.leavePlace(r)
+		e.releaseSlot(r)
 	}
 	return slices.DeleteFunc(answers, func(a *Answer) bool { return a.gone })
 }
@@ -227,12 +227,12 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 	return failure
 }
 
-func (e *Engine) leavePlace(r *Run) {
+func (e *Engine) releaseSlot(r *Run) {
 	r.holds = false
 	r.Offer.running--
 	if !r.Offer.draining {
 		e.begin(r.Offer)
-		e.relieved(r.Offer)
+		e.endContention(r.Offer)
 	}
 	e.checkDrained(r.Offer)
 }

@@ -13,23 +13,23 @@ const stuckTime = 30 * time.Second
 
 var callerStuck = &Failure{CodeTimeout, "the caller has stopped reading the answer, and other callers are waiting"}
 
-// crowded records that a caller found no free slot, and schedules a check for stuck calls.
-func (e *Engine) crowded(now mono.Time, o *Offer, caller zre.ID) {
+// recordContention records that a caller found no free slot, and schedules a check for stuck calls.
+func (e *Engine) recordContention(now mono.Time, o *Offer, caller zre.ID) {
 	if o.draining {
 		return
 	}
-	if len(o.turnedAway) < 2 && !slices.Contains(o.turnedAway, caller) {
-		o.turnedAway = append(o.turnedAway, caller)
+	if len(o.rejectedCallers) < 2 && !slices.Contains(o.rejectedCallers, caller) {
+		o.rejectedCallers = append(o.rejectedCallers, caller)
 	}
 	if !o.timer.isSet() {
 		e.timers.set(&o.timer, now.Add(stuckTime))
 	}
 }
 
-// relieved stops checking for stuck calls once no call is running.
-func (e *Engine) relieved(o *Offer) {
+// endContention stops checking for stuck calls once no call is running.
+func (e *Engine) endContention(o *Offer) {
 	if o.running == 0 {
-		o.turnedAway = o.turnedAway[:0]
+		o.rejectedCallers = o.rejectedCallers[:0]
 		e.timers.set(&o.timer, mono.Never)
 	}
 }
@@ -39,13 +39,13 @@ func (e *Engine) relieved(o *Offer) {
 func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
 		blocked := a.credit <= 0 && (a.hasPart || a.run.holds)
-		stuck := blocked && a.blocked && now.Sub(a.peer.fed) >= stuckTime
+		stuck := blocked && a.blocked && now.Sub(a.peer.creditAt) >= stuckTime
 		a.blocked = blocked
 		if stuck && o.wantedByOther(a.peer.id) {
 			e.giveUp(a, callerStuck)
 		}
 	}
-	o.turnedAway = o.turnedAway[:0]
+	o.rejectedCallers = o.rejectedCallers[:0]
 	if len(o.queue) > 0 {
 		e.timers.set(&o.timer, now.Add(stuckTime))
 	}
@@ -53,6 +53,6 @@ func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 
 // wantedByOther reports whether another caller waits for a slot, or has recently found none.
 func (o *Offer) wantedByOther(caller zre.ID) bool {
-	return slices.ContainsFunc(o.turnedAway, func(id zre.ID) bool { return id != caller }) ||
+	return slices.ContainsFunc(o.rejectedCallers, func(id zre.ID) bool { return id != caller }) ||
 		slices.ContainsFunc(o.queue, func(r *Run) bool { return r.Caller != caller })
 }

@@ -12,7 +12,7 @@ var leaseMutants = []scripted{
 		"lease-no-margin", "a term ends before its promises do", "lease/engine/Candidate.expire",
 		`Add(-Margin)`, `Add(Margin)`, "lease/engine.TestATermEndsBeforeItsPromises",
 	}, {
-		"lease-half", "a majority of all voters grants a term", "lease/engine/Candidate.majority",
+		"lease-half", "a majority of all voters grants a term", "lease/engine/Candidate.quorum",
 		`len(voters)/2 + 1`, `len(voters) / 2`, "lease/engine.TestOneHolder",
 	}, {
 		"lease-freed-early", "the lease is given back when the work has stopped", "lease/engine/Candidate.Tick",
@@ -34,7 +34,7 @@ var leaseMutants = []scripted{
 		`all(Free, epoch, c.roundTimeout())`, ``, "lease/engine.TestALostRaceIsGivenBack",
 	}, {
 		"lease-all-at-once", "candidates look at different moments", "lease/engine/Candidate.pause",
-		`return lookPause + time.Duration(c.rng.Int64N(int64(lookPause)))`, `return lookPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",
+		`return pollPause + time.Duration(c.rng.Int64N(int64(pollPause)))`, `return pollPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",
 	}, {
 		"lease-keep-renews", "a voter that was away supports the holder soon", "lease/engine/Voter.Keep",
 		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",

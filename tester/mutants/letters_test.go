@@ -19,7 +19,7 @@ var letterMutants = []scripted{
 		`return nil`, `return &service.Failure{Code: 410}`, "internal/suite/soak.TestChaos",
 	}, {
 		"letter-join-unheard", "letters are sent when their receiver joins", "letters/internal/box/Outbox.Joined",
-		`o.tryAtOnce(now, c)`, ``, "internal/suite/soak.TestChaos",
+		`o.retryNow(now, c)`, ``, "internal/suite/soak.TestChaos",
 	}, {
 		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/internal/box/Engine.Handled",
 		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreOne",

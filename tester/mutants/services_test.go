@@ -10,7 +10,7 @@ var serviceMutants = []scripted{
 		`case running:
 		fx.Cancel = append(fx.Cancel, r)`, `case running:`, "tester.TestServiceWorlds",
 	}, {
-		"service-place-lost", "the place of a call that ends is free again", "service/engine/Engine.leavePlace",
+		"service-place-lost", "the place of a call that ends is free again", "service/engine/Engine.releaseSlot",
 		`a.Offer.running--`, ``, "tester.TestServiceWorlds",
 	}, {
 		"service-credit-ignored", "what waits at a caller is at most its credit and one PART", "service/engine/Answer.Next",

@@ -257,15 +257,15 @@ func (f *feed) sendUpdate(known map[string]bool) (next map[string]bool, unsettle
 			fresh = append(fresh, e)
 		}
 	}
-	told, missed := int64(len(fresh)), max(0, stored-int64(len(fresh)))
+	delivered, missed := int64(len(fresh)), max(0, stored-int64(len(fresh)))
 	if known == nil {
-		told, missed = stored, 0
+		delivered, missed = stored, 0
 	}
 	f.mu.Lock()
-	f.news -= told + missed
+	f.news -= delivered + missed
 	f.mu.Unlock()
 	var more []byte
-	if known != nil && told+missed > 0 {
+	if known != nil && delivered+missed > 0 {
 		more = message("entries", struct {
 			Entries []entry `json:"entries"`
 			Missed  int64   `json:"missed"`

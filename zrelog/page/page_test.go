@@ -271,8 +271,8 @@ func TestLiveStream(t *testing.T) {
 func TestWhatIsToldLateIsMissed(t *testing.T) {
 	s := serve(t, Options{})
 	f := s.page.feed
-	told := make(chan []byte, 8)
-	f.readers[told] = true
+	delivered := make(chan []byte, 8)
+	f.readers[delivered] = true
 	known, _ := f.sendUpdate(nil)
 	var records []zrelog.Record
 	for range maxFeedEntries + 50 {
@@ -283,8 +283,8 @@ func TestWhatIsToldLateIsMissed(t *testing.T) {
 	s.page.Stored(records[maxFeedEntries+20:])
 	f.sendUpdate(known)
 	var missed []string
-	for range len(told) {
-		if _, n, ok := strings.Cut(string(<-told), `"missed":`); ok {
+	for range len(delivered) {
+		if _, n, ok := strings.Cut(string(<-delivered), `"missed":`); ok {
 			missed = append(missed, strings.TrimSpace(n))
 		}
 	}

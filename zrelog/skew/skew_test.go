@@ -19,9 +19,9 @@ var a, b, c = zre.ID{1}, zre.ID{2}, zre.ID{3}
 
 const ms = int64(time.Millisecond)
 
-// tell returns a record of node at a true time in ms, if its clock is ahead by that
+// recordAt returns a record of node at a true time in ms, if its clock is ahead by that
 // number of ms.
-func tell(at, ahead int64, node, peer zre.ID, e zrelog.Event, group string) zrelog.Record {
+func recordAt(at, ahead int64, node, peer zre.ID, e zrelog.Event, group string) zrelog.Record {
 	return zrelog.Record{Time: (at + ahead) * ms, Received: (at + 3) * ms, Node: node, Peer: peer, Event: e, Group: group}
 }
 
@@ -43,11 +43,11 @@ func shown(lines []skew.Line) string {
 
 func TestMeetingsTellTheSkew(t *testing.T) {
 	records := []zrelog.Record{
-		tell(100, 0, a, b, zrelog.Enter, ""), tell(102, 5000, b, a, zrelog.Enter, ""),
-		tell(500, 0, a, b, zrelog.Evasive, ""), tell(510, 0, a, c, zrelog.Enter, ""), tell(520, 0, c, a, zrelog.Enter, ""),
-		tell(900, 0, a, b, zrelog.Exit, ""), tell(901, 5000, b, a, zrelog.Exit, ""),
-		tell(2000, 5000, b, a, zrelog.Enter, ""), tell(2004, 0, a, b, zrelog.Enter, ""),
-		tell(3000, 5000, b, a, zrelog.Silent, ""),
+		recordAt(100, 0, a, b, zrelog.Enter, ""), recordAt(102, 5000, b, a, zrelog.Enter, ""),
+		recordAt(500, 0, a, b, zrelog.Evasive, ""), recordAt(510, 0, a, c, zrelog.Enter, ""), recordAt(520, 0, c, a, zrelog.Enter, ""),
+		recordAt(900, 0, a, b, zrelog.Exit, ""), recordAt(901, 5000, b, a, zrelog.Exit, ""),
+		recordAt(2000, 5000, b, a, zrelog.Enter, ""), recordAt(2004, 0, a, b, zrelog.Enter, ""),
+		recordAt(3000, 5000, b, a, zrelog.Silent, ""),
 	}
 	lines, e := skew.Align(records, a, b)
 	if e.Pairs != 2 || e.BothWays || e.Ahead < 4990*time.Millisecond || e.Ahead > 5010*time.Millisecond || e.Within != skew.Handshake {
@@ -62,16 +62,16 @@ func TestBothWaysCancelTheDistance(t *testing.T) {
 	const behind = -70_000
 	records := []zrelog.Record{
 		// Groups joined before two nodes connect are reported when they do.
-		tell(-9000, 0, a, zre.ID{}, zrelog.Join, "OLD"), tell(-5000, behind, b, a, zrelog.Join, "OLD"),
-		tell(-5000, 0, a, b, zrelog.Enter, ""), tell(-5000, behind, b, a, zrelog.Enter, ""),
+		recordAt(-9000, 0, a, zre.ID{}, zrelog.Join, "OLD"), recordAt(-5000, behind, b, a, zrelog.Join, "OLD"),
+		recordAt(-5000, 0, a, b, zrelog.Enter, ""), recordAt(-5000, behind, b, a, zrelog.Enter, ""),
 	}
 	for i := range int64(9) {
 		at := 1000 * i
-		records = append(records, tell(at, 0, a, zre.ID{}, zrelog.Join, "G"), tell(at+40, behind, b, a, zrelog.Join, "G"),
-			tell(at+300, behind, b, zre.ID{}, zrelog.Leave, "H"), tell(at+340, 0, a, b, zrelog.Leave, "H"))
+		records = append(records, recordAt(at, 0, a, zre.ID{}, zrelog.Join, "G"), recordAt(at+40, behind, b, a, zrelog.Join, "G"),
+			recordAt(at+300, behind, b, zre.ID{}, zrelog.Leave, "H"), recordAt(at+340, 0, a, b, zrelog.Leave, "H"))
 	}
-	send, recv := tell(9500, 0, a, b, zrelog.Send, ""), tell(9540, behind, b, a, zrelog.Recv, "")
-	other := tell(9501, 0, a, b, zrelog.Send, "")
+	send, recv := recordAt(9500, 0, a, b, zrelog.Send, ""), recordAt(9540, behind, b, a, zrelog.Recv, "")
+	other := recordAt(9501, 0, a, b, zrelog.Send, "")
 	send.Attrs, recv.Attrs = map[string]any{zrelog.AttrBytes: int64(7)}, map[string]any{zrelog.AttrBytes: int64(7)}
 	lines, e := skew.Align(append(records, other, send, recv), a, b)
 	if !e.BothWays || e.Pairs != 19 || e.Ahead != behind*time.Millisecond || e.Within != 40*time.Millisecond {
@@ -83,7 +83,7 @@ func TestBothWaysCancelTheDistance(t *testing.T) {
 }
 
 func TestNothingInCommon(t *testing.T) {
-	lines, e := skew.Align([]zrelog.Record{tell(1, 0, a, b, zrelog.Enter, ""), tell(60_000, 0, b, a, zrelog.Enter, "")}, a, b)
+	lines, e := skew.Align([]zrelog.Record{recordAt(1, 0, a, b, zrelog.Enter, ""), recordAt(60_000, 0, b, a, zrelog.Enter, "")}, a, b)
 	if e.Pairs != 0 || e.Ahead != 0 || shown(lines) != "1 ENTER -; 60000 - ENTER" {
 		t.Errorf("%+v, %s", e, shown(lines))
 	}

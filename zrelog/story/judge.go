@@ -39,7 +39,7 @@ func (s *Story) judge() {
 			state = Unknown
 		}
 		s.setState(n, state, t)
-		s.unsettled = s.unsettled || n.state == Quiet || n.state == Silent || s.now-n.first <= int64(meeting)
+		s.unsettled = s.unsettled || n.state == Quiet || n.state == Silent || s.now-n.first <= int64(discoveryTime)
 	}
 	s.divide(trusted)
 	s.doubt(trusted)
@@ -179,7 +179,7 @@ func (s *Story) setState(n *node, state State, t tally) {
 		return
 	}
 	old, since := n.state, n.since
-	n.told = map[State]int{Connected: t.connected, Silent: t.silent, Missing: t.missing, Left: t.left}[state]
+	n.stateReports = map[State]int{Connected: t.connected, Silent: t.silent, Missing: t.missing, Left: t.left}[state]
 	n.state = state
 	n.since = s.now
 	switch {
@@ -262,7 +262,7 @@ func (s *Story) divide(trusted map[*node]bool) {
 	// A few nodes or pairs do not make a partition. A mesh heals one pair at a time.
 	if few := len(torn) <= 2*(len(here)-len(torn)) || 3*pairs < 2*possible; !few {
 		s.healing = 0
-	} else if s.healing = cmp.Or(s.healing, s.now); s.split == 0 || pairs == 0 || s.now-s.healing > int64(meeting) {
+	} else if s.healing = cmp.Or(s.healing, s.now); s.split == 0 || pairs == 0 || s.now-s.healing > int64(discoveryTime) {
 		s.parts = [][]*node{here}
 	} else {
 		s.unsettled = true
@@ -330,12 +330,12 @@ func (s *Story) doubt(trusted map[*node]bool) {
 		return
 	}
 	for _, to := range s.order {
-		if !to.here() || to.seen >= to.of || s.now-to.first <= int64(meeting) {
+		if !to.here() || to.seen >= to.of || s.now-to.first <= int64(discoveryTime) {
 			continue
 		}
 		for _, from := range s.order {
 			v, met := from.sees[to]
-			if from == to || !trusted[from] || !from.here() || s.now-from.first <= int64(meeting) || v.state == Quiet {
+			if from == to || !trusted[from] || !from.here() || s.now-from.first <= int64(discoveryTime) || v.state == Quiet {
 				continue
 			}
 			d := Doubt{from.id, to.id, v.state, v.at}

@@ -22,8 +22,8 @@ func TestNodesEndWhileTheCollectorIsDown(t *testing.T) {
 	w.restart(time.Hour)
 	w.want(t, "at the start", Unknown, "No node has reported yet")
 	w.nodes = 0
-	w.tell(4, 5, zrelog.Enter, Change{})
-	w.tell(5, 4, zrelog.Enter, Change{})
+	w.addOtherRows(4, 5, zrelog.Enter, Change{})
+	w.addOtherRows(5, 4, zrelog.Enter, Change{})
 	w.pass(time.Minute)
 	w.want(t, "with new nodes", Connected, "No known problem")
 	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "No reports about n1, n2 and n3 since") {
@@ -47,7 +47,7 @@ func TestNodesOutliveThePause(t *testing.T) {
 func TestNobodyIsLastHeardBeforeItCame(t *testing.T) {
 	for _, reason := range []string{"refused", "expired"} {
 		w := meet(3)
-		w.tell(1, 4, zrelog.Enter, Change{})
+		w.addOtherRows(1, 4, zrelog.Enter, Change{})
 		came := begin + int64(w.now)
 		w.now += 5 * time.Second
 		w.Settle(begin + int64(w.now))
@@ -64,7 +64,7 @@ func TestPeersOutsideTheLog(t *testing.T) {
 	w := &world{Story: New()}
 	for range 6 {
 		for n := 1; n <= 4; n++ {
-			w.tell(n, 0, zrelog.Status, Change{Peers: 3})
+			w.addOtherRows(n, 0, zrelog.Status, Change{Peers: 3})
 		}
 		w.pass(10 * time.Second)
 	}
@@ -83,7 +83,7 @@ func TestPeersOutsideTheLog(t *testing.T) {
 func TestACollectorWithoutAName(t *testing.T) {
 	w := meet(2)
 	w.pass(time.Minute)
-	w.tell(1, 3, zrelog.Enter, Change{Text: "A00000", Collector: true})
+	w.addOtherRows(1, 3, zrelog.Enter, Change{Text: "A00000", Collector: true})
 	w.pass(time.Second)
 	if got := w.story(); got != "n1 and n2 connected; collector A00000 connected" || w.Nodes()[2].Name != "A00000" {
 		t.Error(got)
@@ -92,9 +92,9 @@ func TestACollectorWithoutAName(t *testing.T) {
 
 func TestMessagesAfterAPause(t *testing.T) {
 	w := &world{Story: New()}
-	w.tell(1, 0, zrelog.Status, Change{Messages: 50})
+	w.addOtherRows(1, 0, zrelog.Status, Change{Messages: 50})
 	w.restart(100 * Step)
-	w.tell(1, 0, zrelog.Status, Change{Messages: 1050})
+	w.addOtherRows(1, 0, zrelog.Status, Change{Messages: 1050})
 	if s := w.Samples(); s[0].Counted || !s[1].Counted || s[1].Messages != 10 {
 		t.Errorf("%+v", s)
 	}

@@ -130,7 +130,7 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 		row := s.rows[i]
 		if row.Kind == kind && n.since-row.At < int64(together) && row.At-n.since < int64(together) && !row.over && row.found == found && !slices.Contains(row.Nodes, n.id) {
 			row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.title())
-			row.Lines += int64(max(n.told, 1))
+			row.Lines += int64(max(n.stateReports, 1))
 			row.Last = max(row.Last, s.now)
 			if row.Host != hostOf(n.endpoint) {
 				row.Host = ""
@@ -140,7 +140,7 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 		}
 	}
 	n.rowOfState = s.row(Row{
-		At: n.since, Last: s.now, Kind: kind, Nodes: []zre.ID{n.id}, Names: []string{n.title()}, Lasting: away, Lines: int64(n.told), Of: n.of, Host: hostOf(n.endpoint), subject: n,
+		At: n.since, Last: s.now, Kind: kind, Nodes: []zre.ID{n.id}, Names: []string{n.title()}, Lasting: away, Lines: int64(n.stateReports), Of: n.of, Host: hostOf(n.endpoint), subject: n,
 		found: found,
 	})
 }
@@ -222,8 +222,8 @@ func (n *node) join(group string) bool {
 	return n.groups[group]
 }
 
-// tell adds rows for changes that are not about the connections of nodes.
-func (s *Story) tell(n, about *node, c *Change) {
+// addOtherRows adds rows for changes that are not about the connections of nodes.
+func (s *Story) addOtherRows(n, about *node, c *Change) {
 	row := Row{At: s.now, Level: c.Level, Group: c.Group, Nodes: []zre.ID{about.id}, Names: []string{about.title()}}
 	key := rowKey{node: about.id, group: c.Group}
 	within := expired
@@ -234,7 +234,7 @@ func (s *Story) tell(n, about *node, c *Change) {
 	case zrelog.Join:
 		about.join(c.Group)
 		row.Kind = InGroup
-		if s.now-about.first < int64(meeting) {
+		if s.now-about.first < int64(discoveryTime) {
 			return
 		}
 	case zrelog.Leave:

@@ -24,8 +24,8 @@ const (
 	// doubtAfter is how long a disagreement must last before it counts, because the reports of a
 	// failure arrive one by one.
 	doubtAfter = 500 * time.Millisecond
-	// meeting is how long two nodes may take to discover each other.
-	meeting = 5 * time.Second
+	// discoveryTime is how long two nodes may take to discover each other.
+	discoveryTime = 5 * time.Second
 	// reportDelay is how much later than the reports of its peers a node's own report may
 	// arrive.
 	reportDelay = 2 * time.Second
@@ -99,15 +99,15 @@ type node struct {
 	leads          map[string]bool
 	sees           map[*node]view
 
-	state      State
-	since      int64     // of state
-	came       int64     // when it last connected
-	heard      int64     // approximate time of its last response, if it is unresponsive
-	past       []Stretch // in which it was not connected
-	seen, of   int       // numbers of nodes that see it and that could see it
-	told       int       // number of reports about its state
-	rowOfState *Row      // the row of its last change of state
-	replaces   bool      // it replaced a departed node
+	state        State
+	since        int64     // of state
+	came         int64     // when it last connected
+	heard        int64     // approximate time of its last response, if it is unresponsive
+	past         []Stretch // in which it was not connected
+	seen, of     int       // numbers of nodes that see it and that could see it
+	stateReports int       // number of reports about its state
+	rowOfState   *Row      // the row of its last change of state
+	replaces     bool      // it replaced a departed node
 }
 
 // title returns the display name of n. A collector with a default name (an ID prefix) is labeled as
@@ -206,7 +206,7 @@ func (s *Story) Add(c *Change) {
 	case zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Silent, zrelog.Heard:
 		s.see(n, about, c)
 	default:
-		s.tell(n, about, c)
+		s.addOtherRows(n, about, c)
 	}
 }
 

@@ -23,7 +23,7 @@ const begin = int64(1_800_000_000_000_000_000)
 
 func id(n int) zre.ID { return zre.ID{0xA0, 14: byte(n >> 8), 15: byte(n)} }
 
-func (w *world) tell(node, peer int, e zrelog.Event, change Change) {
+func (w *world) addOtherRows(node, peer int, e zrelog.Event, change Change) {
 	change.At, change.Node, change.Name, change.Run, change.Event = begin+int64(w.now), id(node), fmt.Sprintf("n%d", node), 1, e
 	if peer > 0 {
 		change.Peer = id(peer)
@@ -40,7 +40,7 @@ func meet(n int) *world {
 	for a := 1; a <= n; a++ {
 		for b := 1; b <= n; b++ {
 			if a != b {
-				w.tell(a, b, zrelog.Enter, Change{Endpoint: fmt.Sprintf("tcp://10.0.0.%d:5670", b)})
+				w.addOtherRows(a, b, zrelog.Enter, Change{Endpoint: fmt.Sprintf("tcp://10.0.0.%d:5670", b)})
 			}
 		}
 	}
@@ -53,7 +53,7 @@ func (w *world) pass(d time.Duration) {
 	for end := w.now + d; w.now < end; w.now += time.Second {
 		for a := 1; a <= w.nodes; a++ {
 			if !w.off[a] && (int(w.now/time.Second)+a)%10 == 0 {
-				w.tell(a, 0, zrelog.Status, Change{RTT: 700})
+				w.addOtherRows(a, 0, zrelog.Status, Change{RTT: 700})
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func (w *world) each(e zrelog.Event, reason string, peers ...int) {
 	for a := 1; a <= w.nodes; a++ {
 		for _, b := range peers {
 			if a != b && !w.off[a] && (w.cut == nil || w.cut(a, b)) {
-				w.tell(a, b, e, Change{Reason: reason})
+				w.addOtherRows(a, b, e, Change{Reason: reason})
 			}
 		}
 	}
@@ -116,7 +116,7 @@ func TestANodeThatIsKilled(t *testing.T) {
 func TestANodeIsKilledBetweenReports(t *testing.T) {
 	for reason, after := range map[string]time.Duration{"refused": 0, "expired": 13 * time.Second} {
 		w := meet(4)
-		w.tell(3, 0, zrelog.Status, Change{})
+		w.addOtherRows(3, 0, zrelog.Status, Change{})
 		w.off[3] = true
 		w.now += 500 * time.Millisecond
 		w.each(zrelog.Exit, reason, 3)
@@ -164,7 +164,7 @@ func TestBackWithANewID(t *testing.T) {
 	again := func(number, old int) {
 		change := Change{Text: fmt.Sprintf("n%d", old), Endpoint: fmt.Sprintf("tcp://10.0.0.%d:40000", old)}
 		for a := 1; a <= 3; a++ {
-			w.tell(a, number, zrelog.Enter, change)
+			w.addOtherRows(a, number, zrelog.Enter, change)
 		}
 		w.pass(5 * time.Second)
 	}
@@ -237,8 +237,8 @@ func TestSplit(t *testing.T) {
 	w.pass(time.Minute)
 	for n := 1; n <= 8; n++ { // node by node
 		for peer := 9; peer <= 12; peer++ {
-			w.tell(n, peer, zrelog.Enter, Change{})
-			w.tell(peer, n, zrelog.Enter, Change{})
+			w.addOtherRows(n, peer, zrelog.Enter, Change{})
+			w.addOtherRows(peer, n, zrelog.Enter, Change{})
 		}
 		w.now += 300 * time.Millisecond
 		w.Settle(begin + int64(w.now))
@@ -265,7 +265,7 @@ func TestManySingleViews(t *testing.T) {
 func TestTheFirstReportOfSeveral(t *testing.T) {
 	w := meet(5)
 	w.off[5] = true
-	w.tell(1, 5, zrelog.Exit, Change{Reason: "refused"})
+	w.addOtherRows(1, 5, zrelog.Exit, Change{Reason: "refused"})
 	w.Settle(begin + int64(w.now+100*time.Millisecond))
 	w.want(t, "first report", Connected, "All is well")
 	w.each(zrelog.Exit, "refused", 5)
@@ -298,7 +298,7 @@ func TestASingleViewIsMissing(t *testing.T) {
 func TestLinesAreFolded(t *testing.T) {
 	w := meet(2)
 	for i := range 6 {
-		w.tell(1, 0, zrelog.Text, Change{Text: fmt.Sprintf("flow is %d °C, limit 70 °C", 71+i), Level: zrelog.Warning})
+		w.addOtherRows(1, 0, zrelog.Text, Change{Text: fmt.Sprintf("flow is %d °C, limit 70 °C", 71+i), Level: zrelog.Warning})
 		w.pass(40 * time.Second)
 	}
 	row := w.Rows()[len(w.Rows())-1]

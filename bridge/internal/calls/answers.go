@@ -27,7 +27,7 @@ func inDoubt(why string) error {
 	return &engine.Failure{Code: codeInDoubt, Text: why + ": the call may have run"}
 }
 
-func timeIsUp() error {
+func deadlinePassed() error {
 	return &engine.Failure{Code: engine.CodeTimeout, Text: "the deadline has passed"}
 }
 
@@ -99,7 +99,7 @@ func verdict(err error, produced bool) error {
 	case refused && !produced && !errors.Is(err, engine.ErrInDoubt):
 		return engine.ErrBusy
 	case errors.Is(err, context.DeadlineExceeded):
-		return timeIsUp()
+		return deadlinePassed()
 	}
 	return inDoubt("the instance was lost")
 }

@@ -156,7 +156,7 @@ func (e *Engine) Tick(now mono.Time) {
 		e.shouts.Tick(now)
 	}
 	e.takeShoutEffects()
-	e.sayLosses(now)
+	e.logLosses(now)
 	// A request that is still queued on a busy link is not repeated.
 	if now.Sub(e.lastRound) >= roundTime && (e.answered >= e.lastRound || !e.link) {
 		e.round(now)
@@ -282,7 +282,7 @@ func (e *Engine) Leave(now mono.Time) (lost int) {
 	}
 	e.takeShoutEffects()
 	e.losses.due = now
-	e.sayLosses(now)
+	e.logLosses(now)
 	return lost
 }
 

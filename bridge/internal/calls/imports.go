@@ -21,16 +21,16 @@ type Served struct {
 
 // imported is a service of other sites.
 type imported struct {
-	name     string
-	remotes  []*remote
-	round    int // number of the latest request
-	asking   bool
-	served   []string
-	changed  bool // The remotes may differ from what is served.
-	running  int  // calls
-	absent   int  // rounds without a remote
-	foreign  bool // It is offered in another cluster.
-	indirect bool // The server does not allow direct subjects.
+	name           string
+	remotes        []*remote
+	round          int // number of the latest request
+	asking         bool
+	served         []string
+	changed        bool // The remotes may differ from what is served.
+	running        int  // calls
+	absent         int  // rounds without a remote
+	inOtherCluster bool // It is offered in another cluster.
+	indirect       bool // The server does not allow direct subjects.
 }
 
 // remote is a bridge of another site, or a NATS program, that offers a service.
@@ -79,7 +79,7 @@ func (e *Engine) importRound(in *imported) {
 	in.absent++
 	switch {
 	case in.absent != maxSilentRounds+1:
-	case in.foreign:
+	case in.inOtherCluster:
 		e.notice(Warn, "import is waiting for a site of this cluster to export the service: only other clusters export it",
 			"service", in.name, "cluster", e.cfg.Cluster)
 	default:
@@ -148,7 +148,7 @@ func (e *Engine) described(in *imported, m *Message) error {
 		e.notice(Info, "another site exports the service", "service", in.name)
 	}
 	in.absent = 0
-	in.foreign = false
+	in.inOtherCluster = false
 	e.updateImport(in)
 	return nil
 }
@@ -167,7 +167,7 @@ func (e *Engine) newRemote(in *imported, d *Description) *remote {
 	}
 	for _, p := range d.Endpoints {
 		if e.ofOtherCluster(p.Subject) {
-			in.foreign = true
+			in.inOtherCluster = true
 			continue
 		}
 		if p.Subject == "" {

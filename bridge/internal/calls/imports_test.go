@@ -70,10 +70,10 @@ func TestOnlyAReportedAbsenceIsReportedAsOver(t *testing.T) {
 	for absent, notices := range map[int]int{3: 0, 4: 1} {
 		e := importer()
 		e.imports[0].absent = absent
-		e.imports[0].foreign = true
+		e.imports[0].inOtherCluster = true
 		describe(e, bridgeAt("X"))
 		wantEqual(t, "notices", len(e.Effects().Notices), notices)
-		wantEqual(t, "foreign", e.imports[0].foreign, false)
+		wantEqual(t, "foreign", e.imports[0].inOtherCluster, false)
 		e.Receive(0, message("IN.info.print.0", "", "not JSON"))
 		wantEqual(t, "notices of a malformed description", len(e.Effects().Notices), 1)
 	}

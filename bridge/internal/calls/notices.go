@@ -34,31 +34,31 @@ func (e *Engine) notice(level Level, text string, args ...any) {
 
 // losses counts lost shouts.
 type losses struct {
-	unsaid []engine.Loss
-	total  uint64
-	due    mono.Time // when the next notice may be given
+	unlogged []engine.Loss
+	total    uint64
+	due      mono.Time // when the next notice may be given
 }
 
 func (ls *losses) add(loss engine.Loss) {
-	for i := range ls.unsaid {
-		if l := &ls.unsaid[i]; l.Site == loss.Site && l.Reason == loss.Reason {
+	for i := range ls.unlogged {
+		if l := &ls.unlogged[i]; l.Site == loss.Site && l.Reason == loss.Reason {
 			l.Count += loss.Count
 			return
 		}
 	}
-	ls.unsaid = append(ls.unsaid, loss)
+	ls.unlogged = append(ls.unlogged, loss)
 }
 
-func (e *Engine) sayLosses(now mono.Time) {
+func (e *Engine) logLosses(now mono.Time) {
 	ls := &e.losses
-	if len(ls.unsaid) == 0 || now < ls.due {
+	if len(ls.unlogged) == 0 || now < ls.due {
 		return
 	}
-	for _, l := range ls.unsaid {
+	for _, l := range ls.unlogged {
 		ls.total += l.Count
 		args := []any{"from", l.Site, "count", l.Count, "total", ls.total, "why", l.Reason}
 		e.fx.Notices = append(e.fx.Notices, Notice{Level: Error, Text: "shouts are lost", Args: args, Vital: true})
 	}
-	ls.unsaid = nil
+	ls.unlogged = nil
 	ls.due = now.Add(lossTime)
 }

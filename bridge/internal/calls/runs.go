@@ -213,7 +213,7 @@ func (e *Engine) checkRuns(now mono.Time) {
 	for _, r := range e.runs.sorted() {
 		switch {
 		case r.finished && now.Sub(r.began) >= r.Timeout:
-			e.abort(now, r, timeIsUp())
+			e.abort(now, r, deadlinePassed())
 			e.removeRun(r)
 		case r.direct && (r.Key == "" || r.finished) && now.Sub(max(r.moved, r.checked)) >= callerTime && e.link:
 			silent = append(silent, r)

@@ -68,7 +68,7 @@ func TestLossesAreSummedBySiteAndReason(t *testing.T) {
 	for _, text := range []string{"ax", "ay", "bx", "ax"} {
 		ls.add(engine.Loss{Site: text[:1], Reason: text[1:], Count: 2})
 	}
-	wantEqual(t, "losses", ls.unsaid, []engine.Loss{{Site: "a", Reason: "x", Count: 4}, {Site: "a", Reason: "y", Count: 2}, {Site: "b", Reason: "x", Count: 2}})
+	wantEqual(t, "losses", ls.unlogged, []engine.Loss{{Site: "a", Reason: "x", Count: 4}, {Site: "a", Reason: "y", Count: 2}, {Site: "b", Reason: "x", Count: 2}})
 }
 
 func TestOnlyAJoiningBridgeOfAnotherSiteIsReported(t *testing.T) {
@@ -135,8 +135,8 @@ func TestNoticesAndSubscriptionsCarryTheirFlags(t *testing.T) {
 	e.Member(0, ann, "@bridge/far", true)
 	e.losses.add(engine.Loss{Count: 1})
 	e.losses.add(engine.Loss{Count: 2})
-	wantEqual(t, "lost", e.losses.unsaid[0].Count, 3)
-	e.sayLosses(0)
+	wantEqual(t, "lost", e.losses.unlogged[0].Count, 3)
+	e.logLosses(0)
 	e.subscribeShouts()
 	fx := e.Effects()
 	wantEqual(t, "level", fx.Notices[0].Level, Error)

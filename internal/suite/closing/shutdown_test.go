@@ -139,7 +139,7 @@ func TestLayersLogToTheirNode(t *testing.T) {
 		"lease=job": func(t *testing.T, m *service.Mesh) {
 			go must(lease.Open(m, "job", lease.Options{Voters: []zyre.ID{{1}}})).Hold(t.Context())
 		},
-		"collector not used": func(t *testing.T, m *service.Mesh) {
+		"cannot report to this collector": func(t *testing.T, m *service.Mesh) {
 			zrelog.Attach(m.Node(), zrelog.Options{})
 			zyretest.Start(t, zyre.Config{Headers: map[string]string{zrelog.Header: "not an endpoint"}}, m.Node())
 		},

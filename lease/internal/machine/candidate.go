@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	// lookEvery limits how late the end of a term is noticed after the host resumes, because timers
+	// pollInterval limits how late the end of a term is noticed after the host resumes, because timers
 	// do not run during suspend.
-	lookEvery = 100 * time.Millisecond
+	pollInterval = 100 * time.Millisecond
 	// stopMargin is a safety margin before the promises expire, which allows for clock drift.
 	stopMargin = 100 * time.Millisecond
-	// maxStrangers is how many voters that are not on the list are reported and remembered.
-	maxStrangers = 16
+	// maxUnlisted is how many voters that are not on the list are reported and remembered.
+	maxUnlisted = 16
 )
 
 // A Ticket identifies one wait for the lease. It is not zero.
@@ -72,15 +72,15 @@ const (
 // A Candidate wins terms for the waits of one node, one at a time and in their order. Voters
 // know a holder only by the ID of its node, so a node must have one Candidate for each lease.
 type Candidate struct {
-	id        zre.ID
-	voters    []zre.ID
-	rules     *engine.Candidate
-	now       mono.Time // the time of the last input
-	waits     []Ticket
-	term      termState
-	views     []view // one for each of voters
-	reporter  reporter
-	strangers []zre.ID
+	id       zre.ID
+	voters   []zre.ID
+	rules    *engine.Candidate
+	now      mono.Time // the time of the last input
+	waits    []Ticket
+	term     termState
+	views    []view // one for each of voters
+	reporter reporter
+	unlisted []zre.ID
 }
 
 // NewCandidate returns the Candidate of the node id.
@@ -155,9 +155,9 @@ func (c *Candidate) Answered(now mono.Time, ask Ask, result Result) CandidateEff
 func (c *Candidate) Voting(now mono.Time, peers []zre.ID) CandidateEffects {
 	fx := c.Tick(now)
 	for _, id := range peers {
-		known := slices.Contains(c.voters, id) || slices.Contains(c.strangers, id)
-		if !known && len(c.strangers) < maxStrangers {
-			c.strangers = append(c.strangers, id)
+		known := slices.Contains(c.voters, id) || slices.Contains(c.unlisted, id)
+		if !known && len(c.unlisted) < maxUnlisted {
+			c.unlisted = append(c.unlisted, id)
 			fx.Strangers = append(fx.Strangers, id)
 		}
 	}
@@ -201,7 +201,7 @@ func (c *Candidate) followTerm(fx *CandidateEffects) {
 func (c *Candidate) Next() mono.Time {
 	next := c.rules.Next()
 	if c.term == running {
-		next = next.Min(c.now.Add(lookEvery))
+		next = next.Min(c.now.Add(pollInterval))
 	}
 	if len(c.waits) > 0 {
 		next = next.Min(c.reporter.next(c.Reason()))

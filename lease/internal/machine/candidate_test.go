@@ -13,12 +13,12 @@ import (
 func TestStrangersAreBounded(t *testing.T) {
 	c := NewCandidate(zre.ID{1}, []zre.ID{{1}}, 1)
 	var voting []zre.ID
-	for i := range maxStrangers + 2 {
+	for i := range maxUnlisted + 2 {
 		voting = append(voting, zre.ID{2, byte(i)})
 	}
 	reported := len(c.Voting(0, voting).Strangers) + len(c.Voting(0, voting).Strangers)
-	if reported != maxStrangers || len(c.strangers) != maxStrangers {
-		t.Errorf("%d are reported and %d remembered, want %d", reported, len(c.strangers), maxStrangers)
+	if reported != maxUnlisted || len(c.unlisted) != maxUnlisted {
+		t.Errorf("%d are reported and %d remembered, want %d", reported, len(c.unlisted), maxUnlisted)
 	}
 }
 

@@ -103,14 +103,14 @@ func (c *Candidate) Reason() Reason {
 			starting++
 		}
 	}
-	majority := len(c.voters)/2 + 1
+	quorum := len(c.voters)/2 + 1
 	holder, promises := c.mostPromised()
 	switch {
-	case promises >= majority:
+	case promises >= quorum:
 		return Reason{Text: "it is held by " + holder.String(), Holder: holder}
-	case able+unasked < majority:
-		return Reason{Text: fmt.Sprintf("it needs %d of its voters, and %s", majority, c.faults()), Trouble: true}
-	case able < majority:
+	case able+unasked < quorum:
+		return Reason{Text: fmt.Sprintf("it needs %d of its voters, and %s", quorum, c.faults()), Trouble: true}
+	case able < quorum:
 		return Reason{Text: "its voters have not answered yet"}
 	case promises > 0:
 		return Reason{Text: "some voters have promised it to " + holder.String(), Holder: holder}

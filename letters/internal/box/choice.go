@@ -109,8 +109,8 @@ func (o *Outbox) bound(l *Letter) zre.ID {
 		return l.To
 	}
 	for _, id := range slices.Backward(l.Doubts) {
-		isHere := o.present[id] || slices.Contains(o.instancesOf(l.Service), id)
-		if isHere && o.admits(l, id) {
+		isConnected := o.present[id] || slices.Contains(o.instancesOf(l.Service), id)
+		if isConnected && o.admits(l, id) {
 			return id
 		}
 	}
@@ -183,16 +183,16 @@ func (o *Outbox) pick(c *Chain, here []zre.ID) zre.ID {
 
 // cost rates an instance for the head of a chain. Lower is better.
 func (o *Outbox) cost(c *Chain, id zre.ID) int {
-	underWay := o.busy[route{id, c.Letter.Service}]
+	inFlight := o.busy[route{id, c.Letter.Service}]
 	switch {
 	case c.Letter.Size > large && !o.hasRoom(route{peer: id}):
-		return 2*Parallel + underWay
+		return 2*Parallel + inFlight
 	case slices.Contains(c.failed, id):
-		return Parallel + underWay
+		return Parallel + inFlight
 	case c.Letter.Member != "" && o.nameOf(id) == c.Letter.Member:
 		return -2
 	case id == c.Letter.Prefer:
 		return -1
 	}
-	return underWay
+	return inFlight
 }

@@ -35,7 +35,7 @@ func (e *Engine) Proved(id zre.ID, key curve.Key) { e.identities.keys[id] = key 
 func (e *Engine) MembersChanged(now mono.Time) {
 	for _, c := range e.outbox.chains { // in any order
 		if c.phase != sending {
-			e.outbox.tryAtOnce(now, c)
+			e.outbox.retryNow(now, c)
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 const (
 	// maxNames limits the names that a box remembers, because peers choose them.
 	maxNames = 10_000
-	// meetTime is how long after opening the box a name stays with a peer that has not connected yet.
-	meetTime = 500 * time.Millisecond
+	// connectGrace is how long after opening the box a name stays with a peer that has not connected yet.
+	connectGrace = 500 * time.Millisecond
 )
 
 // A Rank is the capability that a peer has shown. Many commands run under the same user's name, and
@@ -114,11 +114,11 @@ func (n *names) of(id zre.ID) string {
 	return ""
 }
 
-func (n *names) isHere(c *claim) bool { return n.peers[c.Peer] == c }
+func (n *names) isConnected(c *claim) bool { return n.peers[c.Peer] == c }
 
 // dropGone removes the claims that exited peers have on a name.
 func (n *names) dropGone(name string) {
-	n.claims[name] = slices.DeleteFunc(n.claims[name], func(c *claim) bool { return !n.isHere(c) })
+	n.claims[name] = slices.DeleteFunc(n.claims[name], func(c *claim) bool { return !n.isConnected(c) })
 	if len(n.claims[name]) == 0 {
 		delete(n.claims, name)
 		delete(n.open, name)
@@ -160,7 +160,7 @@ func (e *Engine) decide(now mono.Time, name string) bool {
 	claims := slices.DeleteFunc(slices.Clone(n.claims[name]), func(c *claim) bool { return e.identities.isImpostor(c.Peer, c.key) })
 	best := n.best(name, old, claims)
 	if best.Peer != old.Peer && !old.Peer.IsZero() {
-		if met := mono.Time(meetTime); now < met {
+		if met := mono.Time(connectGrace); now < met {
 			e.upkeep.nextLook = e.upkeep.nextLook.Min(met)
 			return false
 		}
@@ -177,7 +177,7 @@ func (e *Engine) decide(now mono.Time, name string) bool {
 		n.unsaved[name] = best
 	}
 	for _, c := range claims {
-		isRival := c.Rank == TakesLetters && c.Peer != best.Peer && n.isHere(c)
+		isRival := c.Rank == TakesLetters && c.Peer != best.Peer && n.isConnected(c)
 		if isRival && !c.warned {
 			c.warned = true
 			e.report(Report{Kind: Namesake, Text: name, Peer: c.Peer, Former: best.Peer})
@@ -197,8 +197,8 @@ func (n *names) best(name string, old Name, claims []*claim) Name {
 	}
 	for _, c := range claims {
 		holder := n.peers[best.Peer]
-		holderIsHere := holder != nil && holder.Name.Name == name
-		wins := c.Rank > best.Rank || c.Rank == best.Rank && !holderIsHere
+		holderIsConnected := holder != nil && holder.Name.Name == name
+		wins := c.Rank > best.Rank || c.Rank == best.Rank && !holderIsConnected
 		if wins && c.Peer != best.Peer {
 			best = c.Name
 		}

@@ -143,7 +143,7 @@ func (o *Outbox) First(now mono.Time, chain string, l Letter) {
 		return
 	}
 	c.Letter = l
-	o.tryAtOnce(now, c)
+	o.retryNow(now, c)
 }
 
 // Empty forgets a chain, unless a letter of the chain is in flight.
@@ -170,7 +170,7 @@ func (o *Outbox) Joined(now mono.Time, id zre.ID, service string) {
 	for _, c := range o.chains { // in any order
 		mayTake := c.Letter.Service == service && (c.Letter.To == id || c.Letter.To.IsZero())
 		if mayTake && c.phase != sending {
-			o.tryAtOnce(now, c)
+			o.retryNow(now, c)
 		}
 	}
 }
@@ -286,7 +286,7 @@ func (o *Outbox) Again(now mono.Time, c *Chain) {
 	o.enqueue(c, now.Add(c.pause))
 }
 
-func (o *Outbox) tryAtOnce(now mono.Time, c *Chain) {
+func (o *Outbox) retryNow(now mono.Time, c *Chain) {
 	c.pause = 0
 	c.failed = nil
 	o.enqueue(c, now)

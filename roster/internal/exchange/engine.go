@@ -21,8 +21,8 @@ const (
 	// behindTime replaces aloneTime while a peer is connecting, or has announced a newer roster without
 	// sending it.
 	behindTime = 10 * time.Second
-	// meetingTime is the polling interval while a peer is connecting.
-	meetingTime = 500 * time.Millisecond
+	// connectingPoll is the polling interval while a peer is connecting.
+	connectingPoll = 500 * time.Millisecond
 )
 
 // Effects lists what the driver must do after an input.
@@ -150,7 +150,7 @@ func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 // Tick handles the deadline that Next returned. meeting reports that a peer is about to enter.
 func (e *Engine) Tick(now mono.Time, meeting bool) Effects {
 	if meeting && now >= e.aloneAt {
-		e.aloneAt = min(now.Add(meetingTime), e.started.Add(behindTime))
+		e.aloneAt = min(now.Add(connectingPoll), e.started.Add(behindTime))
 	}
 	return e.advance(now, Effects{})
 }

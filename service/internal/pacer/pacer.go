@@ -63,14 +63,14 @@ const (
 	announced         // a CALL has told the peer that this node does
 	probed            // large requests wait for its answer
 	wholeOnly
-	takesPieces
+	acceptsPieces
 )
 
 type peer struct {
-	id       zre.ID
-	support  support
-	probeEnd mono.Time
-	moved    mono.Time // when a piece last arrived, or the window let a waiting message advance
+	id         zre.ID
+	support    support
+	probeEnd   mono.Time
+	progressAt mono.Time // when a piece last arrived, or the window let a waiting message advance
 
 	called  mono.Time // when its last CALL arrived; zero if none has
 	syncing bool      // it has not answered the probe of Sync
@@ -120,12 +120,12 @@ func (e *Pacer) Exited(id zre.ID) {
 
 // Progress returns when a piece was last sent to or received from a peer, and the latest
 // round-trip time. paced is false unless the peer is known to accept pieces.
-func (e *Pacer) Progress(id zre.ID) (moved mono.Time, rtt time.Duration, paced bool) {
+func (e *Pacer) Progress(id zre.ID) (progressAt mono.Time, rtt time.Duration, paced bool) {
 	p := e.peers[id]
 	if p == nil {
 		return 0, 0, false
 	}
-	return p.moved, p.window.rtt, p.support == takesPieces
+	return p.progressAt, p.window.rtt, p.support == acceptsPieces
 }
 
 // Announce returns call, with the announcement if it is the first CALL to a peer.
@@ -159,7 +159,7 @@ func (e *Pacer) ping(p *peer, service string) {
 // this node sent before, and its earlier calls have arrived.
 func (e *Pacer) Sync(now mono.Time) {
 	for _, p := range e.peers { // in any order
-		if p.support == takesPieces && p.called != 0 && now.Sub(p.called) < recentTime {
+		if p.support == acceptsPieces && p.called != 0 && now.Sub(p.called) < recentTime {
 			p.syncing = true
 			e.ping(p, "sync")
 		}
@@ -178,7 +178,7 @@ func (e *Pacer) Synced() bool {
 
 // learn records whether a peer accepts pieces.
 func (e *Pacer) learn(p *peer, s support) {
-	if p.support != s && p.support != takesPieces {
+	if p.support != s && p.support != acceptsPieces {
 		p.support = s
 		e.fx.Wake = append(e.fx.Wake, p.queue...)
 	}

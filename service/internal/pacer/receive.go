@@ -35,9 +35,9 @@ const (
 
 // A partial is a message that has been partly received.
 type partial struct {
-	data  []byte
-	total int64
-	moved mono.Time
+	data       []byte
+	total      int64
+	progressAt mono.Time
 }
 
 // Receive handles a whisper that begins with engine.Magic. It returns the message for the
@@ -56,8 +56,8 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 		if !isProbe {
 			p.called = max(now, 1)
 		}
-		if isProbe || p.support != takesPieces && announces(data) {
-			e.learn(p, takesPieces)
+		if isProbe || p.support != acceptsPieces && announces(data) {
+			e.learn(p, acceptsPieces)
 			e.reply(p, control("SEEN", 0, 0))
 		}
 	case "DONE":
@@ -96,13 +96,13 @@ func (e *Pacer) handle(now mono.Time, p *peer, data []byte) []byte {
 		}
 		words = append(words, n)
 	}
-	e.learn(p, takesPieces)
+	e.learn(p, acceptsPieces)
 	clock := time.Duration(now).Microseconds()
 	switch verb := string(m.Verb); {
 	case verb == "MARK" && len(words) >= 1:
 		e.reply(p, control("SEEN", words[0], clock))
 		if len(words) > 1 && words[1] > 0 {
-			p.moved = now // Answers to this node may be among those that wait.
+			p.progressAt = now // Answers to this node may be among those that wait.
 		}
 	case verb == "DROP" && len(words) >= 1:
 		e.forget(p, words[0])
@@ -114,7 +114,7 @@ func (e *Pacer) handle(now mono.Time, p *peer, data []byte) []byte {
 		arrived := mono.Time(time.Duration(words[1]) * time.Microsecond)
 		backlog := len(p.queue) > 0 || len(p.window.marks) > 1
 		if p.window.confirm(now, words[0], arrived) && backlog {
-			p.moved = now
+			p.progressAt = now
 			e.wakeNext(now, p)
 		}
 	case verb == "SOME" && len(words) == 4 && len(m.Body) > 0:
@@ -145,8 +145,8 @@ func (e *Pacer) gather(now mono.Time, p *peer, number, offset, total int64, piec
 		e.forget(p, number)
 		return nil
 	}
-	m.moved = now
-	p.moved = now
+	m.progressAt = now
+	p.progressAt = now
 	if end > int64(cap(m.data)) && !e.grow(now, p, m, min(growth*end, total)) {
 		e.forget(p, number)
 		if offset == 0 {
@@ -184,10 +184,10 @@ func (e *Pacer) evict(now mono.Time) bool {
 	oldest := now.Add(-staleTime)
 	for _, p := range e.peers { // in any order
 		for n, m := range p.partials { // in any order
-			if m.moved < oldest {
+			if m.progressAt < oldest {
 				owner = p
 				number = n
-				oldest = m.moved
+				oldest = m.progressAt
 			}
 		}
 	}

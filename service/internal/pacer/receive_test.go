@@ -12,7 +12,7 @@ import (
 )
 
 func TestMalformedMessagesAreDropped(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	for _, text := range []string{"MARK x 1\n\n", "DROP x\n\n", "SEEN 1\n\n", "SOME 1 1 0\n\nx", "SOME 1 1 0 1\n\n"} {
 		wantEqual(t, text, receive(e, second, text), nil)
 	}
@@ -20,7 +20,7 @@ func TestMalformedMessagesAreDropped(t *testing.T) {
 		wantEqual(t, "for the engine", string(receive(e, second, text)), "ZSV1 "+text)
 	}
 	wantEffects(t, e, "")
-	wantEqual(t, "progress", p.moved, 0)
+	wantEqual(t, "progress", p.progressAt, 0)
 	e, p = withPeer(unknown)
 	receive(e, 0, "MARK 1\nnot a header\n\n")
 	wantEqual(t, "support", p.support, unknown)
@@ -28,10 +28,10 @@ func TestMalformedMessagesAreDropped(t *testing.T) {
 
 func TestOnlyABacklogCountsAsProgress(t *testing.T) {
 	for _, c := range []struct {
-		marks   int
-		message string
-		reply   string
-		moved   mono.Time
+		marks      int
+		message    string
+		reply      string
+		progressAt mono.Time
 	}{
 		{0, "MARK 7\n\n", "SEEN 7 1000000", 0},
 		{0, "MARK 7 0\n\n", "SEEN 7 1000000", 0},
@@ -41,18 +41,18 @@ func TestOnlyABacklogCountsAsProgress(t *testing.T) {
 		{2, "SEEN 1 0\n\n", "", second},
 		{2, "SEEN 3 0\n\n", "", 0},
 	} {
-		e, p := withPeer(takesPieces)
+		e, p := withPeer(acceptsPieces)
 		for range c.marks {
 			p.window.mark(0)
 		}
 		receive(e, second, c.message)
 		wantEffects(t, e, c.reply)
-		wantEqual(t, c.message, p.moved, c.moved)
+		wantEqual(t, c.message, p.progressAt, c.progressAt)
 	}
 }
 
 func TestProbesAreAlwaysAnsweredAndAnnouncementsOnce(t *testing.T) {
-	e, _ := withPeer(takesPieces)
+	e, _ := withPeer(acceptsPieces)
 	receive(e, 0, "CALL c s\n"+announcement+"\n")
 	wantEffects(t, e, "")
 	wantEqual(t, "for the engine", receive(e, 0, "CALL zsv-pieces-9-1 s.$ping\n\n"), nil)
@@ -66,10 +66,10 @@ func TestSyncProbesRecentCallers(t *testing.T) {
 		at, now mono.Time
 		probed  bool
 	}{
-		{takesPieces, "c", 0, 0, true},
-		{takesPieces, "c", second, 61*second - 1, true},
-		{takesPieces, "c", second, 61 * second, false},
-		{takesPieces, "zsv-pieces-9-1", second, second, false},
+		{acceptsPieces, "c", 0, 0, true},
+		{acceptsPieces, "c", second, 61*second - 1, true},
+		{acceptsPieces, "c", second, 61 * second, false},
+		{acceptsPieces, "zsv-pieces-9-1", second, second, false},
 		{wholeOnly, "c", second, second, false},
 	} {
 		e, _ := withPeer(c.support)
@@ -82,7 +82,7 @@ func TestSyncProbesRecentCallers(t *testing.T) {
 
 func TestSyncEndsWithTheAnswerOrAnExit(t *testing.T) {
 	for _, exits := range []bool{false, true} {
-		e, _ := withPeer(takesPieces)
+		e, _ := withPeer(acceptsPieces)
 		receive(e, 0, "SEEN 0 0\n\n")
 		receive(e, 0, "CALL c s\n\n")
 		e.Sync(0)
@@ -115,7 +115,7 @@ func TestRefusals(t *testing.T) {
 		{"DONE i" + longest, 1, false, "", ""},
 		{"DONE \x01", 1, false, "", ""},
 	} {
-		e, p := withPeer(takesPieces)
+		e, p := withPeer(acceptsPieces)
 		if c.full {
 			p.held = maxPeerHeld
 		}
@@ -126,7 +126,7 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	receive(e, 0, "SOME 1 1 0 9000\n\nZSV1 CALL c s\n\nx")
 	receive(e, 0, "SOME 2 1 16 9000\n\n"+strings.Repeat("x", 112))
 	wantEqual(t, "held", e.held, 128)
@@ -144,7 +144,7 @@ func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
 }
 
 func TestTheStalestMessageIsEvicted(t *testing.T) {
-	e, _ := withPeer(takesPieces)
+	e, _ := withPeer(acceptsPieces)
 	begin := func(now mono.Time, number int) []byte {
 		return receive(e, now, fmt.Sprintf("SOME 1 %d 0 99\n\nZSV1 DONE c%d\n\n", number, number))
 	}
@@ -161,7 +161,7 @@ func TestTheStalestMessageIsEvicted(t *testing.T) {
 }
 
 func TestAnExitFreesOnlyThatPeersMemory(t *testing.T) {
-	e, _ := withPeer(takesPieces)
+	e, _ := withPeer(acceptsPieces)
 	e.Entered(zre.ID{2})
 	receive(e, 0, "SOME 1 1 0 9\n\nx")
 	e.Exited(zre.ID{2})
@@ -169,14 +169,14 @@ func TestAnExitFreesOnlyThatPeersMemory(t *testing.T) {
 }
 
 func TestTheRateComesFromThePeersClock(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	p.window.mark(0)
 	receive(e, second, "SEEN 1 7000000\n\n")
 	wantEqual(t, "arrival", p.window.arrived, 7*second)
 }
 
 func TestGrowthReplacesTheOldMemory(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	receive(e, 0, "SOME 1 1 0 9000\n\nx")
 	receive(e, 0, "SOME 2 1 1 9000\n\n"+strings.Repeat("x", 9))
 	wantEqual(t, "held", [2]int64{e.held, p.held}, [2]int64{80, 80})

@@ -58,7 +58,7 @@ func (e *Pacer) Send(to zre.ID, messages [][]byte) *Transfer {
 // it counts them.
 func (e *Pacer) Admit(now mono.Time, to zre.ID, size int) bool {
 	p := e.peers[to]
-	if p == nil || p.support != takesPieces {
+	if p == nil || p.support != acceptsPieces {
 		return size <= firstWindow
 	}
 	w := &p.window
@@ -78,7 +78,7 @@ func (e *Pacer) Next(now mono.Time, t *Transfer) (whispers [][]byte, again mono.
 	switch {
 	case t.state != Sending:
 		return nil, now
-	case p != nil && p.support == takesPieces:
+	case p != nil && p.support == acceptsPieces:
 		return e.pace(now, t)
 	case p != nil && e.awaitsProbe(now, t):
 		t.enqueue()

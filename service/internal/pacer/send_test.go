@@ -69,7 +69,7 @@ func wantEffects(t *testing.T, e *Pacer, replies string, woken ...*Transfer) {
 }
 
 func TestAnUnknownPeerGetsWholeMessages(t *testing.T) {
-	e, _ := withPeer(takesPieces)
+	e, _ := withPeer(acceptsPieces)
 	e.Exited(bob)
 	call := padded("CALL c s", 100)
 	wantEqual(t, "announced", e.Announce(bob, call), call)
@@ -115,7 +115,7 @@ func TestAPeerWithoutPiecesIsNotWaitedFor(t *testing.T) {
 }
 
 func TestAdmit(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	p.spare = 1000
 	wantEqual(t, "above the spare bytes", e.Admit(0, bob, 1001), false)
 	wantEqual(t, "the spare bytes", e.Admit(0, bob, 400) && e.Admit(0, bob, 600), true)
@@ -129,7 +129,7 @@ func TestAdmit(t *testing.T) {
 }
 
 func TestShortMessagesShareATurn(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	p.window.rebase = 0
 	tr := send(e, "PART c", 1000, 1048, 100, 2048)
 	whispers, _ := e.Next(0, tr)
@@ -148,7 +148,7 @@ func TestShortMessagesShareATurn(t *testing.T) {
 }
 
 func TestTransfersTakeTurnsWithinTheWindow(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	a, b := send(e, "DONE a", 2048+2560), send(e, "DONE b", 20_000)
 	wantNext(t, e, 0, a, "SOME 1 1 0 4608")
 	wantEffects(t, e, "", a)
@@ -167,12 +167,12 @@ func TestTransfersTakeTurnsWithinTheWindow(t *testing.T) {
 	wantEffects(t, e, "")
 	receive(e, 30*ms, "SEEN 3 1000\n\n")
 	wantEffects(t, e, "", b)
-	moved, rtt, paced := e.Progress(bob)
-	wantEqual(t, "progress", fmt.Sprint(moved, rtt, paced), "30ms 20ms true")
+	progressAt, rtt, paced := e.Progress(bob)
+	wantEqual(t, "progress", fmt.Sprint(progressAt, rtt, paced), "30ms 20ms true")
 }
 
 func TestAMarkIsRepeatedOnlyWhileOneIsMissing(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	tr := send(e, "DONE a", 20_000)
 	wantNext(t, e, 0, tr, "SOME 1 1 0 20000")
 	p.window.size = 1
@@ -212,7 +212,7 @@ func TestOpenMessagesAreLimited(t *testing.T) {
 }
 
 func TestARefusalEndsOnlyItsTransfer(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	answer, request, other := send(e, "DONE c", 9000), send(e, "CALL c s", 9000), send(e, "CALL d s", 9000)
 	wantNext(t, e, 0, answer, "SOME 1 1 0 9000")
 	wantNext(t, e, 0, other, "")
@@ -230,7 +230,7 @@ func TestARefusalEndsOnlyItsTransfer(t *testing.T) {
 }
 
 func TestEachMessageOfATransferIsCutFromItsStart(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	p.window.size = 60_000
 	tr := send(e, "PART c", 5000, 20_000)
 	wantNext(t, e, 0, tr, "SOME 1 1 0 5000")
@@ -240,7 +240,7 @@ func TestEachMessageOfATransferIsCutFromItsStart(t *testing.T) {
 }
 
 func TestTheFirstTransferAfterAPauseMeasuresTheLink(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	p.spare = 1 << 20 // left from a larger window
 	wantNext(t, e, 2*second, send(e, "DONE c", 3000), "MARK 1, SOME 2 1 0 3000")
 	wantEqual(t, "spare", p.spare, 2048)
@@ -248,7 +248,7 @@ func TestTheFirstTransferAfterAPauseMeasuresTheLink(t *testing.T) {
 }
 
 func TestTheLastConfirmationWakesAWaitingTransfer(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	tr := send(e, "DONE c", 9000)
 	wantNext(t, e, 0, tr, "SOME 1 1 0 9000")
 	e.Effects()
@@ -265,7 +265,7 @@ func TestWaitsForAProbeAreCountedFromTheRequest(t *testing.T) {
 }
 
 func TestARestAboveAQuarterPieceIsSentSeparately(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	a, b := send(e, "DONE a", 2561), send(e, "DONE b", 3000)
 	wantNext(t, e, 0, a, "SOME 1 1 0 2561")
 	wantEqual(t, "sent", a.offset, 2048)
@@ -275,7 +275,7 @@ func TestARestAboveAQuarterPieceIsSentSeparately(t *testing.T) {
 }
 
 func TestAllMessagesOfATransferCountAgainstTheSpareBytes(t *testing.T) {
-	e, p := withPeer(takesPieces)
+	e, p := withPeer(acceptsPieces)
 	p.spare = 1000
 	wantNext(t, e, 0, send(e, "PART c", 300, 400), "PART c, PART c")
 	wantEqual(t, "spare", p.spare, 300)

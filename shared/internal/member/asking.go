@@ -51,7 +51,7 @@ func (a *asking) scheduleOf(p *member) *engine.Schedule {
 }
 
 func (a *asking) addToSchedule(now mono.Time, p *member) {
-	if p.gives() {
+	if p.maySupply() {
 		a.scheduleOf(p).Joined(now, p.id)
 	}
 }
@@ -59,7 +59,7 @@ func (a *asking) addToSchedule(now mono.Time, p *member) {
 // unschedule removes a member from the schedules. It also schedules an early sync with a keeper, which
 // may have entries that a crashed writer sent to only some members.
 func (a *asking) unschedule(now mono.Time, p *member) {
-	if p.gives() {
+	if p.maySupply() {
 		a.writers.Left(now, p.id)
 		a.keepers.Joined(now, p.id)
 		a.keepers.Left(now, p.id)
@@ -121,7 +121,7 @@ func (m *Machine) tickAsking(now mono.Time) {
 // entries.
 func (m *Machine) askTheRest(now mono.Time) {
 	for _, p := range m.order {
-		if !p.asked && p.gives() {
+		if !p.asked && p.maySupply() {
 			p.early = true
 			m.ask(now, p)
 		}
@@ -143,7 +143,7 @@ func (m *Machine) nextInTurn(now mono.Time) *member {
 		switch p := m.members[id]; {
 		case p.early:
 			p.early = false
-		case p.sync != nil || now < p.shunnedUntil:
+		case p.sync != nil || now < p.skipUntil:
 		case p.answered && p.serving > 0:
 			schedule.Retry(now, id) // It would send back the entries that it is still receiving.
 		default:
@@ -164,7 +164,7 @@ func (m *Machine) nextAgain() *member {
 	m.repeats = 0
 	var next *member
 	for _, p := range m.order {
-		if !p.again || !p.gives() {
+		if !p.again || !p.maySupply() {
 			continue
 		}
 		m.repeats++
@@ -210,9 +210,9 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	}
 	c.entries++
 	left := byClocks
-	entry, told, hasLine := cutLeft(piece)
+	entry, remaining, hasLine := cutLeft(piece)
 	if hasLine && c.state != "" { // A member that reports no state may just be forwarding the line from an old file.
-		left = duration(told.millis)
+		left = duration(remaining.millis)
 	}
 	if left == 0 && m.content.Get(keyOf(entry)) == nil {
 		return // The key is overdue at the member, and there is no older value to expire.
@@ -272,7 +272,7 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 		p.answered = true
 		m.rememberDifference(c)
 		if c.refusedBound {
-			p.shunnedUntil = now.Add(shunTime)
+			p.skipUntil = now.Add(deniedBackoff)
 		}
 		if p.rights.Keeps() {
 			m.trusted = m.trusted || c.state == stateComplete

@@ -24,8 +24,8 @@ func TestWhichBrokenAnswersCountAsCut(t *testing.T) {
 	for commands, waited := range map[string]int64{"sends ANN a=v | wait 1s": 500, "tells-cut ANN 1m | sends ANN a=v": 60_500} {
 		s := play(t, "start | joins ANN | "+commands+" | broken sync ANN | exits ANN | wait 500ms")
 		first, _ := s.m.Asked(s.now, &Question{TakesState: true})
-		told, _ := parseState(first)
-		wantEqual(t, commands, told, state{word: stateCut, clock: s.wall(), waited: waited})
+		remaining, _ := parseState(first)
+		wantEqual(t, commands, remaining, state{word: stateCut, clock: s.wall(), waited: waited})
 	}
 }
 
@@ -247,5 +247,5 @@ func TestTheWaitAfterACutIsCountedFromTheCut(t *testing.T) {
 
 func TestAShunnedMemberIsAskedAgainAfterAnHour(t *testing.T) {
 	s := opened(t, "quiet | rules ANN write m/a | joins ANN | sends ANN b=v,bound | done sync ANN")
-	wantEqual(t, "end", s.m.members[ann].shunnedUntil, 3602*second)
+	wantEqual(t, "end", s.m.members[ann].skipUntil, 3602*second)
 }

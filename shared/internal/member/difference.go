@@ -24,10 +24,10 @@ const (
 	firstRecheck = 250 * time.Millisecond
 	lastRecheck  = time.Minute
 
-	// shunTime is the pause after a response with a denied bound entry, which every response would
+	// deniedBackoff is the pause after a response with a denied bound entry, which every response would
 	// repeat.
-	shunTime   = time.Hour
-	resendTime = 6 * time.Hour // delay before a caller without a roster is sent the same response again
+	deniedBackoff = time.Hour
+	resendTime    = 6 * time.Hour // delay before a caller without a roster is sent the same response again
 )
 
 // digests has the format of a sync request.

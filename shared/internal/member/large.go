@@ -53,7 +53,7 @@ func (m *Machine) shoutInstead(e *engine.Entry) {
 func (m *Machine) prefersPut(now mono.Time) bool {
 	slow := false
 	for _, p := range m.order {
-		if !p.takesPut && !p.mayGreet(now) {
+		if !p.acceptsPut && !p.mayGreet(now) {
 			return false
 		}
 		slow = slow || now >= p.fastUntil
@@ -68,7 +68,7 @@ func (p *member) mayGreet(now mono.Time) bool { return !p.greeted && now < p.joi
 func (m *Machine) tickLarge(now mono.Time) {
 	if m.senders > 0 {
 		for _, p := range m.order {
-			if p.sending && p.put == nil && !p.takesPut && !p.mayGreet(now) {
+			if p.sending && p.put == nil && !p.acceptsPut && !p.mayGreet(now) {
 				m.shoutBacklog(p)
 			}
 		}
@@ -86,7 +86,7 @@ func (m *Machine) sendLarge(now mono.Time, p *member) {
 	case !p.sending || p.put != nil:
 	case p.large.bytes == 0:
 		m.dropBacklog(p)
-	case p.takesPut:
+	case p.acceptsPut:
 		p.put = &Call{Verb: Put, To: p.id, Entries: p.large.first(maxPut), member: p}
 		p.put.moved = now
 		m.fx.Calls = append(m.fx.Calls, p.put)
@@ -143,7 +143,7 @@ func (m *Machine) nextLarge() mono.Time {
 		return next
 	}
 	for _, p := range m.order {
-		if p.sending && !p.takesPut {
+		if p.sending && !p.acceptsPut {
 			next = next.Min(p.joined.Add(greetTime))
 		}
 	}

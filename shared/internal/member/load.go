@@ -28,13 +28,13 @@ func (m *Machine) Load(now mono.Time, f File) (invalid int) {
 		if len(m.overdue.keys) > 0 {
 			m.overdue.remove(keyOf(message))
 		}
-		if m.seemsOver(now, message) {
+		if m.seemsExpired(now, message) {
 			m.setAside(now, message)
 		}
 	}
 	for _, message := range f.Messages {
 		isAside := len(m.overdue.keys) > 0 && m.overdue.keys[keyOf(message)] != nil
-		if isAside || m.seemsOver(now, message) {
+		if isAside || m.seemsExpired(now, message) {
 			continue // A later record of the key may have the same stamp, and a better clock.
 		}
 		if m.load(now, message) != nil {
@@ -50,8 +50,8 @@ func (m *Machine) Load(now mono.Time, f File) (invalid int) {
 	return invalid
 }
 
-// seemsOver reports whether a record's TTL has expired, assuming that the wall clock is correct.
-func (m *Machine) seemsOver(now mono.Time, message []byte) bool {
+// seemsExpired reports whether a record's TTL has expired, assuming that the wall clock is correct.
+func (m *Machine) seemsExpired(now mono.Time, message []byte) bool {
 	_, left, hasLine := cutLeft(message)
 	return hasLine && m.leftNow(now, left) <= 0
 }

@@ -19,13 +19,13 @@ type member struct {
 	joined mono.Time
 	gone   bool // it has left the group
 
-	greeted  bool // it has called sync
-	responds bool // it has called sync or responded to a call
-	listens  bool // it only listens to the group, as far as this member can tell
-	takesPut bool // it has announced the endpoint put
-	hasFile  bool // it has announced a file
-	hasClock bool // it has reported its clock
-	owns     bool // it has sent a bound entry
+	greeted    bool // it has called sync
+	responds   bool // it has called sync or responded to a call
+	listens    bool // it only listens to the group, as far as this member can tell
+	acceptsPut bool // it has announced the endpoint put
+	hasFile    bool // it has announced a file
+	hasClock   bool // it has reported its clock
+	owns       bool // it has sent a bound entry
 
 	sync     *Call // our sync call in progress
 	probe    *Call
@@ -36,11 +36,11 @@ type member struct {
 	answered bool // it has sent all its entries
 	failed   bool // a sync call has failed
 
-	differs      bool      // its last response assumed different rules than this member has
-	difference   *digests  // the difference that remains after its responses; nil if none
-	sentFor      *digests  // the difference at our last response to it, if it has no roster
-	shunnedUntil mono.Time // its scheduled syncs are skipped until then
-	sentUntil    mono.Time
+	differs    bool      // its last response assumed different rules than this member has
+	difference *digests  // the difference that remains after its responses; nil if none
+	sentFor    *digests  // the difference at our last response to it, if it has no roster
+	skipUntil  mono.Time // its scheduled syncs are skipped until then
+	sentUntil  mono.Time
 
 	serving int  // number of its sync calls in progress
 	served  bool // one such call has completed

@@ -172,8 +172,8 @@ func TestAHeldQuestionMayEndEarly(t *testing.T) {
 	s := play(t, "file | start | joins ANN | joins BOB")
 	q := &Question{Caller: sender(bob), TakesState: true}
 	first, held := s.m.Asked(0, q)
-	told, _ := parseState(first)
-	wantEqual(t, "state", told, state{word: stateWaiting, clock: epoch, hasFile: true})
+	remaining, _ := parseState(first)
+	wantEqual(t, "state", remaining, state{word: stateWaiting, clock: epoch, hasFile: true})
 	s.m.Served(q, true)
 	wantEqual(t, "held, still held, served", [3]bool{held, len(s.m.held) > 0, s.m.members[bob].served}, [3]bool{true, false, false})
 }

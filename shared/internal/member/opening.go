@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	aloneTime   = 2 * time.Second // how long a new member waits for others to appear
-	meetingTime = 8 * time.Second // replaces aloneTime while the node is connecting to peers
-	cutTime     = 5 * time.Minute // how long it waits for the rest of an interrupted response
-	explainTime = 5 * time.Second // delay before logging what it is waiting for
-	maxExpected = 4096            // maximum owners of bound entries that it waits for
+	aloneTime      = 2 * time.Second // how long a new member waits for others to appear
+	connectingTime = 8 * time.Second // replaces aloneTime while the node is connecting to peers
+	cutTime        = 5 * time.Minute // how long it waits for the rest of an interrupted response
+	explainTime    = 5 * time.Second // delay before logging what it is waiting for
+	maxExpected    = 4096            // maximum owners of bound entries that it waits for
 )
 
 var errCut = errors.New("a member left before it had sent all entries, and no other member has them")
@@ -43,12 +43,12 @@ func (m *Machine) Start(now mono.Time) {
 
 // searchedUntil updates the search for members from the node's discovery state.
 func (m *Machine) searchedUntil(now mono.Time, v View) {
-	if v.DialsHub && now.Sub(m.startedAt) < meetingTime {
+	if v.DialsHub && now.Sub(m.startedAt) < connectingTime {
 		m.searching = now
 	}
 	wait := aloneTime
 	if v.Meeting {
-		wait = meetingTime
+		wait = connectingTime
 	}
 	m.searched = now.Sub(m.searching) >= wait
 }
@@ -60,7 +60,7 @@ func (m *Machine) tickOpening(now mono.Time) {
 	}
 	_, awaitsMember := m.awaited()
 	switch {
-	case awaitsMember || m.awaitsStranger():
+	case awaitsMember || m.awaitsUnjoined():
 	case !m.isPartial():
 		m.trusted = true
 		m.enter(Open)
@@ -96,7 +96,7 @@ func (m *Machine) isPartial() bool { return m.cut && !m.trusted && !m.plausible 
 func (m *Machine) awaited() (id zre.ID, ok bool) {
 	for _, p := range m.order {
 		isStuck := p.failed || p.sync != nil && p.sync.isStuck()
-		isExcused := p.listens || !p.gives() || m.trusted && (isStuck || p.waits)
+		isExcused := p.listens || !p.maySupply() || m.trusted && (isStuck || p.waits)
 		if !p.answered && !isExcused {
 			return p.id, true
 		}
@@ -119,8 +119,8 @@ func (m *Machine) heardOfCut(now mono.Time, waited time.Duration) {
 	}
 }
 
-// awaitsStranger reports whether a member that has not joined yet may have entries.
-func (m *Machine) awaitsStranger() bool {
+// awaitsUnjoined reports whether a member that has not joined yet may have entries.
+func (m *Machine) awaitsUnjoined() bool {
 	isStranger := func(id zre.ID) bool { return id != m.id && m.members[id] == nil }
 	return !m.searched && (!m.trusted || slices.ContainsFunc(m.expected, isStranger))
 }
@@ -132,7 +132,7 @@ func (m *Machine) stateFor(caller zre.ID) string {
 		return stateComplete
 	}
 	for _, p := range m.order {
-		if p.id != caller && p.gives() && !p.listens && !p.answered && !p.waits {
+		if p.id != caller && p.maySupply() && !p.listens && !p.answered && !p.waits {
 			return stateWaiting
 		}
 	}

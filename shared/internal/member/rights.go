@@ -98,20 +98,20 @@ func (m *Machine) regrade(now mono.Time, p *member, rights Rights) {
 	p.failed = false
 	p.again = false
 	p.difference = nil
-	p.shunnedUntil = 0
+	p.skipUntil = 0
 	if p.sync != nil {
 		p.sync.outdated = true
 	}
 	delete(m.warned, p.id)
 	m.addToSchedule(now, p)
-	if p.gives() {
+	if p.maySupply() {
 		m.askAgain(p)
 	}
 }
 
-// gives reports whether a member may have an entry that this one would accept. Other members are never
+// maySupply reports whether a member may have an entry that this one would accept. Other members are never
 // asked.
-func (p *member) gives() bool { return p.rights.WritesBelow("") }
+func (p *member) maySupply() bool { return p.rights.WritesBelow("") }
 
 // admit returns an error unless this member may accept a message from the owner of key.
 func (m *Machine) admit(key curve.Key, rights Rights, message []byte) error {

@@ -120,11 +120,11 @@ func (s *script) peer(verb string, l *golden.Line) bool {
 		s.m.Receive(s.now, sender(id), s.message(id, l.Word()))
 	case "tells": // PEER STATE OWNER...
 		c := s.call("sync", l.Word())
-		told := state{word: l.Word(), clock: s.wall()}
+		remaining := state{word: l.Word(), clock: s.wall()}
 		for owner := range strings.FieldsSeq(l.Rest()) {
-			told.owners = append(told.owners, golden.ID(owner))
+			remaining.owners = append(remaining.owners, golden.ID(owner))
 		}
-		s.m.Piece(s.now, c, told.encode())
+		s.m.Piece(s.now, c, remaining.encode())
 	case "tells-file": // PEER: it is complete, and has a file
 		s.m.Piece(s.now, s.call("sync", l.Word()), state{word: stateComplete, clock: s.wall(), hasFile: true}.encode())
 	case "tells-cut": // PEER WAITED
@@ -162,8 +162,8 @@ func (s *script) ask(caller zre.ID, features []string) {
 		}
 	}
 	first, held := s.m.Asked(s.now, q)
-	if told, ok := parseState(first); ok {
-		s.say("tell %s: %s, owners %v", caller, told.word, told.owners)
+	if remaining, ok := parseState(first); ok {
+		s.say("tell %s: %s, owners %v", caller, remaining.word, remaining.owners)
 	}
 	if held {
 		s.say("hold the question of %s", caller)

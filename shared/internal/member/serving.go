@@ -37,7 +37,7 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 	if p := q.member; p != nil {
 		p.responded()
 		p.greeted = true
-		p.takesPut = p.takesPut || q.TakesPut
+		p.acceptsPut = p.acceptsPut || q.TakesPut
 		p.hasFile = q.HasFile
 		p.serving++
 		p.forgetSent(now)

@@ -4,5 +4,5 @@ package sqlite_test
 
 import "time"
 
-// processorTime returns 0 on this system.
-func processorTime() time.Duration { return 0 }
+// cpuTime returns 0 on this system.
+func cpuTime() time.Duration { return 0 }

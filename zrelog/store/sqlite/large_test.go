@@ -105,11 +105,11 @@ func TestStorm(t *testing.T) {
 		b.fill(batch)
 		making += time.Since(at) // not time of the store
 		at = time.Now()
-		before := processorTime()
+		before := cpuTime()
 		if err := s.Append(t.Context(), batch); err != nil {
 			t.Fatal(err)
 		}
-		computed += processorTime() - before
+		computed += cpuTime() - before
 		worst = max(worst, time.Since(at))
 		if records += len(batch); records%100_000 == 0 {
 			var m runtime.MemStats
@@ -133,12 +133,12 @@ func TestStorm(t *testing.T) {
 	if rate < stormRate {
 		t.Errorf("%.0f records/s, want %d", rate, stormRate)
 	}
-	before := processorTime()
+	before := cpuTime()
 	removed, err := s.Prune(t.Context(), store.Retention{Before: start.Add(time.Duration(b.now-start.UnixNano()) / 2)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if computed = processorTime() - before; computed > 0 {
+	if computed = cpuTime() - before; computed > 0 {
 		fmt.Printf("storm_prune %.1f us of processor time/record removed\n", computed.Seconds()*1e6/float64(removed))
 	}
 }

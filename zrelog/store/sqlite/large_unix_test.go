@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// processorTime returns the CPU time of this process on all cores. On a shared machine, it is more
+// cpuTime returns the CPU time of this process on all cores. On a shared machine, it is more
 // meaningful than the elapsed time.
-func processorTime() time.Duration {
+func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
 		return 0

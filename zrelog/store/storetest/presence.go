@@ -39,8 +39,8 @@ func shown(t *testing.T, s store.Store, after time.Duration) string {
 	return strings.TrimSuffix(b.String(), "; ")
 }
 
-// tell returns a record of a presence, sec seconds after start.
-func tell(sec, node, peer int, e zrelog.Event, group string) zrelog.Record {
+// presenceRecord returns a record of a presence, sec seconds after start.
+func presenceRecord(sec, node, peer int, e zrelog.Event, group string) zrelog.Record {
 	r := at(time.Duration(sec)*time.Second, node, zrelog.Record{Event: e, Group: group})
 	if peer != 0 {
 		r.Peer = id(peer)
@@ -60,18 +60,18 @@ func expect(t *testing.T, s store.Store, sec int, want string) {
 
 func snapshots(t *testing.T, s store.Store) {
 	appendAll(t, s,
-		tell(1, 1, 0, zrelog.Join, "A"),
-		tell(2, 1, 2, zrelog.Enter, ""), tell(2, 1, 2, zrelog.Join, "A"), tell(2, 2, 1, zrelog.Enter, ""), tell(2, 2, 1, zrelog.Join, "A"),
-		tell(2, 2, 0, zrelog.Join, "A"),
-		tell(3, 1, 3, zrelog.Enter, ""), tell(3, 1, 3, zrelog.Join, "B"),
-		tell(4, 1, 2, zrelog.Leader, "A"), tell(4, 2, 2, zrelog.Leader, "A"),
-		tell(5, 1, 3, zrelog.Evasive, ""),
-		tell(6, 1, 3, zrelog.Silent, ""),
-		tell(7, 1, 3, zrelog.Exit, ""),
-		tell(8, 1, 3, zrelog.Enter, ""), // 3 has not joined B again
-		tell(9, 1, 1, zrelog.Leader, "A"),
-		tell(10, 1, 0, zrelog.Leave, "A"), tell(10, 2, 1, zrelog.Leave, "A"),
-		tell(11, 1, 0, zrelog.Text, ""),
+		presenceRecord(1, 1, 0, zrelog.Join, "A"),
+		presenceRecord(2, 1, 2, zrelog.Enter, ""), presenceRecord(2, 1, 2, zrelog.Join, "A"), presenceRecord(2, 2, 1, zrelog.Enter, ""), presenceRecord(2, 2, 1, zrelog.Join, "A"),
+		presenceRecord(2, 2, 0, zrelog.Join, "A"),
+		presenceRecord(3, 1, 3, zrelog.Enter, ""), presenceRecord(3, 1, 3, zrelog.Join, "B"),
+		presenceRecord(4, 1, 2, zrelog.Leader, "A"), presenceRecord(4, 2, 2, zrelog.Leader, "A"),
+		presenceRecord(5, 1, 3, zrelog.Evasive, ""),
+		presenceRecord(6, 1, 3, zrelog.Silent, ""),
+		presenceRecord(7, 1, 3, zrelog.Exit, ""),
+		presenceRecord(8, 1, 3, zrelog.Enter, ""), // 3 has not joined B again
+		presenceRecord(9, 1, 1, zrelog.Leader, "A"),
+		presenceRecord(10, 1, 0, zrelog.Leave, "A"), presenceRecord(10, 2, 1, zrelog.Leave, "A"),
+		presenceRecord(11, 1, 0, zrelog.Text, ""),
 	)
 	expect(t, s, 0, "")
 	expect(t, s, 1, "1 A")
@@ -91,13 +91,13 @@ func snapshots(t *testing.T, s store.Store) {
 }
 
 func crashes(t *testing.T, s store.Store) {
-	again := tell(20, 2, 1, zrelog.Enter, "")
+	again := presenceRecord(20, 2, 1, zrelog.Enter, "")
 	again.Run = 2
 	appendAll(t, s,
-		tell(1, 1, 2, zrelog.Enter, ""), tell(1, 2, 1, zrelog.Enter, ""), tell(1, 2, 3, zrelog.Enter, ""), tell(1, 2, 3, zrelog.Join, "A"), tell(1, 2, 0, zrelog.Join, "A"),
-		tell(5, 2, 0, zrelog.Text, ""),
-		tell(10, 1, 2, zrelog.Exit, ""),
-		tell(20, 1, 2, zrelog.Enter, ""), again,
+		presenceRecord(1, 1, 2, zrelog.Enter, ""), presenceRecord(1, 2, 1, zrelog.Enter, ""), presenceRecord(1, 2, 3, zrelog.Enter, ""), presenceRecord(1, 2, 3, zrelog.Join, "A"), presenceRecord(1, 2, 0, zrelog.Join, "A"),
+		presenceRecord(5, 2, 0, zrelog.Text, ""),
+		presenceRecord(10, 1, 2, zrelog.Exit, ""),
+		presenceRecord(20, 1, 2, zrelog.Enter, ""), again,
 	)
 	expect(t, s, 5, "1; 2 A; 3 A; 1→2; 2→1; 2→3")
 	expect(t, s, 15, "1") // 2 has crashed, and no other node has seen 3

@@ -14,16 +14,16 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 )
 
-// folder provides access to the files under a root directory. No access can escape the root, even
+// directory provides access to the files under a root directory. No access can escape the root, even
 // if symbolic links change concurrently. Names are slash-separated. An in-memory store has no root,
 // and finds no files.
-type folder struct{ root *os.Root }
+type directory struct{ root *os.Root }
 
 // errNotFile means that a name belongs to a directory, a link, a device or a pipe.
 var errNotFile = errors.New("not a regular file")
 
 // lstat describes a name, and does not follow it if it is a link.
-func (f folder) lstat(name string) (fs.FileInfo, error) {
+func (f directory) lstat(name string) (fs.FileInfo, error) {
 	if f.root == nil {
 		return nil, fs.ErrNotExist
 	}
@@ -32,7 +32,7 @@ func (f folder) lstat(name string) (fs.FileInfo, error) {
 
 // stamp returns the stamp of a file. The error matches errNotFile or fs.ErrNotExist. The latter
 // includes the case that a path component is not a directory.
-func (f folder) stamp(name string) (stamp, error) {
+func (f directory) stamp(name string) (stamp, error) {
 	info, err := f.lstat(name)
 	switch {
 	case err != nil && !errors.Is(err, fs.ErrNotExist) && f.pathBlocked(name):
@@ -47,7 +47,7 @@ func (f folder) stamp(name string) (stamp, error) {
 
 // pathBlocked reports whether a part of the path is not a directory, for example a link to
 // one.
-func (f folder) pathBlocked(name string) bool {
+func (f directory) pathBlocked(name string) bool {
 	for i, r := range name {
 		if r != '/' {
 			continue
@@ -61,7 +61,7 @@ func (f folder) pathBlocked(name string) bool {
 
 // open opens a regular file for reading. It follows links that stay below the root, so
 // the caller has to compare the stamp.
-func (f folder) open(name string) (*os.File, stamp, error) {
+func (f directory) open(name string) (*os.File, stamp, error) {
 	if f.root == nil {
 		return nil, stamp{}, fs.ErrNotExist
 	}
@@ -79,8 +79,8 @@ func (f folder) open(name string) (*os.File, stamp, error) {
 	return file, stampOf(info), nil
 }
 
-// isFolder reports whether name is a directory, and not a link to one.
-func (f folder) isFolder(name string) bool {
+// isDirectory reports whether name is a directory, and not a link to one.
+func (f directory) isDirectory(name string) bool {
 	info, err := f.lstat(name)
 	return err == nil && info.IsDir()
 }
@@ -89,7 +89,7 @@ func (f folder) isFolder(name string) bool {
 const batch = 1024
 
 // list calls visit for each entry of a directory, in any order, and returns their number.
-func (f folder) list(name string, visit func(fs.DirEntry)) (n int, err error) {
+func (f directory) list(name string, visit func(fs.DirEntry)) (n int, err error) {
 	dir, err := f.root.Open(filepath.FromSlash(name))
 	if err != nil {
 		return 0, err
@@ -110,9 +110,9 @@ func (f folder) list(name string, visit func(fs.DirEntry)) (n int, err error) {
 	}
 }
 
-// makeFolders creates the missing parent directories of a file. It returns the directories that
+// makeDirs creates the missing parent directories of a file. It returns the directories that
 // gained a subdirectory, which need to be flushed.
-func (f folder) makeFolders(name string) (changed []string, err error) {
+func (f directory) makeDirs(name string) (changed []string, err error) {
 	for i, r := range name {
 		if r != '/' {
 			continue
@@ -124,7 +124,7 @@ func (f folder) makeFolders(name string) (changed []string, err error) {
 			changed = append(changed, path.Dir(dir))
 		case !errors.Is(err, fs.ErrExist):
 			return changed, err
-		case !f.isFolder(dir):
+		case !f.isDirectory(dir):
 			return changed, fmt.Errorf("%q exists and is not a directory: %w", dir, fs.ErrExist)
 		}
 	}
@@ -133,9 +133,9 @@ func (f folder) makeFolders(name string) (changed []string, err error) {
 
 // prune removes the empty parent directories of a deleted file, and returns them. It keeps a file
 // or link that has replaced a directory.
-func (f folder) prune(name string) (removed []string) {
+func (f directory) prune(name string) (removed []string) {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-		if !f.isFolder(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
+		if !f.isDirectory(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
 			break
 		}
 		removed = append(removed, dir)
@@ -144,7 +144,9 @@ func (f folder) prune(name string) (removed []string) {
 }
 
 // sync flushes a directory, so that its names survive a power cut.
-func (f folder) sync(name string) error { return durable.FlushDirIn(f.root, filepath.FromSlash(name)) }
+func (f directory) sync(name string) error {
+	return durable.FlushDirIn(f.root, filepath.FromSlash(name))
+}
 
 // errSpelling means that the file system treats a name as equal to a different, existing name.
 var errSpelling = fmt.Errorf("the name exists in another spelling, which this file system treats as the same name: %w", fs.ErrExist)
@@ -153,7 +155,7 @@ var errSpelling = fmt.Errorf("the name exists in another spelling, which this fi
 // something other than a file, a path component is a file, or the file system treats another
 // existing name as equal. Examples of the latter are "Readme" and "README", the two encodings of é,
 // and Windows short names. known reports whether a name was listed with exactly this spelling.
-func (f folder) nameConflict(name string, known func(string) bool) error {
+func (f directory) nameConflict(name string, known func(string) bool) error {
 	for i := 0; i <= len(name); i++ {
 		if i < len(name) && name[i] != '/' {
 			continue
@@ -184,7 +186,7 @@ func (f folder) nameConflict(name string, known func(string) bool) error {
 }
 
 // listed reports whether a directory lists a name with exactly this spelling.
-func (f folder) listed(name string) (yes bool, err error) {
+func (f directory) listed(name string) (yes bool, err error) {
 	base := path.Base(name)
 	_, err = f.list(path.Dir(name), func(e fs.DirEntry) { yes = yes || e.Name() == base })
 	return yes, err

@@ -78,7 +78,7 @@ func TestGuideOfDevices(t *testing.T) {
 	}
 	script.WriteString("until zyre log query --db mesh.db --event text | grep 'new settings'; do sleep 1; done\n")
 	wantAll(t, runTour(t, dir, script.String()),
-		`s1/load = \d+\.\d\d`, `s2/load = `, `(?m)^the LED is on`, `s\d .*: the LED is off`, `a sensor may give no commands`,
+		`s1/load = \d+\.\d\d`, `s2/load = `, `(?m)^the LED is on`, `s\d .*: the LED is off`, `sensors are not allowed to send commands`,
 		`s1 .*the battery is low`, `confirmed by 2 devices`, `new settings every=2`, `MESSAGE .* live/s\d/load`, `delivered: the LED is on`)
 	history, err := os.ReadFile(filepath.Join(dir, "history.txt"))
 	if err != nil {

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -31,11 +32,16 @@ func (p *Job) addEntry(at, name string, entry fs.DirEntry) error {
 	if entry.IsDir() {
 		shown += string(filepath.Separator)
 	}
+	if entry.Name() == ".gitignore" {
+		p.ignoreFile = cmp.Or(p.ignoreFile, at)
+	}
 	switch {
 	case strings.HasPrefix(entry.Name(), "."):
 		p.left.add(hiddenName, shown, nil)
 	case textfile.IsLeftover(entry.Name()):
 		p.left.add(backupName, shown, nil)
+	case p.Secrets.IsSecret(at):
+		p.left.add(secretInDir, shown, nil)
 	case entry.IsDir():
 		entries, err := os.ReadDir(at)
 		if err != nil {

@@ -58,6 +58,12 @@ func (p *Job) collectFiles(args []string) error {
 			return err
 		}
 	}
+	if len(p.files) == 0 {
+		return errSecret
+	}
+	if p.ignoreFile != "" {
+		fmt.Fprintf(p.Stderr, "zyre: the rules in %s are not applied: publish also sends files that git ignores\n", console.Escape(p.ignoreFile))
+	}
 	paths := map[string]string{}
 	for _, f := range p.files {
 		if other, taken := paths[f.name]; taken {
@@ -70,6 +76,10 @@ func (p *Job) collectFiles(args []string) error {
 
 // add adds a file, or the files in a directory, under name or its own name.
 func (p *Job) add(source, name string) error {
+	if p.Secrets.IsSecret(source) { // A wildcard in the shell may have named it.
+		p.left.add(secretArgument, source, nil)
+		return nil
+	}
 	if name == "" {
 		whole, err := filepath.Abs(source) // "." has a name too
 		if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
@@ -34,6 +35,7 @@ type Options struct {
 	Expect    []string      // names and roles of the devices that must confirm the files
 	To        string        // name or ID of the receiver of RunTo
 	ToTimeout time.Duration // how long RunTo waits for that receiver; may be Forever
+	Secrets   secrets.Set   // never published, like all roster directories
 	Stderr    io.Writer     // receives warnings and the list of omitted files
 	Logger    *slog.Logger  // may be nil
 }
@@ -41,13 +43,14 @@ type Options struct {
 // Job is one run of "zyre publish". It is not safe for concurrent use.
 type Job struct {
 	Options
-	files   []publishedFile
-	size    int64 // of all published files
-	left    omissions
-	added   newNames
-	tracker *rollout.Tracker // nil in RunTo
-	awaited awaited
-	stall   *pathmtu.Stall
+	files      []publishedFile
+	size       int64 // of all published files
+	left       omissions
+	added      newNames
+	ignoreFile string           // the first .gitignore in a published directory
+	tracker    *rollout.Tracker // nil in RunTo
+	awaited    awaited
+	stall      *pathmtu.Stall
 }
 
 // NewJob collects the files and directories that args name. If there are two arguments and the

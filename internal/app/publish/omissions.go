@@ -24,23 +24,29 @@ const (
 	brokenLink
 	specialFile
 	emptyDir
+	secretInDir
 	badName
+	secretArgument
 	unreadable
 	denied
 	reasonCount
 )
 
 var reasonTexts = [reasonCount]string{
-	hiddenName:  "hidden",
-	backupName:  "backup or temporary file",
-	dirLink:     "link to a directory",
-	brokenLink:  "broken link",
-	specialFile: "device, pipe or socket",
-	emptyDir:    "empty directory",
-	badName:     "unsupported file name",
-	unreadable:  "unreadable",
-	denied:      "not allowed by the roster",
+	hiddenName:     "hidden",
+	backupName:     "backup or temporary file",
+	dirLink:        "link to a directory",
+	brokenLink:     "broken link",
+	specialFile:    "device, pipe or socket",
+	emptyDir:       "empty directory",
+	secretInDir:    "roster directory, key or passphrase",
+	secretArgument: "roster directory, key or passphrase given as an argument",
+	badName:        "unsupported file name",
+	unreadable:     "unreadable",
+	denied:         "not allowed by the roster",
 }
+
+var errSecret = errors.New("roster directories, keys and passphrases are not published: to send one on purpose, put it in an archive")
 
 // maxNamed is how many paths of each reason are printed. The log has all of them.
 const maxNamed = 10
@@ -111,11 +117,13 @@ func (o omission) String() string {
 
 // failure returns an error if something was omitted that the user expects to be sent.
 func (l *omissions) failure() error {
-	n := len(l[badName]) + len(l[unreadable])
-	if n == 0 {
-		return l.refusal()
+	var err error
+	if n := len(l[badName]) + len(l[unreadable]); n > 0 {
+		err = fmt.Errorf("not everything was sent: rename the unsupported files and make the others readable (%d in all)", n)
 	}
-	err := fmt.Errorf("not everything was sent: rename the unsupported files and make the others readable (%d in all)", n)
+	if len(l[secretArgument]) > 0 {
+		err = errors.Join(err, errSecret)
+	}
 	return errors.Join(err, l.refusal())
 }
 

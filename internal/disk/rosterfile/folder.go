@@ -61,6 +61,9 @@ func (f Folder) IsMember() bool { return f.has(rosterFile) || f.has(ownerFile) }
 // IsOwner reports whether the directory contains a signing key.
 func (f Folder) IsOwner() bool { return f.has(signingFile) }
 
+// SecretFiles returns the paths at which the directory may contain secret keys.
+func (f Folder) SecretFiles() []string { return []string{f.path(secretFile), f.path(signingFile)} }
+
 // Stat returns the FileInfo of the roster file.
 func (f Folder) Stat() (fs.FileInfo, error) { return os.Stat(f.path(rosterFile)) }
 

@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -36,11 +35,10 @@ func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
 
 // publisherKey reads the key from the user's configuration directory, creating it on first use.
 func publisherKey() (*curve.Cert, error) {
-	dir, err := os.UserConfigDir()
+	path, err := publisherKeyPath()
 	if err != nil {
 		return nil, err
 	}
-	path := filepath.Join(dir, "zyre", "publish.key")
 	cert, err := curve.Load(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err := createKey(path); err != nil && !errors.Is(err, fs.ErrExist) {

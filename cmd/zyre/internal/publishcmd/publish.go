@@ -27,11 +27,12 @@ func NewPublish() *cobra.Command {
 	var p publish.Options
 	cmd := &cobra.Command{
 		Use:   "publish FILE... | FILE NAME",
-		Short: "Send files to everybody who receives",
+		Short: "Send files to all receivers",
 		Long: `Send files and directories to all receivers (zyre receive, and programs that use
 package content), or with --group to the members of groups. In directories, it
 skips hidden files, backups, links to directories, devices, unreadable files and
-unsupported names, and lists them on standard error.
+unsupported names, and lists them on standard error. It never sends roster
+directories or the keys and passphrase in use. It does not read .gitignore.
 
 Each file keeps its name. For another name, which may have slashes, use --as, or
 pass it as the second argument, which is used as a name unless that file exists.
@@ -65,8 +66,8 @@ With --role and --stay, the members with that role stay on this version,
 including those that join later. zyre inventory shows what each device has.
 
 With --to, only that peer gets the files. The command waits until the peer is
-there and receives, and ends when it has them. If the command was interrupted,
-start it again. A name that the roster or --allow has means only its key.
+online and accepts files, and exits when it has them. A name that is listed in
+the roster or --allow matches only the peer with the listed key.
 
 With a passphrase and no --cert, the command keeps a key in your configuration
 directory, by which receivers recognize a new version as yours.
@@ -77,7 +78,7 @@ complete it from each other: to withdraw it, publish another version.`,
   zyre publish *.jpg
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
   zyre publish config.json --stay       # and its changes
-  zyre publish holiday.mp4 --to ann     # when she is back
+  zyre publish holiday.mp4 --to ann     # waits if she is offline
   zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m
   zyre publish fw.bin --role sensor --stay`,
 		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
@@ -85,7 +86,7 @@ complete it from each other: to withdraw it, publish another version.`,
 		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
 	}
 	cmd.Flags().StringVar(&p.As, "as", "", "`name` for the file or directory at the receivers")
-	cmd.Flags().StringVar(&p.To, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis there")
+	cmd.Flags().StringVar(&p.To, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis online")
 	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device`, or all with this role, confirm;\nmay be repeated, or a list with commas")
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "continue until interrupted")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and expect\nall of them")
@@ -107,6 +108,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, a
 	flags.ExtraHeaders = map[string]string{rollout.Header: role}
 	flags.ExtraGroups = []string{rollout.NumbersGroup}
 	opt.Stderr = cmd.ErrOrStderr()
+	opt.Secrets = flags.Secrets()
 	opt.Groups = flags.Groups
 	opt.ToTimeout = publish.Forever
 	if cmd.Flags().Changed("wait") {
@@ -121,7 +123,7 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, a
 			return job.Run(ctx, m, flags.MTU(), transfer.NewPrinter(out, cmd.OutOrStdout()))
 		})
 	case opt.Stay || len(opt.Groups) > 0:
-		return console.Usagef("--to sends to one peer, and ends when that has the files: it does not go with --stay and --group")
+		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
 	default:
 		err = publishTo(cmd, flags, job)
 		for errors.Is(err, letters.ErrInUse) { // two commands have chosen the same outbox
@@ -144,7 +146,7 @@ func checkExpect(cmd *cobra.Command, opt *publish.Options) (role string, err err
 	case opt.Role == "" && len(opt.Expect) == 0:
 		return rollout.AsksCommands, nil
 	case opt.To != "":
-		return "", console.Usagef("--to waits for its one peer already: it does not go with --expect, which sends to everybody")
+		return "", console.Usagef("--to already waits for its peer, so it cannot be combined with --expect")
 	case !cmd.Flags().Changed("wait"):
 		opt.Wait = expectWait
 	}

@@ -1,6 +1,7 @@
 package publishcmd
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -29,4 +30,31 @@ func TestPublishNamesWhatItLeavesOut(t *testing.T) {
 		}
 	}
 	testfiles.Await(t, filepath.Join(in, "pictures", "2026", "c.jpg"), "2026/c.jpg")
+}
+
+func TestPublishLeavesOutSecrets(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	in := t.TempDir()
+	dir := filepath.Join(t.TempDir(), "site")
+	for _, name := range []string{"page", "pass", ".gitignore", "mesh/roster", "mesh/signing.key"} {
+		testfiles.Write(t, filepath.Join(dir, name), "the content of "+name)
+	}
+	os.Symlink("mesh/signing.key", filepath.Join(dir, "link"))
+	pass := filepath.Join(dir, "pass")
+	receiver(t, port, in, "bob", "--secret-file", pass)
+	publish := func(wantCode int, want string, paths ...string) {
+		t.Helper()
+		code, _, stderr := clitest.Execute(t, "", append(clitest.OnLoopback(port, "publish", "--secret-file", pass, "--wait", "1m"), paths...)...)
+		if code != wantCode || !strings.Contains(stderr, want) || !strings.Contains(stderr, "left out (roster directory") {
+			t.Errorf("%q: exit code %d, %s", paths, code, stderr)
+		}
+	}
+	publish(cli.ExitOK, ".gitignore are not applied", dir)
+	publish(cli.ExitFailure, "put it in an archive", pass)
+	publish(cli.ExitFailure, "put it in an archive", filepath.Join(dir, "mesh"), filepath.Join(dir, "page"))
+	testfiles.Await(t, filepath.Join(in, "page"), "the content of page")
+	if got, _ := filepath.Glob(filepath.Join(in, "[a-z]*", "*")); len(got) != 1 || filepath.Base(got[0]) != "page" {
+		t.Errorf("received %q", got)
+	}
 }

@@ -1,0 +1,68 @@
+// Package secrets recognizes the keys and passphrases of a mesh, so that commands that send whole
+// directories can leave them out.
+package secrets
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+)
+
+// A Set contains the secret files and directories that a command uses. They are recognized by
+// identity, so links and other spellings of a path match too. The zero value is empty.
+type Set struct {
+	inUse []fs.FileInfo
+}
+
+// InUse returns the set of those paths that exist. A roster directory also adds its key files.
+func InUse(paths ...string) Set {
+	var s Set
+	for _, path := range paths {
+		info, err := os.Stat(path)
+		if err != nil {
+			continue
+		}
+		s.inUse = append(s.inUse, info)
+		if info.IsDir() {
+			s.inUse = append(s.inUse, InUse(rosterfile.Folder(path).SecretFiles()...).inUse...)
+		}
+	}
+	return s
+}
+
+// Contains reports whether info describes a member of the set.
+func (s Set) Contains(info fs.FileInfo) bool {
+	return slices.ContainsFunc(s.inUse, func(used fs.FileInfo) bool { return os.SameFile(used, info) })
+}
+
+// IsSecret reports whether path, after following links, is in the set or satisfies IsRoster.
+func (s Set) IsSecret(path string) bool {
+	info, err := os.Lstat(path)
+	if err != nil {
+		return false
+	}
+	if info.Mode()&fs.ModeSymlink != 0 {
+		target, err := filepath.EvalSymlinks(path)
+		return err == nil && s.IsSecret(target)
+	}
+	return s.Contains(info) || IsRoster(path, info)
+}
+
+// IsRoster reports whether path, which info describes, is the roster directory of any mesh or one of
+// the secret keys in it.
+func IsRoster(path string, info fs.FileInfo) bool {
+	if info.IsDir() {
+		dir := rosterfile.Folder(path)
+		return slices.ContainsFunc(dir.SecretFiles(), exists) && dir.IsMember()
+	}
+	dir := rosterfile.Folder(filepath.Dir(path))
+	return slices.Contains(dir.SecretFiles(), filepath.Clean(path)) && dir.IsMember()
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}

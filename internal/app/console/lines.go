@@ -28,9 +28,14 @@ func Lines(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) err
 			if len(line) <= limit {
 				line = append(line, b)
 			}
+			if string(line) == "\ufeff" { // Concatenating files leaves their marks at the start of lines.
+				line = line[:0]
+			}
 			continue
 		}
-		if len(bytes.TrimSpace(line)) > 0 && !see(line, len(line) <= limit) || err != nil {
+		isBlank := len(bytes.TrimSpace(line)) == 0
+		wantsMore := isBlank || see(line, len(line) <= limit)
+		if !wantsMore || err != nil {
 			return nil
 		}
 		line = line[:0]

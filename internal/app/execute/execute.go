@@ -19,6 +19,8 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -30,6 +32,7 @@ type Command struct {
 	Args   []string
 	Dir    string   // absolute; if empty, our own working directory
 	Env    []string // added to our own environment
+	Unset  []string // names of our own variables that the command does not inherit
 	Stdin  io.Reader
 	Stdout io.Writer // a write error stops the command
 	Stderr io.Writer
@@ -44,12 +47,21 @@ type Command struct {
 
 // environment returns all variables of the command.
 func (c *Command) environment() []string {
-	env := os.Environ()
+	env := slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains(c.Unset, name)
+	})
 	if c.Dir != "" {
 		env = append(env, "PWD="+c.Dir)
 	}
 	return append(env, c.Env...)
 }
+
+// StartError means that a command could not be started, so none of its code has run.
+type StartError struct{ Err error }
+
+func (e *StartError) Error() string { return e.Err.Error() }
+func (e *StartError) Unwrap() error { return e.Err }
 
 // FailedError means that a command exited with a nonzero code or was killed by a signal.
 type FailedError struct {

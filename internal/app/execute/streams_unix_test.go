@@ -47,7 +47,7 @@ func TestFailuresAreNamed(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "137 (SIGKILL)") {
 		t.Errorf("a command that is killed: %v", err)
 	}
-	for want, text := range map[string]string{"needs a first line": "echo hello\n", "does not exist": "#!/bin/sh\r\n"} {
+	for want, text := range map[string]string{"needs a first line": "echo hello\n", "Windows line endings": "#!/bin/sh\r\n"} {
 		path := filepath.Join(t.TempDir(), "script")
 		if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
 			t.Fatal(err)

@@ -71,7 +71,7 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	if err != nil {
 		s.leave()
 		s.work.Done()
-		return err
+		return &StartError{err}
 	}
 	stopRenewing := renew(t, c.Until)
 	defer stopRenewing()

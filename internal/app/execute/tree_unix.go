@@ -4,7 +4,6 @@ package execute
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"sync"
@@ -41,19 +40,19 @@ func newTree(pool *guardPool, r *guardProcess, o request) *tree {
 	if !guardIsSubreaper {
 		t.members.mark = r.mark
 	}
-	go t.follow(pool, r, string(o.Path))
+	go t.follow(pool, r, o)
 	return t
 }
 
 // follow reads the guard's responses, and finally returns the guard to the pool or shuts it down.
-func (t *tree) follow(pool *guardPool, r *guardProcess, path string) {
+func (t *tree) follow(pool *guardPool, r *guardProcess, o request) {
 	var last response
 	err := r.channel.receive(&last)
 	if err == nil && last.Group != 0 {
 		t.begin(last.Group)
 		err = r.channel.receive(&last)
 	}
-	t.result = resultOf(last, path)
+	t.result = resultOf(last, o)
 	switch {
 	case err != nil:
 		t.result = errGuardDied
@@ -73,16 +72,12 @@ func (t *tree) follow(pool *guardPool, r *guardProcess, path string) {
 	}
 }
 
-func resultOf(r response, path string) error {
+func resultOf(r response, o request) error {
 	switch {
 	case r.Overdue:
 		return ErrOverdue
-	case r.Errno == syscall.ENOEXEC:
-		return fmt.Errorf("%s is not an executable: a script needs a first line such as #!/bin/sh", path)
-	case r.Errno == syscall.ENOENT:
-		return fmt.Errorf("%s, or the program in its #! line, does not exist", path)
 	case r.Errno != 0:
-		return fmt.Errorf("starting %s: %w", path, r.Errno)
+		return &StartError{explainStart(r.Errno, string(o.Dir), string(o.Path))}
 	case r.Status.Signaled():
 		return &FailedError{Code: 128 + int(r.Status.Signal()), Signal: unix.SignalName(r.Status.Signal())}
 	case r.Status.ExitStatus() != 0:

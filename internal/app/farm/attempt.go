@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/farm/results"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -30,12 +31,16 @@ const (
 type Result struct {
 	*Job
 	Verdict Verdict
-	Reason  string    // empty if the verdict is OK
+	Reason  string    // empty if the job passed at its first attempt
 	Worker  zyre.Peer // zero if the job was not sent
 	Exit    int       // the command's exit code; negative if unknown
 	Began   time.Time
 	Took    time.Duration
 	Output  Output
+	Files   []string // the local paths of the returned files
+
+	IsFlaky bool      // the verdict is OK, but only after a retry
+	Retried []*Result // the job's other attempts that failed
 }
 
 // A rejection is the reason why a worker did not start a job.
@@ -51,10 +56,19 @@ const (
 // An attempt is one call for a job. It ends with either a verdict or a rejection.
 type attempt struct {
 	Result
-	worker    *worker
-	caps      capabilities // of the worker when the attempt began
+	worker   *worker
+	caps     capabilities // of the worker when the attempt began
+	options  Options
+	download *results.Download // nil until the first chunk arrives, and without Options.Return
+
 	rejection rejection
+	launch    launch
+	hasStdout bool
 	err       error
+}
+
+func newAttempt(job *Job, w *worker, caps capabilities, options Options) *attempt {
+	return &attempt{Result: Result{Job: job, Worker: w.peer, Began: time.Now(), Exit: noExit}, worker: w, caps: caps, options: options}
 }
 
 // errOutputNotStored fails a job whose output exceeds the limit or the temporary disk space.
@@ -62,8 +76,6 @@ var errOutputNotStored = errors.New("the job was stopped because its output cann
 
 // run makes the call and classifies its outcome.
 func (a *attempt) run(ctx context.Context, m *service.Mesh, cfg *Config) {
-	a.Began = time.Now()
-	a.Exit = noExit
 	if a.caps.isFarmWorker {
 		a.err = a.callWorker(ctx, m, cfg)
 	} else {
@@ -73,6 +85,24 @@ func (a *attempt) run(ctx context.Context, m *service.Mesh, cfg *Config) {
 		a.Took = time.Since(a.Began)
 	}
 	a.classify(ctx)
+	a.finishDownload()
+}
+
+// finishDownload fails a job whose files could not be stored, because a passed run promises them.
+func (a *attempt) finishDownload() {
+	if a.download == nil {
+		return
+	}
+	var err error
+	a.Files, err = a.download.Finish()
+	switch {
+	case err == nil:
+	case a.Verdict == OK:
+		a.Verdict = Failed
+		a.Reason = "--return: " + err.Error()
+	case a.Verdict == Failed:
+		a.Reason += "; --return: " + err.Error()
+	}
 }
 
 // callService sends the job as a plain call, to an instance that is not a Worker.
@@ -108,7 +138,14 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 	if cfg.Timeout > 0 {
 		opts = append(opts, service.Line(timeoutHeader, strconv.FormatInt(max(cfg.Timeout.Milliseconds(), 1), 10)))
 	}
-	for chunk, err := range m.Stream(ctx, cfg.Service+jobEndpoint, []byte(a.Input), opts...) {
+	body := a.options.encode()
+	if len(body) > 0 {
+		opts = append(opts, service.Line(optionsHeader, strconv.Itoa(len(body))))
+	}
+	for chunk, err := range m.Stream(ctx, cfg.Service+jobEndpoint, append(body, a.Input...), opts...) {
+		if err == nil && a.download == nil && cfg.Results != nil {
+			a.download = cfg.Results.Download(a.Number)
+		}
 		if err == nil && len(chunk) > 0 {
 			err = a.handleChunk(chunk[0], chunk[1:])
 		}
@@ -123,7 +160,12 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 // workers can add some.
 func (a *attempt) handleChunk(mark byte, rest []byte) error {
 	switch mark {
+	case results.FileMark, results.DataMark:
+		if a.download != nil {
+			a.download.Add(mark, rest)
+		}
 	case stdoutMark, stderrMark:
+		a.hasStdout = a.hasStdout || mark == stdoutMark
 		if err := a.Output.Add(Stream(mark), rest); err != nil {
 			return fmt.Errorf("%w: %w", errOutputNotStored, err)
 		}
@@ -133,6 +175,7 @@ func (a *attempt) handleChunk(mark byte, rest []byte) error {
 			return fmt.Errorf("malformed response from the worker: %w", err)
 		}
 		a.Exit = end.Exit
+		a.launch = launchOf(end, a.caps)
 		a.Took = time.Duration(max(end.Millis, 0)) * time.Millisecond
 	}
 	return nil

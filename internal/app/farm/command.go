@@ -6,10 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
+	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -27,32 +30,58 @@ type Command struct {
 }
 
 // Run runs the command for a task, and streams its output to the caller. If the command exits with
-// a nonzero code, the error contains the last line of its standard error.
+// a nonzero code, the error contains the last line of its standard error, without the values of --env.
 func (c *Command) Run(ctx context.Context, t *Task, callerName string) error {
-	stderr := &execute.LastLine{W: c.Stderr}
+	lastLine := &execute.LastLine{W: c.Stderr}
+	redacted := redact.Env(t.Options.Env).Writer(lastLine)
+	command := c.describe(t, callerName)
+	command.Stderr = redacted
 	if t.Stderr != nil {
-		stderr.W = t.Stderr
+		lastLine.W = io.Discard
+		command.Stderr = execute.WriterFunc(func(text []byte) error {
+			_, _ = t.Stderr.Write(text) // If the caller is gone, the command must not block while it exits.
+			_, err := redacted.Write(text)
+			return err
+		})
 	}
-	env := []string{"ZYRE_SERVICE=" + c.Service, "ZYRE_CALLER=" + t.Caller.String(), "ZYRE_CALLER_NAME=" + console.Escape(callerName)}
-	err := c.Supervisor.Run(ctx, &execute.Command{
-		Args:   c.Args,
-		Dir:    t.Dir,
-		Env:    slices.Concat(env, lookup.PeerVariables(c.Node, t.CallerKey), t.Env),
-		Stdin:  bytes.NewReader(t.Body),
-		Stdout: t.Stdout,
-		Stderr: stderr,
-	})
+	err := c.Supervisor.Run(ctx, command)
+	_ = redacted.Flush() // A LastLine never fails.
 	// After a signal, the last line would be unrelated to the failure.
 	failed, isFailed := errors.AsType[*execute.FailedError](err)
 	hasExited := isFailed && failed.Signal == ""
-	if hasExited && stderr.String() != "" {
-		if t.Job != 0 {
-			return fmt.Errorf("%w: %s", err, stderr)
+	if hasExited && lastLine.String() != "" {
+		if t.Stderr != nil {
+			return fmt.Errorf("%w: %s", err, lastLine)
 		}
-		return errors.New(stderr.String())
+		return errors.New(lastLine.String())
 	}
 	if errors.Is(err, context.Canceled) {
 		return errAbandoned
 	}
 	return err
+}
+
+// describe returns the process for a task, except for its standard error.
+func (c *Command) describe(t *Task, callerName string) *execute.Command {
+	env := []string{"ZYRE_SERVICE=" + c.Service, "ZYRE_CALLER=" + t.Caller.String(), "ZYRE_CALLER_NAME=" + console.Escape(callerName)}
+	command := &execute.Command{
+		Args:   c.Args,
+		Dir:    t.Dir,
+		Env:    slices.Concat(t.Options.Env, env, lookup.PeerVariables(c.Node, t.CallerKey), t.Env),
+		Stdin:  bytes.NewReader(t.Body),
+		Stdout: t.Stdout,
+	}
+	if t.Dir != "" {
+		command.Unset = tree.GitVariables
+	}
+	switch line := t.Options.Setup; {
+	case line == "":
+	case runtime.GOOS == "windows":
+		// cmd.exe does not understand how Go quotes arguments, so the line goes through a variable.
+		command.Args = []string{"cmd.exe", "/D", "/C", "%ZYRE_SETUP%"}
+		command.Env = append(command.Env, "ZYRE_SETUP="+line)
+	default:
+		command.Args = []string{"/bin/sh", "-c", line}
+	}
+	return command
 }

@@ -10,27 +10,30 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
+	"github.com/zyremesh/go-zyre/internal/app/farm/results"
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	// pollInterval is how often the dispatcher refreshes its pool of workers and reports progress.
-	pollInterval = 100 * time.Millisecond
-	// maxLosses limits the attempts of an idempotent job. If this many workers were lost while they
-	// ran it, the job itself is the likely cause.
-	maxLosses = 5
-)
+// pollInterval is how often the dispatcher refreshes its pool of workers and reports progress.
+const pollInterval = 100 * time.Millisecond
 
 // ErrInterrupted is returned by Run if its context is canceled before all jobs have finished.
 var ErrInterrupted = errors.New("the run was interrupted")
 
 // Config describes a run.
 type Config struct {
+	Options
 	Service    string
 	Jobs       int            // limit on concurrent jobs; zero for as many as the workers accept
-	Idempotent bool           // retry the jobs of a lost worker
+	Idempotent bool           // retry the jobs of a worker that is lost or lacks a tool
+	Retries    int            // further attempts for a job that does not pass
+	FailFast   bool           // abort the run when a job has finally failed
+	Remind     bool           // periodically send the Observer a notice of what is still running
+	Estimate   Estimate       // if set, the slowest jobs start first
+	Results    *results.Dir   // receives the files of Options.Return
 	Tree       *tree.Snapshot // if set, jobs run in a copy of it
 	Timeout    time.Duration  // for each job; zero for none
 	Wait       time.Duration  // how long jobs wait while there is no usable worker
@@ -55,32 +58,29 @@ type Observer interface {
 	Progress(Status)
 }
 
-// Status is the state of a run.
-type Status struct {
-	Read      int  // jobs read from the input so far
-	InputDone bool // the whole input was read, so Read is final
-	Running   int
-	Workers   int   // nodes that are ready for jobs
-	Sending   int   // nodes that are receiving files
-	Sent      int64 // bytes sent to those nodes
-}
-
 // A dispatcher assigns jobs to workers. Only the goroutine of Run uses it.
 type dispatcher struct {
 	mesh     *service.Mesh
 	cfg      Config
 	observer Observer
 
-	input   *input
-	hasMore bool   // the input channel has not been closed yet
-	queue   []*Job // jobs to retry and at most one new job, sorted by number
-	running int
-	ended   chan *attempt
+	input    *input
+	hasMore  bool   // the input channel has not been closed yet
+	queue    []*Job // jobs to retry and the next new job, in order of admission
+	admitted int    // jobs that were queued
+	running  map[*attempt]bool
+	ended    chan *attempt
+
+	firstFailure int // the number of the first job that did not pass, or zero
+	remindedAt   time.Time
 
 	workers      []*worker // the pool
 	updates      chan update
-	setups       sync.WaitGroup
+	preparations sync.WaitGroup
 	hadWorker    bool      // a worker was ready at some point
+	hasLaunched  bool      // the command has started on some worker
+	discoveredAt time.Time // zero until the first node was discovered
+	graceEnd     time.Time // until when jobs are reserved for workers that are still preparing
 	starvedSince time.Time // since when jobs have waited without a usable worker; otherwise zero
 }
 
@@ -90,7 +90,12 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	d := &dispatcher{mesh: m, cfg: cfg, observer: o, hasMore: true, ended: make(chan *attempt), updates: make(chan update)}
+	d.running = map[*attempt]bool{}
+	d.remindedAt = time.Now()
 	d.input = readInput(running, jobs)
+	if cfg.Estimate != nil {
+		d.input.jobs = slowestFirst(d.input.jobs, cfg.Estimate)
+	}
 	err := d.run(running)
 	leftEarly := err == nil && !d.isFinished()
 	wasCutShort := leftEarly || errors.Is(err, ctx.Err())
@@ -100,20 +105,30 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 	stop()
 	err = cmp.Or(err, d.drain(running))
 	o.Progress(d.status())
+	if cfg.Results != nil && d.admitted > 0 && err == nil {
+		for _, pattern := range cfg.Results.Unmatched() {
+			o.Notice(fmt.Sprintf("--return %q matched no file that a job wrote; %s", pattern, glob.Advice))
+		}
+	}
 	return cmp.Or(err, d.inputErr())
 }
 
 // drain waits for all goroutines after ctx was canceled, and reports every job that may have run.
 func (d *dispatcher) drain(ctx context.Context) (err error) {
-	for d.running > 0 {
+	for len(d.running) > 0 {
 		err = cmp.Or(err, d.finishAttempt(ctx, <-d.ended))
 	}
-	d.setups.Wait()
+	d.preparations.Wait()
 	for _, job := range d.queue {
-		if job.losses > 0 { // It was waiting for a retry, so it must not count as "not run".
-			lost := &Result{Job: job, Verdict: InDoubt, Reason: "its worker was lost, and no other worker took over", Exit: noExit}
-			err = cmp.Or(err, d.observer.Finished(lost))
+		if len(job.failures) == 0 {
+			continue
 		}
+		// It was waiting for a retry, so it must not count as "not run".
+		if last := job.failures[len(job.failures)-1]; last.Verdict == InDoubt {
+			last.Reason = "its worker was lost, and no other worker took over"
+			last.Output.Close() // Only completed attempts of a retried job are printed.
+		}
+		err = cmp.Or(err, d.giveUp(job))
 	}
 	return err
 }
@@ -129,7 +144,7 @@ func (d *dispatcher) inputErr() error {
 
 // isFinished reports whether every job of the input has a result.
 func (d *dispatcher) isFinished() bool {
-	if d.hasMore || len(d.queue) > 0 || d.running > 0 {
+	if d.hasMore || len(d.queue) > 0 || len(d.running) > 0 {
 		return false
 	}
 	// Cancellation also closes the input channel, but then lines remain unread.
@@ -140,18 +155,20 @@ func (d *dispatcher) isFinished() bool {
 func (d *dispatcher) run(ctx context.Context) (err error) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
-	hasDiscovered := false
 	for err == nil && ctx.Err() == nil && !d.isFinished() {
-		if !hasDiscovered && len(d.queue) > 0 {
-			hasDiscovered = true
+		if d.cfg.FailFast && d.firstFailure != 0 {
+			return fmt.Errorf("--fail-fast stopped the run, because job %d did not pass", d.firstFailure)
+		}
+		if d.discoveredAt.IsZero() && len(d.queue) > 0 {
 			if err := d.cfg.Discover(ctx); err != nil {
 				return err
 			}
+			d.discoveredAt = time.Now()
 			d.refreshPool(ctx)
 		}
 		d.startJobs(ctx)
 		var next <-chan *Job // nil while jobs are queued, which applies backpressure to the input
-		if d.hasMore && len(d.queue) == 0 {
+		if d.wantsInput() {
 			next = d.input.jobs
 		}
 		select {
@@ -162,27 +179,16 @@ func (d *dispatcher) run(ctx context.Context) (err error) {
 		case u := <-d.updates:
 			d.applyUpdate(u)
 		case <-ticker.C:
-			if hasDiscovered {
+			if !d.discoveredAt.IsZero() {
 				d.refreshPool(ctx)
 			}
 			d.observer.Progress(d.status())
-			err = d.checkWorkers()
+			d.remind()
+			err = cmp.Or(d.reportStranded(), d.checkWorkers())
 		case <-ctx.Done():
 		}
 	}
 	return err
-}
-
-func (d *dispatcher) status() Status {
-	inputDone := d.input.reachedEOF.Load() // Load this first, so that the count is final if it is true.
-	s := Status{Read: int(d.input.count.Load()), InputDone: inputDone, Running: d.running, Workers: d.count(ready)}
-	for _, w := range d.workers {
-		if w.isSending.Load() {
-			s.Sending++
-			s.Sent += w.sent.Load()
-		}
-	}
-	return s
 }
 
 // admit queues a job from the input, unless it is skipped or invalid. nil marks the end of the input.
@@ -195,25 +201,35 @@ func (d *dispatcher) admit(job *Job) error {
 	if isDone, err := d.observer.IsDone(job); isDone || err != nil {
 		return err
 	}
-	if job.isTooLong {
-		return d.observer.Finished(&Result{Job: job, Verdict: Failed, Reason: errLongLine.Error(), Exit: noExit, Began: time.Now()})
+	if job.invalid != nil {
+		return d.conclude(&attempt{Result: Result{Job: job, Verdict: Failed, Reason: job.invalid.Error(), Exit: noExit, Began: time.Now()}})
 	}
+	d.admitted++
+	job.rank = d.admitted
 	d.queue = append(d.queue, job)
 	return nil
 }
 
-// startJobs starts queued jobs while workers have free slots.
+// wantsInput reports whether to admit another job. Retries may be waiting for particular workers, so
+// a few of them must not keep the other workers idle.
+func (d *dispatcher) wantsInput() bool {
+	isNew := func(job *Job) bool { return len(job.failures) == 0 }
+	return d.hasMore && len(d.queue) <= len(d.workers) && !slices.ContainsFunc(d.queue, isNew)
+}
+
+// startJobs starts the queued jobs for which a worker has a free slot.
 func (d *dispatcher) startJobs(ctx context.Context) {
 	limit := min(cmp.Or(d.cfg.Jobs, maxSlots), maxSlots)
-	for len(d.queue) > 0 && d.running < limit {
-		w := d.freeWorker()
+	for i := 0; i < len(d.queue) && len(d.running) < limit; {
+		w := d.freeWorker(d.queue[i])
 		if w == nil {
-			return
+			i++
+			continue
 		}
-		a := &attempt{Result: Result{Job: d.queue[0], Worker: w.peer}, worker: w, caps: w.caps}
-		d.queue = slices.Delete(d.queue, 0, 1)
+		a := newAttempt(d.queue[i], w, w.caps, Options{Env: d.cfg.Env, Return: d.cfg.Return})
+		d.queue = slices.Delete(d.queue, i, i+1)
 		w.running++
-		d.running++
+		d.running[a] = true
 		go func() {
 			a.run(ctx, d.mesh, &d.cfg)
 			d.ended <- a
@@ -221,43 +237,43 @@ func (d *dispatcher) startJobs(ctx context.Context) {
 	}
 }
 
-// finishAttempt reports the result of an attempt, or requeues its job. A rejected job never
-// started, so it is safe to requeue even if it is not idempotent.
+// finishAttempt reports the result of an attempt, or requeues its job.
 func (d *dispatcher) finishAttempt(ctx context.Context, a *attempt) error {
-	defer a.Output.Close()
-	w := a.worker
-	w.running--
-	d.running--
-	if a.Verdict == InDoubt {
-		a.losses++
+	a.worker.running--
+	delete(d.running, a)
+	if a.rejection != notRejected {
+		return d.handleRejection(a)
 	}
-	mayRetry := d.cfg.Idempotent && a.losses < maxLosses && ctx.Err() == nil
-	switch {
-	case a.rejection == rejectedByRoster:
+	a.worker.isContended = false
+	a.mustMove = false
+	d.judgeWorker(a)
+	if a.Verdict == OK || ctx.Err() != nil {
+		return d.conclude(a)
+	}
+	return d.handleFailure(a)
+}
+
+// handleRejection requeues a job that never started, which is safe even if it is not idempotent.
+func (d *dispatcher) handleRejection(a *attempt) error {
+	a.Output.Close()
+	d.requeue(a.Job)
+	switch w := a.worker; a.rejection {
+	case rejectedByRoster:
 		return a.err
-	case a.rejection == rejectedGone:
-		// If the worker was set up again since this attempt began, the rejection is out of date.
+	case rejectedBusy:
+		d.handleBusy(w)
+	case rejectedGone:
+		// If the worker was prepared again since this attempt began, the rejection is out of date.
 		if w.phase == ready && w.caps == a.caps {
 			d.drop(w)
 		}
-	case a.rejection == rejectedBusy:
-		d.handleBusy(w)
-	case a.Verdict == InDoubt && mayRetry:
-		d.observer.Notice(fmt.Sprintf("%s was lost; retrying job %d", w.label(), a.Number))
-	default:
-		if a.losses == maxLosses {
-			a.Reason = fmt.Sprintf("%d workers were lost while running it", maxLosses)
-		}
-		w.isContended = false
-		return d.observer.Finished(&a.Result)
 	}
-	d.requeue(a.Job)
 	return nil
 }
 
-// requeue inserts a job by its number, so that the oldest job is always sent first.
+// requeue inserts a job by its rank, so that the oldest job is always sent first.
 func (d *dispatcher) requeue(job *Job) {
-	at, _ := slices.BinarySearchFunc(d.queue, job.Number, func(j *Job, number int) int { return j.Number - number })
+	at, _ := slices.BinarySearchFunc(d.queue, job.rank, func(j *Job, rank int) int { return j.rank - rank })
 	d.queue = slices.Insert(d.queue, at, job)
 }
 
@@ -265,16 +281,16 @@ func (d *dispatcher) requeue(job *Job) {
 // the user is told once per worker.
 func (d *dispatcher) handleBusy(w *worker) {
 	w.markBusy()
-	if d.running == 0 && !w.busyReported {
+	if len(d.running) == 0 && !w.busyReported {
 		w.busyReported = true
 		d.observer.Notice(fmt.Sprintf("waiting for %s, which is busy", w.label()))
 	}
 }
 
-// checkWorkers returns an error if jobs have waited for Config.Wait without a usable worker. A setup
+// checkWorkers returns an error if jobs have waited for Config.Wait without a usable worker. A preparation
 // in progress extends the wait, because uploading a tree over a slow link can take much longer.
 func (d *dispatcher) checkWorkers() error {
-	isStarved := len(d.queue) > 0 && d.running == 0 && d.count(ready) == 0
+	isStarved := len(d.queue) > 0 && len(d.running) == 0 && !d.isDiscovering() && !slices.ContainsFunc(d.workers, d.isUsable)
 	if !isStarved {
 		d.starvedSince = time.Time{}
 		return nil
@@ -282,7 +298,7 @@ func (d *dispatcher) checkWorkers() error {
 	if d.starvedSince.IsZero() {
 		d.starvedSince = time.Now()
 	}
-	if time.Since(d.starvedSince) < d.cfg.Wait || d.count(settingUp) > 0 {
+	if time.Since(d.starvedSince) < d.cfg.Wait || d.count(preparing) > 0 {
 		return nil
 	}
 	return d.noWorkerError()

@@ -13,10 +13,10 @@ import (
 
 // finish starts job number on w, and ends it as described by a.
 func finish(ctx context.Context, d *dispatcher, w *worker, number int, a attempt) error {
-	a.Job = &Job{Number: number}
+	a.Job = &Job{Number: number, rank: number}
 	a.worker = w
 	w.running++
-	d.running++
+	d.running[&a] = true
 	return d.finishAttempt(ctx, &a)
 }
 
@@ -30,12 +30,12 @@ func queued(d *dispatcher) (numbers []int) {
 func TestRejectedJobsAreRequeuedInOrder(t *testing.T) {
 	w := newWorker("w")
 	d, r := newDispatcher(Config{}, w)
-	d.running = 1
+	d.running[new(attempt)] = true
 	finish(t.Context(), d, w, 5, attempt{rejection: rejectedBusy})
 	if len(r.notices) != 0 {
 		t.Errorf("while another job runs: %q", r.notices)
 	}
-	d.running = 0
+	clear(d.running)
 	finish(t.Context(), d, w, 2, attempt{rejection: rejectedBusy})
 	finish(t.Context(), d, w, 9, attempt{rejection: rejectedBusy})
 	if !slices.Equal(queued(d), []int{2, 5, 9}) || len(r.lines) != 0 || w.running != 0 || d.queue[0].losses != 0 {
@@ -99,13 +99,13 @@ func TestTheWaitForAWorker(t *testing.T) {
 		checkAfter(time.Hour, false, "without jobs")
 		d.queue = []*Job{{}}
 		checkAfter(0, false, "at first")
-		d.running = 1
+		d.running[new(attempt)] = true
 		checkAfter(time.Hour, false, "while a job runs")
-		d.running = 0
+		clear(d.running)
 		checkAfter(0, false, "when the wait restarts")
 		checkAfter(time.Second-1, false, "just before the limit")
 		checkAfter(1, true, "at the limit")
-		d.workers = []*worker{{phase: settingUp}}
+		d.workers = []*worker{{phase: preparing}}
 		checkAfter(time.Hour, false, "during a setup")
 		d.workers[0].phase = unusable
 		checkAfter(0, true, "after the setup failed")
@@ -118,9 +118,11 @@ func TestStatus(t *testing.T) {
 	d, _ := newDispatcher(Config{}, newWorker("idle"), &worker{}, &worker{})
 	for _, w := range d.workers {
 		w.sent.Store(10)
-		w.isSending.Store(w.phase == settingUp)
+		w.isSending.Store(w.phase == preparing)
 	}
-	d.running = 3
+	for range 3 {
+		d.running[new(attempt)] = true
+	}
 	d.input.count.Store(7)
 	if got, want := d.status(), (Status{Read: 7, Running: 3, Workers: 1, Sending: 2, Sent: 20}); got != want {
 		t.Errorf("got %+v, want %+v", got, want)

@@ -56,6 +56,16 @@ const spaceLimit = 1 << 20
 
 // addWorker adds a host that serves "test". It keeps its ID across restarts.
 func addWorker(lan *zyretest.LAN, name string, slots int, hasSpace bool) *zyretest.Host {
+	return addConfigured(lan, name, func(ctx context.Context, dir string) WorkerConfig {
+		wc := WorkerConfig{Slots: slots, Run: perform}
+		if hasSpace {
+			wc.Workspace = servicetest.Must(workspace.Open(ctx, dir, spaceLimit))
+		}
+		return wc
+	})
+}
+
+func addConfigured(lan *zyretest.LAN, name string, configure func(ctx context.Context, dir string) WorkerConfig) *zyretest.Host {
 	return lan.Host(name, func(ctx context.Context, dir string) error {
 		cfg := zyre.Config{Name: name, Discard: true}
 		copy(cfg.ID[:], name)
@@ -64,10 +74,9 @@ func addWorker(lan *zyretest.LAN, name string, slots int, hasSpace bool) *zyrete
 		defer node.Close(last)
 		m := servicetest.Must(service.Attach(node, service.Options{Patient: true}))
 		defer m.Close(last)
-		wc := WorkerConfig{Service: "test", Slots: slots, Run: perform, Warn: func(error) {}}
-		if hasSpace {
-			wc.Workspace = servicetest.Must(workspace.Open(ctx, dir, spaceLimit))
-		}
+		wc := configure(ctx, dir)
+		wc.Service = "test"
+		wc.Warn = func(error) {}
 		w := servicetest.Must(Serve(m, wc))
 		<-ctx.Done()
 		return w.Close(last)
@@ -168,7 +177,7 @@ func (r *run) countNotices(part string) (n int) {
 func snapshot(t *testing.T, text string) *tree.Snapshot {
 	dir := t.TempDir()
 	os.WriteFile(filepath.Join(dir, "f"), []byte(text), 0o644)
-	s := servicetest.Must(tree.Take(t.Context(), dir))
+	s := servicetest.Must(tree.Take(t.Context(), dir, tree.Filter{}))
 	t.Cleanup(func() { s.Close() })
 	return s
 }

@@ -6,9 +6,11 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/app/farm/workspace"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
@@ -29,6 +31,7 @@ const (
 // locked.
 type hostedRun struct {
 	checkout  *workspace.Checkout
+	manifest  *tree.Manifest
 	files     *io.PipeWriter  // receives the bodies of the calls to filesEndpoint
 	overQuota context.Context // canceled if the checkout outgrows the workspace
 	users     sync.WaitGroup  // the call to treeEndpoint and the running jobs
@@ -60,13 +63,18 @@ func (w *Worker) answerTree(ctx context.Context, r *service.Request) ([]byte, er
 }
 
 func (w *Worker) hostRun(ctx context.Context, r *service.Request) error {
+	w.unpacking <- struct{}{}
 	manifest, err := tree.Unpack(r.Body)
+	<-w.unpacking
 	if err != nil {
 		return err
 	}
 	origin, err := url.PathUnescape(r.Line(originHeader))
 	if err != nil {
 		return err
+	}
+	if r.Line(setupHeader) != "" {
+		origin = "setup@" + origin // Runs without a setup must neither see nor remove its output.
 	}
 	checkout, err := w.cfg.Workspace.Acquire(ctx, origin, manifest.DiskUsage())
 	if err != nil {
@@ -76,7 +84,7 @@ func (w *Worker) hostRun(ctx context.Context, r *service.Request) error {
 	defer incoming.Close()
 	defer context.AfterFunc(ctx, func() { _ = incoming.Close() })()
 	overQuota, stopJobs := context.WithCancelCause(context.Background())
-	run := &hostedRun{checkout: checkout, files: files, overQuota: overQuota}
+	run := &hostedRun{checkout: checkout, manifest: manifest, files: files, overQuota: overQuota}
 	run.users.Add(1)
 	defer run.users.Done()
 	synced := make(chan struct{})
@@ -108,8 +116,15 @@ func syncTree(ctx context.Context, r *service.Request, manifest *tree.Manifest, 
 		return err
 	}
 	defer root.Close()
+	kept := checkout.Kept()
+	if slices.ContainsFunc(kept, manifest.Contains) { // These are source files now, and may be deleted later.
+		kept = slices.DeleteFunc(kept, manifest.Contains)
+		if err := checkout.Keep(kept); err != nil {
+			return err
+		}
+	}
 	similar := checkout.Similar()
-	wanted, err := manifest.Restore(ctx, root, similar)
+	wanted, err := manifest.Restore(ctx, root, similar, kept...)
 	for _, other := range similar {
 		_ = other.Close() // It was only read.
 	}
@@ -120,6 +135,22 @@ func syncTree(ctx context.Context, r *service.Request, manifest *tree.Manifest, 
 		return err
 	}
 	return manifest.Receive(ctx, root, wanted, incoming)
+}
+
+// keepSetupOutput records what the setup command has added to the tree, so that the next run keeps
+// it. After a failure, that run starts from scratch, because the kept files may be the cause.
+func (run *hostedRun) keepSetupOutput(ctx context.Context, setupErr error) error {
+	if errors.As(setupErr, new(*execute.FailedError)) {
+		return run.checkout.Keep(nil)
+	}
+	if setupErr != nil {
+		return nil // It was interrupted, so the output of the previous setup is still the best.
+	}
+	added, err := run.manifest.Extras(context.WithoutCancel(ctx), run.checkout.Tree)
+	if err != nil {
+		return err
+	}
+	return run.checkout.Keep(added)
 }
 
 // monitor stops the jobs of a run whose checkout outgrows the workspace, and releases the checkout

@@ -2,12 +2,10 @@ package farm
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"sync/atomic"
-
-	"github.com/zyremesh/go-zyre/internal/app/console"
+	"time"
 )
 
 const (
@@ -15,26 +13,28 @@ const (
 	// a total. A job costs one unit, plus one for every unitBytes of its line.
 	readAheadUnits = 16 << 10
 	unitBytes      = 1 << 10
-	// longLinePrefix is how many bytes of an overlong line are kept to identify it.
-	longLinePrefix = 80
 )
-
-var errLongLine = errors.New("the line exceeds 1 MiB and was not sent")
 
 // A Job is one line of the input.
 type Job struct {
 	Number int // from 1; empty lines do not count
 	Input  string
 
-	isTooLong bool
-	losses    int // workers that were lost while running it
+	invalid  error         // why the line cannot be sent, or nil
+	expected time.Duration // see slowestFirst
+	rank     int           // the order in which jobs were admitted
+
+	failures []*attempt // the attempts that failed or are in doubt
+	losses   int        // workers that were lost while running it
+	retries  int        // how many of Config.Retries it has asked for
+	mustMove bool       // it may only run again on a worker that has not tried it
 }
 
 func (j *Job) units() int { return 1 + len(j.Input)/unitBytes }
 
 // An input reads jobs in the background.
 type input struct {
-	jobs       chan *Job     // closed at the end
+	jobs       <-chan *Job   // closed at the end
 	ahead      chan struct{} // semaphore: one element for each unit queued in jobs
 	count      atomic.Int64  // jobs that were read
 	reachedEOF atomic.Bool   // neither an error nor cancellation stopped the reading
@@ -43,10 +43,11 @@ type input struct {
 
 // readInput starts reading r. After ctx is canceled, reading stops at the next line.
 func readInput(ctx context.Context, r io.Reader) *input {
-	in := &input{jobs: make(chan *Job, readAheadUnits), ahead: make(chan struct{}, readAheadUnits)}
+	jobs := make(chan *Job, readAheadUnits)
+	in := &input{jobs: jobs, ahead: make(chan struct{}, readAheadUnits)}
 	go func() {
-		defer close(in.jobs)
-		err := console.Lines(r, console.MaxLine, func(line []byte, isWhole bool) bool { return in.add(ctx, line, isWhole) })
+		defer close(jobs)
+		err := readJobs(r, func(job *Job) bool { return in.add(ctx, job, jobs) })
 		if err != nil {
 			in.err = fmt.Errorf("standard input: %w", err)
 		}
@@ -55,11 +56,8 @@ func readInput(ctx context.Context, r io.Reader) *input {
 	return in
 }
 
-func (in *input) add(ctx context.Context, line []byte, isWhole bool) bool {
-	if !isWhole {
-		line = append(console.Truncate(line, longLinePrefix), "…"...)
-	}
-	job := &Job{Number: int(in.count.Add(1)), Input: string(line), isTooLong: !isWhole}
+func (in *input) add(ctx context.Context, job *Job, to chan<- *Job) bool {
+	in.count.Add(1)
 	for range job.units() {
 		select {
 		case in.ahead <- struct{}{}:
@@ -67,7 +65,7 @@ func (in *input) add(ctx context.Context, line []byte, isWhole bool) bool {
 			return false
 		}
 	}
-	in.jobs <- job
+	to <- job
 	return ctx.Err() == nil
 }
 

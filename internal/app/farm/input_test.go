@@ -37,7 +37,7 @@ func TestReadingAheadIsBounded(t *testing.T) {
 func TestALongLineCostsOneJob(t *testing.T) {
 	in := readInput(t.Context(), io.MultiReader(io.LimitReader(&endless{line: "xxxxxxxx"}, 3<<20), strings.NewReader("\nnext\n")))
 	long, next := <-in.jobs, <-in.jobs
-	if !long.isTooLong || len(long.Input) > 2*longLinePrefix || next.isTooLong || next.Input != "next" || next.Number != 2 {
+	if long.invalid != errLongLine || len(long.Input) > 2*longLinePrefix || next.invalid != nil || next.Input != "next" || next.Number != 2 {
 		t.Errorf("%+v, %+v", long, next)
 	}
 }

@@ -3,10 +3,13 @@ package farm
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
 
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
 	"github.com/zyremesh/go-zyre/internal/app/farm/scratch"
 )
 
@@ -90,15 +93,13 @@ func (o *Output) Each(visit func(s Stream, text []byte) error) error {
 	return nil
 }
 
-// Excerpt returns one stream. If that is longer than limit bytes, a note replaces its middle.
-func (o *Output) Excerpt(want Stream, limit int) ([]byte, error) {
+// Excerpt returns one stream. If that is longer than limit bytes, a note replaces its middle. The
+// secrets are redacted first, so that a cut cannot expose part of one.
+func (o *Output) Excerpt(want Stream, limit int, secrets ...[]byte) ([]byte, error) {
 	half := limit / 2
 	var first, last []byte
 	var rest int64 // bytes after first
-	err := o.Each(func(s Stream, text []byte) error {
-		if s != want {
-			return nil
-		}
+	ends := redact.Values(secrets).Writer(execute.WriterFunc(func(text []byte) error {
 		fits := min(len(text), half-len(first))
 		first = append(first, text[:fits]...)
 		rest += int64(len(text) - fits)
@@ -107,7 +108,14 @@ func (o *Output) Excerpt(want Stream, limit int) ([]byte, error) {
 			last = append(last[:0], last[len(last)-half:]...)
 		}
 		return nil
+	}))
+	err := o.Each(func(s Stream, text []byte) (err error) {
+		if s == want {
+			_, err = ends.Write(text)
+		}
+		return err
 	})
+	err = cmp.Or(err, ends.Flush())
 	if rest <= int64(half) {
 		return append(first, last...), err
 	}

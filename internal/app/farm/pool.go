@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/farm/results"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -18,7 +19,7 @@ const (
 	// maxEstimatedSlots limits the concurrent jobs on a node that does not advertise its capacity. It
 	// is the default of service.Parallel.
 	maxEstimatedSlots = 64
-	// unusableRetryDelay is the time until the setup of an unusable node is retried.
+	// unusableRetryDelay is the time until the preparation of an unusable node is retried.
 	unusableRetryDelay = 30 * time.Second
 	// maxReasons limits the nodes that are listed in an error.
 	maxReasons = 5
@@ -28,27 +29,31 @@ const (
 type phase int
 
 const (
-	settingUp phase = iota // its setup goroutine has not reported yet
+	preparing phase = iota // its preparation goroutine has not reported yet
 	ready                  // it accepts jobs
-	unusable               // its setup failed, and is retried at retryAt
+	unusable               // its preparation failed, and is retried at retryAt
+	excluded               // its setup command failed, which is not retried
 )
 
 // A worker is the dispatcher's record of a node that offers the service.
 type worker struct {
-	// These fields are shared with the goroutines of the setup and the attempts.
-	peer      zyre.Peer          // a snapshot from when it was discovered
-	toKey     service.CallOption // pins calls to the key that it had then
-	isSending atomic.Bool        // files are being uploaded
-	sent      atomic.Int64       // bytes of the current upload
+	// These fields are shared with the goroutines of the preparation and the attempts.
+	peer        zyre.Peer          // a snapshot from when it was discovered
+	toKey       service.CallOption // pins calls to the key that it had then
+	isSending   atomic.Bool        // files are being uploaded
+	isSettingUp atomic.Bool        // the setup command is running
+	sent        atomic.Int64       // bytes of the current upload
 
 	// These fields belong to the dispatcher.
-	cancelSetup  context.CancelFunc // also makes the node release the tree
+	release      context.CancelFunc // ends the preparation, which makes the node release the tree
 	phase        phase
 	caps         capabilities
-	lastErr      error // why its setup last failed; kept so that a repeated error is reported once
+	lastErr      error // why it gets no jobs; kept so that a repeated error is reported once
 	retryAt      time.Time
 	slots        int // advertised by a Worker; estimated for any other instance
 	running      int
+	strikes      int  // jobs whose command did not seem to start
+	hasLaunched  bool // the command has started there at least once
 	isPaused     bool // it gets no jobs until the next poll
 	wasEverBusy  bool // it has rejected a job as busy
 	isContended  bool // it has rejected a job since it last finished one, so other workers are preferred
@@ -88,7 +93,7 @@ func (w *worker) markBusy() {
 	}
 }
 
-// An update is a message from a setup goroutine to the dispatcher. Besides worker, exactly one field is set.
+// An update is a message from a preparation goroutine to the dispatcher. Besides worker, exactly one field is set.
 type update struct {
 	worker *worker
 	notice string        // a message for the user
@@ -97,7 +102,7 @@ type update struct {
 }
 
 // refreshPool adds the nodes that now offer the service, drops those that no longer do, and
-// retries failed setups that are due.
+// retries failed preparations that are due.
 func (d *dispatcher) refreshPool(ctx context.Context) {
 	peers := map[zyre.ID]zyre.Peer{}
 	for _, p := range d.cfg.Peers() {
@@ -110,7 +115,7 @@ func (d *dispatcher) refreshPool(ctx context.Context) {
 		case !isHere:
 			d.drop(w)
 		case w.phase == unusable && time.Now().After(w.retryAt):
-			d.startSetup(ctx, w)
+			d.prepare(ctx, w)
 		case w.phase == ready:
 			w.isPaused = p.State != zyre.Ready // A job for an unresponsive node would probably end in doubt.
 			w.raiseEstimate()
@@ -120,14 +125,14 @@ func (d *dispatcher) refreshPool(ctx context.Context) {
 		key := console.KeyOf(d.mesh.Node(), p.Headers) // A peer with another key could take over the ID.
 		w := &worker{peer: p, toKey: service.ToKey(key)}
 		d.workers = append(d.workers, w)
-		d.startSetup(ctx, w)
+		d.prepare(ctx, w)
 	}
 }
 
-func (d *dispatcher) startSetup(ctx context.Context, w *worker) {
-	w.phase = settingUp
+func (d *dispatcher) prepare(ctx context.Context, w *worker) {
+	w.phase = preparing
 	ctx, cancel := context.WithCancel(ctx)
-	w.cancelSetup = cancel
+	w.release = cancel
 	report := func(u update) {
 		u.worker = w
 		select {
@@ -135,9 +140,9 @@ func (d *dispatcher) startSetup(ctx context.Context, w *worker) {
 		case <-ctx.Done():
 		}
 	}
-	d.setups.Go(func() {
+	d.preparations.Go(func() {
 		defer cancel()
-		s := setup{mesh: d.mesh, cfg: &d.cfg, worker: w, report: report}
+		s := preparation{mesh: d.mesh, cfg: &d.cfg, worker: w, report: report}
 		if err := s.run(ctx); err != nil && ctx.Err() == nil {
 			report(update{err: err})
 		}
@@ -145,9 +150,9 @@ func (d *dispatcher) startSetup(ctx context.Context, w *worker) {
 }
 
 // drop removes a worker from the pool. Its running jobs continue. If the node still offers the
-// service, the next poll adds it again with a fresh setup.
+// service, the next poll adds it again with a fresh preparation.
 func (d *dispatcher) drop(w *worker) {
-	w.cancelSetup()
+	w.release()
 	d.workers = slices.DeleteFunc(d.workers, func(other *worker) bool { return other == w })
 }
 
@@ -155,10 +160,7 @@ func (d *dispatcher) applyUpdate(u update) {
 	w := u.worker
 	switch {
 	case u.caps != nil:
-		w.phase = ready
-		w.caps = *u.caps
-		w.slots = max(u.caps.slots, 1)
-		d.hadWorker = true
+		d.markReady(w, *u.caps)
 	case errors.Is(u.err, errLost):
 		d.drop(w)
 	case u.err != nil:
@@ -166,6 +168,9 @@ func (d *dispatcher) applyUpdate(u update) {
 			d.observer.Notice(fmt.Sprintf("%s gets no jobs: %v", w.label(), u.err))
 		}
 		w.phase = unusable
+		if errors.Is(u.err, errSetupFailed) {
+			w.phase = excluded
+		}
 		w.lastErr = u.err
 		w.retryAt = time.Now().Add(unusableRetryDelay)
 	default:
@@ -173,25 +178,19 @@ func (d *dispatcher) applyUpdate(u update) {
 	}
 }
 
-// freeWorker returns the best worker with a free slot, or nil.
-func (d *dispatcher) freeWorker() (best *worker) {
-	for _, w := range d.workers {
-		if !w.isFree() {
-			continue
-		}
-		if best == nil || w.isBetterThan(best) {
-			best = w
-		}
+func (d *dispatcher) markReady(w *worker, caps capabilities) {
+	w.phase = ready
+	w.caps = caps
+	w.slots = max(caps.slots, 1)
+	if w.slots > 1 && results.AreAmbiguous(d.cfg.Return) {
+		w.slots = 1
+		d.observer.Notice(fmt.Sprintf("%s runs one job at a time, so that returned files are not mixed up; "+
+			"to use its %d slots, put {job} or {slot} in every --return pattern", w.label(), caps.slots))
 	}
-	return best
-}
-
-// isBetterThan prefers a worker that other callers are not using, and then the less loaded one.
-func (w *worker) isBetterThan(other *worker) bool {
-	if w.isContended != other.isContended {
-		return other.isContended
+	if !d.hadWorker {
+		d.hadWorker = true
+		d.graceEnd = time.Now().Add(max(minGrace, time.Since(d.discoveredAt)))
 	}
-	return w.running < other.running
 }
 
 // count returns the number of workers in a phase.

@@ -15,11 +15,11 @@ import (
 // newDispatcher returns a dispatcher that is not running, and the observer that it reports to.
 func newDispatcher(cfg Config, workers ...*worker) (*dispatcher, *run) {
 	r := new(run)
-	return &dispatcher{cfg: cfg, observer: r, workers: workers, input: &input{}}, r
+	return &dispatcher{cfg: cfg, observer: r, workers: workers, input: &input{}, running: map[*attempt]bool{}}, r
 }
 
 func newWorker(name string) *worker {
-	return &worker{peer: zyre.Peer{ID: zyre.ID{0xab}, Name: name}, phase: ready, slots: 1, cancelSetup: func() {}}
+	return &worker{peer: zyre.Peer{ID: zyre.ID{0xab}, Name: name}, phase: ready, slots: 1, release: func() {}}
 }
 
 func TestTheCapacityEstimate(t *testing.T) {
@@ -60,14 +60,14 @@ func TestFreeWorker(t *testing.T) {
 		"not contended":  {{phase: ready, slots: 4, isContended: true}, {phase: ready, slots: 4, running: 3}},
 		"not full":       {{phase: ready, slots: 1, running: 1}, {phase: ready, slots: 4, running: 3}},
 		"not paused":     {{phase: ready, slots: 4, isPaused: true}, {phase: ready, slots: 4, running: 3}},
-		"not setting up": {{phase: settingUp, slots: 4}, {phase: ready, slots: 4, running: 3}},
+		"not setting up": {{phase: preparing, slots: 4}, {phase: ready, slots: 4, running: 3}},
 		"not unusable":   {{phase: unusable, slots: 4}, {phase: ready, slots: 4, running: 3}},
 	} {
 		want := workers[1]
 		d, _ := newDispatcher(Config{}, workers...)
-		first := d.freeWorker()
+		first := d.freeWorker(&Job{})
 		slices.Reverse(workers)
-		if first != want || d.freeWorker() != want {
+		if first != want || d.freeWorker(&Job{}) != want {
 			t.Errorf("did not choose the worker that is %s", name)
 		}
 	}
@@ -87,7 +87,7 @@ func TestAnUnusableWorkerIsReportedOncePerReason(t *testing.T) {
 			t.Errorf("phase %v, retry in %v", w.phase, time.Until(w.retryAt))
 		}
 		isCanceled := false
-		w.cancelSetup = func() { isCanceled = true }
+		w.release = func() { isCanceled = true }
 		if d.applyUpdate(update{worker: w, err: errLost}); len(d.workers) != 0 || !isCanceled || len(r.notices) != 2 {
 			t.Errorf("a lost worker: %d in the pool, setup canceled: %v, notices %q", len(d.workers), isCanceled, r.notices)
 		}

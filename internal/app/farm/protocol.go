@@ -22,6 +22,8 @@ func IsTreeEndpoint(name string) bool {
 const (
 	slotsKey     = "zyre-jobs"      // how many jobs it runs concurrently
 	workspaceKey = "zyre-workspace" // "1" if it accepts trees
+	optionsKey   = "zyre-options"   // "1" if it understands Options
+	setupKey     = "zyre-setup"     // "1" if it allows Options.Setup and Options.Env
 )
 
 // The request headers, which package service calls lines.
@@ -30,9 +32,11 @@ const (
 	runHeader     = "x-run"     // a random ID for one run's tree on one worker
 	originHeader  = "x-origin"  // the host and directory of the tree, escaped as a URL path
 	timeoutHeader = "x-timeout" // the job's time limit in milliseconds
+	optionsHeader = "x-options" // the size of the encoded Options that precede the job's input
+	setupHeader   = "x-setup"   // "1" for the tree of a run that has a setup command
 )
 
-// The first byte of each chunk of a response identifies its type.
+// The first byte of each chunk of a response identifies its type. Package results defines two more.
 const (
 	stdoutMark = 'o'
 	stderrMark = 'e'
@@ -43,6 +47,7 @@ const (
 
 // The status codes of failed calls.
 const (
+	codeBadRequest = 400
 	codeNoEndpoint = 404 // the worker is shutting down, or another program has replaced it
 	codeNoRun      = 410 // the worker no longer holds the tree; the job did not start
 	codeStopped    = 502 // the worker's shutdown stopped the job; matches service.ErrInDoubt
@@ -51,8 +56,9 @@ const (
 
 // An exitInfo is the last chunk of the response to a job that ran.
 type exitInfo struct {
-	Exit   int   `json:"exit"` // noExit if the command did not start or was stopped
-	Millis int64 `json:"ms"`
+	Exit       int   `json:"exit"` // noExit if the command did not start or was stopped
+	Millis     int64 `json:"ms"`
+	NotStarted bool  `json:"not_started,omitempty"` // so it is safe to run the job elsewhere
 }
 
 // noExit means that a job's exit code is unknown.

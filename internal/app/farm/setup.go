@@ -1,191 +1,57 @@
 package farm
 
 import (
-	"bufio"
-	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
-	"os"
-	"strconv"
 	"strings"
-	"time"
 
-	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/app/execute"
-	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
-	"github.com/zyremesh/go-zyre/service"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const (
-	// pingIdleTimeout is how long $ping may make no progress before the node is assumed not to support
-	// it.
-	pingIdleTimeout = 3 * time.Second
-	// uploadPartBytes is the size of one call of a file upload.
-	uploadPartBytes = 512 << 10
-)
+// maxSetupOutput limits what is shown of each output stream of a failed setup.
+const maxSetupOutput = 4 << 10
 
-var (
-	errNoWorkspace  = errors.New("it has no --workspace")
-	errPingTimeout  = errors.New("it did not report in time whether it has a --workspace")
-	errNoEndpoint   = errors.New("it does not accept trees at the moment")
-	errShuttingDown = errors.New("it is shutting down")
-)
+var errSetupFailed = errors.New("its --setup failed")
 
-// capabilities describe how a node accepts jobs.
-type capabilities struct {
-	isFarmWorker bool   // it is a Worker; any other instance gets plain calls
-	hasWorkspace bool   // it is a Worker that accepts trees
-	slots        int    // the concurrent jobs that a Worker advertises
-	runID        string // identifies the uploaded tree on that node; empty without a tree
-}
-
-// A setup prepares one node for jobs, and keeps the tree checked out there.
-type setup struct {
-	mesh   *service.Mesh
-	cfg    *Config
-	worker *worker
-	report func(update)
-}
-
-// run reports the node's capabilities once it is ready. With a tree, it then blocks until the node
-// no longer holds the tree, and returns the reason.
-func (s *setup) run(ctx context.Context) error {
-	caps, err := s.probe(ctx)
-	switch {
-	case err != nil:
-		return err
-	case s.cfg.Tree == nil:
-		s.report(update{caps: &caps})
+// runSetup runs Options.Setup on the node, as a job without a number. It waits for a free slot.
+func (s *preparation) runSetup(ctx context.Context, caps capabilities) error {
+	if s.cfg.Setup == "" {
 		return nil
-	case !caps.hasWorkspace:
-		return errNoWorkspace
 	}
-	caps.runID = rand.Text()
-	for isFirst := true; ; isFirst = false {
-		switch err := s.holdTree(ctx, caps); {
-		case errors.Is(err, errNoEndpoint):
-			// A starting worker registers its endpoints one by one, so retry once.
-			if !isFirst {
-				return errShuttingDown
-			}
-		case errors.Is(err, service.ErrBusy):
-			if isFirst {
-				s.report(update{notice: "waiting for space in the workspace of " + s.worker.label()})
-			}
-		default:
-			return err
+	s.report(update{notice: "running --setup on " + s.worker.label()})
+	s.worker.isSettingUp.Store(true)
+	defer s.worker.isSettingUp.Store(false)
+	cfg := Config{Service: s.cfg.Service} // The timeout and the results are for jobs only.
+	for {
+		a := newAttempt(&Job{}, s.worker, caps, Options{Env: s.cfg.Env, Setup: s.cfg.Setup})
+		a.run(ctx, s.mesh, &cfg)
+		if a.rejection != rejectedBusy {
+			return s.finishSetup(a)
 		}
-		if err := lifecycle.Pause(ctx, slotWait); err != nil {
+		if err := lifecycle.Pause(ctx, pollInterval); err != nil {
 			return err
 		}
 	}
 }
 
-// probe asks the node for its capabilities. A node without a usable $ping response has none.
-func (s *setup) probe(ctx context.Context) (capabilities, error) {
-	if strings.Contains(s.cfg.Service, ".") {
-		return capabilities{}, nil
-	}
-	answer, err := s.mesh.Call(ctx, s.cfg.Service+".$ping", nil, append(s.worker.options(), service.Patience(pingIdleTimeout))...)
-	if isConnectionLost(err) || errors.Is(err, service.ErrBusy) {
-		return capabilities{}, errLost
-	}
-	if errors.Is(err, context.DeadlineExceeded) && s.cfg.Tree != nil {
-		return capabilities{}, cmp.Or(ctx.Err(), errPingTimeout)
-	}
-	if err != nil {
-		return capabilities{}, ctx.Err()
-	}
-	return parseCapabilities(answer, s.worker.peer.ID), nil
-}
-
-// parseCapabilities decodes the $ping response of the node with the given ID.
-func parseCapabilities(answer []byte, id zyre.ID) capabilities {
-	var pong struct {
-		ID       string            `json:"id"`
-		Metadata map[string]string `json:"metadata"`
-	}
-	// A response with another node's ID came through a bridge. A bridge may route each call to a
-	// different node, so it is treated as a plain instance.
-	if json.Unmarshal(answer, &pong) != nil || pong.ID != id.String() {
-		return capabilities{}
-	}
-	slots, _ := strconv.Atoi(pong.Metadata[slotsKey])
-	if slots <= 0 {
-		return capabilities{}
-	}
-	return capabilities{isFarmWorker: true, hasWorkspace: pong.Metadata[workspaceKey] != "", slots: slots}
-}
-
-// errLost means that a node has left, or that its session has ended.
-var errLost = errors.New("the connection was lost")
-
-// isConnectionLost reports whether a call failed because the node is gone, and not merely slow.
-func isConnectionLost(err error) bool {
-	wasCutOff := errors.Is(err, service.ErrInDoubt) && !errors.Is(err, context.DeadlineExceeded)
-	return wasCutOff || errors.Is(err, service.ErrNoInstance)
-}
-
-// holdTree sends the manifest and the files that the node asks for. The call then stays open, which
-// keeps the tree checked out. holdTree returns why the call ended.
-func (s *setup) holdTree(ctx context.Context, caps capabilities) error {
-	host, _ := os.Hostname() // Without a host name, callers may reuse each other's checkouts, which is only slower.
-	opts := append(s.worker.options(), service.Line(runHeader, caps.runID))
-	origin := service.Line(originHeader, url.PathEscape(host+":"+s.cfg.Tree.Dir))
-	for chunk, err := range s.mesh.Stream(ctx, s.cfg.Service+treeEndpoint, s.cfg.Tree.Packed, append(opts, origin)...) {
-		switch {
-		case err != nil:
-			return simplifyError(err)
-		case len(chunk) == 0:
-		case chunk[0] == readyMark:
-			s.report(update{caps: &caps})
-		case chunk[0] == wantedMark:
-			err := s.upload(ctx, chunk[1:], opts)
-			failure, isFailure := errors.AsType[*service.Failure](err)
-			// If the worker aborted the transfer, the next element of this stream has the real reason.
-			workerAborted := isFailure && failure.Code == codeNoRun
-			if err != nil && !workerAborted {
-				return simplifyError(err)
-			}
-		}
-	}
-	return errShuttingDown
-}
-
-// simplifyError reduces the error of a call to what the dispatcher or the user needs.
-func simplifyError(err error) error {
-	failure, isFailure := errors.AsType[*service.Failure](err)
+// finishSetup returns the outcome of a setup, and shows the output of one that has failed.
+func (s *preparation) finishSetup(a *attempt) error {
+	defer a.Output.Close()
 	switch {
-	case isConnectionLost(err):
+	case a.Verdict == OK:
+		return nil
+	case a.rejection == rejectedGone || a.Verdict == InDoubt:
 		return errLost
-	case isFailure && failure.Code == codeNoEndpoint:
-		return errNoEndpoint
-	case isFailure:
-		return errors.New(failure.Text)
+	case a.Verdict != Failed:
+		return a.err
 	}
-	return err
-}
-
-// upload sends the wanted files as one compressed stream, split into sequential calls.
-func (s *setup) upload(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
-	files, bytes := s.cfg.Tree.Count(wanted)
-	s.report(update{notice: fmt.Sprintf("sending %s (%s) to %s", console.Count(files, "file"), console.SizeText(bytes), s.worker.label())})
-	s.worker.sent.Store(0)
-	s.worker.isSending.Store(true)
-	defer s.worker.isSending.Store(false)
-	parts := bufio.NewWriterSize(execute.WriterFunc(func(part []byte) error {
-		_, err := s.mesh.Call(ctx, s.cfg.Service+filesEndpoint, part, opts...)
-		s.worker.sent.Add(int64(len(part)))
-		return err
-	}), uploadPartBytes)
-	if err := s.cfg.Tree.Send(parts, wanted); err != nil {
-		return err
+	for _, stream := range []Stream{Stdout, Stderr} {
+		text, _ := a.Output.Excerpt(stream, maxSetupOutput, redact.Env(s.cfg.Env)...) // The reason below matters more.
+		for line := range strings.Lines(string(text)) {
+			s.report(update{notice: fmt.Sprintf("--setup on %s: %s", s.worker.label(), strings.TrimRight(line, "\r\n"))})
+		}
 	}
-	return parts.Flush()
+	return fmt.Errorf("%w: %s", errSetupFailed, a.Reason)
 }

@@ -65,13 +65,13 @@ func TestTheWireFormatOfJobs(t *testing.T) {
 		wantText(t, job("sleep 2s", "x-job", "1"), "obegun\n|oended\n|"+`x{"exit":0,"ms":2000}`)
 		wantText(t, job("fail", "x-job", "1"), "eoh no\n|"+`x{"exit":3,"ms":0}|500`)
 		wantText(t, job("sleep 2s", "x-job", "1", "x-timeout", "1500"), "obegun\n|"+`x{"exit":-1,"ms":1500}|500`)
-		wantText(t, job("env", "x-job", "7"), `o7 [ZYRE_JOB_NUMBER=7]|x{"exit":0,"ms":0}`)
+		wantText(t, job("env", "x-job", "7"), `o7 [ZYRE_JOB_NUMBER=7 ZYRE_JOB_SLOT=1]|x{"exit":0,"ms":0}`)
 		wantText(t, job("fail"), "400")
 		wantText(t, job("fail", "x-job", "0"), "400")
 		wantText(t, job("fail", "x-job", "1", "x-run", "unknown"), "410")
 		wantText(t, exchange(t, caller, "test", "env"), "0 []|")
 		wantText(t, exchange(t, caller, "test.zyre-tree", ""), "404")
-		if pong := exchange(t, caller, "test.$ping", ""); !strings.Contains(pong, `"metadata":{"zyre-jobs":"1"}`) {
+		if pong := exchange(t, caller, "test.$ping", ""); !strings.Contains(pong, `"metadata":{"zyre-jobs":"1","zyre-options":"1"}`) {
 			t.Errorf("$ping: %s", pong)
 		}
 	})
@@ -158,7 +158,7 @@ func TestATreeBelongsToOneCallerAndRun(t *testing.T) {
 		wantText(t, job(other, "a"), "410")
 		wantText(t, job(caller, "b"), "410")
 		wantText(t, job(caller, "a"), `otext|x{"exit":0,"ms":1000}`)
-		wantText(t, last.Env[1], "ZYRE_BUILD_CACHE="+filepath.Join(last.Dir, "..", "cache"))
+		wantText(t, last.Env[1], "ZYRE_BUILD_CACHE="+filepath.Join(last.Dir, "..", "..", "cache"))
 		if !strings.Contains(last.Dir, "zyre-app-") {
 			t.Errorf("the checkout %s is not named after its origin", last.Dir)
 		}

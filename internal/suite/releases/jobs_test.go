@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -39,6 +40,23 @@ func TestFarmBetweenReleases(t *testing.T) {
 		third := m.start(a, append(call, "--resume", "--idempotent")...)
 		fmt.Fprint(third.In, "one\ntwo\n")
 		m.endInput(third, fields{"type": "ANSWER", "input": "two", "text": "appendix"}, fields{"type": "SUMMARY", "earlier": 1})
+	})
+}
+
+// A released worker would ignore the options, or pass them to its command as input.
+func TestReleasedWorkersGetNoJobsWithOptions(t *testing.T) {
+	eachRelease(t, "farm", func(m *mesh, old string) {
+		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
+		m.join(old, "serve", "test", "--workspace=jobs", "--", "true")
+		for _, option := range []string{"--env=A=1", "--setup=true", "--return=out"} {
+			call := m.start(current, "call", "test", "--each", "--with=src", option, "--wait=5s")
+			fmt.Fprintln(call.In, "one")
+			m.closeInput(call)
+			summary := call.Expect(fields{"type": "SUMMARY", "not_run": 1})
+			if call.Wait() == nil || !strings.Contains(fmt.Sprint(summary["error"]), "does not support") {
+				m.Errorf("%s: %v", option, summary)
+			}
+		}
 	})
 }
 

@@ -44,15 +44,22 @@ If all nodes are busy, the call waits. Once a node has started the call, it is
 retried on another node only with --idempotent. Output that was already printed
 is not repeated; if the second node's output differs from it, the call fails.
 
---each runs one job for each line of standard input, spread over all nodes. It
-prints each job as it finishes, and lists the failures at the end. --with copies
-a directory to nodes that have a --workspace, except for .git and ignored files.
---timeout then applies to each job. --resume skips the jobs that have finished;
-with --idempotent, it retries those that did not succeed.`,
+--each runs one job for each line of standard input, spread over all workers. It
+prints each job as it finishes, and lists the failures at the end. --timeout
+applies to each job. A job that passes after a retry is reported as flaky.
+--resume skips the jobs in the job log; with --idempotent, only those that
+passed. If the job log has their durations, the slowest jobs start first.
+
+--with copies a directory to the workers that have a --workspace, except for
+.git, ignored files and the keys of the mesh. --return saves the files that a
+job writes in zyre-results/JOB-NUMBER, replacing the results of earlier runs.
+--setup and --env need workers with --allow-setup. --env, --include and --return
+may be repeated. In a glob, ** matches any number of directories.`,
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
   zyre call status --all --json
-  go list ./... | zyre call test --each --with . --idempotent`,
+  go list ./... | zyre call test --each --with . --idempotent
+  ls test/*.js | zyre call test --each --with . --setup 'npm ci' --return out`,
 		Args: cli.Wants(1, -1, "NAME [TEXT...|-]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(args[0], flags.JSON); err != nil {
@@ -94,7 +101,7 @@ func (f *callFlags) check(name string, json bool) error {
 	case f.wait < 0 || f.timeout < 0:
 		return console.Usagef("--wait and --timeout must not be negative")
 	case f.all && f.to != "":
-		return console.Usagef("--all and --to exclude each other")
+		return console.Usagef("--all and --to cannot be combined")
 	case f.raw && isFormatted:
 		return console.Usagef("--raw prints a single unmodified answer: omit --all and --json")
 	}

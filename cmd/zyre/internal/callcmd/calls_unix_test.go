@@ -58,7 +58,7 @@ func TestANameMeansTheNodeThatOffersTheService(t *testing.T) {
 func TestWrongUsage(t *testing.T) {
 	for want, args := range map[string][]string{
 		"no-such-command": {"serve", "x", "--", "no-such-command"},
-		"want one NAME":   {"serve", "x"},
+		"expected one NAME":   {"serve", "x"},
 		"a b":             {"serve", "a b", "--", "sh"},
 		"--raw prints":    {"call", "x", "--all", "--raw"},
 		"--all and --to":  {"call", "x", "--all", "--to", "y"},

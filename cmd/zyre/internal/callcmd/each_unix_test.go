@@ -33,7 +33,7 @@ func TestJobsRunInTheCallersTree(t *testing.T) {
 		t.Errorf("the warning: %s", s.Stderr)
 	}
 
-	if code, _, errs := call("a"); code != cli.ExitFailure || !strings.Contains(errs, "./job.sh, or the program") {
+	if code, _, errs := call("a"); code != cli.ExitFailure || !strings.Contains(errs, "./job.sh does not exist") {
 		t.Errorf("a command that does not exist: %d, %s", code, errs)
 	}
 	script(`echo $ZYRE_SERVICE $ZYRE_JOB_NUMBER $word; touch junk "$ZYRE_BUILD_CACHE/kept"`)
@@ -64,12 +64,23 @@ func TestWrongUsageOfAFarm(t *testing.T) {
 	for want, args := range map[string]string{
 		"--with needs --each":     "call x --with .",
 		"remove \"a\"":            "call x --each a",
+		"--return needs --with":   "call x --each --return a",
+		"--setup needs --with":    "call x --each --setup a",
+		"--retries needs --each":  "call x --retries 1",
+		"between 0 and 20":        "call x --each --retries 21",
+		"stay inside":             "call x --each --with . --return ../a",
+		"malformed":               "call x --each --with . --include [",
+		"different directories":   "call x --each --with . --results .",
+		"are reserved":            "call x --each --env zyre_peer_roles=admin",
+		"is not set":              "call x --each --env NO_SUCH_VARIABLE",
+		"needs NAME or":           "call x --each --env =a",
+		"exceed 64 KiB":           "call x --each --env A=" + strings.Repeat("a", 64<<10),
 		"--all and --each":        "call x --each --all",
 		"--resume needs --joblog": "call x --each --resume",
 		"no such directory":       "call x --each --with no-such-folder",
 		"--with is empty":         "call x --each --with=",
-		"want a size":             "serve x --workspace . --workspace-size much -- sh",
-		"want a directory":        "serve x --workspace-size 1G -- sh",
+		"expected a size":         "serve x --workspace . --workspace-size much -- sh",
+		"needs a directory":       "serve x --workspace-size 1G -- sh",
 		"no-such-command":         "serve x --workspace . -- no-such-command",
 		"without an endpoint":     "serve x.y --workspace . -- sh",
 	} {

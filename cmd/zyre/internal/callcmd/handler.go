@@ -25,12 +25,15 @@ func (h *handler) answer(ctx context.Context, t *farm.Task) error {
 	if t.Job != 0 {
 		what = fmt.Sprintf("%s, job %d", h.command.Service, t.Job)
 	}
+	if t.Options.Setup != "" {
+		what += ", setup"
+	}
 	result := "done"
 	if err != nil {
 		result = "failed: " + console.Escape(err.Error())
 	}
 	h.out.Linef("%s %s from %s: %s, %s", h.out.Clock(), what, console.NameWithID(caller, t.Caller), result, console.FormatDuration(took))
-	h.out.Object(served{"CALL", h.command.Service, t.Caller.String(), caller, err == nil, took.Milliseconds(), t.Job})
+	h.out.Object(served{"CALL", h.command.Service, t.Caller.String(), caller, err == nil, took.Milliseconds(), t.Job, t.Options.Setup != ""})
 	_ = h.out.Flush() // A write error is reported when zyre exits, and must not fail this call.
 	return err
 }
@@ -44,4 +47,5 @@ type served struct {
 	OK      bool   `json:"ok"`
 	Millis  int64  `json:"ms"`
 	Job     int    `json:"job,omitempty"`
+	Setup   bool   `json:"setup,omitempty"`
 }

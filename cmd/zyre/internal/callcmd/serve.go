@@ -28,6 +28,7 @@ type serveFlags struct {
 	mesh            cli.MeshFlags
 	parallel        int
 	workspace, size string
+	allowSetup      bool
 	drain           execute.Drain
 }
 
@@ -50,7 +51,11 @@ second signal stops them and all their child processes.
 
 With --workspace, the jobs of "zyre call --each --with DIR" run in a copy of the
 caller's DIR, so callers can run any code here: see "zyre roster --help". Jobs
-get ZYRE_JOB_NUMBER, and a directory that persists in ZYRE_BUILD_CACHE.`,
+get ZYRE_JOB_NUMBER and ZYRE_JOB_SLOT (from 1 to --parallel). ZYRE_BUILD_CACHE
+is a directory that is kept between runs.
+
+--allow-setup lets callers run a setup command and set environment variables.
+Both can bypass any checks that COMMAND makes.`,
 		Example: `  zyre serve upper -- tr a-z A-Z
   zyre serve test --workspace ~/jobs -- xargs go test   # on each machine`,
 		Args: f.checkArgs,
@@ -60,6 +65,7 @@ get ZYRE_JOB_NUMBER, and a directory that persists in ZYRE_BUILD_CACHE.`,
 	fs.IntVar(&f.parallel, "parallel", 1, "run up to `N` commands concurrently")
 	cli.PathVar(fs, &f.workspace, "workspace", "store callers' files in this `directory`")
 	fs.StringVar(&f.size, "workspace-size", "20G", "maximum total `size` of the workspace")
+	fs.BoolVar(&f.allowSetup, "allow-setup", false, "accept --setup and --env from callers")
 	cli.DrainVar(cmd.Flags(), &f.drain.Limit)
 	f.mesh.Add(cmd)
 	return cmd
@@ -67,7 +73,7 @@ get ZYRE_JOB_NUMBER, and a directory that persists in ZYRE_BUILD_CACHE.`,
 
 func (f *serveFlags) checkArgs(cmd *cobra.Command, args []string) error {
 	if at := cmd.ArgsLenAtDash(); at != 1 {
-		return console.Usagef("want one NAME, --, and the command: zyre serve upper -- tr a-z A-Z")
+		return console.Usagef("expected one NAME, then -- and a command, as in: zyre serve upper -- tr a-z A-Z")
 	}
 	if err := service.CheckName(args[0]); err != nil {
 		return &console.UsageError{Err: err}
@@ -85,11 +91,11 @@ func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*workspace.
 	isRequested := cmd.Flags().Changed("workspace") || cmd.Flags().Changed("workspace-size")
 	switch {
 	case f.workspace == "" && isRequested:
-		return nil, console.Usagef("want a directory after --workspace")
+		return nil, console.Usagef("--workspace needs a directory")
 	case f.workspace == "":
 		return nil, nil
 	case err != nil || size <= 0:
-		return nil, console.Usagef("--workspace-size %q: want a size such as 500M or 20G", f.size)
+		return nil, console.Usagef("--workspace-size %q: expected a size such as 500M or 20G", f.size)
 	case strings.Contains(name, "."):
 		return nil, console.Usagef("--workspace needs the name of a service without an endpoint")
 	}
@@ -97,13 +103,16 @@ func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*workspace.
 	if err != nil {
 		return nil, fmt.Errorf("--workspace: %w", err)
 	}
+	for _, path := range space.Inherited() {
+		cmd.PrintErrf("zyre: build tools in jobs may pick up %s: choose a --workspace outside that project\n", console.Escape(path))
+	}
 	return space, nil
 }
 
 func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 	name := args[0]
 	if f.parallel < 1 {
-		return console.Usagef("--parallel %d: want 1 or more", f.parallel)
+		return console.Usagef("--parallel %d: must be 1 or more", f.parallel)
 	}
 	if err := f.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
@@ -123,7 +132,7 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 		command := &farm.Command{Service: name, Args: args[1:], Supervisor: commands, Node: m.Node(), Stderr: cmd.ErrOrStderr()}
 		h := &handler{command: command, out: out}
 		w, err := farm.Serve(m, farm.WorkerConfig{
-			Service: name, Slots: min(f.parallel, maxParallel), Workspace: space, Run: h.answer,
+			Service: name, Slots: min(f.parallel, maxParallel), Workspace: space, AllowSetup: f.allowSetup, Run: h.answer,
 			Warn: func(err error) { cmd.PrintErrf("zyre: %s\n", console.Escape(err.Error())) },
 		})
 		if err != nil {
@@ -140,14 +149,18 @@ func (f *serveFlags) serve(cmd *cobra.Command, args []string) error {
 
 // warn tells the user what callers will be able to do on this machine.
 func (f *serveFlags) warn(cmd *cobra.Command, node *zyre.Node, name, program string) {
+	flag := "--workspace"
+	if f.workspace == "" {
+		flag = "--allow-setup"
+	}
 	switch {
-	case f.workspace == "":
+	case f.workspace == "" && !f.allowSetup:
 		cli.WarnOpenCommand(cmd, node, program)
 	case node.Curve() == nil:
-		cmd.PrintErrln("zyre: this mesh is open: with --workspace, anybody on this network can run any code here;\n" +
-			`a roster limits that to your members: see "zyre roster --help"`)
+		cmd.PrintErrf("zyre: this mesh is open: with %s, anybody on this network can run any code here;\n"+
+			"a roster limits that to your members: see \"zyre roster --help\"\n", flag)
 	default:
-		cmd.PrintErrf("zyre: with --workspace, each peer that may call %q can run any code here;\n"+
-			"the rules of a roster say which do: see \"zyre roster --help\"\n", name)
+		cmd.PrintErrf("zyre: with %s, each peer that may call %q can run any code here;\n"+
+			"a roster's rules can restrict the callers: see \"zyre roster --help\"\n", flag, name)
 	}
 }

@@ -56,6 +56,8 @@ func barText(s farm.Status, done, failed int, took time.Duration) string {
 	switch {
 	case s.Workers > 0 || s.Running > 0:
 		text += fmt.Sprintf(", %d running on %s", s.Running, console.Count(s.Workers, "worker"))
+	case s.SettingUp > 0:
+		text += ", running --setup on " + console.Count(s.SettingUp, "worker")
 	case s.Sending > 0:
 		text += fmt.Sprintf(", sending files (%s so far)", console.SizeText(s.Sent))
 	default:

@@ -25,14 +25,19 @@ import (
 // was truncated by a crash has no valid result and is ignored.
 const logHeader = "job\tservice\tinput\tworker\tbegan\tseconds\texit\ttree\twhy\tresult"
 
-// The columns that a resumed run reads, and the total number of columns.
+// The columns that a later run reads, and the total number of columns.
 const (
 	serviceColumn = 1
 	inputColumn   = 2
+	secondsColumn = 5
 	treeColumn    = 7
+	whyColumn     = 8
 	resultColumn  = 9
 	columns       = 10
 )
+
+// flakyPrefix begins the reason of a flaky job. Its result is "ok", which all releases understand.
+const flakyPrefix = "flaky: "
 
 // maxLogLine limits a line of a job log. Escaping expands one input byte to at most four.
 const maxLogLine = 5 * console.MaxLine
@@ -50,15 +55,33 @@ type jobLog struct {
 	earlier    []logEntry // sorted by key and rank
 }
 
-// A logEntry is a job from an earlier run. It takes only 20 bytes, because there may be millions.
+// A logEntry is a job from an earlier run. It takes only 24 bytes, because there may be millions.
 type logEntry struct {
 	key       [11]byte // digest of the service and the input
 	rank      uint8    // index in finalVerdicts
 	isClaimed bool     // a job of this run was matched to it
-	tree      uint32   // see treeKey
+	isFlaky   bool
+	seconds   float32
+	tree      uint32 // see treeKey
 }
 
 func (e *logEntry) verdict() farm.Verdict { return finalVerdicts[e.rank] }
+
+func parseEntry(fields []string, rank int) logEntry {
+	// A spreadsheet may have written a decimal comma. A bad number only affects the order of jobs.
+	seconds, _ := strconv.ParseFloat(strings.Replace(fields[secondsColumn], ",", ".", 1), 32)
+	return logEntry{
+		key:     lineKey(fields[serviceColumn], fields[inputColumn]),
+		rank:    uint8(rank),
+		isFlaky: finalVerdicts[rank] == farm.OK && strings.HasPrefix(fields[whyColumn], flakyPrefix),
+		seconds: float32(seconds),
+		tree:    treeKey(fields[treeColumn]),
+	}
+}
+
+func (l *jobLog) keyOf(input string) [11]byte {
+	return lineKey(unquote(encodeCell(l.service)), unquote(encodeCell(input)))
+}
 
 func lineKey(service, input string) [11]byte {
 	sum := sha256.Sum256([]byte(service + "\t" + input))
@@ -107,7 +130,7 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
 	}
-	if l.hasZeros {
+	if l.hasZeros && resume {
 		fmt.Fprintf(notes, "zyre: %s contains zeros, as after a power cut: the jobs whose lines were lost will run again\n", path)
 	}
 	return l, nil
@@ -115,11 +138,11 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 
 func (l *jobLog) close() error { return errors.Join(l.flusher.finish(), l.file.Close()) }
 
-// read checks that the file is empty or a job log, so that no other file is overwritten. If resume is
-// true, it loads the entries.
+// read checks that the file is empty or a job log, so that no other file is overwritten, and loads
+// its entries.
 func (l *jobLog) read(resume bool) error {
 	isFirst := true
-	isForeign := false
+	isOtherFile := false
 	err := console.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
 		if lastZero := bytes.LastIndexByte(line, 0); lastZero >= 0 && !isFirst {
 			l.hasZeros = true
@@ -131,20 +154,19 @@ func (l *jobLog) read(resume bool) error {
 		}
 		if isFirst {
 			isFirst = false
-			isForeign = !strings.HasPrefix(strings.Join(fields, "\t"), logHeader)
+			isOtherFile = !strings.HasPrefix(strings.Join(fields, "\t"), logHeader)
 			l.startsOver = !resume
-			return resume && !isForeign
+			return !isOtherFile
 		}
 		if len(fields) < columns {
 			return true
 		}
 		if rank := slices.Index(finalVerdicts, farm.Verdict(strings.TrimSpace(fields[resultColumn]))); rank >= 0 {
-			key := lineKey(fields[serviceColumn], fields[inputColumn])
-			l.earlier = append(l.earlier, logEntry{key: key, rank: uint8(rank), tree: treeKey(fields[treeColumn])})
+			l.earlier = append(l.earlier, parseEntry(fields, rank))
 		}
 		return true
 	})
-	if isForeign {
+	if isOtherFile {
 		return errors.New("the file is not a zyre job log: choose another file, or remove it")
 	}
 	slices.SortFunc(l.earlier, func(a, b logEntry) int {
@@ -200,7 +222,7 @@ func (l *jobLog) claim(input string) *logEntry {
 	if len(l.earlier) == 0 {
 		return nil
 	}
-	key := lineKey(unquote(encodeCell(l.service)), unquote(encodeCell(input)))
+	key := l.keyOf(input)
 	i := sort.Search(len(l.earlier), func(i int) bool {
 		if order := bytes.Compare(l.earlier[i].key[:], key[:]); order != 0 {
 			return order > 0
@@ -214,6 +236,16 @@ func (l *jobLog) claim(input string) *logEntry {
 	return &l.earlier[i]
 }
 
+// estimate is a farm.Estimate. It runs concurrently with claim, so it must not read isClaimed.
+func (l *jobLog) estimate(input string) (time.Duration, bool) {
+	key := l.keyOf(input)
+	i, isKnown := sort.Find(len(l.earlier), func(i int) int { return bytes.Compare(key[:], l.earlier[i].key[:]) })
+	if !isKnown {
+		return 0, false
+	}
+	return time.Duration(float64(l.earlier[i].seconds) * float64(time.Second)).Round(time.Millisecond), true
+}
+
 func (l *jobLog) add(result *farm.Result, tree string) error {
 	var began, exit string
 	if !result.Began.IsZero() {
@@ -222,9 +254,13 @@ func (l *jobLog) add(result *farm.Result, tree string) error {
 	if result.Exit >= 0 {
 		exit = strconv.Itoa(result.Exit)
 	}
+	why := result.Reason
+	if result.IsFlaky {
+		why = flakyPrefix + why
+	}
 	return l.write(strings.Join([]string{
 		strconv.Itoa(result.Number), encodeCell(l.service), encodeCell(result.Input), encodeCell(workerOf(result)), began,
-		seconds(result.Took), exit, tree, encodeCell(result.Reason), string(result.Verdict),
+		seconds(result.Took), exit, tree, encodeCell(why), string(result.Verdict),
 	}, "\t"))
 }
 

@@ -2,6 +2,7 @@ package report
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/farm"
+	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
 	"github.com/zyremesh/go-zyre/internal/app/farm/scratch"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
@@ -34,6 +36,8 @@ type testCase struct {
 	Seconds  string        `xml:"time,attr"`
 	Property *property     `xml:"properties>property"`
 	Failure  *junitProblem `xml:"failure"`
+	Reruns   []rerun       `xml:"rerunFailure"`
+	Flaky    []rerun       `xml:"flakyFailure"`
 	Error    *junitProblem `xml:"error"`
 	Stdout   *text         `xml:"system-out"`
 	Stderr   *text         `xml:"system-err"`
@@ -48,6 +52,12 @@ type junitProblem struct {
 	Message string `xml:"message,attr"`
 	Type    string `xml:"type,attr"`
 	Text    string `xml:",cdata"`
+}
+
+type rerun struct {
+	Message string `xml:"message,attr"`
+	Type    string `xml:"type,attr"`
+	Output  text   `xml:"stackTrace"`
 }
 
 type text struct {
@@ -82,12 +92,8 @@ func newJUnit(path, service string) (*junit, error) {
 	return &junit{path: path, service: service, cases: cases, buffer: bufio.NewWriter(cases)}, nil
 }
 
-func (j *junit) add(result *farm.Result) error {
-	stdout, err := excerpt(result, farm.Stdout)
-	if err != nil {
-		return err
-	}
-	stderr, err := excerpt(result, farm.Stderr)
+func (j *junit) add(result *farm.Result, secrets redact.Values) error {
+	stdout, stderr, err := excerpts(result, secrets)
 	if err != nil {
 		return err
 	}
@@ -110,13 +116,41 @@ func (j *junit) add(result *farm.Result) error {
 	if stderr != "" {
 		c.Stderr = &text{stderr}
 	}
+	if err := c.addReruns(result, secrets); err != nil {
+		return err
+	}
 	return j.addCase(&c)
 }
 
-// excerpt returns one output stream, with characters that XML forbids escaped.
-func excerpt(result *farm.Result, s farm.Stream) (string, error) {
-	b, err := result.Output.Excerpt(s, maxInJUnit)
-	return safetext.Lines(strings.ReplaceAll(string(b), "\r\n", "\n")), err
+// excerpts returns both output streams, with characters that XML forbids escaped.
+func excerpts(result *farm.Result, secrets redact.Values) (stdout, stderr string, err error) {
+	excerpt := func(s farm.Stream) string {
+		b, readErr := result.Output.Excerpt(s, maxInJUnit, secrets...)
+		err = cmp.Or(err, readErr)
+		return safetext.Lines(strings.ReplaceAll(string(b), "\r\n", "\n"))
+	}
+	stdout = excerpt(farm.Stdout)
+	stderr = excerpt(farm.Stderr)
+	return stdout, stderr, err
+}
+
+// addReruns lists a job's other attempts in the format of Maven Surefire, which CI servers understand.
+func (c *testCase) addReruns(result *farm.Result, secrets redact.Values) error {
+	var reruns []rerun
+	for _, earlier := range result.Retried {
+		stdout, stderr, err := excerpts(earlier, secrets)
+		if err != nil {
+			return err
+		}
+		message := fmt.Sprintf("on %s: %s", workerOf(earlier), safetext.Line(earlier.Reason))
+		reruns = append(reruns, rerun{Message: message, Type: string(earlier.Verdict), Output: text{stdout + stderr}})
+	}
+	if result.IsFlaky {
+		c.Flaky = reruns
+	} else {
+		c.Reruns = reruns
+	}
+	return nil
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }

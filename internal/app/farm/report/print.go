@@ -16,10 +16,16 @@ const maxInJSON = 16 << 20
 
 // title returns a job's verdict, input and worker, for a terminal.
 func title(result *farm.Result) string {
-	verdict := string(result.Verdict)
-	if result.Verdict != farm.OK {
-		verdict = strings.ToUpper(verdict)
+	switch {
+	case result.IsFlaky:
+		return titleAs("FLAKY", result)
+	case result.Verdict == farm.OK:
+		return titleAs("ok", result)
 	}
+	return titleAs(strings.ToUpper(string(result.Verdict)), result)
+}
+
+func titleAs(verdict string, result *farm.Result) string {
 	input := result.Input
 	if len(input) > maxTitleInput {
 		input = string(console.Truncate([]byte(input), maxTitleInput)) + "…"
@@ -46,11 +52,20 @@ func (r *Report) print(result *farm.Result) error {
 	case r.cfg.Raw:
 		return r.printRaw(result)
 	}
+	for _, earlier := range result.Retried {
+		if err := r.printText(titleAs("RETRIED", earlier), earlier); err != nil {
+			return err
+		}
+	}
+	return r.printText(title(result), result)
+}
+
+func (r *Report) printText(heading string, result *farm.Result) error {
 	paint := r.cfg.Palette.Bad
 	if result.Verdict == farm.OK {
 		paint = r.cfg.Palette.Good
 	}
-	r.out.Linef("%s", paint("=== "+title(result)))
+	r.out.Linef("%s", paint("=== "+heading))
 	value := r.out.Value(false)
 	last := byte('\n')
 	err := result.Output.Each(func(_ farm.Stream, text []byte) error {
@@ -91,23 +106,46 @@ type job struct {
 	Error    string       `json:"error,omitempty"`
 	ExitCode *int         `json:"exit,omitempty"`
 	Millis   int64        `json:"ms"`
+	Files    []string     `json:"files,omitempty"`
+	Flaky    bool         `json:"flaky,omitempty"`
+	Retried  []*job       `json:"retried,omitempty"`
 }
 
 func (r *Report) printJSON(result *farm.Result) error {
-	stdout, err := result.Output.Excerpt(farm.Stdout, maxInJSON)
+	j, err := jobOf(result)
 	if err != nil {
 		return err
+	}
+	j.Files = result.Files
+	j.Flaky = result.IsFlaky
+	for _, earlier := range result.Retried {
+		attempt, err := jobOf(earlier)
+		if err != nil {
+			return err
+		}
+		j.Retried = append(j.Retried, attempt)
+	}
+	r.out.Object(j)
+	return r.out.Flush()
+}
+
+// jobOf returns the fields that all attempts of a job have.
+func jobOf(result *farm.Result) (*job, error) {
+	stdout, err := result.Output.Excerpt(farm.Stdout, maxInJSON)
+	if err != nil {
+		return nil, err
 	}
 	stderr, err := result.Output.Excerpt(farm.Stderr, maxInJSON)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	j := job{
+	j := &job{
 		Type: "FAILED", Job: result.Number, Input: result.Input, Result: result.Verdict, Name: result.Worker.Name,
 		Stderr: string(stderr), Error: result.Reason, Millis: result.Took.Milliseconds(),
 	}
 	if result.Verdict == farm.OK {
 		j.Type = "ANSWER"
+		j.Error = "" // The reason of a flaky job is not an error.
 	}
 	if !result.Worker.ID.IsZero() {
 		j.Peer = result.Worker.ID.String()
@@ -120,8 +158,7 @@ func (r *Report) printJSON(result *farm.Result) error {
 	if result.Exit >= 0 {
 		j.ExitCode = &result.Exit
 	}
-	r.out.Object(j)
-	return r.out.Flush()
+	return j, nil
 }
 
 // summary is the last line of --json.
@@ -129,6 +166,7 @@ type summary struct {
 	Type    string `json:"type"`
 	Jobs    int    `json:"jobs"`
 	OK      int    `json:"ok"`
+	Flaky   int    `json:"flaky,omitempty"` // included in OK
 	Failed  int    `json:"failed"`
 	InDoubt int    `json:"in_doubt"`
 	Stopped int    `json:"stopped"`
@@ -142,7 +180,7 @@ func (r *Report) summaryObject(runErr error) summary {
 	s := summary{
 		Type: "SUMMARY", Jobs: r.status.Read, OK: r.verdicts[farm.OK], Failed: r.verdicts[farm.Failed],
 		InDoubt: r.verdicts[farm.InDoubt], Stopped: r.verdicts[farm.Stopped], NotRun: r.status.Read - r.results,
-		Earlier: r.resumed, Millis: time.Since(r.began).Milliseconds(),
+		Flaky: r.flaky, Earlier: r.resumed, Millis: time.Since(r.began).Milliseconds(),
 	}
 	if runErr != nil {
 		s.Error = runErr.Error()

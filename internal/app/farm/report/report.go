@@ -14,6 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
+	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
 )
 
 const (
@@ -26,11 +27,13 @@ const (
 // Config selects the outputs of a Report.
 type Config struct {
 	Service    string
-	Raw        bool   // print only the output of the jobs
-	JUnit      string // path; empty for none
-	Log        string // path; empty for none
-	Resume     bool   // skip the jobs that are already in Log
-	Idempotent bool   // with Resume, skip only those that were ok
+	Raw        bool          // print only the output of the jobs
+	JUnit      string        // path; empty for none
+	Log        string        // path; empty for none
+	Resume     bool          // skip the jobs that are already in Log
+	Idempotent bool          // with Resume, skip only those that were ok
+	Secrets    redact.Values // hidden in the JUnit file
+	Results    string        // the directory of returned files
 	Palette    console.Palette
 	Stderr     io.Writer
 }
@@ -51,12 +54,17 @@ type Report struct {
 	resumed  int      // results taken from the job log
 	stale    int      // resumed results that were produced with a different tree
 	listed   []string // a line for each job that was not ok
+
+	flaky       int // results that were ok only after a retry
+	listedFlaky []string
+	files       int // returned files
+	scores      scores
 }
 
-// Open checks that the output files are writable, so that a bad path fails before any job runs. With
-// Resume, it reads the job log. The report must be closed.
+// Open checks that the output files are writable, so that a bad path fails before any job runs. It
+// also reads the job log. The report must be closed.
 func Open(cfg Config) (_ *Report, err error) {
-	r := &Report{cfg: cfg, verdicts: map[farm.Verdict]int{}, bar: newBar(cfg.Stderr)}
+	r := &Report{cfg: cfg, verdicts: map[farm.Verdict]int{}, scores: scores{}, bar: newBar(cfg.Stderr)}
 	if cfg.Log != "" {
 		if r.log, err = openLog(cfg.Log, cfg.Service, cfg.Resume, cfg.Stderr); err != nil {
 			return nil, fmt.Errorf("--joblog: %w", err)
@@ -92,9 +100,17 @@ func (r *Report) Begin(out *console.Printer, treeID string) error {
 	return r.log.begin()
 }
 
+// Estimate returns the durations in the job log, or nil if there are none.
+func (r *Report) Estimate() farm.Estimate {
+	if r.log == nil || len(r.log.earlier) == 0 {
+		return nil
+	}
+	return r.log.estimate
+}
+
 // IsDone implements farm.Observer.
 func (r *Report) IsDone(job *farm.Job) (bool, error) {
-	if r.log == nil {
+	if r.log == nil || !r.cfg.Resume {
 		return false, nil
 	}
 	earlier := r.log.claim(job.Input)
@@ -108,7 +124,10 @@ func (r *Report) IsDone(job *farm.Job) (bool, error) {
 	if earlier.tree != treeKey(r.treeID) {
 		r.stale++
 	}
-	result := &farm.Result{Job: job, Verdict: earlier.verdict(), Exit: -1}
+	result := &farm.Result{Job: job, Verdict: earlier.verdict(), Exit: -1, IsFlaky: earlier.isFlaky}
+	if result.IsFlaky {
+		result.Reason = "in an earlier run"
+	}
 	if result.Verdict != farm.OK {
 		result.Reason = "in an earlier run; with --idempotent, --resume runs it again"
 	}
@@ -130,13 +149,35 @@ func (r *Report) Finished(result *farm.Result) error {
 func (r *Report) count(result *farm.Result) error {
 	r.verdicts[result.Verdict]++
 	r.results++
-	if result.Verdict != farm.OK && len(r.listed) < maxListedJobs {
-		r.listed = append(r.listed, fmt.Sprintf("%s: %s", title(result), console.Escape(result.Reason)))
+	r.files += len(result.Files)
+	r.scores.add(result)
+	if result.IsFlaky {
+		r.flaky++
+		r.listedFlaky = appendListed(r.listedFlaky, result)
+	} else if result.Verdict != farm.OK {
+		r.listed = appendListed(r.listed, result)
 	}
 	if r.junit == nil {
 		return nil
 	}
-	return r.junit.add(result)
+	return r.junit.add(result, r.cfg.Secrets)
+}
+
+func appendListed(list []string, result *farm.Result) []string {
+	if len(list) == maxListedJobs {
+		return list
+	}
+	return append(list, fmt.Sprintf("%s: %s", title(result), console.Escape(result.Reason)))
+}
+
+// printList prints the listed jobs, out of total.
+func (r *Report) printList(list []string, total int) {
+	if len(list) > 0 {
+		fmt.Fprintf(r.cfg.Stderr, "\n%s\n", strings.Join(list, "\n"))
+	}
+	if more := total - len(list); more > 0 {
+		fmt.Fprintf(r.cfg.Stderr, "and %d more, which --joblog and --junit list\n", more)
+	}
 }
 
 // Notice implements farm.Observer.
@@ -159,11 +200,10 @@ func (r *Report) End(runErr error) error {
 		r.Notice(fmt.Sprintf("%s in the job log came from a different version of the files; omit --resume to run all jobs",
 			console.Count(r.stale, "result")))
 	}
-	if len(r.listed) > 0 {
-		fmt.Fprintf(r.cfg.Stderr, "\n%s\n", strings.Join(r.listed, "\n"))
-	}
-	if more := r.results - r.verdicts[farm.OK] - len(r.listed); more > 0 {
-		fmt.Fprintf(r.cfg.Stderr, "and %d more, which --joblog and --junit list\n", more)
+	r.printList(r.listedFlaky, r.flaky)
+	r.printList(r.listed, r.results-r.verdicts[farm.OK])
+	for _, warning := range r.scores.warnings() {
+		r.Notice(warning)
 	}
 	r.out.Object(r.summaryObject(runErr))
 	err := runErr
@@ -190,13 +230,18 @@ func (r *Report) summary() string {
 			parts = append(parts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
-	for _, v := range []farm.Verdict{farm.OK, farm.Failed, farm.InDoubt, farm.Stopped} {
+	add(r.verdicts[farm.OK]-r.flaky, string(farm.OK))
+	add(r.flaky, "flaky")
+	for _, v := range []farm.Verdict{farm.Failed, farm.InDoubt, farm.Stopped} {
 		add(r.verdicts[v], string(v))
 	}
 	add(r.status.Read-r.results, "not run")
 	text := fmt.Sprintf("%s in %s: %s", console.Count(r.status.Read, "job"), console.FormatDuration(time.Since(r.began)), strings.Join(parts, ", "))
 	if r.resumed > 0 {
 		text += fmt.Sprintf("; %d from the job log", r.resumed)
+	}
+	if r.files > 0 {
+		text += fmt.Sprintf("; %s returned to %s", console.Count(r.files, "file"), r.cfg.Results)
 	}
 	if !r.status.InputDone {
 		text += "; the rest of the input was not read"

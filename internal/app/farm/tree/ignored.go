@@ -1,89 +1,150 @@
 package tree
 
 import (
-	"bytes"
 	"context"
-	"errors"
-	"fmt"
+	"io"
+	"io/fs"
 	"os"
-	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"golang.org/x/text/unicode/norm"
 )
 
-// gitDir marks the root of a work tree. In a submodule, it is a file.
-const gitDir = ".git"
+const ignoreFile = ".gitignore"
 
-// isInRepository reports whether dir or one of its ancestors is a git work tree.
-func isInRepository(dir string) bool {
-	if exists(filepath.Join(dir, gitDir)) {
-		return true
+// loadRules asks git what it ignores in the directory name, unless the answer for an ancestor covers
+// it, as hasRules says. It reports whether the directory is covered afterwards.
+func (l *lister) loadRules(ctx context.Context, name string, children []fs.DirEntry, hasRules bool) (bool, error) {
+	dir := filepath.Join(l.top, name)
+	has := func(child string) bool {
+		return slices.ContainsFunc(children, func(c fs.DirEntry) bool { return c.Name() == child })
 	}
-	return filepath.Dir(dir) != dir && isInRepository(filepath.Dir(dir))
-}
-
-func exists(name string) bool {
-	_, err := os.Lstat(name)
-	return err == nil
-}
-
-// ignoredBelow returns the paths below dir that git ignores. It runs git instead of parsing
-// .gitignore, because only git knows all its rules and which files are tracked despite them.
-func ignoredBelow(ctx context.Context, dir string) ([]string, error) {
-	if isInRepository(dir) {
-		ignored, err := listIgnored(ctx, dir)
-		if !slices.Contains(ignored, ".") && !isIgnoredItself(ctx, dir, err) {
-			return ignored, err
+	if has(ignoreFile) && isUTF16(filepath.Join(dir, ignoreFile)) {
+		l.warn("the ignore rules in %s are not applied, because git cannot read UTF-16: save the file as UTF-8", path.Join(name, ignoreFile))
+	}
+	if has(".hgignore") && !has(ignoreFile) {
+		l.warn("the ignore rules in %s are not applied: add a .gitignore file", path.Join(name, ".hgignore"))
+	}
+	isRepository := has(GitDir) // A nested repository has its own rules.
+	if name == "." {
+		isRepository = FindUpward(dir, GitDir) != ""
+		if outer := FindUpward(filepath.Dir(dir), ignoreFile); outer != "" && !isRepository {
+			l.warn("the ignore rules in %s are not applied, because that file is not in a git repository", outer)
 		}
-		// The user chose a directory that the repository ignores. Apply only its own .gitignore files.
 	}
-	// git needs a repository to evaluate .gitignore files, so give it an empty one.
+	var ignored []string
+	var err error
+	switch {
+	case isRepository:
+		ignored, err = l.ignoredInRepository(ctx, dir)
+	case has(ignoreFile) && !hasRules:
+		ignored, err = ignoredWithoutRepository(ctx, dir)
+	default:
+		return hasRules, nil
+	}
+	for _, below := range ignored {
+		// On macOS, git prints composed names for files that are stored decomposed.
+		l.ignored[norm.NFC.String(path.Join(name, below))] = true
+	}
+	return true, err
+}
+
+func (l *lister) isIgnored(name string) bool {
+	return path.Base(name) == GitDir || l.ignored[norm.NFC.String(name)]
+}
+
+func isUTF16(file string) bool {
+	if info, err := os.Lstat(file); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	head, _ := io.ReadAll(io.LimitReader(f, 64)) // The snapshot reports an unreadable file.
+	return slices.Contains(head, 0)
+}
+
+// ignoredInRepository returns the paths below dir that git ignores. It runs git instead of parsing
+// .gitignore, because only git knows all its rules and which files are tracked despite them.
+func (l *lister) ignoredInRepository(ctx context.Context, dir string) ([]string, error) {
+	repo := repository{dir: dir}
+	ignored, err := repo.ignored(ctx)
+	if err == nil && !slices.Contains(ignored, ".") {
+		return ignored, nil
+	}
+	// The listing fails if an ancestor of dir is ignored.
+	if itself, _ := repo.git(ctx, []string{"."}, "check-ignore", "-z", "--stdin"); len(itself) == 0 && err != nil {
+		return nil, err
+	}
+	l.warn("the repository's ignore rules are not applied, because they exclude all of %s: only .gitignore files inside it are used", dir)
+	return ignoredWithoutRepository(ctx, dir)
+}
+
+// ignoredWithoutRepository evaluates the .gitignore files below dir. git needs a repository for that,
+// so it is given an empty one.
+func ignoredWithoutRepository(ctx context.Context, dir string) ([]string, error) {
 	empty, err := os.MkdirTemp("", "zyre-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(empty) }() // At worst, a small temporary directory remains.
-	if _, err := git(ctx, dir, "init", "--bare", "--template=", empty); err != nil {
+	repo := repository{dir: dir}
+	if _, err := repo.git(ctx, nil, "init", "--bare", "--template=", empty); err != nil {
 		return nil, err
 	}
-	return listIgnored(ctx, dir, "--git-dir", empty, "--work-tree", ".")
+	repo.options = []string{"--git-dir", empty, "--work-tree", "."}
+	return repo.ignored(ctx)
 }
 
-// isIgnoredItself reports whether listing dir failed because git ignores one of its ancestors.
-func isIgnoredItself(ctx context.Context, dir string, listErr error) bool {
-	if listErr == nil {
-		return false
+// ignored returns the untracked files and directories that match an ignore rule.
+func (r repository) ignored(ctx context.Context) ([]string, error) {
+	names, err := r.git(ctx, nil, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	if err != nil {
+		return nil, err
 	}
-	_, err := git(ctx, dir, "check-ignore", "--quiet", ".")
-	return err == nil
-}
-
-func listIgnored(ctx context.Context, dir string, options ...string) ([]string, error) {
-	out, err := git(ctx, dir, append(options, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")...)
-	var names []string
-	for name := range strings.SplitSeq(string(out), "\x00") {
-		if name != "" {
-			names = append(names, strings.TrimSuffix(name, "/"))
+	// git also lists a directory that merely contains nothing but ignored files. Unlike an ignored
+	// directory, it is listed together with its contents.
+	isParent := map[string]bool{}
+	for i, name := range names {
+		names[i] = path.Clean(name)
+		if names[i] != "." {
+			isParent[path.Dir(names[i])] = true
 		}
 	}
-	return names, err
+	names = slices.DeleteFunc(names, func(name string) bool { return isParent[name] })
+	respelled, err := r.ignoredIfRespelled(ctx)
+	return append(names, respelled...), err
 }
 
-func git(ctx context.Context, dir string, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, "git", args...)
-	cmd.Dir = dir
-	// Inside a git hook, these variables would point git at the outer repository, even in a submodule.
-	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(variable string) bool {
-		name, _, _ := strings.Cut(variable, "=")
-		return name == "GIT_DIR" || name == "GIT_WORK_TREE" || name == "GIT_INDEX_FILE"
-	})
-	out, err := cmd.Output()
-	if errors.Is(err, exec.ErrNotFound) {
-		return nil, errors.New("git is needed to determine which files are ignored: install git")
+// ignoredIfRespelled returns the untracked files that a rule misses only because it uses another
+// Unicode normalization than their names.
+func (r repository) ignoredIfRespelled(ctx context.Context) ([]string, error) {
+	untracked, err := r.git(ctx, nil, "ls-files", "-z", "--others", "--exclude-standard")
+	var spellings []string
+	for _, name := range untracked {
+		if hasSpellings(name) {
+			spellings = append(spellings, "./"+norm.NFC.String(name), "./"+norm.NFD.String(name))
+		}
 	}
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		return nil, fmt.Errorf("asking git which files it ignores: %s", bytes.TrimSpace(exit.Stderr))
+	if len(spellings) == 0 {
+		return nil, err
 	}
-	return out, err
+	fields, err := r.git(ctx, spellings, "check-ignore", "-z", "--stdin", "--verbose", "--no-index")
+	var ignored []string
+	for ; len(fields) >= 4; fields = fields[4:] { // file, line, rule and path
+		// Any other rule would have matched the real name too, unless there is an exception for that.
+		if rule := fields[2]; hasSpellings(rule) && !strings.HasPrefix(rule, "!") {
+			ignored = append(ignored, fields[3])
+		}
+	}
+	return ignored, err
+}
+
+func hasSpellings(text string) bool {
+	return !norm.NFC.IsNormalString(text) || !norm.NFD.IsNormalString(text)
 }

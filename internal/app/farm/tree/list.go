@@ -9,54 +9,57 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
 // tooLargeAdvice ends the errors about a tree that exceeds a limit.
 const tooLargeAdvice = "choose a smaller directory, or add what the jobs do not need to .gitignore"
 
-// WorkspaceLockFile identifies a directory as a worker's workspace. Snapshots exclude such
-// directories, because a tree that contained its own copies would grow with every run.
-const WorkspaceLockFile = "zyre-workspace.lock"
+// These files identify directories that snapshots exclude, because a tree that contained its own
+// copies or results would grow with every run.
+const (
+	WorkspaceLockFile = "zyre-workspace.lock" // in a worker's workspace
+	ResultsIndexFile  = ".zyre-results"       // in a caller's results directory
+)
 
 // A lister walks a directory and collects the entries of a tree, without reading file contents.
 type lister struct {
-	top      string        // absolute
-	skip     []fs.FileInfo // files to exclude
-	ignored  map[string]bool
+	Filter
+	top     string          // absolute
+	skip    []fs.FileInfo   // of Filter.Skip
+	ignored map[string]bool // by path in NFC
+
 	entries  []entry
 	bytes    int64
+	leftOut  []string // ignored paths that were not included
+	withheld []string // secrets
 	warnings []string
 }
 
-// list adds the contents of a directory. hasIgnoreRules is true if git was already asked about an
-// ancestor, whose answer also covers this directory.
-func (l *lister) list(ctx context.Context, name string, hasIgnoreRules bool) error {
-	dir := filepath.Join(l.top, name)
-	children, err := os.ReadDir(dir)
+// A scope is what the contents of a directory inherit from it.
+type scope struct {
+	hasRules    bool // git was asked about the directory or an ancestor
+	isIgnored   bool // the directory is only searched for included paths
+	isRequested bool // it is a roster directory that Filter.Include names
+}
+
+func (l *lister) warn(format string, args ...any) {
+	l.warnings = append(l.warnings, fmt.Sprintf(format, args...))
+}
+
+// list adds the contents of a directory.
+func (l *lister) list(ctx context.Context, name string, s scope) error {
+	children, err := os.ReadDir(filepath.Join(l.top, name))
+	if err == nil && !s.isIgnored {
+		s.hasRules, err = l.loadRules(ctx, name, children, s.hasRules)
+	}
 	if err != nil {
 		return err
 	}
-	has := func(child string) bool {
-		return slices.ContainsFunc(children, func(c fs.DirEntry) bool { return c.Name() == child })
-	}
-	// A nested repository has its own rules, which the answer for an ancestor does not include.
-	mustAskGit := has(gitDir)
-	if !mustAskGit && !hasIgnoreRules {
-		isTopInRepository := name == "." && isInRepository(dir)
-		mustAskGit = isTopInRepository || has(".gitignore")
-	}
-	if mustAskGit {
-		ignored, err := ignoredBelow(ctx, dir)
-		if err != nil {
-			return err
-		}
-		for _, below := range ignored {
-			l.ignored[path.Join(name, below)] = true
-		}
-		hasIgnoreRules = true
-	}
 	for _, child := range children {
-		err := l.add(ctx, path.Join(name, child.Name()), hasIgnoreRules)
+		err := l.visit(ctx, path.Join(name, child.Name()), s)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // It may have been deleted a moment ago.
 			return err
 		}
@@ -64,35 +67,87 @@ func (l *lister) list(ctx context.Context, name string, hasIgnoreRules bool) err
 	return ctx.Err()
 }
 
-func (l *lister) add(ctx context.Context, name string, hasIgnoreRules bool) error {
-	if path.Base(name) == gitDir || l.ignored[name] {
-		return nil
-	}
-	info, err := os.Lstat(filepath.Join(l.top, name))
-	switch {
-	case err != nil:
+// visit adds a path, unless the filter or an ignore rule excludes it.
+func (l *lister) visit(ctx context.Context, name string, s scope) error {
+	file := filepath.Join(l.top, name)
+	info, err := os.Lstat(file)
+	if err != nil || slices.ContainsFunc(l.skip, func(other fs.FileInfo) bool { return os.SameFile(other, info) }) {
 		return err
+	}
+	isRoster := secrets.IsRoster(file, info)
+	if isRoster && l.Include.Names(name) {
+		s.isRequested = true
+	}
+	isUnwantedRoster := isRoster && !s.isRequested
+	s.isIgnored = s.isIgnored || l.isIgnored(name)
+	switch {
+	case isUnwantedRoster || l.Secrets.Contains(info):
+		l.withheld = append(l.withheld, displayName(name, info))
+		return nil
+	case s.isIgnored && !l.Include.Matches(name):
+		return l.searchIgnored(ctx, name, info, s)
+	}
+	return l.add(ctx, name, info, s)
+}
+
+// searchIgnored adds the included paths below an ignored one. If there are none, it leaves that out.
+func (l *lister) searchIgnored(ctx context.Context, name string, info fs.FileInfo, s scope) error {
+	entries := len(l.entries)
+	leftOut := len(l.leftOut)
+	if info.IsDir() && l.Include.MayMatchBelow(name) {
+		err := l.add(ctx, name, info, s)
+		if hasContents := len(l.entries) > entries+1; hasContents {
+			return err
+		}
+		if err != nil && !errors.Is(err, fs.ErrPermission) { // A container's volume may be unreadable.
+			return err
+		}
+	}
+	l.entries = l.entries[:entries]
+	l.leftOut = append(l.leftOut[:leftOut], displayName(name, info))
+	return nil
+}
+
+func displayName(name string, info fs.FileInfo) string {
+	if info.IsDir() {
+		return name + "/"
+	}
+	return name
+}
+
+func (l *lister) add(ctx context.Context, name string, info fs.FileInfo, s scope) error {
+	switch {
 	case len(l.entries) == MaxEntries:
 		return fmt.Errorf("it has more than %d files and directories: %s", MaxEntries, tooLargeAdvice)
-	case slices.ContainsFunc(l.skip, func(s fs.FileInfo) bool { return os.SameFile(s, info) }):
-		return nil
 	case info.IsDir() && exists(filepath.Join(l.top, name, WorkspaceLockFile)):
-		l.warnings = append(l.warnings, name+" is skipped: it is a worker's workspace")
-		return nil
+		l.warn("%s is skipped: it is a worker's workspace", name)
+	case info.IsDir() && exists(filepath.Join(l.top, name, ResultsIndexFile)):
+		l.warn("%s is skipped: it is the results directory of another run", name)
 	case info.IsDir():
 		l.entries = append(l.entries, entry{kind: kindDir, path: name})
-		return l.list(ctx, name, hasIgnoreRules)
+		return l.list(ctx, name, s)
 	case info.Mode()&fs.ModeSymlink != 0:
 		return l.addLink(name)
 	case !info.Mode().IsRegular():
-		l.warnings = append(l.warnings, fmt.Sprintf("%s is skipped: it is not a regular file, directory or link", name))
-		return nil
-	}
-	if l.bytes += info.Size(); l.bytes > MaxBytes {
+		l.warn("%s is skipped: it is not a regular file, directory or link", name)
+	case info.Name() == GitDir && pointsOutside(l.top, name):
+		l.warn("%s is skipped: it refers to a repository outside the directory; use a full clone", name)
+	case l.bytes+info.Size() > MaxBytes:
 		return fmt.Errorf("it has more than %d GiB: %s", MaxBytes>>30, tooLargeAdvice)
+	default:
+		l.bytes += info.Size()
+		l.entries = append(l.entries, entry{kind: kindFile, path: name})
 	}
-	l.entries = append(l.entries, entry{kind: kindFile, path: name})
 	return nil
+}
+
+// warnUnmatched reports the patterns of Filter.Include that selected nothing.
+func (l *lister) warnUnmatched() {
+	for _, pattern := range l.Include {
+		if !slices.ContainsFunc(l.entries, func(e entry) bool { return glob.List{pattern}.Matches(e.path) }) {
+			l.warn("--include %q matches nothing that can be sent; %s", pattern, glob.Advice)
+		}
+	}
 }
 
 func (l *lister) addLink(name string) error {
@@ -109,7 +164,7 @@ func (l *lister) addLink(name string) error {
 	}
 	inside = filepath.ToSlash(inside)
 	if !staysInside(name, inside) {
-		l.warnings = append(l.warnings, fmt.Sprintf("%s is skipped: its target %s may be outside the tree", name, target))
+		l.warn("%s is skipped: its target %s may be outside the tree", name, target)
 		return nil
 	}
 	l.entries = append(l.entries, entry{kind: kindLink, path: name, target: inside})

@@ -33,6 +33,8 @@ const (
 	maxPacked = 16 << 20
 	// maxUnpacked limits a decompressed manifest.
 	maxUnpacked = 64 << 20
+	// maxPath limits the bytes of a path or a link target.
+	maxPath = 4096
 	// blockSize is the assumed allocation unit of a disk.
 	blockSize = 4 << 10
 )
@@ -111,7 +113,7 @@ func newCompressor(w io.Writer) *flate.Writer {
 // path or link could escape the tree.
 func Unpack(packed []byte) (*Manifest, error) {
 	plain := &io.LimitedReader{R: flate.NewReader(bytes.NewReader(packed)), N: maxUnpacked + 1}
-	r := bufio.NewReader(plain)
+	r := bufio.NewReaderSize(plain, maxPath+1)
 	m := &Manifest{index: map[string]int{}}
 	var total int64
 	for {
@@ -130,7 +132,7 @@ func Unpack(packed []byte) (*Manifest, error) {
 			return nil, fmt.Errorf("malformed file list: %w", err)
 		}
 		if err := m.check(&e); err != nil {
-			return nil, fmt.Errorf("%q: %w", e.path, err)
+			return nil, fmt.Errorf("%.200q: %w", e.path, err)
 		}
 		total += e.size
 		m.index[e.path] = len(m.entries)
@@ -161,9 +163,13 @@ func (e *entry) read(r *bufio.Reader) (err error) {
 	return fmt.Errorf("unknown kind %q", e.kind)
 }
 
+// readText reads up to a NUL. The size of r's buffer limits the text.
 func readText(r *bufio.Reader) (string, error) {
-	text, err := r.ReadString(0)
-	return strings.TrimSuffix(text, "\x00"), err
+	text, err := r.ReadSlice(0)
+	if errors.Is(err, bufio.ErrBufferFull) {
+		return "", fmt.Errorf("a path exceeds %d bytes", maxPath)
+	}
+	return strings.TrimSuffix(string(text), "\x00"), err
 }
 
 // check returns an error unless e is valid as the next entry. Requiring the parent to be a listed
@@ -174,7 +180,7 @@ func (m *Manifest) check(e *entry) error {
 	isNested := strings.Contains(e.path, "/")
 	parentIsDir := hasParent && m.entries[parent].kind == kindDir
 	switch {
-	case e.path == "." || path.Clean(e.path) != e.path || !isLocal(e.path):
+	case !IsValidPath(e.path):
 		return errors.New("the name is not allowed on this host")
 	case isDuplicate:
 		return errors.New("the name is listed twice")
@@ -184,6 +190,12 @@ func (m *Manifest) check(e *entry) error {
 		return errors.New("the link points outside the tree")
 	}
 	return nil
+}
+
+// IsValidPath reports whether a slash-separated path from a peer is clean, and stays inside its
+// starting directory on this host.
+func IsValidPath(name string) bool {
+	return len(name) <= maxPath && name != "." && path.Clean(name) == name && isLocal(name)
 }
 
 // isLocal reports whether a slash-separated path stays inside its starting directory, and has the same

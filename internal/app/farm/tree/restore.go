@@ -31,15 +31,21 @@ type restorer struct {
 	*Manifest
 	root    *os.Root
 	present []bool // for each entry, whether it already exists unchanged
+	spared  map[string]bool
 	buf     []byte
 }
 
 // Restore removes everything in root that differs from the manifest, and creates what needs no
 // transfer: directories, links, empty files, and files that exist in one of the similar trees. It
 // returns the files that are still missing. Files are compared by content. Unchanged files keep their
-// modification times, so build caches stay valid.
-func (m *Manifest) Restore(ctx context.Context, root *os.Root, similar []*os.Root) (Wanted, error) {
+// modification times, so build caches stay valid. The paths in spared are not removed, unless the
+// manifest lists them or their directory is removed.
+func (m *Manifest) Restore(ctx context.Context, root *os.Root, similar []*os.Root, spared ...string) (Wanted, error) {
 	r := restorer{Manifest: m, root: root, present: make([]bool, len(m.entries)), buf: make([]byte, copyBuffer)}
+	r.spared = make(map[string]bool, len(spared))
+	for _, name := range spared {
+		r.spared[name] = true
+	}
 	if err := r.prune(ctx, "."); err != nil {
 		return nil, err
 	}
@@ -100,6 +106,8 @@ func (r *restorer) prune(ctx context.Context, dir string) error {
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case !isListed && r.spared[name]:
+			err = r.pruneSpared(ctx, name)
 		case !keep:
 			err = Remove(r.root, name)
 		case r.entries[i].kind == kindDir:
@@ -113,6 +121,19 @@ func (r *restorer) prune(ctx context.Context, dir string) error {
 		}
 	}
 	return nil
+}
+
+// pruneSpared removes what jobs have added to a spared directory.
+func (r *restorer) pruneSpared(ctx context.Context, name string) error {
+	info, err := r.root.Lstat(name)
+	if err != nil || !info.IsDir() {
+		return err
+	}
+	if err := r.prune(ctx, name); !errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	makeWritable(r.root, name)
+	return r.prune(ctx, name)
 }
 
 // matches reports whether what exists at the path of e can be kept. It fixes the permissions if

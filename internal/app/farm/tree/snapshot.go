@@ -8,9 +8,14 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
+	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
 	"github.com/zyremesh/go-zyre/internal/app/farm/scratch"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
 // maxReadAttempts limits how often a file is reread because it changed during the read.
@@ -21,16 +26,26 @@ const maxReadAttempts = 3
 type Snapshot struct {
 	Dir      string   // absolute
 	Packed   []byte   // the manifest, for Unpack
-	Warnings []string // files that were skipped, or that kept changing
+	Warnings []string // about skipped or changing files, and ignore rules that were not applied
+	Ignored  []string // paths left out because of git, shallowest first; directories end in a slash
+	Withheld []string // secrets that were left out, in the same form
 
 	manifest Manifest
 	content  *scratch.File // all file contents, concatenated in manifest order
 	size     int64         // of content
 }
 
-// Take copies dir to a temporary file. It excludes .git, whatever git ignores, and the files named by
-// skip. The snapshot must be closed.
-func Take(ctx context.Context, dir string, skip ...string) (*Snapshot, error) {
+// A Filter changes which files a snapshot contains.
+type Filter struct {
+	Skip    []string    // the run's own output files, which are left out silently
+	Secrets secrets.Set // always left out
+	// Include selects ignored paths to send anyway. It selects a roster directory only by its exact path.
+	Include glob.List
+}
+
+// Take copies dir to a temporary file. By default, it excludes .git, whatever git ignores, and roster
+// directories. The snapshot must be closed.
+func Take(ctx context.Context, dir string, f Filter) (*Snapshot, error) {
 	top, err := filepath.Abs(dir)
 	if err == nil {
 		top, err = filepath.EvalSymlinks(top)
@@ -38,16 +53,19 @@ func Take(ctx context.Context, dir string, skip ...string) (*Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := lister{top: top, ignored: map[string]bool{}}
-	for _, name := range skip {
+	l := lister{Filter: f, top: top, ignored: map[string]bool{}}
+	for _, name := range f.Skip {
 		if info, err := os.Stat(name); err == nil {
 			l.skip = append(l.skip, info)
 		}
 	}
-	if err := l.list(ctx, ".", false); err != nil {
+	if err := l.list(ctx, ".", scope{}); err != nil {
 		return nil, err
 	}
-	s := &Snapshot{Dir: top, Warnings: l.warnings}
+	l.warnUnmatched()
+	depth := func(name string) int { return strings.Count(path.Clean(name), "/") }
+	slices.SortStableFunc(l.leftOut, func(a, b string) int { return depth(a) - depth(b) })
+	s := &Snapshot{Dir: top, Warnings: l.warnings, Ignored: l.leftOut, Withheld: l.withheld}
 	if s.content, err = scratch.New(); err != nil {
 		return nil, err
 	}

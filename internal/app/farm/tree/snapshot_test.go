@@ -81,7 +81,7 @@ func TestTheLimitsOfASnapshot(t *testing.T) {
 	} {
 		l := lister{top: dir, entries: make([]entry, c.entries, c.entries+2), bytes: c.bytes}
 		got := ""
-		if err := l.list(t.Context(), ".", true); err != nil {
+		if err := l.list(t.Context(), ".", scope{}); err != nil {
 			got = err.Error()
 		}
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
@@ -129,14 +129,14 @@ func TestCancellationAndErrors(t *testing.T) {
 	must(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := Take(ctx, dir); !errors.Is(err, context.Canceled) {
+	if _, err := Take(ctx, dir, Filter{}); !errors.Is(err, context.Canceled) {
 		t.Errorf("Take: %v", err)
 	}
 	if _, err := m.Restore(ctx, open(t, dir), nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("Restore: %v", err)
 	}
 	wantFiles(t, dir, files{"a": "abc"}) // An interrupted comparison must not count as a difference.
-	if _, err := Take(t.Context(), filepath.Join(dir, "missing")); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := Take(t.Context(), filepath.Join(dir, "missing"), Filter{}); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("a missing directory: %v", err)
 	}
 	_, closed := io.Pipe()
@@ -166,7 +166,7 @@ func TestGitVariablesAreIgnoredAndItsErrorsReported(t *testing.T) {
 	}
 	dir := write(t, t.TempDir(), files{".gitignore": "*.log", "ignored.log": "", "tracked.log": ""})
 	for _, args := range []string{"init", "add -f tracked.log"} {
-		_, err := git(t.Context(), dir, strings.Fields(args)...)
+		_, err := repository{dir: dir}.git(t.Context(), nil, strings.Fields(args)...)
 		must(t, err)
 	}
 	for _, name := range []string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"} {
@@ -175,7 +175,7 @@ func TestGitVariablesAreIgnoredAndItsErrorsReported(t *testing.T) {
 	to := t.TempDir()
 	copyTo(t, take(t, dir), to)
 	wantFiles(t, to, files{".gitignore": "*.log", "tracked.log": ""})
-	if _, err := Take(t.Context(), write(t, dir, files{".git": "not a repository"})); err == nil || !strings.Contains(err.Error(), "asking git") {
+	if _, err := Take(t.Context(), write(t, dir, files{".git": "not a repository"}), Filter{}); err == nil || !strings.Contains(err.Error(), "asking git") {
 		t.Errorf("a damaged repository: %v", err)
 	}
 }

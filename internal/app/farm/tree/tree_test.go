@@ -79,7 +79,7 @@ func wantFiles(t *testing.T, dir string, want files) {
 
 func take(t testing.TB, dir string, skip ...string) *Snapshot {
 	t.Helper()
-	s, err := Take(t.Context(), dir, skip...)
+	s, err := Take(t.Context(), dir, Filter{Skip: skip})
 	must(t, err)
 	t.Cleanup(func() { s.Close() })
 	return s
@@ -92,7 +92,7 @@ func open(t *testing.T, dir string) *os.Root {
 	return root
 }
 
-// copyTo copies a snapshot into dir, and returns the number of files that have traveled.
+// copyTo copies a snapshot into dir, and returns the number of files that were sent.
 func copyTo(t *testing.T, s *Snapshot, dir string, similar ...*os.Root) int {
 	t.Helper()
 	m, err := Unpack(s.Packed)
@@ -124,7 +124,7 @@ func TestACopyIsExact(t *testing.T) {
 	copyTo(t, s, to)
 	wantFiles(t, to, want)
 	if n := copyTo(t, s, to); n != 0 {
-		t.Errorf("%d equal files have traveled", n)
+		t.Errorf("%d equal files were sent", n)
 	}
 }
 
@@ -143,7 +143,7 @@ func TestWhatARunHasChangedIsRestored(t *testing.T) {
 	old := time.Unix(1e9, 0)
 	must(t, os.Chtimes(filepath.Join(to, "same"), old, old))
 	if n := copyTo(t, s, to); n != 4 {
-		t.Errorf("%d files have traveled, want edited, d/f, file and gone", n)
+		t.Errorf("%d files were sent, want edited, d/f, file and gone", n)
 	}
 	wantFiles(t, to, want)
 	wantFiles(t, outside, files{"f": "outside"})
@@ -157,7 +157,7 @@ func TestSimilarTreesGiveTheirFiles(t *testing.T) {
 	other := open(t, write(t, t.TempDir(), files{"a": "same", "b": "hers"}))
 	to := t.TempDir()
 	if n := copyTo(t, take(t, write(t, t.TempDir(), want)), to, other); n != 1 {
-		t.Errorf("%d files have traveled", n)
+		t.Errorf("%d files were sent", n)
 	}
 	wantFiles(t, to, want)
 }
@@ -226,7 +226,7 @@ func TestGitDecidesWhatIsIgnored(t *testing.T) {
 	}
 	check(".", ".gitignore inner/.gitignore keep.log new sub/b") // without a repository
 	for _, args := range []string{"init", "init inner", "add -f tracked.log"} {
-		_, err := git(t.Context(), top, strings.Fields(args)...)
+		_, err := repository{dir: top}.git(t.Context(), nil, strings.Fields(args)...)
 		must(t, err)
 	}
 	check(".", ".gitignore inner/.gitignore inner/i.log keep.log new sub/b tracked.log")
@@ -234,7 +234,7 @@ func TestGitDecidesWhatIsIgnored(t *testing.T) {
 	check("build", "deep/o o.log")
 	check("build/deep", "o")
 	t.Setenv("PATH", "")
-	if _, err := Take(t.Context(), top); err == nil || !strings.Contains(err.Error(), "install git") {
+	if _, err := Take(t.Context(), top, Filter{}); err == nil || !strings.Contains(err.Error(), "install git") {
 		t.Errorf("without git: %v", err)
 	}
 }

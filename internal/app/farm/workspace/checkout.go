@@ -58,9 +58,9 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) 
 	for began := time.Now(); ; {
 		var c *Checkout
 		err := w.withLock(ctx, func() (err error) {
-			c, err = w.tryAcquire(preferred, treeSize)
+			c, err = w.tryAcquire(preferred, copyName(origin), treeSize)
 			for number := 2; errors.Is(err, filelock.ErrInUse) && time.Since(began) >= handoverWait; number++ {
-				c, err = w.tryAcquire(fmt.Sprintf("%s-%d", preferred, number), treeSize)
+				c, err = w.tryAcquire(fmt.Sprintf("%s-%d", preferred, number), copyName(origin), treeSize)
 			}
 			return err
 		})
@@ -75,10 +75,10 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) 
 
 // tryAcquire locks the named checkout and reserves space for it. It returns filelock.ErrInUse if a run
 // is using it. The caller must hold the workspace lock.
-func (w *Workspace) tryAcquire(name string, treeSize int64) (*Checkout, error) {
+func (w *Workspace) tryAcquire(name, dirName string, treeSize int64) (*Checkout, error) {
 	dir := filepath.Join(w.dir, name)
 	_ = os.Chmod(dir, 0o700) // A job may have changed the mode. A real problem surfaces below.
-	diskHasSpace, err := w.evictForDisk(name, treeSize-diskUsage(filepath.Join(dir, treeDir))+spareBytes)
+	diskHasSpace, err := w.evictForDisk(name, treeSize-diskUsage(filepath.Join(dir, treeDir, dirName))+spareBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -89,10 +89,10 @@ func (w *Workspace) tryAcquire(name string, treeSize int64) (*Checkout, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Checkout{Tree: filepath.Join(dir, treeDir), Cache: filepath.Join(dir, cacheDir), workspace: w, name: name, lock: lock}
+	c := &Checkout{Tree: filepath.Join(dir, treeDir, dirName), Cache: filepath.Join(dir, cacheDir), workspace: w, name: name, lock: lock}
 	if err := c.reserve(treeSize, diskHasSpace); err != nil {
 		// With a size file, the directory counts toward the limit and can be evicted later.
-		_ = c.writeSize(diskUsage(c.Tree) + diskUsage(c.Cache))
+		_ = c.writeSize(c.size())
 		return nil, errors.Join(err, lock.Close())
 	}
 	return c, nil
@@ -114,11 +114,19 @@ func (c *Checkout) reserve(treeSize int64, diskHasSpace bool) error {
 	if !fits {
 		return ErrFull
 	}
-	return errors.Join(ensureDir(c.Tree), ensureDir(c.Cache), c.writeSize(c.reserved))
+	return errors.Join(c.isolate(), c.writeSize(c.reserved))
+}
+
+func (c *Checkout) path(part string) string { return filepath.Join(c.workspace.dir, c.name, part) }
+
+// size measures the checkout, including anything that jobs have put next to the tree. As in a
+// manifest, the root of the tree does not count.
+func (c *Checkout) size() int64 {
+	return max(diskUsage(c.path(treeDir))-tree.DiskUsage(0), 0) + diskUsage(c.Cache)
 }
 
 func (c *Checkout) removePart(part string) error {
-	root, err := os.OpenRoot(filepath.Dir(c.Tree))
+	root, err := os.OpenRoot(c.path(""))
 	if err != nil {
 		return err
 	}
@@ -135,7 +143,7 @@ func ensureDir(dir string) error {
 }
 
 func (c *Checkout) writeSize(size int64) error {
-	return os.WriteFile(filepath.Join(c.workspace.dir, c.name, sizeFile), fmt.Appendln(nil, size), 0o600)
+	return os.WriteFile(c.path(sizeFile), fmt.Appendln(nil, size), 0o600)
 }
 
 // Similar opens the most recently used other trees, which may contain files that this one needs. They
@@ -144,7 +152,11 @@ func (c *Checkout) Similar() []*os.Root {
 	others, _ := c.workspace.others(c.name) // On error, the files are transferred instead.
 	var roots []*os.Root
 	for _, other := range others[:min(len(others), maxSimilar)] {
-		if root, err := os.OpenRoot(filepath.Join(c.workspace.dir, other.name, treeDir)); err == nil {
+		dir := filepath.Join(c.workspace.dir, other.name, treeDir)
+		if children, _ := os.ReadDir(dir); len(children) == 1 { // Older releases put the files directly in dir.
+			dir = filepath.Join(dir, children[0].Name())
+		}
+		if root, err := os.OpenRoot(dir); err == nil {
 			roots = append(roots, root)
 		}
 	}
@@ -154,7 +166,7 @@ func (c *Checkout) Similar() []*os.Root {
 // Check measures the checkout, and evicts idle ones to make space for what the jobs have written. It
 // returns an error if that is not enough and this run uses more than its share.
 func (c *Checkout) Check(ctx context.Context) error {
-	size := diskUsage(c.Tree) + diskUsage(c.Cache)
+	size := c.size()
 	return c.workspace.withLock(ctx, func() error { return c.enforceQuota(size) })
 }
 
@@ -181,8 +193,8 @@ func (c *Checkout) enforceQuota(size int64) error {
 
 // Release unlocks the checkout, and removes it if it exceeds its quota.
 func (c *Checkout) Release() error {
-	_ = os.Chmod(filepath.Dir(c.Tree), 0o700) // A job may have made it unreadable, which would hide it from the quota.
-	size := diskUsage(c.Tree) + diskUsage(c.Cache)
+	_ = os.Chmod(c.path(""), 0o700) // A job may have made it unreadable, which would hide it from the quota.
+	size := c.size()
 	defer c.lock.Close() // even if the workspace lock fails
 	return c.workspace.withLock(context.Background(), func() error {
 		tooLarge := c.enforceQuota(size) != nil

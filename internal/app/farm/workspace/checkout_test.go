@@ -68,7 +68,7 @@ func TestAnExactFitEvictsNothing(t *testing.T) {
 	if open(t, w.dir, 64*kib); !exists(old.Tree) {
 		t.Error("evicted at the limit")
 	}
-	if open(t, w.dir, 64*kib-1); exists(filepath.Dir(old.Tree)) || !exists(recent.Tree) {
+	if open(t, w.dir, 64*kib-1); exists(old.path("")) || !exists(recent.Tree) {
 		t.Error("a lower limit did not evict exactly the older checkout")
 	}
 	whole := use(t, w, "whole", 64*kib)
@@ -152,7 +152,7 @@ func TestGrowthEvictsOnlyIfThatHelps(t *testing.T) {
 func TestADamagedSizeIsMeasured(t *testing.T) {
 	w := open(t, t.TempDir(), 100*kib)
 	c := idle(t, w, "a", 8*kib, 0)
-	const measured = (8 + 4*4) * kib // the file, two directories, the size file and its lock
+	const measured = (8 + 5*4) * kib // the file, three directories, the size file and its lock
 	for text, want := range map[string]int64{"": measured, "-1\n": measured, "7\n": 7} {
 		must(t, os.WriteFile(filepath.Join(w.dir, c.name, sizeFile), []byte(text), 0o600))
 		if others, err := w.others(""); err != nil || others[0].size != want {

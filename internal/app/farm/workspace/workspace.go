@@ -8,7 +8,9 @@
 //	zyre-workspace.lock    held while checkouts are chosen, accounted for or evicted
 //	zyre-NAME/size         the checkout's disk usage; its modification time is the last use
 //	zyre-NAME/size.lock    held by the run that uses the checkout
-//	zyre-NAME/tree/        the caller's files
+//	zyre-NAME/tree/DIR/    the caller's files, in a directory with the same name as the original
+//	zyre-NAME/kept         the paths that a setup command added to them, separated by NUL
+//	zyre-NAME/.git         hides a repository above the workspace, if there is one
 //	zyre-NAME/cache/       files that jobs keep between runs
 package workspace
 
@@ -34,6 +36,7 @@ const (
 	sizeFile = "size"
 	treeDir  = "tree"
 	cacheDir = "cache"
+	keptFile = "kept"
 
 	// maxCheckouts limits the number of checkouts in a workspace.
 	maxCheckouts = 64
@@ -54,7 +57,13 @@ type Workspace struct {
 
 // Open creates the directory if needed, and evicts idle checkouts until it is within limit bytes.
 func Open(ctx context.Context, dir string, limit int64) (*Workspace, error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
 	dir, err := filepath.Abs(dir)
+	if err == nil {
+		dir, err = filepath.EvalSymlinks(dir) // Tools search the parents of the real path.
+	}
 	if err != nil {
 		return nil, err
 	}

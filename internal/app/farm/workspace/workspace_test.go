@@ -57,7 +57,7 @@ func TestAnOriginKeepsItsFolderUnlessRunsOverlap(t *testing.T) {
 		if third := use(t, other, "host:/src/my-app", 4*kib); third.Tree != first.Tree {
 			t.Errorf("the next run has %s", third.Tree)
 		}
-		if odd := use(t, other, "../../..", 4*kib); filepath.Dir(filepath.Dir(odd.Tree)) != dir {
+		if odd := use(t, other, "../../..", 4*kib); filepath.Join(odd.Tree, "../../..") != other.dir {
 			t.Errorf("%s leads out", odd.Tree)
 		}
 	})
@@ -90,7 +90,7 @@ func TestIdleCheckoutsMakeRoom(t *testing.T) {
 func TestAFullDiskCostsIdleCheckouts(t *testing.T) {
 	w := open(t, t.TempDir(), 1<<30)
 	old, recent := use(t, w, "old", 4*kib), use(t, w, "recent", 4*kib)
-	must(t, os.Chmod(filepath.Dir(old.Tree), 0o500)) // as a job might
+	must(t, os.Chmod(old.path(""), 0o500)) // as a job might
 	must(t, errors.Join(old.Release(), recent.Release()))
 	must(t, os.Chtimes(filepath.Join(w.dir, old.name, sizeFile), time.Time{}, time.Unix(1e9, 0)))
 	w.hasFree = func(string, int64) bool { return !exists(old.Tree) }

@@ -1,0 +1,222 @@
+package farm
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// pingIdleTimeout is how long $ping may make no progress before the node is assumed not to support
+	// it.
+	pingIdleTimeout = 3 * time.Second
+	// uploadPartBytes is the size of one call of a file upload.
+	uploadPartBytes = 512 << 10
+)
+
+var (
+	errNoWorkspace     = errors.New("it has no --workspace")
+	errPingTimeout     = errors.New("it did not report in time which options it supports")
+	errNoEndpoint      = errors.New("it does not accept trees at the moment")
+	errNoOptions       = errors.New("it does not support --return, --setup or --env: it needs a current zyre serve")
+	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup and --env need")
+	errShuttingDown    = errors.New("it is shutting down")
+)
+
+// capabilities describe how a node accepts jobs.
+type capabilities struct {
+	isFarmWorker bool   // it is a Worker; any other instance gets plain calls
+	hasWorkspace bool   // it is a Worker that accepts trees
+	hasOptions   bool   // it is a Worker that understands Options
+	allowsSetup  bool   // it accepts Options.Setup and Options.Env
+	slots        int    // the concurrent jobs that a Worker advertises
+	runID        string // identifies the uploaded tree on that node; empty without a tree
+}
+
+// check returns an error if a run needs something that the node lacks.
+func (c capabilities) check(cfg *Config) error {
+	hasOptions := cfg.needsPermission() || cfg.needsTree()
+	switch {
+	case cfg.Tree != nil && !c.hasWorkspace:
+		return errNoWorkspace
+	case hasOptions && !c.hasOptions:
+		return errNoOptions
+	case cfg.needsPermission() && !c.allowsSetup:
+		return errSetupNotAllowed
+	}
+	return nil
+}
+
+// A preparation gets one node ready for jobs, and keeps the tree checked out there.
+type preparation struct {
+	mesh   *service.Mesh
+	cfg    *Config
+	worker *worker
+	report func(update)
+}
+
+// run reports the node's capabilities once it is ready. With a tree, it then blocks until the node
+// no longer holds the tree, and returns the reason.
+func (s *preparation) run(ctx context.Context) error {
+	caps, err := s.probe(ctx)
+	switch err := cmp.Or(err, caps.check(s.cfg)); {
+	case err != nil:
+		return err
+	case s.cfg.Tree == nil:
+		s.report(update{caps: &caps})
+		return nil
+	case !caps.hasOptions:
+		s.report(update{notice: s.worker.label() + ` runs an older zyre: its copy is named "tree", and git in a job can reach a repository above its workspace`})
+	}
+	caps.runID = rand.Text()
+	for isFirst := true; ; isFirst = false {
+		switch err := s.holdTree(ctx, caps); {
+		case errors.Is(err, errNoEndpoint):
+			// A starting worker registers its endpoints one by one, so retry once.
+			if !isFirst {
+				return errShuttingDown
+			}
+		case errors.Is(err, service.ErrBusy):
+			if isFirst {
+				s.report(update{notice: "waiting for space in the workspace of " + s.worker.label()})
+			}
+		default:
+			return err
+		}
+		if err := lifecycle.Pause(ctx, slotWait); err != nil {
+			return err
+		}
+	}
+}
+
+// probe asks the node for its capabilities. A node without a usable $ping response has none.
+func (s *preparation) probe(ctx context.Context) (capabilities, error) {
+	if strings.Contains(s.cfg.Service, ".") {
+		return capabilities{}, nil
+	}
+	answer, err := s.mesh.Call(ctx, s.cfg.Service+".$ping", nil, append(s.worker.options(), service.Patience(pingIdleTimeout))...)
+	if isConnectionLost(err) || errors.Is(err, service.ErrBusy) {
+		return capabilities{}, errLost
+	}
+	needsWorker := capabilities{}.check(s.cfg) != nil
+	if errors.Is(err, context.DeadlineExceeded) && needsWorker {
+		return capabilities{}, cmp.Or(ctx.Err(), errPingTimeout)
+	}
+	if err != nil {
+		return capabilities{}, ctx.Err()
+	}
+	return parseCapabilities(answer, s.worker.peer.ID), nil
+}
+
+// parseCapabilities decodes the $ping response of the node with the given ID.
+func parseCapabilities(answer []byte, id zyre.ID) capabilities {
+	var pong struct {
+		ID       string            `json:"id"`
+		Metadata map[string]string `json:"metadata"`
+	}
+	// A response with another node's ID came through a bridge. A bridge may route each call to a
+	// different node, so it is treated as a plain instance.
+	if json.Unmarshal(answer, &pong) != nil || pong.ID != id.String() {
+		return capabilities{}
+	}
+	slots, _ := strconv.Atoi(pong.Metadata[slotsKey])
+	if slots <= 0 {
+		return capabilities{}
+	}
+	return capabilities{
+		isFarmWorker: true,
+		hasWorkspace: pong.Metadata[workspaceKey] != "",
+		hasOptions:   pong.Metadata[optionsKey] != "",
+		allowsSetup:  pong.Metadata[setupKey] != "",
+		slots:        slots,
+	}
+}
+
+// errLost means that a node has left, or that its session has ended.
+var errLost = errors.New("the connection was lost")
+
+// isConnectionLost reports whether a call failed because the node is gone, and not merely slow.
+func isConnectionLost(err error) bool {
+	wasCutOff := errors.Is(err, service.ErrInDoubt) && !errors.Is(err, context.DeadlineExceeded)
+	return wasCutOff || errors.Is(err, service.ErrNoInstance)
+}
+
+// holdTree sends the manifest and the files that the node asks for. The call then stays open, which
+// keeps the tree checked out. holdTree returns why the call ended.
+func (s *preparation) holdTree(ctx context.Context, caps capabilities) error {
+	host, _ := os.Hostname() // Without a host name, callers may reuse each other's checkouts, which is only slower.
+	opts := append(s.worker.options(), service.Line(runHeader, caps.runID))
+	if s.cfg.Setup != "" {
+		opts = append(opts, service.Line(setupHeader, "1"))
+	}
+	origin := service.Line(originHeader, url.PathEscape(host+":"+s.cfg.Tree.Dir))
+	for chunk, err := range s.mesh.Stream(ctx, s.cfg.Service+treeEndpoint, s.cfg.Tree.Packed, append(opts, origin)...) {
+		switch {
+		case err != nil:
+			return simplifyError(err)
+		case len(chunk) == 0:
+		case chunk[0] == readyMark:
+			if err := s.runSetup(ctx, caps); err != nil {
+				return err
+			}
+			s.report(update{caps: &caps})
+		case chunk[0] == wantedMark:
+			err := s.upload(ctx, chunk[1:], opts)
+			failure, isFailure := errors.AsType[*service.Failure](err)
+			// If the worker aborted the transfer, the next element of this stream has the real reason.
+			workerAborted := isFailure && failure.Code == codeNoRun
+			if err != nil && !workerAborted {
+				return simplifyError(err)
+			}
+		}
+	}
+	return errShuttingDown
+}
+
+// simplifyError reduces the error of a call to what the dispatcher or the user needs.
+func simplifyError(err error) error {
+	failure, isFailure := errors.AsType[*service.Failure](err)
+	switch {
+	case isConnectionLost(err):
+		return errLost
+	case isFailure && failure.Code == codeNoEndpoint:
+		return errNoEndpoint
+	case isFailure:
+		return errors.New(failure.Text)
+	}
+	return err
+}
+
+// upload sends the wanted files as one compressed stream, split into sequential calls.
+func (s *preparation) upload(ctx context.Context, wanted tree.Wanted, opts []service.CallOption) error {
+	files, bytes := s.cfg.Tree.Count(wanted)
+	s.report(update{notice: fmt.Sprintf("sending %s (%s) to %s", console.Count(files, "file"), console.SizeText(bytes), s.worker.label())})
+	s.worker.sent.Store(0)
+	s.worker.isSending.Store(true)
+	defer s.worker.isSending.Store(false)
+	parts := bufio.NewWriterSize(execute.WriterFunc(func(part []byte) error {
+		_, err := s.mesh.Call(ctx, s.cfg.Service+filesEndpoint, part, opts...)
+		s.worker.sent.Add(int64(len(part)))
+		return err
+	}), uploadPartBytes)
+	if err := s.cfg.Tree.Send(parts, wanted); err != nil {
+		return err
+	}
+	return parts.Flush()
+}

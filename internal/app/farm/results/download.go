@@ -1,0 +1,116 @@
+package results
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
+)
+
+// maxDepth limits the directories in a returned path, which would otherwise use up disk space
+// without counting toward a limit.
+const maxDepth = 32
+
+var errMalformed = errors.New("malformed file data from the worker")
+
+// A Download stores the files of one attempt of a job. Its input is untrusted.
+type Download struct {
+	dir   *Dir
+	job   int
+	spent budget
+	saved []string
+	err   error // the first one
+
+	file *os.File // the file that is being written, or nil
+	name string   // its path in dir
+	left uint64   // its missing bytes
+}
+
+// Download begins an attempt of a job, and moves the files of its previous attempt out of the way.
+// The caller must call Finish.
+func (d *Dir) Download(job int) *Download {
+	return &Download{dir: d, job: job, err: d.setAside(job)}
+}
+
+// Add handles a chunk of type FileMark or DataMark. After an error, it skips to the next file.
+func (d *Download) Add(mark byte, rest []byte) {
+	var err error
+	if mark == FileMark {
+		d.discardIncomplete()
+		err = d.begin(rest)
+	} else {
+		err = d.write(rest)
+	}
+	if err == nil && d.left == 0 {
+		err = d.complete()
+	}
+	if err != nil {
+		d.err = cmp.Or(d.err, err)
+		d.discardIncomplete()
+	}
+}
+
+// Finish removes an incomplete file. It returns the paths of the complete ones, and the first error.
+func (d *Download) Finish() ([]string, error) {
+	d.discardIncomplete()
+	return d.saved, d.err
+}
+
+func (d *Download) begin(header []byte) (err error) {
+	size, n := binary.Uvarint(header)
+	if n <= 0 {
+		return errMalformed
+	}
+	name := string(header[n:])
+	if !tree.IsValidPath(name) || strings.Count(name, "/") > maxDepth || !d.dir.accepts(d.job, name) {
+		return fmt.Errorf("the worker sent %.200q, which is not a valid path here or was not requested", name)
+	}
+	if err := d.spent.spend(name, size); err != nil {
+		return err
+	}
+	jobDir := strconv.Itoa(d.job)
+	if err := d.dir.create(jobDir); err != nil {
+		return err
+	}
+	d.name = path.Join(jobDir, name)
+	d.left = size
+	if err := d.dir.root.MkdirAll(path.Dir(d.name), 0o777); err != nil {
+		return err
+	}
+	d.file, err = d.dir.root.Create(d.name)
+	return err
+}
+
+func (d *Download) write(data []byte) error {
+	if d.file == nil || uint64(len(data)) > d.left {
+		return errMalformed
+	}
+	d.left -= uint64(len(data))
+	_, err := d.file.Write(data)
+	return err
+}
+
+func (d *Download) complete() error {
+	if err := d.file.Close(); err != nil {
+		return err
+	}
+	d.file = nil
+	d.saved = append(d.saved, filepath.Join(d.dir.root.Name(), d.name))
+	return nil
+}
+
+func (d *Download) discardIncomplete() {
+	if d.file == nil {
+		return
+	}
+	_ = d.file.Close() // Its content is not needed.
+	d.file = nil
+	d.err = cmp.Or(d.err, d.dir.root.Remove(d.name), fmt.Errorf("the transfer of %q was cut short", d.name))
+}

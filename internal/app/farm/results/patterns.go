@@ -1,0 +1,35 @@
+package results
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
+)
+
+// In a pattern, these placeholders stand for ZYRE_JOB_NUMBER and ZYRE_JOB_SLOT.
+const (
+	jobPlaceholder  = "{job}"
+	slotPlaceholder = "{slot}"
+)
+
+// AnySlot is the slot for Expand on the caller, which does not know the real one.
+const AnySlot = "[1-9]*"
+
+// Expand replaces the placeholders in patterns.
+func Expand(patterns glob.List, job int, slot string) (expanded glob.List) {
+	for _, pattern := range patterns {
+		pattern = strings.ReplaceAll(pattern, jobPlaceholder, strconv.Itoa(job))
+		expanded = append(expanded, strings.ReplaceAll(pattern, slotPlaceholder, slot))
+	}
+	return expanded
+}
+
+// AreAmbiguous reports whether a pattern could match the files of another job that runs concurrently
+// in the same tree.
+func AreAmbiguous(patterns glob.List) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		return !strings.Contains(pattern, jobPlaceholder) && !strings.Contains(pattern, slotPlaceholder)
+	})
+}

@@ -1,0 +1,123 @@
+package results
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
+	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func open(t *testing.T, path string, resume bool, patterns ...string) *Dir {
+	d, err := Open(path, patterns, resume)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { d.Close() })
+	return d
+}
+
+func wantFiles(t *testing.T, dir, want string) {
+	t.Helper()
+	var names []string
+	tree.Walk(t.Context(), dir, func(name string, d fs.DirEntry) error {
+		if d.Type().IsRegular() && d.Name() != tree.ResultsIndexFile {
+			names = append(names, name)
+		}
+		return nil
+	})
+	if got := strings.Join(names, " "); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func download(d *Dir, job int, chunks ...string) error {
+	files := d.Download(job)
+	for _, chunk := range chunks {
+		files.Add(chunk[0], []byte(chunk[1:]))
+	}
+	_, err := files.Finish()
+	return err
+}
+
+func TestOnlyTheJobsOwnFilesAreReturned(t *testing.T) {
+	from := t.TempDir()
+	to := t.TempDir()
+	write := func(name, text string) { testfiles.Write(t, filepath.Join(from, name), text) }
+	write("out/source", "1")
+	write("out/edited", "1")
+	c, _ := Watch(t.Context(), from, glob.List{"out"})
+	long := strings.Repeat("0123456789", chunkBytes/4)
+	for name, text := range map[string]string{"out/edited": "2", "out/empty": "", "out/huge": "", "out/sub/long": long, "other": ""} {
+		write(name, text)
+	}
+	os.Truncate(filepath.Join(from, "out/huge"), maxBytes)
+	hasLink := os.Symlink("../other", filepath.Join(from, "out/link")) == nil
+
+	var chunks []string
+	var notes strings.Builder
+	err := c.Send(t.Context(), func(chunk []byte) error {
+		chunks = append(chunks, string(chunk))
+		return nil
+	}, &notes)
+	if !strings.Contains(fmt.Sprint(err), `"out/huge" exceeds`) || strings.Contains(notes.String(), "out/link") != hasLink {
+		t.Errorf("%v; notes: %s", err, &notes)
+	}
+	if err := download(open(t, to, false, "out"), 7, chunks...); err != nil {
+		t.Error(err)
+	}
+	wantFiles(t, to, "7/out/edited 7/out/empty 7/out/sub/long")
+	wantFiles(t, from, "other out/edited out/source")
+	testfiles.Await(t, filepath.Join(to, "7/out/sub/long"), long)
+}
+
+func TestBadChunksLeaveNoFiles(t *testing.T) {
+	top := t.TempDir()
+	d := open(t, filepath.Join(top, "results"), false, "**/x")
+	for _, chunks := range []string{
+		"f\x00../x", "f\x00../../x", "f\x00/x", "f\x00a/../../2/x", "f\x00unrequested", "f", "d", "dx",
+		"f\x01x|dab", "f\x02x|da", "f\x81\x80\x80\x80\x04x", "f\x00" + strings.Repeat("a/", 33) + "x",
+	} {
+		if download(d, 1, strings.Split(chunks, "|")...) == nil {
+			t.Errorf("%q was accepted", chunks)
+		}
+	}
+	if os.Symlink(top, filepath.Join(top, "results/2")) == nil && download(d, 2, "f\x00x") == nil {
+		t.Error("a link out of the directory was followed")
+	}
+	wantFiles(t, top, "")
+}
+
+func TestARunRemovesOnlyEarlierResults(t *testing.T) {
+	dir := t.TempDir()
+	testfiles.Write(t, filepath.Join(dir, "2/mine"), "")
+	d := open(t, dir, false, "*")
+	download(d, 1, "f\x00first")
+	download(d, 2, "f\x00x")
+	if _, err := Open(dir, nil, false); err == nil {
+		t.Error("two runs share the directory")
+	}
+	d.Close()
+	d = open(t, dir, true, "*")
+	download(d, 1, "f\x00second")
+	download(d, 1, "f\x00third")
+	wantFiles(t, dir, "1/third 2/mine 2/x retried/1-1/first retried/1-2/second")
+	d.Close()
+	open(t, dir, false)
+	wantFiles(t, dir, "2/mine 2/x")
+}
+
+func TestVersion1OfTheIndex(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"1/a", "12/a", "3/a", "retried/1-1/a", "src/a"} {
+		testfiles.Write(t, filepath.Join(dir, name), "")
+	}
+	testfiles.Write(t, filepath.Join(dir, ".zyre-results"), "1\nretried\n1\n12\nsrc\n")
+	open(t, dir, false)
+	wantFiles(t, dir, "3/a src/a")
+}

@@ -20,7 +20,7 @@ const (
 // interface is not on a radio, or unless 0 <= jitter <= latency <= 1 hour.
 func (h *Host) Delay(iface string, latency, jitter time.Duration) error {
 	if jitter < 0 || jitter > latency || latency > maxLatency {
-		return fmt.Errorf("netlab: invalid latency %v with jitter %v: want 0 <= jitter <= latency <= 1h", latency, jitter)
+		return fmt.Errorf("netlab: invalid latency %v with jitter %v: expected 0 <= jitter <= latency <= 1h", latency, jitter)
 	}
 	r := h.radio(iface)
 	if r == nil {

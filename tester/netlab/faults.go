@@ -99,7 +99,7 @@ func (l *Lab) LoseDatagrams(ctx context.Context, of1000 int) error {
 // setLoss sets a field of l.faults.
 func (l *Lab) setLoss(ctx context.Context, field *int, of1000 int) error {
 	if of1000 < 0 || of1000 > 1000 {
-		return fmt.Errorf("netlab: losing %d of 1000 packets: want 0 to 1000", of1000)
+		return fmt.Errorf("netlab: invalid loss of %d in 1000 packets: must be between 0 and 1000", of1000)
 	}
 	return l.change(ctx, func(*faults) { *field = of1000 })
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -86,10 +87,13 @@ func (c *Session) send(ctx context.Context, rest string) {
 
 // selectFiles resolves the paths of a command, and tells the user what cannot be sent.
 func (c *Session) selectFiles(argument string) (s selection, ok bool) {
-	s, err := selectFiles(argument)
+	s, err := selectFiles(argument, c.opt.Secrets)
 	if err != nil {
 		c.refuse(err)
 		return s, false
+	}
+	if len(s.withheld) > 0 {
+		c.note("Roster directories, keys and passphrases are not sent: %s", console.Escape(strings.Join(s.withheld, ", ")))
 	}
 	if s.skipped > 0 {
 		c.note("Hidden files, links and special files that were skipped: %d.", s.skipped)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 )
 
@@ -29,19 +30,25 @@ type localFile struct {
 type selection struct {
 	files   []localFile
 	skipped int // hidden files, links and special files in directories
+
+	secrets  secrets.Set
+	withheld []string // the paths that were left out as secrets
 }
 
 // selectFiles resolves paths, globs and directories. It fails if any of them matches nothing.
-func selectFiles(argument string) (selection, error) {
+func selectFiles(argument string, inUse secrets.Set) (selection, error) {
 	paths, err := expandPaths(argument)
 	if err != nil {
 		return selection{}, err
 	}
-	var s selection
+	s := selection{secrets: inUse}
 	for _, path := range paths {
 		if err := s.addPath(path); err != nil {
 			return selection{}, err
 		}
+	}
+	if len(s.files) == 0 && len(s.withheld) > 0 {
+		return selection{}, secrets.ErrWithheld
 	}
 	if len(s.files) == 0 {
 		return selection{}, fmt.Errorf("%s contains no files, except for any hidden files and links", argument)
@@ -81,6 +88,8 @@ func (s *selection) addPath(path string) error {
 		case isHidden && entry.IsDir():
 			s.skipped++
 			return fs.SkipDir
+		case entry.IsDir() && s.withhold(filepath.Join(path, name)):
+			return fs.SkipDir
 		case entry.IsDir():
 		case isHidden || !entry.Type().IsRegular(): // a link could expose a file outside the directory
 			s.skipped++
@@ -91,7 +100,19 @@ func (s *selection) addPath(path string) error {
 	})
 }
 
+// withhold records path if it is a secret, and reports whether it is.
+func (s *selection) withhold(path string) bool {
+	isSecret := s.secrets.IsSecret(path)
+	if isSecret {
+		s.withheld = append(s.withheld, path)
+	}
+	return isSecret
+}
+
 func (s *selection) addFile(path, name string) error {
+	if s.withhold(path) {
+		return nil
+	}
 	size, err := transfer.Publishable(path)
 	f := localFile{path: filepath.Clean(path), name: name, size: size}
 	switch {

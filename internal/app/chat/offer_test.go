@@ -5,11 +5,14 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 func TestTypedPath(t *testing.T) {
@@ -56,7 +59,7 @@ func TestArgumentsOfFile(t *testing.T) {
 		"*.gif":                "*.gif: there is no such file",
 		"empty":                "empty contains no files, except for any hidden files and links",
 	} {
-		s, err := selectFiles(argument)
+		s, err := selectFiles(argument, secrets.Set{})
 		var names []string
 		for _, f := range s.files {
 			names = append(names, f.name)
@@ -72,7 +75,7 @@ func TestArgumentsOfFile(t *testing.T) {
 	if os.Symlink(filepath.Join("..", "a.jpg"), filepath.Join("trip", "link")) == nil { // Windows may not allow it
 		want++
 	}
-	if s, err := selectFiles("trip"); err != nil || s.skipped != want {
+	if s, err := selectFiles("trip", secrets.Set{}); err != nil || s.skipped != want {
 		t.Errorf("got %+v, %v", s, err)
 	}
 	full := selection{files: make([]localFile, talk.MaxBatch-1)}
@@ -130,5 +133,21 @@ func TestCompleteFiles(t *testing.T) {
 		if got := c.complete(typed); got != want {
 			t.Errorf("%q becomes %q, want %q", typed, got, want)
 		}
+	}
+}
+
+func TestSecretsAreNotOffered(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"notes", "pass", "mesh/roster", "mesh/key_secret"} {
+		testfiles.Write(t, name, "text")
+	}
+	for _, argument := range []string{".", "*"} {
+		s, err := selectFiles(argument, secrets.InUse("pass"))
+		if err != nil || len(s.files) != 1 || !slices.Equal(s.withheld, []string{"mesh", "pass"}) {
+			t.Errorf("%s: %+v, %v", argument, s, err)
+		}
+	}
+	if _, err := selectFiles("mesh/key_secret", secrets.Set{}); !errors.Is(err, secrets.ErrWithheld) {
+		t.Errorf("a key by its name: %v", err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -29,6 +30,8 @@ type Options struct {
 	GuestHost string
 	// Content configures transfers to and from inboxes. The session sets Notify.
 	Content content.Options
+	// Secrets are never sent, like all roster directories.
+	Secrets secrets.Set
 	// Warning is shown after the welcome message, unless it is empty.
 	Warning string
 	// MTU detects file transfers that an MTU black hole has stalled.

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -59,7 +60,7 @@ func (p *Job) collectFiles(args []string) error {
 		}
 	}
 	if len(p.files) == 0 {
-		return errSecret
+		return secrets.ErrWithheld
 	}
 	if p.ignoreFile != "" {
 		fmt.Fprintf(p.Stderr, "zyre: the rules in %s are not applied: publish also sends files that git ignores\n", console.Escape(p.ignoreFile))

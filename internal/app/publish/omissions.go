@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
 // A reason says why something in a directory is not published.
@@ -45,8 +46,6 @@ var reasonTexts = [reasonCount]string{
 	unreadable:     "unreadable",
 	denied:         "not allowed by the roster",
 }
-
-var errSecret = errors.New("roster directories, keys and passphrases are not published: to send one on purpose, put it in an archive")
 
 // maxNamed is how many paths of each reason are printed. The log has all of them.
 const maxNamed = 10
@@ -122,7 +121,7 @@ func (l *omissions) failure() error {
 		err = fmt.Errorf("not everything was sent: rename the unsupported files and make the others readable (%d in all)", n)
 	}
 	if len(l[secretArgument]) > 0 {
-		err = errors.Join(err, errSecret)
+		err = errors.Join(err, secrets.ErrWithheld)
 	}
 	return errors.Join(err, l.refusal())
 }

@@ -3,6 +3,7 @@
 package secrets
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -10,6 +11,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
+
+// ErrWithheld is the error of a command that was asked to send a secret.
+var ErrWithheld = errors.New("roster directories, keys and passphrases are not sent: to send one on purpose, put it in an archive")
 
 // A Set contains the secret files and directories that a command uses. They are recognized by
 // identity, so links and other spellings of a path match too. The zero value is empty.

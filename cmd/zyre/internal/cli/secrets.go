@@ -9,11 +9,11 @@ import (
 
 // Secrets returns the keys, passphrases and roster directories that the flags name or imply.
 func (f *MeshFlags) Secrets() secrets.Set {
-	return secrets.InUse(append(f.security.SecretPaths(), f.swim.key)...)
+	return secrets.InUse(append(f.security.secretPaths(), f.swim.key)...)
 }
 
-// SecretPaths returns where the command may find its secrets. Some of the paths may not exist.
-func (f *SecurityFlags) SecretPaths() []string {
+// secretPaths returns where the command may find its secrets. Some of the paths may not exist.
+func (f *SecurityFlags) secretPaths() []string {
 	paths := []string{f.secret, f.roster, DefaultRoster()}
 	if f.cert != "" {
 		paths = append(paths, secretHalf(f.cert))

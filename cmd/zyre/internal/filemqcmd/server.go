@@ -37,7 +37,10 @@ func newFilemqServer() *cobra.Command {
 		Long: `Publish each directory under its alias, a path that starts with a slash, to any
 client that subscribes. A file is published once it has been unchanged for the
 time given by --quiet. Unless --read-only is set, digests and deletions are
-recorded in a .filemq subdirectory. The command runs until interrupted.`,
+recorded in a .filemq subdirectory. The command runs until interrupted.
+
+Unlike zyre publish, it does not leave out keys, passphrases or roster
+directories, so keep those outside the published directories.`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
   zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,

@@ -8,10 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"go.uber.org/goleak"
+
 	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func open(t *testing.T, path string, resume bool, patterns ...string) *Dir {
 	d, err := Open(path, patterns, resume)

@@ -73,9 +73,9 @@ type Bridge struct {
 	stopped   bool                     // The engine gets no more inputs.
 }
 
-// Connect connects to the NATS server and starts a bridge, which takes about 4 seconds to become active.
-// The node joins the configured groups, and the bridge reads its events, so it must not set
-// zyre.Config.Discard.
+// Connect connects to the NATS server and starts a bridge, which takes about 4 seconds to become
+// active. The node joins the configured groups. The bridge reads the node's events, so the node must
+// not set zyre.Config.Discard.
 //
 // ctx limits only the startup. If the connection is lost later, the bridge reconnects automatically. If
 // the node has a zyre.Config.Network, the bridge dials the server through it, unless cfg.Options

@@ -20,8 +20,8 @@ import (
 const freeTime = 500 * time.Millisecond
 
 // Close hands over to the site's other bridges, and disconnects from the server. It rejects new calls,
-// and finishes the shouts and calls in flight until ctx ends, but abandons a call that makes no progress
-// for 30 s. The node stays open.
+// and waits until the shouts and calls in flight have finished or ctx ends. A call that makes no
+// progress for 30 s is abandoned. The node stays open.
 //
 // The error matches zyre.ErrUnconfirmed if shouts or completed responses could not be sent. Further
 // calls of Close wait for the first one, and return nil. [zyre.Node.Shutdown] calls Close.

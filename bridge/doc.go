@@ -6,7 +6,9 @@
 //	br, err := bridge.Connect(ctx, node, bridge.Config{URL: "nats://hub:4222", Site: "berlin", Groups: []string{"CHAT"}})
 //
 // For failover, run two bridges at each site. One is active, and the other takes over within seconds. A
-// bridge needs a dedicated node and reads its events, so that node must not set zyre.Config.Discard. If
-// a member may shout faster than the link can carry, set the node's Limits.EventMsgs to about 2000,
-// because its queued shouts delay those of other members.
+// bridge needs a dedicated node and reads its events, so that node must not set zyre.Config.Discard.
+//
+// If a member shouts faster than the link to the server can carry, its shouts accumulate in the
+// bridge's node, and delay the shouts of other members. If you expect such traffic, shorten that queue
+// by setting the node's Limits.EventMsgs to about 2000.
 package bridge

@@ -11,8 +11,9 @@ import (
 )
 
 // Close stops publishing and receiving. The next Attach resumes partially received files. Close waits
-// for pending writes until ctx ends, and then returns ctx.Err(). It may be called more than once. When
-// called from a callback in Options, it returns immediately, and closing continues in the background.
+// for pending writes. If ctx ends first, Close returns ctx.Err(). It may be called more than once.
+// When called from a callback in Options, it returns immediately, and closing continues in the
+// background.
 func (c *Content) Close(ctx context.Context) error {
 	c.mu.Lock()
 	first := !c.closed

@@ -13,21 +13,24 @@
 //
 // # File names and ownership
 //
-// A file named a/b is stored as a/b in the inbox, or as @G/a/b if it was published to the group G. A
-// name is owned by the first sender that used it, or by the local user if they created the file. Files
-// and retractions of that name from other senders are rejected, and reported as an [Event], until the
+// Received files are stored in a directory called the inbox. A file named a/b is stored there as a/b,
+// or as @G/a/b if it was published to the group G. A name is owned by the first sender that used it,
+// or by the local user if they created the file. If another sender tries to replace or retract the
+// file, the receiver rejects the attempt, and reports an [Event]. The name becomes free again when the
 // file is removed from the inbox.
 //
-// On a secure mesh, a sender is identified by its key, and otherwise by its node name. Because a restart
-// may change the node name, the next sender to publish a file name takes it over from a sender that has
-// left. The file .senders in the inbox records the senders and what they have delivered.
+// On a secure mesh, a sender is identified by its key. Without security, it is identified by its node
+// name, which can change when the node restarts. In that case, ownership is enforced only while the
+// owner is connected: after the owner has left, the next sender to publish the file name becomes its
+// owner. The file .senders in the inbox records the senders and what they have delivered.
 //
 // # Permissions
 //
 // With a roster (see package roster), a receiver accepts a file only from a member that is allowed to
-// publish its name, not counting the group. Such a member may also replace or retract another member's
-// file. The receiver checks the permission before the transfer, and again before it gives the file its
-// final name. When the rules change, it requests rejected files again.
+// publish the file's name. The group prefix (@G/) is ignored in this check. Such a member may also
+// replace or retract another member's file. The receiver checks the permission before the transfer,
+// and again before it gives the file its final name. When the rules change, the receiver requests
+// rejected files again.
 //
 // # Locally modified files
 //
@@ -37,8 +40,9 @@
 //
 // # Large files
 //
-// Files of 4 MiB or more are downloaded in pieces from all peers that have any of them (see packages
-// content/pieces and content/swarm). The download continues even if the publisher leaves.
+// A file of 4 MiB or more is split into blocks, called pieces. As in BitTorrent, a receiver
+// downloads the pieces from all peers that already have some (see packages content/pieces and
+// content/swarm). The download continues even if the publisher leaves.
 //
 // The transfer starts while the publisher is still computing the file's SHA-256. The receiver gives the
 // file its final name only after verifying that digest.
@@ -46,9 +50,9 @@
 // # Delta updates and compression
 //
 // When a file of 128 KiB or more changes, a receiver downloads only the parts that its old version
-// lacks. On a secure mesh, the old version must have come from the same key. Files are compressed in
-// transit as long as the link is slower than the compressor. Both features need a version of this
-// library that supports them at both ends.
+// lacks. On a secure mesh, the old version is reused only if it came from a sender with the same
+// key. Files are compressed in transit as long as the link is slower than the compressor. Both
+// features need a version of this library that supports them at both ends.
 //
 // # Server discovery
 //

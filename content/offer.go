@@ -16,7 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// OfferService is the name of the service through which programs accept offers. See [Content.Offer].
+// OfferService is the name of the service through which a program accepts files that are offered to
+// it alone. See [Content.Offer].
 const OfferService = "files"
 
 // offer is the JSON message that offers a file to one peer.

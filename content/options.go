@@ -46,12 +46,13 @@ type Options struct {
 	// From lists the peers to receive files from. If empty, all peers are accepted.
 	//
 	// With a roster, each entry is a member name or a role, and any other entry is logged as a warning.
-	// With a keyring, a name from the keyring matches only its key. Otherwise, an entry is a node name,
-	// a node ID, or a prefix of an ID with at least four digits. None of these three is authenticated.
+	// With a keyring, a name from the keyring matches only a peer that has authenticated with the key
+	// of that name. Otherwise, an entry is a node name, a node ID, or a prefix of an ID with at least
+	// four digits. None of these three is authenticated.
 	From []string
-	// Accept reports whether to receive files from a peer that From allows. It must not call the node,
-	// except for Node.Identity, which returns the peer's authenticated identity. If nil, all peers are
-	// accepted.
+	// Accept is an additional filter for peers that pass the From list. It returns true to receive
+	// files from the peer. It must not call the node, except for Node.Identity, which returns the
+	// peer's authenticated identity. If nil, all peers are accepted.
 	Accept func(zyre.Peer) bool
 	// Ask reports whether to receive a file, and is called before any of its data is transferred. Only
 	// the fields Peer, Name, Member, Group and File of the event are set. Ask may be called again for

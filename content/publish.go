@@ -104,8 +104,9 @@ func (c *Content) publishWritten(group string, is filemq.Entry, write func(io.Wr
 // peers do so when they reconnect. A file added with Publish stays on the local disk, whereas a file in
 // the outbox is removed.
 //
-// With a roster, a node that is allowed to publish the name can also retract a file published by another
-// member, or by an earlier run. For any other node, the error matches roster.ErrDenied.
+// With a roster, a node that is allowed to publish the name can also retract a file published by
+// another member, or by an earlier run. If the node is not allowed to publish the name, the error
+// matches roster.ErrDenied.
 func (c *Content) Retract(name string) error { return c.RetractFrom("", name) }
 
 // RetractFrom is like [Content.Retract], for a file that was published to a group.

@@ -14,12 +14,13 @@ type Stats struct {
 	// that receivers already had, including those in an old version. SharedBytes counts the bytes that
 	// receivers downloaded from each other.
 	SentBytes, HadBytes, SharedBytes uint64
-	// PassedBytes counts the bytes that this node uploaded of files published by other nodes.
+	// PassedBytes counts the bytes of other publishers' files that this node passed on to
+	// other receivers.
 	PassedBytes uint64
 }
 
-// Stats returns the current counters. A receiver that is no longer counted in Behind may still be
-// writing a small file.
+// Stats returns the current counters. A receiver that is no longer counted in [Stats.Behind]
+// might still be writing a small file.
 func (c *Content) Stats() Stats {
 	c.mu.Lock()
 	servers := []*filemq.Server{c.server, c.groups}

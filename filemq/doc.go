@@ -10,9 +10,10 @@
 //
 // # Goroutines
 //
-// A Server runs one goroutine per mount to watch for changes, one per client for which it is reading a
-// file, and those of its listener and connections (see package link). A Client runs those of its
-// connection, one while it dials, one while it lists an inbox, and one per file being committed, up to
-// 128. The goroutine that reads from the network also writes the files, so a slow inbox applies
-// backpressure to the server. All goroutines have exited when Close returns.
+// Every listener and connection runs the goroutines described in package link. In addition, a Server
+// runs one goroutine per mount to watch for changes, and one per client for which it is reading a
+// file. A Client runs one goroutine while it dials, one while it lists an inbox (the Store that
+// receives a subscription's files), and one per file being committed, up to 128. The goroutine that
+// reads from the network also writes the files, so a slow inbox applies backpressure to the server.
+// All goroutines have exited when Close returns.
 package filemq

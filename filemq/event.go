@@ -30,7 +30,8 @@ type Event struct {
 	Remote netip.AddrPort
 	// Key is the authenticated public key of the other end, or zero without CURVE.
 	Key curve.Key
-	// Client is, at a server, the client's ClientConfig.Name. It is not authenticated.
+	// Client is the name that the client reported (ClientConfig.Name). It is set only in a
+	// server's events. It is not authenticated.
 	Client string
 	// Path is the virtual path of the file, or of the subscribed directory.
 	Path string

@@ -9,14 +9,16 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-// Fetcher is a Store that can download large files in pieces itself. See ServerConfig.Pieces.
+// Fetcher is a Store that can download large files itself, instead of receiving them over the
+// FILEMQ connection. It requests blocks of a file, called pieces, from any peers that have
+// them. See ServerConfig.Pieces.
 type Fetcher interface {
 	Store
 	// Fetch downloads and commits an announced file, replacing the calls of Create, WriteAt and Commit.
-	// It returns the entry, and the number of bytes that were already present. It calls progress, never
-	// concurrently, with the number of bytes so far. The error matches ErrPieces if the server must send
-	// the file itself. If ctx ends, the store keeps the partial file, unless the context's cause is
-	// ErrRetracted.
+	// It returns the entry, and the number of bytes that were already present. It reports the number of
+	// bytes present so far to the progress callback, one call at a time. The error matches ErrPieces if
+	// the server must send the file itself. If ctx ends, the store keeps the partial file, unless the
+	// context's cause is ErrRetracted.
 	Fetch(ctx context.Context, want Entry, from Origin, progress func(there int64)) (got Entry, had int64, err error)
 }
 
@@ -24,9 +26,9 @@ type Fetcher interface {
 type EarlyFetcher interface {
 	Fetcher
 	// FetchEarly starts to download a file that the server is still hashing, and returns immediately.
-	// Instead of the digest, want.SHA256 holds an id with which to request the pieces. A Fetch of the
-	// same name follows, with the digest that verifies the file. If it does not, the store keeps the
-	// partial file.
+	// Instead of the digest, want.SHA256 holds a temporary ID with which to request the file's data.
+	// Once the digest is known, the client calls Fetch for the same file name. If that call never
+	// comes, the store keeps the partial file.
 	FetchEarly(want Entry, from Origin)
 }
 
@@ -37,16 +39,18 @@ type deltaFetcher interface {
 	ReusesOldVersions()
 }
 
-// Origin is the first peer from which to request pieces.
+// Origin identifies the first peer that a [Fetcher] should ask for a file's data.
 type Origin struct {
 	Addr netip.AddrPort // the address at which it serves pieces
 	Key  curve.Key      // zero without CURVE
 }
 
 var (
-	// ErrPieces means that no peer provides the file in pieces.
+	// ErrPieces means that a [Fetcher] found no peer from which to download the file, so the
+	// server must send the file itself.
 	ErrPieces = errors.New("filemq: pieces are not available")
-	// ErrRetracted is the cause with which a Fetch is canceled when the server deletes its file.
+	// ErrRetracted means that the server deleted a file during its download. The context passed
+	// to Fetcher.Fetch is then canceled with ErrRetracted as its cause.
 	ErrRetracted = errors.New("filemq: the file was retracted")
 	// errReplaced is the cause with which a Fetch is canceled when a newer one replaces it.
 	errReplaced = errors.New("filemq: the file has changed or was announced again")

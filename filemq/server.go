@@ -52,9 +52,10 @@ func (s *Server) Stats() engine.ServerStats {
 	return s.server.Stats()
 }
 
-// AnnounceEarly announces a large file that its Source is still hashing, to clients whose inboxes
-// implement [EarlyFetcher]. path is a virtual path. The clients request pieces by id instead of by
-// digest. Call EndEarly once the file has been published, or has failed.
+// AnnounceEarly lets clients start to download a large file while the Source is still hashing it.
+// Only clients whose stores implement [EarlyFetcher] receive the announcement. path is the file's
+// virtual path. Because the digest is not known yet, the clients use id to request the file's
+// data. Call EndEarly once the file has been published, or has failed.
 func (s *Server) AnnounceEarly(path string, size int64, modTime time.Time, id SHA256) {
 	s.early(&engine.Early{Entry: Entry{Path: path, Size: size, ModTime: modTime, SHA256: id}})
 }
@@ -72,10 +73,10 @@ func (s *Server) early(in *engine.Early) {
 	}
 }
 
-// Close flushes the queued data and stops the server. Clients that accept no data are disconnected after
-// 3 s. If ctx ends first, Close disconnects them then, and returns ctx.Err(). It waits for running calls
-// of Sources and Notify, and may be called more than once. When called from Notify, it returns
-// immediately, and the server stops in the background.
+// Close flushes the queued data and stops the server. Clients that accept no data are disconnected
+// after 3 s. If ctx ends first, Close disconnects the clients immediately, and returns ctx.Err(). It
+// waits for running Source methods and Notify callbacks to return, and may be called more than once.
+// When called from Notify, it returns immediately, and the server stops in the background.
 func (s *Server) Close(ctx context.Context) error {
 	s.mu.Lock()
 	if !s.stopped {

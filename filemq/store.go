@@ -49,8 +49,8 @@ type State struct {
 // safe for concurrent use. All names satisfy engine.CheckName.
 type Source interface {
 	// Snapshot returns all files and tombstones (remembered deletions), sorted by Path. The store keeps a
-	// limited number of tombstones, even across restarts, each until its name is reused. This lets a client
-	// that was offline learn of deletions when it reconnects.
+	// limited number of tombstones, even across restarts. A tombstone is removed when a new file takes its
+	// name. This lets a client that was offline learn of deletions when it reconnects.
 	Snapshot(ctx context.Context) (State, error)
 
 	// Changes waits for changes after a revision, and returns them in order. Each path appears once, in
@@ -78,10 +78,10 @@ type Content interface {
 type Store interface {
 	Source
 
-	// Create starts or resumes a file. It resumes an earlier Partial with the same Path if Size and
-	// SHA256 are known and equal, and otherwise discards it. Size may be Unknown, and digests may be
-	// zero. The error matches engine.ErrName, or ErrBusy while a Partial with that name is open, or else
-	// explains why the store rejects the file.
+	// Create starts or resumes a file. If an earlier Partial has the same Path, and the same known Size
+	// and SHA256, Create resumes it. Any other Partial with that Path is discarded. Size may be Unknown,
+	// and digests may be zero. The error matches engine.ErrName, or ErrBusy while a Partial with that
+	// name is open, or else explains why the store rejects the file.
 	Create(ctx context.Context, want Entry) (Partial, error)
 
 	// Partials returns the files that Create could resume, sorted by Path.
@@ -119,15 +119,16 @@ type Partial interface {
 	// Commit verifies and flushes the content, and atomically gives the file its name, replacing any
 	// existing file. It returns the entry with all digests.
 	//
-	// The entry passed to Commit supplies the fields that were unknown at Create. Its Path, and every
-	// field that both entries set, must be the same. If its ModTime is set, the file gets that time.
+	// The entry passed to Commit supplies the fields that were unknown at Create. Its Path must equal
+	// the one passed to Create, and so must every other field that is set in both entries. If its
+	// ModTime is set, the file gets that modification time.
 	//
 	// If the size, ranges or SHA-256 are wrong, the content is discarded, and the error matches
 	// ErrContent. After any other error, the content is kept, as with Close.
 	Commit(ctx context.Context, is Entry) (Entry, error)
 
 	// Close keeps the data, so that a later Create can resume the file. It discards a file whose size or
-	// digest is unknown, because that could not be identified later.
+	// digest is unknown, because Create could not recognize such a file later.
 	Close() error
 
 	// Discard removes the data written so far.

@@ -14,10 +14,13 @@
 //	err = work(term.Context(), term.Epoch())
 //	err = term.Close(ctx)
 //
+// A node that waits for the lease is a candidate, and the period for which it then holds the lease is a
+// term. Each term has a number, called its epoch, which is greater than that of every earlier term.
+//
 // A fixed set of three or five nodes act as voters by calling [Vote]. A quorum (a majority of the
-// voters) grants the lease, so there is at most one holder even during a network partition, and none on
-// a side without a quorum. A holder may also be a voter. If the holder crashes, failover takes five to
-// six seconds.
+// voters) grants the lease, so there is at most one holder even during a network partition. Nodes that
+// cannot reach a quorum cannot hold the lease. A holder may also be a voter. If the holder crashes,
+// failover takes five to six seconds.
 //
 // # Fencing
 //
@@ -30,16 +33,17 @@
 // # Permissions
 //
 // With a roster (see package roster), a voter grants the lease only to a member with the hold
-// permission, and a candidate counts only voters with the vote permission. If the roster has rules, each
-// member counts as at most one voter, unless there are more voters than members that are allowed to
-// vote.
+// permission, and a candidate counts only voters with the vote permission. If the roster has rules, a
+// member that runs several voters normally gets only one vote. It gets more only if the list of voters
+// is longer than the number of members that have the vote permission.
 //
 // # Choosing voters
 //
 // Two machines are not enough, because neither can distinguish a crash of the other from a network
 // failure. Add any third device as a voter.
 //
-// All nodes must use the same list of voters. To change it, stop all voters and candidates, copy the
-// voter file with the greatest first number to every voter on the new list, and restart. Never restore a
+// All nodes must use the same list of voters. To change the list, first stop all voters and candidates.
+// Each voter's file starts with the highest epoch that the voter has seen. Copy the file with the
+// greatest such number to every voter on the new list, and then restart the nodes. Never restore a
 // voter's file from a backup, and never run two copies of a voter.
 package lease

@@ -12,9 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// ErrLost is the cause of a term's context (see context.Cause) when a quorum did not renew the term. If
-// the roster's rules end the term, the cause matches both ErrLost and roster.ErrDenied. If the Mesh or
-// its node is closed during the term, it matches both ErrLost and zyre.ErrClosed.
+// ErrLost means that a term ended because a quorum did not renew it. [context.Cause] then returns
+// ErrLost for the term's context. If the roster's rules end the term, the cause matches both ErrLost
+// and roster.ErrDenied. If the Mesh or its node is closed during the term, it matches both ErrLost and
+// zyre.ErrClosed.
 var ErrLost = errors.New("the lease was lost: a quorum of its voters did not answer in time")
 
 var errDetached = errtext.New("the lease was lost: its Mesh or node was closed", ErrLost, zyre.ErrClosed)
@@ -51,9 +52,10 @@ func (t *Term) Until() time.Duration {
 	return time.Duration(t.until)
 }
 
-// Context returns a context that is canceled when the term ends. That happens almost a second before
-// another node can acquire the lease or, if the host was suspended, as soon as it resumes. The context
-// has no deadline, because the term is renewed every second.
+// Context returns a context that is canceled when the term ends. If the term is not renewed, the
+// context is canceled almost a second before another node can acquire the lease. If the host is
+// suspended at that time, the context is canceled as soon as the host resumes. The context has no
+// deadline, because the term is renewed every second.
 func (t *Term) Context() context.Context { return termContext{t.ctx, t} }
 
 // termContext checks the term's deadline in Err, so that it detects expiry even if the timer has not run

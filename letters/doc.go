@@ -1,6 +1,6 @@
 // Package letters provides store-and-forward messages, called letters. A letter is stored on the
 // sender's disk until its receiver acknowledges it, so it can be sent to a node that is offline. There
-// is no server.
+// is no server. Each node keeps its letters in a database file, called its box.
 //
 //	box, err := letters.Open(m, "letters.db", letters.Options{})
 //	...
@@ -18,10 +18,11 @@
 //
 // # Delivery guarantees
 //
-// The receiver detects a duplicate, and acknowledges it without calling the handler. A letter is handled
-// again only if the receiver crashes or loses power after the handler's effect but before the receipt is
-// saved. For exactly-once processing, write the effect to the box's own database in the transaction that
-// [Delivery.Begin] returns. The effect and the receipt are then committed atomically.
+// The receiver detects a duplicate, and acknowledges it without calling the handler. A letter is
+// handled again only if the receiver crashes or loses power after the handler has done its work, but
+// before the box has saved a receipt (the record that the letter was handled). For exactly-once
+// processing, have the handler write its changes to the box's own database, in the transaction that
+// [Delivery.Begin] returns. The changes and the receipt are then committed atomically.
 //
 // # Limitations
 //

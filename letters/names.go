@@ -66,12 +66,13 @@ func InUse(path string) (bool, error) {
 // another program has the box open.
 //
 // If several peers have used the name, Find prefers the latest one that offered the service "inbox",
-// then one that has sent a letter, then one that offered any service, and then any other. A connected
-// peer keeps its name unless a peer that ranks higher in this order appears.
+// then one that has sent a letter, then one that offered any service, and then any other. While the
+// chosen peer is connected, the name keeps resolving to it, unless a peer that ranks higher in this
+// order appears.
 //
-// With a roster, or a keyring with named keys, letters to the returned ID are delivered only to the
-// member whose key that peer used. To address a member regardless of its nodes' names, set
-// Letter.Member.
+// With a roster, or a keyring with named keys, the box also remembers which member the peer
+// authenticated as. Letters to the returned ID are delivered only to that member. To address a
+// member regardless of its nodes' names, set Letter.Member.
 func Find(path, name string) (id zyre.ID, ok bool, err error) {
 	err = boxfile.Use(context.Background(), path, func(f *boxfile.File) error {
 		found, err := f.Find(name)

@@ -30,7 +30,8 @@ type Letter struct {
 	Member string
 }
 
-// Unordered is the lane for letters that may arrive in any order, which lets them arrive sooner.
+// Unordered is the value of [Letter.Lane] for letters whose order does not matter. They can
+// arrive sooner, because they do not wait for earlier letters.
 const Unordered = box.Unordered
 
 // Errors returned by a Box and by Add.

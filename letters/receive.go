@@ -54,14 +54,14 @@ func errNoStorage(why error) error {
 	return service.Fail(box.CodeNoStorage, "the receiver cannot use its box: "+why.Error())
 }
 
-// Begin starts a transaction in the box's database. The box commits it together with the receipt if the
-// handler succeeds, and rolls it back otherwise, so the handler must not commit or roll back itself. The
-// transaction is also rolled back when ctx ends. Give your tables a prefix that differs from the names
-// of the box's own tables.
+// Begin starts a transaction in the box's database. If the handler succeeds, the box commits the
+// transaction together with its record that the letter was handled. Otherwise, the box rolls the
+// transaction back. The handler must not call Commit or Rollback. The transaction is also rolled back
+// when ctx ends. Give your tables a prefix that differs from the names of the box's own tables.
 //
-// The transaction blocks all other writes to the box, for up to a minute, so do slow work before calling
-// Begin. After Begin, Post and Cancel return an error to the handler, as does Answer if it would have to
-// wait.
+// The transaction blocks all other writes to the box, for up to a minute, so do slow work before
+// calling Begin. Once a handler has called Begin, its calls to [Box.Post] and [Box.Cancel] fail. Its
+// calls to [Box.Answer] fail if they would have to wait.
 func (d *Delivery) Begin(ctx context.Context) (*sql.Tx, error) {
 	b := d.box
 	d.beginning.Lock()
@@ -91,9 +91,9 @@ func (d *Delivery) Begin(ctx context.Context) (*sql.Tx, error) {
 	return held.SQL(), nil
 }
 
-// Receive registers h as the handler of letters for the named service. Use "inbox" for letters addressed
-// to this node itself. The name must not include an endpoint. If the roster's rules do not allow this
-// node to serve it, the error matches roster.ErrDenied.
+// Receive registers h as the handler of letters for the named service. Use "inbox" for letters
+// addressed to this node itself. The name must not include an endpoint. If the roster's rules do not
+// allow this node to offer the service, the error matches roster.ErrDenied.
 func (b *Box) Receive(name string, h Handler) error {
 	b.mu.Lock()
 	closing := b.closing

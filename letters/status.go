@@ -37,8 +37,8 @@ type Status struct {
 	Member          string    // see Letter.Member
 }
 
-// Letters iterates over the letters posted to this box, oldest first. A settled letter remains listed
-// for 30 days, but its body is discarded.
+// Letters iterates over the letters posted to this box, oldest first. A letter that has reached a
+// final [State] remains listed for 30 days, but its body is discarded.
 func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 	return func(yield func(Status, error) bool) {
 		if err := b.usable(ctx, forReading); err != nil {
@@ -68,9 +68,9 @@ func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 	}
 }
 
-// Answer waits until the letter with the given key is settled, and returns the receiver's response. It
-// also works after a restart. If there is no response, the error is [ErrExpired], [ErrCanceled], or a
-// *service.Failure if the receiver rejected the letter.
+// Answer waits until the letter with the given key reaches a final [State], and returns the receiver's
+// response. It also works after a restart. If there is no response, the error is [ErrExpired],
+// [ErrCanceled], or a *service.Failure if the receiver rejected the letter.
 func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 	if err := b.usable(ctx, forReading); err != nil {
 		return nil, err
@@ -127,8 +127,8 @@ func outcome(state State, reason string) error {
 	return nil
 }
 
-// Cancel stops the delivery of a letter. It returns [ErrSettled] if the letter is already settled. A
-// letter that has already been sent may still have been handled.
+// Cancel stops the delivery of a letter. It returns [ErrSettled] if the letter has already reached a
+// final [State]. A letter that has already been sent may still have been handled.
 func (b *Box) Cancel(ctx context.Context, key string) error {
 	if err := b.usable(ctx, forWriting); err != nil {
 		return err

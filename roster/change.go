@@ -6,9 +6,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
-// Init creates a mesh. dir becomes the directory of its owner, who is also the first member and is
-// called name. The directory must be new or empty; if it already contains a roster, the error matches
-// fs.ErrExist. Back up the directory: without it, the roster can never be changed again.
+// Init creates a mesh. It stores the owner's keys and the roster in dir, and adds the owner as the
+// first member, under the given name. The directory must be new or empty; if it already contains a
+// roster, the error matches fs.ErrExist. Back up the directory: without it, the roster can never be
+// changed again.
 //
 // A name or role is at most 64 bytes long, and must not contain white space or any of / \ * , { } #.
 // Names and roles must be distinct even when case is ignored.
@@ -66,10 +67,15 @@ func SetRoles(ownerDir, name string, roles ...string) error {
 //	gateway  call     reboot
 //	*        serve    reboot
 //
-// The first column is a member name, a role or *. The verbs are call and serve for services,
-// letters and stream ports (port:80), write for map/key and for topics (topic:name), keep for a map,
-// publish for a file name, and hold and vote for a lease. {name} stands for the member's own name,
-// and * matches any text.
+// The first column is a member name, a role or *. The second is a verb, and the third lists what the
+// verb applies to.
+//
+// The verbs "call" and "serve" apply to services, letters and stream ports (port:80). The verb
+// "write" applies to map keys (map/key) and topics (topic:name). The verb "keep" allows a member to
+// pass on all entries of a map, and "publish" applies to file names. The verbs "hold" and "vote"
+// apply to leases.
+//
+// {name} stands for the member's own name, and * matches any text.
 //
 // If a line has an unknown verb, or a name or role that no member has, the error identifies the line.
 func SetRules(ownerDir, rules string) error {

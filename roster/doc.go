@@ -15,8 +15,8 @@
 // Members forward changes to each other. [Add], [Remove], [SetRoles] and [SetRules] write only to the
 // owner's directory. A node running from that directory distributes the change within a second, and
 // [Sync] reports which members have received it. A member that was offline receives the change when it
-// connects to a member that is in both the old and the new roster. Until then, it rejects new members
-// and still trusts removed ones.
+// connects to a member that is in both the old and the new roster. Until then, the outdated member
+// rejects new members and still trusts removed ones.
 //
 // A roster is limited to 10,000 members and 2 MiB. For a guide, see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/guide/roster.md.

@@ -43,22 +43,24 @@ const (
 type Invitation struct {
 	// Code is the single-use secret to pass to Join.
 	Code string
-	// Peers lists the inviter's endpoints in the format of zyre.Config.Peers. A device that beacons
-	// cannot reach passes one or more of them to Join. The list starts with the endpoints in
-	// Config.Advertise, includes VPN addresses, and ends with link-local and loopback addresses.
+	// Peers lists the inviter's endpoints in the format of zyre.Config.Peers. If beacons cannot
+	// reach the new device, it must pass at least one of these endpoints to [Join], in cfg.Peers.
+	// The list starts with the endpoints in Config.Advertise, includes VPN addresses, and ends with
+	// link-local and loopback addresses.
 	Peers []string
-	// Replaces reports that the roster already lists the name, for a device that never confirmed its
-	// invitation or connected to the owner. The new device replaces that one.
+	// Replaces is true if the new device will replace an earlier one with the same name. The earlier
+	// device is in the roster, but never confirmed its invitation or connected to the owner.
 	Replaces bool
 }
 
-// Invite creates a single-use code, passes it to show, and admits the device that calls [Join] with it.
-// Once the device has joined, Invite returns the names of the members that have the new roster. It fails
-// after [InviteTime], or when ctx ends.
+// Invite creates a single-use code, passes it to the show callback, and admits the device that calls
+// [Join] with that code. Once the device has joined, Invite returns the names of the members that have
+// the new roster. It fails after [InviteTime], or when ctx ends.
 //
-// Invite starts two nodes with cfg: one for the owner, and one that accepts only a device with the code.
-// If the device cannot dial this host, add the device's endpoint and key to cfg.Peers. If the device was
-// added but did not confirm, the error reports that, and the same name can be invited again.
+// Invite starts two nodes with cfg: one for the owner, and one that accepts only a device with the
+// code. If the device cannot dial this host, add the device's endpoint and key to cfg.Peers. If the
+// device was added to the roster but never confirmed that it had joined, Invite returns an error that
+// says so. You can then invite the same name again.
 func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, roles []string, show func(Invitation)) (members []string, err error) {
 	in := &inviter{folder: rosterfile.Folder(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
 	replaces, err := in.folder.CheckInvitation(name, roles)

@@ -30,8 +30,8 @@ func Of(node *zyre.Node) (*Mesh, error) {
 }
 
 // Attach creates the Mesh of a node with the given options, and fails if the node already has one.
-// The node still delivers all other messages to the application. Close the Mesh before the node, or
-// call [zyre.Node.Shutdown], which closes both.
+// The node still delivers messages that are unrelated to services to the application. Close the
+// Mesh before the node, or call [zyre.Node.Shutdown], which closes both.
 func Attach(node *zyre.Node, opts Options) (*Mesh, error) {
 	m := newMesh(node, opts)
 	if _, taken := attached.LoadOrStore(node, m); taken {

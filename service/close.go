@@ -51,8 +51,8 @@ type lifecycle struct {
 
 // Close stops offering the service. Queued and newly arriving calls go to other instances. Close
 // returns when the running calls have finished and their responses have been passed to the node, or
-// when ctx ends. Handlers are canceled after 30 s, unless Options.Patient is set. The response of a
-// handler that has returned is sent for as long as its caller keeps reading.
+// when ctx ends. Handlers are canceled after 30 s, unless Options.Patient is set. That timeout does
+// not apply to a finished response, which continues to be sent as long as the caller keeps reading.
 //
 // Close may be called more than once. When called from a handler of the service, it returns
 // immediately, and the calls finish in the background.
@@ -120,14 +120,15 @@ func (m *Mesh) announce(service string) error {
 }
 
 // Close closes all services as Service.Close does, waits for this node's outgoing calls, and detaches
-// the Mesh from its node. Calls that are waiting for an instance fail with zyre.ErrClosed, as do the
-// maps, letter boxes and leases that use the Mesh afterwards. [zyre.Node.Shutdown] calls Close.
+// the Mesh from its node. Calls that are waiting for an instance fail with zyre.ErrClosed. So do
+// later operations on the maps, letter boxes and leases that use the Mesh. [zyre.Node.Shutdown] calls
+// Close.
 //
 // If ctx ends first, running handlers and calls are canceled, and their peers are notified. Finished
 // responses get another half second to be sent. Close returns ctx.Err() if a call was aborted.
 //
-// Close may be called more than once. When called from a handler or the loop of a Stream, it returns
-// immediately, and the Mesh closes in the background.
+// Close may be called more than once. When called from a handler, or from the body of a loop over
+// [Mesh.Stream], it returns immediately, and the Mesh closes in the background.
 func (m *Mesh) Close(ctx context.Context) error {
 	caller := goroutine.Current()
 	m.mu.Lock()

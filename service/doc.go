@@ -34,8 +34,8 @@
 //   - a [*Failure]: the instance reports that the call failed or was rejected. With code 408
 //     (timeout) or 502 (response lost), the error also matches ErrInDoubt.
 //
-// If the context ends first, the error also matches the context's error. If it has ended before the
-// call, nothing is sent, and that is the only error.
+// If the context ends first, the error also matches the context's error. If the context had already
+// ended before the call, nothing is sent, and the call returns just the context's error.
 //
 // A caller cannot know whether a call ran on an instance that disappeared, so there is no
 // exactly-once delivery. Idempotent calls are retried until they get a response. With [Key], an
@@ -43,9 +43,10 @@
 //
 // # Large requests and responses
 //
-// A request, and the response that Call returns, are limited to 16 MiB. [Mesh.Stream] reads a
-// response of any size in pieces. Between nodes of this library, large messages are split so that
-// they do not delay small calls. On a slow link, use the idle timeout [Patience] instead of a deadline.
+// A request, and the response that Call returns, are limited to 16 MiB. [Mesh.Stream] reads a response
+// of any size as a sequence of chunks. Between nodes of this library, large messages are split so that
+// they do not delay small calls. On a slow link, set an idle timeout with [Patience] instead of a
+// deadline.
 //
 // The protocol takes a few lines to implement in another language: see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/protocols/services.md.

@@ -17,8 +17,9 @@ var errGoexit = errors.New("the handler called runtime.Goexit")
 // requestKey is the context key of a handler's *Request.
 type requestKey struct{}
 
-// RequestOf returns the request of the handler that received ctx, or nil for any other context. It
-// lets the function passed to [Func] identify its caller.
+// RequestOf returns the Request that is being handled, given the context that was passed to the
+// handler. It returns nil for any other context. Use it to identify the caller in a function
+// wrapped by [Func].
 func RequestOf(ctx context.Context) *Request {
 	r, _ := ctx.Value(requestKey{}).(*Request)
 	return r

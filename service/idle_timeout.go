@@ -23,10 +23,14 @@ const (
 // plus an allowance for the round-trip latency. Unlike a deadline, it lets a large call take as long
 // as a slow link needs. The error matches context.DeadlineExceeded.
 //
-// Waiting for an instance and the handler's work count as idle time. Time spent in the loop of Stream
-// does not, nor does time in which other calls saturate the link to the instance. An instance that
-// does not support pieces also gets the time that the request and 64 KiB of the response take at
-// 64 kbit/s.
+// The timeout runs while the call waits for an instance, and while the handler works. It does not run
+// while your code processes a chunk from [Mesh.Stream], or while other calls saturate the link to the
+// instance.
+//
+// Some instances, such as third-party implementations, cannot split large messages, so the caller
+// cannot observe their progress. For these instances, the timeout is extended by an estimated
+// transfer time. The estimate assumes that the request and 64 KiB of the response are sent at 64
+// kbit/s.
 func Patience(d time.Duration) CallOption { return func(o *callOptions) { o.idleTimeout = d } }
 
 // watchdog cancels a call whose idle timeout has expired. The Mesh's mu guards it.

@@ -31,21 +31,25 @@ func (o callOptions) with(opts []CallOption) callOptions {
 	return o
 }
 
-// Idempotent declares that the call may run twice, so it is retried on another instance if the first
-// disconnects. If Stream has already yielded part of the response, it skips that many bytes of the new
-// one. If those bytes differ, the call fails with ErrInDoubt.
+// Idempotent declares that it is safe to run the call more than once. If the instance disconnects, the
+// call is then retried on another instance.
+//
+// If [Mesh.Stream] has already yielded part of the first response, it skips the same number of bytes
+// in the new response. If the skipped bytes differ from those already yielded, the call fails with
+// ErrInDoubt.
 func Idempotent() CallOption { return func(o *callOptions) { o.req.Idempotent = true } }
 
 // To sends the call only to the instance with that ID.
 func To(id zyre.ID) CallOption { return func(o *callOptions) { o.req.To = id } }
 
 // ToKey sends the call only to an instance that has authenticated with key. Combine it with To when
-// the identity of the receiver matters: a node ID can pass to another key after its peer has left.
-// The zero key, which every peer of an unencrypted mesh has, accepts any instance.
+// the identity of the receiver matters: after a peer has left, a node with a different key can
+// reuse its ID. If key is zero, any instance is accepted. In an unencrypted mesh, every peer's key
+// is zero.
 func ToKey(key curve.Key) CallOption { return func(o *callOptions) { o.req.ToKey = key } }
 
-// AnsweredBy sets *id, when the call ends, to the instance that received it last, or to zero if none
-// did.
+// AnsweredBy reports which instance handled a call. When the call ends, *id is set to the ID of the
+// last instance that received the request, or to zero if no instance received it.
 func AnsweredBy(id *zyre.ID) CallOption { return func(o *callOptions) { o.by = id } }
 
 // NoWait makes the call fail immediately if there is no instance, or if all are busy or lack the
@@ -53,12 +57,13 @@ func AnsweredBy(id *zyre.ID) CallOption { return func(o *callOptions) { o.by = i
 func NoWait() CallOption { return func(o *callOptions) { o.req.NoWait = true } }
 
 // Key sets an idempotency key: a random word of 16 to 128 bytes. An instance runs the handler once per
-// key, and returns the stored response to retries for ten minutes, even if the handler succeeded after
-// its caller gave up. A handler that failed runs again.
+// key, and returns the stored response to retries for ten minutes. It stores the response even if the
+// caller gave up before the handler succeeded. Failures are not stored, so a retry after a failure
+// runs the handler again.
 //
 // Instances do not share their keys. A Mesh sends a retry to the instance that received the key, as
-// long as that offers the service. If another node or a restarted program retries the call, select the
-// instance with To.
+// long as that instance still offers the service. If another node or a restarted program retries the
+// call, select the instance with To.
 func Key(key string) CallOption {
 	return func(o *callOptions) {
 		o.req.Key = key

@@ -16,19 +16,20 @@ import (
 )
 
 // Handler handles a request and returns the response. ctx has the caller's deadline, unless the call
-// has a [Key]. It is canceled when the caller gives up or disconnects, or the service is aborted; the
-// response is then discarded.
+// has a [Key]. ctx is canceled when the caller gives up or disconnects, or the service is aborted;
+// the response is then discarded.
 //
-// An error from [Fail] reaches the caller unchanged. [ErrBusy] declares that the handler has done
-// nothing, and sends the call to another instance. Any other error becomes a [Failure] with code 500,
-// including ErrBusy or roster.ErrDenied from a nested call. So do a panic, runtime.Goexit, and a nil
-// pointer returned as the error. An error returned after the deadline gets code 408.
+// An error from [Fail] reaches the caller unchanged. A handler that has done no work can return
+// [ErrBusy] to have the call sent to another instance. Any other error becomes a [Failure] with code
+// 500, including ErrBusy or roster.ErrDenied from a nested call. The caller also receives code 500 if
+// the handler panics, calls runtime.Goexit, or returns a typed nil pointer as its error. An error
+// returned after the deadline gets code 408.
 type Handler = func(ctx context.Context, r *Request) ([]byte, error)
 
 // Request is an incoming call.
 type Request struct {
 	Name   string // the name that was called: service, or service.endpoint
-	Key    string // the caller's option Key; "" if it set none
+	Key    string // the idempotency key that the caller set with [Key], or ""
 	Caller zyre.ID
 	Body   []byte // must not be modified
 
@@ -39,13 +40,14 @@ type Request struct {
 	exec *execution
 }
 
-// Line returns the value of a line that the caller added with the option Line.
+// Line returns the value of a request header that the caller added with the [Line] option.
 func (r *Request) Line(name string) string { return r.exec.engineRun.Line(name) }
 
-// Send streams pieces of the response, and blocks until the caller has room for them. The handler's
-// result is the last piece. A caller that does not use Stream receives all pieces concatenated. A
-// piece is limited to 2 MiB, and may be reused after Send returns. Passing many small pieces in one
-// call is more efficient.
+// Send streams chunks of the response before the handler returns, and blocks until the caller has
+// room for them. The handler's return value is sent as the final chunk. A caller that does not use
+// [Mesh.Stream] receives all chunks concatenated. A chunk is limited to 2 MiB, and its buffer may
+// be reused after Send returns. Passing many small chunks to one Send is more efficient than
+// sending each separately.
 func (r *Request) Send(ctx context.Context, pieces ...[]byte) error {
 	return r.exec.send(ctx, pieces)
 }
@@ -71,8 +73,9 @@ func Waiting(n int) ServeOption {
 	}
 }
 
-// Also offers the handler under further endpoints of the same service. They share its limits and
-// queue, and Request.Name identifies the one that was called.
+// Also registers the same handler for additional endpoints of the service. All of these
+// endpoints share one set of limits and one queue, and Request.Name identifies the one that was
+// called.
 func Also(endpoints ...string) ServeOption {
 	endpoints = slices.Clone(endpoints)
 	return func(s *Service) { s.also = endpoints }

@@ -26,7 +26,8 @@ func Func[In, Out any](f func(context.Context, In) (Out, error)) Handler {
 	}
 }
 
-// Do is like [Mesh.Call], but encodes in as JSON, and decodes the response into an Out.
+// Do is like [Mesh.Call], but encodes the request value as JSON, and decodes the JSON
+// response into a value of type Out.
 func Do[Out any](ctx context.Context, m *Mesh, name string, in any, opts ...CallOption) (Out, error) {
 	var out Out
 	body, err := json.Marshal(in)

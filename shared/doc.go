@@ -24,9 +24,10 @@
 //
 // # Permissions
 //
-// On a node with a roster, a member accepts an entry only from a peer that is allowed to write its key,
-// or that has the keep permission for the map. A map that must outlive its writers therefore needs a
-// member with the keep permission.
+// With a roster, a member accepts an entry only if the sending peer has the "write" permission for the
+// entry's key, or the "keep" permission for the map. The "keep" permission lets a member pass on
+// entries that others wrote. For entries to remain available after their writers have left, at least
+// one member needs that permission.
 //
 // # Limitations
 //
@@ -34,6 +35,6 @@
 // same key concurrently, both calls succeed and one value is lost. [Change.Overruled] reports the loss
 // to its writer. For mutual exclusion, use package lease.
 //
-// Members may differ while messages are in flight. A deleted key may reappear if a member stays offline
-// while 100,000 other keys are deleted.
+// The members' copies can differ while messages are in flight. A deleted key can reappear if a member
+// stays offline while 100,000 other keys are deleted.
 package shared

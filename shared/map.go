@@ -38,8 +38,8 @@ var (
 //	Bytes      int64 // total size of the entries; default 256 MiB
 //	Value      int   // size of one value in bytes; default 1 MiB
 //	Deleted    int   // number of tombstones (remembered deletions); default 100 000
-//	Bound      int   // number of bound entries per member; default 10 000
-//	BoundBytes int64 // total size of one member's bound entries; default 16 MiB
+//	Bound      int   // number of ephemeral entries (see Bound) per member; default 10 000
+//	BoundBytes int64 // total size of one member's ephemeral entries; default 16 MiB
 type Limits = engine.Limits
 
 // Options configure a map. The zero value is an in-memory map with the default limits.

@@ -158,10 +158,10 @@ func (sm *Map) abort() error {
 	return nil
 }
 
-// Close leaves the map, which removes this node's bound entries from all other members. It first waits
-// for large values that are still being sent. If they make no progress or ctx ends, it hands them over
-// to the node, whose Close reports any that were not delivered. Close also returns an error if entries
-// could not be saved to the file.
+// Close leaves the map. The other members then remove the entries that this node wrote with [Bound].
+// Close first waits for large values that are still being sent. If the transfer stalls or ctx ends,
+// Close moves those values to the node's send queue, and [zyre.Node.Close] later reports any that were
+// not delivered. Close also returns an error if entries could not be saved to the file.
 //
 // Writes and watches fail with zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
 // Further calls of Close only wait for the first one. [zyre.Node.Shutdown] calls Close.

@@ -23,10 +23,10 @@ type Change struct {
 	Ready bool
 }
 
-// Watch iterates over the changes to keys that begin with prefix. It yields the existing entries, then a
-// Change with Ready set, and then each later change. If the loop falls behind, changes to the same key
-// are coalesced, so it sees the latest value but may miss intermediate ones. The iteration ends with the
-// error of ctx, or with zyre.ErrClosed.
+// Watch iterates over the changes to keys that begin with prefix. It yields the existing entries, then
+// a Change with Ready set, and then each later change. If the loop falls behind, changes to the same
+// key are coalesced, so the loop sees the latest value but can miss intermediate ones. The iteration
+// ends with the error of ctx, or with zyre.ErrClosed.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w := sm.newWatcher(selection{prefix: prefix})

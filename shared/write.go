@@ -41,7 +41,8 @@ func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 // slow link receives only the latest value of a key, and writes to different keys may be reordered.
 //
 // If the map has a file, Set returns once the entry has been written to it, or returns [ErrNotSaved].
-// Canceling ctx does not interrupt a write to a disk that has been fast so far.
+// If earlier disk writes were fast, Set writes the file on the calling goroutine, and canceling ctx
+// does not interrupt that write.
 //
 // If the roster's rules do not allow this member to write the key, Set changes nothing and returns an
 // error that matches roster.ErrDenied.
@@ -58,8 +59,8 @@ func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOpt
 	return sm.write(ctx, how, func(now mono.Time) error { return sm.machine.Set(now, key, value, o.ttl, o.bound) })
 }
 
-// Delete removes a key. Deleting a key that does not exist is not an error. Like [Map.Set], it waits for
-// the file and is subject to the roster's rules.
+// Delete removes a key. Deleting a key that does not exist is not an error. Like [Map.Set], it waits
+// until the change is saved to the map's file, if there is one, and is subject to the roster's rules.
 func (sm *Map) Delete(ctx context.Context, key string) error {
 	sm.awaitRoster(ctx, key)
 	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })

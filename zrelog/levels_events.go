@@ -20,8 +20,9 @@ const (
 // Event is the type of a record.
 type Event uint8
 
-// The event types. The six after Text are defined by RFC 20, where Join and Leave refer to the reporting
-// node. Here they refer to Record.Peer if it is set. Unknown events are passed through unchanged.
+// The event types. RFC 20 defines types 1 to 6. In the RFC, Join and Leave always refer to the
+// reporting node. In this package, they refer to Record.Peer if that field is set. Unknown events are
+// passed through unchanged.
 const (
 	Text    Event = 0  // an application log line
 	Join    Event = 1  // the node, or a peer, has joined a group

@@ -19,9 +19,9 @@ type Decoder struct {
 	names [32]string // for package namecache
 }
 
-// Parse decodes frame into r. It sets r.Received to 0, and r shares no memory with frame. For a LOG,
-// r.Attrs contains the node's hash and, unless it is 0, the peer's. On error, r is zero, and the error
-// matches [ErrForeign] or [ErrMalformed].
+// Parse decodes frame into r. It sets r.Received to 0, and r shares no memory with frame. For a LOG
+// message, r.Attrs contains the hash of the node's ID. It also contains the hash of the peer's ID,
+// unless that hash is 0. On error, r is zero, and the error matches [ErrForeign] or [ErrMalformed].
 func (d *Decoder) Parse(frame []byte, r *Record) (err error) {
 	*r = Record{}
 	switch {

@@ -22,8 +22,8 @@ import (
 // pace, including those from before it subscribed. A collector that falls behind misses the oldest
 // records, and a Warning record reports how many.
 //
-// A Reporter runs one goroutine per collector to dial and send, those of package link for each
-// connection, and one for Status records.
+// A Reporter runs one goroutine per collector to dial and send, and one for Status records.
+// Each connection also runs the goroutines described in package link.
 type Reporter struct {
 	network  zyre.Network // that of node
 	node     *zyre.Node

@@ -37,23 +37,29 @@ type lifecycle struct {
 	work, mailboxes sync.WaitGroup
 }
 
-// Close waits until peers have acknowledged all messages, notifies them that the node
-// is leaving, and stops the node. It keeps waiting while the transfer makes progress at
-// an average of 4 kbit/s or more. It abandons a peer after Config.SlowPeer without
-// progress, or after Config.Expired if the peer has reported progress since the call.
-// If Close abandons messages, or their receiver exits during the call, the error
-// matches ErrUnconfirmed and lists the peers. Messages to a peer that exited earlier,
-// or that leaves at the same moment, are only counted in its Exit event.
+// Close waits until peers have acknowledged all messages, notifies them that the node is
+// leaving, and stops the node.
 //
-// After Close, no goroutine, socket or timer of the node remains. Recv still returns
-// the remaining events, ending with Stop. Peers and similar methods return the final
+// Close keeps waiting for a peer while the transfer averages at least 4 kbit/s. If the
+// transfer stalls, Close gives up on that peer after a timeout, which is initially
+// Config.SlowPeer. Once the peer has acknowledged any data during Close, the timeout is
+// Config.Expired instead.
+//
+// The error matches ErrUnconfirmed, and lists the affected peers, if Close gives up on a
+// peer or a peer exits with unacknowledged messages. Peers that exited before Close was
+// called do not cause an error, nor do peers that shut down at the same moment as this
+// node. Messages lost to those peers are counted only in their Exit events.
+//
+// After Close, no goroutine, socket or timer of the node remains. Recv still returns the
+// remaining events, ending with Stop. [Node.Peers] and similar methods return the final
 // state.
 //
 // If the deadline of ctx passes first, Close drops the queued messages and returns
-// ctx.Err(). If ctx is canceled, before or during the call, Close still takes up to a
-// second, so you can pass the context of signal.NotifyContext. The node is stopped in
-// either case. Close may be called repeatedly and concurrently: every call waits until
-// the node has stopped, and only the first returns ErrUnconfirmed.
+// ctx.Err(). If ctx is canceled, before or during the call, Close still spends up to a
+// second delivering queued messages. You can therefore pass a context that
+// signal.NotifyContext has already canceled. The node is stopped in either case. Close may
+// be called repeatedly and concurrently: every call waits until the node has stopped, and
+// only the first returns ErrUnconfirmed.
 //
 // Close does not close the node's layers; [Node.Shutdown] does.
 func (n *Node) Close(ctx context.Context) error {

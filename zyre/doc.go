@@ -44,28 +44,35 @@
 //	talk to C Zyre or pyre           Whisper, Shout     Events
 //
 // Whispers (to one peer) and shouts (to a group) are ZRE's own messages, on which topics and calls are
-// built. A program that uses them must keep reading [Node.Events]; any other program should set
-// Config.Discard. Do not send from that loop: two nodes that do so can block each other until one
-// disconnects the other. Send from a second goroutine, as examples/echo does.
+// built. A program that uses whispers or shouts directly must keep reading [Node.Events]; any other
+// program should set Config.Discard. Do not send from the loop that reads events: two nodes that do so
+// can block each other until one disconnects the other. Send from a second goroutine, as examples/echo
+// does.
+//
+// A layer is a component that runs on top of a node, such as a service.Mesh, a shared map or a lease.
+// Layers handle their own messages, and [Node.Shutdown] closes them.
 //
 // # Guarantees
 //
-// Order and loss. Between a peer's Enter and its Exit, messages to it arrive complete, in order and
-// exactly once. If a connection breaks or a host changes its address, two nodes of this library
-// resume their session without an event, provided that no message was lost. Otherwise, Exit reports
-// the reason and how many messages may have been lost; they are not sent again. Messages from
-// different nodes may arrive in a different order at different receivers.
+// Order and loss. A node reports an Enter event when a peer connects, and an Exit event when the
+// peer is gone. Between these events, messages to the peer arrive complete, in order and exactly
+// once. If a connection breaks or a host changes its address, two nodes of this library resume
+// their session without an event, provided that no message was lost. Otherwise, Exit reports the
+// reason and how many messages may have been lost; they are not sent again. Messages from different
+// nodes may arrive in a different order at different receivers.
 //
 // Presence. Enter means that both sides can send, so a visible peer can always be answered. Every
 // Enter is followed by one Exit, and every Join by a Leave or by the peer's Exit. When the node itself
-// closes, Stop replaces the remaining Exits. If more than 4096 of these events are queued, the node
-// removes pairs that cancel each other, such as a Join and its Leave.
+// closes, it reports one Stop event instead of an Exit for each remaining peer. If more than 4096 of
+// these events are queued, the node removes pairs that cancel each other, such as a Join and its
+// Leave.
 //
 // Backpressure. All queues are limited in messages and bytes: see [Limits]. Whisper, Shout and Publish
-// block while a receiver's send queue is full, and the last two reach either all receivers or none. An
-// application that reads its events slowly slows down its senders, and loses nothing. A peer that
-// accepts nothing for Config.SlowPeer is disconnected, so that it cannot delay others for longer. Only
-// a [Subscription], TryShout and ShoutLatest drop messages instead, and the first two report it.
+// block while a receiver's send queue is full. Shout and Publish queue a message either for all
+// receivers or for none. An application that reads its events slowly slows down its senders, and loses
+// nothing. A peer that accepts nothing for Config.SlowPeer is disconnected, so that it cannot delay
+// others for longer. Only a [Subscription], TryShout and ShoutLatest drop messages instead of
+// blocking. A Subscription and TryShout report what they drop.
 //
 // Slow links. A transfer does not time out while it makes progress, however long a message takes.
 // Later messages to that peer wait behind it. Close also waits while there is progress, and reports
@@ -75,10 +82,11 @@
 // Config.Relay. [Peer] reports the path. A session moves to a direct path when one appears, without
 // losing a message.
 //
-// Failure detection. A crashed process is detected within a second if its host closes the connection
-// and refuses a new one, and otherwise after Config.Expired. Peers notice a closed node within 100 ms.
-// After a network partition heals or a host wakes up, all nodes reconnect within three beacon
-// intervals. If nodes do not connect, [Node.Diagnose] explains why.
+// Failure detection. When a process crashes, its host normally closes its connections and refuses new
+// ones, and peers detect the crash within a second. Otherwise, they detect it after Config.Expired.
+// Peers notice a closed node within 100 ms. After a network partition heals or a host wakes up, all
+// nodes reconnect within three beacon intervals. If nodes do not connect, [Node.Diagnose] explains
+// why.
 //
 // Hostile input. Nothing that arrives from the network can crash or block a node, or make it exceed
 // its limits. A peer that violates ZRE is disconnected, and other peers are not affected.

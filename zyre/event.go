@@ -70,6 +70,6 @@ const (
 	ReasonOverflow = node.ReasonOverflow // it made no progress for Config.SlowPeer
 	ReasonReplaced = node.ReasonReplaced // it restarted or moved, or another node took over its endpoint
 	ReasonProtocol = node.ReasonProtocol // it violated the protocol
-	ReasonClosed   = node.ReasonClosed   // its connection closed, and its port still accepts others
+	ReasonClosed   = node.ReasonClosed   // its connection closed, but its port still accepts connections
 	ReasonRevoked  = node.ReasonRevoked  // its access was revoked: see Node.Revoke
 )

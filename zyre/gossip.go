@@ -17,17 +17,18 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// GossipStats contains the gossip counters of Stats. Its fields are:
+// GossipStats contains the gossip counters of a node or hub. A tuple is an entry in the
+// gossip table: see [GossipTuple]. Its fields are:
 //
 //	Hubs   int // connected hubs
-//	Leaves int // connected leaves that have sent HELLO
-//	Tuples int // shown tuples, which are sent to others
-//	Hidden int // hidden and doubted tuples
-//	Dead   int // dead tuples
+//	Leaves int // clients of this hub that are connected and have sent HELLO
+//	Tuples int // active tuples, which are sent to other nodes
+//	Hidden int // tuples withheld because their node has disconnected or is unreachable
+//	Dead   int // tuples of nodes that have left
 //	Sent      uint64 // queued messages
 //	Received  uint64 // received messages
 //	Malformed uint64 // malformed frames, which were dropped
-//	Ignored   uint64 // ignored messages: about this node, too many, too often, or about dead tuples
+//	Ignored   uint64 // messages ignored for exceeding a limit, or for describing this node or one that has left
 type GossipStats = gossip.Stats
 
 // gossipState connects a node with its gossip relay. Nodes that the relay discovers become hints

@@ -25,10 +25,10 @@ type layerList []*layer
 // lets protocols on top of ZRE share a node: each handles its own messages, and the application
 // receives the rest.
 //
-// f follows the rules of an [Observer], and is called in order with its events: it must return
-// quickly, and must not call the node. To reply, pass the event to another goroutine. f may keep the
-// event. Its messages do not count against Limits.EventMsgs and EventBytes, so f must limit what it
-// keeps.
+// Like an [Observer], f must return quickly, and must not call the node. Calls to f and to observers
+// are made in the order of the events. To reply, pass the event to another goroutine. f may keep the
+// event. Messages passed to f do not count against Limits.EventMsgs and EventBytes, so f must limit
+// what it keeps.
 //
 // After stop returns, f is not called again. stop may be called more than once, and from f. Handle
 // returns an error if prefix is empty, or if it overlaps with a prefix that is already handled.

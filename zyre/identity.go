@@ -12,8 +12,8 @@ import (
 
 const noteFalseName = "a peer claimed a name that belongs to another key, and is shown under its own name"
 
-// Identity is the authenticated identity of a peer. In contrast, its ID and Peer.Name
-// are only claims.
+// Identity is the authenticated identity of a peer. In contrast, Peer.ID and Peer.Name are
+// chosen by the peer, and are not verified.
 type Identity struct {
 	Key   curve.Key
 	Name  string   // from the roster, or from a keyring that names its keys; otherwise empty
@@ -41,9 +41,10 @@ func (n *Node) identityOf(key curve.Key) (Identity, bool) {
 	return Identity{Key: key, Name: m.Name, Roles: slices.Clone(m.Roles)}, true
 }
 
-// Owners returns the members that own name in the roster or keyring, whether or not
-// they are online. It ignores case and invisible characters. reserved is also true for
-// the name of a removed member, which has no owner. Use Owners to validate names that
+// Owners returns the members to which the roster or keyring assigns the given name, whether
+// or not they are online. The comparison ignores case and invisible characters. The result
+// reserved is true if the name has an owner. It is also true if the name belonged to a
+// member that was removed, in which case owners is empty. Use Owners to validate names that
 // users choose within your application.
 func (n *Node) Owners(name string) (owners []Identity, reserved bool) {
 	policy := n.auth.guardOrNil().Policy()

@@ -31,19 +31,22 @@ type Limits struct {
 	QueueMsgs  int // messages queued for one peer: 65 536
 	QueueBytes int // size of the messages queued for one peer: 64 MiB
 
-	// EventMsgs and EventBytes limit the whispers and shouts that wait for Recv, by
-	// number and by content size. At either limit, the node stops reading from the
-	// network. What it has already read is still delivered: up to 64 KiB per peer, or
-	// one larger message. While the application keeps receiving, peers that send little
-	// may exceed the limits by a quarter, so that a busy peer does not block them.
+	// EventMsgs and EventBytes limit the whispers and shouts that wait for Recv, by number and
+	// by content size. At either limit, the node stops reading from the network. Data that it
+	// has already read is still delivered: up to 64 KiB per peer, or one larger message. As
+	// long as the application keeps receiving, the node continues to read from low-traffic
+	// peers until the queue is 25% over the limits. This keeps one busy peer from blocking the
+	// others.
 	//
-	// A node with layers (see Handle) and a slow application also reads the messages
-	// that are in flight, so that they do not block calls and leases. For those, it
-	// uses a reserve of up to 16 times EventMsgs and twice EventBytes.
+	// If the node has layers (see [Node.Handle]), their calls and lease renewals could be
+	// stuck behind messages for a slow application. The node therefore also reads the messages
+	// that are already in flight. To hold them, it raises the limits by up to 16 times
+	// EventMsgs and twice EventBytes.
 	EventMsgs  int // 65 536
 	EventBytes int // 64 MiB
 
-	// When this many messages, or bytes of payload, wait in one Subscription, it drops the oldest.
+	// SubscriptionMsgs and SubscriptionBytes limit the queue of each Subscription, by number of
+	// messages and by payload size. At either limit, the oldest message is dropped.
 	SubscriptionMsgs  int // 65 536
 	SubscriptionBytes int // 64 MiB
 
@@ -55,8 +58,8 @@ type Limits struct {
 	Conns           int           // accepted connections: 8192
 	ConnsPerAddr    int           // accepted connections from one address: 2048
 
-	// A node with Config.Relay refuses to forward more connections than these. A
-	// session between two peers needs two, and a file transfer two more.
+	// Relayed and RelayedPerPeer limit the connections that a node with Config.Relay forwards.
+	// A session between two peers needs two connections, and a file transfer needs two more.
 	Relayed        int // connections that are forwarded: 4096
 	RelayedPerPeer int // of those, the connections that one peer has requested: 256
 

@@ -167,8 +167,9 @@ func (n *Node) PeerGroups() []string {
 // itself. The leader is the candidate (see Config.Contest) with the lowest ID. Each new
 // leader is also reported by a Leader event.
 //
-// Leader returns false while there is no leader: if there are no candidates, for about
-// 250 ms after the leader has left, and for one second if a candidate is alone.
+// Leader returns false while there is no leader. That is the case in a group without
+// candidates, and for about 250 ms after the leader has left. A candidate that is alone
+// waits one second before it becomes the leader.
 //
 // Members that are connected to each other agree on the leader. During a network
 // partition, each side elects its own, and a leader that has crashed unnoticed remains

@@ -10,9 +10,9 @@ import (
 // Observer monitors a node, for logs and metrics. The application still receives
 // all events. Any of the functions may be nil.
 //
-// The node calls the functions one at a time and in order, while it is locked. They
-// must return quickly, and must not call the node, except to stop an Observer or a
-// Handle function. Pass other work to another goroutine. The node logs these
+// The node calls the functions one at a time and in order, while it holds its internal
+// lock. The functions must return quickly, and must not call the node, except to stop an
+// Observer or a Handle function. Pass other work to another goroutine. The node logs these
 // mistakes as errors, to Config.Logger or else to slog.Default:
 //
 //   - Calling the node. Methods that send, wait, join, leave, connect or close return

@@ -16,18 +16,21 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// PeerNetwork returns a network for other protocols between nodes of the same mesh, such as file
-// transfer. Its connections go through the inbox ports of both nodes and take the path of their
-// session, so they work wherever messages do, and they fail within seconds when either node
-// changes its address. Each protocol still needs its own handshake and permission checks.
+// PeerNetwork returns a [Network] on which another protocol, such as file transfer, can connect
+// the nodes of a mesh. Its connections go through each node's inbox, the TCP port on which the
+// node accepts its peers. They take the same path as messages (direct, reverse or relayed), so
+// they work wherever messages do. They fail within seconds when either node changes its address.
+// Each protocol still needs its own handshake and permission checks.
 //
-// Dial connects to a listener of peer. If peer is zero, it finds the peer by the address and port.
-// It falls back to plain TCP if the peer runs an older release or another implementation, or has
-// no such listener. The port of Peer.Endpoint reaches the inbox itself.
+// The network's Dial method connects to a listener that the given peer has opened on its own
+// PeerNetwork. If the peer ID is zero, Dial identifies the peer by the dialed address and port.
+// Dial falls back to plain TCP if the peer runs an older release or another implementation, or has
+// no such listener. Dialing the port in Peer.Endpoint connects to the inbox itself.
 //
-// Listen("tcp", address) opens an ordinary socket for those peers, and also accepts connections
-// that ask the inbox for its port. The host * stands for the addresses at which the inbox accepts
-// connections. Listen("inbox", address) opens no socket: use it beside one that is already open.
+// The network's Listen method has two modes. Listen("tcp", address) accepts connections both
+// through the inbox and on an ordinary socket, which serves peers that use plain TCP.
+// Listen("inbox", address) accepts connections only through the inbox: use it if you already have
+// a socket on that port. The host * stands for the addresses on which the inbox listens.
 func (n *Node) PeerNetwork(peer ID) Network {
 	network := n.dialNetwork(func(ctx context.Context, address string) (net.Conn, error) {
 		return n.dialListener(ctx, peer, address)

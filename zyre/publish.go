@@ -17,14 +17,14 @@ import (
 // payload after the call.
 //
 // The message is sent once to each node that has a matching subscription, and to no other. It is not
-// stored for later subscribers: without any, Publish does nothing and returns nil. Use
-// [Node.WaitSubscribers] if a program publishes right after it starts. Messages from one node arrive
-// in the order in which they were published, across all topics.
+// stored for later subscribers. If no subscription matches, Publish does nothing and returns nil.
+// Use [Node.WaitSubscribers] if a program publishes right after it starts. Messages from one node
+// arrive in the order in which they were published, across all topics.
 //
 // A nil error means that the message is queued for all subscribers; after an error, it was sent to
 // none. Publish does not wait for room in a subscription, which drops messages instead: see
-// [Node.Subscribe]. While the send queue of a receiving node is full, it applies backpressure as
-// [Node.Shout] does. [Node.Close] flushes the queues.
+// [Node.Subscribe]. While the send queue of a receiving node is full, Publish applies backpressure
+// as [Node.Shout] does. [Node.Close] flushes the queues.
 //
 // The error matches ErrInvalidTopic, ErrTooLarge, ErrClosed, roster.ErrDenied or ctx.Err(). It also
 // matches ErrSlowPeer if ctx ended while a queue was full.

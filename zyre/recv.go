@@ -11,10 +11,10 @@ import (
 // The error is ctx.Err(), or ErrClosed once the node is closed and the Stop event has
 // been returned.
 //
-// A slow application applies backpressure to its senders: the node stops reading from
-// peers while Limits.EventMsgs or Limits.EventBytes is reached. No message is lost as
-// long as the application receives at least once per Config.SlowPeer of the sender.
-// Otherwise a sender whose messages are blocked disconnects this node.
+// A slow application applies backpressure to its senders: the node stops reading from peers
+// while Limits.EventMsgs or Limits.EventBytes is reached. No message is lost as long as the
+// application never pauses for longer than the sender's Config.SlowPeer. After a longer
+// pause, a sender whose messages are blocked disconnects this node.
 func (n *Node) Recv(ctx context.Context) (Event, error) {
 	var buf [1]Event
 	_, err := n.events.recv(ctx, buf[:])
@@ -43,7 +43,7 @@ func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 }
 
 // Borrow is like Events, but each event and its frames are valid only until the next
-// iteration, so copy the frames that you keep. It neither copies nor allocates, and
+// iteration, so copy the frames that you keep. Borrow neither copies nor allocates, and
 // handles a stream of messages in a third of the CPU time of Recv.
 //
 // An event counts as received even if the loop breaks on it.

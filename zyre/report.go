@@ -118,7 +118,8 @@ type AddressReport struct {
 type PeerReport struct {
 	ID   ID     `json:"id"`
 	Name string `json:"name"`
-	// Member is Identity.Name of a peer that has entered.
+	// Member is the peer's authenticated name (Identity.Name). It is empty until the peer has
+	// entered.
 	Member string `json:"member,omitempty"`
 	// State is READY, EVASIVE or SILENT for a peer that has entered. Otherwise,
 	// it is
@@ -140,7 +141,8 @@ type PeerReport struct {
 	Queued     int           `json:"queued"`
 	DialReport               // the current direct dial, or the last one
 
-	// Path and Relay are those of Peer. Path is empty until the peer has entered.
+	// Path and Relay have the same meaning as [Peer.Path] and [Peer.Relay]. Path is empty
+	// until the peer has entered.
 	Path  string `json:"path,omitempty"`
 	Relay ID     `json:"relay,omitzero"`
 	// Groups are the peer's groups. They are known only if ReachesUs is true.
@@ -155,7 +157,8 @@ type HeardReport struct {
 	Last    time.Time `json:"last"`
 }
 
-// DialReport is the result of dialing.
+// DialReport describes this node's current or latest attempt to connect to a peer or
+// endpoint.
 type DialReport struct {
 	Dialling time.Duration `json:"dialling_ns"` // duration of the current dial; 0 if there is none
 	Targets  []string      `json:"targets"`
@@ -164,7 +167,8 @@ type DialReport struct {
 	cause    error         // the error whose text is Error, if dialing failed
 }
 
-// StaticReport describes an endpoint of Config.Peers or Node.Connect.
+// StaticReport describes an endpoint that was listed in Config.Peers or passed to
+// [Node.Connect].
 type StaticReport struct {
 	Endpoint string `json:"endpoint"`
 	Peer     ID     `json:"peer,omitzero"` // the peer at that endpoint
@@ -173,11 +177,11 @@ type StaticReport struct {
 	DialReport
 }
 
-// HubReport describes a gossip hub of Config.GossipConnect.
+// HubReport describes a gossip hub that is listed in Config.GossipConnect.
 type HubReport struct {
 	Endpoint  string    `json:"endpoint"`
 	Connected bool      `json:"connected"`
-	Own       bool      `json:"own"`             // the hub is this node, which does not connect to it
+	Own       bool      `json:"own"`             // the endpoint is this node's own, so it is not dialed
 	Error     string    `json:"error,omitempty"` // why it is not connected
 	ErrorAt   time.Time `json:"error_at,omitzero"`
 }

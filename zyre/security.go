@@ -36,17 +36,17 @@ type Security struct {
 	// connection prove that they know it before they exchange anything else.
 	// Differences in whitespace, text encoding and Unicode normalization are ignored.
 	//
-	// An attacker whom a node dials can guess passphrases offline, at a cost of 46 MiB
-	// and about 50 ms per guess. Use a random passphrase, or at least five random
-	// words.
+	// If a node dials an attacker, the attacker can use the handshake to guess passphrases
+	// offline. Each guess costs 46 MiB of memory and about 50 ms. Use a random passphrase, or
+	// at least five random words.
 	Secret string
-	// Allow is AllowAny, or a file or directory of public keys as written by zyre
-	// keygen, zyre keyring and CZMQ: see curve.LoadKeys. The node reloads it every
-	// second (every two with LowPower), and disconnects peers whose key was removed,
-	// with ReasonRevoked. While it cannot be read, its last content applies.
+	// Allow is AllowAny, or a file or directory of public keys as written by zyre keygen, zyre
+	// keyring and CZMQ: see curve.LoadKeys. The node reloads it every second (every two with
+	// LowPower), and disconnects peers whose key was removed, with ReasonRevoked. While the
+	// list cannot be read, the node uses the keys that it last loaded.
 	//
-	// If the list assigns names to keys, a peer that claims the name of another key is
-	// shown under its own name instead: see Node.Identity.
+	// The list can assign names to keys. If a peer claims a name that belongs to another key,
+	// the node ignores the claim, and shows the peer under its own name: see Node.Identity.
 	Allow string
 	// Known is a file in which the node pins each ID to the first key that used it. A
 	// peer that uses a known ID with another key is rejected, even after a restart or
@@ -59,8 +59,9 @@ type Security struct {
 	// reloads the file every second. Once the file contains 10 000 IDs, new peers are
 	// rejected.
 	//
-	// Start returns an error if the file cannot be read or written, or if other users
-	// can write to it. If that happens later, the last content applies.
+	// Start returns an error if the file cannot be read or written, or if other users can
+	// write to it. If such a problem arises while the node is running, the node keeps using
+	// the entries that it last loaded.
 	Known string
 	// Authorize is called for each incoming and outgoing connection, after the peer has
 	// authenticated. If it returns an error, the node rejects the peer and logs the
@@ -90,11 +91,11 @@ func (s Security) String() string { return fmt.Sprint(s) }
 // Security.Authorize.
 type Candidate struct {
 	Key      curve.Key
-	ID       ID             // the ID that it claims; zero for a C node that this node has dialed
+	ID       ID             // the ID that the peer claims; zero if this node dialed a C Zyre peer
 	Addr     netip.AddrPort // address of the peer; for a relayed one, an address in fd00::/8 that is derived from ID
 	Accepted bool           // true if the peer connected to this node, false if this node dialed it
 	Secret   bool           // true if it knows Security.Secret
-	Listed   bool           // true if Security.Allow lists its key, or is AllowAny
+	Listed   bool           // true if its key is listed in Security.Allow, or if Security.Allow is AllowAny
 	Known    bool           // true if Security.Known records its ID with this key
 }
 

@@ -128,11 +128,12 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 	return n.explainWait(waited, err)
 }
 
-// TryShout is like Shout, but never blocks. It skips the members whose queue is full
-// (see Limits.QueueMsgs and Limits.QueueBytes), that have asked this node to slow down, or
-// that are reconnecting, and returns their IDs, sorted. They miss this message, and
-// receive later ones once they have room, so a slow member does not delay the others. A
-// member that makes no progress for Config.SlowPeer is still disconnected.
+// TryShout is like Shout, but never blocks. It skips a member if the member's queue is full
+// (see Limits.QueueMsgs and Limits.QueueBytes), if the member has asked this node to slow
+// down, or if it is reconnecting. TryShout returns the sorted IDs of the skipped members.
+// They miss this message, and receive later ones once they have room, so a slow member does
+// not delay the others. A member that makes no progress for Config.SlowPeer is still
+// disconnected.
 //
 // The caller may reuse the frames after the call. The error matches ErrInvalidGroup,
 // ErrTooLarge or ErrClosed, and means that the message was not sent to any member.
@@ -151,18 +152,20 @@ func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error)
 	return missed, err
 }
 
-// ShoutLatest sends a value that the next one supersedes, such as a sensor reading, and
-// never blocks. For each member, it replaces a queued message with the same group and
-// key whose transmission has not begun. A member on a slow link therefore receives
-// fewer but current values, and the last value reaches every member that stays
-// connected. Receivers see ordinary shouts, without the key.
+// ShoutLatest is a non-blocking Shout for data of which only the latest value matters, such
+// as a sensor reading. For each member, it replaces a queued message with the same group
+// and key whose transmission has not begun. A member on a slow link therefore receives
+// fewer but current values, and the last value reaches every member that stays connected.
+// Receivers see ordinary shouts, without the key.
 //
-// Messages with the same key stay in order. Queued keys are sent in turn, and other
-// messages may overtake them. The caller may reuse the frames after the call.
+// Messages with the same key stay in order. If messages with different keys are queued, the
+// keys take turns. Messages sent with other methods can overtake the queued ones. The
+// caller may reuse the frames after the call.
 //
 // If the error matches ErrInvalidGroup, ErrTooLarge or ErrClosed, nothing was sent.
-// ErrSlowPeer means that a member misses this message, because the keys queued for it
-// exceed Limits.QueueMsgs or Limits.QueueBytes; the other members receive it.
+// ErrSlowPeer means that a member misses this message, because the values already queued
+// for that member would exceed Limits.QueueMsgs or Limits.QueueBytes; the other members
+// receive it.
 func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
 	if n.mu.Reentered() {
 		return ErrInCallback

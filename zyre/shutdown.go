@@ -54,17 +54,23 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // [Node.Close] does. It continues after a layer fails or panics. The result joins all errors, each
 // with the name of its layer.
 //
-// When the deadline of ctx passes, the remaining layers abort their work. If ctx is canceled, before
-// or during the call, the layers still get two seconds and the node one more, so you can pass the
-// context of signal.NotifyContext. If one layer is still closing then, it is aborted, and the rest get
-// another two seconds. A layer that does not return within a second after its time is
-// up is left running, and reported in the error.
+// When the deadline of ctx passes, the remaining layers abort their work.
 //
-// Shutdown may be called repeatedly, concurrently, and after Close. Every call waits for the end
-// and returns the same result, and the context of any call can cut the shutdown short. The
-// exception is a call from a handler of one of this module's layers, or from a function passed to
-// OnShutdown, which would wait for itself: it returns nil immediately, and the shutdown continues
-// in the background.
+// If ctx is canceled, before or during the call, Shutdown still allows time for a clean exit, so you
+// can pass a context that signal.NotifyContext has already canceled. The layers have two seconds in
+// total to close. After that, Shutdown aborts the layer that is still closing, and gives the remaining
+// layers another two seconds. Finally, the node has one second to deliver its queued messages.
+//
+// If an aborted layer does not return within a second, Shutdown leaves it running, and reports it in
+// the error.
+//
+// Shutdown may be called repeatedly, concurrently, and after Close. Every call waits until the
+// shutdown is complete, and returns the same result. The context of any call can cut the shutdown
+// short.
+//
+// A handler that is run by one of this module's layers cannot wait for the shutdown without
+// deadlocking, and neither can a function passed to OnShutdown. When called from either, Shutdown
+// returns nil immediately, and continues in the background.
 func (n *Node) Shutdown(ctx context.Context) error {
 	if n.mu.Reentered() {
 		return ErrInCallback

@@ -10,7 +10,7 @@ type Stats struct {
 	Foreign  uint64 // messages that were dropped because they are not ZRE version 2
 	Beacons  uint64 // beacons of other nodes
 	Refused  uint64 // connections that this node refused; the fields below count them by reason
-	// BadKey: the peer failed to authenticate, or does not know ours.
+	// BadKey: the peer failed to authenticate, or does not know this node's public key.
 	// BadMechanism: it uses security and this node does not, or the reverse.
 	// Unauthorized: Config.Security refused it.
 	BadKey, BadMechanism, Unauthorized uint64

@@ -10,9 +10,10 @@ import (
 // Port 0 chooses a free one. The listener works with net/http, gRPC and other servers, and its Addr
 // is a *net.TCPAddr that peers can pass to Dial. See Dial for how the connections behave.
 //
-// If the roster has rules, the node needs "serve port:80". While a later roster withholds that
-// permission, the listener refuses all streams. It closes with the node, and the error of Accept
-// then matches both net.ErrClosed and ErrClosed.
+// If the roster has rules, they must grant this node the permission "serve port:80". If a roster
+// update removes that permission, the listener refuses all streams until the permission is
+// restored. The listener closes with the node, and the error of Accept then matches both
+// net.ErrClosed and ErrClosed.
 //
 // The error is a *net.OpError. It matches syscall.EADDRINUSE if the port is in use,
 // roster.ErrDenied without permission, and ErrClosed if the node is closed.
@@ -23,17 +24,17 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 	return n.startStreams().Listen(network, address)
 }
 
-// Dial opens a stream to a port on which a peer has called Listen, as in
-// Dial(ctx, "tcp", "kitchen:80"). It fits the DialContext field of http.Transport. The host is the
-// name or ID of a peer or of this node, or the address of its listener. If no such peer has entered,
-// Dial waits for it for Limits.Handshake, or three times as long while the node is connecting to
-// peers. ctx limits only the dial.
+// Dial opens a stream to a port on which a peer has called Listen, as in Dial(ctx, "tcp",
+// "kitchen:80"). It fits the DialContext field of http.Transport. The host is the name or ID of a
+// peer or of this node, or the address of its listener. If no such peer is connected, Dial waits up
+// to Limits.Handshake for it to appear. The wait is three times as long while the node is still
+// connecting to peers. ctx limits only the dial.
 //
 // A stream takes the same path as messages, and is encrypted if the mesh is. It behaves like a TCP
 // connection, and has a method CloseWrite() error. If it is encrypted, Read returns io.EOF only
 // after the other application has called Close or CloseWrite. A stream fails when either node
-// closes, the peer exits or changes its address, or the rules stop allowing it. Close and Shutdown
-// of the node still deliver the data that was written.
+// closes, the peer exits or changes its address, or the roster's rules no longer allow the stream.
+// [Node.Close] and [Node.Shutdown] still deliver the data that was written.
 //
 // The error is a *net.OpError. It matches
 //   - ErrUnknownPeer or ErrAmbiguousName unless the host names exactly one node,
@@ -42,7 +43,7 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 //   - roster.ErrDenied unless this node has "call port:80" and the peer "serve port:80",
 //   - ErrClosed if the node is closed, or the error of ctx.
 //
-// Dial also fails at Limits.StreamsPerPeer of either node.
+// Dial also fails if either node has reached its Limits.StreamsPerPeer.
 func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	if n.mu.Reentered() {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: ErrInCallback}
@@ -51,9 +52,9 @@ func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, err
 }
 
 // WhoIs returns the node at the other end of a stream, given its remote address, such as
-// http.Request.RemoteAddr. The Identity is authenticated by that stream's handshake. It is zero
-// without Config.Security, and the Peer is then only a claim. For this node itself, and for a peer
-// that has exited, the Peer has only ID and Name.
+// http.Request.RemoteAddr. The Identity is authenticated by that stream's handshake. Without
+// Config.Security, the Identity is zero, and the Peer is not verified. For this node itself, and
+// for a peer that has exited, the Peer has only ID and Name.
 //
 // WhoIs knows all open streams, and the last 4096 accepted ones that have ended. It returns false
 // for other addresses, and for a member that was removed from the roster.

@@ -72,14 +72,17 @@ type origin struct {
 // matches any one level, and a final "#" any number of levels, including none. So "home/+/temperature"
 // matches "home/kitchen/temperature", and "home/#" matches "home" and everything below it.
 //
-// Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When it
-// is full, the oldest message is dropped and counted in [Publication.Dropped]. Publishers and other
-// subscriptions do not wait for it, except that a large burst is slowed down by about 50 ms, with the
-// default limits, so that a fast reader has time to catch up. Topic messages never appear in [Node.Recv]
-// or [Node.Events], which a program that uses only topics does not have to call.
+// Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When
+// it is full, the oldest message is dropped and counted in [Publication.Dropped]. A full queue does not
+// block publishers or other subscriptions. However, the node slows down a large burst of messages so
+// that a fast reader can catch up. With the default limits, the delay is about 50 ms.
 //
-// Publishers learn of the subscription within a round trip. If this node sends a peer a request after
-// Subscribe has returned, it receives the reply that the peer publishes.
+// Topic messages never appear in [Node.Recv] or [Node.Events]. A program that uses only topics does not
+// have to call those methods.
+//
+// Publishers learn of the subscription within a round trip. A peer learns of it before any message
+// that this node sends after Subscribe has returned. You can therefore subscribe to a reply topic and
+// immediately send a request, without missing the reply.
 //
 // The error matches ErrInvalidTopic, ErrTooLarge if the node already has 16,384 subscriptions, or
 // ErrClosed.
@@ -112,7 +115,8 @@ func (n *Node) Subscribe(filter string) (*Subscription, error) {
 
 // Add makes the subscription also receive the topics that match filter. Unlike a second subscription,
 // this keeps the order between all messages, and delivers a message once even if several filters match.
-// Each filter counts as a subscription for the limit. The errors are those of [Node.Subscribe].
+// Each filter counts toward the node's limit on the number of subscriptions. The errors are those of
+// [Node.Subscribe].
 func (s *Subscription) Add(filter string) error {
 	if err := topic.CheckFilter(filter); err != nil {
 		return err
@@ -201,7 +205,8 @@ func (s *Subscription) endError() error {
 // Concurrent loops share the messages, and each message goes to one of them.
 //
 // The iterator ends after it yields an error: ctx.Err(), or one that matches ErrClosed once the
-// subscription or the node is closed. Messages that arrived before the node closed come first.
+// subscription or the node is closed. If the node closes, the iterator yields the messages that
+// have already arrived before it yields the error.
 func (s *Subscription) Messages(ctx context.Context) iter.Seq2[Publication, error] {
 	return func(yield func(Publication, error) bool) {
 		for {

@@ -29,10 +29,10 @@ type SwimConfig struct {
 	Bind string
 	// Advertise is the address announced to other members, if it differs from Bind.
 	Advertise string
-	// Seeds lists members to join, as host:port or host. The port defaults to that of
-	// Bind, or 7946. The node retries until one answers, and again after it has lost
-	// members, and resolves the names each time. Seeds that are down, or that refer to
-	// this node, are harmless. A node without seeds waits for others to join it.
+	// Seeds lists members to join, as host:port or host. The port defaults to that of Bind, or
+	// 7946. The node retries until a seed answers, and contacts the seeds again whenever it
+	// has lost members. It resolves host names on every attempt. Seeds that are down, or that
+	// refer to this node, are harmless. A node without seeds waits for others to join it.
 	Seeds []string
 	// Key encrypts SWIM traffic. It must be 16, 24 or 32 bytes long, and the same on
 	// all members. By default it is derived from Security.Secret. If Key is empty and
@@ -62,8 +62,8 @@ func (c SwimConfig) LogValue() slog.Value { return slog.StringValue(c.String()) 
 
 // SwimDriver starts SWIM for a node. Package gossip/swim implements it.
 type SwimDriver interface {
-	// StartSwim starts SWIM. It must not keep references to cfg. Start returns
-	// its error.
+	// StartSwim starts SWIM. It must not keep references to cfg. If StartSwim fails, [Start]
+	// returns the error.
 	StartSwim(cfg *SwimConfig, self SwimSelf, h SwimHandler) (Swim, error)
 }
 
@@ -89,8 +89,9 @@ type Swim interface {
 // SwimStats contains the counters of SWIM.
 type SwimStats struct {
 	Found uint64 // nodes that members announced when they joined, reconnected or changed
-	// Refused counts members that were refused because they announce no node,
-	// or a node of another cluster, or because there are 8192 others.
+	// Refused counts rejected SWIM members. A member is rejected if it does not announce a ZRE
+	// node, if its node belongs to another cluster, or if the limit of 8192 members has been
+	// reached.
 	Refused uint64
 	// BadKey counts packets and connections that were refused because they are
 	// not encrypted with SwimConfig.Key, or are encrypted although there is no

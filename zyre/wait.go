@@ -55,9 +55,9 @@ func (n *Node) WaitGroup(ctx context.Context, group string, count int) ([]Peer, 
 	return members, nil
 }
 
-// WaitFor blocks until the condition what returns true. It evaluates the condition
-// immediately, and again whenever a peer enters, exits, joins or leaves a group, or
-// becomes a leader, and when the roster or keyring changes. It does not consume events.
+// WaitFor blocks until the given condition function returns true. It evaluates the
+// condition immediately, and again whenever a peer enters, exits, joins or leaves a group,
+// or becomes a leader, and when the roster or keyring changes. It does not consume events.
 //
 // The condition runs on the caller's goroutine, and may call the node. The error is
 // ErrClosed or ctx.Err().

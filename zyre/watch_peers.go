@@ -13,12 +13,13 @@ import (
 // maxWatchedEvents is the length from which the queue of WatchPeers drops pairs of Enter and Exit.
 const maxWatchedEvents = 4096
 
-// WatchPeers returns an iterator over the presence of peers. When a loop starts, it yields an Enter
-// event for every current peer, and then Enter and Exit events as they happen.
+// WatchPeers returns an iterator that reports peers as they connect and disconnect. When a loop
+// starts, it yields an Enter event for every current peer, and then Enter and Exit events as they
+// happen.
 //
-// Each loop has its own queue. It takes no events from [Node.Recv] or from other loops, never
-// delays the node, and may call any of its methods. If a loop falls more than 4096 events behind,
-// it is not notified of peers that both enter and exit in the meantime.
+// Each loop has its own queue. It takes no events from [Node.Recv] or from other loops, and never
+// delays the node. The loop body may call any method of the node. If a loop falls more than 4096
+// events behind, it is not notified of peers that both enter and exit in the meantime.
 //
 // The iterator ends after it yields an error: ctx.Err(), or ErrClosed once the node is closed.
 func (n *Node) WatchPeers(ctx context.Context) iter.Seq2[Event, error] {

@@ -11,7 +11,7 @@ import (
 // most half the CPU time of individual calls to Whisper.
 //
 // It returns the number of messages that were queued. If that is less than len(messages), the error
-// is the one that Whisper returned for the next one.
+// explains why the first unsent message failed, and is one of the errors of Whisper.
 func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) (int, error) {
 	if n.mu.Reentered() {
 		return 0, ErrInCallback

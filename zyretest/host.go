@@ -29,8 +29,8 @@ type Host struct {
 	run     *run // the most recent run
 }
 
-// Host adds a host and starts its program. The name resolves in endpoints, as in tcp://name:5000. Hosts
-// are assigned the addresses 10.0.0.1, 10.0.0.2 and so on.
+// Host adds a host and starts its program. Programs can use the name as a host name in endpoints, as in
+// tcp://name:5000. Hosts are assigned the addresses 10.0.0.1, 10.0.0.2 and so on.
 func (l *LAN) Host(name string, program Program) *Host {
 	l.t.Helper()
 	taken := slices.ContainsFunc(l.hosts, func(h *Host) bool { return strings.EqualFold(h.name, name) })
@@ -60,7 +60,8 @@ func (h *Host) String() string { return h.name }
 func (h *Host) running() bool { return h.run != nil && h.run.ctx.Err() == nil }
 
 // Start restarts the program unless it is running, and returns once the program first blocks. The host
-// keeps its address, clock and files, but the path of dir may change.
+// keeps its address, clock and files, but the directory passed to the [Program] can have a different
+// path.
 func (h *Host) Start() {
 	l := h.lan
 	// Programs that began at the same instant would race at each of their timers.
@@ -90,12 +91,12 @@ func (h *Host) Stop() {
 // refuse connections. The next run sees the files as they are at this moment.
 //
 // Because goroutines cannot be killed, the program's context is canceled and its deferred code still
-// runs, but it has no network, and its file changes are discarded. Kill does not wait for that code, and
-// ignores any panic in it.
+// runs, but that code has no network, and its file changes are discarded. Kill does not wait for that
+// code, and ignores any panic in it.
 func (h *Host) Kill() { h.crash("kill", h.run.process.Exit) }
 
-// PowerOff is like Kill, but the host does not respond at all until Start. Peers then find that their
-// old connections have been reset.
+// PowerOff is like Kill, but the host does not respond at all until [Host.Start] is called. After the
+// restart, peers find that their old connections have been reset.
 func (h *Host) PowerOff() { h.crash("power off", h.run.process.PowerOff) }
 
 func (h *Host) crash(what string, end func(stop func())) {

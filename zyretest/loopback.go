@@ -63,8 +63,8 @@ func Mesh(t testing.TB, n int) []*zyre.Node {
 	return nodes
 }
 
-// Wait polls ok until it returns true. After a minute, it fails the test with the given message. In a
-// simulation, that is a minute of virtual time.
+// Wait polls the function ok until it returns true. After a minute, it fails the test with the given
+// message. In a simulation, that is a minute of virtual time.
 func Wait(t testing.TB, ok func() bool, format string, args ...any) {
 	t.Helper()
 	for end := time.Now().Add(connectTimeout); !ok(); time.Sleep(time.Millisecond) {

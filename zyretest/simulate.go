@@ -14,9 +14,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// Simulate runs test with an empty LAN, and then stops all programs. It runs in a testing/synctest
-// bubble: virtual time starts in the year 2000, and advances whenever all goroutines are blocked, so
-// time.Sleep takes no real time. Call t.Run and t.Parallel outside of Simulate.
+// Simulate calls the test function with a LAN that has no hosts yet, and stops all programs when the
+// function returns. It runs in a testing/synctest bubble: virtual time starts in the year 2000, and
+// advances whenever all goroutines are blocked, so time.Sleep takes no real time. Call t.Run and
+// t.Parallel outside of Simulate.
 //
 // The seed determines the faults of Chaos, the network delays, and this library's random choices. If the
 // test fails, Simulate logs the seed, the faults, and the command that reproduces them. Goroutine

@@ -132,8 +132,11 @@ func (p *planParser) parseFault(words []string) (err error) {
 	if f.Start, err = parseTime("start time", words[0], 0, MaxDuration); err != nil {
 		return fmt.Errorf("%w; %s", err, syntax)
 	}
-	if f.End, err = parseTime("end time", words[1], f.Start, MaxDuration); err != nil {
+	if f.End, err = parseTime("end time", words[1], 0, MaxDuration); err != nil {
 		return fmt.Errorf("%w; %s", err, syntax)
+	}
+	if f.End < f.Start {
+		return fmt.Errorf("invalid end time %q: it is before the start; both times count from the beginning of the test", words[1])
 	}
 	if f.Kind = kindNamed(words[2]); f.Kind == "" {
 		return fmt.Errorf("unknown fault %q: use one of %s", words[2], FormatKinds(allKinds))
@@ -225,8 +228,10 @@ func parseHosts(names []string, count int) ([]int, error) {
 	for _, name := range names {
 		number, err := strconv.Atoi(strings.TrimPrefix(name, "host-"))
 		switch {
-		case err != nil || number < 1 || number > count || name != HostName(number):
+		case err != nil || number < 1 || number > MaxHosts || name != HostName(number):
 			return nil, fmt.Errorf("unknown host %q: the hosts are host-1 to %s", name, HostName(count))
+		case number > count:
+			return nil, fmt.Errorf("unknown host %q: the last host is %s; pass --hosts %d or more", name, HostName(count), number)
 		case slices.Contains(hosts, number):
 			return nil, fmt.Errorf("%s is listed twice", name)
 		}

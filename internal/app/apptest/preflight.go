@@ -2,7 +2,6 @@ package apptest
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -32,31 +31,46 @@ var (
 	dynamicCommands = []string{"if", "case", "cd", "pushd", ".", "source", "eval", "alias", "function", "command", "type", "which", "[["}
 )
 
+// ErrCheckMayFail matches the error of CheckCommands if the only problem is a command in the check that
+// cannot run yet. The programs or the workload may still create it, so the test must start anyway.
+var ErrCheckMayFail = errors.New("starting anyway, in case the test provides it")
+
 // CheckCommands returns an error if the program, the workload or the check cannot start, so that a typo
 // does not waste a whole run. It runs none of them.
 func (c *Config) CheckCommands() error {
 	if err := checkExecutable(c.Command[0]); err != nil {
 		return err
 	}
-	program := strings.Join(c.Command, " ")
-	if err := c.checkLine(c.Workload, program); err != nil {
+	if err := checkSyntax(c.Workload); err != nil {
 		return fmt.Errorf("--workload: %w", err)
 	}
-	if err := c.checkLine(c.Check, program+" "+c.Workload); err != nil {
+	if err := checkSyntax(c.Check); err != nil {
 		return fmt.Errorf("--check: %w", err)
+	}
+	program := strings.Join(c.Command, " ")
+	if err := c.checkLine(c.Workload, program); err != nil {
+		return fmt.Errorf("--workload: %w (if the test creates it, quote its name inside the command)", err)
+	}
+	if err := c.checkLine(c.Check, program+" "+c.Workload); err != nil {
+		return fmt.Errorf("--check: %w (%w)", err, ErrCheckMayFail)
 	}
 	return nil
 }
 
-// checkLine checks the syntax and the commands of a shell command line. earlier is the text of the
-// commands that start before it, and so may create files for it.
-func (c *Config) checkLine(line, earlier string) error {
+// checkSyntax has the shell parse a command line without running it.
+func checkSyntax(line string) error {
 	if line == "" {
 		return nil
 	}
 	if out, err := exec.Command(shellPath, "-n", "-c", line).CombinedOutput(); err != nil {
 		return fmt.Errorf("invalid shell command: %s (%w)", bytes.TrimSpace(out), err)
 	}
+	return nil
+}
+
+// checkLine checks the commands of a shell command line. earlier is the text of the commands that start
+// before it, and so may create files for it.
+func (c *Config) checkLine(line, earlier string) error {
 	for _, words := range simpleCommands(line) {
 		if err := c.checkCommand(words, earlier); err != nil {
 			return err
@@ -126,7 +140,11 @@ func (c *Config) checkFile(path, earlier string, check func(path string) error) 
 	if inHostDirectory.MatchString(path) || mentioned.MatchString(earlier) {
 		return nil
 	}
-	for _, candidate := range []string{cmp.Or(c.Dir, ".") + "/" + path, path} {
+	candidates := []string{path}
+	if c.Dir != "" && !filepath.IsAbs(path) {
+		candidates = []string{c.Dir + "/" + path, path}
+	}
+	for _, candidate := range candidates {
 		if _, err := os.Stat(candidate); err == nil {
 			return check(candidate)
 		}

@@ -63,7 +63,7 @@ See docs/guide/tester-app.md for complete examples.`,
 			if err := o.chooseFaults(cmd); err != nil {
 				return err
 			}
-			if err := o.checkCommands(); err != nil {
+			if err := o.checkCommands(cmd); err != nil {
 				return err
 			}
 			return o.run(cmd)
@@ -144,23 +144,37 @@ func (o *appOptions) chooseFaults(cmd *cobra.Command) (err error) {
 }
 
 // checkCommands verifies that the program, the workload and the check can start on this machine.
-func (o *appOptions) checkCommands() error {
-	err := execute.Check(o.Command)
-	if err != nil && len(o.Command) > 0 && !strings.Contains(o.Command[0], "/") {
-		if local := "./" + o.Command[0]; execute.Check([]string{local}) == nil {
-			return fmt.Errorf("%w; did you mean %s?", err, local)
-		}
-	}
-	if err != nil {
-		return err
+func (o *appOptions) checkCommands(cmd *cobra.Command) error {
+	if err := execute.Check(o.Command); err != nil {
+		return fmt.Errorf("%w%s", err, commandHint(o.Command, err))
 	}
 	if err := apptest.CheckSupport(); err != nil {
 		return err
 	}
-	if err := o.CheckCommands(); err != nil {
+	switch err := o.CheckCommands(); {
+	case errors.Is(err, apptest.ErrCheckMayFail):
+		cmd.PrintErrln("zyre: warning:", safetext.Line(err.Error()))
+	case err != nil:
 		return console.Usagef("%w", err)
 	}
 	return nil
+}
+
+// commandHint returns advice to append to err, the reason why command cannot start, or "".
+func commandHint(command []string, err error) string {
+	if len(command) == 0 {
+		return ""
+	}
+	name := command[0]
+	switch {
+	case errors.Is(err, os.ErrPermission):
+		return "; a script needs chmod +x"
+	case !strings.Contains(name, "/") && execute.Check([]string{"./" + name}) == nil:
+		return "; did you mean ./" + name + "?"
+	case strings.ContainsAny(name, " ="):
+		return "; to run a shell command line, use -- sh -c 'LINE'"
+	}
+	return ""
 }
 
 // prepareFiles verifies that the test can write its files. It creates --dir first, because --html may be

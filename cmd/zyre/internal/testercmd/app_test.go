@@ -112,7 +112,7 @@ func TestTesterAppReplaysItsPlan(t *testing.T) {
 }
 
 func TestTesterAppChecksCommandsFirst(t *testing.T) {
-	code, stdout, stderr := testerApp(t, "--check", "./absent.sh", "true")
+	code, stdout, stderr := testerApp(t, "--workload", "./absent.sh", "true")
 	if code != cli.ExitUsage || stdout != "" || !strings.Contains(stderr, "./absent.sh") {
 		t.Errorf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
 	}

@@ -163,7 +163,7 @@ func (s *serviceApp) checkCredit(c *simCall, size int) {
 		sum += n
 	}
 	if sum > simCredit+size {
-		s.fail("service-credit", s.host, "%d bytes of the answer to %s wait at the caller", sum, c.token)
+		s.fail("service-credit", s.host, "%d bytes of the answer to %s are buffered at the caller", sum, c.token)
 	}
 }
 

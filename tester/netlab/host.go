@@ -83,7 +83,7 @@ func (h *Host) awaitUp(ctx context.Context, iface string) error {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return fmt.Errorf("netlab: the cable of %s does not come up: %w", iface, ctx.Err())
+			return fmt.Errorf("netlab: interface %s did not come up: %w", iface, ctx.Err())
 		}
 	}
 }

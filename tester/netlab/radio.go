@@ -28,7 +28,7 @@ type Radio struct {
 // Its hosts use the congestion control CUBIC. Cuts and Lose affect it, but not LoseDatagrams.
 func (l *Lab) Radio(quality Radio) (*Bridge, error) {
 	if quality.Rate <= 0 {
-		return nil, fmt.Errorf("netlab: a rate of %d bit/s: want more than 0", quality.Rate)
+		return nil, fmt.Errorf("netlab: invalid rate of %d bit/s: must be greater than 0", quality.Rate)
 	}
 	r := &relay{
 		medium:  newMedium(quality, rand.Uint64()),

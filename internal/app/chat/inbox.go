@@ -263,7 +263,7 @@ func (b *inbox) save(ctx context.Context, m talk.Message) (path string, err erro
 		}
 	}
 	if err := b.received.add(m.ID); err != nil {
-		return "", fmt.Errorf("the file is in %s, but may be downloaded again because its receipt cannot be recorded: %w", path, err)
+		return "", fmt.Errorf("the file is in %s, but might be downloaded again because saving the download record failed: %w", path, err)
 	}
 	if !downloaded && b.talk.SupportsOffers(m.From.Node) {
 		_ = b.talk.Acknowledge(ctx, m) // it only lets a piped sender exit sooner

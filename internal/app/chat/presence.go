@@ -109,7 +109,7 @@ var exitTexts = map[string]string{
 	zyre.ReasonReplaced: "has restarted or is reconnecting",
 	zyre.ReasonProtocol: "is gone: it violated the protocol",
 	zyre.ReasonClosed:   "is gone: the connection was lost",
-	zyre.ReasonRevoked:  "may no longer join",
+	zyre.ReasonRevoked:  "is no longer allowed to join",
 }
 
 func (v *announcedPeer) exitNotice(exit *zyre.Event) string {

@@ -52,7 +52,7 @@ func (c *Config) Check() error {
 			return fmt.Errorf("--map %q: a name consists of 1 to 64 letters, digits, - and _", name)
 		}
 		if name == root {
-			return fmt.Errorf("--map %s would share its topics with presence: choose another --prefix", name)
+			return fmt.Errorf("--map %s would overlap the online/offline status topics: choose another --prefix", name)
 		}
 	}
 	return c.Broker.check()

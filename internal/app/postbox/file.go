@@ -21,7 +21,7 @@ import (
 const PollTime = 20 * time.Millisecond
 
 // ErrPosting means that a "zyre post" has the box open, and will close it soon.
-var ErrPosting = errors.New("another post has the box open")
+var ErrPosting = errors.New("another zyre post command has the box open")
 
 // Path returns path unless it is empty. Otherwise it returns the path of the default box, and creates
 // its directory.

@@ -131,7 +131,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			peer, again, err = d.send(ctx)
 		}
 		if err != nil && ctx.Err() != nil {
-			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s had %s; start it again to resume", d.To, d.title()))
+			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s had %s; run the command again to resume", d.To, d.title()))
 		}
 		ended <- err
 	}()

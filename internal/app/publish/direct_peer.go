@@ -48,7 +48,7 @@ func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
 	case policy.IsProved(d.To):
 		d.authenticated.Store(true)
 	case d.authenticated.Load():
-		return zyre.Peer{}, fmt.Errorf("%q is no longer the name of a listed key", d.To)
+		return zyre.Peer{}, fmt.Errorf("%q is no longer listed in the roster or keyring", d.To)
 	}
 	return lookup.FindNode(d.node, peers, d.To)
 }
@@ -94,7 +94,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 func (d *direct) whyNobody() error {
 	peers := d.node.Peers()
 	if d.meant(peers) {
-		return fmt.Errorf("%s is here, but does not receive: start zyre receive there", console.Escape(d.To))
+		return fmt.Errorf("%s is here, but does not receive files: start zyre receive there", console.Escape(d.To))
 	}
 	_, err := d.find(peers)
 	return err
@@ -107,7 +107,7 @@ func (d *direct) warnOfNamesake(ctx context.Context) {
 	}
 	// A receiver connects to its peers a moment before it offers its service.
 	if lifecycle.Pause(ctx, transfer.AnswerTimeout) == nil && !d.receives() {
-		d.log.Warn("the peer is here, but does not receive yet: start zyre receive there", "peer", d.To)
+		d.log.Warn("the peer is here, but does not receive files yet: start zyre receive there", "peer", d.To)
 	}
 }
 

@@ -63,7 +63,7 @@ func (p *Job) printReport(out *transfer.Printer, r *rollout.Report) {
 	case r.Type != rollout.Confirmed:
 		text = r.Label + ": " + r.Why()
 	case r.Command && r.Earlier == r.Files:
-		text += ", and its command has succeeded before: it did not run now"
+		text += ", and its command has succeeded before, so it did not run now"
 	case r.Command && r.Earlier > 0:
 		text += ", and its command has succeeded; it did not run again for " + console.Count(r.Earlier, "file")
 	case r.Command:
@@ -129,5 +129,5 @@ func (p *Job) interrupted(s *publicationState, st content.Stats, out *transfer.P
 	if p.Stay || isComplete && err == nil {
 		return err
 	}
-	return errors.Join(fmt.Errorf("stopped before everybody had %s; start it again to resume", p.title()), err)
+	return errors.Join(fmt.Errorf("stopped before every receiver had %s; run the command again to resume", p.title()), err)
 }

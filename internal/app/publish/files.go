@@ -68,7 +68,7 @@ func (p *Job) collectFiles(args []string) error {
 	paths := map[string]string{}
 	for _, f := range p.files {
 		if other, taken := paths[f.name]; taken {
-			return console.Usagef("%s and %s would both be %q at the receivers: publish one of them with --as", other, f.path, f.name)
+			return console.Usagef("%s and %s would both be named %q at the receivers: publish one of them with --as", other, f.path, f.name)
 		}
 		paths[f.name] = f.path
 	}
@@ -130,7 +130,7 @@ func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	}
 	p.files = kept
 	if len(kept) == 0 {
-		return errors.Join(errors.New("no file is left to publish"), p.left.refusal())
+		return errors.Join(errors.New("nothing to publish: every file was skipped"), p.left.refusal())
 	}
 	return nil
 }
@@ -188,7 +188,7 @@ func (p *Job) checkRules(node *zyre.Node, s *publicationState) error {
 // filesPerCheck is how many files one call of checkPresent examines.
 const filesPerCheck = 20
 
-var errRemoved = errors.New("has been removed while it was published")
+var errRemoved = errors.New("was removed while it was being published")
 
 // checkPresent returns errRemoved if a file has been removed. Successive calls examine all files in
 // turn.

@@ -259,12 +259,12 @@ func (p *Job) checkDone(s *publicationState, st content.Stats, now time.Time) er
 	case missing != nil && quiet >= p.Wait:
 		return missing
 	case failed != nil && quiet >= p.Wait:
-		return fmt.Errorf("no peer could receive %s: its zyre receive prints the reason", transfer.ShortList(failed))
+		return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", transfer.ShortList(failed))
 	case missing != nil, failed != nil: // the receiver may ask again
 	case s.sent(&st) && quiet >= lookup.QuietTime:
 		return console.ErrEnough
 	case !s.sent(&st) && quiet >= p.Wait:
-		return fmt.Errorf("waited %v: %w %s; is there a zyre receive?", p.Wait, errNobody, p.audience())
+		return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
 	}
 	return nil
 }

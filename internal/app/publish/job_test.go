@@ -107,7 +107,7 @@ func TestPublicationLooks(t *testing.T) {
 		{lookup.QuietTime, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, console.ErrEnough.Error()},
 		{0, content.Stats{Files: 1}, ""},
 		{2 * time.Second, content.Stats{Files: 1}, ""},
-		{time.Second, content.Stats{Files: 1}, "waited 3s: nobody receives files here; is there a zyre receive?"},
+		{time.Second, content.Stats{Files: 1}, "waited 3s: nobody receives files here; check that zyre receive is running"},
 	} {
 		got := ""
 		if err := look(step.after, step.st); err != nil {
@@ -120,7 +120,7 @@ func TestPublicationLooks(t *testing.T) {
 	if err := os.Remove(p.files[0].path); err != nil {
 		t.Fatal(err)
 	}
-	if err := look(0, content.Stats{}); err == nil || !strings.Contains(err.Error(), "has been removed") {
+	if err := look(0, content.Stats{}); err == nil || !strings.Contains(err.Error(), "was removed while") {
 		t.Errorf("%v", err)
 	}
 }

@@ -31,5 +31,5 @@ func (p *Job) missing(s *publicationState, st *content.Stats) error {
 	if unnamed > 0 {
 		list = "some of " + list
 	}
-	return fmt.Errorf("the receivers have left or become unreachable, and nobody got %s; start it again to resume", list)
+	return fmt.Errorf("the receivers have left or become unreachable, and nobody got %s; run the command again to resume", list)
 }

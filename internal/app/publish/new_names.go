@@ -62,8 +62,8 @@ func (n *newNames) check(now time.Time, out *transfer.Printer) {
 		n.dirs = nil
 		out.Clear()
 		_ = out.Flush() // the error sticks to the printer
-		const text = "%s is left out, like all new names: --stay follows the files that were there at its start. " +
-			"Start it again, or serve the whole directory with zyre filemq server.\n"
+		const text = "%s is new and will not be sent: --stay watches only the files that existed when publish started. " +
+			"Restart publish, or serve the whole directory with zyre filemq server.\n"
 		_, _ = fmt.Fprintf(n.to, text, console.Escape(path)) // there is no other place to report to
 		return
 	}

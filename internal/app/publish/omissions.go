@@ -118,7 +118,7 @@ func (o omission) String() string {
 func (l *omissions) failure() error {
 	var err error
 	if n := len(l[badName]) + len(l[unreadable]); n > 0 {
-		err = fmt.Errorf("not everything was sent: rename the unsupported files and make the others readable (%d in all)", n)
+		err = fmt.Errorf("not everything was sent: rename the files with unsupported names, and fix the permissions of unreadable files (%d in all)", n)
 	}
 	if len(l[secretArgument]) > 0 {
 		err = errors.Join(err, secrets.ErrWithheld)

@@ -99,7 +99,7 @@ func (r *Receiver) start(job *queue.Job) (attempt int, err error) {
 		return 0, err
 	}
 	if err = r.persist(); err != nil {
-		err = fmt.Errorf("the command was not started, because the attempt cannot be recorded: %w", err)
+		err = fmt.Errorf("the command was not started, because saving the attempt count failed: %w", err)
 	} else if err = r.inbox.Allows(job.Sender.ID, receiptOf(job)); err != nil {
 		err = fmt.Errorf("the command was not started: %w", err)
 	} else {

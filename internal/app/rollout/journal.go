@@ -41,7 +41,7 @@ func (r *Receiver) restore() (err error) {
 	}
 	r.flush = r.journal.Sync
 	damage := r.journal.Damage()
-	damage.Report(r.log, "the command does not run for files without a result until they are published again")
+	damage.Report(r.log, "if a file's result was lost, its command will not run until the file is published again")
 	for _, entry := range r.engine.Baseline(delivered, r.journal.All(), damage.Bytes > 0) {
 		// These errors are fatal: without a baseline, the command would run for every old file.
 		if entry.Path == queue.BaselinePath {

@@ -140,7 +140,7 @@ func TestAnAttemptThatCannotBeFlushedDoesNotCount(t *testing.T) {
 		lamp.expectRuns(t, "")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		lamp.Stop()
-		if !slices.Contains(lamp.env, "ZYRE_ATTEMPT=1") || !strings.Contains(lamp.logged.String(), "the attempt cannot be recorded") {
+		if !slices.Contains(lamp.env, "ZYRE_ATTEMPT=1") || !strings.Contains(lamp.logged.String(), "saving the attempt count failed") {
 			t.Errorf("the environment is %q, and the log is %s", lamp.env, &lamp.logged)
 		}
 	})

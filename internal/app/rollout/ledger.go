@@ -51,7 +51,7 @@ func (f *ledgerFile) update(ctx context.Context, change func(*order.Ledger)) {
 		if err == nil {
 			return
 		}
-		f.log.Log(ctx, f.level, "cannot store the publication counter, so after a restart --stay replaces other versions only with --force; "+
+		f.log.Log(ctx, f.level, "cannot store the publication counter, so a restarted publish --stay will need --force to replace other versions; "+
 			"set XDG_CONFIG_HOME or HOME to a writable directory", "error", err)
 		// Numbers that were not stored will be issued again, so they need an origin of their own.
 		f.inMemory = &order.Ledger{Origin: newOrigin(), Entries: f.last.Entries}

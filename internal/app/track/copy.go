@@ -45,7 +45,7 @@ func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
 		return nil, errors.Join(err, store.Close())
 	}
 	c := &trackedCopy{store, receipts, log}
-	receipts.Damage().Report(log, "local changes to copies whose receipts were lost are not protected")
+	receipts.Damage().Report(log, "the records of some copied files were lost, so local changes to those files might be overwritten")
 	var known []fileguard.Receipt
 	for name, digest := range first {
 		known = append(known, receiptOf(name, digest))
@@ -91,7 +91,7 @@ func (c *trackedCopy) adopt(ctx context.Context, src filemq.Source, dir string) 
 		adopted = append(adopted, receiptOf(e.Path, e.SHA256))
 	}
 	if len(orphans) > 0 {
-		c.log.Warn("not deleting copies that are missing from the source, because it has no record of their deletion", "files", transfer.ShortList(orphans))
+		c.log.Warn("keeping the copies of files that are missing from the source, because the source has no record of their deletion", "files", transfer.ShortList(orphans))
 	}
 	return c.receipts.Put(adopted...)
 }
@@ -158,7 +158,7 @@ func (c *trackedCopy) setAside(name string) error {
 			err = root.Rename(filepath.FromSlash(name), filepath.FromSlash(aside))
 		}
 		if err != nil {
-			return fmt.Errorf("%w, and cannot be renamed: %w", fileguard.ErrChanged, err)
+			return fmt.Errorf("%w, and renaming it to keep the changes failed: %w", fileguard.ErrChanged, err)
 		}
 		c.log.Warn("renamed a locally modified copy to make room for the new version", "file", name, "to", aside)
 		return nil

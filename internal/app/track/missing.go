@@ -56,7 +56,8 @@ func (t *Mirror) missing(ctx context.Context, failed *failedCopies, src, dst fil
 		return ctx.Err()
 	})
 	if len(names) > 0 {
-		return fmt.Errorf("%d not copied to %s: %s; see the FAILED lines and warnings for the reasons", len(names), t.Dest, transfer.ShortList(names))
+		return fmt.Errorf("could not copy %s to %s: %s; see the FAILED lines and warnings for the reasons",
+			console.Count(len(names), "file"), t.Dest, transfer.ShortList(names))
 	}
 	if ctx.Err() != nil {
 		return nil // An interruption is not a failure.

@@ -22,7 +22,7 @@ func TestTrackNamesWhatHasFailed(t *testing.T) {
 	failed.note(&filemq.Event{Kind: filemq.Delivered, Entry: filemq.Entry{Path: "later"}})
 	empty := memstore.New(memstore.Options{})
 	err := opt.missing(t.Context(), &failed, empty, empty)
-	if err == nil || !strings.HasPrefix(err.Error(), "1 not copied to "+opt.Dest+": sub/full;") {
+	if err == nil || !strings.HasPrefix(err.Error(), "could not copy 1 file to "+opt.Dest+": sub/full;") {
 		t.Errorf("got %v", err)
 	}
 }

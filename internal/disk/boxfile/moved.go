@@ -154,7 +154,7 @@ func (f *File) completeMoved() error {
 func (f *File) copyAside() (string, error) {
 	empty, err := os.CreateTemp(filepath.Dir(f.path), filepath.Base(f.path)+".saved-")
 	if err != nil {
-		return "", fmt.Errorf("no copy can be saved: %w", err)
+		return "", fmt.Errorf("cannot save a copy: %w", err)
 	}
 	path := empty.Name()
 	if err = empty.Close(); err == nil {
@@ -164,7 +164,7 @@ func (f *File) copyAside() (string, error) {
 		err = useLog(path)
 	}
 	if err != nil {
-		return "", errors.Join(fmt.Errorf("no copy can be saved: %w", err), os.Remove(path))
+		return "", errors.Join(fmt.Errorf("cannot save a copy: %w", err), os.Remove(path))
 	}
 	return path, nil
 }

@@ -80,11 +80,11 @@ func (s *Receipts) All() []Receipt { return s.log.All() }
 func (s *Receipts) Put(receipts ...Receipt) error {
 	for _, r := range receipts {
 		if err := s.log.Put(r); err != nil {
-			return fmt.Errorf("the sender cannot be recorded: %w", err)
+			return fmt.Errorf("cannot save the sender's identity: %w", err)
 		}
 	}
 	if err := s.log.Sync(); err != nil {
-		return fmt.Errorf("the sender cannot be recorded: %w", err)
+		return fmt.Errorf("cannot save the sender's identity: %w", err)
 	}
 	return nil
 }

@@ -94,7 +94,7 @@ func (h *Host) reserve(ctx context.Context, s *slot) error {
 			}
 			// A caller that has just closed a stream expects room for the next.
 			if s.inbound || u.closed == 0 || roomCtx.Err() != nil {
-				return fmt.Errorf("%w: %d are open with this peer, the limit of Limits.StreamsPerPeer", errTooMany, u.ofPeer)
+				return fmt.Errorf("%w: %d are open with this peer, which is the limit set by Limits.StreamsPerPeer", errTooMany, u.ofPeer)
 			}
 			h.slotChanged.waitContext(roomCtx, &h.mu)
 		case s.inbound && u.total >= h.cfg.Inbound:

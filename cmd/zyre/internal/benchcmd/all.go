@@ -26,7 +26,7 @@ to the baseline. The suite takes about four minutes and needs an otherwise idle
 machine.
 
 Encrypted runs alternate with unencrypted runs and with the baseline over TLS.
---encrypted runs only these benchmarks.
+--encrypted runs only the encryption benchmarks.
 
 --against adds another program to each round. It is run with the arguments "rate
 COUNT SIZE" or "rtt COUNT SIZE" and must print the same lines as "zyre bench

@@ -23,8 +23,8 @@ whispers to each member in turn and measures how long the replies take.
 
 The benchmark is then repeated with two unhealthy members that also receive the
 shouts: one never reads its events, and the other's process is suspended. Use
---rate to run both at the same number of shouts per second. Without shouts, the
-result is the round-trip latency that rtt measures.`,
+--rate to send the same number of shouts per second in both runs. For the
+latency without any shouts, see "zyre bench rtt".`,
 		Example: `  zyre bench load 10 5
   zyre bench load 10 5 --rate 5000`,
 		Args: cli.Wants(2, 2, "MEMBERS SECONDS"),

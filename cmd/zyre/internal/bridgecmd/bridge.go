@@ -42,8 +42,9 @@ standby. If the NATS server is not up yet, the bridge waits for it.
 authentication, or a NATS configuration file, which can define a user for each
 site. SIGHUP reloads that file. Without --site, only the server runs.
 
-The URL may include a user and password: tls://berlin:PASSWORD@hub:4222. Set it
-in the NATS_URL environment variable to keep it out of the process list.`,
+The URL may include a user and password: tls://berlin:PASSWORD@hub:4222. To keep
+the password out of the process list, pass the URL in the NATS_URL environment
+variable.`,
 		Example: `  zyre bridge --hub :4222     # on a host that all sites can reach
   zyre bridge --site berlin --group CHAT --nats nats://hub:4222
   zyre bridge --site hamburg --group CHAT --import print --nats nats://hub:4222`,

@@ -42,8 +42,8 @@ and --max-inbox limit downloads and uploads too.
 » marks history that was relayed by someone other than its author.
 
 --open also shows the chat in your browser, and needs no terminal. If the chat
-is already running, it opens another window. With --json it prints the window's
-one-time URL instead.
+is already running, --open opens another browser window for that chat. With
+--json, zyre prints the window's one-time URL instead of starting a browser.
 
 --web prints a link and a QR code that let guests join from a browser.
 

@@ -30,7 +30,7 @@ func (f *MeshFlags) AwaitServeRule(ctx context.Context, cmd *cobra.Command, node
 	if err != nil || r.Members[0].Key == guard.Self().Key {
 		return refusal
 	}
-	cmd.PrintErrf("zyre: %s; this roster may be outdated, so waiting for rules that allow it\n", console.Escape(refusal.Error()))
+	cmd.PrintErrf("zyre: %s; waiting for rules that allow it, because this node's roster might be outdated\n", console.Escape(refusal.Error()))
 	if lookup.AwaitServeRule(ctx, node, name) != nil {
 		return refusal
 	}

@@ -26,8 +26,8 @@ func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
 	}
 	cert, err := publisherKey()
 	if err != nil {
-		cmd.PrintErrf("zyre: using a temporary key, so receivers will not let this run replace the files of other runs, "+
-			"or later runs replace its files: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable directory\n", console.Escape(err.Error()))
+		cmd.PrintErrf("zyre: using a temporary key, so this run cannot replace files that you published earlier, "+
+			"and later runs cannot replace the files that you publish now: %s; use --cert, or set XDG_CONFIG_HOME or HOME to a writable directory\n", console.Escape(err.Error()))
 		return
 	}
 	s.Cert = cert

@@ -26,9 +26,9 @@ func New() *cobra.Command {
 		Long: `Join the mesh for the time given by --wait, and report what prevents nodes from
 connecting and how to fix it: firewalls, NAT, Wi-Fi client isolation, VPN
 routes, unused interfaces, and mismatched clusters, ports or security. If a
-reverse or relayed connection works around an obstacle, it is reported as a
-REMARK instead of a PROBLEM. Run this command on the affected node's host, with
-the same flags as that node.`,
+reverse or relayed connection works around an obstacle, the obstacle is reported
+as a REMARK instead of a PROBLEM. Run this command on the affected node's host,
+with the same flags as that node.`,
 		Example: `  zyre doctor
   zyre doctor --cluster PLANT --port 5671
   zyre doctor --check || echo "check the network"

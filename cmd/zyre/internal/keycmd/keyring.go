@@ -90,10 +90,13 @@ func newKeyringRevoke() *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke KEYRING KEY|CERTIFICATE|NAME", Short: "Revoke a key",
 		Args: cli.Wants(2, 2, "KEYRING and a key, a certificate or a name"),
-		Long: `Remove a public key, or all keys with a given name, from a keyring. If the name
-is also a certificate file, its key is removed too. Nodes that use the keyring
-disconnect the key's owner within two seconds, unless the owner knows their
-passphrase.`,
+		Long: `Remove a public key, or all keys with a given name, from a keyring. If the
+argument is both a name and the path of a certificate file, the key in that
+certificate is removed too.
+
+Nodes that use the keyring disconnect the revoked peer within two seconds.
+However, a node that also accepts a passphrase (--secret-file) still admits the
+peer if the peer knows that passphrase.`,
 		Example: "  zyre keyring revoke friends carol",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			who, err := keyOf(args[1])

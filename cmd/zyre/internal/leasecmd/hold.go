@@ -38,18 +38,19 @@ func newHold() *cobra.Command {
 		Short: "Run a command only while this node holds the lease",
 		Long: `Wait to acquire the lease, and run COMMAND while this node holds it. All nodes
 must list the same three or five voters, using the IDs that "zyre lease vote"
-prints. While waiting, zyre reports the reason on standard error.
+prints. While waiting, zyre reports why it cannot acquire the lease on standard
+error.
 
 If a quorum of voters is unreachable for 4 seconds, COMMAND receives SIGTERM,
 then SIGKILL half a second later. It is restarted when the lease is reacquired.
-ZYRE_LEASE_EPOCH in its environment is a fencing token that increases with each
-term: make your storage reject writes with a lower epoch than the highest it has
-seen.
+ZYRE_LEASE_EPOCH in its environment is a fencing token that increases each time
+the lease is acquired. Make your storage reject writes with a lower epoch than
+the highest it has seen.
 
-COMMAND inherits standard input, standard output and the terminal. When it
-exits, zyre stops any processes that it started, releases the lease and exits
-with the same code. Ctrl-C and SIGTERM are forwarded to COMMAND; a second signal
-kills it.
+COMMAND inherits standard input, standard output and the terminal. When COMMAND
+exits, zyre stops any processes that COMMAND started, releases the lease and
+exits with COMMAND's exit code. Ctrl-C and SIGTERM are forwarded to COMMAND; a
+second signal kills it.
 
 The exit code is 1 if zyre times out or is stopped before COMMAND has run. It is
 also 1 if the roster does not allow this member to hold the lease; in that case

@@ -22,10 +22,10 @@ func newVote() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vote NAME",
 		Short: "Run a voter for a lease",
-		Long: `Vote to grant a lease to one node at a time. The voter stores its promises in a
-file, and its node ID in a second file next to it. You can move both files to
-another machine together, but never run two voters from them, and never restore
-them from a backup.
+		Long: `Vote to grant a lease to one node at a time. The voter records its votes in a
+file, and stores its node ID in a second file next to it. You can move both
+files to another machine together, but never run two voters from them, and never
+restore them from a backup.
 
 The exit code is 1 if the roster does not allow this member to vote. A running
 voter that loses this permission logs a warning and stops voting until the
@@ -41,7 +41,7 @@ permission is restored.`,
 				file = name + ".lease"
 			}
 			if exists(file+".id") && !exists(file) {
-				cmd.PrintErrf("%s is missing, though this node has voted before: epochs may repeat. If the file is "+
+				cmd.PrintErrf("%s is missing, though this node has voted before: fencing tokens (epochs) might repeat. If the file is "+
 					"lost, stop all voters and holders, then copy it from the voter whose file starts with the highest number.\n", file)
 			}
 			flags.Discard = true
@@ -60,7 +60,7 @@ permission is restored.`,
 			})
 		},
 	}
-	cli.PathVar(cmd.Flags(), &file, "file", "store the voter's promises in this `file` (default: NAME.lease)")
+	cli.PathVar(cmd.Flags(), &file, "file", "record the votes in this `file` (default: NAME.lease)")
 	flags.Add(cmd)
 	return cmd
 }

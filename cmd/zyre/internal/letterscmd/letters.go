@@ -204,7 +204,7 @@ func newCancel() *cobra.Command {
 		Short: "Stop sending a letter",
 		Long: `Stop sending a letter, which unblocks the next letter to the same receiver.
 "zyre letters ls" lists the keys. If the letter has already been sent, the
-receiver may still have handled it.`,
+receiver might handle it despite the cancellation.`,
 		Example: `  zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args:    cli.Wants(1, 1, "KEY"),
 	}

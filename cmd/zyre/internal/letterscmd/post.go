@@ -40,14 +40,18 @@ the box, until the receiver acknowledges it. The words of TEXT are joined with
 spaces. If TEXT is "-", the letter is read from standard input.
 
 PEER is a node's ID or name. A name works if the node is online and receives
-letters, or if this box has seen it before. The name of a member of the roster
-or keyring addresses a node with that member's key, regardless of the node's own
-name. @SERVICE addresses any node that receives letters for that service.
+letters, or if this box has seen it before. If the name is listed in the roster
+or keyring, the letter goes to a node that has the listed key, whatever that
+node calls itself. @SERVICE addresses any node that receives letters for that
+service.
 
-If the receiver is offline, the letter stays in the box. It is sent once the
-receiver is reachable while a program has the box open: "zyre inbox", or the
-next "zyre post". "zyre letters ls" lists the pending letters. If "zyre inbox"
-has the box open, this command waits for the response only with --wait.`,
+If the receiver is offline, the letter stays in the box. Letters are sent only
+while a program has the box open, so keep "zyre inbox" running, or run "zyre
+post" again when the receiver is back online. "zyre letters ls" lists the
+pending letters.
+
+If "zyre inbox" already has the box open, post queues the letter and exits. Pass
+--wait to wait for the response.`,
 		Example: `  zyre post ann "dinner at eight"
   zyre post @print - < page.txt`,
 		Args: cli.Wants(2, -1, "PEER|@SERVICE TEXT..."),

@@ -14,8 +14,8 @@ import (
 )
 
 func addFold(cmd *cobra.Command, fold *bool) {
-	cmd.Flags().BoolVar(fold, "fold", false, "merge related records into one line (when one of 40 nodes goes offline, "+
-		"the log has 80 records about it)")
+	cmd.Flags().BoolVar(fold, "fold", false, "merge related records into one line, such as all reports "+
+		"that the same node went offline")
 }
 
 // foldPrinter prints merged records, as the live page shows them.

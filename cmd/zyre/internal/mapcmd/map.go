@@ -221,8 +221,8 @@ func newKeep() *cobra.Command {
 offline. With --file, the map also survives a restart. --flush batches the
 writes to that file, which reduces wear on an SD card.
 
-If the roster has rules, this member needs the "keep" permission. Without it,
-other members accept from this one only the keys that it is allowed to write.`,
+If the roster has rules, this member needs the "keep" permission. Without that
+permission, it can pass on only the keys that the rules allow it to write.`,
 		Example: "  zyre map keep lobby --file lobby.map\n  zyre map keep readings --file readings.map --flush 5m",
 	}
 	c.RunE = func(cmd *cobra.Command, args []string) (err error) {
@@ -246,7 +246,7 @@ other members accept from this one only the keys that it is allowed to write.`,
 	}
 	cli.PathVar(c.Flags(), &opts.File, "file", "store the map in this `file`")
 	cli.DurationVar(c.Flags(), &opts.FlushInterval, "flush", 0,
-		"write members' changes to the file in batches, this `time` apart; \"map set\" is still saved immediately")
+		"`time` between batched writes to --file; changes made with \"map set\" are still saved immediately")
 	flags.Add(c)
 	flags.CompleteFirst(c, cli.MapNames)
 	return c

@@ -32,9 +32,9 @@ func New() *cobra.Command {
 		Short: "Bridge topics, maps and presence to an MQTT broker",
 		Long: `Forward topics between this mesh and an MQTT 5 broker: --export from the mesh to
 the broker, and --import from the broker to the mesh. Messages never loop, even
-if the filters overlap. With --map NAME, each key of that map is the read-only
-retained topic NAME/KEY. The retained topics zyre/nodes/NAME and
-zyre/bridges/NAME are "online" or "offline".
+if the filters overlap. With --map NAME, each key of that map is published as
+the read-only retained topic NAME/KEY. The retained topics zyre/nodes/NAME and
+zyre/bridges/NAME report whether each node and bridge is "online" or "offline".
 
 The bridge waits for a broker that is not up yet, reconnects with backoff, and
 buffers messages in the meantime. Pass a password with --password-file or in
@@ -52,7 +52,7 @@ MQTT_PASSWORD, never in the URL.`,
 	fs.StringArrayVar(&c.cfg.Export, "export", nil, "send topics that match this `filter` to the broker;\nmay be repeated")
 	fs.StringArrayVar(&c.cfg.Import, "import", nil, "send topics that match this `filter` to the mesh;\nmay be repeated")
 	fs.StringArrayVar(&c.cfg.Maps, "map", nil, "mirror the shared map with this `name` as retained\ntopics; may be repeated")
-	fs.StringVar(&c.cfg.Prefix, "prefix", mqttbridge.DefaultPrefix, "root `topic` for presence")
+	fs.StringVar(&c.cfg.Prefix, "prefix", mqttbridge.DefaultPrefix, "`topic` prefix for the online/offline status topics")
 	fs.IntVar(&c.cfg.MaxMessages, "buffer", mqttbridge.DefaultMaxMessages, "buffer `N` messages per direction")
 	fs.StringVar(&c.bufferSize, "buffer-size", "64MiB", "`size` of the buffer per direction")
 	fs.StringVar(&broker.User, "user", "", "user `name` at the broker ($MQTT_USER)")

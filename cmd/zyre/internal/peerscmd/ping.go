@@ -27,7 +27,7 @@ func NewPing() *cobra.Command {
 		Long: `Join the mesh and whisper a ping to each peer, first when it connects and then
 at the interval given by --every. Print the round-trip time of each reply, and
 reply to pings from others. Peers that are not running this command receive the
-ping as an ordinary whisper and may not reply.`,
+ping as an ordinary whisper and might not reply.`,
 		Example: `  zyre ping
   zyre ping --for 3s --interface lo
   zyre zpinger                        # alias, named after the C tool`,

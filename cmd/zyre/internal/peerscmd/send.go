@@ -25,10 +25,10 @@ in any format, or an ID prefix. If several peers share the name, the command
 fails and lists their IDs. The words of TEXT are joined by spaces; "-" sends
 standard input unchanged.
 
-A name from the roster or keyring selects all of that member's nodes, whatever
-their node names, and no others. Commands that only observe or send, such as
-peers and top, are skipped. Others, such as serve, accept the whisper and
-discard it.`,
+If PEER is a name in the roster or keyring, the message goes to the nodes that
+have that member's key, whatever they call themselves. Nodes that only observe
+or send, such as zyre peers and zyre top, are skipped. Some other nodes, such as
+zyre serve, accept the message but discard it.`,
 		Example: `  zyre whisper bob "the door is open"
   zyre whisper 3F2A1B9C hello --wait 10s
   date | zyre whisper bob -`,
@@ -74,8 +74,8 @@ func NewShout() *cobra.Command {
 command does not join the group. The words of TEXT are joined by spaces; "-"
 sends standard input unchanged.
 
-If a node that may be a member is unreachable, the command sends to the others
-and prints a warning on standard error.`,
+If an unreachable node might belong to the group, the command still sends to the
+reachable members and prints a warning on standard error.`,
 		Example: `  zyre shout CHAT "lunch is ready"
   zyre shout SENSORS - < reading.json`,
 		Args: cli.Wants(2, -1, "GROUP TEXT..."),

@@ -25,7 +25,8 @@ func New() *cobra.Command {
 		Short: "Run a node controlled by JSON-RPC on stdin and stdout",
 		Long: `Run a node on behalf of a program in any language. The program starts this
 command and exchanges JSON-RPC 2.0 messages with it, one per line. At the end of
-the input, the node leaves the mesh. BODY is "text", or "body64" for base64.
+the input, the node leaves the mesh. In the table, BODY stands for a "text"
+field, or a "body64" field with base64 data.
 
   METHOD       PARAMS                              RESULT
   peers        [group]                             peers
@@ -55,7 +56,7 @@ Durations are in seconds. The program receives the notifications "event",
 "message", "change" and "file", with the fields that --json prints for listen,
 sub, map watch and receive. It must answer the requests "call", "letter" and
 "install" with a BODY or an error. If the program reads too slowly, events are
-dropped and DROPPED reports how many.`,
+dropped and a DROPPED event reports how many.`,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"peers"}' | zyre pipe
   zyre pipe --name pump --box pump.db --low-power`,
 		Args: cli.Wants(0, 0, ""),

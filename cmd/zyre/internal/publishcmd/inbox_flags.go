@@ -19,10 +19,10 @@ type InboxFlags struct {
 
 // Add registers the flags.
 func (f *InboxFlags) Add(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&f.from, "from", nil, "receive from this `peer` only; may be repeated: a member\nor role of the roster, or a name in --allow; otherwise a\nname or an ID, which anybody can claim")
+	fs.StringArrayVar(&f.from, "from", nil, "accept files only from this `peer`; may be repeated.\nRoster members, roles and names in --allow are\nauthenticated; other names and IDs can be forged")
 	fs.StringVar(&f.file, "max-file", "", "refuse files above this `size`, such as 500M")
 	fs.StringVar(&f.folder, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
-	fs.StringVar(&f.reserve, "reserve", "", "keep this `size` of the disk free (default: 5% of the\ndisk, but at most 100M)")
+	fs.StringVar(&f.reserve, "reserve", "", "`size` of the disk space to keep free (default: 5% of\nthe disk, but at most 100M)")
 }
 
 // Apply sets the limits in opt.

@@ -21,6 +21,69 @@ import (
 // expectWait is the default of --wait with --expect.
 const expectWait = 30 * time.Second
 
+const publishHelp = `Send files and directories to all receivers: nodes that run zyre receive, and
+programs that use the Go package "content". With --group, send only to the
+members of that group. The command exits when every receiver has the files.
+
+Inside a directory, publish skips hidden files, backups, links to directories,
+device files, unreadable files and files with unsupported names, and lists them
+on standard error. It never sends roster directories, or the keys and passphrase
+that this node uses. It does not read .gitignore.
+
+Receivers store each file under its original name. To choose a different name,
+use --as NAME. The name can contain slashes. "publish FILE NAME" does the same,
+but if a file called NAME exists, both files are published instead.
+
+With --stay, publish keeps running. It sends the files to receivers that connect
+later, and updates all receivers when you change or delete one of the files.
+Files that you add to a directory later are not sent, so renaming a file only
+deletes the receivers' copies. To mirror a whole directory, use zyre filemq
+server.
+
+With --to, only one peer gets the files. The command waits until that peer is
+online and has received them. If the name is listed in the roster or in --allow,
+the peer must authenticate with the listed key.
+
+With --expect, publish also waits for specific devices to confirm the files.
+Pass device names, or a role to expect every member with that role. --wait
+limits the wait for an offline device, but not for a transfer or a receiver's
+command that is still running. With --stay, the exit code depends on which
+devices have confirmed when you stop publish.
+
+With --role and --stay, publish keeps every member with that role on this
+version, including members that join later. zyre inventory lists the files on
+each device.
+
+A receiver can run a command for each file (zyre receive DIR -- COMMAND), and
+publish waits for the result. For firmware, use --as to give every version the
+same name. This enables delta updates, and lets you roll back by publishing the
+old version. If each version has a different name, rolling back does not work,
+because receivers do not rerun COMMAND for a file that they already installed.
+
+Each run of publish normally counts as a new publication: it replaces the
+receivers' version, and makes them retry a failed COMMAND. The exception is
+restarting publish --stay with unchanged files. In that case, a receiver whose
+version is newer, or might be newer, keeps its version and reports a conflict.
+Add --force to make such a restart count as a new publication.
+
+Your configuration directory stores a counter that tells receivers which
+publication is newer. If you use a passphrase without --cert, that directory
+also stores a key that identifies you as the same publisher in later runs.
+
+To resume an interrupted transfer, run publish again. Stopping publish does not
+withdraw a file, because receivers might finish downloading it from each other.
+To withdraw a file, publish another version.
+
+The exit code is 1 in each of these cases:
+
+  - No receiver connected within --wait.
+  - One of the files reached no receiver.
+  - A file was skipped because it is unreadable or has an unsupported name.
+  - The roster's rules do not allow this member to publish one of the files.
+  - An argument is a key, a passphrase file or a roster directory.
+  - A device selected by --expect or --role did not confirm the files.
+  - A receiver's COMMAND failed.`
+
 // NewPublish returns the command "publish".
 func NewPublish() *cobra.Command {
 	flags := cli.MeshFlags{Brief: true}
@@ -28,52 +91,7 @@ func NewPublish() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish FILE... | FILE NAME",
 		Short: "Send files to all receivers",
-		Long: `Send files and directories to all receivers (zyre receive, and programs that use
-package content), or with --group to the members of groups. In directories, it
-skips hidden files, backups, links to directories, devices, unreadable files and
-unsupported names, and lists them on standard error. It never sends roster
-directories or the keys and passphrase in use. It does not read .gitignore.
-
-Each file keeps its name. For another name, which may have slashes, use --as, or
-pass it as the second argument, which is used as a name unless that file exists.
-
-The command exits when every receiver has the files. With --stay it continues:
-receivers that connect later get them too, and all get the changes and deletions
-of these files. New names in a directory are skipped, so a renamed file is only
-deleted. To follow a whole directory, use zyre filemq server.
-
-The exit code is 1 if no receiver connects within --wait, if nobody got a file,
-or if a file was skipped because it is unreadable, its name is unsupported, or
-no rule of the roster lets this member publish it.
-
-With --expect, it also waits for the named devices, or for all members that have
-a role, and exits with 1 unless each has confirmed the files. It waits --wait
-for a device that is offline, and as long as a transfer or command runs. With
---stay, the exit code reflects the state at the interruption.
-
-If a receiver has a command (zyre receive DIR -- COMMAND), publish waits for it,
-and exits with 1 if it fails. Give all versions of firmware one name with --as:
-this enables delta updates, and you roll back by publishing the old version.
-Under a name of its own, a version that was installed once is not run again.
-
-A publish without --stay, with --force, or with changed content is a new
-publication: it replaces what receivers have, and retries a failed command.
-Restarting --stay is not: a receiver that has a newer version, or one that may
-be newer, keeps it and reports a conflict. The counter that orders publications
-is stored in your configuration directory.
-
-With --role and --stay, the members with that role stay on this version,
-including those that join later. zyre inventory shows what each device has.
-
-With --to, only that peer gets the files. The command waits until the peer is
-online and accepts files, and exits when it has them. A name that is listed in
-the roster or --allow matches only the peer with the listed key.
-
-With a passphrase and no --cert, the command keeps a key in your configuration
-directory, by which receivers recognize a new version as yours.
-
-An interrupted transfer resumes when you start it again. Receivers may also
-complete it from each other: to withdraw it, publish another version.`,
+		Long:  publishHelp,
 		Example: `  zyre publish holiday.mp4
   zyre publish *.jpg
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
@@ -85,13 +103,13 @@ complete it from each other: to withdraw it, publish another version.`,
 		Annotations: map[string]string{cli.PublishesFiles: ""},
 		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
 	}
-	cmd.Flags().StringVar(&p.As, "as", "", "`name` for the file or directory at the receivers")
-	cmd.Flags().StringVar(&p.To, "to", "", "send to this `peer` only, a name or an ID, and wait until it\nis online")
-	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device`, or all with this role, confirm;\nmay be repeated, or a list with commas")
-	cmd.Flags().BoolVar(&p.Stay, "stay", false, "continue until interrupted")
-	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and expect\nall of them")
-	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, count as a new publication even if the\nfiles are unchanged")
-	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first receiver; unless given, 30s\nwith --expect or --role, and unlimited with --to")
+	cmd.Flags().StringVar(&p.As, "as", "", "`name` under which receivers store the file or directory")
+	cmd.Flags().StringVar(&p.To, "to", "", "send only to this `peer` (a name or ID), waiting for it\nto come online")
+	cmd.Flags().StringArrayVar(&p.Expect, "expect", nil, "fail unless this `device` confirms the files; a role\nselects all of its members; may be repeated or\ncomma-separated")
+	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
+	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
+	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, replace the receivers' version and retry\nfailed commands even if your files are unchanged")
+	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first receiver; the default\nchanges to 30s with --expect or --role, and to\nunlimited with --to")
 	flags.Add(cmd)
 	return cmd
 }

@@ -15,7 +15,7 @@ func TestPublishSaysThatNewNamesAreLeftOut(t *testing.T) {
 		t.Fatalf("standard error has:\n%s", p.Stderr)
 	}
 	testfiles.Write(t, filepath.Join(dir, "2026", "new.jpg"), "new")
-	if !p.Stderr.Await("new.jpg is left out, like all new names") {
+	if !p.Stderr.Await("new.jpg is new and will not be sent") {
 		t.Errorf("standard error has:\n%s", p.Stderr)
 	}
 }

@@ -145,7 +145,7 @@ func TestPublishRefuses(t *testing.T) {
 		{[]string{t.TempDir()}, cli.ExitFailure, "has no files to publish"},
 		{[]string{file, "--as", "/root"}, cli.ExitUsage, "must not begin with a slash"},
 		{[]string{file, file, "--as", "x"}, cli.ExitUsage, "--as \"x\" names one file"},
-		{[]string{file, file}, cli.ExitUsage, "would both be \"file\""},
+		{[]string{file, file}, cli.ExitUsage, "would both be named \"file\""},
 		{[]string{file, filepath.Dir(file)}, cli.ExitUsage, "is a directory"},
 		{[]string{os.DevNull}, cli.ExitFailure, "is not a regular file"},
 		{[]string{file, "../up"}, cli.ExitUsage, "publish as \"../up\""},

@@ -31,7 +31,7 @@ func TestPublishToMeansTheNodeThatReceives(t *testing.T) {
 	namesake(t, port)
 	publish := clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "plan", "north"), "--to", "ann")
 	p := clitest.Start(t, nil, publish...)
-	if !p.Stderr.Await("does not receive yet") {
+	if !p.Stderr.Await("does not receive files yet") {
 		t.Fatalf("standard error has:\n%s", p.Stderr)
 	}
 	dir := t.TempDir()

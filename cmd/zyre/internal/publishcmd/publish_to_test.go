@@ -28,7 +28,7 @@ func TestPublishToWaitsForThePeer(t *testing.T) {
 	publish := clitest.OnLoopback(port, "publish", small, large, "--to", "ann")
 	p := clitest.Start(t, nil, publish...)
 	p.Want("READY     2 files waits for ann\n")
-	if code := p.Interrupt(); code != cli.ExitFailure || !strings.Contains(p.Stderr.String(), "stopped before ann had 2 files; start it again to resume") {
+	if code := p.Interrupt(); code != cli.ExitFailure || !strings.Contains(p.Stderr.String(), "stopped before ann had 2 files; run the command again to resume") {
 		t.Errorf("interrupted: exit code %d, stderr %q", code, p.Stderr)
 	}
 	p = clitest.Start(t, nil, publish...)

@@ -17,29 +17,34 @@ import (
 )
 
 const receiveHelp = `Receive the files that peers publish into the directory DIR, which is created if
-missing. A file appears under its name when it is complete and verified. Files
-for a group that --group joins go to the subdirectory @GROUP. A file that its
-publisher retracts is deleted.
+missing. A file appears under its name when it is complete and verified. If you
+join a group with --group, files sent to that group are stored in DIR/@GROUP.
+When a publisher retracts a file, the copy in DIR is deleted.
 
-A name belongs to the peer that used it first; with a roster, to all members
-that may publish it. Your own files in DIR, and received ones that you have
-modified, are never replaced or deleted. With --overwrite, modifications of
-received files are lost instead, which suits an unattended device.
+Only the peer that first published a file can replace or delete it. With a
+roster, so can any member that is allowed to publish that file name. Files that
+you put in DIR yourself are never replaced or deleted. Received files that you
+have modified are protected too, unless you pass --overwrite, which is useful on
+unattended devices.
 
-An interrupted transfer resumes when you start the command again. If DIR is
-moved, removed or replaced, the command continues in a directory of that name.
+To resume an interrupted transfer, run zyre receive again. If DIR is moved,
+removed or replaced while zyre is running, new files still go to the path DIR.
 
-COMMAND runs for each verified file, one after the other, and has the file on
-standard input. ZYRE_FILE is its path; ZYRE_FILE_NAME, ZYRE_FILE_GROUP and
-ZYRE_FILE_SHA256 describe it. ZYRE_PEER and ZYRE_PEER_NAME are the publisher.
-ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain its authenticated
+COMMAND runs for each verified file, one file at a time, with the file's content
+on standard input. ZYRE_FILE contains the file's path, and ZYRE_FILE_NAME,
+ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and digest.
+ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name. ZYRE_PEER_KEY,
+ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's authenticated
 identity.
 
-zyre publish waits for COMMAND, and gets its exit code and last line of standard
-error. After a failure, only a new publication repeats COMMAND; after a success,
-nothing does. If COMMAND is interrupted, as by a reboot, it runs again at the
-next start, and ZYRE_ATTEMPT counts up from 1. At Ctrl-C or SIGTERM, zyre waits
-for it. With --count, a failure of COMMAND gives exit code 1.`
+zyre publish waits for COMMAND, and receives its exit code and the last line of
+its standard error. If COMMAND fails, it is retried only when the file is
+published again. If COMMAND succeeds, it does not run again for the unchanged
+file. If COMMAND is interrupted, for example by a reboot, it runs again when
+zyre receive next starts. ZYRE_ATTEMPT numbers these attempts, starting at 1.
+
+On Ctrl-C or SIGTERM, zyre waits for a running COMMAND to finish. With --count,
+zyre exits with code 1 if COMMAND failed.`
 
 // NewReceive returns the command "receive".
 func NewReceive() *cobra.Command {
@@ -99,7 +104,7 @@ func NewReceive() *cobra.Command {
 	cli.DurationVar(cmd.Flags(), &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
 	cmd.Flags().IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
-	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere changed here")
+	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
 	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)

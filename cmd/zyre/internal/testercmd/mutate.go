@@ -33,9 +33,10 @@ The corruption stops after --duration. All nodes must then reach each other
 again, and the process must not have leaked goroutines, open files or memory.
 
 With --secure, the nodes use CURVE and a passphrase. Every received message must
-then be authentic and arrive once and in order, and no message may be missing
+then be authentic and arrive once and in order, and messages must not go missing
 between ENTER and EXIT. Without --secure, nodes cannot detect modified messages,
-so these are only counted. If a node crashes, the command exits.
+so modified messages are counted but do not fail the test. If a node crashes,
+the command exits.
 
 --seed reproduces the corruption of each connection, but not network timing.`,
 		Example: `  zyre tester mutate --secure

@@ -40,7 +40,7 @@ func newTesterSim() *cobra.Command {
 		Long: `Run the real protocol engines in a simulated network, in virtual time, on one
 goroutine. The seed determines the node configurations, the network conditions,
 which third-party implementations take part, and the faults. During the faults,
-no message may be lost, duplicated or reordered unless an EXIT reports it.
+messages must not be lost, duplicated or reordered unless an EXIT reports it.
 Afterwards, all nodes must reconnect.
 
 Runs are deterministic: the same seed gives the same hash, which covers all

@@ -22,7 +22,7 @@ func TestTrackForATimeFailsIfAFileCannotBeCopied(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(src, "bad\nname"), nil, 0o600); err != nil {
 		t.Skipf("no such names here: %v", err)
 	}
-	if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitFailure || !strings.Contains(stderr, "1 not copied") {
+	if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitFailure || !strings.Contains(stderr, "could not copy 1 file") {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
 }

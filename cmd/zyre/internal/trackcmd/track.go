@@ -28,10 +28,12 @@ if the source file changes, your version is renamed to NAME.changed-1. A copy
 that you delete is restored when its source changes or the command restarts.
 
 After a restart, the command catches up on changes and deletions, and resumes
-interrupted transfers. For this it keeps a journal in a .filemq subdirectory of
-SRC and DST (with --read-only, only DST). If SRC or DST is moved, replaced or
-mounted over, it continues with the directory that is now at that path. Copies
-of files that the new SRC never contained are not deleted.
+interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
+both SRC and DST. With --read-only, only DST has a journal.
+
+If SRC or DST is moved, replaced or mounted over, the command continues with the
+directory that is now at that path. Replacing SRC does not delete the copies of
+files that existed only in the old SRC.
 
 When --for expires, the exit code is 1 if any files could not be copied. The
 transfer uses a private, encrypted FILEMQ connection on loopback.`,

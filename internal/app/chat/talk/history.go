@@ -46,7 +46,7 @@ func (c *Chat) addEntry(e *entry) bool {
 	}
 	switch {
 	case wasOverfull:
-		c.noticeOnce("full "+e.Room, "The history of %s is full. New messages replace older ones of their author, or are not kept.", roomTitle(e.Room))
+		c.noticeOnce("full "+e.Room, "The history of %s is full. A new message is stored only if it can replace an older one by the same author.", roomTitle(e.Room))
 	case len(dropped) > 0 && e.FromAuthor:
 		c.noticeOnce("flood "+e.Room+e.quotaKey(), "%s has reached the per-person history limit in %s, so their oldest messages are being deleted.",
 			QuoteName(e.Name), roomTitle(e.Room))

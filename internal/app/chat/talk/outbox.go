@@ -77,7 +77,7 @@ func (c *Chat) openBox() {
 		c.notice("%s could not be read, and is kept as %s.damaged.", path, boxFile)
 	}
 	if err != nil {
-		c.notice("Undelivered whispers cannot be stored: %v.", err)
+		c.notice("Cannot store undelivered whispers: %v.", err)
 	}
 	c.box = box
 }
@@ -115,7 +115,7 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if postErr != nil {
-		c.noticeOnce("box", "A whisper cannot be stored: %v. It is sent anyway, but may be lost if you quit before it is delivered.", postErr)
+		c.noticeOnce("box", "Cannot store a whisper: %v. It is sent anyway, but may be lost if you quit before it is delivered.", postErr)
 	}
 	c.addWhisper(e)
 	c.trackWhisper(e, life)

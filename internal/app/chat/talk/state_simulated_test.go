@@ -135,7 +135,7 @@ func TestAWhisperOutlivesItsBox(t *testing.T) {
 		bob := addDesk(t, lan, "bob")
 		ann.must(ann.current().box.Close(t.Context()))
 		ann.whisper("bob", "psst")
-		ann.wantNotice("A whisper cannot be stored")
+		ann.wantNotice("Cannot store a whisper")
 		bob.want(Whispers, "psst")
 	})
 }

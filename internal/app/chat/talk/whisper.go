@@ -45,7 +45,7 @@ func (s *Seat) receiver(to Who) (Person, error) {
 	case i < 0:
 		return Person{}, errors.New("that person has left, and cannot come back under the same ID")
 	case to.Member != "" && people[i].Member != to.Member:
-		return Person{}, fmt.Errorf("%s has left, and another key has their ID", to.Member)
+		return Person{}, fmt.Errorf("%s has left, and someone with another key is now using their ID", to.Member)
 	case people[i].Plain && !s.ReachesPrograms():
 		return Person{}, ErrProgram
 	}

@@ -42,7 +42,7 @@ func (s *Server) explain(err error) refusal {
 	case s.ctx.Err() != nil:
 		return retryLater("The chat has ended.")
 	case errors.As(err, &pathErr), errors.As(err, &linkErr):
-		s.notice("A guest's file or message cannot be stored: %v.", err)
+		s.notice("Cannot store a guest's file or message: %v.", err)
 		return refusal{http.StatusInsufficientStorage, "The host's computer cannot store this. Its disk may be full."}
 	case errors.Is(err, talk.ErrDismissed):
 		status = http.StatusForbidden

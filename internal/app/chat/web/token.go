@@ -36,7 +36,7 @@ func (s *Server) loadToken() {
 			return
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
-			s.notice("The stored link for guests cannot be read, so a new one was created.")
+			s.notice("Could not read the stored link for guests, so a new one was created.")
 		}
 	}
 	if err := s.RenewLink(); err != nil {
@@ -56,7 +56,7 @@ func (s *Server) RenewLink() error {
 	path := filepath.Join(s.chat.Dir(), tokenFile)
 	os.Remove(path) // so that the old link stays invalid on a full disk
 	if err := savefile.Bytes(path, 0o600, []byte(s.token+"\n")); err != nil {
-		return fmt.Errorf("the link for guests cannot be saved, so it works only until this chat exits: %w", err)
+		return fmt.Errorf("cannot save the link for guests, so it works only until this chat exits: %w", err)
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (w *Window) store(change func(*windowState)) {
 	}
 	text, _ := json.Marshal(w.stored) // cannot fail for this type
 	if err := savefile.Bytes(filepath.Join(dir, windowFile), 0o600, append(text, '\n')); err != nil {
-		w.server.notice("The settings of the window cannot be saved, so zyre chat --open may not find this chat: %v.", err)
+		w.server.notice("Cannot save the window's settings, so zyre chat --open might not find this chat: %v.", err)
 	}
 }
 

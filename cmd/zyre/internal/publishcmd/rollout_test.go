@@ -249,7 +249,7 @@ func TestRollOutsRefuseBadArguments(t *testing.T) {
 	file := clitest.WriteFile(t, "fw", "v1")
 	for text, args := range map[string][]string{
 		"a name is empty":         {"publish", file, "--expect", "a,"},
-		"not go with --expect":    {"publish", file, "--expect", "a", "--to", "a"},
+		"combined with --expect":  {"publish", file, "--expect", "a", "--to", "a"},
 		"--role is empty":         {"publish", file, "--role", ""},
 		"combined with --role":    {"publish", file, "--role", "a", "--to", "a"},
 		"must not be negative":    {"inventory", "--wait", "-1s"},

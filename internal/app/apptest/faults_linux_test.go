@@ -90,6 +90,18 @@ func TestACutIsOneWayAndOutlastsOtherFaults(t *testing.T) {
 	}
 }
 
+func TestHealingACutLeavesAnotherInPlace(t *testing.T) {
+	needFlag(t)
+	lines := runUnicastProbes(t, false, "0s 5s cut host-1 host-2\n0s 1s cut host-2 host-1")
+	phases := strings.Split(lines, "the cut is over")
+	if len(phases) != 3 {
+		t.Fatalf("%d cuts were healed, want 2", len(phases)-1)
+	}
+	if between := phases[1]; !strings.Contains(between, "host-1: received") || strings.Contains(between, "host-2: received") {
+		t.Error("after the shorter cut, only host-1 should receive packets")
+	}
+}
+
 func TestADelayAffectsBothDirections(t *testing.T) {
 	needFlag(t)
 	const minLatency = 400 * time.Millisecond

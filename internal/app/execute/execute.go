@@ -30,6 +30,7 @@ import (
 // passed to the command directly; any other is copied through a pipe.
 type Command struct {
 	Args   []string
+	Script string   // if set, a line for the system's shell, which runs instead of Args
 	Dir    string   // absolute; if empty, our own working directory
 	Env    []string // added to our own environment
 	Unset  []string // names of our own variables that the command does not inherit

@@ -55,7 +55,11 @@ func (pool *guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 }
 
 func newRequest(c *Command, mark string) (request, error) {
-	cmd := exec.Command(c.Args[0], c.Args[1:]...)
+	args := c.Args
+	if c.Script != "" {
+		args = []string{"/bin/sh", "-c", c.Script}
+	}
+	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = append(c.environment(), markVariable+"="+mark)
 	o := request{Path: []byte(cmd.Path), Dir: []byte(c.Dir), Args: convert[[]byte](cmd.Args), Env: convert[[]byte](cmd.Environ())}
 	if c.Until != nil {

@@ -37,14 +37,14 @@ func (*guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 		return nil, fmt.Errorf("making a Job Object for the command: %w", err)
 	}
 	t := &tree{exited: make(chan struct{}), empty: make(chan struct{}), woken: make(chan struct{}, 1), job: job}
-	cmd := exec.Command(c.Args[0], c.Args[1:]...)
+	cmd := newProcess(c)
 	cmd.Dir = c.Dir
 	cmd.Env = c.environment()
 	cmd.Stdin = files[0]
 	cmd.Stdout = files[1]
 	cmd.Stderr = files[2]
 	// The process must be in the job before it can start another.
-	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_SUSPENDED}
+	cmd.SysProcAttr.CreationFlags = windows.CREATE_SUSPENDED
 	if c.Until == nil {
 		cmd.SysProcAttr.CreationFlags |= windows.CREATE_NEW_PROCESS_GROUP // Ctrl-C is for zyre alone.
 	} else {
@@ -59,6 +59,19 @@ func (*guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 	}
 	go t.follow(cmd)
 	return t, nil
+}
+
+// newProcess returns a process with the command line of c, and a SysProcAttr that is not nil.
+func newProcess(c *Command) *exec.Cmd {
+	if c.Script == "" {
+		cmd := exec.Command(c.Args[0], c.Args[1:]...)
+		cmd.SysProcAttr = &syscall.SysProcAttr{}
+		return cmd
+	}
+	// cmd.exe does not understand how Go quotes arguments. With /S, it only strips the outer quotes.
+	cmd := exec.Command("cmd.exe")
+	cmd.SysProcAttr = &syscall.SysProcAttr{CmdLine: `cmd.exe /D /S /C "` + c.Script + `"`}
+	return cmd
 }
 
 // follow waits for the command, and then for its descendants.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -66,6 +65,7 @@ func (c *Command) describe(t *Task, callerName string) *execute.Command {
 	env := []string{"ZYRE_SERVICE=" + c.Service, "ZYRE_CALLER=" + t.Caller.String(), "ZYRE_CALLER_NAME=" + console.Escape(callerName)}
 	command := &execute.Command{
 		Args:   c.Args,
+		Script: t.Options.Setup,
 		Dir:    t.Dir,
 		Env:    slices.Concat(t.Options.Env, env, lookup.PeerVariables(c.Node, t.CallerKey), t.Env),
 		Stdin:  bytes.NewReader(t.Body),
@@ -73,15 +73,6 @@ func (c *Command) describe(t *Task, callerName string) *execute.Command {
 	}
 	if t.Dir != "" {
 		command.Unset = tree.GitVariables
-	}
-	switch line := t.Options.Setup; {
-	case line == "":
-	case runtime.GOOS == "windows":
-		// cmd.exe does not understand how Go quotes arguments, so the line goes through a variable.
-		command.Args = []string{"cmd.exe", "/D", "/C", "%ZYRE_SETUP%"}
-		command.Env = append(command.Env, "ZYRE_SETUP="+line)
-	default:
-		command.Args = []string{"/bin/sh", "-c", line}
 	}
 	return command
 }

@@ -24,6 +24,9 @@ const (
 	brokenTest    = "package units\n\nimport \"testing\"\n\nfunc TestBroken(t *testing.T) { t.Fatal(\"broken a second ago\") }\n"
 )
 
+// sampleRoster is test data, but a snapshot would leave it out as a secret.
+const sampleRoster = "internal/disk/rosterfile/testdata/v1"
+
 // goTest runs the quick tests of the packages on its standard input.
 var goTest = []string{"env", "ZYRE_INTERFACE=lo", "xargs", "go", "test", "-count=1", "-vet=off"}
 
@@ -58,7 +61,7 @@ func TestFarmOnFiveHosts(t *testing.T) {
 	}
 	check(t, os.WriteFile(filepath.Join(src, "internal/text/units/broken_test.go"), []byte(brokenTest), 0o600))
 
-	call := desk.withGo(current, "call", "test", "--each", "--with", src, "--idempotent", "--json", wait)
+	call := desk.withGo(current, "call", "test", "--each", "--with", src, "--include", sampleRoster, "--idempotent", "--json", wait)
 	call.Stdin = strings.NewReader(packages)
 	out, err := call.StdoutPipe()
 	check(t, err)

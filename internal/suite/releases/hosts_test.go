@@ -55,7 +55,7 @@ func (h *host) path(name string) string { return filepath.Join(h.home, name) }
 
 func (h *host) command(program string, args ...string) *exec.Cmd {
 	h.t.Log(h.name+":", filepath.Base(program), args)
-	ctx, cancel := context.WithTimeout(h.t.Context(), 3*patience) // some run from the first step to the last
+	ctx, cancel := context.WithTimeout(h.t.Context(), 3*processTimeout) // some run from the first step to the last
 	h.t.Cleanup(cancel)
 	cmd := h.Command(ctx, program, args...)
 	cmd.Dir = h.home

@@ -22,8 +22,8 @@ import (
 
 var programs = flag.String("programs", "", "absolute path of a `folder` with the program of each release")
 
-// patience limits the lifetime of a process. Only a failing test waits that long.
-const patience = 90 * time.Second
+// processTimeout limits the lifetime of a process. Only a failing test waits that long.
+const processTimeout = 90 * time.Second
 
 // current is the path of the program that is built from this tree.
 var current string
@@ -135,7 +135,7 @@ type fields = proctest.Fields
 
 // command prepares a process that stays on loopback and in the directory of the mesh.
 func (m *mesh) command(program string, args ...string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(m.Context(), patience)
+	ctx, cancel := context.WithTimeout(m.Context(), processTimeout)
 	m.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = m.dir

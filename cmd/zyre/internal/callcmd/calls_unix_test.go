@@ -57,11 +57,11 @@ func TestANameMeansTheNodeThatOffersTheService(t *testing.T) {
 
 func TestWrongUsage(t *testing.T) {
 	for want, args := range map[string][]string{
-		"no-such-command": {"serve", "x", "--", "no-such-command"},
-		"expected one NAME":   {"serve", "x"},
-		"a b":             {"serve", "a b", "--", "sh"},
-		"--raw prints":    {"call", "x", "--all", "--raw"},
-		"--all and --to":  {"call", "x", "--all", "--to", "y"},
+		"no-such-command":   {"serve", "x", "--", "no-such-command"},
+		"expected one NAME": {"serve", "x"},
+		"a b":               {"serve", "a b", "--", "sh"},
+		"--raw prints":      {"call", "x", "--all", "--raw"},
+		"--all and --to":    {"call", "x", "--all", "--to", "y"},
 	} {
 		if code, _, errs := clitest.Execute(t, "", args...); code != cli.ExitUsage || !strings.Contains(errs, want) {
 			t.Errorf("%q: exit code %d, %s", args, code, errs)

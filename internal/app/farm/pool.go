@@ -185,7 +185,7 @@ func (d *dispatcher) markReady(w *worker, caps capabilities) {
 	if w.slots > 1 && results.AreAmbiguous(d.cfg.Return) {
 		w.slots = 1
 		d.observer.Notice(fmt.Sprintf("%s runs one job at a time, so that returned files are not mixed up; "+
-			"to use its %d slots, put {job} or {slot} in every --return pattern", w.label(), caps.slots))
+			"to use its %d slots, put {job} or {slot} in every --return pattern, not next to a *", w.label(), caps.slots))
 	}
 	if !d.hadWorker {
 		d.hadWorker = true

@@ -76,7 +76,8 @@ func (d *dispatcher) judgeWorker(a *attempt) {
 // command that has printed anything but errors may have run tests, so it is never excused.
 func (d *dispatcher) isExcused(a *attempt) bool {
 	if a.launch == toolMissing {
-		return d.cfg.Idempotent && !a.hasStdout
+		mayRunAgain := d.cfg.Idempotent || a.retries > 0 // A broken worker must not waste a retry.
+		return mayRunAgain && !a.hasStdout
 	}
 	return a.launch == notLaunched
 }
@@ -93,6 +94,7 @@ func (d *dispatcher) handleFailure(a *attempt) error {
 	case a.Verdict == InDoubt && d.cfg.Idempotent && job.losses < maxLosses:
 	case d.isExcused(a) && d.mayFindUntried(job):
 		job.mustMove = true
+	case d.isExcused(a) && d.isOwedRetry(job):
 	case !d.spendRetry(job):
 		if job.losses == maxLosses && a.Verdict == InDoubt {
 			a.Reason = fmt.Sprintf("%d workers were lost while running it", maxLosses)
@@ -108,6 +110,12 @@ func (d *dispatcher) handleFailure(a *attempt) error {
 	return nil
 }
 
+// isOwedRetry reports whether a retry that could not start should go back to a worker on which the
+// command works. Each such attempt counts against the broken worker, so this cannot repeat forever.
+func (d *dispatcher) isOwedRetry(job *Job) bool {
+	return job.retries > 0 && slices.ContainsFunc(d.workers, func(w *worker) bool { return w.hasLaunched && w.isCandidate() })
+}
+
 // spendRetry uses one of the job's retries, and reports whether it had one left.
 func (d *dispatcher) spendRetry(job *Job) bool {
 	job.mustMove = false
@@ -118,7 +126,11 @@ func (d *dispatcher) spendRetry(job *Job) bool {
 // reportStranded ends the wait of jobs that needed another worker, once none can be expected.
 func (d *dispatcher) reportStranded() error {
 	for _, job := range slices.Clone(d.queue) {
-		if !job.mustMove || d.mayFindUntried(job) || d.spendRetry(job) {
+		if !job.mustMove || d.mayFindUntried(job) {
+			continue
+		}
+		job.mustMove = false
+		if d.isOwedRetry(job) || d.spendRetry(job) {
 			continue
 		}
 		d.queue = slices.DeleteFunc(d.queue, func(other *Job) bool { return other == job })

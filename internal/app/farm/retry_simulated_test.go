@@ -149,3 +149,19 @@ func TestFailFast(t *testing.T) {
 		})
 	})
 }
+
+func TestABrokenWorkerDoesNotUseUpARetry(t *testing.T) {
+	for _, broken := range []func(context.Context, *Task) error{cannotStart, exitWith(127, "")} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			good := addCustom(t, lan, "good", 1, exitWith(1, ""))
+			time.Sleep(2 * time.Second)
+			r := start(t.Context(), caller, Config{Retries: 1}, 1, "x")
+			time.Sleep(200 * time.Millisecond)
+			bad := addCustom(t, lan, "bad", 1, broken)
+			r.want(t, "", map[string]int{"failed: the command ended with exit code 1": 1})
+			if good.Load() != 2 || bad.Load() == 0 {
+				t.Errorf("%d attempts on the good worker, and %d on the broken one", good.Load(), bad.Load())
+			}
+		})
+	}
+}

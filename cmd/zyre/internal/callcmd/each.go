@@ -23,7 +23,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	e := &f.each
 	output, err := report.Open(report.Config{
 		Service: name, Raw: f.raw, JUnit: e.junit, Log: e.joblog, Resume: e.resume, Idempotent: f.idempotent,
-		Secrets: redact.Env(e.options.Env), Results: e.results,
+		Secrets: redact.Env(e.options.Env), Results: e.results, HasReturn: len(e.returns) > 0,
 		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(),
 	})
 	if err != nil {

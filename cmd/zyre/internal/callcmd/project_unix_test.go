@@ -99,5 +99,8 @@ func TestAFlakyJobIsReportedEverywhere(t *testing.T) {
 		clitest.WantFile(t, p.path("r/1/out"), "pass\n")
 		clitest.WantFile(t, p.path("r/retried/1-1/out"), "fail\n")
 	}
+	if code, _, errs := p.call("true\n"+job, append(flags, "--resume")...); code != cli.ExitFailure || !strings.Contains(errs, "job 2 was job 1") {
+		t.Errorf("resuming a changed list: exit code %d, %s", code, errs)
+	}
 	p.wantOutput("log source xml", "ls")
 }

@@ -27,6 +27,7 @@ const logHeader = "job\tservice\tinput\tworker\tbegan\tseconds\texit\ttree\twhy\
 
 // The columns that a later run reads, and the total number of columns.
 const (
+	numberColumn  = 0
 	serviceColumn = 1
 	inputColumn   = 2
 	secondsColumn = 5
@@ -55,12 +56,13 @@ type jobLog struct {
 	earlier    []logEntry // sorted by key and rank
 }
 
-// A logEntry is a job from an earlier run. It takes only 24 bytes, because there may be millions.
+// A logEntry is a job from an earlier run. It takes only 28 bytes, because there may be millions.
 type logEntry struct {
 	key       [11]byte // digest of the service and the input
 	rank      uint8    // index in finalVerdicts
 	isClaimed bool     // a job of this run was matched to it
 	isFlaky   bool
+	number    int32
 	seconds   float32
 	tree      uint32 // see treeKey
 }
@@ -70,7 +72,9 @@ func (e *logEntry) verdict() farm.Verdict { return finalVerdicts[e.rank] }
 func parseEntry(fields []string, rank int) logEntry {
 	// A spreadsheet may have written a decimal comma. A bad number only affects the order of jobs.
 	seconds, _ := strconv.ParseFloat(strings.Replace(fields[secondsColumn], ",", ".", 1), 32)
+	number, _ := strconv.ParseInt(fields[numberColumn], 10, 32) // A bad one counts as changed.
 	return logEntry{
+		number:  int32(number),
 		key:     lineKey(fields[serviceColumn], fields[inputColumn]),
 		rank:    uint8(rank),
 		isFlaky: finalVerdicts[rank] == farm.OK && strings.HasPrefix(fields[whyColumn], flakyPrefix),
@@ -170,7 +174,7 @@ func (l *jobLog) read(resume bool) error {
 		return errors.New("the file is not a zyre job log: choose another file, or remove it")
 	}
 	slices.SortFunc(l.earlier, func(a, b logEntry) int {
-		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank))
+		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))
 	})
 	return cmp.Or(err, l.checkEncoding(resume))
 }

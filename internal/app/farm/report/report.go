@@ -34,6 +34,7 @@ type Config struct {
 	Idempotent bool          // with Resume, skip only those that were ok
 	Secrets    redact.Values // hidden in the JUnit file
 	Results    string        // the directory of returned files
+	HasReturn  bool          // jobs return files, which are stored by job number
 	Palette    console.Palette
 	Stderr     io.Writer
 }
@@ -119,6 +120,10 @@ func (r *Report) IsDone(job *farm.Job) (bool, error) {
 	}
 	if mustRetry := r.cfg.Idempotent && earlier.verdict() != farm.OK; mustRetry {
 		return false, nil
+	}
+	if r.cfg.HasReturn && int(earlier.number) != job.Number {
+		return false, fmt.Errorf("job %d was job %d in the earlier run, but --return stores files by job number: run again without --resume",
+			job.Number, earlier.number)
 	}
 	r.resumed++
 	if earlier.tree != treeKey(r.treeID) {

@@ -1,6 +1,7 @@
 package results
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,10 +27,14 @@ func Expand(patterns glob.List, job int, slot string) (expanded glob.List) {
 	return expanded
 }
 
+// delimitedPlaceholder matches a placeholder that is not next to a wildcard. Otherwise, as in
+// "out-{job}*", job 1 would also match the files of job 10.
+var delimitedPlaceholder = regexp.MustCompile(`(^|[^*])\{(job|slot)\}($|[^*])`)
+
 // AreAmbiguous reports whether a pattern could match the files of another job that runs concurrently
 // in the same tree.
 func AreAmbiguous(patterns glob.List) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		return !strings.Contains(pattern, jobPlaceholder) && !strings.Contains(pattern, slotPlaceholder)
+		return !delimitedPlaceholder.MatchString(pattern)
 	})
 }

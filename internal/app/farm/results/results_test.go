@@ -125,3 +125,11 @@ func TestVersion1OfTheIndex(t *testing.T) {
 	open(t, dir, false)
 	wantFiles(t, dir, "3/a src/a")
 }
+
+func TestAmbiguousPatterns(t *testing.T) {
+	for pattern, want := range map[string]bool{"out": true, "a-{job}*": true, "*{slot}.xml": true, "{job}": false, "*-{slot}.*": false} {
+		if AreAmbiguous(glob.List{pattern}) != want {
+			t.Errorf("%s: want %v", pattern, want)
+		}
+	}
+}

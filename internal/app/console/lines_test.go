@@ -1,9 +1,12 @@
 package console
 
 import (
+	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 )
 
 func TestLinesAsPeopleSaveThem(t *testing.T) {
@@ -22,6 +25,25 @@ func TestLinesAsPeopleSaveThem(t *testing.T) {
 			return isWhole
 		})
 		if err != nil || !slices.Equal(got, []string{"a b", "é"}) {
+			t.Errorf("%s: %q, %v", name, got, err)
+		}
+	}
+}
+
+func TestLinesDoNotDependOnReadBoundaries(t *testing.T) {
+	text := "one\r\ufeff\ufefftwo\n" + strings.Repeat("x", 10_000) + "\r\na\ufeff\nfour"
+	want := []string{"one true", "two true", "xxxxx false", "a\ufeff true", "four true"}
+	for name, r := range map[string]io.Reader{
+		"one read":         strings.NewReader(text),
+		"a byte at a time": iotest.OneByteReader(strings.NewReader(text)),
+		"data with EOF":    iotest.DataErrReader(strings.NewReader(text)),
+	} {
+		var got []string
+		err := Lines(r, 4, func(line []byte, isWhole bool) bool {
+			got = append(got, fmt.Sprintf("%s %t", line, isWhole))
+			return true
+		})
+		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}

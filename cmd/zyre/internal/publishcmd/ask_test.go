@@ -55,12 +55,12 @@ func TestReceiveAsks(t *testing.T) {
 			t.Errorf("declined: exit code %d, stderr %q", code, p.Stderr)
 		}
 	}
-	if n := strings.Count(r.Stderr.String(), "sends film"); n != 1 {
+	if n := strings.Count(r.Stderr.String(), "is sending film"); n != 1 {
 		t.Errorf("asked %d times about one file:\n%s", n, r.Stderr)
 	}
 
 	p = sends(large, "other")
-	asks("sends other")
+	asks(" is sending other")
 	if code := r.Interrupt(); code != cli.ExitOK {
 		t.Errorf("interrupted with an open question: exit code %d", code)
 	}

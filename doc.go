@@ -30,5 +30,6 @@
 //   - [github.com/zyremesh/go-zyre/zyre/metrics] exports a node's metrics to Prometheus.
 //   - [github.com/zyremesh/go-zyre/zyretest] runs your programs on a simulated network.
 //
-// Every other package supports one of these, and its first sentence states which.
+// Every other package supports one of those above, and the first sentence of its documentation
+// names which one.
 package gozyre

@@ -26,8 +26,8 @@ const (
 	quietShare = 4
 )
 
-// progressMeter detects that the application receives events. Receivers only pay for an atomic
-// load, except for the first event after each sample.
+// progressMeter detects whether the application is receiving events. Receivers only pay for an
+// atomic load, except for the first event after each sample.
 type progressMeter struct {
 	counted atomic.Bool // an event was counted since the last sample
 	count   atomic.Uint64

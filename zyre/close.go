@@ -114,9 +114,9 @@ func (n *Node) unconfirmed() error {
 	return fmt.Errorf("%w: %s: the peer has left, is not reading, or is unreachable", ErrUnconfirmed, strings.Join(parts, ", "))
 }
 
-// flushed waits until the node has ended, and reports false if ctx ended before. A
-// canceled context usually means that the program is ending, not that messages may be
-// lost. So it leaves flushTimeout, or the time until its deadline if that is shorter.
+// flushed waits until the node has ended, and reports false if ctx ended before. A canceled context
+// usually means that the program is ending, not that messages may be lost. After cancellation,
+// flushed therefore still waits for flushTimeout, or until the deadline if that is sooner.
 func (n *Node) flushed(ctx context.Context) bool {
 	least := flushTimeout
 	if deadline, ok := ctx.Deadline(); ok {

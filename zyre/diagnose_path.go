@@ -78,8 +78,8 @@ func (r *Report) obstacleOf(p *PeerReport) obstacle {
 	if errors.Is(p.cause, errRestricted) {
 		host, _ := p.address()
 		return obstacle{code: reach.DialFailed,
-			cause: fmt.Sprintf("--listen or --interface keeps this node out of the network that leads to %s", host),
-			fix:   "add that network to --interface (Config.Interface), and give --listen (Config.Listen) only a port."}
+			cause: fmt.Sprintf("--listen or --interface excludes the network that leads to %s", host),
+			fix:   "add that network to --interface (Config.Interface), and set --listen (Config.Listen) to a port without an address."}
 	}
 	if d, ok := r.detourTo(p.addr(), p.facts.source); ok {
 		return d.obstacle()
@@ -98,7 +98,7 @@ func (r *Report) obstacleOf(p *PeerReport) obstacle {
 }
 
 // reverseAdvice applies if one direction works, and still no reverse connection was opened.
-const reverseAdvice = "let a reverse connection bypass it: that needs a current release of go-zyre on both nodes, without --no-reverse"
+const reverseAdvice = "bypass the problem with a reverse connection, which needs a current release of go-zyre on both nodes, without --no-reverse"
 
 // localObstacle explains why a peer that this node can dial does not dial back.
 func (r *Report) localObstacle(p *PeerReport) obstacle {
@@ -217,7 +217,7 @@ func (r *Report) remoteObstacle(p *PeerReport) obstacle {
 	default:
 		o.code = reach.DialFailed
 		o.cause = fmt.Sprintf("this host cannot dial %s (%s)", host, strings.TrimPrefix(p.Error, "link: "))
-		o.fix = fmt.Sprintf("give this host a route to %s, and let the routers and firewalls on the way pass TCP port %s.", host, port)
+		o.fix = fmt.Sprintf("give this host a route to %s, and allow TCP port %s on the routers and firewalls in between.", host, port)
 	}
 	return o
 }

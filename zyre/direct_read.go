@@ -18,9 +18,9 @@ const (
 	directReadTimeout = 5 * time.Millisecond
 )
 
-// directRead lets receivers read a connection themselves. If the application waits for
-// each message of one peer, that saves waking another thread, which takes longer than
-// everything else about a message.
+// directRead lets receivers read a connection themselves. If the application waits for each message
+// of one peer, that saves waking another thread, which costs more than all other processing of a
+// message.
 type directRead struct {
 	// candidate is the connection that a receiver should read itself.
 	candidate atomic.Pointer[peerConn]

@@ -2,7 +2,7 @@
 // discover each other, and then exchange messages over direct connections. They speak ZRE (RFC 36),
 // so they share a mesh with the C library Zyre and its ports.
 //
-// Start one node for each program. The zero [Config] works:
+// Start one node for each program. All fields of [Config] are optional:
 //
 //	node, err := zyre.Start(ctx, zyre.Config{Name: "kitchen", Discard: true})
 //	if err != nil {
@@ -10,7 +10,7 @@
 //	}
 //	defer node.Shutdown(ctx)
 //
-// Topics are publish-subscribe with MQTT's wildcards:
+// Topics provide publish-subscribe messaging, with MQTT-style wildcards:
 //
 //	sub, err := node.Subscribe("home/+/temperature")
 //	...
@@ -18,7 +18,7 @@
 //
 //	err = node.PublishJSON(ctx, "home/kitchen/temperature", 21.5)
 //
-// Calls are request-reply with load balancing, from package service:
+// Package service provides request-reply calls with load balancing:
 //
 //	mesh, err := service.Of(node)
 //	...
@@ -26,7 +26,7 @@
 //
 //	thumbnail, err := mesh.Call(ctx, "resize", photo)
 //
-// Streams are a net.Listener and a net.Conn, for HTTP, gRPC and other TCP protocols:
+// Streams provide a net.Listener and a net.Conn for HTTP, gRPC and other TCP protocols:
 //
 //	listener, err := node.Listen("tcp", ":80")
 //
@@ -61,18 +61,19 @@
 // reason and how many messages may have been lost; they are not sent again. Messages from different
 // nodes may arrive in a different order at different receivers.
 //
-// Presence. Enter means that both sides can send, so a visible peer can always be answered. Every
-// Enter is followed by one Exit, and every Join by a Leave or by the peer's Exit. When the node itself
-// closes, it reports one Stop event instead of an Exit for each remaining peer. If more than 4096 of
-// these events are queued, the node removes pairs that cancel each other, such as a Join and its
+// Presence. Enter means that both sides can send, so you can always reply to a peer. Every Enter is
+// followed by one Exit, and every Join by a Leave or by the peer's Exit. When the node itself
+// closes, it reports one Stop event instead of an Exit for each remaining peer. If more than 4096
+// of these events are queued, the node removes pairs that cancel each other, such as a Join and its
 // Leave.
 //
-// Backpressure. All queues are limited in messages and bytes: see [Limits]. Whisper, Shout and Publish
-// block while a receiver's send queue is full. Shout and Publish queue a message either for all
-// receivers or for none. An application that reads its events slowly slows down its senders, and loses
-// nothing. A peer that accepts nothing for Config.SlowPeer is disconnected, so that it cannot delay
-// others for longer. Only a [Subscription], TryShout and ShoutLatest drop messages instead of
-// blocking. A Subscription and TryShout report what they drop.
+// Backpressure. All queues are limited in messages and bytes: see [Limits]. Whisper, Shout and
+// Publish block while the outgoing queue to a receiver is full. Shout and Publish queue a message
+// either for all receivers or for none. An application that reads its events slowly slows down its
+// senders, and loses nothing. A peer that accepts no data for the duration Config.SlowPeer is
+// disconnected, so that it cannot hold up the others indefinitely. Only a [Subscription], TryShout
+// and ShoutLatest drop messages instead of blocking. A Subscription and TryShout report what they
+// drop.
 //
 // Slow links. A transfer does not time out while it makes progress, however long a message takes.
 // Later messages to that peer wait behind it. Close also waits while there is progress, and reports
@@ -93,11 +94,12 @@
 //
 // # Security
 //
-// Without Config.Security, anyone on the network can join, listen, and send under any name. With it,
-// everything except beacons is encrypted, and every peer authenticates with its key. The fields of
-// [Security] decide who may join, and package roster adds roles and access control. An ID belongs to
-// the first key that uses it, for as long as that peer is connected. Beacons are not authenticated,
-// and only suggest where to dial. A secure node does not connect to insecure ones.
+// Without Config.Security, anyone on the network can join, listen, and send under any name. With
+// it, everything except beacons is encrypted, and every peer authenticates with its key. The fields
+// of [Security] decide who may join, and package roster adds roles and access control. An ID
+// belongs to the first key that uses it, for as long as that peer is connected. Beacons are not
+// authenticated, so a node treats them only as hints about where to dial. A secure node does not
+// connect to insecure ones.
 //
 // # Concurrency
 //
@@ -114,7 +116,7 @@
 //     roster; one that maintains Security.Known;
 //   - one each for shouts to many members, for published messages and for Config.Logger, while there
 //     is something to write;
-//   - one for each peer that is a zyre doctor, at most four;
+//   - one for each peer that runs "zyre doctor", up to four;
 //   - one for each reverse connection that is being opened, one for each listening socket of
 //     [Node.PeerNetwork], and at a relay two for each forwarded connection;
 //   - one for each stream that is being opened or closed;

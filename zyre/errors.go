@@ -12,16 +12,17 @@ import (
 var (
 	// ErrClosed means that the node was closed. Start another one.
 	ErrClosed = node.ErrClosed
-	// ErrUnknownPeer means that no peer with that ID has entered, or that it
-	// has exited. Wait for its Enter event.
+	// ErrUnknownPeer means that the peer has not connected yet, or has left. Wait for its Enter
+	// event, or call Node.WaitPeer.
 	ErrUnknownPeer = node.ErrUnknownPeer
-	// ErrInvalidGroup means that a group name is not 1 to 255 bytes long.
+	// ErrInvalidGroup means that a group name is not 1 to 255 bytes of valid UTF-8.
 	ErrInvalidGroup = node.ErrInvalidGroup
 	// ErrInvalidTopic means that a topic or filter is malformed, or exceeds a limit. The text
 	// gives the reason.
 	ErrInvalidTopic = topic.ErrInvalid
-	// ErrTooLarge means that a message exceeds Limits.Message or Limits.Frames. Split
-	// the message, or raise the limit on every node.
+	// ErrTooLarge means that a message exceeds Limits.Message or Limits.Frames. Split the message,
+	// or raise the limit on every node. Join and Subscribe also return it if the node has too many
+	// groups or subscriptions.
 	ErrTooLarge = node.ErrTooLarge
 	// ErrAmbiguousName means that several peers use the same name. Select one by its
 	// ID.
@@ -29,8 +30,8 @@ var (
 	// ErrUnconfirmed means that Close stopped waiting for messages that peers had not
 	// acknowledged. They may or may not have been delivered.
 	ErrUnconfirmed = errors.New("zyre: messages may not have arrived")
-	// ErrSlowPeer means that the queue of a peer was full until the context
-	// ended. The same error also matches the error of the context.
+	// ErrSlowPeer means that the outgoing queue to a peer is full. Methods that block return it
+	// only once their context is done, and the error then also matches the context's error.
 	ErrSlowPeer = node.ErrSlowPeer
 	// ErrInCallback means that a Handle function or an Observer called the node,
 	// which would deadlock. Any method that returns an error may return it.

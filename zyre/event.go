@@ -16,18 +16,17 @@ func ParseID(s string) (ID, error) { return zre.ParseID(s) }
 // Event is a received message or a change in the mesh. Its fields are:
 //
 //	Kind     EventKind         // what happened
-//	Peer     ID                // the peer; for Leader the leader, which may be this node
+//	Peer     ID                // the peer; for Leader, the new leader, which may be this node
 //	Name     string            // the name of Peer
 //	Group    string            // Join, Leave, Shout, Leader: the group
 //	Frames   [][]byte          // Whisper, Shout: the content, zero or more frames
 //	Headers  map[string]string // Enter: the headers of the peer; read-only
 //	Endpoint string            // Enter: where the peer was reached, as tcp://host:port
-//	Reason   string            // Exit: one of the constants ReasonGoodbye to ReasonRevoked
-//	Lost     int               // Exit: how many messages to the peer may be lost
+//	Reason   string            // Exit: one of the Reason constants, such as ReasonGoodbye
+//	Lost     int               // Exit: how many messages to the peer may have been lost
 //
-// The receiver owns the frames. Events that arrived together may share one buffer, so
-// an application that keeps only a few frames should copy them, to let the rest be
-// garbage collected.
+// The application owns the frames. Events that arrived together may share one buffer. If you keep
+// only a few frames for long, copy them, so that the buffer can be garbage collected.
 type Event = node.Event
 
 // EventKind is the type of an event. An application receives these kinds:
@@ -49,7 +48,7 @@ type EventKind = node.EventKind
 // The kinds of events. Ready, Evasive and Silent are also the states of a [Peer].
 const (
 	Ready   = node.Ready   // not an event: the state of a responsive peer
-	Enter   = node.Enter   // a peer is connected
+	Enter   = node.Enter   // a peer has connected
 	Evasive = node.Evasive // a peer is slow to respond
 	Silent  = node.Silent  // a peer does not answer
 	Exit    = node.Exit    // a peer is gone
@@ -61,9 +60,9 @@ const (
 	Stop    = node.Stop    // this node has stopped
 )
 
-// The reasons of an Exit event.
+// The values of Event.Reason, which explain why a peer has exited.
 const (
-	ReasonGoodbye  = node.ReasonGoodbye  // the peer was closed
+	ReasonGoodbye  = node.ReasonGoodbye  // the peer shut down gracefully
 	ReasonExpired  = node.ReasonExpired  // it was silent for Config.Expired
 	ReasonRefused  = node.ReasonRefused  // its process exited: its port refuses connections
 	ReasonSequence = node.ReasonSequence // messages from it were lost in transit

@@ -181,7 +181,7 @@ func (q *eventQueue) wake() {
 	}
 }
 
-// close makes receivers get the events that are left, and then ErrClosed.
+// close makes receivers return the remaining events, and then ErrClosed.
 func (q *eventQueue) close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -202,7 +202,7 @@ var (
 	errDiscard     = errors.New("zyre: cannot receive events: this node was started with Config.Discard")
 )
 
-// recv waits for an event and fills buf with those that are there.
+// recv waits for an event and fills buf with the available events.
 func (q *eventQueue) recv(ctx context.Context, buf []Event) (int, error) {
 	if len(buf) == 0 {
 		return 0, errEmptyBuffer

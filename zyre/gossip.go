@@ -202,7 +202,7 @@ func (n *Node) reportPeers(events []node.Event) {
 				peer, _ := n.engine.Peer(ev.Peer)
 				met := &gossip.Met{ID: ev.Peer, Endpoint: ep, Indirect: peer.Path != node.Direct}
 				if n.auth != nil {
-					met.Key = ev.Headers[zre.KeyHeader] // the engine has compared it with the proved key
+					met.Key = ev.Headers[zre.KeyHeader] // the engine has compared it with the authenticated key
 				}
 				n.queueGossip(met)
 			}

@@ -24,9 +24,9 @@ type Identity struct {
 // ID. It returns false without Config.Security, for an unknown ID, and for a key that
 // was removed from the roster.
 //
-// The node remembers the last 4096 peers that have left, because their messages may
-// still be waiting for Recv. If another peer has since taken over the ID, Identity
-// describes that peer. Identity may be called from an Observer or a Handle function.
+// Identity also works for the last 4096 peers that have left, because their messages may still be
+// waiting for Recv. If another peer has since taken over the ID, Identity describes that peer.
+// Identity may be called from an Observer or a Handle function.
 func (n *Node) Identity(peer ID) (Identity, bool) {
 	return n.identityOf(n.auth.guardOrNil().Key(peer))
 }

@@ -93,7 +93,7 @@ func (k *knownPeers) checkLocked(id ID, key curve.Key) error {
 		return nil
 	case ok && fresh.key != key:
 		k.refused.Add(1)
-		return fmt.Errorf("%w, %s, which is in use", errOtherKey, fresh.key)
+		return fmt.Errorf("%w, %s, which a connected peer is using", errOtherKey, fresh.key)
 	case !ok && len(k.peers)+len(k.unsaved) >= maxKnown:
 		return fmt.Errorf("%w: remove lines from %s", errKnownFull, k.path)
 	}

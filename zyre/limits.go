@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Limits restricts what peers can make a node store, and what its own application can
-// queue. A zero field selects the default, which is shown next to it.
+// Limits caps the memory and connections that a node uses, both on behalf of its peers and for its
+// own application's queues. A field that is zero takes the default shown in its comment.
 type Limits struct {
 	Peers       int // known peers: 4096
 	Groups      int // groups of one peer: 1024
@@ -28,33 +28,32 @@ type Limits struct {
 	// the node closes the connection whose message has been stalled the longest.
 	Unfinished int
 
-	QueueMsgs  int // messages queued for one peer: 65 536
+	QueueMsgs  int // messages queued for one peer: 65,536
 	QueueBytes int // size of the messages queued for one peer: 64 MiB
 
-	// EventMsgs and EventBytes limit the whispers and shouts that wait for Recv, by number and
-	// by content size. At either limit, the node stops reading from the network. Data that it
-	// has already read is still delivered: up to 64 KiB per peer, or one larger message. As
-	// long as the application keeps receiving, the node continues to read from low-traffic
-	// peers until the queue is 25% over the limits. This keeps one busy peer from blocking the
-	// others.
+	// EventMsgs and EventBytes limit the whispers and shouts that are queued for Recv, by number
+	// and by content size. At either limit, the node stops reading from the network. Data that it
+	// has already read is still delivered: up to 64 KiB per peer, or one larger message. As long as
+	// the application keeps receiving, the node continues to read from low-traffic peers until the
+	// queue is 25% over the limits. This keeps one busy peer from blocking the others.
 	//
 	// If the node has layers (see [Node.Handle]), their calls and lease renewals could be
 	// stuck behind messages for a slow application. The node therefore also reads the messages
 	// that are already in flight. To hold them, it raises the limits by up to 16 times
 	// EventMsgs and twice EventBytes.
-	EventMsgs  int // 65 536
+	EventMsgs  int // 65,536
 	EventBytes int // 64 MiB
 
 	// SubscriptionMsgs and SubscriptionBytes limit the queue of each Subscription, by number of
 	// messages and by payload size. At either limit, the oldest message is dropped.
-	SubscriptionMsgs  int // 65 536
+	SubscriptionMsgs  int // 65,536
 	SubscriptionBytes int // 64 MiB
 
-	// For the limits per address, an IPv6 /64 network counts as one address.
+	// For the per-address limits, an IPv6 /64 network counts as one address.
 	Handshake       time.Duration // timeout for each step of the TCP and ZMTP handshakes: 5 s
 	Command         int           // size of one ZMTP command, in a handshake or later: 8 KiB
-	HalfOpen        int           // accepted connections in their handshake: 256
-	HalfOpenPerAddr int           // accepted connections in their handshake from one address: 64
+	HalfOpen        int           // incoming connections that are still handshaking: 256
+	HalfOpenPerAddr int           // the same, from one address: 64
 	Conns           int           // accepted connections: 8192
 	ConnsPerAddr    int           // accepted connections from one address: 2048
 
@@ -63,9 +62,9 @@ type Limits struct {
 	Relayed        int // connections that are forwarded: 4096
 	RelayedPerPeer int // of those, the connections that one peer has requested: 256
 
-	// StreamsPerPeer limits the connections that Dial opens to one peer, and separately those
-	// that one peer opens to this node's listeners. Handshakes count too. The streams
-	// from all peers together are limited to Conns, and never exceed 16 384.
+	// StreamsPerPeer limits the connections that Dial opens to one peer, and separately those that
+	// one peer opens to this node's listeners. Streams count from the start of their handshake. The
+	// streams from all peers together are limited to Conns, and never exceed 16,384.
 	StreamsPerPeer int // 512
 }
 

@@ -17,19 +17,17 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Curve returns the node's security settings for use by other protocols within the
-// mesh: the same key, and the same access control. Revoke closes their connections too.
-// Curve returns nil without Config.Security. To dial a peer, you also need its public
-// key, from its header X-PUBLICKEY.
+// Curve returns the node's CURVE security settings, so that other protocols can use the same key
+// and access control as the node. Revoke closes their connections too. Curve returns nil without
+// Config.Security. To dial a peer, you also need its public key, from its header X-PUBLICKEY.
 func (n *Node) Curve() *link.Curve { return n.curve }
 
 // Serves reports whether the node accepts connections on the local address, that is,
 // whether Config.Interface selects the interface of that address.
 func (n *Node) Serves(local netip.Addr) bool { return n.serves(local) }
 
-// Node is a member of the mesh. Create one with Start, and stop it with Shutdown or
-// Close. All methods are safe for concurrent use, and the caller owns the values that
-// they return.
+// Node is a participant in the mesh. Create one with Start, and stop it with Shutdown or Close. All
+// methods are safe for concurrent use, and the caller owns the values that they return.
 type Node struct {
 	// Set by Start, before any other goroutine has the node.
 	nodeHooks
@@ -93,11 +91,10 @@ func (n *Node) ID() ID { return n.id }
 // Name returns the node's name: Config.Name, or the first digits of its ID.
 func (n *Node) Name() string { return n.name }
 
-// Endpoints returns the endpoints at which peers can reach the node, as
-// tcp://host:port. These are Config.Advertise if it is set, and otherwise one endpoint
-// for each address of the selected interfaces, with link-local and then loopback
-// addresses last. The result follows the host's addresses, and is empty while the
-// network is down.
+// Endpoints returns the endpoints at which peers can reach the node, as tcp://host:port. These are
+// Config.Advertise if it is set, and otherwise one endpoint for each address of the selected
+// interfaces, with link-local and then loopback addresses last. The result changes with the host's
+// addresses, and is empty while the network is down.
 func (n *Node) Endpoints() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -137,10 +134,9 @@ func (n *Node) Leave(group string) error {
 	return n.changeGroup(&node.LeaveGroup{Group: group}, Leave, group)
 }
 
-// Connect adds the endpoint of a node that beacons do not reach, in the format of
-// Config.Peers. The node dials it in the background until it answers, and again
-// whenever the peer has left. The error explains why endpoint is invalid, or matches
-// ErrClosed.
+// Connect adds the endpoint of a node that beacons do not reach, in the format of Config.Peers. The
+// node dials it in the background until it answers, and redials whenever the peer disconnects. The
+// error explains why endpoint is invalid, or matches ErrClosed.
 func (n *Node) Connect(endpoint string) error {
 	to, err := parseTarget(endpoint, n.auth != nil)
 	if err != nil {
@@ -171,13 +167,13 @@ func (n *Node) PeerGroups() []string {
 // candidates, and for about 250 ms after the leader has left. A candidate that is alone
 // waits one second before it becomes the leader.
 //
-// Members that are connected to each other agree on the leader. During a network
-// partition, each side elects its own, and a leader that has crashed unnoticed remains
-// the leader until it expires. Two nodes can therefore lead at the same time, so give a
-// leader only tasks for which that is safe.
+// Members that are connected to each other agree on the leader. During a network partition, each
+// side elects its own, and a leader whose crash goes undetected remains the leader until
+// Config.Expired has passed. Two nodes can therefore lead at the same time, so give a leader only
+// tasks for which that is safe.
 //
-// For a group that this node has not joined, the leader is known only if C nodes
-// announce it.
+// For a group that this node has not joined, the leader is known only if a C Zyre node announces
+// it.
 func (n *Node) Leader(group string) (ID, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

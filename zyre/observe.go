@@ -10,10 +10,10 @@ import (
 // Observer monitors a node, for logs and metrics. The application still receives
 // all events. Any of the functions may be nil.
 //
-// The node calls the functions one at a time and in order, while it holds its internal
-// lock. The functions must return quickly, and must not call the node, except to stop an
-// Observer or a Handle function. Pass other work to another goroutine. The node logs these
-// mistakes as errors, to Config.Logger or else to slog.Default:
+// The node calls the functions one at a time and in order, while it holds its internal lock. The
+// functions must return quickly, and must not call the node, except to stop an Observer or a Handle
+// function. Pass other work to another goroutine. The node detects the following mistakes, and logs
+// them as errors to Config.Logger or else to slog.Default:
 //
 //   - Calling the node. Methods that send, wait, join, leave, connect or close return
 //     ErrInCallback. Other methods, such as Peers, abort the function with a panic
@@ -31,9 +31,9 @@ type Observer struct {
 	// Message is called for every whisper and shout that is sent or received. Setting
 	// it reduces message throughput.
 	Message func(m Message)
-	// Present makes Observe report the current state first: it calls Group for each
-	// group of this node, and Event with an Enter for each peer and a Join for each of
-	// its groups. Unlike calling Node.Peers first, this cannot miss a change.
+	// Present makes Observe replay the current state first. It calls Group for each group that this
+	// node has joined. It then calls Event with an Enter for each peer, and with a Join for each of
+	// that peer's groups. Unlike calling Node.Peers first, this cannot miss a change.
 	Present bool
 }
 

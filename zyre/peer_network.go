@@ -16,9 +16,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// PeerNetwork returns a [Network] on which another protocol, such as file transfer, can connect
-// the nodes of a mesh. Its connections go through each node's inbox, the TCP port on which the
-// node accepts its peers. They take the same path as messages (direct, reverse or relayed), so
+// PeerNetwork returns a [Network] that lets another protocol, such as file transfer, open its own
+// connections between nodes. Its connections go through each node's inbox, the TCP port on which
+// the node accepts its peers. They take the same path as messages (direct, reverse or relayed), so
 // they work wherever messages do. They fail within seconds when either node changes its address.
 // Each protocol still needs its own handshake and permission checks.
 //

@@ -23,11 +23,11 @@ import (
 //
 // A nil error means that the message is queued for all subscribers; after an error, it was sent to
 // none. Publish does not wait for room in a subscription, which drops messages instead: see
-// [Node.Subscribe]. While the send queue of a receiving node is full, Publish applies backpressure
-// as [Node.Shout] does. [Node.Close] flushes the queues.
+// [Node.Subscribe]. While the outgoing queue to a subscribing node is full, Publish applies
+// backpressure as [Node.Shout] does. [Node.Close] flushes the queues.
 //
 // The error matches ErrInvalidTopic, ErrTooLarge, ErrClosed, roster.ErrDenied or ctx.Err(). It also
-// matches ErrSlowPeer if ctx ended while a queue was full.
+// matches ErrSlowPeer if ctx was done while a queue was full.
 func (n *Node) Publish(ctx context.Context, topic string, payload []byte) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -49,9 +49,9 @@ func (n *Node) PublishJSON(ctx context.Context, topic string, v any) error {
 	return n.Publish(ctx, topic, payload)
 }
 
-// WaitSubscribers waits until at least count nodes have a subscription that matches topic. This node
-// counts too. A message that is published afterwards reaches those subscriptions, unless they are
-// closed or their nodes exit first.
+// WaitSubscribers waits until at least count nodes have a subscription that matches topic. The
+// count includes this node. A message that is published afterwards reaches those subscriptions,
+// unless they are closed or their nodes exit first.
 //
 // The error matches ErrInvalidTopic, ErrClosed or ctx.Err().
 func (n *Node) WaitSubscribers(ctx context.Context, topic string, count int) error {

@@ -21,16 +21,17 @@ func (n *Node) Recv(ctx context.Context) (Event, error) {
 	return buf[0], err
 }
 
-// RecvBatch blocks until an event is available, fills buf with the available events in
-// order, and returns their number. buf must not be empty, and should be small enough to
-// process within Config.SlowPeer. Errors are those of Recv, and are never returned
-// together with events.
+// RecvBatch blocks until an event is available, fills buf with the available events in order, and
+// returns their number. buf must not be empty, and should be small enough to process within
+// Config.SlowPeer. RecvBatch returns the same errors as Recv, and never returns both events and an
+// error.
 func (n *Node) RecvBatch(ctx context.Context, buf []Event) (int, error) {
 	return n.events.recv(ctx, buf)
 }
 
-// Events returns an iterator over the results of Recv. It stops after yielding the
-// first error.
+// Events returns an iterator over the results of Recv. It stops after yielding the first error. If
+// you need a channel, range over Events in a goroutine, and forward the events with your own
+// overflow policy.
 func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
 		for {
@@ -42,9 +43,9 @@ func (n *Node) Events(ctx context.Context) iter.Seq2[Event, error] {
 	}
 }
 
-// Borrow is like Events, but each event and its frames are valid only until the next
-// iteration, so copy the frames that you keep. Borrow neither copies nor allocates, and
-// handles a stream of messages in a third of the CPU time of Recv.
+// Borrow is like Events, but each event and its frames are valid only until the next iteration, so
+// copy the frames that you keep. Borrow neither copies nor allocates, and needs about a third of
+// the CPU time of Recv for a steady stream of messages.
 //
 // An event counts as received even if the loop breaks on it.
 func (n *Node) Borrow(ctx context.Context) iter.Seq2[*Event, error] {

@@ -24,7 +24,7 @@ type Report struct {
 
 	Beacon     BeaconReport      `json:"beacon"`
 	Interfaces []InterfaceReport `json:"interfaces"` // in the system's order
-	Peers      []PeerReport      `json:"peers"`      // entered or not, sorted by ID
+	Peers      []PeerReport      `json:"peers"`      // connected or not, sorted by ID
 	Static     []StaticReport    `json:"static"`     // in the order of Config.Peers and of the calls of Connect
 	Hubs       []HubReport       `json:"hubs"`       // gossip hubs, in the order of Config.GossipConnect
 	Swim       *SwimReport       `json:"swim,omitempty"`
@@ -41,8 +41,8 @@ type Report struct {
 // Finding is a diagnosis, with advice on how to fix it.
 type Finding struct {
 	Severity Severity `json:"severity"`
-	// Code identifies the kind of finding for programs: docs/guide/discovery.md lists
-	// them.
+	// Code is a machine-readable name for the kind of finding. The codes are listed in
+	// docs/guide/discovery.md.
 	Code      string `json:"code"`
 	Peer      ID     `json:"peer,omitzero"`
 	Interface string `json:"interface,omitempty"`
@@ -71,7 +71,7 @@ type BeaconReport struct {
 	// If Listening is false, Error contains the reason.
 	Listening bool   `json:"listening"`
 	Error     string `json:"error,omitempty"`
-	// ScanError is why the interfaces of this host cannot be listed; empty if they can.
+	// ScanError is the error from listing this host's interfaces, or empty if that succeeded.
 	ScanError string `json:"scan_error,omitempty"`
 
 	Heard   uint64          `json:"heard"`   // beacons of other nodes
@@ -114,15 +114,14 @@ type AddressReport struct {
 	ErrorAt   time.Time `json:"error_at,omitzero"`
 }
 
-// PeerReport describes a peer, whether or not it has entered.
+// PeerReport describes a peer, whether or not it is connected.
 type PeerReport struct {
 	ID   ID     `json:"id"`
 	Name string `json:"name"`
-	// Member is the peer's authenticated name (Identity.Name). It is empty until the peer has
-	// entered.
+	// Member is the peer's authenticated name (Identity.Name). It is empty until the peer is
+	// connected.
 	Member string `json:"member,omitempty"`
-	// State is READY, EVASIVE or SILENT for a peer that has entered. Otherwise,
-	// it is
+	// State is READY, EVASIVE or SILENT for a connected peer. Otherwise, it is one of:
 	//
 	//   - REFUSED: the peer is in another cluster;
 	//   - DIALLING: this node is dialing it;
@@ -141,8 +140,8 @@ type PeerReport struct {
 	Queued     int           `json:"queued"`
 	DialReport               // the current direct dial, or the last one
 
-	// Path and Relay have the same meaning as [Peer.Path] and [Peer.Relay]. Path is empty
-	// until the peer has entered.
+	// Path and Relay have the same meaning as [Peer.Path] and [Peer.Relay]. Path is empty until the
+	// peer is connected.
 	Path  string `json:"path,omitempty"`
 	Relay ID     `json:"relay,omitzero"`
 	// Groups are the peer's groups. They are known only if ReachesUs is true.
@@ -151,7 +150,7 @@ type PeerReport struct {
 	facts pathFacts
 }
 
-// HeardReport is an address from which beacons of a peer came.
+// HeardReport is an address from which a peer's beacons were received.
 type HeardReport struct {
 	Address string    `json:"address"`
 	Last    time.Time `json:"last"`

@@ -86,7 +86,7 @@ func (n *Node) takeReverse(nc net.Conn, p *preamble.Preamble) preamble.Status {
 }
 
 // awaitCallback asks a peer that cannot be dialed to open a connection, and waits for it. The
-// result is as if this node had dialed the peer's inbox.
+// result behaves as if this node had dialed the peer's inbox.
 func (n *Node) awaitCallback(ctx context.Context, peer ID, route node.Route) (net.Conn, error) {
 	arrived := make(chan net.Conn, 1)
 	n.mu.Lock()

@@ -56,7 +56,7 @@ type Security struct {
 	// The node creates the file if necessary, and each node needs its own. Each line
 	// contains an ID, a key and a name; lines that start with # are comments. A peer is
 	// added when it enters. To accept a new key for an ID, delete its line: the node
-	// reloads the file every second. Once the file contains 10 000 IDs, new peers are
+	// reloads the file every second. Once the file contains 10,000 IDs, new peers are
 	// rejected.
 	//
 	// Start returns an error if the file cannot be read or written, or if other users can
@@ -64,9 +64,8 @@ type Security struct {
 	// the entries that it last loaded.
 	Known string
 	// Authorize is called for each incoming and outgoing connection, after the peer has
-	// authenticated. If it returns an error, the node rejects the peer and logs the
-	// error. Authorize must return quickly. It may be called concurrently, and may call
-	// the node.
+	// authenticated. If it returns an error, the node rejects the peer and logs the error.
+	// Authorize must return quickly. It may be called concurrently, and may call the node.
 	Authorize func(Candidate) error
 
 	securityHooks // set by package roster
@@ -108,13 +107,13 @@ func (s *settings) secure(cfg *Config) (err error) {
 	case sec.Secret == "" && sec.Allow == "" && sec.Known == "" && sec.Authorize == nil && hooks.Of(sec).OpenRoster == nil:
 		return configError("Security", sec, "Secret, Allow, Known or Authorize to control which nodes may join")
 	case hooks.Of(sec).OpenRoster != nil && (sec.Secret != "" || sec.Allow != ""):
-		return configError("Security", sec, "no Secret or Allow with a roster, because only the roster admits members")
+		return configError("Security", sec, "Secret and Allow to be empty, because the roster decides who may join")
 	case sec.Cert != nil && !sec.Cert.HasSecret():
 		return configError("Security.Cert", sec.Cert, "a certificate with its secret key, from curve.Generate or curve.Load")
 	}
 	for _, h := range s.engine.Headers {
 		if h.Name == zre.KeyHeader {
-			return configError("Headers["+zre.KeyHeader+"]", "reserved", "no such header: Security sets it")
+			return configError("Headers["+zre.KeyHeader+"]", "reserved", "a different name, because Security sets this header")
 		}
 	}
 	g := &authorizer{cert: sec.Cert, callback: sec.Authorize}

@@ -59,7 +59,7 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 	case errors.Is(err, ErrUnknownPeer) && peer == n.id:
 		err = fmt.Errorf("%w: %s is this node's own ID", err, peer)
 	case errors.Is(err, ErrUnknownPeer):
-		err = fmt.Errorf("%w %s: it has not entered, or has exited", err, peer)
+		err = fmt.Errorf("%w %s: it has not connected yet, or has left", err, peer)
 	case errors.Is(err, ErrSlowPeer):
 		err = fmt.Errorf("%w: %s", err, peer)
 	}

@@ -49,10 +49,10 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 	return func() { layers.Remove(l) }
 }
 
-// Shutdown closes every open layer of the node (services, shared maps, letter boxes, leases and so
-// on, and the functions passed to [Node.OnShutdown]), newest first, and then the node as
-// [Node.Close] does. It continues after a layer fails or panics. The result joins all errors, each
-// with the name of its layer.
+// Shutdown closes the node's layers in reverse order of creation, and then calls [Node.Close]. The
+// layers include services, shared maps, letter boxes, leases, and the functions passed to
+// [Node.OnShutdown]. Shutdown continues if a layer fails or panics. It returns all errors joined
+// together, each labeled with the name of its layer.
 //
 // When the deadline of ctx passes, the remaining layers abort their work.
 //

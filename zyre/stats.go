@@ -2,36 +2,35 @@ package zyre
 
 // Stats contains a node's counters since Start, and a snapshot of its state.
 type Stats struct {
-	Peers       int // peers that have entered
+	Peers       int // connected peers
 	Connections int // connections in both directions, including those that are being dialed
 
 	Sent     uint64 // ZRE messages queued to peers
 	Received uint64 // ZRE messages read from peers
 	Foreign  uint64 // messages that were dropped because they are not ZRE version 2
-	Beacons  uint64 // beacons of other nodes
+	Beacons  uint64 // beacons received from other nodes
 	Refused  uint64 // connections that this node refused; the fields below count them by reason
-	// BadKey: the peer failed to authenticate, or does not know this node's public key.
-	// BadMechanism: it uses security and this node does not, or the reverse.
-	// Unauthorized: Config.Security refused it.
+	// BadKey counts peers that failed to authenticate, or do not know this node's public key.
+	// BadMechanism counts peers that use security while this node does not, or the reverse.
+	// Unauthorized counts peers that Config.Security rejected.
 	BadKey, BadMechanism, Unauthorized uint64
-	// Full: there were more than Limits.Conns or Limits.ConnsPerAddr.
-	// PushedOut: newer connections displaced it during the handshake
-	// (Limits.HalfOpen, Limits.HalfOpenPerAddr). TimedOut: the handshake took
-	// longer than Limits.Handshake. HungUp: the peer closed the connection.
+	// Full counts connections that exceeded Limits.Conns or Limits.ConnsPerAddr. PushedOut counts
+	// handshakes that were aborted to make room for newer ones (see Limits.HalfOpen and
+	// Limits.HalfOpenPerAddr). TimedOut counts handshakes that took longer than Limits.Handshake,
+	// and HungUp those that the peer closed.
 	Full, PushedOut, TimedOut, HungUp uint64
-	// BadGreeting: it is not ZMTP 3. BadCommand: a command was malformed or too
-	// large. BadSocket: the peer is not a DEALER. BadIdentity: its identity is
-	// not a ZRE ID.
+	// BadGreeting counts clients that do not speak ZMTP 3, and BadCommand those that sent a
+	// malformed or oversized command. BadSocket counts clients that are not DEALER sockets, and
+	// BadIdentity those whose identity is not a ZRE ID.
 	BadGreeting, BadCommand, BadSocket, BadIdentity uint64
-	// OtherKey counts connections in both directions that were closed because
-	// Security.Known has the peer's ID with another key.
+	// OtherKey counts connections in both directions that were closed because Security.Known
+	// records a different key for the peer's ID.
 	OtherKey uint64
 	// OtherCluster counts refused HELLOs from nodes of other clusters.
 	OtherCluster uint64
 
-	// Events is the number of events that wait for Recv, and EventBytes the size of
-	// their content. While the application is receiving, both may lag by up to 64
-	// events.
+	// Events is the number of events that are queued for Recv, and EventBytes is the size of their
+	// content. While the application is receiving, both may lag by up to 64 events.
 	Events     int
 	EventBytes int
 	// Discarded counts the whispers and shouts dropped because of Config.Discard.

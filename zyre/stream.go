@@ -7,16 +7,21 @@ import (
 
 // Listen accepts streams from peers on a virtual port, as in Listen("tcp", ":80"). The port belongs
 // to the node: it needs no privileges, opens no socket, and is independent of the host's ports.
-// Port 0 chooses a free one. The listener works with net/http, gRPC and other servers, and its Addr
-// is a *net.TCPAddr that peers can pass to Dial. See Dial for how the connections behave.
+// Port 0 chooses a free port. Omit the host: every listener is reachable by peers, so Listen
+// rejects "localhost" and loopback addresses.
 //
-// If the roster has rules, they must grant this node the permission "serve port:80". If a roster
-// update removes that permission, the listener refuses all streams until the permission is
-// restored. The listener closes with the node, and the error of Accept then matches both
-// net.ErrClosed and ErrClosed.
+// The listener works with net/http, gRPC and other servers. See Dial for how the connections
+// behave. Listeners and streams report a *net.TCPAddr in fd00::/8 that is derived from the node's
+// ID. That address is not routable, but Dial and WhoIs accept it.
+//
+// If the roster has rules, they must grant this node the permission "serve port:N" for port N, or
+// "serve port:*" for port 0. If a roster update removes that permission, the listener refuses all
+// streams until the permission is restored. The listener closes with the node, and the error of
+// Accept then matches both net.ErrClosed and ErrClosed.
 //
 // The error is a *net.OpError. It matches syscall.EADDRINUSE if the port is in use,
-// roster.ErrDenied without permission, and ErrClosed if the node is closed.
+// syscall.EADDRNOTAVAIL if the host is not allowed, roster.ErrDenied if the permission is missing,
+// and ErrClosed if the node is closed.
 func (n *Node) Listen(network, address string) (net.Listener, error) {
 	if n.mu.Reentered() {
 		return nil, &net.OpError{Op: "listen", Net: network, Err: ErrInCallback}
@@ -25,25 +30,30 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 }
 
 // Dial opens a stream to a port on which a peer has called Listen, as in Dial(ctx, "tcp",
-// "kitchen:80"). It fits the DialContext field of http.Transport. The host is the name or ID of a
-// peer or of this node, or the address of its listener. If no such peer is connected, Dial waits up
-// to Limits.Handshake for it to appear. The wait is three times as long while the node is still
-// connecting to peers. ctx limits only the dial.
+// "kitchen:80"). It can be used as the DialContext of an http.Transport. ctx applies only to the
+// dial, not to the stream.
 //
-// A stream takes the same path as messages, and is encrypted if the mesh is. It behaves like a TCP
-// connection, and has a method CloseWrite() error. If it is encrypted, Read returns io.EOF only
-// after the other application has called Close or CloseWrite. A stream fails when either node
-// closes, the peer exits or changes its address, or the roster's rules no longer allow the stream.
-// [Node.Close] and [Node.Shutdown] still deliver the data that was written.
+// The host is the name or ID of a node, or the address of its listener. An empty host or
+// "localhost" means this node. Names are case-insensitive, but an exact match is preferred. If a
+// member of the roster or keyring runs several nodes, its name refers to the first one that listens
+// on the port. If no such node is connected, Dial waits up to Limits.Handshake for it, or up to
+// three times as long while this node is still connecting to peers.
 //
-// The error is a *net.OpError. It matches
-//   - ErrUnknownPeer or ErrAmbiguousName unless the host names exactly one node,
+// A stream takes the same path as messages, and is encrypted if the mesh uses security. It behaves
+// like a TCP connection, and has a method CloseWrite() error. If it is encrypted, Read returns
+// io.EOF only after the other application has called Close or CloseWrite. A stream fails when
+// either node closes, the peer exits or changes its address, or the roster's rules no longer allow
+// the stream. [Node.Close] and [Node.Shutdown] still deliver the data that was written.
+//
+// The error is a *net.OpError. It matches:
+//   - ErrUnknownPeer if no node matches the host, or ErrAmbiguousName if several do,
 //   - syscall.ECONNREFUSED if the peer does not listen on the port,
 //   - errors.ErrUnsupported if the peer runs an older release or another implementation,
-//   - roster.ErrDenied unless this node has "call port:80" and the peer "serve port:80",
-//   - ErrClosed if the node is closed, or the error of ctx.
+//   - roster.ErrDenied if this node lacks the permission "call port:N", or the peer "serve port:N",
+//   - ErrClosed if the node is closed, or ctx.Err() if ctx is done.
 //
-// Dial also fails if either node has reached its Limits.StreamsPerPeer.
+// Dial also fails if either node has reached its Limits.StreamsPerPeer. For each peer, a node runs
+// at most 32 outgoing and 64 incoming handshakes concurrently, and further dials wait their turn.
 func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	if n.mu.Reentered() {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: ErrInCallback}
@@ -56,8 +66,8 @@ func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, err
 // Config.Security, the Identity is zero, and the Peer is not verified. For this node itself, and
 // for a peer that has exited, the Peer has only ID and Name.
 //
-// WhoIs knows all open streams, and the last 4096 accepted ones that have ended. It returns false
-// for other addresses, and for a member that was removed from the roster.
+// WhoIs works for all open streams, and for the 4096 most recently closed incoming streams. It
+// returns false for other addresses, and for a member that was removed from the roster.
 func (n *Node) WhoIs(remoteAddr string) (Peer, Identity, bool) {
 	streams := n.activeStreams()
 	if streams == nil {

@@ -68,17 +68,19 @@ type origin struct {
 	isShared bool           // others have the same payloads, so each reader needs a copy
 }
 
-// Subscribe starts to receive the messages whose topics match filter. As in MQTT, the level "+"
-// matches any one level, and a final "#" any number of levels, including none. So "home/+/temperature"
-// matches "home/kitchen/temperature", and "home/#" matches "home" and everything below it.
+// Subscribe returns a subscription to the topics that match filter. As in MQTT, the level "+"
+// matches any one level, and a final "#" matches any number of levels, including none. So
+// "home/+/temperature" matches "home/kitchen/temperature", and "home/#" matches "home" and
+// everything below it.
 //
 // Each subscription has its own queue, limited by Limits.SubscriptionMsgs and SubscriptionBytes. When
 // it is full, the oldest message is dropped and counted in [Publication.Dropped]. A full queue does not
 // block publishers or other subscriptions. However, the node slows down a large burst of messages so
 // that a fast reader can catch up. With the default limits, the delay is about 50 ms.
 //
-// Topic messages never appear in [Node.Recv] or [Node.Events]. A program that uses only topics does not
-// have to call those methods.
+// Topic messages never appear in [Node.Recv] or [Node.Events]. A program that uses only topics does
+// not have to call those methods, but should set Config.Discard, so that whispers and shouts from
+// other programs cannot fill its event queue.
 //
 // Publishers learn of the subscription within a round trip. A peer learns of it before any message
 // that this node sends after Subscribe has returned. You can therefore subscribe to a reply topic and

@@ -99,7 +99,7 @@ type SwimStats struct {
 	BadKey uint64
 }
 
-// SwimSelf is what SWIM announces about this node.
+// SwimSelf is the information that SWIM announces about this node.
 type SwimSelf struct {
 	SwimMember
 	// Local is the address of this host that members should use. It is invalid while
@@ -108,7 +108,7 @@ type SwimSelf struct {
 	Alone bool
 }
 
-// SwimMember is what a member announces about its node.
+// SwimMember is the information that a SWIM member announces about its node.
 type SwimMember struct {
 	ID        ID
 	Endpoints []string // tcp://host:port
@@ -116,8 +116,8 @@ type SwimMember struct {
 	Cluster   string
 }
 
-// SwimHandler receives the discoveries of SWIM. A driver may call it from any goroutine
-// and while holding locks, so the handler must not call the driver. Calls for the same
+// SwimHandler is notified of the members that SWIM discovers. A driver may call it from any
+// goroutine and while holding locks, so the handler must not call the driver. Calls for the same
 // member are made in order.
 type SwimHandler interface {
 	// Found reports a member that has joined or changed. If gone is true, the

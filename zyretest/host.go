@@ -13,8 +13,8 @@ import (
 )
 
 // A Program is the main function of a simulated host. It must start its nodes with ctx or a context
-// derived from it, keep its files in dir, and return when ctx ends. It may return nil earlier. Returning
-// an error fails the test, unless ctx has ended.
+// derived from it, keep its files in dir, and return when ctx is canceled. It may return nil
+// earlier. Returning an error fails the test, unless ctx has been canceled.
 type Program func(ctx context.Context, dir string) error
 
 // A Host is a simulated machine with one address and one program.
@@ -29,8 +29,9 @@ type Host struct {
 	run     *run // the most recent run
 }
 
-// Host adds a host and starts its program. Programs can use the name as a host name in endpoints, as in
-// tcp://name:5000. Hosts are assigned the addresses 10.0.0.1, 10.0.0.2 and so on.
+// Host adds a host, starts its program, and returns once the program first blocks. Programs can use
+// the name as a host name in endpoints, as in tcp://name:5000. Hosts are assigned the addresses
+// 10.0.0.1, 10.0.0.2 and so on.
 func (l *LAN) Host(name string, program Program) *Host {
 	l.t.Helper()
 	taken := slices.ContainsFunc(l.hosts, func(h *Host) bool { return strings.EqualFold(h.name, name) })
@@ -136,9 +137,13 @@ func (h *Host) Isolate(isolated bool) {
 	h.net.Isolate(isolated)
 }
 
-// SetClock sets the host's wall clock, which this library uses for map timestamps, letter expiry and log
-// records. The clock keeps running from that time, even across restarts. It does not affect timers, file
-// times, or the program's own calls of time.Now. The year must be between 1900 and 2200.
+// SetClock sets the host's wall clock, which this library uses for map timestamps, letter expiry
+// and log records. The clock keeps running from that time, even across restarts. It does not affect
+// timers, file times, or the program's own calls of time.Now. The year must be between 1900 and
+// 2200.
+//
+// To boot a host with a wrong clock, call PowerOff, SetClock and Start. For the first boot, begin
+// the program with a sleep, and call SetClock while it sleeps.
 func (h *Host) SetClock(now time.Time) {
 	h.lan.t.Helper()
 	if now.Year() < 1900 || now.Year() > 2200 {

@@ -23,8 +23,17 @@ import (
 // test fails, Simulate logs the seed, the faults, and the command that reproduces them. Goroutine
 // scheduling can still differ between runs; go test -cpu 1 minimizes that.
 //
-// A program fails the test if it panics, ignores the cancellation of its context, leaks a goroutine, or
-// is found to use a real socket. The guide lists the uses of sockets that are not detected.
+// The test fails, and names the host, if a program panics, leaks a goroutine, uses a real socket,
+// or blocks virtual time. It also fails if a program returns an error before its context is
+// canceled, or is still running five virtual minutes afterwards. A panic in a goroutine that the
+// program has started terminates the process; the first line of its stack trace shows the host and
+// the seed. If time.AfterFunc started a leaked goroutine, the report shows its stack but not its
+// host.
+//
+// Simulate detects real sockets in three ways. It blocks dials that use the host's context or the
+// default HTTP client. It fails the test if a goroutine waits for a socket for two seconds of real
+// time. It also looks for sockets that were left open, except on Windows or when other code runs
+// concurrently with the simulation. A short-lived connection from net.Dial can go undetected.
 func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
 	t.Helper()
 	if virtual.Active() {

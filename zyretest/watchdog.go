@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// The watchdog checks once per real second. It counts checks ("looks") instead of measuring time, so
+// The watchdog checks once per real second. It counts checks instead of measuring time, so
 // that a debugger or a suspended machine does not trigger it. These are variables so that its own tests
 // can run faster.
 var (

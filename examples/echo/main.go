@@ -25,7 +25,7 @@ func main() {
 	log.Printf("%s is ready; Ctrl-C stops it", node.Name())
 	echo(ctx, node)
 
-	// ctx has ended, so Close needs a context of its own to send what is queued.
+	// ctx is canceled by now, which would give Close only one second to send queued replies.
 	closing, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	if err := node.Close(closing); err != nil {

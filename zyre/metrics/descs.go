@@ -14,7 +14,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 // These series are read from the node when they are collected.
 var (
 	info           = desc("zyre_node_info", "ID and name of this node, as labels; always 1.", "id", "name")
-	peersByState   = desc("zyre_peers", "Peers that have entered, by liveness state.", "state")
+	peersByState   = desc("zyre_peers", "Connected peers, by liveness state.", "state")
 	connections    = desc("zyre_connections", "TCP connections in both directions, including those being dialed.")
 	messages       = desc("zyre_messages_total", "ZRE messages queued to peers and read from them, by direction.", "direction")
 	foreign        = desc("zyre_foreign_messages_total", "Messages dropped because they are not ZRE version 2.")

@@ -20,7 +20,7 @@ type Interface struct {
 // Loopback reports whether traffic sent there stays on this host.
 func (i Interface) Loopback() bool { return i.Flags&net.FlagLoopback != 0 }
 
-// Equal reports whether nothing differs between i and other.
+// Equal reports whether i and other are identical.
 func (i Interface) Equal(other Interface) bool {
 	return i.Index == other.Index && i.Name == other.Name && i.Flags == other.Flags && i.BondMember == other.BondMember &&
 		slices.Equal(i.Addrs, other.Addrs)
@@ -69,7 +69,8 @@ func (s *Scanner) Scan() ([]Interface, error) {
 	return s.keep(infos), nil
 }
 
-// scanOtherwise lists the interfaces on a host where package net may not. why is its error.
+// scanOtherwise lists the interfaces on a host where package net is not permitted to. why is the
+// error from package net.
 func (s *Scanner) scanOtherwise(why error) ([]Interface, error) {
 	infos, err := ioctlScan()
 	if err != nil {

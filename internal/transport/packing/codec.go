@@ -34,7 +34,7 @@ type Codec struct {
 	decoder lent[zstd.Decoder]
 }
 
-// lent is a value that one goroutine uses at a time, and that is dropped after idleTime.
+// lent is a value that only one goroutine uses at a time, and that is dropped after idleTime.
 type lent[T any] struct {
 	mu    sync.Mutex
 	value *T          // guarded by mu; nil while idle

@@ -35,7 +35,7 @@ func (c *Codec) Packer(local, remote netip.AddrPort) *Packer {
 	return &Packer{codec: c, start: time.Now()}
 }
 
-// NextFile forgets whether the data so far has shrunk.
+// NextFile discards what the Packer has learned about the compressibility of the data.
 func (p *Packer) NextFile() {
 	if p != nil {
 		p.unshrunk = 0

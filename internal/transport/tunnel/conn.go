@@ -1,7 +1,7 @@
-// Package tunnel has the sockets behind reverse connections, relays and the shared inbox port:
-// the exchange of a preamble, connections that a node can abort when their path fails, listeners
-// that also receive connections from the inbox, and the copying that a relay does. Package zyre
-// decides when to use them.
+// Package tunnel implements the sockets behind reverse connections, relays and the shared inbox
+// port: the exchange of a preamble, connections that a node can abort when their path fails,
+// listeners that also receive connections from the inbox, and the copying that a relay does.
+// Package zyre decides when to use them.
 package tunnel
 
 import (

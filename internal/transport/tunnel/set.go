@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Ends describes where a connection leads.
+// Ends identifies the nodes at the far side of a connection.
 type Ends struct {
 	Local, Remote netip.Addr // of the socket
 	Neighbor      zre.ID     // the node at the other end of the socket; zero if it is not known

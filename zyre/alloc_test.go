@@ -90,7 +90,7 @@ func inBatches(t *testing.T, alice, bob *Node, n int, batch [][][]byte) {
 // A long stream allocates almost nothing, as the garbage collector would take a seventh of the
 // receiver's time. The sequence number wraps eight times in each round. Buffers grow in the first
 // rounds, and later too on a busy machine, so the best round counts.
-func TestAStreamTakesNoMemory(t *testing.T) {
+func TestMessageStreamDoesNotAllocate(t *testing.T) {
 	const n, enough = 8 << 16 / 500 * 500, 2
 	alice, bob := pair(t, loopback(t))
 	batch := alikeBatch(500, 64)

@@ -7,7 +7,7 @@ import (
 )
 
 // Timers of several nodes in one process fire together.
-func TestClocksAreInStep(t *testing.T) {
+func TestClocksAreAligned(t *testing.T) {
 	now := time.Now()
 	first := clockFrom(now)
 	for _, later := range []time.Duration{3 * time.Millisecond, 999 * time.Millisecond, time.Minute} {

@@ -43,7 +43,7 @@ func closeFlushes(t *testing.T, canceled bool) {
 
 // A node that closes acknowledges what it has read, so that Exit does not count it as
 // lost.
-func TestWhatWasReadBeforeCloseIsNotLost(t *testing.T) {
+func TestMessagesReadBeforeCloseAreNotLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
@@ -119,7 +119,7 @@ func TestCloseIsBounded(t *testing.T) {
 }
 
 // Close wakes callers that wait for events or for room.
-func TestCloseWakesEverybody(t *testing.T) {
+func TestCloseWakesBlockedCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})

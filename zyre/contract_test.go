@@ -72,7 +72,7 @@ func TestStructsKeepTheirFields(t *testing.T) {
 	})
 }
 
-func TestKindsAndStatesAreTheWordsOfC(t *testing.T) {
+func TestKindsAndStatesMatchCZyre(t *testing.T) {
 	for kind, want := range map[zyre.EventKind]string{
 		zyre.Enter: "ENTER", zyre.Evasive: "EVASIVE", zyre.Silent: "SILENT", zyre.Exit: "EXIT",
 		zyre.Join: "JOIN", zyre.Leave: "LEAVE", zyre.Whisper: "WHISPER", zyre.Shout: "SHOUT",
@@ -92,7 +92,7 @@ func TestKindsAndStatesAreTheWordsOfC(t *testing.T) {
 	}
 }
 
-func TestReasonsAreTheWordsOfTheContract(t *testing.T) {
+func TestExitReasonsAreStable(t *testing.T) {
 	got := []string{
 		zyre.ReasonGoodbye, zyre.ReasonExpired, zyre.ReasonRefused, zyre.ReasonSequence,
 		zyre.ReasonOverflow, zyre.ReasonReplaced, zyre.ReasonProtocol, zyre.ReasonClosed, zyre.ReasonRevoked,

@@ -32,7 +32,7 @@ func hears(t *testing.T, n *Node, count int) {
 }
 
 // A peer may send many messages before this node has connected to it: all arrive.
-func TestMuchIsSaidBeforeThePeerIsReached(t *testing.T) {
+func TestBurstArrivesBeforeThePeerIsDialed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const count = 50_000
 		l := newLAN()
@@ -57,7 +57,7 @@ func TestMuchIsSaidBeforeThePeerIsReached(t *testing.T) {
 }
 
 // The messages of a peer arrive even if it has left before this node reads them.
-func TestMuchIsSaidByWhoHasLeft(t *testing.T) {
+func TestBurstFromAPeerThatHasLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const count = 5000
 		l := newLAN()

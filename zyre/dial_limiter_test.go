@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestTurns(t *testing.T) {
+func TestDialLimiterOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stile := &dialLimiter{free: 1}
 		begun := make(chan string, 10)
@@ -49,7 +49,7 @@ func TestTurns(t *testing.T) {
 
 // A dial of a peer that has connected to this node goes before earlier dials, whether it
 // was submitted before or after that connection.
-func TestWhoHasConnectedIsWaitedFor(t *testing.T) {
+func TestDialsToConnectedPeersGoFirst(t *testing.T) {
 	for name, port := range map[string]int{"dialled before": 0, "dialled after": -1} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestOutletTellsInOrder(t *testing.T) {
+func TestDroppingQueueDeliversInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told, want []int
 		o := newDroppingQueue(100, func(n int) { told = append(told, n) })
@@ -31,7 +31,7 @@ func TestOutletTellsInOrder(t *testing.T) {
 }
 
 // A function that blocks gets the newest values later, and does not delay the sender.
-func TestOutletDropsTheOldest(t *testing.T) {
+func TestDroppingQueueDropsTheOldest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gate, told := make(chan struct{}), []int(nil)
 		o := newDroppingQueue(10, func(n int) { <-gate; told = append(told, n) })
@@ -53,7 +53,7 @@ func TestOutletDropsTheOldest(t *testing.T) {
 	})
 }
 
-func TestOutletEnds(t *testing.T) {
+func TestDroppingQueueClose(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		told := 0
 		o := newDroppingQueue(10, func(time.Duration) { told++ })

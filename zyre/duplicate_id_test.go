@@ -14,7 +14,7 @@ import (
 
 // If two nodes have the same ID, both of them and their peers report it, with both
 // endpoints.
-func TestTwoNodesWithOneIDAreTold(t *testing.T) {
+func TestDuplicateIDIsReported(t *testing.T) {
 	t.Run("beacons", func(t *testing.T) {
 		cfg := loopback(t)
 		cfg.Interval = 200 * time.Millisecond
@@ -72,7 +72,7 @@ func namesPorts(t *testing.T, text string, nodes []*Node) bool {
 
 // A node hears its own beacons from all addresses of its host, also from those that it
 // does not listen on. It does not report a second node.
-func TestOwnBeaconsFromAnotherAddressAreNoSecondNode(t *testing.T) {
+func TestOwnBeaconsFromAnotherAddressAreNotADuplicate(t *testing.T) {
 	cfg := loopback(t)
 	cfg.Interval, cfg.Listen = 20*time.Millisecond, "127.0.0.1:0"
 	n := startReal(t, cfg)

@@ -116,7 +116,7 @@ func TestUnreadEventsAreBounded(t *testing.T) {
 	}
 }
 
-func TestANodeThatNeverReceivesKnowsWhoIsThere(t *testing.T) {
+func TestNodeThatNeverReceivesTracksItsPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})

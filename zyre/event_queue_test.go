@@ -54,7 +54,7 @@ func TestQueueKeepsOrderOverChunks(t *testing.T) {
 	}
 }
 
-func TestQueueIsFullFromBoundToHalf(t *testing.T) {
+func TestQueueStaysFullUntilHalfEmpty(t *testing.T) {
 	for _, c := range []struct {
 		name            string
 		maxMsgs, maxLen int
@@ -168,7 +168,7 @@ func TestQueueManyReceivers(t *testing.T) {
 	})
 }
 
-func TestQueueNobodyWaitsNobodyIsWoken(t *testing.T) {
+func TestQueueWakesOnlyWaitingReceivers(t *testing.T) {
 	q := newEventQueue(10, 10)
 	if q.put(whispers(0, 1, 1)) {
 		t.Fatal("put asks for a wake-up although no receiver waits")

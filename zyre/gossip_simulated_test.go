@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestLeavesOfOneHubMeetAgainAfterAnyTime(t *testing.T) {
+func TestLeavesOfOneHubReconnectAfterAnyTime(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		lan.Host("hub", func(ctx context.Context, _ string) error {
 			hub, err := zyre.ServeGossip(ctx, zyre.Config{GossipBind: []string{"tcp://*:7000"}}, nil)

@@ -60,7 +60,7 @@ func quiet(t *testing.T, n *Node, d time.Duration) {
 	}
 }
 
-func TestGossipOnlyNodesMeet(t *testing.T) {
+func TestGossipOnlyNodesConnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, hubs := l.hub(t, Config{Name: "alice"})
@@ -340,7 +340,7 @@ func TestGossipHub(t *testing.T) {
 	}
 }
 
-func TestGossipHubNeedsSomewhereToBe(t *testing.T) {
+func TestGossipHubRequiresAnEndpoint(t *testing.T) {
 	if _, err := ServeGossip(t.Context(), Config{}, nil); err == nil || !strings.Contains(err.Error(), "GossipBind") {
 		t.Errorf("a hub of nothing: %v", err)
 	}

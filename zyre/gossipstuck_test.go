@@ -16,7 +16,7 @@ func gossipNote(i int) gossip.Note { return gossip.Note{Text: fmt.Sprint("gossip
 
 // The discovery callback blocks. The hub drops the oldest results, counts them, and keeps serving
 // its leaves.
-func TestGossipHubWhoseFindsNobodyTakes(t *testing.T) {
+func TestGossipHubWithBlockedCallback(t *testing.T) {
 	stuck, told := make(chan struct{}), 0
 	log := &stopped{goOn: make(chan struct{})}
 	close(log.goOn)

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-func TestALayerTakesItsOwnMessages(t *testing.T) {
+func TestLayerReceivesItsOwnMessages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Groups: []string{"G"}})
@@ -76,7 +76,7 @@ func TestPrefixesOfLayersDiffer(t *testing.T) {
 
 // In a stream, the layer and the application each get their own messages, complete and in
 // order, whether they arrive one by one or in series.
-func TestALayerTakesItsOwnOfAStream(t *testing.T) {
+func TestLayerReceivesItsMessagesFromABurst(t *testing.T) {
 	alice, bob := pair(t, loopback(t))
 	const count = 20_000
 	want := uint64(7) // only one goroutine at a time calls a layer

@@ -40,7 +40,7 @@ func TestAKeyringProvesNames(t *testing.T) {
 	})
 }
 
-func TestIdentityHasOnlyWhatIsProved(t *testing.T) {
+func TestIdentityContainsOnlyAuthenticatedData(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		a := l.start(t, Config{Name: "a", Security: &Security{Allow: AllowAny}})

@@ -100,7 +100,7 @@ func TestEarlyConnectionsClaimTheirID(t *testing.T) {
 	})
 }
 
-func TestKnownNarrowsWhatOthersAllow(t *testing.T) {
+func TestKnownRestrictsAllowedPeers(t *testing.T) {
 	b := newCert(t)
 	id := ID{0xB0}
 	for _, tt := range []struct {
@@ -146,7 +146,7 @@ func TestKnownNarrowsWhatOthersAllow(t *testing.T) {
 }
 
 // Peers keep their IDs if the file breaks while the node runs.
-func TestKnownFileThatBreaks(t *testing.T) {
+func TestKnownFileBecomesUnreadable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		file := filepath.Join(t.TempDir(), "known")
@@ -177,7 +177,7 @@ func TestKnownFileThatBreaks(t *testing.T) {
 	})
 }
 
-func TestKnownFilesThatAreRefused(t *testing.T) {
+func TestInvalidKnownFilesAreRejected(t *testing.T) {
 	id, key := strings.Repeat("A0", 16), newCert(t).String()
 	good := id + " " + key + " name\n"
 	for _, tt := range []struct{ text, want string }{

@@ -13,7 +13,7 @@ import (
 	"unicode/utf16"
 )
 
-func TestLoadIDMakesAFileAndKeepsIt(t *testing.T) {
+func TestLoadIDCreatesAndReusesItsFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "node.id")
 	id, err := LoadID(file)
 	send(t, err)
@@ -81,7 +81,7 @@ func TestLoadIDRefuses(t *testing.T) {
 	}
 }
 
-func TestLoadIDByManyAtOnce(t *testing.T) {
+func TestLoadIDConcurrently(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "node.id")
 	ids := make([]ID, 32)
 	var all sync.WaitGroup

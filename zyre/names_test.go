@@ -65,7 +65,7 @@ func awaitReport(t *testing.T, n *Node, what string, ok func(r *Report) bool) Re
 
 // All hosts may share one list of hubs and peers that includes their own endpoint.
 // Diagnose reports no problem.
-func TestOwnEndpointsAreNoProblem(t *testing.T) {
+func TestOwnEndpointsAreNotAProblem(t *testing.T) {
 	hub := startReal(t, Config{Interface: "lo", BeaconPort: -1, GossipBind: []string{"tcp://127.0.0.1:*"}})
 	gossip, inbox := hub.GossipEndpoints()[0], hub.Endpoints()[0]
 	if err := hub.Close(t.Context()); err != nil {

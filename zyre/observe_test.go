@@ -40,7 +40,7 @@ func (b *notebook) observer() Observer {
 	}
 }
 
-func TestAnObserverIsToldWhatTheApplicationHasNotReceivedYet(t *testing.T) {
+func TestObserverSeesEventsBeforeTheApplication(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
@@ -87,7 +87,7 @@ func TestAnObserverIsToldWhatTheApplicationHasNotReceivedYet(t *testing.T) {
 
 // Observers see each message of a stream, although the engine does not, in both
 // directions.
-func TestAnObserverIsToldOfEachMessageOfAStream(t *testing.T) {
+func TestObserverSeesEveryMessageOfABurst(t *testing.T) {
 	alice, bob := pair(t, loopback(t))
 	var sent, received notebook
 	alice.Observe(sent.observer())
@@ -149,7 +149,7 @@ func TestObserversComeAndGoWhileTheNodeWorks(t *testing.T) {
 	}
 }
 
-func TestAnObserverCanBeginWithWhatIsPresent(t *testing.T) {
+func TestObserverReplaysTheCurrentState(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Groups: []string{"A"}})

@@ -199,7 +199,7 @@ func TestOrderAndNoLoss(t *testing.T) {
 }
 
 // A member that does not read misses messages. The others get them at once.
-func TestTryShoutWaitsForNobody(t *testing.T) {
+func TestTryShoutNeverBlocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})
@@ -242,7 +242,7 @@ func TestTryShoutWaitsForNobody(t *testing.T) {
 }
 
 // A stuck member that reconnects each time it is disconnected does not silence the group.
-func TestAStuckMemberDoesNotSilenceAGroupAgainAndAgain(t *testing.T) {
+func TestStuckMemberDoesNotRepeatedlyStallAGroup(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		sensor := l.start(t, Config{Name: "sensor", Limits: Limits{QueueMsgs: 20}})

@@ -8,7 +8,7 @@ import (
 )
 
 // Events that a loop over Borrow leaves are received next.
-func TestBorrowLeavesWhatItDoesNotTake(t *testing.T) {
+func TestBorrowLeavesUnreadEventsQueued(t *testing.T) {
 	q := newEventQueue(1<<20, 1<<30)
 	n := &Node{events: q}
 	const total = 4*chunkSize + 7
@@ -36,7 +36,7 @@ func TestBorrowLeavesWhatItDoesNotTake(t *testing.T) {
 }
 
 // A returned chunk goes before the one that another receiver has begun.
-func TestBorrowGivesBackBeforeTheRest(t *testing.T) {
+func TestBorrowRequeuesUnreadEventsFirst(t *testing.T) {
 	q := newEventQueue(1<<20, 1<<30)
 	q.put(whispers(0, 3*chunkSize, 1))
 	c := q.popChunk()

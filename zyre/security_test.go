@@ -156,7 +156,7 @@ func TestRevokedPeersAreClosed(t *testing.T) {
 	})
 }
 
-func TestRevokeIsForTheApplicationToo(t *testing.T) {
+func TestApplicationCanCallRevoke(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		var mu sync.Mutex

@@ -91,7 +91,7 @@ func overSlowLinks(t *testing.T, test pairTest) {
 	}
 }
 
-func TestCloseWaitsWhileBytesMove(t *testing.T) {
+func TestCloseWaitsWhileTransferProgresses(t *testing.T) {
 	overSlowLinks(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
 		ann.Whisper(t.Context(), bob.ID(), make([]byte, 2<<20))
 		for range 3000 {
@@ -110,7 +110,7 @@ func TestCloseWaitsWhileBytesMove(t *testing.T) {
 	})
 }
 
-func TestCloseReportsWhatHasNotArrived(t *testing.T) {
+func TestCloseReportsUndeliveredMessages(t *testing.T) {
 	for _, end := range []func(*zyretest.Host){(*zyretest.Host).Stop, (*zyretest.Host).Kill, (*zyretest.Host).PowerOff} {
 		overLink(t, slowLinks["1Mbit"], zyre.Config{}, func(t *testing.T, _ *zyretest.LAN, ann, bob *station) {
 			ann.Whisper(t.Context(), bob.ID(), make([]byte, 200_000)) // the network accepts it immediately

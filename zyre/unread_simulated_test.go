@@ -19,7 +19,7 @@ func (l lines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestTheLogNamesUnreadEvents(t *testing.T) {
+func TestUnreadEventsAreLogged(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		log := make(lines, 100)
 		lan.Host("deaf", func(ctx context.Context, _ string) error {

@@ -11,7 +11,7 @@ import (
 
 // Two applications that answer each message with two, from the loop that receives, block
 // each other. The report and the error say why.
-func TestAStandstillIsExplained(t *testing.T) {
+func TestSendDeadlockIsExplained(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small})

@@ -2,7 +2,7 @@ package zyre
 
 import "testing"
 
-func TestAWatcherThatLagsSkipsOnlyWholeVisits(t *testing.T) {
+func TestSlowWatcherSkipsOnlyEnterExitPairs(t *testing.T) {
 	w := peerWatch{ready: make(chan struct{}, 1)}
 	known, flapping, staying := ID{1}, ID{2}, ID{3}
 	for range maxWatchedEvents {

@@ -70,7 +70,7 @@ func TestWhisperBatchIsItsWhispers(t *testing.T) {
 }
 
 // The count tells how many messages were queued, if there is no room or no peer.
-func TestWhisperBatchCountsWhatIsQueued(t *testing.T) {
+func TestWhisperBatchCountsQueuedMessages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})

@@ -51,7 +51,7 @@ func TestPowerOff(t *testing.T) {
 	})
 }
 
-func TestOnlyAStoppedProgramTidiesUp(t *testing.T) {
+func TestOnlyAStoppedProgramCleansUp(t *testing.T) {
 	Simulate(t, 1, func(t *testing.T, lan *LAN) {
 		var found []byte
 		h := lan.Host("a", func(ctx context.Context, dir string) error {

@@ -6,7 +6,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestSecureNodesMeetOnLoopback(t *testing.T) {
+func TestSecureNodesConnectOnLoopback(t *testing.T) {
 	cfg := zyre.Config{Security: &zyre.Security{Allow: zyre.AllowAny}}
 	if peers := Start(t, cfg, Start(t, cfg)).Peers(); len(peers) != 1 {
 		t.Errorf("peers: %v", peers)

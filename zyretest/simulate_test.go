@@ -142,7 +142,7 @@ func TestTheLibraryOpensNoRealSocket(t *testing.T) {
 	})
 }
 
-func TestNodesMeet(t *testing.T) {
+func TestNodesConnect(t *testing.T) {
 	secure := zyre.Config{Security: &zyre.Security{Secret: "only for this test"}}
 	for name, configs := range map[string][2]zyre.Config{
 		"beacons": {},

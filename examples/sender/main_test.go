@@ -62,7 +62,7 @@ func TestAFileIsSent(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeSent(t *testing.T) {
+func TestSendErrors(t *testing.T) {
 	here := zyre.Config{Interface: "lo", BeaconPort: -1}
 	err := send(t.Context(), here, filepath.Join(t.TempDir(), "none"), "none", io.Discard)
 	if !errors.Is(err, fs.ErrNotExist) {

@@ -83,7 +83,7 @@ func series(t *testing.T, r *prometheus.Registry) string {
 	return b.String()
 }
 
-func TestFiguresOfAMesh(t *testing.T) {
+func TestMetricsOfAMesh(t *testing.T) {
 	a, b, m, r := pair(t, metrics.Options{Messages: true})
 	if err := a.Whisper(t.Context(), b.ID(), []byte("12345"), []byte("678")); err != nil {
 		t.Fatal(err)
@@ -133,14 +133,14 @@ func TestFiguresOfAMesh(t *testing.T) {
 	}
 }
 
-func TestPeersWithoutFiguresOfTheirOwn(t *testing.T) {
+func TestPerPeerSeriesAreOmitted(t *testing.T) {
 	_, _, _, r := pair(t, metrics.Options{Peers: -1})
 	if got := series(t, r); strings.Contains(got, "zyre_peer_") || strings.Contains(got, "zyre_content_") || !strings.Contains(got, `zyre_peers{state="ready"} 1`) {
 		t.Errorf("%s", got)
 	}
 }
 
-func TestNamesAreAsPrometheusWantsThem(t *testing.T) {
+func TestNamesFollowPrometheusConventions(t *testing.T) {
 	_, _, m, _ := pair(t, metrics.Options{Messages: true})
 	problems, err := testutil.CollectAndLint(m)
 	if err != nil || len(problems) > 0 {

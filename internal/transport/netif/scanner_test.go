@@ -38,7 +38,7 @@ func TestScanReturnsTheSameListWhileNothingChanges(t *testing.T) {
 	}
 }
 
-func TestScanNoticesWhatTheCheapOneCannot(t *testing.T) {
+func TestFullScanDetectsChangesThatTheCheapScanMisses(t *testing.T) {
 	var s Scanner
 	truth, err := s.Scan()
 	if err != nil {

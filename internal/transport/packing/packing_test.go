@@ -20,7 +20,7 @@ var (
 	text  = bytes.Repeat([]byte("a line\n"), 1000)
 )
 
-func TestNothingIsPackedForThisComputer(t *testing.T) {
+func TestNothingIsPackedForTheLocalHost(t *testing.T) {
 	for _, remote := range []string{"127.0.0.1:2", "[::1]:2", "10.0.0.1:2"} {
 		if _, ok := new(Codec).Packer(here, netip.MustParseAddrPort(remote)).Pack(nil, text); ok {
 			t.Errorf("a message to %s is packed", remote)
@@ -28,7 +28,7 @@ func TestNothingIsPackedForThisComputer(t *testing.T) {
 	}
 }
 
-func TestNothingIsHeldAtRest(t *testing.T) {
+func TestIdleCodecHoldsNoMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var c Codec
 		packed, _ := c.Packer(here, there).Pack(nil, text)

@@ -2,20 +2,21 @@
 // every chosen network interface, over IPv4 and IPv6, receives those of others, and watches
 // interfaces and addresses.
 //
-// It does not know the content of beacons, or when to send them (RFC 36, "Node Discovery
-// and Presence").
+// The caller decides what a beacon contains and when to send it (RFC 36, "Node Discovery and
+// Presence").
 //
 // # Paths
 //
-// A [Path] is one address of one interface, with the address that it sends to: the
-// broadcast address of a subnet, or an IPv6 multicast group. Over IPv6, an interface has
-// only one path. Each path has a sending socket with that address, because peers dial the
-// source address of a beacon. A [Selector] chooses the paths. [Beacon.Report] has the
-// choice and its reason for every address of the host.
+// A [Path] is one address of one interface, with the address that it sends to: the broadcast
+// address of a subnet, or an IPv6 multicast group. Over IPv6, an interface has only one path. Each
+// path has a sending socket that is bound to its local address, because peers dial the source
+// address of a beacon. A [Selector] chooses the paths. [Beacon.Report] explains why each address of
+// the host was or was not chosen.
 //
-// A process tests once whether loopback carries broadcasts, which delays its first Open by
-// at most 100 ms. If it does not, beacons on loopback also go to the multicast group
-// 239.255.56.70.
+// On loopback, beacons are broadcast to 127.255.255.255. A process tests once whether the system
+// delivers that broadcast, which delays its first Open by at most 100 ms. If it does not, beacons
+// are also sent to the multicast group 239.255.56.70, which other implementations do not use. This
+// fallback is meant for macOS, but has been tested only on Linux.
 //
 // # Failure
 //
@@ -25,7 +26,7 @@
 //
 // # Sharing
 //
-// All Beacons of a process share one goroutine that watches the interfaces. Those on the
-// same port share one receiving socket with its goroutine for IPv4 and one for IPv6, and
-// one sending socket for each address. A process must stay in one network namespace.
+// All Beacons of a process share one goroutine that watches the interfaces. Beacons on the same
+// port also share their sockets: one receiving socket and goroutine per address family, and one
+// sending socket per address. A process must stay in one network namespace.
 package beacon

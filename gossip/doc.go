@@ -1,13 +1,13 @@
 // Package gossip is part of zyre: it implements ZGOSSIP, with which Zyre nodes find each other
-// where beacons do not reach. Leaves connect to a hub at a known endpoint, and exchange tuples of
-// key and value through it. The package works with hubs and leaves of CZMQ (zgossip). It remembers
-// tuples that they lose, and expires tuples that they would keep forever.
+// where beacons do not reach. Clients, called leaves, connect to a hub at a known endpoint, and
+// exchange key-value pairs, called tuples, through it. The package is compatible with CZMQ's
+// zgossip. Unlike CZMQ, it restores tuples that a hub has lost, and expires those of dead nodes.
 //
-// It contains the codec, and the protocol as a state machine without sockets, clock or goroutines.
-// Package gossip/relay drives it over TCP. The rules for a driver are those of package node: make
-// one call at a time, never let now go back, perform effects in the order of their fields, queue
-// all Sends of a link in order, and never use a link number twice. The engine assigns odd numbers,
-// and the driver even ones.
+// The package contains the codec, and implements the protocol as a state machine without sockets,
+// clock or goroutines. Package gossip/relay drives it over TCP. The rules for a driver are those of
+// package node: make one call at a time, never pass an earlier time than in the previous call,
+// perform effects in the order of their fields, queue all Sends of a link in order, and never use a
+// link number twice. The engine assigns odd numbers, and the driver even ones.
 //
 // # Messages
 //
@@ -17,20 +17,20 @@
 //	        signature:2  id:1  version:1   body
 //	        AA A0              01
 //
-//	1 HELLO    leaf to hub   tell me all you have, and what comes
+//	1 HELLO    leaf to hub   requests all current and future tuples
 //	2 PUBLISH  both          key:string value:longstr ttl:4
 //	3 PING     leaf to hub
 //	4 PONG     hub to leaf
-//	5 INVALID  hub to leaf   I do not know you: HELLO again
+//	5 INVALID  hub to leaf   the leaf is unknown, and must send HELLO
 //
 // A string has a one-byte length prefix, and a longstr a four-byte one. ttl is not used: this
 // package writes 0 and ignores it.
 //
 // # Tuples
 //
-// The key of a node's tuple is its ID in 32 hex digits. The value is its endpoint; with
-// CURVE, a bar and its public key in Z85 follow. A tuple is only a hint where to dial. A
-// peer enters after HELLO (package node).
+// The key of a node's tuple is its ID in 32 hex digits. The value is its endpoint, followed in a
+// secure mesh by "|" and its public key in Z85. A tuple is only a hint about where to dial: the
+// node becomes a peer after it has sent HELLO (see package node).
 //
 // A value without an endpoint, "" or "|key", means that the node has left. C hubs store it in place
 // of the endpoint, so that new leaves do not dial the node, and C nodes log it. A node publishes it
@@ -50,13 +50,29 @@
 //
 // # States of a tuple
 //
-// A tuple is shown, which means that it is sent to others, while its leaf is connected,
-// its hub has it, or this node is in session with its node. It is hidden when its leaf
-// has gone, and soon forgotten. It is doubted when its node can't be reached, and is then
-// tried at intervals. After 15 minutes it is forgotten, and returns if a hub still has it.
-// It is dead when its node has left: for a while, a later connection has to publish it
-// twice to restore it.
+// A tuple is "shown", which means that it is sent to others, while the leaf that published it is
+// connected, while a hub provides it, or while this node has a session with its node. When its leaf
+// disconnects, it is "hidden", and forgotten after 30 s.
 //
-// The source is the observed behavior of CZMQ 4.2. docs/design/discovery.md describes the
-// differences.
+// A tuple is "doubted" if its node cannot be reached. The node is then dialed for 30 s at a time
+// (zyre.Config.Expired), with pauses of 30 s. With more than 32 doubted tuples, the pauses double
+// up to 4 minutes. While its leaf is connected, a doubted tuple is still sent to new leaves, which
+// may be able to reach the node. After 15 minutes it is forgotten, and the hubs are asked for their
+// tuples again.
+//
+// A tuple is "dead" when its node has left. For the next 2 minutes, a connection that was opened
+// later must publish it twice to restore it.
+//
+// # Timeouts and limits
+//
+// A leaf pings a CZMQ hub every 350 ms. A go-zyre hub never forgets a connected leaf, and is pinged
+// only every 2 s. If a peer uses only beacons, the nodes that connect to it publish its tuple after
+// 0.5 to 1 s.
+//
+// By default, a hub stores 8192 tuples of up to 1 KiB, at most half of them from one leaf, and
+// queues 16 MiB per connection. Package node dials at most 64 gossiped peers concurrently, and
+// those that have not answered can fill at most half of its peer table.
+//
+// The implementation is based on the observed behavior of CZMQ 4.2. docs/design/discovery.md
+// describes the differences.
 package gossip

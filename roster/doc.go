@@ -18,6 +18,9 @@
 // connects to a member that is in both the old and the new roster. Until then, the outdated member
 // rejects new members and still trusts removed ones.
 //
-// A roster is limited to 10,000 members and 2 MiB. For a guide, see
+// If a node cannot save a new roster, it still enforces that roster, reports the error in its log
+// and to the owner, and retries every second.
+//
+// A roster is limited to 10,000 members, 32 roles per member and 2 MiB. For a guide, see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/guide/roster.md.
 package roster

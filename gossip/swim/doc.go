@@ -3,9 +3,17 @@
 //
 //	cfg := zyre.Config{Swim: &zyre.SwimConfig{Driver: swim.Driver, Seeds: []string{"10.0.0.5:7946"}}}
 //
-// SWIM supplies only hints. A member's metadata tells the node where to dial, and the peer enters only
-// after the usual HELLO. When SWIM reports a member as failed, the node sends the peer a PING, and
-// removes it if there is no reply. This detects failures seconds before Config.Expired would.
+// SWIM is used only for discovery: the node dials the endpoints that a member announces, and
+// messages are then sent over the usual direct connections. When SWIM reports a member as failed,
+// the node sends the peer a PING, and removes it if there is no reply. This usually detects a
+// failure well before zyre.Config.Expired has passed.
+//
+// # Rejoining
+//
+// Members that declared each other dead during a network partition never probe each other again. A
+// node therefore contacts its seeds every 0.5 to 5 s for five minutes after it has lost a member,
+// and every 30 s otherwise. SWIM restarts when the host's address changes, because memberlist
+// cannot change its advertised address.
 //
 // # Metadata
 //
@@ -17,8 +25,9 @@
 //	key its public key in Z85, absent without CURVE
 //	cl  its cluster, absent if it has none
 //
-// A member's name is its node ID plus a random suffix, so that a restarted node is not confused with the
-// failed one. Nodes of other clusters, and members without valid metadata, are not dialed.
+// A member's name is its node ID plus a random suffix, because memberlist rejects a known name at a
+// new address until it has declared the old member dead. Nodes of other clusters, and members
+// without valid metadata, are not dialed.
 //
 // # Goroutines
 //

@@ -8,7 +8,7 @@ import (
 
 // A collector that subscribes to RECORD gets each record once. One that subscribes to
 // everything gets both forms, and one that subscribes to LOG gets only that.
-func TestFormsThatACollectorGets(t *testing.T) {
+func TestMessageFormatsSentToACollector(t *testing.T) {
 	for name, c := range map[string]struct {
 		prefixes []string
 		want     []string

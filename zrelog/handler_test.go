@@ -35,7 +35,7 @@ func asLine(r *Record) map[string]any {
 	return m
 }
 
-func TestHandlerIsOneOfSlog(t *testing.T) {
+func TestHandlerConformsToSlog(t *testing.T) {
 	var records *[]Record
 	slogtest.Run(t, func(t *testing.T) slog.Handler {
 		var r *Reporter
@@ -63,7 +63,7 @@ func (loud) String() string { panic("no name") }
 
 type quiet struct{ A, b int }
 
-func TestWhatALineMayHold(t *testing.T) {
+func TestLogLineAttributeTypes(t *testing.T) {
 	r, records := tapped(t, Options{Level: Debug})
 	log := slog.New(r.Handler(&slog.HandlerOptions{Level: slog.LevelDebug, AddSource: true, ReplaceAttr: func(groups []string, a slog.Attr) slog.Attr {
 		if a.Key == "secret" {
@@ -78,7 +78,7 @@ func TestWhatALineMayHold(t *testing.T) {
 		slog.Group("in", "secret", "word"))
 	got := (*records)[0]
 	source := got.Attrs[slog.SourceKey].(map[string]any)
-	if !strings.HasSuffix(source["file"].(string), "handler_test.go") || !strings.HasSuffix(source["function"].(string), "TestWhatALineMayHold") ||
+	if !strings.HasSuffix(source["file"].(string), "handler_test.go") || !strings.HasSuffix(source["function"].(string), "TestLogLineAttributeTypes") ||
 		source["line"].(int64) < 60 {
 		t.Errorf("the line is said to be at %v", source)
 	}

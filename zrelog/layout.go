@@ -7,7 +7,7 @@ const (
 	idRecord  = 2
 
 	headBytes   = 5             // signature, id, level, event
-	recordBytes = headBytes + 9 // flags and sequence as well
+	recordBytes = headBytes + 9 // adds the flags and the sequence number
 	flagsAt     = headBytes
 	seqAt       = headBytes + 1
 

@@ -4,7 +4,7 @@ package zrelog
 const (
 	// MaxFrame is the maximum size of a LOG or RECORD, in bytes.
 	MaxFrame = 64 << 10
-	// MaxText is the maximum size of the text, and of all attributes together, in encoded
+	// MaxText is the maximum size of the text and, separately, of all attributes together, in encoded
 	// bytes.
 	MaxText = 24 << 10
 	// MaxName and MaxGroup are the maximum sizes of a name and of a group, in bytes.

@@ -70,7 +70,7 @@ func TestLogVectors(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoMessageIsToldFromWhatIsBroken(t *testing.T) {
+func TestForeignAndMalformedFramesAreDistinguished(t *testing.T) {
 	log := enterVector
 	for text, want := range map[string]error{
 		"": ErrForeign, "aa": ErrForeign, "aaa2": ErrForeign,
@@ -93,7 +93,7 @@ func TestWhatIsNoMessageIsToldFromWhatIsBroken(t *testing.T) {
 	}
 }
 
-func TestLogHasWhatFits(t *testing.T) {
+func TestLogIsTruncatedToFit(t *testing.T) {
 	long := strings.Repeat("ä", 200)
 	for _, c := range []struct {
 		r    Record

@@ -19,8 +19,8 @@ type Options struct {
 	// Messages enables a Send or Recv record for each whisper and shout, without its content. On a busy
 	// node, this produces many records.
 	Messages bool
-	// Status is the interval between Status records. The default is DefaultStatus. A negative value
-	// disables them.
+	// Status is the interval between Status records, which are reported only while the mesh has a
+	// collector. The default is DefaultStatus. A negative value disables them.
 	Status time.Duration
 	// Off starts the Reporter with reporting disabled. See [Reporter.Switch].
 	Off bool
@@ -29,15 +29,15 @@ type Options struct {
 	// behind. The oldest records are dropped first. The defaults are DefaultRecords and DefaultBytes.
 	// Records is rounded up to a power of two, and to at least 64.
 	Records, Bytes int
-	// Collectors is the maximum number of collectors that receive records. Any further collectors
-	// receive none. The default is DefaultCollectors.
+	// Collectors is the maximum number of collectors that receive records. Further collectors wait
+	// until one of these exits or becomes unreachable. The default is DefaultCollectors.
 	Collectors int
 
 	// Tap, if not nil, is called for each reported record, in order. It must not block, or call the
 	// Reporter or the node. The record is valid only during the call, and its Attrs must not be
 	// modified.
 	Tap func(r *Record)
-	// Logger receives problems with collectors. The default is the node's logger.
+	// Logger logs problems with collectors. The default is the node's logger.
 	Logger *slog.Logger
 }
 

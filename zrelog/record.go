@@ -39,13 +39,13 @@ type Record struct {
 	// Group is the group that the record refers to, up to MaxGroup bytes, or empty.
 	Group string
 	// Text is the application's log line, up to MaxText bytes. For Send and Recv, it is WHISPER or
-	// SHOUT. For other events, it is the name of Peer.
+	// SHOUT. For most other events, it is the name of Peer, or of Node if Peer is zero.
 	Text string
 	// Attrs contains additional named attributes. A value is nil, a bool, an int64, a uint64 too large
 	// for int64, a finite float64, a string, or a []any or map[string]any of such values. Values are
 	// nested at most MaxDepth deep, and there are at most MaxValues of them.
 	Attrs map[string]any
-	// Cut reports that the reporter truncated Text or Attrs.
+	// Cut is true if the reporter truncated Text or Attrs.
 	Cut bool
 }
 
@@ -53,7 +53,7 @@ type Record struct {
 const (
 	AttrReason   = "reason"   // Exit: one of the Reason constants of package zyre
 	AttrLost     = "lost"     // Exit: number of messages that may be lost; Gap: number of lost records
-	AttrEndpoint = "endpoint" // Enter: where the peer was reached
+	AttrEndpoint = "endpoint" // Enter: the peer's endpoint
 	AttrHeaders  = "headers"  // Enter: the headers of the peer
 	AttrBytes    = "bytes"    // Send, Recv: size of the content
 	AttrFrames   = "frames"   // Send, Recv: number of content frames
@@ -62,7 +62,7 @@ const (
 	AttrSent     = "sent"     // Status: ZRE messages sent since the node started
 	AttrReceived = "received" // Status: ZRE messages received since the node started
 	AttrQueued   = "queued"   // Status: messages to peers that the network has not accepted yet
-	AttrWaiting  = "waiting"  // Status: events that the application has not received
+	AttrWaiting  = "waiting"  // Status: events that the application has not read yet
 	AttrDropped  = "dropped"  // Status: records that a collector has missed
 	AttrRTT      = "rtt"      // Status: median of the peers' latest round-trip times, in µs
 	AttrRTTMax   = "rttmax"   // Status: maximum of those round-trip times, in µs

@@ -36,7 +36,7 @@ var vectorRecord = Record{
 	Peer: nodeB, Level: Info, Event: Enter, Text: "node-b", Attrs: map[string]any{AttrEndpoint: "tcp://10.0.0.2:41000"},
 }
 
-func TestRecordsTravelWithoutLoss(t *testing.T) {
+func TestRecordsRoundTrip(t *testing.T) {
 	for name, r := range map[string]Record{
 		"everything": vectorRecord,
 		"nothing":    {},
@@ -175,7 +175,7 @@ func packedOf(r *Record) (p packed) {
 }
 
 // Parse accepts all forms of numbers and texts, and unknown fields.
-func TestOtherFormsAreRead(t *testing.T) {
+func TestAlternativeEncodingsAreParsed(t *testing.T) {
 	var frame []byte
 	err := codec.NewEncoderBytes(&frame, &codec.MsgpackHandle{WriteExt: true}).Encode(map[string]any{
 		"event": int64(3), "level": uint8(3), "time": uint64(1700000000e9), "run": int16(-300), "text": "node-b", "later": []any{map[string]any{"x": nil}},
@@ -194,7 +194,7 @@ func TestOtherFormsAreRead(t *testing.T) {
 	}
 }
 
-func TestWhatARecordMustNotBe(t *testing.T) {
+func TestMalformedRecordsAreRejected(t *testing.T) {
 	head := "aaa20203030000000000000000" + "00" // level and event 3
 	good := "a56576656e7403" + "a56c6576656c03"
 	deep := strings.Repeat("81a161", MaxDepth)

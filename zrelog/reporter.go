@@ -64,7 +64,9 @@ type Reporter struct {
 	scratch  []byte // a RECORD, to avoid allocations
 }
 
-// Attach starts sending the log of n to the collectors on its mesh, until the Reporter or n is closed.
+// Attach starts sending the log of n to the collectors on its mesh, until the Reporter or n is
+// closed. Call it before attaching other layers to n: [zyre.Node.Shutdown] then closes the Reporter
+// last, so lines that are logged during shutdown are still sent.
 func Attach(n *zyre.Node, o Options) *Reporter {
 	o = o.withDefaults()
 	o.Logger = cmp.Or(o.Logger, n.Logger())
@@ -106,10 +108,10 @@ func (r *Reporter) On() bool {
 	return r.on
 }
 
-// SetLevel changes Options.Level.
+// SetLevel sets the least severe level to report. See Options.Level.
 func (r *Reporter) SetLevel(l Level) { r.level.Store(uint32(l)) }
 
-// SetMessages changes Options.Messages.
+// SetMessages turns the reporting of whispers and shouts on or off. See Options.Messages.
 func (r *Reporter) SetMessages(on bool) {
 	r.switchMu.Lock()
 	defer r.switchMu.Unlock()
@@ -117,8 +119,9 @@ func (r *Reporter) SetMessages(on bool) {
 	r.observeMessages()
 }
 
-// Log reports an application log line. Values in attrs that Record.Attrs does not support are converted.
-// The caller must not modify attrs or its values afterwards.
+// Log reports an application log line. It does not block. Values in attrs of types that
+// Record.Attrs does not support are converted. The caller must not modify attrs or its values
+// afterwards.
 func (r *Reporter) Log(level Level, text string, attrs map[string]any) {
 	r.report(&Record{Time: r.now(), Level: level, Text: text, Attrs: attrs})
 }
@@ -141,11 +144,11 @@ func (r *Reporter) Stats() Stats {
 	return s
 }
 
-// Close stops the Reporter. It flushes the buffered records to the collectors for as long as they accept
-// data, up to two minutes. So that a program's last lines are not lost, it also waits a few seconds for
-// a collector that is still being discovered or connected. When Close returns, all of the Reporter's
-// goroutines have exited. The node stays open. [zyre.Node.Shutdown] calls Close, and limits the wait
-// with its context.
+// Close stops the Reporter. It flushes the buffered records to the collectors for as long as they
+// accept data, up to two minutes. If a collector is still being discovered or connected, Close
+// waits a few seconds for it, so that a program's last lines are not lost. When Close returns, all
+// of the Reporter's goroutines have exited. The node stays open. [zyre.Node.Shutdown] calls Close,
+// and limits the wait with its context.
 func (r *Reporter) Close() {
 	r.awaitDelivery()
 	r.switchMu.Lock()

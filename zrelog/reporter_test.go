@@ -14,7 +14,7 @@ import (
 // all is the prefix of every RECORD.
 const all = signature + "\x02"
 
-func TestACollectorIsToldWhatANodeSees(t *testing.T) {
+func TestNodeEventsReachTheCollector(t *testing.T) {
 	cfg := mesh(t)
 	node := start(t, cfg, "node")
 	r := attach(t, node, Options{})
@@ -147,7 +147,7 @@ func TestReportingIsSwitchedOffAndOn(t *testing.T) {
 }
 
 // The collector gets the last line of a program that ends right after it.
-func TestLastWords(t *testing.T) {
+func TestCloseDeliversTheLastLines(t *testing.T) {
 	cfg := mesh(t)
 	s := listen(t, all)
 	start(t, collects(cfg, s.endpoint()), "collector")
@@ -164,7 +164,7 @@ func TestLastWords(t *testing.T) {
 	}
 }
 
-func TestWhenLastWordsWait(t *testing.T) {
+func TestWhenCloseWaitsForTheLastLines(t *testing.T) {
 	known := &recordSender{}
 	for _, c := range []struct {
 		name      string

@@ -47,7 +47,7 @@ func TestRing(t *testing.T) {
 }
 
 // A single record may exceed the limit for all records.
-func TestRingTakesALargeRecord(t *testing.T) {
+func TestRingAcceptsALargeRecord(t *testing.T) {
 	g := newRing(8, 1000)
 	for range 5 {
 		if g.push(make([]byte, MaxFrame)); g.next-g.first != 1 || g.bytes != MaxFrame+frameBytes {

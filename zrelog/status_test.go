@@ -26,7 +26,7 @@ func TestStatusOfANode(t *testing.T) {
 	}
 }
 
-func TestStatusComesAgainAndAgain(t *testing.T) {
+func TestStatusIsReportedPeriodically(t *testing.T) {
 	cfg := mesh(t)
 	node := start(t, cfg, "node")
 	attach(t, node, Options{Status: 20 * time.Millisecond})

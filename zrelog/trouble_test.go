@@ -18,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestWhereACollectorMayBe(t *testing.T) {
+func TestCollectorEndpointCandidates(t *testing.T) {
 	const peer = "tcp://10.0.0.2:41000"
 	for _, c := range []struct{ header, reached, want string }{
 		{"tcp://10.0.0.3:9992", peer, "tcp://10.0.0.3:9992 tcp://10.0.0.2:9992"},
@@ -170,7 +170,7 @@ func TestFalseCollectorsGiveWay(t *testing.T) {
 	s.text(t, "line")
 }
 
-func TestWhichCollectorGivesWay(t *testing.T) {
+func TestWhichCollectorIsEvicted(t *testing.T) {
 	r := &Reporter{}
 	for _, host := range []string{"a", "b", "b", "b", "a"} {
 		r.senders = append(r.senders, &recordSender{to: target{endpoints: []zre.Endpoint{{Host: host, Port: 1}}}})
@@ -269,7 +269,7 @@ func TestAConnectionThatBreaks(t *testing.T) {
 }
 
 // With security, a collector must have the key of the peer that names it.
-func TestASecureReporterWantsTheRightKey(t *testing.T) {
+func TestASecureReporterRequiresTheCollectorsKey(t *testing.T) {
 	cfg := mesh(t)
 	certs := make([]*curve.Cert, 3)
 	for i := range certs {
@@ -302,7 +302,7 @@ func TestASecureReporterWantsTheRightKey(t *testing.T) {
 	}
 }
 
-func TestTheNodeMayEndFirst(t *testing.T) {
+func TestTheNodeMayCloseFirst(t *testing.T) {
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)
 	r := attach(t, node, Options{})

@@ -51,7 +51,7 @@ func TestRecordsArriveInOrderAndOnce(t *testing.T) {
 	}
 }
 
-func TestSeveralCollectorsGetTheSame(t *testing.T) {
+func TestSeveralCollectorsGetTheSameRecords(t *testing.T) {
 	cfg := mesh(t)
 	sinks := make([]memory, 3)
 	for i := range sinks {
@@ -76,7 +76,7 @@ func TestSeveralCollectorsGetTheSame(t *testing.T) {
 
 // After a collector is killed, the next one stores no record twice, and gets those that
 // the reporter still has.
-func TestTheNextCollectorGoesOnWhereTheLastOneEnded(t *testing.T) {
+func TestARestartedCollectorResumes(t *testing.T) {
 	t.Parallel()
 	cfg := mesh(t)
 	var sink memory
@@ -115,7 +115,7 @@ func TestTheNextCollectorGoesOnWhereTheLastOneEnded(t *testing.T) {
 	}
 }
 
-func TestASinkThatFailsIsAskedAgain(t *testing.T) {
+func TestAFailingSinkIsRetried(t *testing.T) {
 	cfg := mesh(t)
 	sink := memory{fail: errDisk}
 	c := collect(t, cfg, Config{Sink: &sink, Batch: 7})
@@ -135,7 +135,7 @@ func TestASinkThatFailsIsAskedAgain(t *testing.T) {
 }
 
 // A Sink that blocks delays neither the mesh nor Close.
-func TestASinkThatTakesNothing(t *testing.T) {
+func TestABlockedSink(t *testing.T) {
 	t.Parallel()
 	cfg := mesh(t)
 	block := make(chan struct{})
@@ -166,7 +166,7 @@ func TestASinkThatTakesNothing(t *testing.T) {
 	}
 }
 
-func TestCloseDoesNotWaitForASinkForEver(t *testing.T) {
+func TestCloseDoesNotWaitForASinkForever(t *testing.T) {
 	t.Parallel()
 	cfg := mesh(t)
 	sink := memory{fail: errDisk}
@@ -185,7 +185,7 @@ func TestCloseDoesNotWaitForASinkForEver(t *testing.T) {
 	c.unstored.Store(false) // the Close of the cleanup checks it too
 }
 
-func TestWhatACollectorCannotBe(t *testing.T) {
+func TestInvalidCollectorConfigs(t *testing.T) {
 	ctx := context.Background()
 	if _, err := Start(ctx, Config{}); err == nil || !strings.Contains(err.Error(), "Config.Sink") {
 		t.Errorf("without a Sink: %v", err)
@@ -209,7 +209,7 @@ func TestWhatACollectorCannotBe(t *testing.T) {
 }
 
 // In a secure mesh, records are encrypted, and a node can't report for another one.
-func TestASecureMeshReportsInSecret(t *testing.T) {
+func TestASecureMeshEncryptsReports(t *testing.T) {
 	t.Parallel()
 	cfg := mesh(t)
 	cfg.Security = &zyre.Security{Secret: "five random words or more"}

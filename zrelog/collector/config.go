@@ -54,7 +54,7 @@ type Config struct {
 	Records, Bytes int
 	// Batch is the maximum number of records per call of Append. The default is DefaultBatch.
 	Batch int
-	// Logger receives problems with reporters and with Sink. The default is Node.Logger.
+	// Logger logs problems with reporters and with Sink. The default is Node.Logger.
 	Logger *slog.Logger
 }
 

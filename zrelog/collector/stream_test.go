@@ -23,7 +23,7 @@ func (s *silentResumer) Last(ctx context.Context, _ zre.ID, _ int64) (uint64, er
 	return 0, ctx.Err()
 }
 
-func TestCloseWhileTheSinkIsAsked(t *testing.T) {
+func TestCloseDuringASinkQuery(t *testing.T) {
 	asked, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	var log strings.Builder

@@ -75,7 +75,7 @@ func line(node zre.ID, run int64, seq uint64, text string) []byte {
 	return record(zrelog.Record{Node: node, Run: run, Seq: seq, Level: zrelog.Info, Text: text, Name: "<b>stranger</b>"})
 }
 
-func TestWhatIsSubscribedTo(t *testing.T) {
+func TestCollectorSubscriptions(t *testing.T) {
 	for level, want := range map[zrelog.Level][]string{
 		0:              {"\x01\xaa\xa2\x02", "\x01\xaa\xa2\x01"},
 		zrelog.Warning: {"\x01\xaa\xa2\x02\x01", "\x01\xaa\xa2\x02\x02", "\x01\xaa\xa2\x01\x01", "\x01\xaa\xa2\x01\x02"},
@@ -106,7 +106,7 @@ func TestOtherProtocolsAreDropped(t *testing.T) {
 	}
 }
 
-func TestBrokenMessagesEndTheConnection(t *testing.T) {
+func TestMalformedMessagesCloseTheConnection(t *testing.T) {
 	t.Parallel()
 	var sink memory
 	c := collect(t, mesh(t), Config{Sink: &sink})
@@ -181,7 +181,7 @@ func TestManyRuns(t *testing.T) {
 }
 
 // The collector finds the nodes of a LOG by their hashes.
-func TestLogsAreUnderstood(t *testing.T) {
+func TestLogMessagesAreParsed(t *testing.T) {
 	var sink memory
 	cfg := mesh(t)
 	c := collect(t, cfg, Config{Sink: &sink})
@@ -304,7 +304,7 @@ func TestEachEntryIsChecked(t *testing.T) {
 }
 
 // Only a PUB can connect: clients of an earlier server on the port may still try.
-func TestOtherSocketsAreTurnedAway(t *testing.T) {
+func TestOtherSocketTypesAreRejected(t *testing.T) {
 	c := collect(t, mesh(t), Config{Sink: new(memory)})
 	ep, err := zre.ParseEndpoint(c.Endpoint())
 	if err != nil {
@@ -330,7 +330,7 @@ func started(conn *link.Conn) chan error {
 }
 
 // A run that continues to report is remembered, however many others come.
-func TestALivingRunIsRemembered(t *testing.T) {
+func TestAnActiveRunIsNotEvicted(t *testing.T) {
 	var s streams
 	living := nodeRun{run: -1}
 	s.set(living, 7)

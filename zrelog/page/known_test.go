@@ -16,7 +16,7 @@ func (s *site) meet(ago time.Duration, a, b byte) {
 	s.add(ago, b, zrelog.Record{Event: zrelog.Enter, Peer: id(a)})
 }
 
-// addRecord stores a record as it is, and tells the page.
+// addRecord stores a record as it is, and notifies the page.
 func (s *site) addRecord(r zrelog.Record) {
 	s.t.Helper()
 	if err := s.store.Append(s.t.Context(), []zrelog.Record{r}); err != nil {
@@ -109,7 +109,7 @@ func TestAWeekFollowsTheLog(t *testing.T) {
 	}
 }
 
-func TestAStoreThatTakesNothing(t *testing.T) {
+func TestABlockedStore(t *testing.T) {
 	for waited, want := range map[time.Duration]story.State{time.Second: story.Connected, time.Minute: story.Unknown} {
 		s := serve(t, Options{Waiting: func() time.Time { return now.Add(-waited) }})
 		s.meet(time.Hour, 1, 2)

@@ -177,7 +177,7 @@ func (s *countingStore) Counts(ctx context.Context, since, until time.Time, step
 }
 
 // The number of steps does not multiply the queries to the store.
-func TestTimelineAsksLittle(t *testing.T) {
+func TestTimelineMakesFewQueries(t *testing.T) {
 	s := countingStore{Store: three(t).store}
 	if _, err := loadTimeline(t.Context(), &s, now.Add(-time.Hour), now, 240); err != nil || s.asked > 3 {
 		t.Errorf("asked %d times: %v", s.asked, err)

@@ -38,8 +38,8 @@ type Options struct {
 	// Dropped returns the number of records that arrived too fast to be stored. It may be
 	// nil.
 	Dropped func() int64
-	// Waiting returns when the pending write to the store began, or the zero time if there is none.
-	// It may be nil.
+	// Waiting returns the time at which the pending write to the store began, or the zero time if
+	// there is none. It may be nil.
 	Waiting func() time.Time
 	// Log receives errors from store queries. The default is slog.Default().
 	Log *slog.Logger

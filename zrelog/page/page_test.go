@@ -58,13 +58,13 @@ func serve(t *testing.T, opt Options) *site {
 
 func id(n byte) zre.ID { return zre.ID{0xA0, 15: n} }
 
-// add stores a record of node n with a time ago before now, and tells the page.
+// add stores a record of node n with a time ago before now, and notifies the page.
 func (s *site) add(ago time.Duration, n byte, r zrelog.Record) {
 	s.t.Helper()
 	s.page.Stored([]zrelog.Record{s.put(ago, n, r)})
 }
 
-// put is like add, and does not tell the page.
+// put is like add, and does not notify the page.
 func (s *site) put(ago time.Duration, n byte, r zrelog.Record) zrelog.Record {
 	s.t.Helper()
 	r.Time = now.Add(-ago).UnixNano()
@@ -152,7 +152,7 @@ func TestThePageChangesNothing(t *testing.T) {
 	}
 }
 
-func TestBadQuestionsAreAnswered(t *testing.T) {
+func TestInvalidQueriesGetErrors(t *testing.T) {
 	s := serve(t, Options{})
 	for path, want := range map[string]string{
 		"/api/v1/mesh?at=noon":                    "expected Unix milliseconds",
@@ -266,9 +266,9 @@ func TestLiveStream(t *testing.T) {
 	})
 }
 
-// Records are in the store a moment before the page is told. Those that did not fit into
+// Records are in the store a moment before the page is notified. Those that did not fit into
 // a message still count as missed.
-func TestWhatIsToldLateIsMissed(t *testing.T) {
+func TestLateRecordsAreCountedAsMissed(t *testing.T) {
 	s := serve(t, Options{})
 	f := s.page.feed
 	delivered := make(chan []byte, 8)

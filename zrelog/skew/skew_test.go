@@ -41,7 +41,7 @@ func shown(lines []skew.Line) string {
 	return strings.Join(s, "; ")
 }
 
-func TestMeetingsTellTheSkew(t *testing.T) {
+func TestSkewIsEstimatedFromEnters(t *testing.T) {
 	records := []zrelog.Record{
 		recordAt(100, 0, a, b, zrelog.Enter, ""), recordAt(102, 5000, b, a, zrelog.Enter, ""),
 		recordAt(500, 0, a, b, zrelog.Evasive, ""), recordAt(510, 0, a, c, zrelog.Enter, ""), recordAt(520, 0, c, a, zrelog.Enter, ""),
@@ -58,7 +58,7 @@ func TestMeetingsTellTheSkew(t *testing.T) {
 	}
 }
 
-func TestBothWaysCancelTheDistance(t *testing.T) {
+func TestBothDirectionsCancelLatency(t *testing.T) {
 	const behind = -70_000
 	records := []zrelog.Record{
 		// Groups joined before two nodes connect are reported when they do.

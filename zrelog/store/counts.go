@@ -10,7 +10,7 @@ import (
 // Bin contains the counts for one time step.
 type Bin struct {
 	Events map[zrelog.Event]int64 // nil if there are no records
-	Lost   int64                  // missing records, according to Gaps
+	Lost   int64                  // missing records, according to the Gap records
 }
 
 const (

@@ -26,7 +26,8 @@ type Filter struct {
 	Since, Until time.Time
 	// Nodes are the reporting nodes, and Peers the nodes that the records are about.
 	Nodes, Peers []zre.ID
-	// Groups are group names. If no group has exactly the given name, it is matched with SameWords.
+	// Groups are group names. A name without an exact match selects the groups for which SameWords is
+	// true.
 	Groups []string
 	Events []zrelog.Event
 	// Level is the least severe level to include, so Warning includes Error. Zero selects all
@@ -37,8 +38,8 @@ type Filter struct {
 	// spaces, parts of words also match. See Terms.
 	Text string
 
-	// Oldest returns the oldest records first. Records in the same microsecond have an arbitrary
-	// but stable order.
+	// Oldest sorts the oldest records first, instead of the newest. Records in the same microsecond
+	// have an arbitrary but stable order.
 	Oldest bool
 	// Limit is the maximum number of records in a Page. If zero, it is DefaultLimit.
 	Limit int
@@ -73,7 +74,7 @@ func (f *Filter) Check() error {
 	return nil
 }
 
-// Most returns the maximum number of records in a Page.
+// Most returns the page size that applies: Limit, or DefaultLimit if that is zero.
 func (f *Filter) Most() int {
 	if f.Limit == 0 {
 		return DefaultLimit

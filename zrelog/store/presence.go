@@ -33,7 +33,7 @@ type Link struct {
 	State zrelog.Event
 }
 
-// Presences are the events that can occur in a Fact.
+// Presences lists the events that can occur in a Fact.
 var Presences = []zrelog.Event{
 	zrelog.Join, zrelog.Leave, zrelog.Enter, zrelog.Exit, zrelog.Evasive, zrelog.Silent, zrelog.Leader,
 }
@@ -44,7 +44,7 @@ type Fact struct {
 	Node, Peer zre.ID // Peer is zero in a report of Node about itself
 	Group      string // empty for Enter, Exit, Evasive and Silent
 	Event      zrelog.Event
-	Place      Cursor // place of the record
+	Place      Cursor // position of the record
 	Run        int64  // run of Node at that time
 	Received   int64  // as in the record
 }

@@ -7,10 +7,10 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// Stats describes the content of a store.
+// Stats contains statistics about the records in a store.
 type Stats struct {
 	Records int64
-	// Lost is the number of missing records, according to Gaps.
+	// Lost is the number of missing records, according to the Gap records.
 	Lost int64
 	// Bytes is the size of the store, without its free space.
 	Bytes int64

@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// Store stores and queries log records. It is safe for concurrent use. Its errors match the ones in
-// this package with errors.Is; context errors are returned unchanged.
+// Store stores and queries log records. It is safe for concurrent use. Its errors wrap the Err
+// values of this package, so test them with errors.Is; context errors are returned unchanged.
 type Store interface {
 	// Append stores records atomically: all of them, or none if it returns an error. Once it
 	// returns nil, they survive a crash of the process. The records must be valid as described for
@@ -28,18 +28,17 @@ type Store interface {
 	// Nodes returns all nodes that are in the log, as reporters or as peers, sorted by
 	// ID.
 	Nodes(ctx context.Context) ([]Node, error)
-	// Stats describes the content of the store.
+	// Stats returns statistics about the stored records.
 	Stats(ctx context.Context) (Stats, error)
-	// Snapshot returns the nodes that were present at that time, according to the
-	// records.
+	// Snapshot returns the nodes that were online at the given time, according to the records.
 	Snapshot(ctx context.Context, at time.Time) (Snapshot, error)
 	// Counts divides the time from since to until into equal steps, and counts the records in each.
 	// steps must be between 1 and MaxSteps, and each step must be at least a microsecond long.
 	Counts(ctx context.Context, since, until time.Time, steps int) ([]Bin, error)
-	// Prune removes old records until the log satisfies r, and returns how many it removed. It
-	// works incrementally, so reads and appends can proceed meanwhile, and cancellation does not
-	// undo earlier removals. For the sake of Last and Nodes, it keeps the newest MaxIdle runs,
-	// groups and nodes that no longer have records.
+	// Prune removes old records until the log satisfies r, and returns how many it removed. It works
+	// incrementally, so reads and appends can proceed meanwhile, and cancellation does not undo
+	// earlier removals. It remembers the newest MaxIdle runs, groups and nodes that no longer have
+	// records, so that Last and Nodes still return them.
 	Prune(ctx context.Context, r Retention) (removed int64, err error)
 	// Close waits for running calls and closes the store.
 	Close() error
@@ -48,8 +47,8 @@ type Store interface {
 // Page is the result of Query.
 type Page struct {
 	Entries []Entry
-	// More reports that there are more matching records. To get the next page, set Filter.After to
-	// the Place of the last entry.
+	// More is true if there are more matching records. To get the next page, set Filter.After to the
+	// Place of the last entry.
 	More bool
 }
 
@@ -61,7 +60,7 @@ type Entry struct {
 
 // Retention specifies which records to keep. A zero field means no limit.
 type Retention struct {
-	// Before removes records filed under an earlier time.
+	// Before removes the records whose filing time is earlier than this.
 	Before time.Time
 	// Keep removes records that are older than this at the time Now. Clock jumps do not age
 	// records; see Cutoff.

@@ -53,7 +53,7 @@ func TestSameWords(t *testing.T) {
 	}
 }
 
-func TestAttrsComeBack(t *testing.T) {
+func TestAttrsRoundTrip(t *testing.T) {
 	attrs := map[string]any{
 		"f": 1e21, "g": 100.0, "h": -0.5, "i": int64(math.MaxInt64), "u": uint64(math.MaxInt64) + 1, "s": "\"\\\u2028<é>\x7f", "n": nil,
 		"l": []any{true, map[string]any{"x": int64(1)}}, "e": []any{},

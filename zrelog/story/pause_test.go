@@ -44,7 +44,7 @@ func TestNodesOutliveThePause(t *testing.T) {
 }
 
 // The page is opened long after the reports.
-func TestNobodyIsLastHeardBeforeItCame(t *testing.T) {
+func TestLastHeardIsNeverBeforeEnter(t *testing.T) {
 	for _, reason := range []string{"refused", "expired"} {
 		w := meet(3)
 		w.addOtherRows(1, 4, zrelog.Enter, Change{})

@@ -104,7 +104,7 @@ func (s *Story) Views(ids []zre.ID) []string {
 	return rows
 }
 
-// Rows returns the rows, the oldest first. They may still change.
+// Rows returns the timeline, oldest row first. Later calls to Add may modify the rows.
 func (s *Story) Rows() []*Row { return s.rows }
 
 // Doubts returns the pairs in which one node does not see another that most nodes see.

@@ -273,7 +273,8 @@ func (s *Story) MarkCollector(id zre.ID) {
 	}
 }
 
-// Begin removes all rows, and keeps the states of the nodes.
+// Begin restarts the timeline at the current time. It removes all rows, but keeps the current state
+// of each node.
 func (s *Story) Begin() {
 	s.judge()
 	s.rows = nil
@@ -305,7 +306,7 @@ func (s *Story) Advance(now int64) {
 	s.now = now
 }
 
-// Settle updates all states up to now.
+// Settle is like Advance, but brings all states up to date immediately.
 func (s *Story) Settle(now int64) {
 	if s.dirty && now-s.now >= int64(time.Second) {
 		s.judge() // the last reports count from their own time, not from now

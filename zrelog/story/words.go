@@ -101,7 +101,7 @@ func (r *Row) groupWords() string {
 	return map[bool]string{true: " left ", false: " joined "}[left] + r.Group
 }
 
-// Detail returns an additional line, or "".
+// Detail returns a second line of text for the row, or "".
 func (r *Row) Detail() string {
 	seen := ""
 	if len(r.Nodes) == 1 && r.subject != nil && r.Of > 0 {

@@ -17,12 +17,12 @@ const chatHelp = `/w NAME TEXT   whisper; queued if they are offline
 /peers         list who is online and offline
 /nick NAME     change your name
 /search WORDS  search your rooms and whispers
-/file PATH…    offer files, globs or folders to the room
+/file PATH…    offer files or directories to the room
 /send WHO PATH offer them to one person
 /get [WHICH]   save the latest, or 3, 3-7, NAME or all
 /files [WHICH] list what /get would save
-/link [new]    show or renew the link for guests
-/kick GUEST    dismiss one of your guests
+/link [new]    show or replace the link for guests
+/kick GUEST    remove one of your guests
 /quit          leave; Ctrl-C does the same
 //TEXT         send text that starts with a slash
 ✓ann, ~ann     authenticated name, unverified name
@@ -83,7 +83,7 @@ func (c *Session) runLine(ctx context.Context, in ui.Input) bool {
 	return true
 }
 
-// cutWord takes the first word off s.
+// cutWord splits s into its first word and the rest.
 func cutWord(s string) (word, rest string) {
 	if i := strings.IndexFunc(s, unicode.IsSpace); i >= 0 {
 		return s[:i], strings.TrimSpace(s[i:])

@@ -73,7 +73,8 @@ func (c *Session) awaitLastWhispers(ctx context.Context) {
 	}
 }
 
-// inputEnded returns an error if a line of a script was not sent. A person has seen it on the screen.
+// inputEnded returns an error if a line of a script was not sent. An interactive user has already
+// seen the failure on the screen.
 func (c *Session) inputEnded() error {
 	if c.isPiped && c.unsentLines > 0 {
 		return fmt.Errorf("lines that were not sent: %d", c.unsentLines)
@@ -111,7 +112,7 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 		case quiet >= 0 && c.files.missing() <= int(st.Had):
 			return nil
 		case quiet >= c.opt.Wait && isKept:
-			c.note("Nobody has downloaded one of your files yet. People can /get it whenever this chat is running.")
+			c.note("At least one of your files has not been downloaded yet. People can /get it whenever this chat is running.")
 			return nil
 		case quiet >= c.opt.Wait:
 			return errors.New("a file was not delivered to anyone: the receivers need to /get it within --wait, or run zyre chat --inbox DIR with enough free space")

@@ -103,7 +103,7 @@ func (c *Session) onArrival(a arrival) {
 		if !strings.Contains(a.File.Name, "/") {
 			name = console.Escape(filepath.Base(a.path)) // it may be numbered
 		}
-		c.note("%s sends %s (%s): it is in %s", who, name, console.SizeText(a.File.Size), console.Escape(a.path))
+		c.note("%s sends %s (%s), stored as %s", who, name, console.SizeText(a.File.Size), console.Escape(a.path))
 	}
 	if showSummary {
 		c.note("All %d files from %s are in the inbox.", a.Batch.Count, who)
@@ -156,7 +156,7 @@ func (c *Session) onTransfer(ev *content.Event) {
 	name := console.Escape(ev.File.Path)
 	switch ev.Kind {
 	case content.Delivered:
-		c.note("%s sends %s (%s): it is in %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name, console.SizeText(ev.File.Size), console.Escape(ev.Path))
+		c.note("%s sends %s (%s), stored as %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name, console.SizeText(ev.File.Size), console.Escape(ev.Path))
 	case content.Retracted:
 		c.note("%s has withdrawn %s", c.style.Who(c.hostOf(ev.Peer, ev.Name)), name)
 	case content.Sent:

@@ -135,7 +135,7 @@ func (c *Session) summarizeDownload(d *download) {
 	}
 }
 
-// showProgress shows how far the downloads are, and repeats that as long as d is among them.
+// showProgress displays the progress of all downloads, and keeps updating it until d has finished.
 func (c *Session) showProgress(d *download) {
 	var parts []string
 	for _, d := range c.downloads {

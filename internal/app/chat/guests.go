@@ -35,7 +35,7 @@ func (c *Session) servePage(ctx context.Context, address string) (err error) {
 func (c *Session) showLink() {
 	urls := c.server.URLs()
 	c.linkWatch.shown = urls[0]
-	c.seat.Refresh() // the own window shows the link too
+	c.seat.Refresh() // the host's window shows the link too
 	for _, warning := range c.server.Warnings() {
 		c.note("%s", console.Escape(warning))
 	}
@@ -54,7 +54,7 @@ func (c *Session) link(argument string) {
 		if err := c.server.RenewLink(); err != nil {
 			c.note("The new link could not be saved: %s", console.Escape(err.Error()))
 		} else {
-			c.note("The old link no longer works. Current guests keep their access; use /kick to dismiss one.")
+			c.note("The old link no longer works. Current guests keep their access; use /kick to remove a guest.")
 		}
 		c.showLink()
 	}
@@ -77,5 +77,5 @@ func (c *Session) kick(name string) {
 		c.note("“%s” is not the name or ID of one of your guests. /peers lists them.", console.Escape(name))
 		return
 	}
-	c.note("%s was dismissed. They can rejoin with the link until you replace it with /link new.", console.Escape(guests[0].Name))
+	c.note("%s was removed from the chat. They can rejoin with the link until you replace it with /link new.", console.Escape(guests[0].Name))
 }

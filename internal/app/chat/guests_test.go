@@ -11,7 +11,7 @@ func TestKickDismissesOnlyTheGuest(t *testing.T) {
 	must(t, err)
 	c.kick("ann")
 	c.kick(`"mia lee"`)
-	for _, want := range []string{"“ann” is not the name or ID of one of your guests", "Mia Lee was dismissed"} {
+	for _, want := range []string{"“ann” is not the name or ID of one of your guests", "Mia Lee was removed from the chat"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q is missing from %q", want, out)
 		}

@@ -23,9 +23,9 @@ const (
 	partLifetime = 7 * 24 * time.Hour
 )
 
-// receipts records which attachments an inbox has received, so that a file that was moved away does not come
-// again. It is stored in the inbox, because a chat may have no state directory. The file has one message ID
-// per line.
+// receipts records which attachments an inbox has received, so that a file that was moved away is
+// not downloaded again. It is stored in the inbox, because a chat may have no state directory. The
+// file has one message ID per line.
 type receipts struct {
 	path    string
 	writing sync.Mutex // serializes add
@@ -79,7 +79,7 @@ func (r *receipts) add(id string) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString("\n" + id) // the line break comes first, to end a line that a power cut has truncated
+	_, err = f.WriteString("\n" + id) // the line break comes first, to end a line that a power failure has truncated
 	return cmp.Or(err, f.Sync(), f.Close())
 }
 

@@ -47,6 +47,6 @@ func (c *Session) warnOfGuests(room string) {
 	case c.server != nil:
 		c.note("Your guests, and anyone who has the link, can now read %s and its history. To revoke their access, /leave the room.", console.Escape(room))
 	case slices.ContainsFunc(c.seat.People(), isOwnGuest):
-		c.note("Your guests can read %s and its history when you next use --web. /kick dismisses a guest.", console.Escape(room))
+		c.note("Your guests can read %s and its history when you next use --web. Use /kick to remove a guest.", console.Escape(room))
 	}
 }

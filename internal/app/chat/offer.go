@@ -23,7 +23,7 @@ func (c *Session) file(ctx context.Context, argument string) {
 		c.note("Which file? /file PATH")
 		return
 	case c.room == "":
-		c.notSent("You are not in any group. Use /join to enter one.")
+		c.notSent("You are not in any room. Use /join to enter one.")
 		return
 	}
 	room := c.room
@@ -42,9 +42,9 @@ func (c *Session) file(ctx context.Context, argument string) {
 		case !c.isPiped:
 			c.note("People in %s can download %s while you or someone with a copy is online.", console.Escape(room), s.title())
 		case len(s.files) == 1:
-			c.note("%s is sent to everybody in %s who has an --inbox, as long as you are online. The others can /get it.", s.title(), console.Escape(room))
+			c.note("While you are online, %s will be sent to everybody in %s who uses --inbox. The others can /get it.", s.title(), console.Escape(room))
 		default:
-			c.note("%s are sent to everybody in %s who has an --inbox, as long as you are online. The others can /get them.", s.title(), console.Escape(room))
+			c.note("While you are online, %s will be sent to everybody in %s who uses --inbox. The others can /get them.", s.title(), console.Escape(room))
 		}
 	})
 }
@@ -59,7 +59,7 @@ func (c *Session) publishOversized(ctx context.Context, room string, s selection
 	c.files.arrived[f.name] = false
 	c.copyFiles(s, func() error { return hooks.Of(c.files.content).PublishCopy(ctx, room, f.path, f.name) }, func() {
 		c.files.inboxOnly[f.name] = true
-		c.note("%s is sent only to those in %s who have an --inbox, as long as you are online: attachments are limited to %d GiB.",
+		c.note("While you are online, %s will be sent to everybody in %s who uses --inbox. The others cannot /get it, because attachments are limited to %d GiB.",
 			s.title(), console.Escape(room), talk.MaxFile>>30)
 	})
 }
@@ -106,7 +106,7 @@ func (c *Session) copyFiles(s selection, job func() error, sent func()) {
 	c.markRead()
 	isLong := s.size() >= longCopy
 	if isLong {
-		c.note("Copying %s, to send a snapshot of %s.", console.SizeText(s.size()), s.title())
+		c.note("Copying %s before sending %s.", console.SizeText(s.size()), s.title())
 	}
 	done := func(err error) {
 		if err != nil {

@@ -21,16 +21,18 @@ type Options struct {
 	Wait time.Duration
 	// Web configures the page for guests. There is no page if its Address is empty.
 	Web web.Options
-	// Open shows the user's own window in the browser. The end of piped input then does not end the session.
+	// Open shows the user's own window in the browser. The session then keeps running after piped
+	// input has ended.
 	Open bool
 	// HasNoInput means that nobody can type, as after a start from a desktop menu. With Open, the session then
 	// prints no messages, because its output would end up in the system log.
 	HasNoInput bool
-	// GuestHost is where a guest page listens that is started from the window; "" means all interfaces.
+	// GuestHost is the listen address of a guest page that is started from the window; "" means all
+	// interfaces.
 	GuestHost string
 	// Content configures transfers to and from inboxes. The session sets Notify.
 	Content content.Options
-	// Secrets are never sent, like all roster directories.
+	// Secrets are files that the chat refuses to send. Roster directories are always refused.
 	Secrets secrets.Set
 	// Warning is shown after the welcome message, unless it is empty.
 	Warning string

@@ -35,7 +35,7 @@ func (c *Session) presenceText(p talk.Person) string {
 	if peer, ok := c.node.Peer(p.Node); ok {
 		groups = console.TalkGroups(peer.Groups)
 	}
-	text := "in no group"
+	text := "not in any room"
 	if len(groups) > 0 {
 		text = "in " + console.GroupList(groups)
 	}

@@ -71,7 +71,7 @@ func (c *Session) entered(ev *zyre.Event, who string) {
 	if v.isBrief {
 		return
 	}
-	where := "not in your groups"
+	where := "not in your rooms"
 	if len(v.groups) > 0 {
 		where = "in " + console.GroupList(v.groups)
 	}
@@ -99,7 +99,7 @@ func (c *Session) joined(v *announcedPeer, group, who string) {
 	}
 }
 
-// exitTexts says in plain words why a peer has left.
+// exitTexts maps each exit reason to a plain-language notice.
 var exitTexts = map[string]string{
 	zyre.ReasonGoodbye:  "said goodbye",
 	zyre.ReasonExpired:  "timed out",
@@ -117,7 +117,7 @@ func (v *announcedPeer) exitNotice(exit *zyre.Event) string {
 	if !ok {
 		text = "is gone: " + exit.Reason
 	}
-	// A user who says goodbye has read the screen.
+	// After a clean exit, the user has presumably read the messages.
 	if exit.Lost > 0 && exit.Reason != zyre.ReasonGoodbye && !v.catchesUp {
 		text += fmt.Sprintf("; %d of your messages may be lost", exit.Lost)
 	}

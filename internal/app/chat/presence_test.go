@@ -17,7 +17,7 @@ func TestPeersAreAnnouncedOnce(t *testing.T) {
 		want  string
 	}{
 		{zyre.Event{Kind: zyre.Silent}, ""},
-		{zyre.Event{Kind: zyre.Enter}, "bob is here, not in your groups"},
+		{zyre.Event{Kind: zyre.Enter}, "bob is here, not in your rooms"},
 		{zyre.Event{Kind: zyre.Join, Group: content.Prefix + "/"}, ""},
 		{zyre.Event{Kind: zyre.Join, Group: "TEA"}, ""},
 		{zyre.Event{Kind: zyre.Join, Group: "CHAT"}, "bob joined CHAT"},

@@ -53,7 +53,7 @@ func (c *Session) peopleIn(room string) []talk.Person {
 
 func (c *Session) join(room string) {
 	if room == "" {
-		c.note("Which group? /join GROUP")
+		c.note("Which room? /join ROOM")
 		return
 	}
 	room = c.knownRoom(room)
@@ -103,7 +103,7 @@ func (c *Session) leave(room string) {
 	rest := c.talk.Rooms()
 	if len(rest) == 0 {
 		c.setRoom("")
-		c.note("You left %s. Join a group with /join to send messages.", console.Escape(room))
+		c.note("You left %s. Join a room with /join to send messages.", console.Escape(room))
 		return
 	}
 	c.setRoom(rest[0])

@@ -182,7 +182,8 @@ func (s *saver) place(part, name string) (string, error) {
 	return filepath.Join(s.dir, name), flushParents(root, name)
 }
 
-// flushParents makes the name of a file, and of any new directories above it, survive a power cut.
+// flushParents makes the name of a file, and of any new directories above it, survive a power
+// failure.
 func flushParents(root *os.Root, name string) error {
 	for name != "." {
 		name = path.Dir(name)

@@ -19,7 +19,7 @@ const sendTimeout = 3 * time.Second
 func (c *Session) say(ctx context.Context, text string) {
 	room := c.room
 	if room == "" {
-		c.notSent("You are not in any group. Use /join to enter one, or /w to whisper.")
+		c.notSent("You are not in any room. Use /join to enter one, or /w to whisper.")
 		return
 	}
 	if !c.isPiped { // for a script, this would cost more than sending

@@ -135,7 +135,7 @@ func (c *Session) welcome() {
 	case c.talk.History() == talk.Private:
 		c.note("No history (--no-history): you store no messages, and others do not store yours.")
 	case c.talk.History() == talk.Shared:
-		c.note("Rooms have history, even for people who join later: %d days, %d messages per person.", talk.Days, talk.PerPerson)
+		c.note("People who join later can read the history of a room: %d days, up to %d messages per person.", talk.Days, talk.PerPerson)
 	case c.server != nil:
 		c.note("This chat stores nothing: use --state DIR to keep history.")
 	}

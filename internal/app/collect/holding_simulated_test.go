@@ -45,7 +45,7 @@ func reportOf(event zrelog.Event, seq uint64) []zrelog.Record {
 	return []zrelog.Record{{Node: zre.ID{1}, Run: 1, Seq: seq, Time: now, Received: now, Level: zrelog.Info, Event: event}}
 }
 
-func TestWhatEndsTheWaitOfAStatus(t *testing.T) {
+func TestFlushTriggersForBatchedStatus(t *testing.T) {
 	status := reportOf(zrelog.Status, 3)
 	large := slices.Repeat(status, 64)
 	for i := range large {

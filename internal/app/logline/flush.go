@@ -21,7 +21,7 @@ const (
 )
 
 // ErrNoCollector is returned by Flush if no collector was discovered.
-var ErrNoCollector = errors.New("no collector is here")
+var ErrNoCollector = errors.New("no collector was found")
 
 // Flush waits until at least one collector is connected, and every connected collector has been sent
 // all of the reporter's records. wait is how long a collector may take to appear.

@@ -55,7 +55,7 @@ func (s *session) call(p callParams) (task, error) {
 		case s.running <- struct{}{}:
 			defer func() { <-s.running }()
 		case <-ctx.Done():
-			return nil, errorf(codeBusy, "timed out behind %d other calls", maxRunningCalls)
+			return nil, errorf(codeBusy, "timed out while queued behind %d other calls", maxRunningCalls)
 		}
 		answer, err := s.mesh.Call(ctx, p.Service, request, options...)
 		return newBody(answer), err

@@ -40,14 +40,14 @@ func (s *session) flushLog(ctx context.Context) {
 		return
 	}
 	if err := logline.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logline.ErrNoCollector) {
-		warn(s.stderr, "no collector is here, so the last log lines may be lost")
+		warn(s.stderr, "no collector was found, so the last log lines may be lost")
 	} else if err != nil {
 		warn(s.stderr, "cannot deliver the last log lines: %s", console.Message(err))
 	}
 }
 
-// convertAttrs converts JSON values in place to the types that a log record supports. Records have no
-// arrays, so an array becomes its JSON text.
+// convertAttrs converts JSON values in place to the types that a log record supports. An array
+// becomes its JSON text.
 func convertAttrs(attrs map[string]any) {
 	for key, value := range attrs {
 		switch value := value.(type) {

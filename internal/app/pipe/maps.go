@@ -114,7 +114,7 @@ func (s *session) mapGet(p keyParams) (task, error) {
 		case ok:
 			return value{newBody(e.Value), e.By.String(), console.JSONTime(e.Time)}, nil
 		case m.Members() == 0: // With no replica to ask, "not found" could be wrong.
-			return nil, errorf(codeNoReceiver, "this node has no key %q, and no other node with the map is here", p.Key)
+			return nil, errorf(codeNoReceiver, "this node has no key %q, and no other replica of the map is online", p.Key)
 		}
 		// Under rules, the other replicas may all lack the permission to pass on this key.
 		reader := mapclient.Client{Mesh: s.mesh, Name: p.Map, Prefix: p.Key, Exact: true}

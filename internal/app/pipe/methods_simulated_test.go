@@ -140,7 +140,7 @@ func TestConcurrentCallsAreLimited(t *testing.T) {
 			ann.send(`"method":"call","params":{"service":"s"}`)
 		}
 		bob.want(`"id":64,"method":"call"`)
-		ann.ask("call", `"service":"s","timeout":1`, `"code":-32002,"message":"timed out behind 64`)
+		ann.ask("call", `"service":"s","timeout":1`, `"code":-32002,"message":"timed out while queued behind 64`)
 		bob.send(`"id":1,"result":{}`)
 		ann.ask("call", `"service":"s","timeout":1`, `"code":-32003`)
 	})

@@ -108,7 +108,7 @@ func TestASlowProgramIsNotDisconnectedWithinABatch(t *testing.T) {
 }
 
 // A program with one lock for its writes reads nothing while one of them waits.
-func TestRequestsAreTakenWhileEventsWait(t *testing.T) {
+func TestRequestsAreAcceptedWhileEventsAreQueued(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
 		flood(t, ann, 200)
 		time.Sleep(time.Minute)

@@ -85,7 +85,8 @@ func (s *session) receive(p receiveParams) (task, error) {
 		if err != nil {
 			return nil, err
 		}
-		// Publishers must know the part before they see the inbox, or they would not wait for the command.
+		// Publishers must learn this node's part in roll-outs before they see the inbox, or they would
+		// not wait for the command.
 		group := rollout.PartGroup(part)
 		if err := s.node.Join(group); err != nil {
 			return nil, err

@@ -29,7 +29,7 @@ func TestMessages(t *testing.T) {
 	})
 }
 
-func TestTheEndOfInputSendsAllAndSaysGoodbye(t *testing.T) {
+func TestEndOfInputFlushesAndLeavesCleanly(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
 		const count = 3 * maxPending
 		go func() {
@@ -194,7 +194,7 @@ func TestLog(t *testing.T) {
 			t.Errorf("got %+v", got)
 		}
 		ann.end()
-		if <-ann.ended; !strings.Contains(ann.stderr.String(), "no collector is here") {
+		if <-ann.ended; !strings.Contains(ann.stderr.String(), "no collector was found") {
 			t.Errorf("the line was lost silently: %q", ann.stderr)
 		}
 	})

@@ -60,7 +60,7 @@ func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
 	if p.Wait == nil || appearsWithin(peerwait.ConnectTime(s.node)) || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	return errorf(codeNoReceiver, "waited %v: nobody subscribes to %q", limit, p.Topic)
+	return errorf(codeNoReceiver, "waited %v: no node is subscribed to %q", limit, p.Topic)
 }
 
 type filterParams struct {

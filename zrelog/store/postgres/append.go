@@ -65,7 +65,7 @@ func (s *Store) Append(ctx context.Context, records []zrelog.Record) error {
 // maxAttempts limits how often a batch is retried because cached row IDs were deleted.
 const maxAttempts = 5
 
-// append stores a batch. It returns errForgotten if a number of s.ids is out of date.
+// append stores a batch. It returns errForgotten if a row ID cached in s.ids is stale.
 func (s *Store) append(ctx context.Context, records []zrelog.Record) error {
 	b := batch{tally: tables.NewTally()}
 	for i := range records {

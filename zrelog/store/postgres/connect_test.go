@@ -62,7 +62,7 @@ func session(t *testing.T) *pgx.Conn {
 	return conn
 }
 
-func TestProberTellsWorkFromIdleness(t *testing.T) {
+func TestProberDistinguishesBusyFromIdle(t *testing.T) {
 	holder := session(t)
 	waiter := session(t)
 	var log strings.Builder

@@ -13,7 +13,18 @@
 // Connecting times out after 10 seconds, or the DSN's connect_timeout. Queries have no time limit.
 // If a query has been silent for 5 seconds, a second connection checks whether the server is still
 // executing it. The query fails if that cannot be confirmed within 10 more seconds, or
-// connect_timeout if that is longer.
+// connect_timeout if that is longer. A query that is blocked by a lock or a frozen backend process
+// never times out. While it waits for a lock, a warning is logged every minute.
+//
+// # Encodings
+//
+// Text is stored as UTF-8, regardless of the default client_encoding, so the database should have
+// the encoding UTF8 or SQL_ASCII. A single-byte encoding such as LATIN1 works with a warning, but
+// other programs must then read the log with client_encoding=SQL_ASCII. Open does not create a log
+// in any other encoding, such as EUC_JP.
+//
+// A log that an older release created keeps converting text between its original client and
+// database encodings, and Open warns about this. To fix it, start a new log in another schema.
 //
 // # Durability
 //

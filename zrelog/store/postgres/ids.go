@@ -73,7 +73,7 @@ func (r registry) Group(ctx context.Context, name string) (int64, error) {
 	return r.number(ctx, "groups(name)", "name = $1", name)
 }
 
-// number returns the number of a row, and adds the row if it does not exist.
+// number returns the ID of a row, and adds the row if it does not exist.
 func (r registry) number(ctx context.Context, table, where string, args ...any) (id int64, err error) {
 	name, _, _ := strings.Cut(table, "(")
 	find := "SELECT id FROM " + name + " WHERE " + where

@@ -29,7 +29,7 @@ func frozen(ctx context.Context) bool {
 	return false
 }
 
-func TestSilentServerIsGivenUp(t *testing.T) {
+func TestSilentServerTimesOut(t *testing.T) {
 	idle := func(context.Context) bool { return false }
 	for _, working := range []func(context.Context) bool{frozen, idle} {
 		for _, move := range []func(net.Conn, []byte) (int, error){net.Conn.Read, net.Conn.Write} {
@@ -45,7 +45,7 @@ func TestSilentServerIsGivenUp(t *testing.T) {
 	}
 }
 
-func TestLongQueryLastsWhileTheServerWorks(t *testing.T) {
+func TestLongQueryContinuesWhileTheServerIsBusy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		freezes := time.Now().Add(time.Hour)
 		client, _ := pipeLink(t, func(ctx context.Context) bool { return time.Now().Before(freezes) || frozen(ctx) })

@@ -211,7 +211,7 @@ func (s *Store) Nodes(ctx context.Context) ([]store.Node, error) {
 	return nodes, s.wrapError(err)
 }
 
-// idsOf returns the numbers of the nodes that are stored.
+// idsOf returns the row IDs of those nodes that are in the store.
 func (s *Store) idsOf(ctx context.Context, nodes []zre.ID) ([]int64, error) {
 	all := make([][16]byte, len(nodes))
 	for i, id := range nodes {

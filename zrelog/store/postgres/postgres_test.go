@@ -74,7 +74,7 @@ func TestStore(t *testing.T) {
 	storetest.Run(t, func(t *testing.T) store.Store { return open(t, dsn, postgres.Options{Schema: schema(t, dsn)}) })
 }
 
-func TestWhatIsNoLogIsRefused(t *testing.T) {
+func TestOpenRejectsADatabaseThatIsNotALog(t *testing.T) {
 	dsn := server(t)
 	none, other, newer := schema(t, dsn), schema(t, dsn), schema(t, dsn)
 	plain(t, dsn, "CREATE SCHEMA "+pgx.Identifier{other}.Sanitize(), "CREATE TABLE "+pgx.Identifier{other, "recipes"}.Sanitize()+"(id int)")
@@ -241,7 +241,7 @@ func TestCollectorsPruneSideBySide(t *testing.T) {
 	t.Logf("%d records are left", n)
 }
 
-func TestOldSchemaIsBroughtUpToDate(t *testing.T) {
+func TestOldSchemaIsMigrated(t *testing.T) {
 	dsn := server(t)
 	o := postgres.Options{Schema: schema(t, dsn)}
 	s := open(t, dsn, o)

@@ -50,7 +50,7 @@ func (s *Store) query(ctx context.Context, f *store.Filter) (page store.Page, er
 	return page, err
 }
 
-// conditions has the conditions of a WHERE clause.
+// conditions holds the conditions of a WHERE clause.
 type conditions struct {
 	all  []string
 	args []any
@@ -73,8 +73,8 @@ func (c *conditions) where() string {
 	return "WHERE " + strings.Join(c.all, " AND ") + " "
 }
 
-// oneOf adds a condition for one of some numbers. For a single number, there is an index
-// in the order of time.
+// oneOf adds a condition that matches any of the given numbers. A single number is compared with =,
+// so that the query can use an index that is sorted by time.
 func oneOf[T int16 | int64](c *conditions, column string, numbers []T) {
 	if len(numbers) == 1 {
 		c.add(column+" = $%d", numbers[0])

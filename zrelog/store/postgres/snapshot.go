@@ -25,7 +25,8 @@ const selectFacts = `SELECT n.uuid, p.uuid, coalesce(g.name, ''), r.event, r.fil
 	ORDER BY node, peer, grp, event IN (7,8), filed DESC, place DESC
 ) r JOIN nodes n ON n.id = r.node LEFT JOIN nodes p ON p.id = r.peer LEFT JOIN groups g ON g.id = r.grp JOIN sources s ON s.id = r.source`
 
-// Snapshot implements store.Store. It reads all presences before that time.
+// Snapshot implements store.Store. It scans all presence events (see store.Presences) up to the
+// given time.
 func (s *Store) Snapshot(ctx context.Context, at time.Time) (snap store.Snapshot, err error) {
 	err = pgx.BeginTxFunc(ctx, s.pool, snapshotTx, func(tx pgx.Tx) error {
 		db := reader{tx}

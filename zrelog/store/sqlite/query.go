@@ -192,7 +192,7 @@ func (s *Store) match(ctx context.Context, f *store.Filter) (match string, some 
 	return strings.Join(all, " AND "), true, nil
 }
 
-// numbersOf returns the numbers of the nodes that are stored.
+// numbersOf returns the row IDs of those nodes that are in the store.
 func (s *Store) numbersOf(ctx context.Context, nodes []zre.ID) (found []int64, err error) {
 	for _, id := range nodes {
 		n, err := tables.List(ctx, reader{s.read}, "SELECT id FROM nodes WHERE uuid = ?", id[:])

@@ -90,7 +90,7 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 		return nil, fmt.Errorf("%w, and cannot be set aside: %w", store.ErrCorrupt, err)
 	}
 	if o.Logger != nil {
-		o.Logger.Warn("the log is damaged, as after a power cut: it was set aside, and a new one was started", "file", path, "copy", aside)
+		o.Logger.Warn("the log is damaged, probably by a power failure: it was set aside, and a new one was started", "file", path, "copy", aside)
 	}
 	return newWriter(ctx, path, o)
 }

@@ -161,7 +161,7 @@ func writeTx(ctx context.Context, conn *sql.Conn, work func() error) error {
 		_, err = conn.ExecContext(ctx, "COMMIT")
 	}
 	if err != nil {
-		_, _ = conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // SQLite may have rolled back by itself
+		_, _ = conn.ExecContext(context.WithoutCancel(ctx), "ROLLBACK") // SQLite may have rolled back automatically
 	}
 	return err
 }

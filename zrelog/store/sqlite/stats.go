@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store/internal/tables"
 )
 
-// Stats implements store.Store. It reads the counts of minutes, not the records.
+// Stats implements store.Store. It reads the per-minute totals, not the records themselves.
 func (s *Store) Stats(ctx context.Context) (store.Stats, error) {
 	s.reading.RLock()
 	defer s.reading.RUnlock()

@@ -57,7 +57,7 @@ func stored(t *testing.T, n int) (path string) {
 	return path
 }
 
-func TestWhatIsNoLogIsRefused(t *testing.T) {
+func TestOpenRejectsADatabaseThatIsNotALog(t *testing.T) {
 	dir := t.TempDir()
 	file := func(name, content string) string {
 		path := filepath.Join(dir, name)
@@ -99,11 +99,11 @@ func TestWhatIsNoLogIsRefused(t *testing.T) {
 		t.Error("a file was made that was to exist")
 	}
 	if _, err := sqlite.Open(t.Context(), filepath.Join(dir, "no", "folder.db"), sqlite.Options{}); err == nil {
-		t.Error("a log in a folder that there is not")
+		t.Error("Open succeeded in a directory that does not exist")
 	}
 }
 
-func TestDamageIsNamed(t *testing.T) {
+func TestCorruptionIsReported(t *testing.T) {
 	path := stored(t, 3000)
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -237,7 +237,7 @@ func TestFilesAreTidiedUp(t *testing.T) {
 	}
 }
 
-func TestViewForPeople(t *testing.T) {
+func TestLogView(t *testing.T) {
 	path := stored(t, 3)
 	db, err := sql.Open("sqlite", path)
 	if err != nil {

@@ -62,9 +62,9 @@ func TestChatCommandsExplainThemselves(t *testing.T) {
 		{"/w bob", "* use /w NAME TEXT"},
 		{`/w "Ann Lee`, "quote after /w is not closed"},
 		{"/w carol hello", `nobody is called "carol"; no peer is here`},
-		{"/join", "* Which group? /join GROUP"},
+		{"/join", "* Which room? /join ROOM"},
 		{"/join " + strings.Repeat("g", 256), "* Cannot join: "},
-		{"for the boss", "* You are not in any group."},
+		{"for the boss", "* You are not in any room."},
 		{"/join CHAT", "* You are in CHAT now"},
 		{"/get", "* Nobody has offered you a file."},
 		{"/get 7", "* No file has the number or name “7”."},
@@ -75,9 +75,9 @@ func TestChatCommandsExplainThemselves(t *testing.T) {
 		{"/kick Mia", "is not the name or ID of one of your guests"},
 		{"/leave NOWHERE", "* You are not in NOWHERE."},
 		{"/da\x1bnce", `* /da\x1bnce is not a command; /help lists them.`},
-		{"/leave", "* You left CHAT. Join a group with /join to send messages."},
-		{"hello", "* You are not in any group. Use /join to enter one, or"},
-		{"/file chat.go", "* You are not in any group. Use /join to enter one.\n"},
+		{"/leave", "* You left CHAT. Join a room with /join to send messages."},
+		{"hello", "* You are not in any room. Use /join to enter one, or"},
+		{"/file chat.go", "* You are not in any room. Use /join to enter one.\n"},
 		{"/leave", "* You are not in -."},
 	} {
 		c.Type(tt.line)
@@ -146,7 +146,7 @@ func TestChatTellsNamesakesApart(t *testing.T) {
 	c := clitest.StartChat(t, port, "alice")
 	c.Want("* Ann Lee is here, in CHAT\n")
 	two, twoID := clitest.StartListen(t, port, "Ann Lee")
-	c.Want("* Ann Lee " + twoID[:6] + " is here, not in your groups\n")
+	c.Want("* Ann Lee " + twoID[:6] + " is here, not in your rooms\n")
 	c.Type(`/w "Ann Lee" hello`)
 	c.Want(`"Ann Lee" matches 2 peers: use one of their IDs:`)
 	c.Want(one)
@@ -154,7 +154,7 @@ func TestChatTellsNamesakesApart(t *testing.T) {
 	two.Want(`"frames":["hello you"]`)
 	c.Type("/peers")
 	c.Want("* Ann Lee " + one[:6] + ", in CHAT\n")
-	c.Want("* Ann Lee " + twoID[:6] + ", in no group\n")
+	c.Want("* Ann Lee " + twoID[:6] + ", not in any room\n")
 }
 
 func TestChatShowsForeignTextHarmless(t *testing.T) {

@@ -22,9 +22,9 @@ func TestChatSendsFiles(t *testing.T) {
 	alice.Want("* bob is here, in CHAT\n")
 	path := clitest.WriteFile(t, "my notes.txt", "first")
 	alice.Type("/file " + path)
-	alice.Want("* my notes.txt is sent to everybody in CHAT who has an --inbox, as long as you are online.")
+	alice.Want("* While you are online, my notes.txt will be sent to everybody in CHAT who uses --inbox.")
 	at := filepath.Join(inbox, "@CHAT", "my notes.txt")
-	bob.Want("* alice sends my notes.txt (5 bytes): it is in " + at + "\n")
+	bob.Want("* alice sends my notes.txt (5 bytes), stored as " + at + "\n")
 	alice.Want("* sent my notes.txt 5 bytes to bob ")
 	dave.Want("alice offers my notes.txt (5 bytes): /get 1\n")
 	clitest.WantFile(t, at, "first")
@@ -38,7 +38,7 @@ func TestChatSendsFiles(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Errorf("publish --to bob: exit code %d, stderr %q", code, stderr)
 	}
-	bob.Want("(5 bytes): it is in " + filepath.Join(inbox, "secret.txt") + "\n")
+	bob.Want("(5 bytes), stored as " + filepath.Join(inbox, "secret.txt") + "\n")
 	if out := alice.Stdout.String(); strings.Contains(out, "@files") {
 		t.Errorf("shown: %q", out)
 	}
@@ -48,11 +48,11 @@ func TestChatSendsFiles(t *testing.T) {
 	bob.Type("/peers")
 	bob.Want("* alice " + idOf(t, alice) + ", in CHAT\n")
 	alice.Type("/leave CHAT")
-	alice.Want("* You left CHAT. Join a group with /join to send messages.\n")
+	alice.Want("* You left CHAT. Join a room with /join to send messages.\n")
 	carol.Type("/file " + path + "s")
 	carol.Want("* Not sent: " + path + "s: there is no such file\n")
 	carol.Type("/file " + path)
-	carol.Want("* my notes.txt is sent to everybody in TEA who has an --inbox")
+	carol.Want("* While you are online, my notes.txt will be sent to everybody in TEA who uses --inbox")
 	if code := alice.Interrupt(); code != cli.ExitOK {
 		t.Errorf("interrupted: exit code %d, stderr %q", code, alice.Stderr)
 	}

@@ -112,7 +112,7 @@ func TestAPersonHasALastingIdentity(t *testing.T) {
 	t.Setenv(clitest.DefaultChatState, t.TempDir())
 	args := clitest.OnLoopback(clitest.Port(t), "chat", "--lines")
 	first := onTerminal(t, 100, args...)
-	first.want("Rooms have history")
+	first.want("People who join later can read the history")
 	_, id, _ := strings.Cut(first.shown.String(), "You are ann ")
 	keys(t, first.user, "/nick Ann Lee\rnote to self\r")
 	first.want("Nobody else is in CHAT now.")

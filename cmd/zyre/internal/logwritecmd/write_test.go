@@ -45,8 +45,8 @@ func TestLinesReachTheCollector(t *testing.T) {
 func TestALineThatNobodyGetsIsAFailure(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{
-		"hello --wait 0s":      "no collector is here",
-		"- --wait 0s":          "no collector is here",
+		"hello --wait 0s":      "no collector was found",
+		"- --wait 0s":          "no collector was found",
 		"hello --level 9":      "expected error, warning, info or debug",
 		"hello --attr x":       "expected key=value",
 		"hello --attr =x":      "expected key=value",

@@ -18,7 +18,7 @@ const (
 	entrySize = 12
 )
 
-// typeSizes has the size in bytes of one value of each TIFF field type.
+// typeSizes contains the size in bytes of one value of each TIFF field type.
 var typeSizes = map[uint16]int64{1: 1, 2: 1, 3: 2, 4: 4, 5: 8, 6: 1, 7: 1, 8: 2, 9: 4, 10: 8, 11: 4, 12: 8, 13: 4, 129: 1}
 
 // byteOrder returns the byte order that a TIFF header declares, or nil if head is not one.

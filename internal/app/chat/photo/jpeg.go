@@ -57,7 +57,8 @@ func startsSegment(marker byte) bool {
 
 // jpeg cleans a JPEG file.
 func (c *cleaner) jpeg(r region) error {
-	// A damaged segment is no reason to doubt the result, because embedded does not depend on the structure.
+	// A damaged segment does not make the result unreliable, because embedded does not depend on the
+	// structure.
 	var extended []region
 	walked := r
 	walked.budget = newBudget()

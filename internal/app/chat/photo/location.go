@@ -44,7 +44,8 @@ type cleaner struct {
 	incomplete bool // some metadata could not be checked
 }
 
-// tolerate records errMalformed and returns any other error, so that one damaged block does not protect the next.
+// tolerate records errMalformed and returns any other error, so that one damaged block does not
+// prevent the next from being cleaned.
 func (c *cleaner) tolerate(err error) error {
 	if errors.Is(err, errMalformed) {
 		c.incomplete = true

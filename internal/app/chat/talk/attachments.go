@@ -24,7 +24,7 @@ const filePiece = 64 << 10
 var (
 	// ErrNotHere means that no online chat has the attachment.
 	ErrNotHere = errors.New("nobody who is online has the file")
-	// ErrInterrupted means that a download has stopped. The next attempt continues where it ended.
+	// ErrInterrupted means that a download has stopped. The next attempt resumes where it stopped.
 	ErrInterrupted = errors.New("the transfer was interrupted: try again to resume it")
 
 	errWrongContent = errors.New("the received file does not match the announced checksum")
@@ -44,7 +44,7 @@ type fileRequest struct {
 	Offers  *offersRequest `json:"offers,omitempty"` // if set, the other fields are not used
 }
 
-// attachment returns the message with an ID, if the seat may see it and it has a file.
+// attachment returns the message with the given ID, if the seat may see it and it has a file.
 func (s *Seat) attachment(id string) (Message, error) {
 	m, ok := s.Message(id)
 	if !ok || m.File == (File{}) {
@@ -53,10 +53,10 @@ func (s *Seat) attachment(id string) (Message, error) {
 	return m, nil
 }
 
-// Fetch opens the attachment of the message with an ID. The caller must close it. If the file is not
-// stored locally, Fetch downloads it from its sender or from another chat in the room, resuming any
-// partial download. It calls progress, unless that is nil, with the number of bytes received so far.
-// The error matches ErrTooLarge or ErrNoSpace if a limit rejects the download.
+// Fetch opens the attachment of the message with the given ID. The caller must close it. If the
+// file is not stored locally, Fetch downloads it from its sender or from another chat in the room,
+// resuming any partial download. It calls progress, unless that is nil, with the number of bytes
+// received so far. The error matches ErrTooLarge or ErrNoSpace if a limit rejects the download.
 func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) (*os.File, error) {
 	c := s.chat
 	m, err := s.attachment(id)

@@ -36,7 +36,7 @@ func TestFileRequestsAreValidated(t *testing.T) {
 	}
 }
 
-func TestTheHostIsToldOnlyOfItsOwnFiles(t *testing.T) {
+func TestTheHostIsNotifiedOnlyAboutItsOwnFiles(t *testing.T) {
 	f := newFixture(t)
 	mia := f.admit(miaID, "Mia")
 	f.must(f.host.Attach(t.Context(), FirstRoom, "ann's", strings.NewReader("a")))

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestBatchesAreToldApart(t *testing.T) {
+func TestBatchesAreDistinguished(t *testing.T) {
 	f := newFixture(t)
 	for range 2 { // in the same millisecond
 		f.must(f.host.Send(t.Context(), FirstRoom, f.staged(f.host, "dir/a", "a"), f.staged(f.host, "dir/b", "b")))

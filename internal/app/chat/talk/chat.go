@@ -52,7 +52,7 @@ type Options struct {
 	Files       Limits
 }
 
-// A Chat is one node's part in the conversation.
+// A Chat is one running instance of the chat: a node with its rooms, history and seats.
 type Chat struct {
 	node        *zyre.Node
 	mesh        *service.Mesh
@@ -219,8 +219,8 @@ func (c *Chat) begin() (err error) {
 	return nil
 }
 
-// Close saves the state and stops the chat. Remaining events can still be taken. The caller must close the
-// node afterwards, which waits for sent messages to be delivered.
+// Close saves the state and stops the chat. Queued events can still be read with Watcher.Take. The
+// caller must close the node afterwards, which waits for sent messages to be delivered.
 func (c *Chat) Close(ctx context.Context) (err error) {
 	c.closing.Do(func() {
 		c.mu.Lock()
@@ -261,7 +261,7 @@ func (c *Chat) Node() *zyre.Node { return c.node }
 // Mesh returns the node's service layer, so that other layers can share it.
 func (c *Chat) Mesh() *service.Mesh { return c.mesh }
 
-// Host returns the seat of the person who has started the chat.
+// Host returns the seat of the user who runs the chat.
 func (c *Chat) Host() *Seat { return c.host }
 
 // History returns the chat's history mode.

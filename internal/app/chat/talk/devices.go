@@ -56,7 +56,7 @@ func (c *Chat) unlink(matches func(Device) bool, cause error) {
 	c.profileChanged()
 }
 
-// device returns the device with an ID, or nil. The caller must hold mu.
+// device returns the device with the given ID, or nil. The caller must hold mu.
 func (c *Chat) device(id string) *linkedDevice {
 	i := slices.IndexFunc(c.devices, func(d *linkedDevice) bool { return d.ID == id })
 	if i < 0 {

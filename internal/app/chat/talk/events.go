@@ -33,7 +33,7 @@ const (
 	OfNode   // Node is an event of the node about Who. If it has plain text, Said follows.
 )
 
-// An Event is something that a seat should show.
+// An Event is a message, notice or state change for a seat's user interface.
 type Event struct {
 	Kind     Kind
 	Room     string

@@ -69,7 +69,7 @@ func sizeText(n int64) string {
 	return fmt.Sprintf("%d bytes", n)
 }
 
-// An owner is who has sent a stored file. Files are evicted in this order.
+// An owner identifies who sent a stored file. Files are evicted in this order.
 type owner int
 
 const (

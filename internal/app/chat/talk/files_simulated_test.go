@@ -65,7 +65,7 @@ func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
 	})
 }
 
-func TestUnfitPreviewsAreRejected(t *testing.T) {
+func TestInvalidPreviewsAreRejected(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")

@@ -193,7 +193,7 @@ func (r *room) firstFrom(key int64) int {
 	return i
 }
 
-// Message returns the message with an ID, if the seat may see it.
+// Message returns the message with the given ID, if the seat may see it.
 func (s *Seat) Message(id string) (Message, bool) {
 	var want digest
 	if want.UnmarshalText([]byte(id)) != nil {

@@ -88,7 +88,7 @@ func TestLookalikesGetDistinctTags(t *testing.T) {
 	wantEqual(t, "cached tags", len(f.namesakes.tags), 2)
 }
 
-func TestACopiedGuestIsToldApartByItsNode(t *testing.T) {
+func TestACopiedGuestIsDistinguishedByItsNode(t *testing.T) {
 	f := newFixture(t)
 	mia := f.admit(miaID, "Mia")
 	f.enter(bobID, "ann", version)

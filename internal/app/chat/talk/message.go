@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A Message is a seat's view of something that was said.
+// A Message is a room message or a whisper, as one seat sees it.
 type Message struct {
 	ID   string // the same in all chats
 	Room string // Whispers for a whisper

@@ -29,7 +29,7 @@ func (a Address) ID() string {
 	return a.Node.String()
 }
 
-// A Who names a person.
+// A Who contains a person's address and names.
 type Who struct {
 	Address
 	Name string `json:"name"`           // claimed, not authenticated

@@ -104,7 +104,8 @@ func (c *Chat) Offers(ctx context.Context, from zyre.ID, room string, cursor int
 	return messages, next, nil
 }
 
-// Acknowledge tells the sender of an attachment that this chat has it, although it has downloaded nothing.
+// Acknowledge notifies the sender of an attachment that this chat already has the file, and does
+// not need to download it.
 func (c *Chat) Acknowledge(ctx context.Context, m Message) error {
 	for _, err := range c.requestFile(ctx, m.From.Node, fileRequest{SHA256: m.File.SHA256, Offset: m.File.Size}) {
 		return err

@@ -159,7 +159,7 @@ func findMember(people []Person, name string, owners []zyre.Identity) ([]Person,
 		return hasKey && p.Guest == "" && readsWhispers
 	}))
 	if len(found) == 0 {
-		return nil, fmt.Errorf("no chat of the member %q is here or has been here", name)
+		return nil, fmt.Errorf("the member %q is not online, and has never connected to this chat", name)
 	}
 	return found, nil
 }

@@ -24,8 +24,9 @@ var ErrNoPreview = errors.New("the file has no preview")
 // jpegMagic starts every JPEG file.
 var jpegMagic = []byte{0xff, 0xd8, 0xff}
 
-// Preview returns a JPEG thumbnail of the attachment of the message with an ID. It gets the thumbnail from
-// the sender's chat if it can, and otherwise downloads the original. Results are cached in the store.
+// Preview returns a JPEG thumbnail of the attachment of the message with the given ID. It gets the
+// thumbnail from the sender's chat if it can, and otherwise downloads the original. Results are
+// cached in the store.
 func (s *Seat) Preview(ctx context.Context, id string) ([]byte, error) {
 	c := s.chat
 	m, err := s.attachment(id)

@@ -54,7 +54,8 @@ type record struct {
 	Text  string  `json:"text,omitempty"`
 	File  File    `json:"file,omitzero"`
 	// Occurrence is positive if a chat has recorded another program's plain text. It counts how often
-	// that program has sent this text to this room, which tells a repetition from a duplicate record.
+	// that program has sent this text to this room, which distinguishes a repeated text from a
+	// duplicate record.
 	Occurrence int64 `json:"heard,omitempty"`
 	// Ephemeral means that no chat stores or relays the record.
 	Ephemeral bool `json:"fleeting,omitempty"`

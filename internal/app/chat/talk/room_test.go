@@ -67,7 +67,7 @@ func TestAFloodEndsOnlyItsOwnMessages(t *testing.T) {
 	}
 }
 
-func TestAShareKeepsTheNewestInAnyOrderOfArrival(t *testing.T) {
+func TestAQuotaKeepsTheNewestInAnyOrderOfArrival(t *testing.T) {
 	up := newRoom()
 	down := newRoom()
 	short := func(order int) *entry {

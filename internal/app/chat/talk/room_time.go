@@ -53,7 +53,7 @@ func (r timeSample) advance(now time.Time) int64 {
 // hasTime reports whether the room's logical clock has started.
 func (r *room) hasTime() bool { return len(r.entries) > 0 || r.peerTime != timeSample{} }
 
-// nextOrder returns the order of a message that is said now.
+// nextOrder returns the order of a message that is sent now.
 func (r *room) nextOrder(now time.Time) int64 {
 	clock := now.UnixMicro()
 	if !r.hasTime() {

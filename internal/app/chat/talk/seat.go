@@ -19,7 +19,8 @@ const (
 // ErrDismissed means that a guest has lost their seat.
 var ErrDismissed = errors.New("you are no longer a guest of this chat")
 
-// A Seat is the place of one person at a chat: the host, or a guest.
+// A Seat represents one user of a chat: the host or a guest. It sends messages as that user, and
+// sees only what that user may see.
 type Seat struct {
 	chat  *Chat
 	guest string // the ID of a guest
@@ -49,7 +50,7 @@ func (s *Seat) who() Who {
 	return w
 }
 
-// Self returns the person on the seat.
+// Self returns the seat's user.
 func (s *Seat) Self() Who {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
@@ -110,7 +111,7 @@ func (c *Chat) Admit(id, name string) (*Seat, error) {
 	idlest := c.longestIdleGuest()
 	isFull := len(c.guests) >= MaxGuests
 	if isFull && idlest == nil {
-		return nil, fmt.Errorf("this chat has reached its limit of %d guests: ask the host to dismiss one", MaxGuests)
+		return nil, fmt.Errorf("this chat has reached its limit of %d guests: ask the host to remove one", MaxGuests)
 	}
 	s := &Seat{chat: c, guest: id, lastSeen: c.now()}
 	if err := s.rename(name); err != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // About one secret in 85 gives a first key that package curve rejects.
-func TestEverySecretGivesALastingKey(t *testing.T) {
+func TestEverySecretGivesAStableKey(t *testing.T) {
 	for i := range 256 {
 		var keys [2]string
 		for run := range keys {
@@ -76,7 +76,7 @@ func TestDamagedState(t *testing.T) {
 	})
 }
 
-func TestStateOfANewerVersionStays(t *testing.T) {
+func TestStateOfANewerVersionIsLeftUntouched(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		path := ann.path(historyFile)
@@ -101,12 +101,12 @@ func TestASecondChatStoresNothing(t *testing.T) {
 		second.wantNotice("Another chat is using")
 		second.want(FirstRoom, "hello")
 		if c := second.current(); c.Dir() != "" || c.Node().ID() == first.current().Node().ID() {
-			t.Errorf("it has the folder %q and the ID %s", c.Dir(), c.Node().ID())
+			t.Errorf("it has the directory %q and the ID %s", c.Dir(), c.Node().ID())
 		}
 	})
 }
 
-func TestTheChatOutlivesItsDisk(t *testing.T) {
+func TestTheChatSurvivesADiskFailure(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
@@ -129,7 +129,7 @@ func TestTheChatOutlivesItsDisk(t *testing.T) {
 	})
 }
 
-func TestAWhisperOutlivesItsBox(t *testing.T) {
+func TestAWhisperSurvivesABoxFailure(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")

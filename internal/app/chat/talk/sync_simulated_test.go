@@ -32,7 +32,7 @@ func TestALatecomerGetsTheHistory(t *testing.T) {
 	})
 }
 
-func TestHistoriesMergeAfterASplit(t *testing.T) {
+func TestHistoriesMergeAfterAPartition(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")
@@ -56,7 +56,7 @@ func TestHistoriesMergeAfterASplit(t *testing.T) {
 	})
 }
 
-func TestAScriptSpeaksLastWhateverTheClocksSay(t *testing.T) {
+func TestAScriptsMessageSortsLastDespiteClockSkew(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann", func(d *desk) { d.skew = 5 * time.Hour })
 		ann.say("question")
@@ -65,7 +65,7 @@ func TestAScriptSpeaksLastWhateverTheClocksSay(t *testing.T) {
 	})
 }
 
-func TestHistoryReachesAChatThatCannotHearTheAuthor(t *testing.T) {
+func TestHistoryReachesAChatThatIsNotConnectedToTheAuthor(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		addDesk(t, lan, "bob")
@@ -173,7 +173,7 @@ func TestNothingLeavesASecureMesh(t *testing.T) {
 	})
 }
 
-func TestOldMessagesGo(t *testing.T) {
+func TestOldMessagesExpire(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		ann.say("old")

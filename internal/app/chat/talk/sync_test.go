@@ -95,7 +95,7 @@ func TestClaimedAgesAreClamped(t *testing.T) {
 	wantEqual(t, "huge age", gained[1].LocalTime, f.clock.Add(-100*365*24*time.Hour).UnixMilli())
 }
 
-func TestOnlyDaysWithNewsAreFetched(t *testing.T) {
+func TestOnlyChangedDaysAreFetched(t *testing.T) {
 	f := newFixture(t)
 	task := syncTask{f.enter(bobID, "bob", version, flagHistory), FirstRoom}
 	f.merge(task.peer, f.roomRecord("hello"), 0)

@@ -106,7 +106,7 @@ func (c *Chat) deliverHere(e *entry) error {
 		e.State = Held
 	}
 	if !c.addWhisper(e) && e.State == Held {
-		return errors.New("the guest is away, and their host has no room for more whispers")
+		return errors.New("the guest is offline, and their host cannot store any more whispers")
 	}
 	return nil
 }

@@ -198,7 +198,7 @@ func TestOnlyTheAuthorProvesAName(t *testing.T) {
 	})
 }
 
-func TestANewNameLasts(t *testing.T) {
+func TestANewNamePersists(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		bob := addDesk(t, lan, "bob")

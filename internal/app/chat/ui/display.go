@@ -7,11 +7,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// A Display shows the conversation. The caller escapes texts; the display escapes messages.
+// A Display shows the conversation. The caller must escape string arguments, whereas the display
+// escapes each talk.Message itself.
 type Display interface {
-	// Note shows a notice of the program. Any goroutine may call it.
+	// Note shows a status notice. Any goroutine may call it.
 	Note(text string)
-	// List shows the answer to a command.
+	// List shows the output of a command.
 	List(lines []string)
 	// Said shows a message that has just arrived.
 	Said(m talk.Message)

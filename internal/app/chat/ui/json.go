@@ -32,7 +32,7 @@ type jsonPage struct {
 	URL  string `json:"url"`
 }
 
-// jsonLines is the display of --json. What is not a message goes to standard error as text.
+// jsonLines is the display of --json. Everything except messages goes to standard error as text.
 type jsonLines struct {
 	*transcript
 	out *console.Printer

@@ -7,7 +7,7 @@ import (
 	"testing/iotest"
 )
 
-func TestPastedLinesAreNoCommand(t *testing.T) {
+func TestPastedLinesAreNotCommands(t *testing.T) {
 	for _, tt := range []struct {
 		typed, pasted string
 		want          Input

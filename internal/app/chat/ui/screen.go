@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// A Screen is where a chat reads the user's lines.
+// A Screen reads the user's input, one line at a time.
 type Screen interface {
 	// Start is called once, when the chat is ready to be shown.
 	Start(core *talk.Chat, st *Style, complete Completer)
@@ -28,7 +28,7 @@ type Screen interface {
 	Logs() io.Writer
 	// Palette returns the colors of the screen.
 	Palette() console.Palette
-	// Close restores the terminal. It may be called again.
+	// Close restores the terminal. It is safe to call more than once.
 	Close()
 }
 

@@ -60,7 +60,7 @@ func (s *terminalScreen) Start(_ *talk.Chat, _ *Style, complete Completer) {
 
 func (s *terminalScreen) print(lines ...string) { _, _ = fmt.Fprintln(s.t, strings.Join(lines, "\n")) }
 
-// ReadLine ends with io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
+// ReadLine returns io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
 func (s *terminalScreen) ReadLine() Input {
 	draft, err := s.t.ReadLine()
 	if err != nil {

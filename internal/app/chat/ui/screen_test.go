@@ -27,7 +27,7 @@ func TestPlainScreenReadsLines(t *testing.T) {
 	}
 }
 
-func TestPlainScreenBoundsALine(t *testing.T) {
+func TestPlainScreenLimitsLineLength(t *testing.T) {
 	endless := io.LimitReader(zeroes{}, 8*console.MaxLine)
 	s, err := OpenScreen(endless, io.Discard, io.Discard, false)
 	if err != nil {
@@ -46,7 +46,7 @@ func (zeroes) Read(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestPlainScreenHasNoColours(t *testing.T) {
+func TestPlainScreenHasNoColors(t *testing.T) {
 	var out bytes.Buffer
 	s, err := OpenScreen(strings.NewReader(""), &out, io.Discard, false)
 	if err != nil {

@@ -33,7 +33,7 @@ type Style struct {
 	count   int
 }
 
-// NewStyle returns a style for what a seat sees.
+// NewStyle returns a style for displaying the seat's messages.
 func NewStyle(colors console.Palette, seat *talk.Seat) *Style {
 	return &Style{Palette: colors, seat: seat}
 }
@@ -91,7 +91,7 @@ func (s *Style) freeNumber(batch talk.Batch) int {
 	return s.count
 }
 
-// Numbered returns the message whose attachment has a number.
+// Numbered returns the message whose attachment has the /get number n.
 func (s *Style) Numbered(n int) (talk.Message, bool) {
 	s.mu.Lock()
 	id, _ := s.ids.get(n)

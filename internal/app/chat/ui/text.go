@@ -7,7 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
-// IsRecent reports whether a chat that starts at a time shows a stored whisper. /search finds the others.
+// IsRecent reports whether the stored whisper m is shown on startup, given the start time. /search
+// finds the others.
 func IsRecent(m talk.Message, start time.Time) bool {
 	return m.Unread || m.State == talk.Waiting || m.State == talk.Held || start.Sub(m.Time) < 24*time.Hour
 }

@@ -94,7 +94,7 @@ func (t *transcript) Recalled(room string, messages []talk.Message) {
 	}
 	first := max(0, firstUnread-readContext)
 	if first > 0 {
-		t.Note(fmt.Sprintf("/search finds %s before these.", console.Count(first, "message")))
+		t.Note(fmt.Sprintf("Earlier history (%s) is not shown. Use /search to find it.", console.Count(first, "message")))
 	}
 	var lines []string
 	for i := first; i < len(messages); i++ {
@@ -139,12 +139,12 @@ func (t *transcript) StateOf(m talk.Message) {
 	if t.repeats(string(m.State), m) {
 		return
 	}
-	t.Note(fmt.Sprintf("Your whisper of %s to %s: %s", m.Time.Format(time.TimeOnly), t.style.Who(m.To), t.style.state(m)))
+	t.Note(fmt.Sprintf("Your whisper at %s to %s: %s", m.Time.Format(time.TimeOnly), t.style.Who(m.To), t.style.state(m)))
 }
 
 func (t *transcript) Link(urls, code []string) {
 	t.screen.print(code...)
-	t.Note("Guests scan the code, or open " + console.Escape(urls[0]))
+	t.Note("Guests can scan the code, or open " + console.Escape(urls[0]))
 	for _, url := range urls[1:] {
 		t.Note("or " + console.Escape(url))
 	}

@@ -55,7 +55,7 @@ func (w *window) Start(core *talk.Chat, st *Style, complete Completer) {
 	w.running.Go(w.passChanges)
 }
 
-// passChanges tells the program that the feed has changed, at most once a frame.
+// passChanges notifies the program that the feed has changed, at most once a frame.
 func (w *window) passChanges() {
 	for {
 		select {
@@ -77,7 +77,7 @@ func (w *window) Logs() io.Writer {
 	return w.errs
 }
 
-// ReadLine ends with io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
+// ReadLine returns io.EOF on Ctrl-C, and on Ctrl-D in an empty line.
 func (w *window) ReadLine() Input {
 	select {
 	case in := <-w.lines:

@@ -37,7 +37,7 @@ type item struct {
 // interleave merges other items into a room's items by time. If only the end of the room is loaded, it
 // omits other items that are older than that part.
 func interleave(room, others []item, isComplete bool) []item {
-	// The order of the room counts, so no item may be later than the next.
+	// The room's order takes precedence, so no item may have a later time than the next.
 	for i := len(room) - 2; i >= 0; i-- {
 		if room[i].at.After(room[i+1].at) {
 			room[i].at = room[i+1].at
@@ -130,7 +130,7 @@ func (l layout) wrap(lead, line string) []string {
 	return carryColors(rows)
 }
 
-// carryColors ends the colors of each row with it, and resumes them on the next.
+// carryColors resets the colors at the end of each row, and restores them on the next.
 func carryColors(rows []string) []string {
 	const reset = "\x1b[0m"
 	open := ""

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestWeave(t *testing.T) {
+func TestInterleave(t *testing.T) {
 	at := func(key string, hour int) item {
 		return item{key: key, at: time.Date(2026, 1, 1, hour, 0, 0, 0, time.Local)}
 	}

@@ -21,7 +21,7 @@ const (
 // A login is the seat of one browser.
 type login struct {
 	*guest
-	device string          // the ID of the browser; empty in the own window
+	device string          // the ID of the browser; empty in the host's window
 	access context.Context // canceled when the browser loses the seat
 }
 

@@ -1,11 +1,11 @@
-// Package web lets guests take part in a chat with a browser. It serves the page, and reaches the chat
-// only through the seat of the guest who asks.
+// Package web lets guests take part in a chat with a browser. It serves the page, and reaches the
+// chat only through the seat of the guest who makes the request.
 //
-// The link of a [Server] has a random token. A browser that opens it gets a cookie with a secret of its
-// own, which later finds the guest's seat. The page then uses these requests:
+// The link of a [Server] has a random token. A browser that opens it gets a cookie with its own
+// secret, which later identifies the guest's seat. The page then uses these requests:
 //
-//	GET  /api/seat        tells whether the browser has a seat, or may ask for one
-//	POST /api/seat        takes a seat under a name
+//	GET  /api/seat        reports whether the browser has a seat, or may ask for one
+//	POST /api/seat        joins the chat under a name
 //	GET  /api/socket      is a WebSocket for messages, people and history
 //
 // A transfer uploads files that are sent together. The page chooses its key.

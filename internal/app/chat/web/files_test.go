@@ -62,7 +62,7 @@ func TestFileOfPeerIsFetchedWhenAGuestAsks(t *testing.T) {
 	b.do("POST", "/api/files/"+offers[1].ID, "").want(http.StatusOK, "when bob is back")
 }
 
-func TestDiskFaultIsExplainedWithoutPaths(t *testing.T) {
+func TestDiskErrorIsExplainedWithoutPaths(t *testing.T) {
 	chat, _ := startChat(t, "ann", t.TempDir())
 	notices := make(chan string, 1)
 	s := serve(t, chat, Options{Notice: func(text string) { notices <- text }})

@@ -14,7 +14,7 @@ import (
 // Limits of sizes, in bytes.
 const (
 	maxHeader  = 64 << 10
-	maxRequest = 8 * talk.MaxText // JSON needs up to six bytes for one of a text
+	maxRequest = 8 * talk.MaxText // JSON needs up to six bytes for each byte of text
 	maxSearch  = 1000
 )
 

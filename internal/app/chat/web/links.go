@@ -187,9 +187,9 @@ func (s *Server) Warnings() []string {
 	best := s.linkHosts()[0]
 	switch {
 	case s.address.IP.IsLoopback():
-		warnings = append(warnings, fmt.Sprintf("Only this computer can open the link. For phones, use --web :%d.", s.address.Port))
+		warnings = append(warnings, fmt.Sprintf("Only this machine can open the link. For phones, use --web :%d.", s.address.Port))
 	case isLoopback(best):
-		warnings = append(warnings, "This computer has no network address, so no phone can open the link.")
+		warnings = append(warnings, "This machine has no network address, so no phone can open the link.")
 	}
 	switch {
 	case s.cert == nil:
@@ -204,7 +204,7 @@ func (s *Server) Warnings() []string {
 func (s *Server) proxyWarnings() []string {
 	link := url.URL{Scheme: "https", Host: s.opt.Hosts[0], Path: "/", RawQuery: tokenParameter + "=" + s.currentToken()}
 	return []string{
-		fmt.Sprintf("Only this computer can open the link below. Give guests %s with the scheme and port of your proxy.", &link),
+		fmt.Sprintf("Only this machine can open the link below. Give guests %s with the scheme and port of your proxy.", &link),
 		"Plain HTTP can be read by others on this network, so let the proxy serve HTTPS.",
 	}
 }

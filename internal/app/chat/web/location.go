@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// A locationPolicy says what happens to the location data in uploads. With any value other than those
-// below, it must be removed before they are sent.
+// A locationPolicy specifies what happens to the location data in uploads. With any value other
+// than those below, it must be removed before they are sent.
 type locationPolicy string
 
 const (

@@ -10,7 +10,7 @@ import (
 
 var errOwnerOnly = refusal{http.StatusForbidden, "only the host can do that, in their own window"}
 
-// ownerActions are the requests that only the own window may make. Each may fill in the reply.
+// ownerActions are the requests that only the host's window may make. Each may fill in the reply.
 var ownerActions = map[string]func(w *Window, text string, reply *frame) error{
 	"otherRooms": func(w *Window, _ string, reply *frame) error {
 		for _, room := range w.controls.OtherRooms() {
@@ -83,7 +83,7 @@ func (w *Window) dismiss(guest string, _ *frame) error {
 	return nil
 }
 
-// An ownerView is the part of the presence that only the own window gets.
+// An ownerView is the part of the presence that only the host's window gets.
 type ownerView struct {
 	GuestLink string   `json:"guestLink,omitempty"` // empty while the guest page is not running
 	Notices   []string `json:"notices,omitempty"`

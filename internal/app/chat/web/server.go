@@ -22,7 +22,7 @@ import (
 type Options struct {
 	Address           string   // where it listens: PORT, :PORT or HOST:PORT; port 0 picks a free one
 	CertFile, KeyFile string   // PEM files for HTTPS; both or neither
-	Hosts             []string // further names under which browsers may ask for the page
+	Hosts             []string // additional host names at which the page can be opened
 	// Notice, if not nil, receives messages for the host. It may be called from any goroutine, even during Start.
 	Notice func(text string)
 }

@@ -170,7 +170,7 @@ func (c *socket) pushEvents(ctx context.Context) {
 	}
 }
 
-// writeEvents writes the events that wait. The caller must hold writing.
+// writeEvents writes the queued events. The caller must hold writing.
 func (c *socket) writeEvents(ctx context.Context) error {
 	events := c.events.Take()
 	if len(events) == 0 {
@@ -228,7 +228,7 @@ func (c *socket) readRequests(ctx context.Context) {
 	}
 }
 
-// answer does what a page asks for. The reply follows the events that the request has caused.
+// answer performs a page's request. The reply follows the events that the request has caused.
 func (c *socket) answer(ctx context.Context, r request) error {
 	reply := frame{Reply: r.ID}
 	err := c.act(r, &reply)

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestLinkAndSeatOutlastRestart(t *testing.T) {
+func TestLinkAndSeatSurviveARestart(t *testing.T) {
 	dir := t.TempDir()
 	chat, stop := startChat(t, "ann", dir)
 	first := serve(t, chat, Options{})
@@ -69,7 +69,7 @@ func TestPublicIDIsNoPass(t *testing.T) {
 	newBrowser(t, s).do("GET", "/api/seat", "", "Cookie", s.cookieName()+"="+id+".").want(http.StatusForbidden, "invitation")
 }
 
-func TestTwoChatsOfOneComputerHaveTwoCookies(t *testing.T) {
+func TestTwoChatsOnOneHostUseDifferentCookies(t *testing.T) {
 	first := startServer(t)
 	second := startServer(t)
 	b := joined(t, first, "Mia")

@@ -36,12 +36,12 @@ type Controls interface {
 	SetGuestPage(on bool) error
 	// RenewLink replaces that server's link.
 	RenewLink() error
-	// Quit ends the chat. It does not wait.
+	// Quit stops the chat, without waiting for it to exit.
 	Quit()
 }
 
-// windowKeys authenticate the requests of the own window during one run of the chat. The page keeps them in
-// its origin's storage. A cookie would also be sent to every other port on loopback.
+// windowKeys authenticate the requests of the host's window during one run of the chat. The page
+// keeps them in its origin's storage. A cookie would also be sent to every other port on loopback.
 type windowKeys struct {
 	Request string `json:"request"`
 	Link    string `json:"link"` // only reads, because it is part of URLs that users can copy
@@ -99,8 +99,8 @@ func windowURL(port int, code string) string {
 	return "http://" + windowHost(port) + "/?" + openParameter + "=" + code
 }
 
-// URL returns a new URL that opens the window once. Other users can see it in the arguments of the browser,
-// so it is worthless after that.
+// URL returns a new URL that opens the window once. It is single-use because other local users can
+// see it in the browser's command line.
 func (w *Window) URL() string {
 	return windowURL(w.server.address.Port, w.newCode())
 }

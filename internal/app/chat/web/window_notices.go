@@ -7,7 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// maxNotices limits the notices that wait in the own window. The terminal or standard output has all of them.
+// maxNotices limits the notices that wait in the host's window. The terminal or standard output has
+// all of them.
 const maxNotices = 3
 
 // A noticeLog holds the notices that the host has not dismissed, oldest first.

@@ -61,7 +61,7 @@ func (w *Window) store(change func(*windowState)) {
 	}
 }
 
-// GuestPort returns what SetGuestPort has recorded, in this run or an earlier one.
+// GuestPort returns the values last passed to SetGuestPort, in this run or an earlier one.
 func (w *Window) GuestPort() (port int, isOn bool) {
 	w.saving.Lock()
 	defer w.saving.Unlock()

@@ -48,7 +48,7 @@ func (c *fakeControls) GuestPage() *Server {
 	return c.page
 }
 
-// startWindow serves the own window of the chat that s serves to guests.
+// startWindow serves the host's window of the chat that s serves to guests.
 func startWindow(t *testing.T, s *Server) (*Window, *fakeControls) {
 	t.Helper()
 	controls := &fakeControls{Chat: s.chat, page: s}

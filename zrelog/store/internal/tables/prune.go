@@ -30,10 +30,11 @@ func Arrivals(ctx context.Context, db Reader) ([]store.Arrivals, error) {
 		"SELECT hour, node, records FROM arrivals")
 }
 
-// A Step removes up to most of the oldest records of a selection, in one transaction.
+// A Step removes the oldest records of a selection in one transaction. The argument most limits
+// their number.
 type Step func(most int64) (removed int64, err error)
 
-// Remove calls step until most records have been removed or none are left.
+// Remove calls step until the number of removed records reaches most, or none are left.
 func Remove(step Step, most int64) (removed int64, err error) {
 	for removed < most {
 		n, err := step(min(pruneStep, most-removed))

@@ -13,13 +13,13 @@ type Row interface{ Scan(to ...any) error }
 
 // A Reader runs queries in a database or in a transaction.
 type Reader interface {
-	// Each calls see for every row of a query.
+	// Each calls the function see for every row of a query.
 	Each(ctx context.Context, text string, args []any, see func(Row) error) error
 	// ID returns the argument of Scan that reads a column into id. NULL is the zero ID.
 	ID(id *zre.ID) any
 }
 
-// Collect reads all rows of a query, each into the places that columns returns for it.
+// Collect reads all rows of a query, scanning each into the destinations that columns returns.
 func Collect[T any](ctx context.Context, db Reader, columns func(*T) []any, text string, args ...any) (all []T, err error) {
 	err = db.Each(ctx, text, args, func(row Row) error {
 		var v T

@@ -97,7 +97,7 @@ func (n *Numbers) Columns(ctx context.Context, r *zrelog.Record) (c Columns, err
 	return c, nil
 }
 
-// node returns the number of a node, and stores its name unless that is empty.
+// node returns the row ID of a node, and stores its name unless that is empty.
 func (n *Numbers) node(ctx context.Context, id zre.ID, name string) (int64, error) {
 	row, ok := n.nodes[id]
 	if ok && (name == "" || name == row.Name) {
@@ -110,7 +110,7 @@ func (n *Numbers) node(ctx context.Context, id zre.ID, name string) (int64, erro
 	return row.Number, err
 }
 
-// cached returns the number of a row. It calls find if the cache lacks the row.
+// cached returns the ID of a row. It calls find if the cache lacks the row.
 func cached[K comparable](ctx context.Context, cache map[K]int64, row K, find func(context.Context, K) (int64, error)) (int64, error) {
 	if number, ok := cache[row]; ok {
 		return number, nil
@@ -165,13 +165,13 @@ func NewTally() Tally {
 	return Tally{Minutes: map[Minute]Sums{}, Arrivals: map[Hour]int64{}, Last: map[int64]int64{}}
 }
 
-// Add counts a record that is filed under a minute, and takes size bytes.
+// Add counts a record of size bytes whose filing time is in the given minute.
 func (t Tally) Add(r *zrelog.Record, c *Columns, minute, size int64) {
 	t.Last[c.Source] = max(t.Last[c.Source], int64(min(r.Seq, math.MaxInt64)))
 	t.count(r, c.Node, minute, size, 1)
 }
 
-// Remove subtracts a record of a node that is filed under a minute.
+// Remove subtracts a node's record whose filing time is in the given minute.
 func (t Tally) Remove(r *zrelog.Record, node, minute int64) { t.count(r, node, minute, 0, -1) }
 
 func (t Tally) count(r *zrelog.Record, node, minute, size, sign int64) {

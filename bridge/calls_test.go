@@ -106,7 +106,7 @@ func TestClustersKeepServicesApart(t *testing.T) {
 }
 
 // Two sites export a service, and two import it. Each key runs once, whichever site repeats it.
-func TestKeysMeetAcrossSites(t *testing.T) {
+func TestIdempotencyKeysWorkAcrossSites(t *testing.T) {
 	t.Parallel()
 	url := startServer(t, 0).ClientURL()
 	var runs atomic.Int32
@@ -203,7 +203,7 @@ func TestADeadBridgeEndsItsCalls(t *testing.T) {
 }
 
 // Callers that do not read their answers leave room for a large answer to another one.
-func TestStuckCallersHoldUpNobody(t *testing.T) {
+func TestStuckCallersDoNotBlockOthers(t *testing.T) {
 	hub := startServer(t, 0)
 	_, stuck := startOffices(t, hub, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		for len(r.Body) > 0 {

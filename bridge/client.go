@@ -129,7 +129,8 @@ func (b *Bridge) clientError(err error) {
 }
 
 // watchClient reports connects and disconnects to the engine. The client reconnects automatically,
-// except after some server errors, in which case it is replaced.
+// except after some server errors, such as a message over max_payload. It is then replaced, with a
+// new attempt every 500 ms.
 func (b *Bridge) watchClient() {
 	for {
 		select {

@@ -19,9 +19,9 @@ import (
 // the dialer.
 const freeTime = 500 * time.Millisecond
 
-// Close hands over to the site's other bridges, and disconnects from the server. It rejects new calls,
-// and waits until the shouts and calls in flight have finished or ctx ends. A call that makes no
-// progress for 30 s is abandoned. The node stays open.
+// Close hands over to the site's other bridges, and disconnects from the server. It rejects new
+// calls, and waits until the shouts and calls in flight have finished or ctx is done. A call that
+// makes no progress for 30 s is abandoned. The node stays open.
 //
 // The error matches zyre.ErrUnconfirmed if shouts or completed responses could not be sent. Further
 // calls of Close wait for the first one, and return nil. [zyre.Node.Shutdown] calls Close.

@@ -126,7 +126,7 @@ func TestCloseAfterItsNode(t *testing.T) {
 	}
 }
 
-func TestConnectFreesAllAfterAnError(t *testing.T) {
+func TestConnectCleansUpAfterAnError(t *testing.T) {
 	t.Parallel()
 	cfg := bridge.Config{URL: startServer(t, 0).ClientURL(), Site: "a", Import: []string{"print"}}
 	node := zyretest.Start(t, zyre.Config{})

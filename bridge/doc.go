@@ -8,7 +8,7 @@
 // For failover, run two bridges at each site. One is active, and the other takes over within seconds. A
 // bridge needs a dedicated node and reads its events, so that node must not set zyre.Config.Discard.
 //
-// If a member shouts faster than the link to the server can carry, its shouts accumulate in the
-// bridge's node, and delay the shouts of other members. If you expect such traffic, shorten that queue
-// by setting the node's Limits.EventMsgs to about 2000.
+// If a node shouts faster than the link to the server allows, its shouts queue up in the bridge's
+// node, and delay those of other nodes. If you expect such traffic, shorten that queue by setting
+// Limits.EventMsgs to about 2000 in the zyre.Config of the bridge's node.
 package bridge

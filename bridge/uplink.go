@@ -26,6 +26,15 @@ const (
 // uplink distinguishes a busy link to the server from a dead one. Every received byte shows that the
 // link is alive. The server is silent while a message is being uploaded, so the allowed silence grows
 // with the size of that message.
+//
+// The connection is considered dead if a PING is pending and nothing has arrived for 5 s. That time
+// is extended by three round trips (at most 20 s), and by the time that the data ahead of the PING
+// takes at 32 kbit/s. At most the largest message plus 32 KiB counts as such data. The bridge stops
+// sending BUSY 4 s before this deadline. A site's bridges may share a link, so a bridge tolerates up
+// to 5 minutes of silence while another one sends BUSY.
+//
+// On Linux, macOS and Windows, the operating system also closes a connection whose data is
+// unacknowledged for 30 s.
 type uplink struct {
 	wake chan struct{} // asks for a PING
 

@@ -17,10 +17,10 @@
 // A node that waits for the lease is a candidate, and the period for which it then holds the lease is a
 // term. Each term has a number, called its epoch, which is greater than that of every earlier term.
 //
-// A fixed set of three or five nodes act as voters by calling [Vote]. A quorum (a majority of the
-// voters) grants the lease, so there is at most one holder even during a network partition. Nodes that
-// cannot reach a quorum cannot hold the lease. A holder may also be a voter. If the holder crashes,
-// failover takes five to six seconds.
+// The voters are a fixed set of three or five nodes, each of which calls [Vote]. A quorum (a majority
+// of the voters) grants the lease, so there is at most one holder even during a network partition.
+// Nodes that cannot reach a quorum cannot hold the lease. A holder may also be a voter. If the holder
+// crashes, failover takes five to six seconds.
 //
 // # Fencing
 //
@@ -33,9 +33,9 @@
 // # Permissions
 //
 // With a roster (see package roster), a voter grants the lease only to a member with the hold
-// permission, and a candidate counts only voters with the vote permission. If the roster has rules, a
-// member that runs several voters normally gets only one vote. It gets more only if the list of voters
-// is longer than the number of members that have the vote permission.
+// permission, and a candidate counts only voters with the vote permission. If the roster has rules,
+// several voters that run as the same member count as one. They count as more only if there are more
+// voters than members with the vote permission.
 //
 // # Choosing voters
 //

@@ -64,7 +64,7 @@ func TestFarCandidatesTakeTurns(t *testing.T) {
 	})
 }
 
-func TestHoldSaysThatVotersAreTooFar(t *testing.T) {
+func TestHoldReportsHighLatency(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := servicetest.AddLinked(lan, zyretest.Link{Delay: time.Second}, "ann", "bob", "cyd")
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)

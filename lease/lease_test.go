@@ -158,7 +158,7 @@ func TestAVoterRemembers(t *testing.T) {
 	}
 }
 
-func TestOpenWantsDifferentVoters(t *testing.T) {
+func TestOpenRequiresDistinctVoters(t *testing.T) {
 	t.Parallel()
 	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	for _, ids := range [][]zyre.ID{nil, {{1}, {1}, {2}}} {

@@ -55,7 +55,7 @@ func TestFailover(t *testing.T) {
 }
 
 // The links to one voter and to one candidate stall while their connections stay open.
-func TestStuckNodesHoldUpNobody(t *testing.T) {
+func TestStuckNodesDoNotBlockOthers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		voters, opts := addVoters(t, lan, "ann", "bob", "cyd")
 		stuck := servicetest.AddHost(lan, "stuck")

@@ -52,12 +52,12 @@ func wantReason(t *testing.T, h *servicetest.Host, name string, voters []zyre.ID
 	}
 }
 
-func TestHoldSaysWhyItWaits(t *testing.T) {
+func TestHoldReportsWhyItWaits(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts, opts := addVoters(t, lan, "ann", "bob", "cyd")
 		dan := servicetest.AddHost(lan, "dan")
 		wantReason(t, dan, "job", []zyre.ID{{1}, {2}, {3}}, "3 of 3 voters are not connected")
-		wantReason(t, dan, "job", []zyre.ID{hosts[0].ID(), {2}, {3}}, "it needs 2 of its voters, and 2 of 3 voters are not connected")
+		wantReason(t, dan, "job", []zyre.ID{hosts[0].ID(), {2}, {3}}, "it needs a quorum of 2 voters, but 2 of 3 voters are not connected")
 		wantReason(t, dan, "jbo", opts.Voters, "3 of 3 voters vote on a different lease name: job")
 		wantReason(t, dan, "job", []zyre.ID{dan.ID()}, "is connected but does not vote")
 

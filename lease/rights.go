@@ -54,7 +54,7 @@ func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result)
 	limit := c.seatsOfEach(policy)
 	if !c.seats.Take(bootclock.Mono(), machine.Key(key), voter, limit) {
 		m, _ := policy.Member(key)
-		text := fmt.Sprintf("%s counts for only %d of them, so run each voter as a different member, or let fewer members vote", m, limit)
+		text := fmt.Sprintf("%s counts as only %d of the voters: run each voter as a different member, or let fewer members vote", m, limit)
 		return machine.Result{Outcome: machine.Uncounted, Text: text}
 	}
 	return result

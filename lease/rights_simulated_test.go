@@ -164,7 +164,7 @@ func TestOneMemberIsNoMajority(t *testing.T) {
 		opts.Voters = append(opts.Voters, zyre.ID{3})
 		l := servicetest.Must(lease.Open(m.start("gw", m.Config("gw")).Mesh, "job", opts))
 		defer l.Close(t.Context())
-		wantNoTerm(t, l, "v1 counts for only 1 of them")
+		wantNoTerm(t, l, "v1 counts as only 1 of the voters")
 		for _, rules := range []string{"v1 vote job\ngw hold job", ""} {
 			m.SetRules(rules)
 			time.Sleep(2 * time.Second)

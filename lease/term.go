@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// ErrLost means that a term ended because a quorum did not renew it. [context.Cause] then returns
-// ErrLost for the term's context. If the roster's rules end the term, the cause matches both ErrLost
-// and roster.ErrDenied. If the Mesh or its node is closed during the term, it matches both ErrLost and
-// zyre.ErrClosed.
+// ErrLost means that a term ended because a quorum did not renew it. To check for it, call
+// [context.Cause] on the term's context. If the roster's rules end the term, the cause matches both
+// ErrLost and roster.ErrDenied. If the Mesh or its node is closed during the term, it matches both
+// ErrLost and zyre.ErrClosed.
 var ErrLost = errors.New("the lease was lost: a quorum of its voters did not answer in time")
 
 var errDetached = errtext.New("the lease was lost: its Mesh or node was closed", ErrLost, zyre.ErrClosed)
@@ -83,8 +83,8 @@ func (ctx termContext) Err() error {
 // cancels the term's context, but does not wait for the work. Call Close even if the term was lost. It
 // may be called more than once.
 //
-// Close waits up to 1.8 s for the voters. If ctx ends first, it returns ctx.Err(), but the term is still
-// closed.
+// Close waits up to 1.8 s for the voters. If ctx is done first, it returns ctx.Err(), but the term is
+// still closed.
 func (t *Term) Close(ctx context.Context) error {
 	c := t.lease.candidate
 	c.mu.Lock()

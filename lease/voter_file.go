@@ -99,7 +99,7 @@ func (f *voterFile) read() (engine.Kept, error) {
 
 func (f *voterFile) damaged(cause error) error {
 	return fmt.Errorf("%s is damaged, or is not a voter state file: %w. To repair it, stop all voters and candidates, "+
-		"and copy the state file of the other voter whose first number is highest", f.path, cause)
+		"and replace it with a copy of whichever other voter's state file starts with the highest number", f.path, cause)
 }
 
 func (f *voterFile) write(kept engine.Kept) error {

@@ -28,10 +28,10 @@ const (
 var errInTransaction = errors.New("the handler has called Delivery.Begin, which blocks other writes to the box until the handler returns: " +
 	"call this before Begin")
 
-// Close stops sending and receiving. It waits for running handlers until ctx ends, and then cancels
-// them. During that time, only the handlers can still use the box. Close may be called more than once.
-// When called from a handler, it returns immediately, and the box closes after the handler returns.
-// [zyre.Node.Shutdown] calls Close.
+// Close stops sending and receiving. It waits for running handlers until ctx is done, and then
+// cancels them. While Close waits, those handlers can still use the box, but other callers get
+// zyre.ErrClosed. Close may be called more than once. When called from a handler, it returns
+// immediately, and the box closes after the handler returns. [zyre.Node.Shutdown] calls Close.
 func (b *Box) Close(ctx context.Context) error {
 	b.mu.Lock()
 	first := !b.closing

@@ -10,11 +10,11 @@
 //		return nil, show(d.From, d.Body)
 //	})
 //
-// Once [Box.Post] returns, the letter is on disk and survives a power failure. It is sent as soon as the
-// receiver is connected, and retried until the receiver acknowledges or rejects it, or until it expires
-// (after 30 days by default). Letters to the same receiver arrive in order. Failures and expiry are
-// logged, and [Box.Letters] reports why a letter is still pending. A jump of the wall clock does not
-// change a letter's remaining lifetime.
+// Once [Box.Post] returns, the letter is on disk and survives a power failure. It is sent as soon as
+// the receiver is connected, and retried until the receiver acknowledges or rejects it, or until it
+// expires (after 30 days by default). Letters to the same receiver arrive in order, unless they use
+// different lanes (see [Letter.Lane]). Failures and expiry are logged, and [Box.Letters] reports why
+// a letter is still pending. A jump of the wall clock does not change a letter's remaining lifetime.
 //
 // # Delivery guarantees
 //
@@ -26,8 +26,23 @@
 //
 // # Limitations
 //
-// Nothing is delivered while the sender is offline. Order is guaranteed only among letters to the same
-// receiver, and a letter that fails permanently does not block the next one. A letter that expired or
-// was canceled after it was sent may still have been handled. A letter to a service may be handled by
-// two instances if the first one exits or becomes unreachable before its response arrives.
+// Nothing is delivered while the sender is offline. There is no ordering between letters to different
+// receivers. If a letter is rejected or expires, the next one is still delivered. A letter that
+// expired or was canceled after it was sent may still have been handled. A letter to a service may be
+// handled by two instances if the first one exits or becomes unreachable before its response arrives.
+//
+// # Disk failures
+//
+// Opening a file that is not a box fails. A box logs transactions that take over 5 s, and the
+// following problems:
+//
+//   - If the disk is full, Post fails, pending letters wait, and a closed box may fail to open.
+//   - If the file is moved, removed or replaced, Post fails and no handler runs until you put it
+//     back. Meanwhile, a copy of the box is saved as NAME.saved-NUMBER. The copy remains if the
+//     program exits before you restore the file.
+//   - If another program has locked the file, writes wait for the lock. They fail if that program
+//     commits nothing for 10 s.
+//   - If a receiver has handled a letter but cannot save its receipt, it retries the write every
+//     second. Until that succeeds, it handles no other letters, and reports the error to their
+//     senders.
 package letters

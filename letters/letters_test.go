@@ -120,9 +120,9 @@ func TestALetterWaits(t *testing.T) {
 	}
 }
 
-// TestManyPostAtOnce posts to one receiver from several goroutines. The receiver must get every
+// TestConcurrentPosts posts to one receiver from several goroutines. The receiver must get every
 // letter, and those of each goroutine in order.
-func TestManyPostAtOnce(t *testing.T) {
+func TestConcurrentPosts(t *testing.T) {
 	t.Parallel()
 	ann := newPerson(t, "ann")
 	bob := newPerson(t, "bob", ann.node)

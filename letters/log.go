@@ -82,7 +82,7 @@ func (l *logger) report(r box.Report) func() {
 	case box.NoReceiver:
 		return l.line(slog.LevelInfo, about("a letter is waiting for its receiver to connect and accept letters"), "key", r.Key)
 	case box.Held:
-		return l.line(slog.LevelWarn, about("a letter is waiting until a peer that may have handled it accepts letters again or exits"), "key", r.Key)
+		return l.line(slog.LevelWarn, about("a letter is on hold because a peer may have handled it: waiting for that peer to accept letters again or exit"), "key", r.Key)
 	case box.Barred:
 		return l.line(slog.LevelWarn, about("a letter is waiting for an authorized receiver"), "key", r.Key, "reason", r.Text)
 	case box.TryFailed:

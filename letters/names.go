@@ -13,8 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// NodeID returns the node ID stored in the box at path. If the box does not exist, it is created with a
-// random ID. Letters to this ID are delivered whenever a node runs with this ID and box.
+// NodeID returns the node ID stored in the box at path. If the box does not exist, it is created with
+// a random ID. Pass the ID to zyre.Config.ID, so that the node keeps the same address for letters
+// across restarts.
 func NodeID(path string) (zyre.ID, error) {
 	id, err := nodeID(path, boxfile.Open)
 	if !boxfile.Damaged(err) {

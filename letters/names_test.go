@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A box that is open only for a moment knows the peers that it has met.
-func TestNamesOfAShortMeeting(t *testing.T) {
+// A box that is open only briefly still records the peers that it has seen.
+func TestNamesFromABriefConnectionAreSaved(t *testing.T) {
 	t.Parallel()
 	ann := newPerson(t, "ann")
 	for range 5 {
@@ -25,7 +25,7 @@ func TestNamesOfAShortMeeting(t *testing.T) {
 	}
 }
 
-// A box that is open by one name is in use by its other names too.
+// A box that was opened through one path is also in use through any link to it.
 func TestALinkToABoxIsTheSameBox(t *testing.T) {
 	t.Parallel()
 	ann := newPerson(t, "ann")

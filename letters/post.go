@@ -19,9 +19,9 @@ type Letter struct {
 	To      zyre.ID // the receiver; if zero, any instance of Service
 	Service string  // a service name without an endpoint; default "inbox"
 	Body    []byte  // up to 16 MiB
-	// Lane divides the letters to one receiver into independent queues. Letters in the same lane arrive
-	// in order, and one lane never blocks another. Letters in the lane [Unordered] do not wait for any
-	// other letter.
+	// Lane divides the letters to one receiver into independent queues. Letters in the same lane
+	// arrive in order, and one lane never blocks another. Use [Unordered] for letters whose order
+	// does not matter.
 	Lane    string
 	Expires time.Time // if zero, the letter expires after Options.Life
 	// Member is a name from the roster, or from a keyring with named keys. If it is set, the letter is
@@ -30,8 +30,8 @@ type Letter struct {
 	Member string
 }
 
-// Unordered is the value of [Letter.Lane] for letters whose order does not matter. They can
-// arrive sooner, because they do not wait for earlier letters.
+// Unordered is the value of [Letter.Lane] for letters whose order does not matter. They can arrive
+// sooner, because several of them are sent concurrently.
 const Unordered = box.Unordered
 
 // Errors returned by a Box and by Add.
@@ -91,10 +91,10 @@ func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits box.Limits, n
 	return tx.Insert(&p.row)
 }
 
-// result returns what Post returns after a transaction that has ended with err.
+// result converts the transaction's error, which may be nil, to the results of Post.
 func (p *posting) result(err error) (key string, _ error) {
 	if err != nil {
-		return "", fmt.Errorf("the letter is not in the box: %w", err)
+		return "", fmt.Errorf("the letter was not stored: %w", err)
 	}
 	if p.refusal != nil {
 		return "", p.refusal

@@ -61,7 +61,7 @@ func TestPostAndAddShareTheLimits(t *testing.T) {
 	}
 }
 
-func TestManyAddAtOnce(t *testing.T) {
+func TestConcurrentAdds(t *testing.T) {
 	t.Parallel()
 	ann := newPerson(t, "ann")
 	bob := newPerson(t, "bob", ann.node)
@@ -79,7 +79,7 @@ func TestManyAddAtOnce(t *testing.T) {
 	zyretest.Wait(t, func() bool { return len(got.list()) == 40 }, "not all letters arrive")
 }
 
-func TestImpossibleServicesAreRefused(t *testing.T) {
+func TestInvalidServiceNamesAreRejected(t *testing.T) {
 	t.Parallel()
 	ann := newPerson(t, "ann")
 	for _, name := range []string{"print.color", "two words", "@print", "print.$ping"} {

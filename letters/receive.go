@@ -19,9 +19,10 @@ import (
 )
 
 // Handler processes a letter. If it returns a nil error, the letter is acknowledged, and the sender
-// receives the response. An error from service.Fail with a code from 400 to 499, except 408, rejects the
-// letter permanently. After any other error the letter is retried, possibly at another node if it is
-// addressed to a service.
+// receives the response. An error from service.Fail with a code from 400 to 499, except 408, rejects
+// the letter permanently. After any other error the letter is retried, possibly at another node if it
+// is addressed to a service. A handler may run for up to an hour, and its response is limited to 64
+// KiB.
 type Handler = func(ctx context.Context, d *Delivery) ([]byte, error)
 
 // Delivery is a received letter.
@@ -57,7 +58,8 @@ func errNoStorage(why error) error {
 // Begin starts a transaction in the box's database. If the handler succeeds, the box commits the
 // transaction together with its record that the letter was handled. Otherwise, the box rolls the
 // transaction back. The handler must not call Commit or Rollback. The transaction is also rolled back
-// when ctx ends. Give your tables a prefix that differs from the names of the box's own tables.
+// when ctx is done. Give your table names a prefix of your own, to avoid conflicts with the box's
+// tables.
 //
 // The transaction blocks all other writes to the box, for up to a minute, so do slow work before
 // calling Begin. Once a handler has called Begin, its calls to [Box.Post] and [Box.Cancel] fail. Its

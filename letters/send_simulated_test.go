@@ -58,7 +58,7 @@ func TestALetterLeavesAnInstanceThatFails(t *testing.T) {
 	})
 }
 
-func TestAHandlersErrorIsNoSignalOfItsBox(t *testing.T) {
+func TestHandlerErrorIsNotMistakenForBoxStatus(t *testing.T) {
 	for reason, failure := range map[string]error{
 		"late (408) (500)":            service.Fail(408, "late"),
 		"asking: lost (502) (500)":    fmt.Errorf("asking: %w", service.Fail(502, "lost")),
@@ -122,7 +122,7 @@ func TestALetterWaitsUntilTheNodeThatMayHaveItExits(t *testing.T) {
 	})
 }
 
-func TestAStuckReceiverHoldsUpNoOther(t *testing.T) {
+func TestStuckReceiverDoesNotBlockOthers(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
 		cat := newOffice(t, lan, "cat")
 		cat.takes("inbox")
@@ -137,7 +137,7 @@ func TestAStuckReceiverHoldsUpNoOther(t *testing.T) {
 	})
 }
 
-func TestStuckLargeLettersHoldUpOthersOnlyAtTheBound(t *testing.T) {
+func TestStuckLargeLettersBlockOthersOnlyAtTheByteCap(t *testing.T) {
 	long.Only(t)
 	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 		bob.handles("inbox", hanging)
@@ -176,7 +176,7 @@ func TestAHandlerHasAnHour(t *testing.T) {
 	})
 }
 
-func TestANameMeansTheNodeThatTakesLetters(t *testing.T) {
+func TestNameResolvesToTheNodeThatReceivesLetters(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
 		wantID := func(want zyre.ID) {
 			t.Helper()

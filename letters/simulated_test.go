@@ -69,7 +69,7 @@ func TestALostAnswerRepeatsNoEffect(t *testing.T) {
 }
 
 // The letter gets half of 64 kbit/s, so the transfer takes more than an hour.
-func TestTheLargestLetterTravelsOnceOnASlowLink(t *testing.T) {
+func TestLargestLetterIsSentOnceOnASlowLink(t *testing.T) {
 	long.Only(t)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		const size = 16 << 20

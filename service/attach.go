@@ -20,7 +20,8 @@ var errAttached = errors.New("service: the node already has a Mesh: use service.
 // for concurrent use, so independent parts of a program can share the node's services. To set
 // options, call [Attach] first. The error matches zyre.ErrClosed if the node is closed.
 //
-// [zyre.Node.Shutdown] closes the Mesh. Closing it yourself closes it for all of its users.
+// [zyre.Node.Shutdown] closes the Mesh. If you call [Mesh.Close] yourself, the Mesh is closed for
+// every part of the program that shares it.
 func Of(node *zyre.Node) (*Mesh, error) {
 	known, ok := attached.Load(node)
 	if !ok {
@@ -30,8 +31,8 @@ func Of(node *zyre.Node) (*Mesh, error) {
 }
 
 // Attach creates the Mesh of a node with the given options, and fails if the node already has one.
-// The node still delivers messages that are unrelated to services to the application. Close the
-// Mesh before the node, or call [zyre.Node.Shutdown], which closes both.
+// The application still receives the node's other messages as events. Close the Mesh before the node,
+// or call [zyre.Node.Shutdown], which closes both.
 func Attach(node *zyre.Node, opts Options) (*Mesh, error) {
 	m := newMesh(node, opts)
 	if _, taken := attached.LoadOrStore(node, m); taken {

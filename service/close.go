@@ -51,8 +51,9 @@ type lifecycle struct {
 
 // Close stops offering the service. Queued and newly arriving calls go to other instances. Close
 // returns when the running calls have finished and their responses have been passed to the node, or
-// when ctx ends. Handlers are canceled after 30 s, unless Options.Patient is set. That timeout does
-// not apply to a finished response, which continues to be sent as long as the caller keeps reading.
+// when ctx is done. Handlers are canceled after 30 s, unless Options.Patient is set. That timeout
+// does not apply to a finished response, which continues to be sent as long as the caller keeps
+// reading.
 //
 // Close may be called more than once. When called from a handler of the service, it returns
 // immediately, and the calls finish in the background.
@@ -124,8 +125,9 @@ func (m *Mesh) announce(service string) error {
 // later operations on the maps, letter boxes and leases that use the Mesh. [zyre.Node.Shutdown] calls
 // Close.
 //
-// If ctx ends first, running handlers and calls are canceled, and their peers are notified. Finished
-// responses get another half second to be sent. Close returns ctx.Err() if a call was aborted.
+// If ctx is done first, running handlers and calls are canceled, and their peers are notified.
+// Responses that are already complete get another half second to be sent. Close returns ctx.Err() if
+// a call was aborted.
 //
 // Close may be called more than once. When called from a handler, or from the body of a loop over
 // [Mesh.Stream], it returns immediately, and the Mesh closes in the background.
@@ -239,8 +241,8 @@ func (m *Mesh) abort(scope abortScope) {
 	})
 }
 
-// until waits until a condition about calls and services holds, and reports false if ctx has ended
-// before. It does not wait once nothing can be sent anymore. ready is called with mu.
+// until waits until a condition about calls and services holds, and reports false if ctx is done
+// first. It does not wait once nothing can be sent anymore. ready is called with mu held.
 func (m *Mesh) until(ctx context.Context, ready func() bool) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

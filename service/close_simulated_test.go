@@ -43,7 +43,7 @@ func TestAGracefulStopLosesNoAnswer(t *testing.T) {
 	}
 }
 
-func TestCallsThatCrossAStopGoElsewhere(t *testing.T) {
+func TestCallsInFlightDuringShutdownFailOver(t *testing.T) {
 	t.Run("the round trip is known", func(t *testing.T) { crossAStop(t, time.Minute) })
 	t.Run("the link has just become slow", func(t *testing.T) { crossAStop(t, 0) })
 }
@@ -68,7 +68,7 @@ func crossAStop(t *testing.T, after time.Duration) {
 	})
 }
 
-func TestAHurriedCloseTellsBothSides(t *testing.T) {
+func TestForcedCloseNotifiesBothSides(t *testing.T) {
 	simulate(t, zyretest.Link{Rate: 125_000}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
 		serve(t, bob.Mesh, "job", hang)
 		serve(t, bob.Mesh, "large", func(context.Context, *service.Request) ([]byte, error) { return make([]byte, 4<<20), nil })
@@ -100,7 +100,7 @@ func TestAHurriedCloseTellsBothSides(t *testing.T) {
 	})
 }
 
-func TestCloseWaitsForNoInstance(t *testing.T) {
+func TestCloseFailsCallsThatAwaitAnInstance(t *testing.T) {
 	simulate(t, zyretest.Link{}, func(t *testing.T, ann, _, _ *servicetest.Host) {
 		time.AfterFunc(time.Second, func() { ann.Mesh.Close(context.Background()) })
 		if _, err := ann.Mesh.Call(within(t, time.Minute), "nobody", nil); !errors.Is(err, zyre.ErrClosed) || !errors.Is(err, service.ErrNoInstance) {
@@ -161,7 +161,7 @@ func TestAServiceIsOfferedAgainWhileTheOldOneEnds(t *testing.T) {
 	})
 }
 
-func TestAHandlerEndsItsGoroutine(t *testing.T) {
+func TestHandlerCallsGoexit(t *testing.T) {
 	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
 		serve(t, bob.Mesh, "job", func(context.Context, *service.Request) ([]byte, error) {
 			runtime.Goexit()
@@ -205,7 +205,7 @@ func TestOnlyAPatientMeshWaitsForALongHandler(t *testing.T) {
 	}
 }
 
-// A handler may use whatever was opened before its service, although the Mesh is older still.
+// A handler may use whatever was opened before its service, even though the Mesh was created first.
 func TestShutdownDrainsAServiceBeforeOlderLayers(t *testing.T) {
 	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
 		node := bob.Mesh.Node()

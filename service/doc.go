@@ -34,19 +34,21 @@
 //   - a [*Failure]: the instance reports that the call failed or was rejected. With code 408
 //     (timeout) or 502 (response lost), the error also matches ErrInDoubt.
 //
-// If the context ends first, the error also matches the context's error. If the context had already
-// ended before the call, nothing is sent, and the call returns just the context's error.
+// If the context is canceled or expires during the call, the error also matches the context's error.
+// If the context is already done when the call starts, nothing is sent, and the error matches only
+// the context's error.
 //
 // A caller cannot know whether a call ran on an instance that disappeared, so there is no
-// exactly-once delivery. Idempotent calls are retried until they get a response. With [Key], an
-// instance runs a call only once, and returns the stored response to its retries.
+// exactly-once delivery. An idempotent call is retried on another instance whenever its instance
+// disappears. With [Key], an instance runs a call only once, and returns the stored response to its
+// retries.
 //
 // # Large requests and responses
 //
-// A request, and the response that Call returns, are limited to 16 MiB. [Mesh.Stream] reads a response
-// of any size as a sequence of chunks. Between nodes of this library, large messages are split so that
-// they do not delay small calls. On a slow link, set an idle timeout with [Patience] instead of a
-// deadline.
+// A request, and the response that Call returns, are limited to 16 MiB. [Mesh.Stream] reads a
+// response of any size as a sequence of chunks. Between go-zyre nodes, large messages are split so
+// that they do not delay small calls. On a slow link, set an idle timeout with [Patience] instead of
+// a deadline.
 //
 // The protocol takes a few lines to implement in another language: see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/protocols/services.md.

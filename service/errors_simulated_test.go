@@ -187,7 +187,7 @@ func TestAnIdempotentStreamIsRepeated(t *testing.T) {
 	}
 }
 
-func TestStuckCallsHoldUpNoOther(t *testing.T) {
+func TestStuckCallsDoNotBlockOthers(t *testing.T) {
 	simulate(t, zyretest.Link{Delay: 5 * ms}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
 		serve(t, bob.Mesh, "idle", hang)
 		serve(t, bob.Mesh, "photo", func(context.Context, *service.Request) ([]byte, error) { return make([]byte, 2<<20), nil })
@@ -225,7 +225,7 @@ func TestABurstOfCallsLosesNone(t *testing.T) {
 	})
 }
 
-func TestTheLogSaysWhyACallWaits(t *testing.T) {
+func TestWaitingCallLogsTheReason(t *testing.T) {
 	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
 		var log strings.Builder
 		ann.Mesh.Close(t.Context())

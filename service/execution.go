@@ -35,7 +35,7 @@ func newExecution(m *Mesh, r *engine.Run) *execution {
 	return x
 }
 
-// run runs the handler. The caller must hold mu, which run unlocks meanwhile.
+// run runs the handler. The caller must hold mu, which run releases temporarily.
 func (x *execution) run() ([]byte, *Failure) {
 	r := x.engineRun
 	if refusal := x.mesh.engine.Admit(r); refusal != nil {
@@ -108,8 +108,8 @@ func (x *execution) send(ctx context.Context, pieces [][]byte) error {
 	return nil
 }
 
-// take makes messages of the first n pieces. If there are more, the next one waits in a.
-// The caller must hold mu.
+// take converts the first n pieces to messages. If there are more, the next one is pending in a. The
+// caller must hold mu.
 func (x *execution) take(pieces [][]byte) (n int, a *engine.Answer, batch [][]byte, err error) {
 	m := x.mesh
 	for ; n < len(pieces); n++ {

@@ -41,7 +41,7 @@ func (e *brokenError) Error() string {
 	return ""
 }
 
-func TestHandlerMistakesFailOnlyTheCall(t *testing.T) {
+func TestHandlerBugsFailOnlyTheCall(t *testing.T) {
 	mistakes := map[string]func() error{
 		"returned a nil *service_test.brokenError": func() error { return (*brokenError)(nil) },
 		"returned a nil *engine.Failure":           func() error { return (*service.Failure)(nil) },

@@ -23,9 +23,9 @@ const (
 // plus an allowance for the round-trip latency. Unlike a deadline, it lets a large call take as long
 // as a slow link needs. The error matches context.DeadlineExceeded.
 //
-// The timeout runs while the call waits for an instance, and while the handler works. It does not run
-// while your code processes a chunk from [Mesh.Stream], or while other calls saturate the link to the
-// instance.
+// The timeout runs while the call waits for an instance, and while the handler runs without sending
+// anything. It does not run while your code processes a chunk from [Mesh.Stream], or while other
+// calls saturate the link to the instance.
 //
 // Some instances, such as third-party implementations, cannot split large messages, so the caller
 // cannot observe their progress. For these instances, the timeout is extended by an estimated

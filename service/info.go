@@ -30,9 +30,10 @@ type detailKey struct {
 // detailTime is how long Instances waits for the descriptions of the instances.
 const detailTime = time.Second
 
-// Instances returns the current instances of a service, sorted by name, without those that are not
-// allowed to serve any of its endpoints. It queries new instances for their version and metadata,
-// which takes at most a second plus a few round trips. The caller owns the result.
+// Instances returns the current instances of a service, sorted by node name. It omits instances that
+// the roster's rules do not allow to serve any of its endpoints. It queries new instances for their
+// version and metadata, which takes at most a second plus a few round trips. The caller owns the
+// result.
 func (m *Mesh) Instances(name string) []Instance {
 	all, _ := m.permitted(m.instances(name), name+".$ping", nil)
 	var wait sync.WaitGroup
@@ -92,7 +93,7 @@ func (m *Mesh) instances(name string) []Instance {
 // queueGroup is the default queue group of NATS micro.
 const queueGroup = "q"
 
-// The answers of $ping, $info and $stats are those of NATS micro, so that its tools read
+// The responses of $ping, $info and $stats use the format of NATS micro, so that its tools can read
 // them.
 type identity struct {
 	Type     string            `json:"type"`

@@ -56,25 +56,26 @@ func AnsweredBy(id *zyre.ID) CallOption { return func(o *callOptions) { o.by = i
 // endpoint. By default, the call waits for an instance.
 func NoWait() CallOption { return func(o *callOptions) { o.req.NoWait = true } }
 
-// Key sets an idempotency key: a random word of 16 to 128 bytes. An instance runs the handler once per
-// key, and returns the stored response to retries for ten minutes. It stores the response even if the
-// caller gave up before the handler succeeded. Failures are not stored, so a retry after a failure
-// runs the handler again.
+// Key sets an idempotency key: a unique string of 16 to 128 bytes, without spaces or control
+// characters. An instance runs the handler once per key, and returns the stored response to retries
+// for ten minutes. It stores the response even if the caller gave up before the handler succeeded.
+// Failures are not stored, so a retry after a failure runs the handler again.
 //
-// Instances do not share their keys. A Mesh sends a retry to the instance that received the key, as
-// long as that instance still offers the service. If another node or a restarted program retries the
-// call, select the instance with To.
+// Each instance remembers only the keys that it has received. A Mesh sends a retry to the instance
+// that received the key, as long as that instance still offers the service. A retry from another
+// node, or after a restart, must select that instance with [To].
 func Key(key string) CallOption {
 	return func(o *callOptions) {
 		o.req.Key = key
 		if len(key) < 16 || len(key) > 128 || !wire.IsWord(key) {
-			o.err = fmt.Errorf("key %q: expected a word of 16 to 128 bytes", key)
+			o.err = fmt.Errorf("idempotency key %q: expected 16 to 128 bytes without spaces or control characters", key)
 		}
 	}
 }
 
-// Line adds a header line to the request, which the handler reads with Request.Line. The protocol
-// never uses names that start with "x-".
+// Line adds a header field to the request, which the handler reads with [Request.Line]. The name
+// consists of lower-case letters and hyphens. Start it with "x-" to avoid conflicts with the
+// protocol's own fields.
 func Line(name, value string) CallOption {
 	return func(o *callOptions) {
 		err := wire.CheckLine(name, value)

@@ -124,7 +124,7 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 		})
 	}
 	o.mu.Lock()
-	if gaveUp { // the others still want theirs sent
+	if gaveUp { // the other senders' messages must still be sent
 		o.batched = slices.Insert(o.batched, 0, batched[n:]...)
 		o.waiters = append(o.waiters, waiters...)
 	} else {
@@ -149,8 +149,8 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	}
 }
 
-// flushed waits until the node has all messages that are in outboxes now. It reports false if ctx
-// has ended before.
+// flushed waits until all currently queued messages have been passed to the node. It reports false if
+// ctx is done first.
 func (m *Mesh) flushed(ctx context.Context) bool {
 	var waiters []chan struct{}
 	for _, value := range m.outboxes.Range {

@@ -31,7 +31,7 @@ func (c checker) Check(key curve.Key, verb, name string, body []byte) error {
 	return c.Checker.Check(key, access.Verb(verb), name, body)
 }
 
-// denied returns a refusal by this node in the form that it has when an instance sends it.
+// denied converts a local permission error to the Failure that an instance would send.
 func denied(refusal error) *Failure { return &Failure{Code: servicerules.Code, Text: refusal.Error()} }
 
 // checkCall returns an error unless this node may make a call. The caller must hold mu, which
@@ -61,7 +61,7 @@ func (m *Mesh) checkServe(s *Service) error {
 	return nil
 }
 
-// guardedNames returns the names of a service that need a line in the rules.
+// guardedNames returns the names of a service that need a rule.
 func (s *Service) guardedNames() []string {
 	service, _, _ := engine.Split(s.name)
 	names := []string{s.name}

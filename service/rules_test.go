@@ -157,7 +157,7 @@ func TestCallerAvoidsAnInstanceWithoutARule(t *testing.T) {
 	}
 }
 
-func TestChangedRulesReachCallsUnderWay(t *testing.T) {
+func TestRuleChangesApplyToCallsInProgress(t *testing.T) {
 	t.Parallel()
 	r := rostertest.New(t, "* * *", "gw", "s1")
 	all := ruled(t, r.Config("gw"), r.Unchecked("s1"), r.Config("s1"), r.Config("owner"))

@@ -16,14 +16,16 @@ import (
 )
 
 // Handler handles a request and returns the response. ctx has the caller's deadline, unless the call
-// has a [Key]. ctx is canceled when the caller gives up or disconnects, or the service is aborted;
-// the response is then discarded.
+// has a [Key]. ctx is canceled when the caller cancels the call or times out, or when a closing
+// service stops waiting for its handlers. It is also canceled when the caller disconnects, unless the
+// call has a Key.
 //
 // An error from [Fail] reaches the caller unchanged. A handler that has done no work can return
-// [ErrBusy] to have the call sent to another instance. Any other error becomes a [Failure] with code
-// 500, including ErrBusy or roster.ErrDenied from a nested call. The caller also receives code 500 if
-// the handler panics, calls runtime.Goexit, or returns a typed nil pointer as its error. An error
-// returned after the deadline gets code 408.
+// [ErrBusy] to have the call sent to another instance. A [Failure] from a nested call keeps its code,
+// unless it matches roster.ErrDenied. Any other error, including ErrBusy from a nested call, becomes
+// a Failure with code 500. The caller also receives code 500 if the handler panics, calls
+// runtime.Goexit, or returns a typed nil pointer as its error. An error returned after the deadline
+// gets code 408.
 type Handler = func(ctx context.Context, r *Request) ([]byte, error)
 
 // Request is an incoming call.
@@ -52,8 +54,8 @@ func (r *Request) Send(ctx context.Context, pieces ...[]byte) error {
 	return r.exec.send(ctx, pieces)
 }
 
-// Fail returns an error that a handler can return to give the caller a [Failure]. code must be between
-// 400 and 599.
+// Fail creates an error for a handler to return. The caller receives it as a [Failure] with the same
+// code and text. code must be between 400 and 599; otherwise the caller receives code 500.
 func Fail(code int, text string) error { return &Failure{Code: code, Text: text} }
 
 // ServeOption configures a service.
@@ -153,8 +155,8 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 		return nil, fmt.Errorf("service %q is already offered by this node", name)
 	}
 	g.own = append(g.own, s)
-	// The Mesh is older than the maps and boxes that a handler uses, so Shutdown must not leave the
-	// service to it.
+	// Shutdown closes layers in reverse order of creation. The service is a layer of its own, so that
+	// it closes before the maps and boxes that its handler uses.
 	s.layer = &hooks.Layer{Name: fmt.Sprintf("service %q", name), Close: s.Close}
 	hooks.LayersOf(m.node).Add(s.layer)
 	first := m.services[service] == nil

@@ -143,7 +143,7 @@ func TestALargePieceArrivesAsOne(t *testing.T) {
 	})
 }
 
-func TestPatienceEndsWhatStandsStill(t *testing.T) {
+func TestIdleTimeoutCancelsStalledCalls(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		l := link(lan, slowLink, 1<<20)
 		wantEnd := func(why error, call func() error) {
@@ -171,7 +171,7 @@ func TestPatienceEndsWhatStandsStill(t *testing.T) {
 	})
 }
 
-func TestClosingAServiceCutsNoMovingAnswer(t *testing.T) {
+func TestClosingAServiceFinishesResponsesInProgress(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		l := link(lan, zyretest.Link{Rate: 8000}, 1<<20)
 		time.AfterFunc(time.Second, func() { l.svc.Close(t.Context()) })

@@ -15,10 +15,10 @@ import (
 // errExited means that the peer has exited during a transfer.
 var errExited = fmt.Errorf("%w: it has exited", zyre.ErrUnknownPeer)
 
-// transfer sends messages of one call in order, under the window of their peer. It returns
-// when the node has the last of them, or the peer has refused the call. After an error, the
-// last message does not arrive. The caller must hold mu, which transfer unlocks while it
-// sends or waits.
+// transfer sends messages of one call in order, within their peer's flow control window. It returns
+// when the last one has been passed to the node, or the peer has refused the call. After an error,
+// the last message does not arrive. The caller must hold mu, which transfer unlocks while it sends or
+// waits.
 func (m *Mesh) transfer(ctx context.Context, to zyre.ID, messages ...[]byte) error {
 	size := 0
 	for _, data := range messages {
@@ -68,8 +68,8 @@ func (m *Mesh) unsent(to zyre.ID, messages [][]byte) {
 	}
 }
 
-// whisper is like zyre.Node.WhisperBatch. The caller must hold mu, which whisper unlocks
-// meanwhile.
+// whisper is like zyre.Node.WhisperBatch. The caller must hold mu, which whisper releases
+// temporarily.
 func (m *Mesh) whisper(ctx context.Context, to zyre.ID, whispers [][]byte) (int, error) {
 	m.mu.Unlock()
 	defer m.mu.Lock()
@@ -80,8 +80,8 @@ func (m *Mesh) whisper(ctx context.Context, to zyre.ID, whispers [][]byte) (int,
 	return m.node.WhisperBatch(ctx, to, batch...)
 }
 
-// awaitTurn waits until the pacer wakes a transfer, for at most limit. The caller must hold
-// mu, which awaitTurn unlocks meanwhile.
+// awaitTurn waits until the pacer wakes a transfer, for at most limit. The caller must hold mu, which
+// awaitTurn releases while it waits.
 func (m *Mesh) awaitTurn(ctx context.Context, t *pacer.Transfer, limit time.Duration) error {
 	wake := make(chan struct{}, 1)
 	t.Ref = wake

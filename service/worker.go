@@ -18,7 +18,7 @@ type workers struct {
 	wake           chan struct{}
 	workersStopped bool // wake is closed
 
-	// callbacks has the goroutines on which the Mesh runs code of the application.
+	// callbacks contains the goroutines on which the Mesh runs application code.
 	callbacks map[goroutine.ID]*callback
 }
 
@@ -70,8 +70,8 @@ func (m *Mesh) work() {
 	}
 }
 
-// rest waits for more work, and reports whether there is any. The caller must hold mu, which
-// rest unlocks meanwhile.
+// rest waits for more work, and reports whether there is any. The caller must hold mu, which rest
+// releases while it waits.
 func (m *Mesh) rest() bool {
 	if m.idle >= maxIdle || m.workersStopped {
 		return false
@@ -92,8 +92,8 @@ func (m *Mesh) stopWorkers() {
 	}
 }
 
-// enterCallback records that a goroutine runs code of the application for which Close would
-// wait, until leave is called. The caller of both must hold mu.
+// enterCallback records that a goroutine runs application code that Close would wait for, until leave
+// is called. The caller of both must hold mu.
 func (m *Mesh) enterCallback(id goroutine.ID) (leave func()) {
 	if m.callbacks[id] != nil {
 		return func() {}

@@ -166,7 +166,7 @@ func TestATTLPassesWhileTheKeeperIsOff(t *testing.T) {
 	})
 }
 
-func TestAWriteNamesItsCaller(t *testing.T) {
+func TestProxiedWriteRecordsItsCaller(t *testing.T) {
 	simulate(t, func(s *scene) {
 		m := s.open(s.host("ann", 0))
 		for i, skew := range skews {
@@ -179,7 +179,7 @@ func TestAWriteNamesItsCaller(t *testing.T) {
 	})
 }
 
-func TestAnEntryThatAClockHasEndedEarlyReturns(t *testing.T) {
+func TestEntryExpiredByAWrongClockIsRestored(t *testing.T) {
 	const ahead = 48 * time.Hour
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
@@ -205,7 +205,7 @@ func TestAnEntryThatAClockHasEndedEarlyReturns(t *testing.T) {
 	})
 }
 
-func TestATTLThatEndsBetweenTwoRunsBringsNoOlderValueBack(t *testing.T) {
+func TestExpiryDuringDowntimeDoesNotRestoreAnOlderValue(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
 		bob := s.host("bob", 0)

@@ -78,7 +78,7 @@ func TestMethodsAroundClose(t *testing.T) {
 	}
 }
 
-func TestCloseWithoutTimeFreesTheName(t *testing.T) {
+func TestCloseWithCanceledContextFreesTheName(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
 		bob := s.host("bob", 0)
@@ -129,7 +129,7 @@ func TestWatchEndsOnABusyMap(t *testing.T) {
 	})
 }
 
-func TestAStuckWatchKeepsNothingOfKeysThatWent(t *testing.T) {
+func TestStuckWatchDoesNotRetainDeletedKeys(t *testing.T) {
 	simulate(t, func(s *scene) {
 		m := s.open(s.host("ann", 0))
 		w := m.newWatcher(selection{prefix: ""})

@@ -17,10 +17,10 @@
 //
 // # Consistency
 //
-// [Open] returns once the map has synchronized with the other members. Maps are eventually consistent:
-// connected members converge, even after a network partition, and the last write to each key wins.
-// Clocks need not be synchronized. A write always wins over the values that its writer had seen, and
-// another member's clock cannot make a TTL expire.
+// [Open] returns once the map has synchronized with the other members. Maps are eventually
+// consistent: connected members converge, even after a network partition, and the last write to each
+// key wins. Clocks need not be synchronized. A write always wins over the values that its writer had
+// seen, and a wrong clock on another member cannot make an entry expire early.
 //
 // # Permissions
 //

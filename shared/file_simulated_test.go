@@ -81,7 +81,7 @@ func TestAFullDiskIsReported(t *testing.T) {
 		s.want("during", "v", m)
 		s.wantLog("cannot be saved to disk")
 		time.Sleep(11 * time.Second) // The map tries again, with a new file.
-		s.wantLog("complete again")
+		s.wantLog("up to date again")
 		m = s.restart(h, 0)
 		s.want("before", "v", m)
 		s.want("during", "v", m)
@@ -102,7 +102,7 @@ func TestAFailedWriteLeavesNoDamage(t *testing.T) {
 	})
 }
 
-func TestAWriteForAPeerSaysThatItWasNotSaved(t *testing.T) {
+func TestProxiedWriteReportsSaveFailure(t *testing.T) {
 	for _, through := range []string{"keeper", "member"} {
 		simulate(t, func(s *scene) {
 			hosts := map[string]*servicetest.Host{"keeper": s.host("keeper", 0), "member": s.host("member", 0)}
@@ -145,7 +145,7 @@ func TestAWriteForAPeerNeedsOneKeeper(t *testing.T) {
 	})
 }
 
-func TestASlowDiskSilencesNobody(t *testing.T) {
+func TestSlowDiskDoesNotBlockTheNode(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
 		bob := s.host("bob", 0)
@@ -271,7 +271,7 @@ func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 		size := servicetest.Must(os.Stat(fileOf(h))).Size()
 		s.must(errors.Join(os.Truncate(fileOf(h), size-3), os.Mkdir(fileOf(h)+damagedSuffix, 0o700)))
 		m = s.keep(h)
-		s.wantLog("cannot be copied")
+		s.wantLog("cannot back up")
 		s.set(m, "later", "v")
 		s.must(m.Close(s.Context()))
 		s.must(os.Remove(fileOf(h) + damagedSuffix))

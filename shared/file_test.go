@@ -42,7 +42,7 @@ func TestALargeFileOfAnotherKindIsNotRead(t *testing.T) {
 	}
 }
 
-func TestADeviceIsNoFile(t *testing.T) {
+func TestDeviceFileIsRejected(t *testing.T) {
 	if _, _, err := openFile(os.DevNull, "x"); err == nil {
 		t.Error("a device is accepted as a file")
 	}

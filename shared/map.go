@@ -48,11 +48,15 @@ type Options struct {
 	Limits Limits
 	// File is the path of a file that persists the map, so that it survives when all members have
 	// stopped. Entries written with [Bound] are not saved.
+	//
+	// After a restart, TTLs depend on the wall clock. If the clock has gone back, the downtime is not
+	// counted, so entries expire late. If it is ahead, entries may disappear early, until another
+	// member supplies them again.
 	File string
-	// FlushInterval reduces the wear of flash storage. Entries from other members stay in memory for up
-	// to this long, and only the latest one of each key is then written to File. A crash loses them
-	// unless another member still has them. Set, Delete, Close and "zyre map set" do not wait for the
-	// interval, and keep their guarantees. If zero, every entry is written immediately.
+	// FlushInterval batches writes to File, to reduce wear on flash storage. Entries from other
+	// members stay in memory for up to this long, and only the latest one of each key is then written
+	// to File. A crash loses them unless another member still has them. Set, Delete, Close and "zyre
+	// map set" still save their changes immediately. If zero, every entry is written immediately.
 	FlushInterval time.Duration
 	// Logger receives file errors, rejected entries, and the reason why Open is slow. Its handler must
 	// not call the map or the node. The default is the node's logger.
@@ -109,7 +113,7 @@ type Map struct {
 	waits     map[*member.Wait]chan struct{}
 }
 
-// Members returns the current number of members, not counting this node.
+// Members returns the number of other nodes that currently have the map open.
 func (sm *Map) Members() int {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()

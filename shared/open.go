@@ -24,10 +24,15 @@ const graceTime = 250 * time.Millisecond
 // maxFlushInterval keeps the deadline of a batch from overflowing.
 const maxFlushInterval = 365 * 24 * time.Hour
 
-// Open joins the named map, and returns once it has synchronized with the other members. If no member
-// has a complete copy yet, that takes two seconds, or longer while the node is still connecting to
-// peers. Open returns an error rather than a partial copy. The name consists of 1 to 64 letters, digits,
-// hyphens and underscores.
+// Open joins the named map, and returns once it has synchronized with the other members. The first
+// member of a map waits two seconds for others to appear, or up to eight while the node is still
+// connecting to peers. The name consists of 1 to 64 letters, digits, hyphens and underscores.
+//
+// If the only other member does not respond, Open logs that member's ID after 5 s, and keeps waiting.
+// If that member exits before sending anything, Open returns an empty map. If it exits during the
+// download, Open waits five minutes for another copy, and then returns an error rather than a partial
+// map. On a link with a round-trip time of around 3 s, Open can return before it has found the
+// existing members; their entries arrive later.
 //
 // Under a roster's rules, only a member with the keep permission can supply the whole map. If none is
 // online, Open returns with the entries that the connected members are allowed to write.
@@ -123,7 +128,7 @@ func (sm *Map) load(path string, batchTime time.Duration) error {
 	log := sm.log.With("map", sm.name, "file", f.path)
 	log.Warn("the file of a shared map is damaged: its intact entries were loaded, and a copy of the file is kept", "copy", f.path+damagedSuffix)
 	if err := f.keepDamaged(); err != nil {
-		log.Error("the damaged file of a shared map cannot be copied, and stays in use", "error", err)
+		log.Error("cannot back up the damaged file of a shared map: the file stays in use", "error", err)
 	}
 	return nil
 }
@@ -159,9 +164,9 @@ func (sm *Map) abort() error {
 }
 
 // Close leaves the map. The other members then remove the entries that this node wrote with [Bound].
-// Close first waits for large values that are still being sent. If the transfer stalls or ctx ends,
-// Close moves those values to the node's send queue, and [zyre.Node.Close] later reports any that were
-// not delivered. Close also returns an error if entries could not be saved to the file.
+// Close first waits for large values that are still being sent. If the transfer stalls or ctx is
+// done, Close moves those values to the node's send queue, and [zyre.Node.Close] later reports any
+// that were not delivered. Close also returns an error if entries could not be saved to the file.
 //
 // Writes and watches fail with zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
 // Further calls of Close only wait for the first one. [zyre.Node.Shutdown] calls Close.

@@ -119,7 +119,7 @@ func TestOpenFailsIfTheMemberDiesInItsAnswer(t *testing.T) {
 		if err := <-result; err == nil || !strings.Contains(err.Error(), "before it had sent all entries") {
 			s.Errorf("Open returns %v", err)
 		}
-		s.wantLog("not complete yet")
+		s.wantLog("still synchronizing")
 	})
 }
 
@@ -150,7 +150,7 @@ func TestANewcomerCompletesNoMemberThatWasCutOff(t *testing.T) {
 }
 
 // A caller that does not support STATE treats any response as the whole map.
-func TestANewcomerMisleadsNoScript(t *testing.T) {
+func TestNewMemberDelaysCallersWithoutStateSupport(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
 		s.set(s.open(ann), "picture", string(picture))
@@ -184,7 +184,7 @@ func (s *scene) listen() {
 	})
 }
 
-func TestAListenerHoldsUpNeitherOpenNorExpiry(t *testing.T) {
+func TestListenerDoesNotDelayOpenOrExpiry(t *testing.T) {
 	simulate(t, func(s *scene) {
 		s.listen()
 		m := s.open(s.host("ann", 0))
@@ -198,7 +198,7 @@ func TestAListenerHoldsUpNeitherOpenNorExpiry(t *testing.T) {
 	})
 }
 
-func TestStuckCallersHoldUpNobody(t *testing.T) {
+func TestStuckCallersDoNotBlockOthers(t *testing.T) {
 	simulate(t, func(s *scene) {
 		m := s.open(s.host("ann", 0))
 		for i := range 10 {
@@ -232,7 +232,7 @@ func TestStuckCallersHoldUpNobody(t *testing.T) {
 	})
 }
 
-func TestImpossibleNamesAreRefusedAtOnce(t *testing.T) {
+func TestInvalidNamesAreRejectedImmediately(t *testing.T) {
 	simulate(t, func(s *scene) {
 		h := s.host("ann", 0)
 		for _, name := range []string{"", "a b", "a.b", "a/b", "größe", strings.Repeat("x", 65)} {

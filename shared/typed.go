@@ -11,7 +11,8 @@ import (
 )
 
 // Typed is a view of a [Map] whose values have type T and are encoded as JSON. A value that cannot be
-// decoded as T is treated as missing. Delete and Close are those of the embedded Map.
+// decoded as T is treated as missing. Other methods, such as Delete and Close, come from the embedded
+// Map.
 type Typed[T any] struct{ *Map }
 
 // TypedEntry is an [Entry] with a value of type T.

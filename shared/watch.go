@@ -16,8 +16,8 @@ type Change struct {
 	Key string // the key that changed
 	Old *Entry // nil if the key did not exist
 	New *Entry // nil if the key no longer exists
-	// Overruled reports a write conflict: this node wrote Old, and the writer of New had not seen it.
-	// Old is lost unless this node writes it again.
+	// Overruled reports a write conflict: this node wrote Old, and another member overwrote it
+	// without having seen it. Old is lost unless this node writes it again.
 	Overruled bool
 	// Ready marks the end of the initial entries. Such a Change has no key.
 	Ready bool

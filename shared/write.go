@@ -33,12 +33,15 @@ func (o setOptions) with(opts []SetOption) setOptions {
 // TTL makes the entry expire after d, which must be between 1 ms and 10 years.
 func TTL(d time.Duration) SetOption { return func(o *setOptions) { o.ttl = d } }
 
-// Bound makes the entry ephemeral: it is removed when this node leaves the map or disconnects.
+// Bound makes the entry ephemeral: it is removed when this node leaves the map or disconnects. If the
+// key had a value that was set without Bound, that value becomes visible again. Ephemeral entries are
+// not saved to Options.File.
 func Bound() SetOption { return func(o *setOptions) { o.bound = true } }
 
 // Set stores a value and replicates it to all members. The value is visible to Get immediately. A key
-// consists of 1 to 255 bytes without spaces. The caller may reuse value after Set returns. A member on a
-// slow link receives only the latest value of a key, and writes to different keys may be reordered.
+// consists of 1 to 255 bytes without spaces or control characters. The caller may reuse value after
+// Set returns. A member on a slow link receives only the latest value of a key, and writes to
+// different keys may be reordered.
 //
 // If the map has a file, Set returns once the entry has been written to it, or returns [ErrNotSaved].
 // If earlier disk writes were fast, Set writes the file on the calling goroutine, and canceling ctx

@@ -58,7 +58,7 @@ type Loss struct {
 	Reason string // human-readable
 }
 
-// Again is a shout that a site has missed.
+// Again is a retransmission of a shout, for a site that has missed it.
 type Again struct {
 	To string
 	Shout
@@ -192,7 +192,7 @@ func (e *Engine) Tick(now mono.Time) {
 	e.awake(now)
 	if e.link && e.acceptFrom == mono.Never && now.Sub(e.begin) >= listenTime {
 		e.fx.Subscribe = true
-		e.fx.Ask = &Ask{} // It asks for no shout, and all bridges answer with their reports.
+		e.fx.Ask = &Ask{} // This ask requests no shouts, but makes all bridges send their reports.
 		e.acceptFrom = now.Add(ignoreTime)
 		e.joinAt = now.Add(joinTime)
 	}
@@ -214,8 +214,8 @@ func (e *Engine) Tick(now mono.Time) {
 	e.report(now)
 }
 
-// Drop forgets the shouts of this site for which unfit is true. Those that were not forwarded are
-// lost for the given reason, and it returns their number.
+// Drop discards this site's shouts for which unfit returns true. Those that were not yet forwarded
+// are reported as lost with the given reason, and Drop returns their number.
 func (e *Engine) Drop(reason string, unfit func(*Shout) bool) int {
 	e.kept.drop(unfit)
 	return e.dropped(e.out.drop(unfit), reason)

@@ -128,9 +128,9 @@ func TestShoutsArriveOnceAfterOverlappingOutages(t *testing.T) {
 	}
 }
 
-// TestABridgeOfAnotherSiteStopsAll has a bridge with a wrong name join a mesh and leave it.
+// TestBridgeWithWrongSiteNameStopsForwarding has a bridge with a wrong name join a mesh and leave it.
 // Shouts wait meanwhile.
-func TestABridgeOfAnotherSiteStopsAll(t *testing.T) {
+func TestBridgeWithWrongSiteNameStopsForwarding(t *testing.T) {
 	for seed := range uint64(*schedules) {
 		w := newWorld(seed, fault{})
 		w.run(5 * time.Second)
@@ -174,7 +174,7 @@ func TestBrokenBridgesAreCaught(t *testing.T) {
 	}
 }
 
-func TestMarkNamesTheAuthor(t *testing.T) {
+func TestMarkIdentifiesTheAuthor(t *testing.T) {
 	s := Shout{Site: "ber lin", Run: "9f3c1b7ad204e6f8", Number: 17, Group: "CHAT", Peer: zre.ID{1, 2}, Name: "al\nice"}
 	got, ok := ParseMark("CHAT", [][]byte{[]byte("hello"), s.Mark()})
 	if !ok || got.Site != s.Site || got.ID() != s.ID() || got.Peer != s.Peer || got.Name != s.Name || len(got.Frames) != 1 {

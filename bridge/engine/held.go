@@ -18,7 +18,8 @@ const (
 	keepBytes = 16 << 20
 )
 
-// item is a shout that this bridge has received but no bridge has handled, or the reverse.
+// item is a shout that this bridge has received but no bridge has handled, or one that was handled
+// before this bridge received it.
 type item struct {
 	shout Shout
 	key   string
@@ -33,7 +34,7 @@ const (
 	heardFirst   = false
 )
 
-// held has the shouts of one direction, in the order in which they came.
+// held buffers the shouts of one direction, in order of arrival.
 type held struct {
 	queue     []*item
 	byKey     map[string][]*item

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// kept has the latest shouts of this site that reached the server.
+// kept retains this site's latest shouts that reached the server, for retransmission.
 type kept struct {
 	all   []keptShout
 	bytes int
@@ -71,7 +71,7 @@ func (k *kept) since(now mono.Time, ago time.Duration) []Shout {
 	return all
 }
 
-// sent reports whether this run sent the same shortly before.
+// sent reports whether the same shout was recently sent in this run.
 func (k *kept) sent(now mono.Time, run, key string) bool {
 	for i := len(k.all) - 1; i >= 0 && now.Sub(k.all[i].at) < stuckTime; i-- {
 		if s := &k.all[i].Shout; s.Run == run && strings.HasPrefix(key, string(s.Peer[:])) && contentKey(s) == key {

@@ -111,8 +111,9 @@ func (e *Engine) siblingReports(now mono.Time, r *Report) {
 
 func (e *Engine) isNew(now mono.Time) bool { return now < e.acceptFrom.Add(connectTime) }
 
-// awaitsUnmet reports whether a bridge of this site that is not yet connected to this one may be
-// active. The wait is limited, because each side of a network partition needs an active bridge.
+// awaitsUnmet reports whether another bridge of this site may be active, although it has not yet
+// connected to this one. The wait is limited, because each side of a network partition needs an
+// active bridge.
 func (e *Engine) awaitsUnmet(now mono.Time) bool {
 	if !e.isNew(now) {
 		return false

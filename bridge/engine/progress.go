@@ -30,7 +30,7 @@ func (e *Engine) Confirmed(now, sent mono.Time) {
 	e.advance(now)
 }
 
-// serverTime returns the time up to which this bridge has all that the server had for it.
+// serverTime returns the time up to which this bridge has received every message from the server.
 func (e *Engine) serverTime(now mono.Time) mono.Time {
 	if !e.link {
 		return now

@@ -130,9 +130,9 @@ func (rs *runs) waitAgain(now mono.Time) {
 	}
 }
 
-// followsGap reports whether a run of another site has to wait with its first shout, because an
-// older run of its group misses some, or may do so if unsure is true. Otherwise, an author's
-// shouts would change their order.
+// followsGap reports whether the first shout of another site's run must be held back, because an
+// older run of the same group has a gap. If unsure is true, a possible gap counts too. Without this
+// wait, an author's shouts would be reordered.
 func (rs *runs) followsGap(r *run, unsure bool) bool {
 	if r.next != r.first || r.site == rs.site {
 		return false
@@ -149,8 +149,7 @@ func (rs *runs) followsGap(r *run, unsure bool) bool {
 	return false
 }
 
-// receive returns the shouts that are complete up to their number, and whether some are
-// missing.
+// receive returns the shouts that can now be delivered in order, and whether some are missing.
 func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap bool) {
 	r := rs.find(s.Site, s.Run)
 	catching := serverTime < rs.catching
@@ -217,8 +216,8 @@ func (e *Engine) skip(now mono.Time, r *run, next uint64) {
 	}
 }
 
-// overdue reports whether the next shout of a run will not come anymore. Silence of a site that
-// sends reports does not show that: its link may be down.
+// overdue reports whether the next shout of a run is lost. If the site normally sends reports, its
+// silence does not prove that, because its link may be down.
 func (e *Engine) overdue(now mono.Time, r *run) bool {
 	if e.serverTime(now).Sub(r.gap) >= keepTime {
 		return true

@@ -27,7 +27,7 @@ const (
 	digestDigits = 64
 )
 
-// layerEndpoints has the endpoints of the library's services, by the prefix of their names.
+// layerEndpoints maps the name prefix of each built-in service to its endpoints.
 var layerEndpoints = map[string][]string{
 	naming.MapService:   {"sync", "read", "put", "get", "write"},
 	naming.LeaseService: {"show", "take", "keep", "free"},

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 )
 
-func TestWhatALineCovers(t *testing.T) {
+func TestRuleCoverage(t *testing.T) {
 	rules, err := access.ParseRules("gw * door, lamp.on, *-{name}")
 	if err != nil {
 		t.Fatal(err)

@@ -1,11 +1,16 @@
 // Package engine is part of lease: it implements the lease protocol for voters and candidates. It
 // has no clock, socket, file, goroutine or lock. Package lease drives it.
 //
-// A quorum of the configured voters promises a lease to one node at a time, for five seconds and
-// with an increasing epoch. The holder renews the promises every second. If it cannot, it stops
-// one second before it could lose its quorum.
+// Each voter promises the lease to one node at a time, for five seconds. A node holds the lease while
+// it has promises from a quorum, and each term has a higher epoch than the last. The holder renews
+// the promises every second. If it cannot, it stops one second before it could lose its quorum.
 //
 // Times come from a clock that keeps running while the host is suspended.
+//
+// A candidate that has no quorum after 500 ms plus two round trips has lost the round, and releases
+// its promises. Each consecutive lost round adds 500 ms to that timeout to allow for slow disks, up
+// to 1.8 s in total. The candidate then backs off for a random number of round trips: up to two per
+// consecutive lost round, and at most eight.
 package engine
 
 import (
@@ -98,7 +103,8 @@ func (v *Voter) CheckEpoch(text string) (uint64, error) {
 	return epoch, nil
 }
 
-// Take promises the lease for a new term, if no promise is running and the epoch is new.
+// Take promises the lease for a new term, if no promise is active and the epoch is higher than any
+// seen before.
 func (v *Voter) Take(now mono.Time, caller zre.ID, epoch uint64) State {
 	if v.until <= now && epoch > v.kept.Highest {
 		v.promise(now, caller, epoch)

@@ -48,7 +48,7 @@ func TestLettersWaitForTheirReceiver(t *testing.T) {
 	wants(t, o, now, "3 to 1")
 }
 
-func TestPausesGrow(t *testing.T) {
+func TestRetriesBackOff(t *testing.T) {
 	o, now := New(zre.ID{9}, 1), mono.Time(0)
 	o.Joined(now, ann, "inbox")
 	o.First(now, "to ann", Letter{Seq: 1, To: ann, Service: "inbox"})
@@ -68,7 +68,7 @@ func TestPausesGrow(t *testing.T) {
 	wants(t, o, now, "1 to 1")
 }
 
-func TestALetterGoesToWhoHadItBefore(t *testing.T) {
+func TestRetryGoesToThePreviousReceiver(t *testing.T) {
 	o, now := New(zre.ID{9}, 1), mono.Time(0)
 	o.Joined(now, ann, "print")
 	o.First(now, "print", Letter{Seq: 1, Service: "print"})

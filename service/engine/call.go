@@ -274,8 +274,8 @@ func deniesRun(err error) bool {
 	return err == ErrBusy || err == ErrNoInstance || isRefusal(err) || isNoEndpoint(err)
 }
 
-// instanceExited records that no answer will come. Whether the call may have run is known when its
-// owner pulls again: perhaps it was never sent.
+// instanceExited records that no answer will come. Whether the call may have run is decided at the
+// next Pull, because it may never have been sent.
 func (e *Engine) instanceExited(_ mono.Time, c *Call) {
 	e.release(c)
 	c.lost = true

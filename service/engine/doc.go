@@ -4,16 +4,16 @@
 // A program that offers a service joins the group "@service". A call and its answers
 // are whispers between the caller and one member of that group:
 //
-//	caller    CALL id name; request      run this
-//	          MORE id number             that many more bytes of answer
-//	          STOP id                    the answer is no longer wanted
-//	instance  PART id; piece             a piece, more follows
-//	          DONE id; piece             the last piece
-//	          FAIL id code; text         over; the call may have had effects
-//	          BUSY id                    not begun, and never will be
+//	caller    CALL id name; request      start a call
+//	          MORE id number             grant credit for that many more response bytes
+//	          STOP id                    cancel the call
+//	instance  PART id; piece             part of the response; more follows
+//	          DONE id; piece             the last part of the response
+//	          FAIL id code; text         the call failed, and may have had side effects
+//	          BUSY id                    the call was rejected without running
 //
 // The driver reports to the engine which peers join, leave and exit, and passes it their messages.
 // Immediate actions are returned in Effects. Messages that belong to a call or to an answer are
-// pulled by the goroutine that owns it, with Call.Next and Answer.Next, so that nothing accumulates
-// behind a peer that does not read.
+// pulled by the goroutine that owns it, with [Engine.Pull] and [Answer.Next], so that nothing
+// accumulates behind a peer that does not read.
 package engine

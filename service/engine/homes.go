@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// homes remembers to which instances this node has sent its keys. Instances do not know each
-// other's keys, so a retry has to go to the same one.
+// homes remembers which instance received each of this node's idempotency keys. Instances do not know
+// each other's keys, so a retry has to go to the same one.
 type homes struct {
 	byKey map[string]*list.Element // by name and key
 	order list.List                // has *home, oldest first

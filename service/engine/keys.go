@@ -6,8 +6,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// keep remembers the answer under its key. A failure is not kept: the next call runs. An
-// answer that is too large comes from a handler that has succeeded, so it is kept.
+// keep stores the response under its idempotency key. A failure is not stored, so a retry runs the
+// handler again. The exception is a response that was too large, because its handler has succeeded.
 func (e *Engine) keep(now mono.Time, r *Run) {
 	if r.failure != nil && r.failure != tooLarge {
 		e.unkey(r)

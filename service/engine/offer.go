@@ -27,9 +27,9 @@ type Offer struct {
 	rejectedCallers []zre.ID // up to two callers that found no free slot since the last check
 }
 
-// Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and
-// a negative number of waiting calls allows none. It returns nil if the name is already offered. A
-// draining offer gives up its name, and finishes its calls.
+// Serve offers an endpoint, whose name Split accepts. Zero limits select the engine's defaults, and a
+// negative number of waiting calls allows none. It returns nil if the name is already offered. If a
+// draining offer has the name, the new offer replaces it, and the old one finishes its calls.
 func (e *Engine) Serve(name string, parallel, waiting int) *Offer {
 	if e.offered(name) {
 		return nil
@@ -62,7 +62,7 @@ func (e *Engine) offered(name string) bool {
 }
 
 // Drain withdraws an offer. Queued and newly arriving calls are refused, and running calls get 30 s
-// to finish unless Config.Patient is set. Effects.Drained reports when none is left.
+// to finish unless Config.Patient is set. Effects.Drained reports when no call is left.
 func (e *Engine) Drain(now mono.Time, o *Offer) {
 	if o.draining {
 		return

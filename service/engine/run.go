@@ -71,7 +71,7 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	}
 	p := e.peer(from)
 	if p.answers[id] != nil {
-		return // it runs already
+		return // it is already running
 	}
 	if f := e.admission(p.key, name, m.Body); f != nil {
 		e.fail(from, id, f)
@@ -150,9 +150,9 @@ func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.M
 	return r
 }
 
-// Part accepts a chunk of the answer from the handler. The caller pulls it with Next of the answer
-// that Part returns, until Next has sent it. Without credit, or with a key, chunks are buffered and
-// there is nothing to pull.
+// Part accepts a chunk of the answer from the handler. The driver then calls Next on the returned
+// Answer until the chunk has been sent. Without credit, or with a key, chunks are buffered and there
+// is nothing to pull.
 func (e *Engine) Part(r *Run, piece []byte) (*Answer, error) {
 	switch {
 	case r.canceled && r.Key == "" || r.phase != running:
@@ -218,8 +218,8 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 	case failure == nil && oversized:
 		return tooLarge
 	case failure != nil && failure != tooLarge && r.canceled:
-		// Only calls that have repeated its key since then still wait. Nobody has canceled
-		// them, so they try again.
+		// The only calls still waiting are retries with the same key. They were not canceled, so BUSY
+		// makes them try again.
 		return Busy
 	case failure == Busy && r.streamed:
 		return busyTooLate

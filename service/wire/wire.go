@@ -6,9 +6,8 @@
 //
 //	hello
 //
-// The head ends with the first empty line; what follows it is the body. Lines and
-// surplus words that a receiver does not know are ignored, so that later versions can
-// add some.
+// The head ends with the first empty line; what follows it is the body. A receiver ignores unknown
+// header lines and extra words, so that later versions can extend the format.
 package wire
 
 import (
@@ -19,7 +18,7 @@ import (
 	"strconv"
 )
 
-// MaxHead is the limit of a head in bytes, with its empty line.
+// MaxHead is the maximum size of a message's head in bytes, including the empty line.
 const MaxHead = 4096
 
 const (
@@ -188,7 +187,7 @@ func IsWord[T string | []byte](w T) bool {
 	return len(w) > 0 && len(w) <= maxWord && all([]byte(w), func(c byte) bool { return c > ' ' && c != 0x7f })
 }
 
-// CheckLine returns an error if a line can't be sent.
+// CheckLine returns an error if the name or value of a header line is invalid.
 func CheckLine(name, value string) error {
 	if len(name) == 0 || len(name) > maxName || !all([]byte(name), inName) {
 		return fmt.Errorf("line %q: expected a name of 1 to %d letters a to z and hyphens", name, maxName)

@@ -66,7 +66,7 @@ func (w *world) met(a *member) {
 	}
 }
 
-// sync sends a the entries of b that it lacks, and tells b the clock of a.
+// sync copies b's missing entries to member a, and reports a's clock to b.
 func (w *world) sync(a, b *member) {
 	b.Clock(b.wall(w), a.id, a.wall(w))
 	entries, err := b.Differing(a.Digests())

@@ -272,8 +272,9 @@ func (e *Engine) Close(now mono.Time) {
 
 func (e *Engine) isClosing() bool { return e.closing != mono.Never }
 
-// Leave leaves the other bridges, which take over. The driver calls it after Close, once the
-// server has confirmed the shouts. It returns how many are lost because no other bridge has them.
+// Leave leaves the site's bridge group, so that another bridge takes over. The driver calls it after
+// Close, once the server has confirmed the shouts. It returns how many shouts are lost because no
+// other bridge has them.
 func (e *Engine) Leave(now mono.Time) (lost int) {
 	e.left = true
 	e.shouts.Link(now, false)

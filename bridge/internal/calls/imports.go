@@ -124,7 +124,7 @@ func (e *Engine) described(in *imported, m *Message) error {
 	}
 	d, err := e.cfg.Codec.Decode(m.Data)
 	if err != nil {
-		return fmt.Errorf("the description of service %s: %w", in.name, err)
+		return fmt.Errorf("invalid description of service %s: %w", in.name, err)
 	}
 	r := e.newRemote(in, &d)
 	if d.Site == e.cfg.Site || len(r.names) == 0 {

@@ -29,7 +29,7 @@ const (
 	statusHeader = "Status"
 )
 
-// Message is a message of NATS.
+// Message is a NATS message.
 type Message struct {
 	Subject string
 	Reply   string

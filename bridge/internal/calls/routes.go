@@ -75,9 +75,10 @@ func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
 	return site
 }
 
-// missRoute records that nobody listens on a direct subject. Its bridge is probably gone, and gets
-// no call until it answers a request again. If it does, and still does not listen, the server
-// forbids that. Calls then use the shared subject, where the end of a bridge is not noticed.
+// missRoute records that nobody listens on a direct subject. Its bridge is probably gone, and gets no
+// call until it answers discovery again. If it does, and still has no subscription, the server must
+// be denying it one. Calls then use the shared subject, on which a bridge's failure cannot be
+// detected.
 func (in *imported) missRoute(subject string) {
 	for _, r := range in.remotes {
 		if r.direct != subject {

@@ -24,7 +24,7 @@ const (
 	maxSiteWord    = 192     // bytes of an encoded name of a site
 )
 
-// Run is a call of another site, which the driver passes to an instance of this mesh.
+// Run is a call from another site, which the driver passes to an instance of this mesh.
 type Run struct {
 	Ref     any // for the driver's use
 	Name    string
@@ -141,7 +141,8 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 	return nil
 }
 
-// instanceOfKey returns the instance that has had the key of a run, if that is still there.
+// instanceOfKey returns the instance that previously received a run's idempotency key, if it is still
+// available.
 func (e *Engine) instanceOfKey(r *Run, instances []zre.ID) zre.ID {
 	id, _ := e.keyInstances.find(r.Name, r.Key)
 	if !slices.Contains(instances, id) {

@@ -74,7 +74,7 @@ func TestAReaderAsksAllOlderMembers(t *testing.T) {
 	})
 }
 
-func TestAReaderReturnsNoPartOfAMap(t *testing.T) {
+func TestReaderNeverReturnsAPartialMap(t *testing.T) {
 	for _, members := range []int{1, 2} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			h := servicetest.AddHost(lan, "reader")
@@ -107,7 +107,7 @@ func TestAReaderReturnsNoPartOfAMap(t *testing.T) {
 	}
 }
 
-func TestPeersThatHaveNoMapHoldUpNoCommand(t *testing.T) {
+func TestPeersWithoutAMapDoNotBlockCommands(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		r := readerOn(servicetest.AddHost(lan, "reader"))
 		servicetest.AddHost(lan, "listener").Mesh.Node().Join("@map/m")

@@ -138,7 +138,7 @@ func TestAFollowerFollowsWritersUntilAKeeperComes(t *testing.T) {
 	})
 }
 
-func TestKeepSaysWhenItLacksTheRight(t *testing.T) {
+func TestKeepWarnsWithoutPermission(t *testing.T) {
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		var notes strings.Builder
 		stop := WarnUnlessKeeper(lan.host("s1").Mesh.Node(), "m", &notes)

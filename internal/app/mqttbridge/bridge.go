@@ -41,8 +41,8 @@ type bridge struct {
 	id    string
 	epoch time.Time
 
-	exportReady chan struct{} // has a signal if NextExport may return a message
-	importReady chan struct{} // has a signal if NextImport may return a message
+	exportReady chan struct{} // signaled when NextExport may return a message
+	importReady chan struct{} // signaled when NextImport may return a message
 
 	wasConnected bool // belongs to the goroutine that connects
 
@@ -50,11 +50,11 @@ type bridge struct {
 	engine *engine.Engine
 }
 
-// Run bridges until ctx is done, and then forwards what is still buffered for as long as that makes
+// Run forwards messages until ctx is done, and then drains the buffers for as long as that makes
 // progress. It waits for a broker that is unreachable, and returns an error if the broker refuses the
 // first connection.
 //
-// cfg must have passed Check, and the node must have Header. Changes of state go to out, and
+// cfg must have passed Check, and the node must have Header. Status changes are written to out, and
 // warnings to notes.
 func Run(ctx context.Context, mesh *service.Mesh, cfg Config, out *console.Printer, notes io.Writer) error {
 	b := newBridge(mesh, cfg, out, notes)

@@ -32,7 +32,7 @@ func writeFiles(t *testing.T, hub, users string) string {
 	return filepath.Join(folder, "hub.conf")
 }
 
-func TestHubFilesAsPeopleSaveThem(t *testing.T) {
+func TestConfigFileEncodings(t *testing.T) {
 	const users = "users: [{user: a, password: \"ü; include x\"}]\n"
 	for _, c := range []struct{ hub, users string }{
 		{"# It's not; include missing.conf\nport: 5\nauthorization {\ninclude users.conf\n}\n", users},
@@ -50,7 +50,7 @@ func TestHubFilesAsPeopleSaveThem(t *testing.T) {
 	}
 }
 
-func TestFaultsHaveAPlaceAndNoPassword(t *testing.T) {
+func TestConfigErrorsShowLocationButNoPassword(t *testing.T) {
 	t.Setenv("ODD", "{secret")
 	for _, fault := range []string{
 		"authorization { user: a, password: secret ßsecret }",

@@ -43,7 +43,7 @@ func TestFailuresForgetTheOldestLetter(t *testing.T) {
 	}
 }
 
-func TestOnlyOneProgramHasTheTurn(t *testing.T) {
+func TestOnlyOneProgramHoldsTheLock(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box")
 	turn, err := AwaitTurn(t.Context(), path, io.Discard)
 	if err != nil {

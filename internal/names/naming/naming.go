@@ -24,5 +24,6 @@ const (
 )
 
 // TopicGroup is the group of the nodes that subscribe to topics. Released programs hide groups that
-// begin with ServiceGroup, and do not take this one for a service, because its name is invalid for one.
+// begin with ServiceGroup, and do not mistake this one for a service, because it is not a valid
+// service name.
 const TopicGroup = ServiceGroup + "topics/#"

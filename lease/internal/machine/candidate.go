@@ -25,7 +25,7 @@ type Ticket uint64
 // An Ask is a request that the driver sends to a voter. The driver passes its result to Answered.
 type Ask struct {
 	engine.Ask
-	Made mono.Time // a promise counts from then, which is before the voter can give it
+	Made mono.Time // a promise is measured from this time, which precedes the voter's decision
 }
 
 // An Outcome describes how a request ended.
@@ -38,8 +38,8 @@ const (
 	NotVoting                    // the node is connected, but is not a voter of this lease
 	TimedOut                     // the voter has not answered in time
 	Failed                       // the voter has reported a failure
-	Detached                     // the services of this node are closed
-	Uncounted                    // the rules of the roster do not let the answer count
+	Detached                     // this node's Mesh is closed
+	Uncounted                    // the roster's rules exclude this voter's answer
 )
 
 // A Result is the result of an Ask.
@@ -69,8 +69,9 @@ const (
 	lost // the work may not have stopped yet
 )
 
-// A Candidate wins terms for the waits of one node, one at a time and in their order. Voters
-// know a holder only by the ID of its node, so a node must have one Candidate for each lease.
+// A Candidate acquires the lease for a node's pending Hold calls (its waits), one at a time and in
+// order. Voters identify a holder only by its node ID, so a node must have one Candidate for each
+// lease.
 type Candidate struct {
 	id       zre.ID
 	voters   []zre.ID

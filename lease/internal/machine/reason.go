@@ -76,7 +76,7 @@ func faultOf(ask Ask, result Result) fault {
 		const what = "save a promise in time, because the disk or the link is slow"
 		return fault{connected + what, areConnected + what}
 	case result.Outcome == TimedOut:
-		what := fmt.Sprintf("answer within %v, and a promise of %v needs a shorter round trip", ask.Timeout, engine.PromiseTime)
+		what := fmt.Sprintf("answer within %v, the longest round trip that a lease of %v allows", ask.Timeout, engine.PromiseTime)
 		return fault{connected + what, areConnected + what}
 	case result.Outcome == Failed:
 		return fault{"fails: " + result.Text, "fail: " + result.Text}
@@ -109,13 +109,13 @@ func (c *Candidate) Reason() Reason {
 	case promises >= quorum:
 		return Reason{Text: "it is held by " + holder.String(), Holder: holder}
 	case able+unasked < quorum:
-		return Reason{Text: fmt.Sprintf("it needs %d of its voters, and %s", quorum, c.faults()), Trouble: true}
+		return Reason{Text: fmt.Sprintf("it needs a quorum of %d voters, but %s", quorum, c.faults()), Trouble: true}
 	case able < quorum:
 		return Reason{Text: "its voters have not answered yet"}
 	case promises > 0:
 		return Reason{Text: "some voters have promised it to " + holder.String(), Holder: holder}
 	case starting > 0:
-		return Reason{Text: fmt.Sprintf("voters grant no promises during their first %v", engine.PromiseTime)}
+		return Reason{Text: fmt.Sprintf("new voters wait %v before they vote", engine.PromiseTime)}
 	}
 	return Reason{Text: "a quorum of its voters has not yet promised it to this node"}
 }

@@ -11,8 +11,8 @@ import (
 // A Key is a node's authenticated public key, or zero if keys are not checked.
 type Key [32]byte
 
-// Seats keeps one key from answering for too many voters, whose IDs are only claims. The zero
-// value is ready to use.
+// Seats limits how many voters one key can answer for, because node IDs are not authenticated. The
+// zero value is ready to use.
 type Seats struct {
 	taken []seat
 }
@@ -30,8 +30,8 @@ func SeatsOfEach(voters, members int) int {
 	return (voters + members - 1) / members
 }
 
-// Take reports whether an answer that key gives now counts for a voter. It does not while the
-// key's answers for limit other voters may still count.
+// Take reports whether an answer from key counts for the given voter. It returns false while the
+// key's answers still count for limit other voters.
 func (s *Seats) Take(now mono.Time, key Key, voter zre.ID, limit int) bool {
 	s.taken = slices.DeleteFunc(s.taken, func(old seat) bool { return old.until <= now })
 	others := 0

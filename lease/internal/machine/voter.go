@@ -224,7 +224,8 @@ func (v *Voter) fail(trouble string, fx *VoterEffects) {
 	v.failHeld(fx)
 }
 
-// failHeld fails the answers that wait. Their promises still keep others out until they end.
+// failHeld fails the answers that wait. Their promises still exclude other candidates until they
+// expire.
 func (v *Voter) failHeld(fx *VoterEffects) {
 	for _, h := range v.held {
 		fx.Answers = append(fx.Answers, Answer{h.ticket, CodeNotSaved, "the promise cannot be saved: " + v.trouble})

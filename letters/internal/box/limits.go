@@ -60,13 +60,13 @@ func (d *Draft) Check() error {
 	life := d.Expires.Sub(d.Now)
 	switch {
 	case d.To.IsZero() && d.Service == Inbox:
-		return errors.New("letter: expected a receiver ID, or a service other than inbox")
+		return errors.New("letter: no receiver: expected a node ID, a member, or a service other than inbox")
 	case d.Size > maxBody:
 		return fmt.Errorf("%w: %d bytes, and at most %d are accepted", ErrTooLarge, d.Size, maxBody)
 	case len(d.Lane) > maxLane:
 		return fmt.Errorf("letter: the lane name is %d bytes long, and the limit is %d", len(d.Lane), maxLane)
 	case !d.Expires.IsZero() && (life <= 0 || life > maxLife):
-		return fmt.Errorf("letter: expires %v: expected a time in the next ten years", d.Expires.Round(0))
+		return fmt.Errorf("letter: invalid expiry time %v: expected a time in the next ten years", d.Expires.Round(0))
 	}
 	return nil
 }

@@ -92,7 +92,7 @@ func TestRetriesPauseWhenInstancesComeAndGo(t *testing.T) {
 	}
 }
 
-func TestALetterUnderWayIsLeftAlone(t *testing.T) {
+func TestLetterInFlightIsLeftAlone(t *testing.T) {
 	o := printOutbox(1, ann, bob)
 	post(o, 0, Letter{Seq: 1, Doubts: []zre.ID{ann}})
 	wantReady(t, o, 0, "[1:ann]")

@@ -2,6 +2,16 @@
 // link to each peer. This keeps connection queues short, so small messages can overtake large
 // ones. It has no clock, socket, goroutine or lock. Package service drives it, between its engine
 // and the node. docs/protocols/services.md has the messages and rules.
+//
+// A sender schedules its messages as follows:
+//
+//   - Every PART, and every other message over 2 KiB, counts against one window per peer.
+//   - Calls are served round-robin, in pieces of 2 KiB to 4 MiB. A message that fits in one turn is
+//     sent whole.
+//   - Throughput is measured from the clocks in SEEN, and the round-trip time with a MARK on an
+//     idle link.
+//   - The window holds one round trip of data, plus a short queue: 20 ms, an eighth of the round
+//     trip, and up to 16 KiB.
 package pacer
 
 import (
@@ -18,7 +28,7 @@ import (
 )
 
 const (
-	// Line is the line of a CALL by which a caller announces that it accepts pieces.
+	// Line is the CALL header field with which a caller announces that it accepts pieces.
 	Line = "zsv-pieces"
 	// Small is the size in bytes up to which a request or a whole answer needs no Transfer.
 	Small = 2 << 10
@@ -32,7 +42,7 @@ const (
 	probeByteTime = 20 * time.Microsecond
 	// recentTime is how long after its last call a peer is expected to make another one.
 	recentTime = time.Minute
-	// overtakeTime is by how much an answer may overtake the reply to an announcement.
+	// overtakeTime is how long before the reply to an announcement a response may arrive.
 	overtakeTime = 100 * time.Millisecond
 )
 

@@ -74,7 +74,7 @@ func TestTheSearchBeginsWithStart(t *testing.T) {
 	s.want("wait 250ms", "phase open") // two seconds after the last look that counts
 }
 
-func TestOnlyOneLookIsUnderWay(t *testing.T) {
+func TestOnlyOneLookIsInProgress(t *testing.T) {
 	m := play(t, "start").m
 	for _, step := range []struct {
 		now   mono.Time
@@ -190,7 +190,7 @@ func TestMembersWithoutRightsAreNeverAsked(t *testing.T) {
 	opened(t, "rules ANN keep m | joins BOB").want("clock 1h | wait 2m", "")
 }
 
-func TestNoProbeIsSentInVain(t *testing.T) {
+func TestNoUnnecessaryProbeIsSent(t *testing.T) {
 	for _, commands := range []string{"refused sync ANN | clock 1h", "leaves ANN"} {
 		s := opened(t, "joins ANN | "+commands)
 		s.m.Looked(60*second, View{Peers: []Peer{{ID: ann}}})

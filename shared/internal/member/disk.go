@@ -266,7 +266,7 @@ func (m *Machine) Written(now mono.Time, size int64, err error) {
 	d.written = w.upTo
 	if d.err != nil {
 		d.err = nil
-		m.note(Note{Level: Info, Text: "the file of a shared map is complete again"})
+		m.note(Note{Level: Info, Text: "the file of a shared map is up to date again"})
 	}
 }
 

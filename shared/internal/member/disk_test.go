@@ -81,7 +81,7 @@ func TestANeededRewriteThatFailsIsAnError(t *testing.T) {
 	s := withFile(t, "set a v | written | wait 1.5s | moved | await written")
 	s.want("written disk full", "not saved: disk full | log: a shared map cannot be saved to disk: disk full")
 	wantEqual(t, "deadline", s.m.disk.next(), s.now+10*second)
-	s.want("wait 10s | written", "rewrite with a=v@2s | log: the file of a shared map is complete again")
+	s.want("wait 10s | written", "rewrite with a=v@2s | log: the file of a shared map is up to date again")
 	s.want("stop | effects", "phase stopped | phase closed")
 	wantEqual(t, "deadline", s.m.Next(), mono.Never)
 }

@@ -73,7 +73,7 @@ func (m *Machine) tickOpening(now mono.Time) {
 	}
 	if !m.explained && now.Sub(m.startedAt) >= explainTime {
 		m.explained = true
-		m.note(Note{Level: Warning, Text: "a shared map is not complete yet", Err: m.Incomplete()})
+		m.note(Note{Level: Warning, Text: "a shared map is still synchronizing", Err: m.Incomplete()})
 	}
 }
 

@@ -14,8 +14,8 @@ const maxOverdue = 100_000
 
 // overdue holds the stored keys whose TTL expired between two runs, assuming that the wall clock is
 // correct. They are kept out of the content and its digests, so a member that still has such a key
-// sends it. A key becomes a tombstone when that is needed to override an older value, or once it has
-// expired regardless of the clock.
+// sends it. A key becomes a tombstone when that is needed to override an older value, or once its TTL
+// has elapsed even if the clock was wrong.
 type overdue struct {
 	keys    map[string]*overdueKey
 	bytes   int64     // size of the records

@@ -9,7 +9,7 @@ import (
 const (
 	// Window is the maximum number of unacknowledged messages. It limits the duplicates that one lost connection can cause.
 	Window = 64
-	// windowBytes is the size from which no further message is sent before an acknowledgment.
+	// windowBytes is the amount of unacknowledged data at which sending pauses.
 	windowBytes = 1 << 20
 	// maxFailures is how many connections may end on the same message before it is dropped. Some
 	// brokers close the connection instead of refusing a message.

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/memstore"
 )
 
-func TestBothEndsMayBeStartedAgain(t *testing.T) {
+func TestTransferResumesAfterEitherEndRestarts(t *testing.T) {
 	m := &mesh{t: t}
 	hub := m.node("hub")
 	out := t.TempDir()
@@ -64,7 +64,7 @@ func TestBothEndsMayBeStartedAgain(t *testing.T) {
 	}
 }
 
-func TestAPartIsContinuedFromWhoeverHasTheSame(t *testing.T) {
+func TestPartialFileResumesFromAnotherPublisher(t *testing.T) {
 	m := &mesh{t: t}
 	text := strings.Repeat("0123456789", 1_000_000)
 	first := memstore.New(memstore.Options{})

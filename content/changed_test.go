@@ -95,7 +95,7 @@ func TestAFileIsChangedWhileItsNextVersionArrives(t *testing.T) {
 			alice := m.attach(m.node("alice"), content.Options{})
 			inbox := t.TempDir()
 			var once sync.Once
-			// Ask comes after the first check of a file, and before its content.
+			// Ask is called after the first check of a file, and before its content is transferred.
 			bob := m.attach(m.node("bob"), content.Options{Inbox: inbox, Ask: func(_ context.Context, ev content.Event) bool {
 				if ev.File.Size == int64(size) {
 					once.Do(func() { alice.must(os.WriteFile(filepath.Join(inbox, "plan"), []byte("mine!"), 0o666)) })
@@ -110,7 +110,7 @@ func TestAFileIsChangedWhileItsNextVersionArrives(t *testing.T) {
 	}
 }
 
-func TestARenamedFolderLeavesChangedFiles(t *testing.T) {
+func TestRenamedDirectoryKeepsModifiedFiles(t *testing.T) {
 	_, alice, bob := aliceAndBob(t)
 	alice.send(bob, "old/edited", "first", content.Delivered)
 	alice.send(bob, "old/same", "first", content.Delivered)
@@ -130,7 +130,7 @@ func TestARenamedFolderLeavesChangedFiles(t *testing.T) {
 	bob.has("old/edited", "mine!")
 }
 
-func TestChangesWhileTheReceiverIsAway(t *testing.T) {
+func TestChangesWhileTheReceiverIsOffline(t *testing.T) {
 	m, alice, bob := aliceAndBob(t)
 	for _, name := range []string{"deleted", "replaced", "stays", "unchanged"} {
 		alice.send(bob, name, "first", content.Delivered)
@@ -162,7 +162,7 @@ func TestChangesWhileTheReceiverIsAway(t *testing.T) {
 	}
 }
 
-func TestAnOfferReplacesNoChangedFile(t *testing.T) {
+func TestOfferDoesNotReplaceAModifiedFile(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{Unlisted: true})
 	bob := m.attach(m.node("bob"), content.Options{})
@@ -203,7 +203,8 @@ func TestReleasedInbox(t *testing.T) {
 	alice.must(alice.PublishReader(strings.NewReader("second"), "twice"))
 	bob := m.attach(m.node("bob"), content.Options{Inbox: inbox})
 
-	// The journal vouches for first versions only. The sender vouches for its present one.
+	// The journal identifies only the first delivered version. The sender's announcement identifies
+	// the current one.
 	bob.until(content.Delivered, "twice")
 	alice.send(bob, "twice", "third", content.Delivered)
 	alice.send(bob, "kept", "second", content.Delivered)

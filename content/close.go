@@ -10,10 +10,10 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Close stops publishing and receiving. The next Attach resumes partially received files. Close waits
-// for pending writes. If ctx ends first, Close returns ctx.Err(). It may be called more than once.
-// When called from a callback in Options, it returns immediately, and closing continues in the
-// background.
+// Close stops publishing and receiving. Partially received files are kept, and a later Attach with
+// the same inbox resumes them. Close waits for pending writes to finish, or returns ctx.Err() if
+// ctx is done first. It may be called more than once. When called from a callback in Options, it
+// returns immediately, and closing continues in the background.
 func (c *Content) Close(ctx context.Context) error {
 	c.mu.Lock()
 	first := !c.closed

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestWhatIsPublishedIsDeliveredToAll(t *testing.T) {
+func TestPublishedFilesReachAllPeers(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	bob := m.attach(m.node("bob"), content.Options{})
@@ -60,7 +60,7 @@ func TestWhatIsPublishedIsDeliveredToAll(t *testing.T) {
 	carol.has("note", "from bob")
 }
 
-func TestWhatIsForAGroupIsDeliveredToItsMembers(t *testing.T) {
+func TestGroupFilesReachGroupMembers(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	bob := m.attach(m.node("bob", "A/B *"), content.Options{})
@@ -89,7 +89,7 @@ func TestWhatIsForAGroupIsDeliveredToItsMembers(t *testing.T) {
 	carol.has("plan", "open")
 }
 
-func TestAFolderIsPublished(t *testing.T) {
+func TestOutboxDirectoryIsPublished(t *testing.T) {
 	m := &mesh{t: t}
 	out := t.TempDir()
 	put := func(name, text string) {
@@ -134,7 +134,7 @@ func TestASecureMesh(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBePublished(t *testing.T) {
+func TestPublishErrors(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	path := file(t, "x")

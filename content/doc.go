@@ -13,11 +13,11 @@
 //
 // # File names and ownership
 //
-// Received files are stored in a directory called the inbox. A file named a/b is stored there as a/b,
-// or as @G/a/b if it was published to the group G. A name is owned by the first sender that used it,
-// or by the local user if they created the file. If another sender tries to replace or retract the
-// file, the receiver rejects the attempt, and reports an [Event]. The name becomes free again when the
-// file is removed from the inbox.
+// Received files are stored in a directory called the inbox. A file named a/b is stored there as
+// a/b, or as @G/a/b if it was published to the group G. Each file name is owned by the first sender
+// that delivered it, or by the local user if they created the file. If another sender tries to
+// replace or retract the file, the receiver rejects the attempt, and reports an [Event]. The name
+// becomes free again when the file is removed from the inbox.
 //
 // On a secure mesh, a sender is identified by its key. Without security, it is identified by its node
 // name, which can change when the node restarts. In that case, ownership is enforced only while the
@@ -57,14 +57,14 @@
 // # Server discovery
 //
 // A node announces its server by joining a group whose name contains the endpoint: see [Prefix].
-// Programs based on the ZeroMQ Guide use the X-FILEMQ header instead, which this package also
-// recognizes. To let them find your server, start the node with that header, and set Options.Listen to
-// its port.
+// Programs based on the ZeroMQ Guide put the endpoint in the X-FILEMQ header instead, which this
+// package also recognizes. To let them find your server, choose a fixed port with Options.Listen,
+// and start the node with that header set to the server's endpoint.
 //
 // # Goroutines
 //
-// A Content runs one goroutine that tracks peers, two for each server that is about to be announced, one
-// for each client that is closing, and one for each file being downloaded in pieces. It also runs those
-// of its Servers, Clients and Stores (packages filemq and filemq/dirstore), with one Client per
-// publishing peer, and those of a pieces.Host. Close stops all of them.
+// A Content runs one goroutine that tracks peers, and one for each file being downloaded in pieces.
+// It temporarily runs two more while a server starts, and one more while a client closes. It also
+// uses packages filemq, filemq/dirstore and content/pieces, which run their own goroutines, with
+// one filemq.Client per publishing peer. Close stops all of them.
 package content

@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// slowDigest makes a Content compute no digest of a large file before release is called.
-// begun has an item for each file whose turn has come.
+// slowDigest makes a Content compute no digest of a large file before release is called. begun
+// receives a value when hashing of a file is about to start.
 func slowDigest(t *testing.T, s *station) (begun chan struct{}, release func()) {
 	t.Helper()
 	ctx, release := context.WithCancel(t.Context())
@@ -55,8 +55,8 @@ func TestALargeFileIsSentBeforeItsDigestIsKnown(t *testing.T) {
 	dave.has("film", text)
 }
 
-// What has arrived before the digest was known is used after both ends have started again.
-func TestAnEarlyPartIsContinued(t *testing.T) {
+// Data that arrived before the digest was known is reused after both ends restart.
+func TestEarlyDownloadResumes(t *testing.T) {
 	m := &mesh{t: t}
 	m.node("hub")
 	path := file(t, random(t, 6_000_000, 5))

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestFromTakesClaimsWhereNothingIsProved(t *testing.T) {
+func TestFromMatchesClaimedNamesWithoutAuthentication(t *testing.T) {
 	from := newFromList(nil, []string{"Ann", "3f2a1b", "00"}, slog.New(slog.DiscardHandler))
 	for name, want := range map[string]bool{"Ann": true, "Ann ": true, "ann": false, "": false} {
 		if got := from.has(&zyre.Peer{Name: name}, curve.Key{}); got != want {

@@ -27,7 +27,7 @@ type station struct {
 	events chan content.Event
 }
 
-// mesh starts nodes that meet without beacons: the first one is a gossip hub.
+// mesh starts nodes that connect without beacons: the first one is a gossip hub.
 type mesh struct {
 	t       *testing.T
 	hub     string

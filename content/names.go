@@ -12,11 +12,12 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A node announces a server by joining a group whose name is one of these prefixes followed by an
-// endpoint, tcp://host:port. The host * means the host of the node's own endpoint.
+// A node announces its FILEMQ servers by joining groups. Each group name consists of one of these
+// prefixes, followed by the server's endpoint as tcp://host:port. If the host is *, peers use the
+// address of the node itself.
 const (
-	Prefix      = "X-FILEMQ "        // the server of public files
-	GroupPrefix = "X-FILEMQ-GROUPS " // the server of files for groups
+	Prefix      = "X-FILEMQ "        // the server for files published to all peers
+	GroupPrefix = "X-FILEMQ-GROUPS " // the server for files published to groups
 )
 
 // announcesServer reports whether a group is the announcement of a server.

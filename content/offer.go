@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// OfferService is the name of the service through which a program accepts files that are offered to
-// it alone. See [Content.Offer].
+// OfferService is the name of the service that a program provides to accept files that are sent
+// only to it. See [Content.Offer].
 const OfferService = "files"
 
 // offer is the JSON message that offers a file to one peer.
@@ -29,9 +29,10 @@ type offer struct {
 }
 
 // Offer returns a message that describes the current version of a file published with Publish. To
-// deliver the file to a single peer, send the message to that peer's [OfferService], in a call or a
-// letter. The response arrives once the peer has the file. With Options.Unlisted, no other peer learns
-// of the file. The offer is invalid after Close.
+// deliver the file to a single peer, send the message to that peer's [OfferService], in a service
+// call or a letter. The peer passes it to [Content.Take], and responds once it has stored the file.
+// Set Options.Unlisted to keep the file from being announced to other peers. The offer is invalid
+// after Close.
 func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 	if err := c.checkOwn(name); err != nil {
 		return nil, err
@@ -64,8 +65,11 @@ func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 var ErrNotTaken = errors.New("content: the file was rejected")
 
 // Take downloads the file that a peer has offered, and returns once it is in the inbox. text is the
-// result of the peer's [Content.Offer]. The error matches [ErrNotTaken] if a retry would not help, and
-// also roster.ErrDenied if the peer is not allowed to publish the name.
+// message that the peer's [Content.Offer] returned.
+//
+// The error matches [ErrNotTaken] if this node rejects the file, in which case a retry would not
+// help. If the roster does not allow the peer to publish that file name, the error also matches
+// roster.ErrDenied.
 func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	if c.ctx.Err() != nil {
 		return ErrClosed

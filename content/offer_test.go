@@ -59,8 +59,8 @@ func TestTakeRefuses(t *testing.T) {
 	}
 }
 
-// A peer that leaves before its file has arrived ends Take.
-func TestTakeEndsWithItsPeer(t *testing.T) {
+// Take returns if the peer leaves before its file has arrived.
+func TestTakeReturnsWhenThePeerLeaves(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{Unlisted: true})
 	alice.must(alice.Publish(file(t, "north"), "plan"))
@@ -68,7 +68,7 @@ func TestTakeEndsWithItsPeer(t *testing.T) {
 	alice.must(err)
 	bob := m.attach(m.node("bob"), content.Options{})
 	bob.must(bob.node.WaitFor(t.Context(), func() bool { _, ok := bob.node.Peer(alice.node.ID()); return ok }))
-	alice.must(alice.Content.Close(t.Context())) // its server is gone, its node is there
+	alice.must(alice.Content.Close(t.Context())) // the server stops, but the node stays connected
 	took := make(chan error, 1)
 	go func() { took <- bob.Take(t.Context(), alice.node.ID(), offer) }()
 	alice.must(alice.node.Close(context.Background()))
@@ -77,7 +77,7 @@ func TestTakeEndsWithItsPeer(t *testing.T) {
 	}
 }
 
-func TestTakeEndsIfAnotherFileTakesTheRoom(t *testing.T) {
+func TestTakeFailsIfAnotherFileUsesTheSpace(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{Unlisted: true})
 	offers := map[string][]byte{}

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 )
 
-func TestOnlyItsSenderLearnsOfAnOldVersion(t *testing.T) {
+func TestOldVersionIsReusedOnlyForItsSender(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	owner := m.member(r.Config(rostertest.Owner), content.Options{})
 	data := noise(1, 200_000)

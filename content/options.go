@@ -24,24 +24,27 @@ type Options struct {
 	// Room limits the storage that received files may use in Inbox.
 	Room dirstore.Room
 	// Overwrite lets a sender replace or delete its files even if they were modified in Inbox. No
-	// backup is kept, and publishing the same version again restores a modified file. Files from
-	// other senders, links and directories are still protected. If false, a modified file is kept,
-	// and the update or deletion is reported as a Failed event.
+	// backup is kept, and publishing the same version again restores a modified file. Symbolic
+	// links, directories and other senders' files are still protected. If Overwrite is false, a
+	// modified file is kept, and the update or deletion is reported as a Failed event.
 	Overwrite bool
-	// Outbox is a directory whose files are published to all peers for as long as they are in it. Files
-	// in its subdirectory @G are published to the group G. If empty, files are published only by Publish
-	// and related methods.
+	// Outbox is a directory whose files are published to all peers for as long as they are in it.
+	// Files in its subdirectory @G are published to the group G. If Outbox is empty, files are
+	// published only by Publish and related methods. A file that the roster does not allow this node
+	// to publish causes a Failed event.
 	Outbox string
-	// Links lists the directories that symbolic links in Outbox may point into. See dirstore.Config.
+	// Links lists the directories that link files (NAME.ln) in Outbox may point into: see
+	// [dirstore.Config]. Symbolic links in Outbox are never published.
 	Links []string
-	// Listen is the listen address of the server of public files. If empty, the server uses a free port
-	// on the node's address or, if the node has several, on all addresses.
+	// Listen is the address of the FILEMQ server for files that are published to all peers. If
+	// empty, the server picks a free port, and listens on the node's address, or on all addresses if
+	// the node has several.
 	Listen string
-	// Unlisted turns off the announcement of published files, so that only peers that are sent an offer
-	// receive them. See [Content.Offer].
+	// Unlisted stops the node from announcing its files, so that a peer receives a file only if you
+	// send it an offer. See [Content.Offer].
 	Unlisted bool
 	// Quiet is how long a file must stay unchanged before it is published. The default is
-	// dirstore.DefaultQuiet. If negative, files are published immediately.
+	// dirstore.DefaultQuiet. If negative, files are published as soon as possible.
 	Quiet time.Duration
 	// From lists the peers to receive files from. If empty, all peers are accepted.
 	//
@@ -63,8 +66,8 @@ type Options struct {
 	// of one peer arrive in order. While it runs, files from that peer may be delayed. If it calls
 	// Close, closing continues in the background.
 	Notify func(Event)
-	// Logger receives the reasons why files cannot be published and, if Notify is nil, the Failed
-	// events. The default is the node's logger.
+	// Logger logs why a file cannot be published. If Notify is nil, it also logs Failed events. The
+	// default is the node's logger.
 	Logger *slog.Logger
 
 	optionHooks
@@ -102,10 +105,13 @@ func (k Kind) String() string {
 }
 
 // Event reports the progress or the result of a file transfer.
+//
+// A Sent event can occur before the receiver has acknowledged the file. To wait for
+// acknowledgments, poll until [Stats.Behind] is 0, or call [Content.Close].
 type Event struct {
 	Kind Kind
-	// Peer is the sender or receiver of the file. On a secure mesh, it is authenticated. It is zero if
-	// the client is not a known peer, such as a standalone C client.
+	// Peer is the sender or receiver of the file. On a secure mesh, it is authenticated. It is zero
+	// if the receiver is not a node of the mesh, for example a standalone FILEMQ client.
 	Peer zyre.ID
 	Name string // the peer's name, which is not authenticated
 	// Member is the name of the peer's key in the keyring or roster, or empty if it has none.
@@ -116,7 +122,7 @@ type Event struct {
 	Group string
 	// File describes the file. Its Path is the published name.
 	File filemq.Entry
-	// Path is the path of a Delivered file in the inbox.
+	// Path is where the file was stored in the inbox. It is set for Delivered events.
 	Path string
 	// Offset is, for Progress, the number of bytes received so far. For Delivered, it is the number of
 	// bytes that were already present before this transfer, including those reused from an old version.

@@ -87,7 +87,7 @@ func wantNoPart(t *testing.T, inbox string) {
 	}
 }
 
-func TestALaterPublicationEndsAnAbortedOne(t *testing.T) {
+func TestLaterPublicationCancelsAnAbortedOne(t *testing.T) {
 	first, second := noise(1, 200_000), noise(2, 900_000)
 	for name, c := range map[string]struct {
 		first, next []byte
@@ -119,7 +119,7 @@ func TestALaterPublicationEndsAnAbortedOne(t *testing.T) {
 	}
 }
 
-func TestARetractionEndsAnAbortedPublication(t *testing.T) {
+func TestRetractionCancelsAnAbortedPublication(t *testing.T) {
 	for name, first := range map[string][]byte{"update": noise(1, 1000), "first version": nil} {
 		t.Run(name, func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -140,7 +140,7 @@ func TestARetractionEndsAnAbortedPublication(t *testing.T) {
 }
 
 // The receiver considers the first publisher connected until it expires.
-func TestARollbackOutlastsAPublisherWithoutPower(t *testing.T) {
+func TestRollbackWinsAfterAPublisherLosesPower(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		first := noise(1, 200_000)
 		slow := abortedRollOut(t, lan, first, noise(2, 900_000), (*zyretest.Host).PowerOff)
@@ -160,7 +160,7 @@ func TestARollbackOutlastsAPublisherWithoutPower(t *testing.T) {
 	})
 }
 
-func TestAnotherPublisherContinuesAFile(t *testing.T) {
+func TestAnotherPublisherResumesAFile(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		bob := startDevice(lan, "bob", "bob", true)
 		gw := startDevice(lan, "gw", "gw", false)

@@ -10,12 +10,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// Publish publishes the file at path to all peers under name, which may contain slashes, until Retract
-// or Close. The file is not copied, and later changes to it are published too. Peers keep their copies
-// after Close.
+// Publish sends the file at path to all current and future peers, until Retract or Close is called.
+// Receivers store it as name, which may contain slashes. The file is not copied, and later changes
+// to it are published too. Peers keep their copies after Close.
 //
-// The error matches engine.ErrName, fs.ErrNotExist, [ErrClosed], or roster.ErrDenied if the roster's
-// rules do not allow this node to publish the name.
+// The error matches engine.ErrName if name is invalid, fs.ErrNotExist if the file does not exist,
+// [ErrClosed] after Close, and roster.ErrDenied if the roster's rules do not allow this node to
+// publish the name.
 func (c *Content) Publish(path, name string) error { return c.PublishTo("", path, name) }
 
 // PublishTo is like [Content.Publish], but publishes only to the current and future members of a group.
@@ -100,13 +101,13 @@ func (c *Content) publishWritten(group string, is filemq.Entry, write func(io.Wr
 	return c.serveFor(group)
 }
 
-// Retract withdraws a public file. Peers remove their copies unless they have modified them, and offline
-// peers do so when they reconnect. A file added with Publish stays on the local disk, whereas a file in
-// the outbox is removed.
+// Retract withdraws a file that was published to all peers. Peers remove their copies unless they
+// have modified them, and offline peers do so when they reconnect. A file added with Publish stays
+// on the local disk, whereas a file in the outbox is removed.
 //
 // With a roster, a node that is allowed to publish the name can also retract a file published by
-// another member, or by an earlier run. If the node is not allowed to publish the name, the error
-// matches roster.ErrDenied.
+// another member, or by an earlier run of this program. If the node is not allowed to publish the
+// name, the error matches roster.ErrDenied.
 func (c *Content) Retract(name string) error { return c.RetractFrom("", name) }
 
 // RetractFrom is like [Content.Retract], for a file that was published to a group.

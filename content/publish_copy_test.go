@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-func TestACopyHasOneStateOfItsFile(t *testing.T) {
+func TestPublishedCopyIsAConsistentSnapshot(t *testing.T) {
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, c := range []struct {

@@ -22,7 +22,7 @@ type publisherID struct {
 	peer     zyre.ID
 	key      curve.Key // the same ID may later be used with another key
 	endpoint string
-	groups   bool // the server of files for groups
+	groups   bool // the server for files published to groups
 }
 
 // publisher is a peer that files are received from.

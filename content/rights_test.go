@@ -77,7 +77,7 @@ func TestAReceiverRefusesWhatTheRulesDoNotAllow(t *testing.T) {
 	}
 }
 
-func TestAPublisherLearnsOfTheRules(t *testing.T) {
+func TestPublisherChecksTheRules(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	m.member(r.Config("gw"), content.Options{})
 	s1 := m.member(r.Config("s1"), content.Options{})
@@ -93,7 +93,7 @@ func TestAPublisherLearnsOfTheRules(t *testing.T) {
 	s1.must(s1.PublishTo("G", file(t, "x"), "logs/s1/a"))
 }
 
-func TestRulesAreAskedAgainBeforeAFileArrives(t *testing.T) {
+func TestRulesAreRecheckedBeforeTheTransfer(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	asked := make(chan struct{})
 	answer := make(chan bool)
@@ -110,7 +110,7 @@ func TestRulesAreAskedAgainBeforeAFileArrives(t *testing.T) {
 	owner.lacks("firmware")
 }
 
-func TestRulesAreAskedAgainBeforeAFileIsDelivered(t *testing.T) {
+func TestRulesAreRecheckedBeforeDelivery(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	owner := m.member(r.Config(rostertest.Owner), content.Options{})
 	gw := zyre.Peer{Headers: map[string]string{zre.KeyHeader: r.Config("gw").Security.Cert.PublicKey().String()}}
@@ -127,7 +127,7 @@ func TestRulesAreAskedAgainBeforeAFileIsDelivered(t *testing.T) {
 	owner.lacks("firmware/a")
 }
 
-func TestWhoMayPublishANameReplacesAndRetractsIt(t *testing.T) {
+func TestPublishPermissionAllowsReplaceAndRetract(t *testing.T) {
 	m, r := newRoster(t, "gateway publish *")
 	owner := m.member(r.Config(rostertest.Owner), content.Options{})
 	owner.must(os.WriteFile(filepath.Join(owner.inbox, "own"), []byte("mine"), 0o666))
@@ -172,7 +172,7 @@ func TestAnOfferObeysTheRules(t *testing.T) {
 	gw.must(s1.offerTo(gw, "logs/s1/a"))
 }
 
-func TestOnlyChatsTakeAttachmentsWithoutARule(t *testing.T) {
+func TestOnlyChatsAcceptAttachmentsWithoutARule(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	var ofChat content.Options
 	hooks.Of(&ofChat).AcceptAttachments = true

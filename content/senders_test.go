@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestANameBelongsToWhoCameFirst(t *testing.T) {
+func TestFirstSenderOwnsAName(t *testing.T) {
 	m := &mesh{t: t}
 	inbox := t.TempDir()
 	if err := os.WriteFile(filepath.Join(inbox, "mine"), []byte("the owner's"), 0o666); err != nil {
@@ -46,7 +46,7 @@ func TestANameBelongsToWhoCameFirst(t *testing.T) {
 	bob.has("report", "mallory's")
 }
 
-func TestServersOfTheGuideAreReceivedFrom(t *testing.T) {
+func TestReceiveFromZeroMQGuideServers(t *testing.T) {
 	m := &mesh{t: t}
 	source := memstore.New(memstore.Options{})
 	server, err := filemq.Serve(t.Context(), filemq.ServerConfig{
@@ -74,7 +74,7 @@ func TestServersOfTheGuideAreReceivedFrom(t *testing.T) {
 	bob.lacks("@G")
 }
 
-func TestOnlyWhoIsAcceptedIsReceivedFrom(t *testing.T) {
+func TestAcceptFiltersSenders(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	mallory := m.attach(m.node("mallory"), content.Options{})

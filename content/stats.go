@@ -2,7 +2,7 @@ package content
 
 import "github.com/zyremesh/go-zyre/filemq"
 
-// Stats contains the counters of a node's published files.
+// Stats contains statistics about the files that a node publishes.
 type Stats struct {
 	Files   int // published files
 	Clients int // connected clients

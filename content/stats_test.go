@@ -24,7 +24,7 @@ func (s *station) shows(what string, ok func(content.Stats) bool) {
 }
 
 // Everything that was sent is delivered, even if the sender leaves immediately.
-func TestWhatWasSentIsDeliveredAfterTheSenderHasLeft(t *testing.T) {
+func TestSentFilesAreDeliveredAfterTheSenderLeaves(t *testing.T) {
 	m := &mesh{t: t}
 	text := strings.Repeat("parting ", 500_000)
 	bob := m.attach(m.node("bob"), content.Options{})
@@ -48,7 +48,7 @@ func TestWhatWasSentIsDeliveredAfterTheSenderHasLeft(t *testing.T) {
 	}
 }
 
-func TestWhatIsThereAlreadyIsCounted(t *testing.T) {
+func TestStatsCountExistingFiles(t *testing.T) {
 	m := &mesh{t: t}
 	a := m.node("alice")
 	bob := m.attach(m.node("bob"), content.Options{})

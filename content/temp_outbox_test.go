@@ -15,7 +15,7 @@ import (
 
 // A node without an outbox uses a temporary directory. The next start removes the directories of
 // killed processes, and keeps new ones and those in use.
-func TestWhatTheKilledLeaveIsRemoved(t *testing.T) {
+func TestDirectoriesOfKilledProcessesAreRemoved(t *testing.T) {
 	temp := t.TempDir()
 	t.Setenv("TMPDIR", temp)
 	t.Setenv("TMP", temp) // for Windows
@@ -56,7 +56,7 @@ func TestWhatTheKilledLeaveIsRemoved(t *testing.T) {
 	}
 }
 
-func TestPublishingWithoutATemporaryFolder(t *testing.T) {
+func TestPublishingWithoutATemporaryDirectory(t *testing.T) {
 	m := &mesh{t: t}
 	alice := m.attach(m.node("alice"), content.Options{})
 	bob := m.attach(m.node("bob"), content.Options{})

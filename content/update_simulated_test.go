@@ -79,7 +79,7 @@ func TestTextIsCompressed(t *testing.T) {
 	}
 }
 
-func TestAnUpdateSendsWhatIsNew(t *testing.T) {
+func TestDeltaUpdateSendsOnlyNewData(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts := simulatedHosts(lan, zyretest.Link{Rate: 200_000}, "ann", "bob")
 		ann, bob := hosts[0], hosts[1]

@@ -34,7 +34,7 @@ func (c *Client) dial(l engine.Link) {
 	c.work.Go(func() { ln.finishDial(ctx) })
 }
 
-// finishDial waits for the connection and tells the engine the result.
+// finishDial waits for the connection and reports the result to the engine.
 func (ln *clientConn) finishDial(ctx context.Context) {
 	c := ln.c
 	conn, err := link.Dial(ctx, []zre.Endpoint{c.endpoint}, c.cfg.link())

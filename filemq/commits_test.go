@@ -39,7 +39,7 @@ func (p *slowPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry
 
 // Files of a C server are committed at the same time, although it does not limit what may
 // be sent again.
-func TestSmallFilesOfACServerWaitForTheDiskTogether(t *testing.T) {
+func TestSmallFilesFromACServerCommitConcurrently(t *testing.T) {
 	inbox := &slowDisk{store(), make(chan struct{})}
 	d, w := rudeServer(t, inbox)
 	d.want(ohai)

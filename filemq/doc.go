@@ -3,10 +3,10 @@
 // every later change. docs/guide/filemq.md describes the guarantees, and docs/protocols/filemq.md the
 // protocol.
 //
-// A [Server] publishes a [Source], and a [Client] delivers files to a [Store]. Both interfaces provide
-// files by name, with digests, a change feed, and recent deletions. Package filemq/dirstore implements
-// them for a directory. Package filemq/engine implements the protocol as state machines, which this
-// package drives over TCP.
+// A [Server] publishes a [Source], and a [Client] delivers files to a [Store]. Both interfaces
+// provide access to files and their digests by name, and a feed of changes that includes recent
+// deletions. Package filemq/dirstore implements them for a directory. Package filemq/engine
+// implements the protocol as state machines, which this package drives over TCP.
 //
 // # Goroutines
 //

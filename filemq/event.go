@@ -23,7 +23,8 @@ const (
 	Disconnected = engine.Disconnected
 )
 
-// Event reports a change in a connection or a file transfer, at a server or at a client.
+// Event reports a change in a connection or a file transfer. Both servers and clients report
+// events.
 type Event struct {
 	Kind EventKind
 	// Remote is the address of the other end, if it is connected.
@@ -35,14 +36,14 @@ type Event struct {
 	Client string
 	// Path is the virtual path of the file, or of the subscribed directory.
 	Path string
-	// Entry describes the file. For Progress and Failed, some fields may be unset. At a client, its Path
-	// is the name in the inbox.
+	// Entry describes the file. For Progress and Failed, some fields may be unset. In a client's
+	// events, Entry.Path is the file's name in the inbox.
 	Entry Entry
 	// Offset is, for Progress, the number of bytes transferred so far. For Sent and Delivered, it is the
 	// number of bytes that the receiver already had.
 	Offset int64
-	// Files is the number of files that a new subscriber already has. It is set for
-	// Subscribed at a server.
+	// Files is the number of files that a new subscriber already has. It is set in a server's
+	// Subscribed events.
 	Files int
 	// Reason explains a Failed, Refused or Disconnected event.
 	Reason string

@@ -14,11 +14,11 @@ import (
 // them. See ServerConfig.Pieces.
 type Fetcher interface {
 	Store
-	// Fetch downloads and commits an announced file, replacing the calls of Create, WriteAt and Commit.
-	// It returns the entry, and the number of bytes that were already present. It reports the number of
-	// bytes present so far to the progress callback, one call at a time. The error matches ErrPieces if
-	// the server must send the file itself. If ctx ends, the store keeps the partial file, unless the
-	// context's cause is ErrRetracted.
+	// Fetch downloads and commits a file that the server has announced. The client calls it instead
+	// of Create, WriteAt and Commit. It returns the entry, and the number of bytes that were already
+	// present. It calls progress, never concurrently, with the number of bytes present so far. The
+	// error matches ErrPieces if the server must send the file itself. If ctx ends, the store keeps
+	// the partial file, unless the context's cause is ErrRetracted.
 	Fetch(ctx context.Context, want Entry, from Origin, progress func(there int64)) (got Entry, had int64, err error)
 }
 

@@ -98,7 +98,7 @@ func TestLargeFilesAreFetched(t *testing.T) {
 	w.same(inbox.Store, source)
 }
 
-// Only an inbox that can begin without a digest hears of a file that is being read.
+// A file that is still being hashed is announced only to inboxes that implement EarlyFetcher.
 func TestFilesAreAnnouncedEarly(t *testing.T) {
 	source := store()
 	early, plain := &earlyFetcher{newFetcher(source), make(chan filemq.Entry, 9)}, newFetcher(source)
@@ -141,7 +141,7 @@ func TestWithoutPiecesTheFileIsSent(t *testing.T) {
 	}
 }
 
-func TestCloseEndsAFetch(t *testing.T) {
+func TestCloseCancelsAFetch(t *testing.T) {
 	source := store()
 	put(t, source, "large", random(1000))
 	inbox := newFetcher(source)

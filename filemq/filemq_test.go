@@ -145,9 +145,8 @@ func TestFilesAreDelivered(t *testing.T) {
 	}
 }
 
-// Client and server come and go while files change. Nothing that has arrived is sent
-// again.
-func TestBothSidesComeAndGo(t *testing.T) {
+// Client and server restart while files change. Nothing that has arrived is sent again.
+func TestBothSidesRestart(t *testing.T) {
 	source, inbox := store(), store()
 	put(t, source, "a", random(100))
 	put(t, source, "b", random(200))
@@ -178,7 +177,7 @@ func TestBothSidesComeAndGo(t *testing.T) {
 }
 
 // If a client is closed within a file, the next client gets the rest.
-func TestAFileGoesOnWhereItWas(t *testing.T) {
+func TestInterruptedFileResumes(t *testing.T) {
 	const size = 12_000_000
 	source, inbox := store(), store()
 	put(t, source, "large", random(size))
@@ -231,7 +230,7 @@ func TestManyFilesForSeveralClients(t *testing.T) {
 
 // When a server reports an event, the message has been sent, so a Notify that waits for
 // the client does not block it.
-func TestAFileIsOnItsWayWhenItIsToldOf(t *testing.T) {
+func TestFileIsSentBeforeNotifyIsCalled(t *testing.T) {
 	source, inbox := store(), store()
 	put(t, source, "f", random(50_000))
 	there := make(chan struct{})
@@ -258,7 +257,7 @@ func TestAFileIsOnItsWayWhenItIsToldOf(t *testing.T) {
 }
 
 // While Notify blocks, events wait. None is lost.
-func TestNotifyMayTakeItsTime(t *testing.T) {
+func TestSlowNotifyLosesNoEvents(t *testing.T) {
 	source, inbox := store(), store()
 	for i := range 3000 {
 		put(t, source, fmt.Sprint(i), nil)

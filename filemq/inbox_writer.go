@@ -94,13 +94,13 @@ func (c *Client) write() {
 		}
 		k.cond.Broadcast()
 	}
-	clear(k.failed) // the engine knows of the failures
+	clear(k.failed) // failures were already reported to the engine
 	k.running = false
 	k.cond.Broadcast()
 	c.unlockAndWait()
 }
 
-// stored tells the engine what the inboxes have stored. The caller must hold mu.
+// stored reports to the engine what the inboxes have stored. The caller must hold mu.
 func (k *inboxWriter) stored() {
 	if !k.c.stopped {
 		k.c.step(&engine.Stored{Left: k.bytesLeft})
@@ -163,7 +163,7 @@ func (k *inboxWriter) carryOut(op *engine.Keep) {
 // isFinal reports whether an error is permanent, so that a retry would fail the same way.
 func isFinal(err error) bool { return errors.Is(err, engine.ErrName) || errors.Is(err, ErrDeclined) }
 
-// report tells the engine the result of a Keep. The caller must hold mu.
+// report passes the result of a Keep to the engine. The caller must hold mu.
 func (k *inboxWriter) report(serial uint64, e Entry, err error) {
 	in := &engine.Kept{Serial: serial, Entry: e}
 	if err != nil {

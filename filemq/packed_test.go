@@ -47,7 +47,7 @@ func TestOneReadMayUnpackToManyChunks(t *testing.T) {
 	}
 }
 
-func TestABadCompressedChunkEndsItsConnection(t *testing.T) {
+func TestBadCompressedChunkClosesTheConnection(t *testing.T) {
 	million := zstd.EncodeTo(nil, make([]byte, 1_000_000))
 	for name, m := range map[string]wire.Msg{
 		"too large":      packedChunk(0, million, "1000000"),

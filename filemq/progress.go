@@ -22,8 +22,8 @@ func (c *Client) busy() bool {
 	return c.writer.working()
 }
 
-// Moved returns the number of bytes received and sent on the latest connection. Unlike Stats and events,
-// it shows progress within a single message.
+// Moved returns the number of bytes received and sent on the latest connection. Unlike Stats and
+// events, these counts advance while a large message is still in transit.
 func (c *Client) Moved() (in, out int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -21,7 +21,7 @@ func cert(t *testing.T) *curve.Cert {
 	return c
 }
 
-func TestOnlyWhoIsLetInGetsFiles(t *testing.T) {
+func TestOnlyAuthorizedClientsGetFiles(t *testing.T) {
 	server, member, stranger := cert(t), cert(t), cert(t)
 	source, inbox := store(), store()
 	put(t, source, "f", random(1_500_000))
@@ -55,7 +55,7 @@ func TestOnlyWhoIsLetInGetsFiles(t *testing.T) {
 	w.same(inbox, source)
 }
 
-func TestConfigurationsThatCannotWork(t *testing.T) {
+func TestInvalidConfigurations(t *testing.T) {
 	for name, cfg := range map[string]filemq.ServerConfig{
 		"slash":   {Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "photos", Source: store()}}},
 		"overlap": {Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/a", Source: store()}, {Path: "/a/b", Source: store()}}},

@@ -20,8 +20,9 @@ type Server struct {
 	last     engine.Link                 // guarded by mu
 }
 
-// Serve starts a server. ctx limits only this call. It returns an error if the server cannot listen, or
-// one that matches engine.ErrName or engine.ErrOverlap if a mount is invalid.
+// Serve starts a server, which runs until Close. ctx applies only to startup. Serve returns an
+// error if the server cannot listen. If a mount's path is invalid or overlaps another, the error
+// matches engine.ErrName or engine.ErrOverlap.
 func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err

@@ -65,7 +65,7 @@ func (ln *serverConn) Receive(_ *link.Conn, b *link.Batch) {
 
 var errFrames = errors.New("more than one frame")
 
-// Wrote tells the engine how much the network has accepted.
+// Wrote reports to the engine how many bytes were written.
 func (ln *serverConn) Wrote(_ *link.Conn, _, bytes int) {
 	s := ln.s
 	s.mu.Lock()

@@ -29,7 +29,7 @@ func storeWith(prefix string, files, size int) filemq.Store {
 }
 
 // At 64 kbit/s, the client's list of files takes 90 s, and one chunk 30 s.
-func TestLongMessagesEndNoConnection(t *testing.T) {
+func TestLongMessagesDoNotTimeOut(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann, bob := servicetest.AddHost(lan, "ann"), servicetest.AddHost(lan, "bob")
 		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 8000})

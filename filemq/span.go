@@ -20,8 +20,8 @@ func AddSpan(spans []Span, s Span) []Span {
 	return slices.Replace(spans, i, k, s)
 }
 
-// Within returns how many consecutive bytes, starting at offset off, are covered by the given ranges.
-// spans must be sorted, and must neither overlap nor touch.
+// Within returns how many consecutive bytes, starting at offset off, are covered by spans. spans
+// must be sorted, and must neither overlap nor touch.
 func Within(spans []Span, off int64) int64 {
 	i, _ := slices.BinarySearchFunc(spans, off, func(a Span, at int64) int { return cmp.Compare(a.End, at+1) })
 	if i < len(spans) && spans[i].Start <= off {

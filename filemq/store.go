@@ -101,9 +101,10 @@ type Begun struct {
 	Have  []Span // the ranges written so far
 }
 
-// Partial is a file that is being received. Finish it with Commit, Close or Discard. After that, further
-// calls of these three have no effect, and no other method may be called. These three and WriteAt must
-// be called from a single goroutine. ReadAt may be called concurrently.
+// Partial is a file that is being received. Finish it by calling Commit, Close or Discard. After
+// that, calling any of them again has no effect, and no other method may be called. WriteAt,
+// Commit, Close and Discard must be called from a single goroutine. ReadAt may be called
+// concurrently.
 type Partial interface {
 	// Have returns the ranges written so far, including those of a resumed Partial, sorted and without
 	// overlaps. After a crash, ranges may be missing or corrupt, so Commit verifies all data. The caller

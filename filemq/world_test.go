@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("first", 0, "the first of the seeds that TestWorld and TestNothingComesTwice play")
+	firstSeed = flag.Uint64("first", 0, "the first of the seeds that TestWorld and TestStoredBytesAreNotResent play")
 	worlds    = flag.Uint64("worlds", 0, "how many seeds each of them plays; if 0, some hundred")
 )
 
@@ -51,9 +51,9 @@ func TestWorld(t *testing.T) {
 	}
 }
 
-// TestNothingComesTwice checks that no byte of an unchanged file is sent again after it
+// TestStoredBytesAreNotResent checks that no byte of an unchanged file is sent again after it
 // was stored, whatever breaks meanwhile.
-func TestNothingComesTwice(t *testing.T) {
+func TestStoredBytesAreNotResent(t *testing.T) {
 	for seed, end := seeds(300, 20); seed < end; seed++ {
 		w := newWorld(seed)
 		total := uint64(0)
@@ -152,7 +152,7 @@ func (w *world) publish(name string) []byte {
 	return data
 }
 
-// notifyServer tells the server what has changed.
+// notifyServer reports the changes to the server.
 func (w *world) notifyServer() {
 	if w.server == nil {
 		return

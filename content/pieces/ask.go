@@ -240,7 +240,7 @@ func (g *Get) requestDigests() {
 		g.step(func(fx *swarm.Effects) {
 			g.learning = false
 			if err == nil {
-				return // step connects to the named holders
+				return // step then connects to the holders that sources have listed
 			}
 			g.h.cfg.Logger.Info("downloading pieces from the publisher only", "file", g.job.Name, "error", err)
 			later := g.namedLater

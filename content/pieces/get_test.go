@@ -25,7 +25,7 @@ func (p *peer) begin(e filemq.Entry, data []byte) {
 	}
 }
 
-func TestHalfAPieceIsContinued(t *testing.T) {
+func TestPartialPieceResumes(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(5)
 	piece := int(swarm.LayoutOf(e.Size).Piece)
@@ -81,7 +81,7 @@ func (o *elder) Receive(conn *link.Conn, b *link.Batch) {
 	conn.Flush()
 }
 
-func TestAPublisherThatKnowsNoOffsets(t *testing.T) {
+func TestPublisherWithoutOffsetSupport(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(5)
 	old := &elder{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}
@@ -98,7 +98,7 @@ func TestAPublisherThatKnowsNoOffsets(t *testing.T) {
 }
 
 // The publisher restarts while a file arrives without digests of its pieces.
-func TestAPublisherComesBack(t *testing.T) {
+func TestPublisherReconnects(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(40)
 	left := &budget{left: e.Size/2 + chunk, shut: make(chan struct{})}
@@ -129,7 +129,7 @@ func TestAPublisherComesBack(t *testing.T) {
 	}
 }
 
-func TestAFileArrivesFromSeveral(t *testing.T) {
+func TestDownloadFromSeveralSources(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(40)
 	var all []*getting
@@ -152,7 +152,7 @@ func TestAFileArrivesFromSeveral(t *testing.T) {
 
 // A new receiver gets all pieces from an earlier one when the publisher only sends
 // digests.
-func TestWhoHasAFileGivesIt(t *testing.T) {
+func TestReceiverServesACompletedFile(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(20)
 	size := int64(len(data))
@@ -217,7 +217,7 @@ func TestHalvesAreExchangedWithoutAPublisher(t *testing.T) {
 	}
 }
 
-func TestWhatHasArrivedIsKept(t *testing.T) {
+func TestReceivedPiecesAreKept(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(40)
 	bob := newPeer(t, false)
@@ -280,7 +280,7 @@ func TestWithoutPiecesOrPublisher(t *testing.T) {
 
 // The first receiver is alone, so only the whole file will be verified. Then others join,
 // and exchange pieces with it.
-func TestOthersComeWhenAFileHasBegun(t *testing.T) {
+func TestReceiversJoinDuringADownload(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(40)
 	size := int64(len(data))

@@ -93,7 +93,7 @@ func (i *impostor) enter(alice *peer, e *filemq.Entry) {
 	<-all.done
 }
 
-func TestWhoGivesWhatIsWrongHarmsNobody(t *testing.T) {
+func TestCorruptHolderDoesNotBreakTheDownload(t *testing.T) {
 	t.Parallel()
 	for name, answer := range map[string]func(*impostor, *link.Conn, *swarm.Msg){
 		"another content": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
@@ -157,7 +157,7 @@ func TestWhoGivesWhatIsWrongHarmsNobody(t *testing.T) {
 }
 
 // A file from a publisher that sends wrong data is not delivered.
-func TestAPublisherThatLies(t *testing.T) {
+func TestPublisherSendsCorruptData(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	alice := newPeer(t, true)
@@ -212,7 +212,7 @@ func (l *liar) ReadAt(b []byte, off int64) (int, error) {
 }
 
 // Invalid messages of one receiver do not affect the others.
-func TestNoiseHarmsNobody(t *testing.T) {
+func TestInvalidMessagesDoNotAffectOtherReceivers(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(12)
 	rng := rand.New(rand.NewPCG(1, 2))

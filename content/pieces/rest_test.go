@@ -33,7 +33,7 @@ func (l *leech) Receive(conn *link.Conn, b *link.Batch) {
 
 // A source that sends only the rest of a piece that was requested as a whole is dropped.
 // Another source sends the piece.
-func TestTheRestOfAPieceHasToBeAskedFor(t *testing.T) {
+func TestUnrequestedPartialPieceIsRejected(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(5)
 	mallory := &leech{elder: elder{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}}

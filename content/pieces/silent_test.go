@@ -33,7 +33,7 @@ func (s *silent) Receive(conn *link.Conn, b *link.Batch) {
 }
 
 // If one publisher does not answer, another one is used.
-func TestWhoDoesNotAnswerHoldsUpNobody(t *testing.T) {
+func TestUnresponsivePublisherDoesNotBlockOthers(t *testing.T) {
 	for name, has := range map[string]bool{"nothing": false, "no digests": true} {
 		t.Run(name, func(t *testing.T) {
 			mallory := &silent{impostor{t: t}, has, make(chan struct{}, 9)}

@@ -60,7 +60,7 @@ func TestABadOldVersionOnlyCostsBytes(t *testing.T) {
 	}
 }
 
-// A collision of digests is such a list.
+// A digest collision has the same effect as a wrong chunk list.
 func TestAWrongListOfChunksOnlyCostsBytes(t *testing.T) {
 	for name, spoil := range map[string]func([]delta.Chunk) []delta.Chunk{
 		"of the old version": func(chunks []delta.Chunk) []delta.Chunk { return chunks },

@@ -289,7 +289,7 @@ func (g *uploader) report(there uint64) {
 	g.hasReported = true
 }
 
-// Wrote wakes room.
+// Wrote wakes the goroutine that waits for space in the queue.
 func (g *uploader) Wrote(*link.Conn, int, int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

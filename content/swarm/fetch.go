@@ -109,7 +109,7 @@ const (
 	Must              // send it unconditionally: there is no publisher, and other holders are late
 )
 
-// Loss reports to a source that a holder it redirected to is unusable.
+// Loss tells a source that a holder to which it redirected a request is unusable.
 type Loss struct {
 	Source int
 	Lost   Holder
@@ -125,8 +125,9 @@ type Effects struct {
 	Asks   []Request
 }
 
-// NewFetch returns a Fetch for the pieces whose entry in there is false. seed determines the order
-// of the requests. Seed 0 selects file order, which is cheapest for a single receiver.
+// NewFetch returns a Fetch for the missing pieces, which are those for which there[i] is false.
+// seed determines the order of the requests. Seed 0 selects file order, which is cheapest for a
+// single receiver.
 func NewFetch(there []bool, seed uint64) *Fetch {
 	f := &Fetch{pieces: make([]piece, len(there)), next: mono.Never}
 	for i, is := range there {
@@ -144,7 +145,7 @@ func NewFetch(there []bool, seed uint64) *Fetch {
 // Left returns the number of missing pieces.
 func (f *Fetch) Left() int { return f.left }
 
-// Source returns the holder with that number.
+// Source returns the holder that is source number i.
 func (f *Fetch) Source(i int) Holder { return f.sources[i].Holder }
 
 // Next returns the time at which to call Tick.

@@ -117,7 +117,7 @@ func (f *Fetch) retryRefused(now mono.Time, fx *Effects) {
 // Set is a set of pieces, with a bit for each. The lowest bit of byte 0 is piece 0.
 type Set []byte
 
-// SetOf returns the set of the pieces that are true.
+// SetOf returns the set of pieces i for which is[i] is true.
 func SetOf(is []bool) Set {
 	s := make(Set, (len(is)+7)/8)
 	for i, yes := range is {

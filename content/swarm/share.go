@@ -162,7 +162,7 @@ func (s *Share) Got(piece int) (links []uint64) {
 	return links
 }
 
-// Let is a connection that waits for a piece that will not arrive.
+// Let identifies a connection that is waiting for a piece that will never arrive.
 type Let struct {
 	Link  uint64
 	Piece int

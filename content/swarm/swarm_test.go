@@ -36,7 +36,7 @@ func TestThePublisherSendsAFileOnce(t *testing.T) {
 	}
 }
 
-func TestWhoComesLateIsGivenByOthers(t *testing.T) {
+func TestLateReceiverDownloadsFromOtherReceivers(t *testing.T) {
 	const count = 100
 	w := newWorld(t, 1, count)
 	for i := range 5 {
@@ -48,7 +48,7 @@ func TestWhoComesLateIsGivenByOthers(t *testing.T) {
 	}
 }
 
-func TestWhoIsSlowHoldsNobodyUp(t *testing.T) {
+func TestSlowReceiverDoesNotDelayOthers(t *testing.T) {
 	const count = 200
 	w := newWorld(t, 1, count)
 	for range 5 {
@@ -140,7 +140,7 @@ func TestPartsAreExchanged(t *testing.T) {
 }
 
 // If a piece is lost with its publisher, all receivers get the other pieces, and give up.
-func TestWhatNobodyHasIsGivenUp(t *testing.T) {
+func TestFetchGivesUpOnALostPiece(t *testing.T) {
 	const count = 200
 	for seed := range uint64(20) {
 		w := newWorld(t, seed, count)
@@ -162,7 +162,7 @@ func TestWhatNobodyHasIsGivenUp(t *testing.T) {
 
 // A single receiver requests few pieces at first, because they would be sent again after
 // a kill.
-func TestWhoIsAloneAsksForMoreAsMoreComes(t *testing.T) {
+func TestSingleReceiverGrowsItsWindow(t *testing.T) {
 	f := NewFetch(make([]bool, 400), 0)
 	var fx Effects
 	i := f.Publisher(1, Holder{}, &fx)
@@ -193,7 +193,7 @@ func TestALongTransferAsksForMorePiecesInFewerMessages(t *testing.T) {
 	}
 }
 
-func TestWithoutAnybodyAFetchIsStuck(t *testing.T) {
+func TestFetchWithoutSourcesIsStuck(t *testing.T) {
 	f := NewFetch(make([]bool, 3), 1)
 	var fx Effects
 	i := f.Publisher(1, Holder{}, &fx)

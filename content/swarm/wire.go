@@ -146,7 +146,7 @@ func parseHolders(b []byte, most int) (holders []Holder, ok bool) {
 	return holders, true
 }
 
-// Parse parses a frame. The error matches ErrMessage.
+// Parse parses a frame. If it is malformed, the error matches ErrMessage.
 func Parse(b []byte) (m Msg, err error) {
 	if len(b) < 3 || binary.BigEndian.Uint16(b) != signature {
 		return m, fmt.Errorf("%w: missing signature", ErrMessage)

@@ -54,7 +54,7 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoMessage(t *testing.T) {
+func TestParseRejectsMalformedFrames(t *testing.T) {
 	for _, text := range []string{
 		"", "aaa8", "aaa303", "aaa809", "aaa80400", "aaa80500", "aaa814", // empty, no id, FILEMQ, unknown ids
 		"aaa801" + "02" + "01" + "1627" + strings.Repeat("00", 32) + "0000000161", // another version

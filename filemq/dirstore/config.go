@@ -37,9 +37,10 @@ type Config struct {
 	Quiet time.Duration
 	// Scan is the interval between full scans if change notifications are unavailable, and between
 	// checks of linked files. The default is DefaultScan. After a slow scan, the Store waits ten
-	// times as long as the scan took. With change notifications, full scans are 30 times less
-	// frequent, or up to 600 times for a large directory. With more than 50 linked files, each
-	// check covers those with a notification, and a rotating subset of the others.
+	// times as long as the scan took. If change notifications are available, the interval between
+	// full scans is 30 times Scan, or up to 600 times Scan for a large directory. With more than 50
+	// linked files, each check covers only the files that had a notification, plus a rotating subset
+	// of the others.
 	Scan time.Duration
 	// Snapshot is the interval at which to publish the current content of a file that keeps
 	// changing, such as a log. If zero, such a file is published only once it has been unchanged
@@ -68,12 +69,12 @@ type Config struct {
 	Room Room
 
 	// Reading, if not nil, is called when the Store starts to hash a file of at least ReadingFrom
-	// bytes. OpenReading can open the file until the Store calls the returned function, ended. That
-	// function receives the digest just before the file is published, or zero if the file has
-	// changed or cannot be read.
+	// bytes. It returns a function, ended, which the Store calls when hashing has finished. ended
+	// receives the digest just before the file is published, or zero if the file has changed or
+	// cannot be read. Until then, OpenReading can open the file.
 	Reading func(is filemq.Entry) (ended func(filemq.SHA256))
 
-	// Logger receives the reasons why files cannot be published. If nil, nothing is logged.
+	// Logger logs why a file cannot be published. If nil, nothing is logged.
 	Logger *slog.Logger
 
 	configHooks

@@ -62,7 +62,7 @@ func edit(file string, flag int, text string) error {
 	return errors.Join(err, f.Close())
 }
 
-func TestAFileThatIsReplacedWhileItIsSentIsSentAsItWas(t *testing.T) {
+func TestOpenFileKeepsItsContentWhenReplaced(t *testing.T) {
 	cfg := still(t.TempDir())
 	s := open(t, cfg)
 	if err := deliver(t, s, "f", bytes.Repeat([]byte("old."), 1000)); err != nil {
@@ -85,7 +85,7 @@ func TestAFileThatIsReplacedWhileItIsSentIsSentAsItWas(t *testing.T) {
 
 // A file is rewritten repeatedly while it is read, in two steps, so that it is half old and half
 // new in between. A read that reaches the end without an error has the published digest.
-func TestWhatIsPublishedIsWhatCanBeRead(t *testing.T) {
+func TestSuccessfulReadMatchesThePublishedDigest(t *testing.T) {
 	both(t, func(t *testing.T, cfg Config) {
 		// A write sets the times before it copies the bytes. If it is interrupted in
 		// between for longer than Quiet, the store can't notice the write.

@@ -40,9 +40,9 @@
 // The subdirectory .filemq contains a journal of digests and deletions. The journal also records
 // each file's size and timestamps, so that a Store does not hash unchanged files again, and detects
 // files that were deleted while no Store was open. For each partial file, .filemq contains the data
-// and a list of the received ranges. A program crash loses at most 1% of such a file or 16 KiB, and
-// a system crash loses whatever was not flushed. In either case, the complete file is verified
-// against its digest.
+// and a list of the received ranges. A program crash loses at most 1% of such a file, or 64 KiB if
+// that is more, and a system crash loses whatever was not flushed. In either case, the complete
+// file is verified against its digest.
 //
 // # Goroutines
 //

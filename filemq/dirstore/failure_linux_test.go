@@ -49,7 +49,7 @@ func visible(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-func TestADiskThatIsFull(t *testing.T) {
+func TestFullDisk(t *testing.T) {
 	cfg := still(mounted(t, "size=1m"))
 	s := open(t, cfg)
 	big := bytes.Repeat([]byte("0123456789"), 200_000)
@@ -94,7 +94,7 @@ func TestADiskThatIsFull(t *testing.T) {
 	}
 }
 
-func TestAJournalThatHasNoRoom(t *testing.T) {
+func TestJournalOnAFullDisk(t *testing.T) {
 	cfg := quick(mounted(t, "size=256k"))
 	s := open(t, cfg)
 	entries(t, s)
@@ -204,7 +204,7 @@ func foldingMount(t *testing.T) string {
 	return dir
 }
 
-func TestNamesThatAreTheSameToTheFileSystem(t *testing.T) {
+func TestNamesThatCollideOnTheFileSystem(t *testing.T) {
 	cfg := still(foldingMount(t))
 	s := open(t, cfg)
 	for _, name := range []string{"README", "Dir/Sub/file"} {
@@ -235,7 +235,7 @@ func TestNamesThatAreTheSameToTheFileSystem(t *testing.T) {
 	}
 }
 
-func TestAFileThatIsSpelledOtherwise(t *testing.T) {
+func TestFileWithADifferentSpelling(t *testing.T) {
 	cfg := quick(foldingMount(t))
 	cfg.NoWatch = true
 	write(t, cfg.Dir, "README", "text")

@@ -105,9 +105,8 @@ func upset(t *testing.T, rng *rand.Rand, dir string) {
 	}
 }
 
-// A directory follows another over FILEMQ, whatever changes in the first, and even if either end
-// restarts.
-func TestOneFolderFollowsAnother(t *testing.T) {
+// A directory mirrors another over FILEMQ, through random changes and restarts of either end.
+func TestOneDirectoryMirrorsAnother(t *testing.T) {
 	t.Parallel()
 	seed := rand.Uint64()
 	t.Logf("the seed is %d", seed)

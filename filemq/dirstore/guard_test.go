@@ -13,7 +13,7 @@ import (
 )
 
 // A guard may take long to read a large file, and a user may save it meanwhile.
-func TestAFileThatChangesUnderItsGuardStays(t *testing.T) {
+func TestFileModifiedDuringTheGuardIsKept(t *testing.T) {
 	dir := t.TempDir()
 	s, err := Open(Config{Dir: dir})
 	if err != nil {

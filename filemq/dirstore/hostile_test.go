@@ -188,7 +188,7 @@ func TestHostileNamesWriteNothingOutside(t *testing.T) {
 	t.Logf("seed %d: %d of %d names were taken", seed, taken, names)
 }
 
-func TestTrapsInTheFolderAreNotFollowed(t *testing.T) {
+func TestTrapsInTheDirectoryAreNotFollowed(t *testing.T) {
 	a := newArena(t)
 	for _, name := range []string{"out", "dangling", "outdir/secret", "outdir/new", "abs/etc/passwd", "own/journal", "own/x", "real/up/authorized_keys", "in/file", "in/new", "loop/x"} {
 		_, err := a.s.Create(t.Context(), filemq.Entry{Path: name, Size: 1})

@@ -14,7 +14,7 @@ import (
 
 // The digest is that of the final content, in whatever order a large file is written and
 // overwritten.
-func TestDigestsFollowWhatIsWritten(t *testing.T) {
+func TestDigestsMatchTheFinalContent(t *testing.T) {
 	content := make([]byte, 6*parallelHashFrom+12345)
 	rnd := rand.NewChaCha8([32]byte{1})
 	_, _ = rnd.Read(content)

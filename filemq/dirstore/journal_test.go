@@ -88,7 +88,7 @@ func reload(t *testing.T, dir string) (*journal, []*record) {
 	return j, got
 }
 
-func TestJournalIsCutWhereItIsDamaged(t *testing.T) {
+func TestJournalIsTruncatedAtDamage(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, ownDir), 0o700); err != nil {
 		t.Fatal(err)
@@ -138,7 +138,7 @@ func TestJournalIsCutWhereItIsDamaged(t *testing.T) {
 	}
 }
 
-func TestJournalDoesNotGrowForEver(t *testing.T) {
+func TestJournalIsCompacted(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, ownDir), 0o700); err != nil {
 		t.Fatal(err)
@@ -169,7 +169,7 @@ func TestJournalDoesNotGrowForEver(t *testing.T) {
 	}
 }
 
-func TestFramesOfAnySizeClaimed(t *testing.T) {
+func TestFramesWithInvalidLengths(t *testing.T) {
 	huge := []byte{0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 	allocated := testing.AllocsPerRun(10, func() {
 		if _, err := crcframe.Read(bufio.NewReaderSize(bytes.NewReader(huge), 16), nil, maxFrame); err != crcframe.ErrDamaged {

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-func TestLinkFilesPublishWhatTheyPointTo(t *testing.T) {
+func TestLinkFilesPublishTheirTargets(t *testing.T) {
 	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		data := t.TempDir()
@@ -64,7 +64,7 @@ func TestLinkFilesPublishWhatTheyPointTo(t *testing.T) {
 	})
 }
 
-func TestLinkFilesPointNowhereElse(t *testing.T) {
+func TestLinkFilesCannotEscapeAllowedDirectories(t *testing.T) {
 	top := t.TempDir()
 	data := filepath.Join(top, "data")
 	cfg := quick(t.TempDir())
@@ -107,7 +107,7 @@ func TestLinkFilesPointNowhereElse(t *testing.T) {
 	entries(t, s, "good", "in", "z")
 }
 
-func TestFilesArePublishedFromWhereTheyAre(t *testing.T) {
+func TestFilesArePublishedInPlace(t *testing.T) {
 	both(t, func(t *testing.T, cfg Config) {
 		data := t.TempDir()
 		file := filepath.Join(data, "movie")

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-func TestAStoreWithoutAFolderBoundsItsMemory(t *testing.T) {
+func TestStoreWithoutADirectoryLimitsItsMemory(t *testing.T) {
 	var cfg Config
 	hooks.Of(&cfg).InMemory = true
 	s := open(t, cfg)

@@ -11,7 +11,7 @@ import (
 )
 
 // A store whose directory was moved accepts no files, because users would not find them.
-func TestAFolderThatMoved(t *testing.T) {
+func TestMovedDirectory(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows moves no folder that is open")
 	}

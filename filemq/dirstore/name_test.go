@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 )
 
-func TestNamesThatNoSystemMayHave(t *testing.T) {
+func TestNamesRejectedOnAllSystems(t *testing.T) {
 	for _, name := range []string{
 		"", "..", "a/..", "/a", "a//b", ".hidden", "a/.git/config", ".filemq/journal", ".filemq", "x.ln", "a/b.ln", ".ln",
 		"a\x00", "\xc3\x28", strings.Repeat("d/", maxDepth) + "f",
@@ -23,7 +23,7 @@ func TestNamesThatNoSystemMayHave(t *testing.T) {
 	}
 }
 
-func TestNamesThatWindowsTakesForSomethingElse(t *testing.T) {
+func TestNamesThatWindowsMisinterprets(t *testing.T) {
 	for _, name := range []string{
 		"CON", "con", "nul.txt", "a/AUX.tar.gz", "com1", "LPT9.x", "COM¹", "CONIN$", "con .txt", "prn/x", "COM0",
 		"a:b", "file::$DATA", `a\b`, `..\x`, "a?", "a*", `"a"`, "<a>", "a|b", "a.", "a ", "dir./x", "dir /x", "...",
@@ -39,7 +39,7 @@ func TestNamesThatWindowsTakesForSomethingElse(t *testing.T) {
 	}
 }
 
-func TestNamesOfUnix(t *testing.T) {
+func TestUnixNames(t *testing.T) {
 	for _, name := range []string{"a:b", `a\b`, "con", "a.", "a ", "a?", "日本/ä", "x.lnx", "ln", strings.Repeat("x", 255)} {
 		if err := (nameRules{}).check(name); err != nil {
 			t.Errorf("%q: %v", name, err)

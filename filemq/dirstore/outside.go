@@ -200,7 +200,7 @@ func (o *outsideFiles) fetch() (names []string, lost bool) {
 // reset ends all watches and forgets the paths. Files are noted again when they are checked.
 func (o *outsideFiles) reset() {
 	if o.from != nil {
-		_ = o.from.Close() // it reports nothing more either way
+		_ = o.from.Close() // notifications stop even if closing fails
 		<-o.done
 	}
 	*o = outsideFiles{turn: o.turn}

@@ -49,7 +49,7 @@ func TestManyLinkedFilesAreFollowed(t *testing.T) {
 	})
 }
 
-func TestTheSystemReportsLinkedFiles(t *testing.T) {
+func TestLinkedFilesGetChangeNotifications(t *testing.T) {
 	if watchesEachFile {
 		t.Skipf("linked files are not watched on %s", runtime.GOOS)
 	}

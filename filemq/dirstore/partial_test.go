@@ -109,7 +109,7 @@ func onlyPart(t *testing.T, cfg Config) []filemq.Span {
 	return begun[0].Have
 }
 
-func TestPartsAreOpenedAgainWhateverIsLeftOfThem(t *testing.T) {
+func TestDamagedPartialFilesAreReopened(t *testing.T) {
 	const piece = 256 << 10
 	cfg := still(t.TempDir())
 	data := []byte(strings.Repeat("x", 3*piece))
@@ -170,7 +170,7 @@ func TestPartsAreOpenedAgainWhateverIsLeftOfThem(t *testing.T) {
 	}
 }
 
-func TestAPartThatIsContinuedIsNotedAgain(t *testing.T) {
+func TestResumedPartialFileRecordsItsProgress(t *testing.T) {
 	cfg := still(t.TempDir())
 	data := []byte(strings.Repeat("0123456789", 100))
 	for i := range 10 { // write a hundred bytes each time
@@ -197,7 +197,7 @@ func TestAPartThatIsContinuedIsNotedAgain(t *testing.T) {
 }
 
 // A copy of the directory is what a kill would leave at that moment.
-func TestAKilledPartHasAllThatWasWrittenAndNoMore(t *testing.T) {
+func TestPartialFileRangesAreExactAfterAKill(t *testing.T) {
 	const piece = 100_000
 	data := []byte(strings.Repeat("0123456789", piece))
 	for _, c := range []struct {
@@ -236,7 +236,7 @@ func TestAKilledPartHasAllThatWasWrittenAndNoMore(t *testing.T) {
 	}
 }
 
-func TestOnlySoManyPartsAreKept(t *testing.T) {
+func TestPartialFileCountIsLimited(t *testing.T) {
 	cfg := still(t.TempDir())
 	cfg.Partials = 3
 	s := open(t, cfg)
@@ -258,7 +258,7 @@ func TestOnlySoManyPartsAreKept(t *testing.T) {
 	}
 }
 
-func TestTwoStoresDoNotShareAFolder(t *testing.T) {
+func TestTwoStoresCannotShareADirectory(t *testing.T) {
 	cfg := still(t.TempDir())
 	s := open(t, cfg)
 	if other, err := Open(cfg); !errors.Is(err, filemq.ErrBusy) || !strings.Contains(err.Error(), ": it is in use") {
@@ -279,7 +279,7 @@ func TestTwoStoresDoNotShareAFolder(t *testing.T) {
 	open(t, cfg)
 }
 
-func TestAClosedStoreSaysSo(t *testing.T) {
+func TestClosedStoreReturnsErrors(t *testing.T) {
 	s := open(t, still(t.TempDir()))
 	st, err := s.Snapshot(t.Context())
 	if err != nil {
@@ -310,7 +310,7 @@ func TestAClosedStoreSaysSo(t *testing.T) {
 	}
 }
 
-func TestWhatGetsInTheWayWhileAFileArrives(t *testing.T) {
+func TestNameConflictsDuringADownload(t *testing.T) {
 	cfg := still(t.TempDir())
 	s := open(t, cfg)
 	elsewhere := filepath.Join(t.TempDir(), "elsewhere")

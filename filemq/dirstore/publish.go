@@ -251,7 +251,7 @@ func (l *scanner) replace(name string, r, next *record) {
 	}
 	if next.entry.Deleted {
 		if at, err := l.s.stat(name); err == nil && at.link == "" && l.spellings.exact(name) {
-			return // the file is back
+			return // the file has reappeared
 		}
 		if r == nil || r.entry.Deleted {
 			return

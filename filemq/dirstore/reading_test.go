@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// A large file can be read while its digest is computed, and a small one is not worth it.
+// A large file can be read while it is being hashed, but a small one cannot.
 func TestALargeFileCanBeReadBeforeItIsPublished(t *testing.T) {
 	cfg := quick(t.TempDir())
 	large := bytes.Repeat([]byte("0123456789abcdef"), ReadingFrom/16)

@@ -47,7 +47,7 @@ func TestReleasedJournal(t *testing.T) {
 	}
 }
 
-func TestReleasedPartIsContinued(t *testing.T) {
+func TestReleasedPartialFileResumes(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.CopyFS(filepath.Join(dir, partDirName), os.DirFS("testdata/v1.part")); err != nil {
 		t.Fatal(err)

@@ -9,12 +9,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 )
 
-// Room limits the storage that received files may use, in bytes. A zero field means no limit.
+// Room limits the disk space that received files may use. Sizes are in bytes. A zero field means no
+// limit.
 type Room struct {
-	File   int64 // size of one file
-	Folder int64 // size of all files of the directory, including incomplete ones
+	File   int64 // maximum size of one file
+	Folder int64 // maximum total size of the directory, including partial files
 	// Reserve is the free space that must remain on the disk. If negative, it is 5% of the disk, but
-	// at most 100 MiB. Open logs a warning if the disk has no free space beyond it.
+	// at most 100 MiB. Open logs a warning if the free space is already below the reserve.
 	Reserve int64
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 )
 
-func TestRoomBoundsDeliveries(t *testing.T) {
+func TestRoomLimitsDeliveries(t *testing.T) {
 	s, err := Open(Config{Dir: t.TempDir(), Room: Room{File: 100, Folder: 150}})
 	if err != nil {
 		t.Fatal(err)

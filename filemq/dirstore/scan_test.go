@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAFolderThatIsGoneBeforeItIsReadIsNoTrouble(t *testing.T) {
+func TestDirectoryRemovedDuringAScanIsNotAnError(t *testing.T) {
 	var log strings.Builder
 	l := &scanner{s: open(t, quick(t.TempDir())), log: slog.New(slog.NewTextHandler(&log, nil)), lastTrouble: map[string]string{}}
 	l.walk(t.Context(), "gone", func(name string, _ fileState) { t.Errorf("found %s", name) })

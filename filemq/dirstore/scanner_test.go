@@ -83,7 +83,7 @@ func next(t *testing.T, s *Store, st filemq.State) filemq.State {
 	return st
 }
 
-func TestFoldersComeGoAndMove(t *testing.T) {
+func TestDirectoriesAreCreatedRemovedAndMoved(t *testing.T) {
 	t.Parallel()
 	both(t, func(t *testing.T, cfg Config) {
 		s := open(t, cfg)
@@ -113,7 +113,7 @@ func TestFoldersComeGoAndMove(t *testing.T) {
 	})
 }
 
-func TestAnEditOfEqualSizeIsNoticedThoughItPutsTheTimeBack(t *testing.T) {
+func TestEditThatPreservesSizeAndTimeIsDetected(t *testing.T) {
 	both(t, func(t *testing.T, cfg Config) {
 		s := open(t, cfg)
 		file := filepath.Join(cfg.Dir, "f")
@@ -176,7 +176,7 @@ func TestAFileThatGrowsIsNotPublishedBeforeItIsQuiet(t *testing.T) {
 	})
 }
 
-func TestWhatIsNoFileIsNotPublished(t *testing.T) {
+func TestSpecialFilesAreNotPublished(t *testing.T) {
 	both(t, func(t *testing.T, cfg Config) {
 		outside := t.TempDir()
 		write(t, outside, "secret", "secret")
@@ -218,7 +218,7 @@ func TestTooManyFilesAreLeftOut(t *testing.T) {
 	_ = p.Discard()
 }
 
-func TestDigestsAreNotMadeTwice(t *testing.T) {
+func TestDigestsAreCached(t *testing.T) {
 	cfg := quick(t.TempDir())
 	write(t, cfg.Dir, "f", "content")
 	s := open(t, cfg)
@@ -254,7 +254,7 @@ func settled(t *testing.T, s *Store, name string) {
 	}
 }
 
-func TestWhatChangedWhileTheStoreWasClosed(t *testing.T) {
+func TestChangesWhileTheStoreWasClosed(t *testing.T) {
 	cfg := quick(t.TempDir())
 	for _, name := range []string{"gone", "edited", "same", "dir/gone"} {
 		write(t, cfg.Dir, name, "before")
@@ -294,7 +294,7 @@ func TestWhatChangedWhileTheStoreWasClosed(t *testing.T) {
 	}
 }
 
-func TestADigestThatMayBeOfAnotherContentIsMadeAgain(t *testing.T) {
+func TestPossiblyStaleDigestIsRecomputed(t *testing.T) {
 	cfg := quick(t.TempDir())
 	cfg.NoWatch = true
 	write(t, cfg.Dir, "f", "content")
@@ -309,7 +309,7 @@ func TestADigestThatMayBeOfAnotherContentIsMadeAgain(t *testing.T) {
 	becomes(t, s, "f", "content")
 }
 
-func TestAFolderThatCannotBeReadKeepsItsFiles(t *testing.T) {
+func TestUnreadableDirectoryKeepsItsFiles(t *testing.T) {
 	both(t, func(t *testing.T, cfg Config) {
 		write(t, cfg.Dir, "dir/sub/f", "f")
 		write(t, cfg.Dir, "g", "g")

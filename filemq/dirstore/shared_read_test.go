@@ -22,9 +22,9 @@ func (u unreadable) ReadAt([]byte, int64) (int, error) {
 	return 0, errors.ErrUnsupported
 }
 
-// Whatever is sent while a file is read, its digest is right. A file that is sent fast and in
-// order is not read once more.
-func TestAFileIsDigestedAsItIsSent(t *testing.T) {
+// The digest is correct whichever ranges are sent during hashing. A file that is sent quickly and
+// in order is read only once.
+func TestFileIsHashedAsItIsSent(t *testing.T) {
 	const step, size = 1 << 20, 3*sharedBytes + 12345
 	data := make([]byte, size)
 	_, _ = rand.NewChaCha8([32]byte{1}).Read(data)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestLimitsOfInotifyAreNamed(t *testing.T) {
+func TestInotifyErrorsIdentifyTheLimit(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux has inotify")
 	}

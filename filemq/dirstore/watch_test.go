@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// unscanned opens a directory in which only the reports of the system find changes.
+// unscanned opens a directory whose changes are detected only through notifications.
 func unscanned(t *testing.T, dir string) *Store {
 	t.Helper()
 	probe, err := newWatch(dir, nameRules{})
@@ -30,7 +30,7 @@ func rename(t *testing.T, dir, from, to string) {
 	}
 }
 
-func TestARenamedFolderKeepsItsWatches(t *testing.T) {
+func TestRenamedDirectoryKeepsItsWatches(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows renames no folder while one in it is watched")
 	}

@@ -25,7 +25,7 @@ type ClientConfig struct {
 // MaxClientName is the length, in bytes, to which a server truncates a client's name.
 const MaxClientName = 255
 
-// DefaultInterval is well below the timeout of servers.
+// DefaultInterval is the default ClientConfig.Interval. It is well below a server's idle timeout.
 const DefaultInterval = 5 * time.Second
 
 // ClientLimits limits what a client accepts and sends. A zero field selects the default.
@@ -34,8 +34,9 @@ type ClientLimits struct {
 	File       int64 // maximum file size, in bytes
 	// Window is the initial flow control window: the number of content bytes that the server may
 	// send ahead of what the inbox has stored. These bytes are sent again if the client is killed.
-	// The window grows with the bytes received: to 2% of them up to 1 MiB, and then to 1% up to 8
-	// MiB. It grows to 16 MiB if responses take longer than 2 ms. C servers ignore it.
+	// The window grows to 2% of the bytes received until it reaches 1 MiB, and then to 1% of them
+	// until it reaches 8 MiB. It can grow to 16 MiB if responses take longer than 2 ms. C servers
+	// ignore it.
 	Window int
 }
 

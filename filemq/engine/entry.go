@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// SHA1 is the digest that RFC 35 uses in a client's cache. It detects changes, but does
-// not protect against forgery.
+// SHA1 is the digest with which a client lists the files that it already has (its "cache" in RFC
+// 35). It detects changes, but does not protect against forgery.
 type SHA1 [20]byte
 
 // String returns 40 upper-case hex digits, as in a cache.

@@ -52,17 +52,17 @@ type Event struct {
 	Link Link
 	// Client is the name that a client has reported to the server.
 	Client string
-	// Sub is the number of the subscription, at a client.
+	// Sub is the subscription number. It is set only in a client's events.
 	Sub int
 	// Path is the virtual path of the file, or of the subscribed directory.
 	Path string
-	// Entry describes the file. For Progress and Failed, some fields may be unset. At a client, its
-	// Path is the name in the inbox.
+	// Entry describes the file. For Progress and Failed, some fields may be unset. In a client's
+	// events, Entry.Path is the file's name in the inbox.
 	Entry Entry
 	// Offset is, for Progress, the number of bytes transferred so far. For Sent and Delivered, it
 	// is the number of bytes that the receiver already had.
 	Offset int64
-	// Files is the number of files in a cache.
+	// Files is the number of files that a new subscriber already has.
 	Files  int
 	Reason string
 }

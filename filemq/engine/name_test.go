@@ -32,7 +32,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-func TestBelowIsByWholeSegments(t *testing.T) {
+func TestBelowMatchesWholeSegments(t *testing.T) {
 	for _, c := range []struct{ path, dir, want string }{
 		{"/photos/a/b", "/photos", "a/b"},
 		{"/photos/a/b", "/", "photos/a/b"},

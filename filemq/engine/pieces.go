@@ -85,7 +85,7 @@ func piecesPort(m *wire.Msg) uint16 {
 	return uint16(port)
 }
 
-// fetch requests a file in pieces.
+// fetch starts to download a file in pieces.
 func (c *Client) fetch(w *subscription, name string, port uint16, m *wire.Msg, fx *Effects) {
 	e := announced(&m.Headers)
 	e.Path = name
@@ -133,7 +133,7 @@ func (c *Client) isOpen(l Link) bool {
 	return !c.stopped && c.server.state == open && c.server.link == l
 }
 
-// report tells the server that a file is complete, or has failed.
+// report informs the server that a file is complete, or has failed.
 func (c *Client) report(a *incomingFile, complete bool, fx *Effects) {
 	if !c.isOpen(a.link) {
 		return

@@ -22,7 +22,7 @@ type client struct {
 	queued     int       // bytes that the network has not accepted yet
 
 	subs      []*sub
-	credit    uint64 // bytes of content that it accepts
+	credit    uint64 // remaining credit, in content bytes
 	minCredit int64  // credit to wait for before sending; 0 without X-CREDIT
 	zstd      bool   // it accepts compressed chunks
 	sequence  uint64 // number of the next CHEEZBURGER

@@ -19,7 +19,7 @@ type ServerConfig struct {
 	Limits     ServerLimits
 }
 
-// DefaultTimeout is the timeout of C servers.
+// DefaultTimeout is the default ServerConfig.Timeout. C servers use the same value.
 const DefaultTimeout = 60 * time.Second
 
 // ServerLimits limits the resources that clients can use on a server. A zero field selects the

@@ -48,7 +48,7 @@ func TestSnapshotIsSortedAndKeepsDeletions(t *testing.T) {
 	}
 }
 
-func TestChangesTellEachPathOnceInOrder(t *testing.T) {
+func TestChangesListEachPathOnceInOrder(t *testing.T) {
 	s := memstore.New(memstore.Options{})
 	st, _ := s.Snapshot(t.Context())
 	for _, path := range []string{"a", "b", "c", "a"} {
@@ -86,7 +86,7 @@ func TestTooManyDeletionsAreForgotten(t *testing.T) {
 	}
 }
 
-func TestContentStaysWhatItWas(t *testing.T) {
+func TestOpenContentDoesNotChange(t *testing.T) {
 	s := memstore.New(memstore.Options{})
 	put(t, s, "a", "old")
 	c, err := s.Open(t.Context(), "a")
@@ -114,7 +114,7 @@ func wanted(t *testing.T, path string, data []byte) filemq.Entry {
 	return st.Entries[0]
 }
 
-func TestPartialIsContinuedInAnyOrder(t *testing.T) {
+func TestPartialResumesInAnyOrder(t *testing.T) {
 	s := memstore.New(memstore.Options{})
 	data := []byte("0123456789")
 	want := wanted(t, "f", data)
@@ -154,7 +154,7 @@ func TestPartialIsContinuedInAnyOrder(t *testing.T) {
 	}
 }
 
-func TestWhatWasNotAnnouncedIsDropped(t *testing.T) {
+func TestUnexpectedContentIsDropped(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		data string
@@ -177,7 +177,7 @@ func TestWhatWasNotAnnouncedIsDropped(t *testing.T) {
 	}
 }
 
-func TestUnknownSizeCannotBeContinued(t *testing.T) {
+func TestUnknownSizeCannotBeResumed(t *testing.T) {
 	s := memstore.New(memstore.Options{})
 	for range 2 {
 		p, err := s.Create(t.Context(), filemq.Entry{Path: "f", Size: filemq.Unknown})

@@ -140,7 +140,7 @@ func (s *suite) find(path string) (filemq.Entry, bool) {
 	return filemq.Entry{}, false
 }
 
-// holds fails the test unless the store has a file with that content.
+// holds fails the test unless the store contains a file with the given content.
 func (s *suite) holds(path string, data []byte) {
 	s.Helper()
 	want := entry(path, data)
@@ -175,7 +175,7 @@ func (s *suite) lacks(path string) {
 	}
 }
 
-// words lists the paths of a state in order. Deletions have a minus.
+// words lists the paths of a state in order, and marks deletions with a minus sign.
 func words(st filemq.State) (list []string) {
 	for _, e := range st.Entries {
 		if e.Deleted {

@@ -91,7 +91,7 @@ type Msg struct {
 	Reason string // SRSLY, RTFM: up to 255 bytes
 }
 
-// Hello returns the OHAI of this version.
+// Hello returns an OHAI message for the supported protocol version.
 func Hello() Msg { return Msg{Kind: OHAI, Protocol: Protocol, Version: Version} }
 
 // String formats the message for scripts and traces. It prints only the size of a chunk.

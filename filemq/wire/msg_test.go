@@ -130,7 +130,7 @@ func TestHashIsReadInOrder(t *testing.T) {
 	}
 }
 
-func TestAppendRefusesBugs(t *testing.T) {
+func TestAppendPanicsOnInvalidMessages(t *testing.T) {
 	long := strings.Repeat("x", MaxPath+1)
 	for name, f := range map[string]func(){
 		"kind":   func() { (&Msg{Kind: 3}).Append(nil) },

@@ -41,7 +41,8 @@ type Chunk struct {
 
 // leastChunk returns the base-2 logarithm of the minimum chunk size for a file of the given size.
 // The average chunk is three times as large. Small chunks make the list long, and large ones make
-// each change expensive, so the chunk size grows with the square root of the file size.
+// each change expensive, so the chunk size grows with the square root of the file size: on average,
+// it is 1.5 KiB for files of up to 8 MiB, 3 KiB for 16 MiB, and 48 KiB for 1 GiB.
 func leastChunk(size int64) int {
 	sizeBits := bits.Len64(uint64(size - 1))
 	return max(minChunkBits, sizeBits/2-2, sizeBits-maxChunksBits)

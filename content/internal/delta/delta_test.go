@@ -26,7 +26,7 @@ func cut(t *testing.T, data []byte, size int) []Chunk {
 }
 
 // If another version of the library cut elsewhere, updates between nodes would send whole files.
-func TestCutsStayTheSame(t *testing.T) {
+func TestChunkBoundariesAreStable(t *testing.T) {
 	data := noise(100_000)
 	chunks, err := Cut(t.Context(), iotest.OneByteReader(bytes.NewReader(data)), int64(len(data)))
 	if err != nil || !slices.Equal(chunks, cut(t, data, len(data))) {
@@ -62,7 +62,7 @@ func TestMatchesSurviveEdits(t *testing.T) {
 	}
 }
 
-func TestNoFileHasTooManyChunks(t *testing.T) {
+func TestChunkCountIsLimited(t *testing.T) {
 	for size := int64(1); size <= 1<<38; size *= 2 {
 		for _, size := range []int64{size, size + 1} {
 			if least := int64(1) << leastChunk(size); size > least*MaxChunks {

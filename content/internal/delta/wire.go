@@ -22,7 +22,8 @@ func AppendChunks(dst []byte, chunks []Chunk) []byte {
 	return dst
 }
 
-// ParseChunks parses the chunks of a file of that size. They must cover it exactly.
+// ParseChunks parses the chunk list of a file with the given size. The chunks must cover the file
+// exactly.
 func ParseChunks(b []byte, size int64) ([]Chunk, error) {
 	largest := uint64(spread) << leastChunk(size)
 	var chunks []Chunk

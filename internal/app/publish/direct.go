@@ -36,12 +36,12 @@ type direct struct {
 	node          *zyre.Node
 	content       *content.Content
 	box           *letters.Box
-	out           *transfer.Printer // of run alone
+	out           *transfer.Printer // used only by run
 	lines         chan func()       // print to out
 	results       rollout.One
 	log           *slog.Logger
 	last          zyre.ID                   // the peer that got the last offers
-	key           atomic.Pointer[curve.Key] // of that peer, which alone may fetch the files
+	key           atomic.Pointer[curve.Key] // key of the only peer that may fetch the files
 	authenticated atomic.Bool               // the roster or the keyring has listed the name in --to
 }
 
@@ -95,8 +95,8 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 	return errors.Join(err, lifecycle.CloseInTime(box))
 }
 
-// freeBox returns a file for letters that no other program uses. A command that is started
-// again finds the one that it had, and so is the same node.
+// freeBox returns the path of a letter box that no other process is using. A restarted command
+// finds the same box again, and so keeps its node ID.
 func freeBox() (string, error) {
 	dir, err := os.UserConfigDir()
 	if err != nil {
@@ -114,16 +114,16 @@ func freeBox() (string, error) {
 	}
 }
 
-// run returns when the peer has all files, or refuses one.
+// run returns when the peer has received all files, or has rejected one.
 func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
-	d.out.Linef("%s %-9s %s waits for %s", d.out.Clock(), "READY", console.Escape(d.title()), console.Escape(d.To))
+	d.out.Linef("%s %-9s %s will be sent to %s", d.out.Clock(), "READY", console.Escape(d.title()), console.Escape(d.To))
 	if err := d.out.Flush(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var peer zyre.Peer
-	var blocked error // why the transfer was canceled, if the path is at fault
+	var blocked error // why the transfer was canceled, if a network path problem caused it
 	ended := make(chan error, 1)
 	go func() {
 		var err error
@@ -131,7 +131,7 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 			peer, again, err = d.send(ctx)
 		}
 		if err != nil && ctx.Err() != nil {
-			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s had %s; run the command again to resume", d.To, d.title()))
+			err = cmp.Or(d.refusalOfAll(d.node), fmt.Errorf("stopped before %s received %s; run the command again to resume", d.To, d.title()))
 		}
 		ended <- err
 	}()
@@ -176,19 +176,19 @@ func (d *direct) run(ctx context.Context, events <-chan content.Event) error {
 	}
 }
 
-// jsonArrival says that one peer has everything.
+// jsonArrival is the JSON line that reports that the peer has received all files.
 type jsonArrival struct {
 	Type   string `json:"type"`
 	File   string `json:"file"`
 	Peer   string `json:"peer"`
 	Name   string `json:"name"`
 	Member string `json:"member,omitempty"` // the authenticated name
-	// LeftOut is how many files and directories were left out of the published directories.
+	// LeftOut is the number of entries that were skipped inside the published directories.
 	LeftOut int `json:"left_out,omitempty"`
 }
 
-// send waits for the peer and offers it the files. It reports again if the peer has left
-// before it had them: it may come back with another ID.
+// send waits for the peer and offers it the files. again is true if the peer left before receiving
+// them, because it may reconnect with a different ID.
 func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err error) {
 	if err := d.cancelLetters(ctx); err != nil {
 		return peer, false, err
@@ -218,11 +218,11 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	defer cancel()
 	go func() {
 		_ = d.node.WaitFor(here, func() bool { return d.isGone(&peer) })
-		time.AfterFunc(transfer.AnswerTimeout, cancel) // its last answer may still have to be written down
+		time.AfterFunc(transfer.AnswerTimeout, cancel) // its last response may not have been stored yet
 	}()
 	for i, key := range keys {
 		_, refused := d.box.Answer(here, key)
-		isOfAnother := !d.hasItsID(&peer) // the answer may be that of the other key
+		isOfAnother := !d.hasItsID(&peer) // the response may come from another key that took over the ID
 		if isOfAnother || refused != nil && here.Err() != nil {
 			return peer, ctx.Err() == nil, ctx.Err()
 		}
@@ -231,7 +231,7 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 			refused = errors.New(console.Escape(failure.Text))
 		}
 		if refused != nil {
-			err = errors.Join(err, fmt.Errorf("%s does not take %s: %w", d.label(&peer), console.Escape(d.files[i].name), refused))
+			err = errors.Join(err, fmt.Errorf("%s rejected %s: %w", d.label(&peer), console.Escape(d.files[i].name), refused))
 		}
 	}
 	if err == nil && rollout.PartOf(&peer) == rollout.Runs {

@@ -20,13 +20,13 @@ import (
 // keyOf returns the authenticated key of a peer, or zero without security.
 func (d *direct) keyOf(p *zyre.Peer) curve.Key { return console.KeyOf(d.node, p.Headers) }
 
-// isReceiver reports whether the last offers were for the peer with that key.
+// isReceiver reports whether the latest offers were sent to the peer with the given key.
 func (d *direct) isReceiver(key curve.Key) bool {
 	wanted := d.key.Load()
 	return wanted != nil && *wanted == key
 }
 
-// hasItsID reports whether no other key has taken the ID of a peer.
+// hasItsID reports whether a peer's ID still belongs to the same key.
 func (d *direct) hasItsID(p *zyre.Peer) bool { return hooks.Guard(d.node).Key(p.ID) == d.keyOf(p) }
 
 // member returns the authenticated name of a peer, or "".
@@ -40,8 +40,8 @@ func (d *direct) label(p *zyre.Peer) string {
 	return console.NameWithID(cmp.Or(d.member(p), p.Name), p.ID)
 }
 
-// find returns the peer that --to refers to. Once the name has been that of a listed key, it never
-// matches an unauthenticated peer, even if the key is revoked.
+// find returns the peer that --to refers to. Once the name has matched a key in the roster or
+// keyring, it never matches an unauthenticated peer, even if the key is revoked.
 func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
 	policy := hooks.Guard(d.node).Policy()
 	switch {
@@ -53,7 +53,7 @@ func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
 	return lookup.FindNode(d.node, peers, d.To)
 }
 
-// meant reports whether --to can mean one of these peers.
+// meant reports whether --to matches one of these peers.
 func (d *direct) meant(peers []zyre.Peer) bool {
 	return slices.ContainsFunc(peers, func(p zyre.Peer) bool {
 		_, err := d.find([]zyre.Peer{p})
@@ -61,11 +61,11 @@ func (d *direct) meant(peers []zyre.Peer) bool {
 	})
 }
 
-// receives reports whether --to can mean a peer that receives. Several commands may run under one
-// name, and the others do not count.
+// receives reports whether --to matches a peer that accepts files. Other nodes with the same name
+// are ignored.
 func (d *direct) receives() bool { return d.meant(d.node.PeersByGroup(rollout.OffersGroup)) }
 
-// awaitReceiver waits for the node that --to means.
+// awaitReceiver waits for the node that --to refers to.
 func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 	var warner sync.WaitGroup
 	defer warner.Wait()
@@ -90,7 +90,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 	}
 }
 
-// whyNobody returns why --to means no receiver.
+// whyNobody returns an error that explains why --to matches no receiver.
 func (d *direct) whyNobody() error {
 	peers := d.node.Peers()
 	if d.meant(peers) {
@@ -100,7 +100,7 @@ func (d *direct) whyNobody() error {
 	return err
 }
 
-// warnOfNamesake warns if a node has the name and does not receive.
+// warnOfNamesake logs a warning if a node matches the name but does not accept files.
 func (d *direct) warnOfNamesake(ctx context.Context) {
 	if d.node.WaitFor(ctx, func() bool { return d.meant(d.node.Peers()) }) != nil {
 		return
@@ -111,7 +111,7 @@ func (d *direct) warnOfNamesake(ctx context.Context) {
 	}
 }
 
-// isGone reports whether a receiver has left, or has made room for another one of its name.
+// isGone reports whether a receiver has left, or was replaced by another with the same name.
 func (d *direct) isGone(receiver *zyre.Peer) bool {
 	peer, here := d.node.Peer(receiver.ID)
 	if !here || !d.hasItsID(receiver) {
@@ -144,7 +144,7 @@ func (d *direct) awaitCommand(ctx, here context.Context, peer *zyre.Peer) (again
 	return false, fmt.Errorf("%s: %s", d.label(peer), reports[0].Why())
 }
 
-// show makes the goroutine of run print something.
+// show passes output to the goroutine that executes run, which prints it.
 func (d *direct) show(ctx context.Context, lines func()) {
 	select {
 	case d.lines <- lines:

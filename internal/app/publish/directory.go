@@ -54,7 +54,7 @@ func (p *Job) addEntry(at, name string, entry fs.DirEntry) error {
 		p.addFile(at, name, entry)
 	}
 	if len(p.files) > maxPublished {
-		return fmt.Errorf("there are more than %d files: serve the directory with zyre filemq server", maxPublished)
+		return fmt.Errorf("cannot publish more than %d files: serve the directory with zyre filemq server instead", maxPublished)
 	}
 	return nil
 }

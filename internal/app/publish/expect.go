@@ -24,13 +24,13 @@ type awaited struct {
 	since time.Time
 }
 
-// jsonWaiting says which receivers have not given their results.
+// jsonWaiting lists the receivers that have not reported their results.
 type jsonWaiting struct {
 	Type    string   `json:"type"`
 	Devices []string `json:"devices"`
 }
 
-// jsonVerdicts has the results of all receivers that the command has waited for.
+// jsonVerdicts contains the results of all receivers that the command has waited for.
 type jsonVerdicts struct {
 	Type    string           `json:"type"`
 	OK      bool             `json:"ok"`
@@ -63,11 +63,11 @@ func (p *Job) printReport(out *transfer.Printer, r *rollout.Report) {
 	case r.Type != rollout.Confirmed:
 		text = r.Label + ": " + r.Why()
 	case r.Command && r.Earlier == r.Files:
-		text += ", and its command has succeeded before, so it did not run now"
+		text += ", and its command succeeded earlier, so it was not run again"
 	case r.Command && r.Earlier > 0:
-		text += ", and its command has succeeded; it did not run again for " + console.Count(r.Earlier, "file")
+		text += ", and its command succeeded; it was not run again for " + console.Count(r.Earlier, "file")
 	case r.Command:
-		text += ", and its command has succeeded"
+		text += ", and its command succeeded"
 	}
 	out.Clear()
 	out.Object(r)
@@ -129,5 +129,5 @@ func (p *Job) interrupted(s *publicationState, st content.Stats, out *transfer.P
 	if p.Stay || isComplete && err == nil {
 		return err
 	}
-	return errors.Join(fmt.Errorf("stopped before every receiver had %s; run the command again to resume", p.title()), err)
+	return errors.Join(fmt.Errorf("stopped before %s reached every receiver; run the command again to resume", p.title()), err)
 }

@@ -24,12 +24,13 @@ import (
 // maxPublished limits the number of files in a job.
 const maxPublished = 100_000
 
-// publishedFile is a file and its name for receivers.
+// publishedFile is a file, and the name under which receivers store it.
 type publishedFile struct {
 	path string
 	name string
 	size int64 // when the command started
-	// inDir means that no argument names the file itself. It is left out if it fails.
+	// inDir means that the file was found in a directory, not passed as an argument. Such a file is
+	// skipped if it cannot be published.
 	inDir bool
 }
 
@@ -68,7 +69,7 @@ func (p *Job) collectFiles(args []string) error {
 	paths := map[string]string{}
 	for _, f := range p.files {
 		if other, taken := paths[f.name]; taken {
-			return console.Usagef("%s and %s would both be named %q at the receivers: publish one of them with --as", other, f.path, f.name)
+			return console.Usagef("%s and %s would both be named %q on the receivers: publish one of them with --as", other, f.path, f.name)
 		}
 		paths[f.name] = f.path
 	}
@@ -77,7 +78,7 @@ func (p *Job) collectFiles(args []string) error {
 
 // add adds a file, or the files in a directory, under name or its own name.
 func (p *Job) add(source, name string) error {
-	if p.Secrets.IsSecret(source) { // A wildcard in the shell may have named it.
+	if p.Secrets.IsSecret(source) { // A shell wildcard may have matched it unintentionally.
 		p.left.add(secretArgument, source, nil)
 		return nil
 	}
@@ -145,7 +146,7 @@ func (p *Job) publishFile(c *content.Content, f publishedFile) error {
 	return nil
 }
 
-// explain adds to the error of a run that the roster no longer allows one of its files.
+// explain adds a note to a run's error if the roster no longer allows one of the files.
 func (p *Job) explain(node *zyre.Node, err error) error {
 	if err == nil || errors.Is(err, access.ErrDenied) {
 		return err
@@ -206,7 +207,7 @@ func (p *Job) checkPresent(s *publicationState) error {
 // count returns how many files are published: each file counts once for each group.
 func (p *Job) count() int { return len(p.files) * len(p.Groups) }
 
-// title names the file, or says how many there are.
+// title returns the file's name, or the number of files if there are several.
 func (p *Job) title() string {
 	if len(p.files) == 1 {
 		return p.files[0].name

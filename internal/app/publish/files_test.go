@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestPublishTakesALinkedFolder(t *testing.T) {
+func TestPublishAcceptsALinkedDirectory(t *testing.T) {
 	dir := t.TempDir()
 	testfiles.Write(t, filepath.Join(dir, "v12", "a"), "text")
 	for name, target := range map[string]string{"latest": "v12", "v12/file": "a", "v12/loop": ".", "v12/broken": "nothing"} {
@@ -40,7 +40,7 @@ func TestPublishTakesALinkedFolder(t *testing.T) {
 	}
 }
 
-func TestTheListOfWhatIsLeftOutIsShortAndSafe(t *testing.T) {
+func TestSkippedFileListIsTruncatedAndEscaped(t *testing.T) {
 	var left omissions
 	for i := range 1000 {
 		left.add(hiddenName, fmt.Sprint(".", i), nil)

@@ -54,7 +54,7 @@ type Job struct {
 }
 
 // NewJob collects the files and directories that args name. If there are two arguments and the
-// second is not a file, it is the name for the first.
+// second is not an existing file, the first is published under that name.
 func NewJob(args []string, opt Options) (*Job, error) {
 	p := &Job{Options: opt, added: newNames{to: opt.Stderr}}
 	if len(p.Groups) == 0 {
@@ -136,7 +136,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 	defer discovered()
 	go func() {
 		defer discovered()
-		_ = lookup.AwaitFirst(discovery, node, p.Wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports that nobody came
+		_ = lookup.AwaitFirst(discovery, node, p.Wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports the error if no peer connects
 		lookup.AwaitIntroduced(discovery, node, p.Wait)
 	}()
 	tick := time.NewTicker(publishCheckInterval)
@@ -189,7 +189,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 // publicationState is the state that checkDone keeps between calls.
 type publicationState struct {
 	since       time.Time     // the last change, or the start while there are no receivers
-	last        content.Stats // then
+	last        content.Stats // the statistics at that time
 	connectTime time.Duration // how long the most distant peer may take to subscribe
 	connecting  bool          // the first peers are still connecting
 	warned      bool          // see warnWhileStaying
@@ -199,7 +199,7 @@ type publicationState struct {
 	mostClients int           // the largest number of receivers so far
 	caughtUp    bool          // some receiver has been offered all files
 	sentEvents  uint64        // how many files note has seen sent
-	// has says for each file which receivers have it, and is false for those that have failed.
+	// has records, for each file and receiver, whether the transfer succeeded.
 	has map[string]map[netip.AddrPort]bool
 }
 
@@ -222,7 +222,7 @@ func (s *publicationState) note(ev *content.Event) {
 	}
 }
 
-// failed returns the files that no receiver they were sent to has stored.
+// failed returns the files whose transfers have all failed.
 func (s *publicationState) failed() (names []string) {
 	for name, has := range s.has {
 		if !slices.Contains(slices.Collect(maps.Values(has)), true) {
@@ -271,7 +271,7 @@ func (p *Job) checkDone(s *publicationState, st content.Stats, now time.Time) er
 
 func (p *Job) audience() string {
 	if p.Groups[0] == "" {
-		return "files here"
+		return "files on this mesh"
 	}
 	return "files for " + console.GroupList(p.Groups)
 }

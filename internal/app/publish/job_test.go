@@ -55,7 +55,7 @@ func TestPublishFailsIfItsReceiversLeaveHalfway(t *testing.T) {
 		"had the rest":       {files: 3, sent: 1, had: 2, clients: 1, behind: 1, want: done},
 		"one of two had all": {files: 3, had: 3, clients: 2, behind: 1, want: done},
 		"got all":            {files: 3, sent: 3, clients: 2, behind: 2, want: done},
-		"of another group":   {files: 1, clients: 1, want: "nobody receives"},
+		"of another group":   {files: 1, clients: 1, want: "nobody is receiving"},
 	} {
 		p := Job{Options: Options{Groups: []string{""}, Wait: time.Minute}}
 		s := publicationState{has: map[string]map[netip.AddrPort]bool{}}
@@ -81,7 +81,7 @@ func TestPublishFailsIfItsReceiversLeaveHalfway(t *testing.T) {
 	}
 }
 
-func TestPublicationLooks(t *testing.T) {
+func TestPublicationProgressChecks(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
 	testfiles.Write(t, path, "x")
 	p := Job{files: []publishedFile{{path: path, name: "f"}}, Options: Options{Groups: []string{""}, Wait: 3 * time.Second}}
@@ -107,7 +107,7 @@ func TestPublicationLooks(t *testing.T) {
 		{lookup.QuietTime, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, console.ErrEnough.Error()},
 		{0, content.Stats{Files: 1}, ""},
 		{2 * time.Second, content.Stats{Files: 1}, ""},
-		{time.Second, content.Stats{Files: 1}, "waited 3s: nobody receives files here; check that zyre receive is running"},
+		{time.Second, content.Stats{Files: 1}, "waited 3s: nobody is receiving files on this mesh; check that zyre receive is running"},
 	} {
 		got := ""
 		if err := look(step.after, step.st); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 )
 
-// missing returns an error if the receivers have left before any of them had some file.
+// missing returns an error if all receivers have left, and some file has reached none of them.
 func (p *Job) missing(s *publicationState, st *content.Stats) error {
 	var names []string
 	for _, f := range p.files {
@@ -17,7 +17,8 @@ func (p *Job) missing(s *publicationState, st *content.Stats) error {
 			names = append(names, console.Escape(f.name))
 		}
 	}
-	// Files that a receiver had are only counted, and so are those whose events are on their way.
+	// For files that a receiver already had, or whose events are still queued, only the count is
+	// known.
 	unnamed := st.Had + st.Sent - min(st.Sent, s.sentEvents)
 	needed := uint64(len(names))
 	if !s.caughtUp { // several receivers may have had the same files

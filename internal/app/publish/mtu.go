@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// guard runs work, and ends it if MTU black holes keep breaking the sessions with all receivers.
+// guard runs work, and cancels it if MTU black holes keep breaking the sessions with all receivers.
 // That happens when the offers of many files fill a packet.
 func (p *Job) guard(ctx context.Context, mtu *pathmtu.Watch, node *zyre.Node, work func(context.Context) error) error {
 	receivers := func() []zyre.Peer {

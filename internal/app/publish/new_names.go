@@ -35,7 +35,7 @@ type newNames struct {
 type knownDir struct {
 	path    string
 	names   []string  // sorted
-	checked time.Time // its modification time when it had no other names
+	checked time.Time // its modification time when it was last found to have no new entries
 }
 
 // add remembers a directory with its sorted entries.
@@ -61,7 +61,7 @@ func (n *newNames) check(now time.Time, out *transfer.Printer) {
 		}
 		n.dirs = nil
 		out.Clear()
-		_ = out.Flush() // the error sticks to the printer
+		_ = out.Flush() // the printer retains the error
 		const text = "%s is new and will not be sent: --stay watches only the files that existed when publish started. " +
 			"Restart publish, or serve the whole directory with zyre filemq server.\n"
 		_, _ = fmt.Fprintf(n.to, text, console.Escape(path)) // there is no other place to report to
@@ -69,7 +69,7 @@ func (n *newNames) check(now time.Time, out *transfer.Printer) {
 	}
 }
 
-// firstNew returns the path of a new entry that another start would consider, or "".
+// firstNew returns the path of a new entry that a restart would publish, or "".
 func (f *knownDir) firstNew(now time.Time) string {
 	info, err := os.Stat(f.path)
 	if err != nil || info.ModTime().Equal(f.checked) {
@@ -78,7 +78,7 @@ func (f *knownDir) firstNew(now time.Time) string {
 	if now.Sub(info.ModTime()).Abs() > mtimeResolution {
 		f.checked = info.ModTime()
 	}
-	entries, _ := os.ReadDir(f.path) // what cannot be read has no names to report
+	entries, _ := os.ReadDir(f.path) // an unreadable directory has no new entries to report
 	for _, entry := range entries {
 		name := entry.Name()
 		_, isKnown := slices.BinarySearch(f.names, name)

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
-// A reason says why something in a directory is not published.
+// A reason explains why a directory entry is not published.
 type reason int
 
 // The reasons from badName on make the command fail, after it has sent the rest.
@@ -53,7 +53,7 @@ const maxNamed = 10
 // An omission is a file or directory that is not published.
 type omission struct {
 	path string // ends in a separator for a directory
-	err  error  // nil if the reason says it all
+	err  error  // nil if the reason needs no further detail
 }
 
 // omissions lists, by reason, the entries of the published directories that are not published.
@@ -118,7 +118,7 @@ func (o omission) String() string {
 func (l *omissions) failure() error {
 	var err error
 	if n := len(l[badName]) + len(l[unreadable]); n > 0 {
-		err = fmt.Errorf("not everything was sent: rename the files with unsupported names, and fix the permissions of unreadable files (%d in all)", n)
+		err = fmt.Errorf("not everything was sent (%d skipped): rename the files with unsupported names, and fix the permissions of unreadable files", n)
 	}
 	if len(l[secretArgument]) > 0 {
 		err = errors.Join(err, secrets.ErrWithheld)
@@ -126,7 +126,7 @@ func (l *omissions) failure() error {
 	return errors.Join(err, l.refusal())
 }
 
-// refusal returns an error if the rules of the roster have kept files from being sent.
+// refusal returns an error if the roster's rules denied any files.
 func (l *omissions) refusal() error {
 	if len(l[denied]) == 0 {
 		return nil

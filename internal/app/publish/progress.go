@@ -13,13 +13,13 @@ type jsonPublication struct {
 	Type      string `json:"type"`
 	File      string `json:"file"`    // or "3 files"
 	Clients   int    `json:"clients"` // connected
-	Behind    int    `json:"behind"`  // receivers without some file
+	Behind    int    `json:"behind"`  // receivers that still lack a file
 	Sent      uint64 `json:"sent"`
 	Had       uint64 `json:"had"`
 	SentBytes uint64 `json:"sent_bytes"`
 	// SharedBytes is how many bytes receivers got from each other.
 	SharedBytes uint64 `json:"shared_bytes,omitempty"`
-	// LeftOut is how many files and directories were left out of the published directories.
+	// LeftOut is the number of entries that were skipped inside the published directories.
 	LeftOut int `json:"left_out,omitempty"`
 }
 

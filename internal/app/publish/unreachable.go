@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// errNobody is the cause of a publication that no receiver has subscribed to.
-var errNobody = errors.New("nobody receives")
+// errNobody means that no receiver has subscribed to the files.
+var errNobody = errors.New("nobody is receiving")
 
 // isAudience reports whether the files are meant for a node that is in these groups.
 func (p *Job) isAudience(groups []string) bool {
@@ -40,7 +40,7 @@ func (p *Job) unreached(node *zyre.Node) (sentences []string) {
 	}
 	if len(absent) > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s. "+
-			"A receiver of an older release needs all TCP ports of this host to be open", lookup.ListNodes(absent), lookup.RunDoctor))
+			"Receivers that run an older release need all TCP ports on this host to be open", lookup.ListNodes(absent), lookup.RunDoctor))
 	}
 	return sentences
 }
@@ -59,8 +59,8 @@ func (p *Job) reportUnreached(node *zyre.Node, result error) error {
 	return result
 }
 
-// warnWhileStaying gives the warnings of reportUnreached once with --stay, which has no end to
-// give them at.
+// warnWhileStaying prints the warnings of reportUnreached once during a run with --stay, because
+// such a run does not finish by itself.
 func (p *Job) warnWhileStaying(node *zyre.Node, s *publicationState, out *transfer.Printer) {
 	hasSettled := !s.connecting && time.Since(s.since) >= p.Wait+s.connectTime
 	if !p.Stay || s.warned || !hasSettled {

@@ -34,7 +34,7 @@ func slowly(d time.Duration, err error) func(context.Context, *execute.Command) 
 	}
 }
 
-func TestTheCommandLearnsAboutItsFileAndSender(t *testing.T) {
+func TestCommandEnvironmentDescribesFileAndSender(t *testing.T) {
 	roster := rostertest.New(t, "gw publish *", "gw admin", "lamp")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		cfg := roster.Config("lamp")
@@ -245,7 +245,7 @@ func TestACommandThatRebootsTheDeviceStartsTenTimes(t *testing.T) {
 	})
 }
 
-func TestRunReturnsWhenReportSaysSo(t *testing.T) {
+func TestRunStopsWhenReportReturnsFalse(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := (&device{command: succeed, count: 1}).start(lan)
 		gw := startPublisher(lan, zyre.Config{}, Plan{})

@@ -1,6 +1,6 @@
-// Package rollout tells a publisher what happened to its files on each receiver, and runs the
-// receiver's command for each file that arrives. It implements "zyre publish --expect" and
-// "zyre receive -- COMMAND". Package content transfers the files themselves.
+// Package rollout reports to a publisher what happened to its files on each receiver, and runs the
+// receiver's command for each file that arrives. It implements "zyre publish --expect" and "zyre
+// receive -- COMMAND". Package content transfers the files themselves.
 //
 //	publisher                                       receiver
 //	content.Content ──────── files (FILEMQ) ──────► content.Content
@@ -13,9 +13,10 @@
 // and streams every change until no file is pending. A lost connection or a restart on either side
 // therefore needs no recovery other than another query.
 //
-// Each version that is published has a number from the publisher's ledger. It comes with the query,
-// and a receiver asks for it if the file comes first. The receiver stores a file only if its
-// publication is newer than the present one, and runs a failed command again only for a new one.
+// Each published version gets a sequence number from the publisher's ledger. The number is sent in
+// the query, and a receiver requests it if the file is announced first. The receiver stores a file
+// only if its publication is newer than the current one, and retries a failed command only for a
+// new publication.
 //
 // The rules are in three pure packages with scripts, and this package only drives them:
 //

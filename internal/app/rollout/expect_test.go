@@ -25,7 +25,7 @@ func TestSplitExpected(t *testing.T) {
 	}
 }
 
-func TestANameInAKeyringMeansItsKeys(t *testing.T) {
+func TestKeyringNameMatchesItsKeys(t *testing.T) {
 	policy := access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "lamp"}, {Key: curve.Key{2}, Name: "lamp"}, {Key: curve.Key{3}}})
 	devices, err := resolve(policy, []string{"lamp", "lamp"}, "")
 	if err != nil || len(devices) != 1 {

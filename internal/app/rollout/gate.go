@@ -20,8 +20,8 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// Prepare makes a Content with these options store only the files that its Receiver admits. It
-// stores none before NewReceiver is called.
+// Prepare modifies opt so that the resulting Content stores only the files that its Receiver
+// admits. The Content stores no files until NewReceiver is called.
 func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 
 // admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication.

@@ -15,7 +15,7 @@ import (
 // maxInventory is the number of files that are read from the inventory of one receiver.
 const maxInventory = 100_000
 
-// Inventory lists files of a receiver. It is also the form of each piece of the response.
+// Inventory lists files of a receiver. Each part of the streamed response has the same form.
 type Inventory struct {
 	Files  []status.Item `json:"files"`
 	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
@@ -43,8 +43,8 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 	return nil, nil
 }
 
-// FetchInventory asks a receiver for its files. KeepsOrder must be true for it. progressed is called
-// for each piece of the response.
+// FetchInventory asks a receiver for its files. The peer must satisfy KeepsOrder. progressed is
+// called for each part of the response.
 func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progressed func()) (all Inventory, err error) {
 	body, err := json.Marshal(request{Inventory: true})
 	if err != nil {

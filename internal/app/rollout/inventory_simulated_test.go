@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestThePiecesOfAnInventoryAreAddedUp(t *testing.T) {
+func TestInventoryPartsAreCombined(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := serve(lan, "lamp", Stores, servicerules.Results, func(ctx context.Context, call *service.Request) ([]byte, error) {
 			err := call.Send(ctx, []byte(`{"files":[{"name":"a"}],"hidden":2}`))

@@ -55,8 +55,8 @@ func (r *Receiver) restore() (err error) {
 	return nil
 }
 
-// withDigest gives the marker of the baseline, which has no digest, one of zeros. Releases do that
-// when they reopen the journal, and the stored bytes should not depend on the release.
+// withDigest sets an all-zero digest on the baseline marker, which has none. Earlier releases do
+// that when they reopen the journal, and the stored bytes should not depend on the release.
 func withDigest(entry queue.Entry) queue.Entry {
 	entry.SHA256 = cmp.Or(entry.SHA256, filemq.SHA256{}.String())
 	return entry

@@ -37,7 +37,7 @@ const (
 type ledgerFile struct {
 	dir      string // "" for the default
 	log      *slog.Logger
-	level    slog.Level    // at which a failure of the file is logged
+	level    slog.Level    // log level for errors in accessing the file
 	inMemory *order.Ledger // nil while the file works
 	last     order.Ledger  // as this process last stored it
 }

@@ -18,7 +18,7 @@ const (
 	OrdersGroup  = partPrefix + "orders"  // a node that may have a Receiver, and an inventory
 )
 
-// KeepsOrder reports whether a peer accepts files by the numbers of their publications.
+// KeepsOrder reports whether a peer compares publication numbers, and so rejects outdated versions.
 func KeepsOrder(p *zyre.Peer) bool { return slices.Contains(p.Groups, OrdersGroup) }
 
 // Undecided is the value of Header for a node that may become a receiver after it has started, when

@@ -33,8 +33,8 @@ type Publishing struct {
 	Logger  *slog.Logger // may be nil
 }
 
-// Publisher gives each published file a publication, and tells receivers about it. The node must
-// be in NumbersGroup. It is safe for concurrent use.
+// Publisher assigns a publication number to each published file, and provides it to receivers. The
+// node must be in NumbersGroup. It is safe for concurrent use.
 type Publisher struct {
 	Publishing
 	node    *zyre.Node
@@ -74,7 +74,7 @@ func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publi
 	return p, nil
 }
 
-// Close stops the service, and stores what the receivers have told the publisher.
+// Close stops the service, and stores the histories that receivers have reported.
 func (p *Publisher) Close() {
 	p.stop()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -83,8 +83,8 @@ func (p *Publisher) Close() {
 	p.work.Wait()
 }
 
-// refresh gives a publication to each new version of a file, and returns all files. It reads them
-// while it has the turn, because an outdated list would publish an old version anew.
+// refresh assigns a publication to each new version of a file, and returns all files. It lists them
+// while holding p.turn, because an outdated list would republish an old version.
 func (p *Publisher) refresh(ctx context.Context) (files []status.File, err error) {
 	select {
 	case p.turn <- struct{}{}:
@@ -99,7 +99,7 @@ func (p *Publisher) refresh(ctx context.Context) (files []status.File, err error
 	return nil, cmp.Or(ctx.Err(), content.ErrClosed)
 }
 
-// issue replaces the publications with those for files. The caller must have the turn.
+// issue replaces the publications with those for files. The caller must hold p.turn.
 func (p *Publisher) issue(ctx context.Context, files []status.File) {
 	next := map[status.File]*publication{}
 	var requests []order.Request
@@ -140,7 +140,7 @@ func (p *Publisher) offers(files []status.File) []*order.Offer {
 	return offers
 }
 
-// serveOffer tells a receiver the publication of a file that it is about to store.
+// serveOffer returns the offer for a file that a receiver is about to store.
 func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]byte, error) {
 	files := make([]status.File, 1)
 	if err := json.Unmarshal(call.Body, &files[0]); err != nil {

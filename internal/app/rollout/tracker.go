@@ -106,8 +106,8 @@ func (t *Tracker) apply(input func()) {
 	t.news = append(t.news, newReports(effects.Reports)...)
 }
 
-// Watch makes a Content that is created with these options report its subscribers to t, and serve
-// only the members with the role of the plan.
+// Watch modifies opt so that the resulting Content reports its subscribers to t. If the plan has a
+// role, the Content serves only the members with that role.
 func (t *Tracker) Watch(opt *content.Options) {
 	if t.plan.Role != "" {
 		hooks.Of(opt).ServeOnly = func(key curve.Key) bool { return hasRole(t.node, key, t.plan.Role) }

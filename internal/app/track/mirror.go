@@ -75,9 +75,9 @@ func contains(outer, inner string) bool {
 	return err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
 }
 
-// Run copies Source to Dest, and then every change, until Limit has passed or ctx is done. If either
-// directory is moved or replaced, it continues with the one that has the name now. At the end of
-// Limit, it returns an error if files could not be copied. log may be nil.
+// Run copies Source to Dest, and then every change, until Limit has passed or ctx is done. If
+// either directory is moved or replaced, it continues with the directory that is now at that path.
+// When Limit expires, it returns an error if files could not be copied. log may be nil.
 func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logger) error {
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	if err := t.check(); err != nil {
@@ -108,7 +108,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 // printEvents prints the READY line, and then the events until ctx is done.
 func (t *Mirror) printEvents(ctx context.Context, events <-chan content.Event, out *transfer.Printer) error {
 	out.Object(map[string]string{"type": "READY", "source": t.Source, "path": t.Dest})
-	out.Linef("%s %-9s %s follows %s", out.Clock(), "READY", t.Dest, t.Source)
+	out.Linef("%s %-9s %s mirrors %s", out.Clock(), "READY", t.Dest, t.Source)
 	if err := out.Flush(); err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestTrackNamesWhatHasFailed(t *testing.T) {
+func TestTrackListsFailedFiles(t *testing.T) {
 	opt := Mirror{Source: t.TempDir(), Dest: t.TempDir()}
 	for _, name := range []string{"sub/full", "later", "on its way", ".hidden", "x.ln"} {
 		testfiles.Write(t, filepath.Join(opt.Source, name), "text")

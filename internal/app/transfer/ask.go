@@ -108,7 +108,7 @@ func question(ev *content.Event) string {
 	return fmt.Sprintf("%s is sending %s, %s%s. Receive it? [y/N] ", peerOf(ev), console.Escape(ev.File.Path), size, group)
 }
 
-// open makes text the open question, and shows it; "" ends it.
+// open displays text as the current prompt. An empty text removes the prompt.
 func (a *Asker) open(text string) {
 	a.mu.Lock()
 	a.question = text

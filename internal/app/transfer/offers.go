@@ -64,7 +64,7 @@ func TakeOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
 	return func() {
 		last, cancel := context.WithTimeout(context.Background(), AnswerTimeout)
 		defer cancel()
-		_ = offers.Close(last) // a sender without an answer asks again
+		_ = offers.Close(last) // a sender retries if it gets no response
 	}, nil
 }
 

@@ -87,8 +87,8 @@ func (p *Printer) PrintEvent(ev *content.Event) error {
 	return p.Flush()
 }
 
-// Progress reports that at of size bytes have been transferred, at most once per ProgressInterval.
-// With --json, it prints asJSON instead of a bar.
+// Progress prints the progress of a file, at most once per ProgressInterval. at is the number of
+// bytes transferred, and size is the total. With --json, it prints asJSON instead of a bar.
 func (p *Printer) Progress(file string, at, size int64, asJSON any) error {
 	now := p.Now()
 	if file != p.file || at < p.from {

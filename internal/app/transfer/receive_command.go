@@ -26,7 +26,7 @@ func (r *Receiver) withResults(ctx context.Context, m *service.Mesh, c *content.
 	if err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}
-	out.Linef("%s %-9s %s receives in %s", out.Clock(), "READY", console.NameWithID(m.Node().Name(), m.Node().ID()), r.Dir)
+	out.Linef("%s %-9s %s is receiving into %s", out.Clock(), "READY", console.NameWithID(m.Node().Name(), m.Node().ID()), r.Dir)
 	err = out.Flush()
 	if r.Embedded != nil {
 		r.Embedded()
@@ -93,5 +93,5 @@ func (r *Receiver) failure() error {
 	if r.Count == 0 || r.failures == 0 {
 		return nil
 	}
-	return fmt.Errorf("the command has failed for %s", console.Count(r.failures, "file"))
+	return fmt.Errorf("the command failed for %s", console.Count(r.failures, "file"))
 }

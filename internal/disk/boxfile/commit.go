@@ -29,7 +29,7 @@ const (
 
 var (
 	errSlow = fmt.Errorf("a transaction has taken %v: "+
-		"the disk is slow, another program locks the file, or a handler is slow after Begin", slowTime)
+		"the disk is slow, another program has locked the file, or a handler is keeping a transaction open", slowTime)
 	errHeld = fmt.Errorf("a handler has kept its Delivery.Begin transaction open for %v", heldTimeout)
 )
 

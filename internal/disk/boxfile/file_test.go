@@ -13,7 +13,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// Only a loss of power shows that a commit was not flushed, so the test asks SQLite.
+// Only a power cut would reveal an unflushed commit, so the test checks SQLite's settings instead.
 func TestCommitsAreFlushed(t *testing.T) {
 	f, err := Open(t.Context(), filepath.Join(t.TempDir(), "box.db"), nil)
 	if err != nil {
@@ -28,7 +28,7 @@ func TestCommitsAreFlushed(t *testing.T) {
 	}
 }
 
-func TestManyCreateOneFileAtOnce(t *testing.T) {
+func TestConcurrentCreationOfOneFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
 	ids := make([]zre.ID, 16)
 	var all sync.WaitGroup

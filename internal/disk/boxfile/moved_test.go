@@ -39,7 +39,7 @@ func findFirst(t *testing.T, path string) error {
 	})
 }
 
-func TestNobodyOpensThePlaceOfAMovedBox(t *testing.T) {
+func TestPathOfAMovedBoxCannotBeOpened(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
 	stop := own(t, path)
 	move(t, path, path+".away")
@@ -93,7 +93,7 @@ func TestABoxOpensWhileItsOwnerStarts(t *testing.T) {
 	}
 }
 
-func TestTheCopyGoesWhenTheFileIsBack(t *testing.T) {
+func TestCopyIsRemovedWhenTheFileIsMovedBack(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
 	f := servicetest.Must(OpenWhole(t.Context(), path, nil))
 	defer f.Close()

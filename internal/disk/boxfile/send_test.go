@@ -91,7 +91,7 @@ func (b box) list() (all []string) {
 	return all
 }
 
-func TestTheLifeOfALetter(t *testing.T) {
+func TestLetterLifecycle(t *testing.T) {
 	b := newBox(t)
 	seq := b.post("key", "c", 10, 20)
 	want := Status{Seq: seq, Key: "key", Chain: "c", State: Waiting, To: ann, Service: "print", Posted: 10, Expires: 20, Size: 3}
@@ -172,7 +172,7 @@ func TestAChainIsSentInOrder(t *testing.T) {
 	expect(t, must(b.Chains(0)), []string{"d"})
 }
 
-func TestExpireEndsTheOldestDueLettersFirst(t *testing.T) {
+func TestExpireSettlesTheOldestDueLettersFirst(t *testing.T) {
 	b := newBox(t)
 	b.post("later", "c", 0, 101)
 	b.markSent(b.post("due", "c", 0, 100), bob)

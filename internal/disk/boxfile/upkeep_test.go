@@ -31,7 +31,7 @@ func TestRedating(t *testing.T) {
 	expect(t, b.list(), []string{"overdue 1000-1010", "due 890-900", "settled 1000-1010", "future 1110-1120", "far 1000-1010"})
 }
 
-func TestForgetGoesByTheTimeOfSettlement(t *testing.T) {
+func TestForgetUsesTheSettlementTime(t *testing.T) {
 	b := newBox(t)
 	b.post("waiting", "c", 0, 10)
 	b.settle(b.post("before", "c", 0, 500), Ending{State: Done, Wall: 99})

@@ -22,7 +22,7 @@ var ErrDamaged = errors.New("truncated or corrupt frame")
 // Table is the CRC-32C table.
 var Table = crc32.MakeTable(crc32.Castagnoli)
 
-// Append appends a frame whose body fill appends.
+// Append appends a frame to b. It calls fill to append the body.
 func Append(b []byte, fill func([]byte) []byte) []byte {
 	start := len(b)
 	b = fill(append(b, make([]byte, HeadSize)...))

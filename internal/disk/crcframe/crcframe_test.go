@@ -60,7 +60,7 @@ func TestReadReusesABufferThatIsLargeEnough(t *testing.T) {
 }
 
 // A caller truncates a file after damage, so it must not mistake an I/O error for that.
-func TestReadTellsTheEndAndErrorsFromDamage(t *testing.T) {
+func TestReadDistinguishesEOFAndErrorsFromDamage(t *testing.T) {
 	if _, err := Read(strings.NewReader(""), nil, 100); err != io.EOF {
 		t.Errorf("at the end: %v", err)
 	}

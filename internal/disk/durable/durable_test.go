@@ -16,7 +16,7 @@ import (
 )
 
 // A shared directory that cannot be flushed still accepts files. A disk that fails does not.
-func TestFlushIgnoresOnlyWhatASystemCannotDo(t *testing.T) {
+func TestFlushIgnoresOnlyUnsupportedOperations(t *testing.T) {
 	for errno, ignored := range map[syscall.Errno]bool{syscall.EINVAL: true, syscall.ENOTSUP: true, syscall.EIO: false, syscall.ENOSPC: false} {
 		if got := unlessUnsupported(&fs.PathError{Op: "sync", Path: "dir", Err: errno}); (got == nil) != ignored {
 			t.Errorf("%v: %v", errno, got)

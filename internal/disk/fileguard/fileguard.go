@@ -21,7 +21,8 @@ import (
 var (
 	// ErrChanged means that a file differs from what was delivered. Nodes match its text in failure reasons.
 	ErrChanged = errors.New("the file was changed here")
-	// ErrStays is the final refusal to delete such a file.
+	// ErrStays means that a modified file was not deleted, and that the deletion should not be
+	// retried.
 	ErrStays = errtext.New("the file was changed here, so it stays", ErrChanged, filemq.ErrDeclined)
 )
 
@@ -58,8 +59,8 @@ func isMissing(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
-// Check returns the digest of a file, or zero if there is none. The error is ErrChanged if that
-// content was not delivered and is not next either, so that it would be lost.
+// Check returns the digest of a file, or zero if there is none. The error is ErrChanged if the
+// content is neither the delivered version nor next, because replacing the file would then lose it.
 func (s *Receipts) Check(ctx context.Context, name string, next filemq.SHA256, digest Digester) (present filemq.SHA256, err error) {
 	info, err := s.root.Lstat(filepath.FromSlash(name))
 	switch {
@@ -93,8 +94,8 @@ func (s *Receipts) ReadDigest(ctx context.Context, name string) (filemq.SHA256, 
 	return filemq.SHA256(sum.Sum(nil)), cmp.Or(ctx.Err(), err)
 }
 
-// Commit commits a file that has arrived from a sender, and gives it a receipt. is.Path is its name in the
-// directory. check is a Guard that also returns the digest of the file to replace.
+// Commit commits a file that has arrived from a sender, and stores a receipt for it. is.Path is its
+// name in the directory. check is a Guard that also returns the digest of the file to replace.
 func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry, sender string,
 	check func(next filemq.SHA256) (present filemq.SHA256, err error),
 ) (filemq.Entry, error) {

@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 )
 
-// A Receipt records what was delivered under a name. It is stored as one line of JSON, of which
-// the first releases wrote and read only the name and the sender.
+// A Receipt records what was delivered under a name. It is stored as one line of JSON. The first
+// releases used only the name and the sender.
 type Receipt struct {
 	Name string `json:"name"`
 	// Sender is the key or the name of a node. It is empty in a directory with a single source.
@@ -47,8 +47,11 @@ type Receipts struct {
 	root *os.Root // the directory; log owns it
 }
 
-// Open reads the receipts of dir from the file with the given name in it, or creates that file.
-// first supplies the digests that are missing from the receipts of the first releases.
+// Open reads the receipts file with the given name in dir, or creates it.
+//
+// Receipts written by version 0.1.0 have no digests, so first supplies them: the oldest version of
+// each file in the store's journal is assumed to be the delivered one. This misses an edit that
+// replaced the file or restored its timestamp, if the journal was compacted afterwards.
 func Open(dir, name string, first map[string]filemq.SHA256) (*Receipts, error) {
 	log, err := jsonlog.Open(dir, name, func(r Receipt) Receipt {
 		if r.SHA256 == "" {

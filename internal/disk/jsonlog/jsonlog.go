@@ -35,8 +35,8 @@ type Record interface {
 	IsTombstone() bool
 }
 
-// A Seal is a Record that can vouch for the completeness of the others. Open removes such records
-// from a damaged file as it repairs it, so that a crash after the repair cannot hide the loss.
+// A Seal is a Record that marks the other records as complete. Open removes such records from a
+// damaged file as it repairs it, so that a crash after the repair cannot hide the loss.
 type Seal interface {
 	IsSeal() bool
 }

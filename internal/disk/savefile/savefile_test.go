@@ -31,7 +31,7 @@ func TestWriteKeepsLinksAndModes(t *testing.T) {
 	alone(t, filepath.Dir(real))
 }
 
-func TestWriteMakesAFileWhereALinkLeads(t *testing.T) {
+func TestWriteCreatesTheTargetOfADanglingLink(t *testing.T) {
 	dir := t.TempDir()
 	link(t, "later", filepath.Join(dir, "link"))
 	if err := Bytes(filepath.Join(dir, "link"), 0o600, []byte("new")); err != nil {
@@ -66,7 +66,7 @@ func TestWriteLeavesTheOldContentAfterAnError(t *testing.T) {
 	alone(t, filepath.Dir(path))
 }
 
-func TestCreateReplacesNothing(t *testing.T) {
+func TestCreateNeverReplacesAFile(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "new")
 	link(t, "new", filepath.Join(dir, "link"))
@@ -158,7 +158,7 @@ func TestStoreAndCheckFollowLinks(t *testing.T) {
 	}
 }
 
-func TestErrorsNameThePathOfTheUser(t *testing.T) {
+func TestErrorsContainTheOriginalPath(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "list")
 	err := Write(path, 0o600, func(w io.Writer) error {
 		temp, err := filepath.Glob(filepath.Join(filepath.Dir(path), tempPrefix+"*"))

@@ -35,7 +35,7 @@ func TestDecodeReadsWhatEditorsSave(t *testing.T) {
 	}
 }
 
-func TestDecodeNamesWhatItCannotRead(t *testing.T) {
+func TestDecodeErrorsDescribeTheProblem(t *testing.T) {
 	for name, c := range map[string]struct{ data, want string }{
 		"a Windows code page": {"one\nw\xf6rds", "line 2 contains the byte 0xf6, which suggests a legacy Windows encoding: save the file as UTF-8"},
 		"a zero byte":         {"one\ntwo\x00", "line 2 contains a zero byte"},

@@ -51,7 +51,7 @@ func TestReceiveAsks(t *testing.T) {
 			asks(" is sending film, 8.0 MiB. Receive it? [y/N] ")
 			types("n\n")
 		}
-		if code := p.Exit(); code != cli.ExitFailure || !strings.Contains(p.Stderr.String(), "does not take film: ") || !strings.Contains(p.Stderr.String(), "declined") {
+		if code := p.Exit(); code != cli.ExitFailure || !strings.Contains(p.Stderr.String(), "rejected film: ") || !strings.Contains(p.Stderr.String(), "declined") {
 			t.Errorf("declined: exit code %d, stderr %q", code, p.Stderr)
 		}
 	}
@@ -64,12 +64,12 @@ func TestReceiveAsks(t *testing.T) {
 	if code := r.Interrupt(); code != cli.ExitOK {
 		t.Errorf("interrupted with an open question: exit code %d", code)
 	}
-	if p.Interrupt(); !strings.Contains(p.Stderr.String(), "stopped before ann had other") {
+	if p.Interrupt(); !strings.Contains(p.Stderr.String(), "stopped before ann received other") {
 		t.Errorf("the sender has stopped waiting for an answer: %q", p.Stderr)
 	}
 }
 
-func TestAskWantsATerminal(t *testing.T) {
+func TestAskRequiresATerminal(t *testing.T) {
 	in, err := os.Open(os.DevNull)
 	if err != nil {
 		t.Fatal(err)

@@ -24,7 +24,7 @@ func TestReceiveIsBounded(t *testing.T) {
 	alice.Interrupt()
 	r.Want("the limit is 1024")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", small, "--name", "eve", "--wait", "300ms")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, "nobody receives") {
+	if code != cli.ExitFailure || !strings.Contains(stderr, "nobody is receiving") {
 		t.Errorf("another sender: exit code %d, stderr %q", code, stderr)
 	}
 	code, _, stderr = clitest.Execute(t, "", clitest.OnLoopback(port, "publish", small, "--name", "alice")...)
@@ -37,7 +37,7 @@ func TestReceiveIsBounded(t *testing.T) {
 	}
 }
 
-func TestATildeIsTheHomeFolder(t *testing.T) {
+func TestTildeIsExpanded(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)

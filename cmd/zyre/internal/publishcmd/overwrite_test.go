@@ -29,10 +29,10 @@ func TestOverwriteReplacesOnlyReceivedFiles(t *testing.T) {
 	}
 	publish("fw", "v1", cli.ExitOK)
 	spoil(t, filepath.Join(in, "fw"))
-	publish("fw", "v1", cli.ExitOK, "it did not run now")
+	publish("fw", "v1", cli.ExitOK, "it was not run again")
 	clitest.WantFile(t, filepath.Join(in, "fw"), "v1")
 	spoil(t, filepath.Join(in, "fw"))
-	publish("fw", "v2", cli.ExitOK, "its command has succeeded\n")
+	publish("fw", "v2", cli.ExitOK, "its command succeeded\n")
 	clitest.WantFile(t, filepath.Join(in, "fw"), "v2")
 	wantRuns(t, r, 2)
 
@@ -42,7 +42,7 @@ func TestOverwriteReplacesOnlyReceivedFiles(t *testing.T) {
 	clitest.WantFile(t, filepath.Join(in, "own"), "junk")
 }
 
-func TestAnEarlierSuccessIsToldAndNeedsAnUnchangedFile(t *testing.T) {
+func TestAnEarlierSuccessIsReportedOnlyForAnUnchangedFile(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	in := t.TempDir()

@@ -20,7 +20,7 @@ func receiver(t *testing.T, port, dir, name string, args ...string) *clitest.Com
 	return r
 }
 
-func TestPublishEndsWhenAllHaveIt(t *testing.T) {
+func TestPublishExitsWhenAllReceiversHaveTheFile(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	text := strings.Repeat("holiday ", 500_000)
@@ -49,7 +49,7 @@ func TestPublishEndsWhenAllHaveIt(t *testing.T) {
 	}
 }
 
-func TestPublishAgainWhatWasJustRemoved(t *testing.T) {
+func TestRepublishingAJustRemovedFile(t *testing.T) {
 	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
 	receiver(t, port, in, "bob")
@@ -79,7 +79,7 @@ func TestPublishToAGroup(t *testing.T) {
 	member.Want(`"group":"CREW","file":"plan"`)
 	clitest.WantFile(t, filepath.Join(in, "@CREW", "plan"), "north")
 	code, _, stderr = clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--group", "NOBODY", "--wait", "300ms")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, "waited 300ms: nobody receives files for NOBODY") {
+	if code != cli.ExitFailure || !strings.Contains(stderr, "waited 300ms: nobody is receiving files for NOBODY") {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
 	if strings.Contains(other.Stdout.String(), "DELIVERED") {
@@ -108,7 +108,7 @@ func TestPublishStays(t *testing.T) {
 }
 
 // A receiver that was stopped and restarted does not get the same bytes again.
-func TestReceiveGoesOn(t *testing.T) {
+func TestReceiveResumes(t *testing.T) {
 	long.Only(t)
 	port := clitest.Port(t)
 	text := strings.Repeat("0123456789", 20_000_000)
@@ -153,7 +153,7 @@ func TestPublishRefuses(t *testing.T) {
 		{[]string{file, "@GROUP/a"}, cli.ExitUsage, "begins with @"},
 		{[]string{file, ".hidden"}, cli.ExitUsage, "publish as"},
 		{[]string{file, "--wait", "-1s"}, cli.ExitUsage, "must not be negative"},
-		{[]string{file, "--wait", "100ms"}, cli.ExitFailure, "waited 100ms: nobody receives files here"},
+		{[]string{file, "--wait", "100ms"}, cli.ExitFailure, "waited 100ms: nobody is receiving files on this mesh"},
 		{[]string{}, cli.ExitUsage, "expects FILE..., or FILE NAME"},
 	} {
 		code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, append([]string{"publish"}, tt.args...)...)...)
@@ -181,7 +181,7 @@ func TestPublishIsRefused(t *testing.T) {
 	clitest.WantFile(t, filepath.Join(dir, "big"), "mine")
 }
 
-func TestPublishNeedsNoTemporaryFolder(t *testing.T) {
+func TestPublishNeedsNoTemporaryDirectory(t *testing.T) {
 	port, in := clitest.Port(t), t.TempDir()
 	path := clitest.WriteFile(t, "plan", "north")
 	none := filepath.Join(t.TempDir(), "none")
@@ -213,14 +213,14 @@ func TestReceiveRefuses(t *testing.T) {
 		}
 	}
 	dir := t.TempDir()
-	clitest.Start(t, nil, clitest.OnLoopback(port, "receive", dir)...).Want(" receives in " + dir)
+	clitest.Start(t, nil, clitest.OnLoopback(port, "receive", dir)...).Want(" is receiving into " + dir)
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "receive", dir)...)
 	if code != cli.ExitFailure || !strings.Contains(stderr, "inbox") {
 		t.Errorf("twice the same folder: exit code %d, stderr %q", code, stderr)
 	}
 }
 
-func TestReceiveInAFolderThatCannotBeWritten(t *testing.T) {
+func TestReceiveInAnUnwritableDirectory(t *testing.T) {
 	const dir = "/proc" // not even root can write there
 	if _, err := os.Stat(dir); err != nil {
 		t.Skip("needs /proc")

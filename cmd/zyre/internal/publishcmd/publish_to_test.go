@@ -27,8 +27,8 @@ func TestPublishToWaitsForThePeer(t *testing.T) {
 	small, large := clitest.WriteFile(t, "plan", "north"), clitest.WriteFile(t, "film", strings.Repeat("holiday ", 1<<20))
 	publish := clitest.OnLoopback(port, "publish", small, large, "--to", "ann")
 	p := clitest.Start(t, nil, publish...)
-	p.Want("READY     2 files waits for ann\n")
-	if code := p.Interrupt(); code != cli.ExitFailure || !strings.Contains(p.Stderr.String(), "stopped before ann had 2 files; run the command again to resume") {
+	p.Want("READY     2 files will be sent to ann\n")
+	if code := p.Interrupt(); code != cli.ExitFailure || !strings.Contains(p.Stderr.String(), "stopped before ann received 2 files; run the command again to resume") {
 		t.Errorf("interrupted: exit code %d, stderr %q", code, p.Stderr)
 	}
 	p = clitest.Start(t, nil, publish...)
@@ -49,7 +49,7 @@ func TestPublishToWaitsForThePeer(t *testing.T) {
 	}
 }
 
-func TestPublishToTellsWhatThePeerRefuses(t *testing.T) {
+func TestPublishToReportsRefusedFiles(t *testing.T) {
 	ownConfig(t)
 	port, dir := clitest.Port(t), t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "plan"), []byte("mine"), 0o666); err != nil {
@@ -57,7 +57,7 @@ func TestPublishToTellsWhatThePeerRefuses(t *testing.T) {
 	}
 	receiver(t, port, dir, "ann")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "plan", "north"), "--to", "ann")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, "does not take plan: ") || !strings.Contains(stderr, "remove it to receive this one") {
+	if code != cli.ExitFailure || !strings.Contains(stderr, "rejected plan: ") || !strings.Contains(stderr, "remove it to receive this one") {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
 	clitest.WantFile(t, filepath.Join(dir, "plan"), "mine")

@@ -30,7 +30,7 @@ func TestPublishNamesAReceiverThatDoesNotConnect(t *testing.T) {
 	want := "stuck " + console.ShortID(stuck.ID()) + " (running zyre receive) did not connect to fetch the files; run zyre doctor"
 
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", path, "--wait", "1s")...)
-	if code != cli.ExitFailure || !strings.Contains(stderr, want) || strings.Contains(stderr, "nobody receives") {
+	if code != cli.ExitFailure || !strings.Contains(stderr, want) || strings.Contains(stderr, "nobody is receiving") {
 		t.Errorf("alone: exit code %d, stderr %q", code, stderr)
 	}
 

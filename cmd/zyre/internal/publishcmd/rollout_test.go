@@ -25,7 +25,7 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// installer starts a receiver whose command is a script, and waits until it takes files.
+// installer starts a receiver whose command is a script, and waits until it accepts files.
 func installer(t *testing.T, port, dir, name, script string, args ...string) *clitest.Command {
 	t.Helper()
 	args = clitest.OnLoopback(port, append([]string{"receive", dir, "--name", name}, args...)...)
@@ -89,7 +89,7 @@ func TestACommandRunsAgainOnlyAfterAFailure(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		wantPublish(t, port, args, cli.ExitOK, "its command has succeeded")
+		wantPublish(t, port, args, cli.ExitOK, "its command succeeded")
 		wantRuns(t, r, 3)
 	}
 	clitest.WantFile(t, filepath.Join(work, "seen"), name+" gw 1 v1\n")
@@ -248,14 +248,14 @@ func TestARestartedStandingOfferReportsAConflict(t *testing.T) {
 func TestRollOutsRefuseBadArguments(t *testing.T) {
 	file := clitest.WriteFile(t, "fw", "v1")
 	for text, args := range map[string][]string{
-		"a name is empty":         {"publish", file, "--expect", "a,"},
-		"combined with --expect":  {"publish", file, "--expect", "a", "--to", "a"},
-		"--role is empty":         {"publish", file, "--role", ""},
-		"combined with --role":    {"publish", file, "--role", "a", "--to", "a"},
-		"must not be negative":    {"inventory", "--wait", "-1s"},
-		"want a command after --": {"receive", t.TempDir(), "--"},
-		"file not found":          {"receive", t.TempDir(), "--", "no-such-program"},
-		"--drain needs a command": {"receive", t.TempDir(), "--drain", "1s"},
+		"a name is empty":             {"publish", file, "--expect", "a,"},
+		"combined with --expect":      {"publish", file, "--expect", "a", "--to", "a"},
+		"--role is empty":             {"publish", file, "--role", ""},
+		"combined with --role":        {"publish", file, "--role", "a", "--to", "a"},
+		"must not be negative":        {"inventory", "--wait", "-1s"},
+		"expected a command after --": {"receive", t.TempDir(), "--"},
+		"file not found":              {"receive", t.TempDir(), "--", "no-such-program"},
+		"--drain needs a command":     {"receive", t.TempDir(), "--drain", "1s"},
 	} {
 		if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitUsage || !strings.Contains(stderr, text) {
 			t.Errorf("%q: exit code %d, stderr %q", args, code, stderr)

@@ -21,7 +21,7 @@ func TestTrackFollows(t *testing.T) {
 	testfiles.Write(t, filepath.Join(src, "two"), "second")
 	testfiles.Write(t, filepath.Join(src, "empty"), "")
 	r := clitest.Start(t, nil, "track", src, dst)
-	r.Want(" READY     " + dst + " follows " + src + "\n")
+	r.Want(" READY     " + dst + " mirrors " + src + "\n")
 	testfiles.Await(t, filepath.Join(dst, "a", "one"), "first")
 	testfiles.Await(t, filepath.Join(dst, "two"), "second")
 	testfiles.Await(t, filepath.Join(dst, "empty"), "")
@@ -38,7 +38,7 @@ func TestTrackFollows(t *testing.T) {
 		t.Fatalf("interrupted: exit code %d, stderr %q", code, r.Stderr)
 	}
 
-	// Changes while no program tracks the folder.
+	// Changes while no program tracks the directory.
 	if err := os.Remove(filepath.Join(src, "a", "one")); err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func TestTrackFollows(t *testing.T) {
 	testfiles.Await(t, filepath.Join(dst, "own"), "stays")
 }
 
-func TestTrackMendsWhatWasJustRemoved(t *testing.T) {
+func TestTrackRestoresAJustRemovedCopy(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
 	testfiles.Write(t, filepath.Join(src, "removed"), "1")
@@ -87,8 +87,8 @@ func TestTrackLeavesNothingOut(t *testing.T) {
 	testfiles.Await(t, filepath.Join(dst, "x.ln"), "text")
 }
 
-// track follows the folders that are now at SRC and DST, even if they replace others.
-func TestTrackNoticesOtherFolders(t *testing.T) {
+// track follows the directories that are now at SRC and DST, even if they replace others.
+func TestTrackNoticesReplacedDirectories(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	if runtime.GOOS == "windows" {

@@ -43,14 +43,14 @@ type Request struct {
 
 // A Ledger is the stored state of the publishers of one user on one host.
 type Ledger struct {
-	// Origin is a random word. It must be replaced if the counter may have gone backwards.
+	// Origin is the ledger's random ID. It must be replaced if the counter may have gone backwards.
 	Origin  string  `json:"origin"`
 	Counter uint64  `json:"counter"`
 	Entries []Entry `json:"entries"` // oldest first
 }
 
-// Issue returns the publication for each request. Those that are new have Fresh set, and share the
-// next number. The caller must store the ledger before it offers them.
+// Issue returns the publication for each request. New publications have Fresh set, and share the
+// next sequence number. The caller must store the ledger before it offers them.
 func (l *Ledger) Issue(requests []Request) []Entry {
 	byFile := map[Slot][]Entry{}
 	for _, e := range l.Entries {
@@ -116,8 +116,9 @@ func (l *Ledger) trim() {
 	l.Entries = kept
 }
 
-// Learn stores what these publications have replaced at receivers since they were issued, so that
-// they and their successors also replace that on devices that come later.
+// Learn records which versions these publications have replaced on receivers since they were
+// issued. They and their successors can then replace the same versions on devices that connect
+// later.
 func (l *Ledger) Learn(publications []Entry) {
 	type key struct {
 		file  Slot
@@ -133,8 +134,8 @@ func (l *Ledger) Learn(publications []Entry) {
 	}
 }
 
-// Learn adds the history of a receiver that has accepted the offer, and reports whether that told
-// it anything new. Only a fresh offer learns, so it never claims to replace a later publication.
+// Learn adds the history of a receiver that has accepted the offer, and reports whether the offer
+// changed. Only a fresh offer learns, so it never claims to replace a later publication.
 func (o *Offer) Learn(seen History) (hasChanged bool) {
 	known := o.After.With(o.Stamp)
 	if !o.Fresh || !seen.IsValid() || known.Merge(seen) == known {

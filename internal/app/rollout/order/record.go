@@ -53,9 +53,18 @@ func (r Record) Key() string { return r.Path }
 // IsTombstone reports whether the record only deletes earlier ones.
 func (r Record) IsTombstone() bool { return r.SHA256 == "" }
 
-// Accept returns the record after an offer of the content digest, or the reason to keep the current version.
-// offer is nil if the publisher does not number its publications. An offer of the current content is never an
-// error, but changes the record only if it is a newer publication.
+// Accept returns the updated record for an offer of the content with the given digest, or an error
+// if the receiver must keep its current version. An offer of the current content is never an error,
+// but changes the record only if it is a newer publication.
+//
+// offer is nil if the publisher does not number its publications. Any content is then accepted,
+// except a rollback to a replaced version. A rollback is accepted only from the process that sent
+// the current version, or if all of these are true:
+//
+//   - The current version was not numbered either.
+//   - The rollback does not come from the process that originally sent the old version.
+//   - It does not come from the old version's sender (identified by key, or else by name), unless
+//     that sender also sent the current version.
 func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error) {
 	isSame := digest == r.SHA256
 	var err error

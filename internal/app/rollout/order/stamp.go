@@ -86,7 +86,7 @@ func joinLast(words []string, n int) string { return strings.Join(words[max(0, l
 
 func short(digest string) string { return digest[:min(len(digest), shortDigest)] }
 
-// An Offer is what a publisher tells a receiver about the publication of one file.
+// An Offer describes the publication of one file to a receiver.
 type Offer struct {
 	Stamp Stamp   `json:"publication"`
 	After History `json:"after,omitempty"` // the publications that it is known to replace
@@ -97,7 +97,7 @@ type Offer struct {
 	// be an old offer whose ledger was lost.
 	Unordered bool `json:"unordered,omitempty"`
 	// Presumed marks a standing offer that counts as new only because the publisher has no record of
-	// its content. A receiver that has had that content knows better.
+	// its content. A receiver that has already had that content rejects the offer.
 	Presumed bool `json:"presumed,omitempty"`
 }
 

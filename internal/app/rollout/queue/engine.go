@@ -43,7 +43,7 @@ type Sender struct {
 	ID   zre.ID
 	Name string
 	Key  curve.Key
-	// IsNumbered means that it numbers its publications, as older releases do not.
+	// IsNumbered means that the sender numbers its publications. Older releases do not.
 	IsNumbered bool
 }
 

@@ -62,7 +62,7 @@ func (e *Engine) Retracted(f status.File) {
 	}
 }
 
-// TransferFailed records why a file could not be stored, and tells its sender.
+// TransferFailed records why a file could not be stored, and notifies its sender.
 func (e *Engine) TransferFailed(f status.File, from zre.ID, reason string) {
 	e.Progressed(f)
 	if len(e.refusals) >= maxRefusals {

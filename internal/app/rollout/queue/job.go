@@ -66,7 +66,7 @@ func (e *Engine) forget(path string) {
 	e.effects.Store = append(e.effects.Store, Entry{Path: path})
 }
 
-// abandon tells the publishers that wait for a job that it will have no result. j may be nil.
+// abandon notifies waiting publishers that a job will have no result. j may be nil.
 func (e *Engine) abandon(j *Job, reason string) {
 	if j != nil && j.result.State == status.Waiting {
 		e.broadcast(j.File, status.Result{State: status.Refused, Reason: reason})

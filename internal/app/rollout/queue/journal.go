@@ -10,7 +10,7 @@ import (
 // BaselinePath is the path of the entry that marks the end of the baseline. No file has that path.
 const BaselinePath = "."
 
-// A Stage tells a restarted receiver what to do with a file.
+// A Stage determines what a restarted receiver does with a file.
 type Stage string
 
 // The stages, as they appear in the journal.

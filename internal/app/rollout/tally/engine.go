@@ -36,7 +36,7 @@ type Identity struct {
 	Key curve.Key // zero without security
 }
 
-// Kind says how a peer takes part in roll-outs.
+// Kind is a peer's role in roll-outs.
 type Kind int
 
 // The kinds of peers.
@@ -59,7 +59,7 @@ type Peer struct {
 	Groups      []string
 	TakesOffers bool // it provides the service that accepts offers of single files
 	IsReady     bool // it is responsive
-	KeepsOrder  bool // it accepts publications by their numbers, and reports conflicts
+	KeepsOrder  bool // it compares publication numbers, and reports conflicts
 }
 
 // Device is a receiver that the user expects.
@@ -190,7 +190,7 @@ func (e *Engine) update(now time.Time, r *receiver, p *Peer) {
 	}
 	if isBystander := r.peer.Kind == Stores && r.peer.KeepsOrder && !e.isExpected(&r.peer); isBystander != r.isBystander {
 		r.isBystander = isBystander
-		r.results = nil // a bystander's results do not say whether it has the files
+		r.results = nil // a bystander's results do not show whether it has the files
 		r.version = 0
 	}
 	mayJoinGroup := isOnline && len(r.files) == 0

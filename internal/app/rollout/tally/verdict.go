@@ -30,11 +30,11 @@ type Report struct {
 	Peer       *zre.ID // nil if the device has no receiver
 	HasCommand bool
 
-	// These describe a confirmation.
+	// Files and Earlier are set in a confirmation.
 	Files   int // number of confirmed files
 	Earlier int // how many of them had succeeded before this run
 
-	// These describe all other reports.
+	// The remaining fields are set in all other reports.
 	File   status.File // the file with the worst result, if any
 	More   int         // number of other files that are not confirmed
 	Exit   int

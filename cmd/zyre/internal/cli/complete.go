@@ -89,7 +89,7 @@ func completeOther(cmd *cobra.Command) {
 				}
 				return have, cobra.ShellCompDirectiveNoFileComp
 			}
-		case value == "program", value == "folder", strings.Contains(usage, "file"):
+		case value == "program", value == "directory", strings.Contains(usage, "file"):
 			return
 		}
 		_ = cmd.RegisterFlagCompletionFunc(flag.Name, words) // fails for flags that completeFlags has registered

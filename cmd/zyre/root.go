@@ -26,8 +26,8 @@ func newRoot() *cobra.Command {
 		Tester: testercmd.New(),
 		Man:    newMan(),
 	})
-	root.Long = `zyre runs a node in a peer-to-peer mesh. Nodes on a local network discover each
-other without a server, and exchange messages, calls, files and shared state.`
+	root.Long = `Run a node in a peer-to-peer mesh. Nodes on a local network discover each other
+without a server, and exchange messages, calls, files and shared state.`
 	root.Example = `  zyre demo                         # run a demo mesh; needs no network
   zyre chat                         # chat with everybody on this network
   zyre chat --interface lo          # chat between terminals on this host

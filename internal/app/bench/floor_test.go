@@ -36,7 +36,7 @@ func TestFloorFramesAreZMTP(t *testing.T) {
 	}
 }
 
-func TestFloorReaderCountsWhateverTheCuts(t *testing.T) {
+func TestFloorReaderCountsAcrossReadBoundaries(t *testing.T) {
 	for _, size := range []int{0, 1, 64, 255, 256, 5000, floorRead + 1} {
 		const count = 7
 		stream := floorStream(t, count, size)
@@ -67,7 +67,7 @@ func TestFloorReaderCountsWhateverTheCuts(t *testing.T) {
 	}
 }
 
-func TestFloorReaderRefusesWhatIsNoHeader(t *testing.T) {
+func TestFloorReaderRejectsABadHeader(t *testing.T) {
 	for name, stream := range map[string][]byte{
 		"one frame":     {0, 6, 0xaa, 0xa1, 2, 2, 0, 1},
 		"short header":  {1, 5, 0xaa, 0xa1, 2, 2, 0, 0, 0},

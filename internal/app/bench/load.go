@@ -19,7 +19,7 @@ import (
 const loadGroup = "LOAD"
 
 // Load measures whisper latency while a group is saturated with shouts. The first unhealthy member
-// does not receive, and the process of the second is suspended. A rate of 0 shouts as fast as
+// never reads its events, and the process of the second is suspended. A rate of 0 shouts as fast as
 // possible. The names of the results start with name.
 func Load(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, unhealthy, rate int, length time.Duration) error {
 	port, err := process.FreePort()
@@ -165,7 +165,7 @@ func (p loadPeers) end(stop func()) {
 }
 
 // LoadPeers is a child process of Load. It runs nodes until in is closed. They answer whispers if
-// kind is "healthy", and do not receive otherwise.
+// kind is "healthy", and otherwise never read their events.
 func LoadPeers(ctx context.Context, in io.Reader, kind string, nodes, port int) error {
 	cfg := zyre.Config{Name: kind, Interface: "lo", BeaconPort: port, Groups: []string{loadGroup}}
 	for range nodes {

@@ -57,7 +57,7 @@ func (a *Suite) readBaseline(path string) error {
 	lines := bufio.NewScanner(strings.NewReader(text))
 	var first machineLine
 	if !lines.Scan() || json.Unmarshal(lines.Bytes(), &first) != nil || first.Machine.OS == "" {
-		return fmt.Errorf("--compare: %s is not output of 'zyre bench all --json': the first line does not identify a machine", path)
+		return fmt.Errorf("--compare: %s is not the output of 'zyre bench all --json': the first line does not identify a machine", path)
 	}
 	if first.Machine != a.machine {
 		return fmt.Errorf("--compare: the results in %s are from %v, but this is %v: they cannot be compared; run both "+

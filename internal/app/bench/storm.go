@@ -118,7 +118,7 @@ func measureStorm(ctx context.Context, node *zyre.Node, to zre.ID, report *zrelo
 	return quiet, storm, logged, nil
 }
 
-// whisperFor whispers for a time, waits for the last answer, and adds the round-trip
+// whisperFor whispers for the given duration, waits for the last answer, and adds the round-trip
 // times to took.
 func whisperFor(ctx context.Context, node *zyre.Node, to zre.ID, length time.Duration, took *hdrhistogram.Histogram) error {
 	frame := make([]byte, 64)

@@ -214,8 +214,8 @@ func median(values []float64) float64 {
 	return sorted[(len(sorted)-1)/2]
 }
 
-// ratios returns the median of the ratios of each round. The load of the machine is similar within
-// a round.
+// ratios returns the median of the per-round ratios. Comparing within a round cancels out most
+// changes in the machine's load.
 func ratios(a, b []float64) float64 {
 	r := make([]float64, len(a))
 	for i := range a {

@@ -31,7 +31,7 @@ func machineText(t *testing.T, m machine) string {
 	return strings.TrimSpace(b.String())
 }
 
-func TestBenchAllComparesOnOneComputerOnly(t *testing.T) {
+func TestBenchAllComparesOnlyOnTheSameMachine(t *testing.T) {
 	other := thisMachine()
 	other.CPU += " II"
 	for name, c := range map[string]struct{ lines, want string }{

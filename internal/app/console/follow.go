@@ -22,8 +22,8 @@ func Follow(ctx context.Context, node *zyre.Node, out *Printer, see func(*zyre.E
 	}
 }
 
-// FollowBatch is Follow for one batch of events, after which it flushes out. It reports
-// whether there can be more.
+// FollowBatch is Follow for one batch of events, after which it flushes out. It reports whether more
+// events may follow.
 func FollowBatch(ctx context.Context, node *zyre.Node, out *Printer, buf []zyre.Event, see func(*zyre.Event) error) (more bool, err error) {
 	n, err := node.RecvBatch(ctx, buf)
 	if err != nil {

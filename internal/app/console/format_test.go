@@ -157,7 +157,7 @@ func TestLinesAtTheirLimit(t *testing.T) {
 	}
 }
 
-func TestWhatEndsFollow(t *testing.T) {
+func TestFollowStopConditions(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{})
 	peer := zyretest.Start(t, zyre.Config{}, node)
 	broken, closed := io.Pipe()

@@ -9,7 +9,7 @@ import (
 	"testing/iotest"
 )
 
-func TestLinesAsPeopleSaveThem(t *testing.T) {
+func TestLinesAcceptsCommonEncodings(t *testing.T) {
 	for name, text := range map[string]string{
 		"clean":       "a b\né\n",
 		"no last end": "a b\né",

@@ -63,7 +63,8 @@ func (v *Value) read(text []byte) {
 	v.binary = v.binary || !IsText(text)
 }
 
-// IsText reports whether content is UTF-8 without control characters other than those of terminals.
+// IsText reports whether content is UTF-8 without control characters other than those that terminals
+// use.
 func IsText(content []byte) bool {
 	return utf8.Valid(content) && !bytes.ContainsFunc(content, isNeverInText)
 }

@@ -103,7 +103,7 @@ var (
 // Check returns an error if the arguments after "--" cannot be run.
 func Check(args []string) error {
 	if len(args) == 0 {
-		return console.Usagef("want a command after --")
+		return console.Usagef("expected a command after --")
 	}
 	if _, err := exec.LookPath(args[0]); err != nil {
 		return console.Usagef("command %q: %w", args[0], errors.Unwrap(err))

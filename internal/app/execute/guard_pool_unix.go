@@ -35,7 +35,7 @@ func (pool *guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 	for {
 		r, isNew, err := pool.take()
 		if err != nil {
-			return nil, fmt.Errorf("starting a guard for the command: %w", err)
+			return nil, fmt.Errorf("starting the helper process that supervises the command: %w", err)
 		}
 		o, err := newRequest(c, r.mark)
 		if err != nil {
@@ -49,7 +49,7 @@ func (pool *guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 			return newTree(pool, r, o), nil
 		}
 		if err = errors.Join(err, r.shutDown()); isNew {
-			return nil, fmt.Errorf("the guard of the command: %w", err)
+			return nil, fmt.Errorf("communicating with the helper process that supervises the command: %w", err)
 		}
 	}
 }

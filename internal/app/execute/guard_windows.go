@@ -83,13 +83,13 @@ func startGuard(job jobObject, until time.Duration) (*guard, error) {
 	err = g.process.Start()
 	if err = errors.Join(err, windows.SetHandleInformation(handle, windows.HANDLE_FLAG_INHERIT, 0)); err != nil {
 		_ = g.deadlines.Close() // This ends a guard that has started.
-		return nil, fmt.Errorf("starting a guard for the command: %w", err)
+		return nil, fmt.Errorf("starting the helper process that supervises the command: %w", err)
 	}
 	return g, nil
 }
 
 func (g *guard) tell(until time.Duration) {
-	_, _ = fmt.Fprintln(g.deadlines, int64(until)) // Without a guard, zyre still watches the time.
+	_, _ = fmt.Fprintln(g.deadlines, int64(until)) // Without a guard, zyre still enforces the deadline.
 }
 
 func (g *guard) shutDown() {

@@ -104,5 +104,5 @@ func warnStuck(refused []int) {
 		warn("waiting for a process that was killed but has not exited yet")
 		return
 	}
-	warn("waiting for process %d, which zyre may not kill: it belongs to another user", refused[0])
+	warn("waiting for process %d, which zyre cannot kill because it belongs to another user", refused[0])
 }

@@ -14,7 +14,7 @@ import (
 // gracePeriod is the time between SIGTERM and SIGKILL.
 const gracePeriod = 3 * time.Second
 
-// Supervisor runs commands. None of their processes outlives it, or this program.
+// Supervisor runs commands. None of their processes outlives the supervisor or this program.
 type Supervisor struct {
 	guards   guardPool
 	stopping context.Context // canceled by Stop, with the cause ErrStopped
@@ -156,7 +156,7 @@ func stop(t *tree, c *Command) {
 	t.terminate()
 	if !emptyWithin(context.Background(), t, c, grace) {
 		t.signal(os.Kill)
-		warn("killed processes of the command that did not exit after SIGTERM")
+		warn("sent SIGKILL to the command's remaining processes, which did not exit after SIGTERM")
 	}
 	<-t.empty
 }

@@ -34,7 +34,7 @@ type tree struct {
 func (*guardPool) start(c *Command, files [3]*os.File) (*tree, error) {
 	job, err := newJobObject()
 	if err != nil {
-		return nil, fmt.Errorf("making a Job Object for the command: %w", err)
+		return nil, fmt.Errorf("creating a Job Object for the command: %w", err)
 	}
 	t := &tree{exited: make(chan struct{}), empty: make(chan struct{}), woken: make(chan struct{}, 1), job: job}
 	cmd := newProcess(c)

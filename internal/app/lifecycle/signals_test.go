@@ -42,7 +42,7 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-func TestTheSignalAfterTheFirstEndsTheProcess(t *testing.T) {
+func TestTheSecondSignalTerminatesTheProcess(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeSignals()
 		if s.ctx.Err() != nil || FirstSignal(s.ctx) != syscall.SIGTERM {
@@ -112,7 +112,7 @@ func TestAContextWithoutSignals(t *testing.T) {
 	})
 }
 
-func TestOnlyAnInterruptedProgramIsFollowed(t *testing.T) {
+func TestSIGINTIsReraisedOnlyForAnInterruptedProgram(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeSignals()
 		EndByInterrupt(s.ctx, 130) // the signal has only reached the user's program

@@ -49,7 +49,7 @@ func TestFindPeer(t *testing.T) {
 	}
 }
 
-func TestNobodySaysWhoIsHere(t *testing.T) {
+func TestNoPeerErrorListsConnectedPeers(t *testing.T) {
 	_, err := FindPeer(nil, "bob")
 	if !strings.Contains(err.Error(), "no peer is here") {
 		t.Errorf("without peers: %v", err)
@@ -66,7 +66,7 @@ func TestNobodySaysWhoIsHere(t *testing.T) {
 }
 
 // Names match if they look the same. An exact match has priority.
-func TestFindPeerByWhatPeopleRead(t *testing.T) {
+func TestFindPeerMatchesEquivalentNames(t *testing.T) {
 	peers := []zyre.Peer{
 		{ID: zyre.ID{1}, Name: "Jose\u0301"},
 		{ID: zyre.ID{2}, Name: "Ann "},

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// slowDial is how long a secure dial may take at a round trip of 1 s.
+	// slowDial is how long a secure dial may take if the round-trip time is 1 s.
 	slowDial = dialTrips * time.Second
 	// dialTrips is the number of round trips of a secure dial, rounded up.
 	dialTrips = 5

@@ -37,7 +37,7 @@ func TestListsOfNodesAreShort(t *testing.T) {
 	}
 }
 
-func TestFindNodePrefersOneThatStaysThenOneThatAnswers(t *testing.T) {
+func TestFindNodePrefersLongRunningThenResponsiveNodes(t *testing.T) {
 	members := rostertest.New(t, "", "gw")
 	node := zyretest.Start(t, members.Config(rostertest.Owner))
 	stays, brief := keyHeaders(members, "gw"), keyHeaders(members, "gw")

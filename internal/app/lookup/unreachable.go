@@ -34,7 +34,7 @@ func FindUnreachable(r *zyre.Report, isMember func(groups []string) bool) Unreac
 			continue
 		}
 		p := &r.Peers[i]
-		hasExited := f.Code == reach.Refused && len(p.Heard) == 0 // gossip outlives a killed node
+		hasExited := f.Code == reach.Refused && len(p.Heard) == 0 // a gossip entry outlives a killed node
 		switch {
 		case p.ReachesUs && isMember(p.Groups):
 			u.Members = append(u.Members, console.NameWithID(p.Name, p.ID))
@@ -78,7 +78,7 @@ func UnreachableMembers(node *zyre.Node, group string) string {
 	return u.Describe(fmt.Sprintf("in group %q", group))
 }
 
-// ListNodes joins the first labels, and counts the others.
+// ListNodes lists the first few labels, followed by the number of remaining ones.
 func ListNodes(labels []string) string {
 	if more := len(labels) - maxListed; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(labels[:maxListed], ", "), more)

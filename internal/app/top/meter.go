@@ -78,7 +78,7 @@ func (h *Hint) Get() []string {
 	return *h.lines.Load()
 }
 
-// count receives the node's events until ctx ends.
+// count receives the node's events until ctx is done.
 func (t *meter) count(ctx context.Context) {
 	buf := make([]zyre.Event, 256)
 	for {

@@ -81,7 +81,7 @@ func TestEveryFieldCanBeFilteredAndIsPrinted(t *testing.T) {
 	}
 }
 
-func TestColumnsGiveWayOnNarrowScreens(t *testing.T) {
+func TestColumnsShrinkOnNarrowScreens(t *testing.T) {
 	long := strings.Repeat("x", 30)
 	for _, c := range []struct {
 		path  string

@@ -34,7 +34,7 @@ func namesOf(rows []peerRow) string {
 	return strings.Join(names, " ")
 }
 
-func TestTopSortsByWhatOneLooksFor(t *testing.T) {
+func TestTopSortOrders(t *testing.T) {
 	l := &snapshot{peers: topThree}
 	for name, want := range map[string]string{
 		"name": "Alice bob carol", "state": "Alice bob carol", "round trip": "carol bob Alice", "silence": "bob Alice carol",

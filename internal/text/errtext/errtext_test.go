@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestNewMatchesAllAndSaysOne(t *testing.T) {
+func TestNewMatchesAllErrorsAndKeepsItsText(t *testing.T) {
 	path := &fs.PathError{Op: "open", Path: "x", Err: fs.ErrNotExist}
 	err := New("no x", io.EOF, path)
 	var as *fs.PathError

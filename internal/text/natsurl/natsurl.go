@@ -52,8 +52,9 @@ func Parse(text string) (Servers, error) {
 	return s, nil
 }
 
-// hasExtraColon reports whether an address has a colon besides that of its port. It is then a user
-// and a password that lack their "@". An IPv6 address in brackets and the path of a WebSocket may have more.
+// hasExtraColon reports whether an address has a colon besides that of its port. Such an address is
+// probably a user and a password with a missing "@". An IPv6 address in brackets and the path of a
+// WebSocket may have more.
 func hasExtraColon(prefix, address string) bool {
 	if strings.HasPrefix(address, "[") {
 		_, address, _ = strings.Cut(address, "]")

@@ -11,9 +11,9 @@ import (
 	"unicode/utf8"
 )
 
-// Line returns s as text for one line of a terminal or a report. It shows control
-// characters, line ends and changes of the writing direction as escapes, and a byte that
-// is not UTF-8 as \x and two digits.
+// Line returns s as text for one line of a terminal or a report. It escapes control characters, line
+// breaks and bidirectional formatting characters, and writes invalid UTF-8 bytes as \x and two hex
+// digits.
 func Line(s string) string {
 	if isPlain(s) {
 		return s
@@ -35,7 +35,7 @@ func Line(s string) string {
 	return b.String()
 }
 
-// Lines is like Line, but keeps line ends and tabs.
+// Lines is like Line, but keeps line breaks and tabs.
 func Lines(s string) string {
 	if isPlain(s) {
 		return s
@@ -61,7 +61,7 @@ func UTF8(s string) string { return strings.ToValidUTF8(s, string(utf8.RuneError
 func XML(s string) string { return html.EscapeString(Line(s)) }
 
 // JSON replaces the control characters that encoding/json leaves in strings, such as
-// U+009B, with \u escapes. They mean the same to programs, and nothing to a terminal.
+// U+009B, with \u escapes. The result decodes to the same value, but is safe to print on a terminal.
 // text is the output of encoding/json; JSON returns it if there is nothing to replace.
 func JSON(text []byte) []byte {
 	plain := true

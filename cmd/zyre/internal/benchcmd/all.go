@@ -21,20 +21,21 @@ func newBenchAll() *cobra.Command {
 		Long: `Measure throughput, round-trip latency, fan-out, latency under load and the cost
 of large meshes, using child processes on loopback. Throughput and latency runs
 alternate with runs of the raw TCP baseline ("floor"), so that both see the same
-conditions. The results are the medians of several rounds and the median ratio
-to the baseline. The suite takes about four minutes and needs an otherwise idle
-machine.
+conditions. Each result is the median of several rounds, and is followed by its
+median ratio to the baseline. The suite takes about four minutes and needs an
+otherwise idle machine.
 
 Encrypted runs alternate with unencrypted runs and with the baseline over TLS.
 --encrypted runs only the encryption benchmarks.
 
---against adds another program to each round. It is run with the arguments "rate
-COUNT SIZE" or "rtt COUNT SIZE" and must print the same lines as "zyre bench
-floor". --against-curve does the same for the encrypted benchmarks, and passes
-"curve" as a fourth argument.
+--against benchmarks another program, such as another Zyre implementation, in
+each round. That program is run with the arguments "rate COUNT SIZE" or "rtt
+COUNT SIZE" and must print the same lines as "zyre bench floor". --against-curve
+does the same for the encrypted benchmarks, and passes "curve" as a fourth
+argument.
 
---compare prints the differences from an earlier run, given a file with its
---json output. Both runs must be from the same machine.`,
+To compare two runs, save the --json output of the first in a file, and pass
+that file to --compare. Both runs must be from the same machine.`,
 		Example: `  zyre bench all
   zyre bench all --json > before.json
   zyre bench all --compare before.json`,
@@ -55,8 +56,8 @@ floor". --against-curve does the same for the encrypted benchmarks, and passes
 		},
 	}
 	fs := cmd.Flags()
-	fs.IntVar(&plan.Rounds, "rounds", 5, "number of `rounds`; the results are their medians")
-	fs.IntVar(&plan.Scale, "scale", 1, "divide all counts by this `number`, for a quick run")
+	fs.IntVar(&plan.Rounds, "rounds", 5, "run `N` rounds and print the medians")
+	fs.IntVar(&plan.Scale, "scale", 1, "divide the message counts and durations by this `number`, for a quick run")
 	cli.PathVar(fs, &plan.Against, "against", "also benchmark this `program` in each round")
 	cli.PathVar(fs, &plan.AgainstCurve, "against-curve", "also benchmark this `program` in each encrypted round")
 	fs.BoolVar(&plan.Encrypted, "encrypted", false, "run only the encryption benchmarks")

@@ -21,7 +21,7 @@ func TestBenchAllFailsWithABadBaseline(t *testing.T) {
 	}
 }
 
-func TestBenchAllWantsItsOptions(t *testing.T) {
+func TestBenchAllRejectsBadOptions(t *testing.T) {
 	for _, c := range [][]string{
 		{"must be at least 1", "--rounds", "0"},
 		{"must be at least 1", "--scale", "-1"},
@@ -36,7 +36,7 @@ func TestBenchAllWantsItsOptions(t *testing.T) {
 }
 
 // "bench floor" stands in for the other program, as it prints the same figures.
-func TestBenchBesideMeasuresInTurn(t *testing.T) {
+func TestBenchAgainstAlternatesRuns(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the other program is a shell script")
 	}
@@ -70,7 +70,7 @@ func TestBenchBesideMeasuresInTurn(t *testing.T) {
 	}
 }
 
-func TestBenchEncryptedMeasuresInTurn(t *testing.T) {
+func TestBenchEncryptedAlternatesRuns(t *testing.T) {
 	t.Setenv(clitest.AsProgram, "yes")
 	var b, progress strings.Builder
 	out := console.NewPrinter(&b, false)

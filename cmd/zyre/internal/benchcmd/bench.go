@@ -23,13 +23,13 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bench",
 		Short: "Measure throughput, latency, memory use and idle CPU",
-		Long: `Benchmark the mesh. Each result is printed to standard output as one line, "name
-value unit"; progress goes to standard error.
+		Long: `Benchmark the mesh. Each result is printed to standard output as one line with a
+name, a value and a unit. Progress goes to standard error.
 
-Run sink and flood, or echo and rtt, in two terminals; they discover each other.
-The other benchmarks are single commands. "floor" is the baseline: it sends the
-same frames over raw loopback TCP. "all" runs the whole suite, including the
-baseline.`,
+To measure throughput, run "sink" in one terminal and "flood" in another. To
+measure latency, do the same with "echo" and "rtt". Each of the other benchmarks
+is a single command. "floor" is the baseline: it sends the same data over raw
+loopback TCP. "all" runs the whole suite, including the baseline.`,
 		Example: `  zyre bench sink 1000000 --interface lo       # in one terminal
   zyre bench flood 1000000 64 --interface lo   # in another
   zyre bench floor rate 1000000 64

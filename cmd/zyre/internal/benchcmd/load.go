@@ -48,7 +48,7 @@ latency without any shouts, see "zyre bench rtt".`,
 				out.Flush())
 		},
 	}
-	cmd.Flags().IntVar(&rate, "rate", 0, "number of shouts `per second` (0: as fast as possible)")
+	cmd.Flags().IntVar(&rate, "rate", 0, "send `N` shouts per second (default: as fast as possible)")
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
 }
@@ -83,11 +83,12 @@ func newBenchStorm() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "storm LINES SECONDS",
 		Short: "Measure latency while a node logs LINES lines per second",
-		Long: `Start a node that reports its log, plus a collector and an echo peer in child
-processes. For SECONDS, whisper to the peer, waiting for each reply before
-sending the next. During every other half second, also log LINES lines per
-second through slog. Print the round-trip latency with and without logging, and
-how many lines reached the collector.`,
+		Long: `Measure how heavy logging affects message latency. For SECONDS seconds, a node
+exchanges messages with a peer, one round trip at a time. Every half second, it
+switches between logging nothing and sending LINES lines per second to a log
+collector. The peer and the collector run in child processes. The command prints
+the round-trip latency with and without logging, and how many lines reached the
+collector.`,
 		Example: "  zyre bench storm 100000 20",
 		Args:    cli.Wants(2, 2, "LINES SECONDS"),
 		RunE: func(cmd *cobra.Command, args []string) error {

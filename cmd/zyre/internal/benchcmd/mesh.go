@@ -89,8 +89,8 @@ SECONDS, and print their memory use and CPU time. With --secure, each node has a
 key pair and all connections are encrypted.
 
 Use --processes to spread the nodes over several processes, since the open file
-limit applies per process. The connection time then includes process startup;
-the memory figure excludes what the processes use before they start any nodes.`,
+limit applies per process. The connection time then includes starting the
+processes. The memory figure counts only what the nodes add to each process.`,
 		Example: `  zyre bench mesh 50 10
   zyre bench mesh 50 10 --secure
   zyre bench mesh 200 10 --processes 8`,
@@ -114,7 +114,7 @@ the memory figure excludes what the processes use before they start any nodes.`,
 		},
 	}
 	cmd.Flags().BoolVar(&plan.Secure, "secure", false, "encrypt all connections")
-	cmd.Flags().IntVar(&plan.Processes, "processes", 1, "spread the nodes over this many `processes`")
+	cmd.Flags().IntVar(&plan.Processes, "processes", 1, "spread the nodes over `N` processes")
 	cmd.Flags().BoolVar(&plan.Detail, "detail", false, "also print the numbers of goroutines, open files and beacons")
 	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd

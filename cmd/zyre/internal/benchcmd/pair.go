@@ -22,9 +22,10 @@ const (
 func newBenchSink() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
-		Use:     "sink COUNT",
-		Short:   "Receive whispers from flood and print the throughput",
-		Long:    "Receive COUNT whispers from flood, and print the throughput from first to last.",
+		Use:   "sink COUNT",
+		Short: "Receive whispers from flood and print the throughput",
+		Long: `Receive COUNT whispers (direct messages) from "zyre bench flood", and print the
+throughput between the first and the last. Run flood in another terminal.`,
 		Example: "  zyre bench sink 1000000 --interface lo",
 		Args:    cli.Wants(1, 1, "COUNT"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -48,9 +49,10 @@ func newBenchFlood() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "flood COUNT SIZE",
 		Short: "Send whispers to the sink as fast as it accepts them",
-		Long: `Wait up to 10 s for the sink, then whisper COUNT messages of SIZE bytes to it.
-Messages are sent in batches (WhisperBatch), or one per call (Whisper) with
---batch 1.`,
+		Long: `Send COUNT whispers (direct messages) of SIZE bytes to "zyre bench sink", which
+prints the throughput. Start the sink in another terminal; flood waits up to 10
+seconds for it. Messages are sent in batches with Node.WhisperBatch. With
+--batch 1, each is sent with its own call to Node.Whisper.`,
 		Example: "  zyre bench flood 1000000 64 --interface lo",
 		Args:    cli.Wants(2, 2, "COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -69,7 +71,7 @@ Messages are sent in batches (WhisperBatch), or one per call (Whisper) with
 		},
 	}
 	flags.Add(cmd)
-	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "number of `messages` per call")
+	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "send messages in batches of `N`")
 	return cmd
 }
 
@@ -85,9 +87,10 @@ func newBenchEcho() *cobra.Command {
 	var flags cli.MeshFlags
 	var end time.Duration
 	cmd := &cobra.Command{
-		Use:     "echo",
-		Short:   "Send every whisper back to its sender",
-		Long:    "Send every whisper back to its sender until interrupted. Use it with rtt.",
+		Use:   "echo",
+		Short: "Send every whisper back to its sender",
+		Long: `Send every whisper (direct message) back to its sender, until interrupted. Run
+"zyre bench rtt" in another terminal to measure the latency.`,
 		Example: "  zyre bench echo --interface lo",
 		Args:    cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -111,10 +114,11 @@ func newBenchRTT() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{
 		Use:   "rtt COUNT SIZE",
-		Short: "Measure the round-trip latency to echo",
-		Long: `Wait up to 10 s for echo, then whisper COUNT messages of SIZE bytes to it,
+		Short: "Measure the round-trip latency to a running echo",
+		Long: `Send COUNT whispers (direct messages) of SIZE bytes to "zyre bench echo",
 waiting for each reply before sending the next. Print the median and the 99th
-percentile of the round-trip latency.`,
+percentile of the round-trip latency. Start echo in another terminal; rtt waits
+up to 10 seconds for it.`,
 		Example: "  zyre bench rtt 10000 64 --interface lo",
 		Args:    cli.Wants(2, 2, "COUNT SIZE"),
 		RunE: func(cmd *cobra.Command, args []string) error {

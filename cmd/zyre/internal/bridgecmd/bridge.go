@@ -33,18 +33,20 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bridge --site NAME --group G... --nats URL",
 		Short: "Connect the meshes of several sites through a NATS server",
-		Long: `Forward shouts in each --group, and calls to exported and imported services,
-between this mesh and the meshes of other sites. All other traffic stays local.
-For failover, run two bridges at each site: one is active and the other is a
+		Long: `Connect this mesh to the meshes of other sites through a NATS server. The bridge
+forwards shouts (group messages) for each --group, and calls to the services
+that you list with --export or --import. All other traffic stays local. For
+failover, run two bridges at each site: one is active and the other is a
 standby. If the NATS server is not up yet, the bridge waits for it.
 
---hub also runs an embedded NATS server. Pass an address to run it without any
-authentication, or a NATS configuration file, which can define a user for each
-site. SIGHUP reloads that file. Without --site, only the server runs.
+If you have no NATS server, use --hub to run one in this process. With an
+address, the server accepts any client without authentication. With a NATS
+configuration file, you can define a user for each site; SIGHUP reloads that
+file. If you omit --site, only the server runs.
 
-The URL may include a user and password: tls://berlin:PASSWORD@hub:4222. To keep
-the password out of the process list, pass the URL in the NATS_URL environment
-variable.`,
+The --nats URL may include a user and password: tls://berlin:PASSWORD@hub:4222.
+To keep the password out of the process list, pass the URL in the NATS_URL
+environment variable.`,
 		Example: `  zyre bridge --hub :4222     # on a host that all sites can reach
   zyre bridge --site berlin --group CHAT --nats nats://hub:4222
   zyre bridge --site hamburg --group CHAT --import print --nats nats://hub:4222`,
@@ -53,8 +55,8 @@ variable.`,
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&c.cfg.Site, "site", "", "`name` of this site; must be unique among the sites")
-	fs.StringVar(&c.cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites that use the same "+
-		"`name`; --cluster applies only to the local mesh")
+	fs.StringVar(&c.cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites "+
+		"whose --site-cluster has the same `name` (--cluster applies only to the local mesh)")
 	fs.StringArrayVar(&c.cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
 	fs.StringArrayVar(&c.cfg.Import, "import", nil, "call this `service` at other sites when no local node provides "+
 		"it; may be repeated")
@@ -94,7 +96,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	} else {
 		defer surviveHangups(cmd)()
 	}
-	c.flags.Groups = nil // The bridge joins them once it is connected to the server.
+	c.flags.Groups = nil // The bridge joins the groups once it is connected to the server.
 	c.flags.Limits.EventMsgs = maxWaiting
 	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) (err error) {
 		if c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel); err != nil {

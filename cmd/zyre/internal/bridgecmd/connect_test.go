@@ -113,7 +113,7 @@ func TestWaitingBridgeCanBeInterrupted(t *testing.T) {
 	}
 }
 
-func TestOnlyPassingTroubleIsWaitedFor(t *testing.T) {
+func TestOnlyTemporaryErrorsAreRetried(t *testing.T) {
 	for err, want := range map[error]bool{
 		nats.ErrNoServers: true,
 		&net.OpError{Op: "dial", Err: &net.DNSError{IsNotFound: true}}: true,

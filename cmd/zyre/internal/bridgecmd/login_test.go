@@ -114,7 +114,7 @@ func TestPrivateAuthorityAndClientCertificate(t *testing.T) {
 	wantConnection(t, "--nats", "tls://"+address)
 }
 
-func TestVariablesForAnotherServerDoNoHarm(t *testing.T) {
+func TestVariablesForAnotherServerAreIgnored(t *testing.T) {
 	_, address := startHubFile(t, "")
 	cert, _ := newCertificate("other")
 	ca := clitest.WriteFile(t, "ca.pem", cert)

@@ -38,7 +38,7 @@ func TestBridgeJoinsTwoMeshes(t *testing.T) {
 	}
 }
 
-func TestSiteClustersAreApart(t *testing.T) {
+func TestSiteClustersAreIsolated(t *testing.T) {
 	t.Parallel()
 	url := hubOf(t, clitest.Start(t, nil, "bridge", "--hub", "127.0.0.1:0"))
 	nc, err := nats.Connect(url)

@@ -140,7 +140,7 @@ func TestChatDoesNotAnnounceCommands(t *testing.T) {
 	}
 }
 
-func TestChatTellsNamesakesApart(t *testing.T) {
+func TestChatDistinguishesPeersWithTheSameName(t *testing.T) {
 	port := clitest.Port(t)
 	_, one := clitest.StartListen(t, port, "Ann Lee", "--group", "CHAT")
 	c := clitest.StartChat(t, port, "alice")
@@ -157,7 +157,7 @@ func TestChatTellsNamesakesApart(t *testing.T) {
 	c.Want("* Ann Lee " + twoID[:6] + ", not in any room\n")
 }
 
-func TestChatShowsForeignTextHarmless(t *testing.T) {
+func TestChatEscapesTextFromPeers(t *testing.T) {
 	port := clitest.Port(t)
 	c := clitest.StartChat(t, port, "alice")
 	code, _, stderr := clitest.Execute(t, "\x1b]0;owned\a\n", clitest.OnLoopback(port, "whisper", "alice", "-", "--name", "ev\x1b[2Jil", "--group", "CH\nAT")...)
@@ -171,7 +171,7 @@ func TestChatShowsForeignTextHarmless(t *testing.T) {
 }
 
 // A message may be megabytes long, so a chat shows only its beginning.
-func TestChatCutsWhatIsTooLongForAScreen(t *testing.T) {
+func TestChatTruncatesLongMessages(t *testing.T) {
 	port := clitest.Port(t)
 	c := clitest.StartChat(t, port, "alice")
 	const maxSaid = 4096

@@ -32,26 +32,34 @@ which is initially CHAT or the first --group. Lines that start with a slash are
 commands; /help lists them. Press Ctrl-C or enter /quit to leave.
 
 Rooms keep history for %d days, up to %d messages per person. You receive
-what was said while you were offline, and a whisper is queued until its receiver
-reconnects. /file and /send offer files, globs and directories, and /get
-downloads them: /get 3, /get 3-7 or /get all. With --inbox, files for the room
-CHAT are saved automatically in the inbox, under @CHAT. --reserve, --max-file
-and --max-inbox limit downloads and uploads too.
+what was said while you were offline, and a whisper (private message) is queued
+until its recipient reconnects.
 
-✓ann is a name that a roster or keyring authenticates, and ~ann is unverified.
-» marks history that was relayed by someone other than its author.
+/file offers files or directories to the room, and /send offers them to one
+person; both accept wildcards. Each offer has a number, which you pass to /get
+to download it: /get 3, /get 3-7 or /get all. With --inbox DIR, files are
+saved automatically; those sent to a room go to DIR/@ROOM. --reserve, --max-file
+and --max-inbox also apply to /get and to uploads from guests.
+
+Marks show whether you can trust a name:
+
+  ✓ann   authenticated by a roster or keyring
+  ~ann   not authenticated
+  » ann  history that was forwarded by someone other than its author
 
 --open also shows the chat in your browser, and needs no terminal. If the chat
 is already running, --open opens another browser window for that chat. With
 --json, zyre prints the window's one-time URL instead of starting a browser.
 
---web prints a link and a QR code that let guests join from a browser.
+--web prints a link and a QR code with which guests can join from a browser,
+without installing zyre.
 
 If standard input is not a terminal, the chat waits up to --wait for a peer and
 then handles each line as if it were typed. It exits at the end of the input,
 once its whispers and files are delivered; with --web or --open it keeps
 running. The exit code is 1 if a line or a file was not sent. With piped input
-or --json, nothing is stored or replayed unless you pass --state or --open.`
+or --json, the chat neither stores nor shows history unless you pass --state or
+--open.`
 
 // settings are the flags of the command.
 type settings struct {
@@ -89,7 +97,9 @@ func New() *cobra.Command {
 		},
 	}
 	fs := cmd.Flags()
-	cli.PathVar(fs, &s.state, "state", "`directory` for your ID, history and queued whispers, or\n--state= for none (default on a terminal or with\n--open: zyre/chat in your configuration directory)")
+	cli.PathVar(fs, &s.state, "state", "store your ID, history and queued whispers in this "+
+		"`directory`; --state= stores nothing (default on a terminal or with --open: zyre/chat in your "+
+		"configuration directory)")
 	fs.BoolVar(&s.noHistory, "no-history", false, "store no history, and ask other chats not to store\nyour messages")
 	fs.BoolVar(&s.open, "open", false, "open the chat in your browser ($BROWSER); if a chat is\nalready running, open that one")
 	fs.StringVar(&s.web.Address, "web", "", "serve a page for guests at this `address`: host:port,\nor :port for all interfaces")
@@ -99,7 +109,7 @@ func New() *cobra.Command {
 	fs.StringVar(&s.maxUpload, "max-upload", "4GiB", "reject files from guests that exceed this `size`")
 	fs.BoolVar(&s.lines, "lines", false, "use a line-based prompt instead of the full-screen\ninterface")
 	cli.PathVar(fs, &s.content.Inbox, "inbox", "save incoming files automatically in this `directory`,\ncreating it if needed (default: save files only with /get)")
-	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before piped lines are\nsent")
+	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before sending piped input")
 	s.limitFlags.Add(fs)
 	s.mesh.Add(cmd)
 	return cmd

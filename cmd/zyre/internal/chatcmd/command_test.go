@@ -118,7 +118,7 @@ func TestJSONThatCannotBeWrittenFailsTheChat(t *testing.T) {
 	}
 }
 
-func TestFlagsOfThePageNeedIt(t *testing.T) {
+func TestWebFlagsRequireWeb(t *testing.T) {
 	if code, _, stderr := clitest.Execute(t, "", "chat", "--web-host", "chat.example"); code != cli.ExitUsage || !strings.Contains(stderr, "require --web") {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}

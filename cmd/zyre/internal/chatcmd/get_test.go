@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
-func TestTwoFilesOfOneNameBothStay(t *testing.T) {
+func TestTwoFilesWithTheSameNameAreBothKept(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)

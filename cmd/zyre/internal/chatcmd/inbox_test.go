@@ -93,7 +93,7 @@ func startNode(t *testing.T, port string, cfg zyre.Config) *zyre.Node {
 	return node
 }
 
-func TestAFileThatWasMovedAwayDoesNotComeAgain(t *testing.T) {
+func TestAMovedFileIsNotDownloadedAgain(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	inbox := t.TempDir()

@@ -106,7 +106,7 @@ func keys(t *testing.T, user io.Writer, s string) {
 // pasted returns what a terminal sends when the user pastes text.
 func pasted(text string) string { return "\x1b[200~" + text + "\x1b[201~" }
 
-func TestAPersonHasALastingIdentity(t *testing.T) {
+func TestIdentityPersistsAcrossRestarts(t *testing.T) {
 	t.Setenv("NO_COLOR", "1")
 	t.Setenv("USER", `OFFICE\ann`)
 	t.Setenv(clitest.DefaultChatState, t.TempDir())

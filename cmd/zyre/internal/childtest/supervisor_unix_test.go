@@ -54,7 +54,7 @@ func TestACommandIsDoneWhenItsProcessExits(t *testing.T) {
 	})
 }
 
-func TestOutputLeavesAsItIsWritten(t *testing.T) {
+func TestOutputIsStreamed(t *testing.T) {
 	forEach(t, []user{serve, listen, hold}, func(r *trial) {
 		r.start(`printf 'step%d' 1; read line <&9`)
 		r.wantPrinted(r.answer(), "step1")
@@ -140,7 +140,7 @@ func TestTheSecondSignalStopsAllProcesses(t *testing.T) {
 	})
 }
 
-func TestDrainBoundsTheWait(t *testing.T) {
+func TestDrainLimitsTheWait(t *testing.T) {
 	forEach(t, []user{serve, inbox}, func(r *trial) {
 		r.start(`trap "echo asked >&8; exit" TERM; echo up >&8; read line <&9`, "--drain", "10ms")
 		r.nextLine()
@@ -173,7 +173,7 @@ func TestTheFirstSignalReachesTheCommand(t *testing.T) {
 	}
 }
 
-func TestTheJobOfAFrozenHolderEnds(t *testing.T) {
+func TestTheJobOfAFrozenHolderIsStopped(t *testing.T) {
 	long.Only(t)
 	forEach(t, []user{hold}, func(r *trial) {
 		r.start(runaways + `wait`)

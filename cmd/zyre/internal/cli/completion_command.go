@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// initBash replaces a function of cobra's script for bash that needs the package
-// bash-completion. The script calls it where that package is missing. Unlike bash, it
-// leaves --group=CHAT in one word.
+// initBash overrides the fallback that cobra's bash script calls when the bash-completion package is
+// missing, because that fallback still depends on the package. Unlike bash, it keeps --group=CHAT as
+// one word.
 const initBash = `
 __zyre_init_completion()
 {
@@ -26,6 +26,7 @@ func adaptCompletion(cmd *cobra.Command) {
 	cmd.Short = "Print a shell completion script"
 	cmd.Long = `Print a shell completion script. It completes commands and flags, and also the
 names of peers, groups, services and maps in the mesh.`
+	cmd.Example = "  source <(zyre completion bash)\n  zyre completion fish | source"
 	cmd.Args = NoSuchCommand
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 	for _, shell := range cmd.Commands() {

@@ -22,7 +22,7 @@ func Content(cmd *cobra.Command, words []string) ([]byte, error) {
 		return nil, err
 	}
 	if len(b) > maxStdin {
-		return nil, fmt.Errorf("standard input is larger than %d MiB: send it in parts", maxStdin>>20)
+		return nil, fmt.Errorf("standard input is larger than %d MiB: split it into smaller messages", maxStdin>>20)
 	}
 	return b, nil
 }
@@ -31,7 +31,7 @@ func Content(cmd *cobra.Command, words []string) ([]byte, error) {
 func ReadStdin(cmd *cobra.Command, limit int64) ([]byte, error) {
 	var data []byte
 	done := make(chan error, 1)
-	go func() { // it may read until the program ends
+	go func() { // the read may block until the program exits
 		b, err := io.ReadAll(io.LimitReader(cmd.InOrStdin(), limit))
 		data = b
 		done <- err

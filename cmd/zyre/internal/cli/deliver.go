@@ -15,13 +15,13 @@ import (
 // deliveryNoticeDelay is how long Deliver waits before it reports what it is waiting for.
 const deliveryNoticeDelay = 3 * time.Second
 
-// Deliver closes the node of a command whose result is the messages that it has sent. It waits
-// while the transfer makes progress, or until the next signal, and fails if a peer has not confirmed
-// them. If that takes long, mtu probes the paths to the peers.
+// Deliver closes the node of a command whose purpose is to send messages. It waits while the transfer
+// makes progress, or until the next signal, and fails if a peer has not confirmed them. If that takes
+// long, mtu probes the paths to the peers.
 func Deliver(cmd *cobra.Command, node *zyre.Node, mtu *pathmtu.Watch) error {
 	ctx := cmd.Context()
 	if ctx.Err() != nil {
-		ctx = context.Background() // the next signal ends the process
+		ctx = context.Background() // the next signal terminates the process
 	}
 	closed := make(chan error, 1)
 	go func() { closed <- node.Close(ctx) }()

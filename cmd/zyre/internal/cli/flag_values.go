@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
-// DurationVar is like fs.DurationVar, but reads all forms of units.Duration.
+// DurationVar is like fs.DurationVar, but accepts every format that units.Duration does.
 func DurationVar(fs *pflag.FlagSet, to *time.Duration, name string, value time.Duration, usage string) {
 	*to = value
 	fs.Var((*durationValue)(to), name, usage)
@@ -101,5 +101,5 @@ func cleanEndpoints(list []string) []string {
 
 // DrainVar adds --drain, which limits how long running commands delay the shutdown.
 func DrainVar(fs *pflag.FlagSet, to *time.Duration) {
-	DurationVar(fs, to, "drain", 0, "on exit, stop commands that are still running\nafter this `time` (default: never)")
+	DurationVar(fs, to, "drain", 0, "on shutdown, wait this `time` for running commands to finish, then stop them (default: no limit)")
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-func TestFlagsReadWhatPeopleWrite(t *testing.T) {
+func TestFlagsAcceptCommonFormats(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home) // Windows

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestMissingInterfacesAreNamedWithThoseThereAre(t *testing.T) {
+func TestMissingAndAvailableInterfacesAreListed(t *testing.T) {
 	missing, have := missingInterfaces("lo,nosuch9,127.0.0.1,!nosuch8,no*")
 	if !slices.Equal(missing, []string{"nosuch9", "no*"}) || len(have) == 0 {
 		t.Errorf("missing %q, have %q", missing, have)

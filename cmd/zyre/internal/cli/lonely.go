@@ -24,7 +24,7 @@ const (
 	// exitGracePeriod is how long refusals are ignored after the last peer exits. The nodes of an invitation stop
 	// shortly after the owner's node.
 	exitGracePeriod = 2 * time.Second
-	// maxHosts is how many hosts a hint names.
+	// maxHosts limits how many hosts a hint lists.
 	maxHosts = 3
 )
 
@@ -81,7 +81,7 @@ func (c *peerTracker) state() (news []mismatch.Kind, lastExit time.Time) {
 	switch {
 	case c.others > 0:
 		return nil, c.lastExit
-	case len(c.siblings) > 0: // The mesh may work, and have no other member yet.
+	case len(c.siblings) > 0: // The mesh may be working but have no other member yet.
 		return []mismatch.Kind{mismatch.Refused}, c.lastExit
 	}
 	return mismatch.Kinds, c.lastExit
@@ -151,7 +151,8 @@ func (c *peerTracker) awaitHint(ctx context.Context, hint func() []string) []str
 	return nil
 }
 
-// mismatchHint returns a line for each kind in news that prevents nodes from connecting, or nil.
+// mismatchHint returns a line for each kind of mismatch in news that prevents nodes from connecting,
+// or nil.
 func mismatchHint(troubles []zyre.Trouble, news []mismatch.Kind, setup mismatch.Setup) (lines []string) {
 	explained := map[zyre.ID]bool{}
 	for _, kind := range mismatch.Kinds {

@@ -75,7 +75,7 @@ func withKeyring(t *testing.T, cfg zyre.Config) zyre.Config {
 	return zyre.Config{Security: &zyre.Security{Cert: cert, Allow: path}}
 }
 
-func TestACommandThatIsAloneSaysWhy(t *testing.T) {
+func TestACommandWithoutPeersReportsWhy(t *testing.T) {
 	ours := rostertest.New(t, "", "gw")
 	member := ours.Config(rostertest.Owner)
 	stranger := rostertest.New(t, "").Config(rostertest.Owner)
@@ -125,7 +125,7 @@ func TestNoHintWithoutAReason(t *testing.T) {
 	}
 }
 
-func TestACommandSaysWhyItHasLostItsPeers(t *testing.T) {
+func TestACommandReportsWhyItLostItsPeers(t *testing.T) {
 	ours := rostertest.New(t, "", "gw")
 	gw := ours.Config("gw")
 	before := stay(gw, 0, 5*time.Second)

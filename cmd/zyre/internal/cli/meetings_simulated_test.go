@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestTheWaitFollowsTheLink(t *testing.T) {
+func TestTheWaitAdaptsToLatency(t *testing.T) {
 	for name, tt := range map[string]struct {
 		delay   time.Duration
 		members int

@@ -68,11 +68,11 @@ type MeshFlags struct {
 	Limits       zyre.Limits       // of the node
 	Brief        bool              // sets BriefHeader
 	command      string            // its name
-	flags        *pflag.FlagSet    // that Add has registered them with
+	flags        *pflag.FlagSet    // the flag set in which Add registered the flags
 	ID           zyre.ID           // if nonzero, the node's ID, unless --id-file overrides it
 }
 
-// DefaultIDFile keeps the node's ID in a file unless --id-file names another.
+// DefaultIDFile keeps the node's ID in a file unless --id-file selects another.
 func (f *MeshFlags) DefaultIDFile(path string) {
 	if f.idFile == "" {
 		f.idFile = path
@@ -88,25 +88,29 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	own := map[string]bool{}
 	fs.VisitAll(func(flag *pflag.Flag) { own[flag.Name] = true })
 	fs.StringVarP(&f.Name, "name", "n", "", "`name` of this node (default: the first 6\ndigits of its ID)")
-	PathVar(fs, &f.idFile, "id-file", "store this node's ID in `file`, creating it if\nneeded (default: a new ID on every start)")
-	fs.StringVarP(&f.Interface, "interface", "i", "", "network `interfaces` to use: names, addresses,\nsubnets, globs, lo or *; !name excludes one\n(default: $ZYRE_INTERFACE, or all suitable)")
-	fs.IntVarP(&f.Port, "port", "p", 5670, "UDP `port` for beacons; -1 disables them")
+	PathVar(fs, &f.idFile, "id-file", "keep this node's ID in this `file`, which is created if needed (default: a new ID on every start)")
+	fs.StringVarP(&f.Interface, "interface", "i", "", "network `interfaces` to use, as a "+
+		"comma-separated list of names, addresses, subnets or globs; lo stays on this host, * selects "+
+		"all, and !NAME excludes one (default: $ZYRE_INTERFACE, or all suitable ones)")
+	fs.IntVarP(&f.Port, "port", "p", 5670, "UDP `port` for discovery beacons, which must be the same on all nodes; -1 disables beacons")
 	fs.VarP((*listValue)(&f.Groups), "group", "g", "join this `group`; may be repeated")
 	fs.Var((*listValue)(&f.contest), "contest", "join this `group` and take part in its leader\nelection; may be repeated")
-	fs.Var((*listValue)(&f.headers), "header", "announce the header `key=value`; may be repeated")
-	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with the same cluster\n`name`")
-	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between beacons")
+	fs.Var((*listValue)(&f.headers), "header", "send this `key=value` pair to peers as a header when connecting; may be repeated")
+	fs.StringVar(&f.cluster, "cluster", "", "connect only to nodes with the same cluster `name`, to keep several meshes on one network apart")
+	DurationVar(fs, &f.interval, "interval", time.Second, "`time` between discovery beacons")
 	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "ping a peer that has been silent for this\n`time`")
 	DurationVar(fs, &f.expired, "expired", 30*time.Second, "disconnect a peer that has been silent for this\n`time`")
-	fs.BoolVar(&f.lowPower, "low-power", false, "wake up less often when idle, and detect failed\npeers later")
-	fs.StringVar(&f.listen, "listen", "", "accept peers at this `address`: host:port, a port,\nor a range such as 41000-41010 (default: any\nfree port)")
-	fs.Var((*listValue)(&f.peers), "peer", "connect directly to this `endpoint`,\ntcp://host:port; may be repeated")
+	fs.BoolVar(&f.lowPower, "low-power", false, "save power by waking up less often when idle; failed peers take longer to detect")
+	fs.StringVar(&f.listen, "listen", "", "listen for TCP connections from peers at this `address`: "+
+		"host:port, a port, or a range such as 41000-41010 (default: any free port)")
+	fs.Var((*listValue)(&f.peers), "peer", "connect to the peer at this `endpoint` (tcp://host:port) without discovery; may be repeated")
 	f.paths.Add(cmd)
-	fs.Var((*listValue)(&f.gossipTo), "gossip-connect", "discover peers through the gossip hub at this\n`endpoint`; may be repeated")
-	fs.Var((*listValue)(&f.gossipAt), "gossip-bind", "run a gossip hub at this `endpoint`, tcp://*:port;\nmay be repeated")
+	fs.Var((*listValue)(&f.gossipTo), "gossip-connect", "discover peers through the gossip hub "+
+		"(discovery server) at this `endpoint`; may be repeated")
+	fs.Var((*listValue)(&f.gossipAt), "gossip-bind", "run a gossip hub for other nodes at this `endpoint`, such as tcp://*:5670; may be repeated")
 	f.swim.add(fs)
 	f.security.Add(cmd)
-	fs.BoolVar(&f.report, "report", true, "send events to the mesh's log collectors; see\nzyre log")
+	fs.BoolVar(&f.report, "report", true, "send this node's events to the mesh's log collectors (see zyre log); --report=false turns this off")
 	fs.StringVar(&f.LogLevel, "log-level", "warn", "log `level` for standard error: debug, info, warn,\nerror or off")
 	fs.BoolVarP(&f.JSON, "json", "j", false, "print one JSON object per line")
 	BindVariables(cmd, "name", "port", "cluster", "low-power")
@@ -204,7 +208,7 @@ func (f *MeshFlags) warnPassphrase(cfg *zyre.Config) {
 }
 
 // OpenMesh warns that anybody on the network can take part in a mesh that is not secure.
-const OpenMesh = "not encrypted: anybody on this network can read this and use any name; see zyre roster and --secret-file"
+const OpenMesh = "not encrypted: anybody on this network can read the traffic and use any name; see zyre roster or --secret-file"
 
 // IsOpen reports whether anyone on the network can join the mesh. It is false on loopback.
 func (f *MeshFlags) IsOpen() bool {

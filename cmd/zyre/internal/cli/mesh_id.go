@@ -59,8 +59,9 @@ func (f *MeshFlags) MeshID(s *zyre.Security) (string, error) {
 	return strings.Join(parts, "\n"), nil
 }
 
-// NameOfKey returns the name that a keyring has for the node's key, or fallback. With a roster it returns
-// "", because the node then takes the name of its member. s is the security that Config has returned.
+// NameOfKey returns the name that a keyring has for the node's key, or fallback. With a roster it
+// returns "", because the node then uses its member's name. s is the security that Config has
+// returned.
 func (f *MeshFlags) NameOfKey(s *zyre.Security, fallback string) string {
 	if f.security.usedRoster != "" {
 		return ""

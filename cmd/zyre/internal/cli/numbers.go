@@ -40,7 +40,7 @@ func escapeNumbers(root *cobra.Command, args []string) []string {
 		case !wantsNextWord(cmd, arg):
 			flags = append(flags, arg)
 		case len(rest) == 1:
-			return slices.Concat(path, rest) // Cobra says that the value is missing.
+			return slices.Concat(path, rest) // Let cobra report the missing value.
 		default:
 			taken = 2
 			flags = append(flags, rest[:2]...)

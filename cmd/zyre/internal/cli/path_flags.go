@@ -23,9 +23,13 @@ var PathFlagNames = []string{"advertise", "relay", "no-reverse"}
 // Add registers the flags with cmd.
 func (f *PathFlags) Add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.Var((*listValue)(&f.advertise), "advertise", "`address` that peers should dial: host:port, or a\nhost to keep the listening port; may be repeated")
-	fs.BoolVar(&f.relay, "relay", false, "introduce peers to each other, and relay between\nthose that cannot connect")
-	fs.BoolVar(&f.noReverse, "no-reverse", false, "never open reverse connections to peers that\ncannot dial this node")
+	fs.Var((*listValue)(&f.advertise), "advertise", "tell peers to connect to this `address`, for "+
+		"example behind NAT: host:port, or only a host if the port is the listening port; may be "+
+		"repeated")
+	fs.BoolVar(&f.relay, "relay", false, "act as a relay: introduce peers to each other, and "+
+		"forward traffic between those that cannot connect directly")
+	fs.BoolVar(&f.noReverse, "no-reverse", false, "if a peer cannot connect to this node, do not "+
+		"work around that by opening the connection from this side")
 	BindVariables(cmd, "relay", "no-reverse")
 }
 

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,14 +20,14 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// RosterUse says what a command does with the directory of a roster.
+// RosterUse describes how a command uses the roster directory.
 type RosterUse int
 
 // The uses of a roster's directory.
 const (
 	RosterIfAny RosterUse = iota // the roster secures the command, unless other flags override it
 	RosterOnly                   // the command operates on the roster, which must exist
-	RosterNew                    // the command makes or deletes the directory, and does not open it
+	RosterNew                    // the command creates or deletes the directory, and does not open it
 )
 
 // rosterSyncTimeout is the timeout of AwaitNewestRoster. On a LAN, a member responds in a tenth of that time.
@@ -37,7 +36,7 @@ const rosterSyncTimeout = 500 * time.Millisecond
 // otherSecurity are the flags that take the place of a roster.
 var otherSecurity = []string{"cert", "allow", "secret-file"}
 
-// ownMeshes are the commands that make meshes of their own, and ignore the default roster.
+// ownMeshes are the commands that create their own meshes, and ignore the default roster.
 var ownMeshes = []string{"demo", "bench", "tester"}
 
 // DefaultRoster returns the directory that applies without --roster, or "" if the user has no configuration
@@ -69,14 +68,14 @@ func configWithoutHome() string {
 }
 
 func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
-	usage := "roster `directory`, or --roster= for none (default:\nzyre/roster in your configuration directory)\n"
+	usage := "secure this node with the roster (membership list) in this `directory`; --roster= uses none " +
+		"(default: zyre/roster in your configuration directory, if it exists)"
 	if f.Use != RosterIfAny {
-		usage = "roster `directory` (default: zyre/roster in your\nconfiguration directory)\n"
+		usage = "`directory` that stores this member's key and roster (default: zyre/roster in your " +
+			"configuration directory)"
 	}
 	PathVar(cmd.Flags(), &f.roster, "roster", usage)
 	BindVariables(cmd, "roster")
-	flag := cmd.Flags().Lookup("roster")
-	flag.Usage = strings.Replace(flag.Usage, "\n (", "\n(", 1)
 }
 
 // RosterDir returns the directory that a command about the roster works on.
@@ -147,7 +146,7 @@ func (f *SecurityFlags) makesOwnMesh() bool {
 // rosterSecurity returns the security of a member's node.
 func (f *SecurityFlags) rosterSecurity(dir string) (*zyre.Security, error) {
 	if f.Use == RosterNew {
-		return &zyre.Security{Allow: zyre.AllowAny}, nil // lets --peer have a key; no node starts with it
+		return &zyre.Security{Allow: zyre.AllowAny}, nil // a placeholder that lets --peer include a key; no node uses it
 	}
 	s, err := roster.Security(dir)
 	if err != nil {

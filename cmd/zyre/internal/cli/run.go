@@ -27,7 +27,7 @@ const (
 	ExitUsage   = 2
 )
 
-// ExitError ends the program with the exit code of a command that it has run.
+// ExitError makes the program exit with the exit code of a child process.
 type ExitError struct{ Code int }
 
 func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) }
@@ -43,7 +43,7 @@ func Main(root *cobra.Command) int {
 }
 
 // Run executes one command line under root, without the program's name, and
-// returns the exit code. When ctx ends, the command leaves the mesh and returns.
+// returns the exit code. When ctx is done, the command leaves the mesh and returns.
 func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	args = append([]string{}, args...) // nil would mean os.Args
 	root.SetArgs(escapeNumbers(root, escapeKeyArgs(args)))
@@ -87,6 +87,9 @@ func strict(root *cobra.Command) {
 	for _, cmd := range root.Commands() {
 		switch cmd.Name() {
 		case "help":
+			cmd.Short = "Print the help for a command"
+			cmd.Long = "Print the help for a command, or list the flags that most commands share."
+			cmd.Example = "  zyre help map set\n  zyre help flags"
 			cmd.Args = func(_ *cobra.Command, args []string) error {
 				found, rest, err := root.Find(args)
 				if err != nil {

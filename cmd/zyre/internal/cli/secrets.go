@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
-// Secrets returns the keys, passphrases and roster directories that the flags name or imply.
+// Secrets returns the keys, passphrases and roster directories that the flags specify or imply.
 func (f *MeshFlags) Secrets() secrets.Set {
 	return secrets.InUse(append(f.security.secretPaths(), f.swim.key)...)
 }

@@ -39,9 +39,10 @@ func (f *SecurityFlags) Add(cmd *cobra.Command) {
 	if f.Use != RosterIfAny {
 		return
 	}
-	PathVar(fs, &f.cert, "cert", "this node's certificate `file`; see zyre keygen")
-	PathVar(fs, &f.allow, "allow", "encrypt, and accept only these peers: a `file` or\ndirectory of public keys, or \"any\"")
-	PathVar(fs, &f.known, "known", "encrypt, and pin each peer's key in this `file`\n(trust on first use)")
+	PathVar(fs, &f.cert, "cert", "certificate `file` with this node's key pair, as created by zyre keygen")
+	PathVar(fs, &f.allow, "allow", "encrypt, and accept only peers whose public keys are in this `file` or directory; \"any\" accepts every key")
+	PathVar(fs, &f.known, "known", "encrypt, record each peer's key in this `file` on first "+
+		"contact, and require the same key afterwards (trust on first use)")
 	PathVar(fs, &f.secret, "secret-file", "encrypt, and accept only peers that know the\npassphrase in this `file`")
 	BindVariables(cmd, "cert", "allow", "secret-file")
 }

@@ -21,8 +21,10 @@ type swimFlags struct {
 }
 
 func (f *swimFlags) add(fs *pflag.FlagSet) {
-	fs.StringVar(&f.at, "swim", "", "discover peers with SWIM, listening at this\n`address`: host:port or a port (default with\n--swim-join: 7946)")
-	fs.Var((*listValue)(&f.join), "swim-join", "discover peers with SWIM, through the seed at this\n`address`: host:port or host; may be repeated")
+	fs.StringVar(&f.at, "swim", "", "discover peers with the SWIM membership protocol, listening at "+
+		"this `address`: host:port or a port (default with --swim-join: 7946)")
+	fs.Var((*listValue)(&f.join), "swim-join", "discover peers with SWIM, starting from the "+
+		"existing node at this `address`: host:port or host; may be repeated")
 	PathVar(fs, &f.key, "swim-key-file", "encrypt SWIM with the key in this `file`: 16, 24\nor 32 bytes in base64 (default: derived from\nthe passphrase)")
 }
 
@@ -53,7 +55,7 @@ func (f *swimFlags) config() (*zyre.SwimConfig, error) {
 	return cfg, nil
 }
 
-// readSwimKey reads a key in the format of memberlist's programs.
+// readSwimKey reads a key in the format used by programs built on memberlist.
 func readSwimKey(path string) ([]byte, error) {
 	text, err := readSecret(path)
 	if err != nil {

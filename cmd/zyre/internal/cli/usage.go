@@ -18,13 +18,25 @@ const meshAnnotation = "mesh"
 // commonFlags are the mesh flags that appear in the help of every command. "zyre help flags" lists the rest.
 var commonFlags = []string{"name", "interface", "peer", "roster", "secret-file", "json"}
 
+// flagsHelp introduces the list in "zyre help flags".
+const flagsHelp = `Use these flags to configure discovery, security, timeouts and logging. By
+default, nodes find each other with UDP broadcasts called beacons. Traffic is
+not encrypted unless you use a roster, a passphrase or keys.
+
+A name such as $ZYRE_NAME is an environment variable that sets the flag if you
+do not pass it. Write times as 500ms, 10s, 5m or 2d.
+
+Examples:
+  zyre peers --interface lo             # stay on this host
+  zyre listen --name bob --cluster LAB  # join a separate mesh named LAB`
+
 // NewFlagsTopic returns the help topic that lists all mesh flags.
 func NewFlagsTopic() *cobra.Command {
 	topic := &cobra.Command{Use: "flags", Short: "Flags of all commands that join a mesh", Hidden: true}
 	topic.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		var example cobra.Command
 		new(MeshFlags).Add(&example)
-		_, _ = fmt.Fprintf(cmd.OutOrStdout(), "%s:\n%s", cmd.Short, listFlags(example.Flags()))
+		_, _ = fmt.Fprintf(cmd.OutOrStdout(), "%s\n\n%s:\n%s", flagsHelp, cmd.Short, listFlags(example.Flags()))
 	})
 	return topic
 }

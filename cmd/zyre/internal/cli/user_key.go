@@ -18,8 +18,9 @@ import (
 // version of a file only from the key that sent the first.
 const PublishesFiles = "publishes-files"
 
-// usePublisherKey gives the user's key to a secure node that would get a new one, if cmd has the annotation
-// PublishesFiles. If the key cannot be stored, it prints a warning and changes nothing.
+// usePublisherKey makes a secure node use the user's persistent key instead of a new one, if cmd has
+// the annotation PublishesFiles. If the key cannot be stored, it prints a warning and changes
+// nothing.
 func usePublisherKey(cmd *cobra.Command, s *zyre.Security) {
 	if _, publishes := cmd.Annotations[PublishesFiles]; !publishes || s == nil || s.Cert != nil {
 		return
@@ -52,7 +53,8 @@ func publisherKey() (*curve.Cert, error) {
 	return cert, err
 }
 
-// createKey writes a new key pair. The error matches fs.ErrExist if another run was first.
+// createKey writes a new key pair. The error matches fs.ErrExist if another run created the key
+// first.
 func createKey(path string) error {
 	if err := durable.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err

@@ -48,7 +48,7 @@ func variableSetting(f *pflag.Flag) string {
 	return f.Annotations[annotation][0]
 }
 
-// Source names where the value of a flag comes from, for errors: --port or ZYRE_PORT.
+// Source returns the origin of a flag's value for error messages, such as --port or ZYRE_PORT.
 func Source(fs *pflag.FlagSet, name string) string {
 	if fs != nil {
 		if variable := variableSetting(fs.Lookup(name)); variable != "" {

@@ -21,8 +21,9 @@ func NewVersion() *cobra.Command {
 	}
 }
 
-// AddVersionFlag adds --version to root. The flag of cobra needs a template for our text. Package
-// template calls methods by name, so the linker would keep all of them, which takes megabytes.
+// AddVersionFlag adds --version to root. Cobra's own flag would need a template to print our text.
+// Package template calls methods by name, so the linker would have to keep every method, which adds
+// megabytes.
 func AddVersionFlag(root *cobra.Command) {
 	asked := root.Flags().BoolP("version", "v", false, "version for "+root.Name())
 	root.RunE = func(cmd *cobra.Command, args []string) error {

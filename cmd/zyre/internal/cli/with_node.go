@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// WithNode starts a node, lets work use it, and leaves the mesh. Before it returns, it
-// flushes what work has sent. ctx is that of the command.
+// WithNode starts a node, calls work with it and the command's context, and then leaves the mesh.
+// Before it returns, it flushes the messages that work has sent.
 func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, node *zyre.Node, out *console.Printer) error) error {
 	cfg, err := f.Config(cmd.ErrOrStderr())
 	if err != nil {

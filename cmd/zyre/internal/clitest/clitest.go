@@ -35,9 +35,8 @@ const DefaultChatState = "ZYRE_TEST_DEFAULT_CHAT_STATE"
 // newTestRoot returns the root command of the program under test.
 var newTestRoot func() *cobra.Command
 
-// Program makes newRoot the program under test. In a process that AsProgram turns
-// into that program, it runs the command line and reports true, with the exit code
-// for TestMain to end with.
+// Program registers newRoot as the program under test. If AsProgram is set, it also runs the command
+// line, and returns true and the code with which TestMain must exit.
 func Program(newRoot func() *cobra.Command) (code int, ran bool) {
 	newTestRoot = newRoot
 	cli.DefaultRoster = func() string { return os.Getenv(DefaultRoster) }
@@ -86,7 +85,7 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 // Timeout limits every wait in a test.
 const Timeout = 2 * time.Minute
 
-// Context is a context for commands, ended with the test.
+// Context returns a context for commands, which is canceled when the test ends.
 func Context(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), Timeout)

@@ -48,7 +48,7 @@ func StartChat(t *testing.T, port, name string, args ...string) *Chat {
 	return c
 }
 
-// Type enters lines, and ends the last one.
+// Type enters lines, followed by a newline.
 func (c *Chat) Type(lines string) {
 	c.t.Helper()
 	if _, err := io.WriteString(c.Keys, lines+"\n"); err != nil {

@@ -32,7 +32,7 @@ func (o *Output) String() string {
 	return o.buf.String()
 }
 
-// Await waits for s, and reports whether it came.
+// Await waits for s, and reports whether it was written.
 func (o *Output) Await(s string) bool {
 	late := time.After(Timeout)
 	for {

@@ -39,6 +39,6 @@ to other nodes. It exits when it is done, with exit code 1 if a step failed.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &pace, "pace", 700*time.Millisecond, "`time` to pause between steps")
-	cmd.Flags().StringVar(&logLevel, "log-level", "off", "`level` of the log on standard error: debug, info, warn, error or off")
+	cmd.Flags().StringVar(&logLevel, "log-level", "off", "log `level` for standard error: debug, info, warn, error or off")
 	return cmd
 }

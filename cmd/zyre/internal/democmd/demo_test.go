@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-func TestDemoRunsToItsEnd(t *testing.T) {
+func TestDemoRunsToCompletion(t *testing.T) {
 	t.Setenv(clitest.AsProgram, "yes")
 	code, stdout, stderr := clitest.Execute(t, "", "demo", "--pace", "0s")
 	if code != cli.ExitOK || stderr != "" {

@@ -23,16 +23,19 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Find out why nodes do not see each other",
-		Long: `Join the mesh for the time given by --wait, and report what prevents nodes from
-connecting and how to fix it: firewalls, NAT, Wi-Fi client isolation, VPN
-routes, unused interfaces, and mismatched clusters, ports or security. If a
-reverse or relayed connection works around an obstacle, the obstacle is reported
-as a REMARK instead of a PROBLEM. Run this command on the affected node's host,
-with the same flags as that node.`,
+		Long: `Find out why nodes cannot connect to each other, and how to fix it. Run this
+command on the affected node's host, with the same flags as that node. It joins
+the mesh for the time given by --wait, and looks for firewalls, NAT, Wi-Fi
+client isolation, VPN routes, unused interfaces, and mismatched clusters, ports
+or security settings.
+
+An obstacle that keeps nodes apart is reported as a PROBLEM. It is only a REMARK
+if the nodes work around it, by connecting in the other direction or through a
+relay.`,
 		Example: `  zyre doctor
   zyre doctor --cluster PLANT --port 5671
   zyre doctor --check || echo "check the network"
-  zyre doctor --json | jq -r 'select(.type == "REPORT").findings[].text'`,
+  zyre doctor --json | jq -r 'select(.type == "REPORT").findings[]?.text'`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait < 0 {

@@ -46,14 +46,14 @@ until interrupted, and reconnects automatically.`,
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&f.connect, "connect", "", "the server's `endpoint`: tcp://host:port, or 'tcp://host:port|key' to encrypt")
+	fs.StringVar(&f.connect, "connect", "", "the server's `endpoint`: tcp://host:port; to encrypt, append | and the server's public key")
 	fs.StringArrayVar(&f.subscribe, "subscribe", nil, "receive the files under this `path`; may be repeated, with one --inbox each")
 	fs.StringArrayVar(&f.inbox, "inbox", nil, "`directory` in which to store the files from --subscribe")
-	f.keys.addCert(fs, "encrypt with this certificate `file`: see zyre keygen (default: a new key pair)")
+	f.keys.addCert(fs, "encrypt with the key pair in this certificate `file`, as created by zyre keygen (default: a new key pair)")
 	cli.DurationVar(fs, &f.idle, "idle", 0, "exit when nothing has arrived for this `time`")
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
-	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info, warn, error or off")
+	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
 	cli.BindVariables(cmd, "cert")
 	return cmd
 }

@@ -19,9 +19,10 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "filemq server|client",
 		Short: "Publish and mirror directories over FILEMQ, without a mesh",
-		Long: `Run a FILEMQ server, which publishes directories, or a client, which receives
-their files and all later changes. The client needs only the server's address,
-not a mesh. Both interoperate with the C implementation (filemq 2.0).`,
+		Long: `Distribute files with FILEMQ, ZeroMQ's file distribution protocol. A server
+publishes directories, and each client receives their files and all later
+changes. The client needs only the server's address, not a mesh. Both
+interoperate with the C implementation (filemq 2.0).`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in`,
 		Args: func(cmd *cobra.Command, args []string) error {

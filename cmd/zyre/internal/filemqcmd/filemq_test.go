@@ -72,7 +72,7 @@ func TestFilemqDelivers(t *testing.T) {
 
 // With --idle, a client of several directories ends when no more files arrive. It does not fetch files that it
 // has already.
-func TestFilemqFetchesAndEnds(t *testing.T) {
+func TestFilemqFetchesAndExits(t *testing.T) {
 	t.Parallel()
 	source, inbox := t.TempDir(), t.TempDir()
 	writeFiles(t, source, "x/a", "y/b", "z/c")
@@ -159,7 +159,7 @@ func TestFilemqServerClosesARevokedClient(t *testing.T) {
 	}
 }
 
-func TestIdleClientGivesUpAServerThatIsNotThere(t *testing.T) {
+func TestIdleClientGivesUpOnAnUnreachableServer(t *testing.T) {
 	r := clitest.Start(t, nil, "filemq", "client", "--connect", "tcp://127.0.0.1:1", "--subscribe", "/", "--inbox", t.TempDir(), "--idle", "300ms")
 	if code := r.Exit(); code != cli.ExitFailure || !strings.Contains(r.Stderr.String(), "could not subscribe at tcp://127.0.0.1:1: ") {
 		t.Errorf("exit code %d, stderr %q", code, r.Stderr)

@@ -34,13 +34,14 @@ func newFilemqServer() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "server",
 		Short: "Publish directories to FILEMQ clients",
-		Long: `Publish each directory under its alias, a path that starts with a slash, to any
-client that subscribes. A file is published once it has been unchanged for the
-time given by --quiet. Unless --read-only is set, digests and deletions are
-recorded in a .filemq subdirectory. The command runs until interrupted.
+		Long: `Publish directories to FILEMQ clients. In --publish DIR:ALIAS, DIR is the local
+directory and ALIAS is the path to which clients subscribe, such as /photos. A
+file is published once it has been unchanged for the time given by --quiet.
+Unless --read-only is set, the server records checksums and deletions in a
+.filemq subdirectory. The command runs until interrupted.
 
-Unlike zyre publish, it does not leave out keys, passphrases or roster
-directories, so keep those outside the published directories.`,
+Unlike "zyre publish", this command does not leave out keys, passphrases or
+roster directories, so keep those outside the published directories.`,
 		Example: `  zyre filemq server --publish photos:/photos
   zyre filemq server --bind tcp://127.0.0.1:5670 --publish a:/a --publish b:/b
   zyre filemq server --publish a:/a --cert server --allow friends # see keygen`,
@@ -50,17 +51,17 @@ directories, so keep those outside the published directories.`,
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.StringVar(&f.bind, "bind", "tcp://*:5670", "listen on this `endpoint`")
-	fs.StringArrayVar(&f.publish, "publish", nil, "publish this `DIR:ALIAS`; may be repeated")
-	fs.StringArrayVar(&f.links, "links", nil, "treat NAME.ln as a link to the file named on its first line, if that "+
-		"file is in this `directory`; may be repeated")
+	fs.StringArrayVar(&f.publish, "publish", nil, "publish a directory under an alias, given as `DIR:ALIAS`; may be repeated")
+	fs.StringArrayVar(&f.links, "links", nil, "treat each file NAME.ln as a link to the file named "+
+		"on its first line, provided that the target is inside this `directory`; may be repeated")
 	fs.BoolVar(&f.readOnly, "read-only", false, "do not write to the directories; deletions are forgotten when the server exits")
 	cli.DurationVar(fs, &f.quiet, "quiet", dirstore.DefaultQuiet, "`time` a file must stay unchanged before it is published")
-	f.keys.addCert(fs, "encrypt with this certificate `file`: see zyre keygen")
-	cli.PathVar(fs, &f.keys.allow, "allow", "accept only these clients: a `file` or directory of public keys, or "+
-		"\"any\"; a client is disconnected when its key is removed")
+	f.keys.addCert(fs, "encrypt with the key pair in this certificate `file`, as created by zyre keygen")
+	cli.PathVar(fs, &f.keys.allow, "allow", "accept only clients whose public keys are in this "+
+		"`file` or directory, and disconnect them when their keys are removed; \"any\" accepts every key")
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
-	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info, warn, error or off")
+	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
 	cli.BindVariables(cmd, "cert", "allow")
 	return cmd
 }

@@ -16,10 +16,11 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "gossip serve|show",
 		Short: "Discover nodes on networks without UDP broadcast",
-		Long: `Use gossip to discover nodes without UDP beacons. Nodes connect to a hub with
---gossip-connect and learn each other's addresses from it. Any node becomes a
-hub with --gossip-bind; "serve" runs a standalone hub. Gossip interoperates with
-the hubs and nodes of CZMQ and C Zyre.`,
+		Long: `Discover nodes on networks that block UDP broadcasts. With gossip, nodes connect
+to a discovery server, called a hub, with --gossip-connect, and learn each
+other's addresses from it. Any node becomes a hub with --gossip-bind; "zyre
+gossip serve" runs a standalone hub. Gossip interoperates with the hubs and
+nodes of CZMQ and C Zyre.`,
 		Example: `  zyre gossip serve                                      # on the server
   zyre chat --gossip-connect tcp://server.example:5670   # anywhere
   zyre gossip show tcp://server.example:5670             # list known nodes`,

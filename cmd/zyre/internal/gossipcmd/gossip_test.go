@@ -22,7 +22,7 @@ func gossipHub(t *testing.T, args ...string) (*clitest.Command, string) {
 	return r, ready.Endpoint
 }
 
-func TestNodesMeetAtAHub(t *testing.T) {
+func TestNodesConnectThroughAHub(t *testing.T) {
 	hub, at := gossipHub(t)
 	second, also := gossipHub(t, "--connect", at)
 	gossip := []string{"--port", "-1", "--interface", "lo", "--json", "--gossip-connect"}
@@ -53,7 +53,7 @@ func TestNodesMeetAtAHub(t *testing.T) {
 	}
 }
 
-func TestGossipShowOfNoHub(t *testing.T) {
+func TestGossipShowWithoutAHub(t *testing.T) {
 	code, stdout, stderr := clitest.Execute(t, "", "gossip", "show", "tcp://127.0.0.1:1", "--wait", "200ms")
 	if code != cli.ExitFailure || !strings.Contains(stderr, "cannot reach tcp://127.0.0.1:1: ") || stdout != "KEY  VALUE\n" {
 		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)

@@ -29,7 +29,7 @@ func (l *lastLogRecord) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// why returns the last reason after a colon, or "".
+// why returns the last reason, preceded by a colon, or "".
 func (l *lastLogRecord) why() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()

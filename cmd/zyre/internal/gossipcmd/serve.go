@@ -31,9 +31,12 @@ func newGossipServe() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Run a standalone gossip hub",
-		Long: `Accept connections from nodes that use --gossip-connect, and tell each node
-about the others. The hub is not itself a peer unless it has a roster. It prints
-nodes as they appear and leave, and runs until interrupted.`,
+		Long: `Run a gossip hub: a discovery server that tells the nodes that connect to it
+(with --gossip-connect) about each other. The hub does not join the mesh itself
+unless it has a roster. It prints nodes as they appear and leave, and runs until
+interrupted.
+
+--advertise, --relay and --no-reverse work only if the hub has a roster.`,
 		Example: `  zyre gossip serve
   zyre gossip serve --bind tcp://10.0.0.5:9999
   zyre gossip serve --connect tcp://other.example:5670   # two hubs, one mesh`,
@@ -43,12 +46,12 @@ nodes as they appear and leave, and runs until interrupted.`,
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.StringArrayVar(&f.bind, "bind", []string{"tcp://*:5670"}, "listen on this `endpoint`; may be repeated")
-	fs.StringArrayVar(&f.connect, "connect", nil, "exchange nodes with the hub at this `endpoint`; may be repeated")
-	fs.StringVarP(&f.iface, "interface", "i", "", "listen only on these `interfaces` (same syntax as for other commands)")
+	fs.StringArrayVar(&f.connect, "connect", nil, "share the list of known nodes with the hub at this `endpoint`; may be repeated")
+	fs.StringVarP(&f.iface, "interface", "i", "", "listen only on these `interfaces`: names, addresses, subnets or globs")
 	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
 	f.security.Add(cmd)
 	f.paths.Add(cmd)
-	fs.StringVar(&f.logLevel, "log-level", "info", "`level` of the log on standard error: debug, info, warn, error or off")
+	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
 	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
 	return cmd
 }

@@ -29,9 +29,9 @@ func newGossipShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show ENDPOINT...",
 		Short: "List the nodes that gossip hubs know about",
-		Long: `Connect to each hub and print the nodes that it advertises. A listed node might
-have stopped since it was advertised. The command does not advertise anything
-itself.`,
+		Long: `Connect to the gossip hub at each ENDPOINT and list the nodes that it knows
+about. The list might include nodes that have since stopped. This command does
+not register itself with the hub.`,
 		Example: `  zyre gossip show tcp://server.example:5670
   zyre gossip show tcp://127.0.0.1:5670 --json | jq -r .value`,
 		Args: cli.Wants(1, -1, "ENDPOINT..."),

@@ -18,7 +18,7 @@ import (
 )
 
 // A hub whose output is not read still connects nodes, and ends when it is stopped.
-func TestGossipServeThatNobodyReads(t *testing.T) {
+func TestGossipServeWithBlockedOutput(t *testing.T) {
 	long.Only(t)
 	ctx, stop := context.WithTimeout(context.Background(), clitest.Timeout)
 	defer stop()

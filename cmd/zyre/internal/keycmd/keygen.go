@@ -23,12 +23,14 @@ func NewKeygen() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "keygen FILE | keygen --passphrase [FILE]",
 		Short: "Generate a key pair or passphrase for a secure mesh",
-		Long: `Generate a CURVE key pair. The public key, which you give to others, is written
-to FILE. Both keys are written to FILE_secret, which only you can read. Both
-files are CZMQ certificates. Existing files are never overwritten.
+		Long: `Generate a key pair for encrypted (CURVE) connections. The public key, which you
+give to others, is written to FILE. Both keys are written to FILE_secret, which
+only you can read. Both files use the certificate format of CZMQ. Existing files
+are never overwritten.
 
 With --passphrase, generate a random passphrase to use as the --secret-file of
-every node. It is printed, or written to FILE, which only you can read.`,
+every node. If you pass FILE, the passphrase is written there and only you can
+read it. Otherwise, it is printed.`,
 		Example: `  zyre keygen alice                   # creates alice and alice_secret
   zyre keyring allow friends bob      # bob is Bob's public certificate
   zyre chat --cert alice --allow friends

@@ -23,8 +23,8 @@ func NewKeyring() *cobra.Command {
 		Short: "Manage the list of nodes that may join a secure mesh",
 		Long: `Manage a keyring, the list of public keys that you pass to --allow. A keyring is
 a text file with one key and an optional name per line, or a directory of such
-files and certificates. Nodes reload it every second, so newly allowed keys can
-join and revoked keys are disconnected without a restart.`,
+files and certificates. Nodes reload it every second, so you can allow and
+revoke peers without restarting them.`,
 		Example: `  zyre keyring allow friends bob       # the certificate that bob sent
   zyre keyring allow friends 'K3HW^WVq.zo69t)(umF>:XvwTj:QGN^yKlWaVH(S' carol
   zyre keyring list friends
@@ -79,7 +79,7 @@ listed is left unchanged.`,
 			ring := keyringFile(console.ExpandHome(args[0]))
 			added, err := ring.allow(who)
 			if err == nil && !added {
-				_, err = fmt.Fprintln(cmd.ErrOrStderr(), "the key is already on the keyring")
+				_, err = fmt.Fprintln(cmd.ErrOrStderr(), "the key is already in the keyring")
 			}
 			return err
 		},

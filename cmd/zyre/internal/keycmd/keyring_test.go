@@ -41,7 +41,7 @@ func must(t *testing.T, args ...string) string {
 	return stdout
 }
 
-func TestKeyringFilesAndFolders(t *testing.T) {
+func TestKeyringFilesAndDirectories(t *testing.T) {
 	dir, public := keyPairs(t, "alice", "bob")
 	folder := filepath.Join(dir, "folder")
 	if err := os.Mkdir(folder, 0o700); err != nil {
@@ -90,7 +90,7 @@ func TestKeyringKeepsCommentsAndReadsCertificates(t *testing.T) {
 
 // If a name is also the name of a file, revoke removes the key in the file and every key with
 // that name.
-func TestRevokeTakesANameAndAFile(t *testing.T) {
+func TestRevokeAcceptsANameAndAFile(t *testing.T) {
 	dir, public := keyPairs(t, "bob", "new")
 	t.Chdir(dir)
 	must(t, "keyring", "allow", "ring", "bob")
@@ -201,7 +201,7 @@ func publicOnly(t *testing.T, cert string) string {
 	return writeFile(t, string(text), 0o644)
 }
 
-func TestSecureNodesMeetFromTheCommandLine(t *testing.T) {
+func TestSecureNodesConnectFromTheCommandLine(t *testing.T) {
 	dir, _ := keyPairs(t, "alice", "bob", "eve")
 	ring := filepath.Join(dir, "ring")
 	must(t, "keyring", "allow", ring, filepath.Join(dir, "alice"))
@@ -251,7 +251,7 @@ func TestKeygenMakesPassphrases(t *testing.T) {
 	must(t, "peers", "--secret-file", file, "--interface", "lo", "--port", clitest.Port(t), "--wait", "10ms")
 }
 
-func TestATildeIsTheHomeFolderExceptInNames(t *testing.T) {
+func TestTildeIsExpandedExceptInNames(t *testing.T) {
 	home, _ := keyPairs(t, "bob")
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)

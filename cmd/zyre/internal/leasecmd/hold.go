@@ -36,16 +36,16 @@ func newHold() *cobra.Command {
 	h.cmd = &cobra.Command{
 		Use:   "hold NAME --voter ID... -- COMMAND...",
 		Short: "Run a command only while this node holds the lease",
-		Long: `Wait to acquire the lease, and run COMMAND while this node holds it. All nodes
-must list the same three or five voters, using the IDs that "zyre lease vote"
-prints. While waiting, zyre reports why it cannot acquire the lease on standard
-error.
+		Long: `Wait to acquire the lease NAME (a distributed lock), and run COMMAND while this
+node holds it. All nodes must list the same three or five voters, using the IDs
+that "zyre lease vote" prints. While zyre is waiting, it prints the reason to
+standard error.
 
-If a quorum of voters is unreachable for 4 seconds, COMMAND receives SIGTERM,
-then SIGKILL half a second later. It is restarted when the lease is reacquired.
-ZYRE_LEASE_EPOCH in its environment is a fencing token that increases each time
-the lease is acquired. Make your storage reject writes with a lower epoch than
-the highest it has seen.
+If this node cannot reach a quorum (a majority) of the voters for 4 seconds,
+COMMAND receives SIGTERM, then SIGKILL half a second later. It is restarted when
+the lease is reacquired. ZYRE_LEASE_EPOCH in its environment is a fencing token
+that increases each time the lease is acquired. Make your storage reject writes
+with a lower epoch than the highest it has seen.
 
 COMMAND inherits standard input, standard output and the terminal. When COMMAND
 exits, zyre stops any processes that COMMAND started, releases the lease and
@@ -55,7 +55,8 @@ second signal kills it.
 The exit code is 1 if zyre times out or is stopped before COMMAND has run. It is
 also 1 if the roster does not allow this member to hold the lease; in that case
 a running COMMAND is stopped.`,
-		Example: `  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
+		Example: `  # $A, $B and $C are the IDs that the three voters printed.
+  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.ArgsLenAtDash() != 1 {
 				return console.Usagef("expected one NAME, then --, then the command")
@@ -160,7 +161,7 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Pr
 	}
 }
 
-// endOfWait explains err, which ended the wait for the next term.
+// endOfWait adds context to err, the error that ended the wait for the next term.
 func (h *holder) endOfWait(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil && h.ran:
@@ -176,7 +177,7 @@ func (h *holder) endOfWait(ctx context.Context, err error) error {
 // termMessages maps the types of --json output to their human-readable messages.
 var termMessages = map[string]string{
 	"HOLD": "this node holds",
-	"END":  "the command has exited: this node releases",
+	"END":  "the command has exited: this node is releasing",
 	"LOST": "a quorum did not renew the lease in time: this node has lost",
 }
 

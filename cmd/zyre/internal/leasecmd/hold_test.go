@@ -44,7 +44,7 @@ func TestHoldGivesUp(t *testing.T) {
 	}
 }
 
-func TestHoldSaysWhyItWaitsAndFailsIfStopped(t *testing.T) {
+func TestHoldReportsWhyItWaitsAndFailsIfStopped(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	file := clitest.WriteFile(t, "job.lease", "0 0 "+nobody)

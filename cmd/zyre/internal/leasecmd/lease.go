@@ -15,10 +15,11 @@ func New() *cobra.Command {
 		Use:   "lease",
 		Short: "Run a job on only one node at a time",
 		Long: `Coordinate nodes with a lease, a distributed lock with an expiry. A lease has at
-most one holder, even during a network partition. It is granted by a quorum of
-three or five voters. Two machines are not enough: add any third device as a
-voter.`,
+most one holder, even during a network partition. Three or five nodes act as
+voters, and a quorum (a majority) of them must grant the lease. If you have only
+two machines, run the third voter on any other device.`,
 		Example: `  zyre lease vote backup                                  # on three devices
+  # Each voter prints its ID. With those IDs in $A, $B and $C:
   zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
 		Args: cli.NoSuchCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },

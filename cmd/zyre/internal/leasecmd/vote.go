@@ -22,10 +22,12 @@ func newVote() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vote NAME",
 		Short: "Run a voter for a lease",
-		Long: `Vote to grant a lease to one node at a time. The voter records its votes in a
-file, and stores its node ID in a second file next to it. You can move both
-files to another machine together, but never run two voters from them, and never
-restore them from a backup.
+		Long: `Run a voter for the lease NAME, and print the ID to pass to "zyre lease hold
+--voter". Three or five voters together grant the lease to one node at a time.
+
+The voter records its votes in a file, and stores its node ID in a second file
+next to it. You can move both files to another machine together, but never run
+two voters from them, and never restore them from a backup.
 
 The exit code is 1 if the roster does not allow this member to vote. A running
 voter that loses this permission logs a warning and stops voting until the
@@ -51,7 +53,7 @@ permission is restored.`,
 				if err != nil {
 					return err
 				}
-				out.Linef("votes for %s: --voter %s", name, m.Node().ID())
+				out.Linef("voting on the lease %s; pass this to zyre lease hold: --voter %s", name, m.Node().ID())
 				if err := out.Flush(); err != nil {
 					return err
 				}

@@ -14,7 +14,7 @@ import (
 )
 
 func addBox(cmd *cobra.Command, box *string) {
-	cli.PathVar(cmd.Flags(), box, "box", "`file` that stores the letters and this node's ID (default: zyre/letters.db in the user's configuration directory)")
+	cli.PathVar(cmd.Flags(), box, "box", "`file` that stores the letters and this node's ID (default: zyre/letters.db in your configuration directory)")
 }
 
 // withBox starts a node with the ID of the box, and opens the box.

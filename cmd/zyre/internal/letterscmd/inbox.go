@@ -29,19 +29,22 @@ func NewInbox() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inbox [-- COMMAND...]",
 		Short: "Receive letters and send the pending ones",
-		Long: `Receive the letters addressed to this node, and send the letters that are
-pending in its box (the file that stores them). Without COMMAND, each letter is
+		Long: `Receive letters: the store-and-forward messages that "zyre post" sends. While it
+runs, this command also sends any outgoing letters that are waiting in this
+node's box, the file that stores them. Without COMMAND, each incoming letter is
 printed.
 
-With COMMAND, the command runs once per letter, one letter at a time. It reads
-the letter from standard input, and its output is the response. Exit code 0
-acknowledges the letter. After any other exit code, both sides log the failure
-and the letter is retried. If the command prints more than 64 KiB, it is stopped
-and the letter is rejected.
+COMMAND runs once per letter, one letter at a time. It reads the letter from
+standard input, and its output is the response. Exit code 0 acknowledges the
+letter. After any other exit code, both sides log the failure and the letter is
+retried. If the command prints more than 64 KiB, it is stopped and the letter is
+rejected.
 
-ZYRE_PEER and ZYRE_PEER_NAME contain the sender's ID and name. ZYRE_PEER_KEY,
-ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain its authenticated identity.
-ZYRE_KEY identifies the letter and is the same in every retry.
+In the environment of COMMAND, ZYRE_PEER and ZYRE_PEER_NAME contain the sender's
+ID and name, which are not verified. In a secure mesh, ZYRE_PEER_KEY,
+ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain its authenticated key, member name
+and roles. ZYRE_KEY identifies the letter and is the same in every retry, so you
+can use it to detect duplicates.
 
 On Ctrl-C or SIGTERM, zyre waits for the running command to finish. A second
 signal stops the command, and its letter is delivered again later.`,
@@ -88,7 +91,7 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	commands := execute.NewSupervisor()
 	defer commands.Close()
 	return withBox(cmd, &in.flags, path, func(ctx context.Context, b *letters.Box, m *service.Mesh, out *console.Printer) error {
-		_ = turn.Close() // Releasing the lock tells posts that a long-running program has the box.
+		_ = turn.Close() // Releasing the lock signals to "zyre post" that a long-running program has the box open.
 		if err := in.flags.AwaitServeRule(ctx, cmd, m.Node(), in.service); err != nil {
 			return err
 		}

@@ -25,9 +25,9 @@ func NewLetters() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "letters",
 		Short: "List and cancel pending letters",
-		Long: `List and cancel the letters that were posted to a box (the file that stores
-them). These commands do not join a mesh, and they work even while another
-program has the box open.`,
+		Long: `List and cancel the letters (store-and-forward messages) that you have sent with
+"zyre post". They are stored in a file called the box. These commands do not
+join a mesh, and they work even while another program has the box open.`,
 		Example: `  zyre letters ls
   zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args: cli.NoSuchCommand,
@@ -72,10 +72,10 @@ func newList() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ls",
 		Short: "List undelivered letters",
-		Long: `List the pending letters, and those that were rejected or expired in the last 30
-days. Each row shows the letter's key, receiver and state, when it was posted,
-when it expires, the number of delivery attempts, and why it has not been
-delivered.`,
+		Long: `List the letters from "zyre post" that are waiting for delivery, and those that
+were rejected or expired in the last 30 days. Each row shows the letter's key,
+receiver and state, when it was posted, when it expires, the number of delivery
+attempts, and why it has not been delivered.`,
 		Example: `  zyre letters ls
   zyre letters ls --all --json`,
 		Args: cli.Wants(0, 0, ""),
@@ -202,9 +202,10 @@ func newCancel() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cancel KEY",
 		Short: "Stop sending a letter",
-		Long: `Stop sending a letter, which unblocks the next letter to the same receiver.
-"zyre letters ls" lists the keys. If the letter has already been sent, the
-receiver might handle it despite the cancellation.`,
+		Long: `Cancel the letter that has this KEY, as listed by "zyre letters ls". Letters to
+one receiver are delivered in order, so canceling a letter that is stuck lets
+the next one through. If the letter has already been sent, the receiver might
+handle it despite the cancellation.`,
 		Example: `  zyre letters cancel 5be0c1d2a3f4958677e8d9cabb0c1d2e-1`,
 		Args:    cli.Wants(1, 1, "KEY"),
 	}

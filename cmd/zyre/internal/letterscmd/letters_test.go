@@ -63,7 +63,7 @@ func TestListingAnOverdueLetterAndADamagedBox(t *testing.T) {
 	m.want(cli.ExitFailure, "bob.db is damaged: stop", "letters ls", "bob")
 }
 
-func TestAPostThatIsTooLargeNamesPublish(t *testing.T) {
+func TestAnOversizedPostSuggestsPublish(t *testing.T) {
 	t.Parallel()
 	newMesh(t).want(cli.ExitFailure, "zyre publish", "post", "bob", nobody, strings.Repeat("x", 16<<20+1))
 }

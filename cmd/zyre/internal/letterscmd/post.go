@@ -39,11 +39,11 @@ func NewPost() *cobra.Command {
 the box, until the receiver acknowledges it. The words of TEXT are joined with
 spaces. If TEXT is "-", the letter is read from standard input.
 
-PEER is a node's ID or name. A name works if the node is online and receives
-letters, or if this box has seen it before. If the name is listed in the roster
-or keyring, the letter goes to a node that has the listed key, whatever that
-node calls itself. @SERVICE addresses any node that receives letters for that
-service.
+PEER is a node's ID or name. You can use a name only if the node is online and
+receives letters, or if this box has seen that node before. If the name is
+listed in the roster or keyring, the letter goes to a node that has the listed
+key, whatever that node calls itself. @SERVICE addresses any one node that runs
+"zyre inbox --service SERVICE".
 
 If the receiver is offline, the letter stays in the box. Letters are sent only
 while a program has the box open, so keep "zyre inbox" running, or run "zyre

@@ -89,7 +89,7 @@ func TestAnInboxWaitsForAPostButNotForAnInbox(t *testing.T) {
 	m.want(cli.ExitFailure, "another program has this box open", "inbox", "bob")
 }
 
-func TestANameMeansTheNodeThatTakesLetters(t *testing.T) {
+func TestANameSelectsTheNodeThatReceivesLetters(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	m.inbox("ann", "printer", "--service", "print")

@@ -34,8 +34,9 @@ interrupted. The database is created if it does not exist. You can run several
 collectors, each with its own database. Under systemd, the default database is
 $STATE_DIRECTORY/mesh.db.
 
-Stored records survive kill -9. After a restart, nodes resend the records that
-they still have buffered. Any missing records are marked with a GAP record.`,
+Stored records survive a crash of the collector. When it restarts, nodes resend
+the records that they still have buffered. A GAP record marks each place where
+records are missing.`,
 		Example: `  zyre log collect --db mesh.db --keep 30d --max-size 20GB
   zyre log collect --db mesh.db --http :8080   # open http://127.0.0.1:8080
   ZYRE_LOG_DSN=postgres://zyre@db.example/log zyre log collect`,
@@ -175,10 +176,10 @@ func printCollected(out *console.Printer, pal console.Palette, st collector.Stat
 		// This is an upper bound: an unresponsive database may have stored some of them.
 		unstored := st.Received + st.Gaps - st.Duplicates - st.Stored
 		missing = fmt.Sprint("up to ", st.Lost+unstored)
-		err = fmt.Errorf("up to %d of the last records are not stored: the database did not accept them within %v", unstored, lifecycle.CloseTimeout)
+		err = fmt.Errorf("up to %d of the most recent records were not stored: the database did not accept them within %v", unstored, lifecycle.CloseTimeout)
 	}
 	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
-	out.Linef("%s stored %d records, %s more are missing", pal.Faint(out.Clock()), st.Stored, missing)
+	out.Linef("%s stored %d records; %s missing", pal.Faint(out.Clock()), st.Stored, missing)
 	return errors.Join(err, out.Flush())
 }
 

@@ -153,11 +153,11 @@ func TestCollectorIsKilled(t *testing.T) {
 	last.Want(`{"type":"COLLECTED","stored":`)
 }
 
-func TestLastLinesCountWhatIsNotStored(t *testing.T) {
+func TestSummaryCountsUnstoredRecords(t *testing.T) {
 	var text strings.Builder
 	st := collector.Stats{Received: 20, Duplicates: 7, Gaps: 1, Lost: 2, Stored: 11}
 	err := printCollected(console.NewPrinter(&text, false), console.PaletteOf(&text), st, false)
-	if err == nil || !strings.Contains(err.Error(), "up to 3 of") || !strings.Contains(text.String(), "stored 11 records, up to 5 more") {
+	if err == nil || !strings.Contains(err.Error(), "up to 3 of") || !strings.Contains(text.String(), "stored 11 records; up to 5 missing") {
 		t.Errorf("got %q and %v", text.String(), err)
 	}
 }

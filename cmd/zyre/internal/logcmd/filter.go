@@ -32,9 +32,10 @@ func (f *filterFlags) add(cmd *cobra.Command) {
 	fs.StringArrayVar(&f.nodes, "node", nil, "only records reported by this `node` (a name, ID or ID prefix); may be repeated")
 	fs.StringArrayVar(&f.peers, "peer", nil, "only records about this `peer` (a name, ID or ID prefix); may be repeated")
 	fs.StringArrayVar(&f.groups, "group", nil, "only records about this `group`; may be repeated")
-	fs.StringSliceVar(&f.events, "event", nil, "only these `events`: text, join, leave, enter, exit, send, recv, "+
-		"evasive, silent, leader, gap, status, heard")
-	fs.StringVar(&f.level, "level", "", "only records of this `level` or more severe: error, warning, info or debug")
+	fs.StringSliceVar(&f.events, "event", nil, "only these `events`, separated by commas: text (a "+
+		"log line), join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is "+
+		"back), leader, gap (records were lost) or status")
+	fs.StringVar(&f.level, "level", "", "only records at this `level` or a more severe one: error, warning, info or debug")
 	fs.StringVar(&f.text, "text", "", "only records with all of these `words` in their text or attributes; conn* "+
 		"matches words that start with conn")
 }

@@ -13,9 +13,10 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "log",
 		Short: "Collect, search and write the mesh-wide log",
-		Long: `Work with the mesh-wide log. Nodes send their events and their applications' log
-lines to every collector in the mesh. The zyre commands that join a mesh do so
-too, unless you pass --report=false.`,
+		Long: `Collect and search the logs of all nodes in one place. A collector is a node
+that runs "zyre log collect" or "zyre log tail". Nodes send their events and
+their applications' log lines to every collector in the mesh. zyre commands
+report their events too, unless you pass --report=false.`,
 		Example: `  zyre log tail                   # print it live
   zyre log collect --db mesh.db   # store it
   zyre log query --db mesh.db --since 1h --level warning

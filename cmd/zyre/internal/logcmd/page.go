@@ -33,12 +33,12 @@ type pageFlags struct {
 }
 
 func (f *pageFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.addr, "http", "", "serve the live page and /metrics on this `address` (host:port; the "+
-		"default host is 127.0.0.1)")
-	cli.PathVar(cmd.Flags(), &f.tokenFile, "http-token-file", "require the token in this `file` to open the page; "+
-		"mandatory unless --http is a loopback address")
-	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "additional host `name` at which the page can be opened "+
-		"without a token, such as a proxy's; may be repeated")
+	cmd.Flags().StringVar(&f.addr, "http", "", "serve the live page (a web view of the log) and "+
+		"Prometheus metrics (/metrics) on this `address`: host:port, where the default host is 127.0.0.1")
+	cli.PathVar(cmd.Flags(), &f.tokenFile, "http-token-file", "require the token in this `file` to "+
+		"open the live page; mandatory unless --http is a loopback address")
+	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "when no token is required, also accept "+
+		"this host `name` in the live page's URL, for example behind a reverse proxy; may be repeated")
 }
 
 // minToken is the minimum token length in bytes. (16 random bytes give 32 hex digits.)
@@ -136,7 +136,7 @@ func servePage(ctx context.Context, addr string, opt page.Options) (*pageServer,
 	go func() {
 		defer close(s.done)
 		if err := s.server.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			opt.Log.Error("the live page's server has failed", "err", err)
+			opt.Log.Error("the HTTP server of the live page failed", "err", err)
 		}
 	}()
 	return s, nil

@@ -25,9 +25,10 @@ func newLogQuery() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "query",
 		Short: "Search a stored log",
-		Long: `Print the records that match all filters, in chronological order. By default the
-last --limit records are printed; use --first for the first ones. A repeated
-filter matches any of its values.`,
+		Long: `Search a log that "zyre log collect" has stored, and print the records that
+match all filters, oldest first. If more than --limit records match, only the
+newest are printed; use --first for the oldest. If you repeat a filter, a record
+can match any of its values.`,
 		Example: `  zyre log query --db mesh.db --since 1h --level warning
   zyre log query --db mesh.db --node alice --peer bob --event enter,exit
   zyre log query --db mesh.db --since 1d --fold
@@ -121,9 +122,9 @@ func newLogExport() *cobra.Command {
 		Use:   "export [FILE]",
 		Short: "Export a stored log as JSON lines or CSV",
 		Long: `Write all records that match the filters, oldest first, to FILE or standard
-output, as one JSON object per line or as CSV. Newer records that are stored
-during the export are included. An existing FILE is replaced only when the
-export is complete.`,
+output, as one JSON object per line or as CSV. Records that arrive during the
+export are included. An existing FILE is replaced only when the export is
+complete.`,
 		Example: `  zyre log export --db mesh.db mesh.jsonl
   zyre log export --db mesh.db --csv --since 7d week.csv
   zyre log export --db mesh.db --event exit | jq -r .attrs.reason`,

@@ -93,7 +93,7 @@ func TestLogQuery(t *testing.T) {
 	}
 }
 
-func TestNodesAreFoundAsPeopleWriteThem(t *testing.T) {
+func TestNodeFiltersAcceptCommonFormats(t *testing.T) {
 	nodes := []store.Node{{ID: zyre.ID{1}, Name: "Jose\u0301 "}, {ID: zyre.ID{2}, Name: "JOSÉ"}, {ID: zyre.ID{3}, Name: "日本語"}, {ID: zyre.ID{0xAB}, Name: "x"}}
 	for who, want := range map[string]string{"José": "1 2", "JOSÉ": "2", "日本語 ": "3", "ab0": "171", "": "", "日本": "", "?": ""} {
 		var got []string
@@ -190,7 +190,7 @@ func TestLogTrace(t *testing.T) {
 	}
 }
 
-func TestLogOfNothingIsAnError(t *testing.T) {
+func TestMissingLogIsAnError(t *testing.T) {
 	db, dir := storedLog(t), t.TempDir()
 	text := filepath.Join(dir, "notes.txt")
 	if err := os.WriteFile(text, []byte(strings.Repeat("not a database\n", 100)), 0o600); err != nil {

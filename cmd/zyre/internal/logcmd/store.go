@@ -41,7 +41,7 @@ func (f *storeFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.schema, "schema", postgres.DefaultSchema, "PostgreSQL `schema` of the log's tables (with --dsn)")
 }
 
-// openMode says how a log is opened.
+// openMode specifies how a log is opened.
 type openMode struct {
 	create, write, sync bool
 	log                 *slog.Logger

@@ -42,9 +42,11 @@ buffered.`,
 	fs := cmd.Flags()
 	cli.DurationVar(fs, &tail.end.time, "for", 0, "stop after this `time` (default: never)")
 	fs.IntVar(&tail.end.count, "count", 0, "stop after `N` records (default: never)")
-	fs.StringVar(&tail.level, "level", "", "print only records of this `level` or more severe: error, warning, info or "+
-		"debug (default: all)")
-	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text, join, leave, enter, exit, send, recv, evasive, silent, leader, gap, status, heard; may be repeated")
+	fs.StringVar(&tail.level, "level", "", "print only records at this `level` or a more severe "+
+		"one: error, warning, info or debug (default: all)")
+	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text (a log line), "+
+		"join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is back), leader, "+
+		"gap (records were lost) or status; may be repeated")
 	fs.StringArrayVar(&tail.nodes, "node", nil, "print only records reported by this `node` (a name, ID or ID prefix); may be repeated")
 	fs.BoolVar(&tail.history, "history", false, "also print earlier records that nodes still have buffered")
 	addFold(cmd, &tail.fold)

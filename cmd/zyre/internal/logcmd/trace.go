@@ -27,10 +27,11 @@ func newLogTrace() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace A B",
 		Short: "Compare what two nodes reported about each other",
-		Long: `Print what node A reported about B side by side with what B reported about A,
-along with the groups that each joined and left. Matching events, such as the
-two ENTERs of one connection, share a line. They are also used to estimate the
-clock skew between the nodes; all times are shown on A's clock.
+		Long: `Debug the connection between two nodes with a stored log. The command shows what
+node A reported about B next to what B reported about A, along with the groups
+that each joined and left. Matching events, such as the two ENTER events for one
+connection, share a line. They are also used to estimate the clock skew between
+the nodes; all times are shown on A's clock.
 
 An event that only one node reported is on a line of its own, and often points
 to the problem.`,

@@ -73,7 +73,7 @@ func (c collecting) kill(t *testing.T) {
 	if err := c.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = c.Wait() // says that it was killed
+	_ = c.Wait() // the error only reports that it was killed
 }
 
 // TestWeekOfACollector moves the log away every day, fills the disk twice and kills the
@@ -136,7 +136,7 @@ func TestWeekOfACollector(t *testing.T) {
 	checkWeek(t, dir, nodes[0].Name(), nodes[1].Name(), said)
 }
 
-// giveBack does what the collector's warning says about the last records of a moved log.
+// giveBack follows the advice in the collector's warning about the last records of a moved log.
 func giveBack(t *testing.T, c collecting, moved string) {
 	t.Helper()
 	_, command, printedRows := strings.Cut(c.stderr.String(), "run mv ")

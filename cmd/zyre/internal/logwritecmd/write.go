@@ -43,8 +43,8 @@ none appears within --wait.`,
 		RunE: f.run,
 	}
 	fs := cmd.Flags()
-	fs.StringVar(&f.level, "level", "info", "`level` of the line: error, warning, info or debug")
-	fs.StringArrayVar(&f.attrs, "attr", nil, "attribute `key=value` of the line; may be repeated")
+	fs.StringVar(&f.level, "level", "info", "severity `level` of the line: error, warning, info or debug")
+	fs.StringArrayVar(&f.attrs, "attr", nil, "attach this `key=value` attribute to the line; may be repeated")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
 	f.mesh.Add(cmd)
 	return cmd

@@ -42,7 +42,7 @@ func TestLinesReachTheCollector(t *testing.T) {
 	}
 }
 
-func TestALineThatNobodyGetsIsAFailure(t *testing.T) {
+func TestWriteFailsWithoutACollector(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{
 		"hello --wait 0s":      "no collector was found",

@@ -30,9 +30,10 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "map",
 		Short: "Read and write a replicated key-value store",
-		Long: `Read and write a shared map: a key-value store that is replicated to all of its
-members. A map exists only while at least one member is running, so run "zyre
-map keep" on a host that stays online.`,
+		Long: `Read and write a shared map: a key-value store that is replicated across nodes.
+Each node that holds a replica is a member of the map. A map is available only
+while at least one member is running, so start "zyre map keep" on a host that
+stays online before you use the other commands.`,
 		Example: `  zyre map keep lobby --file lobby.map   # on a machine that is always on
   zyre map set lobby color blue
   zyre map get lobby color
@@ -117,10 +118,10 @@ func newSet() *cobra.Command {
 		Use:   "set MAP KEY VALUE...",
 		Short: "Set the value of a key",
 		Args:  cli.Wants(3, -1, "MAP KEY VALUE..."),
-		Long: `Set the value of a key and replicate it to all members. The words of VALUE are
-joined with spaces. If VALUE is "-", the value is read from standard input. If
-any members store the map in a file, the command fails unless at least one of
-them has saved the value.`,
+		Long: `Set the value of a key and send it to all replicas of the map. The words of
+VALUE are joined with spaces. If VALUE is "-", the value is read from standard
+input. If some replicas store the map in a file, the command succeeds only once
+at least one of them has saved the value.`,
 		Example: "  zyre map set lobby color blue\n  zyre map set lobby sensor/attic 21.5 --ttl 10m",
 	}
 	c.Args = cobra.MatchAll(c.Args, func(*cobra.Command, []string) error {
@@ -147,7 +148,7 @@ func newDelete() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "del MAP KEY",
 		Short:   "Delete a key",
-		Long:    "Delete a key on all members. The command fails if the key does not exist.",
+		Long:    "Delete a key from all replicas of a map. The command fails if the key does not\nexist.",
 		Args:    cli.Wants(2, 2, "MAP KEY"),
 		Example: "  zyre map del lobby color",
 	}
@@ -186,8 +187,8 @@ func newWatch() *cobra.Command {
 		Use:   "watch MAP [PREFIX]",
 		Short: "Print keys and values, and then every change",
 		Long: `Print the keys that begin with PREFIX and their values, then print every change
-until interrupted. This command is not a replica: if no member of the map is
-online, it waits for one.`,
+until interrupted. This command does not hold a replica of the map. If no
+replica is online, it waits for one.`,
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map watch lobby",
 	}
@@ -217,12 +218,13 @@ func newKeep() *cobra.Command {
 		Use:   "keep MAP",
 		Short: "Run a persistent replica of a map",
 		Args:  cli.Wants(1, 1, "MAP"),
-		Long: `Run a replica of a map, so that the map persists while all other members are
-offline. With --file, the map also survives a restart. --flush batches the
-writes to that file, which reduces wear on an SD card.
+		Long: `Run a replica of a shared map, so that the map stays available when all other
+nodes are offline. With --file, the map also survives a restart. --flush batches
+the writes to that file, which reduces wear on an SD card.
 
-If the roster has rules, this member needs the "keep" permission. Without that
-permission, it can pass on only the keys that the rules allow it to write.`,
+If the roster has rules, this node needs the "keep" permission for the map.
+Without that permission, it can replicate only the keys that it is allowed to
+write itself.`,
 		Example: "  zyre map keep lobby --file lobby.map\n  zyre map keep readings --file readings.map --flush 5m",
 	}
 	c.RunE = func(cmd *cobra.Command, args []string) (err error) {

@@ -44,7 +44,7 @@ func TestMap(t *testing.T) {
 	run(cli.ExitFailure, "get", "lobby", "color")
 }
 
-func TestReadersAreNoMembers(t *testing.T) {
+func TestReadersAreNotMembers(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	watch := clitest.Start(t, nil, clitest.OnLoopback(port, "map", "watch", "lobby", "--json")...)

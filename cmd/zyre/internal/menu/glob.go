@@ -14,7 +14,7 @@ import (
 var errNoMatch = errors.New("no file matches")
 
 // glob returns the paths that a pattern matches, sorted within each directory. A path that has no wildcard, or
-// that exists, stands for itself.
+// that exists, is returned unchanged.
 //
 // As is usual on Windows, case is ignored, brackets have no meaning, and a final ".*" also matches names
 // without a dot. Wildcards do not match hidden files, unless the pattern of the name begins with a dot.

@@ -18,7 +18,7 @@ func runSmall(t *testing.T, line string) (code int, output string) {
 	return code, out.String()
 }
 
-func TestALackingCommandNamesTheFullProgram(t *testing.T) {
+func TestAnUnavailableCommandRefersToTheFullProgram(t *testing.T) {
 	commands := []string{"chat", "top", "bridge", "mqtt", "demo", "bench", "tester", "man"}
 	for _, cmd := range logcmd.New().Commands() {
 		if cmd.Name() != "write" {

@@ -13,8 +13,8 @@ import (
 // allArguments marks a command that takes any number of paths.
 const allArguments = math.MaxInt
 
-// pathArguments says for each command how many of its first arguments may name existing files or directories.
-// Texts, the commands of other programs, and files to be written are not patterns.
+// pathArguments maps each command to the number of its leading arguments that may refer to existing
+// files or directories. Message texts, child commands and output files are never expanded.
 var pathArguments = map[string]int{
 	"publish":        allArguments,
 	"receive":        1,
@@ -27,7 +27,7 @@ var pathArguments = map[string]int{
 }
 
 // expandWildcards makes the commands of pathArguments below cmd expand * and ?. They do so after
-// parsing their flags, so that no file name is taken for a flag.
+// parsing their flags, so that no file name is mistaken for a flag.
 func expandWildcards(cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
 		expandWildcards(sub)

@@ -30,11 +30,14 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mqtt --broker URL [--export FILTER]... [--import FILTER]...",
 		Short: "Bridge topics, maps and presence to an MQTT broker",
-		Long: `Forward topics between this mesh and an MQTT 5 broker: --export from the mesh to
-the broker, and --import from the broker to the mesh. Messages never loop, even
-if the filters overlap. With --map NAME, each key of that map is published as
-the read-only retained topic NAME/KEY. The retained topics zyre/nodes/NAME and
-zyre/bridges/NAME report whether each node and bridge is "online" or "offline".
+		Long: `Forward messages between this mesh and an MQTT 5 broker. --export selects the
+topics to send to the broker, and --import selects the topics to receive from
+it. Messages never loop, even if the filters overlap.
+
+With --map NAME, each key of that shared map is published to the broker as the
+retained topic NAME/KEY; MQTT clients cannot change the map. The retained topics
+zyre/nodes/NAME and zyre/bridges/NAME report whether each node and bridge is
+"online" or "offline".
 
 The bridge waits for a broker that is not up yet, reconnects with backoff, and
 buffers messages in the meantime. Pass a password with --password-file or in
@@ -53,8 +56,8 @@ MQTT_PASSWORD, never in the URL.`,
 	fs.StringArrayVar(&c.cfg.Import, "import", nil, "send topics that match this `filter` to the mesh;\nmay be repeated")
 	fs.StringArrayVar(&c.cfg.Maps, "map", nil, "mirror the shared map with this `name` as retained\ntopics; may be repeated")
 	fs.StringVar(&c.cfg.Prefix, "prefix", mqttbridge.DefaultPrefix, "`topic` prefix for the online/offline status topics")
-	fs.IntVar(&c.cfg.MaxMessages, "buffer", mqttbridge.DefaultMaxMessages, "buffer `N` messages per direction")
-	fs.StringVar(&c.bufferSize, "buffer-size", "64MiB", "`size` of the buffer per direction")
+	fs.IntVar(&c.cfg.MaxMessages, "buffer", mqttbridge.DefaultMaxMessages, "buffer up to `N` messages in each direction")
+	fs.StringVar(&c.bufferSize, "buffer-size", "64MiB", "maximum `size` of the buffered messages in each direction")
 	fs.StringVar(&broker.User, "user", "", "user `name` at the broker ($MQTT_USER)")
 	cli.PathVar(fs, &broker.PasswordFile, "password-file", "read the password from this `file`\n(default: the value of $MQTT_PASSWORD)")
 	cli.PathVar(fs, &broker.CAFile, "tlsca", "trust only the certificate authorities in this `file`")

@@ -26,15 +26,18 @@ func NewListen() *cobra.Command {
 		Use:   "listen [--on EVENT -- COMMAND...]",
 		Short: "Print mesh events as they happen",
 		Long: `Join the mesh and print its events: peers entering and exiting, peers joining
-and leaving groups, and the messages that this node receives. Shouts are
-received only for the groups given with --group.
+and leaving groups, and the messages that this node receives. Shouts (group
+messages) are received only for the groups given with --group.
 
-With --on, run COMMAND for each event of the given type, one at a time: enter,
-exit, join, leave, whisper, shout, leader, evasive or silent. The event is
-passed in the environment variables ZYRE_TYPE, ZYRE_PEER, ZYRE_PEER_NAME,
-ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON and ZYRE_TEXT. ZYRE_TEXT contains up to
-64 KiB of the message's first frame, with NUL bytes removed. The unmodified
-frame is on standard input.
+With --on, COMMAND runs for each event of the given type, one event at a time.
+The types are enter, exit, join, leave, whisper, shout, leader (a group has
+elected one), evasive (a peer has gone quiet) and silent (it has also failed to
+answer a ping).
+
+The event is passed in the environment variables ZYRE_TYPE, ZYRE_PEER,
+ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON and ZYRE_TEXT. ZYRE_TEXT
+contains up to 64 KiB of the message's first frame, with NUL bytes removed.
+COMMAND can read the unmodified frame from standard input.
 
 ZYRE_PEER and ZYRE_PEER_NAME are not verified. ZYRE_PEER_KEY, ZYRE_PEER_MEMBER
 and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
@@ -65,7 +68,7 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &until.time, "for", 0, "stop after this `time` (default: never)")
-	cmd.Flags().StringArrayVar(&on, "on", nil, "run the command after -- for each `event` of this type; may be repeated")
+	cmd.Flags().StringArrayVar(&on, "on", nil, "run COMMAND for each `event` of this type; may be repeated")
 	cmd.Flags().IntVar(&until.count, "count", 0, "stop after `N` events (default: never)")
 	flags.Add(cmd)
 	return cmd

@@ -47,7 +47,7 @@ func TestCommandsShowMembersAndWhisperToAllTheirNodes(t *testing.T) {
 	}
 }
 
-func TestListenSaysThatThePassphraseDiffers(t *testing.T) {
+func TestListenReportsAPassphraseMismatch(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	port := clitest.Port(t)

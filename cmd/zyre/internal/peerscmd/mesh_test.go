@@ -95,7 +95,7 @@ func TestWhisperToNobody(t *testing.T) {
 	}
 }
 
-func TestWhisperToTwoOfOneName(t *testing.T) {
+func TestWhisperToAnAmbiguousName(t *testing.T) {
 	port := clitest.Port(t)
 	_, one := clitest.StartListen(t, port, "bob")
 	_, two := clitest.StartListen(t, port, "bob")
@@ -133,7 +133,7 @@ func TestShoutReachesEveryMember(t *testing.T) {
 }
 
 // An accent may be a character of its own, or part of its letter.
-func TestShoutFindsTheGroupThatReadsTheSame(t *testing.T) {
+func TestShoutMatchesEquivalentGroupNames(t *testing.T) {
 	port := clitest.Port(t)
 	mac, _ := clitest.StartListen(t, port, "mac", "--group", "Cafe\u0301")
 	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "shout", "Café", "hello")...)
@@ -190,7 +190,7 @@ func TestPingAnswersPing(t *testing.T) {
 	}
 }
 
-func TestPingGreetsWhoDoesNotPing(t *testing.T) {
+func TestPingIsSentToPeersThatDoNotPing(t *testing.T) {
 	port := clitest.Port(t)
 	l, id := clitest.StartListen(t, port, "ear")
 	p := clitest.Start(t, nil, clitest.OnLoopback(port, "ping", "--name", "pinger")...)
@@ -203,7 +203,7 @@ func TestPingGreetsWhoDoesNotPing(t *testing.T) {
 	p.Want(id[:6])
 }
 
-func TestStaticPeersMeetWithoutBeacons(t *testing.T) {
+func TestStaticPeersConnectWithoutBeacons(t *testing.T) {
 	l := clitest.Start(t, nil, "listen", "--json", "--name", "fixed", "--interface", "lo", "--port", "-1")
 	l.Want(`"type":"READY"`)
 	endpoint := clitest.Events(t, l.Stdout.String())[0].Endpoint

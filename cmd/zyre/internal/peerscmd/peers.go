@@ -26,10 +26,11 @@ func NewPeers() *cobra.Command {
 		Short: "List the peers in the mesh",
 		Long: `Join the mesh, discover peers for the time given by --wait, and list them.
 
-RTT is the round-trip time of the last PING or of the handshake. NAME is chosen
-by the peer and is not verified. MEMBER and ROLES come from the roster or
-keyring entry for the peer's key. PATH is direct, reverse (only one side can
-dial the other) or relay:NAME.`,
+In the table, NAME is chosen by the peer and is not verified. In a secure mesh,
+MEMBER and ROLES show the peer's authenticated identity. RTT is the most
+recently measured round-trip time. PATH shows how the peer is connected: direct,
+reverse (only one side can open connections) or relay:NAME (through the node
+NAME).`,
 		Example: `  zyre peers
   zyre peers --wait 500ms --interface lo
   zyre peers --json | jq -r 'select(.type == "PEER").name'`,

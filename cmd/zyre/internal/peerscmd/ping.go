@@ -24,10 +24,11 @@ func NewPing() *cobra.Command {
 		Use:     "ping",
 		Aliases: []string{"zpinger"},
 		Short:   "Measure the round-trip time to every peer",
-		Long: `Join the mesh and whisper a ping to each peer, first when it connects and then
-at the interval given by --every. Print the round-trip time of each reply, and
-reply to pings from others. Peers that are not running this command receive the
-ping as an ordinary whisper and might not reply.`,
+		Long: `Measure the round-trip time to other nodes that also run "zyre ping". The
+command sends a ping to each peer when it connects, and then at the interval
+given by --every. It prints the time of each reply, and answers the pings that
+it receives. Other programs see the ping as an ordinary message, and might not
+reply.`,
 		Example: `  zyre ping
   zyre ping --for 3s --interface lo
   zyre zpinger                        # alias, named after the C tool`,

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 )
 
-func TestACommandGetsWhatAPeerThatHasLeftHadProved(t *testing.T) {
+func TestACommandGetsTheIdentityOfADepartedPeer(t *testing.T) {
 	members := rostertest.New(t, "", "s1 sensor indoor")
 	port := clitest.Port(t)
 	args := clitest.OnLoopback(port, "listen", "--roster", members.Dir(rostertest.Owner), "--on", "exit")

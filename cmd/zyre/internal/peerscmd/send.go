@@ -20,15 +20,15 @@ func NewWhisper() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "whisper PEER TEXT...",
 		Short: "Send one message to one peer",
-		Long: `Wait for a peer, send it a single-frame message, and exit. PEER is a name, an ID
-in any format, or an ID prefix. If several peers share the name, the command
+		Long: `Wait for a peer, send it one message, and exit. PEER is the peer's name, its ID,
+or the first digits of its ID. If several peers share the name, the command
 fails and lists their IDs. The words of TEXT are joined by spaces; "-" sends
 standard input unchanged.
 
 If PEER is a name in the roster or keyring, the message goes to the nodes that
-have that member's key, whatever they call themselves. Nodes that only observe
-or send, such as zyre peers and zyre top, are skipped. Some other nodes, such as
-zyre serve, accept the message but discard it.`,
+have that member's key, whatever they call themselves. Nodes that do not display
+messages, such as "zyre peers" and "zyre top", are skipped. A few others, such
+as "zyre serve", accept the message but discard it.`,
 		Example: `  zyre whisper bob "the door is open"
   zyre whisper 3F2A1B9C hello --wait 10s
   date | zyre whisper bob -`,
@@ -70,12 +70,12 @@ func NewShout() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shout GROUP TEXT...",
 		Short: "Send one message to a group",
-		Long: `Wait for members of a group, send them a single-frame message, and exit. The
+		Long: `Wait for members of a group, send one message to all of them, and exit. The
 command does not join the group. The words of TEXT are joined by spaces; "-"
 sends standard input unchanged.
 
-If an unreachable node might belong to the group, the command still sends to the
-reachable members and prints a warning on standard error.`,
+If the command discovers a node that it cannot connect to and that might be in
+the group, it prints a warning and still sends the message to the other members.`,
 		Example: `  zyre shout CHAT "lunch is ready"
   zyre shout SENSORS - < reading.json`,
 		Args: cli.Wants(2, -1, "GROUP TEXT..."),

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
-func TestSignalsLeavePolitely(t *testing.T) {
+func TestSignalsCauseAGracefulExit(t *testing.T) {
 	for _, sig := range []os.Signal{syscall.SIGINT, syscall.SIGTERM} {
 		t.Run(sig.String(), func(t *testing.T) {
 			port := clitest.Port(t)

@@ -38,7 +38,7 @@ func freeAddress(t *testing.T) string {
 
 // Two nodes connect without beacons: the second one knows the address of the first. A third node has another
 // key and connects to neither.
-func TestNodesMeetBySwim(t *testing.T) {
+func TestNodesDiscoverEachOtherWithSwim(t *testing.T) {
 	t.Parallel()
 	key, other := clitest.WriteFile(t, "key", "MDEyMzQ1Njc4OWFiY2RlZg=="), clitest.WriteFile(t, "key", "ZmVkY2JhOTg3NjU0MzIxMA==")
 	at := freeAddress(t)

@@ -16,17 +16,12 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// New returns the command "pipe".
-func New() *cobra.Command {
-	flags := cli.MeshFlags{Limits: pipe.NodeLimits(), ExtraHeaders: pipe.Headers(), ExtraGroups: pipe.Groups()}
-	var box string
-	cmd := &cobra.Command{
-		Use:   "pipe",
-		Short: "Run a node controlled by JSON-RPC on stdin and stdout",
-		Long: `Run a node on behalf of a program in any language. The program starts this
-command and exchanges JSON-RPC 2.0 messages with it, one per line. At the end of
-the input, the node leaves the mesh. In the table, BODY stands for a "text"
-field, or a "body64" field with base64 data.
+const pipeHelp = `Run a node that your own program controls, in any language. The program starts
+this command and exchanges JSON-RPC 2.0 messages with it on standard input and
+output, one per line. When standard input is closed, the node leaves the mesh.
+
+In the table below, parameters in brackets are optional, and durations are in
+seconds. BODY stands for a "text" field, or a "body64" field with base64 data.
 
   METHOD       PARAMS                              RESULT
   peers        [group]                             peers
@@ -52,11 +47,21 @@ field, or a "body64" field with base64 data.
   map.keep     map, file, [flush]
   log          text, [level, attrs]                collectors
 
-Durations are in seconds. The program receives the notifications "event",
-"message", "change" and "file", with the fields that --json prints for listen,
-sub, map watch and receive. It must answer the requests "call", "letter" and
-"install" with a BODY or an error. If the program reads too slowly, events are
-dropped and a DROPPED event reports how many.`,
+The node sends the notifications "event", "message", "change" and "file" to the
+program. They have the same fields as the --json output of listen, sub, map
+watch and receive, respectively. The node also sends the requests "call",
+"letter" and "install", which the program must answer with a BODY or an error.
+If the program reads too slowly, events are dropped and a DROPPED event reports
+how many. See docs/reference/pipe.md for details.`
+
+// New returns the command "pipe".
+func New() *cobra.Command {
+	flags := cli.MeshFlags{Limits: pipe.NodeLimits(), ExtraHeaders: pipe.Headers(), ExtraGroups: pipe.Groups()}
+	var box string
+	cmd := &cobra.Command{
+		Use:   "pipe",
+		Short: "Run a node controlled by JSON-RPC on stdin and stdout",
+		Long:  pipeHelp,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"peers"}' | zyre pipe
   zyre pipe --name pump --box pump.db --low-power`,
 		Args: cli.Wants(0, 0, ""),
@@ -87,7 +92,7 @@ dropped and a DROPPED event reports how many.`,
 			return conn.Close(cmd.Context(), err)
 		},
 	}
-	cli.PathVar(cmd.Flags(), &box, "box", "`file` that stores letters and this node's ID")
+	cli.PathVar(cmd.Flags(), &box, "box", "`file` that stores letters (store-and-forward messages) and this node's ID")
 	flags.Add(cmd)
 	return cmd
 }

@@ -32,8 +32,9 @@ func NewSub() *cobra.Command {
 		Use:   "sub FILTER...",
 		Short: "Subscribe to topics and print their messages",
 		Long: `Subscribe to topics, and print each message once, even if several filters match.
-In a filter, + matches one level and a final # any number of levels. Quote #,
-because shells treat it as a comment. Long messages are abbreviated; --json
+A topic consists of levels separated by slashes. In a filter, + matches one
+level, and a final # matches any number of levels. Put # in quotes, because
+shells treat it as the start of a comment. Long messages are abbreviated; --json
 prints them in full, as "text" or, for binary data, as "body64".`,
 		Example: `  zyre sub 'home/+/temperature' 'alarm/#'
   zyre sub '#' --for 10s --json
@@ -63,7 +64,7 @@ func (s *subscriber) check() error {
 			return &console.UsageError{Err: err}
 		}
 		if strings.ContainsAny(filter, "*>") {
-			fmt.Fprintf(s.stderr, "zyre: * and > in %q match only themselves: the wildcards are + and #\n", filter)
+			fmt.Fprintf(s.stderr, "zyre: * and > in %q are not wildcards: use + and # instead\n", filter)
 		}
 	}
 	return nil

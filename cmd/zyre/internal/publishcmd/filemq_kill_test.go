@@ -32,7 +32,7 @@ func killsOr(few int) int {
 
 // The server and the client are killed at random points, again and again, while files are
 // written, replaced, shortened and deleted. No incomplete file may get its final name. In the
-// end both folders must be equal, and little may have been sent twice.
+// end both directories must be equal, and little may have been sent twice.
 func TestFilemqSurvivesKills(t *testing.T) {
 	kills := killsOr(long.Pick(3, 12))
 	w := newKillWorld(t)
@@ -243,7 +243,7 @@ func (w *killWorld) until(holds func() string) {
 	}
 }
 
-// files returns the content of each file in a folder.
+// files returns the content of each file in a directory.
 func files(t *testing.T, dir string) map[string][]byte {
 	t.Helper()
 	found := map[string][]byte{}
@@ -268,7 +268,7 @@ func files(t *testing.T, dir string) map[string][]byte {
 	return found
 }
 
-// same describes a difference between the folders, or returns "".
+// same describes a difference between the directories, or returns "".
 func (w *killWorld) same() string {
 	want, got := files(w.t, w.source), files(w.t, w.inbox)
 	for name, data := range want {
@@ -296,7 +296,7 @@ func (w *killWorld) nothingIsHalf() {
 
 // A client that was killed after nine tenths of a file gets only the last tenth after its
 // restart.
-func TestFilemqGoesOnAfterAKill(t *testing.T) {
+func TestFilemqResumesAfterAKill(t *testing.T) {
 	long.Only(t)
 	const size = 100 << 20
 	w := newKillWorld(t)
@@ -316,7 +316,8 @@ func TestFilemqGoesOnAfterAKill(t *testing.T) {
 	w.until(w.same)
 	again := w.wire.count() - size
 	t.Logf("killed at %d of %d bytes; %d bytes were sent twice, or around them", before, size, again)
-	// What was on its way is lost. A busy machine looks like a far link, which has the largest window.
+	// Data in flight is lost. A busy machine looks like a high-latency link, which has the largest
+	// window.
 	const window = 16 << 20
 	if again > window+size/50 {
 		t.Errorf("%d bytes were sent twice", again)

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/units"
 )
 
-// InboxFlags are the limits of what a command receives.
+// InboxFlags are the flags that limit which files a command accepts.
 type InboxFlags struct {
 	from    []string
 	file    string
@@ -19,10 +19,12 @@ type InboxFlags struct {
 
 // Add registers the flags.
 func (f *InboxFlags) Add(fs *pflag.FlagSet) {
-	fs.StringArrayVar(&f.from, "from", nil, "accept files only from this `peer`; may be repeated.\nRoster members, roles and names in --allow are\nauthenticated; other names and IDs can be forged")
+	fs.StringArrayVar(&f.from, "from", nil, "accept files only from this `peer`; may be repeated. "+
+		"Members and roles from the roster, and names from --allow, are authenticated; any other name or "+
+		"ID can be forged")
 	fs.StringVar(&f.file, "max-file", "", "refuse files above this `size`, such as 500M")
 	fs.StringVar(&f.folder, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
-	fs.StringVar(&f.reserve, "reserve", "", "`size` of the disk space to keep free (default: 5% of\nthe disk, but at most 100M)")
+	fs.StringVar(&f.reserve, "reserve", "", "keep at least this `size` free on the disk (default: 5% of the disk, but at most 100M)")
 }
 
 // Apply sets the limits in opt.

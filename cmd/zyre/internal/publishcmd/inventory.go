@@ -19,10 +19,11 @@ func NewInventory() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inventory",
 		Short: "List the files that each receiver has",
-		Long: `List the files on each receiver that is online. Each row shows a file's SHA-256
-digest, when the file last changed (by the receiver's clock), and the result of
-the command that the receiver runs for each file. The result is ok, failed,
-waiting, refused (the command could not start), or stored (no command has run).
+		Long: `List the files on each receiver (a node that runs "zyre receive") that is
+online. Each row shows a file's SHA-256 digest, when the file last changed (by
+the receiver's clock), and the result of the command that the receiver runs for
+each file. The result is ok, failed, waiting, refused (the command could not
+start), or stored (no command has run).
 
 A receiver lists only the files that you are allowed to publish to it. Receivers
 that run an older release are listed without files. The exit code is 1 if there

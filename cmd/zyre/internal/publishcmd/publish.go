@@ -25,33 +25,35 @@ const publishHelp = `Send files and directories to all receivers: nodes that run
 programs that use the Go package "content". With --group, send only to the
 members of that group. The command exits when every receiver has the files.
 
-Inside a directory, publish skips hidden files, backups, links to directories,
-device files, unreadable files and files with unsupported names, and lists them
-on standard error. It never sends roster directories, or the keys and passphrase
-that this node uses. It does not read .gitignore.
+Inside a directory, publish skips hidden files, backup files, links to
+directories, device files, unreadable files and files with unsupported names,
+and lists them on standard error. It never sends roster directories, or the keys
+and passphrase that this node uses. It does not read .gitignore.
 
 Receivers store each file under its original name. To choose a different name,
-use --as NAME. The name can contain slashes. "publish FILE NAME" does the same,
-but if a file called NAME exists, both files are published instead.
+use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
+for --as NAME, unless a file called NAME exists; in that case, both files are
+published.
 
 With --stay, publish keeps running. It sends the files to receivers that connect
 later, and updates all receivers when you change or delete one of the files.
-Files that you add to a directory later are not sent, so renaming a file only
-deletes the receivers' copies. To mirror a whole directory, use zyre filemq
-server.
+Files that you add to a directory later are not sent. If you rename a file,
+receivers therefore delete the old name and do not get the new one. To mirror a
+whole directory, use zyre filemq server.
 
 With --to, only one peer gets the files. The command waits until that peer is
 online and has received them. If the name is listed in the roster or in --allow,
 the peer must authenticate with the listed key.
 
-With --expect, publish also waits for specific devices to confirm the files.
-Pass device names, or a role to expect every member with that role. --wait
-limits the wait for an offline device, but not for a transfer or a receiver's
-command that is still running. With --stay, the exit code depends on which
-devices have confirmed when you stop publish.
+With --expect, publish fails unless the devices that you name confirm that they
+have the files. Pass device names, or a role to expect every roster member with
+that role. --wait limits how long publish waits for a device that is offline; it
+does not limit a transfer or a receiver's command that is in progress. With
+--stay, the exit code depends on which devices have confirmed by the time you
+stop publish.
 
-With --role and --stay, publish keeps every member with that role on this
-version, including members that join later. zyre inventory lists the files on
+With --role and --stay, publish keeps the files up to date on every member with
+that role, including members that join later. zyre inventory lists the files on
 each device.
 
 A receiver can run a command for each file (zyre receive DIR -- COMMAND), and
@@ -60,15 +62,15 @@ same name. This enables delta updates, and lets you roll back by publishing the
 old version. If each version has a different name, rolling back does not work,
 because receivers do not rerun COMMAND for a file that they already installed.
 
-Each run of publish normally counts as a new publication: it replaces the
-receivers' version, and makes them retry a failed COMMAND. The exception is
-restarting publish --stay with unchanged files. In that case, a receiver whose
-version is newer, or might be newer, keeps its version and reports a conflict.
-Add --force to make such a restart count as a new publication.
+Running publish again normally replaces the version that receivers have, and
+makes them retry a COMMAND that failed. Restarting publish --stay with unchanged
+files is an exception, so that a restart cannot undo an update. In that case, a
+failed COMMAND is not retried, and a receiver whose version is newer, or might
+be newer, keeps it and reports a conflict. Add --force to override this.
 
-Your configuration directory stores a counter that tells receivers which
-publication is newer. If you use a passphrase without --cert, that directory
-also stores a key that identifies you as the same publisher in later runs.
+To tell receivers which version is newer, publish keeps a counter in your
+configuration directory. If you use a passphrase without --cert, it also keeps a
+key there, by which receivers recognize you as the same publisher in later runs.
 
 To resume an interrupted transfer, run publish again. Stopping publish does not
 withdraw a file, because receivers might finish downloading it from each other.
@@ -95,7 +97,7 @@ func NewPublish() *cobra.Command {
 		Example: `  zyre publish holiday.mp4
   zyre publish *.jpg
   zyre publish build/app.tar.gz --as releases/app-1.2.tar.gz --group DEPLOY
-  zyre publish config.json --stay       # and its changes
+  zyre publish config.json --stay       # also send later changes
   zyre publish holiday.mp4 --to ann     # waits if she is offline
   zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m
   zyre publish fw.bin --role sensor --stay`,
@@ -109,7 +111,8 @@ func NewPublish() *cobra.Command {
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
 	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, replace the receivers' version and retry\nfailed commands even if your files are unchanged")
-	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first receiver; the default\nchanges to 30s with --expect or --role, and to\nunlimited with --to")
+	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first "+
+		"receiver; unless you set it, it is 30s with --expect or --role, and unlimited with --to")
 	flags.Add(cmd)
 	return cmd
 }

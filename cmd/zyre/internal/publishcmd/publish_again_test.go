@@ -32,7 +32,7 @@ func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
 		t.Errorf("the second version: %s", second.Stderr)
 	}
 
-	// Another user has no folder for a key.
+	// Another user has no directory for a key.
 	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
 		t.Setenv(name, secret)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-// pictures returns a folder with pictures, and with other files that programs have left there.
+// pictures returns a directory with pictures, and with other files that programs have left there.
 func pictures(t *testing.T) (dir string) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "pictures")

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestPublishNamesWhatItLeavesOut(t *testing.T) {
+func TestPublishListsSkippedFiles(t *testing.T) {
 	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
 	receiver(t, port, in, "bob")

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestPublishSaysThatNewNamesAreLeftOut(t *testing.T) {
+func TestPublishWarnsThatNewFilesAreSkipped(t *testing.T) {
 	dir := pictures(t)
 	p := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "publish", dir, "--stay")...)
 	if !p.Stderr.Await("left out (hidden)") {

@@ -40,7 +40,7 @@ func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
 	}
 }
 
-func TestAWaitingPublisherEndsWhenItLosesTheRight(t *testing.T) {
+func TestAWaitingPublisherExitsWhenItLosesPermission(t *testing.T) {
 	long.Only(t)
 	ownConfig(t)
 	r := rostertest.New(t, "", "away")

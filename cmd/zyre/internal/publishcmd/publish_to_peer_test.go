@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// namesake starts a node called ann that takes no files.
+// namesake starts a node called ann that accepts no files.
 func namesake(t *testing.T, port string) *zyre.Node {
 	cfg := zyre.Config{Name: "ann", Interface: "lo", BeaconPort: servicetest.Must(strconv.Atoi(port)), Discard: true}
 	node := servicetest.Must(zyre.Start(t.Context(), cfg))
@@ -24,7 +24,7 @@ func namesake(t *testing.T, port string) *zyre.Node {
 	return node
 }
 
-func TestPublishToMeansTheNodeThatReceives(t *testing.T) {
+func TestPublishToSelectsTheNodeThatReceives(t *testing.T) {
 	long.Only(t)
 	ownConfig(t)
 	port := clitest.Port(t)
@@ -45,7 +45,7 @@ func TestPublishToMeansTheNodeThatReceives(t *testing.T) {
 	}
 }
 
-func TestPublishToSaysThatTheIDHasChanged(t *testing.T) {
+func TestPublishToReportsAChangedID(t *testing.T) {
 	long.Only(t)
 	ownConfig(t)
 	port := clitest.Port(t)

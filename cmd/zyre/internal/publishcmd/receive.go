@@ -18,8 +18,9 @@ import (
 
 const receiveHelp = `Receive the files that peers publish into the directory DIR, which is created if
 missing. A file appears under its name when it is complete and verified. If you
-join a group with --group, files sent to that group are stored in DIR/@GROUP.
-When a publisher retracts a file, the copy in DIR is deleted.
+join a group with --group, files sent to that group are stored in DIR/@GROUP. If
+a publisher retracts a file, for example by deleting it while "zyre publish
+--stay" is running, the copy in DIR is deleted too.
 
 Only the peer that first published a file can replace or delete it. With a
 roster, so can any member that is allowed to publish that file name. Files that
@@ -31,13 +32,13 @@ To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.
 
 COMMAND runs for each verified file, one file at a time, with the file's content
-on standard input. ZYRE_FILE contains the file's path, and ZYRE_FILE_NAME,
-ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and digest.
-ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name. ZYRE_PEER_KEY,
-ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's authenticated
-identity.
+on standard input. In its environment, ZYRE_FILE contains the file's path, and
+ZYRE_FILE_NAME, ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and
+digest. ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name.
+ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's
+authenticated identity.
 
-zyre publish waits for COMMAND, and receives its exit code and the last line of
+The publisher waits for COMMAND, and receives its exit code and the last line of
 its standard error. If COMMAND fails, it is retried only when the file is
 published again. If COMMAND succeeds, it does not run again for the unchanged
 file. If COMMAND is interrupted, for example by a reboot, it runs again when
@@ -123,7 +124,7 @@ func checkReceiveArgs(cmd *cobra.Command, args []string) error {
 	return execute.Check(args[dash:])
 }
 
-// prepareCommand takes the arguments after DIR, and returns the node's part in roll-outs.
+// prepareCommand handles the arguments after DIR, and returns the node's role in roll-outs.
 func prepareCommand(cmd *cobra.Command, r *transfer.Receiver, args []string, asJSON bool) (part string, err error) {
 	if len(args) == 0 {
 		if cmd.Flags().Changed("drain") {

@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// track keeps copying a folder, however often it is killed.
+// track keeps copying a directory, however often it is killed.
 func TestTrackSurvivesKills(t *testing.T) {
 	long.Only(t)
 	w := newKillWorld(t)
@@ -91,7 +91,7 @@ func (w *killWorld) awaitArrival(bytes int64) {
 	}
 }
 
-// size returns the total size of all files in a folder, including incomplete ones.
+// size returns the total size of all files in a directory, including incomplete ones.
 func size(dir string) (sum int64) {
 	_ = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {

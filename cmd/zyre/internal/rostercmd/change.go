@@ -17,10 +17,11 @@ func newAdd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME --out DIR",
 		Short: "Create a member's directory, to provision a device image",
-		Long: `Add the member NAME without an invitation, and write its secret key and the
-roster to DIR. Move that directory to the device, preserving the file modes.
-Either install it as zyre/roster in the user's configuration directory, or pass
-its path with --roster.`,
+		Long: `Prepare a device without inviting it, for example when you build its disk image.
+This command adds the member NAME, and writes its secret key and the roster to
+DIR. Move that directory to the device, preserving the file modes. Either
+install it as zyre/roster in the user's configuration directory, or pass its
+path with --roster.`,
 		Example: "  zyre roster add s1 --role sensor --out image/root/.config/zyre/roster",
 		Args:    cli.Wants(1, 1, "a NAME for the new member"),
 		RunE: func(cmd *cobra.Command, args []string) error {

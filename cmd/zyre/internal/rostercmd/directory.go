@@ -16,8 +16,9 @@ func newInit() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init NAME",
 		Short: "Create a mesh and become its owner",
-		Long: `Create a mesh. This host becomes its owner and first member, named NAME. Only
-the owner can change the roster, so keep a backup of the roster directory.`,
+		Long: `Create a secure mesh with a new roster (its signed membership list). This host
+becomes its owner and first member, named NAME. Only the owner can change the
+roster, so keep a backup of the roster directory.`,
 		Example: "  zyre roster init office",
 		Args:    cli.Wants(1, 1, "a NAME for this host"),
 		RunE: func(cmd *cobra.Command, args []string) error {

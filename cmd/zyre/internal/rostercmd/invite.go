@@ -93,10 +93,10 @@ func printInvitation(out *console.Printer, in roster.Invitation, port int) {
 	peers := peersToPrint(in.Peers)
 	command := "this"
 	if len(peers) > 1 {
-		command = "a line with an address that it can reach"
+		command = "one of these (with an address that it can reach)"
 	}
 	if port > 0 {
-		out.Linef("If beacons don't reach it, run %s instead:\n", command)
+		out.Linef("If the device cannot discover this host by broadcast, run %s instead:\n", command)
 	} else {
 		out.Linef("On the new device, run %s:\n", command)
 	}

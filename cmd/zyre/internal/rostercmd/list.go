@@ -16,9 +16,9 @@ func newList() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List the members and whether they are online",
-		Long: `List the members with their roles. A member's state is "here" if one of its
-commands or programs is running and reachable, and "away" otherwise. Like every
-command, this one synchronizes the roster with the members that are online.`,
+		Long: `List the members with their roles. A member's state is "here" if it runs at
+least one node that this host can reach, and "away" otherwise. The command also
+synchronizes the roster with the members that are online.`,
 		Example: `  zyre roster list
   zyre roster list --json | jq -r 'select(.present == false).name'`,
 		Args: cli.Wants(0, 0, ""),

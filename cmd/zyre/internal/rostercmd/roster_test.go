@@ -69,7 +69,7 @@ func TestTheLifeOfAMember(t *testing.T) {
 	n.want(cli.ExitFailure, "has no roster", gw, "list")
 }
 
-func TestRulesGoThereAndBack(t *testing.T) {
+func TestRulesRoundTrip(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
 	office := rostertest.New(t, "").Dir("owner")

@@ -24,9 +24,9 @@ func newRules() *cobra.Command {
 		Use:   "rules [FILE]",
 		Short: "Print or replace the access rules",
 		Long: `Print the access rules, or replace them with FILE (- for standard input).
-Without rules, every member may do everything. With rules, anything that is
-not allowed is denied, even to the owner. Reading, whispering and shouting are
-always allowed.
+Without rules, every member may do everything. With rules, anything that is not
+allowed is denied, even to the owner. Reading data and sending plain messages
+(whispers and shouts) are always allowed. Each line of the file is one rule:
 
   # who    may      what
   admin    *        *
@@ -35,12 +35,13 @@ always allowed.
   gateway  call     reboot
   *        serve    reboot
 
-"who" is a member name, a role or *. In "what", {name} is the member's own name
-and * matches any text. Each verb applies to one kind of object:
+"who" is a member name, a role or *. In "what", {name} stands for the member's
+own name, and * matches any text. The meaning of "what" depends on the verb in
+"may":
 
-  call, serve   a service, including its letters; or port:80 for streams
-  write         map/key, or topic:TOPIC and its subtopics
-  keep          a map; allows relaying entries that others have written
+  call, serve   a service and letters to it, or a stream port such as port:80
+  write         MAP/KEY, or topic:TOPIC for a topic and its subtopics
+  keep          a map; the member may replicate entries written by others
   publish       the name of a file
   hold, vote    a lease`,
 		Example: `  zyre roster rules > rules.txt

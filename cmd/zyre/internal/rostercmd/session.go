@@ -183,9 +183,9 @@ func printHolders(out *console.Printer, dir string, have []string) error {
 	switch {
 	case len(missing) == 0:
 	case len(have) == 1:
-		out.Paragraph("", "Not yet at: "+listNames(missing)+". They will receive it when they connect to a command on this host, such as zyre roster list.")
+		out.Paragraph("", "Not yet sent to: "+listNames(missing)+". They will receive it when they are online while a zyre command, such as zyre roster list, is running on this host.")
 	default:
-		out.Paragraph("", "Not yet at: "+listNames(missing)+". They will receive it when they connect to a member that has it.")
+		out.Paragraph("", "Not yet sent to: "+listNames(missing)+". They will receive it when they connect to a member that has it.")
 	}
 	return out.Flush()
 }

@@ -21,9 +21,10 @@ func newTesterAgent() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "agent",
 		Short: "Make this host available for distributed tests",
-		Long: `Wait for a controller ("zyre tester run") with the same team and token, and
-carry out its test plan: run nodes on this host that exchange messages, and
-stop, kill, suspend or pause them. The agent runs no other program, and does
+		Long: `Make this host available for a distributed test. The agent waits for a
+controller ("zyre tester run") that has the same --team and token. It then
+follows the controller's test plan: it starts nodes that exchange messages, and
+stops, kills, suspends or pauses them. The agent runs no other program, and does
 not read or write files.
 
 Controllers discover agents through the mesh. Their messages are signed with
@@ -31,7 +32,8 @@ the token in $ZYRE_TESTER_TOKEN, but are not encrypted. Use agents only on
 trusted networks: anyone with the token can put load on this host and its
 network.
 
-Without a token of at least 16 bytes, the agent and its nodes use loopback only.`,
+If the token is missing or shorter than 16 bytes, the agent and its nodes use
+only the loopback interface.`,
 		Example: `  zyre keygen --passphrase lab.token   # once; copy the file to all machines
   ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester agent --name lab1
   zyre tester agent --name here --interface lo --team mine`,

@@ -37,20 +37,25 @@ func newTesterApp() *cobra.Command {
 		Use:   "app [flags] -- COMMAND...",
 		Short: "Test your program on several virtual hosts with injected faults",
 		Long: `Run COMMAND on several virtual hosts, named host-1, host-2 and so on, while
-injecting network partitions, packet loss, pauses and crashes. Then heal all
-faults, and retry the check until it passes. The test fails if the check times
-out, or if a program, its daemon or the workload fails.
+injecting network partitions, packet loss, pauses and crashes. Optionally, run a
+client (--workload) during the faults. Then end all faults, and retry the
+--check command until it passes. The test fails if the check does not pass in
+time, or if COMMAND, a daemon that it started, or the workload fails.
 
-Host I runs in DIR/host-I, which persists across restarts, with
-ZYRE_TESTER_HOST=I and ZYRE_INTERFACE set. The workload and the check run in
-DIR, each on its own host. Programs and scripts are found in the current
-directory; other files need an absolute path.
+Each host has its own working directory under --dir, such as host-1, which
+persists across restarts. ZYRE_TESTER_HOST contains the host's number, and
+ZYRE_INTERFACE its network interface. The workload and the check run in --dir
+itself, each on a separate virtual host. Relative paths of programs and scripts,
+such as ./myapp, refer to your current directory. Use absolute paths for other
+files.
 
 Each run saves its faults as a plan, which you can edit and replay with --plan.
-A plan has one fault per line, with its start and end: "5s 10s kill host-1".
+A plan has one fault per line, with its start and end time. For example,
+"5s 10s kill host-1" kills the program on host-1 after 5 seconds and restarts
+it at 10 seconds.
 
-Requires Linux with iproute2 and nftables, and either root or user namespaces.
-See docs/guide/tester-app.md for complete examples.`,
+This command requires Linux with iproute2 and nftables, and either root or user
+namespaces. See docs/guide/tester-app.md for complete examples.`,
 		Example: `  zyre tester app -- ./myapp
   zyre tester app --check 'cmp host-1/state host-2/state' -- python3 app.py
   zyre tester app --faults split,kill --seed 7 --html run.html -- ./myapp
@@ -75,12 +80,14 @@ See docs/guide/tester-app.md for complete examples.`,
 	fs.IntVar(&o.Hosts, "hosts", apptest.DefaultHosts, "`number` of hosts")
 	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "`time` during which faults are injected")
 	fs.Uint64Var(&o.Seed, "seed", 0, "`seed` that determines the faults (default: random)")
-	fs.StringVar(&o.faults, "faults", "all", "`list` of split, cut, loss, slow, freeze, kill,\naddress and delay, or none; all omits delay")
-	cli.PathVar(fs, &o.plan, "plan", "read the faults from this `file` instead")
-	fs.StringVar(&o.link, "link", "lan", "`kind` of network: lan or wifi")
-	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as nobody instead of root; they\nkeep access to your files")
-	fs.StringVar(&o.Workload, "workload", "", "shell `command` to run during the faults; it gets\nSIGTERM when they end")
-	fs.StringVar(&o.Check, "check", "", "shell `command` that must pass after the faults")
+	fs.StringVar(&o.faults, "faults", "all", "comma-separated `list` of faults: split (partition), "+
+		"cut (one-way block), loss, slow (low bandwidth), freeze, kill, address (IP change) or delay; "+
+		"\"all\" selects all but delay, and \"none\" selects none")
+	cli.PathVar(fs, &o.plan, "plan", "inject the faults from the plan in this `file`, instead of random ones")
+	fs.StringVar(&o.link, "link", "lan", "`kind` of network to emulate: lan or wifi")
+	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as the user \"nobody\" instead of root; they can still access your files")
+	fs.StringVar(&o.Workload, "workload", "", "shell `command` to run as a client during the faults; it gets SIGTERM when they end")
+	fs.StringVar(&o.Check, "check", "", "shell `command` that must exit with code 0 after the faults")
 	cli.DurationVar(fs, &o.Settle, "settle", 30*time.Second, "`time` within which the check must pass")
 	cli.PathVar(fs, &o.Dir, "dir", "keep the hosts' files in this `directory`\n(default: a temporary one)")
 	cli.PathVar(fs, &o.html, "html", "write an HTML report to this `file`")

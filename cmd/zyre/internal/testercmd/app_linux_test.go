@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/apptest"
 )
 
-// The directory goes last, so no process is left when it is gone.
+// The directory is removed last, so no process remains once it is gone.
 func TestTesterAppCleansUpAfterSIGKILL(t *testing.T) {
 	temporary := t.TempDir()
 	self, err := os.Executable()

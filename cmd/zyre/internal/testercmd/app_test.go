@@ -30,7 +30,7 @@ func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 func TestTesterAppRejectsBadFlags(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "hosts")
 	for args, want := range map[string]string{
-		"--hosts 2":          "want a command",
+		"--hosts 2":          "expected a command",
 		"-- ./missing":       `command "./missing"`,
 		"--hosts 0 -- x":     "--hosts 0: must be from 1 to 30",
 		"--duration 0s -- x": "--duration 0s: must be from 1s to 24h",

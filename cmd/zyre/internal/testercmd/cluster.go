@@ -40,8 +40,9 @@ func newTesterCluster() *cobra.Command {
 namespace on this machine, and runs one node in its own process. The scenarios
 cut links in one or both directions, drop packets, take interfaces down, change
 addresses, and suspend or kill processes. Each scenario has an expected result,
-and all events are checked against the mesh guarantees. The slow-* and wifi-*
-scenarios limit the bandwidth, and ignore --hosts.
+and all events are checked against the library's guarantees, such as in-order
+delivery. The slow-* and wifi-* scenarios limit the bandwidth, and ignore
+--hosts.
 
 This command requires root on Linux, iproute2 and nftables. It changes nothing
 outside its namespaces, and removes them when it exits, even after Ctrl-C. If it

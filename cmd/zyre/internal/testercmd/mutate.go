@@ -26,17 +26,17 @@ func newTesterMutate() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mutate",
 		Short: "Test nodes with corrupted connections and forged beacons",
-		Long: `Start nodes on loopback that can reach each other only through proxies. While
-the nodes whisper and shout, the proxies forge beacons, and flip, remove,
+		Long: `Test how nodes handle corrupted traffic. The nodes run on loopback and exchange
+messages through proxies. The proxies forge discovery beacons, and flip, remove,
 repeat, reorder, truncate and insert bytes, at a rate that varies by connection.
 The corruption stops after --duration. All nodes must then reach each other
 again, and the process must not have leaked goroutines, open files or memory.
 
-With --secure, the nodes use CURVE and a passphrase. Every received message must
-then be authentic and arrive once and in order, and messages must not go missing
-between ENTER and EXIT. Without --secure, nodes cannot detect modified messages,
-so modified messages are counted but do not fail the test. If a node crashes,
-the command exits.
+With --secure, the nodes encrypt their traffic and share a passphrase. Every
+received message must then be authentic and arrive once and in order, and no
+message may go missing while its sender and receiver stay connected. Without
+--secure, nodes cannot detect modified messages, so modified messages are
+counted but do not fail the test. If a node crashes, the command exits.
 
 --seed reproduces the corruption of each connection, but not network timing.`,
 		Example: `  zyre tester mutate --secure
@@ -64,7 +64,7 @@ the command exits.
 	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "corrupt traffic for this `time`")
 	cli.DurationVar(fs, &o.Settle, "settle", 20*time.Second, "`time` allowed for all nodes to reconnect at the end")
 	fs.Uint64Var(&o.Seed, "seed", 0, "random `seed` (default: chosen at random)")
-	fs.BoolVar(&o.Secure, "secure", false, "encrypt")
+	fs.BoolVar(&o.Secure, "secure", false, "encrypt all connections")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd
 }

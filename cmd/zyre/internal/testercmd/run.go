@@ -36,10 +36,12 @@ func newTesterRun() *cobra.Command {
 		Long: `Run the test plan in the file PLAN ("-" for standard input) on a team of agents,
 which are hosts that run "zyre tester agent". The agents start the nodes and
 inject the faults that the plan describes. All events are checked against the
-mesh guarantees, and the results are combined into one report. If an agent
-disconnects, the test continues, and the report states what data is missing.
+library's guarantees, such as in-order delivery, and the results are combined
+into one report. If an agent disconnects, the test continues, and the report
+states what data is missing.
 
-docs/reference/testing.md describes plans. Progress is printed to stderr.`,
+Progress is printed to standard error. See docs/reference/testing.md for the
+format of plans.`,
 		Example: `  ZYRE_TESTER_TOKEN=$(cat lab.token) zyre tester run plan.yaml --html run.html
   zyre tester run - --interface lo --team mine --json <plan.yaml`,
 		Args: cli.Paths(1, 1, "PLAN"),

@@ -33,14 +33,20 @@ func newTesterShow() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show FILE",
 		Short: "Print and check the trace of a test",
-		Long: `Print the records of a trace, optionally filtered by node and kind. You can also
-draw a sequence diagram of two nodes, or check the trace against the mesh
-guarantees again.
+		Long: `Print a trace file that another tester command wrote with --trace. You can
+filter its records by node and kind, draw a sequence diagram of two nodes, or
+check the trace again for violations of the library's guarantees.
 
-Identify a node by its name or by a prefix of its ID. The kinds of record are
-up, crashed, closed, joined, left, whispered, shouted, refused, ENTER, EXIT,
-JOIN, LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`,
-		Example: `  zyre tester show 42.trace --node na --kind ENTER,EXIT,fault
+Identify a node by its name or by a prefix of its ID. --kind accepts:
+
+  node actions  up, crashed, closed, joined, left, whispered, shouted,
+                refused (a whisper to an unknown peer)
+  peer events   ENTER, EXIT, JOIN, LEAVE, EVASIVE, SILENT, LEADER,
+                WHISPER, SHOUT
+  annotations   fault, quiet (the faults are over), wire and read (a
+                protocol message was sent or read)`,
+		Example: `  zyre tester sim --seed 42 --trace 42.trace  # record a trace first
+  zyre tester show 42.trace --node na --kind ENTER,EXIT,fault
   zyre tester show 42.trace --pair na,nb
   zyre tester show 42.trace --pair na,nb --svg pair.svg
   zyre tester show 42.trace --check --simulated`,
@@ -63,7 +69,7 @@ JOIN, LEAVE, EVASIVE, SILENT, LEADER, WHISPER, SHOUT, quiet, fault, wire, read.`
 	fs.StringSliceVar(&o.kinds, "kind", nil, "print only records of these `kinds`")
 	fs.StringSliceVar(&o.pair, "pair", nil, "draw a sequence diagram of these two `nodes`")
 	cli.PathVar(fs, &o.svg, "svg", "write the diagram to this `file` as SVG")
-	fs.BoolVar(&o.check, "check", false, "check the trace against the mesh guarantees")
+	fs.BoolVar(&o.check, "check", false, "check the trace against the library's guarantees")
 	fs.BoolVar(&o.sync, "simulated", false, "with --check: apply the stricter rules for traces from zyre tester sim")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 	return cmd

@@ -37,16 +37,16 @@ func newTesterSim() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sim",
 		Short: "Test a mesh in a simulated network",
-		Long: `Run the real protocol engines in a simulated network, in virtual time, on one
-goroutine. The seed determines the node configurations, the network conditions,
-which third-party implementations take part, and the faults. During the faults,
-messages must not be lost, duplicated or reordered unless an EXIT reports it.
-Afterwards, all nodes must reconnect.
+		Long: `Run this library's protocol code in a simulated network with virtual time. The
+seed determines the node configurations, the network conditions, which
+third-party implementations are imitated, and the faults. During the faults,
+messages must not be duplicated or reordered, and every lost message must be
+reported by an EXIT event. Afterwards, all nodes must reconnect.
 
-Runs are deterministic: the same seed gives the same hash, which covers all
-inputs and outputs of the engines. A failure prints the command that replays it.
---shrink minimizes the failing scenario, and prints the inputs and effects of
-one of its nodes as a script for node/testdata.`,
+Runs are deterministic: each run prints a hash of everything that the nodes did,
+and the same seed always gives the same hash. A failed run prints the command
+that replays it. --shrink reduces a failing scenario to a minimal one, and
+prints it as a regression test for the node/testdata directory of this library.`,
 		Example: `  zyre tester sim --seed 42
   zyre tester sim --seeds 1000 --profile hostile
   zyre tester sim --nodes 100 --duration 10m --profile wifi --seed 1

@@ -116,7 +116,7 @@ func printSimSummary(p *console.Printer, s *simSummary) {
 	p.Linef("%d violations", s.Failed)
 }
 
-// howMany returns the names and their counts.
+// howMany formats a list of names with their counts.
 func howMany(counts []int, name func(int) string) string {
 	var parts []string
 	for i, n := range counts {

@@ -35,13 +35,14 @@ func newTesterSwarm() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "swarm",
 		Short: "Test many nodes that constantly start and stop",
-		Long: `Start many nodes on loopback, with a separate beacon port, and then start or
-stop one of them every 0.5 to 1 s. Nodes normally stop gracefully, but a node
-that runs in its own process is sometimes killed with SIGKILL. A stopped node
-restarts with the same or a new ID, on the same or another port. Meanwhile, each
-node whispers to new peers, answers half of the whispers and two thirds of the
-shouts, and joins or leaves one of ten groups each second. At the end, all nodes
-are started and must connect.
+		Long: `Test a mesh whose nodes keep coming and going. The command starts many nodes on
+loopback, isolated from other meshes, and then starts or stops one of them every
+0.5 to 1 seconds. Nodes normally stop gracefully, but a node that runs in its
+own process is sometimes killed with SIGKILL. A stopped node restarts with the
+same or a new ID, on the same or another port. Meanwhile, each node whispers to
+new peers, answers half of the whispers and two thirds of the shouts, and joins
+or leaves one of ten groups each second. At the end, all nodes are started and
+must connect to each other.
 
 --seed reproduces what happens to each node, but not network timing.`,
 		Example: `  zyre tester swarm

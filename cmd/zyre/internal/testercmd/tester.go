@@ -22,15 +22,18 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tester",
 		Short: "Test your program, or this library, under network faults",
-		Long: `To test your program, use "zyre tester app". It runs the program on several
-hosts, partitions their network, kills them, and checks the result. Go programs
-can also be tested in virtual time, with package zyretest.
+		Long: `Test how a distributed program copes with faults. "zyre tester app" runs your
+program on several virtual hosts, injects network partitions and crashes, and
+checks the result. Go programs can also be tested in virtual time, with package
+zyretest.
 
 To distribute a test suite over several machines, use "zyre call --each", as
 described in docs/guide/farm.md.
 
-The other commands stress-test this library. They print each violation of the
-mesh guarantees with its time and nodes, and exit with code 1 if there are any.`,
+The other commands stress-test this library. They check its guarantees, for
+example that messages arrive in order and that any loss is reported. They print
+each violation with its time and the nodes involved, and exit with code 1 if
+they find any.`,
 		Example: `  zyre tester app --check ./check.sh -- ./myapp
   zyre tester sim --seeds 100
   zyre tester swarm --nodes 20 --duration 30s

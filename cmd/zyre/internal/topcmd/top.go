@@ -35,8 +35,9 @@ Keys:
   Space      pause or resume
   q          quit
 
-If standard output is not a terminal, top prints a table at the interval set by
---every, --count times. With --json, it prints one object per peer instead.`,
+If standard output is not a terminal, top prints a new table at the interval set
+by --every, and exits after --count tables. With --json, it prints one object
+per peer instead.`,
 		Example: `  zyre top
   zyre top --group CHAT --every 500ms
   zyre top --json --count 1 | jq -r 'select(.rtt_us > 9000).name'`,

@@ -23,9 +23,10 @@ every change and deletion as it happens, until interrupted. Hidden files are
 included. A file appears in DST only when it is complete and verified. A file
 that changes constantly, such as a log, is copied in periodic snapshots.
 
-Other files in DST are left alone. A copy that you have modified is never lost:
-if the source file changes, your version is renamed to NAME.changed-1. A copy
-that you delete is restored when its source changes or the command restarts.
+Other files in DST are left alone. Your own edits in DST are never lost: if you
+modify a copy and its source file then changes, your version is renamed to
+NAME.changed-1. A copy that you delete is restored when its source changes or
+the command restarts.
 
 After a restart, the command catches up on changes and deletions, and resumes
 interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
@@ -35,8 +36,9 @@ If SRC or DST is moved, replaced or mounted over, the command continues with the
 directory that is now at that path. Replacing SRC does not delete the copies of
 files that existed only in the old SRC.
 
-When --for expires, the exit code is 1 if any files could not be copied. The
-transfer uses a private, encrypted FILEMQ connection on loopback.`,
+With --for, the exit code is 1 if any file could not be copied by the end.
+Internally, the command copies the files with the FILEMQ protocol, over a
+private, encrypted loopback connection.`,
 		Example: `  zyre track photos /mnt/backup/photos
   zyre track --read-only /srv/reports reports --for 1h`,
 		Args: cli.Paths(2, 2, "SRC DST"),
@@ -54,7 +56,7 @@ transfer uses a private, encrypted FILEMQ connection on loopback.`,
 	fs := cmd.Flags()
 	fs.BoolVar(&t.ReadOnly, "read-only", false, "do not write to SRC; files deleted while the command is not running remain in DST")
 	cli.DurationVar(fs, &t.Limit, "for", 0, "stop after this `time` (default: never)")
-	fs.StringVar(&logLevel, "log-level", "warn", "`level` of the log on standard error: debug, info, warn, error or off")
+	fs.StringVar(&logLevel, "log-level", "warn", "log `level` for standard error: debug, info, warn, error or off")
 	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
 	return cmd
 }

@@ -108,7 +108,7 @@ func (l *lab) show(a attempt) {
 	case a.passed:
 		l.emit(Event{Type: Note, Source: checkName, Text: "passed"})
 	case a.stopped:
-		l.emit(Event{Type: Failed, Source: checkName, Text: "stopped before its end"})
+		l.emit(Event{Type: Failed, Source: checkName, Text: "killed before it finished"})
 	default:
 		l.emit(Event{Type: Failed, Source: checkName, Text: "ended with " + a.status})
 	}

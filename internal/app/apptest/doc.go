@@ -10,4 +10,14 @@
 //     faults. It exits when its standard input closes, and so also when the caller is killed.
 //   - A supervisor is the parent of each program, workload and check. It adopts their daemons, and
 //     reports every exit to the lab.
+//
+// # Output limits
+//
+// The timeline shows the first 2000 bytes of each line. Each host may print a burst of 1000 lines,
+// and then 50 per second; a long line counts once more for every 200 bytes. Above that rate, the
+// last 40 lines of each second are still shown. The HTML report keeps the first 500 and the last
+// 1500 lines of each host.
+//
+// For the check, the timeline shows the first attempt, the last, and one every 5 s, unless the
+// output is unchanged. It shows only the last 40 lines of an attempt.
 package apptest

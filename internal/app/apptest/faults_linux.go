@@ -26,7 +26,7 @@ func (l *lab) injectFaults(ctx context.Context) error {
 			delay += time.Since(began)
 		}
 		if time.Since(began) > verySlowStep {
-			l.emit(Event{Type: Note, Text: fmt.Sprintf("the faults are %.1f s late: the machine or the reader of this output is slow", delay.Seconds())})
+			l.emit(Event{Type: Note, Text: fmt.Sprintf("the faults are %.1f s behind schedule: the machine is overloaded, or this output is not being read fast enough", delay.Seconds())})
 		}
 		if s.ends && s.fault.Kind == Kill {
 			lastStart = time.Now()

@@ -87,7 +87,7 @@ func ParseKinds(list string, hosts int) ([]Kind, error) {
 		case kind == "":
 			return nil, fmt.Errorf("unknown fault %q: use all, none, or a list of %s", name, FormatKinds(allKinds))
 		case kind.needsTwoHosts() && hosts < 2:
-			return nil, fmt.Errorf("the fault %s needs two hosts or more", kind)
+			return nil, fmt.Errorf("the %s fault needs at least two hosts: increase --hosts", kind)
 		default:
 			chosen[kind] = true
 		}
@@ -95,7 +95,7 @@ func ParseKinds(list string, hosts int) ([]Kind, error) {
 	return slices.DeleteFunc(slices.Clone(allKinds), func(k Kind) bool { return !chosen[k] }), nil
 }
 
-// FormatKinds returns a list that ParseKinds reads.
+// FormatKinds formats kinds as a list that ParseKinds accepts.
 func FormatKinds(kinds []Kind) string {
 	if len(kinds) == 0 {
 		return "none"

@@ -25,7 +25,7 @@ func TestLineAndTailLimits(t *testing.T) {
 	for _, c := range []struct {
 		added, shown int
 		first        string
-	}{{41, 41, "lines left out: 1"}, {40, 40, "0"}, {1, 1, "0"}} {
+	}{{41, 41, "lines omitted: 1"}, {40, 40, "0"}, {1, 1, "0"}} {
 		for i := range c.added {
 			lines.add(fmt.Append(nil, i))
 		}

@@ -48,7 +48,7 @@ func readLines(r io.Reader, onLine func(line []byte)) {
 func lineText(line []byte) string {
 	text := safetext.Lines(string(console.Truncate(line, maxLine)))
 	if len(line) > maxLine {
-		text += "… (the rest of the line is left out)"
+		text += "… (line truncated)"
 	}
 	return text
 }
@@ -80,7 +80,7 @@ func (t *tail) drain(source string) []Event {
 }
 
 func omittedNote(source string, lines int) Event {
-	return Event{Type: Note, Source: source, Text: fmt.Sprintf("lines left out: %d", lines)}
+	return Event{Type: Note, Source: source, Text: fmt.Sprintf("lines omitted: %d", lines)}
 }
 
 // A throttle converts a host's lines into events, with a rate limit. During a flood it emits the

@@ -12,7 +12,7 @@ func TestLinesStayShortText(t *testing.T) {
 	input := "plain\r\n\n\x1b[2J\xff\ttab\n" + strings.Repeat("ä", 1<<20) + "\nno end"
 	var got []string
 	readLines(strings.NewReader(input), func(line []byte) { got = append(got, lineText(line)) })
-	long := strings.Repeat("ä", maxLine/2) + "… (the rest of the line is left out)"
+	long := strings.Repeat("ä", maxLine/2) + "… (line truncated)"
 	if want := []string{"plain", "", `\x1b[2J\xff` + "\ttab", long, "no end"}; !slices.Equal(got, want) {
 		t.Errorf("got %.50q, want %.50q", got, want)
 	}
@@ -27,7 +27,7 @@ func TestAFloodKeepsItsBeginningAndEnd(t *testing.T) {
 		for i := range lines {
 			output.onLine(fmt.Append(nil, i))
 			if i == burstLines {
-				want = append(want, fmt.Sprint("lines left out: ", lines-burstLines-tailLines))
+				want = append(want, fmt.Sprint("lines omitted: ", lines-burstLines-tailLines))
 			}
 			if i < burstLines || i >= lines-tailLines {
 				want = append(want, fmt.Sprint(i))

@@ -43,7 +43,7 @@ type chart struct {
 	total time.Duration
 }
 
-// HTML writes the report as one page that loads nothing from elsewhere.
+// HTML writes the report as a self-contained page.
 func (r *Report) HTML(w io.Writer) error {
 	page, err := reportpage.Parse(pageText, nil)
 	if err != nil {

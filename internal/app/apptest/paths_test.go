@@ -33,7 +33,7 @@ func TestLocateCommand(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatRunsIsLocated(t *testing.T) {
+func TestOnlyProgramPathsAreMadeAbsolute(t *testing.T) {
 	enterProject(t)
 	for command, want := range map[string]string{
 		"rm,app.py": "app.py",

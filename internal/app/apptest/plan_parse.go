@@ -124,7 +124,7 @@ func (p *planParser) parseSetting(name, value string) error {
 }
 
 func (p *planParser) parseFault(words []string) (err error) {
-	const syntax = `a line is START END FAULT, as in "5s 10s kill host-1"`
+	const syntax = `expected START END FAULT, as in "5s 10s kill host-1"`
 	if len(words) < 3 {
 		return fmt.Errorf("cannot parse %q: %s", strings.Join(words, " "), syntax)
 	}
@@ -204,7 +204,7 @@ func (f *fault) parseSides(words []string, count int) error {
 		words = slices.Concat(words[:bar], words[bar+1:])
 	}
 	if slices.Contains(words, "|") {
-		return errors.New("a split has two sides: use overlapping splits for more")
+		return errors.New("a split has two sides: for more partitions, use overlapping splits")
 	}
 	hosts, err := parseHosts(words, count)
 	if err != nil {
@@ -222,7 +222,7 @@ func (f *fault) parseSides(words []string, count int) error {
 
 func parseHosts(names []string, count int) ([]int, error) {
 	if len(names) == 0 {
-		return nil, errors.New("the host is missing")
+		return nil, errors.New("the host is missing: name at least one, such as host-1")
 	}
 	var hosts []int
 	for _, name := range names {

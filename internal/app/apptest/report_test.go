@@ -28,7 +28,7 @@ func TestAReportIsBounded(t *testing.T) {
 	for _, e := range events[keptFirst-1 : keptFirst+3] {
 		got = append(got, e.Text)
 	}
-	gap := fmt.Sprint("lines left out: ", lines-keptFirst-keptLast)
+	gap := fmt.Sprint("lines omitted: ", lines-keptFirst-keptLast)
 	if want := []string{fmt.Sprint(keptFirst - 1), "rare", gap, fmt.Sprint(lines - keptLast)}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -71,7 +71,7 @@ func TestAnErrorOfAProgramEndsTheTest(t *testing.T) {
 	}
 }
 
-func TestAKillOfItsOwnIsAnError(t *testing.T) {
+func TestAProgramThatKillsItselfFails(t *testing.T) {
 	r, _ := runScript(t, Config{Hosts: 1, Duration: time.Hour}, "kill -9 0")
 	wantVerdict(t, r, "failed", "host-1 ended with signal SIGKILL")
 }

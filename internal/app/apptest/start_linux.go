@@ -106,7 +106,7 @@ func runSandbox(ctx context.Context, request *labRequest, temporary string, onEv
 	}
 	err = s.cmd.Wait()
 	if m.Outcome == nil {
-		return nil, fmt.Errorf("the lab exited without a result: %w\n%s", err, bytes.TrimSpace(s.stderr.Bytes()))
+		return nil, fmt.Errorf("the test process exited without a result: %w\n%s", err, bytes.TrimSpace(s.stderr.Bytes()))
 	}
 	return m.Outcome, nil
 }

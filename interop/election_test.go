@@ -78,7 +78,7 @@ func TestAnElectionByteForByte(t *testing.T) {
 	f.expectNoVotes()
 }
 
-func TestOurWavePutsAnEndToAHigherOne(t *testing.T) {
+func TestOurElectionOverridesAHigherID(t *testing.T) {
 	us, f := member(t, highID, "G", zyre.Config{ID: lowID, Contest: []string{"G"}})
 	ctx := within(t, stepTimeout)
 	f.expectNoVotes() // the peer may be pyre, which would disconnect after an ELECT

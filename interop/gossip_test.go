@@ -128,7 +128,7 @@ func TestOurNodesMeetAtACZMQHub(t *testing.T) {
 }
 
 // A CZMQ hub forgets a leaf that is silent for a second.
-func TestOurIdleLeafHearsNews(t *testing.T) {
+func TestOurIdleLeafReceivesUpdates(t *testing.T) {
 	z, other := startZgossip(t, there), startZgossip(t, there)
 	hub := z.bind(there, "*")
 	leaf := startGossipHub(t, zyre.Config{GossipConnect: []string{hub}})

@@ -86,7 +86,7 @@ func TestAMailboxIsTakenOverByItsIdentity(t *testing.T) {
 	us.refute(zyre.Exit, f.id)
 }
 
-func TestASessionGoesOnOverANewConnection(t *testing.T) {
+func TestASessionContinuesOverANewConnection(t *testing.T) {
 	// libzmq reconnects like this after an idle connection broke, as it doesn't know about
 	// sessions. The session continues, as it does in C.
 	us, f := meet(t, plainID, zyre.Config{})

@@ -31,7 +31,7 @@ func cut(t *testing.T) (mend func()) {
 	return func() { nft("delete table ip cut") }
 }
 
-func TestACutOfSecondsLosesNothing(t *testing.T) {
+func TestAShortOutageLosesNothing(t *testing.T) {
 	us, z := pair(t, zyre.Config{Evasive: 500 * time.Millisecond}, nil)
 	ctx := within(t, stepTimeout)
 	result := us.tally(z.id, 100)
@@ -76,7 +76,7 @@ func TestASuspendedZyreJSIsSilentAndComesBack(t *testing.T) {
 	us.refute(zyre.Exit, z.id)
 }
 
-func TestAPeerThatTakesNothingIsGivenUpAndHurtsNobody(t *testing.T) {
+func TestAStalledPeerIsDroppedWithoutAffectingOthers(t *testing.T) {
 	stuck, other := loadZyreJS(t, there).start(nil), loadZyreJS(t, there).start(nil)
 	us := startOurs(t, zyre.Config{SlowPeer: time.Second})
 	ctx := within(t, stepTimeout)

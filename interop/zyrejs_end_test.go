@@ -14,7 +14,7 @@ import (
 // gracefulExitTimeout is much shorter than the time after which a silent peer is noticed.
 const gracefulExitTimeout = 300 * time.Millisecond
 
-func TestPoliteEndOfZyreJSIsSeenAtOnce(t *testing.T) {
+func TestGracefulExitOfZyreJSIsSeenImmediately(t *testing.T) {
 	bestOfThree(t, gracefulExitTimeout, func() time.Duration {
 		us, z := pair(t, zyre.Config{}, nil)
 		defer us.close()
@@ -29,7 +29,7 @@ func TestPoliteEndOfZyreJSIsSeenAtOnce(t *testing.T) {
 	})
 }
 
-func TestOurPoliteEndIsSeenByZyreJSAtOnce(t *testing.T) {
+func TestOurGracefulExitIsSeenByZyreJSImmediately(t *testing.T) {
 	bestOfThree(t, gracefulExitTimeout, func() time.Duration {
 		us, z := pair(t, zyre.Config{}, nil)
 		defer z.kill()
@@ -41,7 +41,7 @@ func TestOurPoliteEndIsSeenByZyreJSAtOnce(t *testing.T) {
 	})
 }
 
-func TestWhatWasSentBeforeOurEndArrives(t *testing.T) {
+func TestMessagesSentBeforeCloseArrive(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
 	ctx := within(t, stepTimeout)
 	z.do("tally", "peer", us.jsID(), "count", 1000)
@@ -98,7 +98,7 @@ func TestQuietPeersStayAliveOnPings(t *testing.T) {
 	})
 }
 
-func TestZyreJSRestartedOnItsPortEntersAnew(t *testing.T) {
+func TestZyreJSRestartedOnItsPortEntersAgain(t *testing.T) {
 	us, z := pair(t, zyre.Config{}, nil)
 	ctx := within(t, stepTimeout)
 	next := loadZyreJS(t, there)

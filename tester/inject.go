@@ -123,7 +123,7 @@ func (h *host) awaitStop(giveUp mono.Time) {
 	h.die(history.Closed, "stop")
 }
 
-// restart starts a node again, as itself or as another one. After a loss of power, all
+// restart starts a node again, with the same or a new ID. After a loss of power, all
 // nodes of the machine start together.
 func (h *host) restart(x uint64) {
 	if h.alive {

@@ -134,7 +134,7 @@ func TestScript(t *testing.T) {
 	}
 }
 
-func TestTracesHoldWhatWasJudged(t *testing.T) {
+func TestTracesContainTheCheckedRecords(t *testing.T) {
 	kinds := map[history.Kind]int{}
 	Play(draw(t, 3, Options{Profile: "wifi"}), Watch{Record: func(r *history.Record) { kinds[r.Kind]++ }})
 	for _, k := range []history.Kind{history.Up, history.Enter, history.Whisper, history.Wire, history.Read, history.Fault, history.Quiet} {

@@ -171,7 +171,7 @@ func (w *World) checkSuite() {
 	}
 }
 
-// fail reports a violation that package check does not know.
+// fail reports a violation of a rule that package check does not cover.
 func (w *World) fail(rule string, h *host, format string, args ...any) {
 	if w.failure != nil {
 		return

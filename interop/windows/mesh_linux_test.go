@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
-var programs = flag.String("programs", "", "absolute path of a `folder` with zyre, zyre.exe and job.exe")
+var programs = flag.String("programs", "", "absolute path of a `directory` with zyre, zyre.exe and job.exe")
 
 const (
 	// processTimeout limits the lifetime of a test's processes. Only a failing test waits that long.

@@ -15,8 +15,8 @@ import (
 
 const (
 	churnInterval = time.Second      // time between the steps of Talk.Churn
-	sendTimeout   = time.Second      // how long a message may wait for room
-	closeTimeout  = 10 * time.Second // how long an actor may take to end
+	sendTimeout   = time.Second      // how long a send may block on a full queue
+	closeTimeout  = 10 * time.Second // how long an actor may take to stop
 	flushTimeout  = 3 * time.Second  // how long its node waits for peers to confirm messages
 )
 
@@ -159,8 +159,8 @@ func (a *actor) do(ctx context.Context, task func()) error {
 	return nil
 }
 
-// closeNode closes the node. Tests cut off and kill peers on purpose, so unconfirmed messages are not an error
-// here: package check judges what had to arrive.
+// closeNode closes the node. Tests disconnect and kill peers on purpose, so unconfirmed messages
+// are not an error here. Package check decides which messages had to arrive.
 func (a *actor) closeNode(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()

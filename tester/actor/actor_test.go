@@ -277,7 +277,7 @@ func TestKilledAndSuspendedProcesses(t *testing.T) {
 	must(t, p.Kill())
 }
 
-func TestProcessesEndPolitely(t *testing.T) {
+func TestProcessesExitGracefully(t *testing.T) {
 	v, tape := newTestMesh(t), newTape()
 	p := v.process(tape)
 	a := launch(t, p, v.spec("a", Talk{}))
@@ -296,7 +296,7 @@ func TestProcessesEndPolitely(t *testing.T) {
 	}
 }
 
-func TestWhatAHouseCannotDo(t *testing.T) {
+func TestHouseRejectsInvalidRequests(t *testing.T) {
 	v := newTestMesh(t)
 	h := v.house(newTape())
 	spec := v.spec("a", Talk{})

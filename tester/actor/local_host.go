@@ -119,8 +119,7 @@ func (h *House) start(ctx context.Context, spec *Spec) (any, error) {
 	return a.place(), nil
 }
 
-// dismiss ends an actor. If it has not ended when ctx does, it stays for the next
-// attempt.
+// dismiss stops an actor. If ctx expires first, the actor is kept so that the call can be retried.
 func (h *House) dismiss(ctx context.Context, a *actor) error {
 	err := a.close(ctx)
 	select {

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// closingText marks the Fault record of an actor that begins to close. The records from
-// there to Closed are the rest of what it received.
+// closingText marks the Fault record of an actor that begins to close. The records from there to
+// Closed are events that were still queued.
 const closingText = "closing"
 
 // IsClosing reports whether r marks the beginning of a close.

@@ -140,7 +140,7 @@ func TestEndpointsInASubnet(t *testing.T) {
 	}
 }
 
-func TestInterfacesAreLeftOut(t *testing.T) {
+func TestInterfaceVariablesAreRemoved(t *testing.T) {
 	got := withoutInterfaces([]string{"A=1", "ZYRE_INTERFACE=lo", "ZSYS_INTERFACE=x", "B=2"})
 	if strings.Join(got, " ") != "A=1 B=2" {
 		t.Errorf("%q", got)

@@ -26,13 +26,13 @@ func cutScenarios() []Scenario {
 	for _, d := range []netlab.Direction{netlab.In, netlab.Out, netlab.Both} {
 		for _, length := range cutLengths {
 			what := map[netlab.Direction]string{
-				netlab.In: "arrives at one host", netlab.Out: "leaves one host", netlab.Both: "passes to or from one host",
+				netlab.In: "incoming", netlab.Out: "outgoing", netlab.Both: "incoming and outgoing",
 			}[d]
 			all = append(all, Scenario{
 				Name:  fmt.Sprintf("cut-%s-%gs", d, length.Seconds()),
 				Quick: length == 5*time.Second,
 				Takes: length + 5*time.Second,
-				About: fmt.Sprintf("no packet %s for %v; within 3 s afterwards, all nodes are ready and can whisper in both directions", what, length),
+				About: fmt.Sprintf("one host's %s packets are dropped for %v; the mesh recovers within 3 s", what, length),
 				play:  func(ctx context.Context, s *testbed) error { return cut(ctx, s, d, length) },
 			})
 		}

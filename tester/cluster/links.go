@@ -23,7 +23,7 @@ func linkScenarios() []Scenario {
 			Name:  fmt.Sprintf("link-down-%gs", length.Seconds()),
 			Quick: length == 5*time.Second,
 			Takes: length + 5*time.Second,
-			About: fmt.Sprintf("an interface is down for %v, like a phone's Wi-Fi; %s; within 3 s after it comes up, all nodes are ready and can whisper in both directions", length, given),
+			About: fmt.Sprintf("an interface is down for %v; %s; the mesh recovers within 3 s", length, given),
 			play:  func(ctx context.Context, s *testbed) error { return linkDown(ctx, s, length) },
 		})
 	}

@@ -37,6 +37,6 @@ func TestPage(t *testing.T) {
 			t.Fatal(err)
 		}
 	default:
-		t.Error("README.md does not have today's scenarios: go test ./tester/cluster -run Page -rewrite")
+		t.Error("README.md is out of date: go test ./tester/cluster -run Page -rewrite")
 	}
 }

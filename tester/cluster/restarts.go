@@ -91,7 +91,7 @@ func restartStorm(ctx context.Context, s *testbed, times int, as bool, end endFu
 		if err := s.pause(ctx, restartInterval); err != nil {
 			return err
 		}
-		// Each run must be seen by all, so it lasts until then.
+		// Keep each run alive until every other node has seen it.
 		if _, err := s.reachAll(ctx, recoveryTimeout, hosts...); err != nil {
 			return err
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// sleepScenarios test peers that are silent, but still there.
+// sleepScenarios test peers that are alive but silent.
 func sleepScenarios() []Scenario {
 	return []Scenario{
 		{

@@ -38,7 +38,7 @@ var slowLinks = []slowScenario{
 	},
 	{
 		name: "slow-outage", takes: 25 * time.Second, cable: 20 * mbit, steps: busyOutage,
-		about: "no packet passes for 10 s while the queue of a sender is full; all messages arrive, and no node reports EXIT",
+		about: "all packets are dropped for 10 s while a sender's queue is full; all messages arrive, and no node reports EXIT",
 	},
 	{
 		name: "slow-map", takes: 10 * time.Second, cable: mbit, steps: mapNewcomer,
@@ -50,7 +50,7 @@ var slowLinks = []slowScenario{
 	},
 	{
 		name: "wifi-message", takes: 20 * time.Second, radio: goodWiFi, steps: longMessage(16 * mib),
-		about: "a whisper of 16 MiB crosses WiFi of 20 Mbit/s; no node reports EVASIVE or EXIT",
+		about: "a 16 MiB whisper is sent over 20 Mbit/s Wi-Fi; no node reports EVASIVE or EXIT",
 	},
 	{
 		name: "wifi-message-weak", takes: 25 * time.Second, radio: weakWiFi, steps: longMessage(2 * mib),
@@ -62,7 +62,7 @@ var slowLinks = []slowScenario{
 	},
 	{
 		name: "wifi-calls", takes: 35 * time.Second, radio: goodWiFi, steps: smallBesideLarge(16_000_000),
-		about: "the holder of a lease makes a call of 16 MB over WiFi of 20 Mbit/s; it keeps the lease, and most small calls take under a second",
+		about: "a lease holder makes a 16 MB call over 20 Mbit/s Wi-Fi; it keeps the lease, and most small calls take under a second",
 	},
 	{
 		name: "wifi-calls-weak", takes: 45 * time.Second, radio: weakWiFi, steps: smallBesideLarge(2_000_000),
@@ -70,7 +70,7 @@ var slowLinks = []slowScenario{
 	},
 	{
 		name: "wifi-readings", takes: 20 * time.Second, radio: weakWiFi, steps: freshReadings,
-		about: "a sensor offers 250 kB/s to ShoutLatest at 1 Mbit/s; the newest reading is mostly under 2 s old, and the last one arrives",
+		about: "a sensor passes 250 kB/s to ShoutLatest on a 1 Mbit/s link; the newest reading is mostly under 2 s old, and the last one arrives",
 	},
 	{
 		name: "wifi-stream", takes: 25 * time.Second, radio: longPipe, steps: fastStream,
@@ -78,7 +78,7 @@ var slowLinks = []slowScenario{
 	},
 	{
 		name: "wifi-files", takes: 30 * time.Second, radio: goodWiFi, clients: 8, steps: fileToAll,
-		about: "8 receivers on WiFi of 20 Mbit/s get a file of 5 MiB; the medium carries at most 10 times its size",
+		about: "a 5 MiB file is sent to 8 receivers over 20 Mbit/s Wi-Fi; total traffic is at most 10 times the file size",
 	},
 }
 

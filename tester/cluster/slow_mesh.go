@@ -15,8 +15,8 @@ import (
 // addressTime is how long a host needs until its IPv6 address is usable.
 const addressTime = 2500 * time.Millisecond
 
-// A slowScenario is a scenario with a server and clients of package workload. Its times
-// follow from the number of hosts, so it ignores Config.Hosts.
+// A slowScenario is a scenario with a server and clients of package workload. Its time limits
+// assume a fixed number of hosts, so it ignores Config.Hosts.
 type slowScenario struct {
 	name, about string
 	quick       bool
@@ -110,8 +110,8 @@ func (m *slowMesh) expect(ok bool, format string, args ...any) {
 	}
 }
 
-// checkSessions fails if a session has ended without a goodbye. It also notes that after
-// another error, whose cause it may be.
+// checkSessions fails if a session has ended without a goodbye. It records this even after another
+// error, because it may be that error's cause.
 func (m *slowMesh) checkSessions(ctx context.Context) {
 	for _, h := range m.all {
 		r, err := m.ask(ctx, h, workload.Events, 0)

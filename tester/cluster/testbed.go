@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// connectTimeout is how long nodes may take to meet before a scenario begins.
+// connectTimeout is how long nodes may take to connect before a scenario begins.
 const connectTimeout = 5 * time.Second
 
 // testbed is the network of one scenario. Only the goroutine of the scenario calls its
@@ -134,7 +134,7 @@ func (s *testbed) ready(ctx context.Context, a *host, hosts []*host) error {
 	}
 	for _, b := range hosts {
 		if st, known := state[b.place.ID]; b != a && (!known || st != zyre.Ready) {
-			return fmt.Errorf("%s doesn't see %s as ready: known %v, %v", a.spec.Name, b.spec.Name, known, st)
+			return fmt.Errorf("%s doesn't see %s as ready (known: %v, state: %v)", a.spec.Name, b.spec.Name, known, st)
 		}
 	}
 	return nil

@@ -116,7 +116,7 @@ func (s *testbed) awaitObservations(ctx context.Context, from time.Duration, n i
 		select {
 		case <-news:
 		case <-late.C:
-			return found, fmt.Errorf("no others within %v", within)
+			return found, fmt.Errorf("no further events within %v", within)
 		case <-ctx.Done():
 			return found, ctx.Err()
 		}

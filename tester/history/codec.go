@@ -116,7 +116,7 @@ func Each(b []byte, do func(*Record) error) error {
 	return err
 }
 
-// Is reports whether b is the beginning of a history.
+// Is reports whether b starts with the header of a history.
 func Is(b []byte) bool {
 	head := AppendHeader(nil)
 	return len(b) >= len(head) && bytes.Equal(b[:len(head)], head)

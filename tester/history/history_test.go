@@ -45,7 +45,7 @@ func TestRecordsComeBackAsTheyWere(t *testing.T) {
 	}
 }
 
-func TestAHistoryCutAnywhereIsReadUpToThere(t *testing.T) {
+func TestTruncatedHistoryIsReadable(t *testing.T) {
 	whole := encode(samples())
 	if !Is(whole) || Is(whole[1:]) {
 		t.Fatal("a history is not known by its beginning")
@@ -98,7 +98,7 @@ func FuzzHistory(f *testing.F) {
 	})
 }
 
-func TestMessagesTellWhoMeantWhatForWhom(t *testing.T) {
+func TestMessagesIdentifyTheirRecipient(t *testing.T) {
 	for _, m := range []Message{{Life: 3, N: 70000, Seq: 12, To: bob}, {Life: 1, N: 1, Seq: 1, Group: "two words"}} {
 		got, err := ParseMessage(m.Append(nil))
 		if err != nil || got != m {

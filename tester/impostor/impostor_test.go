@@ -66,7 +66,7 @@ func TestGreetings(t *testing.T) {
 	}
 }
 
-func TestGreetingsOfSomebodyWhoIsNotThere(t *testing.T) {
+func TestGreetingsReportsMissingNodes(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	if got, err := Greetings(ctx, privatePort(t), []zre.ID{{1}}); err == nil {

@@ -26,7 +26,7 @@ func (c *collector) want(t *testing.T, want ...string) {
 	c.got = nil
 }
 
-func TestThingsWaitForSlowerSources(t *testing.T) {
+func TestItemsWaitForSlowerSources(t *testing.T) {
 	c := collect()
 	a, b := c.Source(0), c.Source(0)
 	a.Tell(5, "a5")
@@ -43,7 +43,7 @@ func TestThingsWaitForSlowerSources(t *testing.T) {
 	c.want(t, "a9", "b9")
 }
 
-func TestEndedSourcesHoldUpNobody(t *testing.T) {
+func TestEndedSourcesDoNotBlockOthers(t *testing.T) {
 	c := collect()
 	a, b := c.Source(0), c.Source(0)
 	a.Tell(5, "a5")
@@ -58,7 +58,7 @@ func TestEndedSourcesHoldUpNobody(t *testing.T) {
 	}
 }
 
-func TestNewSourcesStartWhereTheyPromise(t *testing.T) {
+func TestNewSourcesStartAtTheirWatermark(t *testing.T) {
 	c := collect()
 	a := c.Source(0)
 	a.Tell(5, "a5")

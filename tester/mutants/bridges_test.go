@@ -3,10 +3,10 @@ package mutants
 // bridgeMutants break the rules of bridges.
 var bridgeMutants = []scripted{
 	{
-		"bridge-no-report", "a returning site reports what it has sent", "bridge/engine/Engine.Asked",
+		"bridge-no-report", "a reconnecting site reports what it has sent", "bridge/engine/Engine.Asked",
 		`e.reportDue = true`, `e.reportDue = false`, "bridge/engine.TestShoutsArriveOnceAfterOverlappingOutages",
 	}, {
-		"bridge-hasty", "a new bridge waits for the one before it", "bridge/engine/Engine.awaitsOthers",
+		"bridge-hasty", "a new bridge waits for its predecessor", "bridge/engine/Engine.awaitsOthers",
 		`e.awaitsUnmet(now) || e.awaitsHandover(now)`, `e.awaitsUnmet(now)`, "bridge/internal/calls.TestScripts",
 	}, {
 		"bridge-short-answer", "an answer with a missing piece fails", "bridge/internal/calls/Call.continues",

@@ -3,32 +3,32 @@ package mutants
 // discovery breaks RFC 36, "Node Discovery and Presence".
 var discovery = []mutant{
 	{
-		"beacons-rare", "broadcasts a beacon at regular intervals", "Engine.tickBeacons",
+		"beacons-rare", "beacons are broadcast at regular intervals", "Engine.tickBeacons",
 		`gap := interval(now)`, `gap := 3 * interval(now)`,
 	}, {
-		"beacons-crowded", "broadcasts a beacon at regular intervals", "beaconClock.startBurst",
+		"beacons-crowded", "beacons are broadcast at regular intervals", "beaconClock.startBurst",
 		`next = next.Min(max(now, sent.Add(gap)))`, `next = now`,
 	}, {
-		"port-zero-is-a-port", "a valid beacon has a port other than 0", "Engine.heard",
+		"port-zero-is-a-port", "a valid beacon has a nonzero port", "Engine.heard",
 		`case b.Port == 0:
 		if p != nil {`, `case b.Port == 0 && p != nil:
 		{`,
 	}, {
-		"own-beacon", "beacons from ourselves are discarded", "Engine.heard",
+		"own-beacon", "a node ignores its own beacons", "Engine.heard",
 		`case b.ID == cfg.ID:
 		own(now, addr, fx)
 		return`, ``,
 	}, {
-		"beacon-ignored", "a beacon of an unknown node with a port is a new peer", "Engine.heard",
+		"beacon-ignored", "a beacon from an unknown node adds a peer", "Engine.heard",
 		`if p = discover(…); p == nil {`, `if p == nil {`,
 	}, {
-		"leaving-ignored", "a beacon with port 0 of a known node disconnects it", "Engine.leavingBeacon",
+		"leaving-ignored", "a beacon with port 0 disconnects its sender", "Engine.leavingBeacon",
 		`deadline = deadline.Min(until(now, p))`, ``,
 	}, {
-		"leaving-late", "a beacon with port 0 of a known node disconnects it", "Engine.leaveDeadline",
+		"leaving-late", "a beacon with port 0 disconnects its sender", "Engine.leaveDeadline",
 		`scaledTimeout(grace, 2)`, `scaledTimeout(20*grace, 2)`,
 	}, {
-		"never-dead", "a node from which nothing is heard for some time is dead", "Engine.tickSilence",
+		"never-dead", "a silent peer expires on time", "Engine.tickSilence",
 		`heard = now
 		…
 		exit(now, p, ReasonExpired, fx)
@@ -36,7 +36,7 @@ var discovery = []mutant{
 		…
 		heard = now`,
 	}, {
-		"dead-too-soon", "a node from which nothing is heard for some time is dead", "Engine.tickSilence",
+		"dead-too-soon", "a silent peer expires on time", "Engine.tickSilence",
 		`grace := answer(p)
 		if quiet >= cfg.Expired {`, `grace := answer(p)
 		if quiet >= cfg.Evasive+2*grace {`,
@@ -57,7 +57,7 @@ var interconnection = []mutant{
 		"wrong-port", "beacons carry the port of the ROUTER", "Engine.tickBeacons",
 		`Beacon{Port: cfg.Port}`, `Beacon{Port: cfg.Port + 1}`,
 	}, {
-		"router-answers", "the ROUTER sends to nobody", "Engine.read",
+		"router-answers", "the ROUTER never sends", "Engine.read",
 		`links[in.Link]
 		…
 		receive(now, p, m, fx)`, `links[in.Link]
@@ -69,7 +69,7 @@ var interconnection = []mutant{
 		`eps = append(eps, endpoint(addr))`, `eps = append(eps, endpoint(addr))
 		eps[len(eps)-1].Port++`,
 	}, {
-		"anothers-dealer", "all messages to a peer go by its DEALER", "Engine.sendShout",
+		"anothers-dealer", "each peer's messages use its own DEALER", "Engine.sendShout",
 		`range members {
 		…
 		send(now, p, m, fx)`, `range members {
@@ -87,10 +87,10 @@ var interconnection = []mutant{
 				fx.Events = append(fx.Events, Event{Kind: Whisper, Frames: in.Msgs[0].Content})
 			}`,
 	}, {
-		"queue-unbounded", "a high-water mark", "mailbox.room",
+		"queue-unbounded", "send queues have a high-water mark", "mailbox.room",
 		`return queued == 0 ||`, `return queued >= 0 ||`,
 	}, {
-		"stranger-refused", "a message of an unknown node, HELLO, makes it a new peer", "Engine.hello",
+		"stranger-refused", "HELLO from an unknown node adds a peer", "Engine.hello",
 		`if p = discover(…); p == nil {`, `if p == nil {`,
 	},
 }

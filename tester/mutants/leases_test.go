@@ -3,7 +3,7 @@ package mutants
 // leaseMutants break the rules of leases.
 var leaseMutants = []scripted{
 	{
-		"lease-counts-late", "a promise counts from the question", "lease/engine/Candidate.Answered",
+		"lease-counts-late", "a promise is timed from the request", "lease/engine/Candidate.Answered",
 		`max(until[a.Voter], sent.Add(s.Left))`, `max(until[a.Voter], now.Add(s.Left))`, "lease.TestLateAnswersDoNotLengthenATerm",
 	}, {
 		"lease-voter-forgets", "a restarted voter keeps its promise", "lease/engine/NewVoter",
@@ -15,7 +15,7 @@ var leaseMutants = []scripted{
 		"lease-half", "a majority of all voters grants a term", "lease/engine/Candidate.quorum",
 		`len(voters)/2 + 1`, `len(voters) / 2`, "lease/engine.TestOneHolder",
 	}, {
-		"lease-freed-early", "the lease is given back when the work has stopped", "lease/engine/Candidate.Tick",
+		"lease-freed-early", "the lease is released only after the work has stopped", "lease/engine/Candidate.Tick",
 		`all(Keep, `, `all(Free, `, "lease/engine.TestOneHolder",
 	}, {
 		"lease-epoch-again", "epochs grow from holder to holder", "lease/engine/Voter.Take",
@@ -30,16 +30,16 @@ var leaseMutants = []scripted{
 		"lease-unflushed", "a promise is on disk before it is given", "lease/internal/machine/Voter.Request",
 		`case !promised || v.isSaved():`, `case !promised || true:`, "lease.TestVoterOnAFullDisk",
 	}, {
-		"lease-race-kept", "a lost race is given back", "lease/engine/Candidate.lose",
+		"lease-race-kept", "a candidate that loses releases its votes", "lease/engine/Candidate.lose",
 		`all(Free, epoch, c.roundTimeout())`, ``, "lease/engine.TestALostRaceIsGivenBack",
 	}, {
-		"lease-all-at-once", "candidates look at different moments", "lease/engine/Candidate.pause",
+		"lease-all-at-once", "candidates retry at different times", "lease/engine/Candidate.pause",
 		`return pollPause + time.Duration(c.rng.Int64N(int64(pollPause)))`, `return pollPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",
 	}, {
-		"lease-keep-renews", "a voter that was away supports the holder soon", "lease/engine/Voter.Keep",
+		"lease-keep-renews", "a voter that reconnects soon supports the holder", "lease/engine/Voter.Keep",
 		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",
 	}, {
-		"lease-driver-counts-late", "a promise counts from the question", "lease/internal/machine/Candidate.Answered",
+		"lease-driver-counts-late", "a promise is timed from the request", "lease/internal/machine/Candidate.Answered",
 		`Answered(now, ask.Ask, ask.Made,`, `Answered(now, ask.Ask, max(ask.Made, now),`, "lease.TestLateAnswersDoNotLengthenATerm",
 	}, {
 		"lease-stale-save", "a promise is on disk before it is given", "lease/internal/machine/Voter.Saved",

@@ -6,7 +6,7 @@ var letterMutants = []scripted{
 		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/disk/boxfile/Tx.finish",
 		`tx.Commit()`, `tx.Rollback()`, "letters.TestALetterWaits",
 	}, {
-		"letter-repeated", "a letter has its effect once", "letters/internal/box/Receipt.Repeats",
+		"letter-repeated", "a letter takes effect once", "letters/internal/box/Receipt.Repeats",
 		`if number == r.Number {`, `if false {`, "letters.TestALostAnswerRepeatsNoEffect",
 	}, {
 		"letter-overtakes", "letters arrive in the order of Post", "letters/internal/box/Numbers.Next",
@@ -30,16 +30,16 @@ var letterMutants = []scripted{
 		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/box/Engine.Looked",
 		`(keepTime + Promptly)`, `(Promptly)`, "letters.TestSettledLettersStayThirtyDays",
 	}, {
-		"letter-jump-ages", "letters keep their life when the clock jumps", "letters/internal/box/upkeep.checkClock",
+		"letter-jump-ages", "clock jumps do not change when letters expire", "letters/internal/box/upkeep.checkClock",
 		`c.Jump = step`, ``, "letters.TestLettersKeepTheirLifeWhenTheClockJumps",
 	}, {
 		"letter-doubt-ignored", "a letter stays with a node that may have handled it", "letters/internal/box/Outbox.bound",
 		`range slices.Backward(l.Doubts)`, `range slices.Backward(l.Doubts[:0])`, "letters.TestALetterWaitsUntilTheNodeThatMayHaveItExits",
 	}, {
-		"letter-failure-sticks", "a letter for a service leaves a node that fails", "letters/internal/box/verdictOf",
+		"letter-failure-sticks", "a letter for a service fails over to another node", "letters/internal/box/verdictOf",
 		`return HandlerFailed`, `return InDoubt`, "letters.TestALetterLeavesAnInstanceThatFails",
 	}, {
-		"letter-receipt-dropped", "a receipt is repeated, and not its handler", "letters/internal/box/Engine.ReceiptFailed",
+		"letter-receipt-dropped", "a duplicate letter gets the receipt without running the handler again", "letters/internal/box/Engine.ReceiptFailed",
 		`unsaved[r.Lane] = r`, ``, "letters.TestAReceiptIsRepeatedWithoutItsHandler",
 	},
 }

@@ -9,43 +9,43 @@ var mapMutants = []scripted{
 		"map-stamp-unheard", "a write wins over all that its writer had seen", "shared/engine/Map.nextStamp",
 		`next = max(next, e.Stamp.Time+1)`, `_ = e`, "shared.TestWrongMajoritiesRevertNothing",
 	}, {
-		"map-seen-short", "a writer is told of each blind overruling, and of no other", "shared/engine/seenBy",
+		"map-seen-short", "a writer is notified of concurrent overwrites, and only of those", "shared/engine/seenBy",
 		`all = append(all, seen...)`, ``, "shared/engine.TestMembersAgree",
 	}, {
 		"map-ttl-forgets", "no deleted key returns", "shared/engine/Map.Tick",
 		`replace(e, &ended, notOverruled)`, `replace(e, nil, notOverruled)`, "shared/engine.TestMembersAgree",
 	}, {
-		"map-ahead-refused", "members whose clocks are days off end with the same", "shared/engine/Map.Receive",
+		"map-ahead-refused", "members converge even if their clocks differ by days", "shared/engine/Map.Receive",
 		`_, isMember := clocks[from]`, `isMember := false`, "shared/engine.TestMembersAgree",
 	}, {
-		"map-ttl-untold", "what Watch has told is what Get reads", "shared/engine/Map.replace",
+		"map-ttl-untold", "Watch and Get agree", "shared/engine/Map.replace",
 		`if after != before {`, `if after != before && after != nil {`, "shared/engine.TestMembersAgree",
 	}, {
 		"map-bound-untold", "a newcomer gets the bound entries of all members", "shared/engine/Map.Differing",
 		`own := owners[id].sorted()`, `var own []*Entry`, "shared.TestOpenHasAllBoundEntries",
 	}, {
-		"map-clocks-ignored", "the time of a map is that of most members", "shared/engine/Map.setTime",
+		"map-clocks-ignored", "a map follows the clocks of the majority", "shared/engine/Map.setTime",
 		`if len(votes) == 0 {`, `if true {`, "shared.TestAMemberAdoptsTheTimeOfMost",
 	}, {
 		"map-unflushed", "an entry is on disk within a second", "shared/file.flush",
 		`err = f.Sync()`, ``, "shared.TestTheFileIsFlushed",
 	}, {
-		"map-newcomers-believed", "newcomers do not believe each other", "shared/internal/member/Machine.stateFor",
+		"map-newcomers-believed", "new members do not count each other as synchronized", "shared/internal/member/Machine.stateFor",
 		`if trusted {`, `if true {`, "shared.TestNewcomersDoNotBelieveEachOther",
 	}, {
-		"map-cut-answer", "a map does not open with a part of an answer", "shared/internal/member/Machine.syncEnded",
+		"map-cut-answer", "a map does not open after a partial response", "shared/internal/member/Machine.syncEnded",
 		`c.hasBegun() && c.state != stateNew`, `false`, "shared.TestOpenFailsIfTheMemberDiesInItsAnswer",
 	}, {
 		"map-cut-untold", "a newcomer completes no member that was cut off", "shared/internal/member/Machine.stateFor",
 		`if isPartial() {`, `if false {`, "shared.TestANewcomerCompletesNoMemberThatWasCutOff",
 	}, {
-		"map-ttl-by-clocks", "the clocks of others end no entry early", "shared/engine/Map.Take",
+		"map-ttl-by-clocks", "other members' clocks never expire an entry early", "shared/engine/Map.Take",
 		`if left < 0 {`, `if true {`, "shared.TestOtherClocksChangeNoTTL",
 	}, {
 		"map-hidden-returns", "a deleted key stays deleted when a bound entry ends", "shared/engine/Map.delete",
 		`return !e.deleted`, `return !e.deleted && e.Bound`, "shared.TestADeletedKeyStaysDeleted",
 	}, {
-		"map-unsaved-confirmed", "a write that is not in the file says so", "shared/internal/member/Machine.endWaits",
+		"map-unsaved-confirmed", "a write that was not saved reports an error", "shared/internal/member/Machine.endWaits",
 		`w.Err = err`, ``, "shared.TestAFullDiskIsReported",
 	},
 }

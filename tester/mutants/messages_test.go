@@ -6,14 +6,14 @@ var commands = []mutant{
 		"hello-second", "HELLO has sequence 1", "Engine.sendHello",
 		`seq = 1`, `seq = 2`,
 	}, {
-		"sequence-skips", "every further message has one more", "peer.nextSeq",
+		"sequence-skips", "each message increments the sequence number", "peer.nextSeq",
 		`seq++`, `seq += 2`,
 	}, {
-		"sequence-shared", "every further message has one more", "Engine.send",
+		"sequence-shared", "each message increments the sequence number", "Engine.send",
 		`queue(now, box, m, next(box), fx)`, `m.Seq = max(m.Seq, next(box))
 		queue(now, box, m, m.Seq, fx)`,
 	}, {
-		"wraps-at-65534", "the sequence is 16 bits", "peer.expects",
+		"wraps-at-65534", "sequence numbers have 16 bits", "peer.expects",
 		`return 0
 		}
 		return last + 1`, `return 0
@@ -48,14 +48,14 @@ var commands = []mutant{
 		case … > …:
 			closeLink(link, …, fx)`,
 	}, {
-		"hello-any-sequence", "the sequence of HELLO is 1", "Engine.hello",
+		"hello-any-sequence", "HELLO with a sequence other than 1 is rejected", "Engine.hello",
 		`if m.Seq != 1 {`, `if m.Seq == 0 {`,
 	}, {
-		"hello-not-dialled", "a recipient that is not connected connects to the endpoint in HELLO", "Engine.startSession",
+		"hello-not-dialled", "a node dials the endpoint in a new peer's HELLO", "Engine.startSession",
 		`dial(now, p)
 		if waiting() {`, `if waiting() {`,
 	}, {
-		"hello-stale", "HELLO has the groups and the status of now", "Engine.helloMsg",
+		"hello-stale", "HELLO carries the current groups and status", "Engine.helloMsg",
 		`Groups: slices.Clone(groups),
 		Name: cfg.Name,`, `Groups: cfg.Groups,
 		Name: cfg.Name,`,
@@ -84,17 +84,17 @@ var messages = []mutant{
 		"join-to-half", "joining a group sends JOIN to all peers", "Engine.broadcast",
 		`range slices.Clone(peers) {`, `range slices.Clone(peers)[len(peers)/2:] {`,
 	}, {
-		"join-status-before", "the status in JOIN is that after it", "Engine.join",
+		"join-status-before", "JOIN carries the updated status", "Engine.join",
 		`Status: status}`, `Status: status - 1}`,
 	}, {
 		"leave-untold", "leaving a group sends LEAVE to all peers", "Engine.leave",
 		`broadcast(now, fx)
 		left(name)`, `left(name)`,
 	}, {
-		"leave-not-counted", "the status in LEAVE is that after it", "Engine.leaveOwn",
+		"leave-not-counted", "LEAVE carries the updated status", "Engine.leaveOwn",
 		`status++`, ``,
 	}, {
-		"never-pings", "a peer that has been quiet is sent PING", "Engine.tickSilence",
+		"never-pings", "a silent peer is sent PING", "Engine.tickSilence",
 		`open > 0 && quiet >= cfg.Evasive && now >= pinged.Add(cfg.Evasive) && … {
 			ping(now, p, fx)`, `open > 0 && quiet >= cfg.Evasive && now >= pinged.Add(cfg.Evasive) && … {
 			open, pinged = open+1, now`,

@@ -72,7 +72,7 @@ func (m *mutant) source() (path, text string, err error) {
 			}
 		}
 	}
-	return "", "", fmt.Errorf("%s: package %s has no function %s: name the one that does this now", m.name, dir, name)
+	return "", "", fmt.Errorf("%s: package %s has no function %s: update the mutant with the function's new name", m.name, dir, name)
 }
 
 // functionName returns Type.method, or the name of a function.

@@ -34,7 +34,7 @@ func TestTableIsComplete(t *testing.T) {
 		}
 	}
 	if !strings.Contains(tables, unseenTable()+"\n"+scriptTable()) {
-		t.Error("the tables of what no world sees are not those of unseen_test.go and scripts_test.go: go test ./tester/mutants -all -rewrite")
+		t.Error("the last two tables do not match unseen_test.go and scripts_test.go: go test ./tester/mutants -all -rewrite")
 	}
 }
 
@@ -47,7 +47,7 @@ func cutPage(t *testing.T) (before, tables, after string) {
 	before, rest, found1 := strings.Cut(string(text), tablesBegin)
 	tables, after, found2 := strings.Cut(rest, tablesEnd)
 	if !found1 || !found2 {
-		t.Fatalf("%s has not both of %s%s", page, tablesBegin, tablesEnd)
+		t.Fatalf("%s must contain both of these markers: %s%s", page, tablesBegin, tablesEnd)
 	}
 	return before, tables, after
 }
@@ -55,7 +55,7 @@ func cutPage(t *testing.T) (before, tables, after string) {
 func writeTable(t *testing.T, outcomes []outcome) {
 	before, _, after := cutPage(t)
 	var b strings.Builder
-	b.WriteString(before + tablesBegin + "\n| mutant | breaks | caught by rule | seeds |\n|---|---|---|---|\n")
+	b.WriteString(before + tablesBegin + "\n| mutant | requirement that it breaks | caught by rule | seeds needed |\n|---|---|---|---|\n")
 	for _, f := range outcomes {
 		seeds := fmt.Sprint(f.seed)
 		if first, ok := firstSeed[f.name]; ok {
@@ -72,7 +72,7 @@ func writeTable(t *testing.T, outcomes []outcome) {
 
 func unseenTable() string {
 	var b strings.Builder
-	b.WriteString("| no world sees | why |\n|---|---|\n")
+	b.WriteString("| requirement that the simulator cannot check | why |\n|---|---|\n")
 	for _, u := range unseens {
 		fmt.Fprintf(&b, "| %s | %s |\n", u.clause, u.why)
 	}

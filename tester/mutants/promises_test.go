@@ -3,33 +3,33 @@ package mutants
 // sessions are about "Beyond RFC 36" in docs/protocols/zre.md.
 var sessions = []mutant{
 	{
-		"second-hello-quiet", "a second HELLO ends the session before it", "Engine.startSession",
+		"second-hello-quiet", "a second HELLO ends the previous session", "Engine.startSession",
 		`end(now, p, ReasonReplaced, box, fx)`, ``,
 	}, {
-		"no-handover", "a DEALER that reconnects continues with the next sequence", "Engine.senderOf",
+		"no-handover", "a reconnecting DEALER continues its sequence", "Engine.senderOf",
 		`carry(p, l)
 		return p`, `return nil`,
 	}, {
-		"not-evicted", "another node on a known endpoint ends the old peer", "Engine.evict",
+		"not-evicted", "a new node on a known endpoint replaces the old peer", "Engine.evict",
 		`if id == except ||`, `if id != except ||`,
 	}, {
-		"refusal-unheard", "a broken connection whose endpoint refuses is EXIT at once", "Engine.lostDial",
+		"refusal-unheard", "a refused reconnection causes EXIT immediately", "Engine.lostDial",
 		`if … && in.Refused {`, `if false {`,
 	}, {
-		"reconnects-for-long", "a broken connection is EXIT within a second", "Engine.lostMailbox",
+		"reconnects-for-long", "a broken connection causes EXIT within a second", "Engine.lostMailbox",
 		`now.Add(scaledTimeout(timeout, trips))`, `now.Add(scaledTimeout(5*timeout, trips))`,
 	}, {
-		"stall-is-silence", "time in which this process did not run is not silence", "Engine.Step",
+		"stall-is-silence", "a local stall does not make peers expire", "Engine.Step",
 		`late > slack {`, `late > 1000*slack {`,
 	}, {
-		"resumes-with-a-gap", "a session resumed on another connection if nothing was lost", "Engine.acceptResume",
+		"resumes-with-a-gap", "a resumed session loses and repeats nothing", "Engine.acceptResume",
 		`whole := … && received <= sent`, `whole := received <= sent`,
 	}, {
-		"resent-twice", "a session resumed on another connection if nothing was lost", "Engine.receive",
+		"resent-twice", "a resumed session loses and repeats nothing", "Engine.receive",
 		`if resent > 0 {
 		resent--`, `if false {`,
 	}, {
-		"acknowledged-unread", "a session resumed on another connection if nothing was lost", "Engine.handleAck",
+		"acknowledged-unread", "a resumed session loses and repeats nothing", "Engine.handleAck",
 		`ack(read)`, `ack(read + 1<<20)`,
 	},
 }
@@ -37,18 +37,18 @@ var sessions = []mutant{
 // elections are about the leaders in that section.
 var elections = []mutant{
 	{
-		"votes-unheard", "one leader a group", "Engine.vote",
+		"votes-unheard", "each group has one leader", "Engine.vote",
 		`case id == own:
 		add(p)`, `case id == own:`,
 	}, {
-		"rivals-unmet", "one leader a group", "Engine.reviewElections",
+		"rivals-unmet", "each group has one leader", "Engine.reviewElections",
 		`announce(now, el, fx)
 		review(now, el, fx)`, `review(now, el, fx)`,
 	}, {
-		"we-lead", "one leader a group, the lowest that stands", "Engine.lowestContender",
+		"we-lead", "the contender with the lowest ID leads", "Engine.lowestContender",
 		`if contend(el) && (…) {`, `if contend(el) {`,
 	}, {
-		"strangers-told", "ELECT and LEADER are sent to nodes of this library, and to those that have sent one", "Engine.announceCandidacy",
+		"strangers-told", "ELECT and LEADER go only to peers that support them", "Engine.announceCandidacy",
 		`range unmet {
 		if same {`, `range unmet {
 		if true {`,
@@ -61,7 +61,7 @@ var promises = []mutant{
 		"pending-dropped", "nothing is lost between ENTER and EXIT", "Engine.emitEnter",
 		`for i := range pending {`, `for i := range pending[:len(pending)/2] {`,
 	}, {
-		"pending-backwards", "first in, first out", "Engine.emitEnter",
+		"pending-backwards", "messages arrive in order", "Engine.emitEnter",
 		`&pending[i]`, `&pending[len(pending)-1-i]`,
 	}, {
 		"heard-twice", "no duplicates", "Engine.receive",
@@ -72,26 +72,26 @@ var promises = []mutant{
 		}
 		return`,
 	}, {
-		"lost-nothing", "EXIT says how many messages may not have arrived", "Engine.endSession",
+		"lost-nothing", "EXIT counts the messages that may be lost", "Engine.endSession",
 		`Lost: unacked()`, `Lost: 0`,
 	}, {
-		"acked-too-much", "EXIT says how many messages may not have arrived", "Engine.pingOK",
+		"acked-too-much", "EXIT counts the messages that may be lost", "Engine.pingOK",
 		`measured(now.Sub(first))
 		ack(sent)`, `measured(now.Sub(first))
 		ack(sent + 1<<20)`,
 	}, {
-		"reconnect-forgets", "EXIT says how many messages may not have arrived", "Engine.reconnect",
+		"reconnect-forgets", "EXIT counts the messages that may be lost", "Engine.reconnect",
 		`state = before
 		}`, `}`,
 	}, {
-		"enter-too-soon", "a peer is seen only once it can be sent to", "Engine.enter",
+		"enter-too-soon", "a peer enters only once it is reachable", "Engine.enter",
 		`|| !helloed || !canSend() || unconfirmed {
 		…
 		enter(now, p, endpoint(p), fx)`, `|| !helloed {
 		…
 		enter(now, p, "", fx)`,
 	}, {
-		"enter-unheard", "a peer is seen only once it can be sent to", "Engine.enter",
+		"enter-unheard", "a peer enters only once it is reachable", "Engine.enter",
 		`|| !helloed || !canSend()`, `|| !canSend()`,
 	}, {
 		"shout-to-some", "a SHOUT goes to all members or to none", "Engine.shout",
@@ -111,7 +111,7 @@ var promises = []mutant{
 		`if paused {
 		heard = now`, `if paused {`,
 	}, {
-		"paused-says-nothing", "a peer that is not read hears a PING now and then", "Engine.keepPausedAlive",
+		"paused-says-nothing", "a peer under backpressure receives regular PINGs", "Engine.keepPausedAlive",
 		`ping(now, p, fx)
 		case`, `case`,
 	}, {
@@ -120,16 +120,16 @@ var promises = []mutant{
 		if … {`, `pings++
 		if true {`,
 	}, {
-		"goes-without-a-word", "a stopped node is gone everywhere at once", "Engine.sayGoodbye",
+		"goes-without-a-word", "a stopping node notifies all peers", "Engine.sayGoodbye",
 		`links[link] != nil`, `links[link] == nil`,
 	}, {
-		"goes-without-a-beacon", "a stopped node is gone everywhere at once", "Engine.tickStopping",
+		"goes-without-a-beacon", "a stopping node notifies all peers", "Engine.tickStopping",
 		`fx.Beacons = append(fx.Beacons, Beacon{}, Beacon{}, Beacon{})`, ``,
 	}, {
-		"never-dials-again", "after faults end, every pair is connected again", "Engine.recordDial",
+		"never-dials-again", "all nodes reconnect after the faults", "Engine.recordDial",
 		`backoff = min(2*backoff, longest)`, `backoff = 8 * backoff`,
 	}, {
-		"waits-for-tcp", "after faults end, every pair is connected again", "Engine.migrateTo",
+		"waits-for-tcp", "all nodes reconnect after the faults", "Engine.migrateTo",
 		`case away:`, `case away && false:`,
 	},
 }

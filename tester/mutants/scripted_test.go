@@ -72,8 +72,8 @@ func (s *scripted) play(t *testing.T) {
 	}
 }
 
-// TestUnseenAreHeld checks that each clause that no simulation can check has a mutant with an existing test.
-func TestUnseenAreHeld(t *testing.T) {
+// TestUnseenClausesHaveMutants checks that each clause that no simulation can check has a mutant with an existing test.
+func TestUnseenClausesHaveMutants(t *testing.T) {
 	root := filepath.Join("..", "..")
 	tests := declaredTests(t, root)
 	broken := map[string]bool{}
@@ -90,19 +90,19 @@ func TestUnseenAreHeld(t *testing.T) {
 	}
 	for _, u := range unseens {
 		if !broken[u.clause] {
-			t.Errorf("nothing shows that this is held: %s", u.clause)
+			t.Errorf("no mutant covers this requirement: %s", u.clause)
 		}
 		delete(broken, u.clause)
 	}
 	for clause := range broken {
-		t.Errorf("this is not among what no world sees: %s", clause)
+		t.Errorf("this requirement is missing from unseens: %s", clause)
 	}
 }
 
 // scriptTable returns the table of mutants that tests find.
 func scriptTable() string {
 	var b strings.Builder
-	b.WriteString("| mutant | breaks | caught by |\n|---|---|---|\n")
+	b.WriteString("| mutant | requirement that it breaks | caught by |\n|---|---|---|\n")
 	for i := range scripts {
 		s := &scripts[i]
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", s.name, s.clause, s.held())

@@ -2,22 +2,22 @@ package mutants
 
 // Mutants for clauses of docs/protocols/zre.md whose violation no simulation detects.
 const (
-	ports      = "listens to UDP port 5670; one ROUTER on an ephemeral TCP port"
-	octets     = "the 22 octets of a beacon; an invalid one is discarded"
-	identity   = "the 17 octets of an identity"
-	heads      = "signature and version; other messages are discarded"
-	hosts      = "HELLO that names an unusable host"
-	statuses   = "a wrong group status is put right"
-	silence    = "PING is used only where a peer is otherwise silent"
-	waves      = "elections in which other implementations stand come to their end"
-	otherPort  = "a known node at another port or address is dialed there"
-	greetings  = "a HELLO without an answer is repeated, each time after a longer wait"
-	doubts     = "whether a HELLO answers ours is asked by a PING"
-	unknownIDs = "unknown ids advance the sequence"
-	limits     = "limits of thousands: pending messages, groups, mute connections, peers"
-	stuck      = "a full send queue means that the peer does not respond"
-	secrecy    = "a secure mesh"
-	moves      = "a session with another node of this library outlasts its connections"
+	ports      = "a node listens on UDP port 5670 and an ephemeral TCP port"
+	octets     = "beacons have 22 octets; invalid ones are discarded"
+	identity   = "identities have 17 octets"
+	heads      = "messages need the right signature and version"
+	hosts      = "an unusable host in HELLO is replaced"
+	statuses   = "a wrong group status is corrected"
+	silence    = "only silent peers are sent PING"
+	waves      = "elections with third-party contenders terminate"
+	otherPort  = "a peer that moves is dialed at its new endpoint"
+	greetings  = "an unanswered HELLO is retried with backoff"
+	doubts     = "an ambiguous HELLO is confirmed with PING"
+	unknownIDs = "unknown message types advance the sequence"
+	limits     = "pending messages, groups, silent connections and peers are limited"
+	stuck      = "a peer is dropped if its send queue stays full"
+	secrecy    = "a secure mesh authenticates its peers"
+	moves      = "sessions between go-zyre nodes survive reconnection"
 )
 
 var scripts = []scripted{

@@ -6,20 +6,20 @@ var serviceMutants = []scripted{
 		"service-resends", "without idempotent, no request reaches two handlers", "service/engine/Engine.afterExit",
 		`if !a.Idempotent {`, `if false {`, "tester.TestServiceWorlds",
 	}, {
-		"service-stop-ignored", "after STOP or EXIT no handler of the call goes on", "service/engine/Engine.cancel",
+		"service-stop-ignored", "STOP and EXIT cancel the call's handler", "service/engine/Engine.cancel",
 		`case running:
 		fx.Cancel = append(fx.Cancel, r)`, `case running:`, "tester.TestServiceWorlds",
 	}, {
-		"service-place-lost", "the place of a call that ends is free again", "service/engine/Engine.releaseSlot",
+		"service-place-lost", "a finished call frees its slot", "service/engine/Engine.releaseSlot",
 		`a.Offer.running--`, ``, "tester.TestServiceWorlds",
 	}, {
-		"service-credit-ignored", "what waits at a caller is at most its credit and one PART", "service/engine/Answer.Next",
+		"service-credit-ignored", "a caller buffers at most its credit plus one PART", "service/engine/Answer.Next",
 		`credit -= int64(len(msg))`, ``, "tester.TestServiceWorlds",
 	}, {
 		"service-leave-all", "LEAVE concerns one instance", "service/engine/Engine.Left",
 		`instances = slices.Delete(instances, i, i+1)`, `instances = nil`, "service/engine.TestScripts",
 	}, {
-		"service-answer-kept", "when all is quiet, no table has an entry", "service/engine/Engine.drop",
+		"service-answer-kept", "an idle engine holds no state", "service/engine/Engine.drop",
 		`if answers[id] == a {
 		delete(answers, id)
 		}`, ``, "tester.TestServiceWorlds",
@@ -27,7 +27,7 @@ var serviceMutants = []scripted{
 		"service-key-late", "a key runs once", "service/engine/Engine.newRun",
 		`keys[…] = r`, ``, "service/engine.TestScripts",
 	}, {
-		"service-doubt-forgotten", "no error denies an attempt that may have run", "service/engine/Engine.afterExit",
+		"service-doubt-forgotten", "no error claims that a call did not run if it may have", "service/engine/Engine.afterExit",
 		`c.doubt = true`, ``, "service/engine.TestScripts",
 	}, {
 		"service-output-unchecked", "a repeated answer begins like the first", "service/engine/Engine.take",

@@ -12,22 +12,22 @@ import (
 // unseens lists the clauses of docs/protocols/zre.md whose violation no simulation detects. scripts has
 // mutants and tests for them.
 var unseens = []unseen{
-	{ports, "worlds have no sockets"},
-	{octets, "beacons pass as values, not as bytes"},
-	{identity, "connections pass IDs as values"},
-	{heads, "messages pass as values"},
-	{hosts, "every node names an address at which it can be dialed"},
-	{statuses, "the first to send one would be zyre.js, at its 255th change"},
-	{silence, "a PING too many breaks no promise"},
-	{waves, "ours agree without; theirs may hang among themselves"},
-	{otherPort, "600 seeds do not tell an engine that does not"},
-	{greetings, "100 seeds do not tell an engine that greets once"},
-	{doubts, "600 seeds do not tell an engine that does not"},
-	{unknownIDs, "nobody sends them"},
-	{stuck, "in 100 seeds, no queue stands still for that long while its peer is heard"},
-	{limits, "worlds are too small to reach them"},
-	{secrecy, "worlds have none"},
-	{moves, "an EXIT that says what is lost breaks no promise"},
+	{ports, "the simulator has no sockets"},
+	{octets, "simulated beacons are not encoded"},
+	{identity, "simulated IDs are not encoded"},
+	{heads, "simulated messages are not encoded"},
+	{hosts, "every simulated node advertises a reachable address"},
+	{statuses, "only zyre.js sends one, after 255 group changes"},
+	{silence, "an extra PING violates no guarantee"},
+	{waves, "go-zyre nodes agree regardless, and third-party elections can hang anyway"},
+	{otherPort, "the mutant survives 600 seeds"},
+	{greetings, "the mutant survives 100 seeds"},
+	{doubts, "the mutant survives 600 seeds"},
+	{unknownIDs, "no simulated node sends them"},
+	{stuck, "in 100 seeds, no live peer's queue stalls for that long"},
+	{limits, "simulations are too small to reach the limits"},
+	{secrecy, "the simulator has no encryption"},
+	{moves, "an EXIT that reports the losses violates no guarantee"},
 }
 
 // declaredTests returns the names of all tests and fuzzers of the repository.

@@ -77,7 +77,7 @@ func (l *Lab) SetCuts(ctx context.Context, iface string, pairs [][2]*Host) error
 	})
 }
 
-// Mend ends the effects of Cut, CutFrom and Split on an interface of the host.
+// Mend undoes Cut, CutFrom and Split on an interface of the host.
 func (h *Host) Mend(ctx context.Context, iface string) error {
 	port := h.port(iface)
 	return h.lab.change(ctx, func(f *faults) {
@@ -85,8 +85,8 @@ func (h *Host) Mend(ctx context.Context, iface string) error {
 	})
 }
 
-// Lose drops this many of 1000 packets at random on their way through a bridge or a
-// radio. 0 ends the loss.
+// Lose makes bridges and radios drop of1000 out of every 1000 packets at random. Passing 0 disables
+// the loss.
 func (l *Lab) Lose(ctx context.Context, of1000 int) error {
 	return l.setLoss(ctx, &l.faults.loss, of1000)
 }
@@ -104,8 +104,8 @@ func (l *Lab) setLoss(ctx context.Context, field *int, of1000 int) error {
 	return l.change(ctx, func(*faults) { *field = of1000 })
 }
 
-// Limit lets an interface send at most rate bits a second. It queues 100 ms of data and
-// 8 KiB, and drops the rest. The kernel needs the queueing discipline tbf.
+// Limit caps an interface's outgoing traffic at rate bits per second. It queues up to 100 ms of
+// data plus 8 KiB, and drops the rest. The kernel must support the tbf qdisc.
 func (h *Host) Limit(ctx context.Context, iface string, rate int) error {
 	// Without this, the queue would accept or drop up to 64 KiB as one packet.
 	if err := ip(ctx, h.ns, "link set "+iface+" gso_max_segs 1"); err != nil {
@@ -136,7 +136,7 @@ func shape(ctx context.Context, ns, device string, rate int) error {
 	return err
 }
 
-// MendAll ends all cuts and losses.
+// MendAll removes all cuts and packet loss.
 func (l *Lab) MendAll(ctx context.Context) error {
 	return l.change(ctx, func(f *faults) { *f = faults{cut: map[portPair]bool{}} })
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Host is a computer on the network.
+// Host is a virtual host, implemented as a network namespace.
 type Host struct {
 	lab      *Lab
 	n        int
@@ -20,15 +20,15 @@ type Host struct {
 	ipv4Only bool              // no interface gets an IPv6 address
 }
 
-// OnlyIPv4 makes interfaces that are plugged in later have no IPv6.
+// OnlyIPv4 disables IPv6 on interfaces that are added later.
 func (h *Host) OnlyIPv4() { h.ipv4Only = true }
 
-// Plug adds an interface on a bridge, with an address, and waits until it works. Names of
-// interfaces have at most 8 bytes.
+// Plug adds an interface on a bridge, with an address, and waits until it is usable. Interface
+// names are limited to 8 bytes.
 func (h *Host) Plug(ctx context.Context, iface string, b *Bridge, addr netip.Prefix) error {
 	port := fmt.Sprintf("p%d-%s", h.n, iface)
 	if len(iface) == 0 || len(iface) > 8 {
-		return fmt.Errorf("netlab: interface name %q: want 1 to 8 bytes", iface)
+		return fmt.Errorf("netlab: interface name %q: must be 1 to 8 bytes", iface)
 	}
 	h.lab.mu.Lock()
 	h.ports[iface] = port
@@ -54,7 +54,7 @@ func (h *Host) Plug(ctx context.Context, iface string, b *Bridge, addr netip.Pre
 	return h.awaitUp(ctx, iface)
 }
 
-// Dummy adds an interface that leads nowhere, such as docker0 for other hosts.
+// Dummy adds an interface that other hosts cannot reach, like docker0.
 func (h *Host) Dummy(ctx context.Context, iface string, addr netip.Prefix) error {
 	return ip(ctx, h.ns, fmt.Sprintf("link add %s type bridge", iface), addAddr(iface, addr), "link set "+iface+" up")
 }
@@ -66,7 +66,7 @@ func addAddr(iface string, addr netip.Prefix) string {
 	return fmt.Sprintf("addr add %s brd + dev %s", addr, iface)
 }
 
-// awaitUp waits until the kernel has noticed the cable.
+// awaitUp waits until the kernel reports the link as up.
 func (h *Host) awaitUp(ctx context.Context, iface string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -103,12 +103,12 @@ func (h *Host) Renumber(ctx context.Context, iface string, from, to netip.Prefix
 	return ip(ctx, h.ns, fmt.Sprintf("addr del %s dev %s", from, iface), addAddr(iface, to))
 }
 
-// Down switches an interface off.
+// Down takes an interface down.
 func (h *Host) Down(ctx context.Context, iface string) error {
 	return ip(ctx, h.ns, "link set "+iface+" down")
 }
 
-// Up switches an interface on and waits until it works.
+// Up brings an interface up, and waits until it is usable.
 func (h *Host) Up(ctx context.Context, iface string) error {
 	if err := ip(ctx, h.ns, "link set "+iface+" up"); err != nil {
 		return err

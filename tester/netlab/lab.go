@@ -31,8 +31,9 @@ type Lab struct {
 	faults     faults   // guarded by mu
 }
 
-// New returns a lab without hosts. It first removes what killed runs have left. The
-// caller must call Close. The error matches ErrUnable if the system cannot do it.
+// New returns a lab without hosts. It first removes any namespaces that killed runs have left
+// behind. The caller must call Close. The error matches ErrUnable if this system does not meet the
+// requirements.
 func New(ctx context.Context) (*Lab, error) {
 	if err := Able(); err != nil {
 		return nil, err
@@ -64,8 +65,8 @@ func (l *Lab) newNamespace(ctx context.Context, part string) (string, error) {
 	return name, ip(ctx, name, "link set lo up")
 }
 
-// Close kills what still runs on the hosts, and removes them, even if the context of New
-// has ended.
+// Close kills all processes on the hosts, and removes the hosts. It works even after the context
+// passed to New is canceled.
 func (l *Lab) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()

@@ -190,7 +190,7 @@ func TestSweep(t *testing.T) {
 	}
 }
 
-func TestCloseKillsWhatRuns(t *testing.T) {
+func TestCloseKillsRunningProcesses(t *testing.T) {
 	needLab(t)
 	lab, err := New(t.Context())
 	must(t, err)
@@ -214,7 +214,7 @@ func TestCloseKillsWhatRuns(t *testing.T) {
 	must(t, lab.Close())
 }
 
-func TestNamesTellTheOwner(t *testing.T) {
+func TestNamespaceNamesIdentifyTheOwner(t *testing.T) {
 	o := owner{pid: 4711, started: "99", pidSpace: "4026531836"}
 	if got, ok := ownerOf("zyre-lab-4711-99-3-h12"); !ok || got != (owner{pid: 4711, started: "99"}) {
 		t.Errorf("the name of an earlier release: %v %v", got, ok)
@@ -228,7 +228,7 @@ func TestNamesTellTheOwner(t *testing.T) {
 		}
 	}
 	if o.alive() {
-		t.Error("process 4711, started with the computer, is alive")
+		t.Error("process 4711, started at boot, is alive")
 	}
 }
 

@@ -21,7 +21,7 @@ type medium struct {
 	stations []*mediumStation
 	turn     int       // the station that sent last
 	freeAt   time.Time // when the frame on the air ends
-	flying   []frame   // in the order of arrival; rate times delay is the bound
+	flying   []frame   // in the order of arrival; limited by the bandwidth-delay product
 	carried  int64
 }
 
@@ -111,7 +111,8 @@ func (m *medium) deliver(f frame) {
 	toAll := to[0]&1 != 0
 	loss := m.quality.Loss
 	if toAll && isUDP(f.data) {
-		// ARP and neighbor discovery are spared, as many access points answer them.
+		// ARP and neighbor discovery are exempt from broadcast loss, because many access points
+		// answer them.
 		loss = m.quality.BroadcastLoss
 	}
 	for _, s := range m.stations {

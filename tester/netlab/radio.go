@@ -45,7 +45,7 @@ func (l *Lab) Radio(quality Radio) (*Bridge, error) {
 	return &Bridge{lab: l, relay: r}, nil
 }
 
-// Airborne returns the bytes that all radio networks have carried, with headers and lost
+// Airborne returns the number of bytes that all radio networks have carried, including headers and lost
 // frames.
 func (l *Lab) Airborne() (total int64) {
 	l.mu.Lock()
@@ -93,7 +93,7 @@ func (r *relay) obey(f faults) {
 func (r *relay) plug(ctx context.Context, h *Host, iface string, addr netip.Prefix, up []string) error {
 	tap, err := openTap(h.ns, iface)
 	if err != nil {
-		return fmt.Errorf("netlab: making the TAP device %s: %w", iface, err)
+		return fmt.Errorf("netlab: creating the TAP device %s: %w", iface, err)
 	}
 	port := h.port(iface)
 	r.mu.Lock()
@@ -109,7 +109,7 @@ func (r *relay) plug(ctx context.Context, h *Host, iface string, addr netip.Pref
 	})
 	r.mu.Unlock()
 	r.work.Go(func() { r.read(tap, station, port) })
-	// Results must not depend on the default of this computer.
+	// Results must not depend on the default of this machine.
 	up = append(up, fmt.Sprintf("route replace %s dev %s congctl cubic", addr.Masked(), iface))
 	if _, err := os.Stat("/proc/net/if_inet6"); err == nil && !h.ipv4Only {
 		up = append(up, "route add fe80::/64 dev "+iface+" metric 1 congctl cubic")

@@ -11,11 +11,11 @@ import (
 	"strings"
 )
 
-// ErrUnable is what Able's errors match: this computer or user cannot have a
-// Lab. The error says what is missing.
+// ErrUnable matches the error of Able if this machine or user cannot create a Lab. The error
+// explains what is missing.
 var ErrUnable = errors.New("needs root on Linux, iproute2 and nftables")
 
-// Able reports whether a Lab can be made here; the error matches ErrUnable.
+// Able returns an error that matches ErrUnable if a Lab cannot be created on this machine.
 func Able() error {
 	if runtime.GOOS != "linux" {
 		return fmt.Errorf("%w: this is %s", ErrUnable, runtime.GOOS)
@@ -31,7 +31,7 @@ func Able() error {
 	return nil
 }
 
-// ip runs commands of ip in a namespace, one a line; "" is the namespace of
+// ip runs a batch of ip commands in a namespace; "" is the namespace of
 // this process.
 func ip(ctx context.Context, ns string, lines ...string) error {
 	args := []string{"-batch", "-"}
@@ -42,8 +42,7 @@ func ip(ctx context.Context, ns string, lines ...string) error {
 	return err
 }
 
-// pipe runs a program with input and returns what it prints. The error has
-// what it complained about.
+// pipe runs a program with input and returns its output. An error includes the program's diagnostics.
 func pipe(ctx context.Context, input, name string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
 	var out, complaint bytes.Buffer

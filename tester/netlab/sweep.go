@@ -13,8 +13,8 @@ import (
 // namePrefix begins the names of our namespaces.
 const namePrefix = "zyre-lab-"
 
-// owner is the process that a namespace belongs to. The time it was started, in
-// the kernel's ticks, tells it from a later process of the same number.
+// owner is the process that a namespace belongs to. Its start time, in kernel ticks, distinguishes
+// it from a later process with the same PID.
 type owner struct {
 	pid     int
 	started string
@@ -66,9 +66,8 @@ func (o owner) alive() bool {
 	return err == nil && started == o.started
 }
 
-// Sweep removes the namespaces of runs that were killed, and kills what still
-// runs in them. It leaves those of active runs alone, and those of other PID
-// namespaces, whose processes it cannot see.
+// Sweep removes the namespaces of runs that were killed, and kills any processes left in them. It
+// skips active runs, and runs in other PID namespaces, whose processes it cannot see.
 func Sweep(ctx context.Context) error {
 	self, err := thisProcess()
 	if err != nil {
@@ -90,14 +89,14 @@ func Sweep(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// removeNamespace kills the processes in a namespace and removes it. One that is
-// not there is no error: two runs may sweep at the same time.
+// removeNamespace kills the processes in a namespace and removes it. A missing namespace is not an
+// error, because two runs may sweep at the same time.
 func removeNamespace(ctx context.Context, name string) error {
 	pids, err := pipe(ctx, "", "ip", "netns", "pids", name)
 	if err == nil {
 		for _, field := range strings.Fields(pids) {
 			if pid, err := strconv.Atoi(field); err == nil && pid != os.Getpid() {
-				_ = kill(pid) // it may have ended by itself
+				_ = kill(pid) // it may have exited already
 			}
 		}
 	}

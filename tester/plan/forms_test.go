@@ -53,7 +53,7 @@ func utf16LE(text string) string {
 	return string(b)
 }
 
-func TestWhatStrikesNobodyIsNamed(t *testing.T) {
+func TestUnmatchedPatternsAreReported(t *testing.T) {
 	const text = "duration: 2s\nnodes: [{name: cook, count: 2}, {name: guest, on: lab*}]\nfaults: [{at: 1s, do: kill, nodes: 'cook-*'}]\n"
 	for _, c := range []struct{ old, new, want string }{
 		{"", "", ""},

@@ -46,9 +46,9 @@ const (
 	keptSize = 4 << 10
 )
 
-// rates has the possible rates of changes. Each connection uses one at random: a change
-// in that many frames, or none for 0. At a high rate a connection fails in its handshake,
-// at a low one it lasts for a while.
+// rates lists the corruption rates, from which each connection picks one at random. N means one
+// frame in N, and 0 means none. High rates break the handshake, and low rates let a connection last
+// for a while.
 var rates = []int{0, 3, 8, 30, 120, 500}
 
 // Meddler corrupts some of the data that passes through a proxy.
@@ -86,7 +86,7 @@ func (m *Meddler) wire() *mutatedStream {
 	return &mutatedStream{m: m, rnd: rnd, rate: rates[rnd.IntN(len(rates))]}
 }
 
-// Stop ends the changes.
+// Stop stops corrupting data.
 func (m *Meddler) Stop() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

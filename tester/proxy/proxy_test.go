@@ -206,7 +206,7 @@ func through(m *Meddler, rate int, seed uint64, all []byte) (out []byte, end boo
 	return out, false
 }
 
-func TestWhatAMeddlerDoes(t *testing.T) {
+func TestMeddlerCorruptsData(t *testing.T) {
 	all, _ := stream(40)
 	m := NewMeddler(1)
 	if out, end := through(m, 0, 1, all); end || !bytes.Equal(out, all) {

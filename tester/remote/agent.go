@@ -164,7 +164,7 @@ func (a *agent) handle(from zre.ID, secret signer, e envelope, body []byte) {
 		}
 		a.run.ask(e, ask)
 	case kindRelease:
-		a.log.Info("run ended", "controller", from.String(), "why", "it is complete")
+		a.log.Info("run ended", "controller", from.String(), "why", "the test finished")
 		run := a.run
 		a.run = nil
 		a.parts.Go(func() { run.release(e.Ask) })

@@ -52,7 +52,7 @@ func (c *cast) others() string {
 	defer c.mu.Unlock()
 	list := strings.Join(slices.Sorted(maps.Values(c.strangers)), ", ")
 	if len(c.strangers) == maxStrangers {
-		list += ", and perhaps more"
+		list += ", and possibly others"
 	}
 	return list
 }

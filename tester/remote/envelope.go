@@ -41,10 +41,10 @@ type envelope struct {
 	Kind string `json:"kind"`
 	Run  string `json:"run"` // chosen by the controller for one run
 	N    uint64 `json:"n"`   // number that grows with each message of a sender
-	// number of a request, and of its answer
+	// Ask matches an answer to its request.
 	Ask   int  `json:"ask,omitempty"`
 	Apart bool `json:"apart,omitempty"` // start the node in a process of its own
-	// for answers
+	// Error is set in the answer to a failed request.
 	Error string `json:"error,omitempty"`
 }
 

@@ -205,7 +205,7 @@ faults: [{at: 2s, do: stop, nodes: "*@doomed", for: 100ms}]
 	}
 }
 
-func TestRunsThatCannotBe(t *testing.T) {
+func TestImpossibleRunsFail(t *testing.T) {
 	t.Parallel()
 	port := freePort(t)
 	var log lockedBuffer
@@ -262,9 +262,9 @@ func (b *lockedBuffer) String() string {
 	return b.Buffer.String()
 }
 
-// TestWhatAnAgentDoesNot checks that an agent does only what a plan can say, and only one
+// TestAnAgentRejectsInvalidRequests checks that an agent does only what a plan can say, and only one
 // run at a time.
-func TestWhatAnAgentDoesNot(t *testing.T) {
+func TestAnAgentRejectsInvalidRequests(t *testing.T) {
 	t.Parallel()
 	port := freePort(t)
 	startAgent(t, agentConfig("lab1", port))

@@ -167,7 +167,8 @@ func (c *controller) runTimeline(ctx context.Context) error {
 	return context.Cause(a.ctx)
 }
 
-// injectFault causes a fault at nodes without one, and returns a function that undoes it.
+// injectFault applies a fault to nodes that do not already have one, and returns a function that
+// undoes it.
 func (c *controller) injectFault(a *actions, m plan.Moment) (undo func()) {
 	f := &c.plan.Faults[m.Fault]
 	affected := c.choose(f)
@@ -237,7 +238,7 @@ func (c *controller) undo(a *actions, f *plan.Fault, affected []*testNode, done 
 	})
 }
 
-// sleep records that a fault puts nodes to sleep, or that they run again.
+// sleep records that a fault has suspended nodes, or that they have resumed.
 func (c *controller) sleep(f *plan.Fault, players []*testNode, asleep bool) {
 	if f.Do != plan.Suspend && f.Do != plan.Pause {
 		return

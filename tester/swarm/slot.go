@@ -44,8 +44,8 @@ func (s *swarm) toggle(ctx context.Context) error {
 }
 
 // start starts the next node of a slot, half of the time with the same ID, and half of
-// the time at the same address. So a node returns as itself at its old port or another
-// one, and a new node may use the port of an old one.
+// the time at the same address. A node can therefore return on a different port, and a new node can
+// reuse an old node's port.
 func (s *swarm) start(ctx context.Context, sl *slot) error {
 	if sl.home == nil {
 		home, err := s.startProcess()

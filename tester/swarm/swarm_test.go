@@ -114,7 +114,7 @@ func TestSwarmThatIsInterrupted(t *testing.T) {
 	}
 }
 
-func TestSwarmsThatCannotBe(t *testing.T) {
+func TestInvalidSwarmsAreRejected(t *testing.T) {
 	for _, cfg := range []Config{
 		{Nodes: 1, Duration: time.Second},
 		{Nodes: 2},

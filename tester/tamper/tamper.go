@@ -92,7 +92,7 @@ func (r *run) forbid() func([]byte) bool {
 	return func(frame []byte) bool { return dialsOutsideTest(frame, r.own) }
 }
 
-// live runs the nodes until their end.
+// live runs the nodes for the whole test.
 func (r *run) live(ctx context.Context) error {
 	for i := range r.cfg.Nodes {
 		m, err := newMember(r, i)
@@ -126,8 +126,8 @@ func (r *run) live(ctx context.Context) error {
 	return r.settle(ctx)
 }
 
-// settle ends the changes, and waits until each member has received a later whisper of
-// each other.
+// settle stops the corruption, and waits until each member has received a new whisper from every
+// other member.
 func (r *run) settle(ctx context.Context) error {
 	r.meddler.Stop()
 	r.beacons.stop()

@@ -50,7 +50,7 @@ func TestTamperingThatIsInterrupted(t *testing.T) {
 	}
 }
 
-func TestTamperingThatCannotBe(t *testing.T) {
+func TestInvalidConfigIsRejected(t *testing.T) {
 	for _, cfg := range []Config{{Nodes: 1, Duration: time.Second}, {Nodes: 2}, {Nodes: MaxNodes + 1, Duration: time.Second}} {
 		if _, err := Run(t.Context(), cfg); err == nil {
 			t.Errorf("%+v runs", cfg)
@@ -58,7 +58,7 @@ func TestTamperingThatCannotBe(t *testing.T) {
 	}
 }
 
-func TestStampsTellWhatWasSent(t *testing.T) {
+func TestStampsAuthenticateMessages(t *testing.T) {
 	s := newStamper(1)
 	alice, bob := zre.ID{1}, zre.ID{2}
 	say := func() [][]byte { return s.message(rand.New(rand.NewPCG(1, 1)), alice, bob, 7) }
@@ -109,7 +109,7 @@ func TestTracks(t *testing.T) {
 	}
 }
 
-func TestFramesThatLeadAstray(t *testing.T) {
+func TestDialsOutsideTheTestAreDetected(t *testing.T) {
 	own := map[string]bool{"tcp://127.0.0.1:4000": true}
 	for text, bad := range map[string]bool{
 		"":                                    false,

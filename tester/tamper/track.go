@@ -8,7 +8,7 @@ type sequenceCheck struct {
 	inSession bool   // true within a session: the next number must be last+1
 }
 
-// judge returns what is wrong with a message of this number, or an empty string.
+// judge returns a description of the violation if this message number is unexpected, or "".
 func (t *sequenceCheck) judge(number uint64) (wrong string) {
 	switch {
 	case number <= t.last:

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-func TestAFileHoldsWhatWasPut(t *testing.T) {
+func TestFileRoundTrip(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "a")
 	w, err := Create(path)
 	if err != nil {
@@ -39,7 +39,7 @@ func TestAFileHoldsWhatWasPut(t *testing.T) {
 	}
 }
 
-func TestAKilledProgramsFileIsReadUpToTheCut(t *testing.T) {
+func TestTruncatedFileIsReadable(t *testing.T) {
 	var e history.Encoder
 	b := e.Append(history.AppendHeader(nil), &history.Record{Kind: history.Quiet})
 	b = append(b, 0x82, 0xa1)

@@ -17,7 +17,7 @@ import (
 const (
 	sizeService   = "size"  // answers with the size of the request
 	streamService = "zeros" // streams as many bytes as the request says
-	tcpPort       = "5000"  // is free, as each station has a host of its own
+	tcpPort       = "5000"  // always free, because each station has its own host
 	pieceSize     = 64 << 10
 	callInterval  = 100 * time.Millisecond // the least time between two small calls
 )
@@ -40,7 +40,7 @@ func (s *Station) serveCalls() error {
 	return err
 }
 
-// call makes one large call, and returns the median time of small calls beside it.
+// call makes one large call, and returns the median latency of concurrent small calls.
 func (s *Station) call(ctx context.Context, size int) (time.Duration, error) {
 	during, stop := context.WithCancel(ctx)
 	var large sync.WaitGroup

@@ -1,5 +1,5 @@
-// Package workload is the application of the scenarios on slow links. A Station has a node
-// with the layers above it, and carries out one step at a time for the scenario.
+// Package workload implements the application that the slow-link scenarios run. A Station contains
+// a node and its layers, and executes one step of a scenario at a time.
 package workload
 
 import (
@@ -39,7 +39,7 @@ const (
 	Watch    Step = "watch"    // wait for reading n, and return the Median age of the newest
 	Hold     Step = "hold"     // get the lease
 	Keep     Step = "keep"     // fail if the lease ends within n seconds, or has ended
-	Call     Step = "call"     // call with n bytes, and return the Median of small calls beside it
+	Call     Step = "call"     // call with n bytes, and return the Median latency of concurrent small calls
 	Stream   Step = "stream"   // get an answer of n bytes as a stream
 	TCP      Step = "tcp"      // get n bytes over plain TCP
 	SetValue Step = "set"      // write n bytes to a map
@@ -49,7 +49,7 @@ const (
 	HaveFile Step = "havefile" // wait for that file
 )
 
-// Result has the figures of a step.
+// Result contains the measurements of a step.
 type Result struct {
 	Took    time.Duration
 	Median  time.Duration
@@ -174,7 +174,7 @@ func (s *Station) meet(ctx context.Context, peers int) error {
 	return nil
 }
 
-// Close ends the node and its layers, and removes their files.
+// Close closes the node and its layers, and removes their files.
 func (s *Station) Close() error {
 	s.stepMu.Lock()
 	defer s.stepMu.Unlock()

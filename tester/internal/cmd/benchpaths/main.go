@@ -1,6 +1,6 @@
 // Command benchpaths measures reverse connections and relays with the zyre program, on hosts in
-// network namespaces. It prints how long a session takes to establish, and the throughput through
-// a relay beside that of a direct path. It needs root on Linux, iproute2 and nftables.
+// network namespaces. It prints how long a session takes to establish, and the throughput through a
+// relay compared with a direct path. It needs root on Linux, iproute2 and nftables.
 package main
 
 import (

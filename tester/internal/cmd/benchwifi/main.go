@@ -1,6 +1,6 @@
-// Command benchwifi prints the table of docs/reference/performance.md about WiFi. Its arguments choose
-// rows; the default is all. Each row is the scenario wifi-ROW of package cluster.
-// With ZYRE_TEST_ENCRYPT=1 in the environment, the nodes encrypt.
+// Command benchwifi prints the Wi-Fi table of docs/reference/performance.md. Its arguments select
+// rows; the default is all. Each row is the scenario wifi-ROW of package cluster. With
+// ZYRE_TEST_ENCRYPT=1 in the environment, the nodes encrypt.
 package main
 
 import (
@@ -24,8 +24,8 @@ var rows = []struct{ name, about string }{
 	{"message", "whisper of 16 MiB on W"},
 	{"message-weak", "whisper of 2 MiB on S"},
 	{"message-long", "whisper of 16 MiB on S"},
-	{"calls", "small calls beside one of 16 MB on W"},
-	{"calls-weak", "small calls beside one of 2 MB on S"},
+	{"calls", "small calls during a 16 MB call on W"},
+	{"calls-weak", "small calls during a 2 MB call on S"},
 	{"readings", "newest reading, 250 kB/s offered on S"},
 	{"stream", "stream at 100 Mbit/s and a round trip of 50 ms"},
 	{"files", "5 MiB to 8 receivers on W"},

@@ -33,7 +33,7 @@ func need(t *testing.T, program string) {
 // running. It returns all that they have printed.
 func runTour(t *testing.T, dir, script string) string {
 	t.Helper()
-	bin := zyreFolder(t)
+	bin := zyreDir(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	const end = "trap 'code=$?; trap \"\" TERM; kill 0; exit $code' EXIT\n"

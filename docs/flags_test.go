@@ -40,7 +40,7 @@ func askHelp(t *testing.T, args []string) (text, command string) {
 			break
 		}
 	}
-	out, err := exec.Command(filepath.Join(zyreFolder(t), "zyre"), append(words[:len(words):len(words)], "--help")...).CombinedOutput()
+	out, err := exec.Command(filepath.Join(zyreDir(t), "zyre"), append(words[:len(words):len(words)], "--help")...).CombinedOutput()
 	if err != nil {
 		return string(out), ""
 	}
@@ -49,7 +49,7 @@ func askHelp(t *testing.T, args []string) (text, command string) {
 		return string(out), ""
 	}
 	if strings.Contains(string(out), "zyre help flags") {
-		more, err := exec.Command(filepath.Join(zyreFolder(t), "zyre"), "help", "flags").Output()
+		more, err := exec.Command(filepath.Join(zyreDir(t), "zyre"), "help", "flags").Output()
 		if err != nil {
 			t.Fatal(err)
 		}

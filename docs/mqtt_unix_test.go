@@ -34,5 +34,5 @@ func TestMQTTExampleRuns(t *testing.T) {
 background %s -c conf
 until grep -q running served-$pid; do kill -0 $pid; sleep 0.05; done
 `, port, broker)
-	run(t, zyreFolder(t), &example, start+script+"for pid in $subscribers; do wait $pid; done\n")
+	run(t, zyreDir(t), &example, start+script+"for pid in $subscribers; do wait $pid; done\n")
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// repository is the path from this folder to the root of the repository.
+// repository is the path from this directory to the root of the repository.
 const repository = ".."
 
 // block is a fenced code block of a page.
@@ -91,12 +91,12 @@ func goTool(t *testing.T) string {
 	return path
 }
 
-// folder holds the command zyre that the tests of this package build.
-var folder = filepath.Join(os.TempDir(), "zyre-docs-"+strconv.Itoa(os.Getpid()))
+// binDir contains the zyre executable that the tests of this package build.
+var binDir = filepath.Join(os.TempDir(), "zyre-docs-"+strconv.Itoa(os.Getpid()))
 
-// build builds the command zyre once for all tests.
+// build builds zyre once for all tests.
 var build = sync.OnceValue(func() error {
-	program := filepath.Join(folder, "zyre")
+	program := filepath.Join(binDir, "zyre")
 	cmd := exec.Command("go", "build", "-o", program, "./cmd/zyre")
 	cmd.Dir = repository
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -105,19 +105,19 @@ var build = sync.OnceValue(func() error {
 	return nil
 })
 
-// zyreFolder returns the folder of a built command zyre.
-func zyreFolder(t *testing.T) string {
+// zyreDir builds zyre, and returns the directory that contains it.
+func zyreDir(t *testing.T) string {
 	t.Helper()
 	goTool(t)
 	if err := build(); err != nil {
 		t.Fatal(err)
 	}
-	return folder
+	return binDir
 }
 
 func TestMain(m *testing.M) {
 	long.Overlap()
 	code := m.Run()
-	_ = os.RemoveAll(folder)
+	_ = os.RemoveAll(binDir)
 	os.Exit(code)
 }

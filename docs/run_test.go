@@ -14,7 +14,7 @@ import (
 )
 
 // program builds the first program of a page and returns a command that runs it on
-// loopback, in an empty folder.
+// loopback, in an empty directory.
 func program(t *testing.T, page string) *exec.Cmd {
 	t.Helper()
 	dir := t.TempDir()
@@ -42,7 +42,7 @@ func program(t *testing.T, page string) *exec.Cmd {
 // zyre runs the command zyre on loopback.
 func zyre(t *testing.T, dir string, args ...string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), filepath.Join(zyreFolder(t), "zyre"), args...)
+	cmd := exec.CommandContext(t.Context(), filepath.Join(zyreDir(t), "zyre"), args...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "ZYRE_INTERFACE=lo")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("zyre %v: %v\n%s", args, err, out)

@@ -61,13 +61,13 @@ finish() {
 trap finish EXIT
 `
 
-// TestRecipesRun runs each block of shell commands in an empty folder.
+// TestRecipesRun runs each block of shell commands in an empty directory.
 func TestRecipesRun(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip("needs a shell")
 	}
-	bin := zyreFolder(t)
+	bin := zyreDir(t)
 	for _, page := range userPages {
 		t.Run(page, func(t *testing.T) {
 			t.Parallel()

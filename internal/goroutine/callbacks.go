@@ -22,7 +22,7 @@ func (c *Callbacks) Enter() (leave func()) {
 	return func() { c.inside.Delete(id) }
 }
 
-// Inside reports whether the calling goroutine runs a callback.
+// Inside reports whether the calling goroutine is running a callback.
 func (c *Callbacks) Inside() bool {
 	_, inside := c.inside.Load(Current())
 	return inside

@@ -1,6 +1,6 @@
-// Package goroutine identifies goroutines. A Close method that waits for handlers uses it to
-// notice that one of them is its caller, which it would await forever. Mutex does the
-// same for callbacks that run under a lock.
+// Package goroutine identifies goroutines. A Close method that waits for handlers uses it to detect
+// that it was called from a handler, in which case waiting would deadlock. Mutex does the same for
+// callbacks that run under a lock.
 package goroutine
 
 import (
@@ -12,7 +12,7 @@ import (
 // An ID identifies one goroutine, and is never reused.
 type ID uint64
 
-// Current returns the ID of the calling goroutine. It takes some microseconds.
+// Current returns the ID of the calling goroutine. It takes a few microseconds.
 func Current() ID {
 	var buf [32]byte
 	trace := buf[:runtime.Stack(buf[:], false)] // "goroutine 17 [running]:"

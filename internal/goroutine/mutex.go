@@ -25,10 +25,10 @@ const (
 )
 
 // errReentered is the panic with which Lock abandons a callback. Call recovers it.
-var errReentered = errors.New("a callback must not lock the mutex that it runs under")
+var errReentered = errors.New("a callback must not lock the mutex that is held while it runs")
 
 // Mutex is a mutex whose holder may run callbacks of the application, with Call. A callback that
-// locks the mutex again, panics or blocks is reported, and only the last of these keeps the mutex
+// locks the mutex again, panics or blocks is reported. Only a blocked callback leaves the mutex
 // locked. Lock costs one more atomic load than sync.Mutex, unless a callback is running.
 type Mutex struct {
 	sync.Mutex

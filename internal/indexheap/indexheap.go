@@ -13,7 +13,7 @@ func (p Place) Queued() bool { return p.position > 0 }
 // A Heap contains pointers to items. An item can be in at most one heap.
 type Heap[T any] struct{ order order[T] }
 
-// New returns an empty heap. before orders two items, and place returns the field of one.
+// New returns an empty heap. before orders two items, and place returns an item's Place field.
 func New[T any](before func(a, b *T) bool, place func(*T) *Place) *Heap[T] {
 	return &Heap[T]{order[T]{before: before, place: place}}
 }
@@ -38,7 +38,7 @@ func (h *Heap[T]) Put(item *T) {
 	heap.Push(&h.order, item)
 }
 
-// Remove removes an item, if the heap has it.
+// Remove removes an item if it is in the heap.
 func (h *Heap[T]) Remove(item *T) {
 	if p := h.order.place(item); p.Queued() {
 		heap.Remove(&h.order, p.position-1)

@@ -8,7 +8,7 @@ import (
 
 const (
 	window    = time.Minute // between two lines of one kind
-	windowMax = time.Hour   // the same while the lines keep coming: window doubles up to this
+	windowMax = time.Hour   // while lines keep coming, the window doubles up to this limit
 	maxKinds  = 1024        // kinds remembered; others are dropped until one has been quiet
 )
 

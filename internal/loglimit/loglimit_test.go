@@ -19,7 +19,7 @@ func count(l *Limiter[string], from time.Time, seconds int) (lines, suppressed i
 	return lines, suppressed
 }
 
-func TestWhatGoesOnIsLoggedEverLessOften(t *testing.T) {
+func TestRepeatedLinesBackOff(t *testing.T) {
 	for _, burst := range []int{0, 3} {
 		l := Limiter[string]{Burst: burst}
 		lines, suppressed := count(&l, start, 3600)

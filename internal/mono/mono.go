@@ -1,5 +1,5 @@
-// Package mono is the clock type of the pure packages: a point on a monotonic
-// scale that the driver chooses. Nothing here reads a clock.
+// Package mono defines the monotonic time type of the pure packages. It never reads a clock: the
+// driver supplies all times.
 package mono
 
 import (
@@ -14,7 +14,7 @@ type Time int64
 // Never is later than any time a driver reports: "no deadline".
 const Never = Time(math.MaxInt64)
 
-// Add returns t+d, and Never where that would overflow or t is Never.
+// Add returns t+d. It returns Never if t is Never or the sum would overflow.
 func (t Time) Add(d time.Duration) Time {
 	if t == Never || (d > 0 && int64(t) > math.MaxInt64-int64(d)) {
 		return Never
@@ -42,7 +42,7 @@ func (t Time) Min(u Time) Time {
 	return t
 }
 
-// String prints t as a duration since the epoch, "never" for Never.
+// String formats t as a duration since the epoch, or as "never".
 func (t Time) String() string {
 	if t == Never {
 		return "never"

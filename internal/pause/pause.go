@@ -16,7 +16,7 @@ const (
 // attrFrom is the attribute with Pause.From.
 const attrFrom = "from"
 
-// A Pause is a time in which the collector did not run.
+// A Pause is a period during which the collector was not running.
 type Pause struct {
 	From, To int64 // ns since 1970, by the collector's clock
 	// Started is true if the collector was started at To. Otherwise, it was frozen, its host was suspended, or its
@@ -24,7 +24,7 @@ type Pause struct {
 	Started bool
 }
 
-// Record returns the record about p.
+// Record returns the log record that describes p.
 func (p Pause) Record() zrelog.Record {
 	text := resumedText
 	if p.Started {
@@ -36,7 +36,7 @@ func (p Pause) Record() zrelog.Record {
 	}
 }
 
-// Of returns the Pause that r is about, if there is one.
+// Of returns the Pause that r describes, if any.
 func Of(r *zrelog.Record) (Pause, bool) {
 	if r.Event != zrelog.Status || !r.Node.IsZero() {
 		return Pause{}, false

@@ -3,7 +3,7 @@ package preset
 
 import "cmp"
 
-// Set gives *field its default if it is zero, empty or negative.
+// Set assigns preset to *field if the field is zero, empty or negative.
 func Set[T cmp.Ordered](field *T, preset T) {
 	var zero T
 	if *field <= zero {

@@ -5,8 +5,9 @@ import (
 	"sync/atomic"
 )
 
-// A Mutex is a sync.Mutex whose holder may wait for the network or for time. Virtual time stands
-// still while a goroutine waits for a sync.Mutex, so in a simulation it waits for a condition.
+// A Mutex is a sync.Mutex whose holder may wait for the network or for time. Virtual time cannot
+// advance while a goroutine waits for a sync.Mutex, so in a simulation, Lock waits on a condition
+// variable instead.
 type Mutex struct {
 	mu    sync.Mutex
 	held  atomic.Bool // by a goroutine of a simulation, which does not keep mu

@@ -69,9 +69,9 @@ func Skew(n Network) time.Duration {
 // shown, and time.Now for durations and deadlines.
 func Now(n Network) time.Time { return time.Now().Add(Skew(n)) }
 
-// Random returns 16 random bytes, which must not serve as a secret. On a simulated host they
-// follow from the seed. Each purpose has its own sequence there, so the order in which
-// goroutines draw seldom matters.
+// Random returns 16 random bytes, which must not be used as a secret. On a simulated host they are
+// derived from the seed. Each purpose has its own sequence there, so the order in which goroutines
+// call it rarely matters.
 func Random(n Network, purpose string) (b [16]byte) {
 	p, ok := processOf(n)
 	if !ok {

@@ -1,6 +1,6 @@
-// Package virtual connects the library with the simulations of package zyretest. A simulated host has its own
-// network, wall clock and random numbers, and the other two are found through the network. Outside a
-// simulation, every function here falls back to the operating system.
+// Package virtual connects the library with the simulations of package zyretest. A simulated host
+// has its own network, wall clock and random numbers. Callers identify the host by passing its
+// network. Outside a simulation, every function here falls back to the operating system.
 package virtual
 
 import (
@@ -22,7 +22,7 @@ type Network interface {
 
 // ErrRealNetwork is returned in place of a socket of the operating system.
 var ErrRealNetwork = errors.New("a simulation has no real network: " +
-	"pass the context of the host's program, or set Network to that of its node")
+	"pass the context that the simulated host's program received, or set Network to the network of its node")
 
 // simulations is the number of simulations that run in this process.
 var simulations atomic.Int32
@@ -44,7 +44,8 @@ func Active() bool {
 }
 
 // Choose returns the network for new sockets: configured if it is set, otherwise that of the
-// host to which ctx belongs. Nil stands for the operating system, which a simulation must not use.
+// host to which ctx belongs. A nil result means the operating system's network, which a simulation
+// must not use.
 func Choose(ctx context.Context, configured Network) (Network, error) {
 	if configured != nil || !Active() {
 		return configured, nil

@@ -56,7 +56,7 @@ func New(ring func(), rings *sync.WaitGroup) *Alarm {
 	return a
 }
 
-// Set makes sure that the alarm rings at next or before.
+// Set ensures that the alarm fires no later than next.
 func (a *Alarm) Set(now, next mono.Time) {
 	if int64(next) >= a.armed.Load() || a.ended {
 		return

@@ -1,5 +1,5 @@
 // Package peerwait estimates how long the peers of a node may take to connect, for programs that
-// would otherwise exit before a distant peer has had its turn.
+// would otherwise exit before a distant peer has connected.
 package peerwait
 
 import (

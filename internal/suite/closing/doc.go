@@ -1,3 +1,3 @@
 // Package closing tests that every public type with a Close method can be closed at any moment.
-// It has only tests.
+// It contains only tests.
 package closing

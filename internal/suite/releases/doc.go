@@ -1,5 +1,5 @@
 // Package releases runs the released programs in one mesh with the current one.
 //
-// It holds only tests. Run them with make releases, which builds the programs from the git
+// It contains only tests. Run them with make releases, which builds the programs from the git
 // history.
 package releases

@@ -20,7 +20,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
-var programs = flag.String("programs", "", "absolute path of a `folder` with the program of each release")
+var programs = flag.String("programs", "", "absolute path of a `directory` with the program of each release")
 
 // processTimeout limits the lifetime of a process. Only a failing test waits that long.
 const processTimeout = 90 * time.Second

@@ -143,7 +143,7 @@ func actionsOf(h *host) []action {
 	}
 }
 
-// trySensor has a sensor try all that the gateway may do, with both programs.
+// trySensor makes a sensor attempt every action that the gateway is allowed, with both programs.
 func (o *office) trySensor() {
 	gw := o.hosts["gw"]
 	sensor := o.hosts["s1"]

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// mail checks that each confirmed letter has its effect once and in order, and that its sender
+// mail checks that each confirmed letter takes effect once and in order, and that its sender
 // keeps the result. Handlers refuse every seventh letter, and fail once for every third.
 type mail struct {
 	boxes   map[*member]*letters.Box

@@ -67,7 +67,7 @@ func (d *device) operations() (operations []operation) {
 	return operations
 }
 
-// undone returns an error unless each member has succeeded in all that it may do.
+// undone returns an error unless every permitted action of every member has succeeded.
 func (c *club) undone() error {
 	newest, err := c.newest()
 	if err != nil {

@@ -217,7 +217,7 @@ func (d *device) hasSerial(serial uint64) {
 		d.broken("%s: %v", d.run, err)
 		return
 	}
-	d.club.rise(fmt.Sprint("the folder of h", d.host), stored.Serial)
+	d.club.rise(fmt.Sprint("the directory of h", d.host), stored.Serial)
 	d.club.countInvited(stored)
 }
 
@@ -237,7 +237,7 @@ func (d *device) differenceFrom(want *rosterfile.Roster) error {
 	}
 	hasSameRules := d.club.editionOf(d.guard.Policy(), d.key) == d.club.editionOf(want.Policy, d.key)
 	if stored.Hash != want.Hash || d.serial != want.Serial || !hasSameRules {
-		return fmt.Errorf("%s has roster %d, and %d in its folder, want %d", d.run, d.serial, stored.Serial, want.Serial)
+		return fmt.Errorf("%s has roster %d, and %d in its directory, want %d", d.run, d.serial, stored.Serial, want.Serial)
 	}
 	peers := d.node.Peers()
 	for _, peer := range peers {

@@ -116,7 +116,7 @@ func playClub(t *testing.T, lan *zyretest.LAN, seed uint64) {
 	c.await("what the rules allow does not succeed", c.undone)
 }
 
-// await gives the club five minutes to recover from what problem reports.
+// await waits up to five minutes for problem to stop reporting an error.
 func (c *club) await(what string, problem func() error) {
 	var err error
 	for range 300 {

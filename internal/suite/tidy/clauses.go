@@ -28,9 +28,9 @@ var (
 	tableBreak = regexp.MustCompile(`^\|[\s:|-]+\|?$`)
 )
 
-// Clauses finds rows of these pages that name something which does not exist,
-// and rows that name no test or, in the page of clauses, no function. A row
-// about what is not kept states that ("not kept: why"). In backquotes stand
+// Clauses checks the tables of these pages. It reports rows that refer to something that does not
+// exist, rows without a test, and, on the two protocol pages, rows without a function. A row that
+// says "not kept" or "not implemented" needs neither. It recognizes these names in backquotes:
 //
 //	zre.Parse  node.Engine.Step  node.(*Engine).hello   a declaration, by package
 //	TestSequenceWraps  FuzzDecode                       a test, in any package

@@ -2,7 +2,7 @@ package tidy
 
 import "testing"
 
-func TestClausesFindsRowsThatNameWhatIsNotThere(t *testing.T) {
+func TestClausesFindsBrokenReferences(t *testing.T) {
 	tree := treeOf(t, map[string]string{
 		"node/node.go": "package node\n" +
 			"type Engine struct { seq int }\n" +

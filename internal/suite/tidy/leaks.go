@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Leaks finds tested packages that start goroutines, or use one of ours that
-// does, and whose tests do not look for leaked ones in TestMain.
+// Leaks reports packages that start goroutines, directly or through another package of this module,
+// but whose TestMain does not check for leaks.
 func Leaks(t *Tree) []Finding {
 	var found []Finding
 	for _, dir := range t.dirs() {
@@ -33,7 +33,7 @@ func checksLeaks(name *ast.SelectorExpr) bool {
 }
 
 // concurrent reports whether the code of a directory, or of one of ours that it imports, has a go statement.
-// seen stops repetition.
+// seen records the directories that were already visited.
 func (t *Tree) concurrent(dir string, seen map[string]bool) bool {
 	if seen[dir] {
 		return false

@@ -18,7 +18,7 @@ var link = regexp.MustCompile(`\]\(\s*<?([^)\s>]+)[^)]*\)|^\[[^\]]+\]:\s*<?([^\s
 var span = regexp.MustCompile("`[^`]*`")
 
 // Links finds links in Markdown pages whose target is not in the repository: a file, a directory, or a heading
-// of a page. Links elsewhere are not followed.
+// of a page. External links are not checked.
 func Links(t *Tree) []Finding {
 	var found []Finding
 	for _, page := range t.Texts {
@@ -70,8 +70,8 @@ func (t *Tree) broken(page *Text, target string) string {
 	return "no such heading in " + p
 }
 
-// anchor returns the name that a heading gets on the page: lower case, spaces
-// to dashes, other punctuation gone.
+// anchor returns the name that a heading gets on the page: lower case, with dashes for spaces, and
+// without other punctuation.
 func anchor(heading string) string {
 	heading = strings.TrimSpace(strings.TrimLeft(heading, "#"))
 	return strings.Map(func(r rune) rune {

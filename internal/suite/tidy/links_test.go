@@ -2,7 +2,7 @@ package tidy
 
 import "testing"
 
-func TestLinksFindsTargetsThatAreNotThere(t *testing.T) {
+func TestLinksFindsMissingTargets(t *testing.T) {
 	page := "# A page\n" +
 		"[a](docs/there.md) ![b](missing.png) [c](docs) [d](https://example.org/x)\n" +
 		"[e](docs/there.md#two-words-its) [f](docs/there.md#three) [g](#a-page) [h](#b)\n" +

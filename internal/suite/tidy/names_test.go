@@ -20,7 +20,7 @@ func pageTree(t *testing.T, lines ...string) *Tree {
 	})
 }
 
-func TestNamesFindsWhatIsNotThere(t *testing.T) {
+func TestNamesFindsBrokenReferences(t *testing.T) {
 	finds(t, Names(pageTree(t,
 		"´a/a.go´ ´other.go´ ´a/b´ ´TestOne/sub´ ´BenchmarkFast´ ´photos/cat.jpg´ ´./check.sh´",
 		"´pace.go´ ´a/c´ ´TestTwo´ ´FuzzWrite´",

@@ -91,10 +91,10 @@ func (t *Tree) pureDirs() []string {
 	return folders
 }
 
-// Pure finds what a pure package must not have: imports that are not pure, goroutines,
+// Pure reports anything that a pure package must not contain: impure imports, goroutines,
 // channels, clocks, global randomness, I/O, and loops over maps, whose order changes from
-// run to run. The same inputs then give the same outputs, in the program and in a
-// simulation of it. from resolves imports.
+// run to run. This ensures that the same inputs give the same outputs, in production and in
+// simulations. from resolves imports.
 func Pure(t *Tree, from types.Importer) ([]Finding, error) {
 	var found []Finding
 	for _, dir := range t.dirs() {

@@ -39,7 +39,7 @@ var impureLines = []struct{ line, want string }{
 	{`import _ "` + module + `/zre"`, ""},
 }
 
-func TestPureFindsWhatReachesOutside(t *testing.T) {
+func TestPureFindsSideEffects(t *testing.T) {
 	tree := treeOf(t, map[string]string{})
 	from, err := tree.importFrom(root, "bytes", "fmt", "log/slog", "math/rand/v2", "net", "crypto/rand", "maps", "time", module+"/link")
 	needGo(t, err)

@@ -73,8 +73,7 @@ func surfaceOwners(f *GoFile) []string {
 	return []string{folder}
 }
 
-// Lost finds lines of a released surface that t no longer has. A type may have more
-// fields than it had.
+// Lost reports the lines of a released surface that are missing from t. Added fields are allowed.
 func Lost(t *Tree, released []string) []Finding {
 	var found []Finding
 	now := Surface(t)

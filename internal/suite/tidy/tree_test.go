@@ -28,7 +28,7 @@ func TestLoadReadsTextAndParsesGo(t *testing.T) {
 		t.Errorf("Go files: %+v, want a/a.go and its test", tree.Go)
 	}
 	if dirs := tree.dirs(); len(dirs) != 1 || dirs[0] != "a" {
-		t.Errorf("folders with Go files: %q, want one", dirs)
+		t.Errorf("directories with Go files: %q, want one", dirs)
 	}
 }
 
@@ -44,7 +44,7 @@ func TestLoadRefusesGoThatDoesNotParse(t *testing.T) {
 	if _, err := Load(fstest.MapFS{"a.go": {Data: []byte("package")}}); err == nil {
 		t.Error("a broken Go file was accepted")
 	}
-	if _, err := Load(os.DirFS("no such folder")); err == nil {
+	if _, err := Load(os.DirFS("no such directory")); err == nil {
 		t.Error("a missing repository was accepted")
 	}
 }

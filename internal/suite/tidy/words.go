@@ -17,7 +17,7 @@ var planned = regexp.MustCompile(`\bTO` + `DO\(\w+\): \w+ \w+`)
 // directory of one machine.
 var elsewhere = regexp.MustCompile(`\.\./sha` + `red\b|(^|[^\w./])/(ho` + `me|ro` + `ot|wo` + `rk|tm` + `p)/\w`)
 
-// Words finds text that should not be in a finished repository.
+// Words reports markers of unfinished work, and paths outside the repository.
 func Words(t *Tree) []Finding {
 	var found []Finding
 	for _, text := range t.Texts {

@@ -118,7 +118,7 @@ func (l *Line) AddrPort() netip.AddrPort {
 	return addr
 }
 
-// Hex returns size bytes. The next word has the first of them in hex, and the others are zero.
+// Hex returns size bytes. The next word gives the leading bytes in hex, and the rest are zero.
 func (l *Line) Hex(size int) []byte {
 	first, err := hex.DecodeString(l.Word())
 	l.Check(err)

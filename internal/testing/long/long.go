@@ -20,10 +20,10 @@ const (
 	fullWaiters  = 8
 )
 
-// wanted reports whether tests are to run in full.
+// wanted reports whether this is a long run.
 func wanted() bool { return os.Getenv(Variable) == "1" }
 
-// Only skips a test unless tests are to run in full.
+// Only skips a test unless this is a long run.
 func Only(t testing.TB) {
 	t.Helper()
 	if !wanted() {
@@ -31,7 +31,7 @@ func Only(t testing.TB) {
 	}
 }
 
-// Pick returns full if tests are to run in full, and otherwise quick.
+// Pick returns full in a long run, and quick otherwise.
 func Pick[T any](quick, full T) T {
 	if wanted() {
 		return full

@@ -2,7 +2,7 @@
 // for timers and conditions, so it works under testing/synctest.
 //
 // A Net has Hosts, a Host runs one Process at a time, and a Process owns sockets. One mutex
-// guards all of them. Exported methods lock it, and the others need it.
+// guards all of them. Exported methods lock it, and unexported ones require it to be held.
 package memnet
 
 import (

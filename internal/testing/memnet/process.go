@@ -24,7 +24,7 @@ type Process struct {
 	packets   []*packetConn
 }
 
-// Boot switches the host on, and returns its new process. The previous one must have ended.
+// Boot powers the host on, and returns its new process. The previous process must have exited.
 func (h *Host) Boot() *Process {
 	h.net.mu.Lock()
 	defer h.net.mu.Unlock()

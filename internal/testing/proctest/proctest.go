@@ -69,8 +69,7 @@ func (p *Process) Signal(s os.Signal) {
 	}
 }
 
-// Kill ends the process as kill -9 does, and waits for that. The test fails if the process has
-// exited by itself.
+// Kill kills the process and waits for it to exit. The test fails if it had already exited.
 func (p *Process) Kill() {
 	p.t.Helper()
 	killErr := p.Cmd.Process.Kill()
@@ -110,7 +109,7 @@ func (p *Process) Expect(want Fields) Fields {
 	return nil
 }
 
-// AwaitReady waits until a command of zyre with --json has started its node.
+// AwaitReady waits until a zyre command with --json has started its node.
 func (p *Process) AwaitReady() {
 	p.t.Helper()
 	ready := p.Expect(Fields{"type": "READY"})

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A Host is a simulated host with a node and its services, which the test uses itself. Its
+// A Host is a simulated host with a node and a service.Mesh that the test can call directly. Its
 // fields belong to the latest run.
 type Host struct {
 	*zyretest.Host

@@ -20,7 +20,7 @@ func Context(t testing.TB) context.Context {
 	return ctx
 }
 
-// Attach gives a node services, until the test ends.
+// Attach creates a service.Mesh on the node, and closes it when the test ends.
 func Attach(t testing.TB, node *zyre.Node) *service.Mesh {
 	t.Helper()
 	m, err := service.Attach(node, service.Options{})

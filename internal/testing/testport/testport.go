@@ -1,4 +1,4 @@
-// Package testport finds ports for tests that must name one before they listen.
+// Package testport finds ports for tests that need a port number before they listen.
 package testport
 
 import (

@@ -27,8 +27,8 @@ const (
 	minRescan     = 10 * time.Millisecond
 )
 
-// DefaultMulticast is the IPv6 group of beacons: all nodes of the link, as in the C
-// implementation.
+// DefaultMulticast is the default multicast group for IPv6 beacons: the link-local all-nodes group,
+// as in the C implementation.
 const DefaultMulticast = "ff02::1"
 
 // Errors returned by Open, in addition to *SelectorError. Test for them with errors.Is.
@@ -39,28 +39,30 @@ var (
 	ErrMulticast = errors.New("beacon: not an IPv6 multicast address")
 )
 
-// Config is the configuration of a Beacon. The zero value works.
+// Config is the configuration of a Beacon. The zero value is a valid configuration.
 type Config struct {
 	// Port is the UDP port of beacons. If zero, it is DefaultPort. If negative, the
 	// Beacon has no sockets, and only watches the interfaces.
 	Port int
-	// Interface chooses the interfaces: see Selector. If empty, it is DefaultSelector.
+	// Interface chooses the interfaces: see Selector. If empty, the result of DefaultSelector is
+	// used.
 	Interface string
-	// Multicast is the IPv6 group of beacons. If zero, it is Multicast6.
+	// Multicast is the multicast group for IPv6 beacons. If zero, the result of Multicast6 is used.
 	Multicast netip.Addr
-	// Rescan is the time between two scans of the interfaces, at least 10 ms. If zero or negative,
-	// it is 1 s. The shortest one in the process applies to all its Beacons. Linux reports changes,
-	// so there it is the minimum interval, and an idle host is rarely scanned.
+	// Rescan is the interval at which the interfaces are scanned for changes. The minimum is 10 ms,
+	// and the default is 1 s. All Beacons in a process use the shortest of their intervals. On
+	// Linux, the kernel reports changes, so Rescan only limits how often they cause a scan.
 	Rescan time.Duration
-	// Logger receives path changes and failures. A repeated line is logged at most once a minute, with
-	// exponential backoff. If nil, nothing is logged.
+	// Logger receives path changes and failures. Repeats of a line are suppressed for a minute at
+	// first, and then with exponential backoff. If nil, nothing is logged.
 	Logger *slog.Logger
 }
 
 // Packet is a datagram that arrived on a chosen interface. The Beacon itself may have
 // sent it.
 type Packet struct {
-	// Data has 0 to MaxPayload bytes, with any content. It is only valid during the call.
+	// Data is the unvalidated payload of 0 to MaxPayload bytes. It is valid only during the call to
+	// Heard.
 	Data []byte
 	// From is the address of the sender. Its port is not significant.
 	From netip.AddrPort
@@ -74,8 +76,8 @@ type Packet struct {
 type Handler interface {
 	// Heard handles a datagram.
 	Heard(p Packet)
-	// Changed handles new paths, and new addresses that peers may dial. For the initial values, call
-	// Paths and Own after Open. The slices belong to the handler.
+	// Changed is called with the current paths and dialable addresses when they change. For the
+	// initial values, call Paths and Own after Open. The handler may retain the slices.
 	Changed(paths []Path, own []netip.Prefix)
 }
 
@@ -106,9 +108,9 @@ type Beacon struct {
 	toLog     []logEntry
 }
 
-// Open starts to receive datagrams and to watch the interfaces. The error matches ErrPort
-// or ErrMulticast, or is a *SelectorError. Without a network, a Beacon opens and waits
-// for one. Close it after use.
+// Open starts to receive datagrams and to watch the interfaces. The error matches ErrPort or
+// ErrMulticast, or is a *SelectorError. Open succeeds even if the host has no network yet. The
+// caller must call Close.
 func Open(cfg Config, h Handler) (*Beacon, error) {
 	if h == nil {
 		return nil, errors.New("beacon: Open needs a Handler")
@@ -140,9 +142,9 @@ func Open(cfg Config, h Handler) (*Beacon, error) {
 	return b, nil
 }
 
-// Send broadcasts payload, which has 1 to MaxPayload bytes, on every path. It never
-// waits, and does not keep payload. Report counts datagrams that could not be sent. After
-// Close, Send does nothing.
+// Send broadcasts payload, which must be 1 to MaxPayload bytes long, on every path. It never
+// blocks, and does not retain payload. Report counts datagrams that could not be sent. After Close,
+// Send does nothing.
 func (b *Beacon) Send(payload []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -168,18 +170,18 @@ func (b *Beacon) Paths() []Path {
 	return chosenPaths(b.addrs)
 }
 
-// Own returns the addresses of this host on the chosen interfaces, in the system's order. It
-// includes addresses without their own path: those in the subnet of a path, and those that the
-// Selector lists although they can't send beacons.
+// Own returns the addresses of this host on the chosen interfaces, in the system's order. This
+// includes addresses that send no beacons, if they are in the subnet of a path or if the Selector
+// lists them explicitly.
 func (b *Beacon) Own() []netip.Prefix {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return ownAddrs(b.addrs)
 }
 
-// Close closes the Beacon. It waits for a running call of the Handler, so the caller must
-// not hold a lock that the Handler needs. There are no calls afterwards. Closing again
-// does nothing. The error is always nil.
+// Close closes the Beacon. It waits for a running call of the Handler, so the caller must not hold
+// a lock that the Handler needs. The Handler is not called afterwards. Close may be called more
+// than once, and always returns nil.
 func (b *Beacon) Close() error {
 	b.once.Do(func() {
 		b.handlerMu.Lock()

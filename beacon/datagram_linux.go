@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// datagramSource reads datagrams without telling the scheduler of the system call, which never
-// blocks. A call through package net wakes the runtime's monitor thread, and that thread sleeps
+// datagramSource reads datagrams with a raw system call, which never blocks and bypasses the
+// scheduler. A call through package net wakes the runtime's monitor thread, and that thread sleeps
 // several more times for each beacon. On 386 and s390x, old kernels lack the call.
 type datagramSource struct {
 	conn *net.UDPConn

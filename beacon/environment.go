@@ -9,10 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
-// DefaultSelector returns the selector of the environment: ZYRE_INTERFACE, or
-// ZSYS_INTERFACE, which the C implementation reads, or "". For a number in
-// ZSYS_INTERFACE, it returns the name of the interface with that number in the C
-// implementation, or "".
+// DefaultSelector returns the value of the environment variable ZYRE_INTERFACE, or else that of
+// ZSYS_INTERFACE, which the C implementation uses. It returns "" if neither is set. If
+// ZSYS_INTERFACE is a number, DefaultSelector returns the name of the interface that the C
+// implementation would select, or "" if there is none.
 func DefaultSelector() string {
 	s, _ := environment()
 	return s
@@ -93,8 +93,8 @@ const multicastVariable = "ZSYS_IPV6_MCAST_ADDRESS"
 // package does not support that, and logs that it ignores the variable.
 const multicast4Variable = "ZSYS_IPV4_MCAST_ADDRESS"
 
-// Multicast6 returns the IPv6 group of the environment: ZSYS_IPV6_MCAST_ADDRESS, or
-// DefaultMulticast.
+// Multicast6 returns the multicast group for IPv6 beacons: the value of the environment variable
+// ZSYS_IPV6_MCAST_ADDRESS, or DefaultMulticast if that is not set.
 func Multicast6() string {
 	if s := os.Getenv(multicastVariable); s != "" {
 		return s
@@ -102,8 +102,8 @@ func Multicast6() string {
 	return DefaultMulticast
 }
 
-// ParseMulticast parses an IPv6 multicast address without a zone. "" stands for
-// Multicast6. The error matches ErrMulticast.
+// ParseMulticast parses an IPv6 multicast address without a zone. If s is empty, it parses the
+// result of Multicast6. The error matches ErrMulticast.
 func ParseMulticast(s string) (netip.Addr, error) {
 	source := ""
 	if s == "" {

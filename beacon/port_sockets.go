@@ -26,8 +26,8 @@ type portSockets struct {
 	closed  bool
 }
 
-// newPortSockets opens the receiving socket for IPv4. That for IPv6 is opened with the
-// first path that needs it.
+// newPortSockets opens the receiving socket for IPv4. The IPv6 socket is opened with the first path
+// that needs it.
 func newPortSockets(port int) *portSockets {
 	h := &portSockets{port: port, senders: map[senderKey]*sender{}}
 	h.v4 = newReceiver(h, "udp4")
@@ -71,7 +71,7 @@ func (h *portSockets) acquire(p Path) *sender {
 	group := multicastOf(p)
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	// The zone is a number, because to find a name needs AF_NETLINK.
+	// The zone is a number, because looking up a name requires AF_NETLINK.
 	key := senderKey{addr: zoned(p.Prefix.Addr(), strconv.Itoa(p.Index)), index: p.Index, group: group}
 	s := h.senders[key]
 	if s == nil {

@@ -11,9 +11,9 @@ import (
 type Report struct {
 	Port     int    // UDP port; negative: no sockets
 	Selector string // the selector; "" is the default choice
-	// Multicast is the group of beacons over IPv6.
+	// Multicast is the multicast group for IPv6 beacons.
 	Multicast netip.Addr
-	// Unmatched are the terms of Selector that match no interface or address.
+	// Unmatched lists the terms of Selector that match no interface or address.
 	Unmatched []string
 	Scanned   time.Time // time of the last scan
 	ScanError string    // error of the last scan
@@ -29,8 +29,8 @@ type Report struct {
 	Oversize  uint64 // ignored datagrams above MaxPayload, for all Beacons on the port
 }
 
-// AddressReport describes one address. The counters continue while the address exists,
-// whether or not it is chosen.
+// AddressReport describes one address. Its counters are kept for as long as the address exists,
+// even while it is not chosen.
 type AddressReport struct {
 	Path
 	Chosen bool   // the address is a path
@@ -39,8 +39,8 @@ type AddressReport struct {
 
 	Sent   uint64 // datagrams that were sent
 	Failed uint64 // datagrams that could not be sent
-	// Heard counts datagrams of the same address family on the interface. If the
-	// interface has several addresses, only datagrams from the subnet count.
+	// Heard counts the datagrams of this address family that arrived on the interface. If the
+	// interface has several addresses, it counts only those from this address's subnet.
 	Heard uint64
 
 	LastSent, LastHeard time.Time

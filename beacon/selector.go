@@ -23,14 +23,14 @@ const (
 //	eth*, wlan[01]    a glob over interface names, as in path.Match
 //	192.168.1.5       one address, IPv4 or IPv6
 //	192.168.1.0/24    every address in a subnet; fe80::/10, ::/0
-//	2                 an interface index, as the operating system counts
+//	2                 an interface index, as numbered by the operating system
 //	lo                loopback, whatever its name
-//	*                 every interface, with those left out by default
-//	!TERM             leaves out what TERM names; wins over the others
+//	*                 every interface, including those skipped by default
+//	!TERM             excludes what TERM matches; overrides all other terms
 //
-// An empty text, or one with exclusions only, keeps the default choice for everything else. Any
-// other text selects only what it lists: "eth0" excludes loopback, and "eth0,lo" includes both. A
-// term of one address family does not affect the other: "!::/0" disables IPv6.
+// An empty list selects the defaults, and a list of only exclusions removes entries from the
+// defaults. Any other list selects only what it names: "eth0" excludes loopback, and "eth0,lo"
+// includes both. A term of one address family does not affect the other: "!::/0" disables IPv6.
 type Selector struct {
 	include []term
 	exclude []term
@@ -120,7 +120,7 @@ func (s Selector) String() string {
 }
 
 // Match evaluates one address of one interface. It returns the term that decided, or "" for
-// ByDefault and NotNamed. An invalid addr stands for an interface without addresses.
+// ByDefault and NotNamed. For an interface without addresses, pass the zero Addr.
 func (s Selector) Match(name string, index int, addr netip.Addr, loopback bool) (Verdict, string) {
 	for _, t := range s.exclude {
 		if t.matches(name, index, addr, loopback) {

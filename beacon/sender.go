@@ -12,12 +12,12 @@ import (
 	"golang.org/x/net/ipv6"
 )
 
-// MaxPayload is the maximum size of datagrams, sent or received, in bytes. Beacons have
-// 22 or 54.
+// MaxPayload is the maximum size of datagrams, sent or received, in bytes. ZRE beacons are 22 or 54
+// bytes long.
 const MaxPayload = 512
 
-// The time before a broken socket is opened again. The longest is below the usual
-// interval of beacons, so that each beacon tries.
+// The backoff for reopening a broken socket. The maximum is below the usual beacon interval, so
+// that every beacon triggers a new attempt.
 const (
 	minBackoff = 50 * time.Millisecond
 	maxBackoff = 500 * time.Millisecond
@@ -37,7 +37,7 @@ type senderKey struct {
 // sender is the sending socket of one local address, shared by all Beacons of the process
 // on one port. It is opened when it is first used, and again after an error.
 //
-// It has any free port: receivers only use the source address, and a second socket on the
+// It uses an ephemeral port: receivers only use the source address, and a second socket on the
 // beacon port would take unicast datagrams from the receiving socket.
 type sender struct {
 	key  senderKey

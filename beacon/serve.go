@@ -5,9 +5,8 @@ import (
 	"strconv"
 )
 
-// Serves reports whether a connection to local, an address of this host, came over a
-// chosen interface: the Selector does not exclude the address, whether or not it sends
-// beacons. A link-local IPv6 address needs its zone.
+// Serves reports whether the Selector allows connections to local, an address of this host. The
+// address does not have to send beacons. A link-local IPv6 address must include its zone.
 func (b *Beacon) Serves(local netip.Addr) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

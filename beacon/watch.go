@@ -76,9 +76,9 @@ func (w *watcher) request() {
 	}
 }
 
-// run scans at intervals. If the system reports changes, it scans after them, at most as often,
-// and otherwise rarely. A request does not postpone the next scan.
-// stopReports is nil if the system reports nothing.
+// run scans periodically. If the system reports changes, run scans after each report instead, at
+// most once per interval, and otherwise only every idleRescan. A request does not postpone the next
+// scan. stopReports is nil if the system reports nothing.
 func (w *watcher) run(stopReports func()) {
 	defer close(w.done)
 	polls := stopReports == nil

@@ -33,7 +33,7 @@ const (
 )
 
 // AppendPublic appends the certificate without its secret key to dst, in the text format of CZMQ's
-// zcert. RFC 4, "Specification".
+// zcert (RFC 4, "Specification").
 func (c *Cert) AppendPublic(dst []byte) []byte { return c.appendText(dst, publicNotice, false) }
 
 // AppendSecret is like AppendPublic, but includes the secret key. The error matches [ErrCert] if there

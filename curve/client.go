@@ -52,7 +52,7 @@ func NewClient(own *Cert, server Key, rand io.Reader) (*Client, error) {
 	return &Client{own: own, server: server, rand: rand}, nil
 }
 
-// Hello appends HELLO. RFC 26, "The HELLO Command".
+// Hello appends the HELLO command to dst (RFC 26, "The HELLO Command").
 //
 //	version (2)  zeros (72)  C' (32)  short nonce (8)  Box[zeros (64)](c'→S)
 func (c *Client) Hello(dst []byte) ([]byte, error) {
@@ -76,8 +76,8 @@ func (c *Client) Hello(dst []byte) ([]byte, error) {
 	return c.hello.seal(dst, make([]byte, zerosSize), &n), nil
 }
 
-// Initiate processes WELCOME and appends INITIATE to dst, with metadata that only the server can read.
-// RFC 26, "The WELCOME Command", "The INITIATE Command".
+// Initiate processes WELCOME and appends INITIATE to dst, with metadata that only the server can
+// read (RFC 26, "The WELCOME Command" and "The INITIATE Command").
 //
 //	WELCOME:   long nonce (16)  Box[S' (32)  cookie (96)](s→C')
 //	INITIATE:  cookie (96)  short nonce (8)
@@ -137,8 +137,8 @@ func (c *Client) vouch(server *Key) ([]byte, error) {
 	return k.seal(out, plain[:], &n), nil
 }
 
-// Ready processes READY, and returns its metadata, which the caller owns, and the established session.
-// RFC 26, "The READY Command".
+// Ready processes the READY command (RFC 26, "The READY Command"). It returns the server's
+// metadata, which the caller may retain, and the established session.
 //
 //	short nonce (8)  Box[metadata](s'→C')
 func (c *Client) Ready(ready []byte) (metadata []byte, s *Session, err error) {

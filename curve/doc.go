@@ -2,7 +2,8 @@
 // and the encrypted records that follow it. It is compatible with libzmq and with CZMQ's certificate
 // files. RFC 26 specifies CurveZMQ, RFC 25 its use in ZMTP, and RFC 32 the text encoding of keys.
 //
-// Most applications need only [Generate], [Load] and [Cert.Save] to manage their keys.
+// Most applications need only [Generate], [Load] and [Cert.Save] to manage their keys. To use a
+// key, set it as zyre.Security.Cert.
 //
 // # Handshake
 //

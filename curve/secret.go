@@ -42,9 +42,10 @@ func (m *MeshSecret) Derive(purpose string) (key [32]byte) {
 	return key
 }
 
-// Proof returns a MAC with which the holder of the key prover demonstrates to the holder of verifier
-// that it knows the secret. It is valid only for this pair of keys. server is true if prover accepted
-// the connection; a proof for one role is not valid for the other.
+// Proof returns a MAC that one node sends to another to show that it knows the secret. prover is
+// the sender's public key, and verifier is the receiver's. server is true if the sender accepted
+// the connection, and false if it dialed. The proof is valid only for this pair of keys and this
+// role.
 func (m *MeshSecret) Proof(prover, verifier Key, server bool) (proof [ProofSize]byte) {
 	purpose := "proof of the client"
 	if server {

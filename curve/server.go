@@ -83,9 +83,9 @@ func (s *Server) makeCookie(dst, long []byte) []byte {
 	return s.cookie.seal(append(dst, long...), plain[:], &n)
 }
 
-// Initiate processes INITIATE, and returns the client's authenticated key and its metadata, which the
-// caller owns. Any client that knows the server's public key can get this far, so the caller must
-// authorize the key, and then either call Ready or send ERROR.
+// Initiate processes the INITIATE command. It returns the client's authenticated key and its
+// metadata, which the caller may retain. Any client that knows the server's public key can get this
+// far, so the caller must authorize the key, and then either call Ready or send ERROR.
 func (s *Server) Initiate(initiate []byte) (client Key, metadata []byte, err error) {
 	if err := s.next.advance(second); err != nil {
 		return Key{}, nil, err

@@ -70,9 +70,9 @@ func loadFile(path string) (*Cert, error) {
 	return c, nil
 }
 
-// Save writes the certificate as CZMQ does: the public part to path, and the whole certificate to path +
-// "_secret", which only its owner can read. It never overwrites a file: if either exists, neither is
-// written, and the error matches fs.ErrExist.
+// Save writes the certificate to two files, as CZMQ does: the public part to path, and the whole
+// certificate to path + "_secret", which only its owner can read. It never overwrites a file: if
+// either exists, neither is written, and the error matches fs.ErrExist.
 func (c *Cert) Save(path string) error {
 	secret, err := c.AppendSecret(nil)
 	if err != nil {
@@ -102,10 +102,10 @@ func writeNew(path string, text []byte, mode fs.FileMode) error {
 // LogValue implements slog.LogValuer. It returns only the public key.
 func (c *Cert) LogValue() slog.Value { return slog.StringValue(c.String()) }
 
-// LoadKeys reads public keys, in the format of [ParseKeys], from a file or from each file in a directory
-// for which [IsKeyFile] is true. It skips subdirectories. In a directory, a key without a name is named
-// after its file. If a file is not a key list, or if it or the directory is world-writable, the error
-// identifies it, and matches [ErrKey] or [ErrCert].
+// LoadKeys reads public keys, in the format of [ParseKeys], from a file or from each file in a
+// directory for which [IsKeyFile] is true. It skips subdirectories. In a directory, a key without a
+// name is named after its file. LoadKeys fails if a file is not a key list, or if a file or the
+// directory is world-writable. The error then includes the path, and matches [ErrKey] or [ErrCert].
 func LoadKeys(path string) ([]Listed, error) {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -19,8 +19,8 @@ type Publish struct {
 	Key      string
 }
 
-// Met means that the node has a session with a peer at Endpoint. If the peer does not publish its
-// tuple, the engine does: it may be a peer that only sends beacons.
+// Met reports that the node has a session with a peer at Endpoint. If the peer does not publish its
+// own tuple, for example because it uses only beacons, the engine publishes it.
 type Met struct {
 	ID       zre.ID
 	Endpoint zre.Endpoint
@@ -30,8 +30,8 @@ type Met struct {
 	Indirect bool
 }
 
-// Gone means that a session has ended, or that a hint did not lead to a connection. Sure is true
-// if the peer said goodbye or its process has ended. Untried is true if the node skipped the hint
+// Gone reports that a session has ended, or that a hint did not lead to a connection. Sure is true
+// if the peer said goodbye or its process has exited. Untried is true if the node skipped the hint
 // because of a limit.
 type Gone struct {
 	ID      zre.ID
@@ -39,7 +39,7 @@ type Gone struct {
 	Untried bool
 }
 
-// Stop announces that this node is leaving. The engine accepts nothing afterwards.
+// Stop announces that this node is leaving. The engine rejects all later commands.
 type Stop struct{}
 
 func (*Publish) command() {}

@@ -9,17 +9,18 @@ import (
 
 // Config is the configuration of an engine. New reads it once.
 type Config struct {
-	// ID is the ID of the node. Others can't change its tuple. If zero, the engine is a
-	// hub that is not a peer.
+	// ID is the ID of the node. Other nodes cannot change its tuple. If ID is zero, the engine is a
+	// standalone hub, without a node.
 	ID zre.ID
 	// Hubs are the hubs to connect to. They are redialed whenever they are disconnected.
 	Hubs []zre.Endpoint
-	// Secure ignores tuples without a public key, because a secure node cannot connect to their nodes.
+	// Secure makes the engine ignore tuples without a public key, because a secure node cannot
+	// connect to their nodes.
 	Secure bool
-	// LowPower sends a hub of this library a PING every 10 s instead of 2 s. The hub then
-	// counts as lost after 30 s of silence instead of 16 s.
+	// LowPower makes the engine ping a go-zyre hub every 10 s instead of every 2 s, and disconnect
+	// from it after 30 s of silence instead of 16 s.
 	LowPower bool
-	// Hidden is how long a tuple is remembered after its leaf has gone. If zero, it is
+	// Hidden is how long a tuple is remembered after its leaf has disconnected. If zero, it is
 	// DefaultHidden.
 	Hidden time.Duration
 	// Dead is how long the engine remembers that a node has left. If zero, it is
@@ -61,9 +62,9 @@ func (c Config) withDefaults() Config {
 
 // Intervals and timeouts that are not configurable.
 const (
-	// pingFast is the interval of PINGs to a CZMQ hub, which forgets a leaf that was
-	// silent for a second. pingSlow is that to a hub of this library, and only shows that
-	// it still runs.
+	// pingFast is the PING interval for a CZMQ hub, which forgets a leaf that has been silent for a
+	// second. pingSlow is the interval for a go-zyre hub, where PINGs only check that the hub is
+	// alive.
 	pingFast = 350 * time.Millisecond
 	pingSlow = 2 * time.Second
 
@@ -74,8 +75,8 @@ const (
 	// silentPings is how many PING intervals a hub may stay silent.
 	silentPings = 8
 
-	// With LowPower, pingRare replaces pingSlow and maxTickInterval, and a hub may stay silent
-	// for rareSilence. A PING then leaves together with the publication of this node's tuple.
+	// With LowPower, pingRare replaces pingSlow and maxTickInterval, and a hub may stay silent for
+	// rareSilence. Each PING is then sent together with the publication of this node's tuple.
 	pingRare    = republishInterval
 	rareSilence = 3 * pingRare
 
@@ -91,8 +92,7 @@ const (
 	dialBackoff    = 100 * time.Millisecond
 	dialBackoffMax = 2 * time.Second
 
-	// ownHubRetry is the time until a hub is dialed again that turned out to be this
-	// node.
+	// ownHubRetry is the delay before redialing a hub that turned out to be this node itself.
 	ownHubRetry = 10 * time.Minute
 
 	// helloTimeout is how long a leaf may take to send HELLO.
@@ -104,12 +104,12 @@ const (
 	// relistInterval is the minimum time from a HELLO to one that asks for forgotten tuples.
 	relistInterval = 30 * time.Second
 
-	// A doubted tuple is tried again after tupleRetry, and is forgotten in the end. With
-	// more than fewDoubted of them, the time doubles up to its maximum.
+	// A doubted tuple is tried again after tupleRetry, and is forgotten after unreachableTimeout.
+	// With more than fewDoubted of them, the delay doubles up to tupleRetryMax.
 	fewDoubted         = 32
 	tupleRetry         = 30 * time.Second
-	untriedRetry       = 1 * time.Second        // the same while the node has no room to try it
-	untriedStep        = 100 * time.Millisecond // such tuples are tried together, because each time looks at all tuples
+	untriedRetry       = 1 * time.Second        // the first delay if the node skipped the hint
+	untriedStep        = 100 * time.Millisecond // such tuples are retried in batches, because each retry scans all tuples
 	tupleRetryMax      = 4 * time.Minute
 	unreachableTimeout = 15 * time.Minute
 

@@ -157,7 +157,7 @@ func (e *Engine) fromLeaf(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 		e.subscribe(now, ln, fx)
 	case KindPublish:
 		if !ln.open {
-			// A CZMQ leaf does not repeat a refused message, so the message counts.
+			// A CZMQ leaf does not resend a refused message, so process it anyway.
 			e.send(now, ln, Msg{Kind: KindInvalid}, fx)
 		}
 		e.published(now, ln, m, fx)

@@ -23,7 +23,7 @@ type Dial struct {
 	Endpoint zre.Endpoint
 }
 
-// Send requests that Msg is queued on Link.
+// Send requests that Msg be queued on Link.
 type Send struct {
 	Link Link
 	Msg  Msg
@@ -47,7 +47,8 @@ type Close struct {
 	Reason string
 }
 
-// Note is a log line. Text is constant, so that the driver can limit the rate of each text.
+// Note is a log line. Text contains no variable parts, so that the driver can rate-limit each kind
+// of line.
 type Note struct {
 	Text string
 	Info string

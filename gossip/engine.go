@@ -76,7 +76,7 @@ func (e *Engine) Start(now mono.Time, fx *Effects) {
 	e.tick(now, fx)
 }
 
-// Next returns when the engine needs a Tick, unless another input comes before.
+// Next returns the time at which the engine needs its next Tick. Any other call may change it.
 func (e *Engine) Next() mono.Time { return e.next }
 
 // Step handles an input. It cannot fail.
@@ -114,8 +114,8 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	}
 }
 
-// Do executes a command. If it returns an error, it has done nothing: ErrStopped, or
-// ErrTuple for a Publish with an endpoint that can't be dialed.
+// Do executes a command. If it returns an error, the command had no effect. The error matches
+// ErrStopped, or ErrTuple for a Publish with an endpoint that cannot be dialed.
 func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
 	if e.stopped {
 		return ErrStopped

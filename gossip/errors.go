@@ -10,7 +10,7 @@ var (
 	// ErrMalformed means that a frame is not a message of ZGOSSIP version 1. The receiver
 	// drops it and keeps the connection.
 	ErrMalformed = errors.New("gossip: not a ZGOSSIP message")
-	// ErrTuple means that a tuple has no endpoint of a node.
+	// ErrTuple means that a tuple does not contain a valid node ID and endpoint.
 	ErrTuple = errors.New("gossip: invalid node tuple")
 	// ErrStopped means that the engine has stopped.
 	ErrStopped = errors.New("gossip: stopped")

@@ -164,9 +164,9 @@ func (e *Engine) fromHub(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 	case KindPublish:
 		e.published(now, ln, m, fx)
 	case KindInvalid:
-		// The hub has forgotten this node, and answers each message like this. One HELLO
-		// is enough. This node's tuple, which a hub ignores if it knows the node, then
-		// shows whether HELLO has arrived.
+		// The hub has forgotten this node, and answers every message with INVALID, so send only one
+		// HELLO. Then republish this node's tuple as a check: the hub answers it with INVALID only
+		// if the HELLO did not arrive.
 		switch {
 		case now >= ln.hello.Add(helloInterval):
 			e.greet(now, h, fx)

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Link is the number of a connection. A number is never used again.
+// Link is the number that identifies a connection. Numbers are never reused.
 type Link uint64
 
 // Dialled reports whether the link is a connection to a hub, whose number the engine has
@@ -23,16 +23,17 @@ func (l Link) String() string {
 	return fmt.Sprintf("leaf%d", uint64(l))
 }
 
-// Input is an event from outside for Step: one of the types below.
+// Input is an external event that the driver passes to Step. It is one of the types below.
 type Input interface {
 	fmt.Stringer
 	input()
 }
 
-// Up means that a dialed link has finished its ZMTP handshake. Hub is the ID that a hub
-// of this library announces in READY; zero for a CZMQ hub. Own is true if the link leads to
-// a listener of this node. Another node may have the same ID. Local is the address of this end
-// of the link; if it is invalid, the hub publishes no observed endpoint for this node.
+// Up reports that a dialed link has completed its ZMTP handshake. Hub is the ID that a go-zyre hub
+// announces in READY, or zero for a CZMQ hub. Own is true if the link leads to a listener of this
+// node; the ID alone does not show that, because another node may have the same ID. Local is the
+// address of this end of the link; if it is invalid, the hub publishes no observed endpoint for
+// this node.
 type Up struct {
 	Link  Link
 	Hub   zre.ID
@@ -60,13 +61,13 @@ type Malformed struct {
 	What   string // what is wrong with the first frame
 }
 
-// Wrote means that the network has accepted that number of bytes of a link's frames.
+// Wrote reports how many bytes of a link's queued frames the network has accepted.
 type Wrote struct {
 	Link  Link
 	Bytes int
 }
 
-// Lost means that a link has ended, or that a dial has failed.
+// Lost means that a link has closed, or that a dial has failed.
 type Lost struct {
 	Link Link
 	Why  string

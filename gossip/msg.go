@@ -39,8 +39,8 @@ const (
 	maxKey    = 255 // the maximum of a length field with one byte
 )
 
-// Msg is a message. Key and Value are for PUBLISH, and for a HELLO that announces an extension:
-// see the package comment. They do not contain NUL.
+// Msg is a ZGOSSIP message. Key and Value are used by PUBLISH, and by a HELLO that announces an
+// extension: see the package comment. They do not contain NUL.
 type Msg struct {
 	Kind  Kind
 	Key   string // 1 to 255 bytes
@@ -52,8 +52,7 @@ func (m *Msg) hasBody() bool {
 	return m.Kind == KindPublish || m.Kind == KindHello && m.Key == observedExtension
 }
 
-// Append appends the frame of m. It panics if Key has more than 255 bytes, because that
-// is a bug of the caller.
+// Append appends the frame of m. It panics if Key is longer than 255 bytes.
 func (m *Msg) Append(dst []byte) []byte {
 	dst = append(dst, signature>>8, signature&0xff, byte(m.Kind), version)
 	if !m.hasBody() {
@@ -75,8 +74,8 @@ func (m *Msg) Size() int {
 	return headBytes + 1 + len(m.Key) + 4 + len(m.Value) + ttlBytes
 }
 
-// Parse parses a frame, and does not keep it. Bytes after the last field are ignored. An
-// error matches ErrMalformed, and m is then zero.
+// Parse parses a frame, and does not retain it. Bytes after the last field are ignored. On failure,
+// m is zero and the error matches ErrMalformed.
 func Parse(frame []byte) (m Msg, err error) {
 	if len(frame) < headBytes || binary.BigEndian.Uint16(frame) != signature || frame[3] != version {
 		return Msg{}, errHead

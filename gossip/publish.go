@@ -161,9 +161,9 @@ func (e *Engine) retryHint(now mono.Time, t *tuple, fx *Effects) {
 	}
 }
 
-// handleFarewell handles a farewell. If it does not come from the source of the tuple, it
-// may be wrong, or the source may be about to learn the same. So the engine waits for a
-// random time before it contradicts, as one contradiction is enough.
+// handleFarewell handles a farewell, the announcement that a node has left. One that does not come
+// from the tuple's source may be wrong, or may just have arrived first. The engine therefore waits
+// before it contradicts it. The delay is random, because one node's contradiction is enough.
 func (e *Engine) handleFarewell(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 	switch {
 	case t.met || t.conn != nil && t.conn.hub == nil && t.conn != ln:

@@ -29,8 +29,8 @@ func (h *Hint) Value() string {
 	return h.Endpoint.String() + keyBar + h.Key
 }
 
-// ParseHint parses a tuple whose value has an endpoint. The key may have any form of an
-// ID. The error matches ErrTuple.
+// ParseHint parses a tuple whose value has an endpoint. The key may be in any format that
+// zre.ParseID accepts. The error matches ErrTuple.
 func ParseHint(key, value string) (Hint, error) {
 	id, err := zre.ParseID(key)
 	if err != nil || id.IsZero() {

@@ -258,6 +258,5 @@ func (e *Engine) links() []Link {
 	return all
 }
 
-// isPeer reports whether the engine belongs to a node, and not to a hub that is not a
-// peer.
+// isPeer reports whether the engine belongs to a node, rather than to a standalone hub.
 func (e *Engine) isPeer() bool { return e.cfg.ID != zre.ID{} }

@@ -20,8 +20,8 @@ type handshake struct {
 
 // admission limits the connections of a Listener, during their handshake and after it. A new
 // connection evicts the oldest handshake when there are too many. Clients that connect and stay
-// silent therefore cannot lock others out: a good handshake takes two round trips, and none is
-// evicted before minHandshakeTime.
+// silent therefore cannot lock others out: a legitimate handshake takes two round trips, and none
+// is evicted before minHandshakeTime.
 type admission struct {
 	limits Limits
 
@@ -88,8 +88,8 @@ func (d *admission) remove(i int) *handshake {
 	return v
 }
 
-// enqueue reports whether v may wait outside the accept loop. Only surplus connections may:
-// others must not wait for them. dequeue has to follow.
+// enqueue reports whether v may wait outside the accept loop. Only surplus connections may, so that
+// they do not delay others. The caller must call dequeue afterwards.
 func (d *admission) enqueue(v *handshake) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

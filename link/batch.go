@@ -1,10 +1,10 @@
 package link
 
-// Batch holds the messages of one read: whole ones, in order. It belongs to the
-// Conn, and is valid until Handler.Receive returns.
+// Batch holds the complete messages from one read, in order. It belongs to the Conn, and is valid
+// until Handler.Receive returns.
 //
-// It stores offsets instead of pointers to frames, because the garbage collector would
-// spend more time on pointers than reading takes.
+// It stores offsets instead of pointers to frames, because scanning pointers would cost the garbage
+// collector more time than the read itself.
 type Batch struct {
 	data      []byte   // holds most frames
 	separate  [][]byte // holds the others
@@ -31,8 +31,9 @@ const separateBit = 1 << 31
 // Len returns the number of messages.
 func (b *Batch) Len() int { return max(b.series, len(b.ends)) }
 
-// Message returns the frames of message i, at least one. Appending to a frame, or to the list,
-// copies it. Unless Keep is called, their memory is reused after Receive returns.
+// Message returns the frames of message i. There is always at least one. It is safe to append to a
+// frame or to the returned slice. Unless Keep is called, their memory is reused after Receive
+// returns.
 func (b *Batch) Message(i int) [][]byte {
 	if b.owned == nil {
 		b.buildFrames()
@@ -41,7 +42,7 @@ func (b *Batch) Message(i int) [][]byte {
 	return b.owned[start:end:end]
 }
 
-// Head returns the first frame of message i, as Message does.
+// Head returns the first frame of message i. Its memory is reused as described for Message.
 func (b *Batch) Head(i int) []byte {
 	b.needIndex()
 	start, _ := b.bounds(i)
@@ -62,7 +63,7 @@ func (b *Batch) Content(i int) (frames, bytes int) {
 	return end - start - 1, bytes
 }
 
-// First returns the first frame of message i after its head, nil if there is none.
+// First returns the frame that follows the head of message i, or nil if there is none.
 func (b *Batch) First(i int) []byte {
 	b.needIndex()
 	start, end := b.bounds(i)
@@ -72,8 +73,8 @@ func (b *Batch) First(i int) []byte {
 	return b.frame(start + 1)
 }
 
-// Contents returns the frames of messages from to end, without the heads. A handler that
-// keeps them holds less memory than with Message.
+// Contents returns the frames of the messages with indexes in [from, end), without their heads.
+// Retaining them holds less memory than retaining the result of Message.
 func (b *Batch) Contents(from, end int) [][]byte {
 	if from == end {
 		return nil
@@ -165,8 +166,9 @@ func (b *Batch) buildFrames() {
 // to twice its size.
 func (b *Batch) Keep() { b.kept = true }
 
-// Take lets the handler use the batch after Receive, until Free. It reports false if the batch is a
-// small copy of the data that was read, in which case Keep costs no more.
+// Take lets the handler keep using the batch after Receive has returned, until it calls Free. It
+// reports false if the batch is only a small copy of the data that was read. The handler should
+// then use Keep, which is just as cheap.
 func (b *Batch) Take() bool {
 	if b.taken == nil {
 		return false
@@ -179,8 +181,8 @@ func (b *Batch) Take() bool {
 	return true
 }
 
-// Free returns a batch after Take. Unless Keep was called, its frames must not be used
-// afterwards.
+// Free releases a batch that was retained with Take. Unless Keep was called, its frames must not be
+// used afterwards.
 func (b *Batch) Free() {
 	if !b.kept {
 		b.recycle()

@@ -13,13 +13,13 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
-// Handler receives the messages and the progress of a Conn. Receive runs on the reader
-// goroutine, or on that of a receiver (see Relief). Wrote runs on the writer goroutine, or
-// on that of the caller of Flush. The two may overlap, but neither overlaps itself. All
-// methods may call those of the Conn.
+// Handler receives the messages and the progress of a Conn. Receive runs on the reader goroutine,
+// or on the goroutine that calls Conn.Read (see Relief). Wrote runs on the writer goroutine, or on
+// the goroutine that calls Flush. The two may run concurrently with each other, but calls to each
+// are serialized. All methods may call the Conn's methods.
 type Handler interface {
-	// Receive handles the messages from one read. While it blocks, nothing more is read, and after
-	// some time the peer cannot send.
+	// Receive handles the messages from one read. While it blocks, nothing more is read, so TCP
+	// applies backpressure to the peer.
 	Receive(c *Conn, b *Batch)
 	// Wrote is called after each write in which the kernel accepted data, without a lock held. msgs is
 	// the number of messages that are now completely written, and bytes the size of their frames. Both
@@ -39,7 +39,7 @@ const (
 	stateClosed
 )
 
-// Conn is an open connection. Its methods may be called by any goroutine.
+// Conn is an open connection. Its methods are safe for concurrent use.
 type Conn struct {
 	// Small fields are grouped to avoid padding, because a mesh has thousands of connections.
 
@@ -47,7 +47,7 @@ type Conn struct {
 	raw     syscall.RawConn // of nc, to read and write without blocking; nil if there is none
 	remote  peer
 	limits  frameLimits
-	release func() // tells the Listener that the connection has ended, or nil; guarded by mu
+	release func() // notifies the Listener that the connection has closed, or nil; guarded by mu
 	// An encrypted connection has one of these two.
 	boxes   boxes        // standard CURVE, which encrypts each frame
 	records *recordLayer // the record layer, which encrypts the stream of frames
@@ -55,7 +55,7 @@ type Conn struct {
 	// Owned by the reader, and between two readers by the idle poller.
 	surplus     []byte        // bytes that came with the end of the handshake
 	opening     *Opening      // nil once the peer has introduced itself
-	wokenAt     time.Duration // when something last came after a wait, since epoch
+	wokenAt     time.Duration // when data last arrived after a wait, since epoch
 	pollSlot    pollSlot
 	takenReader *reader // of the caller of AcquireReader
 
@@ -110,7 +110,7 @@ func newConn(nc net.Conn, cfg *Config, s session, surplus []byte) *Conn {
 	return c
 }
 
-// PeerIdentity returns the identity that the peer announced, empty if none. It must not be
+// PeerIdentity returns the identity that the peer announced, which may be empty. It must not be
 // modified.
 func (c *Conn) PeerIdentity() []byte { return c.remote.identity }
 
@@ -133,10 +133,10 @@ func (c *Conn) Cipher() string {
 	return ""
 }
 
-// Local returns our address, the zero AddrPort if the connection is not TCP.
+// Local returns the local address, or the zero AddrPort if the connection is not TCP.
 func (c *Conn) Local() netip.AddrPort { return netif.AddrPort(c.nc.LocalAddr()) }
 
-// Remote returns the peer's address, the zero AddrPort if the connection is not TCP.
+// Remote returns the peer's address, or the zero AddrPort if the connection is not TCP.
 func (c *Conn) Remote() netip.AddrPort { return netif.AddrPort(c.nc.RemoteAddr()) }
 
 // Start starts reading, and writes any messages that are already queued. Call it once, or call
@@ -175,9 +175,9 @@ func (c *Conn) Queue(head []byte, content [][]byte) {
 	c.queueMu.Unlock()
 }
 
-// QueueLocked is like Queue, but the caller must hold Config.Guard. If share is
-// true, it keeps references to large frames of content instead of copies, and these
-// must never change again: so one body can be sent to many peers.
+// QueueLocked is like Queue, but the caller must hold Config.Guard. If share is true, it retains
+// large frames of content instead of copying them, so that one body can be sent to many peers. The
+// caller must then never modify those frames.
 func (c *Conn) QueueLocked(head []byte, content [][]byte, share bool) {
 	if c.state.Load() == stateOpen {
 		c.out.add(head, content, share)

@@ -16,11 +16,12 @@ import (
 // Curve is the CURVE mechanism: everything after the greeting is encrypted, and both ends
 // authenticate with their keys. It is immutable and may be shared by any number of connections.
 type Curve struct {
-	// Cert is our key pair.
+	// Cert is the key pair of this end.
 	Cert *curve.Cert
 	// Authorize, if set, decides whether an authenticated peer may connect, and returns an error to
-	// refuse it. If nil, every peer may: the connection is private, but the peer is unknown.
-	// Several goroutines may call it concurrently, and it must return within Limits.Handshake.
+	// refuse it. If it is nil, every peer is accepted: the connection is encrypted, but the peer
+	// can be anyone. Several goroutines may call it concurrently, and it must return within
+	// Limits.Handshake.
 	Authorize func(Candidate) error
 	// Properties, if set, returns the metadata to send to the peer with this key, in addition to
 	// socket type and identity. Only that peer can read the metadata, but it is sent before

@@ -5,7 +5,7 @@ package link
 // Deprecated: use AcquireReader.
 func (c *Conn) Visit() bool { return c.AcquireReader() }
 
-// EndVisit gives up the reader's role.
+// EndVisit releases the reader role.
 //
 // Deprecated: use ReleaseReader.
 func (c *Conn) EndVisit() bool { return c.ReleaseReader() }
@@ -31,8 +31,8 @@ func (c *Conn) Put(head []byte, content [][]byte, share bool) { c.QueueLocked(he
 func (c *Conn) Cancel(prefix []byte) { c.Unsubscribe(prefix) }
 
 // Lend begins to write a message without a copy, for a caller that holds Config.Guard. If it
-// reports true, WriteLent has to follow after that lock is free, and content must not change
-// until then. If it reports false, it has done nothing.
+// reports true, the caller must call WriteLent after releasing that lock, and content must not
+// change until then. If it reports false, it has done nothing.
 //
 // Deprecated: use QueueLargeLocked, which queues the message in either case.
 func (c *Conn) Lend(head []byte, content [][]byte) bool { return c.beginWriteLocked(head, content) }
@@ -57,7 +57,7 @@ func (c *Conn) TakeOver() bool { return c.canWriteDirect() && c.becomeWriter(fun
 // Deprecated: use LargeWrite.Flush.
 func (c *Conn) WriteLent() { c.finishWrite() }
 
-// WriteLentOut is WriteLent that waits until the kernel has taken everything.
+// WriteLentOut is like WriteLent, but blocks until the kernel has accepted all data.
 //
 // Deprecated: use LargeWrite.FlushBlocking.
 func (c *Conn) WriteLentOut() { c.finishWriteBlocking() }

@@ -6,8 +6,7 @@ import (
 )
 
 const (
-	// largeMessage is the content, in bytes, from which QueueLarge treats a
-	// message differently from Queue.
+	// largeMessage is the minimum content size, in bytes, for which QueueLarge avoids a copy.
 	largeMessage = 16 << 10
 	// directWriteWait is how long a caller that writes waits for the kernel to
 	// take more.
@@ -16,8 +15,8 @@ const (
 	// for the caller to keep waiting. That is about 1 GB/s, which only a peer on the same host
 	// reaches.
 	directWriteMinBytes = 8 << 20
-	// directWriteBackoff is how long callers do not wait for a connection that
-	// was slower than that.
+	// directWriteBackoff is how long callers stop waiting for a connection after it was slower than
+	// that.
 	directWriteBackoff = 500 * time.Millisecond
 )
 
@@ -39,7 +38,7 @@ func (c *Conn) QueueLarge(head []byte, content [][]byte) LargeWrite {
 	return c.QueueLargeLocked(head, content)
 }
 
-// QueueLargeLocked is QueueLarge for a caller that holds Config.Guard.
+// QueueLargeLocked is like QueueLarge, but the caller must hold Config.Guard.
 func (c *Conn) QueueLargeLocked(head []byte, content [][]byte) LargeWrite {
 	size := len(head)
 	for _, f := range content {
@@ -53,9 +52,9 @@ func (c *Conn) QueueLargeLocked(head []byte, content [][]byte) LargeWrite {
 	return LargeWrite{c: c, wait: large}
 }
 
-// Flush writes the message, or leaves it to the connection's writer. It blocks a caller that queues
-// messages faster than a peer on the same host reads them, and returns immediately or within
-// milliseconds where the network is slower.
+// Flush writes the message, or leaves it to the connection's writer. If the peer reads about as
+// fast as one on the same host, Flush blocks until the message is written. With a slower peer, it
+// returns within milliseconds.
 func (w LargeWrite) Flush() {
 	switch {
 	case w.direct:
@@ -68,9 +67,9 @@ func (w LargeWrite) Flush() {
 	}
 }
 
-// FlushBlocking is Flush for a caller that has nothing else to do. If QueueLarge did not copy the
-// message, FlushBlocking does not either: it blocks until the kernel has accepted all of it or the
-// connection has closed, however slow the peer is.
+// FlushBlocking is like Flush, for a caller that can afford to block. If QueueLarge did not copy
+// the message, FlushBlocking does not either: it blocks until the kernel has accepted all of it or
+// the connection has closed, however slow the peer is.
 func (w LargeWrite) FlushBlocking() {
 	if w.direct {
 		w.c.finishWriteBlocking()
@@ -79,9 +78,9 @@ func (w LargeWrite) FlushBlocking() {
 	}
 }
 
-// beginWriteLocked makes the caller the writer of a message that is not copied, and
-// finishWrite has to follow. It reports false, and has done nothing, if the connection
-// has something else to write or cannot write so.
+// beginWriteLocked makes the caller the writer of a message that is not copied, and finishWrite has
+// to follow. It reports false, and has done nothing, if the connection has something else to write
+// or does not support direct writes.
 func (c *Conn) beginWriteLocked(head []byte, content [][]byte) bool {
 	if !c.canWriteDirect() || len(c.out.segs) > 0 {
 		return false

@@ -1,14 +1,14 @@
 // Package link is part of zyre: it carries ZMTP messages over TCP. It listens, dials, performs the
 // handshake, and then sends and receives multipart messages, as libzmq's sockets do on the wire. It
-// knows nothing of ZRE.
+// is independent of ZRE.
 //
 // It speaks ZMTP 3.0, and understands 3.1. DEALER and ROUTER without encryption also connect to
-// peers that speak ZMTP 2.0, such as NetMQ 4.0.0. Dial greets every peer with ZMTP 3, and connects
-// a second time to one that is older. A Listener sends the parts specific to ZMTP 3 only after the
-// peer has announced its version.
+// peers that speak ZMTP 2.0, such as NetMQ 4.0.0. Dial first tries ZMTP 3, and reconnects with ZMTP
+// 2.0 if the peer is older. A Listener sends the parts specific to ZMTP 3 only after the peer has
+// announced its version.
 //
-// zmq4.Open performs the handshake of ZMTP 3, on a connection that checks every length
-// first. The frames after it are this package's own:
+// zmq4.Open performs the handshake of ZMTP 3, on a connection that checks every length first. This
+// package encodes and decodes the frames that follow:
 //
 //	flags (1)  size (1, or 8 when flags has LONG)  body
 //
@@ -32,10 +32,10 @@
 //
 // # Goroutines
 //
-// A Listener has one goroutine that accepts, and one for each handshake; Limits.HalfOpen limits
-// their number. Dial has one for each candidate that it tries, and all have ended when it returns.
-// A started Conn has one that reads. On Linux, a Conn without anything to read has none, and one
-// goroutine of the process waits for all of these. A second one writes what the caller of Flush
+// A Listener runs one goroutine that accepts connections, and one per handshake, up to
+// Limits.HalfOpen. Dial runs one per endpoint that it tries, and waits for them before it returns.
+// A started Conn has a reader goroutine. On Linux, idle connections have none, and share one
+// polling goroutine per process. A Conn starts a writer goroutine for data that the caller of Flush
 // could not write without blocking. A receiver can read the connection itself (Relief), and the
 // sender of a large message can write it (LargeWrite).
 //

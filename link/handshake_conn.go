@@ -62,7 +62,7 @@ func (g *handshakeConn) Read(p []byte) (int, error) {
 func (g *handshakeConn) readAllowed(p []byte) (int, error) {
 	if g.allowed == 0 {
 		if err := g.checkNext(); err != nil {
-			_ = g.send() // so that the peer learns what we speak
+			_ = g.send() // so that the peer learns our version and mechanism
 			return 0, err
 		}
 	}

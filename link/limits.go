@@ -19,13 +19,13 @@ type Limits struct {
 	Message int64
 	// Frames is the largest number of frames in a message.
 	Frames int
-	// HalfOpen is the maximum number of accepted connections with a handshake in progress; one more
-	// closes the oldest. HalfOpenPerAddr is the same for connections from one address. The
-	// addresses of an IPv6 /64 network count as one, here and in ConnsPerAddr.
+	// HalfOpen is the maximum number of accepted connections with a handshake in progress. At the
+	// limit, a new connection evicts the oldest. HalfOpenPerAddr is the same limit for each remote
+	// address. The addresses of an IPv6 /64 network count as one, here and in ConnsPerAddr.
 	HalfOpen, HalfOpenPerAddr int
-	// Conns is how many accepted connections a Listener may have open after their
-	// handshake; one more is closed. ConnsPerAddr is the same for connections from
-	// one address: a host may run many nodes.
+	// Conns is the maximum number of established connections of a Listener. At the limit, new
+	// connections are closed. ConnsPerAddr is the same limit for each remote address; note that one
+	// host may run many nodes.
 	Conns, ConnsPerAddr int
 }
 
@@ -62,7 +62,7 @@ const (
 )
 
 const (
-	// minHandshakeTime is the age at which a newer handshake may end an older one.
+	// minHandshakeTime is how long a handshake runs before a newer one may evict it.
 	minHandshakeTime = 20 * time.Millisecond
 	// dialStagger is how long Dial gives a candidate before it tries the next
 	// one as well.
@@ -83,9 +83,8 @@ const (
 	// maxSpans is how many frames a Batch keeps memory for, 64 KiB: more come in
 	// one read only if they are tiny.
 	maxSpans = 8192
-	// keepCopied is the size of a read, in bytes, up to which it is copied to memory of
-	// its own size before delivery. A handler that keeps frames thus never keeps twice
-	// their size.
+	// keepCopied is the size, in bytes, up to which a read is copied to an exactly sized buffer
+	// before delivery. A handler that retains frames thus holds less than twice their size.
 	keepCopied = maxRead / 2
 	// largeFrame is the size of a body, in bytes, from which an incomplete frame gets
 	// memory of its own. Its rest is read directly into that.
@@ -124,7 +123,7 @@ func (l Limits) withDefaults() Limits {
 	preset.Set(&l.HalfOpenPerAddr, DefaultHalfOpenPerAddr)
 	preset.Set(&l.Conns, DefaultConns)
 	preset.Set(&l.ConnsPerAddr, DefaultConnsPerAddr)
-	// Where int has 32 bits no slice can be longer.
+	// On 32-bit systems, no slice can be longer.
 	l.Message = min(l.Message, math.MaxInt)
 	return l
 }

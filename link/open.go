@@ -11,13 +11,14 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
-// Open performs the ZMTP handshake over nc, which may be any connection. It returns when the peer
-// is connected and acceptable. server indicates that nc was accepted rather than dialed. The
-// handshake times out after Limits.Handshake. If it fails, Open closes nc, and the error matches
-// one of this package's errors or comes from the network. After Open, only the Conn may close nc.
+// Open performs the ZMTP handshake over nc, which may be any connection. It returns once the
+// handshake is complete and the peer has been accepted. server indicates that nc was accepted
+// rather than dialed. The handshake times out after Limits.Handshake. If it fails, Open closes nc,
+// and the error matches one of this package's errors or comes from the network. After Open, only
+// the Conn may close nc.
 //
-// If server is false, the peer has to speak ZMTP 3: the greeting that avoids a round
-// trip means nothing to older peers. Dial connects again for them.
+// If server is false, the peer must speak ZMTP 3, because Open sends a complete ZMTP 3 greeting to
+// save a round trip. Use Dial to reach older peers.
 func Open(nc net.Conn, server bool, cfg Config) (*Conn, error) {
 	cfg, err := cfg.ready()
 	if err != nil {

@@ -23,8 +23,8 @@ const (
 
 // A ProgressHandler is a Handler that is also notified of progress within a message.
 type ProgressHandler interface {
-	// Receiving is called like Receive, when a read has ended within a message. Calls are at least 1
-	// KiB apart and, within one message, at least 50 ms apart.
+	// Receiving is called on the same goroutine as Receive, when a read ends in the middle of a
+	// message. Calls are at least 1 KiB apart and, within one message, at least 50 ms apart.
 	Receiving(c *Conn)
 }
 
@@ -35,13 +35,13 @@ type traffic struct {
 }
 
 // Moved returns the number of bytes that were received and sent. On Linux and macOS, bytes count as
-// sent when the peer's host has confirmed them; elsewhere, when the kernel has accepted them. Only
-// the difference between two readings is meaningful.
+// sent when the peer's TCP has acknowledged them; elsewhere, when the kernel has accepted them.
+// Only the difference between two readings is meaningful.
 func (c *Conn) Moved() (in, out int64) {
 	return c.traffic.read.Load(), c.traffic.written.Load() - int64(c.Unconfirmed())
 }
 
-// Unconfirmed returns how many bytes the kernel has accepted, and the peer's host has not confirmed. It
+// Unconfirmed returns the number of written bytes that the peer's TCP has not acknowledged yet. It
 // returns 0 on systems other than Linux and macOS.
 func (c *Conn) Unconfirmed() (n int) {
 	if simulated, ok := tunnel.Socket(c.nc).(interface{ Unconfirmed() int }); ok {
@@ -53,11 +53,11 @@ func (c *Conn) Unconfirmed() (n int) {
 	return n
 }
 
-// RoundTrip returns the time of one round trip in the handshake.
+// RoundTrip returns the round-trip time measured during the handshake.
 func (c *Conn) RoundTrip() time.Duration { return c.traffic.roundTrip }
 
-// CloseWhenFlushed is like CloseAfterFlush, but gives up only when less than 1 KiB was sent within
-// idleTimeout plus three round trips.
+// CloseWhenFlushed is like CloseAfterFlush, but has an idle timeout instead of a deadline: it gives
+// up if less than 1 KiB is sent within idleTimeout plus three round trips.
 func (c *Conn) CloseWhenFlushed(idleTimeout time.Duration) {
 	idleTimeout += 3 * c.RoundTrip()
 	_, before := c.Moved()

@@ -6,20 +6,20 @@ import (
 	"time"
 )
 
-// Relief is a Handler whose receivers can read the connection themselves. A receiver
-// that waits for a message gets it sooner if it reads it itself than if the reader
-// goroutine reads it and wakes the receiver.
+// Relief is a Handler that lets application goroutines read the connection themselves. This lowers
+// latency, because the reader goroutine does not have to wake the goroutine that is waiting for a
+// message.
 //
-// A connection has one reader at a time: its goroutine, or a caller of AcquireReader. In
-// between, nobody reads.
+// At most one goroutine holds a connection's reader role at a time: the reader goroutine, or a
+// caller of AcquireReader. While the role is free, the connection is not read.
 type Relief interface {
 	Handler
-	// Relieves reports whether a receiver wants to read the connection. The reader
-	// goroutine asks after each Receive.
+	// Relieves reports whether a receiver wants to read the connection. The reader goroutine calls
+	// it after each Receive.
 	Relieves() bool
-	// Vacant reports that the reader goroutine has stopped. Nothing is read until
-	// Conn.AcquireReader or Conn.ResumeReader, so call one of them soon, unless the
-	// connection is closed.
+	// Vacant is called when the reader goroutine has stopped. Nothing is read until
+	// Conn.AcquireReader or Conn.ResumeReader, so call one of them soon, unless the connection is
+	// closed.
 	Vacant()
 }
 
@@ -52,8 +52,7 @@ func (c *Conn) acquireReader(byReceiver bool) *reader {
 	return r
 }
 
-// ResumeReader gives the reader's role back to a goroutine of the connection, if nobody
-// has it.
+// ResumeReader restarts the connection's reader goroutine, if the reader role is free.
 func (c *Conn) ResumeReader() {
 	if r := c.acquireReader(false); r != nil {
 		go c.readOn(r)
@@ -71,9 +70,9 @@ func (c *Conn) AcquireReader() bool {
 	return true
 }
 
-// Read waits for data and passes the messages in it to the handler, after a call of found.
-// It returns when the handler has been given a message, after InterruptRead, and when the
-// connection has ended. Only the caller of AcquireReader may call it.
+// Read waits for messages, calls found, and then passes the messages to the handler. It returns
+// once the handler has received a message, after InterruptRead, or when the connection closes. Only
+// the caller of AcquireReader may call it.
 func (c *Conn) Read(found func()) {
 	r := c.takenReader
 	r.onData = found
@@ -87,7 +86,7 @@ func (c *Conn) Read(found func()) {
 	}
 }
 
-// ReleaseReader frees the reader's role. It reports whether InterruptRead was called.
+// ReleaseReader releases the reader role. It reports whether InterruptRead was called.
 func (c *Conn) ReleaseReader() bool {
 	r := c.takenReader
 	c.takenReader = nil
@@ -105,8 +104,8 @@ func (c *Conn) ReleaseReader() bool {
 	return interrupted
 }
 
-// InterruptRead makes Read return, now or when it is called next. It does nothing unless a
-// caller of AcquireReader is the reader.
+// InterruptRead makes the current or next call to Read return. It does nothing unless a caller of
+// AcquireReader is the reader.
 func (c *Conn) InterruptRead() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -32,9 +32,10 @@ func putSeriesMessage(buf []byte, word uint64, body []byte) {
 	copy(buf[seriesExtra:], body)
 }
 
-// PutSeries queues a series, and needs Config.Guard like QueueLocked. head is the first frame of the
-// first message, and has 6 bytes. Each of messages is the frame that follows a head, of up to 255
-// bytes. The number in the head must not pass 65535.
+// PutSeries queues a series: short two-frame messages whose first frames differ only in a
+// consecutive sequence number. The caller must hold Config.Guard. head is the 6-byte first frame of
+// the first message. Each element of messages contains one second frame of up to 255 bytes. The
+// sequence number must not exceed 65535.
 func (c *Conn) PutSeries(head []byte, messages [][][]byte) {
 	if c.state.Load() == stateOpen {
 		c.out.addSeries([seriesHead]byte(head), messages)
@@ -90,7 +91,7 @@ func (o *outbox) addNext(head, body []byte) bool {
 }
 
 // Series returns the number of messages and the first head, if all messages of b are a series.
-// Otherwise, it returns 0. SeriesAt returns the messages without an index.
+// Otherwise, it returns 0. Use SeriesAt to iterate over a series efficiently.
 func (b *Batch) Series() (n int, head []byte) {
 	if b.series == 0 {
 		return 0, nil

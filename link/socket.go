@@ -2,8 +2,7 @@ package link
 
 import "slices"
 
-// SocketType is the value of the property Socket-Type in READY: how the peer
-// is going to use the connection.
+// SocketType is a ZeroMQ socket type, as announced by the Socket-Type property in READY.
 type SocketType string
 
 // The socket types that this project uses or connects to.

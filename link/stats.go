@@ -20,13 +20,13 @@ type ListenerStats struct {
 	BadMetadata  uint64 // malformed or oversized commands
 	BadSocket    uint64 // a socket type that is not accepted
 	BadIdentity  uint64 // refused by Config.CheckIdentity
-	BadKey       uint64 // failed to authenticate, or does not know ours
+	BadKey       uint64 // failed to authenticate, or does not know our key
 	Unauthorized uint64 // refused by Curve.Authorize
-	HungUp       uint64 // ended or broken by the peer
+	HungUp       uint64 // closed or reset by the peer
 	AcceptErrors uint64 // of the operating system, such as too many open files
 }
 
-// Refused is the number of connections that were not accepted.
+// Refused returns the number of connections that were not accepted.
 func (s ListenerStats) Refused() uint64 {
 	return s.Full + s.PushedOut + s.TimedOut + s.BadGreeting + s.BadMechanism +
 		s.BadMetadata + s.BadSocket + s.BadIdentity + s.BadKey + s.Unauthorized + s.HungUp

@@ -14,10 +14,10 @@ const (
 	MaxPrefix = 1024
 )
 
-// Subscriptions are the prefixes that the peer of a PUB has subscribed to. It is sent messages whose
-// first frame begins with one of them. A prefix that was subscribed to twice has to be canceled
-// twice. The zero value has no prefixes. It is not safe for concurrent use. RFC 29, "The PUB Socket
-// Type".
+// Subscriptions is the set of prefixes that a peer of a PUB socket has subscribed to. The peer
+// wants the messages whose first frame begins with one of them. A prefix that was subscribed to
+// twice has to be canceled twice. The zero value has no prefixes. It is not safe for concurrent
+// use. RFC 29, "The PUB Socket Type".
 type Subscriptions struct {
 	prefixes []subscribed // sorted
 }
@@ -27,9 +27,10 @@ type subscribed struct {
 	times  int
 }
 
-// Take handles a message that a Conn of type PUB or XPUB has received: 01 or 00, and a prefix. It
-// reports whether the set of prefixes has changed. Other messages change nothing. The error matches
-// ErrTooLarge if a prefix is too long, or if there are too many; the earlier ones stay.
+// Take applies a subscription message that a PUB or XPUB connection has received: the byte 01
+// (subscribe) or 00 (cancel), followed by a prefix. It reports whether the set of prefixes has
+// changed. Other messages change nothing. The error matches ErrTooLarge if a prefix is too long, or
+// if there are too many; existing subscriptions are then unchanged.
 func (s *Subscriptions) Take(frames [][]byte) (changed bool, err error) {
 	if len(frames) != 1 || len(frames[0]) == 0 || frames[0][0] > 1 {
 		return false, nil
@@ -62,7 +63,7 @@ func (s *Subscriptions) Take(frames [][]byte) (changed bool, err error) {
 // Match reports whether the peer wants a message with this first frame.
 func (s *Subscriptions) Match(frame []byte) bool { return s.Longest(frame) >= 0 }
 
-// Longest returns the length of the longest prefix that matches, -1 if none does.
+// Longest returns the length of the longest prefix that matches, or -1 if none does.
 func (s *Subscriptions) Longest(frame []byte) int {
 	longest := -1
 	for i := range s.prefixes {
@@ -93,9 +94,9 @@ func (s *Subscriptions) Prefixes() [][]byte {
 	return list
 }
 
-// Subscribe subscribes to messages that begin with prefix, at a peer of type PUB or XPUB. Like Queue
-// it does not block, and Flush has to follow. It sends the form of ZMTP 3.0, which later versions
-// accept.
+// Subscribe subscribes to messages that begin with prefix, at a peer of type PUB or XPUB. Like
+// Queue, it does not block, and the caller must call Flush afterwards. It uses the ZMTP 3.0 format,
+// which later versions accept.
 func (c *Conn) Subscribe(prefix []byte) { c.Queue(append([]byte{1}, prefix...), nil) }
 
 // Unsubscribe undoes one Subscribe.

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Opening limits the messages of a peer that has not introduced itself yet. It may be
-// shared by any number of connections.
+// Opening limits the size of a peer's messages until the peer has introduced itself, as with HELLO
+// in ZRE. It may be shared by any number of connections.
 type Opening struct {
 	// Message is the maximum message size, in bytes, until the peer has introduced itself.
 	Message int64

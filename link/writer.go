@@ -8,12 +8,12 @@ import (
 )
 
 const (
-	// directWriteIdle is how long a connection has to have written nothing before
-	// the caller of Flush writes itself. Within that time more is likely to come,
-	// and a goroutine that writes beside the caller gathers it.
+	// directWriteIdle is how long a connection has to have written nothing before the caller of
+	// Flush writes itself. Within that time more is likely to come, and the writer goroutine can
+	// batch it.
 	directWriteIdle = 10 * time.Microsecond
-	// directWriteMsgs is how many queued messages are worth a write by the caller of
-	// Flush at any time.
+	// directWriteMsgs is the number of queued messages at which the caller of Flush writes even if
+	// the connection was not idle.
 	directWriteMsgs = 256
 )
 

@@ -26,8 +26,8 @@ const (
 	firstWords = signature + "\x03"
 )
 
-// versionWait is how long an accepted peer may take to name its version, before it gets
-// the greeting of ZMTP 3 in any case.
+// versionWait is how long an accepted peer may take to announce its version, before it gets the
+// greeting of ZMTP 3 in any case.
 const versionWait = 250 * time.Millisecond
 
 // zmtp2Sockets are the socket types by their number. RFC 15, "Formal Grammar".

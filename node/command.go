@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Command is a request of the application: one of the types below.
+// Command is a request from the application. It is one of the types below.
 type Command interface {
 	fmt.Stringer
 	command()
@@ -22,17 +22,17 @@ type JoinGroup struct{ Group string }
 // LeaveGroup removes this node from Group and notifies every peer.
 type LeaveGroup struct{ Group string }
 
-// WhisperTo sends Content to one peer. The engine does not keep Content.
+// WhisperTo sends Content to one peer. The engine does not retain Content.
 type WhisperTo struct {
 	Peer    zre.ID
 	Content [][]byte
-	// DelaysOthers means that messages for other peers wait while this one is refused. The peer then
-	// has only Config.SlowPeer to make room, as for a shout.
+	// DelaysOthers indicates that messages to other peers are waiting behind this one. If the
+	// peer's queue is full, the peer is then disconnected after Config.SlowPeer, as for a shout.
 	DelaysOthers bool
 }
 
-// ShoutTo sends Content to every peer in Group or, if Do returns an error, to none. The engine
-// does not keep Content.
+// ShoutTo sends Content to every peer in Group or, if Do returns an error, to none. The engine does
+// not retain Content.
 type ShoutTo struct {
 	Group   string
 	Content [][]byte
@@ -42,27 +42,27 @@ type ShoutTo struct {
 }
 
 // ShoutLatest is like ShoutTo, but holds a copy of Content for members whose links are busy. It
-// replaces the held message with the same Group and Key. If the held messages of a member would
-// exceed the limits of a queue, that member misses this one, and Do returns ErrSlowPeer.
+// replaces the held message with the same Group and Key. If the messages held for a member would
+// exceed the queue limits, the message is not sent to that member, and Do returns ErrSlowPeer.
 type ShoutLatest struct {
 	Group, Key string
 	Content    [][]byte
 }
 
-// ConnectTo adds a static endpoint, which is dialed forever, with backoff. Key is the key of
-// the node there; zero unless Config.Key is set.
+// ConnectTo adds a static endpoint, which is redialed with backoff whenever it is disconnected. Key
+// is the public key of the node at that endpoint. It must be zero unless Config.Key is set.
 type ConnectTo struct {
 	Endpoint zre.Endpoint
 	Key      curve.Key
 }
 
-// StopNode stops the node: it notifies all peers, and every later command fails. The engine has
-// stopped once Stopped reports true, with this call or soon after. Peers that do not support
-// GOODBYE get a moment to read what was sent to them.
+// StopNode stops the node: it notifies all peers, and every later command fails. The shutdown is
+// complete when Stopped reports true, either immediately or after a later Step. Peers that do not
+// support GOODBYE get a moment to read what was sent to them.
 type StopNode struct {
 	Now bool // do not wait for those peers
-	// Flush first waits until all peers have confirmed the messages sent to them, as long as the
-	// transfers make progress. Engine.Unconfirmed returns any that remain.
+	// Flush makes the engine first wait until all peers have confirmed the messages sent to them,
+	// as long as the transfers make progress. Engine.Unconfirmed returns any that remain.
 	Flush bool
 }
 

@@ -31,8 +31,8 @@ type Config struct {
 	ID      zre.ID // required
 	Name    string // up to 255 bytes; if empty, the first 6 hex digits of ID
 	Headers zre.Headers
-	// Incarnation identifies this run of a node that keeps its ID, in the header
-	// X-ZYRE-INCARNATION. It is 0 if the node does not keep its ID.
+	// Incarnation distinguishes the runs of a node that keeps its ID across restarts. It is sent in
+	// the header X-ZYRE-INCARNATION, and is 0 for other nodes.
 	Incarnation uint64
 	Groups      []string // joined before the first HELLO
 	Contest     []string // joined likewise; this node contends for their leadership
@@ -55,8 +55,8 @@ type Config struct {
 	Evasive  time.Duration // silence before PING and EVASIVE; if zero, DefaultEvasive
 	Expired  time.Duration // silence before EXIT; if zero, DefaultExpired
 	SlowPeer time.Duration // how long a peer may accept no data before EXIT; if zero, DefaultSlowPeer
-	// LowPower makes an idle node send fewer beacons and PINGs. If zero, Interval is then 2 s and
-	// Expired 60 s. If Evasive is zero, an idle peer may be silent for up to 30 s.
+	// LowPower makes an idle node send fewer beacons and PINGs. Interval then defaults to 2 s, and
+	// Expired to 60 s. Unless Evasive is set, an idle peer is pinged only after 30 s of silence.
 	LowPower bool
 
 	// IsLayer reports whether a message belongs to a protocol whose receiver handles it immediately,

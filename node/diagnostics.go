@@ -9,7 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Known is a diagnostic snapshot of a peer, whether or not it has entered. It shares no memory with the engine.
+// Known is a diagnostic snapshot of a peer, which may not be connected yet. It shares no memory
+// with the engine.
 type Known struct {
 	PeerInfo // before HELLO, only ID is set
 	Entered  bool
@@ -108,7 +109,8 @@ func (e *Engine) Known() []Known {
 	return list
 }
 
-// OtherCluster returns how many HELLOs of other clusters were refused.
+// OtherCluster returns the number of HELLOs that were refused because they came from another
+// cluster.
 func (e *Engine) OtherCluster() uint64 { return e.otherClusters }
 
 // Statics returns the static endpoints, in the order in which they were added.

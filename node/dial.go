@@ -306,7 +306,7 @@ func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	e.retryStatics(now, p)
 	e.note(p.id, "cannot reach peer", in.Why, fx)
 	if in.Refused && !p.recv.helloed && len(p.addrs.hints) == 0 {
-		return // the node has ended; its next beacon causes another dial
+		return // the node has exited; its next beacon causes another dial
 	}
 	p.dial.at = e.retryAt(now, p).Add(pause)
 	e.markActive(p, p.dial.at)

@@ -1,11 +1,15 @@
 // Package node is part of zyre: it is the ZRE peering engine, a state machine without sockets,
 // clock, goroutines or locks.
 //
-// A driver reports inputs with Step (a beacon heard, messages read, a link up or lost, a
-// deadline reached) and passes on the application's commands with Do (join, leave, whisper,
-// shout, connect, stop). Both return Effects for the driver to perform: dial, send, deliver to
-// the application, close. Next returns when the engine needs its next Tick. Package zyre is the
-// driver of the real program, and package tester that of the simulator.
+// A driver reports inputs with Step (a beacon heard, messages read, a link up or lost, a deadline
+// reached) and passes on the application's commands with Do (join, leave, whisper, shout, connect,
+// stop). Both return Effects for the driver to perform: dial, send, deliver to the application,
+// close. Next returns the time of the next Tick. Package zyre is the production driver, and package
+// tester is the simulator's.
+//
+// A link is one connection. A peer's mailbox is the link on which this node sends to it, and the
+// inbox is the port on which this node accepts links. A peer has entered once it is connected in
+// both directions and the Enter event has been reported.
 //
 // Append, AppendAll and Stream are faster forms of Do and Step for streams of messages. They
 // handle only the common case, and otherwise do nothing.
@@ -13,13 +17,13 @@
 // A driver has to follow these rules:
 //
 //   - Make one call at a time. Nothing here is safe for concurrent use.
-//   - now never goes back.
+//   - The argument now must never decrease.
 //   - Perform the effects in the order of their fields: Dials, Callbacks, Sends, Events, Closes,
 //     Moves, Beacons. So HELLO follows its dial, and a link is closed after its last message.
 //   - Queue all Sends of one link in the order in which they were returned, over all calls. The
 //     engine assigns sequence numbers and never skips one.
 //   - Never use a link number twice. The engine numbers the links that it dials (odd), and the
-//     driver those that it accepts (even). So late news of an old link cannot affect a new one.
+//     driver those that it accepts (even). So a late event on an old link cannot affect a new one.
 //
 // The same configuration and inputs give the same effects, byte for byte: time is an argument,
 // randomness comes from Config.Seed, and no code loops over a map.

@@ -18,7 +18,7 @@ const NoteDuplicateID = "two nodes have this ID and replace each other"
 // both endpoints.
 const NoteOwnID = "another node has the ID of this node"
 
-// maxRuns is how many runs of nodes that keep their ID an engine remembers.
+// maxRuns limits how many incarnations of nodes with a persistent ID the engine remembers.
 const maxRuns = 256
 
 // idRun is a run of a node that keeps its ID, as its last HELLO described it.
@@ -53,7 +53,7 @@ func (e *Engine) checkIncarnation(id zre.ID, h *zre.Hello, at zre.Endpoint, fx *
 	e.runs = append(e.runs, idRun{id, incarnation, at})
 }
 
-// ownIDHeard is since when beacons with this node's ID have come from elsewhere.
+// ownIDHeard tracks how long beacons with this node's ID have been arriving from another address.
 type ownIDHeard struct {
 	since, last mono.Time
 }

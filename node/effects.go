@@ -25,34 +25,34 @@ type Effects struct {
 	Notes     []Note
 }
 
-// HintExpired reports that the engine has dropped a peer that was hinted by Found but never
-// entered.
+// HintExpired reports that the engine has given up on a peer that a Found input announced, but that
+// never connected.
 type HintExpired struct {
 	Peer    zre.ID
 	Untried bool // it was not dialed because of a limit, so a later attempt may succeed
 }
 
-// Dial requests a connection of our DEALER to the first endpoint that answers. Up or Lost
-// reports the result.
+// Dial requests an outgoing connection to the first of Endpoints that answers. Up or Lost reports
+// the result.
 type Dial struct {
 	Link      Link
 	Peer      zre.ID // the expected node; zero for a static endpoint
 	Endpoints []zre.Endpoint
 	Key       curve.Key // the key of that node; zero unless Config.Key is set
 
-	// Relays are further candidates, after Endpoints and a delay of RelayAfter. If that is
-	// zero, they come first. Endpoints may be empty.
+	// Relays are further candidates, which are tried RelayAfter later than Endpoints. If RelayAfter
+	// is zero, they are tried first. Endpoints may be empty.
 	Relays     []zre.ID
 	RelayAfter time.Duration
-	// Reverse means that the driver does not dial, but uses the connection of the Reversed
+	// Reverse means that the driver does not dial, but uses the connection from the Reversed input
 	// that caused this effect.
 	Reverse bool
 	// Guarded restricts the dial to local addresses at which the inbox accepts connections.
 	Guarded bool
 }
 
-// Send requests that Msg is queued on Link with the sequence number Seq. All members of a
-// group get the same Msg with different numbers.
+// Send requests that Msg be queued on Link with the sequence number Seq. All members of a group get
+// the same Msg with different sequence numbers.
 type Send struct {
 	Link Link
 	Seq  uint16
@@ -70,8 +70,8 @@ type Close struct {
 // Beacon requests a beacon on every path. Port 0 announces that this node is leaving.
 type Beacon struct{ Port uint16 }
 
-// Note is a log line about a peer's protocol error, or about a rejection. Text is constant, so
-// that the driver can limit the rate of each text.
+// Note is a log line about a peer's protocol error, or about a rejection. Text contains no variable
+// parts, so that the driver can rate-limit each kind of line.
 type Note struct {
 	Peer zre.ID
 	Text string

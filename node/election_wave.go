@@ -105,8 +105,8 @@ func (e *Engine) plausible(el *election, id zre.ID) bool {
 	return found
 }
 
-// isLowest reports whether no contender is lower than id. Waves of others are not worth
-// following: the lowest contender will end them.
+// isLowest reports whether no contender is lower than id. There is no point in following other
+// waves, because that of the lowest contender will supersede them.
 func (e *Engine) isLowest(el *election, id zre.ID) bool {
 	best := e.lowestContender(el)
 	return best.IsZero() || id.Compare(best) <= 0
@@ -269,8 +269,8 @@ func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
 	}
 }
 
-// waveEnded sets the leader after a wave. In a group that this node has not joined, waves are
-// all it knows.
+// waveEnded sets the leader after a wave. For a group that this node has not joined, waves are its
+// only source of information.
 func (e *Engine) waveEnded(el *election, id zre.ID, fx *Effects) {
 	if id == e.lowestContender(el) || !e.isOwnGroup(el.group) && e.isContender(el, id) {
 		e.setLeader(el, id, fx)

@@ -79,8 +79,8 @@ type outbound struct {
 	box    *mailbox
 }
 
-// New checks cfg and returns an engine that has not started. Its errors match ErrInvalidGroup,
-// ErrTooLarge or ErrKey, or name the wrong field.
+// New validates cfg and returns an engine that has not started. Its errors match ErrInvalidGroup,
+// ErrTooLarge or ErrKey, or identify the invalid field.
 func New(cfg Config) (*Engine, error) {
 	saves := savingsOf(&cfg)
 	cfg = cfg.withDefaults()
@@ -174,7 +174,7 @@ func (e *Engine) Start(now mono.Time, fx *Effects) {
 // Stopped reports whether the node has left after StopNode. The driver must not call the engine after that.
 func (e *Engine) Stopped() bool { return e.stopped }
 
-// Next returns when the engine needs a Tick, unless another call comes first.
+// Next returns the time at which the engine needs its next Tick. Any other call may change it.
 func (e *Engine) Next() mono.Time { return e.next }
 
 // Step handles an input. It cannot fail: a peer's protocol error causes a Close.
@@ -293,7 +293,7 @@ func (e *Engine) forgetIn(l *inbound) {
 // tick handles expired timers and schedules the next tick. Every Step runs it if it is due, so
 // traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
-	e.tickIntroductions(now, fx) // first, because the rest performs what it schedules for now
+	e.tickIntroductions(now, fx) // first, because it may schedule work that the rest of this tick performs
 	e.tickedAt = now
 	e.next = now.Add(e.tickInterval())
 	e.tickBeacons(now, fx)
@@ -319,7 +319,7 @@ func (e *Engine) woke(now mono.Time, fx *Effects) {
 	}
 }
 
-// dialLink starts a dial to eps over a new link. That of a peer falls back to its relays.
+// dialLink starts a dial to eps over a new link. A dial to a peer falls back to its relays.
 func (e *Engine) dialLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Effects) *mailbox {
 	b, dial := e.newLink(now, eps, d, fx)
 	if d.peer != nil {

@@ -42,13 +42,13 @@ func (k EventKind) String() string {
 const (
 	ReasonGoodbye  = "goodbye"  // the peer sent GOODBYE or a leaving beacon
 	ReasonExpired  = "expired"  // the peer was silent for Config.Expired
-	ReasonRefused  = "refused"  // its connection broke, and its endpoint refuses others
+	ReasonRefused  = "refused"  // its connection broke, and a redial was refused
 	ReasonSequence = "sequence" // messages from the peer were lost in transit
-	ReasonOverflow = "overflow" // the peer accepted nothing for Config.SlowPeer
+	ReasonOverflow = "overflow" // the peer accepted no data for Config.SlowPeer
 	ReasonReplaced = "replaced" // the peer started a new session or moved, or another node has its endpoint
 	ReasonProtocol = "protocol" // the peer violated the protocol
 	ReasonRevoked  = "revoked"  // its key was revoked: see Revoked
-	ReasonClosed   = "closed"   // its connection broke, though its endpoint accepts others
+	ReasonClosed   = "closed"   // its connection broke, although a redial succeeded
 )
 
 // Event is a notification for the application. It shares no memory with the node. Frames may share
@@ -64,9 +64,9 @@ type Event struct {
 	Headers  map[string]string // Enter
 	Endpoint string            // Enter: where the peer's inbox was reached
 	Reason   string            // Exit: one of the Reason constants
-	// Lost is set for Exit: the number of our whispers and shouts to this peer that may not
-	// have arrived. Those are the ones after the last that the peer has confirmed. 0 means
-	// that all have arrived.
+	// Lost is set for Exit: the number of our whispers and shouts to this peer that may not have
+	// arrived. It counts those that the peer has not acknowledged, so 0 means that all have
+	// arrived.
 	Lost int
 }
 

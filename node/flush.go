@@ -17,7 +17,7 @@ const (
 	flushByteTime = 2 * time.Millisecond
 )
 
-// Unconfirmed is a number of whispers and shouts that may not have reached a peer.
+// Unconfirmed counts the whispers and shouts that may not have reached a peer.
 type Unconfirmed struct {
 	Peer     zre.ID
 	Name     string
@@ -72,8 +72,8 @@ func (e *Engine) startFlush(now mono.Time, fx *Effects) {
 	e.tickFlush(now, fx)
 }
 
-// tickFlush asks peers to confirm the messages sent to them, and stops the node when no peer is
-// worth waiting for. A peer answers a PING only after it has read all earlier messages.
+// tickFlush asks peers to confirm the messages sent to them, and stops the node when every peer has
+// confirmed or timed out. A peer answers a PING only after it has read all earlier messages.
 func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	waits := false
 	for i := len(e.peers.sorted) - 1; i >= 0; i-- { // a PING may remove its peer

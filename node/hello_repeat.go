@@ -18,9 +18,9 @@ func (p *peer) helloDeadline() mono.Time {
 // repeatsHello reports whether a dial started by repeatHello is in progress.
 func (p *peer) repeatsHello() bool { return p.newBox != nil && p.newBox.repeatsHello }
 
-// repeatHello dials a peer again that has not answered our HELLO. It may only be held up, and have
-// begun the session. So on first contact with a node of this library, the mailbox stays until the
-// next one is open, and both HELLOs have the same token.
+// repeatHello dials a peer again that has not answered our HELLO. The peer may just be slow, and
+// may already have started the session. On first contact with a go-zyre node, the old mailbox
+// therefore stays open until the new one is ready, and both HELLOs have the same token.
 func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 	e.note(p.id, "peer does not answer HELLO", p.box.remote.String(), fx)
 	p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)

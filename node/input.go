@@ -26,7 +26,7 @@ func (l Link) String() string {
 	return fmt.Sprintf("in%d", uint64(l))
 }
 
-// Input is an event from outside for Step: one of the types below.
+// Input is an external event that the driver passes to Step. It is one of the types below.
 type Input interface {
 	fmt.Stringer
 	input()
@@ -44,8 +44,8 @@ type Up struct {
 	Link   Link
 	Local  netip.AddrPort
 	Remote netip.AddrPort
-	// Peer is the ID that the ROUTER announced in READY. It is zero if there was none, the
-	// default of libzmq.
+	// Peer is the ID that the ROUTER announced in READY. It is zero if there was none, as is the
+	// default with libzmq.
 	Peer zre.ID
 	// RoundTrip is the time of one round trip in the handshake, or 0 if it is not known.
 	RoundTrip time.Duration
@@ -53,8 +53,8 @@ type Up struct {
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
 }
 
-// Accepted is a new connection of a peer's DEALER to our inbox. Peer comes from its ZMTP
-// identity, which the driver has checked to be 01 and 16 bytes.
+// Accepted reports a new connection from a peer to our inbox. Peer comes from its ZMTP identity,
+// which the driver has checked to be 01 and 16 bytes.
 type Accepted struct {
 	Link   Link
 	Peer   zre.ID
@@ -64,8 +64,8 @@ type Accepted struct {
 	Relay  zre.ID // forwards the link, and Remote is ignored; zero unless Path is Relayed
 }
 
-// Read is a batch of messages, in the order in which they arrived on one link. The engine
-// keeps Content and passes it on in Events. The slice Msgs remains the caller's.
+// Read is a batch of messages, in the order in which they arrived on one link. The engine retains
+// each message's Content and passes it on in Events, but does not retain the slice Msgs.
 type Read struct {
 	Link Link
 	Msgs []zre.Msg
@@ -89,8 +89,8 @@ type Lost struct {
 	Refused bool
 	// Why is the human-readable reason.
 	Why string
-	// Err is the driver's cause, if it has one: Attempt.Err returns it. The engine
-	// does not look at it.
+	// Err is the underlying error, if any. The engine does not inspect it, and only reports it as
+	// Attempt.Err.
 	Err error
 }
 
@@ -117,10 +117,10 @@ type Paused struct {
 // reports that to the peer, which then keeps waiting instead of closing the connection.
 type Consumed struct{ Link Link }
 
-// Credit lets the peer behind an inbound link send Msgs more whispers and shouts with Bytes of
-// content. From the first Credit until one with Unlimited, the peer sends no others, except those of
-// its layers (see Config.IsLayer). A grant also reports progress, like Consumed. The engine ignores
-// it unless the peer's Route has Preambles.
+// Credit allows the peer on an inbound link to send Msgs more whispers and shouts, with Bytes bytes
+// of content in total. After the first Credit, the peer sends only what it is granted, until a
+// Credit sets Unlimited. Messages of layers are exempt (see Config.IsLayer). A grant also reports
+// progress, like Consumed. The engine ignores it unless Preambles is set in the peer's Route.
 type Credit struct {
 	Link        Link
 	Msgs, Bytes int
@@ -144,7 +144,7 @@ type Found struct {
 // Tick means that the deadline returned by Next has passed.
 type Tick struct{}
 
-// Revoked means that the owner of a key may no longer take part. The driver refuses its
+// Revoked means that the owner of a key is no longer allowed in the mesh. The driver refuses its
 // connections.
 type Revoked struct{ Key curve.Key }
 

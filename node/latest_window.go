@@ -21,9 +21,9 @@ const (
 type window struct {
 	size     int
 	flight   int // bytes that were sent and not confirmed
-	probed   int // the part of flight that precedes the open PING; 0 without one
+	probed   int // the part of flight sent before the outstanding PING; 0 without one
 	probedAt mono.Time
-	least    time.Duration // the shortest time of such a PING lately
+	least    time.Duration // the shortest recent round trip of such a PING
 }
 
 // takeWindow counts m as in flight to p, if there is room and credit for it.
@@ -76,7 +76,7 @@ func (e *Engine) updateWindow(now mono.Time, p *peer) {
 	}
 }
 
-// resize adapts the window to the time of a PING. limited is true if messages wait for it.
+// resize adapts the window to a PING's round-trip time. limited is true if messages wait for it.
 func (w *window) resize(took time.Duration, limited bool) {
 	if took < w.least || w.size == minWindow {
 		w.least = took // the smallest window causes no queue, so the link itself has changed

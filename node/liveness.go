@@ -29,8 +29,8 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
 		e.exit(now, p, ReasonExpired, fx)
 	case now >= p.inboundDeadline():
-		// The peer closed its connection to us and did not return: it has forgotten this
-		// node, or is about to end. Start over.
+		// The peer closed its connection to us and did not return: it has forgotten this node, or
+		// is about to exit. Start over.
 		box := p.box
 		e.dropMailbox(p.box, "peer has stopped sending", fx)
 		p.box = nil
@@ -92,7 +92,8 @@ func (e *Engine) silentSince(p *peer) mono.Time {
 	return max(p.live.lastHeard, p.box.pingSentAt().Add(-p.live.quietBeforePing))
 }
 
-// answerDueSince returns since when an answer of p is due, or mono.Never if no PING is open.
+// answerDueSince returns the time since which p has owed an answer, or mono.Never if no PING is
+// outstanding.
 func (e *Engine) answerDueSince(p *peer) mono.Time {
 	at := p.live.lastHeard.Add(e.cfg.Evasive)
 	switch {
@@ -184,11 +185,11 @@ func (e *Engine) ping(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// pingOK handles the answer to a PING. If several are open, only the time of the first is
+// pingOK handles the answer to a PING. If several are outstanding, only the time of the first is
 // known.
 func (e *Engine) pingOK(now mono.Time, p *peer) {
 	if p.live.openPings == 0 || p.box == nil || p.box.resumePending {
-		return // none is open, or the answer is for the mailbox before this one
+		return // none is outstanding, or the answer belongs to the previous mailbox
 	}
 	if p.live.firstPingAt != mono.Never {
 		p.link.measured(now.Sub(p.live.firstPingAt))

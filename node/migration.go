@@ -83,10 +83,10 @@ func (e *Engine) beaconsBack(now mono.Time, p *peer, fx *Effects) {
 	e.markActive(p, e.migrateDeadline(p))
 }
 
-// migrateTo returns the address of p's last beacon if a peer in session should be dialed
-// there instead. That is so if it has another port than the one in use, or if a PING stays
-// unanswered while beacons come from there. In a secure mesh, another port needs an
-// unanswered PING too, since anybody can send the beacon.
+// migrateTo returns the address of p's last beacon if the connected peer p should be redialed
+// there. That is the case if the port has changed, or if a PING stays unanswered while beacons
+// arrive from that address. In a secure mesh, another port needs an unanswered PING too, since
+// anybody can send the beacon.
 //
 // After a short outage, TCP recovers on its own without loss, so it is given a moment to do so.
 // After a longer outage, it retransmits too rarely. The current address is redialed only if its
@@ -160,9 +160,9 @@ func (e *Engine) pingIfLeftAddr(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// leftDeadline returns when pingIfLeftAddr has to look at a peer with several addresses, if no
-// more beacons come from the one in use. By then it also shows whether they have ended from
-// all of them.
+// leftDeadline returns when pingIfLeftAddr must check a peer with several addresses, if no more
+// beacons arrive from the one in use. By then it is also clear whether the beacons from all its
+// addresses have stopped.
 func (e *Engine) leftDeadline(p *peer) mono.Time {
 	if p.live.openPings > 0 || !p.canSend() || len(p.addrs.beacons) < 2 {
 		return mono.Never
@@ -206,14 +206,14 @@ func (e *Engine) migrateDeadline(p *peer) mono.Time {
 	return at
 }
 
-// leftAddrDeadline returns until when a peer that sends messages and seems to have left the
-// address in use has time to answer.
+// leftAddrDeadline returns the PING deadline for a peer that still sends messages, but seems to
+// have left the address in use.
 func (e *Engine) leftAddrDeadline(p *peer) mono.Time {
 	return p.oldestPingAt().Add(leftAddrGrace * e.answerGrace(p))
 }
 
-// recoveryDeadline returns until when TCP has time to recover. The time counts from the return
-// of the beacons, or from the PING if that was later.
+// recoveryDeadline returns the time by which TCP should have recovered. The time counts from the
+// return of the beacons, or from the PING if that was later.
 func (e *Engine) recoveryDeadline(p *peer, c *beaconAddr) mono.Time {
 	return max(c.since, p.oldestPingAt()).Add(p.scaledTimeout(e.recoveryTime(p), 3))
 }
@@ -227,8 +227,7 @@ func (p *peer) oldestPingAt() mono.Time {
 	return p.live.firstPingAt
 }
 
-// beaconTimeout is how long beacons have to be missing before that means more than one lost
-// beacon.
+// beaconTimeout returns the gap between beacons that a single lost beacon cannot explain.
 func (e *Engine) beaconTimeout() time.Duration { return e.cfg.Interval * 5 / 2 }
 
 // recoveryTime is how long TCP is given to recover once beacons resume. A go-zyre peer is then

@@ -24,8 +24,8 @@ const (
 // String returns "direct", "reverse" or "relay".
 func (p Path) String() string { return [...]string{"direct", "reverse", "relay"}[p] }
 
-// Route is how this node's mailbox reaches a peer. Further connections to that peer take the same
-// route.
+// Route describes how this node's mailbox is connected to a peer. Further connections to that peer
+// take the same route.
 type Route struct {
 	Path  Path
 	Local netip.Addr
@@ -54,7 +54,8 @@ func (r Route) text() string {
 	return fmt.Sprintf("%s %s>%s", r.Path, r.Local, r.Remote)
 }
 
-// Route returns the route to an entered peer. While the peer reconnects, that is the last one.
+// Route returns the route to an entered peer. While the peer is reconnecting, it returns the most
+// recent route.
 func (e *Engine) Route(id zre.ID) (Route, bool) {
 	if p := e.peers.get(id); p != nil && p.visible() {
 		return p.route(), true

@@ -53,9 +53,9 @@ func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 	}
 }
 
-// Listening lists the ports of the other listeners that this node's inbox serves. The driver sends
-// it whenever they change. The ports are announced to peers, so that they can find the node behind
-// an address and port.
+// Listening lists the ports of the other listeners that this node's inbox serves. The driver passes
+// it to Step whenever they change. The ports are announced to peers, so that they can find the node
+// behind an address and port.
 type Listening struct{ Ports []uint16 }
 
 func (*Listening) input() {}

@@ -58,15 +58,15 @@ type peer struct {
 	held    *heldShouts // nil unless messages of ShoutLatest wait
 }
 
-// addresses is where a peer may be.
+// addresses holds the addresses at which a peer may be reachable.
 type addresses struct {
 	beacons []beaconAddr   // where its beacons came from, the address heard first in front
 	offered []zre.Endpoint // where its HELLO says that it can be dialed
-	hints   []hint         // what others say, one for each source
+	hints   []hint         // addresses reported by others, one hint per source
 	hinted  bool           // a Found has named the peer
 }
 
-// dialState is when a peer was dialed, and when it will be next.
+// dialState records when a peer was last dialed, and when the next dial is due.
 type dialState struct {
 	backoff time.Duration // minimum time between two dials
 	last    mono.Time
@@ -126,17 +126,17 @@ type liveness struct {
 	firstPingAt     mono.Time     // when the first of them was sent; mono.Never if that is not known
 	lastPingAt      mono.Time     // when the last PING was sent
 	quietBeforePing time.Duration // the silence before the first of them: see silentSince
-	allAnsweredAt   mono.Time     // when no PING was open anymore
+	allAnsweredAt   mono.Time     // when the last outstanding PING was answered
 
 	mailboxSuspectAt mono.Time // since when the peer's lost mailbox casts doubt on ours; mono.Never if not
 }
 
-// deadlines is when a peer has to be gone, and when a tick looks at it.
+// deadlines holds the times at which a peer exits, and at which a tick next checks it.
 type deadlines struct {
-	leave          mono.Time // EXIT then at the latest, as a leaving beacon was heard
-	reconnect      mono.Time // EXIT then at the latest, as the mailbox broke
+	leave          mono.Time // deadline for EXIT after a leaving beacon
+	reconnect      mono.Time // deadline for EXIT after the mailbox broke
 	reportedGoneAt mono.Time // when a source said that the peer has gone
-	goneCheck      mono.Time // EXIT then, unless the peer was heard since reportedGoneAt
+	goneCheck      mono.Time // deadline for EXIT, unless the peer has sent something since reportedGoneAt
 	check          mono.Time // when a tick looks at the peer; longAgo if every tick does
 
 	flushTime time.Duration // how long progress can extend a flush

@@ -16,8 +16,8 @@ const (
 	pauseAtPending      = 1024
 	pauseAtPendingBytes = 1 << 20
 
-	messageOverhead = 160 // bytes that a message takes beside its texts and frames
-	frameOverhead   = 24  // bytes that a frame takes beside its content
+	messageOverhead = 160 // bytes that a message uses in addition to its strings and frames
+	frameOverhead   = 24  // bytes that a frame uses in addition to its content
 )
 
 // keepPending keeps a message until p enters. The application must not see p yet, as this

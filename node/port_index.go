@@ -6,8 +6,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// portIndex finds out quickly that no other peer is at an address, the common case. It has,
-// for each port, the one peer that may use it at any address, or the zero ID if there may be
+// portIndex is a fast check for the common case that no other peer is at an address. It maps each
+// port to the only peer that may be using it, at any address, or to the zero ID if there may be
 // several. An entry may be outdated, but none is missing.
 type portIndex map[uint16]zre.ID
 

@@ -35,7 +35,8 @@ func (l *linkState) measured(rtt time.Duration) {
 	l.sample = rtt
 }
 
-// connected records the round trip of a handshake, if it is known. It needs no second one.
+// connected records the round trip of a handshake, if it is known. Unlike a PING's, it is trusted
+// without a second sample.
 func (l *linkState) connected(rtt time.Duration) {
 	if rtt > 0 {
 		l.sample = rtt
@@ -66,8 +67,8 @@ func (e *Engine) leaveDeadline(now mono.Time, p *peer) mono.Time {
 	return max(now.Add(p.scaledTimeout(leaveGrace, 2)), p.link.receivingAt.Add(e.cfg.Evasive))
 }
 
-// receiving handles a part of a message, which is a sign of life. The peer's PING waits behind
-// that message, so this node gives a sign of life without being asked.
+// receiving handles a part of a message, which is a sign of life. The peer's PING waits behind that
+// message, so this node sends an unsolicited acknowledgment.
 func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 	l := e.ins[in.Link]
 	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.recv.helloed {

@@ -101,7 +101,7 @@ func (e *Engine) PeersByName(name string) []PeerInfo {
 	return list
 }
 
-// Peer returns an entered peer.
+// Peer returns the entered peer with the given ID, and whether there is one.
 func (e *Engine) Peer(id zre.ID) (PeerInfo, bool) {
 	if p := e.peers.get(id); p != nil && p.visible() {
 		return p.info(), true
@@ -109,7 +109,7 @@ func (e *Engine) Peer(id zre.ID) (PeerInfo, bool) {
 	return PeerInfo{}, false
 }
 
-// SaidHello reports whether a peer's HELLO has been read, and its session has not ended.
+// SaidHello reports whether a peer's HELLO has been received, and its session has not ended.
 func (e *Engine) SaidHello(id zre.ID) bool {
 	p := e.peers.get(id)
 	return p != nil && p.recv.helloed

@@ -94,17 +94,17 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	e.keepPending(now, p, m, fx)
 }
 
-// Stream handles n whispers and shouts that arrived one after the other on a link, the first
-// with the sequence number first. It does the same as Read for an entered peer, and costs
-// less, as the caller makes the events, with the returned ID and name. If ok is false, Stream
-// has done nothing, and the caller uses Step with Read.
+// Stream is a fast path for Read. It accounts for n consecutive whispers and shouts from an entered
+// peer, starting at the sequence number first. The caller creates the events itself, using the
+// returned ID and name. If ok is false, Stream has had no effect, and the caller must pass a Read
+// to Step instead.
 func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID, name string, ok bool) {
 	l := e.ins[in]
 	if l == nil || l.peer == nil || e.stopping || now >= e.next {
 		return zre.ID{}, "", false
 	}
 	p := l.peer
-	last := maxCommonSeq // up to this number, all implementations count alike
+	last := maxCommonSeq // all implementations agree on the numbers up to this one
 	if p.recv.seqWrap == wrap65536 {
 		last = math.MaxUint16
 	}
@@ -158,8 +158,8 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	}
 }
 
-// membership handles JOIN and LEAVE. The status byte counts the peer's changes. A wrong one is
-// corrected, where C aborts; zyre.js wraps it at 255.
+// membership handles JOIN and LEAVE. The status byte counts the peer's group changes. C aborts if
+// it is wrong, but this node corrects it, because zyre.js wraps it at 255.
 func (e *Engine) membership(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	p.profile.status++
 	if p.profile.status != m.Status {

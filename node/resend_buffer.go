@@ -9,8 +9,9 @@ import (
 )
 
 const (
-	// resendBufferBytes is the size of the copies for all peers together. At least half of
-	// it is in use once it was full. A message above an eighth of it is not copied.
+	// resendBufferBytes is the size of the copies for all peers together. Once the buffer has
+	// filled up, at least half of it stays in use. A message larger than an eighth of it is not
+	// copied.
 	resendBufferBytes = 128 << 10
 	// maxCopies is the number of copies for one peer.
 	maxCopies = 512

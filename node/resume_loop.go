@@ -5,8 +5,9 @@ import "github.com/zyremesh/go-zyre/internal/mono"
 // A path that drops large packets can deliver every HELLO, and none of the messages that are
 // repeated behind it. Both nodes then seem alive to each other, and would resume forever.
 
-// maxFutileResumes is how many resumes in a row may deliver nothing, if they also take two thirds
-// of Config.Expired. The rest is about the time that passes before the first one.
+// maxFutileResumes is how many resumes in a row may deliver nothing, provided that they also span
+// two thirds of Config.Expired. The remaining third is roughly the time that passes before the
+// first resume.
 const maxFutileResumes = 3
 
 // futileResumes counts the confirmed resumes after which the peer has read no further message.

@@ -18,7 +18,7 @@ import (
 type Callback struct {
 	Peer   zre.ID
 	Remote netip.AddrPort
-	// Nonce is that of the peer's request, see CallbackWanted. If it is zero, the connection is
+	// Nonce comes from the peer's request: see CallbackWanted. If it is zero, the connection is
 	// offered as the peer's mailbox, in place of the one numbered Replaces.
 	Nonce    uint64
 	Replaces Link
@@ -39,8 +39,8 @@ type Reversed struct {
 	Replaces Link           // the last mailbox of ours that the peer has seen; 0 for none
 }
 
-// CallbackWanted means that the driver needs one more connection to a peer that it cannot dial.
-// The peer is asked to open one, and to name Nonce.
+// CallbackWanted means that the driver needs one more connection to a peer that it cannot dial. The
+// engine asks the peer to open one, and to include Nonce in its preamble.
 type CallbackWanted struct {
 	Peer  zre.ID
 	Nonce uint64

@@ -28,8 +28,8 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 		case p.due.check <= now || quiet >= e.cfg.Evasive && (quiet >= late || p.beaconsMissing(now, away)):
 			e.toCheck = append(e.toCheck, p)
 		case p.due.check < e.next && len(p.addrs.beacons) > 1:
-			// Each beacon moves leftDeadline away. With IPv4 and IPv6, every peer would cause
-			// a needless tick every few beacons.
+			// Each beacon postpones leftDeadline. With IPv4 and IPv6, every peer would cause a
+			// needless tick every few beacons.
 			e.scheduleCheck(p)
 		default:
 			e.wake(p.due.check)
@@ -56,19 +56,19 @@ func (e *Engine) scheduleCheck(p *peer) {
 	}
 }
 
-// isIdle reports whether p is in session and nothing is pending. Code that changes this has to
-// call markActive. A deadline that moves away, as with each message, needs no call: the next
-// tick is too early, once.
+// isIdle reports whether p is in session and nothing is pending. Code that makes p non-idle must
+// call markActive. Postponing a deadline, as each message does, needs no call: it only causes one
+// early tick.
 func (p *peer) isIdle() bool {
 	return p.phase == phaseEntered && p.canSend() && p.box.msgs == 0 && p.recv.link != 0 && p.live.state == StateReady && p.live.openPings == 0 &&
 		!p.recv.paused && !p.hello.unconfirmed && p.newBox == nil && p.held == nil &&
 		p.dial.at == mono.Never && p.due.leave == mono.Never && p.due.goneCheck == mono.Never
 }
 
-// pingDue returns when a silent peer without an open PING is sent one: after Evasive, or after
-// pingInterval if nothing of ours waits for confirmation. Of two nodes of this library, the
-// one with the lower ID sends its PING a little earlier, at times that several peers share.
-// The other receives it and need not send its own.
+// pingDue returns when to ping a silent peer that has no PING outstanding: after Evasive, or after
+// pingInterval if it has acknowledged all our messages. Between two go-zyre nodes, the one with the
+// lower ID pings slightly earlier, at aligned times that cover several peers. The other node then
+// need not send a PING of its own.
 func (e *Engine) pingDue(p *peer) mono.Time {
 	gap := e.cfg.Evasive
 	if !p.profile.sameLib {

@@ -11,10 +11,10 @@ import (
 // short header.
 const shortContent = 255
 
-// AppendAll queues the first n of messages as whispers. It does the same as WhisperTo, and
-// costs less. Each message has to be one frame of up to 255 bytes. The caller must send the n
-// messages on link before anything else, with the sequence numbers from first on. For the
-// others, it calls Append or Do.
+// AppendAll is a fast path for WhisperTo with many messages. It queues as many leading messages as
+// it can, and returns their number n. It accepts only messages that are a single frame of up to 255
+// bytes. The caller must send those n messages on link before anything else, numbered from first.
+// It must pass the remaining messages to Append or Do.
 func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
 	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.box.credit.limited || p.profile.limits.bytes < shortContent {
@@ -110,10 +110,10 @@ func (e *Engine) keepCopy(p *peer, content [][]byte) {
 	}
 }
 
-// Append queues a whisper to a peer if its queue is not empty. It does the same as WhisperTo,
-// and costs less, since only an empty queue needs the time. content has size bytes. The caller
-// must send the message on link, with the sequence number seq, before anything else. If ok is
-// false, Append has done nothing, and the caller uses Do.
+// Append is a fast path for WhisperTo. It works only if the peer's queue is not empty, because the
+// engine then does not need the current time. size is the total length of content. The caller must
+// send the message on link, with the sequence number seq, before anything else. If ok is false,
+// Append has had no effect, and the caller must use Do instead.
 func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
 	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.box.credit.limited {
@@ -223,8 +223,8 @@ func (e *Engine) able(now mono.Time, members []*peer, content [][]byte, size int
 
 var emptyFrame = [][]byte{{}}
 
-// orEmptyFrame returns content, or one empty frame if there is none. C would take the next
-// event for the content of a WHISPER or SHOUT without a frame.
+// orEmptyFrame returns content, or one empty frame if there is none. If a WHISPER or SHOUT has no
+// frame, C mistakes the next event for its content.
 func orEmptyFrame(content [][]byte) [][]byte {
 	if len(content) == 0 {
 		return emptyFrame

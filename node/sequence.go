@@ -17,9 +17,9 @@ const (
 // maxCommonSeq is the highest sequence number that all implementations use.
 const maxCommonSeq = 65534
 
-// expects returns the sequence number that p's next message must have; the message at hand has
-// seq. RFC 36, "ZRE Commands": the number grows by one with each message and wraps. How p
-// wraps shows the first time.
+// expects returns the sequence number that p's next message must have; seq is the number that it
+// actually has. RFC 36, "ZRE Commands": the number grows by one with each message and wraps. The
+// first wraparound reveals how p counts.
 func (p *peer) expects(seq uint16) uint16 {
 	if p.recv.lastSeq != maxCommonSeq {
 		return p.recv.lastSeq + 1
@@ -43,9 +43,9 @@ var wrapFiller = zre.Msg{
 	Kind: zre.KindLeader, Group: clusterHeader, Node: "00000000000000000000000000000000",
 }
 
-// needsFiller reports whether wrapFiller has to precede the next message to p: the next number
-// is ambiguous, p has not shown how it counts, and its ID is a random UUID, as zyre.js and C
-// make them. NetMQ has byte-swapped UUIDs and fails on messages that it does not know.
+// needsFiller reports whether wrapFiller has to precede the next message to p: the next number is
+// ambiguous, p has not shown how it counts, and its ID is a random UUID, like those of zyre.js and
+// C. NetMQ has byte-swapped UUIDs and fails on messages that it does not know.
 func (p *peer) needsFiller(b *mailbox) bool {
 	return b.seq == maxCommonSeq && p.recv.seqWrap == wrapUnknown && isRandomUUID(p.id)
 }

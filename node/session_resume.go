@@ -178,7 +178,7 @@ func (e *Engine) syncGroups(p *peer, m *zre.Msg, fx *Effects) {
 func (e *Engine) checkReturnPath(now mono.Time, p *peer, l *inbound, unheard bool, fx *Effects) {
 	if p.canSend() && !p.box.resumePending && p.live.mailboxSuspectAt == mono.Never {
 		p.live.mailboxSuspectAt = now
-		e.ping(now, p, fx) // also if a PING is open: the peer may have read that one before
+		e.ping(now, p, fx) // even if a PING is outstanding, which the peer may have read earlier
 	}
 	if p.isIndirect() {
 		e.probeSoon(now, p) // if the mailbox is dead, see tickFailover and reversed
@@ -272,13 +272,13 @@ func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
 // sessionInfo is the value of the header X-ZYRE-SESSION, by which two nodes of this library
 // resume a session over a new connection. Other implementations never receive it.
 //
-// Each direction has a random token, drawn for the HELLO that began it. A peer without the
+// Each direction has a random token, generated for the HELLO that started it. A peer without the
 // token cannot resume the session: it can only send a new HELLO, which starts another one.
 type sessionInfo struct {
-	token     uint64 // names what the sender sends to the receiver
+	token     uint64 // identifies the direction from sender to receiver
 	box       Link   // the sender's mailbox that carries it
-	peerToken uint64 // names what the sender receives from the receiver; 0 before the receiver's HELLO
-	received  int64  // whispers and shouts that the sender has read of that
+	peerToken uint64 // identifies the opposite direction; 0 before the receiver's HELLO
+	received  int64  // whispers and shouts that the sender has read in the opposite direction
 
 	// The fields below are set if the HELLO asks to resume: how many whispers and shouts the sender
 	// had sent before, how many of the last ones follow again, and whether the sender is still waiting

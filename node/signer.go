@@ -29,7 +29,7 @@ func (e *Engine) SignPreamble(to zre.ID, m *preamble.Preamble) bool {
 	return true
 }
 
-// VerifyPreamble reports whether the peer m.From has signed m, and m is not a replay.
+// VerifyPreamble reports whether m was signed by the peer m.From, and is not a replay.
 func (e *Engine) VerifyPreamble(m *preamble.Preamble) bool {
 	p := e.peers.get(m.From)
 	if p == nil {

@@ -10,9 +10,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// staticEndpoint is an endpoint that the user configured. It is dialed forever. Which node is
-// there shows in READY or, for other implementations, when the node answers. Until then the
-// mailbox belongs to the endpoint, and then to the peer.
+// staticEndpoint is an endpoint that the user configured. It is dialed forever. A go-zyre node
+// identifies itself in READY, and other implementations when they answer. Until then the mailbox
+// belongs to the endpoint, and then to the peer.
 type staticEndpoint struct {
 	ep      zre.Endpoint
 	key     curve.Key // the key that the node there must authenticate with; zero unless secure
@@ -25,8 +25,8 @@ type staticEndpoint struct {
 	replyTimeout time.Duration // for the answer to that HELLO
 	peer         *peer         // the node there; the endpoint is dialed again when it has left
 
-	// hasOwnID is true if no user has named the endpoint, but a hint for this node's ID. It
-	// is dialed for as long as a node with that ID answers.
+	// hasOwnID is true if the endpoint was not configured, but came from a hint for this node's own
+	// ID. It is dialed for as long as a node with that ID answers.
 	hasOwnID   bool
 	remembered bool // see Target.Remembered
 }

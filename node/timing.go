@@ -5,9 +5,9 @@ import "time"
 // Durations that are not configurable. Timeouts that wait for a peer grow with its round-trip
 // latency: see peer.scaledTimeout.
 const (
-	// minBeaconInterval is the minimum time between two beacons, and the first step of a burst: a
-	// datagram that Wi-Fi lost is repeated soon. minBeaconIntervalPerPeer times the number of peers
-	// is a minimum too, up to Config.Interval. That takes effect at 34 peers or more.
+	// minBeaconInterval is the minimum time between two beacons. It is also the first gap in a
+	// burst, so that a datagram lost on Wi-Fi is repeated soon. With 34 or more peers, the minimum
+	// is minBeaconIntervalPerPeer times the number of peers instead, up to Config.Interval.
 	minBeaconInterval        = 100 * time.Millisecond
 	minBeaconIntervalPerPeer = 3 * time.Millisecond
 
@@ -50,7 +50,8 @@ const (
 	reverseBackoffMax = 30 * time.Second
 
 	// relayDelay is the head start of direct and reverse connections over a relay.
-	// failoverRelayDelay is that of a peer in session, which has only reconnectTimeout.
+	// failoverRelayDelay replaces it for a connected peer, which must reconnect within
+	// reconnectTimeout.
 	relayDelay         = 700 * time.Millisecond
 	failoverRelayDelay = 200 * time.Millisecond
 
@@ -71,8 +72,8 @@ const (
 	// staticBackoffMax is the longest time between two dials of a static endpoint.
 	staticBackoffMax = 10 * time.Second
 
-	// staticAnswerTimeout is how long the HELLO of an unknown peer may turn out to be the
-	// answer of a static endpoint.
+	// staticAnswerTimeout is how long to wait to find out whether an unknown peer's HELLO came from
+	// a static endpoint.
 	staticAnswerTimeout = 250 * time.Millisecond
 
 	// hintDialDelay is how long a peer known only by hints waits when maxHintDials dials are in progress.
@@ -87,8 +88,8 @@ const (
 	// because its application is slow. go-zeromq/zyre expires a peer after 5 s of silence.
 	keepAliveInterval = 2 * time.Second
 
-	// pingAlign is the grid of times at which peers of this library are sent PINGs: see
-	// pingDue. It is finer if Config.Evasive is short.
+	// pingAlign is the granularity to which PINGs to go-zyre peers are aligned: see pingDue. It is
+	// finer if Config.Evasive is short.
 	pingAlign = 250 * time.Millisecond
 
 	// manyPeers is the number of peers above which those with beacons are sent fewer PINGs:

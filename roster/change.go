@@ -6,20 +6,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 )
 
-// Init creates a mesh. It stores the owner's keys and the roster in dir, and adds the owner as the
-// first member, under the given name. The directory must be new or empty; if it already contains a
-// roster, the error matches fs.ErrExist. Back up the directory: without it, the roster can never be
-// changed again.
+// Init creates a new roster, whose owner and first member has the given name. It stores the roster
+// and the owner's keys in dir. The directory must be new or empty; if it already contains a roster,
+// the error matches fs.ErrExist. Back up the directory: without it, the roster can never be changed
+// again.
 //
-// A name or role is at most 64 bytes long, and must not contain white space or any of / \ * , { } #.
-// Names and roles must be distinct even when case is ignored.
+// A name or role is at most 64 bytes long, must not start with a hyphen, and must not contain white
+// space or any of / \ * , { } #. Names and roles must be distinct even when case is ignored.
 func Init(dir, name string) error { return rosterfile.Folder(dir).Found(name) }
 
-// Add admits a member without an invitation, and writes its complete directory, for example to provision
-// a device image. memberDir must be new or empty. After an error, it is safe to repeat the same call.
+// Add adds a member without an invitation, for example to provision a device image. It writes the
+// member's new key and a copy of the roster to memberDir. memberDir must be new or empty. After an
+// error, it is safe to repeat the same call.
 //
-// The directory receives the current roster. The member's nodes learn of later changes when they connect
-// to a member that has them, such as the owner.
+// The member's nodes learn of later changes when they connect to a member that has them, such as
+// the owner.
 func Add(ownerDir, memberDir, name string, roles ...string) error {
 	owner := rosterfile.Folder(ownerDir)
 	member := rosterfile.Folder(memberDir)
@@ -72,12 +73,13 @@ func SetRoles(ownerDir, name string, roles ...string) error {
 //
 // The verbs "call" and "serve" apply to services, letters and stream ports (port:80). The verb
 // "write" applies to map keys (map/key) and topics (topic:name). The verb "keep" allows a member to
-// pass on all entries of a map, and "publish" applies to file names. The verbs "hold" and "vote"
-// apply to leases.
+// store all entries of a map and pass them on to others. The verb "publish" applies to file names.
+// The verbs "hold" and "vote" apply to leases.
 //
 // {name} stands for the member's own name, and * matches any text.
 //
-// If a line has an unknown verb, or a name or role that no member has, the error identifies the line.
+// SetRules fails if a line contains an unknown verb, or a name or role that no member has. The
+// error includes the line number.
 func SetRules(ownerDir, rules string) error {
 	return change(ownerDir, func(c *rosterfile.Content) error { return c.SetRules(rules) })
 }

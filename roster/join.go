@@ -77,7 +77,7 @@ func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	switch {
 	case isFailure && failure.Code == codeUsed:
-		return nil, fmt.Errorf("%w is open: another device has used it; ask the owner for a new one", ErrNoInvitation)
+		return nil, fmt.Errorf("%w is open: another device has used it; ask the owner for a new code", ErrNoInvitation)
 	case ctx.Err() != nil && err != nil:
 		return nil, ctx.Err()
 	case isFailure && failure.Code == codeNotSigned:

@@ -16,9 +16,9 @@ var ErrDenied = access.ErrDenied
 // Start starts a node for the member whose directory is dir. Several nodes may use the same directory
 // concurrently. If cfg.Name is empty, the node uses the member's name.
 //
-// cfg.Security may be nil. If it is not, its fields Cert, Secret and Allow must be unset. Its fields
-// Known and Authorize add further checks, which can reject even members of the roster. The error
-// matches fs.ErrNotExist if dir contains no roster.
+// cfg.Security may be nil. If it is not, its fields Cert, Secret and Allow must be unset. Its
+// fields Known and Authorize may be set to add further checks, which can reject even members of the
+// roster. The error matches fs.ErrNotExist if dir contains no roster.
 func Start(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error) {
 	security, err := Security(dir)
 	if err != nil {

@@ -12,9 +12,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Sync compares the versions of the roster in the node, in the node's directory and at the
-// connected peers, and waits until all of them have the newest version. It returns the sorted names
-// of the members that have saved it, including the node's own.
+// Sync waits until the node, its roster directory and its connected peers all have the newest
+// version of the roster that any of them knows. It returns the sorted names of the members that
+// have saved it, including the node's own.
 //
 // The owner should call Sync after a change, to learn who has received it, and also before a change, in
 // case its directory was restored from a backup. Sync does not wait for peers that have not connected

@@ -32,12 +32,12 @@ func AppendHead(dst []byte, m *Msg) []byte {
 	return dst
 }
 
-// AppendWhisper is AppendHead for a WHISPER with the sequence seq.
+// AppendWhisper is like AppendHead for a WHISPER with the sequence number seq.
 func AppendWhisper(dst []byte, seq uint16) []byte {
 	return binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint32(dst, plainHead), seq)
 }
 
-// HeadSize is the number of bytes that AppendHead adds for m.
+// HeadSize returns the number of bytes that AppendHead adds for m.
 func HeadSize(m *Msg) int {
 	switch m.Kind {
 	case KindHello:
@@ -56,8 +56,8 @@ func HeadSize(m *Msg) int {
 	return headBytes
 }
 
-// PutSeq sets the sequence of an encoded header frame. A SHOUT is encoded once
-// for all its receivers; only the sequence differs.
+// PutSeq sets the sequence number in an encoded header frame, so that a SHOUT can be encoded once
+// for all its receivers.
 func PutSeq(head []byte, seq uint16) { binary.BigEndian.PutUint16(head[4:headBytes], seq) }
 
 func appendText(dst []byte, s string) []byte {

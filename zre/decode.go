@@ -16,22 +16,21 @@ const (
 
 var errEmptyGroup = errors.New("empty name")
 
-// Decoder reads messages. Its zero value is ready, with default limits. It remembers a few group
-// names, so that a stream of SHOUTs does not allocate: use one for each connection, and do not use
-// it concurrently.
+// Decoder reads messages. The zero value is ready to use, with default limits. A Decoder caches a
+// few group names, so that a stream of SHOUTs does not allocate. Use one per connection. It is not
+// safe for concurrent use.
 type Decoder struct {
 	Limits Limits    // of each message
 	groups [8]string // for package namecache
 }
 
-// Decode reads the message whose ZeroMQ frames are frames, header frame first,
-// into m, and overwrites all of m. The Content of a WHISPER or SHOUT aliases
-// frames; texts are copies. Frames after a message that has no content are
-// ignored.
+// Decode parses the frames of one ZeroMQ message into m, overwriting all its fields. The Content of
+// a WHISPER or SHOUT aliases frames, and strings are copied. For other messages, frames after the
+// first are ignored.
 //
-// A message with an id that this package does not know is not an error: m gets Kind and Seq,
-// because the message counts in the sequence like any other. An error matches ErrForeign or
-// ErrMalformed and leaves m zero.
+// A message with an id that this package does not know is not an error: Decode sets Kind and Seq,
+// because the message still advances the sequence number. On failure, m is zero and the error
+// matches ErrForeign or ErrMalformed.
 func (d *Decoder) Decode(frames [][]byte, m *Msg) error {
 	*m = Msg{}
 	if len(frames) == 0 {

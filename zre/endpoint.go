@@ -9,9 +9,9 @@ import (
 
 const tcpScheme = "tcp://"
 
-// Endpoint is where a node's ROUTER listens. Endpoints that ParseEndpoint returned are equal if
-// and only if they name the same host and port in the same way; they can be compared and used as
-// map keys.
+// Endpoint is the TCP address at which a node accepts connections. ParseEndpoint normalizes
+// endpoints, so they can be compared with == and used as map keys. Host names are not resolved, so
+// a name never equals an IP address.
 type Endpoint struct {
 	// Host is an IP address in its shortest form, or a name in lower case. An
 	// IPv6 address has no brackets and may have a zone.
@@ -66,7 +66,7 @@ func parseHost(s string) (host, problem string) {
 			return "", "expected an IPv6 address between the brackets"
 		}
 		if !addr.IsLinkLocalUnicast() && !addr.IsMulticast() {
-			addr = addr.WithZone("") // says nothing, and hides what address it is
+			addr = addr.WithZone("") // the zone is meaningless here, and would break comparisons
 		}
 		return addr.Unmap().String(), ""
 	}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// AppendHeaders appends h as a packed hash: the headers of HELLO, and frame 4
-// of the C API's ENTER event. Names have up to 255 bytes.
+// AppendHeaders appends h as a packed hash: the headers of HELLO, and frame 4 of the C API's ENTER
+// event. Names must be at most 255 bytes long.
 func AppendHeaders(dst []byte, h Headers) []byte {
 	dst = binary.BigEndian.AppendUint32(dst, uint32(len(h)))
 	for i := range h {

@@ -2,8 +2,7 @@ package zre
 
 import "fmt"
 
-// Kind is the message id of RFC 36's grammar, and of the C implementation's
-// draft for 8 to 10.
+// Kind is the id of a message type. RFC 36 defines 1 to 7, and the C implementation adds 8 to 10.
 type Kind uint8
 
 // The ten messages.
@@ -37,8 +36,8 @@ func (k Kind) String() string {
 	return fmt.Sprintf("id %d", uint8(k))
 }
 
-// Msg is one ZRE message. A Msg that Decode filled is valid: it could be sent,
-// and the fields that its Kind does not have are zero.
+// Msg is one ZRE message. A Msg returned by Decode is valid for sending, and the fields that its
+// Kind does not use are zero.
 type Msg struct {
 	Kind   Kind
 	Status byte   // HELLO, JOIN, LEAVE: the sender's group status after the change
@@ -46,12 +45,12 @@ type Msg struct {
 	Group  string // SHOUT, JOIN, LEAVE, ELECT, LEADER: 1 to 255 bytes
 	Node   string // ELECT: the challenger; LEADER: the leader; text as received
 	Hello  *Hello // HELLO only
-	// Content holds the frames of WHISPER and SHOUT, possibly none. Decode lets
-	// them alias the frames it was given.
+	// Content holds the frames of WHISPER and SHOUT, possibly none. After Decode, they alias the
+	// frames that were passed to it.
 	Content [][]byte
 }
 
-// Hello is the body of HELLO that is not shared with other messages.
+// Hello contains the fields that only HELLO has.
 type Hello struct {
 	Endpoint string   // where the sender's ROUTER listens, up to 255 bytes
 	Groups   []string // what the sender has joined, 1 to 255 bytes each; duplicates are kept
@@ -63,15 +62,14 @@ type Hello struct {
 // nodes send them in hash table order.
 type Headers []Header
 
-// Header is one pair. Name has up to 255 bytes.
+// Header is a name and its value. Name is at most 255 bytes long.
 type Header struct{ Name, Value string }
 
 // KeyHeader is the header with the public key of a node that uses CURVE, in Z85. C
 // nodes send it too.
 const KeyHeader = "X-PUBLICKEY"
 
-// Get returns the value of the first header of that name, as C does with
-// duplicates.
+// Get returns the value of the named header. If there are duplicates, the first wins, as in C Zyre.
 func (h Headers) Get(name string) (string, bool) {
 	for i := range h {
 		if h[i].Name == name {

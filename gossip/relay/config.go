@@ -11,21 +11,21 @@ import (
 
 // Config is the configuration of a Relay. It is read once.
 type Config struct {
-	// ID is the ID of the node. If zero, the Relay is a hub that is not a peer.
+	// ID is the ID of the node. If zero, the Relay is a standalone hub, without a node.
 	ID zre.ID
 	// Bind lists the addresses to listen on, as for link.Listen.
 	Bind []string
 	// Hubs are the hubs to connect to. They are redialed whenever they are disconnected.
 	Hubs []zre.Endpoint
-	// Secure ignores tuples without a public key.
+	// Secure makes the Relay ignore tuples without a public key.
 	Secure bool
-	// LowPower sends fewer PINGs to hubs of this library.
+	// LowPower makes the Relay send fewer PINGs to go-zyre hubs.
 	LowPower bool
 	Limits   gossip.Limits
-	// Link limits connections. The relay sets Message and Frames itself.
+	// Link contains the limits for connections. The relay sets Message and Frames itself.
 	Link link.Limits
 	Seed uint64
-	// Transport is TCP if nil.
+	// Transport opens connections. If nil, the Relay uses TCP.
 	Transport Transport
 	// Serves reports whether leaves may connect to an address of this host. If nil, they
 	// may connect to all.
@@ -34,13 +34,13 @@ type Config struct {
 	Handler Handler
 }
 
-// Handler receives the results of a Relay, in order and one call at a time. The Relay holds no
-// lock then. Only Close waits for it: while it blocks, only the latest result for each node is
-// kept, and old notes are dropped.
+// Handler receives the results of a Relay, in order and one call at a time. It is called without a
+// lock held. A Handler that blocks delays only Close. Meanwhile, the Relay keeps only the latest
+// result for each node, and drops the oldest notes.
 type Handler interface {
 	// Found handles a hint, or its withdrawal.
 	Found(f gossip.Find)
-	// Connected handles the local address of a connection to a hub or a leaf.
+	// Connected is called with the local address of a new connection to a hub or leaf.
 	Connected(local netip.Addr)
 	// Note handles a log line. Its Text is constant.
 	Note(n gossip.Note)

@@ -25,8 +25,8 @@ type Relay struct {
 	cancel    context.CancelFunc
 	inboxes   []Listener
 
-	// done is closed when everything has ended. work counts goroutines, open connections
-	// and pending alarms.
+	// done is closed when the Relay has shut down. work counts goroutines, open connections and
+	// pending alarms.
 	done chan struct{}
 	work sync.WaitGroup
 
@@ -46,8 +46,9 @@ type Relay struct {
 	notifying bool // notify is running
 }
 
-// Open listens on the addresses of cfg.Bind. Everything else starts with Run. ctx applies only to
-// this call. If an address cannot be used, the error includes it, and nothing is left open.
+// Open listens on the addresses of cfg.Bind. The Relay does nothing else until Run is called. ctx
+// applies only to this call. If an address cannot be used, the error includes it, and nothing is
+// left open.
 func Open(ctx context.Context, cfg Config) (*Relay, error) {
 	r := &Relay{
 		cfg: cfg, self: cfg.ID, transport: cfg.Transport, clock: alarm.StartClock(),
@@ -131,8 +132,8 @@ func (r *Relay) Stats() gossip.Stats {
 	return r.engine.Stats()
 }
 
-// Hubs returns the state of each of Config.Hubs. Ago is the time since the last dial
-// failed or the last connection ended.
+// Hubs returns the state of each of Config.Hubs. Ago is the time since the last dial failed or the
+// last connection closed.
 func (r *Relay) Hubs() []Hub {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -13,8 +13,8 @@ const FixedPortHeader = "X-ZYRE-FIXED-PORT"
 // Address is an endpoint at which a member was dialed successfully.
 type Address struct {
 	Key curve.Key
-	// BeaconPort is the UDP port of the node that dialed. Members can use one roster for several
-	// meshes on different ports, and remembered addresses must not join those.
+	// BeaconPort is the beacon port of the node that dialed. One roster can serve several meshes on
+	// different ports, and remembered addresses must not connect those meshes to each other.
 	BeaconPort uint16
 	Endpoint   zre.Endpoint
 }

@@ -9,9 +9,9 @@ import (
 // quotes contains the characters with which people and word processors quote a name.
 const quotes = "\"'`“”„‘’«»"
 
-// Malformed returns why the object of a rule is not a name or a pattern, or "" if it is. Such an
-// object usually comes from the syntax of another language. ParseRules accepts it, because signed
-// rosters may contain it, so check it only in new rules.
+// Malformed returns the reason why a rule's object is not a valid name or pattern, or "" if it is
+// valid. Such mistakes usually come from using the syntax of another language. ParseRules accepts
+// it, because signed rosters may contain it, so check it only in new rules.
 func Malformed(verb Verb, object string) string {
 	if why := unsupportedSyntax(object); why != "" {
 		return why
@@ -89,8 +89,8 @@ func malformedName(pattern, extra string) string {
 	return ""
 }
 
-// Ineffective returns why the object of a rule allows nothing with that verb, or "" if it can match.
-// That includes the objects that are Malformed.
+// Ineffective returns the reason why a rule with this verb and object can never match, or "" if it
+// can. It also reports everything that Malformed does.
 func Ineffective(verb Verb, object string) string {
 	isNameAlone := verb == Keep || verb == Hold || verb == Vote
 	isTopic := strings.HasPrefix(object, TopicPrefix)

@@ -188,8 +188,8 @@ func (p *Policy) WithRole(role string) (members []Member) {
 // HasNames reports whether any key is listed with a name.
 func (p *Policy) HasNames() bool { return p != nil && len(p.names) > 0 }
 
-// ShownName returns the display name of a node that has key and announces the name claim. That is
-// claim, unless it is a name or role that belongs to other keys.
+// ShownName returns the name to display for a node that authenticated with key, and announces claim
+// as its name. The result is claim, unless that is a name or role that belongs only to other keys.
 func (p *Policy) ShownName(key curve.Key, claim string) string {
 	if p == nil || len(p.names) == 0 {
 		return claim

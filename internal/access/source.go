@@ -13,7 +13,7 @@ type Source interface {
 // Roster is a Source that also exchanges its content with peers.
 type Roster interface {
 	Source
-	// AddressBook returns the addresses that the nodes of this member share.
+	// AddressBook returns the store of remembered addresses, which all nodes of this member share.
 	AddressBook() AddressBook
 }
 

@@ -65,18 +65,19 @@ func lanOf(r *zyre.Report, endpoint string) netip.Prefix {
 	return netip.Prefix{}
 }
 
-// The advice about gaps, for nodes in one subnet and for the others.
+// The advice for nodes that are not connected: within one subnet, and across subnets.
 const (
-	isolatedAdvice = "They are in one subnet, so the Wi-Fi access point or switch probably isolates its clients, unless firewalls or NAT hide them. " +
-		"Nodes that do not connect miss each other's messages. Run %s with --relay, or " + reach.IsolationAdvice +
+	isolatedAdvice = "They are in the same subnet, so the Wi-Fi access point or switch probably isolates its clients, unless a firewall or NAT is in the way. " +
+		"Nodes that are not connected miss each other's messages. Run %s with --relay, or " + reach.IsolationAdvice +
 		" To rule out firewalls, run zyre doctor on both hosts." + relayLimit
 	routedAdvice = "Beacons do not cross subnets, NAT or strict firewalls, and one of these probably separates them. " +
-		"Nodes that do not connect miss each other's messages. " +
-		"Run %s with --relay: it introduces them, and forwards if they have no direct path. Gossip or --peer also works if they can dial each other." + relayLimit
+		"Nodes that are not connected miss each other's messages. " +
+		"Run %s with --relay: it introduces them, and forwards their traffic if they have no direct path. Gossip or --peer also works if they can dial each other." + relayLimit
 	relayLimit = " A relay does not help older releases or other implementations."
 )
 
-// gapAdvice returns the advice about gaps. relay names a node that sees both sides of each.
+// gapAdvice returns the advice about gaps. relay is the name of a node that is connected to both
+// sides of each gap.
 func gapAdvice(inLAN bool, relay string) string {
 	if inLAN {
 		return fmt.Sprintf(isolatedAdvice, relay)

@@ -26,8 +26,8 @@ func Begin(port int, iface string) Exam { return Exam{listenAround(port, iface)}
 // Close stops listening.
 func (e Exam) Close() { e.ports.close() }
 
-// Run observes the mesh for about wait, and then prints and returns the report. The node must have
-// the Headers. Run consumes its events.
+// Run observes the mesh for about wait, and then prints and returns the report. The node must
+// announce Headers. Run consumes its events.
 func (e Exam) Run(ctx context.Context, node *zyre.Node, wait time.Duration, out *console.Printer, colors console.Palette) (*zyre.Report, error) {
 	peerViews := views{}
 	report, err := diagnose(ctx, node, out, wait, peerViews)

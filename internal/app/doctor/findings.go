@@ -17,7 +17,7 @@ func writeFindings(out *console.Printer, findings []zyre.Finding, colors console
 			out.Paragraph("", colored(f.Severity, colors)+": "+console.Escape(f.Text))
 		}
 		if more := len(group) - maxNamed; more > 0 {
-			out.Linef("... and %d more like these; --json lists all.", more)
+			out.Linef("... and %d more like these; --json lists all of them.", more)
 		}
 		writeAdvice(out, group[0].Advice)
 	}

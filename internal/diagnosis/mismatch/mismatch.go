@@ -1,6 +1,6 @@
 // Package mismatch classifies the differences in security settings that prevent two nodes from
-// connecting, and gives advice for each. A node records them in its troubles. Node.Diagnose and the
-// commands describe them in the same words.
+// connecting, and gives advice for each. A node records them in zyre.Report.Troubles. Node.Diagnose
+// and the commands describe them in the same words.
 package mismatch
 
 import (
@@ -30,7 +30,7 @@ const (
 // Kinds lists all kinds, most informative first. A peer can match several.
 var Kinds = []Kind{OtherPassphrase, TheirPassphrase, OurPassphrase, OtherKey, Unlisted, Refused, Secure, Plain}
 
-// Setup is the security of this node.
+// Setup describes the security settings of this node.
 type Setup struct {
 	Secure     bool
 	Passphrase bool
@@ -42,8 +42,8 @@ func SetupOf(g *access.Guard, hasPassphrase bool) Setup {
 	return Setup{Secure: g != nil, Passphrase: hasPassphrase, Roster: g.Policy().IsRoster()}
 }
 
-// OfDial returns the kind that the text of a failed dial shows, or "". Gossip keeps only the text
-// of its errors.
+// OfDial classifies the error text of a failed dial, and returns "" if it is not a mismatch. It
+// takes a string because gossip keeps only the text of its errors.
 func (s Setup) OfDial(failure string) Kind {
 	refusal := strings.TrimSuffix((&link.PeerError{}).Error(), `""`)
 	switch {
@@ -57,7 +57,8 @@ func (s Setup) OfDial(failure string) Kind {
 	return Secure
 }
 
-// OfTrouble returns the kind of a trouble whose details begin with an address, or "".
+// OfTrouble classifies a zyre.Trouble by its text and info. It returns "" unless the trouble is a
+// mismatch and info begins with an address.
 func (s Setup) OfTrouble(text, info string) Kind {
 	if slices.Contains(Kinds, Kind(text)) {
 		return Kind(text)

@@ -9,9 +9,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Guard runs work, which retries with any of the peers that candidates returns. It cancels the
-// context of work when a hole has ended the session with one of them and no other has a usable
-// path, because each further attempt would end in the same way. If work then fails, Guard returns
+// Guard runs work, an operation that may retry with any of the peers that candidates returns. If a
+// black hole breaks the session with one of them and no other has a usable path, Guard cancels
+// work's context, because every retry would fail in the same way. If work then fails, Guard returns
 // the *Hole. Call Guard at most once for a Watch.
 func (w *Watch) Guard(ctx context.Context, candidates func() []zyre.Peer, work func(context.Context) error) error {
 	failures := make(chan zyre.Peer, maxMeasurements)

@@ -29,8 +29,9 @@ type Hole struct {
 	Host      netip.Addr // the peer's address
 	Interface string     // the local interface toward the peer; empty if unknown
 
-	// Passes is the size of the largest probe that arrived, and Dropped the size of those that did
-	// not, in bytes with IP headers. Both are zero if the hole was inferred from a stall.
+	// Passes is the size of the largest probe that arrived, and Dropped is the size of the probes
+	// that were lost. Both are in bytes, including IP headers. Both are zero if the hole was
+	// inferred from a stall.
 	Passes, Dropped int
 	// Inbound is true if the lost packets are those that the peer sends.
 	Inbound bool
@@ -104,7 +105,7 @@ sudo ifconfig %[3]s mtu %[1]d
 On Windows, as administrator:
 netsh interface %[5]s set subinterface "%[4]s" mtu=%[1]d store=persistent
 
-Or, if %[6]s runs Linux, let TCP find the size there:
+Or, if %[6]s runs Linux, enable TCP's MTU probing there:
 sudo sysctl -w net.ipv4.tcp_mtu_probing=1`
 	return fmt.Sprintf(form, mtu, names["linux"], names["darwin"], names["windows"], family, sender, where)
 }

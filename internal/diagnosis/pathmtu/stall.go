@@ -19,8 +19,9 @@ const (
 	// is inferred after inferAfter, by which time an outage would have silenced its session.
 	probeAfter = 10 * time.Second
 	inferAfter = 28 * time.Second
-	// maxQuickTrip is the round trip up to which a probe outlasts the black hole detection of a
-	// kernel. On a longer path, a transfer may work although the probe was lost.
+	// maxQuickTrip is the longest round-trip time at which a probe lasts long enough for the
+	// kernel's own black hole detection to take effect. On a longer path, a transfer may work
+	// although the probe was lost.
 	maxQuickTrip = 100 * time.Millisecond
 
 	// LargeMessage is the size, in bytes, from which data and its headers may fill a packet.
@@ -60,7 +61,7 @@ type stuckHost struct {
 }
 
 // NewStall returns a detector for one publisher. receivers returns the peers that may receive
-// files. It is used where the state of sockets is unknown.
+// files. It is used on systems that do not report the state of sockets.
 func (w *Watch) NewStall(receivers func() []zyre.Peer) *Stall {
 	return &Stall{watch: w, receivers: receivers, stuck: map[netip.Addr]*stuckHost{}}
 }

@@ -11,7 +11,7 @@ import (
 
 const (
 	// maxMeasurements limits concurrent measurements, and maxSilent the silent peers that are
-	// followed. When more peers fail at once, the cause is usually an outage.
+	// followed. When more peers fail together, the cause is usually an outage.
 	maxMeasurements = 16
 	maxSilent       = 4
 	// maxGone is how many peers are remembered after their exit. A session that a hole has ended
@@ -113,9 +113,9 @@ func (w *Watch) Finish(ctx context.Context) {
 	}
 }
 
-// Suspect starts to measure, in the background, the paths to peers that are slow to respond. Where
-// the kernel reports retransmissions, it skips the hosts without any, to spare a slow link. It
-// cannot know those of a relay.
+// Suspect starts measuring the paths to the given slow peers in the background. If the kernel
+// reports retransmissions, Suspect skips hosts that have none, to avoid loading a slow link. It
+// never skips relayed peers, because a relay's retransmissions are not visible here.
 func (w *Watch) Suspect(peers ...zyre.Peer) {
 	if sockets, ok := w.sockets(); ok {
 		peers = slices.DeleteFunc(slices.Clone(peers), func(peer zyre.Peer) bool {

@@ -1,9 +1,9 @@
-// Package peerview is the format in which a node reports its peers to zyre doctor.
+// Package peerview implements the format in which a node reports its list of peers, called a view,
+// to zyre doctor.
 //
-// The doctor asks with a header of its HELLO, so other nodes never get a view, and no node
-// gets a message that it does not know. A view is a whisper of one frame: [Format], then for
-// each peer its ID, a byte that is 1 if it is ready, its name and its endpoint. One byte
-// before each text is its length.
+// The doctor requests views with a header in its HELLO, so no other node ever receives one. A view
+// is a whisper of one frame: [Format], then for each peer its ID, a byte that is 1 if it is ready,
+// its name and its endpoint. Each string has a one-byte length prefix.
 package peerview
 
 import (
@@ -31,7 +31,7 @@ type Peer struct {
 	Endpoint string
 }
 
-// Encode returns the view of a node with these peers. It cuts texts to 255 bytes.
+// Encode returns the view of a node with these peers. It truncates strings to 255 bytes.
 func Encode(peers []Peer) []byte {
 	b := []byte(Format)
 	for _, p := range peers {

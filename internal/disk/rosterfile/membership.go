@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-// allFiles is in deletion order: the directory stops being a member before it loses any key.
+// allFiles is in deletion order, so that the roster is removed before any key.
 var allFiles = []string{rosterFile, ownerFile, addressFile, unconfirmedFile, signingFile, secretFile, certFile, lockFile}
 
 // CheckVacant returns an error unless the directory is missing, empty, or left over from a failed join.
@@ -94,7 +94,8 @@ func (f Folder) enter(r *Roster, signing ed25519.PrivateKey) error {
 	})
 }
 
-// Found creates a mesh. The directory becomes that of its owner, who is also the first member.
+// Found creates a new roster. The directory becomes that of its owner, who is also the first
+// member.
 func (f Folder) Found(name string) error {
 	if err := (&Content{}).Add(curve.Key{}, name, nil); err != nil {
 		return err

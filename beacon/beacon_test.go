@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestOpenRefusesOnlyAMistakenConfig(t *testing.T) {
+func TestOpenRejectsOnlyAnInvalidConfig(t *testing.T) {
 	if _, err := Open(Config{Port: 65536, Interface: "lo"}, newEar()); !errors.Is(err, ErrPort) {
 		t.Errorf("port 65536: %v, want ErrPort", err)
 	}
@@ -70,7 +70,7 @@ func TestBeaconsOfOneProcessShareSocketsAndGoroutines(t *testing.T) {
 	}
 }
 
-func TestPortsAreApart(t *testing.T) {
+func TestPortsAreIndependent(t *testing.T) {
 	one, other := newEar(), newEar()
 	a := open(t, freePort(t), one)
 	b := open(t, freePort(t), other)
@@ -200,7 +200,7 @@ func TestReportCounts(t *testing.T) {
 	}
 }
 
-func TestHandlerMaySendAndAsk(t *testing.T) {
+func TestHandlerMayCallTheBeacon(t *testing.T) {
 	e := newEar()
 	var b *Beacon
 	opened := make(chan struct{})

@@ -53,7 +53,7 @@ func choose6Cases() []chooseCase {
 	}
 }
 
-func TestServesWhatIsChosenWhetherBeaconsGoThereOrNot(t *testing.T) {
+func TestServesChosenAddressesWithoutBeacons(t *testing.T) {
 	ifaces := numbered(
 		ifc("lo", loFlags, "127.0.0.1/8", "::1/128"),
 		ifc("eth0", ethernet, "192.168.1.5/24", "2001:db8::5/64", "fe80::5/64"),
@@ -136,7 +136,7 @@ func TestOwnAddressesAreThoseOfChosenInterfaces(t *testing.T) {
 }
 
 // A new IPv6 address can't be used for a moment. That is not logged.
-func TestFailuresOfAFreshAddressAreNotTold(t *testing.T) {
+func TestFailuresOfANewAddressAreNotLogged(t *testing.T) {
 	r := &addrState{decision: decision{Path: Path{Prefix: netip.MustParsePrefix("fe80::5/64")}}}
 	v4 := &addrState{decision: decision{Path: Path{Prefix: netip.MustParsePrefix("10.0.0.5/24")}}}
 	began := time.Unix(1000, 0)

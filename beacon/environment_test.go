@@ -23,7 +23,7 @@ func TestNumbersCountInterfacesAsCZMQDoes(t *testing.T) {
 	}
 }
 
-func TestAnIgnoredVariableIsNamed(t *testing.T) {
+func TestAnIgnoredVariableIsLogged(t *testing.T) {
 	t.Setenv(multicast4Variable, "239.1.2.3")
 	var log strings.Builder
 	b, err := Open(Config{Port: 5670, Interface: "lo", Logger: slog.New(slog.NewTextHandler(&log, nil))}, newEar())

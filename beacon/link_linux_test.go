@@ -169,7 +169,7 @@ func TestLinkOwnGroup(t *testing.T) {
 	}
 }
 
-// The path of an interface disappears and returns with it.
+// A path disappears and returns with its interface.
 func TestLinkGoesAndComes(t *testing.T) {
 	cable(t)
 	e := newEar()

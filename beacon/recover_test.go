@@ -41,7 +41,7 @@ func anything(t *testing.T, port int, h Handler) *Beacon {
 	return openWith(t, Config{Port: port, Interface: "lo,eth9", Rescan: time.Hour}, h)
 }
 
-func TestPathsThatComeAndGoAreTold(t *testing.T) {
+func TestPathChangesAreReported(t *testing.T) {
 	e := newEar()
 	b := anything(t, freePort(t), e)
 	lo := loopback(t)
@@ -61,7 +61,7 @@ func TestPathsThatComeAndGoAreTold(t *testing.T) {
 	}
 }
 
-func TestWhatDoesNotChangeIsKept(t *testing.T) {
+func TestUnchangedPathsAreKept(t *testing.T) {
 	e := newEar()
 	b := anything(t, freePort(t), e)
 	b.Send([]byte("one"))
@@ -78,7 +78,7 @@ func TestWhatDoesNotChangeIsKept(t *testing.T) {
 	}
 }
 
-func TestInterfaceThatGoesDownGivesBackItsSocketAndKeepsItsCounts(t *testing.T) {
+func TestDownInterfaceReleasesItsSocketAndKeepsItsCounters(t *testing.T) {
 	e := newEar()
 	b := open(t, freePort(t), e)
 	b.Send([]byte("up"))
@@ -99,7 +99,7 @@ func TestInterfaceThatGoesDownGivesBackItsSocketAndKeepsItsCounts(t *testing.T) 
 	}
 }
 
-func TestPathWithoutASocketIsCountedAndTheOthersGoOn(t *testing.T) {
+func TestPathWithoutASocketDoesNotAffectOthers(t *testing.T) {
 	e := newEar()
 	b := anything(t, freePort(t), e)
 	b.ifacesChanged([]netif.Interface{nowhere(), loopback(t)}, nil)
@@ -130,7 +130,7 @@ func TestFollowsAChangedAddress(t *testing.T) {
 	}
 }
 
-func TestWatcherBringsBackWhatIsThere(t *testing.T) {
+func TestWatcherRestoresExistingPaths(t *testing.T) {
 	e := newEar()
 	b := openWith(t, Config{Port: freePort(t), Interface: "lo", Rescan: minRescan}, e)
 	b.ifacesChanged(nil, nil)
@@ -161,7 +161,7 @@ func TestListingFailureKeepsThePaths(t *testing.T) {
 	}
 }
 
-func TestReceivingSocketIsOpenedAnew(t *testing.T) {
+func TestReceivingSocketIsReopened(t *testing.T) {
 	e := newEar()
 	b := open(t, freePort(t), e)
 	b.Send([]byte("before"))
@@ -180,7 +180,7 @@ func TestReceivingSocketIsOpenedAnew(t *testing.T) {
 	e.expect(t, "awake")
 }
 
-func TestSendingSocketIsOpenedAnew(t *testing.T) {
+func TestSendingSocketIsReopened(t *testing.T) {
 	e := newEar()
 	b := open(t, freePort(t), e)
 	b.Send([]byte("one"))
@@ -200,7 +200,7 @@ func TestSendingSocketIsOpenedAnew(t *testing.T) {
 	e.expect(t, "two")
 }
 
-func TestBackOffIsBoundedAndEndsWithSuccess(t *testing.T) {
+func TestBackoffIsBoundedAndResetsOnSuccess(t *testing.T) {
 	s := &sender{key: senderKey{addr: netip.MustParseAddr("203.0.113.1"), index: 9999}}
 	now := time.Unix(1000, 0)
 	to := netip.MustParseAddrPort("203.0.113.255:5670")
@@ -252,7 +252,7 @@ func (s *safeBuffer) String() string {
 	return s.b.String()
 }
 
-func TestLogSaysTheSameOnce(t *testing.T) {
+func TestRepeatedLogLinesAreSuppressed(t *testing.T) {
 	var log safeBuffer
 	b := openWith(t, Config{
 		Port: freePort(t), Interface: "lo,eth9", Rescan: time.Hour,

@@ -56,7 +56,7 @@ func TestArrivalFindsTheRowOfADatagram(t *testing.T) {
 
 // Datagrams from the subnet of an address without its own path count too: a C node may
 // send IPv6 beacons from any of its addresses.
-func TestArrivalFromTheSubnetOfAnAddressSpokenFor(t *testing.T) {
+func TestArrivalFromTheSubnetOfASecondaryAddress(t *testing.T) {
 	var rows []*addrState
 	for _, d := range choose(numbered(ifc("eth0", ethernet, "fd00::5/64", "fe80::5/64")), Selector{}, allNodes) {
 		rows = append(rows, &addrState{decision: d})

@@ -63,7 +63,7 @@ func TestSelectorMatch(t *testing.T) {
 	}
 }
 
-func TestBadSelectorsSayWhatIsWrongAndWhatIsRight(t *testing.T) {
+func TestSelectorErrorsExplainTheSyntax(t *testing.T) {
 	for _, tt := range []struct{ selector, problem string }{
 		{"eth0,,eth1", "empty term"},
 		{"eth0,", "empty term"},

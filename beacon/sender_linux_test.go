@@ -73,7 +73,7 @@ func TestLimitedBroadcastStandsInForARefusedDirectedOne(t *testing.T) {
 	}
 }
 
-func TestPassingErrorsKeepTheSocket(t *testing.T) {
+func TestTransientErrorsKeepTheSocket(t *testing.T) {
 	for err, want := range map[error]bool{
 		unix.EAGAIN: true, unix.ENOBUFS: true, unix.ENOMEM: true,
 		unix.ENETDOWN: false, unix.ENETUNREACH: false, unix.EPERM: false, unix.EADDRNOTAVAIL: false, unix.EINVAL: false,

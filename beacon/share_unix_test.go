@@ -71,7 +71,7 @@ func TestSharesThePortWithForeignSockets(t *testing.T) {
 	}
 }
 
-func TestArrivalInterfaceIsTold(t *testing.T) {
+func TestArrivalInterfaceIsReported(t *testing.T) {
 	port := freePort(t)
 	conn, err := newReceiver(&portSockets{port: port}, "udp4").open()
 	if err != nil {

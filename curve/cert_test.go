@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestKeysWithALeadingZeroAreDrawnAgain(t *testing.T) {
+func TestKeysWithALeadingZeroAreRegenerated(t *testing.T) {
 	// The first of these secret keys begins with zero, and the second one's public key does.
 	// The third key is good.
 	var second []byte
@@ -61,7 +61,7 @@ func TestNothingShowsASecret(t *testing.T) {
 	}
 }
 
-func TestCertTextThereAndBack(t *testing.T) {
+func TestCertTextRoundTrip(t *testing.T) {
 	c := vectorServer
 	for name, value := range map[string]string{"name": "Käthe", "note": `says "hi" # twice`, "a.b/c": "", "it": "isn't"} {
 		var err error
@@ -163,7 +163,7 @@ func TestBadCertTexts(t *testing.T) {
 	}
 }
 
-func TestMetadataThatNoFileCanHold(t *testing.T) {
+func TestInvalidMetadataIsRejected(t *testing.T) {
 	c := vectorClient
 	for _, e := range []entry{
 		{"", "v"}, {"two words", "v"}, {"n", "line\nline"}, {"n", `"'`}, {"n", strings.Repeat("v", 256)},

@@ -80,7 +80,7 @@ func damages(cmd []byte, each func(what string, damaged []byte)) {
 	each("longer", append(bytes.Clone(cmd), 0))
 }
 
-func TestDamagedCommandsEndTheHandshake(t *testing.T) {
+func TestDamagedCommandsAbortTheHandshake(t *testing.T) {
 	padding := func(i int) bool { return i >= versionSize && i < versionSize+paddingSize }
 	h := begin(t).steps(1)
 	damages(h.hello, func(what string, damaged []byte) {

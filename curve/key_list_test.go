@@ -55,7 +55,7 @@ func TestNoKeyLooksLikeAComment(t *testing.T) {
 	}
 }
 
-func TestLoadKeysOfFilesAndFolders(t *testing.T) {
+func TestLoadKeysFromFilesAndDirectories(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) {
 		t.Helper()
@@ -91,7 +91,7 @@ func TestLoadKeysOfFilesAndFolders(t *testing.T) {
 	}
 }
 
-func TestListsThatEverybodyCanWriteAreRefused(t *testing.T) {
+func TestWorldWritableListsAreRefused(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("modes mean nothing here")
 	}

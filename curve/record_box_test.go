@@ -29,7 +29,7 @@ func sameAsSecretbox(t *testing.T, key sharedKey, counter uint64, plain []byte) 
 	}
 }
 
-func TestRecordBoxesAreThoseOfNaCl(t *testing.T) {
+func TestRecordBoxesMatchSecretbox(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	random := func(b []byte) []byte {
 		for i := range b {
@@ -46,7 +46,7 @@ func TestRecordBoxesAreThoseOfNaCl(t *testing.T) {
 	}
 }
 
-func TestRecordBoxesCutShort(t *testing.T) {
+func TestTruncatedRecordBoxes(t *testing.T) {
 	r := newRecordKey(&sharedKey{1}, nonceServer)
 	box := r.seal(nil, []byte("hello"), 1)
 	for n := range box {

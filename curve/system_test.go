@@ -103,7 +103,7 @@ func TestSaveReplacesNothing(t *testing.T) {
 	}
 }
 
-func TestLoadRefusesWhatIsNoCertificate(t *testing.T) {
+func TestLoadRejectsInvalidCertificates(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := Load(dir); !errors.Is(err, ErrCert) {
 		t.Errorf("a folder: %v", err)
@@ -117,7 +117,7 @@ func TestLoadRefusesWhatIsNoCertificate(t *testing.T) {
 	}
 }
 
-func TestSaveWritesWhereALinkLeads(t *testing.T) {
+func TestSaveFollowsSymlinks(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "node")
 	if err := os.Symlink("real", path); err != nil {

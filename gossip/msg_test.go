@@ -60,7 +60,7 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-func TestFramesThatAreNoMessages(t *testing.T) {
+func TestMalformedFrames(t *testing.T) {
 	for name, frame := range map[string]string{
 		"empty":                      "",
 		"short":                      "aaa0",

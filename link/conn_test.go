@@ -102,7 +102,7 @@ func TestQueuedBeforeStartIsWritten(t *testing.T) {
 	sameMessage(t, r.message(t), "early")
 }
 
-func TestClosedSaysWhoEndedIt(t *testing.T) {
+func TestClosedReportsWhichSideClosed(t *testing.T) {
 	overBoth(t, func(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn)) {
 		e := connect(t, transport, dealer, router)
 		e.d.Close()
@@ -121,7 +121,7 @@ func TestClosedSaysWhoEndedIt(t *testing.T) {
 	})
 }
 
-func TestEndWithinAMessageIsNotAnEnd(t *testing.T) {
+func TestEOFWithinAMessageIsAnError(t *testing.T) {
 	for name, sent := range map[string]string{
 		"in a header":      "02000000",
 		"in a body":        "000568",

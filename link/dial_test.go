@@ -32,7 +32,7 @@ func nobody(t *testing.T) zre.Endpoint {
 	return end
 }
 
-func TestDialTakesTheFirstGoodHandshake(t *testing.T) {
+func TestDialUsesTheFirstSuccessfulHandshake(t *testing.T) {
 	h := listen(t, Limits{})
 	mute, nl := silent(t)
 	d, err := Dial(within(t), []zre.Endpoint{mute, h.endpoint()}, dealer)

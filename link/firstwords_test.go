@@ -26,7 +26,7 @@ func TestTheAnswerToAGreetingIsOneWrite(t *testing.T) {
 }
 
 // With SpeaksFirst, READY is sent together with the first messages and not earlier.
-func TestReadyGoesWithTheFirstWords(t *testing.T) {
+func TestReadyIsSentWithTheFirstMessages(t *testing.T) {
 	client, server := tcp(t)
 	deadline(t, server)
 	write(t, server, append(greetingBytes("NULL", 0), unhex(t, routerReady)...))

@@ -101,7 +101,7 @@ func TestSilentClientsDoNotHoldUpOthers(t *testing.T) {
 	a.Close()
 }
 
-func TestNewcomersPushOutTheOldest(t *testing.T) {
+func TestNewHandshakesEvictTheOldest(t *testing.T) {
 	h := listen(t, Limits{HalfOpen: 4, Handshake: time.Hour})
 	var silent []net.Conn
 	for range 6 {
@@ -318,7 +318,7 @@ func TestListenOnARangeOfPorts(t *testing.T) {
 	}
 }
 
-func TestListenAddressesThatAreNone(t *testing.T) {
+func TestInvalidListenAddresses(t *testing.T) {
 	for _, addr := range []string{"", "127.0.0.1", ":", ":x", ":65536", ":2-1", ":0-5", ":1-", ":-1", ":1-2-3", ":1-65536"} {
 		if _, err := Listen(within(t), addr, router, (*Conn).Close); !errors.Is(err, ErrConfig) {
 			t.Errorf("%q: %v, want ErrConfig", addr, err)
@@ -369,7 +369,7 @@ func (s *scarce) Accept() (net.Conn, error) {
 	return s.Listener.Accept()
 }
 
-func TestAcceptingGoesOnAfterAnError(t *testing.T) {
+func TestAcceptContinuesAfterAnError(t *testing.T) {
 	nl, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -140,7 +140,7 @@ func TestHandshakeRefusals(t *testing.T) {
 	}
 }
 
-func TestHandshakeCutShort(t *testing.T) {
+func TestTruncatedHandshake(t *testing.T) {
 	whole := append(greetingBytes("NULL", 0), unhex(t, dealerReady)...)
 	for n := range whole {
 		if err := attempt(t, router, whole[:n], true); !errors.Is(err, io.ErrUnexpectedEOF) {
@@ -195,7 +195,7 @@ func TestSilentHandshakeEnds(t *testing.T) {
 	}
 }
 
-func TestConfigThatCannotWork(t *testing.T) {
+func TestInvalidConfig(t *testing.T) {
 	for name, cfg := range map[string]Config{
 		"no socket type":      {},
 		"unknown socket type": {Socket: "STREAM"},

@@ -113,7 +113,7 @@ func TestPingAnnouncesTheNextTraffic(t *testing.T) {
 	})
 }
 
-func TestPingWithoutTimeToLiveEndsTheLast(t *testing.T) {
+func TestPingWithoutTTLClearsTheTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client, server := net.Pipe()
 		d, a := shake(t, client, server, dealer, router)

@@ -42,7 +42,7 @@ func say(c *Conn, text string) {
 	c.Flush()
 }
 
-func TestVisitorReads(t *testing.T) {
+func TestAcquiredReaderReads(t *testing.T) {
 	d, a, r := relayed(t)
 	if !a.AcquireReader() {
 		t.Fatal("the connection has a reader already")
@@ -72,7 +72,7 @@ func TestVisitorReads(t *testing.T) {
 	}
 }
 
-func TestVisitorIsRecalled(t *testing.T) {
+func TestAcquiredReaderIsInterrupted(t *testing.T) {
 	d, a, r := relayed(t)
 	for range 100 {
 		if !a.AcquireReader() {
@@ -92,7 +92,7 @@ func TestVisitorIsRecalled(t *testing.T) {
 }
 
 // Closed is called once, however a connection ends.
-func TestVisitedConnectionEnds(t *testing.T) {
+func TestAcquiredConnectionCloses(t *testing.T) {
 	for name, end := range map[string]func(d, a *Conn){
 		"closed":             func(_, a *Conn) { a.Close() },
 		"closed by the peer": func(d, _ *Conn) { d.Close() },
@@ -119,7 +119,7 @@ func TestVisitedConnectionEnds(t *testing.T) {
 
 // Several goroutines take turns reading and interrupt each other. Every message arrives, in
 // order.
-func TestVisitorsComeAndGo(t *testing.T) {
+func TestConcurrentReaderHandoff(t *testing.T) {
 	client, server := tcp(t)
 	d, a := shake(t, client, server, dealer, router)
 	r := newRelay()

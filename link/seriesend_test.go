@@ -8,7 +8,7 @@ import (
 
 // A complete message that follows a series in the same read is delivered immediately, even if it
 // is very short.
-func TestWhatFollowsASeriesIsNotKeptBack(t *testing.T) {
+func TestMessageAfterASeriesIsNotDelayed(t *testing.T) {
 	_, messages := seriesOf(rand.New(rand.NewPCG(3, 4)), 41, 200)
 	var o outbox
 	o.addSeries([seriesHead]byte(headOf(41)), messages)
@@ -25,7 +25,7 @@ func TestWhatFollowsASeriesIsNotKeptBack(t *testing.T) {
 
 // Incrementing the number of a series must not carry beyond its two bytes, where the length of
 // the frame stands.
-func TestSeriesDoesNotPassItsNumber(t *testing.T) {
+func TestSeriesNumberDoesNotOverflow(t *testing.T) {
 	highest := bytes.Repeat([]byte{0xff}, seriesHead)
 	wire := encode([][]byte{highest, make([]byte, 200)})
 	want := [][][]byte{{highest, make([]byte, 200)}}
@@ -42,7 +42,7 @@ func TestSeriesDoesNotPassItsNumber(t *testing.T) {
 
 // Where the number of a series wraps, the rest becomes another batch, so that neither batch
 // needs an index. The rest is copied, so this happens only once in each read.
-func TestSeriesIsPartedWhereItsNumberWraps(t *testing.T) {
+func TestSeriesIsSplitWhereItsNumberWraps(t *testing.T) {
 	_, messages := seriesOf(rand.New(rand.NewPCG(5, 6)), 0, 400)
 	var o outbox
 	o.addSeries([seriesHead]byte(headOf(65_436)), messages[:100])

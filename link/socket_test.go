@@ -7,7 +7,7 @@ import (
 )
 
 // zmq4.Open checks the pair of socket types too, and panics on unknown types.
-func TestOurPairsAreThoseOfZmq4(t *testing.T) {
+func TestSocketCompatibilityMatchesZmq4(t *testing.T) {
 	types := []SocketType{Dealer, Router, Req, Rep, Pub, Sub, XPub, XSub}
 	if len(types) != len(compatibleWith) {
 		t.Fatalf("%d types are tested, there are %d", len(types), len(compatibleWith))

@@ -68,7 +68,7 @@ func sip(nc net.Conn) {
 	}
 }
 
-func TestSlowIsToldFromDead(t *testing.T) {
+func TestSlowPeerIsDistinguishedFromDead(t *testing.T) {
 	for name, peer := range map[string]func(net.Conn){"slow": sip, "dead": func(net.Conn) {}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -167,7 +167,7 @@ func TestZMTP2Refusals(t *testing.T) {
 	}
 }
 
-func TestZMTP2CutShort(t *testing.T) {
+func TestTruncatedZMTP2Handshake(t *testing.T) {
 	whole := zmtp2Greeting(numberOfDealer, "identity")
 	for n := range whole {
 		if err := attempt(t, router, whole[:n], true); err == nil {

@@ -9,7 +9,7 @@ import (
 
 // The ports of peers that have left are forgotten, and those of present peers are not, even
 // while a session waits for a new connection.
-func TestPortsOfThePastAreForgotten(t *testing.T) {
+func TestStalePortsAreForgotten(t *testing.T) {
 	e, id := acquainted(t, 2, Limits{}, 1)
 	e.peers.get(id).addrs.beacons = nil // its port is known only from the mailbox
 	other := zre.ID{7}

@@ -9,7 +9,7 @@ import (
 )
 
 // The buffer returns what was sent, and always has the last half of resendBufferBytes.
-func TestRecentKeepsTheLastMessages(t *testing.T) {
+func TestResendBufferKeepsTheLastMessages(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	var r resendBuffer
 	type kept struct {
@@ -52,7 +52,7 @@ func TestRecentKeepsTheLastMessages(t *testing.T) {
 	}
 }
 
-func TestTailHasNoGap(t *testing.T) {
+func TestCopyListHasNoGap(t *testing.T) {
 	var l copyList
 	for n := 1; n <= 3*maxCopies; n++ {
 		l.add(int64(n), copyRef(n))

@@ -55,7 +55,7 @@ func drain(e *Engine, now mono.Time, fx *Effects) {
 
 // In a large mesh peers are sent fewer PINGs, except those that were just sent a message or
 // whose beacons have stopped. EVASIVE, SILENT and EXIT come as soon as in a small one.
-func TestWhenAPeerIsAsked(t *testing.T) {
+func TestPingSchedule(t *testing.T) {
 	never := time.Hour
 	for _, c := range []struct {
 		name       string

@@ -70,7 +70,7 @@ func serialOf(t *testing.T, dir string) uint64 {
 	return list.Serial
 }
 
-func TestADeviceThatWasOffLearnsFromAnyMember(t *testing.T) {
+func TestAnOfflineDeviceUpdatesFromAnyMember(t *testing.T) {
 	mesh := rostertest.New(t, "", "gw", "lamp", "lost")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))
@@ -103,7 +103,7 @@ func TestADeviceThatWasOffLearnsFromAnyMember(t *testing.T) {
 	})
 }
 
-func TestANodeRepairsItsFolder(t *testing.T) {
+func TestANodeRepairsItsDirectory(t *testing.T) {
 	mesh := rostertest.New(t, "", "gw")
 	file := filepath.Join(mesh.Dir("gw"), "roster")
 	older, err := os.ReadFile(file)
@@ -204,7 +204,7 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 	})
 }
 
-func TestAMemberThatWasMetCannotBeReplaced(t *testing.T) {
+func TestAConnectedMemberCannotBeReplaced(t *testing.T) {
 	mesh := rostertest.New(t, "")
 	owner, device := rosterfile.Folder(mesh.Dir("owner")), rosterfile.Folder(mesh.Dir("s1"))
 	cert, err := device.Prepare()
@@ -225,7 +225,7 @@ func TestAMemberThatWasMetCannotBeReplaced(t *testing.T) {
 	}
 }
 
-func TestANameThatBecomesAMembersIsTakenAway(t *testing.T) {
+func TestANodeLosesANameAssignedToAnotherMember(t *testing.T) {
 	mesh := rostertest.New(t, "", "s1")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))

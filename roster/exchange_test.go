@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestIsMeeting(t *testing.T) {
+func TestIsConnecting(t *testing.T) {
 	dialing := zyre.DialReport{Dialling: 1}
 	failing := zyre.DialReport{Dialling: 1, Error: "refused"}
 	for want, reports := range map[bool][]zyre.Report{

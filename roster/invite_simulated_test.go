@@ -81,7 +81,7 @@ func TestOneCodeAdmitsOneDevice(t *testing.T) {
 	})
 }
 
-func TestACodeIsGoodForTenMinutes(t *testing.T) {
+func TestACodeExpiresAfterTenMinutes(t *testing.T) {
 	mesh := rostertest.New(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		began := time.Now()

@@ -42,7 +42,7 @@ func TestPutSeqChangesNothingElse(t *testing.T) {
 	}
 }
 
-func TestAppendHeadPanicsRatherThanLieAboutALength(t *testing.T) {
+func TestAppendHeadPanicsOnOversizedFields(t *testing.T) {
 	defer func() {
 		if s, ok := recover().(string); !ok || !strings.HasPrefix(s, "invariant:") {
 			t.Errorf("recovered %q, want a broken invariant", s)

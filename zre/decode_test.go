@@ -158,7 +158,7 @@ func TestTextIsBytes(t *testing.T) {
 	}
 }
 
-func TestDecodeTakesTheLongestTexts(t *testing.T) {
+func TestDecodeAcceptsTheLongestStrings(t *testing.T) {
 	long := strings.Repeat("x", 255)
 	for _, want := range []Msg{
 		{Kind: KindShout, Group: long, Content: [][]byte{}},

@@ -75,7 +75,7 @@ func finding(n *zyre.Node, code string) zyre.Finding {
 }
 
 // An unresponsive seed delays neither the others nor Close.
-func TestSeedsThatSayNothing(t *testing.T) {
+func TestUnresponsiveSeeds(t *testing.T) {
 	names := fakedns.Start(t)
 	names.Mute()
 	member := start(t, zyre.Config{}, zyre.SwimConfig{})

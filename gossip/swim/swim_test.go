@@ -75,7 +75,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-func TestMembersMeetBySeeds(t *testing.T) {
+func TestMembersConnectThroughSeeds(t *testing.T) {
 	one := start(t, zyre.Config{Name: "one"}, zyre.SwimConfig{})
 	began := time.Now()
 	two := start(t, zyre.Config{Name: "two"}, zyre.SwimConfig{Seeds: []string{one.SwimAddr()}})
@@ -124,7 +124,7 @@ func TestSeedsAreRetried(t *testing.T) {
 }
 
 // A peer that is found by beacons, gossip, SWIM and by name is one peer.
-func TestAllWaysAddUp(t *testing.T) {
+func TestDiscoveryMethodsCombine(t *testing.T) {
 	t.Parallel()
 	hub, err := zyre.ServeGossip(t.Context(), zyre.Config{GossipBind: []string{"tcp://127.0.0.1:*"}}, nil)
 	if err != nil {
@@ -154,7 +154,7 @@ func TestAllWaysAddUp(t *testing.T) {
 	}
 }
 
-func TestKeysAndClustersKeepApart(t *testing.T) {
+func TestKeysAndClustersSeparateMembers(t *testing.T) {
 	t.Parallel()
 	key := []byte("0123456789abcdef")
 	one := start(t, zyre.Config{Cluster: "A"}, zyre.SwimConfig{Key: key})
@@ -185,7 +185,7 @@ func TestKeysAndClustersKeepApart(t *testing.T) {
 }
 
 // With security, the metadata has the public key, which peers need to dial.
-func TestSecureMembersMeet(t *testing.T) {
+func TestSecureMembersConnect(t *testing.T) {
 	t.Parallel()
 	safe := func() zyre.Config { return zyre.Config{Security: &zyre.Security{Secret: "plant-a, 2026"}} }
 	one := start(t, safe(), zyre.SwimConfig{})
@@ -233,7 +233,7 @@ func TestSecretIsTheKey(t *testing.T) {
 }
 
 // SwimConfig.Key takes precedence over the key derived from the passphrase.
-func TestKeyBesideASecret(t *testing.T) {
+func TestKeyOverridesTheSecret(t *testing.T) {
 	t.Parallel()
 	cfg := zyre.Config{Security: &zyre.Security{Secret: "plant-a, 2026"}}
 	key := []byte("0123456789abcdef")

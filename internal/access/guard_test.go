@@ -47,7 +47,7 @@ func TestRefusalsAreLoggedAtABoundedRate(t *testing.T) {
 
 type anyRoster struct{ Roster }
 
-func TestAStaleRosterRefusesNothingOfItsOwnNode(t *testing.T) {
+func TestOwnChecksWaitForACurrentRoster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := NewGuard(zre.ID{1}, curve.Key{1}, policyWith(t, "s1 hold x\n"), anyRoster{})
 		result := make(chan error)
@@ -64,7 +64,7 @@ func TestAStaleRosterRefusesNothingOfItsOwnNode(t *testing.T) {
 	})
 }
 
-func TestDepartedPeersAreKnownWithinABound(t *testing.T) {
+func TestDepartedPeersAreBounded(t *testing.T) {
 	g := NewGuard(zre.ID{1}, curve.Key{1}, nil, nil)
 	idOf := func(i int) (id zre.ID) {
 		binary.BigEndian.PutUint32(id[4:], uint32(i))

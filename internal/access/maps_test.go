@@ -15,7 +15,7 @@ func rightsBy(t *testing.T, text, name string) MapRights {
 	return OfRoster([]Member{{Key: curve.Key{1}, Name: "s1"}}, nil, rules).OnMap(curve.Key{1}, name)
 }
 
-func TestRightsEndWithTheirMap(t *testing.T) {
+func TestRightsApplyToOneMap(t *testing.T) {
 	const rules = "s1 write readings/{name}/*\ns1 keep set\n"
 	for _, name := range []string{"read", "readings2", "settings"} {
 		if r := rightsBy(t, rules, name); r.Keeps() || r.WritesBelow("") || r.Writes("s1/temp") {

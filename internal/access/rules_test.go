@@ -52,7 +52,7 @@ func TestWhatRulesAllow(t *testing.T) {
 	}
 }
 
-func TestBadRulesNameTheirLine(t *testing.T) {
+func TestRuleErrorsIncludeTheLine(t *testing.T) {
 	for line, want := range map[string]string{
 		"gw run reboot":           `unknown verb "run"`,
 		"gw call":                 "expected a member or role, a verb and an object",

@@ -73,7 +73,7 @@ func TestBeaconsToAnotherPort(t *testing.T) {
 	}
 }
 
-func TestEarsHearNearbyPorts(t *testing.T) {
+func TestPortListenerHearsNearbyPorts(t *testing.T) {
 	port, err := process.FreePort()
 	if err != nil {
 		t.Fatal(err)

@@ -39,7 +39,7 @@ func (p *pair) call(size int) error {
 	})
 }
 
-func TestGuardEndsRetriesIntoAHole(t *testing.T) {
+func TestGuardCancelsRetriesIntoAHole(t *testing.T) {
 	for _, c := range []struct {
 		name            string
 		out, in         int64 // the MTU in each direction
@@ -68,7 +68,7 @@ func TestGuardEndsRetriesIntoAHole(t *testing.T) {
 	}
 }
 
-func TestGuardEndsRetriesOverReverseConnections(t *testing.T) {
+func TestGuardCancelsRetriesOverReverseConnections(t *testing.T) {
 	for _, firewalled := range []string{"caller", "instance"} {
 		for _, size := range []struct{ request, answer int }{{large, 1}, {5000, 1}, {1, large}, {1, 5000}} {
 			simulatePair(t, 1, zyretest.Link{}, func(t *testing.T, p *pair) {

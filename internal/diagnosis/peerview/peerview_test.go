@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func TestViewsSurviveTheWire(t *testing.T) {
+func TestViewRoundTrip(t *testing.T) {
 	two := []Peer{{zre.ID{1}, true, strings.Repeat("n", 255), "tcp://10.0.0.1:1"}, {ID: zre.ID{2}}}
 	for _, want := range [][]Peer{nil, two, make([]Peer, MaxPeers)} {
 		if got, ok := Decode(Encode(want)); !ok || !slices.Equal(got, want) {

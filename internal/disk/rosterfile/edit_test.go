@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-func TestNamesAndRolesAreOneSetOfWords(t *testing.T) {
+func TestNamesAndRolesShareANamespace(t *testing.T) {
 	r := sample(t)
 	for name, want := range map[string]string{
 		"OFFICE": "belongs to the member", "ku\u0308che": "belongs to the member", "Sensor": "both a name and a role",
@@ -27,7 +27,7 @@ func TestNamesAndRolesAreOneSetOfWords(t *testing.T) {
 	}
 }
 
-func TestARemovedNameIsFreeForTheOwnerAlone(t *testing.T) {
+func TestOnlyTheOwnerCanReuseARemovedName(t *testing.T) {
 	r := sample(t)
 	if shown := r.Policy.ShownName(curve.Key{1}, "old"); shown != "office" {
 		t.Errorf("a node that claims the name is shown as %q", shown)

@@ -20,7 +20,7 @@ func founded(t *testing.T) Folder {
 	return f
 }
 
-func TestEightChangesAtOnce(t *testing.T) {
+func TestConcurrentChanges(t *testing.T) {
 	f := founded(t)
 	var all sync.WaitGroup
 	for i := range 8 {
@@ -38,7 +38,7 @@ func TestEightChangesAtOnce(t *testing.T) {
 	}
 }
 
-func TestAFolderNeverGoesBack(t *testing.T) {
+func TestSaveNeverRollsBack(t *testing.T) {
 	f := founded(t)
 	first, err := f.Load()
 	must(t, err)
@@ -56,7 +56,7 @@ func TestAFolderNeverGoesBack(t *testing.T) {
 	}
 }
 
-func TestADamagedFolderSaysWhatToDo(t *testing.T) {
+func TestDamagedDirectoryErrorsSuggestAFix(t *testing.T) {
 	f := founded(t)
 	good, err := f.Load()
 	must(t, err)
@@ -79,7 +79,7 @@ func TestADamagedFolderSaysWhatToDo(t *testing.T) {
 	}
 }
 
-func TestAFolderIsPrivateAndItsOwn(t *testing.T) {
+func TestADirectoryIsPrivateAndExclusive(t *testing.T) {
 	f := Folder(t.TempDir())
 	must(t, os.WriteFile(f.path("letter.txt"), nil, 0o600))
 	wantError(t, f.Found("office"), "contains other files")

@@ -71,7 +71,7 @@ func TestJoiningAndLeaving(t *testing.T) {
 	}
 }
 
-func TestAFolderNeedsAName(t *testing.T) {
+func TestADirectoryNeedsAPath(t *testing.T) {
 	_, err := Folder("").Load()
 	for _, err := range []error{err, Folder("").CheckVacant(), Folder("").Leave()} {
 		if err != errNoName {

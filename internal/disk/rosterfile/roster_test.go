@@ -68,7 +68,7 @@ func TestARosterAsEditorsSaveIt(t *testing.T) {
 	}
 }
 
-func TestACutOrEditedRosterIsRefused(t *testing.T) {
+func TestATruncatedOrEditedRosterIsRefused(t *testing.T) {
 	text := sample(t).Text
 	for end := range len(text) - 1 {
 		if _, err := Parse(text[:end]); err == nil {

@@ -18,7 +18,7 @@ import (
 //	enter NODE, exit NODE, want NODE    the inputs of these names
 //	have NODE ROSTER [unsaved]          likewise
 //	text NODE ROSTER                    a text arrives; "bad" has a false signature
-//	folder ROSTER                       the folder has a newer roster
+//	folder ROSTER                       the directory has a newer roster
 //	pass TIME [meeting]                 time passes, perhaps while a dial is under way
 //	holders                             who has the roster
 type script struct {

@@ -23,7 +23,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	e := &f.each
 	output, err := report.Open(report.Config{
 		Service: name, Raw: f.raw, JUnit: e.junit, Log: e.joblog, Resume: e.resume, Idempotent: f.idempotent,
-		Secrets: redact.Env(e.options.Env), Results: e.results, HasReturn: len(e.returns) > 0,
+		Secrets: redact.Env(e.options.Env), Results: e.results,
 		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(),
 	})
 	if err != nil {
@@ -48,6 +48,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 			return fmt.Errorf("--results %s: %w", e.results, err)
 		}
 		defer cfg.Results.Close()
+		output.Track(cfg.Results)
 	}
 	flags.Discard = true
 	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
@@ -77,8 +78,15 @@ func (e *eachFlags) snapshot(cmd *cobra.Command, flags *cli.MeshFlags, output *r
 	if err != nil {
 		return nil, err
 	}
-	own := []string{e.junit, e.joblog, e.results, filepath.Join(e.with, defaultResults)}
-	s, err := tree.Take(cmd.Context(), e.with, tree.Filter{Skip: own, Secrets: flags.Secrets(), Include: e.include})
+	filter := tree.Filter{
+		Skip:    []string{e.junit, e.joblog, filepath.Join(e.with, defaultResults)},
+		Secrets: flags.Secrets(),
+		Include: e.include,
+	}
+	if len(e.returns) > 0 {
+		filter.Results = e.results
+	}
+	s, err := tree.Take(cmd.Context(), e.with, filter)
 	if cmd.Context().Err() != nil && err != nil {
 		return nil, farm.ErrInterrupted
 	}

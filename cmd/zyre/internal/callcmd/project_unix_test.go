@@ -104,3 +104,29 @@ func TestAFlakyJobIsReportedEverywhere(t *testing.T) {
 	}
 	p.wantOutput("log source xml", "ls")
 }
+
+func TestResumeNoticesDeletedResults(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, t.TempDir())
+	const job = "echo ran | tee out"
+	flags := []string{"--return=out", "--results", p.path("r"), "--joblog", p.path("log"), "--resume"}
+	p.wantOutput("ran", job, flags...)
+	p.wantOutput("", job, flags...)
+	os.RemoveAll(p.path("r"))
+	if code, out, errs := p.call(job, flags...); code != cli.ExitFailure || out != "" || !strings.Contains(errs, "no longer in") {
+		t.Errorf("exit code %d\n%s%s", code, out, errs)
+	}
+	p.wantOutput("ran", job, append(flags, "--idempotent")...)
+	p.wantOutput("", job, flags...)
+	clitest.WantFile(t, p.path("r/1/out"), "ran\n")
+}
+
+func TestResultsInASourceDirectoryAreRejected(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, t.TempDir())
+	testfiles.Write(t, p.path("src/main.c"), "")
+	if code, _, errs := p.call("true", "--return=out", "--results", p.path("src")); code != cli.ExitFailure || !strings.Contains(errs, "src/main.c") {
+		t.Errorf("exit code %d, %s", code, errs)
+	}
+	p.wantOutput("main.c", "ls -A src", "--results", p.path("src"))
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
+	"github.com/zyremesh/go-zyre/internal/app/farm/results"
 )
 
 const (
@@ -34,7 +35,6 @@ type Config struct {
 	Idempotent bool          // with Resume, skip only those that were ok
 	Secrets    redact.Values // hidden in the JUnit file
 	Results    string        // the directory of returned files
-	HasReturn  bool          // jobs return files, which are stored by job number
 	Palette    console.Palette
 	Stderr     io.Writer
 }
@@ -48,6 +48,8 @@ type Report struct {
 	bar    bar
 	log    *jobLog // or nil
 	junit  *junit  // or nil
+
+	returned *results.Dir // nil unless jobs return files
 
 	status   farm.Status
 	verdicts map[farm.Verdict]int
@@ -101,6 +103,10 @@ func (r *Report) Begin(out *console.Printer, treeID string) error {
 	return r.log.begin()
 }
 
+// Track records finished jobs in dir as well as in the job log. A resumed run then rejects an earlier
+// result whose returned files are missing.
+func (r *Report) Track(dir *results.Dir) { r.returned = dir }
+
 // Estimate returns the durations in the job log, or nil if there are none.
 func (r *Report) Estimate() farm.Estimate {
 	if r.log == nil || len(r.log.earlier) == 0 {
@@ -121,22 +127,36 @@ func (r *Report) IsDone(job *farm.Job) (bool, error) {
 	if mustRetry := r.cfg.Idempotent && earlier.verdict() != farm.OK; mustRetry {
 		return false, nil
 	}
-	if r.cfg.HasReturn && int(earlier.number) != job.Number {
+	if r.returned != nil && int(earlier.number) != job.Number {
 		return false, fmt.Errorf("job %d was job %d in the earlier run, but --return stores files by job number: run again without --resume",
 			job.Number, earlier.number)
+	}
+	lacksFiles := r.returned != nil && !r.returned.HasPassed(job.Number, job.Input)
+	if lacksFiles && r.cfg.Idempotent {
+		return false, nil
 	}
 	r.resumed++
 	if earlier.tree != treeKey(r.treeID) {
 		r.stale++
 	}
-	result := &farm.Result{Job: job, Verdict: earlier.verdict(), Exit: -1, IsFlaky: earlier.isFlaky}
-	if result.IsFlaky {
+	return true, r.count(r.resumedResult(job, earlier, lacksFiles))
+}
+
+// resumedResult returns the result of a job that an earlier run finished.
+func (r *Report) resumedResult(job *farm.Job, earlier *logEntry, lacksFiles bool) *farm.Result {
+	const advice = "; with --idempotent, --resume runs it again"
+	result := &farm.Result{Job: job, Verdict: earlier.verdict(), Exit: -1}
+	switch {
+	case result.Verdict != farm.OK:
+		result.Reason = "in an earlier run" + advice
+	case lacksFiles:
+		result.Verdict = farm.Failed
+		result.Reason = "it passed in an earlier run, but its returned files are no longer in " + r.cfg.Results + advice
+	case earlier.isFlaky:
+		result.IsFlaky = true
 		result.Reason = "in an earlier run"
 	}
-	if result.Verdict != farm.OK {
-		result.Reason = "in an earlier run; with --idempotent, --resume runs it again"
-	}
-	return true, r.count(result)
+	return result
 }
 
 // Finished implements farm.Observer. It writes the log last, so that a resumed run never skips a job
@@ -146,6 +166,11 @@ func (r *Report) Finished(result *farm.Result) error {
 	err := errors.Join(r.print(result), r.count(result))
 	if r.log == nil || err != nil {
 		return err
+	}
+	if r.returned != nil {
+		if err := r.returned.Record(result.Number, result.Input, result.Verdict == farm.OK); err != nil {
+			return fmt.Errorf("--results: %w", err)
+		}
 	}
 	return r.log.add(result, r.treeID)
 }

@@ -17,19 +17,25 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
-// retriedDir holds the files of attempts that were followed by another one.
-const retriedDir = "retried"
+const (
+	// retriedDir holds the files of attempts that were followed by another one.
+	retriedDir = "retried"
+	// incompleteDir holds files while they arrive, so that a killed run leaves no truncated result.
+	incompleteDir = ".zyre-incomplete"
+)
 
 // ownName matches the names of the subdirectories that runs create.
 var ownName = regexp.MustCompile(`^([0-9]+|` + retriedDir + `)$`)
 
 // A Dir is the results directory of a run, with one subdirectory for each job. Its index file lists
 // the subdirectories that runs have created, one per line, so that a later run can remove outdated
-// results without touching anything else. Its methods are safe for concurrent use.
+// results without touching anything else. It also contains the receipts of finished jobs. The methods
+// of a Dir are safe for concurrent use.
 type Dir struct {
 	patterns glob.List
 	root     *os.Root
-	index    *os.File // locked
+	index    *os.File        // locked
+	receipts map[int]receipt // of earlier runs, by job number; read-only after Open
 
 	mu        sync.Mutex
 	isOwn     map[string]bool // guarded by mu; the content of the index
@@ -50,9 +56,12 @@ func Open(path string, patterns glob.List, resume bool) (*Dir, error) {
 	if err != nil {
 		return nil, errors.Join(err, root.Close())
 	}
-	d := &Dir{patterns: patterns, root: root, index: index, isOwn: map[string]bool{}, unmatched: slices.Clone(patterns)}
+	d := &Dir{
+		patterns: patterns, root: root, index: index,
+		receipts: map[int]receipt{}, isOwn: map[string]bool{}, unmatched: slices.Clone(patterns),
+	}
 	if err := d.load(resume); err != nil {
-		return nil, errors.Join(err, d.Close())
+		return nil, errors.Join(err, index.Close(), root.Close())
 	}
 	return d, nil
 }
@@ -64,9 +73,14 @@ func (d *Dir) load(resume bool) error {
 	err := console.Lines(d.index, console.MaxLine, func(line []byte, _ bool) bool {
 		if ownName.Match(line) {
 			d.isOwn[string(line)] = true
+		} else if resume {
+			d.loadReceipt(line)
 		}
 		return true
 	})
+	if err == nil {
+		err = d.root.RemoveAll(incompleteDir)
+	}
 	if err != nil || resume {
 		return err
 	}
@@ -81,7 +95,9 @@ func (d *Dir) load(resume bool) error {
 }
 
 // Close releases the directory.
-func (d *Dir) Close() error { return errors.Join(d.index.Close(), d.root.Close()) }
+func (d *Dir) Close() error {
+	return errors.Join(d.root.RemoveAll(incompleteDir), d.index.Close(), d.root.Close())
+}
 
 // Unmatched returns the patterns for which no job has returned a file.
 func (d *Dir) Unmatched() glob.List {

@@ -29,7 +29,7 @@ type Download struct {
 	err   error // the first one
 
 	file *os.File // the file that is being written, or nil
-	name string   // its path in dir
+	name string   // its final path in dir
 	left uint64   // its missing bytes
 }
 
@@ -81,12 +81,17 @@ func (d *Download) begin(header []byte) (err error) {
 	}
 	d.name = path.Join(jobDir, name)
 	d.left = size
-	if err := d.dir.root.MkdirAll(path.Dir(d.name), 0o777); err != nil {
-		return err
+	for _, dir := range []string{path.Dir(d.name), incompleteDir} {
+		if err := d.dir.root.MkdirAll(dir, 0o777); err != nil {
+			return err
+		}
 	}
-	d.file, err = d.dir.root.Create(d.name)
+	d.file, err = d.dir.root.Create(d.temporaryName())
 	return err
 }
+
+// temporaryName is unique, because a job has one attempt at a time, whose files arrive in sequence.
+func (d *Download) temporaryName() string { return path.Join(incompleteDir, strconv.Itoa(d.job)) }
 
 func (d *Download) write(data []byte) error {
 	if d.file == nil || uint64(len(data)) > d.left {
@@ -101,6 +106,9 @@ func (d *Download) complete() error {
 	if err := d.file.Close(); err != nil {
 		return err
 	}
+	if err := d.dir.root.Rename(d.temporaryName(), d.name); err != nil {
+		return err
+	}
 	d.file = nil
 	d.saved = append(d.saved, filepath.Join(d.dir.root.Name(), d.name))
 	return nil
@@ -112,5 +120,5 @@ func (d *Download) discardIncomplete() {
 	}
 	_ = d.file.Close() // Its content is not needed.
 	d.file = nil
-	d.err = cmp.Or(d.err, d.dir.root.Remove(d.name), fmt.Errorf("the transfer of %q was cut short", d.name))
+	d.err = cmp.Or(d.err, d.dir.root.Remove(d.temporaryName()), fmt.Errorf("the transfer of %q was cut short", d.name))
 }

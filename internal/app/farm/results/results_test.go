@@ -121,9 +121,66 @@ func TestVersion1OfTheIndex(t *testing.T) {
 	for _, name := range []string{"1/a", "12/a", "3/a", "retried/1-1/a", "src/a"} {
 		testfiles.Write(t, filepath.Join(dir, name), "")
 	}
-	testfiles.Write(t, filepath.Join(dir, ".zyre-results"), "1\nretried\n1\n12\nsrc\n")
+	testfiles.Write(t, filepath.Join(dir, ".zyre-results"), "1\njob 1 ca978112ca1bbdca 1 true\nretried\n1\n12\nsrc\n")
+	d := open(t, dir, true)
+	if !d.HasPassed(1, "a") {
+		t.Error("the receipt was not read")
+	}
+	d.Close()
 	open(t, dir, false)
 	wantFiles(t, dir, "3/a src/a")
+}
+
+func TestKilledRunLeavesNoTruncatedFile(t *testing.T) {
+	dir := t.TempDir()
+	d := open(t, dir, false, "*")
+	files := d.Download(1)
+	files.Add(FileMark, []byte("\x02x"))
+	files.Add(DataMark, []byte("a"))
+	wantFiles(t, dir, incompleteDir+"/1")
+	if _, err := Open(dir, nil, true); err == nil {
+		t.Error("two runs share the directory")
+	}
+	wantFiles(t, dir, incompleteDir+"/1")
+
+	files.file.Close() // as the operating system does for a killed process
+	d.index.Close()
+	d.root.Close()
+	open(t, dir, true)
+	wantFiles(t, dir, "")
+}
+
+func TestResumeChecksReceipts(t *testing.T) {
+	dir := t.TempDir()
+	d := open(t, dir, false, "**")
+	for job := 1; job <= 3; job++ {
+		download(d, job, "f\x00a", "f\x00sub/b")
+	}
+	for job := 1; job <= 4; job++ { // The fourth job returns nothing.
+		if err := d.Record(job, "input", true); err != nil {
+			t.Fatal(err)
+		}
+	}
+	d.Record(6, "input", true)
+	d.Record(6, "input", false) // It ran again, and failed.
+	d.Close()
+	os.RemoveAll(filepath.Join(dir, "2"))
+	os.Remove(filepath.Join(dir, "3/sub/b"))
+
+	d = open(t, dir, true)
+	for job, want := range map[int]bool{1: true, 2: false, 3: false, 4: true, 5: false, 6: false} {
+		if d.HasPassed(job, "input") != want {
+			t.Errorf("job %d: want %v", job, want)
+		}
+	}
+	if d.HasPassed(1, "other input") {
+		t.Error("the files of another job were accepted")
+	}
+	d.Close()
+	open(t, dir, false).Close()
+	if open(t, dir, true).HasPassed(4, "input") {
+		t.Error("a receipt has survived a new run")
+	}
 }
 
 func TestAmbiguousPatterns(t *testing.T) {

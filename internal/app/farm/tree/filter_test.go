@@ -108,3 +108,17 @@ func TestThePathLimitOfAManifest(t *testing.T) {
 		}
 	}
 }
+
+func TestResultsDirectoryNeverHidesSourceFiles(t *testing.T) {
+	dir := newRepository(t, files{
+		".gitignore": "*.tmp\n", "src/sub/main.c": "", "out/log": "", "out/sub/old.tmp": "", "used/" + ResultsIndexFile: "", "used/1/a": "",
+	})
+	f := Filter{Skip: []string{filepath.Join(dir, "out/log")}, Results: filepath.Join(dir, "out")}
+	wantSent(t, dir, f, "src src/sub src/sub/main.c")
+	f.Results = filepath.Join(dir, "used")
+	wantList(t, wantSent(t, dir, f, "out out/sub src src/sub src/sub/main.c").Warnings, "")
+	f.Results = filepath.Join(dir, "src")
+	if _, err := Take(t.Context(), dir, f); !strings.Contains(fmt.Sprint(err), "would not get src/sub/main.c") {
+		t.Errorf("results in a source directory: %v", err)
+	}
+}

@@ -29,6 +29,7 @@ type lister struct {
 	Filter
 	top     string          // absolute
 	skip    []fs.FileInfo   // of Filter.Skip
+	results fs.FileInfo     // of Filter.Results, or nil
 	ignored map[string]bool // by path in NFC
 
 	entries  []entry
@@ -81,6 +82,8 @@ func (l *lister) visit(ctx context.Context, name string, s scope) error {
 	isUnwantedRoster := isRoster && !s.isRequested
 	s.isIgnored = s.isIgnored || l.isIgnored(name)
 	switch {
+	case os.SameFile(l.results, info):
+		return l.checkResults(ctx, name, s)
 	case isUnwantedRoster || l.Secrets.Contains(info):
 		l.withheld = append(l.withheld, displayName(name, info))
 		return nil
@@ -88,6 +91,24 @@ func (l *lister) visit(ctx context.Context, name string, s scope) error {
 		return l.searchIgnored(ctx, name, info, s)
 	}
 	return l.add(ctx, name, info, s)
+}
+
+// checkResults returns an error if leaving out the results directory would hide source files from the
+// jobs. Once the directory has an index, every later run would leave it out too.
+func (l *lister) checkResults(ctx context.Context, name string, s scope) error {
+	if exists(filepath.Join(l.top, name, ResultsIndexFile)) {
+		return nil
+	}
+	trial := lister{Filter: l.Filter, top: l.top, skip: l.skip, ignored: l.ignored}
+	if err := trial.list(ctx, name, s); err != nil {
+		return err
+	}
+	for _, e := range trial.entries {
+		if e.kind != kindDir {
+			return fmt.Errorf("workers would not get %s, because it is in the results directory: pass a new directory to --results", e.path)
+		}
+	}
+	return nil
 }
 
 // searchIgnored adds the included paths below an ignored one. If there are none, it leaves that out.

@@ -39,6 +39,9 @@ type Snapshot struct {
 type Filter struct {
 	Skip    []string    // the run's own output files, which are left out silently
 	Secrets secrets.Set // always left out
+	// Results is the run's results directory, which is left out silently. When it is first used, it
+	// must not contain files that would otherwise be sent.
+	Results string
 	// Include selects ignored paths to send anyway. It selects a roster directory only by its exact path.
 	Include glob.List
 }
@@ -59,6 +62,7 @@ func Take(ctx context.Context, dir string, f Filter) (*Snapshot, error) {
 			l.skip = append(l.skip, info)
 		}
 	}
+	l.results, _ = os.Stat(f.Results) // It usually does not exist yet.
 	if err := l.list(ctx, ".", scope{}); err != nil {
 		return nil, err
 	}

@@ -95,7 +95,7 @@ func (r *Request) AwaitInstances(ctx context.Context, out *console.Printer) erro
 	case len(peers) == 0 && refusal != nil:
 		return fmt.Errorf("waited %v: none of the nodes that offer %q is allowed to serve it: %w", r.Wait, r.baseName(), refusal)
 	case len(peers) == 0:
-		return fmt.Errorf("waited %v: no node offers %q; \"zyre services\" lists the available services", r.Wait, r.baseName())
+		return fmt.Errorf("waited %v: %s", r.Wait, lookup.NoServer(r.Mesh.Node(), r.baseName()))
 	case err == nil && r.All:
 		_, _, err = lookup.AwaitMembers(ctx, r.Mesh.Node(), out, r.group(), r.Wait)
 	}

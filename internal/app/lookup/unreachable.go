@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -76,6 +77,21 @@ func UnreachableMembers(node *zyre.Node, group string) string {
 	isGroup := func(g string) bool { return g == group || SameName(g, group) }
 	u := FindUnreachable(&report, func(groups []string) bool { return slices.ContainsFunc(groups, isGroup) })
 	return u.Describe(fmt.Sprintf("in group %q", group))
+}
+
+// NoServer returns a sentence that reports that no peer offers a service, with the likely cause.
+func NoServer(node *zyre.Node, service string) string {
+	report := node.Diagnose()
+	isServer := func(groups []string) bool { return slices.Contains(groups, naming.ServiceGroup+service) }
+	advice := FindUnreachable(&report, isServer).Describe("a server for it")
+	switch {
+	case advice != "":
+	case len(node.Peers()) == 0:
+		advice = "no other nodes were found; if one is running, " + RunDoctor
+	default:
+		advice = `"zyre services" lists the available services`
+	}
+	return fmt.Sprintf("no node offers %q; %s", service, advice)
 }
 
 // ListNodes lists the first few labels, followed by the number of remaining ones.

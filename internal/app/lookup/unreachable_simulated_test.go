@@ -94,6 +94,11 @@ func (s shoutScene) check(ctx context.Context, t *testing.T, node *zyre.Node) {
 	if !strings.Contains(warning, s.warning) || (warning == "") != (s.warning == "") {
 		t.Errorf("got the warning %q, want %q", warning, s.warning)
 	}
+	// A node whose groups are unknown might offer any service.
+	mayBeHidden := strings.Contains(s.warning, "possibly")
+	if text := NoServer(node, "test"); strings.Contains(text, RunDoctor) != mayBeHidden {
+		t.Errorf("a missing service is explained as %q", text)
+	}
 }
 
 func TestUnreachableLeavesOutOtherMeshes(t *testing.T) {

@@ -85,7 +85,7 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 	}
 	peer, err := s.pickServer(p, request)
 	if errors.Is(err, lookup.ErrNoPeer) && p.To == "" {
-		return nil, errorf(codeNoReceiver, "no node offers %q; \"zyre services\" lists the available services", p.baseName())
+		return nil, errorf(codeNoReceiver, "%s", lookup.NoServer(s.node, p.baseName()))
 	}
 	if err != nil || p.To == "" {
 		return options, err

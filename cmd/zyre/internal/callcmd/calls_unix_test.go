@@ -67,7 +67,7 @@ func TestWrongUsage(t *testing.T) {
 			t.Errorf("%q: exit code %d, %s", args, code, errs)
 		}
 	}
-	if code, _, errs := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "call", "nobody", "--wait", "10ms")...); code != cli.ExitFailure || !strings.Contains(errs, `no node offers "nobody"`) {
+	if code, _, errs := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "call", "nobody", "--wait", "10ms")...); code != cli.ExitFailure || !strings.Contains(errs, `no node offers "nobody"; no other nodes were found`) {
 		t.Errorf("an unknown service: exit code %d, %s", code, errs)
 	}
 }

@@ -28,7 +28,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 	var run *hostedRun
 	if r.Line(runHeader) != "" {
 		if run = w.joinRun(r); run == nil {
-			return nil, service.Fail(codeNoRun, "the worker does not hold the tree")
+			return nil, service.Fail(codeNoRun, "the worker no longer has the files of this run")
 		}
 		defer run.users.Done()
 		defer context.AfterFunc(run.overQuota, func() { stop(context.Cause(run.overQuota)) })()

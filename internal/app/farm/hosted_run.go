@@ -212,7 +212,7 @@ func (w *Worker) answerFiles(_ context.Context, r *service.Request) ([]byte, err
 	isExpected := run != nil && !run.isReady
 	w.mu.Unlock()
 	if !isExpected {
-		return nil, service.Fail(codeNoRun, "the worker expects no files")
+		return nil, service.Fail(codeNoRun, "the worker has not requested any files")
 	}
 	_, err := run.files.Write(r.Body) // This unblocks when hostRun returns and closes the pipe.
 	return nil, err

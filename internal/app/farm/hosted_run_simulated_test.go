@@ -61,7 +61,7 @@ func TestAWorkspaceIsBounded(t *testing.T) {
 		large := snapshot(t, strings.Repeat("x", spaceLimit+1))
 		start(t.Context(), caller, Config{Tree: large}, 1, "cat f").want(t, "raise --workspace-size", nil)
 		start(t.Context(), caller, Config{Tree: snapshot(t, "x")}, 1, "grow").want(t, "", map[string]int{
-			"failed: the run has grown to 2.0 MiB in a workspace of 1.0 MiB: raise --workspace-size there": 1,
+			"failed: the run has grown to 2.0 MiB in a workspace of 1.0 MiB: raise --workspace-size on the worker": 1,
 		})
 
 		first := start(t.Context(), caller, Config{Tree: snapshot(t, strings.Repeat("1", spaceLimit*2/3))}, 1, "sleep 10s")

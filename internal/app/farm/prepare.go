@@ -33,7 +33,7 @@ const (
 var (
 	errNoWorkspace     = errors.New("it has no --workspace")
 	errPingTimeout     = errors.New("it did not report in time which options it supports")
-	errNoEndpoint      = errors.New("it does not accept trees at the moment")
+	errNoEndpoint      = errors.New("it is not accepting files at the moment")
 	errNoOptions       = errors.New("it does not support --return, --setup or --env: it needs a current zyre serve")
 	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup and --env need")
 	errShuttingDown    = errors.New("it is shutting down")

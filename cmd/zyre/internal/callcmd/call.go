@@ -48,13 +48,14 @@ is not repeated; if the second node's output differs from it, the call fails.
 prints each job as it finishes, and lists the failures at the end. --timeout
 applies to each job. A job that passes after a retry is reported as flaky.
 --resume skips the jobs in the job log; with --idempotent, only those that
-passed. If the job log has their durations, the slowest jobs start first.
+passed. If the job log contains earlier durations, the slowest jobs start first.
 
---with copies a directory to the workers that have a --workspace, except for
-.git, ignored files and the keys of the mesh. --return saves the files that a
-job writes in zyre-results/JOB-NUMBER, replacing the results of earlier runs.
---setup and --env need workers with --allow-setup. --env, --include and --return
-may be repeated. In a glob, ** matches any number of directories.`,
+--with copies a directory to each worker that was started with --workspace. It
+leaves out .git, files that git ignores, and the mesh's secret keys. --return
+fetches files that the jobs write, and saves them in zyre-results/JOB-NUMBER,
+replacing the results of earlier runs. --setup and --env require workers that
+were started with --allow-setup. --env, --include and --return may be repeated.
+In a glob, ** matches any number of directories.`,
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
   zyre call status --all --json
@@ -83,7 +84,7 @@ may be repeated. In a glob, ** matches any number of directories.`,
 	}
 	fs := cmd.Flags()
 	fs.BoolVar(&f.all, "all", false, "call every node that offers the service")
-	fs.StringVar(&f.to, "to", "", "call this `peer` only: a member, a name, an ID, or its first digits")
+	fs.StringVar(&f.to, "to", "", "call only this `peer` (member or node name, ID or ID prefix)")
 	fs.BoolVar(&f.idempotent, "idempotent", false, "retry on another node if the first is lost; the call may run twice")
 	fs.BoolVar(&f.raw, "raw", false, "print only the unmodified bytes of the answer")
 	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a node that offers the service")

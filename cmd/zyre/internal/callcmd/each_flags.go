@@ -32,7 +32,7 @@ type eachFlags struct {
 
 func (e *eachFlags) add(fs *pflag.FlagSet) {
 	fs.BoolVar(&e.on, "each", false, "make one call for each line of standard input")
-	fs.IntVar(&e.jobs, "jobs", 0, "run up to `N` jobs concurrently (default: all that fit)")
+	fs.IntVar(&e.jobs, "jobs", 0, "run up to `N` jobs concurrently (default: no limit)")
 	cli.PathVar(fs, &e.with, "with", "run the jobs in a copy of this `directory`")
 	cli.PathVar(fs, &e.junit, "junit", "write the results to this `file` as JUnit XML")
 	cli.PathVar(fs, &e.joblog, "joblog", "write a line to this `file` for each finished job")

@@ -45,14 +45,15 @@ message. The environment contains ZYRE_SERVICE, ZYRE_CALLER (an ID) and
 ZYRE_CALLER_NAME. The caller's authenticated identity is in ZYRE_PEER_KEY,
 ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES.
 
-While --parallel commands are running, further calls go to other nodes. On
-Ctrl-C or SIGTERM, zyre stops accepting calls and waits for running commands. A
-second signal stops them and all their child processes.
+--parallel limits how many commands run concurrently. At that limit, further
+calls go to other nodes. On Ctrl-C or SIGTERM, zyre stops accepting calls and
+waits for running commands. A second signal stops them and all their child
+processes.
 
 With --workspace, the jobs of "zyre call --each --with DIR" run in a copy of the
-caller's DIR, so callers can run any code here: see "zyre roster --help". Jobs
-get ZYRE_JOB_NUMBER and ZYRE_JOB_SLOT (from 1 to --parallel). ZYRE_BUILD_CACHE
-is a directory that is kept between runs.
+caller's DIR. This lets callers run any code on this host; to restrict them, see
+"zyre roster --help". Jobs get the variables ZYRE_JOB_NUMBER, ZYRE_JOB_SLOT
+(from 1 to --parallel) and ZYRE_BUILD_CACHE, a directory kept between runs.
 
 --allow-setup lets callers run a setup command and set environment variables.
 Both can bypass any checks that COMMAND makes.`,

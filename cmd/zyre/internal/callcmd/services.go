@@ -21,7 +21,7 @@ func NewServices() *cobra.Command {
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "services",
-		Short: "List the services of the mesh, with their calls",
+		Short: "List the services on the mesh, with call statistics",
 		Long: `List each instance of each service, with its number of calls and failures and
 its average processing time. A dash means that the node does not report a value.
 Nodes that the roster does not allow to serve a service are omitted.`,

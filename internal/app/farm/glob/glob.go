@@ -24,7 +24,7 @@ const (
 	maxCommas = 12
 )
 
-// Advice ends the warnings about a pattern that matches nothing.
+// Advice is appended to warnings about a pattern that matches nothing.
 const Advice = "patterns are relative to the --with directory, and **/ matches any subdirectory"
 
 // A List is a list of valid patterns.

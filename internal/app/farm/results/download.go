@@ -120,5 +120,5 @@ func (d *Download) discardIncomplete() {
 	}
 	_ = d.file.Close() // Its content is not needed.
 	d.file = nil
-	d.err = cmp.Or(d.err, d.dir.root.Remove(d.temporaryName()), fmt.Errorf("the transfer of %q was cut short", d.name))
+	d.err = cmp.Or(d.err, d.dir.root.Remove(d.temporaryName()), fmt.Errorf("the transfer of %q was interrupted", d.name))
 }

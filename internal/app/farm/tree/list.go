@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
-// tooLargeAdvice ends the errors about a tree that exceeds a limit.
+// tooLargeAdvice is appended to errors about a tree that exceeds a limit.
 const tooLargeAdvice = "choose a smaller directory, or add what the jobs do not need to .gitignore"
 
 // These files identify directories that snapshots exclude, because a tree that contained its own
@@ -185,7 +185,7 @@ func (l *lister) addLink(name string) error {
 	}
 	inside = filepath.ToSlash(inside)
 	if !staysInside(name, inside) {
-		l.warn("%s is skipped: its target %s may be outside the tree", name, target)
+		l.warn("%s is skipped: its target %s may be outside the --with directory", name, target)
 		return nil
 	}
 	l.entries = append(l.entries, entry{kind: kindLink, path: name, target: inside})

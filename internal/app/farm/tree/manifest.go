@@ -99,7 +99,7 @@ func (m *Manifest) pack() ([]byte, error) {
 		return nil, err
 	}
 	if len(plain) > maxUnpacked || packed.Len() > maxPacked {
-		return nil, errors.New("the list of its files is too long: " + tooLargeAdvice)
+		return nil, errors.New("its file list is too long: " + tooLargeAdvice)
 	}
 	return packed.Bytes(), nil
 }

@@ -49,7 +49,7 @@ var baseNamePattern = regexp.MustCompile(`[\w-]*$`)
 // little space.
 func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) (*Checkout, error) {
 	if treeSize > w.limit {
-		return nil, fmt.Errorf("the tree needs %s, and its workspace has %s: raise --workspace-size there",
+		return nil, fmt.Errorf("the files need %s, but the workspace is limited to %s: raise --workspace-size on the worker",
 			console.SizeText(treeSize), console.SizeText(w.limit))
 	}
 	label := baseNamePattern.FindString(origin)
@@ -187,7 +187,7 @@ func (c *Checkout) enforceQuota(size int64) error {
 	if fits || size <= share {
 		return nil
 	}
-	return fmt.Errorf("the run has grown to %s in a workspace of %s: raise --workspace-size there",
+	return fmt.Errorf("the run has grown to %s in a workspace of %s: raise --workspace-size on the worker",
 		console.SizeText(size), console.SizeText(w.limit))
 }
 

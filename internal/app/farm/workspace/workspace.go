@@ -45,7 +45,7 @@ const (
 )
 
 // ErrFull means that active runs occupy the space that a tree needs. A later attempt may succeed.
-var ErrFull = errors.New("other runs fill the workspace")
+var ErrFull = errors.New("the workspace is full because other runs are using it")
 
 // A Workspace is a directory of checkouts. It never touches other files in that directory.
 type Workspace struct {

@@ -30,12 +30,30 @@ mutants: ## check that the tests detect planted bugs
 cross: ## build for every platform, and test 32-bit and big-endian builds
 	.ci/run cross narrow
 
+# Notes on zyre bench, which several of these targets run:
+# - The two ends of a benchmark (sink and flood, or echo and rtt) must start within 10 s of each other.
+# - fan, and mesh without --processes, run N nodes in one process and need about 2 * N * N file
+#   descriptors. They check the limit before they start.
+# - Memory figures come from the kernel on Linux, and from the Go runtime on other systems.
+# - Every benchmark writes a profile with --cpu-profile FILE, for "go tool pprof -top FILE".
+#   "perf record -g" also shows the kernel.
+# - "zyre bench all --help" shows how to save a baseline, and how to compare with it later.
+# - To compare any two builds, run them alternately ten times each, and compare their CPU time
+#   (user + sys of time) with benchstat.
+#
+# Two Go benchmarks have no table in docs/reference/performance.md. The first compares the posting of
+# letters, which the disk limits, with appending to a file. The second compares the log's own msgpack
+# codec with go-msgpack:
+#   go test ./letters -run '^$' -bench Post -benchtime 30000x
+#   go test ./zrelog -run '^$' -bench .
 bench: ## run every Go benchmark briefly
 	go test -run '^$$' -bench . -benchmem -benchtime 200ms ./...
 
 bench-log: ## measure log writes, and searches in ten million records (several minutes, 2 GB)
 	go test -count=1 -timeout 60m -run 'TestStorm$$|TestLarge$$' ./zrelog/store/sqlite -storm 30s -large 10000000
 
+# With FLAGS=--encrypted, each round measures encrypted nodes, plain nodes, crypto/tls and libzmq
+# with CURVE. Ratios are computed per round.
 bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compiler and libzmq3-dev
 	interop/bench-libzmq.sh $(FLAGS)
 
@@ -55,6 +73,8 @@ bench-wear: ## measure the disk writes of map keepers, with and without --flush 
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
 		go test -count=1 -timeout 15m -v ./internal/suite/powercut -run Wear -program "$$dir/zyre" -wear 10m
 
+# Needs iproute2, nftables and /dev/net/tun. ROWS="calls stream" selects two rows, and
+# ZYRE_TEST_ENCRYPT=1 enables encryption.
 bench-wifi: ## measure messages, calls and files on emulated WiFi; ROWS selects rows (six minutes; root, Linux)
 	go run ./tester/internal/cmd/benchwifi $(ROWS)
 

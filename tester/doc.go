@@ -13,4 +13,41 @@
 // stay connected.
 //
 // The package reads no clock, starts no goroutine and does no I/O.
+//
+// # What a seed determines
+//
+//   - Nodes: there are 5 to 12, each with its own timeouts and limits. Some share a machine, belong
+//     to other clusters, or use only static peers. In some runs, half of the nodes imitate the wire
+//     behavior of C Zyre, pyre, zyre.js or go-zeromq/zyre. In one run out of four, some imitate an
+//     old go-zyre release that cannot resume sessions.
+//   - Network: lost, delayed and duplicated beacons, and the latency, bandwidth and buffers of
+//     connections. The profile is lan, wifi, phone or hostile.
+//   - Traffic: message rates and sizes. In one run out of 32, sequence numbers wrap around.
+//   - Faults, at random times: see [FaultKind]. A node that crashes, stops or loses power may
+//     return with another ID or port.
+//
+// # Invariants
+//
+// During the faults, every engine step must follow the rules in tester/mutants/README.md. After the
+// faults:
+//
+//   - All nodes of a cluster connect within three beacon intervals (five if third-party
+//     implementations take part), plus eight times the longest network delay. This limit grows by 2
+//     s after one address change, and by 4 s after several. A static peer is dialed at least every
+//     10 s.
+//   - Once the longest expiry timeout has passed, no node sends another HELLO. Until then, none
+//     sends more than three to the same peer.
+//   - Once the applications stop sending, every message has either arrived or been reported lost by
+//     an EXIT. All nodes agree on group membership, and each group has one leader.
+//
+// # Other scenarios
+//
+// Elections, restarts and address changes have their own scenarios. The timing tables in testdata
+// are checked by tests too:
+//
+//	go test ./tester -run 'Elections|Restarts|Moves'
+//	ZYRE_TEST_LONG=1 go test ./tester -run 'Table$'    # the fast rows of the tables
+//	go test ./tester -run 'Table$' -tables -rewrite    # rewrite all rows; takes a minute
+//
+// In a long run, TestElections simulates 5000 groups of 2 to 20 nodes.
 package tester

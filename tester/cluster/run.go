@@ -1,8 +1,3 @@
-// Package cluster is part of tester: it runs fault scenarios on a virtual network of several hosts.
-// Each host is a network namespace with real processes. Links are cut and restored, interfaces go
-// down, addresses change, and processes are suspended or killed. Each scenario has quantitative
-// expectations, and package check verifies the mesh guarantees. The requirements are those of
-// package netlab.
 package cluster
 
 import (

@@ -10,6 +10,9 @@
 // load on the network and the agent's host, with up to MaxNodes nodes. Without a token of at least
 // MinToken bytes, an agent serves loopback only.
 //
+// Of an agent's nodes, up to 200 can be killed or suspended. A controller cannot make an agent dial
+// an arbitrary address.
+//
 // # Messages
 //
 // Each message is a whisper of three frames: a JSON header (see envelope), a body, and an
@@ -26,5 +29,6 @@
 //	                ←     answer, after the last records
 //
 // If the controller leaves the mesh, the agent stops all nodes. If an agent leaves, the run
-// continues without it.
+// continues without it, and its nodes count as crashed. An agent that has lost its controller waits
+// for the next run.
 package remote

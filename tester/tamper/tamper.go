@@ -1,7 +1,3 @@
-// Package tamper is part of tester: it corrupts the traffic of running nodes. All their connections
-// and beacons pass through a proxy that flips, removes, repeats, reorders, truncates and inserts
-// bytes. The nodes must survive this, reconnect afterwards, and leak no resources. Secure nodes
-// must not accept forged data.
 package tamper
 
 import (

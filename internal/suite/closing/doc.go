@@ -1,3 +1,6 @@
 // Package closing tests that every public type with a Close method can be closed at any moment.
 // It contains only tests.
+//
+// The tests call each method before, during and after Close, with a canceled context, and from
+// handlers. make race repeats them under the race detector.
 package closing

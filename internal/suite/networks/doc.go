@@ -2,4 +2,11 @@
 //
 // It contains only tests, one for each situation that docs/guide/discovery.md lists. They need root on
 // Linux. Run them with make networks.
+//
+// The tests check that whispers, calls, files and logging work in both directions, that sessions
+// and transfers survive an address change, and that --listen, --interface and --no-reverse keep a
+// node out of a mesh.
+//
+// They do not use WireGuard or Docker. They emulate a VPN with an interface that delivers no
+// broadcasts or multicasts, and a container with a namespace behind NAT.
 package networks

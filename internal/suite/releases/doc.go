@@ -2,4 +2,13 @@
 //
 // It contains only tests. Run them with make releases, which builds the programs from the git
 // history.
+//
+// TestRosterOnEightHosts runs zyre in network namespaces, with the rules from docs/guide/roster.md.
+// A sensor attempts forbidden actions, using both the current version and an old release that
+// enforces no rules. The owner then removes the sensor while another device is offline.
+//
+// TestFarmOnFiveHosts distributes this repository's quick tests over three workers, breaks one test
+// and kills one worker. The other results must match a local run, and a worker from a release
+// without workspaces must receive no jobs. ".ci/run releases" tests six small packages this way,
+// and ".ci/run farm" tests all of them.
 package releases

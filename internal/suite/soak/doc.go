@@ -2,5 +2,58 @@
 // package zyretest, and check the guarantees that the guides describe.
 //
 // Each layer has one file with its workload and checks. conditions_test.go defines the network and clock
-// faults. docs/reference/testing.md lists the commands.
+// faults. docs/reference/testing.md shows how to run them.
+//
+// # Conditions
+//
+//   - TestChaos injects all kinds of faults for three minutes, in meshes with beacons, encryption,
+//     gossip or static peers.
+//   - TestLasting uses links of 64 kbit/s to 1 Mbit/s, round trips of up to 1 s, hour-long
+//     partitions, wrong clocks, and 16 nodes that act simultaneously.
+//   - TestPaths, TestPathsOnSlowLinks and TestPathsChange use reverse and relayed connections under
+//     faults, on slow links, and while firewalls change. Sessions must move to the best available
+//     path without losing messages.
+//   - TestBridges applies similar conditions to two sites, four bridges and a NATS server.
+//
+// # Roster
+//
+// In TestRoster, five members attempt every action, whether or not the rules allow it. One member
+// enforces no rules, and another may offer outdated or forged rosters. While faults are injected,
+// the owner changes the rules and removes members. The test runs one seed by default, and four in a
+// long run. To run more:
+//
+//	go test ./internal/suite/soak -run Roster -roster-seeds 1000 -cpu 1 -timeout 1h
+//
+// # Related tests in other packages
+//
+// Two tests repeatedly kill real processes. The first kills the workers of a service, and the
+// second kills the sender and the receiver of letters:
+//
+//	go test ./service -run TestKilledWorkers -v -kills 300
+//	go test ./letters -run TestKilledAtAnyMoment -v -kills 200
+//
+// The lease, map and bridge engines have model tests in their own packages. These cover what the
+// virtual network cannot: frozen processes, clock drift, and the causal order of writes.
+//
+// In the chat's soak test, ten simulated users chat through crashes, partitions and wrong clocks.
+// All must end with the same complete history, and see each whisper once. TestChatOverEveryPath
+// does the same over reverse and relayed connections.
+//
+//	ZYRE_TEST_LONG=1 go test ./internal/app/chat/talk -run ADay -hours 24 -seeds 4 -timeout 1h
+//
+// To check that the terms of a lease never overlap, run this as root. It kills, freezes and
+// partitions holders in 102 takeovers:
+//
+//	ZYRE_TEST_LONG=1 go test ./cmd/zyre/internal/leasecmd -run NeverOverlap -takeovers 34
+//
+// TestSimulatedRollOuts, in internal/app/rollout, runs 1,000 roll-outs from two hosts with random
+// power cuts, clocks and lost state.
+//
+// This test shows the load on the publisher of a file when receivers send corrupt data, freeze or
+// leave:
+//
+//	go test ./content/swarm -run TestTrouble -v
+//
+// Package internal/suite/closing tests Close, and package internal/suite/releases tests a roster
+// and a job farm on several hosts.
 package soak

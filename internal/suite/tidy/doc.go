@@ -7,4 +7,8 @@
 // A rule is a function from a Tree to Findings. Each rule is tested on small trees
 // that violate it, and TestRepository applies all rules to the repository. A
 // finding reports the file, the line and the fix.
+//
+// Every path, package, test, benchmark, fuzzer, test flag, make target and CI step that a page
+// mentions must exist. The sh blocks of the pages listed in docs/shell_test.go are also run, by "go
+// test ./docs", except for their go and make commands.
 package tidy

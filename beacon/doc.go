@@ -29,4 +29,13 @@
 // All Beacons of a process share one goroutine that watches the interfaces. Beacons on the same
 // port also share their sockets: one receiving socket and goroutine per address family, and one
 // sending socket per address. A process must stay in one network namespace.
+//
+// # Choosing interfaces
+//
+// If an interface has two IPv4 addresses in the same subnet, beacons are sent from the first.
+//
+// If a selector contains only exclusions, such as !eth1 or !::/0 (no IPv6), they are removed from
+// the default selection. Otherwise a node uses, and accepts connections on, only the listed
+// interfaces. If an interface does not exist yet, the node waits for it. An exclusion overrides the
+// other entries.
 package beacon

@@ -11,4 +11,64 @@
 // If a node shouts faster than the link to the server allows, its shouts queue up in the bridge's
 // node, and delay those of other nodes. If you expect such traffic, shorten that queue by setting
 // Limits.EventMsgs to about 2000 in the zyre.Config of the bridge's node.
+//
+// # Credentials
+//
+// For "zyre bridge", --tlsca requires TLS, and trusts only those CAs. The environment variables are
+// less strict than the flags, because they might have been set for another NATS server:
+//
+//   - NATS_CREDS is used only if there is no user in the URL, no --creds and no --nkey. NATS_NKEY
+//     is the last choice.
+//   - NATS_CA adds to the system's CAs.
+//   - A variable is ignored, with a message, if its file is invalid or the server does not need it.
+//     Use tls:// to require TLS.
+//
+// The bridge never prints the password in its URL. Special characters in that password need
+// escaping in only two cases: write %25 for a % that precedes two hex digits, and %2C for a comma
+// if the password also contains @, because commas separate server URLs.
+//
+// # Slow links
+//
+// Per round trip, a bridge sends at most 256 KiB of shouts, or one larger message. The same limit
+// applies to each call's response. A NATS server disconnects a client if one write takes over 10 s.
+// Without TLS, the built-in server ("zyre bridge --hub") keeps waiting while the write makes
+// progress.
+//
+// # Failures
+//
+// A bridge keeps trying to reach its server, and logs the failure once a minute. "zyre bridge"
+// gives up, with exit code 1, only if the server rejects its first login.
+//
+// A shout may arrive twice if it is in flight when a bridge is killed or freezes for 2 s, or when
+// both of a site's bridges lose their server connections. Identical shouts within 2 s of a failover
+// may be merged into one. Each bridge logs the lost shouts that it detects, with their origin,
+// count and cause, at most every 10 s.
+//
+// When a bridge applies backpressure to a node, other nodes' shouts wait behind a few thousand of
+// that node's shouts.
+//
+// If no other site exports a service, a call to it waits, and the bridge logs the reason after 6 s.
+// If a link or the remote bridge fails, the call fails with code 502. If the remote host loses
+// power, detecting that takes minutes, unless you lower the server's ping_interval. A response that
+// exceeds the server's max_payload is split into parts, unless the caller is a plain NATS client.
+//
+// A bridge logs a missing roster permission, and picks up rule changes within about 2 s.
+//
+// # Clusters
+//
+// A NATS micro service is visible in all clusters, unless its subjects start with
+// zyre.CLUSTER.call., which limits it to that cluster.
+//
+// # Mixed versions
+//
+// Bridges of all releases work together, even within a site. For the following guarantees, some of
+// them must run a release later than 0.1.0:
+//
+//   - Clusters isolate services only if every importing bridge is upgraded. Upgrade these first.
+//   - Responses are never truncated, even if max_payload is below 1 MiB or a link breaks, once
+//     every exporting bridge is upgraded.
+//   - Calls to a dead bridge fail, idempotency keys work across sites, and overlapping outages lose
+//     no shouts, once both ends are upgraded.
+//   - Restarting a bridge causes no duplicate shouts on a slow local network, once all bridges of
+//     the site are upgraded.
 package bridge

@@ -32,11 +32,21 @@
 // and again before it gives the file its final name. When the rules change, the receiver requests
 // rejected files again.
 //
+// If two members publish the same name, receivers keep the version of the member that most recently
+// connected or changed its file. A rule change stops the transfers that it denies.
+//
+// Attachments sent between "zyre chat" users need no rule, but "zyre receive" accepts an attachment
+// only if its sender has the publish permission.
+//
 // # Locally modified files
 //
 // A received file that was modified in the inbox is not replaced or deleted, unless Options.Overwrite is
 // set. Instead, the receiver gets a Failed event, and so does the publisher of a new version. That
 // version is retried, and arrives once the modified file has been renamed or removed.
+//
+// The retries use exponential backoff from 2 s to 15 minutes, for as long as the sender is running.
+// If the sender deletes or renames a modified file, the copy stays, and is treated as a file that
+// the local user created.
 //
 // # Large files
 //
@@ -54,12 +64,34 @@
 // key. Files are compressed in transit as long as the link is slower than the compressor. Both
 // features need a version of this library that supports them at both ends.
 //
+// A file is sent in full if the receiver's old version was moved or modified.
+//
 // # Server discovery
 //
 // A node announces its server by joining a group whose name contains the endpoint: see [Prefix].
 // Programs based on the ZeroMQ Guide put the endpoint in the X-FILEMQ header instead, which this
 // package also recognizes. To let them find your server, choose a fixed port with Options.Listen,
 // and start the node with that header set to the server's endpoint.
+//
+// # Case-insensitive file systems
+//
+// On Windows, macOS and exFAT, a.txt and A.txt are the same name. If A.txt arrives after a.txt, the
+// receiver treats that as a rename, provided that the sender deleted a.txt or both have the same
+// content. Otherwise, A.txt is rejected until you remove a.txt. The same applies to "zyre track"
+// and "zyre filemq".
+//
+// # Older releases and other implementations
+//
+// Older releases and third-party implementations connect to the publisher's FILEMQ port
+// (Options.Listen). Older releases also use a second port, if it is reachable, for pieces.
+//
+// A C client receives only files that change after it connects, and none that are published to a
+// group. It neither verifies nor acknowledges them.
+//
+// # Resuming
+//
+// A transfer resumes even after either side restarts, unless the receiver had to discard the
+// partial file to make space for another.
 //
 // # Goroutines
 //

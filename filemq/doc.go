@@ -8,6 +8,16 @@
 // deletions. Package filemq/dirstore implements them for a directory. Package filemq/engine
 // implements the protocol as state machines, which this package drives over TCP.
 //
+// # Links
+//
+// Clients reject names that end in .ln, because a C server would treat such files as links. Set
+// ClientConfig.Links to accept them.
+//
+// # Limits
+//
+// A message can be up to 16 MiB from a client, and 8 MiB from a server. The idle timeout is 60 s on
+// a server, and 20 s (four times ClientConfig.Interval) on a client.
+//
 // # Goroutines
 //
 // Every listener and connection runs the goroutines described in package link. In addition, a Server

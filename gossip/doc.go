@@ -36,6 +36,9 @@
 // of the endpoint, so that new leaves do not dial the node, and C nodes log it. A node publishes it
 // when it stops, and for a peer that has sent GOODBYE or whose process has exited.
 //
+// A node publishes the local address of its connection to the hub, unless zyre.Config.Listen,
+// Interface or Advertise overrides it.
+//
 // # Observed endpoints
 //
 // A node behind NAT publishes an address that others cannot dial. Its hub then publishes a second
@@ -47,6 +50,9 @@
 // does so if the hub has an ID in READY: its HELLO has the body of a PUBLISH, with the key
 // "observed". The value is "ID,address", with the local address of the connection, or empty if
 // the leaf is not a node. The hub answers with such a HELLO, whose value is empty.
+//
+// Peers try both the published and the observed endpoint. CZMQ and older go-zyre releases do not
+// support the observed one.
 //
 // # States of a tuple
 //
@@ -75,4 +81,10 @@
 //
 // The implementation is based on the observed behavior of CZMQ 4.2. docs/design/discovery.md
 // describes the differences.
+//
+// # Recovery
+//
+// If a hub fails, nodes stay connected to each other, and redial the hub with exponential backoff
+// from 0.1 s to 2 s. After a network partition, nodes reconnect within about a minute, or four
+// minutes if more than 32 nodes were unreachable.
 package gossip

@@ -37,6 +37,9 @@
 // several voters that run as the same member count as one. They count as more only if there are more
 // voters than members with the vote permission.
 //
+// If the holder loses its permission, its term ends immediately. If a voter loses its permission, a
+// term that depends on its vote ends within 4 s.
+//
 // # Choosing voters
 //
 // Two machines are not enough, because neither can distinguish a crash of the other from a network
@@ -46,4 +49,19 @@
 // Each voter's file starts with the highest epoch that the voter has seen. Copy the file with the
 // greatest such number to every voter on the new list, and then restart the nodes. Never restore a
 // voter's file from a backup, and never run two copies of a voter.
+//
+// # Slow links
+//
+// At 64 kbit/s with a 1 s round trip, large calls in both directions can delay renewals enough to
+// end a term.
+//
+// # The voter's file
+//
+// The state file is one line with three fields: the highest epoch seen, the epoch of the last
+// promise, and the holder's ID. If the file is moved or replaced by an older copy, a running voter
+// logs a warning and writes it again. A voter never overwrites a file that is locked or has another
+// format.
+//
+// A voter with a full disk renews its current promise, but makes no new ones. On a slow disk,
+// saving the file plus one round trip must take less than 1.8 s.
 package lease

@@ -45,4 +45,21 @@
 //   - If a receiver has handled a letter but cannot save its receipt, it retries the write every
 //     second. Until that succeeds, it handles no other letters, and reports the error to their
 //     senders.
+//
+// A box restored from a backup resends the letters that were queued at backup time, and receivers
+// discard the duplicates. If a box is moved without its write-ahead log, NAME-wal, no new box can
+// be created under that name.
+//
+// # Clock changes
+//
+// While the box is open, clock jumps of over 5 s do not change when letters expire. A jump while
+// the box is closed counts as elapsed time. However, if a letter appears to have expired over 180
+// days ago, the box assumes that the clock was wrong, logs a warning, and restarts the letter's
+// lifetime.
+//
+// # Members
+//
+// A letter to a member (Letter.Member) goes only to a node with that member's key. If several
+// nodes have that key, the one that has the member's name is preferred. The key is looked up when
+// the letter is sent, so the sending program needs the roster or keyring too.
 package letters

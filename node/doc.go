@@ -31,4 +31,17 @@
 // The sources are RFC 36 (ZRE), RFC 20 where that is silent, and the observed behavior of the C,
 // Python, JavaScript and Go implementations. docs/protocols/zre.md lists the function that
 // implements each SHALL.
+//
+// # Timeouts on slow links
+//
+// A peer exits with the reason "expired" if a message has started to arrive, but less than 1 KiB
+// more arrives within zyre.Config.Expired. The same happens after about that time if two nodes keep
+// reconnecting, but no message gets through.
+//
+// go-zyre 0.1 and third-party implementations count only complete messages as activity, so they
+// disconnect a sender whose message takes longer than their timeout to arrive. The sender finds out
+// from the EXIT event or from Close.
+//
+// Senders that run an older release cannot tell a slow receiver from a stalled one. Their calls are
+// delayed by the backlog, and they may disconnect the receiver.
 package node

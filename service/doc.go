@@ -50,6 +50,29 @@
 // that they do not delay small calls. On a slow link, set an idle timeout with [Patience] instead of
 // a deadline.
 //
+// A split message is reassembled before your code sees it. Messages are not split if the peer runs
+// an older release or a third-party implementation.
+//
 // The protocol takes a few lines to implement in another language: see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/protocols/services.md.
+//
+// # Permissions
+//
+// With a roster, callers ignore instances that lack the "serve" permission. If there are only such
+// instances for 3 s, the call fails with an error that matches both roster.ErrDenied and
+// [ErrNoInstance]. For "zyre call", --wait sets that time.
+//
+// Rule changes also affect calls in progress. If a caller loses its permission, its queued calls
+// are rejected, but running handlers finish. If an instance loses its permission, its callers treat
+// it as if it had disappeared.
+//
+// # Reserved names
+//
+// go-zyre's own services need no "call" or "serve" rule. They are the built-in endpoints of
+// map/NAME, lease/NAME and zyre-chat/NAME, the service zyre-results, and the service "files" for
+// requests created by Content.Offer. In a mesh with a roster, "zyre serve" and "zyre inbox" refuse
+// to use these names.
+//
+// Any member may also call the endpoints $ping, $info and $stats. Every other name needs a rule,
+// even a similar one such as files.list.
 package service

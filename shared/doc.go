@@ -22,12 +22,33 @@
 // key wins. Clocks need not be synchronized. A write always wins over the values that its writer had
 // seen, and a wrong clock on another member cannot make an entry expire early.
 //
+// Each member measures an entry's time to live (TTL) from the moment it receives the entry.
+// However, if a persistent replica restarts with a wrong clock, its stored entries may expire too
+// early or too late: see [Options].
+//
 // # Permissions
 //
 // With a roster, a member accepts an entry only if the sending peer has the "write" permission for the
 // entry's key, or the "keep" permission for the map. The "keep" permission lets a member pass on
 // entries that others wrote. For entries to remain available after their writers have left, at least
 // one member needs that permission.
+//
+// A member with the "keep" permission is called a keeper. Without a keeper, "zyre map get", "set"
+// and "del" fail unless a member that may write the key is online. "zyre map ls" and "watch" wait
+// 2 s for a keeper, and then merge the writers' copies. Keepers also supply the map's time. Without
+// one, each writer uses its own clock, so an older value can win over a newer one if a clock goes
+// back.
+//
+// A member with only the "write" permission cannot change keys outside its permission, but a
+// malicious one can still:
+//
+//   - Fill the map to its limits, or evict the tombstones (deletion records) of other keys.
+//   - Forge the writer ID and timestamp of its own entries. To know who wrote an entry, do not rely
+//     on Entry.By: use a {name} rule, which requires the writer's name in the key.
+//   - Stall Open, "zyre map ls" and "zyre map watch" by not responding. If a keeper is online, Open
+//     waits at most 10 s.
+//   - Craft collisions in the hashes that members use to compare their copies, which delays the
+//     repair of a missing entry.
 //
 // # Limitations
 //
@@ -37,4 +58,14 @@
 //
 // The members' copies can differ while messages are in flight. A deleted key can reappear if a member
 // stays offline while 100,000 other keys are deleted.
+//
+// # Persistence
+//
+// If the file in Options.File is moved, removed or truncated, the member writes it again. [Open]
+// fails if the file is in use or is not a map file, but recovers a damaged file. A slow disk blocks
+// only the writer, not readers or the node.
+//
+// With Options.FlushInterval, a replica also writes when it exits cleanly, and when 16 MiB of
+// changes are pending. "make bench-wear" measures the reduction in disk writes on ext4, excluding
+// write amplification inside an SD card.
 package shared

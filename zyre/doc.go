@@ -101,6 +101,37 @@
 // authenticated, so a node treats them only as hints about where to dial. A secure node does not
 // connect to insecure ones.
 //
+// With Security.Known, a peer without a persistent ID adds a line to the file every time it starts,
+// and new peers are rejected once the file contains 10,000 IDs.
+//
+// # Discovery
+//
+// Whenever a static peer (Config.Peers) is disconnected, the node redials it with exponential
+// backoff from 0.1 s to 10 s. A host name is resolved on every attempt, and its addresses are
+// dialed 250 ms apart. A link-local address should include the interface, as in
+// tcp://[fe80::5%eth0]:41000. Otherwise the node tries the address on every interface.
+//
+// Config.Advertise works even if several containers have the same internal address and port.
+// Config.Listen and Config.Interface also restrict whom a node connects to. For example, a node
+// that listens on 127.0.0.1 connects only to nodes on the same host, even if a relay is available.
+//
+// On Linux, two go-zyre nodes stay connected if an interface is down for less than Config.Expired.
+//
+// # Low power
+//
+// With Config.LowPower, a node takes longer to detect an unresponsive peer or gossip hub:
+//
+//	                                                    Default  Low power
+//	Evasive: the peer loses power or its network        5.5 s    8 s
+//	Evasive: an idle peer that does not use beacons     5.5 s    32 s
+//	Evasive: only the TCP connection fails              5.5 s    32 s
+//	Exit                                                30 s     60 s
+//	gossip hub timeout                                  16 s     30 s
+//
+// A keyring or roster is reloaded every 2 s instead of every second. Leases, calls and maps are not
+// affected. While a third-party implementation is connected, a low-power node sends a beacon every
+// second, and pings that peer after 5 s of silence.
+//
 // # Concurrency
 //
 // All methods are safe for concurrent use. The node calls the application only through Config.Logger,

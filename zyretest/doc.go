@@ -17,4 +17,11 @@
 //	nodes := zyretest.Mesh(t, 3)
 //
 // For a guide, see https://github.com/zyremesh/go-zyre/blob/main/docs/guide/test-your-application.md.
+//
+// # Bridges in a simulation
+//
+// A bridge that loses its server blocks virtual time, because the NATS client holds a mutex while
+// it reconnects. The client also keeps timers in a global pool. The tests in
+// internal/suite/soak/nats_test.go work around both problems, with a custom dialer and by calling
+// runtime.GC twice before each simulation.
 package zyretest

@@ -29,6 +29,12 @@
 // new address until it has declared the old member dead. Nodes of other clusters, and members
 // without valid metadata, are not dialed.
 //
+// # Timeouts
+//
+// SWIM detects a failed member in 5 to 10 s. The member's peers then ping it, and report EXIT if it
+// does not answer within 2 s. Without zyre.SwimConfig.WAN, SWIM's probes time out when the
+// round-trip time reaches 1 s.
+//
 // # Goroutines
 //
 // The driver runs one goroutine that joins and rejoins, in addition to those of memberlist. A memberlist

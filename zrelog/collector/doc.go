@@ -16,6 +16,13 @@
 // stops reading. Each reporter then buffers its newest records, up to the limits in its Options. Records
 // have sequence numbers, so the Collector detects missing ones, and stores a Gap record in their place.
 //
+// # Member names
+//
+// A collector with a roster or a keyring records the member name that belongs to each node's key.
+// The reporting node's member name is stored in the attribute nodemember, and that of the peer in
+// an ENTER event in peermember. The collector corrects a name that belongs to another key, and
+// appends ? to a member name that it cannot verify.
+//
 // # Goroutines
 //
 // In addition to those of its node and its own zrelog.Reporter, a Collector runs one goroutine that

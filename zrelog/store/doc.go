@@ -9,4 +9,14 @@
 // that is missing, or differs from the collector's clock by more than MaxSkew, the time of arrival
 // is used instead. Filters, ordering and retention all use the filing time; the record itself is
 // not modified. See Filed.
+//
+// # Text search
+//
+// A text search matches whole words, ignoring case and Unicode normalization. In languages written
+// without spaces, part of a word is enough: 日本 finds 日本語.
+//
+// # Drivers
+//
+// A database driver is linked into a program only if it imports zrelog/store/sqlite or
+// zrelog/store/postgres.
 package store

@@ -3,4 +3,100 @@
 //
 // The other parts of the application are in subpackages: talk is the protocol and its storage, ui draws
 // on the terminal, and web serves the page for guests.
+//
+// # Browser window
+//
+// If the user restarts the chat with --open, open tabs reconnect and send anything that was written
+// in the meantime. A chat started from the application menu prints no messages, so that they stay
+// out of the system log.
+//
+// # Addressing users
+//
+// If a command identifies a user by an ambiguous ID prefix, the chat asks for the full ID.
+//
+// # State directory
+//
+// Each mesh has its own history and queued whispers. The mesh is identified by --cluster, the
+// passphrase, the roster's owner and the keyring settings (--allow, --known and --cert), but not by
+// the network or port.
+//
+// If the directory is in use or is not writable, the chat prints a warning, uses a new ID and
+// stores nothing. If the disk is full, the chat keeps running and saves its state later.
+//
+// # Attachments
+//
+// /file makes a copy of each file, so later changes are not sent. No quotes are needed if the whole
+// argument is the name of one file. Hidden files and symbolic links inside a directory are skipped.
+//
+// /get overwrites nothing: a second plan.txt becomes "plan (2).txt", and a second holiday becomes
+// "holiday (2)".
+//
+// "zyre receive" and older chats get attachments as ordinary file transfers, except those from
+// guests and linked devices. A file larger than 4 GiB is sent only that way, so it reaches inboxes
+// but is not available to /get.
+//
+// # Inbox
+//
+// With --inbox, the chat also saves earlier attachments, as long as the sender's chat has not
+// exited since. Each one is saved only once, even if the user moves the file and restarts. An
+// interrupted download resumes when the sender reconnects. The browser window does not use the
+// inbox's copy. It downloads the file again, so someone who has it must be online.
+//
+// The flag --from excludes the selected peer's guests and linked devices, but /get can still
+// download their files.
+//
+// # Disk limits
+//
+// The chat caches attachments in its state directory, or in TMPDIR if it keeps no history. The
+// inbox bypasses the cache. These limits are checked before each transfer, and include the
+// transfers in progress:
+//
+//   - --reserve is the disk space that must remain free.
+//   - --max-file limits the size of one download, or of one upload from a browser.
+//   - --max-inbox limits the size of the inbox and, separately, the total size of cached downloads
+//     and guests' uploads.
+//   - --max-upload limits the size of one file from a guest. It is at most 4 GiB, which is the
+//     default.
+//
+// The cache holds four times --max-upload, but at least 8 GiB. That is also the most that the user
+// can send at a time. When the cache is full, the chat deletes downloads first, then guests' files,
+// and the user's own files last.
+//
+// # Scripts
+//
+// A line that is too long or is not valid UTF-8 reaches only the users who are online, and is not
+// stored. If a /join fails, the lines after it are not sent, so that they cannot end up in the
+// wrong room. At the end of its input, the chat waits until its whispers, files and history have
+// been delivered. With --state, an undelivered whisper or file is not a failure, because it is kept
+// for the next run.
+//
+// The plain output has these kinds of lines:
+//
+//	ann: hello                    a message in the current room
+//	ann in TEA: hello             a message in another room
+//	ann whispers: hello           a whisper
+//	2026-03-02 10:32 ann: hello   history, or a result of /search
+//	* bob is here, in CHAT        a notice
+//
+// A continuation line of a message is indented by eight spaces.
+//
+// # JSON output
+//
+// With --json, new messages have the type SHOUT or WHISPER, and earlier room messages have the type
+// HISTORY. Each message is printed once per run, and each batch of history is printed oldest first.
+// Earlier whispers are not printed. A message has these fields:
+//
+//   - "peer", "name" and "group" are the author's node, the author's claimed name, and the room.
+//   - "frames" is an array whose only element is the text. It is empty for an attachment.
+//   - "time" is when the message was sent, by this machine's clock, in RFC 3339 format.
+//   - "guest" has "id" and "host", if a guest sent the message.
+//   - "file" has "name", "size", "sha256", and the "number" for /get. Files that were sent together
+//     also have a "batch" with "id", "count" and a zero-based "index".
+//   - "key", "member" and "roles" are the author's authenticated identity. HISTORY events have at
+//     most "member". Forwarded history, and messages from guests or linked devices, have none of
+//     them.
+//
+// Transfers are reported as file events (see docs/reference/cli.md), plus "guest" and "batch" where
+// they apply. The type is DELIVERED or FAILED for this chat's inbox, SENT for a peer's inbox, and
+// SAVED or NOT_SAVED for /get.
 package chat

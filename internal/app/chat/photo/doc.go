@@ -1,4 +1,11 @@
 // Package photo creates thumbnails, and removes location data from photos without re-encoding them.
 //
 // All input is untrusted. The work and memory that one file can cause are limited before allocation.
+//
+// # Location data
+//
+// The package removes EXIF GPS data, XMP coordinates and place names, and the location tag of
+// videos. The supported formats are JPEG (including motion photos), PNG, WebP, HEIC, AVIF, TIFF,
+// raw formats based on TIFF, MP4 and QuickTime. Canon CR3 files, Fujifilm RAF files and videos with
+// a GPS track are unsupported.
 package photo

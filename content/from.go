@@ -35,9 +35,9 @@ func newFromList(guard *access.Guard, words []string, log *slog.Logger) fromList
 	policy := guard.Policy()
 	for _, text := range words {
 		w := &fromWord{text: text}
-		w.authenticated.Store(policy.IsProved(text))
+		w.authenticated.Store(policy.IsReserved(text))
 		l.words = append(l.words, w)
-		if policy.IsRoster() && !policy.IsProved(text) && !policy.IsRole(text) {
+		if policy.IsRoster() && !policy.IsReserved(text) && !policy.IsRole(text) {
 			log.Warn("no roster member has this name or role, so it matches no sender: see zyre roster list", "from", text)
 		}
 	}
@@ -52,7 +52,7 @@ func (l fromList) has(p *zyre.Peer, key curve.Key) bool {
 }
 
 func (w *fromWord) means(policy *access.Policy, p *zyre.Peer, key curve.Key) bool {
-	if policy.IsProved(w.text) {
+	if policy.IsReserved(w.text) {
 		w.authenticated.Store(true)
 	}
 	if policy.IsRoster() || w.authenticated.Load() {

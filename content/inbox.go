@@ -179,7 +179,7 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	}
 	err = b.Store.Delete(fileguard.With(ctx, guard), name, at)
 	if errors.Is(err, fileguard.ErrChanged) {
-		err = fileguard.ErrStays
+		err = fileguard.ErrNotDeleted
 	} else if err != nil {
 		return err
 	}

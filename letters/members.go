@@ -34,7 +34,7 @@ func (m members) NameOf(key curve.Key) string {
 
 func (m members) HasName(key curve.Key, name string) bool { return m.guard.Policy().HasName(key, name) }
 
-func (m members) IsProved(name string) bool { return m.guard.Policy().IsProved(name) }
+func (m members) IsReserved(name string) bool { return m.guard.Policy().IsReserved(name) }
 
 // MayServe defers the check of reserved services to the call, because it depends on the letter's body.
 func (m members) MayServe(key curve.Key, name string) bool {
@@ -55,7 +55,7 @@ func (b *Box) loadOwners(names []boxfile.Name) (map[zyre.ID]string, error) {
 	policy := b.guard.Policy()
 	var added []boxfile.Owner
 	for _, n := range names {
-		if policy.IsProved(n.Name) && !policy.IsProved(owners[n.Peer]) {
+		if policy.IsReserved(n.Name) && !policy.IsReserved(owners[n.Peer]) {
 			owners[n.Peer] = n.Name
 			added = append(added, boxfile.Owner{Peer: n.Peer, Member: n.Name})
 		}

@@ -155,7 +155,7 @@ func Add(ctx context.Context, path string, l Letter) (key string, err error) {
 	}
 	limits := box.Limits(stored).WithDefaults()
 	return p.result(f.Commit(ctx, func(tx *boxfile.Tx) error {
-		load, err := tx.RoughLoad()
+		load, err := tx.EstimateLoad()
 		if err == nil && limits.Room(load.Letters, load.Bytes, len(l.Body)) != nil {
 			load, err = tx.Load()
 		}

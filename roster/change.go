@@ -13,7 +13,7 @@ import (
 //
 // A name or role is at most 64 bytes long, must not start with a hyphen, and must not contain white
 // space or any of / \ * , { } #. Names and roles must be distinct even when case is ignored.
-func Init(dir, name string) error { return rosterfile.Folder(dir).Found(name) }
+func Init(dir, name string) error { return rosterfile.Dir(dir).Init(name) }
 
 // Add adds a member without an invitation, for example to provision a device image. It writes the
 // member's new key and a copy of the roster to memberDir. memberDir must be new or empty. After an
@@ -22,8 +22,8 @@ func Init(dir, name string) error { return rosterfile.Folder(dir).Found(name) }
 // The member's nodes learn of later changes when they connect to a member that has them, such as
 // the owner.
 func Add(ownerDir, memberDir, name string, roles ...string) error {
-	owner := rosterfile.Folder(ownerDir)
-	member := rosterfile.Folder(memberDir)
+	owner := rosterfile.Dir(ownerDir)
+	member := rosterfile.Dir(memberDir)
 	if err := member.CheckVacant(); err != nil {
 		return err
 	}
@@ -85,11 +85,11 @@ func SetRules(ownerDir, rules string) error {
 }
 
 func change(ownerDir string, edit rosterfile.Edit) error {
-	_, err := rosterfile.Folder(ownerDir).Change(edit)
+	_, err := rosterfile.Dir(ownerDir).Change(edit)
 	return err
 }
 
 // Leave deletes a member's key and roster from dir. In the owner's directory, it also deletes the
 // signing key. The member stays in the other members' rosters until the owner calls [Remove]. Running
 // nodes stay in the mesh until they are closed.
-func Leave(dir string) error { return rosterfile.Folder(dir).Leave() }
+func Leave(dir string) error { return rosterfile.Dir(dir).Leave() }

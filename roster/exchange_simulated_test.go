@@ -182,9 +182,9 @@ func TestTwoRostersWithOneNumber(t *testing.T) {
 
 func TestAMemberCannotForgeARoster(t *testing.T) {
 	mesh := rostertest.New(t, "gw call x", "gw", "s1")
-	genuine, err := rosterfile.Folder(mesh.Dir("s1")).Load()
+	genuine, err := rosterfile.Dir(mesh.Dir("s1")).Load()
 	must(t, err)
-	foreign, err := rosterfile.Folder(rostertest.New(t, "", "a", "b", "c", "d").Dir("a")).Load()
+	foreign, err := rosterfile.Dir(rostertest.New(t, "", "a", "b", "c", "d").Dir("a")).Load()
 	must(t, err)
 	edited := strings.NewReplacer("gw call x", "s1 * *", "serial ", "serial 9").Replace(string(genuine.Text))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -206,7 +206,7 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 
 func TestAConnectedMemberCannotBeReplaced(t *testing.T) {
 	mesh := rostertest.New(t, "")
-	owner, device := rosterfile.Folder(mesh.Dir("owner")), rosterfile.Folder(mesh.Dir("s1"))
+	owner, device := rosterfile.Dir(mesh.Dir("owner")), rosterfile.Dir(mesh.Dir("s1"))
 	cert, err := device.Prepare()
 	must(t, err)
 	r, err := owner.Admit(cert.PublicKey(), "s1", nil)

@@ -62,7 +62,7 @@ type Invitation struct {
 // device was added to the roster but never confirmed that it had joined, Invite returns an error that
 // says so. You can then invite the same name again.
 func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, roles []string, show func(Invitation)) (members []string, err error) {
-	in := &inviter{folder: rosterfile.Folder(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
+	in := &inviter{folder: rosterfile.Dir(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
 	replaces, err := in.folder.CheckInvitation(name, roles)
 	if err != nil {
 		return nil, err
@@ -97,7 +97,7 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 
 // inviter holds the state of one invitation.
 type inviter struct {
-	folder    rosterfile.Folder
+	folder    rosterfile.Dir
 	name      string
 	roles     []string
 	node      *zyre.Node    // the owner's node

@@ -142,10 +142,10 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 func TestTheOwnerDialsTheDevice(t *testing.T) {
 	for _, listed := range []bool{false, true} {
 		mesh := rostertest.New(t, "")
-		cert, err := rosterfile.Folder(mesh.Dir("s1")).Prepare()
+		cert, err := rosterfile.Dir(mesh.Dir("s1")).Prepare()
 		must(t, err)
 		if listed { // as after a join that has failed halfway
-			_, err = rosterfile.Folder(mesh.Dir("owner")).Admit(cert.PublicKey(), "s1", nil)
+			_, err = rosterfile.Dir(mesh.Dir("owner")).Admit(cert.PublicKey(), "s1", nil)
 			must(t, err)
 		}
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

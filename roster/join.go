@@ -33,7 +33,7 @@ func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity
 	if err != nil {
 		return zyre.Identity{}, err
 	}
-	folder := rosterfile.Folder(dir)
+	folder := rosterfile.Dir(dir)
 	cert, err := folder.Prepare()
 	if err != nil {
 		return zyre.Identity{}, err

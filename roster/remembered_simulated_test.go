@@ -35,7 +35,7 @@ func runBriefly(lan *zyretest.LAN, host string, cfg zyre.Config, other *device) 
 
 func wantRemembered(t *testing.T, dir string, count int) {
 	t.Helper()
-	if list, err := rosterfile.Folder(dir).Addresses(); err != nil || len(list) != count {
+	if list, err := rosterfile.Dir(dir).Addresses(); err != nil || len(list) != count {
 		t.Fatalf("remembered %v, %v; want %d addresses", list, err, count)
 	}
 }

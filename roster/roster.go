@@ -38,7 +38,7 @@ func Start(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error)
 // Security returns the zyre.Config.Security that [Start] would use. It is for packages that start their
 // own node, such as the log collector.
 func Security(dir string) (*zyre.Security, error) {
-	folder := rosterfile.Folder(dir)
+	folder := rosterfile.Dir(dir)
 	_, cert, err := folder.Open()
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ type List struct {
 
 // Read returns the roster stored in a member's directory.
 func Read(dir string) (*List, error) {
-	r, cert, err := rosterfile.Folder(dir).Open()
+	r, cert, err := rosterfile.Dir(dir).Open()
 	if err != nil {
 		return nil, err
 	}

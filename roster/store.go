@@ -12,7 +12,7 @@ import (
 // store holds the newest roster that a node knows, and keeps its directory at least as new. It is not
 // safe for concurrent use.
 type store struct {
-	folder  rosterfile.Folder
+	folder  rosterfile.Dir
 	newest  *rosterfile.Roster
 	seen    fs.FileInfo // the file that was read last
 	unsaved bool        // the directory's roster is damaged, or older than newest

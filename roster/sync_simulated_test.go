@@ -136,9 +136,9 @@ func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
 			t.Fatal("the first attempt has succeeded")
 		}
 		must(t, os.Remove(obstacle))
-		r, err := rosterfile.Folder(mesh.Dir("owner")).Load()
+		r, err := rosterfile.Dir(mesh.Dir("owner")).Load()
 		must(t, err)
-		must(t, rosterfile.Folder(mesh.Dir("s1")).Enter(r))
+		must(t, rosterfile.Dir(mesh.Dir("s1")).Enter(r))
 		addDevice(lan, "s1", mesh.Config("s1"))
 		must(t, <-in.done)
 	})

@@ -185,7 +185,7 @@ func (m *Mesh) shutDown() {
 //
 // Callers with a recent go-zyre release acknowledge the change. All others are given a few round trips.
 func (m *Mesh) linger() {
-	trips := minLinger + lingerTrips*peerwait.LongestTrip(m.node)
+	trips := minLinger + lingerTrips*peerwait.LongestRTT(m.node)
 	m.mu.Lock()
 	left := m.left
 	m.mu.Unlock()

@@ -51,7 +51,7 @@ func (n *Node) Owners(name string) (owners []Identity, reserved bool) {
 	for _, m := range policy.Owners(name) {
 		owners = append(owners, Identity{Key: m.Key, Name: m.Name, Roles: slices.Clone(m.Roles)})
 	}
-	return owners, policy.IsProved(name)
+	return owners, policy.IsReserved(name)
 }
 
 // guardOrNil returns the guard, or nil if g is nil.

@@ -61,8 +61,8 @@ func TestNameQueries(t *testing.T) {
 		{keyring, "Ann", true, true, "[bob]"}, // the exact spelling wins, and a key keeps its first name
 		{keyring, "aNN", true, true, "[ann bob]"},
 	} {
-		if proved, current := c.policy.IsProved(c.name), c.policy.IsCurrent(c.name); proved != c.proved || current != c.current {
-			t.Errorf("%q: IsProved is %v and IsCurrent %v", c.name, proved, current)
+		if proved, current := c.policy.IsReserved(c.name), c.policy.IsCurrent(c.name); proved != c.proved || current != c.current {
+			t.Errorf("%q: IsReserved is %v and IsCurrent %v", c.name, proved, current)
 		}
 		wantText(t, "Owners of "+c.name, c.policy.Owners(c.name), c.owners)
 	}

@@ -122,9 +122,9 @@ func (p *Policy) Member(key curve.Key) (Member, bool) {
 	return Member{Key: key}, false
 }
 
-// IsProved reports whether name is reserved for specific keys, because it belongs or belonged to a
+// IsReserved reports whether name is reserved for specific keys, because it belongs or belonged to a
 // member.
-func (p *Policy) IsProved(name string) bool {
+func (p *Policy) IsReserved(name string) bool {
 	if p == nil || len(p.names) == 0 {
 		return false
 	}
@@ -194,7 +194,7 @@ func (p *Policy) ShownName(key curve.Key, claim string) string {
 	if p == nil || len(p.names) == 0 {
 		return claim
 	}
-	isTaken := p.IsProved(claim) || p.IsRole(claim)
+	isTaken := p.IsReserved(claim) || p.IsRole(claim)
 	if !isTaken || p.HasName(key, claim) || p.HasRole(key, claim) {
 		return claim
 	}

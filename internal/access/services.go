@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-// IsCurrent reports whether a listed key has that name. Unlike IsProved, it is false for the name
+// IsCurrent reports whether a listed key has that name. Unlike IsReserved, it is false for the name
 // of a removed member.
 func (p *Policy) IsCurrent(name string) bool { return p != nil && len(p.names[Fold(name)]) > 0 }
 

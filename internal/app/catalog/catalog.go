@@ -52,7 +52,7 @@ const (
 // Collect asks every instance for its statistics, and returns them sorted by service and node. It
 // omits instances that the roster does not allow, and the internal services of bridges and chats.
 func Collect(ctx context.Context, m *service.Mesh) []Offered {
-	ctx, cancel := context.WithTimeout(ctx, statsTimeout+statsRoundTrips*peerwait.LongestTrip(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, statsTimeout+statsRoundTrips*peerwait.LongestRTT(m.Node()))
 	defer cancel()
 	var all []Offered
 	var mu sync.Mutex

@@ -8,11 +8,11 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// ErrEnough is returned by a Follow callback to stop without an error.
-var ErrEnough = errors.New("enough")
+// ErrStop is returned by a Follow callback to stop without an error.
+var ErrStop = errors.New("enough")
 
 // Follow calls see for every event until ctx is done, the node closes or see returns an error. It
-// returns nil for ErrEnough and for cancellation.
+// returns nil for ErrStop and for cancellation.
 func Follow(ctx context.Context, node *zyre.Node, out *Printer, see func(*zyre.Event) error) error {
 	buf := make([]zyre.Event, 64)
 	for {
@@ -43,7 +43,7 @@ func FollowBatch(ctx context.Context, node *zyre.Node, out *Printer, buf []zyre.
 	if flushed := out.Flush(); flushed != nil {
 		return false, flushed
 	}
-	if errors.Is(err, ErrEnough) {
+	if errors.Is(err, ErrStop) {
 		return false, nil
 	}
 	return err == nil, err

@@ -33,8 +33,8 @@ func TestFormattedValues(t *testing.T) {
 		{Quoted(make([]byte, 400))[1600:], `0"`}, {Quoted(make([]byte, 401))[1600:], `0"… (401 bytes)`},
 		{strings.Join(Wrap("aa bb cc  toolong d", 5), "|"), "aa bb|cc|toolong|d"}, {strings.Join(Wrap("aa bb", 4), "|"), "aa|bb"},
 		{PathLabel("direct", zyre.ID{}, "x"), "direct"}, {PathLabel("relay", relay, ""), "relay:ABCDEF"}, {PathLabel("relay", relay, "g\x1b"), `relay:g\x1b`},
-		{Proof{Key: "k"}.Remark(), ""}, {Proof{Member: "m"}.Remark(), " (member m)"},
-		{Proof{Member: "m\x1b", Roles: []string{"a", "b"}}.Remark(), ` (member m\x1b: a, b)`},
+		{Identity{Key: "k"}.Remark(), ""}, {Identity{Member: "m"}.Remark(), " (member m)"},
+		{Identity{Member: "m\x1b", Roles: []string{"a", "b"}}.Remark(), ` (member m\x1b: a, b)`},
 		{OfMember("m", "m"), ""}, {OfMember("n", "m"), " (member m)"},
 		{Palette{}.Bad("x"), "x"}, {colors.Bad(""), ""}, {colors.Bad("x"), "\x1b[31mx\x1b[0m"}, {colors.Good("x"), "\x1b[32mx\x1b[0m"},
 		{colors.Alarm("x"), "\x1b[33mx\x1b[0m"}, {colors.Name("x"), "\x1b[36mx\x1b[0m"},
@@ -90,10 +90,10 @@ func TestJSONOfAPeer(t *testing.T) {
 	}
 	want := fmt.Sprintf(`{"type":"PEER","peer":"%s","name":"n","headers":{"h":"v"},"endpoint":"e","groups":["g"],"state":"silent",`+
 		`"rtt_us":3000,"path":"relay","relay":"%s","cipher":"c","member":"m"}`+"\n", full.ID, full.Relay)
-	if got := string(JSONLine(JSONPeerOf(full, Proof{Member: "m"}))); got != want {
+	if got := string(JSONLine(JSONPeerOf(full, Identity{Member: "m"}))); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	got := string(JSONLine(JSONPeerOf(zyre.Peer{}, Proof{})))
+	got := string(JSONLine(JSONPeerOf(zyre.Peer{}, Identity{})))
 	if !strings.Contains(got, `"headers":{},"endpoint":"","groups":[]`) || strings.Contains(got, "relay") {
 		t.Errorf("an empty peer is %s", got)
 	}
@@ -166,7 +166,7 @@ func TestFollowStopConditions(t *testing.T) {
 		out           io.Writer
 		returns, want error
 	}{
-		"enough":        {io.Discard, ErrEnough, nil},
+		"enough":        {io.Discard, ErrStop, nil},
 		"failure":       {io.Discard, io.EOF, io.EOF},
 		"broken output": {closed, nil, io.ErrClosedPipe},
 	} {

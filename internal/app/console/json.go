@@ -43,7 +43,7 @@ type JSONEvent struct {
 	Frames64 *[][]byte          `json:"frames64,omitempty"`
 	Reason   string             `json:"reason,omitempty"`
 	Lost     int                `json:"lost,omitempty"`
-	Proof
+	Identity
 }
 
 // JSONReady returns the READY object that describes the local node.
@@ -52,15 +52,15 @@ func JSONReady(node *zyre.Node) JSONEvent {
 	if all := node.Endpoints(); len(all) > 0 {
 		endpoint = all[0]
 	}
-	self := ProofOf(node, hooks.Guard(node).Self().Key)
-	return JSONEvent{Type: "READY", Peer: node.ID().String(), Name: node.Name(), Endpoint: &endpoint, Proof: self}
+	self := IdentityOf(node, hooks.Guard(node).Self().Key)
+	return JSONEvent{Type: "READY", Peer: node.ID().String(), Name: node.Name(), Endpoint: &endpoint, Identity: self}
 }
 
 // JSONEventOf returns the object for an event, given the peer's authenticated identity.
-func JSONEventOf(ev *zyre.Event, proof Proof) JSONEvent {
+func JSONEventOf(ev *zyre.Event, identity Identity) JSONEvent {
 	j := JSONEvent{
 		Type: ev.Kind.String(), Peer: ev.Peer.String(), Name: ev.Name,
-		Group: ev.Group, Reason: ev.Reason, Lost: ev.Lost, Proof: proof,
+		Group: ev.Group, Reason: ev.Reason, Lost: ev.Lost, Identity: identity,
 	}
 	switch ev.Kind {
 	case zyre.Enter:
@@ -102,15 +102,15 @@ type JSONPeer struct {
 	Path     string            `json:"path"`
 	Relay    string            `json:"relay,omitempty"` // the ID of the node that forwards
 	Cipher   string            `json:"cipher,omitempty"`
-	Proof
+	Identity
 }
 
 // JSONPeerOf returns the object for a peer, given its authenticated identity.
-func JSONPeerOf(p zyre.Peer, proof Proof) JSONPeer {
+func JSONPeerOf(p zyre.Peer, identity Identity) JSONPeer {
 	j := JSONPeer{
 		Type: "PEER", Peer: p.ID.String(), Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint,
 		Groups: p.Groups, State: StateWord(p.State), RTT: p.RTT.Microseconds(), Path: p.Path, Cipher: p.Cipher,
-		Proof: proof,
+		Identity: identity,
 	}
 	if !p.Relay.IsZero() {
 		j.Relay = p.Relay.String()

@@ -90,12 +90,12 @@ func (p *Printer) Ready(node *zyre.Node) {
 func (p *Printer) Event(ev *zyre.Event) {
 	p.Track(ev)
 	if p.JSON {
-		p.Object(JSONEventOf(ev, p.ProofOf(ev.Peer)))
+		p.Object(JSONEventOf(ev, p.IdentityOf(ev.Peer)))
 		return
 	}
 	who := NameWithID(ev.Name, ev.Peer)
 	if ev.Kind == zyre.Enter {
-		who += p.ProofOf(ev.Peer).Remark()
+		who += p.IdentityOf(ev.Peer).Remark()
 	}
 	p.Linef("%s %-7s %s%s", p.Clock(), ev.Kind, who, detail(ev))
 }

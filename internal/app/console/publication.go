@@ -14,18 +14,18 @@ type JSONMessage struct {
 	Text    *string `json:"text,omitempty"`
 	Body64  []byte  `json:"body64,omitempty"`
 	Dropped int     `json:"dropped,omitempty"`
-	Proof
+	Identity
 }
 
 // JSONMessageOf returns the object for a message that node has received.
 func JSONMessageOf(node *zyre.Node, m *zyre.Publication) JSONMessage {
 	j := JSONMessage{
-		Type:    "MESSAGE",
-		Topic:   m.Topic,
-		Peer:    m.Peer.String(),
-		Name:    m.Name,
-		Dropped: m.Dropped,
-		Proof:   ProofOf(node, hooks.Guard(node).Key(m.Peer)),
+		Type:     "MESSAGE",
+		Topic:    m.Topic,
+		Peer:     m.Peer.String(),
+		Name:     m.Name,
+		Dropped:  m.Dropped,
+		Identity: IdentityOf(node, hooks.Guard(node).Key(m.Peer)),
 	}
 	if IsText(m.Payload) {
 		j.Text = new(string(m.Payload))

@@ -63,7 +63,7 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 	}
 	if len(peerViews) < len(connectedPeers(&report)) {
 		// The view of a peer that has just entered is still in flight.
-		if err := observe(min(wait, lookup.QuietTime+2*lookup.LongestTrip(&report))); err != nil {
+		if err := observe(min(wait, lookup.QuietTime+2*lookup.LongestRTT(&report))); err != nil {
 			return nil, err
 		}
 	}

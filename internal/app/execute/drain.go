@@ -44,10 +44,10 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 		defer close(closed)
 		err = closeService(closing)
 	}()
-	draining, cancel := lifecycle.ForAtMost(d.second, d.Limit)
+	draining, cancel := lifecycle.WithOptionalTimeout(d.second, d.Limit)
 	defer cancel()
 	select {
-	case <-lifecycle.EchoesOver(d.first):
+	case <-lifecycle.SignalGapOver(d.first):
 		if !isClosed(closed) && draining.Err() == nil {
 			d.reportWaiting(s.Running())
 		}

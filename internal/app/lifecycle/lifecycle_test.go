@@ -33,10 +33,10 @@ func TestPause(t *testing.T) {
 	})
 }
 
-func TestForAtMost(t *testing.T) {
+func TestWithOptionalTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, limit := range []time.Duration{0, 1, time.Hour} {
-			ctx, cancel := ForAtMost(t.Context(), limit)
+			ctx, cancel := WithOptionalTimeout(t.Context(), limit)
 			at, hasDeadline := ctx.Deadline()
 			if hasDeadline != (limit > 0) || hasDeadline && time.Until(at) != limit {
 				t.Errorf("%v: the deadline is %v", limit, at)

@@ -87,10 +87,10 @@ func SecondSignal(ctx context.Context) context.Context {
 	return s.second
 }
 
-// EchoesOver returns a channel that is closed SignalGap after the first signal. A command must not
+// SignalGapOver returns a channel that is closed SignalGap after the first signal. A command must not
 // prompt for a second signal before then, because it would be discarded. ctx is the command's
 // context, which must already be done.
-func EchoesOver(ctx context.Context) <-chan struct{} {
+func SignalGapOver(ctx context.Context) <-chan struct{} {
 	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
 		return s.echoesOver
 	}

@@ -51,11 +51,11 @@ func TestTheSecondSignalTerminatesTheProcess(t *testing.T) {
 		s.send(os.Interrupt)
 		advance(SignalGap - 1)
 		s.send(syscall.SIGTERM)
-		if s.ctx.Err() == nil || FirstSignal(s.ctx) != os.Interrupt || s.released.Load() || isClosed(EchoesOver(s.ctx)) {
+		if s.ctx.Err() == nil || FirstSignal(s.ctx) != os.Interrupt || s.released.Load() || isClosed(SignalGapOver(s.ctx)) {
 			t.Errorf("within the gap: %v, %v, released %t", s.ctx.Err(), FirstSignal(s.ctx), s.released.Load())
 		}
 		advance(1)
-		if !s.released.Load() || !isClosed(EchoesOver(s.ctx)) {
+		if !s.released.Load() || !isClosed(SignalGapOver(s.ctx)) {
 			t.Error("signals are still caught after the gap")
 		}
 	})
@@ -105,7 +105,7 @@ func TestAContextWithoutSignals(t *testing.T) {
 		CatchUrgentSignals(ctx)
 		EndByInterrupt(ctx, codeInterrupted) // must return, as no SIGINT has arrived
 		began := time.Now()
-		<-EchoesOver(ctx)
+		<-SignalGapOver(ctx)
 		if time.Since(began) != 200*time.Millisecond || SecondSignal(ctx).Err() != nil || FirstSignal(ctx) != syscall.SIGTERM {
 			t.Errorf("the gap is %v, and the signal %v", time.Since(began), FirstSignal(ctx))
 		}

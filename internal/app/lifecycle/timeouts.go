@@ -20,8 +20,8 @@ func Pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// ForAtMost returns ctx with a timeout of d, or without one if d is 0.
-func ForAtMost(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+// WithOptionalTimeout returns ctx with a timeout of d, or without one if d is 0.
+func WithOptionalTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	if d <= 0 {
 		return context.WithCancel(ctx)
 	}

@@ -17,7 +17,7 @@ import (
 // if it looks like an ID.
 func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, error) {
 	policy := hooks.Guard(node).Policy()
-	if !policy.IsProved(who) {
+	if !policy.IsReserved(who) {
 		peer, err := FindPeer(peers, who)
 		if err != nil {
 			return nil, err
@@ -61,7 +61,7 @@ func FalseFirst(a, b bool) int {
 // commands that do not display messages.
 func FindReaders(node *zyre.Node, who string) ([]zyre.Peer, error) {
 	found, err := FindNodes(node, node.Peers(), who)
-	if err != nil || !hooks.Guard(node).Policy().IsProved(who) {
+	if err != nil || !hooks.Guard(node).Policy().IsReserved(who) {
 		return found, err
 	}
 	readers := FilterPeers(found, func(p zyre.Peer) bool {

@@ -60,7 +60,7 @@ func TestKeysFollowTheOrderOfEvents(t *testing.T) {
 		}
 		out.Track(ev)
 		out.Event(ev)
-		if got := out.ProofOf(ev.Peer); got.Member != step.member {
+		if got := out.IdentityOf(ev.Peer); got.Member != step.member {
 			t.Errorf("event %d is of %+v, want %s", i, got, step.member)
 		}
 	}
@@ -72,7 +72,7 @@ func TestKeysFollowTheOrderOfEvents(t *testing.T) {
 
 func TestAHeaderProvesNothingInAnOpenMesh(t *testing.T) {
 	peer := zyre.Peer{Headers: keyHeaders(rostertest.New(t, ""), rostertest.Owner)}
-	if got := console.PeerProof(zyretest.Start(t, zyre.Config{}), peer); got.Key != "" {
+	if got := console.PeerIdentity(zyretest.Start(t, zyre.Config{}), peer); got.Key != "" {
 		t.Errorf("the peer has proved %+v", got)
 	}
 }

@@ -56,7 +56,7 @@ func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere
 // connections, it returns immediately.
 func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	prolong(ctx, node, wait, func(r *zyre.Report) bool {
-		trip := LongestTrip(r)
+		trip := LongestRTT(r)
 		beaconsMayBeLost := trip >= wirelessRTT && r.Uptime < min(wait, retransmitTime)
 		return beaconsMayBeLost || isConnecting(r, retransmitTime+dialTrips*trip)
 	})
@@ -71,8 +71,8 @@ func AwaitIntroduced(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	}
 }
 
-// LongestTrip returns the longest round trip to a peer that is not reached over loopback.
-func LongestTrip(r *zyre.Report) time.Duration {
+// LongestRTT returns the longest round trip to a peer that is not reached over loopback.
+func LongestRTT(r *zyre.Report) time.Duration {
 	var longest time.Duration
 	for _, p := range r.Peers {
 		endpoint, _ := zre.ParseEndpoint(p.Endpoint) // without an endpoint, there is no address
@@ -112,7 +112,7 @@ func mayTakeDetour(p *zyre.PeerReport, uptime, limit time.Duration) bool {
 // isConnecting reports whether a peer is likely to enter soon.
 func isConnecting(r *zyre.Report, timeout time.Duration) bool {
 	dialing := func(d zyre.DialReport) bool { return d.Error == "" && d.Dialling > 0 && d.Dialling < timeout }
-	detour := detourTime + detourTrips*LongestTrip(r)
+	detour := detourTime + detourTrips*LongestRTT(r)
 	for _, p := range r.Peers {
 		isHalfConnected := p.State == "WAITING" && (p.Reached || p.ReachesUs)
 		isProbed := p.Path != "" // It has entered, so a dial is only probing for a better path.

@@ -72,7 +72,7 @@ func TestLongestTripIgnoresLoopback(t *testing.T) {
 	r := zyre.Report{Peers: []zyre.PeerReport{
 		{Endpoint: "tcp://10.0.0.1:1", RTT: 7}, {Endpoint: "tcp://127.0.0.1:1", RTT: 9}, {Endpoint: "tcp://10.0.0.2:1", RTT: 5},
 	}}
-	if got := LongestTrip(&r); got != 7 {
+	if got := LongestRTT(&r); got != 7 {
 		t.Errorf("got %v", got)
 	}
 }

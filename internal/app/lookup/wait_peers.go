@@ -32,7 +32,7 @@ func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, gro
 // AwaitReaders is like AwaitPeer, and returns the peers of FindReaders.
 func AwaitReaders(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
 	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
-	return awaitFound(ctx, node, out, wait, find, hooks.Guard(node).Policy().IsProved(who))
+	return awaitFound(ctx, node, out, wait, find, hooks.Guard(node).Policy().IsReserved(who))
 }
 
 // awaitFound is like await, and returns the last result of find.

@@ -44,7 +44,7 @@ func (s *session) call(p callParams) (task, error) {
 	// The client may be calling a service that it registered in an earlier line.
 	awaitOwnServices := s.lanes.barrier(serveLane)
 	return task{run: func(ctx context.Context) (any, error) {
-		ctx, cancel := lifecycle.ForAtMost(ctx, time.Duration(p.Timeout))
+		ctx, cancel := lifecycle.WithOptionalTimeout(ctx, time.Duration(p.Timeout))
 		defer cancel()
 		awaitOwnServices()
 		options, err := s.findServer(ctx, &p, request)

@@ -80,11 +80,11 @@ func (r *letterReader) forward(ctx context.Context, d *letters.Delivery) ([]byte
 	if refusal != nil {
 		return nil, refusal // The sender has missed it.
 	}
-	proof := console.ProofOf(s.node, d.FromKey)
+	identity := console.IdentityOf(s.node, d.FromKey)
 	answer, err := s.askClient(ctx, "letter", s.out.offer, incomingLetter{
 		Type: "LETTER", Service: r.service, Key: d.Key, body: newBody(d.Body),
 		Peer: d.From.String(), Name: lookup.CallerName(s.node, d.From, d.FromKey),
-		PeerKey: proof.Key, Member: proof.Member, Roles: proof.Roles,
+		PeerKey: identity.Key, Member: identity.Member, Roles: identity.Roles,
 	})
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	if !isFailure || failure.Code < 500 || s.served.hasEnded() {

@@ -65,7 +65,7 @@ func (s *session) peers(p peersParams) (task, error) {
 		err := s.awaitPeers(ctx, nil, func() bool { return len(find()) > 0 })
 		peers := []console.JSONPeer{}
 		for _, peer := range find() {
-			peers = append(peers, console.JSONPeerOf(peer, console.PeerProof(s.node, peer)))
+			peers = append(peers, console.JSONPeerOf(peer, console.PeerIdentity(s.node, peer)))
 		}
 		return map[string]any{"peers": peers}, err
 	}}, nil

@@ -104,7 +104,7 @@ func (s *session) awaitReceipt(ctx context.Context, pending receipt, wait time.D
 // resolveReceiver addresses l to the member with that name, to the node that the box knows under it, or
 // else to a connected node, for which it may wait.
 func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name string, wait *seconds) error {
-	isMember := func() bool { return hooks.Guard(s.node).Policy().IsProved(name) }
+	isMember := func() bool { return hooks.Guard(s.node).Policy().IsReserved(name) }
 	findPeer := func() (zyre.Peer, error) {
 		return lookup.FindPeer(s.node.PeersByGroup(naming.ServiceGroup+l.Service), name)
 	}

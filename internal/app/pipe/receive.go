@@ -177,7 +177,7 @@ type installRequest struct {
 	Attempt int    `json:"attempt"`
 	Peer    string `json:"peer,omitempty"`
 	Name    string `json:"name"`
-	console.Proof
+	console.Identity
 }
 
 // newInstallRequest converts the environment that a roll-out's command would get.
@@ -192,7 +192,7 @@ func newInstallRequest(environment []string) installRequest {
 	return installRequest{
 		File: env["ZYRE_FILE_NAME"], Group: env["ZYRE_FILE_GROUP"], Path: env["ZYRE_FILE"], SHA256: env["ZYRE_FILE_SHA256"],
 		Attempt: attempt, Peer: env["ZYRE_PEER"], Name: env["ZYRE_PEER_NAME"],
-		Proof: console.Proof{Key: env["ZYRE_PEER_KEY"], Member: env["ZYRE_PEER_MEMBER"], Roles: roles},
+		Identity: console.Identity{Key: env["ZYRE_PEER_KEY"], Member: env["ZYRE_PEER_MEMBER"], Roles: roles},
 	}
 }
 

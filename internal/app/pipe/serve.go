@@ -75,7 +75,7 @@ type request struct {
 	body
 	Peer string `json:"peer"`
 	Name string `json:"name"`
-	console.Proof
+	console.Identity
 }
 
 // forwardCall sends an incoming call to the client, and waits for its response.
@@ -85,7 +85,7 @@ func (s *session) forwardCall(ctx context.Context, r *service.Request) ([]byte, 
 	}
 	return s.askClient(ctx, "call", s.out.offer, request{
 		Service: r.Name, body: newBody(r.Body),
-		Peer: r.Caller.String(), Name: lookup.CallerName(s.node, r.Caller, r.CallerKey), Proof: console.ProofOf(s.node, r.CallerKey),
+		Peer: r.Caller.String(), Name: lookup.CallerName(s.node, r.Caller, r.CallerKey), Identity: console.IdentityOf(s.node, r.CallerKey),
 	})
 }
 

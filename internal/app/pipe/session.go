@@ -186,7 +186,7 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 // forwardEvents sends the node's events to the client until ctx is canceled.
 func (s *session) forwardEvents(ctx context.Context, keys *console.Printer) {
 	_ = console.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Follow fails only if this callback does.
-		line := encodeRequest(nil, "event", console.JSONEventOf(ev, keys.ProofOf(ev.Peer)))
+		line := encodeRequest(nil, "event", console.JSONEventOf(ev, keys.IdentityOf(ev.Peer)))
 		if s.out.sendEvent(ctx, line) {
 			s.reporter.Log(zrelog.Warning, "the client of zyre pipe is too slow: dropping events", nil)
 		}

@@ -77,7 +77,7 @@ func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pa
 	opt := content.Options{Quiet: -1, Unlisted: true, Logger: log}
 	d := &direct{Job: p, node: m.Node(), box: box, out: out, log: log}
 	d.lines = make(chan func())
-	d.authenticated.Store(hooks.Guard(d.node).Policy().IsProved(p.To))
+	d.authenticated.Store(hooks.Guard(d.node).Policy().IsReserved(p.To))
 	hooks.Of(&opt).ServeOnly = d.isReceiver
 	err = transfer.WithContent(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)

@@ -45,7 +45,7 @@ func (d *direct) label(p *zyre.Peer) string {
 func (d *direct) find(peers []zyre.Peer) (zyre.Peer, error) {
 	policy := hooks.Guard(d.node).Policy()
 	switch {
-	case policy.IsProved(d.To):
+	case policy.IsReserved(d.To):
 		d.authenticated.Store(true)
 	case d.authenticated.Load():
 		return zyre.Peer{}, fmt.Errorf("%q is no longer listed in the roster or keyring", d.To)

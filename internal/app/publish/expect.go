@@ -112,7 +112,7 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	isQuiet := !s.connecting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
 	expectsDevices := len(p.Expect) > 0 || p.Role != ""
 	if expectsDevices && isQuiet {
-		transfers = console.ErrEnough
+		transfers = console.ErrStop
 	}
 	if transfers == nil {
 		return nil

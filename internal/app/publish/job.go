@@ -174,7 +174,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 			if err := p.checkStall(&st, out); err != nil {
 				return err
 			}
-			if err := p.checkAll(&state, &st, out); errors.Is(err, console.ErrEnough) {
+			if err := p.checkAll(&state, &st, out); errors.Is(err, console.ErrStop) {
 				return p.ended(out, events, &st)
 			} else if err != nil {
 				out.Clear()
@@ -236,7 +236,7 @@ func (s *publicationState) failed() (names []string) {
 // sent reports whether any receiver has a file.
 func (s *publicationState) sent(st *content.Stats) bool { return st.Sent+st.Had > 0 }
 
-// checkDone returns console.ErrEnough if all receivers have the files, another error if nobody will
+// checkDone returns console.ErrStop if all receivers have the files, another error if nobody will
 // get them, and nil to keep waiting.
 func (p *Job) checkDone(s *publicationState, st content.Stats, now time.Time) error {
 	if !p.Stay {
@@ -262,7 +262,7 @@ func (p *Job) checkDone(s *publicationState, st content.Stats, now time.Time) er
 		return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", transfer.ShortList(failed))
 	case missing != nil, failed != nil: // the receiver may ask again
 	case s.sent(&st) && quiet >= lookup.QuietTime:
-		return console.ErrEnough
+		return console.ErrStop
 	case !s.sent(&st) && quiet >= p.Wait:
 		return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
 	}

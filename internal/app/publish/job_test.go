@@ -40,7 +40,7 @@ func TestPublishWaitsForDistantPeers(t *testing.T) {
 }
 
 func TestPublishFailsIfItsReceiversLeaveHalfway(t *testing.T) {
-	done := console.ErrEnough.Error()
+	done := console.ErrStop.Error()
 	for name, c := range map[string]struct {
 		files, sent     int
 		had, bytes      uint64
@@ -104,7 +104,7 @@ func TestPublicationProgressChecks(t *testing.T) {
 		{0, content.Stats{Files: 1, Clients: 1, Sent: 1}, ""},
 		{lookup.QuietTime / 2, content.Stats{Files: 1, Clients: 2, Behind: 1, Sent: 1}, ""},
 		{time.Second, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, ""},
-		{lookup.QuietTime, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, console.ErrEnough.Error()},
+		{lookup.QuietTime, content.Stats{Files: 1, Clients: 2, Sent: 1, Had: 1}, console.ErrStop.Error()},
 		{0, content.Stats{Files: 1}, ""},
 		{2 * time.Second, content.Stats{Files: 1}, ""},
 		{time.Second, content.Stats{Files: 1}, "waited 3s: nobody is receiving files on this mesh; check that zyre receive is running"},
@@ -133,14 +133,14 @@ func TestPublishFailsIfNoReceiverStoresAFile(t *testing.T) {
 		return p.checkDone(&s, st, s.since.Add(p.Wait))
 	}
 	for _, name := range []string{"a", "b"} {
-		if err := ends(content.Sent, name, 1); !errors.Is(err, console.ErrEnough) {
+		if err := ends(content.Sent, name, 1); !errors.Is(err, console.ErrStop) {
 			t.Errorf("after %s was sent: %v", name, err)
 		}
 	}
 	if err := ends(content.Failed, "b", 1); err == nil || !strings.Contains(err.Error(), "no peer could receive b:") {
 		t.Errorf("after b was refused: %v", err)
 	}
-	if err := ends(content.Sent, "b", 2); !errors.Is(err, console.ErrEnough) {
+	if err := ends(content.Sent, "b", 2); !errors.Is(err, console.ErrStop) {
 		t.Errorf("after another receiver got b: %v", err)
 	}
 }

@@ -31,7 +31,7 @@ func InUse(paths ...string) Set {
 		}
 		s.inUse = append(s.inUse, info)
 		if info.IsDir() {
-			s.inUse = append(s.inUse, InUse(rosterfile.Folder(path).SecretFiles()...).inUse...)
+			s.inUse = append(s.inUse, InUse(rosterfile.Dir(path).SecretFiles()...).inUse...)
 		}
 	}
 	return s
@@ -59,10 +59,10 @@ func (s Set) IsSecret(path string) bool {
 // the secret keys in it.
 func IsRoster(path string, info fs.FileInfo) bool {
 	if info.IsDir() {
-		dir := rosterfile.Folder(path)
+		dir := rosterfile.Dir(path)
 		return slices.ContainsFunc(dir.SecretFiles(), exists) && dir.IsMember()
 	}
-	dir := rosterfile.Folder(filepath.Dir(path))
+	dir := rosterfile.Dir(filepath.Dir(path))
 	return slices.Contains(dir.SecretFiles(), filepath.Clean(path)) && dir.IsMember()
 }
 

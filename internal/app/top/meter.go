@@ -124,7 +124,7 @@ type snapshot struct {
 // peerRow is one row.
 type peerRow struct {
 	zyre.Peer
-	proof    console.Proof
+	identity console.Identity
 	path     string        // with the name of the relay
 	silence  time.Duration // since it last sent anything
 	messages float64       // per second, to this node
@@ -147,7 +147,7 @@ func (t *meter) measure(now time.Time) *snapshot {
 	for _, p := range peers {
 		said, before := t.received[p.ID], t.last.received[p.ID]
 		l.peers = append(l.peers, peerRow{
-			Peer: p, proof: console.PeerProof(t.node, p), path: console.PathText(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
+			Peer: p, identity: console.PeerIdentity(t.node, p), path: console.PathText(t.node, p), silence: max(0, now.Sub(p.LastSeen)),
 			messages: per(said.messages, before.messages), bytes: per(said.bytes, before.bytes),
 			services: t.services[p.ID.String()],
 		})
@@ -187,7 +187,7 @@ func (l *snapshot) arrange(order sortOrder, reverse bool, filter string) []peerR
 
 func (p *peerRow) has(text string) bool {
 	in := func(s string) bool { return strings.Contains(strings.ToLower(s), text) }
-	if in(p.path) || in(p.proof.Member) || slices.ContainsFunc(p.proof.Roles, in) {
+	if in(p.path) || in(p.identity.Member) || slices.ContainsFunc(p.identity.Roles, in) {
 		return true
 	}
 	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(console.StateWord(p.State)) || in(stateLabels[p.State]) || slices.ContainsFunc(p.Groups, in) {
@@ -214,7 +214,7 @@ func (l *snapshot) print(out *console.Printer) error {
 				Bytes    float64 `json:"bytes_per_s"`
 
 				Services []catalog.Offered `json:"services,omitempty"`
-			}{console.JSONPeerOf(rows[i].Peer, rows[i].proof), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
+			}{console.JSONPeerOf(rows[i].Peer, rows[i].identity), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
 		}
 		return nil
 	}
@@ -245,7 +245,7 @@ func tableOf(peers []peerRow) [][]string {
 	members := make([]string, len(peers))
 	for i := range peers {
 		table = append(table, peers[i].cells())
-		members[i] = console.Escape(peers[i].proof.Member)
+		members[i] = console.Escape(peers[i].identity.Member)
 	}
 	return console.WithColumn(table, 1, "MEMBER", members)
 }

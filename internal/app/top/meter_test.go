@@ -60,7 +60,7 @@ func TestRateBoundaries(t *testing.T) {
 func TestEveryFieldCanBeFilteredAndIsPrinted(t *testing.T) {
 	row := topPeerOf("ann", 2, zyre.Evasive, 3*time.Millisecond, 7)
 	row.path = "relay:gw"
-	row.proof = console.Proof{Member: "owner", Roles: []string{"admin"}}
+	row.identity = console.Identity{Member: "owner", Roles: []string{"admin"}}
 	for _, text := range []string{"relay:", "owner", "admin", "quiet"} {
 		if !row.has(text) {
 			t.Errorf("the filter %q does not match", text)

@@ -215,7 +215,7 @@ func (m *model) details() []string {
 	p := &m.rows[i]
 	lines := []string{
 		"",
-		m.color.Name(console.Escape(p.Name)) + " " + p.ID.String() + p.proof.Remark() + " " + console.Escape(p.Endpoint),
+		m.color.Name(console.Escape(p.Name)) + " " + p.ID.String() + p.identity.Remark() + " " + console.Escape(p.Endpoint),
 		"path: " + console.Cell(p.path),
 		"groups: " + console.Cell(console.GroupList(console.TalkGroups(p.Groups))),
 	}

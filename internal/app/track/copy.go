@@ -122,7 +122,7 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 	}
 	err := c.Store.Delete(fileguard.With(ctx, guard), name, at)
 	if errors.Is(err, fileguard.ErrChanged) {
-		return fileguard.ErrStays
+		return fileguard.ErrNotDeleted
 	}
 	if err != nil {
 		return err

@@ -86,7 +86,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 	deadline := transfer.Deadline{Limit: t.Limit}
 	for {
 		moved, err := t.track(ctx, log, func(ctx context.Context, events <-chan content.Event) error {
-			ctx, cancel := lifecycle.ForAtMost(ctx, deadline.Remaining())
+			ctx, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
 			defer cancel()
 			return t.printEvents(ctx, events, out)
 		})
@@ -96,7 +96,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 		if err != nil {
 			log.Warn("a directory was moved or replaced", "error", err)
 		}
-		waiting, cancel := lifecycle.ForAtMost(ctx, deadline.Remaining())
+		waiting, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
 		err = t.awaitDirs(waiting, log)
 		over := waiting.Err() != nil
 		if cancel(); err != nil || over {

@@ -42,9 +42,9 @@ const SelectiveHeader = "X-SELECTIVE"
 // AnswerTimeout is how long a receiver that exits may take to acknowledge files to their senders.
 const AnswerTimeout = time.Second
 
-// TakeOffers accepts the files that peers send only to this node, as "zyre publish --to" does,
+// AcceptOffers accepts the files that peers send only to this node, as "zyre publish --to" does,
 // until end is called.
-func TakeOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
+func AcceptOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
 	offers, err := m.Serve(content.OfferService, func(ctx context.Context, r *service.Request) ([]byte, error) {
 		err := c.Take(ctx, r.Caller, r.Body)
 		refusal, isRefused := errors.AsType[*access.Refusal](err)

@@ -77,7 +77,7 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 		attach = withContent
 	}
 	return attach(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
-		end, err := TakeOffers(m, c)
+		end, err := AcceptOffers(m, c)
 		if err != nil {
 			return err
 		}
@@ -88,7 +88,7 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 
 // run prints the events until one of the limits is reached.
 func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Printer) error {
-	ctx, cancel := lifecycle.ForAtMost(ctx, r.Deadline.Remaining())
+	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, r.Deadline.Remaining())
 	defer cancel()
 	for r.Count == 0 || r.seen < r.Count {
 		select {

@@ -35,7 +35,7 @@ type Deadline struct {
 	ends  time.Time
 }
 
-// Remaining returns the time that is left, for lifecycle.ForAtMost: 0 if there is no limit, and
+// Remaining returns the time that is left, for lifecycle.WithOptionalTimeout: 0 if there is no limit, and
 // otherwise at least 1 ns.
 func (d *Deadline) Remaining() time.Duration {
 	if d.Limit == 0 {

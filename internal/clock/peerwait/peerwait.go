@@ -20,8 +20,8 @@ const (
 	maxRTT = 2 * time.Second
 )
 
-// LongestTrip returns the round-trip time to the most distant peer.
-func LongestTrip(node *zyre.Node) time.Duration {
+// LongestRTT returns the round-trip time to the most distant peer.
+func LongestRTT(node *zyre.Node) time.Duration {
 	var longest time.Duration
 	for _, p := range node.Peers() {
 		longest = max(longest, p.RTT)
@@ -31,7 +31,7 @@ func LongestTrip(node *zyre.Node) time.Duration {
 
 // ConnectTime returns how long a new connection to the most distant peer may take.
 func ConnectTime(node *zyre.Node) time.Duration {
-	return connectTrips * min(LongestTrip(node), maxRTT)
+	return connectTrips * min(LongestRTT(node), maxRTT)
 }
 
 // IsConnecting reports whether the node is connecting to a peer that has not entered yet.

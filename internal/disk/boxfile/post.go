@@ -71,8 +71,8 @@ func (t *Tx) Load() (Load, error) {
 	return t.tally.Load, nil
 }
 
-// RoughLoad quickly returns an upper bound of the load.
-func (t *Tx) RoughLoad() (l Load, err error) {
+// EstimateLoad quickly returns an upper bound of the load.
+func (t *Tx) EstimateLoad() (l Load, err error) {
 	err = t.tx.QueryRow("SELECT "+newest+" - (SELECT coalesce(min(seq), 1) FROM letters) + 1, "+
 		"(SELECT page_count FROM pragma_page_count) * (SELECT page_size FROM pragma_page_size)").Scan(&l.Letters, &l.Bytes)
 	return l, err

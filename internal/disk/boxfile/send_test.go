@@ -230,7 +230,7 @@ func TestTheLoadIncludesTheChangesOfOtherPrograms(t *testing.T) {
 	}), Load{2, 6})
 	b.settle(first, Ending{State: Done})
 	expect(t, load(), Load{1, 5})
-	if rough := inTx(b, (*Tx).RoughLoad); rough.Letters != 5 || rough.Bytes < 4096 {
+	if rough := inTx(b, (*Tx).EstimateLoad); rough.Letters != 5 || rough.Bytes < 4096 {
 		t.Errorf("the rough load is %v", rough)
 	}
 	b.settle(b.status("e").Seq, Ending{State: Done})

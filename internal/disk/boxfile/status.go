@@ -15,9 +15,9 @@ import (
 // pageSize is the number of letters that List reads per query.
 const pageSize = 500
 
-// MeetingTime is how long a box waits for a node that may have handled a letter for a service, after
+// ReconnectGrace is how long a box waits for a node that may have handled a letter for a service, after
 // another instance of that service has connected.
-const MeetingTime = 5 * time.Second
+const ReconnectGrace = 5 * time.Second
 
 // CheckService returns an error if letters can't be addressed to the service. Endpoints are rejected
 // because only services are announced, so a sender could not find the nodes that offer one.

@@ -21,9 +21,9 @@ import (
 var (
 	// ErrChanged means that a file differs from what was delivered. Nodes match its text in failure reasons.
 	ErrChanged = errors.New("the file was changed here")
-	// ErrStays means that a modified file was not deleted, and that the deletion should not be
+	// ErrNotDeleted means that a modified file was not deleted, and that the deletion should not be
 	// retried.
-	ErrStays = errtext.New("the file was changed here, so it stays", ErrChanged, filemq.ErrDeclined)
+	ErrNotDeleted = errtext.New("the file was changed here, so it stays", ErrChanged, filemq.ErrDeclined)
 )
 
 // A Guard returns an error if a file must stay as it is. next is the SHA-256 of the verified

@@ -61,8 +61,8 @@ func TestCheckProtectsOnlyContentThatWouldBeLost(t *testing.T) {
 			t.Errorf("%+v: got %v, %v, missing %t", c, present, err, s.Missing(c.name))
 		}
 	}
-	if !errors.Is(ErrStays, ErrChanged) || !errors.Is(ErrStays, filemq.ErrDeclined) {
-		t.Error("ErrStays is not a final refusal of a modified file")
+	if !errors.Is(ErrNotDeleted, ErrChanged) || !errors.Is(ErrNotDeleted, filemq.ErrDeclined) {
+		t.Error("ErrNotDeleted is not a final refusal of a modified file")
 	}
 }
 

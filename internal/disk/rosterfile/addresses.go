@@ -39,7 +39,7 @@ var (
 )
 
 // Addresses implements access.AddressBook. The oldest address comes first.
-func (f Folder) Addresses() ([]access.Address, error) {
+func (f Dir) Addresses() ([]access.Address, error) {
 	path := f.path(addressFile)
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -63,7 +63,7 @@ func (f Folder) Addresses() ([]access.Address, error) {
 }
 
 // Remember implements access.AddressBook.
-func (f Folder) Remember(reached []access.Address, policy *access.Policy) error {
+func (f Dir) Remember(reached []access.Address, policy *access.Policy) error {
 	// Most calls change nothing. They need no lock, so they also succeed in a read-only directory.
 	if _, changed, err := f.mergeAddresses(reached, policy); err != nil || !changed {
 		return err
@@ -78,7 +78,7 @@ func (f Folder) Remember(reached []access.Address, policy *access.Policy) error 
 }
 
 // mergeAddresses returns the new content of the file, and whether it needs to be written.
-func (f Folder) mergeAddresses(reached []access.Address, policy *access.Policy) (merged []access.Address, changed bool, err error) {
+func (f Dir) mergeAddresses(reached []access.Address, policy *access.Policy) (merged []access.Address, changed bool, err error) {
 	stored, err := f.Addresses()
 	damaged := errors.Is(err, errDamagedAddresses)
 	switch {

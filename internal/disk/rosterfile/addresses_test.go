@@ -32,7 +32,7 @@ func listing(count int) *access.Policy {
 	return access.OfKeyring(list)
 }
 
-func wantAddresses(t *testing.T, f Folder, want ...access.Address) {
+func wantAddresses(t *testing.T, f Dir, want ...access.Address) {
 	t.Helper()
 	if got, err := f.Addresses(); err != nil || !slices.Equal(got, want) {
 		t.Fatalf("got %v, %v; want %v", got, err, want)

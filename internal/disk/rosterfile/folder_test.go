@@ -13,10 +13,10 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-func founded(t *testing.T) Folder {
+func founded(t *testing.T) Dir {
 	t.Helper()
-	f := Folder(filepath.Join(t.TempDir(), "roster"))
-	must(t, f.Found("office"))
+	f := Dir(filepath.Join(t.TempDir(), "roster"))
+	must(t, f.Init("office"))
 	return f
 }
 
@@ -70,7 +70,7 @@ func TestDamagedDirectoryErrorsSuggestAFix(t *testing.T) {
 		_, _, err := f.Open()
 		wantError(t, err, want)
 		wantError(t, err, "from another member's directory")
-		if err := f.Found("again"); !errors.Is(err, fs.ErrExist) {
+		if err := f.Init("again"); !errors.Is(err, fs.ErrExist) {
 			t.Errorf("%s: Found returns %v", want, err)
 		}
 		must(t, f.Save(good))
@@ -80,12 +80,12 @@ func TestDamagedDirectoryErrorsSuggestAFix(t *testing.T) {
 }
 
 func TestADirectoryIsPrivateAndExclusive(t *testing.T) {
-	f := Folder(t.TempDir())
+	f := Dir(t.TempDir())
 	must(t, os.WriteFile(f.path("letter.txt"), nil, 0o600))
-	wantError(t, f.Found("office"), "contains other files")
+	wantError(t, f.Init("office"), "contains other files")
 	must(t, os.Remove(f.path("letter.txt")))
 	must(t, os.Chmod(string(f), 0o755))
-	must(t, f.Found("office"))
+	must(t, f.Init("office"))
 	if info, err := os.Stat(string(f)); runtime.GOOS != "windows" && (err != nil || info.Mode().Perm() != 0o700) {
 		t.Errorf("the folder is %v, %v", info, err)
 	}
@@ -106,7 +106,7 @@ func TestOnlyAnUnconfirmedMemberIsReplaced(t *testing.T) {
 }
 
 // copySample copies the files of a directory in testdata to f.
-func copySample(t *testing.T, f Folder, sample string) {
+func copySample(t *testing.T, f Dir, sample string) {
 	t.Helper()
 	files, err := os.ReadDir(filepath.Join("testdata", sample))
 	must(t, err)
@@ -118,7 +118,7 @@ func copySample(t *testing.T, f Folder, sample string) {
 }
 
 func TestReleasedUnconfirmedMemberCanBeReplaced(t *testing.T) {
-	f := Folder(t.TempDir())
+	f := Dir(t.TempDir())
 	copySample(t, f, "v1")
 	copySample(t, f, "v1-invited")
 	if replaces, err := f.CheckInvitation("lamp", nil); err != nil || !replaces {
@@ -130,11 +130,11 @@ func TestReleasedUnconfirmedMemberCanBeReplaced(t *testing.T) {
 }
 
 func TestVersion1Opens(t *testing.T) {
-	f := Folder(t.TempDir())
+	f := Dir(t.TempDir())
 	copySample(t, f, "v1")
 	r, _, err := f.Open()
 	must(t, err)
-	if r.Serial != 5 || len(r.Members) != 2 || !r.Policy.IsProved("old") || !r.Policy.Allows(r.Members[1].Key, "write", "readings/s1/t") {
+	if r.Serial != 5 || len(r.Members) != 2 || !r.Policy.IsReserved("old") || !r.Policy.Allows(r.Members[1].Key, "write", "readings/s1/t") {
 		t.Errorf("the roster is:\n%s", r.Text)
 	}
 	_, err = f.Change(func(c *Content) error { return c.Remove("s1") })

@@ -20,7 +20,7 @@ var allFiles = []string{rosterFile, ownerFile, addressFile, unconfirmedFile, sig
 
 // CheckVacant returns an error unless the directory is missing, empty, or left over from a failed join.
 // The error matches fs.ErrExist if the directory belongs to a mesh.
-func (f Folder) CheckVacant() error {
+func (f Dir) CheckVacant() error {
 	if f == "" {
 		return errNoName
 	}
@@ -46,7 +46,7 @@ func (f Folder) CheckVacant() error {
 
 // Prepare creates a vacant directory with a key pair. If an earlier attempt left a key pair there, it
 // returns that one.
-func (f Folder) Prepare() (cert *curve.Cert, err error) {
+func (f Dir) Prepare() (cert *curve.Cert, err error) {
 	if err := f.CheckVacant(); err != nil {
 		return nil, err
 	}
@@ -68,10 +68,10 @@ func (f Folder) Prepare() (cert *curve.Cert, err error) {
 }
 
 // Enter stores the first roster in a prepared directory, and pins the roster's owner.
-func (f Folder) Enter(r *Roster) error { return f.enter(r, nil) }
+func (f Dir) Enter(r *Roster) error { return f.enter(r, nil) }
 
 // enter is like Enter. The owner passes its signing key.
-func (f Folder) enter(r *Roster, signing ed25519.PrivateKey) error {
+func (f Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 	return f.locked(ownerLockTimeout, func() error {
 		if err := f.CheckVacant(); err != nil {
 			return err
@@ -94,9 +94,9 @@ func (f Folder) enter(r *Roster, signing ed25519.PrivateKey) error {
 	})
 }
 
-// Found creates a new roster. The directory becomes that of its owner, who is also the first
+// Init creates a new roster. The directory becomes that of its owner, who is also the first
 // member.
-func (f Folder) Found(name string) error {
+func (f Dir) Init(name string) error {
 	if err := (&Content{}).Add(curve.Key{}, name, nil); err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (f Folder) Found(name string) error {
 }
 
 // Leave deletes a member's files, and the directory if it is then empty.
-func (f Folder) Leave() error {
+func (f Dir) Leave() error {
 	if f == "" || !f.IsMember() {
 		_, err := f.Load()
 		return err
@@ -137,7 +137,7 @@ func (f Folder) Leave() error {
 	return nil
 }
 
-func (f Folder) remove(files ...string) error {
+func (f Dir) remove(files ...string) error {
 	for _, file := range files {
 		if err := os.Remove(f.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -147,7 +147,7 @@ func (f Folder) remove(files ...string) error {
 }
 
 // PreparedKey returns the key that an earlier Prepare generated, or the zero key.
-func (f Folder) PreparedKey() curve.Key {
+func (f Dir) PreparedKey() curve.Key {
 	cert, err := f.loadCert()
 	if err != nil {
 		return curve.Key{}

@@ -14,9 +14,9 @@ import (
 )
 
 // joined returns the directory of a new member of the owner's mesh.
-func joined(t *testing.T, owner Folder, name string) Folder {
+func joined(t *testing.T, owner Dir, name string) Dir {
 	t.Helper()
-	f := Folder(filepath.Join(t.TempDir(), "roster"))
+	f := Dir(filepath.Join(t.TempDir(), "roster"))
 	cert, err := f.Prepare()
 	must(t, err)
 	r, err := owner.Admit(cert.PublicKey(), name, nil)
@@ -36,7 +36,7 @@ func noChange(*Content) error { return nil }
 
 func TestJoiningAndLeaving(t *testing.T) {
 	owner := founded(t)
-	f := Folder(filepath.Join(t.TempDir(), "roster"))
+	f := Dir(filepath.Join(t.TempDir(), "roster"))
 	if !f.PreparedKey().IsZero() {
 		t.Error("a missing folder has a key")
 	}
@@ -72,8 +72,8 @@ func TestJoiningAndLeaving(t *testing.T) {
 }
 
 func TestADirectoryNeedsAPath(t *testing.T) {
-	_, err := Folder("").Load()
-	for _, err := range []error{err, Folder("").CheckVacant(), Folder("").Leave()} {
+	_, err := Dir("").Load()
+	for _, err := range []error{err, Dir("").CheckVacant(), Dir("").Leave()} {
 		if err != errNoName {
 			t.Errorf("got %v", err)
 		}
@@ -81,8 +81,8 @@ func TestADirectoryNeedsAPath(t *testing.T) {
 }
 
 func TestFoundChecksTheNameBeforeItWrites(t *testing.T) {
-	f := Folder(filepath.Join(t.TempDir(), "roster"))
-	err := f.Found("two words")
+	f := Dir(filepath.Join(t.TempDir(), "roster"))
+	err := f.Init("two words")
 	if _, statErr := os.Stat(string(f)); err == nil || statErr == nil {
 		t.Errorf("got %v, and the folder: %v", err, statErr)
 	}

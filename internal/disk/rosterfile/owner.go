@@ -16,7 +16,7 @@ import (
 type Edit func(*Content) error
 
 // Try returns the roster that Change would store, without storing it.
-func (f Folder) Try(edit Edit) (*Roster, error) {
+func (f Dir) Try(edit Edit) (*Roster, error) {
 	r, err := f.Load()
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (f Folder) Try(edit Edit) (*Roster, error) {
 }
 
 // Change applies edit, then signs the new roster and stores it in the owner's directory.
-func (f Folder) Change(edit Edit) (r *Roster, err error) {
+func (f Dir) Change(edit Edit) (r *Roster, err error) {
 	if !f.IsOwner() {
 		return f.Try(edit) // returns an error that says what is missing
 	}
@@ -58,7 +58,7 @@ func (f Folder) Change(edit Edit) (r *Roster, err error) {
 
 // Invitee returns the edit that adds an invited device. The edit replaces an unconfirmed member with
 // the same name, which may never have received its roster.
-func (f Folder) Invitee(key curve.Key, name string, roles []string) Edit {
+func (f Dir) Invitee(key curve.Key, name string, roles []string) Edit {
 	return func(c *Content) error {
 		unconfirmed, err := f.unconfirmed()
 		if err != nil {
@@ -75,7 +75,7 @@ func (f Folder) Invitee(key curve.Key, name string, roles []string) Edit {
 
 // CheckInvitation returns the error that Admit would return now. replaces reports that the name belongs
 // to an unconfirmed member.
-func (f Folder) CheckInvitation(name string, roles []string) (replaces bool, err error) {
+func (f Dir) CheckInvitation(name string, roles []string) (replaces bool, err error) {
 	r, err := f.Try(func(c *Content) error {
 		replaces = c.Find(name) >= 0
 		return f.Invitee(curve.Key{}, name, roles)(c)
@@ -88,7 +88,7 @@ func (f Folder) CheckInvitation(name string, roles []string) (replaces bool, err
 }
 
 // Admit calls Change with the edit of Invitee. The key is unconfirmed until Confirm is called.
-func (f Folder) Admit(key curve.Key, name string, roles []string) (*Roster, error) {
+func (f Dir) Admit(key curve.Key, name string, roles []string) (*Roster, error) {
 	return f.Change(func(c *Content) error {
 		if err := f.Invitee(key, name, roles)(c); err != nil {
 			return err
@@ -99,14 +99,14 @@ func (f Folder) Admit(key curve.Key, name string, roles []string) (*Roster, erro
 
 // Confirm records that the member with key has received its roster. It writes only if the key was
 // unconfirmed.
-func (f Folder) Confirm(key curve.Key) error {
+func (f Dir) Confirm(key curve.Key) error {
 	if keys, err := f.unconfirmed(); !slices.Contains(keys, key) {
 		return err
 	}
 	return f.locked(ownerLockTimeout, func() error { return f.setUnconfirmed(key, false) })
 }
 
-func (f Folder) unconfirmed() ([]curve.Key, error) {
+func (f Dir) unconfirmed() ([]curve.Key, error) {
 	list, err := curve.LoadKeys(f.path(unconfirmedFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w; delete that file", err)
@@ -119,7 +119,7 @@ func (f Folder) unconfirmed() ([]curve.Key, error) {
 }
 
 // setUnconfirmed adds or removes a key. The caller must hold the lock.
-func (f Folder) setUnconfirmed(key curve.Key, is bool) error {
+func (f Dir) setUnconfirmed(key curve.Key, is bool) error {
 	keys, err := f.unconfirmed()
 	if err != nil {
 		return err

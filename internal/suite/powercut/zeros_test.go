@@ -25,8 +25,8 @@ func check(t *testing.T, err error) {
 func TestDamagedCredentialsFailClosed(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
-	folder := rosterfile.Folder(path("member"))
-	check(t, folder.Found("owner"))
+	folder := rosterfile.Dir(path("member"))
+	check(t, folder.Init("owner"))
 	cert, err := curve.Generate()
 	check(t, err)
 	check(t, cert.Save(path("key")))

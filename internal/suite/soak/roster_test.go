@@ -59,7 +59,7 @@ type club struct {
 type device struct {
 	*member
 	club   *club
-	folder rosterfile.Folder
+	folder rosterfile.Dir
 	name   string
 	key    curve.Key
 	guard  *access.Guard // nil if the program checks nothing
@@ -140,7 +140,7 @@ func (c *club) addHost() {
 			rng: rand.New(rand.NewPCG(c.seed, uint64(age))),
 		}
 		m.ctx, m.end = context.WithCancel(ctx)
-		d := &device{member: m, club: c, folder: rosterfile.Folder(filepath.Join(dir, "roster")), entries: map[string]bool{}}
+		d := &device{member: m, club: c, folder: rosterfile.Dir(filepath.Join(dir, "roster")), entries: map[string]bool{}}
 		defer d.close()
 		err := d.open()
 		if err == nil {

@@ -64,10 +64,10 @@ func (m *Mesh) SetRules(rules string) {
 // Distribute copies the owner's roster to every member's directory.
 func (m *Mesh) Distribute() {
 	m.t.Helper()
-	r, err := rosterfile.Folder(m.Dir(Owner)).Load()
+	r, err := rosterfile.Dir(m.Dir(Owner)).Load()
 	m.must(err)
 	for _, member := range r.Members {
-		folder := rosterfile.Folder(m.Dir(member.Name))
+		folder := rosterfile.Dir(m.Dir(member.Name))
 		// On a busy machine, a node may hold the directory's lock for a long time.
 		for err = folder.Save(r); errors.Is(err, filelock.ErrInUse); {
 			err = folder.Save(r)

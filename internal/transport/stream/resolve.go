@@ -56,7 +56,7 @@ func (h *Host) siblings(ctx context.Context, host string, key curve.Key, tried [
 	if key.IsZero() {
 		return nil
 	}
-	isMemberName := h.cfg.Guard.Policy().IsProved(host)
+	isMemberName := h.cfg.Guard.Policy().IsReserved(host)
 	giveUp := time.Now().Add(h.cfg.Timeout)
 	for {
 		mayGetMore := isMemberName && h.cfg.Mesh.IsConnecting() && !hasPassed(giveUp)
@@ -125,7 +125,7 @@ func (h *Host) findByAddr(addr netip.Addr) []Peer {
 // member's key, whatever they are called. Other names match regardless of case, like host names.
 func (h *Host) findByName(name string) []Peer {
 	matches := func(p Peer) bool { return strings.EqualFold(p.Name, name) }
-	if policy := h.cfg.Guard.Policy(); policy.IsProved(name) {
+	if policy := h.cfg.Guard.Policy(); policy.IsReserved(name) {
 		matches = func(p Peer) bool { return policy.HasName(p.Key, name) }
 	}
 	exact := h.filter(h.cfg.Mesh.Named(name), func(p Peer) bool { return p.Name == name && matches(p) })

@@ -14,8 +14,8 @@ type Members interface {
 	NameOf(key curve.Key) string
 	// HasName reports whether key belongs to member.
 	HasName(key curve.Key, member string) bool
-	// IsProved reports whether name belongs or belonged to a member.
-	IsProved(name string) bool
+	// IsReserved reports whether name belongs or belonged to a member.
+	IsReserved(name string) bool
 	// MayServe reports whether the owner of key may receive letters for a service.
 	MayServe(key curve.Key, service string) bool
 }
@@ -43,7 +43,7 @@ func (e *Engine) MembersChanged(now mono.Time) {
 // ownerOf returns the member that owns an ID, or "". It ignores a name stored in another mesh.
 func (ids *identities) ownerOf(id zre.ID) string {
 	owner := ids.owners[id]
-	if owner == "" || ids.members == nil || !ids.members.IsProved(owner) {
+	if owner == "" || ids.members == nil || !ids.members.IsReserved(owner) {
 		return ""
 	}
 	return owner

@@ -21,7 +21,7 @@ func keyOf(name string) (key curve.Key) {
 }
 
 func (m fakeMembers) NameOf(key curve.Key) string {
-	if name := strings.TrimRight(string(key[:]), "\x00"); m.IsProved(name) {
+	if name := strings.TrimRight(string(key[:]), "\x00"); m.IsReserved(name) {
 		return name
 	}
 	return ""
@@ -33,7 +33,7 @@ func (m fakeMembers) MayServe(key curve.Key, service string) bool {
 	return service == "print" && m[m.NameOf(key)]
 }
 
-func (m fakeMembers) IsProved(name string) bool {
+func (m fakeMembers) IsReserved(name string) bool {
 	_, listed := m[name]
 	return listed
 }

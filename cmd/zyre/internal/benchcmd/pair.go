@@ -99,7 +99,7 @@ func newBenchEcho() *cobra.Command {
 			}
 			flags.ExtraHeaders = map[string]string{bench.RoleHeader: "echo"}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				ctx, cancel := lifecycle.ForAtMost(ctx, end)
+				ctx, cancel := lifecycle.WithOptionalTimeout(ctx, end)
 				defer cancel()
 				return bench.Echo(ctx, node, out)
 			})

@@ -125,7 +125,7 @@ func (f *callFlags) call(ctx context.Context, req *invoke.Request, out *console.
 	if err != nil {
 		return err
 	}
-	ctx, cancel := lifecycle.ForAtMost(ctx, f.timeout)
+	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, f.timeout)
 	defer cancel()
 	stop := lifecycle.DropEvents(m.Node())
 	defer stop()

@@ -215,7 +215,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()
 	s.content.Logger = cfg.Logger
-	explained := s.mesh.ExplainSolitude(core.Node(), scr.Logs())
+	explained := s.mesh.ReportMismatches(core.Node(), scr.Logs())
 	mtu := s.mesh.WatchMTU(core.Node(), scr.Logs())
 	defer mtu.Stop()
 	session := chat.NewSession(core, scr, s.sessionOptions(cmd))

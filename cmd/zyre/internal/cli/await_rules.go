@@ -26,7 +26,7 @@ func (f *MeshFlags) AwaitServeRule(ctx context.Context, cmd *cobra.Command, node
 	if refusal == nil || len(node.Peers()) > 0 {
 		return refusal
 	}
-	r, err := rosterfile.Folder(f.security.UsedRoster()).Load()
+	r, err := rosterfile.Dir(f.security.UsedRoster()).Load()
 	if err != nil || r.Members[0].Key == guard.Self().Key {
 		return refusal
 	}

@@ -35,7 +35,7 @@ type MeshFlags struct {
 	reporter *zrelog.Reporter
 	mtu      *pathmtu.Watch
 
-	// ShowHint displays the lines of ExplainSolitude, for a command that manages its own screen.
+	// ShowHint displays the lines of ReportMismatches, for a command that manages its own screen.
 	ShowHint func(lines []string)
 
 	Delivers     bool // WithNode ends with Deliver instead of Leave

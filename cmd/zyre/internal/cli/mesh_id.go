@@ -30,7 +30,7 @@ func (f *MeshFlags) MeshID(s *zyre.Security) (string, error) {
 	}
 	var parts []string
 	if dir := f.security.usedRoster; dir != "" {
-		r, err := rosterfile.Folder(dir).Load()
+		r, err := rosterfile.Dir(dir).Load()
 		if err != nil {
 			return "", err
 		}

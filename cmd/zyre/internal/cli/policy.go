@@ -15,7 +15,7 @@ func (f *MeshFlags) Policy() (_ *access.Policy, own curve.Key, _ error) {
 		return nil, own, err
 	}
 	if dir := f.security.UsedRoster(); dir != "" {
-		r, err := rosterfile.Folder(dir).Load()
+		r, err := rosterfile.Dir(dir).Load()
 		if err != nil {
 			return nil, own, err
 		}

@@ -108,7 +108,7 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 		return "", console.Usagef("%s and %s cannot be used together: both control who may join", Source(fs, "roster"), Source(fs, other.Name))
 	}
 	dir := f.roster
-	if dir == "" && !f.makesOwnMesh() && DefaultRoster() != "" && rosterfile.Folder(DefaultRoster()).IsMember() {
+	if dir == "" && !f.makesOwnMesh() && DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember() {
 		dir = DefaultRoster()
 	}
 	switch {

@@ -34,7 +34,7 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if f.JSON {
 		out.Ready(node)
 	}
-	explained := f.ExplainSolitude(node, cmd.ErrOrStderr())
+	explained := f.ReportMismatches(node, cmd.ErrOrStderr())
 	defer f.WatchMTU(node, cmd.ErrOrStderr()).Stop()
 	if err = out.Flush(); err == nil {
 		AwaitNewestRoster(ctx, node)
@@ -56,8 +56,8 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 // Reporter returns the reporter of the node that WithNode has started.
 func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
 
-// FinishMeetings extends a wait while the node is connecting to a discovered peer. It does not wait for a dial
+// AwaitConnections extends a wait while the node is connecting to a discovered peer. It does not wait for a dial
 // that has failed, or that takes longer than a round-trip time of 1 s would explain.
-func (f *MeshFlags) FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration) {
+func (f *MeshFlags) AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	lookup.FinishMeetings(ctx, node, wait, f.secure)
 }

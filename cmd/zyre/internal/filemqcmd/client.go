@@ -126,7 +126,7 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 		feed.end()
 		return err
 	}
-	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
 	subscribed, why := false, ""
 	err := feed.follow(ctx, f.idle, func(ev *filemq.Event) error {

@@ -119,7 +119,7 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, true)
 	endpoint := "tcp://" + s.Addr().String()
 	err = out.started(endpoint, "filemq server at "+endpoint)
-	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
 	if err == nil {
 		err = feed.follow(ctx, 0, out.file)

@@ -119,7 +119,7 @@ func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
 		out.Object(jsonFind{Type: "READY", Endpoint: at})
 		out.Linef("%s %-7s gossip hub at %s", out.Clock(), "READY", at)
 	}
-	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), f.limit)
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
 	printed := make(chan error, 1)
 	go func() { printed <- printFinds(ctx, out, finds) }()

@@ -125,7 +125,7 @@ func (h *holder) run() error {
 // runInTerms restarts the command in each term, until it exits or ctx is done.
 func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Printer) error {
 	for {
-		waiting, cancel := lifecycle.ForAtMost(ctx, h.wait)
+		waiting, cancel := lifecycle.WithOptionalTimeout(ctx, h.wait)
 		term, err := l.Hold(waiting)
 		cancel()
 		if err != nil {

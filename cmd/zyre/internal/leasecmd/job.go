@@ -53,7 +53,7 @@ func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Sig
 		return
 	}
 	signals <- first
-	for slow := lifecycle.EchoesOver(ctx); ; {
+	for slow := lifecycle.SignalGapOver(ctx); ; {
 		select {
 		case <-slow:
 			slow = nil

@@ -16,7 +16,7 @@ import (
 // addressMember addresses the letter to a member if the user typed a member's name. Node names and IDs
 // are then ignored.
 func (p *poster) addressMember(policy *access.Policy) {
-	if p.key != "" || p.letter.Service != "" || !policy.IsProved(p.typed) {
+	if p.key != "" || p.letter.Service != "" || !policy.IsReserved(p.typed) {
 		return
 	}
 	p.letter.Member = p.typed

@@ -147,7 +147,7 @@ func (s *sender) reconnectWait(head *boxfile.Status) time.Duration {
 	}
 	for _, id := range append(head.Doubts, head.Last) {
 		if _, there := s.node.Peer(id); !there && !id.IsZero() {
-			return boxfile.MeetingTime
+			return boxfile.ReconnectGrace
 		}
 	}
 	return 0

@@ -145,7 +145,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	if err != nil {
 		return err
 	}
-	defer flags.ExplainSolitude(col.Node(), cmd.ErrOrStderr())()
+	defer flags.ReportMismatches(col.Node(), cmd.ErrOrStderr())()
 	if web != "" {
 		shown.SetCollector(col.Node().ID())
 		if err := offers.Attach(col.Node()); err != nil {

@@ -91,7 +91,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	cfg.Logger = cfg.Node.Logger
 	cfg.Level = show.level
 	cfg.Report = flags.Reports()
-	ctx, cancel := lifecycle.ForAtMost(cmd.Context(), tail.end.time)
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), tail.end.time)
 	defer cancel()
 	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, enough: cancel, most: tail.end.count}
 	sink.pal = console.PaletteOf(cmd.OutOrStdout())
@@ -109,7 +109,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		}
 		return err
 	}
-	defer flags.ExplainSolitude(c.Node(), cmd.ErrOrStderr())()
+	defer flags.ReportMismatches(c.Node(), cmd.ErrOrStderr())()
 	if flags.JSON {
 		sink.out.Ready(c.Node())
 	} else {

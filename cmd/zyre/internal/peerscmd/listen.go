@@ -78,7 +78,7 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 type listenEnd struct {
 	time  time.Duration
 	count int
-	react func(ctx context.Context, ev *zyre.Event, proof func() []string) error
+	react func(ctx context.Context, ev *zyre.Event, identity func() []string) error
 }
 
 func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console.Printer) error {
@@ -88,18 +88,18 @@ func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console
 	if err := out.Flush(); err != nil {
 		return err
 	}
-	ctx, cancel := lifecycle.ForAtMost(ctx, until.time)
+	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, until.time)
 	defer cancel()
 
 	seen := 0
 	show := func(ev *zyre.Event) error {
 		out.Event(ev)
-		proof := func() []string { return lookup.PeerVariables(node, out.KeyOf(ev.Peer)) }
-		if err := errors.Join(out.Flush(), until.react(ctx, ev, proof)); err != nil {
+		identity := func() []string { return lookup.PeerVariables(node, out.KeyOf(ev.Peer)) }
+		if err := errors.Join(out.Flush(), until.react(ctx, ev, identity)); err != nil {
 			return err
 		}
 		if seen++; seen == until.count {
-			return console.ErrEnough
+			return console.ErrStop
 		}
 		return nil
 	}

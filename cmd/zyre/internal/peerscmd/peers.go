@@ -46,11 +46,11 @@ NAME).`,
 				if err != nil {
 					return err
 				}
-				flags.FinishMeetings(ctx, node, wait)
+				flags.AwaitConnections(ctx, node, wait)
 				peers := node.Peers()
 				if out.JSON {
 					for _, p := range peers {
-						out.Object(console.JSONPeerOf(p, console.PeerProof(node, p)))
+						out.Object(console.JSONPeerOf(p, console.PeerIdentity(node, p)))
 					}
 					return nil
 				}
@@ -75,13 +75,13 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT", "PATH"}}
 	var members, roles []string
 	for _, p := range peers {
-		proof := console.PeerProof(node, p)
-		members = append(members, console.Escape(proof.Member))
-		roles = append(roles, console.Escape(strings.Join(proof.Roles, ",")))
+		identity := console.PeerIdentity(node, p)
+		members = append(members, console.Escape(identity.Member))
+		roles = append(roles, console.Escape(strings.Join(identity.Roles, ",")))
 		headers := make([]string, 0, len(p.Headers))
 		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
 			// Every roster member has these headers, so they add nothing to its name.
-			isImplied := proof.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
+			isImplied := identity.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
 			if !isImplied {
 				headers = append(headers, console.Escape(k)+"="+console.Escape(p.Headers[k]))
 			}

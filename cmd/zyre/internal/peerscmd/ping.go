@@ -38,7 +38,7 @@ reply.`,
 				return console.Usagef("--for must not be negative, and --every must be at least 10ms")
 			}
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
-				ctx, cancel := lifecycle.ForAtMost(ctx, end)
+				ctx, cancel := lifecycle.WithOptionalTimeout(ctx, end)
 				defer cancel()
 				p := &pinger{node: node, out: out, greeted: map[zyre.ID]*greetingState{}}
 				return p.run(ctx, every)
@@ -175,8 +175,8 @@ func (p *pinger) pong(ev *zyre.Event, rtt time.Duration) {
 		Peer string `json:"peer"`
 		Name string `json:"name"`
 		RTT  int64  `json:"rtt_us"`
-		console.Proof
-	}{"PONG", ev.Peer.String(), ev.Name, rtt.Microseconds(), p.out.ProofOf(ev.Peer)})
+		console.Identity
+	}{"PONG", ev.Peer.String(), ev.Name, rtt.Microseconds(), p.out.IdentityOf(ev.Peer)})
 	p.out.Linef("%s %-7s %s answered in %s", p.out.Clock(), "PONG", console.NameWithID(ev.Name, ev.Peer), console.FormatDuration(rtt))
 }
 

@@ -41,9 +41,9 @@ func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
 	return r, nil
 }
 
-// run runs the command if ev is of a selected kind. proof returns the environment variables that
+// run runs the command if ev is of a selected kind. identity returns the environment variables that
 // describe the peer's authenticated identity.
-func (r *reaction) run(ctx context.Context, ev *zyre.Event, proof func() []string) error {
+func (r *reaction) run(ctx context.Context, ev *zyre.Event, identity func() []string) error {
 	if !slices.Contains(r.kinds, ev.Kind) {
 		return nil
 	}
@@ -53,7 +53,7 @@ func (r *reaction) run(ctx context.Context, ev *zyre.Event, proof func() []strin
 	}
 	err := r.commands.Run(ctx, &execute.Command{
 		Args:   r.args,
-		Env:    append(environment(ev), proof()...),
+		Env:    append(environment(ev), identity()...),
 		Stdin:  bytes.NewReader(input),
 		Stdout: r.cmd.OutOrStdout(),
 		Stderr: r.cmd.ErrOrStderr(),

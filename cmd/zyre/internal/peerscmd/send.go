@@ -51,7 +51,7 @@ as "zyre serve", accept the message but discard it.`,
 						failures = append(failures, err)
 						continue
 					}
-					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", console.PeerProof(node, peer)})
+					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", console.PeerIdentity(node, peer)})
 				}
 				return errors.Join(failures...)
 			})
@@ -102,7 +102,7 @@ the group, it prints a warning and still sends the message to the other members.
 					return err
 				}
 				for _, m := range members {
-					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, console.PeerProof(node, m)})
+					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, console.PeerIdentity(node, m)})
 				}
 				return nil
 			})
@@ -120,7 +120,7 @@ type jsonSent struct {
 	Peer  string `json:"peer"`
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
-	console.Proof
+	console.Identity
 }
 
 // content validates --wait and returns the message to send.

@@ -87,7 +87,7 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 	if err := out.Flush(); err != nil {
 		return err
 	}
-	ctx, cancel := lifecycle.ForAtMost(ctx, s.duration)
+	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, s.duration)
 	defer cancel()
 	printed := 0
 	for m, err := range sub.Messages(ctx) {

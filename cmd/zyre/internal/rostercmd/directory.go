@@ -85,7 +85,7 @@ without security. The member stays in the owner's roster until the owner runs
 			if err != nil {
 				return err
 			}
-			isOwner := rosterfile.Folder(dir).IsOwner()
+			isOwner := rosterfile.Dir(dir).IsOwner()
 			list, unreadable := roster.Read(dir) // leaving must work even if the directory is damaged
 			if isOwner && !force && (unreadable != nil || len(list.Members) > 1) {
 				return fmt.Errorf("%s contains the owner's key, without which the roster can never be changed again: add --force to delete it", dir)

@@ -178,7 +178,7 @@ func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
 	withoutBeacons := len(cfg.Peers) > 0 || flags.Port < 0
 	if errors.Is(err, roster.ErrNoInvitation) && withoutBeacons {
 		cmd.PrintErrf("zyre: if only the owner can dial this host, join with --listen PORT, and have the owner invite with --peer 'tcp://HOST:PORT|%s'\n",
-			rosterfile.Folder(dir).PreparedKey())
+			rosterfile.Dir(dir).PreparedKey())
 	}
 	if err != nil {
 		return err

@@ -22,8 +22,8 @@ const filePiece = 64 << 10
 
 // Errors of downloads.
 var (
-	// ErrNotHere means that no online chat has the attachment.
-	ErrNotHere = errors.New("nobody who is online has the file")
+	// ErrUnavailable means that no online chat has the attachment.
+	ErrUnavailable = errors.New("nobody who is online has the file")
 	// ErrInterrupted means that a download has stopped. The next attempt resumes where it stopped.
 	ErrInterrupted = errors.New("the transfer was interrupted: try again to resume it")
 
@@ -194,7 +194,7 @@ func (c *Chat) sources(m Message) []zyre.ID {
 }
 
 func senderOffline(m Message) error {
-	return fmt.Errorf("%w: try again when %s is back online", ErrNotHere, m.From.Name)
+	return fmt.Errorf("%w: try again when %s is back online", ErrUnavailable, m.From.Name)
 }
 
 // fetchFile tries each source of an attachment.
@@ -219,7 +219,7 @@ func (c *Chat) fetchFile(ctx context.Context, d *download) error {
 		case !isRefusal(err):
 			failure = ErrInterrupted
 		case id == d.From.Node:
-			failure = fmt.Errorf("%w: ask %s to send it again", ErrNotHere, d.From.Name)
+			failure = fmt.Errorf("%w: ask %s to send it again", ErrUnavailable, d.From.Name)
 		}
 	}
 	return failure

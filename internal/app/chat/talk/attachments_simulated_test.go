@@ -47,7 +47,7 @@ func TestAttachmentsComeFromAnyChatThatHasThem(t *testing.T) {
 		ann.Stop()
 		carol := addDesk(t, lan, "carol")
 		carol.wantFile(files[0], "draft")
-		if _, err := fetch(t.Context(), carol.seat(), files[2], nil); !errors.Is(err, ErrNotHere) {
+		if _, err := fetch(t.Context(), carol.seat(), files[2], nil); !errors.Is(err, ErrUnavailable) {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -102,7 +102,7 @@ func TestAFetchFallsBackWhenTheSenderHasLostTheFile(t *testing.T) {
 		for _, d := range []*desk{bob, carol} {
 			d.must(os.Remove(d.current().files.path(m.File.SHA256)))
 		}
-		if _, err := fetch(t.Context(), carol.seat(), m, nil); !errors.Is(err, ErrNotHere) || !strings.Contains(err.Error(), "ask ann") {
+		if _, err := fetch(t.Context(), carol.seat(), m, nil); !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "ask ann") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -61,7 +61,7 @@ func TestPreviewsAvoidDownloadingTheOriginal(t *testing.T) {
 		wantEqual(t, "text, cached", err, ErrNoPreview)
 		carol.wantPreview(second, 24) // made from bob's copy of the original
 		_, err = carol.seat().Preview(t.Context(), photo.ID)
-		wantEqual(t, "nobody has it", errors.Is(err, ErrNotHere), true)
+		wantEqual(t, "nobody has it", errors.Is(err, ErrUnavailable), true)
 	})
 }
 
@@ -85,7 +85,7 @@ func TestInvalidPreviewsAreRejected(t *testing.T) {
 func TestALargeOriginalIsNotFetchedForAPreview(t *testing.T) {
 	f := newFixture(t)
 	f.enter(bobID, "bob", version)
-	for size, want := range map[int64]error{maxFetchForPreview: ErrNotHere, maxFetchForPreview + 1: ErrNoPreview} {
+	for size, want := range map[int64]error{maxFetchForPreview: ErrUnavailable, maxFetchForPreview + 1: ErrNoPreview} {
 		r := f.roomRecord("")
 		r.File = File{Name: "a.jpg", Size: size, SHA256: miaID + tomID}
 		f.receive(bobID, packet{Record: &r})

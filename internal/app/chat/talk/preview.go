@@ -118,7 +118,7 @@ func (c *Chat) makePreview(ctx context.Context, f File) ([]byte, error) {
 // requestPreview asks the sender of an attachment for its preview.
 func (c *Chat) requestPreview(ctx context.Context, m Message) ([]byte, error) {
 	if !c.SupportsOffers(m.From.Node) {
-		return nil, ErrNotHere
+		return nil, ErrUnavailable
 	}
 	var preview []byte
 	for piece, err := range c.requestFile(ctx, m.From.Node, fileRequest{SHA256: m.File.SHA256, Preview: true}) {

@@ -52,22 +52,22 @@ func (j *jsonLines) Said(m talk.Message) {
 	case m.Own:
 	case m.Plain: // it was printed as an event of the node
 	case m.Room == talk.Whispers:
-		j.print("WHISPER", m, j.out.ProofOf(m.From.Node))
+		j.print("WHISPER", m, j.out.IdentityOf(m.From.Node))
 	default:
-		j.print("SHOUT", m, j.out.ProofOf(m.From.Node))
+		j.print("SHOUT", m, j.out.IdentityOf(m.From.Node))
 	}
 }
 
 func (j *jsonLines) Recalled(room string, messages []talk.Message) {
 	for _, m := range messages {
 		if room != talk.Whispers && j.isNew(m) {
-			j.print("HISTORY", m, console.Proof{})
+			j.print("HISTORY", m, console.Identity{})
 		}
 	}
 }
 
-// print prints a message. proof is the current authenticated identity of its node.
-func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
+// print prints a message. identity is what its node is currently authenticated as.
+func (j *jsonLines) print(kind string, m talk.Message, identity console.Identity) {
 	line := jsonMessage{
 		JSONEvent: console.JSONEvent{Type: kind, Peer: m.From.Node.String(), Name: m.From.Name, Group: m.Room, Frames: &[]string{m.Text}},
 		Time:      m.Time,
@@ -77,8 +77,8 @@ func (j *jsonLines) print(kind string, m talk.Message, proof console.Proof) {
 		// A script must not give a guest the rights of the host, so the identity is omitted.
 		line.Guest = &jsonGuest{ID: m.From.Guest, Host: m.From.Host}
 	case m.PassedOn, m.FromDevice:
-	case proof.Member == m.From.Member:
-		line.Proof = proof
+	case identity.Member == m.From.Member:
+		line.Identity = identity
 	default:
 		line.Member = m.From.Member
 	}

@@ -24,7 +24,7 @@ func TestOnlyAnAuthorHasProof(t *testing.T) {
 	} {
 		var out strings.Builder
 		j := newJSONLines(console.NewPrinter(&out, true), io.Discard, NewStyle(console.Palette{}, nil))
-		j.print("SHOUT", tt.message, console.Proof{Key: "k", Member: "ann"})
+		j.print("SHOUT", tt.message, console.Identity{Key: "k", Member: "ann"})
 		j.Refresh()
 		if !strings.HasSuffix(out.String(), tt.ends+"\n") {
 			t.Errorf("%s does not end with %s", &out, tt.ends)

@@ -177,7 +177,7 @@ func TestErrorsHaveTheirStatus(t *testing.T) {
 	s := startServer(t)
 	for err, want := range map[error]refusal{
 		talk.ErrDismissed:      {http.StatusForbidden, "You are no longer a guest of this chat."},
-		talk.ErrNotHere:        {http.StatusNotFound, "Nobody who is online has the file."},
+		talk.ErrUnavailable:    {http.StatusNotFound, "Nobody who is online has the file."},
 		errors.New("é\u202e."): {http.StatusUnprocessableEntity, `É\u202e.`},
 	} {
 		wantEqual(t, err.Error(), s.explain(err), want)

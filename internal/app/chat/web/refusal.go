@@ -46,7 +46,7 @@ func (s *Server) explain(err error) refusal {
 		return refusal{http.StatusInsufficientStorage, "The host's computer cannot store this. Its disk may be full."}
 	case errors.Is(err, talk.ErrDismissed):
 		status = http.StatusForbidden
-	case errors.Is(err, talk.ErrNotHere), errors.Is(err, talk.ErrNoPreview):
+	case errors.Is(err, talk.ErrUnavailable), errors.Is(err, talk.ErrNoPreview):
 		status = http.StatusNotFound
 	case errors.Is(err, talk.ErrTooLarge):
 		status = http.StatusRequestEntityTooLarge

@@ -44,31 +44,31 @@ const (
 // remedy tells the user how to repair a damaged roster.
 const remedy = `copy the file "roster" from another member's directory`
 
-// Folder is the path of a member's directory. Several programs may use it concurrently.
-type Folder string
+// Dir is the path of a member's directory. Several programs may use it concurrently.
+type Dir string
 
-func (f Folder) path(file string) string { return filepath.Join(string(f), file) }
+func (f Dir) path(file string) string { return filepath.Join(string(f), file) }
 
 // has reports whether a file exists, or might exist but is inaccessible.
-func (f Folder) has(file string) bool {
+func (f Dir) has(file string) bool {
 	_, err := os.Lstat(f.path(file))
 	return err == nil || errors.Is(err, fs.ErrPermission)
 }
 
 // IsMember reports whether the directory belongs to a mesh, even if it is damaged.
-func (f Folder) IsMember() bool { return f.has(rosterFile) || f.has(ownerFile) }
+func (f Dir) IsMember() bool { return f.has(rosterFile) || f.has(ownerFile) }
 
 // IsOwner reports whether the directory contains a signing key.
-func (f Folder) IsOwner() bool { return f.has(signingFile) }
+func (f Dir) IsOwner() bool { return f.has(signingFile) }
 
 // SecretFiles returns the paths at which the directory may contain secret keys.
-func (f Folder) SecretFiles() []string { return []string{f.path(secretFile), f.path(signingFile)} }
+func (f Dir) SecretFiles() []string { return []string{f.path(secretFile), f.path(signingFile)} }
 
 // Stat returns the FileInfo of the roster file.
-func (f Folder) Stat() (fs.FileInfo, error) { return os.Stat(f.path(rosterFile)) }
+func (f Dir) Stat() (fs.FileInfo, error) { return os.Stat(f.path(rosterFile)) }
 
 // Load returns the stored roster. The error matches fs.ErrNotExist if there is none.
-func (f Folder) Load() (*Roster, error) {
+func (f Dir) Load() (*Roster, error) {
 	if f == "" {
 		return nil, errNoName
 	}
@@ -102,7 +102,7 @@ func (f Folder) Load() (*Roster, error) {
 }
 
 // Open returns the roster and the key pair of a member.
-func (f Folder) Open() (*Roster, *curve.Cert, error) {
+func (f Dir) Open() (*Roster, *curve.Cert, error) {
 	r, err := f.Load()
 	if err != nil {
 		return nil, nil, err
@@ -121,7 +121,7 @@ func (f Folder) Open() (*Roster, *curve.Cert, error) {
 	return r, cert, nil
 }
 
-func (f Folder) loadCert() (*curve.Cert, error) {
+func (f Dir) loadCert() (*curve.Cert, error) {
 	cert, err := curve.Load(f.path(secretFile))
 	if err == nil && !cert.HasSecret() {
 		return nil, fmt.Errorf("%s has no secret key", f.path(secretFile))
@@ -130,7 +130,7 @@ func (f Folder) loadCert() (*curve.Cert, error) {
 }
 
 // readKey reads a file that contains 32 hex-encoded bytes.
-func (f Folder) readKey(file string, access textfile.Access) ([]byte, error) {
+func (f Dir) readKey(file string, access textfile.Access) ([]byte, error) {
 	text, err := textfile.Read(f.path(file), maxKeyFile, access)
 	if err != nil {
 		return nil, err
@@ -142,12 +142,12 @@ func (f Folder) readKey(file string, access textfile.Access) ([]byte, error) {
 	return key, nil
 }
 
-func (f Folder) writeKey(file string, key []byte) error {
+func (f Dir) writeKey(file string, key []byte) error {
 	return savefile.Bytes(f.path(file), 0o600, fmt.Appendf(nil, "%x\n", key))
 }
 
 // locked calls work with the directory's write lock held.
-func (f Folder) locked(timeout time.Duration, work func() error) error {
+func (f Dir) locked(timeout time.Duration, work func() error) error {
 	for end := time.Now().Add(timeout); ; time.Sleep(lockPoll) {
 		lock, err := filelock.Beside(f.path(rosterFile))
 		if err == nil {
@@ -162,7 +162,7 @@ func (f Folder) locked(timeout time.Duration, work func() error) error {
 
 // Save stores r, unless the directory already contains it or a newer roster. It replaces a damaged
 // file.
-func (f Folder) Save(r *Roster) error {
+func (f Dir) Save(r *Roster) error {
 	if !f.IsMember() {
 		return fmt.Errorf("%s has left the mesh", f)
 	}

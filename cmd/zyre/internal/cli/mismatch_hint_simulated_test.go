@@ -50,7 +50,7 @@ func hintsAmong(t *testing.T, cfg zyre.Config, lasts time.Duration, others ...zy
 			if cfg.Security != nil {
 				flags.security.secret = cfg.Security.Secret
 			}
-			stop := flags.ExplainSolitude(node, nil)
+			stop := flags.ReportMismatches(node, nil)
 			time.Sleep(lasts)
 			stop()
 			return node.Close(ctx)

@@ -10,28 +10,30 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Proof is the authenticated identity of a peer, as --json prints it. It is empty without security.
-type Proof struct {
+// Identity is the authenticated identity of a peer, as --json prints it. It is empty without security.
+type Identity struct {
 	Key    string   `json:"key,omitempty"`
 	Member string   `json:"member,omitempty"`
 	Roles  []string `json:"roles,omitempty"`
 }
 
-// ProofOf looks up key in the node's roster or keyring.
-func ProofOf(node *zyre.Node, key curve.Key) Proof {
+// IdentityOf looks up key in the node's roster or keyring.
+func IdentityOf(node *zyre.Node, key curve.Key) Identity {
 	if key.IsZero() {
-		return Proof{}
+		return Identity{}
 	}
 	member, _ := hooks.Guard(node).Policy().Member(key)
-	return Proof{Key: key.String(), Member: member.Name, Roles: member.Roles}
+	return Identity{Key: key.String(), Member: member.Name, Roles: member.Roles}
 }
 
-// PeerProof returns the authenticated identity of a peer of node.
-func PeerProof(node *zyre.Node, p zyre.Peer) Proof { return ProofOf(node, KeyOf(node, p.Headers)) }
+// PeerIdentity returns the authenticated identity of a peer of node.
+func PeerIdentity(node *zyre.Node, p zyre.Peer) Identity {
+	return IdentityOf(node, KeyOf(node, p.Headers))
+}
 
 // Remark formats the member and its roles as a suffix for a node's name and ID. It returns "" if
 // there is no member.
-func (p Proof) Remark() string {
+func (p Identity) Remark() string {
 	switch {
 	case p.Member == "":
 		return ""
@@ -41,12 +43,12 @@ func (p Proof) Remark() string {
 	return " (member " + Escape(p.Member) + ": " + Escape(strings.Join(p.Roles, ", ")) + ")"
 }
 
-// OfMember is like Proof.Remark, but returns "" if the node has the name of its member.
+// OfMember is like Identity.Remark, but returns "" if the node has the name of its member.
 func OfMember(name, member string) string {
 	if name == member {
 		return ""
 	}
-	return Proof{Member: member}.Remark()
+	return Identity{Member: member}.Remark()
 }
 
 // eventKeys tracks the peers' keys as of the event being handled. The node's own state may be
@@ -97,12 +99,12 @@ func (p *Printer) KeyOf(peer zyre.ID) curve.Key {
 	return p.keys.keys[peer]
 }
 
-// ProofOf returns the authenticated identity that a peer had at the last event.
-func (p *Printer) ProofOf(peer zyre.ID) Proof {
+// IdentityOf returns the authenticated identity that a peer had at the last event.
+func (p *Printer) IdentityOf(peer zyre.ID) Identity {
 	if p.keys == nil {
-		return Proof{}
+		return Identity{}
 	}
-	return ProofOf(p.keys.node, p.KeyOf(peer))
+	return IdentityOf(p.keys.node, p.KeyOf(peer))
 }
 
 // KeyOf returns the authenticated key of a peer of node with these headers. Without security, the

@@ -87,10 +87,10 @@ func (c *peerTracker) state() (news []mismatch.Kind, lastExit time.Time) {
 	return mismatch.Kinds, c.lastExit
 }
 
-// ExplainSolitude reports once if node has no peers because its security settings do not match those of nearby
+// ReportMismatches reports once if node has no peers because its security settings do not match those of nearby
 // nodes. It does so after a few seconds without peers, or in stop if the node never connected to one. The hint
 // goes to ShowHint, or to w.
-func (f *MeshFlags) ExplainSolitude(node *zyre.Node, w io.Writer) (stop func()) {
+func (f *MeshFlags) ReportMismatches(node *zyre.Node, w io.Writer) (stop func()) {
 	c := peerTracker{node: node, exit: make(chan struct{}, 1), siblings: map[zyre.ID]bool{}}
 	unobserve := node.Observe(zyre.Observer{Event: c.observe, Present: true})
 	hint := func() []string {

@@ -60,8 +60,8 @@ func wantAll(t *testing.T, output string, patterns ...string) {
 	}
 }
 
-// TestGuideOfDevices follows the guide in one shell, without changing a line.
-func TestGuideOfDevices(t *testing.T) {
+// TestDevicesGuide follows the guide in one shell, without changing a line.
+func TestDevicesGuide(t *testing.T) {
 	t.Parallel()
 	need(t, "python3")
 	dir := t.TempDir()

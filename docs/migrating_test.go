@@ -73,8 +73,8 @@ func TestExamplesOfTheCTableCompile(t *testing.T) {
 	vet(t, filepath.Join(t.TempDir(), "main.go"), program.String())
 }
 
-// TestTheCTableNamesWhatExists checks that package zyre has every name in the table.
-func TestTheCTableNamesWhatExists(t *testing.T) {
+// TestNamesInTheCTableExist checks that package zyre has every name in the table.
+func TestNamesInTheCTableExist(t *testing.T) {
 	doc, err := exec.Command("go", "doc", "-all", "github.com/zyremesh/go-zyre/zyre").CombinedOutput()
 	if err != nil {
 		t.Skipf("needs the go tool: %v", err)

@@ -138,7 +138,7 @@ func TestNodeInAProcessOfItsOwn(t *testing.T) {
 	_ = node.Close(t.Context())
 }
 
-func TestOurKilledNodeComesBackWithItsID(t *testing.T) {
+func TestOurKilledNodeRestartsWithItsID(t *testing.T) {
 	const ourID = "C0FFEE00-1111-4222-8333-444455556666"
 	ours, err := zyre.ParseID(ourID)
 	if err != nil {
@@ -165,7 +165,7 @@ func TestOurKilledNodeComesBackWithItsID(t *testing.T) {
 	again.await(ctx, "whisper", hears([]byte("welcome back")))
 }
 
-func TestASuspendedNodeOfOursExpiresNobody(t *testing.T) {
+func TestOurSuspendedNodeExpiresNoPeers(t *testing.T) {
 	z := loadZyreJS(t, there).start(nil)
 	ctx := within(t, stepTimeout)
 	c := startChild(t, childConfig{

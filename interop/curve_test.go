@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// keys is a key pair in a form that third-party programs take.
+// keys is a key pair in a form that third-party programs accept.
 type keys struct {
 	*curve.Cert
 	public, secret string // Z85

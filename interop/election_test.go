@@ -107,7 +107,7 @@ func TestALowerCNodeLeads(t *testing.T) {
 	f.expectNoVotes()
 }
 
-func TestAbsurdLeadersChangeNothing(t *testing.T) {
+func TestInvalidLeadersAreIgnored(t *testing.T) {
 	us, f := member(t, plainID, "G", zyre.Config{Groups: []string{"G"}})
 	ctx := within(t, stepTimeout)
 	for _, node := range []string{"", "x", zyre.ID{}.String(), highID.String(), us.ID().String(), plainID.String() + "0"} {

@@ -230,7 +230,7 @@ func TestOurHubRestartsUnderCZMQLeaves(t *testing.T) {
 }
 
 // A hub of each kind: our node is connected to one and CZMQ's leaf to the other.
-func TestHubsOfBothKindsShare(t *testing.T) {
+func TestHubsOfBothKindsExchangeTuples(t *testing.T) {
 	z, leaf := startZgossip(t, there), startZgossip(t, there)
 	theirs := z.bind(there, "*")
 	us := startGossipHub(t, zyre.Config{
@@ -261,7 +261,7 @@ func TestBeaconAndGossipMeet(t *testing.T) {
 }
 
 // The network fails for longer than Expired and recovers.
-func TestGossipMeshAfterACut(t *testing.T) {
+func TestGossipMeshAfterAnOutage(t *testing.T) {
 	z := startZgossip(t, there)
 	hub := z.bind(there, "*")
 	us := startOurs(t, zyre.Config{BeaconPort: -1, GossipConnect: []string{hub}, Evasive: time.Second, Expired: 4 * time.Second})

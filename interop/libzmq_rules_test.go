@@ -42,7 +42,7 @@ func TestHelloWithAnotherSequenceIsRefused(t *testing.T) {
 	us.refute(zyre.Enter, f.id)
 }
 
-func TestWrongStatusIsForgiven(t *testing.T) {
+func TestWrongStatusIsTolerated(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
 	ctx := within(t, stepTimeout)
 	for i, status := range []byte{1, 200, 200, 0, 255} {
@@ -68,7 +68,7 @@ func TestExtensionsAreCountedAndBreakNothing(t *testing.T) {
 	us.refute(zyre.Exit, f.id)
 }
 
-func TestGoodbyeEndsThePeerAtOnce(t *testing.T) {
+func TestGoodbyeDisconnectsThePeerImmediately(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{})
 	began := time.Now()
 	f.send(goodbye, nil)
@@ -90,7 +90,7 @@ func TestPingIsAnswered(t *testing.T) {
 	us.refute(zyre.Exit, f.id)
 }
 
-func TestAQuietPeerIsPingedAndComesBack(t *testing.T) {
+func TestAQuietPeerIsPingedAndRecovers(t *testing.T) {
 	us, f := meet(t, plainID, zyre.Config{Evasive: 200 * time.Millisecond, Expired: 20 * time.Second})
 	ctx := within(t, stepTimeout)
 	f.next(ctx, ping)

@@ -135,7 +135,7 @@ func meet(t *testing.T, id zyre.ID, cfg zyre.Config) (*ours, *fake) {
 	return us, f
 }
 
-func TestHelloByHandIsAnswered(t *testing.T) {
+func TestAHandcraftedHelloIsAnswered(t *testing.T) {
 	f := startFake(t, plainID)
 	us := startOurs(t, zyre.Config{Name: "node-b", Groups: []string{"G1", "G2"}})
 	ctx := within(t, stepTimeout)

@@ -116,7 +116,7 @@ func TestLibzmqReconnectsToARestartedNode(t *testing.T) {
 
 	us := startOurs(t, zyre.Config{Listen: port})
 	f.await(ctx, "ready", func(e *programEvent) bool { return e.Socket == f.dealer }) // the reconnection
-	f.sendAs(2, whisper, nil, []byte("to the node that was"))                         // not known: ignored
+	f.sendAs(2, whisper, nil, []byte("to the node that was"))                         // unknown, so it is ignored
 	f.seq = 0
 	f.send(helloID, f.hello(0))
 	us.await(ctx, zyre.Enter, f.id)

@@ -62,7 +62,7 @@ func allowed(t *testing.T, who ...keys) (path string) {
 	return path
 }
 
-func TestASecurePeerMeetsUs(t *testing.T) {
+func TestASecurePeerConnectsToUs(t *testing.T) {
 	theirs, own, other := newKeys(t), newKeys(t), newKeys(t)
 	f := startSecureFake(t, plainID, theirs)
 	us := startOurs(t, zyre.Config{Name: "us", Security: &zyre.Security{Cert: own.Cert, Allow: allowed(t, theirs, other)}})

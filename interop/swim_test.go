@@ -31,7 +31,7 @@ func threeSubnets(t *testing.T) (hosts [3]*cableHost) {
 	return hosts
 }
 
-func TestThreeSubnetsMeetBySwimSeeds(t *testing.T) {
+func TestThreeSubnetsConnectThroughSwimSeeds(t *testing.T) {
 	hosts := threeSubnets(t)
 	began := time.Now()
 	var nodes []child

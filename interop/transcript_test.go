@@ -107,8 +107,8 @@ const (
 	longStepTimeout = 4 * time.Minute
 )
 
-// bestOfThree repeats a measurement up to three times and fails if none was within limit. A busy machine may spoil
-// one of them, but a real bug spoils all.
+// bestOfThree repeats a measurement up to three times and fails if none was within limit. A busy
+// machine may disturb one attempt, but a real bug affects all three.
 func bestOfThree(t *testing.T, limit time.Duration, measure func() time.Duration) {
 	t.Helper()
 	for try := 1; ; try++ {

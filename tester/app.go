@@ -11,14 +11,14 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// app is the application of a node. Like the tester of the ZeroMQ Guide, it greets peers
-// that enter, answers some messages, and joins and leaves groups. It numbers what it
-// sends, and records everything it does and sees.
+// app is the application of a node. Like the tester of the ZeroMQ Guide, it greets peers that
+// enter, answers some messages, and joins and leaves groups. It numbers what it sends, and records
+// everything it does and sees.
 type app struct {
 	*host
 	rng     *rand.Rand
-	peers   []*known // visible, by ID
-	own     []string // groups
+	peers   []*known // the visible peers, sorted by ID
+	own     []string // the groups that this node has joined
 	met     map[zre.ID]uint32
 	sent    uint64
 	toPeer  map[zre.ID]uint64
@@ -28,7 +28,7 @@ type app struct {
 	unread    int         // messages it has not received
 	layer     *serviceApp // nil: this world has no services
 	quiet     bool        // it sends nothing more
-	isLeaving bool        // it is leaving
+	isLeaving bool        // it is shutting down
 }
 
 // known describes a visible peer.
@@ -59,7 +59,7 @@ func (a *app) later() {
 	a.schedule(simEvent{at: a.now.Add(between(a.rng, every/2, 3*every/2)), host: a.host, kind: eventApp})
 }
 
-// talk sends something, or changes the groups.
+// talk sends a message, or joins or leaves a group.
 func (a *app) talk() {
 	if a.quiet {
 		return

@@ -82,8 +82,8 @@ func (f *foreign) restart(b *cElection, alone bool, fx *node.Effects) {
 	f.initiate(b, fx)
 }
 
-// peerMet handles a HELLO. Its groups count even if the node is not in them.
-func (f *foreign) peerMet(p *foreignPeer, fx *node.Effects) {
+// peerEntered handles a HELLO. Its groups count even if the node is not in them.
+func (f *foreign) peerEntered(p *foreignPeer, fx *node.Effects) {
 	for _, g := range p.groups {
 		if f.contends(g) {
 			f.initiate(f.ballot(g), fx)
@@ -104,8 +104,8 @@ func (f *foreign) groupChanged(p *foreignPeer, m *zre.Msg, fx *node.Effects) {
 	}
 }
 
-// peerLeft handles the end of a peer. The peer still counts: a node that is alone with
-// another one wins nevertheless.
+// peerLeft handles a peer's exit. The peer is still counted as a member here, so a count of one
+// means that this node is now alone, and wins.
 func (f *foreign) peerLeft(p *foreignPeer, fx *node.Effects) {
 	for _, g := range f.own {
 		if !f.contends(g) {
@@ -158,7 +158,7 @@ func (f *foreign) elect(b *cElection, p *foreignPeer, id zre.ID, fx *node.Effect
 func (f *foreign) leaderSet(b *cElection, id zre.ID, fx *node.Effects) {
 	w := b.running
 	if w.challenger.IsZero() {
-		return // and the empty election stays
+		return // the empty election remains open
 	}
 	if id != f.cfg.ID && w.leads == 0 {
 		f.toMembers(b, zre.ID{}, zre.KindLeader, w.challenger, fx)

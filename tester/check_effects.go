@@ -299,8 +299,9 @@ func (w *checker) event(ev *node.Event) {
 	w.noteEvent(ev)
 }
 
-// reassignMailbox notes that a mailbox leads to the peer that enters with its endpoint, if
-// the peer that was dialed there is gone. Only other implementations leave that open.
+// reassignMailbox assigns a mailbox to the peer that enters with its endpoint, if the peer that was
+// originally dialed there is gone. Only third-party implementations need this, because they do not
+// identify themselves on a mailbox.
 func (w *checker) reassignMailbox(enter *node.Event) {
 	for _, link := range w.open {
 		l := w.h.links[link]

@@ -16,16 +16,16 @@ func (w *World) checkLeaders() {
 			continue
 		}
 		for _, g := range h.talkerApp.own {
-			if due, hasContender := w.dueLeader(g, h.spec.Mesh); hasContender {
+			if due, hasContender := w.expectedLeader(g, h.spec.Mesh); hasContender {
 				w.checkFollows(h, g, due)
 			}
 		}
 	}
 }
 
-// dueLeader returns our node that should lead a group: the contender with the lowest ID. It returns the zero
+// expectedLeader returns our node that should lead a group: the contender with the lowest ID. It returns the zero
 // ID if other implementations decide, and false if there is no contender.
-func (w *World) dueLeader(group, mesh string) (lowest zre.ID, hasContender bool) {
+func (w *World) expectedLeader(group, mesh string) (lowest zre.ID, hasContender bool) {
 	for _, h := range w.hosts {
 		if !h.alive || h.spec.Mesh != mesh || !slices.Contains(h.spec.Contests, group) || !slices.Contains(h.talkerApp.own, group) {
 			continue

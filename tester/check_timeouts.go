@@ -22,8 +22,8 @@ type timeouts struct {
 type silentPeer struct {
 	since    mono.Time // by the engine's clock
 	awake    mono.Time // by that clock, without the time in which the process did not run
-	met      mono.Time // like awake: when our last HELLO was sent to a peer whose inbox runs
-	returned mono.Time // like awake: when a silence of outageGap last ended
+	met      mono.Time // on the clock of awake: when our last HELLO was sent to a running peer
+	returned mono.Time // on the clock of awake: when a silence of outageGap last ended
 	by       node.Link // the link of the last message
 	held     node.Link // the link that our engine does not read; see notReading
 
@@ -44,16 +44,16 @@ const (
 	leaveGrace = 75 * time.Millisecond
 	// reconnectTimeout is how long a peer may stay after its connection broke.
 	reconnectTimeout = 900 * time.Millisecond
-	// dialTrips is that time in round trips, if these are long.
-	dialTrips = 7
+	// dialRoundTrips is the same limit in round trips, for links with high latency.
+	dialRoundTrips = 7
 	// keepAlive is how often a peer gets a PING while it is not read.
 	keepAlive = 2 * time.Second
 	// outageGap is the length of a silence that suggests an outage rather than a slow peer.
 	outageGap = 2500 * time.Millisecond
-	// leeway is how late an engine may be.
-	leeway = 1500 * time.Millisecond
-	// stallLeeway is how much of its own stalled time an engine may count as a peer's silence.
-	stallLeeway = 1250 * time.Millisecond
+	// tolerance is how late an engine may be.
+	tolerance = 1500 * time.Millisecond
+	// stallTolerance is how much of its own stalled time an engine may count as a peer's silence.
+	stallTolerance = 1250 * time.Millisecond
 )
 
 func byDue(d overdue, id zre.ID) int { return d.id.Compare(id) }
@@ -61,8 +61,9 @@ func byDue(d overdue, id zre.ID) int { return d.id.Compare(id) }
 // awakeTime returns the engine's clock without the time in which its process did not run.
 func (w *checker) awakeTime() mono.Time { return w.h.clock() - mono.Time(w.h.slept) }
 
-// deadline returns the time after least, or after a number of round trips to a peer if that is later.
-// The longest round trip counts, because the engine may have set its deadline by an earlier one.
+// deadline returns the current time plus least, or plus a number of round trips to a peer if that
+// is longer. It uses the longest round trip so far, because the engine may have based its deadline
+// on an earlier measurement.
 func (w *checker) deadline(id zre.ID, least, trips time.Duration) mono.Time {
 	return w.awakeTime().Add(max(least, trips*w.noteRoundTrip(id)))
 }
@@ -131,7 +132,7 @@ func closes(fx *node.Effects, link node.Link) bool {
 func (w *checker) noteLinkEnd(l *linkState, refused bool) {
 	switch w.refused = (zre.ID{}); {
 	case l.seen.greeted && w.peerVisible(w.mailboxPeer(l)):
-		w.timeouts.require(overdue{id: w.mailboxPeer(l), by: w.deadline(w.mailboxPeer(l), reconnectTimeout, dialTrips), why: "the connection to the peer broke", hung: true})
+		w.timeouts.require(overdue{id: w.mailboxPeer(l), by: w.deadline(w.mailboxPeer(l), reconnectTimeout, dialRoundTrips), why: "the connection to the peer broke", hung: true})
 	case refused:
 		w.refused = l.seen.peer
 	}
@@ -206,7 +207,7 @@ func (w *checker) noteEvent(ev *node.Event) {
 		}
 		if s := p.lastHeard[ev.Peer]; ev.Reason == node.ReasonExpired {
 			quiet, awake := w.h.clock().Sub(s.since), w.awakeTime().Sub(s.awake)
-			if w.notReading(s) || quiet < w.h.spec.expired() || awake+time.Duration(p.stalls+1)*stallLeeway < w.h.spec.expired() {
+			if w.notReading(s) || quiet < w.h.spec.expired() || awake+time.Duration(p.stalls+1)*stallTolerance < w.h.spec.expired() {
 				w.fail("patience", "%s too early: the last message arrived %s ago, and the node ran for %s of that", ev, quiet, awake)
 			}
 		}
@@ -219,7 +220,7 @@ func (w *checker) noteEvent(ev *node.Event) {
 func (w *checker) checkOverdue(in node.Input, fx *node.Effects) {
 	if w.disturbed || w.stopped {
 		for i := range w.timeouts.due {
-			w.timeouts.due[i].by = w.deadline(w.timeouts.due[i].id, reconnectTimeout, dialTrips)
+			w.timeouts.due[i].by = w.deadline(w.timeouts.due[i].id, reconnectTimeout, dialRoundTrips)
 		}
 		return
 	}
@@ -273,12 +274,12 @@ func (w *checker) checkSilence() {
 		quiet := now.Sub(s.awake)
 		unanswered := now.Sub(max(s.awake, s.met, w.askedAt(k.id).Add(-spec.evasive())))
 		switch pinged, ever := w.pinged[k.id]; {
-		case w.notReading(s) && quiet > keepAlive+leeway && (!ever || now.Sub(pinged) > keepAlive+leeway):
+		case w.notReading(s) && quiet > keepAlive+tolerance && (!ever || now.Sub(pinged) > keepAlive+tolerance):
 			w.fail("ping", "reading from %s has been paused for %s, but it was not sent a PING", k.name, quiet)
 		case w.notReading(s):
-		case unanswered > spec.expired()+leeway:
+		case unanswered > spec.expired()+tolerance:
 			w.fail("patience", "%s has been silent for %s but is still visible", k.name, quiet)
-		case quiet > spec.askedWithin(len(w.h.talkerApp.peers))+leeway && (!ever || pinged < s.awake) && !w.pingQueued(k.id):
+		case quiet > spec.pingAfter(len(w.h.talkerApp.peers))+tolerance && (!ever || pinged < s.awake) && !w.pingQueued(k.id):
 			w.fail("ping", "%s has been silent for %s but was not sent a PING", k.name, quiet)
 		}
 	}
@@ -287,11 +288,11 @@ func (w *checker) checkSilence() {
 		if l == nil || l.seen.queued == 0 {
 			continue
 		}
-		limit := orElse(spec.SlowPeer, node.DefaultSlowPeer)
+		limit := orDefault(spec.SlowPeer, node.DefaultSlowPeer)
 		if s := w.timeouts.lastHeard[w.mailboxPeer(l)]; now.Sub(s.awake) > outageGap || s.returned > l.seen.moved {
 			limit = max(limit, spec.expired()) // the network may have been down
 		}
-		if stuck := now.Sub(l.seen.moved); stuck > limit+leeway {
+		if stuck := now.Sub(l.seen.moved); stuck > limit+tolerance {
 			w.fail("slow", "%s has accepted nothing for %s but is still open", link, stuck)
 		}
 	}

@@ -35,8 +35,8 @@ type conn struct {
 	arrivalQueued bool         // an arrival is scheduled
 	paused        bool         // the receiver does not read
 
-	wroteSoFar node.Wrote // not yet reported
-	tookSome   bool
+	wroteSoFar   node.Wrote // not yet reported
+	acceptedSome bool
 }
 
 type packet struct {
@@ -81,8 +81,8 @@ func (c *conn) pump() {
 		c.wroteSoFar.Bytes += p.size
 		c.report.Sent++
 	}
-	if c.wroteSoFar.Msgs > 0 && !c.tookSome {
-		c.tookSome = true
+	if c.wroteSoFar.Msgs > 0 && !c.acceptedSome {
+		c.acceptedSome = true
 		c.schedule(simEvent{at: c.now, host: c.from, kind: eventWrote, conn: c})
 	}
 	c.scheduleArrival()
@@ -92,7 +92,7 @@ func (c *conn) pump() {
 func (c *conn) wrote() {
 	in := c.wroteSoFar
 	in.Link = c.out
-	c.wroteSoFar, c.tookSome = node.Wrote{}, false
+	c.wroteSoFar, c.acceptedSome = node.Wrote{}, false
 	if c.fromOpen {
 		c.from.step(&in)
 	}
@@ -122,16 +122,16 @@ func (c *conn) retryAt(at mono.Time) {
 // arrive delivers the next packet or the end to the receiver.
 func (c *conn) arrive() {
 	c.arrivalQueued = false
-	until := max(c.dark[c.from.n][c.to.n], c.stalledUntil)
+	until := max(c.blockedUntil[c.from.n][c.to.n], c.stalledUntil)
 	switch {
 	case c.dead:
 	case until > c.now:
-		c.retryAt(until.Add(between(c.rng, 0, min(orElse(c.sc.Air.Retry, 2*time.Second), until.Sub(c.now)))))
+		c.retryAt(until.Add(between(c.rng, 0, min(orDefault(c.sc.Air.Retry, 2*time.Second), until.Sub(c.now)))))
 	case c.to.suspended:
 		c.retryAt(c.to.asleepUntil.Add(between(c.rng, 0, time.Second)))
 	case c.blackholed():
 		if !c.fromOpen {
-			return // TCP does not retransmit it
+			return // the sender has closed, so nothing is retransmitted
 		}
 		c.retry = min(2*c.retry+200*time.Millisecond, 5*time.Second)
 		c.retryAt(c.now.Add(c.retry))
@@ -274,7 +274,7 @@ func (c *conn) notifyEnd(h *host, link node.Link, why string) {
 	if !open {
 		return
 	}
-	when := max(c.now, c.dark[other.n][h.n]).Add(between(c.rng, c.sc.Air.Delay[0], c.sc.Air.Delay[1]))
+	when := max(c.now, c.blockedUntil[other.n][h.n]).Add(between(c.rng, c.sc.Air.Delay[0], c.sc.Air.Delay[1]))
 	c.at(when, h, func() {
 		if h.addr == addr {
 			h.lose(link, why)

@@ -99,7 +99,7 @@ func (m *nodeFault) detection(t *testing.T, talks bool) string {
 		for _, h := range w.hosts {
 			clear(h.greets)
 		}
-		m.befalls(w)
+		m.injectInto(w)
 		w.run(w.now.Add(90 * time.Second))
 		if w.failure != nil {
 			t.Errorf("%s, seed %d: %v", m.name, seed+1, w.failure)
@@ -157,7 +157,7 @@ func (n *notices) String() string {
 	return strings.TrimRight(b.String(), " ")
 }
 
-func (m *nodeFault) befalls(w *World) {
+func (m *nodeFault) injectInto(w *World) {
 	f := Fault{Kind: m.kind, For: m.lasts, X: m.x, B: 1}
 	if m.each == 0 {
 		w.inject(&f)

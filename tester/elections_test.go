@@ -15,9 +15,9 @@ import (
 // dies. When the leader dies, its followers must get another one within the expiry time plus two seconds.
 func TestElections(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electoral {
-		e := newElectoral(t, seed, 0, 0)
-		e.turmoil()
+	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electionWorld {
+		e := newElectionWorld(t, seed, 0, 0)
+		e.injectFaults()
 		e.checkLeaders()
 		e.succession()
 		return e
@@ -30,14 +30,14 @@ func TestElections(t *testing.T) {
 // elections are never sent a vote.
 func TestMixedElections(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electionWorld {
 		if rng := rand.New(rand.NewPCG(seed, 9)); rng.IntN(2) == 0 {
-			e := newElectoral(t, seed, 1+rng.IntN(3), rng.IntN(3))
-			e.turmoil()
+			e := newElectionWorld(t, seed, 1+rng.IntN(3), rng.IntN(3))
+			e.injectFaults()
 			e.checkLeaders()
 			return e
 		}
-		e := newElectoral(t, seed, 1, 0)
+		e := newElectionWorld(t, seed, 1, 0)
 		e.oneAtATime()
 		return e
 	})
@@ -47,7 +47,7 @@ func TestMixedElections(t *testing.T) {
 // ELECT in each direction. Nodes that elect like C often end with different leaders or none. If
 // they didn't do that here, the simulation would prove nothing about our nodes.
 func TestFiveElectOneLeader(t *testing.T) {
-	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electionWorld {
 		e := fiveElect(t, seed, Ours)
 		if e.checkLeaders(); e.report.Votes != 5*4 {
 			e.fail("votes", nil, "%d votes were sent", e.report.Votes)
@@ -55,7 +55,7 @@ func TestFiveElectOneLeader(t *testing.T) {
 		return e
 	})
 	disagree := 0
-	playElections(t, 300, func(seed uint64) *electoral {
+	playElections(t, 300, func(seed uint64) *electionWorld {
 		e := fiveElect(t, seed, C)
 		first := e.hosts[0].protocol.(*foreign).ballot("ALL").last
 		if first.IsZero() || slices.ContainsFunc(e.hosts, func(h *host) bool {
@@ -71,14 +71,14 @@ func TestFiveElectOneLeader(t *testing.T) {
 }
 
 // fiveElect starts five nodes within five seconds, and waits.
-func fiveElect(t *testing.T, seed uint64, k Kind) *electoral {
+func fiveElect(t *testing.T, seed uint64, k Kind) *electionWorld {
 	sc := plainScenario(seed, 5, 0)
 	rng := rand.New(rand.NewPCG(seed, 8))
 	for i := range sc.Nodes {
 		s := &sc.Nodes[i]
 		s.Kind, s.Contests, s.Start = k, []string{"ALL"}, between(rng, 0, 5*time.Second)
 	}
-	e := openElectoral(t, sc, rng)
+	e := openElectionWorld(t, sc, rng)
 	for _, h := range e.hosts {
 		e.at(epoch.Add(h.spec.Start), nil, h.start)
 	}
@@ -87,7 +87,7 @@ func fiveElect(t *testing.T, seed uint64, k Kind) *electoral {
 }
 
 // playElections plays seeds until one fails.
-func playElections(t *testing.T, n uint64, play func(seed uint64) *electoral) {
+func playElections(t *testing.T, n uint64, play func(seed uint64) *electionWorld) {
 	t.Helper()
 	first := uint64(1)
 	if *oneSeed != 0 {
@@ -101,13 +101,13 @@ func playElections(t *testing.T, n uint64, play func(seed uint64) *electoral) {
 }
 
 // succession stops a follower, and then the leader.
-func (e *electoral) succession() {
+func (e *electionWorld) succession() {
 	votes := e.report.Votes
 	e.wait(5 * time.Second)
 	if n := e.report.Votes - votes; n > 0 {
 		e.fail("votes", nil, "%d are sent with nothing to elect", n)
 	}
-	due, _ := e.dueLeader("ALL", "")
+	due, _ := e.expectedLeader("ALL", "")
 	leader := e.ours(due)
 	if leader == nil {
 		return
@@ -120,7 +120,7 @@ func (e *electoral) succession() {
 
 // ends crashes a host or removes it without notifying its peers. Every other member must then report the given
 // number of new leaders of ALL.
-func (e *electoral) ends(h *host, leaders int) {
+func (e *electionWorld) ends(h *host, leaders int) {
 	var others []*host
 	before := map[*host]int{}
 	for _, o := range e.hosts {
@@ -134,7 +134,7 @@ func (e *electoral) ends(h *host, leaders int) {
 	} else {
 		h.endNode(&Fault{Kind: Crash, For: never})
 	}
-	if due, _ := e.dueLeader("ALL", ""); due.IsZero() {
+	if due, _ := e.expectedLeader("ALL", ""); due.IsZero() {
 		for o := range before {
 			before[o] = e.leaderEvents[o]
 		}
@@ -155,7 +155,7 @@ func (e *electoral) ends(h *host, leaders int) {
 }
 
 // oneAtATime starts and stops hosts one after another, and waits after each step.
-func (e *electoral) oneAtATime() {
+func (e *electionWorld) oneAtATime() {
 	e.loss = 0
 	for _, n := range e.rng.Perm(len(e.hosts)) {
 		e.hosts[n].start()
@@ -176,7 +176,7 @@ const waveTime = 2 * time.Second
 
 // settleVoters waits, and compares the leaders that C nodes see with ours. A C node that
 // was sent nothing has none.
-func (e *electoral) settleVoters() {
+func (e *electionWorld) settleVoters() {
 	e.wait(waveTime + 2*time.Second)
 	e.checkLeaders()
 	for _, h := range e.hosts {

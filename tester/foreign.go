@@ -43,15 +43,15 @@ type behavior struct {
 	wrap             uint16 // the sequence number after which 0 follows
 	statusWrap       byte   // the group status after which 0 follows
 	beaconsKeepAlive bool
-	lateGap          bool // a gap is waited out forever, and does not remove the peer
+	stallsOnGap      bool // after a sequence gap, it waits forever instead of removing the peer
 	unknown          unknownID
-	asserts          bool // a wrong group status ends the process
+	asserts          bool // a wrong group status aborts the process
 	goodbyeBeacon    bool
 	votes            bool // it takes part in elections
 	purges           bool // a peer is removed when another one has its endpoint
 }
 
-// unknownID says what a message with an id outside RFC 36 does.
+// unknownID is how an implementation treats a message type that RFC 36 does not define.
 type unknownID uint8
 
 const (
@@ -75,7 +75,7 @@ var behaviorOf = [...]behavior{
 	},
 	GoZeroMQ: {
 		evasive: 3 * time.Second, expired: 5 * time.Second, wrap: 65535, statusWrap: 255,
-		beaconsKeepAlive: true, lateGap: true, unknown: unknownCounts, asserts: true,
+		beaconsKeepAlive: true, stallsOnGap: true, unknown: unknownCounts, asserts: true,
 	},
 }
 

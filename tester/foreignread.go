@@ -59,7 +59,7 @@ func (f *foreign) hello(now mono.Time, id zre.ID, from netip.Addr, m *zre.Msg, f
 	for _, g := range p.groups {
 		fx.Events = append(fx.Events, node.Event{Kind: node.Join, Peer: id, Name: p.name, Group: g})
 	}
-	f.peerMet(p, fx)
+	f.peerEntered(p, fx)
 }
 
 func isVote(k zre.Kind) bool { return k == zre.KindElect || k == zre.KindLeader }
@@ -77,7 +77,7 @@ func (f *foreign) inOrder(p *foreignPeer, m *zre.Msg, fx *node.Effects) bool {
 		want = 0
 	}
 	if seq != want {
-		if !f.lateGap {
+		if !f.stallsOnGap {
 			f.remove(p, fx)
 		}
 		return false

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// TestStrayVotes checks that a vote to a node without elections fails a run, but not the
-// message that fills the end of the sequence.
+// TestStrayVotes checks that a run fails if a vote is sent to a node without elections. The filler
+// message at the end of the sequence numbers is exempt.
 func TestStrayVotes(t *testing.T) {
 	id := zre.ID{1}
 	for _, c := range []struct {

@@ -19,7 +19,7 @@ func (w *World) attack(f *Fault, a, b *host) {
 		return
 	}
 	if f.Kind == Forget || f.Kind == Malformed {
-		a.confuse(f.Kind, f.X)
+		a.corruptSession(f.Kind, f.X)
 		return
 	}
 	id := zre.ID{0xee, byte(f.X), byte(f.X >> 8), 6: 0x40, 8: 0x80}
@@ -54,11 +54,11 @@ func (w *World) attack(f *Fault, a, b *host) {
 			msgs = append(msgs, zre.Msg{Kind: zre.KindJoin, Seq: uint16(i + 2), Status: byte(i), Group: fmt.Sprintf("G%d", i%7)})
 		}
 	}
-	a.stranger(id, at.Addr(), msgs, w.since()+f.For)
+	a.sendAsStranger(id, at.Addr(), msgs, w.since()+f.For)
 }
 
-// stranger connects to the inbox of h, sends msgs, and hangs up later.
-func (h *host) stranger(id zre.ID, from netip.Addr, msgs []zre.Msg, until time.Duration) {
+// sendAsStranger connects to the inbox of h, sends msgs, and hangs up later.
+func (h *host) sendAsStranger(id zre.ID, from netip.Addr, msgs []zre.Msg, until time.Duration) {
 	h.lastIn += 2
 	link := h.lastIn
 	h.links[link] = &linkState{seen: sentState{up: true}}
@@ -69,9 +69,9 @@ func (h *host) stranger(id zre.ID, from netip.Addr, msgs []zre.Msg, until time.D
 	h.at(epoch.Add(min(until, h.sc.Span)), h, func() { h.lose(link, "eof") })
 }
 
-// confuse ends one of h's sessions, by a wrong sequence number or by data that is not
-// ZRE. Or it sends data through a mailbox of h, which should only send.
-func (h *host) confuse(k FaultKind, x uint64) {
+// corruptSession ends one of h's sessions with a wrong sequence number or with data that is not
+// ZRE. Alternatively, it makes h receive data on a mailbox, which is meant only for sending.
+func (h *host) corruptSession(k FaultKind, x uint64) {
 	if n := uint64(len(h.watch.open)); k == Malformed && x&1 == 0 && n > 0 {
 		h.step(&node.Read{Link: h.watch.open[x>>1%n], Msgs: []zre.Msg{
 			{Kind: zre.KindWhisper, Seq: 2, Content: [][]byte{[]byte("backward")}}, {Kind: zre.KindGoodbye, Seq: 3},

@@ -62,7 +62,7 @@ func (w *World) inject(f *Fault) {
 
 func (w *World) blockPackets(from, to *host, until mono.Time) {
 	if from.addr != to.addr {
-		w.dark[from.n][to.n] = max(w.dark[from.n][to.n], until)
+		w.blockedUntil[from.n][to.n] = max(w.blockedUntil[from.n][to.n], until)
 	}
 }
 
@@ -184,8 +184,8 @@ func (h *host) suspend(until mono.Time) {
 	})
 }
 
-// woke tells the node that its machine has slept: before anything else, but not while the
-// process itself sleeps.
+// woke notifies the node that its machine was suspended. That comes before any other input, but is
+// delayed while the process itself is paused.
 func (h *host) woke() {
 	if h.asleepUntil <= h.now {
 		h.step(&node.Woke{})

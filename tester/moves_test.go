@@ -17,9 +17,9 @@ import (
 // sessions.
 func TestMoves(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](20, 100), func(seed uint64) *electoral {
+	playElections(t, long.Pick[uint64](20, 100), func(seed uint64) *electionWorld {
 		rng := rand.New(rand.NewPCG(seed, 21))
-		m := &moving{electoral: newElectoral(t, seed, 0, 0), exits: map[pair]string{}, heard: map[pair]int{}}
+		m := &moving{electionWorld: newElectionWorld(t, seed, 0, 0), exits: map[pair]string{}, heard: map[pair]int{}}
 		m.World.watch.Record = m.see
 		if *oneSeed != 0 {
 			m.World.watch.Record = func(r *history.Record) { m.see(r); t.Log(r) }
@@ -28,13 +28,13 @@ func TestMoves(t *testing.T) {
 			}
 		}
 		m.play(rng)
-		return m.electoral
+		return m.electionWorld
 	})
 }
 
 // moving is a world whose hosts change their addresses.
 type moving struct {
-	*electoral
+	*electionWorld
 	exits map[pair]string // reasons
 	heard map[pair]int    // whispers
 }
@@ -58,7 +58,7 @@ func (m *moving) play(rng *rand.Rand) {
 		h.start()
 	}
 	m.wait(5 * time.Second)
-	m.checkTogether(true)
+	m.checkConnected(true)
 	for range 3 {
 		clear(m.exits)
 		some := rng.IntN(3)
@@ -75,7 +75,7 @@ func (m *moving) play(rng *rand.Rand) {
 		m.wait(3*time.Second - 50*time.Millisecond)
 		m.passes()
 		m.wait(node.DefaultEvasive + 3*time.Second) // a PING finds the remaining problems
-		m.checkTogether(true)
+		m.checkConnected(true)
 		for _, h := range m.hosts {
 			for _, o := range m.hosts {
 				if why := m.exits[pair{h.id, o.id}]; why != "" && !h.spec.Old && !o.spec.Old {

@@ -30,7 +30,7 @@ func (h *host) broadcast(port uint16) {
 		case to.addr == h.addr: // loopback loses nothing, and includes the sender
 			h.schedule(simEvent{at: h.now.Add(50 * time.Microsecond), host: to, kind: eventBeacon, heard: in})
 			continue
-		case h.dark[h.n][to.n] > h.now, h.loss > 0 && h.rng.Float64() < h.loss:
+		case h.blockedUntil[h.n][to.n] > h.now, h.loss > 0 && h.rng.Float64() < h.loss:
 			h.report.BeaconsLost++
 			continue
 		}
@@ -67,7 +67,7 @@ func (h *host) connect(link node.Link, eps []zre.Endpoint, giveUp mono.Time) {
 			h.connected(link, to, at)
 			return
 		case there == nil || !h.reaches(there):
-			refused = false // no host refuses
+			refused = false // an unreachable host does not refuse, so the dial times out
 		}
 	}
 	switch again := h.now.Add(time.Second); {
@@ -82,7 +82,7 @@ func (h *host) connect(link node.Link, eps []zre.Endpoint, giveUp mono.Time) {
 
 // reaches reports whether packets pass in both directions.
 func (h *host) reaches(to *host) bool {
-	return !to.suspended && max(h.dark[h.n][to.n], h.dark[to.n][h.n]) <= h.now
+	return !to.suspended && max(h.blockedUntil[h.n][to.n], h.blockedUntil[to.n][h.n]) <= h.now
 }
 
 // connected begins the handshake of a new connection.

@@ -20,9 +20,9 @@ type Result struct {
 // each direction. Third-party implementations also get the time that TCP may need to deliver their
 // queued data: see recoveryTime in package node.
 const (
-	togetherIntervals = 3
-	togetherForeign   = 5
-	togetherDelays    = 8
+	reconnectIntervals        = 3
+	reconnectForeignIntervals = 5
+	reconnectDelays           = 8
 )
 
 // staleHelloTimeout is the additional time after a host has changed its address, because
@@ -33,11 +33,11 @@ const staleHelloTimeout = 2 * time.Second
 // Together returns the time within which all nodes must reconnect after the faults.
 func (sc *Scenario) Together() time.Duration {
 	interval := max(node.DefaultInterval, sc.longest((*Spec).interval))
-	intervals := time.Duration(togetherIntervals)
+	intervals := time.Duration(reconnectIntervals)
 	if !sc.allOurs() {
-		intervals = togetherForeign
+		intervals = reconnectForeignIntervals
 	}
-	d := intervals*interval + togetherDelays*max(sc.Air.Delay[1], sc.Air.Beacon[1])
+	d := intervals*interval + reconnectDelays*max(sc.Air.Delay[1], sc.Air.Beacon[1])
 	moves := 0
 	for i := range sc.Faults {
 		if sc.Faults[i].Kind == Address {
@@ -73,14 +73,14 @@ func (w *World) script() {
 	w.run(epoch.Add(w.sc.Span))
 	w.endFaults()
 	w.run(w.now.Add(w.sc.Together()))
-	w.checkTogether(false)
+	w.checkConnected(false)
 	w.probeServices()
 
 	// Peers detect an unannounced exit by timeout.
 	w.run(w.now.Add(max(staticRetry, w.sc.longest((*Spec).expired)) + w.sc.longest((*Spec).evasive) + 2*time.Second))
 	settled := w.hellos()
 	w.run(w.now.Add(w.sc.longest((*Spec).evasive) + 3*time.Second))
-	w.checkTogether(true)
+	w.checkConnected(true)
 	if n := w.hellos() - settled; n > 0 && w.sc.allOurs() {
 		w.fail("settled", nil, "%d HELLOs were sent after all nodes had become quiet", n)
 	}
@@ -123,17 +123,16 @@ func (w *World) messagesInFlight() bool {
 	})
 }
 
-// greetLimit is how often a node may say HELLO to the same node after the end of the
-// faults: once for a session that only one side has, once if the answer takes too long,
-// and once for the session that lasts.
-const greetLimit = 3
+// maxHellos is how many HELLOs a node may send to one peer after the faults have ended: one for a
+// half-open session, one if the reply takes too long, and one for the final session.
+const maxHellos = 3
 
-// checkHellos checks that our nodes did not exceed greetLimit. A node of another cluster
+// checkHellos checks that our nodes did not exceed maxHellos. A node of another cluster
 // that has just said HELLO does not answer at once.
 func (w *World) checkHellos() {
 	for _, h := range w.hosts {
 		for _, o := range w.hosts {
-			if n := h.greets[o.n]; n > greetLimit && h.engine != nil && o.engine != nil && h.spec.Mesh == o.spec.Mesh {
+			if n := h.greets[o.n]; n > maxHellos && h.engine != nil && o.engine != nil && h.spec.Mesh == o.spec.Mesh {
 				w.fail("hellos", h, "sent %d HELLOs to %s since the end of the faults", n, history.Short(o.id))
 			}
 		}
@@ -145,9 +144,9 @@ func (w *World) hellos() int { return w.report.Hellos }
 // staticRetry is the longest time between two dials of a static endpoint.
 const staticRetry = 10 * time.Second
 
-// checkTogether checks that our nodes see all others of their cluster. Unless all is set,
+// checkConnected checks that our nodes see all others of their cluster. Unless all is set,
 // it skips peers that are found only by static endpoints, as that may take staticRetry.
-func (w *World) checkTogether(all bool) {
+func (w *World) checkConnected(all bool) {
 	for _, h := range w.hosts {
 		for _, o := range w.hosts {
 			if h == o || h.engine == nil || o.engine == nil || h.spec.Mesh != o.spec.Mesh ||

@@ -13,15 +13,15 @@ import (
 // with or without an error from the network. The others must see one EXIT and one ENTER.
 func TestRestarts(t *testing.T) {
 	t.Parallel()
-	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electoral {
-		e := newElectoral(t, seed, 0, 0)
+	playElections(t, long.Pick[uint64](60, 300), func(seed uint64) *electionWorld {
+		e := newElectionWorld(t, seed, 0, 0)
 		e.restarts(rand.New(rand.NewPCG(seed, 18)))
 		return e
 	})
 }
 
 // restarts ends and restarts hosts, one at a time.
-func (e *electoral) restarts(rng *rand.Rand) {
+func (e *electionWorld) restarts(rng *rand.Rand) {
 	e.loss *= float64(rng.IntN(2))
 	e.unnamed = rng.IntN(4) == 0
 	for _, h := range e.hosts {
@@ -29,11 +29,11 @@ func (e *electoral) restarts(rng *rand.Rand) {
 		h.start()
 	}
 	e.wait(3 * time.Second)
-	e.checkTogether(true)
+	e.checkConnected(true)
 	for range 3 {
 		h := e.hosts[rng.IntN(len(e.hosts))]
-		clear(e.comes)
-		clear(e.goes)
+		clear(e.enterCounts)
+		clear(e.exitCounts)
 		fall := Fault{Kind: Crash, For: never}
 		if rng.IntN(3) == 0 {
 			fall.Kind = Unplug
@@ -49,13 +49,13 @@ func (e *electoral) restarts(rng *rand.Rand) {
 		}
 		h.start()
 		e.wait(node.DefaultEvasive + 3*time.Second) // a PING finds what beacons did not show
-		e.checkTogether(true)
+		e.checkConnected(true)
 		for _, o := range e.hosts {
-			if o != h && (e.comes[o] != 1 || e.goes[o] != 1) {
-				e.fail("once", o, "%s restarted, and was away for %s: %d ENTER, %d EXIT", nodeName(h.n), pause, e.comes[o], e.goes[o])
+			if o != h && (e.enterCounts[o] != 1 || e.exitCounts[o] != 1) {
+				e.fail("once", o, "%s restarted, and was away for %s: %d ENTER, %d EXIT", nodeName(h.n), pause, e.enterCounts[o], e.exitCounts[o])
 			}
-			if o == h && (e.comes[o] != len(e.hosts)-1 || e.goes[o] != 0) {
-				e.fail("once", o, "it restarted, and is told %d ENTER, %d EXIT", e.comes[o], e.goes[o])
+			if o == h && (e.enterCounts[o] != len(e.hosts)-1 || e.exitCounts[o] != 0) {
+				e.fail("once", o, "it restarted, and is told %d ENTER, %d EXIT", e.enterCounts[o], e.exitCounts[o])
 			}
 		}
 	}

@@ -160,7 +160,7 @@ func Draw(seed uint64, o Options) (*Scenario, error) {
 	return sc, nil
 }
 
-// drawStrain makes some worlds harder, with combinations of related conditions.
+// drawStrain makes some scenarios harder, with combinations of related conditions.
 func (sc *Scenario) drawStrain(rng *rand.Rand) {
 	if sc.Talk.Burst > 1 {
 		return // the queues of other implementations have no limit, and would still be full at the end
@@ -255,12 +255,12 @@ func (sc *Scenario) drawNodes(rng *rand.Rand, p *profile, n int) {
 	if contest && others {
 		sc.drawVoters(rand.New(rand.NewPCG(sc.Seed, 0xe1ec7)))
 	}
-	sc.drawOld(rand.New(rand.NewPCG(sc.Seed, 0x01d)))
+	sc.drawOldReleases(rand.New(rand.NewPCG(sc.Seed, 0x01d)))
 }
 
-// drawOld makes some of our nodes run an old release, in a quarter of the worlds. Like drawVoters, it uses a
+// drawOldReleases makes some of our nodes run an old release, in a quarter of the worlds. Like drawVoters, it uses a
 // separate random source.
-func (sc *Scenario) drawOld(rng *rand.Rand) {
+func (sc *Scenario) drawOldReleases(rng *rand.Rand) {
 	if rng.IntN(4) > 0 {
 		return
 	}
@@ -292,19 +292,18 @@ func (sc *Scenario) drawVoters(rng *rand.Rand) {
 // static reports whether nodes have no beacons. Then their endpoints must stay the same.
 func (sc *Scenario) static() bool { return len(sc.Nodes) > 0 && sc.Nodes[0].Static }
 
-func (s *Spec) evasive() time.Duration  { return orElse(s.Evasive, node.DefaultEvasive) }
-func (s *Spec) expired() time.Duration  { return orElse(s.Expired, node.DefaultExpired) }
-func (s *Spec) interval() time.Duration { return orElse(s.Interval, node.DefaultInterval) }
+func (s *Spec) evasive() time.Duration  { return orDefault(s.Evasive, node.DefaultEvasive) }
+func (s *Spec) expired() time.Duration  { return orDefault(s.Expired, node.DefaultExpired) }
+func (s *Spec) interval() time.Duration { return orDefault(s.Interval, node.DefaultInterval) }
 
-// askedWithin returns how long one of n visible peers may be silent before it gets a
-// PING. From 20 peers on, the time grows with their number if the beacons of the peer
-// arrive.
-func (s *Spec) askedWithin(n int) time.Duration {
+// pingAfter returns how long one of n visible peers may be silent before it gets a PING. With 20 or
+// more peers, the time grows with their number, as long as the peer's beacons arrive.
+func (s *Spec) pingAfter(n int) time.Duration {
 	longest := min(s.evasive()*time.Duration(n+2)/20, s.expired()/2) + s.evasive()/5
 	return max(s.evasive(), longest)
 }
 
-func orElse(d, def time.Duration) time.Duration {
+func orDefault(d, def time.Duration) time.Duration {
 	if d == 0 {
 		return def
 	}
@@ -322,7 +321,7 @@ func (sc *Scenario) longest(of func(*Spec) time.Duration) (d time.Duration) {
 // maxSteps is far more than a correct run takes. It ends runs that would not end.
 func (sc *Scenario) maxSteps() int {
 	n := len(sc.Nodes)
-	perSecond := 400*n*n + 40*n*max(1, sc.Talk.Burst)*int(time.Second/orElse(sc.Talk.Every, time.Second)+1)
+	perSecond := 400*n*n + 40*n*max(1, sc.Talk.Burst)*int(time.Second/orDefault(sc.Talk.Every, time.Second)+1)
 	return perSecond * int((sc.Span+2*time.Minute)/time.Second)
 }
 

@@ -23,10 +23,10 @@ type serviceApp struct {
 	rng    *rand.Rand
 	made   int
 	tickAt mono.Time
-	ahead  time.Duration       // of the clocks of other nodes: none agree
+	ahead  time.Duration       // clock skew, which differs for every node
 	runs   map[string]*simRun  // by the token in the request, until the handler returns
-	tokens map[string]string   // of calls from others, by caller and id
-	over   map[string]bool     // such calls after which nothing may be sent
+	tokens map[string]string   // the tokens of incoming calls, by caller and id
+	over   map[string]bool     // incoming calls that have ended, so nothing more may be sent for them
 	own    map[string]*simCall // by id
 	unsent map[zre.ID][][]byte // messages for peers whose queue is full
 }
@@ -38,14 +38,14 @@ type simRun struct {
 	parts    int
 }
 
-// simCall is what the caller knows.
+// simCall is the caller's state of a call.
 type simCall struct {
 	token      string
 	idempotent bool
 	stream     bool
-	probe      bool // has to succeed
+	probe      bool // the call must succeed
 	ended      bool
-	unread     []int // sizes of PARTs that were not taken
+	unread     []int // sizes of the PARTs that the application has not read
 }
 
 // The services of a simulation. Their concurrency limit and credit are small, so that both get
@@ -87,7 +87,7 @@ func newServiceApp(a *app) *serviceApp {
 // ownTime is the time by the clock of this node.
 func (s *serviceApp) ownTime() mono.Time { return s.now.Add(s.ahead) }
 
-// soon acts outside of the node's events, unless the process has ended by then.
+// soon schedules do as a separate event, which is dropped if the process has exited by then.
 func (s *serviceApp) soon(after time.Duration, do func()) { s.at(s.now.Add(after), s.host, do) }
 
 func (s *serviceApp) offer(name string, parallel, waiting int) {

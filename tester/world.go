@@ -19,16 +19,16 @@ const epoch = mono.Time(time.Hour)
 
 // World runs a scenario. It is not safe for concurrent use.
 type World struct {
-	sc     *Scenario
-	rng    *rand.Rand // for the network; applications have their own
-	now    mono.Time
-	events eventQueue
-	order  uint64
-	hosts  []*host
-	dark   [][]mono.Time // when packets pass again from one host to another
-	loss   float64       // current share of lost beacons
-	// READY never names the node of an inbox, not even of ours: peers are known by their
-	// HELLO.
+	sc           *Scenario
+	rng          *rand.Rand // for the network; applications have their own
+	now          mono.Time
+	events       eventQueue
+	order        uint64
+	hosts        []*host
+	blockedUntil [][]mono.Time // when packets pass again from one host to another
+	loss         float64       // current share of lost beacons
+	// unnamed makes all inboxes, even ours, omit their node's ID from READY, so that peers are
+	// identified only by their HELLO.
 	unnamed bool
 	ports   int // ports used so far
 	addrs   int
@@ -52,7 +52,7 @@ type Watch struct {
 	Line func(host int, at time.Duration, line string, effects string)
 }
 
-// ending says how a run of a node ended.
+// ending describes how a run of a node ended.
 type ending struct {
 	at  mono.Time
 	how string
@@ -77,7 +77,7 @@ func newWorld(sc *Scenario, watch Watch) *World {
 	w.report.begin(sc)
 	for n := range sc.Nodes {
 		w.hosts = append(w.hosts, newHost(w, n, &sc.Nodes[n]))
-		w.dark = append(w.dark, make([]mono.Time, len(sc.Nodes)))
+		w.blockedUntil = append(w.blockedUntil, make([]mono.Time, len(sc.Nodes)))
 	}
 	return w
 }

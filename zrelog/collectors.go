@@ -21,8 +21,8 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 	}
 	to, err := r.target(header, ev)
 	if err == nil && len(r.senders) >= r.opt.Collectors && r.sender(to) == nil {
-		next := waiter{ev.Peer, to, firstRetry}
-		if other := r.yielding(to.host()); other != nil {
+		next := waiter{ev.Peer, to, minBackoff}
+		if other := r.senderToEvict(to.host()); other != nil {
 			r.retire(other)
 			return r.serve(next)
 		}
@@ -36,7 +36,7 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 		})
 		return nil
 	}
-	return r.serve(waiter{ev.Peer, to, firstRetry})
+	return r.serve(waiter{ev.Peer, to, minBackoff})
 }
 
 // waiter is a collector that exceeds Options.Collectors, and waits for a free slot.
@@ -56,11 +56,11 @@ func (r *Reporter) serve(w waiter) *recordSender {
 	return o
 }
 
-// yielding returns the sender to evict in favor of a collector at host, or nil. It picks one whose
+// senderToEvict returns the sender to evict in favor of a collector at host, or nil. It picks one whose
 // collector is unreachable, or else the newest on a host that has at least two more senders than host.
 // Fake collectors therefore cannot crowd out a real one, unless they run on many hosts. The caller must
 // hold mu.
-func (r *Reporter) yielding(host string) *recordSender {
+func (r *Reporter) senderToEvict(host string) *recordSender {
 	held := map[string]int{}
 	for _, o := range r.senders {
 		held[o.to.host()]++
@@ -91,7 +91,7 @@ func (r *Reporter) retire(o *recordSender) {
 func (r *Reporter) remove(o *recordSender) {
 	r.senders = slices.DeleteFunc(r.senders, func(other *recordSender) bool { return other == o })
 	o.countMissed()
-	o.cancel(errGone)
+	o.cancel(errDisconnected)
 }
 
 // serveWaiting starts senders for waiting collectors while there is room. The caller must

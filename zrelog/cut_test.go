@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-func TestALongTextIsCutBetweenTwoCharacters(t *testing.T) {
+func TestALongTextIsTruncatedBetweenCharacters(t *testing.T) {
 	for _, c := range []struct {
 		in    string
 		limit int
@@ -35,7 +35,7 @@ func TestALongTextIsCutBetweenTwoCharacters(t *testing.T) {
 	}
 }
 
-func TestTenMegabytesOfTextAreCut(t *testing.T) {
+func TestTenMegabytesOfTextAreTruncated(t *testing.T) {
 	huge := strings.Repeat("0123456789", 1<<20)
 	for name, r := range map[string]Record{
 		"text":  {Text: huge},

@@ -24,7 +24,7 @@ func (r *Reporter) awaitDelivery() {
 	searchedAt := time.Now()
 	tick := time.NewTicker(deliveryInterval)
 	defer tick.Stop()
-	for searching := r.searching(); r.lineWaits(searching); searching = r.searching() {
+	for searching := r.searching(); r.isLastLinePending(searching); searching = r.searching() {
 		if searching {
 			searchedAt = time.Now()
 		}
@@ -34,7 +34,7 @@ func (r *Reporter) awaitDelivery() {
 		select {
 		case <-tick.C:
 		case <-r.flushing.Done():
-			if r.lineWaits(false) { // Without a known collector, nothing is lost.
+			if r.isLastLinePending(false) { // Without a known collector, nothing is lost.
 				r.cutShort.Store(true)
 			}
 			return
@@ -48,9 +48,9 @@ func (r *Reporter) searching() bool {
 	return age < discoveryTime || age < peerwait.StartupTime && peerwait.IsConnecting(r.node)
 }
 
-// lineWaits reports whether the last application line is unsent but could still be sent. searching is
+// isLastLinePending reports whether the last application line is unsent but could still be sent. searching is
 // true while discovery is in progress.
-func (r *Reporter) lineWaits(searching bool) bool {
+func (r *Reporter) isLastLinePending(searching bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.on || r.lastLine == 0 || slices.ContainsFunc(r.senders, func(o *recordSender) bool { return o.sentUpTo >= r.lastLine }) {

@@ -180,7 +180,7 @@ func TestWhenCloseWaitsForTheLastLines(t *testing.T) {
 		{"it was sent", 3, []*recordSender{known, {sentUpTo: 3}}, true, false},
 	} {
 		r := &Reporter{on: true, lastLine: c.line, senders: c.senders}
-		if got := r.lineWaits(c.searching); got != c.want {
+		if got := r.isLastLinePending(c.searching); got != c.want {
 			t.Errorf("%s: waits %t", c.name, got)
 		}
 	}

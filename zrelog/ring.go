@@ -5,13 +5,13 @@ import "encoding/binary"
 // ring buffers a reporter's newest RECORDs for collectors that have not received them yet. When it is
 // full, it drops the oldest. Its records have consecutive sequence numbers.
 type ring struct {
-	maxBytes int
-	frames   [][]byte // its length is a power of two, and grows up to maxFrames
-	most     int
-	first    uint64 // the number of the oldest record; next if there is none
-	next     uint64 // the number of the next record
-	bytes    int    // memory of all frames
-	block    []byte // memory for the next frames, shared by many to reduce garbage collection
+	maxBytes  int
+	frames    [][]byte // its length is a power of two, and grows up to maxFrames
+	maxFrames int
+	first     uint64 // the number of the oldest record; next if there is none
+	next      uint64 // the number of the next record
+	bytes     int    // memory of all frames
+	block     []byte // memory for the next frames, shared by many to reduce garbage collection
 }
 
 const (
@@ -31,13 +31,13 @@ func newRing(records, bytes int) ring {
 	for n < records {
 		n *= 2
 	}
-	return ring{maxBytes: bytes, most: n, first: 1, next: 1}
+	return ring{maxBytes: bytes, maxFrames: n, first: 1, next: 1}
 }
 
 // push adds a copy of a RECORD with the next number.
 func (g *ring) push(frame []byte) (seq uint64) {
 	size := len(frame) + frameBytes
-	for g.first < g.next && (int(g.next-g.first) >= g.most || g.bytes+size > g.maxBytes) {
+	for g.first < g.next && (int(g.next-g.first) >= g.maxFrames || g.bytes+size > g.maxBytes) {
 		g.drop()
 	}
 	if held := int(g.next - g.first); held == len(g.frames) {

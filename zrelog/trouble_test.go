@@ -84,7 +84,7 @@ func tally(t *testing.T, serve func(net.Conn)) (endpoint string, count *atomic.I
 
 // A peer that names a false collector is dialed with exponential backoff. A real collector is not
 // affected.
-func TestACollectorThatLies(t *testing.T) {
+func TestAFakeCollectorIsDialedWithBackoff(t *testing.T) {
 	long.Only(t)
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)
@@ -102,7 +102,8 @@ func TestACollectorThatLies(t *testing.T) {
 	for time.Since(began) < 1500*time.Millisecond {
 		<-time.After(10 * time.Millisecond)
 	}
-	// At 0, 250 and 750 ms, twice where the port answers at both candidates.
+	// Dials occur at 0, 250 and 750 ms. They count twice if both candidate addresses reach the
+	// port.
 	if v, m := visits.Load(), mutes.Load(); v < 1 || v > 4 || m < 1 || m > 4 {
 		t.Errorf("the liars were visited %d and %d times in 1.5 s", v, m)
 	}
@@ -153,7 +154,7 @@ func TestCollectorsAreBounded(t *testing.T) {
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		return len(r.waiting) == 2 && !slices.ContainsFunc(r.waiting, func(w waiter) bool { return w.retry == firstRetry })
+		return len(r.waiting) == 2 && !slices.ContainsFunc(r.waiting, func(w waiter) bool { return w.retry == minBackoff })
 	})
 }
 
@@ -175,14 +176,14 @@ func TestWhichCollectorIsEvicted(t *testing.T) {
 	for _, host := range []string{"a", "b", "b", "b", "a"} {
 		r.senders = append(r.senders, &recordSender{to: target{endpoints: []zre.Endpoint{{Host: host, Port: 1}}}})
 	}
-	if o := r.yielding("c"); o != r.senders[3] {
+	if o := r.senderToEvict("c"); o != r.senders[3] {
 		t.Error("a host without a collector does not get the turn of the latest of the host with most")
 	}
-	if o := r.yielding("a"); o != nil {
+	if o := r.senderToEvict("a"); o != nil {
 		t.Error("a host gets more turns than another")
 	}
 	r.senders[0].failed.Store(true)
-	if o := r.yielding("b"); o != r.senders[0] {
+	if o := r.senderToEvict("b"); o != r.senders[0] {
 		t.Error("a collector that cannot be reached keeps its turn")
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-func TestWhatRulesAllow(t *testing.T) {
+func TestRulePermissions(t *testing.T) {
 	for _, c := range []struct {
 		rules  string
 		verb   Verb

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestFirstIsTheLeast(t *testing.T) {
+func TestFirstReturnsTheSmallest(t *testing.T) {
 	type item struct {
 		at    int
 		place Place

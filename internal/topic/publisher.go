@@ -95,7 +95,7 @@ func (p *peer) maxBody() int { return min(batchSize, p.maxMessage-len(Pub)) }
 func (e *Engine[S]) filtersChanged(from zre.ID, body []byte) {
 	i, found := e.findPeer(from)
 	if !found || !e.peers[i].isMember || !e.isPublisher {
-		return // nobody asked
+		return // this node has not asked for these filters
 	}
 	if len(body) > maxFiltersBody {
 		e.note(from, noteMalformed, fmt.Sprintf("FILTERS has %d bytes, and the limit is %d", len(body), maxFiltersBody))

@@ -20,9 +20,9 @@ const (
 	flushTimeout  = 3 * time.Second  // how long its node waits for peers to confirm messages
 )
 
-// actor is a node and its application. The application is one goroutine, run: it handles
-// events, sends, and carries out requests. So its records are in the order in which
-// things happened. A second goroutine receives events for it.
+// actor is a node and its application. A single goroutine, run, handles events, sends messages and
+// executes requests, so its records are in chronological order. A second goroutine receives the
+// events and passes them to run.
 type actor struct {
 	spec  Spec
 	id    zyre.ID
@@ -32,21 +32,21 @@ type actor struct {
 	ended chan struct{}
 
 	// These fields belong to run.
-	rng       *rand.Rand
-	maps      *member
-	paused    bool // it receives nothing
-	quietMode bool // it sends only answers to probes
-	closing   bool
-	number    uint64              // number of the last message
-	toPeer    map[zyre.ID]*uint64 // number of whispers to each peer
-	toGroup   map[string]*uint64  // number of shouts to each group
-	groups    []bool              // the groups of Talk.Churn that it is in
-	peers     []zyre.ID
-	spoken    time.Time // when it last answered a shout with a shout
-	probe     uint64    // number of the last probe
-	probes    map[uint64]chan<- uint64
-	closed    sync.WaitGroup // the goroutine that closes the node
-	closeErr  error          // set before closed is done
+	rng            *rand.Rand
+	maps           *member
+	paused         bool // it receives nothing
+	quietMode      bool // it sends only answers to probes
+	closing        bool
+	number         uint64              // number of the last message
+	toPeer         map[zyre.ID]*uint64 // number of whispers to each peer
+	toGroup        map[string]*uint64  // number of shouts to each group
+	groups         []bool              // the groups of Talk.Churn that it is in
+	peers          []zyre.ID
+	lastShoutReply time.Time // when it last answered a shout with a shout
+	probe          uint64    // number of the last probe
+	probes         map[uint64]chan<- uint64
+	closed         sync.WaitGroup // the goroutine that closes the node
+	closeErr       error          // set before closed is done
 }
 
 // start starts the node and its application.
@@ -102,7 +102,7 @@ func (a *actor) run() {
 	var receiver sync.WaitGroup
 	receiver.Go(func() { a.receive(batches) })
 	defer receiver.Wait()
-	churn, chatter := newBeat(a.spec.Talk.Churn > 0, churnInterval), newBeat(a.spec.Talk.Every > 0, a.spec.Talk.Every)
+	churn, chatter := optionalTicker(a.spec.Talk.Churn > 0, churnInterval), optionalTicker(a.spec.Talk.Every > 0, a.spec.Talk.Every)
 	defer churn.Stop()
 	defer chatter.Stop()
 	for {
@@ -130,8 +130,8 @@ func (a *actor) run() {
 	}
 }
 
-// newBeat returns a ticker, or one that never ticks if on is false.
-func newBeat(on bool, every time.Duration) *time.Ticker {
+// optionalTicker returns a ticker, or one that never ticks if on is false.
+func optionalTicker(on bool, every time.Duration) *time.Ticker {
 	if !on {
 		every = time.Hour
 	}

@@ -117,7 +117,7 @@ func (p *Process) answered(body []byte) error {
 	defer p.mu.Unlock()
 	if waits := p.waiting[a.N]; waits != nil {
 		delete(p.waiting, a.N)
-		waits <- a // has room for it
+		waits <- a // buffered, so this never blocks
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func Serve(in io.Reader, out io.Writer) error {
 	w := &frameWriter{w: out}
 	rec := NewRecorder(w)
 	h := NewHouse(rec)
-	s := &server{house: h, out: w, underway: map[int]context.CancelFunc{}}
+	s := &server{house: h, out: w, inFlight: map[int]context.CancelFunc{}}
 	ticking, stop := context.WithCancel(context.Background())
 	var ticker sync.WaitGroup
 	ticker.Go(func() { rec.KeepTicking(ticking) })
@@ -37,7 +37,7 @@ type server struct {
 	working sync.WaitGroup
 
 	mu       sync.Mutex
-	underway map[int]context.CancelFunc // guarded by mu
+	inFlight map[int]context.CancelFunc // guarded by mu
 }
 
 func (s *server) serve(in io.Reader) error {
@@ -56,7 +56,7 @@ func (s *server) serve(in io.Reader) error {
 		}
 		asking, stop := context.WithCancel(ctx)
 		s.mu.Lock()
-		s.underway[r.N] = stop
+		s.inFlight[r.N] = stop
 		s.mu.Unlock()
 		s.working.Go(func() {
 			v, err := s.house.do(asking, r.Ask)
@@ -70,8 +70,8 @@ func (s *server) serve(in io.Reader) error {
 // stop cancels a request, or forgets it when it is done.
 func (s *server) stop(n int) {
 	s.mu.Lock()
-	stop := s.underway[n]
-	delete(s.underway, n)
+	stop := s.inFlight[n]
+	delete(s.inFlight, n)
 	s.mu.Unlock()
 	if stop != nil {
 		stop()

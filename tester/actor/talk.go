@@ -50,7 +50,7 @@ func (a *actor) answerWhisper(from zyre.ID, c content) {
 	case echoWord:
 		if asked := a.probes[c.ref]; asked != nil {
 			delete(a.probes, c.ref)
-			asked <- c.ref // has room: see prober
+			asked <- c.ref // buffered, so this never blocks: see prober
 		}
 	default:
 		if a.spec.Talk.Answer && !a.quietMode && a.rng.IntN(2) == 0 {
@@ -64,8 +64,8 @@ func (a *actor) answerShout(ev *zyre.Event) {
 	case 0:
 		_ = a.whisper(ev.Peer, content{kind: sayWord}) // the peer may have left meanwhile
 	case 1:
-		if now := time.Now(); now.Sub(a.spoken) >= minShoutInterval {
-			a.spoken = now
+		if now := time.Now(); now.Sub(a.lastShoutReply) >= minShoutInterval {
+			a.lastShoutReply = now
 			a.shout(ev.Group)
 		}
 	}

@@ -21,7 +21,8 @@ type messageFlow struct {
 	void   bool // the receiver has ended, and the content of its queue is unknown
 }
 
-// exitClaim is the number of lost messages in an EXIT, while more than that are missing.
+// exitClaim is the loss count that an EXIT reported. It is tracked while more messages than that
+// are missing, because they may still arrive.
 type exitClaim struct {
 	at     time.Duration
 	reason string
@@ -141,7 +142,7 @@ func (s *Suite) exited(n *node, r *history.Record) {
 		delete(n.heardFrom, r.Peer) // it has ended and can't send anymore
 	}
 	if peer := s.nodes[r.Peer]; peer != nil && peer.up {
-		peer.hearingOf(n.id).exits++
+		peer.heardFromPeer(n.id).exits++
 	}
 	f := n.flowTo(r.Peer)
 	c := exitClaim{at: r.At, reason: r.Reason, lost: r.Lost, unread: f.unread}

@@ -40,11 +40,11 @@ const maxOldChanges = 4
 
 // entered allows whispers and shouts of a peer to continue from any number.
 func (n *node) entered(id zre.ID) {
-	h := n.hearingOf(id)
+	h := n.heardFromPeer(id)
 	h.newSession, h.group = true, nil
 }
 
-func (n *node) hearingOf(id zre.ID) *heardFrom {
+func (n *node) heardFromPeer(id zre.ID) *heardFrom {
 	h := n.heardFrom[id]
 	if h == nil {
 		h = &heardFrom{newSession: true}

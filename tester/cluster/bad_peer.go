@@ -13,14 +13,14 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// troubleScenarios test one bad peer, which must not affect the others.
-func troubleScenarios() []Scenario {
+// badPeerScenarios test one bad peer, which must not affect the others.
+func badPeerScenarios() []Scenario {
 	return []Scenario{
 		{
 			Name: "black-hole", Quick: true, Takes: 14 * time.Second,
 			About: "a host sends packets but drops all incoming ones; the latency and beacons of the others are unaffected",
 			play: func(ctx context.Context, s *testbed) error {
-				return trouble(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
+				return withBadPeer(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
 					if err := bad.Cut(ctx, eth, netlab.In); err != nil {
 						return nil, err
 					}
@@ -32,7 +32,7 @@ func troubleScenarios() []Scenario {
 			Name: "nuisance", Takes: 14 * time.Second,
 			About: "a host accepts connections but never reads, and sends all others only half a HELLO; the latency and beacons of the others are unaffected",
 			play: func(ctx context.Context, s *testbed) error {
-				return trouble(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
+				return withBadPeer(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
 					return bad.waste(ctx)
 				})
 			},
@@ -41,7 +41,7 @@ func troubleScenarios() []Scenario {
 			Name: "stuck-peer", Takes: 14 * time.Second,
 			About: "a host's process freezes while all others shout to it; the latency and beacons of the others are unaffected",
 			play: func(ctx context.Context, s *testbed) error {
-				return trouble(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
+				return withBadPeer(ctx, s, func(ctx context.Context, bad *host) (func() error, error) {
 					if err := s.launchAll(ctx, bad); err != nil {
 						return nil, err
 					}
@@ -65,8 +65,8 @@ const (
 	interval     = time.Second            // between beacons: the default of zyre.Config
 )
 
-// trouble measures two healthy hosts without and with a bad one, which is the last host.
-func trouble(ctx context.Context, s *testbed, begin func(context.Context, *host) (end func() error, err error)) error {
+// withBadPeer measures two healthy hosts before and while the last host misbehaves.
+func withBadPeer(ctx context.Context, s *testbed, begin func(context.Context, *host) (end func() error, err error)) error {
 	hosts, err := s.hosts(ctx, s.n)
 	if err != nil {
 		return err

@@ -13,10 +13,9 @@ import (
 // expired is when a silent peer exits: the default of zyre.Config.
 const expired = 30 * time.Second
 
-// cutLengths are near the times that matter: a beacon interval, the times after which a
-// peer is evasive and expired, and those at which TCP tries again: after about 0.2, 0.4,
-// 0.8 … 12.8, 25.6 s.
-var cutLengths = []time.Duration{
+// cutDurations are outage durations near the critical thresholds: the beacon interval, the evasive
+// and expiry timeouts, and TCP's retransmissions after about 0.2, 0.4, 0.8 … 12.8, 25.6 s.
+var cutDurations = []time.Duration{
 	time.Second, 5 * time.Second, 8 * time.Second, 20 * time.Second, 29 * time.Second, 31 * time.Second, 2 * time.Minute,
 }
 
@@ -24,7 +23,7 @@ var cutLengths = []time.Duration{
 func cutScenarios() []Scenario {
 	var all []Scenario
 	for _, d := range []netlab.Direction{netlab.In, netlab.Out, netlab.Both} {
-		for _, length := range cutLengths {
+		for _, length := range cutDurations {
 			what := map[netlab.Direction]string{
 				netlab.In: "incoming", netlab.Out: "outgoing", netlab.Both: "incoming and outgoing",
 			}[d]
@@ -79,8 +78,8 @@ func cut(ctx context.Context, s *testbed, d netlab.Direction, length time.Durati
 	exits := s.exits(from)
 	s.noteExits(from)
 	for _, e := range exits {
-		// A cut does not concern other hosts. If it is shorter than expired, no peer may
-		// exit.
+		// An outage must not affect the other hosts. If it is shorter than the expiry timeout, no
+		// peer may exit.
 		if e.by != victim.place.ID && e.peer != victim.place.ID {
 			return fmt.Errorf("%s, although neither was disconnected", s.describe(e))
 		}

@@ -47,11 +47,11 @@ func (s *testbed) host(ctx context.Context, b *netlab.Bridge, addr netip.Prefix)
 	}
 	s.all = append(s.all, h)
 	h.spec.Name = fmt.Sprintf("h%d", len(s.all))
-	return h, s.house(ctx, h)
+	return h, s.startProcess(ctx, h)
 }
 
-// house starts the process of a host.
-func (s *testbed) house(ctx context.Context, h *host) error {
+// startProcess starts the process of a host.
+func (s *testbed) startProcess(ctx context.Context, h *host) error {
 	cmd := h.Command(context.WithoutCancel(ctx), s.cfg.Program[0], s.cfg.Program[1:]...)
 	cmd.Stderr = s.cfg.Stderr
 	cmd.Env = s.cfg.Env

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// linkLengths are how long an interface is down: about a beacon interval, and less and
+// linkDownDurations are how long an interface is down: about a beacon interval, and less and
 // more than the time after which a peer expires.
-var linkLengths = []time.Duration{time.Second, 5 * time.Second, 29 * time.Second, 31 * time.Second, 2 * time.Minute}
+var linkDownDurations = []time.Duration{time.Second, 5 * time.Second, 29 * time.Second, 31 * time.Second, 2 * time.Minute}
 
 // linkScenarios test an interface that goes down and up. Unlike a cut, the host notices that, and loses its
 // IPv6 addresses meanwhile.
 func linkScenarios() []Scenario {
 	var all []Scenario
-	for _, length := range linkLengths {
+	for _, length := range linkDownDurations {
 		given := "no node reports EXIT"
 		if length > expired {
 			given = "only that host and its peers report EXIT, and only after 30 s"
@@ -56,7 +56,7 @@ func linkDown(ctx context.Context, s *testbed, length time.Duration) error {
 		switch {
 		case e.by != victim.place.ID && e.peer != victim.place.ID:
 			return fmt.Errorf("%s, although neither interface was down", s.describe(e))
-		case e.at < from+expired-interval: // they last heard each other a moment before
+		case e.at < from+expired-interval: // their last contact was shortly before the outage
 			return fmt.Errorf("%s, only %v after the interface went down", s.describe(e), e.at-from)
 		}
 	}

@@ -67,7 +67,7 @@ func killed(ctx context.Context, s *testbed, h *host) error {
 	if err := h.proc.Kill(); err != nil {
 		return err
 	}
-	return s.house(ctx, h)
+	return s.startProcess(ctx, h)
 }
 
 // restartStorm stops and restarts a node a number of times.

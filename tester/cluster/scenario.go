@@ -18,7 +18,7 @@ type Scenario struct {
 // Scenarios returns all scenarios.
 func Scenarios() []Scenario {
 	return slices.Concat(
-		addressScenarios(), moveScenarios(), cutScenarios(), troubleScenarios(), sleepScenarios(), restartScenarios(), mapScenarios(), chaosScenarios(),
+		addressScenarios(), moveScenarios(), cutScenarios(), badPeerScenarios(), sleepScenarios(), restartScenarios(), mapScenarios(), chaosScenarios(),
 		discoveryScenarios(), slowScenarios(),
 	)
 }

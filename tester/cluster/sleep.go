@@ -30,7 +30,7 @@ func sleepScenarios() []Scenario {
 			About: "5 % of packets are lost for 30 s; no node reports EXIT, and no message is missing",
 		},
 		{
-			Name: "deaf-application", Takes: 15 * time.Second, play: deafApplication,
+			Name: "deaf-application", Takes: 15 * time.Second, play: stalledApplication,
 			About: "an application doesn't call Recv for 10 s while all others send; no node reports EXIT, and the application then gets all messages",
 		},
 	}
@@ -166,7 +166,7 @@ func loss(ctx context.Context, s *testbed) error {
 	return err
 }
 
-func deafApplication(ctx context.Context, s *testbed) error {
+func stalledApplication(ctx context.Context, s *testbed) error {
 	hosts, err := s.startAll(ctx)
 	if err != nil {
 		return err

@@ -16,68 +16,68 @@ const (
 
 // The shared media. docs/reference/performance.md calls the first two W and S.
 var (
-	goodWiFi = netlab.Radio{Rate: 20 * mbit, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
-	weakWiFi = netlab.Radio{Rate: mbit, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
-	longPipe = netlab.Radio{Rate: 100 * mbit, Delay: 25 * time.Millisecond}
-	farLink  = netlab.Radio{Rate: mbit, Delay: 490 * time.Millisecond}
+	goodWiFi        = netlab.Radio{Rate: 20 * mbit, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
+	weakWiFi        = netlab.Radio{Rate: mbit, Delay: 5 * time.Millisecond, Loss: 0.01, BroadcastLoss: 0.3}
+	longPipe        = netlab.Radio{Rate: 100 * mbit, Delay: 25 * time.Millisecond}
+	highLatencyLink = netlab.Radio{Rate: mbit, Delay: 490 * time.Millisecond}
 )
 
 // slowLinks are the scenarios on slow links. Their limits are generous, so that they hold even on a busy machine.
 var slowLinks = []slowScenario{
 	{
-		name: "slow-goodbye", quick: true, takes: 7 * time.Second, cable: mbit, steps: whisperThenClose,
+		name: "slow-goodbye", quick: true, duration: 7 * time.Second, cable: mbit, steps: whisperThenClose,
 		about: "at 1 Mbit/s, a node whispers 300 kB and closes immediately; Close succeeds, and the message arrives",
 	},
 	{
-		name: "slow-message", takes: 20 * time.Second, cable: 64_000, steps: longMessage(120_000),
+		name: "slow-message", duration: 20 * time.Second, cable: 64_000, steps: longMessage(120_000),
 		about: "at 64 kbit/s, a whisper takes 16 s; it arrives, and no node reports EVASIVE or EXIT",
 	},
 	{
-		name: "slow-second-address", takes: 25 * time.Second, cable: mbit, steps: secondAddress,
+		name: "slow-second-address", duration: 25 * time.Second, cable: mbit, steps: secondAddress,
 		about: "during a whisper of 2 MiB at 1 Mbit/s, both hosts get another address, and 70 % of beacons are lost; it arrives without EVASIVE or EXIT",
 	},
 	{
-		name: "slow-outage", takes: 25 * time.Second, cable: 20 * mbit, steps: busyOutage,
+		name: "slow-outage", duration: 25 * time.Second, cable: 20 * mbit, steps: busyOutage,
 		about: "all packets are dropped for 10 s while a sender's queue is full; all messages arrive, and no node reports EXIT",
 	},
 	{
-		name: "slow-map", takes: 10 * time.Second, cable: mbit, steps: mapNewcomer,
+		name: "slow-map", duration: 10 * time.Second, cable: mbit, steps: mapNewcomer,
 		about: "at 1 Mbit/s, a new node opens a map with a value of 400 kB; it has the value when Open returns",
 	},
 	{
-		name: "slow-lease", takes: 30 * time.Second, radio: farLink, steps: farLease,
+		name: "slow-lease", duration: 30 * time.Second, radio: highLatencyLink, steps: leaseAtHighLatency,
 		about: "with a round-trip latency of almost 1 s, two nodes connect; one acquires a lease from the other, and keeps it for 10 s",
 	},
 	{
-		name: "wifi-message", takes: 20 * time.Second, radio: goodWiFi, steps: longMessage(16 * mib),
+		name: "wifi-message", duration: 20 * time.Second, radio: goodWiFi, steps: longMessage(16 * mib),
 		about: "a 16 MiB whisper is sent over 20 Mbit/s Wi-Fi; no node reports EVASIVE or EXIT",
 	},
 	{
-		name: "wifi-message-weak", takes: 25 * time.Second, radio: weakWiFi, steps: longMessage(2 * mib),
+		name: "wifi-message-weak", duration: 25 * time.Second, radio: weakWiFi, steps: longMessage(2 * mib),
 		about: "the same with 2 MiB at 1 Mbit/s",
 	},
 	{
-		name: "wifi-message-long", takes: 160 * time.Second, radio: weakWiFi, steps: longMessage(16 * mib),
+		name: "wifi-message-long", duration: 160 * time.Second, radio: weakWiFi, steps: longMessage(16 * mib),
 		about: "the same with 16 MiB at 1 Mbit/s",
 	},
 	{
-		name: "wifi-calls", takes: 35 * time.Second, radio: goodWiFi, steps: smallBesideLarge(16_000_000),
+		name: "wifi-calls", duration: 35 * time.Second, radio: goodWiFi, steps: smallBesideLarge(16_000_000),
 		about: "a lease holder makes a 16 MB call over 20 Mbit/s Wi-Fi; it keeps the lease, and most small calls take under a second",
 	},
 	{
-		name: "wifi-calls-weak", takes: 45 * time.Second, radio: weakWiFi, steps: smallBesideLarge(2_000_000),
+		name: "wifi-calls-weak", duration: 45 * time.Second, radio: weakWiFi, steps: smallBesideLarge(2_000_000),
 		about: "the same with 2 MB at 1 Mbit/s",
 	},
 	{
-		name: "wifi-readings", takes: 20 * time.Second, radio: weakWiFi, steps: freshReadings,
+		name: "wifi-readings", duration: 20 * time.Second, radio: weakWiFi, steps: freshReadings,
 		about: "a sensor passes 250 kB/s to ShoutLatest on a 1 Mbit/s link; the newest reading is mostly under 2 s old, and the last one arrives",
 	},
 	{
-		name: "wifi-stream", takes: 25 * time.Second, radio: longPipe, steps: fastStream,
+		name: "wifi-stream", duration: 25 * time.Second, radio: longPipe, steps: fastStream,
 		about: "at 100 Mbit/s and a round-trip latency of 50 ms, a stream of 100 MB reaches over half the throughput of TCP",
 	},
 	{
-		name: "wifi-files", takes: 30 * time.Second, radio: goodWiFi, clients: 8, steps: fileToAll,
+		name: "wifi-files", duration: 30 * time.Second, radio: goodWiFi, clients: 8, steps: fileToAll,
 		about: "a 5 MiB file is sent to 8 receivers over 20 Mbit/s Wi-Fi; total traffic is at most 10 times the file size",
 	},
 }
@@ -155,7 +155,7 @@ func mapNewcomer(ctx context.Context, m *slowMesh) {
 	m.figure("opened after", "%.1f s", opened.Took.Seconds())
 }
 
-func farLease(ctx context.Context, m *slowMesh) {
+func leaseAtHighLatency(ctx context.Context, m *slowMesh) {
 	held := m.do(ctx, m.client, workload.Hold, 0)
 	m.figure("held after", "%.1f s", held.Took.Seconds())
 	m.do(ctx, m.client, workload.Keep, 10)

@@ -20,7 +20,7 @@ const addressTime = 2500 * time.Millisecond
 type slowScenario struct {
 	name, about string
 	quick       bool
-	takes       time.Duration
+	duration    time.Duration
 	cable       int          // bits per second that each host can send; if zero, the hosts share radio
 	radio       netlab.Radio // the shared medium
 	clients     int          // if zero, 1
@@ -36,7 +36,7 @@ type slowMesh struct {
 }
 
 func (sc slowScenario) scenario() Scenario {
-	return Scenario{Name: sc.name, About: sc.about, Quick: sc.quick, Takes: sc.takes, play: sc.play}
+	return Scenario{Name: sc.name, About: sc.about, Quick: sc.quick, Takes: sc.duration, play: sc.play}
 }
 
 func (sc slowScenario) play(ctx context.Context, s *testbed) (err error) {
@@ -49,7 +49,7 @@ func (sc slowScenario) play(ctx context.Context, s *testbed) (err error) {
 	if err != nil {
 		return err
 	}
-	m := &slowMesh{testbed: s, server: hosts[0], client: hosts[1], stepTimeout: 2*sc.takes + 10*time.Second}
+	m := &slowMesh{testbed: s, server: hosts[0], client: hosts[1], stepTimeout: 2*sc.duration + 10*time.Second}
 	for _, h := range hosts {
 		if sc.cable > 0 {
 			m.check(h.Limit(ctx, eth, sc.cable))

@@ -22,7 +22,7 @@ func TestLinksAreSlow(t *testing.T) {
 	tun.Close()
 	const size = 60_000
 	for _, sc := range []slowScenario{{name: "cable", cable: mbit}, {name: "radio", radio: netlab.Radio{Rate: mbit}}} {
-		sc.takes = time.Minute
+		sc.duration = time.Minute
 		sc.steps = func(ctx context.Context, m *slowMesh) {
 			took := m.do(ctx, m.client, workload.Stream, size).Took
 			m.expect(took > 400*time.Millisecond, "%d bytes took only %v", size, took)

@@ -34,7 +34,7 @@ func encode(rs []Record) []byte {
 	return b
 }
 
-func TestRecordsComeBackAsTheyWere(t *testing.T) {
+func TestRecordsRoundTripUnchanged(t *testing.T) {
 	var got []Record
 	err := Each(encode(samples()), func(r *Record) error {
 		got = append(got, *r)

@@ -30,8 +30,8 @@ func Beacons(ctx context.Context, w Where) ([]Heard, error) {
 	return e.list, nil
 }
 
-// samePulse is the time within which two datagrams count as one beacon.
-const samePulse = 5 * time.Millisecond
+// duplicateWindow is the time within which two datagrams count as one beacon.
+const duplicateWindow = 5 * time.Millisecond
 
 type beaconLog struct {
 	mu   sync.Mutex
@@ -45,7 +45,7 @@ func (e *beaconLog) hear(b zre.Beacon, _ netip.Addr) {
 	defer e.mu.Unlock()
 	last, known := e.last[b.ID]
 	gap := now.Sub(last)
-	if known && gap < samePulse {
+	if known && gap < duplicateWindow {
 		return
 	}
 	e.last[b.ID] = now

@@ -259,7 +259,7 @@ func (s *Source) End() {
 	s.mu.Lock()
 	at := s.killed
 	if at == 0 {
-		at = math.MinInt64 // when the home was last heard
+		at = math.MinInt64 // use the time of the home's last record
 	}
 	var dead []history.Record
 	for id, life := range s.alive {

@@ -63,7 +63,7 @@ func TestNewSourcesStartAtTheirWatermark(t *testing.T) {
 	a := c.Source(0)
 	a.Tell(5, "a5")
 	late := c.Source(6)
-	late.Tell(4, "late4") // it promised nothing older than 6
+	late.Tell(4, "late4") // its watermark is 6
 	a.Tell(6, "a6")
 	a.Time(10)
 	c.want(t, "a5", "a6", "late4") // at the same time, the older source goes first

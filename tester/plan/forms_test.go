@@ -8,7 +8,7 @@ import (
 	"unicode/utf16"
 )
 
-func TestPlansReadTimesAsPeopleWriteThem(t *testing.T) {
+func TestPlansAcceptCommonDurationFormats(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"10": 10 * time.Second, "10 s": 10 * time.Second, "5sec": 5 * time.Second, "1m 30s": 90 * time.Second, "1,5s": 1500 * time.Millisecond,
 		"1min": time.Minute, `"10 s"`: 10 * time.Second, "'1.5h'": 90 * time.Minute, "10s # not 5sec": 10 * time.Second,
@@ -26,7 +26,7 @@ func TestPlansReadTimesAsPeopleWriteThem(t *testing.T) {
 	}
 }
 
-func TestPlansReadWhatEditorsSave(t *testing.T) {
+func TestPlansAcceptCommonEncodings(t *testing.T) {
 	const text = "name: küche\nduration: 10s\nnodes:\n  - {name: a, count: 2}\n"
 	for form, saved := range map[string]string{
 		"Windows Notepad": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),

@@ -74,8 +74,8 @@ func TestDefaults(t *testing.T) {
 	}
 }
 
-// TestMistakes checks that each error names the field.
-func TestMistakes(t *testing.T) {
+// TestErrorsNameTheField checks that each error names the field.
+func TestErrorsNameTheField(t *testing.T) {
 	const good = "duration: 10s\nnodes: [{name: a}]\n"
 	for _, c := range []struct{ text, says string }{
 		{"", "it is empty"},

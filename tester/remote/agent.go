@@ -105,7 +105,7 @@ func (a *agent) leave() {
 	a.parts.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
-	_ = a.node.Close(ctx) // the node has ended even after an error
+	_ = a.node.Close(ctx) // the node is closed even after an error
 }
 
 // end ends the current run.
@@ -125,10 +125,10 @@ func (a *agent) handleEvent(ev *zyre.Event) {
 			a.end("the controller has left: " + ev.Reason)
 		}
 	case zyre.Whisper:
-		secret := a.secret // as released controllers sign
+		secret := a.secret // released controllers sign with the token as it was typed
 		e, body, err := secret.open(ev.Peer, a.node.ID(), ev.Frames)
 		if errors.Is(err, errForged) {
-			secret = secret.words()
+			secret = secret.normalized()
 			e, body, err = secret.open(ev.Peer, a.node.ID(), ev.Frames)
 		}
 		switch {

@@ -22,13 +22,13 @@ var errLost = errors.New("the agent has left the mesh")
 
 // agentHandle is an agent, as the controller sees it.
 type agentHandle struct {
-	node   *zyre.Node // the node of the controller
-	ledger *ledger.Ledger
-	cast   *cast
-	id     zre.ID
-	name   string
-	secret signer
-	run    string
+	node         *zyre.Node // the node of the controller
+	ledger       *ledger.Ledger
+	participants *participants
+	id           zre.ID
+	name         string
+	secret       signer
+	run          string
 
 	sendMu sync.Mutex // held while a message is sent, so that numbers are in order
 	n      uint64     // guarded by sendMu; number of the last message
@@ -39,7 +39,7 @@ type agentHandle struct {
 	last         uint64                    // guarded by mu; number of its last message
 	clockKnown   bool                      // guarded by mu; true once skew is known, so that records count
 	skew         time.Duration             // guarded by mu; its clock minus ours
-	within       time.Duration             // guarded by mu; largest error of skew
+	skewError    time.Duration             // guarded by mu; largest error of skew
 	sources      map[uint32]*ledger.Source // guarded by mu
 	lastRecordAt time.Duration             // guarded by mu; time of its last records
 	lost         string                    // guarded by mu; the reason, if the agent is lost
@@ -52,13 +52,13 @@ type reply struct {
 	body []byte
 }
 
-func newAgentHandle(node *zyre.Node, l *ledger.Ledger, planned *cast, token string, ev *zyre.Event) *agentHandle {
+func newAgentHandle(node *zyre.Node, l *ledger.Ledger, planned *participants, token string, ev *zyre.Event) *agentHandle {
 	secret := signer{token: token, nonce: ev.Headers[nonceHeader]}
 	if ev.Headers[wordsHeader] != "" {
-		secret = secret.words()
+		secret = secret.normalized()
 	}
 	return &agentHandle{
-		node: node, ledger: l, cast: planned, id: ev.Peer, name: ev.Headers[agentHeader], run: rand.Text(),
+		node: node, ledger: l, participants: planned, id: ev.Peer, name: ev.Headers[agentHeader], run: rand.Text(),
 		secret: secret, waiting: map[int]chan reply{}, sources: map[uint32]*ledger.Source{},
 	}
 }
@@ -117,8 +117,8 @@ func (h *agentHandle) call(ctx context.Context, e envelope, v, into any) error {
 }
 
 // ask sends a request to the agent.
-func (h *agentHandle) ask(ctx context.Context, apart bool, ask actor.Ask, into any) error {
-	return h.call(ctx, envelope{Kind: kindAsk, Apart: apart}, ask, into)
+func (h *agentHandle) ask(ctx context.Context, ownProcess bool, ask actor.Ask, into any) error {
+	return h.call(ctx, envelope{Kind: kindAsk, Apart: ownProcess}, ask, into)
 }
 
 // clockTries is how often an agent is asked for the time. The fastest answer is the most
@@ -142,7 +142,7 @@ func (h *agentHandle) measureClock(ctx context.Context) error {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.skew, h.within, h.clockKnown = skew, within, true
+	h.skew, h.skewError, h.clockKnown = skew, within, true
 	return nil
 }
 
@@ -166,7 +166,7 @@ func (h *agentHandle) receive(frames [][]byte) error {
 	case kindAnswer:
 		if waits := h.waiting[e.Ask]; waits != nil {
 			delete(h.waiting, e.Ask)
-			waits <- reply{e.Error, body} // has room for it
+			waits <- reply{e.Error, body} // buffered, so this never blocks
 		}
 	case kindRecords:
 		return eachItem(body, h.item)
@@ -177,7 +177,7 @@ func (h *agentHandle) receive(frames [][]byte) error {
 // item handles one record or one time. The caller must hold mu.
 func (h *agentHandle) item(number uint32, kind byte, body []byte) error {
 	if !h.clockKnown {
-		return nil // no node has started, so it is only a time
+		return nil // no node has started yet, so this is only a timestamp
 	}
 	var r history.Record
 	var at int64
@@ -204,7 +204,7 @@ func (h *agentHandle) item(number uint32, kind byte, body []byte) error {
 		h.sources[number] = s
 	}
 	h.lastRecordAt = h.ledger.Since(at - int64(h.skew))
-	if kind == itemRecord && h.cast.admits(&r) {
+	if kind == itemRecord && h.participants.admits(&r) {
 		s.Record(&r)
 	} else {
 		s.Time(at)

@@ -51,8 +51,8 @@ func isLoopback(host string) bool {
 	return err == nil && addr.IsLoopback() || host == "localhost"
 }
 
-// checkSpec refuses a node that no plan describes, such as one that dials an address. The node
-// checks the values when it starts.
+// checkSpec rejects settings that a plan cannot express, such as an address to dial. The node
+// validates the remaining values when it starts.
 func checkSpec(s *actor.Spec) error {
 	if s == nil || s.Name == "" || len(s.Name) > 255 {
 		return errors.New("remote: start requires a spec with a name of 1 to 255 bytes")
@@ -67,31 +67,31 @@ func checkSpec(s *actor.Spec) error {
 	return nil
 }
 
-// roster counts the nodes of a run. A node keeps its place while it is stopped.
+// roster counts the nodes of a run. A stopped node still counts.
 type roster struct {
 	nodes     map[string]*rosterNode
 	processes int
 }
 
 type rosterNode struct {
-	apart    bool // it has a process of its own
-	starting bool
+	ownProcess bool // it has a process of its own
+	starting   bool
 }
 
 // admit marks a node as starting, unless that would exceed a limit.
-func (r *roster) admit(name string, apart bool) (*rosterNode, error) {
+func (r *roster) admit(name string, ownProcess bool) (*rosterNode, error) {
 	n := r.nodes[name]
 	switch {
-	case n != nil && (n.starting || n.apart != apart):
+	case n != nil && (n.starting || n.ownProcess != ownProcess):
 		return nil, fmt.Errorf("remote: node %q already exists", name)
 	case n != nil:
 	case len(r.nodes) >= MaxNodes:
 		return nil, fmt.Errorf("remote: an agent runs at most %d nodes: use more agents", MaxNodes)
-	case apart && r.processes >= MaxProcesses:
+	case ownProcess && r.processes >= MaxProcesses:
 		return nil, fmt.Errorf("remote: an agent can kill or suspend at most %d nodes, because each needs its own process: use more agents", MaxProcesses)
 	default:
-		n = &rosterNode{apart: apart}
-		if r.nodes[name] = n; apart {
+		n = &rosterNode{ownProcess: ownProcess}
+		if r.nodes[name] = n; ownProcess {
 			r.processes++
 		}
 	}

@@ -71,7 +71,7 @@ func TestAnAgentRefusesWhatNoPlanSays(t *testing.T) {
 	}
 }
 
-func TestAnAgentBoundsControllers(t *testing.T) {
+func TestAnAgentLimitsControllers(t *testing.T) {
 	var log lockedBuffer
 	a := claimed(t).a
 	a.log, a.last = slog.New(slog.NewTextHandler(&log, nil)), map[zre.ID]uint64{}
@@ -87,7 +87,7 @@ func TestAnAgentBoundsControllers(t *testing.T) {
 	}
 }
 
-func TestAnAgentBoundsRequests(t *testing.T) {
+func TestAnAgentLimitsRequests(t *testing.T) {
 	run := claimed(t)
 	for _, inProgress := range []int32{maxRequests, maxRequests - 1} {
 		run.requests.Store(inProgress)
@@ -99,15 +99,15 @@ func TestAnAgentBoundsRequests(t *testing.T) {
 	}
 }
 
-// The nodes have no ID, so they take their places and don't start.
+// The nodes have no ID, so they count toward the limits but do not start.
 func TestAnAgentBoundsNodesAndProcesses(t *testing.T) {
-	for apart, most := range map[bool]int{false: MaxNodes, true: MaxProcesses} {
+	for ownProcess, most := range map[bool]int{false: MaxNodes, true: MaxProcesses} {
 		run := claimed(t)
 		for i := range most + 2 {
 			name := i % (most + 1) // the last one is the first one again
-			_, err := run.do(actor.Ask{Do: actor.Start, Spec: &actor.Spec{Name: strconv.Itoa(name)}}, apart)
+			_, err := run.do(actor.Ask{Do: actor.Start, Spec: &actor.Spec{Name: strconv.Itoa(name)}}, ownProcess)
 			if err == nil || strings.Contains(err.Error(), "use more agents") != (name == most) {
-				t.Fatalf("node %d, with a process %v: %v", i, apart, err)
+				t.Fatalf("node %d, with a process %v: %v", i, ownProcess, err)
 			}
 		}
 	}

@@ -105,14 +105,14 @@ func (p *agentRun) ask(e envelope, ask actor.Ask) {
 	})
 }
 
-func (p *agentRun) do(ask actor.Ask, apart bool) (any, error) {
+func (p *agentRun) do(ask actor.Ask, ownProcess bool) (any, error) {
 	switch ask.Do {
 	case doTime:
 		return actor.Now(), nil
 	case doKill, doSuspend, doWake:
 		return nil, p.signal(ask)
 	case actor.Start:
-		return p.start(ask, apart)
+		return p.start(ask, ownProcess)
 	case actor.Close, actor.Pause, actor.Resume, actor.Hush:
 	default:
 		return nil, fmt.Errorf("remote: agents don't support %q", ask.Do)
@@ -127,14 +127,14 @@ func (p *agentRun) do(ask actor.Ask, apart bool) (any, error) {
 }
 
 // start starts a node.
-func (p *agentRun) start(ask actor.Ask, apart bool) (any, error) {
+func (p *agentRun) start(ask actor.Ask, ownProcess bool) (any, error) {
 	if err := checkSpec(ask.Spec); err != nil {
 		return nil, err
 	}
 	s := *ask.Spec
 	s.Interface = p.a.cfg.Node.Interface
 	p.mu.Lock()
-	node, err := p.roster.admit(s.Name, apart)
+	node, err := p.roster.admit(s.Name, ownProcess)
 	p.mu.Unlock()
 	if err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func (p *agentRun) start(ask actor.Ask, apart bool) (any, error) {
 		defer p.mu.Unlock()
 		node.starting = false
 	}()
-	home, err := p.home(s.Name, apart)
+	home, err := p.home(s.Name, ownProcess)
 	if err != nil {
 		return nil, err
 	}
@@ -152,13 +152,13 @@ func (p *agentRun) start(ask actor.Ask, apart bool) (any, error) {
 }
 
 // home returns where a node runs. A node with a process of its own keeps it until that is killed.
-func (p *agentRun) home(name string, apart bool) (actor.Home, error) {
+func (p *agentRun) home(name string, ownProcess bool) (actor.Home, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
 	case p.procs == nil:
 		return nil, errors.New("remote: the run has ended")
-	case !apart:
+	case !ownProcess:
 		p.homes[name] = p.house
 	case p.procs[name] == nil:
 		out := p.out.source()

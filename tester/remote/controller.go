@@ -70,10 +70,10 @@ type controller struct {
 	node          *zyre.Node
 	agents        []*agentHandle // the agents that take part, by name
 	nodes         []*testNode
-	cast          cast
+	participants  participants
 	agentsChanged chan struct{} // holds a token when found has changed
 
-	mu    sync.Mutex               // also guards the marks of the nodes
+	mu    sync.Mutex               // also guards testNode.faulted
 	found map[zyre.ID]*agentHandle // guarded by mu; agents of the team
 }
 
@@ -101,7 +101,7 @@ func (c *controller) run(ctx context.Context) error {
 // listen handles the events of the controller's node until ctx ends.
 func (c *controller) listen(ctx context.Context) {
 	team := groupPrefix + c.cfg.Team
-	strangers := map[zyre.ID]*agentHandle{} // they have a name, and may not belong to the team
+	strangers := map[zyre.ID]*agentHandle{} // agents that have not joined the team's group yet
 	for ev, err := range c.node.Events(ctx) {
 		if err != nil {
 			return
@@ -109,7 +109,7 @@ func (c *controller) listen(ctx context.Context) {
 		switch ev.Kind {
 		case zyre.Enter:
 			if IsName(ev.Headers[agentHeader]) {
-				strangers[ev.Peer] = newAgentHandle(c.node, c.ledger, &c.cast, c.cfg.Token, &ev)
+				strangers[ev.Peer] = newAgentHandle(c.node, c.ledger, &c.participants, c.cfg.Token, &ev)
 			}
 		case zyre.Join:
 			if h := strangers[ev.Peer]; h != nil && ev.Group == team {
@@ -179,7 +179,7 @@ func (c *controller) play(ctx context.Context) error {
 	if err == nil {
 		err = c.quiesce(ctx)
 	}
-	if others := c.cast.others(); others != "" {
+	if others := c.participants.others(); others != "" {
 		c.progress("excluded from the results, because they are not in the plan: %s", others)
 	}
 	return errors.Join(err, c.release(context.WithoutCancel(ctx)))
@@ -340,7 +340,7 @@ func (c *controller) fill(err error) {
 		r.Failed = err.Error()
 	}
 	for _, h := range c.agents {
-		a := report.Agent{Name: h.name, Skew: h.skew, Error: h.within}
+		a := report.Agent{Name: h.name, Skew: h.skew, Error: h.skewError}
 		for _, p := range c.nodes {
 			if p.agent == h {
 				a.Nodes++

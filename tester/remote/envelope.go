@@ -51,8 +51,8 @@ type envelope struct {
 // errForged is the error of open for a message without a valid signature.
 var errForged = errors.New("remote: the message is not signed with the team's token")
 
-// words returns a signer with a normalized token, so that it does not matter how the token was typed or saved.
-func (s signer) words() signer { return signer{textfile.Token(s.token), s.nonce} }
+// normalized returns a signer with a normalized token, so that it does not matter how the token was typed or saved.
+func (s signer) normalized() signer { return signer{textfile.Token(s.token), s.nonce} }
 
 // signer signs the messages between a controller and an agent. nonce belongs to the
 // agent's process, so messages cannot be replayed to its next process.

@@ -109,8 +109,8 @@ func startAgent(t *testing.T, cfg AgentConfig) {
 	<-ready
 }
 
-// cook returns a plan with every kind of fault, on a mesh of its own.
-func cook(t *testing.T, text string) *plan.Plan {
+// fullPlan returns a plan with every kind of fault, on a mesh of its own.
+func fullPlan(t *testing.T, text string) *plan.Plan {
 	t.Helper()
 	p, err := plan.Parse([]byte(fmt.Sprintf("mesh: {port: %d, interval: 200ms}\n", freePort(t)) + text))
 	must(t, err)
@@ -123,7 +123,7 @@ func TestAPlanWithEverything(t *testing.T) {
 	port := freePort(t)
 	startAgent(t, agentConfig("lab1", port))
 	startAgent(t, agentConfig("lab2", port))
-	p := cook(t, `
+	p := fullPlan(t, `
 name: kitchen
 agents: 2
 duration: 4s
@@ -184,7 +184,7 @@ func TestAnAgentDies(t *testing.T) {
 	doomed.Stderr = os.Stderr
 	must(t, doomed.Start())
 	t.Cleanup(func() { _ = doomed.Process.Kill(); _ = doomed.Wait() })
-	p := cook(t, `
+	p := fullPlan(t, `
 agents: 2
 duration: 3s
 nodes: [{name: cook, count: 2, talk: {greet: true, every: 50ms}}]
@@ -212,7 +212,7 @@ func TestImpossibleRunsFail(t *testing.T) {
 	cfg := agentConfig("lab1", port)
 	cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
 	startAgent(t, cfg)
-	p := cook(t, "duration: 1s\nagents: 2\nnodes: [{name: a, count: 2}]\n")
+	p := fullPlan(t, "duration: 1s\nagents: 2\nnodes: [{name: a, count: 2}]\n")
 	attempt := func(change func(*Config)) error {
 		cfg := Config{Plan: p, Team: team, Token: token, Node: control(port), Wait: 500 * time.Millisecond}
 		change(&cfg)

@@ -79,7 +79,7 @@ func (c *controller) newID() (id zre.ID) {
 		id[i] = byte(c.rng.Uint32())
 	}
 	id[0] |= 1 // never zero
-	c.cast.add(id)
+	c.participants.add(id)
 	return id
 }
 

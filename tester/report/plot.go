@@ -105,7 +105,7 @@ func (r *Report) charts() []chart {
 		r.chart("Messages per second",
 			series{"delivered", "#27c", func(s tally.Second) int { return s.Delivered }},
 			series{"sent", "#d70", func(s tally.Second) int { return s.Sent }}),
-		r.chart("Messages per second that may be lost", // most of them when all nodes end
+		r.chart("Messages per second that may be lost", // mostly at the end, when all nodes stop
 			series{"reported by EXIT", "#c22", func(s tally.Second) int { return s.Lost }}),
 	}
 }

@@ -123,7 +123,7 @@ func TestJSONReadsBack(t *testing.T) {
 	}
 }
 
-// TestTicks checks that a plot has a dozen labels at most, and more than its ends.
+// TestTicks checks that a plot has at most a dozen labels, and some between its two ends.
 func TestTicks(t *testing.T) {
 	for _, seconds := range []int{1, 2, 9, 31, 61, 599, 3600, 86400, 1_000_000} {
 		step := tick(seconds)

@@ -53,14 +53,14 @@ const maxSeconds = 24 * 60 * 60
 // concurrent use. Its memory use depends on the number of nodes and pairs, and on at most one day
 // of per-second data.
 type Tally struct {
-	figures   Figures
-	seconds   []Second
-	nodes     map[zre.ID]*node
-	up        int
-	pairs     int
-	discovery samples
-	parting   samples
-	detection samples
+	figures       Figures
+	seconds       []Second
+	nodes         map[zre.ID]*node
+	up            int
+	pairs         int
+	discovery     samples
+	gracefulExits samples
+	detection     samples
 }
 
 // node has what is known of one ID.
@@ -87,7 +87,7 @@ func (t *Tally) Figures() Figures {
 	for reason, n := range t.figures.Reasons {
 		f.Reasons[reason] = n
 	}
-	f.Discovery, f.Parting, f.Detection = t.discovery.times(), t.parting.times(), t.detection.times()
+	f.Discovery, f.Parting, f.Detection = t.discovery.times(), t.gracefulExits.times(), t.detection.times()
 	return f
 }
 
@@ -242,7 +242,7 @@ func (t *Tally) exit(r *history.Record) {
 	case life != peer.ended: // it still runs: the session ended for another reason
 	case !n.awakeSince(peer.until):
 	case peer.graceful:
-		t.parting.add(r.At - peer.until)
+		t.gracefulExits.add(r.At - peer.until)
 	default:
 		t.detection.add(r.At - peer.until)
 	}

@@ -10,7 +10,7 @@ import (
 
 var alice, bob = zre.ID{0xa1}, zre.ID{0xb0}
 
-// story is a history that a test writes.
+// story is a history that a test builds.
 type story struct {
 	Tally
 	at time.Duration
@@ -123,7 +123,7 @@ func TestSleepIsNotMeasured(t *testing.T) {
 	}
 }
 
-func TestTimesReadWell(t *testing.T) {
+func TestTimesFormat(t *testing.T) {
 	var s samples
 	if got := s.times().String(); got != "none" {
 		t.Errorf("%q", got)

@@ -39,7 +39,7 @@ type member struct {
 	proxy *proxy.Proxy
 	tap   *beacon.Beacon
 	node  *zyre.Node
-	quit  chan struct{} // closed to end the talk
+	quit  chan struct{} // closed to stop sending
 	work  sync.WaitGroup
 
 	mu     sync.Mutex
@@ -162,7 +162,7 @@ func (m *member) shout(stamps *stamper, rnd *rand.Rand) {
 	}
 }
 
-// listen judges every event until the node has closed.
+// listen checks every event until the node has closed.
 func (m *member) listen() {
 	stamps := newStamper(m.run.cfg.Seed)
 	for ev, err := range m.node.Events(context.Background()) {

@@ -254,7 +254,7 @@ func (a *actor) inbox(t *testing.T) netip.AddrPort {
 	return netip.AddrPort{}
 }
 
-// silent reads a connection and sends nothing.
+// silent is a handler that reads from a connection and sends nothing.
 type silent struct{ gone chan error }
 
 func (silent) Receive(*link.Conn, *link.Batch)  {}

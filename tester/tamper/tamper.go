@@ -88,7 +88,7 @@ func (r *run) forbid() func([]byte) bool {
 	return func(frame []byte) bool { return dialsOutsideTest(frame, r.own) }
 }
 
-// live runs the nodes for the whole test.
+// live runs the nodes for the duration of the test.
 func (r *run) live(ctx context.Context) error {
 	for i := range r.cfg.Nodes {
 		m, err := newMember(r, i)

@@ -119,7 +119,7 @@ func TestDialsOutsideTheTestAreDetected(t *testing.T) {
 		"x\x13tcp://127.0.0.1:4000x":          true, // port 400
 		"x\x15tcp://127.0.0.1:40001":          true,
 		"x\x14TCP://187.0.0.1:4000x":          true,
-		"tcp://127.0.0.1:4000":                true, // nothing says where it begins
+		"tcp://127.0.0.1:4000":                true, // no prefix marks where it begins
 		"x\x14tcp://127.0.0.1:4000\x06tcp://": true,
 	} {
 		if got := dialsOutsideTest([]byte(text), own); got != bad {

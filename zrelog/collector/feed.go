@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// firstRetry and lastRetry are the limits of the exponential backoff after a Sink error.
-	firstRetry = 50 * time.Millisecond
-	lastRetry  = 5 * time.Second
+	// minBackoff and maxBackoff are the limits of the exponential backoff after a Sink error.
+	minBackoff = 50 * time.Millisecond
+	maxBackoff = 5 * time.Second
 )
 
 // now reads the wall clock, in Unix nanoseconds.
@@ -18,7 +18,7 @@ func (c *Collector) now() int64 { return virtual.Now(c.cfg.Node.Network).UnixNan
 
 // feedSink passes records to the Sink until the queue is closed and empty.
 func (c *Collector) feedSink() {
-	leave := c.sinking.Enter() // Config.Logger may close the Collector too.
+	leave := c.sinking.Enter() // Covers Config.Logger too, which may also call Close.
 	defer leave()
 	var list []zrelog.Record
 	for {
@@ -41,7 +41,7 @@ func (c *Collector) feedSink() {
 
 // storeBatch stores one batch, retrying after errors. It reports false if the Collector stops first.
 func (c *Collector) storeBatch(batch []zrelog.Record) bool {
-	retry := firstRetry
+	retry := minBackoff
 	for {
 		var err error
 		if crash := c.sinking.Run(func() { err = c.cfg.Sink.Append(c.ctx, batch) }); crash != nil {
@@ -61,6 +61,6 @@ func (c *Collector) storeBatch(batch []zrelog.Record) bool {
 		case <-c.ctx.Done():
 			return false
 		}
-		retry = min(2*retry, lastRetry)
+		retry = min(2*retry, maxBackoff)
 	}
 }

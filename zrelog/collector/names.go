@@ -119,12 +119,12 @@ func (c *Collector) correctOwn(r *zrelog.Record) {
 func (in *reporterConn) awaitPeer(id zre.ID) {
 	guard := in.names.guard
 	isConnected := func() bool { return !guard.Key(id).IsZero() }
-	if guard.Policy() == nil || isConnected() || time.Now().Before(in.waitsAgain) {
+	if guard.Policy() == nil || isConnected() || time.Now().Before(in.skipWaitUntil) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(in.c.ctx, peerWaitTimeout)
 	defer cancel()
 	if in.c.node.WaitFor(ctx, isConnected) != nil {
-		in.waitsAgain = time.Now().Add(peerWaitBackoff)
+		in.skipWaitUntil = time.Now().Add(peerWaitBackoff)
 	}
 }

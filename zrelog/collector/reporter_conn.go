@@ -25,10 +25,10 @@ const (
 )
 
 var (
-	errNotStarted = errors.New("collector: the node has not started yet")
-	errOther      = errors.New("collector: a connection may only carry records from one run of one node")
-	errGap        = errors.New("collector: reporters must not send GAP records")
-	errStranger   = errors.New("collector: the record's node is not connected, or has a different key")
+	errNotStarted  = errors.New("collector: the node has not started yet")
+	errMixedRuns   = errors.New("collector: a connection may only carry records from one run of one node")
+	errGap         = errors.New("collector: reporters must not send GAP records")
+	errUnknownNode = errors.New("collector: the record's node is not connected, or has a different key")
 )
 
 // reporterConn handles the callbacks of one reporter's connection.
@@ -40,8 +40,8 @@ type reporterConn struct {
 	name string          // the name of from.node
 	list []zrelog.Record // scratch
 
-	names      nameAuthenticator
-	waitsAgain time.Time // see awaitPeer
+	names         nameAuthenticator
+	skipWaitUntil time.Time // see awaitPeer
 }
 
 // accept handles the connection of a reporter.
@@ -146,7 +146,7 @@ func (in *reporterConn) check(r *zrelog.Record) error {
 	case in.from == from:
 		return nil
 	case in.from != nodeRun{} || from.node.IsZero():
-		return errOther
+		return errMixedRuns
 	}
 	if err := in.checkPeer(from.node); err != nil {
 		return err
@@ -165,7 +165,7 @@ func (in *reporterConn) checkLog(r *zrelog.Record) error {
 	case own.IsZero():
 		return in.checkPeer(r.Node)
 	case hash != int64(zrelog.Hash(own)):
-		return errOther
+		return errMixedRuns
 	default: // another node may have the same hash
 		r.Node = own
 		r.Name = in.name
@@ -191,7 +191,7 @@ func (in *reporterConn) checkPeer(id zre.ID) error {
 		return isHere || isAuthenticated()
 	})
 	if !isAuthenticated() {
-		return fmt.Errorf("%w: %s", errStranger, id)
+		return fmt.Errorf("%w: %s", errUnknownNode, id)
 	}
 	return nil
 }

@@ -133,7 +133,7 @@ func TestMalformedMessagesCloseTheConnection(t *testing.T) {
 
 // A connection can only report for one node, so a reporter can't use up the numbers of
 // others.
-func TestAReporterThatLies(t *testing.T) {
+func TestAConnectionReportsForOnlyOneNode(t *testing.T) {
 	t.Parallel()
 	var sink memory
 	cfg := mesh(t)

@@ -169,8 +169,8 @@ func (p *Page) entries(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// newsEvents lists all events except Status, which makes up most of an idle mesh's log.
-var newsEvents = func() (all []zrelog.Event) {
+// nonStatusEvents lists all events except Status, which makes up most of an idle mesh's log.
+var nonStatusEvents = func() (all []zrelog.Event) {
 	for e := zrelog.Text; e < zrelog.Status; e++ {
 		all = append(all, e)
 	}
@@ -210,7 +210,7 @@ func filterOf(r *http.Request) (f store.Filter, err error) {
 			f.Events = append(f.Events, ev)
 		}
 	} else if r.FormValue("status") == "" {
-		f.Events = newsEvents
+		f.Events = nonStatusEvents
 	}
 	for name, ids := range map[string]*[]zre.ID{"node": &f.Nodes, "peer": &f.Peers} {
 		if s := r.FormValue(name); s != "" {

@@ -28,8 +28,8 @@ const (
 	pauseFactor = 4
 	// maxFeedEntries is the maximum number of entries in one message.
 	maxFeedEntries = 100
-	// rateOver is the number of seconds over which rates are computed.
-	rateOver = 10
+	// rateWindow is the number of seconds over which rates are computed.
+	rateWindow = 10
 	// maxReaders is the maximum number of live streams.
 	maxReaders = 64
 )
@@ -42,17 +42,17 @@ type feed struct {
 	cancel  context.CancelFunc
 
 	mu      sync.Mutex
-	news    int64                       // stored records not yet sent to readers; negative if they were sent before being counted
-	rates   map[zre.ID]*[rateOver]int64 // by second
-	second  int64                       // the second of the newest column in rates
-	readers map[chan []byte]bool        // true: wants entries
-	last    []byte                      // the last view of the mesh, for new readers
+	unsent  int64                         // stored records not yet sent to readers; negative if they were sent before being counted
+	rates   map[zre.ID]*[rateWindow]int64 // by second
+	second  int64                         // the second of the newest column in rates
+	readers map[chan []byte]bool          // true: wants entries
+	last    []byte                        // the last view of the mesh, for new readers
 	woken   chan struct{}
 	running bool
 }
 
 func newFeed(opt Options, h *history) *feed {
-	f := &feed{opt: opt, history: h, rates: map[zre.ID]*[rateOver]int64{}, readers: map[chan []byte]bool{}, woken: make(chan struct{}, 1)}
+	f := &feed{opt: opt, history: h, rates: map[zre.ID]*[rateWindow]int64{}, readers: map[chan []byte]bool{}, woken: make(chan struct{}, 1)}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	return f
 }
@@ -67,19 +67,19 @@ func (p *Page) Stored(records []zrelog.Record) {
 	f := p.feed
 	f.mu.Lock()
 	f.advance(f.opt.Now().Unix())
-	before := f.news
+	before := f.unsent
 	for i := range records {
 		n := f.rates[records[i].Node]
 		if n == nil {
-			n = new([rateOver]int64)
+			n = new([rateWindow]int64)
 			f.rates[records[i].Node] = n
 		}
-		n[f.second%rateOver]++
-		if slices.Contains(newsEvents, records[i].Event) {
-			f.news++
+		n[f.second%rateWindow]++
+		if slices.Contains(nonStatusEvents, records[i].Event) {
+			f.unsent++
 		}
 	}
-	news := f.news > before
+	news := f.unsent > before
 	f.mu.Unlock()
 	if news {
 		f.wakeUp()
@@ -95,15 +95,15 @@ func (f *feed) wakeUp() {
 
 // advance moves the columns of rates to a second.
 func (f *feed) advance(second int64) {
-	if second-f.second >= rateOver || second < f.second {
+	if second-f.second >= rateWindow || second < f.second {
 		clear(f.rates)
 		f.second = second
 	}
 	for f.second < second {
 		f.second++
 		for id, n := range f.rates {
-			n[f.second%rateOver] = 0
-			if *n == [rateOver]int64{} {
+			n[f.second%rateWindow] = 0
+			if *n == [rateWindow]int64{} {
 				delete(f.rates, id)
 			}
 		}
@@ -121,7 +121,7 @@ func (f *feed) rate() map[string]float64 {
 		for _, c := range n {
 			sum += c
 		}
-		out[id.String()] = float64(sum) / rateOver
+		out[id.String()] = float64(sum) / rateWindow
 	}
 	return out
 }
@@ -223,11 +223,11 @@ func (f *feed) sendUpdate(known map[string]bool) (next map[string]bool, unsettle
 	ctx, cancel := context.WithTimeout(f.ctx, queryTimeout)
 	defer cancel()
 	f.mu.Lock()
-	stored := f.news
+	stored := f.unsent
 	f.mu.Unlock()
 	pic, err := f.history.view(ctx, time.Time{})
 	if err != nil {
-		f.trouble(err)
+		f.reportError(err)
 		return known, false
 	}
 	rates := f.rate()
@@ -237,14 +237,14 @@ func (f *feed) sendUpdate(known map[string]bool) (next map[string]bool, unsettle
 	mesh := message("mesh", pic)
 	if !f.wantsEntries() {
 		f.mu.Lock()
-		f.news -= stored
+		f.unsent -= stored
 		f.mu.Unlock()
 		f.send(mesh, nil)
 		return nil, pic.unsettled
 	}
-	page, err := f.opt.Store.Query(ctx, store.Filter{Limit: maxFeedEntries, Events: newsEvents})
+	page, err := f.opt.Store.Query(ctx, store.Filter{Limit: maxFeedEntries, Events: nonStatusEvents})
 	if err != nil {
-		f.trouble(err)
+		f.reportError(err)
 		f.send(mesh, nil)
 		return known, pic.unsettled
 	}
@@ -262,7 +262,7 @@ func (f *feed) sendUpdate(known map[string]bool) (next map[string]bool, unsettle
 		delivered, missed = stored, 0
 	}
 	f.mu.Lock()
-	f.news -= delivered + missed
+	f.unsent -= delivered + missed
 	f.mu.Unlock()
 	var more []byte
 	if known != nil && delivered+missed > 0 {
@@ -287,7 +287,7 @@ func (f *feed) wantsEntries() bool {
 	return false
 }
 
-func (f *feed) trouble(err error) {
+func (f *feed) reportError(err error) {
 	if f.ctx.Err() == nil {
 		f.opt.Log.Warn("page: store query failed", "path", "live", "error", err)
 	}

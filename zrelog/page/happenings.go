@@ -190,7 +190,7 @@ func (p *Page) figures(w http.ResponseWriter, r *http.Request) {
 				}
 				larger(&out.RTT[i], float64(a.RTT)/1e3, a.RTT > 0)
 				larger(&out.RTTMax[i], float64(a.RTTMax)/1e3, a.RTTMax > 0)
-				complete := a.At+int64(story.Step) <= now // all nodes have had their turn
+				complete := a.At+int64(story.Step) <= now // every node has had time to report
 				larger(&out.Messages[i], float64(a.Messages)/story.Step.Seconds(), a.Counted && complete)
 				out.Lost[i] += a.Lost
 			}

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// remembered is the minimum period for which the story is kept in memory.
-	remembered = 24 * time.Hour
+	// minRetention is the minimum period for which the story is kept in memory.
+	minRetention = 24 * time.Hour
 	// maxChanges, maxLines and maxStatus limit how many records are loaded.
 	maxChanges = 200_000
 	maxLines   = 20_000
@@ -55,7 +55,7 @@ func (h *history) stored(records []zrelog.Record) {
 	defer h.mu.Unlock()
 	h.live = h.live.add(records)
 	h.archive = h.archive.add(records)
-	if h.live != nil && h.opt.Now().Sub(h.live.from) > 2*remembered {
+	if h.live != nil && h.opt.Now().Sub(h.live.from) > 2*minRetention {
 		h.live = nil
 	}
 }
@@ -133,7 +133,7 @@ func (p *period) begin(s *story.Story) {
 func (h *history) period(ctx context.Context, from time.Time) (*period, error) {
 	now := h.opt.Now()
 	if h.live == nil {
-		p, err := load(ctx, h.opt.Store, now.Add(-remembered), now, h.self)
+		p, err := load(ctx, h.opt.Store, now.Add(-minRetention), now, h.self)
 		if err != nil {
 			return nil, err
 		}
@@ -142,7 +142,7 @@ func (h *history) period(ctx context.Context, from time.Time) (*period, error) {
 	if !from.Before(h.live.from.Add(-time.Hour)) { // a page that shows a day may begin up to an hour late
 		return h.live, nil
 	}
-	if p := h.archive; p != nil && !from.Before(p.from) && from.Sub(p.from) < 2*remembered {
+	if p := h.archive; p != nil && !from.Before(p.from) && from.Sub(p.from) < 2*minRetention {
 		return p, nil
 	}
 	p, err := load(ctx, h.opt.Store, from.Truncate(time.Hour), now, h.self)

@@ -119,9 +119,9 @@ func (h *history) view(ctx context.Context, at time.Time) (v *meshView, err erro
 		if !h.self.IsZero() {
 			v.Self = h.self.String()
 		}
-		v.doubtPause(pauses)
+		v.markPaused(pauses)
 		if v.Live && h.opt.Waiting != nil {
-			v.doubtStore(h.opt.Waiting())
+			v.markStale(h.opt.Waiting())
 		}
 	})
 	return v, err
@@ -131,7 +131,7 @@ func viewOf(s *story.Story, now time.Time, past bool) *meshView {
 	v := &meshView{At: now.UnixMilli(), Nodes: []member{}, Doubts: []disagreement{}, Parts: s.Parts(), unsettled: s.Unsettled()}
 	said := s.Verdict(past)
 	v.Verdict = verdict{State: said.State, Sign: said.Sign, Title: said.Title, Detail: said.Detail, Nodes: texts(said.Nodes)}
-	since := now.Add(-remembered).UnixMilli()
+	since := now.Add(-minRetention).UnixMilli()
 	v.Observed = observed(s, now.Add(-time.Hour).UnixNano(), now.UnixNano()).Milliseconds()
 	for _, n := range s.Nodes() {
 		n.Past = withPauses(n.Past, s.Pauses())

@@ -300,7 +300,7 @@ func TestStatusIsNotMissed(t *testing.T) {
 		s.add(0, 1, zrelog.Record{Event: zrelog.Status})
 	}
 	s.add(0, 1, zrelog.Record{Text: "a line"})
-	if n := s.page.feed.news; n != 1 {
+	if n := s.page.feed.unsent; n != 1 {
 		t.Errorf("%d records of news, want the line alone", n)
 	}
 }

@@ -177,7 +177,7 @@ func (s *scene) offers() map[int][]string {
 	return all
 }
 
-// shared is what these nodes say of them.
+// shared returns the services and maps that the nodes report.
 func (s *scene) shared(context.Context) Shared {
 	a, b, changed := s.id(0).String(), s.id(1).String(), time.Now().Add(-time.Hour).UnixMilli()
 	return Shared{

@@ -49,7 +49,7 @@ type Estimate struct {
 // kind is what the two records of a pair have in common.
 type kind struct {
 	event zrelog.Event
-	doer  byte // 'a' or 'b' if one node did it and the other reported it; 0 if both saw it
+	actor byte // 'a' or 'b' if one node did it and the other reported it; 0 if both saw it
 	group string
 	bytes int64
 }
@@ -108,23 +108,23 @@ func kindOf(r *zrelog.Record, a, b zre.ID) (k kind, ok bool) {
 	case zrelog.Enter, zrelog.Exit:
 		return k, !own
 	case zrelog.Join, zrelog.Leave:
-		if k.group, k.doer = r.Group, doer; !own {
-			k.doer = heard
+		if k.group, k.actor = r.Group, doer; !own {
+			k.actor = heard
 		}
 		return k, true
 	case zrelog.Send:
-		k.doer = doer
+		k.actor = doer
 		k.group = r.Group
 		k.bytes, _ = r.Attrs[zrelog.AttrBytes].(int64)
 		return k, !own
 	case zrelog.Recv:
 		k.event = zrelog.Send
-		k.doer = heard
+		k.actor = heard
 		k.group = r.Group
 		k.bytes, _ = r.Attrs[zrelog.AttrBytes].(int64)
 		return k, !own
 	}
-	k.doer = doer // an event of the node itself
+	k.actor = doer // an event of the node itself
 	return k, !own
 }
 
@@ -159,9 +159,9 @@ func estimate(lines []Line, a, b zre.ID) Estimate {
 		switch k, _ := kindOf(l.A, a, b); {
 		case k.event == zrelog.Enter:
 			met = append(met, d)
-		case k.doer == 'a' && knewEachOther(lines, l.A):
+		case k.actor == 'a' && knewEachOther(lines, l.A):
 			toB = append(toB, d)
-		case k.doer == 'b' && knewEachOther(lines, l.B):
+		case k.actor == 'b' && knewEachOther(lines, l.B):
 			toA = append(toA, -d)
 		}
 	}

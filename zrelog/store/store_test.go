@@ -23,7 +23,7 @@ func TestWords(t *testing.T) {
 		"Hello, World":                " hello world",
 		"a.b-c_d":                     " a b c d",
 		"ÉTÉ 2026":                    " été 2026",
-		"e\u0301te\u0301":             " été", // an accent of its own is part of its letter
+		"e\u0301te\u0301":             " été", // a combining accent is composed with its letter
 		"İ":                           " i",
 		"bad \xff\xfe bytes":          " bad bytes",
 		"日本 語":                        " 日本 本 語",

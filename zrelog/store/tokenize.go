@@ -63,7 +63,7 @@ func (t Term) split() (words []Term, unspaced bool) {
 		first, size := utf8.DecodeRuneInString(word)
 		alone := isUnspaced(first) && size == len(word)
 		unspaced = unspaced || isUnspaced(first)
-		if !alone || !strings.HasSuffix(before, word) { // otherwise, the pair before has it
+		if !alone || !strings.HasSuffix(before, word) { // otherwise the previous bigram covers it
 			words = append(words, Term{word, alone})
 		}
 		before = word

@@ -41,7 +41,7 @@ func (s *Story) judge() {
 		s.setState(n, state, t)
 		s.unsettled = s.unsettled || n.state == Quiet || n.state == Silent || s.now-n.first <= int64(discoveryTime)
 	}
-	s.divide(trusted)
+	s.findPartitions(trusted)
 	s.doubt(trusted)
 	s.setHealth()
 	s.retire()
@@ -63,7 +63,7 @@ func (s *Story) trusted() map[*node]bool {
 			}
 			switch v.state {
 			case Silent, Missing:
-				if peer.last > v.at+int64(reportDelay) || s.now-v.at >= s.lasting(v) || s.apart(n, peer) {
+				if peer.last > v.at+int64(reportDelay) || s.now-v.at >= s.lasting(v) || s.arePartitioned(n, peer) {
 					continue
 				}
 				sure := v.at > peer.last+int64(reportDelay) || v.reason == "refused" && peer.last < v.at
@@ -91,16 +91,18 @@ func (s *Story) lasting(v view) int64 {
 	return int64(2 * Expected)
 }
 
-// apart reports whether two nodes report each other as unresponsive, which means that both are
+// arePartitioned reports whether two nodes report each other as unresponsive, which means that both are
 // running and the network between them is down.
-func (s *Story) apart(a, b *node) bool { return a != b && s.loses(a, b) && s.loses(b, a) }
+func (s *Story) arePartitioned(a, b *node) bool {
+	return a != b && s.cannotReach(a, b) && s.cannotReach(b, a)
+}
 
-// here reports whether a node is responding, possibly with a delay.
-func (n *node) here() bool { return n.state == Connected || n.state == Quiet }
+// isResponding reports whether a node is responding, possibly with a delay.
+func (n *node) isResponding() bool { return n.state == Connected || n.state == Quiet }
 
-// loses reports whether n reports peer as unresponsive, or has failed to connect to it for a long
+// cannotReach reports whether n reports peer as unresponsive, or has failed to connect to it for a long
 // time.
-func (s *Story) loses(n, peer *node) bool {
+func (s *Story) cannotReach(n, peer *node) bool {
 	v, met := n.sees[peer]
 	if !met {
 		return n.reports && !n.partial && peer.reports && s.now-max(n.first, peer.first) > int64(expired)
@@ -108,7 +110,8 @@ func (s *Story) loses(n, peer *node) bool {
 	return (v.state == Silent || v.state == Missing) && s.now-v.at < s.lasting(v)
 }
 
-// count counts the reports about each node, except for those of nodes that are apart.
+// count counts the reports about each node, except those between nodes on opposite sides of a
+// partition.
 func (s *Story) count(trusted map[*node]bool) map[*node]tally {
 	counts := make(map[*node]tally, len(s.order))
 	for _, n := range s.order {
@@ -116,7 +119,7 @@ func (s *Story) count(trusted map[*node]bool) map[*node]tally {
 			continue
 		}
 		for peer, v := range n.sees {
-			if trusted[peer] && s.apart(n, peer) {
+			if trusted[peer] && s.arePartitioned(n, peer) {
 				continue
 			}
 			t := counts[peer]
@@ -208,12 +211,12 @@ func (s *Story) setState(n *node, state State, t tally) {
 	if state == Silent || state == Missing && old != Silent {
 		n.heard = lastHeard(n, old, t)
 	}
-	if state == Connected && old == Unknown && n.came != 0 {
+	if state == Connected && old == Unknown && n.connectedAt != 0 {
 		return // it is still there after a pause of the collector
 	}
 	s.stateChanged(n, old, since)
 	if state == Connected && old != Quiet && old != Silent {
-		n.came = s.now
+		n.connectedAt = s.now
 		if old == Left || old == Missing && s.now-since > int64(expired) {
 			n.first = s.now
 		}
@@ -225,7 +228,7 @@ func lastHeard(n *node, old State, t tally) int64 {
 	if old == Connected && t.refused {
 		return n.since // Its connections worked until its process exited.
 	}
-	return min(max(n.alive, n.came, n.since-int64(silence)), n.since)
+	return min(max(n.alive, n.connectedAt, n.since-int64(silence)), n.since)
 }
 
 // silence is the default time without a response after which peers report a node as silent.
@@ -234,19 +237,19 @@ const silence = 6 * time.Second
 // maxStretches is the number of stretches kept for a node, and for the mesh.
 const maxStretches = 2000
 
-// divide finds the partitions of the mesh, largest first. A node that sees all others, such as a
+// findPartitions finds the partitions of the mesh, largest first. A node that sees all others, such as a
 // collector on two networks, belongs to none.
-func (s *Story) divide(trusted map[*node]bool) {
+func (s *Story) findPartitions(trusted map[*node]bool) {
 	var here, torn []*node
 	pairs := 0
 	for _, n := range s.order {
-		if !trusted[n] || !n.here() {
+		if !trusted[n] || !n.isResponding() {
 			continue
 		}
 		here = append(here, n)
 		before := pairs
 		for _, peer := range s.order {
-			if trusted[peer] && peer.here() && s.apart(n, peer) {
+			if trusted[peer] && peer.isResponding() && s.arePartitioned(n, peer) {
 				pairs++
 			}
 		}
@@ -254,8 +257,8 @@ func (s *Story) divide(trusted map[*node]bool) {
 			torn = append(torn, n)
 		}
 	}
-	s.parts = s.partsOf(torn)
-	possible := 0 // pairs of nodes in different parts, counted twice as pairs is
+	s.parts = s.partitionsOf(torn)
+	possible := 0 // pairs of nodes in different partitions; like pairs, it counts each twice
 	for _, part := range s.parts {
 		possible += len(part) * (len(torn) - len(part))
 	}
@@ -269,7 +272,7 @@ func (s *Story) divide(trusted map[*node]bool) {
 	}
 	if len(s.parts) > 1 { // a node that does not report belongs to the part that sees it
 		for _, n := range s.order {
-			if !n.here() || trusted[n] {
+			if !n.isResponding() || trusted[n] {
 				continue
 			}
 			for i := range s.parts {
@@ -284,23 +287,23 @@ func (s *Story) divide(trusted map[*node]bool) {
 	switch {
 	case len(s.parts) > 1 && s.split == 0:
 		s.split = s.now
-		s.partsChanged(true)
+		s.partitionsChanged(true)
 	case len(s.parts) <= 1 && s.split != 0:
-		s.partsChanged(false)
+		s.partitionsChanged(false)
 		s.split = 0
 		s.healed = s.now
 	}
 }
 
-// partsOf groups nodes into partitions. It repeatedly takes the node that is cut off from the most
+// partitionsOf groups nodes into partitions. It repeatedly takes the node that is cut off from the most
 // others, together with the nodes that it sees.
-func (s *Story) partsOf(nodes []*node) (parts [][]*node) {
+func (s *Story) partitionsOf(nodes []*node) (parts [][]*node) {
 	for len(nodes) > 0 {
 		var with, without []*node
 		for _, n := range nodes {
 			var near, far []*node
 			for _, other := range nodes {
-				if s.apart(n, other) {
+				if s.arePartitioned(n, other) {
 					far = append(far, other)
 				} else {
 					near = append(near, other)
@@ -330,12 +333,12 @@ func (s *Story) doubt(trusted map[*node]bool) {
 		return
 	}
 	for _, to := range s.order {
-		if !to.here() || to.seen >= to.of || s.now-to.first <= int64(discoveryTime) {
+		if !to.isResponding() || to.seen >= to.of || s.now-to.first <= int64(discoveryTime) {
 			continue
 		}
 		for _, from := range s.order {
 			v, met := from.sees[to]
-			if from == to || !trusted[from] || !from.here() || s.now-from.first <= int64(discoveryTime) || v.state == Quiet {
+			if from == to || !trusted[from] || !from.isResponding() || s.now-from.first <= int64(discoveryTime) || v.state == Quiet {
 				continue
 			}
 			d := Doubt{from.id, to.id, v.state, v.at}
@@ -349,8 +352,8 @@ func (s *Story) doubt(trusted map[*node]bool) {
 				continue
 			}
 			wait := doubtAfter
-			if d.State == Silent && !s.apart(from, to) {
-				wait = reportDelay // others may notice it too
+			if d.State == Silent && !s.arePartitioned(from, to) {
+				wait = reportDelay // wait, because other nodes may report it too
 			}
 			if s.now-max(d.Since, s.healed) < int64(wait) {
 				s.unsettled = true

@@ -17,7 +17,7 @@ func (w *world) restart(d time.Duration) {
 	w.Settle(begin + int64(w.now))
 }
 
-func TestNodesEndWhileTheCollectorIsDown(t *testing.T) {
+func TestNodesExitWhileTheCollectorIsDown(t *testing.T) {
 	w := meet(3)
 	w.restart(time.Hour)
 	w.want(t, "at the start", Unknown, "No node has reported yet")
@@ -29,7 +29,7 @@ func TestNodesEndWhileTheCollectorIsDown(t *testing.T) {
 	if d := w.Verdict(false).Detail; !strings.HasPrefix(d, "No reports about n1, n2 and n3 since") {
 		t.Error(d)
 	}
-	w.pass(leftFor)
+	w.pass(shortLivedRetention)
 	w.want(t, "later", Connected, "All is well")
 }
 

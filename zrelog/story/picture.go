@@ -43,11 +43,11 @@ func (s *Story) Nodes() []Node {
 	}
 	list := make([]Node, 0, len(s.order))
 	for _, n := range s.order {
-		if n.known == 0 || n.state == Left && n.since-n.came < int64(visitFor) {
+		if n.known == 0 || n.state == Left && n.since-n.connectedAt < int64(shortLivedLimit) {
 			continue
 		}
 		out := Node{
-			ID: n.id, Name: n.name, Endpoint: n.endpoint, Host: hostOf(n.endpoint), State: n.state, Since: n.since, Came: n.came, Heard: n.heard,
+			ID: n.id, Name: n.name, Endpoint: n.endpoint, Host: hostOf(n.endpoint), State: n.state, Since: n.since, Came: n.connectedAt, Heard: n.heard,
 			Groups: slices.Sorted(maps.Keys(n.groups)), Leads: slices.Sorted(maps.Keys(n.leads)), Reports: n.reports, Seen: n.seen, Of: n.of,
 			Status: n.status, Past: n.past, Part: -1, Title: n.title(), Collector: n.collector, Known: n.known, Member: n.member,
 		}
@@ -68,7 +68,7 @@ func (s *Story) Nodes() []Node {
 func (s *Story) allSee() bool {
 	for _, n := range s.order {
 		for _, peer := range s.order {
-			if n != peer && n.here() && peer.here() && !sees(n, peer) {
+			if n != peer && n.isResponding() && peer.isResponding() && !sees(n, peer) {
 				return false
 			}
 		}

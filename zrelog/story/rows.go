@@ -14,10 +14,10 @@ import (
 const (
 	// maxRows is the number of rows that a Story keeps. The oldest are dropped first.
 	maxRows = 5000
-	// together is the window within which the same change in several nodes is merged into one row.
-	together = 3 * time.Second
-	// repeated is the window within which similar application log lines are merged into one row.
-	repeated = 10 * time.Minute
+	// mergeWindow is the window within which the same change in several nodes is merged into one row.
+	mergeWindow = 3 * time.Second
+	// repeatWindow is the window within which similar application log lines are merged into one row.
+	repeatWindow = 10 * time.Minute
 )
 
 // Kind is the kind of a Row.
@@ -115,8 +115,8 @@ func (s *Story) stateChanged(n *node, old State, since int64) {
 		}
 		s.addNode(WentLost, n, 0)
 	case Left:
-		if old == Connected && n.since-n.came < int64(visitFor) {
-			s.visited(n)
+		if old == Connected && n.since-n.connectedAt < int64(shortLivedLimit) {
+			s.markShortLived(n)
 			return
 		}
 		s.addNode(WentAway, n, 0)
@@ -128,7 +128,7 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 	found := kind == Came && n.partial
 	for i := len(s.rows) - 1; i >= 0 && i >= len(s.rows)-10; i-- {
 		row := s.rows[i]
-		if row.Kind == kind && n.since-row.At < int64(together) && row.At-n.since < int64(together) && !row.over && row.found == found && !slices.Contains(row.Nodes, n.id) {
+		if row.Kind == kind && n.since-row.At < int64(mergeWindow) && row.At-n.since < int64(mergeWindow) && !row.over && row.found == found && !slices.Contains(row.Nodes, n.id) {
 			row.Nodes, row.Names = append(row.Nodes, n.id), append(row.Names, n.title())
 			row.Lines += int64(max(n.stateReports, 1))
 			row.Last = max(row.Last, s.now)
@@ -145,8 +145,8 @@ func (s *Story) addNode(kind Kind, n *node, away time.Duration) {
 	})
 }
 
-// visited reclassifies the arrival of n as a short-lived connection.
-func (s *Story) visited(n *node) {
+// markShortLived reclassifies the arrival of n as a short-lived connection.
+func (s *Story) markShortLived(n *node) {
 	lines := int64(2)
 	if row := n.rowOfState; row != nil && (row.Kind == Came || row.Kind == CameBack) {
 		lines += row.Lines
@@ -158,8 +158,8 @@ func (s *Story) visited(n *node) {
 		}
 	}
 	n.rowOfState = nil
-	if v := s.visits; v == nil || n.came-v.Last > int64(repeated) {
-		s.visits = s.row(Row{At: n.came, Kind: Visits})
+	if v := s.visits; v == nil || n.connectedAt-v.Last > int64(repeatWindow) {
+		s.visits = s.row(Row{At: n.connectedAt, Kind: Visits})
 		s.visits.Lines = 0
 	}
 	s.visits.Last = n.since
@@ -178,8 +178,8 @@ func (s *Story) restarted(peer *node) {
 	s.open[key] = s.row(Row{At: s.now, Kind: Restarted, Nodes: []zre.ID{peer.id}, Names: []string{peer.title()}})
 }
 
-// partsChanged adds a row for the start or end of a partition.
-func (s *Story) partsChanged(split bool) {
+// partitionsChanged adds a row for the start or end of a partition.
+func (s *Story) partitionsChanged(split bool) {
 	if !split {
 		s.row(Row{At: s.now, Kind: Joined, Lasting: time.Duration(s.now - s.split)})
 		return
@@ -259,7 +259,7 @@ func (s *Story) addOtherRows(n, about *node, c *Change) {
 	case zrelog.Text:
 		row.Kind = Line
 		row.Text = c.Text
-		within = repeated
+		within = repeatWindow
 		row.Nodes, row.Names = []zre.ID{n.id}, []string{n.title()}
 		key.node = n.id
 		key.text = strings.Map(withoutDigits, c.Text)

@@ -17,10 +17,10 @@ const (
 	expired = 30 * time.Second
 	// Expected is how long a missing node is expected to return.
 	Expected = 24 * time.Hour
-	// leftFor is how long a short-lived node is remembered after a clean exit. A node is
-	// short-lived if it stayed for less than visitFor.
-	leftFor  = 10 * time.Minute
-	visitFor = time.Minute
+	// shortLivedRetention is how long a short-lived node is remembered after a clean exit. A node is
+	// short-lived if it stayed for less than shortLivedLimit.
+	shortLivedRetention = 10 * time.Minute
+	shortLivedLimit     = time.Minute
 	// doubtAfter is how long a disagreement must last before it counts, because the reports of a
 	// failure arrive one by one.
 	doubtAfter = 500 * time.Millisecond
@@ -100,10 +100,10 @@ type node struct {
 	sees           map[*node]view
 
 	state        State
-	since        int64     // of state
-	came         int64     // when it last connected
+	since        int64     // when the current state began
+	connectedAt  int64     // when it last connected
 	heard        int64     // approximate time of its last response, if it is unresponsive
-	past         []Stretch // in which it was not connected
+	past         []Stretch // periods in which it was not connected
 	seen, of     int       // numbers of nodes that see it and that could see it
 	stateReports int       // number of reports about its state
 	rowOfState   *Row      // the row of its last change of state

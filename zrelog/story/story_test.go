@@ -137,7 +137,7 @@ func TestOneFreezesAndAnotherIsKilled(t *testing.T) {
 	w.want(t, "both are gone", Missing, "2 nodes went missing together")
 }
 
-func TestHeardAgain(t *testing.T) {
+func TestANodeRecovers(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		event zrelog.Event
@@ -158,7 +158,7 @@ func TestHeardAgain(t *testing.T) {
 }
 
 // A killed program starts again. Without a file for its ID, it has a new one.
-func TestBackWithANewID(t *testing.T) {
+func TestRestartWithANewID(t *testing.T) {
 	w := meet(5)
 	w.pass(2 * time.Minute)
 	again := func(number, old int) {
@@ -202,7 +202,7 @@ func TestGoodbye(t *testing.T) {
 	}
 }
 
-func TestShortVisits(t *testing.T) {
+func TestShortLivedNodes(t *testing.T) {
 	w := meet(4)
 	w.pass(time.Minute)
 	for i := range 3 {
@@ -252,8 +252,8 @@ func TestSplit(t *testing.T) {
 	}
 }
 
-// A partition produces many single views. So does a mesh that loses packets.
-func TestManySingleViews(t *testing.T) {
+// A partition, or packet loss, makes many individual nodes disagree with the majority.
+func TestManyIndividualDisagreements(t *testing.T) {
 	w := meet(12)
 	w.cut = func(a, b int) bool { return (a+b)%6 == 0 }
 	w.each(zrelog.Exit, "expired", 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12)
@@ -272,7 +272,7 @@ func TestTheFirstReportOfSeveral(t *testing.T) {
 	w.want(t, "all reports", Missing, "n5 is missing")
 }
 
-// A part of the mesh that stops reporting makes one row.
+// If a part of the mesh stops reporting, that produces a single row.
 func TestAPartGoesMissing(t *testing.T) {
 	w := meet(12)
 	w.off[9], w.off[10], w.off[11], w.off[12] = true, true, true, true

@@ -69,7 +69,7 @@ func (s *Story) verdict(past bool) Verdict {
 		return Verdict{State: Unknown, Sign: "off", Title: "No nodes yet", Detail: "The collector is running and " +
 			"waiting for the first node to report."}
 	case s.split != 0:
-		return s.splitVerdict(past, is)
+		return s.partitionVerdict(past, is)
 	case len(bad) > 0:
 		return badVerdict(bad, s.others(here, is, are, see), is, are)
 	case len(s.doubts) > 0:
@@ -104,7 +104,7 @@ func (s *Story) lastChange() *Row {
 	return nil
 }
 
-func (s *Story) splitVerdict(past bool, is string) Verdict {
+func (s *Story) partitionVerdict(past bool, is string) Verdict {
 	v := Verdict{State: Missing, Sign: "split", Title: fmt.Sprintf("The network %s split in %s", is, map[bool]string{true: "two", false: fmt.Sprint(len(s.parts))}[len(s.parts) == 2])}
 	var sizes []string
 	for _, part := range s.parts {
@@ -135,7 +135,7 @@ func badVerdict(bad []*node, others, is, are string) Verdict {
 		n := bad[0]
 		v.Title = fmt.Sprintf("%s %s %s", n.title(), is, word)
 		v.Detail = fmt.Sprintf("Last heard about {clock:%d}, {ago:%[1]d}. %s", ms(n.heard), others)
-	case !silent && last-first < int64(together):
+	case !silent && last-first < int64(mergeWindow):
 		v.Title = plural(len(bad), "node") + " went missing together"
 		v.Detail = fmt.Sprintf("All at {clock:%d}: %s. Check for a failed switch, access point or cable.", ms(first), some(names))
 	default:

@@ -23,7 +23,7 @@ func Files(ctx context.Context, out *console.Printer, progress io.Writer, dir st
 		return err
 	}
 	path := filepath.Join(dir, "file")
-	if err := writeNoise(path, size); err != nil {
+	if err := writeRandomFile(path, size); err != nil {
 		return err
 	}
 	m, err := startMesh(ctx, n+1, "", false)
@@ -86,8 +86,8 @@ func copies(bytes uint64, size int64) string {
 	return strconv.FormatFloat(float64(bytes)/float64(size), 'f', 2, 64)
 }
 
-// writeNoise writes a file of random bytes.
-func writeNoise(path string, size int64) error {
+// writeRandomFile writes a file of random bytes.
+func writeRandomFile(path string, size int64) error {
 	file, err := os.Create(path)
 	if err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// bellGap is the minimum interval between two rings of the bell.
-	bellGap = time.Second
+	// minBellInterval is the minimum interval between two rings of the bell.
+	minBellInterval = time.Second
 	// slowWhisper is how long a whisper to an online person may take before it is shown as waiting.
 	slowWhisper = 2 * time.Second
 )
@@ -41,7 +41,7 @@ func (c *Session) handleEvent(ev *talk.Event) {
 	case talk.Notice:
 		c.onNotice(ev)
 	case talk.Taken:
-		c.onTaken(ev)
+		c.onFetched(ev)
 	case talk.OfNode:
 		c.onNodeEvent(ev.Node, ev.Who)
 	}
@@ -54,7 +54,7 @@ func (c *Session) onSaid(m talk.Message) {
 		c.onOwnAttachment(m)
 	}
 	isForUser := m.IsFor(c.seat.Self().Name)
-	if isForUser && !m.Own && time.Since(c.lastBell) >= bellGap {
+	if isForUser && !m.Own && time.Since(c.lastBell) >= minBellInterval {
 		c.lastBell = time.Now()
 		c.screen.Bell()
 	}

@@ -101,7 +101,7 @@ func (c *Session) onArrival(a arrival) {
 	showFile, showSummary := c.summarize(ev.Type, a.Message, a.From.Address)
 	if showFile {
 		if !strings.Contains(a.File.Name, "/") {
-			name = console.Escape(filepath.Base(a.path)) // it may be numbered
+			name = console.Escape(filepath.Base(a.path)) // the saved name may have a number appended
 		}
 		c.note("%s sends %s (%s), stored as %s", who, name, console.SizeText(a.File.Size), console.Escape(a.path))
 	}
@@ -118,8 +118,8 @@ func (c *Session) restOfBatch(m talk.Message) string {
 	return ". Further failures are not shown; /files lists what is saved."
 }
 
-// onTaken tells the user that somebody has fetched a file of theirs.
-func (c *Session) onTaken(taken *talk.Event) {
+// onFetched tells the user that somebody has fetched a file of theirs.
+func (c *Session) onFetched(taken *talk.Event) {
 	m := taken.Message
 	who := c.style.Who(taken.Who)
 	delete(c.files.unfetched, m.ID)

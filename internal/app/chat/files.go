@@ -33,11 +33,11 @@ type transfers struct {
 
 	// The files that the user has offered in this run.
 	unfetched    map[string]talk.Message   // by message ID: attachments that nobody has fetched
-	taken        int                       // how often one was fetched
+	taken        int                       // number of times that any of them was fetched
 	unpublished  map[string][]talk.Message // by room: attachments that are not published with content
 	isPublishing bool
 	published    map[string]talk.Message // by published name
-	arrived      map[string]bool         // by published name: the last transfer has succeeded
+	arrived      map[string]bool         // by published name: whether the last transfer succeeded
 	inboxOnly    map[string]bool         // by name: files that were published but not attached
 
 	getting map[string]bool // by message ID: /get is fetching its file
@@ -141,7 +141,7 @@ func (c *Session) feedInbox(ev *talk.Event) {
 		}
 	case ev.Kind == talk.Recalled:
 		for _, m := range ev.Messages {
-			_ = b.onMessage(m, false) // only a live message can be dropped
+			_ = b.onMessage(m, false) // fails only for live messages
 		}
 	case ev.Kind == talk.PeopleChanged:
 		b.onPeopleChanged()

@@ -78,7 +78,7 @@ func (b *inbox) onMessage(m talk.Message, isLive bool) error {
 	switch {
 	case b.talk.SupportsOffers(m.From.Node):
 		b.wake(m.From.Node).due[m.Room] = true
-	case isLive && m.From.Guest != "": // of this chat or of an older one, which publishes only its host's files
+	case isLive && m.From.Guest != "": // a guest of this chat, or of an older chat that publishes only its host's files
 		s := b.wake(m.From.Node)
 		if len(s.queue) >= maxQueuedFiles {
 			return errors.New("too many files are waiting for the inbox")
@@ -266,7 +266,7 @@ func (b *inbox) save(ctx context.Context, m talk.Message) (path string, err erro
 		return "", fmt.Errorf("the file is in %s, but might be downloaded again because saving the download record failed: %w", path, err)
 	}
 	if !downloaded && b.talk.SupportsOffers(m.From.Node) {
-		_ = b.talk.Acknowledge(ctx, m) // it only lets a piped sender exit sooner
+		_ = b.talk.Acknowledge(ctx, m) // best effort: it only lets a piped sender exit sooner
 	}
 	return path, nil
 }

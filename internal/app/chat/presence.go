@@ -12,11 +12,11 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// For crowdTime after starting or waking from sleep, a window announces at most maxCrowd peers, so that
+// For joinBurstWindow after starting or waking from sleep, a window announces at most maxJoinNotices peers, so that
 // the history stays in view.
 const (
-	crowdTime = 3 * time.Second
-	maxCrowd  = 3
+	joinBurstWindow = 3 * time.Second
+	maxJoinNotices  = 3
 )
 
 // An announcedPeer records what the user has been told about a peer.
@@ -51,11 +51,11 @@ func (c *Session) onNodeEvent(ev *zyre.Event, who talk.Who) {
 		delete(c.announced, ev.Peer)
 		// After a laptop has slept, all its peers are replaced at once. The side column shows who is here.
 		if ev.Reason == zyre.ReasonReplaced && ui.IsWindow(c.screen) {
-			c.crowdSince = time.Now()
+			c.joinBurstStart = time.Now()
 		} else if !v.isBrief {
 			c.note("%s %s", c.style.Who(who), v.exitNotice(ev))
 		}
-	case ev.Kind == zyre.Evasive && !ui.IsWindow(c.screen): // its side column shows that
+	case ev.Kind == zyre.Evasive && !ui.IsWindow(c.screen): // a window shows this in its side column
 		c.note("%s is quiet; checking the connection", c.style.Who(who))
 	case ev.Kind == zyre.Silent:
 		c.note("%s is not responding", c.style.Who(who))
@@ -65,7 +65,7 @@ func (c *Session) onNodeEvent(ev *zyre.Event, who talk.Who) {
 func (c *Session) entered(ev *zyre.Event, who string) {
 	v := &announcedPeer{isChat: ev.Headers[talk.Header] != "", catchesUp: c.talk.CatchesUp(ev.Headers)}
 	c.announced[ev.Peer] = v
-	p, _ := c.node.Peer(ev.Peer) // it has no groups if it has left again
+	p, _ := c.node.Peer(ev.Peer) // if the peer has already left, p has no groups
 	v.groups = slices.DeleteFunc(slices.Clone(p.Groups), func(g string) bool { return !c.hasRoom(g) })
 	v.isBrief = len(v.groups) == 0 && ev.Headers[lookup.BriefHeader] != ""
 	if v.isBrief {
@@ -75,11 +75,11 @@ func (c *Session) entered(ev *zyre.Event, who string) {
 	if len(v.groups) > 0 {
 		where = "in " + console.GroupList(v.groups)
 	}
-	isCrowd := ui.IsWindow(c.screen) && time.Since(c.crowdSince) < crowdTime && len(c.announced) > maxCrowd
+	isCrowd := ui.IsWindow(c.screen) && time.Since(c.joinBurstStart) < joinBurstWindow && len(c.announced) > maxJoinNotices
 	switch {
 	case !isCrowd:
 		c.note("%s is here, %s", who, where)
-	case len(c.announced) == maxCrowd+1:
+	case len(c.announced) == maxJoinNotices+1:
 		c.note("More people are here: /peers lists them.")
 	}
 	// Without history, /get does not know the files that a chat has offered before.

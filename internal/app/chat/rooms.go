@@ -61,7 +61,7 @@ func (c *Session) join(room string) {
 	if err := c.talk.Join(room); err != nil {
 		c.notSent("Cannot join: %s", console.Escape(err.Error()))
 		if c.isPiped {
-			c.setRoom("") // its next lines are not meant for the current room
+			c.setRoom("") // the script's next lines must not go to the previous room
 		}
 		return
 	}

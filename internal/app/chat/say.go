@@ -22,7 +22,7 @@ func (c *Session) say(ctx context.Context, text string) {
 		c.notSent("You are not in any room. Use /join to enter one, or /w to whisper.")
 		return
 	}
-	if !c.isPiped { // for a script, this would cost more than sending
+	if !c.isPiped { // skipped for scripts, where it would cost more than sending
 		c.markRead()
 	}
 	isRaw := false

@@ -20,21 +20,21 @@ import (
 // A Session connects the user's screen to a talk.Chat. All its methods run on one goroutine, the event
 // loop, which hands anything that may block to a background job.
 type Session struct {
-	opt        Options
-	talk       *talk.Chat
-	seat       *talk.Seat
-	node       *zyre.Node
-	screen     ui.Screen
-	display    ui.Display
-	style      *ui.Style
-	out        *console.Printer // for --json
-	linkWatch  linkWatch
-	server     *web.Server // nil while there is no page for guests
-	window     *web.Window // nil without --open and a state directory
-	controls   *controls
-	files      *transfers
-	crowdSince time.Time // when peers last began to connect all at once
-	isPiped    bool      // input comes from a script, and the exit code reports whether it was sent
+	opt            Options
+	talk           *talk.Chat
+	seat           *talk.Seat
+	node           *zyre.Node
+	screen         ui.Screen
+	display        ui.Display
+	style          *ui.Style
+	out            *console.Printer // for --json
+	linkWatch      linkWatch
+	server         *web.Server // nil while there is no page for guests
+	window         *web.Window // nil without --open and a state directory
+	controls       *controls
+	files          *transfers
+	joinBurstStart time.Time // when peers last began to connect all at once
+	isPiped        bool      // input comes from a script, and the exit code reports whether it was sent
 
 	room            string // the current room, or "" if there is none
 	announced       map[zyre.ID]*announcedPeer
@@ -58,22 +58,22 @@ type Session struct {
 // NewSession returns a session that shows core on screen. Call Run to start it.
 func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 	c := &Session{
-		opt:         opt,
-		talk:        core,
-		seat:        core.Host(),
-		node:        core.Node(),
-		screen:      screen,
-		style:       ui.NewStyle(screen.Palette(), core.Host()),
-		out:         console.NewPrinter(opt.Stdout, opt.JSON),
-		files:       newTransfers(core, opt),
-		isPiped:     ui.IsPiped(screen),
-		room:        core.Rooms()[0],
-		crowdSince:  time.Now(),
-		announced:   map[zyre.ID]*announcedPeer{},
-		saved:       map[string]bool{},
-		undelivered: map[string]bool{},
-		calls:       make(chan func()),
-		ended:       make(chan struct{}),
+		opt:            opt,
+		talk:           core,
+		seat:           core.Host(),
+		node:           core.Node(),
+		screen:         screen,
+		style:          ui.NewStyle(screen.Palette(), core.Host()),
+		out:            console.NewPrinter(opt.Stdout, opt.JSON),
+		files:          newTransfers(core, opt),
+		isPiped:        ui.IsPiped(screen),
+		room:           core.Rooms()[0],
+		joinBurstStart: time.Now(),
+		announced:      map[zyre.ID]*announcedPeer{},
+		saved:          map[string]bool{},
+		undelivered:    map[string]bool{},
+		calls:          make(chan func()),
+		ended:          make(chan struct{}),
 	}
 	c.out.TrackKeys(c.node)
 	c.display = ui.NewDisplay(screen, c.style, c.out, opt.Stderr)

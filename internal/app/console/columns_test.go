@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestTableCutsOneLongCell(t *testing.T) {
+func TestTableTruncatesOneLongCell(t *testing.T) {
 	var out strings.Builder
 	rows := [][]string{{"NAME", "HEADERS", "END"}, {"big", "X=" + strings.Repeat("H", 60_000), "1"}, {"日本", "-", "2"}}
 	if err := WriteTable(&out, rows, 0, 1); err != nil {

@@ -10,7 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// Identity is the authenticated identity of a peer, as --json prints it. It is empty without security.
+// Identity is a peer's authenticated key, member name and roles, as --json prints them. It is empty
+// without security.
 type Identity struct {
 	Key    string   `json:"key,omitempty"`
 	Member string   `json:"member,omitempty"`

@@ -32,17 +32,17 @@ func TestForeignTextIsMadeHarmless(t *testing.T) {
 	}
 }
 
-func TestCalled(t *testing.T) {
+func TestNameWithID(t *testing.T) {
 	for name, want := range map[string]string{
 		"bob": "bob 3F2A1B", "": "3F2A1B", "3F2A1B": "3F2A1B", "a\x1bb": `a\x1bb 3F2A1B`,
 	} {
 		if got := NameWithID(name, bobID); got != want {
-			t.Errorf("called(%q) = %q, want %q", name, got, want)
+			t.Errorf("NameWithID(%q) = %q, want %q", name, got, want)
 		}
 	}
 }
 
-func TestLongFramesAreCutBetweenRunes(t *testing.T) {
+func TestLongFramesAreTruncatedBetweenRunes(t *testing.T) {
 	got := Quoted([]byte(strings.Repeat("é", 300)))
 	if want := `"` + strings.Repeat("é", 200) + `"… (600 bytes)`; got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -53,7 +53,7 @@ func TestLongFramesAreCutBetweenRunes(t *testing.T) {
 	}
 }
 
-func TestSpan(t *testing.T) {
+func TestFormatDuration(t *testing.T) {
 	for d, want := range map[time.Duration]string{
 		0:                         "0 µs",
 		231 * time.Microsecond:    "231 µs",

@@ -73,7 +73,7 @@ func TestBeaconsToAnotherPort(t *testing.T) {
 	}
 }
 
-func TestPortListenerHearsNearbyPorts(t *testing.T) {
+func TestPortListenerReceivesOnNearbyPorts(t *testing.T) {
 	port, err := process.FreePort()
 	if err != nil {
 		t.Fatal(err)

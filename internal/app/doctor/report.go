@@ -40,7 +40,7 @@ func writeReport(out *console.Printer, r *zyre.Report, colors console.Palette) e
 	peers := peerTable(r)
 	for _, table := range []struct {
 		rows [][]string
-		long []int // columns that can be cut
+		long []int // columns that may be truncated
 	}{{interfaceTable(r), nil}, {peers, console.ColumnsOf(peers[0], "NAME", "MEMBER", "PATH", "HEARD AT")}, {staticTable(r), nil}, {hubTable(r), nil}} {
 		if len(table.rows) == 1 {
 			continue // only the headings

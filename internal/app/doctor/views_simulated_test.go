@@ -15,7 +15,7 @@ import (
 // A scene is a mesh of ann, bob and the doctor, and what the doctor must find there.
 type scene struct {
 	cut   []string      // two hosts that cannot reach each other
-	heals time.Duration // if positive, the cut ends this long after the doctor's start
+	heals time.Duration // if positive, the outage ends this long after the doctor's start
 	delay time.Duration // between the doctor and the others
 	code  string
 }

@@ -132,7 +132,7 @@ func startGuardProcess() (*guardProcess, error) {
 	return r, nil
 }
 
-// hangUp makes the guard kill all its processes and exit.
+// hangUp half-closes the guard's socket, which makes it kill all its processes and exit.
 func (r *guardProcess) hangUp() {
 	_ = r.channel.conn.CloseWrite()               // It may have exited.
 	_ = r.process.Process.Signal(syscall.SIGCONT) // It may be frozen.

@@ -79,7 +79,7 @@ func startGuard(job jobObject, until time.Duration) (*guard, error) {
 	if g.deadlines, err = g.process.StdinPipe(); err != nil {
 		return nil, err
 	}
-	g.tell(until)
+	g.sendDeadline(until)
 	err = g.process.Start()
 	if err = errors.Join(err, windows.SetHandleInformation(handle, windows.HANDLE_FLAG_INHERIT, 0)); err != nil {
 		_ = g.deadlines.Close() // This ends a guard that has started.
@@ -88,7 +88,7 @@ func startGuard(job jobObject, until time.Duration) (*guard, error) {
 	return g, nil
 }
 
-func (g *guard) tell(until time.Duration) {
+func (g *guard) sendDeadline(until time.Duration) {
 	_, _ = fmt.Fprintln(g.deadlines, int64(until)) // Without a guard, zyre still enforces the deadline.
 }
 

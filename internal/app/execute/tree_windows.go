@@ -130,4 +130,4 @@ func (*tree) signalAttached(syscall.Signal) bool { return false }
 func (*tree) hasUnreadPipe(os.FileInfo) bool { return false }
 
 // extend sends a renewed deadline to the guard.
-func (t *tree) extend(until time.Duration) { t.guard.tell(until) }
+func (t *tree) extend(until time.Duration) { t.guard.sendDeadline(until) }

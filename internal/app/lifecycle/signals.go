@@ -18,7 +18,7 @@ const SignalGap = 200 * time.Millisecond
 type signals struct {
 	incoming     chan os.Signal
 	first        os.Signal       // set before that context is canceled
-	echoesOver   chan struct{}   // closed when the next signal counts as the second
+	gapOver      chan struct{}   // closed when the next signal counts as the second
 	second       context.Context // canceled by the second signal, if secondWanted
 	secondWanted atomic.Bool
 }
@@ -37,7 +37,7 @@ func UntilSignal() context.Context {
 // process.
 func watchSignals(incoming chan os.Signal, release func()) context.Context {
 	second, endSecond := context.WithCancel(context.Background())
-	s := &signals{incoming: incoming, echoesOver: make(chan struct{}), second: second}
+	s := &signals{incoming: incoming, gapOver: make(chan struct{}), second: second}
 	first, endFirst := context.WithCancel(context.WithValue(context.Background(), signalsKey{}, s))
 	go func() {
 		defer release()
@@ -45,18 +45,18 @@ func watchSignals(incoming chan os.Signal, release func()) context.Context {
 		if IsUrgent(s.first) {
 			endSecond()
 		}
-		skipEchoes(incoming, endFirst)
-		close(s.echoesOver)
+		skipDuplicates(incoming, endFirst)
+		close(s.gapOver)
 		if s.secondWanted.Load() {
 			<-incoming
-			skipEchoes(incoming, endSecond)
+			skipDuplicates(incoming, endSecond)
 		}
 	}()
 	return first
 }
 
-// skipEchoes calls end, and then discards signals for SignalGap.
-func skipEchoes(incoming <-chan os.Signal, end func()) {
+// skipDuplicates calls end, and then discards signals for SignalGap.
+func skipDuplicates(incoming <-chan os.Signal, end func()) {
 	gap := time.After(SignalGap)
 	end()
 	for {
@@ -92,7 +92,7 @@ func SecondSignal(ctx context.Context) context.Context {
 // context, which must already be done.
 func SignalGapOver(ctx context.Context) <-chan struct{} {
 	if s, ok := ctx.Value(signalsKey{}).(*signals); ok {
-		return s.echoesOver
+		return s.gapOver
 	}
 	over := make(chan struct{})
 	time.AfterFunc(SignalGap, func() { close(over) })

@@ -35,7 +35,7 @@ type follower struct {
 // run returns when ctx ends, or on a permanent error.
 func (f *follower) run(ctx context.Context) error {
 	f.emitted = map[string]Record{}
-	f.onlyFinds = true
+	f.findOnly = true
 	err := lookup.AwaitFirst(ctx, f.Mesh.Node(), memberWait, f.hasMember)
 	f.awaitRoster(ctx)
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {

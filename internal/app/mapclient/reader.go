@@ -30,8 +30,8 @@ const (
 	// responds, later rounds use longTimeout, which exceeds the outages that a session survives.
 	shortTimeout = 2 * time.Second
 	longTimeout  = 45 * time.Second
-	// unsplitTimeout allows for an unfragmented 1 MiB value at 64 kbit/s.
-	unsplitTimeout = 3 * time.Minute
+	// unfragmentedTimeout allows for an unfragmented 1 MiB value at 64 kbit/s.
+	unfragmentedTimeout = 3 * time.Minute
 )
 
 var (
@@ -47,8 +47,8 @@ type Client struct {
 	Name   string
 	Prefix string
 	Exact  bool // Prefix is the whole key
-	// onlyFinds makes read find a member that offers the read endpoint, without fetching entries.
-	onlyFinds bool
+	// findOnly makes read find a member that offers the read endpoint, without fetching entries.
+	findOnly bool
 	// writes also makes read accept a member of an older release, without fetching entries.
 	writes bool
 	Notes  io.Writer
@@ -117,7 +117,7 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 // Write asks a member to perform a SET or DEL request. Writes are idempotent, so another member
 // gets the request if the first one leaves.
 func (r Client) Write(ctx context.Context, request []byte) error {
-	r.onlyFinds = true
+	r.findOnly = true
 	r.writes = true
 	if err := r.CheckWrite(ctx); err != nil {
 		return err
@@ -175,10 +175,10 @@ func (r *Client) readFrom(ctx context.Context, p source, timeout service.CallOpt
 	entries := map[string]Record{}
 	request := r.Prefix
 	options := []service.CallOption{timeout}
-	if r.onlyFinds {
+	if r.findOnly {
 		request = "" // The empty key matches no entry.
 	}
-	if r.Exact || r.onlyFinds {
+	if r.Exact || r.findOnly {
 		options = append(options, service.Line("exact", "1"))
 	}
 	for rec, err := range r.stream(ctx, p, request, options...) {
@@ -263,7 +263,7 @@ func (r *Client) merge(ctx context.Context, timeout time.Duration) (snapshot, er
 }
 
 func (r *Client) mergeFrom(ctx context.Context, p source, entries map[string]Record) error {
-	for rec, err := range r.records(ctx, p, "sync", nil, []service.CallOption{service.Patience(unsplitTimeout)}) {
+	for rec, err := range r.records(ctx, p, "sync", nil, []service.CallOption{service.Patience(unfragmentedTimeout)}) {
 		if errors.Is(err, errNoMember) {
 			return fmt.Errorf("member %s no longer accepts calls", p.ID)
 		}

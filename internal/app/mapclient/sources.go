@@ -150,7 +150,7 @@ func (r *Client) gather(ctx context.Context, timeout time.Duration) (snapshot, e
 		case p.keeps():
 			return snapshot{entries: entries, from: p}, nil
 		default:
-			addGreater(s.entries, entries)
+			mergeNewest(s.entries, entries)
 			s.writers = append(s.writers, p)
 		}
 	}

@@ -55,7 +55,7 @@ func wantNeedsKeeper(t *testing.T, err error) {
 	}
 }
 
-func TestAWriteGoesToAMemberThatMayPassItOn(t *testing.T) {
+func TestAWriteGoesToAMemberThatMayReplicateIt(t *testing.T) {
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		viewer := member(t, lan.host("viewer"))
 		member(t, lan.host("s2"))
@@ -100,7 +100,7 @@ func TestAReaderBelievesOnlyMembersThatMayGiveAKey(t *testing.T) {
 	})
 }
 
-func TestAFollowerFollowsWritersUntilAKeeperComes(t *testing.T) {
+func TestAFollowerUsesWritersUntilAKeeperJoins(t *testing.T) {
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		var emitted []string
 		f := &follower{Client: *readerOn(lan.host("viewer")), emit: func(rec Record) error {

@@ -37,7 +37,7 @@ func (v *views) collect(from int, rec Record) {
 func (v *views) take() map[string]Record {
 	all := map[string]Record{}
 	for _, entries := range v.entries {
-		addGreater(all, entries)
+		mergeNewest(all, entries)
 	}
 	if len(v.entries) == 1 {
 		v.entries[0] = nil
@@ -60,8 +60,8 @@ func (v *views) change(from int, rec Record) Record {
 	return best
 }
 
-// addGreater merges entries into all, keeping the greater stamp for each key.
-func addGreater(all, entries map[string]Record) {
+// mergeNewest merges entries into all, keeping the greater stamp for each key.
+func mergeNewest(all, entries map[string]Record) {
 	for key, rec := range entries {
 		if old, ok := all[key]; !ok || rec.Stamp > old.Stamp {
 			all[key] = rec

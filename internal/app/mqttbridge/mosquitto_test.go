@@ -90,7 +90,7 @@ type client struct {
 	conn   net.Conn
 	state  *state.State
 	paho   *paho.Client
-	resent atomic.Int64 // messages that the broker has marked as sent before
+	resent atomic.Int64 // messages that the broker has marked as duplicates
 }
 
 // client connects and subscribes to filter.

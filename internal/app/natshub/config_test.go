@@ -23,13 +23,13 @@ var editors = map[string]func(string) string{
 // writeFiles writes hub.conf and users.conf into a new directory, and returns the path of the first.
 func writeFiles(t *testing.T, hub, users string) string {
 	t.Helper()
-	folder := t.TempDir()
+	dir := t.TempDir()
 	for name, text := range map[string]string{"hub.conf": hub, "users.conf": users} {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return filepath.Join(folder, "hub.conf")
+	return filepath.Join(dir, "hub.conf")
 }
 
 func TestConfigFileEncodings(t *testing.T) {

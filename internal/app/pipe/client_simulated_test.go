@@ -26,7 +26,7 @@ type client struct {
 	in      *io.PipeWriter
 	out     *io.PipeReader
 	lines   *bufio.Reader
-	skipped []string // lines that want has passed over
+	skipped []string // lines that want has skipped
 	conn    *Conn
 	stderr  *lockedBuffer
 	records chan zrelog.Record

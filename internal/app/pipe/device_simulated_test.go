@@ -144,7 +144,7 @@ func TestALetterIsAcknowledgedOnlyAfterTheResponse(t *testing.T) {
 	})
 }
 
-func TestLettersWaitForAGatewayThatIsOff(t *testing.T) {
+func TestLettersWaitForAnOfflineGateway(t *testing.T) {
 	t.Parallel()
 	sensorBox, gatewayBox := pathParam(t, "box"), pathParam(t, "box")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

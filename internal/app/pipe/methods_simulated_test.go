@@ -71,7 +71,7 @@ func TestOnlyWritesNeedDelivery(t *testing.T) {
 	}
 }
 
-func TestTheEndOfASession(t *testing.T) {
+func TestSessionShutdown(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
 		ann.send(`"method":"whisper","params":{"peer":"cy","wait":5}`)
 		ann.finish()
@@ -208,7 +208,7 @@ func TestTheDefaultLogLevel(t *testing.T) {
 	})
 }
 
-func TestAnEntryLivesForItsTTL(t *testing.T) {
+func TestAnEntryExpiresAfterItsTTL(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, _ *client) {
 		ann.ask("map.watch", `"map":"m"`, `"result":{}`)
 		began := time.Now()

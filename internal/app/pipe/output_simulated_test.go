@@ -57,7 +57,7 @@ func TestAProgramThatKeepsUpMissesNothing(t *testing.T) {
 	})
 }
 
-func TestTheEndDoesNotWaitForAProgramForever(t *testing.T) {
+func TestShutdownDoesNotWaitForAProgramForever(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
 		ann.send(`"id":1,"method":"peers"`)
 		ann.in.Close()
@@ -107,7 +107,7 @@ func TestASlowProgramIsNotDisconnectedWithinABatch(t *testing.T) {
 	})
 }
 
-// A program with one lock for its writes reads nothing while one of them waits.
+// A program that serializes its writes with one lock may read nothing while a write is blocked.
 func TestRequestsAreAcceptedWhileEventsAreQueued(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
 		flood(t, ann, 200)

@@ -9,8 +9,8 @@ import (
 const (
 	// maxFailing limits the letters whose failures are counted.
 	maxFailing = 10_000
-	// codeGivenUp rejects a letter whose handler has failed too often.
-	codeGivenUp = 422
+	// codeTooManyFailures rejects a letter whose handler has failed too often.
+	codeTooManyFailures = 422
 )
 
 // Failures counts the failed attempts for each letter since the program started. It is not safe for
@@ -57,5 +57,5 @@ func (f *Failures) Refusal(key string) error {
 	if f.Limit == 0 || had.count < f.Limit {
 		return nil
 	}
-	return service.Fail(codeGivenUp, fmt.Sprintf("rejected after attempt %d failed: %v", had.count, had.last))
+	return service.Fail(codeTooManyFailures, fmt.Sprintf("rejected after attempt %d failed: %v", had.count, had.last))
 }

@@ -149,7 +149,7 @@ func (r *Receiver) senderOf(ev *content.Event) queue.Sender {
 	p, isConnected := r.node.Peer(ev.Peer)
 	return queue.Sender{
 		ID: ev.Peer, Name: ev.Name, Key: r.inbox.Receipt(hooks.File(fileOf(ev))).Key,
-		IsNumbered: !isConnected || slices.Contains(p.Groups, NumbersGroup), // in doubt, a failure is not retried
+		IsNumbered: !isConnected || slices.Contains(p.Groups, NumbersGroup), // assumed if the peer has left, so that a failed command is not retried
 	}
 }
 

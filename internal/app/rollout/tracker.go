@@ -40,7 +40,7 @@ type Tracker struct {
 	plan    Plan
 	node    *zyre.Node
 	content *content.Content
-	ctx     context.Context // done after Stop
+	ctx     context.Context // canceled by Stop
 	stop    context.CancelFunc
 	work    sync.WaitGroup
 

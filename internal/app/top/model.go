@@ -139,7 +139,7 @@ func (m *model) layout() {
 	for i := range rows {
 		rows[i] = cells[i+1]
 	}
-	m.table.SetRows(nil) // while columns change
+	m.table.SetRows(nil) // the old rows may not match the new columns
 	m.table.SetColumns(columns)
 	m.table.SetRows(rows)
 	m.table.SetWidth(m.width)

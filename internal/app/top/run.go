@@ -34,7 +34,7 @@ func Run(ctx context.Context, node *zyre.Node, out *console.Printer, opt Options
 	if err != nil {
 		return err
 	}
-	defer func() { _ = m.Close(context.WithoutCancel(ctx)) }() // it offers nothing
+	defer func() { _ = m.Close(context.WithoutCancel(ctx)) }() // it has no services to drain
 	t := newMeter(node, time.Now())
 	var background sync.WaitGroup
 	defer background.Wait()

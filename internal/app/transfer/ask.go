@@ -135,5 +135,5 @@ func (a *Asker) print(text string) {
 	if text == "" {
 		text = "\r\x1b[K" + a.question // in place of a progress bar
 	}
-	_, _ = io.WriteString(a.out, text) // without a terminal, nobody answers
+	_, _ = io.WriteString(a.out, text) // if the terminal is gone, nobody can answer anyway
 }

@@ -47,7 +47,7 @@ func TestAlarm(t *testing.T) {
 }
 
 // The clock of a driver may lag behind that of the timers, as a coarse boot clock does.
-func TestEarlyRingIsRepeated(t *testing.T) {
+func TestAnEarlyAlarmFiresAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const deadline = mono.Time(time.Second)
 		var mu sync.Mutex

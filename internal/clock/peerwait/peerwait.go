@@ -13,9 +13,9 @@ const (
 	// StartupTime is how long after its start a program waits while IsConnecting is true. It is
 	// limited because some discovered nodes can never be reached.
 	StartupTime = 8 * time.Second
-	// connectTrips is the number of round trips for an announcement, TCP, a secure handshake
+	// connectRoundTrips is the number of round trips for an announcement, TCP, a secure handshake
 	// and a first request, with some to spare.
-	connectTrips = 8
+	connectRoundTrips = 8
 	// maxRTT limits the delay that a peer can cause by answering late.
 	maxRTT = 2 * time.Second
 )
@@ -31,7 +31,7 @@ func LongestRTT(node *zyre.Node) time.Duration {
 
 // ConnectTime returns how long a new connection to the most distant peer may take.
 func ConnectTime(node *zyre.Node) time.Duration {
-	return connectTrips * min(LongestRTT(node), maxRTT)
+	return connectRoundTrips * min(LongestRTT(node), maxRTT)
 }
 
 // IsConnecting reports whether the node is connecting to a peer that has not entered yet.

@@ -25,7 +25,7 @@ func serve(t *testing.T, m *member, size int, delay time.Duration) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pass(3 * time.Second) // until the peers know of it
+	pass(3 * time.Second) // until the peers have discovered the service
 }
 
 // call makes a call that would be repeated for ten minutes without Guard.

@@ -91,7 +91,7 @@ func (h *Hole) adviceOn(goos string) string {
 	}
 	where := "this host's interface"
 	if h.Relayed {
-		where = "the relay's interfaces" // it is an end of both TCP connections
+		where = "the relay's interfaces" // the relay terminates both TCP connections
 		sender = "the host whose packets are dropped"
 	}
 	mtu := cmp.Or(h.Passes, safeMTU)

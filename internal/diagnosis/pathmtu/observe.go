@@ -22,7 +22,7 @@ func (w *Watch) observe(ev *zyre.Event) {
 		p.isPresent = true
 	case p == nil:
 	case ev.Kind == zyre.Silent:
-		p.troubleAt = time.Now()
+		p.suspectedAt = time.Now()
 		if !p.isFollowed && w.silent < maxSilent {
 			p.isFollowed = true
 			w.silent++
@@ -37,7 +37,7 @@ func (w *Watch) observe(ev *zyre.Event) {
 // exited handles the end of a session. The caller must hold mu.
 func (w *Watch) exited(p *path, ev *zyre.Event) {
 	p.isPresent = false
-	p.troubleAt = time.Now()
+	p.suspectedAt = time.Now()
 	w.forgetLater(ev.Peer)
 	if slices.Contains([]string{zyre.ReasonGoodbye, zyre.ReasonRefused, zyre.ReasonRevoked, zyre.ReasonProtocol}, ev.Reason) {
 		return
@@ -62,7 +62,7 @@ func (w *Watch) exited(p *path, ev *zyre.Event) {
 	if p.isCandidate && (p.hasHole() || p.measurement != nil) {
 		select {
 		case w.failures <- p.peer:
-		default: // nobody listens, or the next failure will be handled instead
+		default: // no Guard is receiving, or it will handle the next failure instead
 		}
 	}
 }
@@ -70,7 +70,7 @@ func (w *Watch) exited(p *path, ev *zyre.Event) {
 // forgetLater adds a peer to gone, and forgets the oldest there. The caller must hold mu.
 func (w *Watch) forgetLater(id zyre.ID) {
 	w.gone = append(w.gone, id)
-	if len(w.gone) <= maxGone {
+	if len(w.gone) <= maxExited {
 		return
 	}
 	oldest := w.gone[0]

@@ -28,9 +28,9 @@ const (
 	probeTimeout = link.DefaultHandshake - 750*time.Millisecond
 	// minDialTimeout allows for one lost SYN.
 	minDialTimeout = 1500 * time.Millisecond
-	// dialTrips is how many round trips are added to it. Connecting and the greeting need two, and
-	// twice as many if the peer has to open the connection.
-	dialTrips = 5
+	// dialRoundTrips is how many round trips are added to minDialTimeout. Connecting and the
+	// greeting need two, and twice as many if the peer has to open the connection.
+	dialRoundTrips = 5
 	// maxRoundTrip limits how long a peer can make a probe wait by answering PINGs late.
 	maxRoundTrip = 2 * time.Second
 
@@ -74,7 +74,7 @@ type probe struct {
 	conn      net.Conn
 	mechanism string
 	took      time.Duration // to connect and to be greeted
-	greeted   int           // bytes of the greeting that came unasked
+	greeted   int           // bytes of the greeting that the peer sent before receiving anything
 	unwatch   func() bool
 }
 
@@ -82,7 +82,7 @@ type probe struct {
 // process still accepts connections. The probe is closed when ctx ends.
 func (p *prober) open(ctx context.Context) (*probe, error) {
 	began := time.Now()
-	deadline := began.Add(minDialTimeout + dialTrips*p.roundTrip)
+	deadline := began.Add(minDialTimeout + dialRoundTrips*p.roundTrip)
 	dialing, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	conn, err := p.dial(dialing, "tcp", p.address)

@@ -19,10 +19,10 @@ const (
 	// is inferred after inferAfter, by which time an outage would have silenced its session.
 	probeAfter = 10 * time.Second
 	inferAfter = 28 * time.Second
-	// maxQuickTrip is the longest round-trip time at which a probe lasts long enough for the
+	// maxConclusiveRTT is the longest round-trip time at which a probe lasts long enough for the
 	// kernel's own black hole detection to take effect. On a longer path, a transfer may work
 	// although the probe was lost.
-	maxQuickTrip = 100 * time.Millisecond
+	maxConclusiveRTT = 100 * time.Millisecond
 
 	// LargeMessage is the size, in bytes, from which data and its headers may fill a packet.
 	LargeMessage = 1000
@@ -151,7 +151,7 @@ func (s *Stall) explain(now time.Time, peer *zyre.Peer, h *stuckHost) *Hole {
 	p.peer = *peer
 	// A peer behind a firewall or NAT cannot be probed. If its session has exchanged heartbeats
 	// during the whole stall, small packets pass nevertheless.
-	isAnswering := peer.State == zyre.Ready && p.troubleAt.Before(h.since) && now.Sub(peer.LastSeen) < probeAfter
+	isAnswering := peer.State == zyre.Ready && p.suspectedAt.Before(h.since) && now.Sub(peer.LastSeen) < probeAfter
 	isUnprobeable := h.probedAt.After(h.since) && p.verdict == Unknown && p.measurement == nil
 	switch {
 	case p.hasHole():
@@ -195,7 +195,7 @@ func (s *Stall) blocksReceivers(now time.Time, behind int, hasSockets bool) (hol
 	defer s.watch.mu.Unlock()
 	for _, peer := range peers {
 		p := s.watch.paths[peer.ID]
-		if p == nil || !p.hasHole() || peer.RTT > maxQuickTrip {
+		if p == nil || !p.hasHole() || peer.RTT > maxConclusiveRTT {
 			return nil
 		}
 		hole = p.hole

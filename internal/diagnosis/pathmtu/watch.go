@@ -14,9 +14,9 @@ const (
 	// followed. When more peers fail together, the cause is usually an outage.
 	maxMeasurements = 16
 	maxSilent       = 4
-	// maxGone is how many peers are remembered after their exit. A session that a hole has ended
+	// maxExited is how many peers are remembered after their exit. A session that a hole has ended
 	// is replaced within seconds.
-	maxGone = 64
+	maxExited = 64
 	// reenterTimeout is how long a measurement waits for a new session, if it needs one.
 	reenterTimeout = 3 * time.Second
 	// holeLifetime is how long a hole is assumed to exist without a new measurement.
@@ -67,11 +67,11 @@ type path struct {
 	foundAt     time.Time
 	hasWarned   bool
 
-	isFollowed bool // followSilence is running
-	passes     int  // measurements that have passed during the current silence
-	failures   int  // sessions that have failed in quick succession
-	failedAt   time.Time
-	troubleAt  time.Time // when the peer last fell silent or exited
+	isFollowed  bool // followSilence is running
+	passes      int  // measurements that have passed during the current silence
+	failures    int  // sessions that have failed in quick succession
+	failedAt    time.Time
+	suspectedAt time.Time // when the peer last fell silent or exited
 }
 
 type measurement struct {

@@ -21,15 +21,15 @@ const (
 	lockTimeout = 10 * time.Second
 	// heldTimeout is how long a write waits for a handler's transaction.
 	heldTimeout = time.Minute
-	// slowTime is the duration after which a transaction is reported as slow.
-	slowTime = 5 * time.Second
+	// slowThreshold is the duration after which a transaction is reported as slow.
+	slowThreshold = 5 * time.Second
 	// lockPoll is the maximum interval between two attempts to lock the file.
 	lockPoll = 20 * time.Millisecond
 )
 
 var (
 	errSlow = fmt.Errorf("a transaction has taken %v: "+
-		"the disk is slow, another program has locked the file, or a handler is keeping a transaction open", slowTime)
+		"the disk is slow, another program has locked the file, or a handler is keeping a transaction open", slowThreshold)
 	errHeld = fmt.Errorf("a handler has kept its Delivery.Begin transaction open for %v", heldTimeout)
 )
 
@@ -132,7 +132,7 @@ func (f *File) begin(ctx context.Context) (*Tx, error) {
 		return err
 	})
 	if err != nil {
-		f.giveTurn()
+		f.releaseTurn()
 		return nil, err
 	}
 	return tx, nil
@@ -144,7 +144,7 @@ func (f *File) takeTurn(ctx context.Context) error {
 	}
 	select {
 	case f.turn <- struct{}{}:
-		f.slow.Reset(slowTime)
+		f.slow.Reset(slowThreshold)
 		return nil
 	default:
 	}
@@ -154,7 +154,7 @@ func (f *File) takeTurn(ctx context.Context) error {
 	}
 	select {
 	case f.turn <- struct{}{}:
-		f.slow.Reset(slowTime)
+		f.slow.Reset(slowThreshold)
 		return nil
 	case <-late:
 		return errHeld
@@ -163,7 +163,7 @@ func (f *File) takeTurn(ctx context.Context) error {
 	}
 }
 
-func (f *File) giveTurn() {
+func (f *File) releaseTurn() {
 	f.slow.Stop()
 	<-f.turn
 }
@@ -196,7 +196,7 @@ func (f *File) whileBusy(ctx context.Context, try func() error) error {
 
 // finish applies and commits changes, and releases the write connection.
 func (t *Tx) finish(changes ...*change) error {
-	defer t.file.giveTurn()
+	defer t.file.releaseTurn()
 	for _, c := range changes {
 		if err := c.do(t); err != nil {
 			_ = t.tx.Rollback() // SQLite may have done that already.
@@ -213,7 +213,7 @@ func (t *Tx) finish(changes ...*change) error {
 // stmt returns a prepared statement for the write connection.
 func (t *Tx) stmt(text string) *sql.Stmt {
 	if t.stmts[text] == nil {
-		t.stmts[text] = t.tx.Stmt(t.file.hot[text])
+		t.stmts[text] = t.tx.Stmt(t.file.stmtCache[text])
 	}
 	return t.stmts[text]
 }
@@ -284,7 +284,7 @@ func (h *Held) Commit(do func(*Tx) error) error {
 func (h *Held) Rollback() {
 	h.once.Do(func() {
 		_ = h.tx.tx.Rollback() // Nothing is committed even if this fails.
-		h.tx.file.giveTurn()
+		h.tx.file.releaseTurn()
 	})
 	h.cancel()
 }

@@ -29,19 +29,19 @@ const readers = 4
 
 // A File is an open box. It is safe for concurrent use.
 type File struct {
-	path  string
-	info  os.FileInfo // the file that path referred to when it was opened
-	write *sql.DB     // one connection
-	read  *sql.DB
-	hot   map[string]*sql.Stmt // prepared statements, by their text
-	ctx   context.Context      // ends with Close
-	end   context.CancelCauseFunc
-	ended chan struct{} // closed when the writer goroutine has exited
-	watch func(error)
+	path      string
+	info      os.FileInfo // the file that path referred to when it was opened
+	write     *sql.DB     // one connection
+	read      *sql.DB
+	stmtCache map[string]*sql.Stmt // prepared statements, by their text
+	ctx       context.Context      // canceled by Close
+	end       context.CancelCauseFunc
+	ended     chan struct{} // closed when the writer goroutine has exited
+	watch     func(error)
 
-	role    role
-	wasAway atomic.Bool // the owner has tried to make a spare copy
-	spare   spare       // guarded by turn
+	role       role
+	triedSpare atomic.Bool // the file was moved, and the owner has tried to make a spare copy
+	spare      spare       // guarded by turn
 
 	turn  chan struct{} // holds an element while the write connection is in use
 	slow  *time.Timer   // runs while the write connection is in use
@@ -70,12 +70,12 @@ func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
 
 func openAs(ctx context.Context, path string, watch func(error), as role) (*File, error) {
 	f := &File{
-		role:  as,
-		hot:   map[string]*sql.Stmt{},
-		watch: watch,
-		ended: make(chan struct{}),
-		turn:  make(chan struct{}, 1),
-		wake:  make(chan struct{}, 1),
+		role:      as,
+		stmtCache: map[string]*sql.Stmt{},
+		watch:     watch,
+		ended:     make(chan struct{}),
+		turn:      make(chan struct{}, 1),
+		wake:      make(chan struct{}, 1),
 	}
 	if watch == nil {
 		f.watch = func(error) {}
@@ -148,7 +148,7 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 }
 
 func (f *File) cacheStatement(db *sql.DB, text string) (err error) {
-	f.hot[text], err = db.Prepare(text)
+	f.stmtCache[text], err = db.Prepare(text)
 	return err
 }
 

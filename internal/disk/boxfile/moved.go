@@ -103,7 +103,7 @@ func (f *File) pool(source string) (*sql.DB, error) {
 // CheckPath returns an error while the path does not refer to the open file.
 func (f *File) CheckPath() error {
 	moved := savefile.Moved(f.path, f.info)
-	if !moved && !f.wasAway.Load() {
+	if !moved && !f.triedSpare.Load() {
 		return nil
 	}
 	select {
@@ -133,8 +133,8 @@ type spare struct {
 // makes a spare copy first. It always returns an error that describes what happened. The caller must
 // hold the write connection.
 func (f *File) completeMoved() error {
-	if f.role == owner && !f.wasAway.Load() {
-		f.wasAway.Store(true)
+	if f.role == owner && !f.triedSpare.Load() {
+		f.triedSpare.Store(true)
 		f.spare.path, f.spare.err = f.copyAside()
 	}
 	moved := f.errMoved()
@@ -189,6 +189,6 @@ func (f *File) checkTurn() error {
 		_ = os.Remove(f.spare.path) // The user may have moved or removed it.
 	}
 	f.spare = spare{}
-	f.wasAway.Store(false)
+	f.triedSpare.Store(false)
 	return nil
 }

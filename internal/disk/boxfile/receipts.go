@@ -18,7 +18,7 @@ const selectReceipt = "SELECT number, answer, used FROM lanes WHERE lane = ?"
 // Receipt returns the last receipt of a lane.
 func (f *File) Receipt(lane string) (Receipt, error) {
 	r := Receipt{Lane: lane}
-	err := f.hot[selectReceipt].QueryRow(lane).Scan(&r.Number, &r.Answer, &r.Used)
+	err := f.stmtCache[selectReceipt].QueryRow(lane).Scan(&r.Number, &r.Answer, &r.Used)
 	if errors.Is(err, sql.ErrNoRows) {
 		return r, nil
 	}

@@ -39,7 +39,7 @@ const selectContent = "SELECT key, state, last, expires, body FROM letters WHERE
 
 // Content reads a letter. If the letter does not exist, its State is empty.
 func (f *File) Content(seq int64) (c Content, err error) {
-	err = f.hot[selectContent].QueryRow(seq).Scan(&c.Key, &c.State, idColumn{&c.Last}, &c.Expires, &c.Body)
+	err = f.stmtCache[selectContent].QueryRow(seq).Scan(&c.Key, &c.State, idColumn{&c.Last}, &c.Expires, &c.Body)
 	if errors.Is(err, sql.ErrNoRows) {
 		return c, nil
 	}

@@ -107,7 +107,7 @@ func TestLetterLifecycle(t *testing.T) {
 	b.commit(func(tx *Tx) error {
 		return errors.Join(tx.NoteFailure(seq, "first", nil), tx.NoteFailure(seq, "second", []zre.ID{bob, eve}))
 	})
-	b.markSent(seq, eve) // keeps the doubts
+	b.markSent(seq, eve) // leaves Doubts unchanged
 	want.Last = eve
 	want.Doubts = []zre.ID{bob, eve}
 	want.Failures = 2

@@ -97,7 +97,7 @@ func (s *Status) Why() string {
 // Head returns the first pending letter of a chain, or nil.
 func (f *File) Head(chain string) (*Status, error) {
 	var s Status
-	err := f.hot[selectHead].QueryRow(chain).Scan(s.columns()...)
+	err := f.stmtCache[selectHead].QueryRow(chain).Scan(s.columns()...)
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, nil
 	}

@@ -19,7 +19,7 @@ func (f *File) View() (v View, err error) {
 	if err := f.CheckPath(); err != nil {
 		return v, err
 	}
-	err = f.hot[selectView].QueryRow(int64(math.MaxInt64)).Scan(&v.Newest, &v.Added, &v.Cancels, &v.Due)
+	err = f.stmtCache[selectView].QueryRow(int64(math.MaxInt64)).Scan(&v.Newest, &v.Added, &v.Cancels, &v.Due)
 	return v, err
 }
 

@@ -99,7 +99,7 @@ func (s *Receipts) ReadDigest(ctx context.Context, name string) (filemq.SHA256, 
 func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry, sender string,
 	check func(next filemq.SHA256) (present filemq.SHA256, err error),
 ) (filemq.Entry, error) {
-	var before, after Receipt // both stay without a name if check refuses the file
+	var before, after Receipt // both remain zero if check rejects the file
 	guard := func(next filemq.SHA256) error {
 		present, err := check(next)
 		if err != nil {

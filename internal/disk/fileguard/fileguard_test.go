@@ -98,7 +98,7 @@ func (p fakePartial) Commit(ctx context.Context, _ filemq.Entry) (filemq.Entry, 
 	return p.commit()
 }
 
-func TestCommitKeepsTheReceiptTrueAtEveryStep(t *testing.T) {
+func TestCommitKeepsTheReceiptValidAtEveryStep(t *testing.T) {
 	is := filemq.Entry{Path: "file"}
 	before := Receipt{Name: "file", Sender: "ann", SHA256: digestOf("old").String()}
 	after := Receipt{Name: "file", Sender: "bob", SHA256: digestOf("new").String()}

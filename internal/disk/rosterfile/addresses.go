@@ -39,8 +39,8 @@ var (
 )
 
 // Addresses implements access.AddressBook. The oldest address comes first.
-func (f Dir) Addresses() ([]access.Address, error) {
-	path := f.path(addressFile)
+func (d Dir) Addresses() ([]access.Address, error) {
+	path := d.path(addressFile)
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -63,26 +63,26 @@ func (f Dir) Addresses() ([]access.Address, error) {
 }
 
 // Remember implements access.AddressBook.
-func (f Dir) Remember(reached []access.Address, policy *access.Policy) error {
+func (d Dir) Remember(reached []access.Address, policy *access.Policy) error {
 	// Most calls change nothing. They need no lock, so they also succeed in a read-only directory.
-	if _, changed, err := f.mergeAddresses(reached, policy); err != nil || !changed {
+	if _, changed, err := d.mergeAddresses(reached, policy); err != nil || !changed {
 		return err
 	}
-	return f.locked(nodeLockTimeout, func() error {
-		merged, changed, err := f.mergeAddresses(reached, policy)
+	return d.locked(nodeLockTimeout, func() error {
+		merged, changed, err := d.mergeAddresses(reached, policy)
 		if err != nil || !changed {
 			return err
 		}
-		return savefile.Bytes(f.path(addressFile), 0o600, formatAddresses(merged))
+		return savefile.Bytes(d.path(addressFile), 0o600, formatAddresses(merged))
 	})
 }
 
 // mergeAddresses returns the new content of the file, and whether it needs to be written.
-func (f Dir) mergeAddresses(reached []access.Address, policy *access.Policy) (merged []access.Address, changed bool, err error) {
-	stored, err := f.Addresses()
+func (d Dir) mergeAddresses(reached []access.Address, policy *access.Policy) (merged []access.Address, changed bool, err error) {
+	stored, err := d.Addresses()
 	damaged := errors.Is(err, errDamagedAddresses)
 	switch {
-	case !f.IsMember(), errors.Is(err, errNewerAddresses):
+	case !d.IsMember(), errors.Is(err, errNewerAddresses):
 		return nil, false, nil
 	case err != nil && !damaged:
 		return nil, false, err

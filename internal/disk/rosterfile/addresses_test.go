@@ -32,74 +32,74 @@ func listing(count int) *access.Policy {
 	return access.OfKeyring(list)
 }
 
-func wantAddresses(t *testing.T, f Dir, want ...access.Address) {
+func wantAddresses(t *testing.T, d Dir, want ...access.Address) {
 	t.Helper()
-	if got, err := f.Addresses(); err != nil || !slices.Equal(got, want) {
+	if got, err := d.Addresses(); err != nil || !slices.Equal(got, want) {
 		t.Fatalf("got %v, %v; want %v", got, err, want)
 	}
 }
 
 func TestAddressesOfVersion1Open(t *testing.T) {
-	f := founded(t)
+	d := initialized(t)
 	sample, err := os.ReadFile("testdata/addresses-v1")
 	must(t, err)
-	must(t, os.WriteFile(f.path(addressFile), sample, 0o600))
+	must(t, os.WriteFile(d.path(addressFile), sample, 0o600))
 	key, err := curve.ParseKey("k6xdMWjr]kas4!Zr<D:KdmEkFP54q:Z0LQeD2lCP")
 	must(t, err)
 	want := []access.Address{
 		{Key: key, BeaconPort: 5670, Endpoint: zre.Endpoint{Host: "10.0.0.5", Port: 41000}},
 		{Key: key, BeaconPort: 5671, Endpoint: zre.Endpoint{Host: "fd00::5", Port: 41001}},
 	}
-	wantAddresses(t, f, want...)
+	wantAddresses(t, d, want...)
 	if written := formatAddresses(want); !bytes.Equal(written, sample) {
 		t.Errorf("version 1 is now written as:\n%s", written)
 	}
 }
 
 func TestAddressesAreWrittenOnlyOnChange(t *testing.T) {
-	f := founded(t)
+	d := initialized(t)
 	both := []access.Address{address(0, 1), address(1, 2)}
-	must(t, f.Remember(both, listing(2)))
-	lock, err := filelock.Beside(f.path(rosterFile)) // makes every write fail
+	must(t, d.Remember(both, listing(2)))
+	lock, err := filelock.Beside(d.path(rosterFile)) // makes every write fail
 	must(t, err)
-	must(t, f.Remember(both[1:], listing(2)))
-	must(t, f.Remember(nil, listing(2)))
+	must(t, d.Remember(both[1:], listing(2)))
+	must(t, d.Remember(nil, listing(2)))
 	must(t, lock.Close())
-	wantAddresses(t, f, both...)
+	wantAddresses(t, d, both...)
 
-	must(t, f.Remember(both, listing(1)))
-	wantAddresses(t, f, both[0])
-	must(t, f.Remember([]access.Address{address(1, 1)}, listing(2)))
-	wantAddresses(t, f, address(1, 1))
+	must(t, d.Remember(both, listing(1)))
+	wantAddresses(t, d, both[0])
+	must(t, d.Remember([]access.Address{address(1, 1)}, listing(2)))
+	wantAddresses(t, d, address(1, 1))
 }
 
 func TestAddressesAreLimited(t *testing.T) {
-	f := founded(t)
+	d := initialized(t)
 	policy := listing(100)
 	first := []access.Address{address(0, 1), address(1, 2), address(1, 3), address(1, 4), address(1, 5)}
-	must(t, f.Remember(first, policy))
-	must(t, f.Remember([]access.Address{address(1, 2), address(1, 6)}, policy))
-	wantAddresses(t, f, address(0, 1), address(1, 2), address(1, 4), address(1, 5), address(1, 6))
+	must(t, d.Remember(first, policy))
+	must(t, d.Remember([]access.Address{address(1, 2), address(1, 6)}, policy))
+	wantAddresses(t, d, address(0, 1), address(1, 2), address(1, 4), address(1, 5), address(1, 6))
 
 	var crowd []access.Address
 	for member := range 100 {
 		crowd = append(crowd, address(member, uint16(1000+member)))
 	}
 	for range 2 {
-		must(t, f.Remember(crowd, policy))
-		wantAddresses(t, f, crowd[:maxAddresses]...)
+		must(t, d.Remember(crowd, policy))
+		wantAddresses(t, d, crowd[:maxAddresses]...)
 	}
 }
 
 func TestConcurrentWritersKeepAllAddresses(t *testing.T) {
-	f := founded(t)
+	d := initialized(t)
 	const writers = 4
 	var all sync.WaitGroup
 	for member := range writers {
 		all.Go(func() {
 			err := filelock.ErrInUse
 			for errors.Is(err, filelock.ErrInUse) { // a slow disk can exceed the timeout of a node
-				err = f.Remember([]access.Address{address(member, uint16(1+member))}, listing(writers))
+				err = d.Remember([]access.Address{address(member, uint16(1+member))}, listing(writers))
 			}
 			if err != nil {
 				t.Error(err)
@@ -107,7 +107,7 @@ func TestConcurrentWritersKeepAllAddresses(t *testing.T) {
 		})
 	}
 	all.Wait()
-	if got, err := f.Addresses(); err != nil || len(got) != writers {
+	if got, err := d.Addresses(); err != nil || len(got) != writers {
 		t.Errorf("got %v, %v", got, err)
 	}
 }
@@ -125,33 +125,33 @@ func TestDamagedAddressesAreRewritten(t *testing.T) {
 		"too large":      {intact + strings.Repeat("\n", maxAddressFile), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := founded(t)
-			must(t, os.WriteFile(f.path(addressFile), []byte(c.text), 0o600))
-			if got, err := f.Addresses(); !errors.Is(err, errDamagedAddresses) || !slices.Equal(got, c.left) {
+			d := initialized(t)
+			must(t, os.WriteFile(d.path(addressFile), []byte(c.text), 0o600))
+			if got, err := d.Addresses(); !errors.Is(err, errDamagedAddresses) || !slices.Equal(got, c.left) {
 				t.Errorf("got %v, %v", got, err)
 			}
-			must(t, f.Remember(nil, listing(2)))
-			wantAddresses(t, f, c.left...)
+			must(t, d.Remember(nil, listing(2)))
+			wantAddresses(t, d, c.left...)
 		})
 	}
 }
 
-func TestAddressesOfALaterVersionStay(t *testing.T) {
-	f := founded(t)
+func TestAddressesOfALaterVersionArePreserved(t *testing.T) {
+	d := initialized(t)
 	const later = "zyre-addresses 2\nunknown\n"
-	must(t, os.WriteFile(f.path(addressFile), []byte(later), 0o600))
-	must(t, f.Remember([]access.Address{address(0, 1)}, listing(1)))
-	if got, err := f.Addresses(); !errors.Is(err, errNewerAddresses) || got != nil {
+	must(t, os.WriteFile(d.path(addressFile), []byte(later), 0o600))
+	must(t, d.Remember([]access.Address{address(0, 1)}, listing(1)))
+	if got, err := d.Addresses(); !errors.Is(err, errNewerAddresses) || got != nil {
 		t.Errorf("got %v, %v", got, err)
 	}
 }
 
 func TestLeaveRemovesAddresses(t *testing.T) {
-	f := founded(t)
-	must(t, f.Remember([]access.Address{address(0, 1)}, listing(2)))
-	must(t, f.Leave())
-	must(t, f.Remember([]access.Address{address(1, 2)}, listing(2))) // by a node that still runs
-	if _, err := os.Stat(string(f)); !errors.Is(err, fs.ErrNotExist) {
+	d := initialized(t)
+	must(t, d.Remember([]access.Address{address(0, 1)}, listing(2)))
+	must(t, d.Leave())
+	must(t, d.Remember([]access.Address{address(1, 2)}, listing(2))) // by a node that still runs
+	if _, err := os.Stat(string(d)); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the directory is left: %v", err)
 	}
 	if !textfile.IsLeftover(addressFile) {
@@ -160,9 +160,9 @@ func TestLeaveRemovesAddresses(t *testing.T) {
 }
 
 func TestADirectoryInPlaceOfTheAddressesIsReported(t *testing.T) {
-	f := founded(t)
-	must(t, os.Mkdir(f.path(addressFile), 0o700))
-	if _, err := f.Addresses(); err == nil || err.Error() != f.path(addressFile)+" is not a regular file: delete it" {
+	d := initialized(t)
+	must(t, os.Mkdir(d.path(addressFile), 0o700))
+	if _, err := d.Addresses(); err == nil || err.Error() != d.path(addressFile)+" is not a regular file: delete it" {
 		t.Errorf("got %v", err)
 	}
 }

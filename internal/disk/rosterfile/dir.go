@@ -41,73 +41,73 @@ const (
 	maxKeyFile = 4 << 10
 )
 
-// remedy tells the user how to repair a damaged roster.
-const remedy = `copy the file "roster" from another member's directory`
+// repairAdvice tells the user how to repair a damaged roster.
+const repairAdvice = `copy the file "roster" from another member's directory`
 
 // Dir is the path of a member's directory. Several programs may use it concurrently.
 type Dir string
 
-func (f Dir) path(file string) string { return filepath.Join(string(f), file) }
+func (d Dir) path(file string) string { return filepath.Join(string(d), file) }
 
 // has reports whether a file exists, or might exist but is inaccessible.
-func (f Dir) has(file string) bool {
-	_, err := os.Lstat(f.path(file))
+func (d Dir) has(file string) bool {
+	_, err := os.Lstat(d.path(file))
 	return err == nil || errors.Is(err, fs.ErrPermission)
 }
 
 // IsMember reports whether the directory belongs to a mesh, even if it is damaged.
-func (f Dir) IsMember() bool { return f.has(rosterFile) || f.has(ownerFile) }
+func (d Dir) IsMember() bool { return d.has(rosterFile) || d.has(ownerFile) }
 
 // IsOwner reports whether the directory contains a signing key.
-func (f Dir) IsOwner() bool { return f.has(signingFile) }
+func (d Dir) IsOwner() bool { return d.has(signingFile) }
 
 // SecretFiles returns the paths at which the directory may contain secret keys.
-func (f Dir) SecretFiles() []string { return []string{f.path(secretFile), f.path(signingFile)} }
+func (d Dir) SecretFiles() []string { return []string{d.path(secretFile), d.path(signingFile)} }
 
 // Stat returns the FileInfo of the roster file.
-func (f Dir) Stat() (fs.FileInfo, error) { return os.Stat(f.path(rosterFile)) }
+func (d Dir) Stat() (fs.FileInfo, error) { return os.Stat(d.path(rosterFile)) }
 
 // Load returns the stored roster. The error matches fs.ErrNotExist if there is none.
-func (f Dir) Load() (*Roster, error) {
-	if f == "" {
+func (d Dir) Load() (*Roster, error) {
+	if d == "" {
 		return nil, errNoName
 	}
-	if !f.IsMember() {
-		text := fmt.Sprintf("%s has no roster: create a mesh with zyre roster init, or join one with zyre roster join", f)
+	if !d.IsMember() {
+		text := fmt.Sprintf("%s has no roster: create a mesh with zyre roster init, or join one with zyre roster join", d)
 		return nil, errtext.New(text, fs.ErrNotExist)
 	}
-	data, err := textfile.Bytes(f.path(rosterFile), maxFile, textfile.Anyone)
+	data, err := textfile.Bytes(d.path(rosterFile), maxFile, textfile.Anyone)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, err
 	}
 	if errors.Is(err, textfile.ErrSize) {
-		return nil, fmt.Errorf("%s exceeds the maximum size of a roster; %s", f.path(rosterFile), remedy)
+		return nil, fmt.Errorf("%s exceeds the maximum size of a roster; %s", d.path(rosterFile), repairAdvice)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w; %s", err, remedy)
+		return nil, fmt.Errorf("%w; %s", err, repairAdvice)
 	}
 	r, err := Parse(data)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; %s", f.path(rosterFile), err, remedy)
+		return nil, fmt.Errorf("%s: %w; %s", d.path(rosterFile), err, repairAdvice)
 	}
-	owner, err := f.readKey(ownerFile, textfile.GroupWrites)
+	owner, err := d.readKey(ownerFile, textfile.GroupWrites)
 	switch {
 	case errors.Is(err, fs.ErrNotExist): // the program that created the directory was killed before its last step
 	case err != nil:
 		return nil, err
 	case !r.Owner.Equal(ed25519.PublicKey(owner)):
-		return nil, fmt.Errorf("%s was signed by a different owner than this directory trusts; %s", f.path(rosterFile), remedy)
+		return nil, fmt.Errorf("%s was signed by a different owner than this directory trusts; %s", d.path(rosterFile), repairAdvice)
 	}
 	return r, nil
 }
 
 // Open returns the roster and the key pair of a member.
-func (f Dir) Open() (*Roster, *curve.Cert, error) {
-	r, err := f.Load()
+func (d Dir) Open() (*Roster, *curve.Cert, error) {
+	r, err := d.Load()
 	if err != nil {
 		return nil, nil, err
 	}
-	cert, err := f.loadCert()
+	cert, err := d.loadCert()
 	if errors.Is(err, textfile.ErrMode) || errors.Is(err, fs.ErrPermission) {
 		return nil, nil, err
 	}
@@ -116,40 +116,40 @@ func (f Dir) Open() (*Roster, *curve.Cert, error) {
 	}
 	if _, listed := r.Policy.Member(cert.PublicKey()); !listed {
 		return nil, nil, fmt.Errorf("the roster in %s does not list this device: if it is too old, %s; "+
-			"if the device was removed, run zyre roster leave", f, remedy)
+			"if the device was removed, run zyre roster leave", d, repairAdvice)
 	}
 	return r, cert, nil
 }
 
-func (f Dir) loadCert() (*curve.Cert, error) {
-	cert, err := curve.Load(f.path(secretFile))
+func (d Dir) loadCert() (*curve.Cert, error) {
+	cert, err := curve.Load(d.path(secretFile))
 	if err == nil && !cert.HasSecret() {
-		return nil, fmt.Errorf("%s has no secret key", f.path(secretFile))
+		return nil, fmt.Errorf("%s has no secret key", d.path(secretFile))
 	}
 	return cert, err
 }
 
 // readKey reads a file that contains 32 hex-encoded bytes.
-func (f Dir) readKey(file string, access textfile.Access) ([]byte, error) {
-	text, err := textfile.Read(f.path(file), maxKeyFile, access)
+func (d Dir) readKey(file string, access textfile.Access) ([]byte, error) {
+	text, err := textfile.Read(d.path(file), maxKeyFile, access)
 	if err != nil {
 		return nil, err
 	}
 	key, err := parseHex(text, ed25519.SeedSize)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; restore it from a backup", f.path(file), err)
+		return nil, fmt.Errorf("%s: %w; restore it from a backup", d.path(file), err)
 	}
 	return key, nil
 }
 
-func (f Dir) writeKey(file string, key []byte) error {
-	return savefile.Bytes(f.path(file), 0o600, fmt.Appendf(nil, "%x\n", key))
+func (d Dir) writeKey(file string, key []byte) error {
+	return savefile.Bytes(d.path(file), 0o600, fmt.Appendf(nil, "%x\n", key))
 }
 
 // locked calls work with the directory's write lock held.
-func (f Dir) locked(timeout time.Duration, work func() error) error {
+func (d Dir) locked(timeout time.Duration, work func() error) error {
 	for end := time.Now().Add(timeout); ; time.Sleep(lockPoll) {
-		lock, err := filelock.Beside(f.path(rosterFile))
+		lock, err := filelock.Beside(d.path(rosterFile))
 		if err == nil {
 			defer lock.Close()
 			return work()
@@ -162,22 +162,22 @@ func (f Dir) locked(timeout time.Duration, work func() error) error {
 
 // Save stores r, unless the directory already contains it or a newer roster. It replaces a damaged
 // file.
-func (f Dir) Save(r *Roster) error {
-	if !f.IsMember() {
-		return fmt.Errorf("%s has left the mesh", f)
+func (d Dir) Save(r *Roster) error {
+	if !d.IsMember() {
+		return fmt.Errorf("%s has left the mesh", d)
 	}
-	return f.locked(nodeLockTimeout, func() error {
-		stored, err := f.Load()
+	return d.locked(nodeLockTimeout, func() error {
+		stored, err := d.Load()
 		if err == nil && r.Owner.Equal(stored.Owner) && !r.Supersedes(stored) {
 			return nil
 		}
-		owner, _ := f.readKey(ownerFile, textfile.GroupWrites) // only a fallback: a valid stored roster identifies the owner
+		owner, _ := d.readKey(ownerFile, textfile.GroupWrites) // only a fallback: a valid stored roster identifies the owner
 		if err == nil {
 			owner = stored.Owner
 		}
 		if !r.Owner.Equal(ed25519.PublicKey(owner)) {
-			return fmt.Errorf("%s no longer belongs to this mesh", f)
+			return fmt.Errorf("%s no longer belongs to this mesh", d)
 		}
-		return savefile.Bytes(f.path(rosterFile), 0o600, r.Text)
+		return savefile.Bytes(d.path(rosterFile), 0o600, r.Text)
 	})
 }

@@ -13,25 +13,25 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-func founded(t *testing.T) Dir {
+func initialized(t *testing.T) Dir {
 	t.Helper()
-	f := Dir(filepath.Join(t.TempDir(), "roster"))
-	must(t, f.Init("office"))
-	return f
+	d := Dir(filepath.Join(t.TempDir(), "roster"))
+	must(t, d.Init("office"))
+	return d
 }
 
 func TestConcurrentChanges(t *testing.T) {
-	f := founded(t)
+	d := initialized(t)
 	var all sync.WaitGroup
 	for i := range 8 {
 		all.Go(func() {
-			if _, err := f.Change(func(c *Content) error { return c.Add(curve.Key{1, byte(i)}, fmt.Sprint("m", i), nil) }); err != nil {
+			if _, err := d.Change(func(c *Content) error { return c.Add(curve.Key{1, byte(i)}, fmt.Sprint("m", i), nil) }); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	all.Wait()
-	r, _, err := f.Open()
+	r, _, err := d.Open()
 	must(t, err)
 	if r.Serial != 9 || len(r.Members) != 9 {
 		t.Errorf("roster %d has %d members", r.Serial, len(r.Members))
@@ -39,26 +39,26 @@ func TestConcurrentChanges(t *testing.T) {
 }
 
 func TestSaveNeverRollsBack(t *testing.T) {
-	f := founded(t)
-	first, err := f.Load()
+	d := initialized(t)
+	first, err := d.Load()
 	must(t, err)
-	second, err := f.Change(func(*Content) error { return nil })
+	second, err := d.Change(func(*Content) error { return nil })
 	must(t, err)
-	must(t, f.Save(first))
-	wantError(t, f.Save(sample(t)), "no longer belongs")
-	if r, err := f.Load(); err != nil || r.Hash != second.Hash {
+	must(t, d.Save(first))
+	wantError(t, d.Save(sample(t)), "no longer belongs")
+	if r, err := d.Load(); err != nil || r.Hash != second.Hash {
 		t.Errorf("the folder has %+v, %v", r, err)
 	}
-	must(t, f.Leave())
-	wantError(t, f.Save(second), "has left")
-	if _, err := os.Stat(string(f)); !errors.Is(err, fs.ErrNotExist) {
+	must(t, d.Leave())
+	wantError(t, d.Save(second), "has left")
+	if _, err := os.Stat(string(d)); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("after Leave: %v", err)
 	}
 }
 
 func TestDamagedDirectoryErrorsSuggestAFix(t *testing.T) {
-	f := founded(t)
-	good, err := f.Load()
+	d := initialized(t)
+	good, err := d.Load()
 	must(t, err)
 	for want, text := range map[string][]byte{
 		"it was truncated":         good.Text[:len(good.Text)-len("signature \n")-128],
@@ -66,77 +66,77 @@ func TestDamagedDirectoryErrorsSuggestAFix(t *testing.T) {
 		"a different owner":        sample(t).Text,
 		"exceeds the maximum size": make([]byte, maxFile+1),
 	} {
-		must(t, os.WriteFile(f.path(rosterFile), text, 0o600))
-		_, _, err := f.Open()
+		must(t, os.WriteFile(d.path(rosterFile), text, 0o600))
+		_, _, err := d.Open()
 		wantError(t, err, want)
 		wantError(t, err, "from another member's directory")
-		if err := f.Init("again"); !errors.Is(err, fs.ErrExist) {
+		if err := d.Init("again"); !errors.Is(err, fs.ErrExist) {
 			t.Errorf("%s: Found returns %v", want, err)
 		}
-		must(t, f.Save(good))
-		_, _, err = f.Open()
+		must(t, d.Save(good))
+		_, _, err = d.Open()
 		must(t, err)
 	}
 }
 
 func TestADirectoryIsPrivateAndExclusive(t *testing.T) {
-	f := Dir(t.TempDir())
-	must(t, os.WriteFile(f.path("letter.txt"), nil, 0o600))
-	wantError(t, f.Init("office"), "contains other files")
-	must(t, os.Remove(f.path("letter.txt")))
-	must(t, os.Chmod(string(f), 0o755))
-	must(t, f.Init("office"))
-	if info, err := os.Stat(string(f)); runtime.GOOS != "windows" && (err != nil || info.Mode().Perm() != 0o700) {
+	d := Dir(t.TempDir())
+	must(t, os.WriteFile(d.path("letter.txt"), nil, 0o600))
+	wantError(t, d.Init("office"), "contains other files")
+	must(t, os.Remove(d.path("letter.txt")))
+	must(t, os.Chmod(string(d), 0o755))
+	must(t, d.Init("office"))
+	if info, err := os.Stat(string(d)); runtime.GOOS != "windows" && (err != nil || info.Mode().Perm() != 0o700) {
 		t.Errorf("the folder is %v, %v", info, err)
 	}
 }
 
 func TestOnlyAnUnconfirmedMemberIsReplaced(t *testing.T) {
-	f := founded(t)
+	d := initialized(t)
 	for _, key := range []curve.Key{{1}, {2}} {
-		r, err := f.Admit(key, "gw", nil)
+		r, err := d.Admit(key, "gw", nil)
 		must(t, err)
 		if len(r.Members) != 2 || r.Members[1].Key != key {
 			t.Fatalf("the members are %v", r.Members)
 		}
 	}
-	must(t, f.Confirm(curve.Key{2}))
-	_, err := f.Admit(curve.Key{3}, "gw", nil)
+	must(t, d.Confirm(curve.Key{2}))
+	_, err := d.Admit(curve.Key{3}, "gw", nil)
 	wantError(t, err, "belongs to the member")
 }
 
-// copySample copies the files of a directory in testdata to f.
-func copySample(t *testing.T, f Dir, sample string) {
+// copySample copies the files of a directory in testdata to d.
+func copySample(t *testing.T, d Dir, sample string) {
 	t.Helper()
 	files, err := os.ReadDir(filepath.Join("testdata", sample))
 	must(t, err)
 	for _, file := range files {
 		data, err := os.ReadFile(filepath.Join("testdata", sample, file.Name()))
 		must(t, err)
-		must(t, os.WriteFile(f.path(file.Name()), data, 0o600))
+		must(t, os.WriteFile(d.path(file.Name()), data, 0o600))
 	}
 }
 
 func TestReleasedUnconfirmedMemberCanBeReplaced(t *testing.T) {
-	f := Dir(t.TempDir())
-	copySample(t, f, "v1")
-	copySample(t, f, "v1-invited")
-	if replaces, err := f.CheckInvitation("lamp", nil); err != nil || !replaces {
+	d := Dir(t.TempDir())
+	copySample(t, d, "v1")
+	copySample(t, d, "v1-invited")
+	if replaces, err := d.CheckInvitation("lamp", nil); err != nil || !replaces {
 		t.Errorf("a second invitation of lamp: replaces %v, error %v", replaces, err)
 	}
-	if _, err := f.CheckInvitation("s1", nil); err == nil {
+	if _, err := d.CheckInvitation("s1", nil); err == nil {
 		t.Error("an invitation would replace the confirmed member s1")
 	}
 }
 
 func TestVersion1Opens(t *testing.T) {
-	f := Dir(t.TempDir())
-	copySample(t, f, "v1")
-	r, _, err := f.Open()
+	d := Dir(t.TempDir())
+	copySample(t, d, "v1")
+	r, _, err := d.Open()
 	must(t, err)
 	if r.Serial != 5 || len(r.Members) != 2 || !r.Policy.IsReserved("old") || !r.Policy.Allows(r.Members[1].Key, "write", "readings/s1/t") {
 		t.Errorf("the roster is:\n%s", r.Text)
 	}
-	_, err = f.Change(func(c *Content) error { return c.Remove("s1") })
+	_, err = d.Change(func(c *Content) error { return c.Remove("s1") })
 	must(t, err)
 }

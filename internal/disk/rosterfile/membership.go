@@ -20,25 +20,25 @@ var allFiles = []string{rosterFile, ownerFile, addressFile, unconfirmedFile, sig
 
 // CheckVacant returns an error unless the directory is missing, empty, or left over from a failed join.
 // The error matches fs.ErrExist if the directory belongs to a mesh.
-func (f Dir) CheckVacant() error {
-	if f == "" {
+func (d Dir) CheckVacant() error {
+	if d == "" {
 		return errNoName
 	}
-	entries, err := os.ReadDir(string(f))
+	entries, err := os.ReadDir(string(d))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if f.has(rosterFile) || f.has(ownerFile) && f.IsOwner() {
-		text := fmt.Sprintf("%s already belongs to a member: choose another directory, or first run: zyre roster leave --roster '%[1]s'", f)
+	if d.has(rosterFile) || d.has(ownerFile) && d.IsOwner() {
+		text := fmt.Sprintf("%s already belongs to a member: choose another directory, or first run: zyre roster leave --roster '%[1]s'", d)
 		return errtext.New(text, fs.ErrExist)
 	}
 	for _, entry := range entries {
 		name := entry.Name()
 		if !slices.Contains(allFiles, name) && !textfile.IsLeftover(name) && name != "lost+found" {
-			return fmt.Errorf("%s contains other files, such as %q: choose a new or empty directory", f, name)
+			return fmt.Errorf("%s contains other files, such as %q: choose a new or empty directory", d, name)
 		}
 	}
 	return nil
@@ -46,49 +46,49 @@ func (f Dir) CheckVacant() error {
 
 // Prepare creates a vacant directory with a key pair. If an earlier attempt left a key pair there, it
 // returns that one.
-func (f Dir) Prepare() (cert *curve.Cert, err error) {
-	if err := f.CheckVacant(); err != nil {
+func (d Dir) Prepare() (cert *curve.Cert, err error) {
+	if err := d.CheckVacant(); err != nil {
 		return nil, err
 	}
-	if err := durable.MkdirAll(string(f), 0o700); err != nil {
+	if err := durable.MkdirAll(string(d), 0o700); err != nil {
 		return nil, err
 	}
-	_ = os.Chmod(string(f), 0o700) // some file systems have no modes; the secret files are checked separately
-	err = f.locked(ownerLockTimeout, func() error {
-		if cert, err = f.loadCert(); !errors.Is(err, fs.ErrNotExist) {
+	_ = os.Chmod(string(d), 0o700) // some file systems have no modes; the secret files are checked separately
+	err = d.locked(ownerLockTimeout, func() error {
+		if cert, err = d.loadCert(); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		if cert, err = curve.Generate(); err != nil {
 			return err
 		}
-		os.Remove(f.path(certFile))
-		return cert.Save(f.path(certFile))
+		os.Remove(d.path(certFile))
+		return cert.Save(d.path(certFile))
 	})
 	return cert, err
 }
 
 // Enter stores the first roster in a prepared directory, and pins the roster's owner.
-func (f Dir) Enter(r *Roster) error { return f.enter(r, nil) }
+func (d Dir) Enter(r *Roster) error { return d.enter(r, nil) }
 
 // enter is like Enter. The owner passes its signing key.
-func (f Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
-	return f.locked(ownerLockTimeout, func() error {
-		if err := f.CheckVacant(); err != nil {
+func (d Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
+	return d.locked(ownerLockTimeout, func() error {
+		if err := d.CheckVacant(); err != nil {
 			return err
 		}
-		if err := f.remove(ownerFile, unconfirmedFile, signingFile); err != nil {
+		if err := d.remove(ownerFile, unconfirmedFile, signingFile); err != nil {
 			return err
 		}
 		if signing != nil {
-			if err := f.writeKey(signingFile, signing.Seed()); err != nil {
+			if err := d.writeKey(signingFile, signing.Seed()); err != nil {
 				return err
 			}
 		}
-		if err := savefile.Bytes(f.path(rosterFile), 0o600, r.Text); err != nil {
+		if err := savefile.Bytes(d.path(rosterFile), 0o600, r.Text); err != nil {
 			return err
 		}
-		if err := f.writeKey(ownerFile, r.Owner); err != nil {
-			return errors.Join(err, f.remove(rosterFile))
+		if err := d.writeKey(ownerFile, r.Owner); err != nil {
+			return errors.Join(err, d.remove(rosterFile))
 		}
 		return nil
 	})
@@ -96,11 +96,11 @@ func (f Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 
 // Init creates a new roster. The directory becomes that of its owner, who is also the first
 // member.
-func (f Dir) Init(name string) error {
+func (d Dir) Init(name string) error {
 	if err := (&Content{}).Add(curve.Key{}, name, nil); err != nil {
 		return err
 	}
-	cert, err := f.Prepare()
+	cert, err := d.Prepare()
 	if err != nil {
 		return err
 	}
@@ -116,39 +116,39 @@ func (f Dir) Init(name string) error {
 	if err != nil {
 		return err
 	}
-	return f.enter(r, signing)
+	return d.enter(r, signing)
 }
 
 // Leave deletes a member's files, and the directory if it is then empty.
-func (f Dir) Leave() error {
-	if f == "" || !f.IsMember() {
-		_, err := f.Load()
+func (d Dir) Leave() error {
+	if d == "" || !d.IsMember() {
+		_, err := d.Load()
 		return err
 	}
 	// The lock can't be removed while it is open on Windows.
 	last := len(allFiles) - 1
-	if err := f.locked(ownerLockTimeout, func() error { return f.remove(allFiles[:last]...) }); err != nil {
+	if err := d.locked(ownerLockTimeout, func() error { return d.remove(allFiles[:last]...) }); err != nil {
 		return err
 	}
-	os.Remove(f.path(lockFile))
-	if info, err := os.Lstat(string(f)); err == nil && info.IsDir() {
-		os.Remove(string(f))
+	os.Remove(d.path(lockFile))
+	if info, err := os.Lstat(string(d)); err == nil && info.IsDir() {
+		os.Remove(string(d))
 	}
 	return nil
 }
 
-func (f Dir) remove(files ...string) error {
+func (d Dir) remove(files ...string) error {
 	for _, file := range files {
-		if err := os.Remove(f.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := os.Remove(d.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
-	return durable.FlushDir(string(f))
+	return durable.FlushDir(string(d))
 }
 
 // PreparedKey returns the key that an earlier Prepare generated, or the zero key.
-func (f Dir) PreparedKey() curve.Key {
-	cert, err := f.loadCert()
+func (d Dir) PreparedKey() curve.Key {
+	cert, err := d.loadCert()
 	if err != nil {
 		return curve.Key{}
 	}

@@ -16,13 +16,13 @@ import (
 // joined returns the directory of a new member of the owner's mesh.
 func joined(t *testing.T, owner Dir, name string) Dir {
 	t.Helper()
-	f := Dir(filepath.Join(t.TempDir(), "roster"))
-	cert, err := f.Prepare()
+	d := Dir(filepath.Join(t.TempDir(), "roster"))
+	cert, err := d.Prepare()
 	must(t, err)
 	r, err := owner.Admit(cert.PublicKey(), name, nil)
 	must(t, err)
-	must(t, f.Enter(r))
-	return f
+	must(t, d.Enter(r))
+	return d
 }
 
 func copyFile(t *testing.T, from, to string) {
@@ -35,38 +35,38 @@ func copyFile(t *testing.T, from, to string) {
 func noChange(*Content) error { return nil }
 
 func TestJoiningAndLeaving(t *testing.T) {
-	owner := founded(t)
-	f := Dir(filepath.Join(t.TempDir(), "roster"))
-	if !f.PreparedKey().IsZero() {
+	owner := initialized(t)
+	d := Dir(filepath.Join(t.TempDir(), "roster"))
+	if !d.PreparedKey().IsZero() {
 		t.Error("a missing folder has a key")
 	}
-	cert, err := f.Prepare()
+	cert, err := d.Prepare()
 	must(t, err)
-	again, err := f.Prepare()
+	again, err := d.Prepare()
 	must(t, err)
-	if key := cert.PublicKey(); again.PublicKey() != key || f.PreparedKey() != key || f.IsMember() {
+	if key := cert.PublicKey(); again.PublicKey() != key || d.PreparedKey() != key || d.IsMember() {
 		t.Error("a second attempt does not continue the first")
 	}
 
 	// The leftovers of an attempt to create a mesh must not make a member an owner.
-	copyFile(t, owner.path(signingFile), f.path(signingFile))
+	copyFile(t, owner.path(signingFile), d.path(signingFile))
 	r, err := owner.Admit(cert.PublicKey(), "lamp", nil)
 	must(t, err)
-	must(t, f.Enter(r))
-	got, _, err := f.Open()
+	must(t, d.Enter(r))
+	got, _, err := d.Open()
 	must(t, err)
-	if info, err := f.Stat(); err != nil || info.Size() != int64(len(r.Text)) || got.Hash != r.Hash || f.IsOwner() || !f.has(ownerFile) {
-		t.Errorf("the member has roster %d; owner: %v; %v", got.Serial, f.IsOwner(), err)
+	if info, err := d.Stat(); err != nil || info.Size() != int64(len(r.Text)) || got.Hash != r.Hash || d.IsOwner() || !d.has(ownerFile) {
+		t.Errorf("the member has roster %d; owner: %v; %v", got.Serial, d.IsOwner(), err)
 	}
-	if err := f.Enter(r); !errors.Is(err, fs.ErrExist) {
+	if err := d.Enter(r); !errors.Is(err, fs.ErrExist) {
 		t.Errorf("entering twice: %v", err)
 	}
 
-	must(t, f.Leave())
-	if _, err := os.Stat(string(f)); !errors.Is(err, fs.ErrNotExist) {
+	must(t, d.Leave())
+	if _, err := os.Stat(string(d)); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the folder remains: %v", err)
 	}
-	if err := f.Leave(); !errors.Is(err, fs.ErrNotExist) {
+	if err := d.Leave(); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("leaving twice: %v", err)
 	}
 }
@@ -80,19 +80,19 @@ func TestADirectoryNeedsAPath(t *testing.T) {
 	}
 }
 
-func TestFoundChecksTheNameBeforeItWrites(t *testing.T) {
-	f := Dir(filepath.Join(t.TempDir(), "roster"))
-	err := f.Init("two words")
-	if _, statErr := os.Stat(string(f)); err == nil || statErr == nil {
+func TestInitChecksTheNameBeforeItWrites(t *testing.T) {
+	d := Dir(filepath.Join(t.TempDir(), "roster"))
+	err := d.Init("two words")
+	if _, statErr := os.Stat(string(d)); err == nil || statErr == nil {
 		t.Errorf("got %v, and the folder: %v", err, statErr)
 	}
 }
 
 func TestOnlyTheOwnersSigningKeyChangesTheRoster(t *testing.T) {
-	owner := founded(t)
+	owner := initialized(t)
 	_, err := joined(t, owner, "lamp").Change(noChange)
 	wantError(t, err, "only the owner")
-	copyFile(t, founded(t).path(signingFile), owner.path(signingFile))
+	copyFile(t, initialized(t).path(signingFile), owner.path(signingFile))
 	_, err = owner.Change(noChange)
 	wantError(t, err, "is not the key of this roster's owner")
 	must(t, os.WriteFile(owner.path(signingFile), []byte("00ff\n"), 0o600))
@@ -104,7 +104,7 @@ func TestOnlyTheOwnersSigningKeyChangesTheRoster(t *testing.T) {
 }
 
 func TestOpenNeedsAListedKey(t *testing.T) {
-	owner := founded(t)
+	owner := initialized(t)
 	lamp := joined(t, owner, "lamp")
 	r, err := owner.Change(func(c *Content) error { return c.Remove("lamp") })
 	must(t, err)
@@ -122,17 +122,17 @@ func TestOpenNeedsAListedKey(t *testing.T) {
 }
 
 func TestTheOwnerFileMayBeMissingButNotDamaged(t *testing.T) {
-	f := founded(t)
-	must(t, os.WriteFile(f.path(ownerFile), []byte("00ff\n"), 0o600))
-	_, err := f.Load()
+	d := initialized(t)
+	must(t, os.WriteFile(d.path(ownerFile), []byte("00ff\n"), 0o600))
+	_, err := d.Load()
 	wantError(t, err, "expected 64 hex digits")
-	must(t, os.Remove(f.path(ownerFile)))
-	_, err = f.Load()
+	must(t, os.Remove(d.path(ownerFile)))
+	_, err = d.Load()
 	must(t, err)
 }
 
 func TestUnconfirmedKeysAreTrackedSeparately(t *testing.T) {
-	owner := founded(t)
+	owner := initialized(t)
 	lamp := joined(t, owner, "lamp").PreparedKey()
 	door := joined(t, owner, "door").PreparedKey()
 	must(t, owner.Confirm(curve.Key{1}))
@@ -147,16 +147,16 @@ func TestUnconfirmedKeysAreTrackedSeparately(t *testing.T) {
 }
 
 func TestWritersWaitForTheLock(t *testing.T) {
-	f := founded(t)
-	r, err := f.Try(noChange)
+	d := initialized(t)
+	r, err := d.Try(noChange)
 	must(t, err)
-	lock, err := filelock.Beside(f.path(rosterFile))
+	lock, err := filelock.Beside(d.path(rosterFile))
 	must(t, err)
 	defer lock.Close()
 	synctest.Test(t, func(t *testing.T) {
 		for want, write := range map[time.Duration]func() error{
-			500 * time.Millisecond: func() error { return f.Save(r) },
-			30 * time.Second:       f.Leave,
+			500 * time.Millisecond: func() error { return d.Save(r) },
+			30 * time.Second:       d.Leave,
 		} {
 			start := time.Now()
 			if err := write(); !errors.Is(err, filelock.ErrInUse) || time.Since(start) != want+lockPoll {

@@ -16,14 +16,14 @@ import (
 type Edit func(*Content) error
 
 // Try returns the roster that Change would store, without storing it.
-func (f Dir) Try(edit Edit) (*Roster, error) {
-	r, err := f.Load()
+func (d Dir) Try(edit Edit) (*Roster, error) {
+	r, err := d.Load()
 	if err != nil {
 		return nil, err
 	}
-	seed, err := f.readKey(signingFile, textfile.OwnerReads)
-	if errors.Is(err, fs.ErrNotExist) && f.PreparedKey() == r.Members[0].Key {
-		return nil, fmt.Errorf("%s is missing, and is needed to sign the roster: restore it from a backup, or connect the drive that stores it", f.path(signingFile))
+	seed, err := d.readKey(signingFile, textfile.OwnerReads)
+	if errors.Is(err, fs.ErrNotExist) && d.PreparedKey() == r.Members[0].Key {
+		return nil, fmt.Errorf("%s is missing, and is needed to sign the roster: restore it from a backup, or connect the drive that stores it", d.path(signingFile))
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("only the owner can change the roster: run this on the host of %q", r.Members[0].Name)
@@ -33,7 +33,7 @@ func (f Dir) Try(edit Edit) (*Roster, error) {
 	}
 	signing := ed25519.NewKeyFromSeed(seed)
 	if !r.Owner.Equal(signing.Public()) {
-		return nil, fmt.Errorf("%s is not the key of this roster's owner: restore it from a backup", f.path(signingFile))
+		return nil, fmt.Errorf("%s is not the key of this roster's owner: restore it from a backup", d.path(signingFile))
 	}
 	draft := r.Draft()
 	if err := edit(draft); err != nil {
@@ -43,24 +43,24 @@ func (f Dir) Try(edit Edit) (*Roster, error) {
 }
 
 // Change applies edit, then signs the new roster and stores it in the owner's directory.
-func (f Dir) Change(edit Edit) (r *Roster, err error) {
-	if !f.IsOwner() {
-		return f.Try(edit) // returns an error that says what is missing
+func (d Dir) Change(edit Edit) (r *Roster, err error) {
+	if !d.IsOwner() {
+		return d.Try(edit) // returns an error that says what is missing
 	}
-	err = f.locked(ownerLockTimeout, func() error {
-		if r, err = f.Try(edit); err != nil {
+	err = d.locked(ownerLockTimeout, func() error {
+		if r, err = d.Try(edit); err != nil {
 			return err
 		}
-		return savefile.Bytes(f.path(rosterFile), 0o600, r.Text)
+		return savefile.Bytes(d.path(rosterFile), 0o600, r.Text)
 	})
 	return r, err
 }
 
 // Invitee returns the edit that adds an invited device. The edit replaces an unconfirmed member with
 // the same name, which may never have received its roster.
-func (f Dir) Invitee(key curve.Key, name string, roles []string) Edit {
+func (d Dir) Invitee(key curve.Key, name string, roles []string) Edit {
 	return func(c *Content) error {
-		unconfirmed, err := f.unconfirmed()
+		unconfirmed, err := d.unconfirmed()
 		if err != nil {
 			return err
 		}
@@ -75,39 +75,39 @@ func (f Dir) Invitee(key curve.Key, name string, roles []string) Edit {
 
 // CheckInvitation returns the error that Admit would return now. replaces reports that the name belongs
 // to an unconfirmed member.
-func (f Dir) CheckInvitation(name string, roles []string) (replaces bool, err error) {
-	r, err := f.Try(func(c *Content) error {
+func (d Dir) CheckInvitation(name string, roles []string) (replaces bool, err error) {
+	r, err := d.Try(func(c *Content) error {
 		replaces = c.Find(name) >= 0
-		return f.Invitee(curve.Key{}, name, roles)(c)
+		return d.Invitee(curve.Key{}, name, roles)(c)
 	})
 	if err != nil {
 		return false, err
 	}
 	// Rewriting a file detects a full or read-only disk.
-	return replaces, f.locked(ownerLockTimeout, func() error { return f.writeKey(ownerFile, r.Owner) })
+	return replaces, d.locked(ownerLockTimeout, func() error { return d.writeKey(ownerFile, r.Owner) })
 }
 
 // Admit calls Change with the edit of Invitee. The key is unconfirmed until Confirm is called.
-func (f Dir) Admit(key curve.Key, name string, roles []string) (*Roster, error) {
-	return f.Change(func(c *Content) error {
-		if err := f.Invitee(key, name, roles)(c); err != nil {
+func (d Dir) Admit(key curve.Key, name string, roles []string) (*Roster, error) {
+	return d.Change(func(c *Content) error {
+		if err := d.Invitee(key, name, roles)(c); err != nil {
 			return err
 		}
-		return f.setUnconfirmed(key, true)
+		return d.setUnconfirmed(key, true)
 	})
 }
 
 // Confirm records that the member with key has received its roster. It writes only if the key was
 // unconfirmed.
-func (f Dir) Confirm(key curve.Key) error {
-	if keys, err := f.unconfirmed(); !slices.Contains(keys, key) {
+func (d Dir) Confirm(key curve.Key) error {
+	if keys, err := d.unconfirmed(); !slices.Contains(keys, key) {
 		return err
 	}
-	return f.locked(ownerLockTimeout, func() error { return f.setUnconfirmed(key, false) })
+	return d.locked(ownerLockTimeout, func() error { return d.setUnconfirmed(key, false) })
 }
 
-func (f Dir) unconfirmed() ([]curve.Key, error) {
-	list, err := curve.LoadKeys(f.path(unconfirmedFile))
+func (d Dir) unconfirmed() ([]curve.Key, error) {
+	list, err := curve.LoadKeys(d.path(unconfirmedFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w; delete that file", err)
 	}
@@ -119,8 +119,8 @@ func (f Dir) unconfirmed() ([]curve.Key, error) {
 }
 
 // setUnconfirmed adds or removes a key. The caller must hold the lock.
-func (f Dir) setUnconfirmed(key curve.Key, is bool) error {
-	keys, err := f.unconfirmed()
+func (d Dir) setUnconfirmed(key curve.Key, is bool) error {
+	keys, err := d.unconfirmed()
 	if err != nil {
 		return err
 	}
@@ -129,11 +129,11 @@ func (f Dir) setUnconfirmed(key curve.Key, is bool) error {
 		keys = append(keys, key)
 	}
 	if len(keys) == 0 {
-		return f.remove(unconfirmedFile)
+		return d.remove(unconfirmedFile)
 	}
 	var text []byte
 	for _, k := range keys {
 		text = append(text, k.String()+"\n"...)
 	}
-	return savefile.Bytes(f.path(unconfirmedFile), 0o600, text)
+	return savefile.Bytes(d.path(unconfirmedFile), 0o600, text)
 }

@@ -125,12 +125,12 @@ func TestLimitsOfARoster(t *testing.T) {
 	wantError(t, err, "limited to 2097152 bytes")
 }
 
-func FuzzRoster(f *testing.F) {
-	for _, data := range asSaved(string(sample(f).Text)) {
-		f.Add(data)
+func FuzzRoster(d *testing.F) {
+	for _, data := range asSaved(string(sample(d).Text)) {
+		d.Add(data)
 	}
-	want := sample(f)
-	f.Fuzz(func(t *testing.T, data []byte) {
+	want := sample(d)
+	d.Fuzz(func(t *testing.T, data []byte) {
 		if r, err := Parse(data); err == nil && r.Owner.Equal(want.Owner) && r.Hash != want.Hash {
 			t.Errorf("a changed roster has a good signature:\n%s", r.Text)
 		}

@@ -11,7 +11,7 @@ import (
 	"unicode/utf16"
 )
 
-func TestDecodeReadsWhatEditorsSave(t *testing.T) {
+func TestDecodeAcceptsCommonEncodings(t *testing.T) {
 	const want = "five random wörds\nand 🐟\n"
 	crlf := strings.ReplaceAll(want, "\n", "\r\n")
 	for name, data := range map[string]string{

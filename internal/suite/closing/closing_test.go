@@ -37,9 +37,10 @@ type subject struct {
 // An instance is an open value of a subject.
 type instance struct {
 	value any
-	// args has the first arguments of methods after the context. The others are zero.
+	// args returns, by method, the leading arguments after the context. Any others are zero.
 	args map[string]func() []any
-	// provoke makes the value call a handler; nil if it has none, or if they must not use it.
+	// provoke makes the value call a handler; it is nil if the value has no handlers, or if they
+	// must not use the value.
 	provoke func()
 	// node is set for a layer, which the node's Shutdown closes under the name layer.
 	node  *zyre.Node
@@ -145,7 +146,7 @@ const (
 	maxRounds       = 200
 )
 
-func TestEndingIsSafe(t *testing.T) {
+func TestCloseIsSafe(t *testing.T) {
 	for _, s := range subjects {
 		for name, play := range scenarios {
 			t.Run(s.name+"/"+name, func(t *testing.T) {

@@ -66,25 +66,25 @@ func openMetrics(t *testing.T, _ func()) instance {
 	}}
 }
 
-// deaf is a handler of beacons, gossip and connections that ignores everything.
-type deaf struct{}
+// nopHandler is a handler of beacons, gossip and connections that ignores everything.
+type nopHandler struct{}
 
-func (deaf) Heard(beacon.Packet)                   {}
-func (deaf) Changed([]beacon.Path, []netip.Prefix) {}
-func (deaf) Found(gossip.Find)                     {}
-func (deaf) Connected(netip.Addr)                  {}
-func (deaf) Note(gossip.Note)                      {}
-func (deaf) Receive(*link.Conn, *link.Batch)       {}
-func (deaf) Wrote(*link.Conn, int, int)            {}
-func (deaf) Closed(*link.Conn, error)              {}
+func (nopHandler) Heard(beacon.Packet)                   {}
+func (nopHandler) Changed([]beacon.Path, []netip.Prefix) {}
+func (nopHandler) Found(gossip.Find)                     {}
+func (nopHandler) Connected(netip.Addr)                  {}
+func (nopHandler) Note(gossip.Note)                      {}
+func (nopHandler) Receive(*link.Conn, *link.Batch)       {}
+func (nopHandler) Wrote(*link.Conn, int, int)            {}
+func (nopHandler) Closed(*link.Conn, error)              {}
 
 func openBeacon(t *testing.T, _ func()) instance {
-	b := must(beacon.Open(beacon.Config{Interface: "lo", Port: testport.Free(t)}, deaf{}))
+	b := must(beacon.Open(beacon.Config{Interface: "lo", Port: testport.Free(t)}, nopHandler{}))
 	return instance{value: b, args: map[string]func() []any{"Send": fixed([]byte("hello"))}}
 }
 
 func openRelay(t *testing.T, _ func()) instance {
-	r := must(relay.Open(t.Context(), relay.Config{ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: deaf{}}))
+	r := must(relay.Open(t.Context(), relay.Config{ID: zre.ID{1}, Bind: []string{"127.0.0.1:0"}, Handler: nopHandler{}}))
 	r.Run()
 	return instance{value: r}
 }
@@ -92,12 +92,12 @@ func openRelay(t *testing.T, _ func()) instance {
 // dial returns a listener, and a connection to it.
 func dial(t *testing.T) (*link.Listener, *link.Conn) {
 	cfg := link.Config{Socket: link.Dealer, Accept: []link.SocketType{link.Dealer}}
-	l := must(link.Listen(t.Context(), "127.0.0.1:0", cfg, func(c *link.Conn) { c.Start(deaf{}) }))
+	l := must(link.Listen(t.Context(), "127.0.0.1:0", cfg, func(c *link.Conn) { c.Start(nopHandler{}) }))
 	t.Cleanup(func() { l.Close() })
 	endpoint := must(zre.ParseEndpoint("tcp://" + l.Addr().String()))
 	c := must(link.Dial(context.Background(), []zre.Endpoint{endpoint}, cfg))
 	t.Cleanup(c.Close)
-	c.Start(deaf{})
+	c.Start(nopHandler{})
 	return l, c
 }
 
@@ -119,10 +119,10 @@ func openProxy(*testing.T, func()) instance {
 	return instance{value: must(proxy.Listen(nil))}
 }
 
-func (deaf) Record(*history.Record) {}
-func (deaf) Time(int64)             {}
-func (deaf) End()                   {}
+func (nopHandler) Record(*history.Record) {}
+func (nopHandler) Time(int64)             {}
+func (nopHandler) End()                   {}
 
 func openHouse(*testing.T, func()) instance {
-	return instance{value: actor.NewHouse(actor.NewRecorder(deaf{}))}
+	return instance{value: actor.NewHouse(actor.NewRecorder(nopHandler{}))}
 }

@@ -68,7 +68,7 @@ func openClient(t *testing.T, hook func()) instance {
 	}}
 }
 
-func openFolder(t *testing.T, _ func()) instance {
+func openDirStore(t *testing.T, _ func()) instance {
 	path := writeFile(t)
 	s := must(dirstore.Open(dirstore.Config{Dir: filepath.Dir(path)}))
 	entry := filemq.Entry{Path: "new.txt", Size: 5}

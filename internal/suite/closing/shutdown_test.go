@@ -48,7 +48,7 @@ func (tr *trial) checkErrClosed() {
 	}
 }
 
-func TestLayersEndWithTheirMesh(t *testing.T) {
+func TestLayersCloseWithTheirMesh(t *testing.T) {
 	m := must(service.Of(zyretest.Start(t, zyre.Config{})))
 	defer m.Node().Shutdown(t.Context())
 	ctx := servicetest.Context(t)

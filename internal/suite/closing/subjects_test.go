@@ -27,7 +27,7 @@ var subjects = []subject{
 	{name: "content.Content", open: openContent, isLayer: true},
 	{name: "filemq.Server", open: openServer},
 	{name: "filemq.Client", open: openClient},
-	{name: "dirstore.Store", open: openFolder, outlast: []string{"Conflict", "Moved"}},
+	{name: "dirstore.Store", open: openDirStore, outlast: []string{"Conflict", "Moved"}},
 	{name: "pieces.Host", open: openPieces, only: []string{"Identify", "Port", "Stats", "Withdraw"}},
 	{name: "zrelog.Reporter", open: openReporter, isLayer: true},
 	{name: "collector.Collector", open: openCollector, isLayer: true},

@@ -45,7 +45,7 @@ func getNewAddress(m movablePair) {
 	m.must(m.a.Renumber(m.Context(), "eth0", netip.MustParsePrefix("10.1.0.1/24"), netip.MustParsePrefix("10.1.0.77/24")))
 }
 
-// roam changes from a cable to Wi-Fi.
+// roam switches the host from Ethernet to Wi-Fi.
 func roam(m movablePair) {
 	m.must(m.a.Down(m.Context(), "eth0"))
 	m.a.plug("wlan0", m.lan, "10.1.0.77/24")

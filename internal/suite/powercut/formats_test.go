@@ -11,7 +11,7 @@ import (
 )
 
 // If this fails, the other tests prove nothing.
-func TestACutLosesWhatWasNotFlushed(t *testing.T) {
+func TestAPowerCutLosesUnflushedData(t *testing.T) {
 	c := newLab(t).card("card", onlyWhatIsFlushed)
 	c.write("card/file", "text")
 	c.cutPower()

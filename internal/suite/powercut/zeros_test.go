@@ -25,8 +25,8 @@ func check(t *testing.T, err error) {
 func TestDamagedCredentialsFailClosed(t *testing.T) {
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
-	folder := rosterfile.Dir(path("member"))
-	check(t, folder.Init("owner"))
+	memberDir := rosterfile.Dir(path("member"))
+	check(t, memberDir.Init("owner"))
 	cert, err := curve.Generate()
 	check(t, err)
 	check(t, cert.Save(path("key")))
@@ -35,7 +35,7 @@ func TestDamagedCredentialsFailClosed(t *testing.T) {
 	testfiles.Write(t, path("keyring"), cert.PublicKey().String()+" ann\n")
 	testfiles.Write(t, path("known"), strings.Repeat("A", 32)+" "+cert.PublicKey().String()+" ann\n")
 
-	openMember := func() error { _, _, err := folder.Open(); return err }
+	openMember := func() error { _, _, err := memberDir.Open(); return err }
 	for _, c := range []struct {
 		file, advice string
 		mayBeEmpty   bool // users and earlier releases create it empty
@@ -49,7 +49,7 @@ func TestDamagedCredentialsFailClosed(t *testing.T) {
 		{"member/owner", "restore it", false, openMember},
 		{"member/key_secret", "restore it", false, openMember},
 		{"member/signing.key", "restore it", false, func() error {
-			_, err := folder.Try(func(*rosterfile.Content) error { return nil })
+			_, err := memberDir.Try(func(*rosterfile.Content) error { return nil })
 			return err
 		}},
 	} {

@@ -19,7 +19,7 @@ func TestCallsSkipAReleaseWithoutTheEndpoint(t *testing.T) {
 		node := zyretest.Start(m.T, zyre.Config{Discard: true, Peers: []string{released.Endpoint, upgraded.Endpoint}})
 		caller := servicetest.Attach(m.T, node)
 		zyretest.Wait(m.T, func() bool { return len(caller.Instances("users")) == 2 }, "want two instances")
-		for range 20 { // Each call picks the released instance with a chance of one half, until one has.
+		for range 20 { // Each call has a 50% chance of trying the released instance, until one of them does.
 			var by zyre.ID
 			answer, err := caller.Call(servicetest.Context(m.T), "users.put", []byte("ann"), service.AnsweredBy(&by))
 			if string(answer) != "ann" || by.String() != upgraded.ID {

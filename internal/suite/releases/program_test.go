@@ -93,7 +93,7 @@ func bothWays(t *testing.T, feature string, test func(m *mesh, a, b string)) {
 }
 
 // A mesh is the processes of one test. They send no beacons, or use a port of their own for them,
-// so the nodes of different tests don't discover each other.
+// so that the nodes of different tests do not discover each other.
 type mesh struct {
 	*testing.T
 	dir    string   // working directory and home of all processes

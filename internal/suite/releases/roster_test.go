@@ -53,7 +53,7 @@ func TestRosterOnEightHosts(t *testing.T) {
 	o.hosts = newHosts(t, names...)
 	o.found()
 	o.trySensor()
-	o.tryPosing()
+	o.tryServing()
 	o.removeSensor()
 }
 
@@ -66,7 +66,7 @@ func (o *office) took(what string, began time.Time) {
 	}
 }
 
-// found invites all devices, and sets the rules of the guide.
+// found creates the roster, invites all devices, and sets the rules from the guide.
 func (o *office) found() {
 	owner := o.hosts["office"]
 	owner.run(current, "roster", "init", "office")
@@ -179,8 +179,8 @@ func (o *office) expectWords(what, got, want string) {
 	}
 }
 
-// tryPosing has a sensor offer a service, which gets calls only when a rule allows that.
-func (o *office) tryPosing() {
+// tryServing has a sensor offer a service, which gets calls only when a rule allows that.
+func (o *office) tryServing() {
 	owner := o.hosts["office"]
 	sensor := o.hosts["s1"]
 	serve := []string{"serve", "update", "--name=gw", "--json", "--", "sh", "-c", "echo called >> calls"}

@@ -29,8 +29,8 @@ type site struct {
 	port        int // of beacons, which separates the sites
 	bridges     []*zyretest.Host
 	mesh        *service.Mesh
-	connections atomic.Int32 // that its bridges have made to the server
-	losses      [2]losses    // that each bridge has logged
+	connections atomic.Int32 // number of connections that its bridges have made to the server
+	losses      [2]losses    // the losses that each bridge has logged
 
 	mu    sync.Mutex
 	quiet bool
@@ -151,8 +151,8 @@ func busyHandovers(w *sites) {
 	}
 }
 
-// lostEchoes breaks the link of a site's only bridge when the server has shouts whose copies
-// have not come back yet.
+// lostEchoes breaks the link of a site's only bridge after the server has received shouts, but
+// before it has echoed them to the bridge.
 func lostEchoes(w *sites) {
 	w.a.bridges[1].Stop()
 	w.lan.SetLink(w.hub, w.a.bridges[0], zyretest.Link{Delay: time.Second})

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// layers has all layers, in the order in which a member starts them.
+// layers lists all layers, in the order in which a member starts them.
 var layers = []func() layer{
 	func() layer { return new(talk) },
 	newMeshLog,

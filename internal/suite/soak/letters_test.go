@@ -35,8 +35,8 @@ type mail struct {
 // A printJob is a letter for a service whose handler always fails on host 0.
 type printJob struct {
 	key   string
-	exits map[route]int // when it was posted
-	hosts []int         // that have handled it
+	exits map[route]int // the exit counts at the time of posting
+	hosts []int         // the hosts that have handled it
 }
 
 // shortLifetime is the lifetime of the letters that nobody receives.

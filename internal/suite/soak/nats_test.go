@@ -64,7 +64,7 @@ func forward(to io.WriteCloser, from io.Reader) {
 // client's next attempt gets that connection. Only the PONG that ends the handshake comes early.
 type natsDialer struct {
 	network     zyre.Network
-	connections *atomic.Int32 // counts those that it returns
+	connections *atomic.Int32 // counts the connections that it returns
 	attempt     chan net.Conn // nil unless a dial is in progress; it yields nil after an error
 }
 

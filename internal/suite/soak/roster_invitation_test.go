@@ -38,7 +38,7 @@ func (d *device) invite() {
 		role = fmt.Sprint(codeRole, in.attempts)
 	})
 	// An error is expected if an earlier run has succeeded. The end shows whether a device has joined.
-	roster.Invite(d.ctx, string(d.folder), zyre.Config{Logger: d.log}, invitedName, []string{"sensor", role}, func(shown roster.Invitation) {
+	roster.Invite(d.ctx, string(d.rosterDir), zyre.Config{Logger: d.log}, invitedName, []string{"sensor", role}, func(shown roster.Invitation) {
 		d.note(func() { in.code = shown.Code })
 	})
 	d.note(func() { in.code = "" })
@@ -52,7 +52,7 @@ func (d *device) join() {
 		if code == "" {
 			continue
 		}
-		if self, err := roster.Join(d.ctx, string(d.folder), code, zyre.Config{Logger: d.log}); err == nil {
+		if self, err := roster.Join(d.ctx, string(d.rosterDir), code, zyre.Config{Logger: d.log}); err == nil {
 			d.note(func() { d.club.admit(self.Key, self.Roles) })
 			return
 		}

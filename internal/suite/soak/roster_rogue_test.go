@@ -20,7 +20,7 @@ import (
 // accepts every key, like an older program. The other takes part in the roster exchange, but sends invalid
 // rosters.
 func (d *device) startRogue() error {
-	first, cert, err := d.folder.Open()
+	first, cert, err := d.rosterDir.Open()
 	if err != nil {
 		return err
 	}

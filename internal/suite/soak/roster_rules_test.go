@@ -110,7 +110,7 @@ func (d *device) keepChangingRoster() {
 		switch {
 		case hasEnded:
 		case isFinal:
-			err = roster.SetRules(string(d.folder), c.newRules(rng, []string{rostertest.Owner, "gw"}))
+			err = roster.SetRules(string(d.rosterDir), c.newRules(rng, []string{rostertest.Owner, "gw"}))
 			d.note(func() { c.hasEnded = true })
 		default:
 			err = d.change(rng)
@@ -125,8 +125,8 @@ func (d *device) keepChangingRoster() {
 }
 
 func (d *device) change(rng *rand.Rand) error {
-	dir := string(d.folder)
-	stored, err := d.folder.Load()
+	dir := string(d.rosterDir)
+	stored, err := d.rosterDir.Load()
 	if err != nil {
 		return err
 	}
@@ -187,12 +187,12 @@ func (d *device) hasHad(since time.Time, ok func(*access.Policy) bool) bool {
 	})
 }
 
-// hasAllowed is hasHad for one action.
+// hasAllowed is like hasHad, for a roster that allows one action.
 func (d *device) hasAllowed(since time.Time, key curve.Key, verb access.Verb, object string) bool {
 	return d.hasHad(since, func(p *access.Policy) bool { return d.club.allows(p, key, verb, object) })
 }
 
-// serialLog takes the serial numbers of a node from its log.
+// serialLog extracts the serial numbers of a node's rosters from its log.
 type serialLog struct{ d *device }
 
 func (serialLog) Enabled(_ context.Context, level slog.Level) bool { return level == slog.LevelInfo }
@@ -212,7 +212,7 @@ func (l serialLog) Handle(_ context.Context, r slog.Record) error {
 func (d *device) hasSerial(serial uint64) {
 	d.serial = serial
 	d.club.rise(fmt.Sprint("the node of h", d.host), serial)
-	stored, err := d.folder.Load()
+	stored, err := d.rosterDir.Load()
 	if err != nil {
 		d.broken("%s: %v", d.run, err)
 		return
@@ -231,7 +231,7 @@ func (c *club) rise(whose string, serial uint64) {
 // differenceFrom returns an error unless the node and the directory have a roster, and the node sees exactly
 // its other members.
 func (d *device) differenceFrom(want *rosterfile.Roster) error {
-	stored, err := d.folder.Load()
+	stored, err := d.rosterDir.Load()
 	if err != nil {
 		return err
 	}

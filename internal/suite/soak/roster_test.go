@@ -51,18 +51,18 @@ type club struct {
 	serials  map[string]uint64      // the highest that a node or a directory has had
 	authors  map[string]author      // of entries and files, by their names
 	done     map[operation]struct{} // what has succeeded since the last change
-	isFinal  bool                   // the owner makes its last change, or has made it
-	hasEnded bool                   // it has made it
+	isFinal  bool                   // the owner has been asked to make its last change
+	hasEnded bool                   // the owner has made its last change
 }
 
 // device is one run of the program of a host in a club.
 type device struct {
 	*member
-	club   *club
-	folder rosterfile.Dir
-	name   string
-	key    curve.Key
-	guard  *access.Guard // nil if the program checks nothing
+	club      *club
+	rosterDir rosterfile.Dir
+	name      string
+	key       curve.Key
+	guard     *access.Guard // nil if the program checks nothing
 
 	// world.mu guards the fields below.
 	periods    []rosterPeriod // the rosters that the node has had
@@ -140,7 +140,7 @@ func (c *club) addHost() {
 			rng: rand.New(rand.NewPCG(c.seed, uint64(age))),
 		}
 		m.ctx, m.end = context.WithCancel(ctx)
-		d := &device{member: m, club: c, folder: rosterfile.Dir(filepath.Join(dir, "roster")), entries: map[string]bool{}}
+		d := &device{member: m, club: c, rosterDir: rosterfile.Dir(filepath.Join(dir, "roster")), entries: map[string]bool{}}
 		defer d.close()
 		err := d.open()
 		if err == nil {
@@ -155,14 +155,14 @@ func (d *device) isRogue() bool {
 }
 
 func (d *device) open() error {
-	if err := d.getFolder(); err != nil || !d.folder.IsMember() {
+	if err := d.installRoster(); err != nil || !d.rosterDir.IsMember() {
 		return err
 	}
-	stored, err := d.folder.Load()
+	stored, err := d.rosterDir.Load()
 	if err != nil {
 		return err
 	}
-	cert, err := curve.Load(filepath.Join(string(d.folder), "key_secret"))
+	cert, err := curve.Load(filepath.Join(string(d.rosterDir), "key_secret"))
 	if err != nil {
 		return err
 	}
@@ -190,16 +190,16 @@ func (d *device) open() error {
 	return nil
 }
 
-// getFolder gives a host its roster at its first start.
-func (d *device) getFolder() error {
-	if d.folder.IsMember() {
+// installRoster gives a host its roster at its first start.
+func (d *device) installRoster() error {
+	if d.rosterDir.IsMember() {
 		return nil
 	}
 	if d.host >= founders {
 		d.join()
 		return nil
 	}
-	return os.Rename(d.club.images.Dir(founderNames[d.host]), string(d.folder))
+	return os.Rename(d.club.images.Dir(founderNames[d.host]), string(d.rosterDir))
 }
 
 func (d *device) startNode() (err error) {
@@ -214,7 +214,7 @@ func (d *device) startNode() (err error) {
 		log = slog.NewMultiHandler(log, d.log.Handler())
 	}
 	cfg := zyre.Config{ID: hostID(d.host), Discard: true, Logger: slog.New(log)}
-	if d.node, err = roster.Start(d.ctx, string(d.folder), cfg); err != nil {
+	if d.node, err = roster.Start(d.ctx, string(d.rosterDir), cfg); err != nil {
 		return err
 	}
 	d.atEnd(d.node.Close)
@@ -245,7 +245,7 @@ func (c *club) running(listed *rosterfile.Roster) (devices []*device) {
 func (c *club) newest() (*rosterfile.Roster, error) {
 	for _, d := range c.runs {
 		if d.host == ownerHost && d.ctx.Err() == nil {
-			return d.folder.Load()
+			return d.rosterDir.Load()
 		}
 	}
 	return nil, errors.New("the owner does not run")

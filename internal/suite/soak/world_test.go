@@ -185,7 +185,8 @@ func (m *member) note(f func()) {
 	})
 }
 
-// every acts immediately, and then about once in the given number of paces. n counts from 1.
+// every calls act immediately, and then at random intervals that average paces times m.pace. n
+// counts from 1.
 func (m *member) every(paces int, act func(rng *rand.Rand, n int)) {
 	rng := rand.New(rand.NewPCG(m.rng.Uint64(), 0))
 	m.work.Go(func() {

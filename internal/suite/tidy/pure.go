@@ -82,13 +82,13 @@ func each(advice string, names ...string) map[string]string {
 
 // pureDirs returns the directories of all pure packages, as patterns for the go command.
 func (t *Tree) pureDirs() []string {
-	var folders []string
+	var patterns []string
 	for _, dir := range t.dirs() {
 		if isPure(dir) {
-			folders = append(folders, "./"+dir)
+			patterns = append(patterns, "./"+dir)
 		}
 	}
-	return folders
+	return patterns
 }
 
 // Pure reports anything that a pure package must not contain: impure imports, goroutines,

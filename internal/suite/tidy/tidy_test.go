@@ -47,8 +47,8 @@ func TestRepository(t *testing.T) {
 	})
 }
 
-// TestZyreIsLight checks the dependencies of package zyre on each system.
-func TestZyreIsLight(t *testing.T) {
+// TestZyreHasFewDependencies checks the dependencies of package zyre on each system.
+func TestZyreHasFewDependencies(t *testing.T) {
 	for _, system := range []string{"linux", "windows", "darwin"} {
 		t.Run(system, func(t *testing.T) {
 			listing, err := goList(root, []string{"GOOS=" + system, "CGO_ENABLED=0"},

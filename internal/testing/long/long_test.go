@@ -2,7 +2,7 @@ package long
 
 import "testing"
 
-func TestTheVariableDecides(t *testing.T) {
+func TestTheVariableSelectsLongRuns(t *testing.T) {
 	for value, want := range map[string]string{"": "quick", "0": "quick", "1": "full"} {
 		t.Setenv(Variable, value)
 		ran := "quick"

@@ -88,7 +88,7 @@ func (p *Process) dial(ctx context.Context, address string) (*conn, error) {
 		return nil, err
 	}
 	flow := to.index<<16 | int(port)
-	for pause := time.Duration(0); ; pause = lastRetry {
+	for pause := time.Duration(0); ; pause = maxRetransmit {
 		from.net.sleep(ctx, pause+from.delay(to, flow)+to.delay(from, flow))
 		passes := from.reaches(to) && to.reaches(from) && !from.loses(to, flow) && !to.loses(from, flow)
 		blocked := to.blocking && to != from

@@ -18,7 +18,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func TestACutDropsDatagramsInFlight(t *testing.T) {
+func TestAnOutageDropsDatagramsInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := New(1)
 		a := n.Add("a")

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	maxDatagrams = 256 // that wait in one socket
+	maxDatagrams = 256 // maximum queued in one socket
 	datagramFlow = -1
 )
 

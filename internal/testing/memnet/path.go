@@ -2,9 +2,9 @@ package memnet
 
 import "time"
 
-// cable is the minimum latency. Without it, two programs that keep answering each other would stop virtual
-// time from advancing.
-const cable = 100 * time.Microsecond
+// minLatency is added to every delay. Without it, two programs that keep answering each other would
+// stop virtual time from advancing.
+const minLatency = 100 * time.Microsecond
 
 // A Link is the quality of one direction between two hosts.
 type Link struct {
@@ -52,7 +52,7 @@ func (h *Host) cutOff(to *Host) bool {
 // delay returns the latency of a flow's packet that is sent now.
 func (h *Host) delay(to *Host, flow int) time.Duration {
 	p := h.pathTo(to)
-	return cable + p.Delay + time.Duration(h.net.draw(h.index, flow)*float64(cable+p.Jitter))
+	return minLatency + p.Delay + time.Duration(h.net.draw(h.index, flow)*float64(minLatency+p.Jitter))
 }
 
 // loses reports whether the link loses a packet of a flow now.

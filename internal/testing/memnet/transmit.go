@@ -8,12 +8,12 @@ import (
 
 // The TCP timeouts that package link sets on Linux.
 const (
-	firstRetry = 200 * time.Millisecond
-	lastRetry  = time.Second
-	giveUp     = 15 * time.Minute // for unacknowledged data
-	probeIdle  = 15 * time.Second // until the first keep-alive of an accepted connection
-	probeEvery = 5 * time.Second
-	maxProbes  = 3
+	minRetransmit = 200 * time.Millisecond
+	maxRetransmit = time.Second
+	ackTimeout    = 15 * time.Minute // for unacknowledged data
+	probeIdle     = 15 * time.Second // until the first keep-alive of an accepted connection
+	probeEvery    = 5 * time.Second
+	maxProbes     = 3
 )
 
 // segment is a number of bytes in flight. A segment without bytes ends the stream.
@@ -28,11 +28,11 @@ type sender struct {
 	unsent int
 	flight []segment
 
-	inTurn  bool // a segment waits for the rate of the link
-	stalled bool // the path is cut, so nothing more leaves
+	inTurn  bool // a segment is waiting because of the link's rate limit
+	stalled bool // the path is down, so nothing more is sent
 	broken  bool // nothing arrives anymore
 	ending  bool // the program writes nothing more
-	ended   bool // the last segment has left
+	ended   bool // the last segment has been sent
 
 	unconfirmedSince time.Time // zero while the peer acknowledges what it receives
 }
@@ -86,19 +86,19 @@ func (c *conn) arrive() {
 	passes := there && !c.host.loses(to.host, c.flow)
 	refused := to.err != nil || to.closed && c.flight[0].size > 0
 	switch {
-	case waited >= giveUp:
+	case waited >= ackTimeout:
 		c.fail(syscall.ETIMEDOUT)
 	case passes && !refused && back:
 		c.unconfirmedSince = time.Time{}
 		c.deliver()
-	case passes && !refused && waited < firstRetry:
+	case passes && !refused && waited < minRetransmit:
 		c.deliver() // the acknowledgment is not overdue yet
 	default:
 		if passes && refused {
 			to.abort()
 		}
 		c.stalled = !there || !back
-		c.net.after(min(firstRetry+waited, lastRetry), c.arrive)
+		c.net.after(min(minRetransmit+waited, maxRetransmit), c.arrive)
 	}
 }
 
@@ -123,12 +123,12 @@ func (c *conn) deliver() {
 
 // awaitConfirmation retransmits bytes that arrived while the return path is down. If more bytes follow, arrive takes over.
 func (c *conn) awaitConfirmation() {
-	c.net.after(lastRetry, func() {
+	c.net.after(maxRetransmit, func() {
 		switch {
 		case c.broken || len(c.flight) > 0 || c.unconfirmedSince.IsZero():
 		case c.connected():
 			c.unconfirmedSince = time.Time{}
-		case time.Since(c.unconfirmedSince) >= giveUp:
+		case time.Since(c.unconfirmedSince) >= ackTimeout:
 			c.fail(syscall.ETIMEDOUT)
 		default:
 			c.awaitConfirmation()

@@ -67,10 +67,10 @@ func (m *Mesh) Distribute() {
 	r, err := rosterfile.Dir(m.Dir(Owner)).Load()
 	m.must(err)
 	for _, member := range r.Members {
-		folder := rosterfile.Dir(m.Dir(member.Name))
+		dir := rosterfile.Dir(m.Dir(member.Name))
 		// On a busy machine, a node may hold the directory's lock for a long time.
-		for err = folder.Save(r); errors.Is(err, filelock.ErrInUse); {
-			err = folder.Save(r)
+		for err = dir.Save(r); errors.Is(err, filelock.ErrInUse); {
+			err = dir.Save(r)
 		}
 		m.must(err)
 	}

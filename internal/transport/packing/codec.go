@@ -30,19 +30,19 @@ var ErrDamaged = errors.New("invalid compressed data")
 // The zero value is ready. Its methods are safe for concurrent use. It must not be global,
 // because encoders have channels, which can't pass from one simulation to another.
 type Codec struct {
-	encoder lent[zstd.Encoder]
-	decoder lent[zstd.Decoder]
+	encoder lazy[zstd.Encoder]
+	decoder lazy[zstd.Decoder]
 }
 
-// lent is a value that only one goroutine uses at a time, and that is dropped after idleTime.
-type lent[T any] struct {
+// lazy is a value that only one goroutine uses at a time, and that is dropped after idleTime.
+type lazy[T any] struct {
 	mu    sync.Mutex
 	value *T          // guarded by mu; nil while idle
 	idle  *time.Timer // guarded by mu
 }
 
 // use calls do with the value, which create makes if there is none.
-func (l *lent[T]) use(create func() (*T, error), do func(*T)) {
+func (l *lazy[T]) use(create func() (*T, error), do func(*T)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.value == nil {
@@ -61,7 +61,7 @@ func (l *lent[T]) use(create func() (*T, error), do func(*T)) {
 }
 
 // drop leaves the value to the garbage collector. Without streams, zstd has no goroutines to end.
-func (l *lent[T]) drop() {
+func (l *lazy[T]) drop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.value = nil

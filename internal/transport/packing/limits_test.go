@@ -77,7 +77,7 @@ func TestIncompressibleDataIsRetriedWithBackoff(t *testing.T) {
 			t.Errorf("after compressible data: tried %v, want %v", got, want)
 		}
 		p.NextFile()
-		p.unshrunk = 1 << 30
+		p.incompressible = 1 << 30
 		if tries(1); p.skip != 4<<20 {
 			t.Errorf("after a gigabyte, %d bytes are skipped", p.skip)
 		}
@@ -86,7 +86,7 @@ func TestIncompressibleDataIsRetriedWithBackoff(t *testing.T) {
 
 func TestAnEncoderInUseIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var l lent[int]
+		var l lazy[int]
 		created := 0
 		for i, step := range []struct {
 			after time.Duration
@@ -128,7 +128,7 @@ func TestPaceTransitions(t *testing.T) {
 
 // Slower encodings within a round include the time in which other programs ran.
 func TestPaceCountsTheFastestEncodingOfARound(t *testing.T) {
-	p := pace{perByte: 1} // of an earlier round
+	p := pace{perByte: 1} // measured in an earlier round
 	for i, step := range []struct{ waited, worked, busy time.Duration }{{0, 40, 40}, {5, 900, 85}, {0, 20, 105}} {
 		if p.packed(10, step.waited, step.worked); p.busy != step.busy {
 			t.Errorf("message %d: busy for %v, want %v", i, p.busy, step.busy)

@@ -19,11 +19,11 @@ const (
 // A Packer decides which messages of one connection to pack. One goroutine may use it at a time.
 // A nil Packer packs nothing.
 type Packer struct {
-	codec    *Codec
-	start    time.Time
-	pace     pace
-	unshrunk int64 // bytes since a message has last shrunk
-	skip     int64 // bytes to send before the next try
+	codec          *Codec
+	start          time.Time
+	pace           pace
+	incompressible int64 // bytes since compression last made a message smaller
+	skip           int64 // bytes to send before the next try
 }
 
 // Packer returns a Packer for a connection between two addresses. It returns nil if both belong to
@@ -38,7 +38,7 @@ func (c *Codec) Packer(local, remote netip.AddrPort) *Packer {
 // NextFile discards what the Packer has learned about the compressibility of the data.
 func (p *Packer) NextFile() {
 	if p != nil {
-		p.unshrunk = 0
+		p.incompressible = 0
 		p.skip = 0
 	}
 }
@@ -54,7 +54,7 @@ func (p *Packer) Pack(dst, plain []byte) (packed []byte, ok bool) {
 	if !p.pace.next(time.Since(p.start), size) {
 		return dst, false
 	}
-	p.unshrunk += size
+	p.incompressible += size
 	if p.skip > 0 {
 		p.skip -= size
 		return dst, false
@@ -62,9 +62,9 @@ func (p *Packer) Pack(dst, plain []byte) (packed []byte, ok bool) {
 	packed, waited, worked := p.codec.pack(dst, plain)
 	p.pace.packed(size, waited, worked)
 	if int64(len(packed)-len(dst)) > size-size/minSaving {
-		p.skip = min(p.unshrunk/skipRatio-size, maxSkip)
+		p.skip = min(p.incompressible/skipRatio-size, maxSkip)
 		return packed, false
 	}
-	p.unshrunk = 0
+	p.incompressible = 0
 	return packed, true
 }

@@ -60,7 +60,7 @@ func TestUnpackingIsBounded(t *testing.T) {
 	}
 }
 
-func TestNoiseIsSeldomTried(t *testing.T) {
+func TestRandomDataIsRarelyCompressed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		noise := make([]byte, 4096)
 		rand.NewChaCha8([32]byte{}).Read(noise)

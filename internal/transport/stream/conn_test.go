@@ -30,7 +30,7 @@ func wantData(t *testing.T, c net.Conn, want []byte, wantErr error) {
 	}
 }
 
-// truncation returns how a stream ends that its sender has not completed.
+// truncation returns the error expected from reading all of a stream that its sender did not close.
 func (m *testMesh) truncation() error {
 	if m.secure {
 		return io.ErrUnexpectedEOF

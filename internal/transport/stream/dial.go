@@ -132,7 +132,7 @@ func (h *Host) runHandshake(s *slot, nc net.Conn, side func(*slot, *handshake) (
 	stop := context.AfterFunc(s.ctx, func() { nc.Close() })
 	x := &handshake{nc: nc, cert: h.cfg.Cert, timeout: h.cfg.Timeout}
 	cipher, err := side(s, x)
-	stop() // if it is too late, establish fails
+	stop() // if the handshake was already interrupted, establish fails
 	if err == nil {
 		err = nc.SetDeadline(time.Time{})
 	}
@@ -146,7 +146,7 @@ func (h *Host) runHandshake(s *slot, nc net.Conn, side func(*slot, *handshake) (
 		return nil, err
 	}
 	c.watchPath()
-	if s.exit != nil { // it no longer changes
+	if s.exit != nil { // safe without the lock: exit is fixed after establish
 		c.orphan(s.exit, h.cfg.Timeout)
 	}
 	return c, nil

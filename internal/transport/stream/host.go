@@ -78,7 +78,7 @@ type Config struct {
 // Revoke, Stop and Abort neither block nor call the Mesh, so the node may hold its lock.
 type Host struct {
 	cfg  Config
-	ctx  context.Context // ends with Stop
+	ctx  context.Context // canceled by Stop
 	stop context.CancelCauseFunc
 	work sync.WaitGroup // counts slots, and the goroutines that they start
 
@@ -87,7 +87,7 @@ type Host struct {
 	slots       []*slot // the oldest first
 	slotChanged signal  // a slot has reached another stage
 	listeners   map[uint16]*listener
-	lastPort    uint16 // that Listen has chosen
+	lastPort    uint16 // the last ephemeral port that Listen chose
 	callers     callers
 }
 

@@ -140,7 +140,7 @@ func TestClosedStreamsMakeRoom(t *testing.T) {
 			_, open := ann.connectTo(l)
 			for range 3 {
 				_, accepted := ann.connectTo(l)
-				accepted.Close() // and ann never does
+				accepted.Close() // ann never closes her end
 				<-time.After(time.Second)
 			}
 			if got := bob.sockets(); got != 2 || writeErr(open) != nil {

@@ -23,7 +23,7 @@ const (
 	stageReserved  stage = iota
 	stageHandshake       // it has a socket
 	stageOpen
-	stageClosed    // by the application; written data may still be in flight
+	stageClosed    // closed by the application; written data may still be in flight
 	stageDelivered // it only waits for the peer to close too
 	stageFreed
 )

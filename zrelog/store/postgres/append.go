@@ -147,7 +147,7 @@ func (s *Store) add(ctx context.Context, b *batch, r *zrelog.Record) error {
 	b.text = append(b.text, r.Text)
 	b.words = append(b.words, words)
 	b.attrs = append(b.attrs, c.Attrs)
-	b.tally.Add(r, &c, filed/60_000_000_000, int64(size)) // It divides as removeOld does.
+	b.tally.Add(r, &c, filed/60_000_000_000, int64(size)) // The minute is computed as in removeOld.
 	return nil
 }
 

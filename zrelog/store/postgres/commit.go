@@ -13,15 +13,15 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
-// commitTime is how long a commit may continue after its context is done.
-const commitTime = 2 * time.Second
+// commitGrace is how long a commit may continue after its context is done.
+const commitGrace = 2 * time.Second
 
 // selectStored looks for a record written by a given transaction. The transaction's status is not
 // reliable, because the server may reuse its ID after a crash.
 const selectStored = "SELECT EXISTS (SELECT 1 FROM records WHERE filed = $1 AND xmin::text::bigint = $2::bigint % 4294967296)"
 
-// doubt is a batch whose commit got no reply, so it may or may not be stored.
-type doubt struct {
+// inDoubt is a batch whose commit got no reply, so it may or may not be stored.
+type inDoubt struct {
 	transaction int64
 	records     []recordKey
 }
@@ -43,7 +43,7 @@ func keysOf(records []zrelog.Record) []recordKey {
 	return keys
 }
 
-// commit commits the transaction that stores records. If that fails, it sets s.doubt.
+// commit commits the transaction that stores records. If that fails, it sets s.inDoubt.
 func (s *Store) commit(ctx context.Context, tx pgx.Tx, records []zrelog.Record) error {
 	var transaction int64
 	if err := tx.QueryRow(ctx, "SELECT txid_current()").Scan(&transaction); err != nil {
@@ -52,27 +52,27 @@ func (s *Store) commit(ctx context.Context, tx pgx.Tx, records []zrelog.Record) 
 	// The result of a canceled commit is unknown, so only a slow one is canceled.
 	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(commitTime, cancel) })()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(commitGrace, cancel) })()
 	err := tx.Commit(late)
 	if err != nil {
-		s.doubt = &doubt{transaction: transaction, records: keysOf(records)}
+		s.inDoubt = &inDoubt{transaction: transaction, records: keysOf(records)}
 	}
 	return err
 }
 
 // storedBefore reports whether the last, failed Append did in fact store these records.
 func (s *Store) storedBefore(ctx context.Context, records []zrelog.Record) (bool, error) {
-	if s.doubt == nil || !slices.Equal(s.doubt.records, keysOf(records)) {
-		s.doubt = nil
+	if s.inDoubt == nil || !slices.Equal(s.inDoubt.records, keysOf(records)) {
+		s.inDoubt = nil
 		return false, nil
 	}
 	var stored bool
 	// The lock waits until the transaction in doubt has ended.
-	err := s.alone(ctx, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, selectStored, store.Filed(&records[0]), s.doubt.transaction).Scan(&stored)
+	err := s.exclusively(ctx, func(tx pgx.Tx) error {
+		return tx.QueryRow(ctx, selectStored, store.Filed(&records[0]), s.inDoubt.transaction).Scan(&stored)
 	})
 	if err == nil {
-		s.doubt = nil
+		s.inDoubt = nil
 	}
 	return stored && err == nil, err
 }

@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	connectTime = 10 * time.Second // the default of connect_timeout
-	pingTime    = 2 * time.Second  // An idle connection that takes longer to answer is replaced.
-	warnEvery   = time.Minute      // minimum time between warnings about a lock
+	connectTimeout = 10 * time.Second // the default of connect_timeout
+	pingTimeout    = 2 * time.Second  // An idle connection that takes longer to answer is replaced.
+	warnEvery      = time.Minute      // minimum time between warnings about a lock
 )
 
 // errSilent means that the server is not responding and shows no activity for the session.
@@ -74,11 +74,11 @@ func hideSplitPassword(cfg *pgconn.Config, err error) error {
 
 // watchPool gives each of a pool's connections a link, and sets the pool's own timeouts.
 func watchPool(cfg *pgxpool.Config, log *slog.Logger) {
-	cfg.ConnConfig.ConnectTimeout = cmp.Or(cfg.ConnConfig.ConnectTimeout, connectTime)
-	cfg.PingTimeout = cmp.Or(cfg.PingTimeout, pingTime)
+	cfg.ConnConfig.ConnectTimeout = cmp.Or(cfg.ConnConfig.ConnectTimeout, connectTimeout)
+	cfg.PingTimeout = cmp.Or(cfg.PingTimeout, pingTimeout)
 	p := &prober{cfg: cfg.ConnConfig.Copy(), log: log}
 	cfg.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
-		c.DialFunc = newLink(c.DialFunc, max(c.ConnectTimeout, connectTime)).dial
+		c.DialFunc = newLink(c.DialFunc, max(c.ConnectTimeout, connectTimeout)).dial
 		return nil
 	}
 	cfg.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
@@ -94,7 +94,7 @@ func watchPool(cfg *pgxpool.Config, log *slog.Logger) {
 	}
 	cfg.BeforeClose = func(conn *pgx.Conn) {
 		l := linkConnOf(conn.PgConn()).link
-		time.AfterFunc(closeTime, func() { l.end(net.ErrClosed) })
+		time.AfterFunc(closeTimeout, func() { l.end(net.ErrClosed) })
 	}
 }
 
@@ -113,7 +113,7 @@ func (p *prober) working(ctx context.Context, c *linkConn, pid uint32) bool {
 	defer l.end(net.ErrClosed)
 	cfg := p.cfg.Copy()
 	cfg.ValidateConnect = nil
-	cfg.ConnectTimeout = 0 // ctx limits it
+	cfg.ConnectTimeout = 0 // ctx provides the timeout
 	cfg.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return l.dial(ctx, c.network, c.address) // A DSN may name several servers.
 	}
@@ -121,7 +121,7 @@ func (p *prober) working(ctx context.Context, c *linkConn, pid uint32) bool {
 	conn, err := pgx.ConnectConfig(ctx, cfg)
 	if err == nil {
 		err = conn.QueryRow(ctx, selectActivity, int64(pid)).Scan(&working, &locked)
-		_ = conn.Close(ctx) // The answer is known.
+		_ = conn.Close(ctx) // An error cannot change the result.
 	}
 	if locked {
 		p.warnOfLock(pid)

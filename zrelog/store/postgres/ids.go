@@ -78,7 +78,7 @@ func (r registry) number(ctx context.Context, table, where string, args ...any) 
 	name, _, _ := strings.Cut(table, "(")
 	find := "SELECT id FROM " + name + " WHERE " + where
 	insert := "INSERT INTO " + table + " VALUES(" + []string{1: "$1", 3: "$1, $2, $3"}[len(args)] + ") ON CONFLICT DO NOTHING RETURNING id"
-	// Another process may add it between the first two.
+	// Look again after the INSERT, because another process may have added the row first.
 	for _, text := range []string{find, insert, find} {
 		if err = r.s.pool.QueryRow(ctx, text, args...).Scan(&id); !errors.Is(err, pgx.ErrNoRows) {
 			break

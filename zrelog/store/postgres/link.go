@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	quietTime = 5 * time.Second // how long a connection may be silent before the server is probed
-	askAgain  = time.Second     // delay after a probe that shows no activity
-	closeTime = time.Second     // time allowed to close a session or cancel a query
-	writeSize = 16 << 10        // maximum size of a write, so that a slow link shows progress
+	quietTime     = 5 * time.Second // how long a connection may be silent before the server is probed
+	probeInterval = time.Second     // delay after a probe that shows no activity
+	closeTimeout  = time.Second     // time allowed to close a session or cancel a query
+	writeSize     = 16 << 10        // maximum size of a write, so that a slow link shows progress
 )
 
 // link is one session with the server: its connection, plus those used to cancel its queries. It
@@ -25,7 +25,7 @@ type link struct {
 	probeTimeout time.Duration   // how long to probe for activity after quietTime
 	ctx          context.Context // closes all connections when it ends
 	end          context.CancelCauseFunc
-	moves        atomic.Uint64 // counts finished reads and writes
+	progress     atomic.Uint64 // counts finished reads and writes
 
 	// working reports whether the server is busy with this session. Monitoring starts when it is
 	// set.
@@ -59,11 +59,11 @@ func (l *link) wait(move func([]byte) (int, error), b []byte) (int, error) {
 	if working := l.working.Load(); working != nil {
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
-		moves := l.moves.Load()
-		defer time.AfterFunc(quietTime, func() { l.watch(ctx, moves, *working) }).Stop()
+		progress := l.progress.Load()
+		defer time.AfterFunc(quietTime, func() { l.watch(ctx, progress, *working) }).Stop()
 	}
 	n, err := move(b)
-	l.moves.Add(1)
+	l.progress.Add(1)
 	if err != nil && l.ctx.Err() != nil {
 		err = context.Cause(l.ctx)
 	}
@@ -71,15 +71,15 @@ func (l *link) wait(move func([]byte) (int, error), b []byte) (int, error) {
 }
 
 // watch ends the link if I/O makes no progress and the server shows no activity. It returns when
-// ctx is done. moves is the value of l.moves from quietTime ago.
-func (l *link) watch(ctx context.Context, moves uint64, working func(context.Context) bool) {
+// ctx is done. progress is the value of l.progress from quietTime ago.
+func (l *link) watch(ctx context.Context, progress uint64, working func(context.Context) bool) {
 	for {
-		stalled := l.moves.Load() == moves && !l.awaitWork(ctx, working)
-		if stalled && l.moves.Load() == moves && ctx.Err() == nil {
+		stalled := l.progress.Load() == progress && !l.awaitWork(ctx, working)
+		if stalled && l.progress.Load() == progress && ctx.Err() == nil {
 			l.end(fmt.Errorf("%w for %v", errSilent, quietTime+l.probeTimeout))
 			return
 		}
-		moves = l.moves.Load()
+		progress = l.progress.Load()
 		if !pause(ctx, quietTime) {
 			return
 		}
@@ -91,7 +91,7 @@ func (l *link) awaitWork(ctx context.Context, working func(context.Context) bool
 	ctx, cancel := context.WithTimeout(ctx, l.probeTimeout)
 	defer cancel()
 	for !working(ctx) {
-		if !pause(ctx, askAgain) {
+		if !pause(ctx, probeInterval) {
 			return false
 		}
 	}

@@ -13,7 +13,7 @@ import (
 func pipeLink(t *testing.T, working func(context.Context) bool) (client, server net.Conn) {
 	t.Helper()
 	near, server := net.Pipe()
-	l := newLink(func(context.Context, string, string) (net.Conn, error) { return near, nil }, connectTime)
+	l := newLink(func(context.Context, string, string) (net.Conn, error) { return near, nil }, connectTimeout)
 	t.Cleanup(func() { l.end(net.ErrClosed) })
 	l.working.Store(&working)
 	client, err := l.dial(t.Context(), "tcp", "db:5432")

@@ -45,9 +45,9 @@ type Store struct {
 	readOnly bool
 	closed   atomic.Bool
 
-	mu    sync.Mutex      // locked by Append and Prune
-	ids   *tables.Numbers // guarded by mu
-	doubt *doubt          // guarded by mu; nil if the result of the last Append is known
+	mu      sync.Mutex      // locked by Append and Prune
+	ids     *tables.Numbers // guarded by mu
+	inDoubt *inDoubt        // guarded by mu; nil if the result of the last Append is known
 }
 
 var _ store.Store = (*Store)(nil)

@@ -147,7 +147,7 @@ func TestCollectorsShareASchema(t *testing.T) {
 	}
 }
 
-func TestNobodyListens(t *testing.T) {
+func TestUnreachableServer(t *testing.T) {
 	_, err := postgres.Open(t.Context(), "host="+t.TempDir()+" user=zyre password=s3cret dbname=log", postgres.Options{})
 	if err == nil || strings.Contains(err.Error(), "s3cret") || !strings.Contains(err.Error(), "postgres: ") {
 		t.Errorf("%v", err)

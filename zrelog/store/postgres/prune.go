@@ -70,7 +70,7 @@ func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, er
 	}
 	for _, text := range pruneUnused {
 		if err == nil && removed > 0 {
-			err = s.alone(ctx, func(tx pgx.Tx) error {
+			err = s.exclusively(ctx, func(tx pgx.Tx) error {
 				_, err := tx.Exec(ctx, text)
 				return err
 			})
@@ -82,8 +82,8 @@ func (s *Store) Prune(ctx context.Context, r store.Retention) (removed int64, er
 	return removed, s.wrapError(err)
 }
 
-// alone runs work in a transaction while no process can append.
-func (s *Store) alone(ctx context.Context, work func(pgx.Tx) error) error {
+// exclusively runs work in a transaction while no process can append.
+func (s *Store) exclusively(ctx context.Context, work func(pgx.Tx) error) error {
 	return pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, lockPrune, s.schema); err != nil {
 			return err
@@ -108,7 +108,7 @@ func (s *Store) removeExcess(ctx context.Context, most int64) (removed int64, er
 // step returns the step that runs removeBefore or removeOf.
 func (s *Store) step(ctx context.Context, text string, of int64) tables.Step {
 	return func(most int64) (removed int64, err error) {
-		err = s.alone(ctx, func(tx pgx.Tx) error { return tx.QueryRow(ctx, text, of, most).Scan(&removed) })
+		err = s.exclusively(ctx, func(tx pgx.Tx) error { return tx.QueryRow(ctx, text, of, most).Scan(&removed) })
 		return removed, err
 	}
 }

@@ -75,7 +75,8 @@ func TestEncodings(t *testing.T) {
 	}
 }
 
-// TestLogWithoutTheMarkKeepsItsEncoding reads a log as releases write it when the client is taken for LATIN1.
+// TestLogWithoutTheMarkKeepsItsEncoding reads a log as releases write it when the client encoding
+// defaults to LATIN1.
 func TestLogWithoutTheMarkKeepsItsEncoding(t *testing.T) {
 	const text = "Grüße"
 	dsn := server(t) + " client_encoding=LATIN1"

@@ -153,12 +153,12 @@ func (s *Store) write(ctx context.Context, work func(context.Context, *writer) e
 	}
 	ctx = context.WithoutCancel(ctx)
 	if s.w.moved() {
-		if err := s.renew(ctx); err != nil {
+		if err := s.reopenMoved(ctx); err != nil {
 			return fmt.Errorf("%s: the file was moved, and a new one cannot be opened: %w", s.path, s.wrapError(err))
 		}
 	}
 	if err := writeTx(ctx, s.w.conn, func() error { return work(ctx, s.w) }); err != nil {
-		s.w.ids.Forget() // the new ones were not stored
+		s.w.ids.Forget() // newly cached IDs were rolled back
 		clear(s.w.next)
 		return fmt.Errorf("%s: %w", s.path, s.wrapError(err))
 	}

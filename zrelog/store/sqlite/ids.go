@@ -66,7 +66,7 @@ func appendTags(dst []byte, r *zrelog.Record, row *tables.Columns) []byte {
 	if row.Group != 0 {
 		dst = appendTag(dst, tagGroup, row.Group)
 	}
-	if r.Level < zrelog.Info { // most records are not, and a scan finds them as fast
+	if r.Level < zrelog.Info { // other levels are so common that a scan is as fast as the index
 		dst = appendTag(dst, tagLevel, int64(r.Level))
 	}
 	return dst

@@ -32,8 +32,8 @@ const (
 	vocabulary = 5_000
 )
 
-// babble generates records of a mesh. 94 of 100 are log lines with eight words, of which
-// some are much more frequent than others. The others are events.
+// babble generates records of a mesh. 94% of them are log lines with eight words, of which some are
+// much more frequent than others. The others are events.
 type babble struct {
 	rng *rand.Rand
 	zip *rand.Zipf
@@ -103,7 +103,7 @@ func TestStorm(t *testing.T) {
 	for time.Since(began)-making < *stormTime {
 		at := time.Now()
 		b.fill(batch)
-		making += time.Since(at) // not time of the store
+		making += time.Since(at) // excluded from the store's time
 		at = time.Now()
 		before := cpuTime()
 		if err := s.Append(t.Context(), batch); err != nil {

@@ -116,7 +116,7 @@ func (s *Store) openReaders(source string) (err error) {
 
 // pending reports whether the WAL file contains commits. Readers leave an empty one behind.
 func pending(path string) bool {
-	path, err := savefile.Store(path) // SQLite has its files there too
+	path, err := savefile.Store(path) // SQLite follows symbolic links too
 	if err != nil {
 		return false
 	}

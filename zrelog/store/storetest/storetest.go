@@ -42,7 +42,7 @@ func Run(t *testing.T, open func(t *testing.T) store.Store) {
 		{"Prune removes the oldest records by size", pruneSize},
 		{"Prune by size leaves each node its share", pruneShare},
 		{"Prune keeps new records when the clock jumps ahead", pruneClock},
-		{"Prune forgets nodes without records", idlers},
+		{"Prune forgets nodes without records", idleNodes},
 		{"a snapshot shows the nodes of that time", snapshots},
 		{"a snapshot omits crashed nodes and earlier runs", crashes},
 		{"readers and writers work at the same time", together},

@@ -199,8 +199,8 @@ func last(t *testing.T, s store.Store) {
 	}
 }
 
-// idlers tests many nodes, each with a single record and group.
-func idlers(t *testing.T, s store.Store) {
+// idleNodes tests many nodes, each with a single record and group.
+func idleNodes(t *testing.T, s store.Store) {
 	const many = store.MaxIdle + 700
 	number := func(n int) (id zre.ID) {
 		id[0], id[1], id[2], id[3] = 0xB0, byte(n>>16), byte(n>>8), byte(n)
@@ -224,7 +224,7 @@ func idlers(t *testing.T, s store.Store) {
 	if err != nil || len(nodes) < store.MaxIdle || len(nodes) > 2*store.MaxIdle {
 		t.Errorf("%d nodes of %d are left: %v", len(nodes), 2*many+2, err)
 	}
-	// The rest still has its names, and nodes that return get new numbers.
+	// The remaining records keep their names, and returning nodes get new row IDs.
 	again := at(48*time.Hour, 1, zrelog.Record{Group: "G0", Peer: number(many), Text: "again"})
 	appendAll(t, s, again)
 	for _, f := range []store.Filter{{Groups: []string{"LONG"}, Peers: []zre.ID{id(2)}}, {Groups: []string{"G0"}, Peers: []zre.ID{number(many)}}} {

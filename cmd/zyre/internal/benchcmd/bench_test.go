@@ -32,7 +32,7 @@ func TestBenchSinkAndFlood(t *testing.T) {
 	wantFigures(t, sink.Stdout.String(), `whisper_rate [1-9]\d* msg/s`)
 }
 
-func TestBenchSinkThatIsStoppedFails(t *testing.T) {
+func TestBenchSinkFailsIfInterrupted(t *testing.T) {
 	sink := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), "bench", "sink", "2000")...)
 	if code := sink.Interrupt(); code != cli.ExitFailure {
 		t.Errorf("exit code %d, want %d", code, cli.ExitFailure)

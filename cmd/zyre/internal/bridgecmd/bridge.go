@@ -173,5 +173,5 @@ func say(out *console.Printer, site, state string) {
 		Type string `json:"type"`
 		Site string `json:"site"`
 	}{state, site})
-	_ = out.Flush() // reported at the end
+	_ = out.Flush() // The final Flush reports the error.
 }

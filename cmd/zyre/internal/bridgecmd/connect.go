@@ -54,7 +54,7 @@ func (c *command) connect(ctx context.Context, cmd *cobra.Command, node *zyre.No
 			reason := strings.TrimPrefix(err.Error(), "bridge: ")
 			cmd.PrintErrf("zyre: waiting for the NATS server: %s\n", console.Escape(reason))
 			out.Object(jsonWaiting{Type: "WAITING", Site: cfg.Site, Reason: reason})
-			_ = out.Flush() // reported at the end
+			_ = out.Flush() // The final Flush reports the error.
 		}
 		// Drain events while waiting, or they would pile up and slow down other nodes.
 		pause, cancel := context.WithTimeout(ctx, redialTime)

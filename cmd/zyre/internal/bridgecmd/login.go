@@ -26,7 +26,7 @@ import (
 type login struct {
 	creds, nkey, ca, cert, key loginFile
 
-	publicKey string // of nkey
+	publicKey string // the public key that belongs to nkey
 }
 
 // loginFile is a file specified by a flag or an environment variable.
@@ -202,7 +202,7 @@ func isRegular(path string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// seed returns the keys of the user in the file.
+// seed returns the NATS user's key pair, derived from the seed in the file.
 func (f *loginFile) seed() (nkeys.KeyPair, error) {
 	data, err := f.read()
 	if err != nil {

@@ -59,8 +59,8 @@ func TestSiteClustersAreIsolated(t *testing.T) {
 	}
 }
 
-// TestUsersHaveTheirSite runs a hub with the configuration file in docs/guide/sites.md.
-func TestUsersHaveTheirSite(t *testing.T) {
+// TestUsersAreRestrictedToTheirSite runs a hub with the configuration file in docs/guide/sites.md.
+func TestUsersAreRestrictedToTheirSite(t *testing.T) {
 	long.Only(t)
 	page, err := os.ReadFile("../../../../docs/guide/sites.md")
 	if err != nil {
@@ -100,7 +100,7 @@ func TestUsersHaveTheirSite(t *testing.T) {
 	}
 }
 
-func TestBridgeRefuses(t *testing.T) {
+func TestBridgeRejectsBadArguments(t *testing.T) {
 	t.Setenv("NATS_URL", "")
 	for _, args := range []string{
 		"--group CHAT --nats nats://127.0.0.1:1", "--site a --group CHAT", "--site a --nats nats://127.0.0.1:1", "--hub nowhere",

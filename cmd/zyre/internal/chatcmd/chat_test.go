@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
-func TestChatOfTwo(t *testing.T) {
+func TestChatBetweenTwoUsers(t *testing.T) {
 	port := clitest.Port(t)
 	alice := clitest.StartChat(t, port, "alice")
 	bob := clitest.StartChat(t, port, "bob")
@@ -50,7 +50,7 @@ func TestChatOfTwo(t *testing.T) {
 	}
 }
 
-func TestChatCommandsExplainThemselves(t *testing.T) {
+func TestChatCommandsPrintUsage(t *testing.T) {
 	c := clitest.StartChat(t, clitest.Port(t), "alice")
 	for _, tt := range []struct{ line, says string }{
 		{"/help", "* /w NAME TEXT   whisper; "},
@@ -116,7 +116,7 @@ func TestWhispersStayPrivate(t *testing.T) {
 	}
 }
 
-func TestPipedChatFailsWhenNobodyIsThere(t *testing.T) {
+func TestPipedChatFailsWithoutPeers(t *testing.T) {
 	code, stdout, stderr := clitest.Execute(t, "x\n", clitest.OnLoopback(clitest.Port(t), "chat", "--wait", "50ms")...)
 	if code != cli.ExitFailure || !strings.Contains(stdout, "Nobody else is in CHAT") || !strings.Contains(stderr, "lines that were not sent: ") {
 		t.Errorf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
@@ -182,7 +182,7 @@ func TestChatTruncatesLongMessages(t *testing.T) {
 	c.Want("bob whispers: " + long[:maxSaid] + "… (8192 bytes)\n")
 }
 
-func TestPipedChatWaitsForSomebody(t *testing.T) {
+func TestPipedChatWaitsForAPeer(t *testing.T) {
 	port := clitest.Port(t)
 	l, _ := clitest.StartListen(t, port, "ear", "--group", "WORK")
 	code, stdout, stderr := clitest.Execute(t, "one\ntwo", clitest.OnLoopback(port, "chat", "--name", "pipe", "--group", "WORK")...)

@@ -89,7 +89,7 @@ func TestAWhisperWaitsAndIsPrintedOnce(t *testing.T) {
 	}
 }
 
-func TestAChatWithAPageOutlastsItsInput(t *testing.T) {
+func TestAChatWithAPageKeepsRunningAfterEOF(t *testing.T) {
 	port := clitest.Port(t)
 	host := clitest.Start(t, strings.NewReader(""), clitest.OnLoopback(port, "chat", "--json", "--wait", "0s", "--web", "127.0.0.1:0")...)
 	host.Want(`{"type":"PAGE","url":"http://127.0.0.1:`)

@@ -85,7 +85,7 @@ func TestChatNeedsItsInbox(t *testing.T) {
 }
 
 // A file is sent as a snapshot, even to a member that joins later.
-func TestASentFileStays(t *testing.T) {
+func TestASentFileIsASnapshot(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	inbox := t.TempDir()

@@ -35,7 +35,7 @@ func TestAChatShowsTheNameOfAKey(t *testing.T) {
 	}
 }
 
-func TestAChatHasTheNameOfItsMember(t *testing.T) {
+func TestAChatUsesItsMemberName(t *testing.T) {
 	members := rostertest.New(t, "", "ann", "bob")
 	port := clitest.Port(t)
 	in, keys := io.Pipe()

@@ -13,7 +13,7 @@ import (
 
 var windowLine = regexp.MustCompile(`(?m)^{"type":"WINDOW","url":"(http://127\.0\.0\.1:\d+)/\?open=(\w+)"}$`)
 
-func TestOpenOutlivesItsInputAndIsFoundAgain(t *testing.T) {
+func TestOpenKeepsRunningAfterEOFAndReattaches(t *testing.T) {
 	port := clitest.Port(t)
 	args := clitest.OnLoopback(port, "chat", "--open", "--json", "--name", "ann", "--wait", "0s", "--state", t.TempDir())
 	ann := clitest.Start(t, strings.NewReader(""), args...)

@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, clitest.IgnoreProbe())
 }
 
-// A user is a command of zyre that runs other programs.
+// A user is a zyre command that uses the supervisor to run other programs.
 type user struct {
 	name    string
 	args    func(*trial) []string // up to "--"

@@ -93,7 +93,7 @@ func TestNoProcessOutlivesAKill(t *testing.T) {
 	}
 }
 
-func TestADaemonLastsAsLongAsZyre(t *testing.T) {
+func TestADaemonRunsUntilZyreExits(t *testing.T) {
 	forEach(t, []user{serve, inbox, listen}, func(r *trial) {
 		// The first process is killed with the script's process group, and so closes the pipe.
 		r.start(`command -v setsid >/dev/null || { echo skip >&8; exit; }

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
-func TestTheJobOfALeaseHasTheTerminal(t *testing.T) {
+func TestALeaseJobCanUseTheTerminal(t *testing.T) {
 	if signal.Ignored(syscall.SIGHUP) || signal.Ignored(syscall.SIGINT) {
 		t.Skip("zyre would think that it was started by nohup")
 	}
@@ -34,7 +34,7 @@ func TestTheJobOfALeaseHasTheTerminal(t *testing.T) {
 	})
 }
 
-func TestTheJobOfALeaseMayBeSetsid(t *testing.T) {
+func TestALeaseJobCanCallSetsid(t *testing.T) {
 	forEach(t, []user{hold}, func(r *trial) {
 		r.start(`exec setsid sh -c 'exit 3'`)
 		r.wantExit(3)

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// Bash without the package bash-completion splits a command line as cobra's script wants.
+// Even without the bash-completion package, bash must split a command line as cobra's script
+// expects.
 func TestBashSplitsTheLine(t *testing.T) {
 	bash, err := exec.LookPath("bash")
 	if err != nil {

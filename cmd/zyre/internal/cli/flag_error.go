@@ -18,7 +18,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		return console.Usagef("--%s %w", bad.GetFlag().Name, badValue(bad.GetValue(), bad.Unwrap()))
 	}
 	if cmd.HasSubCommands() && cmd.Flags().NArg() > 0 {
-		return NoSuchCommand(cmd, cmd.Flags().Args()) // its flags are unknown too
+		return NoSuchCommand(cmd, cmd.Flags().Args()) // the real mistake is the unknown subcommand
 	}
 	if unknown := (*pflag.NotExistError)(nil); errors.As(err, &unknown) && takesText(cmd) {
 		return console.Usagef("%w; put -- before text that begins with a dash", err)

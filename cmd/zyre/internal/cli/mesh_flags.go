@@ -54,8 +54,8 @@ type MeshFlags struct {
 	secure       bool // set by Config
 	listen       string
 	peers        []string
-	gossipTo     []string // hubs
-	gossipAt     []string // where this node is a hub
+	gossipTo     []string // gossip hubs to connect to
+	gossipAt     []string // addresses at which this node serves as a gossip hub
 	paths        PathFlags
 	swim         swimFlags
 	security     SecurityFlags
@@ -67,7 +67,7 @@ type MeshFlags struct {
 	Discard      bool              // the command receives no messages itself
 	Limits       zyre.Limits       // of the node
 	Brief        bool              // sets BriefHeader
-	command      string            // its name
+	command      string            // the name of the command
 	flags        *pflag.FlagSet    // the flag set in which Add registered the flags
 	ID           zyre.ID           // if nonzero, the node's ID, unless --id-file overrides it
 }
@@ -156,7 +156,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	case f.interval == 0 || f.evasive == 0 || f.expired == 0:
 		return zyre.Config{}, console.Usagef("--interval, --evasive and --expired must be greater than 0")
 	}
-	f.leaveTimesToLowPower(&cfg)
+	f.applyLowPowerDefaults(&cfg)
 	if err := cfg.Check(); err != nil {
 		return zyre.Config{}, configError(f.flags, err)
 	}
@@ -179,8 +179,9 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 	return cfg, err
 }
 
-// leaveTimesToLowPower clears the intervals that no flag has set, because explicit values in a Config override LowPower.
-func (f *MeshFlags) leaveTimesToLowPower(cfg *zyre.Config) {
+// applyLowPowerDefaults clears the intervals that no flag has set, because explicit values in a
+// Config override LowPower.
+func (f *MeshFlags) applyLowPowerDefaults(cfg *zyre.Config) {
 	if !f.lowPower {
 		return
 	}

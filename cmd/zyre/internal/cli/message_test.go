@@ -13,7 +13,7 @@ import (
 )
 
 // An error states the problem once, in terms of the command line.
-func TestMessagesAreForUsers(t *testing.T) {
+func TestErrorsUseCommandLineTerms(t *testing.T) {
 	_, noKey := curve.ParseKey("abc")
 	for _, c := range []struct {
 		err  error

@@ -87,9 +87,9 @@ func (c *peerTracker) state() (news []mismatch.Kind, lastExit time.Time) {
 	return mismatch.Kinds, c.lastExit
 }
 
-// ReportMismatches reports once if node has no peers because its security settings do not match those of nearby
-// nodes. It does so after a few seconds without peers, or in stop if the node never connected to one. The hint
-// goes to ShowHint, or to w.
+// ReportMismatches prints a hint, once, if node has no peers because its security settings do not
+// match those of nearby nodes. It does so after a few seconds without peers, or in stop if the node
+// never connected to one. The hint goes to ShowHint, or to w.
 func (f *MeshFlags) ReportMismatches(node *zyre.Node, w io.Writer) (stop func()) {
 	c := peerTracker{node: node, exit: make(chan struct{}, 1), siblings: map[zyre.ID]bool{}}
 	unobserve := node.Observe(zyre.Observer{Event: c.observe, Present: true})

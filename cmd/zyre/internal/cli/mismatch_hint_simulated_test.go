@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// stay returns a program that runs a node from one time until another.
-func stay(cfg zyre.Config, from, until time.Duration) zyretest.Program {
+// runNodeBetween returns a program that runs a node from one time until another.
+func runNodeBetween(cfg zyre.Config, from, until time.Duration) zyretest.Program {
 	return func(ctx context.Context, _ string) error {
 		time.Sleep(from)
 		node, err := zyre.Start(ctx, cfg)
@@ -93,7 +93,7 @@ func TestACommandWithoutPeersReportsWhy(t *testing.T) {
 		"open there":            {member, zyre.Config{}, "this node is secure, and the other side is not. Invite"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			other := stay(tt.other, 0, 20*time.Second)
+			other := runNodeBetween(tt.other, 0, 20*time.Second)
 			isOnce := func(s string) bool { return strings.Count(s, "\n") == 1 && strings.Contains(s, tt.want) }
 			if during, atEnd := hintsAmong(t, tt.self, 10*time.Second, other); !isOnce(during) || atEnd != "" {
 				t.Errorf("a lasting command says %q, and at its end %q", during, atEnd)
@@ -112,10 +112,10 @@ func TestNoHintWithoutAReason(t *testing.T) {
 	joining.Security.Cert = ours.Config("gw").Security.Cert
 	for name, others := range map[string][]zyretest.Program{
 		"nobody is there":           nil,
-		"the peer leaves":           {stay(ours.Config("gw"), 0, 5*second)},
-		"strangers beside a peer":   {stay(ours.Config("gw"), 0, 50*second), stay(zyre.Config{}, 0, 50*second), stay(withSecret("code"), 0, 50*second)},
-		"a listed device joins":     {stay(ours.Config(rostertest.Owner), 2*second, 20*second), stay(joining, 5*second, 10*second)},
-		"an invitation comes, goes": {stay(ours.Config("gw"), 5*second, 10*second), stay(withSecret("code"), 4900*time.Millisecond, 10100*time.Millisecond)},
+		"the peer leaves":           {runNodeBetween(ours.Config("gw"), 0, 5*second)},
+		"strangers beside a peer":   {runNodeBetween(ours.Config("gw"), 0, 50*second), runNodeBetween(zyre.Config{}, 0, 50*second), runNodeBetween(withSecret("code"), 0, 50*second)},
+		"a listed device joins":     {runNodeBetween(ours.Config(rostertest.Owner), 2*second, 20*second), runNodeBetween(joining, 5*second, 10*second)},
+		"an invitation comes, goes": {runNodeBetween(ours.Config("gw"), 5*second, 10*second), runNodeBetween(withSecret("code"), 4900*time.Millisecond, 10100*time.Millisecond)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if during, atEnd := hintsAmong(t, ours.Config(rostertest.Owner), 40*second, others...); during+atEnd != "" {
@@ -128,8 +128,8 @@ func TestNoHintWithoutAReason(t *testing.T) {
 func TestACommandReportsWhyItLostItsPeers(t *testing.T) {
 	ours := rostertest.New(t, "", "gw")
 	gw := ours.Config("gw")
-	before := stay(gw, 0, 5*time.Second)
-	after := stay(withKeyring(t, gw), 6*time.Second, 40*time.Second)
+	before := runNodeBetween(gw, 0, 5*time.Second)
+	after := runNodeBetween(withKeyring(t, gw), 6*time.Second, 40*time.Second)
 	if during, _ := hintsAmong(t, ours.Config(rostertest.Owner), 30*time.Second, before, after); !strings.Contains(during, "was removed") {
 		t.Errorf("the command says %q", during)
 	}
@@ -138,8 +138,8 @@ func TestACommandReportsWhyItLostItsPeers(t *testing.T) {
 func TestNodesOfTheSameMemberDoNotHideARefusal(t *testing.T) {
 	ours := rostertest.New(t, "", "gw")
 	self := ours.Config(rostertest.Owner)
-	refusing := stay(withKeyring(t, ours.Config("gw")), 0, 9*time.Second)
-	_, atEnd := hintsAmong(t, self, 2*time.Second, refusing, stay(self, 0, 9*time.Second), stay(zyre.Config{}, 0, 9*time.Second))
+	refusing := runNodeBetween(withKeyring(t, ours.Config("gw")), 0, 9*time.Second)
+	_, atEnd := hintsAmong(t, self, 2*time.Second, refusing, runNodeBetween(self, 0, 9*time.Second), runNodeBetween(zyre.Config{}, 0, 9*time.Second))
 	if !strings.HasPrefix(atEnd, "found a node at 10.") || !strings.Contains(atEnd, "was removed") || strings.Count(atEnd, "\n") != 1 {
 		t.Errorf("the command says %q", atEnd)
 	}

@@ -36,8 +36,8 @@ const rosterSyncTimeout = 500 * time.Millisecond
 // otherSecurity are the flags that take the place of a roster.
 var otherSecurity = []string{"cert", "allow", "secret-file"}
 
-// ownMeshes are the commands that create their own meshes, and ignore the default roster.
-var ownMeshes = []string{"demo", "bench", "tester"}
+// privateMeshCommands are the commands that create their own meshes, and ignore the default roster.
+var privateMeshCommands = []string{"demo", "bench", "tester"}
 
 // DefaultRoster returns the directory that applies without --roster, or "" if the user has no configuration
 // directory. Tests replace the function, so that they ignore the developer's roster.
@@ -108,7 +108,7 @@ func (f *SecurityFlags) chooseRoster() (string, error) {
 		return "", console.Usagef("%s and %s cannot be used together: both control who may join", Source(fs, "roster"), Source(fs, other.Name))
 	}
 	dir := f.roster
-	if dir == "" && !f.makesOwnMesh() && DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember() {
+	if dir == "" && !f.usesPrivateMesh() && DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember() {
 		dir = DefaultRoster()
 	}
 	switch {
@@ -135,12 +135,12 @@ func (f *SecurityFlags) otherSecurity() *pflag.Flag {
 	return found
 }
 
-func (f *SecurityFlags) makesOwnMesh() bool {
+func (f *SecurityFlags) usesPrivateMesh() bool {
 	top := f.cmd
 	for top.HasParent() && top.Parent().HasParent() {
 		top = top.Parent()
 	}
-	return slices.Contains(ownMeshes, top.Name())
+	return slices.Contains(privateMeshCommands, top.Name())
 }
 
 // rosterSecurity returns the security of a member's node.

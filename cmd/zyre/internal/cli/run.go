@@ -63,7 +63,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 		return exit.Code // the command has printed why
 	}
 	err = configError(cmd.Flags(), err)
-	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(console.Message(err))) // it may quote a peer or a plan
+	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(console.Message(err))) // the error may quote untrusted text
 	if usage := (*console.UsageError)(nil); errors.As(err, &usage) {
 		_, _ = fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())
 		return ExitUsage

@@ -16,7 +16,7 @@ func (f *MeshFlags) Secrets() secrets.Set {
 func (f *SecurityFlags) secretPaths() []string {
 	paths := []string{f.secret, f.roster, DefaultRoster()}
 	if f.cert != "" {
-		paths = append(paths, secretHalf(f.cert))
+		paths = append(paths, secretKeyFile(f.cert))
 	}
 	if path, err := publisherKeyPath(); err == nil {
 		paths = append(paths, path)
@@ -24,8 +24,8 @@ func (f *SecurityFlags) secretPaths() []string {
 	return paths
 }
 
-// secretHalf returns the file from which curve.Load reads the secret key of a certificate.
-func secretHalf(cert string) string {
+// secretKeyFile returns the file from which curve.Load reads the secret key of a certificate.
+func secretKeyFile(cert string) string {
 	if _, err := os.Stat(cert + "_secret"); err == nil {
 		return cert + "_secret"
 	}

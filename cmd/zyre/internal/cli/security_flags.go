@@ -22,9 +22,9 @@ type SecurityFlags struct {
 
 	cert       string
 	allow      string
-	known      string // file
-	secret     string // its file
-	roster     string // its directory
+	known      string // path of the file
+	secret     string // path of the passphrase file
+	roster     string // path of the roster directory
 	usedRoster string
 	cmd        *cobra.Command
 	flags      *pflag.FlagSet
@@ -87,8 +87,8 @@ func (f *SecurityFlags) Security() (*zyre.Security, error) {
 	return s, nil
 }
 
-// readSecret reads the passphrase in a file: all bytes except the line ending.
-// Package zyre normalizes them.
+// readSecret reads the passphrase in a file: all bytes except the line ending. Package zyre
+// normalizes them.
 func readSecret(path string) (string, error) {
 	text, err := textfile.Bytes(path, maxSecret, textfile.OwnerReads)
 	if err != nil {

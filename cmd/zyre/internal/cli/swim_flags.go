@@ -16,8 +16,8 @@ import (
 // swimFlags are the flags for discovery with SWIM.
 type swimFlags struct {
 	at   string   // where to listen
-	join []string // seeds
-	key  string   // its file
+	join []string // addresses of seed nodes
+	key  string   // path of the key file
 }
 
 func (f *swimFlags) add(fs *pflag.FlagSet) {

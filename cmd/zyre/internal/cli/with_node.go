@@ -56,8 +56,9 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 // Reporter returns the reporter of the node that WithNode has started.
 func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
 
-// AwaitConnections extends a wait while the node is connecting to a discovered peer. It does not wait for a dial
-// that has failed, or that takes longer than a round-trip time of 1 s would explain.
+// AwaitConnections extends a wait for peers while the node is connecting to a discovered peer. It
+// does not wait for a dial that has failed, or that takes longer than a round-trip time of 1 s
+// would explain.
 func (f *MeshFlags) AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	lookup.FinishMeetings(ctx, node, wait, f.secure)
 }

@@ -76,7 +76,7 @@ func TestCheckFailsOnAProblem(t *testing.T) {
 	}
 }
 
-func TestDoctorOfAHealthyMesh(t *testing.T) {
+func TestDoctorOnAHealthyMesh(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	_, id := clitest.StartListen(t, port, "bob")

@@ -159,7 +159,7 @@ func TestFilemqServerClosesARevokedClient(t *testing.T) {
 	}
 }
 
-func TestIdleClientGivesUpOnAnUnreachableServer(t *testing.T) {
+func TestIdleClientTimesOutOnAnUnreachableServer(t *testing.T) {
 	r := clitest.Start(t, nil, "filemq", "client", "--connect", "tcp://127.0.0.1:1", "--subscribe", "/", "--inbox", t.TempDir(), "--idle", "300ms")
 	if code := r.Exit(); code != cli.ExitFailure || !strings.Contains(r.Stderr.String(), "could not subscribe at tcp://127.0.0.1:1: ") {
 		t.Errorf("exit code %d, stderr %q", code, r.Stderr)

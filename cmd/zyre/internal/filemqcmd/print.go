@@ -155,10 +155,10 @@ func (p *filePrinter) clear() {
 
 // fileFeed passes events from a server or client to the printer.
 type fileFeed struct {
-	client *filemq.Client // nil for a server
-	moved  int64          // bytes transferred as of the last check
-	events chan filemq.Event
-	ended  chan struct{}
+	client      *filemq.Client // nil for a server
+	transferred int64          // bytes transferred as of the last check
+	events      chan filemq.Event
+	ended       chan struct{}
 }
 
 func newFileFeed() *fileFeed {
@@ -191,10 +191,10 @@ func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*fil
 			// not reset it.
 			if idle > 0 && (quiet == nil || ev.Kind != filemq.Disconnected) {
 				quiet = time.After(idle)
-				f.movedSince()
+				f.newlyTransferred()
 			}
 		case <-quiet:
-			if f.movedSince() < minMoved+int64(idle/time.Second)*heartbeatRate {
+			if f.newlyTransferred() < minTransferred+int64(idle/time.Second)*heartbeatRate {
 				return nil
 			}
 			quiet = time.After(idle)
@@ -205,17 +205,17 @@ func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*fil
 }
 
 // A client that is still receiving a long message is not idle. It counts as active if it
-// transferred minMoved bytes beyond heartbeat traffic, which is under heartbeatRate bytes per
+// transferred minTransferred bytes beyond heartbeat traffic, which is under heartbeatRate bytes per
 // second.
 const (
-	minMoved      = 1 << 10
-	heartbeatRate = 32
+	minTransferred = 1 << 10
+	heartbeatRate  = 32
 )
 
-// movedSince returns how many bytes the client has transferred since the last call.
-func (f *fileFeed) movedSince() int64 {
-	before := f.moved
+// newlyTransferred returns how many bytes the client has transferred since the last call.
+func (f *fileFeed) newlyTransferred() int64 {
+	before := f.transferred
 	in, out := f.client.Moved()
-	f.moved = in + out
-	return f.moved - before
+	f.transferred = in + out
+	return f.transferred - before
 }

@@ -29,8 +29,8 @@ func (l *lastLogRecord) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// why returns the last reason, preceded by a colon, or "".
-func (l *lastLogRecord) why() string {
+// reasonSuffix returns the last reason, preceded by a colon, or "".
+func (l *lastLogRecord) reasonSuffix() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.info == "" {

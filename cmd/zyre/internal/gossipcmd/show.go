@@ -129,7 +129,7 @@ func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples 
 		case <-poll.C:
 		case <-ctx.Done():
 			if !reached {
-				return nil, "cannot reach " + hub + last.why(), nil
+				return nil, "cannot reach " + hub + last.reasonSuffix(), nil
 			}
 			return client.Tuples(), "", nil
 		}

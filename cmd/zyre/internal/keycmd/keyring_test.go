@@ -43,11 +43,11 @@ func must(t *testing.T, args ...string) string {
 
 func TestKeyringFilesAndDirectories(t *testing.T) {
 	dir, public := keyPairs(t, "alice", "bob")
-	folder := filepath.Join(dir, "folder")
-	if err := os.Mkdir(folder, 0o700); err != nil {
+	keyDir := filepath.Join(dir, "folder")
+	if err := os.Mkdir(keyDir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	for _, ring := range []string{filepath.Join(dir, "file"), folder} {
+	for _, ring := range []string{filepath.Join(dir, "file"), keyDir} {
 		must(t, "keyring", "allow", ring, filepath.Join(dir, "alice"))
 		must(t, "keyring", "allow", ring, public["bob"], "robert")
 		must(t, "keyring", "allow", ring, public["bob"], "again")
@@ -140,9 +140,9 @@ func TestKeysThatLookLikeFlags(t *testing.T) {
 	must(t, "keyring", "revoke", ring, key)
 }
 
-func TestKeyMistakes(t *testing.T) {
+func TestKeyCommandErrors(t *testing.T) {
 	dir, _ := keyPairs(t, "alice")
-	alice, folder := filepath.Join(dir, "alice"), t.TempDir()
+	alice, keyDir := filepath.Join(dir, "alice"), t.TempDir()
 	for _, tt := range []struct {
 		code int
 		want string
@@ -152,7 +152,7 @@ func TestKeyMistakes(t *testing.T) {
 		{cli.ExitUsage, "--name", []string{"keygen", filepath.Join(dir, "new"), "--name", "two\nlines"}},
 		{cli.ExitUsage, "neither a file nor a key", []string{"keyring", "allow", "ring", "nobody"}},
 		{cli.ExitUsage, "requires a subcommand: list, allow or revoke", []string{"keyring"}},
-		{cli.ExitUsage, "cannot be used as a file name", []string{"keyring", "allow", folder, alice, "../alice"}},
+		{cli.ExitUsage, "cannot be used as a file name", []string{"keyring", "allow", keyDir, alice, "../alice"}},
 		{cli.ExitUsage, "control", []string{"keyring", "allow", filepath.Join(dir, "ring"), alice, "a\nb"}},
 		{cli.ExitFailure, syscall.ENOENT.Error(), []string{"keyring", "list", filepath.Join(dir, "none")}},
 		{cli.ExitFailure, "line 1", []string{"keyring", "allow", writeFile(t, "junk", 0o600), alice}},

@@ -20,15 +20,15 @@ import (
 
 // A holder is one run of "lease hold".
 type holder struct {
-	flags   cli.MeshFlags
-	voters  []string
-	wait    time.Duration
-	cmd     *cobra.Command
-	name    string
-	command []string
-	jobs    *execute.Supervisor
-	again   context.Context // canceled by the second signal
-	ran     bool            // the command has been started at least once
+	flags        cli.MeshFlags
+	voters       []string
+	wait         time.Duration
+	cmd          *cobra.Command
+	name         string
+	command      []string
+	jobs         *execute.Supervisor
+	secondSignal context.Context // canceled by the second signal
+	ran          bool            // the command has been started at least once
 }
 
 func newHold() *cobra.Command {
@@ -108,7 +108,7 @@ func (h *holder) run() error {
 		return err
 	}
 	lifecycle.CatchUrgentSignals(h.cmd.Context())
-	h.again = lifecycle.SecondSignal(h.cmd.Context())
+	h.secondSignal = lifecycle.SecondSignal(h.cmd.Context())
 	h.jobs = execute.NewSupervisor()
 	defer h.jobs.Close()
 	h.flags.Discard = true
@@ -131,7 +131,7 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Pr
 		if err != nil {
 			return h.endOfWait(ctx, err)
 		}
-		h.say(out, "HOLD", term)
+		h.reportTerm(out, "HOLD", term)
 		err = h.runJob(ctx, term)
 		closeErr := lifecycle.CloseInTime(term)
 		lost := errors.Is(err, lease.ErrLost) || errors.Is(err, execute.ErrOverdue)
@@ -142,17 +142,17 @@ func (h *holder) runInTerms(ctx context.Context, l *lease.Lease, out *console.Pr
 		case errors.Is(err, errNotStarted):
 			return h.endOfWait(ctx, ctx.Err())
 		case errors.Is(err, access.ErrDenied):
-			h.say(out, "LOST", term)
+			h.reportTerm(out, "LOST", term)
 			return fmt.Errorf("the command was stopped: %w", err)
 		case lost && ctx.Err() != nil:
 			return fmt.Errorf("the command was stopped: %w", lease.ErrLost)
 		case lost:
-			h.say(out, "LOST", term)
+			h.reportTerm(out, "LOST", term)
 			continue
 		case err != nil && !hasFailed:
 			return err
 		case ctx.Err() == nil:
-			h.say(out, "END", term)
+			h.reportTerm(out, "END", term)
 		}
 		if hasFailed {
 			return &cli.ExitError{Code: failed.Code}
@@ -181,9 +181,9 @@ var termMessages = map[string]string{
 	"LOST": "a quorum did not renew the lease in time: this node has lost",
 }
 
-// say reports a change in a term. Without --json it writes to standard error, which leaves standard
-// output to the command.
-func (h *holder) say(out *console.Printer, what string, term *lease.Term) {
+// reportTerm prints a change in the state of a term. Without --json it writes to standard error,
+// which leaves standard output to the command.
+func (h *holder) reportTerm(out *console.Printer, what string, term *lease.Term) {
 	message := termMessages[what]
 	if what == "LOST" && errors.Is(context.Cause(term.Context()), access.ErrDenied) {
 		message = "the roster's rules have changed: this node has lost"
@@ -196,5 +196,5 @@ func (h *holder) say(out *console.Printer, what string, term *lease.Term) {
 		Lease string `json:"lease"`
 		Epoch uint64 `json:"epoch"`
 	}{what, h.name, term.Epoch()})
-	_ = out.Flush() // reported at the end
+	_ = out.Flush() // The final Flush reports the error.
 }

@@ -37,7 +37,7 @@ func TestBadNamesAreRefused(t *testing.T) {
 	}
 }
 
-func TestHoldGivesUp(t *testing.T) {
+func TestHoldTimesOut(t *testing.T) {
 	code, _, stderr := clitest.Execute(t, "", holdArgs(t, clitest.Port(t), "job", "--voter", nobody, "--wait", "100ms")...)
 	if code != cli.ExitFailure || !strings.Contains(stderr, "lease not acquired within 100ms") {
 		t.Errorf("exit code %d, %s", code, stderr)
@@ -59,7 +59,7 @@ func TestHoldReportsWhyItWaitsAndFailsIfStopped(t *testing.T) {
 		t.Errorf("exit code %d, %s", code, h.Stderr)
 	}
 
-	// The voter reports its own trouble.
+	// The voter reports an invalid file.
 	if err := os.WriteFile(file, []byte("my notes"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -58,7 +58,7 @@ func (h *holder) passSignals(ctx, running context.Context, signals chan<- os.Sig
 		case <-slow:
 			slow = nil
 			h.cmd.PrintErrln("zyre: waiting for the command to exit; another Ctrl-C or SIGTERM kills it")
-		case <-h.again.Done():
+		case <-h.secondSignal.Done():
 			signals <- os.Kill
 			return
 		case <-running.Done():

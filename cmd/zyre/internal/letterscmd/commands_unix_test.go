@@ -41,7 +41,7 @@ func TestTries(t *testing.T) {
 	m.want(cli.ExitOK, "rejected after attempt 2 failed", "letters ls", "bob")
 }
 
-func TestALetterLeavesACommandThatFails(t *testing.T) {
+func TestALetterFailsOverFromAFailingCommand(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	broken := m.inbox("broken", "broken", "--service", "print", "--", "false")

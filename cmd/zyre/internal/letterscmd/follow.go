@@ -22,7 +22,7 @@ const unacknowledged = "the receiver has not acknowledged the letter yet: it sta
 func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error) {
 	p.out = console.NewPrinter(p.cmd.OutOrStdout(), p.flags.JSON)
 	if p.key == "" {
-		if err := p.consultFlags(); err != nil {
+		if err := p.applyPolicy(); err != nil {
 			return nil, err
 		}
 	}
@@ -68,7 +68,7 @@ func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error)
 
 // leave reports the letter as queued, without waiting for its outcome.
 func (p *poster) leave() error {
-	obstacle := p.obstacle()
+	obstacle := p.blockingFailure()
 	if obstacle != "" {
 		p.out.Linef("%s", console.Escape(obstacle))
 	}
@@ -102,5 +102,5 @@ func (p *poster) idleTimeout(longRunning bool) time.Duration {
 	if longRunning {
 		return p.wait
 	}
-	return p.wait + min(p.wait, noticeTime)
+	return p.wait + min(p.wait, pickupDelay)
 }

@@ -24,8 +24,8 @@ func (p *poster) addressMember(policy *access.Policy) {
 	p.name = ""
 }
 
-// consultFlags applies the roster or keyring to a letter that another program will send.
-func (p *poster) consultFlags() error {
+// applyPolicy applies the roster or keyring to a letter that another program will send.
+func (p *poster) applyPolicy() error {
 	policy, own, err := p.flags.Policy()
 	if err != nil {
 		return err
@@ -55,8 +55,8 @@ func (s *sender) receivers() (_ []zyre.Peer, refusal error) {
 	return lookup.Servers(s.node, meant, s.service(), s.letter.Body)
 }
 
-// absence explains why no receiver is available.
-func (s *sender) absence() string {
+// whyUnavailable explains why no receiver is available.
+func (s *sender) whyUnavailable() string {
 	if _, refusal := s.receivers(); refusal != nil {
 		return console.Escape(refusal.Error())
 	}

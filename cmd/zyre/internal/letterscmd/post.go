@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	// noticeTime is the maximum time that a program with the box open needs to notice a new letter.
-	noticeTime = time.Second
+	// pickupDelay is the maximum time that a program with the box open needs to notice a new letter.
+	pickupDelay = time.Second
 	// minWait is the minimum time that a post waits after taking over a box, unless --wait is shorter.
 	minWait = time.Second
 )
@@ -88,7 +88,7 @@ type poster struct {
 	typed         string    // the receiver as the user typed it
 	name          string    // the receiver's name, if the box has to resolve it
 	key           string    // empty until the letter is in the box
-	lastProgress  time.Time // when this letter or an earlier one last made progress
+	lastProgress  time.Time // when this letter, or an earlier one in its chain, last made progress
 
 	// These change when the post takes over the box.
 	file *boxfile.File
@@ -215,7 +215,7 @@ func (p *poster) printOutcome(waiting string) error {
 		p.out.Linef("delivered%s", suffix(answer))
 	case boxfile.Waiting, boxfile.Sent:
 		r.State = boxfile.Waiting
-		r.Reason = p.obstacle()
+		r.Reason = p.blockingFailure()
 		p.out.Linef("%s%s", waiting, suffix([]byte(r.Reason)))
 	case boxfile.Failed:
 		err = boxfile.Refusal(reason)
@@ -228,8 +228,8 @@ func (p *poster) printOutcome(waiting string) error {
 	return errors.Join(err, p.out.Flush())
 }
 
-// obstacle returns the failure that is blocking the letter, or "".
-func (p *poster) obstacle() string {
+// blockingFailure returns the failure that is blocking the letter, or "".
+func (p *poster) blockingFailure() string {
 	head, err := p.pending()
 	switch {
 	case err != nil:

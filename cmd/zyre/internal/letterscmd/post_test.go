@@ -115,7 +115,7 @@ func TestANameSelectsTheNodeThatReceivesLetters(t *testing.T) {
 	}
 }
 
-func TestImpossibleReceiversAreRefused(t *testing.T) {
+func TestInvalidReceiversAreRejected(t *testing.T) {
 	t.Parallel()
 	m := newMesh(t)
 	for _, to := range []string{"@print.color", "@", "@inbox", "", strings.Repeat("0", 32), strings.Repeat("x", 256)} {

@@ -20,8 +20,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// renameTime is how long a post waits for its box to reassign a name that a new node is using.
-const renameTime = 2 * time.Second
+// reassignTimeout is how long a post waits for its box to reassign a name that a new node is using.
+const reassignTimeout = 2 * time.Second
 
 // A sender is a post that has the box open itself.
 type sender struct {
@@ -46,8 +46,8 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 			return err
 		}
 	}
-	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isConnected() || s.hasNamesake() }) // On a timeout, the letter stays in the box.
-	for began := time.Now(); !s.isConnected() && s.hasNamesake() && time.Since(began) < renameTime; {
+	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isConnected() || s.hasPeerWithName() }) // On a timeout, the letter stays in the box.
+	for began := time.Now(); !s.isConnected() && s.hasPeerWithName() && time.Since(began) < reassignTimeout; {
 		if lifecycle.Pause(ctx, postbox.PollTime) != nil {
 			break
 		}
@@ -56,7 +56,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 		}
 	}
 	if !s.isConnected() {
-		return s.printOutcome(s.absence() + ": the letter stays in the box")
+		return s.printOutcome(s.whyUnavailable() + ": the letter stays in the box")
 	}
 	if err := s.awaitAnswer(ctx); err != nil {
 		return err
@@ -135,8 +135,8 @@ func (s *sender) isConnected() bool {
 	return there
 }
 
-// hasNamesake reports whether a peer with the receiver's name receives letters.
-func (s *sender) hasNamesake() bool {
+// hasPeerWithName reports whether a peer with the receiver's name receives letters.
+func (s *sender) hasPeerWithName() bool {
 	return s.name != "" && slices.ContainsFunc(s.inboxes(), func(p zyre.Peer) bool { return p.Name == s.name })
 }
 

@@ -137,7 +137,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		defer p.close()
 		shown = p.page
-		cfg.Sink = shownSink{pruned, shown, &waiting}
+		cfg.Sink = pageSink{pruned, shown, &waiting}
 		web = p.url
 	}
 	defer collect.WatchPauses(ctx, s, shown, cfg.Logger)()

@@ -23,8 +23,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// forgetful is the index of the reporter that keeps only its last 64 records.
-const forgetful = 3
+// smallBufferReporter is the index of the reporter that keeps only its last 64 records.
+const smallBufferReporter = 3
 
 // reporters starts n nodes whose applications write logs.
 func reporters(t *testing.T, port string, n int) (nodes []*zyre.Node, logs []*slog.Logger) {
@@ -39,7 +39,7 @@ func reporters(t *testing.T, port string, n int) (nodes []*zyre.Node, logs []*sl
 			t.Fatal(err)
 		}
 		o := zrelog.Options{}
-		if i == forgetful {
+		if i == smallBufferReporter {
 			o.Records = 64
 		}
 		r := zrelog.Attach(node, o)
@@ -143,7 +143,7 @@ func TestCollectorIsKilled(t *testing.T) {
 		if missing != k.lost {
 			t.Errorf("%s: %d of %d records are missing, GAPs say %d", n.Name(), missing, k.newest, k.lost)
 		}
-		if (missing > 0) != (i == forgetful) {
+		if (missing > 0) != (i == smallBufferReporter) {
 			t.Errorf("%s: %d of %d records are missing", n.Name(), missing, k.newest)
 		}
 	}

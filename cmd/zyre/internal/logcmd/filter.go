@@ -127,7 +127,7 @@ func parseWhen(s string, now time.Time) (time.Time, error) {
 		return time.Time{}, nil
 	}
 	span := strings.TrimPrefix(s, "-")
-	if d, err := units.Duration(span); err == nil && d >= 0 && strings.ContainsFunc(span, unicode.IsLetter) { // 2026 is a year
+	if d, err := units.Duration(span); err == nil && d >= 0 && strings.ContainsFunc(span, unicode.IsLetter) { // a bare number is not a duration
 		return now.Add(-d), nil
 	}
 	for _, form := range timeForms {
@@ -135,7 +135,7 @@ func parseWhen(s string, now time.Time) (time.Time, error) {
 			return t, nil
 		}
 	}
-	for _, form := range []string{"15:04", "15:04:05"} { // today
+	for _, form := range []string{"15:04", "15:04:05"} { // a time without a date means today
 		if t, err := time.ParseInLocation(form, s, time.Local); err == nil {
 			y, m, d := now.Local().Date()
 			return time.Date(y, m, d, t.Hour(), t.Minute(), t.Second(), t.Nanosecond(), time.Local), nil

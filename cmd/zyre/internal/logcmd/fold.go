@@ -116,10 +116,10 @@ func (s *tailSink) fold(ctx context.Context) {
 			if s.err == nil {
 				s.err = err
 			}
-			enough := s.err != nil || s.most > 0 && s.printed >= s.most
+			enough := s.err != nil || s.limit > 0 && s.printed >= s.limit
 			s.hold.Unlock()
 			if enough {
-				s.enough()
+				s.stop()
 				return
 			}
 		}

@@ -163,14 +163,14 @@ func (w *waitingSince) get() time.Time {
 	return time.Time{}
 }
 
-// shownSink is a store that passes new records on to the page.
-type shownSink struct {
+// pageSink is a store that passes new records on to the page.
+type pageSink struct {
 	store.Store
 	page    *page.Page
 	waiting *waitingSince
 }
 
-func (s shownSink) Append(ctx context.Context, records []zrelog.Record) error {
+func (s pageSink) Append(ctx context.Context, records []zrelog.Record) error {
 	now := time.Now()
 	s.waiting.since.CompareAndSwap(nil, &now) // A retry keeps the time of the first attempt.
 	err := s.Store.Append(ctx, records)

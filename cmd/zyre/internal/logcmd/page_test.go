@@ -105,7 +105,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-// A page that is served at all addresses announces one that can be opened.
+// A page that listens on all addresses prints a URL that can be opened.
 func TestURLOfAllAddresses(t *testing.T) {
 	for _, ip := range []net.IP{net.IPv4zero, net.IPv6unspecified} {
 		at, err := url.Parse(pageURL(&net.TCPAddr{IP: ip, Port: 8085}))

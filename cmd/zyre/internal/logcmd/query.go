@@ -50,7 +50,7 @@ can match any of its values.`,
 					return foldLog(ctx, s, f, limit, first, cmd.OutOrStdout())
 				}
 				out := form.printer(cmd.OutOrStdout())
-				more, err := upTo(ctx, s, f, limit, first, func(e *store.Entry) { out.record(&e.Record) })
+				more, err := eachRecord(ctx, s, f, limit, first, func(e *store.Entry) { out.record(&e.Record) })
 				if err := errors.Join(err, out.flush()); err != nil {
 					return err
 				}
@@ -71,12 +71,12 @@ can match any of its values.`,
 	return cmd
 }
 
-// upTo calls see for at most limit records, the first or the last ones by time, and
+// eachRecord calls see for at most limit records, the first or the last ones by time, and
 // reports whether there are more.
-func upTo(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, see func(*store.Entry)) (more bool, err error) {
+func eachRecord(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, see func(*store.Entry)) (more bool, err error) {
 	if f.Oldest = first; !first {
 		var from store.Cursor
-		if from, more, err = placeOf(ctx, s, f, limit); err != nil || from.IsZero() {
+		if from, more, err = cursorOfLast(ctx, s, f, limit); err != nil || from.IsZero() {
 			return false, err
 		}
 		f.Oldest = true
@@ -96,9 +96,9 @@ func upTo(ctx context.Context, s store.Store, f store.Filter, limit int, first b
 	return more, nil
 }
 
-// placeOf returns the cursor of the oldest of the last limit records, and whether older ones exist.
+// cursorOfLast returns the cursor of the oldest of the last limit records, and whether older ones exist.
 // It keeps only one record in memory.
-func placeOf(ctx context.Context, s store.Store, f store.Filter, limit int) (place store.Cursor, more bool, err error) {
+func cursorOfLast(ctx context.Context, s store.Store, f store.Filter, limit int) (place store.Cursor, more bool, err error) {
 	f.Limit = limit + 1
 	n := 0
 	for e, err := range store.All(ctx, s, f) {

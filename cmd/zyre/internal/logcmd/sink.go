@@ -11,11 +11,11 @@ import (
 
 // tailSink prints the records that it receives.
 type tailSink struct {
-	out    *console.Printer
-	pal    console.Palette
-	show   *recordFilter
-	enough func() // stops the command
-	most   int    // record limit; 0 means none
+	out   *console.Printer
+	pal   console.Palette
+	show  *recordFilter
+	stop  func() // stops the command
+	limit int    // record limit; 0 means none
 
 	facts    *foldPrinter // prints merged rows instead of records; nil without --fold
 	timeline *story.Story // guarded by hold
@@ -32,7 +32,7 @@ func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 	defer s.hold.Unlock()
 	for i := range records {
 		r := &records[i]
-		if s.err != nil || s.most > 0 && s.printed == s.most || !s.show.shows(r) {
+		if s.err != nil || s.limit > 0 && s.printed == s.limit || !s.show.shows(r) {
 			continue
 		}
 		if s.facts != nil {
@@ -44,13 +44,13 @@ func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
 		} else {
 			s.out.Linef("%s", recordLine(r, s.pal))
 		}
-		if s.printed++; s.printed == s.most {
-			s.enough()
+		if s.printed++; s.printed == s.limit {
+			s.stop()
 		}
 	}
 	if err := s.out.Flush(); err != nil && s.err == nil {
 		s.err = err
-		s.enough()
+		s.stop()
 	}
 	return nil
 }

@@ -93,7 +93,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	cfg.Report = flags.Reports()
 	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), tail.end.time)
 	defer cancel()
-	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, enough: cancel, most: tail.end.count}
+	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, stop: cancel, limit: tail.end.count}
 	sink.pal = console.PaletteOf(cmd.OutOrStdout())
 	if tail.fold && !flags.JSON {
 		sink.facts = newFoldPrinter(sink.out, sink.pal)

@@ -60,7 +60,7 @@ to the problem.`,
 	return cmd
 }
 
-// logTrace is what two nodes reported about each other.
+// logTrace holds the records that two nodes reported about each other.
 type logTrace struct {
 	a, b  tracedNode
 	lines []skew.Line
@@ -97,7 +97,7 @@ func newTrace(ctx context.Context, s store.Store, which *filterFlags, whom []str
 		{Nodes: []zyre.ID{t.a.id, t.b.id}, Events: []zrelog.Event{zrelog.Join, zrelog.Leave}},
 	} {
 		f.Since, f.Until = times.Since, times.Until
-		more, err := upTo(ctx, s, f, traceLimit, false, func(e *store.Entry) {
+		more, err := eachRecord(ctx, s, f, traceLimit, false, func(e *store.Entry) {
 			// The other filters have already returned the records about a peer.
 			if r := &e.Record; len(f.Peers) > 0 || r.Peer.IsZero() || r.Peer == r.Node {
 				records = append(records, *r)
@@ -140,13 +140,13 @@ func (t *logTrace) write(out *console.Printer, pal console.Palette) {
 	case e.Pairs == 0:
 		out.Linef("The clocks of %s and %s cannot be compared: the log contains no event that both reported.", pal.Name(a), pal.Name(b))
 	case e.Ahead.Abs() <= e.Within:
-		out.Linef("The clocks of %s and %s agree within %s, based on %s.", pal.Name(a), pal.Name(b), console.FormatDuration(max(e.Within, e.Ahead.Abs())), t.drawnFrom())
+		out.Linef("The clocks of %s and %s agree within %s, based on %s.", pal.Name(a), pal.Name(b), console.FormatDuration(max(e.Within, e.Ahead.Abs())), t.skewEvidence())
 	default:
 		word := "ahead of"
 		if e.Ahead < 0 {
 			word = "behind"
 		}
-		out.Linef("The clock of %s is %s ± %s %s that of %s, based on %s.", pal.Name(b), console.FormatDuration(e.Ahead.Abs()), console.FormatDuration(e.Within), word, pal.Name(a), t.drawnFrom())
+		out.Linef("The clock of %s is %s ± %s %s that of %s, based on %s.", pal.Name(b), console.FormatDuration(e.Ahead.Abs()), console.FormatDuration(e.Within), word, pal.Name(a), t.skewEvidence())
 	}
 	if t.cut {
 		out.Linef("%s", pal.Alarm(fmt.Sprintf("Showing only the last %d records of each node; use --since and --until to see others.", traceLimit)))
@@ -181,8 +181,8 @@ func (t *logTrace) write(out *console.Printer, pal console.Palette) {
 	}
 }
 
-// drawnFrom describes the evidence for the skew estimate.
-func (t *logTrace) drawnFrom() string {
+// skewEvidence describes the evidence for the skew estimate.
+func (t *logTrace) skewEvidence() string {
 	switch {
 	case t.skew.BothWays:
 		return fmt.Sprintf("%d events in both directions", t.skew.Pairs)

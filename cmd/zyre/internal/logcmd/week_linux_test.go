@@ -120,7 +120,7 @@ func TestWeekOfACollector(t *testing.T) {
 			c = startCollecting(t, db, port)
 			talk(1)
 			stored()
-			giveBack(t, c, moved)
+			restoreWAL(t, c, moved)
 		case day%2 == 0: // in the middle of these lines
 			talk(100)
 			stored()
@@ -136,8 +136,8 @@ func TestWeekOfACollector(t *testing.T) {
 	checkWeek(t, dir, nodes[0].Name(), nodes[1].Name(), said)
 }
 
-// giveBack follows the advice in the collector's warning about the last records of a moved log.
-func giveBack(t *testing.T, c collecting, moved string) {
+// restoreWAL follows the advice in the collector's warning about the last records of a moved log.
+func restoreWAL(t *testing.T, c collecting, moved string) {
 	t.Helper()
 	_, command, printedRows := strings.Cut(c.stderr.String(), "run mv ")
 	if !printedRows {

@@ -17,7 +17,7 @@ func TestLinesReachTheCollector(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	tail := clitest.Start(t, nil, clitest.OnLoopback(port, "log", "tail")...)
-	tail.Want("collects at") // It shows no line from before its start.
+	tail.Want("collects at") // "log tail" omits lines from before its start.
 	write := func(stdin string, args ...string) {
 		t.Helper()
 		args = clitest.OnLoopback(port, append([]string{"log", "write", "--wait", "1m"}, args...)...)

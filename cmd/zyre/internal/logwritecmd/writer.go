@@ -26,7 +26,7 @@ type writer struct {
 	reporter *zrelog.Reporter
 	level    zrelog.Level
 	attrs    map[string]any
-	wait     time.Duration // for a collector
+	wait     time.Duration // timeout for finding a collector
 
 	lines, bytes int // written since the last flush
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// lonelyWriter returns a writer whose node has no collector.
-func lonelyWriter(t *testing.T) *writer {
+// writerWithoutCollector returns a writer whose node has no collector.
+func writerWithoutCollector(t *testing.T) *writer {
 	node := zyretest.Start(t, zyre.Config{})
 	reporter := zrelog.Attach(node, zrelog.Options{})
 	t.Cleanup(func() { reporter.Close() })
@@ -23,7 +23,7 @@ func lonelyWriter(t *testing.T) *writer {
 }
 
 func TestWriterCountsWhatItHasNotFlushed(t *testing.T) {
-	w := lonelyWriter(t)
+	w := writerWithoutCollector(t)
 	if err := w.flush(t.Context()); err != nil {
 		t.Errorf("nothing to flush: %v", err)
 	}
@@ -37,8 +37,8 @@ func TestWriterCountsWhatItHasNotFlushed(t *testing.T) {
 	}
 }
 
-func TestCopyEnds(t *testing.T) {
-	w := lonelyWriter(t)
+func TestCopyStopConditions(t *testing.T) {
+	w := writerWithoutCollector(t)
 	if err := w.copy(t.Context(), strings.NewReader(" \n\n")); err != nil {
 		t.Errorf("blank input needs no collector: %v", err)
 	}

@@ -76,7 +76,7 @@ func TestReadersAreNotMembers(t *testing.T) {
 	wait.Wait()
 }
 
-func TestImpossibleArguments(t *testing.T) {
+func TestInvalidArguments(t *testing.T) {
 	for _, args := range [][]string{{"get", "m", "a b"}, {"ls", "a.b"}, {"keep", "a/b"}, {"get", "m", "k", "--raw", "--json"}} {
 		if code, _, errs := clitest.Execute(t, "", append([]string{"map"}, args...)...); code != cli.ExitUsage {
 			t.Errorf("%q: exit code %d, %s", args, code, errs)

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// enterFolderWith makes a new directory with these files the working directory.
-func enterFolderWith(t *testing.T, files ...string) {
+// chdirWithFiles makes a new directory with these files the working directory.
+func chdirWithFiles(t *testing.T, files ...string) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	for _, file := range files {
@@ -25,7 +25,7 @@ func enterFolderWith(t *testing.T, files ...string) {
 }
 
 func TestGlob(t *testing.T) {
-	enterFolderWith(t, "a.jpg", "B.JPG", "[1].png", "1.png", "é.txt", "notes", ".env", "x/c.jpg", "y/c.jpg", "y/d.txt", ".git/c.jpg")
+	chdirWithFiles(t, "a.jpg", "B.JPG", "[1].png", "1.png", "é.txt", "notes", ".env", "x/c.jpg", "y/c.jpg", "y/d.txt", ".git/c.jpg")
 	for pattern, want := range map[string]string{
 		"*.jpg":     "B.JPG a.jpg",
 		"./A*":      "./a.jpg",
@@ -58,7 +58,7 @@ func TestGlob(t *testing.T) {
 }
 
 func TestGlobOfAnAbsolutePath(t *testing.T) {
-	enterFolderWith(t, "a.jpg")
+	chdirWithFiles(t, "a.jpg")
 	dir, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +79,7 @@ func TestGlobKeepsAnExistingName(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows cannot create such a file")
 	}
-	enterFolderWith(t, "what?", "whats")
+	chdirWithFiles(t, "what?", "whats")
 	if got, err := glob("what?"); !slices.Equal(got, []string{"what?"}) {
 		t.Errorf("got %q (%v)", got, err)
 	}

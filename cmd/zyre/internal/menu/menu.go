@@ -54,7 +54,7 @@ func New(name string, large Large) *cobra.Command {
 		suggest(cmp.Or(large.Top, unavailableCommand("top")), "status", "monitor"),
 		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
 		suggest(doctorcmd.New(), "status", "diagnose"),
-		cmp.Or(large.Log, writingLog()), gossipcmd.New(),
+		cmp.Or(large.Log, writeOnlyLogCommand()), gossipcmd.New(),
 		suggest(cmp.Or(large.Bridge, unavailableCommand("bridge")), "join", "site", "nats"),
 		suggest(cmp.Or(large.MQTT, unavailableCommand("mqtt")), "broker", "mosquitto"))
 	group(root, "secure", "Secure a mesh",

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
-func TestListenPrintsWhatHappens(t *testing.T) {
+func TestListenPrintsEvents(t *testing.T) {
 	port := clitest.Port(t)
 	l, id := clitest.StartListen(t, port, "ear", "--group", "CHAT")
 	other, otherID := clitest.StartListen(t, port, "mouth", "--header", "X-ROLE=speaker", "--group", "CHAT")
@@ -49,7 +49,7 @@ func TestReadyWithoutANetwork(t *testing.T) {
 	}
 }
 
-func TestListenEnds(t *testing.T) {
+func TestListenStopConditions(t *testing.T) {
 	port := clitest.Port(t)
 	_, _ = clitest.StartListen(t, port, "other", "--group", "A", "--group", "B")
 	code, stdout, _ := clitest.Execute(t, "", clitest.OnLoopback(port, "listen", "--json", "--count", "2")...)
@@ -85,7 +85,7 @@ func TestWhisperByNameAndID(t *testing.T) {
 	l.Want(`"name":"me","frames":["many words"]`)
 }
 
-func TestWhisperToNobody(t *testing.T) {
+func TestWhisperToAnUnknownPeer(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	_, _ = clitest.StartListen(t, port, "bob")
@@ -132,7 +132,7 @@ func TestShoutReachesEveryMember(t *testing.T) {
 	}
 }
 
-// An accent may be a character of its own, or part of its letter.
+// Composed and decomposed accents (NFC and NFD) must match each other.
 func TestShoutMatchesEquivalentGroupNames(t *testing.T) {
 	port := clitest.Port(t)
 	mac, _ := clitest.StartListen(t, port, "mac", "--group", "Cafe\u0301")
@@ -255,8 +255,8 @@ func TestListenContests(t *testing.T) {
 	}
 }
 
-// TestInterruptEndsReading interrupts a command that waits for standard input.
-func TestInterruptEndsReading(t *testing.T) {
+// TestInterruptCancelsReadingStdin interrupts a command that waits for standard input.
+func TestInterruptCancelsReadingStdin(t *testing.T) {
 	in, keyboard := io.Pipe()
 	defer keyboard.Close()
 	c := clitest.Start(t, in, clitest.OnLoopback(clitest.Port(t), "whisper", "bob", "-")...)

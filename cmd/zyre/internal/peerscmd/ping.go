@@ -71,7 +71,7 @@ type openGreeting struct {
 // greetingState tracks the pings sent to one peer.
 type greetingState struct {
 	open     []openGreeting // the oldest first
-	answered bool           // its own greeting has been answered
+	answered bool           // this node has answered a ping from the peer
 }
 
 func (q *greetingState) add(number int, sent time.Time) {

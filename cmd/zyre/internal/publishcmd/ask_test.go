@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-func TestReceiveAsks(t *testing.T) {
+func TestReceivePromptsWithAsk(t *testing.T) {
 	long.Only(t)
 	ownConfig(t)
 	port, dir := clitest.Port(t), t.TempDir()

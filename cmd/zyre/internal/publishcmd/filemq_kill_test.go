@@ -42,7 +42,7 @@ func TestFilemqSurvivesKills(t *testing.T) {
 		w.start()
 		w.await(w.wire.count() + w.rng.Int64N(6<<20))
 		w.killOne()
-		w.nothingIsHalf()
+		w.checkNoPartialFiles()
 	}
 	w.start()
 	w.until(w.same)
@@ -59,7 +59,8 @@ func (w *killWorld) sentOnce(kills int, sent int64) {
 	w.t.Logf("%d kills: %d bytes of content, %d over the wire: %.2f %% more", kills, w.published, sent, more)
 	limit := w.published + w.published/50
 	if os.Getenv(killsEnv) == "" {
-		// On a busy machine, one kill can lose the megabytes in a socket. A few kills don't even that out.
+		// On a busy machine, one kill can lose megabytes in socket buffers, which does not average
+		// out over only a few kills.
 		limit += 4 << 20
 	}
 	if sent > limit {
@@ -72,7 +73,7 @@ type killWorld struct {
 	rng            *rand.Rand
 	source, inbox  string
 	wire           *countingWire
-	server, client *mortal
+	server, client *killableProcess
 	history        map[string]bool // name and digest of every published file
 	published      int64           // bytes
 	round          int
@@ -149,7 +150,7 @@ func (w *killWorld) start() {
 	w.t.Helper()
 	if w.server == nil {
 		w.server = w.spawn("filemq", "server", "--json", "--bind", "tcp://127.0.0.1:*", "--quiet", "10ms", "--publish", w.source+":/p", "--log-level", "off")
-		w.wire.lead(strings.TrimPrefix(w.awaitReady(w.server), "tcp://"))
+		w.wire.redirect(strings.TrimPrefix(w.awaitReady(w.server), "tcp://"))
 	}
 	if w.client == nil {
 		w.client = w.spawn("filemq", "client", "--json", "--connect", "tcp://"+w.wire.addr(), "--subscribe", "/p", "--inbox", w.inbox, "--log-level", "off")
@@ -157,21 +158,21 @@ func (w *killWorld) start() {
 	}
 }
 
-// mortal is a process of this program for the test to kill.
-type mortal struct {
+// killableProcess is a process of this program for the test to kill.
+type killableProcess struct {
 	*process.Child
 	ready chan string // gets the endpoint of its line READY
 	ended chan struct{}
 }
 
 // spawn starts a process, which is killed at the end of the test at the latest.
-func (w *killWorld) spawn(args ...string) *mortal {
+func (w *killWorld) spawn(args ...string) *killableProcess {
 	w.t.Helper()
 	c, err := process.StartChild(context.Background(), args...)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	m := &mortal{Child: c, ready: make(chan string, 1), ended: make(chan struct{})}
+	m := &killableProcess{Child: c, ready: make(chan string, 1), ended: make(chan struct{})}
 	w.t.Cleanup(func() { kill(m) })
 	go func() {
 		defer close(m.ended)
@@ -185,7 +186,7 @@ func (w *killWorld) spawn(args ...string) *mortal {
 }
 
 // awaitReady waits until a process is ready, and returns its endpoint.
-func (w *killWorld) awaitReady(m *mortal) (endpoint string) {
+func (w *killWorld) awaitReady(m *killableProcess) (endpoint string) {
 	w.t.Helper()
 	select {
 	case endpoint = <-m.ready:
@@ -195,7 +196,7 @@ func (w *killWorld) awaitReady(m *mortal) (endpoint string) {
 	return endpoint
 }
 
-func kill(m *mortal) {
+func kill(m *killableProcess) {
 	_ = m.Kill()
 	<-m.ended
 }
@@ -209,8 +210,8 @@ func (w *killWorld) killOne() {
 	*which = nil
 }
 
-// await waits until this many bytes have been sent, or for less than a second, as there may not
-// be enough.
+// await waits until this many bytes have been sent. It gives up within a second, because there may
+// be less to send.
 func (w *killWorld) await(bytes int64) {
 	timer := time.NewTimer(time.Duration(200+w.rng.IntN(600)) * time.Millisecond)
 	defer timer.Stop()
@@ -227,7 +228,7 @@ func (w *killWorld) await(bytes int64) {
 	}
 }
 
-// until waits until holds returns "".
+// until polls holds until it returns "" instead of a problem.
 func (w *killWorld) until(holds func() string) {
 	end := time.NewTimer(3 * clitest.Timeout)
 	defer end.Stop()
@@ -284,8 +285,8 @@ func (w *killWorld) same() string {
 	return ""
 }
 
-// nothingIsHalf checks that every received file is one of the published versions.
-func (w *killWorld) nothingIsHalf() {
+// checkNoPartialFiles checks that every received file is one of the published versions.
+func (w *killWorld) checkNoPartialFiles() {
 	w.t.Helper()
 	for name, data := range files(w.t, w.inbox) {
 		if !w.history[edition(name, data)] {

@@ -13,7 +13,7 @@ import (
 type InboxFlags struct {
 	from    []string
 	file    string
-	folder  string
+	inbox   string
 	reserve string
 }
 
@@ -23,7 +23,7 @@ func (f *InboxFlags) Add(fs *pflag.FlagSet) {
 		"Members and roles from the roster, and names from --allow, are authenticated; any other name or "+
 		"ID can be forged")
 	fs.StringVar(&f.file, "max-file", "", "refuse files above this `size`, such as 500M")
-	fs.StringVar(&f.folder, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
+	fs.StringVar(&f.inbox, "max-inbox", "", "refuse files that would make the inbox larger than this\n`size`, such as 20G")
 	fs.StringVar(&f.reserve, "reserve", "", "keep at least this `size` free on the disk (default: 5% of the disk, but at most 100M)")
 }
 
@@ -33,7 +33,7 @@ func (f *InboxFlags) Apply(opt *content.Options) error {
 	for _, size := range []struct {
 		flag, text string
 		to         *int64
-	}{{"max-file", f.file, &opt.Room.File}, {"max-inbox", f.folder, &opt.Room.Folder}, {"reserve", f.reserve, &opt.Room.Reserve}} {
+	}{{"max-file", f.file, &opt.Room.File}, {"max-inbox", f.inbox, &opt.Room.Folder}, {"reserve", f.reserve, &opt.Room.Reserve}} {
 		if size.text == "" {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
-func spoil(t *testing.T, path string) {
+func corrupt(t *testing.T, path string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte("junk"), 0o666); err != nil {
 		t.Fatal(err)
@@ -28,15 +28,15 @@ func TestOverwriteReplacesOnlyReceivedFiles(t *testing.T) {
 		wantPublish(t, port, []string{clitest.WriteFile(t, name, text), "--name", "gw", "--expect", "dev"}, code, texts...)
 	}
 	publish("fw", "v1", cli.ExitOK)
-	spoil(t, filepath.Join(in, "fw"))
+	corrupt(t, filepath.Join(in, "fw"))
 	publish("fw", "v1", cli.ExitOK, "it was not run again")
 	clitest.WantFile(t, filepath.Join(in, "fw"), "v1")
-	spoil(t, filepath.Join(in, "fw"))
+	corrupt(t, filepath.Join(in, "fw"))
 	publish("fw", "v2", cli.ExitOK, "its command succeeded\n")
 	clitest.WantFile(t, filepath.Join(in, "fw"), "v2")
 	wantRuns(t, r, 2)
 
-	spoil(t, filepath.Join(in, "own"))
+	corrupt(t, filepath.Join(in, "own"))
 	clitest.Start(t, nil, clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "own", "v1"), "--name", "gw")...)
 	r.Want("did not come from this sender")
 	clitest.WantFile(t, filepath.Join(in, "own"), "junk")
@@ -50,6 +50,6 @@ func TestAnEarlierSuccessIsReportedOnlyForAnUnchangedFile(t *testing.T) {
 	args := []string{clitest.WriteFile(t, "fw", "v1"), "--name", "gw", "--expect", "dev", "--json"}
 	wantPublish(t, port, args, cli.ExitOK, `"command":true}`)
 	wantPublish(t, port, args, cli.ExitOK, `"command":true,"earlier":1}`)
-	spoil(t, filepath.Join(in, "fw"))
+	corrupt(t, filepath.Join(in, "fw"))
 	wantPublish(t, port, args, cli.ExitFailure, "the file was changed here", "zyre receive --overwrite")
 }

@@ -32,7 +32,7 @@ func TestPublishListsSkippedFiles(t *testing.T) {
 	testfiles.Await(t, filepath.Join(in, "pictures", "2026", "c.jpg"), "2026/c.jpg")
 }
 
-func TestPublishLeavesOutSecrets(t *testing.T) {
+func TestPublishSkipsSecrets(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	in := t.TempDir()

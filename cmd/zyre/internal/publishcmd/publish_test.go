@@ -87,7 +87,7 @@ func TestPublishToAGroup(t *testing.T) {
 	}
 }
 
-func TestPublishStays(t *testing.T) {
+func TestPublishWithStay(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)
 	path := clitest.WriteFile(t, "config", "first")
@@ -133,7 +133,7 @@ func TestReceiveResumes(t *testing.T) {
 	p.Interrupt()
 }
 
-func TestPublishRefuses(t *testing.T) {
+func TestPublishRejectsBadArguments(t *testing.T) {
 	file := clitest.WriteFile(t, "file", "x")
 	port := clitest.Port(t)
 	for _, tt := range []struct {
@@ -195,7 +195,7 @@ func TestPublishNeedsNoTemporaryDirectory(t *testing.T) {
 	testfiles.Await(t, filepath.Join(in, "plan"), "north")
 }
 
-func TestReceiveRefuses(t *testing.T) {
+func TestReceiveRejectsBadArguments(t *testing.T) {
 	port := clitest.Port(t)
 	file := clitest.WriteFile(t, "file", "x")
 	for _, tt := range []struct {

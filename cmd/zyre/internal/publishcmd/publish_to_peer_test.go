@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// namesake starts a node called ann that accepts no files.
-func namesake(t *testing.T, port string) *zyre.Node {
+// startNonReceiver starts a node called ann that accepts no files.
+func startNonReceiver(t *testing.T, port string) *zyre.Node {
 	cfg := zyre.Config{Name: "ann", Interface: "lo", BeaconPort: servicetest.Must(strconv.Atoi(port)), Discard: true}
 	node := servicetest.Must(zyre.Start(t.Context(), cfg))
 	t.Cleanup(func() { _ = node.Close(context.Background()) })
@@ -28,7 +28,7 @@ func TestPublishToSelectsTheNodeThatReceives(t *testing.T) {
 	long.Only(t)
 	ownConfig(t)
 	port := clitest.Port(t)
-	namesake(t, port)
+	startNonReceiver(t, port)
 	publish := clitest.OnLoopback(port, "publish", clitest.WriteFile(t, "plan", "north"), "--to", "ann")
 	p := clitest.Start(t, nil, publish...)
 	if !p.Stderr.Await("does not receive files yet") {
@@ -49,7 +49,7 @@ func TestPublishToReportsAChangedID(t *testing.T) {
 	long.Only(t)
 	ownConfig(t)
 	port := clitest.Port(t)
-	first := namesake(t, port)
+	first := startNonReceiver(t, port)
 	offered := make(chan struct{}, 1)
 	servicetest.Must(servicetest.Attach(t, first).Serve(content.OfferService, func(ctx context.Context, _ *service.Request) ([]byte, error) {
 		offered <- struct{}{}

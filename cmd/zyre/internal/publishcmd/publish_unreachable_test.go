@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// A node with the header and group of a receiver stands for one that cannot fetch files.
+// A node with the header and group of a receiver simulates a receiver that cannot fetch files.
 func TestPublishNamesAReceiverThatDoesNotConnect(t *testing.T) {
 	t.Parallel()
 	port := clitest.Port(t)

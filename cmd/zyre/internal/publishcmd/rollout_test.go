@@ -123,7 +123,7 @@ func TestExpectWaitsForACommandButNotForAnAbsentDevice(t *testing.T) {
 	args := []string{"publish", clitest.WriteFile(t, "fw", "v1"), "--group", "G", "--expect", "slow,off", "--wait", "2s", "--json"}
 	p := clitest.Start(t, nil, clitest.OnLoopback(port, args...)...)
 	r.Want("ran\n")
-	// Another publisher shows that the time of --wait has passed.
+	// Once a second publisher has timed out, --wait has expired for the first one too.
 	wantPublish(t, clitest.Port(t), args[1:], cli.ExitFailure, "confirmed by 0 of 2 devices")
 	open()
 	wantEnd(t, p, p.Exit(), cli.ExitFailure, `{"type":"RESULTS","ok":false`, "confirmed by 1 of 2 devices", "missing  off: is not here")
@@ -163,7 +163,8 @@ func TestAFileIsReplacedWhileItsCommandRuns(t *testing.T) {
 	r.Want("got version 2\n")
 }
 
-// newEarlierReceive returns a command that receives as earlier releases do: it answers no questions.
+// newEarlierReceive returns a command that receives as earlier releases do, without answering
+// queries.
 func newEarlierReceive() *cobra.Command {
 	var flags cli.MeshFlags
 	cmd := &cobra.Command{Use: "receive", RunE: func(cmd *cobra.Command, args []string) error {
@@ -217,7 +218,7 @@ func TestTheResultsOfVersion1StillOpen(t *testing.T) {
 	args := []string{filepath.Join(in, "ok"), filepath.Join(in, "failed"), filepath.Join(in, "due"), "--name", "gw"}
 	wantPublish(t, port, args, cli.ExitOK, "confirmed by 1 device")
 	r.Want("failed 1 gw\n")
-	wantRuns(t, r, 2) // not for "ok", nor for "older", which came before the first command
+	wantRuns(t, r, 2) // no run for "ok", or for "older", which predates the first command
 }
 
 func TestARestartedStandingOfferReportsAConflict(t *testing.T) {

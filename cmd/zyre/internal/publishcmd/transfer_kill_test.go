@@ -45,7 +45,7 @@ func TestPublishSurvivesKills(t *testing.T) {
 // change. No incomplete file may get its final name, and in the end the inbox must equal the
 // source. Each role is the arguments of a process.
 func (w *killWorld) survives(kills int, edit func(), roles [][]string) {
-	running := make([]*mortal, len(roles))
+	running := make([]*killableProcess, len(roles))
 	start := func() {
 		for i, args := range roles {
 			if running[i] == nil {
@@ -61,7 +61,7 @@ func (w *killWorld) survives(kills int, edit func(), roles [][]string) {
 		victim := w.rng.IntN(len(roles))
 		kill(running[victim])
 		running[victim] = nil
-		w.nothingIsHalf()
+		w.checkNoPartialFiles()
 	}
 	start()
 	w.until(w.same)
@@ -72,8 +72,8 @@ func (w *killWorld) survives(kills int, edit func(), roles [][]string) {
 	w.sentOnce(kills, after-before)
 }
 
-// awaitArrival waits until the inbox has this many more bytes, or for a few seconds, as there
-// may not be enough.
+// awaitArrival waits until the inbox has grown by this many bytes. It gives up after a few seconds,
+// because there may be less to send.
 func (w *killWorld) awaitArrival(bytes int64) {
 	timer := time.NewTimer(time.Duration(w.rng.IntN(4000)) * time.Millisecond)
 	defer timer.Stop()
@@ -104,9 +104,9 @@ func size(dir string) (sum int64) {
 	return sum
 }
 
-// loopbackBytes returns the number of bytes sent over loopback. ok is false if other programs
-// may use it too. "make kills" runs the tests in a network namespace with no other interface,
-// where they don't.
+// loopbackBytes returns the number of bytes sent over loopback. ok is false if other programs may
+// use it too. "make kills" runs the tests in a network namespace with no other interface, where the
+// count is reliable.
 func loopbackBytes(t *testing.T) (n int64, ok bool) {
 	all, err := net.Interfaces()
 	if err != nil || len(all) != 1 || os.Getenv(killsEnv) == "" {

@@ -40,8 +40,8 @@ func newCountingWire(t *testing.T) *countingWire {
 
 func (w *countingWire) addr() string { return w.l.Addr().String() }
 
-// lead makes w forward new connections to another address.
-func (w *countingWire) lead(to string) {
+// redirect makes w forward new connections to another address.
+func (w *countingWire) redirect(to string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.to = to

@@ -41,7 +41,7 @@ func (n network) want(code int, pattern, dir string, args ...string) {
 	}
 }
 
-func TestTheLifeOfAMember(t *testing.T) {
+func TestMemberLifecycle(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
 	office, gw := t.TempDir(), t.TempDir()
@@ -169,7 +169,7 @@ func TestAGossipHubLearnsOfNewMembers(t *testing.T) {
 	server.Want(id)
 }
 
-func TestWhichSecurityACommandHas(t *testing.T) {
+func TestSecurityPrecedence(t *testing.T) {
 	long.Only(t)
 	m := rostertest.New(t, "", "gw")
 	secret := filepath.Join(t.TempDir(), "secret")

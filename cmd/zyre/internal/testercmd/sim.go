@@ -17,8 +17,8 @@ import (
 	"github.com/zyremesh/go-zyre/tester/trace"
 )
 
-// shrinkPlays limits the number of runs used to minimize a failure.
-const shrinkPlays = 2000
+// maxShrinkRuns limits the number of runs used to minimize a failure.
+const maxShrinkRuns = 2000
 
 // simOptions are the flags of zyre tester sim.
 type simOptions struct {
@@ -102,8 +102,8 @@ func (o *simOptions) replay(seed uint64) string {
 	return s
 }
 
-// played is the run of one seed.
-type played struct {
+// seedRun is the run of one seed.
+type seedRun struct {
 	seed   uint64
 	sc     *tester.Scenario
 	result *tester.Result
@@ -116,7 +116,7 @@ func (o *simOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writ
 	}
 	sum := newSimSummary(o)
 	began := time.Now()
-	err := o.play(cmd.Context(), watch, func(p *played) error {
+	err := o.play(cmd.Context(), watch, func(p *seedRun) error {
 		sum.add(p)
 		if p.result.Failure != nil {
 			printSimFailure(out, p, o.replay(p.seed))
@@ -137,21 +137,21 @@ func (o *simOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writ
 }
 
 // play runs all seeds, one per CPU at a time, and calls each with the results in seed order.
-func (o *simOptions) play(ctx context.Context, watch tester.Watch, each func(*played) error) error {
+func (o *simOptions) play(ctx context.Context, watch tester.Watch, each func(*seedRun) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	results := make(chan chan *played, runtime.GOMAXPROCS(0)-1)
+	results := make(chan chan *seedRun, runtime.GOMAXPROCS(0)-1)
 	go func() {
 		defer close(results)
 		for i := range o.seeds {
-			one := make(chan *played, 1)
+			one := make(chan *seedRun, 1)
 			select {
 			case results <- one:
 			case <-ctx.Done():
 				return
 			}
 			go func() {
-				p := &played{seed: o.seed + uint64(i)}
+				p := &seedRun{seed: o.seed + uint64(i)}
 				p.sc, _ = tester.Draw(p.seed, o.options()) // RunE has checked the options
 				p.result = tester.Play(p.sc, watch)
 				one <- p

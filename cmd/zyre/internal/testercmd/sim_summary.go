@@ -56,7 +56,7 @@ func simTimesOf(t *tester.Times) simTimes {
 
 func newSimSummary(o *simOptions) *simSummary { return &simSummary{Type: "SIM", Seed: o.seed} }
 
-func (s *simSummary) add(p *played) {
+func (s *simSummary) add(p *seedRun) {
 	s.Seeds++
 	if p.result.Failure != nil {
 		s.Failed++
@@ -97,10 +97,10 @@ func printSimSummary(p *console.Printer, s *simSummary) {
 	p.Object(s)
 	r := &s.report
 	p.Linef("%d seeds from %d, %d nodes, %s of virtual time", s.Seeds, s.Seed, r.Nodes, r.Virtual.Round(time.Second))
-	p.Linef("  %-12s %s", "faults", howMany(r.Faults[:], func(i int) string { return tester.FaultKind(i).String() }))
+	p.Linef("  %-12s %s", "faults", formatCounts(r.Faults[:], func(i int) string { return tester.FaultKind(i).String() }))
 	p.Linef("  %-12s %d whispers and %d shouts sent, %d delivered, %d reported lost, %d refused because a queue was full",
 		"messages", r.Whispers, r.Shouts, r.Heard, r.Lost, r.Refused)
-	p.Linef("  %-12s %s", "EXIT", howMany(r.Exits[:], tester.ExitReason))
+	p.Linef("  %-12s %s", "EXIT", formatCounts(r.Exits[:], tester.ExitReason))
 	for _, t := range []struct {
 		name, what string
 		times      *tester.Times
@@ -116,8 +116,8 @@ func printSimSummary(p *console.Printer, s *simSummary) {
 	p.Linef("%d violations", s.Failed)
 }
 
-// howMany formats a list of names with their counts.
-func howMany(counts []int, name func(int) string) string {
+// formatCounts formats a list of names with their counts.
+func formatCounts(counts []int, name func(int) string) string {
 	var parts []string
 	for i, n := range counts {
 		if n > 0 {
@@ -130,7 +130,7 @@ func howMany(counts []int, name func(int) string) string {
 	return strings.Join(parts, ", ")
 }
 
-func printSimFailure(p *console.Printer, r *played, replay string) {
+func printSimFailure(p *console.Printer, r *seedRun, replay string) {
 	f := r.result.Failure
 	p.Object(struct {
 		Type   string `json:"type"`
@@ -144,8 +144,8 @@ func printSimFailure(p *console.Printer, r *played, replay string) {
 }
 
 // printSimShrunk prints a smaller scenario that fails in the same way.
-func printSimShrunk(p *console.Printer, r *played) {
-	small, f := tester.Shrink(r.sc, shrinkPlays)
+func printSimShrunk(p *console.Printer, r *seedRun) {
+	small, f := tester.Shrink(r.sc, maxShrinkRuns)
 	if f == nil {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestTrackLosesNoChangedCopy(t *testing.T) {
+func TestTrackPreservesModifiedCopies(t *testing.T) {
 	t.Parallel()
 	src := t.TempDir()
 	dst := t.TempDir()

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestTrackForATimeFailsIfAFileCannotBeCopied(t *testing.T) {
+func TestTrackWithATimeLimitFailsIfAFileCannotBeCopied(t *testing.T) {
 	t.Parallel()
 	src := t.TempDir()
 	testfiles.Write(t, filepath.Join(src, "good"), "text")

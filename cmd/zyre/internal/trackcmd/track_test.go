@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestTrackFollows(t *testing.T) {
+func TestTrackCopiesChanges(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), filepath.Join(t.TempDir(), "made")
 	testfiles.Write(t, filepath.Join(src, "a", "one"), "first")
@@ -77,7 +77,7 @@ func TestTrackRestoresAJustRemovedCopy(t *testing.T) {
 }
 
 // Hidden files and files that end in .ln are copied too.
-func TestTrackLeavesNothingOut(t *testing.T) {
+func TestTrackCopiesHiddenFiles(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
 	testfiles.Write(t, filepath.Join(src, ".env"), "secret")
@@ -129,7 +129,7 @@ func TestTrackLeavesItsSourceAlone(t *testing.T) {
 	}
 }
 
-func TestTrackRefuses(t *testing.T) {
+func TestTrackRejectsBadArguments(t *testing.T) {
 	dir := t.TempDir()
 	file := clitest.WriteFile(t, "file", "x")
 	inner := filepath.Join(dir, "inner")

@@ -66,7 +66,7 @@ type Chat struct {
 	serviceName string // differs between clusters
 	now         func() time.Time
 	host        *Seat
-	events      *Watcher // the host's
+	events      *Watcher // the host's events; see Events
 
 	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
@@ -79,20 +79,20 @@ type Chat struct {
 	// Each signal wakes the loop of the same name.
 	saveDue, draftDue, syncDue, presenceDue signal
 
-	mu        sync.Mutex
-	joined    []string         // most recently joined first
-	rooms     map[string]*room // includes rooms that were left, and Whispers
-	peers     map[zyre.ID]*peer
-	contacts  map[zyre.ID]*contact
-	guests    map[string]*Seat
-	namesakes namesakes
-	devices   []*linkedDevice // of all seats, oldest first
-	drafts    []draft
-	syncQueue []syncTask
-	syncing   bool // a task has left syncQueue, and may still be running
-	outbox    outbox
-	noticed   map[string]bool // topics of noticeOnce
-	offers    []offer
+	mu         sync.Mutex
+	joined     []string         // most recently joined first
+	rooms      map[string]*room // includes rooms that were left, and Whispers
+	peers      map[zyre.ID]*peer
+	contacts   map[zyre.ID]*contact
+	guests     map[string]*Seat
+	lookalikes lookalikes
+	devices    []*linkedDevice // of all seats, oldest first
+	drafts     []draft
+	syncQueue  []syncTask
+	syncing    bool // a task has left syncQueue, and may still be running
+	outbox     outbox
+	noticed    map[string]bool // topics of noticeOnce
+	offers     []offer
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
@@ -150,7 +150,7 @@ func newChat(cluster string, opt Options) *Chat {
 		peers:       map[zyre.ID]*peer{},
 		contacts:    map[zyre.ID]*contact{},
 		guests:      map[string]*Seat{},
-		namesakes:   namesakes{isStale: true},
+		lookalikes:  lookalikes{isStale: true},
 		outbox:      newOutbox(),
 		noticed:     map[string]bool{},
 	}

@@ -17,13 +17,13 @@ var (
 	daySeeds = flag.Int("seeds", 1, "seeds of TestADayInTheOffice and TestChatOverEveryPath")
 )
 
-// An office is several people, and what they have said.
+// An office is a group of simulated users, and the messages that they have sent.
 type office struct {
 	t        *testing.T
 	lan      *zyretest.LAN
 	rng      *rand.Rand
 	desks    []*desk
-	backAt   map[*desk]time.Time // of those whose machine is off
+	backAt   map[*desk]time.Time // when each offline machine restarts
 	said     []string
 	whispers map[*desk][]string // by receiver
 }

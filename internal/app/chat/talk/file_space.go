@@ -238,7 +238,7 @@ func (s *fileStore) list() (files []storedFile) {
 		f := storedFile{FileInfo: info, owner: who}
 		switch {
 		case strings.HasSuffix(entry.Name(), uploadSuffix):
-			f.isOrphan = true // an earlier run has left it
+			f.isOrphan = true // left over from an earlier run
 		case !isReferenced && time.Since(info.ModTime()) > orphanGrace:
 			f.isOrphan = true
 		case !isReferenced:

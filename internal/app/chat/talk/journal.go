@@ -17,15 +17,15 @@ import (
 )
 
 const (
-	// saveGap is the minimum interval between background writes, which batches them during a flood.
-	saveGap = 100 * time.Millisecond
+	// minSaveInterval is the minimum interval between background writes, which batches them during a flood.
+	minSaveInterval = 100 * time.Millisecond
 	// saveRetry is the delay before a failed write is retried.
 	saveRetry = 10 * time.Second
 	// cleanupInterval is how often expired messages, contacts and attachments are deleted.
 	cleanupInterval = time.Hour
-	// spareLines delays compaction: the history file is rewritten when it has more than two lines per entry
+	// compactionSlack delays compaction: the history file is rewritten when it has more than two lines per entry
 	// plus this many.
-	spareLines = 1000
+	compactionSlack = 1000
 )
 
 // A journalRecord is one line of the history file, which is an append-only log of changes. The first line
@@ -156,7 +156,7 @@ func (c *Chat) saveLoop() {
 				c.pause(saveRetry)
 				c.saveDue.raise()
 			}
-			c.pause(saveGap)
+			c.pause(minSaveInterval)
 		}
 	}
 }
@@ -220,7 +220,7 @@ func (c *Chat) takeChanges() (profileText []byte, lines []journalRecord, whole b
 	for _, r := range c.rooms {
 		entries += len(r.entries)
 	}
-	if !st.rewrite && st.lines <= 2*entries+spareLines {
+	if !st.rewrite && st.lines <= 2*entries+compactionSlack {
 		return profileText, lines, false
 	}
 	lines = []journalRecord{{Version: stateVersion}}

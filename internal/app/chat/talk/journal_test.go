@@ -40,7 +40,7 @@ func TestTheHistoryFileIsCompacted(t *testing.T) {
 	ephemeral.Ephemeral = true
 	f.merge(bob, ephemeral, 0)
 
-	f.state.lines = 2*2 + spareLines - 1
+	f.state.lines = 2*2 + compactionSlack - 1
 	if _, lines, whole := f.takeChanges(); whole || len(lines) != 1 {
 		t.Errorf("at the limit: %s", encode(lines))
 	}

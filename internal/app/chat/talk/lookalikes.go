@@ -18,7 +18,7 @@ const (
 	linePrefixes = "*»─●○"
 	// minTag is the minimum number of digits in Who.Tag.
 	minTag = 6
-	// maxCachedTags limits namesakes.tags, because peers choose the names in the history.
+	// maxCachedTags limits lookalikes.tags, because peers choose the names in the history.
 	maxCachedTags = 4096
 )
 
@@ -140,15 +140,15 @@ func QuoteName(name string) string {
 
 func couldEndQuotes(r rune) bool { return r == '\\' || outline(string(r)) == outline(`"`) }
 
-// namesakes indexes the people at this chat and at its peers by the appearance of their names.
-type namesakes struct {
+// lookalikes indexes the people at this chat and at its peers by the appearance of their names.
+type lookalikes struct {
 	isStale bool
 	byKey   map[string][]Address // by the skeletons of Who.String
 	tags    map[Who]string       // cached results of Chat.tag
 }
 
-// indexNamesakes rebuilds the index. The caller must hold mu.
-func (c *Chat) indexNamesakes() {
+// indexLookalikes rebuilds the index. The caller must hold mu.
+func (c *Chat) indexLookalikes() {
 	people := []Who{c.host.who()}
 	for _, guest := range c.guests {
 		people = append(people, guest.who())
@@ -158,34 +158,34 @@ func (c *Chat) indexNamesakes() {
 			people = append(people, person.Who)
 		}
 	}
-	c.namesakes = namesakes{byKey: map[string][]Address{}, tags: map[Who]string{}}
+	c.lookalikes = lookalikes{byKey: map[string][]Address{}, tags: map[Who]string{}}
 	for _, w := range people {
 		for _, key := range skeletons(c.withMarks(w).String()) {
-			c.namesakes.byKey[key] = append(c.namesakes.byKey[key], w.Address)
+			c.lookalikes.byKey[key] = append(c.lookalikes.byKey[key], w.Address)
 		}
 	}
 }
 
 // tag returns Who.Tag for the result of withMarks. The caller must hold mu.
 func (c *Chat) tag(w Who) string {
-	if c.namesakes.isStale {
-		c.indexNamesakes()
+	if c.lookalikes.isStale {
+		c.indexLookalikes()
 	}
-	if w.IsAuthenticated() || c.namesakes.tags == nil {
+	if w.IsAuthenticated() || c.lookalikes.tags == nil {
 		return ""
 	}
-	if tag, ok := c.namesakes.tags[w]; ok {
+	if tag, ok := c.lookalikes.tags[w]; ok {
 		return tag
 	}
 	var others []Address
 	for _, key := range skeletons(w.String()) {
-		others = append(others, c.namesakes.byKey[key]...)
+		others = append(others, c.lookalikes.byKey[key]...)
 	}
-	if len(c.namesakes.tags) >= maxCachedTags {
-		clear(c.namesakes.tags)
+	if len(c.lookalikes.tags) >= maxCachedTags {
+		clear(c.lookalikes.tags)
 	}
-	c.namesakes.tags[w] = distinctPrefix(w.Address, others)
-	return c.namesakes.tags[w]
+	c.lookalikes.tags[w] = distinctPrefix(w.Address, others)
+	return c.lookalikes.tags[w]
 }
 
 // distinctPrefix returns the shortest prefix of an ID that distinguishes it from the other addresses, or ""

@@ -85,7 +85,7 @@ func TestLookalikesGetDistinctTags(t *testing.T) {
 	for i := range maxCachedTags {
 		f.forDisplay(Who{Name: fmt.Sprint(i)})
 	}
-	wantEqual(t, "cached tags", len(f.namesakes.tags), 2)
+	wantEqual(t, "cached tags", len(f.lookalikes.tags), 2)
 }
 
 func TestACopiedGuestIsDistinguishedByItsNode(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestNamesThatPeoplePick(t *testing.T) {
+func TestChosenNamesAreValidated(t *testing.T) {
 	for typed, want := range map[string]string{
 		" Ann\t Lee\r\n": "Ann Lee", "Zoe\u0308": "Zoë", "نگار\u200cها": "نگار\u200cها", "<b>x</b>": "<b>x</b>",
 		"": "", "...": "", "a\x1b[2J": "", "a\u202eb": "", "a\u200b": "", "✔ann": "", "x (guest of ann)": "", "ann: hi": "",
@@ -20,7 +20,7 @@ func TestNamesThatPeoplePick(t *testing.T) {
 	}
 }
 
-func TestMarksOfNames(t *testing.T) {
+func TestNameMarks(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{})
 	guest := Address{Guest: "1"}
 	for _, tt := range []struct {

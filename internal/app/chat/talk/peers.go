@@ -17,8 +17,8 @@ const (
 	maxContacts = 1000
 	// clockWarningSkew is the difference between two clocks above which the user is warned.
 	clockWarningSkew = 10 * time.Minute
-	// presenceGap is the minimum interval between presence updates.
-	presenceGap = 100 * time.Millisecond
+	// minPresenceInterval is the minimum interval between presence updates.
+	minPresenceInterval = 100 * time.Millisecond
 )
 
 // A presence lists the people at a chat. It is sent when a peer connects, when the peer joins a shared
@@ -83,7 +83,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	c.hasAuthenticatedNames = c.hasAuthenticatedNames || p.member != ""
 	c.peers[p.id] = p
-	c.namesakes.isStale = true
+	c.lookalikes.isStale = true
 	c.remember(p)
 	c.presenceDue.raise()
 	return p
@@ -163,7 +163,7 @@ func (c *Chat) presenceLoop() {
 			}
 			cancel()
 		}
-		c.pause(presenceGap)
+		c.pause(minPresenceInterval)
 	}
 }
 

@@ -76,7 +76,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		return // a peer can name any group
 	}
 	if ev.Kind == zyre.Whisper && p.command == "ping" {
-		return // a greeting for programs
+		return // pings are meant for programs, not people
 	}
 	for _, frame := range textsOf(ev) {
 		r := record{From: Address{Node: p.id}, Name: p.who().Name, Time: c.now().UnixMilli(), Text: shownText(frame)}
@@ -84,7 +84,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
 			r.Order = c.room(Whispers).nextOrder(c.now())
-			_, _ = c.acceptWhisper(r, p.member, true) // it fails only for a guest
+			_, _ = c.acceptWhisper(r, p.member, true) // fails only if the receiver is a guest
 			continue
 		}
 		r.Room = ev.Group

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// expectTime is how long after its record a plain shout may arrive and still be matched with it.
-const expectTime = time.Minute
+// matchWindow is how long after its record a plain shout may arrive and still be matched with it.
+const matchWindow = time.Minute
 
 // A plainIndex indexes a room's records of plain text from other programs. Several chats may record the
 // same shout. All of these duplicates are kept, so that every chat has the same history, but only the
@@ -78,7 +78,7 @@ func (h plainIndex) expect(e *entry) {
 // arrived removes and returns the oldest record that still expects a text, or nil.
 func (h plainIndex) arrived(text digest, now time.Time) *entry {
 	for i, e := range h.expected[text] {
-		if now.UnixMilli()-e.LocalTime < expectTime.Milliseconds() {
+		if now.UnixMilli()-e.LocalTime < matchWindow.Milliseconds() {
 			h.expected[text] = h.expected[text][i+1:]
 			return e
 		}

@@ -68,7 +68,7 @@ func TestTimeAt(t *testing.T) {
 }
 
 // Earlier releases gave every message the highest order once a room had reached it.
-func TestAStoredRoomAtItsEndIsRepaired(t *testing.T) {
+func TestAStoredRoomAtTheMaximumOrderIsRepaired(t *testing.T) {
 	f := newFixture(t)
 	r := f.room(FirstRoom)
 	var want []string

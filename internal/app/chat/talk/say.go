@@ -96,7 +96,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 	if s.isDevice {
 		r.Host = self.Name // see isFromDevice
 	}
-	r.Time = cmp.Or(r.Time, c.now().UnixMilli()) // the records of a batch share one
+	r.Time = cmp.Or(r.Time, c.now().UnixMilli()) // already set for the records of a batch
 	r.Order = c.room(r.Room).nextOrder(c.now())
 	r.sign(c.signer)
 	e := c.newEntry(r, 0)

@@ -86,7 +86,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 		c.state = st
 		return nil
 	}
-	_ = st.close() // it has at most a lock
+	_ = st.close() // there is only a lock to release, if anything
 	clear(c.rooms)
 	isInUse := errors.Is(err, filelock.ErrInUse)
 	switch {

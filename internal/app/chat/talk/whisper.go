@@ -68,7 +68,7 @@ func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
 	case p.Node == c.node.ID():
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return c.deliverHere(e)
+		return c.deliverLocally(e)
 	case !p.Plain:
 		return c.postWhisper(ctx, e, p.isPersistent)
 	}
@@ -89,9 +89,9 @@ func (c *Chat) addWhisper(e *entry) bool {
 	return kept
 }
 
-// deliverHere delivers a whisper to a local seat, or holds it for an offline guest. The caller must hold
+// deliverLocally delivers a whisper to a local seat, or holds it for an offline guest. The caller must hold
 // mu.
-func (c *Chat) deliverHere(e *entry) error {
+func (c *Chat) deliverLocally(e *entry) error {
 	seat := c.host
 	if e.To.Guest != "" {
 		seat = c.guests[e.To.Guest]
@@ -126,7 +126,7 @@ func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error)
 	e.FromAuthor = true
 	e.Member = member
 	e.Plain = plain
-	if err := c.deliverHere(e); err != nil {
+	if err := c.deliverLocally(e); err != nil {
 		return Failed, err
 	}
 	if !plain && c.historyDir() == "" {

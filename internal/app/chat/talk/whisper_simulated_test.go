@@ -148,7 +148,7 @@ func TestAHostHoldsWhispersForASleepingPhone(t *testing.T) {
 	})
 }
 
-func TestGuestsAreBounded(t *testing.T) {
+func TestGuestCountIsLimited(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")
 		for i := range MaxGuests {

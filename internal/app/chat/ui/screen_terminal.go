@@ -85,8 +85,8 @@ func (s *terminalScreen) Close() {
 	s.closing.Do(func() {
 		s.unresize()
 		s.t.SetBracketedPasteMode(false)
-		s.t.SetPrompt("")                        // a late log line would bring it back
-		_, _ = io.WriteString(s.out, "\r\x1b[K") // an abandoned prompt
+		s.t.SetPrompt("")                        // otherwise a late log line would redraw the prompt
+		_, _ = io.WriteString(s.out, "\r\x1b[K") // erase the prompt
 		_ = term.Restore(int(s.in.Fd()), s.before)
 	})
 }

@@ -15,8 +15,8 @@ const (
 	indent = "        "
 	// readContext is how many messages before the first unread one a prompt shows.
 	readContext = 20
-	// progressGap is the minimum interval between two progress lines.
-	progressGap = 2 * time.Second
+	// minProgressInterval is the minimum interval between two progress lines.
+	minProgressInterval = 2 * time.Second
 )
 
 // A transcript is a display that can only add lines.
@@ -67,7 +67,7 @@ func (t *transcript) repeats(what string, m talk.Message) bool {
 func (t *transcript) Said(m talk.Message) {
 	t.isNew(m)
 	switch {
-	case m.Own: // the typed line stays
+	case m.Own: // the line that the user typed is still on the screen
 	case t.repeats("offer", m):
 	case !t.isPiped:
 		t.screen.print(t.timed(m)...)
@@ -151,7 +151,7 @@ func (t *transcript) Link(urls, code []string) {
 }
 
 func (t *transcript) Progress(text string) {
-	if text != "" && time.Since(t.lastProgress) >= progressGap {
+	if text != "" && time.Since(t.lastProgress) >= minProgressInterval {
 		t.lastProgress = time.Now()
 		t.Note(text)
 	}

@@ -32,7 +32,7 @@ type snapshot struct {
 	elsewhere  []item // messages that were not in the current room or among the whispers
 	invitation *invitation
 	bells      int // how often the bell was rung
-	messages   int // how many have been said
+	messages   int // number of live messages so far
 }
 
 // An invitation is the link for guests with its QR code.
@@ -116,7 +116,7 @@ func (f *feed) Said(m talk.Message) {
 		f.arrivals.put(m.ID, time.Now())
 		isElsewhere := m.Room != talk.Whispers && m.Room != f.room
 		if isElsewhere || !isKept {
-			f.add(&f.elsewhere, item{kind: messageItem, message: &m, isUnkept: !isKept})
+			f.add(&f.elsewhere, item{kind: messageItem, message: &m, isUnstored: !isKept})
 		}
 	})
 }

@@ -25,11 +25,11 @@ const (
 type item struct {
 	kind    itemKind
 	key     string    // the same each time that the conversation is read
-	at      time.Time // when it appeared, which decides its place
+	at      time.Time // when it appeared, which determines its position
 	text    string
 	message *talk.Message
 
-	isUnkept      bool // the history had no room for the message, so only this item shows it
+	isUnstored    bool // the history had no room for the message, so only this item shows it
 	startsDay     bool
 	isFirstUnread bool
 }
@@ -103,7 +103,7 @@ func (l layout) messageRows(it item) []string {
 	switch {
 	case it.kind == foundItem:
 		rows = l.wrap(l.style.Faint("found "), l.style.stamp(m, shortDate)+" "+lines[0])
-	case !isSameDay(m.Time, it.at): // it has waited
+	case !isSameDay(m.Time, it.at): // delivered on a later day, so show the date
 		rows = l.wrap("", l.style.stamp(m, shortDate)+" "+lines[0])
 	default:
 		rows = l.wrap(l.style.stamp(m, timeOfDay)+" ", lines[0])

@@ -33,9 +33,9 @@ type windowModel struct {
 	side          side
 	input         inputLine
 	burst         burst
-	view          tea.View    // the last one
-	hidden        *invitation // the user has hidden it
-	readMessages  int         // how many had been said when the view was last at the end
+	view          tea.View    // the most recently rendered view
+	hidden        *invitation // the invitation that the user has dismissed
+	readMessages  int         // the message count when the view was last at the end
 	isBlurred     bool        // the terminal has reported that the user is in another window
 	entered       time.Time   // when the user entered the last line
 	isRechecking  bool

@@ -105,7 +105,7 @@ func (w *testWindow) wantNo(text string) {
 	}
 }
 
-func TestWindowHandsLinesOverAndRecallsThem(t *testing.T) {
+func TestWindowSubmitsAndRecallsLines(t *testing.T) {
 	w := newTestWindow(t, 80, 10)
 	for _, line := range []string{"one", "two", "", "two"} {
 		w.write(line)
@@ -144,7 +144,7 @@ func TestWindowRefusesALongPaste(t *testing.T) {
 	w.want("Not pasted: 1.0 MiB is too long", "CHAT> look ")
 }
 
-func TestAPasteThatComesAsKeys(t *testing.T) {
+func TestAPasteThatArrivesAsKeystrokes(t *testing.T) {
 	w := newTestWindow(t, 120, 10)
 	w.write(strings.Repeat("x", 2*talk.MaxText))
 	w.Update(tea.KeyPressMsg{Code: tea.KeyEnter})

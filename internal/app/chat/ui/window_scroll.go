@@ -71,7 +71,7 @@ func (c *conversation) load(n snapshot) {
 	recent := slices.DeleteFunc(seat.Messages(talk.Whispers, c.depth), func(m talk.Message) bool { return !IsRecent(m, c.started) })
 	others := append(c.feed.itemsOf(recent), n.notices...)
 	for _, it := range n.elsewhere {
-		if it.message.Room != c.room || it.isUnkept {
+		if it.message.Room != c.room || it.isUnstored {
 			others = append(others, it)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // side is the column beside a conversation.
 type side struct {
 	self       string // the name of the user, escaped
-	room       string // the current one
+	room       string // the current room
 	rooms      []sideRoom
 	here, away []sidePerson
 	whispers   int // unread ones

@@ -8,9 +8,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// batchReach is how far from each other the files of a batch are searched, in messages. Other
+// batchSearchRange is how far from each other the files of a batch are searched, in messages. Other
 // people may write while a batch is being sent.
-const batchReach = 3 * talk.MaxBatch
+const batchSearchRange = 3 * talk.MaxBatch
 
 // A batchView marks a message as one of several files that were sent together.
 type batchView struct {
@@ -46,7 +46,7 @@ func fold(messages []talk.Message) []talk.Message {
 func latestRows(seat *talk.Seat, room string) []talk.Message {
 	rows := fold(seat.Messages(room, maxUnread))
 	if len(rows) < maxUnread {
-		rows = fold(seat.Messages(room, maxUnread+batchReach))
+		rows = fold(seat.Messages(room, maxUnread+batchSearchRange))
 	}
 	return rows[max(0, len(rows)-maxUnread):]
 }
@@ -57,7 +57,7 @@ func (g *guest) batch(r *http.Request) ([]talk.Message, error) {
 	if err != nil || m.Batch.ID == "" {
 		return []talk.Message{m}, err
 	}
-	near := g.seat.Before(m.Room, m.Order+1, batchReach)
+	near := g.seat.Before(m.Room, m.Order+1, batchSearchRange)
 	members := slices.DeleteFunc(near, func(other talk.Message) bool { return other.Batch.ID != m.Batch.ID })
 	members = append(members, m) // in case it has just expired from the history
 	slices.SortStableFunc(members, func(a, b talk.Message) int { return a.Batch.Index - b.Batch.Index })

@@ -13,8 +13,8 @@ import (
 
 // Numbers of messages.
 const (
-	maxExcerpt = 400 // on each side of a place
-	maxUnread  = 100 // counted in a room
+	maxExcerpt = 400 // before and after the requested position
+	maxUnread  = 100 // unread messages that are counted per room
 	maxFound   = 50
 	// recentMessages is how many messages are read first, which usually avoids copying the whole room.
 	recentMessages = 2 * maxExcerpt

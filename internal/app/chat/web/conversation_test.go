@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestHistoryIsReadAroundAnyPlace(t *testing.T) {
+func TestHistoryIsReadAroundAnyPosition(t *testing.T) {
 	const count = recentMessages + 50
 	s := startServer(t)
 	for i := range count {

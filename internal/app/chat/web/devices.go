@@ -124,7 +124,7 @@ func (c *socket) manageDevices(r request, reply *frame) error {
 	reply.Link = page.viewLink([]string{page.deviceLink(c.login, c.origin)})
 	reply.Link.Seconds = int(ticketLifetime.Seconds())
 	if c.guest.role != roleOwner {
-		reply.Link.Warnings = nil // they are about the host's flags
+		reply.Link.Warnings = nil // the warnings concern flags that only the host can change
 	}
 	return nil
 }

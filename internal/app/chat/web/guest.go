@@ -27,7 +27,7 @@ type guest struct {
 	seat          *talk.Seat // sends and reads
 	watched       *talk.Seat // has the events; differs from seat only for the host's linked devices
 	deviceChanges *rate.Limiter
-	pages         chan struct{} // has a value for each open page
+	pages         chan struct{} // a semaphore with one value for each open page
 
 	renames, messages, newPages, queries, searches, fetches, uploads, volume *rate.Limiter
 

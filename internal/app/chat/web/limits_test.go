@@ -47,7 +47,7 @@ func TestRatesAreLimited(t *testing.T) {
 		"people are joining":  func(string) string { return visitor.join("").body },
 	} {
 		mia.conn.CloseNow()
-		mia = b.open() // an idle page would be taken for a sleeping one
+		mia = b.open() // an idle page would have timed out
 		tries := 0
 		for tries < enough && !strings.Contains(try(strconv.Itoa(tries)), want) {
 			tries++

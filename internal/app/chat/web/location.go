@@ -19,8 +19,8 @@ const (
 	tryRemoving  locationPolicy = "try" // send them even if it may remain
 )
 
-// errLocated holds back a transfer until the user has decided.
-var errLocated = errors.New("the location could not be removed")
+// errLocationRemains holds back a transfer until the user has decided.
+var errLocationRemains = errors.New("the location could not be removed")
 
 // A sentView is the answer to a request to send a transfer.
 type sentView struct {

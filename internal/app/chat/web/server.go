@@ -40,7 +40,7 @@ type Server struct {
 	tickets tickets
 	window  *Window // nil unless this server belongs to the host's own window
 
-	ctx     context.Context // ends with Close
+	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 

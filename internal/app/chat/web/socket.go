@@ -53,7 +53,7 @@ type frame struct {
 	Recount   bool          `json:"recount,omitempty"`  // the page must read its unread counts again
 	Revoked   bool          `json:"revoked,omitempty"`
 	Dismissed bool          `json:"dismissed,omitempty"`
-	Stopped   bool          `json:"stopped,omitempty"` // the server closes
+	Stopped   bool          `json:"stopped,omitempty"` // the server is shutting down
 
 	Reply     int                          `json:"reply,omitempty"` // the ID of the request
 	More      bool                         `json:"more,omitempty"`  // further frames of the reply follow
@@ -84,7 +84,7 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) er
 	g := l.guest
 	conn, err := websocket.Accept(w, r, nil)
 	if err != nil {
-		return nil // Accept has answered
+		return nil // Accept has already written the error response
 	}
 	defer conn.CloseNow() //nolint:errcheck // The page connects again, whatever has happened.
 	if !g.newPages.Allow() {

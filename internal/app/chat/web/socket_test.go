@@ -54,7 +54,7 @@ func TestGuestsFollowTheRoomsOfTheHost(t *testing.T) {
 	}
 }
 
-func TestMessageThatIsSentAgainArrivesOnce(t *testing.T) {
+func TestAResentMessageArrivesOnce(t *testing.T) {
 	b := joined(t, startServer(t), "Mia")
 	b.open().say(office, "once")
 	again := b.open()

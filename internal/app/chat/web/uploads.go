@@ -181,12 +181,12 @@ func (s *Server) serveSend(w http.ResponseWriter, r *http.Request, g *guest) err
 				return err
 			}
 			if len(view.Located) > 0 && policy != tryRemoving {
-				return errLocated
+				return errLocationRemains
 			}
 			return g.send(s.ctx, conversation(query.Get("conversation")), t.uploads...)
 		})
 	})
-	if err != nil && !errors.Is(err, errLocated) {
+	if err != nil && !errors.Is(err, errLocationRemains) {
 		return err
 	}
 	if view.Sent = err == nil; view.Sent {

@@ -218,7 +218,7 @@ func TestRetriesDoNotRestartATransfer(t *testing.T) {
 	b.do("GET", "/api/uploads/k", "").want(http.StatusOK, "[7]")
 	g.once("k", func() error {
 		b.announce("k", fileSpec{"a", 7}).want(http.StatusTooManyRequests, "still being sent")
-		return errLocated
+		return errLocationRemains
 	})
 	allowOnly(g.queries, 0)
 	b.announce("k", fileSpec{"a", 7}).want(http.StatusTooManyRequests, "many files")

@@ -126,7 +126,8 @@ func (e *Engine) observeStatus(in Incoming) {
 	}
 }
 
-// hasSenior reports whether an older bridge between this mesh and this broker does a job.
+// hasSenior reports whether an older bridge between this mesh and this broker is responsible for a
+// task.
 func (e *Engine) hasSenior(does func(*Profile) bool) bool {
 	return slices.ContainsFunc(e.bridges.seniors, func(b *bridge) bool { return b.sharesBroker && does(&b.Profile) })
 }

@@ -33,7 +33,8 @@ func TestOlderBridgeForwardsUntilItLeaves(t *testing.T) {
 	h.wantImports("t/a=1")
 	equal(t, []int{h.exports.bytes, h.imports.bytes}, 0, 0)
 
-	// A bridge that has lost only the broker buffers its messages, so they are still its job.
+	// A bridge that is only disconnected from the broker buffers its messages, so it remains
+	// responsible for them.
 	h.state("OLD", "!zyre/bridges/old=offline")
 	h.mesh("s/a=2")
 	h.broker("t/s=2")

@@ -61,8 +61,8 @@ func (e *Engine) LastWill() Message {
 	return will
 }
 
-// isGenerated reports whether name is one that a node without a name derives from its ID. Such a name
-// does not come back, so its topic must not stay at the broker forever.
+// isGenerated reports whether name is a default name, which a node derives from its ID. Such a name
+// is unlikely to be used again, so its topic must not stay at the broker forever.
 func isGenerated(name string) bool {
 	return len(name) == 6 && strings.Trim(name, "0123456789ABCDEF") == ""
 }

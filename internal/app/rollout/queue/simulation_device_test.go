@@ -28,7 +28,7 @@ type simDevice struct {
 	succeeded    map[string]bool
 	hasRun       map[string]bool
 	delivered    map[string]*act // by version
-	last         *act            // that was flashed
+	last         *act            // the last one that was flashed
 	hasLostState bool
 
 	trace []traceEvent // is printed after a failure

@@ -71,7 +71,7 @@ func TestBothSeeNameHeadersAndEndpoint(t *testing.T) {
 	}
 }
 
-func TestGroupsAreKnownOnBothSidesAfterMeeting(t *testing.T) {
+func TestGroupsAreKnownOnBothSidesAfterConnecting(t *testing.T) {
 	z := loadZyreJS(t, there).start(nil)
 	z.do("join", "group", "THEIRS")
 	z.do("join", "group", "GRÜPPE")

@@ -29,8 +29,8 @@ func unavailableCommand(name string) *cobra.Command {
 	return cmd
 }
 
-// writingLog returns the command "log" without collector and databases.
-func writingLog() *cobra.Command {
+// writeOnlyLogCommand returns the command "log" without collector and databases.
+func writeOnlyLogCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "log",
 		Short:   "Write to the mesh log",

@@ -12,28 +12,28 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// electoral is a world for elections. Its IDs are random, so the first node need not have the
+// electionWorld is a world for elections. Its IDs are random, so the first node need not have the
 // lowest, and its nodes expire quickly.
-type electoral struct {
+type electionWorld struct {
 	*World
 	rng          *rand.Rand
 	leaderEvents map[*host]int // LEADER events of ALL in the node's current run
-	comes        map[*host]int // ENTER
-	goes         map[*host]int // EXIT
+	enterCounts  map[*host]int // ENTER
+	exitCounts   map[*host]int // EXIT
 }
 
-// turmoilTime is the length of the time with faults.
-const turmoilTime = 8 * time.Second
+// faultPhase is the length of the time with faults.
+const faultPhase = 8 * time.Second
 
-// newElectoral creates the hosts, usually a few and sometimes many. voters is the number of
+// newElectionWorld creates the hosts, usually a few and sometimes many. voters is the number of
 // nodes that elect like C, and simple the number of nodes without elections.
-func newElectoral(t *testing.T, seed uint64, voters, simple int) *electoral {
+func newElectionWorld(t *testing.T, seed uint64, voters, simple int) *electionWorld {
 	rng := rand.New(rand.NewPCG(seed, 8))
 	n := 2 + rng.IntN(6)
 	if rng.IntN(12) == 0 {
 		n = 8 + rng.IntN(13)
 	}
-	sc := &Scenario{Seed: seed, Span: turmoilTime, Air: Air{
+	sc := &Scenario{Seed: seed, Span: faultPhase, Air: Air{
 		Loss:   0.2 * rng.Float64(),
 		Beacon: [2]time.Duration{time.Millisecond, 20 * time.Millisecond},
 		Delay:  [2]time.Duration{200 * time.Microsecond, 4 * time.Millisecond},
@@ -59,11 +59,11 @@ func newElectoral(t *testing.T, seed uint64, voters, simple int) *electoral {
 		}
 		sc.Nodes = append(sc.Nodes, s)
 	}
-	return openElectoral(t, sc, rng)
+	return openElectionWorld(t, sc, rng)
 }
 
-func openElectoral(t *testing.T, sc *Scenario, rng *rand.Rand) *electoral {
-	e := &electoral{rng: rng, leaderEvents: map[*host]int{}, comes: map[*host]int{}, goes: map[*host]int{}}
+func openElectionWorld(t *testing.T, sc *Scenario, rng *rand.Rand) *electionWorld {
+	e := &electionWorld{rng: rng, leaderEvents: map[*host]int{}, enterCounts: map[*host]int{}, exitCounts: map[*host]int{}}
 	watch := Watch{Record: e.count}
 	if *oneSeed != 0 {
 		t.Logf("%+v", sc)
@@ -76,7 +76,7 @@ func openElectoral(t *testing.T, sc *Scenario, rng *rand.Rand) *electoral {
 	return e
 }
 
-func (e *electoral) count(r *history.Record) {
+func (e *electionWorld) count(r *history.Record) {
 	i := slices.IndexFunc(e.hosts, func(h *host) bool { return h.id == r.Node })
 	if i < 0 {
 		return
@@ -88,34 +88,34 @@ func (e *electoral) count(r *history.Record) {
 	case r.Kind == history.Leader && r.Group == "ALL":
 		e.leaderEvents[h]++
 	case r.Kind == history.Enter:
-		e.comes[h]++
+		e.enterCounts[h]++
 	case r.Kind == history.Exit:
-		e.goes[h]++
+		e.exitCounts[h]++
 	}
 }
 
 // wait lets time pass.
-func (e *electoral) wait(d time.Duration) { e.run(e.now.Add(d)) }
+func (e *electionWorld) wait(d time.Duration) { e.run(e.now.Add(d)) }
 
-// turmoil causes faults for some seconds, and waits until everything works again.
-func (e *electoral) turmoil() {
+// injectFaults causes faults for some seconds, and waits until everything works again.
+func (e *electionWorld) injectFaults() {
 	for _, h := range e.hosts {
 		e.at(epoch.Add(h.spec.Start), nil, h.start)
 	}
 	for range e.rng.IntN(6) {
-		e.at(e.now.Add(between(e.rng, 0, turmoilTime)), nil, e.disturb)
+		e.at(e.now.Add(between(e.rng, 0, faultPhase)), nil, e.disturb)
 	}
 	if e.rng.IntN(3) == 0 {
-		parts := Fault{Kind: Island, B: 1, For: between(e.rng, 0, turmoilTime), X: 1<<(1+e.rng.IntN(len(e.hosts)-1)) - 1}
-		e.at(e.now.Add(between(e.rng, 0, turmoilTime/2)), nil, func() { e.inject(&parts) })
+		parts := Fault{Kind: Island, B: 1, For: between(e.rng, 0, faultPhase), X: 1<<(1+e.rng.IntN(len(e.hosts)-1)) - 1}
+		e.at(e.now.Add(between(e.rng, 0, faultPhase/2)), nil, func() { e.inject(&parts) })
 	}
-	e.run(epoch.Add(turmoilTime))
+	e.run(epoch.Add(faultPhase))
 	e.endFaults()
 	e.settle()
 }
 
 // disturb causes a fault, or makes one of our nodes change its groups.
-func (e *electoral) disturb() {
+func (e *electionWorld) disturb() {
 	f := Fault{A: e.rng.IntN(len(e.hosts)), For: between(e.rng, 0, 4*time.Second), X: e.rng.Uint64()}
 	f.B = (f.A + 1 + e.rng.IntN(len(e.hosts)-1)) % len(e.hosts)
 	h := e.hosts[f.A]
@@ -134,7 +134,7 @@ func (e *electoral) disturb() {
 
 // settle waits until the mesh has been stable for two seconds: our nodes see all running
 // nodes and no others, all see ours, and no session of ours has started.
-func (e *electoral) settle() {
+func (e *electionWorld) settle() {
 	limit, since, hellos := e.now.Add(time.Minute), e.now, 0
 	for e.failure == nil && e.now < since.Add(2*time.Second) {
 		if e.now >= limit {
@@ -149,7 +149,7 @@ func (e *electoral) settle() {
 
 // missing describes the pairs that do not see each other, or see nodes that do not run.
 // It is empty if all is well.
-func (e *electoral) missing() string {
+func (e *electionWorld) missing() string {
 	for _, h := range e.hosts {
 		for _, o := range e.hosts {
 			// The others may never agree: an ELECT of C makes pyre forget the sender.
@@ -158,15 +158,15 @@ func (e *electoral) missing() string {
 				return fmt.Sprintf("%s sees %s: %t", nodeName(h.n), nodeName(o.n), !o.alive)
 			}
 		}
-		if h.alive && h.engine != nil && slices.ContainsFunc(h.talkerApp.peers, func(k *known) bool { return e.owns(k.id) == nil }) {
+		if h.alive && h.engine != nil && slices.ContainsFunc(h.talkerApp.peers, func(k *known) bool { return e.hostWithID(k.id) == nil }) {
 			return nodeName(h.n) + " sees somebody who has ended"
 		}
 	}
 	return ""
 }
 
-// owns returns the host that runs a node with that ID.
-func (e *electoral) owns(id zre.ID) *host {
+// hostWithID returns the host that runs a node with that ID.
+func (e *electionWorld) hostWithID(id zre.ID) *host {
 	for _, h := range e.hosts {
 		if h.alive && h.id == id {
 			return h
@@ -176,9 +176,9 @@ func (e *electoral) owns(id zre.ID) *host {
 }
 
 // vanish removes a host from the network without notifying its peers.
-func (e *electoral) vanish(h *host) {
+func (e *electionWorld) vanish(h *host) {
 	for n := range e.hosts {
-		e.dark[h.n][n], e.dark[n][h.n] = mono.Never, mono.Never
+		e.blockedUntil[h.n][n], e.blockedUntil[n][h.n] = mono.Never, mono.Never
 	}
 	h.unplug()
 }

@@ -32,7 +32,7 @@ func (s *site) restart(from, to time.Duration) {
 
 func milliAgo(d time.Duration) int64 { return now.Add(-d).UnixMilli() }
 
-func TestYoungNodes(t *testing.T) {
+func TestRecentlyStartedNodes(t *testing.T) {
 	s := serve(t, Options{})
 	s.page.SetCollector(id(1))
 	s.meet(8*time.Second, 1, 2)

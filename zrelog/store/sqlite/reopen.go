@@ -19,9 +19,9 @@ import (
 // the log to start a new one, or has mounted another disk.
 func (w *writer) moved() bool { return savefile.Moved(w.path, w.file) }
 
-// renew checkpoints the file that was moved, and continues in the file at the original path,
+// reopenMoved checkpoints the file that was moved, and continues in the file at the original path,
 // creating it if necessary. The caller must hold mu.
-func (s *Store) renew(ctx context.Context) error {
+func (s *Store) reopenMoved(ctx context.Context) error {
 	s.reading.Lock()
 	defer s.reading.Unlock()
 	// The latest commits are in the WAL file, which SQLite finds by path. They must be checkpointed

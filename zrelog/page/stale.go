@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog/story"
 )
 
-// longestWait is how long a write to the store may be pending before the page is marked as stale.
-const longestWait = 5 * time.Second
+// staleAfter is how long a write to the store may be pending before the page is marked as stale.
+const staleAfter = 5 * time.Second
 
 // withPauses returns the stretches with the pauses of the collector cut out of them, and
 // added as Unknown.
@@ -68,13 +68,13 @@ func pauseAt(pauses []story.Stretch, at int64) (story.Stretch, bool) {
 	return story.Stretch{}, false
 }
 
-// doubtPause marks a view as unknown if its time falls within a pause.
-func (v *meshView) doubtPause(pauses []story.Stretch) {
+// markPaused marks a view as unknown if its time falls within a pause.
+func (v *meshView) markPaused(pauses []story.Stretch) {
 	p, paused := pauseAt(pauses, v.At)
 	if !paused {
 		return
 	}
-	v.doubt("No data for this time",
+	v.overrideVerdict("No data for this time",
 		fmt.Sprintf("The collector was not running from {clock:%d} to {clock:%d}.", p.From/1e6, p.To/1e6))
 	v.Reporters = 0
 	for i := range v.Nodes {
@@ -82,18 +82,18 @@ func (v *meshView) doubtPause(pauses []story.Stretch) {
 	}
 }
 
-// doubtStore marks a view as stale if a write to the store has been pending for too long.
-func (v *meshView) doubtStore(waiting time.Time) {
-	if waiting.IsZero() || time.UnixMilli(v.At).Sub(waiting) < longestWait {
+// markStale marks a view as stale if a write to the store has been pending for too long.
+func (v *meshView) markStale(waiting time.Time) {
+	if waiting.IsZero() || time.UnixMilli(v.At).Sub(waiting) < staleAfter {
 		return
 	}
 	v.Stalled = waiting.UnixMilli()
-	v.doubt("The log cannot be stored",
+	v.overrideVerdict("The log cannot be stored",
 		fmt.Sprintf("The database has not accepted any records since {clock:%d}. The page shows the state at that time.", v.Stalled))
 }
 
-// doubt replaces the verdict of a view.
-func (v *meshView) doubt(title, detail string) {
+// overrideVerdict replaces the verdict of a view.
+func (v *meshView) overrideVerdict(title, detail string) {
 	v.Verdict = verdict{State: story.Unknown, Sign: "off", Title: title, Detail: detail, Nodes: []string{}}
 	v.Doubts = []disagreement{}
 	v.Parts = min(v.Parts, 1)

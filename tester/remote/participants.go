@@ -11,47 +11,48 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// maxStrangers limits how many nodes from outside the plan a cast lists.
-const maxStrangers = 20
+// maxOutsiders limits how many nodes from outside the plan are listed.
+const maxOutsiders = 20
 
-// A cast distinguishes the nodes of a plan from other nodes on their port. The zero value is ready to use.
-type cast struct {
+// participants distinguishes the nodes of a plan from other nodes on their port. The zero value is
+// ready to use.
+type participants struct {
 	mu        sync.Mutex
 	planned   map[zre.ID]bool   // guarded by mu
-	strangers map[zre.ID]string // guarded by mu; their names
+	outsiders map[zre.ID]string // guarded by mu; their names
 }
 
 // add adds a node of the plan, before it starts.
-func (c *cast) add(id zre.ID) {
+func (c *participants) add(id zre.ID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.planned == nil {
 		c.planned = map[zre.ID]bool{}
-		c.strangers = map[zre.ID]string{}
+		c.outsiders = map[zre.ID]string{}
 	}
 	c.planned[id] = true
 }
 
 // admits reports whether a record belongs in the history. A record about a node outside the plan does not,
 // because the history lacks that node's side. Such a node can still be the leader that all must agree on.
-func (c *cast) admits(r *history.Record) bool {
+func (c *participants) admits(r *history.Record) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if r.Peer.IsZero() || c.planned[r.Peer] || r.Kind == history.Leader {
 		return true
 	}
-	if r.Kind == history.Enter && c.strangers != nil && len(c.strangers) < maxStrangers {
-		c.strangers[r.Peer] = safetext.Line(r.Name) + " (" + history.Short(r.Peer) + ")"
+	if r.Kind == history.Enter && c.outsiders != nil && len(c.outsiders) < maxOutsiders {
+		c.outsiders[r.Peer] = safetext.Line(r.Name) + " (" + history.Short(r.Peer) + ")"
 	}
 	return false
 }
 
 // others lists the nodes from outside the plan, or returns "".
-func (c *cast) others() string {
+func (c *participants) others() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	list := strings.Join(slices.Sorted(maps.Values(c.strangers)), ", ")
-	if len(c.strangers) == maxStrangers {
+	list := strings.Join(slices.Sorted(maps.Values(c.outsiders)), ", ")
+	if len(c.outsiders) == maxOutsiders {
 		list += ", and possibly others"
 	}
 	return list

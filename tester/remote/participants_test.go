@@ -11,11 +11,11 @@ import (
 )
 
 // A user's node is on the port of the plan and in its groups. It has the lowest ID, so it leads.
-func TestAStrangerOnThePort(t *testing.T) {
+func TestANodeOutsideThePlan(t *testing.T) {
 	t.Parallel()
 	port := freePort(t)
 	startAgent(t, agentConfig("lab1", port))
-	p := cook(t, `
+	p := fullPlan(t, `
 duration: 1s
 settle: 1m
 nodes:

@@ -88,9 +88,9 @@ func TestAClientInCGetsOurFiles(t *testing.T) {
 }
 
 // writeIn writes a file in a directory and creates missing directories.
-func writeIn(t *testing.T, folder, name string, data []byte) {
+func writeIn(t *testing.T, srcDir, name string, data []byte) {
 	t.Helper()
-	path := filepath.Join(folder, name)
+	path := filepath.Join(srcDir, name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -101,9 +101,9 @@ func writeIn(t *testing.T, folder, name string, data []byte) {
 
 func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 	needLibzmq(t)
-	folder, inbox := t.TempDir(), memstore.New(memstore.Options{})
+	srcDir, inbox := t.TempDir(), memstore.New(memstore.Options{})
 	ctx := within(t, 60*time.Second)
-	s := filemqC(t, "server", "tcp://127.0.0.1:*", folder, "/photos")
+	s := filemqC(t, "server", "tcp://127.0.0.1:*", srcDir, "/photos")
 	endpoint := s.await(ctx, "bound").Endpoint
 	events := make(chan filemq.Event, 1<<12)
 	c, err := filemq.Connect(filemq.ClientConfig{
@@ -129,7 +129,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 		}
 	}
 	await(filemq.Subscribed, "/photos")
-	write := func(name string, data []byte) { writeIn(t, folder, name, data) }
+	write := func(name string, data []byte) { writeIn(t, srcDir, name, data) }
 	check := func(name string, data []byte) {
 		t.Helper()
 		await(filemq.Delivered, "/photos/"+name)
@@ -143,7 +143,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 	}
 	write("dir/exact", []byte("shorter"))
 	check("dir/exact", []byte("shorter"))
-	if err := os.Remove(filepath.Join(folder, "dir/exact")); err != nil {
+	if err := os.Remove(filepath.Join(srcDir, "dir/exact")); err != nil {
 		t.Fatal(err)
 	}
 	await(filemq.Deleted, "/photos/dir/exact")
@@ -152,7 +152,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 	notHalted(t, s)
 	s.kill()
 	await(filemq.Disconnected, "")
-	s = filemqC(t, "server", endpoint, folder, "/photos")
+	s = filemqC(t, "server", endpoint, srcDir, "/photos")
 	await(filemq.Subscribed, "/photos")
 	if e := s.await(ctx, "icanhaz"); len(e.Headers) != 3 || e.Headers["RESYNC"] != "1" || e.Headers["X-CREDIT"] == "" || e.Headers["X-ZSTD"] != "1" || e.Count != 3 {
 		t.Errorf("our ICANHAZ has the options %v and a cache of %d", e.Headers, e.Count)

@@ -272,14 +272,14 @@ func TestGossipMeshAfterAnOutage(t *testing.T) {
 	}
 	ctx := within(t, longStepTimeout)
 	us.await(ctx, zyre.Enter, farID)
-	mend := cut(t)
+	restore := cut(t)
 	us.await(ctx, zyre.Exit, farID)
 	pause(t, 5*time.Second)
-	mend()
-	mended := time.Now()
+	restore()
+	restoredAt := time.Now()
 	_, at := us.await(ctx, zyre.Enter, farID)
-	t.Logf("met again %v after the cut", at.Sub(mended).Round(time.Millisecond))
-	if took := at.Sub(mended); took > 15*time.Second {
+	t.Logf("met again %v after the cut", at.Sub(restoredAt).Round(time.Millisecond))
+	if took := at.Sub(restoredAt); took > 15*time.Second {
 		t.Errorf("met again only after %v", took)
 	}
 }

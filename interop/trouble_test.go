@@ -17,7 +17,7 @@ import (
 )
 
 // cut drops all packets that arrive at our host. The returned function ends that.
-func cut(t *testing.T) (mend func()) {
+func cut(t *testing.T) (restore func()) {
 	t.Helper()
 	nft := func(rules string) {
 		t.Helper()
@@ -40,18 +40,18 @@ func TestAShortOutageLosesNothing(t *testing.T) {
 
 	// TCP retransmits 0.2, 0.6, 1.4, 3 and 6.2 s after the first attempt. The network recovers
 	// before the last of these, well before a node would dial again.
-	mend := cut(t)
+	restore := cut(t)
 	over := time.Now().Add(5 * time.Second)
 	us.flood(ctx, z.id, 100, bulkSize)
 	z.do("flood", "peer", us.jsID(), "count", 100, "size", bulkSize)
 	us.await(ctx, zyre.Evasive, z.id)
 	us.await(ctx, zyre.Silent, z.id)
 	z.refuteFor(time.Until(over), "disconnect", "expired")
-	mend()
-	mended := time.Now()
+	restore()
+	restoredAt := time.Now()
 	us.awaitTally(ctx, result)
 	z.awaitTally(ctx)
-	t.Logf("all had arrived %v after the cut", time.Since(mended).Round(time.Millisecond))
+	t.Logf("all had arrived %v after the cut", time.Since(restoredAt).Round(time.Millisecond))
 	us.refute(zyre.Exit, z.id)
 }
 

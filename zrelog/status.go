@@ -33,12 +33,12 @@ func statusOf(peers []zyre.Peer, s zyre.Stats, dropped uint64) map[string]any {
 	attrs := map[string]any{
 		AttrPeers: int64(s.Peers), AttrSent: int64(s.Sent), AttrReceived: int64(s.Received), AttrWaiting: int64(s.Events),
 	}
-	var trips []time.Duration
+	var rtts []time.Duration
 	var queued int64
 	for i := range peers {
 		queued += int64(peers[i].Queued)
 		if peers[i].RTT > 0 {
-			trips = append(trips, peers[i].RTT)
+			rtts = append(rtts, peers[i].RTT)
 		}
 	}
 	if queued > 0 {
@@ -47,10 +47,10 @@ func statusOf(peers []zyre.Peer, s zyre.Stats, dropped uint64) map[string]any {
 	if dropped > 0 {
 		attrs[AttrDropped] = int64(dropped)
 	}
-	if len(trips) > 0 {
-		slices.Sort(trips)
-		attrs[AttrRTT] = trips[len(trips)/2].Microseconds()
-		attrs[AttrRTTMax] = trips[len(trips)-1].Microseconds()
+	if len(rtts) > 0 {
+		slices.Sort(rtts)
+		attrs[AttrRTT] = rtts[len(rtts)/2].Microseconds()
+		attrs[AttrRTTMax] = rtts[len(rtts)-1].Microseconds()
 	}
 	return attrs
 }

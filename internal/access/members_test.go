@@ -47,10 +47,10 @@ func TestKindsOfPolicy(t *testing.T) {
 func TestNameQueries(t *testing.T) {
 	roster, keyring := memberPolicies(t)
 	for _, c := range []struct {
-		policy          *Policy
-		name            string
-		proved, current bool
-		owners          string
+		policy            *Policy
+		name              string
+		reserved, current bool
+		owners            string
 	}{
 		{nil, "gw", false, false, "[]"},
 		{roster, "GW", true, true, "[gw]"}, // the name of a former member was given away again
@@ -61,8 +61,8 @@ func TestNameQueries(t *testing.T) {
 		{keyring, "Ann", true, true, "[bob]"}, // the exact spelling wins, and a key keeps its first name
 		{keyring, "aNN", true, true, "[ann bob]"},
 	} {
-		if proved, current := c.policy.IsReserved(c.name), c.policy.IsCurrent(c.name); proved != c.proved || current != c.current {
-			t.Errorf("%q: IsReserved is %v and IsCurrent %v", c.name, proved, current)
+		if reserved, current := c.policy.IsReserved(c.name), c.policy.IsCurrent(c.name); reserved != c.reserved || current != c.current {
+			t.Errorf("%q: IsReserved is %v and IsCurrent %v", c.name, reserved, current)
 		}
 		wantText(t, "Owners of "+c.name, c.policy.Owners(c.name), c.owners)
 	}

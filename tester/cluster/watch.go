@@ -109,12 +109,12 @@ func (s *testbed) awaitObservations(ctx context.Context, from time.Duration, n i
 	late := time.NewTimer(within)
 	defer late.Stop()
 	for {
-		found, news := s.watch.since(from, match)
+		found, updated := s.watch.since(from, match)
 		if len(found) >= n {
 			return found, nil
 		}
 		select {
-		case <-news:
+		case <-updated:
 		case <-late.C:
 			return found, fmt.Errorf("no further events within %v", within)
 		case <-ctx.Done():

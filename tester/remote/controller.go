@@ -101,7 +101,7 @@ func (c *controller) run(ctx context.Context) error {
 // listen handles the events of the controller's node until ctx ends.
 func (c *controller) listen(ctx context.Context) {
 	team := groupPrefix + c.cfg.Team
-	strangers := map[zyre.ID]*agentHandle{} // agents that have not joined the team's group yet
+	candidates := map[zyre.ID]*agentHandle{} // agents that have not joined the team's group yet
 	for ev, err := range c.node.Events(ctx) {
 		if err != nil {
 			return
@@ -109,14 +109,14 @@ func (c *controller) listen(ctx context.Context) {
 		switch ev.Kind {
 		case zyre.Enter:
 			if IsName(ev.Headers[agentHeader]) {
-				strangers[ev.Peer] = newAgentHandle(c.node, c.ledger, &c.participants, c.cfg.Token, &ev)
+				candidates[ev.Peer] = newAgentHandle(c.node, c.ledger, &c.participants, c.cfg.Token, &ev)
 			}
 		case zyre.Join:
-			if h := strangers[ev.Peer]; h != nil && ev.Group == team {
+			if h := candidates[ev.Peer]; h != nil && ev.Group == team {
 				c.add(h)
 			}
 		case zyre.Exit:
-			delete(strangers, ev.Peer)
+			delete(candidates, ev.Peer)
 			c.exited(&ev)
 		case zyre.Whisper:
 			c.mu.Lock()

@@ -39,19 +39,19 @@ func (s *swarm) startHosts(context.Context) error {
 	if s.cfg.Process != nil {
 		killableCount = min(max(1, s.cfg.Nodes/5), maxKillable)
 	}
-	crowd := s.cfg.Nodes - killableCount
-	most := max(crowd, 1)
+	sharedCount := s.cfg.Nodes - killableCount
+	most := max(sharedCount, 1)
 	if s.cfg.Files > 0 {
 		each := 2*(s.cfg.Nodes-1) + sparePerNode // a node has one end of both connections of each pair
 		most = (s.cfg.Files - spareFiles) / each
 	}
-	if most < 1 || most < crowd && s.cfg.Process == nil {
+	if most < 1 || most < sharedCount && s.cfg.Process == nil {
 		return fmt.Errorf("swarm: the limit of %d open files per process is too low for %d nodes: raise it with ulimit -n", s.cfg.Files, s.cfg.Nodes)
 	}
-	if crowd <= most {
+	if sharedCount <= most {
 		s.shared = []*nodeHost{s.localHost()}
 	} else {
-		for range (crowd + most - 1) / most {
+		for range (sharedCount + most - 1) / most {
 			home, err := s.startProcess()
 			if err != nil {
 				return err

@@ -69,7 +69,7 @@ func newScene(t *testing.T, secure func(own *curve.Cert, list string) *zyre.Secu
 	var err error
 	s.eve, err = curve.Generate()
 	must(t, err)
-	folder := t.TempDir()
+	keyDir := t.TempDir()
 	for i, a := range []**actor{&s.alice, &s.bob} {
 		s.run.newWires = []proxy.Hands{s.repeating, s.tape.Hands}[i]
 		m, err := newMember(s.run, i)
@@ -81,7 +81,7 @@ func newScene(t *testing.T, secure func(own *curve.Cert, list string) *zyre.Secu
 		t.Cleanup(func() { must(t, (*a).beaconSocket.Close()) })
 		(*a).cert, err = curve.Generate()
 		must(t, err)
-		must(t, (*a).cert.SavePublic(filepath.Join(folder, m.name)))
+		must(t, (*a).cert.SavePublic(filepath.Join(keyDir, m.name)))
 		s.run.members = append(s.run.members, m)
 	}
 	s.run.beacons.members = s.run.members
@@ -92,7 +92,7 @@ func newScene(t *testing.T, secure func(own *curve.Cert, list string) *zyre.Secu
 		cfg.Headers = map[string]string{"HEADER-in-clear": "value-in-clear"}
 		cfg.Name, cfg.Groups = a.name+"-in-clear", []string{"GROUP-in-clear"}
 		if secure != nil {
-			cfg.Security = secure(a.cert, folder)
+			cfg.Security = secure(a.cert, keyDir)
 		}
 		must(t, a.start(t.Context(), cfg))
 		a.work.Go(a.watch)

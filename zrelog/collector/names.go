@@ -58,7 +58,7 @@ func (p *nameAuthenticator) correct(r *zrelog.Record) {
 		return
 	}
 	key := p.guard.Key(r.Peer)
-	if _, aboutStranger := r.Attrs[zrelog.AttrPeerHash]; r.Peer.IsZero() && !aboutStranger {
+	if _, hasPeerHash := r.Attrs[zrelog.AttrPeerHash]; r.Peer.IsZero() && !hasPeerHash {
 		key = p.key
 	}
 	r.Text = shownName(policy, key, r.Text)

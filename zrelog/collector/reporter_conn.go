@@ -244,11 +244,11 @@ func (c *Collector) byHash(hash uint16) zyre.Peer {
 	defer c.mu.Unlock()
 	found := c.hashes
 	if found == nil {
-		came := c.peerChanges
+		changesBefore := c.peerChanges
 		c.mu.Unlock() // Lock order: the node's lock, then c.mu.
 		found = c.hashPeers()
 		c.mu.Lock()
-		if c.peerChanges == came {
+		if c.peerChanges == changesBefore {
 			c.hashes = found
 		}
 	}

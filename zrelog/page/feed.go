@@ -79,9 +79,9 @@ func (p *Page) Stored(records []zrelog.Record) {
 			f.unsent++
 		}
 	}
-	news := f.unsent > before
+	hasNew := f.unsent > before
 	f.mu.Unlock()
-	if news {
+	if hasNew {
 		f.wakeUp()
 	}
 }

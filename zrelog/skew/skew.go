@@ -95,25 +95,25 @@ func Align(records []zrelog.Record, a, b zre.ID) ([]Line, Estimate) {
 // kindOf returns the kind of a record. ok is false if the record is not about the two
 // nodes.
 func kindOf(r *zrelog.Record, a, b zre.ID) (k kind, ok bool) {
-	self, other, doer := a, b, byte('a')
+	self, other, actor := a, b, byte('a')
 	if r.Node == b {
-		self, other, doer = b, a, 'b'
+		self, other, actor = b, a, 'b'
 	}
 	own := r.Peer.IsZero() || r.Peer == self
 	if r.Node != self || r.Node != a && r.Node != b || !own && r.Peer != other {
 		return k, false
 	}
-	heard := byte('a' + 'b' - doer)
+	heard := byte('a' + 'b' - actor)
 	switch k.event = r.Event; r.Event {
 	case zrelog.Enter, zrelog.Exit:
 		return k, !own
 	case zrelog.Join, zrelog.Leave:
-		if k.group, k.actor = r.Group, doer; !own {
+		if k.group, k.actor = r.Group, actor; !own {
 			k.actor = heard
 		}
 		return k, true
 	case zrelog.Send:
-		k.actor = doer
+		k.actor = actor
 		k.group = r.Group
 		k.bytes, _ = r.Attrs[zrelog.AttrBytes].(int64)
 		return k, !own
@@ -124,7 +124,7 @@ func kindOf(r *zrelog.Record, a, b zre.ID) (k kind, ok bool) {
 		k.bytes, _ = r.Attrs[zrelog.AttrBytes].(int64)
 		return k, !own
 	}
-	k.actor = doer // an event of the node itself
+	k.actor = actor // an event of the node itself
 	return k, !own
 }
 

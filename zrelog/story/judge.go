@@ -240,7 +240,7 @@ const maxStretches = 2000
 // findPartitions finds the partitions of the mesh, largest first. A node that sees all others, such as a
 // collector on two networks, belongs to none.
 func (s *Story) findPartitions(trusted map[*node]bool) {
-	var here, torn []*node
+	var here, partitioned []*node
 	pairs := 0
 	for _, n := range s.order {
 		if !trusted[n] || !n.isResponding() {
@@ -254,16 +254,16 @@ func (s *Story) findPartitions(trusted map[*node]bool) {
 			}
 		}
 		if pairs > before {
-			torn = append(torn, n)
+			partitioned = append(partitioned, n)
 		}
 	}
-	s.parts = s.partitionsOf(torn)
+	s.parts = s.partitionsOf(partitioned)
 	possible := 0 // pairs of nodes in different partitions; like pairs, it counts each twice
 	for _, part := range s.parts {
-		possible += len(part) * (len(torn) - len(part))
+		possible += len(part) * (len(partitioned) - len(part))
 	}
 	// A few nodes or pairs do not make a partition. A mesh heals one pair at a time.
-	if few := len(torn) <= 2*(len(here)-len(torn)) || 3*pairs < 2*possible; !few {
+	if few := len(partitioned) <= 2*(len(here)-len(partitioned)) || 3*pairs < 2*possible; !few {
 		s.healing = 0
 	} else if s.healing = cmp.Or(s.healing, s.now); s.split == 0 || pairs == 0 || s.now-s.healing > int64(discoveryTime) {
 		s.parts = [][]*node{here}

@@ -75,9 +75,9 @@ func (c *Session) entered(ev *zyre.Event, who string) {
 	if len(v.groups) > 0 {
 		where = "in " + console.GroupList(v.groups)
 	}
-	isCrowd := ui.IsWindow(c.screen) && time.Since(c.joinBurstStart) < joinBurstWindow && len(c.announced) > maxJoinNotices
+	isJoinBurst := ui.IsWindow(c.screen) && time.Since(c.joinBurstStart) < joinBurstWindow && len(c.announced) > maxJoinNotices
 	switch {
-	case !isCrowd:
+	case !isJoinBurst:
 		c.note("%s is here, %s", who, where)
 	case len(c.announced) == maxJoinNotices+1:
 		c.note("More people are here: /peers lists them.")

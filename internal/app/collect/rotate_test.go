@@ -16,16 +16,16 @@ func TestRotateLeavesAnOpenLogAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	impatient, cancel := context.WithCancel(t.Context())
+	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := Rotate(impatient, "mesh.db", "old.db"); !errors.Is(err, errLogOpen) {
+	if err := Rotate(canceled, "mesh.db", "old.db"); !errors.Is(err, errLogOpen) {
 		t.Errorf("got %v, want %v", err, errLogOpen)
 	}
 	if _, err := os.Stat("mesh.db" + requestSuffix); err == nil {
 		t.Error("the request was left behind")
 	}
 	s.Close()
-	if err := Rotate(impatient, "mesh.db", "old.db"); err != nil {
+	if err := Rotate(canceled, "mesh.db", "old.db"); err != nil {
 		t.Errorf("a closed log was not moved: %v", err)
 	}
 }

@@ -122,12 +122,12 @@ const checkInterval = time.Second
 func (t *Mirror) awaitDirs(ctx context.Context, log *slog.Logger) error {
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
-	for told := false; ; told = true {
+	for warned := false; ; warned = true {
 		err := t.check()
 		if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		if !told {
+		if !warned {
 			log.Warn("copying is paused until the directory exists again", "error", err)
 		}
 		select {
@@ -148,7 +148,7 @@ const snapshotInterval = 10 * time.Second
 // track keeps Dest equal to Source while work runs. If either directory is replaced, it cancels
 // work and returns true.
 func (t *Mirror) track(ctx context.Context, log *slog.Logger, work func(context.Context, <-chan content.Event) error) (moved bool, err error) {
-	goodbye := context.Background() // writes that have begun are completed
+	closeCtx := context.Background() // writes that have begun are completed
 	src, err := dirstore.Open(dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: snapshotInterval, ReadOnly: t.ReadOnly, Logger: log})
 	if err != nil {
 		return false, err
@@ -170,7 +170,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, work func(context.
 	if err != nil {
 		return false, err
 	}
-	defer func() { err = errors.Join(err, server.Close(goodbye)) }()
+	defer func() { err = errors.Join(err, server.Close(closeCtx)) }()
 	// The client recognizes files that DST already has when it subscribes.
 	settle, cancel := context.WithTimeout(ctx, scanTimeout)
 	if err = src.Settle(settle); err == nil {
@@ -194,7 +194,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, work func(context.
 	if err != nil {
 		return false, err
 	}
-	defer func() { err = errors.Join(err, client.Close(goodbye)) }()
+	defer func() { err = errors.Join(err, client.Close(closeCtx)) }()
 	defer close(events.Ended)
 	if err := client.Subscribe("/", dst); err != nil {
 		return false, err

@@ -45,8 +45,8 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 		if err != nil && !missing {
 			return nil, err
 		}
-		away := missing && log != nil || len(owned) > 0 && (missing || inode(info) != string(owned))
-		inUse := away && as == guest && isLocked(path)
+		isMoved := missing && log != nil || len(owned) > 0 && (missing || inode(info) != string(owned))
+		inUse := isMoved && as == guest && isLocked(path)
 		switch {
 		case inUse && try < placeTries:
 			time.Sleep(lockPoll)

@@ -32,8 +32,8 @@ func Surface(t *Tree) []string {
 	lines := map[string]bool{}
 	declared := t.structs()
 	for _, f := range t.Go {
-		for _, folder := range surfaceOwners(f) {
-			isPublic := folder != "cmd" && !strings.HasPrefix(f.Dir(), "internal/")
+		for _, topDir := range surfaceOwners(f) {
+			isPublic := topDir != "cmd" && !strings.HasPrefix(f.Dir(), "internal/")
 			names := map[*ast.StructType]string{}
 			ast.Inspect(f.AST, func(n ast.Node) bool {
 				switch n := n.(type) {
@@ -47,7 +47,7 @@ func Surface(t *Tree) []string {
 					}
 				case *ast.StructType:
 					if fields := declared.json(f, n); len(fields) > 0 {
-						lines["json "+cmp.Or(names[n], folder)+": "+strings.Join(fields, " ")] = true
+						lines["json "+cmp.Or(names[n], topDir)+": "+strings.Join(fields, " ")] = true
 					}
 				}
 				return true
@@ -59,7 +59,7 @@ func Surface(t *Tree) []string {
 
 // surfaceOwners returns the top-level directories whose surface a file is part of.
 func surfaceOwners(f *GoFile) []string {
-	folder, _, _ := strings.Cut(f.Dir(), "/")
+	topDir, _, _ := strings.Cut(f.Dir(), "/")
 	switch {
 	case f.Test || f.AST.Name.Name == "clitest":
 		return nil
@@ -67,10 +67,10 @@ func surfaceOwners(f *GoFile) []string {
 		return []string{"cmd"} // applications write the output of their commands
 	case f.Dir() == "internal/disk/fileguard":
 		return []string{"cmd", "content"} // it writes the receipts of "zyre track" and of an inbox
-	case slices.Contains([]string{"interop", "examples", "internal"}, folder):
+	case slices.Contains([]string{"interop", "examples", "internal"}, topDir):
 		return nil
 	}
-	return []string{folder}
+	return []string{topDir}
 }
 
 // Lost reports the lines of a released surface that are missing from t. Added fields are allowed.

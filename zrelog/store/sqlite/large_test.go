@@ -32,25 +32,25 @@ const (
 	vocabulary = 5_000
 )
 
-// babble generates records of a mesh. 94% of them are log lines with eight words, of which some are
-// much more frequent than others. The others are events.
-type babble struct {
+// generator produces random records that resemble those of a mesh. 94% of them are log lines with
+// eight words, of which some are much more frequent than others. The others are events.
+type generator struct {
 	rng *rand.Rand
 	zip *rand.Zipf
 	now int64
 	seq uint64
 }
 
-func newBabble(start time.Time) *babble {
+func newGenerator(start time.Time) *generator {
 	rng := rand.New(rand.NewPCG(1, 2))
-	return &babble{rng: rng, zip: rand.NewZipf(rng, 1.2, 4, vocabulary-1), now: start.UnixNano()}
+	return &generator{rng: rng, zip: rand.NewZipf(rng, 1.2, 4, vocabulary-1), now: start.UnixNano()}
 }
 
 func nodeID(n int) zre.ID { return zre.ID{0xA0, byte(n)} }
 
 func word(n uint64) string { return fmt.Sprintf("word%x", n*2654435761%1000003) }
 
-func (b *babble) next(r *zrelog.Record) {
+func (b *generator) next(r *zrelog.Record) {
 	b.seq++
 	b.now += int64(b.rng.IntN(40_000)) // 50 000 a second
 	n := b.rng.IntN(nodes)
@@ -80,7 +80,7 @@ func (b *babble) next(r *zrelog.Record) {
 	}
 }
 
-func (b *babble) fill(batch []zrelog.Record) {
+func (b *generator) fill(batch []zrelog.Record) {
 	for i := range batch {
 		b.next(&batch[i])
 	}
@@ -96,7 +96,7 @@ func TestStorm(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log.db")
 	s := openFile(t, path, sqlite.Options{})
 	start := time.Now()
-	b, batch := newBabble(start), make([]zrelog.Record, stormBatch)
+	b, batch := newGenerator(start), make([]zrelog.Record, stormBatch)
 	var worst, making, computed time.Duration
 	var heap, wal uint64
 	records, began := 0, time.Now()
@@ -219,7 +219,7 @@ func fillUp(t *testing.T, path string, start time.Time, records int) {
 	if st.Records >= int64(records) {
 		return
 	}
-	b, batch := newBabble(start), make([]zrelog.Record, 10_000)
+	b, batch := newGenerator(start), make([]zrelog.Record, 10_000)
 	for n := 0; n < records; n += len(batch) {
 		b.fill(batch)
 		if err := s.Append(t.Context(), batch); err != nil {

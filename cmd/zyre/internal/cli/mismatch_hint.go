@@ -64,7 +64,7 @@ func (c *peerTracker) observe(ev *zyre.Event) {
 // awaitNoPeers waits until the node has no peers, or until ctx is done.
 func (c *peerTracker) awaitNoPeers(ctx context.Context) {
 	for ctx.Err() == nil {
-		if news, _ := c.state(); news != nil {
+		if reportable, _ := c.state(); reportable != nil {
 			return
 		}
 		select {
@@ -75,7 +75,7 @@ func (c *peerTracker) awaitNoPeers(ctx context.Context) {
 }
 
 // state returns the kinds of mismatch that should currently be reported, and the time of the last exit.
-func (c *peerTracker) state() (news []mismatch.Kind, lastExit time.Time) {
+func (c *peerTracker) state() (reportable []mismatch.Kind, lastExit time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -94,8 +94,8 @@ func (f *MeshFlags) ReportMismatches(node *zyre.Node, w io.Writer) (stop func())
 	c := peerTracker{node: node, exit: make(chan struct{}, 1), siblings: map[zyre.ID]bool{}}
 	unobserve := node.Observe(zyre.Observer{Event: c.observe, Present: true})
 	hint := func() []string {
-		news, since := c.state()
-		if news == nil {
+		reportable, since := c.state()
+		if reportable == nil {
 			return nil
 		}
 		report := node.Diagnose()
@@ -103,7 +103,7 @@ func (f *MeshFlags) ReportMismatches(node *zyre.Node, w io.Writer) (stop func())
 			counted := time.Since(since) - exitGracePeriod
 			report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool { return report.Time.Sub(t.Last) > counted })
 		}
-		return mismatchHint(report.Troubles, news, mismatch.SetupOf(hooks.Guard(node), f.security.secret != ""))
+		return mismatchHint(report.Troubles, reportable, mismatch.SetupOf(hooks.Guard(node), f.security.secret != ""))
 	}
 	show := f.ShowHint
 	if show == nil {
@@ -151,9 +151,9 @@ func (c *peerTracker) awaitHint(ctx context.Context, hint func() []string) []str
 	return nil
 }
 
-// mismatchHint returns a line for each kind of mismatch in news that prevents nodes from connecting,
+// mismatchHint returns a line for each kind of mismatch in reportable that prevents nodes from connecting,
 // or nil.
-func mismatchHint(troubles []zyre.Trouble, news []mismatch.Kind, setup mismatch.Setup) (lines []string) {
+func mismatchHint(troubles []zyre.Trouble, reportable []mismatch.Kind, setup mismatch.Setup) (lines []string) {
 	explained := map[zyre.ID]bool{}
 	for _, kind := range mismatch.Kinds {
 		addresses := map[string]bool{}
@@ -165,7 +165,7 @@ func mismatchHint(troubles []zyre.Trouble, news []mismatch.Kind, setup mismatch.
 			address, _, _ := strings.Cut(strings.TrimPrefix(t.Info, "tcp://"), ": ")
 			addresses[address] = true
 		}
-		if len(addresses) > 0 && slices.Contains(news, kind) {
+		if len(addresses) > 0 && slices.Contains(reportable, kind) {
 			lines = append(lines, fmt.Sprintf("found %s, but %s. %s", nodesAt(addresses), setup.Reason(kind), setup.Advice(kind)))
 		}
 	}

@@ -24,8 +24,8 @@ func TestNameMarks(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{})
 	guest := Address{Guest: "1"}
 	for _, tt := range []struct {
-		who          Who
-		open, proved string
+		who                 Who
+		open, authenticated string
 	}{
 		{Who{Name: "ann"}, "ann", "~ann"},
 		{Who{Name: "✓ann"}, "~✓ann", "~✓ann"},
@@ -36,9 +36,9 @@ func TestNameMarks(t *testing.T) {
 		{Who{Address: guest, Name: "ann", Host: "bob", Member: "ann"}, "ann (guest of ✓ann)", "~ann (guest of ✓ann)"},
 	} {
 		open := (&Chat{node: node}).forDisplay(tt.who).String()
-		proved := (&Chat{node: node, hasAuthenticatedNames: true}).forDisplay(tt.who).String()
-		if open != tt.open || proved != tt.proved {
-			t.Errorf("%+v is %q and %q", tt.who, open, proved)
+		authenticated := (&Chat{node: node, hasAuthenticatedNames: true}).forDisplay(tt.who).String()
+		if open != tt.open || authenticated != tt.authenticated {
+			t.Errorf("%+v is %q and %q", tt.who, open, authenticated)
 		}
 	}
 }

@@ -87,8 +87,8 @@ func (s *Seat) rename(name string) error {
 	if err != nil {
 		return err
 	}
-	isNamesake := func(p Person) bool { return looksLike(p.Name, name) }
-	isTakenByOther := s.guest != "" && slices.ContainsFunc(s.people(), isNamesake) // hosts may share a name
+	hasSimilarName := func(p Person) bool { return looksLike(p.Name, name) }
+	isTakenByOther := s.guest != "" && slices.ContainsFunc(s.people(), hasSimilarName) // hosts may share a name
 	switch member := s.who().Member; {
 	case s.guest == "" && member != "":
 		return fmt.Errorf("your key has the name %s: only the roster or keyring can change it", member)

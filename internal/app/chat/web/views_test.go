@@ -11,9 +11,9 @@ import (
 func TestNamesHaveTheMarksOfTheTerminal(t *testing.T) {
 	guest := talk.Address{Guest: "1"}
 	for _, c := range []struct {
-		who    talk.Who
-		note   string
-		proved bool
+		who           talk.Who
+		note          string
+		authenticated bool
 	}{
 		{talk.Who{Name: "ann"}, "", false},
 		{talk.Who{Name: "ann", Member: "ann"}, "", true},
@@ -23,7 +23,7 @@ func TestNamesHaveTheMarksOfTheTerminal(t *testing.T) {
 		{talk.Who{Address: guest, Name: "ann", Host: "pc", Member: "ann", Doubtful: true}, "guest of ✓ann", false},
 		{talk.Who{Address: guest, Name: "Mia", Host: "✓ann"}, "guest of ~✓ann", false},
 	} {
-		if v := viewWho(c.who); v.Note != c.note || v.Authenticated != c.proved || v.Doubtful != c.who.Doubtful {
+		if v := viewWho(c.who); v.Note != c.note || v.Authenticated != c.authenticated || v.Doubtful != c.who.Doubtful {
 			t.Errorf("%v: %+v", c.who, v)
 		}
 	}

@@ -96,16 +96,16 @@ type Beacon struct {
 	// handlerMu is locked during calls of handler, and before mu.
 	handlerMu sync.Mutex
 
-	mu        sync.Mutex
-	closed    bool
-	watch     *watcher // writes toLog; nil until the Beacon is registered
-	ifaces    []netif.Interface
-	scanned   time.Time
-	scanErr   error
-	addrs     []*addrState
-	elsewhere uint64 // datagrams from unknown interfaces
-	logged    loglimit.Limiter[logEntry]
-	toLog     []logEntry
+	mu           sync.Mutex
+	closed       bool
+	watch        *watcher // writes toLog; nil until the Beacon is registered
+	ifaces       []netif.Interface
+	scanned      time.Time
+	scanErr      error
+	addrs        []*addrState
+	unknownIface uint64 // datagrams from unknown interfaces
+	logged       loglimit.Limiter[logEntry]
+	toLog        []logEntry
 }
 
 // Open starts to receive datagrams and to watch the interfaces. The error matches ErrPort or
@@ -135,7 +135,7 @@ func Open(cfg Config, h Handler) (*Beacon, error) {
 	preset.Set(&b.rescan, defaultRescan)
 	b.rescan = max(b.rescan, minRescan)
 	if addr := os.Getenv(multicast4Variable); addr != "" && port > 0 {
-		b.note(logEntry{slog.LevelWarn, multicast4Variable + " is ignored: IPv4 beacons are broadcast", "", addr}, time.Now())
+		b.queueLog(logEntry{slog.LevelWarn, multicast4Variable + " is ignored: IPv4 beacons are broadcast", "", addr}, time.Now())
 	}
 	b.log = cmp.Or(b.log, slog.New(slog.DiscardHandler))
 	register(b)
@@ -158,7 +158,7 @@ func (b *Beacon) Send(payload []byte) {
 			err = r.sender.send(payload, netip.AddrPortFrom(r.Path.Broadcast, uint16(b.port)), now)
 		}
 		if r.countSend(now, err); err != nil && r.worthLogging(now) {
-			b.note(logEntry{slog.LevelWarn, "beacon not sent", r.Path.Name, err.Error()}, now)
+			b.queueLog(logEntry{slog.LevelWarn, "beacon not sent", r.Path.Name, err.Error()}, now)
 		}
 	}
 }
@@ -202,14 +202,14 @@ func (b *Beacon) Close() error {
 func (b *Beacon) receive(p Packet, now time.Time) {
 	b.handlerMu.Lock()
 	defer b.handlerMu.Unlock()
-	if b.admit(&p, now) {
+	if b.acceptDatagram(&p, now) {
 		b.handler.Heard(p)
 	}
 }
 
-// admit counts a datagram, and reports whether it is for this Beacon. It sets the
+// acceptDatagram counts a datagram, and reports whether it is for this Beacon. It sets the
 // interface if the system did not report it, and its name as the zone of the sender.
-func (b *Beacon) admit(p *Packet, now time.Time) bool {
+func (b *Beacon) acceptDatagram(p *Packet, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed {
@@ -217,7 +217,7 @@ func (b *Beacon) admit(p *Packet, now time.Time) bool {
 	}
 	r := findAddr(b.addrs, p.Interface, p.From.Addr())
 	if r == nil {
-		b.elsewhere++
+		b.unknownIface++
 		return false
 	}
 	r.heard++
@@ -251,7 +251,7 @@ func (b *Beacon) update(ifaces []netif.Interface, err error, now time.Time) (cha
 	}
 	if b.scanErr = err; err != nil {
 		// Keep the known paths: old paths are better than none.
-		b.note(logEntry{slog.LevelWarn, "cannot list interfaces", "", err.Error()}, now)
+		b.queueLog(logEntry{slog.LevelWarn, "cannot list interfaces", "", err.Error()}, now)
 		return false
 	}
 	first := b.scanned.IsZero()
@@ -303,16 +303,16 @@ func (b *Beacon) releaseSender(r *addrState) {
 func (b *Beacon) noteChange(before, after []Path, now time.Time) {
 	for _, p := range before {
 		if !slices.Contains(after, p) {
-			b.note(logEntry{slog.LevelInfo, "stopped sending beacons on an interface", p.Name, p.Prefix.String()}, now)
+			b.queueLog(logEntry{slog.LevelInfo, "stopped sending beacons on an interface", p.Name, p.Prefix.String()}, now)
 		}
 	}
 	for _, p := range after {
 		if !slices.Contains(before, p) {
-			b.note(logEntry{slog.LevelInfo, "sending beacons on an interface", p.Name, p.Prefix.String()}, now)
+			b.queueLog(logEntry{slog.LevelInfo, "sending beacons on an interface", p.Name, p.Prefix.String()}, now)
 		}
 	}
 	if len(after) == 0 {
-		b.note(logEntry{slog.LevelWarn, "no interface for beacons", "", b.sel.String()}, now)
+		b.queueLog(logEntry{slog.LevelWarn, "no interface for beacons", "", b.sel.String()}, now)
 	}
 }
 
@@ -320,7 +320,7 @@ func (b *Beacon) noteChange(before, after []Path, now time.Time) {
 func (b *Beacon) receiveFailed(err error, now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.note(logEntry{slog.LevelWarn, "cannot receive beacons", "", err.Error()}, now)
+	b.queueLog(logEntry{slog.LevelWarn, "cannot receive beacons", "", err.Error()}, now)
 }
 
 // logEntry is a log line.
@@ -331,8 +331,8 @@ type logEntry struct {
 	detail  string // an address, or an error
 }
 
-// note adds a line to the log, unless it repeats. The caller must hold b.mu.
-func (b *Beacon) note(e logEntry, now time.Time) {
+// queueLog adds a line to the log, unless it repeats. The caller must hold b.mu.
+func (b *Beacon) queueLog(e logEntry, now time.Time) {
 	if _, ok := b.logged.Allow(e, now); !ok {
 		return
 	}

@@ -51,7 +51,7 @@ func TestHearsItself(t *testing.T) {
 
 func TestBeaconsOfOneProcessShareSocketsAndGoroutines(t *testing.T) {
 	port := freePort(t)
-	ears := []*ear{newEar()}
+	ears := []*recordingHandler{newEar()}
 	first := open(t, port, ears[0])
 	before := runtime.NumGoroutine()
 	for range 20 {
@@ -127,7 +127,7 @@ func TestInterfacesNotYetSeenAreNotHeard(t *testing.T) {
 	port := freePort(t)
 	b := open(t, port, e)
 	b.ifacesChanged(nil, nil)
-	if _, err := stranger(t).WriteToUDPAddrPort([]byte("hello"), broadcast(port)); err != nil {
+	if _, err := plainSocket(t).WriteToUDPAddrPort([]byte("hello"), broadcast(port)); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the datagram is counted", func() bool { return b.Report().Elsewhere == 1 })
@@ -140,7 +140,7 @@ func TestDatagramsAreBounded(t *testing.T) {
 	e := newEar()
 	port := freePort(t)
 	b := open(t, port, e)
-	c := stranger(t)
+	c := plainSocket(t)
 	longest := string(make([]byte, MaxPayload))
 	for _, data := range []string{"", longest, longest + "!", string(make([]byte, 60000)), "last"} {
 		if _, err := c.WriteToUDPAddrPort([]byte(data), broadcast(port)); err != nil {

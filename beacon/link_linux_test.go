@@ -43,8 +43,8 @@ func runInNamespace(t *testing.T, pattern string) {
 	}
 }
 
-// cable makes the two interfaces once. Outside of TestOverALink, it skips the test.
-func cable(t *testing.T) (one, two *net.Interface) {
+// vethPair makes the two interfaces once. Outside of TestOverALink, it skips the test.
+func vethPair(t *testing.T) (one, two *net.Interface) {
 	t.Helper()
 	if os.Getenv(envLink) == "" {
 		t.Skip("is for TestOverALink to start")
@@ -96,7 +96,7 @@ func linkLocal(t *testing.T, i *net.Interface) netip.Addr {
 
 // On a link without IPv4, beacons work over IPv6, and their source address can be dialed.
 func TestLinkIPv6Alone(t *testing.T) {
-	one, two := cable(t)
+	one, two := vethPair(t)
 	port := freePort(t)
 	a, b := newEar(), newEar()
 	ours := openWith(t, Config{Port: port, Interface: "one", Rescan: time.Hour}, a)
@@ -121,7 +121,7 @@ func TestLinkIPv6Alone(t *testing.T) {
 // A beacon is sent over IPv4 and IPv6, each with its own source address. Here, the other
 // end only receives IPv6, because the kernel drops IPv4 datagrams from its own addresses.
 func TestLinkDualStack(t *testing.T) {
-	one, _ := cable(t)
+	one, _ := vethPair(t)
 	ip(t, "addr", "replace", "10.77.0.1/24", "brd", "+", "dev", "one")
 	e := newEar()
 	ours := openWith(t, Config{Port: freePort(t), Interface: "one", Rescan: time.Hour}, e)
@@ -146,7 +146,7 @@ func TestLinkDualStack(t *testing.T) {
 
 // Only members of a configured group receive its beacons.
 func TestLinkOwnGroup(t *testing.T) {
-	cable(t)
+	vethPair(t)
 	port := freePort(t)
 	a, b := newEar(), newEar()
 	cfg := Config{Port: port, Interface: "one,!0.0.0.0/0", Rescan: time.Hour, Multicast: netip.MustParseAddr("ff02::5a52:4500")}
@@ -170,8 +170,8 @@ func TestLinkOwnGroup(t *testing.T) {
 }
 
 // A path disappears and returns with its interface.
-func TestLinkGoesAndComes(t *testing.T) {
-	cable(t)
+func TestLinkDownAndUp(t *testing.T) {
+	vethPair(t)
 	e := newEar()
 	b := openWith(t, Config{Port: freePort(t), Interface: "two,!0.0.0.0/0", Rescan: minRescan}, e)
 	for round := range 3 {

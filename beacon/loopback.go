@@ -12,8 +12,8 @@ import (
 // The group is of local scope (RFC 2365).
 var loopbackGroup = netip.AddrFrom4([4]byte{239, 255, 56, 70})
 
-// probeTimeout is how long probeLoopback waits for its datagram. A wrong "no" only
-// doubles the beacons on loopback, as the broadcasts continue.
+// probeTimeout is how long probeLoopback waits for its datagram. A false negative only duplicates
+// the beacons on loopback, because they are still broadcast too.
 const probeTimeout = 100 * time.Millisecond
 
 // loopbackBroadcasts reports whether loopback carries broadcasts. The interface flags are

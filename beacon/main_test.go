@@ -22,18 +22,18 @@ func TestMain(m *testing.M) {
 // waitTimeout is the timeout for events that should take milliseconds.
 const waitTimeout = time.Minute
 
-// ear is a Handler that records its calls, as long as there is room.
-type ear struct {
+// recordingHandler is a Handler that records its calls, as long as there is room.
+type recordingHandler struct {
 	heard   chan Packet
 	changed chan []Path
 	react   func(Packet) // may be nil
 }
 
-func newEar() *ear {
-	return &ear{heard: make(chan Packet, 1024), changed: make(chan []Path, 1024)}
+func newEar() *recordingHandler {
+	return &recordingHandler{heard: make(chan Packet, 1024), changed: make(chan []Path, 1024)}
 }
 
-func (e *ear) Heard(p Packet) {
+func (e *recordingHandler) Heard(p Packet) {
 	p.Data = append([]byte(nil), p.Data...)
 	select {
 	case e.heard <- p:
@@ -44,7 +44,7 @@ func (e *ear) Heard(p Packet) {
 	}
 }
 
-func (e *ear) Changed(paths []Path, _ []netip.Prefix) {
+func (e *recordingHandler) Changed(paths []Path, _ []netip.Prefix) {
 	select {
 	case e.changed <- paths:
 	default:
@@ -52,7 +52,7 @@ func (e *ear) Changed(paths []Path, _ []netip.Prefix) {
 }
 
 // expect waits for a datagram with this payload.
-func (e *ear) expect(t *testing.T, data string) Packet {
+func (e *recordingHandler) expect(t *testing.T, data string) Packet {
 	t.Helper()
 	return e.expectAll(t, data)
 }
@@ -60,7 +60,7 @@ func (e *ear) expect(t *testing.T, data string) Packet {
 // expectAll waits for datagrams with these payloads, in any order, and returns the last
 // one. The kernel passes a broadcast to one socket after the other, so an answer may
 // arrive first.
-func (e *ear) expectAll(t *testing.T, data ...string) Packet {
+func (e *recordingHandler) expectAll(t *testing.T, data ...string) Packet {
 	t.Helper()
 	deadline := time.After(waitTimeout)
 	for {
@@ -122,8 +122,8 @@ func openWith(t testing.TB, cfg Config, h Handler) *Beacon {
 	return b
 }
 
-// stranger returns a socket on loopback that does not belong to a Beacon.
-func stranger(t *testing.T) *net.UDPConn {
+// plainSocket returns a socket on loopback that does not belong to a Beacon.
+func plainSocket(t *testing.T) *net.UDPConn {
 	t.Helper()
 	c, err := net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.MustParseAddrPort("127.0.0.1:0")))
 	if err != nil {

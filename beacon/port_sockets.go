@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// portSockets has the sockets that the Beacons of a process share on one UDP port.
+// portSockets holds the sockets that the Beacons of a process share on one UDP port.
 type portSockets struct {
 	port int
 	refs int // guarded by shared.mu
@@ -138,14 +138,14 @@ func (h *portSockets) listening() error {
 	return errors.Join(errs...)
 }
 
-// refresh repairs what is possible without opening a socket again.
+// refresh retries the multicast joins that failed, without reopening any socket.
 func (h *portSockets) refresh() {
 	for _, r := range h.receivers() {
 		r.rejoin()
 	}
 }
 
-// joinedAll reports whether refresh has nothing to repair.
+// joinedAll reports whether all multicast groups have been joined.
 func (h *portSockets) joinedAll() bool {
 	return !slices.ContainsFunc(h.receivers(), (*receiver).lacksGroup)
 }

@@ -14,7 +14,7 @@ var shared struct {
 	hubs  map[int]*portSockets // by port
 	watch *watcher
 	first netif.Scanner // scans for new Beacons
-	at    time.Time     // when first last scanned
+	at    time.Time     // time of that scanner's last scan
 }
 
 // scanAge is how long new Beacons can use the last scan. With many nodes in a process,

@@ -29,13 +29,13 @@ type membership struct {
 // receiver is the receiving socket of one address family on a port, with the goroutine
 // that reads it and reopens it after errors.
 type receiver struct {
-	hub     *portSockets
+	owner   *portSockets
 	network string // "udp4" or "udp6"
 	ctx     context.Context
 	cancel  context.CancelFunc
 	done    chan struct{} // closed when the goroutine has ended
 
-	mu     sync.Mutex // comes after portSockets.mu
+	mu     sync.Mutex // locked after portSockets.mu
 	conn   *net.UDPConn
 	err    error // the error if conn is nil
 	closed bool
@@ -45,7 +45,7 @@ type receiver struct {
 func newReceiver(h *portSockets, network string) *receiver {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &receiver{
-		hub: h, network: network, ctx: ctx, cancel: cancel, done: make(chan struct{}),
+		owner: h, network: network, ctx: ctx, cancel: cancel, done: make(chan struct{}),
 		groups: map[membership]bool{},
 	}
 }
@@ -82,7 +82,7 @@ func (r *receiver) open() (*net.UDPConn, error) {
 	if r.network == "udp6" {
 		any = netip.IPv6Unspecified()
 	}
-	pc, err := lc.ListenPacket(r.ctx, r.network, netip.AddrPortFrom(any, uint16(r.hub.port)).String())
+	pc, err := lc.ListenPacket(r.ctx, r.network, netip.AddrPortFrom(any, uint16(r.owner.port)).String())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err != nil {
@@ -163,7 +163,7 @@ func (r *receiver) leave(m membership) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.groups[m] && r.conn != nil {
-		// This fails if the interface is gone, which has ended the membership.
+		// This fails if the interface is gone, in which case so is the membership.
 		_ = r.member().LeaveGroup(
 			&net.Interface{Index: m.index}, &net.UDPAddr{IP: m.group.AsSlice()})
 	}
@@ -199,7 +199,7 @@ func (r *receiver) failed(err error) {
 	r.mu.Lock()
 	r.conn, r.err = nil, err
 	r.mu.Unlock()
-	r.hub.receiveFailed(err)
+	r.owner.receiveFailed(err)
 }
 
 // read passes on every datagram until the socket fails. heard reports whether there was
@@ -211,7 +211,7 @@ func (r *receiver) read(conn *net.UDPConn, in *recvBuffer) (heard bool, err erro
 			return heard, err
 		}
 		heard = true
-		r.hub.receive(p)
+		r.owner.receive(p)
 	}
 }
 

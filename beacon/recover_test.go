@@ -15,9 +15,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
-// nowhere returns an interface that this host does not have. Its address can't be bound
+// missingInterface returns an interface that this host does not have. Its address can't be bound
 // (RFC 5737).
-func nowhere() netif.Interface {
+func missingInterface() netif.Interface {
 	i := ifc("eth9", ethernet, "203.0.113.1/24")
 	i.Index = 9999
 	return i
@@ -45,13 +45,13 @@ func TestPathChangesAreReported(t *testing.T) {
 	e := newEar()
 	b := anything(t, freePort(t), e)
 	lo := loopback(t)
-	b.ifacesChanged([]netif.Interface{lo, nowhere()}, nil)
+	b.ifacesChanged([]netif.Interface{lo, missingInterface()}, nil)
 	if got := <-e.changed; len(got) != 2 || got[1].Name != "eth9" {
 		t.Fatalf("after eth9 came, told %v", got)
 	}
-	b.ifacesChanged([]netif.Interface{lo, nowhere()}, nil)
-	b.ifacesChanged([]netif.Interface{lo, nowhere(), numbered(ifc("docker0", ethernet, "172.17.0.1/16"))[0]}, nil)
-	b.ifacesChanged([]netif.Interface{nowhere()}, nil)
+	b.ifacesChanged([]netif.Interface{lo, missingInterface()}, nil)
+	b.ifacesChanged([]netif.Interface{lo, missingInterface(), numbered(ifc("docker0", ethernet, "172.17.0.1/16"))[0]}, nil)
+	b.ifacesChanged([]netif.Interface{missingInterface()}, nil)
 	if got := <-e.changed; len(got) != 1 || got[0].Name != "eth9" {
 		t.Fatalf("after loopback went, told %v (what is no path must not be told)", got)
 	}
@@ -67,7 +67,7 @@ func TestUnchangedPathsAreKept(t *testing.T) {
 	b.Send([]byte("one"))
 	e.expect(t, "one")
 	kept := b.addrs[0].sender
-	b.ifacesChanged([]netif.Interface{nowhere(), loopback(t)}, nil)
+	b.ifacesChanged([]netif.Interface{missingInterface(), loopback(t)}, nil)
 	if i := slices.IndexFunc(b.addrs, func(r *addrState) bool { return r.sender == kept }); i < 0 {
 		t.Error("loopback's socket was not kept when another interface came")
 	}
@@ -102,7 +102,7 @@ func TestDownInterfaceReleasesItsSocketAndKeepsItsCounters(t *testing.T) {
 func TestPathWithoutASocketDoesNotAffectOthers(t *testing.T) {
 	e := newEar()
 	b := anything(t, freePort(t), e)
-	b.ifacesChanged([]netif.Interface{nowhere(), loopback(t)}, nil)
+	b.ifacesChanged([]netif.Interface{missingInterface(), loopback(t)}, nil)
 	for range 5 {
 		b.Send([]byte("hello"))
 	}
@@ -258,7 +258,7 @@ func TestRepeatedLogLinesAreSuppressed(t *testing.T) {
 		Port: freePort(t), Interface: "lo,eth9", Rescan: time.Hour,
 		Logger: slog.New(slog.NewTextHandler(&log, nil)),
 	}, newEar())
-	b.ifacesChanged([]netif.Interface{nowhere()}, nil)
+	b.ifacesChanged([]netif.Interface{missingInterface()}, nil)
 	for range 100 {
 		b.Send([]byte("x"))
 	}

@@ -59,7 +59,7 @@ func (b *Beacon) Report() Report {
 		Unmatched: b.sel.unmatched(b.ifaces),
 		Scanned:   b.scanned,
 		ScanError: errText(b.scanErr),
-		Elsewhere: b.elsewhere,
+		Elsewhere: b.unknownIface,
 		Addresses: make([]AddressReport, 0, len(b.addrs)),
 	}
 	if b.sockets != nil && !b.closed {

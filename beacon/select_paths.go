@@ -96,7 +96,7 @@ func isPath(ifc netif.Interface, p netip.Prefix, sel Selector) (bool, string) {
 	case NotNamed:
 		return false, "not among the chosen interfaces"
 	}
-	if problem := unusableBecause(ifc, p); problem != "" {
+	if problem := unusableReason(ifc, p); problem != "" {
 		return false, problem
 	}
 	if verdict == Named {
@@ -111,8 +111,8 @@ func isPath(ifc netif.Interface, p netip.Prefix, sel Selector) (bool, string) {
 	return true, "suitable"
 }
 
-// unusableBecause returns why an address can't be a path with any selector, or "".
-func unusableBecause(ifc netif.Interface, p netip.Prefix) string {
+// unusableReason returns why an address can't be a path with any selector, or "".
+func unusableReason(ifc netif.Interface, p netip.Prefix) string {
 	a := p.Addr()
 	switch {
 	case ifc.Flags&net.FlagUp == 0:

@@ -62,7 +62,7 @@ func (s *sender) send(payload []byte, to netip.AddrPort, now time.Time) error {
 	n := copy(s.buf[:], payload)
 	err := deliver(s.out.send, s.buf[:n], to)
 	if s.key.group == loopbackGroup && s.out.send(s.buf[:n], netip.AddrPortFrom(loopbackGroup, to.Port())) == nil {
-		err = nil // the system may refuse the broadcast that it does not carry
+		err = nil // the broadcast may fail on a loopback interface that does not support it
 	}
 	switch {
 	case err == nil:

@@ -78,7 +78,7 @@ func TestArrivalInterfaceIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if _, err := stranger(t).WriteToUDPAddrPort([]byte("hello"), broadcast(port)); err != nil {
+	if _, err := plainSocket(t).WriteToUDPAddrPort([]byte("hello"), broadcast(port)); err != nil {
 		t.Fatal(err)
 	}
 	p, err := newRecvBuffer().next(conn)

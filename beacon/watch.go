@@ -12,9 +12,9 @@ import (
 const (
 	// idleRescan is the time between two scans while the system reports no change.
 	idleRescan = 30 * time.Second
-	// settleTime is the time from a report of a change to the scan. Changes come in groups, as
+	// debounceDelay is the time from a report of a change to the scan. Changes come in groups, as
 	// when an address replaces another.
-	settleTime = 100 * time.Millisecond
+	debounceDelay = 100 * time.Millisecond
 )
 
 // watcher is the goroutine that scans the interfaces of the host for all Beacons of the
@@ -98,7 +98,7 @@ func (w *watcher) run(stopReports func()) {
 		case requested.IsZero():
 			wait = max(wait, time.Until(last.Add(idleRescan)))
 		default:
-			wait = max(wait, time.Until(requested.Add(min(every, settleTime))))
+			wait = max(wait, time.Until(requested.Add(min(every, debounceDelay))))
 		}
 		timer.Reset(wait)
 		select {

@@ -25,7 +25,7 @@ type entry struct{ name, value string }
 // New generates a key pair from rand, which must be cryptographically secure. [Generate] uses the
 // operating system's random source.
 func New(rand io.Reader) (*Cert, error) {
-	public, secret, err := drawPair(rand)
+	public, secret, err := generateKeyPair(rand)
 	if err != nil {
 		return nil, err
 	}

@@ -98,7 +98,7 @@ func TestCertTextRoundTrip(t *testing.T) {
 // certText returns a certificate with these lines in its curve section.
 func certText(lines ...string) string { return "curve\n    " + strings.Join(lines, "\n    ") + "\n" }
 
-func TestCertTextsThatOthersWrite(t *testing.T) {
+func TestThirdPartyCertTexts(t *testing.T) {
 	public := `public-key = "` + z85S + `"`
 	for name, text := range map[string]string{
 		"Windows line ends":     strings.ReplaceAll("# c\n"+certText(public), "\n", "\r\n"),

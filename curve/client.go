@@ -60,10 +60,10 @@ func (c *Client) Hello(dst []byte) ([]byte, error) {
 		return dst, err
 	}
 	var err error
-	if c.public, c.secret, err = drawPair(c.rand); err != nil {
+	if c.public, c.secret, err = generateKeyPair(c.rand); err != nil {
 		return dst, err
 	}
-	if c.hello, err = share(c.secret, &c.server); err != nil {
+	if c.hello, err = deriveSharedKey(c.secret, &c.server); err != nil {
 		return dst, fmt.Errorf("%w: %w", ErrKey, err)
 	}
 	const counter = 1
@@ -93,10 +93,10 @@ func (c *Client) Initiate(dst, welcome, metadata []byte) ([]byte, error) {
 	n := randomNonce(nonceWelcome, cut(&welcome, longNonce))
 	plain, ok := c.hello.open(nil, welcome, &n)
 	if !ok {
-		return dst, handshakeErr(CmdWelcome, doesNotOpen)
+		return dst, handshakeErr(CmdWelcome, decryptFailed)
 	}
 	server, cookie := Key(plain[:keySize]), plain[keySize:]
-	both, err := share(c.secret, &server)
+	both, err := deriveSharedKey(c.secret, &server)
 	if err != nil {
 		return dst, handshakeErr(CmdWelcome, err.Error())
 	}
@@ -121,7 +121,7 @@ func (c *Client) Initiate(dst, welcome, metadata []byte) ([]byte, error) {
 // vouch returns the vouch, preceded by its nonce. It proves to the server that C and C' have the same
 // owner.
 func (c *Client) vouch(server *Key) ([]byte, error) {
-	k, err := share(c.own.secret, server)
+	k, err := deriveSharedKey(c.own.secret, server)
 	if err != nil {
 		return nil, handshakeErr(CmdWelcome, err.Error())
 	}
@@ -152,7 +152,7 @@ func (c *Client) Ready(ready []byte) (metadata []byte, s *Session, err error) {
 	n := counterNonce(nonceReady, counter)
 	metadata, ok := c.out.key.open(nil, ready, &n)
 	if !ok {
-		return nil, nil, handshakeErr(CmdReady, doesNotOpen)
+		return nil, nil, handshakeErr(CmdReady, decryptFailed)
 	}
 	c.out.read = counter
 	return metadata, c.out, nil

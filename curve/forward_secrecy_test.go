@@ -17,7 +17,7 @@ func TestHandshakeWipesItsKeys(t *testing.T) {
 func TestStolenKeysDoNotOpenRecordings(t *testing.T) {
 	h := begin(t).steps(4)
 	pair := func(secret *secretKey, public Key) *sharedKey {
-		k, err := share(secret, &public)
+		k, err := deriveSharedKey(secret, &public)
 		if err != nil {
 			t.Fatal(err)
 		}

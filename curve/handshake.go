@@ -48,8 +48,8 @@ func handshakeErr(cmd, why string) error {
 }
 
 const (
-	wrongSize   = "wrong size"
-	doesNotOpen = "cannot be decrypted: wrong key, or forged"
+	wrongSize     = "wrong size"
+	decryptFailed = "cannot be decrypted: wrong key, or forged"
 )
 
 // cut removes the first n bytes of b, which must have them, and returns them.

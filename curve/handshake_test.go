@@ -178,14 +178,14 @@ func (h *handshake) claim(by *Cert, who Key, vouched func(c *Client) []byte) []b
 		h.t.Fatal("WELCOME does not open")
 	}
 	server, cookie := Key(plain[:keySize]), plain[keySize:]
-	vouchKey, err := share(by.secret, &server)
+	vouchKey, err := deriveSharedKey(by.secret, &server)
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	long := counting(0xc0, longNonce)
 	n = randomNonce(nonceVouch, long)
 	box := append(append(append([]byte{}, who[:]...), long...), vouchKey.seal(nil, vouched(c), &n)...)
-	both, err := share(c.secret, &server)
+	both, err := deriveSharedKey(c.secret, &server)
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -226,7 +226,7 @@ func TestVouchIsChecked(t *testing.T) {
 	}
 }
 
-func TestKeysThatShareTheSameWithEverybody(t *testing.T) {
+func TestLowOrderKeysAreRejected(t *testing.T) {
 	one := Key{1}
 	// 2^255 - 20 and 2^255 - 19 are -1 and 0 in the field.
 	minusOne := new(big.Int).Sub(new(big.Int).Lsh(big.NewInt(1), 255), big.NewInt(20))
@@ -254,7 +254,7 @@ func littleEndian(n *big.Int) (k Key) {
 	return k
 }
 
-func TestStepsHaveAnOrder(t *testing.T) {
+func TestHandshakeStepsMustRunInOrder(t *testing.T) {
 	h := begin(t)
 	if _, err := h.client.Initiate(nil, nil, nil); !errors.Is(err, ErrOrder) {
 		t.Errorf("INITIATE first: %v", err)

@@ -69,9 +69,9 @@ func (s *secretKey) public() Key { return Key(s.pair.PublicKey().Bytes()) }
 // wipe clears the key, except for copies that package ecdh has made.
 func (s *secretKey) wipe() { *s = secretKey{} }
 
-// drawPair generates a key pair. It retries if either key begins with a zero byte, because C nodes treat
-// that as "no key" in strings and beacons.
-func drawPair(rand io.Reader) (public Key, secret *secretKey, err error) {
+// generateKeyPair generates a key pair. It retries if either key begins with a zero byte, because C
+// nodes treat that as "no key" in strings and beacons.
+func generateKeyPair(rand io.Reader) (public Key, secret *secretKey, err error) {
 	var b [keySize]byte
 	defer clear(b[:])
 	for b[0] == 0 || public[0] == 0 {
@@ -91,9 +91,9 @@ type sharedKey [keySize]byte
 // errLowOrder is returned for public keys that give every secret key the same sharedKey.
 var errLowOrder = errors.New("low-order public key")
 
-// share computes the sharedKey of secret and public, as crypto_box does: X25519, then HSalsa20. It
-// returns errLowOrder for the few public keys that are not safe.
-func share(secret *secretKey, public *Key) (*sharedKey, error) {
+// deriveSharedKey computes the sharedKey of secret and public, as crypto_box does: X25519, then
+// HSalsa20. It returns errLowOrder for the few public keys that are not safe.
+func deriveSharedKey(secret *secretKey, public *Key) (*sharedKey, error) {
 	other, err := ecdh.X25519().NewPublicKey(public[:])
 	if err != nil {
 		panic("invariant: curve: a 32-byte public key was rejected")

@@ -51,7 +51,7 @@ func TestProofVectors(t *testing.T) {
 	}
 }
 
-func TestMeshSecretShowsNothing(t *testing.T) {
+func TestMeshSecretIsNeverPrinted(t *testing.T) {
 	m := NewMeshSecret("x")
 	for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%x", "%d"} {
 		if got := fmt.Sprintf(verb, m); got != "mesh secret" {

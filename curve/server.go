@@ -48,16 +48,16 @@ func (s *Server) Welcome(dst, hello []byte) ([]byte, error) {
 	cut(&hello, paddingSize)
 	s.client = Key(cut(&hello, keySize))
 	s.clientCounter = cutCounter(&hello)
-	k, err := share(s.own.secret, &s.client)
+	k, err := deriveSharedKey(s.own.secret, &s.client)
 	if err != nil {
 		return dst, handshakeErr(CmdHello, err.Error())
 	}
 	defer clear(k[:])
 	n := counterNonce(nonceHello, s.clientCounter)
 	if _, ok := k.open(nil, hello, &n); !ok {
-		return dst, handshakeErr(CmdHello, doesNotOpen)
+		return dst, handshakeErr(CmdHello, decryptFailed)
 	}
-	if s.public, s.secret, err = drawPair(s.rand); err != nil {
+	if s.public, s.secret, err = generateKeyPair(s.rand); err != nil {
 		return dst, err
 	}
 	var random [keySize + 2*longNonce]byte
@@ -100,14 +100,14 @@ func (s *Server) Initiate(initiate []byte) (client Key, metadata []byte, err err
 	if counter <= s.clientCounter {
 		return Key{}, nil, handshakeErr(CmdInitiate, "the nonce did not increase")
 	}
-	both, err := share(s.secret, &s.client)
+	both, err := deriveSharedKey(s.secret, &s.client)
 	if err != nil {
 		return Key{}, nil, handshakeErr(CmdInitiate, err.Error())
 	}
 	n := counterNonce(nonceInitiate, counter)
 	plain, ok := both.open(nil, initiate, &n)
 	if !ok {
-		return Key{}, nil, handshakeErr(CmdInitiate, doesNotOpen)
+		return Key{}, nil, handshakeErr(CmdInitiate, decryptFailed)
 	}
 	client = Key(cut(&plain, keySize))
 	long := cut(&plain, longNonce)
@@ -133,7 +133,7 @@ func (s *Server) checkCookie(cookie []byte) bool {
 // checkVouch checks that the owner of client vouches for C', and that the vouch is for this server.
 // Without the second check, another server could pass on a vouch that a client has sent to it.
 func (s *Server) checkVouch(client *Key, long, vouch []byte) error {
-	k, err := share(s.secret, client)
+	k, err := deriveSharedKey(s.secret, client)
 	if err != nil {
 		return handshakeErr(CmdInitiate, err.Error())
 	}

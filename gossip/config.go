@@ -75,10 +75,10 @@ const (
 	// silentPings is how many PING intervals a hub may stay silent.
 	silentPings = 8
 
-	// With LowPower, pingRare replaces pingSlow and maxTickInterval, and a hub may stay silent for
-	// rareSilence. Each PING is then sent together with the publication of this node's tuple.
-	pingRare    = republishInterval
-	rareSilence = 3 * pingRare
+	// With LowPower, pingLowPower replaces pingSlow and maxTickInterval, and a hub may stay silent for
+	// lowPowerSilence. Each PING is then sent together with the publication of this node's tuple.
+	pingLowPower    = republishInterval
+	lowPowerSilence = 3 * pingLowPower
 
 	// republishInterval is the time between two publications of this node's tuple. If the
 	// hub has forgotten this node, it answers INVALID.
@@ -104,9 +104,9 @@ const (
 	// relistInterval is the minimum time from a HELLO to one that asks for forgotten tuples.
 	relistInterval = 30 * time.Second
 
-	// A doubted tuple is tried again after tupleRetry, and is forgotten after unreachableTimeout.
-	// With more than fewDoubted of them, the delay doubles up to tupleRetryMax.
-	fewDoubted         = 32
+	// An unreachable tuple is tried again after tupleRetry, and is forgotten after unreachableTimeout.
+	// With more than fewUnreachable of them, the delay doubles up to tupleRetryMax.
+	fewUnreachable     = 32
 	tupleRetry         = 30 * time.Second
 	untriedRetry       = 1 * time.Second        // the first delay if the node skipped the hint
 	untriedStep        = 100 * time.Millisecond // such tuples are retried in batches, because each retry scans all tuples
@@ -129,9 +129,9 @@ const (
 
 // Rate limits: the burst size, and the time until one more is allowed.
 const (
-	changesBurst    = 4 // changes of one tuple
-	changesEvery    = 1 * time.Second
-	contradictBurst = 16 // contradictions on one connection
-	contradictEvery = 250 * time.Millisecond
-	updatesEvery    = 10 * time.Millisecond // new and changed tuples of one connection, beyond Limits.Tuples at once
+	changesBurst       = 4 // changes of one tuple
+	changesInterval    = 1 * time.Second
+	contradictBurst    = 16 // contradictions on one connection
+	contradictInterval = 250 * time.Millisecond
+	updatesInterval    = 10 * time.Millisecond // new and changed tuples of one connection, beyond Limits.Tuples at once
 )

@@ -21,7 +21,7 @@ type conn struct {
 	observes bool       // the other end has announced observedExtension
 	leaf     leafClaim  // from that announcement
 
-	tuples         int         // number of tuples that it brought
+	tuples         int         // number of tuples received on it
 	newTuples      tokenBucket // limits new and changed tuples
 	contradictions tokenBucket // limits contradictions
 }
@@ -59,7 +59,7 @@ func (e *Engine) subscribe(now mono.Time, ln *conn, fx *Effects) {
 		e.send(now, ln, e.ownMsg(), fx)
 	}
 	for _, t := range e.table.sorted {
-		if t.shown && (t.hub == nil || t.hub != ln.hub) {
+		if t.visible && (t.hub == nil || t.hub != ln.hub) {
 			e.send(now, ln, Msg{KindPublish, t.key, t.value}, fx)
 			e.sendObserved(now, ln, t, fx)
 		}
@@ -90,7 +90,7 @@ func (e *Engine) broadcast(now mono.Time, m Msg, except *conn, fx *Effects) {
 // nodes could contradict each other forever.
 func (e *Engine) contradict(now mono.Time, ln *conn, m Msg, fx *Effects) bool {
 	e.stats.Ignored++
-	if !ln.contradictions.allow(now, contradictBurst, contradictEvery) {
+	if !ln.contradictions.allow(now, contradictBurst, contradictInterval) {
 		return false
 	}
 	e.send(now, ln, m, fx)
@@ -128,11 +128,11 @@ func (e *Engine) forgetConn(now mono.Time, ln *conn, why string, fx *Effects) {
 		}
 		t.conn = nil
 		if !t.dead {
-			t.until = now.Add(e.cfg.Hidden)
+			t.expiresAt = now.Add(e.cfg.Hidden)
 			if t.hub != nil {
-				t.until = now.Add(hubTupleGrace)
+				t.expiresAt = now.Add(hubTupleGrace)
 			}
-			e.wakeTable(t.until)
+			e.wakeTable(t.expiresAt)
 			e.updateVisibility(now, t, nil, fx)
 		}
 	}

@@ -27,10 +27,10 @@ type Engine struct {
 	sessions map[zre.ID]*session
 	vouching []zre.ID // peers whose vouchAt is pending
 
-	next    mono.Time // the earliest deadline, or earlier
-	tableAt mono.Time // the earliest deadline of a tuple, or earlier
-	doubted int       // number of unreachable tuples at the last check of the table
-	stats   Stats
+	next        mono.Time // the earliest deadline, or earlier
+	tableAt     mono.Time // the earliest deadline of a tuple, or earlier
+	unreachable int       // number of unreachable tuples at the last check of the table
+	stats       Stats
 }
 
 // Stats contains the cumulative counters and the current state.
@@ -127,10 +127,10 @@ func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
 		}
 		return e.publish(now, c, fx)
 	case *Met:
-		e.met(now, c, fx)
+		e.sessionStarted(now, c, fx)
 		return nil
 	case *Gone:
-		e.gone(now, c, fx)
+		e.sessionEnded(now, c, fx)
 		return nil
 	case *Stop:
 		e.stop(now, fx)
@@ -170,7 +170,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	switch {
 	case len(e.hubs) == 0:
 	case e.cfg.LowPower:
-		e.next = now.Add(pingRare)
+		e.next = now.Add(pingLowPower)
 	default:
 		e.next = now.Add(maxTickInterval)
 	}

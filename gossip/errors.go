@@ -18,9 +18,9 @@ var (
 
 // These errors are allocated once, because peers can cause them at any rate.
 var (
-	errHead    = fmt.Errorf("%w: does not start with AA A0, an id and 01", ErrMalformed)
-	errUnknown = fmt.Errorf("%w: unknown id", ErrMalformed)
-	errCut     = fmt.Errorf("%w: PUBLISH is truncated", ErrMalformed)
-	errNUL     = fmt.Errorf("%w: PUBLISH has a NUL byte in a string", ErrMalformed)
-	errNoKey   = fmt.Errorf("%w: PUBLISH with an empty key", ErrMalformed)
+	errHead      = fmt.Errorf("%w: does not start with AA A0, an id and 01", ErrMalformed)
+	errUnknown   = fmt.Errorf("%w: unknown id", ErrMalformed)
+	errTruncated = fmt.Errorf("%w: PUBLISH is truncated", ErrMalformed)
+	errNUL       = fmt.Errorf("%w: PUBLISH has a NUL byte in a string", ErrMalformed)
+	errNoKey     = fmt.Errorf("%w: PUBLISH with an empty key", ErrMalformed)
 )

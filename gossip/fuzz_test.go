@@ -72,8 +72,8 @@ func FuzzEngine(f *testing.F) {
 	})
 }
 
-// wild is an engine with random hubs, leaves and node.
-type wild struct {
+// fuzzedEngine is an engine with random hubs, leaves and node.
+type fuzzedEngine struct {
 	t     *testing.T
 	e     *Engine
 	fx    Effects
@@ -85,7 +85,7 @@ type wild struct {
 
 const wildTuples = 8
 
-func newWild(t *testing.T, peer bool) *wild {
+func newWild(t *testing.T, peer bool) *fuzzedEngine {
 	cfg := Config{
 		Hubs:   []zre.Endpoint{{Host: "10.0.0.1", Port: 1}, {Host: "10.0.0.2", Port: 1}},
 		Limits: Limits{Tuples: wildTuples, Value: 64, QueueBytes: 2048}, Seed: 1,
@@ -93,19 +93,19 @@ func newWild(t *testing.T, peer bool) *wild {
 	if peer {
 		cfg.ID = zre.ID{0xFF}
 	}
-	w := &wild{t: t, e: New(cfg), sent: map[Link]int{}}
+	w := &fuzzedEngine{t: t, e: New(cfg), sent: map[Link]int{}}
 	w.e.Start(w.now, &w.fx)
 	return w
 }
 
-func (w *wild) link(b byte) Link {
+func (w *fuzzedEngine) link(b byte) Link {
 	if len(w.alive) == 0 {
 		return Link(b)
 	}
 	return w.alive[int(b)%len(w.alive)]
 }
 
-func (w *wild) act(op, arg byte) {
+func (w *fuzzedEngine) act(op, arg byte) {
 	w.now = w.now.Add(stallSlack / 5 * (1 << (op >> 4)))
 	ids := [...]zre.ID{{0xFF}, {1}, {2}, {3}, {4}, {5}, {6}, {7}}
 	id := ids[arg&7]
@@ -144,7 +144,7 @@ func (w *wild) act(op, arg byte) {
 // check checks that table and queues are within their limits, that others can't change
 // this node's tuple, that shown tuples have a source, and that the next deadline is in
 // the future.
-func (w *wild) check() {
+func (w *fuzzedEngine) check() {
 	e := w.e
 	for i := range w.fx.Dials {
 		w.alive = append(w.alive, w.fx.Dials[i].Link)
@@ -165,8 +165,8 @@ func (w *wild) check() {
 	}
 	brought := map[*conn]int{}
 	for _, t := range e.table.sorted {
-		if t.shown != t.mayShow() {
-			w.t.Fatalf("%s is shown: %v, and may be: %v", t.key, t.shown, t.mayShow())
+		if t.visible != t.mayShow() {
+			w.t.Fatalf("%s is shown: %v, and may be: %v", t.key, t.visible, t.mayShow())
 		}
 		if t.conn != nil {
 			brought[t.conn]++

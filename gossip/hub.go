@@ -15,28 +15,28 @@ type hub struct {
 	link    Link // the dial or connection; 0 for none
 
 	// The state of the connection.
-	conn        *conn // nil until it is up
-	sameLib     bool  // it runs this library, and does not forget leaves
-	rarePings   bool  // sameLib, and this node has LowPower
-	lastHeard   mono.Time
-	lastSent    mono.Time // time of the last PING, HELLO or PUBLISH
-	pinged      mono.Time
-	republishAt mono.Time // when to publish this node's tuple again
-	relistDue   bool      // send HELLO as soon as relistInterval allows
-	greetDue    bool      // send HELLO as soon as helloInterval allows
+	conn          *conn // nil until it is up
+	sameLib       bool  // it runs this library, and does not forget leaves
+	lowPowerPings bool  // sameLib, and this node has LowPower
+	lastHeard     mono.Time
+	lastSent      mono.Time // time of the last PING, HELLO or PUBLISH
+	pinged        mono.Time
+	republishAt   mono.Time // when to publish this node's tuple again
+	relistDue     bool      // send HELLO as soon as relistInterval allows
+	greetDue      bool      // send HELLO as soon as helloInterval allows
 
-	why   string // why the last connection has ended, or the last dial failed
-	whyAt mono.Time
+	lastErr   string // why the last connection has ended, or the last dial failed
+	lastErrAt mono.Time
 }
 
 // ownHub is the reason why a connection to this node itself is closed.
 const ownHub = "our own hub"
 
-// pingEvery returns the interval of PINGs to the hub.
-func (h *hub) pingEvery() time.Duration {
+// pingInterval returns the interval of PINGs to the hub.
+func (h *hub) pingInterval() time.Duration {
 	switch {
-	case h.rarePings:
-		return pingRare
+	case h.lowPowerPings:
+		return pingLowPower
 	case h.sameLib:
 		return pingSlow
 	}
@@ -45,16 +45,16 @@ func (h *hub) pingEvery() time.Duration {
 
 // silentAt returns when to close the connection if the hub stays silent.
 func (h *hub) silentAt() mono.Time {
-	if h.rarePings {
-		return h.lastHeard.Add(rareSilence)
+	if h.lowPowerPings {
+		return h.lastHeard.Add(lowPowerSilence)
 	}
-	return h.lastHeard.Add(silentPings * h.pingEvery())
+	return h.lastHeard.Add(silentPings * h.pingInterval())
 }
 
 // connLost schedules the next dial. The backoff doubles each time, and is reset after a
 // connection that lasted.
 func (h *hub) connLost(e *Engine, now mono.Time, why string) {
-	h.why, h.whyAt = why, now
+	h.lastErr, h.lastErrAt = why, now
 	if h.conn != nil && now.Sub(h.conn.since) > 2*dialBackoffMax {
 		h.backoff = dialBackoff
 	}
@@ -99,14 +99,14 @@ func (e *Engine) keepAlive(now mono.Time, h *hub, fx *Effects) {
 		e.send(now, ln, e.ownMsg(), fx)
 		h.lastSent, h.republishAt = now, now.Add(republishInterval)
 	}
-	if now >= h.pinged.Add(h.pingEvery()) && h.conn == ln {
+	if now >= h.pinged.Add(h.pingInterval()) && h.conn == ln {
 		e.send(now, ln, Msg{Kind: KindPing}, fx)
 		h.lastSent, h.pinged = now, now
 	}
 	if h.conn == nil {
 		return // the connection was closed because its queue was full
 	}
-	at := h.silentAt().Min(h.pinged.Add(h.pingEvery()))
+	at := h.silentAt().Min(h.pinged.Add(h.pingInterval()))
 	if h.greetDue {
 		at = at.Min(ln.hello.Add(helloInterval))
 	}
@@ -151,7 +151,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		return
 	}
 	h.sameLib, h.lastHeard = !in.Hub.IsZero(), now
-	h.rarePings = h.sameLib && e.cfg.LowPower
+	h.lowPowerPings = h.sameLib && e.cfg.LowPower
 	e.greet(now, h, fx)
 	e.wake(now)
 }

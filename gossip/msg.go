@@ -97,12 +97,12 @@ func Parse(frame []byte) (m Msg, err error) {
 // parseBody parses the key and the value of a message.
 func parseBody(kind Kind, rest []byte) (Msg, error) {
 	if len(rest) == 0 || len(rest)-1 < int(rest[0]) {
-		return Msg{}, errCut
+		return Msg{}, errTruncated
 	}
 	end := 1 + int(rest[0])
 	key, rest := rest[1:end], rest[end:]
 	if len(rest) < 4 || uint64(len(rest)) < 4+uint64(binary.BigEndian.Uint32(rest))+ttlBytes {
-		return Msg{}, errCut
+		return Msg{}, errTruncated
 	}
 	value := rest[4 : 4+binary.BigEndian.Uint32(rest)]
 	switch {

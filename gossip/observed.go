@@ -71,7 +71,7 @@ func (e *Engine) extensionAccepted(now mono.Time, ln *conn, hello *Msg, fx *Effe
 	}
 	ln.observes = true
 	for _, t := range e.table.sorted {
-		if t.shown && t.hub != ln.hub {
+		if t.visible && t.hub != ln.hub {
 			e.sendObserved(now, ln, t, fx)
 		}
 	}
@@ -135,7 +135,7 @@ func (e *Engine) setObserved(now mono.Time, from *conn, t *tuple, endpoint zre.E
 	if endpoint == t.observed.endpoint {
 		return
 	}
-	if !t.observed.changes.allow(now, changesBurst, changesEvery) {
+	if !t.observed.changes.allow(now, changesBurst, changesInterval) {
 		e.stats.Ignored++
 		return
 	}
@@ -143,7 +143,7 @@ func (e *Engine) setObserved(now mono.Time, from *conn, t *tuple, endpoint zre.E
 	if !t.isObserved() {
 		t.observed.source = nil
 	}
-	if t.shown {
+	if t.visible {
 		e.broadcastObserved(now, t, from, fx)
 	}
 	e.emitFind(t, false, fx)

@@ -77,9 +77,9 @@ func (e *Engine) addTuple(now mono.Time, ln *conn, t *tuple, value string, id zr
 		e.ignore(full, ln, fx)
 		return
 	}
-	t.until, t.retryAt, t.disputeAt = mono.Never, mono.Never, mono.Never
+	t.expiresAt, t.retryAt, t.disputeAt = mono.Never, mono.Never, mono.Never
 	t.set(value, id, isNode)
-	t.met = e.sessions[id] != nil
+	t.connected = e.sessions[id] != nil
 	e.table.add(t)
 	e.setSource(now, ln, t, fx)
 	e.emitFind(t, false, fx)
@@ -91,7 +91,7 @@ func (e *Engine) addTuple(now mono.Time, ln *conn, t *tuple, value string, id zr
 // makeRoom removes a tuple without a source.
 func (e *Engine) makeRoom() bool {
 	for _, t := range e.table.sorted {
-		if t.until != mono.Never && !t.met {
+		if t.expiresAt != mono.Never && !t.connected {
 			e.remove(t)
 			return true
 		}
@@ -102,8 +102,8 @@ func (e *Engine) makeRoom() bool {
 // allowUpdate limits the rate of new and changed tuples of a connection, and of changes
 // of a tuple: two nodes could publish different values of one key forever.
 func (e *Engine) allowUpdate(now mono.Time, ln *conn, t *tuple) bool {
-	if !t.changes.allow(now, changesBurst, changesEvery) ||
-		!ln.newTuples.allow(now, e.cfg.Limits.Tuples, updatesEvery) {
+	if !t.changes.allow(now, changesBurst, changesInterval) ||
+		!ln.newTuples.allow(now, e.cfg.Limits.Tuples, updatesInterval) {
 		e.stats.Ignored++
 		return false
 	}
@@ -116,7 +116,7 @@ func (e *Engine) updateTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 		return
 	}
 	t.set(value, t.hint.ID, t.hint.ID != zre.ID{})
-	t.shown, t.unreachable, t.publishedByUs, t.retryAt = false, false, false, mono.Never // so that setSource sends it to others
+	t.visible, t.unreachable, t.publishedByUs, t.retryAt = false, false, false, mono.Never // so that setSource sends it to others
 	e.setSource(now, ln, t, fx)
 	e.emitFind(t, false, fx)
 }
@@ -126,7 +126,7 @@ func (e *Engine) setSource(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 	if t.conn != nil {
 		t.conn.tuples--
 	}
-	t.conn, t.hub, t.until = ln, ln.hub, mono.Never
+	t.conn, t.hub, t.expiresAt = ln, ln.hub, mono.Never
 	ln.tuples++
 	e.updateVisibility(now, t, ln, fx)
 }
@@ -137,24 +137,24 @@ func (e *Engine) refreshTuple(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 		t.dispute, t.disputeAt = nil, mono.Never
 	}
 	switch {
-	case ln.hub == nil && !t.shown:
-		// Its leaf has reconnected, or another one has a newer report. It can't be an echo, because
-		// hidden tuples are not sent.
+	case ln.hub == nil && !t.visible:
+		// The tuple's leaf has reconnected, or another leaf has a newer report. It can't be an
+		// echo, because hidden tuples are not sent.
 		t.unreachable, t.retryAt = false, mono.Never
 		e.setSource(now, ln, t, fx)
 		e.emitFind(t, false, fx)
 	case ln.hub != nil && t.hub != nil && t.conn == nil:
 		e.setSource(now, ln, t, fx)
 		e.retryHint(now, t, fx)
-	case ln.hub != nil && ln.since >= t.sinceAt:
+	case ln.hub != nil && ln.since >= t.changedAt:
 		// The hub may have been offline, and the node too.
 		e.retryHint(now, t, fx)
 	}
 }
 
-// retryHint passes a doubted tuple to the node again.
+// retryHint passes an unreachable tuple to the node again.
 func (e *Engine) retryHint(now mono.Time, t *tuple, fx *Effects) {
-	if t.unreachable && !t.met {
+	if t.unreachable && !t.connected {
 		t.retry, t.retryAt = tupleRetry, now.Add(tupleRetry)
 		e.wakeTable(t.retryAt)
 		e.emitFind(t, false, fx)
@@ -166,7 +166,7 @@ func (e *Engine) retryHint(now mono.Time, t *tuple, fx *Effects) {
 // before it contradicts it. The delay is random, because one node's contradiction is enough.
 func (e *Engine) handleFarewell(now mono.Time, ln *conn, t *tuple, fx *Effects) {
 	switch {
-	case t.met || t.conn != nil && t.conn.hub == nil && t.conn != ln:
+	case t.connected || t.conn != nil && t.conn.hub == nil && t.conn != ln:
 		if t.dispute != nil {
 			e.stats.Ignored++
 			return
@@ -174,7 +174,7 @@ func (e *Engine) handleFarewell(now mono.Time, ln *conn, t *tuple, fx *Effects) 
 		t.dispute = ln
 		t.disputeAt = now.Add(disputeWait + time.Duration(e.rng.Int64N(int64(disputeWait))))
 		e.wakeTable(t.disputeAt)
-		if t.met {
+		if t.connected {
 			e.emitFind(t, true, fx) // the session will show whether the node is gone
 		}
 	case e.allowUpdate(now, ln, t):
@@ -186,7 +186,7 @@ func (e *Engine) handleFarewell(now mono.Time, ln *conn, t *tuple, fx *Effects) 
 func (e *Engine) contradictFarewell(now mono.Time, t *tuple, fx *Effects) {
 	ln := t.dispute
 	t.dispute, t.disputeAt = nil, mono.Never
-	if ln != nil && t.shown && e.contradict(now, ln, Msg{KindPublish, t.key, t.value}, fx) {
+	if ln != nil && t.visible && e.contradict(now, ln, Msg{KindPublish, t.key, t.value}, fx) {
 		e.sendObserved(now, ln, t, fx)
 	}
 }
@@ -206,8 +206,8 @@ func (e *Engine) reviveTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 	case !e.allowUpdate(now, ln, t):
 		return
 	}
-	t.dead, t.contradicted, t.until, t.shown = false, nil, mono.Never, false
-	t.met = e.sessions[t.hint.ID] != nil
+	t.dead, t.contradicted, t.expiresAt, t.visible = false, nil, mono.Never, false
+	t.connected = e.sessions[t.hint.ID] != nil
 	t.set(value, t.hint.ID, t.hint.ID != zre.ID{})
 	e.setSource(now, ln, t, fx)
 	e.emitFind(t, false, fx)
@@ -215,5 +215,5 @@ func (e *Engine) reviveTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 
 // knows reports whether a connection has been notified that t is dead.
 func (t *tuple) knows(ln *conn) bool {
-	return ln.open && ln.since <= t.sinceAt || slices.Contains(t.contradicted, ln)
+	return ln.open && ln.since <= t.changedAt || slices.Contains(t.contradicted, ln)
 }

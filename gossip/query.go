@@ -68,7 +68,7 @@ func (t *tuple) state() State {
 	switch {
 	case t.dead:
 		return Dead
-	case t.shown:
+	case t.visible:
 		return Shown
 	case t.unreachable:
 		return Doubted
@@ -123,7 +123,7 @@ func (e *Engine) Hubs() []KnownHub {
 	list := make([]KnownHub, len(e.hubs))
 	for i, h := range e.hubs {
 		if list[i].Connected = h.conn != nil; !list[i].Connected {
-			list[i].Own, list[i].Failed, list[i].FailedAt = h.why == ownHub, h.why, h.whyAt
+			list[i].Own, list[i].Failed, list[i].FailedAt = h.lastErr == ownHub, h.lastErr, h.lastErrAt
 		}
 	}
 	return list

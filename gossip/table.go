@@ -18,21 +18,21 @@ type tuple struct {
 	// too.
 	isHint bool
 
-	conn          *conn // the connection that brought it; nil if that has ended
-	hub           *hub  // the hub that brought it, even while it is offline
-	met           bool  // this node is in session with its node
-	publishedByUs bool  // this node publishes it for its node
+	conn          *conn // the connection on which it arrived; nil once that has closed
+	hub           *hub  // the hub that sent it, even while it is offline
+	connected     bool  // this node has a session with the tuple's node
+	publishedByUs bool  // this node publishes it on behalf of the tuple's node
 
 	dead         bool
 	unreachable  bool
-	shown        bool      // the tuple is sent to others
-	sinceAt      mono.Time // when it was last shown, hidden or marked as dead
-	until        mono.Time // when it is forgotten; mono.Never while it has a source
-	retryAt      mono.Time // when to pass a doubted tuple to the node again
+	visible      bool      // the tuple is sent to others
+	changedAt    mono.Time // when it was last shown, hidden or marked as dead
+	expiresAt    mono.Time // when it is forgotten; mono.Never while it has a source
+	retryAt      mono.Time // when to pass an unreachable tuple to the node again
 	retry        time.Duration
 	contradicted []*conn // connections that were told that the tuple is dead
-	// A connection that has published a farewell, although the source of the tuple has
-	// not. If that is still so at disputeAt, it is contradicted.
+	// dispute is a connection that has published a farewell although the tuple's source has not. If
+	// the source has not confirmed it by disputeAt, the farewell is contradicted.
 	dispute   *conn
 	disputeAt mono.Time
 	changes   tokenBucket
@@ -45,7 +45,7 @@ func (t *tuple) mayShow() bool {
 	switch {
 	case t.dead:
 		return false
-	case t.met, t.conn != nil && t.conn.hub == nil:
+	case t.connected, t.conn != nil && t.conn.hub == nil:
 		return true
 	case t.unreachable:
 		return false

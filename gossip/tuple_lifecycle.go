@@ -18,10 +18,10 @@ type session struct {
 // to all connections but the one that it came from.
 func (e *Engine) updateVisibility(now mono.Time, t *tuple, from *conn, fx *Effects) {
 	show := t.mayShow()
-	if show == t.shown {
+	if show == t.visible {
 		return
 	}
-	t.shown, t.sinceAt = show, now
+	t.visible, t.changedAt = show, now
 	if show {
 		e.broadcast(now, Msg{KindPublish, t.key, t.value}, from, fx)
 		if t.isObserved() {
@@ -45,15 +45,15 @@ func (e *Engine) markDead(now mono.Time, t *tuple, from *conn, fx *Effects) {
 	if t.conn != nil {
 		t.conn.tuples--
 	}
-	t.conn, t.hub, t.publishedByUs, t.met, t.unreachable = nil, nil, false, false, false
+	t.conn, t.hub, t.publishedByUs, t.connected, t.unreachable = nil, nil, false, false, false
 	t.dispute, t.disputeAt = nil, mono.Never
-	t.dead, t.shown, t.sinceAt, t.contradicted = true, false, now, nil
-	t.until, t.retryAt = now.Add(e.cfg.Dead), mono.Never
-	e.wakeTable(t.until)
+	t.dead, t.visible, t.changedAt, t.contradicted = true, false, now, nil
+	t.expiresAt, t.retryAt = now.Add(e.cfg.Dead), mono.Never
+	e.wakeTable(t.expiresAt)
 }
 
-// met handles a new session with a peer. A session takes precedence over any tuple.
-func (e *Engine) met(now mono.Time, c *Met, fx *Effects) {
+// sessionStarted handles a new session with a peer. A session takes precedence over any tuple.
+func (e *Engine) sessionStarted(now mono.Time, c *Met, fx *Effects) {
 	if c.ID == e.cfg.ID || c.ID.IsZero() || c.Endpoint.Port == 0 {
 		return
 	}
@@ -69,9 +69,9 @@ func (e *Engine) met(now mono.Time, c *Met, fx *Effects) {
 		e.wakeTable(s.vouchAt)
 		return
 	}
-	t.met, t.unreachable, t.retryAt = true, false, mono.Never
+	t.connected, t.unreachable, t.retryAt = true, false, mono.Never
 	if t.conn != nil {
-		t.until = mono.Never
+		t.expiresAt = mono.Never
 	}
 	e.updateVisibility(now, t, t.conn, fx)
 }
@@ -91,27 +91,27 @@ func (e *Engine) vouch(now mono.Time, s *session, fx *Effects) {
 	case !t.dead:
 		return
 	}
-	t.dead, t.contradicted, t.until, t.retryAt = false, nil, mono.Never, mono.Never
+	t.dead, t.contradicted, t.expiresAt, t.retryAt = false, nil, mono.Never, mono.Never
 	t.set(s.hint.Value(), s.hint.ID, true)
-	t.met, t.publishedByUs = true, true
+	t.connected, t.publishedByUs = true, true
 	e.updateVisibility(now, t, nil, fx)
 }
 
-// gone handles the end of a session, or a useless hint.
-func (e *Engine) gone(now mono.Time, c *Gone, fx *Effects) {
+// sessionEnded handles the end of a session, or a hint that did not lead to a connection.
+func (e *Engine) sessionEnded(now mono.Time, c *Gone, fx *Effects) {
 	delete(e.sessions, c.ID)
 	t := e.table.get(c.ID.String())
 	if t == nil || t.dead {
 		return
 	}
-	t.met = false
+	t.connected = false
 	if c.Sure || t.publishedByUs {
 		e.markDead(now, t, nil, fx)
 		return
 	}
 	if !t.unreachable {
 		t.unreachable, t.retry = true, 0
-		t.until = t.until.Min(now.Add(unreachableTimeout))
+		t.expiresAt = t.expiresAt.Min(now.Add(unreachableTimeout))
 	}
 	if c.Untried {
 		t.retry = min(max(2*t.retry, untriedRetry), tupleRetryMax)
@@ -119,12 +119,12 @@ func (e *Engine) gone(now mono.Time, c *Gone, fx *Effects) {
 		t.retryAt -= t.retryAt % mono.Time(untriedStep)
 	} else {
 		t.retry = min(max(2*t.retry, tupleRetry), tupleRetryMax)
-		if e.doubted <= fewDoubted {
+		if e.unreachable <= fewUnreachable {
 			t.retry = tupleRetry
 		}
 		t.retryAt = now.Add(t.retry)
 	}
-	e.wakeTable(t.retryAt.Min(t.until))
+	e.wakeTable(t.retryAt.Min(t.expiresAt))
 	e.updateVisibility(now, t, nil, fx)
 }
 
@@ -136,9 +136,9 @@ func (e *Engine) tickTable(now mono.Time, fx *Effects) {
 	e.tableAt = mono.Never
 	e.tickWaiting(now, fx)
 	e.tickVouching(now, fx)
-	e.doubted = 0
+	e.unreachable = 0
 	for _, t := range slices.Clone(e.table.sorted) { // tuples may be removed
-		if now >= t.until && !e.hasSource(now, t) {
+		if now >= t.expiresAt && !e.hasSource(now, t) {
 			e.remove(t)
 			if !t.dead {
 				e.emitFind(t, true, fx)
@@ -149,16 +149,16 @@ func (e *Engine) tickTable(now mono.Time, fx *Effects) {
 			continue
 		}
 		if t.unreachable {
-			e.doubted++
+			e.unreachable++
 		}
 		if now >= t.retryAt {
-			t.retryAt = mono.Never // wait for the result of the node
+			t.retryAt = mono.Never // wait until the node reports the result of its dial
 			e.emitFind(t, false, fx)
 		}
 		if now >= t.disputeAt {
 			e.contradictFarewell(now, t, fx)
 		}
-		e.wakeTable(t.until.Min(t.retryAt).Min(t.disputeAt))
+		e.wakeTable(t.expiresAt.Min(t.retryAt).Min(t.disputeAt))
 	}
 }
 
@@ -172,8 +172,8 @@ func (e *Engine) remove(t *tuple) {
 
 // hasSource reports whether t has a source, so that it is not forgotten.
 func (e *Engine) hasSource(now mono.Time, t *tuple) bool {
-	if !t.dead && t.mayShow() && (t.met || t.conn != nil) {
-		t.until = now.Add(e.cfg.Hidden)
+	if !t.dead && t.mayShow() && (t.connected || t.conn != nil) {
+		t.expiresAt = now.Add(e.cfg.Hidden)
 		return true
 	}
 	return false

@@ -291,7 +291,7 @@ func (w *world) verdict() error {
 			if q.id.IsZero() || q == p {
 				continue
 			}
-			if t := p.e.table.get(q.id.String()); !q.alive && t != nil && t.shown && t.hub == nil {
+			if t := p.e.table.get(q.id.String()); !q.alive && t != nil && t.visible && t.hub == nil {
 				return fmt.Errorf("%s still tells of %s, which is dead", p.ep, q.ep)
 			}
 		}

@@ -39,7 +39,7 @@ func (a arrivals) Receive(*Conn, *Batch) { a.arrived <- struct{}{} }
 // TestIdleConnectionHoldsNoRecordBuffers measures connections that have used the largest records.
 func TestIdleConnectionHoldsNoRecordBuffers(t *testing.T) {
 	const conns = 100
-	dialled, accepted := curved(t)
+	dialled, accepted := curveConfigs(t)
 	content := [][]byte{make([]byte, 100_000)}
 	closed := make(chan struct{}, conns)
 	receiver := arrivals{quiet{closed}, make(chan struct{})}
@@ -106,7 +106,7 @@ func TestBacklogAllocatesNothing(t *testing.T) {
 	}
 }
 
-func TestKeepingASmallMessageKeepsLittle(t *testing.T) {
+func TestKeepingASmallMessageRetainsLittleMemory(t *testing.T) {
 	const count = 2000
 	e := connect(t, tcp, dealer, router)
 	kept := make([][][]byte, 0, count)
@@ -131,7 +131,7 @@ func TestIdleConnectionIsSmall(t *testing.T) {
 		client, server := tcp(t)
 		d, a := shake(t, client, server, dealer, router)
 		for _, c := range []*Conn{d, a} {
-			r := &tape{
+			r := &recorder{
 				got: make(chan [][]byte, 1), wrote: make(chan [2]int, 1), closed: make(chan error, 1),
 			}
 			c.Start(r)

@@ -20,7 +20,7 @@ type Batch struct {
 	taken *bool    // set by Take; nil if b cannot be taken
 }
 
-// span is the place of a frame.
+// span is the location of a frame.
 type span struct {
 	off uint32 // offset in data, or separateBit and an index in separate
 	n   uint32 // size in data; in separate, 1 if the memory can be reused
@@ -107,7 +107,7 @@ func (b *Batch) AppendContent(dst [][]byte, i int) [][]byte {
 	return dst
 }
 
-// bounds returns the place of message i in spans.
+// bounds returns the range of message i in spans.
 func (b *Batch) bounds(i int) (start, end int) {
 	if i > 0 {
 		start = b.ends[i-1]
@@ -135,7 +135,7 @@ func (b *Batch) reset() {
 	*b = Batch{spans: b.spans[:0], ends: b.ends[:0], separate: b.separate[:0], buf: b.buf}
 }
 
-// addSeparate adds a frame that does not lie in data.
+// addSeparate adds a frame that is stored outside data.
 func (b *Batch) addSeparate(f []byte) {
 	b.spans = append(b.spans, span{off: separateBit | uint32(len(b.separate))})
 	b.separate = append(b.separate, f)

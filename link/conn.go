@@ -53,15 +53,15 @@ type Conn struct {
 	records *recordLayer // the record layer, which encrypts the stream of frames
 
 	// Owned by the reader, and between two readers by the idle poller.
-	surplus     []byte        // bytes that came with the end of the handshake
-	opening     *Opening      // nil once the peer has introduced itself
+	leftover    []byte        // bytes that came with the end of the handshake
+	opening     *Opening      // limits the first messages; nil once the peer has identified itself
 	wokenAt     time.Duration // when data last arrived after a wait, since epoch
 	pollSlot    pollSlot
-	takenReader *reader // of the caller of AcquireReader
+	takenReader *reader // the reader in use by the caller of AcquireReader
 
 	traffic    traffic
 	budget     *Budget      // nil: none
-	progressAt atomic.Int64 // when much of a large message last arrived, since epoch
+	progressAt atomic.Int64 // when a large message last made progress, since epoch
 
 	queueMu    *sync.Mutex // Config.Guard or ownQueueMu; locked before mu
 	ownQueueMu sync.Mutex
@@ -73,7 +73,7 @@ type Conn struct {
 	pubsub     bool          // subscriptions are delivered as messages
 	pollsIdle  bool          // needs no goroutine while there is nothing to read; owned by the reader
 	handler    Handler       // nil until Start; guarded by mu
-	failure    error         // what broke writing; guarded by mu
+	failure    error         // the write error; guarded by mu
 	timer      *time.Timer   // closes a draining or broken Conn; guarded by mu
 	wroteAt    time.Time     // end of the last write; guarded by mu
 	writerDone chan struct{} // closed when writing ends; nil if nothing waits for that; guarded by mu
@@ -95,7 +95,7 @@ type Conn struct {
 // bytes read past the end of the handshake.
 func newConn(nc net.Conn, cfg *Config, s session, surplus []byte) *Conn {
 	c := &Conn{
-		nc: nc, raw: rawConn(nc), remote: s.peer(), boxes: s.boxes(), surplus: surplus,
+		nc: nc, raw: rawConn(nc), remote: s.peer(), boxes: s.boxes(), leftover: surplus,
 		opening: cfg.Opening, budget: cfg.Unfinished,
 		limits: cfg.Limits.ofFrames(), pubsub: cfg.Socket.publishes(), wokenAt: -warmWindow, slowAt: -directWriteBackoff,
 	}
@@ -158,7 +158,7 @@ func (c *Conn) Start(h Handler) {
 		c.startWriting()
 	}
 	c.mu.Unlock()
-	if len(c.surplus) > 0 || !c.pollIdle() {
+	if len(c.leftover) > 0 || !c.pollIdle() {
 		go c.readLoop()
 	}
 	if write {

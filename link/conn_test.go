@@ -196,7 +196,7 @@ func TestCloseDuringEverything(t *testing.T) {
 
 // closer is a Handler that closes its Conn in one of the callbacks.
 type closer struct {
-	*tape
+	*recorder
 	on string
 }
 
@@ -204,14 +204,14 @@ func (c closer) Receive(l *Conn, b *Batch) {
 	if c.on == "Receive" {
 		l.Close()
 	}
-	c.tape.Receive(l, b)
+	c.recorder.Receive(l, b)
 }
 
 func (c closer) Wrote(l *Conn, msgs, bytes int) {
 	if c.on == "Wrote" {
 		l.Close()
 	}
-	c.tape.Wrote(l, msgs, bytes)
+	c.recorder.Wrote(l, msgs, bytes)
 }
 
 func TestCloseInACallback(t *testing.T) {

@@ -14,9 +14,9 @@ type Conns struct {
 	byKey map[curve.Key]map[*membership]bool
 }
 
-// membership is the place of one connection in a Conns, from Authorize to its end.
+// membership tracks one connection in a Conns, from Authorize until it closes.
 type membership struct {
-	in      *Conns // nil: in none
+	in      *Conns // nil if the connection is not in a Conns
 	key     curve.Key
 	conn    *Conn // nil during the handshake; guarded by in.mu
 	revoked bool  // guarded by in.mu

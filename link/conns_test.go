@@ -22,7 +22,7 @@ func anybody(curve.Key) error { return nil }
 func TestConnectionsAreClosedByKey(t *testing.T) {
 	overBoth(t, func(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn)) {
 		var conns Conns
-		d, r := curved(t)
+		d, r := curveConfigs(t)
 		other := d
 		other.Curve = &Curve{Cert: newCert(t)}
 		r.Curve.Authorize = members(&conns, anybody)
@@ -51,7 +51,7 @@ func TestConnectionsAreClosedByKey(t *testing.T) {
 // A key that is revoked between Authorize and the end of the handshake gets no connection.
 func TestAHandshakeOfARevokedKeyFails(t *testing.T) {
 	var conns Conns
-	d, r := curved(t)
+	d, r := curveConfigs(t)
 	for name, refusal := range map[string]error{"revoked": nil, "refused": errors.New("not on the list")} {
 		r.Curve.Authorize = members(&conns, func(key curve.Key) error {
 			conns.Close(key)
@@ -67,9 +67,9 @@ func TestAHandshakeOfARevokedKeyFails(t *testing.T) {
 }
 
 // A key may be revoked after the handshake, and before the Listener counts the connection.
-func TestARevokedConnectionFreesItsPlace(t *testing.T) {
+func TestARevokedConnectionFreesItsSlot(t *testing.T) {
 	var conns Conns
-	d, r := curved(t)
+	d, r := curveConfigs(t)
 	r.Curve.Authorize = members(&conns, anybody)
 	e := connect(t, tcp, d, r)
 	conns.Close(d.Curve.Cert.PublicKey())

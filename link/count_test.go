@@ -19,7 +19,7 @@ func (c *countedWrites) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-func TestAStreamIsFewWrites(t *testing.T) {
+func TestAStreamNeedsFewWrites(t *testing.T) {
 	const count = 1000
 	content := [][]byte{make([]byte, 64)}
 	bytes := count * len(encode(append([][]byte{whisperHead}, content...)))
@@ -45,7 +45,7 @@ func TestAStreamIsFewWrites(t *testing.T) {
 
 // batches is a Handler that counts reads and messages.
 type batches struct {
-	*tape
+	*recorder
 	reads, msgs int
 	want        int
 	done        chan struct{}
@@ -58,7 +58,7 @@ func (b *batches) Receive(_ *Conn, batch *Batch) {
 	}
 }
 
-func TestAStreamIsFewReads(t *testing.T) {
+func TestAStreamNeedsFewReads(t *testing.T) {
 	const count = 400 // few enough for the kernel's buffers
 	client, server := tcp(t)
 	d, a := shake(t, client, server, dealer, router)
@@ -70,7 +70,7 @@ func TestAStreamIsFewReads(t *testing.T) {
 	}
 	d.Flush()
 	sent.written(t, count)
-	b := &batches{tape: newTape(), want: count, done: make(chan struct{})}
+	b := &batches{recorder: newTape(), want: count, done: make(chan struct{})}
 	a.Start(b)
 	defer a.Close()
 	next(t, b.done, "stream")

@@ -21,8 +21,8 @@ func newCert(t testing.TB) *curve.Cert {
 	return c
 }
 
-// curved returns the configurations of two ends that know each other's keys.
-func curved(t testing.TB) (d, r Config) {
+// curveConfigs returns the configurations of two ends that know each other's keys.
+func curveConfigs(t testing.TB) (d, r Config) {
 	t.Helper()
 	d, r = dealer, router
 	d.Curve, r.Curve = &Curve{Cert: newCert(t)}, &Curve{Cert: newCert(t)}
@@ -115,7 +115,7 @@ type wiretap struct {
 
 func (w *wiretap) Write(b []byte) (int, error) { w.wrote.Write(b); return w.Conn.Write(b) }
 
-func TestCurveShowsNothingOnTheWire(t *testing.T) { overCiphers(t, showsNothingOnTheWire) }
+func TestCurveLeaksNoPlaintext(t *testing.T) { overCiphers(t, showsNothingOnTheWire) }
 
 func showsNothingOnTheWire(t *testing.T, d, r Config) {
 	d.Curve.Properties = func(curve.Key, bool) []Property { return []Property{{"X-Name", "a name"}} }
@@ -170,7 +170,7 @@ func TestCurveRefusals(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			overBoth(t, func(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn)) {
-				d, r := curved(t)
+				d, r := curveConfigs(t)
 				d.Limits, r.Limits = limits, limits
 				tt.change(&d, &r)
 				atClient, atServer := shakeHands(t, transport, d, r)
@@ -189,7 +189,7 @@ func TestCurveRefusals(t *testing.T) {
 }
 
 func TestCurveAndNullNeverConnect(t *testing.T) {
-	d, r := curved(t)
+	d, r := curveConfigs(t)
 	for _, pair := range [][2]Config{{dealer, r}, {d, router}} {
 		// The end that first reads the other's greeting closes the connection.
 		atClient, atServer := shakeHands(t, tcp, pair[0], pair[1])
@@ -200,7 +200,7 @@ func TestCurveAndNullNeverConnect(t *testing.T) {
 }
 
 func TestCurveAsksWhoIsWelcome(t *testing.T) {
-	d, r := curved(t)
+	d, r := curveConfigs(t)
 	d.Curve.Properties = func(peer curve.Key, server bool) []Property {
 		if peer != r.Curve.Cert.PublicKey() || server {
 			t.Errorf("properties for %v, server %v", peer, server)
@@ -244,7 +244,7 @@ func TestCurveAsksWhoIsWelcome(t *testing.T) {
 }
 
 func TestListenerCountsCurveRefusals(t *testing.T) {
-	d, r := curved(t)
+	d, r := curveConfigs(t)
 	welcome := d.Curve.Cert.PublicKey()
 	r.Curve.Authorize = func(c Candidate) error {
 		if c.Key != welcome {
@@ -293,7 +293,7 @@ func TestListenerCountsCurveRefusals(t *testing.T) {
 }
 
 func TestCurveNeedsASecretKey(t *testing.T) {
-	_, r := curved(t)
+	_, r := curveConfigs(t)
 	for _, cert := range []*curve.Cert{nil, curve.FromPublic(r.Curve.Cert.PublicKey())} {
 		cfg := Config{Socket: Router, Curve: &Curve{Cert: cert}}
 		if _, err := Listen(within(t), "127.0.0.1:0", cfg, nil); !errors.Is(err, ErrConfig) {

@@ -3,7 +3,7 @@ package link
 import "testing"
 
 func benchmarkCurve(b *testing.B, size int, share bool) {
-	d, r := curved(b)
+	d, r := curveConfigs(b)
 	benchmarkThroughputOf(b, d, r, size, share)
 }
 
@@ -19,13 +19,13 @@ func BenchmarkCurveThroughput64KiB(b *testing.B)       { benchmarkCurve(b, 64<<1
 func BenchmarkCurveThroughput64KiBShared(b *testing.B) { benchmarkCurve(b, 64<<10, true) }
 
 func BenchmarkCurveRoundTrip(b *testing.B) {
-	d, r := curved(b)
+	d, r := curveConfigs(b)
 	benchmarkRoundTrip(b, d, r)
 }
 
 // BenchmarkCurveOpen measures greeting and handshake of a connection, both ends together.
 func BenchmarkCurveOpen(b *testing.B) {
-	d, r := curved(b)
+	d, r := curveConfigs(b)
 	b.ReportAllocs()
 	for b.Loop() {
 		client, server := pipe(b)

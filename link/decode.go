@@ -8,12 +8,12 @@ import "fmt"
 type decoder struct {
 	limits  Limits
 	boxes   boxes                   // nil: frames are not encrypted one by one
-	plain   []byte                  // opened boxes of one read, with room for the rest
+	plain   []byte                  // decrypted frames of one read, with room for the remaining ones
 	ahead   int                     // bytes of that read
-	command func(body []byte) error // takes commands other than subscriptions
+	command func(body []byte) error // handles commands other than subscriptions
 	pubsub  bool                    // subscriptions are delivered as messages
 	opening *Opening                // limits messages instead of limits.Message, unless nil
-	again   bool                    // set by decode: its rest has whole messages, so decode it immediately
+	again   bool                    // set by decode if the remainder contains whole messages to decode immediately
 
 	// The unfinished message. doneFrames are its finished frames, which do not lie in
 	// the read buffer.
@@ -38,8 +38,8 @@ func (d *decoder) decode(b *Batch, data []byte) (rest []byte, err error) {
 	d.again = false
 	if d.maybeSeries(data) {
 		left, ok := d.takeSeries(b)
-		// Another series follows where the number wraps. Only once in each read, because
-		// the rest has to be copied.
+		// A new series starts where the sequence number wraps. This is done at most once per read,
+		// because the remainder has to be copied.
 		d.again = !ok && !again && b.seriesWraps()
 		if ok || d.again {
 			return left, nil
@@ -66,7 +66,7 @@ func (d *decoder) decode(b *Batch, data []byte) (rest []byte, err error) {
 				d.startBody(flags, int(size), data[length:])
 				data = nil
 			} else {
-				// It will be admitted again.
+				// The next call checks this frame against the limits again.
 				d.release(flags, size)
 				data = d.rewind(b, data)
 			}

@@ -50,7 +50,7 @@ func TestFormerNames(t *testing.T) {
 	if e.d.Visit() {
 		t.Error("a connection with a reader let in another")
 	}
-	e.d.Recall() // nobody
+	e.d.Recall() // there is no reader to interrupt
 	e.d.Resume()
 	e.d.CloseAfterFlush(time.Now().Add(soon))
 }

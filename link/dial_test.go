@@ -24,8 +24,8 @@ func silent(t *testing.T) (zre.Endpoint, net.Listener) {
 	return zre.Endpoint{Host: "127.0.0.1", Port: netif.AddrPort(nl.Addr()).Port()}, nl
 }
 
-// nobody returns an endpoint whose listener is closed.
-func nobody(t *testing.T) zre.Endpoint {
+// refusingEndpoint returns an endpoint whose listener is closed.
+func refusingEndpoint(t *testing.T) zre.Endpoint {
 	t.Helper()
 	end, nl := silent(t)
 	nl.Close()
@@ -56,7 +56,7 @@ func TestDialDoesNotWaitAfterARefusal(t *testing.T) {
 	h := listen(t, Limits{})
 	var cands []zre.Endpoint
 	for range 20 {
-		cands = append(cands, nobody(t))
+		cands = append(cands, refusingEndpoint(t))
 	}
 	began := time.Now()
 	d, err := Dial(within(t), append(cands, h.endpoint()), dealer)
@@ -90,11 +90,11 @@ func TestRefused(t *testing.T) {
 		want  bool
 		cause error
 	}{
-		"nobody listens":        {within(t), []zre.Endpoint{nobody(t), nobody(t)}, true, connectionRefused},
-		"not under that name":   {within(t), []zre.Endpoint{{Host: "localhost", Port: nobody(t).Port}}, true, connectionRefused},
-		"one does not answer":   {within(t), []zre.Endpoint{nobody(t), mute}, false, ErrTimeout},
+		"nobody listens":        {within(t), []zre.Endpoint{refusingEndpoint(t), refusingEndpoint(t)}, true, connectionRefused},
+		"not under that name":   {within(t), []zre.Endpoint{{Host: "localhost", Port: refusingEndpoint(t).Port}}, true, connectionRefused},
+		"one does not answer":   {within(t), []zre.Endpoint{refusingEndpoint(t), mute}, false, ErrTimeout},
 		"nobody was asked":      {within(t), nil, false, nil},
-		"there was no time":     {cancelled, []zre.Endpoint{nobody(t)}, false, context.Canceled},
+		"there was no time":     {cancelled, []zre.Endpoint{refusingEndpoint(t)}, false, context.Canceled},
 		"none of it was ZMTP":   {within(t), []zre.Endpoint{web(t)}, false, ErrGreeting},
 		"there is no such name": {within(t), []zre.Endpoint{{Host: "", Port: 1}}, false, nil},
 	} {

@@ -93,8 +93,8 @@ func (c *Conn) canWriteDirect() bool {
 	return canVector && c.raw != nil && c.boxes == nil && !c.writing.Load()
 }
 
-// becomeWriter makes the caller the writer, after a last addition to the queue. Needs
-// queueMu.
+// becomeWriter makes the caller the writer, after a last addition to the queue. The caller must
+// hold queueMu.
 func (c *Conn) becomeWriter(add func()) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -190,7 +190,7 @@ func (c *Conn) bytesWritten() int64 {
 	if !c.writing.Load() {
 		return 0
 	}
-	return c.w.moved.Load()
+	return c.w.written.Load()
 }
 
 // worthWaiting reports whether c was fast enough lately for a caller to wait for it.

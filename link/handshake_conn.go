@@ -26,12 +26,12 @@ const (
 // handshakeConn is the net.Conn that zmq4.Open uses. zmq4 trusts every length that it reads, so
 // handshakeConn checks each header before it passes the bytes on. zmq4 also writes header and
 // body separately, so handshakeConn collects what is written until the next read. It keeps
-// bytes that follow the handshake: see surplus.
+// bytes that follow the handshake: see leftover.
 type handshakeConn struct {
 	net.Conn
 	cfg       *Config
 	mechanism string
-	maxBody   uint64 // of a command
+	maxBody   uint64 // maximum size of a command body
 	began     time.Time
 	end       time.Time // deadline of the current step
 	lenient   bool      // see readLate
@@ -41,13 +41,13 @@ type handshakeConn struct {
 	allowed int // bytes that may be passed on before the next check
 	greeted bool
 
-	skip    int        // bytes that have been sent of what is written next
+	skip    int        // leading bytes of the next write that were already sent
 	out     []byte     // written and not yet sent
 	direct  rawWriter  // to send without blocking, if it can
 	early   bool       // the peer's greeting may have arrived already: see fill
 	sending chan error // result of the write in progress, or nil
 
-	failure error // the first that Read returned, without what zmq4 adds
+	failure error // the first error that Read returned, before zmq4 wraps it
 }
 
 // Read passes on bytes of the greeting or of one admitted command.
@@ -234,8 +234,8 @@ func (g *handshakeConn) flush() error {
 	return g.sent()
 }
 
-// surplus returns a copy of the bytes read after the handshake.
-func (g *handshakeConn) surplus() []byte { return append([]byte(nil), g.buf[g.r:g.w]...) }
+// leftover returns a copy of the bytes read after the handshake.
+func (g *handshakeConn) leftover() []byte { return append([]byte(nil), g.buf[g.r:g.w]...) }
 
 var handshakeConns = sync.Pool{New: func() any { return new(handshakeConn) }}
 

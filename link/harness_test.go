@@ -25,30 +25,30 @@ var (
 	router   = Config{Socket: Router, Identity: routerID}
 )
 
-// tape is a Handler that records everything.
-type tape struct {
+// recorder is a Handler that records everything.
+type recorder struct {
 	got    chan [][]byte
 	wrote  chan [2]int
 	closed chan error
 }
 
-func newTape() *tape {
-	return &tape{
+func newTape() *recorder {
+	return &recorder{
 		got:    make(chan [][]byte, 1<<17),
 		wrote:  make(chan [2]int, 1<<17),
 		closed: make(chan error, 2),
 	}
 }
 
-func (r *tape) Receive(_ *Conn, b *Batch) {
+func (r *recorder) Receive(_ *Conn, b *Batch) {
 	b.Keep()
 	for i := range b.Len() {
 		r.got <- b.Message(i)
 	}
 }
 
-func (r *tape) Wrote(_ *Conn, msgs, bytes int) { r.wrote <- [2]int{msgs, bytes} }
-func (r *tape) Closed(_ *Conn, err error)      { r.closed <- err }
+func (r *recorder) Wrote(_ *Conn, msgs, bytes int) { r.wrote <- [2]int{msgs, bytes} }
+func (r *recorder) Closed(_ *Conn, err error)      { r.closed <- err }
 
 // next returns the next value from a channel.
 func next[T any](t *testing.T, c <-chan T, what string) T {
@@ -64,12 +64,12 @@ func next[T any](t *testing.T, c <-chan T, what string) T {
 	}
 }
 
-func (r *tape) message(t *testing.T) [][]byte { t.Helper(); return next(t, r.got, "message") }
-func (r *tape) end(t *testing.T) error        { t.Helper(); return next(t, r.closed, "end") }
+func (r *recorder) message(t *testing.T) [][]byte { t.Helper(); return next(t, r.got, "message") }
+func (r *recorder) end(t *testing.T) error        { t.Helper(); return next(t, r.closed, "end") }
 
 // written waits until n messages have been reported as written, and returns
 // the bytes reported with them.
-func (r *tape) written(t *testing.T, n int) (bytes int) {
+func (r *recorder) written(t *testing.T, n int) (bytes int) {
 	t.Helper()
 	for msgs := 0; msgs < n; {
 		w := next(t, r.wrote, "progress")
@@ -127,7 +127,7 @@ func shake(t testing.TB, client, server net.Conn, dialled, accepted Config) (d, 
 // ends holds two connected Conns. Both are started, and closed at the end of the test.
 type ends struct {
 	d, a         *Conn
-	dTape, aTape *tape
+	dTape, aTape *recorder
 }
 
 func connect(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn), dialled, accepted Config) ends {
@@ -178,7 +178,7 @@ const (
 
 // openForRawPeer opens server for a peer without a Conn: once the peer has greeted as a DEALER, the
 // test itself reads and writes the bytes of client.
-func openForRawPeer(t *testing.T, cfg Config) (client net.Conn, c *Conn, r *tape) {
+func openForRawPeer(t *testing.T, cfg Config) (client net.Conn, c *Conn, r *recorder) {
 	t.Helper()
 	client, server := tcp(t)
 	hello := append(greetingBytes("NULL", 1), unhex(t, dealerReady)...)

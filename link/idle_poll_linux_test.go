@@ -80,7 +80,7 @@ func TestAConversationKeepsItsReader(t *testing.T) {
 }
 
 // Nothing is lost when a connection parks with part of a frame or of a large message.
-func TestNothingIsLostOfAMessageThatComesInPieces(t *testing.T) {
+func TestFragmentedMessageArrivesIntact(t *testing.T) {
 	client, _, r := openForRawPeer(t, router)
 	for _, size := range []int{3, 300, largeFrame, 3 * 64 << 10} {
 		body := string(make([]byte, size))

@@ -89,12 +89,12 @@ const (
 	// largeFrame is the size of a body, in bytes, from which an incomplete frame gets
 	// memory of its own. Its rest is read directly into that.
 	largeFrame = 16 << 10
-	// minBody is the smallest memory of such a frame that is reused, in bytes: see bodies.
+	// minBody is the size of the smallest pooled buffer for such a frame, in bytes: see bodies.
 	minBody = 32 << 10
 	// readAhead is how much is read after a large frame at first, in bytes. Another large
 	// frame often follows, and this part of it has to be copied.
 	readAhead = 512
-	// headSlab is the memory that the heads of large messages share, in bytes.
+	// headSlab is the size of the allocation that the heads of large messages share, in bytes.
 	headSlab = 128
 	// firstBodyAlloc is how much memory the header of a large frame can claim, in bytes.
 	// It grows by the factor bodyGrowth as the body arrives.
@@ -105,9 +105,9 @@ const (
 	// wait to be written.
 	smallChunk = 4 << 10
 	largeChunk = 64 << 10
-	// sharedFrom is the size of a frame, in bytes, from which QueueLocked with share keeps
+	// minSharedFrame is the size of a frame, in bytes, from which QueueLocked with share keeps
 	// a reference instead of a copy.
-	sharedFrom = 8 << 10
+	minSharedFrame = 8 << 10
 	// sealAhead is about how many bytes are encrypted before they are written.
 	sealAhead = 64 << 10
 	// maxVector is how many segments go into one gathering write.

@@ -187,7 +187,7 @@ func TestRefusalsAreCountedByReason(t *testing.T) {
 	})
 }
 
-func TestConnsAreCappedAndGivenBack(t *testing.T) {
+func TestConnsAreLimitedAndReleased(t *testing.T) {
 	h := listen(t, Limits{Conns: 2})
 	_, one := h.visit(t)
 	h.visit(t)
@@ -356,13 +356,13 @@ func TestListenerClose(t *testing.T) {
 	r.end(t)
 }
 
-// scarce is a net.Listener that fails as if the process had no file descriptors left.
-type scarce struct {
+// fdExhaustedListener is a net.Listener that fails as if the process had no file descriptors left.
+type fdExhaustedListener struct {
 	net.Listener
 	failures int
 }
 
-func (s *scarce) Accept() (net.Conn, error) {
+func (s *fdExhaustedListener) Accept() (net.Conn, error) {
 	if s.failures--; s.failures >= 0 {
 		return nil, &net.OpError{Op: "accept", Err: syscall.EMFILE}
 	}
@@ -379,7 +379,7 @@ func TestAcceptContinuesAfterAnError(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := host{conns: make(chan *Conn, 1)}
-	h.Listener = serve(&scarce{nl, 3}, cfg, func(c *Conn) { h.conns <- c })
+	h.Listener = serve(&fdExhaustedListener{nl, 3}, cfg, func(c *Conn) { h.conns <- c })
 	defer h.Close()
 	_, a := h.visit(t)
 	a.Close()

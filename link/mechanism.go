@@ -32,7 +32,7 @@ type session interface {
 // Each direction is used by one goroutine at a time, in order. A record is a
 // frame's flags, MORE and COMMAND as in the header of a plain one, and its body.
 type boxes interface {
-	// overhead is by how much the body that carries a record is longer.
+	// overhead returns how many bytes encryption adds to a record.
 	overhead() int
 	// seal appends the frame, header included, that carries a record. It does
 	// not keep the record, but may change it.

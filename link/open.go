@@ -80,7 +80,7 @@ func (g *handshakeConn) open(s session, withFirst bool) (*Conn, error) {
 		s.peer().membership.leave()
 		return nil, g.fail(err)
 	}
-	c := newConn(g.Conn, g.cfg, s, g.surplus())
+	c := newConn(g.Conn, g.cfg, s, g.leftover())
 	c.traffic.roundTrip = time.Since(g.began)
 	if g.cfg.Curve != nil {
 		c.traffic.roundTrip /= 3 // greeting, WELCOME and READY

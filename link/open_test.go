@@ -65,7 +65,7 @@ func TestHandshakeOnTheWire(t *testing.T) {
 }
 
 // The first messages may arrive in the same packet as READY.
-func TestWhatFollowsTheHandshakeIsNotLost(t *testing.T) {
+func TestDataAfterTheHandshakeIsNotLost(t *testing.T) {
 	for _, size := range []int{1, 200, 5000} {
 		client, server := tcp(t)
 		body := strings.Repeat("x", size)

@@ -33,7 +33,7 @@ type outbox struct {
 }
 
 type coalesceBuf struct {
-	buf         []byte // of space
+	buf         []byte // a slice of space
 	msgs, bytes int    // as in a segment
 	space       [smallChunk]byte
 }
@@ -41,7 +41,7 @@ type coalesceBuf struct {
 var coalesceBufs = sync.Pool{New: func() any { return new(coalesceBuf) }}
 
 // add encodes a message. It copies the frames, but if share is true, it keeps references to
-// those of sharedFrom bytes and more.
+// those of minSharedFrame bytes and more.
 func (o *outbox) add(head []byte, content [][]byte, share bool) {
 	if !share && len(content) == 1 && o.addNext(head, content[0]) {
 		return
@@ -49,7 +49,7 @@ func (o *outbox) add(head []byte, content [][]byte, share bool) {
 	encoded, size := headerSize(len(head))+len(head), len(head)
 	for _, f := range content {
 		encoded += headerSize(len(f))
-		if size += len(f); !share || len(f) < sharedFrom {
+		if size += len(f); !share || len(f) < minSharedFrame {
 			encoded += len(f)
 		}
 	}
@@ -65,7 +65,7 @@ func (o *outbox) add(head []byte, content [][]byte, share bool) {
 	} else {
 		o.addFrame(head, len(content) > 0, encoded, false)
 		for i, f := range content {
-			o.addFrame(f, i < len(content)-1, len(f), share && len(f) >= sharedFrom)
+			o.addFrame(f, i < len(content)-1, len(f), share && len(f) >= minSharedFrame)
 		}
 	}
 	last := &o.segs[len(o.segs)-1]

@@ -41,7 +41,7 @@ func TestPingWithinAMessage(t *testing.T) {
 
 // stuck is a Handler whose Receive blocks.
 type stuck struct {
-	*tape
+	*recorder
 	entered, leave chan struct{}
 }
 

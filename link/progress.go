@@ -48,7 +48,7 @@ func (c *Conn) Unconfirmed() (n int) {
 		return simulated.Unconfirmed()
 	}
 	if c.raw != nil {
-		_ = c.raw.Control(func(fd uintptr) { n = unconfirmed(int(fd)) }) // fails only if it was closed
+		_ = c.raw.Control(func(fd uintptr) { n = unackedBytes(int(fd)) }) // fails only if it was closed
 	}
 	return n
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestCloseWhenFlushedWaitsOnlyWhileBytesMove(t *testing.T) {
+func TestCloseWhenFlushedWaitsOnlyWhileItMakesProgress(t *testing.T) {
 	const size = 100_000
 	for rate, arrives := range map[int64]bool{2000: true, 10: false} {
 		synctest.Test(t, func(t *testing.T) {

@@ -18,7 +18,7 @@ type rawReader struct {
 
 	// The read in progress on raw.
 	ready func(fd uintptr) bool // onReady
-	dst   [2][]byte             // where to, one after the other; empty for a borrowed buffer
+	dst   [2][]byte             // destination buffers, filled in order; empty for a borrowed buffer
 	carry []byte
 	room  int // how much of the buffer may be used
 	in    *readBuf
@@ -27,7 +27,7 @@ type rawReader struct {
 
 	waited    bool // the last read had to wait for something to read
 	resident  []byte
-	streaming bool // the last read filled what it was given
+	streaming bool // the last read filled its buffer
 }
 
 // readNext waits for data. It returns a borrowed buffer with carry and the data after it: n

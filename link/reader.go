@@ -17,7 +17,7 @@ type reader struct {
 	src        rawReader
 	dec        decoder
 	partial    []byte        // the beginning of a frame
-	ttl        time.Duration // silence after the last PING that ends the connection; 0 if anything has come since
+	ttl        time.Duration // timeout announced by the last PING; 0 if anything has arrived since
 	beforePing int           // messages of the current batch that came before that PING
 	pongQueued bool          // a PONG is queued and not flushed
 	taken      bool          // the handler has taken the batch
@@ -36,7 +36,7 @@ type reader struct {
 	plainSize int
 
 	batch   *Batch // being decoded; nil otherwise
-	handoff Relief // the handler, if it is one
+	handoff Relief // the handler, if it implements Relief
 	served  bool   // the handler has received messages since handedOff last asked it
 	onData  func() // called before messages are delivered: see Conn.Read
 }
@@ -119,7 +119,7 @@ var errNoData = errors.New("link: nothing to read")
 
 // read reads until there is nothing to read, another reader continues, or the connection ends.
 func (r *reader) read() error {
-	err := r.readSurplus()
+	err := r.readLeftover()
 	for err == nil {
 		r.noteUnfinished()
 		r.noteReceiving()
@@ -167,14 +167,14 @@ func (r *reader) midMessage() bool {
 	return len(r.partial) > 0 || r.dec.midMessage() || len(r.record.data) > 0
 }
 
-// readSurplus delivers the messages that came with the end of the handshake.
-func (r *reader) readSurplus() error {
-	if len(r.c.surplus) == 0 {
+// readLeftover delivers the messages that came with the end of the handshake.
+func (r *reader) readLeftover() error {
+	if len(r.c.leftover) == 0 {
 		return nil
 	}
 	r.shortRead = true
-	surplus := r.c.surplus
-	r.c.surplus = nil // the handler may keep it
+	surplus := r.c.leftover
+	r.c.leftover = nil // the handler may keep it
 	if r.c.records != nil {
 		return r.takeRecords(nil, surplus)
 	}
@@ -324,14 +324,14 @@ func (r *reader) expectTraffic() error {
 	return r.c.nc.SetReadDeadline(time.Now().Add(r.ttl))
 }
 
-// setTTL records how long the peer may be silent from now on, 0 for any time. RFC 37, "Connection
+// setTTL records how long the peer may be silent from now on, or 0 for no limit. RFC 37, "Connection
 // Heartbeating": the time of a PING counts until anything else arrives.
 func (r *reader) setTTL(ttl time.Duration) error {
 	if ttl == r.ttl {
 		return nil
 	}
 	r.ttl = ttl
-	r.served = true // it ends a direct read, as the deadline changes
+	r.served = true // stops a direct read, because the deadline changes
 	if ttl != 0 {
 		return nil // see expectTraffic
 	}

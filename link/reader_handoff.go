@@ -64,7 +64,7 @@ func (c *Conn) ResumeReader() {
 func (c *Conn) AcquireReader() bool {
 	r := c.acquireReader(true)
 	if r == nil {
-		return false // and takenReader is another receiver's
+		return false // takenReader belongs to another receiver
 	}
 	c.takenReader = r
 	return true

@@ -10,14 +10,14 @@ import (
 	"time"
 )
 
-// relay is a tape that hands its connection to other goroutines to read.
+// relay is a recorder that hands its connection to other goroutines to read.
 type relay struct {
-	*tape
+	*recorder
 	wants  atomic.Bool
 	vacant chan struct{}
 }
 
-func newRelay() *relay { return &relay{tape: newTape(), vacant: make(chan struct{}, 1<<17)} }
+func newRelay() *relay { return &relay{recorder: newTape(), vacant: make(chan struct{}, 1<<17)} }
 
 func (r *relay) Relieves() bool { return r.wants.Load() }
 func (r *relay) Vacant()        { r.vacant <- struct{}{} }

@@ -29,7 +29,7 @@ func TestBudgetKeepsTheConnectionWhoseRecordsArrive(t *testing.T) {
 					}
 					<-time.After(time.Second)
 				}
-				begin := func(n int) (recordPeer, *tape) {
+				begin := func(n int) (recordPeer, *recorder) {
 					p, c := openForRawRecords(t, pipe, cfg)
 					r := newTape()
 					c.Start(r)

@@ -30,7 +30,7 @@ func (p recordPeer) message(text string) []byte { return p.seal(encode(frames(te
 // openForRawRecords opens the accepting end for a recordPeer, and does not start it.
 func openForRawRecords(t *testing.T, transport func(testing.TB) (net.Conn, net.Conn), cfg Config) (recordPeer, *Conn) {
 	t.Helper()
-	dialled, accepted := curved(t)
+	dialled, accepted := curveConfigs(t)
 	cfg.Curve = accepted.Curve
 	client, server := transport(t)
 	d, a := shake(t, client, server, dialled, cfg)
@@ -115,7 +115,7 @@ func TestBadRecordsCloseTheConnection(t *testing.T) {
 func TestRecordsThatArriveWithTheHandshake(t *testing.T) {
 	p, c := openForRawRecords(t, tcp, router)
 	wire := append(p.message("one"), p.message("two")...)
-	c.surplus = bytes.Clone(wire[:len(wire)-5])
+	c.leftover = bytes.Clone(wire[:len(wire)-5])
 	r := newTape()
 	c.Start(r)
 	sameMessage(t, r.message(t), "one")
@@ -127,7 +127,7 @@ func TestBudgetCountsPartialRecords(t *testing.T) {
 	cfg := router
 	cfg.Unfinished = NewBudget(100_000)
 	body := strings.Repeat("x", 60_000)
-	begin := func() (p recordPeer, rest []byte, r *tape) {
+	begin := func() (p recordPeer, rest []byte, r *recorder) {
 		p, c := openForRawRecords(t, pipe, cfg)
 		r = newTape()
 		c.Start(r)
@@ -167,18 +167,18 @@ func TestBudgetOfOneMessageIsEnoughWithRecords(t *testing.T) {
 	}
 }
 
-// progressTape counts the calls of Receiving.
-type progressTape struct {
-	*tape
+// progressRecorder counts the calls of Receiving.
+type progressRecorder struct {
+	*recorder
 	receiving chan struct{}
 }
 
-func (p progressTape) Receiving(*Conn) { p.receiving <- struct{}{} }
+func (p progressRecorder) Receiving(*Conn) { p.receiving <- struct{}{} }
 
 func TestPartialRecordCountsAsProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, c := openForRawRecords(t, pipe, router)
-		r := progressTape{newTape(), make(chan struct{}, 100)}
+		r := progressRecorder{newTape(), make(chan struct{}, 100)}
 		c.Start(r)
 		wire := p.message(strings.Repeat("x", 60_000))
 		for part := range slices.Chunk(wire[:20_000], 2000) {

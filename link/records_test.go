@@ -23,7 +23,7 @@ var (
 // offering returns the configurations of two encrypted ends with these offers.
 func offering(t testing.TB, client, server record.Offer) (d, r Config) {
 	t.Helper()
-	d, r = curved(t)
+	d, r = curveConfigs(t)
 	d.mechanism, r.mechanism = curveMechanism{client}, curveMechanism{server}
 	return d, r
 }
@@ -110,7 +110,7 @@ func TestNobodyOnThePathCanDowngrade(t *testing.T) {
 
 // randomMessage returns a message whose frames have sizes around the limits of records and buffers.
 func randomMessage(rnd *rand.Rand, source []byte) [][]byte {
-	sizes := []int{0, 6, 64, 239, 255, smallRecord, sharedFrom, largeFrame, keepCopied, maxRead, firstBodyAlloc}
+	sizes := []int{0, 6, 64, 239, 255, smallRecord, minSharedFrame, largeFrame, keepCopied, maxRead, firstBodyAlloc}
 	msg := make([][]byte, 1+rnd.IntN(3))
 	for i := range msg {
 		size := max(0, sizes[rnd.IntN(1+rnd.IntN(len(sizes)))]+rnd.IntN(40)-20)
@@ -189,7 +189,7 @@ func sendSomehow(c *Conn, rnd *rand.Rand, msg [][]byte) {
 // peer has not read it yet.
 func TestLargeWriteWithRecordsReleasesTheCallersMemory(t *testing.T) {
 	client, server := tcp(t)
-	dialled, accepted := curved(t)
+	dialled, accepted := curveConfigs(t)
 	d, a := shake(t, client, server, dialled, accepted)
 	defer d.Close()
 	defer a.Close()
@@ -231,7 +231,7 @@ func readRecord(t *testing.T, r io.Reader) int {
 
 func TestOneRecordCarriesWhatIsQueued(t *testing.T) {
 	client, server := tcp(t)
-	dialled, accepted := curved(t)
+	dialled, accepted := curveConfigs(t)
 	d, _ := shake(t, client, server, dialled, accepted)
 	defer d.Close()
 	d.Start(newTape())
@@ -250,7 +250,7 @@ func TestOneRecordCarriesWhatIsQueued(t *testing.T) {
 func TestRecordSizeFollowsThroughput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client, server := net.Pipe()
-		dialled, accepted := curved(t)
+		dialled, accepted := curveConfigs(t)
 		d, _ := shake(t, client, server, dialled, accepted)
 		defer d.Close()
 		d.Start(newTape())

@@ -22,7 +22,7 @@ type bare struct {
 }
 
 // openForRawCurve opens the accepting end for a bare client.
-func openForRawCurve(t *testing.T, cfg Config) (client bare, c *Conn, r *tape) {
+func openForRawCurve(t *testing.T, cfg Config) (client bare, c *Conn, r *recorder) {
 	t.Helper()
 	cert, server := newCert(t), newCert(t)
 	cfg.Curve = &Curve{Cert: server}
@@ -222,11 +222,11 @@ func curveSessions(t testing.TB) (client, server *curve.Session) {
 	return client, server
 }
 
-// backwards is a mechanism with all that CURVE needs: its record layer changes the length of a
+// fakeMechanism is a mechanism with all that CURVE needs: its record layer changes the length of a
 // body, hides the flags, and counts records.
-type backwards struct{ nullMechanism }
+type fakeMechanism struct{ nullMechanism }
 
-func (backwards) session(cfg *Config, _ netip.AddrPort) session {
+func (fakeMechanism) session(cfg *Config, _ netip.AddrPort) session {
 	return &backwardsSession{nullSession: nullSession{cfg: cfg}}
 }
 
@@ -262,7 +262,7 @@ func reversed(b []byte) []byte {
 }
 
 func secured(cfg Config) Config {
-	cfg.mechanism = backwards{}
+	cfg.mechanism = fakeMechanism{}
 	return cfg
 }
 

@@ -46,7 +46,7 @@ func (c *Conn) PutSeries(head []byte, messages [][][]byte) {
 func (o *outbox) addSeries(head [seriesHead]byte, messages [][][]byte) {
 	word, room := seriesPrefix(head), seriesLongest
 	if len(o.segs) == 0 && len(messages) > smallChunk/seriesLongest {
-		room = largeChunk // or it would grow to one
+		room = largeChunk // the series would need a large chunk anyway
 	}
 	for ; len(messages) > 0; room = seriesLongest {
 		s := o.room(room)

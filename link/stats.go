@@ -34,16 +34,16 @@ func (s ListenerStats) Refused() uint64 {
 
 // counts are the counters of ListenerStats.
 type counts struct {
-	accepted, full, pushedOut, timedOut                      atomic.Uint64
+	accepted, full, evicted, timedOut                        atomic.Uint64
 	badGreeting, badMechanism, badMetadata, badSocket, badID atomic.Uint64
-	badKey, unauthorized, hungUp, acceptErrors               atomic.Uint64
+	badKey, unauthorized, disconnected, acceptErrors         atomic.Uint64
 }
 
 // refuse counts a handshake that failed.
 func (c *counts) refuse(err error, pushed bool) {
 	switch {
 	case pushed:
-		c.pushedOut.Add(1)
+		c.evicted.Add(1)
 	case errors.Is(err, ErrTimeout):
 		c.timedOut.Add(1)
 	case errors.Is(err, ErrGreeting):
@@ -61,7 +61,7 @@ func (c *counts) refuse(err error, pushed bool) {
 	case errors.Is(err, ErrMetadata), errors.Is(err, ErrProtocol), errors.Is(err, ErrTooLarge):
 		c.badMetadata.Add(1)
 	default:
-		c.hungUp.Add(1)
+		c.disconnected.Add(1)
 	}
 }
 
@@ -74,7 +74,7 @@ func (l *Listener) Stats() ListenerStats {
 		Conns:        conns,
 		Accepted:     c.accepted.Load(),
 		Full:         c.full.Load(),
-		PushedOut:    c.pushedOut.Load(),
+		PushedOut:    c.evicted.Load(),
 		TimedOut:     c.timedOut.Load(),
 		BadGreeting:  c.badGreeting.Load(),
 		BadMechanism: c.badMechanism.Load(),
@@ -83,7 +83,7 @@ func (l *Listener) Stats() ListenerStats {
 		BadIdentity:  c.badID.Load(),
 		BadKey:       c.badKey.Load(),
 		Unauthorized: c.unauthorized.Load(),
-		HungUp:       c.hungUp.Load(),
+		HungUp:       c.disconnected.Load(),
 		AcceptErrors: c.acceptErrors.Load(),
 	}
 }

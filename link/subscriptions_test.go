@@ -70,7 +70,7 @@ func TestWhichPrefixesMatch(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoSubscriptionChangesNothing(t *testing.T) {
+func TestNonSubscriptionMessagesAreIgnored(t *testing.T) {
 	var s Subscriptions
 	for _, msg := range [][][]byte{{{}}, frames("\x02a"), frames("a"), frames("\x01a", "b"), frames("\x00a", "")} {
 		if changed, err := s.Take(msg); changed || err != nil || s.Len() > 0 {

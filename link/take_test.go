@@ -80,7 +80,7 @@ func copyOf(b *Batch) (msgs [][][]byte) {
 
 // A batch that a handler took stays unchanged until the handler frees it, whatever is read in
 // the meantime.
-func TestTakenBatchesStay(t *testing.T) {
+func TestTakenBatchesStayUnchanged(t *testing.T) {
 	const count = 30_000
 	client, server := tcp(t)
 	d, a := shake(t, client, server, dealer, router)

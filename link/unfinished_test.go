@@ -70,7 +70,7 @@ func TestBudgetClosesTheConnectionWithoutProgress(t *testing.T) {
 	cfg.Unfinished = NewBudget(1 << 20)
 	body := strings.Repeat("x", 700_000)
 	wire := encode(frames("head", body))
-	begin := func() (net.Conn, *tape) {
+	begin := func() (net.Conn, *recorder) {
 		client, server := pipe(t)
 		d, a := shake(t, client, server, dealer, cfg)
 		t.Cleanup(func() { a.Close(); d.Close() })

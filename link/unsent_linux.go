@@ -2,8 +2,8 @@ package link
 
 import "golang.org/x/sys/unix"
 
-// unconfirmed returns how many written bytes the peer's host has not confirmed.
-func unconfirmed(fd int) int {
+// unackedBytes returns how many written bytes the peer's host has not acknowledged.
+func unackedBytes(fd int) int {
 	n, _ := unix.IoctlGetUint32(fd, unix.SIOCOUTQ) // 0 after an error
 	return int(n)
 }

@@ -2,5 +2,5 @@
 
 package link
 
-func unconfirmed(int) int  { return 0 }
+func unackedBytes(int) int { return 0 }
 func limitUnsent(_, _ int) {}

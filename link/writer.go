@@ -17,8 +17,7 @@ const (
 	directWriteMsgs = 256
 )
 
-// writer is the state that a Conn needs only while somebody writes: from when
-// writing is set until it is reset.
+// writer is the state that a Conn needs only while Conn.writing is set.
 type writer struct {
 	raw      rawWriter
 	batch    []segment     // being written; with boxes, the sealed frames
@@ -26,7 +25,7 @@ type writer struct {
 	unsealed frameWalker   // with boxes: taken from the queue and not yet sealed
 	sealed   sealedRecords // with records: the beginning of batch, encrypted
 	vector   net.Buffers
-	moved    atomic.Int64 // bytes written
+	written  atomic.Int64 // bytes written
 }
 
 var writers = sync.Pool{New: func() any { return new(writer) }}
@@ -44,7 +43,7 @@ func (w *writer) free() {
 	w.unsealed.restart(w.unsealed.segs[:0])
 	w.raw = rawWriter{ready: w.raw.ready}
 	w.batch, w.next, w.vector = w.batch[:0], 0, w.vector[:0]
-	w.moved.Store(0)
+	w.written.Store(0)
 	if cap(w.batch) > maxVector {
 		w.batch = nil
 	}
@@ -242,7 +241,7 @@ func (c *Conn) vector() net.Buffers {
 
 // advance counts n bytes as written, frees segments that are finished, and notifies the handler.
 func (c *Conn) advance(n int) {
-	c.w.moved.Add(int64(n))
+	c.w.written.Add(int64(n))
 	c.traffic.written.Add(int64(n))
 	if c.records != nil {
 		n = c.w.sealed.advance(n)

@@ -59,8 +59,8 @@ func TestFlushDoesNotWaitForThePeer(t *testing.T) {
 	r.written(t, count)
 }
 
-// sip reads one byte a second until the connection ends.
-func sip(nc net.Conn) {
+// readSlowly reads one byte a second until the connection ends.
+func readSlowly(nc net.Conn) {
 	for b := make([]byte, 1); ; <-time.After(time.Second) {
 		if _, err := nc.Read(b); err != nil {
 			return
@@ -69,7 +69,7 @@ func sip(nc net.Conn) {
 }
 
 func TestSlowPeerIsDistinguishedFromDead(t *testing.T) {
-	for name, peer := range map[string]func(net.Conn){"slow": sip, "dead": func(net.Conn) {}} {
+	for name, peer := range map[string]func(net.Conn){"slow": readSlowly, "dead": func(net.Conn) {}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				client, server := net.Pipe()
@@ -92,7 +92,7 @@ func TestSlowPeerIsDistinguishedFromDead(t *testing.T) {
 				if err := r.end(t); err != nil {
 					t.Error(err)
 				}
-				<-time.After(2 * time.Second) // the last sip
+				<-time.After(2 * time.Second) // the last read
 			})
 		})
 	}

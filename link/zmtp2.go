@@ -20,10 +20,10 @@ const (
 )
 
 // signature begins the greeting of ZMTP 2.0 and of later versions. It is followed by the version:
-// firstWords are the bytes that peers of any version understand.
+// greetingPrefix is the part of the greeting that peers of any version understand.
 const (
-	signature  = "\xff\x00\x00\x00\x00\x00\x00\x00\x00\x7f"
-	firstWords = signature + "\x03"
+	signature      = "\xff\x00\x00\x00\x00\x00\x00\x00\x00\x7f"
+	greetingPrefix = signature + "\x03"
 )
 
 // versionWait is how long an accepted peer may take to announce its version, before it gets the
@@ -62,7 +62,7 @@ func (g *handshakeConn) mayBeZMTP2() bool {
 // signature and wait for ours, as libzmq and NetMQ do; they then announce their version. RFC 37,
 // "Detecting ZMTP 2.0 Peers".
 //
-// It reports false if the peer does not name one before versionWait has passed, and if
+// It reports false if the peer does not announce one before versionWait has passed, and if
 // reading fails: the handshake of ZMTP 3 will find the same error.
 func (g *handshakeConn) peerSpeaksZMTP2() bool {
 	if g.early {
@@ -71,7 +71,7 @@ func (g *handshakeConn) peerSpeaksZMTP2() bool {
 	}
 	if g.w <= majorAt {
 		if wait := time.Now().Add(versionWait); wait.Before(g.end) {
-			_ = g.Conn.SetReadDeadline(wait) // fails if reading will
+			_ = g.Conn.SetReadDeadline(wait) // if this fails, so does the read
 			defer func() { _ = g.Conn.SetReadDeadline(g.end) }()
 		}
 	}
@@ -80,8 +80,8 @@ func (g *handshakeConn) peerSpeaksZMTP2() bool {
 			return false
 		}
 		if g.w > 0 && g.skip == 0 {
-			g.skip = len(firstWords)
-			g.out = append(g.out, firstWords...)
+			g.skip = len(greetingPrefix)
+			g.out = append(g.out, greetingPrefix...)
 		}
 		if g.fill() != nil {
 			return false

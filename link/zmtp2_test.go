@@ -62,7 +62,7 @@ func TestZMTP2DealerConnects(t *testing.T) {
 			first := []byte(signature)
 			first[8] = byte(len(id) + 1) // a length that peers with ZMTP 1.0 expect
 			write(t, client, first)
-			expect(t, client, []byte(firstWords))
+			expect(t, client, []byte(greetingPrefix))
 			write(t, client, hello[majorAt:zmtp2GreetingSize])
 			expect(t, client, answer[zmtp2SocketAt:zmtp2GreetingSize])
 			write(t, client, hello[zmtp2GreetingSize:])

@@ -12,7 +12,7 @@ import (
 // In the steady state the engine allocates nothing, whatever the number of peers.
 func TestTheEngineAllocatesNothing(t *testing.T) {
 	const peers = 50
-	e, now := crowded(t, peers)
+	e, now := engineWithPeers(t, peers)
 	var fx Effects
 	p := e.peers.sorted[peers/2]
 	content := [][]byte{make([]byte, 64)}

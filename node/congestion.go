@@ -20,13 +20,13 @@ const (
 // lets some through. A HELLO from the peer still triggers an immediate dial.
 func (e *Engine) congestionPause(now mono.Time, p *peer) time.Duration {
 	took := now.Sub(p.box.since)
-	p.hung = took >= hungDial && !p.beaconsMissing(now, took)
-	if !p.hung || p.recv.helloed {
+	p.dialUnanswered = took >= hungDial && !p.beaconsMissing(now, took)
+	if !p.dialUnanswered || p.recv.helloReceived {
 		return 0
 	}
 	hung := 0
 	for _, other := range e.peers.sorted {
-		if other.hung && !other.canSend() {
+		if other.dialUnanswered && !other.canSend() {
 			hung++
 		}
 	}

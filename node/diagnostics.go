@@ -83,7 +83,7 @@ func (e *Engine) Known() []Known {
 	for _, p := range e.peers.sorted {
 		k := Known{
 			PeerInfo: p.info(), Entered: p.visible(), Refused: p.phase == phaseOtherCluster, Cluster: p.profile.cluster,
-			Helloed: p.recv.helloed, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.last,
+			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.last,
 			Attempt: p.dial.attempt.withDial(p.box), Out: p.route().Path, In: p.path.in,
 		}
 		if p.isIndirect() {

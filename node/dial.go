@@ -116,7 +116,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	if d.box.path == Direct {
 		p.dial.attempt = Attempt{}
 	}
-	p.hung = false
+	p.dialUnanswered = false
 	if !in.Peer.IsZero() && in.Peer != p.id {
 		e.wrongPeer(now, p, d.box, in.Peer, fx)
 		return
@@ -247,7 +247,7 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	p.phase = phaseReconnecting
-	p.due.reconnect = now.Add(p.scaledTimeout(reconnectTimeout, dialTrips))
+	p.due.reconnect = now.Add(p.scaledTimeout(reconnectTimeout, dialRoundTrips))
 	e.markActive(p, p.due.reconnect)
 	if p.isHandingOver() {
 		broken.up = false
@@ -305,7 +305,7 @@ func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	p.box = nil
 	e.retryStatics(now, p)
 	e.note(p.id, "cannot reach peer", in.Why, fx)
-	if in.Refused && !p.recv.helloed && len(p.addrs.hints) == 0 {
+	if in.Refused && !p.recv.helloReceived && len(p.addrs.hints) == 0 {
 		return // the node has exited; its next beacon causes another dial
 	}
 	p.dial.at = e.retryAt(now, p).Add(pause)

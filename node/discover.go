@@ -38,7 +38,7 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 		case p.box == nil && p.dial.at == mono.Never:
 			e.scheduleDial(now, p)
 		case c.since == now && p.canSend() && now.Sub(p.live.lastHeard) > e.beaconTimeout():
-			e.beaconsBack(now, p, fx)
+			e.beaconsResumed(now, p, fx)
 		case c.since == now, p.canSend() && p.box.remote != addr && (p.box.remote.Port() != b.Port || e.leftAddr(now, p, c)):
 			e.markActive(p, mono.Never) // see migrateTo
 		} // otherwise nothing is new: the common case
@@ -96,7 +96,7 @@ func (e *Engine) discover(now mono.Time, id zre.ID, fx *Effects) *peer {
 // leavingBeacon handles a beacon with port 0. Messages that the peer sent before may still
 // arrive by TCP, so EXIT waits a moment for the end of its stream.
 func (e *Engine) leavingBeacon(now mono.Time, p *peer, fx *Effects) {
-	if !p.recv.helloed {
+	if !p.recv.helloReceived {
 		e.exit(now, p, ReasonGoodbye, fx)
 		return
 	}
@@ -119,7 +119,7 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 			continue
 		}
 		e.note(q.id, "another node is using this peer's endpoint", addr.String(), fx)
-		if q.canSend() && !q.recv.helloed && !q.profile.sameLib && q.box.remote == addr {
+		if q.canSend() && !q.recv.helloReceived && !q.profile.sameLib && q.box.remote == addr {
 			e.dropMailbox(greeted, "duplicate HELLO", fx)
 			greeted, q.box = q.box, nil
 		}

@@ -100,9 +100,9 @@ func (e *Engine) forgetStatic(s *staticEndpoint) {
 	e.statics = slices.DeleteFunc(e.statics, func(other *staticEndpoint) bool { return other == s })
 }
 
-// ledToThisNode reports whether a static endpoint where this node's ID answers is this node,
+// isSelfEndpoint reports whether a static endpoint where this node's ID answers is this node,
 // and not another one that has the ID too.
-func (e *Engine) ledToThisNode(s *staticEndpoint, in *Up) bool {
+func (e *Engine) isSelfEndpoint(s *staticEndpoint, in *Up) bool {
 	sameHost := in.Local.Addr() == in.Remote.Addr() || e.ownsAddr(in.Remote.Addr().Unmap())
 	return sameHost && in.Remote.Port() == e.cfg.Port || slices.Contains(e.cfg.Advertise, s.ep)
 }

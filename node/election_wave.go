@@ -170,7 +170,7 @@ func (e *Engine) shouldStartWave(el *election) bool {
 func (e *Engine) follow(now mono.Time, el *election, sender *peer, id zre.ID, fx *Effects) {
 	w := &el.wave
 	if w.challenger == id {
-		w.end() // and starts again
+		w.end() // the same wave restarts below
 	}
 	e.sendElect(now, el, sender, id, fx)
 	w.voter(sender).elect = id

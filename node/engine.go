@@ -14,7 +14,7 @@ import (
 // Engine is the protocol state of one node. See the package comment.
 type Engine struct {
 	cfg      Config
-	saves    savings
+	saves    powerSavings
 	rng      *rand.Rand
 	tokens   *rand.ChaCha8 // source of session tokens, see sessionInfo
 	flush    flushState
@@ -82,7 +82,7 @@ type outbound struct {
 // New validates cfg and returns an engine that has not started. Its errors match ErrInvalidGroup,
 // ErrTooLarge or ErrKey, or identify the invalid field.
 func New(cfg Config) (*Engine, error) {
-	saves := savingsOf(&cfg)
+	saves := powerSavingsOf(&cfg)
 	cfg = cfg.withDefaults()
 	given := len(cfg.Headers)
 	if cfg.ID.IsZero() {
@@ -219,7 +219,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	case *Found:
 		e.found(now, in, fx)
 	case *Woke:
-		e.woke(now, fx)
+		e.resumeFromSuspend(now, fx)
 	case *Revoked:
 		e.revoked(now, in, fx)
 	case *Reversed:
@@ -306,9 +306,9 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.tickElections(now, fx)
 }
 
-// woke handles the host resuming from suspend. Peers may have expired this node, so it immediately
-// sends beacons, and a PING to each peer.
-func (e *Engine) woke(now mono.Time, fx *Effects) {
+// resumeFromSuspend handles the host resuming from suspend. Peers may have expired this node, so it
+// immediately sends beacons, and a PING to each peer.
+func (e *Engine) resumeFromSuspend(now mono.Time, fx *Effects) {
 	e.advertiseSoon(now)
 	e.wake(now)
 	for _, p := range slices.Clone(e.peers.sorted) {

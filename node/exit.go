@@ -53,7 +53,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 	} else {
 		p.recv.count = 0 // the application has not received these messages
 	}
-	p.recv.helloed, p.live.state = false, StateReady
+	p.recv.helloReceived, p.live.state = false, StateReady
 	e.takePending(p)
 	p.live.openPings, p.live.mailboxSuspectAt = 0, mono.Never
 	p.due.reconnect, p.due.leave, p.recv.lostAt = mono.Never, mono.Never, mono.Never

@@ -96,7 +96,7 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 func (e *Engine) flushDeadline(p *peer) mono.Time {
 	movedAt := max(e.flush.since, p.box.bulkAt, p.box.confirmedAt, p.link.receivingAt)
 	movedAt = movedAt.Min(e.flush.since.Add(p.due.flushTime))
-	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialTrips)
+	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialRoundTrips)
 	transfers := e.flush.since < p.box.confirmedAt && p.box.confirmedAt <= movedAt
 	if transfers {
 		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt it

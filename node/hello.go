@@ -15,7 +15,7 @@ import (
 func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort, fx *Effects) {
 	b.up = true
 	p.hello.unconfirmed = false
-	if !p.recv.helloed {
+	if !p.recv.helloReceived {
 		p.hello.unanswered = min(p.hello.unanswered+1, 3)
 	}
 	p.hello.last = now
@@ -92,7 +92,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 		return
 	}
 	p := e.peers.get(l.id)
-	if p != nil && p.recv.helloed && p.recv.link > l.link {
+	if p != nil && p.recv.helloReceived && p.recv.link > l.link {
 		e.closeInbound(l.link, "another connection uses the same routing identity", fx)
 		return
 	}
@@ -139,10 +139,10 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 // ours. If that is uncertain, a PING decides. A HELLO from a new run of the peer is never a reply,
 // because our messages went to the previous run.
 func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, said []zre.Endpoint, fx *Effects) {
-	answer := now.Sub(p.hello.last) < p.scaledTimeout(answerWindow, dialTrips) &&
+	answer := now.Sub(p.hello.last) < p.scaledTimeout(answerWindow, dialRoundTrips) &&
 		!p.restarted(m.Hello) && !(p.canSend() && p.box.resumePending)
 	redialled := p.canSend() && p.newBox != nil
-	if p.recv.helloed {
+	if p.recv.helloReceived {
 		box := p.box
 		switch {
 		case p.canSend() && !answer:
@@ -161,7 +161,7 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 	if p.recv.link != 0 && p.recv.link != l.link {
 		e.closeInbound(p.recv.link, "peer started a new session", fx)
 	}
-	p.phase, p.recv.helloed = phaseKnown, true
+	p.phase, p.recv.helloReceived = phaseKnown, true
 	e.inboundOpened(p, l)
 	p.live.lastHeard, p.recv.lastSeq, p.profile.status = now, 1, m.Status
 	p.recv.count, p.recv.resentLeft, p.recv.pings = 0, 0, 0
@@ -198,7 +198,7 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 // enter makes p visible once its HELLO has arrived and our mailbox is open. So the application
 // never sees a peer that it cannot send to.
 func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
-	if p.visible() || !p.recv.helloed || !p.canSend() || p.hello.unconfirmed {
+	if p.visible() || !p.recv.helloReceived || !p.canSend() || p.hello.unconfirmed {
 		return
 	}
 	p.hello.backoff = helloTimeout
@@ -265,7 +265,7 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	if p == nil {
 		p = e.discover(now, l.id, fx)
 	}
-	if p != nil && p.recv.helloed {
+	if p != nil && p.recv.helloReceived {
 		box := p.box
 		e.dropMailbox(p.box, "another cluster", fx)
 		e.dropMailbox(p.newBox, "another cluster", fx)
@@ -279,7 +279,7 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	}
 	e.bind(p, l.key, fx)
 	if p.box == nil && now >= p.hello.last.Add(helloTimeout) {
-		p.phase, p.addrs.offered = phaseKnown, e.offeredOn(l, m.Hello) // for this dial only
+		p.phase, p.addrs.offered = phaseKnown, e.offeredOn(l, m.Hello) // temporarily, so that this one dial can start
 		p.requestDial(now)
 		e.tickDial(now, p, fx)
 	}

@@ -9,10 +9,10 @@ import (
 
 // helloDeadline returns when to repeat our HELLO to a peer that has not entered, or mono.Never.
 func (p *peer) helloDeadline() mono.Time {
-	if !p.canSend() || p.recv.helloed && !p.hello.unconfirmed || p.repeatsHello() {
+	if !p.canSend() || p.recv.helloReceived && !p.hello.unconfirmed || p.repeatsHello() {
 		return mono.Never
 	}
-	return p.hello.last.Add(p.scaledTimeout(p.hello.backoff, dialTrips))
+	return p.hello.last.Add(p.scaledTimeout(p.hello.backoff, dialRoundTrips))
 }
 
 // repeatsHello reports whether a dial started by repeatHello is in progress.
@@ -74,5 +74,5 @@ func (p *peer) missedFirstHello(t *sessionInfo) bool {
 
 // atFirstContact reports whether p runs this library, has been greeted, and has never sent HELLO.
 func (p *peer) atFirstContact() bool {
-	return p.phase == phaseKnown && p.canSend() && p.box.token != 0 && p.recv.token == 0 && !p.recv.helloed
+	return p.phase == phaseKnown && p.canSend() && p.box.token != 0 && p.recv.token == 0 && !p.recv.helloReceived
 }

@@ -100,7 +100,7 @@ func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects
 		}
 		p.due.reportedGoneAt, p.due.goneCheck = now, now.Add(2*e.answerGrace(p))
 		e.markActive(p, p.due.goneCheck)
-	case !p.visible() && !p.recv.helloed && !p.canSend() && len(e.endpoints(p)) == 0:
+	case !p.visible() && !p.recv.helloReceived && !p.canSend() && len(e.endpoints(p)) == 0:
 		e.exit(now, p, ReasonExpired, fx)
 	}
 }
@@ -146,7 +146,7 @@ func (e *Engine) roomForHint(now mono.Time, fx *Effects) bool {
 }
 
 // evictHintOnly makes room for a hint. Of the peers that are known only by hints and did not
-// answer the last dial, it forgets the oldest. So false hints keep true ones out only until
+// answer the last dial, it forgets the oldest. False hints therefore block valid ones only until
 // their dials have failed.
 func (e *Engine) evictHintOnly(now mono.Time, fx *Effects) bool {
 	var oldest *peer
@@ -163,7 +163,7 @@ func (e *Engine) evictHintOnly(now mono.Time, fx *Effects) bool {
 
 // hintOnly reports whether p is known only by hints.
 func (p *peer) hintOnly() bool {
-	return !p.recv.helloed && len(p.addrs.beacons) == 0 && len(p.addrs.hints) > 0
+	return !p.recv.helloReceived && len(p.addrs.beacons) == 0 && len(p.addrs.hints) > 0
 }
 
 // mayDialHint limits the concurrent dials to peers that are known only by hints: false hints must

@@ -78,9 +78,9 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 	p.setInLink(0)
 	e.markActive(p, mono.Never)
 	if !p.visible() && p.box == nil {
-		p.recv.helloed = false // the peer will get no HELLO of ours either
+		p.recv.helloReceived = false // the peer will get no HELLO of ours either
 	}
-	if !p.recv.helloed {
+	if !p.recv.helloReceived {
 		return
 	}
 	if p.due.leave != mono.Never {
@@ -100,7 +100,7 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 // of sequence, and forgets this node and the HELLO. Its next HELLO looks like a reply, but is not
 // one.
 func (e *Engine) markHelloUnconfirmed(id zre.ID) {
-	if p := e.peers.get(id); p != nil && p.canSend() && !p.recv.helloed {
+	if p := e.peers.get(id); p != nil && p.canSend() && !p.recv.helloReceived {
 		p.hello.unconfirmed = true
 		e.markActive(p, mono.Never)
 	}

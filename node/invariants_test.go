@@ -310,7 +310,7 @@ func (o *observer) peer(p *peer) error {
 	switch {
 	case p.recv.link != 0 && (l == nil || l.peer != p):
 		return fmt.Errorf("its session has no link")
-	case p.visible() && (!p.recv.helloed || p.box == nil || !p.canSend() && !p.reconnecting()):
+	case p.visible() && (!p.recv.helloReceived || p.box == nil || !p.canSend() && !p.reconnecting()):
 		return fmt.Errorf("it has entered and cannot be sent to")
 	case e.secure() && p.visible() && (!p.bound || p.box.key != p.key || l != nil && l.key != p.key):
 		return fmt.Errorf("it has entered, and a connection of it has another key")

@@ -33,7 +33,7 @@ func (c *Config) checkTarget(to Target) error {
 
 // ownsID reports whether p's ID currently belongs to p.key: p is bound, and the session or mailbox
 // that bound it still exists.
-func (p *peer) ownsID() bool { return p.bound && (p.recv.helloed || p.visible() || p.canSend()) }
+func (p *peer) ownsID() bool { return p.bound && (p.recv.helloReceived || p.visible() || p.canSend()) }
 
 // credible reports whether to act on a beacon. In a secure mesh, a leaving beacon only causes a
 // PING: if the node has left, GOODBYE or its closed connections will confirm it.

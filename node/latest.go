@@ -11,7 +11,7 @@ import (
 
 type heldKey struct{ group, key string }
 
-// heldShouts has the newest message of ShoutLatest for each key, until the link to one member
+// heldShouts holds the newest message of ShoutLatest for each key, until the link to one member
 // has room. A nil *heldShouts is empty.
 type heldShouts struct {
 	order []heldKey // by the time at which they began to wait

@@ -20,10 +20,10 @@ const (
 // accounts for queues in routers.
 type window struct {
 	size     int
-	flight   int // bytes that were sent and not confirmed
-	probed   int // the part of flight sent before the outstanding PING; 0 without one
+	inFlight int // bytes that were sent and not confirmed
+	probed   int // the part of inFlight sent before the outstanding PING; 0 without one
 	probedAt mono.Time
-	least    time.Duration // the shortest recent round trip of such a PING
+	minRTT   time.Duration // the shortest recent round trip of such a PING
 }
 
 // takeWindow counts m as in flight to p, if there is room and credit for it.
@@ -34,21 +34,21 @@ func (e *Engine) takeWindow(p *peer, m *zre.Msg) bool {
 	b := p.box
 	size := shoutSize(m)
 	if b.window == nil {
-		b.window = &window{size: firstWindow, least: p.link.lag}
+		b.window = &window{size: firstWindow, minRTT: p.link.lag}
 	}
 	w := b.window
-	if w.flight >= w.size || b.bytes >= w.size || !b.room(size, &e.cfg.Limits) {
+	if w.inFlight >= w.size || b.bytes >= w.size || !b.room(size, &e.cfg.Limits) {
 		return false
 	}
-	w.flight += size
+	w.inFlight += size
 	return true
 }
 
 // probeWindow sends a PING once half of the window is in use.
 func (e *Engine) probeWindow(now mono.Time, p *peer, fx *Effects) {
 	w := p.box.window
-	if w != nil && w.probed == 0 && w.flight >= w.size/2 && p.live.openPings == 0 {
-		w.probed = w.flight
+	if w != nil && w.probed == 0 && w.inFlight >= w.size/2 && p.live.openPings == 0 {
+		w.probed = w.inFlight
 		w.probedAt = now
 		e.ping(now, p, fx)
 	}
@@ -65,12 +65,12 @@ func (e *Engine) updateWindow(now mono.Time, p *peer) {
 	answerWaits := p.recv.paused || now.Sub(p.link.receivingAt) < grace
 	switch {
 	case p.live.openPings == 0 && w.probed > 0:
-		w.flight -= w.probed
+		w.inFlight -= w.probed
 		w.probed = 0
 		w.resize(took, p.held != nil)
 	case p.live.openPings > 0 && answerWaits && took >= grace && p.box.msgs == 0:
 		// The reply is queued behind the peer's own messages, so its delay does not reflect ours.
-		w.flight = 0
+		w.inFlight = 0
 		w.probed = 0
 		w.probedAt = now
 	}
@@ -78,10 +78,10 @@ func (e *Engine) updateWindow(now mono.Time, p *peer) {
 
 // resize adapts the window to a PING's round-trip time. limited is true if messages wait for it.
 func (w *window) resize(took time.Duration, limited bool) {
-	if took < w.least || w.size == minWindow {
-		w.least = took // the smallest window causes no queue, so the link itself has changed
+	if took < w.minRTT || w.size == minWindow {
+		w.minRTT = took // the smallest window causes no queue, so the link itself has changed
 	}
-	target := w.least + windowDelay
+	target := w.minRTT + windowDelay
 	switch {
 	case took > target:
 		w.size = max(minWindow, int(float64(w.size)*float64(target)/float64(took)))

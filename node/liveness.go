@@ -11,7 +11,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.due.goneCheck && e.tickReportedGone(now, p, fx) {
 		return
 	}
-	e.excuseOutage(now, p)
+	e.extendForOutage(now, p)
 	switch {
 	case now >= p.due.leave:
 		e.exit(now, p, ReasonGoodbye, fx)
@@ -113,7 +113,7 @@ func (e *Engine) answerGrace(p *peer) time.Duration {
 // tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does not
 // answer, and forgets the peer if nothing is received from it.
 func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
-	if now >= max(p.live.lastHeard, p.lastSign()).Add(e.cfg.Expired) {
+	if now >= max(p.live.lastHeard, p.lastSeen()).Add(e.cfg.Expired) {
 		e.exit(now, p, ReasonExpired, fx)
 		return
 	}
@@ -134,7 +134,7 @@ func (e *Engine) deadline(p *peer) mono.Time {
 	}
 	switch {
 	case !p.visible():
-		at = at.Min(max(p.live.lastHeard, p.lastSign()).Add(e.cfg.Expired))
+		at = at.Min(max(p.live.lastHeard, p.lastSeen()).Add(e.cfg.Expired))
 		at = at.Min(p.helloDeadline())
 	case p.recv.paused:
 		at = at.Min(p.live.keepAliveAt)

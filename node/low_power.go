@@ -17,16 +17,16 @@ const (
 	LowPowerExpired = 60 * time.Second
 )
 
-// savings holds the intervals that Config.LowPower changes. A value that is set explicitly in
+// powerSavings holds the intervals that Config.LowPower changes. A value that is set explicitly in
 // Config is not changed.
-type savings struct {
+type powerSavings struct {
 	beacons bool // they are sent every LowPowerInterval
 	pings   bool // an idle peer may be silent for lowPowerQuiet
 }
 
-// savingsOf returns the savings of cfg, which has no defaults yet.
-func savingsOf(cfg *Config) savings {
-	return savings{beacons: cfg.LowPower && cfg.Interval == 0, pings: cfg.LowPower && cfg.Evasive == 0}
+// powerSavingsOf returns the power savings of cfg, before defaults are applied.
+func powerSavingsOf(cfg *Config) powerSavings {
+	return powerSavings{beacons: cfg.LowPower && cfg.Interval == 0, pings: cfg.LowPower && cfg.Evasive == 0}
 }
 
 // beaconInterval returns the time between beacons. Other implementations count beacons as signs

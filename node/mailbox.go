@@ -18,7 +18,7 @@ type mailbox struct {
 	since      mono.Time      // when the dial began
 	remote     netip.AddrPort // the address that it is connected to
 	local      netip.Addr     // this node's address on the connection
-	localOwned bool           // Addrs has listed local since; the connection may be older than that
+	localOwned bool           // local has appeared in Addrs since the connection was opened
 	up         bool           // the handshake is done, and HELLO sent
 	key        curve.Key      // the peer's key; zero unless secure
 	seq        uint16         // the last sequence number sent
@@ -42,11 +42,11 @@ type mailbox struct {
 	fullNeed    int
 	fullTimeout time.Duration // SlowPeer, or less: see slowPeers
 
-	bulkAt      mono.Time // when the network last accepted bulkBytes, or a part of a message
-	confirmedAt mono.Time // when the peer last reported that bytes arrive
-	readingAt   mono.Time // when the peer last reported that its application receives events
-	excusedAt   mono.Time // see excuseOutage
-	window      *window   // nil before the first ShoutLatest
+	bulkAt           mono.Time // when the network last accepted bulkBytes, or a part of a message
+	confirmedAt      mono.Time // when the peer last reported that bytes arrive
+	readingAt        mono.Time // when the peer last reported that its application receives events
+	outageExtendedAt mono.Time // see extendForOutage
+	window           *window   // nil before the first ShoutLatest
 
 	credit credit
 
@@ -74,7 +74,7 @@ type sendState struct {
 func newMailbox(now mono.Time, link Link, eps []zre.Endpoint) *mailbox {
 	return &mailbox{
 		link: link, eps: eps, since: now, fullAt: mono.Never, credit: noLimit,
-		askedAt: longAgo, bulkAt: longAgo, confirmedAt: longAgo, readingAt: longAgo, excusedAt: longAgo,
+		askedAt: longAgo, bulkAt: longAgo, confirmedAt: longAgo, readingAt: longAgo, outageExtendedAt: longAgo,
 	}
 }
 
@@ -173,7 +173,7 @@ func (b *mailbox) overflowAt(cfg *Config) mono.Time {
 		stalledAt = stalledAt.Min(b.progressAt)
 	}
 	if stalledAt != mono.Never {
-		extended := max(b.confirmedAt, b.excusedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
+		extended := max(b.confirmedAt, b.outageExtendedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
 		at = at.Min(max(stalledAt.Add(cfg.SlowPeer), extended))
 	}
 	return max(at.Min(b.credit.shoutDeadline), b.readingAt.Add(cfg.SlowPeer))

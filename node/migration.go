@@ -29,7 +29,7 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 	case p.box.remote.Port() != addr.Port():
 		e.scheduleDial(now, p)
 	default:
-		e.beaconsBack(now, p, fx)
+		e.beaconsResumed(now, p, fx)
 	}
 }
 
@@ -71,9 +71,9 @@ func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, 
 	}
 }
 
-// beaconsBack sends a PING to a connected peer whose beacons come from a new address, or resume
+// beaconsResumed sends a PING to a connected peer whose beacons come from a new address, or resume
 // after a gap, because the current connection may be broken.
-func (e *Engine) beaconsBack(now mono.Time, p *peer, fx *Effects) {
+func (e *Engine) beaconsResumed(now mono.Time, p *peer, fx *Effects) {
 	if p.phase != phaseEntered {
 		return
 	}
@@ -103,7 +103,7 @@ func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	}
 	grace := e.answerGrace(p)
 	if p.box.pingQueued(now, grace) {
-		return netip.AddrPort{}, false // and the network still accepts what is before it
+		return netip.AddrPort{}, false // the PING is queued behind data that is still being sent
 	}
 	if otherPort {
 		asked := p.live.openPings > 0 && now.Sub(p.oldestPingAt()) >= grace

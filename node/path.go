@@ -148,7 +148,7 @@ func (e *Engine) addRelays(d *Dial, p *peer) {
 	case p.visible():
 		d.RelayAfter = failoverRelayDelay
 	default:
-		d.RelayAfter = p.scaledTimeout(relayDelay, dialTrips)
+		d.RelayAfter = p.scaledTimeout(relayDelay, dialRoundTrips)
 	}
 }
 

@@ -37,11 +37,11 @@ const (
 // which this node sends, and the session in which the peer sends. The peer enters when both are
 // complete: the mailbox is open, and the peer's HELLO has arrived.
 type peer struct {
-	id    zre.ID
-	phase peerPhase
-	key   curve.Key // to dial it with; zero unless secure
-	bound bool      // the ID is pinned to key, which a connection has authenticated: see bind
-	hung  bool      // the last dial got no answer: see congestionPause
+	id             zre.ID
+	phase          peerPhase
+	key            curve.Key // to dial it with; zero unless secure
+	bound          bool      // the ID is pinned to key, which a connection has authenticated: see bind
+	dialUnanswered bool      // the last dial got no answer: see congestionPause
 
 	box    *mailbox // nil while there is neither a connection nor a dial
 	newBox *mailbox // a dial to a newer endpoint, beside box
@@ -60,10 +60,10 @@ type peer struct {
 
 // addresses holds the addresses at which a peer may be reachable.
 type addresses struct {
-	beacons []beaconAddr   // where its beacons came from, the address heard first in front
+	beacons []beaconAddr   // where its beacons came from, in the order of first arrival
 	offered []zre.Endpoint // where its HELLO says that it can be dialed
 	hints   []hint         // addresses reported by others, one hint per source
-	hinted  bool           // a Found has named the peer
+	hinted  bool           // a Found input has reported the peer
 }
 
 // dialState records when a peer was last dialed, and when the next dial is due.
@@ -76,7 +76,7 @@ type dialState struct {
 
 // helloState tracks the HELLOs that this node has sent to a peer.
 type helloState struct {
-	unanswered  int // HELLOs without one in answer: see answerWindow
+	unanswered  int // HELLOs that the peer has not answered with its own: see answerWindow
 	last        mono.Time
 	backoff     time.Duration
 	unconfirmed bool // a PING has to confirm that the last one was accepted: see markHelloUnconfirmed
@@ -84,10 +84,10 @@ type helloState struct {
 
 // recvState is the session in which a peer sends to this node.
 type recvState struct {
-	helloed bool      // its HELLO has arrived, and the session lasts
-	paused  bool      // the driver does not read link: the application is slow
-	link    Link      // the connection that carries it; 0 for none
-	lostAt  mono.Time // when the last connection ended; mono.Never while there is one
+	helloReceived bool      // its HELLO has arrived, and the session lasts
+	paused        bool      // the driver does not read link: the application is slow
+	link          Link      // the connection that carries it; 0 for none
+	lostAt        mono.Time // when the last connection ended; mono.Never while there is one
 
 	lastSeq uint16 // the last sequence number received
 	seqWrap seqWrap
@@ -128,7 +128,7 @@ type liveness struct {
 	quietBeforePing time.Duration // the silence before the first of them: see silentSince
 	allAnsweredAt   mono.Time     // when the last outstanding PING was answered
 
-	mailboxSuspectAt mono.Time // since when the peer's lost mailbox casts doubt on ours; mono.Never if not
+	mailboxSuspectAt mono.Time // when the peer lost its mailbox, so ours may be broken too; or mono.Never
 }
 
 // deadlines holds the times at which a peer exits, and at which a tick next checks it.
@@ -150,8 +150,8 @@ type beaconAddr struct {
 	addr     netip.AddrPort
 	key      curve.Key // the key in the beacon; zero unless secure
 	last     mono.Time // when the last beacon came
-	since    mono.Time // since when they have come without a break
-	returned bool      // they have come again after a break
+	since    mono.Time // start of the current uninterrupted series of beacons
+	returned bool      // beacons have resumed after a gap
 }
 
 func newPeer(id zre.ID) *peer {
@@ -189,7 +189,7 @@ func (p *peer) setInLink(link Link) {
 // restarted reports whether h comes from another run of p's process than the current session.
 // It is false for nodes that get a new ID with each run.
 func (p *peer) restarted(h *zre.Hello) bool {
-	if !p.recv.helloed {
+	if !p.recv.helloReceived {
 		return false
 	}
 	was, ok := p.profile.headers.Get(incarnationHeader)
@@ -197,8 +197,8 @@ func (p *peer) restarted(h *zre.Hello) bool {
 	return was != is || ok != still
 }
 
-// lastSign returns when the last beacon or hint of p came.
-func (p *peer) lastSign() mono.Time {
+// lastSeen returns when the last beacon or hint of p came.
+func (p *peer) lastSeen() mono.Time {
 	last := longAgo
 	for i := range p.addrs.beacons {
 		last = max(last, p.addrs.beacons[i].last)

@@ -21,7 +21,7 @@ func TestEmptyFramesCountBeforeAPeerEnters(t *testing.T) {
 	e.Step(0, &Read{Link: 2, Msgs: []zre.Msg{{Kind: zre.KindHello, Seq: 1, Status: 1, Hello: hello}}}, &fx)
 	empty := make([][]byte, e.cfg.Limits.Frames)
 	frames := 0
-	for seq := uint16(2); e.peers.get(id) != nil && e.peers.get(id).recv.helloed; seq++ {
+	for seq := uint16(2); e.peers.get(id) != nil && e.peers.get(id).recv.helloReceived; seq++ {
 		if frames += len(empty); frames > maxPendingBytes/8 {
 			t.Fatalf("%d frames are kept", frames)
 		}

@@ -10,7 +10,7 @@ import (
 // The ports of peers that have left are forgotten, and those of present peers are not, even
 // while a session waits for a new connection.
 func TestStalePortsAreForgotten(t *testing.T) {
-	e, id := acquainted(t, 2, Limits{}, 1)
+	e, id := engineWithPeer(t, 2, Limits{}, 1)
 	e.peers.get(id).addrs.beacons = nil // its port is known only from the mailbox
 	other := zre.ID{7}
 	for _, broken := range []bool{false, true} {

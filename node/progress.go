@@ -11,9 +11,9 @@ const (
 	// maxLag caps the round-trip latency that timeouts allow for, so that a peer cannot extend its
 	// timeouts by replying late.
 	maxLag = 2 * time.Second
-	// dialTrips is how many round trips a new connection may take until its HELLO arrives. TCP
+	// dialRoundTrips is how many round trips a new connection may take until its HELLO arrives. TCP
 	// and CURVE need four and a half.
-	dialTrips = 7
+	dialRoundTrips = 7
 	// movingSuffix is the suffix of an acknowledgment that reports progress. Older releases ignore it.
 	movingSuffix = ",moving"
 )
@@ -54,10 +54,10 @@ func (p *peer) inboundDeadline() mono.Time {
 	if p.hello.unconfirmed {
 		return p.recv.lostAt.Add(inboundGrace)
 	}
-	grace := p.scaledTimeout(inboundGrace, dialTrips)
+	grace := p.scaledTimeout(inboundGrace, dialRoundTrips)
 	if p.path.in == Relayed && p.canSend() && p.box.resumePending {
 		// This node has failed over first. The peer follows when its own PING stays unanswered.
-		grace += p.scaledTimeout(failoverGrace, dialTrips)
+		grace += p.scaledTimeout(failoverGrace, dialRoundTrips)
 	}
 	return p.recv.lostAt.Add(grace)
 }
@@ -71,7 +71,7 @@ func (e *Engine) leaveDeadline(now mono.Time, p *peer) mono.Time {
 // message, so this node sends an unsolicited acknowledgment.
 func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 	l := e.ins[in.Link]
-	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.recv.helloed {
+	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.recv.helloReceived {
 		return
 	}
 	p := l.peer
@@ -96,14 +96,14 @@ func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// excuseOutage gives a peer more time to accept data while neither its messages nor its beacons
+// extendForOutage gives a peer more time to accept data while neither its messages nor its beacons
 // arrive. The network is down then, and Expired applies instead of SlowPeer.
-func (e *Engine) excuseOutage(now mono.Time, p *peer) {
+func (e *Engine) extendForOutage(now mono.Time, p *peer) {
 	const gap = keepAliveInterval * 5 / 4 // a node of this library that does not read still sends PINGs
 	givesSigns := p.profile.sameLib || len(p.addrs.beacons) > 0
 	silent := now.Sub(max(p.live.lastHeard, p.live.lastBeacon)) > gap
 	if p.visible() && p.canSend() && givesSigns && silent {
-		p.box.excusedAt = now
+		p.box.outageExtendedAt = now
 	}
 }
 

@@ -112,7 +112,7 @@ func (e *Engine) Peer(id zre.ID) (PeerInfo, bool) {
 // SaidHello reports whether a peer's HELLO has been received, and its session has not ended.
 func (e *Engine) SaidHello(id zre.ID) bool {
 	p := e.peers.get(id)
-	return p != nil && p.recv.helloed
+	return p != nil && p.recv.helloReceived
 }
 
 func peerInfos(peers []*peer) []PeerInfo {

@@ -37,7 +37,7 @@ func (e *Engine) senderOf(now mono.Time, l *inbound, fx *Effects) *peer {
 		p = e.peers.get(l.id)
 	}
 	switch {
-	case p == nil || !p.recv.helloed:
+	case p == nil || !p.recv.helloReceived:
 		return nil
 	case p.recv.link == l.link:
 		return p

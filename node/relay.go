@@ -64,7 +64,7 @@ func (e *Engine) introduce(now mono.Time, p *peer, fx *Effects) {
 		e.sendPathMsg(now, p, verbReset, fx) // a "gone" may have been lost with its last mailbox
 	}
 	p.path.introduced = true
-	for _, other := range e.audience(p) {
+	for _, other := range e.introductionTargets(p) {
 		e.sendPathMsg(now, p, introductionText(other, p), fx)
 		e.sendPathMsg(now, other, introductionText(p, other), fx)
 	}
@@ -76,14 +76,14 @@ func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
 	if p.visible() {
 		e.sendPathMsg(now, p, verbReset, fx)
 	}
-	for _, other := range e.audience(p) {
+	for _, other := range e.introductionTargets(p) {
 		e.sendPathMsg(now, other, verbGone+" "+p.id.String(), fx)
 	}
 }
 
-// audience returns the introduced peers that may connect with p. A relay without a cluster has
-// peers of all clusters.
-func (e *Engine) audience(p *peer) (others []*peer) {
+// introductionTargets returns the introduced peers that may connect with p. A relay without a
+// cluster has peers of all clusters.
+func (e *Engine) introductionTargets(p *peer) (others []*peer) {
 	for _, other := range e.peers.sorted {
 		a, b := p.profile.cluster, other.profile.cluster
 		isSameCluster := a == b || a == "" || b == ""

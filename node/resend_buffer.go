@@ -24,7 +24,7 @@ type resendBuffer struct {
 	generation uint32 // how often a half was full; halves[generation%2] is being written
 }
 
-// copyRef is the place of a copy: its generation, and the offset in that half.
+// copyRef is the location of a copy: its generation, and the offset in that half.
 type copyRef uint64
 
 func (s copyRef) generation() uint32 { return uint32(s >> 32) }
@@ -54,7 +54,7 @@ func (r *resendBuffer) add(group string, content [][]byte) (copyRef, bool) {
 	return at, true
 }
 
-// addAll copies whispers that have one short frame each, and records their places in t. The
+// addAll copies whispers that have one short frame each, and records their locations in t. The
 // first has the number sent+1.
 func (r *resendBuffer) addAll(t *copyList, sent int64, whispers [][][]byte) {
 	const half = resendBufferBytes / 2
@@ -105,16 +105,16 @@ func (r *resendBuffer) get(s copyRef) *zre.Msg {
 	return m
 }
 
-// copyList is the places of the last copies for one peer, without a gap.
+// copyList holds the locations of the most recent copies for one peer, without a gap.
 type copyList struct {
 	end  int64 // the number of the last message, counted as in sendState.sent
 	refs []copyRef
 }
 
-// add records the place of the copy of message n.
+// add records the location of the copy of message n.
 func (t *copyList) add(n int64, s copyRef) { t.end, t.refs = n, append(t.room(n-1, 1), s) }
 
-// room returns the places up to message n. It drops old ones if k more would exceed maxCopies.
+// room returns the locations up to message n. It drops old ones if k more would exceed maxCopies.
 func (t *copyList) room(n int64, k int) []copyRef {
 	switch {
 	case n != t.end:

@@ -80,15 +80,15 @@ func (e *Engine) reverseDue(p *peer) mono.Time {
 
 // reverseNeededAt returns the time by which p should have connected on its own.
 func (e *Engine) reverseNeededAt(p *peer) mono.Time {
-	delay := p.scaledTimeout(reverseDelay, dialTrips)
+	delay := p.scaledTimeout(reverseDelay, dialRoundTrips)
 	wasReverse := p.path.in == Reverse
 	wasLost := p.recv.lostAt != mono.Never
 	switch {
 	case wasLost && wasReverse:
-		return p.recv.lostAt // it cannot dial, and does not wait long
+		return p.recv.lostAt // the peer cannot dial, and soon times out
 	case wasLost:
 		return p.recv.lostAt.Add(delay)
-	case p.recv.link == 0, !p.recv.helloed:
+	case p.recv.link == 0, !p.recv.helloReceived:
 		return p.hello.last.Add(delay)
 	case p.recv.paused:
 		return mono.Never // it is silent only because this node is not reading
@@ -109,7 +109,7 @@ func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 	}
 	r := &p.path.reverse
 	r.offeredAt = now
-	r.backoff = min(max(2*r.backoff, p.scaledTimeout(reverseDelay, dialTrips)), reverseBackoffMax)
+	r.backoff = min(max(2*r.backoff, p.scaledTimeout(reverseDelay, dialRoundTrips)), reverseBackoffMax)
 	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.box.remote, Replaces: p.recv.box})
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// crowded returns an engine with peers in session, all in group G, whose queues are empty.
-func crowded(t *testing.T, peers int) (e *Engine, now mono.Time) {
+// engineWithPeers returns an engine with peers in session, all in group G, whose queues are empty.
+func engineWithPeers(t *testing.T, peers int) (e *Engine, now mono.Time) {
 	t.Helper()
 	e, err := New(Config{ID: zre.ID{1, 6: 0x40, 8: 0x80}, Port: 9, Beacon: true})
 	if err != nil {
@@ -72,10 +72,10 @@ func TestPingSchedule(t *testing.T) {
 		{"fifty, and beacons end", 50, 7 * time.Second, false, 9 * time.Second, 10500 * time.Millisecond},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			e, began := crowded(t, c.peers)
+			e, began := engineWithPeers(t, c.peers)
 			var fx Effects
 			if c.beacons == 0 {
-				began = began.Add(3 * time.Second) // the beacons that crowded sent are too old
+				began = began.Add(3 * time.Second) // the beacons that engineWithPeers sent are too old
 			}
 			for _, p := range e.peers.sorted {
 				e.Step(began, &Read{Link: p.recv.link, Msgs: []zre.Msg{{Kind: zre.KindPingOK, Seq: p.recv.lastSeq + 1}}}, &fx)

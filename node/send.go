@@ -149,7 +149,7 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 	err = checkMembers(members, len(content), bytes)
 	switch {
 	case c.Partial:
-		members = e.able(now, members, content, size, fx)
+		members = e.membersWithRoom(now, members, content, size, fx)
 	case err != nil:
 		return err
 	case e.awaitRoom(now, members, content, size):
@@ -199,9 +199,9 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, siz
 	return full
 }
 
-// able returns the members that accept a message and have room for size bytes, its header
+// membersWithRoom returns the members that accept a message and have room for size bytes, its header
 // included. The others miss the message.
-func (e *Engine) able(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) []*peer {
+func (e *Engine) membersWithRoom(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) []*peer {
 	bytes := contentSize(content)
 	misses := func(p *peer) bool {
 		return !p.canSend() || !p.box.room(size, &e.cfg.Limits) || p.profile.limits.check("", len(content), bytes) != nil ||

@@ -16,8 +16,8 @@ func TestAppendAllIsWhisperTo(t *testing.T) {
 	for seed := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		seq := []uint16{1, 65500}[rng.IntN(2)]
-		quick, id := acquainted(t, seed, limits, seq)
-		plain, _ := acquainted(t, seed, limits, seq)
+		quick, id := engineWithPeer(t, seed, limits, seq)
+		plain, _ := engineWithPeer(t, seed, limits, seq)
 		now, appended := mono.Time(0), 0
 		for range 30 {
 			now = now.Add(time.Duration(rng.IntN(3)) * time.Millisecond)
@@ -56,8 +56,8 @@ func TestAppendAllIsWhisperTo(t *testing.T) {
 	}
 }
 
-func TestAppendAllDeclinesStrangers(t *testing.T) {
-	e, id := acquainted(t, 2, Limits{}, 1)
+func TestAppendAllDeclinesUnknownPeers(t *testing.T) {
+	e, id := engineWithPeer(t, 2, Limits{}, 1)
 	whisper := [][][]byte{{[]byte("hello")}}
 	if _, _, n := e.AppendAll(0, zre.ID{7}, whisper); n != 0 {
 		t.Error("a whisper to an unknown peer was accepted")

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	slowMemory     = 10                     // an overflow is remembered for this many times Config.SlowPeer
-	slowFactor     = 10                     // each overflow divides the next timeout by this
-	minSlowTimeout = 100 * time.Millisecond // the minimum timeout
+	slowPenaltyFactor = 10                     // an overflow is remembered for this many times Config.SlowPeer
+	slowFactor        = 10                     // each overflow divides the next timeout by this
+	minSlowTimeout    = 100 * time.Millisecond // the minimum timeout
 )
 
 // slowPeers holds the peers that were disconnected because they stopped reading. They may reconnect
@@ -32,7 +32,7 @@ func (s slowPeers) overflowed(now mono.Time, id zre.ID, cfg *Config) {
 		}
 	}
 	if _, known := s[id]; known || len(s) < cfg.Limits.Peers {
-		s[id] = &slowPeer{max(timeout/slowFactor, min(minSlowTimeout, cfg.SlowPeer)), now.Add(slowMemory * cfg.SlowPeer)}
+		s[id] = &slowPeer{max(timeout/slowFactor, min(minSlowTimeout, cfg.SlowPeer)), now.Add(slowPenaltyFactor * cfg.SlowPeer)}
 	}
 }
 

@@ -17,7 +17,7 @@ func TestSlowPeersAreBoundedAndForgotten(t *testing.T) {
 	if len(s) != 5 || s.timeout(0, zre.ID{1}, &cfg) != time.Second || s.timeout(0, zre.ID{19}, &cfg) != cfg.SlowPeer {
 		t.Errorf("remembered are %v", s)
 	}
-	later := mono.Time(0).Add(slowMemory * cfg.SlowPeer)
+	later := mono.Time(0).Add(slowPenaltyFactor * cfg.SlowPeer)
 	if got := s.timeout(later, zre.ID{1}, &cfg); got != cfg.SlowPeer {
 		t.Errorf("after %v the timeout is %s", later, got)
 	}

@@ -68,7 +68,7 @@ func (d *deadlines) shift(late time.Duration) {
 // shift does nothing without a mailbox.
 func (b *mailbox) shift(late time.Duration) {
 	if b != nil {
-		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.readingAt, &b.excusedAt, &b.futile.since)
+		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.readingAt, &b.outageExtendedAt, &b.futile.since)
 		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline)
 		if b.window != nil {
 			shift(late, &b.window.probedAt)

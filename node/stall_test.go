@@ -23,7 +23,7 @@ var unshifted = map[string]string{
 
 // A time that is not shifted after a stall counts time in which this process did not run.
 func TestAStallShiftsAllTimes(t *testing.T) {
-	e, _ := crowded(t, 1)
+	e, _ := engineWithPeers(t, 1)
 	p := e.peers.sorted[0]
 	p.addrs.hints = []hint{{source: "swim"}}
 	p.extra()

@@ -97,12 +97,12 @@ func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects) {
 	p := e.peerAt(s, in)
 	switch {
-	case s.hasOwnID && (in.Peer != e.cfg.ID || e.ledToThisNode(s, in)):
+	case s.hasOwnID && (in.Peer != e.cfg.ID || e.isSelfEndpoint(s, in)):
 		e.dropMailbox(s.box, "no other node has this ID", fx)
 		e.forgetStatic(s)
 	case in.Peer == e.cfg.ID:
 		why := ownEndpoint
-		if e.ledToThisNode(s, in) {
+		if e.isSelfEndpoint(s, in) {
 			e.note(zre.ID{}, "static endpoint is this node's own endpoint", s.ep.String(), fx)
 		} else {
 			why = NoteOwnID
@@ -117,7 +117,7 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 		e.sendHello(now, s.box, in.Local, nil, fx)
 		s.box.seq++
 		e.queue(now, s.box, &pingMsg, s.box.seq, fx) // see adoptAnswered
-		s.replyTimeout = max(helloTimeout, dialTrips*min(in.RoundTrip, maxLag))
+		s.replyTimeout = max(helloTimeout, dialRoundTrips*min(in.RoundTrip, maxLag))
 		e.wake(now.Add(s.replyTimeout))
 	case p == nil:
 		if p = e.discover(now, in.Peer, fx); p == nil {
@@ -127,7 +127,7 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 		}
 		fallthrough
 	default:
-		e.giveStatic(now, s, p, in, fx)
+		e.assignStatic(now, s, p, in, fx)
 	}
 }
 
@@ -144,8 +144,8 @@ func (e *Engine) peerAt(s *staticEndpoint, in *Up) *peer {
 	return nil
 }
 
-// giveStatic gives p the new mailbox of s, unless p has one that works.
-func (e *Engine) giveStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up, fx *Effects) {
+// assignStatic gives p the new mailbox of s, unless p has one that works.
+func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up, fx *Effects) {
 	box := s.box
 	s.box, s.peer, s.backoff = nil, p, dialBackoff
 	s.attempt = Attempt{}
@@ -249,7 +249,7 @@ func (e *Engine) adopt(now mono.Time, p *peer, s *staticEndpoint, fx *Effects) {
 	}
 	p.box.progressAt = now // the queue counts as p's from now on
 	p.hello.last, s.backoff = s.greetedAt, dialBackoff
-	if !p.recv.helloed {
+	if !p.recv.helloReceived {
 		p.hello.unanswered = min(p.hello.unanswered+1, 3)
 	}
 	p.live.openPings, p.live.lastPingAt, p.live.firstPingAt = 1, s.greetedAt, mono.Never

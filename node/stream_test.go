@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// acquainted returns an engine with one entered peer in group G. Its links are out1 and in2,
+// engineWithPeer returns an engine with one entered peer in group G. Its links are out1 and in2,
 // and its last sequence number is seq. If seed is even, the peer runs this library, so its
 // session can be resumed.
-func acquainted(t *testing.T, seed uint64, limits Limits, seq uint16) (*Engine, zre.ID) {
+func engineWithPeer(t *testing.T, seed uint64, limits Limits, seq uint16) (*Engine, zre.ID) {
 	t.Helper()
 	id := zre.ID{1, 6: 0x40, 8: 0x80}
 	e, err := New(Config{ID: zre.ID{9, 6: 0x40, 8: 0x80}, Port: 9, Beacon: true, Seed: seed, Limits: limits})
@@ -47,13 +47,13 @@ func acquainted(t *testing.T, seed uint64, limits Limits, seq uint16) (*Engine, 
 
 // Append changes the queue as Do does with WhisperTo. It declines if that needs the time, has
 // an effect or returns an error.
-func TestAppendIsWhisperTo(t *testing.T) {
+func TestAppendMatchesWhisperTo(t *testing.T) {
 	limits := Limits{QueueMsgs: 40, QueueBytes: 9000, Message: 500, Frames: 3}
 	for seed := range uint64(50) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		seq := []uint16{1, 65530}[rng.IntN(2)]
-		quick, id := acquainted(t, seed, limits, seq)
-		plain, _ := acquainted(t, seed, limits, seq)
+		quick, id := engineWithPeer(t, seed, limits, seq)
+		plain, _ := engineWithPeer(t, seed, limits, seq)
 		now, appended := mono.Time(0), 0
 		for range 300 {
 			now = now.Add(time.Duration(rng.IntN(3)) * time.Millisecond)
@@ -98,12 +98,12 @@ func TestAppendIsWhisperTo(t *testing.T) {
 
 // Stream changes a session as Step does with a Read of whispers and shouts. It declines if
 // more could follow from them.
-func TestStreamIsRead(t *testing.T) {
+func TestStreamMatchesRead(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 4))
 		seq := []uint16{1, 65300}[rng.IntN(2)]
-		quick, id := acquainted(t, seed, Limits{}, seq)
-		plain, _ := acquainted(t, seed, Limits{}, seq)
+		quick, id := engineWithPeer(t, seed, Limits{}, seq)
+		plain, _ := engineWithPeer(t, seed, Limits{}, seq)
 		now, streamed := mono.Time(0), 0
 		for range 60 {
 			now = now.Add(time.Duration(rng.IntN(60)) * time.Millisecond)

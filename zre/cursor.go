@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-var errCut = errors.New("truncated")
+var errTruncated = errors.New("truncated")
 
 // cursor reads fields from the front of a frame. After its first failure it returns zero values, so
 // that the caller can read a whole body and check err once.
@@ -25,7 +25,7 @@ func (c *cursor) fail(field string, err error) {
 // bytes reads n bytes. They alias the frame.
 func (c *cursor) bytes(field string, n uint32) []byte {
 	if c.err != nil || uint64(n) > uint64(len(c.rest)) {
-		c.fail(field, errCut)
+		c.fail(field, errTruncated)
 		return nil
 	}
 	b := c.rest[:n]

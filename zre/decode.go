@@ -85,7 +85,7 @@ func checkHead(head []byte) error {
 	case len(head) > 3 && head[3] != version:
 		return errVersion
 	case len(head) < headBytes:
-		return errHeadCut
+		return errHeadTruncated
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ func parseHost(s string) (host, problem string) {
 	if bracketed {
 		inner, bracketed = strings.CutSuffix(inner, "]")
 		addr, err := netip.ParseAddr(inner)
-		if !bracketed || err != nil || !addr.Is6() || !plain(addr.Zone()) {
+		if !bracketed || err != nil || !addr.Is6() || !isValidHostText(addr.Zone()) {
 			return "", "expected an IPv6 address between the brackets"
 		}
 		if !addr.IsLinkLocalUnicast() && !addr.IsMulticast() {
@@ -75,14 +75,14 @@ func parseHost(s string) (host, problem string) {
 		return "", "empty host"
 	case strings.Contains(s, ":"):
 		return "", "an IPv6 address needs brackets: tcp://[" + s + "]"
-	case s != "*" && !plain(s):
+	case s != "*" && !isValidHostText(s):
 		return "", "a host name may contain only letters, digits, dots, dashes and underscores"
 	}
 	return strings.ToLower(s), ""
 }
 
-// plain reports whether s contains only characters that are valid in host names and zones.
-func plain(s string) bool {
+// isValidHostText reports whether s contains only characters that are valid in host names and zones.
+func isValidHostText(s string) bool {
 	for _, c := range []byte(s) {
 		switch {
 		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9':

@@ -12,7 +12,7 @@ func TestIdentityIsAOneAndTheID(t *testing.T) {
 	if got := hex.EncodeToString(b); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	b[0] = 2 // C takes any
+	b[0] = 2 // C accepts any
 	if id, err := ParseIdentity(b); err != nil || id != vectorID {
 		t.Errorf("got %v, %v; want %v", id, err, vectorID)
 	}

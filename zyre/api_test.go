@@ -16,7 +16,7 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		limits := Limits{Message: 1000, Frames: 3}
 		alice := l.start(t, Config{Name: "alice", Limits: limits})
 		bob := l.start(t, Config{Name: "bob", Limits: limits})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		ctx := t.Context()
 		ended, cancel := context.WithCancel(ctx)
 		cancel()
@@ -134,7 +134,7 @@ func TestFramesAreTheCallers(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
 		bob := l.start(t, Config{Name: "bob", Groups: []string{"G"}})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		until(t, alice, "JOIN", func(ev *Event) bool { return ev.Kind == Join })
 		for _, size := range []int{1, 100, sharedContent, sharedContent + 1, 1 << 20} {
 			frame := slices.Repeat([]byte{7}, size)
@@ -162,7 +162,7 @@ func TestGetters(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Groups: []string{"B", "A"}})
 		bob := l.start(t, Config{Name: "bob", Groups: []string{"C"}, Headers: map[string]string{"k": "v"}})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		synctest.Wait()
 		if g := alice.Groups(); !slices.Equal(g, []string{"A", "B"}) {
 			t.Errorf("own groups %v", g)

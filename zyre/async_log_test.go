@@ -76,7 +76,7 @@ func TestStoppedLogger(t *testing.T) {
 			gossipHandler{hooks.RefTo(alice)}.Note(gossipNote(i))
 			alice.logLimiter.write(&node.Note{Text: fmt.Sprint("note ", i)})
 		}
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		roundTrip(t, alice, bob)
 		began := time.Now()
 		send(t, alice.Close(context.Background()))

@@ -68,7 +68,7 @@ func (g *authorizer) authorize(c link.Candidate) error {
 	g.conns.Add(&c)
 	who := Candidate{Key: c.Key, Addr: c.Remote, Accepted: c.Server}
 	who.ID, _ = zre.ParseIdentity(c.Identity) // libzmq's ROUTER announces none
-	who.Secret = g.secret != nil && g.secret.proves(&c, g.cert.PublicKey())
+	who.Secret = g.secret != nil && g.secret.hasValidProof(&c, g.cert.PublicKey())
 	g.lookUp(&who)
 	err := g.decide(who)
 	if g.diagnose != nil {

@@ -14,8 +14,8 @@ const (
 	// received an event.
 	progressInterval = 250 * time.Millisecond
 
-	// unreadTime is how long a connection is paused without progress before the node logs it.
-	unreadTime = time.Second
+	// unreadWarnDelay is how long a connection is paused without progress before the node logs it.
+	unreadWarnDelay = time.Second
 
 	// While the queue is full and the application makes progress, each connection may still add
 	// quietMsgs messages or quietBytes bytes per progressInterval. Otherwise one whisper of a quiet
@@ -110,7 +110,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 		if progressed {
 			activeAt = now
 			n.step(&node.Consumed{Link: w.link})
-		} else if !warned && now.Sub(activeAt) >= unreadTime {
+		} else if !warned && now.Sub(activeAt) >= unreadWarnDelay {
 			warned = true
 			n.noteUnread()
 		}

@@ -96,7 +96,7 @@ func BenchmarkShout50(b *testing.B) {
 	for range members {
 		nodes = append(nodes, startReal(b, cfg))
 	}
-	meet(b, nodes...)
+	awaitConnected(b, nodes...)
 	eventually(b, "all JOINs", func() bool { return len(alice.PeersByGroup("G")) == members })
 	frame := make([]byte, 64)
 	b.ReportAllocs()
@@ -147,7 +147,7 @@ func BenchmarkIdleNode(b *testing.B) {
 	for range nodes {
 		all = append(all, startReal(b, cfg))
 	}
-	meet(b, all...)
+	awaitConnected(b, all...)
 	grown := live() - before
 	air, addr := beaconHandler{hooks.RefTo(all[0])}, netip.MustParseAddr("127.0.0.1")
 	packet := beacon.Packet{

@@ -12,8 +12,8 @@ import (
 // of them calls a method that locks, Lock abandons the callback instead of deadlocking. Methods
 // with an error result check Node.mu.Reentered first, and return ErrInCallback.
 
-// faultTexts contains the log message for each mistake of a callback.
-var faultTexts = [...]string{
+// callbackErrorTexts contains the log message for each kind of callback failure.
+var callbackErrorTexts = [...]string{
 	goroutine.Reentered: "a Handle function or Observer called the node, and the call was refused: " +
 		"pass the event to another goroutine, and call the node from there",
 	goroutine.Panicked: "a Handle function or Observer panicked",
@@ -21,9 +21,9 @@ var faultTexts = [...]string{
 		"pass the event to another goroutine, and do slow work there",
 }
 
-// logFault logs a mistake of a callback, at a limited rate and without blocking.
-func (l *logLimiter) logFault(fault goroutine.Fault, detail string) {
-	text := faultTexts[fault]
+// logCallbackError logs a callback failure, at a limited rate and without blocking.
+func (l *logLimiter) logCallbackError(fault goroutine.Fault, detail string) {
+	text := callbackErrorTexts[fault]
 	l.mu.Lock()
 	suppressed, ok := l.rate.Allow(text, time.Now())
 	l.mu.Unlock()

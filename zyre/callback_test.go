@@ -13,7 +13,7 @@ import (
 )
 
 // errorLog collects log lines.
-type errorLog struct{ notebook }
+type errorLog struct{ recordingObserver }
 
 func (l *errorLog) Write(line []byte) (int, error) {
 	l.write("%s", line)
@@ -72,7 +72,7 @@ func inEachCallback(t *testing.T, f func(t *testing.T, alice, bob *Node), logged
 				l := newLAN()
 				alice := l.start(t, Config{Name: "alice", Logger: errs.logger()})
 				bob := l.start(t, Config{Name: "bob"})
-				meet(t, alice, bob)
+				awaitConnected(t, alice, bob)
 				run(t, alice, bob, func() { f(t, alice, bob) })
 				errs.want(t, logged...)
 				send(t, alice.Whisper(t.Context(), bob.ID()))
@@ -144,11 +144,11 @@ func TestPanicInCallbackIsLogged(t *testing.T) {
 func TestCallbackMayStopItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var errs errorLog
-		var calls notebook
+		var calls recordingObserver
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Logger: errs.logger()})
 		bob := l.start(t, Config{Name: "bob"})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		var stopHandler, stopObserver func()
 		stopObserver = alice.Observe(Observer{
 			Event:   func(*Event) { calls.write("event") },

@@ -95,7 +95,7 @@ func (n *Node) close(ctx context.Context, first bool) error {
 	return ctx.Err()
 }
 
-// unconfirmed returns the error of a node that has ended.
+// unconfirmed returns an error if the node stopped before peers had confirmed all messages.
 func (n *Node) unconfirmed() error {
 	const maxNamed = 8
 	n.mu.Lock()
@@ -114,9 +114,10 @@ func (n *Node) unconfirmed() error {
 	return fmt.Errorf("%w: %s: the peer has left, is not reading, or is unreachable", ErrUnconfirmed, strings.Join(parts, ", "))
 }
 
-// flushed waits until the node has ended, and reports false if ctx ended before. A canceled context
-// usually means that the program is ending, not that messages may be lost. After cancellation,
-// flushed therefore still waits for flushTimeout, or until the deadline if that is sooner.
+// flushed waits until the node has shut down, and reports false if ctx is done first. A canceled
+// context usually means that the program is ending, not that messages may be lost. After
+// cancellation, flushed therefore still waits for flushTimeout, or until the deadline if that is
+// sooner.
 func (n *Node) flushed(ctx context.Context) bool {
 	least := flushTimeout
 	if deadline, ok := ctx.Deadline(); ok {

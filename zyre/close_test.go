@@ -23,7 +23,7 @@ func closeFlushes(t *testing.T, canceled bool) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
 		bob := l.start(t, Config{Name: "bob"})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		const messages = 1000 // 1 MiB: more than the network buffers
 		for i := range uint64(messages) {
 			send(t, alice.Whisper(t.Context(), bob.ID(), numbered(i, 1024)))
@@ -48,7 +48,7 @@ func TestMessagesReadBeforeCloseAreNotLost(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
 		bob := l.start(t, Config{Name: "bob", Groups: []string{"G"}})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		send(t, alice.Whisper(t.Context(), bob.ID(), []byte("one")))
 		send(t, alice.Shout(t.Context(), "G", []byte("two")))
 		awaitEvent(t, bob, Shout, alice)
@@ -65,7 +65,7 @@ func TestGoodbyeReachesAnyIDOfThisLibrary(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", ID: ID{7: 0x40, 8: 0x80}, BeaconPort: -1})
 		bob := l.start(t, Config{Name: "bob", Peers: alice.Endpoints(), BeaconPort: -1})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		send(t, bob.Close(t.Context()))
 		if exit := awaitEvent(t, alice, Exit, bob); exit.Reason != ReasonGoodbye {
 			t.Errorf("EXIT is %s", &exit)
@@ -92,7 +92,7 @@ func TestCloseIsBounded(t *testing.T) {
 				// does not read it.
 				bob := l.start(t, Config{Name: "bob", Limits: small, BeaconPort: -1})
 				alice := l.start(t, Config{Name: "alice", SlowPeer: time.Hour, Peers: bob.Endpoints()})
-				meet(t, alice, bob)
+				awaitConnected(t, alice, bob)
 				for i := range uint64(1000) {
 					send(t, alice.Whisper(t.Context(), bob.ID(), numbered(i, 1024)))
 				}
@@ -124,7 +124,7 @@ func TestCloseWakesBlockedCalls(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})
 		bob := l.start(t, Config{Name: "bob", Limits: small, Groups: []string{"G"}})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		until(t, alice, "JOIN", func(ev *Event) bool { return ev.Kind == Join })
 		fill(t, alice, bob)
 		errs := make(chan error, 3)
@@ -157,7 +157,7 @@ func TestEverythingDuringClose(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small})
 		bob := l.start(t, Config{Name: "bob", Limits: small, Groups: []string{"G"}})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		ctx := context.Background()
 		calls := []func() error{
 			func() error { return alice.Whisper(ctx, bob.ID(), make([]byte, 100)) },

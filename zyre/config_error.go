@@ -40,7 +40,7 @@ func fieldError(field string, i int, err error) error {
 func (cfg Config) Check() error {
 	s := &settings{}
 	if cfg.Security != nil {
-		s.gate = &authorizer{}
+		s.auth = &authorizer{}
 	}
 	for _, step := range []func(*Config) error{s.checkTexts, s.checkPeriods, s.checkDiscovery, s.checkInbox, s.checkGossip, s.checkLimits} {
 		if err := step(&cfg); err != nil {

@@ -25,10 +25,10 @@ const (
 
 // creditAccount manages one limit of the event queue: messages or bytes.
 type creditAccount struct {
-	borrowed int     // how far the reserve has raised the limit
-	consumed int     // what the application has received since the last round
-	odd      int     // the remainder of the last division by repayShare
-	owed     float64 // the fraction that the last round could not grant to each sender
+	borrowed  int     // how far the reserve has raised the limit
+	consumed  int     // what the application has received since the last round
+	remainder int     // the remainder of the last division by repayShare
+	owed      float64 // the fraction that the last round could not grant to each sender
 }
 
 // canBorrow reports whether the limit may be raised by amount. limit includes the borrowed amount.
@@ -40,13 +40,13 @@ func (a *creditAccount) canBorrow(amount, limit, factor int) bool {
 // consumption in chunks, so atLeast is the amount that the application is known to have received
 // anyway.
 func (a *creditAccount) round(size int, limit *int, atLeast, senders int) (grant int) {
-	repaid := min(a.borrowed, (a.consumed+a.odd)/repayShare)
-	a.odd = (a.consumed + a.odd) % repayShare
+	repaid := min(a.borrowed, (a.consumed+a.remainder)/repayShare)
+	a.remainder = (a.consumed + a.remainder) % repayShare
 	a.borrowed -= repaid
 	*limit -= repaid
 	floor := float64(max(a.consumed, atLeast)) / minGrantShare
 	a.consumed = 0
-	const maxGrant = 1 << 30 // fits the int of every peer
+	const maxGrant = 1 << 30 // fits in an int on 32-bit peers
 	a.owed += min(max(float64(*limit-size), floor)/float64(max(senders, 1)), maxGrant)
 	grant = int(a.owed)
 	a.owed -= float64(grant)
@@ -178,7 +178,7 @@ func (n *Node) grantCredit(progress uint64) {
 			progress = sample
 			idle = 0
 		}
-		if idle == unreadTime {
+		if idle == unreadWarnDelay {
 			n.noteUnread()
 		}
 		if !n.creditRound(idle) {

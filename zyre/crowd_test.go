@@ -10,8 +10,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// chatter returns the bytes of n numbered whispers that follow a HELLO, and of a GOODBYE.
-func chatter(n int) (b []byte) {
+// whisperBytes returns the bytes of n numbered whispers that follow a HELLO, and of a GOODBYE.
+func whisperBytes(n int) (b []byte) {
 	for i := range n {
 		b = append(b, onWire(zre.Msg{Kind: zre.KindWhisper, Seq: uint16(i + 2), Content: [][]byte{numbered(uint64(i), 20)}})...)
 	}
@@ -43,7 +43,7 @@ func TestBurstArrivesBeforeThePeerIsDialed(t *testing.T) {
 		defer bob.Close(t.Context())
 		s := l.stranger(t, func(c *link.Conn) { c.Start(&mute{}) })
 		nc := s.greets(t, bob, nil)
-		go func() { _, _ = nc.Write(chatter(count)) }()
+		go func() { _, _ = nc.Write(whisperBytes(count)) }()
 		<-time.After(time.Second)
 		if len(bob.Peers()) > 0 {
 			t.Fatal("entered before it was reached")
@@ -64,7 +64,7 @@ func TestBurstFromAPeerThatHasLeft(t *testing.T) {
 		bob := l.start(t, Config{Name: "bob"})
 		s := l.stranger(t, nil)
 		send(t, s.in.Close())
-		s.greets(t, bob, chatter(count))
+		s.greets(t, bob, whisperBytes(count))
 		hears(t, bob, count)
 	})
 }

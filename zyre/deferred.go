@@ -16,7 +16,7 @@ type deferredWork struct {
 	notes   []node.Note
 	beacons bool // send the queued beacons
 	wake    bool // wake a receiver
-	// finish: the engine has stopped; end the node after the last beacons.
+	// finish is set when the engine has stopped, to shut the node down after the last beacons.
 	finish bool
 	gossip bool            // pass queued commands to the relay
 	large  link.LargeWrite // a large whisper

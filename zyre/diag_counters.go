@@ -12,7 +12,7 @@ import (
 
 // Limits of diagCounters.
 const (
-	maxTroubles       = 64
+	maxNoteRecords    = 64
 	maxInvalidPackets = 8
 	maxIfaces         = 64
 	maxInfoBytes      = 512
@@ -27,15 +27,15 @@ type diagnostics struct {
 // diagCounters holds the data that only Diagnose reports. Its size is limited regardless of network
 // input. Guarded by Node.mu.
 type diagCounters struct {
-	troubles []trouble // oldest first
-	foreign  []invalidPacket
-	ifaces   []ifaceBeacons
-	doctors  []*doctor
+	notes   []noteRecord // oldest first
+	foreign []invalidPacket
+	ifaces  []ifaceBeacons
+	doctors []*doctor
 
 	fixedPorts string // see InboxReport.FixedPorts
 }
 
-type trouble struct {
+type noteRecord struct {
 	note        node.Note
 	count       uint64
 	first, last mono.Time
@@ -59,17 +59,17 @@ type ifaceBeacons struct {
 func (s *diagCounters) noted(now mono.Time, notes []node.Note) {
 	for _, n := range notes {
 		n.Info = n.Info[:min(len(n.Info), maxInfoBytes)]
-		t := trouble{note: n, first: now}
-		same := func(o trouble) bool { return o.note.Peer == n.Peer && o.note.Text == n.Text }
-		if i := slices.IndexFunc(s.troubles, same); i >= 0 {
-			t.count, t.first = s.troubles[i].count, s.troubles[i].first
-			s.troubles = slices.Delete(s.troubles, i, i+1)
-		} else if len(s.troubles) == maxTroubles {
-			s.troubles = slices.Delete(s.troubles, 0, 1)
+		t := noteRecord{note: n, first: now}
+		same := func(o noteRecord) bool { return o.note.Peer == n.Peer && o.note.Text == n.Text }
+		if i := slices.IndexFunc(s.notes, same); i >= 0 {
+			t.count, t.first = s.notes[i].count, s.notes[i].first
+			s.notes = slices.Delete(s.notes, i, i+1)
+		} else if len(s.notes) == maxNoteRecords {
+			s.notes = slices.Delete(s.notes, 0, 1)
 		}
 		t.count++
 		t.last = now
-		s.troubles = append(s.troubles, t)
+		s.notes = append(s.notes, t)
 	}
 }
 

@@ -62,8 +62,8 @@ func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
 	kind := n.setup().OfDial(err.Error())
 	// Dialing an unlisted key fails locally, even long after the peer has gone, so only the first
 	// failure shows that the peer is online.
-	isNoted := func(t trouble) bool { return t.note.Peer == peer && t.note.Text == string(mismatch.Unlisted) }
-	if errors.Is(err, errUnlisted) && !slices.ContainsFunc(n.diag.troubles, isNoted) {
+	isNoted := func(t noteRecord) bool { return t.note.Peer == peer && t.note.Text == string(mismatch.Unlisted) }
+	if errors.Is(err, errUnlisted) && !slices.ContainsFunc(n.diag.notes, isNoted) {
 		kind = mismatch.Unlisted
 	}
 	switch {

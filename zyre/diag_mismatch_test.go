@@ -21,7 +21,7 @@ func TestAdviceFitsARoster(t *testing.T) {
 	} {
 		r := healthy()
 		r.setup = mismatch.Setup{Secure: true, Roster: true}
-		p := unmet(stateUnreachable)
+		p := discoveredPeer(stateUnreachable)
 		p.fail(tt.cause)
 		r.Peers = append(r.Peers, p)
 		r.Troubles = []Trouble{{Peer: p.ID, Text: string(tt.noted)}}

@@ -83,10 +83,10 @@ func (n *Node) hubReports() []HubReport {
 	return list
 }
 
-// reportCounters needs mu.
+// reportCounters copies the diagnostic counters into the report. The caller must hold mu.
 func (n *Node) reportCounters(r *Report) {
-	r.Troubles = make([]Trouble, 0, len(n.diag.troubles))
-	for _, t := range slices.Backward(n.diag.troubles) {
+	r.Troubles = make([]Trouble, 0, len(n.diag.notes))
+	for _, t := range slices.Backward(n.diag.notes) {
 		r.Troubles = append(r.Troubles, Trouble{
 			Peer: t.note.Peer, Text: t.note.Text, Info: t.note.Info, Count: t.count,
 			First: n.clock.wall(t.first), Last: n.clock.wall(t.last),
@@ -151,7 +151,7 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 		p.Member = member.Name
 	case k.Refused:
 		p.State = stateRefused
-	case k.Connected && !k.Helloed && (k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer+answerTrips*k.RTT):
+	case k.Connected && !k.Helloed && (k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer+answerRoundTrips*k.RTT):
 		p.State = stateUnanswered
 	case k.Attempt.Failed != "" || k.Attempt.Dialling && now.Sub(k.Attempt.Since) >= slowAnswer:
 		p.State = stateUnreachable
@@ -168,8 +168,8 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 // slowAnswer is how long an answer may take: a working network needs milliseconds.
 const slowAnswer = time.Second
 
-// answerTrips is how many round trips a peer may need to dial back and send HELLO.
-const answerTrips = 6
+// answerRoundTrips is how many round trips a peer may need to dial back and send HELLO.
+const answerRoundTrips = 6
 
 // The states of peers that have not entered.
 const (

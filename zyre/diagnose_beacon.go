@@ -40,7 +40,7 @@ func (r *Report) checkInterfaces() {
 	}
 	if !used {
 		r.add(Problem, Finding{Code: findNoInterface,
-			Text:   "The node uses no interface, so it neither sends nor receives beacons: " + r.whyUnused() + ".",
+			Text:   "The node uses no interface, so it neither sends nor receives beacons: " + r.unusedReasons() + ".",
 			Advice: "Connect a network, or choose an interface: Config.Interface (--interface, ZYRE_INTERFACE). Without beacons, configure static peers: Config.Peers (--peer)."})
 	}
 }
@@ -89,8 +89,8 @@ func (r *Report) interfaceNames() string {
 	return strings.Join(names, ", ")
 }
 
-// whyUnused returns the reasons of all addresses, one for each interface.
-func (r *Report) whyUnused() string {
+// unusedReasons returns the reasons of all addresses, one for each interface.
+func (r *Report) unusedReasons() string {
 	var whys []string
 	for _, i := range r.Interfaces {
 		if len(i.Addresses) > 0 {
@@ -117,8 +117,8 @@ func (r *Report) checkListening() {
 	}
 }
 
-// checkNobodyHeard explains why a node has not discovered any other node.
-func (r *Report) checkNobodyHeard() {
+// checkNoPeers explains why a node has not discovered any other node.
+func (r *Report) checkNoPeers() {
 	b := &r.Beacon
 	if b.Port <= 0 || b.Heard > 0 || len(r.Peers) > 0 || r.has(findNoInterface) || r.has(findNoList) || r.has(findCannotListen) || r.has(reach.VPNRoute) {
 		return

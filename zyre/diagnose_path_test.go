@@ -103,7 +103,7 @@ func TestObstacles(t *testing.T) {
 	for _, c := range slices.Concat(firewallCases(), networkCases()) {
 		t.Run(c.name, func(t *testing.T) {
 			r := healthy()
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			c.of(&r, &p)
 			c.check(t, r, p, Problem)
 			path := max(c.out, c.in)

@@ -68,7 +68,7 @@ func (r *Report) addFindings() {
 			Text:   fmt.Sprintf("The clock jumped %d times, last by %s: the machine slept, or its clock was set.", r.Clock.Jumps, r.Clock.Last),
 			Advice: "The node immediately checked which peers still respond. No action is needed."})
 	}
-	r.checkNobodyHeard()
+	r.checkNoPeers()
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
 }
 

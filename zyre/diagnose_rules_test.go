@@ -29,8 +29,8 @@ func healthy() Report {
 	}
 }
 
-// unmet returns a peer whose beacons are heard.
-func unmet(state string) PeerReport {
+// discoveredPeer returns a peer whose beacons are heard.
+func discoveredPeer(state string) PeerReport {
 	return PeerReport{
 		ID: ID{0: 0xB0}, State: state, Heard: []HeardReport{{Address: "10.0.0.2:5000"}},
 		DialReport: DialReport{Targets: []string{"tcp://10.0.0.2:5000"}},
@@ -104,17 +104,17 @@ func airFindings() []findingCase {
 func securityFindings() []findingCase {
 	return []findingCase{
 		{findUnauthorized, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.fail(fmt.Errorf("%w: its key is not on the list", link.ErrUnauthorized))
 			r.Peers = append(r.Peers, p)
 		}, []string{"not on this node's list", "keyring allow"}},
 		{findOtherKey, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.fail(fmt.Errorf("%w: %w, K", link.ErrUnauthorized, errOtherKey))
 			r.Peers = append(r.Peers, p)
 		}, []string{"is refused", "a different key, K", "--known"}},
 		{findUnauthorized, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.fail(&link.PeerError{Reason: "400"})
 			r.Peers = append(r.Peers, p)
 		}, []string{"refuses this node", "list there"}},
@@ -163,40 +163,40 @@ func namedFindings() []findingCase {
 func peerFindings() []findingCase {
 	return []findingCase{
 		{reach.Blocked, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.Dialling = 3 * time.Second
 			r.Peers = append(r.Peers, p)
 		}, []string{"its beacons are received", "10.0.0.2, port 5000", "firewall on that host drops"}},
 		{reach.Blocked, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.ReachesUs = true
 			p.Heard, p.Offered = nil, []string{"tcp://10.0.0.2:5000"}
 			p.fail(&net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded})
 			r.Peers = append(r.Peers, p)
 		}, []string{"it connects to this node", "firewall on that host drops"}},
 		{reach.Refused, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.fail(refusal())
 			r.Peers = append(r.Peers, p)
 		}, []string{"10.0.0.2 refuses TCP on port 5000"}},
 		{reach.DialFailed, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.fail(errors.New("no route to host"))
 			r.Peers = append(r.Peers, p)
 		}, []string{"no route to host", "a route to 10.0.0.2"}},
 		{findMechanism, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.fail(fmt.Errorf("%w: CURVE", link.ErrMechanism))
 			r.Peers = append(r.Peers, p)
 		}, []string{"CURVE", "Config.Security"}},
-		{reach.Unanswered, Problem, func(r *Report) { r.Peers = append(r.Peers, unmet(stateUnanswered)) },
+		{reach.Unanswered, Problem, func(r *Report) { r.Peers = append(r.Peers, discoveredPeer(stateUnanswered)) },
 			[]string{"10.0.0.2, port 5000", "TCP port 41000 of this host"}},
 		{findCluster, Problem, func(r *Report) {
-			p := unmet(stateRefused)
+			p := discoveredPeer(stateRefused)
 			p.Name, p.Cluster, r.Cluster = "carol", "red", "blue"
 			r.Peers = append(r.Peers, p)
 		}, []string{"carol (B00000)", `"red"`, `"blue"`, "--cluster"}},
-		{"", "", func(r *Report) { r.Peers = append(r.Peers, unmet(stateDialing), unmet(stateWaiting)) }, nil},
+		{"", "", func(r *Report) { r.Peers = append(r.Peers, discoveredPeer(stateDialing), discoveredPeer(stateWaiting)) }, nil},
 		{findSecureBeacon, Problem, func(r *Report) {
 			r.Troubles = []Trouble{{Peer: ID{0: 0xC0}, Text: node.NoteSecureBeacon, Info: "10.0.0.3:5000"}}
 		}, []string{"C00000", "10.0.0.3", "CURVE"}},
@@ -219,7 +219,7 @@ func peerFindings() []findingCase {
 			r.Peers = append(r.Peers, PeerReport{ID: ID{15: 2}, Name: "eve", State: "READY", Cluster: "blue"})
 		}, []string{`["blue" "red"]`}},
 		{reach.Blocked, Problem, func(r *Report) {
-			p := unmet(stateUnreachable)
+			p := discoveredPeer(stateUnreachable)
 			p.Heard, p.Hinted = nil, []string{"tcp://10.0.0.2:5000"}
 			r.Peers = append(r.Peers, p)
 		}, []string{"gossip announces it"}},

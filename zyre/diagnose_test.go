@@ -31,7 +31,7 @@ func TestDiagnose(t *testing.T) {
 		alice := l.start(t, Config{Name: "alice", Cluster: "blue"})
 		bob := l.start(t, Config{Name: "bob"})
 		carol := l.start(t, Config{Name: "carol", Cluster: "red"})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		<-time.After(4 * time.Second)
 		r := alice.Diagnose()
 		i := slices.IndexFunc(r.Peers, func(p PeerReport) bool { return p.ID == carol.ID() })
@@ -89,10 +89,10 @@ func TestSightingsAreBounded(t *testing.T) {
 		s.invalidPacket(mono.Time(i), &beacon.Packet{}, fmt.Errorf("kind %d", i))
 		s.beacon(mono.Time(i), 1000-i)
 	}
-	if len(s.troubles) != maxTroubles || len(s.foreign) != maxInvalidPackets || len(s.ifaces) != maxIfaces {
-		t.Errorf("%d troubles, %d foreign, %d antennas", len(s.troubles), len(s.foreign), len(s.ifaces))
+	if len(s.notes) != maxNoteRecords || len(s.foreign) != maxInvalidPackets || len(s.ifaces) != maxIfaces {
+		t.Errorf("%d troubles, %d foreign, %d antennas", len(s.notes), len(s.foreign), len(s.ifaces))
 	}
-	last := s.troubles[maxTroubles-1]
+	last := s.notes[maxNoteRecords-1]
 	if last.last != 999 || len(last.note.Info) != maxInfoBytes {
 		t.Errorf("the last trouble is of %d, with %d bytes", last.last, len(last.note.Info))
 	}

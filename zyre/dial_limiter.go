@@ -10,9 +10,9 @@ const (
 	// nodes on one host discover each other together, thousands of simultaneous handshakes would
 	// all time out and be retried.
 	maxDials = 32
-	// dialSlotTime is how long a dial can delay the next one: an unresponsive peer delays
+	// dialSlotTimeout is how long a dial can delay the next one: an unresponsive peer delays
 	// no other dial for longer.
-	dialSlotTime = 50 * time.Millisecond
+	dialSlotTimeout = 50 * time.Millisecond
 )
 
 // processDials limits the dials of this process.

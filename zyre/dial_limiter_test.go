@@ -67,7 +67,7 @@ func TestDialsToConnectedPeersGoFirst(t *testing.T) {
 					t.Fatal("met before it was their turn")
 				}
 				host.turns.done(first)
-				meet(t, alice, bob)
+				awaitConnected(t, alice, bob)
 			})
 		})
 	}

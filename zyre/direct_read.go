@@ -140,8 +140,7 @@ func (q *eventQueue) beginRead(ctx context.Context, w *peerConn) (entered, inter
 }
 
 // canInterrupt reports whether the end of ctx interrupts a direct read. It does not for a
-// context that is used for one call only. The caller must hold q.mu, and no receiver in
-// Read.
+// context that is used for one call only. The caller must hold q.mu, and no receiver may be in Read.
 func (q *eventQueue) canInterrupt(ctx context.Context) bool {
 	done := ctx.Done()
 	if done == nil || done == q.watchedDone {

@@ -70,7 +70,7 @@ func reads(t *testing.T, ctx context.Context, alice, bob *Node) <-chan any {
 func TestReceiverThatReadsHearsOthers(t *testing.T) {
 	cfg := loopback(t)
 	alice, bob, carol := startReal(t, cfg), startReal(t, cfg), startReal(t, cfg)
-	meet(t, alice, bob, carol)
+	awaitConnected(t, alice, bob, carol)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go echo(ctx, bob)
@@ -169,7 +169,7 @@ func TestReceiverWithAContextForEachCallDoesNotRead(t *testing.T) {
 func TestReceiversThatRead(t *testing.T) {
 	cfg := loopback(t)
 	alice, bob, carol := startReal(t, cfg), startReal(t, cfg), startReal(t, cfg)
-	meet(t, alice, bob, carol)
+	awaitConnected(t, alice, bob, carol)
 	const count = 20_000
 	var receivers, senders sync.WaitGroup
 	ctx, done := context.WithTimeout(t.Context(), time.Minute)

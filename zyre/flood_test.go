@@ -57,7 +57,7 @@ func TestHostileClients(t *testing.T) {
 		break
 	}
 	carol := startReal(t, Config{Name: "carol", Interface: "lo", BeaconPort: -1, Peers: alice.Endpoints()})
-	meet(t, carol, alice)
+	awaitConnected(t, carol, alice)
 	roundTrip(t, carol, alice)
 	if grown := memory() - before; grown > 64<<20 {
 		t.Errorf("%d KiB more memory", grown>>10)

@@ -35,7 +35,7 @@ func tuples(n *Node, state gossip.State) map[ID]string {
 	return found
 }
 
-// joins waits until newcomer and the others have entered at each other.
+// joins waits until newcomer has connected to all the others.
 func joins(t *testing.T, newcomer *Node, others ...*Node) {
 	t.Helper()
 	for _, n := range others {
@@ -65,7 +65,7 @@ func TestGossipOnlyNodesConnect(t *testing.T) {
 		l := newLAN()
 		alice, hubs := l.hub(t, Config{Name: "alice"})
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		began := time.Now()
 		carol := l.start(t, Config{Name: "carol", BeaconPort: -1, GossipConnect: hubs})
 		joins(t, carol, alice, bob)
@@ -96,7 +96,7 @@ func TestBeaconOnlyAndGossipOnlyNodesMeet(t *testing.T) {
 		hubs := []string{"tcp://10.0.0.1:5670"}
 		beacon := l.start(t, Config{Name: "beacon"})
 		rumour := l.start(t, Config{Name: "rumour", BeaconPort: -1, GossipConnect: hubs})
-		meet(t, both, beacon, rumour)
+		awaitConnected(t, both, beacon, rumour)
 		send(t, beacon.Close(t.Context()))
 		awaitEvent(t, rumour, Exit, beacon)
 		awaitEvent(t, both, Exit, beacon)
@@ -107,14 +107,14 @@ func TestBeaconOnlyAndGossipOnlyNodesMeet(t *testing.T) {
 	})
 }
 
-// A hub does not tell new nodes of one that has left or crashed.
+// A hub does not announce a node that has left or crashed to new nodes.
 func TestTheDeadAreNotToldOf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, hubs := l.hub(t, Config{Name: "alice"})
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
 		carol := l.start(t, Config{Name: "carol", BeaconPort: -1, GossipConnect: hubs})
-		meet(t, alice, bob, carol)
+		awaitConnected(t, alice, bob, carol)
 		send(t, bob.Close(t.Context()))
 		if exit := awaitEvent(t, alice, Exit, bob); exit.Reason != ReasonGoodbye {
 			t.Errorf("EXIT is %s", &exit)
@@ -141,7 +141,7 @@ func TestRestartOnTheSameEndpoint(t *testing.T) {
 		cfg := Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs, Listen: "41000"}
 		bob, err := start(t.Context(), cfg, host)
 		send(t, err)
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		l.kill(bob)
 		again, err := start(t.Context(), cfg, &memHost{lan: l, addr: host.addr})
 		send(t, err)
@@ -165,7 +165,7 @@ func TestRestartWithTheSameID(t *testing.T) {
 		cfg := Config{Name: "bob", ID: ID{0xB}, BeaconPort: -1, GossipConnect: hubs, Listen: "41000"}
 		bob, err := start(t.Context(), cfg, host)
 		send(t, err)
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		send(t, bob.Close(t.Context()))
 		awaitEvent(t, alice, Exit, bob)
 		bob, err = start(t.Context(), cfg, host)
@@ -190,7 +190,7 @@ func TestHubRestarts(t *testing.T) {
 		host := &memHost{lan: l, addr: alice.inbox.(*memInbox).at.Addr(), last: 7}
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
 		carol := l.start(t, Config{Name: "carol", BeaconPort: -1, GossipConnect: hubs})
-		meet(t, alice, bob, carol)
+		awaitConnected(t, alice, bob, carol)
 		send(t, alice.Close(t.Context()))
 		awaitEvent(t, bob, Exit, alice)
 		awaitEvent(t, carol, Exit, alice)
@@ -217,7 +217,7 @@ func TestGossipMeshSurvivesBrokenConnections(t *testing.T) {
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
 		carol := l.start(t, Config{Name: "carol", BeaconPort: -1, GossipConnect: hubs})
 		all := []*Node{alice, bob, carol}
-		meet(t, all...)
+		awaitConnected(t, all...)
 		for range 5 {
 			l.unplug()
 			began := time.Now()
@@ -243,7 +243,7 @@ func TestGossipMeshSurvivesBrokenConnections(t *testing.T) {
 
 // A tuple of a missing node is dialed for Expired, then with exponential backoff. The application
 // gets no event.
-func TestDeadTuplesStopBeingDialled(t *testing.T) {
+func TestDeadTuplesStopBeingDialed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, _ := l.hub(t, Config{Name: "alice", Expired: 10 * time.Second})
@@ -273,7 +273,7 @@ func TestTupleFlood(t *testing.T) {
 			}})
 		}
 		bob := l.start(t, Config{Name: "bob", BeaconPort: -1, GossipConnect: hubs})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		<-time.After(time.Minute)
 		if s := alice.Stats(); s.Peers != 1 || s.Connections != 2 {
 			t.Errorf("%+v", s)
@@ -322,7 +322,7 @@ func TestGossipHub(t *testing.T) {
 	defer func() { send(t, h.Close(context.Background())) }()
 	cfg := Config{Interface: "lo", BeaconPort: -1, GossipConnect: h.Endpoints()}
 	alice, bob := startReal(t, cfg), startReal(t, cfg)
-	meet(t, alice, bob)
+	awaitConnected(t, alice, bob)
 	send(t, bob.Close(t.Context()))
 	awaitEvent(t, alice, Exit, bob)
 	for gone := false; !gone; {

@@ -38,7 +38,7 @@ func TestGossipHubWithBlockedCallback(t *testing.T) {
 	eventually(t, "finds dropped", func() bool { return h.Stats().Untold > 0 })
 	cfg := Config{Interface: "lo", BeaconPort: -1, GossipConnect: h.Endpoints()}
 	alice, bob := startReal(t, cfg), startReal(t, cfg)
-	meet(t, alice, bob)
+	awaitConnected(t, alice, bob)
 	eventually(t, "a line about it", func() bool {
 		return strings.Contains(log.String(), "the discovery callback is too slow: dropping the oldest results")
 	})

@@ -17,8 +17,8 @@ func TestLayerReceivesItsOwnMessages(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Groups: []string{"G"}})
 		bob := l.start(t, Config{Name: "bob"})
-		meet(t, alice, bob)
-		var notes notebook
+		awaitConnected(t, alice, bob)
+		var notes recordingObserver
 		alice.Observe(Observer{Event: func(ev *Event) { notes.write("%s %s", ev.Kind, ev.Group) }})
 		var kept []*Event
 		stop, err := alice.Handle("ONE ", func(ev *Event) {
@@ -126,7 +126,7 @@ func TestALayerNeedNotWaitForTheApplication(t *testing.T) {
 		alice := l.start(t, Config{Name: "alice"})
 		bob := l.start(t, Config{Name: "bob", Limits: small})
 		carol := l.start(t, Config{Name: "carol"})
-		meet(t, alice, bob, carol)
+		awaitConnected(t, alice, bob, carol)
 		for i := range uint64(100) {
 			send(t, alice.Whisper(t.Context(), bob.ID(), numbered(i, 8)))
 		}

@@ -18,7 +18,7 @@ func TestAKeyringProvesNames(t *testing.T) {
 		send(t, os.WriteFile(keyring, []byte(list), 0o600))
 		ann := l.start(t, Config{Name: "ann", Security: &Security{Allow: keyring}})
 		poser := l.start(t, Config{Name: "Bob", Security: &Security{Cert: carol, Allow: AllowAny}})
-		meet(t, ann, poser)
+		awaitConnected(t, ann, poser)
 		send(t, poser.Whisper(t.Context(), ann.ID(), []byte("reboot")))
 		send(t, poser.Close(t.Context()))
 		synctest.Wait()
@@ -45,7 +45,7 @@ func TestIdentityContainsOnlyAuthenticatedData(t *testing.T) {
 		l := newLAN()
 		a := l.start(t, Config{Name: "a", Security: &Security{Allow: AllowAny}})
 		b := l.start(t, Config{Name: "b", Security: &Security{Allow: AllowAny}})
-		meet(t, a, b)
+		awaitConnected(t, a, b)
 		if who, ok := a.Identity(b.ID()); !ok || who.Name != "" || who.Key != b.Curve().Cert.PublicKey() {
 			t.Errorf("a secure peer without a listed name is %+v, %v", who, ok)
 		}

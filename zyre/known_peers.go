@@ -62,7 +62,7 @@ func (k *knownPeers) find(id ID) (key curve.Key, ok bool) {
 	return p.key, ok
 }
 
-// lookup needs mu.
+// lookup returns the entry of an ID. The caller must hold mu.
 func (k *knownPeers) lookup(id ID) (p knownPeer, ok bool) {
 	if p, ok = k.peers[id]; !ok {
 		p, ok = k.unsaved[id]
@@ -81,7 +81,7 @@ func (k *knownPeers) check(id ID, key curve.Key) error {
 	return k.checkLocked(id, key)
 }
 
-// checkLocked needs mu.
+// checkLocked is like check, but the caller must hold mu.
 func (k *knownPeers) checkLocked(id ID, key curve.Key) error {
 	saved, inFile := k.peers[id]
 	fresh, ok := k.unsaved[id]

@@ -44,7 +44,7 @@ func TestKnownPeersKeepTheirIDs(t *testing.T) {
 
 		alice := l.start(t, remembers)
 		bob := l.start(t, bobs)
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		knows(t, file, knownLine(bobs.ID, b, "bob?[2J"))
 		if info, err := os.Stat(file); err != nil || runtime.GOOS != "windows" && info.Mode().Perm() != 0o600 {
 			t.Errorf("%v, %v", info.Mode(), err)
@@ -64,7 +64,7 @@ func TestKnownPeersKeepTheirIDs(t *testing.T) {
 		send(t, eve.Close(t.Context()))
 
 		bob = l.start(t, bobs)
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		if s := alice.Stats(); s.OtherKey == 0 {
 			t.Errorf("%+v", s)
 		}
@@ -74,7 +74,7 @@ func TestKnownPeersKeepTheirIDs(t *testing.T) {
 		send(t, os.WriteFile(file, []byte("# nobody"), 0o600))
 		<-time.After(2 * time.Second)
 		eve = l.start(t, evil)
-		meet(t, alice, eve)
+		awaitConnected(t, alice, eve)
 		knows(t, file, "# nobody\n", knownLine(bobs.ID, e, "eve"))
 	})
 }
@@ -93,7 +93,7 @@ func TestEarlyConnectionsClaimTheirID(t *testing.T) {
 		strangers(t, alice, bob)
 		knows(t, file) // a peer that never enters is not saved
 		c.Close()
-		meet(t, alice, bob) // and its claim ends with its connection
+		awaitConnected(t, alice, bob) // and its claim ends with its connection
 		if n := len(bob.auth.listed); n != 0 {
 			t.Errorf("a node that lets in any key keeps %d", n)
 		}
@@ -135,7 +135,7 @@ func TestKnownRestrictsAllowedPeers(t *testing.T) {
 				alice := l.start(t, Config{Name: "alice", Security: &tt.alice})
 				bob := l.start(t, Config{Name: "bob", ID: id, Security: &Security{Cert: b, Allow: AllowAny}})
 				if tt.meet {
-					meet(t, alice, bob)
+					awaitConnected(t, alice, bob)
 				} else {
 					strangers(t, alice, bob)
 				}

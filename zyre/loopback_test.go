@@ -44,7 +44,7 @@ func pair(t testing.TB, cfg Config) (alice, bob *Node) {
 	alice = startReal(t, cfg)
 	cfg.Name = "bob"
 	bob = startReal(t, cfg)
-	meet(t, alice, bob)
+	awaitConnected(t, alice, bob)
 	return alice, bob
 }
 
@@ -138,7 +138,7 @@ func TestInboxServesTheChosenInterfaces(t *testing.T) {
 		}
 	}
 	cfg.Listen = ""
-	meet(t, n, startReal(t, cfg))
+	awaitConnected(t, n, startReal(t, cfg))
 }
 
 // On most systems, IPv6 loopback carries no beacons. Nodes connect there with Config.Peers.
@@ -154,7 +154,7 @@ func TestLoopbackOverIPv6(t *testing.T) {
 		t.Fatalf("endpoints %v, want tcp://%s", eps, want)
 	}
 	two := startReal(t, Config{Name: "two", Interface: "::1", BeaconPort: -1, Peers: one.Endpoints()})
-	meet(t, one, two)
+	awaitConnected(t, one, two)
 	if p, ok := two.Peer(one.ID()); !ok || p.Endpoint != one.Endpoints()[0] {
 		t.Errorf("reached at %s", p.Endpoint)
 	}

@@ -37,8 +37,8 @@ func awaitEvent(t testing.TB, n *Node, kind EventKind, peer *Node) Event {
 	return until(t, n, what, func(ev *Event) bool { return ev.Kind == kind && ev.Peer == peer.ID() })
 }
 
-// meet waits until all nodes have entered at each other.
-func meet(t testing.TB, nodes ...*Node) {
+// awaitConnected waits until all nodes have connected to each other.
+func awaitConnected(t testing.TB, nodes ...*Node) {
 	t.Helper()
 	for _, n := range nodes {
 		missing := map[ID]bool{}

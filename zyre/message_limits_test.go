@@ -13,7 +13,7 @@ func TestAPeersLimitIsTold(t *testing.T) {
 	alice := startReal(t, cfg)
 	cfg.Name, cfg.Limits = "bob", Limits{Message: 1 << 20, Frames: 100}
 	bob := startReal(t, cfg)
-	meet(t, alice, bob)
+	awaitConnected(t, alice, bob)
 	for want, frames := range map[string][][]byte{
 		"Limits.Message is 1048576 at bob": {make([]byte, 1<<20+1)},
 		"Limits.Frames is 100 at bob":      make([][]byte, 101),

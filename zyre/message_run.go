@@ -16,7 +16,7 @@ const (
 	maxRun = 8192
 )
 
-// messageRun has consecutive whispers and shouts of one peer that arrived with one read.
+// messageRun holds consecutive whispers and shouts of one peer that arrived with one read.
 // A busy node receives mostly such streams. They are stored as they arrived, and become
 // events, which are ten times as large, only in the buffer of the receiver.
 type messageRun struct {
@@ -34,7 +34,7 @@ type messageRun struct {
 
 // runMsg is a message of a run.
 type runMsg struct {
-	end   uint32 // index in frames behind its last frame
+	end   uint32 // index in frames after its last frame
 	group uint32 // index in groups plus 1; 0 for a whisper
 }
 

@@ -19,8 +19,9 @@ const (
 	// networkRescan is the time between two calls of Network.Addrs, and before the next read
 	// after one has failed.
 	networkRescan = time.Second
-	// networkSendTime is the timeout of the wait for room in the socket. The next beacon follows anyway.
-	networkSendTime = 10 * time.Millisecond
+	// networkSendTimeout is the timeout of the wait for room in the socket. The next beacon follows
+	// anyway.
+	networkSendTimeout = 10 * time.Millisecond
 	// A Network appears in reports as one interface.
 	networkIndex = 1
 	networkName  = "Config.Network"
@@ -114,7 +115,7 @@ func (b *networkBeacon) Send(payload []byte) {
 	if b.conn == nil {
 		return
 	}
-	err := b.conn.SetWriteDeadline(time.Now().Add(networkSendTime))
+	err := b.conn.SetWriteDeadline(time.Now().Add(networkSendTimeout))
 	if err == nil {
 		_, err = b.conn.WriteTo(payload, &net.UDPAddr{IP: limitedBroadcast.AsSlice(), Port: b.port})
 	}

@@ -81,7 +81,7 @@ func TestTunnel(t *testing.T) {
 		bob, err := Start(t.Context(), Config{Network: there, BeaconPort: -1, Peers: alice.Endpoints()})
 		send(t, err)
 		defer bob.Close(t.Context())
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		roundTrip(t, alice, bob)
 	})
 }

@@ -21,7 +21,7 @@ func TestKilledNodeIsNoticedWithinASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, bob := l.start(t, Config{Name: "alice"}), l.start(t, Config{Name: "bob"})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		began := time.Now()
 		l.kill(bob)
 		if exit := awaitEvent(t, alice, Exit, bob); exit.Reason != ReasonRefused {
@@ -39,7 +39,7 @@ func TestBrokenConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, bob := l.start(t, Config{Name: "alice"}), l.start(t, Config{Name: "bob"})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		said := 0
 		for range 20 {
 			began := time.Now()
@@ -70,7 +70,7 @@ func TestStaticPeersAndClusters(t *testing.T) {
 		l := newLAN()
 		one := l.start(t, Config{Name: "one", BeaconPort: -1, Cluster: "A"})
 		two := l.start(t, Config{Name: "two", BeaconPort: -1, Cluster: "A", Peers: one.Endpoints()})
-		meet(t, one, two)
+		awaitConnected(t, one, two)
 		three := l.start(t, Config{Name: "three", BeaconPort: -1, Cluster: "B"})
 		send(t, three.Connect(one.Endpoints()[0]))
 		<-time.After(10 * time.Second)
@@ -98,7 +98,7 @@ func TestNodesThatAdvertiseOneEndpointMeet(t *testing.T) {
 		advertised := []string{"tcp://203.0.113.7:9000"}
 		alice := l.start(t, Config{Name: "alice", Advertise: advertised})
 		bob := l.start(t, Config{Name: "bob", Advertise: advertised})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		<-time.After(time.Minute)
 		roundTrip(t, alice, bob)
 		undisturbed(t, alice)
@@ -144,7 +144,7 @@ func (a anywhere) Addr() netip.AddrPort {
 }
 
 // A malformed beacon, and a beacon of the node itself, have no effect.
-func TestBeaconsThatAreNone(t *testing.T) {
+func TestInvalidAndOwnBeaconsAreIgnored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		n := l.start(t, Config{})

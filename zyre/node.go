@@ -101,7 +101,7 @@ func (n *Node) Endpoints() []string {
 	return n.endpoints()
 }
 
-// endpoints needs mu.
+// endpoints returns the node's endpoints. The caller must hold mu.
 func (n *Node) endpoints() []string {
 	eps := n.engine.Endpoints()
 	texts := make([]string, len(eps))

@@ -10,19 +10,19 @@ import (
 	"time"
 )
 
-// notebook is an Observer that records its calls.
-type notebook struct {
+// recordingObserver is an Observer that records its calls.
+type recordingObserver struct {
 	mu    sync.Mutex
 	lines []string
 }
 
-func (b *notebook) write(format string, args ...any) {
+func (b *recordingObserver) write(format string, args ...any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.lines = append(b.lines, fmt.Sprintf(format, args...))
 }
 
-func (b *notebook) take() []string {
+func (b *recordingObserver) take() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	lines := b.lines
@@ -30,7 +30,7 @@ func (b *notebook) take() []string {
 	return lines
 }
 
-func (b *notebook) observer() Observer {
+func (b *recordingObserver) observer() Observer {
 	return Observer{
 		Event: func(ev *Event) { b.write("%s %s%s", ev.Kind, ev.Name, ev.Group) },
 		Group: func(kind EventKind, group string) { b.write("own %s %s", kind, group) },
@@ -44,7 +44,7 @@ func TestObserverSeesEventsBeforeTheApplication(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
-		var notes notebook
+		var notes recordingObserver
 		stop := alice.Observe(notes.observer())
 		bob := l.start(t, Config{Name: "bob", Groups: []string{"G"}})
 		awaitEvent(t, bob, Enter, alice)
@@ -89,7 +89,7 @@ func TestObserverSeesEventsBeforeTheApplication(t *testing.T) {
 // directions.
 func TestObserverSeesEveryMessageOfABurst(t *testing.T) {
 	alice, bob := pair(t, loopback(t))
-	var sent, received notebook
+	var sent, received recordingObserver
 	alice.Observe(sent.observer())
 	bob.Observe(received.observer())
 	const count = 5000
@@ -106,7 +106,7 @@ func TestObserverSeesEveryMessageOfABurst(t *testing.T) {
 	for range count {
 		awaitEvent(t, bob, Whisper, alice)
 	}
-	check := func(who string, b *notebook) {
+	check := func(who string, b *recordingObserver) {
 		var n int
 		for _, line := range b.take() {
 			if strings.Contains(line, fmt.Sprintf("WHISPER to true : 1 frames, %d bytes", n%10)) {
@@ -133,7 +133,7 @@ func TestObserversComeAndGoWhileTheNodeWorks(t *testing.T) {
 		default:
 		}
 		wg.Go(func() {
-			var b notebook
+			var b recordingObserver
 			stop := bob.Observe(b.observer())
 			stop()
 			b.take()
@@ -155,7 +155,7 @@ func TestObserverReplaysTheCurrentState(t *testing.T) {
 		alice := l.start(t, Config{Name: "alice", Groups: []string{"A"}})
 		bob := l.start(t, Config{Name: "bob", Groups: []string{"G"}})
 		awaitEvent(t, alice, Join, bob)
-		var notes notebook
+		var notes recordingObserver
 		o := notes.observer()
 		o.Present = true
 		defer alice.Observe(o)()

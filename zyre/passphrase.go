@@ -41,8 +41,8 @@ func (p *passphrase) prove(prover, verifier curve.Key, server bool) []link.Prope
 	return list
 }
 
-// proves reports whether one of the proofs in the handshake of c is valid.
-func (p *passphrase) proves(c *link.Candidate, verifier curve.Key) bool {
+// hasValidProof reports whether one of the proofs in the handshake of c is valid.
+func (p *passphrase) hasValidProof(c *link.Candidate, verifier curve.Key) bool {
 	for _, name := range []string{proofProperty, wordsProofProperty} {
 		proof, sent := c.Property(name)
 		if sent && p.accepts(proof, c.Key, verifier, !c.Server) {

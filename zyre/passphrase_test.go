@@ -8,7 +8,7 @@ import (
 
 // Version 0.1 checks one proof only, of the passphrase byte by byte. Nodes with the same file
 // still connect.
-func TestPassphraseProvesItsBytesFirst(t *testing.T) {
+func TestFirstProofUsesTheExactPassphraseBytes(t *testing.T) {
 	const saved = "\ufefffive random words "
 	prover, verifier := newCert(t).PublicKey(), newCert(t).PublicKey()
 	proofs := newPassphrase(saved).prove(prover, verifier, false)

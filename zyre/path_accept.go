@@ -22,7 +22,7 @@ func (n *Node) divert(nc net.Conn, b []byte) {
 	}
 	n.answer(nc, status)
 	if status == preamble.Unwanted {
-		return // offers cross other connections all the time
+		return // an offer often races with another connection
 	}
 	n.mu.Lock()
 	n.counts.refused++

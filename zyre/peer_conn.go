@@ -44,7 +44,7 @@ type peerConn struct {
 type linkTable struct {
 	links       map[node.Link]*peerConn
 	contacts    contacts
-	lastSent    *peerConn      // the last one that connected returned; it may have ended
+	lastSent    *peerConn      // the last result of connected; it may have closed
 	nextIn      node.Link      // the number of the next accepted link
 	inboxAddrs  []netip.Prefix // addresses that the inbox listens on
 	recentAddrs []netip.Prefix // addresses of this host before the last change
@@ -109,7 +109,7 @@ func (n *Node) dial(w *peerConn, k *dialRequest, d *mailboxDial) {
 	var relay ID
 	err := n.auth.refusesKey(d.Key)
 	if err == nil {
-		late := time.AfterFunc(dialSlotTime, func() { n.dialLimiter.done(k) })
+		late := time.AfterFunc(dialSlotTimeout, func() { n.dialLimiter.done(k) })
 		conn, relay, err = n.dialMailbox(ctx, d, cfg)
 		late.Stop()
 		n.dialLimiter.done(k)
@@ -167,7 +167,7 @@ func (n *Node) acceptOn(conn *link.Conn, path node.Path, relay ID) {
 	n.nextIn += 2
 	w.peer = peer
 	n.dialLimiter.prioritize(n.contacts.connected(peer, conn.Cipher()))
-	if n.engine.SaidHello(peer) { // a DEALER that connects again does not repeat it
+	if n.engine.SaidHello(peer) { // a DEALER that reconnects does not repeat its HELLO
 		conn.EndOpening()
 	}
 	n.startLink(w, conn)
@@ -195,7 +195,7 @@ func (n *Node) linkConfig(socket link.SocketType) link.Config {
 	}
 	if socket == link.Dealer {
 		cfg.Accept = []link.SocketType{link.Router}
-		cfg.SpeaksFirst = true // with HELLO
+		cfg.SpeaksFirst = true // it sends HELLO first
 		return cfg
 	}
 	cfg.Accept = []link.SocketType{link.Dealer}

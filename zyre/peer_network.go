@@ -155,7 +155,7 @@ func (n *Node) addListener(at netip.AddrPort) (*portListener, error) {
 	return l, nil
 }
 
-// announceListeners needs mu.
+// announceListeners reports the listeners' ports to the engine. The caller must hold mu.
 func (n *Node) announceListeners() {
 	n.stepLocked(&node.Listening{Ports: slices.Sorted(maps.Keys(n.listeners))})
 }
@@ -170,7 +170,7 @@ func (n *Node) passToListener(nc net.Conn, port uint16, from ID) preamble.Status
 		return preamble.NoListener
 	}
 	if !isRelayed(nc) {
-		nc = n.tunnels.Add(nc, from, ID{}) // see asRelayed for the others
+		nc = n.tunnels.Add(nc, from, ID{}) // asRelayed already tracks relayed connections
 	}
 	if n.answer(nc, preamble.OK) {
 		l.Deliver(nc, n.limits.Handshake)

@@ -53,7 +53,7 @@ func TestContextEndsOnFullQueueAndTheNextMessageIsInSequence(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})
 		bob := l.start(t, Config{Name: "bob", Limits: small})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		n := fill(t, alice, bob)
 		if p, _ := alice.Peer(bob.ID()); p.Queued < small.QueueMsgs {
 			t.Errorf("%d messages queued, the limit is %d", p.Queued, small.QueueMsgs)
@@ -73,7 +73,7 @@ func TestWhisperWaitsForRoom(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small})
 		bob := l.start(t, Config{Name: "bob", Limits: small})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		const messages = 2000
 		done := make(chan error, 1)
 		go func() {
@@ -102,7 +102,7 @@ func TestShoutIsAllOrNone(t *testing.T) {
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})
 		bob := l.start(t, Config{Name: "bob", Limits: small, Groups: []string{"G"}})
 		carol := l.start(t, Config{Name: "carol", Groups: []string{"G"}})
-		meet(t, alice, bob, carol)
+		awaitConnected(t, alice, bob, carol)
 		fill(t, alice, bob)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -126,7 +126,7 @@ func TestSlowPeerIsClosed(t *testing.T) {
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: 5 * time.Second})
 		bob := l.start(t, Config{Name: "bob", Limits: small, Groups: []string{"G"}})
 		carol := l.start(t, Config{Name: "carol", Groups: []string{"G"}})
-		meet(t, alice, bob, carol)
+		awaitConnected(t, alice, bob, carol)
 		n := fill(t, alice, bob)
 		began := time.Now()
 		send(t, alice.Shout(t.Context(), "G", []byte("at last")))
@@ -151,7 +151,7 @@ func TestUnreadEvents(t *testing.T) {
 		named := func(name string) Config { cfg.Name = name; return cfg }
 		alice, bob := l.start(t, named("alice")), l.start(t, named("bob"))
 		carol := l.start(t, Config{Name: "carol", Evasive: time.Second, Expired: 3 * time.Second})
-		meet(t, alice, bob, carol)
+		awaitConnected(t, alice, bob, carol)
 		n := fill(t, alice, bob)
 		for range 30 {
 			<-time.After(time.Second)
@@ -184,7 +184,7 @@ func TestOrderAndNoLoss(t *testing.T) {
 		limits := Limits{QueueMsgs: 1000, EventMsgs: 1000}
 		alice := l.start(t, Config{Name: "alice", Limits: limits})
 		bob := l.start(t, Config{Name: "bob", Limits: limits})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		const messages = 100_000
 		go func() {
 			for i := range uint64(messages) {
@@ -205,7 +205,7 @@ func TestTryShoutNeverBlocks(t *testing.T) {
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})
 		bob := l.start(t, Config{Name: "bob", Limits: small, Groups: []string{"G"}})
 		carol := l.start(t, Config{Name: "carol", Groups: []string{"G"}})
-		meet(t, alice, bob, carol)
+		awaitConnected(t, alice, bob, carol)
 		if missed, err := alice.TryShout("G", []byte("both")); err != nil || len(missed) > 0 {
 			t.Fatalf("missed by %v, %v", missed, err)
 		}

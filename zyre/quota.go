@@ -1,7 +1,7 @@
 package zyre
 
-// quota counts something that peers make this node do, in total and for each peer. The zero value
-// is ready. It is not safe for concurrent use.
+// quota limits the concurrent work that peers request from this node, in total and per peer. The
+// zero value is ready. It is not safe for concurrent use.
 type quota struct {
 	total  int
 	byPeer map[ID]int

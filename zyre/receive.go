@@ -120,7 +120,7 @@ func (w *peerConn) readMessages(b *link.Batch, from, end int) bool {
 	return batch.malformed == nil
 }
 
-// decoded has the messages of a batch.
+// decoded holds the messages of a batch.
 type decoded struct {
 	msgs      []zre.Msg
 	content   bool  // there is a whisper or shout

@@ -17,10 +17,10 @@ import (
 // A node with a roster remembers where it has reached other members, and dials them at its next
 // start. A host that receives no beacons therefore needs Config.Peers only once.
 
-// recallAddresses adds the remembered addresses to the static endpoints, and announces a fixed
+// loadAddresses adds the remembered addresses to the static endpoints, and announces a fixed
 // port. Call it after secure, checkDiscovery and checkInbox.
-func (s *settings) recallAddresses(cfg *Config) error {
-	guard := s.gate.guardOrNil()
+func (s *settings) loadAddresses(cfg *Config) error {
+	guard := s.auth.guardOrNil()
 	if guard.Roster() == nil {
 		return nil
 	}

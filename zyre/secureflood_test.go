@@ -68,7 +68,7 @@ func TestHalfOpenHandshakesHurtNobody(t *testing.T) {
 		return left.Load() > attacks/4
 	})
 	carol := startReal(t, Config{Name: "carol", Interface: "lo", BeaconPort: cfg.BeaconPort, Security: cfg.Security})
-	meet(t, carol, alice)
+	awaitConnected(t, carol, alice)
 	roundTrip(t, carol, alice)
 	inTime := left.Load() > 0
 	attackers.Wait()

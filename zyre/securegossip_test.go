@@ -29,7 +29,7 @@ func TestSecureGossip(t *testing.T) {
 			})
 		}
 		alice, bob, eve := leaf("alice", "s"), leaf("bob", "s"), leaf("eve", "not s")
-		meet(t, hub, alice, bob)
+		awaitConnected(t, hub, alice, bob)
 		strangers(t, eve)
 		if peers := hub.Peers(); len(peers) != 2 {
 			t.Errorf("the hub has met %v", peers)
@@ -42,9 +42,9 @@ func TestSecureGossip(t *testing.T) {
 func TestRevokedLeavesAreClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
-		own, folder := newCert(t), t.TempDir()
-		send(t, own.SavePublic(filepath.Join(folder, "leaf")))
-		hub := l.start(t, Config{Name: "hub", BeaconPort: -1, GossipBind: []string{"tcp://*:*"}, Security: &Security{Allow: folder}})
+		own, dir := newCert(t), t.TempDir()
+		send(t, own.SavePublic(filepath.Join(dir, "leaf")))
+		hub := l.start(t, Config{Name: "hub", BeaconPort: -1, GossipBind: []string{"tcp://*:*"}, Security: &Security{Allow: dir}})
 		at, err := zre.ParseEndpoint(strings.Replace(hub.GossipEndpoints()[0], "*", hub.inbox.Addr().Addr().String(), 1))
 		send(t, err)
 		conn, err := link.Open(l.host().connect(at), false, link.Config{
@@ -57,7 +57,7 @@ func TestRevokedLeavesAreClosed(t *testing.T) {
 		if !leaf.settle(t) {
 			t.Fatal("the hub closes a leaf that is on the list")
 		}
-		send(t, os.Remove(filepath.Join(folder, "leaf")))
+		send(t, os.Remove(filepath.Join(dir, "leaf")))
 		select {
 		case <-leaf.end:
 		case <-time.After(2 * time.Second):

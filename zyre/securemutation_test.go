@@ -16,9 +16,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// meddling is a network that changes, cuts, repeats and swaps some of the bytes that
+// tamperingNetwork is a network that changes, cuts, repeats and swaps some of the bytes that
 // dialed connections send.
-type meddling struct {
+type tamperingNetwork struct {
 	*memHost
 	mu   sync.Mutex
 	rnd  *rand.Rand // guarded by mu
@@ -26,7 +26,7 @@ type meddling struct {
 	made int        // guarded by mu
 }
 
-func (m *meddling) dial(_ context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error) {
+func (m *tamperingNetwork) dial(_ context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error) {
 	nc := m.connect(eps[0])
 	if nc == nil {
 		return nil, errors.New("nobody there")
@@ -36,7 +36,7 @@ func (m *meddling) dial(_ context.Context, eps []zre.Endpoint, cfg link.Config) 
 
 type meddled struct {
 	net.Conn
-	m    *meddling
+	m    *tamperingNetwork
 	last []byte
 }
 
@@ -50,7 +50,7 @@ func (c *meddled) Write(b []byte) (int, error) {
 }
 
 // change returns what arrives in place of b.
-func (m *meddling) change(b, last []byte) []byte {
+func (m *tamperingNetwork) change(b, last []byte) []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.left == 0 || m.rnd.IntN(5) > 0 {
@@ -78,7 +78,7 @@ func TestMutatedSecureConnections(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l := newLAN()
-				air := &meddling{memHost: l.host(), rnd: rand.New(rand.NewPCG(seed, 1)), left: 15}
+				air := &tamperingNetwork{memHost: l.host(), rnd: rand.New(rand.NewPCG(seed, 1)), left: 15}
 				sec := &Security{Allow: AllowAny}
 				alice, err := start(t.Context(), Config{Name: "alice", Security: sec}, air)
 				send(t, err)

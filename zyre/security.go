@@ -133,7 +133,7 @@ func (s *settings) secure(cfg *Config) (err error) {
 	if sec.Secret != "" {
 		g.secret = newPassphrase(sec.Secret)
 	}
-	s.gate, s.engine.Key = g, g.cert.PublicKey()
+	s.auth, s.engine.Key = g, g.cert.PublicKey()
 	return nil
 }
 

@@ -93,7 +93,7 @@ func TestWhoMayJoin(t *testing.T) {
 					strangers(t, alice, bob)
 					return
 				}
-				meet(t, alice, bob)
+				awaitConnected(t, alice, bob)
 				send(t, alice.Whisper(t.Context(), bob.ID(), []byte("hello")))
 				until(t, bob, "WHISPER", func(ev *Event) bool { return ev.Kind == Whisper })
 			})
@@ -114,7 +114,7 @@ func TestStaticPeersHaveKeys(t *testing.T) {
 			t.Errorf("without a key: %v", err)
 		}
 		send(t, alice.Connect(bob.Endpoints()[0]+"|"+b.String()))
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 	})
 }
 
@@ -122,23 +122,23 @@ func TestRevokedPeersAreClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		a, b := newCert(t), newCert(t)
-		folder := t.TempDir()
-		send(t, b.SavePublic(filepath.Join(folder, "bob")))
+		dir := t.TempDir()
+		send(t, b.SavePublic(filepath.Join(dir, "bob")))
 		var log lockedBuffer
-		alice := l.start(t, Config{Name: "alice", Security: &Security{Cert: a, Allow: folder},
+		alice := l.start(t, Config{Name: "alice", Security: &Security{Cert: a, Allow: dir},
 			Logger: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))})
 		bob := l.start(t, Config{Name: "bob", Security: &Security{Cert: b, Allow: AllowAny}})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		began := time.Now()
-		send(t, os.Rename(filepath.Join(folder, "bob"), filepath.Join(folder, ".bob")))
+		send(t, os.Rename(filepath.Join(dir, "bob"), filepath.Join(dir, ".bob")))
 		if exit := awaitEvent(t, alice, Exit, bob); exit.Reason != ReasonRevoked || time.Since(began) > 2*time.Second {
 			t.Errorf("EXIT is %s after %v", &exit, time.Since(began))
 		}
 		awaitEvent(t, bob, Exit, alice)
 		strangers(t, alice, bob)
 		// If the list can't be read, its last content applies, and a warning is logged.
-		send(t, os.WriteFile(filepath.Join(folder, "junk"), []byte("junk"), 0o600))
-		send(t, os.Rename(filepath.Join(folder, ".bob"), filepath.Join(folder, "bob")))
+		send(t, os.WriteFile(filepath.Join(dir, "junk"), []byte("junk"), 0o600))
+		send(t, os.Rename(filepath.Join(dir, ".bob"), filepath.Join(dir, "bob")))
 		strangers(t, alice, bob)
 		if r := alice.Diagnose(); !r.has(findStaleList) {
 			t.Errorf("Diagnose does not say that the list is stale: %v", r.Findings)
@@ -146,7 +146,7 @@ func TestRevokedPeersAreClosed(t *testing.T) {
 		if text := log.String(); !strings.Contains(text, "level=WARN") || !strings.Contains(text, "junk") {
 			t.Errorf("the log of warnings has %q", text)
 		}
-		send(t, os.Remove(filepath.Join(folder, "junk")))
+		send(t, os.Remove(filepath.Join(dir, "junk")))
 		awaitEvent(t, alice, Enter, bob)
 		awaitEvent(t, bob, Enter, alice)
 		<-time.After(5 * time.Second)
@@ -171,7 +171,7 @@ func TestApplicationCanCallRevoke(t *testing.T) {
 		}}})
 		b := newCert(t)
 		bob := l.start(t, Config{Name: "bob", Security: &Security{Cert: b, Allow: AllowAny}})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		mu.Lock()
 		banned[b.PublicKey()] = true
 		mu.Unlock()

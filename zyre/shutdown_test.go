@@ -182,7 +182,7 @@ func TestShutdownFlushesWithCanceledContext(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})
 		bob := l.start(t, Config{Name: "bob"})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		alice.OnShutdown("farewell", func(ctx context.Context) error { return alice.Whisper(ctx, bob.ID(), numbered(0, 1024)) })
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAddressesBeyond(t *testing.T) {
+func TestAddrsOnlyIn(t *testing.T) {
 	list := func(texts ...string) (all []netip.Prefix) {
 		for _, text := range texts {
 			all = append(all, netip.MustParsePrefix(text))
@@ -44,7 +44,7 @@ func TestAddressComesBack(t *testing.T) {
 func TestMailboxesAtAnAddress(t *testing.T) {
 	cfg := loopback(t)
 	a, b, c := startReal(t, cfg), startReal(t, cfg), startReal(t, cfg)
-	meet(t, a, b, c)
+	awaitConnected(t, a, b, c)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if here := a.mailboxesAt([]netip.Addr{netip.MustParseAddr("127.0.0.1")}); len(here) != 2 {

@@ -99,21 +99,21 @@ func (s *stranger) beacon(n *Node, b zre.Beacon) {
 	beaconHandler{hooks.RefTo(n)}.Heard(beacon.Packet{Data: b.Append(nil), From: netip.AddrPortFrom(s.host.addr, 5670)})
 }
 
-// metronome records when the beacons of one host arrived.
-type metronome struct {
+// beaconRecorder records when the beacons of one host arrived.
+type beaconRecorder struct {
 	of    netip.Addr
 	beats chan time.Time
 }
 
-func (m *metronome) Changed([]beacon.Path, []netip.Prefix) {}
-func (m *metronome) Heard(p beacon.Packet) {
+func (m *beaconRecorder) Changed([]beacon.Path, []netip.Prefix) {}
+func (m *beaconRecorder) Heard(p beacon.Packet) {
 	if p.From.Addr() == m.of {
 		m.beats <- time.Now()
 	}
 }
 
 // check fails if there was no beacon for longer than an interval of 1 s.
-func (m *metronome) check(t *testing.T) {
+func (m *beaconRecorder) check(t *testing.T) {
 	t.Helper()
 	last, n := time.Time{}, len(m.beats)
 	if n < 5 {
@@ -135,7 +135,7 @@ func (l *lan) three(t *testing.T) (alice, bob, carol *Node) {
 	alice = l.start(t, Config{Name: "alice", Groups: []string{"G"}})
 	bob = l.start(t, Config{Name: "bob", Groups: []string{"G"}})
 	carol = l.start(t, Config{Name: "carol"})
-	meet(t, alice, bob, carol)
+	awaitConnected(t, alice, bob, carol)
 	return alice, bob, carol
 }
 
@@ -175,7 +175,7 @@ func TestBadPeersHurtNobody(t *testing.T) {
 			in[ev.Peer] = in[ev.Peer] || ev.Kind == Enter
 			return in[taker.id] && in[half.id]
 		})
-		beats := &metronome{alice.inbox.Addr().Addr(), make(chan time.Time, 1000)}
+		beats := &beaconRecorder{alice.inbox.Addr().Addr(), make(chan time.Time, 1000)}
 		radio, err := l.host().broadcast(beacon.Config{}, beats)
 		send(t, err)
 

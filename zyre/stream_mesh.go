@@ -74,7 +74,7 @@ func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
 	}
 	tunnel.Release(nc) // streams have limits of their own, so that they cannot crowd out sessions
 	if !isRelayed(nc) {
-		nc = n.tunnels.Add(nc, from, ID{}) // see asRelayed for the others
+		nc = n.tunnels.Add(nc, from, ID{}) // asRelayed already tracks relayed connections
 	}
 	n.answer(nc, preamble.OK) // if that fails, so does the handshake
 	serve(nc)

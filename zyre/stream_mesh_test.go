@@ -14,7 +14,7 @@ func TestDialOfAPeerWithoutStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, bob := l.start(t, Config{Name: "alice"}), l.start(t, Config{Name: "bob"})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		if _, err := alice.Dial(t.Context(), "tcp", "bob:80"); !errors.Is(err, errors.ErrUnsupported) {
 			t.Errorf("got %v, want ErrUnsupported", err)
 		}

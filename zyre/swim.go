@@ -156,11 +156,11 @@ func (s *settings) checkSwim(cfg *Config) error {
 	}
 	swim := *cfg.Swim
 	switch {
-	case len(swim.Key) > 0 || s.gate == nil:
-	case s.gate.secret == nil:
+	case len(swim.Key) > 0 || s.auth == nil:
+	case s.auth.secret == nil:
 		return &ConfigError{"Swim.Key", errors.New("is empty, and Security has no Secret to derive it from: expected 16, 24 or 32 bytes, identical on all members")}
 	default:
-		key := s.gate.secret.exact.Derive(swimPurpose) // the form that released nodes use
+		key := s.auth.secret.exact.Derive(swimPurpose) // the form that released nodes use
 		swim.Key = key[:]
 	}
 	s.swim = &swim

@@ -131,8 +131,8 @@ func TestTupleFloodOfALeaf(t *testing.T) {
 	})
 }
 
-// wastedDial reports whether a node has found out that a hint was false. It has no
-// room for another hint before.
+// wastedDial reports whether a node has found out that a hint was false. Until then, it has no room
+// for another hint.
 func wastedDial(n *Node) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -16,7 +16,7 @@ func TestSendDeadlockIsExplained(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small})
 		bob := l.start(t, Config{Name: "bob", Limits: small})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		var first sync.Map // the first error of each node
 		var loops sync.WaitGroup
 		for _, n := range []*Node{alice, bob} {

@@ -75,7 +75,7 @@ func TestWhisperBatchCountsQueuedMessages(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice", Limits: small, SlowPeer: time.Hour})
 		bob := l.start(t, Config{Name: "bob", Limits: small})
-		meet(t, alice, bob)
+		awaitConnected(t, alice, bob)
 		if n, err := alice.WhisperBatch(t.Context(), ID{1}, batchOf(0, 3)...); n != 0 || !errors.Is(err, ErrUnknownPeer) {
 			t.Errorf("to an unknown peer: %d, %v", n, err)
 		}

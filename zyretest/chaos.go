@@ -80,7 +80,7 @@ func (c *chaos) round() {
 		c.rng.Shuffle(len(c.hosts), func(i, j int) { c.hosts[i], c.hosts[j] = c.hosts[j], c.hosts[i] })
 		victim := c.hosts[0]
 		ran := victim.running()
-		c.cause(c.kinds[c.rng.IntN(len(c.kinds))])
+		c.inject(c.kinds[c.rng.IntN(len(c.kinds))])
 		if ran && !victim.running() {
 			ended = append(ended, victim)
 		}
@@ -99,8 +99,8 @@ func (c *chaos) pause() {
 	time.Sleep(d)
 }
 
-// cause injects a fault at the first host.
-func (c *chaos) cause(kind Faults) {
+// inject injects a fault at the first host.
+func (c *chaos) inject(kind Faults) {
 	switch victim := c.hosts[0]; kind {
 	case Partitions:
 		half := max(1, len(c.hosts)/2)

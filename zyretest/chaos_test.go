@@ -18,8 +18,8 @@ import (
 
 var talkers = flag.Int("talkers", 3, "number of nodes in TestAnHourOfChaos")
 
-// chaosStory returns what Chaos does to two of three hosts.
-func chaosStory(t *testing.T, seed uint64, faults Faults) (story string) {
+// chaosLog returns what Chaos does to two of three hosts.
+func chaosLog(t *testing.T, seed uint64, faults Faults) (story string) {
 	Simulate(t, seed, func(t *testing.T, lan *LAN) {
 		a := addBare(lan, "a")
 		b := addBare(lan, "b")
@@ -30,7 +30,7 @@ func chaosStory(t *testing.T, seed uint64, faults Faults) (story string) {
 		if !a.running() || !b.running() || broadcasts(a, b)+broadcasts(b, a) != 400 {
 			t.Error("Chaos has left a fault")
 		}
-		story = strings.Join(lan.story.lines[3:], "\n")
+		story = strings.Join(lan.faultLog.lines[3:], "\n")
 	})
 	return story
 }
@@ -41,7 +41,7 @@ func TestChaosCausesTheChosenFaults(t *testing.T) {
 		Stops: "stop", Kills: "kill", PowerOffs: "power off", 0: "spared",
 	}
 	for _, chosen := range []Faults{AllFaults, Partitions | Kills, Cuts | Resets, SlowLinks | Stops, PowerOffs} {
-		story := chaosStory(t, 1, chosen)
+		story := chaosLog(t, 1, chosen)
 		for kind, word := range words {
 			if strings.Contains(story, word) != (chosen&kind != 0) {
 				t.Errorf("faults %b: wrong about %q:\n%s", chosen, word, story)
@@ -51,8 +51,8 @@ func TestChaosCausesTheChosenFaults(t *testing.T) {
 }
 
 func TestTheSeedDecidesTheFaults(t *testing.T) {
-	story := chaosStory(t, 7, AllFaults)
-	if story != chaosStory(t, 7, AllFaults) || story == chaosStory(t, 8, AllFaults) {
+	story := chaosLog(t, 7, AllFaults)
+	if story != chaosLog(t, 7, AllFaults) || story == chaosLog(t, 8, AllFaults) {
 		t.Error("want the same faults for the same seed, and others for another")
 	}
 }

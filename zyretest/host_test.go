@@ -75,7 +75,7 @@ func TestOnlyAStoppedProgramCleansUp(t *testing.T) {
 	})
 }
 
-func TestPeersSeeHowAHostEnds(t *testing.T) {
+func TestPeersSeeHowAHostExits(t *testing.T) {
 	Simulate(t, 1, func(t *testing.T, lan *LAN) {
 		var a, b *zyre.Node
 		lan.Host("a", runNode(zyre.Config{}, &a))

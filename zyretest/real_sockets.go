@@ -94,6 +94,6 @@ func (l *LAN) checkSockets(suspects ...*Host) {
 	before := l.sockets.count
 	l.sockets.count = countSockets()
 	if l.sockets.count > before {
-		l.t.Errorf("at or before %s, a real socket was opened by the test or by one of the hosts %v: %s", l.story.now(), suspects, useNetwork)
+		l.t.Errorf("at or before %s, a real socket was opened by the test or by one of the hosts %v: %s", l.faultLog.now(), suspects, useNetwork)
 	}
 }

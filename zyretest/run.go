@@ -13,8 +13,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
 
-// stopTime is the virtual time that a program or a goroutine may take to end.
-const stopTime = 5 * time.Minute
+// stopTimeout is the virtual time that a program or a goroutine may take to end.
+const stopTimeout = 5 * time.Minute
 
 // run is one call of a host's program.
 type run struct {
@@ -66,7 +66,7 @@ func describePanic(cause any) string { return fmt.Sprintf("%v\n%s", cause, debug
 func (r *run) fail(format string, args ...any) {
 	l := r.host.lan
 	l.watchdog.haltIfAbandoned()
-	l.t.Errorf("host %s, at %s: %s", r.host, l.story.now(), fmt.Sprintf(format, args...))
+	l.t.Errorf("host %s, at %s: %s", r.host, l.faultLog.now(), fmt.Sprintf(format, args...))
 }
 
 func (r *run) returned() bool {
@@ -85,9 +85,9 @@ func (r *run) wait() {
 	}
 	select {
 	case <-r.done:
-	case <-time.After(stopTime):
+	case <-time.After(stopTimeout):
 		r.abandoned = true
-		r.fail("the program is still running %v after its context has ended: return when ctx is done", stopTime)
+		r.fail("the program is still running %v after its context has ended: return when ctx is done", stopTimeout)
 		r.process.Exit(r.cancel)
 	}
 }

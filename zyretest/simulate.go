@@ -63,7 +63,7 @@ func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
 		t.Error(err)
 	}
 	if t.Failed() {
-		t.Fatal(l.story.report(seed, t.Name()))
+		t.Fatal(l.faultLog.report(seed, t.Name()))
 	}
 	if l.t.Skipped() {
 		t.SkipNow()
@@ -73,7 +73,7 @@ func Simulate(t *testing.T, seed uint64, test func(t *testing.T, lan *LAN)) {
 // play runs the test within the bubble.
 func (l *LAN) play(t *testing.T, test func(*testing.T, *LAN)) {
 	l.t = t
-	l.story.began = time.Now()
+	l.faultLog.began = time.Now()
 	l.watchdog.start()
 	t.Cleanup(l.checkLeaks) // it runs after the cleanups of the test
 	defer l.stopAll()
@@ -108,7 +108,7 @@ func (l *LAN) stopAll() {
 
 // checkLeaks fails the test if any goroutines remain after a grace period.
 func (l *LAN) checkLeaks() {
-	time.Sleep(stopTime)
+	time.Sleep(stopTimeout)
 	synctest.Wait()
 	var left []goroutine
 	for _, g := range l.watchdog.goroutines() {
@@ -119,6 +119,6 @@ func (l *LAN) checkLeaks() {
 	if len(left) > 0 {
 		l.leaked.Store(true)
 		l.t.Errorf("goroutines have leaked: they are still running %v after all programs have exited. "+
-			"Close each node and its layers, and stop goroutines when the context is done.\n%s", stopTime, describe(left))
+			"Close each node and its layers, and stop goroutines when the context is done.\n%s", stopTimeout, describe(left))
 	}
 }

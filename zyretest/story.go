@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// story is the log of faults that is printed when a test fails.
-type story struct {
+// faultLog is the log of faults that is printed when a test fails.
+type faultLog struct {
 	began time.Time
 
 	mu    sync.Mutex
@@ -18,16 +18,16 @@ type story struct {
 }
 
 // now returns the virtual time since the beginning.
-func (s *story) now() string { return fmt.Sprintf("%.3f s", time.Since(s.began).Seconds()) }
+func (s *faultLog) now() string { return fmt.Sprintf("%.3f s", time.Since(s.began).Seconds()) }
 
-func (s *story) add(text string) {
+func (s *faultLog) add(text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lines = append(s.lines, fmt.Sprintf("%12s  %s", s.now(), text))
 }
 
 // report returns the faults, and the command that repeats the test with the given name.
-func (s *story) report(seed uint64, test string) string {
+func (s *faultLog) report(seed uint64, test string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	const shown = 60

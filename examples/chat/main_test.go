@@ -37,7 +37,7 @@ func TestChatOfTwo(t *testing.T) {
 	}
 }
 
-// user is a chat with a person in front of it.
+// user is a running chat whose input and output the test controls.
 type user struct {
 	t     *testing.T
 	name  string

@@ -35,7 +35,7 @@ func TestLobbyOfTwo(t *testing.T) {
 	ann.leaves()
 }
 
-// guest is a lobby with a person in front of it.
+// guest is a running lobby whose input and output the test controls.
 type guest struct {
 	t     *testing.T
 	keys  *io.PipeWriter

@@ -79,7 +79,7 @@ func TestTheBoardMergesAfterAPartition(t *testing.T) {
 	})
 }
 
-func TestEverybodyIsBackAfterChaos(t *testing.T) {
+func TestAllNodesRecoverAfterChaos(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		laptops := []*laptop{addLaptop(lan, "ann"), addLaptop(lan, "bob"), addLaptop(lan, "cy")}
 		lan.Chaos(time.Hour, zyretest.AllFaults)

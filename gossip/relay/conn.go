@@ -23,10 +23,10 @@ type relayConn struct {
 	link gossip.Link
 
 	// Guarded by r.mu.
-	conn    *link.Conn         // nil during the dial
-	cancel  context.CancelFunc // ends the dial; nil if accepted
-	closed  bool               // the engine no longer needs the link
-	touched bool               // in r.flush
+	conn       *link.Conn         // nil during the dial
+	cancel     context.CancelFunc // ends the dial; nil if accepted
+	closed     bool               // the engine no longer needs the link
+	needsFlush bool               // in r.flush
 
 	msgs []gossip.Msg // used only by Receive, to avoid allocations
 }

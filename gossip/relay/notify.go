@@ -10,7 +10,7 @@ import (
 // maxNotes is how many notes wait for the Handler. The oldest are dropped.
 const maxNotes = 64
 
-// notices has the pending calls of the Handler.
+// notices holds the pending calls of the Handler.
 type notices struct {
 	finds  []gossip.Find
 	at     map[zre.ID]int // index of each node in finds, which only has the last find about it
@@ -39,10 +39,10 @@ func (n *notices) note(note *gossip.Note) {
 	n.notes = append(n.notes, *note)
 }
 
-// touch marks w to be flushed when mu is unlocked.
-func (r *Relay) touch(w *relayConn) {
-	if !w.touched {
-		w.touched = true
+// markForFlush marks w to be flushed when mu is unlocked.
+func (r *Relay) markForFlush(w *relayConn) {
+	if !w.needsFlush {
+		w.needsFlush = true
 		r.toFlush = append(r.toFlush, w)
 	}
 }
@@ -56,7 +56,7 @@ func (r *Relay) unlock() {
 	flush := r.toFlush
 	r.toFlush = nil
 	for _, w := range flush {
-		w.touched = false
+		w.needsFlush = false
 	}
 	r.mu.Unlock()
 	for _, w := range flush {

@@ -173,7 +173,7 @@ func (r *Relay) perform(now mono.Time) {
 		if w := r.conns[s.Link]; w != nil && w.conn != nil && !w.closed {
 			r.frame = s.Msg.Append(r.frame[:0])
 			w.conn.Queue(r.frame, nil)
-			r.touch(w)
+			r.markForFlush(w)
 		}
 	}
 	for i := range fx.Finds {

@@ -146,20 +146,20 @@ func TestSeveralHubs(t *testing.T) {
 	b.await(0xA, false)
 }
 
-// rude is a leaf that sends any frames, and counts those that it receives.
-type rude struct {
+// rawLeaf is a leaf that sends any frames, and counts those that it receives.
+type rawLeaf struct {
 	got    chan []byte
 	closed chan error
 }
 
-func (d *rude) Receive(_ *link.Conn, b *link.Batch) {
+func (d *rawLeaf) Receive(_ *link.Conn, b *link.Batch) {
 	b.Keep()
 	for i := range b.Len() {
 		d.got <- b.Message(i)[0]
 	}
 }
-func (d *rude) Wrote(*link.Conn, int, int)     {}
-func (d *rude) Closed(_ *link.Conn, err error) { d.closed <- err }
+func (d *rawLeaf) Wrote(*link.Conn, int, int)     {}
+func (d *rawLeaf) Closed(_ *link.Conn, err error) { d.closed <- err }
 
 func TestFramesThatAreNoMessagesDoNoHarm(t *testing.T) {
 	h, at := hub(t, "127.0.0.1:0")
@@ -170,7 +170,7 @@ func TestFramesThatAreNoMessagesDoNoHarm(t *testing.T) {
 	if _, err := zre.ParseIdentity(c.PeerIdentity()); err != nil {
 		t.Errorf("our hub announces %x: %v", c.PeerIdentity(), err)
 	}
-	d := &rude{got: make(chan []byte, 16), closed: make(chan error, 1)}
+	d := &rawLeaf{got: make(chan []byte, 16), closed: make(chan error, 1)}
 	c.Start(d)
 	for _, frames := range [][]string{
 		{"\xaa\xa0\x02\x02"}, {"\xaa\xa1\x01\x01"}, {"\xaa\xa0\x06\x01"}, {"\xaa\xa0"}, {""},

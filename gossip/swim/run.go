@@ -24,7 +24,7 @@ type timers struct {
 func (s *swim) run() {
 	defer close(s.done)
 	now := time.Now()
-	p := &timers{joinAt: now, backoff: firstRetry, repeatAt: now.Add(repeatEvery)}
+	p := &timers{joinAt: now, backoff: firstRetry, repeatAt: now.Add(repeatInterval)}
 	s.mu.Lock()
 	if s.list != nil {
 		p.local = s.self.Local
@@ -65,7 +65,7 @@ func (s *swim) step(p *timers, now time.Time) time.Duration {
 		s.join(p)
 	}
 	if !now.Before(p.repeatAt) {
-		p.repeatAt = time.Now().Add(repeatEvery)
+		p.repeatAt = time.Now().Add(repeatInterval)
 		s.repeatMembers()
 	}
 	next := earlier(p.joinAt, p.repeatAt)
@@ -126,7 +126,7 @@ func (s *swim) join(p *timers) {
 		p.joinAt = time.Now().Add(idleRetry)
 		return
 	}
-	s.askSeeds(list)
+	s.joinSeeds(list)
 	gap := idleRetry
 	if now := time.Now(); s.Members() < 2 || now.Before(p.urgent) {
 		gap, p.backoff = p.backoff, min(2*p.backoff, lastRetry)

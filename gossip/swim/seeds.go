@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	lookupTimeout = 5 * time.Second // time to resolve a name
-	maxAddresses  = 8               // number of addresses of a name that are tried
-	maxAsked      = 8               // number of seeds tried at a time
+	lookupTimeout      = 5 * time.Second // time to resolve a name
+	maxAddresses       = 8               // number of addresses of a name that are tried
+	maxConcurrentSeeds = 8               // number of seeds tried at a time
 )
 
 // seed is one of SwimConfig.Seeds, with its state.
@@ -58,24 +58,24 @@ func (s *swim) Seeds() []zyre.SeedReport {
 	return list
 }
 
-// askSeeds joins through all seeds at the same time, so that an unresponsive seed does
+// joinSeeds joins through all seeds at the same time, so that an unresponsive seed does
 // not delay the others. It returns when each has answered or failed.
-func (s *swim) askSeeds(list *memberlist.Memberlist) {
+func (s *swim) joinSeeds(list *memberlist.Memberlist) {
 	var asked sync.WaitGroup
-	room := make(chan struct{}, maxAsked)
+	room := make(chan struct{}, maxConcurrentSeeds)
 	for _, d := range s.seeds {
 		room <- struct{}{}
 		asked.Go(func() {
 			defer func() { <-room }()
-			s.answered(d, s.askSeed(list, d))
+			s.answered(d, s.joinSeed(list, d))
 		})
 	}
 	asked.Wait()
 }
 
-// askSeed joins through one seed. It resolves the name itself, because memberlist's lookup cannot be
+// joinSeed joins through one seed. It resolves the name itself, because memberlist's lookup cannot be
 // canceled.
-func (s *swim) askSeed(list *memberlist.Memberlist, d *seed) error {
+func (s *swim) joinSeed(list *memberlist.Memberlist, d *seed) error {
 	addrs, err := s.lookup(d.host)
 	if err != nil {
 		return err

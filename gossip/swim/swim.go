@@ -36,8 +36,8 @@ const (
 	lastRetry    = 5 * time.Second
 	idleRetry    = 30 * time.Second
 	rejoinWindow = 5 * time.Minute
-	// repeatEvery is the interval at which all members are reported to the node again.
-	repeatEvery = time.Minute
+	// repeatInterval is the interval at which all members are reported to the node again.
+	repeatInterval = time.Minute
 
 	leaveTimeout  = 500 * time.Millisecond // timeout for announcing a leave
 	updateTimeout = time.Second            // timeout for announcing other changes

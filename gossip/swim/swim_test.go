@@ -96,7 +96,7 @@ func TestMembersConnectThroughSeeds(t *testing.T) {
 }
 
 // Two nodes with one ID report it, and so does their peer.
-func TestTwoMembersWithOneIDAreTold(t *testing.T) {
+func TestDuplicateMemberIDIsReported(t *testing.T) {
 	t.Parallel()
 	one := start(t, zyre.Config{}, zyre.SwimConfig{})
 	seed, id := zyre.SwimConfig{Seeds: []string{one.SwimAddr()}}, zyre.ID{1, 2}

@@ -32,7 +32,7 @@ func votingCandidates(t *testing.T, hosts []*servicetest.Host) (leases []*lease.
 }
 
 // Each candidate reaches its own voter first, which splits the votes most often.
-func TestFarCandidatesTakeTurns(t *testing.T) {
+func TestHighLatencyCandidatesTakeTurns(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		link := zyretest.Link{Delay: 500 * time.Millisecond, Jitter: 50 * time.Millisecond}
 		hosts := servicetest.AddLinked(lan, link, "ann", "bob", "cyd", "dan", "eve")

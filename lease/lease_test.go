@@ -52,7 +52,7 @@ func open(t *testing.T, m *service.Mesh, ids []zyre.ID) *lease.Lease {
 	return l
 }
 
-func TestOneAfterTheOther(t *testing.T) {
+func TestHoldersTakeTurns(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	ids, m := voters(t, zyretest.Mesh(t, 4))
@@ -84,7 +84,7 @@ func TestOneAfterTheOther(t *testing.T) {
 	}
 }
 
-func TestLostMajorityEndsTheTerm(t *testing.T) {
+func TestLostQuorumEndsTheTerm(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	nodes := zyretest.Mesh(t, 4)
@@ -135,8 +135,8 @@ func TestVoterFiles(t *testing.T) {
 	}
 }
 
-// TestAVoterRemembers restarts a voter. It must remember the epoch that it has granted.
-func TestAVoterRemembers(t *testing.T) {
+// TestVoterKeepsItsEpochAfterARestart restarts a voter. It must remember the epoch that it has granted.
+func TestVoterKeepsItsEpochAfterARestart(t *testing.T) {
 	t.Parallel()
 	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	path := filepath.Join(t.TempDir(), "x.lease")

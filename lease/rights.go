@@ -51,7 +51,7 @@ func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result)
 	if !policy.HasRules() || result.Outcome != machine.Replied {
 		return result
 	}
-	limit := c.seatsOfEach(policy)
+	limit := c.seatsPerMember(policy)
 	if !c.seats.Take(bootclock.Mono(), machine.Key(key), voter, limit) {
 		m, _ := policy.Member(key)
 		text := fmt.Sprintf("%s counts as only %d of the voters: run each voter as a different member, or let fewer members vote", m, limit)
@@ -60,8 +60,8 @@ func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result)
 	return result
 }
 
-// seatsOfEach returns the maximum number of voters that count per member. The caller must hold mu.
-func (c *candidate) seatsOfEach(policy *access.Policy) int {
+// seatsPerMember returns the maximum number of voters that count per member. The caller must hold mu.
+func (c *candidate) seatsPerMember(policy *access.Policy) int {
 	if c.counted != policy {
 		c.counted = policy
 		c.mayVote = policy.CountAllowed(access.Vote, c.name)

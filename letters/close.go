@@ -140,9 +140,9 @@ func (b *Box) closeServices() error {
 	return errors.Join(errs...)
 }
 
-// keep registers a service for Close to stop. It reports false if Close has already begun. The caller
-// must hold mu.
-func (b *Box) keep(s *service.Service) bool {
+// registerService registers a service for Close to stop. It reports false if Close has already
+// begun. The caller must hold mu.
+func (b *Box) registerService(s *service.Service) bool {
 	if !b.closing {
 		b.services = append(b.services, s)
 	}

@@ -97,8 +97,8 @@ func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 // refused converts a permission error into the form that it has in a response.
 func refused(refusal error) error { return service.Fail(servicerules.Code, refusal.Error()) }
 
-// whyBarred explains why a peer that offers a letter's service may not receive the letter.
-func (b *Box) whyBarred(r box.Report) string {
+// denialReason explains why a peer that offers a letter's service may not receive the letter.
+func (b *Box) denialReason(r box.Report) string {
 	policy := b.guard.Policy()
 	key := b.guard.Key(r.Peer)
 	if !policy.Allows(key, access.Serve, r.Service) {

@@ -46,8 +46,8 @@ type Delivery struct {
 }
 
 var (
-	errHandlerEnded = errors.New("the handler of this letter has already returned")
-	errOwed         = service.Fail(box.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
+	errHandlerEnded   = errors.New("the handler of this letter has already returned")
+	errReceiptUnsaved = service.Fail(box.CodeInDoubt, "the letter was handled, but the receiver cannot write the receipt to its box yet")
 )
 
 // errNoStorage is the response when the handler is not called because the box is unusable.
@@ -116,7 +116,7 @@ func (b *Box) Receive(name string, h Handler) error {
 	}
 	kept := false
 	b.do(func(now mono.Time) {
-		kept = b.keep(s)
+		kept = b.registerService(s)
 		b.engine.Joined(now, b.mesh.Node().ID(), name)
 	})
 	if !kept {
@@ -125,18 +125,18 @@ func (b *Box) Receive(name string, h Handler) error {
 	return nil
 }
 
-// takeTurn waits until no other letter of the lane is being handled.
-func (b *Box) takeTurn(ctx context.Context, lane string) (done func(), err error) {
+// lockLane waits until no other letter of the lane is being handled.
+func (b *Box) lockLane(ctx context.Context, lane string) (done func(), err error) {
 	for {
 		b.mu.Lock()
-		busy := b.turns[lane]
+		busy := b.busyLanes[lane]
 		if busy == nil {
 			ended := make(chan struct{})
-			b.turns[lane] = ended
+			b.busyLanes[lane] = ended
 			b.mu.Unlock()
 			return func() {
 				b.mu.Lock()
-				delete(b.turns, lane)
+				delete(b.busyLanes, lane)
 				b.mu.Unlock()
 				close(ended)
 			}, nil
@@ -161,14 +161,14 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	defer cancel()
 	defer context.AfterFunc(b.handling, cancel)()
 	scope := servicerules.Scope(b.guard.Policy(), r.CallerKey)
-	done, err := b.takeTurn(ctx, lane+scope)
+	done, err := b.lockLane(ctx, lane+scope)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
 	last, err := b.lastReceipt(lane, scope, number)
 	if err == nil {
-		err = b.readmit(r)
+		err = b.recheckPermission(r)
 	}
 	if err != nil {
 		return nil, err
@@ -207,9 +207,9 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	return box.Reply(answer)
 }
 
-// readmit rechecks a letter's permissions after it has waited for its turn. The error is sent to the
-// sender.
-func (b *Box) readmit(r *service.Request) error {
+// recheckPermission rechecks a letter's permissions after it has waited for its turn. The error is
+// sent to the sender.
+func (b *Box) recheckPermission(r *service.Request) error {
 	if b.guard.Key(r.Caller) != r.CallerKey {
 		return service.ErrBusy // The sender has left, and the handler could mistake another peer for it.
 	}
@@ -239,7 +239,7 @@ func (b *Box) readReceipt(lane string) (box.Receipt, error) {
 	owes := b.engine.Owes(lane)
 	b.mu.Unlock()
 	if owes {
-		return box.Receipt{}, errOwed
+		return box.Receipt{}, errReceiptUnsaved
 	}
 	var last boxfile.Receipt
 	err := b.file.CheckPath()
@@ -303,7 +303,7 @@ func (b *Box) acknowledge(held *boxfile.Held, last box.Receipt, number int64, an
 	}
 	if err := b.file.Commit(context.Background(), put); err != nil {
 		b.do(func(mono.Time) { b.engine.ReceiptFailed(receipt) })
-		return errOwed
+		return errReceiptUnsaved
 	}
 	return nil
 }

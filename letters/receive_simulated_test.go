@@ -150,7 +150,7 @@ func TestNoMethodWaitsForItsOwnHandler(t *testing.T) {
 				return <-result
 			}
 			errs[3] = elsewhere(ctx)
-			errs[4] = elsewhere(context.Background()) // Nothing shows who waits for this one.
+			errs[4] = elsewhere(context.Background()) // Neither its goroutine nor its context identifies the handler.
 			for i, err := range errs {
 				if err == nil || !strings.Contains(err.Error(), "Begin") {
 					t.Errorf("call %d: %v", i, err)

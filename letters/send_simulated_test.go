@@ -161,7 +161,7 @@ func TestStuckLargeLettersBlockOthersOnlyAtTheByteCap(t *testing.T) {
 	})
 }
 
-func TestAHandlerHasAnHour(t *testing.T) {
+func TestHandlerTimesOutAfterAnHour(t *testing.T) {
 	simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 		var runs atomic.Int32
 		bob.handles("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {

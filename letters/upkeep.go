@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 )
 
-// look polls the file and the wall clock, and passes both to the engine.
-func (b *Box) look() {
+// poll polls the file and the wall clock, and passes both to the engine.
+func (b *Box) poll() {
 	view, err := b.file.View()
 	b.log.fileError(err)
 	b.do(func(now mono.Time) {
@@ -26,14 +26,14 @@ func (b *Box) viewNow(v boxfile.View) box.View {
 	return box.View{Newest: v.Newest, Added: v.Added, Cancels: v.Cancels, Due: v.Due, Wall: b.wall().UnixMilli()}
 }
 
-// written is the result of a chore's transaction.
-type written struct {
+// choreResult is the result of a chore's transaction.
+type choreResult struct {
 	newest  int64
 	redated int
 	expired []boxfile.Ended
 }
 
-// doChore performs a chore, and reports its result to the engine.
+// doChore performs a maintenance task (a chore), and reports its result to the engine.
 func (b *Box) doChore(c *box.Chore) {
 	w, err := b.write(c)
 	done := box.Done{Written: err == nil, Newest: w.newest, Expired: len(w.expired)}
@@ -62,8 +62,8 @@ func (b *Box) ended(l boxfile.Ended) {
 }
 
 // write performs the transaction of a chore, and logs what it has done.
-func (b *Box) write(c *box.Chore) (written, error) {
-	var w written
+func (b *Box) write(c *box.Chore) (choreResult, error) {
+	var w choreResult
 	if !c.Writes() {
 		return w, nil
 	}
@@ -75,7 +75,7 @@ func (b *Box) write(c *box.Chore) (written, error) {
 		return err
 	})
 	if err != nil {
-		return written{}, err
+		return choreResult{}, err
 	}
 	if c.Jump != 0 {
 		b.log.Info("the clock has jumped: letters keep their remaining lifetime", "by", time.Duration(c.Jump)*time.Millisecond)
@@ -112,7 +112,7 @@ func store(tx *boxfile.Tx, c *box.Chore) error {
 }
 
 // age performs the steps of a chore that adjust timestamps, and expire or delete letters.
-func (b *Box) age(tx *boxfile.Tx, c *box.Chore) (w written, err error) {
+func (b *Box) age(tx *boxfile.Tx, c *box.Chore) (w choreResult, err error) {
 	if c.Jump != 0 {
 		w.newest, err = tx.Shift(c.Wall, c.Jump, c.Known)
 	}

@@ -23,17 +23,17 @@ func (x *exchanger) checkDir() error {
 	return err
 }
 
-// takeTexts verifies the rosters that peers have sent, and applies those that are newer.
-func (x *exchanger) takeTexts() {
+// applyReceived verifies the rosters that peers have sent, and applies those that are newer.
+func (x *exchanger) applyReceived() {
 	x.mu.Lock()
-	texts := x.texts
-	x.texts = nil
+	texts := x.received
+	x.received = nil
 	x.mu.Unlock()
 	for _, a := range texts {
 		r, err := rosterfile.Parse(a.text)
 		taken := false
 		if err == nil {
-			taken, err = x.take(r)
+			taken, err = x.adopt(r)
 		}
 		if err != nil {
 			x.warn("a peer sent an invalid roster", "peer", x.memberOf(a.from), "error", err)
@@ -60,7 +60,7 @@ func (x *exchanger) apply() error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if r.Serial == x.current.Serial {
-		x.warnConflict("folder", string(x.folder))
+		x.warnConflict("folder", string(x.dir))
 	}
 	if back, gone := r.Undoes(x.current); back != nil || gone != nil {
 		x.warnLocked("the new roster undoes earlier changes, because the owner based it on an outdated one: check zyre roster list", "back", back, "gone", gone)
@@ -88,11 +88,11 @@ func (x *exchanger) saveOrWarn() error {
 // later invitation from replacing a member whose own confirmation was lost.
 func (x *exchanger) confirmConnected() {
 	x.mu.Lock()
-	met := x.met
-	x.met = nil
+	met := x.connected
+	x.connected = nil
 	x.mu.Unlock()
 	for _, key := range met {
-		if err := x.folder.Confirm(key); err != nil {
+		if err := x.dir.Confirm(key); err != nil {
 			x.warn("an invitation cannot be marked as confirmed", "error", err)
 		}
 	}

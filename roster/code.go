@@ -26,7 +26,7 @@ func newCode() (code, secret string) {
 	rand.Read(random) // never fails
 	secret = encode(random)
 	var groups []string
-	for rest := secret + checkOf(secret); rest != ""; rest = rest[groupChars:] {
+	for rest := secret + checksumOf(secret); rest != ""; rest = rest[groupChars:] {
 		groups = append(groups, rest[:groupChars])
 	}
 	return strings.Join(groups, "-"), secret
@@ -41,7 +41,7 @@ func encode(data []byte) string {
 	return string(text)
 }
 
-func checkOf(secret string) string {
+func checksumOf(secret string) string {
 	sum := sha256.Sum256([]byte(secret))
 	return encode(sum[:checkChars])
 }
@@ -69,7 +69,7 @@ func parseCode(code string) (secret string, err error) {
 		return "", fmt.Errorf("%w: it has %d letters and digits instead of %d", ErrCode, len(clean), secretChars+checkChars)
 	}
 	secret = clean[:secretChars]
-	if checkOf(secret) != clean[secretChars:] {
+	if checksumOf(secret) != clean[secretChars:] {
 		return "", fmt.Errorf("%w: compare it with the code shown on the owner's host", ErrCode)
 	}
 	return secret, nil

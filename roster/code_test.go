@@ -8,7 +8,7 @@ import (
 
 func TestCodesAsPeopleTypeThem(t *testing.T) {
 	const secret = "01ABCDEFGHJKMNPQRSTV"
-	code := secret + checkOf(secret)
+	code := secret + checksumOf(secret)
 	for _, typed := range []string{
 		code, strings.ToLower(code), " oI" + code[2:] + "\r\n", "Ol-" + code[2:8] + "\u2013" + code[8:12] + "\u00a0" + code[12:], "\u201c" + code + "\u201d",
 	} {

@@ -55,8 +55,8 @@ func addEndpoints(endpoints []string, inbox netip.AddrPort, interfaces []netif.I
 
 // dialNewcomers makes codeNode dial those of peers that are not members yet. So an inviter that
 // accepts no connections can still reach the device.
-func dialNewcomers(codeNode *zyre.Node, peers []string, folder rosterfile.Dir, name string) error {
-	r, err := folder.Load()
+func dialNewcomers(codeNode *zyre.Node, peers []string, dir rosterfile.Dir, name string) error {
+	r, err := dir.Load()
 	if err != nil {
 		return err
 	}

@@ -33,19 +33,19 @@ type exchanger struct {
 	senders   sync.WaitGroup
 
 	// mu guards the fields below. It is locked after the node's lock.
-	mu       sync.Mutex
-	engine   *exchange.Engine
-	current  *rosterfile.Roster // the roster last reported to the engine
-	inMemory bool               // current could not be saved
-	met      []curve.Key        // keys that have connected since the last confirmConnected
-	texts    []arrival          // at most one for each request
-	outboxes map[zyre.ID]*outbox
-	changed  chan struct{} // closed and replaced after each input
-	warnings loglimit.Limiter[string]
+	mu        sync.Mutex
+	engine    *exchange.Engine
+	current   *rosterfile.Roster // the roster last reported to the engine
+	inMemory  bool               // current could not be saved
+	connected []curve.Key        // keys that have connected since the last confirmConnected
+	received  []receivedRoster   // at most one for each request
+	outboxes  map[zyre.ID]*outbox
+	changed   chan struct{} // closed and replaced after each input
+	warnings  loglimit.Limiter[string]
 }
 
-// arrival is a roster received from a peer, and not yet verified.
-type arrival struct {
+// receivedRoster is a roster received from a peer, and not yet verified.
+type receivedRoster struct {
 	from zyre.ID
 	text []byte
 }
@@ -90,8 +90,8 @@ func (x *exchanger) observe(ev *zyre.Event) {
 	defer x.mu.Unlock()
 	switch {
 	case ev.Kind == zyre.Enter && ev.Headers[access.RosterHeader] != "":
-		if key := x.guard.Key(ev.Peer); !slices.Contains(x.met, key) {
-			x.met = append(x.met, key)
+		if key := x.guard.Key(ev.Peer); !slices.Contains(x.connected, key) {
+			x.connected = append(x.connected, key)
 		}
 		x.perform(x.engine.Entered(x.clock.Now(), ev.Peer, x.guard.Key(ev.Peer)))
 	case ev.Kind == zyre.Exit:
@@ -121,7 +121,7 @@ func (x *exchanger) receive(ev *zyre.Event) {
 		if len(body) > rosterfile.MaxSize {
 			body = nil // rejected later, like any other invalid roster
 		}
-		x.texts = append(x.texts, arrival{ev.Peer, body})
+		x.received = append(x.received, receivedRoster{ev.Peer, body})
 		x.perform(exchange.Effects{})
 	}
 }
@@ -157,7 +157,7 @@ func (x *exchanger) run(stop <-chan struct{}) {
 	for {
 		select {
 		case <-stop:
-			x.takeTexts() // so that a short-lived command leaves its directory up to date
+			x.applyReceived() // so that a short-lived command leaves its directory up to date
 			x.confirmConnected()
 			return
 		case <-x.wake:
@@ -167,7 +167,7 @@ func (x *exchanger) run(stop <-chan struct{}) {
 		case result := <-x.dirChecks:
 			result <- x.checkDir()
 		}
-		x.takeTexts()
+		x.applyReceived()
 		x.confirmConnected()
 		x.tick()
 		x.mu.Lock()

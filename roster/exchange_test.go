@@ -48,14 +48,14 @@ func TestAnOutboxSendsEachMessageOnce(t *testing.T) {
 	}
 }
 
-func TestMessagesOfAnotherFormAreIgnored(t *testing.T) {
+func TestMalformedMessagesAreIgnored(t *testing.T) {
 	x := new(exchanger) // without an engine, which a message must therefore not reach
 	x.receive(&zyre.Event{Kind: zyre.Shout, Frames: [][]byte{[]byte(exchange.Want), nil}})
 	x.receive(&zyre.Event{Kind: zyre.Whisper, Frames: [][]byte{[]byte(exchange.Want)}})
 	x.receive(&zyre.Event{Kind: zyre.Whisper, Frames: [][]byte{[]byte(exchange.Have), []byte("short")}})
 	x.observe(&zyre.Event{Kind: zyre.Enter})
-	if len(x.outboxes)+len(x.met) != 0 {
-		t.Errorf("outboxes %v, met %v", x.outboxes, x.met)
+	if len(x.outboxes)+len(x.connected) != 0 {
+		t.Errorf("outboxes %v, met %v", x.outboxes, x.connected)
 	}
 }
 

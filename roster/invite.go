@@ -19,11 +19,11 @@ import (
 const (
 	// InviteTime is the maximum time for which an invitation code is valid.
 	InviteTime = 10 * time.Minute
-	// spreadTime is how long an invitation waits for unresponsive members, both before and after
-	// signing. They receive the roster later.
-	spreadTime = 1500 * time.Millisecond
-	// closeTime is the timeout for shutting down an invitation's nodes.
-	closeTime = 3 * time.Second
+	// propagationTimeout is how long an invitation waits for unresponsive members, both before and
+	// after signing. They receive the roster later.
+	propagationTimeout = 1500 * time.Millisecond
+	// closeTimeout is the timeout for shutting down an invitation's nodes.
+	closeTimeout = 3 * time.Second
 )
 
 // The service of an invitation, and the two requests of a newcomer.
@@ -62,8 +62,8 @@ type Invitation struct {
 // device was added to the roster but never confirmed that it had joined, Invite returns an error that
 // says so. You can then invite the same name again.
 func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, roles []string, show func(Invitation)) (members []string, err error) {
-	in := &inviter{folder: rosterfile.Dir(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
-	replaces, err := in.folder.CheckInvitation(name, roles)
+	in := &inviter{dir: rosterfile.Dir(ownerDir), name: name, roles: roles, joined: make(chan struct{}, 1)}
+	replaces, err := in.dir.CheckInvitation(name, roles)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 	if _, err := mesh.Serve(joinService, in.handle, service.Parallel(1)); err != nil {
 		return nil, err
 	}
-	if err := dialNewcomers(codeNode, cfg.Peers, in.folder, name); err != nil {
+	if err := dialNewcomers(codeNode, cfg.Peers, in.dir, name); err != nil {
 		return nil, err
 	}
 	invitation := Invitation{Code: code, Replaces: replaces}
@@ -97,7 +97,7 @@ func Invite(ctx context.Context, ownerDir string, cfg zyre.Config, name string, 
 
 // inviter holds the state of one invitation.
 type inviter struct {
-	folder    rosterfile.Dir
+	dir       rosterfile.Dir
 	name      string
 	roles     []string
 	node      *zyre.Node    // the owner's node
@@ -125,7 +125,7 @@ func (in *inviter) handle(ctx context.Context, r *service.Request) ([]byte, erro
 		}
 	}
 	in.sync(ctx)
-	newest, err := in.folder.Load()
+	newest, err := in.dir.Load()
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +140,7 @@ func (in *inviter) admit(ctx context.Context, key curve.Key) error {
 		return ctx.Err()
 	}
 	in.sync(ctx)
-	_, err := in.folder.Admit(key, in.name, in.roles)
+	_, err := in.dir.Admit(key, in.name, in.roles)
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.failure = err
@@ -153,7 +153,7 @@ func (in *inviter) admit(ctx context.Context, key curve.Key) error {
 }
 
 func (in *inviter) sync(ctx context.Context) []string {
-	ctx, cancel := context.WithTimeout(ctx, spreadTime)
+	ctx, cancel := context.WithTimeout(ctx, propagationTimeout)
 	defer cancel()
 	members, _ := Sync(ctx, in.node) // the result omits unresponsive members, and signing reports a full disk
 	return members
@@ -201,7 +201,7 @@ func (in *inviter) await(ctx context.Context, withdraw func()) ([]string, error)
 	}
 	members := append(in.sync(context.WithoutCancel(ctx)), in.name)
 	slices.Sort(members)
-	return slices.Compact(members), in.folder.Confirm(device)
+	return slices.Compact(members), in.dir.Confirm(device)
 }
 
 // startOwner starts the owner's node alongside the node for the code, which already uses cfg.Listen.

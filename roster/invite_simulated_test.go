@@ -40,10 +40,10 @@ func invite(lan *zyretest.LAN, mesh *rostertest.Mesh, host string, cfg zyre.Conf
 }
 
 // join adds a host that joins with a directory of mesh.
-func join(lan *zyretest.LAN, mesh *rostertest.Mesh, host, folder, code string, cfg zyre.Config) <-chan error {
+func join(lan *zyretest.LAN, mesh *rostertest.Mesh, host, dir, code string, cfg zyre.Config) <-chan error {
 	done := make(chan error, 1)
 	lan.Host(host, func(ctx context.Context, _ string) error {
-		_, err := roster.Join(ctx, mesh.Dir(folder), code, cfg)
+		_, err := roster.Join(ctx, mesh.Dir(dir), code, cfg)
 		done <- err
 		return nil
 	})
@@ -63,8 +63,8 @@ func TestOneCodeAdmitsOneDevice(t *testing.T) {
 		if winner < 0 || !errors.Is(errs[1-winner], roster.ErrNoInvitation) {
 			t.Fatalf("the devices get %v", errs)
 		}
-		folder := []string{"a", "b"}[winner]
-		list, err := roster.Read(mesh.Dir(folder))
+		dir := []string{"a", "b"}[winner]
+		list, err := roster.Read(mesh.Dir(dir))
 		must(t, err)
 		if list.Self != "s1" || len(list.Members) != 3 || !slices.Equal(in.members, []string{"gw", "owner", "s1"}) {
 			t.Errorf("the device has %+v, and the members %q have it", list, in.members)
@@ -72,7 +72,7 @@ func TestOneCodeAdmitsOneDevice(t *testing.T) {
 		if err := <-join(lan, mesh, "late", "late", in.Code, zyre.Config{}); !errors.Is(err, roster.ErrNoInvitation) {
 			t.Errorf("a used code gives %v", err)
 		}
-		if err := <-join(lan, mesh, "again", folder, in.Code, zyre.Config{}); !errors.Is(err, fs.ErrExist) {
+		if err := <-join(lan, mesh, "again", dir, in.Code, zyre.Config{}); !errors.Is(err, fs.ErrExist) {
 			t.Errorf("a second join gives %v", err)
 		}
 		if err := <-invite(lan, mesh, "owner2", zyre.Config{}).done; err == nil {

@@ -33,8 +33,8 @@ func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity
 	if err != nil {
 		return zyre.Identity{}, err
 	}
-	folder := rosterfile.Dir(dir)
-	cert, err := folder.Prepare()
+	memberDir := rosterfile.Dir(dir)
+	cert, err := memberDir.Prepare()
 	if err != nil {
 		return zyre.Identity{}, err
 	}
@@ -56,11 +56,11 @@ func Join(ctx context.Context, dir, code string, cfg zyre.Config) (zyre.Identity
 	if !listed {
 		return zyre.Identity{}, errors.New("the owner has already removed this device")
 	}
-	if err := folder.Enter(r); err != nil {
+	if err := memberDir.Enter(r); err != nil {
 		return zyre.Identity{}, fmt.Errorf("the roster cannot be saved: %w; join again while the invitation is still open", err)
 	}
 	// If this is lost, the member's first connection to the owner serves as confirmation.
-	_, _ = mesh.Call(ctx, joinService, []byte(confirm), service.NoWait(), service.Patience(closeTime))
+	_, _ = mesh.Call(ctx, joinService, []byte(confirm), service.NoWait(), service.Patience(closeTimeout))
 	return zyre.Identity(self), nil
 }
 
@@ -114,7 +114,7 @@ func startWithCode(ctx context.Context, cfg zyre.Config, security *zyre.Security
 // closeNode shuts down a node and its layers. The operation's result is already known, so the error is
 // ignored.
 func closeNode(node *zyre.Node) {
-	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
 	_ = node.Shutdown(ctx)
 }

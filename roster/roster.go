@@ -38,13 +38,13 @@ func Start(ctx context.Context, dir string, cfg zyre.Config) (*zyre.Node, error)
 // Security returns the zyre.Config.Security that [Start] would use. It is for packages that start their
 // own node, such as the log collector.
 func Security(dir string) (*zyre.Security, error) {
-	folder := rosterfile.Dir(dir)
-	_, cert, err := folder.Open()
+	memberDir := rosterfile.Dir(dir)
+	_, cert, err := memberDir.Open()
 	if err != nil {
 		return nil, err
 	}
 	security := &zyre.Security{Cert: cert}
-	hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return &exchanger{store: store{folder: folder}} }
+	hooks.Of(security).OpenRoster = func() hooks.Roster[zyre.Node] { return &exchanger{store: store{dir: memberDir}} }
 	return security, nil
 }
 

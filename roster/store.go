@@ -12,7 +12,7 @@ import (
 // store holds the newest roster that a node knows, and keeps its directory at least as new. It is not
 // safe for concurrent use.
 type store struct {
-	folder  rosterfile.Dir
+	dir     rosterfile.Dir
 	newest  *rosterfile.Roster
 	seen    fs.FileInfo // the file that was read last
 	unsaved bool        // the directory's roster is damaged, or older than newest
@@ -22,11 +22,11 @@ var errOtherOwner = errors.New("it belongs to a different owner")
 
 // Reload implements access.Source. It never goes back to an older roster.
 func (s *store) Reload() (*access.Policy, error) {
-	info, err := s.folder.Stat()
+	info, err := s.dir.Stat()
 	if err == nil && s.seen != nil && isSameFile(info, s.seen) {
 		return nil, nil
 	}
-	stored, err := s.folder.Load()
+	stored, err := s.dir.Load()
 	if err != nil {
 		s.unsaved = true
 		return nil, err
@@ -36,7 +36,7 @@ func (s *store) Reload() (*access.Policy, error) {
 		s.newest = stored
 		return stored.Policy, nil
 	}
-	taken, err := s.take(stored)
+	taken, err := s.adopt(stored)
 	s.unsaved = stored.Hash != s.newest.Hash
 	if !taken {
 		return nil, err
@@ -45,14 +45,14 @@ func (s *store) Reload() (*access.Policy, error) {
 }
 
 // AddressBook implements access.Roster. Any goroutine may call it.
-func (s *store) AddressBook() access.AddressBook { return s.folder }
+func (s *store) AddressBook() access.AddressBook { return s.dir }
 
 func isSameFile(a, b fs.FileInfo) bool {
 	return os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
 }
 
-// take makes r the newest roster if it is newer, and reports whether it was.
-func (s *store) take(r *rosterfile.Roster) (bool, error) {
+// adopt makes r the newest roster if it is newer, and reports whether it was.
+func (s *store) adopt(r *rosterfile.Roster) (bool, error) {
 	if !r.Owner.Equal(s.newest.Owner) {
 		return false, errOtherOwner
 	}
@@ -69,7 +69,7 @@ func (s *store) save() error {
 	if !s.unsaved {
 		return nil
 	}
-	err := s.folder.Save(s.newest)
+	err := s.dir.Save(s.newest)
 	s.unsaved = err != nil
 	return err
 }

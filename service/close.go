@@ -17,11 +17,11 @@ const (
 	// closeGrace is the grace period for sending finished responses after the context of Close has
 	// ended.
 	closeGrace = 500 * time.Millisecond
-	// Calls that were in flight when a service closed are rejected for lingerTrips round trips plus
-	// minLinger, up to maxLinger.
-	lingerTrips = 2
-	minLinger   = 10 * time.Millisecond
-	maxLinger   = 4 * time.Second
+	// Calls that were in flight when a service closed are rejected for lingerRoundTrips round trips
+	// plus minLinger, up to maxLinger.
+	lingerRoundTrips = 2
+	minLinger        = 10 * time.Millisecond
+	maxLinger        = 4 * time.Second
 )
 
 // phase is a stage in the lifecycle of a Mesh. It only moves forward.
@@ -43,10 +43,10 @@ type lifecycle struct {
 
 	phase    phase
 	draining []*Service    // closed services that still have calls
-	left     time.Time     // when this node last left the group of a service
+	leftAt   time.Time     // when this node last left the group of a service
 	active   int           // calls of this node
-	cut      bool          // a call was aborted because the context of Close ended
-	changed  chan struct{} // closed when a condition of until may have changed; nil if nobody waits
+	aborted  bool          // a call was aborted because the context of Close ended
+	changed  chan struct{} // closed when a condition of waitUntil may have changed; nil if nobody waits
 }
 
 // Close stops offering the service. Queued and newly arriving calls go to other instances. Close
@@ -73,7 +73,7 @@ func (s *Service) Close(ctx context.Context) error {
 		return err
 	}
 	drained := func() bool { return !slices.Contains(m.draining, s) }
-	if m.until(ctx, drained) && m.flushed(ctx) {
+	if m.waitUntil(ctx, drained) && m.flushed(ctx) {
 		return nil
 	}
 	return ctx.Err()
@@ -92,7 +92,7 @@ func (s *Service) drain() {
 	if len(g.own) == 0 {
 		delete(m.services, g.name)
 		m.engine.Left(m.node.ID(), g.name)
-		m.left = time.Now()
+		m.leftAt = time.Now()
 		ending = append(ending, g.system...)
 	}
 	m.draining = append(m.draining, ending...)
@@ -169,11 +169,11 @@ func (m *Mesh) Close(ctx context.Context) error {
 // shutDown waits for the remaining work of a closed Mesh, and detaches it.
 func (m *Mesh) shutDown() {
 	m.do(func(e *engine.Engine, _ mono.Time) { e.Stop() })
-	m.until(m.sending, func() bool { return len(m.draining) == 0 })
+	m.waitUntil(m.sending, func() bool { return len(m.draining) == 0 })
 	m.mu.Lock()
 	m.phase = phaseClosing
 	m.mu.Unlock()
-	m.until(m.sending, func() bool { return m.active == 0 })
+	m.waitUntil(m.sending, func() bool { return m.active == 0 })
 	m.linger()
 	m.flushed(m.sending)
 	m.detach()
@@ -185,9 +185,9 @@ func (m *Mesh) shutDown() {
 //
 // Callers with a recent go-zyre release acknowledge the change. All others are given a few round trips.
 func (m *Mesh) linger() {
-	trips := minLinger + lingerTrips*peerwait.LongestRTT(m.node)
+	trips := minLinger + lingerRoundTrips*peerwait.LongestRTT(m.node)
 	m.mu.Lock()
-	left := m.left
+	left := m.leftAt
 	m.mu.Unlock()
 	ctx, cancel := context.WithDeadline(m.ctx, left.Add(maxLinger))
 	defer cancel()
@@ -198,7 +198,7 @@ func (m *Mesh) linger() {
 		m.pacer.Sync(now)
 		m.performPacer()
 	})
-	m.until(ctx, m.pacer.Synced)
+	m.waitUntil(ctx, m.pacer.Synced)
 	timer := time.NewTimer(time.Until(left.Add(trips)))
 	defer timer.Stop()
 	select {
@@ -219,7 +219,7 @@ func (m *Mesh) forceClose() (cut bool) {
 	<-m.done
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.cut
+	return m.aborted
 }
 
 // abortScope selects which calls abort fails.
@@ -237,13 +237,13 @@ func (m *Mesh) abort(scope abortScope) {
 		for _, s := range m.draining {
 			failed += e.Abort(s.offer, scope == allCalls)
 		}
-		m.cut = m.cut || failed > 0
+		m.aborted = m.aborted || failed > 0
 	})
 }
 
-// until waits until a condition about calls and services holds, and reports false if ctx is done
+// waitUntil waits until a condition about calls and services holds, and reports false if ctx is done
 // first. It does not wait once nothing can be sent anymore. ready is called with mu held.
-func (m *Mesh) until(ctx context.Context, ready func() bool) bool {
+func (m *Mesh) waitUntil(ctx context.Context, ready func() bool) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for !ready() && m.sending.Err() == nil {
@@ -265,8 +265,8 @@ func (m *Mesh) until(ctx context.Context, ready func() bool) bool {
 	return true
 }
 
-// change wakes the goroutines in until. The caller must hold mu.
-func (m *Mesh) change() {
+// signalChange wakes the goroutines in waitUntil. The caller must hold mu.
+func (m *Mesh) signalChange() {
 	if m.changed != nil {
 		close(m.changed)
 		m.changed = nil

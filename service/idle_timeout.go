@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	// allowanceTrips is how many round trips are added to a timeout.
-	allowanceTrips = 4
-	// A message that is sent in one piece shows no progress, so it is allowed byteTime per byte,
-	// which corresponds to 64 kbit/s. The next message of an answer is assumed to have wholeAnswer
-	// bytes.
-	byteTime    = 125 * time.Microsecond
-	wholeAnswer = 64 << 10
+	// extraRoundTrips is how many round trips are added to a timeout.
+	extraRoundTrips = 4
+	// A message that is sent in one piece shows no progress, so it is allowed timePerByte per byte,
+	// which corresponds to 64 kbit/s. The next message of an answer is assumed to have
+	// assumedAnswerSize bytes.
+	timePerByte       = 125 * time.Microsecond
+	assumedAnswerSize = 64 << 10
 )
 
 // Patience sets an idle timeout: the call fails if its request or response makes no progress for d,
@@ -50,9 +50,9 @@ func (stalledError) Unwrap() error   { return context.DeadlineExceeded }
 
 // watch gives a call a watchdog. The caller must hold mu.
 func (m *Mesh) watch(c call, idleTimeout time.Duration, request int) call {
-	c.dog = &watchdog{idleTimeout: idleTimeout, request: request, since: m.clock.Now()}
-	c.ctx, c.dog.cancel = context.WithCancelCause(c.ctx)
-	c.dog.timer = time.AfterFunc(idleTimeout, func() { m.checkProgress(c) })
+	c.watchdog = &watchdog{idleTimeout: idleTimeout, request: request, since: m.clock.Now()}
+	c.ctx, c.watchdog.cancel = context.WithCancelCause(c.ctx)
+	c.watchdog.timer = time.AfterFunc(idleTimeout, func() { m.checkProgress(c) })
 	return c
 }
 
@@ -68,17 +68,17 @@ func (m *Mesh) checkProgress(c call) {
 		return
 	}
 	moved, rtt, paced := m.pacer.Progress(instance)
-	allowance := allowanceTrips * max(rtt, peer.RTT)
+	allowance := extraRoundTrips * max(rtt, peer.RTT)
 	if remote && !paced {
-		allowance += time.Duration(c.dog.request+wholeAnswer) * byteTime
+		allowance += time.Duration(c.watchdog.request+assumedAnswerSize) * timePerByte
 	}
 	now := m.clock.Now()
-	still := now.Sub(max(moved, c.Moved(), c.dog.since.Min(now)))
-	if still-allowance >= c.dog.idleTimeout {
-		c.dog.cancel(stalledError{c.dog.idleTimeout})
+	still := now.Sub(max(moved, c.Moved(), c.watchdog.since.Min(now)))
+	if still-allowance >= c.watchdog.idleTimeout {
+		c.watchdog.cancel(stalledError{c.watchdog.idleTimeout})
 		return
 	}
-	c.dog.timer.Reset(c.dog.idleTimeout - max(still-allowance, 0))
+	c.watchdog.timer.Reset(c.watchdog.idleTimeout - max(still-allowance, 0))
 }
 
 // roundTrip returns the latest round trip to a peer; zero if none is known.

@@ -27,8 +27,8 @@ type detailKey struct {
 	service string
 }
 
-// detailTime is how long Instances waits for the descriptions of the instances.
-const detailTime = time.Second
+// detailTimeout is how long Instances waits for the descriptions of the instances.
+const detailTimeout = time.Second
 
 // Instances returns the current instances of a service, sorted by node name. It omits instances that
 // the roster's rules do not allow to serve any of its endpoints. It queries new instances for their
@@ -49,7 +49,7 @@ func (m *Mesh) Instances(name string) []Instance {
 			continue
 		}
 		wait.Go(func() {
-			ctx, cancel := context.WithTimeout(m.ctx, detailTime+allowanceTrips*m.roundTrip(in.Peer))
+			ctx, cancel := context.WithTimeout(m.ctx, detailTimeout+extraRoundTrips*m.roundTrip(in.Peer))
 			defer cancel()
 			var said identity
 			answer, err := m.Call(ctx, name+".$ping", nil, To(in.Peer), NoWait())

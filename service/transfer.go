@@ -102,7 +102,7 @@ func (m *Mesh) performPacer() {
 		signal(t.Ref)
 	}
 	if fx.Synced {
-		m.change()
+		m.signalChange()
 	}
 	for _, msg := range fx.Failures {
 		m.engine.Receive(m.clock.Now(), msg.Peer, msg.Data)

@@ -56,7 +56,7 @@ func (m *Mesh) work() {
 			x.finish(nil, &Failure{Code: engine.CodeFailed, Text: errGoexit.Error()})
 		}
 	}()
-	for more := true; more; more = m.rest() {
+	for more := true; more; more = m.awaitWork() {
 		m.starting = false
 		for len(m.begun) > 0 {
 			x := m.begun[0]
@@ -70,9 +70,9 @@ func (m *Mesh) work() {
 	}
 }
 
-// rest waits for more work, and reports whether there is any. The caller must hold mu, which rest
+// awaitWork waits for more work, and reports whether there is any. The caller must hold mu, which rest
 // releases while it waits.
-func (m *Mesh) rest() bool {
+func (m *Mesh) awaitWork() bool {
 	if m.idle >= maxIdle || m.workersStopped {
 		return false
 	}

@@ -114,9 +114,9 @@ func encodePut(entries []*engine.Entry) []byte {
 	return request
 }
 
-// saveElsewhere asks the members that have a file to save an entry. It succeeds if any of them does, or
+// saveOnKeepers asks the members that have a file to save an entry. It succeeds if any of them does, or
 // if there are none.
-func (sm *Map) saveElsewhere(ctx context.Context, keepers []zyre.ID, e *engine.Entry) (err error) {
+func (sm *Map) saveOnKeepers(ctx context.Context, keepers []zyre.ID, e *engine.Entry) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	request := encodePut([]*engine.Entry{e})

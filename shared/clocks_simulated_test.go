@@ -138,7 +138,7 @@ func TestATTLSurvivesARestartWithAnotherClock(t *testing.T) {
 		{0, in1970, true},
 		{in1970, 0, true},
 		{0, -48 * time.Hour, true},
-		{0, 2 * time.Hour, false}, // Alone, the keeper cannot tell this from two hours without power.
+		{0, 2 * time.Hour, false}, // Without peers, the keeper cannot distinguish this from a two-hour power outage.
 	} {
 		simulate(t, func(s *scene) {
 			h := s.host("keeper", c.before)

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestASecondCloseSparesTheSuccessor(t *testing.T) {
+func TestSecondCloseDoesNotAffectAReopenedMap(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.open(s.host("ann", 0))
 		bob := s.host("bob", 0)

@@ -15,22 +15,22 @@ import (
 )
 
 // now returns the monotonic time, including time spent suspended. The caller must hold mu.
-func (sm *Map) now() mono.Time { return sm.clock.Now().Add(sm.slept) }
+func (sm *Map) now() mono.Time { return sm.clock.Now().Add(sm.suspended) }
 
 // steady converts t to the time scale of now. The caller must hold mu.
-func (sm *Map) steady(t time.Time) mono.Time { return sm.clock.At(t).Add(sm.slept) }
+func (sm *Map) steady(t time.Time) mono.Time { return sm.clock.At(t).Add(sm.suspended) }
 
 // readWall passes the wall clock to the machine. The caller must hold mu.
 func (sm *Map) readWall(now mono.Time) {
 	sm.machine.Clock(now, virtual.Now(sm.node.Network()).UnixMilli())
 }
 
-// countSleep updates slept, so that TTLs keep running while the host is suspended. The caller must hold
-// mu.
-func (sm *Map) countSleep() {
+// trackSuspend updates suspended, so that TTLs keep running while the host is suspended. The caller
+// must hold mu.
+func (sm *Map) trackSuspend() {
 	slept := bootclock.Now() - sm.booted - time.Duration(sm.clock.Now())
-	if slept > sm.slept+time.Second {
-		sm.slept = slept
+	if slept > sm.suspended+time.Second {
+		sm.suspended = slept
 	}
 }
 
@@ -53,7 +53,7 @@ func (sm *Map) input(f func(now mono.Time)) {
 // perform carries out the machine's effects, except that it only queues shouts, and returns the notes
 // instead of logging them. If the caller will wait for its entry to be written anyway, perform also
 // returns a quick write for the caller to do itself. The caller must hold mu.
-func (sm *Map) perform(now mono.Time, how saving) (notes []member.Note, quick *member.Write) {
+func (sm *Map) perform(now mono.Time, how durability) (notes []member.Note, quick *member.Write) {
 	fx := sm.machine.Effects(now)
 	if len(sm.watchers) > 0 {
 		for w := range sm.watchers {
@@ -68,7 +68,7 @@ func (sm *Map) perform(now mono.Time, how saving) (notes []member.Note, quick *m
 		fx.Shouts[i] = nil
 	}
 	sm.logRefusals(fx.Refusals)
-	sm.paces = sm.paces || fx.Measure
+	sm.needsPacing = sm.needsPacing || fx.Measure
 	for _, c := range fx.Calls {
 		ctx, cancel := context.WithCancel(sm.ctx)
 		sm.calls[c] = cancel
@@ -87,7 +87,7 @@ func (sm *Map) perform(now mono.Time, how saving) (notes []member.Note, quick *m
 		delete(sm.waits, w)
 	}
 	if look := fx.Look; look != nil {
-		sm.done.Go(func() { sm.look(look) })
+		sm.done.Go(func() { sm.reportView(look) })
 	}
 	if w := fx.Write; w != nil && w.Quick && how == written {
 		quick = w
@@ -131,7 +131,7 @@ func (sm *Map) logNotes(notes []member.Note) {
 // onAlarm is called at the deadline of the machine.
 func (sm *Map) onAlarm() {
 	sm.input(func(mono.Time) {
-		sm.countSleep()
+		sm.trackSuspend()
 		sm.readWall(sm.now())
 	})
 }
@@ -147,7 +147,7 @@ func (sm *Map) event(ev *zyre.Event) {
 	switch {
 	case ev.Kind == zyre.Join && ev.Group == sm.group:
 		sm.input(func(now mono.Time) {
-			sm.countSleep()
+			sm.trackSuspend()
 			sm.readWall(sm.now())
 			sm.machine.Joined(now, sm.sender(ev.Peer))
 		})
@@ -158,8 +158,8 @@ func (sm *Map) event(ev *zyre.Event) {
 	}
 }
 
-// look gives the machine the discovery and peer state that it requested.
-func (sm *Map) look(l *member.Look) {
+// reportView gives the machine the discovery and peer state that it requested.
+func (sm *Map) reportView(l *member.Look) {
 	var v member.View
 	if l.Discovery {
 		v.Meeting = peerwait.IsConnecting(sm.node)

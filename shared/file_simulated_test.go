@@ -41,8 +41,8 @@ func (f *faulty) Sync() error {
 	return f.handle.Sync()
 }
 
-// spoil puts a map's file on a faulty disk, until the file is rewritten.
-func spoil(m *Map, f *faulty) *faulty {
+// injectDiskFault puts a map's file on a faulty disk, until the file is rewritten.
+func injectDiskFault(m *Map, f *faulty) *faulty {
 	synctest.Wait()
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -59,7 +59,7 @@ func writeFor(h, at *servicetest.Host, key string) error {
 func TestTheFileIsFlushed(t *testing.T) {
 	simulate(t, func(s *scene) {
 		m := s.keep(s.host("ann", 0))
-		disk := spoil(m, &faulty{})
+		disk := injectDiskFault(m, &faulty{})
 		s.set(m, "key", "value")
 		time.Sleep(time.Second)
 		synctest.Wait()
@@ -74,7 +74,7 @@ func TestAFullDiskIsReported(t *testing.T) {
 		h := s.host("ann", 0)
 		m := s.keep(h)
 		s.set(m, "before", "v")
-		spoil(m, &faulty{}).full.Store(true)
+		injectDiskFault(m, &faulty{}).full.Store(true)
 		if err := m.Set(s.Context(), "during", []byte("v")); !errors.Is(err, ErrNotSaved) || !errors.Is(err, errDiskFull) {
 			s.Errorf("Set returns %v", err)
 		}
@@ -93,7 +93,7 @@ func TestAFailedWriteLeavesNoDamage(t *testing.T) {
 		h := s.host("ann", 0)
 		m := s.keep(h)
 		s.set(m, "before", "v")
-		spoil(m, &faulty{}).full.Store(true)
+		injectDiskFault(m, &faulty{}).full.Store(true)
 		m.Set(s.Context(), "during", picture)
 		s.want("before", "v", s.restart(h, 0))
 		if _, err := os.Stat(fileOf(h) + damagedSuffix); err == nil {
@@ -109,12 +109,12 @@ func TestProxiedWriteReportsSaveFailure(t *testing.T) {
 			m := s.keep(hosts["keeper"])
 			s.open(hosts["member"])
 			script := s.host("script", 0)
-			disk := spoil(m, &faulty{})
+			disk := injectDiskFault(m, &faulty{})
 			s.must(writeFor(script, hosts[through], "first"))
 			if disk.flushes.Load() == 0 {
 				s.Errorf("through the %s: a write is confirmed before it is flushed", through)
 			}
-			spoil(m, &faulty{writeTime: time.Second}).full.Store(true)
+			injectDiskFault(m, &faulty{writeTime: time.Second}).full.Store(true)
 			failure, ok := errors.AsType[*service.Failure](writeFor(script, hosts[through], "second"))
 			if !ok || failure.Code != codeNotSaved || !strings.Contains(failure.Text, errDiskFull.Error()) {
 				s.Errorf("through the %s: got %v", through, failure)
@@ -130,8 +130,8 @@ func TestAWriteForAPeerNeedsOneKeeper(t *testing.T) {
 		script := s.host("script", 0)
 		full := s.keep(ann)
 		sound := s.keep(bob)
-		spoil(full, &faulty{writeTime: time.Second}).full.Store(true)
-		disk := spoil(sound, &faulty{})
+		injectDiskFault(full, &faulty{writeTime: time.Second}).full.Store(true)
+		disk := injectDiskFault(sound, &faulty{})
 		s.must(writeFor(script, ann, "first"))
 		if disk.flushes.Load() == 0 {
 			s.Error("a write is confirmed before it is flushed")
@@ -151,7 +151,7 @@ func TestSlowDiskDoesNotBlockTheNode(t *testing.T) {
 		bob := s.host("bob", 0)
 		keeper := s.keep(ann)
 		m := s.open(bob)
-		spoil(keeper, &faulty{writeTime: 20 * time.Second, flushTime: 20 * time.Second})
+		injectDiskFault(keeper, &faulty{writeTime: 20 * time.Second, flushTime: 20 * time.Second})
 		for range 60 {
 			value := time.Now().String()
 			s.set(m, "key", value)
@@ -250,7 +250,7 @@ func TestAFileThatIsEmptiedDuringAWrite(t *testing.T) {
 		h := s.host("ann", 0)
 		m := s.keep(h)
 		s.set(m, "first", "v")
-		spoil(m, &faulty{writeTime: 2 * time.Second})
+		injectDiskFault(m, &faulty{writeTime: 2 * time.Second})
 		emptied := make(chan error, 1)
 		time.AfterFunc(time.Second, func() { emptied <- os.Truncate(fileOf(h), 0) })
 		if err := m.Set(s.Context(), "second", nil); !errors.Is(err, ErrNotSaved) {

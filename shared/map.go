@@ -98,19 +98,19 @@ type Map struct {
 	writing  virtual.Mutex // keeps shouts in timestamp order; locked before the node's lock
 	scanning virtual.Mutex // makes the node wait for at most one full scan; locked before mu
 
-	mu        sync.Mutex // locked after the node's lock
-	machine   *member.Machine
-	policy    *access.Policy // the policy last given to the machine
-	phase     member.Phase
-	alarm     *alarm.Alarm
-	slept     time.Duration // time spent suspended, which Go's monotonic clock omits
-	shouts    []*engine.Entry
-	spare     []*engine.Entry // reusable backing array for shouts
-	paces     bool            // the next write must check the members' send queues
-	watchers  map[*watcher]bool
-	calls     map[*member.Call]context.CancelFunc
-	questions map[*member.Question]chan struct{} // sync requests that the machine is delaying
-	waits     map[*member.Wait]chan struct{}
+	mu          sync.Mutex // locked after the node's lock
+	machine     *member.Machine
+	policy      *access.Policy // the policy last given to the machine
+	phase       member.Phase
+	alarm       *alarm.Alarm
+	suspended   time.Duration // time spent suspended, which Go's monotonic clock omits
+	shouts      []*engine.Entry
+	spare       []*engine.Entry // reusable backing array for shouts
+	needsPacing bool            // the next write must check the members' send queues
+	watchers    map[*watcher]bool
+	calls       map[*member.Call]context.CancelFunc
+	questions   map[*member.Question]chan struct{} // sync requests that the machine is delaying
+	waits       map[*member.Wait]chan struct{}
 }
 
 // Members returns the number of other nodes that currently have the map open.

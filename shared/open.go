@@ -18,8 +18,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// graceTime is the time that a healthy disk gets to finish after a context has ended.
-const graceTime = 250 * time.Millisecond
+// diskGrace is the time that a healthy disk gets to finish after a context has ended.
+const diskGrace = 250 * time.Millisecond
 
 // maxFlushInterval keeps the deadline of a batch from overflowing.
 const maxFlushInterval = 365 * 24 * time.Hour
@@ -206,7 +206,7 @@ func (sm *Map) leave(ctx context.Context) error {
 	sm.halt()
 	if err != nil {
 		// The handlers have been canceled. The map can be opened again once they have returned.
-		grace, cancel := context.WithTimeout(context.Background(), graceTime)
+		grace, cancel := context.WithTimeout(context.Background(), diskGrace)
 		defer cancel()
 		for _, s := range sm.services {
 			_ = s.Close(grace) // err already reports the failure
@@ -227,7 +227,7 @@ func (sm *Map) halt() {
 	})
 }
 
-// awaitDisk waits until done is closed, or until graceTime after ctx ends.
+// awaitDisk waits until done is closed, or until diskGrace after ctx ends.
 func awaitDisk(ctx context.Context, done <-chan struct{}) error {
 	select {
 	case <-done:
@@ -237,7 +237,7 @@ func awaitDisk(ctx context.Context, done <-chan struct{}) error {
 	select {
 	case <-done:
 		return nil
-	case <-time.After(graceTime):
+	case <-time.After(diskGrace):
 		return ctx.Err()
 	}
 }

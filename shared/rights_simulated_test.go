@@ -134,7 +134,7 @@ func TestAnUncheckedWriterChangesNoOtherKey(t *testing.T) {
 	})
 }
 
-func TestMembersThatDifferForGoodStayQuiet(t *testing.T) {
+func TestMembersThatDifferPermanentlyStayQuiet(t *testing.T) {
 	// Each minute has one call in each direction, with 2 KiB of digests in it and in its answer.
 	const minutes, restBytes = 3, 10_000
 	fill := func(s *ruledScene, m *Map, prefix string) {

@@ -212,10 +212,10 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 		return refused
 	})
 	if err == nil && entry != nil && sm.file == nil {
-		return nil, sm.saveElsewhere(ctx, keepers, entry)
+		return nil, sm.saveOnKeepers(ctx, keepers, entry)
 	}
 	needsOthers := errors.Is(err, ErrNotSaved) && entry != nil && len(keepers) > 0
-	if needsOthers && sm.saveElsewhere(ctx, keepers, entry) == nil {
+	if needsOthers && sm.saveOnKeepers(ctx, keepers, entry) == nil {
 		return nil, nil
 	}
 	switch {

@@ -127,7 +127,7 @@ func TestASilentMemberLosesItsTurn(t *testing.T) {
 	})
 }
 
-func TestSmallValuesPassALargeOne(t *testing.T) {
+func TestSmallValuesOvertakeALargeOne(t *testing.T) {
 	simulatePair(t, megabit, func(p *pair) {
 		reader, writer := p.open(p.ann), p.open(p.bob)
 		writer.Set(p.Context(), "picture", picture)
@@ -140,7 +140,7 @@ func TestSmallValuesPassALargeOne(t *testing.T) {
 	})
 }
 
-// A writer offers twice what the link carries, for 20 s.
+// A writer produces twice the link's bandwidth, for 20 s.
 func TestOnlyTheNewestValueWaits(t *testing.T) {
 	for size, limit := range map[int]time.Duration{2500: time.Second, 25_000: 1500 * time.Millisecond} {
 		simulatePair(t, megabit, func(p *pair) {

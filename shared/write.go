@@ -69,17 +69,17 @@ func (sm *Map) Delete(ctx context.Context, key string) error {
 	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })
 }
 
-// saving is the durability that a write waits for, if the map has a file.
-type saving int
+// durability is the durability that a write waits for, if the map has a file.
+type durability int
 
 const (
-	unsaved saving = iota
-	written        // the entry survives a process crash
-	flushed        // the entry survives a power failure
+	unsaved durability = iota
+	written            // the entry survives a process crash
+	flushed            // the entry survives a power failure
 )
 
 // write calls do with mu held, sends the shouts, and waits for the file.
-func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) error) error {
+func (sm *Map) write(ctx context.Context, how durability, do func(now mono.Time) error) error {
 	if err := errors.Join(ctx.Err(), sm.closed()); err != nil {
 		return err
 	}
@@ -99,8 +99,8 @@ func (sm *Map) write(ctx context.Context, how saving, do func(now mono.Time) err
 	}
 	notes, quick := sm.perform(now, how)
 	shouts := sm.takeShouts()
-	paces := sm.paces
-	sm.paces = false
+	paces := sm.needsPacing
+	sm.needsPacing = false
 	sm.mu.Unlock()
 	unsent := sm.shout(shouts)
 	sm.writing.Unlock()
@@ -128,7 +128,7 @@ type fileWait struct {
 }
 
 // newFileWait starts a wait for all entries written so far. The caller must hold mu.
-func (sm *Map) newFileWait(how saving) (w fileWait) {
+func (sm *Map) newFileWait(how durability) (w fileWait) {
 	w.Wait = sm.machine.AwaitFile(how == flushed)
 	if w.Wait != nil {
 		w.over = make(chan struct{})

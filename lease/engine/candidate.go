@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	pollPause    = 500 * time.Millisecond // minimum pause between polls; random jitter can double it
-	takeTime     = 500 * time.Millisecond // timeout for winning a quorum, in addition to two round trips
-	keepEvery    = time.Second
-	releasePause = time.Second // pause after releasing the lease
-	// maxTrip is the longest round trip to a voter that can begin a term. Taking the lease and
-	// renewing it for the first time must both fit into PromiseTime less Margin.
-	maxTrip = 1800 * time.Millisecond
+	pollPause     = 500 * time.Millisecond // minimum pause between polls; random jitter can double it
+	takeTimeout   = 500 * time.Millisecond // timeout for winning a quorum, in addition to two round trips
+	renewInterval = time.Second
+	releasePause  = time.Second // pause after releasing the lease
+	// maxRTT is the highest round-trip latency to a voter at which a term can begin. Taking the
+	// lease and renewing it for the first time must both fit into PromiseTime less Margin.
+	maxRTT = 1800 * time.Millisecond
 	// maxLosses limits how far the pause grows with lost rounds.
 	maxLosses = 4
 	// Margin is the safety margin between the end of a term and the earliest expiry of its promises.
@@ -46,7 +46,7 @@ type phase uint8
 
 const (
 	idle    phase = iota // the lease is not wanted
-	looking              // polling until a quorum of voters is free
+	polling              // polling until a quorum of voters is free
 	taking               // asks for promises
 	holding
 	ended // the quorum was lost; the work may not have stopped yet
@@ -54,21 +54,21 @@ const (
 
 // Candidate acquires and holds a lease.
 type Candidate struct {
-	id      zre.ID
-	voters  []zre.ID
-	rng     *rand.Rand
-	phase   phase
-	next    mono.Time // when to poll, to abandon the round, or to renew
-	rest    mono.Time // until then others go first
-	highest uint64    // highest epoch seen or requested
-	epoch   uint64
-	free    map[zre.ID]bool      // voters that reported the lease as free in this round
-	refused map[zre.ID]bool      // voters that did not promise in this round
-	until   map[zre.ID]mono.Time // when the promises expire
-	asks    []Ask
+	id         zre.ID
+	voters     []zre.ID
+	rng        *rand.Rand
+	phase      phase
+	next       mono.Time // when to poll, to abandon the round, or to renew
+	yieldUntil mono.Time // until this time, other candidates get priority
+	highest    uint64    // highest epoch seen or requested
+	epoch      uint64
+	free       map[zre.ID]bool      // voters that reported the lease as free in this round
+	refused    map[zre.ID]bool      // voters that did not promise in this round
+	until      map[zre.ID]mono.Time // when the promises expire
+	asks       []Ask
 
-	trip    time.Duration // the longest round trip to the voters in free
-	lost    mono.Time     // when the last round was lost
+	rtt     time.Duration // the longest round trip to the voters in free
+	lostAt  mono.Time     // when the last round was lost
 	losses  int           // rounds lost in a row
 	backoff float64       // round trips to wait after that round
 }
@@ -96,9 +96,9 @@ func (c *Candidate) all(v Verb, epoch uint64, timeout time.Duration) {
 // Want starts waiting for the lease.
 func (c *Candidate) Want(now mono.Time) {
 	if c.phase == idle {
-		c.phase = looking
+		c.phase = polling
 		c.free = map[zre.ID]bool{}
-		c.next = max(now, c.rest).Add(c.pause())
+		c.next = max(now, c.yieldUntil).Add(c.pause())
 	}
 }
 
@@ -138,16 +138,16 @@ func (c *Candidate) Tick(now mono.Time) {
 		return
 	}
 	switch c.phase {
-	case looking:
+	case polling:
 		c.free = map[zre.ID]bool{}
-		c.trip = 0
-		c.all(Show, 0, maxTrip)
+		c.rtt = 0
+		c.all(Show, 0, maxRTT)
 		c.next = now.Add(c.pause())
 	case taking:
 		c.lose(now)
 	case holding:
 		c.all(Keep, c.epoch, PromiseTime-Margin)
-		c.next = now.Add(keepEvery)
+		c.next = now.Add(renewInterval)
 	}
 }
 
@@ -168,11 +168,11 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 	}
 	promised := ok && s.Holder == c.id && s.Epoch == a.Epoch && s.Left > 0
 	switch {
-	case a.Verb == Show && c.phase == looking:
+	case a.Verb == Show && c.phase == polling:
 		trip := now.Sub(sent)
-		rested := sent.Sub(c.lost).Seconds() >= c.backoff*trip.Seconds()
+		rested := sent.Sub(c.lostAt).Seconds() >= c.backoff*trip.Seconds()
 		if ok && s.Left == 0 && rested {
-			c.trip = max(c.trip, trip)
+			c.rtt = max(c.rtt, trip)
 			c.free[a.Voter] = true
 			if len(c.free) >= c.quorum() {
 				c.take(now)
@@ -192,7 +192,7 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 			c.next = now
 			c.losses = 0
 		}
-	case a.Verb == Take && promised && (a.Epoch != c.epoch || c.phase <= looking):
+	case a.Verb == Take && promised && (a.Epoch != c.epoch || c.phase <= polling):
 		c.asks = append(c.asks, Ask{a.Voter, Free, a.Epoch, c.roundTimeout()}) // it came too late
 	case (a.Verb == Take || a.Verb == Keep) && promised && c.phase == holding && a.Epoch == c.epoch:
 		c.until[a.Voter] = max(c.until[a.Voter], sent.Add(s.Left))
@@ -202,7 +202,7 @@ func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok b
 // roundTimeout returns how long voters have to answer take and free. It grows with lost rounds,
 // because the round trip of show does not reveal how long a voter needs to save a promise.
 func (c *Candidate) roundTimeout() time.Duration {
-	return min(time.Duration(1+c.losses)*takeTime+2*c.trip, maxTrip)
+	return min(time.Duration(1+c.losses)*takeTimeout+2*c.rtt, maxRTT)
 }
 
 func (c *Candidate) take(now mono.Time) {
@@ -218,21 +218,21 @@ func (c *Candidate) take(now mono.Time) {
 // lose releases the promises of a round that this node has not won.
 func (c *Candidate) lose(now mono.Time) {
 	c.all(Free, c.epoch, c.roundTimeout())
-	c.lost = now
+	c.lostAt = now
 	c.losses = min(c.losses+1, maxLosses)
 	// Candidates split the vote if they ask within one round trip, so the backoff grows with latency.
 	c.backoff = c.rng.Float64() * float64(2*c.losses)
-	c.phase = looking
+	c.phase = polling
 	c.next = now.Add(c.pause())
 }
 
 // Release releases the lease, or stops waiting for it. The work must have stopped.
 func (c *Candidate) Release(now mono.Time) {
-	if c.phase != idle && c.phase != looking {
+	if c.phase != idle && c.phase != polling {
 		c.all(Free, c.epoch, c.roundTimeout())
 	}
 	if c.phase == holding || c.phase == ended {
-		c.rest = now.Add(releasePause)
+		c.yieldUntil = now.Add(releasePause)
 	}
 	c.phase = idle
 	c.next = mono.Never

@@ -29,8 +29,8 @@ import (
 const PromiseTime = 5 * time.Second
 
 const (
-	maxEpoch = 999_999_999_999_999
-	maxLeap  = 1_000_000_000 // an epoch may be this much above the highest
+	maxEpoch     = 999_999_999_999_999
+	maxEpochJump = 1_000_000_000 // an epoch may be this much above the highest
 )
 
 // Kept is a voter's persistent state.
@@ -97,8 +97,8 @@ func (v *Voter) CheckEpoch(text string) (uint64, error) {
 	if err != nil || epoch < 1 || epoch > maxEpoch {
 		return 0, fmt.Errorf("epoch %q: expected a number from 1 to %d", text, uint64(maxEpoch))
 	}
-	if epoch > v.kept.Highest+maxLeap {
-		return 0, fmt.Errorf("epoch %d is more than %d above the highest, %d", epoch, maxLeap, v.kept.Highest)
+	if epoch > v.kept.Highest+maxEpochJump {
+		return 0, fmt.Errorf("epoch %d is more than %d above the highest, %d", epoch, maxEpochJump, v.kept.Highest)
 	}
 	return epoch, nil
 }

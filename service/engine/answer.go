@@ -18,17 +18,17 @@ type Answer struct {
 	run    *Run
 	number uint64
 
-	streams  bool  // the caller uses flow control
-	credit   int64 // bytes of PARTs that the caller still accepts
-	part     []byte
-	hasPart  bool // part is to be sent
-	blocked  bool // it was waiting for credit at the last check for stuck calls, and has received none since
-	rest     []byte
-	done     bool      // rest or failure holds the final message
-	over     bool      // nothing more may be sent
-	gone     bool      // the caller has exited; the run continues for its key
-	deadline mono.Time // when the caller stops waiting
-	timer    timer
+	streams    bool  // the caller uses flow control
+	credit     int64 // bytes of PARTs that the caller still accepts
+	part       []byte
+	hasPart    bool // part is to be sent
+	blocked    bool // it was waiting for credit at the last check for stuck calls, and has received none since
+	rest       []byte
+	done       bool      // rest or failure holds the final message
+	closed     bool      // nothing more may be sent
+	callerGone bool      // the caller has exited; the run continues for its key
+	deadline   mono.Time // when the caller stops waiting
+	timer      timer
 }
 
 func (*Answer) owner() {}
@@ -59,7 +59,7 @@ func (a *Answer) finish(r *Run) {
 // the last message, the driver calls Sent.
 func (a *Answer) Next() (msg []byte, last, over bool) {
 	switch {
-	case a.over:
+	case a.closed:
 		return nil, true, true
 	case a.hasPart && a.credit > 0:
 		msg = encode("PART", a.part, a.id)
@@ -87,11 +87,11 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 
 // Short reports whether Next returns the last message now, with a body of at most n bytes.
 func (a *Answer) Short(n int) bool {
-	return a.done && !a.over && !a.hasPart && len(a.rest) <= n && (a.run.failure == nil || len(a.run.failure.Text) <= n)
+	return a.done && !a.closed && !a.hasPart && len(a.rest) <= n && (a.run.failure == nil || len(a.run.failure.Text) <= n)
 }
 
 // Pending reports whether a piece from Part is still to be sent.
-func (a *Answer) Pending() bool { return a.hasPart && !a.over }
+func (a *Answer) Pending() bool { return a.hasPart && !a.closed }
 
 // Peer returns the caller.
 func (a *Answer) Peer() zre.ID { return a.peer.id }
@@ -120,7 +120,7 @@ func (e *Engine) callerExited(a *Answer) {
 		e.drop(a)
 		return
 	}
-	a.gone = true
+	a.callerGone = true
 	delete(a.peer.answers, a.id)
 }
 
@@ -132,15 +132,15 @@ func (a *Answer) isProgressing(now mono.Time, d time.Duration) bool {
 
 // expired cancels an answer whose caller has timed out or stopped reading.
 func (a *Answer) expired(e *Engine, now mono.Time) {
-	if now < a.deadline && a.isProgressing(now, stalledTime) {
-		e.timers.set(&a.timer, a.deadline.Min(a.peer.creditAt.Add(stalledTime)))
+	if now < a.deadline && a.isProgressing(now, stalledTimeout) {
+		e.timers.set(&a.timer, a.deadline.Min(a.peer.creditAt.Add(stalledTimeout)))
 		return
 	}
 	e.giveUp(a, &Failure{CodeTimeout, "the call's deadline has passed"})
 }
 
 func (e *Engine) giveUp(a *Answer, f *Failure) {
-	if !a.gone {
+	if !a.callerGone {
 		e.fail(a.peer.id, a.id, f)
 	}
 	e.drop(a)
@@ -148,10 +148,10 @@ func (e *Engine) giveUp(a *Answer, f *Failure) {
 
 // drop forgets an answer, and cancels its run if nobody else waits for that.
 func (e *Engine) drop(a *Answer) {
-	if a.over {
+	if a.closed {
 		return
 	}
-	a.over = true
+	a.closed = true
 	e.timers.set(&a.timer, mono.Never)
 	if a.peer.answers[a.id] == a {
 		delete(a.peer.answers, a.id)
@@ -169,9 +169,9 @@ func (e *Engine) drop(a *Answer) {
 	case len(r.answers) > 0:
 	case r.phase != finished:
 		e.cancel(r)
-	case !a.gone:
+	case !a.callerGone:
 		e.unsentBytes -= int64(len(r.result))
-		if r.holds {
+		if r.holdsSlot {
 			e.releaseSlot(r)
 		}
 	}

@@ -28,42 +28,42 @@ type Request struct {
 
 // Call is a call in progress.
 type Call struct {
-	Ref    any // for the driver's use
-	req    Request
-	name   string // name of the service
-	id     string
-	number uint64
-	phase  callPhase
-	lost   bool // the instance has exited
-	doubt  bool // an instance that has exited may have run it
-	stop   bool // STOP is to be sent
-	err    error
+	Ref     any // for the driver's use
+	req     Request
+	name    string // name of the service
+	id      string
+	number  uint64
+	phase   callPhase
+	lost    bool // the instance has exited
+	inDoubt bool // an instance that has exited may have run it
+	stop    bool // STOP is to be sent
+	err     error
 
-	at      *instance
-	peer    *peer
-	sentTo  zre.ID
-	busy    []zre.ID // instances that refused it since the last pause
-	backoff time.Duration
-	barred  *Failure      // why the connected instances are not allowed to serve it
-	barEnds mono.Time     // when it fails for that reason
-	service *service      // while it waits for an instance
-	element *list.Element // its place in service.waiting
-	timer   timer
-	ends    mono.Time // end of req.Timeout, counted from the first Pull
+	instance       *instance
+	peer           *peer
+	sentTo         zre.ID
+	busy           []zre.ID // instances that refused it since the last pause
+	backoff        time.Duration
+	denial         *Failure      // why the connected instances are not allowed to serve it
+	denialDeadline mono.Time     // when it fails for that reason
+	service        *service      // while it waits for an instance
+	element        *list.Element // its place in service.waiting
+	timer          timer
+	deadline       mono.Time // end of req.Timeout, counted from the first Pull
 
-	lacking    []zre.ID  // instances that lacked the endpoint since the last pause
-	probing    bool      // the answer in flight is that of probeEndpoint
-	sentAt     mono.Time // when the last CALL was sent
-	searchEnds mono.Time // when it fails if all instances lack the endpoint; 0 until one does
+	lacking        []zre.ID  // instances that lacked the endpoint since the last pause
+	probing        bool      // the answer in flight is that of probeEndpoint
+	sentAt         mono.Time // when the last CALL was sent
+	searchDeadline mono.Time // when it fails if all instances lack the endpoint; 0 until one does
 
-	window int64 // maximum outstanding credit
-	share  int64 // the part of the window that counts against Limits.PeerCredit
-	left   int64 // credit that the instance has left
-	taken  int64 // bytes taken since the last MORE
-	pace   pace
-	answer []byte
-	pieces []piece
-	output *output // nil unless the call is streamed and idempotent
+	window     int64 // maximum outstanding credit
+	share      int64 // the part of the window that counts against Limits.PeerCredit
+	creditLeft int64 // credit that the instance has left
+	taken      int64 // bytes taken since the last MORE
+	pace       pace
+	answer     []byte
+	pieces     []piece
+	output     *output // nil unless the call is streamed and idempotent
 }
 
 type piece struct {
@@ -117,15 +117,15 @@ func (e *Engine) wait(c *Call) {
 	c.phase = callWaiting
 	c.lost = false
 	c.probing = false
-	c.at = nil
+	c.instance = nil
 	c.peer = nil
 	c.answer = nil
 }
 
 // Pull returns the next message of a call, if there is one to be sent now.
 func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
-	if c.ends == 0 {
-		c.ends = now.Add(c.req.Timeout)
+	if c.deadline == 0 {
+		c.deadline = now.Add(c.req.Timeout)
 	}
 	if c.phase == callSent && c.lost {
 		e.afterExit(c)
@@ -160,14 +160,14 @@ func (e *Engine) Unsent(m Message) {
 // refused makes a rejected call try another instance.
 func (e *Engine) refused(c *Call) {
 	c.busy = append(c.busy, c.peer.id)
-	c.searchEnds = 0 // A busy instance may have the endpoint.
+	c.searchDeadline = 0 // A busy instance may have the endpoint.
 	e.retry(c)
 }
 
 // retry undoes an attempt that has not run.
 func (e *Engine) retry(c *Call) {
 	e.release(c)
-	e.homes.refused(c)
+	e.affinities.refused(c)
 	e.wait(c)
 	e.fx.Wake = append(e.fx.Wake, c)
 }
@@ -199,8 +199,8 @@ func (c *Call) Waits() error {
 	switch {
 	case c.phase != callWaiting:
 		return nil
-	case c.barred != nil:
-		return c.barred
+	case c.denial != nil:
+		return c.denial
 	case len(c.busy) == 0 && len(c.lacking) > 0:
 		return noEndpoint()
 	case len(c.busy) > 0 || c.backoff > firstBackoff:
@@ -218,7 +218,7 @@ func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error)
 		why = ErrInDoubt
 		send = !c.lost
 		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}
-		c.at.late = c.at.late || late
+		c.instance.late = c.instance.late || late
 	}
 	e.end(c, why)
 	return stop, send, c.err
@@ -246,7 +246,7 @@ func (e *Engine) release(c *Call) {
 		return
 	}
 	delete(c.peer.calls, c.id)
-	c.at.calls--
+	c.instance.calls--
 	c.peer.credit -= c.share
 	c.peer.extra -= c.pace.extra
 }
@@ -256,7 +256,7 @@ func (e *Engine) end(c *Call, err error) {
 	if c.phase == callEnded {
 		return
 	}
-	if c.doubt && deniesRun(err) {
+	if c.inDoubt && deniesRun(err) {
 		err = fmt.Errorf("%w; the call was not retried: %v", ErrInDoubt, err)
 	}
 	if c.phase == callSent {
@@ -288,7 +288,7 @@ func (e *Engine) afterExit(c *Call) {
 		e.end(c, ErrInDoubt)
 		return
 	}
-	c.doubt = true
+	c.inDoubt = true
 	c.pieces = nil
 	if c.output != nil {
 		c.output.repeat()

@@ -11,16 +11,16 @@ const (
 	maxCredit = 8 << 20
 	// maxExtraCredit limits the growth of all calls to one peer together, in bytes.
 	maxExtraCredit = 16 << 20
-	// creditTrips is the number of round trips that credit should last. Half of it is used before
+	// creditRoundTrips is the number of round trips that credit should last. Half of it is used before
 	// the caller gives more, and the rate may double meanwhile.
-	creditTrips = 4
+	creditRoundTrips = 4
 )
 
 // pace holds a caller's measurements of an answer, which adapt its credit to the link.
 type pace struct {
 	sent       mono.Time     // when the CALL was sent
 	progressAt mono.Time     // when the last PART arrived
-	trip       time.Duration // from the CALL to the first PART, so at least a round trip
+	rtt        time.Duration // from the CALL to the first PART, so at least a round trip
 	granted    mono.Time     // time of the last MORE, or of the first PART
 	parts      bool          // a PART has arrived
 	extra      int64         // bytes by which the credit has grown
@@ -33,7 +33,7 @@ func (p *pace) arrived(now mono.Time) {
 	p.progressAt = now
 	if !p.parts {
 		p.parts = true
-		p.trip = now.Sub(p.sent)
+		p.rtt = now.Sub(p.sent)
 		p.granted = now
 	}
 }
@@ -46,7 +46,7 @@ func (e *Engine) open(now mono.Time, c *Call) {
 	c.share = 0
 	c.taken = 0
 	e.widen(c)
-	c.left = c.window
+	c.creditLeft = c.window
 }
 
 // widen gives a call its full credit if its peer has room. It returns the bytes added.
@@ -67,7 +67,7 @@ func (e *Engine) widen(c *Call) int64 {
 func (e *Engine) grant(now mono.Time, c *Call) int64 {
 	lasts := now.Sub(c.pace.granted).Seconds() * float64(c.window) / float64(max(c.taken, 1))
 	n := c.taken + e.widen(c)
-	if e.growsCredit && lasts < creditTrips*c.pace.trip.Seconds() {
+	if e.growsCredit && lasts < creditRoundTrips*c.pace.rtt.Seconds() {
 		more := min(max(c.window, 2*c.taken), maxCredit-c.window, maxExtraCredit-c.peer.extra)
 		more = max(more, 0)
 		c.window += more
@@ -76,7 +76,7 @@ func (e *Engine) grant(now mono.Time, c *Call) int64 {
 		n += more
 	}
 	c.pace.granted = now
-	c.left += n
+	c.creditLeft += n
 	c.taken = 0
 	return n
 }

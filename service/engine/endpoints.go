@@ -26,8 +26,8 @@ const (
 	// covers a program that is starting, and offers its endpoints one after the other.
 	endpointTimeout = 600 * time.Millisecond
 	endpointRetry   = 100 * time.Millisecond
-	// missingTime is how long other calls avoid an instance that lacked their endpoint.
-	missingTime = 5 * time.Second
+	// missingTTL is how long other calls avoid an instance that lacked their endpoint.
+	missingTTL = 5 * time.Second
 	// maxMissing limits the names that are remembered for one instance.
 	maxMissing = 64
 )
@@ -39,15 +39,15 @@ func isNoEndpoint(err error) bool {
 	return ok && *f == *noEndpoint()
 }
 
-// saysNoEndpoint reports whether an answer claims that the endpoint does not exist.
-func saysNoEndpoint(verb string, m *wire.Message) bool {
+// reportsNoEndpoint reports whether an answer claims that the endpoint does not exist.
+func reportsNoEndpoint(verb string, m *wire.Message) bool {
 	return verb == "FAIL" && m.Word(1) == strconv.Itoa(CodeNoEndpoint) && string(m.Body) == noEndpointText
 }
 
 // missedEndpoint handles an answer reporting that the endpoint is missing, and the answer to a
 // probe. It reports false for any other answer.
 func (e *Engine) missedEndpoint(now mono.Time, c *Call, verb string, m *wire.Message) bool {
-	missing := saysNoEndpoint(verb, m)
+	missing := reportsNoEndpoint(verb, m)
 	canMove := c.req.To.IsZero() && !c.pace.parts
 	switch {
 	case c.probing && !missing: // The endpoint exists, so the 404 came from its handler.
@@ -75,10 +75,10 @@ func (e *Engine) probeEndpoint(c *Call) {
 
 // skipInstance makes a call look for another instance.
 func (e *Engine) skipInstance(now mono.Time, c *Call) {
-	if c.searchEnds == 0 {
-		c.searchEnds = c.sentAt.Add(endpointTimeout)
+	if c.searchDeadline == 0 {
+		c.searchDeadline = c.sentAt.Add(endpointTimeout)
 	}
-	c.at.noteMissing(now, c.req.Name)
+	c.instance.noteMissing(now, c.req.Name)
 	c.lacking = append(c.lacking, c.peer.id)
 	e.retry(c)
 }
@@ -86,10 +86,10 @@ func (e *Engine) skipInstance(now mono.Time, c *Call) {
 // awaitEndpoint fails or delays a call after every instance has reported its endpoint missing.
 func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 	switch {
-	case c.req.NoWait || e.stopped || now >= c.searchEnds:
+	case c.req.NoWait || e.stopped || now >= c.searchDeadline:
 		e.end(c, noEndpoint())
 	case !c.timer.isSet():
-		e.timers.set(&c.timer, c.searchEnds.Min(now.Add(endpointRetry)))
+		e.timers.set(&c.timer, c.searchDeadline.Min(now.Add(endpointRetry)))
 	}
 }
 
@@ -102,7 +102,7 @@ func (in *instance) noteMissing(now mono.Time, name string) {
 	if in.missing == nil || len(in.missing) >= maxMissing {
 		in.missing = map[string]mono.Time{} // Forgetting only costs a round trip.
 	}
-	in.missing[name] = now.Add(missingTime)
+	in.missing[name] = now.Add(missingTTL)
 }
 
 // lacks reports whether the instance recently lacked an endpoint.

@@ -46,16 +46,16 @@ type Limits struct {
 }
 
 const (
-	maxPart       = 2 << 20 // maximum size of an incoming PART
-	partSize      = 64 << 10
-	maxText       = 1024 // bytes of the text of a FAIL
-	maxID         = 64
-	maxReplies    = 1 << 17          // refusals that wait to be sent
-	keyTime       = 10 * time.Minute // how long a response is stored for its key
-	drainTime     = 30 * time.Second // how long running calls may continue after their service closes
-	stalledTime   = 10 * time.Minute // idle timeout of a finished response whose caller grants no credit
-	firstBackoff  = 50 * time.Millisecond
-	longerBackoff = time.Second
+	maxPart        = 2 << 20 // maximum size of an incoming PART
+	partSize       = 64 << 10
+	maxText        = 1024 // bytes of the text of a FAIL
+	maxID          = 64
+	maxReplies     = 1 << 17          // refusals that wait to be sent
+	keyTTL         = 10 * time.Minute // how long a response is stored for its key
+	drainTimeout   = 30 * time.Second // how long running calls may continue after their service closes
+	stalledTimeout = 10 * time.Minute // idle timeout of a finished response whose caller grants no credit
+	firstBackoff   = 50 * time.Millisecond
+	longerBackoff  = time.Second
 )
 
 func (l Limits) withDefaults() Limits {
@@ -74,20 +74,20 @@ func (l Limits) withDefaults() Limits {
 // Engine is the protocol state of one node, both as a caller and as an instance. It is not safe
 // for concurrent use.
 type Engine struct {
-	cfg      Config
-	key      curve.Key // key of this node
-	rng      *rand.Rand
-	fx       Effects
-	idPrefix string // begins the ids of calls
-	peers    map[zre.ID]*peer
-	services map[string]*service // services with a known instance or a waiting call
-	offers   map[string]*Offer   // by full name
-	keys     map[string]*Run     // by service, endpoint and key
-	kept     []*Run              // finished runs in keys, oldest first
-	homes    homes
-	timers   timers
-	calls    uint64      // number of calls so far
-	scratch  []*instance // memory for usable
+	cfg        Config
+	key        curve.Key // key of this node
+	rng        *rand.Rand
+	fx         Effects
+	idPrefix   string // begins the ids of calls
+	peers      map[zre.ID]*peer
+	services   map[string]*service // services with a known instance or a waiting call
+	offers     map[string]*Offer   // by full name
+	keys       map[string]*Run     // by service, endpoint and key
+	kept       []*Run              // finished runs in keys, oldest first
+	affinities keyAffinities
+	timers     timers
+	calls      uint64      // number of calls so far
+	scratch    []*instance // memory for usable
 
 	growsCredit bool // the application has set no limit on credit
 	stopped     bool // calls do not wait for an instance to appear
@@ -142,7 +142,7 @@ func New(cfg Config) *Engine {
 		offers:      map[string]*Offer{},
 		keys:        map[string]*Run{},
 		growsCredit: growsCredit,
-		homes:       homes{byKey: map[string]*list.Element{}},
+		affinities:  keyAffinities{byKey: map[string]*list.Element{}},
 		timers:      newTimers(),
 	}
 	e.key = e.keyOf(cfg.ID)

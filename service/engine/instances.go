@@ -104,7 +104,7 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 			c.service = e.service(c.name)
 			c.element = c.service.waiting.PushBack(c)
 		}
-		if e.bar(now, c) {
+		if e.recordDenial(now, c) {
 			return Message{}, false
 		}
 		switch {
@@ -123,19 +123,19 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	e.timers.set(&c.timer, mono.Never)
 	e.leaveWaiting(c)
 	c.phase = callSent
-	c.barred = nil
-	c.at = in
+	c.denial = nil
+	c.instance = in
 	c.peer = e.peer(in.id)
 	c.sentTo = in.id
 	c.sentAt = now
 	in.calls++
 	c.peer.calls[c.id] = c
-	e.homes.sent(c, e.cfg.Limits.Keys)
+	e.affinities.sent(c, e.cfg.Limits.Keys)
 	e.open(now, c)
 	b := make([]byte, 0, 70+len(c.id)+len(c.req.Name)+len(c.req.Key)+len(c.req.Lines)+len(c.req.Body))
 	b = wire.AppendFirst(b, Magic, "CALL", c.id, c.req.Name)
 	if c.req.Timeout > 0 {
-		b = wire.AppendNumber(b, "timeout", max(1, c.ends.Sub(now).Milliseconds()))
+		b = wire.AppendNumber(b, "timeout", max(1, c.deadline.Sub(now).Milliseconds()))
 	}
 	b = wire.AppendNumber(b, "credit", c.window)
 	if c.req.Key != "" {
@@ -171,7 +171,7 @@ func (e *Engine) pick(now mono.Time, c *Call) *instance {
 		return nil
 	}
 	usable := e.usable(c, s)
-	to := e.homes.receiver(c, usable)
+	to := e.affinities.receiver(c, usable)
 	for wanted := range ranks {
 		fits := func(in *instance) bool {
 			addressed := to.IsZero() || to == in.id
@@ -196,7 +196,7 @@ func (e *Engine) pick(now mono.Time, c *Call) *instance {
 	return nil
 }
 
-// nth returns the instance that fits after n others that do, or nil.
+// nth returns the matching instance with index n, counting from 0, or nil.
 func nth(all []*instance, fits func(*instance) bool, n int) *instance {
 	for _, in := range all {
 		if !fits(in) {

@@ -10,12 +10,12 @@ import (
 // handler again. The exception is a response that was too large, because its handler has succeeded.
 func (e *Engine) keep(now mono.Time, r *Run) {
 	if r.failure != nil && r.failure != tooLarge {
-		e.unkey(r)
+		e.removeKey(r)
 		return
 	}
 	e.kept = append(e.kept, r)
 	e.keptBytes += int64(len(r.result))
-	e.timers.set(&r.timer, now.Add(keyTime))
+	e.timers.set(&r.timer, now.Add(keyTTL))
 	for len(e.kept) > max(1, e.cfg.Limits.Keys) {
 		e.forgetKey(e.kept[0])
 	}
@@ -46,14 +46,14 @@ func (r *Run) expired(e *Engine, _ mono.Time) { e.forgetKey(r) }
 
 func (e *Engine) forgetKey(r *Run) {
 	e.timers.set(&r.timer, mono.Never)
-	e.unkey(r)
+	e.removeKey(r)
 	if i := slices.Index(e.kept, r); i >= 0 {
 		e.kept = slices.Delete(e.kept, i, i+1)
 		e.keptBytes -= int64(len(r.result))
 	}
 }
 
-func (e *Engine) unkey(r *Run) {
+func (e *Engine) removeKey(r *Run) {
 	if e.keys[r.slot] == r {
 		delete(e.keys, r.slot)
 	}

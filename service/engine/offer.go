@@ -74,7 +74,7 @@ func (e *Engine) Drain(now mono.Time, o *Offer) {
 			e.drop(a)
 		}
 	}
-	e.timers.set(&o.timer, now.Add(drainTime))
+	e.timers.set(&o.timer, now.Add(drainTimeout))
 	e.checkDrained(o)
 }
 
@@ -89,8 +89,8 @@ func (o *Offer) expired(e *Engine, now mono.Time) {
 		return // Finished answers have their own timers.
 	}
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
-		if a.isProgressing(now, drainTime) {
-			e.timers.set(&o.timer, now.Add(drainTime))
+		if a.isProgressing(now, drainTimeout) {
+			e.timers.set(&o.timer, now.Add(drainTimeout))
 			continue
 		}
 		e.giveUp(a, serviceEnded)

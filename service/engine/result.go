@@ -16,10 +16,10 @@ var (
 
 // answered handles an answer to a call from the instance that has it.
 func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, size int) {
-	if verb != "BUSY" && e.distrust(c) {
+	if verb != "BUSY" && e.dropDeniedInstance(c) {
 		return
 	}
-	c.at.late = false
+	c.instance.late = false
 	if e.missedEndpoint(now, c, verb, m) {
 		return
 	}
@@ -40,17 +40,17 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 			e.refused(c)
 			return
 		}
-		c.at.late = code == CodeTimeout
+		c.instance.late = code == CodeTimeout
 		if code >= CodeFailed && code != codeNoAnswer {
-			e.homes.forget(c.homeKey())
+			e.affinities.forget(c.affinityKey())
 		}
 		e.end(c, f)
 	case "PART":
-		if c.left <= 0 || size > maxPart+wire.MaxHead {
+		if c.creditLeft <= 0 || size > maxPart+wire.MaxHead {
 			e.reject(c, errOverCredit)
 			return
 		}
-		c.left -= int64(size)
+		c.creditLeft -= int64(size)
 		c.pace.arrived(now)
 		e.take(c, m.Body, size)
 	case "DONE":

@@ -11,10 +11,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// barredTime is how long a call waits when none of the instances is allowed to serve it. Without
+// deniedTimeout is how long a call waits when none of the instances is allowed to serve it. Without
 // this wait, one such instance could fail every call that is made before a legitimate instance
 // connects.
-const barredTime = 3 * time.Second
+const deniedTimeout = 3 * time.Second
 
 // Rules decide who may call and serve in a secure mesh. Package service implements them.
 type Rules interface {
@@ -68,12 +68,12 @@ func (e *Engine) Admit(r *Run) *Failure {
 func (e *Engine) RulesChanged() {
 	for _, o := range sorted(e.offers, func(o *Offer) string { return o.Name }) {
 		for _, r := range slices.Clone(o.queue) {
-			e.readmit(r)
+			e.recheckPermission(r)
 		}
 	}
 	for _, p := range sorted(e.peers, func(p *peer) string { return string(p.id[:]) }) {
 		for _, c := range sorted(p.calls, func(c *Call) uint64 { return c.number }) {
-			e.distrust(c)
+			e.dropDeniedInstance(c)
 		}
 	}
 	for _, s := range sorted(e.services, func(s *service) string { return s.name }) {
@@ -81,8 +81,8 @@ func (e *Engine) RulesChanged() {
 	}
 }
 
-// readmit refuses the calls of a waiting run that the rules do not allow.
-func (e *Engine) readmit(r *Run) {
+// recheckPermission refuses the calls of a waiting run that the rules do not allow.
+func (e *Engine) recheckPermission(r *Run) {
 	isOrphan := e.admission(r.CallerKey, r.Name, r.Body) != nil
 	for _, a := range slices.Clone(r.answers) {
 		if f := e.admission(a.peer.key, r.Name, r.Body); f != nil {
@@ -94,10 +94,10 @@ func (e *Engine) readmit(r *Run) {
 	}
 }
 
-// distrust abandons a call's instance if it has lost the serve permission, and reports whether it
-// did. The call then continues as if the instance had exited.
-func (e *Engine) distrust(c *Call) bool {
-	f := e.refusal(c.at.key, denial.Serve, c.req.Name, c.req.Body)
+// dropDeniedInstance abandons a call's instance if it has lost the serve permission, and reports
+// whether it did. The call then continues as if the instance had exited.
+func (e *Engine) dropDeniedInstance(c *Call) bool {
+	f := e.refusal(c.instance.key, denial.Serve, c.req.Name, c.req.Body)
 	if f == nil {
 		return false
 	}
@@ -128,22 +128,22 @@ func (c *Call) accepts(in *instance) bool {
 	return (c.req.To.IsZero() || c.req.To == in.id) && (c.req.ToKey.IsZero() || c.req.ToKey == in.key)
 }
 
-// bar records why a waiting call cannot use any of the available instances, and fails the call
-// after barredTime. It reports whether the rules are the reason.
-func (e *Engine) bar(now mono.Time, c *Call) bool {
-	wasBarred := c.barred != nil
-	c.barred = nil
+// recordDenial records why a waiting call cannot use any of the available instances, and fails the call
+// after deniedTimeout. It reports whether the rules are the reason.
+func (e *Engine) recordDenial(now mono.Time, c *Call) bool {
+	wasBarred := c.denial != nil
+	c.denial = nil
 	if i := slices.IndexFunc(c.service.instances, c.accepts); i >= 0 && len(c.busy)+len(c.lacking) == 0 {
-		c.barred = e.refusal(c.service.instances[i].key, denial.Serve, c.req.Name, c.req.Body)
+		c.denial = e.refusal(c.service.instances[i].key, denial.Serve, c.req.Name, c.req.Body)
 	}
 	switch {
-	case c.barred == nil:
+	case c.denial == nil:
 		return false
-	case c.req.NoWait || e.stopped || wasBarred && now >= c.barEnds:
-		e.end(c, c.barred)
+	case c.req.NoWait || e.stopped || wasBarred && now >= c.denialDeadline:
+		e.end(c, c.denial)
 	case !wasBarred:
-		c.barEnds = now.Add(barredTime)
-		e.timers.set(&c.timer, c.barEnds)
+		c.denialDeadline = now.Add(deniedTimeout)
+		e.timers.set(&c.timer, c.denialDeadline)
 	}
 	return true
 }

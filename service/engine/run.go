@@ -24,17 +24,17 @@ type Run struct {
 
 	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
 
-	slot     string // its index in Engine.keys; "" without a key
-	lines    []byte // lines of the request's head
-	phase    runPhase
-	canceled bool
-	streamed bool               // a piece of the answer has been passed on
-	holds    bool               // occupies its slot until its response is sent
-	sum      *[sha256.Size]byte // digest of Body; nil without a key
-	answers  []*Answer
-	result   []byte
-	failure  *Failure
-	timer    timer // with a key: when the result is forgotten
+	slot      string // its index in Engine.keys; "" without a key
+	lines     []byte // lines of the request's head
+	phase     runPhase
+	canceled  bool
+	streamed  bool               // a piece of the answer has been passed on
+	holdsSlot bool               // occupies its slot until its response is sent
+	sum       *[sha256.Size]byte // digest of Body; nil without a key
+	answers   []*Answer
+	result    []byte
+	failure   *Failure
+	timer     timer // with a key: when the result is forgotten
 }
 
 type runPhase uint8
@@ -194,22 +194,22 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 	}
 	answers := slices.Clone(r.answers)
 	for _, a := range answers {
-		if a.gone {
+		if a.callerGone {
 			e.drop(a)
 			continue
 		}
 		a.finish(r)
-		e.timers.set(&a.timer, a.deadline.Min(now.Add(stalledTime)))
+		e.timers.set(&a.timer, a.deadline.Min(now.Add(stalledTimeout)))
 	}
 	if len(r.answers) > 0 {
 		e.unsentBytes += int64(len(r.result))
 	}
 	// The slot is freed immediately, unless too much data is already queued.
-	r.holds = len(r.answers) > 0 && e.unsentBytes > e.cfg.Limits.WaitingBytes
-	if !r.holds {
+	r.holdsSlot = len(r.answers) > 0 && e.unsentBytes > e.cfg.Limits.WaitingBytes
+	if !r.holdsSlot {
 		e.releaseSlot(r)
 	}
-	return slices.DeleteFunc(answers, func(a *Answer) bool { return a.gone })
+	return slices.DeleteFunc(answers, func(a *Answer) bool { return a.callerGone })
 }
 
 // verdict converts a handler's failure to the failure that is reported to callers.
@@ -228,7 +228,7 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 }
 
 func (e *Engine) releaseSlot(r *Run) {
-	r.holds = false
+	r.holdsSlot = false
 	r.Offer.running--
 	if !r.Offer.draining {
 		e.begin(r.Offer)
@@ -243,7 +243,7 @@ func (e *Engine) cancel(r *Run) {
 	r.canceled = true
 	switch r.phase {
 	case waiting:
-		e.unkey(r)
+		e.removeKey(r)
 		if i := slices.Index(r.Offer.queue, r); i >= 0 {
 			r.Offer.queue = slices.Delete(r.Offer.queue, i, i+1)
 			e.waitingBytes -= int64(len(r.Body))

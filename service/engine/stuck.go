@@ -8,8 +8,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// stuckTime is how long a caller may stop reading while it occupies a slot that other callers need.
-const stuckTime = 30 * time.Second
+// stuckTimeout is how long a caller may stop reading while it occupies a slot that other callers need.
+const stuckTimeout = 30 * time.Second
 
 var callerStuck = &Failure{CodeTimeout, "the caller has stopped reading the answer, and other callers are waiting"}
 
@@ -22,7 +22,7 @@ func (e *Engine) recordContention(now mono.Time, o *Offer, caller zre.ID) {
 		o.rejectedCallers = append(o.rejectedCallers, caller)
 	}
 	if !o.timer.isSet() {
-		e.timers.set(&o.timer, now.Add(stuckTime))
+		e.timers.set(&o.timer, now.Add(stuckTimeout))
 	}
 }
 
@@ -38,8 +38,8 @@ func (e *Engine) endContention(o *Offer) {
 // not reading at all and other callers need their slots.
 func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 	for _, a := range sorted(o.answers, func(a *Answer) uint64 { return a.number }) {
-		blocked := a.credit <= 0 && (a.hasPart || a.run.holds)
-		stuck := blocked && a.blocked && now.Sub(a.peer.creditAt) >= stuckTime
+		blocked := a.credit <= 0 && (a.hasPart || a.run.holdsSlot)
+		stuck := blocked && a.blocked && now.Sub(a.peer.creditAt) >= stuckTimeout
 		a.blocked = blocked
 		if stuck && o.wantedByOther(a.peer.id) {
 			e.giveUp(a, callerStuck)
@@ -47,7 +47,7 @@ func (e *Engine) evictStuck(now mono.Time, o *Offer) {
 	}
 	o.rejectedCallers = o.rejectedCallers[:0]
 	if len(o.queue) > 0 {
-		e.timers.set(&o.timer, now.Add(stuckTime))
+		e.timers.set(&o.timer, now.Add(stuckTimeout))
 	}
 }
 

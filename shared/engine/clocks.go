@@ -93,13 +93,13 @@ func (m *Map) nextStamp(now int64, writer zre.ID, over []*Entry) Stamp {
 		// stamp.
 		next += m.offset
 	}
-	m.saw(now, next)
+	m.observeStamp(now, next)
 	return Stamp{next, writer}
 }
 
-// saw ensures that later stamps are greater than this one, unless it is too far ahead or may come from
-// an untrusted clock.
-func (m *Map) saw(now int64, stampTime uint64) {
+// observeStamp ensures that later stamps are greater than this one, unless it is too far ahead or
+// may come from an untrusted clock.
+func (m *Map) observeStamp(now int64, stampTime uint64) {
 	if m.trusted == nil && !m.isAhead(now, stampTime) {
 		m.highest = max(m.highest, stampTime)
 	}

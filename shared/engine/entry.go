@@ -63,13 +63,13 @@ type Entry struct {
 	Stamp Stamp
 	Bound bool // the entry exists only while its writer is a member
 
-	deleted bool
-	bucket  uint8
-	message []byte // the encoded entry; Value is its suffix
-	seen    []Stamp
-	ends    int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
-	counted uint64          // its contribution to its bucket's digest; 0 if not yet counted
-	place   indexheap.Place // its position in the expiry heap
+	deleted   bool
+	bucket    uint8
+	message   []byte // the encoded entry; Value is its suffix
+	seen      []Stamp
+	expiresAt int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
+	counted   uint64          // its contribution to its bucket's digest; 0 if not yet counted
+	place     indexheap.Place // its position in the expiry heap
 }
 
 // Deleted reports whether the entry is a tombstone or nil.
@@ -80,7 +80,7 @@ func (e *Entry) Message() []byte { return e.message }
 
 // Ends returns when the entry's TTL expires, on the clock of the member that holds it. ok is false if
 // it has no TTL.
-func (e *Entry) Ends() (now int64, ok bool) { return e.ends, e.ends > 0 && !e.deleted }
+func (e *Entry) Ends() (now int64, ok bool) { return e.expiresAt, e.expiresAt > 0 && !e.deleted }
 
 func (e *Entry) size() int64 { return int64(len(e.message)) }
 
@@ -134,7 +134,7 @@ func parse(data []byte) (*Entry, error) {
 		return nil, errStamp
 	}
 	if ttl > 0 && ttl <= maxTTL.Milliseconds() {
-		e.ends = e.Stamp.Millis() + ttl
+		e.expiresAt = e.Stamp.Millis() + ttl
 	}
 	e.setMessage(bytes.Clone(data), len(m.Body))
 	return e, nil
@@ -174,7 +174,7 @@ func newEntry(u update, stamp Stamp, over []*Entry) *Entry {
 	if u.ttl > 0 {
 		ms := max(1, u.ttl.Milliseconds())
 		b = wire.AppendNumber(b, "ttl", ms)
-		e.ends = stamp.Millis() + ms
+		e.expiresAt = stamp.Millis() + ms
 	}
 	if len(e.seen) > 0 {
 		b = append(b, "seen:"...)

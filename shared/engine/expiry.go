@@ -4,14 +4,14 @@ import "github.com/zyremesh/go-zyre/internal/indexheap"
 
 // newExpiries returns a heap of the entries that have a TTL, ordered by expiry.
 func newExpiries() *indexheap.Heap[Entry] {
-	earlier := func(a, b *Entry) bool { return a.ends < b.ends }
+	earlier := func(a, b *Entry) bool { return a.expiresAt < b.expiresAt }
 	return indexheap.New(earlier, func(e *Entry) *indexheap.Place { return &e.place })
 }
 
 // Next returns when Tick must be called, on this member's clock. ok is false if nothing will expire.
 func (m *Map) Next() (now int64, ok bool) {
 	if e := m.expiry.First(); e != nil {
-		return e.ends, true
+		return e.expiresAt, true
 	}
 	return 0, false
 }
@@ -19,7 +19,7 @@ func (m *Map) Next() (now int64, ok bool) {
 // Tick expires the entries whose TTL has passed. Each member does this independently: the entry keeps
 // its stamp, and no message is sent.
 func (m *Map) Tick(now int64) {
-	for e := m.expiry.First(); e != nil && e.ends <= now; e = m.expiry.First() {
+	for e := m.expiry.First(); e != nil && e.expiresAt <= now; e = m.expiry.First() {
 		ended := *e
 		ended.expire()
 		m.replace(e, &ended, notOverruled)
@@ -27,11 +27,11 @@ func (m *Map) Tick(now int64) {
 }
 
 // ttl returns the TTL in milliseconds of an entry that has not been merged yet.
-func (e *Entry) ttl() int64 { return e.ends - e.Stamp.Millis() }
+func (e *Entry) ttl() int64 { return e.expiresAt - e.Stamp.Millis() }
 
-// endAfter makes an entry expire left milliseconds from now, regardless of later clock readings.
-func (e *Entry) endAfter(now, left int64) {
-	e.ends = max(now+left, 1)
+// expireAfter makes an entry expire left milliseconds from now, regardless of later clock readings.
+func (e *Entry) expireAfter(now, left int64) {
+	e.expiresAt = max(now+left, 1)
 	if left <= 0 {
 		e.expire()
 	}

@@ -35,8 +35,8 @@ var (
 // A member's own writes may fill the map up to its limits. Entries from other members are accepted up
 // to twice the limits.
 const (
-	ownRoom    = 1
-	othersRoom = 2
+	ownLimitFactor    = 1
+	othersLimitFactor = 2
 )
 
 // makeRoom reports whether e fits within the limits multiplied by times. It evicts bound tombstones to

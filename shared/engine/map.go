@@ -247,7 +247,7 @@ func (m *Map) replace(old, e *Entry, overruled bool) {
 }
 
 func (m *Map) place(it *item, e *Entry) {
-	if e.ends > 0 && !e.deleted {
+	if e.expiresAt > 0 && !e.deleted {
 		m.expiry.Put(e)
 	}
 	if e.Bound {

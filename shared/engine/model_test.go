@@ -165,7 +165,7 @@ func (w *world) deliver(m *member) {
 	}
 	told := w.told
 	w.take(m, next.from, next.data)
-	if !w.sane || mine == nil || mine.Stamp.Writer != m.id || mine.deleted || e.deleted || e.ends > 0 || mine.ends > 0 {
+	if !w.sane || mine == nil || mine.Stamp.Writer != m.id || mine.deleted || e.deleted || e.expiresAt > 0 || mine.expiresAt > 0 {
 		return
 	}
 	blind := e.Stamp.Compare(mine.Stamp) > 0 && !w.built[e.Stamp][mine.Stamp] && string(mine.Value) != string(e.Value)

@@ -23,7 +23,7 @@ func (m *Map) Receive(now int64, from zre.ID, data []byte) error {
 		return fmt.Errorf("an entry written by %s is %v ahead of the clocks of most members: set the clock of that host",
 			e.Stamp.Writer, describeLead(e.Stamp.Millis()-m.time(now)))
 	}
-	return m.merge(now, from, e, e.ends-m.time(now))
+	return m.merge(now, from, e, e.expiresAt-m.time(now))
 }
 
 // describeLead formats how far a stamp is ahead. A time.Duration overflows at 292 years, and stamps
@@ -56,12 +56,12 @@ func (m *Map) Load(now int64, data []byte) error {
 	if err != nil || e.Bound {
 		return err
 	}
-	return m.merge(now, m.id, e, e.ends-m.time(now))
+	return m.merge(now, m.id, e, e.expiresAt-m.time(now))
 }
 
 // leftAt estimates an entry's remaining TTL at a member, in milliseconds. It errs on the long side.
 func (m *Map) leftAt(now int64, member zre.ID, e *Entry) int64 {
-	left := e.ends - min(m.time(now), now+m.clocks[member])
+	left := e.expiresAt - min(m.time(now), now+m.clocks[member])
 	if left < -time.Minute.Milliseconds() {
 		return e.ttl() // The member still has the value, so its clock differs from ours.
 	}
@@ -82,7 +82,7 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 		return fmt.Errorf("%w: %d bytes, and at most %d are accepted here", ErrTooLarge, len(e.Value), m.limits.Value)
 	case held != nil && held.Stamp.Compare(e.Stamp) >= 0:
 		return nil
-	case !isStored && !m.makeRoom(e, othersRoom):
+	case !isStored && !m.makeRoom(e, othersLimitFactor):
 		return fmt.Errorf("%w: it has reached twice this member's Limits: set the same Limits on all members", ErrFull)
 	}
 	if e.Bound {
@@ -94,9 +94,9 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 
 // take replaces held, which may be nil, with the newer entry e.
 func (m *Map) take(now int64, held, e *Entry, left int64) {
-	m.saw(now, e.Stamp.Time)
-	if e.ends > 0 {
-		e.endAfter(now, min(left, e.ttl()))
+	m.observeStamp(now, e.Stamp.Time)
+	if e.expiresAt > 0 {
+		e.expireAfter(now, min(left, e.ttl()))
 	}
 	m.replace(held, e, m.overrulesOwnWrite(held, e))
 }

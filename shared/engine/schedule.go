@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	afterExit = time.Second      // delay before fetching what a crashed writer sent to only some members
-	askAgain  = 10 * time.Second // retry interval for a member that was busy or silent
-	askAny    = time.Minute      // periodic sync, which brings entries from peers that this member cannot reach
+	syncDelayAfterExit   = time.Second      // delay before fetching what a crashed writer sent to only some members
+	retryInterval        = 10 * time.Second // retry interval for a member that was busy or silent
+	periodicSyncInterval = time.Minute      // periodic sync, which brings entries from peers that this member cannot reach
 )
 
 // Schedule decides which member to sync with next, one at a time.
@@ -41,7 +41,7 @@ func (s *Schedule) Joined(now mono.Time, id zre.ID) {
 	}
 	s.members = append(s.members, id)
 	if len(s.members) == 1 {
-		s.any = now.Add(askAny)
+		s.any = now.Add(periodicSyncInterval)
 	}
 	s.ask = append(s.ask, question{id, now})
 }
@@ -54,7 +54,7 @@ func (s *Schedule) Left(now mono.Time, id zre.ID) {
 	}
 	s.members = slices.Delete(s.members, i, i+1)
 	s.ask = slices.DeleteFunc(s.ask, func(q question) bool { return q.id == id })
-	s.any = s.any.Min(now.Add(afterExit))
+	s.any = s.any.Min(now.Add(syncDelayAfterExit))
 	if len(s.members) == 0 {
 		s.any = mono.Never
 	}
@@ -77,7 +77,7 @@ func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 	if s.any > now {
 		return id, false
 	}
-	s.any = now.Add(askAny)
+	s.any = now.Add(periodicSyncInterval)
 	s.asking = true
 	return s.members[s.rng.IntN(len(s.members))], true
 }
@@ -94,7 +94,7 @@ func (s *Schedule) Done(now mono.Time, id zre.ID, answered bool) {
 func (s *Schedule) Retry(now mono.Time, id zre.ID) {
 	planned := slices.ContainsFunc(s.ask, func(q question) bool { return q.id == id })
 	if !planned && slices.Contains(s.members, id) {
-		s.ask = append(s.ask, question{id, now.Add(askAgain)})
+		s.ask = append(s.ask, question{id, now.Add(retryInterval)})
 	}
 }
 

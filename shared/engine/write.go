@@ -84,14 +84,14 @@ func (m *Map) write(now int64, u update) error {
 	it := m.items[u.key]
 	over := it.all()
 	e := newEntry(u, m.nextStamp(now, u.writer, over), over)
-	if !m.makeRoom(e, ownRoom) {
+	if !m.makeRoom(e, ownLimitFactor) {
 		return m.full(e)
 	}
 	if e.Bound {
 		it = m.items[e.Key] // makeRoom may have forgotten it.
 	}
-	if e.ends > 0 {
-		e.endAfter(now, e.ttl())
+	if e.expiresAt > 0 {
+		e.expireAfter(now, e.ttl())
 	}
 	m.replace(it.held(e), e, notOverruled)
 	m.shouts.add(e)

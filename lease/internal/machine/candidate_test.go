@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func TestStrangersAreBounded(t *testing.T) {
+func TestUnlistedVotersAreBounded(t *testing.T) {
 	c := NewCandidate(zre.ID{1}, []zre.ID{{1}}, 1)
 	var voting []zre.ID
 	for i := range maxUnlisted + 2 {
@@ -45,7 +45,7 @@ func TestReportsBackOffToOneAMinute(t *testing.T) {
 	}
 }
 
-func TestAReasonNamesTheHolderOfAMajority(t *testing.T) {
+func TestReasonIdentifiesTheHolderOfAQuorum(t *testing.T) {
 	holder := zre.ID{9}
 	c := NewCandidate(zre.ID{1}, []zre.ID{{1}, {2}, {3}, {4}}, 1)
 	for i := range c.views {
@@ -60,7 +60,7 @@ func TestAReasonNamesTheHolderOfAMajority(t *testing.T) {
 	}
 }
 
-func TestEachStrangerIsReportedOnce(t *testing.T) {
+func TestEachUnlistedVoterIsReportedOnce(t *testing.T) {
 	c := NewCandidate(zre.ID{1}, []zre.ID{{1}}, 1)
 	for i, want := range []int{1, 1, 0, 0} {
 		if got := c.Voting(0, []zre.ID{{2, byte(i % 2)}}).Strangers; len(got) != want {

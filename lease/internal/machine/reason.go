@@ -35,7 +35,7 @@ type view struct {
 }
 
 // A fault keeps a voter from granting the lease. The zero value means that there is none.
-type fault struct{ ofOne, ofMany string }
+type fault struct{ singular, plural string }
 
 // update records the result of a request.
 func (v *view) update(ask Ask, result Result, state engine.State) {
@@ -150,9 +150,9 @@ func (c *Candidate) faults() string {
 	var clauses []string
 	for _, f := range faults {
 		ids := voters[f]
-		words := f.ofMany
+		words := f.plural
 		if len(ids) == 1 {
-			words = f.ofOne
+			words = f.singular
 		}
 		clauses = append(clauses, fmt.Sprintf("%d of %d voters %s (%s)", len(ids), len(c.voters), words, strings.Join(ids, ", ")))
 	}

@@ -15,8 +15,8 @@ const (
 	// slowSave is how long a save may take before it counts as failed. No candidate waits
 	// longer for a new promise.
 	slowSave = 2 * time.Second
-	// checkEvery is how often a voter that gets requests makes sure that its file is in place.
-	checkEvery = time.Second
+	// fileCheckInterval is how often a voter that gets requests makes sure that its file is in place.
+	fileCheckInterval = time.Second
 )
 
 // The codes of failed answers.
@@ -54,7 +54,7 @@ type VoterEffects struct {
 	Recovered bool   // the voter can save again
 }
 
-// A held answer gives a promise that is not on disk yet.
+// held is a response that is delayed until its promise is on disk.
 type held struct {
 	ticket Ticket
 	state  engine.State
@@ -63,14 +63,14 @@ type held struct {
 // A Voter answers the requests for one lease. A promise starts when its request is handled, and is
 // sent once it is on disk. Other answers do not wait for the disk.
 type Voter struct {
-	rules   *engine.Voter
-	onDisk  *engine.Kept // nil if that is unknown
-	saving  *engine.Kept // nil unless a save runs
-	began   mono.Time    // when the last save began
-	overdue bool         // the running save has taken longer than slowSave
-	trouble string       // why the last save has failed
-	held    []held
-	holder  Key // has the last promise; zero after a restart
+	rules     *engine.Voter
+	onDisk    *engine.Kept // nil if that is unknown
+	saving    *engine.Kept // nil unless a save runs
+	began     mono.Time    // when the last save began
+	overdue   bool         // the running save has taken longer than slowSave
+	saveError string       // why the last save has failed
+	held      []held
+	holder    Key // the key that received the last promise; zero after a restart
 }
 
 // NewVoter returns a Voter that has just read kept from its file.
@@ -100,7 +100,7 @@ func (v *Voter) Request(now mono.Time, r Request) VoterEffects {
 	if v.overdue {
 		v.failHeld(&fx)
 	}
-	if len(v.held) > 0 || now.Sub(v.began) >= checkEvery {
+	if len(v.held) > 0 || now.Sub(v.began) >= fileCheckInterval {
 		v.save(now, &fx)
 	}
 	return fx
@@ -173,8 +173,8 @@ func (v *Voter) Saved(now mono.Time, err error) VoterEffects {
 		v.fail(err.Error(), &fx)
 		return fx
 	}
-	if inTime && v.trouble != "" {
-		v.trouble = ""
+	if inTime && v.saveError != "" {
+		v.saveError = ""
 		fx.Recovered = true
 	}
 	if !v.isSaved() {
@@ -217,8 +217,8 @@ func (v *Voter) Next() mono.Time {
 
 // fail reports a new problem, and fails the answers that wait for the disk.
 func (v *Voter) fail(trouble string, fx *VoterEffects) {
-	if trouble != v.trouble {
-		v.trouble = trouble
+	if trouble != v.saveError {
+		v.saveError = trouble
 		fx.Trouble = trouble
 	}
 	v.failHeld(fx)
@@ -228,7 +228,7 @@ func (v *Voter) fail(trouble string, fx *VoterEffects) {
 // expire.
 func (v *Voter) failHeld(fx *VoterEffects) {
 	for _, h := range v.held {
-		fx.Answers = append(fx.Answers, Answer{h.ticket, CodeNotSaved, "the promise cannot be saved: " + v.trouble})
+		fx.Answers = append(fx.Answers, Answer{h.ticket, CodeNotSaved, "the promise cannot be saved: " + v.saveError})
 	}
 	v.held = nil
 }

@@ -117,9 +117,9 @@ func (o *Outbox) bound(l *Letter) zre.ID {
 	return zre.ID{}
 }
 
-// mayMoveOn reports whether the head of a chain can go to an instance that has not been tried since the
-// last backoff.
-func (o *Outbox) mayMoveOn(c *Chain) bool {
+// hasUntriedInstance reports whether the head of a chain can go to an instance that has not been
+// tried since the last backoff.
+func (o *Outbox) hasUntriedInstance(c *Chain) bool {
 	here := o.receivers(&c.Letter)
 	if peer := o.bound(&c.Letter); !peer.IsZero() {
 		return !slices.Contains(c.failed, peer)
@@ -185,7 +185,7 @@ func (o *Outbox) pick(c *Chain, here []zre.ID) zre.ID {
 func (o *Outbox) cost(c *Chain, id zre.ID) int {
 	inFlight := o.busy[route{id, c.Letter.Service}]
 	switch {
-	case c.Letter.Size > large && !o.hasRoom(route{peer: id}):
+	case c.Letter.Size > largeThreshold && !o.hasRoom(route{peer: id}):
 		return 2*Parallel + inFlight
 	case slices.Contains(c.failed, id):
 		return Parallel + inFlight

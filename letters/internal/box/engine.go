@@ -75,9 +75,9 @@ type Engine struct {
 	closed bool
 
 	outbox  *Outbox
-	reading map[string]news   // chains whose head is being read
-	flights map[int64]*flight // by sequence number
-	marked  map[string]int64  // by chain: a head that the file marks as sent before it is
+	reading map[string]chainChange // chains whose head is being read
+	flights map[int64]*flight      // by sequence number
+	marked  map[string]int64       // by chain: a head that the file marks as sent, although it has not been sent yet
 
 	upkeep   upkeep
 	receipts receipts
@@ -90,7 +90,7 @@ type Engine struct {
 func New(cfg Config) *Engine {
 	e := &Engine{
 		outbox:   NewOutbox(cfg.Seed, cfg.Grace),
-		reading:  map[string]news{},
+		reading:  map[string]chainChange{},
 		flights:  map[int64]*flight{},
 		marked:   map[string]int64{},
 		upkeep:   upkeep{seen: cfg.View, known: cfg.View.Newest, offset: cfg.View.Wall, scanAll: true},
@@ -109,7 +109,7 @@ func New(cfg Config) *Engine {
 // Effects returns the work that has accumulated since the last call, including everything due at now.
 func (e *Engine) Effects(now mono.Time) Effects {
 	if !e.closed {
-		e.startLook(now)
+		e.startPoll(now)
 		e.startSends(now)
 	}
 	fx := e.fx
@@ -125,7 +125,7 @@ func (e *Engine) Next() mono.Time {
 	if e.upkeep.busy {
 		return e.outbox.Next()
 	}
-	return e.outbox.Next().Min(e.upkeep.nextLook)
+	return e.outbox.Next().Min(e.upkeep.nextPoll)
 }
 
 // Close cancels all letters in flight, and starts no new work. Responses that still arrive are saved.
@@ -158,7 +158,7 @@ func (e *Engine) Joined(now mono.Time, id zre.ID, service string) {
 		return
 	}
 	e.names.shows(id, TakesLetters)
-	e.upkeep.nextLook = now // Another program may be waiting for this name.
+	e.upkeep.nextPoll = now // Another program may be waiting for this name.
 }
 
 // Left reports that a peer has stopped offering a service.

@@ -139,7 +139,7 @@ func TestCrowdingIsRecordedOnce(t *testing.T) {
 	wantEqual(t, "crowded", e.Effects(0).Crowded, nil)
 }
 
-// look performs the look that is due, and returns its chore.
+// look performs the poll that is due, and returns its chore.
 func look(t *testing.T, e *Engine, now mono.Time, v View) *Chore {
 	t.Helper()
 	wantEqual(t, "a look is due", e.Effects(now).Look, true)
@@ -151,7 +151,7 @@ func look(t *testing.T, e *Engine, now mono.Time, v View) *Chore {
 	return e.Effects(now).Chore
 }
 
-// idleEngine returns an engine that has completed its first look.
+// idleEngine returns an engine that has completed its first poll.
 func idleEngine(t *testing.T, cfg Config) *Engine {
 	t.Helper()
 	e := New(cfg)
@@ -159,7 +159,7 @@ func idleEngine(t *testing.T, cfg Config) *Engine {
 	return e
 }
 
-func TestOneLookAtATime(t *testing.T) {
+func TestOnePollAtATime(t *testing.T) {
 	e := idleEngine(t, Config{})
 	wantEqual(t, "chore of an idle box", look(t, e, second, View{}), nil)
 	wantEqual(t, "first look", e.Effects(2*second).Look, true)
@@ -205,7 +205,7 @@ func TestExpiryContinuesAtOnceAfterAFullBatch(t *testing.T) {
 	}
 }
 
-func TestAJumpMovesTheLettersThatTheLastJumpHasSeen(t *testing.T) {
+func TestAClockJumpShiftsOnlyPreviouslyKnownLetters(t *testing.T) {
 	e := idleEngine(t, Config{})
 	e.Did(second, look(t, e, second, View{Newest: 3, Wall: 60_000}), Done{Written: true, Newest: 4})
 	c := look(t, e, 2*second, View{Newest: 5, Wall: 150_000})
@@ -244,7 +244,7 @@ func TestASendCarriesItsDoubts(t *testing.T) {
 	wantEqual(t, "reports", e.Effects(0).Reports, []Report{{Kind: TryFailed, Key: "k", Service: "print", Peer: ann, Text: engine.ErrBusy.Error()}})
 }
 
-func TestANewEngineContinuesWhereTheFileIs(t *testing.T) {
+func TestANewEngineResumesFromTheFile(t *testing.T) {
 	view := View{Newest: 5, Added: 2, Cancels: 3}
 	e := New(Config{View: view, LastUsed: 70})
 	view.Wall = 60_000
@@ -257,6 +257,6 @@ func TestASlowChoreIsNotAJumpOfTheClock(t *testing.T) {
 	e := New(Config{})
 	e.Did(30*second, look(t, e, 10*second, View{Newest: 7}), Done{Written: true, Scanned: true})
 	wantEqual(t, "chore", look(t, e, 30*second, View{Newest: 7}), nil)
-	wantEqual(t, "next look and next tidying", [2]mono.Time{e.Next(), e.upkeep.nextTidy}, [2]mono.Time{31 * second, 3630 * second})
+	wantEqual(t, "next look and next tidying", [2]mono.Time{e.Next(), e.upkeep.nextPurge}, [2]mono.Time{31 * second, 3630 * second})
 	wantEqual(t, "letters to move", look(t, e, 31*second, View{Newest: 9, Wall: 60_000}).Known, 7)
 }

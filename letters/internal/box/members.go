@@ -113,8 +113,9 @@ func (o *Outbox) receivers(l *Letter) []zre.ID {
 	return slices.DeleteFunc(slices.Clone(all), isBarred)
 }
 
-// barredPeer returns an instance that matches a letter but is not authorized to receive it, or zero.
-func (o *Outbox) barredPeer(l *Letter) zre.ID {
+// unauthorizedPeer returns an instance that matches a letter but is not authorized to receive it,
+// or zero.
+func (o *Outbox) unauthorizedPeer(l *Letter) zre.ID {
 	for _, id := range o.instancesOf(l.Service) {
 		isMeant := l.To == id || l.To.IsZero() && l.Member == ""
 		if isMeant && !o.admits(l, id) {

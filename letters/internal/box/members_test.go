@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// fakeMembers has the members whose names it maps to their right to serve. A key is its owner's name.
+// fakeMembers maps the name of each member to whether it may serve. A key is its owner's name.
 type fakeMembers map[string]bool
 
 func keyOf(name string) (key curve.Key) {
@@ -45,7 +45,7 @@ func connect(e *Engine, id zre.ID, name, member string) {
 	e.Joined(0, id, "print")
 }
 
-func TestWhoMayGetALetter(t *testing.T) {
+func TestLetterReceiverAuthorization(t *testing.T) {
 	members := fakeMembers{"ann": true, "bob": true, "eve": false}
 	for name, c := range map[string]struct {
 		key, owner string // of the only instance, which has the ID ann
@@ -183,7 +183,7 @@ func TestARenamedPeerDoesNotKeepItsOldName(t *testing.T) {
 	wantEqual(t, "names", flushNames(e, second), []Name{{Name: "new", Peer: ann}, {Name: "old", Peer: bob}})
 }
 
-func TestANamesakeIsReportedOnce(t *testing.T) {
+func TestADuplicateNameIsReportedOnce(t *testing.T) {
 	e := New(Config{})
 	for _, id := range []zre.ID{ann, bob, cat} {
 		e.Entered(id, "gw")
@@ -194,7 +194,7 @@ func TestANamesakeIsReportedOnce(t *testing.T) {
 	wantEqual(t, "reports", e.Effects(0).Reports, want)
 }
 
-// The limits apply while no look decides the names, because the file cannot be read.
+// The limits apply while no poll resolves the names, because the file cannot be read.
 func TestClaimsAreLimited(t *testing.T) {
 	n := newNames(nil)
 	visit := func(name string) {
@@ -217,7 +217,7 @@ func TestClaimsAreLimited(t *testing.T) {
 	wantEqual(t, "claims and open names", [3]int{len(n.claims["a"]), len(n.claims["b"]), len(n.open)}, [3]int{1, 0, maxNames})
 }
 
-func TestALetterInDoubtMovesOnWhenItsPeerLosesTheRight(t *testing.T) {
+func TestALetterInDoubtFailsOverWhenItsPeerLosesPermission(t *testing.T) {
 	e := New(Config{Members: fakeMembers{"ann": false, "bob": true}})
 	connect(e, ann, "ann", "ann")
 	connect(e, bob, "bob", "bob")

@@ -161,7 +161,7 @@ func (e *Engine) decide(now mono.Time, name string) bool {
 	best := n.best(name, old, claims)
 	if best.Peer != old.Peer && !old.Peer.IsZero() {
 		if met := mono.Time(connectGrace); now < met {
-			e.upkeep.nextLook = e.upkeep.nextLook.Min(met)
+			e.upkeep.nextPoll = e.upkeep.nextPoll.Min(met)
 			return false
 		}
 		if old.Rank >= HasBox {

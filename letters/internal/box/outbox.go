@@ -14,9 +14,9 @@ import (
 const (
 	minBackoff = time.Second
 	maxBackoff = 5 * time.Minute
-	// large is the size above which letters in flight are also limited by their bytes, because they
-	// occupy memory on both sides.
-	large = 64 << 10
+	// largeThreshold is the size above which letters in flight are also limited by their bytes,
+	// because they occupy memory on both sides.
+	largeThreshold = 64 << 10
 	// largeBytes is the total size of large letters in flight to one peer at which the next one must
 	// wait. It keeps them below the 64 MiB that a node accepts from one peer.
 	largeBytes = 64<<20 - maxBody
@@ -254,7 +254,7 @@ func (o *Outbox) hasRoom(r route) bool {
 
 // routes returns the routes that a letter to peer occupies.
 func routes(l *Letter, peer zre.ID) []route {
-	if l.Size > large {
+	if l.Size > largeThreshold {
 		return []route{{peer, l.Service}, {peer: peer}}
 	}
 	return []route{{peer, l.Service}}
@@ -277,7 +277,7 @@ func (o *Outbox) Settled(c *Chain) {
 // instance may receive the letter, and otherwise uses exponential backoff.
 func (o *Outbox) Again(now mono.Time, c *Chain) {
 	o.Settled(c)
-	if o.mayMoveOn(c) {
+	if o.hasUntriedInstance(c) {
 		o.enqueue(c, now)
 		return
 	}

@@ -54,7 +54,7 @@ func TestChainsLeaveByTimeAndThenByNumber(t *testing.T) {
 	wantEqual(t, "deadline", o.Next(), mono.Never)
 }
 
-func TestBackoffIsResetOnlyByANewChance(t *testing.T) {
+func TestBackoffIsResetOnlyWhenARetryMaySucceed(t *testing.T) {
 	o := printOutbox(1, ann)
 	post(o, 0, Letter{Seq: 1})
 	for _, pause := range []mono.Time{1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300} {
@@ -88,7 +88,7 @@ func TestANewHeadMayTryEveryInstance(t *testing.T) {
 func TestRetriesPauseWhenInstancesComeAndGo(t *testing.T) {
 	for failures, want := range map[int]bool{1: true, 2: false} {
 		c := &Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{bob, cat}[:failures]}
-		wantEqual(t, fmt.Sprint("after failures: ", failures), printOutbox(1, ann).mayMoveOn(c), want)
+		wantEqual(t, fmt.Sprint("after failures: ", failures), printOutbox(1, ann).hasUntriedInstance(c), want)
 	}
 }
 
@@ -116,10 +116,10 @@ func TestChoiceOfAnInstance(t *testing.T) {
 	for seed := range uint64(8) {
 		o := printOutbox(seed, ann, bob, cat)
 		o.nameOf = golden.Name
-		post(o, 0, Letter{Seq: 1, Prefer: ann, Size: large + 1})
-		post(o, 0, Letter{Seq: 2, Prefer: ann, Size: large}) // not a large letter
+		post(o, 0, Letter{Seq: 1, Prefer: ann, Size: largeThreshold + 1})
+		post(o, 0, Letter{Seq: 2, Prefer: ann, Size: largeThreshold}) // not a large letter
 		post(o, 0, Letter{Seq: 3, Prefer: ann, Member: "bob"})
-		post(o, 0, Letter{Seq: 4, Prefer: ann, Size: large + 1})
+		post(o, 0, Letter{Seq: 4, Prefer: ann, Size: largeThreshold + 1})
 		wantReady(t, o, 0, "[1:ann 2:ann 3:bob 4:cat]")
 	}
 }
@@ -188,7 +188,7 @@ func TestTheLeastBusyInstanceIsChosenAmongFailedOnes(t *testing.T) {
 	o.busy[route{ann, "print"}] = 3
 	wantEqual(t, "cost", o.cost(&Chain{Letter: Letter{Service: "print"}, failed: []zre.ID{ann}}, ann), Parallel+3)
 	o.busy[route{peer: ann}] = 1
-	wantEqual(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: large + 1}}, ann), 2*Parallel+3)
+	wantEqual(t, "cost of a large letter", o.cost(&Chain{Letter: Letter{Service: "print", Size: largeThreshold + 1}}, ann), 2*Parallel+3)
 }
 
 func TestALetterGoesToTheLatestPeerThatMayHaveHandledIt(t *testing.T) {

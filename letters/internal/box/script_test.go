@@ -213,7 +213,7 @@ func (s *script) insert(chain string, l *golden.Line) string {
 	r := &row{chain: chain, Letter: Letter{Seq: s.view.Newest, Key: fmt.Sprint(s.view.Newest), To: receiverOf(l), Service: l.Word()}}
 	switch l.Word() {
 	case "large":
-		r.Size = large + 1
+		r.Size = largeThreshold + 1
 	case "largest":
 		r.Size = maxBody
 	case "last":
@@ -372,7 +372,7 @@ func TestNamesAreBounded(t *testing.T) {
 	}
 }
 
-func TestAnUnknownErrorLeavesDoubt(t *testing.T) {
+func TestAnUnknownErrorIsInDoubt(t *testing.T) {
 	if v := verdictOf(errors.New("the node has closed")); v != InDoubt {
 		t.Errorf("the verdict is %d", v)
 	}

@@ -54,13 +54,13 @@ type flight struct {
 	unsaved bool // the result could not be saved
 }
 
-// news records how a chain has changed since the driver began to read its head.
-type news uint8
+// chainChange records how a chain has changed since the driver began to read its head.
+type chainChange uint8
 
 const (
-	nothing news = iota
-	grown        // The chain has a new letter, so it is not empty.
-	changed      // The head may have been settled.
+	unchanged chainChange = iota
+	grown                 // The chain has a new letter, so it is not empty.
+	changed               // The head may have been settled.
 )
 
 // Posted reports that the file has a new letter in a chain.
@@ -77,7 +77,7 @@ func (e *Engine) Changed(chain string) {
 	if _, reading := e.reading[chain]; reading {
 		e.reading[chain] = changed
 	} else if !e.closed {
-		e.reading[chain] = nothing
+		e.reading[chain] = unchanged
 		e.fx.Read = append(e.fx.Read, chain)
 	}
 }
@@ -243,7 +243,7 @@ func (e *Engine) reportIdle(c *Chain, peer zre.ID) {
 	kind := NoReceiver
 	if c.Letter.To.IsZero() && !peer.IsZero() && len(e.outbox.receivers(&c.Letter)) > 0 {
 		kind = Held
-	} else if barred := e.outbox.barredPeer(&c.Letter); !barred.IsZero() {
+	} else if barred := e.outbox.unauthorizedPeer(&c.Letter); !barred.IsZero() {
 		kind = Barred
 		peer = barred
 	}

@@ -10,17 +10,17 @@ import (
 const (
 	// pollInterval is the interval between polls of the file and the wall clock.
 	pollInterval = time.Second
-	// tidyEvery is the interval between purges of old settled letters.
-	tidyEvery = time.Hour
-	// keepTime is how long a settled letter stays in the file.
-	keepTime = 30 * day
+	// purgeInterval is the interval between purges of old settled letters.
+	purgeInterval = time.Hour
+	// retention is how long a settled letter stays in the file.
+	retention = 30 * day
 	// Promptly is the delivery time up to which the file does not record when a letter was settled.
 	Promptly = time.Minute
 	// maxStep is the largest wall clock step that counts as elapsed time rather than a jump.
 	maxStep = 5 * time.Second
-	// misdated is how long a letter may be overdue before the clock is assumed to be wrong. While a box
-	// is closed, it cannot distinguish a clock jump from elapsed time.
-	misdated = 180 * day
+	// maxOverdue is how long a letter may be overdue before the clock is assumed to be wrong. While
+	// a box is closed, it cannot distinguish a clock jump from elapsed time.
+	maxOverdue = 180 * day
 	// ExpireAtOnce is the maximum number of letters that expire in one transaction.
 	ExpireAtOnce = 10_000
 )
@@ -77,13 +77,13 @@ type Done struct {
 
 // upkeep is the state of polling and maintenance.
 type upkeep struct {
-	busy     bool // a poll or its chore is in progress
-	nextLook mono.Time
-	nextTidy mono.Time
-	offset   Millis // the wall clock at time zero, on the scale of the file's timestamps
-	known    int64  // letters up to this number have times consistent with offset
-	seen     View   // the view at the last successful scan
-	scanAll  bool
+	busy      bool // a poll or its chore is in progress
+	nextPoll  mono.Time
+	nextPurge mono.Time
+	offset    Millis // the wall clock at time zero, on the scale of the file's timestamps
+	known     int64  // letters up to this number have times consistent with offset
+	seen      View   // the view at the last successful scan
+	scanAll   bool
 
 	view View      // the view of the chore in progress
 	at   mono.Time // when view was taken
@@ -104,11 +104,11 @@ func (u *upkeep) checkClock(now mono.Time, c *Chore) {
 	}
 }
 
-func (e *Engine) startLook(now mono.Time) {
+func (e *Engine) startPoll(now mono.Time) {
 	u := &e.upkeep
-	if !u.busy && now >= u.nextLook {
+	if !u.busy && now >= u.nextPoll {
 		u.busy = true
-		u.nextLook = now.Add(pollInterval)
+		u.nextPoll = now.Add(pollInterval)
 		e.fx.Look = true
 	}
 }
@@ -128,10 +128,10 @@ func (e *Engine) Looked(now mono.Time, v View) {
 		Wall:        v.Wall,
 		Receipts:    e.receipts.pending(),
 		Names:       e.pendingNames(now),
-		Misdated:    misdated.Milliseconds(),
+		Misdated:    maxOverdue.Milliseconds(),
 		Expire:      v.Due <= v.Wall,
-		Tidy:        now >= u.nextTidy,
-		Forget:      v.Wall - (keepTime + Promptly).Milliseconds(),
+		Tidy:        now >= u.nextPurge,
+		Forget:      v.Wall - (retention + Promptly).Milliseconds(),
 		ForgetLanes: e.receipts.surplus(),
 	}
 	u.checkClock(now, c)
@@ -159,10 +159,10 @@ func (e *Engine) Did(now mono.Time, c *Chore, d Done) {
 		u.offset = c.Wall - millis(u.at)
 		u.known = max(u.view.Newest, d.Newest)
 		if c.Tidy {
-			u.nextTidy = now.Add(tidyEvery)
+			u.nextPurge = now.Add(purgeInterval)
 		}
 		if d.Expired == ExpireAtOnce {
-			u.nextLook = now
+			u.nextPoll = now
 		}
 		e.receipts.written(c)
 		e.names.written(c.Names)

@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	// askTime is how long to wait for a member's response before also asking another. It is extended by
-	// the time needed to transfer the current roster at slowRate.
-	askTime  = 250 * time.Millisecond
-	slowRate = 64 << 10 // bytes per second
-	// aloneTime is how long a new node waits for its first peer before it relies on its roster.
-	aloneTime = 2 * time.Second
-	// behindTime replaces aloneTime while a peer is connecting, or has announced a newer roster without
-	// sending it.
-	behindTime = 10 * time.Second
+	// requestTimeout is how long to wait for a member's response before also asking another. It is
+	// extended by the time needed to transfer the current roster at slowRate.
+	requestTimeout = 250 * time.Millisecond
+	slowRate       = 64 << 10 // bytes per second
+	// firstPeerTimeout is how long a new node waits for its first peer before it relies on its roster.
+	firstPeerTimeout = 2 * time.Second
+	// catchUpTimeout replaces firstPeerTimeout while a peer is connecting, or has announced a newer
+	// roster without sending it.
+	catchUpTimeout = 10 * time.Second
 	// connectingPoll is the polling interval while a peer is connecting.
 	connectingPoll = 500 * time.Millisecond
 )
@@ -36,21 +36,21 @@ type Effects struct {
 
 // Engine tracks the roster versions of one node and its peers.
 type Engine struct {
-	own        Version
-	askTimeout time.Duration
-	peers      []*peer                 // in the order in which they entered
-	lastAsk    map[curve.Key]mono.Time // when each member was last asked, since own changed
-	nextAsk    mono.Time
-	started    mono.Time
-	aloneAt    mono.Time // when a node without peers stops waiting for one
-	compared   bool      // a peer has announced its version
-	settled    bool
+	own               Version
+	askTimeout        time.Duration
+	peers             []*peer                 // in the order in which they entered
+	lastAsk           map[curve.Key]mono.Time // when each member was last asked, since own changed
+	nextAsk           mono.Time
+	started           mono.Time
+	firstPeerDeadline mono.Time // when a node without peers stops waiting for one
+	compared          bool      // a peer has announced its version
+	settled           bool
 }
 
 type peer struct {
 	id      zre.ID
 	key     curve.Key
-	has     Version // zero until the peer announces a version
+	version Version // zero until the peer announces a version
 	unsaved bool    // the peer could not save its roster
 	asked   Version // its version when it was last asked
 	awaited bool    // its response is outstanding
@@ -58,14 +58,14 @@ type peer struct {
 
 // New returns the engine for a node whose roster has the given version and size in bytes.
 func New(now mono.Time, own Version, size int) *Engine {
-	e := &Engine{started: now, aloneAt: now.Add(aloneTime)}
+	e := &Engine{started: now, firstPeerDeadline: now.Add(firstPeerTimeout)}
 	e.adopt(own, size)
 	return e
 }
 
 func (e *Engine) adopt(own Version, size int) {
 	e.own = own
-	e.askTimeout = askTime + time.Duration(size)*time.Second/slowRate
+	e.askTimeout = requestTimeout + time.Duration(size)*time.Second/slowRate
 	e.lastAsk = map[curve.Key]mono.Time{}
 	e.nextAsk = 0
 }
@@ -99,10 +99,10 @@ func (e *Engine) Have(now mono.Time, id zre.ID, v Version, unsaved bool) Effects
 		return Effects{}
 	}
 	p.unsaved = unsaved
-	if p.has == v {
+	if p.version == v {
 		return Effects{}
 	}
-	p.has = v
+	p.version = v
 	e.compared = true
 	var fx Effects
 	if v.Serial == e.own.Serial && v != e.own {
@@ -149,8 +149,8 @@ func (e *Engine) Changed(now mono.Time, own Version, size int) Effects {
 
 // Tick handles the deadline that Next returned. meeting reports that a peer is about to enter.
 func (e *Engine) Tick(now mono.Time, meeting bool) Effects {
-	if meeting && now >= e.aloneAt {
-		e.aloneAt = min(now.Add(connectingPoll), e.started.Add(behindTime))
+	if meeting && now >= e.firstPeerDeadline {
+		e.firstPeerDeadline = min(now.Add(connectingPoll), e.started.Add(catchUpTimeout))
 	}
 	return e.advance(now, Effects{})
 }
@@ -169,7 +169,7 @@ func (e *Engine) Next() mono.Time {
 
 func (e *Engine) advance(now mono.Time, fx Effects) Effects {
 	if p := e.source(); p != nil && now >= e.nextAsk {
-		p.asked = p.has
+		p.asked = p.version
 		p.awaited = true
 		e.lastAsk[p.key] = now
 		e.nextAsk = now.Add(e.askTimeout)
@@ -188,7 +188,7 @@ func (e *Engine) source() *peer {
 	var best *peer
 	bestAsk := mono.Never
 	for _, p := range e.peers {
-		if p.awaited || p.asked == p.has || !p.has.Supersedes(e.own) {
+		if p.awaited || p.asked == p.version || !p.version.Supersedes(e.own) {
 			continue
 		}
 		last, wasAsked := e.lastAsk[p.key]
@@ -205,14 +205,14 @@ func (e *Engine) source() *peer {
 
 func (e *Engine) settleAt() mono.Time {
 	switch {
-	case slices.ContainsFunc(e.peers, func(p *peer) bool { return p.has.Supersedes(e.own) }):
-		return e.started.Add(behindTime)
+	case slices.ContainsFunc(e.peers, func(p *peer) bool { return p.version.Supersedes(e.own) }):
+		return e.started.Add(catchUpTimeout)
 	case e.compared:
 		return e.started
 	case len(e.peers) > 0: // their versions will arrive soon
-		return e.started.Add(behindTime)
+		return e.started.Add(catchUpTimeout)
 	}
-	return e.aloneAt
+	return e.firstPeerDeadline
 }
 
 // Holders groups the peers' keys by roster state. Each key appears in one list, determined by its least
@@ -236,7 +236,7 @@ func (e *Engine) Holders() Holders {
 		return list
 	}
 	var h Holders
-	h.Lack = keys(func(p *peer) bool { return p.has != e.own })
+	h.Lack = keys(func(p *peer) bool { return p.version != e.own })
 	h.Unsaved = keys(func(p *peer) bool { return p.unsaved })
 	h.Have = keys(func(*peer) bool { return true })
 	return h

@@ -36,10 +36,10 @@ const (
 	announcement = Line + ": 1\n"
 	// probePrefix begins the id of a CALL that only asks whether a peer accepts pieces.
 	probePrefix = Line + "-"
-	// A third-party peer may ignore a probe, so a request waits for at most probeTime, and for at
-	// most probeByteTime per byte: a shorter request does less harm if it is sent in one piece.
-	probeTime     = 3 * time.Second
-	probeByteTime = 20 * time.Microsecond
+	// A third-party peer may ignore a probe, so a request waits for at most probeTimeout, and for at
+	// most probeTimePerByte per byte: a shorter request does less harm if it is sent in one piece.
+	probeTimeout     = 3 * time.Second
+	probeTimePerByte = 20 * time.Microsecond
 	// recentTime is how long after its last call a peer is expected to make another one.
 	recentTime = time.Minute
 	// overtakeTime is how long before the reply to an announcement a response may arrive.
@@ -70,7 +70,7 @@ type support uint8
 
 const (
 	unknown   support = iota
-	announced         // a CALL has told the peer that this node does
+	announced         // a CALL has told the peer that this node accepts them
 	probed            // large requests wait for its answer
 	wholeOnly
 	acceptsPieces
@@ -87,7 +87,7 @@ type peer struct {
 
 	window    window
 	queue     []*Transfer // wait for their turn; each has a goroutine of the driver
-	spare     int         // bytes that may pass the queue before the next turn
+	spare     int         // bytes that may bypass the queue before the next turn
 	open      int         // messages of which some pieces are sent
 	openBytes int64       // their full size
 
@@ -154,7 +154,7 @@ func (e *Pacer) probe(now mono.Time, p *peer, name string) {
 	service, _, _ := engine.Split(name)
 	e.ping(p, service)
 	p.support = probed
-	p.probeEnd = now.Add(probeTime)
+	p.probeEnd = now.Add(probeTimeout)
 }
 
 // ping sends the call of a probe. A peer that accepts pieces answers it with SEEN 0 0.

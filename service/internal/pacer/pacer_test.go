@@ -97,7 +97,7 @@ func TestUnfinishedMessagesAreBounded(t *testing.T) {
 			}
 		}
 	}
-	later := mono.Time(2 * staleTime)
+	later := mono.Time(2 * staleTimeout)
 	for number := range maxPartials + 1 {
 		if got := begin(later, 4, number, 0); got != (number < maxPartials) {
 			t.Errorf("request %d beside stale ones: accepted is %v", number, got)
@@ -121,7 +121,7 @@ func FuzzReceive(f *testing.F) {
 			s.do("wait 10ms")
 			s.do("receive ZSV1 " + m)
 			w := s.pacer.peers[bob].window
-			if w.size < minWindow || w.size > maxWindow || w.flight < 0 || s.pacer.held > int64(growth*len(messages)) {
+			if w.size < minWindow || w.size > maxWindow || w.inFlight < 0 || s.pacer.held > int64(growth*len(messages)) {
 				t.Fatalf("after %q, %d bytes are held, and the window is %+v", m, s.pacer.held, w)
 			}
 		}

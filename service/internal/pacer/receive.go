@@ -21,8 +21,8 @@ const (
 	maxPartials = 4 * maxOpen
 	// growth is how many bytes of memory a peer can occupy with each byte that it has sent.
 	growth = 8
-	// staleTime is the idle time after which a partial message may be evicted.
-	staleTime = time.Minute
+	// staleTimeout is the idle time after which a partial message may be evicted.
+	staleTimeout = time.Minute
 	// maxID limits the id in a refusal, in bytes.
 	maxID = 64
 )
@@ -66,9 +66,9 @@ func (e *Pacer) Receive(now mono.Time, from zre.ID, data []byte) []byte {
 			p.probeEnd = now.Add(overtakeTime)
 		}
 	case "BUSY", "FAIL":
-		e.unwanted(now, p, data, ofRequest)
+		e.abortRefused(now, p, data, ofRequest)
 	case "STOP":
-		e.unwanted(now, p, data, ofAnswer)
+		e.abortRefused(now, p, data, ofAnswer)
 	}
 	if isProbe {
 		e.learn(p, wholeOnly)
@@ -181,7 +181,7 @@ func (e *Pacer) grow(now mono.Time, p *peer, m *partial, size int64) bool {
 func (e *Pacer) evict(now mono.Time) bool {
 	var owner *peer
 	var number int64
-	oldest := now.Add(-staleTime)
+	oldest := now.Add(-staleTimeout)
 	for _, p := range e.peers { // in any order
 		for n, m := range p.partials { // in any order
 			if m.progressAt < oldest {

@@ -63,7 +63,7 @@ func (e *Pacer) Admit(now mono.Time, to zre.ID, size int) bool {
 	}
 	w := &p.window
 	w.noticePause(now)
-	if size > p.spare || w.unmarked+size >= w.piece() || now >= w.rebase {
+	if size > p.spare || w.unmarked+size >= w.piece() || now >= w.rebaseAt {
 		return false
 	}
 	p.spare -= size
@@ -117,7 +117,7 @@ func (e *Pacer) awaitsProbe(now mono.Time, t *Transfer) bool {
 		e.probe(now, p, call.Word(1))
 	}
 	if !t.queued {
-		wait := time.Duration(len(first)) * probeByteTime
+		wait := time.Duration(len(first)) * probeTimePerByte
 		if ms, ok := call.Number("timeout"); ok {
 			wait = min(wait, time.Duration(ms)*time.Millisecond/4)
 		}
@@ -132,7 +132,7 @@ func (e *Pacer) pace(now mono.Time, t *Transfer) (whispers [][]byte, again mono.
 	w := &p.window
 	w.noticePause(now)
 	if !t.takeTurn(now) {
-		if len(w.marks) > 0 && now.Sub(w.active) >= repeatTime {
+		if len(w.marks) > 0 && now.Sub(w.active) >= repeatInterval {
 			w.active = now
 			e.reply(p, control("MARK", w.serial))
 		}
@@ -140,7 +140,7 @@ func (e *Pacer) pace(now mono.Time, t *Transfer) (whispers [][]byte, again mono.
 			return nil, w.due
 		}
 		e.wakeNext(now, p)
-		return nil, now.Add(repeatTime)
+		return nil, now.Add(repeatInterval)
 	}
 	if mark := w.measure(now); mark != nil {
 		whispers = append(whispers, mark)
@@ -290,8 +290,8 @@ func (e *Pacer) Cancel(now mono.Time, t *Transfer) {
 	e.wakeNext(now, t.peer)
 }
 
-// unwanted aborts the transfer of the request or the answer that a message refuses.
-func (e *Pacer) unwanted(now mono.Time, p *peer, refusal []byte, request bool) {
+// abortRefused aborts the transfer of the request or the answer that a message refuses.
+func (e *Pacer) abortRefused(now mono.Time, p *peer, refusal []byte, request bool) {
 	refused, _ := subject(refusal)
 	for _, t := range p.queue {
 		if id, isRequest := subject(t.messages[0]); isRequest == request && bytes.Equal(id, refused) {

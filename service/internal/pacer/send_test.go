@@ -15,7 +15,7 @@ func withPeer(s support) (*Pacer, *peer) {
 	e.Entered(bob)
 	p := e.peers[bob]
 	p.support = s
-	p.window.rebase = 5 * second
+	p.window.rebaseAt = 5 * second
 	return e, p
 }
 
@@ -119,7 +119,7 @@ func TestAdmit(t *testing.T) {
 	p.spare = 1000
 	wantEqual(t, "above the spare bytes", e.Admit(0, bob, 1001), false)
 	wantEqual(t, "the spare bytes", e.Admit(0, bob, 400) && e.Admit(0, bob, 600), true)
-	wantEqual(t, "spare and in flight", [2]int{p.spare, p.window.flight}, [2]int{0, 1000})
+	wantEqual(t, "spare and in flight", [2]int{p.spare, p.window.inFlight}, [2]int{0, 1000})
 	p.spare = 5000
 	wantEqual(t, "a mark is due", e.Admit(0, bob, 1048), false)
 	wantEqual(t, "one byte less", e.Admit(0, bob, 1047), true)
@@ -130,7 +130,7 @@ func TestAdmit(t *testing.T) {
 
 func TestShortMessagesShareATurn(t *testing.T) {
 	e, p := withPeer(acceptsPieces)
-	p.window.rebase = 0
+	p.window.rebaseAt = 0
 	tr := send(e, "PART c", 1000, 1048, 100, 2048)
 	whispers, _ := e.Next(0, tr)
 	wantEqual(t, "whispers", firstLines(whispers...), "MARK 1, PART c, PART c, MARK 2 0")
@@ -162,7 +162,7 @@ func TestTransfersTakeTurnsWithinTheWindow(t *testing.T) {
 	wantNext(t, e, 10*ms, b, "SOME 3 2 0 20000")
 	wantEqual(t, "open", [2]int64{int64(p.open), p.openBytes}, [2]int64{1, 20_000})
 	e.Effects()
-	p.window.size = p.window.flight
+	p.window.size = p.window.inFlight
 	wantEqual(t, "deadline without room", wantNext(t, e, 20*ms, b, ""), 5*second+20*ms)
 	wantEffects(t, e, "")
 	receive(e, 30*ms, "SEEN 3 1000\n\n")
@@ -254,7 +254,7 @@ func TestTheLastConfirmationWakesAWaitingTransfer(t *testing.T) {
 	e.Effects()
 	receive(e, ms, "SEEN 1 1000\n\n")
 	wantEffects(t, e, "", tr)
-	wantEqual(t, "base after a slower mark", p.window.base, 0)
+	wantEqual(t, "base after a slower mark", p.window.baseDelay, 0)
 }
 
 func TestWaitsForAProbeAreCountedFromTheRequest(t *testing.T) {

@@ -25,17 +25,17 @@ const (
 	slackBytes = 16 << 10
 	slackTime  = 150 * time.Millisecond
 	// The delay of the empty link is measured again after baseTime, but at most once in
-	// baseTrips round trips, since it costs one.
-	baseTime  = 5 * time.Second
-	baseTrips = 40
+	// baseRoundTrips round trips, since it costs one.
+	baseTime       = 5 * time.Second
+	baseRoundTrips = 40
 	// Chunks are sent at most headroom times as fast as the link carries them. On a high-latency
 	// link, a burst of a whole window would delay other messages by a round trip.
 	headroom = 1.25
 	// idleTime is the shortest time without traffic that counts as a pause.
 	idleTime = time.Second
-	// repeatTime is the silence after which a MARK is repeated. A peer drops replies when too many are
-	// queued, and sends none while it has no services attached.
-	repeatTime = 5 * time.Second
+	// repeatInterval is the silence after which a MARK is repeated. A peer drops replies when too
+	// many are queued, and sends none while it has no services attached.
+	repeatInterval = 5 * time.Second
 )
 
 // A window limits the bytes in flight to one peer: the link's bandwidth-delay product, plus a short
@@ -46,18 +46,18 @@ const (
 // of these times count, so the clocks need not agree.
 type window struct {
 	size     int
-	flight   int       // bytes that are sent and not confirmed
+	inFlight int       // bytes that are sent and not confirmed
 	unmarked int       // those of them that follow the last mark
 	began    mono.Time // when the first unmarked byte was sent
 	active   mono.Time // when something was last sent or confirmed
 	marks    []mark    // not confirmed, oldest first
 	serial   int64     // number of the last mark
 
-	base   time.Duration // one-way delay of the empty link, plus the offset of the clocks
-	rebase mono.Time     // when base is to be measured again
-	rtt    time.Duration // round trip of the last mark
-	share  float64       // the part of size that may wait; the rest fills the link
-	trip   time.Duration // shortest round trip since base was measured, without our own queue
+	baseDelay time.Duration // one-way delay of the empty link, plus the offset of the clocks
+	rebaseAt  mono.Time     // when baseDelay is to be measured again
+	rtt       time.Duration // round trip of the last mark
+	share     float64       // the part of size that may wait; the rest fills the link
+	minRTT    time.Duration // shortest round trip since baseDelay was measured, without our own queue
 
 	arrived mono.Time // when the last mark arrived, by the peer's clock
 	carried float64   // bytes of recent marks; older ones fade out
@@ -79,14 +79,14 @@ func (w *window) piece() int {
 
 // hasRoom reports whether a piece may be sent. Before a measurement, the link must drain.
 func (w *window) hasRoom(now mono.Time) bool {
-	return len(w.marks) == 0 || w.flight < w.size && now < w.rebase
+	return len(w.marks) == 0 || w.inFlight < w.size && now < w.rebaseAt
 }
 
 // noticePause discounts the measurements taken before a pause.
 func (w *window) noticePause(now mono.Time) {
 	if len(w.marks) == 0 && now.Sub(w.active) > idleTime+2*w.rtt {
 		w.size = min(w.size, idleWindow)
-		w.rebase = now
+		w.rebaseAt = now
 		w.carried = 0
 		w.busy = 0
 	}
@@ -94,12 +94,12 @@ func (w *window) noticePause(now mono.Time) {
 
 // measure returns a MARK that measures the empty link, if that is due.
 func (w *window) measure(now mono.Time) []byte {
-	if len(w.marks) > 0 || now < w.rebase {
+	if len(w.marks) > 0 || now < w.rebaseAt {
 		return nil
 	}
-	w.flight = 0
+	w.inFlight = 0
 	w.unmarked = 0
-	w.rebase = now.Add(baseTime)
+	w.rebaseAt = now.Add(baseTime)
 	return control("MARK", w.mark(now))
 }
 
@@ -109,7 +109,7 @@ func (w *window) add(now mono.Time, n int) {
 		w.began = now
 	}
 	w.unmarked += n
-	w.flight += n
+	w.inFlight += n
 	if w.speed > 0 {
 		takes := time.Duration(float64(n) / w.speed * float64(time.Second))
 		w.due = max(w.due, now.Add(-queueTime)).Add(min(takes, idleTime))
@@ -134,17 +134,17 @@ func (w *window) confirm(now mono.Time, serial int64, arrived mono.Time) bool {
 	}
 	count := len(w.marks) - int(later)
 	for _, m := range w.marks[:count] {
-		w.flight -= m.bytes
+		w.inFlight -= m.bytes
 		w.rtt = max(now.Sub(m.sent), time.Microsecond)
 		delay := arrived.Sub(m.sent)
 		if m.bytes == 0 {
-			w.base = delay
-			w.trip = w.rtt
+			w.baseDelay = delay
+			w.minRTT = w.rtt
 			w.arrived = arrived
-			w.rebase = now.Add(max(baseTime, baseTrips*min(w.rtt, time.Second)))
+			w.rebaseAt = now.Add(max(baseTime, baseRoundTrips*min(w.rtt, time.Second)))
 			continue
 		}
-		w.base = min(w.base, delay)
+		w.baseDelay = min(w.baseDelay, delay)
 		w.adjust(m, arrived)
 	}
 	w.marks = w.marks[count:]
@@ -155,7 +155,7 @@ func (w *window) confirm(now mono.Time, serial int64, arrived mono.Time) bool {
 // measureRate adds a mark to the estimate, and returns the link's throughput in bytes per second.
 // Time in which the link had nothing to carry does not count.
 func (w *window) measureRate(m mark, arrived mono.Time) float64 {
-	began := max(w.arrived, m.began.Add(w.base))
+	began := max(w.arrived, m.began.Add(w.baseDelay))
 	w.arrived = arrived
 	fade := max(1-float64(m.bytes)/float64(max(w.size, sampleBytes)), 0)
 	w.carried = fade*w.carried + float64(m.bytes)
@@ -167,10 +167,10 @@ func (w *window) measureRate(m mark, arrived mono.Time) float64 {
 // doubles or halves, since a burst or a lost packet distorts the rate.
 func (w *window) adjust(m mark, arrived mono.Time) {
 	rate := w.measureRate(m, arrived)
-	waited := arrived.Sub(m.sent) - w.base
+	waited := arrived.Sub(m.sent) - w.baseDelay
 	travel := min(max(w.rtt-waited, 0), w.rtt)
-	w.trip = min(w.trip, travel)
-	trip := w.trip.Seconds()
+	w.minRTT = min(w.minRTT, travel)
+	trip := w.minRTT.Seconds()
 	queue := queueTime.Seconds() + min(slackBytes/rate, slackTime.Seconds()) + trip/8
 	// The window also covers a short queue on the way back.
 	back := min(travel.Seconds()-trip, queue, slackTime.Seconds())

@@ -51,7 +51,7 @@ func TestAdjust(t *testing.T) {
 		"smallest window":           {1000, 2000, 4096, 0, 0, 0, 4096, 1, 30_118},
 	} {
 		const arrived = 10 * second
-		w := window{size: c.size, rtt: c.rtt * time.Millisecond, trip: c.trip * time.Millisecond}
+		w := window{size: c.size, rtt: c.rtt * time.Millisecond, minRTT: c.trip * time.Millisecond}
 		took := time.Duration(float64(c.bytes) / c.rate * float64(time.Second))
 		w.adjust(mark{bytes: c.bytes, began: arrived.Add(-took), sent: arrived.Add(-c.waited * time.Millisecond)}, arrived)
 		wantNear(t, name+": size", float64(w.size), c.wantSize)
@@ -61,7 +61,7 @@ func TestAdjust(t *testing.T) {
 }
 
 func TestRateIgnoresIdleTimeAndFadesOldSamples(t *testing.T) {
-	w := window{size: minWindow, base: time.Second}
+	w := window{size: minWindow, baseDelay: time.Second}
 	const half = sampleBytes / 2
 	wantNear(t, "first mark", w.measureRate(mark{bytes: half}, 2*second), half)
 	wantNear(t, "queued behind the first", w.measureRate(mark{bytes: half}, 4*second), 1.5*half/2.5)
@@ -93,12 +93,12 @@ func TestPiecesAreSpacedByTheSpeed(t *testing.T) {
 }
 
 func TestAPauseResetsTheMeasurements(t *testing.T) {
-	busy := window{size: 1 << 20, rtt: time.Second, active: second, rebase: mono.Never, carried: 1, busy: 1}
+	busy := window{size: 1 << 20, rtt: time.Second, active: second, rebaseAt: mono.Never, carried: 1, busy: 1}
 	w := busy
 	w.noticePause(4 * second)
 	wantEqual(t, "after a second and two round trips", w, busy)
 	w.noticePause(4*second + 1)
-	wantEqual(t, "after that", w, window{size: 64 << 10, rtt: time.Second, active: second, rebase: 4*second + 1})
+	wantEqual(t, "after that", w, window{size: 64 << 10, rtt: time.Second, active: second, rebaseAt: 4*second + 1})
 	small := window{size: minWindow}
 	small.noticePause(60 * second)
 	wantEqual(t, "size of a small window", small.size, minWindow)
@@ -107,9 +107,9 @@ func TestAPauseResetsTheMeasurements(t *testing.T) {
 	wantEqual(t, "size with a mark under way", busy.size, 1<<20)
 }
 
-func TestTheEmptyLinkIsMeasuredAgain(t *testing.T) {
+func TestBaseDelayIsMeasuredAgain(t *testing.T) {
 	for rtt, period := range map[mono.Time]mono.Time{0: 5 * second, 500 * ms: 20 * second, 3 * second: 40 * second} {
-		w := window{size: firstWindow, flight: 7, unmarked: 7}
+		w := window{size: firstWindow, inFlight: 7, unmarked: 7}
 		wantEqual(t, "request", string(w.measure(0)), "ZSV1 MARK 1\n\n")
 		wantEqual(t, "a later mark is confirmed", w.confirm(rtt, 2, 0), false)
 		wantEqual(t, "the mark is confirmed", w.confirm(rtt, 1, 7*second), true)
@@ -117,7 +117,7 @@ func TestTheEmptyLinkIsMeasuredAgain(t *testing.T) {
 		trip := max(rtt.Sub(0), time.Microsecond)
 		due := rtt + period
 		wantEqual(t, "window", w, window{
-			size: firstWindow, active: rtt, marks: []mark{}, serial: 1, base: 7 * time.Second, rebase: due, rtt: trip, trip: trip, arrived: 7 * second,
+			size: firstWindow, active: rtt, marks: []mark{}, serial: 1, baseDelay: 7 * time.Second, rebaseAt: due, rtt: trip, minRTT: trip, arrived: 7 * second,
 		})
 		wantEqual(t, "early request", w.measure(due-1), nil)
 		w.add(due-1, 100)
@@ -125,7 +125,7 @@ func TestTheEmptyLinkIsMeasuredAgain(t *testing.T) {
 		wantEqual(t, "room before and when it is due", [2]bool{w.hasRoom(due - 1), w.hasRoom(due)}, [2]bool{true, false})
 		wantEqual(t, "request while data is under way", w.measure(due), nil)
 		w.confirm(due, 2, due-1+6*second)
-		wantEqual(t, "base after a faster mark", w.base, 6*time.Second)
+		wantEqual(t, "base after a faster mark", w.baseDelay, 6*time.Second)
 		wantEqual(t, "request when it is due", string(w.measure(due)), "ZSV1 MARK 3\n\n")
 	}
 }

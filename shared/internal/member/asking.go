@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	// A member may be silent for silentTime plus silentTrips round trips before the next one is also
-	// asked.
-	silentTime  = 2 * time.Second
-	silentTrips = 4
-	// writerTime is how long a response from a member without the keep permission may block others,
+	// A member may be silent for silenceTimeout plus silenceRoundTrips round trips before the next
+	// one is also asked.
+	silenceTimeout    = 2 * time.Second
+	silenceRoundTrips = 4
+	// writerTimeout is how long a response from a member without the keep permission may block others,
 	// even if it makes progress.
-	writerTime = 10 * time.Second
-	// lookTime is the interval between polls of the node's connections.
-	lookTime = 250 * time.Millisecond
+	writerTimeout = 10 * time.Second
+	// pollInterval is the interval between polls of the node's connections.
+	pollInterval = 250 * time.Millisecond
 )
 
 // asking is the state of this member's outgoing sync calls.
@@ -26,8 +26,8 @@ type asking struct {
 	writers *engine.Schedule // the members that may write, but not keep
 	syncs   []*Call          // in progress
 	repeats int              // upper bound of the number of members to ask again
-	lookAt  mono.Time
-	looking bool
+	pollAt  mono.Time
+	polling bool
 
 	recheckAt   mono.Time
 	recheckTime time.Duration
@@ -37,7 +37,7 @@ func newAsking(seed uint64) asking {
 	return asking{
 		keepers:     engine.NewSchedule(seed),
 		writers:     engine.NewSchedule(seed + 1),
-		lookAt:      mono.Never,
+		pollAt:      mono.Never,
 		recheckAt:   mono.Never,
 		recheckTime: firstRecheck,
 	}
@@ -68,12 +68,12 @@ func (a *asking) unschedule(now mono.Time, p *member) {
 
 // progress tracks the response to a Call.
 type progress struct {
-	began   mono.Time
-	moved   mono.Time // when the call began, or its last piece arrived
-	state   string    // "" if the member has not reported a state
-	entries int
-	silent  bool
-	tooLong bool // it has lasted for writerTime
+	began      mono.Time
+	progressAt mono.Time // when the call began, or its last piece arrived
+	state      string    // "" if the member has not reported a state
+	entries    int
+	silent     bool
+	tooLong    bool // it has lasted for writerTimeout
 
 	tally        *tally // nil without rules
 	refusedBound bool
@@ -93,8 +93,8 @@ func (c *Call) isStuck() bool { return c.silent || c.tooLong }
 // hasBegun reports whether the member is known to have content for this call.
 func (c *Call) hasBegun() bool { return c.entries > 0 || c.state == stateComplete }
 
-// needsLook reports whether it matters if the member has gone silent.
-func (c *Call) needsLook() bool { return c.hasTurn() || !c.member.responds && !c.member.listens }
+// needsPoll reports whether it matters if the member has gone silent.
+func (c *Call) needsPoll() bool { return c.hasTurn() || !c.member.responds && !c.member.listens }
 
 func (m *Machine) mayAsk() bool { return m.started && (m.phase == Opening || m.phase == Open) }
 
@@ -105,7 +105,7 @@ func (m *Machine) tickAsking(now mono.Time) {
 	}
 	m.tickRecheck(now)
 	if m.phase == Opening && m.trusted {
-		m.askTheRest(now)
+		m.askRemaining(now)
 	}
 	for !slices.ContainsFunc(m.syncs, (*Call).hasTurn) {
 		p := m.nextInTurn(now)
@@ -114,12 +114,12 @@ func (m *Machine) tickAsking(now mono.Time) {
 		}
 		m.ask(now, p)
 	}
-	m.look(now)
+	m.pollNode(now)
 }
 
-// askTheRest asks all remaining members concurrently, since they have little to add besides their bound
-// entries.
-func (m *Machine) askTheRest(now mono.Time) {
+// askRemaining asks all remaining members concurrently, since they have little to add besides their
+// bound entries.
+func (m *Machine) askRemaining(now mono.Time) {
 	for _, p := range m.order {
 		if !p.asked && p.maySupply() {
 			p.early = true
@@ -153,7 +153,7 @@ func (m *Machine) nextInTurn(now mono.Time) *member {
 }
 
 func (m *Machine) askAgain(p *member) {
-	p.again = true
+	p.askAgain = true
 	m.repeats++
 }
 
@@ -164,7 +164,7 @@ func (m *Machine) nextAgain() *member {
 	m.repeats = 0
 	var next *member
 	for _, p := range m.order {
-		if !p.again || !p.maySupply() {
+		if !p.askAgain || !p.maySupply() {
 			continue
 		}
 		m.repeats++
@@ -178,14 +178,14 @@ func (m *Machine) nextAgain() *member {
 func (m *Machine) ask(now mono.Time, p *member) {
 	c := &Call{Verb: Sync, To: p.id, Digests: m.request(p), Clock: m.wall(now), member: p}
 	c.began = now
-	c.moved = now
+	c.progressAt = now
 	if m.rules != nil {
 		c.tally = new(tally)
 	}
 	p.differs = false
 	p.sync = c
 	p.asked = true
-	p.again = false
+	p.askAgain = false
 	m.syncs = append(m.syncs, c)
 	m.fx.Calls = append(m.fx.Calls, c)
 }
@@ -196,7 +196,7 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 	if m.phase >= Stopped || len(piece) == 0 {
 		return
 	}
-	c.moved = now
+	c.progressAt = now
 	c.silent = false
 	c.member.responded()
 	if c.entries == 0 {
@@ -205,7 +205,7 @@ func (m *Machine) Piece(now mono.Time, c *Call, piece []byte) {
 			return
 		}
 	}
-	if c.heardWithheld(piece) {
+	if c.handleWithheld(piece) {
 		return
 	}
 	c.entries++
@@ -234,8 +234,8 @@ func (m *Machine) handleState(now mono.Time, c *Call, s state) {
 	if !p.rights.Keeps() {
 		return // Its state says nothing about the keys of other members.
 	}
-	if s.word == stateCut {
-		m.heardOfCut(now, duration(s.waited))
+	if s.word == stateInterrupted {
+		m.adoptInterruption(now, duration(s.waited))
 	}
 	if !m.trusted && s.word == stateComplete {
 		m.expected = s.owners[:min(len(s.owners), maxExpected)]
@@ -258,9 +258,9 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 		if !p.gone {
 			m.scheduleOf(p).Retry(now, p.id)
 		}
-		if p.rights.Keeps() && c.hasBegun() && c.state != stateNew && c.state != stateCut {
-			m.cut = true
-			m.cutAt = now
+		if p.rights.Keeps() && c.hasBegun() && c.state != stateNew && c.state != stateInterrupted {
+			m.interrupted = true
+			m.interruptedAt = now
 		}
 	case c.state == stateWaiting:
 		m.askAgain(p) // The call ends once the member has something to send.
@@ -281,17 +281,17 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	}
 }
 
-// look requests a View of the node while the map is opening or waiting for a response.
-func (m *Machine) look(now mono.Time) {
-	isWanted := m.phase == Opening || slices.ContainsFunc(m.syncs, (*Call).needsLook)
+// pollNode requests a View of the node while the map is opening or waiting for a response.
+func (m *Machine) pollNode(now mono.Time) {
+	isWanted := m.phase == Opening || slices.ContainsFunc(m.syncs, (*Call).needsPoll)
 	switch {
-	case m.looking || !isWanted:
-		m.lookAt = mono.Never
-	case m.lookAt == mono.Never:
-		m.lookAt = now.Add(lookTime)
-	case m.lookAt <= now:
-		m.lookAt = mono.Never
-		m.looking = true
+	case m.polling || !isWanted:
+		m.pollAt = mono.Never
+	case m.pollAt == mono.Never:
+		m.pollAt = now.Add(pollInterval)
+	case m.pollAt <= now:
+		m.pollAt = mono.Never
+		m.polling = true
 		m.fx.Look = &Look{Discovery: m.phase == Opening}
 		for _, c := range m.syncs {
 			m.fx.Look.Peers = append(m.fx.Look.Peers, c.To)
@@ -301,30 +301,30 @@ func (m *Machine) look(now mono.Time) {
 
 // Looked handles the result of a Look.
 func (m *Machine) Looked(now mono.Time, v View) {
-	m.looking = false
+	m.polling = false
 	if m.phase == Opening {
 		m.searchedUntil(now, v)
 	}
 	for _, peer := range v.Peers {
 		for _, c := range m.syncs {
 			if c.To == peer.ID && m.phase <= Open {
-				m.judge(now, c, peer)
+				m.checkSilence(now, c, peer)
 			}
 		}
 	}
 }
 
-// judge decides whether a member is silent. A silent member loses its turn, but its response is still
-// accepted, because it may be sorting a large map or serving other new members.
-func (m *Machine) judge(now mono.Time, c *Call, peer Peer) {
+// checkSilence decides whether a member is silent. A silent member loses its turn, but its response
+// is still accepted, because it may be sorting a large map or serving other new members.
+func (m *Machine) checkSilence(now mono.Time, c *Call, peer Peer) {
 	p := c.member
-	limit := silentTime + silentTrips*peer.RTT
-	silence := now.Sub(c.moved)
+	limit := silenceTimeout + silenceRoundTrips*peer.RTT
+	silence := now.Sub(c.progressAt)
 	if p.responds {
 		silence = min(silence, peer.Silence) // A large entry may be in transit.
 	}
 	c.silent = c.silent || silence > limit
-	c.tooLong = !p.rights.Keeps() && now.Sub(c.began) > writerTime
+	c.tooLong = !p.rights.Keeps() && now.Sub(c.began) > writerTimeout
 	if !c.silent || p.responds || p.listens || p.gone {
 		return
 	}
@@ -363,7 +363,7 @@ func (m *Machine) nextAsking() mono.Time {
 		return mono.Never
 	}
 	if slices.ContainsFunc(m.syncs, (*Call).hasTurn) {
-		return m.lookAt.Min(m.recheckAt)
+		return m.pollAt.Min(m.recheckAt)
 	}
-	return m.lookAt.Min(m.recheckAt).Min(m.keepers.Next()).Min(m.writers.Next())
+	return m.pollAt.Min(m.recheckAt).Min(m.keepers.Next()).Min(m.writers.Next())
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func TestWhichBrokenAnswersCountAsCut(t *testing.T) {
+func TestWhichFailedResponsesCountAsInterrupted(t *testing.T) {
 	for answer, cut := range map[string]bool{
 		"effects":                          false,
 		"sends ANN a=v":                    true,
@@ -18,18 +18,18 @@ func TestWhichBrokenAnswersCountAsCut(t *testing.T) {
 		"tells-cut ANN 0s | sends ANN a=v": true,
 	} {
 		s := play(t, "start | joins ANN | "+answer+" | wait 1s | broken sync ANN")
-		wantEqual(t, answer, s.m.cut, cut)
+		wantEqual(t, answer, s.m.interrupted, cut)
 	}
 	// The wait begins when the response is interrupted, or at the earlier time that a member reports.
 	for commands, waited := range map[string]int64{"sends ANN a=v | wait 1s": 500, "tells-cut ANN 1m | sends ANN a=v": 60_500} {
 		s := play(t, "start | joins ANN | "+commands+" | broken sync ANN | exits ANN | wait 500ms")
 		first, _ := s.m.Asked(s.now, &Question{TakesState: true})
 		remaining, _ := parseState(first)
-		wantEqual(t, commands, remaining, state{word: stateCut, clock: s.wall(), waited: waited})
+		wantEqual(t, commands, remaining, state{word: stateInterrupted, clock: s.wall(), waited: waited})
 	}
 }
 
-func TestEntriesOfAnOlderReleaseEndTheWaitAfterACut(t *testing.T) {
+func TestEntriesOfAnOlderReleaseEndTheWaitAfterAnInterruption(t *testing.T) {
 	const cut = "start | joins ANN | sends ANN a=v | broken sync ANN | exits ANN | joins BOB | "
 	for answer, phase := range map[string]Phase{"effects": Opening, "sends BOB b=v": Open} {
 		s := play(t, cut+answer+" | done sync BOB | joins CAT | done sync CAT | wait 3s")
@@ -71,10 +71,10 @@ func TestTheSearchBeginsWithStart(t *testing.T) {
 	s.want("wait 1750ms", "")
 	s.want("wait 250ms", "phase open")
 	s = play(t, "wait 1m | node dialing | start | wait 9500ms")
-	s.want("wait 250ms", "phase open") // two seconds after the last look that counts
+	s.want("wait 250ms", "phase open") // two seconds after the last poll that counts
 }
 
-func TestOnlyOneLookIsInProgress(t *testing.T) {
+func TestOnlyOnePollIsInProgress(t *testing.T) {
 	m := play(t, "start").m
 	for _, step := range []struct {
 		now   mono.Time
@@ -84,14 +84,14 @@ func TestOnlyOneLookIsInProgress(t *testing.T) {
 	}
 }
 
-func TestWhichCallsNeedLooks(t *testing.T) {
+func TestWhichCallsNeedPolling(t *testing.T) {
 	for i, c := range []struct {
 		silent bool
 		member member
 		want   bool
 	}{{false, member{responds: true}, true}, {true, member{}, true}, {true, member{responds: true}, false}, {true, member{listens: true}, false}} {
 		call := Call{member: &c.member, progress: progress{silent: c.silent}}
-		wantEqual(t, fmt.Sprint("case ", i), call.needsLook(), c.want)
+		wantEqual(t, fmt.Sprint("case ", i), call.needsPoll(), c.want)
 	}
 }
 
@@ -112,9 +112,9 @@ func TestOnlyAWritersAnswerCanTakeTooLong(t *testing.T) {
 	for rules, limited := range map[string]bool{"ANN keep m": false, "ANN write m/a": true} {
 		s := opened(t, "rules "+rules+" | joins ANN | asks ANN")
 		c := s.call("sync", "ANN")
-		s.m.judge(12*second, c, Peer{})
+		s.m.checkSilence(12*second, c, Peer{})
 		wantEqual(t, "stuck after ten seconds", c.isStuck(), false)
-		s.m.judge(12*second+1, c, Peer{})
+		s.m.checkSilence(12*second+1, c, Peer{})
 		wantEqual(t, "stuck after that", c.isStuck(), limited)
 	}
 }
@@ -127,7 +127,7 @@ func TestOnlyMessagesAfterTheProbeShowThatAPeerListens(t *testing.T) {
 	s.want("stop", "cancel sync ANN | phase closed")
 }
 
-func TestWhoCountsAsAListener(t *testing.T) {
+func TestWhichPeersCountAsListeners(t *testing.T) {
 	for commands, listens := range map[string]bool{
 		"refused sync ANN": true,
 		"refused sync ANN | wait 1m | broken sync ANN": true,
@@ -220,12 +220,12 @@ func TestADistantMemberMayBeSilentForFourMoreRoundTrips(t *testing.T) {
 	s := opened(t, "joins ANN")
 	c := s.call("sync", "ANN")
 	for _, now := range []mono.Time{8 * second, 8*second + 1} {
-		s.m.judge(now, c, Peer{RTT: time.Second})
+		s.m.checkSilence(now, c, Peer{RTT: time.Second})
 		wantEqual(t, "silent", c.silent, now > 8*second)
 	}
 }
 
-func TestOnlyANewcomerLooksAtDiscovery(t *testing.T) {
+func TestOnlyANewMemberPollsDiscovery(t *testing.T) {
 	for want, s := range map[bool]*script{true: play(t, "start"), false: opened(t, "joins ANN")} {
 		wantEqual(t, "discovery", s.m.Effects(s.now+second).Look.Discovery, want)
 	}
@@ -236,16 +236,16 @@ func TestARecheckIsADeadline(t *testing.T) {
 	wantEqual(t, "deadline", s.m.Next(), s.m.recheckAt)
 }
 
-func TestTheWaitAfterACutIsCountedFromTheCut(t *testing.T) {
+func TestTimeoutStartsAtTheInterruption(t *testing.T) {
 	s := play(t, "start | wait 1s | joins ANN")
 	s.run("tells-cut ANN 1m")
-	wantEqual(t, "time of the cut", s.m.cutAt, -59*second)
+	wantEqual(t, "time of the cut", s.m.interruptedAt, -59*second)
 	s = play(t, "start | joins ANN | tells-cut ANN 1h")
-	wantEqual(t, "time of an old cut", s.m.cutAt, -300*second)
+	wantEqual(t, "time of an old cut", s.m.interruptedAt, -300*second)
 	wantEqual(t, "phase before Start", play(t, "wait 1m | effects").m.explained, false)
 }
 
-func TestAShunnedMemberIsAskedAgainAfterAnHour(t *testing.T) {
+func TestASkippedMemberIsAskedAgainAfterAnHour(t *testing.T) {
 	s := opened(t, "quiet | rules ANN write m/a | joins ANN | sends ANN b=v,bound | done sync ANN")
 	wantEqual(t, "end", s.m.members[ann].skipUntil, 3602*second)
 }

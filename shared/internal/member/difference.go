@@ -140,8 +140,8 @@ func (m *Machine) withhold(q *Question, entries []*engine.Entry) []*engine.Entry
 	return allowed
 }
 
-// heardWithheld handles a WITHHELD piece, and reports whether piece was one.
-func (c *Call) heardWithheld(piece []byte) bool {
+// handleWithheld handles a WITHHELD piece, and reports whether piece was one.
+func (c *Call) handleWithheld(piece []byte) bool {
 	if !bytes.HasPrefix(piece, []byte(withheldStart)) {
 		return false
 	}

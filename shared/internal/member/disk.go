@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	flushTime    = time.Second           // maximum time before a written record is flushed
-	retryTime    = 10 * time.Second      // interval between rewrites, and between retries on a full disk
-	retryShare   = 10                    // a writer triggers a retry after this multiple of the last attempt's duration
-	quickTime    = 10 * time.Millisecond // maximum duration of a write to a fast disk
-	slowTime     = 5 * time.Second       // delay before a slow disk is logged
-	rewriteAbove = 1 << 20               // bytes of obsolete records that are always tolerated
-	maxQueue     = 16 << 20              // maximum bytes of queued entries; beyond that, the file is rewritten instead
+	flushInterval = time.Second           // maximum time before a written record is flushed
+	retryInterval = 10 * time.Second      // interval between rewrites, and between retries on a full disk
+	retryShare    = 10                    // a writer triggers a retry after this multiple of the last attempt's duration
+	quickTime     = 10 * time.Millisecond // maximum duration of a write to a fast disk
+	slowTime      = 5 * time.Second       // delay before a slow disk is logged
+	rewriteAbove  = 1 << 20               // bytes of obsolete records that are always tolerated
+	maxQueue      = 16 << 20              // maximum bytes of queued entries; beyond that, the file is rewritten instead
 )
 
 var errStopped = errors.New("the member has left the map")
@@ -141,8 +141,8 @@ func (d *disk) finish(now mono.Time) {
 // isIdle reports whether no write or flush is in progress. d may be nil.
 func (d *disk) isIdle() bool { return d == nil || d.write == nil && !d.flushing }
 
-// lack returns why the file is missing entries, or nil if it is complete. d may be nil.
-func (d *disk) lack() error {
+// incompleteErr returns why the file is missing entries, or nil if it is complete. d may be nil.
+func (d *disk) incompleteErr() error {
 	if d == nil {
 		return nil
 	}
@@ -167,7 +167,7 @@ func (m *Machine) tickDisk(now mono.Time) {
 		m.beginWrite(now, &Write{Entries: m.content.Shared(), Whole: true, Kept: m.overdue.records(), needed: d.needsRewrite})
 		d.needsRewrite = false
 		d.wantsRewrite = false
-		d.rewriteAt = now.Add(retryTime)
+		d.rewriteAt = now.Add(retryInterval)
 	case len(d.queue) > 0 && !m.holdsBatch(now):
 		m.beginWrite(now, &Write{Entries: d.batch(), Quick: d.quick})
 	}
@@ -194,8 +194,8 @@ func (d *disk) mayFlush() bool {
 	return !d.flushing && !isRewriting
 }
 
-// isFlushDue reports whether to flush. Even an idle file is flushed every flushTime, because a flush
-// detects whether the file was moved.
+// isFlushDue reports whether to flush. Even an idle file is flushed every flushInterval, because a
+// flush detects whether the file was moved.
 func (d *disk) isFlushDue(now mono.Time) bool {
 	isAwaited := func(w *Wait) bool { return w.flush && w.upTo <= d.written }
 	return now >= d.flushAt || d.written > d.flushed && (d.finishing || slices.ContainsFunc(d.waits, isAwaited))
@@ -205,7 +205,7 @@ func (m *Machine) beginFlush(now mono.Time) {
 	d := m.disk
 	d.flushing = true
 	d.flushTo = d.written
-	d.flushAt = now.Add(flushTime)
+	d.flushAt = now.Add(flushInterval)
 	if d.finishing {
 		d.flushAt = mono.Never
 	}
@@ -276,7 +276,7 @@ func (m *Machine) writeFailed(now mono.Time, w *Write, err error) {
 	d.enqueue(slices.Concat(w.queue, d.takeQueue()))
 	d.wantsRewrite = true // Without its old records, the file may fit on the disk.
 	if w.Whole {
-		d.rewriteAt = now.Add(retryTime)
+		d.rewriteAt = now.Add(retryInterval)
 	}
 	switch {
 	case !w.Whole || w.needed:
@@ -295,7 +295,7 @@ func (m *Machine) fail(now mono.Time, err error) {
 		m.note(Note{Level: Error, Text: "a shared map cannot be saved to disk", Err: err})
 	}
 	d.err = err
-	d.retryAt = now.Add(retryTime)
+	d.retryAt = now.Add(retryInterval)
 	m.endWaits(err)
 }
 
@@ -308,7 +308,7 @@ func (m *Machine) Flushed(now mono.Time, moved bool, err error) {
 	case moved:
 		m.lostFile()
 	case err != nil:
-		d.distrust() // After a failed flush, any record may be lost.
+		d.markAllUnsaved() // After a failed flush, any record may be lost.
 		m.fail(now, err)
 	default:
 		d.flushed = d.flushTo
@@ -316,12 +316,12 @@ func (m *Machine) Flushed(now mono.Time, moved bool, err error) {
 }
 
 func (m *Machine) lostFile() {
-	m.disk.distrust()
+	m.disk.markAllUnsaved()
 	m.note(Note{Level: Warning, Text: "the file of a shared map was moved, removed or replaced"})
 }
 
-// distrust treats all entries as unsaved until the file is rewritten.
-func (d *disk) distrust() {
+// markAllUnsaved treats all entries as unsaved until the file is rewritten.
+func (d *disk) markAllUnsaved() {
 	d.written = 0
 	d.flushed = 0
 	d.needsRewrite = true

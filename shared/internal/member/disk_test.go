@@ -27,7 +27,7 @@ func TestAwaitFile(t *testing.T) {
 	s.m.GiveUp(abandoned)
 	s.want("wait 10ms | written", "saved")
 
-	// A flush is hurried only for entries that are in the file.
+	// A flush is started early only for entries that are in the file.
 	s.want("set b v | await flushed", "append b=v@2.01s")
 	s.want("written", "flush")
 	s.want("stop | await written", "phase stopped | not saved: the member has left the map")

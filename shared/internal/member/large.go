@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	largeValue = 16 << 10        // size above which a value is sent by put, which fragments it
-	maxPut     = 1 << 20         // maximum bytes of entries in one call, unless it has only one
-	maxBacklog = 256 << 20       // maximum bytes queued for one member; it gets further entries by sync
-	greetTime  = 5 * time.Second // how long large entries wait for a new member to announce put
+	largeValue      = 16 << 10        // size above which a value is sent by put, which fragments it
+	maxPut          = 1 << 20         // maximum bytes of entries in one call, unless it has only one
+	maxBacklog      = 256 << 20       // maximum bytes queued for one member; it gets further entries by sync
+	announceTimeout = 5 * time.Second // how long large entries wait for a new member to announce put
 
 	// After a put of at least fastSample bytes at fastRate bytes per second, the link is considered
 	// fast for fastTime. A shout then causes little delay, and is cheaper than a put.
@@ -53,7 +53,7 @@ func (m *Machine) shoutInstead(e *engine.Entry) {
 func (m *Machine) prefersPut(now mono.Time) bool {
 	slow := false
 	for _, p := range m.order {
-		if !p.acceptsPut && !p.mayGreet(now) {
+		if !p.acceptsPut && !p.mayAnnouncePut(now) {
 			return false
 		}
 		slow = slow || now >= p.fastUntil
@@ -61,14 +61,16 @@ func (m *Machine) prefersPut(now mono.Time) bool {
 	return slow
 }
 
-// mayGreet reports whether a new member may still announce put.
-func (p *member) mayGreet(now mono.Time) bool { return !p.greeted && now < p.joined.Add(greetTime) }
+// mayAnnouncePut reports whether a new member may still announce put.
+func (p *member) mayAnnouncePut(now mono.Time) bool {
+	return !p.greeted && now < p.joined.Add(announceTimeout)
+}
 
 // tickLarge drains the backlogs, with one put at a time for each member.
 func (m *Machine) tickLarge(now mono.Time) {
 	if m.senders > 0 {
 		for _, p := range m.order {
-			if p.sending && p.put == nil && !p.acceptsPut && !p.mayGreet(now) {
+			if p.sending && p.put == nil && !p.acceptsPut && !p.mayAnnouncePut(now) {
 				m.shoutBacklog(p)
 			}
 		}
@@ -88,7 +90,7 @@ func (m *Machine) sendLarge(now mono.Time, p *member) {
 		m.dropBacklog(p)
 	case p.acceptsPut:
 		p.put = &Call{Verb: Put, To: p.id, Entries: p.large.first(maxPut), member: p}
-		p.put.moved = now
+		p.put.progressAt = now
 		m.fx.Calls = append(m.fx.Calls, p.put)
 	}
 }
@@ -103,8 +105,8 @@ func (m *Machine) putEnded(now mono.Time, c *Call, result Result) {
 		for _, e := range c.Entries {
 			size += len(e.Message())
 		}
-		if size >= fastSample && now.Sub(c.moved).Seconds()*fastRate <= float64(size) {
-			p.fastUntil = c.moved.Add(fastTime)
+		if size >= fastSample && now.Sub(c.progressAt).Seconds()*fastRate <= float64(size) {
+			p.fastUntil = c.progressAt.Add(fastTime)
 		}
 	case result != Stalled || m.phase >= Closing:
 		m.shoutBacklog(p)
@@ -144,7 +146,7 @@ func (m *Machine) nextLarge() mono.Time {
 	}
 	for _, p := range m.order {
 		if p.sending && !p.acceptsPut {
-			next = next.Min(p.joined.Add(greetTime))
+			next = next.Min(p.joined.Add(announceTimeout))
 		}
 	}
 	return next

@@ -103,7 +103,7 @@ func TestOnlyLaterAnswersLeaveOutWhatIsBeingPut(t *testing.T) {
 	}
 }
 
-func TestAWriterWaitsOnlyForLongQueuesThatMove(t *testing.T) {
+func TestAWriterWaitsOnlyForLongQueuesThatMakeProgress(t *testing.T) {
 	s := opened(t, "joins ANN")
 	s.want("queue BOB 99999 | queue ANN 16384", "the writer waits 0s | the writer waits 0s")
 	s.want("queue ANN 16385 | wait 100ms | queue ANN 16385", "the writer waits 1ms | the writer waits 1ms")

@@ -23,7 +23,7 @@ type File struct {
 // Load gives the member a file. It must precede all other inputs. It returns the number of messages
 // that are not valid entries.
 func (m *Machine) Load(now mono.Time, f File) (invalid int) {
-	m.disk = &disk{size: f.Size, flushAt: now.Add(flushTime), slowAt: mono.Never, batchTime: f.BatchTime, batchEnd: mono.Never}
+	m.disk = &disk{size: f.Size, flushAt: now.Add(flushInterval), slowAt: mono.Never, batchTime: f.BatchTime, batchEnd: mono.Never}
 	for _, message := range f.Messages {
 		if len(m.overdue.keys) > 0 {
 			m.overdue.remove(keyOf(message))

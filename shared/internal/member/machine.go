@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// jumpTime is how far the wall clock must deviate from the monotonic clock to count as a jump.
-const jumpTime = time.Second
+// jumpThreshold is how far the wall clock must deviate from the monotonic clock to count as a jump.
+const jumpThreshold = time.Second
 
 // Config describes a member.
 type Config struct {
@@ -56,7 +56,7 @@ func New(cfg Config) *Machine {
 		id:      cfg.ID,
 		content: engine.NewMap(cfg.ID, cfg.Limits),
 		key:     cfg.Key,
-		own:     everything{},
+		own:     allRights{},
 		epoch:   max(cfg.Wall, 0),
 		members: map[zre.ID]*member{},
 		former:  map[zre.ID]bool{},
@@ -87,7 +87,7 @@ func (m *Machine) wall(now mono.Time) int64 { return m.steady(now) + m.skew }
 func (m *Machine) Clock(now mono.Time, wall int64) {
 	wall = max(wall, 0)
 	jump := wall - m.wall(now)
-	if max(jump, -jump) < jumpTime.Milliseconds() || m.phase >= Stopped {
+	if max(jump, -jump) < jumpThreshold.Milliseconds() || m.phase >= Stopped {
 		return
 	}
 	m.skew += jump
@@ -117,7 +117,7 @@ func (m *Machine) Effects(now mono.Time) Effects {
 		m.tickDisk(now)
 	}
 	if m.phase == Stopped && m.disk.isIdle() {
-		m.err = m.disk.lack()
+		m.err = m.disk.incompleteErr()
 		m.enter(Closed)
 	}
 	fx := m.fx

@@ -25,13 +25,13 @@ type member struct {
 	acceptsPut bool // it has announced the endpoint put
 	hasFile    bool // it has announced a file
 	hasClock   bool // it has reported its clock
-	owns       bool // it has sent a bound entry
+	hasBound   bool // it has sent a bound entry
 
 	sync     *Call // our sync call in progress
 	probe    *Call
 	asked    bool // we have called its sync endpoint
 	early    bool // that call was made before its turn in the schedule
-	again    bool // it is to be asked again soon
+	askAgain bool // it is to be asked again soon
 	waits    bool // its last reported state is stateWaiting
 	answered bool // it has sent all its entries
 	failed   bool // a sync call has failed
@@ -161,7 +161,7 @@ func (m *Machine) ReceivePut(now mono.Time, from Sender, message []byte) error {
 func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time.Duration) {
 	p := c.member
 	var err error
-	if !m.isNeedless(p, message) {
+	if !m.isRedundant(p, message) {
 		err = m.admit(p.key, p.rights, message)
 		if err == nil {
 			err = m.take(now, p, message, left)
@@ -181,7 +181,7 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 		if p.gone {
 			return nil
 		}
-		p.owns = true
+		p.hasBound = true
 	}
 	m.defendOverdue(now, message)
 	return m.content.Take(m.steady(now), p.id, message, left)

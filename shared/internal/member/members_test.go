@@ -45,7 +45,7 @@ func TestBoundEntriesEndWithTheMembership(t *testing.T) {
 func TestOnlyOwnersOfBoundEntriesAreNamed(t *testing.T) {
 	s := opened(t, "quiet | joins ANN | joins BOB | refused sync ANN | shouts ANN a=v,bound")
 	wantEqual(t, "error", s.m.Receive(s.now, sender(bob), s.message(bob, "b=bound: yes")), nil)
-	wantEqual(t, "owners", s.m.members[ann].owns || s.m.members[bob].owns, false)
+	wantEqual(t, "owners", s.m.members[ann].hasBound || s.m.members[bob].hasBound, false)
 }
 
 func TestRightsBelongToTheKeyAndNotToTheID(t *testing.T) {
@@ -81,12 +81,12 @@ func TestAWriteIsRedirectedOnlyToAMemberThatCanPassItOn(t *testing.T) {
 	}
 }
 
-func TestNewRightsVoidEarlierAnswers(t *testing.T) {
+func TestNewPermissionsInvalidateEarlierResponses(t *testing.T) {
 	s := opened(t, "quiet | rules ANN write m/a | joins ANN | sends ANN b=v,bound | done sync ANN")
 	s.want("rules ANN keep m", "call sync ANN")
 	p := s.m.members[ann]
 	wantEqual(t, "answered", p.answered, false)
-	s.want("done sync ANN | wait 70s", "call sync ANN") // it is no longer shunned
+	s.want("done sync ANN | wait 70s", "call sync ANN") // its syncs are no longer skipped
 	s.want("rules ANN write m/a | done sync ANN", "call sync ANN")
 	wantEqual(t, "an answer under the old rights counts", p.answered, false)
 	s.run("rules ANN write m/b")
@@ -160,7 +160,7 @@ func TestOnlyMembersWithoutARosterGetEachDifferenceOnce(t *testing.T) {
 	}
 }
 
-func TestWhoKeepsANewcomerWaiting(t *testing.T) {
+func TestWhichMembersDelayOpening(t *testing.T) {
 	for commands, want := range map[string]string{
 		"effects": stateWaiting, "refused sync ANN": stateNew, "tells ANN waiting": stateNew, "rules BOB keep m": stateNew,
 	} {
@@ -183,7 +183,7 @@ func TestAStoppedMemberIgnoresInputs(t *testing.T) {
 	s.want("sends ANN a=v | shouts ANN b=v | joins BOB | rules ANN keep m | clock 1h | close | stop | broken sync ANN | leaves ANN", "")
 	wantEqual(t, "members", s.m.Members()+len(s.m.members)+len(s.m.former), 0)
 	wantEqual(t, "keys", s.m.Keys(""), []string{"t"})
-	wantEqual(t, "the end of a call counts", s.m.cut, false)
+	wantEqual(t, "the end of a call counts", s.m.interrupted, false)
 	wantEqual(t, "clock", s.m.wall(s.now), epoch+2000)
 	s.want("flushes by-script | written | flushed", "flush | phase closed")
 	wantEqual(t, "deadline", s.m.Next(), mono.Never)

@@ -20,10 +20,10 @@ const (
 
 // The states that a member reports before its entries.
 const (
-	stateComplete = "complete" // it has the whole map
-	stateNew      = "new"      // it has everything that its members have, but none of them is complete
-	stateWaiting  = "waiting"  // it has not heard from all its members
-	stateCut      = "cut"      // it has only part of a member's entries, because a response was interrupted
+	stateComplete    = "complete" // it has the whole map
+	stateNew         = "new"      // it has everything that its members have, but none of them is complete
+	stateWaiting     = "waiting"  // it has not heard from all its members
+	stateInterrupted = "cut"      // it has only part of a member's entries, because a response was interrupted
 )
 
 // state is the STATE message.
@@ -31,7 +31,7 @@ type state struct {
 	word    string
 	clock   int64
 	hasFile bool
-	waited  int64    // for stateCut: milliseconds since the response was interrupted
+	waited  int64    // for stateInterrupted: milliseconds since the response was interrupted
 	owners  []zre.ID // other members that have bound entries
 }
 
@@ -41,7 +41,7 @@ func (s state) encode() []byte {
 	if s.hasFile {
 		b = wire.AppendLine(b, "file", "yes")
 	}
-	if s.word == stateCut {
+	if s.word == stateInterrupted {
 		b = wire.AppendNumber(b, "waited", s.waited)
 	}
 	b = wire.AppendBody(b, nil)

@@ -11,27 +11,27 @@ import (
 )
 
 const (
-	aloneTime      = 2 * time.Second // how long a new member waits for others to appear
-	connectingTime = 8 * time.Second // replaces aloneTime while the node is connecting to peers
-	cutTime        = 5 * time.Minute // how long it waits for the rest of an interrupted response
-	explainTime    = 5 * time.Second // delay before logging what it is waiting for
-	maxExpected    = 4096            // maximum owners of bound entries that it waits for
+	discoveryTimeout   = 2 * time.Second // how long a new member waits for others to appear
+	connectingTimeout  = 8 * time.Second // replaces discoveryTimeout while the node is connecting to peers
+	interruptedTimeout = 5 * time.Minute // how long it waits for the rest of an interrupted response
+	explainDelay       = 5 * time.Second // delay before logging what it is waiting for
+	maxExpected        = 4096            // maximum owners of bound entries that it waits for
 )
 
-var errCut = errors.New("a member left before it had sent all entries, and no other member has them")
+var errInterrupted = errors.New("a member left before it had sent all entries, and no other member has them")
 
 // opening tracks whether a new member's content is complete.
 type opening struct {
-	started   bool
-	startedAt mono.Time
-	searching mono.Time // when the node became able to discover peers
-	searched  bool      // no more members are expected
-	trusted   bool      // a complete member has sent all its entries, or the map has opened
-	plausible bool      // the content came from a file, or from a member that reports no state
-	cut       bool      // a response was interrupted, here or at a member that reported it
-	cutAt     mono.Time
-	expected  []zre.ID // owners of bound entries, as listed by a complete member
-	explained bool
+	started       bool
+	startedAt     mono.Time
+	searching     mono.Time // when the node became able to discover peers
+	searched      bool      // no more members are expected
+	trusted       bool      // a complete member has sent all its entries, or the map has opened
+	plausible     bool      // the content came from a file, or from a member that reports no state
+	interrupted   bool      // a response was interrupted, here or at a member that reported it
+	interruptedAt mono.Time
+	expected      []zre.ID // owners of bound entries, as listed by a complete member
+	explained     bool
 }
 
 // Start reports that the member has joined the group. It makes no calls before that.
@@ -43,12 +43,12 @@ func (m *Machine) Start(now mono.Time) {
 
 // searchedUntil updates the search for members from the node's discovery state.
 func (m *Machine) searchedUntil(now mono.Time, v View) {
-	if v.DialsHub && now.Sub(m.startedAt) < connectingTime {
+	if v.DialsHub && now.Sub(m.startedAt) < connectingTimeout {
 		m.searching = now
 	}
-	wait := aloneTime
+	wait := discoveryTimeout
 	if v.Meeting {
-		wait = connectingTime
+		wait = connectingTimeout
 	}
 	m.searched = now.Sub(m.searching) >= wait
 }
@@ -66,12 +66,12 @@ func (m *Machine) tickOpening(now mono.Time) {
 		m.enter(Open)
 		m.tickOverdue(now, atOpening)
 		return
-	case now.Sub(m.cutAt) >= cutTime:
-		m.err = errCut
+	case now.Sub(m.interruptedAt) >= interruptedTimeout:
+		m.err = errInterrupted
 		m.enter(Failed)
 		return
 	}
-	if !m.explained && now.Sub(m.startedAt) >= explainTime {
+	if !m.explained && now.Sub(m.startedAt) >= explainDelay {
 		m.explained = true
 		m.note(Note{Level: Warning, Text: "a shared map is still synchronizing", Err: m.Incomplete()})
 	}
@@ -83,13 +83,13 @@ func (m *Machine) Incomplete() error {
 		return fmt.Errorf("member %s has not sent all its entries", id)
 	}
 	if m.isPartial() {
-		return errCut
+		return errInterrupted
 	}
 	return errors.New("the search for members is still in progress")
 }
 
 // isPartial reports whether the content is known to be only part of what a member had.
-func (m *Machine) isPartial() bool { return m.cut && !m.trusted && !m.plausible }
+func (m *Machine) isPartial() bool { return m.interrupted && !m.trusted && !m.plausible }
 
 // awaited returns a member whose response is still needed for opening. Once a complete member has
 // responded, only bound entries can be missing, and those do not justify waiting for a stuck member.
@@ -110,12 +110,12 @@ func (m *Machine) awaited() (id zre.ID, ok bool) {
 // outlastsMember reports whether a keeper has left in the middle of this response.
 func (c *Call) outlastsMember() bool { return c.member.gone && c.member.rights.Keeps() && c.hasBegun() }
 
-// heardOfCut adopts the deadline of a member whose sync was interrupted. Both then fail at the same
-// time, so that restarted members do not keep each other waiting forever.
-func (m *Machine) heardOfCut(now mono.Time, waited time.Duration) {
-	if !m.cut {
-		m.cut = true
-		m.cutAt = now.Add(-min(waited, cutTime))
+// adoptInterruption adopts the deadline of a member whose sync was interrupted. Both then fail at
+// the same time, so that restarted members do not keep each other waiting forever.
+func (m *Machine) adoptInterruption(now mono.Time, waited time.Duration) {
+	if !m.interrupted {
+		m.interrupted = true
+		m.interruptedAt = now.Add(-min(waited, interruptedTimeout))
 	}
 }
 
@@ -140,7 +140,7 @@ func (m *Machine) stateFor(caller zre.ID) string {
 		return stateWaiting
 	}
 	if m.isPartial() {
-		return stateCut
+		return stateInterrupted
 	}
 	return stateNew
 }

@@ -42,18 +42,18 @@ type Refusal struct {
 	Key  string
 }
 
-// everything implements the rights of all peers in a mesh without a roster.
-type everything struct{}
+// allRights implements the rights of all peers in a mesh without a roster.
+type allRights struct{}
 
-func (everything) Keeps() bool             { return true }
-func (everything) Writes(string) bool      { return true }
-func (everything) WritesBelow(string) bool { return true }
-func (everything) Refusal(string) error    { return nil }
-func (everything) Summary() string         { return "keep" }
+func (allRights) Keeps() bool             { return true }
+func (allRights) Writes(string) bool      { return true }
+func (allRights) WritesBelow(string) bool { return true }
+func (allRights) Refusal(string) error    { return nil }
+func (allRights) Summary() string         { return "keep" }
 
 func (m *Machine) rightsOf(key curve.Key) Rights {
 	if m.rules == nil {
-		return everything{}
+		return allRights{}
 	}
 	return m.rules(key)
 }
@@ -77,7 +77,7 @@ func (m *Machine) SetRules(now mono.Time, rules Rules) {
 	for _, p := range m.order {
 		rights := rules(p.key)
 		if rights.Summary() != p.rights.Summary() {
-			m.regrade(now, p, rights)
+			m.resetForNewRights(now, p, rights)
 		}
 		p.rights = rights
 		p.large.removeUnless(m.own.Writes)
@@ -90,13 +90,13 @@ func (m *Machine) SetRules(now mono.Time, rules Rules) {
 	m.countClocks(now)
 }
 
-// regrade discards the sync state from a member's former rights, and asks it again.
-func (m *Machine) regrade(now mono.Time, p *member, rights Rights) {
+// resetForNewRights discards the sync state from a member's former rights, and asks it again.
+func (m *Machine) resetForNewRights(now mono.Time, p *member, rights Rights) {
 	m.unschedule(now, p)
 	p.rights = rights
 	p.answered = false
 	p.failed = false
-	p.again = false
+	p.askAgain = false
 	p.difference = nil
 	p.skipUntil = 0
 	if p.sync != nil {
@@ -146,9 +146,9 @@ func stampTime(message *wire.Message) uint64 {
 	return time
 }
 
-// isNeedless reports whether a piece of a response is denied, but would change nothing anyway. A member
-// that does not know the rules sends such copies, and they do not deserve a warning.
-func (m *Machine) isNeedless(p *member, message []byte) bool {
+// isRedundant reports whether a piece of a response is denied, but would change nothing anyway. A
+// member that does not know the rules sends such copies, and they do not deserve a warning.
+func (m *Machine) isRedundant(p *member, message []byte) bool {
 	if p.rights.Keeps() {
 		return false
 	}

@@ -129,7 +129,7 @@ func (s *script) peer(verb string, l *golden.Line) bool {
 		s.m.Piece(s.now, s.call("sync", l.Word()), state{word: stateComplete, clock: s.wall(), hasFile: true}.encode())
 	case "tells-cut": // PEER WAITED
 		c := s.call("sync", l.Word())
-		s.m.Piece(s.now, c, state{word: stateCut, clock: s.wall(), waited: l.Duration().Milliseconds()}.encode())
+		s.m.Piece(s.now, c, state{word: stateInterrupted, clock: s.wall(), waited: l.Duration().Milliseconds()}.encode())
 	case "sends": // PEER ENTRY
 		c := s.call("sync", l.Word())
 		s.m.Piece(s.now, c, s.message(c.To, l.Word()))

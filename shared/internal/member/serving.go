@@ -54,9 +54,9 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 	}
 	q.waited = held
 	s := state{word: m.stateFor(q.Caller.ID), clock: m.wall(now), hasFile: m.disk != nil}
-	s.waited = now.Sub(m.cutAt).Milliseconds()
+	s.waited = now.Sub(m.interruptedAt).Milliseconds()
 	for _, p := range m.order {
-		if p.owns {
+		if p.hasBound {
 			s.owners = append(s.owners, p.id)
 		}
 	}
@@ -71,7 +71,7 @@ func (m *Machine) holds(q *Question) bool {
 		return false
 	}
 	state := m.stateFor(q.Caller.ID)
-	mayLack := state == stateCut || state == stateNew && !m.searched
+	mayLack := state == stateInterrupted || state == stateNew && !m.searched
 	return state == stateWaiting || mayLack && !q.TakesState
 }
 

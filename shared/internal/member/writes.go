@@ -14,10 +14,10 @@ import (
 // A member whose queue is full misses entries until its next sync. Brief backpressure on a fast writer
 // prevents that for members that are still reading.
 const (
-	paceEvery = 1024                   // shouts between checks of the members' queues
-	paceAbove = 16_384                 // queue length above which a writer waits
-	paceTime  = time.Millisecond       // interval between checks while a writer waits
-	stuckTime = 100 * time.Millisecond // time without progress after which writers stop waiting for a member
+	paceShouts   = 1024                   // shouts between checks of the members' queues
+	paceAbove    = 16_384                 // queue length above which a writer waits
+	paceInterval = time.Millisecond       // interval between checks while a writer waits
+	stuckTimeout = 100 * time.Millisecond // time without progress after which writers stop waiting for a member
 )
 
 // ErrAskAnother is the response to a write that this member is not allowed to relay, but another one
@@ -96,16 +96,16 @@ func (m *Machine) wrote(now mono.Time, err error) error {
 func (m *Machine) shout(e *engine.Entry) {
 	m.fx.Shouts = append(m.fx.Shouts, e)
 	m.shouted++
-	if m.shouted%paceEvery == 0 {
+	if m.shouted%paceShouts == 0 {
 		m.fx.Measure = true
 	}
 }
 
 // queue tracks the send queue of a member, for backpressure.
 type queue struct {
-	length int       // at the last check; zero if no writer is waiting for the member
-	moved  mono.Time // when it last became shorter
-	stuck  bool
+	length     int       // at the last check; zero if no writer is waiting for the member
+	progressAt mono.Time // when it last became shorter
+	stuck      bool
 }
 
 // Pace applies backpressure based on the members' queue lengths. It returns how long the writer must
@@ -114,7 +114,7 @@ func (m *Machine) Pace(now mono.Time, peers []Peer) (wait time.Duration) {
 	for _, peer := range peers {
 		p := m.members[peer.ID]
 		if p != nil && p.queue.holdsWriter(now, peer.Queued) {
-			wait = paceTime
+			wait = paceInterval
 		}
 	}
 	return wait
@@ -126,9 +126,9 @@ func (q *queue) holdsWriter(now mono.Time, length int) bool {
 		return false
 	}
 	if q.length == 0 || length < q.length {
-		q.moved = now
+		q.progressAt = now
 	}
 	q.length = length
-	q.stuck = q.stuck || now.Sub(q.moved) > stuckTime
+	q.stuck = q.stuck || now.Sub(q.progressAt) > stuckTimeout
 	return !q.stuck
 }

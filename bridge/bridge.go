@@ -53,7 +53,7 @@ type Bridge struct {
 
 	subscriptions subscriptions                          // belongs to the goroutine of toServer
 	served        map[string]map[string]*service.Service // by service and full name; belongs to the goroutine of toOffers
-	barred        map[string]bool                        // full names whose denial was logged; belongs to the goroutine of toOffers
+	denied        map[string]bool                        // full names whose denial was logged; belongs to the goroutine of toOffers
 
 	layer     *hooks.Layer
 	unobserve func()
@@ -61,7 +61,7 @@ type Bridge struct {
 	closed    chan struct{} // closed when all resources are released
 
 	mu        sync.Mutex // lock order: the node's lock, then mu
-	moved     sync.Cond  // signaled after each call of the engine
+	stepped   sync.Cond  // signaled after each call of the engine
 	engine    *calls.Engine
 	alarm     *alarm.Alarm
 	limiter   loglimit.Limiter[string]
@@ -96,12 +96,12 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 		toOffers:   newQueue(),
 		toLog:      newQueue(),
 		served:     map[string]map[string]*service.Service{},
-		barred:     map[string]bool{},
+		denied:     map[string]bool{},
 		closed:     make(chan struct{}),
 		limiter:    loglimit.Limiter[string]{Burst: logBurst},
 	}
 	b.layer = &hooks.Layer{Name: fmt.Sprintf("bridge of site %q", cfg.Site), Close: b.Close}
-	b.moved.L = &b.mu
+	b.stepped.L = &b.mu
 	b.ctx, b.end = context.WithCancel(context.Background())
 	nc, err := b.firstClient(ctx)
 	if err != nil {
@@ -162,7 +162,7 @@ func (b *Bridge) do(f func(now mono.Time)) {
 	f(now)
 	b.perform(b.engine.Effects())
 	b.alarm.Set(now, b.engine.Next())
-	b.moved.Broadcast()
+	b.stepped.Broadcast()
 }
 
 // await blocks until reached returns true. It calls reached with mu held.
@@ -170,7 +170,7 @@ func (b *Bridge) await(ctx context.Context, reached func() bool) error {
 	defer context.AfterFunc(ctx, func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		b.moved.Broadcast()
+		b.stepped.Broadcast()
 	})()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -178,7 +178,7 @@ func (b *Bridge) await(ctx context.Context, reached func() bool) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		b.moved.Wait()
+		b.stepped.Wait()
 	}
 	return nil
 }
@@ -203,7 +203,7 @@ func (b *Bridge) Acting() bool {
 	return b.ctx.Err() == nil && b.engine.Acting()
 }
 
-// sleep waits for d, and reports whether ctx is still alive.
+// sleep waits for d, and reports false if ctx is done first.
 func sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()

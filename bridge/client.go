@@ -21,9 +21,9 @@ import (
 )
 
 const (
-	aliveTime   = 10 * time.Second       // interval of keepalive PINGs, needed during a long download
-	redialTime  = 500 * time.Millisecond // delay between connection attempts
-	connectTime = 5 * time.Second
+	keepAliveInterval = 10 * time.Second       // interval of keepalive PINGs, needed during a long download
+	redialDelay       = 500 * time.Millisecond // delay between connection attempts
+	connectTimeout    = 5 * time.Second
 )
 
 // firstClient connects to the server, unless ctx ends first.
@@ -49,9 +49,9 @@ func (b *Bridge) firstClient(ctx context.Context) (*nats.Conn, error) {
 func (b *Bridge) newClient() (*nats.Conn, error) {
 	defaults := []nats.Option{
 		nats.Name("zyre bridge " + b.cfg.Site), nats.CustomInboxPrefix("_INBOX." + engine.Encode(b.cfg.Site)),
-		nats.Timeout(connectTime), dialer{b.ctx, b.node.Network(), connectTime}.install,
-		nats.MaxReconnects(-1), nats.ReconnectWait(redialTime), nats.ReconnectBufSize(-1), nats.IgnoreAuthErrorAbort(),
-		nats.PingInterval(aliveTime), nats.MaxPingsOutstanding(math.MaxInt),
+		nats.Timeout(connectTimeout), dialer{b.ctx, b.node.Network(), connectTimeout}.install,
+		nats.MaxReconnects(-1), nats.ReconnectWait(redialDelay), nats.ReconnectBufSize(-1), nats.IgnoreAuthErrorAbort(),
+		nats.PingInterval(keepAliveInterval), nats.MaxPingsOutstanding(math.MaxInt),
 	}
 	servers, err := natsurl.Parse(b.cfg.URL)
 	if err != nil {
@@ -114,7 +114,7 @@ func (b *Bridge) noticeRetry(text string, err error) {
 }
 
 func (b *Bridge) clientError(err error) {
-	if isRefusal(err) {
+	if isAuthError(err) {
 		b.noticeRetry("the NATS server rejected the user name or password: the bridge keeps retrying", err)
 		return
 	}
@@ -160,7 +160,7 @@ func (b *Bridge) watchClient() {
 
 // replaceClient tries until it has a new client. It returns nil if the bridge is closed first.
 func (b *Bridge) replaceClient() *nats.Conn {
-	for sleep(b.ctx, redialTime) {
+	for sleep(b.ctx, redialDelay) {
 		nc, err := b.newClient()
 		if err != nil {
 			b.noticeRetry("still disconnected from the NATS server", err)

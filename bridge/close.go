@@ -15,9 +15,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// freeTime limits how long Close waits for application code: the logger and, once the context has ended,
-// the dialer.
-const freeTime = 500 * time.Millisecond
+// releaseTimeout limits how long Close waits for application code: the logger and, once the context
+// has ended, the dialer.
+const releaseTimeout = 500 * time.Millisecond
 
 // Close hands over to the site's other bridges, and disconnects from the server. It rejects new
 // calls, and waits until the shouts and calls in flight have finished or ctx is done. A call that
@@ -46,20 +46,20 @@ func (b *Bridge) Close(ctx context.Context) error {
 	select {
 	case <-b.closed:
 	case <-ctx.Done():
-		if !first || !endsSoon(b.closed) {
+		if !first || !closesInTime(b.closed) {
 			return ctx.Err()
 		}
 	}
 	if !first {
 		return nil
 	}
-	endsSoon(b.toLog.done)
+	closesInTime(b.toLog.done)
 	return <-result
 }
 
-// endsSoon waits up to freeTime for a channel to be closed, and reports whether it was.
-func endsSoon(done <-chan struct{}) bool {
-	t := time.NewTimer(freeTime)
+// closesInTime waits up to releaseTimeout for a channel to be closed, and reports whether it was.
+func closesInTime(done <-chan struct{}) bool {
+	t := time.NewTimer(releaseTimeout)
 	defer t.Stop()
 	select {
 	case <-done:
@@ -79,7 +79,7 @@ func (b *Bridge) finish(ctx context.Context) error {
 	if b.mesh != nil {
 		err = joinNew(err, b.finishCalls(ctx))
 		if ctx.Err() != nil {
-			b.giveUpCalls()
+			b.abortCalls()
 		}
 		err = joinNew(err, b.mesh.Close(ctx))
 	}
@@ -129,9 +129,9 @@ func (b *Bridge) finishCalls(ctx context.Context) error {
 	return b.flush(ctx)
 }
 
-// giveUpCalls cancels the calls in progress, and briefly tries to notify their callers that the
+// abortCalls cancels the calls in progress, and briefly tries to notify their callers that the
 // outcome is unknown. Remote callers that miss this find out through their liveness checks.
-func (b *Bridge) giveUpCalls() {
+func (b *Bridge) abortCalls() {
 	idle := true
 	b.do(func(now mono.Time) {
 		idle = b.engine.Idle()
@@ -140,7 +140,7 @@ func (b *Bridge) giveUpCalls() {
 	if idle {
 		return
 	}
-	ctx, cancel := context.WithTimeout(b.ctx, freeTime/2)
+	ctx, cancel := context.WithTimeout(b.ctx, releaseTimeout/2)
 	defer cancel()
 	_ = b.mesh.Close(ctx) // Close reports that its own context has ended.
 	_ = b.flush(ctx)
@@ -159,7 +159,7 @@ func (b *Bridge) flush(ctx context.Context) error {
 	if s == nil {
 		return nil
 	}
-	b.uplink.askPing()
+	b.uplink.requestPing()
 	var broken error
 	err := b.await(ctx, func() bool {
 		if b.confirmed <= earlier && b.session != s {

@@ -20,16 +20,16 @@ func connectError(servers natsurl.Servers, err error) error {
 	switch {
 	case errors.Is(err, nats.ErrNoServers):
 		return fmt.Errorf("no NATS server answers at %s: start it, or correct the URL: %w", cmp.Or(servers.Hosts, nats.DefaultURL), err)
-	case isRefusal(err) && servers.HasUser:
+	case isAuthError(err) && servers.HasUser:
 		return fmt.Errorf("%s rejected the user name or password: %w", server, err)
-	case isRefusal(err):
+	case isAuthError(err):
 		return fmt.Errorf("%s rejected the user: the credentials are wrong, missing or expired: %w", server, err)
 	}
 	return fmt.Errorf("connect to %s: %w", server, withoutAddress(err))
 }
 
-// isRefusal reports whether the server does not accept the user.
-func isRefusal(err error) bool {
+// isAuthError reports whether the server does not accept the user.
+func isAuthError(err error) bool {
 	for _, refusal := range []error{nats.ErrAuthorization, nats.ErrAuthExpired, nats.ErrAuthRevoked, nats.ErrAccountAuthExpired} {
 		if errors.Is(err, refusal) {
 			return true

@@ -63,7 +63,7 @@ func (b *Bridge) performAtServer(fx *calls.Effects) {
 		maxPayload := s.maxPayload
 		size := 0
 		for i := range messages {
-			size += len(messages[i].Data) + usualHead
+			size += len(messages[i].Data) + headerEstimate
 		}
 		b.toServer.put(size, func() {
 			for i := range messages {
@@ -72,7 +72,7 @@ func (b *Bridge) performAtServer(fx *calls.Effects) {
 		})
 	}
 	if fx.Ping {
-		b.toServer.put(0, b.uplink.askPing)
+		b.toServer.put(0, b.uplink.requestPing)
 	}
 }
 
@@ -96,7 +96,7 @@ func (b *Bridge) performInMesh(fx *calls.Effects) {
 		b.toMesh.put(len(w.Data), func() { _ = b.node.Whisper(b.ctx, w.To, w.Data) }) // It fails only if either node is gone.
 	}
 	if fx.Busy {
-		b.toMesh.put(0, func() { _, _ = b.node.TryShout(calls.BusyGroup, []byte(calls.BusyMessage)) }) // The next one follows soon.
+		b.toMesh.put(0, func() { _, _ = b.node.TryShout(calls.BusyGroup, []byte(calls.BusyMessage)) }) // If it is dropped, another BUSY follows soon.
 	}
 }
 

@@ -27,7 +27,7 @@ func (b *Bridge) serve(wanted calls.Served) {
 			b.tasks.Go(func() { _ = s.Close(b.ctx) }) // It fails only if the bridge is closed meanwhile.
 		}
 	}
-	maps.DeleteFunc(b.barred, func(name string, _ bool) bool {
+	maps.DeleteFunc(b.denied, func(name string, _ bool) bool {
 		owner, _, _ := strings.Cut(name, ".")
 		return owner == wanted.Service && !slices.Contains(wanted.Names, name)
 	})
@@ -49,11 +49,11 @@ func (b *Bridge) serve(wanted calls.Served) {
 func (b *Bridge) reportOffer(name string, err error) {
 	isDenied := errors.Is(err, access.ErrDenied)
 	switch {
-	case isDenied && !b.barred[name]:
-		b.barred[name] = true
+	case isDenied && !b.denied[name]:
+		b.denied[name] = true
 		b.notice(calls.Warn, "import is on hold until the roster rules allow the bridge to serve it", "service", name, "err", err)
-	case err == nil && b.barred[name]:
-		delete(b.barred, name)
+	case err == nil && b.denied[name]:
+		delete(b.denied, name)
 		b.notice(calls.Info, "the roster rules now allow the bridge to serve an import", "service", name)
 	case !isDenied && !errors.Is(err, zyre.ErrClosed):
 		b.report("import "+name, err)

@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// firstEventTime is how long Connect waits for an event, to check that the node delivers events.
-const firstEventTime = 10 * time.Millisecond
+// firstEventTimeout is how long Connect waits for an event, to check that the node delivers events.
+const firstEventTimeout = 10 * time.Millisecond
 
 // Author identifies the original sender of a shout that a bridge forwarded.
 type Author struct {
@@ -54,7 +54,7 @@ func (b *Bridge) enterMesh() (err error) {
 			}
 		}
 	})
-	ctx, cancel := context.WithTimeout(b.ctx, firstEventTime)
+	ctx, cancel := context.WithTimeout(b.ctx, firstEventTimeout)
 	defer cancel()
 	err = b.readEvents(ctx, make([]zyre.Event, 1))
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) && len(b.cfg.Groups) > 0 {
@@ -102,7 +102,7 @@ func (b *Bridge) observe(ev *zyre.Event) {
 func (b *Bridge) readMesh() {
 	buf := make([]zyre.Event, maxBatch)
 	for {
-		b.toServer.room()
+		b.toServer.awaitRoom()
 		err := b.await(b.ctx, func() bool { return !b.engine.Congested(bootclock.Mono()) })
 		if err == nil {
 			err = b.readEvents(b.ctx, buf)
@@ -143,7 +143,7 @@ func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 		}
 	case zyre.Shout:
 		if ev.Group == calls.BusyGroup {
-			b.uplink.heardBusy(now)
+			b.uplink.noteBusy(now)
 		}
 		b.engine.Heard(now, engine.Shout{Group: ev.Group, Peer: ev.Peer, Name: ev.Name, Frames: ev.Frames})
 	}

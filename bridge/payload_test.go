@@ -77,7 +77,7 @@ func lowerMaxPayload(t *testing.T, hub *server.Server) {
 	}
 }
 
-// The server closes the connection for a piece over its new limit, and the client gives up.
+// The server closes the connection for a piece over its new limit, and the client stops reconnecting.
 func TestCallsOutlastALoweredMaxPayload(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

@@ -18,17 +18,17 @@ type job struct {
 }
 
 type queue struct {
-	mu     sync.Mutex
-	moved  sync.Cond
-	jobs   []job
-	bytes  int
-	closed bool
-	done   chan struct{} // closed once run has ended
+	mu      sync.Mutex
+	changed sync.Cond
+	jobs    []job
+	bytes   int
+	closed  bool
+	done    chan struct{} // closed once run has ended
 }
 
 func newQueue() *queue {
 	q := &queue{done: make(chan struct{})}
-	q.moved.L = &q.mu
+	q.changed.L = &q.mu
 	return q
 }
 
@@ -37,14 +37,14 @@ func (q *queue) put(size int, do func()) {
 	q.jobs = append(q.jobs, job{do, size + jobSize})
 	q.bytes += size + jobSize
 	q.mu.Unlock()
-	q.moved.Broadcast()
+	q.changed.Broadcast()
 }
 
-// room waits until the queue has room.
-func (q *queue) room() {
+// awaitRoom waits until the queue has room.
+func (q *queue) awaitRoom() {
 	q.mu.Lock()
 	for q.bytes > maxQueue && !q.closed {
-		q.moved.Wait()
+		q.changed.Wait()
 	}
 	q.mu.Unlock()
 }
@@ -69,7 +69,7 @@ func (q *queue) run() {
 	defer q.mu.Unlock()
 	for !q.closed || len(q.jobs) > 0 {
 		if len(q.jobs) == 0 {
-			q.moved.Wait()
+			q.changed.Wait()
 			continue
 		}
 		jobs := q.jobs
@@ -82,7 +82,7 @@ func (q *queue) run() {
 		}
 		q.mu.Lock()
 		q.bytes -= done
-		q.moved.Broadcast()
+		q.changed.Broadcast()
 	}
 }
 
@@ -91,5 +91,5 @@ func (q *queue) close() {
 	q.mu.Lock()
 	q.closed = true
 	q.mu.Unlock()
-	q.moved.Broadcast()
+	q.changed.Broadcast()
 }

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	unackedTime = 30 * time.Second // TCP timeout for data that the server does not acknowledge
-	maxSpare    = 1 << 20          // maximum size of a write buffer that is reused
+	unackedTimeout = 30 * time.Second // TCP timeout for data that the server does not acknowledge
+	maxSpare       = 1 << 20          // maximum size of a write buffer that is reused
 )
 
 // dialer creates connections that discard unsent data on close. Otherwise that data would arrive when
@@ -61,17 +61,17 @@ func (u *uplink) install(o *nats.Options) error {
 	}
 	o.CustomDialer = watchedDialer{inner, u}
 	if o.InProcessServer != nil {
-		o.InProcessServer = ownServer{o.InProcessServer}
+		o.InProcessServer = inProcessServer{o.InProcessServer}
 	}
 	return nil
 }
 
-// ownServer is a server in this process. Its pipes have no buffer, so a client that still writes
+// inProcessServer is a server in this process. Its pipes have no buffer, so a client that still writes
 // its login and a server that refuses it would wait for each other.
-type ownServer struct{ inner nats.InProcessConnProvider }
+type inProcessServer struct{ inner nats.InProcessConnProvider }
 
 // InProcessConn returns a connection that writes in the background. No uplink watches it.
-func (s ownServer) InProcessConn() (net.Conn, error) {
+func (s inProcessServer) InProcessConn() (net.Conn, error) {
 	pipe, err := s.inner.InProcessConn()
 	if err != nil {
 		return nil, err
@@ -107,15 +107,15 @@ type serverConn struct {
 	net.Conn
 	uplink *uplink
 
-	mu     sync.Mutex
-	moved  sync.Cond
-	unsent []byte
-	err    error // why the connection has ended
+	mu      sync.Mutex
+	changed sync.Cond
+	unsent  []byte
+	err     error // why the connection has ended
 }
 
 func newServerConn(inner net.Conn, u *uplink) *serverConn {
 	c := &serverConn{Conn: inner, uplink: u}
-	c.moved.L = &c.mu
+	c.changed.L = &c.mu
 	go c.writeLoop()
 	return c
 }
@@ -137,13 +137,13 @@ func (c *serverConn) Write(b []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for len(c.unsent) > maxQueue && c.err == nil {
-		c.moved.Wait()
+		c.changed.Wait()
 	}
 	if c.err != nil {
 		return 0, c.err
 	}
 	c.unsent = append(c.unsent, b...)
-	c.moved.Broadcast()
+	c.changed.Broadcast()
 	return len(b), nil
 }
 
@@ -166,11 +166,11 @@ func (c *serverConn) take(spare []byte) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for len(c.unsent) == 0 && c.err == nil {
-		c.moved.Wait()
+		c.changed.Wait()
 	}
 	b := c.unsent
 	c.unsent = spare[:0]
-	c.moved.Broadcast()
+	c.changed.Broadcast()
 	if c.err != nil {
 		return nil
 	}
@@ -196,7 +196,7 @@ func (c *serverConn) fail(err error) error {
 	defer c.mu.Unlock()
 	if c.err == nil {
 		c.err = err
-		c.moved.Broadcast()
+		c.changed.Broadcast()
 		_ = c.Conn.Close() // err is more informative
 	}
 	return c.err

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	usualHead = 256 // estimated size of subject and headers, in bytes
-	maxBatch  = 256 // messages passed to the engine per lock acquisition
+	headerEstimate = 256 // estimated size of subject and headers, in bytes
+	maxBatch       = 256 // messages passed to the engine per lock acquisition
 )
 
 // session is one connection of a NATS client. A message is sent in the session for which the engine
@@ -63,7 +63,7 @@ func (s *session) publish(m *calls.Message, maxPayload int) error {
 	case err != nil:
 		return err
 	}
-	s.unpinged += len(m.Data) + usualHead
+	s.unpinged += len(m.Data) + headerEstimate
 	if s.unpinged >= pingBytes {
 		s.unpinged = 0
 		ended, end := context.WithCancel(context.Background())
@@ -75,14 +75,14 @@ func (s *session) publish(m *calls.Message, maxPayload int) error {
 
 // ping waits until the server has received everything sent so far, or the connection closes.
 func (s *session) ping(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, maxFlushTime)
+	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 	return s.nc.FlushWithContext(ctx)
 }
 
 // pingLoop sends one PING at a time.
 func (b *Bridge) pingLoop() {
-	t := time.NewTicker(pingTime)
+	t := time.NewTicker(pingInterval)
 	defer t.Stop()
 	for {
 		select {
@@ -132,7 +132,7 @@ func (b *Bridge) pingOnce() {
 // readServer passes shouts and PING replies to the engine, pausing while the queue to the mesh is full.
 func (b *Bridge) readServer() {
 	for {
-		b.toMesh.room()
+		b.toMesh.awaitRoom()
 		select {
 		case <-b.ctx.Done():
 			return

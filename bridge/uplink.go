@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	pingTime     = time.Second            // interval between PINGs, unless the engine requests one
-	pingBytes    = 32 << 10               // bytes sent after which a PING follows immediately
-	lateTime     = 100 * time.Millisecond // delay after which the engine is told that a PING is pending
-	loadBytes    = 4 << 10                // traffic around one PING above which the link counts as loaded
-	doubtTime    = time.Second            // unexplained silence after which another bridge may take over
-	deadTime     = 5 * time.Second        // unexplained silence after which the connection is closed
-	maxStall     = 20 * time.Second       // longest silence that a long round trip can explain
-	maxCrowded   = 5 * time.Minute        // longest silence that another bridge of the site can explain
-	slowestRate  = 4000                   // bytes per second: half of a 64 kbit/s link
-	maxFlushTime = 24 * time.Hour         // the NATS client requires a deadline
+	pingInterval       = time.Second            // interval between PINGs, unless the engine requests one
+	pingBytes          = 32 << 10               // bytes sent after which a PING follows immediately
+	lateTime           = 100 * time.Millisecond // delay after which the engine is told that a PING is pending
+	loadBytes          = 4 << 10                // traffic around one PING above which the link counts as loaded
+	suspectTimeout     = time.Second            // unexplained silence after which another bridge may take over
+	deadTimeout        = 5 * time.Second        // unexplained silence after which the connection is closed
+	maxStall           = 20 * time.Second       // longest silence that a long round trip can explain
+	maxSharedLinkStall = 5 * time.Minute        // longest silence that another bridge of the site can explain
+	slowestRate        = 4000                   // bytes per second: half of a 64 kbit/s link
+	flushTimeout       = 24 * time.Hour         // the NATS client requires a deadline
 )
 
 // uplink distinguishes a busy link to the server from a dead one. Every received byte shows that the
@@ -73,8 +73,8 @@ func (u *uplink) current() *serverConn {
 	return u.conn
 }
 
-// askPing requests a PING as soon as the previous one is answered.
-func (u *uplink) askPing() { alarm.Wake(u.wake) }
+// requestPing requests a PING as soon as the previous one is answered.
+func (u *uplink) requestPing() { alarm.Wake(u.wake) }
 
 // abort closes the connection, which unblocks any writers.
 func (u *uplink) abort() {
@@ -92,7 +92,7 @@ func (u *uplink) read(at mono.Time, n int) {
 	u.since.read += int64(n)
 }
 
-func (u *uplink) heardBusy(at mono.Time) {
+func (u *uplink) noteBusy(at mono.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.lastBusy = at
@@ -136,9 +136,9 @@ func (u *uplink) check(at mono.Time) (carrying, loaded bool) {
 	// TCP needs a few round trips on a saturated link to recover from a loss.
 	stall := min(3*max(u.rtt, u.lastRead.Sub(u.pinged)), maxStall)
 	unexplained := at.Sub(max(u.pinged, u.lastRead)) - upload - stall
-	crowded := at.Sub(u.lastBusy) < deadTime && unexplained < maxCrowded
-	if unexplained > deadTime && !crowded {
+	crowded := at.Sub(u.lastBusy) < deadTimeout && unexplained < maxSharedLinkStall
+	if unexplained > deadTimeout && !crowded {
 		_ = u.conn.fail(nats.ErrStaleConnection) // the client reads it, and reconnects
 	}
-	return unexplained < doubtTime, ahead+u.before.read+u.since.read >= loadBytes
+	return unexplained < suspectTimeout, ahead+u.before.read+u.since.read >= loadBytes
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // A PING gets no answer. The connection is closed when the traffic no longer explains that.
-func TestWhenALinkIsDead(t *testing.T) {
+func TestDeadLinkDetection(t *testing.T) {
 	for name, c := range map[string]struct {
 		writes, size int // before the PING
 		reading      int // seconds for which bytes still arrive
@@ -40,7 +40,7 @@ func TestWhenALinkIsDead(t *testing.T) {
 				u.read(at, 1000)
 			}
 			if second <= c.busy {
-				u.heardBusy(at)
+				u.noteBusy(at)
 			}
 			u.check(at)
 			if closed := errors.Is(conn.err, nats.ErrStaleConnection); closed != (second == c.dead) {

@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// errTaken means that the name is owned by another sender or by the local user.
-var errTaken = errors.New("an existing file with that name did not come from this sender: remove it to receive this one")
+// errNameTaken means that the name is owned by another sender or by the local user.
+var errNameTaken = errors.New("an existing file with that name did not come from this sender: remove it to receive this one")
 
 // check returns an error unless the sender may replace the file name with the content next. next is zero
 // for a deletion, or if the digest is unknown. It returns the digest of the existing file, if any.
@@ -22,7 +22,7 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 		if _, err := b.senders.Root().Lstat(filepath.FromSlash(name)); err != nil {
 			return present, nil // the store reports names that the OS rejects
 		}
-		return present, errTaken
+		return present, errNameTaken
 	}
 	present, err = b.senders.Check(ctx, name, next, digest)
 	if errors.Is(err, fileguard.ErrChanged) {
@@ -34,8 +34,8 @@ func (b *inbox) check(ctx context.Context, name string, next filemq.SHA256, dige
 	return present, err
 }
 
-// isAsDelivered reports whether the store knows that a file is unmodified since its delivery.
-func (b *inbox) isAsDelivered(ctx context.Context, name string) bool {
+// isUnmodified reports whether the store knows that a file is unmodified since its delivery.
+func (b *inbox) isUnmodified(ctx context.Context, name string) bool {
 	f, err := b.Store.Open(ctx, name)
 	if err != nil {
 		return false
@@ -68,7 +68,7 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 func (b *inbox) followRename(want filemq.Entry) error {
 	return hooks.Of(b.Store).FollowRename(want, func(r hooks.Rename) error {
 		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
-			return fmt.Errorf("this file system treats the name as equal to %q: %w", r.Cause, errTaken)
+			return fmt.Errorf("this file system treats the name as equal to %q: %w", r.Cause, errNameTaken)
 		}
 		for old := range r.Files {
 			if err := b.rights.check(old); err != nil {

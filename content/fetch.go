@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
-// piecesFrom is the minimum size, in bytes, of a file that is downloaded in pieces.
-const piecesFrom = 4 << 20
+// minSizeForPieces is the minimum size, in bytes, of a file that is downloaded in pieces.
+const minSizeForPieces = 4 << 20
 
 // Fetch implements filemq.Fetcher. If the file is already being downloaded, this publisher becomes an
 // additional source.
@@ -39,12 +39,12 @@ func (b *inbox) Fetch(ctx context.Context, want filemq.Entry, from filemq.Origin
 		same, known := a.is(&want, mine)
 		switch {
 		case same && !news:
-			a.isOvertaken.Store(false)
+			a.isSuperseded.Store(false)
 			a.join(ctx, from)
 		case !same:
-			b.overtake(a)
+			b.supersede(a)
 		}
-		if same && !mine && a.isAbandoned() && b.mayOvertake(name) {
+		if same && !mine && a.isAbandoned() && b.maySupersede(name) {
 			if got, had, isDone := b.adopt(ctx, a, progress); isDone {
 				return got, had, nil
 			}

@@ -44,8 +44,8 @@ func newFromList(guard *access.Guard, words []string, log *slog.Logger) fromList
 	return l
 }
 
-// has reports whether the list is empty, or matches the peer p, which authenticated with key.
-func (l fromList) has(p *zyre.Peer, key curve.Key) bool {
+// matches reports whether the list is empty, or matches the peer p, which authenticated with key.
+func (l fromList) matches(p *zyre.Peer, key curve.Key) bool {
 	policy := l.guard.Policy()
 	means := func(w *fromWord) bool { return w.means(policy, p, key) }
 	return len(l.words) == 0 || slices.ContainsFunc(l.words, means)
@@ -61,14 +61,16 @@ func (w *fromWord) means(policy *access.Policy, p *zyre.Peer, key curve.Key) boo
 	id, err := zyre.ParseID(w.text)
 	isID := err == nil && id == p.ID
 	isPrefix := len(w.text) >= minPrefix && strings.HasPrefix(p.ID.String(), strings.ToUpper(w.text))
-	isName := readable(p.Name) != "" && readable(p.Name) == readable(w.text)
+	isName := normalizeName(p.Name) != "" && normalizeName(p.Name) == normalizeName(w.text)
 	return isID || isPrefix || isName
 }
 
-// readable normalizes white space and Unicode, so that names that look the same compare equal.
-func readable(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
+// normalizeName normalizes white space and Unicode, so that names that look the same compare equal.
+func normalizeName(name string) string {
+	return norm.NFC.String(strings.Join(strings.Fields(name), " "))
+}
 
 // accepts reports whether Options.From and Options.Accept allow a peer.
 func (c *Content) accepts(p *zyre.Peer) bool {
-	return c.from.has(p, c.keyOf(p)) && (c.opt.Accept == nil || c.opt.Accept(*p))
+	return c.from.matches(p, c.keyOf(p)) && (c.opt.Accept == nil || c.opt.Accept(*p))
 }

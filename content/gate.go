@@ -25,7 +25,7 @@ func (g *gate) set(admit hooks.Gate) {
 	})
 }
 
-// admit asks the gate before a transfer, so that a rejected version cannot overtake a download. If the
+// admit asks the gate before a transfer, so that a rejected version cannot supersede a download. If the
 // sender may not replace the file, the gate is not asked, and the transfer fails for that reason.
 func (b *inbox) admit(ctx context.Context, name string, digest filemq.SHA256) error {
 	if !b.isGated() || digest.IsZero() || !b.mayReplace(name) {
@@ -39,7 +39,7 @@ func (b *inbox) isGated() bool { return hooks.Of(&b.rights.c.opt).HasGate }
 // mayReplace reports whether a version from the sender would currently take the name.
 func (b *inbox) mayReplace(name string) bool {
 	isFree := b.senders.Missing(name) && b.incoming.get(name) == nil
-	return b.mayOvertake(name) || isFree && b.rights.refusal(name) == nil
+	return b.maySupersede(name) || isFree && b.rights.refusal(name) == nil
 }
 
 // askGate returns the gate's objection to a version of a file, if there is a gate.

@@ -72,7 +72,7 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		if r := b.senders.Get(e.Path); !r.Covers(e.SHA256) {
 			e = filemq.Entry{SHA256: r.Digest()}
 		}
-		if b.rights.c.opt.Overwrite && !b.isAsDelivered(ctx, b.groupDir+path) {
+		if b.rights.c.opt.Overwrite && !b.isUnmodified(ctx, b.groupDir+path) {
 			e = filemq.Entry{}
 		}
 		e.Path = path
@@ -159,12 +159,12 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	if err != nil {
 		return err
 	}
-	mayOvertake := b.mayOvertake(name)
+	maySupersede := b.maySupersede(name)
 	b.clear(ctx, name)
 	if err := b.rights.check(name); err != nil {
 		return err
 	}
-	if mayOvertake && hooks.Of(b.Store).DropPart(name) && b.senders.Missing(name) && !b.owns(name) {
+	if maySupersede && hooks.Of(b.Store).DropPart(name) && b.senders.Missing(name) && !b.owns(name) {
 		return nil // the first version had not arrived yet
 	}
 	if !b.owns(name) {

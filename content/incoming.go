@@ -46,12 +46,12 @@ type incomingFile struct {
 	started chan struct{} // closed when get is set, or will never be
 	ended   chan struct{}
 
-	isOvertaken atomic.Bool // another sender has published the name since
+	isSuperseded atomic.Bool // another sender has published the name since
 
-	get *pieces.Get  // set before started is closed; nil after an error
-	got filemq.Entry // set before ended is closed, like had and err
-	had int64        // bytes that were already present
-	err error
+	get          *pieces.Get  // set before started is closed; nil after an error
+	entry        filemq.Entry // set before ended is closed, like resumedBytes and err
+	resumedBytes int64        // bytes that were already present
+	err          error
 
 	mu       sync.Mutex
 	want     filemq.Entry // guarded by mu
@@ -116,7 +116,7 @@ func (c *incomingFiles) run(a *incomingFile, from filemq.Origin) {
 
 func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 	slots := a.in.slots
-	if a.wanted().Size < piecesFrom {
+	if a.wanted().Size < minSizeForPieces {
 		slots = a.in.updateSlots
 	}
 	select {
@@ -127,8 +127,8 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 	defer func() { <-slots }()
 	want := a.wanted()
 	if a.in.has(a.ctx, a.name, &want) {
-		a.got = want
-		a.had = want.Size
+		a.entry = want
+		a.resumedBytes = want.Size
 		return nil
 	}
 	if a.digest != nil {
@@ -143,7 +143,7 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 		Name: a.name, Want: want, Digest: a.digest, Part: part, Progress: a.reportProgress,
 		Old: func() (filemq.Content, error) { return a.in.openOld(a.ctx, a.name) },
 		Commit: func() (err error) {
-			a.got, err = part.Commit(a.ctx, a.wanted())
+			a.entry, err = part.Commit(a.ctx, a.wanted())
 			return err
 		},
 	})
@@ -151,7 +151,7 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 		a.get = get
 		close(a.started)
 		err = get.Run(a.ctx)
-		a.had = get.Had()
+		a.resumedBytes = get.Had()
 	}
 	switch {
 	case err == nil:
@@ -169,18 +169,18 @@ func (a *incomingFile) wanted() filemq.Entry {
 }
 
 // reportProgress reports how many bytes have arrived.
-func (a *incomingFile) reportProgress(there int64) {
+func (a *incomingFile) reportProgress(received int64) {
 	a.mu.Lock()
 	progress := a.progress
 	a.mu.Unlock()
 	if progress != nil {
-		progress(there)
+		progress(received)
 	}
 }
 
 // notifyEnd reports the result of a download whose sender has left.
 func (a *incomingFile) notifyEnd() {
-	ev := filemq.Event{Kind: filemq.Delivered, Path: "/" + a.name, Entry: a.got}
+	ev := filemq.Event{Kind: filemq.Delivered, Path: "/" + a.name, Entry: a.entry}
 	if a.err != nil {
 		if a.isEarly() || errors.Is(context.Cause(a.ctx), errNotWanted) || errors.Is(context.Cause(a.ctx), filemq.ErrRetracted) {
 			return
@@ -196,7 +196,7 @@ func (a *incomingFile) await(ctx context.Context, progress func(int64)) (got fil
 	a.waiting++
 	a.progress = progress
 	a.mu.Unlock()
-	a.isOvertaken.Store(false)
+	a.isSuperseded.Store(false)
 	select {
 	case <-a.ended:
 	case <-ctx.Done():
@@ -216,7 +216,7 @@ func (a *incomingFile) await(ctx context.Context, progress func(int64)) (got fil
 		}
 		<-a.ended
 	}
-	return a.got, a.had, a.err
+	return a.entry, a.resumedBytes, a.err
 }
 
 // leaveGroups cancels the downloads for groups that are not in joined.

@@ -82,13 +82,13 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 		return fmt.Errorf("%w: malformed offer", ErrNotTaken)
 	}
 	want.Path, want.Size, want.SHA256 = path.Base(o.File), o.Size, filemq.SHA256(digest)
-	p, there := c.node.Peer(from)
+	p, connected := c.node.Peer(from)
 	switch {
 	case c.in == nil:
 		return fmt.Errorf("%w: the receiver has no inbox", ErrNotTaken)
 	case engine.CheckName(o.File) != nil || isGroupName(o.File):
 		return fmt.Errorf("%w: %w: %q", ErrNotTaken, engine.ErrName, o.File)
-	case !there:
+	case !connected:
 		return zyre.ErrUnknownPeer
 	case !c.accepts(&p):
 		return fmt.Errorf("%w: the receiver does not accept files from this peer", ErrNotTaken)
@@ -170,7 +170,7 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		return err
 	}
 	if err = client.Subscribe("/"+in.groupDir+want.Path, in); err == nil {
-		_ = c.node.WaitFor(ctx, func() bool { _, there := c.node.Peer(p.ID); return !there })
+		_ = c.node.WaitFor(ctx, func() bool { _, connected := c.node.Peer(p.ID); return !connected })
 		if err = context.Cause(ctx); err == nil {
 			err = zyre.ErrUnknownPeer
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // A download in pieces continues after its publisher has left, so it could overwrite a version that was
-// published later. A later publication of the same name therefore supersedes ("overtakes") it. While
+// published later. A later publication of the same name therefore supersedes it. While
 // another version is being downloaded, the inbox does not claim to have any version, so that a publisher
 // announces its version even if the inbox already has it.
 
@@ -40,7 +40,7 @@ func (c *incomingFiles) versions() map[string]filemq.SHA256 {
 func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq.SHA256) []filemq.Entry {
 	for name, next := range arriving {
 		path, ok := b.localName(name)
-		if !ok || b.offered != "" && name != b.offered || !b.mayOvertake(name) {
+		if !ok || b.offered != "" && name != b.offered || !b.maySupersede(name) {
 			continue
 		}
 		i, isThere := slices.BinarySearchFunc(entries, path, comparePath)
@@ -54,8 +54,8 @@ func (b *inbox) hideContested(entries []filemq.Entry, arriving map[string]filemq
 	return entries
 }
 
-// mayOvertake reports whether the sender may cancel the download of another version of name.
-func (b *inbox) mayOvertake(name string) bool {
+// maySupersede reports whether the sender may cancel the download of another version of name.
+func (b *inbox) maySupersede(name string) bool {
 	if b.rights.refusal(name) != nil {
 		return false
 	}
@@ -70,14 +70,14 @@ func (b *inbox) mayOvertake(name string) bool {
 	return !b.senders.secure || policy.IsRoster() && policy.Allows(b.rights.key, access.Publish, published)
 }
 
-// overtake cancels the download a: immediately if it is from the same sender, and otherwise once its
+// supersede cancels the download a: immediately if it is from the same sender, and otherwise once its
 // publisher has left. It reports whether a was canceled now.
-func (b *inbox) overtake(a *incomingFile) bool {
+func (b *inbox) supersede(a *incomingFile) bool {
 	if a.in.sender != b.sender {
-		if !b.mayOvertake(a.name) {
+		if !b.maySupersede(a.name) {
 			return false
 		}
-		a.isOvertaken.Store(true)
+		a.isSuperseded.Store(true)
 		if !a.isAbandoned() {
 			return false
 		}
@@ -86,9 +86,9 @@ func (b *inbox) overtake(a *incomingFile) bool {
 	return true
 }
 
-// clear overtakes any download of name, and waits for it to stop.
+// clear cancels any download of name, and waits for it to stop.
 func (b *inbox) clear(ctx context.Context, name string) {
-	if a := b.incoming.get(name); a != nil && b.overtake(a) {
+	if a := b.incoming.get(name); a != nil && b.supersede(a) {
 		select {
 		case <-a.ended:
 		case <-ctx.Done():
@@ -106,10 +106,10 @@ func (a *incomingFile) isAbandoned() bool {
 	return a.waiting == 0 && (!isHere || r.c.keyOf(&p) != r.key)
 }
 
-// stopOvertaken stops the overtaken downloads whose publishers have since left.
-func (c *incomingFiles) stopOvertaken() {
+// stopSuperseded stops the superseded downloads whose publishers have since left.
+func (c *incomingFiles) stopSuperseded() {
 	for _, a := range c.all() {
-		if a.isOvertaken.Load() && a.isAbandoned() {
+		if a.isSuperseded.Load() && a.isAbandoned() {
 			a.stop(errNotWanted)
 		}
 	}

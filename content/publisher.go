@@ -64,7 +64,7 @@ func (c *Content) syncPublishers() {
 		}
 	}
 	slices.Sort(mine)
-	there := map[publisherID][]string{}
+	current := map[publisherID][]string{}
 	peers := map[zyre.ID]zyre.Peer{}
 	present := map[string]bool{}
 	for _, p := range c.node.Peers() {
@@ -74,24 +74,24 @@ func (c *Content) syncPublishers() {
 		peers[p.ID] = p
 		present[c.senderID(&p)] = true
 		if endpoint := announced(&p, Prefix); endpoint != "" {
-			there[publisherID{p.ID, c.keyOf(&p), endpoint, false}] = []string{""}
+			current[publisherID{p.ID, c.keyOf(&p), endpoint, false}] = []string{""}
 		}
 		if endpoint := announced(&p, GroupPrefix); endpoint != "" && len(mine) > 0 {
-			there[publisherID{p.ID, c.keyOf(&p), endpoint, true}] = mine
+			current[publisherID{p.ID, c.keyOf(&p), endpoint, true}] = mine
 		}
 	}
 	c.senders.setPresent(present)
 	c.incoming.leaveGroups(mine)
 	c.incoming.stopRefused()
-	c.incoming.stopOvertaken()
+	c.incoming.stopSuperseded()
 	for _, id := range slices.Collect(maps.Keys(c.publishers)) {
 		s := c.publishers[id]
-		isUnwanted := !subset(s.subs, there[id]) // the peer is gone, or this node has left a group
+		isUnwanted := !subset(s.subs, current[id]) // the peer is gone, or this node has left a group
 		if isUnwanted || s.rights.isOutdated() {
 			c.disconnect(context.Background(), id)
 		}
 	}
-	for id, subs := range there {
+	for id, subs := range current {
 		if err := c.receive(peers[id.peer], id, subs); err != nil {
 			c.log.Warn("cannot receive files from this peer", "peer", id.peer, "endpoint", id.endpoint, "error", err)
 		}

@@ -92,8 +92,8 @@ func (v inboxView) Dir() string { return v.c.opt.Inbox }
 func (v inboxView) SetGate(admit hooks.Gate) { v.c.gate.set(admit) }
 
 func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
-	p, there := v.c.node.Peer(from)
-	return there && v.c.inboxOf(v.c.rightsOf(&p)).mayReplace(v.Path(f))
+	p, connected := v.c.node.Peer(from)
+	return connected && v.c.inboxOf(v.c.rightsOf(&p)).mayReplace(v.Path(f))
 }
 
 func (v inboxView) Allows(from zyre.ID, r hooks.Receipt) error {
@@ -109,16 +109,16 @@ func (v inboxView) Allows(from zyre.ID, r hooks.Receipt) error {
 }
 
 func (v inboxView) Shows(to zyre.ID, key curve.Key, f hooks.File) bool {
-	p, there := v.c.node.Peer(to)
-	isAccepted := there && v.c.keyOf(&p) == key && v.c.accepts(&p)
+	p, connected := v.c.node.Peer(to)
+	isAccepted := connected && v.c.keyOf(&p) == key && v.c.accepts(&p)
 	return isAccepted && v.c.guard.Allows(key, access.Publish, f.Name)
 }
 
 func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {
-	p, there := v.c.node.Peer(from)
+	p, connected := v.c.node.Peer(from)
 	name := v.Path(f)
 	switch {
-	case !there || v.c.keyOf(&p) != key:
+	case !connected || v.c.keyOf(&p) != key:
 		return zyre.ErrUnknownPeer
 	case engine.CheckName(name) != nil:
 		return engine.ErrName
@@ -131,8 +131,8 @@ func (v inboxView) Expects(from zyre.ID, key curve.Key, f hooks.File) error {
 }
 
 func (v inboxView) Has(ctx context.Context, from zyre.ID, f hooks.File) (bool, error) {
-	p, there := v.c.node.Peer(from)
-	if !there {
+	p, connected := v.c.node.Peer(from)
+	if !connected {
 		return false, zyre.ErrUnknownPeer
 	}
 	in := v.c.inboxOf(v.c.rightsOf(&p))

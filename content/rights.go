@@ -16,8 +16,8 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// errNotFrom rejects a file whose sender no longer has a name or role listed in Options.From.
-var errNotFrom = errtext.New("files from this peer are no longer accepted", filemq.ErrDeclined)
+// errSenderNotListed rejects a file whose sender no longer has a name or role listed in Options.From.
+var errSenderNotListed = errtext.New("files from this peer are no longer accepted", filemq.ErrDeclined)
 
 // rights checks one sender's permissions in the inbox. Its methods accept full store names.
 type rights struct {
@@ -63,8 +63,8 @@ func (r *rights) check(name string) error {
 }
 
 func (r *rights) refusal(name string) error {
-	if !r.c.from.has(&r.peer, r.key) {
-		return errNotFrom
+	if !r.c.from.matches(&r.peer, r.key) {
+		return errSenderNotListed
 	}
 	if r.isAttachment(name) {
 		return nil

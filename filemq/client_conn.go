@@ -17,10 +17,10 @@ type clientConn struct {
 	link engine.Link
 
 	// Guarded by c.mu.
-	conn   *link.Conn         // nil during the dial
-	cancel context.CancelFunc // ends the dial
-	closed bool               // the engine no longer needs the link
-	moved  int64              // bytes that conn had transferred at the last progress check
+	conn        *link.Conn         // nil during the dial
+	cancel      context.CancelFunc // ends the dial
+	closed      bool               // the engine no longer needs the link
+	transferred int64              // bytes that conn had transferred at the last progress check
 
 	msgs []wire.Msg // used only by Receive, to avoid allocations
 }

@@ -41,7 +41,7 @@ func (p *slowPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry
 // be sent again.
 func TestSmallFilesFromACServerCommitConcurrently(t *testing.T) {
 	inbox := &slowDisk{store(), make(chan struct{})}
-	d, w := rudeServer(t, inbox)
+	d, w := rawServer(t, inbox)
 	d.want(ohai)
 	d.send(ohaiOK)
 	d.want(resyncPhotos)

@@ -16,16 +16,16 @@ import (
 
 var errFrail = errors.New("no space left on device")
 
-// frail is a store with faults: each operation fails a given number of times.
-type frail struct {
+// faultyStore is a store with faults: each operation fails a given number of times.
+type faultyStore struct {
 	*memstore.Store
 	mu   sync.Mutex
 	left map[string]int // number of failures left for each operation
 }
 
-func newFrail(left map[string]int) *frail { return &frail{Store: store(), left: left} }
+func newFrail(left map[string]int) *faultyStore { return &faultyStore{Store: store(), left: left} }
 
-func (f *frail) fails(op string) error {
+func (f *faultyStore) fails(op string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.left[op]--; f.left[op] >= 0 {
@@ -34,21 +34,21 @@ func (f *frail) fails(op string) error {
 	return nil
 }
 
-func (f *frail) Snapshot(ctx context.Context) (filemq.State, error) {
+func (f *faultyStore) Snapshot(ctx context.Context) (filemq.State, error) {
 	if err := f.fails("snapshot"); err != nil {
 		return filemq.State{}, err
 	}
 	return f.Store.Snapshot(ctx)
 }
 
-func (f *frail) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
+func (f *faultyStore) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
 	if f.fails("changes") != nil {
 		return filemq.State{}, filemq.ErrRevision
 	}
 	return f.Store.Changes(ctx, after)
 }
 
-func (f *frail) Open(ctx context.Context, path string) (filemq.Content, error) {
+func (f *faultyStore) Open(ctx context.Context, path string) (filemq.Content, error) {
 	if err := f.fails("open"); err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (f *frail) Open(ctx context.Context, path string) (filemq.Content, error) {
 	return &frailContent{c, f}, err
 }
 
-func (f *frail) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
+func (f *faultyStore) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, error) {
 	if err := f.fails("create"); err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (f *frail) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	return &frailPartial{p, f}, err
 }
 
-func (f *frail) Delete(ctx context.Context, path string, at time.Time) error {
+func (f *faultyStore) Delete(ctx context.Context, path string, at time.Time) error {
 	if err := f.fails("delete"); err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (f *frail) Delete(ctx context.Context, path string, at time.Time) error {
 
 type frailContent struct {
 	filemq.Content
-	f *frail
+	f *faultyStore
 }
 
 func (c *frailContent) ReadAt(p []byte, off int64) (int, error) {
@@ -92,7 +92,7 @@ func (c *frailContent) ReadAt(p []byte, off int64) (int, error) {
 
 type frailPartial struct {
 	filemq.Partial
-	f *frail
+	f *faultyStore
 }
 
 func (p *frailPartial) WriteAt(b []byte, off int64) (int, error) {

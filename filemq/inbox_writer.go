@@ -88,7 +88,7 @@ func (c *Client) write() {
 		todo := k.queue
 		k.queue = nil
 		for i := range todo {
-			k.carryOut(&todo[i])
+			k.performKeep(&todo[i])
 			k.bytesLeft -= int64(len(todo[i].Data))
 			k.doneTicket++
 		}
@@ -107,8 +107,8 @@ func (k *inboxWriter) stored() {
 	}
 }
 
-// carryOut performs one Keep. The caller must hold mu. carryOut unlocks it meanwhile.
-func (k *inboxWriter) carryOut(op *engine.Keep) {
+// performKeep performs one Keep. The caller must hold mu. performKeep unlocks it meanwhile.
+func (k *inboxWriter) performKeep(op *engine.Keep) {
 	if k.failed[op.Serial] {
 		return
 	}

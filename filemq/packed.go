@@ -25,22 +25,22 @@ func (ln *serverConn) pack(l *engine.Load, data []byte) []byte {
 	return packed
 }
 
-// unpackRoom holds a connection's decompressed chunks until the inboxes have stored them.
-type unpackRoom [packing.MaxPlain]byte
+// unpackBuffer holds a connection's decompressed chunks until the inboxes have stored them.
+type unpackBuffer [packing.MaxPlain]byte
 
-var unpackRooms = sync.Pool{New: func() any { return new(unpackRoom) }}
+var unpackBuffers = sync.Pool{New: func() any { return new(unpackBuffer) }}
 
-// unpackAndDeliver delivers the messages of one read. If their chunks exceed one unpackRoom, it delivers
-// them in several steps, so that a small read cannot expand into a large allocation.
+// unpackAndDeliver delivers the messages of one read. If their chunks exceed one unpackBuffer, it
+// delivers them in several steps, so that a small read cannot expand into a large allocation.
 func (ln *clientConn) unpackAndDeliver(msgs []wire.Msg) error {
-	var room *unpackRoom
+	var room *unpackBuffer
 	var used, delivered, next int
 	unpack := func(packed []byte, size int) ([]byte, error) {
 		if size < 1 || size > len(room) {
 			return nil, fmt.Errorf("%w: %d bytes, expected 1 to %d", packing.ErrDamaged, size, len(room))
 		}
 		if room == nil {
-			room = unpackRooms.Get().(*unpackRoom)
+			room = unpackBuffers.Get().(*unpackBuffer)
 		}
 		if used+size > len(room) {
 			ln.deliver(&engine.Read{Link: ln.link, Msgs: msgs[delivered:next]})
@@ -69,7 +69,7 @@ func (ln *clientConn) unpackAndDeliver(msgs []wire.Msg) error {
 		ln.deliver(&engine.Read{Link: ln.link, Msgs: msgs[delivered:next]})
 	}
 	if room != nil {
-		unpackRooms.Put(room)
+		unpackBuffers.Put(room)
 	}
 	return err
 }

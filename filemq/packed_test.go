@@ -14,8 +14,8 @@ import (
 )
 
 // subscribedServer returns a server whose client waits for files.
-func subscribedServer(t *testing.T, inbox *memstore.Store) (*rude, *watcher) {
-	d, w := rudeServer(t, inbox)
+func subscribedServer(t *testing.T, inbox *memstore.Store) (*rawPeer, *watcher) {
+	d, w := rawServer(t, inbox)
 	d.want(ohai)
 	d.send(ohaiOK)
 	d.want(resyncPhotos)

@@ -14,8 +14,8 @@ const minProgress = 1 << 10
 // busy reports whether a transfer in progress explains the server's silence. The caller must hold mu.
 func (c *Client) busy() bool {
 	if ln := c.conn; ln != nil && ln.conn != nil {
-		if in, out := ln.conn.Moved(); in+out >= ln.moved+minProgress {
-			ln.moved = in + out
+		if in, out := ln.conn.Moved(); in+out >= ln.transferred+minProgress {
+			ln.transferred = in + out
 			return true
 		}
 	}

@@ -12,26 +12,26 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// rude is the other end of a connection, which sends any frames and shows those that it
+// rawPeer is the other end of a connection, which sends any frames and shows those that it
 // receives.
-type rude struct {
+type rawPeer struct {
 	t      *testing.T
 	conn   *link.Conn
 	got    chan []byte
 	closed chan error
 }
 
-func (d *rude) Receive(_ *link.Conn, b *link.Batch) {
+func (d *rawPeer) Receive(_ *link.Conn, b *link.Batch) {
 	b.Keep()
 	for i := range b.Len() {
 		d.got <- b.Message(i)[0]
 	}
 }
-func (d *rude) Wrote(*link.Conn, int, int)     {}
-func (d *rude) Closed(_ *link.Conn, err error) { d.closed <- err }
+func (d *rawPeer) Wrote(*link.Conn, int, int)     {}
+func (d *rawPeer) Closed(_ *link.Conn, err error) { d.closed <- err }
 
-func newRude(t *testing.T, conn *link.Conn) *rude {
-	d := &rude{t, conn, make(chan []byte, 4096), make(chan error, 1)}
+func newRude(t *testing.T, conn *link.Conn) *rawPeer {
+	d := &rawPeer{t, conn, make(chan []byte, 4096), make(chan error, 1)}
 	conn.Start(d)
 	t.Cleanup(func() {
 		conn.Close()
@@ -40,8 +40,8 @@ func newRude(t *testing.T, conn *link.Conn) *rude {
 	return d
 }
 
-// rudeClient connects to a server of this library like a C client.
-func rudeClient(t *testing.T, s *filemq.Server) *rude {
+// rawClient connects to a server of this library like a C client.
+func rawClient(t *testing.T, s *filemq.Server) *rawPeer {
 	t.Helper()
 	at := s.Addr()
 	ep := zre.Endpoint{Host: at.Addr().String(), Port: at.Port()}
@@ -52,8 +52,8 @@ func rudeClient(t *testing.T, s *filemq.Server) *rude {
 	return newRude(t, conn)
 }
 
-// rudeServer waits for a client of this library.
-func rudeServer(t *testing.T, inbox filemq.Store) (*rude, *watcher) {
+// rawServer waits for a client of this library.
+func rawServer(t *testing.T, inbox filemq.Store) (*rawPeer, *watcher) {
 	t.Helper()
 	conns := make(chan *link.Conn, 16)
 	l, err := link.Listen(t.Context(), "127.0.0.1:0", link.Config{Socket: link.Router}, func(c *link.Conn) { conns <- c })
@@ -70,7 +70,7 @@ func rudeServer(t *testing.T, inbox filemq.Store) (*rude, *watcher) {
 	return newRude(t, <-conns), w
 }
 
-func (d *rude) send(frames ...string) {
+func (d *rawPeer) send(frames ...string) {
 	d.t.Helper()
 	for _, f := range frames {
 		b, err := hex.DecodeString(f)
@@ -82,13 +82,13 @@ func (d *rude) send(frames ...string) {
 	d.conn.Flush()
 }
 
-func (d *rude) message(m wire.Msg) {
+func (d *rawPeer) message(m wire.Msg) {
 	d.conn.Queue(m.Append(nil), nil)
 	d.conn.Flush()
 }
 
 // frame returns the next frame, in hex.
-func (d *rude) frame() string {
+func (d *rawPeer) frame() string {
 	d.t.Helper()
 	timer := time.NewTimer(waitTimeout)
 	defer timer.Stop()
@@ -101,7 +101,7 @@ func (d *rude) frame() string {
 	}
 }
 
-func (d *rude) want(frames ...string) {
+func (d *rawPeer) want(frames ...string) {
 	d.t.Helper()
 	for _, want := range frames {
 		if got := d.frame(); got != want {
@@ -130,7 +130,7 @@ const (
 func TestSessionOfACClient(t *testing.T) {
 	source := store()
 	s, _ := serve(t, source, "127.0.0.1:0", nil)
-	d := rudeClient(t, s)
+	d := rawClient(t, s)
 	d.send(icanhazPhotos)
 	d.want(rtfmOHAI)
 	d.send(ohai, icanhazPhotos, nom5M)
@@ -150,7 +150,7 @@ func TestSessionOfACClient(t *testing.T) {
 
 func TestFramesThatAreNoMessagesDoNoHarm(t *testing.T) {
 	s, _ := serve(t, store(), "127.0.0.1:0", nil)
-	d := rudeClient(t, s)
+	d := rawClient(t, s)
 	d.send(ohai, "", "aaa3", "aaa1010646494c454d510002", "aaa302", "aaa305ffffffff", "aaa307", "aaa3050000000"+"12fffffffff", hugz)
 	d.conn.Queue([]byte("\xaa\xa3\x09"), [][]byte{[]byte("more")})
 	d.send(hugz)
@@ -170,7 +170,7 @@ func TestFramesThatAreNoMessagesDoNoHarm(t *testing.T) {
 // A C server sends no headers, a deletion with stale fields, and a repeated message.
 func TestSessionWithACServer(t *testing.T) {
 	inbox := store()
-	d, w := rudeServer(t, inbox)
+	d, w := rawServer(t, inbox)
 	d.want(ohai)
 	d.send(ohaiOK)
 	d.want(resyncPhotos)
@@ -191,7 +191,7 @@ func TestSessionWithACServer(t *testing.T) {
 // No file is delivered from a server that sends wrong names, digests, sizes or offsets.
 func TestAServerThatLies(t *testing.T) {
 	inbox := store()
-	d, w := rudeServer(t, inbox)
+	d, w := rawServer(t, inbox)
 	d.want(ohai)
 	d.send(ohaiOK)
 	d.want(resyncPhotos)

@@ -30,7 +30,7 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	s := &Server{cfg: cfg, conns: map[engine.Link]*serverConn{}}
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
 	s.init(s.server, cfg.Notify, cfg.Logger)
-	s.driver.perform, s.describeEvent = s.carryOut, s.describe
+	s.driver.perform, s.describeEvent = s.applyEffects, s.describe
 	l, err := link.Listen(ctx, cfg.Listen, cfg.link(), s.accept)
 	if err != nil {
 		s.cancel()
@@ -106,8 +106,8 @@ func (s *Server) finish() {
 	close(s.done)
 }
 
-// carryOut performs the effects of the engine. It only enqueues.
-func (s *Server) carryOut() {
+// applyEffects performs the effects of the engine. It only enqueues.
+func (s *Server) applyEffects() {
 	for i := range s.fx.Sends {
 		send := &s.fx.Sends[i]
 		if ln := s.conns[send.Link]; ln != nil {

@@ -82,7 +82,7 @@ type world struct {
 	now     mono.Time
 	err     error
 	edits   bool // files may change
-	faults  bool // files may not be read or written
+	faults  bool // reads and writes of files may fail
 	source  *memstore.Store
 	known   filemq.Revision // of source, the last revision that the server knows
 	server  *engine.Server  // nil while it is down
@@ -90,7 +90,7 @@ type world struct {
 	next    engine.Link // the next link of the server
 	clients []*inbox
 	wires   []*cable
-	mail    []letter
+	mail    []delayedAction
 	history map[published]bool
 }
 
@@ -111,7 +111,7 @@ type inbox struct {
 	bytes  uint64          // received by earlier clients of this inbox
 }
 
-const folder = "/photos"
+const mountPath = "/photos"
 
 // longestRepair is longer than a failed file may wait for its next try.
 const longestRepair = 20 * time.Minute
@@ -167,7 +167,7 @@ func (w *world) notifyServer() {
 	}
 	w.known = st.Revision
 	for _, e := range st.Entries {
-		e.Path = engine.Join(folder, e.Path)
+		e.Path = engine.Join(mountPath, e.Path)
 		in.Entries = append(in.Entries, e)
 	}
 	w.stepServer(in)
@@ -184,7 +184,7 @@ func (p *inbox) start() {
 	p.open, p.failed = map[uint64]filemq.Partial{}, map[uint64]bool{}
 	p.client = engine.NewClient(engine.ClientConfig{Seed: p.w.rng.Uint64(), Limits: engine.ClientLimits{Window: 128 << p.w.rng.IntN(10)}})
 	p.client.Start(p.w.now, &p.fx)
-	if err := p.client.Subscribe(p.w.now, 0, folder, &p.fx); err != nil {
+	if err := p.client.Subscribe(p.w.now, 0, mountPath, &p.fx); err != nil {
 		panic(err)
 	}
 	p.perform()

@@ -42,8 +42,8 @@ func TestSeveralPublishers(t *testing.T) {
 	}
 }
 
-// market has several publishers, each with its own world.
-type market struct {
+// multiWorld has several publishers, each with its own world.
+type multiWorld struct {
 	worlds    []*world
 	receivers []*receiver
 }
@@ -54,8 +54,8 @@ type receiver struct {
 	owners map[string]*world // the owner of each name
 }
 
-func newMarket(seed uint64) *market {
-	m := &market{}
+func newMarket(seed uint64) *multiWorld {
+	m := &multiWorld{}
 	for i := range 2 + seed%2 {
 		w := newWorld(seed<<2 + i)
 		w.edits, w.faults = true, true
@@ -74,7 +74,7 @@ func newMarket(seed uint64) *market {
 const turn = 20 * time.Millisecond
 
 // run lets time pass in all worlds. Idle worlds cost nothing.
-func (m *market) run(d time.Duration) {
+func (m *multiWorld) run(d time.Duration) {
 	for ; d > 0; d -= turn {
 		for _, w := range m.worlds {
 			w.run(min(d, turn))
@@ -82,7 +82,7 @@ func (m *market) run(d time.Duration) {
 	}
 }
 
-func (m *market) verdict() error {
+func (m *multiWorld) verdict() error {
 	for i, r := range m.receivers {
 		want := map[string]bool{}
 		for n, w := range m.worlds {
@@ -151,7 +151,7 @@ func (s *share) Create(ctx context.Context, want filemq.Entry) (filemq.Partial, 
 	if err != nil {
 		return nil, err
 	}
-	return &parcel{p, s}, nil
+	return &sharedPartial{p, s}, nil
 }
 
 func (s *share) Delete(ctx context.Context, name string, at time.Time) error {
@@ -162,13 +162,13 @@ func (s *share) Delete(ctx context.Context, name string, at time.Time) error {
 	return s.Store.Delete(ctx, name, at)
 }
 
-// parcel is a file that arrives from one publisher.
-type parcel struct {
+// sharedPartial is a file that arrives from one publisher.
+type sharedPartial struct {
 	filemq.Partial
 	s *share
 }
 
-func (p *parcel) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
+func (p *sharedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
 	if err := p.s.check(is.Path); err != nil {
 		return filemq.Entry{}, errors.Join(err, p.Close())
 	}

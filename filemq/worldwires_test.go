@@ -19,8 +19,8 @@ type cable struct {
 	atServer engine.Link
 }
 
-// letter is a frame in flight, or another delayed action.
-type letter struct {
+// delayedAction is a frame in flight, or another delayed action.
+type delayedAction struct {
 	at mono.Time
 	on *cable // nil if it can't be lost with a connection
 	do func()
@@ -34,7 +34,7 @@ func (w *world) later(on *cable, do func()) {
 			at = max(at, l.at)
 		}
 	}
-	w.mail = append(w.mail, letter{at, on, do})
+	w.mail = append(w.mail, delayedAction{at, on, do})
 }
 
 // run lets time pass.
@@ -79,7 +79,7 @@ func (w *world) cut(c *cable) {
 
 // lose drops everything that is in flight.
 func (w *world) lose(c *cable) {
-	w.mail = slices.DeleteFunc(w.mail, func(l letter) bool { return l.on == c })
+	w.mail = slices.DeleteFunc(w.mail, func(l delayedAction) bool { return l.on == c })
 }
 
 func (w *world) stepServer(in engine.Input) {
@@ -121,7 +121,7 @@ func (w *world) load(server *engine.Server, l engine.Load) func() {
 			return
 		}
 		in := &engine.Loaded{Link: l.Link}
-		name, _ := engine.Below(l.Entry.Path, folder)
+		name, _ := engine.Below(l.Entry.Path, mountPath)
 		c, err := w.source.Open(always, name)
 		if err == nil {
 			defer c.Close()

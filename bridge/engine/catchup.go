@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	askTime    = 5 * time.Second  // minimum interval between requests for missing shouts
-	askMargin  = 10 * time.Second // a dead link is noticed late
-	reportTime = time.Second      // interval between reports to other sites
-	oldRuns    = 32               // a report names this many of the latest runs even if none of their shouts is kept
+	askInterval    = 5 * time.Second  // minimum interval between requests for missing shouts
+	askMargin      = 10 * time.Second // a dead link is noticed late
+	reportInterval = time.Second      // interval between reports to other sites
+	oldRuns        = 32               // a report names this many of the latest runs even if none of their shouts is kept
 )
 
 // Ask requests the shouts that a site has missed.
@@ -44,22 +44,22 @@ func haveKey(site, id string) string { return Encode(site) + "." + id }
 // ask requests the shouts that this bridge has missed, once it has caught up. Requests for gaps are
 // rate-limited.
 func (e *Engine) ask(now mono.Time) {
-	since := e.gap
-	if e.missed != mono.Never {
-		since = e.missed
-		e.runs.catching = now.Add(gapTime)
+	since := e.gapSeenAt
+	if e.outageStart != mono.Never {
+		since = e.outageStart
+		e.runs.catchUpUntil = now.Add(gapTimeout)
 		clear(e.runs.caughtUp)
-		e.since = now // The response shows whether the buffered shouts were already forwarded.
+		e.activeSince = now // The response shows whether the buffered shouts were already forwarded.
 	}
 	e.firstMiss = e.firstMiss.Min(since)
 	if since == mono.Never || e.behind || !e.link {
 		return
 	}
-	if e.missed == mono.Never && !e.reached(now, e.runs.asked.Add(askTime)) {
+	if e.outageStart == mono.Never && !e.reached(now, e.runs.asked.Add(askInterval)) {
 		return
 	}
-	e.missed = mono.Never
-	e.gap = mono.Never
+	e.outageStart = mono.Never
+	e.gapSeenAt = mono.Never
 	e.runs.asked = now
 	a := &Ask{Ago: now.Sub(since) + askMargin, Have: map[string]uint64{}}
 	for _, r := range e.runs.all { // in any order
@@ -86,14 +86,14 @@ func (e *Engine) Asked(now mono.Time, site string, a Ask) {
 	}
 	e.reportDue = true
 	if site == e.cfg.Site {
-		e.reported = now.Add(-reportTime) // A bridge of this site needs the report before it becomes active.
+		e.reported = now.Add(-reportInterval) // A bridge of this site needs the report before it becomes active.
 	}
 	e.report(now)
 }
 
 // report sends the report if one is due.
 func (e *Engine) report(now mono.Time) {
-	if !e.reportDue || !e.link || now.Sub(e.reported) < reportTime {
+	if !e.reportDue || !e.link || now.Sub(e.reported) < reportInterval {
 		return
 	}
 	e.reportDue = false
@@ -119,7 +119,7 @@ func (e *Engine) report(now mono.Time) {
 
 // Reported handles the report of a bridge of site.
 func (e *Engine) Reported(now mono.Time, site string, report Report) {
-	e.awake(now)
+	e.detectSuspend(now)
 	if len(e.runs.reporting) < maxRuns {
 		e.runs.reporting[site] = true
 		e.runs.caughtUp[site] = true
@@ -144,12 +144,12 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 		_, hasNext := r.ahead[r.next]
 		keeps[r] = span.has(r.next) && !hasNext
 		if !r.hasGap() {
-			r.moved(now)
+			r.restartGapTimer(now)
 		}
 		news := span.Last > r.reported
 		r.reported = max(r.reported, span.Last)
 		if keeps[r] || news && r.hasGap() {
-			e.gap = e.gap.Min(now)
+			e.gapSeenAt = e.gapSeenAt.Min(now)
 		}
 	}
 	for _, r := range e.runs.gaps() {
@@ -157,10 +157,10 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 		case r.site != site:
 		case keeps[r]:
 			r.keeper = report.Bridge
-			r.gone = mono.Never
+			r.goneSince = mono.Never
 		case r.keeper.IsZero() || r.keeper == report.Bridge:
 			r.keeper = zre.ID{}
-			r.gone = r.gone.Min(now)
+			r.goneSince = r.goneSince.Min(now)
 		}
 	}
 	e.ask(now)

@@ -19,7 +19,7 @@ const (
 	joinTime     = 500 * time.Millisecond // between subscribing and joining the bridges
 	probation    = time.Second            // minimum time before a new member becomes active
 	takeoverTime = 250 * time.Millisecond // wait for the last shouts of the previously active bridge
-	stuckTime    = 2 * time.Second        // time without progress after which the active bridge is bypassed
+	stuckTimeout = 2 * time.Second        // time without progress after which the active bridge is bypassed
 	stallTime    = time.Second            // a longer gap between inputs means that the process was suspended
 
 	maxInFlight = 256 << 10 // bytes of shouts that the server has not echoed yet
@@ -71,15 +71,15 @@ type Engine struct {
 	fx             Effects
 	link           bool
 	last           mono.Time // time of the last input
-	begin          mono.Time // when the bridge began to listen
-	acceptFrom     mono.Time // shouts of the mesh count from then on; Never before the subscription
+	listenStart    mono.Time // when the bridge began to listen
+	acceptFrom     mono.Time // mesh shouts are accepted from this time on; Never until subscribed
 	joinAt         mono.Time // when to join the bridges; Never if not planned
 	disconnectedAt mono.Time // when the link was lost
 	behind         bool      // the driver has a backlog of messages
-	missed         mono.Time // start of an outage whose shouts have not been requested yet, or Never
-	gap            mono.Time // when it noticed a missing shout, and has not asked yet; or Never
+	outageStart    mono.Time // start of an outage whose shouts have not been requested yet, or Never
+	gapSeenAt      mono.Time // when it noticed a missing shout, and has not asked yet; or Never
 
-	firstMiss mono.Time // before it, this bridge has missed nothing since its subscription
+	firstMiss mono.Time // no shout was missed between the subscription and this time
 	reported  mono.Time // when this bridge last sent a report
 	reportDue bool
 
@@ -87,16 +87,16 @@ type Engine struct {
 	published mono.Time // when this bridge last sent a shout to the server
 	sentBusy  mono.Time
 
-	meshTrip time.Duration // the longest round trip to another bridge of this site
+	meshRTT  time.Duration // the longest round trip to another bridge of this site
 	siblings map[zre.ID]*sibling
 	yielded  bool // this bridge has told the new active bridge that it may take over
 
-	members   []member // sorted by ID
-	otherSite map[zre.ID]bool
-	acting    bool
-	since     mono.Time // when the active bridge changed
-	actor     zre.ID
-	from      mono.Time // this bridge handles shouts from then on
+	members     []member // sorted by ID
+	otherSite   map[zre.ID]bool
+	acting      bool
+	activeSince mono.Time // when the active bridge changed
+	activeID    zre.ID
+	handleFrom  mono.Time // this bridge handles shouts from then on
 
 	out, in held
 	own     map[string]*ownRun // by group
@@ -113,17 +113,17 @@ type ownRun struct {
 // New returns an engine that begins to listen now.
 func New(now mono.Time, cfg Config) *Engine {
 	e := &Engine{
-		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, begin: now,
-		acceptFrom: mono.Never, joinAt: mono.Never, missed: mono.Never, gap: mono.Never, firstMiss: mono.Never, confirmed: mono.Never,
+		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, listenStart: now,
+		acceptFrom: mono.Never, joinAt: mono.Never, outageStart: mono.Never, gapSeenAt: mono.Never, firstMiss: mono.Never, confirmed: mono.Never,
 		otherSite: map[zre.ID]bool{}, siblings: map[zre.ID]*sibling{}, own: map[string]*ownRun{},
-		out: newHeld(stuckTime), in: newHeld(keepTime + holdTime), runs: newRuns(cfg.Site),
+		out: newHeld(stuckTimeout), in: newHeld(keepTime + holdTime), runs: newRuns(cfg.Site),
 	}
 	e.renumber(now)
 	return e
 }
 
-// renumber begins new runs. Numbers that went into a broken link would be gaps if another
-// bridge sends their shouts.
+// renumber begins new runs. Otherwise, the sequence numbers of shouts lost on a broken link would
+// remain as gaps if another bridge resends those shouts.
 func (e *Engine) renumber(now mono.Time) {
 	for _, g := range e.cfg.Groups {
 		e.own[g] = &ownRun{id: fmt.Sprintf("%016x", e.rng.Uint64())}
@@ -144,7 +144,7 @@ func (e *Engine) Acting() bool { return e.acting }
 // Congested reports whether more than 256 KiB of shouts are waiting to be echoed by the server.
 // The driver should then stop reading from the mesh.
 func (e *Engine) Congested(now mono.Time) bool {
-	inFlight := e.published > e.confirmed || now.Sub(e.out.last) < stuckTime
+	inFlight := e.published > e.confirmed || now.Sub(e.out.last) < stuckTimeout
 	return e.acting && e.out.bytes > maxInFlight && inFlight
 }
 
@@ -158,14 +158,14 @@ func (e *Engine) Link(now mono.Time, up bool) {
 	case !up:
 		e.disconnectedAt = now.Min(e.confirmed)
 		for i := range e.members {
-			e.members[i].passed = false // this bridge may have been the one that was disconnected
+			e.members[i].bypassed = false // this bridge may have been the one that was disconnected
 		}
 		e.renumber(now)
 		e.stepDown(now)
 		e.joinAt = mono.Never
 	case e.acceptFrom != mono.Never:
-		e.missed = e.missed.Min(e.disconnectedAt)
-		e.runs.waitAgain(now)
+		e.outageStart = e.outageStart.Min(e.disconnectedAt)
+		e.runs.restartGapTimers(now)
 		e.ask(now)
 		e.joinAt = now.Add(joinTime)
 	}
@@ -174,7 +174,7 @@ func (e *Engine) Link(now mono.Time, up bool) {
 
 // Missed records that the driver lost messages of the server.
 func (e *Engine) Missed(now mono.Time) {
-	e.gap = e.gap.Min(now)
+	e.gapSeenAt = e.gapSeenAt.Min(now)
 	e.ask(now)
 }
 
@@ -183,14 +183,14 @@ func (e *Engine) Missed(now mono.Time) {
 func (e *Engine) Behind(now mono.Time, behind bool) {
 	e.behind = behind
 	if behind {
-		e.since = now
+		e.activeSince = now
 	}
 }
 
 // Tick is called every TickTime.
 func (e *Engine) Tick(now mono.Time) {
-	e.awake(now)
-	if e.link && e.acceptFrom == mono.Never && now.Sub(e.begin) >= listenTime {
+	e.detectSuspend(now)
+	if e.link && e.acceptFrom == mono.Never && now.Sub(e.listenStart) >= listenTime {
 		e.fx.Subscribe = true
 		e.fx.Ask = &Ask{} // This ask requests no shouts, but makes all bridges send their reports.
 		e.acceptFrom = now.Add(ignoreTime)
@@ -202,10 +202,10 @@ func (e *Engine) Tick(now mono.Time) {
 		e.Member(now, e.cfg.ID, e.cfg.Site, true)
 	}
 	e.ask(now)
-	e.giveUpGaps(now)
+	e.skipOverdueGaps(now)
 	e.advance(now)
 	e.checkProgress(now)
-	if e.actor == e.cfg.ID && !e.acting && e.awaitsOthers(now) {
+	if e.activeID == e.cfg.ID && !e.acting && e.awaitsOthers(now) {
 		e.sendBusy(now) // Otherwise, they would bypass this bridge.
 	}
 	e.dropped(e.out.expire(now, e.serverTime(now)), "they could not be forwarded from this site in time, or the queue was full")
@@ -223,7 +223,7 @@ func (e *Engine) Drop(reason string, unfit func(*Shout) bool) int {
 
 // dropped reports held shouts as lost, unless another bridge is active and has handled them.
 func (e *Engine) dropped(items []*item, reason string) (lost int) {
-	anotherActs := !e.actor.IsZero() && e.actor != e.cfg.ID && len(e.otherSite) == 0
+	anotherActs := !e.activeID.IsZero() && e.activeID != e.cfg.ID && len(e.otherSite) == 0
 	if anotherActs {
 		return 0
 	}
@@ -243,11 +243,11 @@ func (e *Engine) lose(site string, count uint64, reason string) {
 	e.fx.Losses = append(e.fx.Losses, Loss{site, count, reason})
 }
 
-// awake detects that the process was suspended, in which case other bridges have taken over.
-func (e *Engine) awake(now mono.Time) {
+// detectSuspend detects that the process was suspended, in which case other bridges have taken over.
+func (e *Engine) detectSuspend(now mono.Time) {
 	if still := now.Sub(e.last); still > stallTime && e.link && e.acceptFrom != mono.Never {
 		e.stepDown(now)
-		e.missed = e.missed.Min(e.last)
+		e.outageStart = e.outageStart.Min(e.last)
 		e.ask(now)
 	}
 	e.last = now
@@ -255,13 +255,13 @@ func (e *Engine) awake(now mono.Time) {
 
 // Heard handles a shout from the local mesh.
 func (e *Engine) Heard(now mono.Time, s Shout) {
-	e.awake(now)
+	e.detectSuspend(now)
 	e.advance(now)
 	if marked, ok := ParseMark(s.Group, s.Frames); ok {
-		e.heardMark(now, marked)
+		e.noteMark(now, marked)
 		return
 	}
-	if e.serverTime(now) < e.acceptFrom || e.own[s.Group] == nil || len(s.Frames) == 0 || ofLayer(s.Frames[0]) {
+	if e.serverTime(now) < e.acceptFrom || e.own[s.Group] == nil || len(s.Frames) == 0 || isLayerShout(s.Frames[0]) {
 		return
 	}
 	s.Site = e.cfg.Site
@@ -270,13 +270,13 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 	}
 }
 
-// heardMark records that another bridge has delivered a shout.
-func (e *Engine) heardMark(now mono.Time, s Shout) {
+// noteMark records that another bridge has delivered a shout.
+func (e *Engine) noteMark(now mono.Time, s Shout) {
 	if s.Run == "" || s.Site == e.cfg.Site {
 		return
 	}
 	if e.acting {
-		e.doubled(now)
+		e.resolveDualActive(now)
 	}
 	r := e.runs.find(s.Site, s.Run)
 	if r == nil && (s.Number == 1 || e.acceptFrom == mono.Never) {
@@ -291,9 +291,10 @@ func (e *Engine) heardMark(now mono.Time, s Shout) {
 	e.in.handle(now, numberKey(&s))
 }
 
-// doubled ends a period in which two bridges are active, because the other one has taken over.
-func (e *Engine) doubled(now mono.Time) {
-	if now.Sub(e.from) > probation+e.meshTrip && !slices.ContainsFunc(e.members, func(m member) bool { return m.passed }) {
+// resolveDualActive ends a period in which two bridges are active, because the other one has taken
+// over.
+func (e *Engine) resolveDualActive(now mono.Time) {
+	if now.Sub(e.handleFrom) > probation+e.meshRTT && !slices.ContainsFunc(e.members, func(m member) bool { return m.bypassed }) {
 		e.stepDown(now)
 	}
 }
@@ -317,9 +318,9 @@ func (e *Engine) deliver(now mono.Time, it *item) {
 
 // Received handles a shout from the server. again is set if it answers an Ask.
 func (e *Engine) Received(now mono.Time, s Shout, again bool) {
-	e.awake(now)
+	e.detectSuspend(now)
 	e.advance(now)
-	s.again = again
+	s.retransmitted = again
 	switch {
 	case e.own[s.Group] == nil:
 	case s.Run == "":
@@ -342,7 +343,7 @@ func (e *Engine) arrive(now mono.Time, s Shout) {
 	if s.Site == e.cfg.Site {
 		key := contentKey(&s)
 		if !e.out.handle(now, key) && e.acting && e.kept.sent(now, e.own[s.Group].id, key) {
-			e.doubled(now)
+			e.resolveDualActive(now)
 		}
 		e.kept.add(now, &s)
 		return
@@ -352,8 +353,8 @@ func (e *Engine) arrive(now mono.Time, s Shout) {
 	}
 }
 
-// ofLayer reports whether a shout belongs to services or shared maps.
-func ofLayer(frame []byte) bool {
+// isLayerShout reports whether a shout belongs to services or shared maps.
+func isLayerShout(frame []byte) bool {
 	return len(frame) >= 5 && (string(frame[:5]) == "ZSV1 " || string(frame[:5]) == "ZKV1 ")
 }
 

@@ -21,17 +21,17 @@ const (
 // item is a shout that this bridge has received but no bridge has handled, or one that was handled
 // before this bridge received it.
 type item struct {
-	shout Shout
-	key   string
-	at    mono.Time
-	early bool // it was handled before this bridge heard it
-	over  bool // it is heard and handled, or too old
+	shout    Shout
+	key      string
+	at       mono.Time
+	early    bool // another bridge handled it before this one received it
+	finished bool // it has been both received and handled, or has expired
 }
 
 // The values of item.early.
 const (
-	handledFirst = true
-	heardFirst   = false
+	handledFirst  = true
+	receivedFirst = false
 )
 
 // held buffers the shouts of one direction, in order of arrival.
@@ -47,7 +47,7 @@ func newHeld(earlyTime time.Duration) held {
 	return held{byKey: map[string][]*item{}, earlyTime: earlyTime}
 }
 
-// hold adds a shout; nil if it was handled before.
+// hold buffers a shout. It returns nil if the shout was already handled.
 func (h *held) hold(now mono.Time, key string, s Shout) *item {
 	if h.match(now, key, handledFirst) {
 		return nil
@@ -57,7 +57,7 @@ func (h *held) hold(now mono.Time, key string, s Shout) *item {
 
 // handle records that a shout was handled, and reports whether it was held.
 func (h *held) handle(now mono.Time, key string) bool {
-	if h.match(now, key, heardFirst) {
+	if h.match(now, key, receivedFirst) {
 		return true
 	}
 	h.add(&item{key: key, at: now, early: handledFirst})
@@ -84,7 +84,7 @@ func (h *held) add(it *item) *item {
 
 // end removes the oldest item with its key. It leaves the queue with the next call of expire.
 func (h *held) end(it *item) {
-	it.over = true
+	it.finished = true
 	h.bytes -= it.shout.size()
 	if rest := h.byKey[it.key][1:]; len(rest) > 0 {
 		h.byKey[it.key] = rest
@@ -97,20 +97,20 @@ func (h *held) end(it *item) {
 // it only after it has handled the input that arrived in the meantime. Early items age up to
 // earlyNow, and the others up to now. It returns the dropped shouts that no bridge has handled.
 func (h *held) expire(earlyNow, now mono.Time) (dropped []*item) {
-	var transfer time.Duration // for the early shouts so far, which are still in flight in the mesh
+	var transfer time.Duration // transfer time of the early shouts so far, which are still in flight in the mesh
 	h.queue = slices.DeleteFunc(h.queue, func(it *item) bool {
 		old := now.Sub(it.at) > holdTime
 		if it.early {
 			transfer = min(transfer+transferTime(len(it.key)), maxTransfer)
 			old = earlyNow.Sub(it.at) > h.earlyTime+transfer
 		}
-		if !it.over && (old || h.bytes > keepBytes) {
+		if !it.finished && (old || h.bytes > keepBytes) {
 			h.end(it)
 			if !it.early {
 				dropped = append(dropped, it)
 			}
 		}
-		return it.over
+		return it.finished
 	})
 	return dropped
 }
@@ -130,7 +130,7 @@ func (h *held) drop(unfit func(*Shout) bool) (dropped []*item) {
 // oldest returns the first item of waiting, or nil.
 func (h *held) oldest() *item {
 	for _, it := range h.queue {
-		if !it.over && !it.early {
+		if !it.finished && !it.early {
 			return it
 		}
 	}
@@ -141,7 +141,7 @@ func (h *held) oldest() *item {
 func (h *held) waiting() []*item {
 	var all []*item
 	for _, it := range h.queue {
-		if !it.over && !it.early {
+		if !it.finished && !it.early {
 			all = append(all, it)
 		}
 	}

@@ -73,7 +73,7 @@ func (k *kept) since(now mono.Time, ago time.Duration) []Shout {
 
 // sent reports whether the same shout was recently sent in this run.
 func (k *kept) sent(now mono.Time, run, key string) bool {
-	for i := len(k.all) - 1; i >= 0 && now.Sub(k.all[i].at) < stuckTime; i-- {
+	for i := len(k.all) - 1; i >= 0 && now.Sub(k.all[i].at) < stuckTimeout; i-- {
 		if s := &k.all[i].Shout; s.Run == run && strings.HasPrefix(key, string(s.Peer[:])) && contentKey(s) == key {
 			return true
 		}

@@ -15,18 +15,18 @@ const (
 
 // member is a bridge of this site that is in the group of the bridges, perhaps this one.
 type member struct {
-	id     zre.ID
-	since  mono.Time
-	busy   mono.Time // when it last said that shouts are in progress
-	passed bool      // it was bypassed, because it forwarded nothing while active
-	senior bool      // it was in the group before this bridge, and has not yielded since
+	id       zre.ID
+	since    mono.Time
+	busy     mono.Time // when it last said that shouts are in progress
+	bypassed bool      // it was bypassed, because it forwarded nothing while active
+	senior   bool      // it was in the group before this bridge, and has not yielded since
 }
 
 // sibling is the state of another bridge of this site. It is kept even while that bridge is not a member.
 type sibling struct {
 	reports bool // It sends reports, so it also sends handovers.
-	met     bool // It has been a member in this mesh.
-	unmet   bool // It has reported that it is a member, and this bridge has never seen that.
+	seen    bool // It has been a member in this mesh.
+	unseen  bool // It has reported that it is a member, and this bridge has never seen that.
 }
 
 // Handover informs another bridge of this site which shouts of other sites have been delivered.
@@ -44,7 +44,7 @@ func (e *Engine) Member(now mono.Time, id zre.ID, site string, joined bool) {
 		e.otherSite[id] = true
 	case site != e.cfg.Site:
 		if e.otherSite[id] {
-			e.since = now // No bridge could be active before.
+			e.activeSince = now // No bridge could be active before.
 		}
 		delete(e.otherSite, id)
 	case joined:
@@ -61,9 +61,9 @@ func (e *Engine) addMember(now mono.Time, id zre.ID) {
 		}
 	} else {
 		s := e.sibling(id)
-		added.senior = s.unmet
-		s.met = true
-		s.unmet = false
+		added.senior = s.unseen
+		s.seen = true
+		s.unseen = false
 		// The new member may have received shouts before it could receive their marks.
 		if runs := e.delivered(now); len(runs) > 0 {
 			e.fx.Handovers = append(e.fx.Handovers, Handover{Peer: id, Runs: runs})
@@ -102,24 +102,24 @@ func (e *Engine) sibling(id zre.ID) *sibling {
 func (e *Engine) siblingReports(now mono.Time, r *Report) {
 	s := e.sibling(r.Bridge)
 	s.reports = true
-	unmet := r.Member && !s.met
-	if unmet && !s.unmet && e.isNew(now) {
+	unmet := r.Member && !s.seen
+	if unmet && !s.unseen && e.isNew(now) {
 		e.fx.Unmet = append(e.fx.Unmet, r.Bridge)
 	}
-	s.unmet = unmet
+	s.unseen = unmet
 }
 
 func (e *Engine) isNew(now mono.Time) bool { return now < e.acceptFrom.Add(connectTime) }
 
-// awaitsUnmet reports whether another bridge of this site may be active, although it has not yet
-// connected to this one. The wait is limited, because each side of a network partition needs an
-// active bridge.
-func (e *Engine) awaitsUnmet(now mono.Time) bool {
+// awaitsUnseenSibling reports whether another bridge of this site may be active, although it has
+// not yet connected to this one. The wait is limited, because each side of a network partition
+// needs an active bridge.
+func (e *Engine) awaitsUnseenSibling(now mono.Time) bool {
 	if !e.isNew(now) {
 		return false
 	}
 	for _, s := range e.siblings { // in any order
-		if s.unmet {
+		if s.unseen {
 			return true
 		}
 	}
@@ -135,9 +135,9 @@ func (e *Engine) awaitsHandover(now mono.Time) bool {
 			size = max(size, first.shout.size())
 		}
 	}
-	moved := max(e.since, e.busyUntil(), e.out.last, e.in.last)
+	moved := max(e.activeSince, e.busyUntil(), e.out.last, e.in.last)
 	return slices.ContainsFunc(e.members, func(m member) bool {
-		willYield := m.senior && !m.passed && e.sibling(m.id).reports
+		willYield := m.senior && !m.bypassed && e.sibling(m.id).reports
 		return willYield && !e.reached(now, max(moved, m.since).Add(e.handleTimeout(size)))
 	})
 }
@@ -159,15 +159,15 @@ func (e *Engine) stepDown(now mono.Time) {
 func (e *Engine) advance(now mono.Time) {
 	actor := zre.ID{}
 	for _, m := range e.members {
-		if !m.passed && now.Sub(m.since) >= probation {
+		if !m.bypassed && now.Sub(m.since) >= probation {
 			actor = m.id
 			break
 		}
 	}
-	if actor != e.actor {
-		e.actor = actor
-		e.since = now
-		e.from = now.Add(takeoverTime)
+	if actor != e.activeID {
+		e.activeID = actor
+		e.activeSince = now
+		e.handleFrom = now.Add(takeoverTime)
 		e.yielded = false
 	}
 	acted := e.acting
@@ -187,10 +187,10 @@ func (e *Engine) advance(now mono.Time) {
 // yield signals to the new active bridge that it may take over, once the server has received
 // everything that this bridge has sent.
 func (e *Engine) yield(now mono.Time) {
-	due := !e.yielded && !e.actor.IsZero() && e.actor != e.cfg.ID && e.member(e.cfg.ID) != nil
+	due := !e.yielded && !e.activeID.IsZero() && e.activeID != e.cfg.ID && e.member(e.cfg.ID) != nil
 	if due && e.reached(now, e.published) {
 		e.yielded = true
-		e.fx.Handovers = append(e.fx.Handovers, Handover{Peer: e.actor, Yields: true, Runs: e.delivered(now)})
+		e.fx.Handovers = append(e.fx.Handovers, Handover{Peer: e.activeID, Yields: true, Runs: e.delivered(now)})
 	}
 }
 
@@ -214,7 +214,7 @@ func (e *Engine) delivered(now mono.Time) (spans []Span) {
 
 // HandedOver handles the handover of the bridge h.Peer.
 func (e *Engine) HandedOver(now mono.Time, h Handover) {
-	e.awake(now)
+	e.detectSuspend(now)
 	spans := map[runName]Span{}
 	for _, span := range h.Runs {
 		spans[runName{span.Site, span.Run}] = span
@@ -234,7 +234,7 @@ func (e *Engine) HandedOver(now mono.Time, h Handover) {
 	}
 	if m := e.member(h.Peer); m != nil && m.senior && h.Yields {
 		m.senior = false
-		e.from = max(e.from, now) // Its last shouts are ahead of the answer to the next PING.
+		e.handleFrom = max(e.handleFrom, now) // Its last shouts arrive before the reply to the next PING.
 	}
 	e.advance(now)
 }

@@ -8,16 +8,16 @@ import (
 )
 
 const (
-	busyEvery = 250 * time.Millisecond // interval between a bridge's BUSY messages
-	busyTime  = time.Second            // after a BUSY and a round trip of the mesh, no other bridge takes over
+	busyInterval = 250 * time.Millisecond // interval between a bridge's BUSY messages
+	busyTime     = time.Second            // after a BUSY and a round trip of the mesh, no other bridge takes over
 
-	slowBlock   = 8000 // bytes that a slow mesh carries in a second
-	maxTransfer = 30 * time.Second
+	slowMeshRate = 8000 // assumed throughput of a slow mesh, in bytes per second
+	maxTransfer  = 30 * time.Second
 )
 
-// transferTime returns the whole seconds that a shout of the given size may need in the mesh.
+// transferTime returns how long a shout of the given size may take to cross the mesh, in whole seconds.
 func transferTime(size int) time.Duration {
-	return min(time.Duration(size/slowBlock)*time.Second, maxTransfer)
+	return min(time.Duration(size/slowMeshRate)*time.Second, maxTransfer)
 }
 
 // Confirmed records that the server has answered the PING sent at the time sent, and that Received
@@ -25,7 +25,7 @@ func transferTime(size int) time.Duration {
 // the server ends only when a later PING is confirmed, so it adapts to the link's latency.
 // Effects.Ping asks for one.
 func (e *Engine) Confirmed(now, sent mono.Time) {
-	e.awake(now)
+	e.detectSuspend(now)
 	e.confirmed = sent
 	e.advance(now)
 }
@@ -38,7 +38,8 @@ func (e *Engine) serverTime(now mono.Time) mono.Time {
 	return now.Min(e.confirmed)
 }
 
-// reached reports whether serverTime has reached at. It asks for a PING if only that is missing.
+// reached reports whether serverTime has reached at. If the local clock has but serverTime has not,
+// it requests a PING.
 func (e *Engine) reached(now, at mono.Time) bool {
 	if e.serverTime(now) >= at {
 		return true
@@ -52,14 +53,14 @@ func (e *Engine) reached(now, at mono.Time) bool {
 // Carrying records that a PING is in flight on a link that seems to work. loaded means that queued
 // data is delaying the PING, not just latency. The driver calls it every TickTime while that lasts.
 func (e *Engine) Carrying(now mono.Time, loaded bool) {
-	busy := e.published > e.confirmed || e.actor == e.cfg.ID && loaded
+	busy := e.published > e.confirmed || e.activeID == e.cfg.ID && loaded
 	if busy {
 		e.sendBusy(now)
 	}
 }
 
 func (e *Engine) sendBusy(now mono.Time) {
-	if e.link && now.Sub(e.sentBusy) >= busyEvery {
+	if e.link && now.Sub(e.sentBusy) >= busyInterval {
 		e.sentBusy = now
 		e.fx.Busy = true
 	}
@@ -69,7 +70,7 @@ func (e *Engine) sendBusy(now mono.Time) {
 func (e *Engine) Busy(now mono.Time, id zre.ID) {
 	if m := e.member(id); m != nil {
 		m.busy = now
-		m.passed = m.passed && e.acting
+		m.bypassed = m.bypassed && e.acting
 	}
 }
 
@@ -79,25 +80,25 @@ func (e *Engine) busyUntil() mono.Time {
 	for _, m := range e.members {
 		last = max(last, m.busy)
 	}
-	return last.Add(busyTime + e.meshTrip)
+	return last.Add(busyTime + e.meshRTT)
 }
 
 // MeshTrip records the highest round-trip latency to any other bridge of this site. Timeouts for
 // that bridge's messages in the mesh grow with it.
 func (e *Engine) MeshTrip(trip time.Duration) {
-	e.meshTrip = min(trip, maxTransfer)
-	e.out.earlyTime = stuckTime + e.meshTrip
+	e.meshRTT = min(trip, maxTransfer)
+	e.out.earlyTime = stuckTimeout + e.meshRTT
 }
 
 // handleTimeout returns how long another bridge may take to handle a shout of the given size.
 func (e *Engine) handleTimeout(size int) time.Duration {
-	return stuckTime + 2*e.meshTrip + transferTime(size)
+	return stuckTimeout + 2*e.meshRTT + transferTime(size)
 }
 
 // catchingUp reports whether this bridge, after an absence, has yet to learn which shouts the
 // other bridges of its site have sent.
 func (e *Engine) catchingUp(now mono.Time) bool {
-	if e.serverTime(now) >= e.runs.catching.Add(gapTime) {
+	if e.serverTime(now) >= e.runs.catchUpUntil.Add(gapTimeout) {
 		return false
 	}
 	for _, r := range e.runs.gaps() {
@@ -110,23 +111,23 @@ func (e *Engine) catchingUp(now mono.Time) bool {
 
 // awaitsOthers reports whether this bridge has to hear from other bridges of its site before it becomes active.
 func (e *Engine) awaitsOthers(now mono.Time) bool {
-	return e.awaitsUnmet(now) || e.awaitsHandover(now) || e.catchingUp(now)
+	return e.awaitsUnseenSibling(now) || e.awaitsHandover(now) || e.catchingUp(now)
 }
 
-// mayTakeOver reports whether all that other bridges of this site have sent has arrived.
+// mayTakeOver reports whether everything sent by this site's other bridges has arrived.
 func (e *Engine) mayTakeOver(now mono.Time) bool {
 	if e.awaitsOthers(now) {
 		return false
 	}
-	return e.reached(now, max(e.from, e.busyUntil())) && now.Sub(max(e.out.last, e.in.last)) >= takeoverTime
+	return e.reached(now, max(e.handleFrom, e.busyUntil())) && now.Sub(max(e.out.last, e.in.last)) >= takeoverTime
 }
 
 // checkProgress bypasses the active bridge if it is neither handling the buffered shouts nor busy.
 func (e *Engine) checkProgress(now mono.Time) {
-	if e.actor == e.cfg.ID || e.actor.IsZero() || !e.link || len(e.otherSite) > 0 || e.catchingUp(now) {
+	if e.activeID == e.cfg.ID || e.activeID.IsZero() || !e.link || len(e.otherSite) > 0 || e.catchingUp(now) {
 		return
 	}
-	free := max(e.since, e.busyUntil(), e.sentBusy.Add(busyTime)) // from then on, it can act
+	free := max(e.activeSince, e.busyUntil(), e.sentBusy.Add(busyTime)) // earliest time at which the active bridge could forward
 	for _, h := range []*held{&e.out, &e.in} {
 		first := h.oldest()
 		if first == nil {
@@ -134,7 +135,7 @@ func (e *Engine) checkProgress(now mono.Time) {
 		}
 		moved := max(free, h.last, first.at)
 		if e.reached(now, moved.Add(e.handleTimeout(first.shout.size()))) {
-			e.member(e.actor).passed = true
+			e.member(e.activeID).bypassed = true
 			e.advance(now)
 			return
 		}

@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	gapTime   = 10 * time.Second // how long shouts wait for a missing predecessor
-	firstTime = 3 * time.Second  // the same for a run that is new to this bridge
-	maxRuns   = 4096             // beyond them, the run that has been idle longest is forgotten
-	maxAhead  = 65536            // shouts of a run that wait for a missing one
+	gapTimeout    = 10 * time.Second // how long shouts wait for a missing predecessor
+	newRunTimeout = 3 * time.Second  // the same for a run that is new to this bridge
+	maxRuns       = 4096             // above this limit, the run that has been idle longest is evicted
+	maxAhead      = 65536            // shouts of a run that wait for a missing one
 )
 
 type runName struct{ site, id string }
@@ -23,16 +23,16 @@ type run struct {
 	runName
 	group    string
 	first    uint64 // the number from which this bridge follows the run
-	next     uint64 // everything from first up to before it has come; 0 while first is unknown
+	next     uint64 // the next expected sequence number; 0 while first is unknown
 	reported uint64 // the highest number that the site has reported
 	ahead    map[uint64]Shout
 
-	known  mono.Time // the earliest time at which the run is known to have existed
-	begun  mono.Time // when number 1 came; Never if this bridge did not see that
-	used   mono.Time
-	gap    mono.Time // since when the next one is missing
-	gone   mono.Time // since when the reports of the site lack the next one; or Never
-	keeper zre.ID    // a bridge that has reported that it keeps the next one
+	known     mono.Time // the earliest time at which the run is known to have existed
+	begun     mono.Time // when sequence number 1 arrived; Never if this bridge did not see that
+	used      mono.Time
+	gapSince  mono.Time // when the next shout was found to be missing
+	goneSince mono.Time // when the site's reports stopped listing the next shout; or Never
+	keeper    zre.ID    // a bridge that has reported having a copy of the next shout
 }
 
 func (r *run) start(number uint64) {
@@ -43,14 +43,14 @@ func (r *run) start(number uint64) {
 // hasGap reports whether a shout is known to be missing.
 func (r *run) hasGap() bool { return len(r.ahead) > 0 || r.reported >= max(r.next, 1) }
 
-// moved begins the wait for the next shout.
-func (r *run) moved(now mono.Time) {
-	r.gap = now
-	r.gone = mono.Never
+// restartGapTimer restarts the timeout for the next missing shout.
+func (r *run) restartGapTimer(now mono.Time) {
+	r.gapSince = now
+	r.goneSince = mono.Never
 }
 
-// follow appends the shouts that waited for the ones before next.
-func (r *run) follow(ready []Shout) []Shout {
+// appendReady appends the buffered shouts that are now in sequence.
+func (r *run) appendReady(ready []Shout) []Shout {
 	for len(r.ahead) > 0 {
 		s, ok := r.ahead[r.next]
 		if !ok {
@@ -68,18 +68,18 @@ func (r *run) follow(ready []Shout) []Shout {
 
 // runs tracks sequence numbers, to detect duplicates.
 type runs struct {
-	site      string // the site of this bridge
-	all       map[runName]*run
-	reporting map[string]bool // sites that send reports
-	caughtUp  map[string]bool // sites that have reported since this bridge was last disconnected
-	catching  mono.Time       // until then, unknown runs may have begun while this bridge was disconnected
-	asked     mono.Time
+	site         string // the site of this bridge
+	all          map[runName]*run
+	reporting    map[string]bool // sites that send reports
+	caughtUp     map[string]bool // sites that have reported since this bridge was last disconnected
+	catchUpUntil mono.Time       // until then, unknown runs may have begun while this bridge was disconnected
+	asked        mono.Time
 }
 
 func newRuns(site string) runs {
 	return runs{
 		site: site, all: map[runName]*run{}, reporting: map[string]bool{}, caughtUp: map[string]bool{},
-		catching: -mono.Time(gapTime), asked: -mono.Time(askTime),
+		catchUpUntil: -mono.Time(gapTimeout), asked: -mono.Time(askInterval),
 	}
 }
 
@@ -96,7 +96,7 @@ func (rs *runs) add(now mono.Time, site, group, id string) *run {
 		delete(rs.all, idlest.runName)
 	}
 	added := &run{runName: runName{site, id}, group: group, ahead: map[uint64]Shout{}, known: now, begun: mono.Never, used: now}
-	added.moved(now)
+	added.restartGapTimer(now)
 	rs.all[added.runName] = added
 	return added
 }
@@ -123,10 +123,11 @@ func (rs *runs) gaps() []*run {
 	return found
 }
 
-// waitAgain restarts the waits for missing shouts, which could not come without a link.
-func (rs *runs) waitAgain(now mono.Time) {
+// restartGapTimers restarts the timeouts for missing shouts, which could not arrive while the link
+// was down.
+func (rs *runs) restartGapTimers(now mono.Time) {
 	for _, r := range rs.gaps() {
-		r.moved(now)
+		r.restartGapTimer(now)
 	}
 }
 
@@ -152,9 +153,9 @@ func (rs *runs) followsGap(r *run, unsure bool) bool {
 // receive returns the shouts that can now be delivered in order, and whether some are missing.
 func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap bool) {
 	r := rs.find(s.Site, s.Run)
-	catching := serverTime < rs.catching
+	catching := serverTime < rs.catchUpUntil
 	if r == nil {
-		if s.again && !catching {
+		if s.retransmitted && !catching {
 			return nil, false
 		}
 		r = rs.add(now, s.Site, s.Group, s.Run)
@@ -163,21 +164,21 @@ func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap 
 		}
 	}
 	r.used = now
-	if s.Number == 1 && !s.again {
+	if s.Number == 1 && !s.retransmitted {
 		r.begun = now
 	}
 	// Answers come in order, so the first one starts the run, unless a report may still provide
 	// more information.
 	awaitsReport := rs.reporting[s.Site] && r.reported == 0
-	if r.next == 0 && (s.Number == 1 || s.again && !awaitsReport) {
+	if r.next == 0 && (s.Number == 1 || s.retransmitted && !awaitsReport) {
 		r.start(s.Number)
 	}
 	if s.Number < r.next {
 		return nil, false
 	}
-	if s.Number > r.next || rs.followsGap(r, catching && !s.again) {
+	if s.Number > r.next || rs.followsGap(r, catching && !s.retransmitted) {
 		if !r.hasGap() {
-			r.moved(now)
+			r.restartGapTimer(now)
 		}
 		if len(r.ahead) < maxAhead {
 			r.ahead[s.Number] = s
@@ -187,11 +188,11 @@ func (rs *runs) receive(now, serverTime mono.Time, s Shout) (ready []Shout, gap 
 	}
 	delete(r.ahead, r.next)
 	r.next++
-	r.moved(now)
-	if s.again {
+	r.restartGapTimer(now)
+	if s.retransmitted {
 		rs.asked = now // The answer is still arriving.
 	}
-	return r.follow([]Shout{s}), false
+	return r.appendReady([]Shout{s}), false
 }
 
 // skip continues a run at the given number.
@@ -210,8 +211,8 @@ func (e *Engine) skip(now mono.Time, r *run, next uint64) {
 	}
 	r.next = next
 	r.used = now
-	r.moved(now)
-	for _, s := range r.follow(nil) {
+	r.restartGapTimer(now)
+	for _, s := range r.appendReady(nil) {
 		e.arrive(now, s)
 	}
 }
@@ -219,24 +220,24 @@ func (e *Engine) skip(now mono.Time, r *run, next uint64) {
 // overdue reports whether the next shout of a run is lost. If the site normally sends reports, its
 // silence does not prove that, because its link may be down.
 func (e *Engine) overdue(now mono.Time, r *run) bool {
-	if e.serverTime(now).Sub(r.gap) >= keepTime {
+	if e.serverTime(now).Sub(r.gapSince) >= keepTime {
 		return true
 	}
-	wait := gapTime
+	wait := gapTimeout
 	if r.next == 0 && r.reported == 0 {
-		wait = firstTime
+		wait = newRunTimeout
 	}
-	since := r.gap
+	since := r.gapSince
 	if e.runs.reporting[r.site] {
-		since = r.gone
+		since = r.goneSince
 	}
 	return e.link && e.serverTime(now) >= since.Add(wait)
 }
 
-// giveUpGaps counts the overdue shouts as lost, and handles those that waited for them.
-func (e *Engine) giveUpGaps(now mono.Time) {
+// skipOverdueGaps counts the overdue shouts as lost, and handles those that waited for them.
+func (e *Engine) skipOverdueGaps(now mono.Time) {
 	for _, r := range e.runs.gaps() {
-		if e.runs.followsGap(r, e.serverTime(now) < e.runs.catching) {
+		if e.runs.followsGap(r, e.serverTime(now) < e.runs.catchUpUntil) {
 			continue
 		}
 		if _, waited := r.ahead[r.next]; waited {

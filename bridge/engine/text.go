@@ -15,14 +15,14 @@ const Magic = "ZBR1"
 
 // Shout is a group message that is forwarded between sites.
 type Shout struct {
-	Site   string // the site where it originated
-	Run    string // identifies the sending bridge's sequence for this group; "" if the shout is unnumbered
-	Number uint64 // sequence number, starting at 1 in each run
-	Group  string
-	Peer   zre.ID // the author
-	Name   string // name of the author
-	Frames [][]byte
-	again  bool // it answers an Ask
+	Site          string // the site where it originated
+	Run           string // identifies the sending bridge's sequence for this group; "" if the shout is unnumbered
+	Number        uint64 // sequence number, starting at 1 in each run
+	Group         string
+	Peer          zre.ID // the author
+	Name          string // name of the author
+	Frames        [][]byte
+	retransmitted bool // it was resent in response to an Ask
 }
 
 func (s *Shout) size() int {

@@ -78,7 +78,7 @@ func (w *world) start(s *place) *bridge {
 	b := &bridge{w: w, id: id, at: s, link: true}
 	b.e = New(w.Now, Config{ID: id, Site: s.name, Groups: []string{"CHAT"}, Seed: w.rng.Uint64()})
 	if w.fault.hasty {
-		b.e.begin -= mono.Time(listenTime)
+		b.e.listenStart -= mono.Time(listenTime)
 	}
 	b.e.Link(w.Now, true)
 	for _, other := range s.bridges {

@@ -47,8 +47,8 @@ func (g *Get) Ask(ctx context.Context, from filemq.Origin) error {
 		s.conn.Close()
 		return err
 	}
-	g.asking.Lock()
-	defer g.asking.Unlock()
+	g.publisherMu.Lock()
+	defer g.publisherMu.Unlock()
 	if g.isAsked(s.holder) { // another call has added it
 		s.conn.Close()
 		return nil
@@ -88,8 +88,8 @@ func (g *Get) present() int64 {
 		}
 	}
 	g.mu.Unlock()
-	g.writing.Lock()
-	defer g.writing.Unlock()
+	g.writeMu.Lock()
+	defer g.writeMu.Unlock()
 	n := g.bytes
 	for piece, bytes := range begun {
 		if !g.have[piece] {
@@ -133,11 +133,11 @@ func (g *Get) hasStarted() bool {
 }
 
 // prepare fetches the piece digests if part of the file is already present, or if other peers have
-// pieces. The first call also verifies the partial file. said contains the digests that s has sent,
-// or is nil if they were not requested. The caller must hold asking.
-func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
+// pieces. The first call also verifies the partial file. announced contains the digests that s has
+// sent, or is nil if they were not requested. The caller must hold publisherMu.
+func (g *Get) prepare(ctx context.Context, s *source, announced []byte) error {
 	if g.hasStarted() {
-		return g.compare(ctx, s.holder, said)
+		return g.compare(ctx, s.holder, announced)
 	}
 	sums, err := g.reuseOld(ctx, s)
 	if err != nil {
@@ -153,10 +153,10 @@ func (g *Get) prepare(ctx context.Context, s *source, said []byte) error {
 		}
 	}
 	g.have = make([]bool, g.layout.Count())
-	if err := g.verify(ctx, have, sums, knowsUpdates(s.conn)); err != nil {
+	if err := g.verify(ctx, have, sums, supportsUpdates(s.conn)); err != nil {
 		return err
 	}
-	g.bytes = g.had
+	g.bytes = g.resumedBytes
 	for ok := false; !ok; {
 		g.file = g.h.file(fileID{g.job.Name, g.job.Want.SHA256})
 		g.servesIncoming, ok = g.file.serveWhileIncoming(g.job.Part, g.layout, g.have, sums)
@@ -178,15 +178,15 @@ func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, range
 	sum := newPieceDigest()
 	for i := range g.have {
 		off, n := g.layout.Span(i)
-		if there := filemq.Within(have, off); there < n {
+		if received := filemq.Within(have, off); received < n {
 			g.mu.Lock()
-			if there > 0 {
-				g.partialBytes[i] = there
+			if received > 0 {
+				g.partialBytes[i] = received
 			}
 			if gaps := gapsOf(have, off, n); ranges && bytesIn(gaps) < n {
 				g.gaps[i] = gaps
 				g.reused[i] = n - bytesIn(gaps)
-				g.had += g.reused[i]
+				g.resumedBytes += g.reused[i]
 			}
 			g.mu.Unlock()
 			continue
@@ -194,26 +194,26 @@ func (g *Get) verify(ctx context.Context, have []filemq.Span, sums []byte, range
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := sum.read(g.readPart, off, n); err == nil && sum.is(sums, i) {
+		if err := sum.read(g.readPart, off, n); err == nil && sum.matches(sums, i) {
 			g.have[i] = true
-			g.had += n
+			g.resumedBytes += n
 		}
 	}
 	return nil
 }
 
 // compare checks that another publisher has the same digests as the first. The caller
-// must hold asking.
-func (g *Get) compare(ctx context.Context, who swarm.Holder, said []byte) (err error) {
+// must hold publisherMu.
+func (g *Get) compare(ctx context.Context, who swarm.Holder, announced []byte) (err error) {
 	if g.digests() == nil {
 		if err := g.getDigests(ctx, who); err != nil {
 			return err
 		}
 	}
-	if said == nil {
-		said, err = g.fetchDigests(ctx, who)
+	if announced == nil {
+		announced, err = g.fetchDigests(ctx, who)
 	}
-	if err == nil && string(said) != string(g.digests()) {
+	if err == nil && string(announced) != string(g.digests()) {
 		err = errDigestsDiffer
 	}
 	return err
@@ -229,22 +229,22 @@ func (g *Get) digests() []byte {
 // requestDigests asks a publisher for the digests of all pieces, because other sources
 // are about to be used. The caller must hold mu.
 func (g *Get) requestDigests() {
-	if g.sums != nil || g.learning || g.ended {
+	if g.sums != nil || g.fetchingDigests || g.ended {
 		return
 	}
-	g.learning = true
+	g.fetchingDigests = true
 	g.work.Go(func() {
-		g.asking.Lock()
+		g.publisherMu.Lock()
 		err := g.getDigests(g.ctx, swarm.Holder{})
-		g.asking.Unlock()
+		g.publisherMu.Unlock()
 		g.step(func(fx *swarm.Effects) {
-			g.learning = false
+			g.fetchingDigests = false
 			if err == nil {
 				return // step then connects to the holders that sources have listed
 			}
 			g.h.cfg.Logger.Info("downloading pieces from the publisher only", "file", g.job.Name, "error", err)
-			later := g.namedLater
-			g.namedLater = nil
+			later := g.pendingHolders
+			g.pendingHolders = nil
 			for _, s := range later {
 				g.fetch.Lost(g.now(), s.number, fx)
 			}
@@ -253,7 +253,7 @@ func (g *Get) requestDigests() {
 }
 
 // getDigests requests the digests from the current publishers, or from next if there are none. The
-// caller must hold asking.
+// caller must hold publisherMu.
 func (g *Get) getDigests(ctx context.Context, next swarm.Holder) error {
 	var from []swarm.Holder
 	g.mu.Lock()
@@ -287,20 +287,20 @@ func (g *Get) getDigests(ctx context.Context, next swarm.Holder) error {
 	return err
 }
 
-// dialNamed connects to the named holders once the digests are known. The caller must
+// dialPendingHolders connects to the named holders once the digests are known. The caller must
 // hold mu.
-func (g *Get) dialNamed() {
+func (g *Get) dialPendingHolders() {
 	switch {
-	case len(g.namedLater) == 0:
+	case len(g.pendingHolders) == 0:
 	case g.sums == nil:
 		g.requestDigests()
 	default:
-		for _, s := range g.namedLater {
+		for _, s := range g.pendingHolders {
 			if !g.ended {
-				g.work.Go(s.connectNamed)
+				g.work.Go(s.connectHolder)
 			}
 		}
-		g.namedLater = nil
+		g.pendingHolders = nil
 	}
 }
 

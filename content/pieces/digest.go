@@ -35,8 +35,8 @@ func (s *pieceDigest) read(readAt func(b []byte, off int64) error, off, n int64)
 	return nil
 }
 
-// is reports whether the digest matches the given piece.
-func (s *pieceDigest) is(sums []byte, piece int) bool {
+// matches reports whether the digest matches the given piece.
+func (s *pieceDigest) matches(sums []byte, piece int) bool {
 	var b [sha256.Size]byte
 	return string(s.Sum(b[:0])) == string(sums[piece*sha256.Size:(piece+1)*sha256.Size])
 }

@@ -16,11 +16,11 @@ import (
 // digestRequest is a connection that requests the piece digests, and optionally the chunk list,
 // from a publisher. It implements link.Handler.
 type digestRequest struct {
-	g      *Get
-	answer chan error
-	cuts   bool   // the chunks are requested too
-	sums   []byte // written before answer, like chunks
-	chunks []delta.Chunk
+	g           *Get
+	answer      chan error
+	wantsChunks bool   // the chunks are requested too
+	sums        []byte // written before answer, like chunks
+	chunks      []delta.Chunk
 
 	answered bool // used only by the callbacks
 }
@@ -44,7 +44,7 @@ func (g *Get) fetchDigests(ctx context.Context, who swarm.Holder) ([]byte, error
 
 // fetchChunks asks a publisher for the digests and the chunks.
 func (g *Get) fetchChunks(ctx context.Context, who swarm.Holder) ([]byte, []delta.Chunk, error) {
-	q := &digestRequest{g: g, cuts: true}
+	q := &digestRequest{g: g, wantsChunks: true}
 	if err := q.run(ctx, who); err != nil {
 		return nil, nil, err
 	}
@@ -59,7 +59,7 @@ func (q *digestRequest) run(ctx context.Context, who swarm.Holder) error {
 		return fmt.Errorf("%w: %w", filemq.ErrPieces, err)
 	}
 	limit := answerTimeout + time.Duration(g.job.Want.Size/minDiskRate)*time.Second
-	if q.cuts {
+	if q.wantsChunks {
 		conn.Queue((&swarm.Msg{Kind: swarm.Cut}).Append(nil), nil)
 	}
 	q.answer = make(chan error, 1)
@@ -81,7 +81,7 @@ func (q *digestRequest) run(ctx context.Context, who swarm.Holder) error {
 func (q *digestRequest) Receive(_ *link.Conn, b *link.Batch) {
 	for i := 0; i < b.Len() && !q.answered; i++ {
 		err := q.g.h.parse(b.Head(i), q.handle)
-		if err != nil || q.sums != nil && (!q.cuts || q.chunks != nil) {
+		if err != nil || q.sums != nil && (!q.wantsChunks || q.chunks != nil) {
 			q.reply(err)
 		}
 	}
@@ -92,7 +92,7 @@ func (q *digestRequest) handle(m *swarm.Msg) (err error) {
 	case m.Kind == swarm.Digests:
 		q.sums = bytes.Clone(m.Sums)
 		err = q.g.checkDigests(q.sums)
-	case m.Kind == swarm.Chunks && q.cuts:
+	case m.Kind == swarm.Chunks && q.wantsChunks:
 		q.chunks, err = delta.ParseChunks(m.Data, q.g.layout.Size)
 	case m.Kind != swarm.Peers:
 		err = fmt.Errorf("%w: %q", errNoFile, m.Reason)

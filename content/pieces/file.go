@@ -29,21 +29,21 @@ type file struct {
 	id   fileID
 	idle atomic.Int64 // when the last connection ended, in nanoseconds since 1970; 0 while there are connections
 
-	mu        sync.Mutex
-	named     *sync.Cond // uses mu; signals a change of naming or removed
-	layout    swarm.Layout
-	share     *swarm.Share         // guarded by mu; nil until the file is first opened
-	uploaders map[uint64]*uploader // guarded by mu; the connections that ask for pieces
-	content   io.ReaderAt          // guarded by mu; nil if the file is not open
-	closer    io.Closer            // guarded by mu; nil if the owner of content closes it
-	publishes bool                 // guarded by mu
-	arriving  bool                 // guarded by mu
-	naming    bool                 // guarded by mu; the file is being renamed, so the partial file may be unreadable
-	removed   bool                 // guarded by mu
-	sums      []byte               // guarded by mu; digests of all pieces, one after the other; nil if not known
-	summing   sync.Mutex           // locked while they are computed
-	chunks    []byte               // guarded by mu; the list of chunks; nil if not known, or if no connection is open
-	cutting   sync.Mutex           // locked while it is computed
+	mu          sync.Mutex
+	nameChanged *sync.Cond // uses mu; signals a change of renaming or removed
+	layout      swarm.Layout
+	share       *swarm.Share         // guarded by mu; nil until the file is first opened
+	uploaders   map[uint64]*uploader // guarded by mu; the connections that ask for pieces
+	content     io.ReaderAt          // guarded by mu; nil if the file is not open
+	closer      io.Closer            // guarded by mu; nil if the owner of content closes it
+	publishes   bool                 // guarded by mu
+	arriving    bool                 // guarded by mu
+	renaming    bool                 // guarded by mu; the file is being renamed, so the partial file may be unreadable
+	removed     bool                 // guarded by mu
+	sums        []byte               // guarded by mu; digests of all pieces, one after the other; nil if not known
+	sumsMu      sync.Mutex           // locked while sums is computed
+	chunks      []byte               // guarded by mu; the list of chunks; nil if not known, or if no connection is open
+	chunksMu    sync.Mutex           // locked while chunks is computed
 }
 
 // join adds a connection, and introduces it and the most recent other receivers to each other. It
@@ -150,8 +150,8 @@ func (f *file) read(b []byte, off int64) error {
 			return nil
 		}
 		f.mu.Lock()
-		for from == f.content && f.naming {
-			f.named.Wait()
+		for from == f.content && f.renaming {
+			f.nameChanged.Wait()
 		}
 		same := from == f.content
 		f.mu.Unlock()
@@ -163,8 +163,8 @@ func (f *file) read(b []byte, off int64) error {
 
 // digests returns the digests of all pieces. The first call reads the whole file.
 func (f *file) digests(ctx context.Context) ([]byte, error) {
-	f.summing.Lock()
-	defer f.summing.Unlock()
+	f.sumsMu.Lock()
+	defer f.sumsMu.Unlock()
 	f.mu.Lock()
 	sums, layout, arriving := f.sums, f.layout, f.arriving
 	f.mu.Unlock()
@@ -184,10 +184,10 @@ func (f *file) digests(ctx context.Context) ([]byte, error) {
 	return sums, nil
 }
 
-// serveWhileIncoming makes f serve pieces from part during the download. gives is false if the file
+// serveWhileIncoming makes f serve pieces from part during the download. started is false if the file
 // is already being served. ok is false if f was removed, in which case the caller must get a new
 // one.
-func (f *file) serveWhileIncoming(part io.ReaderAt, layout swarm.Layout, there []bool, sums []byte) (gives, ok bool) {
+func (f *file) serveWhileIncoming(part io.ReaderAt, layout swarm.Layout, present []bool, sums []byte) (started, ok bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.content != nil || f.arriving || f.removed {
@@ -195,7 +195,7 @@ func (f *file) serveWhileIncoming(part io.ReaderAt, layout swarm.Layout, there [
 	}
 	f.layout, f.content, f.arriving, f.sums = layout, part, true, sums
 	f.share = swarm.NewShare(layout.Count(), false)
-	for i, is := range there {
+	for i, is := range present {
 		if is {
 			f.share.Got(i)
 		}
@@ -255,7 +255,7 @@ func (f *file) pieceArrived(piece int) {
 // commitName calls commit, which gives the file its final name. Later reads use the renamed file.
 func (f *file) commitName(commit func() error) error {
 	f.mu.Lock()
-	f.naming = true
+	f.renaming = true
 	f.mu.Unlock()
 	err := commit()
 	f.mu.Lock()
@@ -266,8 +266,8 @@ func (f *file) commitName(commit func() error) error {
 	if err != nil {
 		f.dropRequests()
 	}
-	f.naming = false
-	f.named.Broadcast()
+	f.renaming = false
+	f.nameChanged.Broadcast()
 	f.closeIfIdle()
 	f.mu.Unlock()
 	return err

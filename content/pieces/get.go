@@ -24,24 +24,24 @@ import (
 // caller must hold mu.
 func (g *Get) resumeOffset(r swarm.Request) uint32 {
 	s := g.sources[r.Source]
-	if s == nil || !s.offset || g.sums == nil || g.partialBytes[r.Piece] == 0 {
+	if s == nil || !s.supportsOffset || g.sums == nil || g.partialBytes[r.Piece] == 0 {
 		return 0
 	}
-	if s.rests == nil {
-		s.rests = map[int]int64{}
+	if s.resumeOffsets == nil {
+		s.resumeOffsets = map[int]int64{}
 	}
-	s.rests[r.Piece] = g.partialBytes[r.Piece]
+	s.resumeOffsets[r.Piece] = g.partialBytes[r.Piece]
 	return uint32(g.partialBytes[r.Piece])
 }
 
 // discardPartial requests a whole piece again, because the part that had arrived may be
 // wrong.
 func (g *Get) discardPartial(s *source, piece int) {
-	g.writing.Lock()
-	g.had -= g.reused[piece]
+	g.writeMu.Lock()
+	g.resumedBytes -= g.reused[piece]
 	g.bytes -= g.reused[piece]
 	delete(g.reused, piece)
-	g.writing.Unlock()
+	g.writeMu.Unlock()
 	g.step(func(fx *swarm.Effects) {
 		delete(g.partialBytes, piece)
 		delete(g.gaps, piece)
@@ -66,7 +66,7 @@ type Job struct {
 	Old func() (filemq.Content, error)
 	// Progress is called with the number of bytes that have arrived, by one goroutine at
 	// a time.
-	Progress func(there int64)
+	Progress func(received int64)
 	// Commit is called when the file is complete, to give it its final name.
 	Commit func() error
 }
@@ -81,30 +81,30 @@ type Get struct {
 	start  time.Time
 	work   sync.WaitGroup // dials and open connections
 
-	asking         virtual.Mutex // locked while a publisher is added
-	file           *file         // written under asking, before fetch is set
+	publisherMu    virtual.Mutex // locked while a publisher is added
+	file           *file         // written under publisherMu, before fetch is set
 	servesIncoming bool          // written with file; true if other peers may download what has arrived
 
-	writing  sync.Mutex
-	have     []bool        // guarded by writing
-	inFlight map[int]int   // guarded by writing; number of sources that are sending a missing piece
-	bytes    int64         // guarded by writing; number of bytes that have arrived
-	had      int64         // guarded by writing; number of bytes that were already present
-	reused   map[int]int64 // guarded by writing; bytes already present in incomplete pieces
+	writeMu      sync.Mutex
+	have         []bool        // guarded by writeMu
+	inFlight     map[int]int   // guarded by writeMu; number of sources that are sending a missing piece
+	bytes        int64         // guarded by writeMu; number of bytes that have arrived
+	resumedBytes int64         // guarded by writeMu; number of bytes that were already present
+	reused       map[int]int64 // guarded by writeMu; bytes already present in incomplete pieces
 
-	mu           sync.Mutex
-	fetch        *swarm.Fetch          // guarded by mu; nil before a publisher has answered
-	sources      map[int]*source       // guarded by mu; by number in fetch
-	queue        []*link.Conn          // guarded by mu; connections to flush
-	noPublisher  bool                  // guarded by mu; the last result of fetch.Alone
-	ended        bool                  // guarded by mu; no new connections or requests
-	id           filemq.SHA256         // guarded by mu; identifies the file in requests: its SHA-256, or the early id
-	early        bool                  // guarded by mu; id is an early id
-	sums         []byte                // guarded by mu; digests of all pieces; nil while the publisher is the only source
-	learning     bool                  // guarded by mu; requestDigests is running
-	namedLater   []*source             // guarded by mu; holders to connect to when sums is known
-	partialBytes map[int]int64         // guarded by mu; bytes received of each incomplete piece
-	gaps         map[int][]delta.Range // guarded by mu; ranges initially missing from partly present pieces
+	mu              sync.Mutex
+	fetch           *swarm.Fetch          // guarded by mu; nil before a publisher has answered
+	sources         map[int]*source       // guarded by mu; by number in fetch
+	queue           []*link.Conn          // guarded by mu; connections to flush
+	noPublisher     bool                  // guarded by mu; the last result of fetch.Alone
+	ended           bool                  // guarded by mu; no new connections or requests
+	id              filemq.SHA256         // guarded by mu; identifies the file in requests: its SHA-256, or the early id
+	early           bool                  // guarded by mu; id is an early id
+	sums            []byte                // guarded by mu; digests of all pieces; nil while the publisher is the only source
+	fetchingDigests bool                  // guarded by mu; requestDigests is running
+	pendingHolders  []*source             // guarded by mu; holders to connect to when sums is known
+	partialBytes    map[int]int64         // guarded by mu; bytes received of each incomplete piece
+	gaps            map[int][]delta.Range // guarded by mu; ranges initially missing from partly present pieces
 }
 
 // Get prepares the download of a file of 1 to swarm.MaxSize bytes.
@@ -119,9 +119,9 @@ func (h *Host) Get(job Job) *Get {
 // Had returns the number of correct bytes that were already present before the transfer, in the
 // partial file or in the old version.
 func (g *Get) Had() int64 {
-	g.writing.Lock()
-	defer g.writing.Unlock()
-	return g.had
+	g.writeMu.Lock()
+	defer g.writeMu.Unlock()
+	return g.resumedBytes
 }
 
 func (g *Get) now() mono.Time { return mono.Time(time.Since(g.start)) + 1 }
@@ -229,9 +229,9 @@ func (g *Get) step(do func(*swarm.Effects)) {
 		}
 	}
 	for _, i := range fx.Dials {
-		g.namedLater = append(g.namedLater, &source{g: g, holder: g.fetch.Source(i), number: i})
+		g.pendingHolders = append(g.pendingHolders, &source{g: g, holder: g.fetch.Source(i), number: i})
 	}
-	g.dialNamed()
+	g.dialPendingHolders()
 	for _, l := range fx.Losses {
 		g.send(l.Source, &swarm.Msg{Kind: swarm.Without, Holders: []swarm.Holder{l.Lost}})
 	}
@@ -264,13 +264,13 @@ func (g *Get) send(to int, m *swarm.Msg) {
 // was not requested.
 func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []delta.Range, asked bool) {
 	g.mu.Lock()
-	asked, sums, rest = g.fetch.Asked(s.number, piece), g.sums, s.rests[piece]
+	asked, sums, rest = g.fetch.Asked(s.number, piece), g.sums, s.resumeOffsets[piece]
 	gaps = s.gaps[piece]
-	delete(s.rests, piece)
+	delete(s.resumeOffsets, piece)
 	delete(s.gaps, piece)
 	g.mu.Unlock()
-	g.writing.Lock()
-	defer g.writing.Unlock()
+	g.writeMu.Lock()
+	defer g.writeMu.Unlock()
 	if asked && !g.have[piece] {
 		g.inFlight[piece]++
 	}
@@ -279,8 +279,8 @@ func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []delta
 
 // write writes a part of a piece, unless the piece is complete.
 func (g *Get) write(piece int, b []byte, off int64) error {
-	g.writing.Lock()
-	defer g.writing.Unlock()
+	g.writeMu.Lock()
+	defer g.writeMu.Unlock()
 	if g.have[piece] {
 		return nil
 	}
@@ -290,12 +290,12 @@ func (g *Get) write(piece int, b []byte, off int64) error {
 
 // arrived handles a complete and correct piece.
 func (g *Get) arrived(s *source, piece int) {
-	news, there := g.markPiece(piece)
-	if news && g.servesIncoming {
+	isNew, received := g.markPiece(piece)
+	if isNew && g.servesIncoming {
 		g.file.pieceArrived(piece)
 	}
 	g.step(func(fx *swarm.Effects) {
-		if there < 0 {
+		if received < 0 {
 			g.fetch.Spoilt(g.now(), s.number, piece, fx)
 			return
 		}
@@ -306,7 +306,7 @@ func (g *Get) arrived(s *source, piece int) {
 		}
 		for _, s := range g.sources {
 			if s.publishes {
-				s.reportProgress(there)
+				s.reportProgress(received)
 			}
 		}
 	})
@@ -315,16 +315,16 @@ func (g *Get) arrived(s *source, piece int) {
 // markPiece records a complete piece, and returns the number of bytes that have arrived.
 // It returns -1 if two sources sent the piece at the same time and one of them has
 // overwritten it with wrong data.
-func (g *Get) markPiece(piece int) (news bool, there int64) {
-	g.writing.Lock()
-	defer g.writing.Unlock()
+func (g *Get) markPiece(piece int) (isNew bool, received int64) {
+	g.writeMu.Lock()
+	defer g.writeMu.Unlock()
 	if g.have[piece] {
 		return false, g.bytes
 	}
 	off, n := g.layout.Span(piece)
 	if g.inFlight[piece] > 1 {
 		sum := newPieceDigest()
-		if err := sum.read(g.readPart, off, n); err != nil || !sum.is(g.digests(), piece) {
+		if err := sum.read(g.readPart, off, n); err != nil || !sum.matches(g.digests(), piece) {
 			return false, -1
 		}
 	}

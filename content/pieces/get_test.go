@@ -57,13 +57,13 @@ func TestPartialPieceResumes(t *testing.T) {
 	}
 }
 
-// elder is a publisher that does not support offsets.
-type elder struct {
+// oldPublisher is a publisher that does not support offsets.
+type oldPublisher struct {
 	impostor
 	sums []byte
 }
 
-func (o *elder) Receive(conn *link.Conn, b *link.Batch) {
+func (o *oldPublisher) Receive(conn *link.Conn, b *link.Batch) {
 	for n := range b.Len() {
 		m, err := swarm.Parse(b.Head(n))
 		switch {
@@ -75,7 +75,7 @@ func (o *elder) Receive(conn *link.Conn, b *link.Batch) {
 		case m.Kind == swarm.Look:
 			o.say(conn, swarm.Msg{Kind: swarm.Has, Have: swarm.SetOf(make([]bool, o.layout.Count()))})
 		case m.Kind == swarm.Ask:
-			o.say(conn, o.gift(m.Piece))
+			o.say(conn, o.validPiece(m.Piece))
 		}
 	}
 	conn.Flush()
@@ -84,7 +84,7 @@ func (o *elder) Receive(conn *link.Conn, b *link.Batch) {
 func TestPublisherWithoutOffsetSupport(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(5)
-	old := &elder{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}
+	old := &oldPublisher{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}
 	old.sums = sumsOf(t, data)
 	from := answerAs(t, old)
 	bob := newPeer(t, false)
@@ -117,9 +117,9 @@ func TestPublisherReconnects(t *testing.T) {
 		bob.mu.Unlock()
 	}
 	// What was still in the first publisher's queue is lost, so only the receiver knows the rest.
-	bob.writing.Lock()
+	bob.writeMu.Lock()
 	rest := e.Size - bob.bytes
-	bob.writing.Unlock()
+	bob.writeMu.Unlock()
 	if err := bob.Ask(t.Context(), again.origin()); err != nil {
 		t.Fatal(err)
 	}

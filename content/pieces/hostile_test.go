@@ -40,8 +40,8 @@ func (i *impostor) Closed(*link.Conn, error)   {}
 
 func (i *impostor) say(conn *link.Conn, m swarm.Msg) { conn.Queue(m.Append(nil), nil) }
 
-// gift returns a correct piece.
-func (i *impostor) gift(piece uint32) swarm.Msg {
+// validPiece returns a correct piece.
+func (i *impostor) validPiece(piece uint32) swarm.Msg {
 	off, n := i.layout.Span(int(piece))
 	return swarm.Msg{Kind: swarm.Piece, Piece: piece, Data: i.data[off : off+n]}
 }
@@ -97,28 +97,28 @@ func TestCorruptHolderDoesNotBreakTheDownload(t *testing.T) {
 	t.Parallel()
 	for name, answer := range map[string]func(*impostor, *link.Conn, *swarm.Msg){
 		"another content": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
-			gift := i.gift(m.Piece)
+			gift := i.validPiece(m.Piece)
 			gift.Data = append([]byte("lies"), gift.Data[4:]...)
 			i.say(conn, gift)
 		},
 		"half of it": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
-			gift := i.gift(m.Piece)
+			gift := i.validPiece(m.Piece)
 			gift.Data = append([]byte("lies"), gift.Data[4:len(gift.Data)/2]...)
 			i.say(conn, gift)
 			conn.CloseAfterFlush(time.Now().Add(time.Minute))
 		},
 		"too much": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
-			gift := i.gift(m.Piece)
+			gift := i.validPiece(m.Piece)
 			gift.Data = make([]byte, i.layout.Piece+1)
 			i.say(conn, gift)
 		},
 		"a gap": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
-			gift := i.gift(m.Piece)
+			gift := i.validPiece(m.Piece)
 			gift.Offset = 1<<32 - 1
 			i.say(conn, gift)
 		},
 		"another piece": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
-			i.say(conn, i.gift((m.Piece+9)%uint32(i.layout.Count())))
+			i.say(conn, i.validPiece((m.Piece+9)%uint32(i.layout.Count())))
 		},
 		"no such piece": func(i *impostor, conn *link.Conn, m *swarm.Msg) {
 			i.say(conn, swarm.Msg{Kind: swarm.Piece, Piece: 1 << 31, Data: []byte("x")})

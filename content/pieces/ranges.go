@@ -60,7 +60,7 @@ func (g *Get) request(r swarm.Request) *swarm.Msg {
 	}
 	delete(s.gaps, r.Piece)
 	gaps := rangesFrom(g.gaps[r.Piece], g.partialBytes[r.Piece])
-	if len(gaps) == 0 || !knowsUpdates(s.conn) {
+	if len(gaps) == 0 || !supportsUpdates(s.conn) {
 		m.Offset = g.resumeOffset(r)
 		return m
 	}
@@ -94,7 +94,7 @@ func (s *source) receiveRange(m *swarm.Msg) error {
 	s.at = 0
 	g := s.g
 	off, size := g.layout.Span(s.piece)
-	if s.sum.read(g.readPart, off, size) == nil && s.sum.is(s.sums, s.piece) {
+	if s.sum.read(g.readPart, off, size) == nil && s.sum.matches(s.sums, s.piece) {
 		g.arrived(s, s.piece)
 	} else {
 		g.discardPartial(s, s.piece)

@@ -7,10 +7,10 @@ import (
 	"github.com/zyremesh/go-zyre/link"
 )
 
-// leech is a publisher that sends one wrong piece, and then its last byte repeatedly.
-type leech struct{ elder }
+// partialPiecePublisher is a publisher that sends one wrong piece, and then its last byte repeatedly.
+type partialPiecePublisher struct{ oldPublisher }
 
-func (l *leech) Receive(conn *link.Conn, b *link.Batch) {
+func (l *partialPiecePublisher) Receive(conn *link.Conn, b *link.Batch) {
 	for n := range b.Len() {
 		m, err := swarm.Parse(b.Head(n))
 		switch {
@@ -22,7 +22,7 @@ func (l *leech) Receive(conn *link.Conn, b *link.Batch) {
 			l.say(conn, swarm.Msg{Kind: swarm.Has, Have: swarm.SetOf(make([]bool, l.layout.Count())).Offsets()})
 		case m.Kind == swarm.Ask:
 			l.asked.Add(1)
-			gift := l.gift(m.Piece)
+			gift := l.validPiece(m.Piece)
 			last := len(gift.Data) - 1
 			gift.Offset, gift.Data = uint32(last), []byte{gift.Data[last] ^ 1}
 			l.say(conn, gift)
@@ -36,7 +36,7 @@ func (l *leech) Receive(conn *link.Conn, b *link.Batch) {
 func TestUnrequestedPartialPieceIsRejected(t *testing.T) {
 	alice := newPeer(t, true)
 	data, e := alice.publish(5)
-	mallory := &leech{elder: elder{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}}
+	mallory := &partialPiecePublisher{oldPublisher: oldPublisher{impostor: impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}}}
 	mallory.sums = sumsOf(t, data)
 	from := answerAs(t, mallory)
 	bob := newPeer(t, false)

@@ -21,14 +21,14 @@ import (
 // Earlier releases send no identity, and ignore their peer's.
 const updatesIdentity = "updates"
 
-// knowsUpdates reports whether the other end of a connection supports these messages.
-func knowsUpdates(conn *link.Conn) bool { return string(conn.PeerIdentity()) == updatesIdentity }
+// supportsUpdates reports whether the other end of a connection supports these messages.
+func supportsUpdates(conn *link.Conn) bool { return string(conn.PeerIdentity()) == updatesIdentity }
 
 // reuseOld copies the matching ranges of the old version into the partial file, and returns the
 // piece digests. It returns nil if there is no old version, or if the publisher does not provide a
 // chunk list.
 func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) {
-	if g.job.Old == nil || !knowsUpdates(s.conn) {
+	if g.job.Old == nil || !supportsUpdates(s.conn) {
 		return nil, nil
 	}
 	old, err := g.job.Old()
@@ -80,8 +80,8 @@ func (g *Get) copyMatches(ctx context.Context, old io.ReaderAt, matches []delta.
 
 // cut returns the list of the chunks of a file. The first call reads the whole file.
 func (f *file) cut(ctx context.Context) ([]byte, error) {
-	f.cutting.Lock()
-	defer f.cutting.Unlock()
+	f.chunksMu.Lock()
+	defer f.chunksMu.Unlock()
 	f.mu.Lock()
 	list, size, publishes := f.chunks, f.layout.Size, f.publishes
 	f.mu.Unlock()

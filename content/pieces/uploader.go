@@ -53,11 +53,11 @@ type uploader struct {
 
 	waiting map[int][]delta.Range // guarded by file.mu; requested ranges of pieces that have not arrived
 
-	mu      sync.Mutex
-	moved   *sync.Cond   // uses mu; signals that the network accepted data, or that the connection closed
-	todo    []pieceRange // guarded by mu; the pieces to send
-	running bool         // guarded by mu
-	closed  bool         // guarded by mu
+	mu       sync.Mutex
+	progress *sync.Cond   // uses mu; signals that the network accepted data, or that the connection closed
+	todo     []pieceRange // guarded by mu; the pieces to send
+	running  bool         // guarded by mu
+	closed   bool         // guarded by mu
 }
 
 // pieceRange is the rest of a piece from an offset, or selected ranges of it.
@@ -219,7 +219,7 @@ func (g *uploader) piece(p pieceRange, buf *buffer) error {
 		return errOffset
 	}
 	for _, r := range ranges {
-		for at, n := r.Start, int64(0); at < r.End && g.room(); at += n {
+		for at, n := r.Start, int64(0); at < r.End && g.awaitRoom(); at += n {
 			n = min(g.chunkSize(), r.End-at)
 			m := swarm.Msg{Kind: swarm.Piece, Piece: uint32(p.piece), Offset: uint32(at)}
 			m.Append(buf[:0])
@@ -261,24 +261,24 @@ func (g *uploader) chunkSize() int64 {
 	return min(max(firstChunk*ratio, g.sentBytes/parts), chunk)
 }
 
-// room waits for room in the queue. It reports false if the connection has ended.
-func (g *uploader) room() bool {
+// awaitRoom waits for room in the queue. It reports false if the connection has ended.
+func (g *uploader) awaitRoom() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for !g.closed {
 		if _, bytes := g.conn.Queued(); bytes < maxQueued {
 			return true
 		}
-		g.moved.Wait()
+		g.progress.Wait()
 	}
 	return false
 }
 
 // report records how many bytes a receiver has of a file that this host publishes.
-func (g *uploader) report(there uint64) {
-	there = max(g.reported, min(there, uint64(g.file.layout.Size)))
-	more := there - g.reported
-	g.reported = there
+func (g *uploader) report(received uint64) {
+	received = max(g.reported, min(received, uint64(g.file.layout.Size)))
+	more := received - g.reported
+	g.reported = received
 	g.h.count(func(s *Stats) {
 		if g.hasReported {
 			s.Arrived += more
@@ -293,14 +293,14 @@ func (g *uploader) report(there uint64) {
 func (g *uploader) Wrote(*link.Conn, int, int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.moved.Broadcast()
+	g.progress.Broadcast()
 }
 
 // Closed is the last callback.
 func (g *uploader) Closed(conn *link.Conn, _ error) {
 	g.mu.Lock()
 	g.closed, g.todo = true, nil
-	g.moved.Broadcast()
+	g.progress.Broadcast()
 	g.mu.Unlock()
 	if g.file != nil {
 		g.file.leave(g)

@@ -38,7 +38,7 @@ func (f *Fetch) window(s *source) int {
 			return Pending
 		}
 	}
-	if s.far {
+	if s.highLatency {
 		return min(1+s.got, maxPending)
 	}
 	return min(1+s.got/32, maxPending)
@@ -78,8 +78,8 @@ func (f *Fetch) ask(now mono.Time, i, p int, need Need, fx *Effects) {
 // pick chooses a piece to request from a source.
 func (f *Fetch) pick(s *source) (p int, need Need, ok bool) {
 	for p, ok = s.todo.pop(); ok; p, ok = s.todo.pop() {
-		if is := &f.pieces[p]; is.wanted() && !slices.Contains(s.asked, p) {
-			if is.extraRequests > 0 && !s.publishes && f.Alone() {
+		if state := &f.pieces[p]; state.wanted() && !slices.Contains(s.asked, p) {
+			if state.extraRequests > 0 && !s.publishes && f.Alone() {
 				return p, Must, true
 			}
 			return p, First, true
@@ -89,7 +89,7 @@ func (f *Fetch) pick(s *source) (p int, need Need, ok bool) {
 		return 0, First, false
 	}
 	for p, ok = f.publisherOnly.pop(); ok; p, ok = f.publisherOnly.pop() {
-		if is := &f.pieces[p]; is.wanted() && len(is.at) == 0 && !slices.Contains(s.asked, p) {
+		if state := &f.pieces[p]; state.wanted() && len(state.holders) == 0 && !slices.Contains(s.asked, p) {
 			return p, First, true
 		}
 	}
@@ -97,8 +97,8 @@ func (f *Fetch) pick(s *source) (p int, need Need, ok bool) {
 		return 0, First, false
 	}
 	for p, ok = f.late.pop(); ok; p, ok = f.late.pop() {
-		if is := &f.pieces[p]; !is.there && !is.askedAgain && !slices.Contains(s.asked, p) {
-			is.askedAgain, is.extraRequests = true, 1
+		if state := &f.pieces[p]; !state.present && !state.askedAgain && !slices.Contains(s.asked, p) {
+			state.askedAgain, state.extraRequests = true, 1
 			f.pace.allowed--
 			return p, Again, true
 		}

@@ -32,8 +32,8 @@ const (
 	// Stall is the idle timeout of a source with outstanding requests: within this time, it must
 	// reply or send another 16 KiB.
 	Stall = 2 * time.Minute
-	// nearAnswer is the time within which a source on a fast network begins to answer.
-	nearAnswer = 10 * time.Millisecond
+	// lowLatencyLimit is the time within which a source on a fast network begins to answer.
+	lowLatencyLimit = 10 * time.Millisecond
 	// maxHops limits the redirects for one piece. Beyond it, the last source is dropped.
 	maxHops = 64
 
@@ -58,31 +58,31 @@ type Fetch struct {
 
 // piece is the state of one piece.
 type piece struct {
-	there         bool
+	present       bool
 	askedAgain    bool  // a publisher was asked for its second copy
 	extraRequests int8  // number of extra sources that may be asked, because the piece is late
 	requested     int8  // number of sources that are asked for it
 	hops          int   // number of redirects
-	at            []int // sources that should have it
-	named         mono.Time
+	holders       []int // sources that should have it
+	namedAt       mono.Time
 }
 
 // wanted reports whether to request the piece.
-func (p *piece) wanted() bool { return !p.there && p.requested <= p.extraRequests }
+func (p *piece) wanted() bool { return !p.present && p.requested <= p.extraRequests }
 
 // source is a peer that sends pieces.
 type source struct {
 	Holder
-	publishes  bool
-	state      sourceState
-	asked      []int // requested pieces
-	got        int   // number of pieces that it has sent
-	todo       queue // pieces that it should have
-	lastAnswer mono.Time
-	progress   int       // bytes of pieces that have not yet counted for lastAnswer
-	wokenAt    mono.Time // when it was asked while idle; 0 once data has come
-	near       bool      // it has answered within nearAnswer at least once
-	far        bool      // it has answered, but never within nearAnswer
+	publishes   bool
+	state       sourceState
+	asked       []int // requested pieces
+	got         int   // number of pieces that it has sent
+	todo        queue // pieces that it should have
+	lastAnswer  mono.Time
+	progress    int       // bytes of pieces that have not yet counted for lastAnswer
+	wokenAt     mono.Time // when it was asked while idle; 0 once data has come
+	lowLatency  bool      // it has answered within lowLatencyLimit at least once
+	highLatency bool      // it has answered, but never within lowLatencyLimit
 }
 
 type sourceState uint8
@@ -125,13 +125,13 @@ type Effects struct {
 	Asks   []Request
 }
 
-// NewFetch returns a Fetch for the missing pieces, which are those for which there[i] is false.
+// NewFetch returns a Fetch for the missing pieces, which are those for which present[i] is false.
 // seed determines the order of the requests. Seed 0 selects file order, which is cheapest for a
 // single receiver.
-func NewFetch(there []bool, seed uint64) *Fetch {
-	f := &Fetch{pieces: make([]piece, len(there)), next: mono.Never}
-	for i, is := range there {
-		if f.pieces[i].there = is; !is {
+func NewFetch(present []bool, seed uint64) *Fetch {
+	f := &Fetch{pieces: make([]piece, len(present)), next: mono.Never}
+	for i, has := range present {
+		if f.pieces[i].present = has; !has {
 			f.order = append(f.order, i)
 		}
 	}
@@ -224,13 +224,13 @@ func (f *Fetch) Got(now mono.Time, i, p int, fx *Effects) {
 }
 
 func (f *Fetch) arrived(now mono.Time, p int) {
-	if is := &f.pieces[p]; !is.there {
-		is.there, is.at = true, nil
+	if state := &f.pieces[p]; !state.present {
+		state.present, state.holders = true, nil
 		f.left--
 		f.recentPieces++
 		f.progressAt = now
-		if is.askedAgain {
-			f.pace.judge()
+		if state.askedAgain {
+			f.pace.scoreSecondCopy()
 		}
 	}
 }
@@ -250,24 +250,24 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 	if !f.answered(now, i, p) {
 		return
 	}
-	is := &f.pieces[p]
-	if is.hops++; is.hops > maxHops && !f.sources[i].publishes {
-		is.hops = 0
+	state := &f.pieces[p]
+	if state.hops++; state.hops > maxHops && !f.sources[i].publishes {
+		state.hops = 0
 		fx.Drops = append(fx.Drops, i)
 		f.Lost(now, i, fx)
 		return
 	}
-	is.at = slices.DeleteFunc(is.at, func(at int) bool { return at == i })
+	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return at == i })
 	for _, h := range holders {
 		switch at := f.addHolder(now, h, fx); {
 		case at < 0:
 			fx.Losses = append(fx.Losses, Loss{i, h})
-		case !slices.Contains(is.at, at):
-			is.at = append(is.at, at)
+		case !slices.Contains(state.holders, at):
+			state.holders = append(state.holders, at)
 		}
 	}
-	if is.named == 0 {
-		is.named = now
+	if state.namedAt == 0 {
+		state.namedAt = now
 	}
 	f.queue(p)
 	f.requestMore(now, fx)
@@ -293,22 +293,22 @@ func (f *Fetch) addHolder(now mono.Time, h Holder, fx *Effects) int {
 
 // markLacking records that a source does not have a piece.
 func (f *Fetch) markLacking(p, i int) {
-	is := &f.pieces[p]
-	is.at = slices.DeleteFunc(is.at, func(at int) bool { return at == i })
+	state := &f.pieces[p]
+	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return at == i })
 	f.queue(p)
 }
 
 // queue queues a piece at all sources that should have it.
 func (f *Fetch) queue(p int) {
-	is := &f.pieces[p]
-	if !is.wanted() {
+	state := &f.pieces[p]
+	if !state.wanted() {
 		return
 	}
-	is.at = slices.DeleteFunc(is.at, func(at int) bool { return f.sources[at].state == lost })
-	for _, at := range is.at {
+	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return f.sources[at].state == lost })
+	for _, at := range state.holders {
 		f.sources[at].todo.push(p)
 	}
-	if len(is.at) == 0 {
+	if len(state.holders) == 0 {
 		f.publisherOnly.push(p)
 	}
 }

@@ -66,8 +66,8 @@ func (p *pace) beginTrial(now mono.Time) {
 	p.allowed = max(p.allowed, 1)
 }
 
-// judge handles the arrival of a piece that was requested twice. A fast one allows two more.
-func (p *pace) judge() {
+// scoreSecondCopy handles the arrival of a piece that was requested twice. A fast one allows two more.
+func (p *pace) scoreSecondCopy() {
 	if p.secondBytes >= winRatio*p.firstBytes {
 		p.allowed = min(p.allowed+2, Pending)
 	} else {
@@ -80,15 +80,15 @@ func (p *pace) judge() {
 // Without these reports, a slow network looks like a stalled source.
 func (f *Fetch) Arriving(now mono.Time, i, p, n int) {
 	f.pace.recent += int64(n)
-	if is := &f.pieces[p]; is.askedAgain && !is.there {
+	if state := &f.pieces[p]; state.askedAgain && !state.present {
 		f.pace.secondBytes += int64(n)
 	} else {
 		f.pace.firstBytes += int64(n)
 	}
 	s := &f.sources[i]
 	if s.wokenAt != 0 {
-		s.near = s.near || now.Sub(s.wokenAt) < nearAnswer
-		s.far = !s.near
+		s.lowLatency = s.lowLatency || now.Sub(s.wokenAt) < lowLatencyLimit
+		s.highLatency = !s.lowLatency
 		s.wokenAt = 0
 	}
 	s.progress += n
@@ -100,7 +100,7 @@ func (f *Fetch) Arriving(now mono.Time, i, p, n int) {
 
 // isLate reports whether the deadline for a missing piece has passed.
 func (p *piece) isLate(now mono.Time) bool {
-	return !p.there && p.named != 0 && now >= p.named.Add(Late)
+	return !p.present && p.namedAt != 0 && now >= p.namedAt.Add(Late)
 }
 
 // tickLate decides which late pieces to request once more.
@@ -121,7 +121,7 @@ func (f *Fetch) tickLate(now mono.Time) {
 func (f *Fetch) queueSecondCopies(now mono.Time, stopped bool) {
 	// Holders are least likely to have begun with the last pieces.
 	for _, p := range slices.Backward(f.order) {
-		if is := &f.pieces[p]; is.isLate(now) && !is.askedAgain {
+		if state := &f.pieces[p]; state.isLate(now) && !state.askedAgain {
 			f.late.push(p)
 		}
 	}
@@ -140,9 +140,9 @@ func (f *Fetch) queueSecondCopies(now mono.Time, stopped bool) {
 // askMoreHolders requests each late piece from one more holder.
 func (f *Fetch) askMoreHolders(now mono.Time) {
 	for _, p := range f.order {
-		if is := &f.pieces[p]; is.isLate(now) && is.extraRequests < maxMore {
-			is.extraRequests++
-			is.named = now
+		if state := &f.pieces[p]; state.isLate(now) && state.extraRequests < maxExtraSources {
+			state.extraRequests++
+			state.namedAt = now
 			f.queue(p)
 		}
 	}

@@ -14,9 +14,9 @@ const Patience = 30 * time.Second
 // connect.
 const Lonely = 5 * time.Second
 
-// maxMore is the largest number of extra sources for a late piece when there is no
+// maxExtraSources is the largest number of extra sources for a late piece when there is no
 // publisher.
-const maxMore = 8
+const maxExtraSources = 8
 
 // refusal is a piece that a source does not have and does not expect.
 type refusal struct{ source, piece int }
@@ -74,11 +74,11 @@ func (f *Fetch) Has(now mono.Time, i int, pieces Set, fx *Effects) {
 		return
 	}
 	for _, p := range f.order {
-		if is := &f.pieces[p]; !is.there && pieces.Has(p) && !slices.Contains(is.at, i) {
-			is.at = append(is.at, i)
+		if state := &f.pieces[p]; !state.present && pieces.Has(p) && !slices.Contains(state.holders, i) {
+			state.holders = append(state.holders, i)
 			s.todo.push(p)
-			if is.named == 0 {
-				is.named = now
+			if state.namedAt == 0 {
+				state.namedAt = now
 			}
 		}
 	}
@@ -91,8 +91,8 @@ func (f *Fetch) Lacks(now mono.Time, i, p int, fx *Effects) {
 	if !f.answered(now, i, p) {
 		return
 	}
-	is := &f.pieces[p]
-	is.at = slices.DeleteFunc(is.at, func(at int) bool { return at == i })
+	state := &f.pieces[p]
+	state.holders = slices.DeleteFunc(state.holders, func(at int) bool { return at == i })
 	f.refused = append(f.refused, refusal{i, p})
 	f.requestMore(now, fx)
 }
@@ -117,10 +117,10 @@ func (f *Fetch) retryRefused(now mono.Time, fx *Effects) {
 // Set is a set of pieces, with a bit for each. The lowest bit of byte 0 is piece 0.
 type Set []byte
 
-// SetOf returns the set of pieces i for which is[i] is true.
-func SetOf(is []bool) Set {
-	s := make(Set, (len(is)+7)/8)
-	for i, yes := range is {
+// SetOf returns the set of pieces i for which present[i] is true.
+func SetOf(present []bool) Set {
+	s := make(Set, (len(present)+7)/8)
+	for i, yes := range present {
 		if yes {
 			s[i/8] |= 1 << (i % 8)
 		}

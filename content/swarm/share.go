@@ -6,20 +6,20 @@ import "slices"
 const (
 	// maxWaiting is how many pieces one connection may wait for.
 	maxWaiting = 8 * Pending
-	// maxGiven is the number of most recent holders that are remembered for each piece.
-	maxGiven = 8
+	// maxPieceHolders is the number of most recent holders that are remembered for each piece.
+	maxPieceHolders = 8
 )
 
 // Share records which pieces of a file this peer has sent to which peers. It outlives their
 // connections, so that later receivers can be redirected to earlier ones.
 type Share struct {
-	first       int // number of peers that are sent a piece before requests are redirected
-	noPublisher bool
-	have        []bool
-	holders     []Holder   // all peers that have asked for the file
-	given       [][]uint32 // the holders of each piece, as indices in holders
-	waiting     []waiting
-	without     map[uint64][]uint32 // holders to exclude for each connection, as sorted indices in holders
+	first        int // number of peers that are sent a piece before requests are redirected
+	noPublisher  bool
+	have         []bool
+	holders      []Holder   // all peers that have asked for the file
+	pieceHolders [][]uint32 // the holders of each piece, as indices in holders
+	waiting      []waiting
+	excluded     map[uint64][]uint32 // holders to exclude for each connection, as sorted indices in holders
 }
 
 type waiting struct {
@@ -43,7 +43,7 @@ const (
 // NewShare returns a Share for a file with the given number of pieces. If publishes is true, this
 // peer is a publisher and has all pieces. Otherwise, it starts with none.
 func NewShare(pieces int, publishes bool) *Share {
-	s := &Share{first: MaxHolders, have: make([]bool, pieces), given: make([][]uint32, pieces), without: map[uint64][]uint32{}}
+	s := &Share{first: MaxHolders, have: make([]bool, pieces), pieceHolders: make([][]uint32, pieces), excluded: map[uint64][]uint32{}}
 	if publishes {
 		s.first = 1
 		s.All()
@@ -85,8 +85,8 @@ func (s *Share) Asked(link uint64, who Holder, piece int, need Need) (a Answer, 
 	case !s.have[piece] && s.noPublisher:
 		return Lack, nil
 	}
-	for _, i := range s.given[piece] {
-		if _, useless := slices.BinarySearch(s.without[link], i); !useless && s.holders[i] != who {
+	for _, i := range s.pieceHolders[piece] {
+		if _, useless := slices.BinarySearch(s.excluded[link], i); !useless && s.holders[i] != who {
 			others = append(others, s.holders[i])
 		}
 	}
@@ -117,9 +117,9 @@ func (s *Share) Asked(link uint64, who Holder, piece int, need Need) (a Answer, 
 // note records who as a holder of a piece, unless it does not accept connections.
 func (s *Share) note(who Holder, piece int) (holder uint32) {
 	i := s.add(who)
-	given := s.given[piece]
+	given := s.pieceHolders[piece]
 	if i != noHolder && !slices.Contains(given, i) {
-		s.given[piece] = append(given[max(0, len(given)+1-maxGiven):], i)
+		s.pieceHolders[piece] = append(given[max(0, len(given)+1-maxPieceHolders):], i)
 	}
 	return i
 }
@@ -143,9 +143,9 @@ func (s *Share) find(who Holder) int { return slices.Index(s.holders, who) }
 // Without records that a connection cannot use a holder, so that it is not redirected there again.
 func (s *Share) Without(link uint64, who Holder) {
 	if i := s.find(who); i >= 0 {
-		list := s.without[link]
+		list := s.excluded[link]
 		if at, found := slices.BinarySearch(list, uint32(i)); !found {
-			s.without[link] = slices.Insert(list, at, uint32(i))
+			s.excluded[link] = slices.Insert(list, at, uint32(i))
 		}
 	}
 }
@@ -170,13 +170,13 @@ type Let struct {
 
 // Alone records whether no publisher is left for the missing pieces. If so, it returns
 // the connections that wait for one.
-func (s *Share) Alone(is bool) (lets []Let) {
-	if s.noPublisher = is; !is {
+func (s *Share) Alone(alone bool) (lets []Let) {
+	if s.noPublisher = alone; !alone {
 		return nil
 	}
 	for _, w := range s.waiting {
 		lets = append(lets, Let{w.link, w.piece})
-		s.given[w.piece] = slices.DeleteFunc(s.given[w.piece], func(i uint32) bool { return i == w.holder })
+		s.pieceHolders[w.piece] = slices.DeleteFunc(s.pieceHolders[w.piece], func(i uint32) bool { return i == w.holder })
 	}
 	s.waiting = nil
 	return lets
@@ -185,5 +185,5 @@ func (s *Share) Alone(is bool) (lets []Let) {
 // Gone removes a closed connection.
 func (s *Share) Gone(link uint64) {
 	s.waiting = slices.DeleteFunc(s.waiting, func(w waiting) bool { return w.link == link })
-	delete(s.without, link)
+	delete(s.excluded, link)
 }

@@ -104,7 +104,7 @@ func TestAFileOutlivesItsPublisher(t *testing.T) {
 }
 
 // The same with three receivers that misbehave.
-func TestAFileOutlivesItsPublisherInTrouble(t *testing.T) {
+func TestAFileOutlivesItsPublisherDespiteBadReceivers(t *testing.T) {
 	long.Only(t)
 	const count = 200
 	for seed := range uint64(100) {

@@ -134,7 +134,7 @@ func appendHolders(dst []byte, holders []Holder) []byte {
 	return dst
 }
 
-// parseHolders parses 1 to most holders.
+// parseHolders parses a list of holders, whose length must be between 1 and most.
 func parseHolders(b []byte, most int) (holders []Holder, ok bool) {
 	if len(b) == 0 || len(b)%holderBytes != 0 || len(b) > most*holderBytes {
 		return nil, false

@@ -106,7 +106,7 @@ func (w *world) step(p *peer, do func(*Effects)) {
 	}
 }
 
-// notice does what a peer has to do when it has lost its last publisher.
+// notice handles a peer's loss of its last publisher.
 func (w *world) notice(p *peer, fx *Effects) {
 	if alone := p.fetch.Alone(); alone != p.alone {
 		p.alone = alone

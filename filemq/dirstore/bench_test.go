@@ -142,7 +142,7 @@ func largeFolder(b *testing.B, cfg Config) {
 func BenchmarkDeliver(b *testing.B) {
 	for _, at := range []int{1, 16} {
 		b.Run(fmt.Sprintf("%d at a time", at), func(b *testing.B) {
-			s := open(b, still(b.TempDir()))
+			s := open(b, scanOnceConfig(b.TempDir()))
 			data := make([]byte, 1024)
 			var next atomic.Int64
 			b.ResetTimer()
@@ -167,7 +167,7 @@ func BenchmarkReceive(b *testing.B) {
 	data := make([]byte, size)
 	want := announced("big", data)
 	want.SHA1[0] = 1
-	s := open(b, still(b.TempDir()))
+	s := open(b, scanOnceConfig(b.TempDir()))
 	b.SetBytes(size)
 	for b.Loop() {
 		p, err := s.Create(context.Background(), want)

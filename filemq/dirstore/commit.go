@@ -101,9 +101,9 @@ func (s *Store) nameConflict(name string) error {
 	return s.files.nameConflict(name, func(part string) bool { return s.caseExact[part] || s.index.has(part) })
 }
 
-// settleNames flushes the directory of a new file, and the directories that gained a subdirectory
+// syncParentDirs flushes the directory of a new file, and the directories that gained a subdirectory
 // for it, so that the file survives a power cut.
-func (s *Store) settleNames(name string, changed []string) error {
+func (s *Store) syncParentDirs(name string, changed []string) error {
 	dirs := append([]string{path.Dir(name)}, changed...)
 	for _, dir := range sortUnique(dirs) {
 		if err := s.dirSyncs.do(s.files, dir); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -22,7 +22,7 @@ func TestAFileThatChangesWhileItIsSent(t *testing.T) {
 		"is written in place":  func(file string) error { return overwrite(file, "XXXX") },
 		"is emptied and again": func(file string) error { return os.WriteFile(file, bytes.Repeat([]byte("y"), 1000), 0o666) },
 	} {
-		cfg := still(t.TempDir())
+		cfg := scanOnceConfig(t.TempDir())
 		cfg.Quiet = -1
 		write(t, cfg.Dir, "f", string(bytes.Repeat([]byte("x"), 1000)))
 		s := open(t, cfg)
@@ -63,7 +63,7 @@ func edit(file string, flag int, text string) error {
 }
 
 func TestOpenFileKeepsItsContentWhenReplaced(t *testing.T) {
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	s := open(t, cfg)
 	if err := deliver(t, s, "f", bytes.Repeat([]byte("old."), 1000)); err != nil {
 		t.Fatal(err)

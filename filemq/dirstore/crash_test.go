@@ -55,7 +55,7 @@ func TestCrashVictim(t *testing.T) {
 		}
 		fmt.Println(line...)
 	}
-	s := open(t, still(dir))
+	s := open(t, scanOnceConfig(dir))
 	st, err := s.Snapshot(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -47,7 +47,7 @@ func (d *digester) read(ctx context.Context, r io.ReaderAt, end int64) error {
 	if d.size >= end {
 		return nil
 	}
-	if end-d.size >= readAheadFrom {
+	if end-d.size >= minReadAhead {
 		return d.readAhead(ctx, r, end)
 	}
 	buf := readBuffers.Get().(*[256 << 10]byte)
@@ -68,9 +68,9 @@ func (d *digester) read(ctx context.Context, r io.ReaderAt, end int64) error {
 	return nil
 }
 
-// readAheadFrom is the minimum number of bytes for which a second goroutine reads ahead of the
+// minReadAhead is the minimum number of bytes for which a second goroutine reads ahead of the
 // hashing.
-const readAheadFrom = 4 << 20
+const minReadAhead = 4 << 20
 
 // largeBuffers is the buffer pool of readAhead. The buffers are large so that the two goroutines
 // rarely wait for each other.

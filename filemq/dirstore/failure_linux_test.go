@@ -50,7 +50,7 @@ func visible(t *testing.T, dir string) (names []string) {
 }
 
 func TestFullDisk(t *testing.T) {
-	cfg := still(mounted(t, "size=1m"))
+	cfg := scanOnceConfig(mounted(t, "size=1m"))
 	s := open(t, cfg)
 	big := bytes.Repeat([]byte("0123456789"), 200_000)
 	small := big[:300_000]
@@ -126,7 +126,7 @@ func TestJournalOnAFullDisk(t *testing.T) {
 
 func TestAnInboxThatCannotBeWritten(t *testing.T) {
 	dir := mounted(t, "size=1m")
-	cfg := still(dir)
+	cfg := scanOnceConfig(dir)
 	s := open(t, cfg)
 	data := []byte("content")
 	if err := deliver(t, s, "before", data); err != nil {
@@ -165,10 +165,10 @@ func TestAnInboxThatCannotBeWritten(t *testing.T) {
 
 	// A read-only directory can't receive files, but it can be published.
 	ro := filepath.Join(dir, "ro")
-	if _, err := Open(still(ro)); err == nil || !strings.Contains(err.Error(), "read-only") {
+	if _, err := Open(scanOnceConfig(ro)); err == nil || !strings.Contains(err.Error(), "read-only") {
 		t.Errorf("opened: %v", err)
 	}
-	only := still(ro)
+	only := scanOnceConfig(ro)
 	only.ReadOnly = true
 	entries(t, open(t, only))
 }
@@ -205,7 +205,7 @@ func foldingMount(t *testing.T) string {
 }
 
 func TestNamesThatCollideOnTheFileSystem(t *testing.T) {
-	cfg := still(foldingMount(t))
+	cfg := scanOnceConfig(foldingMount(t))
 	s := open(t, cfg)
 	for _, name := range []string{"README", "Dir/Sub/file"} {
 		if err := deliver(t, s, name, []byte("first")); err != nil {

@@ -45,8 +45,8 @@ func tree(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// alike waits until two directories have the same files.
-func alike(t *testing.T, got, want string) {
+// awaitSameFiles waits until two directories have the same files.
+func awaitSameFiles(t *testing.T, got, want string) {
 	t.Helper()
 	deadline := time.After(2 * soon)
 	tick := time.NewTicker(20 * time.Millisecond)
@@ -83,9 +83,9 @@ func difference(got, want map[string]string) string {
 	return "no difference"
 }
 
-// upset changes a directory at random: new files, edits, shorter and empty files, deletions,
+// mutateRandomly changes a directory at random: new files, edits, shorter and empty files, deletions,
 // renamed directories.
-func upset(t *testing.T, rng *rand.Rand, dir string) {
+func mutateRandomly(t *testing.T, rng *rand.Rand, dir string) {
 	t.Helper()
 	name := fmt.Sprintf("d%d/e%d/f%d", rng.IntN(3), rng.IntN(3), rng.IntN(4))
 	file := filepath.Join(dir, filepath.FromSlash(name))
@@ -116,7 +116,7 @@ func TestOneDirectoryMirrorsAnother(t *testing.T) {
 	rounds := long.Pick(2, 6)
 	for round := range rounds {
 		for range 20 {
-			upset(t, rng, src.Dir)
+			mutateRandomly(t, rng, src.Dir)
 		}
 		out, in := open(t, src), open(t, dst)
 		server, err := filemq.Serve(t.Context(), filemq.ServerConfig{Listen: addr, Mounts: []filemq.Mount{{Path: "/", Source: out}}})
@@ -131,12 +131,12 @@ func TestOneDirectoryMirrorsAnother(t *testing.T) {
 			t.Fatal(err)
 		}
 		if round%2 == 0 {
-			alike(t, dst.Dir, src.Dir)
+			awaitSameFiles(t, dst.Dir, src.Dir)
 		}
 		for range 20 {
-			upset(t, rng, src.Dir)
+			mutateRandomly(t, rng, src.Dir)
 		}
-		alike(t, dst.Dir, src.Dir)
+		awaitSameFiles(t, dst.Dir, src.Dir)
 		noParts(t, dst.Dir)
 		for _, end := range []func() error{
 			func() error { return client.Close(context.Background()) }, func() error { return server.Close(context.Background()) },

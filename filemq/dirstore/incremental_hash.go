@@ -6,19 +6,19 @@ import (
 	"sync"
 )
 
-// parallelHashFrom is how many bytes must have arrived before a goroutine computes digests.
+// minParallelHash is how many bytes must have arrived before a goroutine computes digests.
 // Fewer are not worth a goroutine.
-const parallelHashFrom = 1 << 20
+const minParallelHash = 1 << 20
 
 // incrementalHash hashes a file during its download, up to the first gap. Bytes that arrive in
 // order are hashed as they are written. Once a gap is filled, a goroutine reads back the data,
 // which is normally still in the page cache.
 type incrementalHash struct {
-	sha1  bool // compute SHA-1 too
-	alone bool // write with one goroutine
-	ctx   context.Context
-	stop  context.CancelFunc // stops the goroutine
-	work  sync.WaitGroup
+	sha1           bool // compute SHA-1 too
+	singleThreaded bool // write with one goroutine
+	ctx            context.Context
+	stop           context.CancelFunc // stops the goroutine
+	work           sync.WaitGroup
 
 	mu         sync.Mutex
 	sum        *digester // guarded by mu; used only by the goroutine while it runs
@@ -47,7 +47,7 @@ func (f *incrementalHash) write(b []byte, off int64, write func() (int, error)) 
 	if !next {
 		return write()
 	}
-	if off < parallelHashFrom || f.alone {
+	if off < minParallelHash || f.singleThreaded {
 		f.sum.write(b)
 	} else {
 		f.work.Go(func() { f.sum.write(b) })
@@ -62,14 +62,14 @@ func (f *incrementalHash) write(b []byte, off int64, write func() (int, error)) 
 	return n, err
 }
 
-// wrote starts the goroutine if enough unhashed bytes have arrived. there is the number of bytes
+// wrote starts the goroutine if enough unhashed bytes have arrived. contiguous is the number of bytes
 // before the first gap.
-func (f *incrementalHash) wrote(file io.ReaderAt, there int64) {
+func (f *incrementalHash) wrote(file io.ReaderAt, contiguous int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.contiguous = there
-	if !f.running && !f.changed && there-f.upTo >= parallelHashFrom {
-		f.running, f.upTo = true, there
+	f.contiguous = contiguous
+	if !f.running && !f.changed && contiguous-f.upTo >= minParallelHash {
+		f.running, f.upTo = true, contiguous
 		f.work.Go(func() { f.read(file) })
 	}
 }
@@ -83,7 +83,7 @@ func (f *incrementalHash) read(file io.ReaderAt) {
 		f.mu.Unlock()
 		err := f.sum.read(f.ctx, file, upTo)
 		f.mu.Lock()
-		if err != nil || f.changed || f.contiguous-upTo < parallelHashFrom {
+		if err != nil || f.changed || f.contiguous-upTo < minParallelHash {
 			f.running = false
 			return
 		}

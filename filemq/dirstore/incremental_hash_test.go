@@ -15,7 +15,7 @@ import (
 // The digest is that of the final content, in whatever order a large file is written and
 // overwritten.
 func TestDigestsMatchTheFinalContent(t *testing.T) {
-	content := make([]byte, 6*parallelHashFrom+12345)
+	content := make([]byte, 6*minParallelHash+12345)
 	rnd := rand.NewChaCha8([32]byte{1})
 	_, _ = rnd.Read(content)
 	entry := filemq.Entry{Path: "f", Size: int64(len(content)), SHA256: sha256.Sum256(content)}

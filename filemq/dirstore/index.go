@@ -43,7 +43,7 @@ type index struct {
 
 	mu      sync.Mutex
 	records map[string]*record // guarded by mu, like all fields below; records are replaced, and only lastScan changes
-	log     []logged           // one line for each change; later lines may supersede it
+	log     []logged           // one element for each change; later ones may supersede it
 	rev     filemq.Revision    // revision of the last change
 	oldest  filemq.Revision    // changes up to this revision were forgotten
 	files   int                // number of records that are not deletions

@@ -112,7 +112,7 @@ func (j *journal) append(r *record, all map[string]*record) {
 				return // all includes r
 			}
 			j.log.Warn("cannot rewrite the journal", "error", err)
-			j.frames = 0 // so that the next try is not soon
+			j.frames = 0 // postpones the next attempt
 		}
 		if j.missed > 0 {
 			j.missed++

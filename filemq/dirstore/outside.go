@@ -16,17 +16,17 @@ const (
 	unwatchedPerCheck = 1000
 )
 
-// outsideFiles tracks the linked files. If there are many, it watches their directories, so that
+// linkedFiles tracks the linked files. If there are many, it watches their directories, so that
 // they need not be polled constantly. The zero value is ready to use.
-type outsideFiles struct {
+type linkedFiles struct {
 	// Only the scanner uses these fields.
 	targets     map[string]string // the path of each name
 	fresh       []string          // names that are not watched yet
-	turn        []string          // names that this round has not checked yet
+	unchecked   []string          // names that this round has not checked yet
 	directories map[string]string // the path without symbolic links of each watched directory
 	failed      bool              // some file is not watched
-	from        *fsnotify.Watcher // nil while there are few files
-	done        chan struct{}     // closed when the goroutine of from has ended
+	watcher     *fsnotify.Watcher // nil while there are few files
+	done        chan struct{}     // closed when the watcher's goroutine has exited
 
 	mu    sync.Mutex
 	names map[string][]string // guarded by mu; by watched path
@@ -34,14 +34,14 @@ type outsideFiles struct {
 	lost  bool                // guarded by mu; changes were lost, or a watched directory has moved
 }
 
-// checkOutside checks the linked files that have a change notification, and a subset of the others.
+// checkLinked checks the linked files that have a change notification, and a subset of the others.
 // One of the others may have changed because a directory or symbolic link in its path was replaced.
 // In that case, all files are checked and watched again.
-func (l *scanner) checkOutside() {
-	o := &l.outside
-	if len(o.turn) == 0 {
-		o.turn = l.s.elsewhere()
-		if len(o.targets) > 2*len(o.turn) { // most of these links have ended
+func (l *scanner) checkLinked() {
+	o := &l.linked
+	if len(o.unchecked) == 0 {
+		o.unchecked = l.s.linkedNames()
+		if len(o.targets) > 2*len(o.unchecked) { // most of these links have been removed
 			o.reset()
 		}
 	}
@@ -53,17 +53,17 @@ func (l *scanner) checkOutside() {
 	l.checkNames(changed)
 
 	n := watchedPerCheck
-	if o.from == nil || o.failed {
+	if o.watcher == nil || o.failed {
 		n = unwatchedPerCheck
 	}
-	n = min(n, len(o.turn))
+	n = min(n, len(o.unchecked))
 	waiting := len(l.pending)
-	l.checkNames(slices.DeleteFunc(o.turn[:n], l.isUnchanged))
-	o.turn = o.turn[n:]
-	unreported := o.from != nil && len(l.pending) > waiting
+	l.checkNames(slices.DeleteFunc(o.unchecked[:n], l.isUnchanged))
+	o.unchecked = o.unchecked[n:]
+	unreported := o.watcher != nil && len(l.pending) > waiting
 	if lost || unreported {
 		o.reset()
-		l.checkNames(l.s.elsewhere())
+		l.checkNames(l.s.linkedNames())
 	}
 }
 
@@ -79,14 +79,14 @@ func (l *scanner) isUnchanged(name string) bool {
 }
 
 // note records the target path of a name, which is empty for a file that is not linked.
-func (o *outsideFiles) note(name, target string) {
+func (o *linkedFiles) note(name, target string) {
 	if target == "" || o.targets[name] == target {
 		return
 	}
 	if o.targets == nil {
 		o.targets = map[string]string{}
 	}
-	if _, known := o.targets[name]; !known || o.from != nil {
+	if _, known := o.targets[name]; !known || o.watcher != nil {
 		o.fresh = append(o.fresh, name)
 	}
 	o.targets[name] = target
@@ -94,8 +94,8 @@ func (o *outsideFiles) note(name, target string) {
 
 // watchFresh watches the files that are not watched yet, and returns their names. The caller must
 // check them, because only later changes are reported.
-func (o *outsideFiles) watchFresh() []string {
-	if o.from == nil && !o.start() {
+func (o *linkedFiles) watchFresh() []string {
+	if o.watcher == nil && !o.start() {
 		return nil
 	}
 	fresh := o.fresh
@@ -114,13 +114,13 @@ func (o *outsideFiles) watchFresh() []string {
 }
 
 // start starts to receive changes, and reports whether the system allows that.
-func (o *outsideFiles) start() bool {
+func (o *linkedFiles) start() bool {
 	from, err := fsnotify.NewWatcher()
 	if err != nil {
-		return false // the files are checked in turn
+		return false // the files are polled round-robin instead
 	}
 	done := make(chan struct{})
-	o.from = from
+	o.watcher = from
 	o.done = done
 	o.directories = map[string]string{}
 	o.names = map[string][]string{}
@@ -133,7 +133,7 @@ func (o *outsideFiles) start() bool {
 }
 
 // watch reports future changes of target under the given name.
-func (o *outsideFiles) watch(name, target string) {
+func (o *linkedFiles) watch(name, target string) {
 	dir, base := filepath.Split(target)
 	if _, known := o.directories[dir]; !known {
 		o.directories[dir] = o.watchDir(dir)
@@ -152,9 +152,9 @@ func (o *outsideFiles) watch(name, target string) {
 
 // watchDir returns the path under which a directory is watched, or "" if it is not. The system
 // reports each directory under only one path, even if several paths lead to it.
-func (o *outsideFiles) watchDir(dir string) string {
+func (o *linkedFiles) watchDir(dir string) string {
 	dir, err := filepath.EvalSymlinks(dir)
-	if err != nil || len(o.directories) >= maxDirs || o.from.Add(dir) != nil {
+	if err != nil || len(o.directories) >= maxDirs || o.watcher.Add(dir) != nil {
 		return ""
 	}
 	o.mu.Lock()
@@ -166,7 +166,7 @@ func (o *outsideFiles) watchDir(dir string) string {
 }
 
 // take records one change.
-func (o *outsideFiles) take(ev fsnotify.Event) {
+func (o *linkedFiles) take(ev fsnotify.Event) {
 	changed := filepath.Clean(ev.Name)
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -180,14 +180,14 @@ func (o *outsideFiles) take(ev fsnotify.Event) {
 	}
 }
 
-func (o *outsideFiles) markLost() {
+func (o *linkedFiles) markLost() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.lost = true
 }
 
 // fetch returns the names that the system has reported, and whether it may have missed some.
-func (o *outsideFiles) fetch() (names []string, lost bool) {
+func (o *linkedFiles) fetch() (names []string, lost bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for changed := range o.dirty {
@@ -198,10 +198,10 @@ func (o *outsideFiles) fetch() (names []string, lost bool) {
 }
 
 // reset ends all watches and forgets the paths. Files are noted again when they are checked.
-func (o *outsideFiles) reset() {
-	if o.from != nil {
-		_ = o.from.Close() // notifications stop even if closing fails
+func (o *linkedFiles) reset() {
+	if o.watcher != nil {
+		_ = o.watcher.Close() // notifications stop even if closing fails
 		<-o.done
 	}
-	*o = outsideFiles{turn: o.turn}
+	*o = linkedFiles{unchecked: o.unchecked}
 }

@@ -55,11 +55,11 @@ func TestLinkedFilesGetChangeNotifications(t *testing.T) {
 	}
 	dir := t.TempDir()
 	write(t, dir, "file", "first")
-	var o outsideFiles
+	var o linkedFiles
 	defer o.reset()
 	o.note("name", filepath.Join(dir, "file"))
 	fresh := o.watchFresh()
-	if o.from == nil || o.failed {
+	if o.watcher == nil || o.failed {
 		t.Skip("the system reports no changes")
 	}
 	if len(fresh) != 1 {

@@ -20,11 +20,11 @@ import (
 // part is a partial file. It is stored in the internal directory as a data file, with the bytes at
 // their final offsets, and later also a metadata file with the entry and the received ranges.
 type part struct {
-	want   filemq.Entry
-	have   []filemq.Span // the ranges that have arrived; only set while writer is nil
-	grown  bool          // have is the whole data file: see partMeta
-	writer *partial      // the open Partial, or nil
-	order  uint64        // number in the order of creation
+	want       filemq.Entry
+	have       []filemq.Span // the ranges that have arrived; only set while writer is nil
+	sequential bool          // have is the whole data file: see partMeta
+	writer     *partial      // the open Partial, or nil
+	order      uint64        // number in the order of creation
 }
 
 // partNames returns the names of the two files of a part, in partDirName. name may have
@@ -32,19 +32,19 @@ type part struct {
 func partNames(name string) (data, notes string) {
 	sum := sha256.Sum256([]byte(name))
 	key := hex.EncodeToString(sum[:16])
-	return key + dataSuffix, key + notesSuffix
+	return key + dataSuffix, key + metaSuffix
 }
 
 const (
-	dataSuffix  = ".data"
-	notesSuffix = ".have"
+	dataSuffix = ".data"
+	metaSuffix = ".have"
 )
 
-// resumes reports whether an incomplete file can be recognized later.
-func resumes(want *filemq.Entry) bool { return want.Size >= 0 && !want.SHA256.IsZero() }
+// isResumable reports whether an incomplete file can be recognized later.
+func isResumable(want *filemq.Entry) bool { return want.Size >= 0 && !want.SHA256.IsZero() }
 
-// maybe reports whether a partial file could belong to want, because one of the digests is unknown.
-func (p *part) maybe(want *filemq.Entry) bool {
+// mayMatch reports whether a partial file could belong to want, because one of the digests is unknown.
+func (p *part) mayMatch(want *filemq.Entry) bool {
 	return p.want.Size == want.Size && (p.want.SHA256.IsZero() || want.SHA256.IsZero())
 }
 
@@ -63,7 +63,7 @@ func (s *Store) loadParts() error {
 		}
 		name := e.Name()
 		files[name] = info.Size()
-		if strings.HasSuffix(name, notesSuffix) {
+		if strings.HasSuffix(name, metaSuffix) {
 			notes = append(notes, left{name, info})
 		}
 	})
@@ -72,7 +72,7 @@ func (s *Store) loadParts() error {
 	}
 	slices.SortFunc(notes, func(a, b left) int { return a.info.ModTime().Compare(b.info.ModTime()) })
 	for _, n := range notes[max(0, len(notes)-s.cfg.Partials):] {
-		p := s.partDir.readNotes(n.name)
+		p := s.partDir.readMeta(n.name)
 		if p == nil || s.rules.check(p.want.Path) != nil {
 			continue
 		}
@@ -81,7 +81,7 @@ func (s *Store) loadParts() error {
 		if !ok || name != n.name {
 			continue
 		}
-		if p.grown && size > 0 {
+		if p.sequential && size > 0 {
 			p.have = []filemq.Span{{Start: 0, End: size}}
 		}
 		p.have = clipSpans(p.have, min(size, p.want.Size))
@@ -159,11 +159,11 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 	if old != nil && old.writer != nil {
 		return nil, fmt.Errorf("dirstore: %q: %w", want.Path, filemq.ErrBusy)
 	}
-	p := &partial{s: s, part: &part{want: want}, hash: newIncrementalHash(!verified && lacksSHA1(&want)), resumes: verified || resumes(&want)}
-	p.hash.alone = fewCPUs && verified && want.SHA256.IsZero() // the sender is hashing too
+	p := &partial{s: s, part: &part{want: want}, hash: newIncrementalHash(!verified && lacksSHA1(&want)), resumable: verified || isResumable(&want)}
+	p.hash.singleThreaded = fewCPUs && verified && want.SHA256.IsZero() // the sender is hashing too
 	p.data, p.name = partNames(want.Path)
 	flag := os.O_RDWR | os.O_CREATE | nonblock
-	if old != nil && (old.want.SameContent(&want) || verified && old.maybe(&want)) {
+	if old != nil && (old.want.SameContent(&want) || verified && old.mayMatch(&want)) {
 		p.have, p.unsaved, p.exists = old.have, slices.Clone(old.have), true
 	} else {
 		if old != nil {
@@ -185,7 +185,7 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 	}
 	p.file = file
 	info, err := file.Stat()
-	p.grows = err == nil && info.Size() == filemq.Within(p.have, 0) && len(p.have) <= 1
+	p.sequential = err == nil && info.Size() == filemq.Within(p.have, 0) && len(p.have) <= 1
 	s.partCount++
 	p.part.order, p.part.writer = s.partCount, p
 	s.parts[want.Path] = p.part

@@ -16,14 +16,14 @@ import (
 // marker is enough, because the size of the data file gives the end of the range. Only the writing
 // goroutine uses the fields.
 type partMeta struct {
-	name    string        // name of the metadata file
-	exists  bool          // the metadata file exists, possibly from an earlier Partial
-	noted   bool          // the metadata file contains the entry
-	unsaved []filemq.Span // ranges that are not recorded yet
-	since   int64         // number of bytes in unsaved
+	name         string        // name of the metadata file
+	exists       bool          // the metadata file exists, possibly from an earlier Partial
+	hasEntry     bool          // the metadata file contains the entry
+	unsaved      []filemq.Span // ranges that are not recorded yet
+	unsavedBytes int64         // number of bytes in unsaved
 
-	grows  bool // the range that has arrived is the whole data file
-	marked bool // grows is recorded
+	sequential bool // the data file was written in order, without gaps
+	marked     bool // the metadata file contains sequentialMark
 }
 
 const (
@@ -38,18 +38,18 @@ const (
 // kill can lose that many.
 func metaInterval(size int64) int64 { return min(max(size/128, 16<<10), 256<<10) }
 
-// before prepares for a write at off. After an out-of-order write, the size of the data file no
+// beforeWrite prepares for a write at off. After an out-of-order write, the size of the data file no
 // longer indicates what has arrived.
-func (p *partial) before(off int64) error {
-	if !p.grows || off == filemq.Within(p.have, 0) {
+func (p *partial) beforeWrite(off int64) error {
+	if !p.sequential || off == filemq.Within(p.have, 0) {
 		return nil
 	}
-	p.grows = false
+	p.sequential = false
 	if !p.exists {
 		return nil
 	}
 	p.unsaved, p.marked = slices.Clone(p.have), false
-	return p.note()
+	return p.saveMeta()
 }
 
 // wrote records a range that was written, or postpones that.
@@ -59,21 +59,21 @@ func (p *partial) wrote(s filemq.Span) error {
 		return nil
 	}
 	p.unsaved = filemq.AddSpan(p.unsaved, s)
-	p.since += s.End - s.Start
-	if size <= minMetaSize || !p.grows && p.since < metaInterval(size) {
+	p.unsavedBytes += s.End - s.Start
+	if size <= minMetaSize || !p.sequential && p.unsavedBytes < metaInterval(size) {
 		return nil
 	}
-	return p.note()
+	return p.saveMeta()
 }
 
-// note persists the ranges received since the last call, if the file is resumable.
-func (p *partial) note() error {
-	if !p.resumes || len(p.unsaved) == 0 {
-		p.unsaved, p.since = nil, 0
+// saveMeta persists the ranges received since the last call, if the file is resumable.
+func (p *partial) saveMeta() error {
+	if !p.resumable || len(p.unsaved) == 0 {
+		p.unsaved, p.unsavedBytes = nil, 0
 		return nil
 	}
 	flag := os.O_WRONLY | os.O_CREATE | nonblock
-	if p.noted {
+	if p.hasEntry {
 		flag |= os.O_APPEND
 	}
 	file, err := p.s.partDir.root.OpenFile(p.name, flag, 0o600)
@@ -82,29 +82,29 @@ func (p *partial) note() error {
 	}
 	p.exists = true
 	var b []byte
-	if !p.noted {
+	if !p.hasEntry {
 		b = crcframe.Append(b, func(b []byte) []byte { return appendRecord(b, &record{entry: p.part.want}) })
 	}
-	if p.grows {
-		p.unsaved = []filemq.Span{grownMark}
+	if p.sequential {
+		p.unsaved = []filemq.Span{sequentialMark}
 	}
 	for _, s := range p.unsaved {
 		b = crcframe.Append(b, func(b []byte) []byte { return appendSpan(b, s) })
 	}
 	_, err = file.Write(b)
-	if err == nil && !p.noted {
+	if err == nil && !p.hasEntry {
 		// Truncate last: until then, the ranges of the earlier Partial are valid.
 		err = file.Truncate(int64(len(b)))
 	}
 	if err = errors.Join(err, file.Close()); err == nil {
-		p.noted, p.marked, p.unsaved, p.since = true, p.grows, p.unsaved[:0], 0
+		p.hasEntry, p.marked, p.unsaved, p.unsavedBytes = true, p.sequential, p.unsaved[:0], 0
 	}
 	return err
 }
 
-// readNotes reads the entry and ranges of a part, or returns nil if they are unusable. It
+// readMeta reads the entry and ranges of a part, or returns nil if they are unusable. It
 // ignores a last range that a crash has cut off.
-func (f directory) readNotes(name string) *part {
+func (f directory) readMeta(name string) *part {
 	file, _, err := f.open(name)
 	if err != nil {
 		return nil
@@ -128,15 +128,15 @@ func (f directory) readNotes(name string) *part {
 		if !ok || len(p.have) > maxSpans {
 			return p
 		}
-		if p.grown = span == grownMark; !p.grown {
+		if p.sequential = span == sequentialMark; !p.sequential {
 			p.have = filemq.AddSpan(p.have, span)
 		}
 	}
 }
 
-// grownMark, in place of a span, means that the file was written sequentially from its start. A
+// sequentialMark, in place of a span, means that the file was written sequentially from its start. A
 // later span supersedes it.
-var grownMark = filemq.Span{}
+var sequentialMark = filemq.Span{}
 
 func appendSpan(b []byte, s filemq.Span) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(b, uint64(s.Start)), uint64(s.End))
@@ -146,6 +146,6 @@ func parseSpan(b []byte, size int64) (filemq.Span, bool) {
 	in := input{b: b}
 	start, end := in.uvarint(), in.uvarint()
 	span := filemq.Span{Start: int64(start), End: int64(end)}
-	ok := !in.bad && len(in.b) == 0 && (start < end && end <= uint64(size) || span == grownMark)
+	ok := !in.bad && len(in.b) == 0 && (start < end && end <= uint64(size) || span == sequentialMark)
 	return span, ok
 }

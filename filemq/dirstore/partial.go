@@ -16,11 +16,11 @@ import (
 
 // partial is an incomplete file that is being written. It implements filemq.Partial.
 type partial struct {
-	s       *Store
-	data    string   // name of the data file
-	newDirs []string // directories that were created for its path
-	resumes bool     // a later Create or Resume can resume it
-	file    *os.File
+	s         *Store
+	data      string   // name of the data file
+	newDirs   []string // directories that were created for its path
+	resumable bool     // a later Create or Resume can resume it
+	file      *os.File
 
 	mu    sync.Mutex
 	part  *part         // guarded by mu
@@ -59,7 +59,7 @@ func (p *partial) WriteAt(b []byte, off int64) (int, error) {
 	if err := p.s.checkEnd(end); err != nil {
 		return 0, wrap(want.Path, err)
 	}
-	if err := p.before(off); err != nil {
+	if err := p.beforeWrite(off); err != nil {
 		return 0, wrap(want.Path, err)
 	}
 	n, err := p.hash.write(b, off, func() (int, error) { return p.file.WriteAt(b, off) })
@@ -131,10 +131,10 @@ func (p *partial) Close() error {
 
 // keep closes the files, so that a later Create can resume the part.
 func (p *partial) keep() error {
-	if !p.resumes || len(p.have) == 0 {
+	if !p.resumable || len(p.have) == 0 {
 		return p.discard()
 	}
-	err := errors.Join(p.note(), p.file.Close())
+	err := errors.Join(p.saveMeta(), p.file.Close())
 	p.s.mu.Lock()
 	defer p.s.mu.Unlock()
 	p.part.have, p.part.writer = p.have, nil
@@ -172,7 +172,7 @@ func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, er
 	if err != nil {
 		return filemq.Entry{}, errors.Join(wrap(is.Path, err), p.keep())
 	}
-	if err := p.s.settleNames(entry.Path, p.newDirs); err != nil {
+	if err := p.s.syncParentDirs(entry.Path, p.newDirs); err != nil {
 		return entry, fmt.Errorf("dirstore: %q was stored, but may not survive a crash: %w", entry.Path, err)
 	}
 	return entry, nil

@@ -14,8 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
-// still returns the configuration of a store that scans its directory only once.
-func still(dir string) Config {
+// scanOnceConfig returns the configuration of a store that scans its directory only once.
+func scanOnceConfig(dir string) Config {
 	return Config{Dir: dir, Quiet: time.Hour, Scan: time.Hour, NoWatch: true}
 }
 
@@ -53,7 +53,7 @@ func own(t *testing.T, dir string) (names []string) {
 }
 
 func TestPartsLeaveNothingBehind(t *testing.T) {
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	s := open(t, cfg)
 	big := []byte(strings.Repeat("0123456789abcdef", 1<<16)) // large enough to record ranges
 	for i, end := range []func(p filemq.Partial) error{
@@ -111,7 +111,7 @@ func onlyPart(t *testing.T, cfg Config) []filemq.Span {
 
 func TestDamagedPartialFilesAreReopened(t *testing.T) {
 	const piece = 256 << 10
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	data := []byte(strings.Repeat("x", 3*piece))
 	parts := filepath.Join(cfg.Dir, filepath.FromSlash(partDirName))
 	begin := func(name string) (string, string) {
@@ -171,7 +171,7 @@ func TestDamagedPartialFilesAreReopened(t *testing.T) {
 }
 
 func TestResumedPartialFileRecordsItsProgress(t *testing.T) {
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	data := []byte(strings.Repeat("0123456789", 100))
 	for i := range 10 { // write a hundred bytes each time
 		s := open(t, cfg)
@@ -210,7 +210,7 @@ func TestPartialFileRangesAreExactAfterAKill(t *testing.T) {
 		{"the end first", []int{9, 0, 1}, []filemq.Span{{Start: 0, End: 2 * piece}, {Start: 9 * piece, End: 10 * piece}}},
 	} {
 		for _, once := range []bool{true, false} {
-			cfg := still(t.TempDir())
+			cfg := scanOnceConfig(t.TempDir())
 			var p filemq.Partial
 			var s *Store
 			for _, i := range c.pieces {
@@ -224,7 +224,7 @@ func TestPartialFileRangesAreExactAfterAKill(t *testing.T) {
 				if _, err = p.WriteAt(data[i*piece:(i+1)*piece], int64(i*piece)); err != nil {
 					t.Fatal(err)
 				}
-				cfg = still(t.TempDir()) // as after a kill
+				cfg = scanOnceConfig(t.TempDir()) // as after a kill
 				if err := os.CopyFS(cfg.Dir, os.DirFS(s.cfg.Dir)); err != nil {
 					t.Fatal(err)
 				}
@@ -237,7 +237,7 @@ func TestPartialFileRangesAreExactAfterAKill(t *testing.T) {
 }
 
 func TestPartialFileCountIsLimited(t *testing.T) {
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	cfg.Partials = 3
 	s := open(t, cfg)
 	for _, name := range []string{"a", "b", "c", "d", "e"} {
@@ -259,7 +259,7 @@ func TestPartialFileCountIsLimited(t *testing.T) {
 }
 
 func TestTwoStoresCannotShareADirectory(t *testing.T) {
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	s := open(t, cfg)
 	if other, err := Open(cfg); !errors.Is(err, filemq.ErrBusy) || !strings.Contains(err.Error(), ": it is in use") {
 		t.Errorf("%v, %v", other, err)
@@ -280,7 +280,7 @@ func TestTwoStoresCannotShareADirectory(t *testing.T) {
 }
 
 func TestClosedStoreReturnsErrors(t *testing.T) {
-	s := open(t, still(t.TempDir()))
+	s := open(t, scanOnceConfig(t.TempDir()))
 	st, err := s.Snapshot(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -311,7 +311,7 @@ func TestClosedStoreReturnsErrors(t *testing.T) {
 }
 
 func TestNameConflictsDuringADownload(t *testing.T) {
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	s := open(t, cfg)
 	elsewhere := filepath.Join(t.TempDir(), "elsewhere")
 	for name, put := range map[string]func(string) error{

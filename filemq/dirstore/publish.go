@@ -78,7 +78,7 @@ func (l *scanner) awaitOldSpellings() {
 // waiting reports whether any file is about to be published in its current state. It logs a warning
 // for files that keep changing.
 func (l *scanner) waiting(now time.Time) (soon bool) {
-	settleTimeout := maxUnquiet
+	settleTimeout := maxUnstableTime
 	if l.s.cfg.Snapshot > 0 { // such a file is published anyway
 		settleTimeout = min(settleTimeout, 2*max(l.s.cfg.Quiet, DefaultQuiet))
 	}
@@ -89,7 +89,7 @@ func (l *scanner) waiting(now time.Time) (soon bool) {
 		case w.at == missing || !w.due.After(now) || now.Sub(w.since) < settleTimeout:
 			soon = true
 		case l.s.cfg.Snapshot == 0:
-			l.logTrouble(name, "file will not be published until it stops changing", errKeepsChanging)
+			l.logProblem(name, "file will not be published until it stops changing", errKeepsChanging)
 		}
 	}
 	return soon
@@ -131,7 +131,7 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 		delete(l.pending, name)
 	case (r == nil || r.entry.Deleted) && l.s.index.count() >= l.s.cfg.Files:
 		delete(l.pending, name)
-		l.logTrouble(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files is reached", filemq.ErrFull, l.s.cfg.Files))
+		l.logProblem(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files is reached", filemq.ErrFull, l.s.cfg.Files))
 	default:
 		l.read(ctx, name, at, r)
 	}
@@ -151,10 +151,10 @@ func (l *scanner) readSnapshot(ctx context.Context, name string, at fileState, r
 		return
 	}
 	if err == nil {
-		delete(l.lastTrouble, name)
+		delete(l.lastProblem, name)
 		l.replace(name, r, next)
 	} else {
-		l.logTrouble(name, "file cannot be read", err)
+		l.logProblem(name, "file cannot be read", err)
 	}
 	now := time.Now()
 	pause := scanPauseFactor * now.Sub(begin) // so that a large file is not read all the time
@@ -165,17 +165,17 @@ func (l *scanner) readSnapshot(ctx context.Context, name string, at fileState, r
 func (l *scanner) read(ctx context.Context, name string, at fileState, r *record) {
 	now := time.Now()
 	next := &record{entry: filemq.Entry{Path: name, ModTime: time.Unix(0, at.stamp.mtime)}, at: at, exact: at.stamp.isFinal(now)}
-	err := l.digestPublicly(ctx, next, r)
+	err := l.digestAndAnnounce(ctx, next, r)
 	switch {
 	case ctx.Err() != nil:
 	case errors.Is(err, errFileChanged):
 		l.postpone(name, pendingFile{at: at, due: l.quietAt(at, time.Now())}, time.Now())
 	case err != nil:
 		delete(l.pending, name)
-		l.logTrouble(name, "file cannot be read", err)
+		l.logProblem(name, "file cannot be read", err)
 	default:
 		delete(l.pending, name)
-		delete(l.lastTrouble, name)
+		delete(l.lastProblem, name)
 		l.replace(name, r, next)
 		if !next.exact {
 			l.postpone(name, pendingFile{at: at, due: at.stamp.finalAt()}, time.Now())
@@ -183,16 +183,16 @@ func (l *scanner) read(ctx context.Context, name string, at fileState, r *record
 	}
 }
 
-// digestPublicly is like digest, but calls Config.Reading for a new large file. r is the previously
+// digestAndAnnounce is like digest, but calls Config.Reading for a new large file. r is the previously
 // published record.
-func (l *scanner) digestPublicly(ctx context.Context, next, r *record) error {
+func (l *scanner) digestAndAnnounce(ctx context.Context, next, r *record) error {
 	if l.s.cfg.Reading == nil || next.at.stamp.size < ReadingFrom || r != nil && r.at == next.at {
 		return l.digest(ctx, next, nil)
 	}
 	is := next.entry
 	is.Size = next.at.stamp.size
 	now := &readingFile{record: record{entry: is, at: next.at}}
-	if fewCPUs && is.Size >= sharedFrom {
+	if fewCPUs && is.Size >= minSharedRead {
 		now.shared = newSharedRead(is.Size)
 	}
 	l.s.reading.Store(now)

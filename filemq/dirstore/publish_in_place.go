@@ -75,8 +75,8 @@ func (s *Store) linkOf(name string) string {
 	return s.direct[name]
 }
 
-// elsewhere returns the names of files that are not in the directory.
-func (s *Store) elsewhere() []string {
+// linkedNames returns the names of files that are not in the directory.
+func (s *Store) linkedNames() []string {
 	s.mu.Lock()
 	names := slices.Collect(maps.Keys(s.direct))
 	s.mu.Unlock()
@@ -86,7 +86,7 @@ func (s *Store) elsewhere() []string {
 	return names
 }
 
-// mayHaveLinks reports whether elsewhere can return names. Otherwise, the scanner sleeps from
+// mayHaveLinks reports whether linkedNames can return names. Otherwise, the scanner sleeps from
 // one scan to the next.
 func (s *Store) mayHaveLinks() bool {
 	s.mu.Lock()

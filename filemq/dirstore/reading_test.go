@@ -58,7 +58,7 @@ func TestALargeFileCanBeReadBeforeItIsPublished(t *testing.T) {
 // Resume continues a part if a digest is missing on either side, even after a restart, and Create
 // does not.
 func TestResumeNeedsNoDigest(t *testing.T) {
-	cfg := still(t.TempDir())
+	cfg := scanOnceConfig(t.TempDir())
 	data := bytes.Repeat([]byte("0123456789abcdef"), 1<<16)
 	known := announced("f", data)
 	unknown := known

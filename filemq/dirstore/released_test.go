@@ -54,7 +54,7 @@ func TestReleasedPartialFileResumes(t *testing.T) {
 	}
 	data := []byte(strings.Repeat("0123456789", 10))
 	want := filemq.Entry{Path: "digits", Size: 100, SHA256: sha256.Sum256(data)}
-	p, err := open(t, still(dir)).Create(t.Context(), want)
+	p, err := open(t, scanOnceConfig(dir)).Create(t.Context(), want)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -65,7 +65,7 @@ func (l *scanner) pauseAfter(took time.Duration) time.Duration {
 		return pause
 	}
 	if err := l.watch.complete(); err != nil {
-		l.logTrouble(".", "cannot watch the whole directory, so it is scanned periodically", err)
+		l.logProblem(".", "cannot watch the whole directory, so it is scanned periodically", err)
 		return pause
 	}
 	usual := watchedScanFactor * l.s.cfg.Scan
@@ -93,21 +93,21 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 			case e.Name() == ownDir || !l.s.cfg.AllNames && hidden(e.Name()) || ctx.Err() != nil:
 			case e.IsDir():
 				if err := l.s.rules.check(name); err != nil {
-					l.logTrouble(name, "directory cannot be published", err)
+					l.logProblem(name, "directory cannot be published", err)
 					return
 				}
 				todo = append(todo, name)
 			case e.Type().IsRegular():
 				l.entry(name, e, visit)
 			case l.s.cfg.Snapshot > 0:
-				l.logTrouble(name, "file skipped", errNotRegular)
+				l.logProblem(name, "file skipped", errNotRegular)
 			}
 		})
 		if err != nil {
 			blind[dir] = true
 		}
 		if wasRemoved := dir != "." && errors.Is(err, fs.ErrNotExist); err != nil && !wasRemoved {
-			l.logTrouble(dir, "directory cannot be read", err)
+			l.logProblem(dir, "directory cannot be read", err)
 		}
 		if l.watch != nil {
 			l.watch.setCost(dir, n)
@@ -120,7 +120,7 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 func (l *scanner) entry(name string, e fs.DirEntry, visit func(name string, at fileState)) {
 	file, isLink := l.s.rules.published(name)
 	if err := l.s.rules.check(file); err != nil {
-		l.logTrouble(name, "file cannot be published", err)
+		l.logProblem(name, "file cannot be published", err)
 		return
 	}
 	if isLink {

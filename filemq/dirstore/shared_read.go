@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	// sharedFrom is the minimum size, in bytes, of a file that uses a sharedRead. A smaller file is
+	// minSharedRead is the minimum size, in bytes, of a file that uses a sharedRead. A smaller file is
 	// hashed before sharing could help.
-	sharedFrom = 128 << 20
+	minSharedRead = 128 << 20
 	// sharedPeriod is how long a sharedRead waits for sharedBytes to be sent. A slower network
 	// leaves enough CPU time to read the file twice, and other receivers are waiting for the
 	// digest.

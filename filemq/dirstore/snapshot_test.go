@@ -86,16 +86,16 @@ func TestAGrowingFileIsPublishedAsSnapshots(t *testing.T) {
 
 // Without Snapshot, Settle does not wait for a file that is never quiet.
 func TestSettleSkipsFilesThatKeepChanging(t *testing.T) {
-	l := &scanner{s: &Store{index: newIndex(1)}, log: Config{}.withDefaults().Logger, lastTrouble: map[string]string{}}
+	l := &scanner{s: &Store{index: newIndex(1)}, log: Config{}.withDefaults().Logger, lastProblem: map[string]string{}}
 	now := time.Unix(1000, 0)
 	w := pendingFile{at: fileState{stamp: stamp{size: 1}}, due: now.Add(time.Second), since: now.Add(-time.Second)}
 	l.pending = map[string]pendingFile{"log": w}
 	if !l.waiting(now) {
 		t.Error("a file that changed a second ago is not waited for")
 	}
-	w.since = now.Add(-maxUnquiet)
+	w.since = now.Add(-maxUnstableTime)
 	l.pending["log"] = w
-	if l.waiting(now) || l.lastTrouble["log"] == "" {
+	if l.waiting(now) || l.lastProblem["log"] == "" {
 		t.Error("a file that has changed all the time is waited for, or not named")
 	}
 	l.s.index.put(&record{entry: filemq.Entry{Path: "log"}, at: w.at})

@@ -33,8 +33,8 @@ func (s stamp) continues(t stamp) bool { return s.inode == t.inode && s.size >= 
 
 // Timestamp granularity: two writes within this time may produce the same timestamps.
 const (
-	fineGrain   = 20 * time.Millisecond // a tick of the kernel is at most 10 ms
-	coarseGrain = 2 * time.Second       // on FAT
+	fineGranularity   = 20 * time.Millisecond // a tick of the kernel is at most 10 ms
+	coarseGranularity = 2 * time.Second       // on FAT
 )
 
 // isFinal reports whether a digest computed at now stays valid as long as the stamp is unchanged,
@@ -44,9 +44,9 @@ func (s stamp) isFinal(now time.Time) bool { return !now.Before(s.finalAt()) }
 
 // finalAt returns when a digest becomes final.
 func (s stamp) finalAt() time.Time {
-	grain := fineGrain
+	grain := fineGranularity
 	if last := s.lastChange(); last.Nanosecond() == 0 {
-		grain = coarseGrain
+		grain = coarseGranularity
 	}
 	return s.lastChange().Add(grain)
 }

@@ -309,12 +309,12 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 		delete(s.caseExact, dir)
 	}
 	s.checkSoon(name) // the file may have hidden a link
-	return s.settleDeletion(name)
+	return s.syncDeletion(name)
 }
 
-// settleDeletion flushes the nearest remaining parent directory of a deleted file, so that the
+// syncDeletion flushes the nearest remaining parent directory of a deleted file, so that the
 // deletion survives a crash.
-func (s *Store) settleDeletion(name string) error {
+func (s *Store) syncDeletion(name string) error {
 	for dir := path.Dir(name); ; dir = path.Dir(dir) {
 		if dir != "." && !s.files.isDirectory(dir) {
 			continue

@@ -33,11 +33,11 @@ func maxCost() int {
 // watch collects change notifications for a directory tree. They are only hints about what to check
 // again. complete reports whether the whole tree is being watched.
 type watch struct {
-	dir   string // the path for the system
-	rules nameRules
-	from  *fsnotify.Watcher
-	wake  chan struct{} // holds one token: there are changes
-	done  chan struct{} // closed when the goroutine has ended
+	dir     string // the path for the system
+	rules   nameRules
+	watcher *fsnotify.Watcher
+	wake    chan struct{} // holds one token: there are changes
+	done    chan struct{} // closed when the goroutine has ended
 
 	mu          sync.Mutex
 	changes     changes        // guarded by mu
@@ -66,7 +66,7 @@ func newWatch(dir string, rules nameRules) (*watch, error) {
 		return nil, nameLimit(err)
 	}
 	w := &watch{
-		dir: dir, rules: rules, from: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
+		dir: dir, rules: rules, watcher: from, wake: make(chan struct{}, 1), done: make(chan struct{}),
 		changes: noChanges(), directories: map[string]int{},
 	}
 	go func() {
@@ -78,7 +78,7 @@ func newWatch(dir string, rules nameRules) (*watch, error) {
 
 // close ends the goroutine and waits for it.
 func (w *watch) close() error {
-	err := w.from.Close()
+	err := w.watcher.Close()
 	<-w.done
 	return err
 }
@@ -187,7 +187,7 @@ func (w *watch) add(name string) {
 	}
 	err := errTooMany
 	if !full {
-		err = w.from.Add(filepath.Join(w.dir, filepath.FromSlash(name)))
+		err = w.watcher.Add(filepath.Join(w.dir, filepath.FromSlash(name)))
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -217,7 +217,7 @@ func (w *watch) setCost(name string, entries int) {
 	}
 	w.mu.Unlock()
 	if full {
-		_ = w.from.Remove(filepath.Join(w.dir, filepath.FromSlash(name))) // it may be gone
+		_ = w.watcher.Remove(filepath.Join(w.dir, filepath.FromSlash(name))) // it may be gone
 	}
 }
 

@@ -50,7 +50,7 @@ func (c *Client) tickServer(now mono.Time, busy bool, fx *Effects) {
 			s.lastHeard = now
 		}
 		if now >= s.lastHeard.Add(silentIntervals*c.cfg.Interval) {
-			c.hangUp(now, "silent", fx)
+			c.disconnect(now, "silent", fx)
 			return
 		}
 		if s.state == open && now >= s.sent.Add(c.cfg.Interval) {
@@ -90,8 +90,8 @@ func (c *Client) lost(now mono.Time, in *Lost, fx *Effects) {
 	c.connLost(now, in.Why, fx)
 }
 
-// hangUp closes the connection.
-func (c *Client) hangUp(now mono.Time, why string, fx *Effects) {
+// disconnect closes the connection.
+func (c *Client) disconnect(now mono.Time, why string, fx *Effects) {
 	fx.Closes = append(fx.Closes, Close{Link: c.server.link, Reason: why})
 	c.connLost(now, why, fx)
 }
@@ -163,15 +163,15 @@ func (c *Client) handleMessage(now mono.Time, m *wire.Msg, fx *Effects) {
 	case wire.SRSLY:
 		fx.Events = append(fx.Events, Event{Kind: Refused, Link: s.link, Reason: m.Reason})
 		s.backoff = refusedBackoff
-		c.hangUp(now, "refused", fx)
+		c.disconnect(now, "refused", fx)
 	case wire.RTFM:
 		// The server has forgotten this client, for example after a restart.
-		c.hangUp(now, strings.TrimSuffix("the server does not know this client: "+m.Reason, ": "), fx)
+		c.disconnect(now, strings.TrimSuffix("the server does not know this client: "+m.Reason, ": "), fx)
 	case wire.HUGZ:
 		// RFC 35 allows servers to send HUGZ too. C servers never do.
 		c.send(now, wire.Msg{Kind: wire.HUGZOK}, fx)
 	case wire.KTHXBAI:
-		c.hangUp(now, "goodbye", fx)
+		c.disconnect(now, "goodbye", fx)
 	case wire.HUGZOK:
 	default:
 		fx.note("ignored a message that only clients may send", m.Kind.String())

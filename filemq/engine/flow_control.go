@@ -24,12 +24,12 @@ type flowControl struct {
 	noms     uint64
 
 	grantedAt   mono.Time // when credit was granted to a server that had too little; mono.Never if it had enough
-	slowAnswers int       // number of consecutive slow answers to that; -1 after a fast one
+	slowAnswers int       // consecutive slow responses to such grants; -1 after a fast one
 
 	askedAt   mono.Time     // when OHAI or the last ICANHAZ was sent
 	rtt       time.Duration // the shortest round-trip time of those requests
 	roundAt   mono.Time     // start of the current throughput measurement
-	roundFrom int64         // received at that time
+	roundFrom int64         // value of received at roundAt
 }
 
 const (
@@ -42,24 +42,24 @@ const (
 	// whenever the server waits for credit, up to slowWindow bytes.
 	slowAnswer = 2 * time.Millisecond
 	slowWindow = 16 << 20
-	// With a round-trip time of at least farRTT, the window covers the data of farRounds round
+	// With a round-trip time of at least highRTT, the window covers the data of highRTTRounds round
 	// trips.
-	farRTT    = 10 * time.Millisecond
-	farRounds = 4
+	highRTT       = 10 * time.Millisecond
+	highRTTRounds = 4
 )
 
 func newFlowControl(window int) flowControl {
 	return flowControl{window: int64(window), granted: int64(window), grantedAt: mono.Never}
 }
 
-// leastCredit returns the credit that a server waits for before it sends, because small
+// creditThreshold returns the credit that a server waits for before it sends, because small
 // chunks cost as much as large ones.
-func leastCredit(window int64) int64 { return max(window/4, 1) }
+func creditThreshold(window int64) int64 { return max(window/4, 1) }
 
 // arrived counts bytes of content.
 func (p *flowControl) arrived(now mono.Time, n int) {
 	p.received += int64(n)
-	p.followRate(now)
+	p.adaptWindow(now)
 	if p.grantedAt == mono.Never || n == 0 {
 		return
 	}
@@ -75,14 +75,14 @@ func (p *flowControl) arrived(now mono.Time, n int) {
 	p.grantedAt = mono.Never
 }
 
-// followRate widens the window for a high-latency server, at most once per round trip.
-func (p *flowControl) followRate(now mono.Time) {
+// adaptWindow widens the window for a high-latency server, at most once per round trip.
+func (p *flowControl) adaptWindow(now mono.Time) {
 	elapsed := now.Sub(p.roundAt)
-	if p.rtt < farRTT || elapsed < p.rtt {
+	if p.rtt < highRTT || elapsed < p.rtt {
 		return
 	}
 	perRound := float64(p.received-p.roundFrom) * float64(p.rtt) / float64(elapsed)
-	p.window = max(p.window, int64(min(farRounds*perRound, slowWindow)))
+	p.window = max(p.window, int64(min(highRTTRounds*perRound, slowWindow)))
 	p.roundAt, p.roundFrom = now, p.received
 }
 
@@ -108,7 +108,7 @@ func (c *Client) stored(now mono.Time, left int64, fx *Effects) {
 		return
 	}
 	if due := p.creditDue(left); due > 0 && due >= p.window/2 {
-		if p.granted-p.received < leastCredit(int64(c.cfg.Limits.Window)) {
+		if p.granted-p.received < creditThreshold(int64(c.cfg.Limits.Window)) {
 			p.grantedAt = now
 		}
 		c.sendCredit(now, due, fx)
@@ -130,7 +130,7 @@ func (s *Server) applyCredit(c *client, m *wire.Msg) {
 		return
 	}
 	c.credit = min(uint64(n), s.cfg.Limits.Credit)
-	c.minCredit = leastCredit(int64(c.credit))
+	c.minCredit = creditThreshold(int64(c.credit))
 }
 
 // chunk returns how many of the left bytes of a file to send next, or 0 to wait for more

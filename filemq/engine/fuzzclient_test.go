@@ -18,7 +18,7 @@ func FuzzClient(f *testing.F) {
 		if len(plan) > 4096 {
 			return
 		}
-		w := &wildClient{t: t, open: map[uint64]int64{}, c: NewClient(ClientConfig{Limits: ClientLimits{File: 500}})}
+		w := &fuzzedClient{t: t, open: map[uint64]int64{}, c: NewClient(ClientConfig{Limits: ClientLimits{File: 500}})}
 		w.c.Start(w.now, &w.fx)
 		_ = w.c.Subscribe(w.now, 0, "/a", &w.fx)
 		_ = w.c.Subscribe(w.now, 1, "/b/c", &w.fx)
@@ -35,8 +35,8 @@ func FuzzClient(f *testing.F) {
 	})
 }
 
-// wildClient is a client with a random server and inbox.
-type wildClient struct {
+// fuzzedClient is a client with a random server and inbox.
+type fuzzedClient struct {
 	t       *testing.T
 	c       *Client
 	fx      Effects
@@ -48,7 +48,7 @@ type wildClient struct {
 	greeted bool
 }
 
-func (w *wildClient) input(op, arg byte) Input {
+func (w *fuzzedClient) input(op, arg byte) Input {
 	read := func(m wire.Msg) Input { return &Read{Link: w.link, Msgs: []wire.Msg{m}} }
 	switch op {
 	case 0:
@@ -101,7 +101,7 @@ func (w *wildClient) input(op, arg byte) Input {
 
 // check checks that each file begins before its first write, has no gaps and ends once,
 // that all names are valid, and that OHAI is the first message.
-func (w *wildClient) check() {
+func (w *fuzzedClient) check() {
 	for _, d := range w.fx.Dials {
 		w.link, w.greeted = d.Link, false
 	}
@@ -128,7 +128,7 @@ func (w *wildClient) check() {
 	w.fx.Reset()
 }
 
-func (w *wildClient) checkKeep(k *Keep) {
+func (w *fuzzedClient) checkKeep(k *Keep) {
 	at, ok := w.open[k.Serial]
 	bad := ""
 	switch k.Op {

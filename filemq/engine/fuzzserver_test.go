@@ -20,7 +20,7 @@ func FuzzServer(f *testing.F) {
 		if len(plan) > 4096 {
 			return
 		}
-		w := &wildServer{t: t, lines: map[Link]*wildLine{}, s: NewServer(ServerConfig{Pieces: 7000, PiecesFrom: 200,
+		w := &fuzzedServer{t: t, lines: map[Link]*fuzzedConn{}, s: NewServer(ServerConfig{Pieces: 7000, PiecesFrom: 200,
 			Limits: ServerLimits{Clients: 3, Subscriptions: 3, QueueBytes: 300, CacheEntries: 4, Credit: 1000, Chunk: 50}})}
 		for i := 0; i+1 < len(plan); i += 2 {
 			w.now = w.now.Add(time.Duration(1+plan[i]&7) * time.Second)
@@ -30,18 +30,18 @@ func FuzzServer(f *testing.F) {
 	})
 }
 
-// wildServer is a server with random clients.
-type wildServer struct {
+// fuzzedServer is a server with random clients.
+type fuzzedServer struct {
 	t     *testing.T
 	s     *Server
 	fx    Effects
 	now   mono.Time
 	links Link
-	lines map[Link]*wildLine
+	lines map[Link]*fuzzedConn
 }
 
-// wildLine is the traffic of a connection.
-type wildLine struct {
+// fuzzedConn is the traffic of a connection.
+type fuzzedConn struct {
 	queued  int  // bytes
 	content int  // bytes of CHEEZBURGERs in queued
 	ours    bool // it has sent X-CREDIT
@@ -51,17 +51,17 @@ type wildLine struct {
 	at      uint64
 }
 
-func (w *wildServer) input(op, arg byte) Input {
+func (w *fuzzedServer) input(op, arg byte) Input {
 	link := 1 + Link(arg)%(w.links+1)
 	line := w.lines[link]
 	if line == nil {
-		line = &wildLine{}
+		line = &fuzzedConn{}
 	}
 	path := fmt.Sprintf("/d%d/f%d", arg&1, arg>>1&3)
 	switch op {
 	case 0:
 		w.links++
-		w.lines[w.links] = &wildLine{}
+		w.lines[w.links] = &fuzzedConn{}
 		return &Accepted{Link: w.links}
 	case 1:
 		return &Read{Link: link, Msgs: []wire.Msg{wire.Hello(), {Kind: wire.ICANHAZ, Path: path[:3]}}}
@@ -104,7 +104,7 @@ func (w *wildServer) input(op, arg byte) Input {
 	case 11:
 		return &Read{Link: link, Msgs: []wire.Msg{{Kind: wire.Kind(arg & 15)}}}
 	case 12:
-		return &Read{Link: link, Msgs: []wire.Msg{wildReport(path, arg)}}
+		return &Read{Link: link, Msgs: []wire.Msg{fuzzedReport(path, arg)}}
 	case 13:
 		line.ours = true
 		if c := w.s.client(link); c != nil && c.ready && c.minCredit == 0 && arg > 0 {
@@ -120,8 +120,8 @@ func (w *wildServer) input(op, arg byte) Input {
 	return &Tick{}
 }
 
-// wildReport returns what a client says about a file in pieces.
-func wildReport(path string, arg byte) wire.Msg {
+// fuzzedReport returns what a client says about a file in pieces.
+func fuzzedReport(path string, arg byte) wire.Msg {
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: path}
 	h := heldFile{complete: arg&8 == 8, bytes: int64(arg), sha256: SHA256{arg >> 4}, path: path}
 	if arg&12 == 4 {
@@ -135,7 +135,7 @@ func wildReport(path string, arg byte) wire.Msg {
 // check checks that the server sends no more than was granted, one file after the other,
 // each byte once and in order; that it has one Load at a time and bounded queues; and
 // that it sends nothing that would stop a C client.
-func (w *wildServer) check() {
+func (w *fuzzedServer) check() {
 	for _, l := range w.fx.Loads {
 		line := w.lines[l.Link]
 		if l.N == 0 || line == nil {
@@ -192,7 +192,7 @@ func (w *wildServer) check() {
 	w.fx.Reset()
 }
 
-func (w *wildServer) checkBurger(line *wildLine, m *wire.Msg) {
+func (w *fuzzedServer) checkBurger(line *fuzzedConn, m *wire.Msg) {
 	if uint64(len(m.Chunk)) > line.granted {
 		w.t.Fatalf("%s, with credit for %d", m, line.granted)
 	}

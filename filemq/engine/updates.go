@@ -14,8 +14,8 @@ import (
 // "delta". It is optional: if anything goes wrong, the client replies with X-WHOLE, and the server
 // sends the file itself.
 
-// deltaFrom is the minimum size, in bytes, at which a delta update is worth the extra connections.
-const deltaFrom = 128 << 10
+// minDeltaSize is the minimum size, in bytes, at which a delta update is worth the extra connections.
+const minDeltaSize = 128 << 10
 
 // inPieces reports whether a subscriber downloads a file in pieces. mayDelta means that it probably
 // has another version, and is not still downloading one.
@@ -23,7 +23,7 @@ func (s *Server) inPieces(sub *sub, e *Entry, mayDelta bool) bool {
 	if !sub.pieces || s.cfg.Pieces == 0 {
 		return false
 	}
-	return e.Size >= s.cfg.PiecesFrom || sub.delta && mayDelta && e.Size >= deltaFrom
+	return e.Size >= s.cfg.PiecesFrom || sub.delta && mayDelta && e.Size >= minDeltaSize
 }
 
 // sendWhole handles X-WHOLE: it sends a file that was announced with "delta".
@@ -36,7 +36,7 @@ func (s *Server) sendWhole(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		return // the next version follows
 	}
 	delete(c.inPieces, m.Path)
-	// Retries go before new announcements, so these are at most as many as there are files.
+	// Retries are sent before new announcements, so there is at most one for each file.
 	c.addRetry(retry{at: now, path: m.Path, rev: f.rev})
 	s.sendMore(now, c, fx)
 }

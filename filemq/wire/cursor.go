@@ -18,7 +18,7 @@ func (c *cursor) fail(err error) {
 // bytes returns the next n bytes, without a copy.
 func (c *cursor) bytes(n uint64) []byte {
 	if n > uint64(len(c.b)) {
-		c.fail(errCut)
+		c.fail(errTruncated)
 		return nil
 	}
 	b := c.b[:n:n]

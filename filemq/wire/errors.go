@@ -11,9 +11,9 @@ var ErrMalformed = errors.New("filemq: not a FILEMQ message")
 
 // These errors are allocated once, because peers can cause them at any rate.
 var (
-	errHead    = fmt.Errorf("%w: does not start with AA A3 and an id", ErrMalformed)
-	errUnknown = fmt.Errorf("%w: unknown id", ErrMalformed)
-	errCut     = fmt.Errorf("%w: truncated", ErrMalformed)
-	errLong    = fmt.Errorf("%w: a string or chunk exceeds its limit or the message size", ErrMalformed)
-	errOp      = fmt.Errorf("%w: CHEEZBURGER with an unknown operation", ErrMalformed)
+	errHead      = fmt.Errorf("%w: does not start with AA A3 and an id", ErrMalformed)
+	errUnknown   = fmt.Errorf("%w: unknown id", ErrMalformed)
+	errTruncated = fmt.Errorf("%w: truncated", ErrMalformed)
+	errLong      = fmt.Errorf("%w: a string or chunk exceeds its limit or the message size", ErrMalformed)
+	errOp        = fmt.Errorf("%w: CHEEZBURGER with an unknown operation", ErrMalformed)
 )

@@ -45,7 +45,7 @@ func (e *Engine) Output(now mono.Time, r *Run, piece []byte) {
 		return
 	}
 	r.produced = true
-	r.moved = now
+	r.progressAt = now
 	if len(piece) == 0 {
 		return
 	}
@@ -80,7 +80,7 @@ func (e *Engine) Finish(now mono.Time, r *Run, err error) {
 	}
 	e.stopLingering(r)
 	r.finished = true
-	r.moved = now
+	r.progressAt = now
 	r.err = verdict(err, r.produced)
 	r.endpoint.Time += now.Sub(r.began)
 	e.pump(now, r)
@@ -133,7 +133,7 @@ func (e *Engine) pump(now mono.Time, r *Run) {
 			return
 		}
 		m.Data = r.take(room)
-		r.moved = now
+		r.progressAt = now
 		e.publishAnswer(r, m)
 	}
 	if wasFull && !r.Full() {

@@ -188,7 +188,7 @@ func TestAClosingBridgeKeepsRunsThatMakeProgress(t *testing.T) {
 		e.Output(0, r, []byte(xs(5000)))
 		e.link = false
 		progress(e, r)
-		e.giveUp(second, second-1)
+		e.cancelStalled(second, second-1)
 		wantEqual(t, name+": idle", e.Idle(), false)
 		e.GiveUp(second)
 		wantEqual(t, name+": idle, unanswered", fmt.Sprint(e.Idle(), e.Unanswered()), "true 0")

@@ -30,10 +30,10 @@ type Call struct {
 	number   uint64 // number of the latest attempt
 	id       string // ID of that attempt, and the subject of its answers
 	route    route
-	refusals []string // subjects
+	refusals []string // subjects on which the call was refused
 
-	moved, checked mono.Time
-	checkedUpTo    uint64 // the number of the latest call before the check
+	progressAt, checkedAt mono.Time
+	checkedUpTo           uint64 // the number of the latest call before the check
 
 	credit   int64
 	received int64 // bytes of the answer
@@ -79,7 +79,7 @@ func (e *Engine) Taken(now mono.Time, c *Call, size int) {
 		return
 	}
 	c.credit += int64(size)
-	c.moved = now
+	c.progressAt = now
 	e.fx.Publish = append(e.fx.Publish, newMessage(e.controlSubject(c), "MORE", c.id, strconv.Itoa(size)))
 }
 
@@ -120,7 +120,7 @@ func (e *Engine) attempt(now mono.Time, c *Call) {
 	m.Data = c.Body
 	c.route = to
 	c.credit = Credit
-	c.moved = now
+	c.progressAt = now
 	e.calls[c.number] = c
 	e.fx.Publish = append(e.fx.Publish, m)
 }
@@ -137,15 +137,15 @@ func (e *Engine) answer(now mono.Time, in *imported, c *Call, m *Message) {
 	case verb != "PART" && (m.get(codeHeader) != "" || m.get(errorHeader) != ""):
 		e.end(now, c, nil, failureOf(m))
 	case !c.continues(m):
-		e.lose(now, c, "a chunk of the answer was lost between the sites")
+		e.failInDoubt(now, c, "a chunk of the answer was lost between the sites")
 	case verb != "PART":
 		e.end(now, c, m.Data, nil)
 	case c.credit <= 0:
-		e.lose(now, c, "the other site exceeded its flow control window")
+		e.failInDoubt(now, c, "the other site exceeded its flow control window")
 	case len(m.Data) > 0:
 		c.credit -= int64(len(m.Data))
 		c.received += int64(len(m.Data))
-		c.moved = now
+		c.progressAt = now
 		c.pieces = append(c.pieces, m.Data)
 		e.fx.Wake = append(e.fx.Wake, c.Ref)
 	}
@@ -157,10 +157,10 @@ func (c *Call) continues(m *Message) bool {
 	return m.get(offsetHeader) == "" || err == nil && offset == c.received
 }
 
-// refused offers a call elsewhere.
+// refused retries a refused call on another route.
 func (e *Engine) refused(now mono.Time, c *Call, m *Message) {
 	if c.received > 0 {
-		e.lose(now, c, "the other site rejected the call after it had started to respond")
+		e.failInDoubt(now, c, "the other site rejected the call after it had started to respond")
 		return
 	}
 	if m.noResponders() {
@@ -187,12 +187,12 @@ func failureOf(m *Message) error {
 // server answers if that bridge is gone. This avoids having to guess a timeout.
 func (e *Engine) checkCalls(now mono.Time) {
 	silent := slices.DeleteFunc(e.sortedCalls(), func(c *Call) bool {
-		return !c.route.isDirect() || now.Sub(c.moved) < roundTime
+		return !c.route.isDirect() || now.Sub(c.progressAt) < pollInterval
 	})
-	slices.SortStableFunc(silent, func(a, b *Call) int { return cmp.Compare(a.checked, b.checked) })
+	slices.SortStableFunc(silent, func(a, b *Call) int { return cmp.Compare(a.checkedAt, b.checkedAt) })
 	for _, c := range silent[:min(len(silent), maxChecks)] {
 		c.checkedUpTo = e.count
-		c.checked = now
+		c.checkedAt = now
 		m := newMessage(c.route.subject, "CHECK", c.id)
 		m.Reply = e.replySubject("check", c.service.name, c.number)
 		e.fx.Publish = append(e.fx.Publish, m)
@@ -209,14 +209,14 @@ func (e *Engine) checked(now mono.Time, c *Call, m *Message) {
 	for _, other := range e.sortedCalls() {
 		// Later calls get their own response from the server.
 		if other.route == c.route && other.number <= c.checkedUpTo {
-			e.lose(now, other, "the bridge of the other site is gone")
+			e.failInDoubt(now, other, "the bridge of the other site is gone")
 		}
 	}
 }
 
-// lose fails a call whose answer cannot arrive. One with a key continues at the other site, because
-// its caller may retry it.
-func (e *Engine) lose(now mono.Time, c *Call, why string) {
+// failInDoubt fails a call whose answer cannot arrive. One with a key continues at the other site,
+// because its caller may retry it.
+func (e *Engine) failInDoubt(now mono.Time, c *Call, why string) {
 	if c.Key == "" {
 		e.stop(c)
 	}
@@ -233,7 +233,7 @@ func (e *Engine) stop(c *Call) {
 	}
 }
 
-// controlSubject returns the subject for STOP and MORE. On a direct one, they cannot overtake
+// controlSubject returns the subject for STOP and MORE. On a direct subject, they cannot overtake
 // their call.
 func (e *Engine) controlSubject(c *Call) string {
 	if c.route.isDirect() {

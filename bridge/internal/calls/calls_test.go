@@ -104,7 +104,7 @@ func TestARefusedKeyIsNotTiedToItsSite(t *testing.T) {
 	wantEqual(t, "keys", len(e.keySites.queue), 0)
 }
 
-func TestAllBridgesSendAKeyTheSameWay(t *testing.T) {
+func TestAllBridgesRouteAKeyTheSameWay(t *testing.T) {
 	byName := func(s string) []byte { return []byte(s) }
 	for i := range 8 {
 		key := aKey + strconv.Itoa(i)
@@ -114,8 +114,8 @@ func TestAllBridgesSendAKeyTheSameWay(t *testing.T) {
 			d.Site = id[:1]
 			describe(e, d)
 		}
-		site := keeper(key, []string{"a", "b"}, byName)
-		want := route{"zyre.-.call.print.$" + keeper(key, []string{site + "1", site + "2"}, byName), site}
+		site := rendezvousChoice(key, []string{"a", "b"}, byName)
+		want := route{"zyre.-.call.print.$" + rendezvousChoice(key, []string{site + "1", site + "2"}, byName), site}
 		wantEqual(t, "route", call(e, 0, key).route, want)
 	}
 }
@@ -135,7 +135,8 @@ func TestOnlyRecentlyHeardRemotesAreChosen(t *testing.T) {
 	}
 }
 
-// A bridge that answers questions, and repeatedly does not listen, gets calls on the shared subject.
+// A bridge that answers discovery, but repeatedly has no direct subscription, gets calls on the
+// shared subject.
 func TestMissRoute(t *testing.T) {
 	for _, c := range []struct{ before, after remote }{
 		{remote{direct: "d", round: 9}, remote{direct: "d", round: 9, missed: 9}},
@@ -189,7 +190,7 @@ func TestADeadBridgeEndsOnlyItsEarlierCalls(t *testing.T) {
 	e.Receive(2*second, noResponders("IN.check.print.1"))
 	wantEqual(t, "ended", []bool{first.ended, elsewhere.ended, later.ended}, []bool{true, false, false})
 	wantEqual(t, "a new call", call(e, 2*second, "").err, engine.ErrBusy)
-	e.giveUp(2*second, 0)
+	e.cancelStalled(2*second, 0)
 	wantEqual(t, "ended", []bool{elsewhere.ended, later.ended}, []bool{true, false})
 }
 

@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	roundTime       = 2 * time.Second  // interval between polls for services and calls
+	pollInterval    = 2 * time.Second  // interval between polls for services and calls
 	maxSilentRounds = 3                // rounds after which a silent site is dropped, or a missing service is logged
 	maxChecks       = 16               // calls of each direction that one round asks about
-	drainTime       = 30 * time.Second // idle timeout for calls while the bridge is closing
+	drainTimeout    = 30 * time.Second // idle timeout for calls while the bridge is closing
 
 	// MaxCalls limits the calls of other sites that run here. One site, and one service, may
 	// have half of them.
@@ -94,7 +94,7 @@ type Engine struct {
 	count   uint64 // number of calls in both directions
 	runs    runs
 	calls   map[uint64]*Call
-	stops   []Message // for calls that a broken link has ended here
+	stops   []Message // STOPs to send for calls that failed here because the link broke
 
 	keySites     keys[string] // where the keys of imported services went
 	keyInstances keys[zre.ID] // where the keys of exported services went
@@ -158,7 +158,7 @@ func (e *Engine) Tick(now mono.Time) {
 	e.takeShoutEffects()
 	e.logLosses(now)
 	// A request that is still queued on a busy link is not repeated.
-	if now.Sub(e.lastRound) >= roundTime && (e.answered >= e.lastRound || !e.link) {
+	if now.Sub(e.lastRound) >= pollInterval && (e.answered >= e.lastRound || !e.link) {
 		e.round(now)
 	}
 	for _, x := range e.exports {
@@ -167,8 +167,8 @@ func (e *Engine) Tick(now mono.Time) {
 	for _, in := range e.imports {
 		e.updateImport(in)
 	}
-	if now >= e.closing.Add(drainTime) {
-		e.giveUp(now, now.Add(-drainTime))
+	if now >= e.closing.Add(drainTimeout) {
+		e.cancelStalled(now, now.Add(-drainTimeout))
 	}
 }
 
@@ -215,7 +215,7 @@ func (e *Engine) LinkDown(now mono.Time) {
 		}
 	}
 	for _, c := range e.sortedCalls() {
-		e.lose(now, c, "the connection to the other site was lost")
+		e.failInDoubt(now, c, "the connection to the other site was lost")
 	}
 	for _, in := range e.imports {
 		in.forget()
@@ -294,12 +294,12 @@ func (e *Engine) Idle() bool { return len(e.runs.all)+len(e.calls) == 0 }
 func (e *Engine) Unanswered() int { return e.runs.unanswered }
 
 // GiveUp cancels all calls of a closing bridge, which cannot wait any longer.
-func (e *Engine) GiveUp(now mono.Time) { e.giveUp(now, now) }
+func (e *Engine) GiveUp(now mono.Time) { e.cancelStalled(now, now) }
 
-// giveUp cancels the calls that have made no progress since the given time.
-func (e *Engine) giveUp(now, since mono.Time) {
+// cancelStalled cancels the calls that have made no progress since the given time.
+func (e *Engine) cancelStalled(now, since mono.Time) {
 	for _, r := range e.runs.sorted() {
-		if r.moved > since {
+		if r.progressAt > since {
 			continue
 		}
 		if r.finished && r.err == nil {
@@ -309,8 +309,8 @@ func (e *Engine) giveUp(now, since mono.Time) {
 		e.removeRun(r)
 	}
 	for _, c := range e.sortedCalls() {
-		if c.moved <= since {
-			e.lose(now, c, "the bridge was closed")
+		if c.progressAt <= since {
+			e.failInDoubt(now, c, "the bridge was closed")
 		}
 	}
 }

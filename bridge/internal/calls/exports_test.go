@@ -89,7 +89,7 @@ func TestEndpointsAreLimitedAndDescribedAsFarAsTheyFit(t *testing.T) {
 	wantEqual(t, "answers", e.Effects().Publish, nil)
 }
 
-func TestWhoCountsAsAnInstance(t *testing.T) {
+func TestWhichPeersCountAsInstances(t *testing.T) {
 	barred := zre.ID{1}
 	e := linked(Config{Export: []string{"print"}, MayServe: func(id zre.ID, _ string) bool { return id != barred }})
 	for _, id := range []zre.ID{zoe, barred, ann} {
@@ -107,12 +107,12 @@ func TestWhoCountsAsAnInstance(t *testing.T) {
 	wantEqual(t, "bridges", len(e.mesh.bridges), 0)
 }
 
-func TestKeeperDoesNotDependOnTheOrder(t *testing.T) {
+func TestRendezvousChoiceDoesNotDependOnTheOrder(t *testing.T) {
 	candidates := []string{"a", "b", "c", "d"}
 	name := func(s string) []byte { return []byte(s) }
-	first := keeper(aKey, candidates, name)
+	first := rendezvousChoice(aKey, candidates, name)
 	slices.Reverse(candidates)
-	wantEqual(t, "keeper", keeper(aKey, candidates, name), first)
+	wantEqual(t, "keeper", rendezvousChoice(aKey, candidates, name), first)
 }
 
 // recordingCodec keeps the last description that it has encoded.
@@ -145,7 +145,7 @@ func TestAKeyIsRememberedForItsEndpointFromTheStartOfItsCall(t *testing.T) {
 	for i := range 8 {
 		key := aKey + strconv.Itoa(i)
 		e.Receive(second, message("zyre.-.call.print.color", "", "", keyHeader, key))
-		want := keeper(key, []zre.ID{ann, zoe}, func(id zre.ID) []byte { return id[:] })
+		want := rendezvousChoice(key, []zre.ID{ann, zoe}, func(id zre.ID) []byte { return id[:] })
 		name := keyName{"print.color", key}
 		wantEqual(t, "use", e.keyInstances.latest[name], &keyUse[zre.ID]{name, want, second})
 	}

@@ -19,7 +19,7 @@ type Served struct {
 	Names   []string // full names, sorted
 }
 
-// imported is a service of other sites.
+// imported is a service that other sites offer.
 type imported struct {
 	name           string
 	remotes        []*remote
@@ -27,7 +27,7 @@ type imported struct {
 	asking         bool
 	served         []string
 	changed        bool // The remotes may differ from what is served.
-	running        int  // calls
+	running        int  // number of calls in progress
 	absent         int  // rounds without a remote
 	inOtherCluster bool // It is offered in another cluster.
 	indirect       bool // The server does not allow direct subjects.
@@ -117,8 +117,8 @@ func (e *Engine) updateImport(in *imported) {
 	in.served = names
 }
 
-// described handles a response to a service discovery request.
-func (e *Engine) described(in *imported, m *Message) error {
+// handleDescription handles a response to a service discovery request.
+func (e *Engine) handleDescription(in *imported, m *Message) error {
 	if m.noResponders() || !e.wantsImport(in) {
 		return nil
 	}
@@ -166,7 +166,7 @@ func (e *Engine) newRemote(in *imported, d *Description) *remote {
 		r.subjects[name] = subject
 	}
 	for _, p := range d.Endpoints {
-		if e.ofOtherCluster(p.Subject) {
+		if e.isOtherCluster(p.Subject) {
 			in.inOtherCluster = true
 			continue
 		}
@@ -184,8 +184,8 @@ func (e *Engine) newRemote(in *imported, d *Description) *remote {
 	return r
 }
 
-// ofOtherCluster reports whether a subject is one of the calls of another cluster.
-func (e *Engine) ofOtherCluster(subject string) bool {
+// isOtherCluster reports whether a subject is one of the calls of another cluster.
+func (e *Engine) isOtherCluster(subject string) bool {
 	words := strings.SplitN(subject, ".", 4)
 	ofBridges := len(words) == 4 && words[0] == "zyre" && words[2] == "call"
 	return ofBridges && !strings.HasPrefix(subject, e.prefix)
@@ -209,7 +209,7 @@ func (e *Engine) receiveReply(now mono.Time, rest string, m *Message) error {
 		}
 	case in == nil:
 	case kind == "info":
-		return e.described(in, m)
+		return e.handleDescription(in, m)
 	case kind == "call":
 		e.answer(now, in, e.calls[number], m)
 	case kind == "check" && e.calls[number] != nil:

@@ -66,7 +66,7 @@ func TestAnImportEndsWhenItIsNotWanted(t *testing.T) {
 	wantEqual(t, "offers after Close", e.Effects().Serve, []Served{{Service: "print"}})
 }
 
-func TestOnlyAReportedAbsenceIsReportedAsOver(t *testing.T) {
+func TestRecoveryIsLoggedOnlyAfterALoggedAbsence(t *testing.T) {
 	for absent, notices := range map[int]int{3: 0, 4: 1} {
 		e := importer()
 		e.imports[0].absent = absent
@@ -79,7 +79,7 @@ func TestOnlyAReportedAbsenceIsReportedAsOver(t *testing.T) {
 	}
 }
 
-func TestQuestionsDoNotPileUpInABusyLink(t *testing.T) {
+func TestDiscoveryRequestsDoNotPileUpOnABusyLink(t *testing.T) {
 	e := importer("X")
 	asks := func(now mono.Time) bool {
 		e.Tick(now)

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	keyTime = 10 * time.Minute // as long as an instance remembers a key
+	keyTTL  = 10 * time.Minute // as long as an instance remembers a key
 	maxKeys = 10_000
 )
 
@@ -46,7 +46,7 @@ func (k *keys[Place]) add(now mono.Time, endpoint, key string, place Place) {
 }
 
 func (k *keys[Place]) expire(now mono.Time) {
-	for len(k.queue) > 0 && (len(k.queue) > maxKeys || now.Sub(k.queue[0].at) >= keyTime) {
+	for len(k.queue) > 0 && (len(k.queue) > maxKeys || now.Sub(k.queue[0].at) >= keyTTL) {
 		if oldest := k.queue[0]; k.latest[oldest.name] == oldest {
 			delete(k.latest, oldest.name)
 		}
@@ -55,8 +55,9 @@ func (k *keys[Place]) expire(now mono.Time) {
 	}
 }
 
-// keeper returns the candidate for a key that has no place yet. All bridges choose the same one.
-func keeper[T any](key string, candidates []T, name func(T) []byte) (best T) {
+// rendezvousChoice picks the candidate for a new key by rendezvous hashing, so that all bridges
+// choose the same one.
+func rendezvousChoice[T any](key string, candidates []T, name func(T) []byte) (best T) {
 	var most []byte
 	for _, c := range candidates {
 		sum := sha256.Sum256(append([]byte(key), name(c)...))

@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
-// lossTime is the time between two notices of lost shouts. Losses are summed meanwhile.
-const lossTime = 10 * time.Second
+// lossNoticeInterval is the time between two notices of lost shouts. Losses are summed meanwhile.
+const lossNoticeInterval = 10 * time.Second
 
 // Level is the importance of a notice. The values are those of log/slog.
 type Level int
@@ -60,5 +60,5 @@ func (e *Engine) logLosses(now mono.Time) {
 		e.fx.Notices = append(e.fx.Notices, Notice{Level: Error, Text: "shouts are lost", Args: args, Vital: true})
 	}
 	ls.unlogged = nil
-	ls.due = now.Add(lossTime)
+	ls.due = now.Add(lossNoticeInterval)
 }

@@ -48,7 +48,7 @@ func (e *Engine) choose(c *Call) (route, bool) {
 	}
 	if c.Key != "" {
 		// The same bridge remembers the instance.
-		return keeper(c.Key, remotes, func(r *remote) []byte { return []byte(r.id) }).route(c.Name), true
+		return rendezvousChoice(c.Key, remotes, func(r *remote) []byte { return []byte(r.id) }).route(c.Name), true
 	}
 	return remotes[e.rng.IntN(len(remotes))].route(c.Name), true
 }
@@ -67,7 +67,7 @@ func (e *Engine) siteOfKey(c *Call, remotes []*remote) string {
 	}
 	site, known := e.keySites.find(c.Name, c.Key)
 	if !known {
-		return keeper(c.Key, sites, func(site string) []byte { return []byte(site) })
+		return rendezvousChoice(c.Key, sites, func(site string) []byte { return []byte(site) })
 	}
 	if !slices.Contains(sites, site) {
 		e.notice(Warn, "a retried call is waiting for the site that first received its key", "service", c.Name, "other", site)

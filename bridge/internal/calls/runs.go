@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	plainTimeout = 30 * time.Second // timeout for a NATS client's request that specifies none
-	maxCallTime  = time.Hour
-	maxCredit    = 1 << 40
-	callerTime   = 10 * time.Second // silence after which the bridge checks that a caller exists
+	natsRequestTimeout = 30 * time.Second // timeout for a NATS client's request that specifies none
+	maxCallTime        = time.Hour
+	maxCredit          = 1 << 40
+	callerCheckDelay   = 10 * time.Second // silence after which the bridge checks that a caller exists
 
-	minKey, maxKey = 16, 128 // bytes, as services demand
+	minKey, maxKey = 16, 128 // in bytes, as required by package service
 	maxSiteWord    = 192     // bytes of an encoded name of a site
 )
 
@@ -42,7 +42,7 @@ type Run struct {
 	service  string
 	endpoint *Endpoint
 
-	began, moved, checked mono.Time
+	began, progressAt, checkedAt mono.Time
 
 	credit   int64
 	sent     int64     // bytes of the answer
@@ -53,13 +53,13 @@ type Run struct {
 	err      error     // the result: nil, services.ErrBusy or a *services.Failure
 }
 
-// runs has the calls of other sites.
+// runs tracks the calls received from other sites.
 type runs struct {
 	all        map[uint64]*Run
 	byID       map[string]*Run
 	bySite     map[string]int
 	byService  map[string]int
-	lingering  []*Run // in the order of their linger
+	lingering  []*Run // sorted by Run.linger
 	unanswered int
 }
 
@@ -93,7 +93,7 @@ func (e *Engine) request(now mono.Time, name string, m *Message) error {
 	case verb == "CALL" && e.runs.byID[id] != nil:
 		return fmt.Errorf("header %s: the call %.80q is already running", headHeader, id)
 	}
-	r := &Run{Name: name, Body: m.Data, reply: m.Reply, direct: direct, service: service, began: now, moved: now}
+	r := &Run{Name: name, Body: m.Data, reply: m.Reply, direct: direct, service: service, began: now, progressAt: now}
 	if verb == "CALL" {
 		r.id = id
 	}
@@ -146,7 +146,7 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 func (e *Engine) instanceOfKey(r *Run, instances []zre.ID) zre.ID {
 	id, _ := e.keyInstances.find(r.Name, r.Key)
 	if !slices.Contains(instances, id) {
-		id = keeper(r.Key, instances, func(id zre.ID) []byte { return id[:] })
+		id = rendezvousChoice(r.Key, instances, func(id zre.ID) []byte { return id[:] })
 	}
 	e.keyInstances.add(r.began, r.Name, r.Key, id)
 	return id
@@ -162,7 +162,7 @@ func (r *Run) readHeaders(m *Message) error {
 	case r.id != "":
 		r.Timeout = maxCallTime
 	default:
-		r.Timeout = plainTimeout
+		r.Timeout = natsRequestTimeout
 	}
 	credit, err := m.number(creditHeader)
 	if err != nil {
@@ -200,7 +200,7 @@ func (e *Engine) control(now mono.Time, m *Message) error {
 			return fmt.Errorf("header %s: %.80q is not a number of bytes", headHeader, argument)
 		}
 		r.credit = min(r.credit+min(n, maxCredit), maxCredit)
-		r.moved = now
+		r.progressAt = now
 		e.pump(now, r)
 	}
 	return nil
@@ -216,13 +216,13 @@ func (e *Engine) checkRuns(now mono.Time) {
 		case r.finished && now.Sub(r.began) >= r.Timeout:
 			e.abort(now, r, deadlinePassed())
 			e.removeRun(r)
-		case r.direct && (r.Key == "" || r.finished) && now.Sub(max(r.moved, r.checked)) >= callerTime && e.link:
+		case r.direct && (r.Key == "" || r.finished) && now.Sub(max(r.progressAt, r.checkedAt)) >= callerCheckDelay && e.link:
 			silent = append(silent, r)
 		}
 	}
-	slices.SortStableFunc(silent, func(a, b *Run) int { return cmp.Compare(a.checked, b.checked) })
+	slices.SortStableFunc(silent, func(a, b *Run) int { return cmp.Compare(a.checkedAt, b.checkedAt) })
 	for _, r := range silent[:min(len(silent), maxChecks)] {
-		r.checked = now
+		r.checkedAt = now
 		m := newMessage(r.reply, "CHECK", r.id)
 		m.Reply = e.replySubject("caller", r.service, r.number)
 		e.publishAnswer(r, m)

@@ -44,7 +44,7 @@ func (jsonCodec) Decode(data []byte) (d Description, err error) {
 	return d, err
 }
 
-// script drives one engine. It plays the server as far as PINGs and descriptions go.
+// script drives one engine. It simulates the server's replies to PINGs and discovery requests.
 type script struct {
 	t       *testing.T
 	cfg     Config

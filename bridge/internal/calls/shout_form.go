@@ -52,8 +52,8 @@ func (e *Engine) shoutSize(s *engine.Shout) int {
 
 // tooLarge reports whether the server refuses a shout.
 func (e *Engine) tooLarge(s *engine.Shout) bool {
-	const fixedHeaders = 256 // more bytes than the headers without name and sizes ever have
-	const sizeWord = 12      // more bytes than the size of a frame ever has
+	const fixedHeaders = 256 // upper limit on the size of the headers, excluding name and sizes
+	const sizeWord = 12      // upper limit on the length of an encoded frame size
 	bound := fixedHeaders + 3*len(s.Name)
 	for _, f := range s.Frames {
 		bound += len(f) + sizeWord

@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/bridge/engine"
 )
 
-// Questions and reports about many runs fit into a small max_payload.
-func TestCatchingUpFitsTheServer(t *testing.T) {
+// Requests and reports about many runs fit into a small max_payload.
+func TestCatchUpMessagesFitMaxPayload(t *testing.T) {
 	e := New(0, Config{Site: "here"})
 	e.Limit(1000)
 	ask := engine.Ask{Have: map[string]uint64{}}

@@ -92,7 +92,7 @@ func (e *Engine) Whispered(now mono.Time, peer zre.ID, data []byte) {
 	}
 }
 
-// receiveShouts handles a message whose subject has the given kind, and the rest behind it.
+// receiveShouts handles a message whose subject has the given kind, followed by rest.
 func (e *Engine) receiveShouts(now mono.Time, kind, rest string, m *Message) error {
 	if e.left {
 		return nil
@@ -135,7 +135,7 @@ func (e *Engine) receiveAsk(now mono.Time, word string, m *Message) error {
 	return nil
 }
 
-// takeShoutEffects adds the effects of the engine of shouts to those of this one.
+// takeShoutEffects adds the effects of the shout engine to those of this engine.
 func (e *Engine) takeShoutEffects() {
 	fx := e.shouts.Effects()
 	if fx.Subscribe {

@@ -46,7 +46,7 @@ func TestMalformedFormsAreRejected(t *testing.T) {
 	wantEqual(t, "notices of a bad site", len(e.Effects().Notices), 1)
 }
 
-func TestQuestionsAndReportsUseAllTheRoom(t *testing.T) {
+func TestRequestsAndReportsFillTheMaxPayload(t *testing.T) {
 	e := linked(Config{})
 	ask := engine.Ask{Have: map[string]uint64{"d": 4, "b": 2, "a": 1, "c": 3}}
 	m := e.askMessage(&ask)

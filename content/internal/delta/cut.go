@@ -16,7 +16,7 @@ import (
 	"github.com/restic/chunker"
 )
 
-// Both ends must find the same boundaries, so these constants and leastChunk are part of the
+// Both ends must find the same boundaries, so these constants and minChunkLog2 are part of the
 // protocol.
 const (
 	// polynomial is the irreducible polynomial for Rabin fingerprints.
@@ -26,8 +26,8 @@ const (
 	// minChunkBits is the base-2 logarithm of the minimum chunk size for any file.
 	minChunkBits  = 9
 	maxChunksBits = 16
-	// spread is the ratio of the maximum chunk size to the minimum.
-	spread = 16
+	// chunkSizeRatio is the ratio of the maximum chunk size to the minimum.
+	chunkSizeRatio = 16
 )
 
 // blockSize is how many bytes are read at a time.
@@ -39,11 +39,11 @@ type Chunk struct {
 	Digest uint64 // the first bytes of its SHA-256
 }
 
-// leastChunk returns the base-2 logarithm of the minimum chunk size for a file of the given size.
+// minChunkLog2 returns the base-2 logarithm of the minimum chunk size for a file of the given size.
 // The average chunk is three times as large. Small chunks make the list long, and large ones make
 // each change expensive, so the chunk size grows with the square root of the file size: on average,
 // it is 1.5 KiB for files of up to 8 MiB, 3 KiB for 16 MiB, and 48 KiB for 1 GiB.
-func leastChunk(size int64) int {
+func minChunkLog2(size int64) int {
 	sizeBits := bits.Len64(uint64(size - 1))
 	return max(minChunkBits, sizeBits/2-2, sizeBits-maxChunksBits)
 }
@@ -51,8 +51,8 @@ func leastChunk(size int64) int {
 // Cut reads r until EOF and returns its chunks, up to MaxChunks. size must be positive, and is the
 // size of the new version even if r is the old one.
 func Cut(ctx context.Context, r io.Reader, size int64) ([]Chunk, error) {
-	least := leastChunk(size)
-	cutter := chunker.NewBase(polynomial, chunker.WithBaseAverageBits(least+1), chunker.WithBaseBoundaries(1<<least, spread<<least))
+	least := minChunkLog2(size)
+	cutter := chunker.NewBase(polynomial, chunker.WithBaseAverageBits(least+1), chunker.WithBaseBoundaries(1<<least, chunkSizeRatio<<least))
 	var chunks []Chunk
 	var filled int
 	sum := sha256.New()

@@ -65,7 +65,7 @@ func TestMatchesSurviveEdits(t *testing.T) {
 func TestChunkCountIsLimited(t *testing.T) {
 	for size := int64(1); size <= 1<<38; size *= 2 {
 		for _, size := range []int64{size, size + 1} {
-			if least := int64(1) << leastChunk(size); size > least*MaxChunks {
+			if least := int64(1) << minChunkLog2(size); size > least*MaxChunks {
 				t.Errorf("%d bytes may have chunks of %d", size, least)
 			}
 		}

@@ -34,7 +34,7 @@ func TestChunkSizesGrowWithTheFile(t *testing.T) {
 	for size, want := range map[int64]int{
 		1: 9, 1 << 23: 9, 1<<23 + 1: 10, 1 << 25: 10, 1<<25 + 1: 11, 1 << 27: 11, 1<<27 + 1: 12, 1<<28 + 1: 13, 1 << 38: 22,
 	} {
-		if got := leastChunk(size); got != want {
+		if got := minChunkLog2(size); got != want {
 			t.Errorf("%d bytes: chunks of 2^%d, want 2^%d", size, got, want)
 		}
 	}

@@ -25,7 +25,7 @@ func AppendChunks(dst []byte, chunks []Chunk) []byte {
 // ParseChunks parses the chunk list of a file with the given size. The chunks must cover the file
 // exactly.
 func ParseChunks(b []byte, size int64) ([]Chunk, error) {
-	largest := uint64(spread) << leastChunk(size)
+	largest := uint64(chunkSizeRatio) << minChunkLog2(size)
 	var chunks []Chunk
 	for len(b) > 0 {
 		n, used := binary.Uvarint(b)

@@ -59,6 +59,9 @@ func (f *MeshFlags) completeFlags(cmd *cobra.Command) {
 // pathArgument matches the usage of commands with an argument that is a path.
 var pathArgument = regexp.MustCompile(`FILE|DIR|SRC|PLAN|KEYRING|COMMAND`)
 
+// pathPlaceholders are the names that the help gives to flag values that are paths.
+var pathPlaceholders = []string{"file", "directory", "program", "DIR:ALIAS"}
+
 // completeArguments sets up the completions that do not need the mesh, for cmd and its subcommands. It offers
 // files only where a path is expected.
 func completeArguments(cmd *cobra.Command) {
@@ -78,6 +81,7 @@ func completeOther(cmd *cobra.Command) {
 		words := cobra.NoFileCompletions
 		value, usage := pflag.UnquoteUsage(flag)
 		flag.Usage = strings.ReplaceAll(usage, "\n", " ")
+		_, isPath := flag.Value.(*pathValue)
 		switch {
 		case flag.Name == "log-level":
 			words = cobra.FixedCompletions([]string{"debug", "info", "warn", "error", "off"}, cobra.ShellCompDirectiveNoFileComp)
@@ -89,7 +93,7 @@ func completeOther(cmd *cobra.Command) {
 				}
 				return have, cobra.ShellCompDirectiveNoFileComp
 			}
-		case value == "program", value == "directory", strings.Contains(usage, "file"):
+		case isPath || slices.Contains(pathPlaceholders, value):
 			return
 		}
 		_ = cmd.RegisterFlagCompletionFunc(flag.Name, words) // fails for flags that completeFlags has registered

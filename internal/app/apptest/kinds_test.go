@@ -26,7 +26,7 @@ func TestParseKinds(t *testing.T) {
 			t.Errorf("%q on %d hosts: %s, %v; want %s", c.list, c.hosts, got, err, c.want)
 		}
 	}
-	for list, want := range map[string]string{"flood": all, "": all, "kill,": all, "split": "needs two hosts"} {
+	for list, want := range map[string]string{"flood": all, "": all, "kill,": all, "split": "needs at least two hosts"} {
 		if _, err := ParseKinds(list, 1); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want an error with %q", list, err, want)
 		}

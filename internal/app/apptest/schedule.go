@@ -137,6 +137,9 @@ func randomFault(rng *rand.Rand, kind Kind, hosts int) fault {
 // describe returns the texts for the beginning and for the end of f.
 func (f *fault) describe() (begins, ends string) {
 	names := hostNames(f.Hosts)
+	if len(f.Hosts) > 1 { // Only a plan applies the faults of one host to several.
+		names = "each of " + names
+	}
 	switch f.Kind {
 	case Split:
 		return fmt.Sprintf("split: %s | %s", hostNames(f.Hosts), hostNames(f.Others)), "the split is over"

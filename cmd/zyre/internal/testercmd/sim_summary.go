@@ -96,7 +96,7 @@ func printSimSummary(p *console.Printer, s *simSummary) {
 	s.figures()
 	p.Object(s)
 	r := &s.report
-	p.Linef("%d seeds from %d, %d nodes, %s of virtual time", s.Seeds, s.Seed, r.Nodes, r.Virtual.Round(time.Second))
+	p.Linef("%s from %d, %d nodes, %s of virtual time", console.Count(s.Seeds, "seed"), s.Seed, r.Nodes, r.Virtual.Round(time.Second))
 	p.Linef("  %-12s %s", "faults", formatCounts(r.Faults[:], func(i int) string { return tester.FaultKind(i).String() }))
 	p.Linef("  %-12s %d whispers and %d shouts sent, %d delivered, %d reported lost, %d refused because a queue was full",
 		"messages", r.Whispers, r.Shouts, r.Heard, r.Lost, r.Refused)

@@ -17,7 +17,7 @@ func TestTesterSim(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
 	}
-	for _, want := range []string{"1 seeds from 42, ", "  faults ", " reported lost", "  hash ", "\n0 violations\n"} {
+	for _, want := range []string{"1 seed from 42, ", "  faults ", " reported lost", "  hash ", "\n0 violations\n"} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, stdout)
 		}

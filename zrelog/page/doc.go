@@ -24,28 +24,4 @@
 // The server accepts 256 authenticated connections, and at most 128 from one address. Beyond that,
 // it closes an idle connection or responds with status 503. Unauthenticated connections have a
 // separate limit of 128, and the oldest is closed first, so they cannot lock you out.
-//
-// # Metrics
-//
-// /metrics has these series, with their labels in braces:
-//
-//   - zyre_mesh_nodes{state} counts the nodes, by the state that most of their peers report: ready,
-//     evasive or silent.
-//   - zyre_mesh_group_members{group} counts the nodes in a group.
-//   - zyre_mesh_doubts counts the pairs of nodes in which one node's view of the other differs from
-//     the majority's.
-//   - zyre_log_records_total{event} counts the records stored since the collector started.
-//   - zyre_mesh_store_up is 1 if the database responds.
-//
-// The following series have the labels node and name. They contain each node's own report, which is
-// at most 10 s old:
-//
-//	zyre_mesh_node_peers
-//	zyre_mesh_node_sent_messages_total
-//	zyre_mesh_node_received_messages_total
-//	zyre_mesh_node_queued_messages
-//	zyre_mesh_node_waiting_events
-//	zyre_mesh_node_dropped_records_total
-//	zyre_mesh_node_rtt_median_seconds
-//	zyre_mesh_node_rtt_max_seconds
 package page

@@ -70,33 +70,5 @@
 // been delivered. With --state, an undelivered whisper or file is not a failure, because it is kept
 // for the next run.
 //
-// The plain output has these kinds of lines:
-//
-//	ann: hello                    a message in the current room
-//	ann in TEA: hello             a message in another room
-//	ann whispers: hello           a whisper
-//	2026-03-02 10:32 ann: hello   history, or a result of /search
-//	* bob is here, in CHAT        a notice
-//
-// A continuation line of a message is indented by eight spaces.
-//
-// # JSON output
-//
-// With --json, new messages have the type SHOUT or WHISPER, and earlier room messages have the type
-// HISTORY. Each message is printed once per run, and each batch of history is printed oldest first.
-// Earlier whispers are not printed. A message has these fields:
-//
-//   - "peer", "name" and "group" are the author's node, the author's claimed name, and the room.
-//   - "frames" is an array whose only element is the text. It is empty for an attachment.
-//   - "time" is when the message was sent, by this machine's clock, in RFC 3339 format.
-//   - "guest" has "id" and "host", if a guest sent the message.
-//   - "file" has "name", "size", "sha256", and the "number" for /get. Files that were sent together
-//     also have a "batch" with "id", "count" and a zero-based "index".
-//   - "key", "member" and "roles" are the author's authenticated identity. HISTORY events have at
-//     most "member". Forwarded history, and messages from guests or linked devices, have none of
-//     them.
-//
-// Transfers are reported as file events (see docs/reference/cli.md), plus "guest" and "batch" where
-// they apply. The type is DELIVERED or FAILED for this chat's inbox, SENT for a peer's inbox, and
-// SAVED or NOT_SAVED for /get.
+// docs/reference/cli.md describes the plain and JSON output.
 package chat

@@ -19,7 +19,7 @@ func connectError(servers natsurl.Servers, err error) error {
 	}
 	switch {
 	case errors.Is(err, nats.ErrNoServers):
-		return fmt.Errorf("no NATS server answers at %s: start it, or correct the URL: %w", cmp.Or(servers.Hosts, nats.DefaultURL), err)
+		return fmt.Errorf("cannot reach a NATS server at %s: start it, or correct the URL: %w", cmp.Or(servers.Hosts, nats.DefaultURL), err)
 	case isAuthError(err) && servers.HasUser:
 		return fmt.Errorf("%s rejected the user name or password: %w", server, err)
 	case isAuthError(err):

@@ -68,7 +68,7 @@ func (b *inbox) precheck(ctx context.Context, name string, next filemq.SHA256) e
 func (b *inbox) followRename(want filemq.Entry) error {
 	return hooks.Of(b.Store).FollowRename(want, func(r hooks.Rename) error {
 		if !b.owns(r.Cause) && !b.senders.Missing(r.Cause) {
-			return fmt.Errorf("this file system treats the name as equal to %q: %w", r.Cause, errNameTaken)
+			return fmt.Errorf("this file system does not distinguish the name from %q: %w", r.Cause, errNameTaken)
 		}
 		for old := range r.Files {
 			if err := b.rights.check(old); err != nil {

@@ -64,7 +64,7 @@ type Source interface {
 
 // Content is a file opened for reading. It must be closed.
 type Content interface {
-	// Entry returns the entry of this content. It never changes.
+	// Entry returns the metadata of the file. Every call returns the same value.
 	Entry() Entry
 	// ReadAt returns an error that matches ErrChanged if the store detects that the file has changed
 	// since it was opened. Detection is best effort, so the receiver verifies the digest.

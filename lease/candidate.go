@@ -74,7 +74,7 @@ func join(l *Lease, key candidateKey, voters []zyre.ID) error {
 		candidates.of[key] = c
 	}
 	if !slices.Equal(c.voters, voters) {
-		return fmt.Errorf("lease %q is already open in this node with the voters %v: pass the same list", key.name, c.voters)
+		return fmt.Errorf("lease %q is already open on this node with the voters %v: pass the same list", key.name, c.voters)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

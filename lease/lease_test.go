@@ -127,7 +127,7 @@ func TestVoterFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := lease.Vote(m, "y", path); err == nil || !strings.Contains(err.Error(), "must not run twice") {
+	if _, err := lease.Vote(m, "y", path); err == nil || !strings.Contains(err.Error(), "only one instance of a voter") {
 		t.Errorf("a file in use: %v", err)
 	}
 	if err := v.Close(servicetest.Context(t)); err != nil {

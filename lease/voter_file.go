@@ -61,7 +61,7 @@ func (f *voterFile) takeLock() error {
 	}
 	lock, err := filelock.Beside(f.path)
 	if errors.Is(err, filelock.ErrInUse) {
-		return fmt.Errorf("%w: a voter must not run twice", err)
+		return fmt.Errorf("%w: only one instance of a voter may run at a time", err)
 	}
 	if err != nil {
 		return err

@@ -91,7 +91,7 @@ func TestAVoterDoesNotWriteTheFileOfAnother(t *testing.T) {
 	defer first.close()
 	servicetest.Must(path, os.Remove(path+".lock"))
 	second := servicetest.Must(openVoterFile(path))
-	if _, err := first.save(engine.Kept{Highest: 1}); err == nil || !strings.Contains(err.Error(), "must not run twice") {
+	if _, err := first.save(engine.Kept{Highest: 1}); err == nil || !strings.Contains(err.Error(), "only one instance of a voter") {
 		t.Errorf("save returns %v", err)
 	}
 	servicetest.Must(path, second.close())

@@ -125,7 +125,7 @@ func TestPostInALockedBox(t *testing.T) {
 		if _, err := ann.Post(t.Context(), letters.Letter{To: bob.ID()}); err == nil || !strings.Contains(err.Error(), "locked") {
 			t.Errorf("without one: %v", err)
 		}
-		ann.wantLog("a transaction has taken 5s")
+		ann.wantLog("a transaction has been running for 5s")
 		free()
 		got := bob.takes("inbox")
 		ann.wantState(time.Second, ann.writes(bob, "free"), letters.Done)

@@ -18,7 +18,7 @@ const (
 )
 
 // errPreamble interrupts the handshake of a connection that starts with a preamble.
-var errPreamble = errors.New("link: preamble instead of a greeting")
+var errPreamble = errors.New("link: received a preamble instead of a greeting")
 
 // diverted is the error of open for a connection that has sent a whole preamble, and is still open.
 type diverted []byte

@@ -36,7 +36,7 @@ var (
 	ErrSilent = errors.New("link: peer stopped responding")
 	// ErrUnfinished means that partly received messages exceeded the memory budget Config.Unfinished,
 	// and that this connection's message had been stalled the longest.
-	ErrUnfinished = errors.New("link: too much memory in unfinished messages")
+	ErrUnfinished = errors.New("link: incomplete messages exceed the memory limit")
 	// ErrConfig means that the caller passed an invalid Config.
 	ErrConfig = errors.New("link: bad configuration")
 )

@@ -132,7 +132,7 @@ var (
 	ErrTooLarge = errors.New("zyre: message exceeds the limit")
 	// ErrKey means that a secure node was given an endpoint without a key, or that a node without
 	// security was given one with a key.
-	ErrKey = errors.New("zyre: endpoint and security do not match")
+	ErrKey = errors.New("zyre: the endpoint does not match the security settings")
 	// ErrSlowPeer means that the queue to a peer is full. The driver waits for room and
 	// tries again. The application sees the error if its context ends first.
 	ErrSlowPeer = errors.New("zyre: the queue to the peer is full")

@@ -71,9 +71,9 @@ func checkMembers(members []*peer, frames, bytes int) error {
 func (l messageLimits) check(node string, frames, bytes int) error {
 	switch {
 	case frames > l.frames:
-		return fmt.Errorf("%w: %d frames, Limits.Frames is %d at %s", ErrTooLarge, frames, l.frames, node)
+		return fmt.Errorf("%w: %d frames, but Limits.Frames is %d at %s", ErrTooLarge, frames, l.frames, node)
 	case bytes > l.bytes:
-		return fmt.Errorf("%w: %d bytes, Limits.Message is %d at %s", ErrTooLarge, bytes, l.bytes, node)
+		return fmt.Errorf("%w: %d bytes, but Limits.Message is %d at %s", ErrTooLarge, bytes, l.bytes, node)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func Do[Out any](ctx context.Context, m *Mesh, name string, in any, opts ...Call
 		return out, err
 	}
 	if err := json.Unmarshal(answer, &out); err != nil {
-		return out, fmt.Errorf("answer of %q: expected JSON of type %T: %w", name, out, err)
+		return out, fmt.Errorf("response from %q: expected JSON of type %T: %w", name, out, err)
 	}
 	return out, nil
 }

@@ -28,7 +28,7 @@ var (
 	ErrTooLarge = engine.ErrTooLarge
 	// ErrNotSaved means that a write was applied and is being replicated, but could not be saved to this
 	// member's file. The map keeps trying to save it.
-	ErrNotSaved = errors.New("the change is in the shared map, but was not saved")
+	ErrNotSaved = errors.New("the change was applied to the shared map, but was not saved")
 )
 
 // Limits restrict the size of a map. All members must use the same limits. A zero field selects its

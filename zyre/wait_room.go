@@ -71,7 +71,7 @@ func (n *Node) explainWait(waited bool, err error) error {
 		return err
 	}
 	events, _ := n.events.size()
-	return fmt.Errorf("%w; %d events are waiting to be received here: send and receive in different goroutines", err, events)
+	return fmt.Errorf("%w; %d events are unread on this node: send and receive in different goroutines", err, events)
 }
 
 // roomSignal returns a channel that is closed when a request refused with err is worth

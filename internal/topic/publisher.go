@@ -78,7 +78,7 @@ func (e *Engine[S]) Publish(route *Route[S], m *Message) error {
 
 // ErrTooLarge returns the error for a message that exceeds the limit of the named node.
 func (m *Message) ErrTooLarge(limit int, name string) error {
-	return fmt.Errorf("%w: %d bytes with the topic and header, Limits.Message is %d at %s",
+	return fmt.Errorf("%w: %d bytes including the topic and header, but Limits.Message is %d at %s",
 		node.ErrTooLarge, m.Size(), limit, name)
 }
 

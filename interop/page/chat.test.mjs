@@ -78,7 +78,7 @@ test("two guests and the terminal talk", async () => {
   await shoot(mia, "join");
   await shoot(bob, "join");
   await join(mia, "ANN");
-  await mia.getByText("Somebody else is called ANN").waitFor();
+  await mia.getByText("The name ANN is already taken").waitFor();
   await join(mia, "Mia");
   await sees(mia, "third floor");
   await join(bob, "bob");

@@ -98,7 +98,7 @@ func (v *Voter) CheckEpoch(text string) (uint64, error) {
 		return 0, fmt.Errorf("epoch %q: expected a number from 1 to %d", text, uint64(maxEpoch))
 	}
 	if epoch > v.kept.Highest+maxEpochJump {
-		return 0, fmt.Errorf("epoch %d is more than %d above the highest, %d", epoch, maxEpochJump, v.kept.Highest)
+		return 0, fmt.Errorf("epoch %d is more than %d above the highest known epoch, %d", epoch, maxEpochJump, v.kept.Highest)
 	}
 	return epoch, nil
 }

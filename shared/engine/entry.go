@@ -94,7 +94,7 @@ const (
 // Errors for malformed messages.
 var (
 	errVerb  = errors.New("expected SET or DEL and a key")
-	errStamp = errors.New("expected a stamp of 49 bytes")
+	errStamp = errors.New("expected a timestamp of 49 bytes")
 )
 
 // CheckKey returns an error if a key is invalid.

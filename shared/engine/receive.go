@@ -79,7 +79,7 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 	case e.Stamp.Millis() > lastMillis:
 		return errStamp
 	case len(e.Value) > m.limits.Value && !isStored:
-		return fmt.Errorf("%w: %d bytes, and at most %d are accepted here", ErrTooLarge, len(e.Value), m.limits.Value)
+		return fmt.Errorf("%w: %d bytes exceed this node's limit of %d", ErrTooLarge, len(e.Value), m.limits.Value)
 	case held != nil && held.Stamp.Compare(e.Stamp) >= 0:
 		return nil
 	case !isStored && !m.makeRoom(e, othersLimitFactor):

@@ -32,12 +32,12 @@ func TestRefusals(t *testing.T) {
 		{2, from(5*365*24*time.Hour, "b", 1, false), "43800h0m0s ahead of the clocks of most members"},
 		{2, from(100*365*24*time.Hour, "b", 1, false), " 100 years ahead"},
 		{2, []byte("ZKV1 SET b\nstamp: 4000000000000000-02000000000000000000000000000000\n\nv"), " 2174 years ahead"},
-		{2, from(0, "large", 101, false), "101 bytes, and at most 100"},
+		{2, from(0, "large", 101, false), "101 bytes exceed this node's limit of 100"},
 		{3, from(0, "bound", 1, true), "bound to a member other than its sender"},
 		{2, from(0, "second", 1, false), ""},
 		{2, from(0, "third", 1, false), "is full"},
 		{2, []byte("ZKV1 GET a\nstamp: x\n\n"), "expected SET or DEL"},
-		{2, []byte("ZKV1 SET a\n\nno stamp"), "expected a stamp"},
+		{2, []byte("ZKV1 SET a\n\nno stamp"), "expected a timestamp"},
 	} {
 		err := m.Receive(now, zre.ID{c.peer}, c.data)
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {

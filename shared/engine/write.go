@@ -74,7 +74,7 @@ func (m *Map) delete(now int64, writer zre.ID, key string) error {
 func (m *Map) write(now int64, u update) error {
 	switch {
 	case len(u.value) > m.limits.Value:
-		return fmt.Errorf("%w: %d bytes, and at most %d are accepted", ErrTooLarge, len(u.value), m.limits.Value)
+		return fmt.Errorf("%w: %d bytes exceed the limit of %d", ErrTooLarge, len(u.value), m.limits.Value)
 	case u.ttl < 0 || u.ttl > maxTTL:
 		return fmt.Errorf("ttl %v: %w", u.ttl, errTTL)
 	}

@@ -50,7 +50,7 @@ const (
 	crashTimeout    = time.Second            // until all nodes have detected a crash
 )
 
-var errLateExit = errors.New("the last EXIT was late")
+var errLateExit = errors.New("the last EXIT arrived too late")
 
 // endFunc ends a node.
 type endFunc func(context.Context, *testbed, *host) error

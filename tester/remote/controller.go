@@ -212,7 +212,7 @@ func (c *controller) claimAgents(ctx context.Context) error {
 		case <-late.C:
 			err := fmt.Errorf("%w: found %d of %d agents of team %s within %v", ErrNoAgents, len(team), c.plan.Agents, c.cfg.Team, wait)
 			if isWeak(c.cfg.Token) {
-				err = fmt.Errorf("%w; without a token of at least %d bytes, agents serve loopback only", err, MinToken)
+				err = fmt.Errorf("%w; without a token of at least %d bytes, agents accept connections only on loopback", err, MinToken)
 			}
 			return err
 		case <-ctx.Done():

@@ -72,7 +72,7 @@ func (m *Message) number(name string) (int64, error) {
 	}
 	n, err := strconv.ParseInt(value, 10, 64)
 	if err != nil || n < 0 {
-		return 0, fmt.Errorf("header %s: %.80q is not a number of 0 or more", name, value)
+		return 0, fmt.Errorf("header %s: %.80q is not a non-negative integer", name, value)
 	}
 	return n, nil
 }

@@ -80,11 +80,11 @@ func parseShout(site, group string, m *Message) (s engine.Shout, err error) {
 	}
 	id, ok := strings.CutPrefix(head, "SHOUT ")
 	if !ok {
-		return s, fmt.Errorf("header %s: %.80q is not a shout", headHeader, head)
+		return s, fmt.Errorf("header %s: %.80q does not describe a shout", headHeader, head)
 	}
 	s.Run, s.Number, ok = engine.ParseID(id)
 	if !ok {
-		return s, fmt.Errorf("header %s: %.80q has no run and number", headHeader, head)
+		return s, fmt.Errorf("header %s: %.80q lacks the run ID or sequence number", headHeader, head)
 	}
 	s.Name, err = decodeName("header "+nameHeader, m.get(nameHeader))
 	return s, err
@@ -105,7 +105,7 @@ func parseFrames(m *Message) (frames [][]byte, err error) {
 		rest = rest[n:]
 	}
 	if len(rest) > 0 {
-		return nil, fmt.Errorf("header %s: %d bytes of the payload belong to no frame", framesHeader, len(rest))
+		return nil, fmt.Errorf("header %s: %d bytes of the payload are not part of any frame", framesHeader, len(rest))
 	}
 	return frames, nil
 }
@@ -142,7 +142,7 @@ func parseAsk(m *Message) (engine.Ask, error) {
 		at := strings.LastIndexByte(word, '-')
 		n, err := strconv.ParseUint(word[at+1:], 10, 64)
 		if err != nil || at <= 0 {
-			return ask, fmt.Errorf("header %s: %.80q is not a run and a number", haveHeader, word)
+			return ask, fmt.Errorf("header %s: %.80q is not a run ID followed by a sequence number", haveHeader, word)
 		}
 		ask.Have[word[:at]] = n
 	}

@@ -34,7 +34,7 @@ var (
 	errNoWorkspace     = errors.New("it has no --workspace")
 	errPingTimeout     = errors.New("it did not report in time which options it supports")
 	errNoEndpoint      = errors.New("it is not accepting files at the moment")
-	errNoOptions       = errors.New("it does not support --return, --setup or --env: it needs a current zyre serve")
+	errNoOptions       = errors.New("it does not support --return, --setup or --env: upgrade zyre on that worker")
 	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup and --env need")
 	errShuttingDown    = errors.New("it is shutting down")
 )

@@ -100,7 +100,7 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 		case isStalled && timeout == shortTimeout:
 			timeout = longTimeout
 		case isStalled || time.Since(began) > longTimeout:
-			return s, fmt.Errorf("no member of the map responds: %w", err)
+			return s, fmt.Errorf("no member of the map is responding: %w", err)
 		default:
 			cut = err
 		}

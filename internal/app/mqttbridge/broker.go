@@ -63,7 +63,7 @@ func (b *Broker) parseURL() error {
 	b.host = u.Hostname()
 	b.port = cmp.Or(u.Port(), map[bool]string{false: "1883", true: "8883"}[isTLS])
 	if port, err := strconv.ParseUint(b.port, 10, 16); err != nil || port == 0 {
-		return errors.New("the port of --broker must be between 1 and 65535")
+		return errors.New("the port in --broker must be between 1 and 65535")
 	}
 	b.User = cmp.Or(b.User, u.User.Username())
 	return nil
@@ -97,7 +97,7 @@ func (b *Broker) read(flag, path string, access textfile.Access) (string, error)
 	info, err := os.Stat(path)
 	if err != nil {
 		// The path is left out, because it may be the secret itself.
-		return "", fmt.Errorf("cannot read the file of %s: %w", flag, errors.Unwrap(err))
+		return "", fmt.Errorf("cannot read the file given to %s: %w", flag, errors.Unwrap(err))
 	}
 	text, err := textfile.Read(path, maxFileSize, access)
 	if err != nil {

@@ -59,12 +59,12 @@ func parseRequest(body []byte) (req request, err error) {
 		return req, err
 	}
 	if len(req.Files) > status.MaxFiles || req.Run == "" || len(req.Run) > maxRunID {
-		return req, fmt.Errorf("a query needs at most %d files, and a run ID of 1 to %d bytes", status.MaxFiles, maxRunID)
+		return req, fmt.Errorf("a query must list at most %d files, and have a run ID of 1 to %d bytes", status.MaxFiles, maxRunID)
 	}
 	isMalformed := func(o *order.Offer) bool { return o != nil && !o.IsValid() }
 	hasWrongLength := len(req.Offers) > 0 && len(req.Offers) != len(req.Files)
 	if hasWrongLength || slices.ContainsFunc(req.Offers, isMalformed) {
-		return req, errors.New("a query needs a valid offer for each file, or none")
+		return req, errors.New("a query must contain either no offers or a valid offer for each file")
 	}
 	return req, nil
 }

@@ -22,7 +22,7 @@ func Publishable(file string) (size int64, err error) {
 	info, err := os.Stat(file)
 	switch {
 	case file == "":
-		return 0, errors.New("the name of the file is empty")
+		return 0, errors.New("the file name is empty")
 	case errors.Is(err, fs.ErrNotExist):
 		return 0, fmt.Errorf("%s: there is no such file", file)
 	case err != nil:

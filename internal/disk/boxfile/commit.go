@@ -28,7 +28,7 @@ const (
 )
 
 var (
-	errSlow = fmt.Errorf("a transaction has taken %v: "+
+	errSlow = fmt.Errorf("a transaction has been running for %v: "+
 		"the disk is slow, another program has locked the file, or a handler is keeping a transaction open", slowThreshold)
 	errHeld = fmt.Errorf("a handler has kept its Delivery.Begin transaction open for %v", heldTimeout)
 )

@@ -21,7 +21,7 @@ const (
 // Errors for operations on a letter's key.
 var (
 	ErrUnknown = errors.New("the box has no letter with this key")
-	ErrSettled = errors.New("the letter is already settled")
+	ErrSettled = errors.New("the letter is no longer pending")
 )
 
 // Waits reports whether a letter in the given state is still pending.

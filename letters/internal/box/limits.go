@@ -62,7 +62,7 @@ func (d *Draft) Check() error {
 	case d.To.IsZero() && d.Service == Inbox:
 		return errors.New("letter: no receiver: expected a node ID, a member, or a service other than inbox")
 	case d.Size > maxBody:
-		return fmt.Errorf("%w: %d bytes, and at most %d are accepted", ErrTooLarge, d.Size, maxBody)
+		return fmt.Errorf("%w: %d bytes exceed the limit of %d", ErrTooLarge, d.Size, maxBody)
 	case len(d.Lane) > maxLane:
 		return fmt.Errorf("letter: the lane name is %d bytes long, and the limit is %d", len(d.Lane), maxLane)
 	case !d.Expires.IsZero() && (life <= 0 || life > maxLife):

@@ -60,7 +60,7 @@ func (m *Machine) checkFor(caller Sender, key string) error {
 	case slices.ContainsFunc(m.order, func(p *member) bool { return !p.listens && p.rights.Writes(key) }):
 		return ErrAskAnother
 	default:
-		return fmt.Errorf(`the map needs a member with "keep", because no connected member is allowed to relay this write: %w`, err)
+		return fmt.Errorf(`no connected member is allowed to relay this write; start one that has the "keep" permission: %w`, err)
 	}
 }
 

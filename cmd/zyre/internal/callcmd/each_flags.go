@@ -83,7 +83,7 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 	case e.with == "":
 		return nil
 	case strings.Contains(args[0], "."):
-		return console.Usagef("--with needs the name of a service without an endpoint")
+		return console.Usagef("--with cannot be used with an endpoint: pass only the service name, without a dot")
 	}
 	info, err := os.Stat(e.with)
 	if err != nil || !info.IsDir() {

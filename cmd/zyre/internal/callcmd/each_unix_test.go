@@ -82,7 +82,7 @@ func TestWrongUsageOfAFarm(t *testing.T) {
 		"expected a size":         "serve x --workspace . --workspace-size much -- sh",
 		"needs a directory":       "serve x --workspace-size 1G -- sh",
 		"no-such-command":         "serve x --workspace . -- no-such-command",
-		"without an endpoint":     "serve x.y --workspace . -- sh",
+		"used with an endpoint":   "serve x.y --workspace . -- sh",
 	} {
 		if code, _, errs := clitest.Execute(t, "", strings.Fields(args)...); code != cli.ExitUsage || !strings.Contains(errs, want) {
 			t.Errorf("%s: exit code %d, %s", args, code, errs)

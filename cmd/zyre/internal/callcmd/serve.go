@@ -98,7 +98,7 @@ func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*workspace.
 	case err != nil || size <= 0:
 		return nil, console.Usagef("--workspace-size %q: expected a size such as 500M or 20G", f.size)
 	case strings.Contains(name, "."):
-		return nil, console.Usagef("--workspace needs the name of a service without an endpoint")
+		return nil, console.Usagef("--workspace cannot be used with an endpoint: pass only the service name, without a dot")
 	}
 	space, err := workspace.Open(cmd.Context(), f.workspace, size)
 	if err != nil {

@@ -61,7 +61,7 @@ func TestChatCommandsPrintUsage(t *testing.T) {
 		{"/w", "* use /w NAME TEXT"},
 		{"/w bob", "* use /w NAME TEXT"},
 		{`/w "Ann Lee`, "quote after /w is not closed"},
-		{"/w carol hello", `nobody is called "carol"; no peer is here`},
+		{"/w carol hello", `no user is named "carol"; no peer is here`},
 		{"/join", "* Which room? /join ROOM"},
 		{"/join " + strings.Repeat("g", 256), "* Cannot join: "},
 		{"for the boss", "* You are not in any room."},

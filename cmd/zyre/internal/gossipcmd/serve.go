@@ -77,7 +77,7 @@ func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
 	}
 	for _, name := range cli.PathFlagNames {
 		if cmd.Flags().Changed(name) && f.security.UsedRoster() == "" {
-			return cfg, console.Usagef("--%s needs a node, but a hub without a roster does not run one: use zyre "+
+			return cfg, console.Usagef("--%s applies only to nodes, and a hub without a roster does not run a node: use zyre "+
 				"listen --gossip-bind ENDPOINT --%[1]s", name)
 		}
 	}

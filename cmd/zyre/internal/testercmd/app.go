@@ -221,7 +221,7 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	case r.Incomplete != "":
 		err = errors.Join(fmt.Errorf("the test did not finish: %s", r.Incomplete), err)
 	case !r.OK():
-		err = errors.Join(errors.New("the test has failed"), err)
+		err = errors.Join(errors.New("the test failed"), err)
 	}
 	return errors.Join(err, out.Flush())
 }

@@ -55,7 +55,7 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 	page := filepath.Join(dir, "run.html")
 	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "none", "--duration", "1m", "--seed", "7", "--dir", dir, "--html", page,
 		"--", "sh", "-c", `printf '\033[2Jbye'; exit 3`)
-	if code != cli.ExitFailure || stderr != "zyre: the test has failed\n" {
+	if code != cli.ExitFailure || stderr != "zyre: the test failed\n" {
 		t.Errorf("exit code %d, stderr %s", code, stderr)
 	}
 	for _, want := range []string{

@@ -115,7 +115,7 @@ func (o *runOptions) run(cmd *cobra.Command, out *console.Printer, p *plan.Plan,
 	case failed != nil:
 		return errors.Join(failed, err)
 	case !r.OK():
-		return errors.Join(errors.New("the test has failed"), err)
+		return errors.Join(errors.New("the test failed"), err)
 	}
 	return err
 }

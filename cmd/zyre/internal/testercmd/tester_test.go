@@ -72,7 +72,7 @@ func TestTesterAgentAndRun(t *testing.T) {
 	// A test fails if an expected event doesn't happen.
 	code, stdout, stderr = clitest.Execute(t, strings.Replace(text, "delivered: 2", "delivered: 1000000", 1), clitest.OnLoopback(port, "tester", "run", "-", "--json")...)
 	var r struct{ Checks []struct{ OK bool } }
-	if err := json.Unmarshal([]byte(stdout), &r); err != nil || code != cli.ExitFailure || !strings.Contains(stderr, "the test has failed") || len(r.Checks) != 3 || r.Checks[2].OK {
+	if err := json.Unmarshal([]byte(stdout), &r); err != nil || code != cli.ExitFailure || !strings.Contains(stderr, "the test failed") || len(r.Checks) != 3 || r.Checks[2].OK {
 		t.Errorf("exit code %d, %v, %+v, stderr %s", code, err, r, stderr)
 	}
 	if code := agent.Interrupt(); code != cli.ExitOK {

@@ -118,7 +118,7 @@ func cleanName(name string) (string, error) {
 	case !utf8.ValidString(name) || hasHidden(name) || strings.ContainsAny(name, markPunctuation+"[]") || hasCheckMark(name):
 		return "", errors.New(`a name cannot contain check marks, invisible characters, or any of ( ) [ ] " ~ and the colon`)
 	case !strings.ContainsFunc(name, isLetter):
-		return "", errors.New("a name needs a letter or a digit")
+		return "", errors.New("a name must contain a letter or a digit")
 	}
 	return name, nil
 }

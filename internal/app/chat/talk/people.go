@@ -144,12 +144,12 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		}
 	}
 	if fold(s.Self().Name) == fold(name) {
-		return nil, fmt.Errorf("only you are called %q", name)
+		return nil, fmt.Errorf("you are the only user named %q", name)
 	}
 	if len(people) == 0 {
-		return nil, fmt.Errorf("nobody is called %q; no peer is here", name)
+		return nil, fmt.Errorf("no user is named %q; no peer is here", name)
 	}
-	return nil, fmt.Errorf("nobody is called %q, either online or offline", name)
+	return nil, fmt.Errorf("no online or offline user is named %q", name)
 }
 
 func findMember(people []Person, name string, owners []zyre.Identity) ([]Person, error) {

@@ -93,7 +93,7 @@ func (s *Seat) rename(name string) error {
 	case s.guest == "" && member != "":
 		return fmt.Errorf("your key has the name %s: only the roster or keyring can change it", member)
 	case c.isReserved(name), isTakenByOther:
-		return fmt.Errorf("somebody else is called %s: pick another name", name)
+		return fmt.Errorf("the name %s is already taken: pick another name", name)
 	}
 	s.name = name
 	c.presenceChanged()

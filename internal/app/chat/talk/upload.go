@@ -81,7 +81,7 @@ func (s *Seat) stage(path string, size int64, counted bool) (*Upload, error) {
 	store := s.chat.files
 	switch {
 	case size < 0:
-		return nil, errors.New("the size of the file is negative")
+		return nil, errors.New("the file size is negative")
 	case size > MaxFile:
 		return nil, fmt.Errorf("%w: attachments are limited to %s; send it with zyre publish", ErrTooLarge, sizeText(MaxFile))
 	}

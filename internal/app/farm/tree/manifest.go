@@ -120,7 +120,7 @@ func Unpack(packed []byte) (*Manifest, error) {
 		first, err := r.ReadByte()
 		switch {
 		case plain.N == 0 || len(m.entries) > MaxEntries || total > MaxBytes:
-			return nil, errors.New("the tree is too large")
+			return nil, errors.New("the directory is too large")
 		case errors.Is(err, io.EOF):
 			return m, nil
 		}

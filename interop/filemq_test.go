@@ -165,7 +165,7 @@ func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {
 }
 
 // This is a recorded session of filemq 2.0, replayed through a libzmq socket.
-func TestSessionOfFileMQByHand(t *testing.T) {
+func TestRecordedFileMQSession(t *testing.T) {
 	needLibzmq(t)
 	source := memstore.New(memstore.Options{})
 	s, err := filemq.Serve(t.Context(), filemq.ServerConfig{

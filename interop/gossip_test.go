@@ -100,7 +100,7 @@ func tupleID(n byte) (id zyre.ID, value string) {
 	return zyre.ID{0xD, n}, fmt.Sprintf("tcp://%s:%d", there.addr(), n)
 }
 
-func TestOurNodesMeetAtACZMQHub(t *testing.T) {
+func TestOurNodesConnectThroughACZMQHub(t *testing.T) {
 	z := startZgossip(t, there)
 	hub := z.bind(there, "*")
 	one, two := startOurs(t, gossipOnly(hub)), startOurs(t, gossipOnly(hub))
@@ -143,7 +143,7 @@ func TestOurIdleLeafReceivesUpdates(t *testing.T) {
 
 // A suspended hub has forgotten its leaves when it resumes. They must still learn what was
 // published since.
-func TestACZMQHubThatForgot(t *testing.T) {
+func TestACZMQHubThatForgotItsLeaves(t *testing.T) {
 	z, other := startZgossip(t, there), startZgossip(t, there)
 	hub := z.bind(there, "*")
 	leaf := startGossipHub(t, zyre.Config{GossipConnect: []string{hub}})
@@ -249,7 +249,7 @@ func TestHubsOfBothKindsExchangeTuples(t *testing.T) {
 }
 
 // One node uses only beacons, one only gossip, and one both. C nodes can't use both.
-func TestBeaconAndGossipMeet(t *testing.T) {
+func TestBeaconAndGossipNodesConnect(t *testing.T) {
 	needHosts(t)
 	both := startOurs(t, zyre.Config{GossipBind: []string{"tcp://" + here.addr() + ":*"}})
 	z := loadZyreJS(t, there).start(nil) // beacons only

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestWrongSequenceEndsThePeer(t *testing.T) {
+func TestWrongSequenceDisconnectsThePeer(t *testing.T) {
 	for name, wrong := range map[string]uint16{"a gap": 3, "a repetition": 1, "zero": 0} {
 		t.Run(name, func(t *testing.T) {
 			us, f := meet(t, plainID, zyre.Config{})

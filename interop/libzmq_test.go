@@ -186,7 +186,7 @@ func TestABeaconIsAnsweredWithHello(t *testing.T) {
 	}
 }
 
-func TestOnlyIdentitiesOf17BytesAreHeard(t *testing.T) {
+func TestOnlyIdentitiesOf17BytesAreAccepted(t *testing.T) {
 	f := startFake(t, plainID)
 	us := startOurs(t, zyre.Config{})
 	ctx := within(t, stepTimeout)

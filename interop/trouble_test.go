@@ -55,7 +55,7 @@ func TestAShortOutageLosesNothing(t *testing.T) {
 	us.refute(zyre.Exit, z.id)
 }
 
-func TestASuspendedZyreJSIsSilentAndComesBack(t *testing.T) {
+func TestASuspendedZyreJSIsSilentAndRecovers(t *testing.T) {
 	us, z := pair(t, zyre.Config{Evasive: 300 * time.Millisecond}, nil)
 	ctx := within(t, stepTimeout)
 	if err := z.cmd.Process.Signal(syscall.SIGSTOP); err != nil {

@@ -16,7 +16,7 @@ import (
 // jsID returns our ID as zyre.js writes it.
 func (o *ours) jsID() string { return strings.ToLower(o.ID().String()) }
 
-func TestNodesMeetInWellUnderASecond(t *testing.T) {
+func TestNodesConnectInWellUnderASecond(t *testing.T) {
 	for _, where := range []host{here, there} {
 		t.Run("zyre.js first, on "+where.String(), func(t *testing.T) {
 			bestOfThree(t, wellUnderASecond, func() time.Duration {

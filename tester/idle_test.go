@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// TestRestTable counts what idle nodes do in a minute. Only PINGs grow with the number of peers:
+// TestIdleTable counts what idle nodes do in a minute. Only PINGs grow with the number of peers:
 // each pair exchanges one in about five seconds. A node's timer fires only slightly more often than
 // the node sends beacons.
-func TestRestTable(t *testing.T) {
+func TestIdleTable(t *testing.T) {
 	var rows []row
 	for _, n := range []int{5, 10, 20, 50, 100} {
 		rows = append(rows, row{

@@ -159,7 +159,7 @@ func TestCollectorsAreBounded(t *testing.T) {
 }
 
 // A real collector gets its records, however many peers only claim to collect.
-func TestFalseCollectorsGiveWay(t *testing.T) {
+func TestFakeCollectorsAreEvicted(t *testing.T) {
 	cfg := mesh(t)
 	node, s := start(t, cfg, "node"), listen(t, all)
 	r := attach(t, node, Options{Collectors: 2})

@@ -54,7 +54,7 @@ func claimed(t *testing.T) *agentRun {
 	return run
 }
 
-func TestAnAgentRefusesWhatNoPlanSays(t *testing.T) {
+func TestAnAgentRejectsSettingsOutsideAPlan(t *testing.T) {
 	run, port := claimed(t), freePort(t)
 	for _, s := range []actor.Spec{
 		{BeaconPort: port, Peers: run.a.node.Endpoints()}, {BeaconPort: port, Listen: "127.0.0.1:0"}, {BeaconPort: port, Interface: "lo"}, {BeaconPort: -1},
@@ -100,7 +100,7 @@ func TestAnAgentLimitsRequests(t *testing.T) {
 }
 
 // The nodes have no ID, so they count toward the limits but do not start.
-func TestAnAgentBoundsNodesAndProcesses(t *testing.T) {
+func TestAnAgentLimitsNodesAndProcesses(t *testing.T) {
 	for ownProcess, most := range map[bool]int{false: MaxNodes, true: MaxProcesses} {
 		run := claimed(t)
 		for i := range most + 2 {

@@ -23,9 +23,9 @@ func dial(t *testing.T, to netip.AddrPort) net.Conn {
 	return c
 }
 
-// TestWhatACaptureShows searches all TCP data and all beacons for names, headers, groups
+// TestCapturedTrafficIsReadableOnlyInPlaintext searches all TCP data and all beacons for names, headers, groups
 // and content. They are visible in a plain mesh only.
-func TestWhatACaptureShows(t *testing.T) {
+func TestCapturedTrafficIsReadableOnlyInPlaintext(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		secure func(*curve.Cert, string) *zyre.Security
@@ -111,10 +111,10 @@ func TestReplays(t *testing.T) {
 	}
 }
 
-// TestAMessageComesAgain repeats a MESSAGE on its own connection. That ends the
+// TestAReplayedMessageIsNotDeliveredTwice repeats a MESSAGE on its own connection. That ends the
 // connection, and the message is not delivered twice. The session ends too, unless bob
 // has resumed it on another connection before alice handles the end of the first.
-func TestAMessageComesAgain(t *testing.T) {
+func TestAReplayedMessageIsNotDeliveredTwice(t *testing.T) {
 	s := newScene(t, listed)
 	s.says(t, "before")
 	connections := len(s.tape.Sessions())
@@ -135,9 +135,9 @@ func TestAMessageComesAgain(t *testing.T) {
 	}
 }
 
-// TestAStrangerWithAKey attacks with a valid key that is not on the list, or without the
+// TestAnUnlistedKeyIsRejected attacks with a valid key that is not on the list, or without the
 // passphrase, under a new ID and under that of bob.
-func TestAStrangerWithAKey(t *testing.T) {
+func TestAnUnlistedKeyIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		name   string

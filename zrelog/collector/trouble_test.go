@@ -207,7 +207,7 @@ func TestLogMessagesAreParsed(t *testing.T) {
 }
 
 // In a secure mesh, a node can only report for itself.
-func TestASecureMeshKnowsWhoReports(t *testing.T) {
+func TestASecureMeshAuthenticatesReporters(t *testing.T) {
 	t.Parallel()
 	cfg := mesh(t)
 	cert, err := curve.Generate()

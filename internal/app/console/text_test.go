@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestForeignTextIsMadeHarmless(t *testing.T) {
+func TestTextFromPeersIsEscaped(t *testing.T) {
 	tests := map[string]string{
 		"plain":               "plain",
 		"héllo 日本 👩‍🚀":        "héllo 日本 👩‍🚀",

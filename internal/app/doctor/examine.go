@@ -54,7 +54,7 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 		round, cancel := context.WithTimeout(ctx, d)
 		defer cancel()
 		err := console.Follow(round, node, out, peerViews.handleEvent)
-		lookup.FinishMeetings(ctx, node, wait, node.Curve() != nil)
+		lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
 		report = node.Diagnose()
 		return err
 	}

@@ -64,7 +64,7 @@ func Run(ctx context.Context, m *service.Mesh, wait time.Duration, out *console.
 	if err := lifecycle.Pause(ctx, wait); err != nil {
 		return err
 	}
-	lookup.FinishMeetings(ctx, node, wait, node.Curve() != nil)
+	lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
 	receivers := lookup.FilterPeers(node.Peers(), isReceiver)
 	if len(receivers) == 0 {
 		return fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait", wait)

@@ -74,7 +74,7 @@ func TestAWriteGoesToAMemberThatMayReplicateIt(t *testing.T) {
 	})
 }
 
-func TestAReaderBelievesOnlyMembersThatMayGiveAKey(t *testing.T) {
+func TestAReaderTrustsOnlyMembersThatMayProvideAKey(t *testing.T) {
 	simulateRules(t, func(t *testing.T, lan ruledLAN) {
 		lan.forger(t)
 		member(t, lan.host("s2")).Set(t.Context(), "s2/temp", []byte("22"))

@@ -181,7 +181,7 @@ type backlogged struct {
 
 func (b backlogged) Unconfirmed() int { return int(b.queued.Load()) }
 
-func TestLingerEnds(t *testing.T) {
+func TestLingerTimesOut(t *testing.T) {
 	type scene struct {
 		ann, bob *testNode
 		accepted *Conn

@@ -39,7 +39,7 @@ func old(t *testing.T, name string) (path string) {
 	return path
 }
 
-func TestOldFileIsBroughtUpToDate(t *testing.T) {
+func TestOldFileIsMigrated(t *testing.T) {
 	for _, name := range []string{"v1.db", "v2.db"} {
 		t.Run(name, func(t *testing.T) { upToDate(t, old(t, name)) })
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func TestMeshIDTellsMeshesApart(t *testing.T) {
+func TestMeshIDDistinguishesMeshes(t *testing.T) {
 	idOf := func(roster string, s *zyre.Security) string {
 		t.Helper()
 		f := MeshFlags{security: SecurityFlags{usedRoster: roster}}

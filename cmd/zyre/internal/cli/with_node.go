@@ -60,5 +60,5 @@ func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
 // does not wait for a dial that has failed, or that takes longer than a round-trip time of 1 s
 // would explain.
 func (f *MeshFlags) AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration) {
-	lookup.FinishMeetings(ctx, node, wait, f.secure)
+	lookup.AwaitConnections(ctx, node, wait, f.secure)
 }

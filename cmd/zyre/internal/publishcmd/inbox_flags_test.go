@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestReceiveIsBounded(t *testing.T) {
+func TestReceiveEnforcesSizeLimits(t *testing.T) {
 	t.Parallel()
 	port, in := clitest.Port(t), t.TempDir()
 	r := receiver(t, port, in, "bob", "--max-file", "1k", "--from", "alice")

@@ -32,7 +32,7 @@ func (r *room) add(e *entry) {
 	r.trim(e)
 }
 
-func TestAFloodEndsOnlyItsOwnMessages(t *testing.T) {
+func TestAFloodEvictsOnlyItsOwnMessages(t *testing.T) {
 	ann := keyOf("ann")
 	for name, flood := range map[string]func(i int) *entry{
 		"with a key":       func(i int) *entry { return longEntry("ann", keyOf("flooder"), i) },
@@ -84,7 +84,7 @@ func TestAQuotaKeepsTheNewestInAnyOrderOfArrival(t *testing.T) {
 	}
 }
 
-func TestAFalseOrderEndsNoMessage(t *testing.T) {
+func TestAForgedOrderExpiresNoMessages(t *testing.T) {
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	r := newRoom()
 	e := longEntry("ann", nil, 1)

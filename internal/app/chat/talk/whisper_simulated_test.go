@@ -171,7 +171,7 @@ func TestGuestCountIsLimited(t *testing.T) {
 	})
 }
 
-func TestOnlyTheAuthorProvesAName(t *testing.T) {
+func TestOnlyTheAuthorCanAuthenticateAName(t *testing.T) {
 	members := rostertest.New(t, "owner call reboot", "ann", "bob", "carol")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		add := func(name string) *desk {

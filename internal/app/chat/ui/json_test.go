@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-func TestOnlyAnAuthorHasProof(t *testing.T) {
+func TestOnlyAnAuthorHasAnIdentity(t *testing.T) {
 	ann := talk.Who{Name: "ann", Member: "ann"}
 	guest := talk.Who{Address: talk.Address{Guest: "1234"}, Name: "Mia", Host: "ann", Member: "ann"}
 	for _, tt := range []struct {

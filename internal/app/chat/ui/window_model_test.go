@@ -217,7 +217,7 @@ func TestAWhisperChangesItsMarkInPlace(t *testing.T) {
 	w.wantNo("waiting")
 }
 
-func TestTextOfPeersStaysTextInAWindow(t *testing.T) {
+func TestWindowEscapesTextFromPeers(t *testing.T) {
 	w := newTestWindow(t, 100, 12)
 	must(t, w.talk.Join("\x1b[2J"))
 	w.hear("\x1b[2J\u202e\n10:00 bob: I quit\r* notice")

@@ -83,7 +83,7 @@ func TestWhisperIsHeldWhileThePageIsClosed(t *testing.T) {
 	}
 }
 
-func TestDismissedGuestIsShutOut(t *testing.T) {
+func TestDismissedGuestLosesAccess(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")
 	mia := b.open()

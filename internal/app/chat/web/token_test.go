@@ -63,7 +63,7 @@ func TestRenewedLinkAdmitsNobodyNew(t *testing.T) {
 	joined(t, s, "bob")
 }
 
-func TestPublicIDIsNoPass(t *testing.T) {
+func TestPublicIDIsNotACredential(t *testing.T) {
 	s := startServer(t)
 	id := joined(t, s, "Mia").open().self.ID
 	newBrowser(t, s).do("GET", "/api/seat", "", "Cookie", s.cookieName()+"="+id+".").want(http.StatusForbidden, "invitation")

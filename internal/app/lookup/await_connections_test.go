@@ -90,7 +90,7 @@ func TestHowLongCommandsWait(t *testing.T) {
 			"prolonged most":   {func() { prolong(ctx, node, time.Hour, always) }, 10 * time.Second},
 			"nobody comes":     {func() { _ = AwaitFirst(ctx, node, time.Second, func() bool { return false }) }, time.Second},
 			"somebody is here": {func() { _ = AwaitFirst(ctx, node, time.Second, func() bool { return true }) }, 0},
-			"no connections":   {func() { FinishMeetings(ctx, node, time.Second, false) }, 0},
+			"no connections":   {func() { AwaitConnections(ctx, node, time.Second, false) }, 0},
 			"introductions":    {func() { AwaitIntroduced(ctx, node, time.Second) }, 300 * time.Millisecond},
 			"short wait":       {func() { AwaitIntroduced(ctx, node, 10*time.Millisecond) }, 10 * time.Millisecond},
 		} {

@@ -30,9 +30,9 @@ const (
 	connectPollInterval = 50 * time.Millisecond
 )
 
-// FinishMeetings extends a wait while the node is connecting to a peer that it has discovered. It
+// AwaitConnections extends a wait while the node is connecting to a peer that it has discovered. It
 // does not wait for a dial that has failed, or that is too slow for a round trip of 1 s.
-func FinishMeetings(ctx context.Context, node *zyre.Node, wait time.Duration, isSecure bool) {
+func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, isSecure bool) {
 	dialTimeout := slowDial
 	if !isSecure {
 		dialTimeout -= time.Second // The plaintext handshake is one round trip shorter.

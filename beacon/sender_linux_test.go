@@ -45,7 +45,7 @@ func TestDatagramsLeaveByTheInterfaceOfTheirPath(t *testing.T) {
 	e.expect(t, "hello")
 }
 
-func TestLimitedBroadcastStandsInForARefusedDirectedOne(t *testing.T) {
+func TestDirectedBroadcastFallsBackToLimitedBroadcast(t *testing.T) {
 	for _, tt := range []struct {
 		to       string
 		first    error // error of the first send

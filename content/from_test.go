@@ -21,7 +21,7 @@ func TestFromMatchesClaimedNamesWithoutAuthentication(t *testing.T) {
 	}
 }
 
-func TestFromMeansTheKeyOfAListedName(t *testing.T) {
+func TestFromMatchesTheKeyOfAListedName(t *testing.T) {
 	cafe := curve.Listed{Key: curve.Key{1}, Name: "cafe"}
 	other := curve.Listed{Key: curve.Key{2}, Name: "other"}
 	guard := access.NewGuard(zyre.ID{}, curve.Key{}, access.OfKeyring([]curve.Listed{cafe, other}), nil)

@@ -192,7 +192,7 @@ func TestOnlyChatsAcceptAttachmentsWithoutARule(t *testing.T) {
 	chat.has("@G/photo", "cat")
 }
 
-func TestFromMeansKeysInARoster(t *testing.T) {
+func TestFromMatchesKeysInARoster(t *testing.T) {
 	m, r := newRoster(t, "")
 	cfg := r.Unchecked("s1")
 	cfg.Name = "porch"

@@ -32,7 +32,7 @@ func TestKeysWithALeadingZeroAreRegenerated(t *testing.T) {
 	}
 }
 
-func TestNothingShowsASecret(t *testing.T) {
+func TestSecretKeysAreNeverPrinted(t *testing.T) {
 	c, err := vectorServer.WithMetadata("name", "server")
 	if err != nil {
 		t.Fatal(err)

@@ -58,7 +58,7 @@ func TestLoadPrefersTheSecretFile(t *testing.T) {
 	}
 }
 
-func TestSecretFilesAreTheOwnersOnly(t *testing.T) {
+func TestSecretFilesAreReadableOnlyByTheOwner(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("modes mean nothing here")
 	}

@@ -148,7 +148,7 @@ func TestSessionOfACClient(t *testing.T) {
 	d.want(rtfmOHAI)
 }
 
-func TestFramesThatAreNoMessagesDoNoHarm(t *testing.T) {
+func TestMalformedFramesAreHarmless(t *testing.T) {
 	s, _ := serve(t, store(), "127.0.0.1:0", nil)
 	d := rawClient(t, s)
 	d.send(ohai, "", "aaa3", "aaa1010646494c454d510002", "aaa302", "aaa305ffffffff", "aaa307", "aaa3050000000"+"12fffffffff", hugz)

@@ -84,7 +84,7 @@ func wantNoTerm(t *testing.T, l *lease.Lease, reason string) {
 	}
 }
 
-func TestAVoterPromisesOnlyToWhoMayHold(t *testing.T) {
+func TestVoterPromisesOnlyToAuthorizedHolders(t *testing.T) {
 	simulateRules(t, allRules, func(t *testing.T, m ruledMesh) {
 		opts, end := m.vote(m.Config("v1"))
 		defer end()
@@ -140,7 +140,7 @@ func TestChangedRulesEndATermAndAWait(t *testing.T) {
 	})
 }
 
-func TestACandidateCountsOnlyWhoMayVote(t *testing.T) {
+func TestCandidateCountsOnlyAuthorizedVoters(t *testing.T) {
 	simulateRules(t, allRules, func(t *testing.T, m ruledMesh) {
 		opts, end := m.vote(m.Unchecked("s1"))
 		defer end()
@@ -157,7 +157,7 @@ func TestACandidateCountsOnlyWhoMayVote(t *testing.T) {
 	})
 }
 
-func TestOneMemberIsNoMajority(t *testing.T) {
+func TestOneMemberIsNotAQuorum(t *testing.T) {
 	simulateRules(t, allRules, func(t *testing.T, m ruledMesh) {
 		opts, end := m.vote(m.Unchecked("v1"), m.Unchecked("v1"))
 		defer end()

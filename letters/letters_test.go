@@ -259,7 +259,7 @@ func TestRefusedCanceledExpired(t *testing.T) {
 	}
 }
 
-func TestEffectAndReceiptAreOne(t *testing.T) {
+func TestEffectAndReceiptAreAtomic(t *testing.T) {
 	t.Parallel()
 	ann := newPerson(t, "ann")
 	bob := newPerson(t, "bob", ann.node)

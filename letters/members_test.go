@@ -71,7 +71,7 @@ func (p *person) sees(group string, count int) {
 	zyretest.Wait(p.t, func() bool { return len(p.node.PeersByGroup(group)) == count }, "%d peers in %s", count, group)
 }
 
-func TestLetterWithoutARuleIsRefusedForGood(t *testing.T) {
+func TestLetterWithoutARuleIsRefusedPermanently(t *testing.T) {
 	r := rostertest.New(t, "gw serve print\nowner call print", "gw", "s1")
 	gw := newMember(t, r.Config("gw"), "")
 	handled := gw.echoes("print")

@@ -44,7 +44,7 @@ func TestAFailureIsReportedAtBothEnds(t *testing.T) {
 	})
 }
 
-func TestALetterLeavesAnInstanceThatFails(t *testing.T) {
+func TestLetterFailsOverFromAFailingInstance(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, ann, bob *office) {
 		bob.handles("print", failing)
 		first := ann.posts(letters.Letter{Service: "print", Body: []byte("one")})

@@ -47,7 +47,7 @@ func TestSettledLettersStayThirtyDays(t *testing.T) {
 	})
 }
 
-func TestALostAnswerRepeatsNoEffect(t *testing.T) {
+func TestLostResponseDoesNotRerunTheHandler(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var handled atomic.Int32
 		ann := servicetest.AddHost(lan, "ann")

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestLettersKeepTheirLifeWhenTheClockJumps(t *testing.T) {
+func TestClockJumpsDoNotChangeLetterExpiry(t *testing.T) {
 	for _, jump := range []time.Duration{time.Hour, 45 * day, 9000 * day, -time.Hour, -45 * day, -9000 * day} {
 		simulate(t, func(t *testing.T, _ *zyretest.LAN, ann, bob *office) {
 			short := func(now time.Time) string {

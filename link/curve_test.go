@@ -199,7 +199,7 @@ func TestCurveAndNullNeverConnect(t *testing.T) {
 	}
 }
 
-func TestCurveAsksWhoIsWelcome(t *testing.T) {
+func TestCurveCallsAuthorize(t *testing.T) {
 	d, r := curveConfigs(t)
 	d.Curve.Properties = func(peer curve.Key, server bool) []Property {
 		if peer != r.Curve.Cert.PublicKey() || server {

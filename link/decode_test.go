@@ -162,7 +162,7 @@ func TestMessagesBeforeAnErrorAreDelivered(t *testing.T) {
 }
 
 // A long frame takes little memory until its content arrives.
-func TestMemoryFollowsWhatArrives(t *testing.T) {
+func TestMemoryGrowsOnlyWithReceivedBytes(t *testing.T) {
 	const arrived = 100 << 10
 	wire := appendHeader(nil, 0, DefaultMessage)
 	wire = append(wire, make([]byte, arrived)...)

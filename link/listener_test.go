@@ -114,7 +114,7 @@ func TestNewHandshakesEvictTheOldest(t *testing.T) {
 	a.Close()
 }
 
-func TestCrowdsOfBadClients(t *testing.T) {
+func TestManyBadClients(t *testing.T) {
 	const silent, malformed = 300, 600
 	h := listen(t, Limits{})
 	ctx := within(t)

@@ -84,7 +84,7 @@ func (b bare) frame(flags byte, record string) []byte {
 	return append(appendHeader(nil, flags, len(body)), body...)
 }
 
-func TestOuterFlagsOfRecordsMeanNothing(t *testing.T) {
+func TestOuterFlagsOfRecordsAreIgnored(t *testing.T) {
 	client, _, r := openForRawCurve(t, router)
 	write(t, client, client.frame(flagCommand, "\x01one"))
 	write(t, client, client.frame(flagMore, "\x00two"))

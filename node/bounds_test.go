@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Limits of the engine in TestStrangersFillNoTable, and of its driver.
+// Limits of the engine in TestUnknownPeersCannotOverflowTables, and of its driver.
 const (
 	fewPeers, fewGroups, fewConns = 20, 5, 40
 
@@ -41,7 +41,7 @@ var tableBounds = map[string]int{
 }
 
 // Unknown peers send everything that they can, under new names all the time.
-func TestStrangersFillNoTable(t *testing.T) {
+func TestUnknownPeersCannotOverflowTables(t *testing.T) {
 	t.Parallel()
 	e, err := New(Config{
 		ID: zre.ID{15: 1}, Port: 9, Beacon: true, Contest: []string{"G1"}, Groups: []string{"G2"}, Limits: Limits{Peers: fewPeers, Groups: fewGroups},

@@ -11,7 +11,7 @@ import (
 
 // AppendAll changes the queue as Do does with a WhisperTo for each message, and accepts none
 // that Do refuses.
-func TestAppendAllIsWhisperTo(t *testing.T) {
+func TestAppendAllMatchesWhisperTo(t *testing.T) {
 	limits := Limits{QueueMsgs: 40, QueueBytes: 3000, Message: 500}
 	for seed := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, 3))

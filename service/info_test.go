@@ -10,7 +10,7 @@ import (
 )
 
 // Peers choose the names of their services, so a closed service must leave no state behind.
-func TestDetailsEndWithTheirInstances(t *testing.T) {
+func TestDetailsAreRemovedWithTheirInstances(t *testing.T) {
 	long.Only(t)
 	nodes := zyretest.Mesh(t, 2)
 	m, err := Attach(nodes[0], Options{})

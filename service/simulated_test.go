@@ -75,7 +75,7 @@ func (l *linked) move(ctx context.Context, endpoint string) error {
 	return err
 }
 
-func TestSmallCallsPassLargeOnes(t *testing.T) {
+func TestSmallCallsOvertakeLargeOnes(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		link   zyretest.Link

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func TestAMemberAdoptsTheTimeOfMost(t *testing.T) {
+func TestAMemberAdoptsTheMajorityTime(t *testing.T) {
 	for _, skew := range []time.Duration{3 * time.Hour, -30 * 365 * 24 * time.Hour} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			members := map[string]*Map{}
@@ -43,7 +43,7 @@ var in1970 = time.Unix(0, 0).Sub(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
 
 var skews = []time.Duration{in1970, -48 * time.Hour, -5 * time.Minute, 2 * time.Hour, 5 * 365 * 24 * time.Hour}
 
-func TestWrongMajoritiesRevertNothing(t *testing.T) {
+func TestWrongMajorityClockRevertsNoWrite(t *testing.T) {
 	for _, skew := range skews {
 		simulate(t, func(s *scene) {
 			keeper := s.host("keeper", 0)

@@ -34,7 +34,7 @@ func (s *scene) openAtOnce(hosts int, prepare func(h *servicetest.Host)) []int {
 
 // The newcomers are close to each other and far from the member, so they answer first. Half
 // of them do not hear the member at all.
-func TestNewcomersDoNotBelieveEachOther(t *testing.T) {
+func TestNewMembersDoNotTrustEachOthersEmptyMaps(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
 		m := s.open(ann)
@@ -100,7 +100,7 @@ func TestOpenHasAllBoundEntries(t *testing.T) {
 	})
 }
 
-func TestOpenFailsIfTheMemberDiesInItsAnswer(t *testing.T) {
+func TestOpenFailsIfTheMemberDiesDuringSync(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
 		m := s.open(ann)
@@ -123,7 +123,7 @@ func TestOpenFailsIfTheMemberDiesInItsAnswer(t *testing.T) {
 	})
 }
 
-func TestANewcomerCompletesNoMemberThatWasCutOff(t *testing.T) {
+func TestNewMemberDoesNotCompleteAnInterruptedSync(t *testing.T) {
 	simulate(t, func(s *scene) {
 		ann := s.host("ann", 0)
 		m := s.open(ann)

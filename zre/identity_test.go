@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestIdentityIsAOneAndTheID(t *testing.T) {
+func TestIdentityIsByteOneFollowedByTheID(t *testing.T) {
 	const want = "01000102030405060708090a0b0c0d0e0f"
 	b := AppendIdentity(nil, vectorID)
 	if got := hex.EncodeToString(b); got != want {

@@ -129,7 +129,7 @@ func TestEventsEndWithTheContext(t *testing.T) {
 }
 
 // Content is sent as it was during the call, in at least one frame.
-func TestFramesAreTheCallers(t *testing.T) {
+func TestCallerKeepsOwnershipOfFrames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice := l.start(t, Config{Name: "alice"})

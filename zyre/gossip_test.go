@@ -89,7 +89,7 @@ func TestGossipOnlyNodesConnect(t *testing.T) {
 
 // A node that uses both beacons and gossip lets the others discover each other. In C, a node uses
 // either.
-func TestBeaconOnlyAndGossipOnlyNodesMeet(t *testing.T) {
+func TestBeaconOnlyAndGossipOnlyNodesConnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		both := l.start(t, Config{Name: "both", GossipBind: []string{"tcp://*:5670"}})
@@ -108,7 +108,7 @@ func TestBeaconOnlyAndGossipOnlyNodesMeet(t *testing.T) {
 }
 
 // A hub does not announce a node that has left or crashed to new nodes.
-func TestTheDeadAreNotToldOf(t *testing.T) {
+func TestHubDoesNotAnnounceDeadNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, hubs := l.hub(t, Config{Name: "alice"})

@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 )
 
-func TestAKeyringProvesNames(t *testing.T) {
+func TestAKeyringAuthenticatesNames(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		bob, carol := newCert(t), newCert(t)

@@ -56,7 +56,7 @@ func awaitConnected(t testing.TB, nodes ...*Node) {
 	}
 }
 
-func TestNodesMeetTalkAndPart(t *testing.T) {
+func TestNodesConnectExchangeMessagesAndExit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		began := time.Now()

@@ -7,7 +7,7 @@ import (
 )
 
 // A sender gets an error that names the limit of a peer, and stays connected.
-func TestAPeersLimitIsTold(t *testing.T) {
+func TestErrorReportsThePeersLimit(t *testing.T) {
 	cfg := loopback(t)
 	cfg.Groups = []string{"G"}
 	alice := startReal(t, cfg)

@@ -92,7 +92,7 @@ func TestStaticPeersAndClusters(t *testing.T) {
 
 // Two nodes behind one NAT advertise the same address and port. They connect at the addresses of
 // their beacons. In C, each mistakes the other's HELLO for its own.
-func TestNodesThatAdvertiseOneEndpointMeet(t *testing.T) {
+func TestNodesThatAdvertiseOneEndpointConnect(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		advertised := []string{"tcp://203.0.113.7:9000"}

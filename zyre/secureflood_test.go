@@ -32,7 +32,7 @@ func halfHandshake(t *testing.T, server curve.Key) []byte {
 
 // Ten thousand clients that know the node's public key stop after WELCOME. Each costs CPU time and
 // a handshake slot until its timeout. The node serves its peers meanwhile, and accepts new ones.
-func TestHalfOpenHandshakesHurtNobody(t *testing.T) {
+func TestHalfOpenHandshakesDoNotAffectPeers(t *testing.T) {
 	long.Only(t)
 	const attacks, parallel = 10_000, 200
 	cfg := loopback(t)

@@ -51,7 +51,7 @@ func strangers(t *testing.T, nodes ...*Node) {
 	}
 }
 
-func TestWhoMayJoin(t *testing.T) {
+func TestJoinAuthorization(t *testing.T) {
 	a, b := newCert(t), newCert(t)
 	no := errors.New("no")
 	for _, tt := range []struct {

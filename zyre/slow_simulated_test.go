@@ -190,7 +190,7 @@ func TestSessionsResumeOverSlowLinks(t *testing.T) {
 	})
 }
 
-func TestATrickleIsNoSignOfLife(t *testing.T) {
+func TestTrickledBytesDoNotKeepAPeerAlive(t *testing.T) {
 	overLink(t, zyretest.Link{}, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
 		lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 10})
 		ann.Whisper(t.Context(), bob.ID(), make([]byte, 100_000))

@@ -154,7 +154,7 @@ func undisturbed(t *testing.T, n *Node) {
 // The other peers do not notice a peer whose packets are all dropped, one that accepts no
 // data, one that stops within a frame, one that never sends HELLO, and one that sends
 // nothing. Beacons continue.
-func TestBadPeersHurtNobody(t *testing.T) {
+func TestBadPeersDoNotAffectOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		alice, bob, carol := l.three(t)
@@ -235,7 +235,7 @@ func mutated(rnd *rand.Rand, b []byte) []byte {
 
 // Changed bytes on a peer's connection end that connection or make a valid message. Other
 // peers do not notice.
-func TestMutatedConnectionsHurtNobody(t *testing.T) {
+func TestMutatedConnectionsDoNotAffectOthers(t *testing.T) {
 	const seed, connections = 1, 3000
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()

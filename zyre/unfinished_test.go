@@ -28,7 +28,7 @@ func part(t *testing.T, n *Node, id ID, sent []byte) <-chan struct{} {
 	return ended
 }
 
-func TestStrangersSendNothingLarge(t *testing.T) {
+func TestUnknownPeersCannotSendLargeMessages(t *testing.T) {
 	alice := startReal(t, loopback(t))
 	whisper := zre.AppendWhisper([]byte{1, 6}, 1)
 	ended := part(t, alice, randomID(), append(whisper, "\x02\x00\x00\x00\x00\x01\x00\x00\x00"...)) // 16 MiB follow

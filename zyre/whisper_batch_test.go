@@ -30,7 +30,7 @@ func batchOf(first uint64, n int) [][][]byte {
 
 // The messages of batches of any size arrive in order, even when the sequence number wraps, and
 // however they are received.
-func TestWhisperBatchIsItsWhispers(t *testing.T) {
+func TestWhisperBatchMatchesIndividualWhispers(t *testing.T) {
 	for name, receive := range map[string]func(t *testing.T, n *Node, see func(*Event) bool){
 		"RecvBatch": byBatch, "Borrow": byBorrow, "all ways": byAllWays,
 	} {

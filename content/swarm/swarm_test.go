@@ -65,7 +65,7 @@ func TestSlowReceiverDoesNotDelayOthers(t *testing.T) {
 }
 
 // Three of ten receivers misbehave.
-func TestTrouble(t *testing.T) {
+func TestMisbehavingReceivers(t *testing.T) {
 	const count = 200
 	most := 0
 	for seed := range uint64(100) {

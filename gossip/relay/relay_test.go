@@ -161,7 +161,7 @@ func (d *rawLeaf) Receive(_ *link.Conn, b *link.Batch) {
 func (d *rawLeaf) Wrote(*link.Conn, int, int)     {}
 func (d *rawLeaf) Closed(_ *link.Conn, err error) { d.closed <- err }
 
-func TestFramesThatAreNoMessagesDoNoHarm(t *testing.T) {
+func TestMalformedFramesAreHarmless(t *testing.T) {
 	h, at := hub(t, "127.0.0.1:0")
 	c, err := link.Dial(t.Context(), []zre.Endpoint{at}, link.Config{Socket: link.Dealer})
 	if err != nil {

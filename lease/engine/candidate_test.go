@@ -7,7 +7,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func TestCandidatesLookAtDifferentMoments(t *testing.T) {
+func TestCandidatesPollAtDifferentTimes(t *testing.T) {
 	voters := []zre.ID{{9}}
 	ann := NewCandidate(zre.ID{1}, voters, 1)
 	bob := NewCandidate(zre.ID{2}, voters, 2)
@@ -27,7 +27,7 @@ func takeFrom(voter *Voter, now mono.Time) (*Candidate, Ask) {
 	return c, c.Asks()[0]
 }
 
-func TestALostRaceIsGivenBack(t *testing.T) {
+func TestLostRoundReleasesItsPromises(t *testing.T) {
 	c, take := takeFrom(NewVoter(0, Kept{}), mono.Time(PromiseTime))
 	c.Tick(c.Next())
 	if asks := c.Asks(); len(asks) != 1 || asks[0].Verb != Free || asks[0].Epoch != take.Epoch {

@@ -31,10 +31,10 @@ var leaseMutants = []scripted{
 		`case !promised || v.isSaved():`, `case !promised || true:`, "lease.TestVoterOnAFullDisk",
 	}, {
 		"lease-race-kept", "a candidate that loses releases its votes", "lease/engine/Candidate.lose",
-		`all(Free, epoch, c.roundTimeout())`, ``, "lease/engine.TestALostRaceIsGivenBack",
+		`all(Free, epoch, c.roundTimeout())`, ``, "lease/engine.TestLostRoundReleasesItsPromises",
 	}, {
 		"lease-all-at-once", "candidates retry at different times", "lease/engine/Candidate.pause",
-		`return pollPause + time.Duration(c.rng.Int64N(int64(pollPause)))`, `return pollPause`, "lease/engine.TestCandidatesLookAtDifferentMoments",
+		`return pollPause + time.Duration(c.rng.Int64N(int64(pollPause)))`, `return pollPause`, "lease/engine.TestCandidatesPollAtDifferentTimes",
 	}, {
 		"lease-keep-renews", "a voter that reconnects soon supports the holder", "lease/engine/Voter.Keep",
 		`if until <= now || kept.Holder == caller && kept.Epoch == epoch {`, `if kept.Holder == caller && kept.Epoch == epoch {`, "lease/engine.TestOneHolder",

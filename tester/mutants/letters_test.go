@@ -7,7 +7,7 @@ var letterMutants = []scripted{
 		`tx.Commit()`, `tx.Rollback()`, "letters.TestALetterWaits",
 	}, {
 		"letter-repeated", "a letter takes effect once", "letters/internal/box/Receipt.Repeats",
-		`if number == r.Number {`, `if false {`, "letters.TestALostAnswerRepeatsNoEffect",
+		`if number == r.Number {`, `if false {`, "letters.TestLostResponseDoesNotRerunTheHandler",
 	}, {
 		"letter-overtakes", "letters arrive in the order of Post", "letters/internal/box/Numbers.Next",
 		`if lane == Unordered {`, `if true {`, "letters.TestALetterWaits",
@@ -22,7 +22,7 @@ var letterMutants = []scripted{
 		`o.retryNow(now, c)`, ``, "internal/suite/soak.TestChaos",
 	}, {
 		"letter-key-kept", "a receiver remembers lanes, not letters", "letters/internal/box/Engine.Handled",
-		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreOne",
+		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreAtomic",
 	}, {
 		"letter-unflushed", "a letter survives a loss of power", "internal/disk/boxfile/File.open",
 		`"synchronous(FULL)"`, `"synchronous(OFF)"`, "internal/disk/boxfile.TestCommitsAreFlushed",
@@ -31,13 +31,13 @@ var letterMutants = []scripted{
 		`(keepTime + Promptly)`, `(Promptly)`, "letters.TestSettledLettersStayThirtyDays",
 	}, {
 		"letter-jump-ages", "clock jumps do not change when letters expire", "letters/internal/box/upkeep.checkClock",
-		`c.Jump = step`, ``, "letters.TestLettersKeepTheirLifeWhenTheClockJumps",
+		`c.Jump = step`, ``, "letters.TestClockJumpsDoNotChangeLetterExpiry",
 	}, {
 		"letter-doubt-ignored", "a letter stays with a node that may have handled it", "letters/internal/box/Outbox.bound",
 		`range slices.Backward(l.Doubts)`, `range slices.Backward(l.Doubts[:0])`, "letters.TestALetterWaitsUntilTheNodeThatMayHaveItExits",
 	}, {
 		"letter-failure-sticks", "a letter for a service fails over to another node", "letters/internal/box/verdictOf",
-		`return HandlerFailed`, `return InDoubt`, "letters.TestALetterLeavesAnInstanceThatFails",
+		`return HandlerFailed`, `return InDoubt`, "letters.TestLetterFailsOverFromAFailingInstance",
 	}, {
 		"letter-receipt-dropped", "a duplicate letter gets the receipt without running the handler again", "letters/internal/box/Engine.ReceiptFailed",
 		`unsaved[r.Lane] = r`, ``, "letters.TestAReceiptIsRepeatedWithoutItsHandler",

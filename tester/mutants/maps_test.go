@@ -7,7 +7,7 @@ var mapMutants = []scripted{
 		`cmp.Compare(s.Time, t.Time)`, `cmp.Compare(s.Time>>20, t.Time>>20)`, "shared/engine.TestMembersAgree",
 	}, {
 		"map-stamp-unheard", "a write wins over all that its writer had seen", "shared/engine/Map.nextStamp",
-		`next = max(next, e.Stamp.Time+1)`, `_ = e`, "shared.TestWrongMajoritiesRevertNothing",
+		`next = max(next, e.Stamp.Time+1)`, `_ = e`, "shared.TestWrongMajorityClockRevertsNoWrite",
 	}, {
 		"map-seen-short", "a writer is notified of concurrent overwrites, and only of those", "shared/engine/seenBy",
 		`all = append(all, seen...)`, ``, "shared/engine.TestMembersAgree",
@@ -25,19 +25,19 @@ var mapMutants = []scripted{
 		`own := owners[id].sorted()`, `var own []*Entry`, "shared.TestOpenHasAllBoundEntries",
 	}, {
 		"map-clocks-ignored", "a map follows the clocks of the majority", "shared/engine/Map.setTime",
-		`if len(votes) == 0 {`, `if true {`, "shared.TestAMemberAdoptsTheTimeOfMost",
+		`if len(votes) == 0 {`, `if true {`, "shared.TestAMemberAdoptsTheMajorityTime",
 	}, {
 		"map-unflushed", "an entry is on disk within a second", "shared/file.flush",
 		`err = f.Sync()`, ``, "shared.TestTheFileIsFlushed",
 	}, {
 		"map-newcomers-believed", "new members do not count each other as synchronized", "shared/internal/member/Machine.stateFor",
-		`if trusted {`, `if true {`, "shared.TestNewcomersDoNotBelieveEachOther",
+		`if trusted {`, `if true {`, "shared.TestNewMembersDoNotTrustEachOthersEmptyMaps",
 	}, {
 		"map-cut-answer", "a map does not open after a partial response", "shared/internal/member/Machine.syncEnded",
-		`c.hasBegun() && c.state != stateNew`, `false`, "shared.TestOpenFailsIfTheMemberDiesInItsAnswer",
+		`c.hasBegun() && c.state != stateNew`, `false`, "shared.TestOpenFailsIfTheMemberDiesDuringSync",
 	}, {
 		"map-cut-untold", "a newcomer completes no member that was cut off", "shared/internal/member/Machine.stateFor",
-		`if isPartial() {`, `if false {`, "shared.TestANewcomerCompletesNoMemberThatWasCutOff",
+		`if isPartial() {`, `if false {`, "shared.TestNewMemberDoesNotCompleteAnInterruptedSync",
 	}, {
 		"map-ttl-by-clocks", "other members' clocks never expire an entry early", "shared/engine/Map.Take",
 		`if left < 0 {`, `if true {`, "shared.TestOtherClocksChangeNoTTL",

@@ -45,7 +45,7 @@ var scripts = []scripted{
 		`if len(p) != plain && len(p) != secure {`, `if len(p) < plain {`, "zre.TestParseBeaconRefuses",
 	}, {
 		"identity-of-zero", identity, "zre/AppendIdentity",
-		`append(dst, 1)`, `append(dst, 0)`, "zre.TestIdentityIsAOneAndTheID",
+		`append(dst, 1)`, `append(dst, 0)`, "zre.TestIdentityIsByteOneFollowedByTheID",
 	}, {
 		"identity-any-size", identity, "zre/ParseIdentity",
 		`len(b) != size`, `len(b) < size`, "zre.TestParseIdentityRefuses",

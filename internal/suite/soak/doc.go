@@ -52,7 +52,7 @@
 // This test shows the load on the publisher of a file when receivers send corrupt data, freeze or
 // leave:
 //
-//	go test ./content/swarm -run TestTrouble -v
+//	go test ./content/swarm -run TestMisbehavingReceivers -v
 //
 // Package internal/suite/closing tests Close, and package internal/suite/releases tests a roster
 // and a job farm on several hosts.

@@ -77,13 +77,13 @@ func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	switch {
 	case isFailure && failure.Code == codeUsed:
-		return nil, fmt.Errorf("%w is open: another device has used it; ask the owner for a new code", ErrNoInvitation)
+		return nil, fmt.Errorf("%w is open: another device has already used the code; ask the owner for a new code", ErrNoInvitation)
 	case ctx.Err() != nil && err != nil:
 		return nil, ctx.Err()
 	case isFailure && failure.Code == codeNotSigned:
 		return nil, fmt.Errorf("the owner's host cannot add this device: %s", failure.Text)
 	case err != nil:
-		return nil, fmt.Errorf("%w is open: it was closed during the request; ask the owner for a new code", ErrNoInvitation)
+		return nil, fmt.Errorf("%w is open: the owner canceled the invitation, or it expired, while this device was joining; ask the owner for a new code", ErrNoInvitation)
 	}
 	r, err := rosterfile.Parse(text)
 	if err != nil {

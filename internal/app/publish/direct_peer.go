@@ -94,7 +94,7 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 func (d *direct) whyNobody() error {
 	peers := d.node.Peers()
 	if d.meant(peers) {
-		return fmt.Errorf("%s is here, but does not receive files: start zyre receive there", console.Escape(d.To))
+		return fmt.Errorf("%s is here, but does not receive files: start zyre receive on that host", console.Escape(d.To))
 	}
 	_, err := d.find(peers)
 	return err
@@ -107,7 +107,7 @@ func (d *direct) warnOfNamesake(ctx context.Context) {
 	}
 	// A receiver connects to its peers a moment before it offers its service.
 	if lifecycle.Pause(ctx, transfer.AnswerTimeout) == nil && !d.receives() {
-		d.log.Warn("the peer is here, but does not receive files yet: start zyre receive there", "peer", d.To)
+		d.log.Warn("the peer is here, but does not receive files yet: start zyre receive on that host", "peer", d.To)
 	}
 }
 

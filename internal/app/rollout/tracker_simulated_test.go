@@ -63,7 +63,7 @@ func TestEveryMemberOfARoleGetsAVerdict(t *testing.T) {
 			t.Errorf("waiting for %v", got)
 		}
 		gw.expectVerdicts(t, "CONFIRMED s1", "CONFIRMED s2", "MISSING s3 is not here",
-			"MISSING s4 is here, but does not receive files: start zyre receive there")
+			"MISSING s4 is here, but does not receive files: start zyre receive on that host")
 		expectReports(t, gw.news, "CONFIRMED s1", "CONFIRMED s2")
 		picky.expectRuns(t, "")
 

@@ -161,7 +161,7 @@ func (e *Engine) Verdicts(peers []Peer) (all []Report) {
 		}
 		report := Report{Type: Missing, Device: s.device.Name, Reason: "is not here"}
 		if slices.ContainsFunc(peers, func(p Peer) bool { return s.device.Matches(&p) }) {
-			report.Reason = "is here, but does not receive files: start zyre receive there"
+			report.Reason = "is here, but does not receive files: start zyre receive on that host"
 		}
 		all = append(all, report)
 	}

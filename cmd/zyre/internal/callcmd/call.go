@@ -35,10 +35,11 @@ func NewCall() *cobra.Command {
 		Short: "Call a service, and print its answer",
 		Long: `Send a request to one of the nodes that offer a service, and print the answer.
 The words of TEXT are joined with spaces; "-" sends standard input instead. NAME
-may include an endpoint, as in reverse.$stats.
+may include an endpoint after a dot, as in users.get.
 
-The answer is streamed. Text gets a final newline if it lacks one, and control
-characters are escaped on a terminal. --raw does neither.
+The answer is printed as it arrives. A newline is added to text that does not
+end with one, and control characters are escaped on a terminal. --raw disables
+both.
 
 If all nodes are busy, the call waits. Once a node has started the call, it is
 retried on another node only with --idempotent. Output that was already printed
@@ -47,8 +48,9 @@ is not repeated; if the second node's output differs from it, the call fails.
 --each runs one job for each line of standard input, spread over all workers. It
 prints each job as it finishes, and lists the failures at the end. --timeout
 applies to each job. A job that passes after a retry is reported as flaky.
---resume skips the jobs in the job log; with --idempotent, only those that
-passed. If the job log contains earlier durations, the slowest jobs start first.
+--resume skips the jobs that are already in the --joblog file; add --idempotent
+to rerun those that did not pass. If that file contains durations from an
+earlier run, the slowest jobs start first.
 
 --with copies a directory to each worker that was started with --workspace. It
 leaves out .git, files that git ignores, and the mesh's secret keys. --return

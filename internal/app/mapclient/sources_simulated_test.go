@@ -50,7 +50,7 @@ func keyReader(h *servicetest.Host, key string) *Client {
 
 func wantNeedsKeeper(t *testing.T, err error) {
 	t.Helper()
-	if err == nil || !strings.Contains(err.Error(), `has the "keep" permission`) {
+	if err == nil || !strings.Contains(err.Error(), `needs a member with "keep"`) {
 		t.Errorf("got %v", err)
 	}
 }

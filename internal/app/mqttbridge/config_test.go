@@ -75,7 +75,7 @@ func TestConfigCheck(t *testing.T) {
 		"needs both":             func(c *Config) { c.Broker.KeyFile = text },
 		"no certificate in PEM":  func(c *Config) { c.Broker.CAFile = text },
 		"--tlscert and --tlskey": func(c *Config) { c.Broker.CertFile, c.Broker.KeyFile = text, text },
-		"file of --password-":    func(c *Config) { c.Broker.PasswordFile = text + "-missing" },
+		"given to --password-":   func(c *Config) { c.Broker.PasswordFile = text + "-missing" },
 	} {
 		cfg := configFor("mqtts://host", engine.Profile{})
 		change(&cfg)

@@ -13,7 +13,7 @@ func TestPostToAMemberWhoseNodeHasAnotherName(t *testing.T) {
 	t.Parallel()
 	r := rostertest.New(t, "sensor call inbox\n* serve inbox", "gw", "s1 sensor")
 	m := newMesh(t)
-	m.want(cli.ExitOK, "remains queued", "post", "s1", "--roster", r.Dir("s1"), "--wait", "1ms", "gw", "first")
+	m.want(cli.ExitOK, "stays in the box", "post", "s1", "--roster", r.Dir("s1"), "--wait", "1ms", "gw", "first")
 	if l := m.awaitListed("s1", func(listed) bool { return true }); l.Member != "gw" || l.Peer != "" {
 		t.Errorf("the letter is listed as %+v", l)
 	}

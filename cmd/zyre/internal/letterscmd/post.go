@@ -145,7 +145,7 @@ func (p *poster) takeOver() error {
 		})
 	})
 	if err != nil && !opened && p.key != "" {
-		return fmt.Errorf("the letter %s remains queued: %w", p.key, err)
+		return fmt.Errorf("the letter %s stays in the box: %w", p.key, err)
 	}
 	return err
 }

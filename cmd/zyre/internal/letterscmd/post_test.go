@@ -32,7 +32,7 @@ func TestLetters(t *testing.T) {
 	}
 	bob.Want("dinner at eight")
 	bob.Interrupt()
-	if text := post("are you there?", "10ms"); !strings.Contains(text, "remains queued") {
+	if text := post("are you there?", "10ms"); !strings.Contains(text, "stays in the box") {
 		t.Errorf("bob is away: %s", text)
 	}
 	ann := clitest.Start(t, nil, clitest.OnLoopback(port, "inbox", "--box", box("ann"), "--name", "ann")...)
@@ -69,7 +69,7 @@ func TestParallelPostsToAnAbsentReceiver(t *testing.T) {
 	m := newMesh(t)
 	var all sync.WaitGroup
 	for range 8 {
-		all.Go(func() { m.want(cli.ExitOK, "remains queued", "post", "bob", "@print", "page", "--wait", "100ms") })
+		all.Go(func() { m.want(cli.ExitOK, "stays in the box", "post", "bob", "@print", "page", "--wait", "100ms") })
 	}
 	all.Wait()
 	if got := strings.Count(m.want(cli.ExitOK, "", "letters ls", "bob"), "@print"); got != 8 {

@@ -30,7 +30,7 @@ func TestUsageErrors(t *testing.T) {
 		"--broker 127.0.0.1 --buffer-size 0":     "--buffer-size",
 		"--broker 127.0.0.1 --import a#":         "--import",
 
-		"--broker 127.0.0.1 --password-file hunter2": "cannot read the file of --password-file",
+		"--broker 127.0.0.1 --password-file hunter2": "cannot read the file given to --password-file",
 	} {
 		code, _, stderr := clitest.Execute(t, "", strings.Fields("mqtt "+args)...)
 		if code != cli.ExitUsage || !strings.Contains(stderr, want) || strings.Contains(stderr, "hunter2") {

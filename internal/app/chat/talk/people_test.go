@@ -28,7 +28,7 @@ func TestFind(t *testing.T) {
 		"":             "no online or offline user",
 		"aaaa":         "matches 2 peers",
 		"aaaaa":        miaID,
-		"ann":          "only you",
+		"ann":          "you are the only user",
 		bobID.String(): bobID.String(),
 	} {
 		found, err := f.host.Find(name)

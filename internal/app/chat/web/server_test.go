@@ -62,7 +62,7 @@ func TestNameOfAbsentGuestCanBeFreed(t *testing.T) {
 	s := startServer(t)
 	joined(t, s, "Kim")
 	invited(t, s).join("kim").want(http.StatusUnprocessableEntity, "free the name with /kick")
-	if reply := invited(t, s).join("ann").want(http.StatusUnprocessableEntity, "Somebody else"); strings.Contains(reply.body, "/kick") {
+	if reply := invited(t, s).join("ann").want(http.StatusUnprocessableEntity, "is already taken"); strings.Contains(reply.body, "/kick") {
 		t.Errorf("for the name of the host: %s", reply.body)
 	}
 }

@@ -183,6 +183,23 @@ func TestResumeChecksReceipts(t *testing.T) {
 	}
 }
 
+func TestReceiptsDoNotCountDirectories(t *testing.T) {
+	dir := t.TempDir()
+	d := open(t, dir, false, "*")
+	download(d, 1, "f\x00a")
+	d.Record(1, "input", true)
+	d.Close()
+	d = open(t, dir, true)
+	if !d.HasPassed(1, "input") {
+		t.Fatal("the job has no valid receipt")
+	}
+	os.Remove(filepath.Join(dir, "1/a"))
+	os.Mkdir(filepath.Join(dir, "1/a"), 0o777)
+	if d.HasPassed(1, "input") {
+		t.Error("a directory was accepted in place of a returned file")
+	}
+}
+
 func TestAmbiguousPatterns(t *testing.T) {
 	for pattern, want := range map[string]bool{"out": true, "a-{job}*": true, "*{slot}.xml": true, "{job}": false, "*-{slot}.*": false} {
 		if AreAmbiguous(glob.List{pattern}) != want {

@@ -122,3 +122,12 @@ func TestResultsDirectoryNeverHidesSourceFiles(t *testing.T) {
 		t.Errorf("results in a source directory: %v", err)
 	}
 }
+
+func TestResultsDirectoryNeverHidesLinks(t *testing.T) {
+	needUnix(t)
+	dir := write(t, t.TempDir(), files{"main.c": "", "src/alias.c": "link:../main.c"})
+	f := Filter{Results: filepath.Join(dir, "src")}
+	if _, err := Take(t.Context(), dir, f); !strings.Contains(fmt.Sprint(err), "would not get src/alias.c") {
+		t.Errorf("results in a directory of links: %v", err)
+	}
+}

@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A shoutScene has the hosts command, wired, ann and bob. All but command are in the group G.
+// A shoutScene has the hosts command, wired, ann and bob. All but command are in the group G,
+// and offer the service "build".
 type shoutScene struct {
 	relay     bool          // wired is a relay
 	noReverse bool          // of the members
@@ -57,7 +59,8 @@ func (s shoutScene) play(t *testing.T, lan *zyretest.LAN) {
 	for _, name := range names[1:] {
 		hosts = append(hosts, lan.Host(name, func(ctx context.Context, _ string) error {
 			time.Sleep(time.Second) // the obstacles are set first
-			cfg := zyre.Config{Name: name, Groups: []string{"G"}, Discard: true, NoReverse: s.noReverse, Relay: s.relay && name == "wired"}
+			groups := []string{"G", naming.ServiceGroup + "build"}
+			cfg := zyre.Config{Name: name, Groups: groups, Discard: true, NoReverse: s.noReverse, Relay: s.relay && name == "wired"}
 			node, err := zyre.Start(ctx, cfg)
 			if err != nil {
 				return err
@@ -98,6 +101,10 @@ func (s shoutScene) check(ctx context.Context, t *testing.T, node *zyre.Node) {
 	mayBeHidden := strings.Contains(s.warning, "possibly")
 	if text := NoServer(node, "test"); strings.Contains(text, RunDoctor) != mayBeHidden {
 		t.Errorf("a missing service is explained as %q", text)
+	}
+	isKnownServer := strings.Contains(s.warning, "(in group")
+	if text := NoServer(node, "build"); strings.Contains(text, "(a server for it)") != isKnownServer {
+		t.Errorf("a service of the members is explained as %q", text)
 	}
 }
 

@@ -1,4 +1,4 @@
-// Package device implements the command zyre-device.
+// Package device is part of the command zyre-device.
 package device
 
 import (

@@ -192,7 +192,7 @@ type SwimReport struct {
 	Seeds   []SeedReport `json:"seeds"`   // in the order of SwimConfig.Seeds
 }
 
-// SeedReport describes one of SwimConfig.Seeds.
+// SeedReport describes the state of one seed in SwimConfig.Seeds.
 type SeedReport struct {
 	Seed     string    `json:"seed"`
 	Answered bool      `json:"answered"`        // true if it answered the last time

@@ -39,7 +39,7 @@ allowed is denied, even to the owner. Reading data and sending plain messages
 own name, and * matches any text. The meaning of "what" depends on the verb in
 "may":
 
-  call, serve   a service and letters to it, or a stream port such as port:80
+  call, serve   a service (for calls and letters), or port:N for a stream port
   write         MAP/KEY, or topic:TOPIC for a topic and its subtopics
   keep          a map; the member may replicate entries written by others
   publish       the name of a file

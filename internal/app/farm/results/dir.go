@@ -136,10 +136,7 @@ func (d *Dir) create(name string) error {
 // setAside moves the files of a job's previous attempt to retried/JOB-N, with the first unused N.
 func (d *Dir) setAside(job int) error {
 	name := strconv.Itoa(job)
-	d.mu.Lock()
-	isOwn := d.isOwn[name]
-	d.mu.Unlock()
-	if !isOwn || !d.has(name) {
+	if !d.owns(name) || !d.has(name) {
 		return nil
 	}
 	if err := d.create(retriedDir); err != nil {
@@ -150,6 +147,13 @@ func (d *Dir) setAside(job int) error {
 			return d.root.Rename(name, aside)
 		}
 	}
+}
+
+// owns reports whether a run created the subdirectory name.
+func (d *Dir) owns(name string) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.isOwn[name]
 }
 
 func (d *Dir) has(name string) bool {

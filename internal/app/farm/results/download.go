@@ -80,6 +80,10 @@ func (d *Download) begin(header []byte) (err error) {
 		return err
 	}
 	d.name = path.Join(jobDir, name)
+	if !d.dir.owns(jobDir) && d.dir.has(d.name) {
+		return fmt.Errorf("%q already exists in a directory that zyre did not create: pass a new directory to --results",
+			filepath.Join(d.dir.root.Name(), d.name))
+	}
 	d.left = size
 	for _, dir := range []string{path.Dir(d.name), incompleteDir} {
 		if err := d.dir.root.MkdirAll(dir, 0o777); err != nil {

@@ -9,16 +9,19 @@ import (
 )
 
 // receiptFormat is a line of the index for a finished job: its number, a digest of its input, the
-// number of its files, and whether it passed. A job's last line counts.
-const receiptFormat = "job %d %x %d %t\n"
+// number and total size of its files, and whether it passed. A job's last line counts.
+const receiptFormat = "job %d %x %d %d %t\n"
 
 // A receipt lets a resumed run check that a job's files are still there. The job log is not enough,
-// because the directory may have been deleted, or reused by another run.
+// because the files may have been deleted, truncated by a power cut, or replaced by another run.
 type receipt struct {
 	input  string // see digest
-	files  int
+	stored usage
 	passed bool
 }
+
+// usage is the number and total size of a job's files.
+type usage struct{ files, bytes int64 }
 
 func digest(input string) string {
 	sum := sha256.Sum256([]byte(input))
@@ -29,16 +32,16 @@ func digest(input string) string {
 func (d *Dir) loadReceipt(line []byte) {
 	var job int
 	var r receipt
-	if _, err := fmt.Sscanf(string(line), receiptFormat, &job, &r.input, &r.files, &r.passed); err == nil {
+	if _, err := fmt.Sscanf(string(line), receiptFormat, &job, &r.input, &r.stored.files, &r.stored.bytes, &r.passed); err == nil {
 		d.receipts[job] = r
 	}
 }
 
 // Record notes that the directory now contains all files of a finished job.
 func (d *Dir) Record(job int, input string, passed bool) error {
-	files, err := d.countFiles(job)
+	stored, err := d.measure(job)
 	if err == nil {
-		_, err = fmt.Fprintf(d.index, receiptFormat, job, digest(input), files, passed)
+		_, err = fmt.Fprintf(d.index, receiptFormat, job, digest(input), stored.files, stored.bytes, passed)
 	}
 	return err
 }
@@ -49,19 +52,24 @@ func (d *Dir) HasPassed(job int, input string) bool {
 	if !r.passed || r.input != digest(input) {
 		return false
 	}
-	files, err := d.countFiles(job)
-	return err == nil && files >= r.files
+	now, err := d.measure(job)
+	return err == nil && now.files >= r.stored.files && now.bytes >= r.stored.bytes
 }
 
-func (d *Dir) countFiles(job int) (files int, _ error) {
+func (d *Dir) measure(job int) (u usage, _ error) {
 	err := fs.WalkDir(d.root.FS(), strconv.Itoa(job), func(_ string, e fs.DirEntry, err error) error {
-		if err == nil && !e.IsDir() {
-			files++
+		if err != nil || e.IsDir() {
+			return err
+		}
+		info, err := e.Info()
+		if err == nil {
+			u.files++
+			u.bytes += info.Size()
 		}
 		return err
 	})
 	if errors.Is(err, fs.ErrNotExist) { // The job returned nothing.
-		return 0, nil
+		return usage{}, nil
 	}
-	return files, err
+	return u, err
 }

@@ -121,7 +121,7 @@ func TestVersion1OfTheIndex(t *testing.T) {
 	for _, name := range []string{"1/a", "12/a", "3/a", "retried/1-1/a", "src/a"} {
 		testfiles.Write(t, filepath.Join(dir, name), "")
 	}
-	testfiles.Write(t, filepath.Join(dir, ".zyre-results"), "1\njob 1 ca978112ca1bbdca 1 true\nretried\n1\n12\nsrc\n")
+	testfiles.Write(t, filepath.Join(dir, ".zyre-results"), "1\njob 1 ca978112ca1bbdca 1 0 true\nretried\n1\n12\nsrc\n")
 	d := open(t, dir, true)
 	if !d.HasPassed(1, "a") {
 		t.Error("the receipt was not read")
@@ -198,6 +198,29 @@ func TestReceiptsDoNotCountDirectories(t *testing.T) {
 	if d.HasPassed(1, "input") {
 		t.Error("a directory was accepted in place of a returned file")
 	}
+}
+
+func TestResumeNoticesATruncatedFile(t *testing.T) {
+	dir := t.TempDir()
+	d := open(t, dir, false, "*")
+	download(d, 1, "f\x02a", "dxy")
+	download(d, 2, "f\x02a", "dxy")
+	d.Record(1, "input", true)
+	d.Record(2, "input", true)
+	d.Close()
+	os.Truncate(filepath.Join(dir, "2/a"), 1)
+	if d = open(t, dir, true); !d.HasPassed(1, "input") || d.HasPassed(2, "input") {
+		t.Errorf("intact: %v, truncated: %v", d.HasPassed(1, "input"), d.HasPassed(2, "input"))
+	}
+}
+
+func TestTheUsersFilesAreNotOverwritten(t *testing.T) {
+	dir := t.TempDir()
+	testfiles.Write(t, filepath.Join(dir, "1/a"), "mine")
+	if err := download(open(t, dir, false, "*"), 1, "f\x02a", "dxy"); !strings.Contains(fmt.Sprint(err), "already exists") {
+		t.Errorf("got the error %v", err)
+	}
+	testfiles.Await(t, filepath.Join(dir, "1/a"), "mine")
 }
 
 func TestAmbiguousPatterns(t *testing.T) {

@@ -143,7 +143,7 @@ func (l *lister) add(ctx context.Context, name string, info fs.FileInfo, s scope
 	case info.IsDir() && exists(filepath.Join(l.top, name, WorkspaceLockFile)):
 		l.warn("%s is skipped: it is a worker's workspace", name)
 	case info.IsDir() && exists(filepath.Join(l.top, name, ResultsIndexFile)):
-		l.warn("%s is skipped: it is the results directory of another run", name)
+		l.warn("%s is skipped: it is the results directory of another run; to send it, delete its file %s", name, ResultsIndexFile)
 	case info.IsDir():
 		l.entries = append(l.entries, entry{kind: kindDir, path: name})
 		return l.list(ctx, name, s)

@@ -192,4 +192,4 @@ func isFullFailure(ev filemq.Event) bool {
 	return ev.Kind == filemq.Failed && strings.Contains(ev.Reason, filemq.ErrFull.Error())
 }
 
-var errArrived = errors.New("content: the file has arrived")
+var errArrived = errors.New("content: the file has already been received")

@@ -81,7 +81,7 @@ func checkEntry(name, value string) error {
 		return fmt.Errorf("%w: metadata %s has %d bytes, limit %d", ErrCert, name, len(value), maxName)
 	case strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r == 0x7f }),
 		strings.Contains(value, `"`) && strings.Contains(value, "'"):
-		return fmt.Errorf("%w: metadata %s has a control character or both kinds of quotes", ErrCert, name)
+		return fmt.Errorf("%w: metadata %s contains a control character, or both single and double quotes", ErrCert, name)
 	}
 	return nil
 }

@@ -156,7 +156,7 @@ func setOnce(key *string, value string) error {
 		return errors.New("duplicate key")
 	}
 	if value = strings.TrimSpace(value); len(value) != keyChars {
-		return fmt.Errorf("a key has %d characters, expected %d of Z85", len(value), keyChars)
+		return fmt.Errorf("a key has %d characters, expected %d Z85 characters", len(value), keyChars)
 	}
 	*key = value
 	return nil

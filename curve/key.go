@@ -20,7 +20,7 @@ type Key [keySize]byte
 // ParseKey parses a key in the format of [Key.String]. The error matches [ErrKey].
 func ParseKey(s string) (k Key, err error) {
 	if len(s) != keyChars {
-		return k, fmt.Errorf("%w: %d characters, expected %d of Z85", ErrKey, len(s), keyChars)
+		return k, fmt.Errorf("%w: %d characters, expected %d Z85 characters", ErrKey, len(s), keyChars)
 	}
 	b, err := DecodeZ85(k[:0], s)
 	if err != nil {

@@ -77,7 +77,7 @@ func (s *Session) Open(dst, body []byte) ([]byte, error) {
 	body = body[len(messageName):]
 	counter := cutCounter(&body)
 	if counter != s.read+1 {
-		return dst, fmt.Errorf("%w: number %d after %d: repeated, missing or out of order", ErrRecord, counter, s.read)
+		return dst, fmt.Errorf("%w: received counter %d after %d: a message is repeated, missing or out of order", ErrRecord, counter, s.read)
 	}
 	start := len(dst)
 	out, ok := s.readKey.open(dst, body, counter)

@@ -29,7 +29,7 @@ var z85Values = func() (values [256]byte) {
 // [ErrZ85] if the length of b is not a multiple of 4.
 func AppendZ85(dst, b []byte) ([]byte, error) {
 	if len(b)%z85Bytes != 0 {
-		return dst, fmt.Errorf("%w: %d bytes are not a multiple of %d", ErrZ85, len(b), z85Bytes)
+		return dst, fmt.Errorf("%w: a length of %d bytes is not a multiple of %d", ErrZ85, len(b), z85Bytes)
 	}
 	for ; len(b) > 0; b = b[z85Bytes:] {
 		var group [z85Chars]byte
@@ -48,7 +48,7 @@ func AppendZ85(dst, b []byte) ([]byte, error) {
 // error does not quote s, which may be a secret.
 func DecodeZ85(dst []byte, s string) ([]byte, error) {
 	if len(s)%z85Chars != 0 {
-		return dst, fmt.Errorf("%w: %d characters are not a multiple of %d", ErrZ85, len(s), z85Chars)
+		return dst, fmt.Errorf("%w: a length of %d characters is not a multiple of %d", ErrZ85, len(s), z85Chars)
 	}
 	for at := 0; at < len(s); at += z85Chars {
 		var v uint64

@@ -123,7 +123,7 @@ func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
 	switch c := c.(type) {
 	case *Publish:
 		if !e.isPeer() {
-			return fmt.Errorf("%w: this hub is not a peer", ErrTuple)
+			return fmt.Errorf("%w: a standalone hub has no node to publish", ErrTuple)
 		}
 		return e.publish(now, c, fx)
 	case *Met:

@@ -90,7 +90,7 @@ func (f *voterFile) read() (engine.Kept, error) {
 	case len(data) == 0:
 		return engine.Kept{}, f.damaged(errEmpty)
 	case errors.Is(decodeErr, textfile.ErrZeros):
-		return engine.Kept{}, f.damaged(errors.New("it contains zeros, as after a power cut"))
+		return engine.Kept{}, f.damaged(errors.New("it contains zeros, which can happen after a power cut"))
 	case err != nil, len(data) > maxFileSize, len(strings.Fields(text)) != 3:
 		return engine.Kept{}, f.damaged(errors.New("expected a line with two numbers and an ID"))
 	}

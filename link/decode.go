@@ -218,7 +218,7 @@ func (d *decoder) takeCommand(b *Batch, body []byte) error {
 		return nil
 	}
 	if len(b.spans) > b.wholeFrames() {
-		return fmt.Errorf("%w: %s within a message", ErrProtocol, name)
+		return fmt.Errorf("%w: %s command in the middle of a multipart message", ErrProtocol, name)
 	}
 	b.addSeparate(subscription(body, string(name)))
 	b.ends = append(b.ends, len(b.spans))

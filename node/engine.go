@@ -135,7 +135,7 @@ func New(cfg Config) (*Engine, error) {
 	e.announcesLimits = e.checkHelloWith(longestSessionInfo.header(), e.messageLimits().header()) == nil
 	if err := e.checkHello(); err != nil {
 		own := len(e.cfg.Headers) - given + 1 // and sessionHeader
-		return nil, fmt.Errorf("%w: name, groups or headers, %d of which are added by this library: %w", ErrTooLarge, own, err)
+		return nil, fmt.Errorf("%w: the node's name, groups or headers are too large (this library adds %d headers of its own): %w", ErrTooLarge, own, err)
 	}
 	if err := checkPeriods(&cfg); err != nil {
 		return nil, err

@@ -90,7 +90,7 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 			e.markActive(p, mono.Never)
 		}
 		if !p.held.put(heldKey{c.Group, c.Key}, held, &e.cfg.Limits) {
-			err = fmt.Errorf("%w: %d keys with %d bytes are queued for %s", ErrSlowPeer, p.held.len(), p.held.bytes, p.profile.name)
+			err = fmt.Errorf("%w: %d keys totaling %d bytes are queued for %s", ErrSlowPeer, p.held.len(), p.held.bytes, p.profile.name)
 		}
 	}
 	e.sendShout(now, ready, &e.scratch, fx)

@@ -70,7 +70,7 @@ func ask(ctx context.Context, mesh *service.Mesh) (*rosterfile.Roster, error) {
 	defer cancel()
 	if err := mesh.Node().WaitFor(looking, func() bool { return len(mesh.Instances(joinService)) > 0 }); err != nil {
 		err := fmt.Errorf("%w was found: the code was already used or has expired, or the owner's host is unreachable; "+
-			"if beacons cannot reach it, use the command with --peer that the invitation shows", ErrNoInvitation)
+			"if beacons cannot reach it, use the --peer command shown in the invitation", ErrNoInvitation)
 		return nil, errors.Join(err, ctx.Err())
 	}
 	text, err := mesh.Call(ctx, joinService, []byte(askRoster), service.NoWait(), service.Patience(joinTimeout))

@@ -18,7 +18,7 @@ type store struct {
 	unsaved bool        // the directory's roster is damaged, or older than newest
 }
 
-var errOtherOwner = errors.New("it belongs to a different owner")
+var errOtherOwner = errors.New("the roster belongs to a different owner")
 
 // Reload implements access.Source. It never goes back to an older roster.
 func (s *store) Reload() (*access.Policy, error) {

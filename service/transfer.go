@@ -13,7 +13,7 @@ import (
 )
 
 // errExited means that the peer has exited during a transfer.
-var errExited = fmt.Errorf("%w: it has exited", zyre.ErrUnknownPeer)
+var errExited = fmt.Errorf("%w: the peer has exited", zyre.ErrUnknownPeer)
 
 // transfer sends messages of one call in order, within their peer's flow control window. It returns
 // when the last one has been passed to the node, or the peer has refused the call. After an error,

@@ -162,7 +162,7 @@ func (s *file) parse(data []byte) member.File {
 func (s *file) formatError(data []byte) error {
 	first, _, _ := bytes.Cut(data, []byte("\n"))
 	if s.isZeroedHead(data) {
-		return fmt.Errorf("%s begins with zeros: if this is the map's file after a power cut, move it away; otherwise choose another file", s.path)
+		return fmt.Errorf("%s begins with zeros: if it is this map's file and was damaged by a power cut, move it aside; otherwise choose another file", s.path)
 	}
 	version := 0
 	if _, err := fmt.Sscanf(string(first), "zyre map %d ", &version); err == nil && version > fileVersion {

@@ -214,7 +214,7 @@ func (w *checker) send(s *node.Send) error {
 	v := &l.seen
 	switch hello := s.Msg.Kind == zre.KindHello; {
 	case !s.Link.Dialled():
-		return fmt.Errorf("inbound links only receive")
+		return fmt.Errorf("cannot send on an inbound link")
 	case !v.greeted && (!hello || s.Seq != 1):
 		return fmt.Errorf("the first message must be HELLO with sequence 1")
 	case v.greeted && hello:
@@ -249,7 +249,7 @@ func (w *checker) send(s *node.Send) error {
 			return fmt.Errorf("%d messages are queued", v.queued)
 		}
 		if len(s.Msg.Content) == 0 {
-			return fmt.Errorf("no content: C would read the next event as the content")
+			return fmt.Errorf("no content: the C implementation would read the next event as the content")
 		}
 	}
 	return nil

@@ -32,7 +32,7 @@ var (
 	errNoFrame       = fmt.Errorf("%w: no header frame", ErrForeign)
 	errSignature     = fmt.Errorf("%w: signature is not AA A1", ErrForeign)
 	errVersion       = fmt.Errorf("%w: version is not 2", ErrForeign)
-	errHeadTruncated = fmt.Errorf("%w: header frame ends before the sequence", ErrMalformed)
+	errHeadTruncated = fmt.Errorf("%w: header frame ends before the sequence number", ErrMalformed)
 
 	errBeaconSize    = fmt.Errorf("%w: expected 22 or 54 bytes", ErrNotBeacon)
 	errBeaconPrefix  = fmt.Errorf("%w: does not start with ZRE", ErrNotBeacon)

@@ -88,7 +88,7 @@ func (k *knownPeers) checkLocked(id ID, key curve.Key) error {
 	switch {
 	case inFile && saved.key != key:
 		k.refused.Add(1)
-		return fmt.Errorf("%w, %s: to accept the new one, remove its line from %s", errOtherKey, saved.key, k.path)
+		return fmt.Errorf("%w (%s): to accept the new key, remove its line from %s", errOtherKey, saved.key, k.path)
 	case inFile:
 		return nil
 	case ok && fresh.key != key:

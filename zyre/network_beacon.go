@@ -52,7 +52,7 @@ func openNetworkBeacon(network Network, port int, h beacon.Handler) (broadcaster
 		conn, err := network.ListenPacket("udp4", ":"+strconv.Itoa(port))
 		if err != nil {
 			stop()
-			return nil, fmt.Errorf("%w: if the Network has no broadcasts, set BeaconPort to -1 and configure Peers", err)
+			return nil, fmt.Errorf("%w: if the Network does not support broadcast, set BeaconPort to -1 and configure Peers", err)
 		}
 		b.conn = conn
 		b.running.Go(func() { b.receive(ctx) })

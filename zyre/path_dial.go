@@ -20,7 +20,7 @@ import (
 )
 
 // errRestricted is the error of a connection that would leave the networks of a restricted node.
-var errRestricted = errors.New("the route's source address is one that Config.Listen or Config.Interface excludes")
+var errRestricted = errors.New("the route's source address is excluded by Config.Listen or Config.Interface")
 
 // mailboxDial is a dial of the engine, and the reverse connection that it uses, if any.
 type mailboxDial struct {

@@ -67,7 +67,7 @@ func (n *Node) WaitSubscribers(ctx context.Context, topic string, count int) err
 		select {
 		case <-progress:
 		case <-ctx.Done():
-			return fmt.Errorf("zyre: %d of %d nodes subscribe to %q: %w", nodes, count, topic, ctx.Err())
+			return fmt.Errorf("zyre: only %d of %d expected nodes have subscribed to %q: %w", nodes, count, topic, ctx.Err())
 		}
 	}
 }
@@ -111,7 +111,7 @@ func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) 
 		select {
 		case <-room:
 		case <-ctx.Done():
-			return fmt.Errorf("%w: %w: a subscriber of %q", ctx.Err(), ErrSlowPeer, name)
+			return fmt.Errorf("%w: %w: a subscriber of %q is not keeping up", ctx.Err(), ErrSlowPeer, name)
 		}
 	}
 }

@@ -123,7 +123,7 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 		return err
 	})
 	if errors.Is(err, ErrSlowPeer) {
-		err = fmt.Errorf("%w: a member of %q (TryShout skips such members)", err, group)
+		err = fmt.Errorf("%w: a member of %q is not keeping up (TryShout skips such members)", err, group)
 	}
 	return n.explainWait(waited, err)
 }

@@ -51,7 +51,7 @@ func TestOwnHeadersCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = node.New(s.engine)
-		if c.ok != (err == nil) || !c.ok && (!errors.Is(err, ErrTooLarge) || !strings.Contains(err.Error(), "3 of which are added by this library")) {
+		if c.ok != (err == nil) || !c.ok && (!errors.Is(err, ErrTooLarge) || !strings.Contains(err.Error(), "this library adds 3 headers")) {
 			t.Errorf("%d headers: %v", c.given, err)
 		}
 	}

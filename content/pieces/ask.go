@@ -15,7 +15,7 @@ import (
 var (
 	errStuck         = errors.New("pieces: the publisher has left or changed the file, and no other peer has the rest: the partial file is kept, and the transfer resumes when the file is published again")
 	errNoAnswer      = fmt.Errorf("%w: timed out waiting for the publisher", filemq.ErrPieces)
-	errDigestsDiffer = errors.New("pieces: the digests differ from those of the first publisher")
+	errDigestsDiffer = errors.New("pieces: the piece digests do not match those sent by the first publisher")
 )
 
 // answerTimeout is how long a publisher may take to confirm that it has a file.

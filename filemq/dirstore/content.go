@@ -55,7 +55,7 @@ func (s *Store) Open(ctx context.Context, name string) (filemq.Content, error) {
 func (s *Store) OpenReading(name string) (filemq.Content, error) {
 	r := s.reading.Load()
 	if r == nil || r.entry.Path != name {
-		return nil, fmt.Errorf("dirstore: %q is not being read: %w", name, fs.ErrNotExist)
+		return nil, fmt.Errorf("dirstore: %q is not currently being hashed: %w", name, fs.ErrNotExist)
 	}
 	return s.openRecord(&r.record, r.shared)
 }

@@ -149,7 +149,7 @@ func (f directory) sync(name string) error {
 }
 
 // errSpelling means that the file system treats a name as equal to a different, existing name.
-var errSpelling = fmt.Errorf("a file exists whose name this file system does not distinguish from this one: %w", fs.ErrExist)
+var errSpelling = fmt.Errorf("this file system treats the name as identical to that of an existing file: %w", fs.ErrExist)
 
 // nameConflict returns an error that matches fs.ErrExist if a name is unavailable: it is in use by
 // something other than a file, a path component is a file, or the file system treats another

@@ -205,9 +205,9 @@ func (s *Store) mayCreate(want *filemq.Entry) error {
 	case s.cfg.ReadOnly:
 		return errReadOnly
 	case want.Deleted || want.Size < filemq.Unknown || want.Size > engine.MaxSize:
-		return fmt.Errorf("dirstore: %q: %w: %d bytes", want.Path, filemq.ErrContent, want.Size)
+		return fmt.Errorf("dirstore: %q: %w: the entry is a deletion or has an invalid size (%d bytes)", want.Path, filemq.ErrContent, want.Size)
 	case s.index.count() >= s.cfg.Files && !s.index.has(want.Path):
-		return fmt.Errorf("dirstore: %q: %w: the limit of %d files is reached", want.Path, filemq.ErrFull, s.cfg.Files)
+		return fmt.Errorf("dirstore: %q: %w: the limit of %d files has been reached", want.Path, filemq.ErrFull, s.cfg.Files)
 	}
 	if err := s.Moved(); err != nil {
 		return wrap(want.Path, err)

@@ -131,7 +131,7 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 		delete(l.pending, name)
 	case (r == nil || r.entry.Deleted) && l.s.index.count() >= l.s.cfg.Files:
 		delete(l.pending, name)
-		l.logProblem(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files is reached", filemq.ErrFull, l.s.cfg.Files))
+		l.logProblem(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files has been reached", filemq.ErrFull, l.s.cfg.Files))
 	default:
 		l.read(ctx, name, at, r)
 	}

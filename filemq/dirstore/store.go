@@ -79,7 +79,7 @@ func (inUse) Is(target error) bool { return target == filemq.ErrBusy }
 func Open(cfg Config) (*Store, error) {
 	cfg = cfg.withDefaults()
 	if cfg.AllNames && len(cfg.Links) > 0 {
-		return nil, errors.New("dirstore: AllNames publishes link files themselves, so Links must be empty")
+		return nil, errors.New("dirstore: Links must be empty when AllNames is set, because AllNames publishes link files as ordinary files")
 	}
 	files, err := openDir(&cfg)
 	if err != nil {
@@ -131,7 +131,7 @@ func (s *Store) load() error {
 	for _, dir := range []string{ownDir, partDirName} {
 		err := s.files.root.Mkdir(filepath.FromSlash(dir), 0o700)
 		if err != nil && !errors.Is(err, fs.ErrExist) {
-			return fmt.Errorf("it is not writable (open it read-only if you only publish): %w", err)
+			return fmt.Errorf("the directory is not writable (open it read-only if you only publish): %w", err)
 		}
 		if !s.files.isDirectory(dir) {
 			return fmt.Errorf("%s exists and is not a directory: %w", dir, fs.ErrExist)

@@ -237,7 +237,7 @@ func nameLimit(err error) error {
 	if setting == "" {
 		return err
 	}
-	return fmt.Errorf("the system's limit on file watches is reached: raise %s: %w", setting, err)
+	return fmt.Errorf("the system's limit on file watches has been reached: raise %s: %w", setting, err)
 }
 
 // restart prepares for a scan that adds every directory again, in case that works now.

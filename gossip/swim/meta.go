@@ -69,7 +69,7 @@ func parseMeta(b []byte) (m zyre.SwimMember, err error) {
 	case r.Version != metaVersion:
 		return m, fmt.Errorf("%w: version %d", errMeta, r.Version)
 	case len(r.ID) != len(m.ID):
-		return m, fmt.Errorf("%w: an ID of %d bytes", errMeta, len(r.ID))
+		return m, fmt.Errorf("%w: the ID has the wrong length (%d bytes)", errMeta, len(r.ID))
 	case len(r.Endpoints) > maxEndpoints || len(r.Cluster) > maxText || len(r.Key) > maxText:
 		return m, fmt.Errorf("%w: a field exceeds its limit", errMeta)
 	}

@@ -53,7 +53,7 @@ func (s State) String() string {
 func ParseState(text string) (s State, err error) {
 	words := strings.Fields(text)
 	if len(words) < 4 {
-		return s, fmt.Errorf("expected four words, not %q", text)
+		return s, fmt.Errorf("expected four space-separated fields, not %q", text)
 	}
 	var errs [4]error
 	s.Highest, errs[0] = strconv.ParseUint(words[0], 10, 50)
@@ -66,7 +66,7 @@ func ParseState(text string) (s State, err error) {
 		return State{}, err
 	}
 	if s.Left > PromiseTime {
-		return State{}, fmt.Errorf("a promise of %v exceeds the maximum", s.Left)
+		return State{}, fmt.Errorf("the voter's remaining lease time of %v exceeds the maximum", s.Left)
 	}
 	return s, nil
 }

@@ -20,7 +20,7 @@ func (m *Map) Receive(now int64, from zre.ID, data []byte) error {
 	}
 	_, isMember := m.clocks[from]
 	if !isMember && m.isAhead(now, e.Stamp.Time) {
-		return fmt.Errorf("an entry written by %s is %v ahead of the clocks of most members: set the clock of that host",
+		return fmt.Errorf("an entry written by %s is %v ahead of the clocks of most members: correct the clock on that host",
 			e.Stamp.Writer, describeLead(e.Stamp.Millis()-m.time(now)))
 	}
 	return m.merge(now, from, e, e.expiresAt-m.time(now))
@@ -83,7 +83,7 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 	case held != nil && held.Stamp.Compare(e.Stamp) >= 0:
 		return nil
 	case !isStored && !m.makeRoom(e, othersLimitFactor):
-		return fmt.Errorf("%w: it has reached twice this member's Limits: set the same Limits on all members", ErrFull)
+		return fmt.Errorf("%w: entries from other members would exceed twice this member's limit on entry count or total size: set the same Limits on all members", ErrFull)
 	}
 	if e.Bound {
 		held = m.items[e.Key].held(e) // makeRoom may have forgotten it.

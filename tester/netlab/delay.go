@@ -24,7 +24,7 @@ func (h *Host) Delay(iface string, latency, jitter time.Duration) error {
 	}
 	r := h.radio(iface)
 	if r == nil {
-		return fmt.Errorf("netlab: cannot delay %s: the interface is not on a radio", iface)
+		return fmt.Errorf("netlab: cannot delay %s: the interface is not attached to a simulated radio", iface)
 	}
 	port := h.port(iface)
 	r.mu.Lock()

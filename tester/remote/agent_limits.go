@@ -62,7 +62,7 @@ func checkSpec(s *actor.Spec) error {
 		BeaconPort: s.BeaconPort, Interval: s.Interval, Evasive: s.Evasive, Expired: s.Expired, Seed: s.Seed, Talk: s.Talk,
 	}
 	if !reflect.DeepEqual(*s, planned) || s.BeaconPort < 0 {
-		return fmt.Errorf("remote: node %q: an agent accepts only the settings of a plan: the node must use beacons, and must not set an interface, address or peers", s.Name)
+		return fmt.Errorf("remote: node %q: an agent accepts only settings that a test plan can specify: the node must use beacons, and must not set an interface, address or peers", s.Name)
 	}
 	return nil
 }

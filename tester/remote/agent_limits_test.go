@@ -60,7 +60,7 @@ func TestAnAgentRejectsSettingsOutsideAPlan(t *testing.T) {
 		{BeaconPort: port, Peers: run.a.node.Endpoints()}, {BeaconPort: port, Listen: "127.0.0.1:0"}, {BeaconPort: port, Interface: "lo"}, {BeaconPort: -1},
 	} {
 		s.Name, s.ID = "a", zre.ID{2}.String()
-		if _, err := run.do(actor.Ask{Do: actor.Start, Spec: &s}, false); err == nil || !strings.Contains(err.Error(), "only the settings of a plan") {
+		if _, err := run.do(actor.Ask{Do: actor.Start, Spec: &s}, false); err == nil || !strings.Contains(err.Error(), "only settings that a test plan can specify") {
 			t.Errorf("%+v: %v", s, err)
 		}
 	}

@@ -45,7 +45,7 @@ func (p *Page) series(w http.ResponseWriter, r *http.Request) {
 			return nil, badRequest{fmt.Errorf("steps=%.40q: expected 1 to %d", r.FormValue("steps"), maxSteps)}
 		}
 		if to.Sub(from) < time.Duration(steps)*time.Millisecond {
-			return nil, badRequest{fmt.Errorf("from and to are less than %d ms apart", steps)}
+			return nil, badRequest{fmt.Errorf("the from and to parameters must be at least %d ms apart", steps)}
 		}
 		return loadTimeline(ctx, p.opt.Store, from, to, steps)
 	})

@@ -114,7 +114,7 @@ func (e *Engine) controlSubjectOf(service string) string {
 func decodeName(what, word string) (string, error) {
 	name, ok := engine.Decode(word)
 	if !ok {
-		return "", fmt.Errorf("%s %.80q: expected letters, digits, - and _, and %%XX in upper case for each other byte", what, word)
+		return "", fmt.Errorf("%s %.80q: expected letters, digits, - and _, with all other bytes escaped as uppercase %%XX", what, word)
 	}
 	return name, nil
 }

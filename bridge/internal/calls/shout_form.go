@@ -99,7 +99,7 @@ func parseFrames(m *Message) (frames [][]byte, err error) {
 	for _, word := range sizes {
 		n, err := strconv.Atoi(word)
 		if err != nil || n < 0 || n > len(rest) {
-			return nil, fmt.Errorf("header %s: %.80q is not a size within the payload", framesHeader, word)
+			return nil, fmt.Errorf("header %s: %.80q is not a valid frame size for this payload", framesHeader, word)
 		}
 		frames = append(frames, rest[:n:n])
 		rest = rest[n:]

@@ -180,7 +180,7 @@ func (f *fault) parseArguments(words []string, count int) (err error) {
 		return err
 	}
 	if f.Kind == Cut && len(names) != 2 {
-		return errors.New("a cut needs one sender and one receiver")
+		return errors.New("a cut needs exactly two hosts: one sender and one receiver")
 	}
 	f.Hosts, err = parseHosts(names, count)
 	return err
@@ -222,7 +222,7 @@ func (f *fault) parseSides(words []string, count int) error {
 
 func parseHosts(names []string, count int) ([]int, error) {
 	if len(names) == 0 {
-		return nil, errors.New("the host is missing: name at least one, such as host-1")
+		return nil, errors.New("no host is specified: name at least one, such as host-1")
 	}
 	var hosts []int
 	for _, name := range names {

@@ -78,7 +78,7 @@ func TestBadPlansAreRejected(t *testing.T) {
 		"hosts 1\n1s 2s kill host-2":         `line 2: unknown host "host-2"`,
 		"1s 2s kill host-0":                  "line 1: unknown host",
 		"1s 2s kill 1":                       "line 1: unknown host",
-		"1s 2s kill":                         "line 1: the host is missing",
+		"1s 2s kill":                         "line 1: no host is specified",
 		"1s 2s \x1bfire host-1":              `line 1: unknown fault "\x1bfire"`,
 		"kill host-1":                        "line 1: cannot parse",
 		"1s kill host-1":                     "line 1: invalid end time",

@@ -11,7 +11,7 @@ import (
 // CheckSupport returns an error that matches ErrUnsupported, because only Linux has network
 // namespaces.
 func CheckSupport() error {
-	return fmt.Errorf("%w: they need Linux, and this is %s; use a virtual machine, or package zyretest for Go", ErrUnsupported, runtime.GOOS)
+	return fmt.Errorf("%w: they need Linux, but this system runs %s; use a virtual machine, or the zyretest package for Go programs", ErrUnsupported, runtime.GOOS)
 }
 
 func runSandbox(context.Context, *labRequest, string, func(Event)) (*outcome, error) {

@@ -153,7 +153,7 @@ func runSelf(ctx context.Context, name string, args ...string) (value float64, e
 		}
 	})
 	if err == nil && !found {
-		err = errors.New("it did not print " + name)
+		err = errors.New("the benchmark did not print " + name)
 	}
 	if err != nil {
 		err = fmt.Errorf("zyre %s: %w", strings.Join(args, " "), err)

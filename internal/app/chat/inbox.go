@@ -81,7 +81,7 @@ func (b *inbox) onMessage(m talk.Message, isLive bool) error {
 	case isLive && m.From.Guest != "": // a guest of this chat, or of an older chat that publishes only its host's files
 		s := b.wake(m.From.Node)
 		if len(s.queue) >= maxQueuedFiles {
-			return errors.New("too many files are waiting for the inbox")
+			return errors.New("too many files are waiting to be saved to the inbox")
 		}
 		s.queue = append(s.queue, m)
 	}
@@ -253,7 +253,7 @@ func (b *inbox) checkSender(m talk.Message) error {
 func (b *inbox) save(ctx context.Context, m talk.Message) (path string, err error) {
 	name := b.rules.Path(hooks.File{Group: m.Room, Name: talk.SafePath(m.File.Name)})
 	if name == "" {
-		return "", errors.New("the name of the room is too long for a directory; use /get")
+		return "", errors.New("the room name is too long to be a directory name; use /get to download the file")
 	}
 	path, isPresent := b.saver.find(ctx, name, m.File)
 	downloaded := false

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
 )
 
-var errTooManyFiles = fmt.Errorf("there are more than %d files: send fewer at a time, or an archive", talk.MaxBatch)
+var errTooManyFiles = fmt.Errorf("there are more than %d files: send fewer at a time, or put them in an archive", talk.MaxBatch)
 
 // A localFile is a file that the user wants to send.
 type localFile struct {
@@ -51,7 +51,7 @@ func selectFiles(argument string, inUse secrets.Set) (selection, error) {
 		return selection{}, secrets.ErrWithheld
 	}
 	if len(s.files) == 0 {
-		return selection{}, fmt.Errorf("%s contains no files, except for any hidden files and links", argument)
+		return selection{}, fmt.Errorf("%s contains no files to send (hidden files and links are skipped)", argument)
 	}
 	return s, nil
 }

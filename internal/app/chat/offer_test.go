@@ -57,7 +57,7 @@ func TestArgumentsOfFile(t *testing.T) {
 		"a.jpg missing b.jpg":  "missing: there is no such file",
 		"no such name":         "no such name: there is no such file",
 		"*.gif":                "*.gif: there is no such file",
-		"empty":                "empty contains no files, except for any hidden files and links",
+		"empty":                "empty contains no files to send (hidden files and links are skipped)",
 	} {
 		s, err := selectFiles(argument, secrets.Set{})
 		var names []string

@@ -66,7 +66,7 @@ func (d *Drain) Finish(s *Supervisor, closeService func(context.Context) error) 
 	<-closed
 	switch {
 	case stopped > 0 && d.second.Err() == nil:
-		return fmt.Errorf("stopped %s after --drain %v", console.Count(stopped, "command"), d.Limit)
+		return fmt.Errorf("stopped %s after --drain %v expired", console.Count(stopped, "command"), d.Limit)
 	case stopped > 0:
 		return fmt.Errorf("stopped %s because of a signal", console.Count(stopped, "command"))
 	case err != nil:

@@ -95,7 +95,7 @@ func TestDrain(t *testing.T) {
 	}{
 		{0, 0, never, 0, 0, "", "<nil>"},
 		{2, 0, never, time.Minute, time.Minute, "zyre: waiting for 2 commands to finish", "<nil>"},
-		{1, time.Minute, never, 61 * time.Second, 61 * time.Second, "zyre: waiting up to 1m0s for 1 command", "stopped 1 command after --drain 1m0s"},
+		{1, time.Minute, never, 61 * time.Second, 61 * time.Second, "zyre: waiting up to 1m0s for 1 command", "stopped 1 command after --drain 1m0s expired"},
 		{1, time.Minute, 0, never, 8 * time.Second, "", "stopped 1 command because of a signal"},
 		{0, time.Second, never, never, 9 * time.Second, "zyre: waiting up to 1s for the last answers", "not all answers were sent: context canceled"},
 		{0, time.Second, never, 2 * time.Second, 2 * time.Second, "zyre: waiting up to 1s", "<nil>"},

@@ -145,7 +145,7 @@ func TestAnyInstanceTakesJobs(t *testing.T) {
 		r := start(t.Context(), caller, Config{}, 9, "hello")
 		r.want(t, "", map[string]int{"ok: hello": 9})
 		r.wantWithin(t, 32*time.Second)
-		start(t.Context(), caller, Config{Tree: snapshot(t, "x")}, 1, "hello").want(t, "it has no --workspace", nil)
+		start(t.Context(), caller, Config{Tree: snapshot(t, "x")}, 1, "hello").want(t, "it was started without --workspace", nil)
 		if calls.Load() != 9 {
 			t.Errorf("%d calls have run", calls.Load())
 		}

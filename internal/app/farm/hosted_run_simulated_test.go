@@ -22,7 +22,7 @@ func TestEachCallerHasItsOwnTree(t *testing.T) {
 		second.want(t, "", map[string]int{"ok: hers": 10})
 		again := start(t.Context(), caller, Config{Tree: ours}, 1, "cat f")
 		again.want(t, "", map[string]int{"ok: ours": 1})
-		if first.countNotices("sending 1 file") != 1 || first.countNotices("no --workspace") != 1 || again.countNotices("sending") != 0 {
+		if first.countNotices("sending 1 file") != 1 || first.countNotices("without --workspace") != 1 || again.countNotices("sending") != 0 {
 			t.Errorf("notices: %q, then %q", first.notices, again.notices)
 		}
 	})

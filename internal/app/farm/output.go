@@ -48,7 +48,7 @@ func (o *Output) Add(s Stream, text []byte) (err error) {
 		return nil
 	}
 	if o.textBytes += int64(len(text)); o.textBytes > maxOutput {
-		return fmt.Errorf("it exceeds %d GiB", maxOutput>>30)
+		return fmt.Errorf("the output exceeds %d GiB", maxOutput>>30)
 	}
 	o.buffer = append(o.buffer, byte(s))
 	o.buffer = binary.BigEndian.AppendUint32(o.buffer, uint32(len(text)))

@@ -31,8 +31,8 @@ const (
 )
 
 var (
-	errNoWorkspace     = errors.New("it has no --workspace")
-	errPingTimeout     = errors.New("it did not report in time which options it supports")
+	errNoWorkspace     = errors.New("it was started without --workspace")
+	errPingTimeout     = errors.New("it timed out when asked which options it supports")
 	errNoEndpoint      = errors.New("it is not accepting files at the moment")
 	errNoOptions       = errors.New("it does not support --return, --setup or --env: upgrade zyre on that worker")
 	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup and --env need")

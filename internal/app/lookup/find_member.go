@@ -69,7 +69,7 @@ func FindReaders(node *zyre.Node, who string) ([]zyre.Peer, error) {
 		return command == "" || command == "ping"
 	})
 	if len(readers) == 0 {
-		return nil, fmt.Errorf("%w: the member %q is only running commands that do not display messages%s", ErrNoPeer, who, listPeers(found))
+		return nil, fmt.Errorf("%w: the member %q is online, but is running only commands that do not display messages%s", ErrNoPeer, who, listPeers(found))
 	}
 	return readers, nil
 }

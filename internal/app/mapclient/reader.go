@@ -37,7 +37,7 @@ const (
 var (
 	errNoMember = errors.New("no node has this map: start \"zyre map keep\" first")
 	errNotReady = errors.New("the members of the map are still synchronizing")
-	errNoRead   = errors.New("the member does not offer the read endpoint")
+	errNoRead   = errors.New("the map member does not support read requests")
 )
 
 // A Client reads and writes a map without being a member. It needs neither a correct clock nor the

@@ -158,7 +158,7 @@ func (h *Hub) reloadOnHangup() {
 // reload applies the file to the running server.
 func (h *Hub) reload() error {
 	if h.file == "" {
-		return errors.New("there is no file to reload; see --hub FILE")
+		return errors.New("there is no configuration file to reload; start the hub with --hub FILE to use one")
 	}
 	if info, err := os.Stat(h.file); err == nil && (info.Size() == 0 || !info.Mode().IsRegular()) {
 		return fmt.Errorf("%s is empty or not a regular file", h.file)
@@ -184,7 +184,7 @@ func (h *Hub) reload() error {
 
 func (h *Hub) reloadError(err error) error {
 	if errors.Is(err, server.ErrConfigReloadNotSupported) {
-		return fmt.Errorf("%s: %s: restart the hub to change that", h.file, withoutValues(err.Error()))
+		return fmt.Errorf("%s: %s: restart the hub to apply this change", h.file, withoutValues(err.Error()))
 	}
 	return fmt.Errorf("%s: %s", h.file, withoutValues(err.Error()))
 }

@@ -131,5 +131,5 @@ func (l *omissions) refusal() error {
 	if len(l[denied]) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%d left out: %w", len(l[denied]), l[denied][0].err)
+	return fmt.Errorf("%d of the files could not be published: %w", len(l[denied]), l[denied][0].err)
 }

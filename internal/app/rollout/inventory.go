@@ -62,7 +62,7 @@ func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progress
 			return all, fmt.Errorf("malformed response: %w", err)
 		}
 		if len(all.Files)+len(piece.Files) > maxInventory {
-			return all, fmt.Errorf("it has more than %d files", maxInventory)
+			return all, fmt.Errorf("the receiver has more than %d files", maxInventory)
 		}
 		all.Files = append(all.Files, piece.Files...)
 		all.Hidden += piece.Hidden

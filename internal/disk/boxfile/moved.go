@@ -55,7 +55,7 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 				"move the file back, or stop that program")
 		case missing && log != nil && log.Size() > 0:
 			return nil, fmt.Errorf("the file is missing, but %s-wal contains its latest letters: "+
-				"move the file back, or remove that log to start a new box", path)
+				"move the file back, or remove the -wal file to start a new box", path)
 		default:
 			return info, nil
 		}

@@ -14,7 +14,7 @@ import (
 )
 
 // errZeroed means that a power cut has replaced the beginning of the file with zeros.
-var errZeroed = errors.New("the file is damaged: it begins with zeros, as after a power cut")
+var errZeroed = errors.New("the file is damaged: it begins with zeros, which can happen after a power cut")
 
 // Damaged reports whether an error means that pages of a file cannot be read.
 func Damaged(err error) bool {

@@ -44,5 +44,5 @@ func AsideName(path string) (string, error) {
 		}
 		aside = fmt.Sprintf("%s.damaged-%d", path, n)
 	}
-	return "", fmt.Errorf("%s has %d damaged copies: remove them, and check the disk", path, maxAside)
+	return "", fmt.Errorf("%s already has %d damaged copies next to it: remove them, and check the disk", path, maxAside)
 }

@@ -99,7 +99,7 @@ func (c *Content) Sign(key ed25519.PrivateKey) (*Roster, error) {
 // seal validates the content, verifies its signature, and builds the Roster.
 func (c *Content) seal(body, signature []byte) (*Roster, error) {
 	if len(c.Owner) != ed25519.PublicKeySize || !ed25519.Verify(c.Owner, body, signature) {
-		return nil, errors.New("its signature is invalid: it was edited or damaged")
+		return nil, errors.New("its signature is invalid: the roster was edited or damaged")
 	}
 	text := fmt.Appendf(body, "signature %x\n", signature)
 	if len(text) > MaxSize {
@@ -183,7 +183,7 @@ func (p *parser) line(line string) (err error) {
 func appendMember(members []access.Member, line string) ([]access.Member, error) {
 	words := strings.Fields(line)
 	if len(words) < 2 {
-		return nil, errors.New("a member lacks its key or name")
+		return nil, errors.New("a member entry is missing its key or name")
 	}
 	key, err := curve.ParseKey(words[0])
 	return append(members, access.Member{Key: key, Name: words[1], Roles: words[2:]}), err

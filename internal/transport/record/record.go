@@ -65,7 +65,7 @@ func ParseHeader(b []byte) (Header, error) {
 	case size <= tagSize:
 		return Header{}, fmt.Errorf("%w: no payload", ErrInvalid)
 	case length == longHeader && size <= math.MaxUint8:
-		return Header{}, fmt.Errorf("%w: long header for %d bytes", ErrInvalid, size)
+		return Header{}, fmt.Errorf("%w: long header used for a record of only %d bytes", ErrInvalid, size)
 	}
 	return Header{Length: length, Payload: int(size) - tagSize}, nil
 }

@@ -195,7 +195,7 @@ func (h *Host) refusal(s *slot, why status) error {
 	case statusUnknownPeer:
 		return errors.New("the peer has no session with this node")
 	}
-	return fmt.Errorf("the peer has refused the stream with status %d", why)
+	return fmt.Errorf("the peer refused the stream with status %d", why)
 }
 
 // authorize asks the node whether it accepts a connection with peer.

@@ -40,7 +40,7 @@ func (l Limits) WithDefaults() Limits {
 // Room returns ErrFull unless a letter of size bytes fits alongside the pending ones.
 func (l Limits) Room(letters int, bytes int64, size int) error {
 	if letters >= l.Letters || bytes+int64(size) > l.Bytes {
-		return fmt.Errorf("%w: %d letters with %d bytes are pending, and the limit is %d letters with %d bytes", ErrFull, letters, bytes, l.Letters, l.Bytes)
+		return fmt.Errorf("%w: %d letters totaling %d bytes are pending, and the limit is %d letters or %d bytes", ErrFull, letters, bytes, l.Letters, l.Bytes)
 	}
 	return nil
 }

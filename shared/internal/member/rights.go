@@ -128,7 +128,7 @@ func (m *Machine) admit(key curve.Key, rights Rights, message []byte) error {
 	}
 	newest := m.content.Newest(name).Time
 	if stampTime(&parsed) > max(lastWriterStamp, newest+maxStep) {
-		return fmt.Errorf("the timestamp of key %q is after the year 4199: set the clock of its writer", name)
+		return fmt.Errorf("the timestamp of key %q is after the year 4199: correct the clock on the host that wrote it", name)
 	}
 	return nil
 }

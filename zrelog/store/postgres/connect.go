@@ -67,7 +67,7 @@ func hideSplitPassword(cfg *pgconn.Config, err error) error {
 		names += other.Host
 	}
 	if errors.As(err, &failed) && strings.Contains(names, "@") {
-		return errors.New(`postgres: cannot connect, and the host or database has an "@": in a password, write @ as %40 and / as %2F`)
+		return errors.New(`postgres: cannot connect, and the host or database name contains "@", which suggests unescaped characters: in the password, write @ as %40 and / as %2F`)
 	}
 	return err
 }

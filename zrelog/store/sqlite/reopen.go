@@ -87,7 +87,7 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 	}
 	aside, err := renameDamaged(path)
 	if err != nil {
-		return nil, fmt.Errorf("%w, and cannot be set aside: %w", store.ErrCorrupt, err)
+		return nil, fmt.Errorf("%w, and cannot be moved aside: %w", store.ErrCorrupt, err)
 	}
 	if o.Logger != nil {
 		o.Logger.Warn("the log is damaged, probably by a power failure: it was set aside, and a new one was started", "file", path, "copy", aside)

@@ -125,7 +125,7 @@ func (c *command) check(cmd *cobra.Command) error {
 	case cfg.Site == "":
 		return console.Usagef("--site is required: pass a name for this site")
 	case cfg.URL == "" && c.hub == "":
-		return console.Usagef("--nats or --hub is required: pass the URL of a NATS server, or run one")
+		return console.Usagef("--nats or --hub is required: pass the URL of a NATS server, or use --hub to run an embedded server")
 	}
 	servers, err := natsurl.Parse(cfg.URL)
 	if err != nil {

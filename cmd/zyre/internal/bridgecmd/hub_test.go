@@ -108,5 +108,5 @@ func TestHangupReloads(t *testing.T) {
 func TestHangupWithoutAFile(t *testing.T) {
 	h := clitest.Start(t, nil, "bridge", "--hub", "127.0.0.1:0")
 	hubOf(t, h)
-	hangUp(t, h, "no file to reload")
+	hangUp(t, h, "no configuration file to reload")
 }

@@ -77,7 +77,7 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 	case e.retries < 0 || e.retries > farm.MaxRetries:
 		return console.Usagef("--retries %d: must be between 0 and %d", e.retries, farm.MaxRetries)
 	case e.resume && e.joblog == "":
-		return console.Usagef("--resume needs --joblog, with the file of the earlier run")
+		return console.Usagef("--resume needs --joblog: pass the job log of the earlier run")
 	case e.junit != "" && e.junit == e.joblog:
 		return console.Usagef("--junit and --joblog must be different files")
 	case e.with == "":

@@ -22,7 +22,7 @@ func TestErrorsUseCommandLineTerms(t *testing.T) {
 		{configError(nil, zyre.Config{Peers: []string{"h"}}.Check()), `--peer is "h": expected tcp://host:port`},
 		{configError(nil, zyre.Config{GossipConnect: []string{"tcp://h"}}.Check()), `--gossip-connect is "tcp://h": no port: expected tcp://host:port`},
 		{errors.New("zyre: Config.GossipBind: gossip: cannot listen at :1: link: bind: permission denied"), "--gossip-bind: cannot listen at :1: bind: permission denied"},
-		{fmt.Errorf("--allow: list: line 2: %w", noKey), "--allow: list: line 2: not a key: 3 characters, expected 40 of Z85"},
+		{fmt.Errorf("--allow: list: line 2: %w", noKey), "--allow: list: line 2: not a key: 3 characters, expected 40 Z85 characters"},
 		{errors.New("a link: none"), "a link: none"},
 		{fmt.Errorf("zyre: stopped while waiting: %w", context.Canceled), "stopped while waiting: interrupted"},
 		{errors.New("zyre: Config.Seed: x"), "Config.Seed: x"},

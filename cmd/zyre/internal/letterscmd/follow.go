@@ -60,7 +60,7 @@ func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error)
 			continue
 		}
 		if p.key == "" {
-			return nil, fmt.Errorf("waited %v: the program that has the box open has not seen a node named %q that receives letters; use the receiver's ID", p.wait, p.name)
+			return nil, fmt.Errorf("waited %v: another program has the box open, and has not found a node named %q that receives letters; use the receiver's ID instead", p.wait, p.name)
 		}
 		return nil, p.printOutcome(unacknowledged)
 	}

@@ -124,7 +124,7 @@ func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 	if other, missing := lookup.FindPeer(s.node.Peers(), s.name); missing == nil {
 		return fmt.Errorf("%s is here, but does not receive letters: start \"zyre inbox\" on that host, or post to the ID %s", console.Escape(other.Name), other.ID)
 	}
-	return fmt.Errorf("waited %v for a node that can receive letters: %w; use the ID for a receiver that this box has never seen", wait, err)
+	return fmt.Errorf("waited %v for a node that can receive letters: %w; if this box has never seen the receiver, address it by ID", wait, err)
 }
 
 func (s *sender) isConnected() bool {

@@ -232,7 +232,7 @@ write itself.`,
 			return err
 		}
 		if opts.FlushInterval < 0 {
-			return console.Usagef("--flush %v: the time must not be negative", opts.FlushInterval)
+			return console.Usagef("--flush %v: must not be negative", opts.FlushInterval)
 		}
 		if opts.FlushInterval > 0 && opts.File == "" {
 			cmd.PrintErrln("zyre: --flush has no effect without --file: this map is kept only in memory")

@@ -29,7 +29,7 @@ func RemoveLocation(f File, size int64) (Location, error) {
 	err := c.tolerate(c.file(region{file: f, size: size, budget: newBudget()}))
 	switch {
 	case err != nil:
-		return LocationMayRemain, fmt.Errorf("cannot remove the location: %w", err)
+		return LocationMayRemain, fmt.Errorf("cannot remove the location metadata: %w", err)
 	case c.incomplete:
 		return LocationMayRemain, nil
 	case c.removed > 0:

@@ -154,7 +154,7 @@ func (r *sourceReader) Read(b []byte) (int, error) {
 		r.last = next
 	}
 	if r.scans > maxScans {
-		r.failure = fmt.Errorf("%w: it has more than %d scans", ErrNoThumbnail, maxScans)
+		r.failure = fmt.Errorf("%w: the JPEG image has more than %d scans", ErrNoThumbnail, maxScans)
 		return 0, r.failure
 	}
 	return n, err
@@ -224,5 +224,5 @@ func encode(small image.Image) ([]byte, error) {
 			return out.Bytes(), nil
 		}
 	}
-	return nil, fmt.Errorf("%w: it does not compress to %d KiB", ErrNoThumbnail, MaxThumbnail>>10)
+	return nil, fmt.Errorf("%w: the image cannot be compressed to %d KiB", ErrNoThumbnail, MaxThumbnail>>10)
 }

@@ -158,7 +158,7 @@ func (s *Seat) RevokeDevice(id string) error {
 		return err
 	}
 	if s.chat.save() != nil { // the host gets a notice with the details, which contain paths
-		return errors.New("the device is removed, but that could not be saved: it may regain access after a restart")
+		return errors.New("the device was removed, but the change could not be saved: the device may regain access after a restart")
 	}
 	return nil
 }
@@ -174,7 +174,7 @@ func (s *Seat) unlinkDevice(id string) error {
 	hasID := func(d Device) bool { return d.ID == id }
 	switch {
 	case !slices.ContainsFunc(own, hasID):
-		return errors.New("you have no such device")
+		return errors.New("that device is not one of yours")
 	case s.guest != "" && len(own) == 1:
 		return errors.New("you cannot remove your only device")
 	}

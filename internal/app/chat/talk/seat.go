@@ -91,7 +91,7 @@ func (s *Seat) rename(name string) error {
 	isTakenByOther := s.guest != "" && slices.ContainsFunc(s.people(), hasSimilarName) // hosts may share a name
 	switch member := s.who().Member; {
 	case s.guest == "" && member != "":
-		return fmt.Errorf("your key has the name %s: only the roster or keyring can change it", member)
+		return fmt.Errorf("your key is registered under the name %s, which can be changed only in the roster or keyring", member)
 	case c.isReserved(name), isTakenByOther:
 		return fmt.Errorf("the name %s is already taken: pick another name", name)
 	}

@@ -107,7 +107,7 @@ func TestStrangersCannotLockOutGuests(t *testing.T) {
 func TestWordsOfASearchAreLimited(t *testing.T) {
 	mia := joined(t, startServer(t), "Mia").open()
 	wantEqual(t, "at the limit", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 32)}).Error, "")
-	wantEqual(t, "above it", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 33)}).Error, "Search for fewer words.")
+	wantEqual(t, "above it", mia.ask(request{Do: "search", Text: strings.Repeat("a ", 33)}).Error, "The query is too long: search for fewer words.")
 }
 
 // A deadlineRecorder counts the deadlines that are at least half of idleTimeout away.

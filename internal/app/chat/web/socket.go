@@ -272,7 +272,7 @@ func (c *socket) act(r request, reply *frame) error {
 		return c.manageDevices(r, reply)
 	case "search":
 		if len(r.Text) > maxSearch || len(strings.Fields(r.Text)) > maxSearchWords {
-			return errors.New("search for fewer words")
+			return errors.New("the query is too long: search for fewer words")
 		}
 		if !g.searches.Allow() {
 			return retryLater("you are searching too fast: try again in a moment")

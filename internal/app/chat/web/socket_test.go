@@ -123,7 +123,7 @@ func TestSearchesAndUnreadCountsAreLimited(t *testing.T) {
 	longest := "hello" + strings.Repeat(" ", 995)
 	wantEqual(t, "results", len(mia.ask(request{Do: "search", Text: longest}).Messages), 50)
 	refused := mia.ask(request{Do: "search", Text: longest + " "})
-	if refused.Error != "Search for fewer words." || len(refused.Messages) > 0 {
+	if refused.Error != "The query is too long: search for fewer words." || len(refused.Messages) > 0 {
 		t.Errorf("reply: %+v", refused)
 	}
 	unread := func(read map[conversation]int64) int {

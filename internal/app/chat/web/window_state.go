@@ -84,7 +84,7 @@ func Reopen(ctx context.Context, dir string) (string, error) {
 		return "", err
 	}
 	if !randomText.MatchString(st.Key) {
-		return "", errors.New("it does not serve a window")
+		return "", errors.New("that chat is not serving a browser window")
 	}
 	origin := "http://" + windowHost(st.Port)
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, origin+reopenPath+"?"+keyParameter+"="+st.Key, nil)

@@ -197,7 +197,7 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 	fails("HTTP status 403")
 	w.SetGuestPort(8080, true)
 	w.Close(t.Context())
-	fails("does not serve a window")
+	fails("is not serving a browser window")
 
 	again, _ := startWindow(t, s)
 	port, isOn := again.GuestPort()

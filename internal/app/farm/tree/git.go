@@ -66,7 +66,7 @@ func (r repository) git(ctx context.Context, input []string, args ...string) ([]
 		if foundNothing := args[0] == "check-ignore" && exit.ExitCode() == 1; foundNothing {
 			return nil, nil
 		}
-		return nil, fmt.Errorf("asking git which files it ignores: %s", bytes.TrimSpace(exit.Stderr))
+		return nil, fmt.Errorf("cannot get the list of ignored files from git: %s", bytes.TrimSpace(exit.Stderr))
 	}
 	fields := strings.Split(string(out), "\x00")
 	return fields[:len(fields)-1], err

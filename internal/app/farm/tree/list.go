@@ -139,7 +139,7 @@ func displayName(name string, info fs.FileInfo) string {
 func (l *lister) add(ctx context.Context, name string, info fs.FileInfo, s scope) error {
 	switch {
 	case len(l.entries) == MaxEntries:
-		return fmt.Errorf("it has more than %d files and directories: %s", MaxEntries, tooLargeAdvice)
+		return fmt.Errorf("the directory has more than %d files and directories: %s", MaxEntries, tooLargeAdvice)
 	case info.IsDir() && exists(filepath.Join(l.top, name, WorkspaceLockFile)):
 		l.warn("%s is skipped: it is a worker's workspace", name)
 	case info.IsDir() && exists(filepath.Join(l.top, name, ResultsIndexFile)):
@@ -154,7 +154,7 @@ func (l *lister) add(ctx context.Context, name string, info fs.FileInfo, s scope
 	case info.Name() == GitDir && pointsOutside(l.top, name):
 		l.warn("%s is skipped: it refers to a repository outside the directory; use a full clone", name)
 	case l.bytes+info.Size() > MaxBytes:
-		return fmt.Errorf("it has more than %d GiB: %s", MaxBytes>>30, tooLargeAdvice)
+		return fmt.Errorf("the directory contains more than %d GiB: %s", MaxBytes>>30, tooLargeAdvice)
 	default:
 		l.bytes += info.Size()
 		l.entries = append(l.entries, entry{kind: kindFile, path: name})

@@ -99,7 +99,7 @@ func (m *Manifest) pack() ([]byte, error) {
 		return nil, err
 	}
 	if len(plain) > maxUnpacked || packed.Len() > maxPacked {
-		return nil, errors.New("its file list is too long: " + tooLargeAdvice)
+		return nil, errors.New("the directory's file list is too long: " + tooLargeAdvice)
 	}
 	return packed.Bytes(), nil
 }
@@ -185,7 +185,7 @@ func (m *Manifest) check(e *entry) error {
 	case isDuplicate:
 		return errors.New("the name is listed twice")
 	case isNested && !parentIsDir:
-		return errors.New("its directory is not listed")
+		return errors.New("its parent directory is not listed")
 	case e.kind == kindLink && !staysInside(e.path, e.target):
 		return errors.New("the link points outside the tree")
 	}

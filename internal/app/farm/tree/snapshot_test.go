@@ -175,7 +175,7 @@ func TestGitVariablesAreIgnoredAndItsErrorsReported(t *testing.T) {
 	to := t.TempDir()
 	copyTo(t, take(t, dir), to)
 	wantFiles(t, to, files{".gitignore": "*.log", "tracked.log": ""})
-	if _, err := Take(t.Context(), write(t, dir, files{".git": "not a repository"}), Filter{}); err == nil || !strings.Contains(err.Error(), "asking git") {
+	if _, err := Take(t.Context(), write(t, dir, files{".git": "not a repository"}), Filter{}); err == nil || !strings.Contains(err.Error(), "ignored files from git") {
 		t.Errorf("a damaged repository: %v", err)
 	}
 }

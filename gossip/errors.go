@@ -18,7 +18,7 @@ var (
 
 // These errors are allocated once, because peers can cause them at any rate.
 var (
-	errHead      = fmt.Errorf("%w: does not start with AA A0, an id and 01", ErrMalformed)
+	errHead      = fmt.Errorf("%w: invalid header: expected the signature 0xAAA0, a message ID and version 1", ErrMalformed)
 	errUnknown   = fmt.Errorf("%w: unknown id", ErrMalformed)
 	errTruncated = fmt.Errorf("%w: PUBLISH is truncated", ErrMalformed)
 	errNUL       = fmt.Errorf("%w: PUBLISH has a NUL byte in a string", ErrMalformed)

@@ -114,7 +114,7 @@ func (g *handshakeConn) admitGreeting(b []byte) (int, error) {
 		return 0, errPreamble
 	case len(b) > 0 && b[0] != signatureFirst,
 		len(b) > signatureEnd && b[signatureEnd] != signatureLast:
-		return 0, fmt.Errorf("%w: begins with % x", ErrGreeting, b[:min(len(b), 10)])
+		return 0, fmt.Errorf("%w: it begins with the bytes % x", ErrGreeting, b[:min(len(b), 10)])
 	case len(b) > majorAt && b[majorAt] == zmtp2Revision && g.cfg.Curve != nil:
 		return 0, fmt.Errorf("%w: the peer uses ZMTP 2.0, which has no security, and this side uses %s", ErrMechanism, g.mechanism)
 	case len(b) > majorAt && b[majorAt] == zmtp2Revision:

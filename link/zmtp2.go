@@ -122,7 +122,7 @@ func (g *handshakeConn) readZMTP2() (peer, error) {
 	case err != nil:
 		return p, err
 	case greeting[0] != signatureFirst, greeting[signatureEnd] != signatureLast, greeting[majorAt] < zmtp2Revision:
-		return p, fmt.Errorf("%w: begins with % x", ErrGreeting, greeting)
+		return p, fmt.Errorf("%w: it begins with the bytes % x", ErrGreeting, greeting)
 	case int(greeting[zmtp2SocketAt]) >= len(zmtp2Sockets):
 		return p, fmt.Errorf("%w: number %d", ErrSocketType, greeting[zmtp2SocketAt])
 	}
@@ -138,7 +138,7 @@ func (g *handshakeConn) readZMTP2() (peer, error) {
 		case err != nil:
 			return p, err
 		case flags&^flagLong != 0:
-			return p, fmt.Errorf("%w: frame flags %#02x in place of the identity", ErrProtocol, flags)
+			return p, fmt.Errorf("%w: received frame flags %#02x instead of the identity", ErrProtocol, flags)
 		case length == 0:
 			continue
 		case size > maxIdentity:

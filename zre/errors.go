@@ -30,7 +30,7 @@ var (
 // These errors are allocated once, because peers can cause them at any rate.
 var (
 	errNoFrame       = fmt.Errorf("%w: no header frame", ErrForeign)
-	errSignature     = fmt.Errorf("%w: signature is not AA A1", ErrForeign)
+	errSignature     = fmt.Errorf("%w: signature is not 0xAAA1", ErrForeign)
 	errVersion       = fmt.Errorf("%w: version is not 2", ErrForeign)
 	errHeadTruncated = fmt.Errorf("%w: header frame ends before the sequence number", ErrMalformed)
 

@@ -56,11 +56,11 @@ func TestLoadIDReadsEveryForm(t *testing.T) {
 func TestLoadIDRefuses(t *testing.T) {
 	for text, says := range map[string]string{
 		"":                                 "is empty",
-		"alice":                            "remove it",
+		"alice":                            "remove the file",
 		"0123456789ABCDEF0123456789ABCDE":  "32 hex digits",
 		"00000000000000000000000000000000": "all-zero ID",
 		strings.Repeat("0", 1<<20):         "larger than 256 bytes",
-		"0123456789ABCDEF0123456789ABCDEF 0123456789ABCDEF0123456789ABCDEF": "remove it",
+		"0123456789ABCDEF0123456789ABCDEF 0123456789ABCDEF0123456789ABCDEF": "remove the file",
 	} {
 		file := filepath.Join(t.TempDir(), "node.id")
 		send(t, os.WriteFile(file, []byte(text), 0o600))

@@ -37,7 +37,7 @@ type Observer struct {
 	Present bool
 }
 
-// Message describes a whisper or a shout to an Observer.
+// Message describes a whisper or shout, as reported to an Observer.
 type Message struct {
 	Sent   bool      // true if this node sent it, false if it received it
 	Kind   EventKind // Whisper or Shout

@@ -78,8 +78,8 @@ func (w *watchdog) wait(t *testing.T, ended <-chan struct{}) error {
 		case <-time.After(checkInterval):
 		}
 		if !deadline.IsZero() && time.Until(deadline) < 2*checkInterval {
-			return fmt.Errorf("go test is about to time out at %d s of virtual time: the test waits for something that never "+
-				"happens, or needs a longer -timeout\n%s", w.beats.Load(), describe(w.goroutines()))
+			return fmt.Errorf("go test is about to time out at %d s of virtual time: either the test is waiting for something that will never "+
+				"happen, or it needs a longer -timeout\n%s", w.beats.Load(), describe(w.goroutines()))
 		}
 		if now := w.beats.Load(); now != beats {
 			if t.Failed() && !w.failedBefore {

@@ -179,7 +179,7 @@ func Parse(b []byte) (m Msg, err error) {
 		}
 	}
 	if !ok {
-		return Msg{}, fmt.Errorf("%w: id %d, with %d bytes", ErrMessage, m.Kind, len(b))
+		return Msg{}, fmt.Errorf("%w: message ID %d with a length of %d bytes", ErrMessage, m.Kind, len(b))
 	}
 	return m, nil
 }

@@ -39,7 +39,7 @@ type Message struct {
 var (
 	errHead = fmt.Errorf("no empty line within %d bytes", MaxHead)
 	errVerb = errors.New("expected a verb of 1 to 16 capital letters and at least one argument after the protocol prefix")
-	errWord = errors.New("a word is empty, too long, or has a control character")
+	errWord = errors.New("a header field is empty, too long, or contains a control character")
 	errLine = errors.New("a line is not of the form “name: value”")
 )
 

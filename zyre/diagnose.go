@@ -14,7 +14,7 @@ import (
 
 // Diagnose reports why peers can or cannot reach this node: the interfaces in use, the
 // traffic sent and received, the peers that were rejected or are unreachable, and the
-// conclusions from that. It sends nothing and only evaluates what has happened so far,
+// resulting findings. It sends nothing and only evaluates what has happened so far,
 // so wait a few seconds after Start.
 func (n *Node) Diagnose() Report {
 	air, inbox, hubs, members := n.beacon.Report(), n.inbox.Stats(), n.hubReports(), n.swimReport()

@@ -237,7 +237,7 @@ func TestARestartedStandingOfferReportsAConflict(t *testing.T) {
 	}
 	offer("CONFIRMED s1 ", cli.ExitOK)
 	wantPublish(t, port, append(args, clitest.WriteFile(t, "new", "v2")), cli.ExitOK, "confirmed by 1 device")
-	offer("conflict: the receiver has a newer publication", cli.ExitFailure)
+	offer("conflict: the receiver keeps its copy, which comes from a newer publication", cli.ExitFailure)
 	wantRuns(t, s1, 2)
 	offer("CONFIRMED s1 ", cli.ExitOK, "--force")
 	wantRuns(t, s1, 3)

@@ -10,12 +10,12 @@ import (
 
 // The reasons why a receiver keeps its version. Publishers print them.
 var (
-	ErrSuperseded = errors.New("conflict: the receiver has a newer publication of this file, and keeps it; " +
+	ErrSuperseded = errors.New("conflict: the receiver keeps its copy, which comes from a newer publication; " +
 		"to replace it, publish again without --stay, or with --force")
-	ErrUnordered = errors.New("conflict: the receiver has another version that may be newer, and keeps it; " +
+	ErrUnordered = errors.New("conflict: the receiver keeps its copy, because that version may be newer; " +
 		"to replace it, publish again without --stay, or with --force")
-	ErrReplaced = errors.New("conflict: the receiver has replaced this version with a newer one, and keeps that; " +
-		"to roll back, publish with a current release of zyre")
+	ErrReplaced = errors.New("conflict: the receiver keeps its copy, which has already replaced this version; " +
+		"to roll back, upgrade zyre on the publisher and publish again")
 )
 
 // A Source identifies who offers a file. Publishers that do not number their publications, such as

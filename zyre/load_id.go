@@ -46,7 +46,7 @@ func readID(file string) (ID, error) {
 	text, err := textfile.Read(file, maxIDFile, textfile.Anyone)
 	switch {
 	case errors.Is(err, textfile.ErrEncoding) || errors.Is(err, textfile.ErrSize):
-		return ID{}, fmt.Errorf("zyre: not an ID file: %w; remove the file to generate a new ID", err)
+		return ID{}, fmt.Errorf("zyre: not an ID file: %w; to generate a new ID instead, remove the file", err)
 	case err != nil:
 		return ID{}, fmt.Errorf("zyre: cannot read the ID file: %w", err)
 	}
@@ -56,7 +56,7 @@ func readID(file string) (ID, error) {
 	case text == "":
 		return ID{}, fmt.Errorf("zyre: %s is empty: expected a file that contains an ID, or a path that does not exist yet", file)
 	case err != nil:
-		return ID{}, fmt.Errorf("zyre: not an ID file: %s: %w; remove the file to generate a new ID", file, err)
+		return ID{}, fmt.Errorf("zyre: not an ID file: %s: %w; to generate a new ID, remove the file", file, err)
 	case id.IsZero():
 		return ID{}, fmt.Errorf("zyre: %s contains an all-zero ID: remove the file to generate a new ID", file)
 	}

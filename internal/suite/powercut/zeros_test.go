@@ -41,7 +41,7 @@ func TestDamagedCredentialsFailClosed(t *testing.T) {
 		mayBeEmpty   bool // users and earlier releases create it empty
 		open         func() error
 	}{
-		{"id", "remove it", false, func() error { _, err := zyre.LoadID(path("id")); return err }},
+		{"id", "remove the file", false, func() error { _, err := zyre.LoadID(path("id")); return err }},
 		{"key_secret", "restore it", false, func() error { _, err := curve.Load(path("key_secret")); return err }},
 		{"keyring", "restore it", true, func() error { _, err := curve.LoadKeys(path("keyring")); return err }},
 		{"known", "or remove it", true, func() error { return startWithKnown(t, path("known")) }},

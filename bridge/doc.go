@@ -25,7 +25,8 @@
 //
 // The bridge never prints the password in its URL. Special characters in that password need
 // escaping in only two cases: write %25 for a % that precedes two hex digits, and %2C for a comma
-// if the password also contains @, because commas separate server URLs.
+// if the password also contains @, because commas separate server URLs. If you escape one
+// character, escape all other special characters too, or the password is taken literally.
 //
 // # Slow links
 //
@@ -36,8 +37,9 @@
 //
 // # Failures
 //
-// A bridge keeps trying to reach its server, and logs the failure once a minute. "zyre bridge"
-// gives up, with exit code 1, only if the server rejects its first login.
+// [Connect] fails if it cannot reach the server. "zyre bridge" keeps trying, and reports the
+// failure once a minute, but exits with code 1 if the error is permanent, such as a rejected login
+// or certificate. Once a bridge has connected, it never stops trying to reconnect.
 //
 // A shout may arrive twice if it is in flight when a bridge is killed or freezes for 2 s, or when
 // both of a site's bridges lose their server connections. Identical shouts within 2 s of a failover

@@ -63,8 +63,8 @@
 // A tuple is "doubted" if its node cannot be reached. The node is then dialed for 30 s at a time
 // (zyre.Config.Expired), with pauses of 30 s. With more than 32 doubted tuples, the pauses double
 // up to 4 minutes. While its leaf is connected, a doubted tuple is still sent to new leaves, which
-// may be able to reach the node. After 15 minutes it is forgotten, and the hubs are asked for their
-// tuples again.
+// may be able to reach the node. Otherwise it is forgotten after 15 minutes, and the hubs are asked
+// for their tuples again.
 //
 // A tuple is "dead" when its node has left. For the next 2 minutes, a connection that was opened
 // later must publish it twice to restore it.

@@ -16,13 +16,14 @@
 //
 // # What a seed determines
 //
-//   - Nodes: there are 5 to 12, each with its own timeouts and limits. Some share a machine, belong
-//     to other clusters, or use only static peers. In some runs, half of the nodes imitate the wire
-//     behavior of C Zyre, pyre, zyre.js or go-zeromq/zyre. In one run out of four, some imitate an
-//     old go-zyre release that cannot resume sessions.
+//   - Nodes: there are 5 to 12, all with the same random timeouts and limits. Some may share a
+//     machine or belong to another cluster, and one may use only static peers. In some runs, about
+//     half of the nodes imitate the wire behavior of C Zyre, pyre, zyre.js or go-zeromq/zyre. In
+//     one run out of four, some imitate an old go-zyre release that cannot resume sessions.
 //   - Network: lost, delayed and duplicated beacons, and the latency, bandwidth and buffers of
 //     connections. The profile is lan, wifi, phone or hostile.
-//   - Traffic: message rates and sizes. In one run out of 32, sequence numbers wrap around.
+//   - Traffic: message rates and sizes. In one out of 32 runs with up to six nodes, sequence
+//     numbers wrap around.
 //   - Faults, at random times: see [FaultKind]. A node that crashes, stops or loses power may
 //     return with another ID or port.
 //
@@ -35,8 +36,8 @@
 //     implementations take part), plus eight times the longest network delay. This limit grows by 2
 //     s after one address change, and by 4 s after several. A static peer is dialed at least every
 //     10 s.
-//   - Once the longest expiry timeout has passed, no node sends another HELLO. Until then, none
-//     sends more than three to the same peer.
+//   - No go-zyre node sends more than three HELLOs to another. If all nodes are go-zyre nodes, none
+//     sends a HELLO once the longest timeouts have passed.
 //   - Once the applications stop sending, every message has either arrived or been reported lost by
 //     an EXIT. All nodes agree on group membership, and each group has one leader.
 //

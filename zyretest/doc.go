@@ -21,7 +21,7 @@
 // # Bridges in a simulation
 //
 // A bridge that loses its server blocks virtual time, because the NATS client holds a mutex while
-// it reconnects. The client also keeps timers in a global pool. The tests in
-// internal/suite/soak/nats_test.go work around both problems, with a custom dialer and by calling
-// runtime.GC twice before each simulation.
+// it reconnects. The client also keeps timers in a global pool. The tests in internal/suite/soak
+// work around both problems, with a custom dialer and by calling runtime.GC twice before each
+// simulation.
 package zyretest

@@ -24,8 +24,9 @@
 //     extended by 1 s per 8 kB of the first pending shout, by at most 30 s.
 //   - The round-trip time between a site's bridges is added once to the 1 s after BUSY, and twice
 //     to those 2 s.
-//   - A bridge that has left the group rejoins 500 ms after it has sent an ask. That ask requests
-//     the shouts since 10 s before the last answered PING.
+//   - A bridge that has left the group rejoins after 500 ms. If it has lost its server, that time
+//     starts when it reconnects, and it asks for the shouts since 10 s before the last answered
+//     PING.
 //   - Reports are at least 1 s apart, unless the ask came from the same site. A bridge reads its
 //     queued messages before it asks.
 //   - A timeout for messages from the server expires only once a PING sent after its deadline has

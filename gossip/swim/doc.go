@@ -11,9 +11,9 @@
 // # Rejoining
 //
 // Members that declared each other dead during a network partition never probe each other again. A
-// node therefore contacts its seeds every 0.5 to 5 s for five minutes after it has lost a member,
-// and every 30 s otherwise. SWIM restarts when the host's address changes, because memberlist
-// cannot change its advertised address.
+// node therefore contacts its seeds every 0.5 to 5 s while it is alone and for five minutes after
+// it has lost a member, and every 30 s otherwise. SWIM restarts when the host's address changes,
+// because memberlist cannot change its advertised address.
 //
 // # Metadata
 //
@@ -26,8 +26,8 @@
 //	cl  its cluster, absent if it has none
 //
 // A member's name is its node ID plus a random suffix, because memberlist rejects a known name at a
-// new address until it has declared the old member dead. Nodes of other clusters, and members
-// without valid metadata, are not dialed.
+// new address until the old member has left, or has been dead for five minutes. Nodes of other
+// clusters, and members without valid metadata, are not dialed.
 //
 // # Timeouts
 //

@@ -21,7 +21,8 @@
 //
 // # Access
 //
-// The server accepts 256 authenticated connections, and at most 128 from one address. Beyond that,
-// it closes an idle connection or responds with status 503. Unauthenticated connections have a
-// separate limit of 128, and the oldest is closed first, so they cannot lock you out.
+// The server of "zyre log collect" accepts 256 authenticated connections, and at most 128 from one
+// address. Beyond that, it closes an idle connection or responds with status 503. Unauthenticated
+// connections have a separate limit of 128, so they cannot lock you out: a new one replaces the
+// oldest from the address that has the most.
 package page

@@ -10,7 +10,7 @@
 //   - A bridge handles 2048 calls per site or service, and 4096 in total, and then answers BUSY.
 //   - It remembers the destinations of 10,000 idempotency keys.
 //   - It exports up to 256 endpoints per service, or as many as fit in the server's max_payload. It
-//     learns of a changed max_payload only when it reconnects.
+//     learns of a changed max_payload when it reconnects, or earlier if the server announces it.
 //   - A closing bridge finishes its calls, with an idle timeout of 30 s.
 //
 // The scripts in testdata demonstrate the rules of both packages.

@@ -23,14 +23,14 @@
 //
 // # Fault schedule
 //
-// One network fault (split, cut, loss or slow) and one host fault (freeze, kill or address) can be
-// active at the same time, and delay can overlap with both. To let the programs connect, no fault
-// starts in the first 3 s, or in the first fifth of a test shorter than 15 s. A restarted program
-// runs for at least 3 s before the check starts.
+// In a schedule generated from a seed, one network fault (split, cut, loss or slow) and one host
+// fault (freeze, kill or address) can be active at the same time, and delay can overlap with both.
+// To let the programs connect, no fault starts in the first 3 s, or in the first fifth of a test
+// shorter than 15 s. A restarted program runs for at least 3 s before the check starts.
 //
 // The delay fault does not need the kernel's netem module. The tester emulates the network in user
-// space instead, which limits it to 1 Gbit/s in total. With --link wifi or delay, the slow fault
-// limits only outgoing traffic.
+// space instead, which limits it to 1 Gbit/s in total. In a test with "--link wifi" or a delay
+// fault, the slow fault limits only outgoing traffic.
 //
 // # Plans
 //
@@ -53,7 +53,9 @@
 //
 // On every host, ZYRE_INTERFACE and ZSYS_INTERFACE are eth0, and PYTHONUNBUFFERED is 1.
 // XDG_CONFIG_HOME is .config in the working directory. If an HTTP proxy is in use, no_proxy and
-// NO_PROXY are extended with the host names. All other variables except ZYRE_NAME are inherited.
+// NO_PROXY are extended with the host names. The tester also sets ZYRE_TESTER_HOST,
+// ZYRE_TESTER_HOSTS and PWD, and with --user, USER and LOGNAME. All other variables except
+// ZYRE_NAME are inherited.
 //
 // The paths of executables, and of scripts passed to a known interpreter, are made absolute. This
 // also works in the workload, the check and "sh -c", but only up to the first quotation mark or

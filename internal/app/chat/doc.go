@@ -12,7 +12,7 @@
 //
 // # Addressing users
 //
-// If a command identifies a user by an ambiguous ID prefix, the chat asks for the full ID.
+// If a name or ID prefix in /w or /send is ambiguous, the chat lists the full IDs to choose from.
 //
 // # State directory
 //
@@ -21,7 +21,8 @@
 // the network or port.
 //
 // If the directory is in use or is not writable, the chat prints a warning, uses a new ID and
-// stores nothing. If the disk is full, the chat keeps running and saves its state later.
+// stores nothing. With --open, it instead opens the window of the chat that is using the directory.
+// If the disk is full, the chat keeps running and saves its state later.
 //
 // # Attachments
 //
@@ -31,9 +32,10 @@
 // /get overwrites nothing: a second plan.txt becomes "plan (2).txt", and a second holiday becomes
 // "holiday (2)".
 //
-// "zyre receive" and older chats get attachments as ordinary file transfers, except those from
-// guests and linked devices. A file larger than 4 GiB is sent only that way, so it reaches inboxes
-// but is not available to /get.
+// "zyre receive" and older chats get a room's attachments as ordinary file transfers, except those
+// from guests and linked devices. A file larger than 4 GiB must be the only file in a /file
+// command. It is sent only as an ordinary transfer, so it reaches inboxes but is not available to
+// /get.
 //
 // # Inbox
 //
@@ -55,8 +57,8 @@
 //   - --max-file limits the size of one download, or of one upload from a browser.
 //   - --max-inbox limits the size of the inbox and, separately, the total size of cached downloads
 //     and guests' uploads.
-//   - --max-upload limits the size of one file from a guest. It is at most 4 GiB, which is the
-//     default.
+//   - --max-upload limits the size of one file from a guest. The default is 4 GiB, and a higher
+//     value does not allow larger files.
 //
 // The cache holds four times --max-upload, but at least 8 GiB. That is also the most that the user
 // can send at a time. When the cache is full, the chat deletes downloads first, then guests' files,
@@ -65,10 +67,11 @@
 // # Scripts
 //
 // A line that is too long or is not valid UTF-8 reaches only the users who are online, and is not
-// stored. If a /join fails, the lines after it are not sent, so that they cannot end up in the
-// wrong room. At the end of its input, the chat waits until its whispers, files and history have
-// been delivered. With --state, an undelivered whisper or file is not a failure, because it is kept
-// for the next run.
+// stored. If a /join fails, no line is sent to a room until another /join succeeds, so that none
+// ends up in the wrong room. At the end of its input, the chat waits until it has fetched the
+// history, and has delivered its files and its whispers to online users. With --state, an
+// undelivered whisper or file is not a failure, because it is kept for the next run. An undelivered
+// file is still a failure with --no-history.
 //
 // docs/reference/cli.md describes the plain and JSON output.
 package chat

@@ -4,10 +4,10 @@
 //
 // # Configuration file
 //
-// When the hub reloads its configuration file, clients stay connected unless their user was
-// removed. If the file is invalid or a change needs a restart, the hub reports that and keeps the
-// old configuration. On Windows, restart the hub instead. A bridge without --hub ignores SIGHUP,
-// unless it runs in a terminal.
+// When the hub reloads its configuration file, clients stay connected unless their user was removed
+// or their password has changed. If the file is invalid or a change needs a restart, the hub
+// reports that and keeps the old configuration. On Windows, restart the hub instead. A bridge
+// without --hub ignores SIGHUP, unless it runs in a terminal.
 //
 // The hub warns about anonymous logins and empty passwords. Its configuration errors show the file
 // and line, but never a value, which might be a password. Configuration files may use UTF-16 or a

@@ -3,16 +3,17 @@
 //
 // # Exit code and summary
 //
-// The command exits with code 1 if all receivers disconnect, and none reconnects within --wait
-// (plus eight network round trips). It also exits with code 1 if it loses the publish permission
-// while it runs, unless --stay is set.
+// The command exits with code 1 if all receivers disconnect while some file has reached none of
+// them, and none reconnects within --wait (plus eight network round trips). Unless --stay is set,
+// it also fails if it loses the publish permission for every one of its files.
 //
 // "had it already" in the summary means only that the file was delivered earlier. The receiver may
 // have modified it since, which --expect would detect. The summary also counts a receiver twice if
 // it restarts.
 //
-// With compression or a delta update, the receiver's DELIVERED line shows the bytes actually
-// transferred, whereas progress reports and the JSON field sent_bytes count uncompressed bytes.
+// After a delta update or a resumed transfer, the receiver's DELIVERED line shows how many bytes
+// were transferred. That number, progress reports and the JSON field sent_bytes all count bytes
+// before compression.
 //
 // # Directories
 //
@@ -27,6 +28,7 @@
 // writable. If the member that --to selects runs several receivers, the command prefers the one
 // whose node name is the member's name.
 //
-// If zyre/publish.key in the configuration directory cannot be read or written, the command prints
-// a warning and uses a temporary key.
+// On a secure mesh without a roster or --cert, the key is stored as zyre/publish.key in the
+// configuration directory. If that file cannot be read or written, the command prints a warning and
+// uses a temporary key.
 package publish

@@ -61,9 +61,10 @@
 //
 // # Reboots
 //
-// Some systems, such as BusyBox, send SIGTERM to every process at shutdown. The command counts as
-// interrupted, and will run again, if that signal kills it or if it exits with code 143 or 137. Any
-// other exit code is its final result, so a script that traps SIGTERM should end with "exit 143".
+// Some systems, such as BusyBox, send SIGTERM to every process at shutdown. While the receiver is
+// shutting down, the command counts as interrupted, and will run again, if SIGTERM or SIGKILL kills
+// it or if it exits with code 143 or 137. Any other exit code is its final result, so a script that
+// traps SIGTERM should end with "exit 143".
 //
 // To simulate a reboot, kill the "zyre receive" process. Do not kill the command's parent: that is
 // a helper process, and killing it marks the command as failed.
@@ -75,6 +76,6 @@
 // sent to a group, or the program does not call Content.Take, a confirmation means only that the
 // receiver downloaded the files and reported no failure.
 //
-// Older receivers retry a failed command after a reboot, and "zyre inventory" cannot list their
-// files.
+// Older receivers retry a failed command after a reboot, if the publisher is still running. "zyre
+// inventory" cannot list their files.
 package rollout

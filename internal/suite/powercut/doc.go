@@ -5,8 +5,8 @@
 // The package contains only tests. Most need root on Linux, loop devices, mkfs.ext4 and ip, and
 // run in their own mount and network namespaces. Run them with make powercut.
 //
-// The image is mounted with periodic commits turned off, and is copied as soon as a command has
-// succeeded, so a missing fsync loses data.
+// The image is mounted with a commit interval of five minutes, and is copied as soon as a command
+// has succeeded, so a missing fsync loses data.
 //
 // The tests cover received files and their receipts, maps, keys, rosters, voters, letters, job logs
 // and the collector's log. They do not model other file systems, or storage that ignores flushes. A

@@ -46,8 +46,8 @@
 //
 //	ZYRE_TEST_LONG=1 go test ./cmd/zyre/internal/leasecmd -run NeverOverlap -takeovers 34
 //
-// TestSimulatedRollOuts, in internal/app/rollout, runs 1,000 roll-outs from two hosts with random
-// power cuts, clocks and lost state.
+// TestSimulatedRollOuts, in internal/app/rollout/queue, runs 1,000 roll-outs from two hosts with
+// random power cuts, clocks and lost state.
 //
 // This test shows the load on the publisher of a file when receivers send corrupt data, freeze or
 // leave:

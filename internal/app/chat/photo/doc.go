@@ -6,6 +6,6 @@
 //
 // The package removes EXIF GPS data, XMP coordinates and place names, and the location tag of
 // videos. The supported formats are JPEG (including motion photos), PNG, WebP, HEIC, AVIF, TIFF,
-// raw formats based on TIFF, MP4 and QuickTime. Canon CR3 files, Fujifilm RAF files and videos with
-// a GPS track are unsupported.
+// most raw formats based on TIFF, MP4 and QuickTime. Canon CR3 files, the raw formats of Fujifilm,
+// Olympus and Panasonic, BigTIFF, JPEG XL and videos with a GPS track are unsupported.
 package photo

@@ -71,7 +71,7 @@
 // chat keeps an unfinished upload for an hour, unless it restarts or the same guest needs the
 // space.
 //
-// JPEG, PNG, GIF and WebP images get a thumbnail of at most 48 KiB. The original is loaded when
-// someone opens or saves it. A single image of up to 300 KiB, or a GIF of up to 10 MiB, is shown
-// without a thumbnail.
+// JPEG, PNG, GIF and WebP images of up to 64 MiB get a thumbnail of at most 48 KiB. The original is
+// loaded when someone opens or saves it. A single image of up to 300 KiB, or a GIF of up to 10 MiB,
+// is shown without a thumbnail.
 package web

@@ -66,10 +66,7 @@ func FindOutbox() (Outbox, error) {
 // matches letters.ErrInUse if another process has opened the outbox first.
 func (p *Job) RunTo(ctx context.Context, m *service.Mesh, outbox Outbox, mtu *pathmtu.Watch, out *transfer.Printer) error {
 	log := cmp.Or(p.Logger, slog.New(slog.DiscardHandler))
-	boxLog := log
-	if m.Node().ID() != outbox.NodeID {
-		boxLog = slog.New(slog.DiscardHandler) // the box would warn about --id-file, but it receives no letters
-	}
+	boxLog := slog.New(outboxLog{log.Handler()})
 	box, err := letters.Open(m, outbox.path, letters.Options{Logger: boxLog})
 	if err != nil {
 		return err

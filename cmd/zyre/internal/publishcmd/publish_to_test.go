@@ -60,6 +60,9 @@ func TestPublishToReportsRefusedFiles(t *testing.T) {
 	if code != cli.ExitFailure || !strings.Contains(stderr, "rejected plan: ") || !strings.Contains(stderr, "remove it to receive this one") {
 		t.Errorf("exit code %d, stderr %q", code, stderr)
 	}
+	if strings.Count(stderr, "remove it to receive this one") > 1 {
+		t.Errorf("the refusal is reported more than once: %q", stderr)
+	}
 	clitest.WantFile(t, filepath.Join(dir, "plan"), "mine")
 	code, _, stderr = clitest.Execute(t, "", clitest.OnLoopback(port, "publish", filepath.Join(dir, "plan"), "--to", "nobody", "--wait", "300ms")...)
 	if code != cli.ExitFailure || !strings.Contains(stderr, "waited 300ms: ") {
@@ -69,4 +72,16 @@ func TestPublishToReportsRefusedFiles(t *testing.T) {
 	if code != cli.ExitUsage {
 		t.Errorf("--to with --stay: exit code %d", code)
 	}
+}
+
+func TestPublishToWithAnIDFileLogsNoWarning(t *testing.T) {
+	ownConfig(t)
+	port, dir := clitest.Port(t), t.TempDir()
+	receiver(t, port, dir, "ann")
+	file, id := clitest.WriteFile(t, "plan", "north"), filepath.Join(t.TempDir(), "id")
+	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", file, "--to", "ann", "--id-file", id)...)
+	if code != cli.ExitOK || strings.Contains(stderr, "letters.NodeID") {
+		t.Errorf("exit code %d, stderr %q", code, stderr)
+	}
+	clitest.WantFile(t, filepath.Join(dir, "plan"), "north")
 }

@@ -41,40 +41,19 @@ Files that you add to a directory later are not sent. If you rename a file,
 receivers therefore delete the old name and do not get the new one. To mirror a
 whole directory, use zyre filemq server.
 
-With --to, only one peer gets the files. The command waits until that peer is
-online and has received them. If the name is listed in the roster or in --allow,
-the peer must authenticate with the listed key.
+With --to, --expect or --role, publish waits until the selected peers confirm
+that they have the files. If a receiver runs a command for each file (zyre
+receive DIR -- COMMAND), publish also waits for the result. --wait applies only
+to peers that are offline, not to a transfer or command in progress. With
+--stay, the exit code reflects the confirmations at the time you stop publish.
 
-With --expect, publish fails unless the devices that you name confirm that they
-have the files. Pass device names, or a role to expect every roster member with
-that role. --wait limits how long publish waits for a device that is offline; it
-does not limit a transfer or a receiver's command that is in progress. With
---stay, the exit code depends on which devices have confirmed by the time you
-stop publish.
+To resume an interrupted transfer or retry a failed COMMAND, run publish again.
+Restarting publish --stay with unchanged files neither retries a COMMAND nor
+replaces a newer version, unless you add --force. Stopping publish does not
+withdraw a file: to do that, publish another version under the same name.
 
-With --role and --stay, publish keeps the files up to date on every member with
-that role, including members that join later. zyre inventory lists the files on
-each device.
-
-A receiver can run a command for each file (zyre receive DIR -- COMMAND), and
-publish waits for the result. For firmware, use --as to give every version the
-same name. This enables delta updates, and lets you roll back by publishing the
-old version. If each version has a different name, rolling back does not work,
-because receivers do not rerun COMMAND for a file that they already installed.
-
-Running publish again normally replaces the version that receivers have, and
-makes them retry a COMMAND that failed. Restarting publish --stay with unchanged
-files is an exception, so that a restart cannot undo an update. In that case, a
-failed COMMAND is not retried, and a receiver whose version is newer, or might
-be newer, keeps it and reports a conflict. Add --force to override this.
-
-To tell receivers which version is newer, publish keeps a counter in your
-configuration directory. If you use a passphrase without --cert, it also keeps a
-key there, by which receivers recognize you as the same publisher in later runs.
-
-To resume an interrupted transfer, run publish again. Stopping publish does not
-withdraw a file, because receivers might finish downloading it from each other.
-To withdraw a file, publish another version.
+See docs/guide/files.md for permissions and publisher keys, and
+docs/guide/rollouts.md for firmware updates and rollback.
 
 The exit code is 1 in each of these cases:
 

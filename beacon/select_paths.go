@@ -172,7 +172,7 @@ func onePathPerLink(ds []decision) {
 	}
 }
 
-// pathRank returns the rank of a possible IPv6 path; the lowest is used.
+// pathRank returns the rank of a path. The one with the highest rank sends the beacons.
 func pathRank(p Path) int {
 	switch {
 	case p.Prefix.Addr().Is4():

@@ -50,16 +50,17 @@ type lifecycle struct {
 // called do not cause an error, nor do peers that shut down at the same moment as this
 // node. Messages lost to those peers are counted only in their Exit events.
 //
-// After Close, no goroutine, socket or timer of the node remains. Recv still returns the
-// remaining events, ending with Stop. [Node.Peers] and similar methods return the final
-// state.
+// After Close, no goroutine, socket or timer of the node remains, except for a blocked call
+// of Config.Logger. Recv still returns the remaining events, ending with Stop. [Node.Peers]
+// and similar methods return the final state.
 //
 // If the deadline of ctx passes first, Close drops the queued messages and returns
 // ctx.Err(). If ctx is canceled, before or during the call, Close still spends up to a
-// second delivering queued messages. You can therefore pass a context that
-// signal.NotifyContext has already canceled. The node is stopped in either case. Close may
-// be called repeatedly and concurrently: every call waits until the node has stopped, and
-// only the first returns ErrUnconfirmed.
+// second delivering queued messages, and half a second more if published messages are
+// waiting to be sent. You can therefore pass a context that signal.NotifyContext has
+// already canceled. The node is stopped in either case. Close may be called repeatedly and
+// concurrently: every call waits until the node has stopped, and only the first
+// returns ErrUnconfirmed.
 //
 // Close does not close the node's layers; [Node.Shutdown] does.
 func (n *Node) Close(ctx context.Context) error {

@@ -36,7 +36,8 @@ func fieldError(field string, i int, err error) error {
 }
 
 // Check validates all fields of cfg except Security and Swim, and returns the error
-// that Start would return for them. It does not access files or the network.
+// that Start would return for them. It does not check the number of groups and headers
+// or their total size, and does not access files or the network.
 func (cfg Config) Check() error {
 	s := &settings{}
 	if cfg.Security != nil {

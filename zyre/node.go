@@ -88,7 +88,8 @@ func (n *Node) Logger() *slog.Logger { return n.logLimiter.log }
 // ID returns the node's ID.
 func (n *Node) ID() ID { return n.id }
 
-// Name returns the node's name: Config.Name, or the first digits of its ID.
+// Name returns the node's name: Config.Name, or its default. If the roster reserves Config.Name
+// for other members, Name returns this member's own name.
 func (n *Node) Name() string { return n.name }
 
 // Endpoints returns the endpoints at which peers can reach the node, as tcp://host:port. These are
@@ -136,7 +137,8 @@ func (n *Node) Leave(group string) error {
 
 // Connect adds the endpoint of a node that beacons do not reach, in the format of Config.Peers. The
 // node dials it in the background until it answers, and redials whenever the peer disconnects. The
-// error explains why endpoint is invalid, or matches ErrClosed.
+// error explains why endpoint is invalid, or matches ErrClosed, or ErrTooLarge if the node already
+// has 1024 such endpoints.
 func (n *Node) Connect(endpoint string) error {
 	to, err := parseTarget(endpoint, n.auth != nil)
 	if err != nil {

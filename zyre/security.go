@@ -34,7 +34,8 @@ type Security struct {
 	Cert *curve.Cert
 	// Secret is a passphrase shared by all nodes of the mesh. Both sides of a
 	// connection prove that they know it before they exchange anything else.
-	// Differences in whitespace, text encoding and Unicode normalization are ignored.
+	// Extra whitespace and differences in text encoding and Unicode normalization are
+	// ignored, except when SwimConfig.Key is derived from it.
 	//
 	// If a node dials an attacker, the attacker can use the handshake to guess passphrases
 	// offline. Each guess costs 46 MiB of memory and about 50 ms. Use a random passphrase, or
@@ -56,15 +57,16 @@ type Security struct {
 	// The node creates the file if necessary, and each node needs its own. Each line
 	// contains an ID, a key and a name; lines that start with # are comments. A peer is
 	// added when it enters. To accept a new key for an ID, delete its line: the node
-	// reloads the file every second. Once the file contains 10,000 IDs, new peers are
-	// rejected.
+	// reloads the file every second (every two with LowPower). Once the file contains
+	// 10,000 IDs, new peers are rejected.
 	//
-	// Start returns an error if the file cannot be read or written, or if other users can
+	// Start returns an error if the file cannot be read or created, or if other users can
 	// write to it. If such a problem arises while the node is running, the node keeps using
 	// the entries that it last loaded.
 	Known string
 	// Authorize is called for each incoming and outgoing connection, after the peer has
-	// authenticated. If it returns an error, the node rejects the peer and logs the error.
+	// authenticated, unless Secret, Allow or the roster has already rejected the peer. If it
+	// returns an error, the node rejects the peer and logs the error.
 	// Authorize must return quickly. It may be called concurrently, and may call the node.
 	Authorize func(Candidate) error
 

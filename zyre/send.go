@@ -130,10 +130,10 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 
 // TryShout is like Shout, but never blocks. It skips a member if the member's queue is full
 // (see Limits.QueueMsgs and Limits.QueueBytes), if the member has asked this node to slow
-// down, or if it is reconnecting. TryShout returns the sorted IDs of the skipped members.
-// They miss this message, and receive later ones once they have room, so a slow member does
-// not delay the others. A member that makes no progress for Config.SlowPeer is still
-// disconnected.
+// down, if it is reconnecting, or if the message exceeds its Limits.Message or Limits.Frames.
+// TryShout returns the sorted IDs of the skipped members. They miss this message, and receive
+// later ones once they have room, so a slow member does not delay the others. A member that
+// makes no progress for Config.SlowPeer is still disconnected.
 //
 // The caller may reuse the frames after the call. The error matches ErrInvalidGroup,
 // ErrTooLarge or ErrClosed, and means that the message was not sent to any member.

@@ -59,7 +59,8 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // If ctx is canceled, before or during the call, Shutdown still allows time for a clean exit, so you
 // can pass a context that signal.NotifyContext has already canceled. The layers have two seconds in
 // total to close. After that, Shutdown aborts the layer that is still closing, and gives the remaining
-// layers another two seconds. Finally, the node has one second to deliver its queued messages.
+// layers another two seconds. Finally, the node delivers its queued messages, as Close does with a
+// canceled context.
 //
 // If an aborted layer does not return within a second, Shutdown leaves it running, and reports it in
 // the error.

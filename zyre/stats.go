@@ -9,7 +9,7 @@ type Stats struct {
 	Received uint64 // ZRE messages read from peers
 	Foreign  uint64 // messages that were dropped because they are not ZRE version 2
 	Beacons  uint64 // beacons received from other nodes
-	Refused  uint64 // connections that this node refused; the fields below count them by reason
+	Refused  uint64 // connections that this node refused; the fields below count most of them by reason
 	// BadKey counts peers that failed to authenticate, or do not know this node's public key.
 	// BadMechanism counts peers that use security while this node does not, or the reverse.
 	// Unauthorized counts peers that Config.Security rejected.
@@ -30,7 +30,7 @@ type Stats struct {
 	OtherCluster uint64
 
 	// Events is the number of events that are queued for Recv, and EventBytes is the size of their
-	// content. While the application is receiving, both may lag by up to 64 events.
+	// content and headers. While the application is receiving, both may lag by up to 64 events.
 	Events     int
 	EventBytes int
 	// Discarded counts the whispers and shouts dropped because of Config.Discard.

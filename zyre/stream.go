@@ -67,7 +67,8 @@ func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, err
 // for a peer that has exited, the Peer has only ID and Name.
 //
 // WhoIs works for all open streams, and for the 4096 most recently closed incoming streams. It
-// returns false for other addresses, and for a member that was removed from the roster.
+// also accepts the address of this node or a connected peer without a port. It returns false for
+// other addresses, and for a member that was removed from the roster.
 func (n *Node) WhoIs(remoteAddr string) (Peer, Identity, bool) {
 	streams := n.activeStreams()
 	if streams == nil {

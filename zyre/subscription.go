@@ -83,8 +83,8 @@ type origin struct {
 // other programs cannot fill its event queue.
 //
 // Publishers learn of the subscription within a round trip. A peer learns of it before any message
-// that this node sends after Subscribe has returned. You can therefore subscribe to a reply topic and
-// immediately send a request, without missing the reply.
+// that this node sends after Subscribe has returned, unless the queue to that peer was full. You can
+// therefore subscribe to a reply topic and immediately send a request, without missing the reply.
 //
 // The error matches ErrInvalidTopic, ErrTooLarge if the node already has 16,384 subscriptions, or
 // ErrClosed.

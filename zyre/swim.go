@@ -24,8 +24,8 @@ type SwimConfig struct {
 	// out of programs that do not import that package.
 	Driver SwimDriver
 	// Bind is the TCP and UDP address on which SWIM listens, as host:port. It defaults
-	// to port 7946 on the selected interfaces. Port 0 selects a free port: see
-	// Node.SwimAddr.
+	// to port 7946 on all addresses or, if Config.Interface selects interfaces, on one of
+	// their addresses. Port 0 selects a free port: see Node.SwimAddr.
 	Bind string
 	// Advertise is the address announced to other members, if it differs from Bind.
 	Advertise string
@@ -71,7 +71,7 @@ type SwimDriver interface {
 type Swim interface {
 	// Update announces a change of this node to other members. It does not block.
 	Update(self SwimSelf)
-	// Addr returns where SWIM listens, or the zero AddrPort if it does not.
+	// Addr returns where members reach this node, or the zero AddrPort if SWIM is not listening.
 	Addr() netip.AddrPort
 	// Members returns the number of members, including this node.
 	Members() int
@@ -271,7 +271,7 @@ func (n *Node) swimInstance() *swimState {
 	return n.swim
 }
 
-// SwimAddr returns the address on which SWIM listens, as host:port, for use in the
+// SwimAddr returns the address that SWIM announces, as host:port, for use in the
 // Seeds of other nodes. It is empty without Config.Swim, and while the network is down.
 func (n *Node) SwimAddr() string {
 	if w := n.swimInstance(); w != nil {

@@ -19,7 +19,7 @@ import (
 // level. ReplaceAttr is called for attributes, but not for the time, level or message.
 //
 // Groups become nested maps in Record.Attrs. If a group has two attributes with the same name, the last
-// one wins. Values of types that Record.Attrs does not support are converted to strings.
+// one wins. Values other than nil, booleans and numbers are converted to strings, even slices and maps.
 func (r *Reporter) Handler(opts *slog.HandlerOptions) slog.Handler {
 	h := &handler{reporter: r}
 	if opts != nil {

@@ -30,7 +30,8 @@ type Options struct {
 	// Records is rounded up to a power of two, and to at least 64.
 	Records, Bytes int
 	// Collectors is the maximum number of collectors that receive records. Further collectors wait
-	// until one of these exits or becomes unreachable. The default is DefaultCollectors.
+	// until one of these exits or becomes unreachable. A new collector can also replace one on a host
+	// that has at least two more collectors than its own host. The default is DefaultCollectors.
 	Collectors int
 
 	// Tap, if not nil, is called for each reported record, in order. It must not block, or call the
@@ -60,11 +61,11 @@ func (o Options) withDefaults() Options {
 
 // Stats contains a Reporter's counters since Attach, and its current state.
 type Stats struct {
-	Collectors int    // known collectors
+	Collectors int    // known collectors, up to Options.Collectors
 	Connected  int    // collectors that are connected and have subscribed
 	Reported   uint64 // records reported
 	Sent       uint64 // LOGs and RECORDs queued to collectors, including retransmissions
-	Dropped    uint64 // records dropped before they were sent to every known collector
+	Dropped    uint64 // records dropped before they were sent, counted once per collector that missed them
 	Behind     int    // buffered records not yet sent to every connected collector
 	Held       int    // buffered records
 	HeldBytes  int    // approximate memory used by the buffered records

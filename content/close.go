@@ -11,9 +11,9 @@ import (
 )
 
 // Close stops publishing and receiving. Partially received files are kept, and a later Attach with
-// the same inbox resumes them. Close waits for pending writes to finish, or returns ctx.Err() if
-// ctx is done first. It may be called more than once. When called from a callback in Options, it
-// returns immediately, and closing continues in the background.
+// the same inbox resumes them. Close waits until the data that is already queued for receivers has
+// been sent, or returns ctx.Err() if ctx is done first. It may be called more than once. When called
+// from a callback in Options, it returns immediately, and closing continues in the background.
 func (c *Content) Close(ctx context.Context) error {
 	c.mu.Lock()
 	first := !c.closed

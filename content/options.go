@@ -40,8 +40,9 @@ type Options struct {
 	// empty, the server picks a free port, and listens on the node's address, or on all addresses if
 	// the node has several.
 	Listen string
-	// Unlisted stops the node from announcing its files, so that a peer receives a file only if you
-	// send it an offer. See [Content.Offer].
+	// Unlisted stops the node from announcing its files, so that a peer downloads a file only if you
+	// send it an offer. See [Content.Offer]. This is not access control: any peer that knows the
+	// server's port can still subscribe to the files.
 	Unlisted bool
 	// Quiet is how long a file must stay unchanged before it is published. The default is
 	// dirstore.DefaultQuiet. If negative, files are published as soon as possible.

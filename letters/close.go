@@ -29,9 +29,10 @@ var errInTransaction = errors.New("the handler has called Delivery.Begin, which 
 	"call this before Begin")
 
 // Close stops sending and receiving. It waits for running handlers until ctx is done, and then
-// cancels them. While Close waits, those handlers can still use the box, but other callers get
-// zyre.ErrClosed. Close may be called more than once. When called from a handler, it returns
-// immediately, and the box closes after the handler returns. [zyre.Node.Shutdown] calls Close.
+// cancels them. It also cancels them after 30 s, unless service.Options.Patient is set. While Close
+// waits, those handlers can still use the box, but other callers get zyre.ErrClosed. Close may be
+// called more than once. When called from a handler, it returns immediately, and the box closes after
+// the handler returns. [zyre.Node.Shutdown] calls Close.
 func (b *Box) Close(ctx context.Context) error {
 	b.mu.Lock()
 	first := !b.closing

@@ -16,12 +16,12 @@ import (
 
 // Letter is a message to be sent with [Box.Post] or [Add].
 type Letter struct {
-	To      zyre.ID // the receiver; if zero, any instance of Service
+	To      zyre.ID // the receiver; if zero, any instance of Service ("inbox" needs To or Member)
 	Service string  // a service name without an endpoint; default "inbox"
 	Body    []byte  // up to 16 MiB
 	// Lane divides the letters to one receiver into independent queues. Letters in the same lane
-	// arrive in order, and one lane never blocks another. Use [Unordered] for letters whose order
-	// does not matter.
+	// arrive in order, and lanes do not block each other, except that they share the limits on
+	// letters in flight to a receiver. Use [Unordered] for letters whose order does not matter.
 	Lane    string
 	Expires time.Time // if zero, the letter expires after Options.Life
 	// Member is a name from the roster, or from a keyring with named keys. If it is set, the letter is

@@ -61,9 +61,9 @@ func errNoStorage(why error) error {
 // when ctx is done. Give your table names a prefix of your own, to avoid conflicts with the box's
 // tables.
 //
-// The transaction blocks all other writes to the box, for up to a minute, so do slow work before
-// calling Begin. Once a handler has called Begin, its calls to [Box.Post] and [Box.Cancel] fail. Its
-// calls to [Box.Answer] fail if they would have to wait.
+// The transaction blocks all other writes to the box, and they fail after waiting for a minute, so do
+// slow work before calling Begin. Once a handler has called Begin, its calls to [Box.Post] and
+// [Box.Cancel] fail. Its calls to [Box.Answer] fail if they would have to wait.
 func (d *Delivery) Begin(ctx context.Context) (*sql.Tx, error) {
 	b := d.box
 	d.beginning.Lock()

@@ -48,7 +48,8 @@ func Add(ownerDir, memberDir, name string, roles ...string) error {
 }
 
 // Remove removes a member from the roster. Each node disconnects the member as soon as it receives the
-// change. No node can claim the member's name until the owner assigns it to a new member.
+// change. No node can claim the member's name until the owner assigns it to a new member, or has
+// removed 1000 more members.
 func Remove(ownerDir, name string) error {
 	return change(ownerDir, func(c *rosterfile.Content) error { return c.Remove(name) })
 }
@@ -78,8 +79,8 @@ func SetRoles(ownerDir, name string, roles ...string) error {
 //
 // {name} stands for the member's own name, and * matches any text.
 //
-// SetRules fails if a line contains an unknown verb, or a name or role that no member has. The
-// error includes the line number.
+// SetRules fails if a line contains an unknown verb, or a name or role that no member has and the
+// current rules do not mention. The error includes the line number.
 func SetRules(ownerDir, rules string) error {
 	return change(ownerDir, func(c *rosterfile.Content) error { return c.SetRules(rules) })
 }

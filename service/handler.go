@@ -18,8 +18,8 @@ var errGoexit = errors.New("the handler called runtime.Goexit")
 type requestKey struct{}
 
 // RequestOf returns the Request that is being handled, given the context that was passed to the
-// handler. It returns nil for any other context. Use it to identify the caller in a function
-// wrapped by [Func].
+// handler, or one derived from it. It returns nil for any other context. Use it to identify the
+// caller in a function wrapped by [Func].
 func RequestOf(ctx context.Context) *Request {
 	r, _ := ctx.Value(requestKey{}).(*Request)
 	return r

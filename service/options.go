@@ -58,8 +58,9 @@ func NoWait() CallOption { return func(o *callOptions) { o.req.NoWait = true } }
 
 // Key sets an idempotency key: a unique string of 16 to 128 bytes, without spaces or control
 // characters. An instance runs the handler once per key, and returns the stored response to retries
-// for ten minutes. It stores the response even if the caller gave up before the handler succeeded.
-// Failures are not stored, so a retry after a failure runs the handler again.
+// for ten minutes, or until Limits.Keys or Limits.KeyBytes evicts it. It stores the response even if
+// the caller gave up before the handler succeeded. Failures are not stored, so a retry after a failure
+// runs the handler again.
 //
 // Each instance remembers only the keys that it has received. A Mesh sends a retry to the instance
 // that received the key, as long as that instance still offers the service. A retry from another

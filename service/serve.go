@@ -50,22 +50,26 @@ func (r *Request) Line(name string) string { return r.exec.engineRun.Line(name) 
 // [Mesh.Stream] receives all chunks concatenated. A chunk is limited to 2 MiB, and its buffer may
 // be reused after Send returns. Passing many small chunks to one Send is more efficient than
 // sending each separately.
+//
+// If the call has a [Key], the chunks are buffered until the handler returns, and the whole response
+// is limited to Limits.Message.
 func (r *Request) Send(ctx context.Context, pieces ...[]byte) error {
 	return r.exec.send(ctx, pieces)
 }
 
 // Fail creates an error for a handler to return. The caller receives it as a [Failure] with the same
-// code and text. code must be between 400 and 599; otherwise the caller receives code 500.
+// code and the first 1024 bytes of text. code must be between 400 and 599; otherwise the caller
+// receives code 500.
 func Fail(code int, text string) error { return &Failure{Code: code, Text: text} }
 
 // ServeOption configures a service.
 type ServeOption func(*Service)
 
-// Parallel limits how many calls run concurrently. The default is 64.
+// Parallel limits how many calls run concurrently. The default is Limits.Parallel, or 64.
 func Parallel(n int) ServeOption { return func(s *Service) { s.parallel = n } }
 
-// Waiting limits how many calls are queued. The default is 1024. With 0, a call that cannot start
-// immediately goes to another instance.
+// Waiting limits how many calls are queued. The default is Limits.Waiting, or 1024. With 0, a call that
+// cannot start immediately goes to another instance.
 func Waiting(n int) ServeOption {
 	return func(s *Service) {
 		s.waiting = n
@@ -83,10 +87,12 @@ func Also(endpoints ...string) ServeOption {
 	return func(s *Service) { s.also = endpoints }
 }
 
-// Version sets the version that [Mesh.Instances] and the $info endpoint report.
+// Version sets the version that [Mesh.Instances] and the $info endpoint report. If the service has
+// several endpoints, they report the version of the one that was offered first.
 func Version(v string) ServeOption { return func(s *Service) { s.version = v } }
 
-// Metadata sets the metadata that [Mesh.Instances] and the $info endpoint report. It copies md.
+// Metadata sets the metadata that [Mesh.Instances] and the $info endpoint report. It copies md. If the
+// service has several endpoints, Instances reports the metadata of the one that was offered first.
 func Metadata(md map[string]string) ServeOption {
 	md = maps.Clone(md)
 	return func(s *Service) { s.metadata = md }

@@ -70,8 +70,8 @@ func (m *Mesh) work() {
 	}
 }
 
-// awaitWork waits for more work, and reports whether there is any. The caller must hold mu, which rest
-// releases while it waits.
+// awaitWork waits for more work, and reports whether there is any. The caller must hold mu, which
+// awaitWork releases while it waits.
 func (m *Mesh) awaitWork() bool {
 	if m.idle >= maxIdle || m.workersStopped {
 		return false

@@ -17,7 +17,8 @@ type Change struct {
 	Old *Entry // nil if the key did not exist
 	New *Entry // nil if the key no longer exists
 	// Overruled reports a write conflict: this node wrote Old, and another member overwrote it
-	// without having seen it. Old is lost unless this node writes it again.
+	// without having seen it. Old is lost unless this node writes it again. Old is nil if the lost
+	// write was a deletion. If changes were coalesced, Old can be nil or an earlier value.
 	Overruled bool
 	// Ready marks the end of the initial entries. Such a Change has no key.
 	Ready bool

@@ -111,12 +111,12 @@ func (e *Engine) dropDeniedInstance(c *Call) bool {
 
 // usable returns the instances that may serve a call. The result is valid until the next call.
 func (e *Engine) usable(c *Call, s *service) []*instance {
-	if e.cfg.Rules == nil {
+	if e.cfg.Rules == nil && c.req.ToKey.IsZero() {
 		return s.instances
 	}
 	e.scratch = e.scratch[:0]
 	for _, in := range s.instances {
-		if c.accepts(in) && e.cfg.Rules.Allows(in.key, denial.Serve, c.req.Name, c.req.Body) {
+		if c.accepts(in) && (e.cfg.Rules == nil || e.cfg.Rules.Allows(in.key, denial.Serve, c.req.Name, c.req.Body)) {
 			e.scratch = append(e.scratch, in)
 		}
 	}

@@ -27,7 +27,8 @@ func (n *Node) Diagnose() Report {
 	}
 	known, statics := n.engine.Known(), n.engine.Statics()
 	r.Beacon.Heard = n.counts.beacons
-	r.Inbox.Interface, r.Inbox.OtherCluster = n.counts.refused, n.engine.OtherCluster()
+	r.Inbox.Interface, r.Inbox.OtherCluster = n.counts.excluded, n.engine.OtherCluster()
+	r.Inbox.Others = n.counts.refused - n.counts.excluded
 	r.Inbox.FixedPorts = n.diag.fixedPorts
 	n.reportCounters(&r)
 	for _, i := range interfaces(&air) {
@@ -42,7 +43,7 @@ func (n *Node) Diagnose() Report {
 	in.Address, in.Accepted, in.AcceptErrors = n.inbox.Addr().String(), inbox.Accepted, inbox.AcceptErrors
 	in.Full, in.TimedOut, in.NotZMTP = inbox.Full+inbox.PushedOut, inbox.TimedOut, inbox.BadGreeting
 	in.Mechanism, in.Identity = inbox.BadMechanism, inbox.BadIdentity
-	in.Others = inbox.BadMetadata + inbox.BadSocket + inbox.HungUp
+	in.Others += inbox.BadMetadata + inbox.BadSocket + inbox.HungUp
 	r.Peers = make([]PeerReport, len(known))
 	for i := range known {
 		r.Peers[i] = n.peerReport(now, &known[i])

@@ -25,7 +25,7 @@ func (n *Node) divert(nc net.Conn, b []byte) {
 		return // an offer often races with another connection
 	}
 	n.mu.Lock()
-	n.counts.refused++
+	n.countRefusal(netif.AddrPort(nc.LocalAddr()).Addr())
 	n.mu.Unlock()
 	n.logLimiter.write(&node.Note{Peer: p.From, Text: "connection refused: " + status.Error(), Info: nc.RemoteAddr().String()})
 }

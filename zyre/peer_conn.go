@@ -159,7 +159,7 @@ func (n *Node) acceptOn(conn *link.Conn, path node.Path, relay ID) {
 	n.mu.Lock()
 	defer n.unlock()
 	if err != nil || isOtherPeer || !n.phase.active() || !n.serves(conn.Local().Addr()) || n.auth.admit(conn) != nil {
-		n.counts.refused++
+		n.countRefusal(conn.Local().Addr())
 		conn.Close()
 		return
 	}

@@ -1,5 +1,7 @@
 package zyre
 
+import "net/netip"
+
 // Stats contains a node's counters since Start, and a snapshot of its state.
 type Stats struct {
 	Peers       int // connected peers
@@ -45,6 +47,15 @@ type Stats struct {
 type counts struct {
 	peers                                     int
 	sent, received, foreign, beacons, refused uint64
+	excluded                                  uint64 // those of refused that arrived on an interface that is not selected
+}
+
+// countRefusal counts a refused connection to a local address. The caller must hold mu.
+func (n *Node) countRefusal(local netip.Addr) {
+	n.counts.refused++
+	if !n.serves(local) {
+		n.counts.excluded++
+	}
 }
 
 // Stats returns the counters and the current state.

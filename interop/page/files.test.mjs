@@ -208,6 +208,18 @@ test("an upload can be canceled, and one over the limit is not started", async (
   assert.equal(await row(bob, "mistake.bin").count(), 0);
 });
 
+test("a proxy's error page is explained, not shown as markup", async () => {
+  const tooLarge = { status: 413, contentType: "text/html", body: "<html><h1>413 Request Entity Too Large</h1></html>" };
+  const isUpload = (request) => ["PUT", "PATCH"].includes(request.method());
+  await mia.route("**/api/**", (route) => (isUpload(route.request()) ? route.fulfill(tooLarge) : route.continue()));
+  await pick(mia, write("film.bin", randomBytes(1e5)));
+  await mia.getByText("too large for the proxy").waitFor();
+  assert.equal(await mia.getByText("<h1>").count(), 0);
+  await button(mia, "Discard").click();
+  await mia.unrouteAll();
+  for (const complaint of complaints.splice(0)) assert.match(complaint, /status of 413/);
+});
+
 test("the sender decides about a location", async () => {
   await pick(mia, write("DSCF0001.RAF", "FUJIFILMCCD-RAW 0201"));
   await mia.getByText("The location could not be removed from DSCF0001.RAF.").waitFor();

@@ -112,12 +112,22 @@ export function reasonOf(error: unknown): string {
 /** mayPass reports whether the same request could succeed later. A proxy answers 502 to 504 for a chat that is off. */
 const mayPass = (status: number) => [429, 502, 503, 504].includes(status);
 
-export const refusalOf = (status: number, reason: string) => new Refusal(reason, mayPass(status));
+/** refusalOf describes an error response. The chat gives its reasons as plain text, so HTML comes from a proxy. */
+export function refusalOf(status: number, contentType: string | null, body: string): Refusal {
+  if (!contentType?.startsWith("text/html")) {
+    return new Refusal(body, mayPass(status));
+  }
+  const reason =
+    status === 413
+      ? "This is too large for the proxy in front of the chat. Ask the host to raise the proxy's size limit."
+      : `The proxy in front of the chat returned error ${status}. Try again, or tell the host.`;
+  return new Refusal(reason, mayPass(status));
+}
 
 export async function call(path: string, init: RequestInit): Promise<Response> {
   const response = await fetch(requestURL(path), init);
   if (!response.ok) {
-    throw refusalOf(response.status, await response.text());
+    throw refusalOf(response.status, response.headers.get("Content-Type"), await response.text());
   }
   return response;
 }

@@ -203,7 +203,7 @@ function request(
       } else if (xhr.status === 0 || isOutOfStep) {
         reject(new Error("the upload was interrupted"));
       } else {
-        reject(refusalOf(xhr.status, xhr.responseText));
+        reject(refusalOf(xhr.status, xhr.getResponseHeader("Content-Type"), xhr.responseText));
       }
     };
     xhr.open(method, requestURL(path));

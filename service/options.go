@@ -44,8 +44,8 @@ func To(id zyre.ID) CallOption { return func(o *callOptions) { o.req.To = id } }
 
 // ToKey sends the call only to an instance that has authenticated with key. Combine it with To when
 // the identity of the receiver matters: after a peer has left, a node with a different key can
-// reuse its ID. If key is zero, any instance is accepted. In an unencrypted mesh, every peer's key
-// is zero, so no instance matches any other key.
+// reuse its ID. If key is zero, any instance is accepted. In an unencrypted mesh, peers have no
+// keys, so a call with a non-zero key finds no instance.
 func ToKey(key curve.Key) CallOption { return func(o *callOptions) { o.req.ToKey = key } }
 
 // AnsweredBy reports which instance handled a call. When the call ends, *id is set to the ID of the

@@ -47,7 +47,7 @@ type Stats struct {
 type counts struct {
 	peers                                     int
 	sent, received, foreign, beacons, refused uint64
-	excluded                                  uint64 // those of refused that arrived on an interface that is not selected
+	excluded                                  uint64 // refused connections that arrived on an excluded interface
 }
 
 // countRefusal counts a refused connection to a local address. The caller must hold mu.

@@ -222,7 +222,7 @@ func (n *Node) Revoke(key curve.Key) {
 	defer n.unlock()
 	n.stepLocked(&node.Revoked{Key: key})
 	n.auth.conns.Close(key)
-	if n.streams != nil {
-		n.streams.Revoke(key)
+	if n.mu.streams != nil {
+		n.mu.streams.Revoke(key)
 	}
 }

@@ -114,7 +114,7 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 			warned = true
 			n.noteUnread()
 		}
-		if w.throttle.spend(q, msgs, bytes) || q.waitRoom(ended, n.stopped, ticker.C) {
+		if w.throttle.spend(q, msgs, bytes) || q.waitRoom(ended, n.life.stopped, ticker.C) {
 			return
 		}
 		progressed = w.throttle.advance(&q.progress, time.Now())

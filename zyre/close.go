@@ -25,16 +25,17 @@ const (
 // active reports whether the engine accepts inputs and commands.
 func (p phase) active() bool { return p == phaseRunning || p == phaseClosing }
 
-// lifecycle holds the phase of a node, and counts the tasks that must finish before Close returns.
+// lifecycle signals the progress of Close, and counts the tasks that must finish before it returns.
+// Its fields need no lock.
 type lifecycle struct {
-	phase    phase         // guarded by Node.mu
-	stopping chan struct{} // closed when Close begins
-	stopped  chan struct{} // closed when the engine has stopped
-	called   atomic.Bool   // Close was called
-	done     chan struct{} // closed when all parts of the node have stopped
-	// work counts goroutines, open connections and pending alarms; mailboxes counts
-	// connected mailboxes. Both grow only while the node is active.
-	work, mailboxes sync.WaitGroup
+	closeCalled atomic.Bool   // Close was called
+	stopping    chan struct{} // closed when Close begins
+	stopped     chan struct{} // closed when the engine has stopped
+	done        chan struct{} // closed when all parts of the node have stopped
+
+	// Both counters grow only while the node is active.
+	work      sync.WaitGroup // goroutines, open connections and pending alarms
+	mailboxes sync.WaitGroup // connected mailboxes
 }
 
 // Close waits until peers have acknowledged all messages, notifies them that the node is
@@ -67,7 +68,7 @@ func (n *Node) Close(ctx context.Context) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
 	}
-	first := !n.called.Swap(true)
+	first := !n.life.closeCalled.Swap(true)
 	unsent := n.drainTopics(ctx)
 	if err := n.close(ctx, first); err != nil || !first {
 		return err
@@ -89,7 +90,7 @@ func (n *Node) close(ctx context.Context, first bool) error {
 	if n.gossip != nil {
 		_ = n.gossip.relay.Close(ctx)
 	}
-	<-n.done
+	<-n.life.done
 	if n.unconfirmed() == nil && errors.Is(ctx.Err(), context.Canceled) {
 		return nil // only GOODBYE was still in flight
 	}
@@ -100,7 +101,7 @@ func (n *Node) close(ctx context.Context, first bool) error {
 func (n *Node) unconfirmed() error {
 	const maxNamed = 8
 	n.mu.Lock()
-	all := n.engine.Unconfirmed()
+	all := n.mu.engine.Unconfirmed()
 	n.mu.Unlock()
 	if len(all) == 0 {
 		return nil
@@ -127,17 +128,17 @@ func (n *Node) flushed(ctx context.Context) bool {
 	grace := time.NewTimer(least)
 	defer grace.Stop()
 	select {
-	case <-n.done:
+	case <-n.life.done:
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.Canceled) {
 			select {
-			case <-n.done:
+			case <-n.life.done:
 			case <-grace.C:
 			}
 		}
 	}
 	select {
-	case <-n.done:
+	case <-n.life.done:
 		return true
 	default:
 		return false
@@ -149,10 +150,10 @@ func (n *Node) flushed(ctx context.Context) bool {
 func (n *Node) stop(immediate bool) {
 	n.mu.Lock()
 	defer n.unlock()
-	if n.phase == phaseRunning {
-		n.phase = phaseClosing
-		close(n.stopping)
-		n.work.Go(n.reportDrained)
+	if n.mu.phase == phaseRunning {
+		n.mu.phase = phaseClosing
+		close(n.life.stopping)
+		n.life.work.Go(n.reportDrained)
 		n.signalRoom()
 	}
 	n.stopStreams(immediate)
@@ -166,12 +167,12 @@ const drainedPoll = 50 * time.Millisecond
 func (n *Node) reportDrained() {
 	for {
 		select {
-		case <-n.stopped:
+		case <-n.life.stopped:
 			return
 		case <-time.After(drainedPoll):
 		}
 		n.mu.Lock()
-		for number, w := range n.links {
+		for number, w := range n.mu.links.byID {
 			if number.Dialled() && w.conn != nil && !w.closed && w.conn.Unconfirmed() == 0 {
 				n.stepLocked(&node.Drained{Link: number})
 			}
@@ -183,11 +184,11 @@ func (n *Node) reportDrained() {
 // engineStopped shuts down a node whose engine has stopped; the rest happens in the background. The
 // caller must hold mu.
 func (n *Node) engineStopped() {
-	n.phase = phaseStopped
-	close(n.stopped)
-	n.alarm.Stop()
+	n.mu.phase = phaseStopped
+	close(n.life.stopped)
+	n.mu.alarm.Stop()
 	n.events.close()
-	n.deferred.finish = true
+	n.mu.deferred.finish = true
 }
 
 // shutdown waits until peers have read the messages sent to them, and then stops all parts of the
@@ -200,10 +201,10 @@ func (n *Node) shutdown() {
 	n.leaveSwim(false)
 	n.endDials()
 	_ = n.inbox.Close()
-	n.mailboxes.Wait()
+	n.life.mailboxes.Wait()
 	n.closeLinks()
-	_ = n.beacon.Close()
-	n.work.Wait()
+	_ = n.beacon.socket.Close()
+	n.life.work.Wait()
 	if streams := n.activeStreams(); streams != nil {
 		streams.Wait()
 	}
@@ -215,14 +216,14 @@ func (n *Node) shutdown() {
 	}
 	n.mu.StopWatchdog()
 	n.asyncLog.close(context.Background())
-	close(n.done)
+	close(n.life.done)
 }
 
 // closeLinks closes every connection immediately.
 func (n *Node) closeLinks() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, w := range n.links {
+	for _, w := range n.mu.links.byID {
 		w.end()
 		if w.conn != nil {
 			w.conn.Close()

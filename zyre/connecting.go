@@ -8,13 +8,13 @@ import (
 func (n *Node) isConnecting() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	spare := len(n.links) - 2*n.counts.peers // A session has one connection in each direction.
+	spare := len(n.mu.links.byID) - 2*n.mu.counts.peers // A session has one connection in each direction.
 	if spare <= 0 {
 		return false
 	}
-	for _, w := range n.links {
+	for _, w := range n.mu.links.byID {
 		// A dial of a peer with a reverse or relayed mailbox only looks for a better path.
-		if route, hasEntered := n.engine.Route(w.peer); hasEntered && route.Path != node.Direct && w.conn == nil {
+		if route, hasEntered := n.mu.engine.Route(w.peer); hasEntered && route.Path != node.Direct && w.conn == nil {
 			spare--
 		}
 	}

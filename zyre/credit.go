@@ -137,9 +137,9 @@ func (w *peerConn) readOnCredit(msgs, bytes int, isSteady bool) bool {
 	n.mu.Lock()
 	defer n.unlock()
 	if !w.limited {
-		route, _ := n.engine.Route(w.peer)
-		isSteady = isSteady || n.appIsSteady
-		if !isSteady || !route.Preambles || !n.phase.active() || w.closed {
+		route, _ := n.mu.engine.Route(w.peer)
+		isSteady = isSteady || n.mu.credit.appIsSteady
+		if !isSteady || !route.Preambles || !n.mu.phase.active() || w.closed {
 			return false
 		}
 		n.limit(w)
@@ -150,12 +150,12 @@ func (w *peerConn) readOnCredit(msgs, bytes int, isSteady bool) bool {
 // limit makes the sender of a connection wait for credit. The caller must hold mu.
 func (n *Node) limit(w *peerConn) {
 	w.limited = true
-	n.limitedConns = append(n.limitedConns, w)
+	n.mu.credit.limitedConns = append(n.mu.credit.limitedConns, w)
 	n.stepLocked(&node.Credit{Link: w.link})
-	if !n.granting {
-		n.granting = true
+	if !n.mu.credit.granting {
+		n.mu.credit.granting = true
 		n.events.startAccounts()
-		n.work.Add(1)
+		n.life.work.Add(1)
 		go n.grantCredit(n.events.progress.sample())
 	}
 }
@@ -163,14 +163,14 @@ func (n *Node) limit(w *peerConn) {
 // grantCredit passes the progress of the application on to the limited senders, until the queue is
 // half empty. progress is a sample of the progressMeter.
 func (n *Node) grantCredit(progress uint64) {
-	defer n.work.Done()
+	defer n.life.work.Done()
 	ticker := time.NewTicker(progressInterval)
 	defer ticker.Stop()
 	var idle time.Duration
 	for {
 		select {
 		case <-ticker.C:
-		case <-n.stopped:
+		case <-n.life.stopped:
 			return
 		}
 		idle += progressInterval
@@ -192,24 +192,24 @@ func (n *Node) grantCredit(progress uint64) {
 func (n *Node) creditRound(idle time.Duration) bool {
 	n.mu.Lock()
 	defer n.unlock()
-	n.limitedConns = slices.DeleteFunc(n.limitedConns, func(w *peerConn) bool { return w.closed })
-	n.granting = !n.events.closeAccounts()
-	n.appIsSteady = n.granting && idle == 0
+	n.mu.credit.limitedConns = slices.DeleteFunc(n.mu.credit.limitedConns, func(w *peerConn) bool { return w.closed })
+	n.mu.credit.granting = !n.events.closeAccounts()
+	n.mu.credit.appIsSteady = n.mu.credit.granting && idle == 0
 	// Two applications that send from their receive loops could wait for each other's credit, while
 	// their queues and the kernel's buffers still have room.
-	mayDeadlock := idle >= stuckTimeout && n.room != nil
+	mayDeadlock := idle >= stuckTimeout && n.mu.waiters.room != nil
 	switch {
-	case !n.granting || mayDeadlock:
-		for _, w := range n.limitedConns {
+	case !n.mu.credit.granting || mayDeadlock:
+		for _, w := range n.mu.credit.limitedConns {
 			w.limited = false
 			n.stepLocked(&node.Credit{Link: w.link, Unlimited: true})
 		}
-		n.limitedConns = nil
+		n.mu.credit.limitedConns = nil
 	case idle == 0:
-		msgs, bytes := n.events.grant(len(n.limitedConns))
-		for _, w := range n.limitedConns {
+		msgs, bytes := n.events.grant(len(n.mu.credit.limitedConns))
+		for _, w := range n.mu.credit.limitedConns {
 			n.stepLocked(&node.Credit{Link: w.link, Msgs: msgs, Bytes: bytes})
 		}
 	}
-	return n.granting
+	return n.mu.credit.granting
 }

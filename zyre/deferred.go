@@ -30,18 +30,17 @@ func (a *deferredWork) isEmpty() bool {
 
 var deferredWorks = sync.Pool{New: func() any { return new(deferredWork) }}
 
-// flusher holds the data that a background goroutine must send. Guarded by Node.mu.
+// flusher holds the connections that a background goroutine must flush. Guarded by Node.mu.
 type flusher struct {
 	unflushed []*peerConn
-	flushing  bool     // a goroutine flushes them
-	beacons   []uint16 // ports of queued beacons
+	flushing  bool // a goroutine flushes them
 }
 
 // flushLater marks w to be flushed when mu is unlocked.
 func (n *Node) flushLater(w *peerConn) {
 	if !w.flushQueued {
 		w.flushQueued = true
-		n.deferred.flush = append(n.deferred.flush, w)
+		n.mu.deferred.flush = append(n.mu.deferred.flush, w)
 	}
 }
 
@@ -52,12 +51,12 @@ const flushedByCaller = 8
 
 // unlock unlocks mu and does the deferred work.
 func (n *Node) unlock() {
-	a := n.deferred
+	a := n.mu.deferred
 	if a.isEmpty() {
 		n.mu.Unlock()
 		return
 	}
-	n.deferred = deferredWorks.Get().(*deferredWork)
+	n.mu.deferred = deferredWorks.Get().(*deferredWork)
 	for _, w := range a.flush {
 		w.flushQueued = false
 	}
@@ -102,28 +101,28 @@ func (n *Node) flushInBackground(links []*peerConn) {
 	for _, w := range links {
 		if !w.inFlusher {
 			w.inFlusher = true
-			n.unflushed = append(n.unflushed, w)
+			n.mu.flusher.unflushed = append(n.mu.flusher.unflushed, w)
 		}
 	}
-	if !n.flushing {
-		n.flushing = true
-		n.work.Add(1)
+	if !n.mu.flusher.flushing {
+		n.mu.flusher.flushing = true
+		n.life.work.Add(1)
 		go n.runFlusher()
 	}
 }
 
 // runFlusher flushes links until none is left.
 func (n *Node) runFlusher() {
-	defer n.work.Done()
+	defer n.life.work.Done()
 	var batch []*peerConn
 	for {
 		clear(batch)
 		n.mu.Lock()
-		batch, n.unflushed = n.unflushed, batch[:0]
+		batch, n.mu.flusher.unflushed = n.mu.flusher.unflushed, batch[:0]
 		for _, w := range batch {
 			w.inFlusher = false
 		}
-		n.flushing = len(batch) > 0
+		n.mu.flusher.flushing = len(batch) > 0
 		n.mu.Unlock()
 		if len(batch) == 0 {
 			return
@@ -137,11 +136,11 @@ func (n *Node) runFlusher() {
 // sendBeacons broadcasts the queued beacons in order: the leaving beacon must be the last one that
 // peers receive.
 func (n *Node) sendBeacons() {
-	n.beaconMu.Lock()
-	defer n.beaconMu.Unlock()
+	n.beacon.sendMu.Lock()
+	defer n.beacon.sendMu.Unlock()
 	n.mu.Lock()
-	ports := n.beacons
-	n.beacons = nil
+	ports := n.mu.queuedBeacons
+	n.mu.queuedBeacons = nil
 	n.mu.Unlock()
 	b := zre.Beacon{ID: n.id}
 	if n.auth != nil {
@@ -150,6 +149,6 @@ func (n *Node) sendBeacons() {
 	var buf [54]byte
 	for _, port := range ports {
 		b.Port = port
-		n.beacon.Send(b.Append(buf[:0]))
+		n.beacon.socket.Send(b.Append(buf[:0]))
 	}
 }

@@ -18,12 +18,6 @@ const (
 	maxInfoBytes      = 512
 )
 
-// diagnostics holds the data that Stats and Diagnose report. Guarded by Node.mu.
-type diagnostics struct {
-	counts counts
-	diag   diagCounters
-}
-
 // diagCounters holds the data that only Diagnose reports. Its size is limited regardless of network
 // input. Guarded by Node.mu.
 type diagCounters struct {

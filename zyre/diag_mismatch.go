@@ -21,7 +21,7 @@ func (n *Node) setup() mismatch.Setup {
 
 // noteMismatch records for Diagnose that a security mismatch blocks a peer. The caller must hold mu.
 func (n *Node) noteMismatch(peer ID, kind mismatch.Kind, address string) {
-	n.diag.noted(n.clock.now(), []node.Note{{Peer: peer, Text: string(kind), Info: address}})
+	n.mu.diag.noted(n.clock.now(), []node.Note{{Peer: peer, Text: string(kind), Info: address}})
 }
 
 // noteHandshake records why this node has refused a handshake with err, or why its peer will.
@@ -63,7 +63,7 @@ func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
 	// Dialing an unlisted key fails locally, even long after the peer has gone, so only the first
 	// failure shows that the peer is online.
 	isNoted := func(t noteRecord) bool { return t.note.Peer == peer && t.note.Text == string(mismatch.Unlisted) }
-	if errors.Is(err, errUnlisted) && !slices.ContainsFunc(n.diag.notes, isNoted) {
+	if errors.Is(err, errUnlisted) && !slices.ContainsFunc(n.mu.diag.notes, isNoted) {
 		kind = mismatch.Unlisted
 	}
 	switch {

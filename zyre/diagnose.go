@@ -17,22 +17,22 @@ import (
 // resulting findings. It sends nothing and only evaluates what has happened so far,
 // so wait a few seconds after Start.
 func (n *Node) Diagnose() Report {
-	air, inbox, hubs, members := n.beacon.Report(), n.inbox.Stats(), n.hubReports(), n.swimReport()
+	air, inbox, hubs, members := n.beacon.socket.Report(), n.inbox.Stats(), n.hubReports(), n.swimReport()
 	n.mu.Lock()
 	now := n.clock.now()
 	r := Report{
 		Time: virtual.Now(n.network), ID: n.id, Name: n.name, Cluster: n.cluster,
 		Uptime: time.Duration(now), Endpoints: n.endpoints(), Hubs: hubs, Swim: members,
-		Clock: n.sleep.report, Member: n.auth.guardOrNil().Self().Name, setup: n.setup(),
+		Clock: n.mu.sleep.report, Member: n.auth.guardOrNil().Self().Name, setup: n.setup(),
 	}
-	known, statics := n.engine.Known(), n.engine.Statics()
-	r.Beacon.Heard = n.counts.beacons
-	r.Inbox.Interface, r.Inbox.OtherCluster = n.counts.excluded, n.engine.OtherCluster()
-	r.Inbox.Others = n.counts.refused - n.counts.excluded
-	r.Inbox.FixedPorts = n.diag.fixedPorts
+	known, statics := n.mu.engine.Known(), n.mu.engine.Statics()
+	r.Beacon.Heard = n.mu.counts.beacons
+	r.Inbox.Interface, r.Inbox.OtherCluster = n.mu.counts.excluded, n.mu.engine.OtherCluster()
+	r.Inbox.Others = n.mu.counts.refused - n.mu.counts.excluded
+	r.Inbox.FixedPorts = n.mu.diag.fixedPorts
 	n.reportCounters(&r)
 	for _, i := range interfaces(&air) {
-		a := n.diag.iface(i.Index)
+		a := n.mu.diag.iface(i.Index)
 		i.Heard, i.LastHeard = a.heard, n.when(a.last)
 		r.Interfaces = append(r.Interfaces, i)
 	}
@@ -86,15 +86,15 @@ func (n *Node) hubReports() []HubReport {
 
 // reportCounters copies the diagnostic counters into the report. The caller must hold mu.
 func (n *Node) reportCounters(r *Report) {
-	r.Troubles = make([]Trouble, 0, len(n.diag.notes))
-	for _, t := range slices.Backward(n.diag.notes) {
+	r.Troubles = make([]Trouble, 0, len(n.mu.diag.notes))
+	for _, t := range slices.Backward(n.mu.diag.notes) {
 		r.Troubles = append(r.Troubles, Trouble{
 			Peer: t.note.Peer, Text: t.note.Text, Info: t.note.Info, Count: t.count,
 			First: n.clock.wall(t.first), Last: n.clock.wall(t.last),
 		})
 	}
-	r.Beacon.Foreign = make([]ForeignReport, 0, len(n.diag.foreign))
-	for _, f := range n.diag.foreign {
+	r.Beacon.Foreign = make([]ForeignReport, 0, len(n.mu.diag.foreign))
+	for _, f := range n.mu.diag.foreign {
 		r.Beacon.Foreign = append(r.Beacon.Foreign, ForeignReport{
 			What: f.problem, Count: f.count, LastFrom: f.from.String(), Last: n.clock.wall(f.last),
 		})

@@ -28,18 +28,18 @@ func (n *Node) noticeDoctor(enter *Event) {
 	if enter.Headers[peerview.Header] != peerview.Format {
 		return
 	}
-	for _, d := range n.diag.doctors {
+	for _, d := range n.mu.diag.doctors {
 		if d.id == enter.Peer {
 			d.sent = nil
 			return
 		}
 	}
-	if len(n.diag.doctors) == maxDoctors {
+	if len(n.mu.diag.doctors) == maxDoctors {
 		return
 	}
 	d := &doctor{id: enter.Peer}
-	n.diag.doctors = append(n.diag.doctors, d)
-	n.work.Go(func() { n.informDoctor(d) })
+	n.mu.diag.doctors = append(n.mu.diag.doctors, d)
+	n.life.work.Go(func() { n.informDoctor(d) })
 }
 
 // informDoctor sends views until the doctor exits or the node stops.
@@ -49,7 +49,7 @@ func (n *Node) informDoctor(d *doctor) {
 	for n.sendView(d) {
 		select {
 		case <-tick.C:
-		case <-n.stopping:
+		case <-n.life.stopping:
 			return
 		}
 	}
@@ -60,16 +60,16 @@ func (n *Node) informDoctor(d *doctor) {
 func (n *Node) sendView(d *doctor) bool {
 	n.mu.Lock()
 	defer n.unlock()
-	info, here := n.engine.Peer(d.id)
+	info, here := n.mu.engine.Peer(d.id)
 	if !here || info.Headers[peerview.Header] != peerview.Format {
-		n.diag.doctors = slices.DeleteFunc(n.diag.doctors, func(other *doctor) bool { return other == d })
+		n.mu.diag.doctors = slices.DeleteFunc(n.mu.diag.doctors, func(other *doctor) bool { return other == d })
 		return false
 	}
-	if info.QueuedMsgs > 0 && d.sent != nil || n.counts.peers > peerview.MaxPeers {
+	if info.QueuedMsgs > 0 && d.sent != nil || n.mu.counts.peers > peerview.MaxPeers {
 		return true
 	}
 	var peers []peerview.Peer
-	for _, p := range n.engine.Peers() {
+	for _, p := range n.mu.engine.Peers() {
 		peers = append(peers, peerview.Peer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: p.Endpoint})
 	}
 	view := peerview.Encode(peers)

@@ -51,16 +51,16 @@ type readTracker struct {
 // noteRead records that a read of w brought events, or with nil that another input did,
 // and whether a receiver waited for them. The caller must hold n.mu.
 func (n *Node) noteRead(w *peerConn, awaited bool) {
-	if w != nil && w == n.hotConn && awaited {
-		if n.hotReads++; n.hotReads%directReadRetry == directReadAfter {
+	if w != nil && w == n.mu.reads.hotConn && awaited {
+		if n.mu.reads.hotReads++; n.mu.reads.hotReads%directReadRetry == directReadAfter {
 			n.events.candidate.Store(w)
 		}
 		return
 	}
-	if n.hotReads >= directReadAfter {
+	if n.mu.reads.hotReads >= directReadAfter {
 		n.events.candidate.Store(nil)
 	}
-	n.hotConn, n.hotReads = w, 0
+	n.mu.reads.hotConn, n.mu.reads.hotReads = w, 0
 }
 
 // Relieves implements link.Relief. It reports whether a receiver should read w.

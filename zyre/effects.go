@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -21,17 +20,6 @@ const (
 	flushTimeout = 1 * time.Second
 )
 
-// engineDriver holds the engine and the state that it needs to run. Guarded by Node.mu.
-type engineDriver struct {
-	engine   *node.Engine
-	fx       node.Effects // empty between calls
-	alarm    *alarm.Alarm
-	sleep    sleepWatch
-	pulses   pulses
-	deferred *deferredWork
-	swim     *swimState // nil without SWIM
-}
-
 // step gives the engine an input and performs the effects.
 func (n *Node) step(in node.Input) {
 	n.mu.Lock()
@@ -41,28 +29,28 @@ func (n *Node) step(in node.Input) {
 
 // stepLocked is like step, but the caller must hold mu.
 func (n *Node) stepLocked(in node.Input) {
-	if !n.phase.active() {
+	if !n.mu.phase.active() {
 		return
 	}
 	now := n.clock.now()
-	n.engine.Step(now, in, &n.fx)
+	n.mu.engine.Step(now, in, &n.mu.fx)
 	n.perform()
-	n.alarm.Set(now, n.engine.Next())
-	if n.engine.Stopped() {
+	n.mu.alarm.Set(now, n.mu.engine.Next())
+	if n.mu.engine.Stopped() {
 		n.engineStopped()
 	}
 }
 
 // request gives the engine a command, under mu.
 func (n *Node) request(c node.Command) error {
-	if !n.phase.active() {
+	if !n.mu.phase.active() {
 		return ErrClosed
 	}
 	now := n.clock.now()
-	err := n.engine.Do(now, c, &n.fx)
+	err := n.mu.engine.Do(now, c, &n.mu.fx)
 	n.perform()
-	n.alarm.Set(now, n.engine.Next())
-	if n.engine.Stopped() {
+	n.mu.alarm.Set(now, n.mu.engine.Next())
+	if n.mu.engine.Stopped() {
 		n.engineStopped()
 	}
 	return err
@@ -72,25 +60,25 @@ func (n *Node) request(c node.Command) error {
 func (n *Node) onAlarm() {
 	n.mu.Lock()
 	defer n.unlock()
-	if !n.phase.active() {
+	if !n.mu.phase.active() {
 		return
 	}
 	now := n.clock.now()
-	if n.sleep.slept(time.Now(), virtual.Skew(n.network)) {
+	if n.mu.sleep.slept(time.Now(), virtual.Skew(n.network)) {
 		n.stepLocked(&node.Woke{})
 	}
-	if now >= n.engine.Next() {
+	if now >= n.mu.engine.Next() {
 		n.stepLocked(&node.Tick{})
 	}
-	n.pulses.beat(now, n.engine.Next())
-	n.alarm.Set(now, n.engine.Next())
+	n.mu.pulses.beat(now, n.mu.engine.Next())
+	n.mu.alarm.Set(now, n.mu.engine.Next())
 }
 
 // perform performs the effects in n.fx, in order. It only enqueues: if mu were unlocked
 // before all messages are queued, another goroutine could send first, and the receiver
 // would see a gap in the sequence.
 func (n *Node) perform() {
-	fx := &n.fx
+	fx := &n.mu.fx
 	for i := range fx.Dials {
 		n.startDial(&fx.Dials[i])
 	}
@@ -100,7 +88,7 @@ func (n *Node) perform() {
 	if len(fx.Sends) > 0 {
 		n.send(fx.Sends)
 	}
-	n.missed = append(n.missed[:0], fx.Missed...)
+	n.mu.scratch.missed = append(n.mu.scratch.missed[:0], fx.Missed...)
 	if len(fx.Events) > 0 {
 		n.deliver()
 	}
@@ -111,8 +99,8 @@ func (n *Node) perform() {
 		n.abortMoved(&fx.Moves[i])
 	}
 	for i := range fx.Beacons {
-		n.beacons = append(n.beacons, fx.Beacons[i].Port)
-		n.deferred.beacons = true
+		n.mu.queuedBeacons = append(n.mu.queuedBeacons, fx.Beacons[i].Port)
+		n.mu.deferred.beacons = true
 	}
 	for _, l := range fx.Lapses {
 		if n.gossip != nil {
@@ -120,26 +108,26 @@ func (n *Node) perform() {
 		}
 	}
 	if len(fx.Notes) > 0 {
-		n.deferred.notes = append(n.deferred.notes, fx.Notes...)
-		n.diag.noted(n.clock.now(), fx.Notes)
+		n.mu.deferred.notes = append(n.mu.deferred.notes, fx.Notes...)
+		n.mu.diag.noted(n.clock.now(), fx.Notes)
 	}
 	fx.Reset()
 }
 
 // deliver puts events into the queue of the application.
 func (n *Node) deliver() {
-	events := n.fx.Events
+	events := n.mu.fx.Events
 	if n.gossip != nil {
 		n.reportPeers(events)
 	}
 	for i := range events {
 		switch events[i].Kind {
 		case Enter:
-			n.counts.peers++
+			n.mu.counts.peers++
 			n.auth.entered(&events[i])
 			n.noticeDoctor(&events[i])
 		case Exit:
-			n.counts.peers--
+			n.mu.counts.peers--
 			n.endStreams(&events[i])
 			n.abortRelayed(&events[i])
 			n.signalRoom() // callers blocked on this peer's queue must fail
@@ -148,12 +136,12 @@ func (n *Node) deliver() {
 			n.signalChange()
 		}
 	}
-	if len(n.observers) > 0 || n.layers.Load() != nil || n.auth != nil {
+	if len(n.mu.observers.list) > 0 || n.layers.Load() != nil || n.auth != nil {
 		events = n.dispatch(events)
 	}
 	awaited := n.events.put(events)
-	n.deferred.wake = n.deferred.wake || awaited
-	n.noteRead(n.reader, awaited || n.reader != nil && n.reader.readDirect)
+	n.mu.deferred.wake = n.mu.deferred.wake || awaited
+	n.noteRead(n.mu.reads.reader, awaited || n.mu.reads.reader != nil && n.mu.reads.reader.readDirect)
 }
 
 // send queues messages on their connections. A shout is encoded once; only the sequence
@@ -169,22 +157,22 @@ func (n *Node) send(sends []node.Send) {
 		}
 		if s.Msg != last {
 			last, shared = s.Msg, nil
-			n.head = zre.AppendHead(n.head[:0], s.Msg)
+			n.mu.scratch.head = zre.AppendHead(n.mu.scratch.head[:0], s.Msg)
 			several := i+1 < len(sends) && sends[i+1].Msg == last
 			if size := contentSize(s.Msg.Content); several && size > sharedContent {
 				shared = cloneFrames(s.Msg.Content, size)
 			}
 		}
-		zre.PutSeq(n.head, s.Seq)
-		n.counts.sent++
+		zre.PutSeq(n.mu.scratch.head, s.Seq)
+		n.mu.counts.sent++
 		switch {
 		case shared != nil:
-			w.conn.QueueLocked(n.head, shared, true)
-		case n.largeWhisper && len(sends) == 1:
-			n.deferred.large = w.conn.QueueLargeLocked(n.head, s.Msg.Content)
+			w.conn.QueueLocked(n.mu.scratch.head, shared, true)
+		case n.mu.scratch.largeWhisper && len(sends) == 1:
+			n.mu.deferred.large = w.conn.QueueLargeLocked(n.mu.scratch.head, s.Msg.Content)
 			continue
 		default:
-			w.conn.QueueLocked(n.head, s.Msg.Content, false)
+			w.conn.QueueLocked(n.mu.scratch.head, s.Msg.Content, false)
 		}
 		n.flushLater(w)
 	}

@@ -137,7 +137,7 @@ func (n *Node) acceptsRemote(local netip.Addr) bool {
 	if !listens || !n.serves(local) || !local.IsGlobalUnicast() {
 		return false
 	}
-	return !slices.ContainsFunc(n.beacon.Report().Addresses, func(a beacon.AddressReport) bool {
+	return !slices.ContainsFunc(n.beacon.socket.Report().Addresses, func(a beacon.AddressReport) bool {
 		return a.Addr() == local && netif.IsInternal(a.Name)
 	})
 }
@@ -146,19 +146,19 @@ func (n *Node) acceptsRemote(local netip.Addr) bool {
 func (h gossipHandler) Note(note gossip.Note) {
 	n, noted := h.n.Get(), node.Note{Text: note.Text, Info: note.Info}
 	n.mu.Lock()
-	n.diag.noted(n.clock.now(), []node.Note{noted})
+	n.mu.diag.noted(n.clock.now(), []node.Note{noted})
 	n.mu.Unlock()
 	n.logLimiter.write(&noted)
 }
 
 // isOurs reports whether addr may be advertised to peers. The caller must hold mu.
 func (n *Node) isOurs(addr netip.Addr) bool {
-	return slices.ContainsFunc(n.engine.Endpoints(), func(ep zre.Endpoint) bool { return ep.Host == addr.String() })
+	return slices.ContainsFunc(n.mu.engine.Endpoints(), func(ep zre.Endpoint) bool { return ep.Host == addr.String() })
 }
 
 // publish updates this node's tuple if its endpoint has changed. The caller must hold mu.
 func (n *Node) publish() {
-	if n.gossip == nil || !n.phase.active() {
+	if n.gossip == nil || !n.mu.phase.active() {
 		return
 	}
 	if n.isOurs(n.gossip.local) {
@@ -179,7 +179,7 @@ func (n *Node) published() (first zre.Endpoint) {
 	if g := n.gossip; g.tunneled {
 		return zre.Endpoint{Host: g.local.String(), Port: n.inbox.Addr().Port()}
 	}
-	for _, ep := range n.engine.Endpoints() {
+	for _, ep := range n.mu.engine.Endpoints() {
 		addr, literal := ep.Addr()
 		switch {
 		case literal && addr.IsLinkLocalUnicast():
@@ -199,7 +199,7 @@ func (n *Node) reportPeers(events []node.Event) {
 		switch ev := &events[i]; ev.Kind {
 		case Enter:
 			if ep, err := zre.ParseEndpoint(ev.Endpoint); err == nil {
-				peer, _ := n.engine.Peer(ev.Peer)
+				peer, _ := n.mu.engine.Peer(ev.Peer)
 				met := &gossip.Met{ID: ev.Peer, Endpoint: ep, Indirect: peer.Path != node.Direct}
 				if n.auth != nil {
 					met.Key = ev.Headers[zre.KeyHeader] // the engine has compared it with the authenticated key
@@ -216,7 +216,7 @@ func (n *Node) reportPeers(events []node.Event) {
 // queueGossip queues a command for the relay. The caller must hold mu.
 func (n *Node) queueGossip(c gossip.Command) {
 	n.gossip.pending = append(n.gossip.pending, c)
-	n.deferred.gossip = true
+	n.mu.deferred.gossip = true
 }
 
 // flushGossip passes the queued commands to the relay. Only one goroutine does so at a

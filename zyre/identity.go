@@ -93,7 +93,7 @@ func (w *peerConn) correctNames(msgs []zre.Msg) {
 		shown := w.n.Get().auth.guard.Policy().ShownName(key, hello.Name)
 		if shown != hello.Name {
 			note := node.Note{Text: noteFalseName, Info: fmt.Sprintf("%q claims to be %q", shown, hello.Name)}
-			w.n.Get().deferred.notes = append(w.n.Get().deferred.notes, note)
+			w.n.Get().mu.deferred.notes = append(w.n.Get().mu.deferred.notes, note)
 			hello.Name = shown
 		}
 	}
@@ -109,7 +109,7 @@ func (n *Node) applyPolicy() {
 		n.Revoke(key)
 	}
 	n.mu.Lock()
-	greeted := n.engine.Known()
+	greeted := n.mu.engine.Known()
 	n.signalChange() // a condition of WaitFor may depend on the policy
 	n.mu.Unlock()
 	policy := n.auth.guard.Policy()

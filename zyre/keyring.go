@@ -109,7 +109,7 @@ func (n *Node) attachList() (run func(stop <-chan struct{}), err error) {
 func (n *Node) warnStale(text string, err error) {
 	note := node.Note{Text: text, Info: strings.ReplaceAll(err.Error(), "\n", "; ")}
 	n.mu.Lock()
-	n.diag.noted(n.clock.now(), []node.Note{note})
+	n.mu.diag.noted(n.clock.now(), []node.Note{note})
 	n.mu.Unlock()
 	n.logLimiter.writeAt(slog.LevelWarn, &note)
 }

@@ -216,12 +216,12 @@ func (k *knownPeers) save() error {
 
 // keepKnown saves new peers and reloads the file after edits, until the node stops.
 func (n *Node) keepKnown() {
-	defer n.work.Done()
+	defer n.life.work.Done()
 	k := n.auth.known
 	tick := n.newPulse()
 	for running := true; running; {
 		select {
-		case <-n.stopped:
+		case <-n.life.stopped:
 			running = false
 		case <-k.wake:
 		case <-tick:

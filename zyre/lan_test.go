@@ -54,7 +54,7 @@ func (l *lan) startAfter(t *testing.T, delay time.Duration, cfg Config) {
 // used afterwards.
 func (l *lan) kill(n *Node) {
 	at := n.inbox.(*memInbox).at
-	_ = n.beacon.Close()
+	_ = n.beacon.socket.Close()
 	l.mu.Lock()
 	n.transport.(*memHost).dead = true
 	delete(l.inboxes, at)

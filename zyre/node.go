@@ -8,10 +8,12 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -49,33 +51,52 @@ type Node struct {
 	asyncLog    *asyncLog
 	events      *eventQueue
 	inbox       listener
-	beacon      broadcaster
 	dials       dialer
 	gossip      *gossipState // nil without gossip
 	layers      atomic.Pointer[layerList]
 	topics      lazyTopics
 
-	teardown teardown // synchronizes itself
+	// These synchronize themselves.
+	life     lifecycle
+	teardown teardown
+	tunnels  tunnel.Set // the relayed connections that end at this node
 
-	// beaconMu is held while beacons are sent, in the order of flusher.beacons.
-	// It is locked before mu.
-	beaconMu sync.Mutex
+	beacon struct {
+		// sendMu is held while beacons are sent, so that they keep the order of
+		// mu.queuedBeacons. It is locked before mu.
+		sendMu sync.Mutex
+		socket broadcaster // set by Start
+	}
 
-	// mu guards the fields below. It is locked for a call of the engine and the effects
+	// mu guards the fields inside it. It is locked for a call of the engine and the effects
 	// of that call, and never while anything blocks. Callbacks run under it: see callback.go.
-	mu goroutine.Mutex
-	lifecycle
-	engineDriver
-	linkTable
-	pathTable
-	streams streamHost // nil until the first Listen or Dial
-	waiters
-	diagnostics
-	readTracker
-	creditors
-	observerList
-	flusher
-	sendScratch
+	mu struct {
+		goroutine.Mutex
+
+		phase    phase
+		engine   *node.Engine
+		fx       node.Effects  // the output of the current engine call; empty between calls
+		deferred *deferredWork // what unlock does after it has released the mutex; never nil
+		alarm    *alarm.Alarm  // fires at the engine's next deadline
+		sleep    sleepWatch
+		pulses   pulses
+
+		links         linkTable
+		paths         pathTable
+		streams       streamHost // nil until the first Listen or Dial
+		swim          *swimState // nil without SWIM
+		queuedBeacons []uint16   // the ports to announce, oldest first
+
+		waiters   waiters
+		observers observerList
+		reads     readTracker
+		credit    creditors
+		flusher   flusher
+		scratch   sendScratch
+
+		counts counts       // reported by Stats
+		diag   diagCounters // reported by Diagnose
+	}
 }
 
 type nodeHooks = hooks.Slot[hooks.Node]
@@ -104,7 +125,7 @@ func (n *Node) Endpoints() []string {
 
 // endpoints returns the node's endpoints. The caller must hold mu.
 func (n *Node) endpoints() []string {
-	eps := n.engine.Endpoints()
+	eps := n.mu.engine.Endpoints()
 	texts := make([]string, len(eps))
 	for i, ep := range eps {
 		texts[i] = ep.String()
@@ -151,14 +172,14 @@ func (n *Node) Connect(endpoint string) error {
 func (n *Node) Groups() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.engine.Groups()
+	return n.mu.engine.Groups()
 }
 
 // PeerGroups returns the groups that at least one peer has joined, sorted.
 func (n *Node) PeerGroups() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.engine.PeerGroups()
+	return n.mu.engine.PeerGroups()
 }
 
 // Leader returns the leader of group as this node sees it, which may be this node
@@ -179,7 +200,7 @@ func (n *Node) PeerGroups() []string {
 func (n *Node) Leader(group string) (ID, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.engine.Leader(group)
+	return n.mu.engine.Leader(group)
 }
 
 // do gives the engine a command that never has to wait for room.

@@ -55,8 +55,8 @@ type observer struct {
 
 // observerList has the observers of the node. Guarded by Node.mu.
 type observerList struct {
-	observers        []*observer
-	observesMessages bool // any observer has a Message function
+	list         []*observer
+	wantMessages bool // any observer has a Message function
 }
 
 // Observe registers o until stop is called. After stop returns, no function of o is
@@ -68,7 +68,7 @@ func (n *Node) Observe(o Observer) (stop func()) {
 	if o.Present {
 		n.notifyPresent(added)
 	}
-	n.observers = append(n.observers, added)
+	n.mu.observers.list = append(n.mu.observers.list, added)
 	n.pruneObservers()
 	return func() {
 		added.stopped.Store(true)
@@ -83,13 +83,13 @@ func (n *Node) Observe(o Observer) (stop func()) {
 
 // notifyPresent passes the current groups and peers to o. The caller must hold mu.
 func (n *Node) notifyPresent(o *observer) {
-	for _, group := range n.engine.Groups() {
+	for _, group := range n.mu.engine.Groups() {
 		n.callGroup(o, Join, group)
 	}
 	if o.Event == nil {
 		return
 	}
-	for _, p := range n.engine.Peers() {
+	for _, p := range n.mu.engine.Peers() {
 		n.callEvent(o, &Event{Kind: Enter, Peer: p.ID, Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint})
 		for _, group := range p.Groups {
 			n.callEvent(o, &Event{Kind: Join, Peer: p.ID, Name: p.Name, Group: group})
@@ -111,8 +111,8 @@ func (n *Node) callGroup(o *observer, kind EventKind, group string) {
 
 // pruneObservers removes the observers that were stopped. The caller must hold mu.
 func (n *Node) pruneObservers() {
-	n.observers = slices.DeleteFunc(n.observers, func(o *observer) bool { return o.stopped.Load() })
-	n.observesMessages = slices.ContainsFunc(n.observers, func(o *observer) bool { return o.Message != nil })
+	n.mu.observers.list = slices.DeleteFunc(n.mu.observers.list, func(o *observer) bool { return o.stopped.Load() })
+	n.mu.observers.wantMessages = slices.ContainsFunc(n.mu.observers.list, func(o *observer) bool { return o.Message != nil })
 }
 
 // dispatch passes events to observers and messages to layers, in one order. It returns
@@ -139,19 +139,19 @@ func (n *Node) dispatch(events []Event) []Event {
 // notifyEvent passes an event to the observers. The caller must hold mu.
 func (n *Node) notifyEvent(ev *Event) {
 	if ev.Kind == Whisper || ev.Kind == Shout {
-		if n.observesMessages {
+		if n.mu.observers.wantMessages {
 			n.notifyMessage(Message{Kind: ev.Kind, Peer: ev.Peer, Group: ev.Group, Frames: len(ev.Frames), Bytes: contentSize(ev.Frames)})
 		}
 		return
 	}
-	for _, o := range n.observers {
+	for _, o := range n.mu.observers.list {
 		n.callEvent(o, ev)
 	}
 }
 
 // notifyMessage passes a message to the observers. The caller must hold mu.
 func (n *Node) notifyMessage(m Message) {
-	for _, o := range n.observers {
+	for _, o := range n.mu.observers.list {
 		if o.Message != nil && !o.stopped.Load() {
 			n.mu.Call(func() { o.Message(m) })
 		}
@@ -177,12 +177,12 @@ func (n *Node) changeGroup(c node.Command, kind EventKind, group string) error {
 	n.mu.Lock()
 	defer n.unlock()
 	var before []string
-	if len(n.observers) > 0 {
-		before = n.engine.Groups()
+	if len(n.mu.observers.list) > 0 {
+		before = n.mu.engine.Groups()
 	}
 	err := n.request(c)
-	if len(n.observers) > 0 && len(n.engine.Groups()) != len(before) {
-		for _, o := range n.observers {
+	if len(n.mu.observers.list) > 0 && len(n.mu.engine.Groups()) != len(before) {
+		for _, o := range n.mu.observers.list {
 			n.callGroup(o, kind, group)
 		}
 	}

@@ -38,7 +38,7 @@ func (n *Node) checkPreamble(nc net.Conn, b []byte) (preamble.Preamble, preamble
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if !n.phase.active() || !n.serves(netif.AddrPort(nc.LocalAddr()).Addr()) || !n.engine.VerifyPreamble(&p) {
+	if !n.mu.phase.active() || !n.serves(netif.AddrPort(nc.LocalAddr()).Addr()) || !n.mu.engine.VerifyPreamble(&p) {
 		return p, preamble.Unauthenticated
 	}
 	return p, preamble.OK

@@ -19,7 +19,7 @@ func signed(t *testing.T, from, to *Node, p preamble.Preamble) preamble.Preamble
 	t.Helper()
 	from.mu.Lock()
 	defer from.mu.Unlock()
-	if !from.engine.SignPreamble(to.ID(), &p) {
+	if !from.mu.engine.SignPreamble(to.ID(), &p) {
 		t.Fatal("the nodes have no session")
 	}
 	return p
@@ -161,7 +161,7 @@ func TestPeerNetworkUsesTheInboxPortWhereItCan(t *testing.T) {
 	}
 	alice.mu.Lock()
 	defer alice.mu.Unlock()
-	if id, found := alice.engine.ListenerAt(netip.AddrPortFrom(netip.MustParseAddr("127.0.0.2"), port)); found {
+	if id, found := alice.mu.engine.ListenerAt(netip.AddrPortFrom(netip.MustParseAddr("127.0.0.2"), port)); found {
 		t.Errorf("the same port on another host is taken for a listener of %s", id)
 	}
 }

@@ -27,12 +27,12 @@ func dialingNode(t *testing.T, listen, served string) *Node {
 	engine, err := node.New(node.Config{ID: ID{1}, Port: 40000})
 	send(t, err)
 	n := &Node{inbox: &memInbox{at: netip.AddrPortFrom(netip.MustParseAddr(listen), 40000)}}
-	n.engine = engine
+	n.mu.engine = engine
 	n.limits.Handshake = waitTimeout
 	n.dials.ctx = t.Context()
 	if served != "" {
 		n.selective = true
-		n.beacon = oneInterface{addr: netip.MustParseAddr(served)}
+		n.beacon.socket = oneInterface{addr: netip.MustParseAddr(served)}
 	}
 	return n
 }

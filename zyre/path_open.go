@@ -27,9 +27,8 @@ const (
 	relaySteps    = callbackSteps + 2
 )
 
-// pathTable has the state of reverse and relayed connections. Guarded by Node.mu, except tunnels.
+// pathTable has the state of reverse and relayed connections. Guarded by Node.mu.
 type pathTable struct {
-	tunnels   tunnel.Set
 	offered   net.Conn // the reverse connection of the current Step, until a dial takes it
 	callbacks callbacks
 	forwarded quota // relayed connections, by the peer that requested them
@@ -101,7 +100,7 @@ func isRelayed(nc net.Conn) bool {
 // sendPreamble signs p, sends it to peer and waits for the answer. After an error, nc is closed.
 func (n *Node) sendPreamble(ctx context.Context, nc net.Conn, peer ID, p preamble.Preamble) error {
 	n.mu.Lock()
-	isSigned := n.engine.SignPreamble(peer, &p)
+	isSigned := n.mu.engine.SignPreamble(peer, &p)
 	n.mu.Unlock()
 	if !isSigned {
 		nc.Close()
@@ -118,8 +117,8 @@ func (n *Node) sendPreamble(ctx context.Context, nc net.Conn, peer ID, p preambl
 func (n *Node) route(peer ID) (node.Route, bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	route, ok := n.engine.Route(peer)
-	return route, ok && n.phase.active()
+	route, ok := n.mu.engine.Route(peer)
+	return route, ok && n.mu.phase.active()
 }
 
 // abortMoved aborts the connections that were on the route that a peer's mailbox has left. Their

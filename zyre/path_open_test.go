@@ -89,7 +89,7 @@ func TestARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
 	origin := ID{1}
 	for _, identity := range []ID{{2}, origin} {
 		bob.mu.Lock()
-		refusedBefore := bob.counts.refused
+		refusedBefore := bob.mu.counts.refused
 		bob.mu.Unlock()
 		nc, err := relay.openInbox(t.Context(), bob.ID(), preamble.Preamble{Kind: preamble.Relayed, Peer: origin})
 		send(t, err)
@@ -102,10 +102,10 @@ func TestARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
 		eventually(t, "accepted or refused", func() bool {
 			bob.mu.Lock()
 			defer bob.mu.Unlock()
-			for _, w := range bob.links {
+			for _, w := range bob.mu.links.byID {
 				accepted = accepted || w.peer == identity
 			}
-			return accepted || bob.counts.refused > refusedBefore
+			return accepted || bob.mu.counts.refused > refusedBefore
 		})
 		if want := identity == origin; accepted != want {
 			t.Errorf("identity %s: accepted is %v, want %v", identity, accepted, want)

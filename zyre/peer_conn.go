@@ -42,7 +42,7 @@ type peerConn struct {
 // linkTable has the connections of the node, and the addresses that they use. Guarded by
 // Node.mu.
 type linkTable struct {
-	links       map[node.Link]*peerConn
+	byID        map[node.Link]*peerConn
 	contacts    contacts
 	lastSent    *peerConn      // the last result of connected; it may have closed
 	nextIn      node.Link      // the number of the next accepted link
@@ -53,19 +53,19 @@ type linkTable struct {
 // addLink adds a link to the table. The caller must hold mu.
 func (n *Node) addLink(number node.Link) *peerConn {
 	w := &peerConn{n: hooks.RefTo(n), link: number, throttle: throttle{progress: n.events.progress.sample()}}
-	n.links[number] = w
+	n.mu.links.byID[number] = w
 	return w
 }
 
 // connected returns the connection of a link, or nil if it can't be used to send. The
 // caller must hold mu.
 func (n *Node) connected(number node.Link) *peerConn {
-	w := n.lastSent
+	w := n.mu.links.lastSent
 	if w == nil || w.link != number {
-		if w = n.links[number]; w == nil {
+		if w = n.mu.links.byID[number]; w == nil {
 			return nil
 		}
-		n.lastSent = w
+		n.mu.links.lastSent = w
 	}
 	if w.conn == nil || w.closed {
 		return nil
@@ -81,26 +81,26 @@ func (n *Node) startDial(d *node.Dial) {
 	dial.Endpoints = slices.Clone(d.Endpoints)
 	limiter := n.dialLimiter
 	if d.Reverse {
-		dial.offered = n.offered
-		n.offered = nil
+		dial.offered = n.mu.paths.offered
+		n.mu.paths.offered = nil
 		limiter = nil // the connection is open already
 	}
-	n.work.Add(1)
+	n.life.work.Add(1)
 	w.dialReq = limiter.submit(func(k *dialRequest) { n.dial(w, k, dial) })
-	if limiter != nil && n.contacts.dialing(d.Peer, w.dialReq) {
+	if limiter != nil && n.mu.links.contacts.dialing(d.Peer, w.dialReq) {
 		n.dialLimiter.prioritize(w.dialReq)
 	}
 }
 
 // dial waits for a connection and reports the result to the engine.
 func (n *Node) dial(w *peerConn, k *dialRequest, d *mailboxDial) {
-	defer n.work.Done()
+	defer n.life.work.Done()
 	defer n.dialLimiter.done(k)
 	cfg := n.linkConfig(link.Dealer)
 	cfg.PeerKey = d.Key
 	ctx, cancel := context.WithCancel(n.dials.ctx)
 	n.mu.Lock()
-	n.contacts.dialing(w.peer, nil)
+	n.mu.links.contacts.dialing(w.peer, nil)
 	if w.cancel = cancel; w.closed { // closeLink was called meanwhile
 		cancel()
 	}
@@ -128,18 +128,18 @@ func (n *Node) dial(w *peerConn, k *dialRequest, d *mailboxDial) {
 	}
 	switch {
 	case w.closed: // closeLink was called meanwhile
-		delete(n.links, w.link)
+		delete(n.mu.links.byID, w.link)
 		if conn != nil {
 			conn.Close()
 		}
 	case err != nil:
 		w.end()
-		delete(n.links, w.link)
+		delete(n.mu.links.byID, w.link)
 		n.noteFailedDial(w.peer, d.Endpoints, err)
 		n.stepLocked(&node.Lost{Link: w.link, Refused: link.Refused(err), Why: err.Error(), Err: err})
 		n.signalChange() // see awaitEntry
 	default:
-		n.mailboxes.Add(1)
+		n.life.mailboxes.Add(1)
 		n.startLink(w, conn)
 		peer, _ := zre.ParseIdentity(conn.PeerIdentity()) // zero: libzmq announces none
 		n.stepLocked(&node.Up{
@@ -158,16 +158,16 @@ func (n *Node) acceptOn(conn *link.Conn, path node.Path, relay ID) {
 	isOtherPeer := path == node.Relayed && conn.Remote().Addr() != preamble.RelayedAddr(peer)
 	n.mu.Lock()
 	defer n.unlock()
-	if err != nil || isOtherPeer || !n.phase.active() || !n.serves(conn.Local().Addr()) || n.auth.admit(conn) != nil {
+	if err != nil || isOtherPeer || !n.mu.phase.active() || !n.serves(conn.Local().Addr()) || n.auth.admit(conn) != nil {
 		n.countRefusal(conn.Local().Addr())
 		conn.Close()
 		return
 	}
-	w := n.addLink(n.nextIn)
-	n.nextIn += 2
+	w := n.addLink(n.mu.links.nextIn)
+	n.mu.links.nextIn += 2
 	w.peer = peer
-	n.dialLimiter.prioritize(n.contacts.connected(peer, conn.Cipher()))
-	if n.engine.SaidHello(peer) { // a DEALER that reconnects does not repeat its HELLO
+	n.dialLimiter.prioritize(n.mu.links.contacts.connected(peer, conn.Cipher()))
+	if n.mu.engine.SaidHello(peer) { // a DEALER that reconnects does not repeat its HELLO
 		conn.EndOpening()
 	}
 	n.startLink(w, conn)
@@ -178,12 +178,12 @@ func (n *Node) acceptOn(conn *link.Conn, path node.Path, relay ID) {
 // holds until the engine knows the link.
 func (n *Node) startLink(w *peerConn, conn *link.Conn) {
 	w.conn = conn
-	n.work.Add(1)
+	n.life.work.Add(1)
 	conn.Start(w)
 }
 
 // serves reports whether the inbox accepts connections at local, an address of this host.
-func (n *Node) serves(local netip.Addr) bool { return !n.selective || n.beacon.Serves(local) }
+func (n *Node) serves(local netip.Addr) bool { return !n.selective || n.beacon.socket.Serves(local) }
 
 // linkConfig returns the configuration of connections, dialed or accepted. The inbox
 // sends the ID of this node too, so that peers that run this library know which node they
@@ -191,7 +191,7 @@ func (n *Node) serves(local netip.Addr) bool { return !n.selective || n.beacon.S
 func (n *Node) linkConfig(socket link.SocketType) link.Config {
 	cfg := link.Config{
 		Socket: socket, Identity: zre.AppendIdentity(nil, n.id), Limits: n.limits.link(),
-		Curve: n.curve, Guard: &n.mu.Mutex, Opening: &link.Opening{Message: n.limits.hello()}, Unfinished: n.unfinished,
+		Curve: n.curve, Guard: &n.mu.Mutex.Mutex, Opening: &link.Opening{Message: n.limits.hello()}, Unfinished: n.unfinished,
 	}
 	if socket == link.Dealer {
 		cfg.Accept = []link.SocketType{link.Router}
@@ -210,7 +210,7 @@ func (n *Node) linkConfig(socket link.SocketType) link.Config {
 
 // closeLink closes a link that the engine no longer needs.
 func (n *Node) closeLink(c *node.Close) {
-	w := n.links[c.Link]
+	w := n.mu.links.byID[c.Link]
 	if w == nil || w.closed {
 		return
 	}
@@ -229,9 +229,9 @@ func (n *Node) closeLink(c *node.Close) {
 func (n *Node) endDial(w *peerConn) {
 	switch {
 	case n.dialLimiter.cancel(w.dialReq):
-		delete(n.links, w.link)
-		n.contacts.dialing(w.peer, nil)
-		n.work.Done()
+		delete(n.mu.links.byID, w.link)
+		n.mu.links.contacts.dialing(w.peer, nil)
+		n.life.work.Done()
 	case w.cancel != nil:
 		w.cancel()
 	}
@@ -242,7 +242,7 @@ func (n *Node) endDials() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.dials.cancel()
-	for _, w := range n.links {
+	for _, w := range n.mu.links.byID {
 		if w.dialReq != nil {
 			w.end()
 			n.endDial(w)
@@ -281,8 +281,8 @@ func (w *peerConn) Wrote(_ *link.Conn, msgs, bytes int) {
 	n := w.n.Get()
 	n.mu.Lock()
 	defer n.unlock()
-	n.wrote = node.Wrote{Link: w.link, Msgs: msgs, Bytes: bytes}
-	n.stepLocked(&n.wrote)
+	n.mu.scratch.wrote = node.Wrote{Link: w.link, Msgs: msgs, Bytes: bytes}
+	n.stepLocked(&n.mu.scratch.wrote)
 	if msgs > 0 {
 		n.signalRoom()
 	}
@@ -291,16 +291,16 @@ func (w *peerConn) Wrote(_ *link.Conn, msgs, bytes int) {
 // Closed is the last callback of a connection.
 func (w *peerConn) Closed(conn *link.Conn, err error) {
 	n := w.n.Get()
-	defer n.work.Done()
+	defer n.life.work.Done()
 	if w.link.Dialled() {
-		defer n.mailboxes.Done()
+		defer n.life.mailboxes.Done()
 	}
 	n.mu.Lock()
 	defer n.unlock()
-	delete(n.links, w.link)
+	delete(n.mu.links.byID, w.link)
 	n.auth.release(conn)
 	if !w.link.Dialled() {
-		n.contacts.disconnected(w.peer)
+		n.mu.links.contacts.disconnected(w.peer)
 	}
 	n.events.assigned.CompareAndSwap(w, nil)
 	if w.closed {

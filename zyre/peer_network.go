@@ -44,7 +44,7 @@ func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.C
 	at, _ := netip.ParseAddrPort(address) // invalid for a host name
 	if peer.IsZero() {
 		n.mu.Lock()
-		peer, _ = n.engine.ListenerAt(at)
+		peer, _ = n.mu.engine.ListenerAt(at)
 		n.mu.Unlock()
 	}
 	route, _ := n.route(peer)
@@ -137,34 +137,34 @@ func (n *Node) listen(network, address string) (net.Listener, error) {
 func (n *Node) addListener(at netip.AddrPort) (*portListener, error) {
 	n.mu.Lock()
 	defer n.unlock()
-	if at.Port() == 0 || n.listeners[at.Port()] != nil {
+	if at.Port() == 0 || n.mu.paths.listeners[at.Port()] != nil {
 		return nil, fmt.Errorf("zyre: cannot serve port %d through the inbox: the port must be non-zero and not in use", at.Port())
 	}
-	if n.listeners == nil {
-		n.listeners = map[uint16]*portListener{}
+	if n.mu.paths.listeners == nil {
+		n.mu.paths.listeners = map[uint16]*portListener{}
 	}
 	l := &portListener{bound: at.Addr()}
 	l.Listener = tunnel.NewListener(at, func() {
 		n.mu.Lock()
 		defer n.unlock()
-		delete(n.listeners, at.Port())
+		delete(n.mu.paths.listeners, at.Port())
 		n.announceListeners()
 	})
-	n.listeners[at.Port()] = l
+	n.mu.paths.listeners[at.Port()] = l
 	n.announceListeners()
 	return l, nil
 }
 
 // announceListeners reports the listeners' ports to the engine. The caller must hold mu.
 func (n *Node) announceListeners() {
-	n.stepLocked(&node.Listening{Ports: slices.Sorted(maps.Keys(n.listeners))})
+	n.stepLocked(&node.Listening{Ports: slices.Sorted(maps.Keys(n.mu.paths.listeners))})
 }
 
 // passToListener gives a connection of the inbox to the listener on port. Only listeners of
 // PeerNetwork are served, so the inbox is not a proxy to other programs on this host.
 func (n *Node) passToListener(nc net.Conn, port uint16, from ID) preamble.Status {
 	n.mu.Lock()
-	l := n.listeners[port]
+	l := n.mu.paths.listeners[port]
 	n.mu.Unlock()
 	if l == nil || !listensAt(l.bound, netif.AddrPort(nc.LocalAddr()).Addr()) {
 		return preamble.NoListener

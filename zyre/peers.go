@@ -39,7 +39,7 @@ type PeerState = node.State
 // Peers returns all connected peers, sorted by ID.
 func (n *Node) Peers() []Peer {
 	n.mu.Lock()
-	infos := n.engine.Peers()
+	infos := n.mu.engine.Peers()
 	n.mu.Unlock()
 	return n.peers(infos)
 }
@@ -47,7 +47,7 @@ func (n *Node) Peers() []Peer {
 // Peer returns the peer with the given ID, or false if it is not connected.
 func (n *Node) Peer(id ID) (Peer, bool) {
 	n.mu.Lock()
-	info, ok := n.engine.Peer(id)
+	info, ok := n.mu.engine.Peer(id)
 	n.mu.Unlock()
 	if !ok {
 		return Peer{}, false
@@ -59,7 +59,7 @@ func (n *Node) Peer(id ID) (Peer, bool) {
 // node.
 func (n *Node) PeersByGroup(group string) []Peer {
 	n.mu.Lock()
-	infos := n.engine.PeersByGroup(group)
+	infos := n.mu.engine.PeersByGroup(group)
 	n.mu.Unlock()
 	return n.peers(infos)
 }
@@ -68,7 +68,7 @@ func (n *Node) PeersByGroup(group string) []Peer {
 // unique.
 func (n *Node) PeersByName(name string) []Peer {
 	n.mu.Lock()
-	infos := n.engine.PeersByName(name)
+	infos := n.mu.engine.PeersByName(name)
 	n.mu.Unlock()
 	return n.peers(infos)
 }
@@ -97,5 +97,5 @@ func (n *Node) cipherOf(id ID) string {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.contacts[id].cipher
+	return n.mu.links.contacts[id].cipher
 }

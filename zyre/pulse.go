@@ -20,7 +20,7 @@ func (n *Node) newPulse() <-chan struct{} {
 	tick := make(chan struct{}, 1)
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.pulses.ticks = append(n.pulses.ticks, tick)
+	n.mu.pulses.ticks = append(n.mu.pulses.ticks, tick)
 	return tick
 }
 

@@ -73,14 +73,14 @@ func (w *peerConn) readRun(b *link.Batch, c *chunk, from int) bool {
 	n.mu.Lock()
 	defer n.unlock()
 	ok := false
-	if n.phase.active() && w.layers == n.layers.Load() {
-		r.peer, r.name, ok = n.engine.Stream(n.clock.now(), w.link, r.first, c.n)
+	if n.mu.phase.active() && w.layers == n.layers.Load() {
+		r.peer, r.name, ok = n.mu.engine.Stream(n.clock.now(), w.link, r.first, c.n)
 	}
 	if !ok {
 		c.free()
 		return false
 	}
-	if n.observesMessages {
+	if n.mu.observers.wantMessages {
 		n.notifyRun(c, func(i int) (frames, bytes int) { return b.Content(from + i) })
 	}
 	if from == 0 && c.n == b.Len() && b.Take() {
@@ -89,9 +89,9 @@ func (w *peerConn) readRun(b *link.Batch, c *chunk, from int) bool {
 		b.Keep() // the application gets its frames
 		r.frames = b.Contents(from, from+c.n)
 	}
-	n.counts.received += uint64(c.n)
+	n.mu.counts.received += uint64(c.n)
 	awaited := n.events.putRun(c)
-	n.deferred.wake = n.deferred.wake || awaited
+	n.mu.deferred.wake = n.mu.deferred.wake || awaited
 	n.noteRead(w, awaited || w.readDirect)
 	return true
 }
@@ -170,8 +170,8 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 	n := w.n.Get()
 	n.mu.Lock()
 	defer n.unlock()
-	n.counts.received += uint64(len(msgs))
-	n.counts.foreign += uint64(foreign)
+	n.mu.counts.received += uint64(len(msgs))
+	n.mu.counts.foreign += uint64(foreign)
 	if n.auth != nil {
 		w.correctNames(msgs)
 	}
@@ -179,26 +179,26 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 		var borrowed *[]Event
 		if len(msgs) > maxEvents/2 {
 			borrowed = burstEvents.Get().(*[]Event)
-			n.fx.Events = *borrowed
+			n.mu.fx.Events = *borrowed
 		}
-		n.read, n.reader = node.Read{Link: w.link, Msgs: msgs}, w
-		n.stepLocked(&n.read)
-		n.read, n.reader = node.Read{}, nil
+		n.mu.scratch.read, n.mu.reads.reader = node.Read{Link: w.link, Msgs: msgs}, w
+		n.stepLocked(&n.mu.scratch.read)
+		n.mu.scratch.read, n.mu.reads.reader = node.Read{}, nil
 		if w.link.Dialled() {
 			n.signalRoom() // the peer may have granted credit
 		}
 		if borrowed != nil {
-			*borrowed = n.fx.Events
+			*borrowed = n.mu.fx.Events
 			burstEvents.Put(borrowed)
 		}
-		if borrowed != nil || cap(n.fx.Events) > maxEvents {
-			n.fx.Events = nil
+		if borrowed != nil || cap(n.mu.fx.Events) > maxEvents {
+			n.mu.fx.Events = nil
 		}
 	}
 	if malformed != nil {
 		n.stepLocked(&node.Malformed{Link: w.link, What: malformed.Error()})
 	}
-	return n.engine.ShouldPauseReading(w.link)
+	return n.mu.engine.ShouldPauseReading(w.link)
 }
 
 // entryTimeout is the timeout of awaitEntry: the peer may have to send more before it can enter.
@@ -214,7 +214,7 @@ func (w *peerConn) awaitEntry() {
 	defer timeout.Stop()
 	for {
 		n.mu.Lock()
-		crowded, changed, ended := n.engine.ShouldPauseReading(w.link), n.changeSignal(), w.ended()
+		crowded, changed, ended := n.mu.engine.ShouldPauseReading(w.link), n.changeSignal(), w.ended()
 		n.mu.Unlock()
 		if !crowded {
 			return
@@ -223,7 +223,7 @@ func (w *peerConn) awaitEntry() {
 		case <-changed:
 		case <-ended:
 			return
-		case <-n.stopped:
+		case <-n.life.stopped:
 			return
 		case <-timeout.C:
 			return

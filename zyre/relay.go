@@ -15,19 +15,19 @@ func (n *Node) forward(nc net.Conn, from, to ID) preamble.Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch {
-	case !n.isRelay || !n.phase.active():
+	case !n.isRelay || !n.mu.phase.active():
 		return preamble.NoRelay
-	case !n.engine.Forwards(from) || !n.engine.Forwards(to):
+	case !n.mu.engine.Forwards(from) || !n.mu.engine.Forwards(to):
 		return preamble.UnknownPeer
-	case !n.forwarded.take(from, n.limits.Relayed, n.limits.RelayedPerPeer):
+	case !n.mu.paths.forwarded.take(from, n.limits.Relayed, n.limits.RelayedPerPeer):
 		return preamble.Full
 	}
 	tunnel.Release(nc) // Limits.Relayed counts it, so it does not use up the limit for this node's own sessions
-	n.work.Go(func() {
+	n.life.work.Go(func() {
 		n.runForward(n.dials.ctx, nc, from, to)
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		n.forwarded.release(from)
+		n.mu.paths.forwarded.release(from)
 	})
 	return preamble.OK
 }

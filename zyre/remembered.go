@@ -108,9 +108,9 @@ func (n *Node) saveAddresses(book access.AddressBook, lastFailure string) (failu
 
 // reachedAddresses returns the fixed ports of other members that this node has dialed itself.
 func (n *Node) reachedAddresses() (reached []access.Address) {
-	port := meshPort(n.beacon.Report().Port)
+	port := meshPort(n.beacon.socket.Report().Port)
 	n.mu.Lock()
-	peers := n.engine.Known()
+	peers := n.mu.engine.Known()
 	n.mu.Unlock()
 	for i := range peers {
 		p := &peers[i]

@@ -35,14 +35,14 @@ type callbackID struct {
 
 // startCallback opens a connection on behalf of a peer, in the background. The caller must hold mu.
 func (n *Node) startCallback(c node.Callback) {
-	if !n.callbacks.opening.take(c.Peer, maxCallbacks, maxCallbacksPerPeer) {
-		n.deferred.notes = append(n.deferred.notes, node.Note{Peer: c.Peer, Text: "reverse connection not opened: too many are in progress"})
+	if !n.mu.paths.callbacks.opening.take(c.Peer, maxCallbacks, maxCallbacksPerPeer) {
+		n.mu.deferred.notes = append(n.mu.deferred.notes, node.Note{Peer: c.Peer, Text: "reverse connection not opened: too many are in progress"})
 		return
 	}
-	n.work.Go(func() {
+	n.life.work.Go(func() {
 		err := n.callBack(&c)
 		n.mu.Lock()
-		n.callbacks.opening.release(c.Peer)
+		n.mu.paths.callbacks.opening.release(c.Peer)
 		n.mu.Unlock()
 		if err != nil && !errors.Is(err, preamble.Unwanted) && n.dials.ctx.Err() == nil {
 			n.logLimiter.write(&node.Note{Peer: c.Peer, Text: "reverse connection failed", Info: err.Error()})
@@ -72,14 +72,14 @@ func (n *Node) callBack(c *node.Callback) error {
 func (n *Node) takeReverse(nc net.Conn, p *preamble.Preamble) preamble.Status {
 	n.mu.Lock()
 	defer n.unlock()
-	if n.contacts[p.From].dial != nil {
+	if n.mu.links.contacts[p.From].dial != nil {
 		return preamble.Unwanted // this process is busy, and has not even begun to dial the peer
 	}
 	inbox := netip.AddrPortFrom(netif.AddrPort(nc.RemoteAddr()).Addr(), p.Port)
-	n.offered = nc
+	n.mu.paths.offered = nc
 	n.stepLocked(&node.Reversed{Peer: p.From, Remote: inbox, Replaces: node.Link(p.Number)})
-	if n.offered != nil {
-		n.offered = nil
+	if n.mu.paths.offered != nil {
+		n.mu.paths.offered = nil
 		return preamble.Unwanted
 	}
 	return preamble.OK
@@ -90,12 +90,12 @@ func (n *Node) takeReverse(nc net.Conn, p *preamble.Preamble) preamble.Status {
 func (n *Node) awaitCallback(ctx context.Context, peer ID, route node.Route) (net.Conn, error) {
 	arrived := make(chan net.Conn, 1)
 	n.mu.Lock()
-	n.callbacks.lastNonce++
-	id := callbackID{peer, n.callbacks.lastNonce}
-	if n.callbacks.awaited == nil {
-		n.callbacks.awaited = map[callbackID]chan net.Conn{}
+	n.mu.paths.callbacks.lastNonce++
+	id := callbackID{peer, n.mu.paths.callbacks.lastNonce}
+	if n.mu.paths.callbacks.awaited == nil {
+		n.mu.paths.callbacks.awaited = map[callbackID]chan net.Conn{}
 	}
-	n.callbacks.awaited[id] = arrived
+	n.mu.paths.callbacks.awaited[id] = arrived
 	n.stepLocked(&node.CallbackWanted{Peer: peer, Nonce: id.nonce})
 	n.unlock()
 
@@ -109,14 +109,14 @@ func (n *Node) awaitCallback(ctx context.Context, peer ID, route node.Route) (ne
 		return n.tunnels.Add(nc, peer, ID{}), nil
 	case <-time.After(timeout):
 		err = fmt.Errorf("%w: the peer at %s did not open a reverse connection within %s", link.ErrTimeout, route.Remote.Addr(), timeout)
-	case <-n.stopped:
+	case <-n.life.stopped:
 		err = ErrClosed
 	case <-ctx.Done():
 		err = context.Cause(ctx)
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	delete(n.callbacks.awaited, id)
+	delete(n.mu.paths.callbacks.awaited, id)
 	if len(arrived) > 0 {
 		(<-arrived).Close()
 	}
@@ -128,11 +128,11 @@ func (n *Node) takeCallback(nc net.Conn, p *preamble.Preamble) preamble.Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	id := callbackID{p.From, p.Number}
-	arrived := n.callbacks.awaited[id]
+	arrived := n.mu.paths.callbacks.awaited[id]
 	if arrived == nil {
 		return preamble.Unwanted
 	}
-	delete(n.callbacks.awaited, id)
+	delete(n.mu.paths.callbacks.awaited, id)
 	arrived <- nc
 	return preamble.OK
 }

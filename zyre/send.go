@@ -46,12 +46,12 @@ func (n *Node) Whisper(ctx context.Context, peer ID, frames ...[]byte) error {
 		return nil
 	}
 	waited, err := n.retryWhileFull(ctx, peer, func() error {
-		n.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
-		n.largeWhisper = contentSize(n.frames) >= sharedContent
-		err := n.request(&n.whisper)
-		n.largeWhisper = false
-		if err == nil && n.observesMessages {
-			n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: len(n.frames), Bytes: contentSize(n.frames)})
+		n.mu.scratch.whisper = node.WhisperTo{Peer: peer, Content: n.content(frames)}
+		n.mu.scratch.largeWhisper = contentSize(n.mu.scratch.frames) >= sharedContent
+		err := n.request(&n.mu.scratch.whisper)
+		n.mu.scratch.largeWhisper = false
+		if err == nil && n.mu.observers.wantMessages {
+			n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
 		}
 		return err
 	})
@@ -75,21 +75,21 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 		return false
 	}
 	n.mu.Lock()
-	if !n.phase.active() {
+	if !n.mu.phase.active() {
 		n.mu.Unlock()
 		return false
 	}
-	number, seq, ok := n.engine.Append(peer, frames, size)
+	number, seq, ok := n.mu.engine.Append(peer, frames, size)
 	if !ok {
 		n.mu.Unlock()
 		return false
 	}
 	w := n.connected(number)
 	if w != nil {
-		w.conn.QueueLocked(zre.AppendWhisper(n.head[:0], seq), frames, false)
-		n.counts.sent++
+		w.conn.QueueLocked(zre.AppendWhisper(n.mu.scratch.head[:0], seq), frames, false)
+		n.mu.counts.sent++
 	}
-	if n.observesMessages {
+	if n.mu.observers.wantMessages {
 		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: len(frames), Bytes: size})
 	}
 	n.mu.Unlock()
@@ -115,8 +115,8 @@ func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error 
 		return ErrInCallback
 	}
 	waited, err := n.retryWhileFull(ctx, ID{}, func() error {
-		n.shout = node.ShoutTo{Group: group, Content: n.content(frames)}
-		err := n.request(&n.shout)
+		n.mu.scratch.shout = node.ShoutTo{Group: group, Content: n.content(frames)}
+		err := n.request(&n.mu.scratch.shout)
 		if err == nil {
 			n.notifyShout(group)
 		}
@@ -143,9 +143,9 @@ func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error)
 	}
 	n.mu.Lock()
 	defer n.unlock()
-	n.shout = node.ShoutTo{Group: group, Content: n.content(frames), Partial: true}
-	if err = n.request(&n.shout); err == nil {
-		missed = slices.Clone(n.missed)
+	n.mu.scratch.shout = node.ShoutTo{Group: group, Content: n.content(frames), Partial: true}
+	if err = n.request(&n.mu.scratch.shout); err == nil {
+		missed = slices.Clone(n.mu.scratch.missed)
 		n.notifyShout(group)
 	}
 	n.release()
@@ -173,8 +173,8 @@ func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
 	n.mu.Lock()
 	defer n.unlock()
 	defer n.release()
-	n.latest = node.ShoutLatest{Group: group, Key: key, Content: n.content(frames)}
-	err := n.request(&n.latest)
+	n.mu.scratch.latest = node.ShoutLatest{Group: group, Key: key, Content: n.content(frames)}
+	err := n.request(&n.mu.scratch.latest)
 	if err == nil || errors.Is(err, ErrSlowPeer) {
 		n.notifyShout(group)
 	}
@@ -183,24 +183,24 @@ func (n *Node) ShoutLatest(group, key string, frames ...[]byte) error {
 
 // notifyShout notifies observers that the current frames were shouted. The caller must hold mu.
 func (n *Node) notifyShout(group string) {
-	if n.observesMessages {
-		n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.frames), Bytes: contentSize(n.frames)})
+	if n.mu.observers.wantMessages {
+		n.notifyMessage(Message{Sent: true, Kind: Shout, Group: group, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
 	}
 }
 
 // content returns frames in the form that the engine needs, valid until release. It has
 // at least one frame, because C nodes and pyre do not count a message without frames.
 func (n *Node) content(frames [][]byte) [][]byte {
-	n.frames = append(n.frames[:0], frames...)
+	n.mu.scratch.frames = append(n.mu.scratch.frames[:0], frames...)
 	if len(frames) == 0 {
-		n.frames = append(n.frames, nil)
+		n.mu.scratch.frames = append(n.mu.scratch.frames, nil)
 	}
-	return n.frames
+	return n.mu.scratch.frames
 }
 
 // release drops the references to the caller's frames.
 func (n *Node) release() {
-	clear(n.frames)
-	n.whisper.Content, n.shout.Content = nil, nil
-	n.latest.Content = nil
+	clear(n.mu.scratch.frames)
+	n.mu.scratch.whisper.Content, n.mu.scratch.shout.Content = nil, nil
+	n.mu.scratch.latest.Content = nil
 }

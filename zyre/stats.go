@@ -52,9 +52,9 @@ type counts struct {
 
 // countRefusal counts a refused connection to a local address. The caller must hold mu.
 func (n *Node) countRefusal(local netip.Addr) {
-	n.counts.refused++
+	n.mu.counts.refused++
 	if !n.serves(local) {
-		n.counts.excluded++
+		n.mu.counts.excluded++
 	}
 }
 
@@ -72,15 +72,15 @@ func (n *Node) Stats() Stats {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	c := &n.counts
+	c := &n.mu.counts
 	return Stats{
-		Peers: c.peers, Connections: len(n.links),
+		Peers: c.peers, Connections: len(n.mu.links.byID),
 		Sent: c.sent, Received: c.received, Foreign: c.foreign, Beacons: c.beacons,
 		Refused: c.refused + in.Refused(),
 		BadKey:  in.BadKey, BadMechanism: in.BadMechanism, Unauthorized: in.Unauthorized,
 		Full: in.Full, PushedOut: in.PushedOut, TimedOut: in.TimedOut, HungUp: in.HungUp,
 		BadGreeting: in.BadGreeting, BadCommand: in.BadMetadata, BadSocket: in.BadSocket, BadIdentity: in.BadIdentity,
-		OtherKey: n.auth.otherKey(), OtherCluster: n.engine.OtherCluster(),
+		OtherKey: n.auth.otherKey(), OtherCluster: n.mu.engine.OtherCluster(),
 		Events: events, EventBytes: bytes, Discarded: n.events.discarded.Load(), Gossip: gossipStats, SwimMembers: members, Swim: swim,
 	}
 }

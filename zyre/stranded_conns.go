@@ -10,8 +10,8 @@ import (
 // markStranded notifies connections that their local address has disappeared or has returned. own
 // contains the current addresses. The caller must hold mu.
 func (n *Node) markStranded(own []netip.Prefix) {
-	lost, back := addrsOnlyIn(n.recentAddrs, own), addrsOnlyIn(own, n.recentAddrs)
-	n.recentAddrs = slices.Clone(own)
+	lost, back := addrsOnlyIn(n.mu.links.recentAddrs, own), addrsOnlyIn(own, n.mu.links.recentAddrs)
+	n.mu.links.recentAddrs = slices.Clone(own)
 	if len(lost)+len(back) == 0 {
 		return
 	}
@@ -26,7 +26,7 @@ func (n *Node) markStranded(own []netip.Prefix) {
 // mailboxesAt returns the dialed connections from one of addrs. Over accepted ones, this
 // node sends nothing. The caller must hold mu.
 func (n *Node) mailboxesAt(addrs []netip.Addr) (conns []*link.Conn) {
-	for _, w := range n.links {
+	for _, w := range n.mu.links.byID {
 		if w.conn != nil && w.link.Dialled() && slices.Contains(addrs, w.conn.Local().Addr().WithZone("")) {
 			conns = append(conns, w.conn)
 		}

@@ -31,7 +31,7 @@ func TestAddrsOnlyIn(t *testing.T) {
 // If a host loses its address and gets it back, its connections continue.
 func TestAddressComesBack(t *testing.T) {
 	alice, bob := pair(t, loopback(t))
-	own := alice.beacon.Own()
+	own := alice.beacon.socket.Own()
 	for _, now := range [][]netip.Prefix{nil, own} {
 		alice.mu.Lock()
 		alice.markStranded(now)

@@ -32,8 +32,8 @@ type streamHost interface {
 func (n *Node) startStreams() streamHost {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.streams != nil {
-		return n.streams
+	if n.mu.streams != nil {
+		return n.mu.streams
 	}
 	cfg := stream.Config{
 		Mesh: streamMesh{n}, Self: stream.Peer{ID: n.id, Name: n.name}, Log: n.Logger(),
@@ -45,25 +45,25 @@ func (n *Node) startStreams() streamHost {
 		cfg.Guard = n.auth.guard
 		cfg.Self.Key = n.auth.cert.PublicKey()
 	}
-	n.streams = stream.NewHost(cfg)
-	if n.phase != phaseRunning {
-		n.streams.Stop()
+	n.mu.streams = stream.NewHost(cfg)
+	if n.mu.phase != phaseRunning {
+		n.mu.streams.Stop()
 	}
-	return n.streams
+	return n.mu.streams
 }
 
 // activeStreams returns the stream host, or nil if the node has never listened or dialed.
 func (n *Node) activeStreams() streamHost {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.streams
+	return n.mu.streams
 }
 
 // acceptStream runs the handshake of a stream that a peer opens through the inbox.
 func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
 	n.mu.Lock()
-	streams := n.streams
-	isRunning := n.phase == phaseRunning
+	streams := n.mu.streams
+	isRunning := n.mu.phase == phaseRunning
 	n.mu.Unlock()
 	if streams == nil || !isRunning {
 		return preamble.NoListener
@@ -83,8 +83,8 @@ func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
 
 // endStreams closes the streams of a peer that has exited. The caller must hold mu.
 func (n *Node) endStreams(exit *Event) {
-	if n.streams != nil {
-		n.streams.PeerExited(exit.Peer, exit.Reason)
+	if n.mu.streams != nil {
+		n.mu.streams.PeerExited(exit.Peer, exit.Reason)
 	}
 }
 
@@ -92,11 +92,11 @@ func (n *Node) endStreams(exit *Event) {
 // delivered. The caller must hold mu.
 func (n *Node) stopStreams(immediate bool) {
 	switch {
-	case n.streams == nil:
+	case n.mu.streams == nil:
 	case immediate:
-		n.streams.Abort()
+		n.mu.streams.Abort()
 	default:
-		n.streams.Stop()
+		n.mu.streams.Stop()
 	}
 }
 
@@ -114,21 +114,21 @@ type streamMesh struct{ n *Node }
 
 func (m streamMesh) Peer(id ID) (stream.Peer, bool) {
 	m.n.mu.Lock()
-	info, ok := m.n.engine.Peer(id)
+	info, ok := m.n.mu.engine.Peer(id)
 	m.n.mu.Unlock()
 	return m.convert(&info), ok
 }
 
 func (m streamMesh) Named(name string) []stream.Peer {
 	m.n.mu.Lock()
-	infos := m.n.engine.PeersByName(name)
+	infos := m.n.mu.engine.PeersByName(name)
 	m.n.mu.Unlock()
 	return m.convertAll(infos)
 }
 
 func (m streamMesh) Peers() []stream.Peer {
 	m.n.mu.Lock()
-	infos := m.n.engine.Peers()
+	infos := m.n.mu.engine.Peers()
 	m.n.mu.Unlock()
 	return m.convertAll(infos)
 }

@@ -180,7 +180,7 @@ func (n *Node) openSwim(s *settings) error {
 		return fmt.Errorf("zyre: Config.Swim: %w", err)
 	}
 	n.mu.Lock()
-	n.swim = &swimState{swim: swim, lastSent: self}
+	n.mu.swim = &swimState{swim: swim, lastSent: self}
 	n.updateSwim()
 	n.mu.Unlock()
 	return nil
@@ -192,13 +192,13 @@ func (n *Node) swimSelf() SwimSelf {
 	if n.auth != nil {
 		self.Key = n.auth.cert.String()
 	}
-	for _, ep := range n.engine.Endpoints() {
+	for _, ep := range n.mu.engine.Endpoints() {
 		if addr, literal := ep.Addr(); !literal || !addr.IsLinkLocalUnicast() {
 			self.Endpoints = append(self.Endpoints, ep.String())
 		}
 	}
 	var own netip.Addr // loopback if there is no other address
-	for _, p := range n.inboxAddrs {
+	for _, p := range n.mu.links.inboxAddrs {
 		switch addr := p.Addr().Unmap(); {
 		case addr.IsLinkLocalUnicast():
 		case !addr.IsLoopback():
@@ -214,12 +214,12 @@ func (n *Node) swimSelf() SwimSelf {
 
 // updateSwim updates the announcement if it has changed. The caller must hold mu.
 func (n *Node) updateSwim() {
-	if n.swim == nil || !n.phase.active() {
+	if n.mu.swim == nil || !n.mu.phase.active() {
 		return
 	}
-	if self := n.swimSelf(); self.Local != n.swim.lastSent.Local || !slices.Equal(self.Endpoints, n.swim.lastSent.Endpoints) {
-		n.swim.lastSent = self
-		n.swim.swim.Update(self)
+	if self := n.swimSelf(); self.Local != n.mu.swim.lastSent.Local || !slices.Equal(self.Endpoints, n.mu.swim.lastSent.Endpoints) {
+		n.mu.swim.lastSent = self
+		n.mu.swim.swim.Update(self)
 	}
 }
 
@@ -244,7 +244,7 @@ func (m swimHandler) Found(who SwimMember, gone bool) {
 func (m swimHandler) Note(text, info string) {
 	n, noted := m.n.Get(), node.Note{Text: text, Info: info}
 	n.mu.Lock()
-	n.diag.noted(n.clock.now(), []node.Note{noted})
+	n.mu.diag.noted(n.clock.now(), []node.Note{noted})
 	n.mu.Unlock()
 	n.logLimiter.write(&noted)
 }
@@ -268,7 +268,7 @@ func (n *Node) leaveSwim(atOnce bool) {
 func (n *Node) swimInstance() *swimState {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.swim
+	return n.mu.swim
 }
 
 // SwimAddr returns the address that SWIM announces, as host:port, for use in the

@@ -72,7 +72,7 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 	}
 	drain := t.drain
 	n.topics.drain.Store(&drain)
-	if n.called.Load() { // Close may have missed drain
+	if n.life.closeCalled.Load() { // Close may have missed drain
 		return nil, ErrClosed
 	}
 	// The observer comes first, so that the engine learns of the exit of every peer that it hears from.
@@ -99,7 +99,7 @@ func (t *topicDriver) observe(ev *Event) {
 	defer t.mu.Unlock()
 	switch {
 	case ev.Kind == Join && ev.Group == naming.TopicGroup:
-		t.engine.Joined(ev.Peer, ev.Name, t.n.engine.MaxMessage(ev.Peer))
+		t.engine.Joined(ev.Peer, ev.Name, t.n.mu.engine.MaxMessage(ev.Peer))
 		t.kickFlusher()
 	case ev.Kind == Exit:
 		t.engine.Exited(ev.Peer)
@@ -146,7 +146,7 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], r
 	}
 	for _, s := range route.Local {
 		if needsPause := s.push(run, from); needsPause {
-			t.n.deferred.pause = true
+			t.n.mu.deferred.pause = true
 		}
 	}
 }

@@ -35,7 +35,7 @@ func (t *topicDriver) wakeFlusher() {
 		alarm.Wake(t.kick)
 	case !t.isStopped:
 		t.isFlushing = true
-		t.n.work.Go(t.runFlusher)
+		t.n.life.work.Go(t.runFlusher)
 	}
 }
 
@@ -71,7 +71,7 @@ func (t *topicDriver) awaitWork(room <-chan struct{}, next mono.Time) {
 	case <-t.kick:
 	case <-room:
 	case <-timer.C:
-	case <-t.n.stopped:
+	case <-t.n.life.stopped:
 	}
 }
 
@@ -145,11 +145,11 @@ func (t *topicDriver) flush() (result flushResult) {
 func (t *topicDriver) whisper(w *topic.Whisper) error {
 	n := t.n
 	t.kindFrame = append(t.kindFrame[:0], w.Kind...)
-	n.whisper = node.WhisperTo{Peer: w.To, Content: n.content([][]byte{t.kindFrame, w.Body}), DelaysOthers: w.Kind == topic.Pub}
+	n.mu.scratch.whisper = node.WhisperTo{Peer: w.To, Content: n.content([][]byte{t.kindFrame, w.Body}), DelaysOthers: w.Kind == topic.Pub}
 	defer n.release()
-	err := n.request(&n.whisper)
-	if err == nil && n.observesMessages {
-		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.frames), Bytes: contentSize(n.frames)})
+	err := n.request(&n.mu.scratch.whisper)
+	if err == nil && n.mu.observers.wantMessages {
+		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
 	}
 	return err
 }
@@ -184,7 +184,7 @@ func (t *topicDriver) drain(ctx context.Context) error {
 				continue
 			}
 		case <-grace:
-		case <-t.n.stopping: // another call of Close has given up
+		case <-t.n.life.stopping: // another call of Close has given up
 		}
 		return fmt.Errorf("%w: published messages were not sent to %.200s", ErrUnconfirmed, strings.Join(names, ", "))
 	}

@@ -136,7 +136,7 @@ func TestTupleFloodOfALeaf(t *testing.T) {
 func wastedDial(n *Node) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return slices.ContainsFunc(n.engine.Known(), func(k node.Known) bool { return k.Attempt.Failed != "" })
+	return slices.ContainsFunc(n.mu.engine.Known(), func(k node.Known) bool { return k.Attempt.Failed != "" })
 }
 
 // watchFlood floods a hub or node, and checks its counters and whether alice still connects to

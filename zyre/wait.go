@@ -78,7 +78,7 @@ func (n *Node) WaitFor(ctx context.Context, what func() bool) error {
 		}
 		select {
 		case <-changed:
-		case <-n.stopping:
+		case <-n.life.stopping:
 		case <-ctx.Done():
 		}
 	}
@@ -89,7 +89,7 @@ func (n *Node) WaitFor(ctx context.Context, what func() bool) error {
 func (n *Node) watch() <-chan struct{} {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.phase != phaseRunning {
+	if n.mu.phase != phaseRunning {
 		return nil
 	}
 	return n.changeSignal()
@@ -97,16 +97,16 @@ func (n *Node) watch() <-chan struct{} {
 
 // changeSignal is like watch, for a node that is not closed. The caller must hold mu.
 func (n *Node) changeSignal() <-chan struct{} {
-	if n.changed == nil {
-		n.changed = make(chan struct{})
+	if n.mu.waiters.changed == nil {
+		n.mu.waiters.changed = make(chan struct{})
 	}
-	return n.changed
+	return n.mu.waiters.changed
 }
 
 // signalChange wakes calls that wait for a peer or group. The caller must hold mu.
 func (n *Node) signalChange() {
-	if n.changed != nil {
-		close(n.changed)
-		n.changed = nil
+	if n.mu.waiters.changed != nil {
+		close(n.mu.waiters.changed)
+		n.mu.waiters.changed = nil
 	}
 }

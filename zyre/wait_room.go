@@ -43,7 +43,7 @@ func (n *Node) retryWhileFull(ctx context.Context, peer ID, ask func() error) (w
 		}
 		select {
 		case <-room:
-		case <-n.stopping:
+		case <-n.life.stopping:
 		case <-ctx.Done():
 		case <-look:
 			n.noteStuck(peer)
@@ -60,8 +60,8 @@ func (n *Node) noteStuck(peer ID) {
 	events, _ := n.events.size()
 	note := node.Note{Peer: peer, Text: noteStuck, Info: fmt.Sprintf("%d events are waiting to be received", events)}
 	n.mu.Lock()
-	n.deferred.notes = append(n.deferred.notes, note)
-	n.diag.noted(n.clock.now(), []node.Note{note})
+	n.mu.deferred.notes = append(n.mu.deferred.notes, note)
+	n.mu.diag.noted(n.clock.now(), []node.Note{note})
 	n.unlock()
 }
 
@@ -80,16 +80,16 @@ func (n *Node) roomSignal(err error) <-chan struct{} {
 	if err == nil || !errors.Is(err, node.ErrSlowPeer) {
 		return nil
 	}
-	if n.room == nil {
-		n.room = make(chan struct{})
+	if n.mu.waiters.room == nil {
+		n.mu.waiters.room = make(chan struct{})
 	}
-	return n.room
+	return n.mu.waiters.room
 }
 
 // signalRoom makes calls that wait for room try again. The caller must hold mu.
 func (n *Node) signalRoom() {
-	if n.room != nil {
-		close(n.room)
-		n.room = nil
+	if n.mu.waiters.room != nil {
+		close(n.mu.waiters.room)
+		n.mu.waiters.room = nil
 	}
 }

@@ -28,7 +28,7 @@ func (n *Node) WatchPeers(ctx context.Context) iter.Seq2[Event, error] {
 			yield(Event{}, ErrInCallback)
 			return
 		}
-		if n.called.Load() {
+		if n.life.closeCalled.Load() {
 			yield(Event{}, ErrClosed)
 			return
 		}
@@ -36,7 +36,7 @@ func (n *Node) WatchPeers(ctx context.Context) iter.Seq2[Event, error] {
 		stop := n.Observe(Observer{Event: w.add, Present: true})
 		defer stop()
 		for {
-			ev, err := w.next(ctx, n.stopped)
+			ev, err := w.next(ctx, n.life.stopped)
 			if !yield(ev, err) || err != nil {
 				return
 			}

@@ -39,23 +39,23 @@ func (n *Node) series(peer ID, messages [][][]byte) int {
 		return 0
 	}
 	n.mu.Lock()
-	if !n.phase.active() {
+	if !n.mu.phase.active() {
 		n.mu.Unlock()
 		return 0
 	}
 	now := n.clock.now()
-	number, first, k := n.engine.AppendAll(now, peer, messages)
+	number, first, k := n.mu.engine.AppendAll(now, peer, messages)
 	if k == 0 {
 		n.mu.Unlock()
 		return 0
 	}
-	n.alarm.Set(now, n.engine.Next())
+	n.mu.alarm.Set(now, n.mu.engine.Next())
 	w := n.connected(number)
 	if w != nil {
-		w.conn.PutSeries(zre.AppendWhisper(n.head[:0], first), messages[:k])
-		n.counts.sent += uint64(k)
+		w.conn.PutSeries(zre.AppendWhisper(n.mu.scratch.head[:0], first), messages[:k])
+		n.mu.counts.sent += uint64(k)
 	}
-	if n.observesMessages {
+	if n.mu.observers.wantMessages {
 		for _, frames := range messages[:k] {
 			n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: peer, Frames: 1, Bytes: len(frames[0])})
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
@@ -59,9 +60,9 @@ type Conn struct {
 	pollSlot    pollSlot
 	takenReader *reader // the reader in use by the caller of AcquireReader
 
-	traffic    traffic
-	budget     *Budget      // nil: none
-	progressAt atomic.Int64 // when a large message last made progress, since epoch
+	traffic traffic
+	budget  *Budget       // nil: none
+	share   *budget.Share // nil until the first large message; owned by the reader
 
 	queueMu    *sync.Mutex // Config.Guard or ownQueueMu; locked before mu
 	ownQueueMu sync.Mutex

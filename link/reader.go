@@ -72,7 +72,7 @@ func (r *reader) handedOff() bool {
 // free returns r to the pool. It holds no part of a message, or the Conn has ended.
 func (r *reader) free() {
 	if r.unfinished > 0 {
-		r.c.budget.set(r.c, 0)
+		r.c.share.Set(0)
 	}
 	r.c.opening = r.dec.opening
 	r.record.releaseLarge()

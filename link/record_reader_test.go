@@ -137,8 +137,6 @@ func TestBudgetCountsPartialRecords(t *testing.T) {
 		return p, wire[101:], r
 	}
 	_, _, stalled := begin()
-	for at := time.Since(epoch); time.Since(epoch) == at; { // a coarse clock would make both equally old
-	}
 	p, rest, r := begin()
 	if err := stalled.end(t); !errors.Is(err, ErrUnfinished) {
 		t.Errorf("the record that stalled: %v", err)

@@ -2,8 +2,9 @@ package link
 
 import (
 	"fmt"
-	"sync"
-	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
 
 // Opening limits the size of a peer's messages until the peer has introduced itself, as with HELLO
@@ -18,13 +19,9 @@ type Opening struct {
 
 // Budget limits the total memory used by partially received messages on all connections that share
 // it. When it is exceeded, the connection whose message has been stalled the longest is closed.
-type Budget struct {
-	limit int64
-
-	mu     sync.Mutex
-	used   int64
-	shares map[*Conn]int64
-}
+// But a peer that holds more than a sixteenth of the limit besides its largest message loses its own
+// connections first. A peer is a key, or an address without Curve.
+type Budget budget.Pool
 
 const (
 	// smallUnfinished is the part of a message that no Budget counts, in bytes.
@@ -36,34 +33,17 @@ const (
 
 // NewBudget returns a Budget of limit bytes. The limit must be at least the size of the largest
 // message.
-func NewBudget(limit int64) *Budget {
-	return &Budget{limit: limit, shares: map[*Conn]int64{}}
-}
+func NewBudget(limit int64) *Budget { return (*Budget)(budget.NewPool(limit)) }
 
-// set records that c keeps that many bytes of an unfinished message, and closes connections until
-// all fit.
-func (b *Budget) set(c *Conn, bytes int64) {
-	b.mu.Lock()
-	b.used += bytes - b.shares[c]
-	if b.shares[c] = bytes; bytes == 0 {
-		delete(b.shares, c)
+// unfinishedShare returns the part of its Budget that c holds. Only the reader may call it.
+func (c *Conn) unfinishedShare() *budget.Share {
+	if c.share == nil {
+		pool := (*budget.Pool)(c.budget)
+		c.share = pool.NewShare(budget.OwnerOf(c.PeerKey(), tunnel.SocketAddr(c.nc)), func() {
+			c.fail(fmt.Errorf("%w: limit %d bytes", ErrUnfinished, pool.Limit()))
+		})
 	}
-	var evicted []*Conn
-	for b.used > b.limit {
-		slowest := c
-		for other := range b.shares {
-			if other.progressAt.Load() < slowest.progressAt.Load() {
-				slowest = other
-			}
-		}
-		b.used -= b.shares[slowest]
-		delete(b.shares, slowest)
-		evicted = append(evicted, slowest)
-	}
-	b.mu.Unlock()
-	for _, c := range evicted {
-		c.fail(fmt.Errorf("%w: limit %d bytes", ErrUnfinished, b.limit))
-	}
+	return c.share
 }
 
 // fail closes the connection because the peer misbehaved.
@@ -78,8 +58,7 @@ func (c *Conn) fail(err error) {
 
 // noteUnfinished reports the size of the reader's partial message to the Budget.
 func (r *reader) noteUnfinished() {
-	budget := r.c.budget
-	if budget == nil {
+	if r.c.budget == nil {
 		return
 	}
 	// A large record counts like a message of its size. The two are not added, because a Budget
@@ -92,17 +71,21 @@ func (r *reader) noteUnfinished() {
 		return
 	}
 	if r.unfinished == 0 {
-		r.noteProgress(progressStep)
+		r.progress = 0
 	}
 	r.unfinished = n
-	budget.set(r.c, n)
+	r.c.unfinishedShare().Set(n)
 }
 
 // noteProgress counts n bytes that have arrived of a large message.
 func (r *reader) noteProgress(n int) {
-	if r.progress += n; r.progress >= progressStep {
+	if r.unfinished == 0 {
+		return
+	}
+	r.progress += n
+	if r.progress >= progressStep {
 		r.progress = 0
-		r.c.progressAt.Store(int64(time.Since(epoch)))
+		r.c.share.Progress()
 	}
 }
 

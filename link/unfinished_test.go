@@ -5,7 +5,10 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 )
 
 // introduced returns a Config that expects "hello" as the first message of a peer.
@@ -51,9 +54,7 @@ func TestEndOpeningLiftsItsLimit(t *testing.T) {
 func (b *Budget) wait(t *testing.T, ok func(used int64) bool) {
 	t.Helper()
 	for ctx := within(t); ; {
-		b.mu.Lock()
-		used := b.used
-		b.mu.Unlock()
+		used := (*budget.Pool)(b).Used()
 		if ok(used) {
 			return
 		}
@@ -106,4 +107,37 @@ func TestBudgetCountsMessagesOfManyFrames(t *testing.T) {
 	client.Close()
 	r.end(t)
 	cfg.Unfinished.wait(t, func(used int64) bool { return used == 0 })
+}
+
+// The other connections always have more recent progress than the slow one.
+func TestBudgetClosesTheConnectionsOfAKeyThatHoards(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := router
+		cfg.Unfinished = NewBudget(200_000)
+		body := strings.Repeat("x", 60_000)
+		begin := func(dialed, accepted Config) (p recordPeer, rest []byte, r *recorder) {
+			cfg.Curve = accepted.Curve
+			client, server := pipe(t)
+			d, a := shake(t, client, server, dialed, cfg)
+			t.Cleanup(a.Close)
+			r = newTape()
+			a.Start(r)
+			p = recordPeer{client, d.records.Session}
+			wire := p.message(body)
+			write(t, p, wire[:100])
+			synctest.Wait()
+			return p, wire[100:], r
+		}
+		slow, rest, r := begin(curveConfigs(t))
+		hoarder, accepted := curveConfigs(t)
+		_, _, first := begin(hoarder, accepted)
+		for range 5 {
+			begin(hoarder, accepted)
+		}
+		if err := first.end(t); !errors.Is(err, ErrUnfinished) {
+			t.Errorf("the hoarder's first connection: %v", err)
+		}
+		write(t, slow, rest)
+		sameMessage(t, r.message(t), body)
+	})
 }

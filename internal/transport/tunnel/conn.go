@@ -5,18 +5,24 @@
 package tunnel
 
 import (
+	"crypto/sha256"
 	"net"
 	"net/netip"
 	"runtime"
 	"sync"
 	"sync/atomic"
+
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Conn wraps a connection to observe its end, or to give it another remote address.
 type Conn struct {
 	net.Conn
-	remote  net.Addr // nil for that of the wrapped connection
-	onClose func()   // may be nil
+	remote  net.Addr   // nil for that of the wrapped connection
+	counted netip.Addr // see CountedAddr; set only by Relayed
+	onClose func()     // may be nil
 	once    sync.Once
 	onAbort atomic.Pointer[func()]
 }
@@ -28,6 +34,31 @@ func OnClose(nc net.Conn, f func()) *Conn { return &Conn{Conn: nc, onClose: f} }
 func WithRemote(nc net.Conn, remote netip.AddrPort) *Conn {
 	return &Conn{Conn: nc, remote: net.TCPAddrFromAddrPort(remote)}
 }
+
+// Relayed returns a connection that appears to come from peer, which relay claims to forward.
+func Relayed(nc net.Conn, relay, peer zre.ID) *Conn {
+	c := WithRemote(nc, netip.AddrPortFrom(preamble.RelayedAddr(peer), 0))
+	sum := sha256.Sum256(append(relay[:], peer[:]...))
+	sum[0] = 0xfd
+	c.counted = netip.AddrFrom16([16]byte(sum[:]))
+	return c
+}
+
+// CountedAddr returns the address whose limits nc counts against. For a relayed connection, it is
+// a hash of both IDs. The remote address would let a peer with a similar ID, or one that only claims
+// to relay, use up the limits of another.
+func CountedAddr(nc net.Conn) netip.Addr {
+	for c, ok := nc.(*Conn); ok; c, ok = c.Conn.(*Conn) {
+		if c.counted.IsValid() {
+			return c.counted
+		}
+	}
+	return netif.AddrPort(nc.RemoteAddr()).Addr()
+}
+
+// SocketAddr returns the remote address of the socket inside nc, which is the relay's if nc is
+// relayed. It returns the zero Addr if that is not an IP address.
+func SocketAddr(nc net.Conn) netip.Addr { return netif.AddrPort(Socket(nc).RemoteAddr()).Addr() }
 
 // RemoteAddr returns the address of the other end.
 func (c *Conn) RemoteAddr() net.Addr {

@@ -1,0 +1,45 @@
+package budget
+
+import "sync"
+
+// MayTake reports whether an owner that holds some units of a resource may take another, while
+// free units are left. Up to guaranteed, it only needs a free unit. Beyond that, it must leave as
+// much as it holds, so it never gets more than half, however many nodes it runs.
+func MayTake(held, guaranteed, free int) bool {
+	return free > 0 && held < max(guaranteed, free)
+}
+
+// Quota counts the units of a resource, and divides them by the rule of MayTake. The zero value is
+// ready, and safe for concurrent use.
+type Quota struct {
+	mu      sync.Mutex
+	total   int
+	byOwner map[Owner]int
+}
+
+// Take counts one of limit units for owner. It reports false, and counts nothing, if owner may not
+// have it.
+func (q *Quota) Take(owner Owner, guaranteed, limit int) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !MayTake(q.byOwner[owner], guaranteed, limit-q.total) {
+		return false
+	}
+	if q.byOwner == nil {
+		q.byOwner = map[Owner]int{}
+	}
+	q.total++
+	q.byOwner[owner]++
+	return true
+}
+
+// Release undoes a successful Take.
+func (q *Quota) Release(owner Owner) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.total--
+	q.byOwner[owner]--
+	if q.byOwner[owner] == 0 {
+		delete(q.byOwner, owner)
+	}
+}

@@ -47,7 +47,8 @@ type Dial struct {
 	// Reverse means that the driver does not dial, but uses the connection from the Reversed input
 	// that caused this effect.
 	Reverse bool
-	// Guarded restricts the dial to local addresses at which the inbox accepts connections.
+	// Guarded restricts the dial to local addresses at which the inbox accepts connections, and
+	// forbids host names that resolve to the loopback interface.
 	Guarded bool
 }
 

@@ -13,7 +13,7 @@ import (
 func (e *Engine) offeredOn(l *inbound, h *zre.Hello) []zre.Endpoint {
 	eps := offered(h, l.remote)
 	if l.path == Relayed {
-		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return !e.reachable(ep) })
+		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return mayBeLoopback(ep) || !e.reachable(ep) })
 	}
 	return eps
 }
@@ -64,7 +64,7 @@ func resolve(text string, remote netip.Addr) []zre.Endpoint {
 	switch {
 	case !remote.IsValid():
 		return []zre.Endpoint{ep}
-	case ep.Host == "*":
+	case ep.Host == "*", !literal && mayBeLoopback(ep) && !remote.IsLoopback():
 		return []zre.Endpoint{from}
 	case !literal:
 		return []zre.Endpoint{from, ep}

@@ -73,8 +73,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 		return
 	}
 	// Containers on different hosts can have the same address and port, so the source decides.
-	isFromThisHost := l.remote.IsLoopback() || e.ownsAddr(l.remote.WithZone(""))
-	if ep, err := zre.ParseEndpoint(m.Hello.Endpoint); err == nil && isFromThisHost && e.isOwnInbox(addrOf(ep)) {
+	if ep, err := zre.ParseEndpoint(m.Hello.Endpoint); err == nil && e.isThisHost(l.remote) && e.isOwnInbox(addrOf(ep)) {
 		e.refuse(now, l, "HELLO announces this node's own endpoint", l.remote.String(), fx)
 		return
 	}

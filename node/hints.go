@@ -79,10 +79,13 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 func (e *Engine) reachable(ep zre.Endpoint) bool {
 	addr, literal := ep.Addr()
 	switch {
+	case ep.Host == "*":
+		return false
+	case addr.IsLoopback(), !literal && mayBeLoopback(ep):
+		usesLoopback := slices.ContainsFunc(e.addrs, func(own netip.Prefix) bool { return own.Addr().IsLoopback() })
+		return usesLoopback && !e.isOwnInbox(addrOf(ep))
 	case !literal:
-		return ep.Host != "*"
-	case addr.IsLoopback():
-		return !e.isOwnInbox(addrOf(ep)) && slices.ContainsFunc(e.addrs, func(own netip.Prefix) bool { return own.Addr().IsLoopback() })
+		return true
 	case addr.IsUnspecified(), addr.IsMulticast(), addr.Is6() && addr.IsLinkLocalUnicast() && addr.Zone() == "":
 		return false
 	}

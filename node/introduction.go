@@ -59,6 +59,9 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 		e.note(relay.id, "malformed introduction ignored", "", fx)
 		return
 	}
+	if !e.isThisHost(relay.route().Remote.Addr()) {
+		in.eps = slices.DeleteFunc(in.eps, mayBeLoopback)
+	}
 	switch i, isKnown := relay.findIntroduction(in.id); {
 	case isKnown:
 		relay.extra().intros[i] = in

@@ -109,8 +109,8 @@ func introductionText(p, to *peer) string {
 		seenAt = p.beaconEndpoints()
 	}
 	for _, ep := range slices.Concat(seenAt, p.addrs.offered) {
-		addr := addrOf(ep).Addr()
-		isOnlyValidHere := addr.Zone() != "" || addr.IsLoopback() && !to.route().Remote.Addr().IsLoopback()
+		isForeignLoopback := mayBeLoopback(ep) && !to.route().Remote.Addr().IsLoopback()
+		isOnlyValidHere := isLinkLocal(addrOf(ep)) || isForeignLoopback
 		longer := text + " " + ep.String()
 		if !isOnlyValidHere && !slices.Contains(named, ep) && len(longer) <= maxPathText {
 			named = append(named, ep)

@@ -68,7 +68,7 @@ func (n *Node) raceRelays(ctx context.Context, d *mailboxDial, cfg link.Config) 
 	cfg.Network = n.dialNetwork(func(ctx context.Context, address string) (net.Conn, error) {
 		to, _ := netip.ParseAddrPort(address) // invalid for a host name
 		if to.Addr() != relayed || int(to.Port()) >= len(d.Relays) {
-			return n.dialSocket(ctx, address, d.Guarded)
+			return n.dialEndpoint(ctx, address, d.Guarded)
 		}
 		if err := pause(ctx, time.Until(relaysStart)); err != nil {
 			return nil, err

@@ -74,6 +74,7 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 	if err != nil {
 		return err
 	}
+	e.noteExceededLimits(e.groups[c.Group], len(content), size-headerAllowance, fx)
 	e.scratch = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
 	var held *zre.Msg // one copy serves all members
 	ready := e.ready[:0]

@@ -12,8 +12,7 @@ import (
 // A message that exceeds them would end the session.
 const limitsHeader = "X-ZYRE-LIMITS"
 
-// minShoutLimits is the minimum that every member of a group must accept. A member that announces
-// lower limits is sent such a SHOUT anyway, so that it cannot silence the group.
+// minShoutLimits is the size up to which a SHOUT is never refused because of a member's limits.
 var minShoutLimits = messageLimits{64 << 10, 64}
 
 // messageLimits is how large a message may be.
@@ -52,18 +51,36 @@ func (e *Engine) MaxMessage(id zre.ID) int {
 	return 0
 }
 
-// checkMembers returns ErrTooLarge if a member of a group does not accept a SHOUT.
+// checkMembers returns ErrTooLarge if a SHOUT exceeds the limits of every member of a group. If any
+// member accepts it, all are sent it, so that no member can keep a message from the others. A member
+// whose limits it exceeds then ends its session, and both sides report EXIT.
 func checkMembers(members []*peer, frames, bytes int) error {
-	if bytes <= minShoutLimits.bytes && frames <= minShoutLimits.frames {
-		return nil
-	}
+	var err error
 	for _, p := range members {
-		l := messageLimits{max(p.profile.limits.bytes, minShoutLimits.bytes), max(p.profile.limits.frames, minShoutLimits.frames)}
-		if err := l.check(p.profile.name, frames, bytes); err != nil {
-			return err
+		if err = p.profile.limits.forShouts().check(p.profile.name, frames, bytes); err == nil {
+			break
 		}
 	}
-	return nil
+	return err
+}
+
+// noteExceededLimits logs the members for which a SHOUT that checkMembers has allowed is too large.
+func (e *Engine) noteExceededLimits(members []*peer, frames, bytes int, fx *Effects) {
+	if minShoutLimits.allows(frames, bytes) {
+		return
+	}
+	for _, p := range members {
+		if err := p.profile.limits.check(p.profile.name, frames, bytes); err != nil {
+			e.note(p.id, "a shout exceeds the limits of this member, which will end its session", err.Error(), fx)
+		}
+	}
+}
+
+func (l messageLimits) allows(frames, bytes int) bool { return frames <= l.frames && bytes <= l.bytes }
+
+// forShouts returns l, raised to minShoutLimits.
+func (l messageLimits) forShouts() messageLimits {
+	return messageLimits{max(l.bytes, minShoutLimits.bytes), max(l.frames, minShoutLimits.frames)}
 }
 
 // check returns ErrTooLarge, naming the limit and the node that has it, if a message is over

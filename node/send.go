@@ -144,16 +144,19 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	members, bytes := e.groups[c.Group], size-headerAllowance
+	members := e.groups[c.Group]
+	bytes := size - headerAllowance
 	size += len(c.Group)
-	err = checkMembers(members, len(content), bytes)
-	switch {
-	case c.Partial:
+	if c.Partial {
 		members = e.membersWithRoom(now, members, content, size, fx)
-	case err != nil:
-		return err
-	case e.awaitRoom(now, members, content, size):
-		return ErrSlowPeer
+	} else {
+		if err := checkMembers(members, len(content), bytes); err != nil {
+			return err
+		}
+		if e.awaitRoom(now, members, content, size) {
+			return ErrSlowPeer
+		}
+		e.noteExceededLimits(members, len(content), bytes, fx)
 	}
 	e.scratch = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
 	e.sendShout(now, members, &e.scratch, fx)

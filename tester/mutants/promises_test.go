@@ -95,7 +95,7 @@ var promises = []mutant{
 		`|| !helloed || !canSend()`, `|| !canSend()`,
 	}, {
 		"shout-to-some", "a SHOUT goes to all members or to none", "Engine.shout",
-		`case c.Partial:`, `case true:`,
+		`if c.Partial {`, `if true {`,
 	}, {
 		"exit-untold", "EXIT is always delivered", "Engine.endSession",
 		`if … {

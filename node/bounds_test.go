@@ -26,7 +26,7 @@ const (
 var tableBounds = map[string]int{
 	"table.byID": fewPeers, "table.sorted": fewPeers, "Engine.toCheck": fewPeers,
 	"Engine.ports": 1 << 16, "Engine.outs": 3*fewPeers + maxStatics, "Engine.ins": fewConns,
-	"Engine.slow": fewPeers, "Engine.ready": fewPeers, "flushState.unconfirmed": fewPeers,
+	"Engine.slow": fewPeers, "Engine.ownerBytes": fewPeers, "Engine.ready": fewPeers, "flushState.unconfirmed": fewPeers,
 	"Engine.awaitingHello": 2*fewConns + maxAwaitingHello + 1,
 	"Engine.runs":          maxRuns, "Engine.ownGroups": 2, "Engine.addrs": 1, "Engine.statics": 1,
 	"Engine.groups": memberships, "elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,

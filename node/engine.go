@@ -25,7 +25,8 @@ type Engine struct {
 
 	peers         table
 	ports         portIndex
-	pendingBytes  int // of all peers: see keepPending
+	ownerBytes    map[owner]int // see charge
+	pendingBytes  int           // of all peers: see keepPending
 	outs          map[Link]*outbound
 	ins           map[Link]*inbound
 	awaitingHello []awaitedHello // accepted connections without HELLO, oldest first
@@ -108,6 +109,7 @@ func New(cfg Config) (*Engine, error) {
 		tokens:         newTokenSource(&cfg),
 		peers:          table{byID: map[zre.ID]*peer{}},
 		ports:          portIndex{},
+		ownerBytes:     map[owner]int{},
 		outs:           map[Link]*outbound{},
 		ins:            map[Link]*inbound{},
 		nextLink:       1,

@@ -16,6 +16,7 @@ func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 		e.closeInbound(p.recv.link, reason, fx)
 	}
 	e.endSession(now, p, reason, box, fx)
+	e.refund(p)
 	e.peers.remove(p)
 	e.prunePorts()
 	e.retryStatics(now, p)
@@ -46,7 +47,8 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 	if p.reconnecting() && p.box != nil && e.outs[p.box.link] == nil {
 		p.box = nil // the last dial has failed, and the next is not due yet
 	}
-	p.profile.groups = p.profile.groups[:0]
+	p.profile.groups = nil
+	e.updateCharge(p)
 	if visible {
 		p.phase = phaseKnown
 		p.resetBackoff(now)

@@ -39,6 +39,13 @@ func checkGroup(name string) error {
 	return nil
 }
 
+// validGroups returns the groups in h that have valid names, sorted and without duplicates.
+func validGroups(h *zre.Hello) []string {
+	names := slices.DeleteFunc(slices.Clone(h.Groups), func(name string) bool { return checkGroup(name) != nil })
+	slices.Sort(names)
+	return slices.Clone(slices.Compact(names))
+}
+
 // joinOwn adds a group of this node and counts the change. It reports false if the node was in
 // it. Then nothing may be sent, or the count would differ from that of the peers.
 func (e *Engine) joinOwn(name string) bool {

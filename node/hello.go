@@ -64,21 +64,12 @@ func (e *Engine) helloMsg(ep zre.Endpoint, extra []zre.Header) *zre.Msg {
 
 // hello handles a HELLO, which starts a session in which the peer sends to us.
 func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
-	if l.id == e.cfg.ID || l.id.IsZero() {
-		e.refuse(now, l, "HELLO has no ID or this node's own ID", l.remote.String(), fx)
-		return
-	}
-	if m.Seq != 1 {
-		e.refuse(now, l, "HELLO sequence number is not 1", l.remote.String(), fx)
-		return
-	}
-	// Containers on different hosts can have the same address and port, so the source decides.
-	if ep, err := zre.ParseEndpoint(m.Hello.Endpoint); err == nil && e.isThisHost(l.remote) && e.isOwnInbox(addrOf(ep)) {
-		e.refuse(now, l, "HELLO announces this node's own endpoint", l.remote.String(), fx)
-		return
-	}
-	if why := e.checkSender(l, m); why != "" {
+	if why := e.checkHelloOrigin(l, m); why != "" {
 		e.refuse(now, l, why, l.remote.String(), fx)
+		return
+	}
+	if !e.helloFitsBudget(l, m.Hello) {
+		e.refuse(now, l, overBudgetText, e.budgetInfo(), fx)
 		return
 	}
 	said := e.offeredOn(l, m.Hello)
@@ -133,6 +124,22 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	}
 }
 
+// checkHelloOrigin returns why a HELLO cannot be the first message of another node, or "" if it can.
+func (e *Engine) checkHelloOrigin(l *inbound, m *zre.Msg) string {
+	if l.id == e.cfg.ID || l.id.IsZero() {
+		return "HELLO has no ID or this node's own ID"
+	}
+	if m.Seq != 1 {
+		return "HELLO sequence number is not 1"
+	}
+	// Containers on different hosts can have the same address and port, so the source decides.
+	ep, err := zre.ParseEndpoint(m.Hello.Endpoint)
+	if err == nil && e.isThisHost(l.remote) && e.isOwnInbox(addrOf(ep)) {
+		return "HELLO announces this node's own endpoint"
+	}
+	return e.checkSender(l, m)
+}
+
 // startSession starts p's session on l. A second HELLO ends the previous session. Our mailbox is
 // closed too, because the peer has forgotten what we sent on it, unless its HELLO is the reply to
 // ours. If that is uncertain, a PING decides. A HELLO from a new run of the peer is never a reply,
@@ -169,12 +176,8 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 	p.profile.name, p.profile.headers = m.Hello.Name, shownHeaders(m.Hello.Headers)
 	p.profile.limits = e.messageLimits().within(m.Hello)
 	p.profile.cluster, _ = m.Hello.Headers.Get(clusterHeader)
-	p.profile.groups = p.profile.groups[:0]
-	for _, g := range m.Hello.Groups {
-		if i, found := slices.BinarySearch(p.profile.groups, g); !found && checkGroup(g) == nil {
-			p.profile.groups = slices.Insert(p.profile.groups, i, g)
-		}
-	}
+	p.profile.groups = validGroups(m.Hello)
+	e.chargeTo(e.ownerOf(l), p)
 	if p.box == nil && !e.adoptStatic(now, p, fx) {
 		if !e.canDial(p) {
 			e.note(p.id, "HELLO has no dialable endpoint", m.Hello.Endpoint, fx)
@@ -284,6 +287,7 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	}
 	p.phase, p.dial.at, p.live.lastHeard = phaseOtherCluster, mono.Never, now
 	p.profile.name, p.profile.cluster, p.profile.headers = m.Hello.Name, cluster, shownHeaders(m.Hello.Headers)
+	e.chargeTo(e.ownerOf(l), p)
 }
 
 func headerMap(hs zre.Headers) map[string]string {

@@ -65,12 +65,13 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 	switch i, isKnown := relay.findIntroduction(in.id); {
 	case isKnown:
 		relay.extra().intros[i] = in
-	case len(relay.introductions()) >= e.cfg.Limits.Peers || e.intros >= maxIntroductions:
+	case len(relay.introductions()) >= e.cfg.Limits.Peers || e.intros >= maxIntroductions, !e.fitsBudget(relay.charge.owner, introductionCost):
 		e.note(relay.id, "introduction ignored: too many introduced peers", "", fx)
 		return
 	default:
 		relay.extra().intros = slices.Insert(relay.introductions(), i, in)
 		e.intros++
+		e.updateCharge(relay)
 	}
 	if i, isKnown := slices.BinarySearchFunc(e.relays, relay.id, comparePeer); !isKnown {
 		e.relays = slices.Insert(e.relays, i, relay)
@@ -114,6 +115,7 @@ func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, 
 	}
 	relay.extra().intros = slices.Delete(relay.introductions(), i, i+1)
 	e.intros--
+	e.updateCharge(relay)
 	p := e.peers.get(id)
 	switch {
 	case p == nil || e.isIntroduced(id):
@@ -129,6 +131,7 @@ func (e *Engine) forgetIntroductions(p *peer) {
 	if x := p.path.extra; x != nil {
 		e.intros -= len(x.intros)
 		x.intros = nil
+		e.updateCharge(p)
 	}
 	e.relays = slices.DeleteFunc(e.relays, func(relay *peer) bool { return relay == p })
 }

@@ -90,6 +90,9 @@ func (o *observer) saw(fx *Effects) error {
 	if err := o.tables(); err != nil {
 		return err
 	}
+	if err := checkCharges(o.e); err != nil {
+		return err
+	}
 	if err := o.checkPaths(); err != nil {
 		return err
 	}

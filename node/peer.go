@@ -51,6 +51,7 @@ type peer struct {
 	hello   helloState
 	recv    recvState
 	profile profile
+	charge  charge
 	live    liveness
 	link    linkState
 	path    pathState

@@ -1,6 +1,9 @@
 package node
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -33,13 +36,22 @@ func (e *Engine) keepPending(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	if e.pendingBytes += size; e.pendingBytes <= maxPendingTotal {
 		return
 	}
-	most := p
-	for _, q := range e.peers.sorted {
-		if q.recv.pendingBytes > most.recv.pendingBytes {
-			most = q
-		}
+	e.closeUnreachable(now, e.largestPendingSender(), fx)
+}
+
+// largestPendingSender returns the peer with the most pending bytes, among those of the owner with
+// the most. Spreading messages over many nodes thus cannot get another owner's peer closed.
+func (e *Engine) largestPendingSender() *peer {
+	byOwner := map[owner]int{}
+	for _, p := range e.peers.sorted {
+		byOwner[p.charge.owner] += p.recv.pendingBytes
 	}
-	e.closeUnreachable(now, most, fx)
+	return slices.MaxFunc(e.peers.sorted, func(a, b *peer) int {
+		return cmp.Or(
+			cmp.Compare(byOwner[a.charge.owner], byOwner[b.charge.owner]),
+			cmp.Compare(a.recv.pendingBytes, b.recv.pendingBytes),
+		)
+	})
 }
 
 func (e *Engine) closeUnreachable(now mono.Time, p *peer, fx *Effects) {

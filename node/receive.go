@@ -169,10 +169,16 @@ func (e *Engine) membership(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	switch {
 	case m.Kind == zre.KindLeave:
 		e.removeFromGroup(p, m.Group, fx)
+	case !e.fitsBudget(p.charge.owner, groupOverhead+len(m.Group)):
+		e.note(p.id, overBudgetText, e.budgetInfo(), fx)
+		e.exit(now, p, ReasonProtocol, fx)
+		return
 	case !e.addToGroup(p, m.Group, fx):
 		e.note(p.id, "peer joined more groups than Limits.Groups allows", "", fx)
 		e.exit(now, p, ReasonProtocol, fx)
+		return
 	}
+	e.updateCharge(p)
 }
 
 // addToGroup adds p to a group. It reports false if p is in too many groups.

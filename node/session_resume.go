@@ -136,6 +136,7 @@ func (e *Engine) continueSession(now mono.Time, p *peer, l *inbound, m *zre.Msg,
 	p.profile.headers = shownHeaders(m.Hello.Headers)
 	e.recordAlive(now, p)
 	e.syncGroups(p, m, fx)
+	e.chargeTo(e.ownerOf(l), p)
 	e.markActive(p, mono.Never)
 	e.checkReturnPath(now, p, l, t.unanswered > 0, fx)
 	e.sendAck(now, p, fx)
@@ -159,8 +160,9 @@ func (e *Engine) rejectResume(now mono.Time, p *peer, t *sessionInfo, reason str
 // syncGroups applies the groups in a HELLO that resumes a session.
 func (e *Engine) syncGroups(p *peer, m *zre.Msg, fx *Effects) {
 	p.profile.status = m.Status
+	current := validGroups(m.Hello)
 	for _, g := range slices.Clone(p.profile.groups) {
-		if !slices.Contains(m.Hello.Groups, g) {
+		if _, isMember := slices.BinarySearch(current, g); !isMember {
 			e.removeFromGroup(p, g, fx)
 		}
 	}

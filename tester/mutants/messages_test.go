@@ -48,7 +48,7 @@ var commands = []mutant{
 		case … > …:
 			closeLink(link, …, fx)`,
 	}, {
-		"hello-any-sequence", "HELLO with a sequence other than 1 is rejected", "Engine.hello",
+		"hello-any-sequence", "HELLO with a sequence other than 1 is rejected", "Engine.checkHelloOrigin",
 		`if m.Seq != 1 {`, `if m.Seq == 0 {`,
 	}, {
 		"hello-not-dialled", "a node dials the endpoint in a new peer's HELLO", "Engine.startSession",

@@ -1,0 +1,168 @@
+package node
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// checkCharges checks that each owner is charged for exactly what its peers have announced.
+func checkCharges(e *Engine) error {
+	want := map[owner]int{}
+	for _, p := range e.peers.sorted {
+		bytes := announcedBytes(p.profile.name, p.profile.headers, p.profile.groups) + introductionCost*len(p.introductions())
+		if bytes > 0 {
+			want[p.charge.owner] += bytes
+		}
+	}
+	if !maps.Equal(e.ownerBytes, want) {
+		return fmt.Errorf("owners are charged %v, want %v", e.ownerBytes, want)
+	}
+	return nil
+}
+
+// crowd connects any number of nodes to an engine.
+type crowd struct {
+	e     *Engine
+	fx    Effects
+	nodes int
+}
+
+func newCrowd(t *testing.T, key curve.Key) *crowd {
+	e, err := New(Config{ID: zre.ID{0xFF}, Port: 9, Key: key})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &crowd{e: e}
+	e.Start(0, &c.fx)
+	t.Cleanup(func() {
+		if err := checkCharges(e); err != nil {
+			t.Error(err)
+		}
+	})
+	return c
+}
+
+func (c *crowd) step(in Input) {
+	c.fx.Reset()
+	c.e.Step(0, in, &c.fx)
+}
+
+// greet lets a new node of the given user send h. In a secure mesh, each node has its own address.
+func (c *crowd) greet(user byte, h zre.Hello) *Accepted {
+	c.nodes++
+	high, low := byte(c.nodes>>8), byte(c.nodes)
+	in := &Accepted{Link: Link(2 * c.nodes), Peer: zre.ID{user, high, low}}
+	addr := netip.AddrFrom4([4]byte{10, user, 0, 1})
+	if c.e.secure() {
+		addr = netip.AddrFrom4([4]byte{10, user, high, low})
+		in.Key = curve.Key{user}
+		h.Headers = append(zre.Headers{{Name: zre.KeyHeader, Value: in.Key.String()}}, h.Headers...)
+	}
+	in.Remote = netip.AddrPortFrom(addr, uint16(1000+c.nodes))
+	h.Endpoint = endpointOf(in.Remote).String()
+	c.step(in)
+	c.step(&Read{Link: in.Link, Msgs: []zre.Msg{{Kind: zre.KindHello, Seq: 1, Hello: &h}}})
+	return in
+}
+
+// enter is like greet, and also completes the dial to the node.
+func (c *crowd) enter(user byte, h zre.Hello) *Accepted {
+	in := c.greet(user, h)
+	for _, d := range c.fx.Dials {
+		if d.Peer == in.Peer {
+			c.step(&Up{Link: d.Link, Local: netip.MustParseAddrPort("10.0.0.1:3"), Remote: in.Remote, Peer: in.Peer, Preambles: true})
+			break
+		}
+	}
+	return in
+}
+
+// largestHello reaches the limits on groups, and nearly that on headers.
+func largestHello() zre.Hello {
+	h := zre.Hello{Headers: zre.Headers{{Name: "X", Value: strings.Repeat("x", 63<<10)}}}
+	for i := range DefaultGroups {
+		h.Groups = append(h.Groups, fmt.Sprintf("%0255d", i))
+	}
+	return h
+}
+
+func TestOneOwnerCannotAnnounceMoreThanItsBudget(t *testing.T) {
+	for name, key := range map[string]curve.Key{"per address": {}, "per key": {0xFF}} {
+		t.Run(name, func(t *testing.T) {
+			c := newCrowd(t, key)
+			h := largestHello()
+			joiner := c.enter(1, zre.Hello{})
+			accepted := 0
+			for range 100 {
+				if c.e.SaidHello(c.greet(1, h).Peer) {
+					accepted++
+				}
+			}
+			if accepted < 75 || accepted > 80 {
+				t.Errorf("%d of 100 nodes were accepted, want 75 to 80", accepted)
+			}
+			for i, group := range h.Groups {
+				c.step(&Read{Link: joiner.Link, Msgs: []zre.Msg{{Kind: zre.KindJoin, Seq: uint16(i + 2), Status: byte(i + 1), Group: group}}})
+			}
+			if c.e.SaidHello(joiner.Peer) {
+				t.Error("JOIN bypasses the budget")
+			}
+			if !c.e.SaidHello(c.greet(2, h).Peer) {
+				t.Error("another owner's node was refused")
+			}
+		})
+	}
+}
+
+func TestOneOwnerCannotUseUpTheIntroductions(t *testing.T) {
+	c := newCrowd(t, curve.Key{})
+	c.e.cfg.Limits.Peers = 1024
+	introduce := func(relay *Accepted, count int) {
+		in := &Read{Link: relay.Link}
+		for i := range count {
+			text := fmt.Sprintf("%s %s -", verbPeer, zre.ID{0xAA, byte(i >> 8), byte(i)})
+			in.Msgs = append(in.Msgs, zre.Msg{Kind: zre.KindLeader, Seq: uint16(i + 2), Group: pathGroup, Node: text})
+		}
+		c.step(in)
+	}
+	var relays []*Accepted
+	for range 20 {
+		relays = append(relays, c.enter(1, zre.Hello{}))
+	}
+	honest := c.enter(2, zre.Hello{})
+	for _, relay := range relays {
+		introduce(relay, 1000)
+	}
+	if c.e.intros != maxIntroductions/4 {
+		t.Errorf("one owner has %d introductions, want %d", c.e.intros, maxIntroductions/4)
+	}
+	introduce(honest, 1)
+	if len(c.e.peers.get(honest.Peer).introductions()) != 1 {
+		t.Error("another owner's introduction was ignored")
+	}
+}
+
+func TestPendingMessagesOfOneOwnerCloseOnlyItsOwnPeers(t *testing.T) {
+	c := newCrowd(t, curve.Key{})
+	content := make([]byte, 2<<20)
+	whisper := func(from *Accepted, size int) {
+		c.step(&Read{Link: from.Link, Msgs: []zre.Msg{{Kind: zre.KindWhisper, Seq: 2, Content: [][]byte{content[:size]}}}})
+	}
+	honest := c.greet(2, zre.Hello{})
+	whisper(honest, 2<<20)
+	for range 100 {
+		whisper(c.greet(1, zre.Hello{}), 1<<20)
+	}
+	if !c.e.SaidHello(honest.Peer) {
+		t.Error("the peer with the largest message was closed")
+	}
+	if c.e.pendingBytes > maxPendingTotal {
+		t.Errorf("%d bytes are pending", c.e.pendingBytes)
+	}
+}

@@ -32,7 +32,7 @@ var tableBounds = map[string]int{
 	"Engine.groups": memberships, "elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,
 	"election.contenders": fewPeers, "election.newMembers": fewPeers, "wave.voters": fewPeers,
 
-	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 3, "hint.eps": maxBeaconAddrs,
+	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 2 + maxDialRelays, "hint.eps": maxBeaconAddrs,
 	"mailbox.eps": 2*maxBeaconAddrs + maxOffered + 3, "Attempt.Targets": 2*maxBeaconAddrs + maxOffered + 3, "copyList.refs": maxCopies,
 	"recvState.pending": maxPending, "profile.headers": zre.DefaultHeaders, "profile.groups": fewGroups,
 

@@ -15,6 +15,7 @@ type hint struct {
 	eps    []zre.Endpoint
 	key    curve.Key // zero unless secure
 	at     mono.Time
+	owner  owner // who runs the relay; zero unless the hint is an introduction
 }
 
 // found handles a hint. A hint is weaker evidence than a beacon: the peer is dialed until
@@ -58,7 +59,7 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	}
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.source == in.Source })
 	p.addrs.hinted = true
-	p.addrs.hints = append(p.addrs.hints, hint{in.Source, eps[:min(len(eps), maxBeaconAddrs)], in.Key, now})
+	p.addrs.hints = append(p.addrs.hints, hint{source: in.Source, eps: eps[:min(len(eps), maxBeaconAddrs)], key: in.Key, at: now})
 	switch {
 	case e.adoptStatic(now, p, fx):
 	case p.box == nil && p.dial.at == mono.Never:

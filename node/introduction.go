@@ -76,11 +76,11 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 	if i, isKnown := slices.BinarySearchFunc(e.relays, relay.id, comparePeer); !isKnown {
 		e.relays = slices.Insert(e.relays, i, relay)
 	}
-	e.applyIntroduction(now, in, fx)
+	e.applyIntroduction(now, relay, in, fx)
 }
 
 // applyIntroduction makes an introduction a hint, and dials its peer unless that is connected.
-func (e *Engine) applyIntroduction(now mono.Time, in introduction, fx *Effects) {
+func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, fx *Effects) {
 	p := e.peers.get(in.id)
 	if why := e.checkHint(p, &Found{Key: in.key}); why != "" {
 		e.note(in.id, why, relaySource, fx)
@@ -94,7 +94,7 @@ func (e *Engine) applyIntroduction(now mono.Time, in introduction, fx *Effects) 
 		return
 	}
 	eps := slices.DeleteFunc(slices.Clone(in.eps), func(ep zre.Endpoint) bool { return !e.reachable(ep) })
-	p.addrs.hints = append(slices.DeleteFunc(p.addrs.hints, isIntroduction), hint{relaySource, eps, in.key, now})
+	p.addrs.addIntroduction(hint{source: relaySource, eps: eps, key: in.key, at: now, owner: relay.charge.owner})
 	switch {
 	case p.visible():
 		e.probeSoon(now, p)
@@ -103,6 +103,23 @@ func (e *Engine) applyIntroduction(now mono.Time, in introduction, fx *Effects) 
 	case !p.box.up && !p.box.hasRelays && p.box.path == Direct && e.outs[p.box.link].static == nil:
 		e.redial(now, p, p.box, e.endpoints(p), "a relay has introduced the peer", fx)
 	}
+}
+
+// addIntroduction stores h in place of the last introduction by the same owner. Those of a few other
+// owners are kept, so that one member cannot replace a true key or endpoint with a false one.
+func (a *addresses) addIntroduction(h hint) {
+	a.hints = slices.DeleteFunc(a.hints, func(old hint) bool { return isIntroduction(old) && old.owner == h.owner })
+	count := 0
+	for _, old := range a.hints {
+		if isIntroduction(old) {
+			count++
+		}
+	}
+	if count == maxDialRelays {
+		oldest := slices.IndexFunc(a.hints, isIntroduction)
+		a.hints = slices.Delete(a.hints, oldest, oldest+1)
+	}
+	a.hints = append(a.hints, h)
 }
 
 // introductionWithdrawn handles verbGone. The relay's report does not end a session: a peer that
@@ -163,10 +180,28 @@ func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
 		return 0
 	}
 	slices.SortStableFunc(usable, func(a, b *peer) int { return cmp.Compare(doubt(a), doubt(b)) })
-	for _, relay := range usable[:min(len(usable), maxDialRelays)] {
+	for _, relay := range firstOfEachOwner(usable, maxDialRelays) {
 		ids = append(ids, relay.id)
 	}
 	return ids
+}
+
+// firstOfEachOwner returns up to n relays. An owner's second relay is chosen only after the first of
+// all others, so that one member cannot displace the real relays by running many nodes.
+func firstOfEachOwner(relays []*peer, n int) []*peer {
+	if len(relays) <= n {
+		return relays
+	}
+	var first, others []*peer
+	for _, relay := range relays {
+		hasSameOwner := func(chosen *peer) bool { return chosen.charge.owner == relay.charge.owner }
+		if len(first) == n || slices.ContainsFunc(first, hasSameOwner) {
+			others = append(others, relay)
+		} else {
+			first = append(first, relay)
+		}
+	}
+	return append(first, others...)[:n]
 }
 
 // reintroduceAfter makes tickIntroductions run at t or earlier.
@@ -184,9 +219,16 @@ func (e *Engine) tickIntroductions(now mono.Time, fx *Effects) {
 	e.reintroduceAt = mono.Never
 	for _, relay := range e.relays {
 		for _, in := range relay.introductions() {
-			if e.peers.get(in.id) == nil {
-				e.applyIntroduction(now, in, fx)
+			// An earlier relay in this loop may have just added the peer, with false details.
+			p := e.peers.get(in.id)
+			if p == nil || p.wasIntroducedAt(now) {
+				e.applyIntroduction(now, relay, in, fx)
 			}
 		}
 	}
+}
+
+// wasIntroducedAt reports whether p is known only by hints, and the first is an introduction at now.
+func (p *peer) wasIntroducedAt(now mono.Time) bool {
+	return p.hintOnly() && isIntroduction(p.addrs.hints[0]) && p.addrs.hints[0].at == now
 }

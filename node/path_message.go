@@ -91,22 +91,32 @@ func parsePorts(text string) (ports []uint16) {
 }
 
 // ListenerAt returns the entered peer that has a listener at addr, and serves it through its inbox.
+// A peer that is connected at that address takes precedence over those that only claim it. If
+// several peers match equally well, the address is ambiguous, and ListenerAt reports false.
 func (e *Engine) ListenerAt(addr netip.AddrPort) (zre.ID, bool) {
+	host := addr.Addr().WithZone("")
+	var connected, claiming []zre.ID
 	for _, p := range e.peers.sorted {
 		hasPort := p.path.extra != nil && slices.Contains(p.path.extra.ports, addr.Port())
-		if p.visible() && hasPort && e.hasAddr(p, addr.Addr()) {
-			return p.id, true
+		switch {
+		case !hasPort || !p.visible():
+		case p.route().Remote.Addr().WithZone("") == host, preamble.RelayedAddr(p.id) == host:
+			connected = append(connected, p.id)
+		case e.claimsAddr(p, host):
+			claiming = append(claiming, p.id)
 		}
 	}
-	return zre.ID{}, false
+	matches := connected
+	if len(matches) == 0 {
+		matches = claiming
+	}
+	if len(matches) != 1 {
+		return zre.ID{}, false
+	}
+	return matches[0], true
 }
 
-// hasAddr reports whether this node or another one may know p by the address host.
-func (e *Engine) hasAddr(p *peer, host netip.Addr) bool {
-	host = host.WithZone("")
-	is := func(addr netip.Addr) bool { return addr.WithZone("") == host }
-	if is(p.route().Remote.Addr()) || is(preamble.RelayedAddr(p.id)) {
-		return true
-	}
-	return slices.ContainsFunc(e.endpoints(p), func(ep zre.Endpoint) bool { return is(addrOf(ep).Addr()) })
+// claimsAddr reports whether a beacon, hint or HELLO places p at host, which has no zone.
+func (e *Engine) claimsAddr(p *peer, host netip.Addr) bool {
+	return slices.ContainsFunc(e.endpoints(p), func(ep zre.Endpoint) bool { return addrOf(ep).Addr().WithZone("") == host })
 }

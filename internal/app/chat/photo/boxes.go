@@ -2,7 +2,7 @@ package photo
 
 import (
 	"encoding/binary"
-	"strings"
+	"slices"
 )
 
 const (
@@ -10,6 +10,13 @@ const (
 	maxBoxDepth = 10
 	// xmpUUID identifies the box that holds the XMP of a video.
 	xmpUUID = "\xbe\x7a\xcf\xcb\x97\xa9\x42\xe8\x9c\x71\x99\x94\x91\xe3\xaf\xac"
+)
+
+var (
+	// playbackBoxes are the standard boxes at the top level, and in a movie, that contain no metadata.
+	playbackBoxes = []string{"ftyp", "styp", "mdat", "pdin", "sidx", "ssix", "prft", "mfra", "pnot", "mvhd", "mvex", "iods", "pssh", "ctab", "clip"}
+	// keptUserData are the boxes of user data that contain captions, chapters or settings for players.
+	keptUserData = []string{"name", "titl", "dscp", "cprt", "perf", "auth", "gnre", "albm", "yrrc", "kywd", "chpl", "kind", "tagc", "hnti", "hinf"}
 )
 
 // A box is an element of the ISO base media file format, which HEIC, AVIF, MP4 and QuickTime share.
@@ -50,38 +57,59 @@ func eachBox(r region, visit func(box) error) error {
 	return nil
 }
 
-// boxes cleans the boxes in r, which is a part of file.
-func (c *cleaner) boxes(file, r region, depth int) error {
+// boxes cleans the boxes in r, which is a part of file. parent is the type of their box, or "" at the top.
+func (c *cleaner) boxes(file, r region, parent string, depth int) error {
 	if depth > maxBoxDepth {
 		return errMalformed
 	}
-	return eachBox(r, func(b box) error { return c.tolerate(c.box(file, b, depth)) })
+	return eachBox(r, func(b box) error { return c.tolerate(c.box(file, b, parent, depth)) })
 }
 
-func (c *cleaner) box(file region, b box, depth int) error {
+func (c *cleaner) box(file region, b box, parent string, depth int) error {
 	switch b.kind {
-	case "moov", "trak", "udta", "mdia", "minf", "stbl", "mpvd": // mpvd is the video of a motion photo
-		return c.boxes(file, b.body, depth+1)
-	case "stsd":
-		return c.boxes(file, b.body.from(8), depth+1)
-	case "gpmd", "camm": // action cameras record a GPS track between the frames
-		return errMalformed
+	case "moov", "moof", "trak", "udta", "minf", "stbl":
+		return c.boxes(file, b.body, b.kind, depth+1)
+	case "mpvd": // the video of a motion photo
+		return c.boxes(b.body, b.body, "", depth+1)
+	case "mdia":
+		if err := c.tolerate(checkTrack(b.body)); err != nil {
+			return err
+		}
+		return c.boxes(file, b.body, b.kind, depth+1)
 	case "\xa9xyz", "loci":
 		return c.free(b)
+	case "free", "skip", "wide": // editors turn outdated metadata into padding
+		return c.erase(b.body)
 	case "meta":
 		return c.meta(file, b.body)
 	case "XMP_":
-		return c.edit([]region{b.body}, c.xmp)
+		return c.xmp(b.body)
+	case "sefd":
+		return c.nested(b.body, c.trailer)
 	case "uuid":
 		id, err := b.body.head(int64(len(xmpUUID)))
-		if id != xmpUUID {
+		if err != nil {
 			return err
 		}
-		return c.edit([]region{b.body.from(int64(len(xmpUUID)))}, c.xmp)
-	case "sefd": // Samsung's appended data
-		if depth == 0 {
-			return c.embedded(b.body)
+		if id == xmpUUID {
+			return c.xmp(b.body.from(int64(len(xmpUUID))))
 		}
+	}
+	return c.otherBox(b, parent)
+}
+
+// otherBox handles a box that has no standard field for a location.
+func (c *cleaner) otherBox(b box, parent string) error {
+	isCaption := b.kind[0] == 0xa9 || slices.Contains(keptUserData, b.kind)
+	switch {
+	case parent == "udta" && !isCaption:
+		return c.free(b)
+	case slices.Contains(playbackBoxes, b.kind):
+		return nil
+	case parent == "" || parent == "moov":
+		return errMalformed // dashcams store their routes in such boxes
+	case parent == "udta" || b.kind == "uuid":
+		return c.inspect(b.body)
 	}
 	return nil
 }
@@ -106,14 +134,27 @@ func (c *cleaner) meta(file, body region) error {
 	}
 	children := map[string]region{}
 	err = eachBox(body, func(b box) error {
+		if _, isRepeated := children[b.kind]; isRepeated && b.kind != "free" {
+			c.incomplete = true
+		}
 		children[b.kind] = b.body
-		return nil
+		switch b.kind {
+		case "hdlr", "keys", "ilst", "iinf", "iloc", "idat", "iprp", "iref":
+			return nil
+		case "free", "skip":
+			return c.erase(b.body)
+		case "xml ":
+			return c.xmp(b.body.from(4))
+		}
+		return c.tolerate(c.inspect(b.body))
 	})
 	if err != nil {
 		return err
 	}
 	if _, isImage := children["iinf"]; isImage {
-		return c.items(file, children)
+		if err := c.tolerate(c.items(file, children)); err != nil {
+			return err
+		}
 	}
 	return c.videoTags(children["keys"], children["ilst"])
 }
@@ -125,7 +166,7 @@ func (c *cleaner) videoTags(keys, tags region) error {
 	err := eachBox(keys.from(8), func(key box) error {
 		position++
 		name, err := key.body.head(100)
-		if name == "location" || strings.HasPrefix(name, "com.apple.quicktime.location.") {
+		if isLocationName(name) {
 			isLocation[string(binary.BigEndian.AppendUint32(nil, position))] = true
 		}
 		return err
@@ -137,6 +178,28 @@ func (c *cleaner) videoTags(keys, tags region) error {
 		if isLocation[tag.kind] {
 			return c.free(tag)
 		}
-		return nil
+		return c.tolerate(c.videoTag(tag))
 	})
+}
+
+// videoTag cleans a tag that has its own name inside it, or contains a caption or a cover image.
+func (c *cleaner) videoTag(tag box) error {
+	if tag.kind == "free" {
+		return c.erase(tag.body)
+	}
+	isLocation := false
+	if tag.kind == "----" {
+		err := eachBox(tag.body, func(field box) error {
+			name, err := field.body.from(4).head(100)
+			isLocation = isLocation || field.kind == "name" && isLocationName(name)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if isLocation {
+		return c.free(tag)
+	}
+	return c.inspect(tag.body)
 }

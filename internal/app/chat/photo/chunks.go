@@ -14,8 +14,12 @@ const (
 	pngSignature = "\x89PNG\r\n\x1a\n"
 	// pngPadding is a private chunk type that decoders skip.
 	pngPadding = "paDd"
+	// pngEndSize is the size of the IEND chunk.
+	pngEndSize = 12
 	// maxInflated limits a compressed text chunk, in bytes.
 	maxInflated = 4 << 20
+	// inflaterSize is the least that a compressed chunk counts, for the memory of its decompressor.
+	inflaterSize = 64 << 10
 )
 
 // pngChunks calls visit with each chunk's type, and the region of its type, data and checksum.
@@ -38,25 +42,43 @@ func pngChunks(r region, visit func(kind string, chunk region) error) error {
 }
 
 func (c *cleaner) png(r region) error {
-	return pngChunks(r, func(kind string, chunk region) error {
-		if kind != "eXIf" && kind != "tEXt" && kind != "zTXt" && kind != "iTXt" {
+	end := int64(len(pngSignature))
+	err := pngChunks(r, func(kind string, chunk region) error {
+		end += 4 + chunk.size
+		if hasAt(kind, 0, "IHDR", "PLTE", "IDAT", "fcTL", "fdAT", "iCCP", pngPadding) {
 			return nil
 		}
-		return c.edit([]region{chunk}, func(all []byte) error {
+		return c.tolerate(c.edit([]region{chunk}, func(all []byte) error {
 			removed := c.removed
 			checked := all[:len(all)-4]
-			var err error
-			if kind == "eXIf" {
-				err = c.exif(r.over(checked[4:]))
-			} else {
-				err = c.pngText(r, checked)
-			}
+			err := c.pngChunk(r, checked)
 			if c.removed > removed {
 				binary.BigEndian.PutUint32(all[len(checked):], crc32.ChecksumIEEE(checked))
 			}
 			return err
-		})
+		}))
 	})
+	if err != nil {
+		return err
+	}
+	return c.trailer(r.from(end + pngEndSize))
+}
+
+// pngChunk cleans a chunk, given as its type and data.
+func (c *cleaner) pngChunk(r region, chunk []byte) error {
+	data := r.over(chunk[4:])
+	switch string(chunk[:4]) {
+	case "eXIf", "exIf":
+		return c.exifBlock(data)
+	case "zxIf", "zXIf": // compressed EXIF, which was proposed but never standardized
+		c.pad(chunk)
+		return nil
+	case "tXMP":
+		return c.xmp(data)
+	case "tEXt", "zTXt", "iTXt":
+		return c.pngText(r, chunk)
+	}
+	return c.inspect(data)
 }
 
 // pngText cleans a text chunk, given as its type and data. Compressed or hexadecimal metadata cannot be
@@ -64,16 +86,11 @@ func (c *cleaner) png(r region) error {
 func (c *cleaner) pngText(r region, chunk []byte) error {
 	key, text, _ := bytes.Cut(chunk[4:], []byte{0})
 	keyword := strings.ToLower(string(key))
-	profile, isProfile := strings.CutPrefix(keyword, "raw profile type ") // written by ImageMagick and GIMP
-	isEXIF := isProfile && (profile == "exif" || profile == "app1")
-	isXMP := keyword == "xml:com.adobe.xmp" || keyword == "raw profile type xmp"
-	if strings.HasPrefix(keyword, "exif:gps") {
+	if isLocationName(keyword) {
 		c.pad(chunk)
 		return nil
 	}
-	if !isEXIF && !isXMP {
-		return nil
-	}
+	isProfile := strings.HasPrefix(keyword, "raw profile type ") // written by ImageMagick and GIMP
 	text, isCompressed, err := pngTextValue(r.budget, string(chunk[:4]), text)
 	if err == nil && isProfile {
 		text, err = decodeProfile(text)
@@ -82,16 +99,28 @@ func (c *cleaner) pngText(r region, chunk []byte) error {
 		return err
 	}
 	removed := c.removed
-	if isEXIF {
-		err = c.exif(r.over(text))
-	} else {
-		err = c.xmp(text)
-	}
+	err = c.textCleaner(keyword, text)(r.over(text))
 	isCopy := isCompressed || isProfile
 	if isCopy && c.removed > removed {
 		c.pad(chunk)
 	}
 	return err
+}
+
+// textCleaner returns the method for the decoded text of a chunk with a lowercase keyword.
+func (c *cleaner) textCleaner(keyword string, text []byte) func(region) error {
+	switch keyword {
+	case "xml:com.adobe.xmp", "raw profile type xmp":
+		return c.xmp
+	case "raw profile type exif", "raw profile type app1":
+		if bytes.HasPrefix(text, []byte(xmpPrefix)) {
+			return c.xmp
+		}
+		return c.exifBlock
+	case "raw profile type iptc", "raw profile type 8bim", "raw profile type app13":
+		return c.iptc
+	}
+	return c.inspect
 }
 
 func (c *cleaner) pad(chunk []byte) {
@@ -116,7 +145,7 @@ func pngTextValue(b *budget, kind string, data []byte) (text []byte, isCompresse
 			return text, false, nil
 		}
 	}
-	// Charging the limit in advance also limits how many chunks are inflated.
+	// The limit is charged in advance, and the unused part is returned if the chunk is valid.
 	if err := b.spend(maxInflated); err != nil {
 		return nil, true, err
 	}
@@ -127,6 +156,7 @@ func pngTextValue(b *budget, kind string, data []byte) (text []byte, isCompresse
 	if err != nil || len(text) > maxInflated {
 		return nil, true, errMalformed
 	}
+	b.bytes += maxInflated - max(int64(len(text)), inflaterSize)
 	return text, true, nil
 }
 
@@ -163,11 +193,17 @@ func webpChunks(r region, visit func(kind string, data region) error) error {
 func (c *cleaner) webp(r region) error {
 	return webpChunks(r, func(kind string, data region) error {
 		switch kind {
+		case "VP8 ", "VP8L", "VP8X", "ALPH", "ANIM", "ICCP":
+			return nil
+		case "ANMF": // a frame has chunks of its own, after a header that is four bytes longer than the file's
+			return c.nested(data.from(4), c.webp)
 		case "EXIF":
-			return c.tolerate(c.exif(data))
+			return c.tolerate(c.exifBlock(data))
 		case "XMP ":
-			return c.edit([]region{data}, c.xmp)
+			return c.tolerate(c.xmp(data))
+		case "PSAI":
+			return c.tolerate(c.photoshop(data))
 		}
-		return nil
+		return c.tolerate(c.inspect(data))
 	})
 }

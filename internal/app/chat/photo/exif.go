@@ -8,12 +8,24 @@ import (
 // exifPrefix precedes the TIFF header in a JPEG segment. Some programs also write it in other formats.
 const exifPrefix = "Exif\x00\x00"
 
+// appleMakerNote starts the maker note of an iPhone, which has no location, and is needed to show HDR photos.
+const appleMakerNote = "Apple iOS\x00"
+
 const (
-	tagGPSVersion  = 0x0000
-	tagOrientation = 0x0112
-	tagXMP         = 0x02bc
-	tagExif        = 0x8769
-	tagGPS         = 0x8825
+	tagGPSVersion   = 0x0000
+	tagOrientation  = 0x0112
+	tagSubIFDs      = 0x014a
+	tagXMP          = 0x02bc
+	tagIPTC         = 0x83bb
+	tagGeoTiePoint  = 0x8482
+	tagGeoTransform = 0x85d8
+	tagPhotoshop    = 0x8649
+	tagExif         = 0x8769
+	tagGPS          = 0x8825
+	tagMakerNote    = 0x927c
+	tagInterop      = 0xa005
+	tagDNGPrivate   = 0xc634
+	tagDNGOriginal  = 0xc68c
 
 	entrySize = 12
 )
@@ -35,8 +47,9 @@ func byteOrder(head string) binary.ByteOrder {
 // A tiff is a TIFF file or an EXIF block, which has the same structure.
 type tiff struct {
 	region
-	order binary.ByteOrder
-	first int64 // offset of the first directory
+	order  binary.ByteOrder
+	first  int64 // offset of the first directory
+	isFile bool  // not an EXIF block inside another format
 }
 
 type entry struct {
@@ -91,12 +104,56 @@ func (t tiff) directory(offset int64) (entries []entry, next int64, err error) {
 	return entries, next, err
 }
 
-// exif cleans every directory of a TIFF file or an EXIF block.
+// values returns the region of a value that does not fit into its entry.
+func (t tiff) values(e entry) (region, error) { return t.part(t.offset(e), e.size) }
+
+// children returns the offsets of the directories that an entry points to, other than the GPS directory.
+func (t tiff) children(e entry) ([]int64, error) {
+	switch {
+	case e.tag != tagExif && e.tag != tagInterop && e.tag != tagSubIFDs:
+		return nil, nil
+	case e.size <= 4:
+		return []int64{t.offset(e)}, nil
+	}
+	var offsets []int64
+	list, err := t.read(t.offset(e), e.size)
+	for ; len(list) >= 4; list = list[4:] {
+		offsets = append(offsets, int64(t.order.Uint32(list)))
+	}
+	return offsets, err
+}
+
+// tiffFile cleans a TIFF file, or a raw file that is based on TIFF.
+func (c *cleaner) tiffFile(r region) error {
+	t, err := openTIFF(r)
+	if err != nil {
+		return err
+	}
+	t.isFile = true
+	if err := c.tolerate(c.directories(t)); err != nil {
+		return err
+	}
+	return c.embedded(r) // raw files contain JPEG previews
+}
+
+// exifBlock cleans an EXIF block, and the thumbnail in it.
+func (c *cleaner) exifBlock(r region) error {
+	if err := c.tolerate(c.exif(r)); err != nil {
+		return err
+	}
+	return c.inspect(r)
+}
+
+// exif cleans the directories of an EXIF block.
 func (c *cleaner) exif(r region) error {
 	t, err := openTIFF(r)
 	if err != nil {
 		return err
 	}
+	return c.directories(t)
+}
+
+func (c *cleaner) directories(t tiff) error {
 	seen := map[int64]bool{0: true}
 	for queue := []int64{t.first}; len(queue) > 0; queue = queue[1:] {
 		if seen[queue[0]] {
@@ -109,32 +166,74 @@ func (c *cleaner) exif(r region) error {
 		}
 		queue = append(queue, next)
 		for _, e := range entries {
-			if e.tag == tagExif {
-				queue = append(queue, t.offset(e))
-			} else if err := c.tolerate(c.exifEntry(t, e)); err != nil {
+			children, err := t.children(e)
+			if err == nil {
+				err = c.exifEntry(t, e)
+			}
+			if err := c.tolerate(err); err != nil {
 				return err
 			}
+			queue = append(queue, children...)
+		}
+		if len(queue) > maxReads {
+			return errMalformed
 		}
 	}
 	return nil
 }
 
 func (c *cleaner) exifEntry(t tiff, e entry) error {
-	switch {
-	case e.tag == tagGPS && t.offset(e) != 0:
+	var clean func(region) error
+	switch e.tag {
+	case tagGPS:
 		return c.gps(t, t.offset(e))
-	case e.tag == tagXMP && e.size > 4:
-		packet, err := t.part(t.offset(e), e.size)
-		if err != nil {
-			return err
-		}
-		return c.edit([]region{packet}, c.xmp)
+	case tagGeoTiePoint, tagGeoTransform, tagDNGOriginal:
+		return errMalformed
+	case tagXMP:
+		clean = c.xmp
+	case tagIPTC:
+		clean = c.iptc
+	case tagPhotoshop:
+		clean = c.photoshop
+	case tagMakerNote, tagDNGPrivate:
+		return c.makerNote(t, e)
 	}
-	return nil
+	if clean == nil || e.size <= 4 {
+		return nil
+	}
+	value, err := t.values(e)
+	if err != nil {
+		return err
+	}
+	return c.nested(value, clean)
+}
+
+// makerNote erases a vendor's private data, in which many cameras store place names or coordinates. A raw
+// file cannot be developed without it, so there it is only reported.
+func (c *cleaner) makerNote(t tiff, e entry) error {
+	isPointer := e.tag == tagDNGPrivate && e.size == 4 // in Sony's raw format
+	if e.size <= 4 && !isPointer {
+		return nil
+	}
+	note, err := t.values(e)
+	if err != nil {
+		return err
+	}
+	head, err := note.head(int64(len(appleMakerNote)))
+	switch {
+	case err != nil || head == appleMakerNote:
+		return err
+	case t.isFile:
+		return errMalformed
+	}
+	return c.erase(note)
 }
 
 // gps overwrites a GPS directory and its values with zeros, which leaves a valid directory without entries.
 func (c *cleaner) gps(t tiff, offset int64) error {
+	if offset == 0 {
+		return nil
+	}
 	entries, _, err := t.directory(offset)
 	if err != nil {
 		return err

@@ -11,6 +11,8 @@ type itemKind int
 const (
 	exifItem itemKind = iota + 1
 	xmpItem
+	jpegItem
+	otherItem // metadata in a vendor's format
 )
 
 // items cleans the metadata items of an image, given the children of its meta box.
@@ -22,15 +24,7 @@ func (c *cleaner) items(file region, meta map[string]region) error {
 	cleaned := 0
 	err = eachItem(file, meta, kinds, func(kind itemKind, extents []region) error {
 		cleaned++
-		if kind == xmpItem {
-			return c.edit(extents, c.xmp)
-		}
-		return c.edit(extents, func(data []byte) error {
-			if len(data) < 4 {
-				return errMalformed
-			}
-			return c.exif(file.over(data).from(4 + int64(binary.BigEndian.Uint32(data))))
-		})
+		return c.edit(extents, func(data []byte) error { return c.item(kind, file.over(data)) })
 	})
 	if err == nil && cleaned < len(kinds) {
 		return errMalformed
@@ -38,7 +32,23 @@ func (c *cleaner) items(file region, meta map[string]region) error {
 	return err
 }
 
-// metadataItems returns the EXIF and XMP items in an item information box, by their IDs.
+func (c *cleaner) item(kind itemKind, r region) error {
+	switch kind {
+	case xmpItem:
+		return c.xmp(r)
+	case jpegItem:
+		return c.embedded(r) // the first segments may be stored elsewhere
+	case otherItem:
+		return c.inspect(r)
+	}
+	offset, err := r.read(0, 4)
+	if err != nil {
+		return err
+	}
+	return c.exifBlock(r.from(4 + int64(binary.BigEndian.Uint32(offset))))
+}
+
+// metadataItems returns the items that can contain metadata in an item information box, by their IDs.
 func metadataItems(info region) (map[int64]itemKind, error) {
 	version, err := info.read(0, 1)
 	if err != nil {
@@ -59,11 +69,17 @@ func metadataItems(info region) (map[int64]itemKind, error) {
 		switch {
 		case bytes.HasPrefix(fields.data, []byte("Exif")):
 			kinds[id] = exifItem
-		case string(contentType) != "application/rdf+xml":
+		case bytes.HasPrefix(fields.data, []byte("jpeg")):
+			kinds[id] = jpegItem
+		case bytes.HasPrefix(fields.data, []byte("uri ")):
+			kinds[id] = otherItem
+		case !bytes.HasPrefix(fields.data, []byte("mime")):
 		case len(bytes.Trim(encoding, "\x00")) > 0:
 			return errMalformed // compressed
-		default:
+		case string(contentType) == "application/rdf+xml":
 			kinds[id] = xmpItem
+		default:
+			kinds[id] = otherItem
 		}
 		return nil
 	})

@@ -3,6 +3,9 @@ package photo
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -11,17 +14,26 @@ const (
 
 	markerBaseline    = 0xc0
 	markerProgressive = 0xc2
+	markerStart       = 0xd8
 	markerEnd         = 0xd9
 	markerScan        = 0xda
+	markerApp0        = 0xe0
 	markerApp1        = 0xe1
+	markerApp15       = 0xef
+	markerComment     = 0xfe
 
 	xmpPrefix         = "http://ns.adobe.com/xap/1.0/\x00"
 	extendedXMPPrefix = "http://ns.adobe.com/xmp/extension/\x00"
 	// extendedXMPHeader covers the prefix, a digest, the total length and the offset of this part.
 	extendedXMPHeader = int64(len(extendedXMPPrefix)) + 32 + 4 + 4
+	photoshopPrefix   = "Photoshop 3.0\x00"
+)
 
-	// searchBlock is how many bytes embedded reads at a time.
-	searchBlock = 256 << 10
+var (
+	// displayPrefixes start the application segments that describe colors, HDR gain maps and appended images.
+	displayPrefixes = []string{"ICC_PROFILE\x00", "MPF\x00", "urn:iso:std:iso:ts:21496", "AROT\x00", "Adobe", "JFIF"}
+	// keptPrefixes start those with a thumbnail, a caption or content credentials.
+	keptPrefixes = []string{"JFXX\x00", "Ducky", "JP"}
 )
 
 // jpegSegments calls visit for each segment before the image data.
@@ -55,96 +67,111 @@ func startsSegment(marker byte) bool {
 	return marker != 0 && marker != 0xff && !isRestart
 }
 
+// indexMarker returns the position of the first marker that ends compressed data, or -1.
+func indexMarker(data []byte) int {
+	for at := 0; ; at++ {
+		i := bytes.IndexByte(data[at:], 0xff)
+		at += i
+		if i < 0 || at+1 == len(data) {
+			return -1
+		}
+		if startsSegment(data[at+1]) {
+			return at
+		}
+	}
+}
+
 // jpeg cleans a JPEG file.
 func (c *cleaner) jpeg(r region) error {
-	// A damaged segment does not make the result unreliable, because embedded does not depend on the
-	// structure.
-	var extended []region
-	walked := r
-	walked.budget = newBudget()
-	err := jpegSegments(walked, func(marker byte, body region) error {
-		head, err := body.head(extendedXMPHeader)
-		if marker == markerApp1 && strings.HasPrefix(head, extendedXMPPrefix) {
-			extended = append(extended, body.from(extendedXMPHeader))
-		}
-		return err
-	})
-	if err != nil && err != errMalformed {
-		return err
-	}
-	if err := c.tolerate(c.edit(extended, c.xmp)); err != nil {
-		return err
-	}
-	return c.embedded(r)
-}
-
-// embedded cleans every EXIF segment, XMP segment and video in r. It searches for their signatures, because
-// each vendor has its own index for the previews, gain maps and videos that it appends to a photo. The
-// signatures are long enough not to occur by chance.
-func (c *cleaner) embedded(r region) error {
-	targets := []struct {
-		signature string
-		before    int64 // bytes from the start of the structure to its signature
-		clean     func(region) error
-	}{
-		{exifPrefix, 4, c.app1},
-		{xmpPrefix, 4, c.app1},
-		{"ftyp", 4, c.appendedVideo},
-	}
-	block := make([]byte, min(r.size, searchBlock+int64(len(xmpPrefix))))
-	for start := int64(0); start < r.size; start += searchBlock {
-		block = block[:min(int64(len(block)), r.size-start)]
-		if n, err := r.file.ReadAt(block, r.start+start); n < len(block) {
-			return err
-		}
-		for _, target := range targets {
-			for at := 0; ; at++ {
-				i := bytes.Index(block[at:], []byte(target.signature))
-				at += i
-				if i < 0 || at >= searchBlock {
-					break
-				}
-				if err := c.tolerate(target.clean(r.from(max(0, start+int64(at)-target.before)))); err != nil {
-					return err
-				}
-				if r.budget.reads == 0 {
-					return errMalformed
-				}
-			}
-		}
-	}
-	return nil
-}
-
-// app1 cleans the EXIF or XMP segment at the start of r, if there is one.
-func (c *cleaner) app1(r region) error {
-	header, err := r.read(0, 5)
-	if err != nil || header[0] != 0xff || header[1] != markerApp1 {
-		return err
-	}
-	body, err := r.part(4, int64(binary.BigEndian.Uint16(header[2:]))-2)
+	size, err := c.jpegImage(r)
 	if err != nil {
 		return err
 	}
-	if header[4] == exifPrefix[0] {
-		return c.exif(body)
-	}
-	return c.edit([]region{body}, c.xmp)
+	return c.trailer(r.from(size))
 }
 
-// appendedVideo cleans the video of a motion photo at the start of r, if there is one.
-func (c *cleaner) appendedVideo(r region) error {
-	size, err := r.read(0, 4)
-	if err != nil || binary.BigEndian.Uint32(size) > 0xff { // a real ftyp box is short
+// splitBlocks collects the metadata of one image that can span several segments.
+type splitBlocks struct {
+	extendedXMP map[string][]region // by header, which sorts the parts of each packet by their offsets
+	photoshop   []region
+}
+
+// jpegImage cleans the image at the start of r, and returns its size. A damaged image extends to the end of r.
+func (c *cleaner) jpegImage(r region) (size int64, err error) {
+	split := splitBlocks{extendedXMP: map[string][]region{}}
+	size, err = c.jpegMarkers(r, &split)
+	if err != nil {
+		size = r.size
+	}
+	if err := c.tolerate(err); err != nil {
+		return 0, err
+	}
+	var extended []region
+	for _, header := range slices.Sorted(maps.Keys(split.extendedXMP)) {
+		extended = append(extended, split.extendedXMP[header]...)
+	}
+	err = errors.Join(
+		c.tolerate(c.edit(extended, func(data []byte) error { return c.xmp(r.over(data)) })),
+		c.tolerate(c.edit(split.photoshop, func(data []byte) error { return c.photoshop(r.over(data)) })),
+	)
+	if err != nil {
+		return 0, err
+	}
+	// The search does not depend on the structure, so it finds what a wrong segment length hides.
+	return size, c.tolerate(c.embedded(r.before(size)))
+}
+
+// jpegMarkers cleans the segments before, between and after the scans, and returns where the image ends.
+func (c *cleaner) jpegMarkers(r region, split *splitBlocks) (int64, error) {
+	for offset := int64(2); ; {
+		skipped, err := r.from(offset).find(indexMarker)
+		offset += skipped
+		if err != nil || offset == r.size {
+			return offset, err
+		}
+		header, err := r.from(offset).head(4)
+		switch {
+		case err != nil:
+			return 0, err
+		case header[1] == markerEnd:
+			return offset + 2, nil
+		case header[1] == markerStart: // the image was cut off, and another follows
+			return offset, nil
+		case header[1] < markerBaseline || len(header) < 4:
+			return 0, errMalformed
+		}
+		body, err := r.part(offset+4, int64(binary.BigEndian.Uint16([]byte(header[2:])))-2)
+		if err != nil {
+			return 0, err
+		}
+		if err := c.tolerate(c.segment(header[1], body, split)); err != nil {
+			return 0, err
+		}
+		offset += 4 + body.size
+	}
+}
+
+func (c *cleaner) segment(marker byte, body region, split *splitBlocks) error {
+	isApplication := markerApp0 <= marker && marker <= markerApp15
+	if !isApplication && marker != markerComment {
+		return nil
+	}
+	head, err := body.head(extendedXMPHeader)
+	switch {
+	case err != nil || hasAt(head, 0, displayPrefixes...):
 		return err
+	case strings.HasPrefix(head, exifPrefix):
+		return c.exifBlock(body)
+	case strings.HasPrefix(head, xmpPrefix):
+		return c.xmp(body)
+	case strings.HasPrefix(head, extendedXMPPrefix):
+		split.extendedXMP[head] = append(split.extendedXMP[head], body.from(extendedXMPHeader))
+	case strings.HasPrefix(head, photoshopPrefix):
+		split.photoshop = append(split.photoshop, body.from(int64(len(photoshopPrefix))))
+	case marker == markerComment || hasAt(head, 0, keptPrefixes...):
+		return c.inspect(body)
+	default:
+		return c.erase(body)
 	}
-	hasMovie := false
-	err = eachBox(r, func(b box) error {
-		hasMovie = hasMovie || b.kind == "moov"
-		return c.box(r, b, 1)
-	})
-	if hasMovie && err == errMalformed {
-		return nil // the vendor's index follows the video
-	}
-	return err
+	return nil
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
+	"path"
 	"strings"
 )
 
@@ -13,20 +15,24 @@ type Location int
 const (
 	// NoLocation means that the file has no location data, or is not a photo or video. It is unchanged.
 	NoLocation Location = iota
-	// LocationRemoved means that the file had location data, which is now overwritten.
+	// LocationRemoved means that location data, or private data that may contain it, is now overwritten.
 	LocationRemoved
-	// LocationMayRemain means that some metadata is damaged or has an unsupported format. Whatever
-	// location data could be found is overwritten.
+	// LocationMayRemain means that the format is unsupported, or that some metadata could not be cleaned.
+	// Whatever location data could be found is overwritten.
 	LocationMayRemain
 )
 
-// RemoveLocation overwrites the location data in a file of the given size: the GPS directory of EXIF, the
-// coordinates and place names of XMP, and the location of an MP4 or QuickTime video. It supports JPEG with
-// appended images and videos, PNG, WebP, HEIC, AVIF, and TIFF with the raw formats that are based on it.
-// The size, the pixels, the orientation and the color profile do not change. It returns only I/O errors.
-func RemoveLocation(f File, size int64) (Location, error) {
+// maxNesting limits how deeply images and metadata blocks can contain each other.
+const maxNesting = 8
+
+// RemoveLocation overwrites the location data in a file of the given size, as the package comment describes.
+// The name matters only if the content is not recognized. The size, the pixels, the orientation and the
+// color profile do not change. It returns only I/O errors.
+func RemoveLocation(f File, size int64, name string) (Location, error) {
 	var c cleaner
-	err := c.tolerate(c.file(region{file: f, size: size, budget: newBudget()}))
+	work := newBudget()
+	work.searched += searchPasses * size
+	err := c.tolerate(c.file(region{file: f, size: size, budget: work}, name))
 	switch {
 	case err != nil:
 		return LocationMayRemain, fmt.Errorf("cannot remove the location metadata: %w", err)
@@ -38,10 +44,17 @@ func RemoveLocation(f File, size int64) (Location, error) {
 	return NoLocation, nil
 }
 
+// MayHaveLocation reports whether RemoveLocation would change or report a file, or cannot read it.
+func MayHaveLocation(f io.ReaderAt, size int64, name string) bool {
+	result, _ := RemoveLocation(readOnly{f}, size, name) // the first write fails, with LocationMayRemain
+	return result != NoLocation
+}
+
 // A cleaner removes the location from one file. Each format has a method.
 type cleaner struct {
 	removed    int  // fields that were overwritten
 	incomplete bool // some metadata could not be checked
+	nesting    int  // active calls of nested
 }
 
 // tolerate records errMalformed and returns any other error, so that one damaged block does not
@@ -54,38 +67,51 @@ func (c *cleaner) tolerate(err error) error {
 	return err
 }
 
-// unsupportedSignatures start the photo formats that may have a location which this package cannot reach:
-// the raw formats of Fujifilm, Olympus and Panasonic, BigTIFF, and JPEG XL.
-var unsupportedSignatures = []string{"FUJIFILMCCD", "IIRO", "IIRS", "MMOR", "IIU\x00", "II+\x00", "MM\x00+", "\x00\x00\x00\x0cJXL "}
-
-func (c *cleaner) file(r region) error {
-	head, err := r.head(12)
-	if err != nil || len(head) < 12 {
-		return err
+// nested cleans a structure that can contain itself.
+func (c *cleaner) nested(r region, clean func(region) error) error {
+	if c.nesting == maxNesting {
+		return errMalformed
 	}
+	c.nesting++
+	defer func() { c.nesting-- }()
+	return clean(r)
+}
+
+func (c *cleaner) file(r region, name string) error {
+	head, err := r.head(sniffSize)
 	switch {
+	case err != nil || head == "":
+		return err
 	case strings.HasPrefix(head, jpegSignature):
 		return c.jpeg(r)
 	case strings.HasPrefix(head, pngSignature):
 		return c.png(r)
-	case head[:4] == "RIFF" && head[8:] == "WEBP":
+	case strings.HasPrefix(head, "RIFF") && hasAt(head, 8, "WEBP"):
 		return c.webp(r)
-	case head[4:] == "ftypcrx ": // Canon's raw format stores EXIF in private boxes
+	case hasAt(head, 0, "GIF87a", "GIF89a"):
+		return checkGIF(r)
+	case isUnsupported(head):
 		return errMalformed
-	case head[4:8] == "ftyp":
-		return c.boxes(r, r, 0)
+	case hasAt(head, 4, "ftyp") || isOldQuickTime(r, head):
+		return c.boxes(r, r, "", 0)
 	case byteOrder(head) != nil:
-		if err := c.tolerate(c.exif(r)); err != nil {
-			return err
-		}
-		return c.embedded(r) // raw files contain JPEG previews
-	}
-	for _, signature := range unsupportedSignatures {
-		if strings.HasPrefix(head, signature) {
-			return errMalformed
-		}
+		return c.tiffFile(r)
+	case strings.EqualFold(path.Ext(name), ".xmp"): // a sidecar, which accompanies a photo in its directory
+		return c.xmp(r)
+	case hasMediaExtension(name) || isDamagedQuickTime(head):
+		return errMalformed
 	}
 	return nil
+}
+
+// erase overwrites r with zeros, unless it contains nothing else.
+func (c *cleaner) erase(r region) error {
+	first, err := r.find(indexNonZero)
+	if err != nil || first == r.size {
+		return err
+	}
+	c.removed++
+	return r.from(first).clear()
 }
 
 // edit joins the parts of one metadata block in memory, calls clean, and writes back what has changed.

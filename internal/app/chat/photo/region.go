@@ -12,6 +12,9 @@ var errMalformed = errors.New("malformed or unsupported metadata")
 const (
 	maxReads    = 200_000  // headers and metadata blocks
 	maxMetadata = 32 << 20 // bytes that are read into memory or cleared, in total
+	// A search reads one block at a time. All searches together may read the file searchPasses times, and
+	// maxMetadata bytes more.
+	searchPasses = 4
 )
 
 // A File is a file that can be edited in place, such as an *os.File.
@@ -22,11 +25,14 @@ type File interface {
 
 // A budget is the work that one file may still cause.
 type budget struct {
-	reads int
-	bytes int64
+	reads    int
+	bytes    int64
+	searched int64
 }
 
-func newBudget() *budget { return &budget{reads: maxReads, bytes: maxMetadata} }
+func newBudget() *budget {
+	return &budget{reads: maxReads, bytes: maxMetadata, searched: maxMetadata}
+}
 
 func (b *budget) spend(bytes int64) error {
 	if b.reads == 0 || bytes > b.bytes {
@@ -56,6 +62,12 @@ func (r region) from(offset int64) region {
 	offset = min(offset, r.size)
 	r.start += offset
 	r.size -= offset
+	return r
+}
+
+// before returns the part of r before offset, which is all of it if r is shorter.
+func (r region) before(offset int64) region {
+	r.size = min(offset, r.size)
 	return r
 }
 

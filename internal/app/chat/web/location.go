@@ -34,7 +34,7 @@ func removeLocations(ctx context.Context, uploads []*talk.Upload, policy locatio
 	}
 	for _, u := range uploads {
 		err := u.Edit(ctx, func(f *os.File) (bool, error) {
-			result, err := photo.RemoveLocation(f, u.Size())
+			result, err := photo.RemoveLocation(f, u.Size(), u.Path())
 			if result == photo.LocationMayRemain {
 				view.Located = append(view.Located, safetext.Line(u.Path()))
 			}

@@ -1,0 +1,28 @@
+package chat
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func TestLocatedFiles(t *testing.T) {
+	t.Chdir(t.TempDir())
+	testfiles.Write(t, "trip/a.mp4", "\x00\x00\x00\x0cftypisom\x00\x00\x00\x12loci48.85 2.29")
+	testfiles.Write(t, "trip/b.mp4", "\x00\x00\x00\x0cftypisom")
+	testfiles.Write(t, "trip/c.webm", "\x1a\x45\xdf\xa3")
+	testfiles.Write(t, "trip/notes.txt", "longitude 2.29")
+	var files []localFile
+	for _, name := range []string{"a.mp4", "b.mp4", "c.webm", "notes.txt"} {
+		info, err := os.Stat("trip/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, localFile{path: "trip/" + name, name: name, size: info.Size()})
+	}
+	if got, want := locatedFiles(files), []string{"a.mp4", "c.webm"}; !slices.Equal(got, want) {
+		t.Errorf("locatedFiles = %q, want %q", got, want)
+	}
+}

@@ -7,86 +7,184 @@ import (
 
 // A Tree finds the values whose filters match a topic. The cost of a search depends on the filters
 // that match a prefix of the topic, not on the total number. The zero Tree is empty.
+//
+// It is a radix tree of levels: a branch exists only where a filter ends or where filters diverge. A
+// filter therefore adds at most two branches, however many levels it has.
 type Tree[V comparable] struct {
 	root branch[V]
-	// edges is one map for the whole tree. A map in each branch would triple the memory that the
+	// edges is one map for the whole tree. A map in each branch would double the memory that the
 	// filters of a peer can occupy.
 	edges map[edge[V]]*branch[V]
 }
 
 // branch stands for one prefix of filters.
 type branch[V comparable] struct {
-	values []V // of the filters that end here
-	uses   int // filters that end here or below
+	label    string // the levels below parent; a copy, because a substring would pin a removed filter
+	values   []V    // of the filters that end here
+	parent   *branch[V]
+	children []*branch[V]
+	index    int // in parent.children
 }
 
+// edge identifies a branch by its parent and the first level of its label.
 type edge[V comparable] struct {
 	from  *branch[V]
 	level string
 }
 
+func edgeTo[V comparable](from *branch[V], levels string) edge[V] {
+	first, _, _ := strings.Cut(levels, separator)
+	return edge[V]{from, first}
+}
+
 // Add stores v under a valid filter.
 func (t *Tree[V]) Add(filter string, v V) {
-	if t.edges == nil {
-		t.edges = map[edge[V]]*branch[V]{}
-	}
 	b := &t.root
-	for level := range strings.SplitSeq(filter, separator) {
-		next := t.edges[edge[V]{b, level}]
+	for hasMore := true; hasMore; {
+		next := t.edges[edgeTo(b, filter)]
 		if next == nil {
 			next = new(branch[V])
-			t.edges[edge[V]{b, strings.Clone(level)}] = next // the edge may outlive this filter
+			t.link(b, next, filter)
 		}
-		next.uses++
+		size := commonLevels(next.label, filter)
+		if size < len(next.label) {
+			next = t.split(next, size)
+		}
 		b = next
+		filter, hasMore = strings.CutPrefix(filter[size:], separator)
 	}
 	b.values = append(b.values, v)
+}
+
+// commonLevels returns the length in bytes of the levels with which both a and b begin. Their first
+// levels must be equal.
+func commonLevels(a, b string) int {
+	size := -len(separator)
+	for {
+		levelA, restA, hasMoreA := strings.Cut(a, separator)
+		levelB, restB, hasMoreB := strings.Cut(b, separator)
+		if levelA != levelB {
+			return size
+		}
+		size += len(separator) + len(levelA)
+		if !hasMoreA || !hasMoreB {
+			return size
+		}
+		a = restA
+		b = restB
+	}
+}
+
+// split inserts a branch above b for the first size bytes of its label, and returns it.
+func (t *Tree[V]) split(b *branch[V], size int) *branch[V] {
+	upper := new(branch[V])
+	t.unlink(b)
+	t.link(b.parent, upper, b.label[:size])
+	t.link(upper, b, b.label[size+len(separator):])
+	return upper
 }
 
 // Remove undoes one call of Add with the same arguments, which must have been made.
 func (t *Tree[V]) Remove(filter string, v V) {
 	b := &t.root
-	for level := range strings.SplitSeq(filter, separator) {
-		e := edge[V]{b, level}
-		b = t.edges[e]
-		b.uses--
-		if b.uses == 0 {
-			delete(t.edges, e)
-		}
+	for hasMore := true; hasMore; {
+		b = t.edges[edgeTo(b, filter)]
+		filter, hasMore = strings.CutPrefix(filter[len(b.label):], separator)
 	}
 	i := slices.Index(b.values, v)
-	b.values = slices.Delete(b.values, i, i+1)
+	b.values = shrink(slices.Delete(b.values, i, i+1))
+	t.prune(b)
 	if len(t.edges) == 0 {
 		t.edges = nil // a map never shrinks
 	}
 }
 
-// Match appends to found the value of every filter that matches a valid topic.
-func (t *Tree[V]) Match(found []V, topic string) []V {
-	return t.match(found, &t.root, topic)
+// prune removes b unless a filter ends or filters diverge there.
+func (t *Tree[V]) prune(b *branch[V]) {
+	if b == &t.root || len(b.values) > 0 || len(b.children) > 1 {
+		return
+	}
+	t.unlink(b)
+	if len(b.children) == 0 {
+		t.prune(b.parent)
+		return
+	}
+	child := b.children[0]
+	t.unlink(child)
+	t.link(b.parent, child, b.label+separator+child.label)
 }
 
-// match searches below b for the remaining levels of a topic, of which there is at least one.
-func (t *Tree[V]) match(found []V, b *branch[V], levels string) []V {
-	found = t.appendAnyRest(found, b)
-	level, rest, hasMore := strings.Cut(levels, separator)
-	for _, name := range [...]string{level, anyLevel} {
-		next := t.edges[edge[V]{b, name}]
-		switch {
-		case next == nil:
-		case hasMore:
-			found = t.match(found, next, rest)
-		default:
-			found = append(found, next.values...)
-			found = t.appendAnyRest(found, next) // a/# matches a
+func (t *Tree[V]) link(parent, b *branch[V], label string) {
+	if t.edges == nil {
+		t.edges = map[edge[V]]*branch[V]{}
+	}
+	b.label = strings.Clone(label)
+	b.parent = parent
+	b.index = len(parent.children)
+	parent.children = append(parent.children, b)
+	t.edges[edgeTo(parent, b.label)] = b
+}
+
+// unlink undoes link, but leaves the fields of b as they are.
+func (t *Tree[V]) unlink(b *branch[V]) {
+	delete(t.edges, edgeTo(b.parent, b.label))
+	siblings := b.parent.children
+	last := len(siblings) - 1
+	siblings[b.index] = siblings[last]
+	siblings[b.index].index = b.index
+	siblings[last] = nil
+	b.parent.children = shrink(siblings[:last])
+}
+
+// shrink frees the spare capacity of a slice that is mostly unused.
+func shrink[T any](s []T) []T {
+	if len(s) < cap(s)/4 {
+		return append([]T(nil), s...)
+	}
+	return s
+}
+
+// Match appends to found the value of every filter that matches a valid topic.
+func (t *Tree[V]) Match(found []V, topic string) []V {
+	return t.matchBelow(found, &t.root, topic)
+}
+
+// matchBelow searches the children of b for the remaining levels of a topic, of which there is at
+// least one.
+func (t *Tree[V]) matchBelow(found []V, b *branch[V], levels string) []V {
+	if len(b.children) == 0 {
+		return found
+	}
+	for _, e := range [...]edge[V]{{b, anyRest}, edgeTo(b, levels), {b, anyLevel}} {
+		if child := t.edges[e]; child != nil {
+			found = t.match(found, child, levels)
 		}
 	}
 	return found
 }
 
-func (t *Tree[V]) appendAnyRest(found []V, b *branch[V]) []V {
-	if rest := t.edges[edge[V]{b, anyRest}]; rest != nil {
-		return append(found, rest.values...)
+// match is like matchBelow, but begins with the label of b.
+func (t *Tree[V]) match(found []V, b *branch[V], levels string) []V {
+	hasMore := true
+	for wanted := range strings.SplitSeq(b.label, separator) {
+		if wanted == anyRest {
+			return append(found, b.values...)
+		}
+		if !hasMore {
+			return found
+		}
+		var level string
+		level, levels, hasMore = strings.Cut(levels, separator)
+		if wanted != level && wanted != anyLevel {
+			return found
+		}
+	}
+	if hasMore {
+		return t.matchBelow(found, b, levels)
+	}
+	found = append(found, b.values...)
+	if rest := t.edges[edge[V]{b, anyRest}]; rest != nil { // a/# matches a
+		found = append(found, rest.values...)
 	}
 	return found
 }

@@ -44,7 +44,7 @@ func TestMatchExamples(t *testing.T) {
 }
 
 func randomLevels(rng *rand.Rand, choices ...string) []string {
-	levels := make([]string, 1+rng.IntN(4))
+	levels := make([]string, 1+rng.IntN(5))
 	for i := range levels {
 		levels[i] = choices[rng.IntN(len(choices))]
 	}
@@ -61,11 +61,14 @@ func TestTreeAgreesWithReference(t *testing.T) {
 			tree.Remove(strings.Join(filters[v], "/"), v)
 			filters[v] = nil
 		} else {
-			filters[v] = randomLevels(rng, "a", "b", "", "+")
+			filters[v] = randomLevels(rng, "a", "a", "ab", "", "+")
 			if rng.IntN(3) == 0 {
 				filters[v][len(filters[v])-1] = "#"
 			}
 			tree.Add(strings.Join(filters[v], "/"), v)
+		}
+		if len(tree.edges) > 2*len(filters) {
+			t.Fatalf("%d branches for %q", len(tree.edges), filters)
 		}
 		topic := randomLevels(rng, "a", "b", "ab", "")
 		var want []int

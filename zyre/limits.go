@@ -19,7 +19,7 @@ type Limits struct {
 	HeaderBytes int // size of all headers of one peer: 64 KiB
 
 	// Message and Frames are announced to peers that run this library, which then
-	// refuse to send larger messages.
+	// refuse to send larger messages. Publish skips this node instead, and logs a warning.
 	Message int // content of one message, all frames together: 64 MiB
 	Frames  int // content frames of one message: 1024
 

@@ -21,13 +21,15 @@ import (
 // Use [Node.WaitSubscribers] if a program publishes right after it starts. Messages from one node
 // arrive in the order in which they were published, across all topics.
 //
-// A nil error means that the message is queued for all subscribers; after an error, it was sent to
+// A nil error means that the message is queued for all subscribers whose Limits.Message allows its
+// size. The others miss it, and this node logs a warning. After an error, the message was sent to
 // none. Publish does not wait for room in a subscription, which drops messages instead: see
 // [Node.Subscribe]. While the outgoing queue to a subscribing node is full, Publish applies
 // backpressure as [Node.Shout] does. [Node.Close] flushes the queues.
 //
-// The error matches ErrInvalidTopic, ErrTooLarge, ErrClosed, roster.ErrDenied or ctx.Err(). It also
-// matches ErrSlowPeer if ctx was done while a queue was full.
+// The error matches ErrInvalidTopic, ErrTooLarge if the message exceeds this node's Limits.Message,
+// ErrClosed, roster.ErrDenied or ctx.Err(). It also matches ErrSlowPeer if ctx was done while a queue
+// was full.
 func (n *Node) Publish(ctx context.Context, topic string, payload []byte) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -51,7 +53,8 @@ func (n *Node) PublishJSON(ctx context.Context, topic string, v any) error {
 
 // WaitSubscribers waits until at least count nodes have a subscription that matches topic. The
 // count includes this node. A message that is published afterwards reaches those subscriptions,
-// unless they are closed or their nodes exit first.
+// unless they are closed or their nodes exit first. A node with more filters than this one stores for
+// it is sent every message, and counts for every topic.
 //
 // The error matches ErrInvalidTopic, ErrClosed or ctx.Err().
 func (n *Node) WaitSubscribers(ctx context.Context, topic string, count int) error {
@@ -91,7 +94,7 @@ func (t *topicDriver) countSubscribers(name string) (nodes int, progress <-chan 
 func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) error {
 	m := topic.Message{Topic: name, Payload: payload}
 	if limit := t.n.limits.Message; m.Size() > limit {
-		return m.ErrTooLarge(limit, "this node")
+		return fmt.Errorf("%w: %d bytes including the topic and header, but Limits.Message is %d at this node", ErrTooLarge, m.Size(), limit)
 	}
 	m.Encode()
 	for {

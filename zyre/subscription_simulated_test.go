@@ -86,7 +86,7 @@ func TestTopicErrors(t *testing.T) {
 		small := addTopicHost(lan, "small", zyre.Config{Limits: zyre.Limits{Message: 1000}})
 		s := small.subscribe(t, "a")
 		pub.WaitSubscribers(ctx, "a", 1)
-		want(pub.Publish(ctx, "a", make([]byte, 985)), zyre.ErrTooLarge, "1000 at small")
+		pub.publish(t, "a", strings.Repeat("x", 985)) // only small's limit is exceeded
 		want(pub.Publish(ctx, "b", make([]byte, 1985)), zyre.ErrTooLarge, "2000 at this node")
 		pub.publish(t, "b", strings.Repeat("x", 1984))
 		pub.publish(t, "a", strings.Repeat("x", 984), "")

@@ -17,6 +17,9 @@ import (
 // read into. Smaller runs are copied, so that a queued message cannot pin many times its size.
 const minSharedRun = 16 << 10
 
+// hostPrefixBits is the length of the IPv6 prefix in which one host can use any address.
+const hostPrefixBits = 64
+
 // lazyTopics creates the topic driver on first use.
 type lazyTopics struct {
 	mu     sync.Mutex // held while the driver is created
@@ -99,7 +102,7 @@ func (t *topicDriver) observe(ev *Event) {
 	defer t.mu.Unlock()
 	switch {
 	case ev.Kind == Join && ev.Group == naming.TopicGroup:
-		t.engine.Joined(ev.Peer, ev.Name, t.n.mu.engine.MaxMessage(ev.Peer))
+		t.engine.Joined(ev.Peer, topic.Member{Name: ev.Name, Owner: t.ownerOf(ev.Peer), MaxMessage: t.n.mu.engine.MaxMessage(ev.Peer)})
 		t.kickFlusher()
 	case ev.Kind == Exit:
 		t.engine.Exited(ev.Peer)
@@ -110,6 +113,23 @@ func (t *topicDriver) observe(ev *Event) {
 			s.end(ErrClosed)
 		}
 	}
+}
+
+// ownerOf returns what identifies the nodes that share their budgets with a peer: its key or, in an
+// open mesh, its address. The caller holds Node.mu.
+func (t *topicDriver) ownerOf(peer ID) string {
+	if t.guard != nil {
+		return t.guard.Key(peer).String()
+	}
+	route, _ := t.n.mu.engine.Route(peer)
+	if route.Path == node.Relayed {
+		return route.Relay.String() // the address is derived from the peer's ID, which it can choose
+	}
+	addr := route.Remote.Addr().Unmap()
+	if network, err := addr.Prefix(hostPrefixBits); addr.Is6() && err == nil {
+		return network.Addr().WithZone(addr.Zone()).String()
+	}
+	return addr.String()
 }
 
 // receive handles a message of the topic protocol. The caller holds Node.mu.

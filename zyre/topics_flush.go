@@ -17,8 +17,6 @@ import (
 // topicDrainGrace is how long Close waits for published messages after its context is canceled.
 const topicDrainGrace = flushTimeout / 2
 
-const noteTopicUnsent = "could not send a topic message"
-
 // kickFlusher makes sure that the engine's outgoing messages will be sent. Leaving that to another
 // goroutine lets the messages of a burst share a whisper. The caller must hold mu.
 func (t *topicDriver) kickFlusher() {
@@ -94,7 +92,7 @@ type flushResult struct {
 	room        <-chan struct{} // closed when a peer that had no room may have some; nil if all had
 }
 
-// flush offers the node the next message of each peer, without waiting.
+// flush offers the node the next messages of each peer, without waiting.
 //
 // It holds Node.mu throughout. That keeps concurrent calls in order, and keeps a message of one
 // session from being sent in the next.
@@ -112,10 +110,7 @@ func (t *topicDriver) flush() (result flushResult) {
 	t.mu.Unlock()
 
 	// The node may report an exit while it sends, so mu must not be held.
-	t.results = t.results[:0]
-	for i := range t.whispers {
-		t.results = append(t.results, t.whisper(&t.whispers[i]))
-	}
+	t.whisperAll()
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -127,9 +122,10 @@ func (t *topicDriver) flush() (result flushResult) {
 			continue
 		}
 		if errors.Is(err, ErrTooLarge) { // after the other errors, the peer or this node is gone
-			t.warn(node.Note{Peer: w.To, Text: noteTopicUnsent, Info: err.Error()})
+			t.engine.Refused(now, w, err.Error())
+		} else {
+			t.engine.Sent(now, w)
 		}
-		t.engine.Sent(now, w)
 		result.sentAny = true
 		result.sentFilters = result.sentFilters || w.Kind == topic.Filters
 	}
@@ -139,6 +135,20 @@ func (t *topicDriver) flush() (result flushResult) {
 		t.signalProgress()
 	}
 	return result
+}
+
+// whisperAll offers the node t.whispers, and stores its answers in t.results. The caller must hold Node.mu.
+func (t *topicDriver) whisperAll() {
+	t.results = t.results[:0]
+	var err error
+	for i := range t.whispers {
+		// A smaller message must not overtake one for which the peer had no room.
+		isBehindBlocked := i > 0 && t.whispers[i].To == t.whispers[i-1].To && errors.Is(err, ErrSlowPeer)
+		if !isBehindBlocked {
+			err = t.whisper(&t.whispers[i])
+		}
+		t.results = append(t.results, err)
+	}
 }
 
 // whisper queues one message for a peer. The caller must hold Node.mu.

@@ -8,4 +8,7 @@
 //
 // Until a member has answered, all messages are held for it and filtered afterwards. Otherwise, the
 // first messages of a new publisher would be lost.
+//
+// What a member announces affects only that member. It misses the messages that exceed its size limit,
+// and it is sent every message if its filters exceed their budget.
 package topic

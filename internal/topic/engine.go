@@ -13,17 +13,22 @@ import (
 //
 // After any input, the driver sends what Outgoing returns, and logs what TakeNotes returns.
 type Engine[S comparable] struct {
-	local         Tree[S]
-	filters       []string // of all subscriptions, sorted, with repetitions
+	local    Tree[S]
+	filters  []string      // of all subscriptions, sorted, with repetitions
+	incoming routeCache[S] // for messages of peers; these routes contain only subscriptions
+
 	remote        Tree[*peer]
-	routes        routeCache[S]
-	peers         []*peer // members of the group, and peers that watch this node; sorted by ID
-	awaited       []*peer // members that have been asked for their filters, and have not answered
-	unsent        []*peer // peers that may have something to send
-	isPublisher   bool    // this node watches the members of the group
-	spare         buffers
-	notes         []Note
+	accounts      map[string]*account // by owner
+	filterBytes   int                 // the sum over accounts
+	routes        routeCache[S]       // for messages of this node
 	searchCounter uint64
+
+	peers       []*peer // members of the group, and peers that watch this node; sorted by ID
+	awaited     []*peer // members that have been asked for their filters, and have not answered
+	unsent      []*peer // peers that may have something to send
+	isPublisher bool    // this node watches the members of the group
+	spare       buffers
+	notes       []Note
 }
 
 // peer is the engine's state for another node.
@@ -33,20 +38,28 @@ type peer struct {
 	isUnsent bool // is in Engine.unsent
 
 	// The peer as a subscriber.
-	isMember   bool
+	account    *account  // nil unless it is a member
 	maxMessage int       // the largest whisper that it accepts
 	needsWatch bool      // Watch has yet to be sent
 	isAwaited  bool      // is in Engine.awaited; its outbox is unfiltered, and is not sent
 	dueAt      mono.Time // when an awaited peer becomes overdue
 	isOverdue  bool      // nothing waits for it any longer
-	filters    []string  // sorted
+	holdLimit  int       // the size at which its outbox is full while it is awaited
 	outbox     outbox
 	lastSearch uint64 // the search that found it last
+
+	filters        filterSet
+	getsEverything bool // its filters were over a limit, and have been replaced with "#"
+
+	skipped      int    // messages that exceeded maxMessage, and have not been noted yet
+	skippedTopic string // of the last one
 
 	// The peer as a publisher.
 	isWatcher bool
 	changes   []change // of this node's filters, which it has not been sent yet
 }
+
+func (p *peer) isMember() bool { return p.account != nil }
 
 // A Note is a warning for the log.
 type Note struct {
@@ -57,10 +70,12 @@ type Note struct {
 
 // The texts of notes.
 const (
-	noteMalformed = "ignored a malformed topic message"
-	noteTooMany   = "ignored topic filters of a peer that exceeds the subscription limit"
-	noteOverdue   = "a member of the topic group has not sent its filters, and may miss messages"
-	noteTooLarge  = "dropped a topic message that exceeds the subscriber's Limits.Message"
+	noteMalformed   = "ignored a malformed topic message"
+	noteOverBudget  = "a subscriber has too many topic filters, and will be sent every message"
+	noteUnreachable = "a subscriber's limits are too low for any topic message"
+	noteUnsent      = "could not send a topic message"
+	noteOverdue     = "a member of the topic group has not sent its filters, and may miss messages"
+	noteTooLarge    = "a subscriber misses topic messages that exceed its Limits.Message"
 )
 
 func (e *Engine[S]) note(id zre.ID, text, info string) {
@@ -86,7 +101,10 @@ func (e *Engine[S]) Receive(from zre.ID, frames [][]byte, deliver func(*Route[S]
 	case Watch:
 		e.watched(from)
 	case Filters:
-		e.filtersChanged(from, body)
+		// Filters count only if this node has asked for them.
+		if i, found := e.findPeer(from); found && e.peers[i].isMember() && e.isPublisher {
+			e.filtersChanged(e.peers[i], body)
+		}
 	case Pub:
 		if err := e.published(body, deliver); err != nil {
 			e.note(from, noteMalformed, err.Error())
@@ -104,10 +122,11 @@ func (e *Engine[S]) Exited(id zre.ID) {
 	e.peers = slices.Delete(e.peers, i, i+1)
 	e.awaited = without(e.awaited, p)
 	e.unsent = without(e.unsent, p)
-	for _, filter := range p.filters {
-		e.remote.Remove(filter, p)
+	if p.isMember() {
+		e.noteSkipped(p)
+		e.dropFilters(p)
+		e.closeAccount(p.account)
 	}
-	e.routes.clear()
 }
 
 func (e *Engine[S]) findPeer(id zre.ID) (index int, found bool) {

@@ -12,6 +12,8 @@ import (
 
 var ann, bob = golden.ID("ann"), golden.ID("bob")
 
+func member(name string) Member { return Member{Name: name, Owner: name, MaxMessage: 1 << 20} }
+
 func receive(e *Engine[int], kind, body string) {
 	e.Receive(bob, [][]byte{[]byte(kind), []byte(body)}, func(*Route[int], Run) {})
 }
@@ -32,7 +34,7 @@ func TestSubscriptionLimit(t *testing.T) {
 	if err := subscriber.Subscribe("more", -1); !errors.Is(err, node.ErrTooLarge) {
 		t.Fatalf("over the limit: %v", err)
 	}
-	publisher.Joined(bob, "bob", 1<<20)
+	publisher.Joined(bob, member("bob"))
 	nodesOf(&publisher, "t")
 	subscriber.Receive(ann, [][]byte{[]byte(Watch)}, nil)
 	// Replacing a filter while the list is in flight must not exceed the limit at the publisher.
@@ -48,20 +50,23 @@ func TestSubscriptionLimit(t *testing.T) {
 		receive(&publisher, w.Kind, string(w.Body))
 		subscriber.Sent(0, &w)
 	}
-	receive(&publisher, Filters, "+more\n+still/more\n")
 	for topic, want := range map[string]int{"t/00000": 0, "t/00001": 1, "t/16383": 1, "instead": 1, "more": 0} {
 		if got := nodesOf(&publisher, topic); got != want {
 			t.Errorf("%s has %d subscribers, want %d", topic, got, want)
 		}
 	}
-	if notes := publisher.TakeNotes(); len(notes) != 1 || notes[0].Text != noteTooMany {
+	receive(&publisher, Filters, "+more\n+still/more\n")
+	if notes := publisher.TakeNotes(); len(notes) != 1 || notes[0].Text != noteOverBudget {
 		t.Errorf("notes: %v", notes)
+	}
+	if nodesOf(&publisher, "still/more") != 1 {
+		t.Error("a peer misses the messages of a filter beyond the limit")
 	}
 }
 
 func TestFiltersMessageLimit(t *testing.T) {
 	var e Engine[int]
-	e.Joined(bob, "bob", 1<<20)
+	e.Joined(bob, member("bob"))
 	nodesOf(&e, "a")
 	body := "+a" + strings.Repeat("\n", maxFiltersBody-2)
 	receive(&e, Filters, body+"\n")
@@ -106,7 +111,7 @@ func TestAMessageOfAnOldSessionIsNotRepeated(t *testing.T) {
 	receive(&e, Watch, "")
 	w := e.Outgoing(nil)[0]
 	e.Exited(bob)
-	e.Joined(bob, "bob", 1<<20)
+	e.Joined(bob, member("bob"))
 	e.Blocked(&w)
 	if again := e.Outgoing(nil); len(again) > 0 {
 		t.Errorf("sends %q", again[0].Body)
@@ -120,7 +125,7 @@ func TestASharedRecordIsNotRecycled(t *testing.T) {
 	m := Message{Topic: "a", Payload: make([]byte, batchSize)}
 	m.Encode()
 	o.add(&m, batchSize, &spare)
-	o.first()
+	o.next()
 	o.pop(&spare)
 	if _, isShared := m.Copy(); !isShared || len(spare) > 0 || !o.isEmpty() {
 		t.Errorf("shared: %v, %d spare buffers, %d bytes left", isShared, len(spare), o.bytes)
@@ -130,7 +135,7 @@ func TestASharedRecordIsNotRecycled(t *testing.T) {
 // Otherwise, every peer that answers would get its own copy of each large message that was held for it.
 func TestAHeldRecordStaysShared(t *testing.T) {
 	var e Engine[int]
-	e.Joined(bob, "bob", 1<<20)
+	e.Joined(bob, member("bob"))
 	m := Message{Topic: "a", Payload: make([]byte, batchSize)}
 	m.Encode()
 	route, _ := e.Route(m.Topic)
@@ -149,7 +154,7 @@ func FuzzReceive(f *testing.F) {
 	f.Fuzz(func(t *testing.T, filters, records []byte) {
 		var e Engine[int]
 		e.Subscribe("#", 1)
-		e.Joined(bob, "bob", 100)
+		e.Joined(bob, Member{MaxMessage: len(filters)})
 		route, _ := e.Route("a/b")
 		e.Publish(route, &Message{Topic: "a/b", Payload: records})
 		e.Receive(bob, [][]byte{[]byte(Filters), filters}, nil)
@@ -162,7 +167,7 @@ func FuzzReceive(f *testing.F) {
 			}
 		})
 		e.Exited(bob)
-		if e.remote.edges != nil {
+		if e.remote.edges != nil || e.filterBytes != 0 || len(e.accounts) > 0 {
 			t.Error("filters outlive their peer")
 		}
 	})

@@ -12,11 +12,14 @@ const (
 	holdSize = 1 << 20
 	// maxSpare limits the buffers that are kept for later batches.
 	maxSpare = 64
+	// maxIdleBatches is the largest capacity that an empty outbox keeps.
+	maxIdleBatches = 64
 )
 
 // outbox contains the messages for one peer that the node has not accepted yet.
 type outbox struct {
 	batches   []batch // complete, oldest first
+	popped    int     // how many of the first batches have been removed
 	open      []byte  // the batch that is being filled
 	openTopic string  // of the last record in open
 	bytes     int     // of batches and open
@@ -61,20 +64,38 @@ func (o *outbox) seal() {
 	}
 }
 
-// first returns the oldest batch, which does not change until pop. o must not be empty.
-func (o *outbox) first() []byte {
+// next returns the oldest batches, which do not change until pop: as many as fit in batchSize, and at
+// least one. o must not be empty.
+//
+// If a peer with a low limit got one whisper in each turn, it would make the turns short, and so the
+// batches of all other peers small.
+func (o *outbox) next() []batch {
 	if len(o.batches) == 0 {
 		o.seal()
 	}
-	return o.batches[0].body
+	batches := o.batches[o.popped:]
+	size := 0
+	for i, b := range batches {
+		size += len(b.body)
+		if i > 0 && size > batchSize {
+			return batches[:i]
+		}
+	}
+	return batches
 }
 
-// pop removes the batch that first has returned.
+// pop removes the oldest batch.
 func (o *outbox) pop(spare *buffers) {
-	b := o.batches[0]
-	last := copy(o.batches, o.batches[1:])
-	o.batches[last] = batch{}
-	o.batches = o.batches[:last]
+	b := o.batches[o.popped]
+	o.batches[o.popped] = batch{}
+	o.popped++
+	if 2*o.popped >= len(o.batches) {
+		o.batches = slices.Delete(o.batches, 0, o.popped)
+		o.popped = 0
+		if cap(o.batches) > maxIdleBatches {
+			o.batches = shrink(o.batches)
+		}
+	}
 	o.bytes -= len(b.body)
 	if !b.isShared {
 		spare.put(b.body)
@@ -84,7 +105,7 @@ func (o *outbox) pop(spare *buffers) {
 // each calls f with every message, oldest first.
 func (o *outbox) each(f func(m *Message)) {
 	o.seal()
-	for _, b := range o.batches {
+	for _, b := range o.batches[o.popped:] {
 		for rest := b.body; len(rest) > 0; {
 			var topic []byte
 			var run Run
@@ -101,14 +122,15 @@ func (o *outbox) each(f func(m *Message)) {
 	}
 }
 
-// buffers recycles the memory of batches, so that a stream of messages does not allocate.
+// buffers recycles the memory of batches, so that a stream of messages does not allocate. A nil
+// *buffers recycles nothing.
 type buffers [][]byte
 
 func (s *buffers) get() []byte {
-	last := len(*s) - 1
-	if last < 0 {
+	if s == nil || len(*s) == 0 {
 		return nil
 	}
+	last := len(*s) - 1
 	b := (*s)[last]
 	(*s)[last] = nil
 	*s = (*s)[:last]
@@ -116,7 +138,7 @@ func (s *buffers) get() []byte {
 }
 
 func (s *buffers) put(b []byte) {
-	if len(*s) < maxSpare {
+	if s != nil && len(*s) < maxSpare {
 		*s = append(*s, b)
 	}
 }

@@ -7,13 +7,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-const (
-	// filtersSize is the size up to which lines share a Filters message. It is small because the
-	// watcher may have a low Limits.Message.
-	filtersSize = 1 << 10
-	// maxFiltersBody limits the work that one Filters message of a peer can cause.
-	maxFiltersBody = 64 << 10
-)
+// filtersSize is the size up to which lines share a Filters message. It is small because the
+// watcher may have a low Limits.Message.
+const filtersSize = 1 << 10
 
 // A Whisper is the next message for one peer.
 type Whisper struct {
@@ -35,25 +31,24 @@ func (e *Engine[S]) markUnsent(p *peer) {
 // HasOutgoing reports whether Outgoing may return anything.
 func (e *Engine[S]) HasOutgoing() bool { return len(e.unsent) > 0 }
 
-// Outgoing appends to whispers the next message of each peer that has one. The driver must pass each
-// of them to Sent or Blocked before it calls Outgoing again.
+// Outgoing appends to whispers the next messages of each peer that has any. The driver must pass each
+// of them to Sent, Refused or Blocked, in order, before it calls Outgoing again. The messages of a peer
+// are adjacent, and once one of them is blocked, so are the rest.
 func (e *Engine[S]) Outgoing(whispers []Whisper) []Whisper {
 	for _, p := range e.unsent {
 		p.isUnsent = false
-		w := Whisper{To: p.id, peer: p}
+		e.noteSkipped(p)
 		switch {
 		case len(p.changes) > 0:
-			w.Kind = Filters
-			w.Body, w.changes = p.takeChanges()
+			body, changes := p.takeChanges()
+			whispers = append(whispers, Whisper{To: p.id, Kind: Filters, Body: body, peer: p, changes: changes})
 		case p.needsWatch:
-			w.Kind = Watch
+			whispers = append(whispers, Whisper{To: p.id, Kind: Watch, peer: p})
 		case p.hasBatch():
-			w.Kind = Pub
-			w.Body = p.outbox.first()
-		default:
-			continue // its changes have canceled each other
+			for _, b := range p.outbox.next() {
+				whispers = append(whispers, Whisper{To: p.id, Kind: Pub, Body: b.body, peer: p})
+			}
 		}
-		whispers = append(whispers, w)
 	}
 	clear(e.unsent)
 	e.unsent = e.unsent[:0]
@@ -82,7 +77,7 @@ func (p *peer) takeChanges() (body []byte, taken []change) {
 	return body, taken
 }
 
-// Sent records that the node has accepted w, or that it never will.
+// Sent records that the node has accepted w, or that the peer is gone.
 func (e *Engine[S]) Sent(now mono.Time, w *Whisper) {
 	p := w.peer
 	switch w.Kind {
@@ -90,10 +85,24 @@ func (e *Engine[S]) Sent(now mono.Time, w *Whisper) {
 		p.needsWatch = false
 		p.dueAt = now.Add(answerTimeout)
 	case Pub:
-		p.outbox.pop(&e.spare)
+		p.outbox.pop(e.spareFor(p))
 	}
 	if len(p.changes) > 0 || p.needsWatch || p.hasBatch() {
 		e.keepUnsent(p)
+	}
+}
+
+// Refused records that w exceeds a limit of the peer, which reason describes. A member that cannot even be
+// asked for its filters is not awaited.
+func (e *Engine[S]) Refused(now mono.Time, w *Whisper, reason string) {
+	e.Sent(now, w)
+	if w.Kind != Watch {
+		e.note(w.To, noteUnsent, reason)
+		return
+	}
+	e.note(w.To, noteUnreachable, reason)
+	if w.peer.isAwaited {
+		e.answered(w.peer)
 	}
 }
 
@@ -108,6 +117,9 @@ func (e *Engine[S]) Blocked(w *Whisper) {
 
 // keepUnsent is markUnsent for a peer that may have exited since Outgoing.
 func (e *Engine[S]) keepUnsent(p *peer) {
+	if p.isUnsent {
+		return
+	}
 	if i, found := e.findPeer(p.id); found && e.peers[i] == p {
 		e.markUnsent(p)
 	}

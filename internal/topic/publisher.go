@@ -3,7 +3,6 @@ package topic
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -15,16 +14,25 @@ import (
 // answer still counts, so a slow link loses nothing unless the outbox fills up in the meantime.
 const answerTimeout = 5 * time.Second
 
-// Joined records that a peer is a member of the subscribers' group. maxMessage is the size of the
-// largest whisper that it accepts. A peer remains a member until it exits.
-func (e *Engine[S]) Joined(id zre.ID, name string, maxMessage int) {
+// maxOverdueHolds is the number of overdue members of one owner whose held messages are kept.
+const maxOverdueHolds = 8
+
+// A Member describes a peer that has joined the subscribers' group.
+type Member struct {
+	Name       string
+	Owner      string // its key or address; members with the same owner share their budgets
+	MaxMessage int    // the size of the largest whisper that it accepts; may be absurdly low
+}
+
+// Joined records that a peer is a member of the subscribers' group. It remains one until it exits.
+func (e *Engine[S]) Joined(id zre.ID, m Member) {
 	p := e.peer(id)
-	if p.isMember {
+	if p.isMember() {
 		return
 	}
-	p.isMember = true
-	p.name = name
-	p.maxMessage = maxMessage
+	p.account = e.openAccount(m.Owner)
+	p.name = m.Name
+	p.maxMessage = m.MaxMessage
 	if e.isPublisher {
 		e.watch(p)
 	}
@@ -35,7 +43,7 @@ func (e *Engine[S]) Joined(id zre.ID, name string, maxMessage int) {
 func (e *Engine[S]) becomePublisher() {
 	e.isPublisher = true
 	for _, p := range e.peers {
-		if p.isMember {
+		if p.isMember() {
 			e.watch(p)
 		}
 	}
@@ -44,103 +52,71 @@ func (e *Engine[S]) becomePublisher() {
 func (e *Engine[S]) watch(p *peer) {
 	p.needsWatch = true
 	p.isAwaited = true
+	p.holdLimit = holdSize
 	e.awaited = append(e.awaited, p)
 	e.markUnsent(p)
 	e.routes.clear()
 }
 
-// Publish queues m for every peer on its route or, if it returns an error, for none. The error
-// matches node.ErrTooLarge, or is node.ErrSlowPeer while an outbox is full.
+// Publish queues m for every peer on its route or, if it returns node.ErrSlowPeer because an outbox
+// is full, for none. It skips a peer whose limit m exceeds, so that no peer can make it fail.
 func (e *Engine[S]) Publish(route *Route[S], m *Message) error {
-	isFull := false
 	for _, p := range route.peers {
-		if m.Size() > p.maxMessage && !p.isAwaited {
-			return m.ErrTooLarge(p.maxMessage, p.name)
-		}
-		if p.isFull() && !p.isOverdue {
-			isFull = true
+		if p.isFull() && !p.isOverdue && !p.refuses(m) {
+			return node.ErrSlowPeer
 		}
 	}
-	if isFull {
-		return node.ErrSlowPeer
-	}
 	for _, p := range route.peers {
-		if p.isFull() {
-			continue // it is overdue, which Tick has reported
-		}
-		p.outbox.add(m, p.maxBody(), &e.spare)
-		if !p.isAwaited {
-			e.markUnsent(p)
+		switch {
+		case !p.isAwaited:
+			e.queue(p, m)
+		case !p.isFull(): // otherwise it is overdue, which Tick has reported
+			p.outbox.add(m, batchSize, &e.spare)
 		}
 	}
 	return nil
 }
 
-// ErrTooLarge returns the error for a message that exceeds the limit of the named node.
-func (m *Message) ErrTooLarge(limit int, name string) error {
-	return fmt.Errorf("%w: %d bytes including the topic and header, but Limits.Message is %d at %s",
-		node.ErrTooLarge, m.Size(), limit, name)
+// queue appends m to the outbox of a peer that is not awaited, or counts it as skipped.
+func (e *Engine[S]) queue(p *peer, m *Message) {
+	if p.refuses(m) {
+		p.skipped++
+		p.skippedTopic = m.Topic
+	} else {
+		p.outbox.add(m, p.maxBody(), e.spareFor(p))
+	}
+	e.markUnsent(p)
+}
+
+// refuses reports whether m is too large for p. For an awaited peer, that is decided once it is known
+// whether it subscribes to m.
+func (p *peer) refuses(m *Message) bool { return m.Size() > p.maxMessage && !p.isAwaited }
+
+// noteSkipped reports the messages that p has missed since the last call.
+func (e *Engine[S]) noteSkipped(p *peer) {
+	if p.skipped > 0 {
+		const format = "%q accepts %d bytes, including the topic and header; skipped %d, the last on %q"
+		e.note(p.id, noteTooLarge, fmt.Sprintf(format, p.name, p.maxMessage, p.skipped, p.skippedTopic))
+		p.skipped = 0
+	}
 }
 
 func (p *peer) isFull() bool {
 	if p.isAwaited {
-		return p.outbox.bytes >= holdSize
+		return p.outbox.bytes >= p.holdLimit
 	}
 	return p.outbox.bytes >= outboxSize
 }
 
 func (p *peer) maxBody() int { return min(batchSize, p.maxMessage-len(Pub)) }
 
-// filtersChanged applies the lines of a Filters message.
-func (e *Engine[S]) filtersChanged(from zre.ID, body []byte) {
-	i, found := e.findPeer(from)
-	if !found || !e.peers[i].isMember || !e.isPublisher {
-		return // this node has not asked for these filters
+// spareFor returns the buffers for the batches of p. A peer with a low limit gets none: its many small
+// batches would each occupy a large buffer, and leave only small ones for the other peers.
+func (e *Engine[S]) spareFor(p *peer) *buffers {
+	if p.maxBody() < batchSize {
+		return nil
 	}
-	if len(body) > maxFiltersBody {
-		e.note(from, noteMalformed, fmt.Sprintf("FILTERS has %d bytes, and the limit is %d", len(body), maxFiltersBody))
-		return
-	}
-	p := e.peers[i]
-	var problem Note // only the last one, so that one message cannot flood the log
-	for line := range strings.Lines(string(body)) {
-		line = strings.TrimSuffix(line, "\n")
-		if n := e.applyLine(p, line); n.Text != "" {
-			problem = n
-		}
-	}
-	if problem.Text != "" {
-		e.note(from, problem.Text, problem.Info)
-	}
-}
-
-// applyLine applies one line of Filters, and returns a note if it is invalid. It ignores unknown
-// kinds of lines.
-func (e *Engine[S]) applyLine(p *peer, line string) Note {
-	if line == "" {
-		return Note{}
-	}
-	kind, filter := line[:1], line[1:]
-	i, isKnown := slices.BinarySearch(p.filters, filter)
-	switch {
-	case kind == lineEnd && p.isAwaited:
-		e.answered(p)
-	case kind == lineRemove && isKnown:
-		e.remote.Remove(filter, p)
-		p.filters = slices.Delete(p.filters, i, i+1)
-		e.routes.clear()
-	case kind == lineAdd && !isKnown:
-		if err := CheckFilter(filter); err != nil {
-			return Note{Text: noteMalformed, Info: err.Error()}
-		}
-		if len(p.filters) >= MaxSubscriptions {
-			return Note{Text: noteTooMany, Info: fmt.Sprintf("%q has more than %d", p.name, MaxSubscriptions)}
-		}
-		p.filters = slices.Insert(p.filters, i, strings.Clone(filter))
-		e.remote.Add(filter, p)
-		e.routes.clear()
-	}
-	return Note{}
+	return &e.spare
 }
 
 // answered releases the held messages that match the filters of p, and discards the others.
@@ -153,13 +129,8 @@ func (e *Engine[S]) answered(p *peer) {
 	p.outbox = outbox{}
 	held.each(func(m *Message) {
 		route, _ := e.Route(m.Topic) // it was valid when it was published
-		switch {
-		case !slices.Contains(route.peers, p):
-		case m.Size() > p.maxMessage:
-			e.note(p.id, noteTooLarge, m.ErrTooLarge(p.maxMessage, p.name).Error())
-		default:
-			p.outbox.add(m, p.maxBody(), &e.spare)
-			e.markUnsent(p)
+		if slices.Contains(route.peers, p) {
+			e.queue(p, m)
 		}
 	})
 }
@@ -179,12 +150,28 @@ func (e *Engine[S]) Next() mono.Time {
 func (e *Engine[S]) Tick(now mono.Time) (gaveUp bool) {
 	for _, p := range e.awaited {
 		if !p.isOverdue && now >= p.dueAt {
+			e.limitOverdueHolds(p)
 			p.isOverdue = true
 			gaveUp = true
 			e.note(p.id, noteOverdue, fmt.Sprintf("%q has not answered for %v", p.name, answerTimeout))
 		}
 	}
 	return gaveUp
+}
+
+// limitOverdueHolds discards what is held for p, which is about to become overdue, if its owner has too
+// many such members. They might never answer.
+func (e *Engine[S]) limitOverdueHolds(p *peer) {
+	holds := 0
+	for _, other := range e.awaited {
+		if other.account == p.account && other.isOverdue && other.holdLimit > 0 {
+			holds++
+		}
+	}
+	if holds >= maxOverdueHolds {
+		p.holdLimit = 0
+		p.outbox = outbox{}
+	}
 }
 
 // Undelivered returns the names of the peers for which messages are still queued or held, except for

@@ -56,12 +56,20 @@ func (e *Engine[S]) Route(topic string) (route *Route[S], err error) {
 	return route, err
 }
 
-// search validates a topic, and adds its route to the cache.
-func (e *Engine[S]) search(topic string) (*Route[S], error) {
+// localRoute validates a topic, and returns a route to this node's own subscriptions.
+func (e *Engine[S]) localRoute(topic string) (*Route[S], error) {
 	if err := CheckTopic(topic); err != nil {
 		return nil, err
 	}
-	r := &Route[S]{Topic: strings.Clone(topic), Local: unique(e.local.Match(nil, topic))}
+	return &Route[S]{Topic: strings.Clone(topic), Local: unique(e.local.Match(nil, topic))}, nil
+}
+
+// search validates a topic, and adds its route to the cache.
+func (e *Engine[S]) search(topic string) (*Route[S], error) {
+	r, err := e.localRoute(topic)
+	if err != nil {
+		return nil, err
+	}
 	e.searchCounter++
 	addOnce := func(peers []*peer) {
 		for _, p := range peers {

@@ -25,12 +25,13 @@ type script struct {
 	engine  Engine[string]
 	now     mono.Time
 	blocked map[string]bool
+	limits  map[string]int
 	out     strings.Builder
 }
 
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
-		s := &script{blocked: map[string]bool{}}
+		s := &script{blocked: map[string]bool{}, limits: map[string]int{}}
 		return func(command string) string {
 			s.out.Reset()
 			s.run(golden.Read(t, command))
@@ -59,11 +60,12 @@ func (s *script) run(line *golden.Line) {
 		s.printf("%d", route.Nodes)
 	case "join":
 		id := line.Node()
-		maxMessage := 1 << 20
+		m := member(golden.Name(id))
 		if line.More() {
-			maxMessage = line.Number()
+			m.MaxMessage = line.Number()
 		}
-		e.Joined(id, golden.Name(id), maxMessage)
+		s.limits[m.Name] = m.MaxMessage
+		e.Joined(id, m)
 	case "exit":
 		e.Exited(line.Node())
 	case "from":
@@ -125,9 +127,13 @@ func (s *script) flush() {
 				s.engine.Blocked(&w)
 				continue
 			}
+			madeProgress = true
+			if limit, ok := s.limits[golden.Name(w.To)]; ok && len(w.Kind)+len(w.Body) > limit {
+				s.engine.Refused(s.now, &w, "too large")
+				continue
+			}
 			s.printf("to %s: %s%s", golden.Name(w.To), strings.TrimPrefix(w.Kind, Prefix), describeBody(&w))
 			s.engine.Sent(s.now, &w)
-			madeProgress = true
 		}
 	}
 	for _, n := range s.engine.TakeNotes() {

@@ -25,6 +25,7 @@ func (e *Engine[S]) Subscribe(filter string, s S) error {
 	e.filters = slices.Insert(e.filters, i, filter)
 	e.local.Add(filter, s)
 	e.routes.clear()
+	e.incoming.clear()
 	if !isKnown {
 		e.notifyWatchers(change{lineAdd, filter})
 	}
@@ -37,6 +38,7 @@ func (e *Engine[S]) Unsubscribe(filter string, s S) {
 	e.filters = slices.Delete(e.filters, i, i+1)
 	e.local.Remove(filter, s)
 	e.routes.clear()
+	e.incoming.clear()
 	if _, isStillUsed := slices.BinarySearch(e.filters, filter); !isStillUsed {
 		e.notifyWatchers(change{lineRemove, filter})
 	}
@@ -81,16 +83,21 @@ func (e *Engine[S]) watched(from zre.ID) {
 
 // published delivers the records of a Pub message, up to the first malformed run.
 func (e *Engine[S]) published(body []byte, deliver func(*Route[S], Run)) error {
-	for len(body) > 0 {
+	for runs := 0; len(body) > 0; runs++ {
+		if runs == maxRuns {
+			return errTooManyRuns
+		}
 		topic, run, rest, err := cutRun(body)
 		if err != nil {
 			return err
 		}
-		route := e.routes.byTopic[string(topic)] // does not allocate
+		route := e.incoming.byTopic[string(topic)] // does not allocate
 		if route == nil {
-			if route, err = e.search(string(topic)); err != nil {
+			// The filters of peers are not searched: a peer could choose both them and the topic.
+			if route, err = e.localRoute(string(topic)); err != nil {
 				return err
 			}
+			e.incoming.add(route)
 		}
 		if len(route.Local) > 0 {
 			deliver(route, run)

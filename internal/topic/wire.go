@@ -3,6 +3,7 @@ package topic
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 )
 
 // Prefix begins the first frame of every message of the protocol.
@@ -28,9 +29,14 @@ const (
 	recordOverhead    = topicLengthSize + payloadLengthSize
 )
 
+// maxRuns limits the records with a topic in one Pub message, and so the time for which it keeps the
+// node busy. A batch of this package has fewer than 5,000.
+const maxRuns = 1 << 16
+
 var (
-	errTruncated = errors.New("a record is truncated")
-	errNoTopic   = errors.New("the first record has no topic")
+	errTooManyRuns = fmt.Errorf("more than %d records have a topic", maxRuns)
+	errTruncated   = errors.New("a record is truncated")
+	errNoTopic     = errors.New("the first record has no topic")
 )
 
 // appendRecord encodes one message. An empty topic stands for that of the previous record.

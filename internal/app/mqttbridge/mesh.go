@@ -87,7 +87,7 @@ func importFailure(err error) string {
 	case errors.Is(err, zyre.ErrInvalidTopic):
 		return "a mesh topic is limited to 1024 bytes and 32 levels, and cannot contain control characters"
 	case errors.Is(err, zyre.ErrTooLarge):
-		return "the message is too large for a node of the mesh"
+		return "the message is larger than the bridge's message limit"
 	}
 	return "the bridge has stopped"
 }

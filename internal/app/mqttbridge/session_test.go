@@ -180,7 +180,7 @@ func TestErrorsAreExplained(t *testing.T) {
 	wantError(t, dialError(io.EOF), "uses TLS on this port")
 	wantError(t, dialError(x509.UnknownAuthorityError{}), "--tlsca")
 	equal(t, []string{pubackReason(0xFE), importFailure(zyre.ErrTooLarge), importFailure(zyre.ErrClosed)},
-		"reason code 0xFE", "the message is too large for a node of the mesh", "the bridge has stopped")
+		"reason code 0xFE", "the message is larger than the bridge's message limit", "the bridge has stopped")
 }
 
 func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/dropqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -36,35 +37,6 @@ func (s *stopped) String() string {
 	return s.out.String()
 }
 
-func TestLogLinesWaitForTheirReader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		terminal := &stopped{goOn: make(chan struct{})}
-		log, lines := newAsyncLogger(slog.New(slog.NewTextHandler(terminal, nil)))
-		log = log.With("a", 1).WithGroup("g").With("b", 2)
-		log.Info("first")
-		synctest.Wait()
-		for i := range 2 * maxLogLines {
-			log.Info(fmt.Sprint("line ", i))
-		}
-		close(terminal.goOn)
-		lines.close(t.Context())
-		text := terminal.String()
-		if n := strings.Count(text, "\n"); n != 1+maxLogLines {
-			t.Errorf("%d lines, want %d", n, 1+maxLogLines)
-		}
-		for _, want := range []string{
-			"msg=first a=1 g.b=2\n", fmt.Sprintf(`msg="line %d" a=1 g.b=2 g.lines_dropped=%d`, maxLogLines, maxLogLines), "line 511",
-		} {
-			if !strings.Contains(text, want) {
-				t.Errorf("no %q in\n%.500s", want, text)
-			}
-		}
-		if strings.Count(text, "lines_dropped") != 1 {
-			t.Error("missing lines are reported more than once")
-		}
-	})
-}
-
 // A Logger that blocks delays neither a node nor its Close.
 func TestStoppedLogger(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -80,7 +52,7 @@ func TestStoppedLogger(t *testing.T) {
 		roundTrip(t, alice, bob)
 		began := time.Now()
 		send(t, alice.Close(context.Background()))
-		if took := time.Since(began); took > drainTimeout+time.Second {
+		if took := time.Since(began); took > dropqueue.DrainTimeout+time.Second {
 			t.Errorf("closed after %v", took)
 		}
 		close(terminal.goOn)

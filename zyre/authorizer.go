@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -21,7 +22,7 @@ type authorizer struct {
 	list     access.Source         // a keyring or a roster; nil: not used
 	allowAny bool                  // Security.Allow is AllowAny
 	guard    *access.Guard         // has the current content of list
-	known    *knownPeers           // nil: not used
+	known    *knownpeers.Table     // nil: not used
 	callback func(Candidate) error // nil: not used
 	refuse   func(node.Note)       // logs; set before the first connection
 	conns    link.Conns            // the connections of all protocols that use config
@@ -76,7 +77,7 @@ func (g *authorizer) authorize(c link.Candidate) error {
 	}
 	if err != nil {
 		text := "peer refused: not authorized"
-		if errors.Is(err, errOtherKey) {
+		if errors.Is(err, knownpeers.ErrOtherKey) {
 			text = "peer refused: its ID is known with a different key" // its own text, so that other refusals don't suppress it
 		}
 		g.refuse(node.Note{
@@ -114,7 +115,7 @@ func (g *authorizer) streamProofs(peer curve.Key, server bool) (proofs []byte) {
 // lookUp sets the fields Listed and Known of who from its other fields.
 func (g *authorizer) lookUp(who *Candidate) {
 	who.Listed = g.allowAny || g.rememberListed(who.Key, who.Secret)
-	first, known := g.known.find(who.ID)
+	first, known := g.known.Find(who.ID)
 	who.Known = known && first == who.Key
 }
 
@@ -157,23 +158,23 @@ func (g *authorizer) decide(who Candidate) error {
 			return err
 		}
 	}
-	return g.known.check(who.ID, who.Key)
+	return g.known.Check(who.ID, who.Key)
 }
 
 // entered handles an Enter event. g may be nil.
 func (g *authorizer) entered(ev *Event) {
 	if g != nil {
-		g.known.entered(ev)
+		g.known.Entered(ev.Peer, ev.Name)
 	}
 }
 
 // otherKey returns the number of connections that were refused because Security.Known has
 // their ID with another key. g may be nil.
 func (g *authorizer) otherKey() uint64 {
-	if g == nil || g.known == nil {
+	if g == nil {
 		return 0
 	}
-	return g.known.refused.Load()
+	return g.known.Refused()
 }
 
 // admit accepts or rejects a connection that has finished its handshake: its ID may have been
@@ -183,7 +184,7 @@ func (g *authorizer) admit(conn *link.Conn) error {
 		return nil
 	}
 	id, _ := zre.ParseIdentity(conn.PeerIdentity()) // zero: libzmq's ROUTER sends none
-	return g.known.claim(id, conn.PeerKey())
+	return g.known.Claim(id, conn.PeerKey())
 }
 
 // release forgets an admitted connection that has ended. g may be nil.
@@ -192,7 +193,7 @@ func (g *authorizer) release(conn *link.Conn) {
 		return
 	}
 	id, _ := zre.ParseIdentity(conn.PeerIdentity())
-	g.known.release(id, conn.PeerKey())
+	g.known.Release(id, conn.PeerKey())
 }
 
 // takeDelisted returns the accepted keys that are no longer listed, and forgets them.

@@ -215,7 +215,7 @@ func (n *Node) shutdown() {
 		w.swim.Wait()
 	}
 	n.mu.StopWatchdog()
-	n.asyncLog.close(context.Background())
+	n.asyncLog.Close(context.Background())
 	close(n.life.done)
 }
 

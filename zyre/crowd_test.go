@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -37,7 +38,8 @@ func TestBurstArrivesBeforeThePeerIsDialed(t *testing.T) {
 		const count = 50_000
 		l := newLAN()
 		host := l.host()
-		host.turns = new(dialLimiter)
+		host.turns = diallimit.New(1)
+		blocker := host.turns.Submit(func(*diallimit.Request) {})
 		bob, err := start(t.Context(), Config{Name: "bob"}, host)
 		send(t, err)
 		defer bob.Close(t.Context())
@@ -48,10 +50,7 @@ func TestBurstArrivesBeforeThePeerIsDialed(t *testing.T) {
 		if len(bob.Peers()) > 0 {
 			t.Fatal("entered before it was reached")
 		}
-		host.turns.mu.Lock()
-		host.turns.free = 9
-		host.turns.startNext()
-		host.turns.mu.Unlock()
+		host.turns.Done(blocker)
 		hears(t, bob, count)
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -30,7 +31,7 @@ func (n *Node) noteHandshake(c *link.Candidate, peer ID, err error) {
 	hasSecret := n.auth.secret != nil
 	var kind mismatch.Kind
 	switch {
-	case errors.Is(err, errOtherKey):
+	case errors.Is(err, knownpeers.ErrOtherKey):
 		kind = mismatch.OtherKey
 	case hasProof && n.setup().Roster: // The key of a device that is joining may be listed already.
 		kind = mismatch.TheirPassphrase

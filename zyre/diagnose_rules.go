@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -105,7 +106,7 @@ func (r *Report) checkPeer(p *PeerReport) {
 		r.add(Problem, Finding{Code: findMechanism, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s uses a different security mechanism: %s.", p.title(), host, p.Error),
 			Advice: r.adviceOn(mismatch.Plain, "Secure and insecure nodes cannot connect to each other. Give both Config.Security (--allow, --secret-file), or none.")})
-	case failed && errors.Is(p.cause, errOtherKey):
+	case failed && errors.Is(p.cause, knownpeers.ErrOtherKey):
 		r.add(Problem, Finding{Code: findOtherKey, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s is refused: %s.", p.title(), host, p.Error),
 			Advice: "If the peer has a new key, remove its line from the known-peers file (Security.Known, --known). Otherwise, another node is impersonating this peer."})

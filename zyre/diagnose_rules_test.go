@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -110,7 +111,7 @@ func securityFindings() []findingCase {
 		}, []string{"not on this node's list", "keyring allow"}},
 		{findOtherKey, Problem, func(r *Report) {
 			p := discoveredPeer(stateUnreachable)
-			p.fail(fmt.Errorf("%w: %w, K", link.ErrUnauthorized, errOtherKey))
+			p.fail(fmt.Errorf("%w: %w, K", link.ErrUnauthorized, knownpeers.ErrOtherKey))
 			r.Peers = append(r.Peers, p)
 		}, []string{"is refused", "a different key, K", "--known"}},
 		{findUnauthorized, Problem, func(r *Report) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,12 +18,13 @@ func gossipNote(i int) gossip.Note { return gossip.Note{Text: fmt.Sprint("gossip
 // The discovery callback blocks. The hub drops the oldest results, counts them, and keeps serving
 // its leaves.
 func TestGossipHubWithBlockedCallback(t *testing.T) {
-	stuck, told := make(chan struct{}), 0
+	stuck := make(chan struct{})
+	var calls atomic.Int32
 	log := &stopped{goOn: make(chan struct{})}
 	close(log.goOn)
 	h, err := ServeGossip(t.Context(), Config{
 		Interface: "lo", GossipBind: []string{"tcp://127.0.0.1:*"}, Logger: slog.New(slog.NewTextHandler(log, nil)),
-	}, func(GossipFind) { told++; <-stuck })
+	}, func(GossipFind) { calls.Add(1); <-stuck })
 	send(t, err)
 	const leaves, each = 3, gossip.DefaultTuples / 2
 	for leaf := range leaves {
@@ -48,8 +50,8 @@ func TestGossipHubWithBlockedCallback(t *testing.T) {
 		t.Errorf("the end took %v", took)
 	}
 	close(stuck)
-	eventually(t, "no goroutine left", func() bool { h.finds.mu.Lock(); defer h.finds.mu.Unlock(); return h.finds.idle == nil })
-	if told != 1 {
-		t.Errorf("told %d times, of which it took one", told)
+	h.finds.Close(t.Context()) // waits for the goroutine that calls back
+	if n := calls.Load(); n != 1 {
+		t.Errorf("the callback ran %d times, want only the call that blocked", n)
 	}
 }

@@ -1,14 +1,10 @@
 package zyre
 
 import (
-	"fmt"
+	"errors"
 	"log/slog"
-	"os"
-	"path/filepath"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -22,53 +18,6 @@ const (
 	noteStaleAllow = "cannot read the key list: using its last valid version"
 	noteStaleKnown = "cannot read or write the known-peers file: using its last valid version, and keeping new peers in memory until the node stops"
 )
-
-// keyring is the list that Security.Allow refers to.
-type keyring struct {
-	path  string
-	stamp string // fileStamp of the list that Reload has returned
-}
-
-// Reload implements access.Source.
-func (r *keyring) Reload() (*access.Policy, error) {
-	stamp, err := fileStamp(r.path)
-	if err != nil || stamp == r.stamp {
-		return nil, err
-	}
-	list, err := curve.LoadKeys(r.path)
-	if err != nil {
-		return nil, err
-	}
-	// The stamp is older than the list: a change in between is read the next time.
-	r.stamp = stamp
-	return access.OfKeyring(list), nil
-}
-
-// fileStamp returns a string that changes with the names, sizes, times and modes of a file or of
-// the files in a directory.
-func fileStamp(path string) (string, error) {
-	info, err := os.Stat(path)
-	if err != nil {
-		return "", err
-	}
-	var b strings.Builder
-	add := func(i os.FileInfo) { fmt.Fprintln(&b, i.Name(), i.Size(), i.ModTime().UnixNano(), i.Mode()) }
-	add(info)
-	if !info.IsDir() {
-		return b.String(), nil
-	}
-	files, err := os.ReadDir(path)
-	if err != nil {
-		return "", err
-	}
-	for _, f := range files {
-		// Not f.Info: the stamp of a symbolic link must change with its target.
-		if info, err := os.Stat(filepath.Join(path, f.Name())); err == nil {
-			add(info)
-		}
-	}
-	return b.String(), nil
-}
 
 // watchList reloads the list of g at each tick until stop is closed.
 func watchList[Tick any](g *authorizer, stop <-chan struct{}, tick <-chan Tick, warn func(text string, err error)) {
@@ -112,4 +61,22 @@ func (n *Node) warnStale(text string, err error) {
 	n.mu.diag.noted(n.clock.now(), []node.Note{note})
 	n.mu.Unlock()
 	n.logLimiter.writeAt(slog.LevelWarn, &note)
+}
+
+// keepKnown saves new peers and reloads the file after edits, until the node stops.
+func (n *Node) keepKnown() {
+	defer n.life.work.Done()
+	k := n.auth.known
+	tick := n.newPulse()
+	for running := true; running; {
+		select {
+		case <-n.life.stopped:
+			running = false
+		case <-k.Unsaved():
+		case <-tick:
+		}
+		if err := errors.Join(k.Reload(), k.Save()); err != nil {
+			n.warnStale(noteStaleKnown, err)
+		}
+	}
 }

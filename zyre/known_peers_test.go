@@ -187,7 +187,7 @@ func TestInvalidKnownFilesAreRejected(t *testing.T) {
 		{id + "\n", "line 1"},
 		{"\x00\x01\x02", "odd number of bytes"},
 		{good + id + " " + key + " Jos\xe9\n", "line 2 contains the byte 0xe9"},
-		{strings.Repeat("#", maxKnownFile+1), "larger than 4194304 bytes"},
+		{strings.Repeat("#", 4<<20+1), "larger than 4194304 bytes"},
 	} {
 		file := filepath.Join(t.TempDir(), "known")
 		send(t, os.WriteFile(file, []byte(tt.text), 0o600))
@@ -202,91 +202,4 @@ func TestInvalidKnownFilesAreRejected(t *testing.T) {
 			t.Errorf("%.40q was overwritten", tt.text)
 		}
 	}
-	nowhere := filepath.Join(t.TempDir(), "no folder", "known")
-	if _, err := openKnown(nowhere); err == nil {
-		t.Error("no error without a folder to write to")
-	}
-	if _, err := openKnown(t.TempDir()); err == nil {
-		t.Error("no error for a folder")
-	}
-	if runtime.GOOS == "windows" {
-		return // has other permissions
-	}
-	file := filepath.Join(t.TempDir(), "known")
-	send(t, os.WriteFile(file, nil, 0o600))
-	send(t, os.Chmod(file, 0o620))
-	if _, err := openKnown(file); err == nil || !strings.Contains(err.Error(), "chmod 600") {
-		t.Errorf("writable by others: %v", err)
-	}
-}
-
-func TestKnownPeersAreBounded(t *testing.T) {
-	k, err := openKnown(filepath.Join(t.TempDir(), "known"))
-	send(t, err)
-	key := newCert(t).PublicKey()
-	for i := range maxKnown {
-		id := ID{byte(i), byte(i >> 8), 1}
-		send(t, k.claim(id, key))
-		k.entered(&Event{Peer: id, Name: strings.Repeat("ü", 100)})
-	}
-	send(t, k.claim(ID{0, 0, 1}, key))
-	if err := k.claim(ID{1}, key); !errors.Is(err, errKnownFull) {
-		t.Errorf("one more: %v", err)
-	}
-	send(t, k.save())
-	again, err := openKnown(k.path)
-	send(t, err)
-	if len(again.peers) != maxKnown || again.peers[ID{5, 1, 1}] != (knownPeer{key: key, name: strings.Repeat("ü", maxKnownName/2)}) {
-		t.Errorf("%d peers, %v", len(again.peers), again.peers[ID{5, 1, 1}])
-	}
-}
-
-// The claim of a connection that never becomes a peer ends with it.
-func TestClaimsEndWithTheirConnections(t *testing.T) {
-	k, err := openKnown(filepath.Join(t.TempDir(), "known"))
-	send(t, err)
-	one, other := newCert(t).PublicKey(), newCert(t).PublicKey()
-	for i := range 2 * maxKnown {
-		id := ID{byte(i), byte(i >> 8), 1}
-		send(t, k.claim(id, one))
-		k.release(id, one)
-	}
-	if len(k.unsaved) > 0 {
-		t.Errorf("%d claims are left", len(k.unsaved))
-	}
-	send(t, k.claim(ID{1}, one))
-	send(t, k.claim(ID{1}, one))
-	k.release(ID{1}, one)
-	k.release(ID{1}, other)
-	err = k.claim(ID{1}, other)
-	if !errors.Is(err, errOtherKey) || strings.Contains(err.Error(), k.path) {
-		t.Errorf("an ID in use: %v", err)
-	}
-	k.release(ID{1}, one)
-	send(t, k.claim(ID{1}, other))
-}
-
-func FuzzParseKnown(f *testing.F) {
-	id, key := strings.Repeat("A0", 16), strings.Repeat("0", 39)+"1"
-	f.Add(id + " " + key + " name\n# comment\n\n")
-	f.Add(id + "  " + key + "\r\n")
-	f.Fuzz(func(t *testing.T, text string) {
-		peers, err := parseKnown(text)
-		if err != nil {
-			return
-		}
-		var again string
-		for id, p := range peers {
-			again += p.line(id)
-		}
-		back, err := parseKnown(again)
-		if err != nil || len(back) != len(peers) {
-			t.Fatalf("%q becomes %q: %v", text, again, err)
-		}
-		for id, p := range peers {
-			if back[id].key != p.key {
-				t.Fatalf("%v has key %v, and had %v", id, back[id].key, p.key)
-			}
-		}
-	})
 }

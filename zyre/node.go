@@ -8,11 +8,13 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/asynclog"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -44,11 +46,11 @@ type Node struct {
 	transport   transport
 	network     Network      // nil for the operating system
 	unfinished  *link.Budget // for partly received messages
-	dialLimiter *dialLimiter
+	dialLimiter *diallimit.Limiter
 	auth        *authorizer // nil without security
 	curve       *link.Curve // security of every connection; nil without security
 	logLimiter  *logLimiter
-	asyncLog    *asyncLog
+	asyncLog    *asynclog.Buffer
 	events      *eventQueue
 	inbox       listener
 	dials       dialer

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -22,7 +23,7 @@ type peerConn struct {
 
 	// Guarded by n.mu.
 	peer        ID                 // the peer at the other end; zero if unknown
-	dialReq     *dialRequest       // the request of a dial; nil for an accepted connection
+	dialReq     *diallimit.Request // the request of a dial; nil for an accepted connection
 	conn        *link.Conn         // nil while dialing
 	cancel      context.CancelFunc // cancels the dial; nil if it has not begun or has ended
 	done        chan struct{}      // closed with the link; nil until ended is called
@@ -86,16 +87,16 @@ func (n *Node) startDial(d *node.Dial) {
 		limiter = nil // the connection is open already
 	}
 	n.life.work.Add(1)
-	w.dialReq = limiter.submit(func(k *dialRequest) { n.dial(w, k, dial) })
+	w.dialReq = limiter.Submit(func(k *diallimit.Request) { n.dial(w, k, dial) })
 	if limiter != nil && n.mu.links.contacts.dialing(d.Peer, w.dialReq) {
-		n.dialLimiter.prioritize(w.dialReq)
+		n.dialLimiter.Prioritize(w.dialReq)
 	}
 }
 
 // dial waits for a connection and reports the result to the engine.
-func (n *Node) dial(w *peerConn, k *dialRequest, d *mailboxDial) {
+func (n *Node) dial(w *peerConn, k *diallimit.Request, d *mailboxDial) {
 	defer n.life.work.Done()
-	defer n.dialLimiter.done(k)
+	defer n.dialLimiter.Done(k)
 	cfg := n.linkConfig(link.Dealer)
 	cfg.PeerKey = d.Key
 	ctx, cancel := context.WithCancel(n.dials.ctx)
@@ -109,10 +110,10 @@ func (n *Node) dial(w *peerConn, k *dialRequest, d *mailboxDial) {
 	var relay ID
 	err := n.auth.refusesKey(d.Key)
 	if err == nil {
-		late := time.AfterFunc(dialSlotTimeout, func() { n.dialLimiter.done(k) })
+		late := time.AfterFunc(dialSlotTimeout, func() { n.dialLimiter.Done(k) })
 		conn, relay, err = n.dialMailbox(ctx, d, cfg)
 		late.Stop()
-		n.dialLimiter.done(k)
+		n.dialLimiter.Done(k)
 	}
 	if err != nil && d.Reverse {
 		d.offered.Close()
@@ -166,7 +167,7 @@ func (n *Node) acceptOn(conn *link.Conn, path node.Path, relay ID) {
 	w := n.addLink(n.mu.links.nextIn)
 	n.mu.links.nextIn += 2
 	w.peer = peer
-	n.dialLimiter.prioritize(n.mu.links.contacts.connected(peer, conn.Cipher()))
+	n.dialLimiter.Prioritize(n.mu.links.contacts.connected(peer, conn.Cipher()))
 	if n.mu.engine.SaidHello(peer) { // a DEALER that reconnects does not repeat its HELLO
 		conn.EndOpening()
 	}
@@ -228,7 +229,7 @@ func (n *Node) closeLink(c *node.Close) {
 // endDial cancels a dial, whether or not it has begun. The caller must hold mu.
 func (n *Node) endDial(w *peerConn) {
 	switch {
-	case n.dialLimiter.cancel(w.dialReq):
+	case n.dialLimiter.Cancel(w.dialReq):
 		delete(n.mu.links.byID, w.link)
 		n.mu.links.contacts.dialing(w.peer, nil)
 		n.life.work.Done()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -41,11 +42,14 @@ func TestReleasedIdentity(t *testing.T) {
 	if keys, err := curve.LoadKeys(releasedFile(t, "keyring")); err != nil || !slices.Equal(keys, want) {
 		t.Errorf("the keyring has %v: %v", keys, err)
 	}
-	known, err := openKnown(releasedFile(t, "known"))
+	known, err := knownpeers.Open(releasedFile(t, "known"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if known.check(bobID, bob) != nil || known.check(bobID, ann) == nil {
-		t.Errorf("bob's ID is not tied to his key: %v", known.peers)
+	if err := known.Check(bobID, bob); err != nil {
+		t.Errorf("bob is refused: %v", err)
+	}
+	if known.Check(bobID, ann) == nil {
+		t.Error("ann may use bob's ID")
 	}
 }

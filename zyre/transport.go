@@ -4,8 +4,10 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -16,7 +18,7 @@ type transport interface {
 	// dial fails when ctx is done, or when a step takes longer than Limits.Handshake.
 	dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error)
 	// queue returns the limiter for dials of peers; nil means no limit.
-	queue() *dialLimiter
+	queue() *diallimit.Limiter
 	broadcast(cfg beacon.Config, h beacon.Handler) (broadcaster, error)
 }
 
@@ -52,7 +54,7 @@ func (system) dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*l
 	return link.Dial(ctx, eps, cfg)
 }
 
-func (system) queue() *dialLimiter { return &processDials }
+func (system) queue() *diallimit.Limiter { return processDials }
 
 func (system) broadcast(cfg beacon.Config, h beacon.Handler) (broadcaster, error) {
 	b, err := beacon.Open(cfg, h)
@@ -61,3 +63,16 @@ func (system) broadcast(cfg beacon.Config, h beacon.Handler) (broadcaster, error
 	}
 	return b, nil
 }
+
+const (
+	// maxDials limits the concurrent dials of all nodes in this process. Without it, when many
+	// nodes on one host discover each other together, thousands of simultaneous handshakes would
+	// all time out and be retried.
+	maxDials = 32
+	// dialSlotTimeout is how long a dial can delay the next one: an unresponsive peer delays
+	// no other dial for longer.
+	dialSlotTimeout = 50 * time.Millisecond
+)
+
+// processDials limits the dials of this process.
+var processDials = diallimit.New(maxDials)

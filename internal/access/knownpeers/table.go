@@ -1,4 +1,6 @@
-package zyre
+// Package knownpeers binds each node ID to the first key that uses it (trust on first use), and
+// keeps those bindings in the file of Security.Known.
+package knownpeers
 
 import (
 	"errors"
@@ -12,33 +14,36 @@ import (
 	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/filestamp"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // maxKnown is the number of known IDs at which new peers are refused.
 const maxKnown = 10_000
 
-var (
-	errOtherKey  = errors.New("its ID is registered with a different key")
-	errKnownFull = errors.New("it is a new peer, and the known-peers file is full")
-)
+// ErrOtherKey means that a peer uses an ID that belongs to another key.
+var ErrOtherKey = errors.New("its ID is registered with a different key")
 
-// knownPeers is the file of Security.Known, with the peers that will be added to it.
-type knownPeers struct {
+var errKnownFull = errors.New("it is a new peer, and the known-peers file is full")
+
+// Table is the file of Security.Known, with the peers that will be added to it. Reload and
+// Save must be called from one goroutine. The other methods are safe for concurrent use.
+type Table struct {
 	path  string
-	stamp string        // fileStamp of the version in peers; used by keepKnown alone
-	wake  chan struct{} // tells keepKnown that a new peer has entered
+	stamp string        // filestamp.Of of the version in peers; used only by Reload
+	wake  chan struct{} // see Unsaved
 
 	refused atomic.Uint64 // connections with another key
 
 	mu      sync.RWMutex
-	peers   map[ID]knownPeer // in the file; guarded by mu
-	unsaved map[ID]knownPeer // connected, and added to the file once they have entered; guarded by mu
+	peers   map[zre.ID]knownPeer // in the file; guarded by mu
+	unsaved map[zre.ID]knownPeer // connected, and added to the file once they have entered; guarded by mu
 }
 
-// openKnown reads the file. It creates a missing one, so that a path where no peer could
+// Open reads the file. It creates a missing one, so that a path where no peer could
 // be remembered is an error at the start.
-func openKnown(path string) (*knownPeers, error) {
-	k := &knownPeers{path: path, wake: make(chan struct{}, 1), unsaved: map[ID]knownPeer{}}
+func Open(path string) (*Table, error) {
+	k := &Table{path: path, wake: make(chan struct{}, 1), unsaved: map[zre.ID]knownPeer{}}
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -48,11 +53,11 @@ func openKnown(path string) (*knownPeers, error) {
 	case err == nil && info.Mode()&fs.ModeNamedPipe != 0:
 		return nil, fmt.Errorf("%s is a named pipe, which cannot store known peers", path)
 	}
-	return k, k.reload()
+	return k, k.Reload()
 }
 
-// find returns the key of an ID. A nil k knows no peer.
-func (k *knownPeers) find(id ID) (key curve.Key, ok bool) {
+// Find returns the key of an ID. A nil k knows no peer.
+func (k *Table) Find(id zre.ID) (key curve.Key, ok bool) {
 	if k == nil {
 		return key, false
 	}
@@ -63,16 +68,16 @@ func (k *knownPeers) find(id ID) (key curve.Key, ok bool) {
 }
 
 // lookup returns the entry of an ID. The caller must hold mu.
-func (k *knownPeers) lookup(id ID) (p knownPeer, ok bool) {
+func (k *Table) lookup(id zre.ID) (p knownPeer, ok bool) {
 	if p, ok = k.peers[id]; !ok {
 		p, ok = k.unsaved[id]
 	}
 	return p, ok
 }
 
-// check returns an error if id is registered with a different key, or if there is no room to
+// Check returns an error if id is registered with a different key, or if there is no room to
 // remember it. k may be nil.
-func (k *knownPeers) check(id ID, key curve.Key) error {
+func (k *Table) Check(id zre.ID, key curve.Key) error {
 	if k == nil || id.IsZero() {
 		return nil
 	}
@@ -82,29 +87,29 @@ func (k *knownPeers) check(id ID, key curve.Key) error {
 }
 
 // checkLocked is like check, but the caller must hold mu.
-func (k *knownPeers) checkLocked(id ID, key curve.Key) error {
+func (k *Table) checkLocked(id zre.ID, key curve.Key) error {
 	saved, inFile := k.peers[id]
 	fresh, ok := k.unsaved[id]
 	switch {
 	case inFile && saved.key != key:
 		k.refused.Add(1)
-		return fmt.Errorf("%w (%s): to accept the new key, remove its line from %s", errOtherKey, saved.key, k.path)
+		return fmt.Errorf("%w (%s): to accept the new key, remove its line from %s", ErrOtherKey, saved.key, k.path)
 	case inFile:
 		return nil
 	case ok && fresh.key != key:
 		k.refused.Add(1)
-		return fmt.Errorf("%w, %s, which a connected peer is using", errOtherKey, fresh.key)
+		return fmt.Errorf("%w, %s, which a connected peer is using", ErrOtherKey, fresh.key)
 	case !ok && len(k.peers)+len(k.unsaved) >= maxKnown:
 		return fmt.Errorf("%w: remove lines from %s", errKnownFull, k.path)
 	}
 	return nil
 }
 
-// claim assigns id to key until release, or permanently if the peer enters. It is called when a
+// Claim assigns id to key until release, or permanently if the peer enters. It is called when a
 // connection is made, not when a peer enters: a connection that is older than the peer would
 // otherwise not be checked against it. The inbox of a C node sends no ID and claims none: that node
 // sends it when it connects to us. It returns the error from check. k may be nil.
-func (k *knownPeers) claim(id ID, key curve.Key) error {
+func (k *Table) Claim(id zre.ID, key curve.Key) error {
 	if k == nil || id.IsZero() {
 		return nil
 	}
@@ -121,9 +126,9 @@ func (k *knownPeers) claim(id ID, key curve.Key) error {
 	return nil
 }
 
-// release drops a claim when its connection closes. An ID whose peer has not entered is free after
+// Release drops a claim when its connection closes. An ID whose peer has not entered is free after
 // its last claim is dropped. k may be nil.
-func (k *knownPeers) release(id ID, key curve.Key) {
+func (k *Table) Release(id zre.ID, key curve.Key) {
 	if k == nil {
 		return
 	}
@@ -140,16 +145,16 @@ func (k *knownPeers) release(id ID, key curve.Key) {
 	k.unsaved[id] = p
 }
 
-// entered marks a new peer to be saved. k may be nil.
-func (k *knownPeers) entered(ev *Event) {
+// Entered marks a new peer to be saved. k may be nil.
+func (k *Table) Entered(id zre.ID, name string) {
 	if k == nil {
 		return
 	}
 	k.mu.Lock()
-	p, fresh := k.unsaved[ev.Peer]
+	p, fresh := k.unsaved[id]
 	if fresh {
-		p.name, p.entered = ev.Name, true
-		k.unsaved[ev.Peer] = p
+		p.name, p.entered = name, true
+		k.unsaved[id] = p
 	}
 	k.mu.Unlock()
 	if !fresh {
@@ -161,9 +166,20 @@ func (k *knownPeers) entered(ev *Event) {
 	}
 }
 
-// reload reads the file if it has changed. After an error the old content stays valid.
-func (k *knownPeers) reload() error {
-	stamp, err := fileStamp(k.path)
+// Unsaved returns a channel that receives a value when there is a new peer for Save.
+func (k *Table) Unsaved() <-chan struct{} { return k.wake }
+
+// Refused returns how many connections were refused with ErrOtherKey. k may be nil.
+func (k *Table) Refused() uint64 {
+	if k == nil {
+		return 0
+	}
+	return k.refused.Load()
+}
+
+// Reload reads the file if it has changed. After an error the old content stays valid.
+func (k *Table) Reload() error {
+	stamp, err := filestamp.Of(k.path)
 	if err != nil || stamp == k.stamp {
 		return err
 	}
@@ -174,17 +190,17 @@ func (k *knownPeers) reload() error {
 	k.mu.Lock()
 	k.peers = peers
 	k.mu.Unlock()
-	k.stamp = stamp // older than the content, as in keyring.reload
+	k.stamp = stamp // older than the content, so a change in between is read the next time
 	return nil
 }
 
-// save adds the new peers to the current content of the file, so that it keeps what
+// Save adds the new peers to the current content of the file, so that it keeps what
 // users have edited. After an error the peers stay in memory, and stay valid.
-func (k *knownPeers) save() error {
+func (k *Table) Save() error {
 	k.mu.RLock()
 	fresh := maps.Clone(k.unsaved)
 	k.mu.RUnlock()
-	maps.DeleteFunc(fresh, func(_ ID, p knownPeer) bool { return !p.entered })
+	maps.DeleteFunc(fresh, func(_ zre.ID, p knownPeer) bool { return !p.entered })
 	if len(fresh) == 0 {
 		return nil
 	}
@@ -196,7 +212,7 @@ func (k *knownPeers) save() error {
 		text += "\n"
 	}
 	var added strings.Builder
-	for _, id := range slices.SortedFunc(maps.Keys(fresh), ID.Compare) {
+	for _, id := range slices.SortedFunc(maps.Keys(fresh), zre.ID.Compare) {
 		if _, ok := peers[id]; !ok {
 			peers[id] = fresh[id]
 			added.WriteString(fresh[id].line(id))
@@ -212,22 +228,4 @@ func (k *knownPeers) save() error {
 		delete(k.unsaved, id)
 	}
 	return nil
-}
-
-// keepKnown saves new peers and reloads the file after edits, until the node stops.
-func (n *Node) keepKnown() {
-	defer n.life.work.Done()
-	k := n.auth.known
-	tick := n.newPulse()
-	for running := true; running; {
-		select {
-		case <-n.life.stopped:
-			running = false
-		case <-k.wake:
-		case <-tick:
-		}
-		if err := errors.Join(k.reload(), k.save()); err != nil {
-			n.warnStale(noteStaleKnown, err)
-		}
-	}
 }

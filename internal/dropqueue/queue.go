@@ -1,4 +1,5 @@
-package zyre
+// Package dropqueue passes values to a function of the application without ever blocking the sender.
+package dropqueue
 
 import (
 	"context"
@@ -6,12 +7,12 @@ import (
 	"time"
 )
 
-// drainTimeout limits how long Close waits for the application to receive the remaining values.
-const drainTimeout = 1 * time.Second
+// DrainTimeout limits how long Close waits for the application to receive the remaining values.
+const DrainTimeout = 1 * time.Second
 
-// droppingQueue passes values to the application in order, without blocking the sender.
+// Queue passes values to the application in order, without blocking the sender.
 // It keeps the newest max values. Its goroutine exists only while there are values.
-type droppingQueue[T any] struct {
+type Queue[T any] struct {
 	deliver func(T)
 	max     int
 
@@ -23,12 +24,13 @@ type droppingQueue[T any] struct {
 	closed  bool
 }
 
-func newDroppingQueue[T any](limit int, deliver func(T)) *droppingQueue[T] {
-	return &droppingQueue[T]{deliver: deliver, max: limit}
+// New returns a Queue that keeps up to limit values, and calls deliver for each.
+func New[T any](limit int, deliver func(T)) *Queue[T] {
+	return &Queue[T]{deliver: deliver, max: limit}
 }
 
-// put reports whether there was room. If not, it drops the oldest value.
-func (o *droppingQueue[T]) put(v T) (room bool) {
+// Put reports whether there was room. If not, it drops the oldest value.
+func (o *Queue[T]) Put(v T) (room bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.closed {
@@ -47,7 +49,7 @@ func (o *droppingQueue[T]) put(v T) (room bool) {
 }
 
 // pop removes the oldest value. The caller must hold mu.
-func (o *droppingQueue[T]) pop() (v T) {
+func (o *Queue[T]) pop() (v T) {
 	var zero T
 	v, o.waiting[o.first] = o.waiting[o.first], zero
 	if o.first++; o.first >= o.max {
@@ -59,7 +61,7 @@ func (o *droppingQueue[T]) pop() (v T) {
 }
 
 // run delivers values until none is left.
-func (o *droppingQueue[T]) run() {
+func (o *Queue[T]) run() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for o.first < len(o.waiting) {
@@ -73,17 +75,17 @@ func (o *droppingQueue[T]) run() {
 	o.idle = nil
 }
 
-// dropped returns how many values the application has missed.
-func (o *droppingQueue[T]) dropped() uint64 {
+// Dropped returns how many values the application has missed.
+func (o *Queue[T]) Dropped() uint64 {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.missed
 }
 
-// close accepts no more values, and waits until the application has taken those that are
-// left. After drainTimeout or the end of ctx, it drops the rest. A call that has not
+// Close accepts no more values, and waits until the application has taken those that are
+// left. After DrainTimeout or the end of ctx, it drops the rest. A call that has not
 // returned may then still run.
-func (o *droppingQueue[T]) close(ctx context.Context) {
+func (o *Queue[T]) Close(ctx context.Context) {
 	o.mu.Lock()
 	o.closed = true
 	idle := o.idle
@@ -91,7 +93,7 @@ func (o *droppingQueue[T]) close(ctx context.Context) {
 	if idle == nil {
 		return
 	}
-	timer := time.NewTimer(drainTimeout)
+	timer := time.NewTimer(DrainTimeout)
 	defer timer.Stop()
 	select {
 	case <-idle:

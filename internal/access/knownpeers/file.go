@@ -1,4 +1,4 @@
-package zyre
+package knownpeers
 
 import (
 	"errors"
@@ -30,7 +30,7 @@ type knownPeer struct {
 }
 
 // line returns the line for id: the ID, the key, and the name without control characters.
-func (p knownPeer) line(id ID) string {
+func (p knownPeer) line(id zre.ID) string {
 	name := strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
 			return '?'
@@ -47,7 +47,7 @@ func (p knownPeer) line(id ID) string {
 func writeKnown(path, text string) error { return savefile.Bytes(path, 0o600, []byte(text)) }
 
 // readKnown reads a file of known peers.
-func readKnown(path string) (text string, peers map[ID]knownPeer, err error) {
+func readKnown(path string) (text string, peers map[zre.ID]knownPeer, err error) {
 	text, err = textfile.Read(path, maxKnownFile, textfile.OwnerWrites)
 	if errors.Is(err, textfile.ErrZeros) {
 		return "", nil, fmt.Errorf("%w, or remove it to trust the next key of each peer", err)
@@ -64,8 +64,8 @@ func readKnown(path string) (text string, peers map[ID]knownPeer, err error) {
 
 // parseKnown reads the lines of a file of known peers. It skips empty lines, and lines
 // that begin with #.
-func parseKnown(text string) (map[ID]knownPeer, error) {
-	peers := map[ID]knownPeer{}
+func parseKnown(text string) (map[zre.ID]knownPeer, error) {
+	peers := map[zre.ID]knownPeer{}
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
@@ -84,7 +84,7 @@ func parseKnown(text string) (map[ID]knownPeer, error) {
 	return peers, nil
 }
 
-func parseKnownLine(line string) (id ID, p knownPeer, err error) {
+func parseKnownLine(line string) (id zre.ID, p knownPeer, err error) {
 	text, rest := cutField(line)
 	key, name := cutField(rest)
 	if id, err = zre.ParseID(text); err != nil {

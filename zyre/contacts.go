@@ -1,0 +1,52 @@
+package zyre
+
+import "github.com/zyremesh/go-zyre/internal/transport/diallimit"
+
+// contact is the driver's state for another node before their session begins. A dial is urgent if
+// its peer has connected to this node: see diallimit.Limiter.
+type contact struct {
+	inbound int                // connections to our inbox
+	dial    *diallimit.Request // this node's dial, if it waits or has just begun
+	cipher  string             // of the latest connection to our inbox; empty without one
+}
+
+// contacts has a contact for each ID that another node announces, and no empty ones. All
+// methods need Node.mu.
+type contacts map[ID]contact
+
+// connected records a connection from id, and returns this node's dial of id, for which
+// that node waits.
+func (m contacts) connected(id ID, cipher string) *diallimit.Request {
+	it := m[id]
+	it.inbound++
+	it.cipher = cipher
+	m[id] = it
+	return it.dial
+}
+
+// disconnected records the end of a connection from id.
+func (m contacts) disconnected(id ID) {
+	it := m[id]
+	it.inbound--
+	if it.inbound == 0 {
+		it.cipher = ""
+	}
+	m.set(id, it)
+}
+
+// dialing records that k dials id, or with nil that the dial has begun. It reports
+// whether id has connected to this node.
+func (m contacts) dialing(id ID, k *diallimit.Request) (called bool) {
+	it := m[id]
+	it.dial = k
+	m.set(id, it)
+	return it.inbound > 0
+}
+
+func (m contacts) set(id ID, it contact) {
+	if it == (contact{}) {
+		delete(m, id)
+	} else {
+		m[id] = it
+	}
+}

@@ -1,0 +1,49 @@
+package zyre
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
+)
+
+// A dial of a peer that has connected to this node goes before earlier dials, whether it
+// was submitted before or after that connection.
+func TestDialsToConnectedPeersGoFirst(t *testing.T) {
+	for name, port := range map[string]int{"dialled before": 0, "dialled after": -1} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				l := newLAN()
+				host := l.host()
+				host.turns = diallimit.New(1)
+				first := host.turns.Submit(func(*diallimit.Request) {})
+				host.turns.Submit(func(*diallimit.Request) {}) // and keeps its slot, if it gets one
+				alice, err := start(t.Context(), Config{Name: "alice", BeaconPort: port}, host)
+				send(t, err)
+				defer alice.Close(t.Context())
+				bob := l.start(t, Config{Name: "bob", Peers: alice.Endpoints()})
+				<-time.After(time.Second) // virtual time
+				if len(bob.Peers())+len(alice.Peers()) > 0 {
+					t.Fatal("met before it was their turn")
+				}
+				host.turns.Done(first)
+				awaitConnected(t, alice, bob)
+			})
+		})
+	}
+}
+
+// Close does not wait for dials that are still queued.
+func TestDialsThatWaitEndWithTheNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLAN()
+		host := l.host()
+		host.turns = diallimit.New(0)
+		alice, err := start(t.Context(), Config{Name: "alice", Peers: []string{"tcp://10.0.0.99:1"}}, host)
+		send(t, err)
+		l.start(t, Config{Name: "bob"})
+		synctest.Wait()
+		send(t, alice.Close(t.Context()))
+	})
+}

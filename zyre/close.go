@@ -187,7 +187,7 @@ func (n *Node) engineStopped() {
 	n.mu.phase = phaseStopped
 	close(n.life.stopped)
 	n.mu.alarm.Stop()
-	n.events.close()
+	n.events.Close()
 	n.mu.deferred.finish = true
 }
 

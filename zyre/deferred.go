@@ -68,7 +68,7 @@ func (n *Node) unlock() {
 	n.mu.Unlock()
 
 	if a.wake {
-		n.events.wake()
+		n.events.Wake()
 	}
 	for _, w := range a.flush {
 		w.conn.Flush()

@@ -36,7 +36,7 @@ func talk(t *testing.T, ctx context.Context, alice, bob *Node) {
 				}
 			}
 		}
-		return alice.events.assigned.Load() != nil
+		return alice.events.DirectReadState().Assigned
 	})
 }
 
@@ -56,7 +56,7 @@ func reads(t *testing.T, ctx context.Context, alice, bob *Node) <-chan any {
 			}
 		}()
 		for range 100 {
-			if alice.events.inRead.Load() != nil {
+			if alice.events.DirectReadState().Reading {
 				return result
 			}
 			<-time.After(time.Millisecond)
@@ -122,7 +122,7 @@ func TestReceiverThatReadsIsReplaced(t *testing.T) {
 	talk(t, ctx, alice, bob)
 	send(t, bob.Join("G"))
 	eventually(t, "JOIN", func() bool { return len(alice.PeersByGroup("G")) == 1 })
-	if w := alice.events.assigned.Load(); w != nil {
+	if alice.events.DirectReadState().Assigned {
 		t.Error("the connection is still left to the receiver")
 	}
 	for i := range 100 { // and direct reads resume
@@ -156,7 +156,7 @@ func TestReceiverWithAContextForEachCallDoesNotRead(t *testing.T) {
 		ask()
 	}
 	// The connection may just have been offered: the next call declines it.
-	for i := 0; alice.events.candidate.Load() != nil; i++ {
+	for i := 0; alice.events.DirectReadState().Nominated; i++ {
 		if i == 10 {
 			t.Fatal("the receiver still reads by itself")
 		}

@@ -139,9 +139,9 @@ func (n *Node) deliver() {
 	if len(n.mu.observers.list) > 0 || n.layers.Load() != nil || n.auth != nil {
 		events = n.dispatch(events)
 	}
-	awaited := n.events.put(events)
+	awaited := n.events.Put(events)
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
-	n.noteRead(n.mu.reads.reader, awaited || n.mu.reads.reader != nil && n.mu.reads.reader.readDirect)
+	n.noteRead(n.mu.reads.reader, awaited || n.mu.reads.reader != nil && n.mu.reads.reader.source.IsReadByReceiver())
 }
 
 // send queues messages on their connections. A shout is encoded once; only the sequence

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 )
 
 // view is what an application knows of the peers from events alone.
@@ -110,6 +112,35 @@ func TestSnapshotEqualsFoldOfEvents(t *testing.T) {
 		<-time.After(3 * time.Second)
 		if got := len(watcher.Peers()); got != len(nodes) {
 			t.Fatalf("%d peers in the end, %d nodes are there", got, len(nodes))
+		}
+	})
+}
+
+func TestNodeThatNeverReceivesTracksItsPeers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLAN()
+		alice := l.start(t, Config{Name: "alice"})
+		bob := l.start(t, Config{Name: "bob"})
+		awaitEvent(t, bob, Enter, alice)
+		for range 2 * eventqueue.MaxNotices {
+			send(t, bob.Join("G"))
+			send(t, bob.Leave("G"))
+		}
+		send(t, bob.Join("H"))
+		synctest.Wait()
+		if events := alice.Stats().Events; events > eventqueue.MaxNotices {
+			t.Errorf("%d events wait, want %d at most", events, eventqueue.MaxNotices)
+		}
+		v := view{}
+		for alice.Stats().Events > 0 {
+			ev, err := alice.Recv(t.Context())
+			send(t, err)
+			if wrong := v.fold(&ev); wrong != "" {
+				t.Fatalf("%s: %s", wrong, &ev)
+			}
+		}
+		if diff := v.differs(alice); diff != "" {
+			t.Error(diff)
 		}
 	})
 }

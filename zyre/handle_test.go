@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
@@ -151,7 +152,7 @@ func TestDiscard(t *testing.T) {
 	cfg.Name, cfg.Discard = "alice", false
 	alice := startReal(t, cfg)
 	awaitEvent(t, alice, Enter, bob)
-	if _, err := bob.Recv(t.Context()); !errors.Is(err, errDiscard) {
+	if _, err := bob.Recv(t.Context()); !errors.Is(err, eventqueue.ErrDiscard) {
 		t.Errorf("Recv gives %v", err)
 	}
 	var taken int

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/asynclog"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
@@ -51,7 +52,7 @@ type Node struct {
 	curve       *link.Curve // security of every connection; nil without security
 	logLimiter  *logLimiter
 	asyncLog    *asynclog.Buffer
-	events      *eventQueue
+	events      *eventqueue.Queue
 	inbox       listener
 	dials       dialer
 	gossip      *gossipState // nil without gossip

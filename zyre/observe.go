@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -160,10 +161,10 @@ func (n *Node) notifyMessage(m Message) {
 
 // notifyRun passes the messages of a run to the observers, before a receiver can get
 // them. The caller must hold mu.
-func (n *Node) notifyRun(c *chunk, sizes func(i int) (frames, bytes int)) {
+func (n *Node) notifyRun(c *eventqueue.Run, sizes func(i int) (frames, bytes int)) {
 	var ev Event
-	for i := range c.n {
-		c.run.event(&ev, i)
+	for i := range c.Len() {
+		c.Event(&ev, i)
 		frames, bytes := sizes(i)
 		n.notifyMessage(Message{Kind: ev.Kind, Peer: ev.Peer, Group: ev.Group, Frames: frames, Bytes: bytes})
 	}

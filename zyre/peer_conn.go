@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
@@ -32,12 +33,11 @@ type peerConn struct {
 	limited     bool               // in n.limitedConns
 	inFlusher   bool               // in n.unflushed
 
-	// Used only by the goroutine that reads, which may be a receiver: see directRead.
-	dec        *zre.Decoder // nil until something is read
-	readDirect bool         // a receiver reads
-	onData     func()       // dataArrived; nil until the first Vacant
-	layers     *layerList   // the layers when the current batch arrived
-	throttle   throttle
+	// Used only by the goroutine that reads, which may be a receiver: see eventqueue.Source.
+	dec      *zre.Decoder // nil until something is read
+	layers   *layerList   // the layers when the current batch arrived
+	throttle eventqueue.Throttle
+	source   eventqueue.Source
 }
 
 // linkTable has the connections of the node, and the addresses that they use. Guarded by
@@ -53,7 +53,7 @@ type linkTable struct {
 
 // addLink adds a link to the table. The caller must hold mu.
 func (n *Node) addLink(number node.Link) *peerConn {
-	w := &peerConn{n: hooks.RefTo(n), link: number, throttle: throttle{progress: n.events.progress.sample()}}
+	w := &peerConn{n: hooks.RefTo(n), link: number, throttle: n.events.NewThrottle()}
 	n.mu.links.byID[number] = w
 	return w
 }
@@ -303,7 +303,7 @@ func (w *peerConn) Closed(conn *link.Conn, err error) {
 	if !w.link.Dialled() {
 		n.mu.links.contacts.disconnected(w.peer)
 	}
-	n.events.assigned.CompareAndSwap(w, nil)
+	n.events.Withdraw(&w.source)
 	if w.closed {
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -12,7 +13,7 @@ import (
 
 // maxEvents is the number of events up to which a node reuses their memory: an idle node
 // should not keep the memory of a burst.
-const maxEvents = 4 * chunkSize
+const maxEvents = 4 * eventqueue.ChunkSize
 
 // burstEvents holds the memory for the events of a large read.
 var burstEvents = sync.Pool{New: func() any { return new([]Event) }}
@@ -39,7 +40,7 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 		if i = at; c == nil {
 			continue
 		}
-		n := c.n
+		n := c.Len()
 		if !w.readRun(b, c, at) && !w.readMessages(b, at, at+n) {
 			return
 		}
@@ -49,50 +50,53 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 
 // nextRun finds the first run that begins with message i of a batch or later.
 // Without one, at is the end of the batch.
-func (w *peerConn) nextRun(b *link.Batch, i int) (c *chunk, at int) {
+func (w *peerConn) nextRun(b *link.Batch, i int) (c *eventqueue.Run, at int) {
 	if i == 0 {
 		if c = w.newShortRun(b); c != nil {
 			return c, 0
 		}
 	}
 	for i < b.Len() {
-		if c = w.newRun(b, i); c.n >= minRunMsgs || c.bytes >= minRunBytes {
+		if c = w.newRun(b, i); c.Len() >= minRunMsgs || c.Bytes() >= minRunBytes {
 			return c, i
 		}
-		i += c.n + 1
-		c.free()
+		i += c.Len() + 1
+		c.Free()
 	}
 	return nil, b.Len()
 }
 
 // readRun passes a run, which begins with message from of a batch, to the application. If
 // the engine has to see the messages, it does nothing and returns false.
-func (w *peerConn) readRun(b *link.Batch, c *chunk, from int) bool {
-	n, r := w.n.Get(), &c.run
-	w.awaitRoom(c.msgs, c.bytes)
+func (w *peerConn) readRun(b *link.Batch, c *eventqueue.Run, from int) bool {
+	n := w.n.Get()
+	w.awaitRoom(c.Len(), c.Bytes())
 	n.mu.Lock()
 	defer n.unlock()
 	ok := false
 	if n.mu.phase.active() && w.layers == n.layers.Load() {
-		r.peer, r.name, ok = n.mu.engine.Stream(n.clock.now(), w.link, r.first, c.n)
+		var peer ID
+		var name string
+		peer, name, ok = n.mu.engine.Stream(n.clock.now(), w.link, c.FirstSeq(), c.Len())
+		c.SetSender(peer, name)
 	}
 	if !ok {
-		c.free()
+		c.Free()
 		return false
 	}
 	if n.mu.observers.wantMessages {
 		n.notifyRun(c, func(i int) (frames, bytes int) { return b.Content(from + i) })
 	}
-	if from == 0 && c.n == b.Len() && b.Take() {
-		r.batch = b
+	if from == 0 && c.Len() == b.Len() && b.Take() {
+		c.SetBatch(b)
 	} else {
 		b.Keep() // the application gets its frames
-		r.frames = b.Contents(from, from+c.n)
+		c.SetFrames(b.Contents(from, from+c.Len()))
 	}
-	n.mu.counts.received += uint64(c.n)
-	awaited := n.events.putRun(c)
+	n.mu.counts.received += uint64(c.Len())
+	awaited := n.events.PutRun(c)
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
-	n.noteRead(w, awaited || w.readDirect)
+	n.noteRead(w, awaited || w.source.IsReadByReceiver())
 	return true
 }
 
@@ -105,7 +109,7 @@ func (w *peerConn) readMessages(b *link.Batch, from, end int) bool {
 	if batch.content {
 		b.Keep() // the application or a layer gets its frames
 	}
-	if batch.data < len(msgs) && w.n.Get().events.full.Load() {
+	if batch.data < len(msgs) && w.n.Get().events.IsFull() {
 		w.read(msgs[:batch.data], batch.foreign, nil)
 		msgs, batch.foreign = msgs[batch.data:], 0
 		w.awaitRoom(batch.queued, batch.bytes)
@@ -114,7 +118,7 @@ func (w *peerConn) readMessages(b *link.Batch, from, end int) bool {
 	clear(batch.msgs)
 	*pooled = batch.msgs[:0]
 	messages.Put(pooled)
-	if crowded && !w.readDirect {
+	if crowded && !w.source.IsReadByReceiver() {
 		w.awaitEntry()
 	}
 	return batch.malformed == nil

@@ -60,7 +60,7 @@ func (n *Node) countRefusal(local netip.Addr) {
 
 // Stats returns the counters and the current state.
 func (n *Node) Stats() Stats {
-	events, bytes := n.events.size()
+	events, bytes := n.events.Size()
 	in := n.inbox.Stats()
 	var gossipStats GossipStats
 	if n.gossip != nil {
@@ -81,6 +81,6 @@ func (n *Node) Stats() Stats {
 		Full: in.Full, PushedOut: in.PushedOut, TimedOut: in.TimedOut, HungUp: in.HungUp,
 		BadGreeting: in.BadGreeting, BadCommand: in.BadMetadata, BadSocket: in.BadSocket, BadIdentity: in.BadIdentity,
 		OtherKey: n.auth.otherKey(), OtherCluster: n.mu.engine.OtherCluster(),
-		Events: events, EventBytes: bytes, Discarded: n.events.discarded.Load(), Gossip: gossipStats, SwimMembers: members, Swim: swim,
+		Events: events, EventBytes: bytes, Discarded: n.events.Discarded(), Gossip: gossipStats, SwimMembers: members, Swim: swim,
 	}
 }

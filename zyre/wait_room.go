@@ -54,10 +54,10 @@ func (n *Node) retryWhileFull(ctx context.Context, peer ID, ask func() error) (w
 
 // noteStuck records that a call waits for room while events wait for the application.
 func (n *Node) noteStuck(peer ID) {
-	if !n.events.full.Load() {
+	if !n.events.IsFull() {
 		return
 	}
-	events, _ := n.events.size()
+	events, _ := n.events.Size()
 	note := node.Note{Peer: peer, Text: noteStuck, Info: fmt.Sprintf("%d events are waiting to be received", events)}
 	n.mu.Lock()
 	n.mu.deferred.notes = append(n.mu.deferred.notes, note)
@@ -67,10 +67,10 @@ func (n *Node) noteStuck(peer ID) {
 
 // explainWait adds a likely cause to the error of a call that timed out waiting for room.
 func (n *Node) explainWait(waited bool, err error) error {
-	if err == nil || !waited || !n.events.full.Load() {
+	if err == nil || !waited || !n.events.IsFull() {
 		return err
 	}
-	events, _ := n.events.size()
+	events, _ := n.events.Size()
 	return fmt.Errorf("%w; %d events are unread on this node: send and receive in different goroutines", err, events)
 }
 

@@ -1,42 +1,44 @@
-package zyre
+package eventqueue
 
 import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"testing/synctest"
+
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // mockPeers generates events of peers, in a legal order.
 type mockPeers struct {
 	rng    *rand.Rand
-	groups map[ID]map[string]bool // of those that have entered
+	groups map[zre.ID]map[string]bool // of those that have entered
 }
 
 func (m *mockPeers) next() Event {
-	id := ID{byte(m.rng.IntN(6))}
+	id := zre.ID{byte(m.rng.IntN(6))}
 	groups, entered := m.groups[id]
 	if !entered {
 		m.groups[id] = map[string]bool{}
-		return Event{Kind: Enter, Peer: id, Name: fmt.Sprint("run ", m.rng.IntN(1000))}
+		return Event{Kind: node.Enter, Peer: id, Name: fmt.Sprint("run ", m.rng.IntN(1000))}
 	}
 	ev := Event{Peer: id, Group: fmt.Sprint("G", m.rng.IntN(4))}
 	switch what := m.rng.IntN(20); {
 	case what == 0:
-		ev.Kind, ev.Frames = Whisper, [][]byte{[]byte("x")}
+		ev.Kind, ev.Frames = node.Whisper, [][]byte{[]byte("x")}
 	case what < 4:
-		ev.Kind, ev.Group = Exit, ""
+		ev.Kind, ev.Group = node.Exit, ""
 		delete(m.groups, id)
 	case what < 6:
-		ev.Kind = []EventKind{Evasive, Silent}[what-4]
+		ev.Kind = []node.EventKind{node.Evasive, node.Silent}[what-4]
 	case what == 6:
-		ev.Kind = Leader
+		ev.Kind = node.Leader
 	case groups[ev.Group]:
-		ev.Kind = Leave
+		ev.Kind = node.Leave
 		delete(groups, ev.Group)
 	default:
-		ev.Kind = Join
+		ev.Kind = node.Join
 		groups[ev.Group] = true
 	}
 	return ev
@@ -46,8 +48,8 @@ func (m *mockPeers) next() Event {
 // current state. No message is lost, and the number of other events is bounded.
 func TestCanceledEventsAreNotMissed(t *testing.T) {
 	for seed := range uint64(200) {
-		m := mockPeers{rand.New(rand.NewPCG(seed, 1)), map[ID]map[string]bool{}}
-		q, v := newEventQueue(1<<20, 1<<30), view{}
+		m := mockPeers{rand.New(rand.NewPCG(seed, 1)), map[zre.ID]map[string]bool{}}
+		q, v := New(1<<20, 1<<30), view{}
 		said, heard := 0, 0
 		receive := func(n int) {
 			buf := make([]Event, n)
@@ -55,27 +57,27 @@ func TestCanceledEventsAreNotMissed(t *testing.T) {
 				if wrong := v.fold(&ev); wrong != "" {
 					t.Fatalf("seed %d: %s: %s", seed, wrong, &ev)
 				}
-				if ev.Kind == Whisper {
+				if ev.Kind == node.Whisper {
 					heard++
 				}
 			}
 		}
 		for range 2000 {
 			ev := m.next()
-			if ev.Kind == Whisper {
+			if ev.Kind == node.Whisper {
 				said++
 			}
-			q.put([]Event{ev})
+			q.Put([]Event{ev})
 			if m.rng.IntN(50) == 0 {
 				q.cancel()
 				// For each peer: two for each message, EXIT and ENTER, groups, EVASIVE
 				// and SILENT. And leaders.
-				if notices, most := q.events-q.msgs, 2*q.msgs+6*(2+4+2)+4+chunkSize; notices > most {
+				if notices, most := q.events-q.msgs, 2*q.msgs+6*(2+4+2)+4+ChunkSize; notices > most {
 					t.Fatalf("seed %d: %d events besides messages are left, want %d at most", seed, notices, most)
 				}
 			}
 			if m.rng.IntN(100) == 0 {
-				receive(1 + m.rng.IntN(2*chunkSize))
+				receive(1 + m.rng.IntN(2*ChunkSize))
 			}
 		}
 		q.cancel()
@@ -98,49 +100,57 @@ func TestCanceledEventsAreNotMissed(t *testing.T) {
 
 // Unread events use bounded memory, however often peers come, go and change groups.
 func TestUnreadEventsAreBounded(t *testing.T) {
-	q := newEventQueue(1<<20, 1<<30)
-	q.put([]Event{{Kind: Enter, Peer: ID{1}}})
+	q := New(1<<20, 1<<30)
+	q.Put([]Event{{Kind: node.Enter, Peer: zre.ID{1}}})
 	for i := range 1_000_000 {
 		if i%2 == 0 {
-			q.put([]Event{{Kind: Join, Peer: ID{1}, Group: "G"}, {Kind: Leave, Peer: ID{1}, Group: "G"}})
+			q.Put([]Event{{Kind: node.Join, Peer: zre.ID{1}, Group: "G"}, {Kind: node.Leave, Peer: zre.ID{1}, Group: "G"}})
 		} else {
-			q.put([]Event{{Kind: Enter, Peer: ID{2}}, {Kind: Exit, Peer: ID{2}}})
+			q.Put([]Event{{Kind: node.Enter, Peer: zre.ID{2}}, {Kind: node.Exit, Peer: zre.ID{2}}})
 		}
 	}
 	held := 0
 	for k := q.head; k != nil; k = k.next {
 		held += len(k.events)
 	}
-	if most := maxNotices + 2*chunkSize; held > most {
+	if most := MaxNotices + 2*ChunkSize; held > most {
 		t.Errorf("there is memory for %d events, want %d at most", held, most)
 	}
 }
 
-func TestNodeThatNeverReceivesTracksItsPeers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		l := newLAN()
-		alice := l.start(t, Config{Name: "alice"})
-		bob := l.start(t, Config{Name: "bob"})
-		awaitEvent(t, bob, Enter, alice)
-		for range 2 * maxNotices {
-			send(t, bob.Join("G"))
-			send(t, bob.Leave("G"))
+// view is what an application knows of the peers from events alone.
+type view map[zre.ID]*seen
+
+type seen struct {
+	name   string
+	groups []string // sorted
+}
+
+// fold applies an event, and returns what is wrong with it.
+func (v view) fold(ev *Event) string {
+	p := v[ev.Peer]
+	switch {
+	case ev.Kind == node.Stop:
+	case ev.Kind == node.Enter && p != nil:
+		return "ENTER of a peer that had entered"
+	case ev.Kind == node.Enter:
+		v[ev.Peer] = &seen{name: ev.Name}
+	case p == nil:
+		return "event of a peer that has not entered"
+	case ev.Kind == node.Exit:
+		delete(v, ev.Peer)
+	case ev.Kind == node.Join:
+		i, there := slices.BinarySearch(p.groups, ev.Group)
+		if there {
+			return "JOIN of a member"
 		}
-		send(t, bob.Join("H"))
-		synctest.Wait()
-		if events := alice.Stats().Events; events > maxNotices {
-			t.Errorf("%d events wait, want %d at most", events, maxNotices)
+		p.groups = slices.Insert(p.groups, i, ev.Group)
+	case ev.Kind == node.Leave:
+		i, there := slices.BinarySearch(p.groups, ev.Group)
+		if !there {
+			return "LEAVE of one who is no member"
 		}
-		v := view{}
-		for alice.Stats().Events > 0 {
-			ev, err := alice.Recv(t.Context())
-			send(t, err)
-			if wrong := v.fold(&ev); wrong != "" {
-				t.Fatalf("%s: %s", wrong, &ev)
-			}
-		}
-		if diff := v.differs(alice); diff != "" {
-			t.Error(diff)
-		}
-	})
+		p.groups = slices.Delete(p.groups, i, i+1)
+	}
+	return ""
 }

@@ -1,8 +1,13 @@
-package zyre
+package eventqueue
 
-// maxNotices is how many unread events other than messages a node keeps. If there are
+import (
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// MaxNotices is how many unread events other than messages a node keeps. If there are
 // more, it removes those that cancel each other.
-const maxNotices = 4096
+const MaxNotices = 4096
 
 // unreadPeer summarizes the unread events of a peer, starting from its Enter if that is unread.
 type unreadPeer struct {
@@ -15,7 +20,7 @@ type unreadPeer struct {
 
 // canceler finds unread events that need not be received.
 type canceler struct {
-	peers   map[ID]*unreadPeer
+	peers   map[zre.ID]*unreadPeer
 	leaders map[string]*Event // by group
 }
 
@@ -23,8 +28,8 @@ type canceler struct {
 // Exit of a peer that sent no message between them. The rest is a possible order of events that
 // leads to the current state. Its size is bounded by the number of peers and groups. The caller
 // must hold q.mu.
-func (q *eventQueue) cancel() {
-	c := canceler{map[ID]*unreadPeer{}, map[string]*Event{}}
+func (q *Queue) cancel() {
+	c := canceler{map[zre.ID]*unreadPeer{}, map[string]*Event{}}
 	for k := q.head; k != nil; k = k.next {
 		if k.events == nil {
 			c.peer(k.run.peer).sentMessages = true
@@ -52,11 +57,11 @@ func (q *eventQueue) cancel() {
 		clear(k.events[:k.n])
 		k.free()
 	}
-	q.cancelAt = max(maxNotices, 2*(q.events-q.msgs))
+	q.cancelAt = max(MaxNotices, 2*(q.events-q.msgs))
 }
 
 // canceled is the kind of an event that cancel removes. No real event has it.
-const canceled = Ready
+const canceled = node.Ready
 
 // markCanceled marks events; any of them may be nil.
 func markCanceled(events ...*Event) {
@@ -67,7 +72,7 @@ func markCanceled(events ...*Event) {
 	}
 }
 
-func (c *canceler) peer(id ID) *unreadPeer {
+func (c *canceler) peer(id zre.ID) *unreadPeer {
 	p := c.peers[id]
 	if p == nil {
 		p = &unreadPeer{}
@@ -80,13 +85,13 @@ func (c *canceler) peer(id ID) *unreadPeer {
 func (c *canceler) add(ev *Event) {
 	p := c.peer(ev.Peer)
 	switch ev.Kind {
-	case Whisper, Shout:
+	case node.Whisper, node.Shout:
 		p.sentMessages = true
-	case Enter:
+	case node.Enter:
 		c.peers[ev.Peer] = &unreadPeer{enter: ev}
-	case Exit:
+	case node.Exit:
 		c.exit(p, ev)
-	case Join, Leave:
+	case node.Join, node.Leave:
 		if before := p.groups[ev.Group]; before != nil {
 			markCanceled(before, ev)
 			delete(p.groups, ev.Group)
@@ -96,13 +101,13 @@ func (c *canceler) add(ev *Event) {
 			p.groups = map[string]*Event{}
 		}
 		p.groups[ev.Group] = ev
-	case Evasive:
+	case node.Evasive:
 		markCanceled(p.evasive, p.silent)
 		p.evasive, p.silent = ev, nil
-	case Silent:
+	case node.Silent:
 		markCanceled(p.silent)
 		p.silent = ev
-	case Leader:
+	case node.Leader:
 		markCanceled(c.leaders[ev.Group])
 		c.leaders[ev.Group] = ev
 		p.leads = append(p.leads, ev)

@@ -1,4 +1,4 @@
-package zyre
+package eventqueue
 
 import (
 	"context"
@@ -7,24 +7,26 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+
+	"github.com/zyremesh/go-zyre/node"
 )
 
 // whispers returns n whispers of size bytes, numbered from first in Group.
 func whispers(first, n, size int) []Event {
 	events := make([]Event, n)
 	for i := range events {
-		events[i] = Event{Kind: Whisper, Group: fmt.Sprint(first + i), Frames: [][]byte{make([]byte, size)}}
+		events[i] = Event{Kind: node.Whisper, Group: fmt.Sprint(first + i), Frames: [][]byte{make([]byte, size)}}
 	}
 	return events
 }
 
 // take receives n events one by one, and fails if they are not numbered from
 // first.
-func take(t *testing.T, q *eventQueue, first, n int) {
+func take(t *testing.T, q *Queue, first, n int) {
 	t.Helper()
 	var buf [1]Event
 	for i := range n {
-		if _, err := q.recv(t.Context(), buf[:]); err != nil {
+		if _, err := q.Recv(t.Context(), buf[:]); err != nil {
 			t.Fatal(err)
 		}
 		if want := fmt.Sprint(first + i); buf[0].Group != want {
@@ -34,12 +36,12 @@ func take(t *testing.T, q *eventQueue, first, n int) {
 }
 
 func TestQueueKeepsOrderOverChunks(t *testing.T) {
-	q := newEventQueue(1<<20, 1<<30)
-	q.put(whispers(0, chunkSize-1, 1))
+	q := New(1<<20, 1<<30)
+	q.Put(whispers(0, ChunkSize-1, 1))
 	take(t, q, 0, 10)
-	q.put(whispers(chunkSize-1, 3*chunkSize, 1))
-	buf := make([]Event, 2*chunkSize)
-	n, err := q.recv(t.Context(), buf)
+	q.Put(whispers(ChunkSize-1, 3*ChunkSize, 1))
+	buf := make([]Event, 2*ChunkSize)
+	n, err := q.Recv(t.Context(), buf)
 	if err != nil || n != len(buf) {
 		t.Fatalf("batch of %d, %v; want %d", n, err, len(buf))
 	}
@@ -48,8 +50,8 @@ func TestQueueKeepsOrderOverChunks(t *testing.T) {
 			t.Fatalf("event %s came as %s", want, buf[i].Group)
 		}
 	}
-	take(t, q, 10+len(buf), 4*chunkSize-1-10-len(buf))
-	if events, bytes := q.size(); events != 0 || bytes != 0 {
+	take(t, q, 10+len(buf), 4*ChunkSize-1-10-len(buf))
+	if events, bytes := q.Size(); events != 0 || bytes != 0 {
 		t.Fatalf("%d events, %d bytes left of none", events, bytes)
 	}
 }
@@ -59,28 +61,28 @@ func TestQueueStaysFullUntilHalfEmpty(t *testing.T) {
 		name            string
 		maxMsgs, maxLen int
 	}{
-		{"in messages", 4 * chunkSize, 1 << 30},
-		{"in bytes", 1 << 30, 4 * chunkSize * 10},
+		{"in messages", 4 * ChunkSize, 1 << 30},
+		{"in bytes", 1 << 30, 4 * ChunkSize * 10},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			q := newEventQueue(c.maxMsgs, c.maxLen)
-			q.put([]Event{{Kind: Enter}})
-			q.put(whispers(0, 4*chunkSize-1, 10))
+			q := New(c.maxMsgs, c.maxLen)
+			q.Put([]Event{{Kind: node.Enter}})
+			q.Put(whispers(0, 4*ChunkSize-1, 10))
 			if q.full.Load() {
 				t.Fatal("full below the bound: ENTER was counted")
 			}
-			q.put(whispers(4*chunkSize-1, 1, 10))
+			q.Put(whispers(4*ChunkSize-1, 1, 10))
 			if !q.full.Load() {
 				t.Fatal("not full at the bound")
 			}
-			buf := make([]Event, 2*chunkSize)
-			if _, err := q.recv(t.Context(), buf); err != nil {
+			buf := make([]Event, 2*ChunkSize)
+			if _, err := q.Recv(t.Context(), buf); err != nil {
 				t.Fatal(err)
 			}
 			if !q.full.Load() {
 				t.Fatal("no longer full, although more than half is left")
 			}
-			take(t, q, 2*chunkSize-1, chunkSize)
+			take(t, q, 2*ChunkSize-1, ChunkSize)
 			if q.full.Load() {
 				t.Fatal("still full below half")
 			}
@@ -90,13 +92,13 @@ func TestQueueStaysFullUntilHalfEmpty(t *testing.T) {
 
 func TestQueueWaitRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q := newEventQueue(2, 1<<20)
-		q.put(whispers(0, 2, 1))
+		q := New(2, 1<<20)
+		q.Put(whispers(0, 2, 1))
 		ended := make(chan string, 3)
 		link, stop := make(chan struct{}), make(chan struct{})
-		go func() { q.waitRoom(link, nil, nil); ended <- "link" }()
-		go func() { q.waitRoom(nil, nil, nil); ended <- "room" }()
-		go func() { q.waitRoom(nil, stop, nil); ended <- "stop" }()
+		go func() { q.WaitRoom(link, nil, nil); ended <- "link" }()
+		go func() { q.WaitRoom(nil, nil, nil); ended <- "room" }()
+		go func() { q.WaitRoom(nil, stop, nil); ended <- "stop" }()
 		for _, c := range []struct {
 			name string
 			do   func()
@@ -123,7 +125,7 @@ func TestQueueWaitRoom(t *testing.T) {
 func TestQueueManyReceivers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const receivers, events = 8, 1000
-		q := newEventQueue(1<<20, 1<<30)
+		q := New(1<<20, 1<<30)
 		var mu sync.Mutex
 		seen := map[string]int{}
 		var wg sync.WaitGroup
@@ -131,9 +133,9 @@ func TestQueueManyReceivers(t *testing.T) {
 			wg.Go(func() {
 				var buf [3]Event
 				for {
-					n, err := q.recv(t.Context(), buf[:])
+					n, err := q.Recv(t.Context(), buf[:])
 					if err != nil {
-						if !errors.Is(err, ErrClosed) {
+						if !errors.Is(err, node.ErrClosed) {
 							t.Error(err)
 						}
 						return
@@ -147,15 +149,15 @@ func TestQueueManyReceivers(t *testing.T) {
 			})
 		}
 		for i := 0; i < events; i += 10 {
-			if q.put(whispers(i, 10, 1)) {
-				q.wake()
+			if q.Put(whispers(i, 10, 1)) {
+				q.Wake()
 			}
 			if i%50 == 0 {
 				synctest.Wait()
 			}
 		}
 		synctest.Wait()
-		q.close()
+		q.Close()
 		wg.Wait()
 		if len(seen) != events {
 			t.Fatalf("%d of %d events received", len(seen), events)
@@ -169,47 +171,47 @@ func TestQueueManyReceivers(t *testing.T) {
 }
 
 func TestQueueWakesOnlyWaitingReceivers(t *testing.T) {
-	q := newEventQueue(10, 10)
-	if q.put(whispers(0, 1, 1)) {
+	q := New(10, 10)
+	if q.Put(whispers(0, 1, 1)) {
 		t.Fatal("put asks for a wake-up although no receiver waits")
 	}
 }
 
 func TestQueueAfterClose(t *testing.T) {
-	q := newEventQueue(10, 1000)
-	q.put(whispers(0, 2, 1))
-	q.close()
-	q.close()
-	q.put(whispers(2, 1, 1))
+	q := New(10, 1000)
+	q.Put(whispers(0, 2, 1))
+	q.Close()
+	q.Close()
+	q.Put(whispers(2, 1, 1))
 	take(t, q, 0, 2)
 	var buf [1]Event
-	if _, err := q.recv(t.Context(), buf[:]); !errors.Is(err, ErrClosed) {
+	if _, err := q.Recv(t.Context(), buf[:]); !errors.Is(err, node.ErrClosed) {
 		t.Fatalf("%v after the last event; want ErrClosed", err)
 	}
 }
 
 func TestQueueContext(t *testing.T) {
-	q := newEventQueue(10, 1000)
+	q := New(10, 1000)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	q.put(whispers(0, 1, 1))
+	q.Put(whispers(0, 1, 1))
 	var buf [1]Event
-	if _, err := q.recv(ctx, buf[:]); err != context.Canceled {
+	if _, err := q.Recv(ctx, buf[:]); err != context.Canceled {
 		t.Fatalf("%v; want the context's error as it is, or a loop never ends", err)
 	}
 	take(t, q, 0, 1)
-	if _, err := q.recv(t.Context(), nil); !errors.Is(err, errEmptyBuffer) {
+	if _, err := q.Recv(t.Context(), nil); !errors.Is(err, errEmptyBuffer) {
 		t.Fatalf("%v for an empty buffer", err)
 	}
 }
 
 func TestQueueDoesNotAllocate(t *testing.T) {
-	q := newEventQueue(1<<20, 1<<30)
-	events := whispers(0, 3*chunkSize, 1)
+	q := New(1<<20, 1<<30)
+	events := whispers(0, 3*ChunkSize, 1)
 	buf := make([]Event, len(events))
 	run := func() {
-		q.put(events)
-		if n, err := q.recv(t.Context(), buf); n != len(events) || err != nil {
+		q.Put(events)
+		if n, err := q.Recv(t.Context(), buf); n != len(events) || err != nil {
 			t.Fatal(n, err)
 		}
 	}

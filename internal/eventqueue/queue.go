@@ -1,14 +1,26 @@
-package zyre
+// Package eventqueue passes the events of a node to the application, and tells the node when to
+// apply backpressure.
+//
+// The node adds events with Put, and streams of messages with PutRun. The application takes them
+// with Recv or Borrow. While the queue is full, the reader of a connection waits in WaitRoom, unless
+// its Throttle or the reserve (UseReserve) admits its messages. A receiver that would otherwise
+// sleep may read a connection itself: see Source.
+package eventqueue
 
 import (
 	"context"
 	"errors"
 	"sync"
 	"sync/atomic"
+
+	"github.com/zyremesh/go-zyre/node"
 )
 
-// chunkSize is the number of events of a chunk, which then has about 8 KiB.
-const chunkSize = 64
+// Event is an event of the engine.
+type Event = node.Event
+
+// ChunkSize is the number of events of a chunk, which then has about 8 KiB.
+const ChunkSize = 64
 
 // chunk holds several events, or the messages of one read (a run).
 type chunk struct {
@@ -26,7 +38,7 @@ type chunk struct {
 var chunks = sync.Pool{New: func() any {
 	c := new(struct {
 		chunk
-		space [chunkSize]Event
+		space [ChunkSize]Event
 	})
 	c.events = c.space[:]
 	return &c.chunk
@@ -43,25 +55,25 @@ func (c *chunk) free() {
 	}
 }
 
-// eventQueue holds the events that Recv has not returned yet. Limits restricts its whispers and
+// Queue holds the events that Recv has not returned yet. Limits restricts its whispers and
 // shouts: readers of connections wait for room before they add more. Other events are always added,
 // and removed again if they are not read and cancel each other: see cancel.
 //
 // The queue is a list of chunks, so that a receiver takes many events at once and an idle
 // node holds no memory. The whispers and shouts of one read become events only when they
 // are received: see messageRun.
-type eventQueue struct {
-	maxMsgs, maxBytes int  // guarded by mu; raised while the reserve is in use: see borrow
+type Queue struct {
+	maxMsgs, maxBytes int  // guarded by mu; raised while the reserve is in use: see UseReserve
 	discard           bool // see Config.Discard
 	discarded         atomic.Uint64
 
 	// full is true from the moment when a limit is reached until the queue is half empty, or
-	// until reopen finds it below the limits.
+	// until Reopen finds it below the limits.
 	full     atomic.Bool
 	progress progressMeter
 	waiting  atomic.Int32  // receivers that wait for an event
 	ready    chan struct{} // holds one token: a receiver should look again
-	done     chan struct{} // closed by close
+	done     chan struct{} // closed by Close
 
 	mu          sync.Mutex
 	head, tail  *chunk
@@ -72,7 +84,7 @@ type eventQueue struct {
 	closed      bool
 
 	msgCredit, byteCredit creditAccount
-	reserveExhausted      bool // borrow has failed since the last grant
+	reserveExhausted      bool // UseReserve has failed since the last grant
 
 	directRead
 
@@ -81,16 +93,23 @@ type eventQueue struct {
 	cur  *chunk
 }
 
-func newEventQueue(maxMsgs, maxBytes int) *eventQueue {
-	return &eventQueue{
-		maxMsgs: maxMsgs, maxBytes: maxBytes, cancelAt: maxNotices,
+// New returns a queue that is full at maxMsgs whispers and shouts, or maxBytes of content.
+func New(maxMsgs, maxBytes int) *Queue {
+	return &Queue{
+		maxMsgs: maxMsgs, maxBytes: maxBytes, cancelAt: MaxNotices,
 		ready: make(chan struct{}, 1), done: make(chan struct{}),
 	}
 }
 
-// put appends events and reports whether a receiver waits. The caller must then call
-// wake, once it holds no lock.
-func (q *eventQueue) put(events []Event) bool {
+// Discard makes the queue drop all events: see Config.Discard. Call it before any other method.
+func (q *Queue) Discard() { q.discard = true }
+
+// Discarded returns the number of whispers and shouts that the queue has dropped.
+func (q *Queue) Discarded() uint64 { return q.discarded.Load() }
+
+// Put appends events and reports whether a receiver waits. The caller must then call
+// Wake, once it holds no lock.
+func (q *Queue) Put(events []Event) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
@@ -98,7 +117,7 @@ func (q *eventQueue) put(events []Event) bool {
 	}
 	if q.discard {
 		for i := range events {
-			if k := events[i].Kind; k == Whisper || k == Shout {
+			if k := events[i].Kind; k == node.Whisper || k == node.Shout {
 				q.discarded.Add(1)
 			}
 		}
@@ -117,9 +136,9 @@ func (q *eventQueue) put(events []Event) bool {
 }
 
 // hasWaiter reports whether a receiver waits for an event.
-func (q *eventQueue) hasWaiter() bool { return q.waiting.Load() > 0 || q.inRead.Load() != nil }
+func (q *Queue) hasWaiter() bool { return q.waiting.Load() > 0 || q.inRead.Load() != nil }
 
-func (q *eventQueue) append(e *Event) {
+func (q *Queue) append(e *Event) {
 	c := q.tail
 	if c == nil || c.n >= len(c.events) {
 		c = chunks.Get().(*chunk)
@@ -130,9 +149,9 @@ func (q *eventQueue) append(e *Event) {
 	q.events++
 	msgs, size := 0, 0
 	switch e.Kind {
-	case Whisper, Shout:
+	case node.Whisper, node.Shout:
 		msgs, size = 1, contentSize(e.Frames)
-	case Enter:
+	case node.Enter:
 		for name, value := range e.Headers {
 			size += len(name) + len(value)
 		}
@@ -142,7 +161,7 @@ func (q *eventQueue) append(e *Event) {
 }
 
 // link makes c the last chunk. The caller must hold q.mu.
-func (q *eventQueue) link(c *chunk) {
+func (q *Queue) link(c *chunk) {
 	if q.tail == nil {
 		q.head = c
 	} else {
@@ -151,8 +170,9 @@ func (q *eventQueue) link(c *chunk) {
 	q.tail = c
 }
 
-// putRun is like put, for a chunk that newRun or newShortRun made.
-func (q *eventQueue) putRun(c *chunk) (wake bool) {
+// PutRun is like Put, for a run, of which it takes ownership.
+func (q *Queue) PutRun(run *Run) (wake bool) {
+	c := (*chunk)(run)
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed || q.discard {
@@ -169,9 +189,9 @@ func (q *eventQueue) putRun(c *chunk) (wake bool) {
 	return q.hasWaiter()
 }
 
-// wake makes one waiting receiver look at the queue. That one wakes the next if events
+// Wake makes one waiting receiver look at the queue. That one wakes the next if events
 // are left.
-func (q *eventQueue) wake() {
+func (q *Queue) Wake() {
 	if q.waiting.Load() == 0 {
 		q.interrupt()
 	}
@@ -181,8 +201,8 @@ func (q *eventQueue) wake() {
 	}
 }
 
-// close makes receivers return the remaining events, and then ErrClosed.
-func (q *eventQueue) close() {
+// Close makes receivers return the remaining events, and then ErrClosed.
+func (q *Queue) Close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if !q.closed {
@@ -197,13 +217,13 @@ func (q *eventQueue) close() {
 	}
 }
 
-var (
-	errEmptyBuffer = errors.New("zyre: RecvBatch needs a buffer of at least one event")
-	errDiscard     = errors.New("zyre: cannot receive events: this node was started with Config.Discard")
-)
+// ErrDiscard is the error of receiving from a queue that discards its events.
+var ErrDiscard = errors.New("zyre: cannot receive events: this node was started with Config.Discard")
 
-// recv waits for an event and fills buf with the available events.
-func (q *eventQueue) recv(ctx context.Context, buf []Event) (int, error) {
+var errEmptyBuffer = errors.New("zyre: RecvBatch needs a buffer of at least one event")
+
+// Recv waits for an event and fills buf with the available events.
+func (q *Queue) Recv(ctx context.Context, buf []Event) (int, error) {
 	if len(buf) == 0 {
 		return 0, errEmptyBuffer
 	}
@@ -223,7 +243,7 @@ func (q *eventQueue) recv(ctx context.Context, buf []Event) (int, error) {
 
 // await returns when there may be an event, or when ctx has ended. The error is that of
 // startWaiting.
-func (q *eventQueue) await(ctx context.Context) error {
+func (q *Queue) await(ctx context.Context) error {
 	if q.assigned.Load() != nil && q.readDirect(ctx) {
 		return nil
 	}
@@ -242,17 +262,17 @@ func (q *eventQueue) await(ctx context.Context) error {
 
 // startWaiting counts a receiver as waiting. It returns false if an event has arrived
 // meanwhile, and an error if none will.
-func (q *eventQueue) startWaiting(ctx context.Context) (bool, error) {
+func (q *Queue) startWaiting(ctx context.Context) (bool, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.head != nil {
 		return false, nil
 	}
 	if q.closed {
-		return false, ErrClosed
+		return false, node.ErrClosed
 	}
 	if q.discard {
-		return false, errDiscard
+		return false, ErrDiscard
 	}
 	q.waiting.Add(1)
 	q.lastCtx = ctx.Done()
@@ -260,7 +280,7 @@ func (q *eventQueue) startWaiting(ctx context.Context) (bool, error) {
 }
 
 // fill moves events to buf.
-func (q *eventQueue) fill(buf []Event) (n int) {
+func (q *Queue) fill(buf []Event) (n int) {
 	q.take.Lock()
 	defer q.take.Unlock()
 	for n < len(buf) {
@@ -282,13 +302,13 @@ func (q *eventQueue) fill(buf []Event) (n int) {
 		}
 	}
 	if q.hasWaiter() && (q.cur != nil || q.takeChunk()) {
-		q.wake()
+		q.Wake()
 	}
 	return n
 }
 
 // takeChunk makes the oldest chunk cur. The caller must hold q.take.
-func (q *eventQueue) takeChunk() bool {
+func (q *Queue) takeChunk() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	c := q.head
@@ -303,16 +323,16 @@ func (q *eventQueue) takeChunk() bool {
 }
 
 // fillFromRun makes events from a run.
-func (q *eventQueue) fillFromRun(c *chunk, buf []Event) int {
+func (q *Queue) fillFromRun(c *chunk, buf []Event) int {
 	n, bytes := c.run.events(buf, c.done)
 	q.out(c, n, bytes)
 	return n
 }
 
 // out records that n events of a run, with bytes of content, were returned.
-func (q *eventQueue) out(c *chunk, n, bytes int) {
+func (q *Queue) out(c *chunk, n, bytes int) {
 	c.msgsOut, c.bytesOut = c.msgsOut+n, c.bytesOut+bytes
-	if c.msgsOut < chunkSize {
+	if c.msgsOut < ChunkSize {
 		return
 	}
 	q.mu.Lock()
@@ -323,7 +343,7 @@ func (q *eventQueue) out(c *chunk, n, bytes int) {
 }
 
 // finishRun removes c from the counts when all of it was returned.
-func (q *eventQueue) finishRun(c *chunk) {
+func (q *Queue) finishRun(c *chunk) {
 	events := c.n
 	if c.events == nil {
 		events = c.msgs
@@ -335,7 +355,7 @@ func (q *eventQueue) finishRun(c *chunk) {
 }
 
 // subtract removes returned events from the counts. The caller must hold q.mu.
-func (q *eventQueue) subtract(events, msgs, bytes int) {
+func (q *Queue) subtract(events, msgs, bytes int) {
 	q.events, q.msgs, q.bytes = q.events-events, q.msgs-msgs, q.bytes-bytes
 	q.msgCredit.consumed += msgs
 	q.byteCredit.consumed += bytes
@@ -344,9 +364,9 @@ func (q *eventQueue) subtract(events, msgs, bytes int) {
 	}
 }
 
-// size returns the number of waiting events, up to a chunk too many, and the bytes of
+// Size returns the number of waiting events, up to a chunk too many, and the bytes of
 // their content.
-func (q *eventQueue) size() (events, bytes int) {
+func (q *Queue) Size() (events, bytes int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.events, q.bytes

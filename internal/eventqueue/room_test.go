@@ -1,4 +1,4 @@
-package zyre
+package eventqueue
 
 import (
 	"testing"
@@ -6,29 +6,29 @@ import (
 )
 
 func TestThrottleRefillsOnlyAfterProgressAndTime(t *testing.T) {
-	q := newEventQueue(1000, 1<<20)
-	var th throttle
+	q := New(1000, 1<<20)
+	var th Throttle
 	now := time.Now()
-	if th.advance(&q.progress, now) || th.spend(q, 1, 1) {
+	if th.Advance(q, now) || th.Spend(q, 1, 1) {
 		t.Fatal("an application that has received nothing grants an allowance")
 	}
 	q.progress.tick()
-	if !th.advance(&q.progress, now) || th.advance(&q.progress, now) {
+	if !th.Advance(q, now) || th.Advance(q, now) {
 		t.Fatal("want one event to count as progress exactly once")
 	}
-	if th.spend(q, quietMsgs+1, 0) || th.spend(q, 1, quietBytes+1) || !th.spend(q, quietMsgs, quietBytes) {
+	if th.Spend(q, quietMsgs+1, 0) || th.Spend(q, 1, quietBytes+1) || !th.Spend(q, quietMsgs, quietBytes) {
 		t.Fatal("the allowance is not quietMsgs and quietBytes")
 	}
 	q.progress.tick()
-	if !th.advance(&q.progress, now.Add(progressInterval-1)) || th.spend(q, 1, 0) || th.spend(q, 0, 1) {
+	if !th.Advance(q, now.Add(ProgressInterval-1)) || th.Spend(q, 1, 0) || th.Spend(q, 0, 1) {
 		t.Fatal("want progress, but no refill before progressInterval")
 	}
 	q.progress.tick()
-	if !th.advance(&q.progress, now.Add(progressInterval)) || !th.spend(q, 1, 1) {
+	if !th.Advance(q, now.Add(ProgressInterval)) || !th.Spend(q, 1, 1) {
 		t.Fatal("no refill after progressInterval")
 	}
 	q.msgs = 2000
-	if th.spend(q, 1, 1) {
+	if th.Spend(q, 1, 1) {
 		t.Fatal("the allowance exceeds the reserve of the queue")
 	}
 }
@@ -45,11 +45,11 @@ func TestFullQueueThresholds(t *testing.T) {
 		{125, 0, false, false},
 		{0, 1241, false, false},
 	} {
-		q := newEventQueue(100, 1000)
+		q := New(100, 1000)
 		q.msgs = c.msgs
 		q.bytes = c.bytes
 		q.full.Store(true)
-		q.reopen()
+		q.Reopen()
 		if reopens, reserve := !q.full.Load(), q.hasReserve(1, 10); reopens != c.reopens || reserve != c.reserve {
 			t.Errorf("%+v: reopens is %v, and reserve %v", c, reopens, reserve)
 		}

@@ -1,4 +1,4 @@
-package zyre
+package eventqueue
 
 import (
 	"math"
@@ -6,7 +6,7 @@ import (
 )
 
 func TestBorrowRaisesLimitsUpToTheReserve(t *testing.T) {
-	q := newEventQueue(10, 1000)
+	q := New(10, 1000)
 	q.msgs = 8
 	q.bytes = 900
 	for _, c := range []struct {
@@ -22,7 +22,7 @@ func TestBorrowRaisesLimitsUpToTheReserve(t *testing.T) {
 		{1, 0, false, 170, 3000},
 		{0, 1, false, 170, 3000},
 	} {
-		ok := q.borrow(c.msgs, c.bytes)
+		ok := q.UseReserve(c.msgs, c.bytes)
 		if ok != c.ok || q.maxMsgs != c.maxMsgs || q.maxBytes != c.maxBytes {
 			t.Fatalf("%+v: got %v, with limits of %d and %d", c, ok, q.maxMsgs, q.maxBytes)
 		}
@@ -37,7 +37,7 @@ func TestBorrowRaisesLimitsUpToTheReserve(t *testing.T) {
 	for _, c := range [][2]int{{6, 500}, {5, 501}, {5, 500}} {
 		q.msgs = c[0]
 		q.bytes = c[1]
-		if got := q.closeAccounts(); got != (c == [2]int{5, 500}) {
+		if got := q.CloseAccounts(); got != (c == [2]int{5, 500}) {
 			t.Errorf("closeAccounts returns %v for %v", got, c)
 		}
 	}
@@ -47,14 +47,14 @@ func TestBorrowRaisesLimitsUpToTheReserve(t *testing.T) {
 }
 
 func TestExhaustedReserveGrantsNoFreeRoom(t *testing.T) {
-	q := newEventQueue(100, 1000)
+	q := New(100, 1000)
 	q.msgs = 60
 	q.bytes = 600
-	if q.borrow(1, 1<<20) {
+	if q.UseReserve(1, 1<<20) {
 		t.Fatal("the reserve has no limit")
 	}
 	for _, want := range [][2]int{{0, 2}, {40, 400}} {
-		if msgs, bytes := q.grant(1); [2]int{msgs, bytes} != want {
+		if msgs, bytes := q.Grant(1); [2]int{msgs, bytes} != want {
 			t.Errorf("grant of %d messages and %d bytes, want %v", msgs, bytes, want)
 		}
 	}

@@ -2,7 +2,6 @@ package zyre
 
 import (
 	"errors"
-	"fmt"
 	"net/netip"
 	"slices"
 
@@ -74,43 +73,4 @@ func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
 	default:
 		n.noteMismatch(peer, kind, eps[0].Local())
 	}
-}
-
-// mismatchOf returns the most informative kind for a peer whose dial has failed, or "".
-func (r *Report) mismatchOf(peer ID, d *DialReport) mismatch.Kind {
-	kind := r.setup.OfDial(d.Error)
-	if errors.Is(d.cause, errUnlisted) || errors.Is(d.cause, link.ErrUnauthorized) {
-		kind = mismatch.Unlisted
-	}
-	if kind == "" {
-		return ""
-	}
-	for _, k := range mismatch.Kinds {
-		isNoted := slices.ContainsFunc(r.Troubles, func(t Trouble) bool { return t.Peer == peer && t.Text == string(k) })
-		if isNoted || k == kind {
-			return k
-		}
-	}
-	return kind
-}
-
-// unauthorized explains why this node and a peer refuse each other.
-func (r *Report) unauthorized(p *PeerReport, host string) {
-	kind := r.mismatchOf(p.ID, &p.DialReport)
-	f := Finding{Code: findUnauthorized, Peer: p.ID, Advice: r.setup.Advice(kind)}
-	f.Text = fmt.Sprintf("%s at %s cannot connect to this node: %s.", p.title(), host, r.setup.Reason(kind))
-	severity := Problem
-	hasPeers := slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.ReachesUs && p.Reached })
-	if r.setup.Roster && hasPeers && kind == mismatch.TheirPassphrase {
-		severity = Remark // The nodes of an invitation use its code as their passphrase.
-	}
-	r.add(severity, f)
-}
-
-// adviceOn returns the advice for a mismatch with a roster, and otherwise the given advice.
-func (r *Report) adviceOn(kind mismatch.Kind, withoutRoster string) string {
-	if r.setup.Roster {
-		return r.setup.Advice(kind)
-	}
-	return withoutRoster
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
@@ -23,7 +24,7 @@ func (n *Node) Diagnose() Report {
 	r := Report{
 		Time: virtual.Now(n.network), ID: n.id, Name: n.name, Cluster: n.cluster,
 		Uptime: time.Duration(now), Endpoints: n.endpoints(), Hubs: hubs, Swim: members,
-		Clock: n.mu.sleep.report, Member: n.auth.guardOrNil().Self().Name, setup: n.setup(),
+		Clock: n.mu.sleep.report, Member: n.auth.guardOrNil().Self().Name,
 	}
 	known, statics := n.mu.engine.Known(), n.mu.engine.Statics()
 	r.Beacon.Heard = n.mu.counts.beacons
@@ -53,10 +54,7 @@ func (n *Node) Diagnose() Report {
 		s := &statics[i]
 		r.Static[i] = StaticReport{Endpoint: s.Endpoint, Peer: s.Peer, Greeted: s.Greeted, Own: s.Own, DialReport: n.dialReport(now, &s.Attempt)}
 	}
-	if n.network == nil { // the routes of the operating system do not apply to a Config.Network
-		r.inspectRoutes()
-	}
-	r.addFindings()
+	r.Findings = findings(n.evidence(&r, known, statics))
 	return r
 }
 
@@ -138,51 +136,24 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 		Heard: make([]HeardReport, len(k.Heard)), Offered: append([]string{}, k.Offered...), Hinted: append([]string{}, k.Hinted...),
 		ReachesUs: k.Helloed, Reached: k.Connected, RTT: k.RTT, Queued: k.QueuedMsgs,
 		DialReport: n.dialReport(now, &k.Attempt), Groups: append([]string{}, k.Groups...),
-		facts: pathFacts{out: k.Out, in: k.In, from: k.From.Unmap()},
 	}
 	for i, h := range k.Heard {
 		p.Heard[i] = HeardReport{Address: h.Addr.String(), Last: n.clock.wall(h.Last)}
 	}
-	switch {
-	case k.Entered:
+	if k.Entered {
 		p.State = k.State.String()
 		p.Path = k.Path.String()
 		p.Relay = k.Relay
 		member, _ := n.auth.guardOrNil().Policy().Member(authenticatedKey(k.Headers))
 		p.Member = member.Name
-	case k.Refused:
-		p.State = stateRefused
-	case k.Connected && !k.Helloed && (k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer+answerRoundTrips*k.RTT):
-		p.State = stateUnanswered
-	case k.Attempt.Failed != "" || k.Attempt.Dialling && now.Sub(k.Attempt.Since) >= slowAnswer:
-		p.State = stateUnreachable
-	case !k.Connected && !k.Helloed && k.Unanswered > 1:
-		p.State = stateUnanswered // between two dials
-	case k.Attempt.Dialling:
-		p.State = stateDialing
-	default:
-		p.State = stateWaiting
+	} else {
+		p.State = rules.StateOf(now, k)
 	}
 	return p
 }
 
-// slowAnswer is how long an answer may take: a working network needs milliseconds.
-const slowAnswer = time.Second
-
-// answerRoundTrips is how many round trips a peer may need to dial back and send HELLO.
-const answerRoundTrips = 6
-
-// The states of peers that have not entered.
-const (
-	stateRefused     = "REFUSED"
-	stateUnanswered  = "UNANSWERED"
-	stateUnreachable = "UNREACHABLE"
-	stateDialing     = "DIALLING"
-	stateWaiting     = "WAITING"
-)
-
 func (n *Node) dialReport(now mono.Time, a *node.Attempt) DialReport {
-	d := DialReport{Targets: append([]string{}, a.Targets...), Error: a.Failed, cause: a.Err}
+	d := DialReport{Targets: append([]string{}, a.Targets...), Error: a.Failed}
 	if a.Dialling {
 		d.Dialling = max(1, now.Sub(a.Since))
 	}

@@ -1,15 +1,18 @@
 package zyre
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
@@ -35,14 +38,14 @@ func TestDiagnose(t *testing.T) {
 		<-time.After(4 * time.Second)
 		r := alice.Diagnose()
 		i := slices.IndexFunc(r.Peers, func(p PeerReport) bool { return p.ID == carol.ID() })
-		if i < 0 || r.Peers[i].State != stateRefused || r.Peers[i].Cluster != "red" || r.Peers[i].Name != "carol" || len(r.Peers[i].Heard) != 1 {
+		if i < 0 || r.Peers[i].State != rules.StateRefused || r.Peers[i].Cluster != "red" || r.Peers[i].Name != "carol" || len(r.Peers[i].Heard) != 1 {
 			t.Fatalf("carol is not told as refused: %+v", r.Peers)
 		}
 		i = slices.IndexFunc(r.Peers, func(p PeerReport) bool { return p.ID == bob.ID() })
 		if p := r.Peers[i]; p.State != "READY" || !p.ReachesUs || !p.Reached || p.Error != "" {
 			t.Errorf("bob: %+v", p)
 		}
-		if i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Code == findCluster }); i < 0 || r.Findings[i].Peer != carol.ID() {
+		if i := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Code == "other-cluster" }); i < 0 || r.Findings[i].Peer != carol.ID() {
 			t.Errorf("findings %+v", r.Findings)
 		}
 		if r.Name != "alice" || r.Cluster != "blue" || r.Uptime < 4*time.Second || r.Beacon.Heard == 0 {
@@ -68,7 +71,7 @@ func TestDiagnoseStrangers(t *testing.T) {
 			<-time.After(time.Second)
 		}
 		r := n.Diagnose()
-		if got := codes(n); !slices.Contains(got, reach.Refused) || !slices.Contains(got, findSecureBeacon) || !slices.Contains(got, findForeign) {
+		if got := codes(n); !slices.Contains(got, reach.Refused) || !slices.Contains(got, "secure-beacon") || !slices.Contains(got, "foreign-datagrams") {
 			t.Errorf("found %v\n%+v", got, r.Peers)
 		}
 		if f := r.Beacon.Foreign; len(f) != 1 || f[0].Count != 5 || f[0].LastFrom != from.String() {
@@ -98,5 +101,65 @@ func TestSightingsAreBounded(t *testing.T) {
 	}
 	if a := s.iface(1000); a.heard != 1 {
 		t.Errorf("%+v", a)
+	}
+}
+
+// The JSON form is stable: lists are never null, and every name has one style.
+func TestReportAsJSON(t *testing.T) {
+	cfg := loopback(t)
+	n := startReal(t, cfg)
+	r := n.Diagnose()
+	text, err := json.Marshal(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(string(text), "null") {
+		t.Errorf("null in %s", text)
+	}
+	var tree any
+	if err := json.Unmarshal(text, &tree); err != nil {
+		t.Fatal(err)
+	}
+	checkNames(t, tree)
+	var back Report
+	if err := json.Unmarshal(text, &back); err != nil || back.ID != n.ID() || len(back.Interfaces) != len(r.Interfaces) {
+		t.Errorf("read back %+v, %v", back, err)
+	}
+}
+
+func checkNames(t *testing.T, tree any) {
+	switch tree := tree.(type) {
+	case map[string]any:
+		for name, value := range tree {
+			if strings.Trim(name, "abcdefghijklmnopqrstuvwxyz_") != "" {
+				t.Errorf("the name %s", name)
+			}
+			checkNames(t, value)
+		}
+	case []any:
+		for _, value := range tree {
+			checkNames(t, value)
+		}
+	}
+}
+
+// has reports whether r contains a finding with the code.
+func (r *Report) has(code string) bool {
+	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Code == code })
+}
+
+// The rules cannot name the errors of this package, so the evidence must classify them.
+func TestEvidenceClassifiesLocalRefusals(t *testing.T) {
+	for cause, advice := range map[error]string{errUnlisted: "keyring allow", errRestricted: "--interface"} {
+		failed := PeerReport{State: rules.StateUnreachable, DialReport: DialReport{Error: cause.Error()}}
+		r := Report{Beacon: BeaconReport{Port: -1}, Peers: []PeerReport{failed}}
+		known := []node.Known{{Attempt: node.Attempt{Err: fmt.Errorf("dial: %w", cause)}}}
+		first := findings(new(Node).evidence(&r, known, nil))[0]
+		if first.Severity != Problem {
+			t.Errorf("%v: the severity is %s", cause, first.Severity)
+		}
+		if !strings.Contains(first.Advice, advice) {
+			t.Errorf("%v: the advice lacks %q: %s", cause, advice, first.Advice)
+		}
 	}
 }

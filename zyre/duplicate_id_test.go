@@ -49,9 +49,9 @@ func wantDuplicateIDReported(t *testing.T, peer *Node, cfg Config) {
 // awaitTwins awaits a report of n that the twins have one ID.
 func awaitTwins(t *testing.T, n *Node, twins []*Node) {
 	t.Helper()
-	awaitReport(t, n, findDuplicateID, func(r *Report) bool {
+	awaitReport(t, n, "duplicate-id", func(r *Report) bool {
 		return slices.ContainsFunc(r.Findings, func(f Finding) bool {
-			return f.Code == findDuplicateID && f.Peer == twins[0].ID() && namesPorts(t, f.Text, twins)
+			return f.Code == "duplicate-id" && f.Peer == twins[0].ID() && namesPorts(t, f.Text, twins)
 		})
 	})
 }
@@ -79,7 +79,7 @@ func TestOwnBeaconsFromAnotherAddressAreNotADuplicate(t *testing.T) {
 	other := netip.MustParseAddr("10.0.0.7")
 	beaconHandler{hooks.RefTo(n)}.Changed(nil, []netip.Prefix{netip.MustParsePrefix("127.0.0.1/8"), netip.PrefixFrom(other, 24)})
 	told := func() bool {
-		return slices.ContainsFunc(n.Diagnose().Findings, func(f Finding) bool { return f.Code == findDuplicateID })
+		return slices.ContainsFunc(n.Diagnose().Findings, func(f Finding) bool { return f.Code == "duplicate-id" })
 	}
 	hear := func(port uint16) {
 		p := packetFrom(n, zre.Beacon{ID: n.ID(), Port: port})

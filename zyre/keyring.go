@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -12,12 +13,6 @@ import (
 // keyringInterval is the time between two checks of the files of Security. A node checks them
 // at its pulses.
 const keyringInterval = pulseInterval
-
-// The texts of notes about unreadable files of Security. Diagnose looks for them.
-const (
-	noteStaleAllow = "cannot read the key list: using its last valid version"
-	noteStaleKnown = "cannot read or write the known-peers file: using its last valid version, and keeping new peers in memory until the node stops"
-)
 
 // watchList reloads the list of g at each tick until stop is closed.
 func watchList[Tick any](g *authorizer, stop <-chan struct{}, tick <-chan Tick, warn func(text string, err error)) {
@@ -29,7 +24,7 @@ func watchList[Tick any](g *authorizer, stop <-chan struct{}, tick <-chan Tick, 
 		}
 		policy, err := g.list.Reload()
 		if err != nil {
-			warn(noteStaleAllow, err)
+			warn(rules.NoteStaleAllow, err)
 		}
 		if policy != nil {
 			g.guard.SetPolicy(policy)
@@ -76,7 +71,7 @@ func (n *Node) keepKnown() {
 		case <-tick:
 		}
 		if err := errors.Join(k.Reload(), k.Save()); err != nil {
-			n.warnStale(noteStaleKnown, err)
+			n.warnStale(rules.NoteStaleKnown, err)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -36,7 +37,7 @@ func newLogLimiter(log *slog.Logger, id ID, name string) *logLimiter {
 func (l *logLimiter) write(note *node.Note) {
 	level := slog.LevelInfo
 	switch note.Text {
-	case node.NoteDuplicateID, node.NoteOwnID, noteStuck, noteFalseName:
+	case node.NoteDuplicateID, node.NoteOwnID, rules.NoteStuck, noteFalseName:
 		level = slog.LevelWarn
 	}
 	l.writeAt(level, note)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/fakedns"
+	"github.com/zyremesh/go-zyre/node"
 )
 
 // A host name is resolved with each dial, as it may be missing at first and change later. Diagnose
@@ -77,8 +78,9 @@ func TestOwnEndpointsAreNotAProblem(t *testing.T) {
 	})
 	r := awaitReport(t, n, "our own", func(r *Report) bool { return r.Hubs[0].Own && r.Static[0].Own })
 	r.Uptime = time.Hour
-	r.addFindings()
-	for _, f := range r.Findings {
+	known := make([]node.Known, len(r.Peers))
+	statics := make([]node.KnownStatic, len(r.Static))
+	for _, f := range findings(n.evidence(&r, known, statics)) {
 		if f.Severity != Remark {
 			t.Errorf("found %+v", f)
 		}

@@ -1,10 +1,6 @@
 package zyre
 
-import (
-	"time"
-
-	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
-)
+import "time"
 
 // Report is a snapshot that explains why peers can or cannot reach each other.
 // Node.Diagnose returns it, and zyre doctor prints it. Its JSON form is stable: fields
@@ -33,9 +29,6 @@ type Report struct {
 	// Troubles lists the last 64 distinct problems that the node has recorded, newest
 	// first. Repeats of the same text for the same peer are merged.
 	Troubles []Trouble `json:"troubles"`
-
-	setup   mismatch.Setup
-	detours []detour
 }
 
 // Finding is a diagnosis, with advice on how to fix it.
@@ -146,8 +139,6 @@ type PeerReport struct {
 	Relay ID     `json:"relay,omitzero"`
 	// Groups are the peer's groups. They are known only if ReachesUs is true.
 	Groups []string `json:"groups"`
-
-	facts pathFacts
 }
 
 // HeardReport is an address from which a peer's beacons were received.
@@ -163,7 +154,6 @@ type DialReport struct {
 	Targets  []string      `json:"targets"`
 	Error    string        `json:"dial_error,omitempty"`
 	ErrorAt  time.Time     `json:"dial_error_at,omitzero"`
-	cause    error         // the error whose text is Error, if dialing failed
 }
 
 // StaticReport describes an endpoint that was listed in Config.Peers or passed to

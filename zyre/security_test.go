@@ -140,7 +140,7 @@ func TestRevokedPeersAreClosed(t *testing.T) {
 		send(t, os.WriteFile(filepath.Join(dir, "junk"), []byte("junk"), 0o600))
 		send(t, os.Rename(filepath.Join(dir, ".bob"), filepath.Join(dir, "bob")))
 		strangers(t, alice, bob)
-		if r := alice.Diagnose(); !r.has(findStaleList) {
+		if r := alice.Diagnose(); !r.has("stale-list") {
 			t.Errorf("Diagnose does not say that the list is stale: %v", r.Findings)
 		}
 		if text := log.String(); !strings.Contains(text, "level=WARN") || !strings.Contains(text, "junk") {
@@ -150,7 +150,7 @@ func TestRevokedPeersAreClosed(t *testing.T) {
 		awaitEvent(t, alice, Enter, bob)
 		awaitEvent(t, bob, Enter, alice)
 		<-time.After(5 * time.Second)
-		if r := alice.Diagnose(); r.has(findStaleList) {
+		if r := alice.Diagnose(); r.has("stale-list") {
 			t.Errorf("the list is mended, and Diagnose says %v", r.Findings)
 		}
 	})

@@ -6,16 +6,13 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
 	"github.com/zyremesh/go-zyre/node"
 )
 
 // stuckTimeout is how long a call waits for room before it checks whether the application
 // receives.
 const stuckTimeout = 1 * time.Second
-
-// noteStuck is the text of a note about an application that waits to send and does not
-// receive. If its peer does the same, both wait until one disconnects the other.
-const noteStuck = "the application is blocked sending and is not receiving events"
 
 // retryWhileFull calls ask, under mu, until its error is not ErrSlowPeer or ctx has
 // ended. peer is the receiver, or zero for a group. waited reports whether the call had
@@ -58,7 +55,7 @@ func (n *Node) noteStuck(peer ID) {
 		return
 	}
 	events, _ := n.events.Size()
-	note := node.Note{Peer: peer, Text: noteStuck, Info: fmt.Sprintf("%d events are waiting to be received", events)}
+	note := node.Note{Peer: peer, Text: rules.NoteStuck, Info: fmt.Sprintf("%d events are waiting to be received", events)}
 	n.mu.Lock()
 	n.mu.deferred.notes = append(n.mu.deferred.notes, note)
 	n.mu.diag.noted(n.clock.now(), []node.Note{note})

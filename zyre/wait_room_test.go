@@ -39,7 +39,7 @@ func TestSendDeadlockIsExplained(t *testing.T) {
 		send(t, alice.Whisper(t.Context(), bob.ID(), make([]byte, 1024)))
 		<-time.After(5 * time.Second)
 		for _, n := range []*Node{alice, bob} {
-			if found := n.Diagnose().Findings; !slices.ContainsFunc(found, func(f Finding) bool { return f.Code == findStuck }) {
+			if found := n.Diagnose().Findings; !slices.ContainsFunc(found, func(f Finding) bool { return f.Code == "not-receiving" }) {
 				t.Errorf("%s finds %+v", n.Name(), found)
 			}
 		}

@@ -1,4 +1,4 @@
-package zyre
+package rules
 
 import (
 	"net/netip"
@@ -10,19 +10,11 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// pathFacts is the evidence about the path to a peer that PeerReport does not export.
-type pathFacts struct {
-	out, in    node.Path  // of our mailbox, and of the peer's connection to our inbox
-	from       netip.Addr // the source address of that connection, if any
-	source     netip.Addr // the local address of this host's route to the peer, if known
-	unresolved bool       // the peer's address does not answer ARP
-}
-
 // A subnet is an address of this host, with its interface.
 type subnet struct {
 	iface  string
 	prefix netip.Prefix
-	own    bool // see AddressReport.Own
+	own    bool // see Address.Own
 }
 
 // A detour is a route that sends traffic for a local subnet through another interface.
@@ -38,9 +30,9 @@ var natRanges = []netip.Prefix{
 	netip.MustParsePrefix("10.0.2.0/24"), netip.MustParsePrefix("192.168.122.0/24"),
 }
 
-// inspectRoutes asks the operating system how it would reach the peers that have no direct path.
+// InspectRoutes asks the operating system how it would reach the peers that have no direct path.
 // For a healthy mesh, it makes no system call.
-func (r *Report) inspectRoutes() {
+func (r *Evidence) InspectRoutes() {
 	var unresolved map[netip.Addr]bool
 	for i := range r.Peers {
 		p := &r.Peers[i]
@@ -51,8 +43,8 @@ func (r *Report) inspectRoutes() {
 		if unresolved == nil {
 			unresolved = netif.Unresolved()
 		}
-		p.facts.source = netif.SourceFor(addr)
-		p.facts.unresolved = unresolved[addr]
+		p.source = netif.SourceFor(addr)
+		p.unresolved = unresolved[addr]
 	}
 	if len(r.Peers) == 0 {
 		r.detours = r.findDetours(netif.SourceFor)
@@ -61,7 +53,7 @@ func (r *Report) inspectRoutes() {
 
 // findDetours checks the routes to the IPv4 subnets in which the node sends beacons. A host with
 // reverse path filtering drops the beacons from a subnet that has a detour, so it knows no peer.
-func (r *Report) findDetours(sourceFor func(netip.Addr) netip.Addr) (found []detour) {
+func (r *Evidence) findDetours(sourceFor func(netip.Addr) netip.Addr) (found []detour) {
 	for _, s := range r.subnets() {
 		own := s.prefix.Addr()
 		if !s.own || !own.Is4() {
@@ -81,7 +73,7 @@ func (r *Report) findDetours(sourceFor func(netip.Addr) netip.Addr) (found []det
 
 // detourTo reports whether addr is in a local subnet although the route to it, whose local address
 // is source, uses an interface that is not in that subnet.
-func (r *Report) detourTo(addr, source netip.Addr) (detour, bool) {
+func (r *Evidence) detourTo(addr, source netip.Addr) (detour, bool) {
 	lan, isLocal := r.subnetOf(addr)
 	all := r.subnets()
 	i := slices.IndexFunc(all, func(s subnet) bool { return s.prefix.Addr() == source })
@@ -94,7 +86,7 @@ func (r *Report) detourTo(addr, source netip.Addr) (detour, bool) {
 }
 
 // subnets returns the addresses of this host, except those of loopback.
-func (r *Report) subnets() (all []subnet) {
+func (r *Evidence) subnets() (all []subnet) {
 	for _, i := range r.Interfaces {
 		for _, a := range i.Addresses {
 			if prefix, err := netip.ParsePrefix(a.Address); err == nil && !i.Loopback {
@@ -106,7 +98,7 @@ func (r *Report) subnets() (all []subnet) {
 }
 
 // subnetOf returns the subnet of this node that contains addr.
-func (r *Report) subnetOf(addr netip.Addr) (subnet, bool) {
+func (r *Evidence) subnetOf(addr netip.Addr) (subnet, bool) {
 	for _, s := range r.subnets() {
 		isOtherLink := addr.Zone() != "" && addr.Zone() != s.iface
 		if s.own && !isOtherLink && s.prefix.Contains(addr.WithZone("")) {
@@ -117,7 +109,7 @@ func (r *Report) subnetOf(addr netip.Addr) (subnet, bool) {
 }
 
 // isOnLink reports whether this host reaches addr without a router.
-func (r *Report) isOnLink(addr netip.Addr) bool {
+func (r *Evidence) isOnLink(addr netip.Addr) bool {
 	contains := func(s subnet) bool { return s.prefix.Contains(addr) }
 	return addr.IsLoopback() || addr.IsLinkLocalUnicast() || slices.ContainsFunc(r.subnets(), contains)
 }
@@ -130,26 +122,23 @@ func looksTranslated(inner, outer netip.Addr) bool {
 }
 
 // isObstructed reports whether a direct dial to or from the peer has failed.
-func (p *PeerReport) isObstructed() bool {
-	return p.State == stateUnreachable || p.State == stateUnanswered || p.isIndirect()
+func (p *Peer) isObstructed() bool {
+	return p.State == StateUnreachable || p.State == StateUnanswered || p.isIndirect()
 }
 
 // isIndirect reports whether the peer has entered over a reverse or relayed path.
-func (p *PeerReport) isIndirect() bool {
-	return p.Path != "" && (p.facts.out != node.Direct || p.facts.in != node.Direct)
+func (p *Peer) isIndirect() bool {
+	return p.Path != "" && (p.Out != node.Direct || p.In != node.Direct)
 }
 
 // address returns the host and the inbox port at which this node dials a peer.
-func (p *PeerReport) address() (host, port string) {
+func (p *Peer) address() (host, port string) {
 	var all []string
-	if p.Reached && p.facts.out == node.Direct && p.Endpoint != "" {
+	if p.Reached && p.Out == node.Direct && p.Endpoint != "" {
 		all = append(all, p.Endpoint)
 	}
 	all = append(all, p.Targets...)
-	for _, h := range p.Heard {
-		all = append(all, h.Address)
-	}
-	all = slices.Concat(all, p.Hinted, p.Offered)
+	all = slices.Concat(all, p.Heard, p.Hinted, p.Offered)
 	if len(all) == 0 {
 		return unknownHost, unknownPort
 	}
@@ -169,7 +158,7 @@ const (
 )
 
 // addr returns the host of address, or the zero address if that is a name.
-func (p *PeerReport) addr() netip.Addr {
+func (p *Peer) addr() netip.Addr {
 	host, _ := p.address()
 	addr, _ := netip.ParseAddr(host)
 	return addr

@@ -1,4 +1,4 @@
-package zyre
+package rules
 
 import (
 	"errors"
@@ -25,7 +25,7 @@ type obstacle struct {
 
 // checkPath explains why a peer has no direct path. If a reverse or relayed connection works,
 // that is only a remark.
-func (r *Report) checkPath(p *PeerReport) {
+func (r *Evidence) checkPath(p *Peer) {
 	o := r.obstacleOf(p)
 	f := Finding{Code: o.code, Peer: p.ID, Interface: o.iface}
 	if p.isIndirect() {
@@ -47,18 +47,18 @@ func (r *Report) checkPath(p *PeerReport) {
 }
 
 // pathText describes a path that is not direct.
-func (r *Report) pathText(p *PeerReport) string {
+func (r *Evidence) pathText(p *Peer) string {
 	if p.Path != node.Relayed.String() {
 		return "over a reverse connection"
 	}
-	if i := slices.IndexFunc(r.Peers, func(q PeerReport) bool { return q.ID == p.Relay }); i >= 0 {
+	if i := slices.IndexFunc(r.Peers, func(q Peer) bool { return q.ID == p.Relay }); i >= 0 {
 		return "through the relay " + r.Peers[i].title()
 	}
 	return "through a relay"
 }
 
 // knownBy returns how this node knows of a peer that has not entered.
-func (p *PeerReport) knownBy() string {
+func (p *Peer) knownBy() string {
 	switch {
 	case p.Reached:
 		return ""
@@ -74,17 +74,17 @@ func (p *PeerReport) knownBy() string {
 
 // obstacleOf returns the most likely obstacle. If neither node can dial the other, it is the one
 // that stops this node's dials: the evidence is better, and one open direction is enough.
-func (r *Report) obstacleOf(p *PeerReport) obstacle {
-	if errors.Is(p.cause, errRestricted) {
+func (r *Evidence) obstacleOf(p *Peer) obstacle {
+	if p.IsRestricted {
 		host, _ := p.address()
 		return obstacle{code: reach.DialFailed,
 			cause: fmt.Sprintf("--listen or --interface excludes the network that leads to %s", host),
 			fix:   "add that network to --interface (Config.Interface), and set --listen (Config.Listen) to a port without an address."}
 	}
-	if d, ok := r.detourTo(p.addr(), p.facts.source); ok {
+	if d, ok := r.detourTo(p.addr(), p.source); ok {
 		return d.obstacle()
 	}
-	weDialIt := p.State == stateUnanswered || p.isIndirect() && p.facts.out == node.Direct
+	weDialIt := p.State == StateUnanswered || p.isIndirect() && p.Out == node.Direct
 	if weDialIt {
 		return r.localObstacle(p)
 	}
@@ -101,7 +101,7 @@ func (r *Report) obstacleOf(p *PeerReport) obstacle {
 const reverseAdvice = "bypass the problem with a reverse connection, which needs a current release of go-zyre on both nodes, without --no-reverse"
 
 // localObstacle explains why a peer that this node can dial does not dial back.
-func (r *Report) localObstacle(p *PeerReport) obstacle {
+func (r *Evidence) localObstacle(p *Peer) obstacle {
 	host, port := p.address()
 	addr := p.addr()
 	inbox, _ := netip.ParseAddrPort(r.Inbox.Address) // an invalid address is not loopback
@@ -110,7 +110,7 @@ func (r *Report) localObstacle(p *PeerReport) obstacle {
 			cause: fmt.Sprintf("this node listens only on %s, which %s cannot dial", inbox, host),
 			fix:   "remove the address from --listen (Config.Listen), and keep only the port."}
 	}
-	source := p.facts.source
+	source := p.source
 	isRouted := addr.IsValid() && !r.isOnLink(addr)
 	if isRouted && looksTranslated(source, addr) {
 		return obstacle{code: reach.OwnNAT, bypass: reverseAdvice,
@@ -130,7 +130,7 @@ func (r *Report) localObstacle(p *PeerReport) obstacle {
 }
 
 // firewallAdvice returns how to open this host's firewall.
-func (r *Report) firewallAdvice() string {
+func (r *Evidence) firewallAdvice() string {
 	if r.Inbox.FixedPorts != "" {
 		return "open the ports in this host's firewall." + reach.FirewallCommands(r.Inbox.FixedPorts, r.Beacon.Port)
 	}
@@ -139,11 +139,11 @@ func (r *Report) firewallAdvice() string {
 }
 
 // remoteNAT detects a peer whose connections come from an address other than the one it announces.
-func (r *Report) remoteNAT(p *PeerReport) (obstacle, bool) {
+func (r *Evidence) remoteNAT(p *Peer) (obstacle, bool) {
 	_, port := p.address()
 	claimed := firstAddr(p.Offered)
-	from := p.facts.from
-	if p.facts.in == node.Relayed && claimed.IsPrivate() {
+	from := p.From
+	if p.In == node.Relayed && claimed.IsPrivate() {
 		from = firstAddr(p.Hinted) // a relay lists the address that it observes first
 	}
 	isTranslated := claimed.Is4() && from.Is4() && claimed != from && !from.IsLoopback()
@@ -157,18 +157,18 @@ func (r *Report) remoteNAT(p *PeerReport) (obstacle, bool) {
 
 // isolation detects a peer in a local subnet with which this host cannot exchange any packet. Host
 // firewalls let ARP and outgoing beacons pass, which distinguishes them from client isolation.
-func (r *Report) isolation(p *PeerReport) (obstacle, bool) {
+func (r *Evidence) isolation(p *Peer) (obstacle, bool) {
 	addr := p.addr()
 	lan, isLocal := r.subnetOf(addr)
-	if !isLocal || p.dialsUs() || link.Refused(p.cause) {
+	if !isLocal || p.dialsUs() || link.Refused(p.Cause) {
 		return obstacle{}, false
 	}
 	missesBeacons := len(p.Heard) == 0 && r.hearsBeaconsOn(lan.iface)
 	var evidence string
 	switch {
-	case p.facts.unresolved:
+	case p.unresolved:
 		evidence = "does not answer ARP"
-	case missesBeacons && (p.isIndirect() || errors.Is(p.cause, syscall.EHOSTUNREACH)):
+	case missesBeacons && (p.isIndirect() || errors.Is(p.Cause, syscall.EHOSTUNREACH)):
 		evidence = "neither its beacons nor its connections arrive"
 	default:
 		return obstacle{}, false
@@ -182,7 +182,7 @@ func (r *Report) isolation(p *PeerReport) (obstacle, bool) {
 }
 
 // remoteObstacle explains a failed dial by its error.
-func (r *Report) remoteObstacle(p *PeerReport) obstacle {
+func (r *Evidence) remoteObstacle(p *Peer) obstacle {
 	host, port := p.address()
 	isRouted := p.addr().IsValid() && !r.isOnLink(p.addr())
 	o := obstacle{bypass: reach.RelayAdvice}
@@ -196,13 +196,13 @@ func (r *Report) remoteObstacle(p *PeerReport) obstacle {
 		o.code = reach.DialFailed
 		o.cause = "it has no address that this node can dial"
 		o.fix = "start that node with --advertise ADDRESS (Config.Advertise)."
-	case link.Refused(p.cause):
+	case link.Refused(p.Cause):
 		o.code = reach.Refused
 		o.cause = fmt.Sprintf("%s refuses TCP on port %s: a firewall on that host rejects it", host, port)
 		if !p.isIndirect() {
 			o.cause += ", or the node has just exited"
 		}
-	case p.Error == "" || link.TimedOut(p.cause):
+	case p.Error == "" || link.TimedOut(p.Cause):
 		o.code = reach.Blocked
 		o.cause = fmt.Sprintf("TCP to %s, port %s, gets no answer: a firewall on that host drops it", host, port)
 		if isRouted {
@@ -211,7 +211,7 @@ func (r *Report) remoteObstacle(p *PeerReport) obstacle {
 		} else if !p.dialsUs() && !p.isIndirect() {
 			o.bypass += ". If that host has no firewall, run zyre doctor there: a VPN may capture its replies"
 		}
-	case errors.Is(p.cause, syscall.EHOSTUNREACH) && (!isRouted || p.dialsUs()):
+	case errors.Is(p.Cause, syscall.EHOSTUNREACH) && (!isRouted || p.dialsUs()):
 		o.code = reach.DialFailed
 		o.cause = fmt.Sprintf(`TCP to %s, port %s, fails with "no route to host": a firewall on that host rejects it, as firewalld does by default`, host, port)
 	default:
@@ -223,12 +223,12 @@ func (r *Report) remoteObstacle(p *PeerReport) obstacle {
 }
 
 // dialsUs reports whether the peer has dialed this node directly.
-func (p *PeerReport) dialsUs() bool { return p.ReachesUs && p.facts.in == node.Direct }
+func (p *Peer) dialsUs() bool { return p.ReachesUs && p.In == node.Direct }
 
 // hearsBeaconsOn reports whether any beacon, even this node's own, has arrived on an interface.
-func (r *Report) hearsBeaconsOn(name string) bool {
-	hears := func(a AddressReport) bool { return a.Used && a.Heard > 0 }
-	return slices.ContainsFunc(r.Interfaces, func(i InterfaceReport) bool { return i.Name == name && slices.ContainsFunc(i.Addresses, hears) })
+func (r *Evidence) hearsBeaconsOn(name string) bool {
+	hears := func(a Address) bool { return a.Used && a.Heard > 0 }
+	return slices.ContainsFunc(r.Interfaces, func(i Interface) bool { return i.Name == name && slices.ContainsFunc(i.Addresses, hears) })
 }
 
 // obstacle describes a detour to one host.
@@ -246,7 +246,7 @@ func (d detour) fix() string {
 }
 
 // checkDetours reports the subnets that a VPN has captured.
-func (r *Report) checkDetours() {
+func (r *Evidence) checkDetours() {
 	for _, d := range r.detours {
 		r.add(Problem, Finding{Code: reach.VPNRoute, Interface: d.via,
 			Text: fmt.Sprintf("This host routes its LAN %s through %s instead of %s: a VPN has captured the route, so nodes in the LAN cannot connect.",

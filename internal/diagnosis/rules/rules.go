@@ -1,4 +1,6 @@
-package zyre
+// Package rules concludes from the state of a node why peers cannot connect, and what to do about it.
+// Node.Diagnose collects the Evidence, and publishes the findings in its report.
+package rules
 
 import (
 	"cmp"
@@ -13,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // The finding codes, which docs/guide/discovery.md explains. The codes for paths are in package reach.
@@ -46,9 +49,15 @@ const (
 	findInterface     = "inbox-interface"
 )
 
-// addFindings fills in Findings from the rest of the report.
-func (r *Report) addFindings() {
-	r.Findings = []Finding{}
+// Findings returns what the rules conclude from r, the most serious first.
+func (r *Evidence) Findings() []Finding {
+	r.evaluate()
+	return r.findings
+}
+
+// evaluate applies all rules.
+func (r *Evidence) evaluate() {
+	r.findings = []Finding{}
 	r.checkInterfaces()
 	r.checkListening()
 	for i := range r.Peers {
@@ -70,22 +79,22 @@ func (r *Report) addFindings() {
 			Advice: "The node immediately checked which peers still respond. No action is needed."})
 	}
 	r.checkNoPeers()
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
+	slices.SortStableFunc(r.findings, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
 }
 
 func severityRank(s Severity) int { return slices.Index([]Severity{Problem, Warning, Remark}, s) }
 
-func (r *Report) add(s Severity, f Finding) {
+func (r *Evidence) add(s Severity, f Finding) {
 	f.Severity = s
-	r.Findings = append(r.Findings, f)
+	r.findings = append(r.findings, f)
 }
 
-func (r *Report) has(code string) bool {
-	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Code == code })
+func (r *Evidence) has(code string) bool {
+	return slices.ContainsFunc(r.findings, func(f Finding) bool { return f.Code == code })
 }
 
 // title returns the text that identifies a peer in a finding.
-func (p *PeerReport) title() string {
+func (p *Peer) title() string {
 	short := p.ID.String()[:6]
 	if p.Name == "" || p.Name == short {
 		return "Peer " + short
@@ -94,23 +103,23 @@ func (p *PeerReport) title() string {
 }
 
 // checkPeer explains why a peer has not entered, or has no direct path.
-func (r *Report) checkPeer(p *PeerReport) {
+func (r *Evidence) checkPeer(p *Peer) {
 	host, _ := p.address()
-	failed := p.State == stateUnreachable
+	failed := p.State == StateUnreachable
 	switch {
-	case p.State == stateRefused:
+	case p.State == StateRefused:
 		r.add(Problem, Finding{Code: findCluster, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s is in cluster %q, and this node is in %q, so they cannot connect.", p.title(), host, p.Cluster, r.Cluster),
 			Advice: "To connect them, give both the same Config.Cluster (--cluster), or none."})
-	case failed && errors.Is(p.cause, link.ErrMechanism):
+	case failed && errors.Is(p.Cause, link.ErrMechanism):
 		r.add(Problem, Finding{Code: findMechanism, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s uses a different security mechanism: %s.", p.title(), host, p.Error),
 			Advice: r.adviceOn(mismatch.Plain, "Secure and insecure nodes cannot connect to each other. Give both Config.Security (--allow, --secret-file), or none.")})
-	case failed && errors.Is(p.cause, knownpeers.ErrOtherKey):
+	case failed && errors.Is(p.Cause, knownpeers.ErrOtherKey):
 		r.add(Problem, Finding{Code: findOtherKey, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s is refused: %s.", p.title(), host, p.Error),
 			Advice: "If the peer has a new key, remove its line from the known-peers file (Security.Known, --known). Otherwise, another node is impersonating this peer."})
-	case failed && r.mismatchOf(p.ID, &p.DialReport) != "":
+	case failed && r.mismatchOf(p.ID, &p.Dial) != "":
 		r.unauthorized(p, host)
 	case p.isObstructed():
 		r.checkPath(p)
@@ -125,7 +134,7 @@ func portOf(addr string) string {
 }
 
 // checkSecurity finds peers that cannot connect because only one side uses security.
-func (r *Report) checkSecurity() {
+func (r *Evidence) checkSecurity() {
 	for _, t := range r.Troubles {
 		switch t.Text {
 		case node.NoteSecureBeacon:
@@ -138,8 +147,8 @@ func (r *Report) checkSecurity() {
 				Text: fmt.Sprintf("Peer %s at %s uses no security, and this node does (CURVE), so they cannot connect.",
 					t.Peer.String()[:6], t.Info),
 				Advice: r.adviceOn(mismatch.Plain, "Set Config.Security on the other node (--cert, --allow, --secret-file), or remove it from this node.")})
-		case noteStaleAllow, noteStaleKnown:
-			if r.Time.Sub(t.Last) > 3*keyringInterval {
+		case NoteStaleAllow, NoteStaleKnown:
+			if r.Time.Sub(t.Last) > 3*r.ReloadInterval {
 				continue // the file can be read again
 			}
 			r.add(Warning, Finding{Code: findStaleList,
@@ -150,7 +159,7 @@ func (r *Report) checkSecurity() {
 }
 
 // checkIDs finds an ID that two nodes have used within the last minute.
-func (r *Report) checkIDs() {
+func (r *Evidence) checkIDs() {
 	for _, t := range r.Troubles {
 		text := "Two nodes have the ID %s, %s: they repeatedly disconnect each other."
 		switch {
@@ -168,9 +177,9 @@ func (r *Report) checkIDs() {
 
 // checkApplication finds an application that, within the last minute, waited to send and
 // did not receive.
-func (r *Report) checkApplication() {
+func (r *Evidence) checkApplication() {
 	for _, t := range r.Troubles {
-		if t.Text != noteStuck || r.Time.Sub(t.Last) > time.Minute {
+		if t.Text != NoteStuck || r.Time.Sub(t.Last) > time.Minute {
 			continue
 		}
 		whom := "members of a group"
@@ -185,12 +194,12 @@ func (r *Report) checkApplication() {
 }
 
 // checkNames finds names that several nodes share.
-func (r *Report) checkNames() {
+func (r *Evidence) checkNames() {
 	byName := map[string][]string{r.Name: {"this node"}}
 	names := []string{r.Name}
 	for _, p := range r.Peers {
 		isMembersName := p.Member != "" && p.Name == p.Member // It means all nodes of the member.
-		if p.Name == "" || p.State == stateRefused || isMembersName {
+		if p.Name == "" || p.State == StateRefused || isMembersName {
 			continue
 		}
 		if byName[p.Name] == nil {
@@ -208,7 +217,7 @@ func (r *Report) checkNames() {
 }
 
 // checkClusters warns a node without a cluster name that it has seen several clusters.
-func (r *Report) checkClusters() {
+func (r *Evidence) checkClusters() {
 	var clusters []string
 	for _, p := range r.Peers {
 		if p.Cluster != "" && !slices.Contains(clusters, p.Cluster) {
@@ -223,7 +232,7 @@ func (r *Report) checkClusters() {
 	}
 }
 
-func (r *Report) checkStatics() {
+func (r *Evidence) checkStatics() {
 	for _, s := range r.Static {
 		cause := s.Error
 		switch {
@@ -236,16 +245,16 @@ func (r *Report) checkStatics() {
 		}
 		advice := "Check the host, the port (the TCP port of the inbox, not the UDP port of beacons), that the node is running, and that no firewall blocks it. " +
 			"This node keeps dialing, so there is no need to restart it."
-		if kind := r.mismatchOf(ID{}, &s.DialReport); kind != "" {
-			cause = r.setup.Reason(kind)
-			advice = r.setup.Advice(kind)
+		if kind := r.mismatchOf(zre.ID{}, &s.Dial); kind != "" {
+			cause = r.Setup.Reason(kind)
+			advice = r.Setup.Advice(kind)
 		}
 		r.add(Problem, Finding{Code: findStatic, Advice: advice,
 			Text: fmt.Sprintf("No peer is connected at %s, which this node is configured to dial: %s.", s.Endpoint, cause)})
 	}
 }
 
-func (r *Report) checkHubs() {
+func (r *Evidence) checkHubs() {
 	for _, h := range r.Hubs {
 		if h.Connected || h.Own || r.Uptime < 2*slowAnswer {
 			continue
@@ -255,9 +264,9 @@ func (r *Report) checkHubs() {
 			cause = "no answer for " + r.Uptime.Round(slowAnswer/10).String()
 		}
 		advice := "Check the host, the port, that the hub is running, and that no firewall blocks it. This node keeps dialing, so there is no need to restart it."
-		if kind := r.setup.OfDial(cause); kind != "" {
-			cause = r.setup.Reason(kind)
-			advice = r.setup.Advice(kind)
+		if kind := r.Setup.OfDial(cause); kind != "" {
+			cause = r.Setup.Reason(kind)
+			advice = r.Setup.Advice(kind)
 		}
 		r.add(Problem, Finding{Code: findHub, Advice: advice,
 			Text: fmt.Sprintf("The gossip hub at %s is not connected: %s.", h.Endpoint, cause)})
@@ -266,7 +275,7 @@ func (r *Report) checkHubs() {
 
 // checkSeeds finds seeds that did not answer: a problem for a node that knows no other
 // member.
-func (r *Report) checkSeeds() {
+func (r *Evidence) checkSeeds() {
 	if r.Swim == nil {
 		return
 	}
@@ -284,7 +293,7 @@ func (r *Report) checkSeeds() {
 	}
 }
 
-func (r *Report) checkInbox() {
+func (r *Evidence) checkInbox() {
 	in := &r.Inbox
 	if in.Mechanism > 0 && !r.has(findMechanism) {
 		r.add(Warning, Finding{Code: findMechanism,

@@ -1,4 +1,4 @@
-package zyre
+package rules
 
 import (
 	"os"
@@ -7,7 +7,7 @@ import (
 )
 
 func TestCodesAreDocumented(t *testing.T) {
-	doc, err := os.ReadFile("../docs/guide/discovery.md")
+	doc, err := os.ReadFile("../../../docs/guide/discovery.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,7 @@
-package zyre
+package rules
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 )
 
 func TestAdviceFitsARoster(t *testing.T) {
+	errUnlisted := errors.New("its key is not on the list")
 	for _, tt := range []struct {
 		cause    error
 		noted    mismatch.Kind
@@ -20,16 +22,17 @@ func TestAdviceFitsARoster(t *testing.T) {
 		{errUnlisted, mismatch.TheirPassphrase, Remark, "An invitation in progress"},
 	} {
 		r := healthy()
-		r.setup = mismatch.Setup{Secure: true, Roster: true}
-		p := discoveredPeer(stateUnreachable)
+		r.Setup = mismatch.Setup{Secure: true, Roster: true}
+		p := discoveredPeer(StateUnreachable)
 		p.fail(tt.cause)
+		p.IsUnlisted = errors.Is(tt.cause, errUnlisted)
 		r.Peers = append(r.Peers, p)
 		r.Troubles = []Trouble{{Peer: p.ID, Text: string(tt.noted)}}
-		r.addFindings()
-		if len(r.Findings) != 1 {
-			t.Fatalf("%s: the findings are %+v", tt.noted, r.Findings)
+		r.evaluate()
+		if len(r.findings) != 1 {
+			t.Fatalf("%s: the findings are %+v", tt.noted, r.findings)
 		}
-		f := r.Findings[0]
+		f := r.findings[0]
 		if f.Code != findUnauthorized || f.Severity != tt.severity || !strings.Contains(f.Advice, tt.advice) || strings.Contains(f.Advice, "keyring") {
 			t.Errorf("%s: the finding is %+v", tt.noted, f)
 		}
@@ -41,8 +44,8 @@ func TestNodesOfAMemberMayShareItsName(t *testing.T) {
 	r.Name = "gw"
 	r.Peers[0].Name = "gw"
 	r.Peers[0].Member = "gw"
-	r.addFindings()
-	if len(r.Findings) > 0 {
-		t.Errorf("the findings are %+v", r.Findings)
+	r.evaluate()
+	if len(r.findings) > 0 {
+		t.Errorf("the findings are %+v", r.findings)
 	}
 }

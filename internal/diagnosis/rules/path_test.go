@@ -1,4 +1,4 @@
-package zyre
+package rules
 
 import (
 	"net/netip"
@@ -14,7 +14,7 @@ import (
 // A pathCase starts with a peer at 10.0.0.2:5000 whose beacons are heard and whose port is silent.
 type pathCase struct {
 	name    string
-	of      func(r *Report, p *PeerReport)
+	of      func(r *Evidence, p *Peer)
 	out, in node.Path // the path that bypasses the obstacle; both Direct if there is none
 	code    string
 	says    []string
@@ -24,35 +24,35 @@ type pathCase struct {
 func ip(text string) netip.Addr { return netip.MustParseAddr(text) }
 
 // moveTo puts the peer at another address, from which no beacons arrive.
-func (p *PeerReport) moveTo(endpoint string) {
+func (p *Peer) moveTo(endpoint string) {
 	p.Heard = nil
 	p.Targets = []string{endpoint}
 	p.Hinted = p.Targets
 }
 
-func addVPN(r *Report, address string) {
-	r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "wg0", Addresses: []AddressReport{{Address: address}}})
+func addVPN(r *Evidence, address string) {
+	r.Interfaces = append(r.Interfaces, Interface{Name: "wg0", Addresses: []Address{{Address: address}}})
 }
 
 func firewallCases() []pathCase {
 	return []pathCase{
-		{"drops there", func(_ *Report, p *PeerReport) { p.ReachesUs = true }, node.Reverse, node.Direct, reach.Blocked, []string{
+		{"drops there", func(_ *Evidence, p *Peer) { p.ReachesUs = true }, node.Reverse, node.Direct, reach.Blocked, []string{
 			"firewall of 10.0.0.2", "--listen 5000", "\nufw:       sudo ufw allow 5000/tcp && sudo ufw allow 5670/udp\n",
 			"--add-port=5000/tcp --add-port=5670/udp", "protocol=tcp localport=5000", "protocol=udp localport=5670",
 		}, "NAT"},
-		{"resets there", func(_ *Report, p *PeerReport) { p.fail(refusal()) }, node.Reverse, node.Direct, reach.Refused, []string{"ufw allow 5000/tcp"}, "NAT"},
-		{"rejects there", func(_ *Report, p *PeerReport) { p.fail(syscall.EHOSTUNREACH) }, node.Reverse, node.Direct, reach.DialFailed,
+		{"resets there", func(_ *Evidence, p *Peer) { p.fail(refusal()) }, node.Reverse, node.Direct, reach.Refused, []string{"ufw allow 5000/tcp"}, "NAT"},
+		{"rejects there", func(_ *Evidence, p *Peer) { p.fail(syscall.EHOSTUNREACH) }, node.Reverse, node.Direct, reach.DialFailed,
 			[]string{"firewalld does", "--add-port=5000/tcp"}, "isolat"},
-		{"on both hosts", func(*Report, *PeerReport) {}, node.Relayed, node.Relayed, reach.Blocked, []string{"firewall of 10.0.0.2"}, "isolat"},
-		{"here, random port", func(_ *Report, p *PeerReport) { p.State = stateUnanswered }, node.Direct, node.Reverse, reach.Unanswered,
+		{"on both hosts", func(*Evidence, *Peer) {}, node.Relayed, node.Relayed, reach.Blocked, []string{"firewall of 10.0.0.2"}, "isolat"},
+		{"here, random port", func(_ *Evidence, p *Peer) { p.State = StateUnanswered }, node.Direct, node.Reverse, reach.Unanswered,
 			[]string{"firewall on this host", "--listen 41000-41010", "ufw allow 41000:41010/tcp", "localport=41000-41010"}, "NAT"},
-		{"here, fixed port, no beacons", func(r *Report, p *PeerReport) {
-			p.State = stateUnanswered
+		{"here, fixed port, no beacons", func(r *Evidence, p *Peer) {
+			p.State = StateUnanswered
 			r.Inbox.FixedPorts = "7000"
 			r.Beacon.Port = -1
 		}, node.Direct, node.Reverse, reach.Unanswered, []string{"ufw allow 7000/tcp\n"}, "udp"},
-		{"inbox on loopback", func(r *Report, p *PeerReport) {
-			p.State = stateUnanswered
+		{"inbox on loopback", func(r *Evidence, p *Peer) {
+			p.State = StateUnanswered
 			r.Inbox.Address = "127.0.0.1:41000"
 		}, node.Direct, node.Direct, reach.Unanswered, []string{"only on 127.0.0.1:41000", "--listen"}, "firewall"},
 	}
@@ -60,40 +60,40 @@ func firewallCases() []pathCase {
 
 func networkCases() []pathCase {
 	return []pathCase{
-		{"NAT there", func(_ *Report, p *PeerReport) {
+		{"NAT there", func(_ *Evidence, p *Peer) {
 			p.moveTo("tcp://172.17.0.2:5000")
 			p.Offered = []string{"tcp://172.17.0.2:5000", "tcp://10.0.0.2:5000"}
-			p.facts.from = ip("10.0.0.2")
+			p.From = ip("10.0.0.2")
 		}, node.Reverse, node.Direct, reach.PeerNAT, []string{"172.17.0.2", "-p 5000:5000", "--advertise 10.0.0.2"}, "firewall"},
-		{"NAT here", func(_ *Report, p *PeerReport) {
+		{"NAT here", func(_ *Evidence, p *Peer) {
 			p.moveTo("tcp://192.168.1.2:5000")
-			p.State = stateUnanswered
-			p.facts.source = ip("172.18.0.2")
+			p.State = StateUnanswered
+			p.source = ip("172.18.0.2")
 		}, node.Direct, node.Reverse, reach.OwnNAT, []string{"172.18.0.2", "--listen 41000 --advertise"}, "firewall"},
-		{"no ARP", func(_ *Report, p *PeerReport) { p.facts.unresolved = true }, node.Relayed, node.Relayed, reach.Isolation,
+		{"no ARP", func(_ *Evidence, p *Peer) { p.unresolved = true }, node.Relayed, node.Relayed, reach.Isolation,
 			[]string{"ARP", "eth0", "AP isolation"}, "firewall"},
-		{"no beacons in one subnet", func(_ *Report, p *PeerReport) {
+		{"no beacons in one subnet", func(_ *Evidence, p *Peer) {
 			p.moveTo("tcp://10.0.0.2:5000")
 			p.fail(syscall.EHOSTUNREACH)
 		}, node.Relayed, node.Relayed, reach.Isolation, []string{"AP isolation"}, "firewall"},
-		{"another subnet", func(_ *Report, p *PeerReport) {
+		{"another subnet", func(_ *Evidence, p *Peer) {
 			p.moveTo("tcp://10.2.0.2:5000")
 			p.fail(syscall.ENETUNREACH)
 		}, node.Relayed, node.Relayed, reach.DialFailed, []string{"a route to 10.2.0.2"}, "isolat"},
-		{"NAT behind a relay", func(_ *Report, p *PeerReport) {
+		{"NAT behind a relay", func(_ *Evidence, p *Peer) {
 			p.moveTo("tcp://10.0.0.2:5000")
 			p.Offered = []string{"tcp://172.17.0.2:5000"}
-			p.facts.in = node.Relayed
+			p.In = node.Relayed
 		}, node.Relayed, node.Relayed, reach.PeerNAT, []string{"172.17.0.2", "--advertise 10.0.0.2"}, "isolat"},
-		{"restricted node", func(_ *Report, p *PeerReport) { p.fail(errRestricted) }, node.Relayed, node.Relayed, reach.DialFailed,
+		{"restricted node", func(_ *Evidence, p *Peer) { p.IsRestricted = true }, node.Relayed, node.Relayed, reach.DialFailed,
 			[]string{"--interface"}, "firewall"},
-		{"VPN", func(r *Report, p *PeerReport) {
+		{"VPN", func(r *Evidence, p *Peer) {
 			addVPN(r, "100.64.0.1/24")
-			p.facts.source = ip("100.64.0.1")
+			p.source = ip("100.64.0.1")
 		}, node.Relayed, node.Relayed, reach.VPNRoute, []string{"wg0 instead of eth0", "10.0.0.0/24", "ip route replace 10.0.0.2 dev eth0"}, "firewall"},
-		{"VPN that leaves the LAN alone", func(r *Report, p *PeerReport) {
+		{"VPN that leaves the LAN alone", func(r *Evidence, p *Peer) {
 			addVPN(r, "100.64.0.1/24")
-			p.facts.source = ip("10.0.0.1")
+			p.source = ip("10.0.0.1")
 		}, node.Reverse, node.Direct, reach.Blocked, nil, "wg0"},
 	}
 }
@@ -103,7 +103,7 @@ func TestObstacles(t *testing.T) {
 	for _, c := range slices.Concat(firewallCases(), networkCases()) {
 		t.Run(c.name, func(t *testing.T) {
 			r := healthy()
-			p := discoveredPeer(stateUnreachable)
+			p := discoveredPeer(StateUnreachable)
 			c.of(&r, &p)
 			c.check(t, r, p, Problem)
 			path := max(c.out, c.in)
@@ -111,7 +111,7 @@ func TestObstacles(t *testing.T) {
 				return
 			}
 			p.State, p.Path, p.ReachesUs, p.Reached = "READY", path.String(), true, true
-			p.facts.out, p.facts.in = c.out, c.in
+			p.Out, p.In = c.out, c.in
 			c.says = append(c.says, "No action is needed")
 			if path == node.Relayed {
 				p.Relay = r.Peers[0].ID
@@ -122,11 +122,11 @@ func TestObstacles(t *testing.T) {
 	}
 }
 
-func (c pathCase) check(t *testing.T, r Report, p PeerReport, severity Severity) {
+func (c pathCase) check(t *testing.T, r Evidence, p Peer, severity Severity) {
 	t.Helper()
 	r.Peers = append(slices.Clone(r.Peers), p)
-	r.addFindings()
-	found := slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Code == findNoBeacon })
+	r.evaluate()
+	found := slices.DeleteFunc(r.findings, func(f Finding) bool { return f.Code == findNoBeacon })
 	if len(found) != 1 || found[0].Code != c.code || found[0].Severity != severity || found[0].Peer != p.ID {
 		t.Fatalf("want one %s %s, got %+v", severity, c.code, found)
 	}
@@ -147,11 +147,11 @@ func TestCapturedSubnetWithoutPeers(t *testing.T) {
 		r.Peers, r.Beacon.Heard = nil, 0
 		addVPN(&r, "100.64.0.1/24")
 		// A second interface in the same LAN is not a VPN.
-		r.Interfaces = append(r.Interfaces, InterfaceReport{Name: "wlan0", Addresses: []AddressReport{{Address: "10.0.0.7/24", Own: true}}})
+		r.Interfaces = append(r.Interfaces, Interface{Name: "wlan0", Addresses: []Address{{Address: "10.0.0.7/24", Own: true}}})
 		r.detours = r.findDetours(func(netip.Addr) netip.Addr { return ip(source) })
-		r.addFindings()
-		if len(r.Findings) != 1 || r.Findings[0].Code != want {
-			t.Errorf("route from %s: want %s, got %+v", source, want, r.Findings)
+		r.evaluate()
+		if len(r.findings) != 1 || r.findings[0].Code != want {
+			t.Errorf("route from %s: want %s, got %+v", source, want, r.findings)
 		}
 	}
 }
@@ -159,9 +159,9 @@ func TestCapturedSubnetWithoutPeers(t *testing.T) {
 func TestDroppedBeaconsAreARemarkOnceConnected(t *testing.T) {
 	r := healthy()
 	r.Interfaces[0].Addresses[0].Heard = 0
-	r.Peers[0].Path, r.Peers[0].facts.in = "reverse", node.Reverse
-	r.addFindings()
-	if !r.has(findOwnUnheard) || r.Findings[0].Severity != Remark {
-		t.Errorf("want only remarks, got %+v", r.Findings)
+	r.Peers[0].Path, r.Peers[0].In = "reverse", node.Reverse
+	r.evaluate()
+	if !r.has(findOwnUnheard) || r.findings[0].Severity != Remark {
+		t.Errorf("want only remarks, got %+v", r.findings)
 	}
 }

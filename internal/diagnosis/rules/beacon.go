@@ -1,4 +1,4 @@
-package zyre
+package rules
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 )
 
 // checkInterfaces finds problems that prevent beacons from being sent.
-func (r *Report) checkInterfaces() {
+func (r *Evidence) checkInterfaces() {
 	b := &r.Beacon
 	if b.Port <= 0 {
 		r.add(Remark, Finding{Code: findNoBeacon,
@@ -46,7 +46,7 @@ func (r *Report) checkInterfaces() {
 }
 
 // checkAddress checks the beacons sent and received at one address.
-func (r *Report) checkAddress(i *InterfaceReport, a *AddressReport) {
+func (r *Evidence) checkAddress(i *Interface, a *Address) {
 	switch {
 	case a.Used && a.Failed > 0 && a.ErrorAt.After(a.LastSent):
 		r.add(Problem, Finding{Code: findCannotSend, Interface: i.Name,
@@ -63,11 +63,11 @@ func (r *Report) checkAddress(i *InterfaceReport, a *AddressReport) {
 
 // ownBeaconsUnheard reports a firewall that drops beacons. A node that has connected through that
 // firewall works, so it gets only a remark.
-func (r *Report) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
+func (r *Evidence) ownBeaconsUnheard(i *Interface, a *Address) {
 	f := Finding{Code: findOwnUnheard, Interface: i.Name}
 	f.Text = fmt.Sprintf("%d beacons were sent on %s (%s), but none was received there, not even this node's own: a firewall on this host drops UDP port %d.",
 		a.Sent, i.Name, a.Address, r.Beacon.Port)
-	if slices.ContainsFunc(r.Peers, func(p PeerReport) bool { return p.isIndirect() }) {
+	if slices.ContainsFunc(r.Peers, func(p Peer) bool { return p.isIndirect() }) {
 		f.Text += " This node finds only the peers that it learns of from --peer, gossip or a relay."
 		f.Advice = reach.Optional + r.firewallAdvice()
 		r.add(Remark, f)
@@ -78,7 +78,7 @@ func (r *Report) ownBeaconsUnheard(i *InterfaceReport, a *AddressReport) {
 	r.add(Problem, f)
 }
 
-func (r *Report) interfaceNames() string {
+func (r *Evidence) interfaceNames() string {
 	names := make([]string, len(r.Interfaces))
 	for i := range r.Interfaces {
 		names[i] = r.Interfaces[i].Name
@@ -90,7 +90,7 @@ func (r *Report) interfaceNames() string {
 }
 
 // unusedReasons returns the reasons of all addresses, one for each interface.
-func (r *Report) unusedReasons() string {
+func (r *Evidence) unusedReasons() string {
 	var whys []string
 	for _, i := range r.Interfaces {
 		if len(i.Addresses) > 0 {
@@ -103,7 +103,7 @@ func (r *Report) unusedReasons() string {
 	return strings.Join(whys, ", ")
 }
 
-func (r *Report) checkListening() {
+func (r *Evidence) checkListening() {
 	b := &r.Beacon
 	if b.Port > 0 && !b.Listening && (b.ScanError == "" || b.Error != b.ScanError) {
 		r.add(Problem, Finding{Code: findCannotListen,
@@ -118,7 +118,7 @@ func (r *Report) checkListening() {
 }
 
 // checkNoPeers explains why a node has not discovered any other node.
-func (r *Report) checkNoPeers() {
+func (r *Evidence) checkNoPeers() {
 	b := &r.Beacon
 	if b.Port <= 0 || b.Heard > 0 || len(r.Peers) > 0 || r.has(findNoInterface) || r.has(findNoList) || r.has(findCannotListen) || r.has(reach.VPNRoute) {
 		return

@@ -23,6 +23,7 @@ var pure = map[string][]string{
 	"internal/app/rollout/status": nil,
 	"internal/app/rollout/tally":  nil,
 	"internal/disk/textfile":      {"read.go"},
+	"internal/fairshare":          nil,
 	"internal/indexheap":          nil,
 	"internal/mono":               nil,
 	"internal/names/namecache":    nil,

@@ -45,6 +45,7 @@ func (e *Engine) newAnswer(now mono.Time, from zre.ID, id string, r *Run, m *wir
 	r.answers = append(r.answers, a)
 	r.Offer.answers[a.number] = a
 	r.Offer.callers[from]++
+	r.Offer.shares.answers.Add(p.origin, 1)
 	return a
 }
 
@@ -160,6 +161,7 @@ func (e *Engine) drop(a *Answer) {
 	o := r.Offer
 	r.answers = slices.DeleteFunc(r.answers, func(other *Answer) bool { return other == a })
 	delete(o.answers, a.number)
+	o.shares.answers.Add(a.peer.origin, -1)
 	o.callers[a.peer.id]--
 	if o.callers[a.peer.id] == 0 {
 		delete(o.callers, a.peer.id)

@@ -43,6 +43,7 @@ type Call struct {
 	peer           *peer
 	sentTo         zre.ID
 	busy           []zre.ID // instances that refused it since the last pause
+	tooSmall       []zre.ID // instances whose message size limit the request exceeds
 	backoff        time.Duration
 	denial         *Failure      // why the connected instances are not allowed to serve it
 	denialDeadline mono.Time     // when it fails for that reason

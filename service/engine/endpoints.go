@@ -93,9 +93,10 @@ func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 	}
 }
 
-// hasTried reports whether an instance has rejected the call since its last pause.
+// hasTried reports whether an instance has rejected the call since its last pause, or cannot
+// receive it at all.
 func (c *Call) hasTried(in *instance) bool {
-	return slices.Contains(c.busy, in.id) || slices.Contains(c.lacking, in.id)
+	return slices.Contains(c.busy, in.id) || slices.Contains(c.lacking, in.id) || slices.Contains(c.tooSmall, in.id)
 }
 
 func (in *instance) noteMissing(now mono.Time, name string) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -50,6 +51,7 @@ const (
 	partSize       = 64 << 10
 	maxText        = 1024 // bytes of the text of a FAIL
 	maxID          = 64
+	maxDescription = 1 << 20          // bytes of an answer of $ping, $info or $stats, as in NATS
 	maxReplies     = 1 << 17          // refusals that wait to be sent
 	keyTTL         = 10 * time.Minute // how long a response is stored for its key
 	drainTimeout   = 30 * time.Second // how long running calls may continue after their service closes
@@ -80,10 +82,11 @@ type Engine struct {
 	fx         Effects
 	idPrefix   string // begins the ids of calls
 	peers      map[zre.ID]*peer
-	services   map[string]*service // services with a known instance or a waiting call
-	offers     map[string]*Offer   // by full name
-	keys       map[string]*Run     // by service, endpoint and key
-	kept       []*Run              // finished runs in keys, oldest first
+	owners     map[zre.ID]fairshare.Owner // of the connected peers
+	services   map[string]*service        // services with a known instance or a waiting call
+	offers     map[string]*Offer          // by full name
+	keys       map[string]*Run            // by service, endpoint and key
+	kept       []*Run                     // finished runs in keys, oldest first
 	affinities keyAffinities
 	timers     timers
 	calls      uint64      // number of calls so far
@@ -92,7 +95,10 @@ type Engine struct {
 	growsCredit bool // the application has set no limit on credit
 	stopped     bool // calls do not wait for an instance to appear
 
-	waitingBytes, unsentBytes, keptBytes int64
+	unsentBytes  int64            // size of the finished answers that are being sent
+	waitingBytes fairshare.Ledger // size of the queued requests
+	keptKeys     fairshare.Ledger // number of runs in kept
+	keptBytes    fairshare.Ledger // size of their results
 
 	// Dropped counts messages that could not be read or belong to no call.
 	Dropped uint64
@@ -102,6 +108,7 @@ type Engine struct {
 type peer struct {
 	id       zre.ID
 	key      curve.Key
+	origin   fairshare.Owner
 	answers  map[string]*Answer // answers to its calls, by their ids
 	calls    map[string]*Call   // calls in flight to it, by ID
 	credit   int64              // credit given for these calls
@@ -138,6 +145,7 @@ func New(cfg Config) *Engine {
 		idPrefix:    fmt.Sprintf("%016x-", cfg.Run),
 		rng:         rand.New(rand.NewPCG(cfg.Seed, cfg.Run)),
 		peers:       map[zre.ID]*peer{},
+		owners:      map[zre.ID]fairshare.Owner{},
 		services:    map[string]*service{},
 		offers:      map[string]*Offer{},
 		keys:        map[string]*Run{},
@@ -204,7 +212,7 @@ func validPart(s string) bool {
 func (e *Engine) peer(id zre.ID) *peer {
 	p := e.peers[id]
 	if p == nil {
-		p = &peer{id: id, key: e.keyOf(id), answers: map[string]*Answer{}, calls: map[string]*Call{}}
+		p = &peer{id: id, key: e.keyOf(id), origin: e.owners[id], answers: map[string]*Answer{}, calls: map[string]*Call{}}
 		e.peers[id] = p
 	}
 	return p
@@ -215,6 +223,7 @@ func (e *Engine) Exited(now mono.Time, id zre.ID) {
 	for _, s := range sorted(e.services, func(s *service) string { return s.name }) {
 		e.Left(id, s.name)
 	}
+	delete(e.owners, id)
 	p := e.peers[id]
 	if p == nil {
 		return
@@ -297,9 +306,9 @@ func (e *Engine) Idle() bool {
 		}
 	}
 	for _, o := range e.offers { // in any order
-		if o.running+len(o.queue)+len(o.answers)+len(o.callers) > 0 {
+		if o.running+len(o.queue)+len(o.answers)+len(o.callers) > 0 || o.shares.answers.Total() != 0 {
 			return false
 		}
 	}
-	return e.waitingBytes == 0 && e.unsentBytes == 0 && e.timers.Len() == len(e.kept)
+	return e.waitingBytes.Total() == 0 && e.unsentBytes == 0 && e.timers.Len() == len(e.kept)
 }

@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -14,13 +15,26 @@ func (e *Engine) keep(now mono.Time, r *Run) {
 		return
 	}
 	e.kept = append(e.kept, r)
-	e.keptBytes += int64(len(r.result))
+	e.keptKeys.Add(r.origin, 1)
+	e.keptBytes.Add(r.origin, int64(len(r.result)))
 	e.timers.set(&r.timer, now.Add(keyTTL))
+	// Those who store the most lose their oldest, so that a flood of keys cannot make the retries of
+	// other callers run twice.
 	for len(e.kept) > max(1, e.cfg.Limits.Keys) {
-		e.forgetKey(e.kept[0])
+		oldest := slices.IndexFunc(e.kept, func(old *Run) bool { return e.keptKeys.IsHeavy(old.origin) })
+		e.forgetKey(e.kept[oldest])
 	}
-	for i := 0; i < len(e.kept)-1 && e.keptBytes > e.cfg.Limits.KeyBytes; i++ {
-		e.forgetAnswer(i)
+	e.forgetAnswers(e.keptBytes.IsHeavy)
+	e.forgetAnswers(func(fairshare.Owner) bool { return true })
+}
+
+// forgetAnswers frees the oldest answers of the selected owners until the rest fit into
+// Limits.KeyBytes. The newest answer always stays.
+func (e *Engine) forgetAnswers(isSelected func(fairshare.Owner) bool) {
+	for i := 0; i < len(e.kept)-1 && e.keptBytes.Total() > e.cfg.Limits.KeyBytes; i++ {
+		if old := e.kept[i]; len(old.result) > 0 && isSelected(old.origin) {
+			e.forgetAnswer(i)
+		}
 	}
 }
 
@@ -30,14 +44,12 @@ var answerGone = &Failure{codeNoAnswer, "the call with this key has already succ
 // The run is replaced, because its answer may still be in flight to a caller.
 func (e *Engine) forgetAnswer(i int) {
 	old := e.kept[i]
-	if len(old.result) == 0 {
-		return
-	}
 	r := &Run{Offer: old.Offer, Name: old.Name, Key: old.Key, slot: old.slot, sum: old.sum, phase: finished, failure: answerGone}
+	r.origin = old.origin
 	r.timer.owner = r
 	e.timers.set(&r.timer, old.timer.at)
 	e.timers.set(&old.timer, mono.Never)
-	e.keptBytes -= int64(len(old.result))
+	e.keptBytes.Add(old.origin, -int64(len(old.result)))
 	e.kept[i] = r
 	e.keys[r.slot] = r
 }
@@ -49,7 +61,8 @@ func (e *Engine) forgetKey(r *Run) {
 	e.removeKey(r)
 	if i := slices.Index(e.kept, r); i >= 0 {
 		e.kept = slices.Delete(e.kept, i, i+1)
-		e.keptBytes -= int64(len(r.result))
+		e.keptKeys.Add(r.origin, -1)
+		e.keptBytes.Add(r.origin, -int64(len(r.result)))
 	}
 }
 

@@ -13,6 +13,9 @@ type Offer struct {
 	Ref  any    // for the driver's use
 
 	KeysPerMember bool // idempotency keys are scoped to the calling member
+	// Unguarded means that calls need no permission, so no key or address may take all handlers. Set
+	// it before the first call.
+	Unguarded bool
 
 	parallel int
 	slots    int // running and waiting
@@ -20,6 +23,7 @@ type Offer struct {
 	queue    []*Run             // runs that wait to begin
 	answers  map[uint64]*Answer // answers that are not yet sent, by their numbers
 	callers  map[zre.ID]int
+	shares   offerShares
 	draining bool
 	drained  bool
 	timer    timer // the drain deadline, or the next check for stuck calls
@@ -128,16 +132,26 @@ func (e *Engine) checkDrained(o *Offer) {
 // begin starts queued calls while there are free slots.
 func (e *Engine) begin(o *Offer) {
 	for o.running < o.parallel && len(o.queue) > 0 {
-		r := o.queue[0]
-		o.queue[0] = nil
-		o.queue = o.queue[1:]
-		e.waitingBytes -= int64(len(r.Body))
-		e.start(r)
+		i := slices.IndexFunc(o.queue, func(r *Run) bool { return e.mayStart(o, r.origin, r.size) })
+		if i < 0 {
+			return
+		}
+		e.start(e.dequeue(o, i))
 	}
 }
 
+// dequeue removes the queued run with index i.
+func (e *Engine) dequeue(o *Offer, i int) *Run {
+	r := o.queue[i]
+	copy(o.queue[1:], o.queue[:i]) // It is usually the first, so nothing moves.
+	o.queue[0] = nil
+	o.queue = o.queue[1:]
+	e.waitingBytes.Add(r.origin, -r.size)
+	return r
+}
+
 func (e *Engine) start(r *Run) {
-	r.Offer.running++
+	r.countRunning(1)
 	r.phase = running
 	e.fx.Begin = append(e.fx.Begin, r)
 }

@@ -84,7 +84,7 @@ func (e *Engine) take(c *Call, body []byte, size int) {
 		body = rest
 	}
 	switch {
-	case len(c.answer)+len(body) > e.cfg.Limits.Message:
+	case len(c.answer)+len(body) > e.answerLimit(c):
 		e.reject(c, tooLarge)
 	case c.req.Stream:
 		c.pieces = append(c.pieces, piece{body, int64(size)})
@@ -96,6 +96,16 @@ func (e *Engine) take(c *Call, body []byte, size int) {
 		c.answer = append(c.answer, body...)
 		e.consume(c, size)
 	}
+}
+
+// answerLimit returns the maximum size of an answer that is buffered. Any member can offer the
+// endpoints that describe a service, and programs decode the answers of all instances.
+func (e *Engine) answerLimit(c *Call) int {
+	switch c.req.Name[len(c.name):] {
+	case ".$ping", ".$info", ".$stats":
+		return min(e.cfg.Limits.Message, maxDescription)
+	}
+	return e.cfg.Limits.Message
 }
 
 // consume frees the credit of a message that the application need not take.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
@@ -24,8 +25,10 @@ type Run struct {
 
 	CallerKey curve.Key // the authenticated key of Caller; zero in an open mesh
 
-	slot      string // its index in Engine.keys; "" without a key
-	lines     []byte // lines of the request's head
+	origin    fairshare.Owner // of Caller
+	size      int64           // bytes of Body, which is released when the handler returns
+	slot      string          // its index in Engine.keys; "" without a key
+	lines     []byte          // lines of the request's head
 	phase     runPhase
 	canceled  bool
 	streamed  bool               // a piece of the answer has been passed on
@@ -85,7 +88,7 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	case o == nil && e.offersAny(service):
 		e.reply(from, "FAIL", noEndpointText, id, strconv.Itoa(CodeNoEndpoint), notRunWord)
 		return
-	case o == nil || o.draining || !o.hasSlotFor(from):
+	case o == nil || o.draining || !o.hasSlotFor(p):
 		e.reply(from, "BUSY", "", id)
 		return
 	case len(m.Body) > e.cfg.Limits.Message:
@@ -97,9 +100,11 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 		e.fail(from, id, &Failure{CodeNoName, "expected a key of 16 to 128 bytes"})
 		return
 	}
+	size := int64(len(m.Body))
+	mayStart := e.mayStart(o, p.origin, size)
 	r := e.keys[e.slotOf(o, name, key, p)]
 	if r == nil {
-		if o.running >= o.parallel && e.waitingBytes+int64(len(m.Body)) > e.cfg.Limits.WaitingBytes {
+		if !mayStart && !e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes) {
 			e.reply(from, "BUSY", "", id)
 			return
 		}
@@ -116,18 +121,12 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 			e.unsentBytes += int64(len(r.result))
 		}
 		e.fx.Answers = append(e.fx.Answers, a)
-	case r.phase == waiting && len(r.answers) == 1 && o.running < o.parallel:
+	case r.phase == waiting && len(r.answers) == 1 && mayStart:
 		e.start(r)
 	case r.phase == waiting && len(r.answers) == 1:
 		o.queue = append(o.queue, r)
-		e.waitingBytes += int64(len(r.Body))
+		e.waitingBytes.Add(r.origin, r.size)
 	}
-}
-
-// hasSlotFor reports whether an offer can accept another call. One caller may use a quarter of the slots.
-func (o *Offer) hasSlotFor(caller zre.ID) bool {
-	taken := max(len(o.answers), o.running+len(o.queue))
-	return taken < o.slots && o.callers[caller] < max(1, o.slots/4)
 }
 
 func (e *Engine) offersAny(service string) bool {
@@ -141,6 +140,8 @@ func (e *Engine) offersAny(service string) bool {
 
 func (e *Engine) newRun(o *Offer, name string, from *peer, key string, m *wire.Message) *Run {
 	r := &Run{Offer: o, Name: name, Caller: from.id, CallerKey: from.key, Key: key, Body: m.Body, lines: m.Lines()}
+	r.origin = from.origin
+	r.size = int64(len(m.Body))
 	if key != "" {
 		r.sum = new(sha256.Sum256(m.Body))
 		r.timer.owner = r
@@ -204,8 +205,10 @@ func (e *Engine) Finish(now mono.Time, r *Run, body []byte, failure *Failure) []
 	if len(r.answers) > 0 {
 		e.unsentBytes += int64(len(r.result))
 	}
-	// The slot is freed immediately, unless too much data is already queued.
-	r.holdsSlot = len(r.answers) > 0 && e.unsentBytes > e.cfg.Limits.WaitingBytes
+	// The slot is freed immediately, unless too much data is already queued. Short answers fit
+	// anyway, and a caller that does not read them must not block an endpoint with few handlers.
+	isShort := int64(len(r.result)) <= e.cfg.Limits.WaitingBytes/int64(r.Offer.slots)
+	r.holdsSlot = len(r.answers) > 0 && !isShort && e.unsentBytes > e.cfg.Limits.WaitingBytes
 	if !r.holdsSlot {
 		e.releaseSlot(r)
 	}
@@ -229,7 +232,7 @@ func (r *Run) verdict(failure *Failure, oversized bool) *Failure {
 
 func (e *Engine) releaseSlot(r *Run) {
 	r.holdsSlot = false
-	r.Offer.running--
+	r.countRunning(-1)
 	if !r.Offer.draining {
 		e.begin(r.Offer)
 		e.endContention(r.Offer)
@@ -245,8 +248,7 @@ func (e *Engine) cancel(r *Run) {
 	case waiting:
 		e.removeKey(r)
 		if i := slices.Index(r.Offer.queue, r); i >= 0 {
-			r.Offer.queue = slices.Delete(r.Offer.queue, i, i+1)
-			e.waitingBytes -= int64(len(r.Body))
+			e.dequeue(r.Offer, i)
 		}
 	case running:
 		e.fx.Cancel = append(e.fx.Cancel, r)

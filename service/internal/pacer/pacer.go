@@ -21,6 +21,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -52,8 +53,8 @@ type Pacer struct {
 	run        uint64
 	maxMessage int64 // bytes of a message in pieces, with its head
 	peers      map[zre.ID]*peer
-	numbers    int64 // counts messages and probes
-	held       int64 // bytes of memory for the unfinished messages of all peers
+	numbers    int64            // counts messages and probes
+	held       fairshare.Ledger // bytes of memory for unfinished messages
 	fx         Effects
 }
 
@@ -78,6 +79,7 @@ const (
 
 type peer struct {
 	id         zre.ID
+	owner      fairshare.Owner
 	support    support
 	probeEnd   mono.Time
 	progressAt mono.Time // when a piece last arrived, or the window let a waiting message advance
@@ -107,10 +109,10 @@ func (e *Pacer) Effects() Effects {
 	return fx
 }
 
-// Entered adds a peer.
-func (e *Pacer) Entered(id zre.ID) {
+// Entered adds a peer. The peers of one owner share one part of the memory.
+func (e *Pacer) Entered(id zre.ID, owner fairshare.Owner) {
 	e.Exited(id)
-	e.peers[id] = &peer{id: id, window: window{size: firstWindow}}
+	e.peers[id] = &peer{id: id, owner: owner, window: window{size: firstWindow}}
 }
 
 // Exited forgets a peer, and ends its transfers with the state Gone.
@@ -124,7 +126,7 @@ func (e *Pacer) Exited(id zre.ID) {
 	}
 	e.fx.Wake = append(e.fx.Wake, p.queue...)
 	e.fx.Synced = e.fx.Synced || p.syncing
-	e.held -= p.held
+	e.held.Add(p.owner, -p.held)
 	delete(e.peers, id)
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/golden"
 	"github.com/zyremesh/go-zyre/zre"
@@ -27,7 +28,7 @@ type script struct {
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(*testing.T) func(string) string {
 		s := &script{pacer: New(1, 100_000)}
-		s.pacer.Entered(bob)
+		s.pacer.Entered(bob, "")
 		return s.do
 	})
 }
@@ -40,7 +41,7 @@ func (s *script) do(line string) string {
 	message := []byte(text + strings.Repeat("x", n))
 	switch verb {
 	case "enters":
-		s.pacer.Entered(bob)
+		s.pacer.Entered(bob, "")
 	case "wait":
 		d, _ := time.ParseDuration(rest)
 		s.now = s.now.Add(d)
@@ -49,7 +50,7 @@ func (s *script) do(line string) string {
 	case "receive":
 		s.show("engine", s.pacer.Receive(s.now, bob, message))
 	case "held":
-		fmt.Fprintln(&s.out, s.pacer.held)
+		fmt.Fprintln(&s.out, s.pacer.held.Total())
 	default:
 		return "unknown command\n"
 	}
@@ -89,10 +90,11 @@ func TestUnfinishedMessagesAreBounded(t *testing.T) {
 		}
 		return accepted
 	}
+	accepted := []int{4, 4, 4, 3, 1} // The fourth must leave room for the fifth.
 	for from := range byte(5) {
-		e.Entered(zre.ID{from})
+		e.Entered(zre.ID{from}, fairshare.Owner(rune(from)))
 		for number := range 5 {
-			if got, want := begin(0, from, number, total/growth), from < 4 && number < 4; got != want {
+			if got, want := begin(0, from, number, total/growth), number < accepted[from]; got != want {
 				t.Errorf("request %d of peer %d: accepted is %v", number, from, got)
 			}
 		}
@@ -106,8 +108,8 @@ func TestUnfinishedMessagesAreBounded(t *testing.T) {
 	for from := range byte(5) {
 		e.Exited(zre.ID{from})
 	}
-	if e.held != 0 {
-		t.Errorf("%d bytes are held without peers", e.held)
+	if e.held.Total() != 0 {
+		t.Errorf("%d bytes are held without peers", e.held.Total())
 	}
 }
 
@@ -121,8 +123,8 @@ func FuzzReceive(f *testing.F) {
 			s.do("wait 10ms")
 			s.do("receive ZSV1 " + m)
 			w := s.pacer.peers[bob].window
-			if w.size < minWindow || w.size > maxWindow || w.inFlight < 0 || s.pacer.held > int64(growth*len(messages)) {
-				t.Fatalf("after %q, %d bytes are held, and the window is %+v", m, s.pacer.held, w)
+			if w.size < minWindow || w.size > maxWindow || w.inFlight < 0 || s.pacer.held.Total() > int64(growth*len(messages)) {
+				t.Fatalf("after %q, %d bytes are held, and the window is %+v", m, s.pacer.held.Total(), w)
 			}
 		}
 	})

@@ -13,7 +13,7 @@ import (
 
 const (
 	// The memory for unfinished messages of one peer, and of all peers, is bounded by these
-	// bytes, or by one message if that may be larger.
+	// bytes, or by one message if that may be larger. The peers of one owner get a share of the total.
 	maxPeerHeld = 64 << 20
 	maxHeld     = 256 << 20
 	// maxPartials limits the unfinished messages of one peer. It is above maxOpen, because a
@@ -165,13 +165,14 @@ func (e *Pacer) gather(now mono.Time, p *peer, number, offset, total int64, piec
 // grow gives a message memory for size bytes, and reports whether there was room.
 func (e *Pacer) grow(now mono.Time, p *peer, m *partial, size int64) bool {
 	more := size - int64(cap(m.data))
-	for p.held+more > max(maxPeerHeld, e.maxMessage) || e.held+more > max(maxHeld, e.maxMessage) {
+	totalLimit := max(maxHeld, 2*e.maxMessage) // One message must fit into a share.
+	for p.held+more > max(maxPeerHeld, e.maxMessage) || !e.held.Allows(p.owner, more, totalLimit) {
 		if !e.evict(now) {
 			return false
 		}
 	}
 	p.held += more
-	e.held += more
+	e.held.Add(p.owner, more)
 	m.data = append(make([]byte, 0, size), m.data...)
 	return true
 }
@@ -205,7 +206,7 @@ func (e *Pacer) evict(now mono.Time) bool {
 func (e *Pacer) forget(p *peer, number int64) {
 	if m := p.partials[number]; m != nil {
 		p.held -= int64(cap(m.data))
-		e.held -= int64(cap(m.data))
+		e.held.Add(p.owner, -int64(cap(m.data)))
 		delete(p.partials, number)
 	}
 }

@@ -94,7 +94,7 @@ func TestSyncEndsWithTheAnswerOrAnExit(t *testing.T) {
 		} else {
 			receive(e, 0, "SEEN 0 0\n\n")
 		}
-		e.Entered(zre.ID{2})
+		e.Entered(zre.ID{2}, "")
 		e.Exited(zre.ID{2})
 		wantEqual(t, "after", e.Synced() && e.Effects().Synced, true)
 	}
@@ -129,16 +129,16 @@ func TestMemoryGrowsOnlyWhenItIsFull(t *testing.T) {
 	e, p := withPeer(acceptsPieces)
 	receive(e, 0, "SOME 1 1 0 9000\n\nZSV1 CALL c s\n\nx")
 	receive(e, 0, "SOME 2 1 16 9000\n\n"+strings.Repeat("x", 112))
-	wantEqual(t, "held", e.held, 128)
+	wantEqual(t, "held", e.held.Total(), 128)
 	p.held = maxPeerHeld
 	receive(e, 0, "SOME 3 1 128 9000\n\nx")
 	wantEffects(t, e, "SEEN 1 0, SEEN 2 0, SEEN 3 0, BUSY c")
-	wantEqual(t, "held", e.held, 0)
+	wantEqual(t, "held", e.held.Total(), 0)
 
 	// The limits are raised if the maximum message size is larger.
 	wantEqual(t, "largest message", e.maxMessage, 100_000+wire.MaxHead)
 	e.maxMessage = New(1, math.MaxInt).maxMessage
-	e.held = maxHeld
+	e.held.Add(p.owner, maxHeld)
 	p.held = maxPeerHeld
 	wantEqual(t, "message", string(receive(e, 0, "SOME 4 2 0 2\n\nhi")), "hi")
 }
@@ -162,10 +162,10 @@ func TestTheStalestMessageIsEvicted(t *testing.T) {
 
 func TestAnExitFreesOnlyThatPeersMemory(t *testing.T) {
 	e, _ := withPeer(acceptsPieces)
-	e.Entered(zre.ID{2})
+	e.Entered(zre.ID{2}, "")
 	receive(e, 0, "SOME 1 1 0 9\n\nx")
 	e.Exited(zre.ID{2})
-	wantEqual(t, "held", e.held, 8)
+	wantEqual(t, "held", e.held.Total(), 8)
 }
 
 func TestTheRateComesFromThePeersClock(t *testing.T) {
@@ -179,5 +179,19 @@ func TestGrowthReplacesTheOldMemory(t *testing.T) {
 	e, p := withPeer(acceptsPieces)
 	receive(e, 0, "SOME 1 1 0 9000\n\nx")
 	receive(e, 0, "SOME 2 1 1 9000\n\n"+strings.Repeat("x", 9))
-	wantEqual(t, "held", [2]int64{e.held, p.held}, [2]int64{80, 80})
+	wantEqual(t, "held", [2]int64{e.held.Total(), p.held}, [2]int64{80, 80})
+}
+
+func TestTheNodesOfOneKeyShareTheirMemory(t *testing.T) {
+	const total = 16 << 20
+	e := New(1, total)
+	start := append(control("SOME", 1, 1, 0, total), make([]byte, total/growth)...)
+	for node := range byte(16) {
+		e.Entered(zre.ID{node}, "guest")
+		e.Receive(0, zre.ID{node}, start)
+	}
+	e.Entered(zre.ID{16}, "ann")
+	e.Receive(0, zre.ID{16}, start)
+	wantEqual(t, "the guest's bytes", e.held.Held("guest"), maxHeld/4*3)
+	wantEqual(t, "ann's bytes", e.held.Held("ann"), total)
 }

@@ -12,7 +12,7 @@ import (
 // withPeer returns a Pacer whose peer bob has a measured, empty window with pieces of 2 KiB.
 func withPeer(s support) (*Pacer, *peer) {
 	e := New(1, 100_000)
-	e.Entered(bob)
+	e.Entered(bob, "")
 	p := e.peers[bob]
 	p.support = s
 	p.window.rebaseAt = 5 * second
@@ -223,7 +223,7 @@ func TestARefusalEndsOnlyItsTransfer(t *testing.T) {
 	receive(e, 0, "STOP c\n\n")
 	wantEffects(t, e, "DROP 1", other, answer)
 	wantEqual(t, "open", int64(p.open)+p.openBytes, 0)
-	e.Entered(bob) // a new connection replaces the old one
+	e.Entered(bob, "") // a new connection replaces the old one
 	e.Cancel(0, other)
 	wantEffects(t, e, "", other)
 	wantEqual(t, "states", []State{answer.State(), request.State(), other.State()}, []State{Over, Over, Gone})

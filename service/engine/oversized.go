@@ -1,0 +1,25 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Oversized reports that the CALL in m was not sent because it exceeds a message size limit. Each
+// instance announces its own, so the call goes to another one, or fails with err if there is none.
+func (e *Engine) Oversized(m Message, err error) {
+	c := m.Begins
+	if c.phase != callSent || c.peer.id != m.Peer {
+		return
+	}
+	c.tooSmall = append(c.tooSmall, m.Peer)
+	e.retry(c)
+	mayFit := func(in *instance) bool { return c.accepts(in) && !slices.Contains(c.tooSmall, in.id) }
+	if s := e.services[c.name]; s != nil && slices.ContainsFunc(e.usable(c, s), mayFit) {
+		return
+	}
+	if c.inDoubt {
+		err = fmt.Errorf("%w; the call was not retried: %w", ErrInDoubt, err)
+	}
+	e.end(c, err)
+}

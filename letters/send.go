@@ -2,10 +2,12 @@ package letters
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -76,6 +78,10 @@ func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 	toKey := service.ToKey(s.PeerKey) // Another key may have taken over the ID since.
 	answer, err := b.mesh.Call(ctx, s.Service, l.Body,
 		service.Key(l.Key), service.To(s.Peer), toKey, service.NoWait(), service.Patience(box.AnswerTime))
+	if errors.Is(err, zyre.ErrTooLarge) {
+		// The letter was not sent, so it must not stick to a receiver with a low limit.
+		err = errtext.New(err.Error(), service.ErrBusy)
+	}
 	return func(mono.Time) { b.engine.Answered(s.Seq, answer, err) }
 }
 

@@ -132,6 +132,9 @@ func sortByStamp(all []*Entry) []*Entry {
 	return all
 }
 
+// Len returns the number of keys, including those that only have a tombstone.
+func (m *Map) Len() int { return len(m.items) }
+
 // Bytes returns the size of all shared entries.
 func (m *Map) Bytes() int64 { return m.bytes }
 

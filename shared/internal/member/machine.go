@@ -19,6 +19,10 @@ type Config struct {
 	Limits engine.Limits
 	Seed   uint64
 	Wall   int64 // Unix milliseconds at time zero
+	// WallFraction is the part of a millisecond that Wall omits. Without it, members with equal clocks
+	// would begin each millisecond at different moments, and a TTL that is counted from a stamp could
+	// end early.
+	WallFraction time.Duration
 }
 
 // A Machine is one member of one map. It is not safe for concurrent use.
@@ -33,8 +37,9 @@ type Machine struct {
 	rules Rules // nil without a roster
 	own   Rights
 
-	epoch int64 // the monotonic clock at time zero, in Unix milliseconds
-	skew  int64 // milliseconds by which the wall clock is ahead of the monotonic one
+	epoch    int64         // the monotonic clock at time zero, in Unix milliseconds
+	fraction time.Duration // what epoch omits
+	skew     int64         // milliseconds by which the wall clock is ahead of the monotonic one
 
 	members map[zre.ID]*member
 	order   []*member       // the members in the order of joining
@@ -53,15 +58,16 @@ type Machine struct {
 // New returns a member in the phase Opening.
 func New(cfg Config) *Machine {
 	return &Machine{
-		id:      cfg.ID,
-		content: engine.NewMap(cfg.ID, cfg.Limits),
-		key:     cfg.Key,
-		own:     allRights{},
-		epoch:   max(cfg.Wall, 0),
-		members: map[zre.ID]*member{},
-		former:  map[zre.ID]bool{},
-		warned:  map[zre.ID]bool{},
-		asking:  newAsking(cfg.Seed),
+		id:       cfg.ID,
+		content:  engine.NewMap(cfg.ID, cfg.Limits),
+		key:      cfg.Key,
+		own:      allRights{},
+		epoch:    max(cfg.Wall, 0),
+		fraction: cfg.WallFraction,
+		members:  map[zre.ID]*member{},
+		former:   map[zre.ID]bool{},
+		warned:   map[zre.ID]bool{},
+		asking:   newAsking(cfg.Seed),
 	}
 }
 
@@ -77,8 +83,13 @@ func (m *Machine) Get(key string) *engine.Entry { return m.content.Get(key) }
 // Keys returns the keys that have a value and begin with prefix, sorted.
 func (m *Machine) Keys(prefix string) []string { return m.content.Keys(prefix) }
 
+// Len returns the number of keys, including deleted ones.
+func (m *Machine) Len() int { return m.content.Len() }
+
 // steady returns the monotonic clock that the content uses.
-func (m *Machine) steady(now mono.Time) int64 { return m.epoch + now.Sub(0).Milliseconds() }
+func (m *Machine) steady(now mono.Time) int64 {
+	return m.epoch + (now.Sub(0) + m.fraction).Milliseconds()
+}
 
 func (m *Machine) wall(now mono.Time) int64 { return m.steady(now) + m.skew }
 
@@ -135,7 +146,7 @@ func (m *Machine) Next() mono.Time {
 		return next
 	}
 	if at, ok := m.content.Next(); ok {
-		next = next.Min(mono.Time(time.Duration(at+1-m.epoch) * time.Millisecond))
+		next = next.Min(mono.Time(time.Duration(at+1-m.epoch)*time.Millisecond - m.fraction))
 	}
 	if m.phase == Open {
 		next = next.Min(m.overdue.next())

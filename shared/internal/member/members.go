@@ -134,6 +134,10 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 		m.report(p.id, m.take(now, p, message, justWritten))
 	case m.former[from.ID] && isBound(message):
 		// The entry ended when its writer left the map.
+	case m.former[from.ID]:
+		// It was written by a member, whose stamps depend on its estimate of the other clocks.
+		m.defendOverdue(now, message)
+		m.report(from.ID, m.content.Take(m.steady(now), from.ID, message, justWritten))
 	default:
 		m.defendOverdue(now, message)
 		m.report(from.ID, m.content.Receive(m.steady(now), from.ID, message))

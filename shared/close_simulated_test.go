@@ -132,7 +132,7 @@ func TestWatchEndsOnABusyMap(t *testing.T) {
 func TestStuckWatchDoesNotRetainDeletedKeys(t *testing.T) {
 	simulate(t, func(s *scene) {
 		m := s.open(s.host("ann", 0))
-		w := m.newWatcher(selection{prefix: ""})
+		w := m.newWatcher(selection{prefix: ""}, nil)
 		for _, key := range []string{"a", "b", "c"} {
 			s.set(m, key, "value")
 			s.must(m.Delete(s.Context(), key))

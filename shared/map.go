@@ -103,6 +103,7 @@ type Map struct {
 	policy      *access.Policy // the policy last given to the machine
 	phase       member.Phase
 	alarm       *alarm.Alarm
+	readers     readers
 	suspended   time.Duration // time spent suspended, which Go's monotonic clock omits
 	shouts      []*engine.Entry
 	spare       []*engine.Entry // reusable backing array for shouts

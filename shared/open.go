@@ -79,12 +79,16 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	sm.guard = hooks.Guard(sm.node)
 	sm.hasRoster = sm.guard.Policy().IsRoster()
 	sm.key = sm.guard.Self().Key
+	sm.readers = readers{keyLimit: maxListedKeys, changeLimit: maxUnreadChanges}
+	wall := virtual.Now(sm.node.Network())
 	sm.machine = member.New(member.Config{
 		Key:    sm.key,
 		ID:     sm.node.ID(),
 		Limits: opts.Limits,
 		Seed:   virtual.Seed(sm.node.Network(), "map "+name),
-		Wall:   virtual.Now(sm.node.Network()).UnixMilli(),
+		Wall:   wall.UnixMilli(),
+
+		WallFraction: time.Duration(wall.Nanosecond()) % time.Millisecond,
 	})
 	return sm
 }

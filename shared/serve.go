@@ -108,8 +108,12 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *member.Ques
 			return ctx.Err()
 		}
 	}
+	release, err := sm.reserveListing(ctx, sm.ownerOf(r))
+	if err != nil {
+		return err
+	}
+	defer release()
 	var entries []*engine.Entry
-	var err error
 	var overdue [][]byte
 	sm.scan(func() {
 		entries, err = sm.machine.Answer(q)
@@ -159,7 +163,17 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(sm.open, cancel)()
-	w := sm.newWatcher(selection{prefix: string(r.Body), exact: r.Line(exactLine) == "1"})
+	keys := selection{prefix: string(r.Body), exact: r.Line(exactLine) == "1"}
+	owner := sm.ownerOf(r)
+	release := func() {}
+	if !keys.exact {
+		var err error
+		if release, err = sm.reserveListing(ctx, owner); err != nil {
+			return err
+		}
+	}
+	defer release()
+	w := sm.newWatcher(keys, &remoteReader{readers: &sm.readers, owner: owner})
 	defer sm.endWatcher(w)
 	follows := r.Line(followLine) == "1"
 	for {
@@ -176,6 +190,7 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 			}
 		}
 		if ready {
+			release()
 			pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "READY", sm.name), nil))
 		}
 		if err := r.Send(ctx, pieces...); err != nil || ready && !follows {

@@ -30,7 +30,7 @@ type Change struct {
 // ends with the error of ctx, or with zyre.ErrClosed.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w := sm.newWatcher(selection{prefix: prefix})
+		w := sm.newWatcher(selection{prefix: prefix}, nil)
 		defer sm.endWatcher(w)
 		for {
 			changes, ready, err := sm.nextChanges(ctx, w, 1)
@@ -67,10 +67,13 @@ type watcher struct {
 	pending map[string]*list.Element
 	batch   []engine.Change
 	wake    chan struct{}
+
+	remote     *remoteReader // nil for a Watch loop
+	overflowed bool          // a change was dropped, because the remote reader is too far behind
 }
 
-func (sm *Map) newWatcher(keys selection) *watcher {
-	w := &watcher{selection: keys, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
+func (sm *Map) newWatcher(keys selection, remote *remoteReader) *watcher {
+	w := &watcher{selection: keys, remote: remote, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
 	if w.exact {
 		w.first = []string{w.prefix}
 		sm.mu.Lock()
@@ -89,6 +92,7 @@ func (sm *Map) endWatcher(w *watcher) {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
 	delete(sm.watchers, w)
+	w.remote.release(len(w.pending))
 }
 
 // nextChanges waits for up to limit changes, which are valid until the next call. After the initial
@@ -100,7 +104,11 @@ func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes 
 		}
 		sm.mu.Lock()
 		changes, ready = w.next(sm.machine.Get, limit)
+		overflowed := w.overflowed
 		sm.mu.Unlock()
+		if overflowed {
+			return nil, false, errFellBehind
+		}
 		if len(changes) > 0 || ready {
 			return changes, ready, nil
 		}
@@ -118,6 +126,11 @@ func (w *watcher) add(c engine.Change) {
 		return
 	}
 	place := w.pending[c.Key]
+	if place == nil && !w.remote.reserve() {
+		w.overflowed = true
+		alarm.Wake(w.wake)
+		return
+	}
 	if place == nil {
 		place = w.order.PushBack(&engine.Change{Key: c.Key, Old: c.Old})
 		w.pending[c.Key] = place
@@ -134,6 +147,7 @@ func (w *watcher) add(c engine.Change) {
 func (w *watcher) remove(place *list.Element) engine.Change {
 	c := w.order.Remove(place).(*engine.Change)
 	delete(w.pending, c.Key)
+	w.remote.release(1)
 	return *c
 }
 

@@ -170,6 +170,10 @@ func (sm *Map) takeShouts() []*engine.Entry {
 func (sm *Map) shout(entries []*engine.Entry) (failed error) {
 	for _, e := range entries {
 		err := sm.node.ShoutLatest(sm.group, member.Slot(e), e.Message())
+		if errors.Is(err, zyre.ErrTooLarge) {
+			// Any peer can join the group and announce a low limit. Only that peer misses the entry.
+			_, err = sm.node.TryShout(sm.group, e.Message())
+		}
 		if err != nil && !errors.Is(err, zyre.ErrSlowPeer) {
 			failed = err
 		}

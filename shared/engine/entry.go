@@ -136,18 +136,19 @@ func parse(data []byte) (*Entry, error) {
 	if ttl > 0 && ttl <= maxTTL.Milliseconds() {
 		e.expiresAt = e.Stamp.Millis() + ttl
 	}
+	if e.deleted {
+		// No limit counts the body of a tombstone, so it must not stay in memory.
+		e.setMessage(bytes.Clone(data[:len(data)-len(m.Body)]), 0)
+		return e, nil
+	}
 	e.setMessage(bytes.Clone(data), len(m.Body))
 	return e, nil
 }
 
 // setMessage sets the encoding of an entry. Its last value bytes are the entry's value.
 func (e *Entry) setMessage(message []byte, value int) {
-	head := len(message) - value
-	if e.deleted {
-		message = message[:head:head]
-	}
 	e.message = message
-	e.Value = message[head:]
+	e.Value = message[len(message)-value:]
 }
 
 func parseSeen(text []byte) (all []Stamp) {

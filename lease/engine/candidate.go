@@ -58,9 +58,10 @@ type Candidate struct {
 	voters     []zre.ID
 	rng        *rand.Rand
 	phase      phase
-	next       mono.Time // when to poll, to abandon the round, or to renew
-	yieldUntil mono.Time // until this time, other candidates get priority
-	highest    uint64    // highest epoch seen or requested
+	next       mono.Time         // when to poll, to abandon the round, or to renew
+	yieldUntil mono.Time         // until this time, other candidates get priority
+	highest    uint64            // highest epoch requested
+	reported   map[zre.ID]uint64 // highest epoch that each voter has reported
 	epoch      uint64
 	free       map[zre.ID]bool      // voters that reported the lease as free in this round
 	refused    map[zre.ID]bool      // voters that did not promise in this round
@@ -75,7 +76,7 @@ type Candidate struct {
 
 // NewCandidate returns a candidate that is not requesting the lease yet.
 func NewCandidate(id zre.ID, voters []zre.ID, seed uint64) *Candidate {
-	return &Candidate{id: id, voters: voters, rng: rand.New(rand.NewPCG(seed, 1)), next: mono.Never}
+	return &Candidate{id: id, voters: voters, rng: rand.New(rand.NewPCG(seed, 1)), next: mono.Never, reported: map[zre.ID]uint64{}}
 }
 
 func (c *Candidate) quorum() int { return len(c.voters)/2 + 1 }
@@ -164,7 +165,7 @@ func (c *Candidate) expire(now mono.Time) {
 func (c *Candidate) Answered(now mono.Time, a Ask, sent mono.Time, s State, ok bool) {
 	c.expire(now)
 	if ok {
-		c.highest = max(c.highest, s.Highest)
+		c.reported[a.Voter] = s.Highest
 	}
 	promised := ok && s.Holder == c.id && s.Epoch == a.Epoch && s.Left > 0
 	switch {
@@ -205,8 +206,21 @@ func (c *Candidate) roundTimeout() time.Duration {
 	return min(time.Duration(1+c.losses)*takeTimeout+2*c.rtt, maxRTT)
 }
 
+// highestReported returns the highest epoch that the voters know. It ignores reports that are far
+// above those of a quorum: the quorum would reject such an epoch, so one voter could block the lease.
+// A quorum must have reported.
+func (c *Candidate) highestReported() uint64 {
+	var all []uint64
+	for _, epoch := range c.reported { // in any order
+		all = append(all, epoch)
+	}
+	slices.Sort(all)
+	plausible := all[len(all)-c.quorum()] + maxEpochJump/2
+	return slices.Max(slices.DeleteFunc(all, func(epoch uint64) bool { return epoch > plausible }))
+}
+
 func (c *Candidate) take(now mono.Time) {
-	c.highest++
+	c.highest = max(c.highest, c.highestReported()) + 1
 	c.phase = taking
 	c.epoch = c.highest
 	c.next = now.Add(c.roundTimeout())

@@ -33,7 +33,7 @@ func (s *Server) accept(conn *link.Conn) {
 	s.conns[ln.link] = ln
 	s.work.Add(1)
 	conn.Start(ln)
-	s.step(&engine.Accepted{Link: ln.link, Remote: conn.Remote()})
+	s.step(&engine.Accepted{Link: ln.link, Remote: conn.Remote(), Key: conn.PeerKey()})
 }
 
 // close closes a connection that the engine no longer needs.

@@ -179,8 +179,8 @@ func (w *fuzzedServer) check() {
 	for _, l := range w.s.tree.log {
 		live += int(bit(!l.superseded()))
 	}
-	if cached != w.s.cached || cached > 4 || live != w.s.tree.live || live != len(w.s.tree.byPath) {
-		w.t.Fatalf("%d cached, counted %d; %d files of %d, counted %d", cached, w.s.cached, live, len(w.s.tree.byPath), w.s.tree.live)
+	if cached != int(w.s.shares.cached.Total()) || cached > 4 || live != w.s.tree.live || live != len(w.s.tree.byPath) {
+		w.t.Fatalf("%d cached, counted %d; %d files of %d, counted %d", cached, w.s.shares.cached.Total(), live, len(w.s.tree.byPath), w.s.tree.live)
 	}
 	if w.s.Next() <= w.now {
 		w.t.Fatalf("Next is %s at %s", w.s.Next(), w.now)

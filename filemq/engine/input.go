@@ -3,6 +3,7 @@ package engine
 import (
 	"net/netip"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/wire"
 )
 
@@ -48,6 +49,7 @@ type Tick struct {
 type Accepted struct {
 	Link   Link
 	Remote netip.AddrPort
+	Key    curve.Key // zero without CURVE
 }
 
 // Changed contains files and deletions for a server to publish. Paths are virtual. The engine

@@ -64,11 +64,11 @@ func Below(path, dir string) (name string, ok bool) {
 	if path == dir {
 		return path[strings.LastIndexByte(path, '/')+1:], path != "/"
 	}
-	name, ok = strings.CutPrefix(path, strings.TrimSuffix(dir, "/")+"/")
-	if !ok {
+	rest, ok := strings.CutPrefix(path, strings.TrimSuffix(dir, "/"))
+	if !ok || !strings.HasPrefix(rest, "/") {
 		return "", false
 	}
-	return name, true
+	return rest[1:], true
 }
 
 // Join returns the path of name in the given directory.

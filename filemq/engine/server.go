@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -14,9 +15,9 @@ type Server struct {
 	tree    tree
 	reading []Entry   // files that are being hashed
 	clients []*client // sorted by link
-	cached  int       // number of entries in all caches
 	next    mono.Time // the earliest deadline, or earlier
 	stats   ServerStats
+	shares  serverShares
 }
 
 // ServerStats contains a server's cumulative counters and current state.
@@ -88,7 +89,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 		}
 	case *Wrote:
 		if c := s.client(in.Link); c != nil {
-			c.queued -= in.Bytes
+			s.countQueued(c, -in.Bytes)
 			c.lastHeard = now // the client accepts data, so it is alive
 			s.sendMore(now, c, fx)
 		}
@@ -124,12 +125,14 @@ func (s *Server) client(link Link) *client {
 func compareClient(c *client, link Link) int { return cmp.Compare(c.link, link) }
 
 func (s *Server) accepted(now mono.Time, in *Accepted, fx *Effects) {
-	if len(s.clients) >= s.cfg.Limits.Clients {
+	owner := fairshare.OwnerOf(in.Key, in.Remote.Addr())
+	if len(s.clients) >= s.cfg.Limits.Clients && !s.makeRoom(owner, fx) {
 		fx.note("client refused: Limits.Clients is reached", in.Remote.String())
 		fx.Closes = append(fx.Closes, Close{Link: in.Link, Reason: "too many clients"})
 		return
 	}
-	c := &client{link: in.Link, remote: in.Remote, lastHeard: now}
+	c := &client{link: in.Link, remote: in.Remote, owner: owner, lastHeard: now}
+	s.shares.clients.Add(owner, 1)
 	i, _ := slices.BinarySearchFunc(s.clients, in.Link, compareClient)
 	s.clients = slices.Insert(s.clients, i, c)
 	s.wake(now.Add(s.cfg.Timeout))
@@ -167,7 +170,7 @@ func (s *Server) read(now mono.Time, in *Read, fx *Effects) {
 
 // send queues a message.
 func (s *Server) send(c *client, m wire.Msg, fx *Effects) {
-	c.queued += m.Size()
+	s.countQueued(c, m.Size())
 	fx.Sends = append(fx.Sends, Send{Link: c.link, Msg: m})
 }
 

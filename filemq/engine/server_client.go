@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -14,6 +15,7 @@ import (
 type client struct {
 	link       Link
 	remote     netip.AddrPort
+	owner      fairshare.Owner
 	clientName string    // the name that it has sent
 	ready      bool      // it has sent OHAI
 	greeting   bool      // it has sent only its first OHAI, so a subscription may follow
@@ -36,6 +38,7 @@ type client struct {
 
 // sub is a subscription. It reads the log of the tree once.
 type sub struct {
+	owner      fairshare.Owner // of the client
 	path       string
 	position   uint64 // changes up to this revision are done
 	cacheUntil uint64 // up to this revision, the cache is always valid
@@ -119,6 +122,8 @@ func (s *Server) remove(c *client, why string, fx *Effects) {
 	s.forget(c, why, fx)
 	if i, ok := slices.BinarySearchFunc(s.clients, c.link, compareClient); ok {
 		s.clients = slices.Delete(s.clients, i, i+1)
+		s.shares.clients.Add(c.owner, -1)
+		s.countQueued(c, -c.queued)
 	}
 }
 
@@ -153,7 +158,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 		s.sendWhole(now, c, m, fx)
 		return
 	}
-	news := &sub{path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}
+	news := &sub{owner: c.owner, path: path, position: s.tree.rev, cacheUntil: s.tree.rev, until: forever}
 	pieces, ok := m.Options.Get(optionPieces)
 	news.pieces, news.early = ok, string(pieces) == piecesEarly
 	_, news.delta = m.Options.Get(optionDelta)
@@ -199,79 +204,4 @@ func (s *Server) mergeSubscription(c *client, news *sub, resync bool) {
 		kept = append(kept, old)
 	}
 	c.subs = append(kept, news)
-}
-
-// readCache reads the files that the client has.
-func (s *Server) readCache(c *client, sub *sub, m *wire.Msg, fx *Effects) {
-	if s.cached+m.Cache.Len() >= s.cfg.Limits.CacheEntries {
-		for _, c := range s.clients {
-			s.forgetCaches(c, mono.Never)
-		}
-	}
-	room := s.cfg.Limits.CacheEntries - s.cached
-	sub.cache, sub.held = map[string]SHA1{}, map[string]heldFile{}
-	full := func() bool { return len(sub.cache)+len(sub.held) >= room }
-	for name, value := range m.Cache.All() {
-		if full() {
-			break
-		}
-		// RFC 35: names are below the path, unless they begin with a slash.
-		path := string(name)
-		if !strings.HasPrefix(path, "/") {
-			path = Join(sub.path, path)
-		}
-		var sha1 SHA1
-		decode(sha1[:], value)
-		if _, below := Below(path, sub.path); below && !sha1.IsZero() {
-			sub.cache[path] = sha1
-		}
-	}
-	records, _ := m.Options.Get(optionHeld)
-	for !full() {
-		h, rest, ok := parseHeldFile(records)
-		if !ok {
-			break
-		}
-		if _, below := Below(h.path, sub.path); below {
-			sub.held[h.path] = h
-		}
-		records = rest
-	}
-	if full() {
-		fx.note("cache truncated: it exceeds Limits.CacheEntries", c.name())
-	}
-	s.cached += len(sub.cache) + len(sub.held)
-}
-
-// takeCached removes a file that is about to be offered from the cache of a subscription,
-// because the entry will then be outdated.
-func (s *Server) takeCached(now mono.Time, sub *sub, f *file) (sha1 SHA1, held heldFile) {
-	path := f.entry.Path
-	if f.rev <= sub.cacheUntil || now < sub.cacheExpires {
-		sha1, held = sub.cache[path], sub.held[path]
-	}
-	s.cached -= len(sub.cache) + len(sub.held)
-	delete(sub.cache, path)
-	delete(sub.held, path)
-	s.cached += len(sub.cache) + len(sub.held)
-	return sha1, held
-}
-
-// forgetCaches forgets cached entries of unpublished files that have expired at now, and
-// wakes the server for the others.
-func (s *Server) forgetCaches(c *client, now mono.Time) {
-	for _, sub := range c.subs {
-		switch {
-		case len(sub.cache)+len(sub.held) == 0:
-		case now < sub.cacheExpires:
-			s.wake(sub.cacheExpires)
-		case sub.position >= min(s.tree.rev, sub.until):
-			s.forgetCache(sub)
-		}
-	}
-}
-
-func (s *Server) forgetCache(sub *sub) {
-	s.cached -= len(sub.cache) + len(sub.held)
-	sub.cache, sub.held = nil, nil
 }

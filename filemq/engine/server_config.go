@@ -24,6 +24,10 @@ const DefaultTimeout = 60 * time.Second
 
 // ServerLimits limits the resources that clients can use on a server. A zero field selects the
 // default.
+//
+// No key, or no address without CURVE, can lock out the others. When Clients is reached, a new client
+// replaces the newest one of the key that has the most. One key gets three quarters of the
+// CacheEntries that others leave, and an entry counts once more for every 256 bytes of its path.
 type ServerLimits struct {
 	Clients       int    // connected clients
 	Subscriptions int    // subscriptions of one client

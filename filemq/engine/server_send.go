@@ -29,7 +29,7 @@ type retry struct {
 // markers are sent without credit. Credit for less than a full chunk is used too.
 func (s *Server) sendMore(now mono.Time, c *client, fx *Effects) {
 	defer s.requestConfirmation(c, fx)
-	for c.ready && c.credit > 0 && !c.loading && (c.queued == 0 || c.queued < s.cfg.Limits.QueueBytes) {
+	for c.ready && c.credit > 0 && !c.loading && s.hasQueueRoom(c) {
 		if c.cur == nil && !s.nextFile(now, c, fx) {
 			return
 		}

@@ -94,6 +94,9 @@ func (b *inbox) FetchEarly(want filemq.Entry, from filemq.Origin) {
 // begin starts to download a file whose digest is not yet known. It replaces an earlier such download
 // from the same sender.
 func (c *incomingFiles) begin(in *inbox, name string, want *filemq.Entry, from filemq.Origin) {
+	if c.countEarly(in.sender) >= maxEarly {
+		return // Fetch follows once the digest is known, and applies backpressure.
+	}
 	a, news := c.find(in, name, want, from, true)
 	if news || a.in.sender != in.sender || !a.isEarly() {
 		return
@@ -105,6 +108,20 @@ func (c *incomingFiles) begin(in *inbox, name string, want *filemq.Entry, from f
 			c.find(in, name, want, from, true)
 		}
 	})
+}
+
+// maxEarly limits the downloads from one sender that began with an early announcement.
+const maxEarly = 64
+
+func (c *incomingFiles) countEarly(sender string) (n int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, a := range c.files {
+		if a.digest != nil && a.in.sender == sender {
+			n++
+		}
+	}
+	return n
 }
 
 func (a *incomingFile) isEarly() bool {

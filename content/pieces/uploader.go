@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/packing"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -27,6 +28,8 @@ const (
 	// maxBacklog limits the bytes of replies queued for a receiver that does not read them. It is
 	// large enough for all piece digests.
 	maxBacklog = 4 << 20
+	// maxBacklogs is the same limit for all receivers together, beyond what pieces can occupy.
+	maxBacklogs = 256 << 20
 	// maxAsked is how many pieces one connection may request at a time.
 	maxAsked = 8 * swarm.Pending
 )
@@ -35,6 +38,7 @@ const (
 type uploader struct {
 	h      *Host
 	conn   *link.Conn
+	owner  fairshare.Owner
 	number uint64
 	since  time.Time // when the receiver connected
 
@@ -52,6 +56,8 @@ type uploader struct {
 	packed    []byte // memory for a PACKED
 
 	waiting map[int][]delta.Range // guarded by file.mu; requested ranges of pieces that have not arrived
+
+	backlog int64 // guarded by h.mu; its part of h.backlogs
 
 	mu       sync.Mutex
 	progress *sync.Cond   // uses mu; signals that the network accepted data, or that the connection closed
@@ -71,14 +77,27 @@ type pieceRange struct {
 func (g *uploader) Receive(conn *link.Conn, b *link.Batch) {
 	for i := range b.Len() {
 		m, err := swarm.Parse(b.Head(i))
-		_, queued := conn.Queued()
-		if err != nil || queued > maxBacklog || !g.handle(&m) {
+		if err != nil || !g.countBacklog() || !g.handle(&m) {
 			g.h.cfg.Logger.Debug("invalid piece request", "remote", conn.Remote(), "message", m.Kind, "error", err)
 			conn.Close()
 			return
 		}
 	}
 	conn.Flush()
+}
+
+// countBacklog records the replies that the receiver has not read, and reports whether they are
+// within the limits for its connection, and for its key or address.
+func (g *uploader) countBacklog() bool {
+	_, queued := g.conn.Queued()
+	backlog := int64(max(queued-maxQueued-chunk, 0))
+	g.h.mu.Lock()
+	defer g.h.mu.Unlock()
+	more := backlog - g.backlog
+	fits := g.h.backlogs.Allows(g.owner, more, maxBacklogs)
+	g.h.backlogs.Add(g.owner, more)
+	g.backlog = backlog
+	return fits && queued <= maxBacklog
 }
 
 // handle handles a message. It reports false if the connection has to be closed.
@@ -305,5 +324,9 @@ func (g *uploader) Closed(conn *link.Conn, _ error) {
 	if g.file != nil {
 		g.file.leave(g)
 	}
+	g.h.mu.Lock()
+	g.h.receivers.Add(g.owner, -1)
+	g.h.backlogs.Add(g.owner, -g.backlog)
+	g.h.mu.Unlock()
 	g.h.endConn(conn)
 }

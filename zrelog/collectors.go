@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -22,7 +23,7 @@ func (r *Reporter) addPeer(ev *zyre.Event) *recordSender {
 	to, err := r.target(header, ev)
 	if err == nil && len(r.senders) >= r.opt.Collectors && r.sender(to) == nil {
 		next := waiter{ev.Peer, to, minBackoff}
-		if other := r.senderToEvict(to.host()); other != nil {
+		if other := r.senderToEvict(to.owner()); other != nil {
 			r.retire(other)
 			return r.serve(next)
 		}
@@ -56,21 +57,21 @@ func (r *Reporter) serve(w waiter) *recordSender {
 	return o
 }
 
-// senderToEvict returns the sender to evict in favor of a collector at host, or nil. It picks one whose
-// collector is unreachable, or else the newest on a host that has at least two more senders than host.
-// Fake collectors therefore cannot crowd out a real one, unless they run on many hosts. The caller must
-// hold mu.
-func (r *Reporter) senderToEvict(host string) *recordSender {
-	held := map[string]int{}
+// senderToEvict returns the sender to evict in favor of a collector of owner, or nil. It picks one whose
+// collector is unreachable, or else the newest of an owner that has at least two more senders. Fake
+// collectors therefore cannot crowd out a real one, unless they have many keys or, in an open mesh,
+// many hosts. The caller must hold mu.
+func (r *Reporter) senderToEvict(owner fairshare.Owner) *recordSender {
+	held := map[fairshare.Owner]int{}
 	for _, o := range r.senders {
-		held[o.to.host()]++
+		held[o.to.owner()]++
 		if o.failed.Load() && !o.subscribed.Load() {
 			return o
 		}
 	}
 	var latest *recordSender
 	for _, o := range r.senders {
-		if n := held[o.to.host()]; n >= held[host]+2 && (latest == nil || n >= held[latest.to.host()]) {
+		if n := held[o.to.owner()]; n >= held[owner]+2 && (latest == nil || n >= held[latest.to.owner()]) {
 			latest = o
 		}
 	}
@@ -143,8 +144,11 @@ type target struct {
 	key       curve.Key // zero without security
 }
 
-// host returns the host at which the peer was reached, or that it announces.
-func (t target) host() string { return t.endpoints[len(t.endpoints)-1].Host }
+// owner returns the peer's key, or else the address at which it was reached or that it announces.
+func (t target) owner() fairshare.Owner {
+	addr, _ := t.endpoints[len(t.endpoints)-1].Addr()
+	return fairshare.OwnerOf(t.key, addr)
+}
 
 func (t target) equal(o target) bool { return t.key == o.key && slices.Equal(t.endpoints, o.endpoints) }
 

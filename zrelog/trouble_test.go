@@ -171,19 +171,34 @@ func TestFakeCollectorsAreEvicted(t *testing.T) {
 	s.text(t, "line")
 }
 
+// collectorAt returns a collector on a host. A key of 0 stands for none.
+func collectorAt(host string, key byte) target {
+	return target{endpoints: []zre.Endpoint{{Host: host, Port: 1}}, key: curve.Key{key}}
+}
+
+func TestCollectorsAreCountedByKey(t *testing.T) {
+	r := &Reporter{}
+	for _, host := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"} {
+		r.senders = append(r.senders, &recordSender{to: collectorAt(host, 1)})
+	}
+	if o := r.senderToEvict(collectorAt("10.0.0.1", 2).owner()); o != r.senders[2] {
+		t.Error("one key on several hosts keeps another key from getting a turn")
+	}
+}
+
 func TestWhichCollectorIsEvicted(t *testing.T) {
 	r := &Reporter{}
-	for _, host := range []string{"a", "b", "b", "b", "a"} {
-		r.senders = append(r.senders, &recordSender{to: target{endpoints: []zre.Endpoint{{Host: host, Port: 1}}}})
+	for _, host := range []string{"10.0.0.1", "10.0.0.2", "10.0.0.2", "10.0.0.2", "10.0.0.1"} {
+		r.senders = append(r.senders, &recordSender{to: collectorAt(host, 0)})
 	}
-	if o := r.senderToEvict("c"); o != r.senders[3] {
+	if o := r.senderToEvict(collectorAt("10.0.0.3", 0).owner()); o != r.senders[3] {
 		t.Error("a host without a collector does not get the turn of the latest of the host with most")
 	}
-	if o := r.senderToEvict("a"); o != nil {
+	if o := r.senderToEvict(collectorAt("10.0.0.1", 0).owner()); o != nil {
 		t.Error("a host gets more turns than another")
 	}
 	r.senders[0].failed.Store(true)
-	if o := r.senderToEvict("b"); o != r.senders[0] {
+	if o := r.senderToEvict(collectorAt("10.0.0.2", 0).owner()); o != r.senders[0] {
 		t.Error("a collector that cannot be reached keeps its turn")
 	}
 }

@@ -23,6 +23,31 @@ func newQueue(records, bytes int) *queue {
 	return &queue{maxRecords: records, maxBytes: bytes, ready: make(chan struct{}, 1), closed: make(chan struct{})}
 }
 
+const (
+	// valueBytes is about the memory of a decoded attribute, which may be encoded in one byte.
+	valueBytes = 64
+	// freeValues is how many attributes of a record the limit on records accounts for.
+	freeValues = 16
+)
+
+// expansion returns the bytes by which a record with many attributes outgrows its encoding.
+func expansion(r *zrelog.Record) int { return valueBytes * max(countValues(r.Attrs)-freeValues, 0) }
+
+// countValues returns the number of values that v contains, including nested ones.
+func countValues(v any) (n int) {
+	switch v := v.(type) {
+	case map[string]any:
+		for _, inner := range v {
+			n += 1 + countValues(inner)
+		}
+	case []any:
+		for _, inner := range v {
+			n += 1 + countValues(inner)
+		}
+	}
+	return n
+}
+
 // full reports whether the queue has reached a limit. The caller must hold mu.
 func (q *queue) full() bool { return len(q.list) >= q.maxRecords || q.bytes >= q.maxBytes }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -33,12 +34,13 @@ var (
 
 // reporterConn handles the callbacks of one reporter's connection.
 type reporterConn struct {
-	c    *Collector
-	conn *link.Conn
-	dec  zrelog.Decoder
-	from nodeRun         // the run that this connection reports for; zero before its first RECORD
-	name string          // the name of from.node
-	list []zrelog.Record // scratch
+	c     *Collector
+	conn  *link.Conn
+	owner fairshare.Owner
+	dec   zrelog.Decoder
+	from  nodeRun         // the run that this connection reports for; zero before its first RECORD
+	name  string          // the name of from.node
+	list  []zrelog.Record // scratch
 
 	names         nameAuthenticator
 	skipWaitUntil time.Time // see awaitPeer
@@ -50,12 +52,15 @@ func (c *Collector) accept(conn *link.Conn) {
 	serves := n != nil && n.Serves(conn.Local().Addr())
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closing || !serves {
+	owner := fairshare.OwnerOf(conn.PeerKey(), conn.Remote().Addr())
+	if c.closing || !serves || !c.connShares.Allows(owner, 1, link.DefaultConns) {
 		conn.Close()
 		return
 	}
 	in := &reporterConn{c: c, conn: conn, names: nameAuthenticator{guard: hooks.Guard(n), key: conn.PeerKey()}}
+	in.owner = owner
 	c.conns[in] = true
+	c.connShares.Add(owner, 1)
 	c.work.Add(1)
 	for _, prefix := range c.prefixes() {
 		conn.Subscribe(prefix)
@@ -118,7 +123,7 @@ func (in *reporterConn) Receive(conn *link.Conn, b *link.Batch) {
 		}
 		in.names.correct(r)
 		r.Received = at
-		bytes += len(frame)
+		bytes += len(frame) + expansion(r)
 	}
 	c.counts.received.Add(uint64(len(list)))
 	if in.list = list; cap(list) > keepRecords {
@@ -216,6 +221,7 @@ func (in *reporterConn) Closed(conn *link.Conn, err error) {
 	}
 	c.mu.Lock()
 	delete(c.conns, in)
+	c.connShares.Add(in.owner, -1)
 	c.mu.Unlock()
 }
 

@@ -1,6 +1,8 @@
 package story
 
 import (
+	"strings"
+
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -69,7 +71,24 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		c.Peers = whole(r.Attrs[zrelog.AttrPeers])
 		c.Messages = whole(r.Attrs[zrelog.AttrSent]) + whole(r.Attrs[zrelog.AttrReceived])
 	}
+	if r.Event != zrelog.Text {
+		c.Text = shortened(c.Text)
+	}
+	c.Endpoint = shortened(c.Endpoint)
+	c.Reason = shortened(c.Reason)
 	return c, true
+}
+
+// maxField limits the names, endpoints and reasons in a Change, in bytes. The live page keeps
+// hundreds of thousands of changes, and a reporter could put 24 KiB into each field.
+const maxField = 300
+
+// shortened returns at most maxField bytes of text, and retains no more memory than that.
+func shortened(text string) string {
+	if len(text) <= maxField {
+		return text
+	}
+	return strings.ToValidUTF8(strings.Clone(text[:maxField]), "")
 }
 
 func whole(v any) int64 {

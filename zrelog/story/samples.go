@@ -12,6 +12,9 @@ const Step = 10 * time.Second
 // maxSamples is the number of samples kept: one day.
 const maxSamples = int(24 * time.Hour / Step)
 
+// maxRTTs limits the round trips in the median of a Sample, which is computed again for each.
+const maxRTTs = 2 * MaxNodes
+
 // Sample combines the Status records of all nodes in one Step.
 type Sample struct {
 	At       int64 // ns: its beginning
@@ -42,7 +45,7 @@ func (s *samples) latest(now int64) *Sample {
 
 func (s *samples) add(now int64, before, c *Change) {
 	p := s.latest(now)
-	if c.RTT > 0 {
+	if c.RTT > 0 && len(s.rtts) < maxRTTs {
 		s.rtts = append(s.rtts, c.RTT)
 		slices.Sort(s.rtts)
 		p.RTT = s.rtts[len(s.rtts)/2]

@@ -7,13 +7,18 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-// maxInventory is the number of files that are read from the inventory of one receiver.
-const maxInventory = 100_000
+const (
+	// maxInventory is the number of files that are read from the inventory of one receiver.
+	maxInventory = 100_000
+	// maxListings limits the inventories that are being sent, because each has a copy of all receipts.
+	maxListings = 16
+)
 
 // Inventory lists files of a receiver. Each part of the streamed response has the same form.
 type Inventory struct {
@@ -23,6 +28,12 @@ type Inventory struct {
 
 // serveInventory lists the delivered files that the caller would be allowed to replace.
 func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([]byte, error) {
+	caller, _ := r.node.Peer(call.Caller) // If it has left, the call is canceled.
+	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
+	if !r.beginListing(owner) {
+		return nil, service.ErrBusy
+	}
+	defer r.apply(func() { r.listings.Add(owner, -1) })
 	for receipts := range slices.Chunk(r.inbox.Receipts(), status.MaxFiles) {
 		var piece Inventory
 		for _, receipt := range receipts {
@@ -43,6 +54,17 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 	return nil, nil
 }
 
+// beginListing counts another inventory for an owner, and reports whether there was room.
+func (r *Receiver) beginListing(owner fairshare.Owner) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.listings.Allows(owner, 1, maxListings) {
+		return false
+	}
+	r.listings.Add(owner, 1)
+	return true
+}
+
 // FetchInventory asks a receiver for its files. The peer must satisfy KeepsOrder. progressed is
 // called for each part of the response.
 func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progressed func()) (all Inventory, err error) {
@@ -58,7 +80,8 @@ func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progress
 			continue
 		}
 		var piece Inventory
-		if err := json.Unmarshal(body, &piece); err != nil {
+		var lists struct{ Files shortList }
+		if err := unmarshalChecked(body, &lists, &piece); err != nil {
 			return all, fmt.Errorf("malformed response: %w", err)
 		}
 		if len(all.Files)+len(piece.Files) > maxInventory {

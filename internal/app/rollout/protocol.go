@@ -55,11 +55,12 @@ type request struct {
 }
 
 func parseRequest(body []byte) (req request, err error) {
-	if err := json.Unmarshal(body, &req); err != nil || req.Inventory {
+	var lists struct{ Files, Offers shortList }
+	if err := unmarshalChecked(body, &lists, &req); err != nil || req.Inventory {
 		return req, err
 	}
-	if len(req.Files) > status.MaxFiles || req.Run == "" || len(req.Run) > maxRunID {
-		return req, fmt.Errorf("a query must list at most %d files, and have a run ID of 1 to %d bytes", status.MaxFiles, maxRunID)
+	if req.Run == "" || len(req.Run) > maxRunID {
+		return req, fmt.Errorf("a query must have a run ID of 1 to %d bytes", maxRunID)
 	}
 	isMalformed := func(o *order.Offer) bool { return o != nil && !o.IsValid() }
 	hasWrongLength := len(req.Offers) > 0 && len(req.Offers) != len(req.Files)
@@ -101,7 +102,7 @@ func (c client) query(ctx context.Context, peer tally.Identity, req request, onR
 			continue
 		}
 		var updates []status.Update
-		if err := json.Unmarshal(piece, &updates); err != nil {
+		if err := unmarshalChecked(piece, new(shortList), &updates); err != nil {
 			return fmt.Errorf("malformed response: %w", err)
 		}
 		for _, u := range updates {

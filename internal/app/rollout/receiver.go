@@ -19,6 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -56,6 +57,8 @@ type Receiver struct {
 	mu      sync.Mutex
 	engine  *queue.Engine                  // guarded by mu; see apply
 	updated map[*queue.Query]chan struct{} // guarded by mu; signaled when an open query has updates
+
+	listings fairshare.Ledger // guarded by mu; inventories that are being sent
 
 	unsavedRecords unsaved[order.Record] // guarded by mu
 	unsavedEntries unsaved[queue.Entry]  // guarded by mu

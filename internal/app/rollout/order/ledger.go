@@ -138,7 +138,9 @@ func (l *Ledger) Learn(publications []Entry) {
 // changed. Only a fresh offer learns, so it never claims to replace a later publication.
 func (o *Offer) Learn(seen History) (hasChanged bool) {
 	known := o.After.With(o.Stamp)
-	if !o.Fresh || !seen.IsValid() || known.Merge(seen) == known {
+	// A receiver that accepted the offer has seen no later one of the same origin. Passing on such a
+	// claim would make the other receivers reject this publisher's next publications.
+	if !o.Fresh || !seen.IsValid() || seen.hasLater(o.Stamp) || known.Merge(seen) == known {
 		return false
 	}
 	o.After = o.After.Merge(seen)

@@ -60,6 +60,17 @@ func (h History) Covers(s Stamp) bool {
 	return false
 }
 
+// hasLater reports whether h contains a stamp of the same origin as s, with a higher number.
+func (h History) hasLater(s Stamp) bool {
+	origin, number := s.parse()
+	for word := range strings.FieldsSeq(string(h)) {
+		if o, n := Stamp(word).parse(); o == origin && n > number {
+			return true
+		}
+	}
+	return false
+}
+
 // With returns a history that also covers s, unless s is malformed.
 func (h History) With(s Stamp) History {
 	origin, number := s.parse()

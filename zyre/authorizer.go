@@ -211,10 +211,10 @@ func (g *authorizer) takeDelisted() []curve.Key {
 }
 
 // Revoke closes all connections that authenticated with key, and reports an Exit with
-// ReasonRevoked. This includes streams, and the other protocols that use Node.Curve:
-// gossip, file transfer and logging. To keep the peer from reconnecting, first remove
-// its key from the allow list, or reject it in Security.Authorize. Revoke does nothing
-// without Config.Security.
+// ReasonRevoked. This includes streams, the connections that this node relays, and the
+// other protocols that use Node.Curve: gossip, file transfer and logging. To keep the
+// peer from reconnecting, first remove its key from the allow list, or reject it in
+// Security.Authorize. Revoke does nothing without Config.Security.
 func (n *Node) Revoke(key curve.Key) {
 	if n.auth == nil {
 		return
@@ -223,6 +223,7 @@ func (n *Node) Revoke(key curve.Key) {
 	defer n.unlock()
 	n.stepLocked(&node.Revoked{Key: key})
 	n.auth.conns.Close(key)
+	n.mu.paths.forwarded.revoke(key)
 	if n.mu.streams != nil {
 		n.mu.streams.Revoke(key)
 	}

@@ -46,6 +46,8 @@ func (n *Node) checkPreamble(nc net.Conn, b []byte) (preamble.Preamble, preamble
 
 func (n *Node) dispatchPreamble(nc net.Conn, p *preamble.Preamble) preamble.Status {
 	switch {
+	case isRelayed(nc) && netif.AddrPort(nc.RemoteAddr()).Addr() != preamble.RelayedAddr(p.From):
+		return preamble.Unwanted // the sender would appear at the address of another peer
 	case p.Kind == preamble.Listener:
 		return n.passToListener(nc, p.Port, p.From)
 	case p.Kind == preamble.Stream:
@@ -64,12 +66,22 @@ func (n *Node) dispatchPreamble(nc net.Conn, p *preamble.Preamble) preamble.Stat
 
 // takeRelayed serves a connection that relay forwards from peer.
 func (n *Node) takeRelayed(nc net.Conn, relay, peer ID) preamble.Status {
-	if _, hasEntered := n.route(relay); !hasEntered {
+	n.mu.Lock()
+	_, hasEntered := n.mu.engine.Route(relay)
+	owner := n.ownerOf(relay, tunnel.SocketAddr(nc))
+	quota := &n.mu.paths.relayedIn // it has its own lock
+	n.mu.Unlock()
+	if !hasEntered {
 		return preamble.Unauthenticated
 	}
-	if n.answer(nc, preamble.OK) {
+	// Any peer can claim to relay, and name a new origin each time.
+	if !quota.Take(owner, n.limits.ConnsPerAddr, n.limits.Conns) {
+		return preamble.Full
+	}
+	counted := tunnel.OnClose(nc, func() { quota.Release(owner) })
+	if n.answer(counted, preamble.OK) {
 		tunnel.Release(nc) // from here on it counts for the peer, and not for the relay's address
-		n.inbox.Serve(n.asRelayed(nc, relay, peer), func(conn *link.Conn) {
+		n.inbox.Serve(n.asRelayed(counted, relay, peer), func(conn *link.Conn) {
 			n.acceptOn(conn, node.Relayed, relay)
 		})
 	}

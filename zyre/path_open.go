@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
@@ -31,7 +33,8 @@ const (
 type pathTable struct {
 	offered   net.Conn // the reverse connection of the current Step, until a dial takes it
 	callbacks callbacks
-	forwarded quota // relayed connections, by the peer that requested them
+	forwarded relayTable
+	relayedIn budget.Quota // connections that relays forward to this node, by the owner of the relay
 	listeners map[uint16]*portListener
 }
 
@@ -89,7 +92,7 @@ func (n *Node) openRelayed(ctx context.Context, relay, peer ID) (net.Conn, error
 
 // asRelayed tracks a connection that relay forwards, and makes it appear to come from peer.
 func (n *Node) asRelayed(nc net.Conn, relay, peer ID) net.Conn {
-	return tunnel.WithRemote(n.tunnels.Add(nc, relay, peer), netip.AddrPortFrom(preamble.RelayedAddr(peer), 0))
+	return tunnel.Relayed(n.tunnels.Add(nc, relay, peer), relay, peer)
 }
 
 // isRelayed reports whether nc comes from asRelayed.
@@ -121,6 +124,15 @@ func (n *Node) route(peer ID) (node.Route, bool) {
 	return route, ok && n.mu.phase.active()
 }
 
+// ownerOf returns who the connections of a peer at addr are counted for. The caller must hold mu.
+func (n *Node) ownerOf(peer ID, addr netip.Addr) budget.Owner {
+	var key curve.Key
+	if _, hasEntered := n.mu.engine.Route(peer); hasEntered { // until then, the guard may have the key of the ID's last user
+		key = n.auth.guardOrNil().Key(peer)
+	}
+	return budget.OwnerOf(key, addr)
+}
+
 // abortMoved aborts the connections that were on the route that a peer's mailbox has left. Their
 // owners then reconnect on the new route, instead of waiting minutes for TCP to give up.
 func (n *Node) abortMoved(m *node.Move) {
@@ -138,8 +150,9 @@ func (n *Node) abortMoved(m *node.Move) {
 }
 
 // abortRelayed aborts the relayed connections that depend on a peer which has fallen silent, or is
-// no longer allowed. After other exits they close on their own, and may still carry last messages.
+// no longer allowed. After other exits they may still carry last messages. The caller must hold mu.
 func (n *Node) abortRelayed(exit *Event) {
+	n.mu.paths.forwarded.peerExited(exit.Peer)
 	if exit.Reason == ReasonExpired || exit.Reason == ReasonRevoked {
 		n.tunnels.Abort(func(c tunnel.Ends) bool { return c.Neighbor == exit.Peer && !c.Beyond.IsZero() })
 	}

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
@@ -111,4 +112,41 @@ func TestARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
 			t.Errorf("identity %s: accepted is %v, want %v", identity, accepted, want)
 		}
 	}
+}
+
+// Otherwise a peer could reach a listener from the address of another.
+func TestAPreambleOnARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
+	eve, bob := pair(t, loopback(t))
+	nc, err := eve.openInbox(t.Context(), bob.ID(), preamble.Preamble{Kind: preamble.Relayed, Peer: ID{1}})
+	send(t, err)
+	if err := eve.sendPreamble(t.Context(), nc, bob.ID(), preamble.Preamble{Kind: preamble.Listener, Port: 7000}); err != preamble.Unwanted {
+		t.Errorf("%v, want %v", err, preamble.Unwanted)
+	}
+}
+
+func TestAPeerThatClaimsToRelayLeavesConnectionsForOthers(t *testing.T) {
+	cfg := loopback(t)
+	cfg.Limits = Limits{Conns: 20, ConnsPerAddr: 5, Handshake: time.Minute}
+	eve, bob := pair(t, cfg)
+	open := func(origin byte) (net.Conn, error) {
+		return eve.openInbox(t.Context(), bob.ID(), preamble.Preamble{Kind: preamble.Relayed, Peer: ID{origin}})
+	}
+	var conns []net.Conn
+	for origin := range byte(10) {
+		nc, err := open(origin + 1)
+		send(t, err)
+		t.Cleanup(func() { nc.Close() })
+		conns = append(conns, nc)
+	}
+	if _, err := open(11); err != preamble.Full {
+		t.Fatalf("%v, want %v", err, preamble.Full)
+	}
+	conns[0].Close()
+	eventually(t, "room for another", func() bool {
+		nc, err := open(11)
+		if err == nil {
+			nc.Close()
+		}
+		return err == nil
+	})
 }

@@ -9,6 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
+// orphanSteps is how many times Limits.Handshake a relay waits for more data from a peer that has
+// exited. The other end of a stream waits once, and the relay must not give up before it.
+const orphanSteps = 2
+
 // forward starts to relay nc, a connection of the peer from, to the peer to. A relay connects only
 // to its own peers, on the routes that it already uses, and never to an address that it is given.
 func (n *Node) forward(nc net.Conn, from, to ID) preamble.Status {
@@ -19,23 +23,33 @@ func (n *Node) forward(nc net.Conn, from, to ID) preamble.Status {
 		return preamble.NoRelay
 	case !n.mu.engine.Forwards(from) || !n.mu.engine.Forwards(to):
 		return preamble.UnknownPeer
-	case !n.mu.paths.forwarded.take(from, n.limits.Relayed, n.limits.RelayedPerPeer):
+	}
+	origin := relayedNode{from, n.ownerOf(from, tunnel.SocketAddr(nc))}
+	route, _ := n.mu.engine.Route(to)
+	target := relayedNode{to, n.ownerOf(to, route.Remote.Addr())}
+	if !n.mu.paths.forwarded.hasRoom(origin, target, &n.limits) {
 		return preamble.Full
 	}
+	ctx, cancel := context.WithCancel(n.dials.ctx)
+	c := &relayedConn{origin: relayedEnd{relayedNode: origin}, target: relayedEnd{relayedNode: target}, cancel: cancel}
+	n.mu.paths.forwarded.add(c)
 	tunnel.Release(nc) // Limits.Relayed counts it, so it does not use up the limit for this node's own sessions
 	n.life.work.Go(func() {
-		n.runForward(n.dials.ctx, nc, from, to)
+		defer cancel()
+		n.runForward(ctx, nc, c)
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		n.mu.paths.forwarded.release(from)
+		n.mu.paths.forwarded.remove(c)
 	})
 	return preamble.OK
 }
 
-// runForward connects to the peer to, answers the preamble of nc, and copies bytes until either
+// runForward connects to the target of c, answers the preamble of nc, and copies bytes until either
 // side closes. The two peers run their own handshake, so the relay sees only what an observer of
 // the network would.
-func (n *Node) runForward(ctx context.Context, nc net.Conn, from, to ID) {
+func (n *Node) runForward(ctx context.Context, nc net.Conn, c *relayedConn) {
+	from := c.origin.id
+	to := c.target.id
 	onward, err := n.openInbox(ctx, to, preamble.Preamble{Kind: preamble.Relayed, Peer: from})
 	if err != nil {
 		n.answer(nc, preamble.Unreachable)
@@ -46,5 +60,8 @@ func (n *Node) runForward(ctx context.Context, nc net.Conn, from, to ID) {
 		onward.Close()
 		return
 	}
-	tunnel.Forward(ctx, n.tunnels.Add(nc, from, to), n.tunnels.Add(onward, to, from))
+	timeout := orphanSteps * n.limits.Handshake
+	origin := c.origin.side.Attach(n.tunnels.Add(nc, from, to), timeout)
+	target := c.target.side.Attach(n.tunnels.Add(onward, to, from), timeout)
+	tunnel.Forward(ctx, origin, target)
 }

@@ -8,22 +8,23 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 )
 
-// The limits on callbacks that this node is opening, in total and for one peer. A relay requests
-// one for each of its peers at once.
+// The limits on callbacks that this node is opening, in total and as the part that one key or
+// address is guaranteed. A relay requests one for each of its peers at once.
 const (
-	maxCallbacks        = 1024
-	maxCallbacksPerPeer = 256
+	maxCallbacks      = 1024
+	callbacksPerOwner = 256
 )
 
 // callbacks has the connections that this node and its peers are opening for each other.
 type callbacks struct {
-	opening   quota // by this node
+	opening   budget.Quota // by this node
 	awaited   map[callbackID]chan net.Conn
 	lastNonce uint64
 }
@@ -35,15 +36,15 @@ type callbackID struct {
 
 // startCallback opens a connection on behalf of a peer, in the background. The caller must hold mu.
 func (n *Node) startCallback(c node.Callback) {
-	if !n.mu.paths.callbacks.opening.take(c.Peer, maxCallbacks, maxCallbacksPerPeer) {
+	owner := n.ownerOf(c.Peer, c.Remote.Addr())
+	opening := &n.mu.paths.callbacks.opening // it has its own lock
+	if !opening.Take(owner, callbacksPerOwner, maxCallbacks) {
 		n.mu.deferred.notes = append(n.mu.deferred.notes, node.Note{Peer: c.Peer, Text: "reverse connection not opened: too many are in progress"})
 		return
 	}
 	n.life.work.Go(func() {
 		err := n.callBack(&c)
-		n.mu.Lock()
-		n.mu.paths.callbacks.opening.release(c.Peer)
-		n.mu.Unlock()
+		opening.Release(owner)
 		if err != nil && !errors.Is(err, preamble.Unwanted) && n.dials.ctx.Err() == nil {
 			n.logLimiter.write(&node.Note{Peer: c.Peer, Text: "reverse connection failed", Info: err.Error()})
 		}

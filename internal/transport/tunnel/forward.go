@@ -5,7 +5,10 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
 	"sync"
+	"sync/atomic"
+	"time"
 )
 
 // A relay reads an idle connection into a small buffer, and borrows a large one only while reads
@@ -17,24 +20,92 @@ const (
 
 var busyBuffers = sync.Pool{New: func() any { return new([busyBuffer]byte) }}
 
-// Forward copies bytes between a and b until both directions have ended, one fails, or ctx ends.
-// Then it closes both. It buffers one read per direction, so TCP applies backpressure.
-func Forward(ctx context.Context, a, b net.Conn) {
+// Side is one of the two connections of Forward. The zero value is ready for Attach and Orphan, in
+// any order.
+type Side struct {
+	conn    net.Conn
+	timeout time.Duration
+
+	isAttached, isOrphan atomic.Bool
+}
+
+// Attach sets the connection, and returns s. timeout is how long Forward waits for an orphan, and
+// how often it checks a half-closed connection. Call Attach once.
+func (s *Side) Attach(nc net.Conn, timeout time.Duration) *Side {
+	s.conn = nc
+	s.timeout = timeout
+	s.isAttached.Store(true)
+	return s
+}
+
+// Orphan reports that the node on this side has left, and may never close its socket. Forward still
+// delivers what that node has sent, however slowly the other side reads, but waits for it only until
+// the timeout. Orphan does not block, and is safe for concurrent use.
+func (s *Side) Orphan() {
+	if !s.isOrphan.Swap(true) && s.isAttached.Load() {
+		_ = s.conn.SetDeadline(time.Now().Add(s.timeout)) // fails only if the connection has ended
+	}
+}
+
+func (s *Side) read(p []byte) (int, error) {
+	if s.isOrphan.Load() {
+		_ = s.conn.SetReadDeadline(time.Now().Add(s.timeout)) // if that fails, so does Read
+	}
+	return s.conn.Read(p)
+}
+
+func (s *Side) write(p []byte) (int, error) {
+	if s.isOrphan.Load() {
+		_ = s.conn.SetWriteDeadline(time.Now().Add(s.timeout)) // if that fails, so does Write
+	}
+	return s.conn.Write(p)
+}
+
+// awaitGone returns when ctx ends, or when nobody is left to read from s, whose input has ended.
+// Otherwise the other side could keep the connection for as long as it stays silent.
+func (s *Side) awaitGone(ctx context.Context) {
+	ticker := time.NewTicker(s.timeout)
+	defer ticker.Stop()
+	for {
+		wasOrphan := s.isOrphan.Load()
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		if wasOrphan || s.hasFailed() {
+			return
+		}
+	}
+}
+
+// hasFailed reports whether the connection was reset, as happens when a keepalive finds that the
+// other socket is closed. After the end of the input, only a write shows that.
+func (s *Side) hasFailed() bool {
+	_, err := s.conn.Write(nil)
+	return err != nil && !errors.Is(err, os.ErrDeadlineExceeded)
+}
+
+// Forward copies bytes between a and b until both directions have ended, one side fails or is gone,
+// or ctx ends. Then it closes both. It buffers one read per direction, so TCP applies backpressure.
+func Forward(ctx context.Context, a, b *Side) {
+	ctx, end := context.WithCancel(ctx)
+	var halfClosed atomic.Int32
+	forward := func(dst, src *Side) {
+		defer end()
+		if err := copyBytes(dst, src); !errors.Is(err, io.EOF) || closeWrite(dst.conn) != nil {
+			return
+		}
+		if halfClosed.Add(1) == 1 {
+			src.awaitGone(ctx)
+		}
+	}
 	closeBoth := func() {
-		a.Close()
-		b.Close()
+		a.conn.Close()
+		b.conn.Close()
 	}
 	defer closeBoth()
-	defer context.AfterFunc(ctx, closeBoth)()
-	forward := func(dst, src net.Conn) {
-		err := copyBytes(dst, src)
-		if errors.Is(err, io.EOF) {
-			err = closeWrite(dst)
-		}
-		if err != nil {
-			closeBoth()
-		}
-	}
+	context.AfterFunc(ctx, closeBoth)
 	var back sync.WaitGroup
 	back.Go(func() { forward(a, b) })
 	forward(b, a)
@@ -42,7 +113,7 @@ func Forward(ctx context.Context, a, b net.Conn) {
 }
 
 // copyBytes copies until a read or write fails, and returns that error.
-func copyBytes(dst io.Writer, src io.Reader) error {
+func copyBytes(dst, src *Side) error {
 	idle := make([]byte, idleBuffer)
 	for {
 		n, err := copyOnce(dst, src, idle)
@@ -56,7 +127,7 @@ func copyBytes(dst io.Writer, src io.Reader) error {
 }
 
 // copyBurst copies with a large buffer until a read would have fitted into the small one.
-func copyBurst(dst io.Writer, src io.Reader) error {
+func copyBurst(dst, src *Side) error {
 	busy := busyBuffers.Get().(*[busyBuffer]byte)
 	defer busyBuffers.Put(busy)
 	for {
@@ -66,10 +137,10 @@ func copyBurst(dst io.Writer, src io.Reader) error {
 	}
 }
 
-func copyOnce(dst io.Writer, src io.Reader, buf []byte) (int, error) {
-	n, err := src.Read(buf)
+func copyOnce(dst, src *Side, buf []byte) (int, error) {
+	n, err := src.read(buf)
 	if n > 0 {
-		if _, err := dst.Write(buf[:n]); err != nil {
+		if _, err := dst.write(buf[:n]); err != nil {
 			return n, err
 		}
 	}

@@ -52,7 +52,7 @@ func TestForwardPassesAHalfClose(t *testing.T) {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		Forward(t.Context(), near, OnClose(far, nil))
+		Forward(t.Context(), new(Side).Attach(near, time.Millisecond), new(Side).Attach(OnClose(far, nil), time.Millisecond))
 	}()
 	request := make([]byte, 3*busyBuffer+idleBuffer+1)
 	rand.Read(request)
@@ -71,12 +71,29 @@ func TestForwardPassesAHalfClose(t *testing.T) {
 	<-ended
 }
 
+// The server could otherwise use up the client's limit by never closing.
+func TestForwardEndsWhenAHalfClosedSideIsReset(t *testing.T) {
+	client, near := socketPair(t)
+	must(t, near.SetDeadline(time.Time{}))
+	far, server := socketPair(t)
+	go func() {
+		closeWrite(client)
+		io.ReadAll(server)
+		client.(*net.TCPConn).SetLinger(0)
+		client.Close()
+	}()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	Forward(ctx, new(Side).Attach(near, time.Millisecond), new(Side).Attach(far, time.Millisecond))
+	must(t, context.Cause(ctx))
+}
+
 func TestForwardEndsWithItsContext(t *testing.T) {
 	client, near := socketPair(t)
 	far, server := socketPair(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	Forward(ctx, near, far)
+	Forward(ctx, new(Side).Attach(near, time.Minute), new(Side).Attach(far, time.Minute))
 	for _, nc := range []net.Conn{client, server} {
 		if _, err := nc.Read(make([]byte, 1)); err != io.EOF {
 			t.Errorf("read: %v, want EOF", err)

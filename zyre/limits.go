@@ -23,9 +23,10 @@ type Limits struct {
 	Message int // content of one message, all frames together: 64 MiB
 	Frames  int // content frames of one message: 1024
 
-	// Unfinished limits the memory for partly received messages, across all peers. It
-	// defaults to 256 MiB, and is always enough for one message. When it is exceeded,
-	// the node closes the connection whose message has been stalled the longest.
+	// Unfinished limits the memory for partly received messages and stream records, across all
+	// peers. It defaults to 256 MiB, and is always enough for one message. When it is exceeded,
+	// the node closes the connection that has been stalled the longest. But a key (or an address,
+	// without security) that holds much on several connections loses its own first.
 	Unfinished int
 
 	QueueMsgs  int // messages queued for one peer: 65,536
@@ -59,12 +60,15 @@ type Limits struct {
 
 	// Relayed and RelayedPerPeer limit the connections that a node with Config.Relay forwards.
 	// A session between two peers needs two connections, and a file transfer needs two more.
+	// The nodes of one key (or address, without security) together get more than RelayedPerPeer
+	// only while they hold fewer connections than are still free.
 	Relayed        int // connections that are forwarded: 4096
 	RelayedPerPeer int // of those, the connections that one peer has requested: 256
 
 	// StreamsPerPeer limits the connections that Dial opens to one peer, and separately those that
 	// one peer opens to this node's listeners. Streams count from the start of their handshake. The
-	// streams from all peers together are limited to Conns, and never exceed 16,384.
+	// streams from all peers together are limited to Conns, and never exceed 16,384. The nodes of one
+	// key (or address) together get more than StreamsPerPeer only while they hold fewer than are free.
 	StreamsPerPeer int // 512
 }
 

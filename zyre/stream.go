@@ -46,7 +46,8 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 // the stream. [Node.Close] and [Node.Shutdown] still deliver the data that was written.
 //
 // The error is a *net.OpError. It matches:
-//   - ErrUnknownPeer if no node matches the host, or ErrAmbiguousName if several do,
+//   - ErrUnknownPeer if no node matches the host, or ErrAmbiguousName if several do; an address
+//     also matches nodes that had streams recently (see WhoIs),
 //   - syscall.ECONNREFUSED if the peer does not listen on the port,
 //   - errors.ErrUnsupported if the peer runs an older release or another implementation,
 //   - roster.ErrDenied if this node lacks the permission "call port:N", or the peer "serve port:N",
@@ -66,9 +67,14 @@ func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, err
 // Config.Security, the Identity is zero, and the Peer is not verified. For this node itself, and
 // for a peer that has exited, the Peer has only ID and Name.
 //
-// WhoIs works for all open streams, and for the 4096 most recently closed incoming streams. It
-// also accepts the address of this node or a connected peer without a port. It returns false for
-// other addresses, and for a member that was removed from the roster.
+// WhoIs works for all open streams, and for 4096 recently closed ones. It also accepts the address
+// of this node or a connected peer without a port. It returns false for other addresses, for a
+// member that was removed from the roster, and for an ambiguous address.
+//
+// A peer can choose an ID that has the same address as another, or reuse the ID of a node that has
+// left. An address without a port is ambiguous if it has several IDs or keys, counting connected
+// nodes and those that had streams recently. Pass the port if you can: this node gives each incoming
+// stream its own.
 func (n *Node) WhoIs(remoteAddr string) (Peer, Identity, bool) {
 	streams := n.activeStreams()
 	if streams == nil {

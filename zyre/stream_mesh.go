@@ -7,6 +7,7 @@ import (
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/stream"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
@@ -19,7 +20,7 @@ type streamHost interface {
 	Listen(network, address string) (net.Listener, error)
 	Dial(ctx context.Context, network, address string) (net.Conn, error)
 	WhoIs(remoteAddr string) (stream.Peer, bool)
-	Admit(from ID) (serve func(net.Conn), ok bool)
+	Admit(from ID, addr netip.Addr) (serve func(net.Conn), ok bool)
 	PeerExited(id ID, reason string)
 	Revoke(key curve.Key)
 	ApplyPolicy()
@@ -38,7 +39,7 @@ func (n *Node) startStreams() streamHost {
 	cfg := stream.Config{
 		Mesh: streamMesh{n}, Self: stream.Peer{ID: n.id, Name: n.name}, Log: n.Logger(),
 		Timeout: n.limits.Handshake, PerPeer: n.limits.StreamsPerPeer, Inbound: n.limits.Conns,
-		ErrAmbiguous: ErrAmbiguousName,
+		Unfinished: (*budget.Pool)(n.unfinished), ErrAmbiguous: ErrAmbiguousName,
 	}
 	if n.auth != nil {
 		cfg.Cert = n.auth.cert
@@ -68,7 +69,7 @@ func (n *Node) acceptStream(nc net.Conn, from ID) preamble.Status {
 	if streams == nil || !isRunning {
 		return preamble.NoListener
 	}
-	serve, ok := streams.Admit(from)
+	serve, ok := streams.Admit(from, tunnel.SocketAddr(nc))
 	if !ok {
 		return preamble.TooManyStreams
 	}

@@ -194,3 +194,28 @@ func TestWhoIsIgnoresAnotherKeyWithTheSameID(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAddressStaysAmbiguousAfterItsImitatorHasLeft(t *testing.T) {
+	plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+		server := addStation(lan, "server", cfg)
+		cfg.ID = zyre.ID{0: 1}
+		admin := addStation(lan, "admin", cfg)
+		cfg.ID = zyre.ID{0: 1, 14: 1, 15: 1}
+		guest := addStation(lan, "guest", cfg)
+		_, accepted := dialPair(t, guest.Node, server.Node)
+		accepted.Close()
+		guest.Close(context.Background())
+		time.Sleep(time.Minute)
+		host, _, _ := net.SplitHostPort(accepted.RemoteAddr().String())
+		if peer, _, ok := server.WhoIs(host); ok {
+			t.Errorf("without a port, WhoIs returns %s", peer.Name)
+		}
+		if peer, _, _ := server.WhoIs(accepted.RemoteAddr().String()); peer.Name != "guest" {
+			t.Errorf("with the port, WhoIs returns %q", peer.Name)
+		}
+		l, _ := admin.Listen("tcp", ":80")
+		if _, err := server.Dial(t.Context(), "tcp", l.Addr().String()); !errors.Is(err, zyre.ErrAmbiguousName) {
+			t.Errorf("Dial: %v", err)
+		}
+	})
+}

@@ -3,19 +3,22 @@ package stream
 import (
 	"errors"
 	"net"
+	"net/netip"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 var errRefused = errors.New("the stream was refused")
 
-// Admit reserves room for a stream from the peer that has sent a preamble. It returns false at a
-// limit and after Stop. Otherwise the caller must call serve, which takes over the connection and
-// returns when the handshake has ended.
-func (h *Host) Admit(from zre.ID) (serve func(net.Conn), ok bool) {
-	s := &slot{inbound: true, peer: Peer{ID: from}}
+// Admit reserves room for a stream from the peer that has sent a preamble, on a socket whose remote
+// address is addr. It returns false at a limit and after Stop. Otherwise the caller must call serve,
+// which takes over the connection and returns when the handshake has ended.
+func (h *Host) Admit(from zre.ID, addr netip.Addr) (serve func(net.Conn), ok bool) {
+	peer, _ := h.peer(from) // it has no key until it has entered
+	s := &slot{inbound: true, peer: Peer{ID: from}, owner: budget.OwnerOf(peer.Key, addr)}
 	if h.reserve(h.ctx, s) != nil {
 		return nil, false
 	}
@@ -43,6 +46,9 @@ func (h *Host) answer(s *slot, x *handshake) (record.Cipher, error) {
 		return 0, errMalformed
 	}
 	answer := reply{status: h.decide(s, x.nc, Peer{ID: r.from, Key: key}, &r)}
+	if answer.status == statusTooMany {
+		return 0, errTooMany
+	}
 	if answer.status != statusOK {
 		return 0, errors.Join(errRefused, x.writeReply(&answer))
 	}
@@ -85,6 +91,21 @@ func (h *Host) decide(s *slot, nc net.Conn, client Peer, r *request) status {
 	if h.listeners[s.port] == nil {
 		return statusNoListener
 	}
-	s.sourcePort = h.callers.add(peer)
+	if !h.chargeKey(s) {
+		return statusTooMany
+	}
+	s.sourcePort = h.nextSourcePort(peer)
+	h.remember(s, s.sourcePort)
 	return statusOK
+}
+
+// chargeKey makes s count for the key of its peer, if that had not entered when s was admitted. It
+// reports false if the key is at a limit. It requires h.mu.
+func (h *Host) chargeKey(s *slot) bool {
+	if s.peer.Key.IsZero() || s.owner.HasKey(s.peer.Key) {
+		return true
+	}
+	s.owner = budget.OwnerOf(s.peer.Key, netip.Addr{})
+	u := h.usageFor(s)
+	return u.ofPeer < h.cfg.PerPeer && h.hasInboundRoom(u)
 }

@@ -142,6 +142,7 @@ func (c *Conn) linger() {
 	defer c.release()
 	c.readTurn.Lock() // waits for the last Read; later ones fail without using the socket
 	c.input = recordReader{}
+	c.account.close()
 	c.readTurn.Unlock()
 	in := discarder{socket: c.socket}
 	lastQueued, progressAt := -1, time.Now()
@@ -222,5 +223,6 @@ func (c *Conn) release() {
 	}
 	c.mu.Unlock()
 	c.nc.Close()
+	c.account.close()
 	c.host.free(c.slot)
 }

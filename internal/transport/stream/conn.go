@@ -21,6 +21,7 @@ type Conn struct {
 	nc            net.Conn        // for closing
 	socket        net.Conn        // nc without its wrappers
 	records       *record.Session // nil without security
+	account       bufferAccount
 
 	// readTurn and writeTurn are held for a whole Read or Write. They are locked before mu.
 	readTurn, writeTurn virtual.Mutex
@@ -43,10 +44,15 @@ func newConn(h *Host, s *slot, nc net.Conn, records *record.Session) *Conn {
 	if s.inbound {
 		localPort, remotePort = remotePort, localPort
 	}
-	return &Conn{
+	c := &Conn{
 		host: h, slot: s, nc: nc, socket: tunnel.Socket(nc), records: records,
 		local: tcpAddr(h.cfg.Self.ID, localPort), remote: tcpAddr(s.peer.ID, remotePort),
 	}
+	c.account.owner = s.owner
+	c.account.share = h.cfg.Unfinished.NewShare(s.owner, func() { c.abort(errUnfinished) })
+	c.account.readAhead = &h.readAhead
+	c.input.account = &c.account
+	return c
 }
 
 // watchPath aborts c when the node finds that its network path is dead.

@@ -134,7 +134,7 @@ func TestStopEndsOpenStreamsWithoutEOF(t *testing.T) {
 		wantError(t, "Write", writeErr(accepted), net.ErrClosed, node.ErrClosed)
 		wantData(t, dialed, []byte("x"), m.truncation())
 		wantError(t, "queued stream", readErr(queued), syscall.ECONNRESET)
-		if _, ok := bob.Admit(ann.id()); ok {
+		if _, ok := bob.Admit(ann.id(), ann.addr); ok {
 			t.Error("a stopped host admits a stream")
 		}
 	})

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
@@ -66,7 +68,7 @@ func (h *Host) dial(ctx context.Context, network, address string) (*Conn, error)
 }
 
 func (h *Host) dialPeer(ctx context.Context, peer Peer, port uint16) (*Conn, error) {
-	s := &slot{peer: peer, port: port}
+	s := &slot{peer: peer, owner: budget.OwnerOf(peer.Key, netip.Addr{}), port: port}
 	if err := h.reserve(ctx, s); err != nil {
 		return nil, err
 	}
@@ -116,7 +118,7 @@ func (h *Host) open(ctx context.Context, peer zre.ID) (net.Conn, error) {
 
 // openLoopback connects this node to itself, in memory.
 func (h *Host) openLoopback() (net.Conn, error) {
-	serve, ok := h.Admit(h.cfg.Self.ID)
+	serve, ok := h.Admit(h.cfg.Self.ID, netip.Addr{})
 	if !ok {
 		return nil, preamble.TooManyStreams
 	}
@@ -177,6 +179,7 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	s.sourcePort = answer.sourcePort
+	h.remember(s, s.port)
 	return answer.cipher, nil
 }
 

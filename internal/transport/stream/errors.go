@@ -17,9 +17,10 @@ var (
 	errUnsupported = describe("the peer does not support streams: it runs an older release or another implementation", errors.ErrUnsupported)
 	errTruncated   = describe("unexpected EOF: the connection ended before the peer closed the stream", io.ErrUnexpectedEOF)
 
-	errRevoked   = reset("the peer's key was revoked")
-	errPathLost  = reset("the network path to the peer has changed or failed")
-	errNotQueued = reset("the listener was closed")
+	errRevoked    = reset("the peer's key was revoked")
+	errPathLost   = reset("the network path to the peer has changed or failed")
+	errUnfinished = reset("incomplete records and messages exceed the memory limit set by Limits.Unfinished")
+	errNotQueued  = reset("the listener was closed")
 
 	errTooMany      = errors.New("too many streams")
 	errUnauthorized = errors.New("the peer refused this node: not authorized")

@@ -119,7 +119,7 @@ func TestChangesDuringTheReplyResetTheStream(t *testing.T) {
 			ann, bob, l := m.pair()
 			client, server := newPipe()
 			writeFrame(client, (&request{from: ann.id(), to: bob.id(), port: 80}).encode())
-			serve, _ := bob.Admit(ann.id())
+			serve, _ := bob.Admit(ann.id(), ann.addr)
 			serve(afterWrite{server, func() { change(ann, bob, l) }})
 			if bob.sockets() != 0 || writeErr(client) == nil {
 				t.Errorf("%s: the stream is open", name)

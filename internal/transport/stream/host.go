@@ -12,12 +12,12 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -68,8 +68,11 @@ type Config struct {
 	Timeout time.Duration
 	// PerPeer limits the streams to one peer, and separately the streams from it.
 	PerPeer int
-	// Inbound limits the streams from all peers together. At most maxInbound applies.
+	// Inbound limits the streams from all peers together. At most maxInbound applies. The nodes of
+	// one key or address get PerPeer of them, and more by the rule of budget.MayTake.
 	Inbound int
+	// Unfinished limits the memory for records that have partly arrived.
+	Unfinished *budget.Pool
 	// ErrAmbiguous is wrapped by the error for a name that several nodes use.
 	ErrAmbiguous error
 }
@@ -82,13 +85,20 @@ type Host struct {
 	stop context.CancelCauseFunc
 	work sync.WaitGroup // counts slots, and the goroutines that they start
 
+	readAhead budget.Quota // see maxReadAhead
+
 	// mu is never held while a method of a Conn is called.
 	mu          sync.Mutex
 	slots       []*slot // the oldest first
 	slotChanged signal  // a slot has reached another stage
 	listeners   map[uint16]*listener
 	lastPort    uint16 // the last ephemeral port that Listen chose
-	callers     callers
+
+	lastSourcePort uint16
+	knownStreams   addressBook // by remote address
+	// knownNodes is by address with port 0. It is separate, so that a node cannot make the host
+	// forget it by opening more streams.
+	knownNodes addressBook
 }
 
 // NewHost returns a Host without listeners. It starts no goroutine.
@@ -223,31 +233,4 @@ func (h *Host) interrupt(err error, selects func(*slot) bool) (conns []*Conn) {
 		}
 	}
 	return conns
-}
-
-// WhoIs returns the node at the remote address of a stream, or the current owner of an address
-// without a port.
-func (h *Host) WhoIs(remoteAddr string) (Peer, bool) {
-	if addr, err := netip.ParseAddr(remoteAddr); err == nil {
-		if found := h.findByAddr(addr); len(found) == 1 {
-			return found[0], true
-		}
-		return Peer{}, false
-	}
-	remote, err := netip.ParseAddrPort(remoteAddr)
-	if err != nil {
-		return Peer{}, false
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if caller, ok := h.callers.find(remote); ok {
-		return caller, true
-	}
-	i := slices.IndexFunc(h.slots, func(s *slot) bool {
-		return !s.inbound && s.conn != nil && addressOf(s.peer.ID, s.port) == remote
-	})
-	if i < 0 {
-		return Peer{}, false
-	}
-	return h.slots[i].peer, true
 }

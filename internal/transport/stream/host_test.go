@@ -2,8 +2,6 @@ package stream
 
 import (
 	"errors"
-	"fmt"
-	"io"
 	"net"
 	"strings"
 	"sync/atomic"
@@ -14,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/node"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 func TestListenAddresses(t *testing.T) {
@@ -198,56 +195,6 @@ func TestLimitsOnHandshakes(t *testing.T) {
 			wantError(t, "queued dial", <-result, syscall.ECONNREFUSED)
 		}
 	})
-}
-
-func TestWhoIs(t *testing.T) {
-	plainAndSecure(t, func(t *testing.T, m *testMesh) {
-		ann, bob, l := m.pair()
-		dialed, accepted := ann.connectTo(l)
-		_, second := ann.connectTo(l)
-		remote := accepted.RemoteAddr().String()
-		if remote != dialed.LocalAddr().String() || remote == second.RemoteAddr().String() {
-			t.Errorf("addresses %s, %s, %s", dialed.LocalAddr(), remote, second.RemoteAddr())
-		}
-		if want := l.Addr().String(); dialed.RemoteAddr().String() != want || accepted.LocalAddr().String() != want {
-			t.Errorf("addresses %s, %s, want %s", dialed.RemoteAddr(), accepted.LocalAddr(), want)
-		}
-		if got, ok := ann.WhoIs(dialed.RemoteAddr().String()); !ok || got != bob.cfg.Self {
-			t.Errorf("the server is %+v", got)
-		}
-		accepted.abort(io.EOF)
-		host, port, _ := net.SplitHostPort(remote)
-		for address, want := range map[string]bool{
-			remote: true, host: true, "[" + host + "]:80": false, "[fd00::1]:" + port: false, "fd00::1": false, "ann:" + port: false, "": false,
-		} {
-			if got, ok := bob.WhoIs(address); ok != want || ok && got != ann.cfg.Self {
-				t.Errorf("WhoIs(%q) = %+v, %t", address, got, ok)
-			}
-		}
-		if fmt.Sprint(bob.callers.retired) != "["+port+"]" {
-			t.Errorf("retired ports %v, want %s", bob.callers.retired, port)
-		}
-	})
-}
-
-func TestSourcePortsAreNotReusedWhileKnown(t *testing.T) {
-	var table callers
-	peer := Peer{ID: zre.ID{1}}
-	open, first := table.add(peer), table.add(peer)
-	table.retire(first)
-	for i := 1; i < 40000; i++ {
-		if _, ok := table.find(addressOf(peer.ID, first)); i <= 4097 && ok != (i <= 4096) {
-			t.Fatalf("after %d closed streams, the first is known: %t", i, ok)
-		}
-		port := table.add(peer)
-		if port == open || port < 32768 {
-			t.Fatalf("assigned port %d", port)
-		}
-		table.retire(port)
-	}
-	if got := NewHost(Config{Inbound: 1 << 20}).cfg.Inbound; got != 16384 {
-		t.Errorf("%d inbound streams would exhaust the ports", got)
-	}
 }
 
 // setRules gives n a roster with all nodes of the mesh.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -39,7 +40,8 @@ type testMesh struct {
 type testNode struct {
 	*Host
 	mesh       *testMesh
-	hiddenTill time.Time // before that, other nodes do not see this one
+	addr       netip.Addr // of its sockets
+	hiddenTill time.Time  // before that, other nodes do not see this one
 	connecting bool
 	openErr    func() error            // the result of Open unless it is nil
 	wrap       func(net.Conn) net.Conn // for the connections that Open returns
@@ -57,10 +59,10 @@ func plainAndSecure(t *testing.T, test func(*testing.T, *testMesh)) {
 func (m *testMesh) add(name string) *testNode {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	n := &testNode{mesh: m}
+	n := &testNode{mesh: m, addr: netip.AddrFrom4([4]byte{10, 0, 0, byte(len(m.nodes) + 1)})}
 	cfg := Config{
 		Mesh: n, Self: Peer{ID: zre.ID{byte(len(m.nodes) + 1)}, Name: name}, Log: slog.New(slog.DiscardHandler),
-		Timeout: timeout, PerPeer: 100, Inbound: 1000, ErrAmbiguous: errAmbiguous,
+		Timeout: timeout, PerPeer: 100, Inbound: 1000, Unfinished: budget.NewPool(1 << 20), ErrAmbiguous: errAmbiguous,
 	}
 	if m.secure {
 		cfg.Cert, _ = curve.Generate()
@@ -87,6 +89,20 @@ func (m *testMesh) pair() (ann, bob *testNode, l net.Listener) {
 }
 
 func (n *testNode) id() zre.ID { return n.cfg.Self.ID }
+
+func (n *testNode) isVisible() bool { return !time.Now().Before(n.hiddenTill) }
+
+// leave removes n from the peers of all others.
+func (n *testNode) leave() { n.hiddenTill = time.Now().Add(24 * time.Hour) }
+
+// addSibling adds a node with the key and the address of n.
+func (n *testNode) addSibling() *testNode {
+	sibling := n.mesh.add(n.cfg.Self.Name)
+	sibling.addr = n.addr
+	sibling.cfg.Cert = n.cfg.Cert
+	sibling.cfg.Self.Key = n.cfg.Self.Key
+	return sibling
+}
 
 func (n *testNode) try(address string) error {
 	_, err := n.Dial(context.Background(), "tcp", address)
@@ -118,7 +134,7 @@ func (n *testNode) Peers() (peers []Peer) {
 	n.mesh.mu.Lock()
 	defer n.mesh.mu.Unlock()
 	for _, other := range n.mesh.nodes {
-		if other != n && !time.Now().Before(other.hiddenTill) {
+		if other != n && other.isVisible() {
 			peers = append(peers, other.cfg.Self)
 		}
 	}
@@ -157,7 +173,11 @@ func (n *testNode) Open(_ context.Context, peer zre.ID) (net.Conn, error) {
 			return nil, err
 		}
 	}
-	serve, ok := n.mesh.nodes[peer[0]-1].Admit(n.id())
+	i := slices.IndexFunc(n.mesh.nodes, func(other *testNode) bool { return other.id() == peer && other.isVisible() })
+	if i < 0 {
+		i = int(peer[0] - 1)
+	}
+	serve, ok := n.mesh.nodes[i].Admit(n.id(), n.addr)
 	if !ok {
 		return nil, preamble.TooManyStreams
 	}

@@ -42,6 +42,7 @@ const (
 	statusMayNotServe
 	statusUnauthorized
 	statusUnknownPeer
+	statusTooMany // never sent, because released clients do not know it: the server closes the connection
 )
 
 // reply is the server's part of the handshake. A refusal has only a status.

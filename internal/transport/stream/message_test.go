@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -81,6 +82,8 @@ func FuzzStreamRecords(f *testing.F) {
 	f.Add(uint16(3000), uint16(0), uint16(0), uint32(1<<20), []byte{1})
 	f.Add(uint16(10), uint16(5000), uint16(5000), uint32(29), []byte{0, 16})
 	f.Add(uint16(10), uint16(5000), uint16(5000), uint32(29), []byte{})
+	f.Add(uint16(65535), uint16(1000), uint16(100), uint32(1<<20+1), []byte{})
+	f.Add(uint16(16383), uint16(65535), uint16(100), uint32(1<<20+1), []byte{})
 	f.Fuzz(func(t *testing.T, size, segment, buffer uint16, cut uint32, garbage []byte) {
 		derive := func(info string) (key [32]byte) { copy(key[:], info[len(info)-6:]); return key }
 		sender, receiver := record.NewSession(1, derive, false), record.NewSession(1, derive, true)
@@ -90,7 +93,9 @@ func FuzzStreamRecords(f *testing.F) {
 		isIntact := bytes.HasPrefix(wire, valid)
 		source := bytes.NewReader(wire)
 		receive := func(p []byte) (int, error) { return source.Read(p[:min(len(p), int(segment)+1)]) }
-		var r recordReader
+		account := &bufferAccount{share: budget.NewPool(largeBuffer).NewShare(budget.Owner{}, nil), readAhead: new(budget.Quota)}
+		account.isClosed = cut%2 == 1 // which denies reading ahead
+		r := recordReader{account: account}
 		var got []byte
 		var err error
 		for p := make([]byte, int(buffer)+1); err == nil; {

@@ -2,34 +2,26 @@ package stream
 
 import (
 	"io"
-	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
 
-// A stream waits for data with a small buffer, and borrows a large one while records need it. So
-// idle streams need little memory.
-const (
-	smallBuffer = 2 << 10
-	largeBuffer = 2 * (record.MaxPayload + record.MaxOverhead)
-)
-
-var largeBuffers = sync.Pool{New: func() any { return new([largeBuffer]byte) }}
-
 // recordReader decrypts the records of one direction. It keeps an incomplete record across a
-// timeout. The zero value is ready to use.
+// timeout.
 type recordReader struct {
-	small  []byte
-	large  *[largeBuffer]byte // nil unless it is borrowed
-	busy   bool               // the last read filled its buffer, so more data is probably waiting
-	sealed []byte             // received and not decrypted; its capacity reaches the end of its buffer
-	plain  []byte             // decrypted in place and not returned
-	err    error              // io.EOF after the end record, or why a record was rejected
+	account    *bufferAccount
+	small      []byte
+	buf        []byte // small, or a borrowed buffer; nil before the first read
+	readsAhead bool   // buf is large, and account does not charge for it
+	busy       bool   // the last read filled its buffer, so more data is probably waiting
+	sealed     []byte // received and not decrypted; its capacity reaches the end of buf
+	plain      []byte // decrypted in place and not returned
+	err        error  // io.EOF after the end record, or why a record was rejected
 }
 
 // read fills p with the data that is available, and calls receive only if there is none.
 func (r *recordReader) read(p []byte, session *record.Session, receive func([]byte) (int, error)) (n int, _ error) {
-	defer r.returnBuffer()
+	defer func() { r.endRead(n > 0) }()
 	for n < len(p) {
 		if len(r.plain) > 0 {
 			copied := copy(p[n:], r.plain)
@@ -87,36 +79,78 @@ func (r *recordReader) open(p []byte, session *record.Session, h record.Header) 
 
 // fill receives more bytes of a record that needs size bytes in all.
 func (r *recordReader) fill(size int, receive func([]byte) (int, error)) error {
-	if r.small == nil {
-		r.small = make([]byte, smallBuffer)
+	r.chooseBuffer(size)
+	if cap(r.sealed) != len(r.buf) { // otherwise it is at the start of buf already
+		r.sealed = append(r.buf[:0], r.sealed...)
 	}
-	if needsLarge := size > smallBuffer || r.busy; needsLarge && r.large == nil {
-		r.large = largeBuffers.Get().(*[largeBuffer]byte)
+	if r.readsAhead || len(r.buf) == smallBuffer {
+		r.account.charge(0)
+	} else {
+		r.account.charge(len(r.buf))
 	}
-	buf := r.small
-	if r.large != nil {
-		buf = r.large[:]
-	}
-	if cap(r.sealed) != len(buf) { // otherwise it is at the start of buf already
-		r.sealed = append(buf[:0], r.sealed...)
-	}
-	n, err := receive(buf[len(r.sealed):])
-	r.sealed = buf[:len(r.sealed)+n]
-	r.busy = len(r.sealed) == len(buf)
-	switch {
-	case n > 0:
+	n, err := receive(r.buf[len(r.sealed):])
+	r.sealed = r.buf[:len(r.sealed)+n]
+	r.busy = len(r.sealed) == len(r.buf)
+	if n > 0 {
 		return nil
-	case err == io.EOF:
+	}
+	if err != nil && !isDeadline(err) {
+		r.sealed = nil // the record can never be completed
+	}
+	if err == io.EOF {
 		return errTruncated
 	}
 	return err
 }
 
-func (r *recordReader) returnBuffer() {
-	if r.large != nil && len(r.sealed) == 0 && len(r.plain) == 0 {
-		largeBuffers.Put(r.large)
-		r.large = nil
+// chooseBuffer makes buf large enough for a record of size bytes, and larger if that is faster.
+func (r *recordReader) chooseBuffer(size int) {
+	if r.small == nil {
+		r.small = make([]byte, smallBuffer)
+		r.buf = r.small
+	}
+	wantsMore := size > smallBuffer || r.busy
+	switch {
+	case r.readsAhead || !wantsMore:
+		return
+	case r.account.startReadAhead():
+		r.readsAhead = true
+		size = largeBuffer
+	case len(r.sealed) > 0:
+		size = max(size, mediumBuffer)
+	}
+	if size > len(r.buf) {
+		r.moveTo(borrowBuffer(size))
+	}
+}
+
+// moveTo replaces the buffer. plain must be empty.
+func (r *recordReader) moveTo(buf []byte) {
+	r.sealed = append(buf[:0], r.sealed...)
+	r.plain = nil
+	returnBuffer(r.buf)
+	r.buf = buf
+}
+
+// endRead returns a borrowed buffer that is no longer needed.
+func (r *recordReader) endRead(hasDelivered bool) {
+	if len(r.buf) <= smallBuffer {
+		return
+	}
+	if r.err != nil {
 		r.sealed = nil
-		r.plain = nil
+	}
+	switch {
+	case len(r.sealed) == 0 && len(r.plain) == 0:
+		r.moveTo(r.small)
+		r.readsAhead = false
+		r.account.endReadAhead()
+		r.account.charge(0)
+	case !hasDelivered:
+	case len(r.buf) == mediumBuffer:
+		// The stream now waits for the application, which must not look like a stalled peer.
+		r.account.charge(0)
+	default:
+		r.account.share.Progress()
 	}
 }

@@ -18,11 +18,14 @@ import (
 // while the node is connecting to some peer, which takes longer on a slow link.
 const maxResolveRounds = 3
 
+// maxListedIDs limits the IDs in the error for an ambiguous host.
+const maxListedIDs = 8
+
 // siblingPoll is how often siblings checks whether the node is still connecting, which causes no event.
 const siblingPoll = 50 * time.Millisecond
 
 // resolve returns the node that host names, and waits for it to enter if necessary. It returns several
-// nodes only if they have authenticated with the same key.
+// nodes only if host is a name, and they have authenticated with the same key.
 func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 	var found []Peer
 	for round := 1; ; round++ {
@@ -31,7 +34,7 @@ func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 			return len(found) > 0
 		})
 		switch {
-		case len(found) == 1, len(found) > 1 && haveOneKey(found):
+		case len(found) == 1, len(found) > 1 && haveOneKey(found) && !isAddress(host):
 			return found, nil
 		case len(found) > 1:
 			return nil, h.ambiguous(host, found)
@@ -45,6 +48,11 @@ func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 	}
 }
 
+func isAddress(host string) bool {
+	_, err := netip.ParseAddr(host)
+	return err == nil
+}
+
 func haveOneKey(nodes []Peer) bool {
 	key := nodes[0].Key
 	return !key.IsZero() && !slices.ContainsFunc(nodes, func(p Peer) bool { return p.Key != key })
@@ -53,7 +61,7 @@ func haveOneKey(nodes []Peer) bool {
 // siblings returns the nodes with key that host can refer to, except for those that were tried. The
 // name of a member refers to all its nodes, which may include peers that are still connecting.
 func (h *Host) siblings(ctx context.Context, host string, key curve.Key, tried []zre.ID) []Peer {
-	if key.IsZero() {
+	if key.IsZero() || isAddress(host) {
 		return nil
 	}
 	isMemberName := h.cfg.Guard.Policy().IsReserved(host)
@@ -84,9 +92,12 @@ func (h *Host) waitFor(ctx context.Context, done func() bool) error {
 }
 
 func (h *Host) ambiguous(host string, found []Peer) error {
-	ids := make([]string, len(found))
-	for i, p := range found {
-		ids[i] = p.ID.String()
+	var ids []string
+	for _, p := range found[:min(len(found), maxListedIDs)] {
+		ids = append(ids, p.ID.String())
+	}
+	if more := len(found) - len(ids); more > 0 {
+		ids = append(ids, fmt.Sprintf("%d more", more))
 	}
 	return fmt.Errorf("%w: %q matches %s: dial one by its ID", h.cfg.ErrAmbiguous, host, strings.Join(ids, " and "))
 }
@@ -117,8 +128,20 @@ func (h *Host) peer(id zre.ID) (Peer, bool) {
 	return h.cfg.Mesh.Peer(id)
 }
 
+// findByAddr returns the connected node with that address. If the address is ambiguous, it returns
+// one node for each ID that has it, connected or not.
 func (h *Host) findByAddr(addr netip.Addr) []Peer {
-	return h.filter(h.cfg.Mesh.Peers(), func(p Peer) bool { return addressOf(p.ID, 0).Addr() == addr })
+	connected, remembered := h.nodesAt(addr)
+	all := slices.Clone(connected)
+	for _, p := range remembered {
+		if !slices.ContainsFunc(all, func(other Peer) bool { return other.ID == p.ID }) {
+			all = append(all, p)
+		}
+	}
+	if len(all) > 1 {
+		return all
+	}
+	return connected
 }
 
 // findByName prefers nodes with exactly that name. A member's name matches only nodes with that

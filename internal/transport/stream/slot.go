@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 )
 
 const (
@@ -36,29 +38,41 @@ type slot struct {
 	cancel  context.CancelCauseFunc
 
 	stage      stage
-	peer       Peer   // an inbound slot has only the ID until the request is authenticated
+	peer       Peer // an inbound slot has only the ID until the request is authenticated
+	owner      budget.Owner
 	port       uint16 // of the listener; 0 until then
 	sourcePort uint16 // of the client; 0 until the server has assigned it
 	exit       error  // set if the peer exits during the handshake
 	conn       *Conn  // nil before stageOpen
+
+	knownStream, knownNode *bookEntry // nil until the server has accepted the stream
 }
 
 // usage counts the slots that compete with a new one.
 type usage struct {
 	total      int // in the same direction
+	ofOwner    int // of those, with the same owner
 	ofPeer     int // of those, with the same peer
 	handshakes int // of those, in their handshake
 	closed     int // of those with the same peer, closed by the application
 }
 
-// usageFor requires h.mu.
+// hasSamePeer compares the owners too, because an ID can pass to another key.
+func (s *slot) hasSamePeer(other *slot) bool {
+	return s.owner == other.owner && s.peer.ID == other.peer.ID
+}
+
+// usageFor counts the slots other than s. It requires h.mu.
 func (h *Host) usageFor(s *slot) (u usage) {
 	for _, other := range h.slots {
-		if other.inbound != s.inbound {
+		if other == s || other.inbound != s.inbound {
 			continue
 		}
 		u.total++
-		if other.peer.ID != s.peer.ID {
+		if other.owner == s.owner {
+			u.ofOwner++
+		}
+		if !other.hasSamePeer(s) {
 			continue
 		}
 		u.ofPeer++
@@ -89,7 +103,7 @@ func (h *Host) reserve(ctx context.Context, s *slot) error {
 		u := h.usageFor(s)
 		switch {
 		case u.ofPeer >= h.cfg.PerPeer:
-			if h.evict(func(old *slot) bool { return old.inbound == s.inbound && old.peer.ID == s.peer.ID }) {
+			if h.evict(func(old *slot) bool { return old.inbound == s.inbound && old.hasSamePeer(s) }) {
 				continue
 			}
 			// A caller that has just closed a stream expects room for the next.
@@ -97,8 +111,9 @@ func (h *Host) reserve(ctx context.Context, s *slot) error {
 				return fmt.Errorf("%w: %d are open with this peer, which is the limit set by Limits.StreamsPerPeer", errTooMany, u.ofPeer)
 			}
 			h.slotChanged.waitContext(roomCtx, &h.mu)
-		case s.inbound && u.total >= h.cfg.Inbound:
-			if !h.evict(func(old *slot) bool { return old.inbound }) {
+		case s.inbound && !h.hasInboundRoom(u):
+			isFull := u.total >= h.cfg.Inbound
+			if !h.evict(func(old *slot) bool { return old.inbound && (isFull || old.owner == s.owner) }) {
 				return errTooMany
 			}
 		case s.inbound && u.handshakes >= maxHalfOpen:
@@ -112,6 +127,11 @@ func (h *Host) reserve(ctx context.Context, s *slot) error {
 			return nil
 		}
 	}
+}
+
+// hasInboundRoom reports whether the owner whose usage is u may open another stream.
+func (h *Host) hasInboundRoom(u usage) bool {
+	return budget.MayTake(u.ofOwner, h.cfg.PerPeer, h.cfg.Inbound-u.total)
 }
 
 // evict closes the socket of the oldest selected stream that only waits for its peer to close too.
@@ -164,9 +184,7 @@ func (h *Host) free(s *slot) {
 	}
 	s.stage = stageFreed
 	h.slots = slices.DeleteFunc(h.slots, func(other *slot) bool { return other == s })
-	if s.inbound && s.sourcePort != 0 {
-		h.callers.retire(s.sourcePort)
-	}
+	h.retire(s)
 	h.slotChanged.broadcast()
 	h.work.Done()
 }

@@ -54,11 +54,16 @@ func (w *peerConn) awaitRoom(msgs, bytes int) {
 	}
 }
 
-// noteUnread logs why the node reads nothing from its peers.
+// noteUnread logs why the node reads nothing from its peers. A program that has never received an
+// event has forgotten Config.Discard, and is warned even if it has no logger.
 func (n *Node) noteUnread() {
 	events, _ := n.events.Size()
-	n.logLimiter.writeAt(slog.LevelWarn, &node.Note{
+	note := node.Note{
 		Text: "the node has stopped reading from peers, because the application is not receiving its events",
-		Info: fmt.Sprintf("%d events are queued: call Recv more often, or set Config.Discard if the program needs none", events),
-	})
+		Info: fmt.Sprintf("%d events are queued: call Recv or Events to receive them, or set Config.Discard if the program needs none", events),
+	}
+	n.logLimiter.writeAt(slog.LevelWarn, &note)
+	if !n.events.HasBeenRead() {
+		n.logLimiter.warnOnceByDefault(&note, n.name)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
@@ -17,8 +18,9 @@ const noteBurst = 3
 
 // logLimiter logs the notes of the engine, each text at a limited rate.
 type logLimiter struct {
-	log          *slog.Logger
-	isConfigured bool // the application has set Config.Logger
+	log                *slog.Logger
+	isConfigured       bool        // the application has set Config.Logger
+	hasWarnedByDefault atomic.Bool // warnOnceByDefault has logged
 
 	mu   sync.Mutex
 	rate loglimit.Limiter[string] // by text; guarded by mu
@@ -66,4 +68,13 @@ func (l *logLimiter) writeAt(level slog.Level, note *node.Note) {
 		attrs = append(attrs, slog.Int("suppressed", suppressed))
 	}
 	l.log.LogAttrs(ctx, level, note.Text, attrs...)
+}
+
+// warnOnceByDefault passes a warning to slog.Default if the application has set no Config.Logger.
+// It does so once in the life of the node, and never blocks.
+func (l *logLimiter) warnOnceByDefault(note *node.Note, nodeName string) {
+	if l.isConfigured || l.hasWarnedByDefault.Swap(true) {
+		return
+	}
+	go slog.Warn("zyre: "+note.Text, "node", nodeName, "info", note.Info)
 }

@@ -2,6 +2,7 @@ package zyre_test
 
 import (
 	"context"
+	"log"
 	"log/slog"
 	"strings"
 	"testing"
@@ -19,19 +20,24 @@ func (l lines) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func TestUnreadEventsAreLogged(t *testing.T) {
-	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		log := make(lines, 100)
-		lan.Host("deaf", func(ctx context.Context, _ string) error {
-			logger := slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-			node, err := zyre.Start(ctx, zyre.Config{Name: "deaf", Logger: logger, Limits: zyre.Limits{EventMsgs: 100}})
-			if err != nil {
+// overfill runs a node with logger that receives its first events, and then no more, while two
+// peers whisper more than its queue holds. It returns after ten seconds.
+func overfill(lan *zyretest.LAN, logger *slog.Logger, events int) {
+	lan.Host("deaf", func(ctx context.Context, _ string) error {
+		node, err := zyre.Start(ctx, zyre.Config{Name: "deaf", Logger: logger, Limits: zyre.Limits{EventMsgs: 100}})
+		if err != nil {
+			return err
+		}
+		for range events {
+			if _, err := node.Recv(ctx); err != nil {
 				return err
 			}
-			<-ctx.Done()
-			return node.Close(ctx)
-		})
-		lan.Host("talker", func(ctx context.Context, _ string) error {
+		}
+		<-ctx.Done()
+		return node.Close(ctx)
+	})
+	for _, name := range []string{"talker1", "talker2"} {
+		lan.Host(name, func(ctx context.Context, _ string) error {
 			node, err := zyre.Start(ctx, zyre.Config{Discard: true})
 			if err != nil {
 				return err
@@ -45,13 +51,50 @@ func TestUnreadEventsAreLogged(t *testing.T) {
 			<-ctx.Done()
 			return err
 		})
-		select {
-		case line := <-log:
-			if !strings.Contains(line, "Config.Discard") {
-				t.Errorf("the log says: %s", line)
-			}
-		case <-time.After(10 * time.Second):
-			t.Error("the log is silent")
+	}
+	time.Sleep(10 * time.Second)
+}
+
+func TestUnreadEventsAreLogged(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		hasLogger bool
+		received  int
+		byDefault int // warnings that go to slog.Default
+	}{
+		{name: "with a logger", hasLogger: true},
+		{name: "without a logger", byDefault: 1},
+		{name: "without a logger, in a program that reads events", received: 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				own := make(lines, 100)
+				standard := make(lines, 100)
+				defer log.SetOutput(log.Writer())
+				log.SetOutput(standard) // where slog.Default writes
+				var logger *slog.Logger
+				if c.hasLogger {
+					logger = slog.New(slog.NewTextHandler(own, &slog.HandlerOptions{Level: slog.LevelWarn}))
+				}
+				overfill(lan, logger, c.received)
+				if logged := own.warningsAboutDiscard() > 0; logged != c.hasLogger {
+					t.Errorf("Config.Logger has a warning: %v, want %v", logged, c.hasLogger)
+				}
+				if n := standard.warningsAboutDiscard(); n != c.byDefault {
+					t.Errorf("slog.Default has %d warnings, want %d", n, c.byDefault)
+				}
+			})
+		})
+	}
+}
+
+// warningsAboutDiscard empties l, and counts the warnings that name both remedies.
+func (l lines) warningsAboutDiscard() (n int) {
+	for len(l) > 0 {
+		line := <-l
+		if strings.Contains(line, "WARN") && strings.Contains(line, "Recv") && strings.Contains(line, "Config.Discard") {
+			n++
 		}
-	})
+	}
+	return n
 }

@@ -48,6 +48,9 @@ func (q *Queue) NoteProgress() { q.progress.tick() }
 // in between.
 func (q *Queue) Progress() uint64 { return q.progress.sample() }
 
+// HasBeenRead reports whether the application has ever received an event.
+func (q *Queue) HasBeenRead() bool { return q.progress.count.Load() > 0 }
+
 // IsFull reports whether readers must wait for room before they add messages.
 func (q *Queue) IsFull() bool { return q.full.Load() }
 

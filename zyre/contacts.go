@@ -7,7 +7,7 @@ import "github.com/zyremesh/go-zyre/internal/transport/diallimit"
 type contact struct {
 	inbound int                // connections to our inbox
 	dial    *diallimit.Request // this node's dial, if it waits or has just begun
-	cipher  string             // of the latest connection to our inbox; empty without one
+	cipher  string             // what encrypts the latest connection to our inbox; empty without one
 }
 
 // contacts has a contact for each ID that another node announces, and no empty ones. All

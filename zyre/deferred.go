@@ -118,7 +118,9 @@ func (n *Node) runFlusher() {
 	for {
 		clear(batch)
 		n.mu.Lock()
-		batch, n.mu.flusher.unflushed = n.mu.flusher.unflushed, batch[:0]
+		spare := batch[:0]
+		batch = n.mu.flusher.unflushed
+		n.mu.flusher.unflushed = spare
 		for _, w := range batch {
 			w.inFlusher = false
 		}
@@ -144,7 +146,8 @@ func (n *Node) sendBeacons() {
 	n.mu.Unlock()
 	b := zre.Beacon{ID: n.id}
 	if n.auth != nil {
-		b.Secure, b.Key = true, n.auth.cert.PublicKey()
+		b.Secure = true
+		b.Key = n.auth.cert.PublicKey()
 	}
 	var buf [54]byte
 	for _, port := range ports {

@@ -26,7 +26,7 @@ type diagCounters struct {
 	ifaces  []ifaceBeacons
 	doctors []*doctor
 
-	fixedPorts string // see InboxReport.FixedPorts
+	fixedPorts string // the port or range of Config.Listen; empty if the port is random
 }
 
 type noteRecord struct {
@@ -56,7 +56,8 @@ func (s *diagCounters) noted(now mono.Time, notes []node.Note) {
 		t := noteRecord{note: n, first: now}
 		same := func(o noteRecord) bool { return o.note.Peer == n.Peer && o.note.Text == n.Text }
 		if i := slices.IndexFunc(s.notes, same); i >= 0 {
-			t.count, t.first = s.notes[i].count, s.notes[i].first
+			t.count = s.notes[i].count
+			t.first = s.notes[i].first
 			s.notes = slices.Delete(s.notes, i, i+1)
 		} else if len(s.notes) == maxNoteRecords {
 			s.notes = slices.Delete(s.notes, 0, 1)
@@ -80,7 +81,8 @@ func (s *diagCounters) invalidPacket(now mono.Time, p *beacon.Packet, err error)
 	}
 	f := &s.foreign[i]
 	f.count++
-	f.from, f.last = p.From, now
+	f.from = p.From
+	f.last = now
 }
 
 // beacon counts a beacon of another node.

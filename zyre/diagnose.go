@@ -18,7 +18,10 @@ import (
 // resulting findings. It sends nothing and only evaluates what has happened so far,
 // so wait a few seconds after Start.
 func (n *Node) Diagnose() Report {
-	air, inbox, hubs, members := n.beacon.socket.Report(), n.inbox.Stats(), n.hubReports(), n.swimReport()
+	air := n.beacon.socket.Report()
+	inbox := n.inbox.Stats()
+	hubs := n.hubReports()
+	members := n.swimReport()
 	n.mu.Lock()
 	now := n.clock.now()
 	r := Report{
@@ -26,24 +29,32 @@ func (n *Node) Diagnose() Report {
 		Uptime: time.Duration(now), Endpoints: n.endpoints(), Hubs: hubs, Swim: members,
 		Clock: n.mu.sleep.report, Member: n.auth.guardOrNil().Self().Name,
 	}
-	known, statics := n.mu.engine.Known(), n.mu.engine.Statics()
+	known := n.mu.engine.Known()
+	statics := n.mu.engine.Statics()
 	r.Beacon.Heard = n.mu.counts.beacons
-	r.Inbox.Interface, r.Inbox.OtherCluster = n.mu.counts.excluded, n.mu.engine.OtherCluster()
+	r.Inbox.Interface = n.mu.counts.excluded
+	r.Inbox.OtherCluster = n.mu.engine.OtherCluster()
 	r.Inbox.Others = n.mu.counts.refused - n.mu.counts.excluded
 	r.Inbox.FixedPorts = n.mu.diag.fixedPorts
 	n.reportCounters(&r)
 	for _, i := range interfaces(&air) {
 		a := n.mu.diag.iface(i.Index)
-		i.Heard, i.LastHeard = a.heard, n.when(a.last)
+		i.Heard = a.heard
+		i.LastHeard = n.when(a.last)
 		r.Interfaces = append(r.Interfaces, i)
 	}
 	n.mu.Unlock()
 
 	r.beacon(&air)
 	in := &r.Inbox
-	in.Address, in.Accepted, in.AcceptErrors = n.inbox.Addr().String(), inbox.Accepted, inbox.AcceptErrors
-	in.Full, in.TimedOut, in.NotZMTP = inbox.Full+inbox.PushedOut, inbox.TimedOut, inbox.BadGreeting
-	in.Mechanism, in.Identity = inbox.BadMechanism, inbox.BadIdentity
+	in.Address = n.inbox.Addr().String()
+	in.Accepted = inbox.Accepted
+	in.AcceptErrors = inbox.AcceptErrors
+	in.Full = inbox.Full + inbox.PushedOut
+	in.TimedOut = inbox.TimedOut
+	in.NotZMTP = inbox.BadGreeting
+	in.Mechanism = inbox.BadMechanism
+	in.Identity = inbox.BadIdentity
 	in.Others += inbox.BadMetadata + inbox.BadSocket + inbox.HungUp
 	r.Peers = make([]PeerReport, len(known))
 	for i := range known {
@@ -102,9 +113,13 @@ func (n *Node) reportCounters(r *Report) {
 // beacon copies the data that applies to all interfaces.
 func (r *Report) beacon(air *beacon.Report) {
 	b := &r.Beacon
-	b.Port, b.Selector, b.Multicast = air.Port, air.Selector, air.Multicast.String()
+	b.Port = air.Port
+	b.Selector = air.Selector
+	b.Multicast = air.Multicast.String()
 	b.Unmatched = append([]string{}, air.Unmatched...)
-	b.Listening, b.Error, b.ScanError = air.Listening, cmp.Or(air.ListenError, air.ScanError), air.ScanError
+	b.Listening = air.Listening
+	b.Error = cmp.Or(air.ListenError, air.ScanError)
+	b.ScanError = air.ScanError
 }
 
 // interfaces groups the addresses by interface, in their order.

@@ -65,7 +65,8 @@ func (n *Node) sendView(d *doctor) bool {
 		n.mu.diag.doctors = slices.DeleteFunc(n.mu.diag.doctors, func(other *doctor) bool { return other == d })
 		return false
 	}
-	if info.QueuedMsgs > 0 && d.sent != nil || n.mu.counts.peers > peerview.MaxPeers {
+	isBacklogged := info.QueuedMsgs > 0 && d.sent != nil
+	if isBacklogged || n.mu.counts.peers > peerview.MaxPeers {
 		return true
 	}
 	var peers []peerview.Peer

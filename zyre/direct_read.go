@@ -21,7 +21,8 @@ type readTracker struct {
 // and whether a receiver waited for them. The caller must hold n.mu.
 func (n *Node) noteRead(w *peerConn, awaited bool) {
 	if w != nil && w == n.mu.reads.hotConn && awaited {
-		if n.mu.reads.hotReads++; n.mu.reads.hotReads%directReadRetry == directReadAfter {
+		n.mu.reads.hotReads++
+		if n.mu.reads.hotReads%directReadRetry == directReadAfter {
 			n.events.Nominate(&w.source)
 		}
 		return
@@ -29,7 +30,8 @@ func (n *Node) noteRead(w *peerConn, awaited bool) {
 	if n.mu.reads.hotReads >= directReadAfter {
 		n.events.Nominate(nil)
 	}
-	n.mu.reads.hotConn, n.mu.reads.hotReads = w, 0
+	n.mu.reads.hotConn = w
+	n.mu.reads.hotReads = 0
 }
 
 // Relieves implements link.Relief. It reports whether a receiver should read w.

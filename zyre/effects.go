@@ -74,7 +74,7 @@ func (n *Node) onAlarm() {
 	n.mu.alarm.Set(now, n.mu.engine.Next())
 }
 
-// perform performs the effects in n.fx, in order. It only enqueues: if mu were unlocked
+// perform performs the effects in mu.fx, in order. It only enqueues: if mu were unlocked
 // before all messages are queued, another goroutine could send first, and the receiver
 // would see a gap in the sequence.
 func (n *Node) perform() {
@@ -141,7 +141,9 @@ func (n *Node) deliver() {
 	}
 	awaited := n.events.Put(events)
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
-	n.noteRead(n.mu.reads.reader, awaited || n.mu.reads.reader != nil && n.mu.reads.reader.source.IsReadByReceiver())
+	reader := n.mu.reads.reader
+	isReadByReceiver := reader != nil && reader.source.IsReadByReceiver()
+	n.noteRead(reader, awaited || isReadByReceiver)
 }
 
 // send queues messages on their connections. A shout is encoded once; only the sequence
@@ -156,7 +158,8 @@ func (n *Node) send(sends []node.Send) {
 			continue // the engine only sends on connected links
 		}
 		if s.Msg != last {
-			last, shared = s.Msg, nil
+			last = s.Msg
+			shared = nil
 			n.mu.scratch.head = zre.AppendHead(n.mu.scratch.head[:0], s.Msg)
 			several := i+1 < len(sends) && sends[i+1].Msg == last
 			if size := contentSize(s.Msg.Content); several && size > sharedContent {

@@ -87,7 +87,8 @@ func (t gossipTransport) Listen(
 const hubDialSteps = 5
 
 func (t gossipTransport) Dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error) {
-	cfg.Curve, cfg.PeerKey = t.curve, t.keys[eps[0]]
+	cfg.Curve = t.curve
+	cfg.PeerKey = t.keys[eps[0]]
 	ctx, cancel := context.WithTimeout(ctx, hubDialSteps*cfg.Limits.Handshake)
 	defer cancel()
 	return t.dial(ctx, eps, cfg)
@@ -118,13 +119,15 @@ func (h gossipHandler) Connected(local netip.Addr) {
 	n := h.n.Get()
 	n.mu.Lock()
 	defer n.unlock()
-	g, local := n.gossip, local.Unmap()
+	g := n.gossip
+	local = local.Unmap()
 	if n.isOurs(g.local) || local.IsLoopback() {
 		return
 	}
 	tunneled := !g.advertises && n.acceptsRemote(local)
 	if tunneled || n.isOurs(local) {
-		g.local, g.tunneled = local, tunneled
+		g.local = local
+		g.tunneled = tunneled
 		n.publish()
 	}
 }
@@ -144,7 +147,8 @@ func (n *Node) acceptsRemote(local netip.Addr) bool {
 
 // Note logs a note, and keeps it for Diagnose.
 func (h gossipHandler) Note(note gossip.Note) {
-	n, noted := h.n.Get(), node.Note{Text: note.Text, Info: note.Info}
+	n := h.n.Get()
+	noted := node.Note{Text: note.Text, Info: note.Info}
 	n.mu.Lock()
 	n.mu.diag.noted(n.clock.now(), []node.Note{noted})
 	n.mu.Unlock()

@@ -97,7 +97,8 @@ func (all *layerList) ofFrame(first []byte) *layer {
 
 // inSeries reports whether a layer handles any of the n messages of a series.
 func (all *layerList) inSeries(b *link.Batch, n int) bool {
-	for i, at := 0, 0; i < n; i++ {
+	at := 0
+	for range n {
 		body, next := b.SeriesAt(at)
 		if all.ofFrame(body) != nil {
 			return true

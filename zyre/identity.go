@@ -35,7 +35,8 @@ func (n *Node) Identity(peer ID) (Identity, bool) {
 func (n *Node) identityOf(key curve.Key) (Identity, bool) {
 	policy := n.auth.guardOrNil().Policy()
 	m, listed := policy.Member(key)
-	if key.IsZero() || policy.IsRoster() && !listed {
+	isOutsider := policy.IsRoster() && !listed
+	if key.IsZero() || isOutsider {
 		return Identity{}, false
 	}
 	return Identity{Key: key, Name: m.Name, Roles: slices.Clone(m.Roles)}, true

@@ -18,7 +18,8 @@ const (
 // sequence number.
 func (w *peerConn) newRun(b *link.Batch, from int) *eventqueue.Run {
 	run := eventqueue.NewRun()
-	frames, next := 0, 0
+	frames := 0
+	next := 0
 	for i := from; i < b.Len(); i++ {
 		head := b.Head(i)
 		n, size := b.Content(i)
@@ -45,7 +46,10 @@ func (w *peerConn) newRun(b *link.Batch, from int) *eventqueue.Run {
 // read again. It returns nil for other batches.
 func (w *peerConn) newShortRun(b *link.Batch) *eventqueue.Run {
 	n, head := b.Series()
-	if n < minRunMsgs || w.layers != nil && w.layers.inSeries(b, n) {
+	if n < minRunMsgs {
+		return nil
+	}
+	if w.layers != nil && w.layers.inSeries(b, n) {
 		return nil
 	}
 	first, ok := zre.WhisperSeq(head)

@@ -41,7 +41,7 @@ type networkBeacon struct {
 	mu      sync.Mutex
 	own     []netip.Prefix
 	counts  beacon.AddressReport // all addresses share the socket
-	readErr error                // of the last read
+	readErr error                // why the last read failed; nil if it succeeded
 }
 
 func openNetworkBeacon(network Network, port int, h beacon.Handler) (broadcaster, error) {

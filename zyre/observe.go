@@ -119,7 +119,8 @@ func (n *Node) pruneObservers() {
 // dispatch passes events to observers and messages to layers, in one order. It returns
 // the events that are left for the application. The caller must hold mu.
 func (n *Node) dispatch(events []Event) []Event {
-	layers, left := n.layers.Load(), 0
+	layers := n.layers.Load()
+	left := 0
 	for i := range events {
 		ev := &events[i]
 		n.auth.trackPeer(ev)

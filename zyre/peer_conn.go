@@ -29,9 +29,9 @@ type peerConn struct {
 	cancel      context.CancelFunc // cancels the dial; nil if it has not begun or has ended
 	done        chan struct{}      // closed with the link; nil until ended is called
 	closed      bool               // the engine no longer needs the link
-	flushQueued bool               // in n.deferred.flush
-	limited     bool               // in n.limitedConns
-	inFlusher   bool               // in n.unflushed
+	flushQueued bool               // it is in mu.deferred.flush
+	limited     bool               // its sender needs credit, and it is in mu.credit.limitedConns
+	inFlusher   bool               // it is in mu.flusher.unflushed
 
 	// Used only by the goroutine that reads, which may be a receiver: see eventqueue.Source.
 	dec      *zre.Decoder // nil until something is read
@@ -63,7 +63,8 @@ func (n *Node) addLink(number node.Link) *peerConn {
 func (n *Node) connected(number node.Link) *peerConn {
 	w := n.mu.links.lastSent
 	if w == nil || w.link != number {
-		if w = n.mu.links.byID[number]; w == nil {
+		w = n.mu.links.byID[number]
+		if w == nil {
 			return nil
 		}
 		n.mu.links.lastSent = w
@@ -102,7 +103,8 @@ func (n *Node) dial(w *peerConn, k *diallimit.Request, d *mailboxDial) {
 	ctx, cancel := context.WithCancel(n.dials.ctx)
 	n.mu.Lock()
 	n.mu.links.contacts.dialing(w.peer, nil)
-	if w.cancel = cancel; w.closed { // closeLink was called meanwhile
+	w.cancel = cancel
+	if w.closed { // closeLink was called meanwhile
 		cancel()
 	}
 	n.mu.Unlock()
@@ -121,7 +123,8 @@ func (n *Node) dial(w *peerConn, k *diallimit.Request, d *mailboxDial) {
 	n.mu.Lock()
 	defer n.unlock()
 	cancel()
-	w.cancel, w.dialReq = nil, nil
+	w.cancel = nil
+	w.dialReq = nil
 	if err == nil && !w.closed {
 		if err = n.auth.admit(conn); err != nil {
 			conn.Close()
@@ -138,7 +141,7 @@ func (n *Node) dial(w *peerConn, k *diallimit.Request, d *mailboxDial) {
 		delete(n.mu.links.byID, w.link)
 		n.noteFailedDial(w.peer, d.Endpoints, err)
 		n.stepLocked(&node.Lost{Link: w.link, Refused: link.Refused(err), Why: err.Error(), Err: err})
-		n.signalChange() // see awaitEntry
+		n.signalChange() // a reader in awaitEntry may have waited for this dial
 	default:
 		n.life.mailboxes.Add(1)
 		n.startLink(w, conn)

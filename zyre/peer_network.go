@@ -54,8 +54,9 @@ func (n *Node) dialListener(ctx context.Context, peer ID, address string) (net.C
 		}
 		nc, err := n.openInbox(ctx, peer, preamble.Preamble{Kind: preamble.Listener, Port: port})
 		var refusal preamble.Status
-		mayDialItself := errors.As(err, &refusal) && (route.Path == node.Direct || refusal == preamble.NoListener)
-		if !mayDialItself {
+		isRefused := errors.As(err, &refusal)
+		mayDialItself := route.Path == node.Direct || refusal == preamble.NoListener
+		if !isRefused || !mayDialItself {
 			return nc, err
 		}
 	}

@@ -37,7 +37,8 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 		if at > i && !w.readMessages(b, i, at) {
 			return
 		}
-		if i = at; c == nil {
+		i = at
+		if c == nil {
 			continue
 		}
 		n := c.Len()
@@ -52,12 +53,14 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 // Without one, at is the end of the batch.
 func (w *peerConn) nextRun(b *link.Batch, i int) (c *eventqueue.Run, at int) {
 	if i == 0 {
-		if c = w.newShortRun(b); c != nil {
+		c = w.newShortRun(b)
+		if c != nil {
 			return c, 0
 		}
 	}
 	for i < b.Len() {
-		if c = w.newRun(b, i); c.Len() >= minRunMsgs || c.Bytes() >= minRunBytes {
+		c = w.newRun(b, i)
+		if c.Len() >= minRunMsgs || c.Bytes() >= minRunBytes {
 			return c, i
 		}
 		i += c.Len() + 1
@@ -111,7 +114,8 @@ func (w *peerConn) readMessages(b *link.Batch, from, end int) bool {
 	}
 	if batch.data < len(msgs) && w.n.Get().events.IsFull() {
 		w.read(msgs[:batch.data], batch.foreign, nil)
-		msgs, batch.foreign = msgs[batch.data:], 0
+		msgs = msgs[batch.data:]
+		batch.foreign = 0
 		w.awaitRoom(batch.queued, batch.bytes)
 	}
 	crowded := w.read(msgs, batch.foreign, batch.malformed)
@@ -162,7 +166,8 @@ func (w *peerConn) decode(b *link.Batch, from, end int, msgs []zre.Msg) decoded 
 			d.bytes += contentSize(m.Content)
 		}
 	}
-	if d.msgs = msgs; d.data < 0 {
+	d.msgs = msgs
+	if d.data < 0 {
 		d.data = len(msgs)
 	}
 	return d
@@ -185,9 +190,11 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 			borrowed = burstEvents.Get().(*[]Event)
 			n.mu.fx.Events = *borrowed
 		}
-		n.mu.scratch.read, n.mu.reads.reader = node.Read{Link: w.link, Msgs: msgs}, w
+		n.mu.scratch.read = node.Read{Link: w.link, Msgs: msgs}
+		n.mu.reads.reader = w
 		n.stepLocked(&n.mu.scratch.read)
-		n.mu.scratch.read, n.mu.reads.reader = node.Read{}, nil
+		n.mu.scratch.read = node.Read{}
+		n.mu.reads.reader = nil
 		if w.link.Dialled() {
 			n.signalRoom() // the peer may have granted credit
 		}
@@ -218,7 +225,9 @@ func (w *peerConn) awaitEntry() {
 	defer timeout.Stop()
 	for {
 		n.mu.Lock()
-		crowded, changed, ended := n.mu.engine.ShouldPauseReading(w.link), n.changeSignal(), w.ended()
+		crowded := n.mu.engine.ShouldPauseReading(w.link)
+		changed := n.changeSignal()
+		ended := w.ended()
 		n.mu.Unlock()
 		if !crowded {
 			return

@@ -105,12 +105,15 @@ type Candidate struct {
 // secure checks cfg.Security and makes the authorizer.
 func (s *settings) secure(cfg *Config) (err error) {
 	sec := cfg.Security
-	switch {
-	case sec == nil:
+	if sec == nil {
 		return nil
-	case sec.Secret == "" && sec.Allow == "" && sec.Known == "" && sec.Authorize == nil && hooks.Of(sec).OpenRoster == nil:
+	}
+	hasRoster := hooks.Of(sec).OpenRoster != nil
+	hasSecretOrList := sec.Secret != "" || sec.Allow != ""
+	switch {
+	case !hasRoster && !hasSecretOrList && sec.Known == "" && sec.Authorize == nil:
 		return configError("Security", sec, "Secret, Allow, Known or Authorize to control which nodes may join")
-	case hooks.Of(sec).OpenRoster != nil && (sec.Secret != "" || sec.Allow != ""):
+	case hasRoster && hasSecretOrList:
 		return configError("Security", sec, "Secret and Allow to be empty, because the roster decides who may join")
 	case sec.Cert != nil && !sec.Cert.HasSecret():
 		return configError("Security.Cert", sec.Cert, "a certificate with its secret key, from curve.Generate or curve.Load")
@@ -137,7 +140,8 @@ func (s *settings) secure(cfg *Config) (err error) {
 	if sec.Secret != "" {
 		g.secret = newPassphrase(sec.Secret)
 	}
-	s.auth, s.engine.Key = g, g.cert.PublicKey()
+	s.auth = g
+	s.engine.Key = g.cert.PublicKey()
 	return nil
 }
 

@@ -201,6 +201,7 @@ func (n *Node) content(frames [][]byte) [][]byte {
 // release drops the references to the caller's frames.
 func (n *Node) release() {
 	clear(n.mu.scratch.frames)
-	n.mu.scratch.whisper.Content, n.mu.scratch.shout.Content = nil, nil
+	n.mu.scratch.whisper.Content = nil
+	n.mu.scratch.shout.Content = nil
 	n.mu.scratch.latest.Content = nil
 }

@@ -96,7 +96,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 type teardown struct {
 	once         sync.Once
 	closers      goroutine.Callbacks                     // the goroutines that close layers
-	abortCurrent atomic.Pointer[context.CancelCauseFunc] // of the layer that is being closed
+	abortCurrent atomic.Pointer[context.CancelCauseFunc] // aborts the layer that is being closed
 
 	// Set by start.
 	abortLayers context.CancelCauseFunc

@@ -66,9 +66,11 @@ func (n *Node) Stats() Stats {
 	if n.gossip != nil {
 		gossipStats = n.gossip.relay.Stats()
 	}
-	members, swim := 0, SwimStats{}
+	members := 0
+	swim := SwimStats{}
 	if w := n.swimInstance(); w != nil {
-		members, swim = w.swim.Members(), w.swim.Stats()
+		members = w.swim.Members()
+		swim = w.swim.Stats()
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -10,7 +10,8 @@ import (
 // markStranded notifies connections that their local address has disappeared or has returned. own
 // contains the current addresses. The caller must hold mu.
 func (n *Node) markStranded(own []netip.Prefix) {
-	lost, back := addrsOnlyIn(n.mu.links.recentAddrs, own), addrsOnlyIn(own, n.mu.links.recentAddrs)
+	lost := addrsOnlyIn(n.mu.links.recentAddrs, own)
+	back := addrsOnlyIn(own, n.mu.links.recentAddrs)
 	n.mu.links.recentAddrs = slices.Clone(own)
 	if len(lost)+len(back) == 0 {
 		return

@@ -242,7 +242,8 @@ func (m swimHandler) Found(who SwimMember, gone bool) {
 
 // Note logs a note, and keeps it for Diagnose.
 func (m swimHandler) Note(text, info string) {
-	n, noted := m.n.Get(), node.Note{Text: text, Info: info}
+	n := m.n.Get()
+	noted := node.Note{Text: text, Info: info}
 	n.mu.Lock()
 	n.mu.diag.noted(n.clock.now(), []node.Note{noted})
 	n.mu.Unlock()

@@ -21,13 +21,15 @@ func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) 
 		if err := ctx.Err(); err != nil {
 			return sent, err
 		}
-		if sent += n.series(peer, messages[sent:]); sent == len(messages) {
+		sent += n.series(peer, messages[sent:])
+		if sent == len(messages) {
 			return sent, nil
 		}
 		if err := n.Whisper(ctx, peer, messages[sent]...); err != nil {
 			return sent, err
 		}
-		if sent++; sent == len(messages) {
+		sent++
+		if sent == len(messages) {
 			return sent, nil
 		}
 	}

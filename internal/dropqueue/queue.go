@@ -30,66 +30,71 @@ func New[T any](limit int, deliver func(T)) *Queue[T] {
 }
 
 // Put reports whether there was room. If not, it drops the oldest value.
-func (o *Queue[T]) Put(v T) (room bool) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.closed {
+func (q *Queue[T]) Put(v T) (room bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.closed {
 		return true
 	}
-	if room = len(o.waiting)-o.first < o.max; !room {
-		o.pop()
-		o.missed++
+	room = len(q.waiting)-q.first < q.max
+	if !room {
+		q.pop()
+		q.missed++
 	}
-	o.waiting = append(o.waiting, v)
-	if o.idle == nil {
-		o.idle = make(chan struct{})
-		go o.run()
+	q.waiting = append(q.waiting, v)
+	if q.idle == nil {
+		q.idle = make(chan struct{})
+		go q.run()
 	}
 	return room
 }
 
 // pop removes the oldest value. The caller must hold mu.
-func (o *Queue[T]) pop() (v T) {
+func (q *Queue[T]) pop() (v T) {
 	var zero T
-	v, o.waiting[o.first] = o.waiting[o.first], zero
-	if o.first++; o.first >= o.max {
-		n := copy(o.waiting, o.waiting[o.first:])
-		clear(o.waiting[n:])
-		o.waiting, o.first = o.waiting[:n], 0
+	v = q.waiting[q.first]
+	q.waiting[q.first] = zero
+	q.first++
+	if q.first >= q.max {
+		n := copy(q.waiting, q.waiting[q.first:])
+		clear(q.waiting[n:])
+		q.waiting = q.waiting[:n]
+		q.first = 0
 	}
 	return v
 }
 
 // run delivers values until none is left.
-func (o *Queue[T]) run() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for o.first < len(o.waiting) {
-		v := o.pop()
-		o.mu.Unlock()
-		o.deliver(v)
-		o.mu.Lock()
+func (q *Queue[T]) run() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for q.first < len(q.waiting) {
+		v := q.pop()
+		q.mu.Unlock()
+		q.deliver(v)
+		q.mu.Lock()
 	}
-	o.waiting, o.first = nil, 0
-	close(o.idle)
-	o.idle = nil
+	q.waiting = nil
+	q.first = 0
+	close(q.idle)
+	q.idle = nil
 }
 
 // Dropped returns how many values the application has missed.
-func (o *Queue[T]) Dropped() uint64 {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.missed
+func (q *Queue[T]) Dropped() uint64 {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.missed
 }
 
 // Close accepts no more values, and waits until the application has taken those that are
 // left. After DrainTimeout or the end of ctx, it drops the rest. A call that has not
 // returned may then still run.
-func (o *Queue[T]) Close(ctx context.Context) {
-	o.mu.Lock()
-	o.closed = true
-	idle := o.idle
-	o.mu.Unlock()
+func (q *Queue[T]) Close(ctx context.Context) {
+	q.mu.Lock()
+	q.closed = true
+	idle := q.idle
+	q.mu.Unlock()
 	if idle == nil {
 		return
 	}
@@ -101,7 +106,8 @@ func (o *Queue[T]) Close(ctx context.Context) {
 	case <-timer.C:
 	case <-ctx.Done():
 	}
-	o.mu.Lock()
-	o.waiting, o.first = nil, 0
-	o.mu.Unlock()
+	q.mu.Lock()
+	q.waiting = nil
+	q.first = 0
+	q.mu.Unlock()
 }

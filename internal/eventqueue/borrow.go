@@ -76,17 +76,22 @@ func (b *borrowLoop) next(c *chunk, i int) int {
 
 // eachShort is like each, for a short run whose content is still in its batch.
 func (b *borrowLoop) eachShort(c *chunk, yield func(*Event, error) bool) bool {
-	r, ev := &c.run, &b.ev
+	r := &c.run
+	ev := &b.ev
 	for c.done < c.n {
 		if err := b.ctx.Err(); err != nil {
 			yield(nil, err)
 			return false
 		}
 		body, next := r.batch.SeriesAt(c.at)
-		c.done, c.at = c.done+1, next
+		c.done = c.done + 1
+		c.at = next
 		b.frame[0] = body
 		*ev = Event{} // not one composite literal, which would be built elsewhere and copied
-		ev.Kind, ev.Peer, ev.Name, ev.Frames = node.Whisper, r.peer, r.name, b.frame[:]
+		ev.Kind = node.Whisper
+		ev.Peer = r.peer
+		ev.Name = r.name
+		ev.Frames = b.frame[:]
 		b.q.out(c, 1, len(body))
 		b.q.progress.tick()
 		if !yield(ev, nil) {
@@ -138,7 +143,8 @@ func (q *Queue) returnChunk(c *chunk) {
 	defer q.mu.Unlock()
 	if q.cur != nil { // another receiver has taken the next chunk
 		q.cur.next = q.head
-		if q.head = q.cur; q.tail == nil {
+		q.head = q.cur
+		if q.tail == nil {
 			q.tail = q.cur
 		}
 	}

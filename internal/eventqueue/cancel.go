@@ -40,15 +40,19 @@ func (q *Queue) cancel() {
 		}
 	}
 	next := q.head
-	q.head, q.tail = nil, nil
+	q.head = nil
+	q.tail = nil
 	for next != nil {
 		k := next
-		next, k.next = k.next, nil
+		next = k.next
+		k.next = nil
 		if k.events == nil {
 			q.link(k)
 			continue
 		}
-		q.events, q.msgs, q.bytes = q.events-k.n, q.msgs-k.msgs, q.bytes-k.bytes
+		q.events = q.events - k.n
+		q.msgs = q.msgs - k.msgs
+		q.bytes = q.bytes - k.bytes
 		for i := k.done; i < k.n; i++ {
 			if k.events[i].Kind != canceled {
 				q.append(&k.events[i])
@@ -103,7 +107,8 @@ func (c *canceler) add(ev *Event) {
 		p.groups[ev.Group] = ev
 	case node.Evasive:
 		markCanceled(p.evasive, p.silent)
-		p.evasive, p.silent = ev, nil
+		p.evasive = ev
+		p.silent = nil
 	case node.Silent:
 		markCanceled(p.silent)
 		p.silent = ev

@@ -22,7 +22,7 @@ type Source struct {
 
 // IsReadByReceiver reports whether the caller, which handles messages of the connection, is a
 // receiver. It must then not wait for the application.
-func (w *Source) IsReadByReceiver() bool { return w.readDirect }
+func (src *Source) IsReadByReceiver() bool { return src.readDirect }
 
 // directRead lets receivers read a connection themselves. If the application waits for each message
 // of one peer, that saves waking another thread, which costs more than all other processing of a
@@ -46,14 +46,14 @@ type directRead struct {
 	stopWatching         func() bool
 }
 
-// Nominate makes w the connection that receivers should read. With nil, there is none.
-func (q *Queue) Nominate(w *Source) { q.candidate.Store(w) }
+// Nominate makes src the connection that receivers should read. With nil, there is none.
+func (q *Queue) Nominate(src *Source) { q.candidate.Store(src) }
 
-// Wants reports whether the reader goroutine of w should exit, and call Offer.
-func (q *Queue) Wants(w *Source) bool { return q.candidate.Load() == w && q.assigned.Load() == nil }
+// Wants reports whether the reader goroutine of src should exit, and call Offer.
+func (q *Queue) Wants(src *Source) bool { return q.candidate.Load() == src && q.assigned.Load() == nil }
 
-// Withdraw stops receivers from reading w, whose connection has closed.
-func (q *Queue) Withdraw(w *Source) { q.assigned.CompareAndSwap(w, nil) }
+// Withdraw stops receivers from reading src, whose connection has closed.
+func (q *Queue) Withdraw(src *Source) { q.assigned.CompareAndSwap(src, nil) }
 
 // DirectReadState reports which stages of direct reading some connection has reached: it is
 // nominated, it is left to receivers, and a receiver waits in its Read.
@@ -69,23 +69,23 @@ func (q *Queue) DirectReadState() DirectReadState {
 type DirectReadState struct{ Nominated, Assigned, Reading bool }
 
 // Offer leaves conn, which has no reader goroutine, to receivers. If they do not take it, Offer
-// resumes that goroutine. Each connection has its own w.
-func (q *Queue) Offer(w *Source, conn *link.Conn) {
-	if w.onData == nil {
-		w.conn = conn
-		w.onData = func() {
-			w.readDirect = true
-			q.inRead.CompareAndSwap(w, nil)
+// resumes that goroutine. Each connection has its own src.
+func (q *Queue) Offer(src *Source, conn *link.Conn) {
+	if src.onData == nil {
+		src.conn = conn
+		src.onData = func() {
+			src.readDirect = true
+			q.inRead.CompareAndSwap(src, nil)
 		}
 	}
 	q.mu.Lock()
-	taken := !q.closed && q.assigned.CompareAndSwap(nil, w)
+	taken := !q.closed && q.assigned.CompareAndSwap(nil, src)
 	if taken {
 		q.watchReader()
 	}
 	q.mu.Unlock()
 	if !taken {
-		w.conn.ResumeReader()
+		src.conn.ResumeReader()
 	} else if q.waiting.Load() > 0 {
 		q.Wake()
 	}
@@ -94,46 +94,46 @@ func (q *Queue) Offer(w *Source, conn *link.Conn) {
 // readDirect reads the assigned connection until there is an event. It reports false if
 // there is nothing to read.
 func (q *Queue) readDirect(ctx context.Context) bool {
-	w := q.assigned.Load()
-	if w == nil || !w.conn.AcquireReader() {
+	src := q.assigned.Load()
+	if src == nil || !src.conn.AcquireReader() {
 		return false
 	}
-	entered, interruptible := q.beginRead(ctx, w)
+	entered, interruptible := q.beginRead(ctx, src)
 	if entered && ctx.Err() == nil {
-		w.conn.Read(w.onData)
+		src.conn.Read(src.onData)
 	}
-	q.inRead.CompareAndSwap(w, nil)
-	w.readDirect = false
-	recalled := w.conn.ReleaseReader()
+	q.inRead.CompareAndSwap(src, nil)
+	src.readDirect = false
+	recalled := src.conn.ReleaseReader()
 	if !interruptible {
 		q.candidate.Store(nil) // back off before the next attempt
 	}
 	if recalled || !interruptible {
-		q.returnReader(w)
+		q.returnReader(src)
 	}
 	q.mu.Lock()
 	q.visits++
 	q.watchReader()
-	left := q.assigned.Load() != w
+	left := q.assigned.Load() != src
 	q.mu.Unlock()
 	if left {
-		w.conn.ResumeReader()
+		src.conn.ResumeReader()
 	}
 	return entered
 }
 
-// beginRead records that a receiver waits in the Read of w. It refuses if there is an
+// beginRead records that a receiver waits in the Read of src. It refuses if there is an
 // event, or if the end of ctx could not interrupt the read (interruptible is false).
-func (q *Queue) beginRead(ctx context.Context, w *Source) (entered, interruptible bool) {
+func (q *Queue) beginRead(ctx context.Context, src *Source) (entered, interruptible bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.head != nil || q.closed || q.inRead.Load() != nil || q.assigned.Load() != w {
+	if q.head != nil || q.closed || q.inRead.Load() != nil || q.assigned.Load() != src {
 		return false, true
 	}
 	if !q.canInterrupt(ctx) {
 		return false, false
 	}
-	q.inRead.Store(w)
+	q.inRead.Store(src)
 	return true, true
 }
 
@@ -150,21 +150,22 @@ func (q *Queue) canInterrupt(ctx context.Context) bool {
 	if q.stopWatching != nil {
 		q.stopWatching()
 	}
-	q.watchedDone, q.stopWatching = done, context.AfterFunc(ctx, q.interrupt)
+	q.watchedDone = done
+	q.stopWatching = context.AfterFunc(ctx, q.interrupt)
 	return true
 }
 
 // interrupt makes a receiver that reads directly look at the queue.
 func (q *Queue) interrupt() {
-	if w := q.inRead.Load(); w != nil {
-		w.conn.InterruptRead()
+	if src := q.inRead.Load(); src != nil {
+		src.conn.InterruptRead()
 	}
 }
 
-// returnReader gives w back to a reader goroutine.
-func (q *Queue) returnReader(w *Source) {
-	if q.assigned.CompareAndSwap(w, nil) {
-		w.conn.ResumeReader()
+// returnReader gives src back to a reader goroutine.
+func (q *Queue) returnReader(src *Source) {
+	if q.assigned.CompareAndSwap(src, nil) {
+		src.conn.ResumeReader()
 	}
 }
 
@@ -174,7 +175,8 @@ func (q *Queue) watchReader() {
 	if q.watching || q.assigned.Load() == nil {
 		return
 	}
-	q.watching, q.lastVisits = true, q.visits
+	q.watching = true
+	q.lastVisits = q.visits
 	if q.timer == nil {
 		q.timer = time.AfterFunc(directReadTimeout, q.checkReader)
 	} else {
@@ -186,18 +188,18 @@ func (q *Queue) watchReader() {
 // watchReader.
 func (q *Queue) checkReader() {
 	q.mu.Lock()
-	w := q.assigned.Load()
+	src := q.assigned.Load()
 	q.watching = false
-	left := w != nil && q.inRead.Load() == nil && q.lastVisits == q.visits
+	left := src != nil && q.inRead.Load() == nil && q.lastVisits == q.visits
 	switch {
 	case left:
 		q.assigned.Store(nil)
 		q.candidate.Store(nil) // back off before the next attempt
-	case w != nil && q.inRead.Load() == nil:
+	case src != nil && q.inRead.Load() == nil:
 		q.watchReader()
 	}
 	q.mu.Unlock()
 	if left {
-		w.conn.ResumeReader()
+		src.conn.ResumeReader()
 	}
 }

@@ -24,15 +24,16 @@ const ChunkSize = 64
 
 // chunk holds several events, or the messages of one read (a run).
 type chunk struct {
-	next        *chunk
-	msgs, bytes int // whispers and shouts that still count, and the bytes of their content
-	n           int
-	done        int     // events returned
-	events      []Event // of length chunkSize, nil in a run
-	run         messageRun
-	// In a run: the messages and bytes that were returned and still count, and the
-	// position of the next message in the batch of a short run.
-	msgsOut, bytesOut, at int
+	next        *chunk  // the next newer chunk of the queue; nil in the tail
+	msgs, bytes int     // whispers and shouts that still count, and the bytes of their content
+	n           int     // the number of events
+	done        int     // how many of them were returned; at most n
+	events      []Event // has length ChunkSize; nil in a run
+
+	// Used only in a run.
+	run               messageRun
+	msgsOut, bytesOut int // the part of msgs and bytes that was returned, and is not yet subtracted
+	at                int // the offset of the next message in the batch of a short run
 }
 
 var chunks = sync.Pool{New: func() any {
@@ -63,9 +64,9 @@ func (c *chunk) free() {
 // node holds no memory. The whispers and shouts of one read become events only when they
 // are received: see messageRun.
 type Queue struct {
-	maxMsgs, maxBytes int  // guarded by mu; raised while the reserve is in use: see UseReserve
-	discard           bool // see Config.Discard
-	discarded         atomic.Uint64
+	maxMsgs, maxBytes int           // guarded by mu; raised while the reserve is in use: see UseReserve
+	discard           bool          // events are dropped instead of queued
+	discarded         atomic.Uint64 // the number of dropped whispers and shouts
 
 	// full is true from the moment when a limit is reached until the queue is half empty, or
 	// until Reopen finds it below the limits.
@@ -147,17 +148,21 @@ func (q *Queue) append(e *Event) {
 	c.events[c.n] = *e
 	c.n++
 	q.events++
-	msgs, size := 0, 0
+	msgs := 0
+	size := 0
 	switch e.Kind {
 	case node.Whisper, node.Shout:
-		msgs, size = 1, contentSize(e.Frames)
+		msgs = 1
+		size = contentSize(e.Frames)
 	case node.Enter:
 		for name, value := range e.Headers {
 			size += len(name) + len(value)
 		}
 	}
-	c.msgs, c.bytes = c.msgs+msgs, c.bytes+size
-	q.msgs, q.bytes = q.msgs+msgs, q.bytes+size
+	c.msgs = c.msgs + msgs
+	c.bytes = c.bytes + size
+	q.msgs = q.msgs + msgs
+	q.bytes = q.bytes + size
 }
 
 // link makes c the last chunk. The caller must hold q.mu.
@@ -182,7 +187,8 @@ func (q *Queue) PutRun(run *Run) (wake bool) {
 	}
 	q.link(c)
 	q.events += c.n
-	q.msgs, q.bytes = q.msgs+c.msgs, q.bytes+c.bytes
+	q.msgs = q.msgs + c.msgs
+	q.bytes = q.bytes + c.bytes
 	if q.msgs >= q.maxMsgs || q.bytes >= q.maxBytes {
 		q.full.Store(true)
 	}
@@ -296,12 +302,16 @@ func (q *Queue) fill(buf []Event) (n int) {
 			clear(part[:k])
 		}
 		n += k
-		if q.cur.done += k; q.cur.done == q.cur.n {
+		q.cur.done += k
+		if q.cur.done == q.cur.n {
 			q.finishRun(q.cur)
 			q.cur = nil
 		}
 	}
-	if q.hasWaiter() && (q.cur != nil || q.takeChunk()) {
+	if !q.hasWaiter() {
+		return n
+	}
+	if hasMore := q.cur != nil || q.takeChunk(); hasMore {
 		q.Wake()
 	}
 	return n
@@ -315,7 +325,8 @@ func (q *Queue) takeChunk() bool {
 	if c == nil {
 		return false
 	}
-	if q.head = c.next; q.head == nil {
+	q.head = c.next
+	if q.head == nil {
 		q.tail = nil
 	}
 	q.cur = c
@@ -331,15 +342,18 @@ func (q *Queue) fillFromRun(c *chunk, buf []Event) int {
 
 // out records that n events of a run, with bytes of content, were returned.
 func (q *Queue) out(c *chunk, n, bytes int) {
-	c.msgsOut, c.bytesOut = c.msgsOut+n, c.bytesOut+bytes
+	c.msgsOut = c.msgsOut + n
+	c.bytesOut = c.bytesOut + bytes
 	if c.msgsOut < ChunkSize {
 		return
 	}
 	q.mu.Lock()
 	q.subtract(c.msgsOut, c.msgsOut, c.bytesOut)
 	q.mu.Unlock()
-	c.msgs, c.bytes = c.msgs-c.msgsOut, c.bytes-c.bytesOut
-	c.msgsOut, c.bytesOut = 0, 0
+	c.msgs = c.msgs - c.msgsOut
+	c.bytes = c.bytes - c.bytesOut
+	c.msgsOut = 0
+	c.bytesOut = 0
 }
 
 // finishRun removes c from the counts when all of it was returned.
@@ -356,7 +370,9 @@ func (q *Queue) finishRun(c *chunk) {
 
 // subtract removes returned events from the counts. The caller must hold q.mu.
 func (q *Queue) subtract(events, msgs, bytes int) {
-	q.events, q.msgs, q.bytes = q.events-events, q.msgs-msgs, q.bytes-bytes
+	q.events = q.events - events
+	q.msgs = q.msgs - msgs
+	q.bytes = q.bytes - bytes
 	q.msgCredit.consumed += msgs
 	q.byteCredit.consumed += bytes
 	if q.full.Load() && q.msgs <= q.maxMsgs/2 && q.bytes <= q.maxBytes/2 {

@@ -31,8 +31,11 @@ func TestBorrowRaisesLimitsUpToTheReserve(t *testing.T) {
 			q.bytes += c.bytes
 		}
 	}
-	if !q.hasReserve(2, 250) || q.hasReserve(3, 0) || q.hasReserve(0, 251) {
-		t.Error("the share of quiet peers is not a quarter of the configured limits")
+	// The share of quiet peers is a quarter of the configured limits.
+	for c, want := range map[[2]int]bool{{2, 250}: true, {3, 0}: false, {0, 251}: false} {
+		if got := q.hasReserve(c[0], c[1]); got != want {
+			t.Errorf("hasReserve returns %v for %v", got, c)
+		}
 	}
 	for _, c := range [][2]int{{6, 500}, {5, 501}, {5, 500}} {
 		q.msgs = c[0]
@@ -41,7 +44,10 @@ func TestBorrowRaisesLimitsUpToTheReserve(t *testing.T) {
 			t.Errorf("closeAccounts returns %v for %v", got, c)
 		}
 	}
-	if msgs, bytes := q.configuredLimits(); msgs != 10 || bytes != 1000 || q.maxMsgs != 10 || q.maxBytes != 1000 {
+	if msgs, bytes := q.configuredLimits(); msgs != 10 || bytes != 1000 {
+		t.Errorf("the configured limits are %d and %d", msgs, bytes)
+	}
+	if q.maxMsgs != 10 || q.maxBytes != 1000 {
 		t.Errorf("the limits are %d and %d", q.maxMsgs, q.maxBytes)
 	}
 }

@@ -8,29 +8,40 @@ import (
 func TestThrottleRefillsOnlyAfterProgressAndTime(t *testing.T) {
 	q := New(1000, 1<<20)
 	var th Throttle
-	now := time.Now()
-	if th.Advance(q, now) || th.Spend(q, 1, 1) {
-		t.Fatal("an application that has received nothing grants an allowance")
+	start := time.Now()
+	advance := func(after time.Duration, want bool, when string) {
+		t.Helper()
+		if got := th.Advance(q, start.Add(after)); got != want {
+			t.Fatalf("%s: Advance returns %v", when, got)
+		}
 	}
-	q.progress.tick()
-	if !th.Advance(q, now) || th.Advance(q, now) {
-		t.Fatal("want one event to count as progress exactly once")
+	spend := func(msgs, bytes int, want bool, when string) {
+		t.Helper()
+		if got := th.Spend(q, msgs, bytes); got != want {
+			t.Fatalf("%s: Spend of %d messages and %d bytes returns %v", when, msgs, bytes, got)
+		}
 	}
-	if th.Spend(q, quietMsgs+1, 0) || th.Spend(q, 1, quietBytes+1) || !th.Spend(q, quietMsgs, quietBytes) {
-		t.Fatal("the allowance is not quietMsgs and quietBytes")
-	}
-	q.progress.tick()
-	if !th.Advance(q, now.Add(ProgressInterval-1)) || th.Spend(q, 1, 0) || th.Spend(q, 0, 1) {
-		t.Fatal("want progress, but no refill before progressInterval")
-	}
-	q.progress.tick()
-	if !th.Advance(q, now.Add(ProgressInterval)) || !th.Spend(q, 1, 1) {
-		t.Fatal("no refill after progressInterval")
-	}
+	advance(0, false, "before any event")
+	spend(1, 1, false, "before any event")
+
+	q.NoteProgress()
+	advance(0, true, "after an event")
+	advance(0, false, "again after the same event")
+	spend(quietMsgs+1, 0, false, "with a full allowance")
+	spend(1, quietBytes+1, false, "with a full allowance")
+	spend(quietMsgs, quietBytes, true, "with a full allowance")
+
+	q.NoteProgress()
+	advance(ProgressInterval-1, true, "before ProgressInterval")
+	spend(1, 0, false, "before ProgressInterval")
+	spend(0, 1, false, "before ProgressInterval")
+
+	q.NoteProgress()
+	advance(ProgressInterval, true, "after ProgressInterval")
+	spend(1, 1, true, "after ProgressInterval")
+
 	q.msgs = 2000
-	if th.Spend(q, 1, 1) {
-		t.Fatal("the allowance exceeds the reserve of the queue")
-	}
+	spend(1, 1, false, "beyond the reserve of the queue")
 }
 
 func TestFullQueueThresholds(t *testing.T) {

@@ -119,12 +119,15 @@ func (r *messageRun) len() int { return r.short + len(r.msgs) }
 // event sets ev to the event of message i, without its frames.
 func (r *messageRun) event(ev *Event, i int) {
 	*ev = Event{}
-	ev.Kind, ev.Peer, ev.Name = node.Whisper, r.peer, r.name
+	ev.Kind = node.Whisper
+	ev.Peer = r.peer
+	ev.Name = r.name
 	if r.short > 0 {
 		return
 	}
 	if g := r.msgs[i].group; g > 0 {
-		ev.Kind, ev.Group = node.Shout, r.groups[g-1]
+		ev.Kind = node.Shout
+		ev.Group = r.groups[g-1]
 	}
 }
 
@@ -149,7 +152,8 @@ func (r *messageRun) events(buf []Event, i int) (n, bytes int) {
 		start, end := r.bounds(i)
 		ev.Frames = r.frames[start:end:end]
 		bytes += contentSize(ev.Frames)
-		n, i = n+1, i+1
+		n = n + 1
+		i = i + 1
 	}
 	return n, bytes
 }
@@ -161,7 +165,8 @@ func (r *messageRun) reset() {
 	}
 	clear(r.groups)
 	if cap(r.msgs) > maxRun {
-		r.msgs, r.groups = nil, nil
+		r.msgs = nil
+		r.groups = nil
 	}
 	*r = messageRun{msgs: r.msgs[:0], groups: r.groups[:0]}
 }

@@ -69,7 +69,8 @@ func parseKnown(text string) (map[zre.ID]knownPeer, error) {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
 		id, p, err := parseKnownLine(line)

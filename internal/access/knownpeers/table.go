@@ -43,7 +43,7 @@ type Table struct {
 // Open reads the file. It creates a missing one, so that a path where no peer could
 // be remembered is an error at the start.
 func Open(path string) (*Table, error) {
-	k := &Table{path: path, wake: make(chan struct{}, 1), unsaved: map[zre.ID]knownPeer{}}
+	t := &Table{path: path, wake: make(chan struct{}, 1), unsaved: map[zre.ID]knownPeer{}}
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -53,54 +53,55 @@ func Open(path string) (*Table, error) {
 	case err == nil && info.Mode()&fs.ModeNamedPipe != 0:
 		return nil, fmt.Errorf("%s is a named pipe, which cannot store known peers", path)
 	}
-	return k, k.Reload()
+	return t, t.Reload()
 }
 
-// Find returns the key of an ID. A nil k knows no peer.
-func (k *Table) Find(id zre.ID) (key curve.Key, ok bool) {
-	if k == nil {
+// Find returns the key of an ID. A nil t knows no peer.
+func (t *Table) Find(id zre.ID) (key curve.Key, ok bool) {
+	if t == nil {
 		return key, false
 	}
-	k.mu.RLock()
-	defer k.mu.RUnlock()
-	p, ok := k.lookup(id)
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	p, ok := t.lookup(id)
 	return p.key, ok
 }
 
 // lookup returns the entry of an ID. The caller must hold mu.
-func (k *Table) lookup(id zre.ID) (p knownPeer, ok bool) {
-	if p, ok = k.peers[id]; !ok {
-		p, ok = k.unsaved[id]
+func (t *Table) lookup(id zre.ID) (p knownPeer, ok bool) {
+	p, ok = t.peers[id]
+	if !ok {
+		p, ok = t.unsaved[id]
 	}
 	return p, ok
 }
 
 // Check returns an error if id is registered with a different key, or if there is no room to
-// remember it. k may be nil.
-func (k *Table) Check(id zre.ID, key curve.Key) error {
-	if k == nil || id.IsZero() {
+// remember it. t may be nil.
+func (t *Table) Check(id zre.ID, key curve.Key) error {
+	if t == nil || id.IsZero() {
 		return nil
 	}
-	k.mu.RLock()
-	defer k.mu.RUnlock()
-	return k.checkLocked(id, key)
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+	return t.checkLocked(id, key)
 }
 
 // checkLocked is like check, but the caller must hold mu.
-func (k *Table) checkLocked(id zre.ID, key curve.Key) error {
-	saved, inFile := k.peers[id]
-	fresh, ok := k.unsaved[id]
+func (t *Table) checkLocked(id zre.ID, key curve.Key) error {
+	saved, inFile := t.peers[id]
+	fresh, ok := t.unsaved[id]
 	switch {
 	case inFile && saved.key != key:
-		k.refused.Add(1)
-		return fmt.Errorf("%w (%s): to accept the new key, remove its line from %s", ErrOtherKey, saved.key, k.path)
+		t.refused.Add(1)
+		return fmt.Errorf("%w (%s): to accept the new key, remove its line from %s", ErrOtherKey, saved.key, t.path)
 	case inFile:
 		return nil
 	case ok && fresh.key != key:
-		k.refused.Add(1)
+		t.refused.Add(1)
 		return fmt.Errorf("%w, %s, which a connected peer is using", ErrOtherKey, fresh.key)
-	case !ok && len(k.peers)+len(k.unsaved) >= maxKnown:
-		return fmt.Errorf("%w: remove lines from %s", errKnownFull, k.path)
+	case !ok && len(t.peers)+len(t.unsaved) >= maxKnown:
+		return fmt.Errorf("%w: remove lines from %s", errKnownFull, t.path)
 	}
 	return nil
 }
@@ -108,103 +109,106 @@ func (k *Table) checkLocked(id zre.ID, key curve.Key) error {
 // Claim assigns id to key until release, or permanently if the peer enters. It is called when a
 // connection is made, not when a peer enters: a connection that is older than the peer would
 // otherwise not be checked against it. The inbox of a C node sends no ID and claims none: that node
-// sends it when it connects to us. It returns the error from check. k may be nil.
-func (k *Table) Claim(id zre.ID, key curve.Key) error {
-	if k == nil || id.IsZero() {
+// sends it when it connects to us. It returns the error from check. t may be nil.
+func (t *Table) Claim(id zre.ID, key curve.Key) error {
+	if t == nil || id.IsZero() {
 		return nil
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if err := k.checkLocked(id, key); err != nil {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if err := t.checkLocked(id, key); err != nil {
 		return err
 	}
-	if _, inFile := k.peers[id]; !inFile {
-		p := k.unsaved[id]
-		p.key, p.conns = key, p.conns+1
-		k.unsaved[id] = p
+	if _, inFile := t.peers[id]; !inFile {
+		p := t.unsaved[id]
+		p.key = key
+		p.conns = p.conns + 1
+		t.unsaved[id] = p
 	}
 	return nil
 }
 
 // Release drops a claim when its connection closes. An ID whose peer has not entered is free after
-// its last claim is dropped. k may be nil.
-func (k *Table) Release(id zre.ID, key curve.Key) {
-	if k == nil {
+// its last claim is dropped. t may be nil.
+func (t *Table) Release(id zre.ID, key curve.Key) {
+	if t == nil {
 		return
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	p, ok := k.unsaved[id]
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	p, ok := t.unsaved[id]
 	if !ok || p.key != key {
 		return
 	}
-	if p.conns--; p.conns <= 0 && !p.entered {
-		delete(k.unsaved, id)
+	p.conns--
+	if p.conns <= 0 && !p.entered {
+		delete(t.unsaved, id)
 		return
 	}
-	k.unsaved[id] = p
+	t.unsaved[id] = p
 }
 
-// Entered marks a new peer to be saved. k may be nil.
-func (k *Table) Entered(id zre.ID, name string) {
-	if k == nil {
+// Entered marks a new peer to be saved. t may be nil.
+func (t *Table) Entered(id zre.ID, name string) {
+	if t == nil {
 		return
 	}
-	k.mu.Lock()
-	p, fresh := k.unsaved[id]
+	t.mu.Lock()
+	p, fresh := t.unsaved[id]
 	if fresh {
-		p.name, p.entered = name, true
-		k.unsaved[id] = p
+		p.name = name
+		p.entered = true
+		t.unsaved[id] = p
 	}
-	k.mu.Unlock()
+	t.mu.Unlock()
 	if !fresh {
 		return
 	}
 	select {
-	case k.wake <- struct{}{}:
+	case t.wake <- struct{}{}:
 	default:
 	}
 }
 
 // Unsaved returns a channel that receives a value when there is a new peer for Save.
-func (k *Table) Unsaved() <-chan struct{} { return k.wake }
+func (t *Table) Unsaved() <-chan struct{} { return t.wake }
 
-// Refused returns how many connections were refused with ErrOtherKey. k may be nil.
-func (k *Table) Refused() uint64 {
-	if k == nil {
+// Refused returns how many connections were refused with ErrOtherKey. t may be nil.
+func (t *Table) Refused() uint64 {
+	if t == nil {
 		return 0
 	}
-	return k.refused.Load()
+	return t.refused.Load()
 }
 
 // Reload reads the file if it has changed. After an error the old content stays valid.
-func (k *Table) Reload() error {
-	stamp, err := filestamp.Of(k.path)
-	if err != nil || stamp == k.stamp {
+func (t *Table) Reload() error {
+	stamp, err := filestamp.Of(t.path)
+	if err != nil || stamp == t.stamp {
 		return err
 	}
-	_, peers, err := readKnown(k.path)
+	_, peers, err := readKnown(t.path)
 	if err != nil {
 		return err
 	}
-	k.mu.Lock()
-	k.peers = peers
-	k.mu.Unlock()
-	k.stamp = stamp // older than the content, so a change in between is read the next time
+	t.mu.Lock()
+	t.peers = peers
+	t.mu.Unlock()
+	t.stamp = stamp // older than the content, so a change in between is read the next time
 	return nil
 }
 
 // Save adds the new peers to the current content of the file, so that it keeps what
 // users have edited. After an error the peers stay in memory, and stay valid.
-func (k *Table) Save() error {
-	k.mu.RLock()
-	fresh := maps.Clone(k.unsaved)
-	k.mu.RUnlock()
+func (t *Table) Save() error {
+	t.mu.RLock()
+	fresh := maps.Clone(t.unsaved)
+	t.mu.RUnlock()
 	maps.DeleteFunc(fresh, func(_ zre.ID, p knownPeer) bool { return !p.entered })
 	if len(fresh) == 0 {
 		return nil
 	}
-	text, peers, err := readKnown(k.path)
+	text, peers, err := readKnown(t.path)
 	if err != nil {
 		return err
 	}
@@ -218,14 +222,14 @@ func (k *Table) Save() error {
 			added.WriteString(fresh[id].line(id))
 		}
 	}
-	if err := writeKnown(k.path, text+added.String()); err != nil {
+	if err := writeKnown(t.path, text+added.String()); err != nil {
 		return err
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.peers = peers
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.peers = peers
 	for id := range fresh {
-		delete(k.unsaved, id)
+		delete(t.unsaved, id)
 	}
 	return nil
 }

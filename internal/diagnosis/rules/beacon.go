@@ -105,7 +105,8 @@ func (r *Evidence) unusedReasons() string {
 
 func (r *Evidence) checkListening() {
 	b := &r.Beacon
-	if b.Port > 0 && !b.Listening && (b.ScanError == "" || b.Error != b.ScanError) {
+	isScanError := b.ScanError != "" && b.Error == b.ScanError // checkInterfaces reports that
+	if b.Port > 0 && !b.Listening && !isScanError {
 		r.add(Problem, Finding{Code: findCannotListen,
 			Text:   fmt.Sprintf("The node cannot listen on UDP port %d: %s.", b.Port, b.Error),
 			Advice: "Another program may have bound the port exclusively: stop that program, or give all nodes a different port (Config.BeaconPort, --port)."})
@@ -120,7 +121,9 @@ func (r *Evidence) checkListening() {
 // checkNoPeers explains why a node has not discovered any other node.
 func (r *Evidence) checkNoPeers() {
 	b := &r.Beacon
-	if b.Port <= 0 || b.Heard > 0 || len(r.Peers) > 0 || r.has(findNoInterface) || r.has(findNoList) || r.has(findCannotListen) || r.has(reach.VPNRoute) {
+	knowsOthers := b.Heard > 0 || len(r.Peers) > 0
+	isExplained := r.has(findNoInterface) || r.has(findNoList) || r.has(findCannotListen) || r.has(reach.VPNRoute)
+	if b.Port <= 0 || knowsOthers || isExplained {
 		return
 	}
 	r.add(Warning, Finding{Code: findNobody,

@@ -84,8 +84,8 @@ func (r *Evidence) obstacleOf(p *Peer) obstacle {
 	if d, ok := r.detourTo(p.addr(), p.source); ok {
 		return d.obstacle()
 	}
-	weDialIt := p.State == StateUnanswered || p.isIndirect() && p.Out == node.Direct
-	if weDialIt {
+	isDirectOnlyFromHere := p.isIndirect() && p.Out == node.Direct
+	if p.State == StateUnanswered || isDirectOnlyFromHere {
 		return r.localObstacle(p)
 	}
 	if o, ok := r.remoteNAT(p); ok {
@@ -164,11 +164,12 @@ func (r *Evidence) isolation(p *Peer) (obstacle, bool) {
 		return obstacle{}, false
 	}
 	missesBeacons := len(p.Heard) == 0 && r.hearsBeaconsOn(lan.iface)
+	missesConnections := p.isIndirect() || errors.Is(p.Cause, syscall.EHOSTUNREACH)
 	var evidence string
 	switch {
 	case p.unresolved:
 		evidence = "does not answer ARP"
-	case missesBeacons && (p.isIndirect() || errors.Is(p.Cause, syscall.EHOSTUNREACH)):
+	case missesBeacons && missesConnections:
 		evidence = "neither its beacons nor its connections arrive"
 	default:
 		return obstacle{}, false
@@ -191,6 +192,7 @@ func (r *Evidence) remoteObstacle(p *Peer) obstacle {
 	}
 	o.fix = fmt.Sprintf("open the ports in the firewall of %s. That node keeps this port after a restart only with --listen %s (Config.Listen).", host, port) +
 		reach.FirewallCommands(port, r.Beacon.Port)
+	hasRoute := !isRouted || p.dialsUs()
 	switch {
 	case port == unknownPort:
 		o.code = reach.DialFailed
@@ -211,7 +213,7 @@ func (r *Evidence) remoteObstacle(p *Peer) obstacle {
 		} else if !p.dialsUs() && !p.isIndirect() {
 			o.bypass += ". If that host has no firewall, run zyre doctor there: a VPN may capture its replies"
 		}
-	case errors.Is(p.Cause, syscall.EHOSTUNREACH) && (!isRouted || p.dialsUs()):
+	case errors.Is(p.Cause, syscall.EHOSTUNREACH) && hasRoute:
 		o.code = reach.DialFailed
 		o.cause = fmt.Sprintf(`TCP to %s, port %s, fails with "no route to host": a firewall on that host rejects it, as firewalld does by default`, host, port)
 	default:

@@ -14,7 +14,7 @@ import (
 type subnet struct {
 	iface  string
 	prefix netip.Prefix
-	own    bool // see Address.Own
+	own    bool // peers may reach this node at this address
 }
 
 // A detour is a route that sends traffic for a local subnet through another interface.
@@ -118,7 +118,8 @@ func (r *Evidence) isOnLink(addr netip.Addr) bool {
 // leaves the subnet of a container or virtual machine, or a private network.
 func looksTranslated(inner, outer netip.Addr) bool {
 	leaves := func(p netip.Prefix) bool { return p.Contains(inner) && !p.Contains(outer) }
-	return slices.ContainsFunc(natRanges, leaves) || inner.Is4() && inner.IsPrivate() && !outer.IsPrivate()
+	leavesPrivateNetwork := inner.Is4() && inner.IsPrivate() && !outer.IsPrivate()
+	return slices.ContainsFunc(natRanges, leaves) || leavesPrivateNetwork
 }
 
 // isObstructed reports whether a direct dial to or from the peer has failed.
@@ -128,7 +129,8 @@ func (p *Peer) isObstructed() bool {
 
 // isIndirect reports whether the peer has entered over a reverse or relayed path.
 func (p *Peer) isIndirect() bool {
-	return p.Path != "" && (p.Out != node.Direct || p.In != node.Direct)
+	isDirect := p.Out == node.Direct && p.In == node.Direct
+	return p.Path != "" && !isDirect
 }
 
 // address returns the host and the inbox port at which this node dials a peer.

@@ -279,9 +279,11 @@ func (r *Evidence) checkSeeds() {
 	if r.Swim == nil {
 		return
 	}
-	severity, known := Problem, "no other member is known"
+	severity := Problem
+	known := "no other member is known"
 	if n := r.Swim.Members; n > 1 {
-		severity, known = Warning, fmt.Sprintf("%d members are known from other sources", n)
+		severity = Warning
+		known = fmt.Sprintf("%d members are known from other sources", n)
 	}
 	for _, s := range r.Swim.Seeds {
 		if s.Error != "" {

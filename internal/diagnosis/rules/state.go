@@ -24,12 +24,14 @@ const (
 
 // StateOf returns the state of a peer that has not entered.
 func StateOf(now mono.Time, k *node.Known) string {
+	isAnswerOverdue := k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer+answerRoundTrips*k.RTT
+	isDialOverdue := k.Attempt.Dialling && now.Sub(k.Attempt.Since) >= slowAnswer
 	switch {
 	case k.Refused:
 		return StateRefused
-	case k.Connected && !k.Helloed && (k.Unanswered > 1 || now.Sub(k.Greeted) >= slowAnswer+answerRoundTrips*k.RTT):
+	case k.Connected && !k.Helloed && isAnswerOverdue:
 		return StateUnanswered
-	case k.Attempt.Failed != "" || k.Attempt.Dialling && now.Sub(k.Attempt.Since) >= slowAnswer:
+	case k.Attempt.Failed != "" || isDialOverdue:
 		return StateUnreachable
 	case !k.Connected && !k.Helloed && k.Unanswered > 1:
 		return StateUnanswered // between two dials

@@ -28,70 +28,71 @@ type Request struct {
 
 // Submit calls begin in a new goroutine when it is the turn of the dial; requests that
 // wait need no goroutine. begin must call done. A nil Limiter has no limit.
-func (t *Limiter) Submit(begin func(*Request)) *Request {
-	k := &Request{start: begin}
-	if t == nil {
-		k.started = true
-		go begin(k)
-		return k
+func (l *Limiter) Submit(begin func(*Request)) *Request {
+	r := &Request{start: begin}
+	if l == nil {
+		r.started = true
+		go begin(r)
+		return r
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.queue = append(t.queue, k)
-	t.startNext()
-	return k
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.queue = append(l.queue, r)
+	l.startNext()
+	return r
 }
 
-// Prioritize makes k urgent if it still waits. k may be nil.
-func (t *Limiter) Prioritize(k *Request) {
-	if t == nil || k == nil {
+// Prioritize makes r urgent if it still waits. r may be nil.
+func (l *Limiter) Prioritize(r *Request) {
+	if l == nil || r == nil {
 		return
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !k.started && !k.urgent {
-		k.urgent = true
-		t.urgent = append(t.urgent, k)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !r.started && !r.urgent {
+		r.urgent = true
+		l.urgent = append(l.urgent, r)
 	}
 }
 
-// Cancel removes k from the queue. It reports false if k has begun.
-func (t *Limiter) Cancel(k *Request) bool {
-	if t == nil {
+// Cancel removes r from the queue. It reports false if r has begun.
+func (l *Limiter) Cancel(r *Request) bool {
+	if l == nil {
 		return false
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	waited := !k.started
-	k.started = true
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	waited := !r.started
+	r.started = true
 	return waited
 }
 
-// Done frees the slot of k. Calling it again does nothing.
-func (t *Limiter) Done(k *Request) {
-	if t == nil {
+// Done frees the slot of r. Calling it again does nothing.
+func (l *Limiter) Done(r *Request) {
+	if l == nil {
 		return
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if k.holdsSlot {
-		k.holdsSlot = false
-		t.free++
-		t.startNext()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if r.holdsSlot {
+		r.holdsSlot = false
+		l.free++
+		l.startNext()
 	}
 }
 
 // startNext starts as many dials as there are free slots. The caller must hold mu.
-func (t *Limiter) startNext() {
-	for _, row := range []*[]*Request{&t.urgent, &t.queue} {
-		for t.free > 0 && len(*row) > 0 {
-			k := (*row)[0]
-			(*row)[0] = nil // so that the request can be freed
-			*row = (*row)[1:]
-			if !k.started {
-				k.started, k.holdsSlot = true, true
-				t.free--
-				go k.start(k)
+func (l *Limiter) startNext() {
+	for _, list := range []*[]*Request{&l.urgent, &l.queue} {
+		for l.free > 0 && len(*list) > 0 {
+			r := (*list)[0]
+			(*list)[0] = nil // so that the request can be freed
+			*list = (*list)[1:]
+			if !r.started {
+				r.started = true
+				r.holdsSlot = true
+				l.free--
+				go r.start(r)
 			}
 		}
 	}

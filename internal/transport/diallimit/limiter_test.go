@@ -7,19 +7,25 @@ import (
 
 func TestDialLimiterOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		stile := &Limiter{free: 1}
+		limiter := &Limiter{free: 1}
 		begun := make(chan string, 10)
 		enter := func(name string) *Request {
-			return stile.Submit(func(*Request) { begun <- name })
+			return limiter.Submit(func(*Request) { begun <- name })
 		}
 		now := enter("first")
 		second, third := enter("second"), enter("third")
 		byName := map[string]*Request{"fourth": enter("fourth"), "third": third, "fifth": enter("fifth")}
-		stile.Prioritize(byName["fourth"])
-		stile.Prioritize(third)
-		stile.Prioritize(third)
-		if !stile.Cancel(second) || stile.Cancel(second) || stile.Cancel(now) {
-			t.Error("only a waiting dial may give up, and only once")
+		limiter.Prioritize(byName["fourth"])
+		limiter.Prioritize(third)
+		limiter.Prioritize(third)
+		if !limiter.Cancel(second) {
+			t.Error("a waiting dial cannot be canceled")
+		}
+		if limiter.Cancel(second) {
+			t.Error("a dial was canceled twice")
+		}
+		if limiter.Cancel(now) {
+			t.Error("a running dial was canceled")
 		}
 		for _, want := range []string{"first", "fourth", "third", "fifth"} {
 			synctest.Wait()
@@ -37,11 +43,11 @@ func TestDialLimiterOrder(t *testing.T) {
 			if want != "first" {
 				now = byName[want]
 			}
-			stile.Done(now)
-			stile.Done(now)
+			limiter.Done(now)
+			limiter.Done(now)
 		}
-		if stile.free != 1 {
-			t.Errorf("%d free in the end", stile.free)
+		if limiter.free != 1 {
+			t.Errorf("%d free in the end", limiter.free)
 		}
 	})
 }

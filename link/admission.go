@@ -12,12 +12,14 @@ import (
 
 // handshake is an accepted connection whose handshake is in progress.
 type handshake struct {
-	nc      net.Conn
-	accept  func(*Conn)
-	network netip.Addr // see networkOf
-	since   time.Time
-	surplus bool // its network has HalfOpenPerAddr others; guarded by admission.mu
-	evicted bool // closed to make room; guarded by admission.mu
+	netConn net.Conn
+	accept  func(*Conn) // receives the connection if the handshake succeeds
+	network netip.Addr  // the key under which the remote address is counted
+
+	// Guarded by admission.mu.
+	since   time.Time // when the handshake was admitted
+	surplus bool      // its network had HalfOpenPerAddr other handshakes at the last call of admit
+	evicted bool      // it was closed to make room
 }
 
 // admission limits the connections of a Listener, during their handshake and after it. A new
@@ -28,11 +30,11 @@ type admission struct {
 	limits Limits
 
 	mu          sync.Mutex
-	closed      bool
-	handshakes  []*handshake // the oldest first
-	queued      int          // surplus connections that wait for a handshake of their network
-	connsByAddr map[netip.Addr]int
-	conns       int // sum of connsByAddr
+	closed      bool               // the Listener is closed, so nothing is admitted
+	handshakes  []*handshake       // the oldest first
+	queued      int                // surplus connections that wait for a handshake of their network
+	connsByAddr map[netip.Addr]int // established connections by network; has no zero counts
+	conns       int                // sum of connsByAddr
 }
 
 // networkOf returns the key under which the connections from an address are counted.
@@ -60,14 +62,15 @@ func (d *admission) admit(v *handshake) (out *handshake, wait time.Duration) {
 		oldest = 0
 	}
 	if oldest >= 0 {
-		if wait = minHandshakeTime - time.Since(d.handshakes[oldest].since); wait > 0 {
+		wait = minHandshakeTime - time.Since(d.handshakes[oldest].since)
+		if wait > 0 {
 			return nil, wait
 		}
 		out = d.remove(oldest)
 		out.evicted = true
 	}
 	if d.closed {
-		v.nc.Close()
+		v.netConn.Close()
 	}
 	v.since = time.Now()
 	d.handshakes = append(d.handshakes, v)
@@ -126,7 +129,8 @@ func (d *admission) release(network netip.Addr) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.conns--
-	if d.connsByAddr[network]--; d.connsByAddr[network] == 0 {
+	d.connsByAddr[network]--
+	if d.connsByAddr[network] == 0 {
 		delete(d.connsByAddr, network)
 	}
 }
@@ -148,7 +152,7 @@ func (d *admission) close() {
 	defer d.mu.Unlock()
 	d.closed = true
 	for _, v := range d.handshakes {
-		v.nc.Close()
+		v.netConn.Close()
 	}
 }
 

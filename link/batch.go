@@ -6,18 +6,20 @@ package link
 // It stores offsets instead of pointers to frames, because scanning pointers would cost the garbage
 // collector more time than the read itself.
 type Batch struct {
-	data      []byte   // holds most frames
-	separate  [][]byte // holds the others
-	spans     []span   // all frames
+	data      []byte   // the bytes of the read, which hold most frames
+	separate  [][]byte // the frames that are not in data
+	spans     []span   // the location of each frame
 	ends      []int    // ends[i] is the index in spans after message i
-	listSpace [][]byte // memory for a short list of frames that goes with data
-	owned     [][]byte // all frames, once Message was called
-	kept      bool
-	series    int // messages that are not in spans and ends: see Series
+	listSpace [][]byte // memory for a short list of frames, allocated with data; nil once used
+	allFrames [][]byte // a slice for each span; nil until Message is called
+	kept      bool     // Keep was called, so the memory of the frames is never reused
+
+	// A series has no spans and ends until index builds them.
+	seriesLen int // the number of its messages; 0 if b is not a series, or is indexed
 	seriesEnd int // their end in data
 
 	buf   *readBuf // the buffer that contains this Batch
-	taken *bool    // set by Take; nil if b cannot be taken
+	taken *bool    // the reader's flag, which Take sets; nil if b cannot be taken
 }
 
 // span is the location of a frame.
@@ -29,17 +31,17 @@ type span struct {
 const separateBit = 1 << 31
 
 // Len returns the number of messages.
-func (b *Batch) Len() int { return max(b.series, len(b.ends)) }
+func (b *Batch) Len() int { return max(b.seriesLen, len(b.ends)) }
 
 // Message returns the frames of message i. There is always at least one. It is safe to append to a
 // frame or to the returned slice. Unless Keep is called, their memory is reused after Receive
 // returns.
 func (b *Batch) Message(i int) [][]byte {
-	if b.owned == nil {
+	if b.allFrames == nil {
 		b.buildFrames()
 	}
 	start, end := b.bounds(i)
-	return b.owned[start:end:end]
+	return b.allFrames[start:end:end]
 }
 
 // Head returns the first frame of message i. Its memory is reused as described for Message.
@@ -79,7 +81,7 @@ func (b *Batch) Contents(from, end int) [][]byte {
 	if from == end {
 		return nil
 	}
-	if from == 0 && end == b.series {
+	if from == 0 && end == b.seriesLen {
 		return b.bodies()
 	}
 	b.needIndex()
@@ -130,7 +132,8 @@ func (b *Batch) frame(i int) []byte {
 func (b *Batch) reset() {
 	clear(b.separate)
 	if cap(b.spans) > maxSpans {
-		b.spans, b.ends = nil, nil
+		b.spans = nil
+		b.ends = nil
 	}
 	*b = Batch{spans: b.spans[:0], ends: b.ends[:0], separate: b.separate[:0], buf: b.buf}
 }
@@ -154,9 +157,9 @@ func (b *Batch) newList(n int) [][]byte {
 // buildFrames makes the list of all frames.
 func (b *Batch) buildFrames() {
 	b.needIndex()
-	b.owned = b.newList(len(b.spans))
-	for i := range b.owned {
-		b.owned[i] = b.frame(i)
+	b.allFrames = b.newList(len(b.spans))
+	for i := range b.allFrames {
+		b.allFrames[i] = b.frame(i)
 	}
 }
 
@@ -173,10 +176,12 @@ func (b *Batch) Take() bool {
 	if b.taken == nil {
 		return false
 	}
-	*b.taken, b.taken = true, nil
+	*b.taken = true
+	b.taken = nil
 	if cap(b.spans) > max(4*len(b.spans), 64) {
 		// Many batches may wait at a time, so none should hold much more than it needs.
-		b.spans, b.ends = append([]span(nil), b.spans...), append([]int(nil), b.ends...)
+		b.spans = append([]span(nil), b.spans...)
+		b.ends = append([]int(nil), b.ends...)
 	}
 	return true
 }

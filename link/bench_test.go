@@ -51,7 +51,7 @@ func (k *counter) Closed(*Conn, error) { close(k.closed) }
 func (k *counter) send(c *Conn, n int, content [][]byte, share bool) {
 	maxBytes := 4 << 20
 	for i := range n {
-		c.queue(whisperHead, content, share)
+		c.queueFrames(whisperHead, content, share)
 		c.Flush()
 		if i%64 == 0 || len(content[0]) > 4096 {
 			for _, bytes := c.Queued(); bytes > maxBytes; _, bytes = c.Queued() {

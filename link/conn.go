@@ -1,7 +1,7 @@
 package link
 
 import (
-	"io"
+	"cmp"
 	"net"
 	"net/netip"
 	"sync"
@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
@@ -32,79 +31,72 @@ type Handler interface {
 	Closed(c *Conn, err error)
 }
 
-// The states of a Conn, in the order in which it passes through them.
-const (
-	stateOpen     = iota
-	stateDraining // CloseAfterFlush: nothing is queued or delivered anymore
-	stateBroken   // a write failed: nothing is queued anymore
-	stateClosed
-)
-
 // Conn is an open connection. Its methods are safe for concurrent use.
 type Conn struct {
-	// Small fields are grouped to avoid padding, because a mesh has thousands of connections.
+	// A mesh has thousands of connections, most of them idle. A Conn therefore borrows a reader and
+	// a writer only while it needs them, and its small fields are adjacent to avoid padding: at
+	// 512 bytes on 64-bit systems, it just fits a size class of the allocator.
 
-	nc      net.Conn
-	raw     syscall.RawConn // of nc, to read and write without blocking; nil if there is none
-	remote  peer
-	limits  frameLimits
-	release func() // notifies the Listener that the connection has closed, or nil; guarded by mu
-	// An encrypted connection has one of these two.
-	boxes   boxes        // standard CURVE, which encrypts each frame
-	records *recordLayer // the record layer, which encrypts the stream of frames
+	// Set by newConn, and never changed.
+	netConn    net.Conn        // the transport; only closeBy closes it
+	descriptor syscall.RawConn // reads and writes netConn without blocking; nil if that is impossible
+	peer       peer            // what the peer announced in the handshake
+	limits     frameLimits     // the largest message and command that the peer may send
+	budget     *Budget         // limits the memory for partial messages; nil for no limit
+	boxes      boxes           // standard CURVE, which encrypts each frame; nil if records is set
+	records    *recordLayer    // the record layer, which encrypts the stream; nil if boxes is set
+	runWriter  func()          // writeLoop, stored so that starting the goroutine allocates nothing
 
-	// Owned by the reader, and between two readers by the idle poller.
-	leftover    []byte        // bytes that came with the end of the handshake
-	opening     *Opening      // limits the first messages; nil once the peer has identified itself
-	wokenAt     time.Duration // when data last arrived after a wait, since epoch
-	pollSlot    pollSlot
-	takenReader *reader // the reader in use by the caller of AcquireReader
+	// handler receives messages and progress. It is nil until Start sets it, under mu. Readers
+	// begin after that, so they use it without the lock.
+	handler Handler
 
-	traffic traffic
-	budget  *Budget       // nil: none
-	share   *budget.Share // nil until the first large message; owned by the reader
+	reading  readState // owned by the reader, and between two readers by the idle poller
+	pollSlot pollSlot  // guarded by the idle poller's lock
+	queue    sendQueue // the messages that no writer has taken; its lock is locked before mu
+	taken    inFlight  // the messages that the writer has taken, and the kernel has not
+	traffic  traffic   // the bytes transferred since the handshake
 
-	queueMu    *sync.Mutex // Config.Guard or ownQueueMu; locked before mu
-	ownQueueMu sync.Mutex
-	out        outbox // guarded by queueMu
+	mu struct {
+		sync.Mutex
+		closing     closeState    // why and how the connection ends
+		readerRole  readerRole    // who may read next: see Relief
+		lastWriteAt time.Time     // when the last writer finished
+		lastSlowAt  time.Duration // when the peer was last too slow to wait for, since epoch
+		writerDone  chan struct{} // closed when the writer finishes; nil if nothing waits for that
+	}
 
-	mu         sync.Mutex
-	state      atomic.Int32  // written under mu
-	closedByUs bool          // this end closed; guarded by mu
-	pubsub     bool          // subscriptions are delivered as messages
-	pollsIdle  bool          // needs no goroutine while there is nothing to read; owned by the reader
-	handler    Handler       // nil until Start; guarded by mu
-	failure    error         // the write error; guarded by mu
-	timer      *time.Timer   // closes a draining or broken Conn; guarded by mu
-	wroteAt    time.Time     // end of the last write; guarded by mu
-	writerDone chan struct{} // closed when writing ends; nil if nothing waits for that; guarded by mu
-	slowAt     time.Duration // when the peer was last too slow to wait for, since epoch; guarded by mu
-	// The reader's role: see Relief. Guarded by mu.
-	parkedReader    *reader // nil unless the role is free
-	readerTaken     bool    // a caller of AcquireReader has it
-	readInterrupted bool    // InterruptRead was called, and the read deadline has passed
-
-	slowLink bool        // see adaptKernel; owned by the writer
-	writing  atomic.Bool // there is a writer, which owns w; set under mu, and unset under queueMu too
-	w        *writer
-	// Messages, and their bytes, that a writer has taken and the kernel has not.
-	takenMsgs, takenBytes atomic.Int64
-	write                 func() // writeLoop: starting a goroutine with a stored func allocates nothing
+	// state only moves forward. It is changed under mu, and may be read without it.
+	state connState
+	// hasWriter is true while a goroutine is the writer; there is at most one. It is set under mu,
+	// and cleared under both mu and queue.mu, so no queued message is left without a writer.
+	hasWriter atomic.Bool
+	// writer is the state of that goroutine, which owns it. It is nil unless hasWriter is true.
+	writer *writer
+	// isSlowLink is true while the kernel's unsent data is limited to slowUnsent. The writer owns it.
+	isSlowLink bool
+	// deliversSubscriptions is true if the socket type publishes. SUBSCRIBE and CANCEL commands
+	// then reach the handler as messages. It never changes.
+	deliversSubscriptions bool
 }
 
 // newConn creates a Conn from a connection that has completed its handshake. surplus holds any
 // bytes read past the end of the handshake.
 func newConn(nc net.Conn, cfg *Config, s session, surplus []byte) *Conn {
 	c := &Conn{
-		nc: nc, raw: rawConn(nc), remote: s.peer(), boxes: s.boxes(), leftover: surplus,
-		opening: cfg.Opening, budget: cfg.Unfinished,
-		limits: cfg.Limits.ofFrames(), pubsub: cfg.Socket.publishes(), wokenAt: -warmWindow, slowAt: -directWriteBackoff,
+		netConn:               nc,
+		descriptor:            rawConn(nc),
+		peer:                  s.peer(),
+		limits:                cfg.Limits.ofFrames(),
+		budget:                cfg.Unfinished,
+		boxes:                 s.boxes(),
+		reading:               readState{leftover: surplus, opening: cfg.Opening, wokenAt: -warmWindow},
+		deliversSubscriptions: cfg.Socket.publishes(),
 	}
-	if c.queueMu = cfg.Guard; c.queueMu == nil {
-		c.queueMu = &c.ownQueueMu
-	}
-	c.pollsIdle = canPollIdle && c.raw != nil
-	c.write = c.writeLoop
+	c.queue.mu = cmp.Or(cfg.Guard, &c.queue.ownMu)
+	c.mu.lastSlowAt = -directWriteBackoff
+	c.reading.pollsIdle = canPollIdle && c.descriptor != nil
+	c.runWriter = c.writeLoop
 	if secure, ok := s.(*curveSession); ok {
 		c.records = secure.records
 	}
@@ -113,13 +105,13 @@ func newConn(nc net.Conn, cfg *Config, s session, surplus []byte) *Conn {
 
 // PeerIdentity returns the identity that the peer announced, which may be empty. It must not be
 // modified.
-func (c *Conn) PeerIdentity() []byte { return c.remote.identity }
+func (c *Conn) PeerIdentity() []byte { return c.peer.identity }
 
 // PeerSocket returns the socket type that the peer announced.
-func (c *Conn) PeerSocket() SocketType { return c.remote.socket }
+func (c *Conn) PeerSocket() SocketType { return c.peer.socket }
 
 // PeerKey returns the peer's authenticated public key, or zero without Curve.
-func (c *Conn) PeerKey() curve.Key { return c.remote.key }
+func (c *Conn) PeerKey() curve.Key { return c.peer.key }
 
 // Cipher returns the name of the cipher that protects the connection: "aes-256-gcm" or
 // "chacha20-poly1305" with the record layer, and "xsalsa20-poly1305" with standard CURVE. It returns
@@ -135,18 +127,18 @@ func (c *Conn) Cipher() string {
 }
 
 // Local returns the local address, or the zero AddrPort if the connection is not TCP.
-func (c *Conn) Local() netip.AddrPort { return netif.AddrPort(c.nc.LocalAddr()) }
+func (c *Conn) Local() netip.AddrPort { return netif.AddrPort(c.netConn.LocalAddr()) }
 
 // Remote returns the peer's address, or the zero AddrPort if the connection is not TCP.
-func (c *Conn) Remote() netip.AddrPort { return netif.AddrPort(c.nc.RemoteAddr()) }
+func (c *Conn) Remote() netip.AddrPort { return netif.AddrPort(c.netConn.RemoteAddr()) }
 
 // Start starts reading, and writes any messages that are already queued. Call it once, or call
 // Close instead. It calls no method of h itself, so the caller may hold a lock that h acquires. If
 // Config.Guard is set, the caller must hold it.
 func (c *Conn) Start(h Handler) {
-	if c.queueMu == &c.ownQueueMu {
-		c.ownQueueMu.Lock()
-		defer c.ownQueueMu.Unlock()
+	if !c.queue.hasGuard() {
+		c.queue.ownMu.Lock()
+		defer c.queue.ownMu.Unlock()
 	}
 	c.mu.Lock()
 	if c.handler != nil {
@@ -154,16 +146,16 @@ func (c *Conn) Start(h Handler) {
 		panic("invariant: link: a Conn was started twice")
 	}
 	c.handler = h
-	write := len(c.out.segs) > 0 && !c.writing.Load() && c.state.Load() == stateOpen
+	write := !c.queue.outbox.isEmpty() && !c.hasWriter.Load() && c.state.isOpen()
 	if write {
 		c.startWriting()
 	}
 	c.mu.Unlock()
-	if len(c.leftover) > 0 || !c.pollIdle() {
+	if len(c.reading.leftover) > 0 || !c.pollIdle() {
 		go c.readLoop()
 	}
 	if write {
-		go c.write()
+		go c.runWriter()
 	}
 }
 
@@ -171,26 +163,26 @@ func (c *Conn) Start(h Handler) {
 // waits for the peer and never fails; after Close it does nothing. The caller must call Flush
 // afterwards.
 func (c *Conn) Queue(head []byte, content [][]byte) {
-	c.queueMu.Lock()
+	c.queue.mu.Lock()
 	c.QueueLocked(head, content, false)
-	c.queueMu.Unlock()
+	c.queue.mu.Unlock()
 }
 
 // QueueLocked is like Queue, but the caller must hold Config.Guard. If share is true, it retains
 // large frames of content instead of copying them, so that one body can be sent to many peers. The
 // caller must then never modify those frames.
 func (c *Conn) QueueLocked(head []byte, content [][]byte, share bool) {
-	if c.state.Load() == stateOpen {
-		c.out.add(head, content, share)
+	if c.state.isOpen() {
+		c.queue.outbox.add(head, content, share)
 	}
 }
 
 // Queued returns the number of messages that are not completely written, and the size of their
 // frames.
 func (c *Conn) Queued() (msgs, bytes int) {
-	c.queueMu.Lock()
-	defer c.queueMu.Unlock()
-	return c.out.msgs + int(c.takenMsgs.Load()), c.out.bytes + int(c.takenBytes.Load())
+	c.queue.mu.Lock()
+	defer c.queue.mu.Unlock()
+	return c.queue.outbox.msgs + int(c.taken.msgs.Load()), c.queue.outbox.bytes + int(c.taken.bytes.Load())
 }
 
 // Close closes the connection immediately, and drops queued messages. It may be called more than
@@ -205,20 +197,20 @@ func (c *Conn) CloseAfterFlush(deadline time.Time) { c.drain(time.Until(deadline
 // drain begins to close the connection, and calls expired if that takes longer than limit.
 func (c *Conn) drain(limit time.Duration, expired func()) {
 	c.mu.Lock()
-	if c.state.Load() != stateOpen {
+	if !c.state.isOpen() {
 		c.mu.Unlock()
 		return
 	}
 	c.state.Store(stateDraining)
-	c.closedByUs = true
-	c.timer = time.AfterFunc(limit, expired)
-	start := !c.writing.Load()
+	c.mu.closing.byUs = true
+	c.mu.closing.timer = time.AfterFunc(limit, expired)
+	start := !c.hasWriter.Load()
 	if start {
 		c.startWriting()
 	}
 	c.mu.Unlock()
 	if start {
-		go c.write()
+		go c.runWriter()
 	}
 }
 
@@ -226,9 +218,9 @@ func (c *Conn) drain(limit time.Duration, expired func()) {
 // already closed it, release is called immediately.
 func (c *Conn) releaseAtClose(release func()) {
 	c.mu.Lock()
-	closed := c.state.Load() == stateClosed
+	closed := c.state.isClosed()
 	if !closed {
-		c.release = release
+		c.mu.closing.onClose = release
 	}
 	c.mu.Unlock()
 	if closed {
@@ -239,52 +231,35 @@ func (c *Conn) releaseAtClose(release func()) {
 // closeBy closes the connection. ours is true if this end initiated the close.
 func (c *Conn) closeBy(ours bool) {
 	c.mu.Lock()
-	if c.state.Load() == stateClosed {
+	if c.state.isClosed() {
 		c.mu.Unlock()
 		return
 	}
 	c.state.Store(stateClosed)
-	c.closedByUs = c.closedByUs || ours
-	if c.timer != nil {
-		c.timer.Stop()
-	}
-	release := c.release
-	c.release = nil
+	onClose := c.mu.closing.finish(ours)
 	c.mu.Unlock()
-	c.nc.Close() // an error changes nothing
-	c.remote.membership.leave()
+	c.netConn.Close() // an error changes nothing
+	c.peer.membership.leave()
 	c.stopPolling()
 	c.ResumeReader()
-	if release != nil {
-		release()
+	if onClose != nil {
+		onClose()
 	}
 }
 
 // readerEnded closes the connection after its last read, and notifies the handler.
 func (c *Conn) readerEnded(err error) {
-	if c.state.Load() == stateDraining {
+	if c.state.isDraining() {
 		// The peer has closed its side first, and may still read.
 		c.awaitWriter()
 	}
 	c.closeBy(false)
 	c.awaitWriter()
-	c.dropQueued()
+	c.queue.drop()
 	c.mu.Lock()
-	switch {
-	case c.closedByUs:
-		err = nil
-	case c.failure != nil && err != io.EOF:
-		err = c.failure
-	}
+	err = c.mu.closing.reason(err)
 	c.mu.Unlock()
 	c.handler.Closed(c, err)
-}
-
-// dropQueued drops the queued messages. Nothing can be queued after it.
-func (c *Conn) dropQueued() {
-	c.queueMu.Lock()
-	c.out.drop()
-	c.queueMu.Unlock()
 }
 
 // awaitWriter waits until there is no writer.
@@ -299,11 +274,11 @@ func (c *Conn) awaitWriter() {
 func (c *Conn) whenWriterDone() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.writing.Load() {
+	if !c.hasWriter.Load() {
 		return nil
 	}
-	if c.writerDone == nil {
-		c.writerDone = make(chan struct{})
+	if c.mu.writerDone == nil {
+		c.mu.writerDone = make(chan struct{})
 	}
-	return c.writerDone
+	return c.mu.writerDone
 }

@@ -30,7 +30,8 @@ func (s *Conns) Add(c *Candidate) {
 	if m == nil || m.in != nil {
 		return
 	}
-	m.in, m.key = s, c.Key
+	m.in = s
+	m.key = c.Key
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byKey == nil {

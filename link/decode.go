@@ -3,29 +3,26 @@ package link
 import "fmt"
 
 // decoder turns the bytes of one connection into messages. It reads no socket itself: the
-// reader passes data to decode, or reads the rest of a large frame into space and reports
+// reader passes data to decode, or reads the rest of a large frame into large.space and reports
 // it with filled.
 type decoder struct {
-	limits  Limits
-	boxes   boxes                   // nil: frames are not encrypted one by one
-	plain   []byte                  // decrypted frames of one read, with room for the remaining ones
-	ahead   int                     // bytes of that read
-	command func(body []byte) error // handles commands other than subscriptions
-	pubsub  bool                    // subscriptions are delivered as messages
-	opening *Opening                // limits messages instead of limits.Message, unless nil
-	again   bool                    // set by decode if the remainder contains whole messages to decode immediately
+	limits                Limits                  // only Message, Frames and Command are used
+	opening               *Opening                // limits messages instead of limits.Message, unless nil
+	boxes                 boxes                   // nil unless frames are encrypted one by one
+	onCommand             func(body []byte) error // handles commands other than subscriptions
+	deliversSubscriptions bool                    // subscriptions become messages; otherwise they are ignored
 
-	// The unfinished message. doneFrames are its finished frames, which do not lie in
-	// the read buffer.
-	doneFrames [][]byte
-	doneBytes  int64  // in doneFrames
-	slab       []byte // see alloc
-	size       uint64 // size of its frames so far, the unfinished one included
+	// The current read.
+	readSize    int    // its size in bytes
+	decrypted   []byte // with boxes: its opened frames, with room for the remaining ones
+	decodeAgain bool   // the rest that decode returned has whole messages, so decode it without reading
 
-	// The received part of an unfinished large frame, or nil if there is none.
-	body  []byte
-	want  int // its size
-	flags byte
+	// The unfinished message.
+	doneFrames  [][]byte     // its finished frames, which do not lie in the read buffer
+	doneBytes   int64        // the size of doneFrames
+	messageSize uint64       // the size of its frames so far, including the unfinished one; within the limit
+	large       partialFrame // its unfinished frame, if that has largeFrame bytes or more
+	slab        []byte       // unused memory, from which alloc serves small copies
 }
 
 // decode appends to b the messages that end in data, and keeps the finished frames of an
@@ -33,15 +30,16 @@ type decoder struct {
 // data, which the next call needs in front of its data. On error, b holds the messages that
 // precede the error.
 func (d *decoder) decode(b *Batch, data []byte) (rest []byte, err error) {
-	b.data, d.ahead = data, len(data)
-	again := d.again
-	d.again = false
+	b.data = data
+	d.readSize = len(data)
+	isRepeated := d.decodeAgain
+	d.decodeAgain = false
 	if d.maybeSeries(data) {
 		left, ok := d.takeSeries(b)
 		// A new series starts where the sequence number wraps. This is done at most once per read,
 		// because the remainder has to be copied.
-		d.again = !ok && !again && b.seriesWraps()
-		if ok || d.again {
+		d.decodeAgain = !ok && !isRepeated && b.seriesWraps()
+		if ok || d.decodeAgain {
 			return left, nil
 		}
 		b.index()
@@ -63,7 +61,7 @@ func (d *decoder) decode(b *Batch, data []byte) (rest []byte, err error) {
 		}
 		if uint64(len(data)-length) < size {
 			if size >= largeFrame {
-				d.startBody(flags, int(size), data[length:])
+				d.large.start(flags, int(size), data[length:])
 				data = nil
 			} else {
 				// The next call checks this frame against the limits again.
@@ -78,7 +76,7 @@ func (d *decoder) decode(b *Batch, data []byte) (rest []byte, err error) {
 		}
 		data = data[end:]
 	}
-	d.plain = nil
+	d.decrypted = nil
 	d.hold(b)
 	return data, nil
 }
@@ -90,23 +88,32 @@ func (d *decoder) shortFrames(b *Batch, data []byte) []byte {
 	if d.boxes != nil || d.opening != nil {
 		return data
 	}
-	spans, start, at := b.spans, b.wholeFrames(), len(b.data)-len(data)
-	size, limit := d.size, uint64(d.limits.Message)
+	spans := b.spans
+	start := b.wholeFrames()
+	at := len(b.data) - len(data)
+	size := d.messageSize
+	limit := uint64(d.limits.Message)
 	for at+shortHeader <= len(b.data) {
-		flags, n := b.data[at], int(b.data[at+1])
+		flags := b.data[at]
+		n := int(b.data[at+1])
 		end := at + shortHeader + n
-		if flags > flagMore || end > len(b.data) || len(spans)-start >= d.limits.Frames || size+uint64(n) > limit {
+		if flags > flagMore || end > len(b.data) {
+			break // a long frame, a command, or incomplete
+		}
+		if len(spans)-start >= d.limits.Frames || size+uint64(n) > limit {
 			break
 		}
 		spans = append(spans, span{off: uint32(at + shortHeader), n: uint32(n)})
 		size += uint64(n)
 		if flags == 0 {
-			start, size = len(spans), 0
+			start = len(spans)
+			size = 0
 			b.ends = append(b.ends, start)
 		}
 		at = end
 	}
-	b.spans, d.size = spans, size
+	b.spans = spans
+	d.messageSize = size
 	return b.data[at:]
 }
 
@@ -131,13 +138,13 @@ func (d *decoder) admit(flags byte, size uint64, frames int) error {
 	if d.opening != nil {
 		limit = min(limit, uint64(d.opening.Message))
 	}
-	if size > limit || d.size+size > limit {
-		return tooLarge("message", d.size+size, limit)
+	if size > limit || d.messageSize+size > limit {
+		return tooLarge("message", d.messageSize+size, limit)
 	}
 	if frames >= d.limits.Frames {
 		return tooLarge("frame count", uint64(frames)+1, uint64(d.limits.Frames))
 	}
-	d.size += size
+	d.messageSize += size
 	return nil
 }
 
@@ -150,10 +157,11 @@ func (d *decoder) innerSize(flags byte, size uint64) (byte, uint64) {
 	return flags &^ flagCommand, size - min(size, uint64(d.boxes.overhead())+1)
 }
 
+// release undoes admit, for a frame that the next call of decode admits again.
 func (d *decoder) release(flags byte, size uint64) {
 	flags, size = d.innerSize(flags, size)
 	if flags&flagCommand == 0 {
-		d.size -= size
+		d.messageSize -= size
 	}
 }
 
@@ -180,24 +188,26 @@ func (d *decoder) ended(b *Batch, flags byte) {
 			d.opening = nil
 		}
 		b.ends = append(b.ends, len(b.spans))
-		d.size = 0
+		d.messageSize = 0
 	}
 }
 
 // unseal opens a box. All boxes of one read share an allocation.
 func (d *decoder) unseal(body []byte) (flags byte, plain []byte, err error) {
-	start := len(d.plain)
-	if cap(d.plain)-start < len(body) {
-		d.plain, start = make([]byte, 0, max(len(body), d.ahead)), 0
+	start := len(d.decrypted)
+	if cap(d.decrypted)-start < len(body) {
+		d.decrypted = make([]byte, 0, max(len(body), d.readSize))
+		start = 0
 	}
-	if d.plain, err = d.boxes.open(d.plain, body); err != nil {
+	if d.decrypted, err = d.boxes.open(d.decrypted, body); err != nil {
 		return 0, nil, fmt.Errorf("%w: %w", ErrProtocol, err)
 	}
-	flags, plain = d.plain[start], d.plain[start+1:len(d.plain):len(d.plain)]
+	flags = d.decrypted[start]
+	plain = d.decrypted[start+1 : len(d.decrypted) : len(d.decrypted)]
 	if flags&flagCommand == 0 {
 		return flags, plain, nil
 	}
-	d.size -= uint64(len(plain))
+	d.messageSize -= uint64(len(plain))
 	if len(plain) > d.limits.Command {
 		return 0, nil, tooLarge("command", uint64(len(plain)), uint64(d.limits.Command))
 	}
@@ -212,9 +222,9 @@ func (d *decoder) takeCommand(b *Batch, body []byte) error {
 		return err
 	}
 	if s := string(name); s != cmdSubscribe && s != cmdCancel {
-		return d.command(body)
+		return d.onCommand(body)
 	}
-	if !d.pubsub {
+	if !d.deliversSubscriptions {
 		return nil
 	}
 	if len(b.spans) > b.wholeFrames() {
@@ -228,11 +238,12 @@ func (d *decoder) takeCommand(b *Batch, body []byte) error {
 // dropDone drops the finished frames of a message that has ended.
 func (d *decoder) dropDone() {
 	clear(d.doneFrames)
-	d.doneFrames, d.doneBytes = d.doneFrames[:0], 0
+	d.doneFrames = d.doneFrames[:0]
+	d.doneBytes = 0
 }
 
 // kept is the number of bytes buffered for the current message.
-func (d *decoder) kept() int64 { return d.doneBytes + int64(min(cap(d.body), d.want)) }
+func (d *decoder) kept() int64 { return d.doneBytes + int64(min(cap(d.large.body), d.large.size)) }
 
 // hold copies the frames of an unfinished message out of the read buffer, except those
 // that an earlier call has copied.
@@ -271,40 +282,19 @@ func (d *decoder) alloc(n int) []byte {
 	return memory
 }
 
-// startBody begins a large frame that has arrived up to start.
-func (d *decoder) startBody(flags byte, size int, start []byte) {
-	d.flags, d.want = flags, size
-	d.body = append(newBody(min(size, max(firstBodyAlloc, len(start)))), start...)
-}
-
-// space returns the memory for the rest of the unfinished large frame, nil if there is none.
-func (d *decoder) space() []byte {
-	if d.body == nil {
-		return nil
-	}
-	if len(d.body) == cap(d.body) {
-		grown := append(newBody(int(min(int64(d.want), int64(len(d.body))*bodyGrowth))), d.body...)
-		freeBody(d.body)
-		d.body = grown
-	}
-	return d.body[len(d.body):min(cap(d.body), d.want)]
-}
-
-// missing returns how many bytes of the unfinished large frame have not arrived.
-func (d *decoder) missing() int { return d.want - len(d.body) }
-
 // filled records that n bytes were read into space. If the message ends with them, filled appends
 // it to b.
 func (d *decoder) filled(b *Batch, n int) error {
-	d.body = d.body[:len(d.body)+n]
-	if len(d.body) < d.want {
+	d.large.body = d.large.body[:len(d.large.body)+n]
+	if len(d.large.body) < d.large.size {
 		return nil
 	}
-	body := d.body
-	d.body, d.ahead = nil, 0
+	body := d.large.body
+	d.large.body = nil
+	d.readSize = 0
 	d.resume(b)
-	err := d.frame(b, d.flags, body)
-	d.plain = nil
+	err := d.frame(b, d.large.flags, body)
+	d.decrypted = nil
 	if err != nil {
 		return err
 	}
@@ -338,4 +328,4 @@ func messageEnds(data []byte) bool {
 }
 
 // midMessage reports whether a message is unfinished.
-func (d *decoder) midMessage() bool { return len(d.doneFrames) > 0 || d.body != nil }
+func (d *decoder) midMessage() bool { return len(d.doneFrames) > 0 || d.large.body != nil }

@@ -15,7 +15,7 @@ import (
 // that the decoder found.
 func feed(d *decoder, chunks ...[]byte) (msgs [][][]byte, commands []string, err error) {
 	d.limits = d.limits.withDefaults()
-	d.command = func(body []byte) error {
+	d.onCommand = func(body []byte) error {
 		commands = append(commands, string(body))
 		return nil
 	}
@@ -23,7 +23,7 @@ func feed(d *decoder, chunks ...[]byte) (msgs [][][]byte, commands []string, err
 	for _, chunk := range chunks {
 		for len(chunk) > 0 && err == nil {
 			b, read := new(Batch), []byte(nil)
-			if space := d.space(); space != nil {
+			if space := d.large.space(); space != nil {
 				n := copy(space, chunk)
 				chunk = chunk[n:]
 				err = d.filled(b, n)
@@ -32,7 +32,7 @@ func feed(d *decoder, chunks ...[]byte) (msgs [][][]byte, commands []string, err
 				chunk = nil
 				carry, err = d.decode(b, read)
 				carry = bytes.Clone(carry)
-				if d.again {
+				if d.decodeAgain {
 					chunk, carry = carry, nil
 				}
 			}
@@ -176,14 +176,14 @@ func TestMemoryGrowsOnlyWithReceivedBytes(t *testing.T) {
 	if grown := after.TotalAlloc - before.TotalAlloc; grown > firstBodyAlloc+4*arrived {
 		t.Errorf("%d bytes allocated for a body of which %d have arrived", grown, arrived)
 	}
-	if c := cap(d.body); c > max(firstBodyAlloc, bodyGrowth*arrived) {
+	if c := cap(d.large.body); c > max(firstBodyAlloc, bodyGrowth*arrived) {
 		t.Errorf("capacity %d", c)
 	}
 }
 
 func TestSubscriptionCommandsBecomeMessages(t *testing.T) {
 	wire := unhex(t, "040c 09 535542534352494245 aaa2"+"0409 06 43414e43454c aaa2"+"0003 01aaa2")
-	msgs, commands, err := feed(&decoder{pubsub: true}, wire)
+	msgs, commands, err := feed(&decoder{deliversSubscriptions: true}, wire)
 	if err != nil || len(commands) != 0 {
 		t.Fatal(commands, err)
 	}
@@ -194,7 +194,7 @@ func TestSubscriptionCommandsBecomeMessages(t *testing.T) {
 		t.Errorf("a socket that does not publish got %q and %q, %v", msgs, commands, err)
 	}
 	within := append(unhex(t, "010161"), wire...)
-	if _, _, err := feed(&decoder{pubsub: true}, within); !errors.Is(err, ErrProtocol) {
+	if _, _, err := feed(&decoder{deliversSubscriptions: true}, within); !errors.Is(err, ErrProtocol) {
 		t.Errorf("subscription within a message: %v, want ErrProtocol", err)
 	}
 }
@@ -218,7 +218,7 @@ func FuzzFrames(f *testing.F) {
 // sameInReads fails if decoding wire in one piece and in reads of size gives different results.
 func sameInReads(t *testing.T, wire []byte, size int) {
 	t.Helper()
-	one, two := &decoder{pubsub: true}, &decoder{pubsub: true}
+	one, two := &decoder{deliversSubscriptions: true}, &decoder{deliversSubscriptions: true}
 	msgs, commands, err := feed(one, bytes.Clone(wire))
 	var chunks [][]byte
 	for rest := bytes.Clone(wire); len(rest) > 0; rest = rest[min(size, len(rest)):] {
@@ -238,7 +238,7 @@ func sameInReads(t *testing.T, wire []byte, size int) {
 	if total > len(wire) {
 		t.Fatalf("%d bytes of frames out of %d", total, len(wire))
 	}
-	if held := cap(two.body); held > max(firstBodyAlloc, bodyGrowth*len(wire)) {
+	if held := cap(two.large.body); held > max(firstBodyAlloc, bodyGrowth*len(wire)) {
 		t.Fatalf("%d bytes held after %d", held, len(wire))
 	}
 }
@@ -248,8 +248,8 @@ func TestNoLimitIsTooLargeToCompute(t *testing.T) {
 	for _, wire := range []string{"02 7fffffffffffffff 61", "03 7ffffffffffffff0 61", "02 ffffffffffffffff"} {
 		d := &decoder{limits: Limits{Message: math.MaxInt64}}
 		_, _, err := feed(d, unhex(t, wire))
-		if err != nil && !errors.Is(err, ErrTooLarge) || cap(d.body) > firstBodyAlloc {
-			t.Errorf("%s: %v, %d bytes held", wire, err, cap(d.body))
+		if err != nil && !errors.Is(err, ErrTooLarge) || cap(d.large.body) > firstBodyAlloc {
+			t.Errorf("%s: %v, %d bytes held", wire, err, cap(d.large.body))
 		}
 	}
 }

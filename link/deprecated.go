@@ -41,8 +41,8 @@ func (c *Conn) Lend(head []byte, content [][]byte) bool { return c.beginWriteLoc
 //
 // Deprecated: use QueueLarge.
 func (c *Conn) QueueLent(head []byte, content [][]byte) bool {
-	c.queueMu.Lock()
-	defer c.queueMu.Unlock()
+	c.queue.mu.Lock()
+	defer c.queue.mu.Unlock()
 	return c.beginWriteLocked(head, content)
 }
 

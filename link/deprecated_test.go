@@ -8,9 +8,9 @@ import (
 // Programs that use the old names still work.
 func TestFormerNames(t *testing.T) {
 	e := connect(t, tcp, dealer, router)
-	e.d.queueMu.Lock()
+	e.d.queue.mu.Lock()
 	e.d.Put([]byte("put"), nil, false)
-	e.d.queueMu.Unlock()
+	e.d.queue.mu.Unlock()
 	e.d.Flush()
 	sameMessage(t, e.aTape.message(t), "put")
 	e.d.awaitWriter()
@@ -27,19 +27,19 @@ func TestFormerNames(t *testing.T) {
 	sameMessage(t, e.aTape.message(t), "lent", "content")
 	e.d.awaitWriter()
 
-	e.d.queueMu.Lock()
+	e.d.queue.mu.Lock()
 	lent := e.d.Lend([]byte("again"), nil)
-	e.d.queueMu.Unlock()
+	e.d.queue.mu.Unlock()
 	if lent {
 		e.d.WriteLentOut()
 		sameMessage(t, e.aTape.message(t), "again")
 	}
 	e.d.awaitWriter()
 
-	e.d.queueMu.Lock()
+	e.d.queue.mu.Lock()
 	e.d.Put([]byte("taken"), nil, false)
 	taken := e.d.TakeOver()
-	e.d.queueMu.Unlock()
+	e.d.queue.mu.Unlock()
 	if taken {
 		e.d.WriteLent()
 	} else {

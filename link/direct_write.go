@@ -24,17 +24,17 @@ const (
 // has returned, the connection may read the message from the caller's memory. The
 // zero value is no message, and flushing it does nothing.
 type LargeWrite struct {
-	c      *Conn
-	direct bool // the caller is the writer; otherwise the message was copied
-	wait   bool // after a copy, wait for a fast peer
+	c      *Conn // nil in the zero value
+	direct bool  // the caller is the writer; otherwise the message was copied
+	wait   bool  // the message is large and was copied, so Flush waits for a fast peer
 }
 
 // QueueLarge is like Queue, but avoids copying a large message if the connection has nothing else
 // to write. The caller must flush the result next, holding no lock that Handler.Wrote acquires, and
 // must not change content before that.
 func (c *Conn) QueueLarge(head []byte, content [][]byte) LargeWrite {
-	c.queueMu.Lock()
-	defer c.queueMu.Unlock()
+	c.queue.mu.Lock()
+	defer c.queue.mu.Unlock()
 	return c.QueueLargeLocked(head, content)
 }
 
@@ -82,23 +82,23 @@ func (w LargeWrite) FlushBlocking() {
 // to follow. It reports false, and has done nothing, if the connection has something else to write
 // or does not support direct writes.
 func (c *Conn) beginWriteLocked(head []byte, content [][]byte) bool {
-	if !c.canWriteDirect() || len(c.out.segs) > 0 {
+	if !c.canWriteDirect() || !c.queue.outbox.isEmpty() {
 		return false
 	}
-	return c.becomeWriter(func() { c.out.add(head, content, true) })
+	return c.becomeWriter(func() { c.queue.outbox.add(head, content, true) })
 }
 
 // canWriteDirect reports whether a caller could write several segments itself now.
 func (c *Conn) canWriteDirect() bool {
-	return canVector && c.raw != nil && c.boxes == nil && !c.writing.Load()
+	return canVector && c.descriptor != nil && c.boxes == nil && !c.hasWriter.Load()
 }
 
 // becomeWriter makes the caller the writer, after a last addition to the queue. The caller must
-// hold queueMu.
+// hold queue.mu.
 func (c *Conn) becomeWriter(add func()) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.writing.Load() || c.handler == nil || c.state.Load() != stateOpen {
+	if c.hasWriter.Load() || c.handler == nil || !c.state.isOpen() {
 		return false
 	}
 	c.startWriting()
@@ -121,11 +121,12 @@ func (c *Conn) finishWrite() {
 	left := c.unwritten()
 	for i := range left {
 		if s := &left[i]; s.shared {
-			s.buf, s.off = bytes.Clone(s.buf[s.off:]), 0
+			s.buf = bytes.Clone(s.buf[s.written:])
+			s.written = 0
 		}
 	}
 	if len(left) > 0 || !c.stopWriting() {
-		go c.write()
+		go c.runWriter()
 	}
 }
 
@@ -140,7 +141,7 @@ func (c *Conn) finishWriteBlocking() {
 		c.writeFailed(err)
 	}
 	if !c.stopWriting() {
-		go c.write()
+		go c.runWriter()
 	}
 }
 
@@ -149,7 +150,7 @@ func (c *Conn) writeReady() error {
 	if c.records != nil {
 		return c.tryRecords()
 	}
-	n, err := c.w.raw.tryVector(c.vector())
+	n, err := c.writer.raw.tryVector(c.vector())
 	if n > 0 {
 		c.advance(n)
 	}
@@ -187,24 +188,24 @@ func (c *Conn) waitQueued() {
 func (c *Conn) bytesWritten() int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.writing.Load() {
+	if !c.hasWriter.Load() {
 		return 0
 	}
-	return c.w.written.Load()
+	return c.writer.written.Load()
 }
 
 // worthWaiting reports whether c was fast enough lately for a caller to wait for it.
 func (c *Conn) worthWaiting() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return time.Since(epoch)-c.slowAt >= directWriteBackoff
+	return time.Since(epoch)-c.mu.lastSlowAt >= directWriteBackoff
 }
 
 // noteSlow starts directWriteBackoff if slow is true.
 func (c *Conn) noteSlow(slow bool) {
 	if slow {
 		c.mu.Lock()
-		c.slowAt = time.Since(epoch)
+		c.mu.lastSlowAt = time.Since(epoch)
 		c.mu.Unlock()
 	}
 }

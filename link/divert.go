@@ -26,7 +26,7 @@ type diverted []byte
 func (diverted) Error() string { return errPreamble.Error() }
 
 // PeerDiverts reports whether the peer is a Listener with Config.Divert.
-func (c *Conn) PeerDiverts() bool { return c.remote.diverts }
+func (c *Conn) PeerDiverts() bool { return c.peer.diverts }
 
 // startsWithPreamble reports whether b, the first bytes of a peer, belong to Config.Divert.
 func (g *handshakeConn) startsWithPreamble(b []byte) bool {
@@ -37,7 +37,7 @@ func (g *handshakeConn) startsWithPreamble(b []byte) bool {
 // diverted, or closes the connection.
 func (g *handshakeConn) readPreamble() error {
 	b, err := g.need(preamble.Size)
-	if err == nil && g.w-g.r > preamble.Size {
+	if err == nil && g.writePos-g.readPos > preamble.Size {
 		err = fmt.Errorf("%w: received data before the preamble was answered", ErrProtocol)
 	}
 	if err == nil {
@@ -53,10 +53,10 @@ func (g *handshakeConn) readPreamble() error {
 func (l *Listener) divert(v *handshake, b []byte) {
 	if !l.admission.acquire(v.network) {
 		l.counts.full.Add(1)
-		v.nc.Close()
+		v.netConn.Close()
 		return
 	}
-	l.cfg.Divert(tunnel.OnClose(v.nc, func() { l.admission.release(v.network) }), b)
+	l.cfg.Divert(tunnel.OnClose(v.netConn, func() { l.admission.release(v.network) }), b)
 }
 
 // Serve treats nc as if the Listener had accepted it, with the same limits and handshake, but

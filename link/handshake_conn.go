@@ -30,24 +30,25 @@ const (
 type handshakeConn struct {
 	net.Conn
 	cfg       *Config
-	mechanism string
-	maxBody   uint64 // maximum size of a command body
-	began     time.Time
-	end       time.Time // deadline of the current step
-	lenient   bool      // see readLate
+	mechanism string    // the name of our mechanism, which the peer's greeting must contain too
+	maxBody   uint64    // the maximum size of a command body
+	began     time.Time // when the handshake began
+	deadline  time.Time // when the current step times out
 
-	buf     [handshakeBuffer]byte // buf[r:w] was read and not yet passed on
-	r, w    int
-	allowed int // bytes that may be passed on before the next check
-	greeted bool
+	// Reading.
+	buf               [handshakeBuffer]byte
+	readPos, writePos int   // buf[readPos:writePos] was read and not yet passed on
+	allowed           int   // bytes that may be passed on before the next check
+	greeted           bool  // the greeting was checked, so commands follow
+	mayHaveGreeting   bool  // the connection was accepted, and fill has not yet looked for the greeting
+	mayReadLate       bool  // one more read is allowed after the deadline, in case this process stalled
+	failure           error // the first error that Read returned, before zmq4 wraps it
 
-	skip    int        // leading bytes of the next write that were already sent
-	out     []byte     // written and not yet sent
-	direct  rawWriter  // to send without blocking, if it can
-	early   bool       // the peer's greeting may have arrived already: see fill
-	sending chan error // result of the write in progress, or nil
-
-	failure error // the first error that Read returned, before zmq4 wraps it
+	// Writing.
+	alreadySent int        // leading bytes of the next Write that were sent earlier
+	unsent      []byte     // passed to Write and not yet sent
+	direct      rawWriter  // sends without blocking, if it can
+	sending     chan error // receives the result of the write in progress; nil without one
 }
 
 // Read passes on bytes of the greeting or of one admitted command.
@@ -66,29 +67,29 @@ func (g *handshakeConn) readAllowed(p []byte) (int, error) {
 			return 0, err
 		}
 	}
-	if g.r == g.w {
+	if g.readPos == g.writePos {
 		if err := g.fill(); err != nil {
 			return 0, err
 		}
 	}
-	n := copy(p[:min(len(p), g.allowed)], g.buf[g.r:g.w])
-	g.r += n
+	n := copy(p[:min(len(p), g.allowed)], g.buf[g.readPos:g.writePos])
+	g.readPos += n
 	g.allowed -= n
 	return n, nil
 }
 
 // Write keeps p until a Read has to wait for the peer, or until flush.
 func (g *handshakeConn) Write(p []byte) (int, error) {
-	n := min(g.skip, len(p))
-	g.skip -= n
-	g.out = append(g.out, p[n:]...)
+	n := min(g.alreadySent, len(p))
+	g.alreadySent -= n
+	g.unsent = append(g.unsent, p[n:]...)
 	return len(p), nil
 }
 
 // checkNext waits for the greeting, or for the header of the next command, and checks it.
 func (g *handshakeConn) checkNext() error {
 	for {
-		b := g.buf[g.r:g.w]
+		b := g.buf[g.readPos:g.writePos]
 		var err error
 		if g.greeted {
 			g.allowed, err = g.admitCommand(b)
@@ -153,23 +154,23 @@ func (g *handshakeConn) admitCommand(b []byte) (int, error) {
 // greeting has usually arrived: then ours is sent together with READY, and wakes the peer only
 // once.
 func (g *handshakeConn) fill() error {
-	g.w = copy(g.buf[:], g.buf[g.r:g.w])
-	g.r = 0
-	if g.early {
-		g.early = false
-		if n := readReady(g.direct.raw, g.buf[g.w:]); n > 0 {
-			g.w += n
+	g.writePos = copy(g.buf[:], g.buf[g.readPos:g.writePos])
+	g.readPos = 0
+	if g.mayHaveGreeting {
+		g.mayHaveGreeting = false
+		if n := readReady(g.direct.descriptor, g.buf[g.writePos:]); n > 0 {
+			g.writePos += n
 			return nil
 		}
 	}
 	if err := g.send(); err != nil {
 		return err
 	}
-	n, err := g.Conn.Read(g.buf[g.w:])
-	if n == 0 && g.lenient && !time.Now().Before(g.end) {
+	n, err := g.Conn.Read(g.buf[g.writePos:])
+	if n == 0 && g.mayReadLate && !time.Now().Before(g.deadline) {
 		n = g.readLate()
 	}
-	g.w += n
+	g.writePos += n
 	if n > 0 {
 		return nil
 	}
@@ -178,37 +179,39 @@ func (g *handshakeConn) fill() error {
 
 // nextStep gives the peer Limits.Handshake for its greeting or its next command.
 func (g *handshakeConn) nextStep() {
-	g.end = time.Now().Add(g.cfg.Limits.Handshake)
-	_ = g.Conn.SetDeadline(g.end) // fails if the connection is closed, as reading will
+	g.deadline = time.Now().Add(g.cfg.Limits.Handshake)
+	_ = g.Conn.SetDeadline(g.deadline) // fails if the connection is closed, as reading will
 }
 
 // readLate makes one read of the data that arrived on an accepted connection while this process was
 // stalled. The peer has finished its handshake with those bytes, and may have begun a session.
 func (g *handshakeConn) readLate() int {
-	g.lenient = false
+	g.mayReadLate = false
 	g.nextStep()
-	return readReady(g.direct.raw, g.buf[g.w:])
+	return readReady(g.direct.descriptor, g.buf[g.writePos:])
 }
 
 // send starts to write the buffered output, and does not wait for completion: both peers write
 // first, and over a pipe without a buffer neither write would finish.
 func (g *handshakeConn) send() error {
-	if len(g.out) == 0 {
+	if len(g.unsent) == 0 {
 		return nil
 	}
 	if err := g.sent(); err != nil {
 		return err
 	}
-	n, err := g.direct.try(g.out)
+	n, err := g.direct.try(g.unsent)
 	if err != nil {
 		return err
 	}
-	if n == len(g.out) {
-		g.out = g.out[:0]
+	if n == len(g.unsent) {
+		g.unsent = g.unsent[:0]
 		return nil
 	}
-	out, sending := g.out[n:], make(chan error, 1)
-	g.out, g.sending = nil, sending
+	out := g.unsent[n:]
+	sending := make(chan error, 1)
+	g.unsent = nil
+	g.sending = sending
 	go func() {
 		_, err := g.Conn.Write(out)
 		sending <- err
@@ -235,27 +238,31 @@ func (g *handshakeConn) flush() error {
 }
 
 // leftover returns a copy of the bytes read after the handshake.
-func (g *handshakeConn) leftover() []byte { return append([]byte(nil), g.buf[g.r:g.w]...) }
+func (g *handshakeConn) leftover() []byte { return append([]byte(nil), g.buf[g.readPos:g.writePos]...) }
 
 var handshakeConns = sync.Pool{New: func() any { return new(handshakeConn) }}
 
 // newHandshakeConn borrows a handshakeConn for nc. server is as in Open.
 func newHandshakeConn(nc net.Conn, server bool, cfg *Config) *handshakeConn {
 	g := handshakeConns.Get().(*handshakeConn)
-	g.Conn, g.cfg, g.mechanism, g.maxBody = nc, cfg, cfg.mechanism.name(), uint64(cfg.Limits.Command)
-	g.direct.nc, g.direct.raw = nc, rawConn(nc)
-	g.early = server && g.direct.raw != nil
+	g.Conn = nc
+	g.cfg = cfg
+	g.mechanism = cfg.mechanism.name()
+	g.maxBody = uint64(cfg.Limits.Command)
+	g.direct.netConn = nc
+	g.direct.descriptor = rawConn(nc)
+	g.mayHaveGreeting = server && g.direct.descriptor != nil
 	g.began = time.Now()
-	g.lenient = g.early
+	g.mayReadLate = g.mayHaveGreeting
 	g.nextStep()
 	return g
 }
 
 // free returns g to the pool. No write may be running.
 func (g *handshakeConn) free() {
-	*g = handshakeConn{out: g.out[:0], direct: rawWriter{ready: g.direct.ready}}
-	if cap(g.out) > handshakeBuffer {
-		g.out = nil
+	*g = handshakeConn{unsent: g.unsent[:0], direct: rawWriter{ready: g.direct.ready}}
+	if cap(g.unsent) > handshakeBuffer {
+		g.unsent = nil
 	}
 	handshakeConns.Put(g)
 }

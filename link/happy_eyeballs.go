@@ -23,7 +23,8 @@ func race[T any](ctx context.Context, n int, try func(ctx context.Context, i int
 	}
 	results := make(chan result)
 	errs = make([]error, n)
-	started, running := 0, 0
+	started := 0
+	running := 0
 	timer := time.NewTimer(dialStagger)
 	defer timer.Stop()
 	next := func() {
@@ -55,7 +56,8 @@ func race[T any](ctx context.Context, n int, try func(ctx context.Context, i int
 			case won:
 				discard(r.value)
 			default:
-				winner, won = r.value, true
+				winner = r.value
+				won = true
 				cancel()
 			}
 		}

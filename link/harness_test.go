@@ -268,11 +268,11 @@ func within(t testing.TB) context.Context {
 	return ctx
 }
 
-// queue locks queueMu and calls QueueLocked.
-func (c *Conn) queue(head []byte, content [][]byte, share bool) {
-	c.queueMu.Lock()
-	defer c.queueMu.Unlock()
+// queueFrames locks queue.mu and calls QueueLocked.
+func (c *Conn) queueFrames(head []byte, content [][]byte, share bool) {
+	c.queue.mu.Lock()
+	defer c.queue.mu.Unlock()
 	c.QueueLocked(head, content, share)
 }
 
-func (c *Conn) queueShared(head []byte, content [][]byte) { c.queue(head, content, true) }
+func (c *Conn) queueShared(head []byte, content [][]byte) { c.queueFrames(head, content, true) }

@@ -11,9 +11,9 @@ var epoch = time.Now()
 
 // noteArrival records that data has arrived after a wait. It reports whether that was soon after
 // the last time, so that more is likely to follow soon.
-func (c *Conn) noteArrival() bool {
+func (s *readState) noteArrival() bool {
 	now := time.Since(epoch)
-	gap := now - c.wokenAt
-	c.wokenAt = now
+	gap := now - s.wokenAt
+	s.wokenAt = now
 	return gap < warmWindow
 }

@@ -16,18 +16,18 @@ const canPollIdle = true
 type idlePoller struct {
 	mu    sync.Mutex
 	poll  *os.File // the epoll instance; nil without connections
-	fd    int      // its descriptor
-	conns []*Conn  // by descriptor
-	count int      // number of conns
+	fd    int      // the descriptor of poll
+	conns []*Conn  // the registered connections, indexed by descriptor; nil where there is none
+	count int      // the number of registered connections
 }
 
 var idleConns idlePoller
 
 // pollSlot is the part of a Conn that belongs to the idle poller. Guarded by idleConns.mu.
 type pollSlot struct {
-	fd         int  // the connection's descriptor
-	registered bool // the connection is in idleConns.conns, and its descriptor in the epoll instance
-	armed      bool // there is no reader, and an event starts the next one
+	fd         int32 // the connection's descriptor
+	registered bool  // the connection is in idleConns.conns, and its descriptor in the epoll instance
+	armed      bool  // there is no reader, and an event starts the next one
 }
 
 // maxEvents is the number of events that one call takes from the kernel.
@@ -36,23 +36,23 @@ const maxEvents = 64
 // pollIdle leaves c, which has no reader, to the idle poller. If it reports true, the next
 // reader owns c, and may have started already.
 func (c *Conn) pollIdle() bool {
-	if !c.pollsIdle {
+	if !c.reading.pollsIdle {
 		return false
 	}
 	l := &idleConns
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.poll == nil && !l.open() {
-		c.pollsIdle = false
+		c.reading.pollsIdle = false
 		return false
 	}
 	armed := false
-	err := c.raw.Control(func(fd uintptr) { armed = l.arm(c, int(fd)) })
+	err := c.descriptor.Control(func(fd uintptr) { armed = l.arm(c, int(fd)) })
 	if l.count == 0 {
 		l.close() // it was opened only for c
 	}
 	// After an error c is closed, and the reader reports why.
-	c.pollsIdle = armed || err != nil
+	c.reading.pollsIdle = armed || err != nil
 	c.pollSlot.armed = armed
 	return armed
 }
@@ -67,7 +67,8 @@ func (l *idlePoller) open() bool {
 		_ = syscall.Close(fd) // it was never used
 		return false
 	}
-	l.fd, l.poll = fd, os.NewFile(uintptr(fd), "epoll")
+	l.fd = fd
+	l.poll = os.NewFile(uintptr(fd), "epoll")
 	raw, err := l.poll.SyscallConn()
 	if err != nil {
 		l.close()
@@ -80,7 +81,8 @@ func (l *idlePoller) open() bool {
 // close stops the goroutine.
 func (l *idlePoller) close() {
 	_ = l.poll.Close() // nothing is lost with it
-	l.poll, l.conns = nil, nil
+	l.poll = nil
+	l.conns = nil
 }
 
 // arm requests one event for when there is something to read on fd, the descriptor of c.
@@ -99,7 +101,8 @@ func (l *idlePoller) arm(c *Conn, fd int) bool {
 		}
 		l.conns[fd] = c
 		l.count++
-		c.pollSlot.fd, c.pollSlot.registered = fd, true
+		c.pollSlot.fd = int32(fd)
+		c.pollSlot.registered = true
 	}
 	return true
 }
@@ -116,7 +119,8 @@ func (c *Conn) stopPolling() {
 	if l.conns[c.pollSlot.fd] == c { // otherwise, another connection has the descriptor already
 		l.conns[c.pollSlot.fd] = nil
 	}
-	if l.count--; l.count == 0 {
+	l.count--
+	if l.count == 0 {
 		l.close()
 	}
 	l.startReader(c)

@@ -67,7 +67,7 @@ func TestAConversationKeepsItsReader(t *testing.T) {
 	say()
 	awaitParked(t, e.a)
 	idleConns.mu.Lock() // no goroutine reads
-	e.a.wokenAt = time.Since(epoch) + time.Hour
+	e.a.reading.wokenAt = time.Since(epoch) + time.Hour
 	idleConns.mu.Unlock()
 	say() // shortly after the first
 	<-time.After(warmWindow / 5)

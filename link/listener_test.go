@@ -253,7 +253,7 @@ func TestSurplusOfOneAddressDoesNotStopAccepting(t *testing.T) {
 	h.admission.mu.Lock() // no handshake times out
 	for range 3 {
 		h.admission.handshakes = append(h.admission.handshakes, &handshake{
-			nc: h.knock(t), network: netip.MustParseAddr("127.0.0.1"), since: time.Now().Add(time.Hour),
+			netConn: h.knock(t), network: netip.MustParseAddr("127.0.0.1"), since: time.Now().Add(time.Hour),
 		})
 	}
 	h.admission.mu.Unlock()

@@ -85,11 +85,11 @@ func (g *handshakeConn) open(s session, withFirst bool) (*Conn, error) {
 	if g.cfg.Curve != nil {
 		c.traffic.roundTrip /= 3 // greeting, WELCOME and READY
 	}
-	if len(g.out) > 0 {
-		c.out.write(g.out, len(g.out))
+	if len(g.unsent) > 0 {
+		c.queue.outbox.write(g.unsent, len(g.unsent))
 	}
 	// From here on, Conns.Close may close c.
-	if !c.remote.membership.opened(c) {
+	if !c.peer.membership.opened(c) {
 		c.Close()
 		return nil, ErrUnauthorized
 	}

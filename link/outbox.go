@@ -4,11 +4,11 @@ import "sync"
 
 // segment is a run of the encoded bytes that wait to be written.
 type segment struct {
-	buf    []byte // a chunk, or a shared body
-	off    int    // buf[:off] is written
-	msgs   int    // messages that end in buf
-	bytes  int    // the sizes of all their frames
-	shared bool   // buf belongs to the caller, and must not change
+	buf     []byte // a chunk, or a shared body
+	written int    // buf[:written] is written
+	msgs    int    // messages that end in buf
+	bytes   int    // the sizes of all their frames
+	shared  bool   // buf belongs to the caller, and must not change
 }
 
 func (s *segment) free() {
@@ -21,10 +21,10 @@ func (s *segment) free() {
 // outbox holds the encoded messages of one connection that no writer has taken yet. They are
 // one stream of bytes: a segment may begin and end anywhere in a frame.
 type outbox struct {
-	segs  []segment
-	msgs  int // messages in segs and coalesced
-	bytes int // size of their frames
-	pongs int // PONGs in segs
+	segs  []segment // oldest first
+	msgs  int       // messages in segs and coalesced
+	bytes int       // the size of their frames
+	pongs int       // PONGs in segs; at most maxPongs
 
 	// The last messages of a stream are encoded here, and copied to the last segment many at a
 	// time. Another CPU has read the memory of that segment last, so small writes to it, with a
@@ -32,13 +32,17 @@ type outbox struct {
 	coalesced *coalesceBuf // nil when there is no stream
 }
 
+// coalesceBuf collects the encoded messages of a stream.
 type coalesceBuf struct {
 	buf         []byte // a slice of space
-	msgs, bytes int    // as in a segment
+	msgs, bytes int    // the messages in buf, and the size of their frames
 	space       [smallChunk]byte
 }
 
 var coalesceBufs = sync.Pool{New: func() any { return new(coalesceBuf) }}
+
+// isEmpty reports whether there is nothing to write. coalesced is used only behind a segment.
+func (o *outbox) isEmpty() bool { return len(o.segs) == 0 }
 
 // add encodes a message. It copies the frames, but if share is true, it keeps references to
 // those of minSharedFrame bytes and more.
@@ -46,10 +50,12 @@ func (o *outbox) add(head []byte, content [][]byte, share bool) {
 	if !share && len(content) == 1 && o.addNext(head, content[0]) {
 		return
 	}
-	encoded, size := headerSize(len(head))+len(head), len(head)
+	encoded := headerSize(len(head)) + len(head)
+	size := len(head)
 	for _, f := range content {
 		encoded += headerSize(len(f))
-		if size += len(f); !share || len(f) < minSharedFrame {
+		size += len(f)
+		if !share || len(f) < minSharedFrame {
 			encoded += len(f)
 		}
 	}
@@ -60,9 +66,8 @@ func (o *outbox) add(head []byte, content [][]byte, share bool) {
 		o.coalesced.bytes += size
 		return
 	}
-	if !share && o.addWhole(head, content, encoded) {
-		// The usual case: small, and in one piece.
-	} else {
+	isAdded := !share && o.addWhole(head, content, encoded) // the usual case: small, and in one piece
+	if !isAdded {
 		o.addFrame(head, len(content) > 0, encoded, false)
 		for i, f := range content {
 			o.addFrame(f, i < len(content)-1, len(f), share && len(f) >= minSharedFrame)
@@ -103,7 +108,9 @@ func (o *outbox) flushCoalesced() {
 	last := &o.segs[len(o.segs)-1]
 	last.msgs += s.msgs
 	last.bytes += s.bytes
-	s.buf, s.msgs, s.bytes = s.space[:0], 0, 0
+	s.buf = s.space[:0]
+	s.msgs = 0
+	s.bytes = 0
 	o.coalesced = s
 }
 
@@ -160,7 +167,8 @@ func (o *outbox) write(p []byte, ahead int) {
 		s := o.room(max(len(p), ahead))
 		n := min(len(p), cap(s.buf)-len(s.buf))
 		s.buf = append(s.buf, p[:n]...)
-		if p = p[n:]; len(p) == 0 {
+		p = p[n:]
+		if len(p) == 0 {
 			return
 		}
 	}
@@ -172,15 +180,17 @@ func (o *outbox) room(n int) *segment {
 	o.flushCoalesced()
 	if len(o.segs) > 0 {
 		s := &o.segs[len(o.segs)-1]
-		switch free := cap(s.buf) - len(s.buf); {
+		free := cap(s.buf) - len(s.buf)
+		fitsNoChunk := n > largeChunk
+		switch {
 		case s.shared:
-		case free >= n, free > 0 && cap(s.buf) == largeChunk && n > largeChunk:
+		case free >= n, fitsNoChunk && free > 0 && cap(s.buf) == largeChunk:
 			return s
 		case cap(s.buf) == smallChunk:
 			grown := append(newChunk(largeChunk), s.buf...)
 			freeChunk(s.buf)
 			s.buf = grown
-			if cap(grown)-len(grown) >= n || n > largeChunk {
+			if cap(grown)-len(grown) >= n || fitsNoChunk {
 				return s
 			}
 		}
@@ -197,7 +207,7 @@ func (o *outbox) take(used []segment) []segment {
 		used = nil
 	}
 	segs := o.segs
-	o.segs, o.msgs, o.bytes, o.pongs = used[:0], 0, 0, 0
+	o.restart(used[:0])
 	return segs
 }
 
@@ -208,5 +218,13 @@ func (o *outbox) drop() {
 	for i := range o.segs {
 		o.segs[i].free()
 	}
-	o.segs, o.msgs, o.bytes, o.pongs = nil, 0, 0, 0
+	o.restart(nil)
+}
+
+// restart forgets the segments and their counts, and continues with the empty list segs.
+func (o *outbox) restart(segs []segment) {
+	o.segs = segs
+	o.msgs = 0
+	o.bytes = 0
+	o.pongs = 0
 }

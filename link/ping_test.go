@@ -74,11 +74,11 @@ func TestPongsDoNotPileUp(t *testing.T) {
 			write(t, client, ping(t, "0000", "sixteen bytes ok"))
 			synctest.Wait()
 		}
-		a.queueMu.Lock()
-		if n := a.out.pongs; n > maxPongs {
+		a.queue.mu.Lock()
+		if n := a.queue.outbox.pongs; n > maxPongs {
 			t.Errorf("%d PONGs are waiting", n)
 		}
-		a.queueMu.Unlock()
+		a.queue.mu.Unlock()
 		a.Close()
 		d.Close()
 		r.end(t)

@@ -67,10 +67,12 @@ func (in *readBuf) detach(data []byte) (copied []byte, room [][]byte) {
 	switch n := len(data); {
 	case n <= len(small{}.data):
 		s := new(small)
-		copied, room = s.data[:copy(s.data[:], data):n], s.list[:0]
+		copied = s.data[:copy(s.data[:], data):n]
+		room = s.list[:0]
 	case n <= len(medium{}.data):
 		m := new(medium)
-		copied, room = m.data[:copy(m.data[:], data):n], m.list[:0]
+		copied = m.data[:copy(m.data[:], data):n]
+		room = m.list[:0]
 	default:
 		copied = append([]byte(nil), data...)
 	}

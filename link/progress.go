@@ -30,8 +30,8 @@ type ProgressHandler interface {
 
 // traffic counts the bytes of a connection after its handshake.
 type traffic struct {
-	read, written atomic.Int64
-	roundTrip     time.Duration
+	read, written atomic.Int64  // as on the wire, so with headers and encryption
+	roundTrip     time.Duration // measured during the handshake; never changes
 }
 
 // Moved returns the number of bytes that were received and sent. On Linux and macOS, bytes count as
@@ -44,11 +44,11 @@ func (c *Conn) Moved() (in, out int64) {
 // Unconfirmed returns the number of written bytes that the peer's TCP has not acknowledged yet. It
 // returns 0 on systems other than Linux and macOS.
 func (c *Conn) Unconfirmed() (n int) {
-	if simulated, ok := tunnel.Socket(c.nc).(interface{ Unconfirmed() int }); ok {
+	if simulated, ok := tunnel.Socket(c.netConn).(interface{ Unconfirmed() int }); ok {
 		return simulated.Unconfirmed()
 	}
-	if c.raw != nil {
-		_ = c.raw.Control(func(fd uintptr) { n = unackedBytes(int(fd)) }) // fails only if it was closed
+	if c.descriptor != nil {
+		_ = c.descriptor.Control(func(fd uintptr) { n = unackedBytes(int(fd)) }) // fails only if it was closed
 	}
 	return n
 }
@@ -56,60 +56,77 @@ func (c *Conn) Unconfirmed() (n int) {
 // RoundTrip returns the round-trip time measured during the handshake.
 func (c *Conn) RoundTrip() time.Duration { return c.traffic.roundTrip }
 
-// CloseWhenFlushed is like CloseAfterFlush, but has an idle timeout instead of a deadline: it gives
-// up if less than 1 KiB is sent within idleTimeout plus three round trips.
+// CloseWhenFlushed is like CloseAfterFlush, but has an idle timeout instead of a deadline: it closes
+// the connection if less than 1 KiB is sent within idleTimeout plus three round trips.
 func (c *Conn) CloseWhenFlushed(idleTimeout time.Duration) {
 	idleTimeout += 3 * c.RoundTrip()
 	_, before := c.Moved()
 	c.drain(idleTimeout, func() {
 		_, sent := c.Moved()
 		c.mu.Lock()
-		moves := sent-before >= receivingBytes && c.state.Load() == stateDraining
-		if moves {
+		progressed := sent-before >= receivingBytes && c.state.isDraining()
+		if progressed {
 			before = sent
-			c.timer.Reset(idleTimeout)
+			c.mu.closing.timer.Reset(idleTimeout)
 		}
 		c.mu.Unlock()
-		if !moves {
+		if !progressed {
 			c.Close()
 		}
 	})
 }
 
+// receivingPacer keeps the calls of ProgressHandler.Receiving apart, in bytes and in time.
+type receivingPacer struct {
+	bytes  int           // what has arrived since the last call; at most receivingBytes
+	lastAt time.Duration // the time of that call, since epoch; 0 before the first
+}
+
+func (p *receivingPacer) count(n int)     { p.bytes = min(p.bytes+n, receivingBytes) }
+func (p *receivingPacer) hasEnough() bool { return p.bytes >= receivingBytes }
+
+// allow reports whether the last call was long enough ago, and records a call if so.
+func (p *receivingPacer) allow(now time.Duration) bool {
+	if p.lastAt != 0 && now-p.lastAt < receivingInterval {
+		return false
+	}
+	*p = receivingPacer{lastAt: now}
+	return true
+}
+
 // countRead counts n bytes that have arrived.
 func (r *reader) countRead(n int) {
-	r.c.traffic.read.Add(int64(n))
-	r.unnoticed = min(r.unnoticed+n, receivingBytes)
+	r.conn.traffic.read.Add(int64(n))
+	r.receiving.count(n)
 }
 
 // noteReceiving notifies a ProgressHandler that part of a message has arrived.
 func (r *reader) noteReceiving() {
-	if r.unnoticed < receivingBytes || !r.midMessage() {
+	if !r.receiving.hasEnough() || !r.midMessage() {
 		return
 	}
-	now := time.Since(epoch)
-	if r.noticedAt != 0 && now-r.noticedAt < receivingInterval {
+	if !r.receiving.allow(time.Since(epoch)) {
 		return
 	}
-	r.unnoticed = 0
-	r.noticedAt = now
-	if h, ok := r.c.handler.(ProgressHandler); ok && r.c.state.Load() == stateOpen {
-		h.Receiving(r.c)
+	if h, ok := r.conn.handler.(ProgressHandler); ok && r.conn.state.Load() == stateOpen {
+		h.Receiving(r.conn)
 	}
 }
 
 // adaptKernel tunes the socket after a blocking write of n bytes. Only the writer calls it.
 func (c *Conn) adaptKernel(n int64, stalled bool) {
-	slow := n < fastWrite && (stalled || c.slowLink)
-	if c.raw == nil || !stalled && slow == c.slowLink {
+	hasStalled := stalled || c.isSlowLink
+	slow := hasStalled && n < fastWrite
+	needsTuning := stalled || slow != c.isSlowLink
+	if c.descriptor == nil || !needsTuning {
 		return
 	}
-	c.slowLink = slow
+	c.isSlowLink = slow
 	limit := 0 // the default of the system
 	if slow {
 		limit = slowUnsent
 	}
-	_ = c.raw.Control(func(fd uintptr) { // fails only if it was closed
+	_ = c.descriptor.Control(func(fd uintptr) { // fails only if it was closed
 		limitUnsent(int(fd), limit)
 		followRoundTrip(int(fd))
 	})

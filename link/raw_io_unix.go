@@ -33,8 +33,10 @@ func rawConn(nc net.Conn) syscall.RawConn {
 func (s *rawReader) nextRaw(carry []byte) (*readBuf, int, error) {
 	s.carry = carry
 	err := s.await()
-	in, n := s.in, len(carry)+s.n
-	s.in, s.carry = nil, nil
+	in := s.in
+	n := len(carry) + s.n
+	s.in = nil
+	s.carry = nil
 	if err != nil {
 		if in != nil {
 			putReadBuf(in)
@@ -56,8 +58,10 @@ func (s *rawReader) await() error {
 	if s.ready == nil {
 		s.ready = s.onReady
 	}
-	s.n, s.err, s.waited = 0, nil, false
-	if err := s.raw.Read(s.ready); err != nil {
+	s.n = 0
+	s.err = nil
+	s.waited = false
+	if err := s.descriptor.Read(s.ready); err != nil {
 		return err
 	}
 	switch {
@@ -120,8 +124,10 @@ func (s *rawWriter) tryRaw(b []byte) (int, error) {
 	if s.ready == nil {
 		s.ready = s.onReady
 	}
-	s.src, s.n, s.err = b, 0, nil
-	err := s.raw.Write(s.ready)
+	s.src = b
+	s.n = 0
+	s.err = nil
+	err := s.descriptor.Write(s.ready)
 	s.src = nil
 	switch {
 	case err != nil:

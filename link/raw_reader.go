@@ -13,39 +13,39 @@ const residentBuffer = 1 << 10
 // something to read, it borrows a buffer only then. Elsewhere, and on connections in memory,
 // it waits with a small buffer that it keeps.
 type rawReader struct {
-	nc  net.Conn
-	raw syscall.RawConn // nil: read through nc
+	netConn    net.Conn
+	descriptor syscall.RawConn // nil if reads must go through netConn
 
-	// The read in progress on raw.
-	ready func(fd uintptr) bool // onReady
+	// The read in progress on descriptor.
+	ready func(fd uintptr) bool // onReady, stored so that a read allocates nothing
 	dst   [2][]byte             // destination buffers, filled in order; empty for a borrowed buffer
-	carry []byte
-	room  int // how much of the buffer may be used
-	in    *readBuf
-	n     int
-	err   error
+	carry []byte                // the bytes to put in front of the data, in a borrowed buffer
+	room  int                   // how much of the buffer may be used
+	in    *readBuf              // the borrowed buffer, once there is data
+	n     int                   // the number of bytes read
+	err   error                 // the error of the system call
 
-	waited    bool // the last read had to wait for something to read
-	resident  []byte
-	streaming bool // the last read filled its buffer
+	waited    bool   // the last read had to wait for something to read
+	resident  []byte // without a descriptor: the buffer to wait with; nil until the first read
+	streaming bool   // without a descriptor: the last read was large, so the next borrows a buffer
 }
 
 // readNext waits for data. It returns a borrowed buffer with carry and the data after it: n
 // bytes together, and room at most. On error, it returns no buffer.
 func (s *rawReader) readNext(carry []byte, room int) (in *readBuf, n int, err error) {
-	if s.raw != nil {
+	if s.descriptor != nil {
 		s.room = room
 		return s.nextRaw(carry)
 	}
 	if s.streaming {
 		in = getReadBuf()
-		n, err = s.nc.Read(in.memory()[len(carry):room])
+		n, err = s.netConn.Read(in.memory()[len(carry):room])
 		s.streaming = n >= residentBuffer
 	} else {
 		if s.resident == nil {
 			s.resident = make([]byte, residentBuffer)
 		}
-		n, err = s.nc.Read(s.resident)
+		n, err = s.netConn.Read(s.resident)
 		s.streaming = n == residentBuffer
 		in = getReadBuf()
 		copy(in.memory()[len(carry):], s.resident[:n])
@@ -60,10 +60,10 @@ func (s *rawReader) readNext(carry []byte, room int) (in *readBuf, n int, err er
 // readInto waits for data, and reads it into dst. Where one system call can do that, it
 // continues in more.
 func (s *rawReader) readInto(dst, more []byte) (int, error) {
-	if s.raw != nil {
+	if s.descriptor != nil {
 		return s.intoRaw(dst, more)
 	}
-	n, err := s.nc.Read(dst)
+	n, err := s.netConn.Read(dst)
 	if n > 0 {
 		return n, nil
 	}

@@ -12,20 +12,20 @@ import (
 
 // rawWriter writes to a connection.
 type rawWriter struct {
-	nc  net.Conn
-	raw syscall.RawConn // nil: no way to write without blocking
+	netConn    net.Conn
+	descriptor syscall.RawConn // nil if there is no way to write without blocking
 
-	// The write in progress on raw.
-	ready func(fd uintptr) bool // onReady
-	src   []byte
-	vec   [][]byte // in place of src
-	n     int
-	err   error
+	// The write in progress on descriptor.
+	ready func(fd uintptr) bool // onReady, stored so that a write allocates nothing
+	src   []byte                // the data, unless vec is set
+	vec   [][]byte              // the data of a gathering write
+	n     int                   // the number of bytes written
+	err   error                 // the error of the system call
 }
 
 // try writes as much as the kernel accepts without blocking, which may be nothing.
 func (s *rawWriter) try(b []byte) (int, error) {
-	if s.raw == nil {
+	if s.descriptor == nil {
 		return 0, nil
 	}
 	return s.tryRaw(b)
@@ -42,10 +42,10 @@ func (s *rawWriter) tryVector(v [][]byte) (int, error) {
 // wait writes v, and blocks for at most timeout. It returns the number of bytes written. A timeout
 // is not an error.
 func (s *rawWriter) wait(v *net.Buffers, timeout time.Duration) (int64, error) {
-	if err := s.nc.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
+	if err := s.netConn.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, err
 	}
-	n, err := v.WriteTo(tunnel.Socket(s.nc))
+	n, err := v.WriteTo(tunnel.Socket(s.netConn))
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = nil
 	}
@@ -53,5 +53,5 @@ func (s *rawWriter) wait(v *net.Buffers, timeout time.Duration) (int64, error) {
 		return n, err
 	}
 	// The next try would fail, too, if the deadline stayed.
-	return n, s.nc.SetWriteDeadline(time.Time{})
+	return n, s.netConn.SetWriteDeadline(time.Time{})
 }

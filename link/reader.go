@@ -11,74 +11,84 @@ import (
 	"time"
 )
 
-// reader is the state that a Conn needs only while it is read.
+// reader is the state that a Conn needs only while it is read. One goroutine uses it at a time.
 type reader struct {
-	c          *Conn
-	src        rawReader
-	dec        decoder
-	partial    []byte        // the beginning of a frame
-	ttl        time.Duration // timeout announced by the last PING; 0 if anything has arrived since
-	beforePing int           // messages of the current batch that came before that PING
+	conn    *Conn
+	src     rawReader // makes the system calls
+	dec     decoder   // splits what src has read into messages
+	partial []byte    // the incomplete end of the last read, which goes in front of the next
+
+	// Delivery.
+	batch      *Batch // the batch that is being decoded; nil otherwise
+	batchTaken bool   // the handler has called Take during the current Receive
+	relief     Relief // the handler, if it implements Relief and the connection has a descriptor
+	served     bool   // the handler has received messages since the reader last considered a handoff
+	onData     func() // called before messages are delivered; nil unless Conn.Read runs
+
+	// Heartbeats.
+	pingTTL    time.Duration // the timeout that the last PING announced; 0 if anything has arrived since
+	beforePing int           // how many messages of the current batch came before that PING
 	pongQueued bool          // a PONG is queued and not flushed
-	taken      bool          // the handler has taken the batch
-	shortRead  bool          // the last read returned less than it had room for
-	afterLarge bool          // a large frame has just ended: see readAhead
-	expectMore bool          // more is likely to come soon: see warmWindow
-	after      [readAhead]byte
-	unfinished int64         // bytes that the Budget counts
-	progress   int           // bytes since the last progress: see noteProgress
-	unnoticed  int           // bytes since the last call of Receiving, up to receivingBytes
-	noticedAt  time.Duration // time of that call, since epoch
 
-	// With the record layer: see record_reader.go.
-	record    partialRecord
-	plain     *readBuf // decrypted and not yet decoded; nil between two reads
-	plainSize int
+	// Predictions about the next read.
+	shortRead    bool            // the last read returned less than it had room for, so the socket is empty
+	expectMore   bool            // data arrived twice within warmWindow, so the reader stays
+	afterLarge   bool            // a large frame has just ended, so the next read is limited to readAhead
+	readAheadBuf [readAhead]byte // receives what follows the end of a large frame
 
-	batch   *Batch // being decoded; nil otherwise
-	handoff Relief // the handler, if it implements Relief
-	served  bool   // the handler has received messages since handedOff last asked it
-	onData  func() // called before messages are delivered: see Conn.Read
+	// Progress within a message.
+	budgeted      int64          // the bytes of the partial message that Conn.budget counts
+	sinceProgress int            // the bytes that have arrived since the budget last saw progress
+	receiving     receivingPacer // decides when to call ProgressHandler.Receiving
+
+	// With the record layer.
+	record   partialRecord // the record whose end has not arrived
+	plain    *readBuf      // plaintext that is not yet decoded; nil between two reads
+	plainLen int           // the bytes in plain
 }
 
 var readers = sync.Pool{New: func() any {
 	r := new(reader)
-	r.dec.command = r.command
+	r.dec.onCommand = r.command
 	return r
 }}
 
 // newReader borrows a reader for c.
 func newReader(c *Conn) *reader {
 	r := readers.Get().(*reader)
-	r.c = c
-	r.src.nc, r.src.raw = c.nc, c.raw
-	r.dec.limits, r.dec.boxes, r.dec.pubsub, r.dec.opening = c.limits.limits(), c.boxes, c.pubsub, c.opening
-	r.expectMore = !c.pollsIdle || c.noteArrival()
-	if c.raw != nil {
-		r.handoff, _ = c.handler.(Relief)
+	r.conn = c
+	r.src.netConn = c.netConn
+	r.src.descriptor = c.descriptor
+	r.dec.limits = c.limits.limits()
+	r.dec.boxes = c.boxes
+	r.dec.deliversSubscriptions = c.deliversSubscriptions
+	r.dec.opening = c.reading.opening
+	r.expectMore = !c.reading.pollsIdle || c.reading.noteArrival()
+	if c.descriptor != nil {
+		r.relief, _ = c.handler.(Relief)
 	}
 	return r
 }
 
 // handedOff reports whether a receiver wants to continue reading.
 func (r *reader) handedOff() bool {
-	if !r.served || r.handoff == nil || r.ttl != 0 {
+	if !r.served || r.relief == nil || r.pingTTL != 0 {
 		return false
 	}
 	r.served = false
-	return r.handoff.Relieves()
+	return r.relief.Relieves()
 }
 
 // free returns r to the pool. It holds no part of a message, or the Conn has ended.
 func (r *reader) free() {
-	if r.unfinished > 0 {
-		r.c.share.Set(0)
+	if r.budgeted > 0 {
+		r.conn.reading.budgetShare.Set(0)
 	}
-	r.c.opening = r.dec.opening
+	r.conn.reading.opening = r.dec.opening
 	r.record.releaseLarge()
 	*r = reader{
 		src: rawReader{ready: r.src.ready},
-		dec: decoder{command: r.dec.command},
+		dec: decoder{onCommand: r.dec.onCommand},
 	}
 	readers.Put(r)
 }
@@ -91,7 +101,7 @@ func (c *Conn) readOn(r *reader) {
 	for {
 		switch err := r.read(); err {
 		case errReaderReleased:
-			relief := r.handoff
+			relief := r.relief
 			c.releaseReader(r)
 			relief.Vacant()
 			return
@@ -123,22 +133,15 @@ func (r *reader) read() error {
 	for err == nil {
 		r.noteUnfinished()
 		r.noteReceiving()
-		if r.onData != nil {
-			if r.served {
-				r.served = false
-				return errReaderReleased
-			}
-		} else if r.handedOff() {
-			return errReaderReleased
-		} else if r.mayPollIdle() {
-			return errNoData
+		if stop := r.reasonToStop(); stop != nil {
+			return stop
 		}
 		if err = r.expectTraffic(); err != nil {
 			break
 		}
-		if r.c.records != nil {
+		if r.conn.records != nil {
 			err = r.readRecords()
-		} else if space := r.dec.space(); space != nil {
+		} else if space := r.dec.large.space(); space != nil {
 			r.noteUnfinished() // it may have grown
 			err = r.readBody(space)
 		} else {
@@ -146,20 +149,37 @@ func (r *reader) read() error {
 		}
 	}
 	switch {
-	case r.onData != nil && r.c.interruptedBy(err):
+	case r.onData != nil && r.conn.interruptedBy(err):
 		err = errReadInterrupted
 	case err == io.EOF && r.midMessage():
 		err = io.ErrUnexpectedEOF
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		err = fmt.Errorf("%w for %v", ErrSilent, r.ttl)
+		err = fmt.Errorf("%w for %v", ErrSilent, r.pingTTL)
 	}
 	return err
+}
+
+// reasonToStop returns errReaderReleased or errNoData if this goroutine should not read again.
+func (r *reader) reasonToStop() error {
+	isReceiver := r.onData != nil
+	switch {
+	case isReceiver && r.served:
+		r.served = false
+		return errReaderReleased
+	case isReceiver:
+		return nil
+	case r.handedOff():
+		return errReaderReleased
+	case r.mayPollIdle():
+		return errNoData
+	}
+	return nil
 }
 
 // mayPollIdle reports whether the idle poller can wait for the next read: nothing is likely to
 // come soon, and the reader holds nothing that would be lost.
 func (r *reader) mayPollIdle() bool {
-	return r.shortRead && !r.expectMore && r.ttl == 0 && !r.midMessage()
+	return r.shortRead && !r.expectMore && r.pingTTL == 0 && !r.midMessage()
 }
 
 // midMessage reports whether a part of a frame, message or record has arrived.
@@ -169,13 +189,13 @@ func (r *reader) midMessage() bool {
 
 // readLeftover delivers the messages that came with the end of the handshake.
 func (r *reader) readLeftover() error {
-	if len(r.c.leftover) == 0 {
+	if len(r.conn.reading.leftover) == 0 {
 		return nil
 	}
 	r.shortRead = true
-	surplus := r.c.leftover
-	r.c.leftover = nil // the handler may keep it
-	if r.c.records != nil {
+	surplus := r.conn.reading.leftover
+	r.conn.reading.leftover = nil // the handler may keep it
+	if r.conn.records != nil {
 		return r.takeRecords(nil, surplus)
 	}
 	return r.take(getReadBuf(), surplus)
@@ -196,8 +216,8 @@ func (r *reader) readFrames() error {
 	if err := r.setTTL(0); err != nil {
 		return err
 	}
-	if r.src.waited && r.c.pollsIdle {
-		r.expectMore = r.c.noteArrival()
+	if r.src.waited && r.conn.reading.pollsIdle {
+		r.expectMore = r.conn.reading.noteArrival()
 	}
 	return r.take(in, in.memory()[:n])
 }
@@ -206,8 +226,8 @@ func (r *reader) readFrames() error {
 // what follows.
 func (r *reader) readBody(space []byte) error {
 	var after []byte
-	if r.dec.missing() == len(space) {
-		after = r.after[:]
+	if r.dec.large.missing() == len(space) {
+		after = r.readAheadBuf[:]
 	}
 	n, err := r.src.readInto(space, after)
 	if err != nil {
@@ -235,8 +255,8 @@ func (r *reader) fillBody(n int) error {
 		putReadBuf(in)
 		return err
 	}
-	r.afterLarge = r.dec.space() == nil
-	b.taken = &r.taken
+	r.afterLarge = r.dec.large.space() == nil
+	b.taken = &r.batchTaken
 	r.deliver(in)
 	return nil
 }
@@ -247,36 +267,39 @@ func (r *reader) take(in *readBuf, data []byte) error {
 	b := in.begin()
 	// Opened boxes have memory of their own. After a large frame, data is likely just the
 	// beginning of the next one, and has no message for the handler.
-	detached := len(data) <= keepCopied || r.c.boxes != nil
-	bulk := r.afterLarge
+	detached := len(data) <= keepCopied || r.conn.boxes != nil
+	wasAfterLarge := r.afterLarge
 	r.afterLarge = false
-	if bulk && !messageEnds(data) {
+	if wasAfterLarge && !messageEnds(data) {
 		detached = false
-	} else if detached && r.c.boxes == nil {
+	} else if detached && r.conn.boxes == nil {
 		data, b.listSpace = in.detach(data)
 	}
 	r.batch = b
 	rest, err := r.dec.decode(b, data)
 	r.batch = nil
-	if r.ttl != 0 && (b.Len() > r.beforePing || len(rest) > 0) {
-		err = cmp.Or(err, r.setTTL(0)) // there was more after the PING
+	hasMoreAfterPing := b.Len() > r.beforePing || len(rest) > 0
+	if r.pingTTL != 0 && hasMoreAfterPing {
+		err = cmp.Or(err, r.setTTL(0))
 	}
 	var next *readBuf
-	if r.dec.again {
+	if r.dec.decodeAgain {
 		next = getReadBuf()
-		data, rest = next.memory()[:copy(next.memory(), rest)], nil
+		n := copy(next.memory(), rest)
+		data = next.memory()[:n]
+		rest = nil
 	}
 	if len(rest) == 0 {
 		r.partial = nil
 	} else {
 		r.partial = append(r.partial[:0], rest...)
 	}
-	if r.c.boxes != nil {
+	if r.conn.boxes != nil {
 		in.release()
 		b.data = nil
 	}
 	if !detached {
-		b.taken = &r.taken
+		b.taken = &r.batchTaken
 	}
 	r.deliver(in)
 	if next != nil {
@@ -290,9 +313,9 @@ func (r *reader) deliver(in *readBuf) {
 	b := &in.batch
 	if r.pongQueued {
 		r.pongQueued = false
-		r.c.Flush() // before the handler, which may block
+		r.conn.Flush() // before the handler, which may block
 	}
-	if state := r.c.state.Load(); b.Len() == 0 || state == stateDraining || state == stateClosed {
+	if b.Len() == 0 || !r.conn.state.canDeliver() {
 		in.end(false)
 		putReadBuf(in)
 		return
@@ -301,9 +324,9 @@ func (r *reader) deliver(in *readBuf) {
 	if r.onData != nil {
 		r.onData()
 	}
-	r.c.handler.Receive(r.c, b)
-	if r.taken {
-		r.taken = false // the handler owns in
+	r.conn.handler.Receive(r.conn, b)
+	if r.batchTaken {
+		r.batchTaken = false // the handler owns in
 	} else {
 		in.end(b.kept && b.taken != nil)
 		putReadBuf(in)
@@ -318,24 +341,24 @@ func (r *reader) deliver(in *readBuf) {
 // expectTraffic sets the deadline that follows from a PING, if nothing has come since. It
 // follows a Receive that may have taken any time, so the time begins with the read.
 func (r *reader) expectTraffic() error {
-	if r.ttl == 0 {
+	if r.pingTTL == 0 {
 		return nil
 	}
-	return r.c.nc.SetReadDeadline(time.Now().Add(r.ttl))
+	return r.conn.netConn.SetReadDeadline(time.Now().Add(r.pingTTL))
 }
 
 // setTTL records how long the peer may be silent from now on, or 0 for no limit. RFC 37, "Connection
 // Heartbeating": the time of a PING counts until anything else arrives.
 func (r *reader) setTTL(ttl time.Duration) error {
-	if ttl == r.ttl {
+	if ttl == r.pingTTL {
 		return nil
 	}
-	r.ttl = ttl
+	r.pingTTL = ttl
 	r.served = true // stops a direct read, because the deadline changes
 	if ttl != 0 {
-		return nil // see expectTraffic
+		return nil // expectTraffic sets the deadline before the next read
 	}
-	return r.c.nc.SetReadDeadline(time.Time{})
+	return r.conn.netConn.SetReadDeadline(time.Time{})
 }
 
 // command handles a command.
@@ -357,7 +380,9 @@ func (r *reader) command(body []byte) error {
 		if r.batch != nil {
 			r.beforePing = r.batch.Len()
 		}
-		r.pongQueued = r.c.pong(context) || r.pongQueued
+		if r.conn.pong(context) {
+			r.pongQueued = true
+		}
 	case cmdError:
 		return peerError(data)
 	}
@@ -368,12 +393,12 @@ func (r *reader) command(body []byte) error {
 func (c *Conn) pong(context []byte) bool {
 	var frame [shortHeader + 1 + len(cmdPong) + maxPingContext]byte
 	pong := appendPong(frame[:0], context)
-	c.queueMu.Lock()
-	defer c.queueMu.Unlock()
-	if c.state.Load() != stateOpen || c.out.pongs >= maxPongs {
+	c.queue.mu.Lock()
+	defer c.queue.mu.Unlock()
+	if !c.state.isOpen() || c.queue.outbox.pongs >= maxPongs {
 		return false
 	}
-	c.out.write(pong, len(pong))
-	c.out.pongs++
+	c.queue.outbox.write(pong, len(pong))
+	c.queue.outbox.pongs++
 	return true
 }

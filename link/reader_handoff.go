@@ -23,6 +23,33 @@ type Relief interface {
 	Vacant()
 }
 
+// readerRole is the right to read a connection, which one goroutine has at a time. Guarded by
+// Conn.mu.
+type readerRole struct {
+	parked        *reader // the reader to continue with; nil unless the role is free
+	isAcquired    bool    // a caller of AcquireReader has the role; parked is then nil
+	isInterrupted bool    // InterruptRead has set a read deadline in the past; implies isAcquired
+}
+
+// acquire takes the role and returns its reader, or nil if it is not free.
+func (role *readerRole) acquire(byReceiver bool) *reader {
+	r := role.parked
+	role.parked = nil
+	if r != nil && byReceiver {
+		role.isAcquired = true
+	}
+	return r
+}
+
+// endAcquisition records that the caller of AcquireReader has finished, and reports whether it was
+// interrupted.
+func (role *readerRole) endAcquisition() (wasInterrupted bool) {
+	wasInterrupted = role.isInterrupted
+	role.isAcquired = false
+	role.isInterrupted = false
+	return wasInterrupted
+}
+
 // errReaderReleased stops reading so that another reader can continue.
 var errReaderReleased = errors.New("link: another reader has taken over")
 
@@ -32,9 +59,9 @@ var errReadInterrupted = errors.New("link: read interrupted")
 // releaseReader releases the reader role, and keeps r with its partial message.
 func (c *Conn) releaseReader(r *reader) {
 	c.mu.Lock()
-	closed := c.state.Load() == stateClosed
+	closed := c.state.isClosed()
 	if !closed {
-		c.parkedReader = r
+		c.mu.readerRole.parked = r
 	}
 	c.mu.Unlock()
 	if closed {
@@ -46,10 +73,7 @@ func (c *Conn) releaseReader(r *reader) {
 func (c *Conn) acquireReader(byReceiver bool) *reader {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r := c.parkedReader
-	c.parkedReader = nil
-	c.readerTaken = c.readerTaken || byReceiver && r != nil
-	return r
+	return c.mu.readerRole.acquire(byReceiver)
 }
 
 // ResumeReader restarts the connection's reader goroutine, if the reader role is free.
@@ -64,9 +88,9 @@ func (c *Conn) ResumeReader() {
 func (c *Conn) AcquireReader() bool {
 	r := c.acquireReader(true)
 	if r == nil {
-		return false // takenReader belongs to another receiver
+		return false // reading.acquired belongs to another receiver
 	}
-	c.takenReader = r
+	c.reading.acquired = r
 	return true
 }
 
@@ -74,28 +98,26 @@ func (c *Conn) AcquireReader() bool {
 // once the handler has received a message, after InterruptRead, or when the connection closes. Only
 // the caller of AcquireReader may call it.
 func (c *Conn) Read(found func()) {
-	r := c.takenReader
+	r := c.reading.acquired
 	r.onData = found
 	err := r.read()
 	r.onData = nil
 	switch err {
 	case errReaderReleased, errReadInterrupted:
 	default:
-		c.takenReader = nil
+		c.reading.acquired = nil
 		go c.endReading(r, err)
 	}
 }
 
 // ReleaseReader releases the reader role. It reports whether InterruptRead was called.
 func (c *Conn) ReleaseReader() bool {
-	r := c.takenReader
-	c.takenReader = nil
+	r := c.reading.acquired
+	c.reading.acquired = nil
 	c.mu.Lock()
-	c.readerTaken = false
-	interrupted := c.readInterrupted
+	interrupted := c.mu.readerRole.endAcquisition()
 	if interrupted {
-		c.readInterrupted = false
-		_ = c.nc.SetReadDeadline(time.Time{}) // fails if c is closed, as reading will
+		_ = c.netConn.SetReadDeadline(time.Time{}) // fails if c is closed, as reading will
 	}
 	c.mu.Unlock()
 	if r != nil {
@@ -109,9 +131,9 @@ func (c *Conn) ReleaseReader() bool {
 func (c *Conn) InterruptRead() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.readerTaken {
-		c.readInterrupted = true
-		_ = c.nc.SetReadDeadline(time.Unix(1, 0))
+	if c.mu.readerRole.isAcquired {
+		c.mu.readerRole.isInterrupted = true
+		_ = c.netConn.SetReadDeadline(time.Unix(1, 0))
 	}
 }
 
@@ -122,5 +144,5 @@ func (c *Conn) interruptedBy(err error) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.readInterrupted
+	return c.mu.readerRole.isInterrupted
 }

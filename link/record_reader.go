@@ -21,9 +21,9 @@ var largeRecordBufs = sync.Pool{New: func() any { return new(largeRecordBuf) }}
 
 // partialRecord is the beginning of a record whose end has not arrived.
 type partialRecord struct {
-	data  []byte
+	data  []byte          // the received part, with its header
 	large *largeRecordBuf // holds data if the record has largeFrame bytes or more; otherwise nil
-	size  int             // of the whole record, if it is large
+	size  int             // the size of the whole record if it is large; otherwise 0
 }
 
 // keep replaces the content with a copy of rest, whose header is h. rest may lie in p.large.
@@ -32,7 +32,9 @@ func (p *partialRecord) keep(rest []byte, h record.Header) {
 		if p.large == nil {
 			p.large = largeRecordBufs.Get().(*largeRecordBuf)
 		}
-		p.data, p.size = p.large[:copy(p.large[:], rest)], h.RecordSize()
+		n := copy(p.large[:], rest)
+		p.data = p.large[:n]
+		p.size = h.RecordSize()
 		return
 	}
 	if p.large != nil || len(rest) == 0 {
@@ -45,7 +47,8 @@ func (p *partialRecord) keep(rest []byte, h record.Header) {
 func (p *partialRecord) releaseLarge() {
 	if p.large != nil {
 		largeRecordBufs.Put(p.large)
-		p.large, p.size = nil, 0
+		p.large = nil
+		p.size = 0
 	}
 }
 
@@ -62,8 +65,8 @@ func (r *reader) readRecords() error {
 	r.countRead(n - carried)
 	r.noteProgress(n - carried)
 	r.shortRead = n < maxRead
-	if r.src.waited && r.c.pollsIdle {
-		r.expectMore = r.c.noteArrival()
+	if r.src.waited && r.conn.reading.pollsIdle {
+		r.expectMore = r.conn.reading.noteArrival()
 	}
 	return r.takeRecords(in, in.memory()[:n])
 }
@@ -126,18 +129,18 @@ func recordError(err error) error {
 // openRecord decrypts one record. It copies the payload only if that does not fit into the memory
 // where the next plaintext belongs.
 func (r *reader) openRecord(h record.Header, sealed []byte) error {
-	if r.plain != nil && r.plainSize+h.Payload > maxRead {
+	if r.plain != nil && r.plainLen+h.Payload > maxRead {
 		if err := r.flushPlain(); err != nil {
 			return err
 		}
 	}
 	if space := r.plainSpace(); h.Payload <= len(space) {
-		if _, err := r.c.records.Open(space[:0], h, sealed); err != nil {
+		if _, err := r.conn.records.Open(space[:0], h, sealed); err != nil {
 			return err
 		}
 		return r.addPlain(h.Payload)
 	}
-	payload, err := r.c.records.Open(sealed[h.Length:h.Length], h, sealed)
+	payload, err := r.conn.records.Open(sealed[h.Length:h.Length], h, sealed)
 	for err == nil && len(payload) > 0 {
 		n := copy(r.plainSpace(), payload)
 		payload = payload[n:]
@@ -150,13 +153,13 @@ func (r *reader) openRecord(h record.Header, sealed []byte) error {
 // frame, or else the rest of a read buffer that begins with the unfinished frame.
 func (r *reader) plainSpace() []byte {
 	if r.plain == nil {
-		if space := r.dec.space(); space != nil {
+		if space := r.dec.large.space(); space != nil {
 			return space
 		}
 		r.plain = getReadBuf()
-		r.plainSize = copy(r.plain.memory(), r.partial)
+		r.plainLen = copy(r.plain.memory(), r.partial)
 	}
-	return r.plain.memory()[r.plainSize:]
+	return r.plain.memory()[r.plainLen:]
 }
 
 // addPlain records that n bytes were put into plainSpace.
@@ -167,8 +170,8 @@ func (r *reader) addPlain(n int) error {
 		}
 		return r.fillBody(n)
 	}
-	r.plainSize += n
-	if r.plainSize == maxRead {
+	r.plainLen += n
+	if r.plainLen == maxRead {
 		return r.flushPlain()
 	}
 	return nil
@@ -185,5 +188,5 @@ func (r *reader) flushPlain() error {
 		putReadBuf(in)
 		return err
 	}
-	return r.take(in, in.memory()[:r.plainSize])
+	return r.take(in, in.memory()[:r.plainLen])
 }

@@ -115,7 +115,7 @@ func TestBadRecordsCloseTheConnection(t *testing.T) {
 func TestRecordsThatArriveWithTheHandshake(t *testing.T) {
 	p, c := openForRawRecords(t, tcp, router)
 	wire := append(p.message("one"), p.message("two")...)
-	c.leftover = bytes.Clone(wire[:len(wire)-5])
+	c.reading.leftover = bytes.Clone(wire[:len(wire)-5])
 	r := newTape()
 	c.Start(r)
 	sameMessage(t, r.message(t), "one")
@@ -272,7 +272,7 @@ func FuzzRecordStream(f *testing.F) {
 		after, _ := slices.BinarySearch(ends, intact+1)
 
 		got, limits := new(collector), Limits{}.withDefaults()
-		c := &Conn{nc: &scriptedConn{wire: changed, rnd: rnd}, handler: got, limits: limits.ofFrames()}
+		c := &Conn{netConn: &scriptedConn{wire: changed, rnd: rnd}, handler: got, limits: limits.ofFrames()}
 		c.records = &recordLayer{Session: record.NewSession(record.AES256GCM, derive, true)}
 		r := newReader(c)
 		defer r.free()

@@ -83,7 +83,7 @@ func (s *sealedRecords) free() {
 
 // pendingRecords returns the ciphertext to write next. The batch must not be finished.
 func (c *Conn) pendingRecords() []byte {
-	s := &c.w.sealed
+	s := &c.writer.sealed
 	if s.buf == nil {
 		s.buf = c.records.seal(c.unwritten())
 	}
@@ -97,7 +97,7 @@ func (l *recordLayer) seal(segs []segment) []byte {
 	limit := l.sizer.limit(time.Since(epoch))
 	buf := newBody(max(minBody, sealedSize(segs, limit)))
 	for i := range segs {
-		for plain := segs[i].buf[segs[i].off:]; len(plain) > 0; {
+		for plain := segs[i].buf[segs[i].written:]; len(plain) > 0; {
 			n := min(len(plain), limit)
 			if n+record.MaxOverhead > cap(buf)-len(buf) {
 				return buf
@@ -116,7 +116,7 @@ func sealedSize(segs []segment, limit int) int {
 	most := min(recordShare*limit, maxSealed)
 	size := 0
 	for i := 0; i < len(segs) && size < most; i++ {
-		n := min(len(segs[i].buf)-segs[i].off, most)
+		n := min(len(segs[i].buf)-segs[i].written, most)
 		size += n + (n/limit+1)*record.MaxOverhead
 	}
 	return min(size, most)
@@ -126,7 +126,7 @@ func sealedSize(segs []segment, limit int) int {
 func (c *Conn) tryRecords() error {
 	for total := 0; total < maxSealedDirect && len(c.unwritten()) > 0; {
 		pending := c.pendingRecords()
-		n, err := c.w.raw.try(pending)
+		n, err := c.writer.raw.try(pending)
 		if n > 0 {
 			c.advance(n)
 		}
@@ -145,7 +145,7 @@ func (c *Conn) writeRecords(timeout time.Duration) (total int64, err error) {
 	for left := timeout; left > 0 && err == nil && len(c.unwritten()) > 0; left = timeout - time.Since(began) {
 		pending := c.pendingRecords()
 		var n int
-		n, err = c.w.raw.try(pending)
+		n, err = c.writer.raw.try(pending)
 		if n == 0 && err == nil {
 			n, err = c.awaitWrite(pending, left)
 		}
@@ -155,7 +155,7 @@ func (c *Conn) writeRecords(timeout time.Duration) (total int64, err error) {
 		total += int64(n)
 		// Without a descriptor, a timeout cancels a write. Returning renews the timeout, so that
 		// a long batch on a fast link never reaches it.
-		if c.raw == nil && total >= fastWrite {
+		if c.descriptor == nil && total >= fastWrite {
 			break
 		}
 	}
@@ -164,9 +164,9 @@ func (c *Conn) writeRecords(timeout time.Duration) (total int64, err error) {
 
 // awaitWrite writes b, and blocks for at most timeout.
 func (c *Conn) awaitWrite(b []byte, timeout time.Duration) (int, error) {
-	c.w.vector = append(c.w.vector[:0], b)
-	v := c.w.vector
-	n, err := c.w.raw.wait(&v, timeout)
-	clear(c.w.vector)
+	c.writer.vector = append(c.writer.vector[:0], b)
+	v := c.writer.vector
+	n, err := c.writer.raw.wait(&v, timeout)
+	clear(c.writer.vector)
 	return int(n), err
 }

@@ -176,7 +176,7 @@ func TestRecordsAcrossRekeying(t *testing.T) {
 func sendSomehow(c *Conn, rnd *rand.Rand, msg [][]byte) {
 	switch way := rnd.IntN(4); way {
 	case 0, 1:
-		c.queue(msg[0], msg[1:], way == 1)
+		c.queueFrames(msg[0], msg[1:], way == 1)
 		c.Flush()
 	case 2:
 		c.QueueLarge(msg[0], msg[1:]).Flush()
@@ -200,7 +200,7 @@ func TestLargeWriteWithRecordsReleasesTheCallersMemory(t *testing.T) {
 	body := randomBytes(2 << 20)
 	want := string(body)
 	w := d.QueueLarge(whisperHead, [][]byte{body})
-	if w.direct != (canVector && d.raw != nil) {
+	if w.direct != (canVector && d.descriptor != nil) {
 		t.Errorf("direct write: %v", w.direct)
 	}
 	w.Flush()
@@ -256,7 +256,7 @@ func TestRecordSizeFollowsThroughput(t *testing.T) {
 		d.Start(newTape())
 		largest := func(size, bytesPerSecond int) (most int) {
 			head := make([]byte, size)
-			d.queue(nil, [][]byte{head}, true)
+			d.queueFrames(nil, [][]byte{head}, true)
 			d.Flush()
 			for left := shortHeader + longHeader + size; left > 0; {
 				n := readRecord(t, server)

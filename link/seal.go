@@ -39,12 +39,12 @@ func (r curveBoxes) open(dst, body []byte) ([]byte, error) {
 // in which frames are sent. It encrypts about sealAhead bytes at a time, so that the network
 // does not wait, and a long queue is not in memory twice.
 func (c *Conn) sealSome() bool {
-	if c.boxes == nil || c.w.unsealed.done() {
+	if c.boxes == nil || c.writer.unsealed.done() {
 		return false
 	}
-	sealed := outbox{segs: c.w.batch[:0]}
-	for size := 0; size < sealAhead && !c.w.unsealed.done(); {
-		record := c.w.unsealed.record()
+	sealed := outbox{segs: c.writer.batch[:0]}
+	for size := 0; size < sealAhead && !c.writer.unsealed.done(); {
+		record := c.writer.unsealed.record()
 		n := c.boxes.overhead() + len(record)
 		n += headerSize(n)
 		size += n
@@ -55,21 +55,22 @@ func (c *Conn) sealSome() bool {
 			buf := c.boxes.seal(make([]byte, 0, n), record)
 			sealed.segs = append(sealed.segs, segment{buf: buf, shared: true})
 		}
-		msgs, bytes := c.w.unsealed.ended()
+		msgs, bytes := c.writer.unsealed.ended()
 		last := &sealed.segs[len(sealed.segs)-1]
 		last.msgs += msgs
 		last.bytes += bytes
 	}
-	c.w.batch, c.w.next = sealed.segs, 0
+	c.writer.batch = sealed.segs
+	c.writer.next = 0
 	return true
 }
 
 // frameWalker reads the frames of a list of segments, and frees the segments that it has passed.
 type frameWalker struct {
-	segs    []segment
-	i, off  int // the next byte is segs[i].buf[off]
-	counted int // segs[:counted] were reported by ended and are freed
-	scratch []byte
+	segs       []segment // the encoded frames
+	index, off int       // the next byte is segs[index].buf[off]
+	counted    int       // segs[:counted] were reported by ended and are freed
+	scratch    []byte    // holds a frame that spans segments, or that must not be changed in place
 }
 
 // restart resumes at the beginning of segs. It frees what is left of the previous list.
@@ -77,7 +78,10 @@ func (s *frameWalker) restart(segs []segment) {
 	for i := s.counted; i < len(s.segs); i++ {
 		s.segs[i].free()
 	}
-	s.segs, s.i, s.off, s.counted = segs, 0, 0, 0
+	s.segs = segs
+	s.index = 0
+	s.off = 0
+	s.counted = 0
 	if cap(s.scratch) > smallChunk {
 		s.scratch = nil
 	}
@@ -85,10 +89,11 @@ func (s *frameWalker) restart(segs []segment) {
 
 // done moves to the segment that has the next byte, and reports whether there is none.
 func (s *frameWalker) done() bool {
-	for s.i < len(s.segs) && s.off == len(s.segs[s.i].buf) {
-		s.i, s.off = s.i+1, 0
+	for s.index < len(s.segs) && s.off == len(s.segs[s.index].buf) {
+		s.index++
+		s.off = 0
 	}
-	return s.i == len(s.segs)
+	return s.index == len(s.segs)
 }
 
 // record returns the next frame: one byte with its flags, without LONG, and its body. It is valid
@@ -105,9 +110,9 @@ func (s *frameWalker) record() []byte {
 	}
 	flags &^= flagLong
 	n := int(size)
-	if s.off > 0 && !s.segs[s.i].shared && len(s.segs[s.i].buf)-s.off >= n {
+	if s.off > 0 && !s.segs[s.index].shared && len(s.segs[s.index].buf)-s.off >= n {
 		// The byte in front belongs to the header, which has been read.
-		record := s.segs[s.i].buf[s.off-1 : s.off+n]
+		record := s.segs[s.index].buf[s.off-1 : s.off+n]
 		s.off += n
 		record[0] = flags
 		return record
@@ -125,7 +130,7 @@ func (s *frameWalker) record() []byte {
 func (s *frameWalker) copy(dst []byte) int {
 	for n := 0; n < len(dst); {
 		s.done()
-		took := copy(dst[n:], s.segs[s.i].buf[s.off:])
+		took := copy(dst[n:], s.segs[s.index].buf[s.off:])
 		s.off += took
 		n += took
 	}
@@ -136,7 +141,7 @@ func (s *frameWalker) copy(dst []byte) int {
 // their frames, and frees the segments.
 func (s *frameWalker) ended() (msgs, bytes int) {
 	s.done()
-	for ; s.counted < s.i; s.counted++ {
+	for ; s.counted < s.index; s.counted++ {
 		msgs += s.segs[s.counted].msgs
 		bytes += s.segs[s.counted].bytes
 		s.segs[s.counted].free()

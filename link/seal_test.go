@@ -174,7 +174,7 @@ func FuzzCurveTraffic(f *testing.F) {
 	f.Fuzz(func(t *testing.T, record []byte, cut, at uint16, flip byte) {
 		client, server := *atClient, *atServer
 		writing, reading := &client, &server
-		d := decoder{limits: Limits{Message: 1 << 16}.withDefaults(), boxes: curveBoxes{reading}, command: func([]byte) error { return nil }, pubsub: true}
+		d := decoder{limits: Limits{Message: 1 << 16}.withDefaults(), boxes: curveBoxes{reading}, onCommand: func([]byte) error { return nil }, deliversSubscriptions: true}
 		body := writing.Seal(nil, record)
 		sent := append(appendHeader(nil, 0, len(body)), body...)
 		sent[int(at)%len(sent)] ^= flip
@@ -291,9 +291,9 @@ func TestBoxesCarryMessagesOfAnySize(t *testing.T) {
 
 func TestCommandsAreSentInBoxes(t *testing.T) {
 	e := connect(t, tcp, secured(dealer), secured(router))
-	e.d.queueMu.Lock()
-	e.d.out.write(unhex(t, "040a0450494e470000637478"), 12)
-	e.d.queueMu.Unlock()
+	e.d.queue.mu.Lock()
+	e.d.queue.outbox.write(unhex(t, "040a0450494e470000637478"), 12)
+	e.d.queue.mu.Unlock()
 	e.d.Queue([]byte("after"), nil)
 	e.d.Flush()
 	sameMessage(t, e.aTape.message(t), "after")

@@ -28,7 +28,8 @@ func seriesPrefix(head [seriesHead]byte) uint64 {
 func putSeriesMessage(buf []byte, word uint64, body []byte) {
 	_ = buf[seriesExtra-1]
 	binary.BigEndian.PutUint64(buf, word)
-	buf[seriesExtra-2], buf[seriesExtra-1] = 0, byte(len(body))
+	buf[seriesExtra-2] = 0
+	buf[seriesExtra-1] = byte(len(body))
 	copy(buf[seriesExtra:], body)
 }
 
@@ -37,22 +38,26 @@ func putSeriesMessage(buf []byte, word uint64, body []byte) {
 // the first message. Each element of messages contains one second frame of up to 255 bytes. The
 // sequence number must not exceed 65535.
 func (c *Conn) PutSeries(head []byte, messages [][][]byte) {
-	if c.state.Load() == stateOpen {
-		c.out.addSeries([seriesHead]byte(head), messages)
+	if c.state.isOpen() {
+		c.queue.outbox.addSeries([seriesHead]byte(head), messages)
 	}
 }
 
 // addSeries encodes a series. The result is the same as with add.
 func (o *outbox) addSeries(head [seriesHead]byte, messages [][][]byte) {
-	word, room := seriesPrefix(head), seriesLongest
+	word := seriesPrefix(head)
+	room := seriesLongest
 	if len(o.segs) == 0 && len(messages) > smallChunk/seriesLongest {
 		room = largeChunk // the series would need a large chunk anyway
 	}
 	for ; len(messages) > 0; room = seriesLongest {
 		s := o.room(room)
-		buf, size, n := s.buf, 0, 0
+		buf := s.buf
+		size := 0
+		n := 0
 		for _, content := range messages {
-			body, at := content[0], len(buf)
+			body := content[0]
+			at := len(buf)
 			end := at + seriesExtra + len(body)
 			if end > cap(buf) {
 				break
@@ -64,8 +69,10 @@ func (o *outbox) addSeries(head [seriesHead]byte, messages [][][]byte) {
 			n++
 		}
 		s.buf = buf
-		s.msgs, s.bytes = s.msgs+n, s.bytes+size
-		o.msgs, o.bytes = o.msgs+n, o.bytes+size
+		s.msgs += n
+		s.bytes += size
+		o.msgs += n
+		o.bytes += size
 		messages = messages[n:]
 	}
 }
@@ -77,7 +84,8 @@ func (o *outbox) addNext(head, body []byte) bool {
 	if s == nil || len(s.buf) == 0 || len(head) != seriesHead || len(body) > maxShort {
 		return false
 	}
-	at, end := len(s.buf), len(s.buf)+seriesExtra+len(body)
+	at := len(s.buf)
+	end := len(s.buf) + seriesExtra + len(body)
 	if end > len(s.space) {
 		return false
 	}
@@ -93,18 +101,18 @@ func (o *outbox) addNext(head, body []byte) bool {
 // Series returns the number of messages and the first head, if all messages of b are a series.
 // Otherwise, it returns 0. Use SeriesAt to iterate over a series efficiently.
 func (b *Batch) Series() (n int, head []byte) {
-	if b.series == 0 {
+	if b.seriesLen == 0 {
 		return 0, nil
 	}
-	return b.series, b.data[shortHeader : shortHeader+seriesHead]
+	return b.seriesLen, b.data[shortHeader : shortHeader+seriesHead]
 }
 
 // SeriesBytes returns the size of all second frames of a series.
-func (b *Batch) SeriesBytes() int { return b.seriesEnd - b.series*seriesExtra }
+func (b *Batch) SeriesBytes() int { return b.seriesEnd - b.seriesLen*seriesExtra }
 
 // seriesWraps reports whether the last message of a series has the highest number.
 func (b *Batch) seriesWraps() bool {
-	return b.series > 0 && int(binary.BigEndian.Uint16(b.data[shortHeader+seriesHead-2:]))+b.series > math.MaxUint16
+	return b.seriesLen > 0 && int(binary.BigEndian.Uint16(b.data[shortHeader+seriesHead-2:]))+b.seriesLen > math.MaxUint16
 }
 
 // SeriesAt returns the second frame of the message at offset at, and the offset of the next message.
@@ -119,14 +127,17 @@ func (b *Batch) SeriesAt(at int) (body []byte, next int) {
 // the beginning of a message, or empty. Otherwise, something else follows in left, and decode has to
 // handle it.
 func (d *decoder) takeSeries(b *Batch) (left []byte, ok bool) {
-	data, at, n := b.data, 0, 0
+	data := b.data
+	at := 0
+	n := 0
 	word := binary.BigEndian.Uint64(data)
 	if word>>48 != flagMore<<8|seriesHead || uint32(word>>16) == math.MaxUint32 {
 		return data, false // no series, or its number may overflow into the other bytes
 	}
 	for at+seriesExtra <= len(data) {
 		if binary.BigEndian.Uint64(data[at:]) != word || data[at+seriesExtra-2] != 0 {
-			b.series, b.seriesEnd = n, at
+			b.seriesLen = n
+			b.seriesEnd = at
 			return data[at:], false
 		}
 		end := at + seriesExtra + int(data[at+seriesExtra-1])
@@ -134,17 +145,27 @@ func (d *decoder) takeSeries(b *Batch) (left []byte, ok bool) {
 			break
 		}
 		word++
-		at, n = end, n+1
+		at = end
+		n++
 	}
-	b.series, b.seriesEnd = n, at
-	return data[at:], at == len(data) || data[at] == flagMore && !messageEnds(data[at:])
+	b.seriesLen = n
+	b.seriesEnd = at
+	if at == len(data) {
+		return data[at:], true
+	}
+	beginsMessage := data[at] == flagMore && !messageEnds(data[at:])
+	return data[at:], beginsMessage
 }
 
 // maybeSeries reports whether data should be tried as a series. A single message is faster with an
 // index, and the limits must allow every message of two short frames.
 func (d *decoder) maybeSeries(data []byte) bool {
-	return len(data) > smallChunk && d.boxes == nil && d.opening == nil && d.size == 0 && len(d.doneFrames) == 0 &&
-		d.limits.Frames >= 2 && d.limits.Message >= 2*maxShort
+	if len(data) <= smallChunk || d.boxes != nil {
+		return false
+	}
+	beginsMessage := d.messageSize == 0 && len(d.doneFrames) == 0
+	isWithinLimits := d.opening == nil && d.limits.Frames >= 2 && d.limits.Message >= 2*maxShort
+	return beginsMessage && isWithinLimits
 }
 
 // rewind returns the bytes to prepend to the next read: rest, the incomplete frame of an unfinished
@@ -166,12 +187,13 @@ func (d *decoder) rewind(b *Batch, rest []byte) []byte {
 	if between != 0 {
 		return rest // there were commands, which have been handled
 	}
-	b.spans, d.size = b.spans[:first], 0
+	b.spans = b.spans[:first]
+	d.messageSize = 0
 	return b.data[start:]
 }
 
 func (b *Batch) needIndex() {
-	if b.series > 0 {
+	if b.seriesLen > 0 {
 		b.index()
 	}
 }
@@ -179,8 +201,9 @@ func (b *Batch) needIndex() {
 // index adds the index of frames that a series does not have.
 func (b *Batch) index() {
 	at := 0
-	b.spans, b.ends = slices.Grow(b.spans, 2*b.series), slices.Grow(b.ends, b.series)
-	for range b.series {
+	b.spans = slices.Grow(b.spans, 2*b.seriesLen)
+	b.ends = slices.Grow(b.ends, b.seriesLen)
+	for range b.seriesLen {
 		body, next := b.SeriesAt(at)
 		b.spans = append(b.spans,
 			span{off: uint32(at + shortHeader), n: seriesHead},
@@ -188,12 +211,13 @@ func (b *Batch) index() {
 		b.ends = append(b.ends, len(b.spans))
 		at = next
 	}
-	b.series = 0
+	b.seriesLen = 0
 }
 
 // bodies returns the second frames of a whole series.
 func (b *Batch) bodies() [][]byte {
-	bodies, at := b.newList(b.series), 0
+	bodies := b.newList(b.seriesLen)
+	at := 0
 	for i := range bodies {
 		bodies[i], at = b.SeriesAt(at)
 	}

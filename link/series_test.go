@@ -140,18 +140,21 @@ func TestFlushWritesManyMessages(t *testing.T) {
 	defer a.Close()
 	defer d.Close()
 	head, messages := seriesOf(rand.New(rand.NewPCG(1, 1)), 1, 500)
-	d.queueMu.Lock()
+	d.queue.mu.Lock()
 	d.PutSeries(head, messages)
-	d.queueMu.Unlock()
+	d.queue.mu.Unlock()
 	d.mu.Lock()
-	d.wroteAt = time.Now().Add(time.Hour)
+	d.mu.lastWriteAt = time.Now().Add(time.Hour)
 	d.mu.Unlock()
 	start, direct := d.beginWriting()
-	if again, _ := d.beginWriting(); !start || direct != canVector || again {
-		t.Fatalf("start %v, direct %v, and once more: %v", start, direct, again)
+	if !start || direct != canVector {
+		t.Fatalf("start %v, direct %v", start, direct)
+	}
+	if again, _ := d.beginWriting(); again {
+		t.Fatal("a second writer has started")
 	}
 	if !direct || !d.writeDirect() || !d.stopWriting() {
-		go d.write()
+		go d.runWriter()
 	}
 	d.CloseAfterFlush(time.Now().Add(soon))
 	for i, content := range messages {

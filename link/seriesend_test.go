@@ -53,11 +53,11 @@ func TestSeriesIsSplitWhereItsNumberWraps(t *testing.T) {
 	d := &decoder{limits: Limits{}.withDefaults()}
 	var first, second, third Batch
 	rest, err := d.decode(&first, written(t, &o))
-	if n, _ := first.Series(); n != 100 || !d.again || err != nil {
-		t.Fatalf("a series of %d, parted %v, %v; want 100, parted", n, d.again, err)
+	if n, _ := first.Series(); n != 100 || !d.decodeAgain || err != nil {
+		t.Fatalf("a series of %d, parted %v, %v; want 100, parted", n, d.decodeAgain, err)
 	}
-	if rest, err = d.decode(&second, rest); second.Len() != 102 || d.again || len(rest) > 0 || err != nil {
-		t.Fatalf("%d messages follow, parted %v, %x left, %v; want 102 and no more", second.Len(), d.again, rest, err)
+	if rest, err = d.decode(&second, rest); second.Len() != 102 || d.decodeAgain || len(rest) > 0 || err != nil {
+		t.Fatalf("%d messages follow, parted %v, %x left, %v; want 102 and no more", second.Len(), d.decodeAgain, rest, err)
 	}
 
 	o.addSeries([seriesHead]byte(headOf(0)), messages)

@@ -23,7 +23,7 @@ type ListenerStats struct {
 	BadKey       uint64 // failed to authenticate, or does not know our key
 	Unauthorized uint64 // refused by Curve.Authorize
 	HungUp       uint64 // closed or reset by the peer
-	AcceptErrors uint64 // of the operating system, such as too many open files
+	AcceptErrors uint64 // errors of the operating system, such as too many open files
 }
 
 // Refused returns the number of connections that were not accepted.
@@ -40,9 +40,9 @@ type counts struct {
 }
 
 // refuse counts a handshake that failed.
-func (c *counts) refuse(err error, pushed bool) {
+func (c *counts) refuse(err error, evicted bool) {
 	switch {
-	case pushed:
+	case evicted:
 		c.evicted.Add(1)
 	case errors.Is(err, ErrTimeout):
 		c.timedOut.Add(1)

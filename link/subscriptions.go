@@ -53,7 +53,8 @@ func (s *Subscriptions) Take(frames [][]byte) (changed bool, err error) {
 	case !found:
 		return false, nil
 	}
-	if s.prefixes[i].times--; s.prefixes[i].times > 0 {
+	s.prefixes[i].times--
+	if s.prefixes[i].times > 0 {
 		return false, nil
 	}
 	s.prefixes = slices.Delete(s.prefixes, i, i+1)

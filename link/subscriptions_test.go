@@ -26,24 +26,30 @@ func TestSubscriptionsAreCounted(t *testing.T) {
 			t.Errorf("%q matches %v: %v", head, &s, got)
 		}
 	}
-	match("", false)
-	if !take(t, &s, 1, "ab") || take(t, &s, 1, "ab") || !take(t, &s, 1, "b") {
-		t.Error("a new subscription was reported as known, or a known one as new")
+	const cancel, subscribe = 0, 1
+	change := func(action byte, prefix string, want bool, what string) {
+		t.Helper()
+		if got := take(t, &s, action, prefix); got != want {
+			t.Errorf("%s changes the set: %v, want %v", what, got, want)
+		}
 	}
+	match("", false)
+	change(subscribe, "ab", true, "a new subscription")
+	change(subscribe, "ab", false, "a repeated subscription")
+	change(subscribe, "b", true, "another subscription")
 	match("abc", true)
 	match("ab", true)
 	match("a", false)
 	match("bc", true)
-	if take(t, &s, 0, "ab") || take(t, &s, 0, "a") {
-		t.Error("the first of two was cancelled, or one that there is not")
-	}
+	change(cancel, "ab", false, "canceling the first of two")
+	change(cancel, "a", false, "canceling an unknown prefix")
 	match("ab", true)
-	if !take(t, &s, 0, "ab") || take(t, &s, 0, "ab") {
-		t.Error("the second was not cancelled, or a third was")
-	}
+	change(cancel, "ab", true, "canceling the second of two")
+	change(cancel, "ab", false, "canceling a third time")
 	match("ab", false)
-	if !take(t, &s, 1, "") || s.Len() != 2 || string(s.Prefixes()[1]) != "b" {
-		t.Errorf("left is %v", &s)
+	change(subscribe, "", true, "the empty prefix")
+	if s.Len() != 2 || string(s.Prefixes()[1]) != "b" {
+		t.Errorf("the subscriptions are %v", &s)
 	}
 	match("", true)
 	match("x", true)
@@ -105,9 +111,9 @@ func TestBothFormsOfSubscription(t *testing.T) {
 		sameMessage(t, e.dTape.message(t), "\x01\xaa\xa2")
 		sameMessage(t, e.dTape.message(t), "\x00\xaa\xa2")
 		for _, command := range []string{"040c09535542534352494245aaa2", "04090643414e43454caaa2"} {
-			e.a.queueMu.Lock()
-			e.a.out.write(unhex(t, command), 0)
-			e.a.queueMu.Unlock()
+			e.a.queue.mu.Lock()
+			e.a.queue.outbox.write(unhex(t, command), 0)
+			e.a.queue.mu.Unlock()
 			e.a.Queue([]byte("\x01after"), nil)
 			e.a.Flush()
 		}

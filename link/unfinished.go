@@ -37,20 +37,20 @@ func NewBudget(limit int64) *Budget { return (*Budget)(budget.NewPool(limit)) }
 
 // unfinishedShare returns the part of its Budget that c holds. Only the reader may call it.
 func (c *Conn) unfinishedShare() *budget.Share {
-	if c.share == nil {
+	if c.reading.budgetShare == nil {
 		pool := (*budget.Pool)(c.budget)
-		c.share = pool.NewShare(budget.OwnerOf(c.PeerKey(), tunnel.SocketAddr(c.nc)), func() {
+		c.reading.budgetShare = pool.NewShare(budget.OwnerOf(c.PeerKey(), tunnel.SocketAddr(c.netConn)), func() {
 			c.fail(fmt.Errorf("%w: limit %d bytes", ErrUnfinished, pool.Limit()))
 		})
 	}
-	return c.share
+	return c.reading.budgetShare
 }
 
 // fail closes the connection because the peer misbehaved.
 func (c *Conn) fail(err error) {
 	c.mu.Lock()
-	if c.failure == nil {
-		c.failure = err
+	if c.mu.closing.failure == nil {
+		c.mu.closing.failure = err
 	}
 	c.mu.Unlock()
 	c.closeBy(false)
@@ -58,37 +58,37 @@ func (c *Conn) fail(err error) {
 
 // noteUnfinished reports the size of the reader's partial message to the Budget.
 func (r *reader) noteUnfinished() {
-	if r.c.budget == nil {
+	if r.conn.budget == nil {
 		return
 	}
 	// A large record counts like a message of its size. The two are not added, because a Budget
 	// that has room for the largest message must be enough to receive it.
-	n := max(r.dec.kept(), min(int64(r.record.size), r.c.limits.message))
+	n := max(r.dec.kept(), min(int64(r.record.size), r.conn.limits.message))
 	if n < smallUnfinished {
 		n = 0
 	}
-	if n == r.unfinished {
+	if n == r.budgeted {
 		return
 	}
-	if r.unfinished == 0 {
-		r.progress = 0
+	if r.budgeted == 0 {
+		r.sinceProgress = 0
 	}
-	r.unfinished = n
-	r.c.unfinishedShare().Set(n)
+	r.budgeted = n
+	r.conn.unfinishedShare().Set(n)
 }
 
 // noteProgress counts n bytes that have arrived of a large message.
 func (r *reader) noteProgress(n int) {
-	if r.unfinished == 0 {
+	if r.budgeted == 0 {
 		return
 	}
-	r.progress += n
-	if r.progress >= progressStep {
-		r.progress = 0
-		r.c.share.Progress()
+	r.sinceProgress += n
+	if r.sinceProgress >= progressStep {
+		r.sinceProgress = 0
+		r.conn.reading.budgetShare.Progress()
 	}
 }
 
 // EndOpening lifts the limits of Config.Opening for a peer that is known already. It must
 // be called before Start.
-func (c *Conn) EndOpening() { c.opening = nil }
+func (c *Conn) EndOpening() { c.reading.opening = nil }

@@ -17,15 +17,15 @@ const (
 	directWriteMsgs = 256
 )
 
-// writer is the state that a Conn needs only while Conn.writing is set.
+// writer is the state that a Conn needs only while Conn.hasWriter is set.
 type writer struct {
-	raw      rawWriter
-	batch    []segment     // being written; with boxes, the sealed frames
-	next     int           // batch[:next] is written
-	unsealed frameWalker   // with boxes: taken from the queue and not yet sealed
+	raw      rawWriter     // makes the system calls
+	batch    []segment     // the segments that are being written; with boxes, the sealed frames
+	next     int           // batch[:next] is written and freed
+	unsealed frameWalker   // with boxes: the frames that are taken from the queue and not yet sealed
 	sealed   sealedRecords // with records: the beginning of batch, encrypted
-	vector   net.Buffers
-	written  atomic.Int64 // bytes written
+	vector   net.Buffers   // reusable memory for the list of a gathering write
+	written  atomic.Int64  // the bytes that this writer has written; read by callers that wait for it
 }
 
 var writers = sync.Pool{New: func() any { return new(writer) }}
@@ -33,16 +33,19 @@ var writers = sync.Pool{New: func() any { return new(writer) }}
 // startWriting makes the caller the writer. There must be no other. The caller must hold
 // mu.
 func (c *Conn) startWriting() {
-	c.writing.Store(true)
-	c.w = writers.Get().(*writer)
-	c.w.raw.nc, c.w.raw.raw = c.nc, c.raw
+	c.hasWriter.Store(true)
+	c.writer = writers.Get().(*writer)
+	c.writer.raw.netConn = c.netConn
+	c.writer.raw.descriptor = c.descriptor
 }
 
 // free returns w, which has nothing left to write, to the pool.
 func (w *writer) free() {
 	w.unsealed.restart(w.unsealed.segs[:0])
 	w.raw = rawWriter{ready: w.raw.ready}
-	w.batch, w.next, w.vector = w.batch[:0], 0, w.vector[:0]
+	w.batch = w.batch[:0]
+	w.next = 0
+	w.vector = w.vector[:0]
 	w.written.Store(0)
 	if cap(w.batch) > maxVector {
 		w.batch = nil
@@ -59,28 +62,31 @@ func (w *writer) free() {
 // Flush itself writes as much as the kernel accepts without blocking, if the connection was idle or
 // many messages are queued. A goroutine writes everything else, until nothing is queued.
 func (c *Conn) Flush() {
-	if c.writing.Load() {
+	if c.hasWriter.Load() {
 		return // the writer will see what was queued before this
 	}
 	start, direct := c.beginWriting()
-	if !start || direct && c.writeDirect() && c.stopWriting() {
+	if !start {
 		return
 	}
-	go c.write()
+	wroteAll := direct && c.writeDirect()
+	if wroteAll && c.stopWriting() {
+		return
+	}
+	go c.runWriter()
 }
 
 // beginWriting makes the caller the writer if there is something to write and no other writer. If
 // direct is true, the caller has also taken the queue and should write immediately.
 func (c *Conn) beginWriting() (start, direct bool) {
-	c.queueMu.Lock()
-	defer c.queueMu.Unlock()
+	c.queue.mu.Lock()
+	defer c.queue.mu.Unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.writing.Load() || len(c.out.segs) == 0 || c.handler == nil || c.state.Load() > stateDraining {
+	if c.hasWriter.Load() || c.queue.outbox.isEmpty() || c.handler == nil || !c.state.canWrite() {
 		return false, false
 	}
-	many := canVector && c.boxes == nil && c.out.msgs >= directWriteMsgs
-	direct = c.raw != nil && (many || len(c.out.segs) == 1 && time.Since(c.wroteAt) >= directWriteIdle)
+	direct = c.shouldWriteDirect()
 	c.startWriting()
 	if direct {
 		c.takeQueued()
@@ -88,19 +94,32 @@ func (c *Conn) beginWriting() (start, direct bool) {
 	return true, direct
 }
 
-// takeQueued moves the queue to the writer. Only the writer calls it, with queueMu held.
+// shouldWriteDirect reports whether the caller of Flush should write the queue itself, because the
+// writer goroutine would have little more to batch. The caller must hold queue.mu and mu.
+func (c *Conn) shouldWriteDirect() bool {
+	if c.descriptor == nil {
+		return false
+	}
+	queued := &c.queue.outbox
+	if hasMany := canVector && c.boxes == nil && queued.msgs >= directWriteMsgs; hasMany {
+		return true
+	}
+	return len(queued.segs) == 1 && time.Since(c.mu.lastWriteAt) >= directWriteIdle
+}
+
+// takeQueued moves the queue to the writer. Only the writer calls it, with queue.mu held.
 func (c *Conn) takeQueued() {
-	c.takenMsgs.Add(int64(c.out.msgs))
-	c.takenBytes.Add(int64(c.out.bytes))
+	c.taken.add(c.queue.outbox.msgs, c.queue.outbox.bytes)
 	if c.boxes != nil {
-		c.w.unsealed.restart(c.out.take(c.w.unsealed.segs))
+		c.writer.unsealed.restart(c.queue.outbox.take(c.writer.unsealed.segs))
 		return
 	}
-	c.w.batch, c.w.next = c.out.take(c.w.batch), 0
+	c.writer.batch = c.queue.outbox.take(c.writer.batch)
+	c.writer.next = 0
 }
 
 // unwritten is the rest of the batch.
-func (c *Conn) unwritten() []segment { return c.w.batch[c.w.next:] }
+func (c *Conn) unwritten() []segment { return c.writer.batch[c.writer.next:] }
 
 // hasMore reports whether the writer has something left to write.
 func (c *Conn) hasMore() bool { return len(c.unwritten()) > 0 || c.sealSome() }
@@ -115,10 +134,10 @@ func (c *Conn) writeDirect() bool {
 	switch {
 	case c.records != nil:
 		err = c.tryRecords()
-	case len(c.w.batch) > 1 && canVector:
-		n, err = c.w.raw.tryVector(c.vector())
+	case len(c.writer.batch) > 1 && canVector:
+		n, err = c.writer.raw.tryVector(c.vector())
 	default:
-		n, err = c.w.raw.try(c.w.batch[0].buf)
+		n, err = c.writer.raw.try(c.writer.batch[0].buf)
 	}
 	if err != nil {
 		c.writeFailed(err)
@@ -133,29 +152,29 @@ func (c *Conn) writeDirect() bool {
 // stopWriting ends the writer's work. It reports false, and has done nothing, if more has
 // been queued.
 func (c *Conn) stopWriting() bool {
-	c.queueMu.Lock()
-	defer c.queueMu.Unlock()
-	if len(c.out.segs) > 0 {
+	c.queue.mu.Lock()
+	defer c.queue.mu.Unlock()
+	if !c.queue.outbox.isEmpty() {
 		return false
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.state.Load() == stateDraining {
+	if c.state.isDraining() {
 		// Nothing can be queued, so this is the end of the stream.
 		c.mu.Unlock()
-		c.queueMu.Unlock()
+		c.queue.mu.Unlock()
 		c.endStream()
-		c.queueMu.Lock()
+		c.queue.mu.Lock()
 		c.mu.Lock()
 	}
-	c.out.endCoalescing()
-	c.w.free()
-	c.w = nil
-	c.writing.Store(false)
-	c.wroteAt = time.Now()
-	if c.writerDone != nil {
-		close(c.writerDone)
-		c.writerDone = nil
+	c.queue.outbox.endCoalescing()
+	c.writer.free()
+	c.writer = nil
+	c.hasWriter.Store(false)
+	c.mu.lastWriteAt = time.Now()
+	if c.mu.writerDone != nil {
+		close(c.mu.writerDone)
+		c.mu.writerDone = nil
 	}
 	return true
 }
@@ -163,7 +182,7 @@ func (c *Conn) stopWriting() bool {
 // endStream signals the end of the stream to the peer. The reader detects when the peer closes its
 // side; without a reader, the connection closes immediately.
 func (c *Conn) endStream() {
-	half, ok := c.nc.(interface{ CloseWrite() error })
+	half, ok := c.netConn.(interface{ CloseWrite() error })
 	c.mu.Lock()
 	started := c.handler != nil
 	c.mu.Unlock()
@@ -183,9 +202,9 @@ func (c *Conn) writeLoop() {
 		if c.stopWriting() {
 			return
 		}
-		c.queueMu.Lock()
+		c.queue.mu.Lock()
 		c.takeQueued()
-		c.queueMu.Unlock()
+		c.queue.mu.Unlock()
 	}
 }
 
@@ -194,8 +213,9 @@ func (c *Conn) writeLoop() {
 func (c *Conn) writeSome() error {
 	left := c.unwritten()
 	s := &left[0]
-	if alone := len(left) == 1 || !left[1].shared; alone && !s.shared && c.records == nil {
-		n, err := c.w.raw.try(s.buf[s.off:])
+	precedesShared := len(left) > 1 && left[1].shared
+	if !precedesShared && !s.shared && c.records == nil {
+		n, err := c.writer.raw.try(s.buf[s.written:])
 		if err != nil {
 			return err
 		}
@@ -217,11 +237,11 @@ func (c *Conn) writeVector(timeout time.Duration) error {
 		return err
 	}
 	v := c.vector()
-	n, err := c.w.raw.wait(&v, timeout)
+	n, err := c.writer.raw.wait(&v, timeout)
 	if timeout == writeStallTimeout && err == nil {
 		c.adaptKernel(n, len(v) > 0)
 	}
-	clear(c.w.vector[:cap(c.w.vector)])
+	clear(c.writer.vector[:cap(c.writer.vector)])
 	if n > 0 {
 		c.advance(int(n))
 	}
@@ -231,37 +251,36 @@ func (c *Conn) writeVector(timeout time.Duration) error {
 // vector returns the beginning of the batch for one gathering write.
 func (c *Conn) vector() net.Buffers {
 	left := c.unwritten()
-	v := c.w.vector[:0]
+	v := c.writer.vector[:0]
 	for i := range left[:min(len(left), maxVector)] {
-		v = append(v, left[i].buf[left[i].off:])
+		v = append(v, left[i].buf[left[i].written:])
 	}
-	c.w.vector = v
+	c.writer.vector = v
 	return v
 }
 
 // advance counts n bytes as written, frees segments that are finished, and notifies the handler.
 func (c *Conn) advance(n int) {
-	c.w.written.Add(int64(n))
+	c.writer.written.Add(int64(n))
 	c.traffic.written.Add(int64(n))
 	if c.records != nil {
-		n = c.w.sealed.advance(n)
+		n = c.writer.sealed.advance(n)
 	}
 	var msgs, bytes int
 	for n > 0 {
-		s := &c.w.batch[c.w.next]
-		left := len(s.buf) - s.off
+		s := &c.writer.batch[c.writer.next]
+		left := len(s.buf) - s.written
 		if n < left {
-			s.off += n
+			s.written += n
 			break
 		}
 		n -= left
 		msgs += s.msgs
 		bytes += s.bytes
 		s.free()
-		c.w.next++
+		c.writer.next++
 	}
-	c.takenMsgs.Add(-int64(msgs))
-	c.takenBytes.Add(-int64(bytes))
+	c.taken.add(-msgs, -bytes)
 	c.mu.Lock()
 	h := c.handler
 	c.mu.Unlock()
@@ -276,21 +295,21 @@ func (c *Conn) writeFailed(err error) {
 	for i := range c.unwritten() {
 		c.unwritten()[i].free()
 	}
-	c.w.batch, c.w.next = nil, 0
-	c.w.unsealed.restart(nil)
-	c.w.sealed.free()
-	c.takenMsgs.Store(0)
-	c.takenBytes.Store(0)
+	c.writer.batch = nil
+	c.writer.next = 0
+	c.writer.unsealed.restart(nil)
+	c.writer.sealed.free()
+	c.taken.reset()
 	c.mu.Lock()
-	broken := c.state.Load() == stateOpen
+	broken := c.state.isOpen()
 	if broken {
 		c.state.Store(stateBroken)
-		c.failure = err
-		c.timer = time.AfterFunc(brokenGrace, func() { c.closeBy(false) })
+		c.mu.closing.failure = err
+		c.mu.closing.timer = time.AfterFunc(brokenGrace, func() { c.closeBy(false) })
 	}
 	c.mu.Unlock()
 	if !broken {
 		c.Close()
 	}
-	c.dropQueued()
+	c.queue.drop()
 }

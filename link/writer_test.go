@@ -115,7 +115,7 @@ func TestBrokenConnectionIsReadToItsEnd(t *testing.T) {
 			t.Fatal("something is queued on a broken connection")
 		}
 		a.Queue([]byte("dropped"), nil)
-		go d.nc.Write(encode(frames("last words")))
+		go d.netConn.Write(encode(frames("last words")))
 		sameMessage(t, r.message(t), "last words")
 		began := time.Now()
 		if err := r.end(t); err != broken {
@@ -143,10 +143,10 @@ func TestBurstsLeaveNoBuffersBehind(t *testing.T) {
 	e.d.Close()
 	e.dTape.end(t)
 	w := writers.Get().(*writer)
-	if n := max(cap(e.d.out.segs), cap(w.batch), cap(w.vector)); n > maxVector {
+	if n := max(cap(e.d.queue.outbox.segs), cap(w.batch), cap(w.vector)); n > maxVector {
 		t.Errorf("a list of %d segments is kept", n)
 	}
-	if e.d.w != nil {
+	if e.d.writer != nil {
 		t.Error("a Conn that is not written to keeps a writer")
 	}
 }

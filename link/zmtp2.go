@@ -35,7 +35,8 @@ var zmtp2Sockets = []SocketType{"PAIR", Pub, Sub, Req, Rep, Dealer, Router, "PUL
 
 // speaksZMTP2 reports whether peers with ZMTP 2.0 may connect. They have no security.
 func (c *Config) speaksZMTP2() bool {
-	return c.mechanism == nullMechanism{} && (c.Socket == Dealer || c.Socket == Router)
+	isZRESocket := c.Socket == Dealer || c.Socket == Router
+	return c.mechanism == nullMechanism{} && isZRESocket
 }
 
 // errZMTP2 is the failure of a handshake of ZMTP 3 with a peer that speaks ZMTP 2.0.
@@ -65,23 +66,23 @@ func (g *handshakeConn) mayBeZMTP2() bool {
 // It reports false if the peer does not announce one before versionWait has passed, and if
 // reading fails: the handshake of ZMTP 3 will find the same error.
 func (g *handshakeConn) peerSpeaksZMTP2() bool {
-	if g.early {
-		g.early = false
-		g.w = readReady(g.direct.raw, g.buf[:])
+	if g.mayHaveGreeting {
+		g.mayHaveGreeting = false
+		g.writePos = readReady(g.direct.descriptor, g.buf[:])
 	}
-	if g.w <= majorAt {
-		if wait := time.Now().Add(versionWait); wait.Before(g.end) {
+	if g.writePos <= majorAt {
+		if wait := time.Now().Add(versionWait); wait.Before(g.deadline) {
 			_ = g.Conn.SetReadDeadline(wait) // if this fails, so does the read
-			defer func() { _ = g.Conn.SetReadDeadline(g.end) }()
+			defer func() { _ = g.Conn.SetReadDeadline(g.deadline) }()
 		}
 	}
-	for g.w <= majorAt {
-		if g.w > 0 && g.buf[0] != signatureFirst {
+	for g.writePos <= majorAt {
+		if g.writePos > 0 && g.buf[0] != signatureFirst {
 			return false
 		}
-		if g.w > 0 && g.skip == 0 {
-			g.skip = len(greetingPrefix)
-			g.out = append(g.out, greetingPrefix...)
+		if g.writePos > 0 && g.alreadySent == 0 {
+			g.alreadySent = len(greetingPrefix)
+			g.unsent = append(g.unsent, greetingPrefix...)
 		}
 		if g.fill() != nil {
 			return false
@@ -95,11 +96,11 @@ func (g *handshakeConn) peerSpeaksZMTP2() bool {
 // ZMTP 2.0 from then on.
 func (g *handshakeConn) openZMTP2() (*Conn, error) {
 	cfg := g.cfg
-	if g.skip == 0 {
-		g.out = append(append(g.out, signature...), zmtp2Revision)
+	if g.alreadySent == 0 {
+		g.unsent = append(append(g.unsent, signature...), zmtp2Revision)
 	}
-	g.out = append(g.out, byte(slices.Index(zmtp2Sockets, cfg.Socket)))
-	g.out = append(appendHeader(g.out, 0, len(cfg.Identity)), cfg.Identity...)
+	g.unsent = append(g.unsent, byte(slices.Index(zmtp2Sockets, cfg.Socket)))
+	g.unsent = append(appendHeader(g.unsent, 0, len(cfg.Identity)), cfg.Identity...)
 	remote, err := g.readZMTP2()
 	if err == nil {
 		err = cfg.checkPeer(&remote)
@@ -127,7 +128,7 @@ func (g *handshakeConn) readZMTP2() (peer, error) {
 		return p, fmt.Errorf("%w: number %d", ErrSocketType, greeting[zmtp2SocketAt])
 	}
 	p.socket = zmtp2Sockets[greeting[zmtp2SocketAt]]
-	g.r += zmtp2GreetingSize
+	g.readPos += zmtp2GreetingSize
 	for n := 1; ; n++ {
 		b, err := g.need(n)
 		if err != nil {
@@ -149,17 +150,17 @@ func (g *handshakeConn) readZMTP2() (peer, error) {
 			return p, err
 		}
 		p.identity = append([]byte(nil), frame[length:]...)
-		g.r += len(frame)
+		g.readPos += len(frame)
 		return p, nil
 	}
 }
 
 // need waits until n bytes can be read, and returns them without taking them.
 func (g *handshakeConn) need(n int) ([]byte, error) {
-	for g.w-g.r < n {
+	for g.writePos-g.readPos < n {
 		if err := g.fill(); err != nil {
 			return nil, err
 		}
 	}
-	return g.buf[g.r : g.r+n], nil
+	return g.buf[g.readPos : g.readPos+n], nil
 }

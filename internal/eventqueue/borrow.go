@@ -84,7 +84,7 @@ func (b *borrowLoop) eachShort(c *chunk, yield func(*Event, error) bool) bool {
 			return false
 		}
 		body, next := r.batch.SeriesAt(c.at)
-		c.done = c.done + 1
+		c.done++
 		c.at = next
 		b.frame[0] = body
 		*ev = Event{} // not one composite literal, which would be built elsewhere and copied

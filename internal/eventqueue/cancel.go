@@ -50,9 +50,9 @@ func (q *Queue) cancel() {
 			q.link(k)
 			continue
 		}
-		q.events = q.events - k.n
-		q.msgs = q.msgs - k.msgs
-		q.bytes = q.bytes - k.bytes
+		q.events -= k.n
+		q.msgs -= k.msgs
+		q.bytes -= k.bytes
 		for i := k.done; i < k.n; i++ {
 			if k.events[i].Kind != canceled {
 				q.append(&k.events[i])

@@ -157,10 +157,10 @@ func (q *Queue) append(e *Event) {
 			size += len(name) + len(value)
 		}
 	}
-	c.msgs = c.msgs + msgs
-	c.bytes = c.bytes + size
-	q.msgs = q.msgs + msgs
-	q.bytes = q.bytes + size
+	c.msgs += msgs
+	c.bytes += size
+	q.msgs += msgs
+	q.bytes += size
 }
 
 // link makes c the last chunk. The caller must hold q.mu.
@@ -185,8 +185,8 @@ func (q *Queue) PutRun(run *Run) (wake bool) {
 	}
 	q.link(c)
 	q.events += c.n
-	q.msgs = q.msgs + c.msgs
-	q.bytes = q.bytes + c.bytes
+	q.msgs += c.msgs
+	q.bytes += c.bytes
 	if q.msgs >= q.maxMsgs || q.bytes >= q.maxBytes {
 		q.full.Store(true)
 	}

@@ -126,16 +126,16 @@ func (q *Queue) fillFromRun(c *chunk, buf []Event) int {
 
 // out records that n events of a run, with bytes of content, were returned.
 func (q *Queue) out(c *chunk, n, bytes int) {
-	c.msgsOut = c.msgsOut + n
-	c.bytesOut = c.bytesOut + bytes
+	c.msgsOut += n
+	c.bytesOut += bytes
 	if c.msgsOut < ChunkSize {
 		return
 	}
 	q.mu.Lock()
 	q.subtract(c.msgsOut, c.msgsOut, c.bytesOut)
 	q.mu.Unlock()
-	c.msgs = c.msgs - c.msgsOut
-	c.bytes = c.bytes - c.bytesOut
+	c.msgs -= c.msgsOut
+	c.bytes -= c.bytesOut
 	c.msgsOut = 0
 	c.bytesOut = 0
 }
@@ -154,9 +154,9 @@ func (q *Queue) finishRun(c *chunk) {
 
 // subtract removes returned events from the counts. The caller must hold q.mu.
 func (q *Queue) subtract(events, msgs, bytes int) {
-	q.events = q.events - events
-	q.msgs = q.msgs - msgs
-	q.bytes = q.bytes - bytes
+	q.events -= events
+	q.msgs -= msgs
+	q.bytes -= bytes
 	q.msgCredit.consumed += msgs
 	q.byteCredit.consumed += bytes
 	if q.full.Load() && q.msgs <= q.maxMsgs/2 && q.bytes <= q.maxBytes/2 {

@@ -152,8 +152,8 @@ func (r *messageRun) events(buf []Event, i int) (n, bytes int) {
 		start, end := r.bounds(i)
 		ev.Frames = r.frames[start:end:end]
 		bytes += contentSize(ev.Frames)
-		n = n + 1
-		i = i + 1
+		n++
+		i++
 	}
 	return n, bytes
 }

@@ -3,6 +3,9 @@
 // It contains only tests. Run them with make releases, which builds the programs from the git
 // history.
 //
+// No command offers streams, so TestPathsBetweenReleases runs testdata/peer, built with the packages
+// of each release. It checks topics, streams and ciphers on direct, reverse and relayed connections.
+//
 // TestRosterOnEightHosts runs zyre in network namespaces, with the rules from docs/guide/roster.md.
 // A sensor attempts forbidden actions, using both the current version and an old release that
 // enforces no rules. The owner then removes the sensor while another device is offline.

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-// A released instance does not mark its 404, so the caller has to probe it before moving on.
+// An instance of an older release does not mark its 404, so the caller has to probe it before moving on.
 func TestCallsSkipAReleaseWithoutTheEndpoint(t *testing.T) {
 	eachRelease(t, "call", func(m *mesh, old string) {
 		released := m.join(old, "serve", "users.get", "--", "cat")

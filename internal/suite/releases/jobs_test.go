@@ -43,9 +43,22 @@ func TestFarmBetweenReleases(t *testing.T) {
 	})
 }
 
-// A released worker would ignore the options, or pass them to its command as input.
+// TestJobOptionsBetweenReleases has a worker that runs a, and a caller that runs b.
+func TestJobOptionsBetweenReleases(t *testing.T) {
+	bothWays(t, "job options", func(m *mesh, a, b string) {
+		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
+		m.write("src/greeting", []byte("hello "))
+		m.join(a, "serve", "greet", "--workspace=jobs", "--allow-setup", "--", "sh", "-c", `{ cat prepared; printf %s "$WHO"; } > out`)
+		call := m.start(b, "call", "greet", "--each", "--with=src", "--setup=cp greeting prepared", "--env=WHO=ann", "--return=out", wait)
+		fmt.Fprintln(call.In, "one")
+		m.endInput(call, fields{"type": "SUMMARY", "ok": 1})
+		m.expectFile("zyre-results/1/out", "hello ann")
+	})
+}
+
+// An older worker would ignore the options, or pass them to its command as input.
 func TestReleasedWorkersGetNoJobsWithOptions(t *testing.T) {
-	eachRelease(t, "farm", func(m *mesh, old string) {
+	eachReleaseWithout(t, "job options", "farm", func(m *mesh, old string) {
 		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
 		m.join(old, "serve", "test", "--workspace=jobs", "--", "true")
 		for _, option := range []string{"--env=A=1", "--setup=true", "--return=out"} {

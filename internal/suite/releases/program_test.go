@@ -25,6 +25,9 @@ var programs = flag.String("programs", "", "absolute path of a `directory` with 
 // processTimeout limits the lifetime of a process. Only a failing test waits that long.
 const processTimeout = 90 * time.Second
 
+// peerSuffix turns the path of a program into that of testdata/peer, built with the same packages.
+const peerSuffix = "-peer"
+
 // current is the path of the program that is built from this tree.
 var current string
 
@@ -37,58 +40,15 @@ func TestMain(m *testing.M) {
 		}
 		defer os.RemoveAll(dir)
 		current = filepath.Join(dir, "current")
-		if out, err := exec.Command("go", "build", "-o", current, "../../../cmd/zyre").CombinedOutput(); err != nil {
-			panic(fmt.Sprintf("%v\n%s", err, out))
-		}
+		build(current, "../../../cmd/zyre")
+		build(current+peerSuffix, "./testdata/peer")
 	}
 	m.Run()
 }
 
-// lacks lists the tested commands and features that a release doesn't have.
-var lacks = map[string][]string{
-	"b68ff69": {"call", "map", "post", "lease", "roster", "chat history", "farm", "roll-out", "same headers"},
-	"9dde00a": {"roster", "chat history", "farm", "roll-out", "same headers"},
-}
-
-// releasesWith returns the paths of the released programs that have a feature.
-func releasesWith(t *testing.T, feature string) (paths []string) {
-	if *programs == "" {
-		t.Skip("needs the released programs: run make releases")
-	}
-	files, err := os.ReadDir(*programs)
-	if len(files) == 0 {
-		t.Fatalf("no programs in %s: %v", *programs, err)
-	}
-	for _, file := range files {
-		if !slices.Contains(lacks[file.Name()], feature) {
-			paths = append(paths, filepath.Join(*programs, file.Name()))
-		}
-	}
-	return paths
-}
-
-// eachRelease runs test once for each release that has the feature.
-func eachRelease(t *testing.T, feature string, test func(m *mesh, old string)) {
-	t.Parallel()
-	for _, old := range releasesWith(t, feature) {
-		t.Run(filepath.Base(old), func(t *testing.T) {
-			t.Parallel()
-			test(&mesh{T: t, dir: t.TempDir()}, old)
-		})
-	}
-}
-
-// bothWays runs test twice for each release that has the feature. Of the programs a and b,
-// one is released and the other is current.
-func bothWays(t *testing.T, feature string, test func(m *mesh, a, b string)) {
-	t.Parallel()
-	for _, old := range releasesWith(t, feature) {
-		for _, pair := range [][2]string{{old, current}, {current, old}} {
-			t.Run(filepath.Base(pair[0])+","+filepath.Base(pair[1]), func(t *testing.T) {
-				t.Parallel()
-				test(&mesh{T: t, dir: t.TempDir()}, pair[0], pair[1])
-			})
-		}
+func build(program, source string) {
+	if out, err := exec.Command("go", "build", "-o", program, source).CombinedOutput(); err != nil {
+		panic(fmt.Sprintf("%v\n%s", err, out))
 	}
 }
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// withRelays runs a test in a mesh that contains a relay, and in which every other node of the
-// current program is a relay too. Releases without relays ignore the variable.
+// withRelays runs a test in a mesh that contains a relay, and in which every other node is
+// a relay too. Releases without relays ignore the variable.
 func withRelays(test func(m *mesh, a, b string)) func(m *mesh, a, b string) {
 	return func(m *mesh, a, b string) {
 		m.env = []string{"ZYRE_RELAY=1"}
@@ -46,9 +46,9 @@ func TestReleasesAreNotIntroduced(t *testing.T) {
 			}
 		}
 	}
-	t.Run("open", func(t *testing.T) { eachRelease(t, "listen", test) })
+	t.Run("open", func(t *testing.T) { eachReleaseWithout(t, "relay", "listen", test) })
 	t.Run("encrypted", func(t *testing.T) {
-		eachRelease(t, "listen", func(m *mesh, old string) {
+		eachReleaseWithout(t, "relay", "listen", func(m *mesh, old string) {
 			m.encrypt()
 			test(m, old)
 		})

@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-roster bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-roster bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -86,7 +86,7 @@ bench-roster: ## time roster changes on eight hosts (root, Linux)
 	.ci/run roster
 
 bench-release: ## compare direct paths with the last release, or with RELEASE (four minutes; Linux)
-	interop/bench-release.sh $(or $(RELEASE),310ecf1)
+	interop/bench-release.sh $(or $(RELEASE),ad58f38)
 
 page: ## rebuild the pages of zyre log collect and zyre chat --web (npm)
 	cd web && npm ci --no-progress --loglevel=error && npm run --silent lint -- --write && npm run --silent build
@@ -130,3 +130,6 @@ dist: ## build release archives, packages, checksums and SBOMs in dist/
 
 ci: ## run every CI step
 	.ci/run
+
+ci-all: ## run every CI step without shortcuts; needed after a change to a wire format or a stored format
+	.ci/run all

@@ -10,6 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -87,13 +88,13 @@ func (c *Session) send(ctx context.Context, rest string) {
 
 // selectFiles resolves the paths of a command, and tells the user what cannot be sent.
 func (c *Session) selectFiles(argument string) (s selection, ok bool) {
-	s, err := selectFiles(argument, c.opt.Secrets)
+	s, err := selectFiles(argument, c.opt.currentSecrets())
 	if err != nil {
 		c.refuse(err)
 		return s, false
 	}
 	if len(s.withheld) > 0 {
-		c.note("Roster directories, keys and passphrases are not sent: %s", console.Escape(strings.Join(s.withheld, ", ")))
+		c.note("Left out, because %s are not sent: %s", secrets.Kinds, console.Escape(strings.Join(s.withheld, ", ")))
 	}
 	if s.skipped > 0 {
 		c.note("Hidden files, links and special files that were skipped: %d.", s.skipped)

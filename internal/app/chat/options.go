@@ -32,12 +32,20 @@ type Options struct {
 	GuestHost string
 	// Content configures transfers to and from inboxes. The session sets Notify.
 	Content content.Options
-	// Secrets are files that the chat refuses to send. Roster directories are always refused.
-	Secrets secrets.Set
+	// Secrets returns the files that the chat refuses to send. It is called for each offer, because the chat
+	// creates and replaces some of them while it runs. If it is nil, only stored secrets are refused.
+	Secrets func() secrets.Set
 	// Warning is shown after the welcome message, unless it is empty.
 	Warning string
 	// MTU detects file transfers that an MTU black hole has stalled.
 	MTU *pathmtu.Watch
 	// AwaitRoster waits until a node that has just started has had time to fetch the newest roster.
 	AwaitRoster func(context.Context, *zyre.Node)
+}
+
+func (o *Options) currentSecrets() secrets.Set {
+	if o.Secrets == nil {
+		return secrets.Set{}
+	}
+	return o.Secrets()
 }

@@ -35,7 +35,7 @@ type Options struct {
 	Expect    []string      // names and roles of the devices that must confirm the files
 	To        string        // name or ID of the receiver of RunTo
 	ToTimeout time.Duration // how long RunTo waits for that receiver; may be Forever
-	Secrets   secrets.Set   // never published, like all roster directories
+	Secrets   secrets.Set   // never published, like all stored secrets
 	Stderr    io.Writer     // receives warnings and the list of omitted files
 	Logger    *slog.Logger  // may be nil
 }

@@ -1,5 +1,5 @@
-// Package secrets recognizes the keys and passphrases of a mesh, so that commands that send whole
-// directories can leave them out.
+// Package secrets recognizes everything secret that the program stores or is given, so that commands
+// that send files can leave it out.
 package secrets
 
 import (
@@ -13,12 +13,13 @@ import (
 )
 
 // ErrWithheld is the error of a command that was asked to send a secret.
-var ErrWithheld = errors.New("roster directories, keys and passphrases are not sent: to send one on purpose, put it in an archive")
+var ErrWithheld = errors.New(Kinds + " are not sent: to send one on purpose, put it in an archive")
 
 // A Set contains the secret files and directories that a command uses. They are recognized by
 // identity, so links and other spellings of a path match too. The zero value is empty.
 type Set struct {
-	inUse []fs.FileInfo
+	inUse      []fs.FileInfo
+	givenNames []string // of the files that the user has named
 }
 
 // InUse returns the set of those paths that exist. A roster directory also adds its key files.
@@ -42,7 +43,7 @@ func (s Set) Contains(info fs.FileInfo) bool {
 	return slices.ContainsFunc(s.inUse, func(used fs.FileInfo) bool { return os.SameFile(used, info) })
 }
 
-// IsSecret reports whether path, after following links, is in the set or satisfies IsRoster.
+// IsSecret reports whether path, after following links, is in the set or satisfies IsStored.
 func (s Set) IsSecret(path string) bool {
 	info, err := os.Lstat(path)
 	if err != nil {
@@ -52,21 +53,5 @@ func (s Set) IsSecret(path string) bool {
 		target, err := filepath.EvalSymlinks(path)
 		return err == nil && s.IsSecret(target)
 	}
-	return s.Contains(info) || IsRoster(path, info)
-}
-
-// IsRoster reports whether path, which info describes, is the roster directory of any mesh or one of
-// the secret keys in it.
-func IsRoster(path string, info fs.FileInfo) bool {
-	if info.IsDir() {
-		dir := rosterfile.Dir(path)
-		return slices.ContainsFunc(dir.SecretFiles(), exists) && dir.IsMember()
-	}
-	dir := rosterfile.Dir(filepath.Dir(path))
-	return slices.Contains(dir.SecretFiles(), filepath.Clean(path)) && dir.IsMember()
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
+	return s.Contains(info) || IsStored(path, info)
 }

@@ -235,7 +235,7 @@ func (s *settings) sessionOptions(cmd *cobra.Command) chat.Options {
 		Open:        s.open,
 		HasNoInput:  ui.IsNullDevice(cmd.InOrStdin()),
 		Content:     s.content,
-		Secrets:     s.mesh.Secrets(),
+		Secrets:     s.mesh.Secrets,
 		MTU:         s.mesh.MTU(),
 		AwaitRoster: cli.AwaitNewestRoster,
 	}

@@ -7,29 +7,22 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
-// Secrets returns the keys, passphrases and roster directories that the flags specify or imply.
+// Secrets returns the secrets that the command's flags, the environment and the default locations
+// currently refer to.
 func (f *MeshFlags) Secrets() secrets.Set {
-	return secrets.InUse(append(f.security.secretPaths(), f.swim.key)...)
+	at := secrets.Locations{Flag: f.security.flagValue, Roster: DefaultRoster(), Chat: DefaultChatState()}
+	if key, err := publisherKeyPath(); err == nil {
+		at.Config = filepath.Dir(key)
+	}
+	return secrets.Find(at)
 }
 
-// secretPaths returns where the command may find its secrets. Some of the paths may not exist.
-func (f *SecurityFlags) secretPaths() []string {
-	paths := []string{f.secret, f.roster, DefaultRoster()}
-	if f.cert != "" {
-		paths = append(paths, secretKeyFile(f.cert))
+// flagValue returns the value of any flag of the command, or "" if there is no such flag.
+func (f *SecurityFlags) flagValue(name string) string {
+	if flag := f.flags.Lookup(name); flag != nil {
+		return flag.Value.String()
 	}
-	if path, err := publisherKeyPath(); err == nil {
-		paths = append(paths, path)
-	}
-	return paths
-}
-
-// secretKeyFile returns the file from which curve.Load reads the secret key of a certificate.
-func secretKeyFile(cert string) string {
-	if _, err := os.Stat(cert + "_secret"); err == nil {
-		return cert + "_secret"
-	}
-	return cert
+	return ""
 }
 
 func publisherKeyPath() (string, error) {

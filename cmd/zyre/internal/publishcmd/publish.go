@@ -27,8 +27,9 @@ members of that group. The command exits when every receiver has the files.
 
 Inside a directory, publish skips hidden files, backup files, links to
 directories, device files, unreadable files and files with unsupported names,
-and lists them on standard error. It never sends roster directories, or the keys
-and passphrase that this node uses. It does not read .gitignore.
+and lists them on standard error. It does not read .gitignore. It never sends
+secrets: roster directories, keys, the passphrase in use, the default letter
+boxes and the state of a chat.
 
 Receivers store each file under its original name. To choose a different name,
 use --as NAME. The name can contain slashes. "zyre publish FILE NAME" is short
@@ -61,7 +62,7 @@ The exit code is 1 in each of these cases:
   - One of the files reached no receiver.
   - A file was skipped because it is unreadable or has an unsupported name.
   - The roster's rules do not allow this member to publish one of the files.
-  - An argument is a key, a passphrase file or a roster directory.
+  - An argument is one of those secrets.
   - A device selected by --expect or --role did not confirm the files.
   - A receiver's COMMAND failed.`
 

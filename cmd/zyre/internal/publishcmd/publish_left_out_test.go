@@ -46,7 +46,7 @@ func TestPublishSkipsSecrets(t *testing.T) {
 	publish := func(wantCode int, want string, paths ...string) {
 		t.Helper()
 		code, _, stderr := clitest.Execute(t, "", append(clitest.OnLoopback(port, "publish", "--secret-file", pass, "--wait", "1m"), paths...)...)
-		if code != wantCode || !strings.Contains(stderr, want) || !strings.Contains(stderr, "left out (roster directory") {
+		if code != wantCode || !strings.Contains(stderr, want) || !strings.Contains(stderr, "left out (roster directories") {
 			t.Errorf("%q: exit code %d, %s", paths, code, stderr)
 		}
 	}

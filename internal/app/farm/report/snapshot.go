@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 )
 
 const (
@@ -22,7 +23,7 @@ func (r *Report) Snapshot(s *tree.Snapshot, log *slog.Logger) {
 		r.Notice(fmt.Sprintf(".git and ignored files are left out unless you --include them: %s", strings.Join(abridge(s.Ignored, maxPaths, log), ", ")))
 	}
 	if len(s.Withheld) > 0 {
-		r.Notice("roster directories, and the key and passphrase files in use, are left out: " + strings.Join(abridge(s.Withheld, maxPaths, log), ", "))
+		r.Notice(secrets.Kinds + " are left out: " + strings.Join(abridge(s.Withheld, maxPaths, log), ", "))
 	}
 	for _, warning := range abridge(s.Warnings, maxWarnings, log) {
 		r.Notice(warning)

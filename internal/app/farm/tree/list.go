@@ -43,7 +43,7 @@ type lister struct {
 type scope struct {
 	hasRules    bool // git was asked about the directory or an ancestor
 	isIgnored   bool // the directory is only searched for included paths
-	isRequested bool // it is a roster directory that Filter.Include names
+	isRequested bool // it is a secret that Filter.Include names
 }
 
 func (l *lister) warn(format string, args ...any) {
@@ -75,16 +75,16 @@ func (l *lister) visit(ctx context.Context, name string, s scope) error {
 	if err != nil || slices.ContainsFunc(l.skip, func(other fs.FileInfo) bool { return os.SameFile(other, info) }) {
 		return err
 	}
-	isRoster := secrets.IsRoster(file, info)
-	if isRoster && l.Include.Names(name) {
+	isSecret := secrets.IsStored(file, info)
+	if isSecret && l.Include.Names(name) {
 		s.isRequested = true
 	}
-	isUnwantedRoster := isRoster && !s.isRequested
+	isUnwantedSecret := isSecret && !s.isRequested
 	s.isIgnored = s.isIgnored || l.isIgnored(name)
 	switch {
 	case os.SameFile(l.results, info):
 		return l.checkResults(ctx, name, s)
-	case isUnwantedRoster || l.Secrets.Contains(info):
+	case isUnwantedSecret || l.Secrets.Contains(info):
 		l.withheld = append(l.withheld, displayName(name, info))
 		return nil
 	case s.isIgnored && !l.Include.Matches(name):

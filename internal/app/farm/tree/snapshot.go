@@ -42,12 +42,12 @@ type Filter struct {
 	// Results is the run's results directory, which is left out silently. When it is first used, it
 	// must not contain files that would otherwise be sent.
 	Results string
-	// Include selects ignored paths to send anyway. It selects a roster directory only by its exact path.
+	// Include selects ignored paths to send anyway. It selects a stored secret only by its exact path.
 	Include glob.List
 }
 
-// Take copies dir to a temporary file. By default, it excludes .git, whatever git ignores, and roster
-// directories. The snapshot must be closed.
+// Take copies dir to a temporary file. By default, it excludes .git, whatever git ignores, and secrets.
+// The snapshot must be closed.
 func Take(ctx context.Context, dir string, f Filter) (*Snapshot, error) {
 	top, err := filepath.Abs(dir)
 	if err == nil {

@@ -1,0 +1,95 @@
+package secrets
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func writeAll(t *testing.T, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		testfiles.Write(t, name, "text")
+	}
+}
+
+func wantSecret(t *testing.T, s Set, want bool, paths ...string) {
+	t.Helper()
+	for _, path := range paths {
+		if !exists(path) {
+			t.Errorf("%s does not exist", path)
+		}
+		if got := s.IsSecret(filepath.FromSlash(path)); got != want {
+			t.Errorf("%s: IsSecret is %v", path, got)
+		}
+	}
+}
+
+func TestFindCoversFlagsVariablesAndDefaults(t *testing.T) {
+	t.Chdir(t.TempDir())
+	flags := map[string]string{"secret-file": "pass", "cert": "ann", "swim-key-file": "swim", "web-key": "tls.pem", "state": "."}
+	t.Setenv("ZYRE_SECRET_FILE", "overridden")
+	t.Setenv("NATS_CREDS", "nats/user")
+	t.Setenv("NATS_NKEY", "nats/seed")
+	t.Setenv("NATS_KEY", "nats/client.pem")
+	secret := []string{
+		"pass", "ann_secret", "swim", "tls.pem", "overridden", "nats/user", "nats/seed", "nats/client.pem",
+		"open/identity", "open/identity.lock", "open/web-token", "config/chat/open/identity", "config/chat/open/profile.json",
+		"config/publish.key", "config/letters.db", "config/letters.db-wal", "config/publish-2.db", "config/roster/signing.key",
+	}
+	public := []string{"notes", "ann", "config/publications-1.json", "nats/ca.pem"}
+	writeAll(t, slices.Concat(secret, public)...)
+	s := Find(Locations{Flag: func(name string) string { return flags[name] }, Config: "config", Roster: "config/roster", Chat: "config/chat"})
+	wantSecret(t, s, true, secret...)
+	wantSecret(t, s, false, append(public, ".", "nats")...)
+	for _, path := range secret {
+		if err := os.Link(path, "twin"); err != nil {
+			t.Fatal(err)
+		}
+		if !s.IsSecret("twin") {
+			t.Errorf("a hard link to %s is not secret", path)
+		}
+		os.Remove("twin")
+	}
+	if !slices.Contains(s.Names(), "tls.pem") || slices.Contains(Set{}.Names(), "tls.pem") {
+		t.Errorf("names: %q, and without a set: %q", s.Names(), Set{}.Names())
+	}
+}
+
+func TestStoredSecretsAreRecognizedAnywhere(t *testing.T) {
+	t.Chdir(t.TempDir())
+	cert, err := curve.Generate()
+	if err == nil {
+		err = cert.Save("bob")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	secret := []string{"mesh/key_secret", "old/open/identity", "old/open/profile.json", "old/open/history.jsonl", "old/open/files/abc"}
+	public := []string{"mesh/roster", "old/notes", "top_secret", "app/identity/main.go", "app/profile.json", "docs/identity"}
+	writeAll(t, slices.Concat(secret, public)...)
+	wantSecret(t, Set{}, true, append(secret, "bob_secret", "mesh", "old/open", "old/open/files")...)
+	wantSecret(t, Set{}, false, append(public, "bob", "old", "app")...)
+
+	if err := os.Symlink(filepath.Join("old", "open", "files"), "attachments"); err != nil {
+		t.Skip(err)
+	}
+	wantSecret(t, Set{}, true, "attachments", "attachments/abc")
+	t.Chdir("old/open")
+	wantSecret(t, Set{}, true, ".", "identity", "files/abc")
+}
+
+func TestNamesMatchTheStoredSecrets(t *testing.T) {
+	for name, want := range map[string]bool{
+		"key_secret": true, "signing.key": true, "publish.key": true, "identity": true, "web-token": true, "letters.db": true,
+		"key": false, "roster": false, "slides.key": false,
+	} {
+		if got := matchesAny(Set{}.Names(), name); got != want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}

@@ -1,0 +1,111 @@
+package secrets
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+)
+
+const (
+	// chatIdentity is the file from which a chat derives its keys.
+	chatIdentity = "identity"
+	// maxCert limits how much of a file is read to check whether it is a certificate, in bytes.
+	maxCert = 1 << 20
+)
+
+// IsStored reports whether path, which info describes, is a secret that the program has stored for any
+// mesh, whether or not this command uses it. That is a roster directory or a secret key in one, a chat's
+// state or any part of it, or a certificate with a secret key under its usual name.
+func IsStored(path string, info fs.FileInfo) bool {
+	parent := filepath.Dir(path)
+	// Attachments are one level further down. The system resolves "..", because parent may be a link.
+	if isChatState(parent) || isChatState(parent+string(filepath.Separator)+"..") {
+		return true
+	}
+	if info.IsDir() {
+		return isRoster(rosterfile.Dir(path)) || isChatState(path)
+	}
+	return isRosterKey(path) || isSecretCert(path, info)
+}
+
+func isRoster(dir rosterfile.Dir) bool {
+	return slices.ContainsFunc(dir.SecretFiles(), exists) && dir.IsMember()
+}
+
+// isRosterKey ignores case, as the file systems of Windows and macOS do.
+func isRosterKey(path string) bool {
+	dir := rosterfile.Dir(filepath.Dir(path))
+	isPath := func(key string) bool { return strings.EqualFold(key, filepath.Clean(path)) }
+	return slices.ContainsFunc(dir.SecretFiles(), isPath) && dir.IsMember()
+}
+
+func isSecretCert(path string, info fs.FileInfo) bool {
+	if !info.Mode().IsRegular() || !matchesAny(keyNames, filepath.Base(path)) {
+		return false
+	}
+	text, err := textfile.Bytes(path, maxCert, textfile.Anyone)
+	if err != nil {
+		return false
+	}
+	defer clear(text)
+	cert, err := curve.ParseCert(text)
+	return err == nil && cert.HasSecret()
+}
+
+// isChatState reports whether dir is a chat's directory for one mesh. Users may keep other files next to
+// such a directory, so the directory of --state is not secret as a whole.
+func isChatState(dir string) bool {
+	prefix := dir + string(filepath.Separator) // Join would remove a ".."
+	identity, err := os.Stat(prefix + chatIdentity)
+	if err != nil || !identity.Mode().IsRegular() {
+		return false
+	}
+	return exists(prefix+chatIdentity+".lock") || exists(prefix+"profile.json")
+}
+
+// chatState returns the directories that chats have created in the directory of --state, and their
+// entries, to which there may be hard links.
+func chatState(state string) (paths []string) {
+	for _, dir := range children(state, isChatState) {
+		paths = append(paths, dir)
+		paths = append(paths, children(dir, exists)...)
+	}
+	return paths
+}
+
+// secretKeyFile returns the file from which curve.Load reads the secret key of a certificate.
+func secretKeyFile(cert string) []string {
+	if exists(cert + "_secret") {
+		return []string{cert + "_secret"}
+	}
+	return []string{cert}
+}
+
+// children returns the paths of the entries of a directory that match.
+func children(dir string, matches func(path string) bool) (paths []string) {
+	entries, _ := os.ReadDir(dir) // what cannot be listed is not sent either
+	for _, entry := range entries {
+		if path := filepath.Join(dir, entry.Name()); matches(path) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+func matchesAny(patterns []string, name string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		matches, _ := filepath.Match(pattern, strings.ToLower(name)) // the patterns are valid
+		return matches
+	})
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
@@ -61,6 +62,11 @@ func startBrowser(url string) <-chan error {
 	return result
 }
 
-func browserFailure(url string, err error) string {
+// browserFailure returns a notice with a URL that the user can open instead.
+func browserFailure(links web.Links, opt Options, err error) string {
+	url := links.Private
+	if opt.HasNoInput {
+		url = links.Browser // the output may end up in the system log, which others can read
+	}
 	return fmt.Sprintf("Cannot open a browser (%s). Open this single-use link on this machine: %s", console.Escape(err.Error()), url)
 }

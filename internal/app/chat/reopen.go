@@ -21,9 +21,9 @@ const (
 	browserTimeout = 3 * time.Second
 )
 
-// StartOrReopen is like talk.Start. If another chat is using the state directory, it returns no chat, but a
-// one-time URL of that chat's window.
-func StartOrReopen(ctx context.Context, cfg zyre.Config, opt talk.Options) (core *talk.Chat, url string, err error) {
+// StartOrReopen is like talk.Start. If another chat is using the state directory, it returns no chat, but
+// one-time URLs of that chat's window.
+func StartOrReopen(ctx context.Context, cfg zyre.Config, opt talk.Options) (core *talk.Chat, links web.Links, err error) {
 	opt.Exclusive = true
 	waiting, cancel := context.WithTimeout(ctx, reopenTimeout)
 	defer cancel()
@@ -31,29 +31,29 @@ func StartOrReopen(ctx context.Context, cfg zyre.Config, opt talk.Options) (core
 		core, err = talk.Start(ctx, cfg, opt)
 		inUse, ok := errors.AsType[*talk.InUseError](err)
 		if !ok {
-			return core, "", err
+			return core, web.Links{}, err
 		}
-		if url, err = web.Reopen(waiting, inUse.Dir); err == nil {
-			return nil, url, nil
+		if links, err = web.Reopen(waiting, inUse.Dir); err == nil {
+			return nil, links, nil
 		}
 		if lifecycle.Pause(waiting, pollInterval) != nil {
-			return nil, "", fmt.Errorf("%w, but its window cannot be opened (%v): quit that chat, or choose another directory with --state", inUse, err)
+			return nil, web.Links{}, fmt.Errorf("%w, but its window cannot be opened (%v): quit that chat, or choose another directory with --state", inUse, err)
 		}
 	}
 }
 
 // ShowWindow opens the window of a chat that runs in another process, or prints its URL as JSON.
-func ShowWindow(url string, opt Options) error {
+func ShowWindow(links web.Links, opt Options) error {
 	out := console.NewPrinter(opt.Stdout, opt.JSON)
 	fmt.Fprintln(opt.Stderr, "The chat is already running, and keeps the options that it was started with.")
 	if opt.JSON {
-		printWindow(out, url)
+		printWindow(out, links.Private)
 		return out.Flush()
 	}
 	select {
-	case err := <-startBrowser(url):
+	case err := <-startBrowser(links.Browser):
 		if err != nil {
-			_, err = io.WriteString(opt.Stdout, browserFailure(url, err)+"\n")
+			_, err = io.WriteString(opt.Stdout, browserFailure(links, opt, err)+"\n")
 		}
 		return err
 	case <-time.After(browserTimeout):

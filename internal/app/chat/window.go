@@ -24,7 +24,7 @@ func (c *Session) startWindow(ctx context.Context) (err error) {
 	if !c.opt.Open && c.talk.Dir() == "" {
 		return nil
 	}
-	c.controls = &controls{session: c, ctx: ctx}
+	c.controls = &controls{session: c, ctx: ctx, secretNames: c.opt.currentSecrets().Names()}
 	c.window, err = web.StartWindow(ctx, c.talk, c.controls, func(text string) { c.display.Note(console.Escape(text)) })
 	if err != nil && !c.opt.Open {
 		c.note("zyre chat --open will not find this chat: %s", console.Escape(err.Error()))
@@ -43,18 +43,18 @@ func (c *Session) openWindow() {
 	if c.opt.Warning != "" {
 		c.window.Notify("This chat is " + c.opt.Warning + ".")
 	}
-	url := c.window.URL()
+	links := c.window.Links()
 	if c.out.JSON {
-		printWindow(c.out, url)
+		printWindow(c.out, links.Private)
 		_ = c.out.Flush() // a closed pipe ends the process by signal
 		return
 	}
 	c.note("Opening your window in the browser. To open it again, run zyre chat --open.")
 	c.running.Go(func() {
 		select {
-		case err := <-startBrowser(url):
+		case err := <-startBrowser(links.Browser):
 			if err != nil {
-				c.display.Note(browserFailure(url, err))
+				c.display.Note(browserFailure(links, c.opt, err))
 			}
 		case <-c.ended:
 		}
@@ -81,9 +81,10 @@ func (c *Session) onNotice(ev *talk.Event) {
 
 // controls implements web.Controls. It runs each change on the session's event loop.
 type controls struct {
-	session *Session
-	ctx     context.Context
-	page    atomic.Pointer[web.Server] // a copy of session.server for other goroutines
+	session     *Session
+	ctx         context.Context
+	secretNames []string
+	page        atomic.Pointer[web.Server] // a copy of session.server for other goroutines
 }
 
 // call runs f on the event loop, and returns its error.
@@ -158,6 +159,8 @@ func (w *controls) OtherRooms() []string {
 	slices.Sort(rooms)
 	return rooms[:min(len(rooms), maxOtherRooms)]
 }
+
+func (w *controls) SecretNames() []string { return w.secretNames }
 
 func (w *controls) GuestPage() *web.Server { return w.page.Load() }
 

@@ -199,9 +199,9 @@ func (s *settings) run(cmd *cobra.Command) error {
 		return err
 	}
 	var core *talk.Chat
-	var url string
+	var links web.Links
 	if s.open {
-		core, url, err = chat.StartOrReopen(ctx, cfg, opt)
+		core, links, err = chat.StartOrReopen(ctx, cfg, opt)
 	} else {
 		core, err = talk.Start(ctx, cfg, opt)
 	}
@@ -210,7 +210,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 	}
 	if core == nil {
 		scr.Close()
-		return chat.ShowWindow(url, s.sessionOptions(cmd))
+		return chat.ShowWindow(links, s.sessionOptions(cmd))
 	}
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()

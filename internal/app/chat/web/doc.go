@@ -30,7 +30,8 @@
 //
 // A [Window] serves the same page and routes to the host, on a separate loopback listener and without
 // cookies. POST /api/window exchanges the code of its one-time URL for keys, one of which every request must
-// carry. POST /api/reopen returns a new code to a process that can read the state directory. Only the
+// carry; the key in links works only for files, thumbnails and archives. See [Links] for who may use such a URL.
+// POST /api/reopen returns a new code to a process that can read the state directory. Only the
 // window's WebSocket accepts requests that manage rooms and guests.
 //
 // These requests are not a public API: the page and the server are always built together.

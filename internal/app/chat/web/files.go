@@ -25,15 +25,28 @@ const (
 	progressInterval = 200 * time.Millisecond
 )
 
+// The routes whose URLs appear in the page, as images and links.
+const (
+	fileRoute    = "GET /api/files/{id}"
+	previewRoute = "GET /api/files/{id}/preview"
+	archiveRoute = "GET /api/batches/{id}/zip"
+)
+
+// isDownload reports whether a request is for one of those routes.
+func (s *Server) isDownload(r *http.Request) bool {
+	_, route := s.mux.Handler(r)
+	return route == fileRoute || route == previewRoute || route == archiveRoute
+}
+
 // fileRoutes registers the routes that upload and download files.
 func (s *Server) fileRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("POST /api/files", s.seated(s.serveUpload))
 	mux.HandleFunc("POST /api/files/{id}", s.seated(s.serveFetch))
-	mux.HandleFunc("GET /api/files/{id}", s.seated(s.serveFile))
-	mux.HandleFunc("GET /api/files/{id}/preview", s.seated(s.servePreview))
+	mux.HandleFunc(fileRoute, s.seated(s.serveFile))
+	mux.HandleFunc(previewRoute, s.seated(s.servePreview))
 	mux.HandleFunc("GET /api/batches/{id}", s.seated(s.serveBatch))
 	mux.HandleFunc("POST /api/batches/{id}", s.seated(s.serveFetchBatch))
-	mux.HandleFunc("GET /api/batches/{id}/zip", s.seated(s.serveArchive))
+	mux.HandleFunc(archiveRoute, s.seated(s.serveArchive))
 	mux.HandleFunc("PUT /api/uploads/{key}", s.seated(s.serveStart))
 	mux.HandleFunc("GET /api/uploads/{key}", s.seated(s.serveOffsets))
 	mux.HandleFunc("PATCH /api/uploads/{key}/{index}", s.seated(s.serveAppend))

@@ -72,9 +72,10 @@ func hasOwnOrigin(r *http.Request) bool {
 }
 
 // onlyReads reports whether a request is a GET or HEAD that does not open a WebSocket.
+// The WebSocket library accepts any of several Upgrade headers, so all of them count.
 func onlyReads(r *http.Request) bool {
 	isGet := r.Method == http.MethodGet || r.Method == http.MethodHead
-	return isGet && r.Header.Get("Upgrade") == ""
+	return isGet && strings.Join(r.Header.Values("Upgrade"), "") == ""
 }
 
 // refusalPage wraps an error in HTML, because phones show plain text in a tiny font.

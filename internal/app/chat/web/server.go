@@ -32,6 +32,7 @@ type Server struct {
 	chat    *talk.Chat
 	opt     Options
 	http    *http.Server
+	mux     *http.ServeMux
 	address *net.TCPAddr
 	cert    *x509.Certificate // nil for plain HTTP
 	names   []string          // of this machine, in the form of hostName
@@ -78,8 +79,9 @@ func (s *Server) Port() int { return s.address.Port }
 // serve serves a listener in the background.
 func (s *Server) serve(ctx context.Context, listener net.Listener) {
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	s.mux = s.routes()
 	s.http = &http.Server{
-		Handler:           s.guard(connlimit.Admit(s.routes())),
+		Handler:           s.guard(connlimit.Admit(s.mux)),
 		BaseContext:       func(net.Listener) context.Context { return s.ctx },
 		ConnContext:       withConn,
 		ErrorLog:          log.New(io.Discard, "", 0), // unauthenticated clients could flood the host's window
@@ -127,7 +129,7 @@ func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 	return listener, nil
 }
 
-func (s *Server) routes() http.Handler {
+func (s *Server) routes() *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /", servePage)
 	mux.HandleFunc("GET /api/seat", s.serveSeat)

@@ -131,6 +131,7 @@ func (c *socket) presence() *presenceView {
 	v.Devices = c.viewDevices()
 	if c.guest.role == roleOwner {
 		v.Owner = c.server.window.view()
+		v.SecretNames = c.server.window.controls.SecretNames()
 	}
 	return v
 }

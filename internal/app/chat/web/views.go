@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/secrets"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
@@ -73,12 +74,15 @@ type presenceView struct {
 	Days    int          `json:"days"` // of history; 0 if the host keeps none
 	MaxText int          `json:"maxText"`
 	MaxFile int64        `json:"maxFile"`
+	// SecretNames are patterns for the names of files that the page sends only after a warning.
+	SecretNames []string `json:"secretNames"`
 }
 
 func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	v := &presenceView{
 		Self: viewWho(seat.Self()), Host: safetext.Line(chat.Host().Self().Name),
 		Rooms: []roomView{}, People: []personView{}, MaxText: talk.MaxText, MaxFile: seat.MaxUpload(),
+		SecretNames: secrets.Set{}.Names(),
 	}
 	v.Self.Name = safetext.Line(seat.Self().Name) // without quotes, because the page edits it and looks for mentions of it
 	if chat.History() == talk.Shared {

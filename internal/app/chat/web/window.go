@@ -4,11 +4,10 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
-	"encoding/json"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -16,10 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
-const (
-	openParameter = "open" // carries the code of the window's one-time URL
-	keyParameter  = "auth" // carries one of the window's keys
-)
+// keyParameter carries one of the window's keys.
+const keyParameter = "auth"
 
 // Controls are the parts of a running chat that only the host's own window may use. The methods are called
 // concurrently.
@@ -36,6 +33,8 @@ type Controls interface {
 	SetGuestPage(on bool) error
 	// RenewLink replaces that server's link.
 	RenewLink() error
+	// SecretNames returns the result of secrets.Set.Names for this chat.
+	SecretNames() []string
 	// Quit stops the chat, without waiting for it to exit.
 	Quit()
 }
@@ -44,7 +43,7 @@ type Controls interface {
 // keeps them in its origin's storage. A cookie would also be sent to every other port on loopback.
 type windowKeys struct {
 	Request string `json:"request"`
-	Link    string `json:"link"` // only reads, because it is part of URLs that users can copy
+	Link    string `json:"link"` // only downloads, because it is part of URLs that users can copy
 }
 
 // A Window serves the page to the host, on loopback.
@@ -54,6 +53,9 @@ type Window struct {
 	owner     *guest
 	keys      windowKeys
 	reopenKey string // lets a process that can read the state directory ask for a URL
+	uid       int    // of the user who runs the chat
+
+	browserTickets, privateTickets tickets // see Links
 
 	saving sync.Mutex
 	stored windowState // guarded by saving
@@ -67,7 +69,7 @@ type Window struct {
 func StartWindow(ctx context.Context, chat *talk.Chat, controls Controls, notice func(string)) (*Window, error) {
 	w := &Window{
 		controls: controls, owner: newGuest(chat.Host()),
-		keys: windowKeys{Request: rand.Text(), Link: rand.Text()}, reopenKey: rand.Text(),
+		keys: windowKeys{Request: rand.Text(), Link: rand.Text()}, reopenKey: rand.Text(), uid: os.Geteuid(),
 	}
 	w.owner.role = roleOwner
 	w.stored, _ = readWindowState(chat.Dir()) // it only holds preferences, so a missing or damaged one is replaced
@@ -95,18 +97,6 @@ func listenOnLoopback(ctx context.Context, port int) (net.Listener, error) {
 
 func windowHost(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
 
-func windowURL(port int, code string) string {
-	return "http://" + windowHost(port) + "/?" + openParameter + "=" + code
-}
-
-// URL returns a new URL that opens the window once. It is single-use because other local users can
-// see it in the browser's command line.
-func (w *Window) URL() string {
-	return windowURL(w.server.address.Port, w.newCode())
-}
-
-func (w *Window) newCode() string { return w.server.tickets.issue(w.server.ctx, w.owner.seat) }
-
 // Close disconnects the window, as Server.Close does for guests.
 func (w *Window) Close(ctx context.Context) error {
 	w.store(func(st *windowState) { st.Key = "" })
@@ -130,8 +120,8 @@ func (w *Window) guard(next http.Handler, rw http.ResponseWriter, r *http.Reques
 	case isPost && r.URL.Path == "/api/window":
 		w.serveKeys(rw, r)
 	case isPost && r.URL.Path == reopenPath && hasKey(r, w.reopenKey):
-		_, _ = io.WriteString(rw, w.newCode()) // the caller reports a broken connection
-	case hasKey(r, w.keys.Request), onlyReads(r) && hasKey(r, w.keys.Link):
+		w.serveReopen(rw, r)
+	case hasKey(r, w.keys.Request), w.server.isDownload(r) && hasKey(r, w.keys.Link):
 		next.ServeHTTP(rw, r)
 	default:
 		http.Error(rw, "This window is not signed in. Run zyre chat --open to open a new one.", http.StatusForbidden)
@@ -140,20 +130,4 @@ func (w *Window) guard(next http.Handler, rw http.ResponseWriter, r *http.Reques
 
 func hasKey(r *http.Request, key string) bool {
 	return hmac.Equal([]byte(r.URL.Query().Get(keyParameter)), []byte(key))
-}
-
-// serveKeys exchanges the code of a one-time URL for the keys.
-func (w *Window) serveKeys(rw http.ResponseWriter, r *http.Request) {
-	var form struct {
-		Code string `json:"code"`
-	}
-	if json.NewDecoder(io.LimitReader(r.Body, maxRequest)).Decode(&form) != nil {
-		w.server.refuse(rw, errUnreadable)
-		return
-	}
-	if _, ok := w.server.tickets.redeem(withCode(form.Code)); !ok {
-		http.Error(rw, "This link has expired or was already used. Run zyre chat --open to get a new one.", http.StatusForbidden)
-		return
-	}
-	writeJSON(rw, w.keys)
 }

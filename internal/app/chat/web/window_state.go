@@ -77,17 +77,26 @@ func (w *Window) SetGuestPort(port int, isOn bool) {
 	})
 }
 
-// Reopen asks the chat that is running in a state directory for a new URL of its window.
-func Reopen(ctx context.Context, dir string) (string, error) {
+// Reopen asks the chat that is running in a state directory for new URLs of its window.
+func Reopen(ctx context.Context, dir string) (links Links, err error) {
 	st, err := readWindowState(dir)
 	if err != nil {
-		return "", err
+		return Links{}, err
 	}
 	if !randomText.MatchString(st.Key) {
-		return "", errors.New("that chat is not serving a browser window")
+		return Links{}, errors.New("that chat is not serving a browser window")
 	}
+	if links.Browser, err = st.requestURL(ctx, ""); err != nil {
+		return Links{}, err
+	}
+	links.Private, err = st.requestURL(ctx, "&"+privateParameter)
+	return links, err
+}
+
+// requestURL asks the running chat for one URL. options is appended to the query.
+func (st windowState) requestURL(ctx context.Context, options string) (string, error) {
 	origin := "http://" + windowHost(st.Port)
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, origin+reopenPath+"?"+keyParameter+"="+st.Key, nil)
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, origin+reopenPath+"?"+keyParameter+"="+st.Key+options, nil)
 	if err != nil {
 		return "", err
 	}

@@ -27,6 +27,7 @@ type fakeControls struct {
 
 func (c *fakeControls) Join(room string) (string, error) { return room, c.Chat.Join(room) }
 func (c *fakeControls) OtherRooms() []string             { return []string{"tea"} }
+func (c *fakeControls) SecretNames() []string            { return []string{"tls.pem"} }
 func (c *fakeControls) Quit()                            { c.hasQuit.Store(true) }
 
 func (c *fakeControls) SetGuestPage(on bool) error {
@@ -83,7 +84,7 @@ func openWindow(t *testing.T, w *Window) *page {
 	t.Helper()
 	b := visitWindow(t, w)
 	var keys windowKeys
-	json.Unmarshal([]byte(b.redeem(w.URL()).want(http.StatusOK, "").body), &keys)
+	json.Unmarshal([]byte(b.redeem(w.Links().Browser).want(http.StatusOK, "").body), &keys)
 	p := b.dialWith("?auth=" + keys.Request)
 	p.self = p.next().Presence.Self
 	return p
@@ -124,7 +125,7 @@ func successes(n int, try func(i int) bool) int {
 
 func TestTheURLOfTheWindowWorksOnce(t *testing.T) {
 	w, _ := startWindow(t, startServer(t))
-	link := w.URL()
+	link := w.Links().Browser
 	b := visitWindow(t, w)
 	wantEqual(t, "listens on loopback", w.server.address.IP.IsLoopback(), true)
 	wantEqual(t, "cookies", len(b.do("GET", strings.TrimPrefix(link, b.origin), "").want(http.StatusOK, "<title>").Cookies()), 0)
@@ -137,7 +138,7 @@ func TestTheURLOfTheWindowWorksOnce(t *testing.T) {
 func TestAGuestCannotReachTheWindow(t *testing.T) {
 	s := startServer(t)
 	w, _ := startWindow(t, s)
-	w.URL()
+	w.Links()
 	mia := joined(t, s, "Mia")
 	deviceCode := must(url.Parse(mia.open().must("deviceLink", "").Link.URLs[0])).Query().Get("device")
 	atWindow := visitWindow(t, w)
@@ -159,7 +160,7 @@ func TestAGuestCannotReachTheWindow(t *testing.T) {
 	}
 
 	// The guests' listener neither has the window's routes nor accepts its secrets.
-	mia.redeem(w.URL()).want(http.StatusMethodNotAllowed, "")
+	mia.redeem(w.Links().Browser).want(http.StatusMethodNotAllowed, "")
 	mia.do("POST", reopenPath+"?auth="+w.reopenKey, "").want(http.StatusMethodNotAllowed, "")
 	newBrowser(t, s).do("GET", "/api/seat?auth="+w.keys.Request, "").want(http.StatusForbidden, "invitation")
 }
@@ -192,7 +193,7 @@ func TestReopenFindsOnlyARunningWindow(t *testing.T) {
 	}
 	fails(windowFile)
 	w, _ := startWindow(t, s)
-	visitWindow(t, w).redeem(must(Reopen(t.Context(), chat.Dir()))).want(http.StatusOK, w.keys.Request)
+	visitWindow(t, w).redeem(must(Reopen(t.Context(), chat.Dir())).Browser).want(http.StatusOK, w.keys.Request)
 	w.store(func(st *windowState) { st.Key = strings.Repeat("A", 26) })
 	fails("HTTP status 403")
 	w.SetGuestPort(8080, true)

@@ -100,7 +100,7 @@ func (c *Chat) ensureStored(ctx context.Context, m Message, progress func(int64)
 	}
 	defer store.downloads.release()
 	defer store.pruneIfFull(m.File)
-	space, err := store.reserve(path+partSuffix, m.File.Size, true)
+	space, err := store.reserveFor(Address{Node: m.From.Node}, path+partSuffix, m.File.Size, true)
 	if err != nil {
 		return "", err
 	}
@@ -127,7 +127,7 @@ func (c *Chat) Export(ctx context.Context, m Message, path string) (downloaded b
 	if err := store.limits.checkFile(m.File.Size); err != nil {
 		return false, err
 	}
-	space, err := store.reserve(path, m.File.Size, false)
+	space, err := store.reserveFor(Address{Node: m.From.Node}, path, m.File.Size, false)
 	if err != nil {
 		return false, err
 	}

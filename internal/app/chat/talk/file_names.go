@@ -15,6 +15,9 @@ const (
 	maxExtension = 20
 )
 
+// maxPathBytes limits the path of a file that is being sent, before cleanPath shortens it.
+const maxPathBytes = 4096
+
 // deviceName matches the names that Windows reserves for devices.
 var deviceName = regexp.MustCompile(`(?i)^(CON|PRN|AUX|NUL|CONIN\$|CONOUT\$|(COM|LPT)[0-9¹²³]) *(\.|$)`)
 
@@ -33,13 +36,18 @@ func pathElements(name, separators string) []string {
 // directories first, and then shortens the name but keeps its extension.
 func cleanPath(name string) string {
 	elements := pathElements(strings.ToValidUTF8(name, "\uFFFD"), "/")
-	for len(elements) > 1 && len(path.Join(elements...)) > maxNameBytes {
-		elements = slices.Delete(elements, len(elements)-2, len(elements)-1)
+	base := elements[len(elements)-1]
+	if len(base) > maxNameBytes {
+		return shortName(base)
 	}
-	if name = path.Join(elements...); len(name) > maxNameBytes {
-		return shortName(name)
+	dirs := ""
+	for _, dir := range elements[:len(elements)-1] {
+		if len(dirs)+len(dir)+len("/")+len(base) > maxNameBytes {
+			break
+		}
+		dirs += dir + "/"
 	}
-	return name
+	return dirs + base
 }
 
 func shortName(name string) string {

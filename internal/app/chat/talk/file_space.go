@@ -4,16 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
-
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 )
 
 const (
@@ -24,8 +20,6 @@ const (
 	// orphanGrace is how long a file is kept if no message refers to it. An attachment is stored before its
 	// message is created.
 	orphanGrace = time.Hour
-	// recheckBytes is how much is written between checks of the free space, which other programs use too.
-	recheckBytes = 16 << 20
 )
 
 // Errors of the limits on files. Their texts contain no paths, so guests may see them.
@@ -77,129 +71,6 @@ const (
 	ownedByGuest              // possibly the only copy
 	ownedByHost
 )
-
-// A reservation is disk space that is promised to a file while it is being written.
-type reservation struct {
-	store   *fileStore
-	path    string
-	size    int64
-	counted bool // it counts towards Limits.Inbox
-	written atomic.Int64
-}
-
-// reserve reserves space for a file at path, which may be partly written already. If space is short and
-// the file is for the store, it evicts cached copies. The caller must release the reservation.
-func (s *fileStore) reserve(path string, size int64, counted bool) (*reservation, error) {
-	r := &reservation{store: s, path: path, size: size, counted: counted}
-	if info, err := os.Stat(path); err == nil {
-		r.written.Store(min(info.Size(), size))
-	}
-	s.accounting.Lock()
-	defer s.accounting.Unlock()
-	s.mu.Lock()
-	s.reserved[r] = true
-	s.mu.Unlock()
-	if err := s.makeSpace(r); err != nil {
-		r.release()
-		return nil, err
-	}
-	return r, nil
-}
-
-func (r *reservation) release() {
-	r.store.mu.Lock()
-	defer r.store.mu.Unlock()
-	delete(r.store.reserved, r)
-}
-
-// makeSpace returns an error unless all reservations, including r, fit within the limits. The caller must
-// hold accounting.
-func (s *fileStore) makeSpace(r *reservation) error {
-	var unwritten, counted int64
-	s.mu.Lock()
-	for other := range s.reserved {
-		unwritten += other.size - other.written.Load()
-		if other.counted {
-			counted += other.size
-		}
-	}
-	s.mu.Unlock()
-	var lacking int64
-	spare, reserve, isKnown := s.spareSpace(r.path)
-	if isKnown {
-		lacking = unwritten - spare
-	}
-	failure := diskFull(r.size, reserve)
-	hasInboxLimit := r.counted && s.limits.Inbox > 0
-	if lacking <= 0 && !hasInboxLimit {
-		return nil
-	}
-	if filepath.Dir(r.path) != s.path("") {
-		return failure // the store may be on another disk, so evicting might not help
-	}
-	files := s.list()
-	for _, f := range files {
-		if f.owner != ownedByHost {
-			counted += f.Size()
-		}
-	}
-	if excess := counted - s.limits.Inbox; hasInboxLimit && excess > lacking {
-		lacking = excess
-		failure = fmt.Errorf("%w for %s: this chat stores up to %s (--max-inbox)", ErrNoSpace, sizeText(r.size), sizeText(s.limits.Inbox))
-	}
-	cached := slices.DeleteFunc(files, func(f storedFile) bool { return f.owner != ownedByPeer })
-	if totalSize(cached) < lacking || s.evict(cached, lacking) < lacking {
-		return failure
-	}
-	return nil
-}
-
-func diskFull(size, reserve int64) error {
-	return fmt.Errorf("%w for %s: %s of the disk must stay free (--reserve)", ErrNoSpace, sizeText(size), sizeText(reserve))
-}
-
-// spareSpace returns how much of the free space on the disk of a file exceeds the reserve.
-func (s *fileStore) spareSpace(path string) (spare, reserve int64, isKnown bool) {
-	free, reserve, isKnown := s.freeSpace(filepath.Dir(path))
-	if s.limits.Reserve >= 0 {
-		reserve = s.limits.Reserve
-	}
-	return free - reserve, reserve, isKnown
-}
-
-func diskFree(dir string) (free, defaultReserve int64, isKnown bool) {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return 0, 0, false
-	}
-	defer root.Close()
-	free, isKnown = diskfree.Bytes(root)
-	return free, diskfree.DefaultReserve(root), isKnown
-}
-
-// A reservedWriter writes a file within its reservation, and keeps a running hash of it.
-type reservedWriter struct {
-	*reservation
-	file io.Writer
-	sum  io.Writer
-}
-
-func (w reservedWriter) Write(b []byte) (int, error) {
-	before := w.written.Load()
-	after := before + int64(len(b))
-	if after > w.size {
-		return 0, fmt.Errorf("%w: it exceeds its announced size of %d bytes", ErrTooLarge, w.size)
-	}
-	if before/recheckBytes != after/recheckBytes {
-		if spare, reserve, isKnown := w.store.spareSpace(w.path); isKnown && spare < 0 {
-			return 0, diskFull(w.size, reserve)
-		}
-	}
-	n, err := w.file.Write(b)
-	_, _ = w.sum.Write(b[:n]) // a hash never fails
-	w.written.Add(int64(n))
-	return n, err
-}
 
 // A storedFile is a file in the store that may be deleted.
 type storedFile struct {

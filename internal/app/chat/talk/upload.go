@@ -37,7 +37,7 @@ type staging struct {
 func (st *staging) all() []*Upload { return slices.Collect(maps.Values(st.uploads)) }
 
 // An Upload is a file that is being added to the store, and has not been sent yet. Its disk space is
-// reserved. It is safe for concurrent use.
+// reserved, for a guest as the content arrives. It is safe for concurrent use.
 type Upload struct {
 	seat  *Seat
 	id    string
@@ -82,6 +82,8 @@ func (s *Seat) stage(path string, size int64, counted bool) (*Upload, error) {
 	switch {
 	case size < 0:
 		return nil, errors.New("the file size is negative")
+	case len(path) > maxPathBytes:
+		return nil, fmt.Errorf("the path of a file exceeds %d bytes: send it from a directory with shorter names", maxPathBytes)
 	case size > MaxFile:
 		return nil, fmt.Errorf("%w: attachments are limited to %s; send it with zyre publish", ErrTooLarge, sizeText(MaxFile))
 	}
@@ -95,8 +97,9 @@ func (s *Seat) stage(path string, size int64, counted bool) (*Upload, error) {
 	if err != nil {
 		return nil, err
 	}
+	sender := Address{Guest: s.guest}
 	u := &Upload{seat: s, id: rand.Text(), name: cleanPath(path), size: size, sum: sha256.New(), writing: make(semaphore, 1)}
-	if u.space, err = store.reserve(filepath.Join(dir, u.id+uploadSuffix), size, counted); err != nil {
+	if u.space, err = store.reserveFor(sender, filepath.Join(dir, u.id+uploadSuffix), size, counted); err != nil {
 		return nil, err
 	}
 	err = store.register(u)
@@ -126,8 +129,6 @@ func (s *fileStore) register(u *Upload) error {
 	case guest == "":
 	case st.bytes()+u.size > s.limits.guestQuota():
 		return fmt.Errorf("%w: a guest can upload up to %s at a time", ErrNoSpace, sizeText(s.limits.guestQuota()))
-	case s.stagedByGuests()+u.size > s.quota:
-		return fmt.Errorf("%w: other guests are uploading large files; try again later", ErrNoSpace)
 	}
 	if st == nil {
 		st = &staging{uploads: map[string]*Upload{}}
@@ -145,16 +146,6 @@ func (st *staging) bytes() (total int64) {
 	}
 	for _, u := range st.uploads {
 		total += u.space.size
-	}
-	return total
-}
-
-// stagedByGuests returns the total size of all guests' staged files. The caller must hold mu.
-func (s *fileStore) stagedByGuests() (total int64) {
-	for guest, st := range s.staging {
-		if guest != "" {
-			total += st.bytes()
-		}
 	}
 	return total
 }

@@ -140,10 +140,11 @@ func TestReserveCountsConcurrentUploads(t *testing.T) {
 	f.limit(Limits{Reserve: 20}, 100)
 	u, err := mia.Stage("a", 50)
 	f.must(err)
-	f.wantLargest(f.host, 30, ErrNoSpace, "--reserve")
+	f.wantLargest(mia, 30, ErrNoSpace, "--reserve")
 	_, err = u.Append(t.Context(), 0, strings.NewReader("0123456789"))
 	f.must(err)
-	f.wantLargest(f.host, 30, ErrNoSpace, "--reserve") // written bytes do not count twice
+	f.wantLargest(mia, 30, ErrNoSpace, "--reserve") // written bytes do not count twice
+	f.wantLargest(f.host, 60, ErrNoSpace, "--reserve")
 	u.Discard()
 	f.wantLargest(f.host, 80, ErrNoSpace, "--reserve")
 }
@@ -198,7 +199,12 @@ func TestQuotasGrowWithTheUploadLimit(t *testing.T) {
 		f.must(err)
 	}
 	f.wantLargest(mia, 0, ErrNoSpace, "a guest can upload up to 8 GiB")
-	f.wantLargest(f.admit(strings.Repeat("c", guestDigits), "Kim"), 0, ErrNoSpace, "other guests")
+	kim := f.admit(strings.Repeat("c", guestDigits), "Kim")
+	f.wantLargest(kim, MaxFile, ErrTooLarge, "--max-upload")
+	for r := range f.files.reserved {
+		r.written.Store(r.size)
+	}
+	f.wantLargest(kim, f.files.quota/MaxGuests, ErrNoSpace, "other guests")
 }
 
 func TestStagedFilesAreLimitedInNumber(t *testing.T) {

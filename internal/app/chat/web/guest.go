@@ -27,7 +27,8 @@ type guest struct {
 	seat          *talk.Seat // sends and reads
 	watched       *talk.Seat // has the events; differs from seat only for the host's linked devices
 	deviceChanges *rate.Limiter
-	pages         chan struct{} // a semaphore with one value for each open page
+
+	pages, refusedPages, announcing slots
 
 	renames, messages, newPages, queries, searches, fetches, uploads, volume *rate.Limiter
 
@@ -42,7 +43,8 @@ type guest struct {
 func newGuest(seat *talk.Seat) *guest {
 	return &guest{
 		role: roleGuest, watched: seat, deviceChanges: deviceRate.limiter(),
-		seat: seat, pages: make(chan struct{}, maxPages), sending: map[string]bool{},
+		seat: seat, sending: map[string]bool{},
+		pages: make(slots, maxPages), refusedPages: make(slots, maxRefusedPages), announcing: make(slots, maxAnnouncing),
 		renames: renameRate.limiter(), messages: messageRate.limiter(), newPages: pageRate.limiter(),
 		queries: queryRate.limiter(), searches: searchRate.limiter(), fetches: fetchRate.limiter(),
 		uploads: uploadRate.limiter(), volume: volumeRate.limiter(),

@@ -24,8 +24,27 @@ const maxSearchWords = 32
 // connectionLimits apply to the whole server.
 var connectionLimits = connlimit.Limits{Anonymous: 256, Admitted: 1000, PerAddress: 100}
 
-// maxPages limits the WebSockets of one guest.
-const maxPages = 8
+// Limits of what one guest may have in progress.
+const (
+	maxPages        = 8 // WebSockets
+	maxRefusedPages = 2 // further WebSockets that are being told why they are refused
+	maxAnnouncing   = 2 // lists of files, each of up to maxAnnouncement bytes
+)
+
+// slots limit concurrency to their capacity.
+type slots chan struct{}
+
+// take occupies a slot, and reports whether one was free.
+func (s slots) take() bool {
+	select {
+	case s <- struct{}{}:
+		return true
+	default:
+		return false
+	}
+}
+
+func (s slots) release() { <-s }
 
 const (
 	// headerTimeout limits the time to read a request's header.

@@ -87,6 +87,37 @@ func TestPagesOfOneGuestAreLimited(t *testing.T) {
 	}
 }
 
+func TestRefusedPagesDoNotStayOpen(t *testing.T) {
+	s := startServer(t)
+	b := joined(t, s, "Mia")
+	b.open()
+	g := onlyGuest(s)
+	for g.pages.take() {
+	}
+	for g.refusedPages.take() { // as clients do that never answer the close frame
+	}
+	_, response, err := b.dial(b.origin) //nolint:bodyclose // Dial has closed it
+	if err == nil || response.StatusCode != http.StatusTooManyRequests || !response.Close {
+		t.Errorf("one more page: %v", err)
+	}
+	joined(t, s, "Tom").open()
+}
+
+func TestAnnouncementsOfOneGuestAreLimited(t *testing.T) {
+	s := startServer(t)
+	b := joined(t, s, "Mia")
+	g := onlyGuest(s)
+	announce := func() answer {
+		return b.do("PUT", "/api/uploads/k", `{"files":[{"name":"a","size":1}]}`, "Origin", b.origin)
+	}
+	for g.announcing.take() {
+	}
+	announce().want(http.StatusTooManyRequests, "delayed")
+	g.announcing.release()
+	announce().want(http.StatusOK, "offsets")
+	announce().want(http.StatusOK, "offsets")
+}
+
 func TestStrangersCannotLockOutGuests(t *testing.T) {
 	s := startServer(t)
 	mia := joined(t, s, "Mia").open()

@@ -82,22 +82,18 @@ type socket struct {
 // serveSocket serves a page until it disconnects or times out. Meanwhile its guest counts as online.
 func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) error {
 	g := l.guest
+	switch {
+	case !g.newPages.Allow():
+		return g.refuseSocket(w, r, "This page is reconnecting too often. Try again in a moment.")
+	case !g.pages.take():
+		return g.refuseSocket(w, r, "You have this chat open too many times. Close one of its tabs.")
+	}
+	defer g.pages.release()
 	conn, err := websocket.Accept(w, r, nil)
 	if err != nil {
 		return nil // Accept has already written the error response
 	}
 	defer conn.CloseNow() //nolint:errcheck // The page connects again, whatever has happened.
-	if !g.newPages.Allow() {
-		conn.Close(websocket.StatusTryAgainLater, "This page is reconnecting too often. Try again in a moment.")
-		return nil
-	}
-	select {
-	case g.pages <- struct{}{}:
-		defer func() { <-g.pages }()
-	default:
-		conn.Close(websocket.StatusTryAgainLater, "You have this chat open too many times. Close one of its tabs.")
-		return nil
-	}
 	conn.SetReadLimit(maxRequest)
 	events, stop := g.watched.Watch()
 	defer stop()
@@ -122,6 +118,20 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) er
 	c.readRequests(ctx)
 	cancel()
 	pushing.Wait()
+	return nil
+}
+
+// refuseSocket tells a page why it gets no WebSocket. Browsers reveal the reason only if it is in a close frame,
+// but a client can keep that handshake open. Further requests therefore get an HTTP error.
+func (g *guest) refuseSocket(w http.ResponseWriter, r *http.Request, reason string) error {
+	if !g.refusedPages.take() {
+		w.Header().Set("Connection", "close")
+		return retryLater(reason)
+	}
+	defer g.refusedPages.release()
+	if conn, err := websocket.Accept(w, r, nil); err == nil { // otherwise Accept has responded
+		conn.Close(websocket.StatusTryAgainLater, reason)
+	}
 	return nil
 }
 

@@ -34,9 +34,10 @@ type transferView struct {
 // serveStart announces the files of a transfer, and answers like serveOffsets. A page repeats it to resume.
 func (s *Server) serveStart(w http.ResponseWriter, r *http.Request, g *guest) error {
 	key := r.PathValue("key")
-	if !g.queries.Allow() {
+	if !g.queries.Allow() || !g.announcing.take() {
 		return errManyFiles
 	}
+	defer g.announcing.release()
 	var form struct {
 		Files []fileSpec `json:"files"`
 	}

@@ -95,10 +95,11 @@ func (c *Chat) ensureStored(ctx context.Context, m Message, progress func(int64)
 	if len(c.sources(m)) == 0 {
 		return "", senderOffline(m) // before reserve evicts anything
 	}
-	if err := store.downloads.acquire(ctx); err != nil {
+	sender := c.budgetOf(m.From.Node)
+	if err := store.downloads.acquire(ctx, sender); err != nil {
 		return "", err
 	}
-	defer store.downloads.release()
+	defer store.downloads.release(sender)
 	defer store.pruneIfFull(m.File)
 	space, err := store.reserveFor(Address{Node: m.From.Node}, path+partSuffix, m.File.Size, true)
 	if err != nil {

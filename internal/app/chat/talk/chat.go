@@ -91,7 +91,7 @@ type Chat struct {
 	syncQueue  []syncTask
 	syncing    bool // a task has left syncQueue, and may still be running
 	outbox     outbox
-	noticed    map[string]bool // topics of noticeOnce
+	noticed    map[string][]string // the topics of noticeOnce, by format
 	offers     []offer
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
 	lastBatchTime int64
@@ -152,7 +152,7 @@ func newChat(cluster string, opt Options) *Chat {
 		guests:      map[string]*Seat{},
 		lookalikes:  lookalikes{isStale: true},
 		outbox:      newOutbox(),
-		noticed:     map[string]bool{},
+		noticed:     map[string][]string{},
 	}
 	if c.now == nil {
 		c.now = time.Now

@@ -51,6 +51,9 @@ type Event struct {
 // a guest's watcher drops its events and reports Behind.
 const maxQueued = 1024
 
+// maxQueuedBytes is like maxQueued for the frames in OfNode events, whose size peers choose.
+const maxQueuedBytes = 16 << 20
+
 // A signal wakes one goroutine. Signals that are raised before it wakes are coalesced.
 type signal chan struct{}
 
@@ -80,6 +83,7 @@ type Watcher struct {
 
 	mu     sync.Mutex
 	events []Event
+	bytes  int           // see maxQueuedBytes
 	taken  chan struct{} // closed and replaced by Take
 }
 
@@ -96,6 +100,7 @@ func (w *Watcher) Take() []Event {
 	defer w.mu.Unlock()
 	events := w.events
 	w.events = nil
+	w.bytes = 0
 	close(w.taken)
 	w.taken = make(chan struct{})
 	return events
@@ -111,6 +116,11 @@ func (w *Watcher) add(ev Event) {
 		w.events = []Event{{Kind: Behind}}
 	}
 	w.events = append(w.events, ev)
+	if ev.Node != nil {
+		for _, frame := range ev.Node.Frames {
+			w.bytes += len(frame)
+		}
+	}
 	w.ready.raise()
 }
 
@@ -124,11 +134,14 @@ func (w *Watcher) repeatsLast(ev Event) bool {
 	return last.Kind == ev.Kind && last.Room == ev.Room
 }
 
+// isFull reports whether the queue has reached a limit. The caller must hold mu.
+func (w *Watcher) isFull() bool { return len(w.events) >= maxQueued || w.bytes >= maxQueuedBytes }
+
 // awaitCapacity waits until the queue is not full. It returns false if ctx ends first.
 func (w *Watcher) awaitCapacity(ctx context.Context) bool {
 	for ctx.Err() == nil {
 		w.mu.Lock()
-		hasCapacity := len(w.events) < maxQueued
+		hasCapacity := !w.isFull()
 		taken := w.taken
 		w.mu.Unlock()
 		if hasCapacity {
@@ -201,13 +214,14 @@ func (c *Chat) notice(format string, args ...any) {
 	c.emitToHost(Event{Kind: Notice, Text: fmt.Sprintf(format, args...)})
 }
 
-// maxTopics limits the notices that noticeOnce emits in one run, because peers influence the topics.
+// maxTopics limits the notices of one kind that noticeOnce emits in one run, because peers influence the
+// topics. Each kind has its own limit, so that a peer cannot suppress the others.
 const maxTopics = 256
 
-// noticeOnce is like notice, but emits at most one notice per topic.
+// noticeOnce is like notice, but emits at most one notice per format and topic.
 func (c *Chat) noticeOnce(topic, format string, args ...any) {
-	if !c.noticed[topic] && len(c.noticed) < maxTopics {
-		c.noticed[topic] = true
+	if topics := c.noticed[format]; len(topics) < maxTopics && !slices.Contains(topics, topic) {
+		c.noticed[format] = append(topics, topic)
 		c.notice(format, args...)
 	}
 }

@@ -23,9 +23,6 @@ const (
 	previewSuffix = ".preview" // a cached preview
 )
 
-// maxDownloads limits the concurrent downloads into the store. Further ones wait.
-const maxDownloads = 16
-
 var errEnded = errors.New("the chat has ended")
 
 // A fileStore stores attachments in files that are named after their digests.
@@ -34,7 +31,7 @@ type fileStore struct {
 	quota     int64
 	owners    func() map[string]owner                                     // by digest, for every file that a message refers to
 	freeSpace func(dir string) (free, defaultReserve int64, isKnown bool) // diskFree, except in tests
-	downloads semaphore
+	downloads *downloadSlots
 
 	// accounting serializes decisions about space. It is held while the directory is read, so only
 	// operations that add or delete files take it.
@@ -60,7 +57,7 @@ func newFileStore(stateDir string, limits Limits, owners func() map[string]owner
 		quota:     limits.storeQuota(),
 		owners:    owners,
 		freeSpace: diskFree,
-		downloads: make(semaphore, maxDownloads),
+		downloads: newDownloadSlots(),
 		temporary: stateDir == "",
 		busy:      map[string]chan struct{}{},
 		verified:  map[string]fs.FileInfo{},

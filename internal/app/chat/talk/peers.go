@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// maxContacts limits the contacts. When it is exceeded, the least recently seen is forgotten.
+	// maxContacts limits the contacts. See forgetContact.
 	maxContacts = 1000
 	// clockWarningSkew is the difference between two clocks above which the user is warned.
 	clockWarningSkew = 10 * time.Minute
@@ -70,7 +70,7 @@ type contact struct {
 // entered records a peer. The caller must hold mu.
 func (c *Chat) entered(ev *zyre.Event) *peer {
 	p := &peer{
-		id: ev.Peer, name: validName(ev.Name), command: ev.Headers[commandHeader], enteredAt: c.now().UnixMilli(),
+		id: ev.Peer, name: validName(ev.Name), command: validName(ev.Headers[commandHeader]), enteredAt: c.now().UnixMilli(),
 		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{},
 		inCluster: ev.Headers[clusterHeader] == c.cluster, isChat: c.isChat(ev.Headers),
 	}
@@ -107,11 +107,23 @@ func (c *Chat) remember(p *peer) {
 	}
 	c.contacts[p.id] = &contact{Who: p.who(), Key: p.key, Guests: p.guests, Seen: c.now()}
 	if len(c.contacts) > maxContacts {
-		all := slices.Collect(maps.Values(c.contacts))
-		oldest := slices.MinFunc(all, func(a, b *contact) int { return a.Seen.Compare(b.Seen) })
-		delete(c.contacts, oldest.Node)
+		c.forgetContact()
 	}
 	c.profileChanged()
+}
+
+// forgetContact forgets the least recently seen contact of the key that has the most, so that a member who
+// keeps changing IDs displaces only their own. The caller must hold mu.
+func (c *Chat) forgetContact() {
+	all := slices.Collect(maps.Values(c.contacts))
+	perKey := map[curve.Key]int{}
+	for _, a := range all {
+		perKey[a.Key]++
+	}
+	first := slices.MinFunc(all, func(a, b *contact) int {
+		return cmp.Or(cmp.Compare(perKey[b.Key], perKey[a.Key]), a.Seen.Compare(b.Seen))
+	})
+	delete(c.contacts, first.Node)
 }
 
 // receivePresence applies a peer's presence. It ignores invalid names and guests, and never lets a peer
@@ -127,7 +139,8 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 	}
 	p.guests = nil
 	for _, guest := range in.Guests[:min(len(in.Guests), MaxGuests)] {
-		if name, err := cleanName(guest.Name); err == nil && isHex(guest.ID, guestDigits) {
+		isRepeated := slices.ContainsFunc(p.guests, func(other guestInfo) bool { return other.ID == guest.ID })
+		if name, err := cleanName(guest.Name); err == nil && isHex(guest.ID, guestDigits) && !isRepeated {
 			p.guests = append(p.guests, guestInfo{ID: guest.ID, Name: name, Here: guest.Here})
 		}
 	}

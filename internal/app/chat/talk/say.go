@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Errors of sending.
@@ -127,7 +129,8 @@ func (c *Chat) checkJoined(room string) error {
 	return nil
 }
 
-// pushRecord sends a record to the chats in its room.
+// pushRecord sends a record to the chats in its room. It is not an error if a chat has announced a limit
+// that the record exceeds, because that chat could otherwise cut every batch short for the whole room.
 func (c *Chat) pushRecord(ctx context.Context, r *record) error {
 	frames := packet{Record: r}.frames()
 	var errs []error
@@ -135,11 +138,20 @@ func (c *Chat) pushRecord(ctx context.Context, r *record) error {
 		if !c.isChat(p.Headers) {
 			continue
 		}
-		if err := c.send(ctx, p.ID, frames); err != nil {
+		switch err := c.send(ctx, p.ID, frames); {
+		case errors.Is(err, zyre.ErrTooLarge):
+			c.noticeTooLarge(p)
+		case err != nil:
 			errs = append(errs, fmt.Errorf("sent to the others, but not to %s: %w", p.Name, err))
 		}
 	}
 	return errors.Join(errs...)
+}
+
+func (c *Chat) noticeTooLarge(p zyre.Peer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.noticeOnce(p.ID.String(), "%s misses messages, because their node's limit on the message size is too low.", QuoteName(validName(p.Name)))
 }
 
 // receiveRecord handles a live record. A chat may send its own messages and its records of plain text.

@@ -28,7 +28,11 @@ const (
 	dayLength    = 24 * 60 * 60 * 1_000_000 // in units of record.Order
 	shortIDBytes = 8                        // bytes of an ID in fetchRequest.Have
 	pieceBytes   = 32 << 10
+	// maxDaysBytes limits a list of days, in which every message may have its own.
+	maxDaysBytes = 64 * maxRoomMessages
 )
+
+var errMalformedHistory = errors.New("malformed history response")
 
 // A syncTask is a pending sync of one room with one peer.
 type syncTask struct {
@@ -137,13 +141,14 @@ func (c *Chat) nextSync() (w syncTask, ok bool) {
 func (c *Chat) syncRoom(w syncTask) {
 	ctx, cancel := context.WithTimeout(c.ctx, syncTurn)
 	defer cancel()
-	theirs, err := service.Do[map[int64]digest](ctx, c.mesh, c.serviceName+".days", w.room, service.To(w.peer.id), service.Patience(idleTimeout))
-	if err != nil || len(theirs) > maxRoomMessages {
+	var theirs map[int64]digest
+	list, err := c.mesh.Call(ctx, c.serviceName+".days", encode(w.room), service.To(w.peer.id), service.Patience(idleTimeout))
+	if err != nil || len(list) > maxDaysBytes || json.Unmarshal(list, &theirs) != nil || len(theirs) > maxRoomMessages {
 		return
 	}
-	var gained []*entry
+	var fetched harvest
 	for _, day := range c.differingDays(w, theirs) {
-		if c.fetchDay(ctx, w, day, &gained) != nil {
+		if c.fetchDay(ctx, w, day, &fetched) != nil {
 			break
 		}
 		c.mu.Lock()
@@ -152,7 +157,7 @@ func (c *Chat) syncRoom(w syncTask) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	gained = slices.DeleteFunc(gained, func(e *entry) bool { return !e.unannounced })
+	gained := slices.DeleteFunc(fetched.entries, func(e *entry) bool { return !e.unannounced })
 	for _, e := range gained {
 		e.unannounced = false
 	}
@@ -207,8 +212,26 @@ func (r *room) ofDay(day int64) []*entry {
 	return slices.DeleteFunc(entries, func(e *entry) bool { return !e.isShared() })
 }
 
-// fetchDay fetches one day, and appends the entries that are new to gained.
-func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *[]*entry) error {
+// A harvest contains the new entries of one sync. It keeps them in memory even if the room drops them.
+type harvest struct {
+	entries []*entry
+	bytes   int
+}
+
+func (h *harvest) add(entries []*entry) {
+	h.entries = append(h.entries, entries...)
+	for _, e := range entries {
+		h.bytes += e.size()
+	}
+}
+
+// exceedsRoom reports whether the peer has sent more than a room can hold.
+func (h *harvest) exceedsRoom() bool {
+	return len(h.entries) > maxRoomMessages || h.bytes > maxRoomBytes
+}
+
+// fetchDay fetches one day, and adds the entries that are new to gained.
+func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *harvest) error {
 	request := fetchRequest{Room: w.room, Day: day}
 	c.mu.Lock()
 	for _, e := range c.room(w.room).ofDay(day) {
@@ -220,14 +243,17 @@ func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *[]*e
 		if err != nil {
 			return err
 		}
+		if gained.exceedsRoom() {
+			return errMalformedHistory
+		}
 		text = append(text, piece...)
 		end := bytes.LastIndexByte(text, '\n') + 1
 		records, err := decodeHistory(text[:end], w.room)
 		text = text[end:]
-		if err != nil || len(text) > maxPacket || len(*gained) > maxRoomMessages {
-			return errors.Join(err, errors.New("malformed history response"))
+		if err != nil || len(text) > maxPacket {
+			return errors.Join(err, errMalformedHistory)
 		}
-		*gained = append(*gained, c.mergeAll(w, records)...)
+		gained.add(c.mergeAll(w, records))
 	}
 	return nil
 }

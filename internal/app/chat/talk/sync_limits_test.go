@@ -50,12 +50,14 @@ func TestTheRecordsOfOneSyncAreLimited(t *testing.T) {
 	task := f.servePeerHistory(nil, func(context.Context, *service.Request) ([]byte, error) {
 		return f.historyLine("hello"), nil
 	})
-	gained := make([]*entry, 50_001)
-	wantEqual(t, "over the limit", fmt.Sprint(f.fetchDay(t.Context(), task, 0, &gained)), "malformed history response")
+	for _, gained := range []*harvest{{entries: make([]*entry, 50_001)}, {bytes: 64<<20 + 1}} {
+		wantEqual(t, "over the limit", f.fetchDay(t.Context(), task, 0, gained), errMalformedHistory)
+	}
 	f.want(FirstRoom)
-	gained = gained[:50_000]
-	f.must(f.fetchDay(t.Context(), task, 0, &gained))
+	gained := &harvest{entries: make([]*entry, 50_000), bytes: 64 << 20}
+	f.must(f.fetchDay(t.Context(), task, 0, gained))
 	f.want(FirstRoom, "hello")
+	wantEqual(t, "the bytes are counted", gained.bytes > 64<<20, true)
 }
 
 func TestOnlyAnInterruptedSyncWithProgressIsQueuedAgain(t *testing.T) {

@@ -1,0 +1,81 @@
+package talk
+
+import (
+	"context"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Limits of the concurrent downloads into the store. Further ones wait.
+const (
+	maxDownloads       = 16
+	maxSenderDownloads = 8 // so that a sender whose files arrive slowly cannot delay everybody else's
+)
+
+// A budget identifies whom a download is charged to: a key, or a node in an open mesh. The zero value stands
+// for all senders who are offline, because anybody can invent such a sender in the history.
+type budget struct {
+	key  curve.Key
+	node zyre.ID
+}
+
+func (c *Chat) budgetOf(sender zyre.ID) budget {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch p := c.peers[sender]; {
+	case p == nil:
+		return budget{}
+	case p.key == curve.Key{}:
+		return budget{node: sender}
+	default:
+		return budget{key: p.key}
+	}
+}
+
+// downloadSlots count the running downloads.
+type downloadSlots struct {
+	mu       sync.Mutex
+	total    int
+	bySender map[budget]int
+	freed    chan struct{} // closed and replaced by release
+}
+
+func newDownloadSlots() *downloadSlots {
+	return &downloadSlots{bySender: map[budget]int{}, freed: make(chan struct{})}
+}
+
+// acquire waits for a slot until ctx ends.
+func (s *downloadSlots) acquire(ctx context.Context, sender budget) error {
+	for {
+		s.mu.Lock()
+		isFree := s.total < maxDownloads && s.bySender[sender] < maxSenderDownloads
+		if isFree {
+			s.total++
+			s.bySender[sender]++
+		}
+		freed := s.freed
+		s.mu.Unlock()
+		if isFree {
+			return nil
+		}
+		select {
+		case <-freed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+func (s *downloadSlots) release(sender budget) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.total--
+	s.bySender[sender]--
+	if s.bySender[sender] == 0 {
+		delete(s.bySender, sender)
+	}
+	close(s.freed)
+	s.freed = make(chan struct{})
+}

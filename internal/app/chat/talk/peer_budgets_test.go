@@ -1,0 +1,72 @@
+package talk
+
+import (
+	"context"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestOneKeyCannotTakeAllDownloadSlots(t *testing.T) {
+	f := newFixture(t)
+	twinID := zyre.ID{0xb1}
+	f.enter(bobID, "bob", version).key = curve.Key{1}
+	f.enter(twinID, "bob", version).key = curve.Key{1}
+	f.enter(carolID, "carol", version).key = curve.Key{2}
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	slots := f.files.downloads
+	take := func(id zyre.ID) (count int) {
+		for slots.acquire(ended, f.budgetOf(id)) == nil {
+			count++
+		}
+		return count
+	}
+	wantEqual(t, "bob", take(bobID), maxSenderDownloads)
+	wantEqual(t, "his second node", take(twinID), 0)
+	wantEqual(t, "carol", take(carolID), maxDownloads-maxSenderDownloads)
+	wantEqual(t, "an offline sender", take(zyre.ID{1}), 0)
+	slots.release(f.budgetOf(bobID))
+	wantEqual(t, "after a release", take(zyre.ID{1}), 1)
+}
+
+func TestAKeyWithManyIDsDisplacesOnlyItsOwnContacts(t *testing.T) {
+	f := newFixture(t)
+	f.remember(&peer{id: carolID, key: curve.Key{2}, isPersistent: true})
+	for i := range maxContacts {
+		f.advance(time.Second)
+		f.remember(&peer{id: zyre.ID{1, byte(i >> 8), byte(i)}, key: curve.Key{1}, isPersistent: true})
+	}
+	wantEqual(t, "contacts", len(f.contacts), maxContacts)
+	wantEqual(t, "carol is known", f.contacts[carolID] != nil, true)
+	wantEqual(t, "the key's first ID is known", f.contacts[zyre.ID{1}] != nil, false)
+}
+
+func TestAPeerCannotSuppressOtherNotices(t *testing.T) {
+	f := newFixture(t)
+	for i := range 2 * maxTopics {
+		f.noticeOnce(strconv.Itoa(i), "A clock is wrong.")
+	}
+	wantEqual(t, "notices of one kind", len(f.take(Notice)), maxTopics)
+	f.noticeOnce("box", "Cannot store a whisper.")
+	wantEqual(t, "notices of another kind", len(f.take(Notice)), 1)
+}
+
+func TestQueuedFramesApplyBackpressure(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob")
+	f.handle(&zyre.Event{Kind: zyre.Shout, Peer: bobID, Group: "other", Frames: [][]byte{make([]byte, maxQueuedBytes)}})
+	wantEqual(t, "full", f.events.isFull(), true)
+	f.events.Take()
+	wantEqual(t, "full after Take", f.events.isFull(), false)
+}
+
+func TestAGuestOfAPeerIsListedOnce(t *testing.T) {
+	f := newFixture(t)
+	bob := f.enter(bobID, "bob", version)
+	f.receive(bobID, packet{Presence: &presence{Guests: []guestInfo{{ID: miaID, Name: "Mia"}, {ID: miaID, Name: "Tom"}}}})
+	wantEqual(t, "guests", len(bob.guests), 1)
+}

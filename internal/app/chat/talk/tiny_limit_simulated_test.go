@@ -1,0 +1,44 @@
+package talk
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestAChatWithATinyLimitAffectsOnlyItself(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		lan.Host("tiny", func(ctx context.Context, _ string) error {
+			cfg := zyre.Config{Name: "tiny", Groups: []string{FirstRoom}, Limits: zyre.Limits{Message: 8}}
+			cfg.Headers = map[string]string{Header: strings.Join([]string{version, flagHistory, flagFiles}, " ")}
+			node, err := zyre.Start(ctx, cfg)
+			if err != nil {
+				return err
+			}
+			<-ctx.Done()
+			return node.Close(ctx)
+		})
+		time.Sleep(5 * time.Second)
+		ann.say("hi")
+		first, err := ann.seat().Stage("first", 0)
+		ann.must(err)
+		second, err := ann.seat().Stage("second", 0)
+		ann.must(err)
+		ann.must(ann.seat().Send(t.Context(), FirstRoom, first, second))
+		ann.whisper("tiny", "psst")
+		ann.whisper("bob", "psst")
+		wantEqual(t, "messages at bob", len(bob.seat().Messages(FirstRoom, -1)), 3)
+		wantEqual(t, "whispers at bob", len(bob.seat().Messages(Whispers, -1)), 1)
+		ann.mu.Lock()
+		defer ann.mu.Unlock()
+		isReport := func(ev Event) bool { return strings.HasPrefix(ev.Text, "tiny misses messages") }
+		wantEqual(t, "reported", slices.ContainsFunc(ann.events, isReport), true)
+	})
+}

@@ -159,7 +159,7 @@ for (const [name, sender, network, receiver] of [["phone", () => mia, wifi, () =
   test(`an interrupted upload resumes on a ${name}, even after a reload`, async () => {
     const page = sender();
     const video = randomBytes(30e6);
-    const file = write(`${name}.mp4`, video);
+    const file = write(`${name}.bin`, video);
     const sent = network.sent;
     network.cutAfter = sent + 10e6;
     await pick(page, file);
@@ -175,7 +175,7 @@ for (const [name, sender, network, receiver] of [["phone", () => mia, wifi, () =
     network.state = "up";
     await page.goto(url);
     await pick(page, file);
-    assert.ok((await contentOf(receiver(), `${name}.mp4`)).equals(video));
+    assert.ok((await contentOf(receiver(), `${name}.bin`)).equals(video));
     assert.ok(network.sent - sent < 39e6, `${network.sent - sent} bytes were sent`);
   });
 }
@@ -206,6 +206,22 @@ test("an upload can be canceled, and one over the limit is not started", async (
   await pick(mia, write("right.txt", "right"));
   await sees(bob, "right.txt");
   assert.equal(await row(bob, "mistake.bin").count(), 0);
+});
+
+test("a file that is named like a key is uploaded only after a warning", async () => {
+  const uploads = [];
+  const record = (request) => request.url().includes("/api/uploads/") && uploads.push(request.url());
+  mia.on("request", record);
+  await pick(mia, [write("minutes.txt", "minutes"), write("Ann_secret", "key"), write("signing.key", "key")]);
+  await mia.getByText("Ann_secret and 1 more are named like a key").waitFor();
+  await shoot(mia, "secret");
+  await button(mia, "Discard").click();
+  await pick(mia, write("publish.key", "on purpose"));
+  await mia.getByText("publish.key is named like a key").waitFor();
+  assert.deepEqual(uploads, []);
+  mia.off("request", record);
+  await button(mia, "Send anyway").click();
+  await sees(bob, "publish.key");
 });
 
 test("a proxy's error page is explained, not shown as markup", async () => {

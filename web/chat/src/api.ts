@@ -35,6 +35,7 @@ export type Presence = {
   days: number;
   maxText: number;
   maxFile: number;
+  secretNames: string[];
 };
 
 export type Attached = { name: string; size: number };

@@ -7,6 +7,7 @@ import { Notifier } from "./notifier";
 import { Outbox } from "./outbox";
 import type { Selection } from "./picking";
 import { Receipts } from "./receipts";
+import { secretWarning } from "./secrets";
 import { objectionTo } from "./summary";
 import { pause } from "./time";
 import { Timeline } from "./timeline";
@@ -132,7 +133,9 @@ export class Chat {
     const conversation = this.prepareToSend();
     if (conversation) {
       this.outbox.setHidden(selection.hidden);
-      this.outbox.addFiles(conversation, selection.files, objectionTo(selection, this.presence?.maxFile ?? 0));
+      const objection = objectionTo(selection, this.presence?.maxFile ?? 0);
+      const warning = secretWarning(selection.files, this.presence?.secretNames ?? []);
+      this.outbox.addFiles(conversation, selection.files, objection, warning);
     }
   }
 

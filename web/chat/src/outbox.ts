@@ -22,6 +22,8 @@ export type Unsent = {
   failure?: string;
   /** isHopeless means that another attempt would fail in the same way. */
   isHopeless?: boolean;
+  /** needsConsent means that failure is a warning, and that nothing has been uploaded yet. */
+  needsConsent?: boolean;
   isInterrupted?: boolean;
 };
 
@@ -53,7 +55,7 @@ export class Outbox {
     });
   }
 
-  add(content: Pick<Unsent, "conversation" | "text" | "transfer" | "failure" | "isHopeless">) {
+  add(content: Pick<Unsent, "conversation" | "text" | "transfer" | "failure" | "isHopeless" | "needsConsent">) {
     const serial = Math.max(Date.now(), (this.items.at(-1)?.serial ?? 0) + 1);
     const item = { ...content, key: newKey(), serial };
     this.items.push(item);
@@ -61,8 +63,11 @@ export class Outbox {
     this.flush();
   }
 
-  /** addFiles queues files that are sent together. With an objection, it only shows why they are not sent. */
-  addFiles(conversation: string, files: Picked[], objection?: string) {
+  /**
+   * addFiles queues files that are sent together. With an objection, it only shows why they are not sent. With a
+   * warning, they wait until the user confirms.
+   */
+  addFiles(conversation: string, files: Picked[], objection?: string, warning?: string) {
     for (const { file } of files) {
       keepOriginal(file);
     }
@@ -72,7 +77,9 @@ export class Outbox {
       this.onChange();
     };
     const transfer = new Transfer(files, this.keepsLocation ? "keep" : "remove", this.memory, onProgress);
-    this.add({ conversation, text: "", transfer, failure: objection, isHopeless: objection !== undefined });
+    const isHopeless = objection !== undefined;
+    const needsConsent = warning !== undefined;
+    this.add({ conversation, text: "", transfer, failure: objection ?? warning, isHopeless, needsConsent });
   }
 
   /** keepLocation sets whether photos keep their location. Turning it off also applies to those not yet sent. */
@@ -100,6 +107,7 @@ export class Outbox {
 
   tryAgain(item: Unsent) {
     item.failure = undefined;
+    item.needsConsent = false;
     this.store(item);
     this.flush();
   }

@@ -56,7 +56,7 @@ export function SendingRow(props: Props) {
       <p class="actions">
         {failure && !item.isHopeless && !whyGone && (
           <button type="button" onClick={retry}>
-            {isLocated ? "Send anyway" : "Try again"}
+            {isLocated || item.needsConsent ? "Send anyway" : "Try again"}
           </button>
         )}
         <button type="button" onClick={() => chat.outbox.remove(item)}>

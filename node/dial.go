@@ -149,31 +149,6 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	e.enter(now, p, fx)
 }
 
-// newAddr returns the address of p's new mailbox. A relay does not reveal p's location, so
-// switching to or from a relay does not count as a move.
-func (p *peer) newAddr() netip.AddrPort {
-	if p.canSend() && (p.box.path == Relayed || p.newBox.path == Relayed) {
-		return p.box.remote
-	}
-	return p.newBox.remote
-}
-
-// replaceMailbox makes p's new mailbox, which has finished its handshake, the one in use. It
-// resumes the session if it can, and otherwise starts another.
-func (e *Engine) replaceMailbox(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
-	before := p.box
-	p.box = p.newBox
-	p.newBox = nil
-	e.dropMailbox(before, "moved to "+p.box.remote.String(), fx)
-	if p.canResume(before) {
-		e.resumeSession(now, p, before, local, fx)
-		return
-	}
-	e.endSession(now, p, ReasonReplaced, before, fx)
-	e.greet(now, p, p.box, local, fx)
-	e.enter(now, p, fx)
-}
-
 // wrongPeer handles a dial that has led to another node, which uses the port now. If p's
 // mailbox broke there, p is gone. Otherwise p may be at another address.
 func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx *Effects) {
@@ -232,56 +207,6 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 		e.lostMailbox(now, p, fx)
 	default:
 		e.lostDial(now, p, in, fx)
-	}
-}
-
-// lostMailbox handles the loss of a working mailbox. This node can no longer send to the peer. A
-// dial determines whether the peer is gone or only the connection; until then its messages are
-// still delivered.
-func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
-	broken := p.box
-	if !p.visible() {
-		e.cancelRepeat(p, "the first connection was closed", fx)
-		p.box = nil
-		e.scheduleDial(now, p)
-		return
-	}
-	p.phase = phaseReconnecting
-	p.due.reconnect = now.Add(p.scaledTimeout(reconnectTimeout, dialRoundTrips))
-	e.markActive(p, p.due.reconnect)
-	if p.isHandingOver() {
-		broken.up = false
-		e.continueHandover(now, p, fx)
-		return
-	}
-	var eps []zre.Endpoint
-	if broken.path == Direct {
-		eps = append(eps, endpointOf(broken.remote))
-	}
-	// In a secure mesh, a false beacon may have led to a proxy, so a closed connection is not
-	// evidence that the peer is gone.
-	if e.secure() || broken.path != Direct {
-		for _, ep := range e.endpoints(p) {
-			if !slices.Contains(eps, ep) {
-				eps = append(eps, ep)
-			}
-		}
-	}
-	e.reconnect(now, p, broken, eps, fx)
-}
-
-// reconnect dials p where its mailbox broke, or where it may be instead.
-func (e *Engine) reconnect(now mono.Time, p *peer, broken *mailbox, eps []zre.Endpoint, fx *Effects) {
-	p.dial.last, p.dial.at = now, mono.Never
-	p.box = e.dialLink(now, eps, &outbound{peer: p}, fx)
-	// EXIT must report the lost messages, and a PING-OK may still arrive.
-	p.box.sendState = broken.sendState
-}
-
-// tickReconnect dials again.
-func (e *Engine) tickReconnect(now mono.Time, p *peer, fx *Effects) {
-	if now >= p.dial.at {
-		e.reconnect(now, p, p.box, p.box.eps, fx)
 	}
 }
 

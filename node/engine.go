@@ -72,14 +72,6 @@ type Engine struct {
 	ready   []*peer // the receivers of the current ShoutLatest
 }
 
-// outbound is where an outgoing link leads: to a peer's mailbox, or to a static endpoint whose
-// peer is not known yet.
-type outbound struct {
-	peer   *peer
-	static *staticEndpoint
-	box    *mailbox
-}
-
 // New validates cfg and returns an engine that has not started. Its errors match ErrInvalidGroup,
 // ErrTooLarge or ErrKey, or identify the invalid field.
 func New(cfg Config) (*Engine, error) {
@@ -286,12 +278,6 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 	return fmt.Errorf("zyre: unknown command %T", c)
 }
 
-// forgetIn removes an inbound link from the table.
-func (e *Engine) forgetIn(l *inbound) {
-	l.closed = true
-	delete(e.ins, l.link)
-}
-
 // tick handles expired timers and schedules the next tick. Every Step runs it if it is due, so
 // traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
@@ -319,45 +305,6 @@ func (e *Engine) resumeFromSuspend(now mono.Time, fx *Effects) {
 			e.ping(now, p, fx)
 		}
 	}
-}
-
-// dialLink starts a dial to eps over a new link. A dial to a peer falls back to its relays.
-func (e *Engine) dialLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Effects) *mailbox {
-	b, dial := e.newLink(now, eps, d, fx)
-	if d.peer != nil {
-		e.addRelays(dial, d.peer)
-		b.hasRelays = len(dial.Relays) > 0
-	}
-	return b
-}
-
-// newLink starts a dial to eps only. The caller may still change the returned effect.
-func (e *Engine) newLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Effects) (*mailbox, *Dial) {
-	link := e.nextLink
-	e.nextLink += 2
-	d.box = newMailbox(now, link, eps)
-	e.outs[link] = d
-	dial := Dial{Link: link, Endpoints: eps}
-	if d.peer != nil {
-		dial.Peer, d.box.key = d.peer.id, d.peer.key
-		dial.Guarded = e.isGuarded(d.peer)
-	} else {
-		d.box.key = d.static.key
-		dial.Guarded = d.static.remembered
-	}
-	dial.Key = d.box.key
-	e.notePorts(d)
-	fx.Dials = append(fx.Dials, dial)
-	return d.box, &fx.Dials[len(fx.Dials)-1]
-}
-
-// dropMailbox closes and forgets a mailbox. It does nothing if b is nil or already lost.
-func (e *Engine) dropMailbox(b *mailbox, reason string, fx *Effects) {
-	if b == nil || e.outs[b.link] == nil {
-		return
-	}
-	delete(e.outs, b.link)
-	fx.Closes = append(fx.Closes, Close{Link: b.link, Reason: reason})
 }
 
 func (e *Engine) note(id zre.ID, text, info string, fx *Effects) {

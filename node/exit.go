@@ -62,17 +62,3 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 	p.live.lastHeard = now
 	e.markActive(p, mono.Never)
 }
-
-// closeInbound closes a peer's connection to our inbox.
-func (e *Engine) closeInbound(link Link, reason string, fx *Effects) {
-	l := e.ins[link]
-	if l == nil {
-		return
-	}
-	e.forgetIn(l)
-	if l.peer != nil && l.peer.recv.link == link {
-		l.peer.setInLink(0)
-		e.markActive(l.peer, mono.Never)
-	}
-	fx.Closes = append(fx.Closes, Close{Link: link, Reason: reason})
-}

@@ -148,31 +148,3 @@ func (e *Engine) cancelHandover(p *peer, why string, fx *Effects) {
 	h.next = nil
 	h.ready = false
 }
-
-// tickFailover dials p on all of its paths if its mailbox seems to be dead. A peer with a direct
-// mailbox and no relay is left to migrateTo, which waits for a beacon.
-func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
-	if p.phase != phaseEntered || p.live.openPings == 0 || p.newBox != nil || p.recv.paused {
-		return
-	}
-	if !p.isIndirect() && len(e.relaysTo(p)) == 0 {
-		return
-	}
-	grace := e.answerGrace(p)
-	isOverdue := now.Sub(max(p.box.pingSentAt(), p.oldestPingAt())) >= grace && !p.box.pingQueued(now, grace)
-	isSuspect := now.Sub(p.live.lastHeard) >= grace || p.live.mailboxSuspectAt != mono.Never
-	if !isOverdue || !isSuspect || now < p.dial.last.Add(p.dial.backoff) || e.keepsMailbox(now, p, p.box.remote) {
-		return
-	}
-	if e.canDial(p) {
-		e.note(p.id, "the peer does not answer: trying its other paths", "", fx)
-		e.recordDial(now, p)
-		p.newBox = e.dialLink(now, e.endpoints(p), &outbound{peer: p}, fx)
-	}
-}
-
-// hasLeftPath reports whether p has just failed over to a relay that our mailbox does not use. Then
-// the mailbox's path is down and the network is not, so waiting for it only loses more messages.
-func (p *peer) hasLeftPath() bool {
-	return p.live.mailboxSuspectAt != mono.Never && p.path.in == Relayed && p.extra().inRelay != p.box.relay
-}

@@ -179,14 +179,6 @@ func (e *Engine) leftDeadline(p *peer) mono.Time {
 	return at
 }
 
-// migrationObsolete reports whether a dial to another address of p is no longer needed, because p
-// has since answered on the current connection. If p runs another library, its inbox has already
-// closed that connection in favor of the new one.
-func (e *Engine) migrationObsolete(p *peer) bool {
-	return p.profile.sameLib && p.canSend() && p.live.allAnsweredAt > p.dial.last &&
-		(e.secure() || p.newAddr().Port() == p.box.remote.Port())
-}
-
 // migrateDeadline returns when migrateTo must check a peer whose beacons have resumed, or
 // mono.Never if no check is pending.
 func (e *Engine) migrateDeadline(p *peer) mono.Time {
@@ -216,15 +208,6 @@ func (e *Engine) leftAddrDeadline(p *peer) mono.Time {
 // return of the beacons, or from the PING if that was later.
 func (e *Engine) recoveryDeadline(p *peer, c *beaconAddr) mono.Time {
 	return max(c.since, p.oldestPingAt()).Add(p.scaledTimeout(e.recoveryTime(p), 3))
-}
-
-// oldestPingAt returns when the first open PING was sent or, if that is not known, the last
-// one.
-func (p *peer) oldestPingAt() mono.Time {
-	if p.live.firstPingAt == mono.Never {
-		return p.live.lastPingAt
-	}
-	return p.live.firstPingAt
 }
 
 // beaconTimeout returns the gap between beacons that a single lost beacon cannot explain.

@@ -1,9 +1,6 @@
 package node
 
 import (
-	"cmp"
-	"net/netip"
-	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -19,18 +16,6 @@ const (
 	StateReady   = Ready   // heard within Config.Evasive
 	StateEvasive = Evasive // silent, and a PING unanswered for half a second
 	StateSilent  = Silent  // still unanswered after a second
-)
-
-// peerPhase is the stage of the connection with a peer. Only these functions change it: emitEnter,
-// lostMailbox, resumeSession, endSession, startSession, rejectCluster and table.remove.
-type peerPhase uint8
-
-const (
-	phaseKnown        peerPhase = iota // dialed or greeted, and not visible to the application
-	phaseEntered                       // ENTER was reported
-	phaseReconnecting                  // still visible; its mailbox broke, and EXIT is pending
-	phaseOtherCluster                  // neither dialed nor answered
-	phaseRemoved                       // no longer in the table
 )
 
 // peer is another node that this node has discovered. It has two independent halves: the mailbox on
@@ -57,14 +42,6 @@ type peer struct {
 	path    pathState
 	due     deadlines
 	held    *heldShouts // nil unless messages of ShoutLatest wait
-}
-
-// addresses holds the addresses at which a peer may be reachable.
-type addresses struct {
-	beacons []beaconAddr   // where its beacons came from, in the order of first arrival
-	offered []zre.Endpoint // where its HELLO says that it can be dialed
-	hints   []hint         // addresses reported by others, one hint per source
-	hinted  bool           // a Found input has reported the peer
 }
 
 // dialState records when a peer was last dialed, and when the next dial is due.
@@ -146,15 +123,6 @@ type deadlines struct {
 // longAgo is before any time that a driver reports, and far from an overflow.
 const longAgo = mono.Time(-1 << 62)
 
-// beaconAddr is an address that a peer's beacons came from.
-type beaconAddr struct {
-	addr     netip.AddrPort
-	key      curve.Key // the key in the beacon; zero unless secure
-	last     mono.Time // when the last beacon came
-	since    mono.Time // start of the current uninterrupted series of beacons
-	returned bool      // beacons have resumed after a gap
-}
-
 func newPeer(id zre.ID) *peer {
 	return &peer{
 		id:    id,
@@ -167,19 +135,6 @@ func newPeer(id zre.ID) *peer {
 		due:   deadlines{leave: mono.Never, reconnect: mono.Never, goneCheck: mono.Never, check: longAgo},
 	}
 }
-
-// visible reports whether the application knows of p: ENTER was reported, and EXIT was not.
-func (p *peer) visible() bool { return p.phase == phaseEntered || p.phase == phaseReconnecting }
-
-// reconnecting reports whether p's mailbox broke and EXIT is pending.
-func (p *peer) reconnecting() bool { return p.phase == phaseReconnecting }
-
-// reconnectsDirectly reports whether p is reconnecting, and the mailbox that broke was direct. Only
-// then does the result of a dial show whether p is still running.
-func (p *peer) reconnectsDirectly() bool { return p.reconnecting() && p.route().Path == Direct }
-
-// canSend reports whether our HELLO is sent or queued, so that messages may follow.
-func (p *peer) canSend() bool { return p.box != nil && p.box.up }
 
 // setInLink sets the link that carries p's session, 0 for none. It resets the state of the previous link.
 func (p *peer) setInLink(link Link) {
@@ -197,139 +152,3 @@ func (p *peer) restarted(h *zre.Hello) bool {
 	is, still := h.Headers.Get(incarnationHeader)
 	return was != is || ok != still
 }
-
-// lastSeen returns when the last beacon or hint of p came.
-func (p *peer) lastSeen() mono.Time {
-	last := longAgo
-	for i := range p.addrs.beacons {
-		last = max(last, p.addrs.beacons[i].last)
-	}
-	for i := range p.addrs.hints {
-		last = max(last, p.addrs.hints[i].at)
-	}
-	return last
-}
-
-// noteBeacon records a beacon from addr with that key, and reports whether the address was
-// known. After a break longer than gap, the beacons count as returned.
-func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap time.Duration) bool {
-	c := p.beaconAddr(addr, key)
-	if c == nil {
-		return false
-	}
-	if now.Sub(c.last) > gap {
-		c.since, c.returned = now, true
-	}
-	c.last, p.live.lastBeacon = now, now
-	return true
-}
-
-// latestBeacon returns the address of p's last beacon. There must be one.
-func (p *peer) latestBeacon() beaconAddr {
-	best := p.addrs.beacons[0]
-	for _, c := range p.addrs.beacons {
-		if c.last > best.last {
-			best = c
-		}
-	}
-	return best
-}
-
-// beaconAddr returns the record for addr, or nil if no beacon with that key came from that address.
-func (p *peer) beaconAddr(addr netip.AddrPort, key curve.Key) *beaconAddr {
-	for i := range p.addrs.beacons {
-		if p.addrs.beacons[i].addr == addr && p.addrs.beacons[i].key == key {
-			return &p.addrs.beacons[i]
-		}
-	}
-	return nil
-}
-
-// addBeaconAddr adds an address. If there are too many, it replaces the one that was least recently seen.
-func (p *peer) addBeaconAddr(addr netip.AddrPort, key curve.Key, now mono.Time) {
-	p.live.lastBeacon = now
-	if len(p.addrs.beacons) == maxBeaconAddrs {
-		oldest := 0
-		for i := range p.addrs.beacons {
-			if p.addrs.beacons[i].last < p.addrs.beacons[oldest].last {
-				oldest = i
-			}
-		}
-		p.addrs.beacons = slices.Delete(p.addrs.beacons, oldest, oldest+1)
-	}
-	p.addrs.beacons = append(p.addrs.beacons, beaconAddr{
-		addr: addr, key: key, last: now, since: now, returned: p.box != nil && p.box.remote == addr,
-	})
-}
-
-// forgetAddr removes an address where p could not be reached. Its next beacon from there
-// restores it.
-func (p *peer) forgetAddr(addr netip.AddrPort) {
-	p.addrs.beacons = slices.DeleteFunc(p.addrs.beacons, func(c beaconAddr) bool { return c.addr == addr })
-}
-
-// beaconEndpoints returns where p's beacons with the key in use came from, latest first.
-func (p *peer) beaconEndpoints() []zre.Endpoint {
-	cands := p.addrs.beacons
-	if len(cands) > 1 {
-		cands = slices.Clone(cands)
-		slices.SortStableFunc(cands, func(a, b beaconAddr) int { return cmp.Compare(b.last, a.last) })
-	}
-	eps := make([]zre.Endpoint, 0, len(cands)+1)
-	for _, c := range cands {
-		if c.key == p.key {
-			eps = append(eps, endpointOf(c.addr))
-		}
-	}
-	return eps
-}
-
-// mayBeAt reports whether p is, or may be, at addr. While p reconnects, that includes the
-// endpoints that are dialed. The address of a reverse connection does not count, because
-// several hosts behind one NAT can share it.
-func (p *peer) mayBeAt(addr netip.AddrPort) bool {
-	if p.box != nil && p.box.path == Direct && p.box.remote == addr {
-		return true
-	}
-	if p.reconnectsDirectly() && p.box != nil && slices.ContainsFunc(p.box.eps, func(ep zre.Endpoint) bool { return addrOf(ep) == addr }) {
-		return true
-	}
-	return p.beaconAddr(addr, p.key) != nil
-}
-
-// table holds the peers: in a map, and sorted by ID so that loops have a fixed order.
-type table struct {
-	byID   map[zre.ID]*peer
-	sorted []*peer
-	last   *peer // the result of the last get: the messages of a stream ask for the same peer
-}
-
-func (t *table) get(id zre.ID) *peer {
-	if t.last != nil && t.last.id == id {
-		return t.last
-	}
-	p := t.byID[id]
-	if p != nil {
-		t.last = p
-	}
-	return p
-}
-
-func (t *table) add(p *peer) {
-	i, _ := slices.BinarySearchFunc(t.sorted, p.id, comparePeer)
-	t.sorted = slices.Insert(t.sorted, i, p)
-	t.byID[p.id] = p
-}
-
-func (t *table) remove(p *peer) {
-	if i, ok := slices.BinarySearchFunc(t.sorted, p.id, comparePeer); ok {
-		t.sorted = slices.Delete(t.sorted, i, i+1)
-		delete(t.byID, p.id)
-		p.phase = phaseRemoved
-	}
-	if t.last == p {
-		t.last = nil
-	}
-}
-
-func comparePeer(p *peer, id zre.ID) int { return p.id.Compare(id) }

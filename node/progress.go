@@ -1,7 +1,6 @@
 package node
 
 import (
-	"net/netip"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -105,54 +104,4 @@ func (e *Engine) extendForOutage(now mono.Time, p *peer) {
 	if p.visible() && p.canSend() && givesSigns && silent {
 		p.box.outageExtendedAt = now
 	}
-}
-
-// keepsMailbox reports whether p's mailbox is kept despite an unanswered PING, instead of being
-// replaced by one to the address to. The reply may be queued behind other data. A mailbox whose
-// messages cannot be resent gets more time, because replacing it ends the session.
-func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
-	b := p.box
-	if !p.visible() || !p.canSend() || to.Port() != b.remote.Port() || b.localOwned && !e.ownsAddr(b.local) {
-		return false
-	}
-	movedAt := b.confirmedAt
-	if p.live.mailboxSuspectAt == mono.Never {
-		movedAt = max(movedAt, p.link.receivingAt)
-	}
-	switch {
-	case now.Sub(movedAt) < leftAddrGrace*e.answerGrace(p):
-		return true
-	case now.Sub(b.readingAt) < e.cfg.SlowPeer:
-		return true // the connection works, and the PING waits for a slow application
-	case e.canResendAll(b):
-		return false
-	case now.Sub(movedAt) < e.cfg.Evasive:
-		return true
-	case p.recv.token == 0:
-		return now.Sub(b.bulkAt) < e.cfg.Evasive && !e.hasMoved(now, p, to)
-	}
-	return now.Sub(p.oldestPingAt()) < e.cfg.Expired && !e.hasMoved(now, p, to) && !p.hasLeftPath()
-}
-
-// hasMoved reports whether p has left the address of its mailbox for the address to. A second
-// address, whose beacons are lost less often, does not count as a move.
-func (e *Engine) hasMoved(now mono.Time, p *peer, to netip.AddrPort) bool {
-	used := p.beaconAddr(p.box.remote, p.key)
-	other := p.beaconAddr(to, p.key)
-	switch {
-	case to == p.box.remote:
-		return false
-	case used == nil || other == nil:
-		return true
-	case !other.returned && other.since > used.last:
-		return true // it has appeared in place of the used one
-	}
-	return now.Sub(max(used.last, other.since)) > 2*e.beaconTimeout()
-}
-
-// canResendAll reports whether there is a copy of every message that b's peer has not confirmed.
-func (e *Engine) canResendAll(b *mailbox) bool {
-	n := b.unacked()
-	refs := b.copies.refs
-	return n == 0 || b.copies.end == b.sent && n <= len(refs) && e.resendBuffer.has(refs[len(refs)-n])
 }

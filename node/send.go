@@ -64,9 +64,6 @@ var (
 	goodbyeMsg = zre.Msg{Kind: zre.KindGoodbye}
 )
 
-// acceptsMessages reports whether a whisper or shout that can wait may be queued for p now.
-func (p *peer) acceptsMessages() bool { return p.canSend() && !p.isHandingOver() }
-
 // whisper sends a message to one peer.
 func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	p := e.peers.get(c.Peer)

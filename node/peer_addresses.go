@@ -1,0 +1,128 @@
+package node
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// addresses holds the addresses at which a peer may be reachable.
+type addresses struct {
+	beacons []beaconAddr   // where its beacons came from, in the order of first arrival
+	offered []zre.Endpoint // where its HELLO says that it can be dialed
+	hints   []hint         // addresses reported by others, one hint per source
+	hinted  bool           // a Found input has reported the peer
+}
+
+// beaconAddr is an address that a peer's beacons came from.
+type beaconAddr struct {
+	addr     netip.AddrPort
+	key      curve.Key // the key in the beacon; zero unless secure
+	last     mono.Time // when the last beacon came
+	since    mono.Time // start of the current uninterrupted series of beacons
+	returned bool      // beacons have resumed after a gap
+}
+
+// lastSeen returns when the last beacon or hint of p came.
+func (p *peer) lastSeen() mono.Time {
+	last := longAgo
+	for i := range p.addrs.beacons {
+		last = max(last, p.addrs.beacons[i].last)
+	}
+	for i := range p.addrs.hints {
+		last = max(last, p.addrs.hints[i].at)
+	}
+	return last
+}
+
+// noteBeacon records a beacon from addr with that key, and reports whether the address was
+// known. After a break longer than gap, the beacons count as returned.
+func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap time.Duration) bool {
+	c := p.beaconAddr(addr, key)
+	if c == nil {
+		return false
+	}
+	if now.Sub(c.last) > gap {
+		c.since, c.returned = now, true
+	}
+	c.last, p.live.lastBeacon = now, now
+	return true
+}
+
+// latestBeacon returns the address of p's last beacon. There must be one.
+func (p *peer) latestBeacon() beaconAddr {
+	best := p.addrs.beacons[0]
+	for _, c := range p.addrs.beacons {
+		if c.last > best.last {
+			best = c
+		}
+	}
+	return best
+}
+
+// beaconAddr returns the record for addr, or nil if no beacon with that key came from that address.
+func (p *peer) beaconAddr(addr netip.AddrPort, key curve.Key) *beaconAddr {
+	for i := range p.addrs.beacons {
+		if p.addrs.beacons[i].addr == addr && p.addrs.beacons[i].key == key {
+			return &p.addrs.beacons[i]
+		}
+	}
+	return nil
+}
+
+// addBeaconAddr adds an address. If there are too many, it replaces the one that was least recently seen.
+func (p *peer) addBeaconAddr(addr netip.AddrPort, key curve.Key, now mono.Time) {
+	p.live.lastBeacon = now
+	if len(p.addrs.beacons) == maxBeaconAddrs {
+		oldest := 0
+		for i := range p.addrs.beacons {
+			if p.addrs.beacons[i].last < p.addrs.beacons[oldest].last {
+				oldest = i
+			}
+		}
+		p.addrs.beacons = slices.Delete(p.addrs.beacons, oldest, oldest+1)
+	}
+	p.addrs.beacons = append(p.addrs.beacons, beaconAddr{
+		addr: addr, key: key, last: now, since: now, returned: p.box != nil && p.box.remote == addr,
+	})
+}
+
+// forgetAddr removes an address where p could not be reached. Its next beacon from there
+// restores it.
+func (p *peer) forgetAddr(addr netip.AddrPort) {
+	p.addrs.beacons = slices.DeleteFunc(p.addrs.beacons, func(c beaconAddr) bool { return c.addr == addr })
+}
+
+// beaconEndpoints returns where p's beacons with the key in use came from, latest first.
+func (p *peer) beaconEndpoints() []zre.Endpoint {
+	cands := p.addrs.beacons
+	if len(cands) > 1 {
+		cands = slices.Clone(cands)
+		slices.SortStableFunc(cands, func(a, b beaconAddr) int { return cmp.Compare(b.last, a.last) })
+	}
+	eps := make([]zre.Endpoint, 0, len(cands)+1)
+	for _, c := range cands {
+		if c.key == p.key {
+			eps = append(eps, endpointOf(c.addr))
+		}
+	}
+	return eps
+}
+
+// mayBeAt reports whether p is, or may be, at addr. While p reconnects, that includes the
+// endpoints that are dialed. The address of a reverse connection does not count, because
+// several hosts behind one NAT can share it.
+func (p *peer) mayBeAt(addr netip.AddrPort) bool {
+	if p.box != nil && p.box.path == Direct && p.box.remote == addr {
+		return true
+	}
+	if p.reconnectsDirectly() && p.box != nil && slices.ContainsFunc(p.box.eps, func(ep zre.Endpoint) bool { return addrOf(ep) == addr }) {
+		return true
+	}
+	return p.beaconAddr(addr, p.key) != nil
+}

@@ -22,7 +22,7 @@ func TestTheEngineAllocatesNothing(t *testing.T) {
 	ping := &Read{Link: p.recv.link, Msgs: []zre.Msg{{Kind: zre.KindPing}}}
 	written := func() {
 		for _, p := range e.peers.sorted {
-			wrote.Link, wrote.Msgs, wrote.Bytes = p.box.link, p.box.msgs, p.box.bytes
+			wrote.Link, wrote.Msgs, wrote.Bytes = p.mailbox.link, p.mailbox.queue.msgs, p.mailbox.queue.bytes
 			e.Step(now, wrote, &fx)
 		}
 		fx.Reset()

@@ -21,14 +21,14 @@ var readingMsg = zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: "read
 
 // consumed notifies the peer behind a paused link that the application is still receiving events.
 func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
-	l := e.ins[in.Link]
+	l := e.links.inbound[in.Link]
 	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.visible() {
 		return
 	}
 	p := l.peer
-	isDue := now.Sub(p.link.reportedAt) >= readingReportInterval
-	if p.recv.box != 0 && isDue && l.queuedReports == 0 {
-		p.link.reportedAt = now
+	isDue := now.Sub(p.recv.readingReportedAt) >= readingReportInterval
+	if p.recv.peerMailbox != 0 && isDue && l.queuedReports == 0 {
+		p.recv.readingReportedAt = now
 		l.queuedReports++
 		fx.Sends = append(fx.Sends, Send{Link: l.link, Msg: &readingMsg})
 	}
@@ -37,21 +37,21 @@ func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
 
 // readMailbox handles messages that arrive on a mailbox. Everything but a report is ignored.
 func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
-	d := e.outs[in.Link]
+	d := e.links.outbound[in.Link]
 	if d == nil || d.peer == nil {
 		return
 	}
-	isCurrent := d.peer.box == d.box && d.peer.visible()
+	isCurrent := d.peer.mailbox == d.mailbox && d.peer.visible()
 	for i := range in.Msgs {
 		m := &in.Msgs[i]
 		isReport := m.Kind == readingMsg.Kind && m.Group == readingMsg.Group
-		if isReport && d.box.credit.update(m.Node) && isCurrent {
-			d.box.readingAt = now
-			d.box.confirmedAt = now
+		if isReport && d.mailbox.credit.update(m.Node) && isCurrent {
+			d.mailbox.readingReportedAt = now
+			d.mailbox.progressReportedAt = now
 			e.recordAlive(now, d.peer)
 		}
 	}
-	if isCurrent && d.peer.held != nil {
+	if isCurrent && d.peer.heldShouts != nil {
 		e.releaseHeld(now, d.peer, fx)
 	}
 }
@@ -60,11 +60,11 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 // progress, the pause has no time limit, so the answers to PINGs would eventually overflow the
 // peer's queue. An acknowledgment needs no answer.
 func (e *Engine) keepPausedAlive(now mono.Time, p *peer, fx *Effects) {
-	p.live.keepAliveAt = now.Add(keepAliveInterval)
+	p.liveness.keepAliveAt = now.Add(keepAliveInterval)
 	switch {
-	case now.Sub(p.link.reportedAt) >= e.cfg.Expired:
+	case now.Sub(p.recv.readingReportedAt) >= e.cfg.Expired:
 		e.ping(now, p, fx)
-	case p.box.msgs == 0:
+	case p.mailbox.queue.msgs == 0:
 		e.sendAck(now, p, fx)
 	}
 }

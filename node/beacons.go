@@ -28,8 +28,8 @@ func (c *beaconClock) startBurst(now mono.Time, gap time.Duration) {
 
 // advertiseSoon starts a burst of beacons.
 func (e *Engine) advertiseSoon(now mono.Time) {
-	e.beacons.startBurst(now, e.beaconSpacing())
-	e.wake(e.beacons.nextAt)
+	e.beaconClock.startBurst(now, e.beaconSpacing())
+	e.wake(e.beaconClock.nextAt)
 }
 
 // beaconSpacing returns the minimum time between two beacons. It grows with the mesh, because all
@@ -44,7 +44,7 @@ func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
 	if !e.cfg.Beacon {
 		return
 	}
-	c := &e.beacons
+	c := &e.beaconClock
 	if now >= c.nextAt {
 		fx.Beacons = append(fx.Beacons, Beacon{Port: e.cfg.Port})
 		c.sentAt = now

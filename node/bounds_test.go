@@ -24,20 +24,20 @@ const (
 
 // tableBounds is the maximum size of each table of the engine, whatever the network sends.
 var tableBounds = map[string]int{
-	"table.byID": fewPeers, "table.sorted": fewPeers, "Engine.toCheck": fewPeers,
-	"Engine.ports": 1 << 16, "Engine.outs": 3*fewPeers + maxStatics, "Engine.ins": fewConns,
-	"Engine.slow": fewPeers, "Engine.ownerBytes": fewPeers, "Engine.ready": fewPeers, "flushState.unconfirmed": fewPeers,
-	"Engine.awaitingHello": 2*fewConns + maxAwaitingHello + 1,
-	"Engine.runs":          maxRuns, "Engine.ownGroups": 2, "Engine.addrs": 1, "Engine.statics": 1,
-	"Engine.groups": memberships, "elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,
+	"peerTable.byID": fewPeers, "peerTable.sorted": fewPeers, "tickSchedule.duePeers": fewPeers,
+	"Engine.ports": 1 << 16, "linkTable.outbound": 3*fewPeers + maxStatics, "linkTable.inbound": fewConns,
+	"Engine.slowPeers": fewPeers, "Engine.ownerBytes": fewPeers, "Engine.scratchPeers": fewPeers, "flushState.unconfirmed": fewPeers,
+	"linkTable.awaitingHello": 2*fewConns + maxAwaitingHello + 1,
+	"duplicateDetector.runs":  maxRuns, "joinedGroups.names": 2, "Engine.hostAddrs": 1, "Engine.statics": 1,
+	"Engine.members": memberships, "elections.byGroup": memberships + 1, "elections.sorted": memberships + 1, "elections.dirty": memberships + 1,
 	"election.contenders": fewPeers, "election.newMembers": fewPeers, "wave.voters": fewPeers,
 
-	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 2 + maxDialRelays, "hint.eps": maxBeaconAddrs,
-	"mailbox.eps": 2*maxBeaconAddrs + maxOffered + 3, "Attempt.Targets": 2*maxBeaconAddrs + maxOffered + 3, "copyList.refs": maxCopies,
+	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 2 + maxDialRelays, "hint.endpoints": maxBeaconAddrs,
+	"mailbox.endpoints": 2*maxBeaconAddrs + maxOffered + 3, "Attempt.Targets": 2*maxBeaconAddrs + maxOffered + 3, "copyList.refs": maxCopies,
 	"recvState.pending": maxPending, "profile.headers": zre.DefaultHeaders, "profile.groups": fewGroups,
 
-	"Engine.listeners": maxListeners, "Engine.relays": fewPeers, "Engine.toIntroduce": fewPeers,
-	"pathExtra.intros": fewPeers, "pathExtra.ports": maxListeners, "introduction.eps": maxOffered,
+	"Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "Engine.toIntroduce": fewPeers,
+	"pathExtra.introductions": fewPeers, "pathExtra.listenerPorts": maxListeners, "introduction.endpoints": maxOffered,
 }
 
 // Unknown peers send everything that they can, under new names all the time.

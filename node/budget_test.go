@@ -139,8 +139,8 @@ func TestOneOwnerCannotUseUpTheIntroductions(t *testing.T) {
 	for _, relay := range relays {
 		introduce(relay, 1000)
 	}
-	if c.e.intros != maxIntroductions/4 {
-		t.Errorf("one owner has %d introductions, want %d", c.e.intros, maxIntroductions/4)
+	if c.e.introduced.count != maxIntroductions/4 {
+		t.Errorf("one owner has %d introductions, want %d", c.e.introduced.count, maxIntroductions/4)
 	}
 	introduce(honest, 1)
 	if len(c.e.peers.get(honest.Peer).introductions()) != 1 {

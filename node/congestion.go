@@ -19,14 +19,14 @@ const (
 // peers arrive while dials to them hang, the dials themselves may saturate the link. Spreading them
 // lets some through. A HELLO from the peer still triggers an immediate dial.
 func (e *Engine) congestionPause(now mono.Time, p *peer) time.Duration {
-	took := now.Sub(p.box.since)
-	p.dialUnanswered = took >= hungDial && !p.beaconsMissing(now, took)
-	if !p.dialUnanswered || p.recv.helloReceived {
+	took := now.Sub(p.mailbox.dialedAt)
+	p.dial.hung = took >= hungDial && !p.beaconsMissing(now, took)
+	if !p.dial.hung || p.recv.helloReceived {
 		return 0
 	}
 	hung := 0
 	for _, other := range e.peers.sorted {
-		if other.dialUnanswered && !other.canSend() {
+		if other.dial.hung && !other.canSend() {
 			hung++
 		}
 	}

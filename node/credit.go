@@ -36,23 +36,23 @@ var noLimit = credit{refusedAt: mono.Never, shoutDeadline: mono.Never}
 // sendCredit sends a grant to the peer behind an inbound link. Peers that accept preambles
 // understand it.
 func (e *Engine) sendCredit(in *Credit, fx *Effects) {
-	l := e.ins[in.Link]
+	l := e.links.inbound[in.Link]
 	if l == nil {
 		return
 	}
 	text := noLimitText
 	if in.Unlimited {
-		if !l.limited {
+		if !l.creditLimited {
 			return
 		}
 	} else {
-		understands := l.limited || (l.peer != nil && l.peer.route().Preambles)
+		understands := l.creditLimited || (l.peer != nil && l.peer.route().Preambles)
 		if !understands || l.queuedReports >= maxQueuedReports {
 			return
 		}
 		text = fmt.Sprintf(creditFormat, in.Msgs, in.Bytes)
 	}
-	l.limited = !in.Unlimited
+	l.creditLimited = !in.Unlimited
 	l.queuedReports++
 	fx.Sends = append(fx.Sends, Send{Link: l.link, Msg: &zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: text}})
 }
@@ -103,17 +103,17 @@ func (e *Engine) spendCredit(b *mailbox, content [][]byte) {
 
 // refuseWithoutCredit is like lacksCredit, and starts the timeout of a full queue if it returns true.
 func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) bool {
-	if !e.lacksCredit(p.box, content) {
+	if !e.lacksCredit(p.mailbox, content) {
 		return false
 	}
-	p.box.credit.refusedAt = p.box.credit.refusedAt.Min(now)
-	e.markActive(p, p.box.overflowAt(&e.cfg))
+	p.mailbox.credit.refusedAt = p.mailbox.credit.refusedAt.Min(now)
+	e.markActive(p, p.mailbox.overflowAt(&e.cfg))
 	return true
 }
 
 // blockShout starts the timeout for a peer whose lack of credit delays other peers.
 func (e *Engine) blockShout(now mono.Time, p *peer) {
-	timeout := e.slow.timeout(now, p.id, &e.cfg)
-	p.box.credit.shoutDeadline = p.box.credit.shoutDeadline.Min(now.Add(timeout))
-	e.markActive(p, p.box.overflowAt(&e.cfg))
+	timeout := e.slowPeers.timeout(now, p.id, &e.cfg)
+	p.mailbox.credit.shoutDeadline = p.mailbox.credit.shoutDeadline.Min(now.Add(timeout))
+	e.markActive(p, p.mailbox.overflowAt(&e.cfg))
 }

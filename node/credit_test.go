@@ -35,7 +35,7 @@ func TestAppendDeclinesWhileCreditIsNeeded(t *testing.T) {
 
 func TestWhisperThatDelaysOthersHasTheCreditTimeoutOfAShout(t *testing.T) {
 	s, ann := withoutCredit(t)
-	box := s.e.peers.get(ann).box
+	box := s.e.peers.get(ann).mailbox
 	for _, delays := range []bool{false, true} {
 		if err := s.e.Do(s.now, &WhisperTo{Peer: ann, DelaysOthers: delays}, &s.fx); !errors.Is(err, ErrSlowPeer) {
 			t.Fatal(err)

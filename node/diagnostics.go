@@ -63,14 +63,19 @@ type KnownStatic struct {
 func (a *Attempt) failed(now mono.Time, b *mailbox, in *Lost) {
 	*a = a.withDial(b)
 	a.Dialling = false
-	a.Failed, a.FailedAt, a.Refused, a.Err = cmp.Or(in.Why, "connection refused"), now, in.Refused, in.Err
+	a.Failed = cmp.Or(in.Why, "connection refused")
+	a.FailedAt = now
+	a.Refused = in.Refused
+	a.Err = in.Err
 }
 
 // withDial returns a with the current dial, if b is one.
 func (a Attempt) withDial(b *mailbox) Attempt {
 	if b != nil {
-		a.Dialling, a.Since, a.Targets = !b.up, b.since, make([]string, len(b.eps))
-		for i, ep := range b.eps {
+		a.Dialling = !b.open
+		a.Since = b.dialedAt
+		a.Targets = make([]string, len(b.endpoints))
+		for i, ep := range b.endpoints {
 			a.Targets[i] = ep.Local()
 		}
 	}
@@ -83,17 +88,17 @@ func (e *Engine) Known() []Known {
 	for _, p := range e.peers.sorted {
 		k := Known{
 			PeerInfo: p.info(), Entered: p.visible(), Refused: p.phase == phaseOtherCluster, Cluster: p.profile.cluster,
-			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.last,
-			Attempt: p.dial.attempt.withDial(p.box), Out: p.route().Path, In: p.path.in,
+			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.sentAt,
+			Attempt: p.dial.attempt.withDial(p.mailbox), Out: p.route().Path, In: p.path.inbound,
 		}
 		if p.isIndirect() {
-			k.Attempt = p.dial.attempt.withDial(p.nextBox())
+			k.Attempt = p.dial.attempt.withDial(p.handoverCandidate())
 		}
-		if l := e.ins[p.recv.link]; l != nil {
+		if l := e.links.inbound[p.recv.link]; l != nil {
 			k.From = l.remote
 		}
 		for _, c := range p.addrs.beacons {
-			k.Heard = append(k.Heard, Source{c.addr, c.last})
+			k.Heard = append(k.Heard, Source{c.addr, c.lastAt})
 		}
 		slices.SortStableFunc(k.Heard, func(a, b Source) int { return cmp.Compare(b.Last, a.Last) })
 		for _, ep := range p.hintEndpoints() {
@@ -111,7 +116,7 @@ func (e *Engine) Known() []Known {
 
 // OtherCluster returns the number of HELLOs that were refused because they came from another
 // cluster.
-func (e *Engine) OtherCluster() uint64 { return e.otherClusters }
+func (e *Engine) OtherCluster() uint64 { return e.otherClusterHellos }
 
 // Statics returns the static endpoints, in the order in which they were added.
 func (e *Engine) Statics() []KnownStatic {
@@ -120,7 +125,7 @@ func (e *Engine) Statics() []KnownStatic {
 		if s.hasOwnID || s.remembered {
 			continue
 		}
-		k := KnownStatic{Endpoint: s.ep.Local(), Greeted: s.awaitingHello(), Attempt: s.attempt.withDial(s.box)}
+		k := KnownStatic{Endpoint: s.endpoint.Local(), Greeted: s.awaitingHello(), Attempt: s.attempt.withDial(s.mailbox)}
 		k.Own = k.Attempt.Failed == ownEndpoint
 		if s.peer != nil {
 			k.Peer = s.peer.id

@@ -12,13 +12,13 @@ import (
 // scheduleDial schedules p's next dial: now, or as soon as its backoff allows.
 func (e *Engine) scheduleDial(now mono.Time, p *peer) {
 	p.requestDial(now)
-	e.markActive(p, p.dial.at)
+	e.markActive(p, p.dial.nextAt)
 }
 
 // dialNow is like scheduleDial, but needs no tick for a dial that is due. A tick looks at all
 // peers that are not idle, which are most of them when many nodes start together.
 func (e *Engine) dialNow(now mono.Time, p *peer, fx *Effects) {
-	if p.requestDial(now); now >= p.dial.at {
+	if p.requestDial(now); now >= p.dial.nextAt {
 		e.tickDial(now, p, fx)
 	}
 	e.markActive(p, e.deadline(p))
@@ -27,7 +27,7 @@ func (e *Engine) dialNow(now mono.Time, p *peer, fx *Effects) {
 // requestDial is scheduleDial for callers that run in a tick, which then dials.
 func (p *peer) requestDial(now mono.Time) {
 	if p.phase != phaseOtherCluster {
-		p.dial.at = p.dial.at.Min(max(now, p.dial.last.Add(p.dial.backoff)))
+		p.dial.nextAt = p.dial.nextAt.Min(max(now, p.dial.allowedAt()))
 	}
 }
 
@@ -35,22 +35,22 @@ func (p *peer) requestDial(now mono.Time) {
 // moved.
 func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	to, ok := e.redialTarget(now, p)
-	if ok && now >= p.dial.last.Add(p.dial.backoff) && !e.keepsMailbox(now, p, to) {
+	if ok && now >= p.dial.allowedAt() && !e.keepsMailbox(now, p, to) {
 		why := "the peer's beacon announces a different endpoint: dialing that endpoint"
-		if to == p.box.remote {
+		if to == p.mailbox.remote {
 			why = "the peer sends beacons but does not answer: dialing it again"
 		}
 		e.note(p.id, why, to.String(), fx)
 		e.recordDial(now, p)
-		p.newBox = e.dialLink(now, []zre.Endpoint{endpointOf(to)}, &outbound{peer: p}, fx)
-		p.dial.at = mono.Never
+		p.replacement = e.dialLink(now, []zre.Endpoint{endpointOf(to)}, &outbound{peer: p}, fx)
+		p.dial.nextAt = mono.Never
 		return
 	}
-	if now < p.dial.at {
+	if now < p.dial.nextAt {
 		return
 	}
-	p.dial.at = mono.Never
-	if p.box != nil || p.phase == phaseOtherCluster || e.adoptStatic(now, p, fx) {
+	p.dial.nextAt = mono.Never
+	if p.mailbox != nil || p.phase == phaseOtherCluster || e.adoptStatic(now, p, fx) {
 		return
 	}
 	p.nextKey()
@@ -61,9 +61,9 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	if len(eps) == 0 && len(e.relaysTo(p)) == 0 {
 		return
 	}
-	e.hintDials += p.hintDialCost()
+	e.hintLoad.dials += p.hintDialCost()
 	e.recordDial(now, p)
-	p.box = e.dialLink(now, eps, &outbound{peer: p}, fx)
+	p.mailbox = e.dialLink(now, eps, &outbound{peer: p}, fx)
 }
 
 // redialTarget returns where to dial p beside its mailbox, if that is due. A reverse or relayed
@@ -83,69 +83,70 @@ func (e *Engine) redialTarget(now mono.Time, p *peer) (to netip.AddrPort, ok boo
 
 // resetBackoff shortens the backoff of a peer whose session is stable.
 func (p *peer) resetBackoff(now mono.Time) {
-	if now.Sub(p.dial.last) > 2*dialBackoffMax {
+	if now.Sub(p.dial.lastAt) > 2*dialBackoffMax {
 		p.dial.backoff = dialBackoff
 	}
 }
 
 // recordDial lengthens the backoff. A session that lasts shortens it again, see resetBackoff.
 func (e *Engine) recordDial(now mono.Time, p *peer) {
-	p.dial.last = now
+	p.dial.lastAt = now
 	p.dial.backoff = min(2*p.dial.backoff, dialBackoffMax)
 	p.dial.backoff -= time.Duration(e.rng.Int64N(int64(p.dial.backoff/4) + 1))
 }
 
 // up handles a finished handshake.
 func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
-	d := e.outs[in.Link]
+	d := e.links.outbound[in.Link]
 	if d == nil {
 		return // the dial was dropped, and its Close is in flight
 	}
-	d.box.connected(in)
-	d.box.localOwned = e.ownsAddr(d.box.local)
+	d.mailbox.connected(in)
+	d.mailbox.localWasOurs = e.ownsAddr(d.mailbox.local)
 	e.notePorts(d)
 	if d.static != nil && d.peer == nil {
 		e.upStatic(now, d.static, in, fx)
 		return
 	}
 	p := d.peer
-	if d.box == p.nextBox() {
+	if d.mailbox == p.handoverCandidate() {
 		e.probeUp(now, p, in, fx)
 		return
 	}
-	if d.box.path == Direct {
+	if d.mailbox.path == Direct {
 		p.dial.attempt = Attempt{}
 	}
-	p.dialUnanswered = false
+	p.dial.hung = false
 	if !in.Peer.IsZero() && in.Peer != p.id {
-		e.wrongPeer(now, p, d.box, in.Peer, fx)
+		e.wrongPeer(now, p, d.mailbox, in.Peer, fx)
 		return
 	}
 	if !in.Peer.IsZero() {
-		p.profile.sameLib, p.recv.seqWrap = true, wrap65536
-		e.bind(p, d.box.key, fx)
+		p.profile.isGoZyre = true
+		p.recv.seqWrap = wrap65536
+		e.bind(p, d.mailbox.key, fx)
 	}
-	p.link.connected(in.RoundTrip)
+	p.rtt.connected(in.RoundTrip)
 	switch {
-	case p.newBox == d.box && p.repeatsHello():
+	case p.replacement == d.mailbox && p.repeatsHello():
 		e.greetAgain(now, p, in.Local, fx)
 		return
-	case p.newBox == d.box && (e.migrationObsolete(p) || p.profile.sameLib && e.keepsMailbox(now, p, p.newAddr())):
-		e.dropMailbox(p.newBox, "the current connection has recovered", fx)
-		p.newBox = nil
+	case p.replacement == d.mailbox && (e.migrationObsolete(p) || p.profile.isGoZyre && e.keepsMailbox(now, p, p.replacementAddr())):
+		e.dropMailbox(p.replacement, "the current connection has recovered", fx)
+		p.replacement = nil
 		return
-	case p.newBox == d.box:
+	case p.replacement == d.mailbox:
 		e.replaceMailbox(now, p, in.Local, fx)
 		return
-	case p.reconnecting() && p.canResume(p.box):
-		e.dropMailbox(p.newBox, "the peer answers at its earlier endpoint", fx)
-		p.newBox = nil
-		e.resumeSession(now, p, p.box, in.Local, fx)
+	case p.reconnecting() && p.canResume(p.mailbox):
+		e.dropMailbox(p.replacement, "the peer answers at its earlier endpoint", fx)
+		p.replacement = nil
+		e.requestResume(now, p, p.mailbox, in.Local, fx)
 		return
 	case p.reconnecting():
-		e.endSession(now, p, ReasonClosed, p.box, fx)
+		e.endSession(now, p, ReasonClosed, p.mailbox, fx)
 	}
-	e.greet(now, p, d.box, in.Local, fx)
+	e.greet(now, p, d.mailbox, in.Local, fx)
 	e.enter(now, p, fx)
 }
 
@@ -153,7 +154,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 // mailbox broke there, p is gone. Otherwise p may be at another address.
 func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx *Effects) {
 	e.note(p.id, "another node answers at this peer's endpoint", short(found)+" at "+b.remote.String(), fx)
-	if p.reconnectsDirectly() && p.box == b {
+	if p.isResumingDirectly() && p.mailbox == b {
 		e.exit(now, p, ReasonReplaced, fx)
 		return
 	}
@@ -161,21 +162,21 @@ func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx 
 	p.forgetAddr(b.remote)
 	p.dropHintsAt(b)
 	for _, s := range e.statics {
-		if s.peer == p && addrOf(s.ep) == b.remote {
+		if s.peer == p && addrOf(s.endpoint) == b.remote {
 			s.peer = nil
-			e.retry(now, s)
+			e.retryStatic(now, s)
 		}
 	}
 	p.addrs.offered = slices.DeleteFunc(p.addrs.offered, func(ep zre.Endpoint) bool { return addrOf(ep) == b.remote })
-	if p.newBox == b {
-		p.newBox = nil
+	if p.replacement == b {
+		p.replacement = nil
 		return
 	}
 	if p.reconnecting() {
-		e.reconnect(now, p, b, nil, fx) // by a relay, or until the peer opens a reverse connection
+		e.dialToResume(now, p, b, nil, fx) // by a relay, or until the peer opens a reverse connection
 		return
 	}
-	p.box = nil
+	p.mailbox = nil
 	if e.canDial(p) {
 		e.scheduleDial(now, p)
 	}
@@ -183,27 +184,27 @@ func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx 
 
 // lost handles the end of a connection, or a dial that failed.
 func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
-	if l := e.ins[in.Link]; l != nil {
+	if l := e.links.inbound[in.Link]; l != nil {
 		e.lostInbound(now, l)
 		return
 	}
-	d := e.outs[in.Link]
+	d := e.links.outbound[in.Link]
 	if d == nil {
 		return
 	}
-	delete(e.outs, in.Link)
+	delete(e.links.outbound, in.Link)
 	switch p := d.peer; {
 	case p == nil:
 		e.lostStatic(now, d.static, in, fx)
-	case p.nextBox() == d.box:
+	case p.handoverCandidate() == d.mailbox:
 		e.probeFailed(now, p, in, fx)
-	case p.newBox == d.box:
-		p.newBox = nil
-		p.dial.attempt.failed(now, d.box, in)
-		for _, ep := range d.box.eps {
+	case p.replacement == d.mailbox:
+		p.replacement = nil
+		p.dial.attempt.failed(now, d.mailbox, in)
+		for _, ep := range d.mailbox.endpoints {
 			p.forgetAddr(addrOf(ep))
 		}
-	case d.box.up:
+	case d.mailbox.open:
 		e.lostMailbox(now, p, fx)
 	default:
 		e.lostDial(now, p, in, fx)
@@ -212,27 +213,27 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 
 // lostDial handles a failed dial of a peer without a mailbox.
 func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
-	p.box.failed = true
-	if len(p.box.eps) > 0 {
-		p.dial.attempt.failed(now, p.box, in)
+	p.mailbox.dialFailed = true
+	if len(p.mailbox.endpoints) > 0 {
+		p.dial.attempt.failed(now, p.mailbox, in)
 	}
-	if p.reconnectsDirectly() && in.Refused {
+	if p.isResumingDirectly() && in.Refused {
 		e.exit(now, p, ReasonRefused, fx)
 		return
 	}
 	if p.reconnecting() {
 		// An exiting process closes its sockets one by one, so it may accept the first dial and then close it.
-		p.dial.at = now.Add(dialBackoff)
-		e.markActive(p, p.dial.at)
+		p.dial.nextAt = now.Add(dialBackoff)
+		e.markActive(p, p.dial.nextAt)
 		return
 	}
 	pause := e.congestionPause(now, p)
-	p.box = nil
+	p.mailbox = nil
 	e.retryStatics(now, p)
 	e.note(p.id, "cannot reach peer", in.Why, fx)
 	if in.Refused && !p.recv.helloReceived && len(p.addrs.hints) == 0 {
 		return // the node has exited; its next beacon causes another dial
 	}
-	p.dial.at = e.retryAt(now, p).Add(pause)
-	e.markActive(p, p.dial.at)
+	p.dial.nextAt = e.retryAt(now, p).Add(pause)
+	e.markActive(p, p.dial.nextAt)
 }

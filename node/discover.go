@@ -21,7 +21,7 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 		return
 	}
 	p := e.peers.get(b.ID)
-	if !e.credible(now, p, b, addr.String(), fx) {
+	if !e.isCredible(now, p, b, addr.String(), fx) {
 		return
 	}
 	var key curve.Key
@@ -35,11 +35,11 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 			e.probeSoon(now, p)
 		}
 		switch {
-		case p.box == nil && p.dial.at == mono.Never:
+		case p.mailbox == nil && p.dial.nextAt == mono.Never:
 			e.scheduleDial(now, p)
-		case c.since == now && p.canSend() && now.Sub(p.live.lastHeard) > e.beaconTimeout():
+		case c.since == now && p.canSend() && now.Sub(p.liveness.lastHeard) > e.beaconTimeout():
 			e.beaconsResumed(now, p, fx)
-		case c.since == now, p.canSend() && p.box.remote != addr && (p.box.remote.Port() != b.Port || e.leftAddr(now, p, c)):
+		case c.since == now, p.canSend() && p.mailbox.remote != addr && (p.mailbox.remote.Port() != b.Port || e.hasLeftAddr(now, p, c)):
 			e.markActive(p, mono.Never) // see migrateTo
 		} // otherwise nothing is new: the common case
 		return
@@ -70,9 +70,9 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 	e.adoptGreeted(now, p, greeted, fx)
 	switch {
 	case e.adoptStatic(now, p, fx):
-	case p.box == nil && p.dial.at == mono.Never:
+	case p.mailbox == nil && p.dial.nextAt == mono.Never:
 		e.dialNow(now, p, fx)
-	case p.box != nil:
+	case p.mailbox != nil:
 		e.considerMigration(now, p, addr, fx)
 		e.addDialAddr(now, p, addr, fx)
 	}
@@ -86,7 +86,7 @@ func (e *Engine) discover(now mono.Time, id zre.ID, fx *Effects) *peer {
 		return nil
 	}
 	p := newPeer(id)
-	p.live.lastHeard = now
+	p.liveness.lastHeard = now
 	e.peers.add(p)
 	e.advertiseSoon(now)
 	e.wake(e.deadline(p))
@@ -100,8 +100,8 @@ func (e *Engine) leavingBeacon(now mono.Time, p *peer, fx *Effects) {
 		e.exit(now, p, ReasonGoodbye, fx)
 		return
 	}
-	p.due.leave = p.due.leave.Min(e.leaveDeadline(now, p))
-	e.markActive(p, p.due.leave)
+	p.deadlines.leave = p.deadlines.leave.Min(e.leaveDeadline(now, p))
+	e.markActive(p, p.deadlines.leave)
 }
 
 // evict removes the peers that were previously at addr. An endpoint belongs to one node, and the
@@ -115,13 +115,14 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 	}
 	for i := 0; i < len(e.peers.sorted); i++ {
 		q := e.peers.sorted[i]
-		if q.id == except || !q.mayBeAt(addr) || e.secure() && (!q.bound || q.key != key) {
+		if q.id == except || !q.mayBeAt(addr) || e.secure() && (!q.keyBound || q.key != key) {
 			continue
 		}
 		e.note(q.id, "another node is using this peer's endpoint", addr.String(), fx)
-		if q.canSend() && !q.recv.helloReceived && !q.profile.sameLib && q.box.remote == addr {
+		if q.canSend() && !q.recv.helloReceived && !q.profile.isGoZyre && q.mailbox.remote == addr {
 			e.dropMailbox(greeted, "duplicate HELLO", fx)
-			greeted, q.box = q.box, nil
+			greeted = q.mailbox
+			q.mailbox = nil
 		}
 		e.exit(now, q, ReasonReplaced, fx)
 		i--
@@ -133,11 +134,12 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 func (e *Engine) adoptGreeted(now mono.Time, p *peer, b *mailbox, fx *Effects) {
 	switch {
 	case b == nil:
-	case p.box != nil:
+	case p.mailbox != nil:
 		e.dropMailbox(b, "peer's mailbox endpoint has changed", fx)
 	default:
-		p.box, p.hello.last = b, now
-		e.outs[b.link].peer = p
+		p.mailbox = b
+		p.hello.sentAt = now
+		e.links.outbound[b.link].peer = p
 		e.ports.note(b.port(), p.id)
 	}
 }
@@ -148,7 +150,7 @@ func (e *Engine) isOwnInbox(addr netip.AddrPort) bool {
 	if addr.Port() != e.cfg.Port {
 		return false
 	}
-	for _, own := range e.addrs {
+	for _, own := range e.hostAddrs {
 		if own.Addr().Unmap() == addr.Addr().WithZone("") {
 			return true
 		}
@@ -159,7 +161,7 @@ func (e *Engine) isOwnInbox(addr netip.AddrPort) bool {
 // endpointTaken reports whether addr belongs to this node or to a peer other than id.
 func (e *Engine) endpointTaken(addr netip.AddrPort, id zre.ID) bool {
 	return e.isOwnInbox(addr) || addr.IsValid() && !e.ports.free(addr.Port(), id) && slices.ContainsFunc(e.peers.sorted, func(q *peer) bool {
-		return q.id != id && q.mayBeAt(addr) && q.bound == e.secure()
+		return q.id != id && q.mayBeAt(addr) && q.keyBound == e.secure()
 	})
 }
 
@@ -168,19 +170,19 @@ func (e *Engine) endpointTaken(addr netip.AddrPort, id zre.ID) bool {
 // parallel with the old ones, and pending dials restart. If the host has no address at all, nothing
 // happens, because it may get its old address back.
 func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
-	if slices.Equal(e.addrs, in.Own) {
+	if slices.Equal(e.hostAddrs, in.Own) {
 		return
 	}
-	replaced := len(e.addrs) == 0 || slices.ContainsFunc(e.addrs, func(a netip.Prefix) bool { return !slices.Contains(in.Own, a) })
-	e.addrs = slices.Clone(in.Own)
+	replaced := len(e.hostAddrs) == 0 || slices.ContainsFunc(e.hostAddrs, func(a netip.Prefix) bool { return !slices.Contains(in.Own, a) })
+	e.hostAddrs = slices.Clone(in.Own)
 	e.advertiseSoon(now)
-	if len(e.addrs) == 0 {
+	if len(e.hostAddrs) == 0 {
 		return
 	}
 	for _, p := range e.peers.sorted {
-		for _, b := range []*mailbox{p.newBox, p.box} {
-			if replaced && b != nil && !b.up && e.outs[b.link] != nil {
-				e.redial(now, p, b, b.eps, "our address has changed", fx)
+		for _, b := range []*mailbox{p.replacement, p.mailbox} {
+			if replaced && b != nil && !b.open && e.links.isLive(b) {
+				e.redial(now, p, b, b.endpoints, "our address has changed", fx)
 			}
 		}
 		if p.canSend() {
@@ -193,21 +195,21 @@ func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
 // mailbox follows its relay instead: the driver closes it when that has moved.
 func (e *Engine) redialIfAddrGone(now mono.Time, p *peer, fx *Effects) {
 	e.probeSoon(now, p)
-	if p.box.path == Relayed {
+	if p.mailbox.path == Relayed {
 		return
 	}
-	here := e.ownsAddr(p.box.local)
-	if p.box.localOwned = p.box.localOwned || here; p.box.localOwned && !here && p.newBox == nil {
-		e.note(p.id, "our address has changed: dialing again", p.box.local.String(), fx)
+	here := e.ownsAddr(p.mailbox.local)
+	if p.mailbox.localWasOurs = p.mailbox.localWasOurs || here; p.mailbox.localWasOurs && !here && p.replacement == nil {
+		e.note(p.id, "our address has changed: dialing again", p.mailbox.local.String(), fx)
 		e.recordDial(now, p)
-		p.newBox = e.dialLink(now, []zre.Endpoint{endpointOf(p.box.remote)}, &outbound{peer: p}, fx)
+		p.replacement = e.dialLink(now, []zre.Endpoint{endpointOf(p.mailbox.remote)}, &outbound{peer: p}, fx)
 		e.markActive(p, mono.Never)
 	}
 }
 
 // ownsAddr reports whether addr belongs to this host.
 func (e *Engine) ownsAddr(addr netip.Addr) bool {
-	return slices.ContainsFunc(e.addrs, func(p netip.Prefix) bool { return p.Addr().Unmap() == addr })
+	return slices.ContainsFunc(e.hostAddrs, func(p netip.Prefix) bool { return p.Addr().Unmap() == addr })
 }
 
 // endpointOf converts an address to an endpoint.

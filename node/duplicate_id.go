@@ -21,6 +21,13 @@ const NoteOwnID = "another node has the ID of this node"
 // maxRuns limits how many incarnations of nodes with a persistent ID the engine remembers.
 const maxRuns = 256
 
+// duplicateDetector collects evidence that two nodes use one ID.
+type duplicateDetector struct {
+	runs        []idRun    // recent runs of peers that keep their ID, latest HELLO last; at most maxRuns
+	ownIDHeard  ownIDHeard // the current series of beacons from elsewhere with this node's ID
+	ownIDDialAt mono.Time  // until then, a hint for this node's ID causes no further dial
+}
+
 // idRun is a run of a node that keeps its ID, as its last HELLO described it.
 type idRun struct {
 	id          zre.ID
@@ -36,21 +43,21 @@ func (e *Engine) checkIncarnation(id zre.ID, h *zre.Hello, at zre.Endpoint, fx *
 	if err != nil {
 		return
 	}
-	i := slices.IndexFunc(e.runs, func(r idRun) bool { return r.id == id && r.incarnation == incarnation })
+	i := slices.IndexFunc(e.duplicates.runs, func(r idRun) bool { return r.id == id && r.incarnation == incarnation })
 	if i >= 0 {
-		for _, later := range slices.Backward(e.runs[i+1:]) {
+		for _, later := range slices.Backward(e.duplicates.runs[i+1:]) {
 			if later.id == id {
 				e.note(id, NoteDuplicateID, later.endpoint.String()+" and "+at.String(), fx)
 				break
 			}
 		}
-	} else if len(e.runs) == maxRuns {
+	} else if len(e.duplicates.runs) == maxRuns {
 		i = 0
 	}
 	if i >= 0 {
-		e.runs = slices.Delete(e.runs, i, i+1)
+		e.duplicates.runs = slices.Delete(e.duplicates.runs, i, i+1)
 	}
-	e.runs = append(e.runs, idRun{id, incarnation, at})
+	e.duplicates.runs = append(e.duplicates.runs, idRun{id, incarnation, at})
 }
 
 // ownIDHeard tracks how long beacons with this node's ID have been arriving from another address.
@@ -63,10 +70,10 @@ type ownIDHeard struct {
 // single one may be left over from before a restart, or come from an address that is new to this
 // host.
 func (e *Engine) heardOwnID(now mono.Time, from netip.AddrPort, fx *Effects) {
-	if from.Port() == 0 || len(e.addrs) == 0 || e.isOwnInbox(from) {
+	if from.Port() == 0 || len(e.hostAddrs) == 0 || e.isOwnInbox(from) {
 		return
 	}
-	h := &e.ownIDHeard
+	h := &e.duplicates.ownIDHeard
 	if now.Sub(h.last) > e.beaconTimeout() {
 		h.since = now
 	}
@@ -81,16 +88,17 @@ func (e *Engine) heardOwnID(now mono.Time, from netip.AddrPort, fx *Effects) {
 // left from before a restart, so the endpoint is dialed: another node that has the ID answers
 // with it.
 func (e *Engine) foundOwnID(now mono.Time, in *Found) {
-	i := slices.IndexFunc(in.Endpoints, e.reachable)
-	if i < 0 || now < e.ownIDDialAt || in.Key.IsZero() != e.cfg.Key.IsZero() ||
-		slices.ContainsFunc(e.statics, func(s *staticEndpoint) bool { return s.hasOwnID || s.ep == in.Endpoints[i] }) {
+	i := slices.IndexFunc(in.Endpoints, e.isDialable)
+	if i < 0 || now < e.duplicates.ownIDDialAt || in.Key.IsZero() != e.cfg.Key.IsZero() ||
+		slices.ContainsFunc(e.statics, func(s *staticEndpoint) bool { return s.hasOwnID || s.endpoint == in.Endpoints[i] }) {
 		return
 	}
 	s := newStaticEndpoint(Target{Endpoint: in.Endpoints[i], Key: in.Key})
 	if s.hasOwnID = true; e.dialingPeer(s) != nil {
 		return
 	}
-	s.dialAt, e.ownIDDialAt = now, now.Add(staticBackoffMax)
+	s.dialAt = now
+	e.duplicates.ownIDDialAt = now.Add(staticBackoffMax)
 	e.statics = append(e.statics, s)
 	e.wake(now)
 }
@@ -104,7 +112,7 @@ func (e *Engine) forgetStatic(s *staticEndpoint) {
 // and not another one that has the ID too.
 func (e *Engine) isSelfEndpoint(s *staticEndpoint, in *Up) bool {
 	sameHost := in.Local.Addr() == in.Remote.Addr() || e.ownsAddr(in.Remote.Addr().Unmap())
-	return sameHost && in.Remote.Port() == e.cfg.Port || slices.Contains(e.cfg.Advertise, s.ep)
+	return sameHost && in.Remote.Port() == e.cfg.Port || slices.Contains(e.cfg.Advertise, s.endpoint)
 }
 
 func (e *Engine) noteOwnID(at zre.Endpoint, fx *Effects) {

@@ -90,9 +90,14 @@ const NotePlainBeacon = "beacon without a key ignored: this node talks to secure
 // Reset empties fx and keeps its memory.
 func (fx *Effects) Reset() {
 	clear(fx.Events) // release the application's data
-	fx.Dials, fx.Sends, fx.Events = fx.Dials[:0], fx.Sends[:0], fx.Events[:0]
-	fx.Closes, fx.Beacons, fx.Notes = fx.Closes[:0], fx.Beacons[:0], fx.Notes[:0]
-	fx.Lapses, fx.Missed = fx.Lapses[:0], fx.Missed[:0]
+	fx.Dials = fx.Dials[:0]
+	fx.Sends = fx.Sends[:0]
+	fx.Events = fx.Events[:0]
+	fx.Closes = fx.Closes[:0]
+	fx.Beacons = fx.Beacons[:0]
+	fx.Notes = fx.Notes[:0]
+	fx.Lapses = fx.Lapses[:0]
+	fx.Missed = fx.Missed[:0]
 	fx.Callbacks = fx.Callbacks[:0]
 	fx.Moves = fx.Moves[:0]
 }

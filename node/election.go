@@ -105,7 +105,7 @@ func (e *Engine) isContender(el *election, id zre.ID) bool {
 }
 
 // weContend reports whether this node is a contender.
-func (e *Engine) weContend(el *election) bool { return el.contests && e.isOwnGroup(el.group) }
+func (e *Engine) weContend(el *election) bool { return el.contests && e.joined.contains(el.group) }
 
 // lowestContender returns the contender that should lead, or zero if there is none.
 func (e *Engine) lowestContender(el *election) (id zre.ID) {
@@ -143,7 +143,7 @@ func (e *Engine) memberLeft(p *peer, group string) {
 func (e *Engine) joinedOwn(now mono.Time, group string) {
 	if el := e.elections.get(group); el != nil {
 		el.since = now
-		el.newMembers = slices.Clone(e.groups[group])
+		el.newMembers = slices.Clone(e.members[group])
 		e.elections.markDirty(el)
 	}
 }
@@ -152,7 +152,8 @@ func (e *Engine) joinedOwn(now mono.Time, group string) {
 // case this node returns.
 func (e *Engine) leftOwn(group string) {
 	if el := e.elections.get(group); el != nil {
-		el.leader, el.newMembers = zre.ID{}, nil
+		el.leader = zre.ID{}
+		el.newMembers = nil
 		el.wave.removeChallenger(e.cfg.ID)
 		e.elections.markDirty(el)
 	}
@@ -184,7 +185,7 @@ func (e *Engine) announceCandidacy(now mono.Time, el *election, fx *Effects) {
 	m := voteMsg(zre.KindElect, el.group, e.cfg.ID)
 	voters := false
 	for _, p := range unmet {
-		if p.profile.sameLib {
+		if p.profile.isGoZyre {
 			e.sendVote(now, p, m, fx)
 		}
 		voters = voters || p.profile.votesInWaves
@@ -202,14 +203,15 @@ func (e *Engine) scheduleLeader(now mono.Time, el *election) {
 	if !el.leader.IsZero() && !e.isContender(el, el.leader) {
 		el.leader = zre.ID{}
 	}
-	if best.IsZero() || best == el.leader || !e.isOwnGroup(el.group) {
+	if best.IsZero() || best == el.leader || !e.joined.contains(el.group) {
 		el.nextLeaderAt = mono.Never
 		return
 	}
 	if el.nextLeaderAt != mono.Never && el.nextLeader == best {
 		return
 	}
-	el.nextLeader, el.nextLeaderAt = best, now.Add(leaderSettleDelay)
+	el.nextLeader = best
+	el.nextLeaderAt = now.Add(leaderSettleDelay)
 	if best == e.cfg.ID {
 		el.nextLeaderAt = max(el.nextLeaderAt, el.since.Add(loneLeaderDelay))
 	}
@@ -259,7 +261,7 @@ func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		e.note(p.id, "peer announced a leader that is not a valid node ID", m.Kind.String(), fx)
 		return
 	}
-	if len(e.elections.sorted) >= maxElections && e.elections.get(m.Group) == nil && !e.isOwnGroup(m.Group) {
+	if len(e.elections.sorted) >= maxElections && e.elections.get(m.Group) == nil && !e.joined.contains(m.Group) {
 		e.note(p.id, "vote ignored: too many groups have elections", "", fx)
 		return
 	}
@@ -267,11 +269,11 @@ func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	switch {
 	case id == p.id:
 		el.addContender(p)
-	case !p.profile.sameLib && id.Compare(p.id) > 0:
+	case !p.profile.isGoZyre && id.Compare(p.id) > 0:
 		el.removeContender(p) // a contender would not follow a higher ID
 	}
 	switch {
-	case p.profile.sameLib:
+	case p.profile.isGoZyre:
 	case m.Kind == zre.KindElect:
 		p.profile.votesInWaves = true
 		e.heardElect(now, p, el, id, fx)

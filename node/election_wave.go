@@ -77,7 +77,9 @@ func (w *wave) end() {
 	over := w.challenger
 	for i := range w.voters {
 		v := &w.voters[i]
-		v.leader, v.sentElect, v.resentElect = zre.ID{}, false, false
+		v.leader = zre.ID{}
+		v.sentElect = false
+		v.resentElect = false
 		if v.elect == over {
 			v.elect = zre.ID{}
 		}
@@ -88,20 +90,20 @@ func (w *wave) end() {
 // electorate returns the members of el's group that take part in waves.
 func (e *Engine) electorate(el *election) []*peer {
 	var all []*peer
-	for _, p := range e.groups[el.group] {
-		if p.profile.votesInWaves && !p.profile.sameLib {
+	for _, p := range e.members[el.group] {
+		if p.profile.votesInWaves && !p.profile.isGoZyre {
 			all = append(all, p)
 		}
 	}
 	return all
 }
 
-// plausible reports whether id may lead: it is a member, or this node while it contends.
-func (e *Engine) plausible(el *election, id zre.ID) bool {
+// mayLead reports whether id may lead: it is a member, or this node while it contends.
+func (e *Engine) mayLead(el *election, id zre.ID) bool {
 	if id == e.cfg.ID {
 		return e.weContend(el)
 	}
-	_, found := slices.BinarySearchFunc(e.groups[el.group], id, comparePeer)
+	_, found := slices.BinarySearchFunc(e.members[el.group], id, comparePeer)
 	return found
 }
 
@@ -119,7 +121,7 @@ func (e *Engine) heardElect(now mono.Time, p *peer, el *election, id zre.ID, fx 
 	repeats := !w.idle() && v.elect == w.challenger
 	v.elect = id
 	switch {
-	case !e.plausible(el, id):
+	case !e.mayLead(el, id):
 		e.note(p.id, "peer nominated a node that is not a member of the group", id.String(), fx)
 		return
 	case !e.isLowest(el, id):
@@ -143,12 +145,14 @@ func (e *Engine) catchUp(now mono.Time, p *peer, el *election, repeats bool, fx 
 	v := w.voter(p)
 	switch {
 	case v.elect.Compare(w.challenger) > 0:
-		v.sentElect, v.leader = false, zre.ID{}
+		v.sentElect = false
+		v.leader = zre.ID{}
 		if w.parent == p {
 			w.parent = nil // it no longer waits for us
 		}
 	case repeats && v.elect == w.challenger && p != w.parent && !v.resentElect:
-		v.resentElect, v.sentElect = true, false
+		v.resentElect = true
+		v.sentElect = false
 	}
 	if v.sentElect || p == w.parent {
 		return
@@ -185,11 +189,17 @@ func (e *Engine) startWave(now mono.Time, el *election, fx *Effects) {
 // sendElect sends ELECT to the electorate, except to the member that brought it.
 func (e *Engine) sendElect(now mono.Time, el *election, sender *peer, id zre.ID, fx *Effects) {
 	w := &el.wave
-	w.challenger, w.parent, w.timeoutAt = id, sender, now.Add(waveTimeout)
+	w.challenger = id
+	w.parent = sender
+	w.timeoutAt = now.Add(waveTimeout)
 	e.wake(w.timeoutAt)
-	w.echoed, w.leader, w.relayed = false, zre.ID{}, false
+	w.echoed = false
+	w.leader = zre.ID{}
+	w.relayed = false
 	for i := range w.voters {
-		w.voters[i].sentElect, w.voters[i].resentElect, w.voters[i].leader = false, false, zre.ID{}
+		w.voters[i].sentElect = false
+		w.voters[i].resentElect = false
+		w.voters[i].leader = zre.ID{}
 	}
 	m := voteMsg(zre.KindElect, el.group, id)
 	for _, p := range e.electorate(el) {
@@ -203,7 +213,7 @@ func (e *Engine) sendElect(now mono.Time, el *election, sender *peer, id zre.ID,
 // heardLeader handles a LEADER from a member of the electorate.
 func (e *Engine) heardLeader(now mono.Time, p *peer, el *election, id zre.ID, fx *Effects) {
 	w := &el.wave
-	if !e.plausible(el, id) {
+	if !e.mayLead(el, id) {
 		e.note(p.id, "peer follows a node that is not a member of the group", id.String(), fx)
 		return
 	}
@@ -221,7 +231,8 @@ func (e *Engine) heardLeader(now mono.Time, p *peer, el *election, id zre.ID, fx
 	}
 	w.voter(p).leader = id
 	if w.leader != id {
-		w.leader, w.relayed = id, false
+		w.leader = id
+		w.relayed = false
 	}
 	if !w.relayed {
 		w.relayed = true
@@ -256,7 +267,8 @@ func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
 		w.echoed = true
 		switch {
 		case w.challenger == e.cfg.ID:
-			w.leader, w.relayed = e.cfg.ID, true
+			w.leader = e.cfg.ID
+			w.relayed = true
 			e.sendLeader(now, el, e.cfg.ID, fx)
 		case w.parent != nil:
 			w.voter(w.parent).sentElect = true
@@ -272,7 +284,7 @@ func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
 // waveEnded sets the leader after a wave. For a group that this node has not joined, waves are its
 // only source of information.
 func (e *Engine) waveEnded(el *election, id zre.ID, fx *Effects) {
-	if id == e.lowestContender(el) || !e.isOwnGroup(el.group) && e.isContender(el, id) {
+	if id == e.lowestContender(el) || !e.joined.contains(el.group) && e.isContender(el, id) {
 		e.setLeader(el, id, fx)
 	}
 }
@@ -283,7 +295,7 @@ func (e *Engine) reviewWave(now mono.Time, el *election, fx *Effects) {
 	w := &el.wave
 	for i := range w.voters {
 		v := w.voters[i]
-		if v.elect.IsZero() || !e.plausible(el, v.elect) || !e.isLowest(el, v.elect) {
+		if v.elect.IsZero() || !e.mayLead(el, v.elect) || !e.isLowest(el, v.elect) {
 			continue
 		}
 		if w.idle() || v.elect.Compare(w.challenger) < 0 {

@@ -13,7 +13,7 @@ import (
 func (e *Engine) offeredOn(l *inbound, h *zre.Hello) []zre.Endpoint {
 	eps := offered(h, l.remote)
 	if l.path == Relayed {
-		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return mayBeLoopback(ep) || !e.reachable(ep) })
+		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return mayBeLoopback(ep) || !e.isDialable(ep) })
 	}
 	return eps
 }

@@ -13,63 +13,54 @@ import (
 
 // Engine is the protocol state of one node. See the package comment.
 type Engine struct {
-	cfg      Config
-	saves    powerSavings
-	rng      *rand.Rand
-	tokens   *rand.ChaCha8 // source of session tokens, see sessionInfo
-	flush    flushState
-	stopping bool // the node says goodbye
-	stopped  bool // the node has left
+	cfg          Config        // with defaults applied; constant after New
+	powerSavings powerSavings  // what Config.LowPower changes; constant after New
+	rng          *rand.Rand    // jitter for backoffs and beacons
+	tokenSource  *rand.ChaCha8 // session tokens; separate from rng, whose output peers can observe
+	// announcesLimits is false if HELLO has no room for limitsHeader. It is constant after New.
+	announcesLimits bool
 
-	announcesLimits bool // HELLO has room for limitsHeader
+	// A shutdown has three steps, in this order. The first is optional.
+	flush    flushState // waiting for peers to acknowledge our messages
+	stopping bool       // saying goodbye; stays set, and only PING-OK and Lost are handled
+	stopped  bool       // STOP was reported, and every input is ignored
 
-	peers         table
-	ports         portIndex
-	ownerBytes    map[owner]int // see charge
-	pendingBytes  int           // of all peers: see keepPending
-	outs          map[Link]*outbound
-	ins           map[Link]*inbound
-	awaitingHello []awaitedHello // accepted connections without HELLO, oldest first
-	nextLink      Link
+	peers   peerTable         // every known peer, entered or not; at most Limits.Peers
+	links   linkTable         // every open connection and pending dial
+	ports   portIndex         // which peer may be using a port; has an entry for every port in use
+	statics []*staticEndpoint // endpoints that are dialed without discovery, oldest first
 
-	ownGroups []string // sorted
-	status    byte
-	groups    groups
-	elections elections
+	joined    joinedGroups // the groups that this node is in
+	members   groupMembers // the entered peers in each group; mirrors their profile.groups
+	elections elections    // the groups that have a contender or a leader
 
-	addrs   []netip.Prefix // addresses of this host
-	statics []*staticEndpoint
+	hostAddrs     []netip.Prefix // this host's addresses, from the last Addrs input
+	listenerPorts []uint16       // ports from the last Listening input; at most maxListeners
+	// preambleCounter is the counter in the last preamble that this node signed. It only grows, so
+	// that peers can detect replays.
+	preambleCounter uint64
 
-	listeners     []uint16  // see Listening
-	preambles     uint64    // counter of the last preamble that was signed
-	toIntroduce   []*peer   // see queueIntroduction
-	relays        []*peer   // peers that have introduced others, sorted by ID
-	intros        int       // the number of their introductions
-	reintroduceAt mono.Time // see tickIntroductions
+	introduced introductionIndex // what relays have introduced to this node
+	// toIntroduce lists the peers whose introduction this node, as a relay, must send or withdraw.
+	// Step and Do empty it before they return.
+	toIntroduce []*peer
 
-	otherClusters uint64 // number of HELLOs from other clusters
+	ownerBytes   map[owner]int // sum of peer.charge for each owner; has no zero entries
+	pendingBytes int           // sum of recv.pendingBytes of all peers
+	hintLoad     hintLoad      // limits the work for peers that are known only by hints
+	slowPeers    slowPeers     // peers that were recently disconnected for not reading
+	resendBuffer resendBuffer  // copies of recent messages to all peers, for resuming sessions
 
-	runs        []idRun // runs of nodes that keep their ID, latest HELLO last
-	ownIDHeard  ownIDHeard
-	ownIDDialAt mono.Time // when a hint for this node's own ID may lead to a dial again
+	duplicates         duplicateDetector // evidence that two nodes share an ID
+	otherClusterHellos uint64            // HELLOs refused because of their cluster; only grows
 
-	resendBuffer resendBuffer
-	slow         slowPeers
+	beaconClock beaconClock  // when to send our beacons
+	ticks       tickSchedule // when to run timers
 
-	beacons  beaconClock
-	next     mono.Time // when the next tick is due
-	tickedAt mono.Time // when the last tick ran
-	toCheck  []*peer   // the peers of the current tick
-
-	// The pending dials to peers that are known only by hints.
-	noHintRoomUntil mono.Time // until then there is no room for another such peer
-	hintDials       int       // dials in progress at hintsCountedAt
-	hintOnlyPeers   int       // such peers at hintsCountedAt
-	hintsCountedAt  mono.Time
-
-	// scratch is reused by every call, so the data that Effects point to is valid only until the next one.
-	scratch zre.Msg
-	ready   []*peer // the receivers of the current ShoutLatest
+	// scratchMsg is the message that the current command sends. Effects point to it, so they are
+	// valid only until the next call.
+	scratchMsg   zre.Msg
+	scratchPeers []*peer // memory that shoutLatest reuses; holds no pointers between calls
 }
 
 // New validates cfg and returns an engine that has not started. Its errors match ErrInvalidGroup,
@@ -95,34 +86,33 @@ func New(cfg Config) (*Engine, error) {
 		cfg.Headers = append(slices.Clone(cfg.Headers), zre.Header{Name: zre.KeyHeader, Value: cfg.Key.String()})
 	}
 	e := &Engine{
-		cfg:            cfg,
-		saves:          saves,
-		rng:            rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID[0])<<56|uint64(cfg.ID[15]))),
-		tokens:         newTokenSource(&cfg),
-		peers:          table{byID: map[zre.ID]*peer{}},
-		ports:          portIndex{},
-		ownerBytes:     map[owner]int{},
-		outs:           map[Link]*outbound{},
-		ins:            map[Link]*inbound{},
-		nextLink:       1,
-		hintsCountedAt: longAgo,
-		reintroduceAt:  mono.Never,
-		ownIDHeard:     ownIDHeard{since: longAgo, last: longAgo},
-		groups:         groups{}, slow: slowPeers{},
-		elections: elections{byGroup: map[string]*election{}},
-		next:      mono.Never,
+		cfg:          cfg,
+		powerSavings: saves,
+		rng:          rand.New(rand.NewPCG(cfg.Seed, uint64(cfg.ID[0])<<56|uint64(cfg.ID[15]))),
+		tokenSource:  newTokenSource(&cfg),
+		peers:        peerTable{byID: map[zre.ID]*peer{}},
+		links:        newLinkTable(),
+		ports:        portIndex{},
+		members:      groupMembers{},
+		elections:    elections{byGroup: map[string]*election{}},
+		introduced:   introductionIndex{retryAt: mono.Never},
+		ownerBytes:   map[owner]int{},
+		hintLoad:     hintLoad{countedAt: longAgo},
+		slowPeers:    slowPeers{},
+		duplicates:   duplicateDetector{ownIDHeard: ownIDHeard{since: longAgo, last: longAgo}},
+		ticks:        tickSchedule{next: mono.Never},
 	}
 	for _, g := range cfg.Groups {
 		if err := checkGroup(g); err != nil {
 			return nil, err
 		}
-		e.joinOwn(g)
+		e.joined.add(g)
 	}
 	for _, g := range cfg.Contest {
 		if err := checkGroup(g); err != nil {
 			return nil, err
 		}
-		e.joinOwn(g)
+		e.joined.add(g)
 		e.elections.getOrCreate(g).contests = true
 	}
 	// Leave the limits out rather than refuse a HELLO that is full.
@@ -152,15 +142,15 @@ func checkPeriods(cfg *Config) error {
 
 // Start sends the first beacon and dials the static endpoints.
 func (e *Engine) Start(now mono.Time, fx *Effects) {
-	e.tickedAt = now
-	e.beacons.start(now)
+	e.ticks.last = now
+	e.beaconClock.start(now)
 	for _, s := range e.statics {
 		s.dialAt = now
 	}
-	for _, g := range e.ownGroups {
+	for _, g := range e.joined.names {
 		e.joinedOwn(now, g)
 	}
-	e.next = now
+	e.ticks.next = now
 	e.tick(now, fx)
 	e.reviewElections(now, fx)
 }
@@ -169,7 +159,7 @@ func (e *Engine) Start(now mono.Time, fx *Effects) {
 func (e *Engine) Stopped() bool { return e.stopped }
 
 // Next returns the time at which the engine needs its next Tick. Any other call may change it.
-func (e *Engine) Next() mono.Time { return e.next }
+func (e *Engine) Next() mono.Time { return e.ticks.next }
 
 // Step handles an input. It cannot fail: a peer's protocol error causes a Close.
 func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
@@ -180,7 +170,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		e.stepStopping(now, in, fx)
 		return
 	}
-	if late := now.Sub(e.next); late > stallSlack {
+	if late := now.Sub(e.ticks.next); late > stallSlack {
 		e.shiftDeadlines(late)
 	}
 	switch in := in.(type) {
@@ -224,7 +214,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		e.listening(now, in, fx)
 	case *Tick:
 	}
-	if now >= e.next {
+	if now >= e.ticks.next {
 		e.tick(now, fx)
 	}
 	if len(e.toIntroduce) > 0 {
@@ -233,7 +223,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	if len(e.elections.dirty) > 0 {
 		e.reviewElections(now, fx)
 	}
-	if e.flush.on {
+	if e.flush.active {
 		e.tickFlush(now, fx)
 	}
 }
@@ -282,14 +272,14 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 // traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.tickIntroductions(now, fx) // first, because it may schedule work that the rest of this tick performs
-	e.tickedAt = now
-	e.next = now.Add(e.tickInterval())
+	e.ticks.last = now
+	e.ticks.next = now.Add(e.tickInterval())
 	e.tickBeacons(now, fx)
 	e.tickAwaitingHello(now, fx)
 	for _, s := range e.statics {
 		e.tickStatic(now, s, fx)
 	}
-	e.wake(e.reintroduceAt)
+	e.wake(e.introduced.retryAt)
 	e.tickPeers(now, fx)
 	e.tickElections(now, fx)
 }
@@ -300,7 +290,7 @@ func (e *Engine) resumeFromSuspend(now mono.Time, fx *Effects) {
 	e.advertiseSoon(now)
 	e.wake(now)
 	for _, p := range slices.Clone(e.peers.sorted) {
-		p.live.lastHeard = now
+		p.liveness.lastHeard = now
 		if p.visible() && p.canSend() {
 			e.ping(now, p, fx)
 		}

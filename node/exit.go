@@ -8,10 +8,11 @@ func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 	if !p.visible() && p.addrs.hinted {
 		e.hintExpired(p.id, fx)
 	}
-	box := p.box
-	e.dropMailbox(p.box, reason, fx)
-	e.dropMailbox(p.newBox, reason, fx)
-	p.box, p.newBox = nil, nil
+	box := p.mailbox
+	e.dropMailbox(p.mailbox, reason, fx)
+	e.dropMailbox(p.replacement, reason, fx)
+	p.mailbox = nil
+	p.replacement = nil
 	if p.recv.link != 0 {
 		e.closeInbound(p.recv.link, reason, fx)
 	}
@@ -20,7 +21,7 @@ func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 	e.peers.remove(p)
 	e.prunePorts()
 	e.retryStatics(now, p)
-	if e.isIntroduced(p.id) {
+	if e.introduced.contains(p.id) {
 		e.reintroduceAfter(now.Add(reintroduceDelay))
 	}
 }
@@ -31,21 +32,21 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 	visible := p.visible()
 	if visible {
 		fx.Events = append(fx.Events, Event{
-			Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: box.unacked() + p.held.len(),
+			Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: box.unacked() + p.heldShouts.len(),
 		})
 		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
 	}
-	p.held = nil
+	p.heldShouts = nil
 	e.endPaths(p, fx)
 	for _, g := range p.profile.groups {
-		e.groups.remove(g, p)
+		e.members.remove(g, p)
 		e.memberLeft(p, g)
 	}
 	if box != nil {
-		box.reset()
+		box.ledger.reset()
 	}
-	if p.reconnecting() && p.box != nil && e.outs[p.box.link] == nil {
-		p.box = nil // the last dial has failed, and the next is not due yet
+	if p.reconnecting() && p.mailbox != nil && !e.links.isLive(p.mailbox) {
+		p.mailbox = nil // the last dial has failed, and the next is not due yet
 	}
 	p.profile.groups = nil
 	e.updateCharge(p)
@@ -53,12 +54,16 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 		p.phase = phaseKnown
 		p.resetBackoff(now)
 	} else {
-		p.recv.count = 0 // the application has not received these messages
+		p.recv.received = 0 // the application has not received these messages
 	}
-	p.recv.helloReceived, p.live.state = false, StateReady
+	p.recv.helloReceived = false
+	p.liveness.state = StateReady
 	e.takePending(p)
-	p.live.openPings, p.live.mailboxSuspectAt = 0, mono.Never
-	p.due.reconnect, p.due.leave, p.recv.lostAt = mono.Never, mono.Never, mono.Never
-	p.live.lastHeard = now
+	p.pings.unanswered = 0
+	p.liveness.mailboxSuspectSince = mono.Never
+	p.deadlines.resume = mono.Never
+	p.deadlines.leave = mono.Never
+	p.recv.linkLostAt = mono.Never
+	p.liveness.lastHeard = now
 	e.markActive(p, mono.Never)
 }

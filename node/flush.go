@@ -28,7 +28,7 @@ type Unconfirmed struct {
 // no commands during it, but otherwise works normally, so that sessions survive and peers can
 // confirm.
 type flushState struct {
-	on          bool
+	active      bool
 	since       mono.Time
 	unconfirmed []Unconfirmed
 }
@@ -37,36 +37,36 @@ type flushState struct {
 func (e *Engine) Unconfirmed() []Unconfirmed { return slices.Clone(e.flush.unconfirmed) }
 
 // closing reports whether the engine refuses commands.
-func (e *Engine) closing() bool { return e.stopping || e.flush.on }
+func (e *Engine) closing() bool { return e.stopping || e.flush.active }
 
 // unconfirmed returns how many whispers and shouts p has not confirmed.
 func (p *peer) unconfirmed() int {
-	if p.box.drained {
+	if p.mailbox.drained {
 		return 0
 	}
-	return p.box.unacked() + p.held.len()
+	return p.mailbox.unacked() + p.heldShouts.len()
 }
 
 // drained accepts TCP's acknowledgment as confirmation from a third-party peer that has never
 // answered a PING, because it may not support PING.
 func (e *Engine) drained(in *Drained) {
-	d := e.outs[in.Link]
-	if d == nil || d.peer == nil || !e.flush.on {
+	d := e.links.outbound[in.Link]
+	if d == nil || d.peer == nil || !e.flush.active {
 		return
 	}
 	p := d.peer
-	answers := p.profile.sameLib || d.box.pingsSent > p.live.openPings
-	if !answers && d.box.msgs == 0 && p.held.len() == 0 {
-		d.box.drained = true
+	answers := p.profile.isGoZyre || d.mailbox.pingsSent > p.pings.unanswered
+	if !answers && d.mailbox.queue.msgs == 0 && p.heldShouts.len() == 0 {
+		d.mailbox.drained = true
 	}
 }
 
 func (e *Engine) startFlush(now mono.Time, fx *Effects) {
-	e.flush = flushState{on: true, since: now}
+	e.flush = flushState{active: true, since: now}
 	for _, p := range e.peers.sorted {
-		if p.box != nil {
-			bytes := p.box.unconfirmedBytes + int64(p.box.bytes+p.held.size())
-			p.due.flushTime = time.Duration(min(bytes, 1<<32)) * flushByteTime
+		if p.mailbox != nil {
+			bytes := p.mailbox.ledger.unackedBytes + int64(p.mailbox.queue.bytes+p.heldShouts.size())
+			p.deadlines.flushAllowance = time.Duration(min(bytes, 1<<32)) * flushByteTime
 		}
 	}
 	e.tickFlush(now, fx)
@@ -83,7 +83,7 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 		}
 		waits = true
 		e.wake(e.flushDeadline(p))
-		if p.canSend() && p.live.openPings == 0 {
+		if p.canSend() && p.pings.unanswered == 0 {
 			e.ping(now, p, fx)
 		}
 	}
@@ -94,10 +94,10 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 
 // flushDeadline returns when to abandon p unless the transfer makes progress.
 func (e *Engine) flushDeadline(p *peer) mono.Time {
-	movedAt := max(e.flush.since, p.box.bulkAt, p.box.confirmedAt, p.link.receivingAt)
-	movedAt = movedAt.Min(e.flush.since.Add(p.due.flushTime))
+	movedAt := max(e.flush.since, p.mailbox.queue.bulkWrittenAt, p.mailbox.progressReportedAt, p.recv.partArrivedAt)
+	movedAt = movedAt.Min(e.flush.since.Add(p.deadlines.flushAllowance))
 	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialRoundTrips)
-	transfers := e.flush.since < p.box.confirmedAt && p.box.confirmedAt <= movedAt
+	transfers := e.flush.since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= movedAt
 	if transfers {
 		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt it
 	}
@@ -111,14 +111,14 @@ func (e *Engine) endFlush(fx *Effects) {
 			e.noteUnconfirmed(p, p.unconfirmed(), fx)
 		}
 	}
-	e.flush.on = false
+	e.flush.active = false
 }
 
 // exitDuringFlush records the messages that an exiting peer has lost. Messages that merely cross
 // its GOODBYE do not count, or nodes that are closed together would all fail. Other implementations
 // may leave without GOODBYE.
 func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effects) {
-	leaves := exit.Reason == ReasonGoodbye || !p.profile.sameLib
+	leaves := exit.Reason == ReasonGoodbye || !p.profile.isGoZyre
 	crossed := leaves && now.Sub(e.flush.since) < p.scaledTimeout(stopTimeout, 2)
 	if !crossed {
 		e.noteUnconfirmed(p, exit.Lost, fx)
@@ -126,7 +126,7 @@ func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effect
 }
 
 func (e *Engine) noteUnconfirmed(p *peer, messages int, fx *Effects) {
-	if e.flush.on && messages > 0 {
+	if e.flush.active && messages > 0 {
 		e.flush.unconfirmed = append(e.flush.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
 		e.note(p.id, "the node stopped before the peer confirmed all messages", strconv.Itoa(messages), fx)
 	}

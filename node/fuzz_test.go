@@ -264,11 +264,11 @@ func (f *fuzzer) rare() Input {
 					link = o
 				}
 			}
-			l.seq, f.e.outs[link].box.seq = 65530, 65530
+			l.seq, f.e.links.outbound[link].mailbox.lastSeq = 65530, 65530
 		}
 	case 4:
-		if link := f.recent(f.ins); f.e.ins[link] != nil && f.e.ins[link].peer != nil {
-			f.seqs[link], f.e.ins[link].peer.recv.lastSeq = 65530, 65530
+		if link := f.recent(f.ins); f.e.links.inbound[link] != nil && f.e.links.inbound[link].peer != nil {
+			f.seqs[link], f.e.links.inbound[link].peer.recv.lastSeq = 65530, 65530
 		}
 	}
 	return &Tick{}
@@ -285,8 +285,8 @@ func (f *fuzzer) upLink() Input {
 	}
 	addr := pick(f, fuzzAddrs)
 	up := &Up{Link: link, Local: netip.AddrPortFrom(addr, 33000), Remote: netip.AddrPortFrom(addr, f.port())}
-	if d := f.e.outs[link]; d != nil && len(d.box.eps) > 0 && addrOf(d.box.eps[0]).IsValid() && f.n(4) > 0 {
-		up.Remote = addrOf(d.box.eps[0])
+	if d := f.e.links.outbound[link]; d != nil && len(d.mailbox.endpoints) > 0 && addrOf(d.mailbox.endpoints[0]).IsValid() && f.n(4) > 0 {
+		up.Remote = addrOf(d.mailbox.endpoints[0])
 	}
 	if f.n(3) == 0 {
 		up.Peer = pick(f, fuzzIDs)

@@ -19,8 +19,8 @@ func (f *fuzzer) pathInput() Input {
 		return &Listening{Ports: []uint16{80, 81}[:f.n(3)]}
 	}
 	in := &Reversed{Peer: id, Remote: netip.AddrPortFrom(pick(f, fuzzAddrs), f.port())}
-	if p := f.e.peers.get(id); p != nil && p.box != nil && f.n(4) > 0 {
-		in.Replaces = p.box.link
+	if p := f.e.peers.get(id); p != nil && p.mailbox != nil && f.n(4) > 0 {
+		in.Replaces = p.mailbox.link
 	}
 	return in
 }
@@ -63,16 +63,16 @@ func (o *observer) checkPaths() error {
 		switch {
 		case relay.IsZero() == (path == Relayed):
 			return fmt.Errorf("%s has the path %s and the relay %s", short(p.id), path, short(relay))
-		case h.next != nil && (!p.visible() || e.outs[h.next.link] == nil):
+		case h.candidate != nil && (!p.visible() || !e.links.isLive(h.candidate)):
 			return fmt.Errorf("%s has a probe without a session or a link", short(p.id))
-		case h.ready && (h.next == nil || !p.isIndirect()):
+		case h.ready && (h.candidate == nil || !p.isIndirect()):
 			return fmt.Errorf("senders to %s are held back for no handover", short(p.id))
 		}
 	}
-	if intros != e.intros {
-		return fmt.Errorf("%d introductions are counted as %d", intros, e.intros)
+	if intros != e.introduced.count {
+		return fmt.Errorf("%d introductions are counted as %d", intros, e.introduced.count)
 	}
-	for _, relay := range e.relays {
+	for _, relay := range e.introduced.relays {
 		if !relay.visible() {
 			return fmt.Errorf("%s has exited, and is still a relay", short(relay.id))
 		}

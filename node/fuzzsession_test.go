@@ -9,13 +9,13 @@ import (
 // ticket returns a session header for a HELLO: what the engine expects, almost that, or
 // nonsense.
 func (f *fuzzer) ticket(link Link) zre.Header {
-	t := sessionInfo{token: uint64(1 + f.n(2)), box: Link(f.n(4)), resumes: f.n(2) == 0, unanswered: f.n(2)}
+	t := sessionInfo{token: uint64(1 + f.n(2)), mailbox: Link(f.n(4)), resumes: f.n(2) == 0, unanswered: f.n(2)}
 	if p := f.e.peers.get(f.ids[link]); p != nil {
 		t.peerToken, t.received = 1, int64(f.n(8))
-		if p.box != nil {
-			t.peerToken = p.box.token
+		if p.mailbox != nil {
+			t.peerToken = p.mailbox.ledger.token
 		}
-		t.sent = max(0, p.recv.count+int64(f.n(4))-1)
+		t.sent = max(0, p.recv.received+int64(f.n(4))-1)
 		t.resent = min(t.sent, int64(f.n(6)))
 	}
 	h := t.header()
@@ -28,7 +28,7 @@ func (f *fuzzer) ticket(link Link) zre.Header {
 // acknowledges turns m into a message of Engine.sendAck.
 func (f *fuzzer) acknowledges(link Link, m *zre.Msg) {
 	m.Kind, m.Group, m.Node = zre.KindLeader, sessionHeader, "1,2"
-	if p := f.e.peers.get(f.ids[link]); p != nil && p.box != nil {
-		m.Node = fmt.Sprintf("%d,%d,%d", p.box.link, f.n(4), f.n(8)-1)
+	if p := f.e.peers.get(f.ids[link]); p != nil && p.mailbox != nil {
+		m.Node = fmt.Sprintf("%d,%d,%d", p.mailbox.link, f.n(4), f.n(8)-1)
 	}
 }

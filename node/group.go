@@ -8,17 +8,17 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// groups holds the entered peers of each group, sorted by ID. It does not contain this node.
-type groups map[string][]*peer
+// groupMembers holds the entered peers of each group, sorted by ID. It does not contain this node.
+type groupMembers map[string][]*peer
 
-func (gs groups) add(name string, p *peer) {
+func (gs groupMembers) add(name string, p *peer) {
 	members := gs[name]
 	if i, found := slices.BinarySearchFunc(members, p.id, comparePeer); !found {
 		gs[name] = slices.Insert(members, i, p)
 	}
 }
 
-func (gs groups) remove(name string, p *peer) {
+func (gs groupMembers) remove(name string, p *peer) {
 	members := gs[name]
 	i, found := slices.BinarySearchFunc(members, p.id, comparePeer)
 	if !found {
@@ -46,21 +46,39 @@ func validGroups(h *zre.Hello) []string {
 	return slices.Clone(slices.Compact(names))
 }
 
-// joinOwn adds a group of this node and counts the change. It reports false if the node was in
-// it. Then nothing may be sent, or the count would differ from that of the peers.
-func (e *Engine) joinOwn(name string) bool {
-	i, found := slices.BinarySearch(e.ownGroups, name)
+// joinedGroups holds the groups that this node is in.
+type joinedGroups struct {
+	names []string // sorted, without duplicates
+	// status counts the changes to names, modulo 256. HELLO, JOIN and LEAVE carry it, and peers
+	// compare it with their own count.
+	status byte
+}
+
+// add adds a group and counts the change. It reports false if the node was already in it. No JOIN
+// may be sent then, or status would differ from the peers' count.
+func (j *joinedGroups) add(name string) bool {
+	i, found := slices.BinarySearch(j.names, name)
 	if found {
 		return false
 	}
-	e.ownGroups = slices.Insert(e.ownGroups, i, name)
-	e.status++
+	j.names = slices.Insert(j.names, i, name)
+	j.status++
 	return true
 }
 
-// isOwnGroup reports whether this node is in a group.
-func (e *Engine) isOwnGroup(name string) bool {
-	_, found := slices.BinarySearch(e.ownGroups, name)
+// remove removes a group and counts the change. It reports false if the node was not in it.
+func (j *joinedGroups) remove(name string) bool {
+	i, found := slices.BinarySearch(j.names, name)
+	if !found {
+		return false
+	}
+	j.names = slices.Delete(j.names, i, i+1)
+	j.status++
+	return true
+}
+
+func (j *joinedGroups) contains(name string) bool {
+	_, found := slices.BinarySearch(j.names, name)
 	return found
 }
 
@@ -68,15 +86,15 @@ func (e *Engine) join(now mono.Time, name string, fx *Effects) error {
 	if err := checkGroup(name); err != nil {
 		return err
 	}
-	if !e.joinOwn(name) {
+	if !e.joined.add(name) {
 		return nil
 	}
 	if err := e.checkHello(); err != nil {
-		e.leaveOwn(name)
-		e.status -= 2 // as if this node had never joined
+		e.joined.remove(name)
+		e.joined.status -= 2 // as if this node had never joined
 		return fmt.Errorf("%w: %w", ErrTooLarge, err)
 	}
-	e.scratch = zre.Msg{Kind: zre.KindJoin, Group: name, Status: e.status}
+	e.scratchMsg = zre.Msg{Kind: zre.KindJoin, Group: name, Status: e.joined.status}
 	e.broadcast(now, fx)
 	e.joinedOwn(now, name)
 	return nil
@@ -92,23 +110,13 @@ func (e *Engine) checkHelloWith(extra ...zre.Header) error {
 	return zre.Validate(e.helloMsg(zre.Endpoint{Host: "255.255.255.255", Port: 65535}, extra), zre.Limits{})
 }
 
-func (e *Engine) leaveOwn(name string) bool {
-	i, found := slices.BinarySearch(e.ownGroups, name)
-	if !found {
-		return false
-	}
-	e.ownGroups = slices.Delete(e.ownGroups, i, i+1)
-	e.status++
-	return true
-}
-
 func (e *Engine) leave(now mono.Time, name string, fx *Effects) error {
 	if err := checkGroup(name); err != nil {
 		return err
 	}
-	if e.leaveOwn(name) {
+	if e.joined.remove(name) {
 		e.releaseGroup(now, name, fx)
-		e.scratch = zre.Msg{Kind: zre.KindLeave, Group: name, Status: e.status}
+		e.scratchMsg = zre.Msg{Kind: zre.KindLeave, Group: name, Status: e.joined.status}
 		e.broadcast(now, fx)
 		e.leftOwn(name)
 	}
@@ -120,13 +128,13 @@ func (e *Engine) leave(now mono.Time, name string, fx *Effects) error {
 func (e *Engine) broadcast(now mono.Time, fx *Effects) {
 	for _, p := range slices.Clone(e.peers.sorted) {
 		if p.canSend() {
-			e.sendControl(now, p, &e.scratch, fx)
+			e.sendControl(now, p, &e.scratchMsg, fx)
 		}
 	}
 	for _, s := range e.statics {
-		if s.box != nil && s.box.up {
-			s.box.seq++
-			e.queue(now, s.box, &e.scratch, s.box.seq, fx)
+		if s.mailbox != nil && s.mailbox.open {
+			s.mailbox.lastSeq++
+			e.queue(now, s.mailbox, &e.scratchMsg, s.mailbox.lastSeq, fx)
 		}
 	}
 }

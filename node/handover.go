@@ -15,10 +15,10 @@ import (
 
 // handoverState is the search for a more direct mailbox.
 type handoverState struct {
-	next    *mailbox  // the probe, or a reverse connection in place of a relayed one; nil for none
-	ready   bool      // next has finished its handshake, and senders are held back
-	at      mono.Time // when to probe; if ready, when to give up next
-	backoff time.Duration
+	candidate *mailbox  // the probe, or a reverse connection in place of a relayed one; nil for none
+	ready     bool      // next has finished its handshake, and senders are held back
+	dueAt     mono.Time // when to probe; if ready, when to give up next
+	backoff   time.Duration
 }
 
 // restartProbes schedules the first probe for a new mailbox of p.
@@ -39,31 +39,31 @@ func (p *peer) scheduleProbe(now mono.Time) {
 	}
 	h := &p.extra().handover
 	h.backoff = min(max(2*h.backoff, firstProbeDelay), limit)
-	h.at = now.Add(h.backoff)
+	h.dueAt = now.Add(h.backoff)
 }
 
 // probeSoon brings the next probe forward, because p has shown up at an address.
 func (e *Engine) probeSoon(now mono.Time, p *peer) {
-	if p.isIndirect() && p.nextBox() == nil {
+	if p.isIndirect() && p.handoverCandidate() == nil {
 		h := &p.extra().handover
-		h.at = h.at.Min(now.Add(firstProbeDelay))
-		e.markActive(p, h.at)
+		h.dueAt = h.dueAt.Min(now.Add(firstProbeDelay))
+		e.markActive(p, h.dueAt)
 	}
 }
 
 // isIndirect reports whether p has an open mailbox that is reverse or relayed.
-func (p *peer) isIndirect() bool { return p.canSend() && p.box.path != Direct }
+func (p *peer) isIndirect() bool { return p.canSend() && p.mailbox.path != Direct }
 
 // isHandingOver reports whether whispers and shouts to p have to wait for a handover.
 func (p *peer) isHandingOver() bool { return p.path.extra != nil && p.path.extra.handover.ready }
 
 // handoverDue returns when tickHandover has something to do, or mono.Never.
 func (p *peer) handoverDue() mono.Time {
-	isDialing := p.nextBox() != nil && !p.isHandingOver()
+	isDialing := p.handoverCandidate() != nil && !p.isHandingOver()
 	if p.phase != phaseEntered || !p.isIndirect() || isDialing {
 		return mono.Never
 	}
-	return p.extra().handover.at
+	return p.extra().handover.dueAt
 }
 
 // tickHandover starts a probe, or gives up a handover for which the peer confirms too slowly.
@@ -80,7 +80,7 @@ func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
 		p.scheduleProbe(now)
 		isTaken := func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) }
 		if eps := slices.DeleteFunc(e.endpoints(p), isTaken); len(eps) > 0 {
-			p.extra().handover.next, _ = e.newLink(now, eps, &outbound{peer: p}, fx)
+			p.extra().handover.candidate, _ = e.newLink(now, eps, &outbound{peer: p}, fx)
 		}
 	}
 }
@@ -93,13 +93,13 @@ func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 		e.probeFailed(now, p, &Lost{Why: "a different node answered at that endpoint"}, fx)
 		return
 	}
-	if h.next.path == Direct {
+	if h.candidate.path == Direct {
 		p.dial.attempt = Attempt{}
 	}
-	p.link.connected(in.RoundTrip)
+	p.rtt.connected(in.RoundTrip)
 	h.ready = true
-	h.at = now.Add(e.cfg.Expired / 2) // the peer closes a connection without HELLO after Expired
-	e.markActive(p, h.at)
+	h.dueAt = now.Add(e.cfg.Expired / 2) // the peer closes a connection without HELLO after Expired
+	e.markActive(p, h.dueAt)
 	e.continueHandover(now, p, fx)
 }
 
@@ -107,11 +107,11 @@ func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 func (e *Engine) probeFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	h := &p.extra().handover
 	heldSenders := h.ready
-	if h.next.path == Direct {
-		p.dial.attempt.failed(now, h.next, in)
+	if h.candidate.path == Direct {
+		p.dial.attempt.failed(now, h.candidate, in)
 	}
 	e.cancelHandover(p, in.Why, fx)
-	h.at = now.Add(h.backoff)
+	h.dueAt = now.Add(h.backoff)
 	e.markActive(p, p.handoverDue())
 	if heldSenders && p.canSend() {
 		e.ping(now, p, fx) // see tickHandover
@@ -125,26 +125,24 @@ func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	h := &p.extra().handover
-	if p.canSend() && len(e.unackedMsgs(p.box)) < p.box.unacked() {
-		if p.live.openPings == 0 {
-			e.ping(now, p, fx)
-		}
+	if p.canSend() && len(e.resendableMsgs(p.mailbox)) < p.mailbox.unacked() {
+		e.pingOnce(now, p, fx)
 		return
 	}
-	e.dropMailbox(p.newBox, "the peer has a better path", fx)
-	p.newBox = h.next
-	h.next = nil
+	e.dropMailbox(p.replacement, "the peer has a better path", fx)
+	p.replacement = h.candidate
+	h.candidate = nil
 	h.ready = false
-	e.replaceMailbox(now, p, netip.AddrPortFrom(p.newBox.local, 0), fx)
+	e.replaceMailbox(now, p, netip.AddrPortFrom(p.replacement.local, 0), fx)
 }
 
 // cancelHandover drops p's next mailbox, if there is one.
 func (e *Engine) cancelHandover(p *peer, why string, fx *Effects) {
-	if p.nextBox() == nil {
+	if p.handoverCandidate() == nil {
 		return
 	}
 	h := &p.extra().handover
-	e.dropMailbox(h.next, why, fx)
-	h.next = nil
+	e.dropMailbox(h.candidate, why, fx)
+	h.candidate = nil
 	h.ready = false
 }

@@ -13,18 +13,18 @@ import (
 // groups and status are up to date and the endpoint is the address by which we reach this
 // peer.
 func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort, fx *Effects) {
-	b.up = true
+	b.open = true
 	p.hello.unconfirmed = false
 	if !p.recv.helloReceived {
-		p.hello.unanswered = min(p.hello.unanswered+1, 3)
+		p.hello.countUnanswered()
 	}
-	p.hello.last = now
-	if !p.profile.sameLib {
+	p.hello.sentAt = now
+	if !p.profile.isGoZyre {
 		e.sendHello(now, b, local, nil, fx)
 		e.mailboxOpened(now, p, fx)
 		return
 	}
-	b.sendState = sendState{token: max(1, e.tokens.Uint64())}
+	b.ledger = ledger{token: max(1, e.tokenSource.Uint64())}
 	e.sendHello(now, b, local, e.sessionInfo(p), fx)
 	e.mailboxOpened(now, p, fx)
 }
@@ -32,8 +32,8 @@ func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort,
 // sendHello queues HELLO as the first message of b, with t if it is not nil.
 func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, t *sessionInfo, fx *Effects) {
 	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), e.sessionHeaders(t))
-	b.seq = 1
-	e.queue(now, b, m, b.seq, fx)
+	b.lastSeq = 1
+	e.queue(now, b, m, b.lastSeq, fx)
 }
 
 // sessionHeaders returns the headers that only peers of this library get. For others, t is nil.
@@ -54,9 +54,9 @@ func (e *Engine) helloMsg(ep zre.Endpoint, extra []zre.Header) *zre.Msg {
 		ep = e.cfg.Advertise[0]
 	}
 	return &zre.Msg{
-		Kind: zre.KindHello, Seq: 1, Status: e.status,
+		Kind: zre.KindHello, Seq: 1, Status: e.joined.status,
 		Hello: &zre.Hello{
-			Endpoint: ep.String(), Groups: slices.Clone(e.ownGroups),
+			Endpoint: ep.String(), Groups: slices.Clone(e.joined.names),
 			Name: e.cfg.Name, Headers: headers,
 		},
 	}
@@ -106,18 +106,19 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	e.cancelRepeat(p, "the peer has answered", fx)
 	t := parseSessionInfo(m.Hello)
 	p.useToken(t.token)
-	if t.peerToken != 0 && p.box != nil && p.box.token == t.peerToken {
-		p.box.ack(t.received)
+	if t.peerToken != 0 && p.mailbox != nil && p.mailbox.ledger.token == t.peerToken {
+		p.mailbox.ledger.ack(t.received)
 	}
 	if t.resumes && !p.missedFirstHello(&t) {
-		e.acceptResume(now, p, l, m, &t, said, fx)
+		e.handleResumeRequest(now, p, l, m, &t, said, fx)
 		return
 	}
 	if p.isRepeat(&t, m.Hello) {
-		e.continueSession(now, p, l, m, &t, said, fx)
+		e.acceptResume(now, p, l, m, &t, said, fx)
 		return
 	}
-	p.recv.token, p.recv.box = t.token, t.box
+	p.recv.token = t.token
+	p.recv.peerMailbox = t.mailbox
 	e.startSession(now, p, l, m, said, fx)
 	if t.resumes {
 		e.sendAck(now, p, fx)
@@ -147,14 +148,14 @@ func (e *Engine) refuse(now mono.Time, l *inbound, why, info string, fx *Effects
 		e.exit(now, p, ReasonProtocol, fx)
 		return
 	}
-	e.forgetIn(l)
+	e.links.forgetInbound(l)
 	fx.Closes = append(fx.Closes, Close{Link: l.link, Reason: why})
 }
 
 // rejectCluster refuses a peer of another cluster. The peer is not dialed while its beacons
 // continue. But it has to receive a HELLO of ours, or it would keep sending its own.
 func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster string, fx *Effects) {
-	e.otherClusters++
+	e.otherClusterHellos++
 	p := e.peers.get(l.id)
 	if p == nil || p.phase != phaseOtherCluster {
 		e.note(l.id, "refused a peer from a different cluster", cluster, fx)
@@ -163,10 +164,11 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 		p = e.discover(now, l.id, fx)
 	}
 	if p != nil && p.recv.helloReceived {
-		box := p.box
-		e.dropMailbox(p.box, "another cluster", fx)
-		e.dropMailbox(p.newBox, "another cluster", fx)
-		p.box, p.newBox = nil, nil
+		box := p.mailbox
+		e.dropMailbox(p.mailbox, "another cluster", fx)
+		e.dropMailbox(p.replacement, "another cluster", fx)
+		p.mailbox = nil
+		p.replacement = nil
 		e.closeInbound(p.recv.link, "another cluster", fx)
 		e.endSession(now, p, ReasonReplaced, box, fx)
 	}
@@ -175,12 +177,17 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 		return
 	}
 	e.bind(p, l.key, fx)
-	if p.box == nil && now >= p.hello.last.Add(helloTimeout) {
-		p.phase, p.addrs.offered = phaseKnown, e.offeredOn(l, m.Hello) // temporarily, so that this one dial can start
+	if p.mailbox == nil && now >= p.hello.sentAt.Add(helloTimeout) {
+		p.phase = phaseKnown
+		p.addrs.offered = e.offeredOn(l, m.Hello) // temporarily, so that this one dial can start
 		p.requestDial(now)
 		e.tickDial(now, p, fx)
 	}
-	p.phase, p.dial.at, p.live.lastHeard = phaseOtherCluster, mono.Never, now
-	p.profile.name, p.profile.cluster, p.profile.headers = m.Hello.Name, cluster, shownHeaders(m.Hello.Headers)
+	p.phase = phaseOtherCluster
+	p.dial.nextAt = mono.Never
+	p.liveness.lastHeard = now
+	p.profile.name = m.Hello.Name
+	p.profile.cluster = cluster
+	p.profile.headers = shownHeaders(m.Hello.Headers)
 	e.chargeTo(e.ownerOf(l), p)
 }

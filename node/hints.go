@@ -9,13 +9,41 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// hint is a claim of one source about where a peer can be dialed.
+// hint is an unauthenticated claim by one source about where a peer can be dialed.
 type hint struct {
-	source string
-	eps    []zre.Endpoint
-	key    curve.Key // zero unless secure
-	at     mono.Time
-	owner  owner // who runs the relay; zero unless the hint is an introduction
+	source    string         // Found.Source, or relaySource
+	endpoints []zre.Endpoint // may be empty for an introduction
+	key       curve.Key      // the peer's key according to the source; zero unless secure
+	at        mono.Time      // when the hint arrived
+	owner     owner          // who runs the relay; zero unless the hint is an introduction
+}
+
+// hintLoad caches counts of the peers that are known only by hints. Counting scans all peers, which a
+// burst of hints must not cause for each hint.
+type hintLoad struct {
+	countedAt mono.Time // when peers and dials were last counted
+	peers     int       // the number of such peers at countedAt
+	dials     int       // their dials in progress at countedAt, plus those started since
+	fullUntil mono.Time // until then, no further such peer is added
+}
+
+// recount updates the counts, at most once per instant.
+func (h *hintLoad) recount(now mono.Time, all []*peer) {
+	if h.countedAt == now {
+		return
+	}
+	h.countedAt = now
+	h.dials = 0
+	h.peers = 0
+	for _, p := range all {
+		if !p.hintOnly() {
+			continue
+		}
+		h.peers++
+		if p.mailbox != nil && !p.mailbox.open {
+			h.dials++
+		}
+	}
 }
 
 // found handles a hint. A hint is weaker evidence than a beacon: the peer is dialed until
@@ -40,7 +68,7 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 		e.hintExpired(in.ID, fx)
 		return
 	}
-	eps := slices.DeleteFunc(slices.Clone(in.Endpoints), func(ep zre.Endpoint) bool { return !e.reachable(ep) })
+	eps := slices.DeleteFunc(slices.Clone(in.Endpoints), func(ep zre.Endpoint) bool { return !e.isDialable(ep) })
 	if len(eps) == 0 {
 		e.note(in.ID, "hint ignored: its endpoint is on this host, or cannot be dialed", in.Endpoints[0].String(), fx)
 		e.hintExpired(in.ID, fx)
@@ -59,31 +87,31 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	}
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.source == in.Source })
 	p.addrs.hinted = true
-	p.addrs.hints = append(p.addrs.hints, hint{source: in.Source, eps: eps[:min(len(eps), maxBeaconAddrs)], key: in.Key, at: now})
+	p.addrs.hints = append(p.addrs.hints, hint{source: in.Source, endpoints: eps[:min(len(eps), maxBeaconAddrs)], key: in.Key, at: now})
 	switch {
 	case e.adoptStatic(now, p, fx):
-	case p.box == nil && p.dial.at == mono.Never:
+	case p.mailbox == nil && p.dial.nextAt == mono.Never:
 		e.scheduleDial(now, p)
-	case p.phase == phaseEntered && p.live.openPings == 0 && !slices.ContainsFunc(eps, func(ep zre.Endpoint) bool {
-		return addrOf(ep) == p.box.remote
+	case p.phase == phaseEntered && p.pings.unanswered == 0 && !slices.ContainsFunc(eps, func(ep zre.Endpoint) bool {
+		return addrOf(ep) == p.mailbox.remote
 	}):
 		// The peer may have moved: see migrateToHint.
 		e.ping(now, p, fx)
-		p.dial.at = now.Add(e.answerGrace(p))
-		e.markActive(p, p.dial.at)
+		p.dial.nextAt = now.Add(e.answerGrace(p))
+		e.markActive(p, p.dial.nextAt)
 	}
 	e.markActive(p, e.deadline(p))
 }
 
-// reachable reports whether an endpoint in a hint can belong to another node. Our own inbox
+// isDialable reports whether an endpoint in a hint can belong to another node. Our own inbox
 // cannot, nor can an address that means another host to each node.
-func (e *Engine) reachable(ep zre.Endpoint) bool {
+func (e *Engine) isDialable(ep zre.Endpoint) bool {
 	addr, literal := ep.Addr()
 	switch {
 	case ep.Host == "*":
 		return false
 	case addr.IsLoopback(), !literal && mayBeLoopback(ep):
-		usesLoopback := slices.ContainsFunc(e.addrs, func(own netip.Prefix) bool { return own.Addr().IsLoopback() })
+		usesLoopback := slices.ContainsFunc(e.hostAddrs, func(own netip.Prefix) bool { return own.Addr().IsLoopback() })
 		return usesLoopback && !e.isOwnInbox(addrOf(ep))
 	case !literal:
 		return true
@@ -98,12 +126,11 @@ func (e *Engine) reachable(ep zre.Endpoint) bool {
 func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects) {
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.source == source })
 	switch {
-	case p.phase == phaseEntered && p.canSend() && !p.recv.paused && p.due.goneCheck == mono.Never:
-		if p.live.openPings == 0 {
-			e.ping(now, p, fx)
-		}
-		p.due.reportedGoneAt, p.due.goneCheck = now, now.Add(2*e.answerGrace(p))
-		e.markActive(p, p.due.goneCheck)
+	case p.phase == phaseEntered && p.canSend() && !p.recv.paused && p.deadlines.goneCheck == mono.Never:
+		e.pingOnce(now, p, fx)
+		p.deadlines.reportedGoneAt = now
+		p.deadlines.goneCheck = now.Add(2 * e.answerGrace(p))
+		e.markActive(p, p.deadlines.goneCheck)
 	case !p.visible() && !p.recv.helloReceived && !p.canSend() && len(e.endpoints(p)) == 0:
 		e.exit(now, p, ReasonExpired, fx)
 	}
@@ -112,12 +139,12 @@ func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects
 // tickReportedGone checks a peer that a source has reported gone. If nothing was received from the
 // peer since, its session ends, and tickReportedGone reports true.
 func (e *Engine) tickReportedGone(now mono.Time, p *peer, fx *Effects) bool {
-	p.due.goneCheck = mono.Never
-	if !p.visible() || p.recv.paused || p.live.lastHeard > p.due.reportedGoneAt {
+	p.deadlines.goneCheck = mono.Never
+	if !p.visible() || p.recv.paused || p.liveness.lastHeard > p.deadlines.reportedGoneAt {
 		return false
 	}
-	if grace := e.answerGrace(p); p.canSend() && p.box.pingQueued(now, grace) {
-		p.due.goneCheck = now.Add(grace)
+	if grace := e.answerGrace(p); p.canSend() && p.mailbox.queue.isPingQueued(now, grace) {
+		p.deadlines.goneCheck = now.Add(grace)
 		return false
 	}
 	e.note(p.id, "peer was reported gone and does not answer", "", fx)
@@ -139,13 +166,13 @@ func (e *Engine) countHintOnly() int {
 // roomForHint limits the peers that are known only by hints. If there is no room, it caches that
 // result briefly instead of scanning all peers again, so that a burst of hints stays cheap.
 func (e *Engine) roomForHint(now mono.Time, fx *Effects) bool {
-	if now < e.noHintRoomUntil {
+	if now < e.hintLoad.fullUntil {
 		return false
 	}
 	if e.countHintOnly() < max(1, e.cfg.Limits.Peers/2) || e.evictHintOnly(now, fx) {
 		return true
 	}
-	e.noHintRoomUntil = now.Add(hintDialDelay)
+	e.hintLoad.fullUntil = now.Add(hintDialDelay)
 	return false
 }
 
@@ -155,7 +182,7 @@ func (e *Engine) roomForHint(now mono.Time, fx *Effects) bool {
 func (e *Engine) evictHintOnly(now mono.Time, fx *Effects) bool {
 	var oldest *peer
 	for _, p := range e.peers.sorted {
-		if p.hintOnly() && p.box == nil && p.dial.attempt.Failed != "" && (oldest == nil || p.addrs.hints[0].at < oldest.addrs.hints[0].at) {
+		if p.hintOnly() && p.mailbox == nil && p.dial.attempt.Failed != "" && (oldest == nil || p.addrs.hints[0].at < oldest.addrs.hints[0].at) {
 			oldest = p
 		}
 	}
@@ -176,20 +203,9 @@ func (e *Engine) mayDialHint(now mono.Time, p *peer) bool {
 	if !p.hintOnly() {
 		return true
 	}
-	if e.hintsCountedAt != now {
-		e.hintsCountedAt, e.hintDials, e.hintOnlyPeers = now, 0, 0
-		for _, q := range e.peers.sorted {
-			if !q.hintOnly() {
-				continue
-			}
-			e.hintOnlyPeers++
-			if q.box != nil && !q.box.up {
-				e.hintDials++
-			}
-		}
-	}
-	if e.hintDials >= maxHintDials {
-		p.dial.at = now.Add(hintDialDelay)
+	e.hintLoad.recount(now, e.peers.sorted)
+	if e.hintLoad.dials >= maxHintDials {
+		p.dial.nextAt = now.Add(hintDialDelay)
 		return false
 	}
 	return true
@@ -197,7 +213,7 @@ func (e *Engine) mayDialHint(now mono.Time, p *peer) bool {
 
 // retryAt returns when to dial a peer again that could not be reached.
 func (e *Engine) retryAt(now mono.Time, p *peer) mono.Time {
-	if !p.hintOnly() || e.hintOnlyPeers <= manyHints {
+	if !p.hintOnly() || e.hintLoad.peers <= manyHints {
 		return now.Add(p.dial.backoff)
 	}
 	at := now.Add(manyHintsBackoff)
@@ -221,7 +237,7 @@ func (e *Engine) withoutTaken(now mono.Time, p *peer, eps []zre.Endpoint) []zre.
 	all := len(eps)
 	eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) })
 	if len(eps) == 0 && all > 0 {
-		p.dial.at = now.Add(dialBackoffMax)
+		p.dial.nextAt = now.Add(dialBackoffMax)
 	}
 	return eps
 }
@@ -229,15 +245,15 @@ func (e *Engine) withoutTaken(now mono.Time, p *peer, eps []zre.Endpoint) []zre.
 // migrateToHint returns the endpoint of a newer hint if a peer in session does not answer at
 // the one in use.
 func (e *Engine) migrateToHint(now mono.Time, p *peer) (netip.AddrPort, bool) {
-	if !p.canSend() || p.newBox != nil || p.live.openPings == 0 {
+	if !p.canSend() || p.replacement != nil || p.pings.unanswered == 0 {
 		return netip.AddrPort{}, false
 	}
-	if grace := e.answerGrace(p); now.Sub(p.live.lastPingAt) < grace || now.Sub(p.live.lastHeard) < grace || p.box.pingQueued(now, grace) {
+	if grace := e.answerGrace(p); now.Sub(p.pings.lastAt) < grace || now.Sub(p.liveness.lastHeard) < grace || p.mailbox.queue.isPingQueued(now, grace) {
 		return netip.AddrPort{}, false
 	}
 	for _, h := range p.addrs.hints {
-		for _, ep := range h.eps {
-			if to := addrOf(ep); h.key == p.key && h.at > p.hello.last && to.IsValid() && to != p.box.remote && !e.endpointTaken(to, p.id) {
+		for _, ep := range h.endpoints {
+			if to := addrOf(ep); h.key == p.key && h.at > p.hello.sentAt && to.IsValid() && to != p.mailbox.remote && !e.endpointTaken(to, p.id) {
 				return to, true
 			}
 		}
@@ -250,7 +266,7 @@ func (p *peer) hintEndpoints() []zre.Endpoint {
 	var eps []zre.Endpoint
 	for i := range p.addrs.hints {
 		if h := &p.addrs.hints[len(p.addrs.hints)-1-i]; h.key == p.key {
-			eps = append(eps, h.eps...)
+			eps = append(eps, h.endpoints...)
 		}
 	}
 	return eps
@@ -259,11 +275,11 @@ func (p *peer) hintEndpoints() []zre.Endpoint {
 // dropHintsAt removes an endpoint from p's hints, as b has found another node there.
 func (p *peer) dropHintsAt(b *mailbox) {
 	for i := range p.addrs.hints {
-		p.addrs.hints[i].eps = slices.DeleteFunc(p.addrs.hints[i].eps, func(ep zre.Endpoint) bool {
-			return addrOf(ep) == b.remote || len(b.eps) == 1 && ep == b.eps[0]
+		p.addrs.hints[i].endpoints = slices.DeleteFunc(p.addrs.hints[i].endpoints, func(ep zre.Endpoint) bool {
+			return addrOf(ep) == b.remote || len(b.endpoints) == 1 && ep == b.endpoints[0]
 		})
 	}
-	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return len(h.eps) == 0 })
+	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return len(h.endpoints) == 0 })
 }
 
 // hintExpired notifies the driver that the hints for a peer did not lead to a connection.

@@ -9,20 +9,22 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// inbound is a connection from a peer's DEALER to our inbox.
+// inbound is a connection from a peer's mailbox to our inbox.
 type inbound struct {
+	// These fields come from Accepted, and are constant.
 	link   Link
-	id     zre.ID
-	remote netip.Addr // invalid if the connection is relayed
-	relay  zre.ID     // zero unless path is Relayed
-	key    curve.Key  // the authenticated key of the peer; zero unless secure
-	peer   *peer      // the peer whose session it carries; nil before HELLO
-	path   Path
-	closed bool // closed or lost, so no longer in Engine.ins
+	id     zre.ID     // the ID that the sender claims
+	key    curve.Key  // the key that the sender has authenticated; zero unless secure
+	path   Path       // how the connection was established
+	remote netip.Addr // the source address; invalid if path is Relayed
+	relay  zre.ID     // the node that forwards it; zero unless path is Relayed
 
-	resumeDeclined bool // its HELLO asked to resume a session, and was declined
-	limited        bool // the peer was told to wait for credit
-	queuedReports  int  // reports and grants that the network has not accepted yet
+	peer   *peer // the peer whose session it carries or has carried; nil before HELLO
+	closed bool  // it has been removed from the linkTable
+
+	resumeDeclined bool // its HELLO asked in vain to resume a session, so its messages must not be delivered
+	creditLimited  bool // we have told the peer to wait for credit
+	queuedReports  int  // our reports and grants on it that the network has not accepted yet
 }
 
 // awaitedHello is a connection that has to carry a HELLO before the deadline.
@@ -37,34 +39,34 @@ func (e *Engine) accepted(now mono.Time, in *Accepted) {
 	if l.path == Relayed {
 		l.remote = netip.Addr{}
 	}
-	e.ins[in.Link] = l
-	if len(e.awaitingHello) > 2*len(e.ins)+maxAwaitingHello {
-		e.awaitingHello = slices.DeleteFunc(e.awaitingHello, func(l awaitedHello) bool { return l.closed || l.peer != nil })
+	e.links.inbound[in.Link] = l
+	if len(e.links.awaitingHello) > 2*len(e.links.inbound)+maxAwaitingHello {
+		e.links.awaitingHello = slices.DeleteFunc(e.links.awaitingHello, func(l awaitedHello) bool { return l.closed || l.peer != nil })
 	}
-	e.awaitingHello = append(e.awaitingHello, awaitedHello{l, now.Add(e.cfg.Expired)})
+	e.links.awaitingHello = append(e.links.awaitingHello, awaitedHello{l, now.Add(e.cfg.Expired)})
 	e.wake(now.Add(e.cfg.Expired))
 }
 
 // tickAwaitingHello closes connections without a HELLO after Expired. Otherwise silent
 // connections could use up the inbox.
 func (e *Engine) tickAwaitingHello(now mono.Time, fx *Effects) {
-	for len(e.awaitingHello) > 0 {
-		l := e.awaitingHello[0]
+	for len(e.links.awaitingHello) > 0 {
+		l := e.links.awaitingHello[0]
 		if open := !l.closed && l.peer == nil; open && now < l.deadline {
 			e.wake(l.deadline)
 			return
 		} else if open {
 			e.closeInbound(l.link, "no HELLO", fx)
 		}
-		e.awaitingHello = e.awaitingHello[1:]
+		e.links.awaitingHello = e.links.awaitingHello[1:]
 	}
-	e.awaitingHello = nil
+	e.links.awaitingHello = nil
 }
 
 // lostInbound handles the end of a peer's connection to our inbox. The peer may reconnect, as
 // libzmq does, or start a new session: see tickPeer.
 func (e *Engine) lostInbound(now mono.Time, l *inbound) {
-	e.forgetIn(l)
+	e.links.forgetInbound(l)
 	p := l.peer
 	if p == nil {
 		if !l.resumeDeclined {
@@ -75,21 +77,21 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 	if p.recv.link != l.link {
 		return
 	}
-	p.setInLink(0)
+	p.setInboundLink(0)
 	e.markActive(p, mono.Never)
-	if !p.visible() && p.box == nil {
+	if !p.visible() && p.mailbox == nil {
 		p.recv.helloReceived = false // the peer will get no HELLO of ours either
 	}
 	if !p.recv.helloReceived {
 		return
 	}
-	if p.due.leave != mono.Never {
-		p.due.leave = now // the peer's stream has ended: there is nothing left to wait for
+	if p.deadlines.leave != mono.Never {
+		p.deadlines.leave = now // the peer's stream has ended: there is nothing left to wait for
 		e.markActive(p, now)
 	}
-	p.recv.lostAt = now
+	p.recv.linkLostAt = now
 	if p.hello.unconfirmed {
-		p.recv.lostAt = now.Add(-inboundGrace) // it has dropped our HELLO
+		p.recv.linkLostAt = now.Add(-inboundGrace) // it has dropped our HELLO
 	}
 	e.markActive(p, p.inboundDeadline().Min(e.reverseDue(p)))
 }

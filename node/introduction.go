@@ -14,9 +14,27 @@ import (
 // hint, it is unauthenticated, but it does not expire: it holds until the relay withdraws it or
 // exits.
 type introduction struct {
-	id  zre.ID
-	key curve.Key // zero unless secure
-	eps []zre.Endpoint
+	id        zre.ID
+	key       curve.Key // zero unless secure
+	endpoints []zre.Endpoint
+}
+
+// introductionIndex finds the introductions that this node has received. Each relay's own list is in
+// its pathExtra.
+type introductionIndex struct {
+	relays []*peer // entered peers that have introduced others in their session, sorted by ID
+	count  int     // total length of their lists; at most maxIntroductions
+	// retryAt is when to add introduced peers to the peer table again, after they have exited or found
+	// no room. It is mono.Never if there are none.
+	retryAt mono.Time
+}
+
+// contains reports whether any relay has introduced the peer id.
+func (x *introductionIndex) contains(id zre.ID) bool {
+	return slices.ContainsFunc(x.relays, func(relay *peer) bool {
+		_, found := relay.findIntroduction(id)
+		return found
+	})
 }
 
 // relaySource is the source of the hints that come from introductions.
@@ -45,8 +63,8 @@ func (e *Engine) parseIntroduction(text string) (in introduction, ok bool) {
 		}
 	}
 	for _, word := range words[2:] {
-		if ep, err := zre.ParseEndpoint(word); err == nil && len(in.eps) < maxOffered {
-			in.eps = append(in.eps, ep)
+		if ep, err := zre.ParseEndpoint(word); err == nil && len(in.endpoints) < maxOffered {
+			in.endpoints = append(in.endpoints, ep)
 		}
 	}
 	return in, true
@@ -60,21 +78,21 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 		return
 	}
 	if !e.isThisHost(relay.route().Remote.Addr()) {
-		in.eps = slices.DeleteFunc(in.eps, mayBeLoopback)
+		in.endpoints = slices.DeleteFunc(in.endpoints, mayBeLoopback)
 	}
 	switch i, isKnown := relay.findIntroduction(in.id); {
 	case isKnown:
-		relay.extra().intros[i] = in
-	case len(relay.introductions()) >= e.cfg.Limits.Peers || e.intros >= maxIntroductions, !e.fitsBudget(relay.charge.owner, introductionCost):
+		relay.extra().introductions[i] = in
+	case len(relay.introductions()) >= e.cfg.Limits.Peers || e.introduced.count >= maxIntroductions, !e.fitsBudget(relay.charge.owner, introductionCost):
 		e.note(relay.id, "introduction ignored: too many introduced peers", "", fx)
 		return
 	default:
-		relay.extra().intros = slices.Insert(relay.introductions(), i, in)
-		e.intros++
+		relay.extra().introductions = slices.Insert(relay.introductions(), i, in)
+		e.introduced.count++
 		e.updateCharge(relay)
 	}
-	if i, isKnown := slices.BinarySearchFunc(e.relays, relay.id, comparePeer); !isKnown {
-		e.relays = slices.Insert(e.relays, i, relay)
+	if i, isKnown := slices.BinarySearchFunc(e.introduced.relays, relay.id, comparePeer); !isKnown {
+		e.introduced.relays = slices.Insert(e.introduced.relays, i, relay)
 	}
 	e.applyIntroduction(now, relay, in, fx)
 }
@@ -93,15 +111,15 @@ func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, 
 		e.reintroduceAfter(now.Add(manyHintsBackoff))
 		return
 	}
-	eps := slices.DeleteFunc(slices.Clone(in.eps), func(ep zre.Endpoint) bool { return !e.reachable(ep) })
-	p.addrs.addIntroduction(hint{source: relaySource, eps: eps, key: in.key, at: now, owner: relay.charge.owner})
+	eps := slices.DeleteFunc(slices.Clone(in.endpoints), func(ep zre.Endpoint) bool { return !e.isDialable(ep) })
+	p.addrs.addIntroduction(hint{source: relaySource, endpoints: eps, key: in.key, at: now, owner: relay.charge.owner})
 	switch {
 	case p.visible():
 		e.probeSoon(now, p)
-	case p.box == nil:
+	case p.mailbox == nil:
 		e.scheduleDial(now, p)
-	case !p.box.up && !p.box.hasRelays && p.box.path == Direct && e.outs[p.box.link].static == nil:
-		e.redial(now, p, p.box, e.endpoints(p), "a relay has introduced the peer", fx)
+	case !p.mailbox.open && !p.mailbox.hasRelays && p.mailbox.path == Direct && e.links.outbound[p.mailbox.link].static == nil:
+		e.redial(now, p, p.mailbox, e.endpoints(p), "a relay has introduced the peer", fx)
 	}
 }
 
@@ -130,12 +148,12 @@ func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, 
 	if !isKnown {
 		return
 	}
-	relay.extra().intros = slices.Delete(relay.introductions(), i, i+1)
-	e.intros--
+	relay.extra().introductions = slices.Delete(relay.introductions(), i, i+1)
+	e.introduced.count--
 	e.updateCharge(relay)
 	p := e.peers.get(id)
 	switch {
-	case p == nil || e.isIntroduced(id):
+	case p == nil || e.introduced.contains(id):
 	case p.visible() && p.route().Path != Relayed:
 		p.addrs.hints = slices.DeleteFunc(p.addrs.hints, isIntroduction)
 	default:
@@ -146,25 +164,17 @@ func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, 
 // forgetIntroductions drops the introductions that p has made. Sessions with those peers continue.
 func (e *Engine) forgetIntroductions(p *peer) {
 	if x := p.path.extra; x != nil {
-		e.intros -= len(x.intros)
-		x.intros = nil
+		e.introduced.count -= len(x.introductions)
+		x.introductions = nil
 		e.updateCharge(p)
 	}
-	e.relays = slices.DeleteFunc(e.relays, func(relay *peer) bool { return relay == p })
-}
-
-// isIntroduced reports whether any relay has introduced the peer id.
-func (e *Engine) isIntroduced(id zre.ID) bool {
-	return slices.ContainsFunc(e.relays, func(relay *peer) bool {
-		_, found := relay.findIntroduction(id)
-		return found
-	})
+	e.introduced.relays = slices.DeleteFunc(e.introduced.relays, func(relay *peer) bool { return relay == p })
 }
 
 // relaysTo returns the relays to try for p, the most promising first.
 func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
 	var usable []*peer
-	for _, relay := range e.relays {
+	for _, relay := range e.introduced.relays {
 		_, hasIntroduced := relay.findIntroduction(p.id)
 		if hasIntroduced && relay.route().Preambles && relay.route().Path != Relayed {
 			usable = append(usable, relay)
@@ -172,7 +182,7 @@ func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
 	}
 	doubt := func(relay *peer) int {
 		switch {
-		case relay.reconnecting() || relay.live.state != StateReady:
+		case relay.reconnecting() || relay.liveness.state != StateReady:
 			return 2
 		case relay.id == p.route().Relay:
 			return 1 // it may be the reason for this dial
@@ -206,18 +216,18 @@ func firstOfEachOwner(relays []*peer, n int) []*peer {
 
 // reintroduceAfter makes tickIntroductions run at t or earlier.
 func (e *Engine) reintroduceAfter(t mono.Time) {
-	e.reintroduceAt = e.reintroduceAt.Min(t)
+	e.introduced.retryAt = e.introduced.retryAt.Min(t)
 	e.wake(t)
 }
 
 // tickIntroductions dials peers again that have exited while a relay still introduces them. No
 // beacon would bring them back.
 func (e *Engine) tickIntroductions(now mono.Time, fx *Effects) {
-	if now < e.reintroduceAt {
+	if now < e.introduced.retryAt {
 		return
 	}
-	e.reintroduceAt = mono.Never
-	for _, relay := range e.relays {
+	e.introduced.retryAt = mono.Never
+	for _, relay := range e.introduced.relays {
 		for _, in := range relay.introductions() {
 			// An earlier relay in this loop may have just added the peer, with false details.
 			p := e.peers.get(in.id)

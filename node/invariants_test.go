@@ -233,21 +233,21 @@ func (o *observer) tables() error {
 	if n := len(e.peers.sorted); n > e.cfg.Limits.Peers || n != len(e.peers.byID) {
 		return fmt.Errorf("%d peers, %d by ID, limit %d", n, len(e.peers.byID), e.cfg.Limits.Peers)
 	}
-	for l, d := range e.outs {
+	for l, d := range e.links.outbound {
 		seen := o.links[l]
-		owned := d.peer != nil && (d.peer.box == d.box || d.peer.newBox == d.box || d.peer.nextBox() == d.box) || d.static != nil && d.static.box == d.box
+		owned := d.peer != nil && (d.peer.mailbox == d.mailbox || d.peer.replacement == d.mailbox || d.peer.handoverCandidate() == d.mailbox) || d.static != nil && d.static.mailbox == d.mailbox
 		if seen == nil || seen.ended || !owned {
 			return fmt.Errorf("%s is kept but not in use", l)
 		}
 	}
-	for l, i := range e.ins {
+	for l, i := range e.links.inbound {
 		if seen := o.links[l]; seen == nil || seen.ended || i.link != l {
 			return fmt.Errorf("%s is kept, and it has ended", l)
 		}
 	}
 	for _, p := range e.peers.sorted {
-		if at := e.deadline(p); !e.stopping && (p.due.check > at || p.due.check > longAgo && !p.isIdle()) {
-			return fmt.Errorf("%s is due at %s, and not before %s", short(p.id), at, p.due.check)
+		if at := e.deadline(p); !e.stopping && (p.deadlines.nextCheck > at || p.deadlines.nextCheck > longAgo && !p.isIdle()) {
+			return fmt.Errorf("%s is due at %s, and not before %s", short(p.id), at, p.deadlines.nextCheck)
 		}
 		for _, addr := range placesOf(p) {
 			if id, taken := e.ports[addr.Port()]; addr.IsValid() && p.mayBeAt(addr) && (!taken || id != p.id && !id.IsZero()) {
@@ -271,12 +271,12 @@ func placesOf(p *peer) (at []netip.AddrPort) {
 	for _, c := range p.addrs.beacons {
 		at = append(at, c.addr)
 	}
-	for _, b := range []*mailbox{p.box, p.newBox} {
+	for _, b := range []*mailbox{p.mailbox, p.replacement} {
 		if b == nil {
 			continue
 		}
 		at = append(at, b.remote)
-		for _, ep := range b.eps {
+		for _, ep := range b.endpoints {
 			at = append(at, addrOf(ep))
 		}
 	}
@@ -285,14 +285,14 @@ func placesOf(p *peer) (at []netip.AddrPort) {
 
 // election checks that an election refers to members only, and that no empty one is left.
 func (o *observer) election(el *election) error {
-	members := o.e.groups[el.group]
+	members := o.e.members[el.group]
 	for _, p := range el.contenders {
 		if !slices.Contains(members, p) {
 			return fmt.Errorf("%s stands and is no member", short(p.id))
 		}
 	}
 	for i := range el.wave.voters {
-		if p := el.wave.voters[i].peer; !slices.Contains(members, p) || p.profile.sameLib {
+		if p := el.wave.voters[i].peer; !slices.Contains(members, p) || p.profile.isGoZyre {
 			return fmt.Errorf("%s has a voice and is no member", short(p.id))
 		}
 	}
@@ -309,23 +309,23 @@ func (o *observer) election(el *election) error {
 
 func (o *observer) peer(p *peer) error {
 	e := o.e
-	l := e.ins[p.recv.link]
+	l := e.links.inbound[p.recv.link]
 	switch {
 	case p.recv.link != 0 && (l == nil || l.peer != p):
 		return fmt.Errorf("its session has no link")
-	case p.visible() && (!p.recv.helloReceived || p.box == nil || !p.canSend() && !p.reconnecting()):
+	case p.visible() && (!p.recv.helloReceived || p.mailbox == nil || !p.canSend() && !p.reconnecting()):
 		return fmt.Errorf("it has entered and cannot be sent to")
-	case e.secure() && p.visible() && (!p.bound || p.box.key != p.key || l != nil && l.key != p.key):
+	case e.secure() && p.visible() && (!p.keyBound || p.mailbox.key != p.key || l != nil && l.key != p.key):
 		return fmt.Errorf("it has entered, and a connection of it has another key")
 	case len(p.addrs.beacons) > maxBeaconAddrs, len(p.profile.groups) > e.cfg.Limits.Groups,
 		len(p.recv.pending) > maxPending, p.recv.pendingBytes > maxPendingBytes+e.cfg.Limits.Message+frameOverhead*e.cfg.Limits.Frames:
 		return fmt.Errorf("over a limit: %d addresses, %d groups, %d messages pending", len(p.addrs.beacons), len(p.profile.groups), len(p.recv.pending))
 	}
-	for _, b := range []*mailbox{p.box, p.newBox} {
-		if b != nil && (b.msgs < 0 || b.bytes < 0 || b.acked > b.sent || b.sentAtPing > b.sent) {
+	for _, b := range []*mailbox{p.mailbox, p.replacement} {
+		if b != nil && (b.queue.msgs < 0 || b.queue.bytes < 0 || b.ledger.acked > b.ledger.sent || b.ledger.sentAtPing > b.ledger.sent) {
 			return fmt.Errorf("%s counts wrong: %+v", b.link, b)
 		}
-		if b != nil && b.up && e.outs[b.link] == nil {
+		if b != nil && b.open && !e.links.isLive(b) {
 			return fmt.Errorf("%s is open, and its news would be lost", b.link)
 		}
 	}
@@ -359,7 +359,7 @@ func (o *observer) do(now mono.Time, c Command, fx *Effects) (refused, err error
 // leader checks that a leader is a member of the group, or this node while it is in the group.
 func (o *observer) leader(ev *Event) error {
 	if p := o.peers[ev.Peer]; ev.Peer == o.e.cfg.ID {
-		if !o.e.isOwnGroup(ev.Group) {
+		if !o.e.joined.contains(ev.Group) {
 			return fmt.Errorf("we are not in that group")
 		}
 	} else if p == nil || !p.groups[ev.Group] {

@@ -33,11 +33,13 @@ func (c *Config) checkTarget(to Target) error {
 
 // ownsID reports whether p's ID currently belongs to p.key: p is bound, and the session or mailbox
 // that bound it still exists.
-func (p *peer) ownsID() bool { return p.bound && (p.recv.helloReceived || p.visible() || p.canSend()) }
+func (p *peer) ownsID() bool {
+	return p.keyBound && (p.recv.helloReceived || p.visible() || p.canSend())
+}
 
-// credible reports whether to act on a beacon. In a secure mesh, a leaving beacon only causes a
+// isCredible reports whether to act on a beacon. In a secure mesh, a leaving beacon only causes a
 // PING: if the node has left, GOODBYE or its closed connections will confirm it.
-func (e *Engine) credible(now mono.Time, p *peer, b *zre.Beacon, from string, fx *Effects) bool {
+func (e *Engine) isCredible(now mono.Time, p *peer, b *zre.Beacon, from string, fx *Effects) bool {
 	switch {
 	case !e.secure():
 		return true
@@ -48,7 +50,7 @@ func (e *Engine) credible(now mono.Time, p *peer, b *zre.Beacon, from string, fx
 		e.note(b.ID, "ignored a beacon whose key differs from the peer's key", from, fx)
 		return false
 	case b.Port == 0:
-		if p != nil && p.visible() && p.canSend() && p.live.openPings == 0 {
+		if p != nil && p.visible() && p.canSend() && p.pings.unanswered == 0 {
 			e.ping(now, p, fx)
 		}
 		return false
@@ -79,13 +81,14 @@ func (e *Engine) checkSender(l *inbound, m *zre.Msg) string {
 // bind assigns p's ID to key, which a connection of p has authenticated. It discards state created
 // for other keys.
 func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
-	if !e.secure() || p.ownsID() || p.bound && p.key == key {
+	if !e.secure() || p.ownsID() || p.keyBound && p.key == key {
 		return
 	}
-	p.bound, p.key = true, key
+	p.keyBound = true
+	p.key = key
 	p.addrs.beacons = slices.DeleteFunc(p.addrs.beacons, func(c beaconAddr) bool { return c.key != key })
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.key != key })
-	for _, b := range []**mailbox{&p.box, &p.newBox} {
+	for _, b := range []**mailbox{&p.mailbox, &p.replacement} {
 		if *b != nil && (*b).key != key {
 			e.dropMailbox(*b, "peer has a different key", fx)
 			*b = nil
@@ -130,7 +133,7 @@ func (p *peer) nextKey() {
 // revoked ends the sessions of the peers that use the given key.
 func (e *Engine) revoked(now mono.Time, in *Revoked, fx *Effects) {
 	for _, p := range slices.Clone(e.peers.sorted) {
-		if p.bound && p.key == in.Key && e.peers.get(p.id) == p {
+		if p.keyBound && p.key == in.Key && e.peers.get(p.id) == p {
 			e.note(p.id, "peer is no longer allowed", in.Key.String(), fx)
 			e.exit(now, p, ReasonRevoked, fx)
 		}

@@ -69,37 +69,37 @@ func (e *Engine) shoutLatest(now mono.Time, c *ShoutLatest, fx *Effects) error {
 	content := orEmptyFrame(c.Content)
 	size, err := e.checkContent(content)
 	if err == nil {
-		err = checkMembers(e.groups[c.Group], len(content), size-headerAllowance)
+		err = checkMembers(e.members[c.Group], len(content), size-headerAllowance)
 	}
 	if err != nil {
 		return err
 	}
-	e.noteExceededLimits(e.groups[c.Group], len(content), size-headerAllowance, fx)
-	e.scratch = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
+	e.noteExceededLimits(e.members[c.Group], len(content), size-headerAllowance, fx)
+	e.scratchMsg = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
 	var held *zre.Msg // one copy serves all members
-	ready := e.ready[:0]
-	for _, p := range e.groups[c.Group] {
-		if p.held == nil && e.takeWindow(p, &e.scratch) {
+	ready := e.scratchPeers[:0]
+	for _, p := range e.members[c.Group] {
+		if p.heldShouts == nil && e.takeWindow(p, &e.scratchMsg) {
 			ready = append(ready, p)
 			continue
 		}
 		if held == nil {
-			held = cloneShout(&e.scratch)
+			held = cloneShout(&e.scratchMsg)
 		}
-		if p.held == nil {
-			p.held = &heldShouts{byKey: map[heldKey]*zre.Msg{}}
+		if p.heldShouts == nil {
+			p.heldShouts = &heldShouts{byKey: map[heldKey]*zre.Msg{}}
 			e.markActive(p, mono.Never)
 		}
-		if !p.held.put(heldKey{c.Group, c.Key}, held, &e.cfg.Limits) {
-			err = fmt.Errorf("%w: %d keys totaling %d bytes are queued for %s", ErrSlowPeer, p.held.len(), p.held.bytes, p.profile.name)
+		if !p.heldShouts.put(heldKey{c.Group, c.Key}, held, &e.cfg.Limits) {
+			err = fmt.Errorf("%w: %d keys totaling %d bytes are queued for %s", ErrSlowPeer, p.heldShouts.len(), p.heldShouts.bytes, p.profile.name)
 		}
 	}
-	e.sendShout(now, ready, &e.scratch, fx)
+	e.sendShout(now, ready, &e.scratchMsg, fx)
 	for _, p := range ready {
 		e.probeWindow(now, p, fx)
 	}
 	clear(ready)
-	e.ready = ready
+	e.scratchPeers = ready
 	return err
 }
 
@@ -117,7 +117,7 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	e.updateWindow(now, p)
-	for h := p.held; h.len() > 0; {
+	for h := p.heldShouts; h.len() > 0; {
 		k := h.order[0]
 		m := h.byKey[k]
 		if _, member := slices.BinarySearch(p.profile.groups, k.group); member {
@@ -129,8 +129,8 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 		h.order = h.order[1:]
 		h.forget(k)
 	}
-	if p.held.len() == 0 {
-		p.held = nil
+	if p.heldShouts.len() == 0 {
+		p.heldShouts = nil
 	}
 	e.probeWindow(now, p, fx)
 }
@@ -138,14 +138,14 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 // releaseGroup queues the held messages for a group that this node leaves, as far as the queues
 // have room. Members then get them before the LEAVE.
 func (e *Engine) releaseGroup(now mono.Time, group string, fx *Effects) {
-	for _, p := range e.groups[group] {
-		h := p.held
+	for _, p := range e.members[group] {
+		h := p.heldShouts
 		if h == nil || !p.canSend() {
 			continue
 		}
 		rest := h.order[:0]
 		for _, k := range h.order {
-			if m := h.byKey[k]; k.group == group && p.box.room(shoutSize(m), &e.cfg.Limits) {
+			if m := h.byKey[k]; k.group == group && p.mailbox.queue.hasRoom(shoutSize(m), &e.cfg.Limits) {
 				e.sendShout(now, []*peer{p}, m, fx)
 				h.forget(k)
 			} else {

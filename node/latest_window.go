@@ -28,16 +28,16 @@ type window struct {
 
 // takeWindow counts m as in flight to p, if there is room and credit for it.
 func (e *Engine) takeWindow(p *peer, m *zre.Msg) bool {
-	if !p.canSend() || e.lacksCredit(p.box, m.Content) {
+	if !p.canSend() || e.lacksCredit(p.mailbox, m.Content) {
 		return false
 	}
-	b := p.box
+	b := p.mailbox
 	size := shoutSize(m)
-	if b.window == nil {
-		b.window = &window{size: firstWindow, minRTT: p.link.lag}
+	if b.latestWindow == nil {
+		b.latestWindow = &window{size: firstWindow, minRTT: p.rtt.sustained}
 	}
-	w := b.window
-	if w.inFlight >= w.size || b.bytes >= w.size || !b.room(size, &e.cfg.Limits) {
+	w := b.latestWindow
+	if w.inFlight >= w.size || b.queue.bytes >= w.size || !b.queue.hasRoom(size, &e.cfg.Limits) {
 		return false
 	}
 	w.inFlight += size
@@ -46,8 +46,8 @@ func (e *Engine) takeWindow(p *peer, m *zre.Msg) bool {
 
 // probeWindow sends a PING once half of the window is in use.
 func (e *Engine) probeWindow(now mono.Time, p *peer, fx *Effects) {
-	w := p.box.window
-	if w != nil && w.probed == 0 && w.inFlight >= w.size/2 && p.live.openPings == 0 {
+	w := p.mailbox.latestWindow
+	if w != nil && w.probed == 0 && w.inFlight >= w.size/2 && p.pings.unanswered == 0 {
 		w.probed = w.inFlight
 		w.probedAt = now
 		e.ping(now, p, fx)
@@ -56,19 +56,19 @@ func (e *Engine) probeWindow(now mono.Time, p *peer, fx *Effects) {
 
 // updateWindow frees the part of the window that has arrived.
 func (e *Engine) updateWindow(now mono.Time, p *peer) {
-	w := p.box.window
+	w := p.mailbox.latestWindow
 	if w == nil {
 		return
 	}
 	took := now.Sub(w.probedAt)
 	grace := e.answerGrace(p)
-	answerWaits := p.recv.paused || now.Sub(p.link.receivingAt) < grace
+	answerWaits := p.recv.paused || now.Sub(p.recv.partArrivedAt) < grace
 	switch {
-	case p.live.openPings == 0 && w.probed > 0:
+	case p.pings.unanswered == 0 && w.probed > 0:
 		w.inFlight -= w.probed
 		w.probed = 0
-		w.resize(took, p.held != nil)
-	case p.live.openPings > 0 && answerWaits && took >= grace && p.box.msgs == 0:
+		w.resize(took, p.heldShouts != nil)
+	case p.pings.unanswered > 0 && answerWaits && took >= grace && p.mailbox.queue.msgs == 0:
 		// The reply is queued behind the peer's own messages, so its delay does not reflect ours.
 		w.inFlight = 0
 		w.probed = 0

@@ -1,38 +1,49 @@
 package node
 
-// sendState tracks the messages sent to a peer in one session. It is preserved when the session resumes.
-type sendState struct {
-	token uint64 // 0 if the peer was not sent one: see sessionInfo
-	// The number of whispers and shouts sent, sent before the unanswered PING, and
-	// confirmed to be read.
-	sent, sentAtPing, acked int64
-	copies                  copyList
-	futile                  futileResumes
-	unconfirmedBytes        int64 // written since everything was last confirmed
+// ledger counts the whispers and shouts that this node sends to a peer in one session. When the session
+// resumes, the new mailbox takes over the ledger, so the counts continue, whereas ZRE sequence numbers
+// restart on each connection. The peer's counterpart is recvState.received.
+//
+// Invariants: acked ≤ sent, and sentAtPing ≤ sent.
+type ledger struct {
+	// token is a random number that identifies our direction of the session. A request to resume must
+	// quote it. It is 0 for a third-party peer, which cannot resume.
+	token uint64
+
+	sent       int64 // messages queued; resending one does not count again
+	acked      int64 // how many of them the peer is known to have received
+	sentAtPing int64 // sent when the oldest unanswered PING was queued; its answer acknowledges that many
+
+	unackedBytes int64         // bytes written since acked last equaled sent
+	copies       copyList      // where Engine.resendBuffer has copies of the last messages
+	futile       futileResumes // resumes since acked last grew
 }
 
-// reset clears the send state after the session has ended.
-func (f *sendState) reset() {
-	f.acked, f.sentAtPing, f.copies.refs = f.sent, f.sent, nil
-	f.futile = futileResumes{}
+// reset forgets the unacknowledged messages, after EXIT has reported them as lost.
+func (l *ledger) reset() {
+	l.acked = l.sent
+	l.sentAtPing = l.sent
+	l.copies.refs = nil
+	l.futile = futileResumes{}
 }
 
-// ack records that the peer has read n whispers and shouts.
-func (f *sendState) ack(n int64) {
-	if min(n, f.sent) > f.acked {
-		f.futile = futileResumes{}
+// ack records that the peer has received the first n messages.
+func (l *ledger) ack(n int64) {
+	n = min(n, l.sent) // n comes from the peer
+	if n > l.acked {
+		l.acked = n
+		l.futile = futileResumes{}
 	}
-	f.acked = max(f.acked, min(n, f.sent))
-	if f.acked == f.sent {
-		f.copies.refs = nil
-		f.unconfirmedBytes = 0
+	if l.acked == l.sent {
+		l.copies.refs = nil
+		l.unackedBytes = 0
 	}
 }
 
-// unacked returns how many whispers and shouts may not have arrived.
+// unacked returns how many whispers and shouts may not have arrived. It is 0 if b is nil.
 func (b *mailbox) unacked() int {
 	if b == nil {
 		return 0
 	}
-	return int(b.sent - b.acked)
+	return int(b.ledger.sent - b.ledger.acked)
 }

@@ -5,12 +5,44 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// outbound is where an outgoing link leads: to a peer's mailbox, or to a static endpoint whose
-// peer is not known yet.
+// linkTable holds the connections and dials that the engine uses. A link is removed when the engine
+// closes it, or when the driver reports it as Lost. Later inputs for it are ignored.
+type linkTable struct {
+	outbound map[Link]*outbound // our mailboxes, including those that are still dialing
+	inbound  map[Link]*inbound  // connections to our inbox
+	// awaitingHello lists accepted connections, oldest first, until their HELLO is due. It may
+	// contain some that have closed or sent HELLO since.
+	awaitingHello []awaitedHello
+	nextNumber    Link // the number for the next dial; always odd
+}
+
+func newLinkTable() linkTable {
+	return linkTable{outbound: map[Link]*outbound{}, inbound: map[Link]*inbound{}, nextNumber: 1}
+}
+
+// isLive reports whether b is still dialing or connected.
+func (t *linkTable) isLive(b *mailbox) bool { return t.outbound[b.link] != nil }
+
+// sessionPeer returns the peer that currently sends its messages on link, or nil.
+func (t *linkTable) sessionPeer(link Link) *peer {
+	l := t.inbound[link]
+	if l == nil || l.peer == nil || l.peer.recv.link != link {
+		return nil
+	}
+	return l.peer
+}
+
+// forgetInbound removes a connection to our inbox.
+func (t *linkTable) forgetInbound(l *inbound) {
+	l.closed = true
+	delete(t.inbound, l.link)
+}
+
+// outbound connects a mailbox with its user. At least one of peer and static is set.
 type outbound struct {
-	peer   *peer
-	static *staticEndpoint
-	box    *mailbox
+	peer    *peer           // the peer that the mailbox belongs to; nil until it is identified
+	static  *staticEndpoint // the static endpoint that started the dial, if any
+	mailbox *mailbox        // never nil
 }
 
 // dialLink starts a dial to eps over a new link. A dial to a peer falls back to its relays.
@@ -25,48 +57,43 @@ func (e *Engine) dialLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Ef
 
 // newLink starts a dial to eps only. The caller may still change the returned effect.
 func (e *Engine) newLink(now mono.Time, eps []zre.Endpoint, d *outbound, fx *Effects) (*mailbox, *Dial) {
-	link := e.nextLink
-	e.nextLink += 2
-	d.box = newMailbox(now, link, eps)
-	e.outs[link] = d
+	link := e.links.nextNumber
+	e.links.nextNumber += 2
+	d.mailbox = newMailbox(now, link, eps)
+	e.links.outbound[link] = d
 	dial := Dial{Link: link, Endpoints: eps}
 	if d.peer != nil {
-		dial.Peer, d.box.key = d.peer.id, d.peer.key
+		dial.Peer = d.peer.id
+		d.mailbox.key = d.peer.key
 		dial.Guarded = e.isGuarded(d.peer)
 	} else {
-		d.box.key = d.static.key
+		d.mailbox.key = d.static.key
 		dial.Guarded = d.static.remembered
 	}
-	dial.Key = d.box.key
+	dial.Key = d.mailbox.key
 	e.notePorts(d)
 	fx.Dials = append(fx.Dials, dial)
-	return d.box, &fx.Dials[len(fx.Dials)-1]
+	return d.mailbox, &fx.Dials[len(fx.Dials)-1]
 }
 
 // dropMailbox closes and forgets a mailbox. It does nothing if b is nil or already lost.
 func (e *Engine) dropMailbox(b *mailbox, reason string, fx *Effects) {
-	if b == nil || e.outs[b.link] == nil {
+	if b == nil || !e.links.isLive(b) {
 		return
 	}
-	delete(e.outs, b.link)
+	delete(e.links.outbound, b.link)
 	fx.Closes = append(fx.Closes, Close{Link: b.link, Reason: reason})
-}
-
-// forgetIn removes an inbound link from the table.
-func (e *Engine) forgetIn(l *inbound) {
-	l.closed = true
-	delete(e.ins, l.link)
 }
 
 // closeInbound closes a peer's connection to our inbox.
 func (e *Engine) closeInbound(link Link, reason string, fx *Effects) {
-	l := e.ins[link]
+	l := e.links.inbound[link]
 	if l == nil {
 		return
 	}
-	e.forgetIn(l)
+	e.links.forgetInbound(l)
 	if l.peer != nil && l.peer.recv.link == link {
-		l.peer.setInLink(0)
+		l.peer.setInboundLink(0)
 		e.markActive(l.peer, mono.Never)
 	}
 	fx.Closes = append(fx.Closes, Close{Link: link, Reason: reason})

@@ -8,37 +8,37 @@ import (
 
 // tickPeer handles p's expired timers. It may remove p.
 func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
-	if now >= p.due.goneCheck && e.tickReportedGone(now, p, fx) {
+	if now >= p.deadlines.goneCheck && e.tickReportedGone(now, p, fx) {
 		return
 	}
 	e.extendForOutage(now, p)
 	switch {
-	case now >= p.due.leave:
+	case now >= p.deadlines.leave:
 		e.exit(now, p, ReasonGoodbye, fx)
-	case now >= p.due.reconnect:
+	case now >= p.deadlines.resume:
 		e.exit(now, p, ReasonClosed, fx)
-	case p.canSend() && now >= p.box.overflowAt(&e.cfg):
+	case p.canSend() && now >= p.mailbox.overflowAt(&e.cfg):
 		limit := e.cfg.SlowPeer
-		if now >= p.box.fullAt.Add(p.box.fullTimeout) {
-			limit = p.box.fullTimeout
+		if now >= p.mailbox.queue.blocked.since.Add(p.mailbox.queue.blocked.timeout) {
+			limit = p.mailbox.queue.blocked.timeout
 		}
 		e.note(p.id, "peer is not reading data", limit.String(), fx)
-		e.slow.overflowed(now, p.id, &e.cfg)
+		e.slowPeers.overflowed(now, p.id, &e.cfg)
 		e.exit(now, p, ReasonOverflow, fx)
-	case p.canSend() && p.box.futile.exhausted:
+	case p.canSend() && p.mailbox.ledger.futile.exhausted:
 		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
 		e.exit(now, p, ReasonExpired, fx)
 	case now >= p.inboundDeadline():
 		// The peer closed its connection to us and did not return: it has forgotten this node, or
 		// is about to exit. Start over.
-		box := p.box
-		e.dropMailbox(p.box, "peer has stopped sending", fx)
-		p.box = nil
+		box := p.mailbox
+		e.dropMailbox(p.mailbox, "peer has stopped sending", fx)
+		p.mailbox = nil
 		e.endSession(now, p, ReasonClosed, box, fx)
 		p.requestDial(now)
 		e.tickDial(now, p, fx)
 	case p.reconnecting():
-		e.tickReconnect(now, p, fx)
+		e.tickResuming(now, p, fx)
 	case p.visible():
 		e.tickSilence(now, p, fx)
 		e.releaseHeld(now, p, fx)
@@ -54,8 +54,8 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 // Evasive it is sent a PING, and after Expired it is gone.
 func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	if p.recv.paused {
-		p.live.lastHeard = now // this node does not read the peer's messages
-		if now >= p.live.keepAliveAt {
+		p.liveness.lastHeard = now // this node does not read the peer's messages
+		if now >= p.liveness.keepAliveAt {
 			e.keepPausedAlive(now, p, fx)
 		}
 	}
@@ -68,17 +68,17 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	}
 	e.tickDial(now, p, fx) // before the next PING, which restarts the wait for an answer
 	e.pingIfLeftAddr(now, p, fx)
-	if p.live.openPings == 0 && now >= e.pingDue(p) || now >= e.keepAliveDue(p) ||
-		p.live.openPings > 0 && quiet >= e.cfg.Evasive && now >= p.live.lastPingAt.Add(e.cfg.Evasive) && p.box.queuedBeforePing == 0 {
+	if p.pings.unanswered == 0 && now >= e.pingDue(p) || now >= e.keepAliveDue(p) ||
+		p.pings.unanswered > 0 && quiet >= e.cfg.Evasive && now >= p.pings.lastAt.Add(e.cfg.Evasive) && p.mailbox.queue.msgsUntilPing == 0 {
 		e.ping(now, p, fx)
 	}
 	owes := e.answerDueSince(p)
-	if now >= owes.Add(grace/2) && p.live.state == StateReady {
-		p.live.state = StateEvasive
+	if now >= owes.Add(grace/2) && p.liveness.state == StateReady {
+		p.liveness.state = StateEvasive
 		fx.Events = append(fx.Events, Event{Kind: Evasive, Peer: p.id, Name: p.profile.name})
 	}
-	if now >= owes.Add(grace) && p.live.state == StateEvasive {
-		p.live.state = StateSilent
+	if now >= owes.Add(grace) && p.liveness.state == StateEvasive {
+		p.liveness.state = StateSilent
 		fx.Events = append(fx.Events, Event{Kind: Silent, Peer: p.id, Name: p.profile.name})
 	}
 }
@@ -86,23 +86,23 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 // silentSince returns when p's silence began. While a PING waits in the queue for the network,
 // p cannot answer it, so that time does not count.
 func (e *Engine) silentSince(p *peer) mono.Time {
-	if p.live.openPings == 0 || !p.canSend() {
-		return p.live.lastHeard
+	if p.pings.unanswered == 0 || !p.canSend() {
+		return p.liveness.lastHeard
 	}
-	return max(p.live.lastHeard, p.box.pingSentAt().Add(-p.live.quietBeforePing))
+	return max(p.liveness.lastHeard, p.mailbox.queue.pingSentAt().Add(-p.pings.silenceBefore))
 }
 
 // answerDueSince returns the time since which p has owed an answer, or mono.Never if no PING is
 // outstanding.
 func (e *Engine) answerDueSince(p *peer) mono.Time {
-	at := p.live.lastHeard.Add(e.cfg.Evasive)
+	at := p.liveness.lastHeard.Add(e.cfg.Evasive)
 	switch {
 	case !p.canSend():
 		return at
-	case p.live.openPings == 0:
+	case p.pings.unanswered == 0:
 		return mono.Never
 	}
-	return max(at, p.box.pingSentAt())
+	return max(at, p.mailbox.queue.pingSentAt())
 }
 
 // answerGrace returns the time from a PING to SILENT.
@@ -113,7 +113,7 @@ func (e *Engine) answerGrace(p *peer) time.Duration {
 // tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does not
 // answer, and forgets the peer if nothing is received from it.
 func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
-	if now >= max(p.live.lastHeard, p.lastSeen()).Add(e.cfg.Expired) {
+	if now >= max(p.liveness.lastHeard, p.lastSeen()).Add(e.cfg.Expired) {
 		e.exit(now, p, ReasonExpired, fx)
 		return
 	}
@@ -126,18 +126,18 @@ func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 // deadline returns when to look at p next.
 func (e *Engine) deadline(p *peer) mono.Time {
 	if p.reconnecting() {
-		return p.due.leave.Min(p.due.reconnect).Min(p.dial.at).Min(p.due.goneCheck)
+		return p.deadlines.leave.Min(p.deadlines.resume).Min(p.dial.nextAt).Min(p.deadlines.goneCheck)
 	}
-	at := p.due.leave.Min(p.dial.at).Min(p.inboundDeadline()).Min(p.due.goneCheck)
+	at := p.deadlines.leave.Min(p.dial.nextAt).Min(p.inboundDeadline()).Min(p.deadlines.goneCheck)
 	if p.canSend() {
-		at = at.Min(p.box.overflowAt(&e.cfg)).Min(e.pathDeadline(p))
+		at = at.Min(p.mailbox.overflowAt(&e.cfg)).Min(e.pathDeadline(p))
 	}
 	switch {
 	case !p.visible():
-		at = at.Min(max(p.live.lastHeard, p.lastSeen()).Add(e.cfg.Expired))
+		at = at.Min(max(p.liveness.lastHeard, p.lastSeen()).Add(e.cfg.Expired))
 		at = at.Min(p.helloDeadline())
 	case p.recv.paused:
-		at = at.Min(p.live.keepAliveAt)
+		at = at.Min(p.liveness.keepAliveAt)
 	default:
 		at = at.Min(e.silenceDeadline(p))
 	}
@@ -146,19 +146,20 @@ func (e *Engine) deadline(p *peer) mono.Time {
 
 // silenceDeadline returns when the next step of tickSilence is due.
 func (e *Engine) silenceDeadline(p *peer) mono.Time {
-	grace, since := e.answerGrace(p), e.silentSince(p)
+	grace := e.answerGrace(p)
+	since := e.silentSince(p)
 	at := since.Add(e.cfg.Expired).Min(e.keepAliveDue(p))
 	switch {
-	case p.live.openPings == 0:
+	case p.pings.unanswered == 0:
 		at = at.Min(e.pingDue(p))
-	case p.box.queuedBeforePing == 0:
-		at = at.Min(max(p.live.lastPingAt, since).Add(e.cfg.Evasive))
+	case p.mailbox.queue.msgsUntilPing == 0:
+		at = at.Min(max(p.pings.lastAt, since).Add(e.cfg.Evasive))
 	}
-	at = at.Min(e.migrateDeadline(p)).Min(e.leftDeadline(p))
-	if redialAt := e.redialSuspectAt(p); redialAt > e.tickedAt {
+	at = at.Min(e.migrateDeadline(p)).Min(e.addrCheckDeadline(p))
+	if redialAt := e.redialSuspectAt(p); redialAt > e.ticks.last {
 		at = at.Min(redialAt)
 	}
-	switch p.live.state {
+	switch p.liveness.state {
 	case StateReady:
 		at = at.Min(e.answerDueSince(p).Add(grace / 2))
 	case StateEvasive:
@@ -169,14 +170,16 @@ func (e *Engine) silenceDeadline(p *peer) mono.Time {
 
 // paused records whether the driver reads a peer's link.
 func (e *Engine) paused(now mono.Time, in *Paused, fx *Effects) {
-	l := e.ins[in.Link]
+	l := e.links.inbound[in.Link]
 	if l == nil || l.peer == nil || l.peer.recv.link != l.link {
 		return
 	}
 	p := l.peer
-	p.recv.paused, p.live.lastHeard, p.live.keepAliveAt = in.On, now, mono.Never
+	p.recv.paused = in.On
+	p.liveness.lastHeard = now
+	p.liveness.keepAliveAt = mono.Never
 	if in.On {
-		p.live.keepAliveAt = now.Add(keepAliveInterval)
-		e.markActive(p, p.live.keepAliveAt)
+		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
+		e.markActive(p, p.liveness.keepAliveAt)
 	}
 }

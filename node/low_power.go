@@ -32,8 +32,8 @@ func powerSavingsOf(cfg *Config) powerSavings {
 // beaconInterval returns the time between beacons. Other implementations count beacons as signs
 // of life and report EVASIVE after 5 s without one, so they get the usual number.
 func (e *Engine) beaconInterval() time.Duration {
-	isThirdParty := func(p *peer) bool { return p.visible() && !p.profile.sameLib }
-	if e.saves.beacons && slices.ContainsFunc(e.peers.sorted, isThirdParty) {
+	isThirdParty := func(p *peer) bool { return p.visible() && !p.profile.isGoZyre }
+	if e.powerSavings.beacons && slices.ContainsFunc(e.peers.sorted, isThirdParty) {
 		return DefaultInterval
 	}
 	return e.cfg.Interval
@@ -41,7 +41,7 @@ func (e *Engine) beaconInterval() time.Duration {
 
 // tickInterval returns the longest time between two ticks.
 func (e *Engine) tickInterval() time.Duration {
-	if e.saves.pings {
+	if e.powerSavings.pings {
 		return LowPowerInterval
 	}
 	return maxTickInterval
@@ -50,5 +50,5 @@ func (e *Engine) tickInterval() time.Duration {
 // seemsPresent reports whether p may be spared PINGs, because its beacons arrive. With low
 // power, that also holds for a peer that was found in another way.
 func (e *Engine) seemsPresent(p *peer) bool {
-	return !p.beaconsMissing(e.tickedAt, e.beaconTimeout()) || e.saves.pings && len(p.addrs.beacons) == 0
+	return !p.beaconsMissing(e.ticks.last, e.beaconTimeout()) || e.powerSavings.pings && len(p.addrs.beacons) == 0
 }

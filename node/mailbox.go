@@ -2,124 +2,75 @@ package node
 
 import (
 	"net/netip"
-	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// mailbox is a DEALER of this node that is connected, or connecting, to a peer's inbox: the
-// only way to send to that peer. RFC 36, "Interconnection Model". After an error it is never
-// used again, and the next one starts with its own HELLO.
+// mailbox is one connection, or dial, from this node to a peer's inbox: the only way to send to that
+// peer. It is the DEALER of RFC 36, "Interconnection Model". A mailbox never reconnects. After an
+// error, a new one takes its place, and starts with its own HELLO.
 type mailbox struct {
-	link       Link
-	eps        []zre.Endpoint
-	since      mono.Time      // when the dial began
-	remote     netip.AddrPort // the address that it is connected to
-	local      netip.Addr     // this node's address on the connection
-	localOwned bool           // local has appeared in Addrs since the connection was opened
-	up         bool           // the handshake is done, and HELLO sent
-	key        curve.Key      // the peer's key; zero unless secure
-	seq        uint16         // the last sequence number sent
+	link Link      // identifies the mailbox to the driver, and to the peer in acknowledgments; constant
+	key  curve.Key // the key that the peer must authenticate with; zero unless secure
 
-	relay     zre.ID // zero unless path is Relayed
-	path      Path
-	preambles bool // the peer's inbox accepts preambles
-	hasRelays bool // the dial falls back to relays
-	failed    bool // the dial has failed
+	// The dial.
+	endpoints    []zre.Endpoint // the candidates; empty if only relays are tried, or none
+	dialedAt     mono.Time      // when it began
+	hasRelays    bool           // it falls back to relays
+	dialFailed   bool           // it has failed, and the mailbox is kept only for its ledger
+	repeatsHello bool           // its purpose is to repeat a HELLO that the peer has not answered
 
-	// The queue of messages that the network has not accepted yet.
-	msgs, bytes int
-	progressAt  mono.Time // when the network last accepted something, or the queue began
-	queuedAt    mono.Time // when the last message was queued
-	// The number of queued messages up to the first unanswered PING, and when the network
-	// accepted that PING.
-	queuedBeforePing int
-	askedAt          mono.Time
-	// A shout of fullNeed bytes has waited for room, and no message has left the queue, since fullAt.
-	fullAt      mono.Time
-	fullNeed    int
-	fullTimeout time.Duration // SlowPeer, or less: see slowPeers
+	// The connection. The addresses are invalid until it is established.
+	path             Path           // how it was established
+	relay            zre.ID         // the node that forwards it; zero unless path is Relayed
+	remote           netip.AddrPort // the peer's inbox, or a synthetic address if path is Relayed
+	local            netip.Addr     // this node's address
+	localWasOurs     bool           // local has been in Engine.hostAddrs, so its absence means that we have lost it
+	acceptsPreambles bool           // the peer's inbox supports reverse connections and relays
 
-	bulkAt           mono.Time // when the network last accepted bulkBytes, or a part of a message
-	confirmedAt      mono.Time // when the peer last reported that bytes arrive
-	readingAt        mono.Time // when the peer last reported that its application receives events
-	outageExtendedAt mono.Time // see extendForOutage
-	window           *window   // nil before the first ShoutLatest
+	open      bool   // HELLO has been queued, so other messages may follow
+	lastSeq   uint16 // ZRE sequence number of the last message queued; HELLO has 1
+	pingsSent int    // PINGs queued on this mailbox
+	// awaitsResumeAck is true from a HELLO that asks to resume the session until the peer's
+	// acknowledgment. Messages are sent meanwhile, but PING-OKs are ignored: they may answer PINGs
+	// on the previous mailbox.
+	awaitsResumeAck bool
 
-	credit credit
+	ledger       ledger    // the session's messages; the only state that passes to the next mailbox
+	queue        sendQueue // what the network has not accepted yet
+	credit       credit    // what the peer's application is ready to receive
+	latestWindow *window   // limits ShoutLatest; nil before the first
 
-	sendState
-	pingsSent int // PINGs sent by this mailbox
+	// Reasons to keep waiting for a peer that accepts no data. Each is longAgo before the first.
+	progressReportedAt mono.Time // when the peer last reported that our bytes are arriving
+	readingReportedAt  mono.Time // when the peer last reported that its application is reading
+	outageExtendedAt   mono.Time // when a tick last found the network to the peer down
 
-	// The peer has not confirmed yet that it resumes the session over this mailbox. Until
-	// then, PING-OKs answer PINGs of the mailbox before.
-	resumePending bool
-	drained       bool // see Engine.drained
-	repeatsHello  bool // repeatHello has dialed it
+	drained bool // during a flush, TCP has confirmed everything for a peer that does not answer PING
 }
 
-func newMailbox(now mono.Time, link Link, eps []zre.Endpoint) *mailbox {
+func newMailbox(now mono.Time, link Link, endpoints []zre.Endpoint) *mailbox {
 	return &mailbox{
-		link: link, eps: eps, since: now, fullAt: mono.Never, credit: noLimit,
-		askedAt: longAgo, bulkAt: longAgo, confirmedAt: longAgo, readingAt: longAgo, outageExtendedAt: longAgo,
+		link:               link,
+		endpoints:          endpoints,
+		dialedAt:           now,
+		queue:              newSendQueue(),
+		credit:             noLimit,
+		progressReportedAt: longAgo,
+		readingReportedAt:  longAgo,
+		outageExtendedAt:   longAgo,
 	}
 }
 
 // port returns the peer's port, or that of the first endpoint during a dial. It is 0 if
 // the peer is reached only by a relay.
 func (b *mailbox) port() uint16 {
-	if b.remote.IsValid() || len(b.eps) == 0 {
+	if b.remote.IsValid() || len(b.endpoints) == 0 {
 		return b.remote.Port()
 	}
-	return b.eps[0].Port
-}
-
-// room reports whether size more bytes may be queued. An empty queue accepts one message of
-// any size.
-func (b *mailbox) room(size int, l *Limits) bool {
-	return b.msgs == 0 || (b.msgs < l.QueueMsgs && b.bytes+size <= l.QueueBytes)
-}
-
-// overLimit reports whether even control messages exceed the queue.
-func (b *mailbox) overLimit(l *Limits) bool {
-	return b.msgs > controlFactor*l.QueueMsgs || b.bytes > controlFactor*l.QueueBytes+l.Message
-}
-
-// wrote removes the messages that the network has accepted from the queue.
-func (b *mailbox) wrote(msgs, bytes int, now mono.Time, l *Limits) {
-	b.msgs = max(0, b.msgs-msgs)
-	b.bytes = max(0, b.bytes-bytes)
-	b.progressAt = now
-	b.unconfirmedBytes += int64(bytes)
-	if msgs == 0 || bytes >= bulkBytes {
-		b.bulkAt = now
-	}
-	if b.queuedBeforePing > 0 {
-		if b.queuedBeforePing = max(0, b.queuedBeforePing-msgs); b.queuedBeforePing == 0 {
-			b.askedAt = now
-		}
-	}
-	if b.room(b.fullNeed, l) {
-		b.fullAt = mono.Never
-	} else if msgs > 0 && b.fullAt != mono.Never {
-		b.fullAt = now // a large shout may need more room than one write frees
-	}
-}
-
-// pingSentAt returns when the first unanswered PING was sent. While the PING waits in the
-// queue, that is the time when the network last accepted something.
-func (b *mailbox) pingSentAt() mono.Time {
-	if b.queuedBeforePing > 0 {
-		return b.progressAt
-	}
-	return b.askedAt
-}
-
-// pingQueued reports whether a PING is queued behind data that the network is still accepting.
-func (b *mailbox) pingQueued(now mono.Time, grace time.Duration) bool {
-	return b.queuedBeforePing > 0 && now.Sub(b.progressAt) < grace
+	return b.endpoints[0].Port
 }
 
 // overflowAt returns when to close the mailbox unless it makes progress. A report from a slow
@@ -127,17 +78,17 @@ func (b *mailbox) pingQueued(now mono.Time, grace time.Duration) bool {
 // so does an outage, unless the peer blocks a shout. Lack of credit counts like a full queue.
 func (b *mailbox) overflowAt(cfg *Config) mono.Time {
 	at := mono.Never
-	limit := b.progressAt.Add(cfg.Expired)
-	if b.fullAt != mono.Never {
-		at = max(b.fullAt.Add(b.fullTimeout), b.confirmedAt.Add(b.fullTimeout).Min(limit))
+	limit := b.queue.progressAt.Add(cfg.Expired)
+	if b.queue.blocked.since != mono.Never {
+		at = max(b.queue.blocked.since.Add(b.queue.blocked.timeout), b.progressReportedAt.Add(b.queue.blocked.timeout).Min(limit))
 	}
 	stalledAt := b.credit.refusedAt
-	if b.msgs > 0 {
-		stalledAt = stalledAt.Min(b.progressAt)
+	if b.queue.msgs > 0 {
+		stalledAt = stalledAt.Min(b.queue.progressAt)
 	}
 	if stalledAt != mono.Never {
-		extended := max(b.confirmedAt, b.outageExtendedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
+		extended := max(b.progressReportedAt, b.outageExtendedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
 		at = at.Min(max(stalledAt.Add(cfg.SlowPeer), extended))
 	}
-	return max(at.Min(b.credit.shoutDeadline), b.readingAt.Add(cfg.SlowPeer))
+	return max(at.Min(b.credit.shoutDeadline), b.readingReportedAt.Add(cfg.SlowPeer))
 }

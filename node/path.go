@@ -66,7 +66,7 @@ func (e *Engine) Route(id zre.ID) (Route, bool) {
 // connected records the details that Up reports for b's connection.
 func (b *mailbox) connected(in *Up) {
 	b.local = in.Local.Addr().Unmap()
-	b.preambles = in.Preambles && !in.Peer.IsZero()
+	b.acceptsPreambles = in.Preambles && !in.Peer.IsZero()
 	switch {
 	case b.path == Reverse: // the preamble has named the peer's inbox
 	case !in.Relay.IsZero():
@@ -84,9 +84,9 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 	if !p.canSend() {
 		return // a full queue has ended the session
 	}
-	b := p.box
+	b := p.mailbox
 	before := p.route()
-	p.path.opened = b
+	p.path.lastOpened = b
 	if before.Remote.IsValid() && before != p.route() {
 		fx.Moves = append(fx.Moves, Move{Peer: p.id, From: before, To: p.route()})
 	}
@@ -94,11 +94,11 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 		e.note(p.id, "the path to the peer has changed", p.route().text(), fx)
 	}
 	e.restartProbes(now, p, fx)
-	if !b.preambles {
+	if !b.acceptsPreambles {
 		return
 	}
 	e.markActive(p, max(e.pathDeadline(p), now.Add(dialBackoff)))
-	if len(e.listeners) > 0 {
+	if len(e.listenerPorts) > 0 {
 		e.sendPorts(now, p, fx)
 	}
 }
@@ -106,10 +106,10 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 // inboundOpened makes l the connection that carries p's session.
 func (e *Engine) inboundOpened(p *peer, l *inbound) {
 	l.peer = p
-	p.setInLink(l.link)
-	p.path.in = l.path
+	p.setInboundLink(l.link)
+	p.path.inbound = l.path
 	if l.path == Relayed {
-		p.extra().inRelay = l.relay
+		p.extra().inboundRelay = l.relay
 	} else {
 		p.path.reverse.backoff = 0
 	}
@@ -122,7 +122,7 @@ func (e *Engine) endPaths(p *peer, fx *Effects) {
 	e.forgetIntroductions(p)
 	e.queueIntroduction(p)
 	if x := p.path.extra; x != nil {
-		x.ports = nil
+		x.listenerPorts = nil
 	}
 }
 
@@ -143,7 +143,7 @@ func (e *Engine) addRelays(d *Dial, p *peer) {
 	d.Relays = e.relaysTo(p)
 	switch {
 	case len(d.Relays) == 0:
-	case p.route().Path == Relayed, p.path.in == Relayed:
+	case p.route().Path == Relayed, p.path.inbound == Relayed:
 		// Direct dials have failed before. Probes find out whether that has changed.
 	case p.visible():
 		d.RelayAfter = failoverRelayDelay
@@ -169,21 +169,21 @@ func (e *Engine) canDial(p *peer) bool {
 // shownEndpoint returns the endpoint that the application sees for p, whose mailbox is open. A
 // relayed peer has no address here, so it is shown at the one that it claims.
 func (e *Engine) shownEndpoint(p *peer) string {
-	if p.box.path != Relayed {
-		return endpointOf(p.box.remote).String()
+	if p.mailbox.path != Relayed {
+		return endpointOf(p.mailbox.remote).String()
 	}
 	if eps := slices.Concat(p.addrs.offered, e.endpoints(p)); len(eps) > 0 {
 		return eps[0].String()
 	}
-	return endpointOf(netip.AddrPortFrom(p.box.remote.Addr(), e.cfg.Port)).String()
+	return endpointOf(netip.AddrPortFrom(p.mailbox.remote.Addr(), e.cfg.Port)).String()
 }
 
 // shownPath returns the less direct path of the two directions, and its relay. Both nodes then
 // report the same path.
 func (p *peer) shownPath() (Path, zre.ID) {
 	out := p.route()
-	if p.path.in == Relayed && out.Path != Relayed {
-		return Relayed, p.extra().inRelay
+	if p.path.inbound == Relayed && out.Path != Relayed {
+		return Relayed, p.extra().inboundRelay
 	}
-	return max(p.path.in, out.Path), out.Relay
+	return max(p.path.inbound, out.Path), out.Relay
 }

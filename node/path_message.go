@@ -27,7 +27,7 @@ const (
 
 // sendPathMsg sends a message about paths, if p can receive one.
 func (e *Engine) sendPathMsg(now mono.Time, p *peer, text string, fx *Effects) {
-	if p.canSend() && p.box.preambles {
+	if p.canSend() && p.mailbox.acceptsPreambles {
 		e.sendControl(now, p, &zre.Msg{Kind: zre.KindLeader, Group: pathGroup, Node: text}, fx)
 	}
 }
@@ -41,7 +41,7 @@ func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 	verb, args, _ := strings.Cut(text, " ")
 	switch verb {
 	case verbPorts:
-		p.extra().ports = parsePorts(args)
+		p.extra().listenerPorts = parsePorts(args)
 	case verbCallback:
 		e.callbackRequested(p, args, fx)
 	case verbPeer:
@@ -63,14 +63,14 @@ func (*Listening) input() {}
 func (i *Listening) String() string { return "listening" + formatPorts(i.Ports) }
 
 func (e *Engine) listening(now mono.Time, in *Listening, fx *Effects) {
-	e.listeners = slices.Clone(in.Ports[:min(len(in.Ports), maxListeners)])
+	e.listenerPorts = slices.Clone(in.Ports[:min(len(in.Ports), maxListeners)])
 	for _, p := range slices.Clone(e.peers.sorted) { // a full queue removes its peer
 		e.sendPorts(now, p, fx)
 	}
 }
 
 func (e *Engine) sendPorts(now mono.Time, p *peer, fx *Effects) {
-	e.sendPathMsg(now, p, verbPorts+formatPorts(e.listeners), fx)
+	e.sendPathMsg(now, p, verbPorts+formatPorts(e.listenerPorts), fx)
 }
 
 func formatPorts(ports []uint16) string {
@@ -97,7 +97,7 @@ func (e *Engine) ListenerAt(addr netip.AddrPort) (zre.ID, bool) {
 	host := addr.Addr().WithZone("")
 	var connected, claiming []zre.ID
 	for _, p := range e.peers.sorted {
-		hasPort := p.path.extra != nil && slices.Contains(p.path.extra.ports, addr.Port())
+		hasPort := p.path.extra != nil && slices.Contains(p.path.extra.listenerPorts, addr.Port())
 		switch {
 		case !hasPort || !p.visible():
 		case p.route().Remote.Addr().WithZone("") == host, preamble.RelayedAddr(p.id) == host:

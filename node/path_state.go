@@ -7,24 +7,25 @@ import (
 
 // pathState records how a peer is connected, and any attempt in progress to find a better path.
 type pathState struct {
-	opened  *mailbox // the last mailbox that was open, which may be closed by now; nil before the first
-	token   uint64   // authenticates the peer's preambles: see useToken
-	reverse reverseState
-	extra   *pathExtra // nil until it is needed
-	in      Path       // of the last connection that carried the peer's session
+	lastOpened *mailbox // our last mailbox that was open, which may have broken since; nil before the first
+	inbound    Path     // the path of the last connection on which the peer sent
+	// preambleToken authenticates the peer's preambles. It is the token in its last HELLO, or 0.
+	preambleToken uint64
+	reverse       reverseState // when we may offer the peer a reverse connection
+	extra         *pathExtra   // nil until it is needed
 
-	introduced bool // this node is a relay, and has introduced the peer to others
-	revised    bool // see reviseIntroduction
+	introduced          bool // this node is a relay, and has introduced the peer to others
+	introductionRevised bool // it has repeated that with a better address, which it does only once
 }
 
 // pathExtra is the part of pathState that a direct session does not need. It is allocated on
 // demand, because memory per peer limits the size of a mesh.
 type pathExtra struct {
-	inRelay  zre.ID // forwards the peer's connection, if pathState.in is Relayed
-	handover handoverState
-	window   preamble.Window
-	ports    []uint16       // of the listeners that the peer's inbox serves
-	intros   []introduction // what the peer has introduced as a relay, sorted by ID
+	inboundRelay  zre.ID          // the node that forwards the peer's connection; valid if pathState.inbound is Relayed
+	handover      handoverState   // the search for a more direct mailbox
+	replayWindow  preamble.Window // the counters of preambles accepted with preambleToken
+	listenerPorts []uint16        // the listeners that the peer's inbox serves; at most maxListeners
+	introductions []introduction  // what the peer has introduced as a relay, sorted by ID
 }
 
 // extra returns p.path.extra, and allocates it if necessary.
@@ -37,19 +38,19 @@ func (p *peer) extra() *pathExtra {
 
 // route returns the route of p's last open mailbox, or the zero Route if there was none.
 func (p *peer) route() Route {
-	b := p.path.opened
+	b := p.path.lastOpened
 	if b == nil {
 		return Route{}
 	}
-	return Route{Path: b.path, Local: b.local, Remote: b.remote, Relay: b.relay, Preambles: b.preambles}
+	return Route{Path: b.path, Local: b.local, Remote: b.remote, Relay: b.relay, Preambles: b.acceptsPreambles}
 }
 
-// nextBox returns the mailbox that may take over p's session, or nil: see handoverState.
-func (p *peer) nextBox() *mailbox {
+// handoverCandidate returns the mailbox that may take over p's session, or nil: see handoverState.
+func (p *peer) handoverCandidate() *mailbox {
 	if p.path.extra == nil {
 		return nil
 	}
-	return p.path.extra.handover.next
+	return p.path.extra.handover.candidate
 }
 
 // introductions returns the peers that p has introduced as a relay, sorted by ID.
@@ -57,5 +58,5 @@ func (p *peer) introductions() []introduction {
 	if p.path.extra == nil {
 		return nil
 	}
-	return p.path.extra.intros
+	return p.path.extra.introductions
 }

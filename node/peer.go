@@ -18,106 +18,137 @@ const (
 	StateSilent  = Silent  // still unanswered after a second
 )
 
-// peer is another node that this node has discovered. It has two independent halves: the mailbox on
-// which this node sends, and the session in which the peer sends. The peer enters when both are
-// complete: the mailbox is open, and the peer's HELLO has arrived.
+// peer is another node that this node has discovered. session.go describes its life cycle.
 type peer struct {
-	id             zre.ID
-	phase          peerPhase
-	key            curve.Key // to dial it with; zero unless secure
-	bound          bool      // the ID is pinned to key, which a connection has authenticated: see bind
-	dialUnanswered bool      // the last dial got no answer: see congestionPause
+	id    zre.ID // constant
+	phase peerPhase
 
-	box    *mailbox // nil while there is neither a connection nor a dial
-	newBox *mailbox // a dial to a newer endpoint, beside box
+	// key is the key that the peer must authenticate with; zero unless secure. Until keyBound is set,
+	// it is only a claim from a beacon or hint.
+	key      curve.Key
+	keyBound bool // a connection has authenticated key for this ID
 
-	addrs   addresses
-	dial    dialState
-	hello   helloState
-	recv    recvState
-	profile profile
-	charge  charge
-	live    liveness
-	link    linkState
-	path    pathState
-	due     deadlines
-	held    *heldShouts // nil unless messages of ShoutLatest wait
+	// mailbox is our connection, or dial, for sending to the peer. It is nil only if the peer is not
+	// visible, or the node is stopping.
+	mailbox *mailbox
+	// replacement is a dial that runs beside mailbox, because mailbox seems to be dead or to lead to an
+	// old address. It is nil if there is none, and takes over or is dropped as soon as it connects.
+	replacement *mailbox
+	recv        recvState // the opposite direction: the peer's connection for sending to us
+
+	addrs addresses  // where the peer may be dialed
+	dial  dialState  // when it may be dialed
+	hello helloState // whether it has answered our HELLO
+	path  pathState  // whether its connections are direct, reverse or relayed
+
+	profile profile // what it has announced about itself
+	charge  charge  // the memory that profile and its introductions use
+
+	liveness  liveness    // when it was last heard from
+	pings     pingTracker // the PINGs that it has not answered
+	rtt       roundTrips  // its latency, which stretches timeouts; kept across sessions
+	deadlines deadlines   // when it exits unless something happens first
+
+	heldShouts *heldShouts // messages of ShoutLatest that wait for room; nil if there are none
 }
 
-// dialState records when a peer was last dialed, and when the next dial is due.
+// dialState paces the dials to a peer.
 type dialState struct {
-	backoff time.Duration // minimum time between two dials
-	last    mono.Time
-	at      mono.Time // mono.Never if no dial is due
-	attempt Attempt   // the last dial that failed
+	lastAt  mono.Time     // when the last dial began; longAgo before the first
+	nextAt  mono.Time     // when to dial, or to consider it; mono.Never if no dial is scheduled
+	backoff time.Duration // minimum time between two dials; at most dialBackoffMax
+	attempt Attempt       // the last failure, for diagnostics; zero after a direct dial succeeds
+	hung    bool          // the last dial timed out although beacons arrived, which suggests congestion
 }
+
+// allowedAt returns the earliest time for the next dial.
+func (d *dialState) allowedAt() mono.Time { return d.lastAt.Add(d.backoff) }
 
 // helloState tracks the HELLOs that this node has sent to a peer.
 type helloState struct {
-	unanswered  int // HELLOs that the peer has not answered with its own: see answerWindow
-	last        mono.Time
-	backoff     time.Duration
-	unconfirmed bool // a PING has to confirm that the last one was accepted: see markHelloUnconfirmed
+	sentAt     mono.Time     // when the last one was queued; longAgo before the first
+	backoff    time.Duration // how long to wait for an answer before repeating it
+	unanswered int           // how many the peer has not answered with its own; at most maxUnansweredHellos
+	// unconfirmed is true if the peer may have discarded the last one. The peer then does not enter
+	// until it has answered a PING.
+	unconfirmed bool
 }
 
-// recvState is the session in which a peer sends to this node.
+const maxUnansweredHellos = 3
+
+// countUnanswered records one more HELLO that the peer has to answer.
+func (h *helloState) countUnanswered() { h.unanswered = min(h.unanswered+1, maxUnansweredHellos) }
+
+// recvState is the direction of a session in which the peer sends to this node. The peer can move it
+// to a new connection: the fields about the connection then restart, and the others continue.
 type recvState struct {
-	helloReceived bool      // its HELLO has arrived, and the session lasts
-	paused        bool      // the driver does not read link: the application is slow
-	link          Link      // the connection that carries it; 0 for none
-	lostAt        mono.Time // when the last connection ended; mono.Never while there is one
+	helloReceived bool // the peer's HELLO has arrived, and that session has not ended
 
-	lastSeq uint16 // the last sequence number received
-	seqWrap seqWrap
-	pings   int // PINGs received by link
+	// The connection.
+	link        Link      // the connection to our inbox on which the peer sends; 0 if there is none
+	linkLostAt  mono.Time // when link broke; mono.Never unless we are waiting for the peer to reconnect
+	peerMailbox Link      // the peer's own number for link, which we quote in acknowledgments; 0 if it has sent none
+	paused      bool      // the driver is not reading link, because the application is slow
+	lastSeq     uint16    // ZRE sequence number of the last message; HELLO resets it to 1
+	seqWrap     seqWrap   // the number after which the peer's sequence returns to 0
+	pingsOnLink int       // PINGs received since the last HELLO
 
-	token      uint64 // names the session, from its HELLO; 0 if another connection cannot resume it
-	box        Link   // the peer's number for the mailbox that carries the session
-	count      int64  // whispers and shouts received
-	resentLeft int64  // how many of the next whispers and shouts are duplicates
+	// The session.
+	token    uint64 // the peer's ledger.token, from its HELLO; 0 if the peer cannot resume sessions
+	received int64  // whispers and shouts received in this session, without duplicates
+	// duplicatesLeft is how many of the next whispers and shouts to discard. After a resume, the peer
+	// resends what we have not acknowledged, which includes some that we have received.
+	duplicatesLeft int64
 
-	pending      []zre.Msg // received before the peer entered
-	pendingBytes int
+	// Reports of progress. The times are longAgo before the first.
+	partArrivedAt     mono.Time // when a part of a long message last arrived
+	progressAckedAt   mono.Time // when we last reported that to the peer
+	readingReportedAt mono.Time // when we last reported that our slow application is still reading
+
+	pending      []zre.Msg // messages that arrived before ENTER; empty while the peer is visible
+	pendingBytes int       // the memory that pending uses
 }
 
 // profile holds the details that a peer announces, and what its messages reveal about its implementation.
 type profile struct {
-	name         string
-	headers      zre.Headers
-	groups       []string // sorted
-	status       byte     // counts its changes of groups
-	endpoint     string   // where its inbox was reached
-	cluster      string
-	limits       messageLimits // what it accepts and this node sends
-	sameLib      bool          // it runs this library, the only one that announces an ID in READY
-	votesInWaves bool          // it runs another library that has elections: it has sent ELECT or LEADER
+	name         string        // from its HELLO; neither unique nor authenticated here
+	headers      zre.Headers   // from its last HELLO, without those that only the engine uses
+	groups       []string      // sorted; at most Limits.Groups, and empty without a session
+	status       byte          // counts its JOINs and LEAVEs, modulo 256
+	endpoint     string        // the endpoint that the application sees
+	cluster      string        // its Config.Cluster; "" for none
+	limits       messageLimits // the lower of its limits and ours; zero before its HELLO
+	isGoZyre     bool          // it has announced its ID in READY, which only go-zyre does
+	votesInWaves bool          // it runs another implementation, and has sent ELECT or LEADER
 }
 
-// liveness records when a peer was last heard from, and which PINGs it has not answered.
+// liveness records the signs that a peer is alive, and that our mailbox reaches it.
 type liveness struct {
-	state       State
-	lastHeard   mono.Time // its last message
-	lastBeacon  mono.Time
-	keepAliveAt mono.Time // when to PING a peer that is not read; mono.Never if it is
-
-	openPings       int           // PINGs without PING-OK
-	firstPingAt     mono.Time     // when the first of them was sent; mono.Never if that is not known
-	lastPingAt      mono.Time     // when the last PING was sent
-	quietBeforePing time.Duration // the silence before the first of them: see silentSince
-	allAnsweredAt   mono.Time     // when the last outstanding PING was answered
-
-	mailboxSuspectAt mono.Time // when the peer lost its mailbox, so ours may be broken too; or mono.Never
+	state       State     // the last of EVASIVE and SILENT that was reported; any message resets it
+	lastHeard   mono.Time // when a message, or a part of one, last arrived; beacons do not count
+	lastBeacon  mono.Time // when a beacon last arrived; longAgo before the first
+	keepAliveAt mono.Time // when to show a paused peer that we are alive; mono.Never unless recv.paused
+	// mailboxSuspectSince is when the peer resumed on a new connection. Whatever broke its mailbox may
+	// have broken ours. It is mono.Never once our PINGs are answered, or our mailbox is replaced.
+	mailboxSuspectSince mono.Time
 }
 
-// deadlines holds the times at which a peer exits, and at which a tick next checks it.
-type deadlines struct {
-	leave          mono.Time // deadline for EXIT after a leaving beacon
-	reconnect      mono.Time // deadline for EXIT after the mailbox broke
-	reportedGoneAt mono.Time // when a source said that the peer has gone
-	goneCheck      mono.Time // deadline for EXIT, unless the peer has sent something since reportedGoneAt
-	check          mono.Time // when a tick looks at the peer; longAgo if every tick does
+// isMailboxSuspect reports whether p has replaced its mailbox, and ours is not known to work since.
+func (p *peer) isMailboxSuspect() bool { return p.liveness.mailboxSuspectSince != mono.Never }
 
-	flushTime time.Duration // how long progress can extend a flush
+// deadlines holds the times at which a peer exits. A deadline that does not apply is mono.Never.
+type deadlines struct {
+	leave  mono.Time // EXIT after a leaving beacon; each message that still arrives postpones it
+	resume mono.Time // EXIT unless a new mailbox connects; set only in sessionResuming
+
+	reportedGoneAt mono.Time // when a source of hints last reported that the peer has left
+	goneCheck      mono.Time // EXIT unless the peer has sent something since reportedGoneAt
+
+	// nextCheck is when a tick must look at the peer. It is never later than Engine.deadline, and is
+	// longAgo unless the peer is idle.
+	nextCheck mono.Time
+	// flushAllowance is how long progress can extend a flush. It is set when the flush starts.
+	flushAllowance time.Duration
 }
 
 // longAgo is before any time that a driver reports, and far from an overflow.
@@ -125,21 +156,22 @@ const longAgo = mono.Time(-1 << 62)
 
 func newPeer(id zre.ID) *peer {
 	return &peer{
-		id:    id,
-		dial:  dialState{backoff: dialBackoff, last: longAgo, at: mono.Never},
-		hello: helloState{backoff: helloTimeout, last: longAgo},
-		recv:  recvState{lostAt: mono.Never},
-		live:  liveness{lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectAt: mono.Never},
-		link:  linkState{receivingAt: longAgo, ackedAt: longAgo, reportedAt: longAgo},
-		path:  pathState{reverse: reverseState{offeredAt: longAgo}},
-		due:   deadlines{leave: mono.Never, reconnect: mono.Never, goneCheck: mono.Never, check: longAgo},
+		id:        id,
+		recv:      recvState{linkLostAt: mono.Never, partArrivedAt: longAgo, progressAckedAt: longAgo, readingReportedAt: longAgo},
+		dial:      dialState{backoff: dialBackoff, lastAt: longAgo, nextAt: mono.Never},
+		hello:     helloState{backoff: helloTimeout, sentAt: longAgo},
+		path:      pathState{reverse: reverseState{offeredAt: longAgo}},
+		liveness:  liveness{lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectSince: mono.Never},
+		deadlines: deadlines{leave: mono.Never, resume: mono.Never, goneCheck: mono.Never, nextCheck: longAgo},
 	}
 }
 
-// setInLink sets the link that carries p's session, 0 for none. It resets the state of the previous link.
-func (p *peer) setInLink(link Link) {
-	p.recv.link, p.recv.lostAt = link, mono.Never
-	p.recv.paused, p.live.keepAliveAt = false, mono.Never
+// setInboundLink sets the link that carries p's session, 0 for none. It resets the state of the previous link.
+func (p *peer) setInboundLink(link Link) {
+	p.recv.link = link
+	p.recv.linkLostAt = mono.Never
+	p.recv.paused = false
+	p.liveness.keepAliveAt = mono.Never
 }
 
 // restarted reports whether h comes from another run of p's process than the current session.

@@ -11,19 +11,19 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// addresses holds the addresses at which a peer may be reachable.
+// addresses holds the addresses at which a peer may be reachable. All of them are unverified.
 type addresses struct {
-	beacons []beaconAddr   // where its beacons came from, in the order of first arrival
-	offered []zre.Endpoint // where its HELLO says that it can be dialed
-	hints   []hint         // addresses reported by others, one hint per source
-	hinted  bool           // a Found input has reported the peer
+	beacons []beaconAddr   // the sources of its beacons, in the order of first arrival; at most maxBeaconAddrs
+	offered []zre.Endpoint // the endpoints in its last HELLO, best first
+	hints   []hint         // what others have reported, oldest first; one for each source and owner
+	hinted  bool           // a Found input has reported the peer, so the driver expects HintExpired on failure
 }
 
 // beaconAddr is an address that a peer's beacons came from.
 type beaconAddr struct {
 	addr     netip.AddrPort
 	key      curve.Key // the key in the beacon; zero unless secure
-	last     mono.Time // when the last beacon came
+	lastAt   mono.Time // when the last beacon came
 	since    mono.Time // start of the current uninterrupted series of beacons
 	returned bool      // beacons have resumed after a gap
 }
@@ -32,7 +32,7 @@ type beaconAddr struct {
 func (p *peer) lastSeen() mono.Time {
 	last := longAgo
 	for i := range p.addrs.beacons {
-		last = max(last, p.addrs.beacons[i].last)
+		last = max(last, p.addrs.beacons[i].lastAt)
 	}
 	for i := range p.addrs.hints {
 		last = max(last, p.addrs.hints[i].at)
@@ -47,10 +47,12 @@ func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap
 	if c == nil {
 		return false
 	}
-	if now.Sub(c.last) > gap {
-		c.since, c.returned = now, true
+	if now.Sub(c.lastAt) > gap {
+		c.since = now
+		c.returned = true
 	}
-	c.last, p.live.lastBeacon = now, now
+	c.lastAt = now
+	p.liveness.lastBeacon = now
 	return true
 }
 
@@ -58,7 +60,7 @@ func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap
 func (p *peer) latestBeacon() beaconAddr {
 	best := p.addrs.beacons[0]
 	for _, c := range p.addrs.beacons {
-		if c.last > best.last {
+		if c.lastAt > best.lastAt {
 			best = c
 		}
 	}
@@ -77,18 +79,18 @@ func (p *peer) beaconAddr(addr netip.AddrPort, key curve.Key) *beaconAddr {
 
 // addBeaconAddr adds an address. If there are too many, it replaces the one that was least recently seen.
 func (p *peer) addBeaconAddr(addr netip.AddrPort, key curve.Key, now mono.Time) {
-	p.live.lastBeacon = now
+	p.liveness.lastBeacon = now
 	if len(p.addrs.beacons) == maxBeaconAddrs {
 		oldest := 0
 		for i := range p.addrs.beacons {
-			if p.addrs.beacons[i].last < p.addrs.beacons[oldest].last {
+			if p.addrs.beacons[i].lastAt < p.addrs.beacons[oldest].lastAt {
 				oldest = i
 			}
 		}
 		p.addrs.beacons = slices.Delete(p.addrs.beacons, oldest, oldest+1)
 	}
 	p.addrs.beacons = append(p.addrs.beacons, beaconAddr{
-		addr: addr, key: key, last: now, since: now, returned: p.box != nil && p.box.remote == addr,
+		addr: addr, key: key, lastAt: now, since: now, returned: p.mailbox != nil && p.mailbox.remote == addr,
 	})
 }
 
@@ -103,7 +105,7 @@ func (p *peer) beaconEndpoints() []zre.Endpoint {
 	cands := p.addrs.beacons
 	if len(cands) > 1 {
 		cands = slices.Clone(cands)
-		slices.SortStableFunc(cands, func(a, b beaconAddr) int { return cmp.Compare(b.last, a.last) })
+		slices.SortStableFunc(cands, func(a, b beaconAddr) int { return cmp.Compare(b.lastAt, a.lastAt) })
 	}
 	eps := make([]zre.Endpoint, 0, len(cands)+1)
 	for _, c := range cands {
@@ -118,10 +120,10 @@ func (p *peer) beaconEndpoints() []zre.Endpoint {
 // endpoints that are dialed. The address of a reverse connection does not count, because
 // several hosts behind one NAT can share it.
 func (p *peer) mayBeAt(addr netip.AddrPort) bool {
-	if p.box != nil && p.box.path == Direct && p.box.remote == addr {
+	if p.mailbox != nil && p.mailbox.path == Direct && p.mailbox.remote == addr {
 		return true
 	}
-	if p.reconnectsDirectly() && p.box != nil && slices.ContainsFunc(p.box.eps, func(ep zre.Endpoint) bool { return addrOf(ep) == addr }) {
+	if p.isResumingDirectly() && p.mailbox != nil && slices.ContainsFunc(p.mailbox.endpoints, func(ep zre.Endpoint) bool { return addrOf(ep) == addr }) {
 		return true
 	}
 	return p.beaconAddr(addr, p.key) != nil

@@ -6,38 +6,38 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// table holds the peers: in a map, and sorted by ID so that loops have a fixed order.
-type table struct {
-	byID   map[zre.ID]*peer
-	sorted []*peer
-	last   *peer // the result of the last get: the messages of a stream ask for the same peer
+// peerTable holds the peers: in a map, and sorted by ID so that loops have a fixed order.
+type peerTable struct {
+	byID      map[zre.ID]*peer
+	sorted    []*peer
+	lastFound *peer // the result of the last get: the messages of a stream ask for the same peer
 }
 
-func (t *table) get(id zre.ID) *peer {
-	if t.last != nil && t.last.id == id {
-		return t.last
+func (t *peerTable) get(id zre.ID) *peer {
+	if t.lastFound != nil && t.lastFound.id == id {
+		return t.lastFound
 	}
 	p := t.byID[id]
 	if p != nil {
-		t.last = p
+		t.lastFound = p
 	}
 	return p
 }
 
-func (t *table) add(p *peer) {
+func (t *peerTable) add(p *peer) {
 	i, _ := slices.BinarySearchFunc(t.sorted, p.id, comparePeer)
 	t.sorted = slices.Insert(t.sorted, i, p)
 	t.byID[p.id] = p
 }
 
-func (t *table) remove(p *peer) {
+func (t *peerTable) remove(p *peer) {
 	if i, ok := slices.BinarySearchFunc(t.sorted, p.id, comparePeer); ok {
 		t.sorted = slices.Delete(t.sorted, i, i+1)
 		delete(t.byID, p.id)
 		p.phase = phaseRemoved
 	}
-	if t.last == p {
-		t.last = nil
+	if t.lastFound == p {
+		t.lastFound = nil
 	}
 }
 

@@ -63,7 +63,8 @@ func (e *Engine) closeUnreachable(now mono.Time, p *peer, fx *Effects) {
 func (e *Engine) takePending(p *peer) []zre.Msg {
 	msgs := p.recv.pending
 	e.pendingBytes -= p.recv.pendingBytes
-	p.recv.pending, p.recv.pendingBytes = nil, 0
+	p.recv.pending = nil
+	p.recv.pendingBytes = 0
 	return msgs
 }
 
@@ -71,10 +72,10 @@ func (e *Engine) takePending(p *peer) []zre.Msg {
 // messages wait for its peer to enter. A peer that is never reached is closed once
 // maxPending messages wait.
 func (e *Engine) ShouldPauseReading(in Link) bool {
-	l := e.ins[in]
+	l := e.links.inbound[in]
 	if l == nil || l.peer == nil {
 		return false
 	}
 	p := l.peer
-	return !p.visible() && p.box != nil && (len(p.recv.pending) >= pauseAtPending || p.recv.pendingBytes >= pauseAtPendingBytes)
+	return !p.visible() && p.mailbox != nil && (len(p.recv.pending) >= pauseAtPending || p.recv.pendingBytes >= pauseAtPendingBytes)
 }

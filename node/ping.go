@@ -1,47 +1,84 @@
 package node
 
-import "github.com/zyremesh/go-zyre/internal/mono"
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// pingTracker records the PINGs that a peer has not answered. A PING tests our mailbox and the peer's
+// connection together, and its answer acknowledges all messages before it.
+type pingTracker struct {
+	unanswered int // PINGs without a PING-OK
+	// firstAt is when the oldest of them was queued. It is mono.Never if that is unknown, for example
+	// after the first of several was answered.
+	firstAt mono.Time
+	lastAt  mono.Time // when the latest PING was queued
+	// silenceBefore is how long the peer counts as silent when the oldest PING leaves our queue. Time
+	// in the queue does not count, because the peer cannot answer yet.
+	silenceBefore time.Duration
+	allAnsweredAt mono.Time // when a PING-OK last brought unanswered to 0
+}
+
+// oldestAt returns when the oldest unanswered PING was queued or, if that is unknown, the latest one.
+func (t *pingTracker) oldestAt() mono.Time {
+	if t.firstAt == mono.Never {
+		return t.lastAt
+	}
+	return t.firstAt
+}
+
+// isOverdue reports whether a PING has been unanswered for at least grace.
+func (t *pingTracker) isOverdue(now mono.Time, grace time.Duration) bool {
+	return t.unanswered > 0 && now.Sub(t.oldestAt()) >= grace
+}
+
+// setUnanswered corrects the count. The next answer then measures no round trip.
+func (t *pingTracker) setUnanswered(n int) {
+	t.unanswered = n
+	t.firstAt = mono.Never
+}
+
+// pingOnce sends a PING to p unless one is unanswered.
+func (e *Engine) pingOnce(now mono.Time, p *peer, fx *Effects) {
+	if p.pings.unanswered == 0 {
+		e.ping(now, p, fx)
+	}
+}
 
 // ping sends a PING to p. The answer also confirms that p has read everything before it.
 func (e *Engine) ping(now mono.Time, p *peer, fx *Effects) {
-	b, first := p.box, p.live.openPings == 0
+	b := p.mailbox
+	first := p.pings.unanswered == 0
 	if first {
-		p.live.firstPingAt = now
-		p.live.quietBeforePing = max(e.cfg.Evasive, min(now.Sub(p.live.lastHeard), e.pingInterval()))
-		b.sentAtPing = b.sent
+		p.pings.firstAt = now
+		p.pings.silenceBefore = max(e.cfg.Evasive, min(now.Sub(p.liveness.lastHeard), e.pingInterval()))
+		b.ledger.sentAtPing = b.ledger.sent
 	}
 	b.pingsSent++
-	p.live.openPings++
-	p.live.lastPingAt = now
+	p.pings.unanswered++
+	p.pings.lastAt = now
 	e.markActive(p, mono.Never)
 	e.sendControl(now, p, &pingMsg, fx)
 	if first {
-		b.queuedBeforePing = b.msgs
+		b.queue.msgsUntilPing = b.queue.msgs
 	}
 }
 
 // pingOK handles the answer to a PING. If several are outstanding, only the time of the first is
 // known.
 func (e *Engine) pingOK(now mono.Time, p *peer) {
-	if p.live.openPings == 0 || p.box == nil || p.box.resumePending {
+	if p.pings.unanswered == 0 || p.mailbox == nil || p.mailbox.awaitsResumeAck {
 		return // none is outstanding, or the answer belongs to the previous mailbox
 	}
-	if p.live.firstPingAt != mono.Never {
-		p.link.measured(now.Sub(p.live.firstPingAt))
-		p.box.ack(p.box.sentAtPing)
-		p.live.firstPingAt = mono.Never
+	if p.pings.firstAt != mono.Never {
+		p.rtt.measured(now.Sub(p.pings.firstAt))
+		p.mailbox.ledger.ack(p.mailbox.ledger.sentAtPing)
+		p.pings.firstAt = mono.Never
 	}
-	if p.live.openPings--; p.live.openPings == 0 {
-		p.live.allAnsweredAt, p.live.mailboxSuspectAt = now, mono.Never
+	if p.pings.unanswered--; p.pings.unanswered == 0 {
+		p.pings.allAnsweredAt = now
+		p.liveness.mailboxSuspectSince = mono.Never
 		e.wake(e.deadline(p))
 	}
-}
-
-// oldestPingAt returns when the first open PING was sent or, if that is not known, the last
-// one.
-func (p *peer) oldestPingAt() mono.Time {
-	if p.live.firstPingAt == mono.Never {
-		return p.live.lastPingAt
-	}
-	return p.live.firstPingAt
 }

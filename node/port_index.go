@@ -38,11 +38,11 @@ func (e *Engine) prunePorts() {
 		for i := range p.addrs.beacons {
 			e.ports.note(p.addrs.beacons[i].addr.Port(), p.id)
 		}
-		e.ports.noteMailbox(p.box, p.id)
-		e.ports.noteMailbox(p.newBox, p.id)
+		e.ports.noteMailbox(p.mailbox, p.id)
+		e.ports.noteMailbox(p.replacement, p.id)
 	}
 	for _, s := range e.statics {
-		e.ports.noteMailbox(s.box, zre.ID{})
+		e.ports.noteMailbox(s.mailbox, zre.ID{})
 	}
 }
 
@@ -51,8 +51,8 @@ func (t portIndex) noteMailbox(b *mailbox, id zre.ID) {
 	if b == nil {
 		return
 	}
-	for i := range b.eps {
-		t.note(b.eps[i].Port, id)
+	for i := range b.endpoints {
+		t.note(b.endpoints[i].Port, id)
 	}
 	if b.remote != (netip.AddrPort{}) {
 		t.note(b.remote.Port(), id)
@@ -65,5 +65,5 @@ func (e *Engine) notePorts(d *outbound) {
 	if d.peer != nil {
 		id = d.peer.id
 	}
-	e.ports.noteMailbox(d.box, id)
+	e.ports.noteMailbox(d.mailbox, id)
 }

@@ -33,11 +33,11 @@ func (e *Engine) ID() zre.ID { return e.cfg.ID }
 func (e *Engine) Name() string { return e.cfg.Name }
 
 // Groups returns the groups that this node has joined, sorted.
-func (e *Engine) Groups() []string { return slices.Clone(e.ownGroups) }
+func (e *Engine) Groups() []string { return slices.Clone(e.joined.names) }
 
 // PeerGroups returns the groups of all entered peers, sorted.
 func (e *Engine) PeerGroups() []string {
-	names := make([]string, 0, len(e.groups))
+	names := make([]string, 0, len(e.members))
 	for _, p := range e.peers.sorted {
 		if p.visible() {
 			names = append(names, p.profile.groups...)
@@ -62,8 +62,8 @@ func (e *Engine) Endpoints() []zre.Endpoint {
 	if len(e.cfg.Advertise) > 0 {
 		return slices.Clone(e.cfg.Advertise)
 	}
-	addrs := make([]netip.Addr, 0, len(e.addrs))
-	for _, a := range e.addrs {
+	addrs := make([]netip.Addr, 0, len(e.hostAddrs))
+	for _, a := range e.hostAddrs {
 		addrs = append(addrs, a.Addr().Unmap())
 	}
 	slices.SortStableFunc(addrs, func(a, b netip.Addr) int { return cmp.Compare(scopeRank(a), scopeRank(b)) })
@@ -88,7 +88,7 @@ func scopeRank(a netip.Addr) int {
 func (e *Engine) Peers() []PeerInfo { return peerInfos(e.peers.sorted) }
 
 // PeersByGroup returns the entered peers in a group, sorted by ID.
-func (e *Engine) PeersByGroup(name string) []PeerInfo { return peerInfos(e.groups[name]) }
+func (e *Engine) PeersByGroup(name string) []PeerInfo { return peerInfos(e.members[name]) }
 
 // PeersByName returns the entered peers with a name, sorted by ID.
 func (e *Engine) PeersByName(name string) []PeerInfo {
@@ -128,12 +128,12 @@ func peerInfos(peers []*peer) []PeerInfo {
 func (p *peer) info() PeerInfo {
 	i := PeerInfo{
 		ID: p.id, Name: p.profile.name, Endpoint: p.profile.endpoint, Headers: headerMap(p.profile.headers),
-		Groups: slices.Clone(p.profile.groups), State: p.live.state, RTT: p.link.sample, LastHeard: p.live.lastHeard,
+		Groups: slices.Clone(p.profile.groups), State: p.liveness.state, RTT: p.rtt.last, LastHeard: p.liveness.lastHeard,
 	}
 	i.Path, i.Relay = p.shownPath()
-	if p.box != nil {
-		i.QueuedMsgs = p.box.msgs + p.held.len()
-		i.QueuedBytes = p.box.bytes + p.held.size()
+	if p.mailbox != nil {
+		i.QueuedMsgs = p.mailbox.queue.msgs + p.heldShouts.len()
+		i.QueuedBytes = p.mailbox.queue.bytes + p.heldShouts.size()
 	}
 	return i
 }

@@ -11,7 +11,7 @@ import (
 
 // read handles a batch of messages from one link.
 func (e *Engine) read(now mono.Time, in *Read, fx *Effects) {
-	l := e.ins[in.Link]
+	l := e.links.inbound[in.Link]
 	if l == nil {
 		e.readMailbox(now, in, fx)
 		return
@@ -68,11 +68,11 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	p.recv.lastSeq = want
 	e.recordAlive(now, p)
 	if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
-		if p.recv.resentLeft > 0 {
-			p.recv.resentLeft--
+		if p.recv.duplicatesLeft > 0 {
+			p.recv.duplicatesLeft--
 			return
 		}
-		p.recv.count++
+		p.recv.received++
 	}
 	if !p.visible() && m.Kind == zre.KindGoodbye {
 		e.enterBriefly(now, p, fx)
@@ -99,8 +99,8 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 // returned ID and name. If ok is false, Stream has had no effect, and the caller must pass a Read
 // to Step instead.
 func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID, name string, ok bool) {
-	l := e.ins[in]
-	if l == nil || l.peer == nil || e.stopping || now >= e.next {
+	l := e.links.inbound[in]
+	if l == nil || l.peer == nil || e.stopping || now >= e.ticks.next {
 		return zre.ID{}, "", false
 	}
 	p := l.peer
@@ -108,20 +108,21 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 	if p.recv.seqWrap == wrap65536 {
 		last = math.MaxUint16
 	}
-	if p.recv.link != in || !p.visible() || p.recv.resentLeft > 0 || p.recv.lastSeq+1 != first || int(first)+n-1 > last {
+	if p.recv.link != in || !p.visible() || p.recv.duplicatesLeft > 0 || p.recv.lastSeq+1 != first || int(first)+n-1 > last {
 		return zre.ID{}, "", false
 	}
 	p.recv.lastSeq += uint16(n)
-	p.recv.count += int64(n)
+	p.recv.received += int64(n)
 	e.recordAlive(now, p)
 	return p.id, p.profile.name, true
 }
 
 // recordAlive records that p has sent a message, or a part of one.
 func (e *Engine) recordAlive(now mono.Time, p *peer) {
-	p.live.lastHeard, p.live.state = now, StateReady
-	if p.due.leave != mono.Never {
-		p.due.leave = e.leaveDeadline(now, p) // its stream has not ended yet
+	p.liveness.lastHeard = now
+	p.liveness.state = StateReady
+	if p.deadlines.leave != mono.Never {
+		p.deadlines.leave = e.leaveDeadline(now, p) // its stream has not ended yet
 	}
 }
 
@@ -135,7 +136,7 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	case zre.KindJoin, zre.KindLeave:
 		e.membership(now, p, m, fx)
 	case zre.KindPing:
-		p.recv.pings++
+		p.recv.pingsOnLink++
 		if p.canSend() {
 			e.sendControl(now, p, &pingOKMsg, fx)
 		}
@@ -188,7 +189,7 @@ func (e *Engine) addToGroup(p *peer, group string, fx *Effects) bool {
 		return in
 	}
 	p.profile.groups = slices.Insert(p.profile.groups, i, group)
-	e.groups.add(group, p)
+	e.members.add(group, p)
 	e.memberJoined(p, group)
 	fx.Events = append(fx.Events, Event{Kind: Join, Peer: p.id, Name: p.profile.name, Group: group})
 	return true
@@ -201,7 +202,7 @@ func (e *Engine) removeFromGroup(p *peer, group string, fx *Effects) {
 		return
 	}
 	p.profile.groups = slices.Delete(p.profile.groups, i, i+1)
-	e.groups.remove(group, p)
+	e.members.remove(group, p)
 	e.memberLeft(p, group)
 	fx.Events = append(fx.Events, Event{Kind: Leave, Peer: p.id, Name: p.profile.name, Group: group})
 }
@@ -209,7 +210,7 @@ func (e *Engine) removeFromGroup(p *peer, group string, fx *Effects) {
 // malformed handles a message that no ZRE node sends. It closes the link, and ends the session
 // that the link carries.
 func (e *Engine) malformed(now mono.Time, in *Malformed, fx *Effects) {
-	l := e.ins[in.Link]
+	l := e.links.inbound[in.Link]
 	if l == nil {
 		return
 	}

@@ -11,18 +11,18 @@ import (
 // dial determines whether the peer is gone or only the connection; until then its messages are
 // still delivered.
 func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
-	broken := p.box
+	broken := p.mailbox
 	if !p.visible() {
 		e.cancelRepeat(p, "the first connection was closed", fx)
-		p.box = nil
+		p.mailbox = nil
 		e.scheduleDial(now, p)
 		return
 	}
 	p.phase = phaseReconnecting
-	p.due.reconnect = now.Add(p.scaledTimeout(reconnectTimeout, dialRoundTrips))
-	e.markActive(p, p.due.reconnect)
+	p.deadlines.resume = now.Add(p.scaledTimeout(resumeTimeout, dialRoundTrips))
+	e.markActive(p, p.deadlines.resume)
 	if p.isHandingOver() {
-		broken.up = false
+		broken.open = false
 		e.continueHandover(now, p, fx)
 		return
 	}
@@ -39,20 +39,21 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 			}
 		}
 	}
-	e.reconnect(now, p, broken, eps, fx)
+	e.dialToResume(now, p, broken, eps, fx)
 }
 
 // reconnect dials p where its mailbox broke, or where it may be instead.
-func (e *Engine) reconnect(now mono.Time, p *peer, broken *mailbox, eps []zre.Endpoint, fx *Effects) {
-	p.dial.last, p.dial.at = now, mono.Never
-	p.box = e.dialLink(now, eps, &outbound{peer: p}, fx)
+func (e *Engine) dialToResume(now mono.Time, p *peer, broken *mailbox, eps []zre.Endpoint, fx *Effects) {
+	p.dial.lastAt = now
+	p.dial.nextAt = mono.Never
+	p.mailbox = e.dialLink(now, eps, &outbound{peer: p}, fx)
 	// EXIT must report the lost messages, and a PING-OK may still arrive.
-	p.box.sendState = broken.sendState
+	p.mailbox.ledger = broken.ledger
 }
 
-// tickReconnect dials again.
-func (e *Engine) tickReconnect(now mono.Time, p *peer, fx *Effects) {
-	if now >= p.dial.at {
-		e.reconnect(now, p, p.box, p.box.eps, fx)
+// tickResuming dials again.
+func (e *Engine) tickResuming(now mono.Time, p *peer, fx *Effects) {
+	if now >= p.dial.nextAt {
+		e.dialToResume(now, p, p.mailbox, p.mailbox.endpoints, fx)
 	}
 }

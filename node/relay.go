@@ -35,8 +35,8 @@ func (e *Engine) queueIntroduction(p *peer) {
 // reviseIntroduction introduces p again if the beacon from addr shows its first address that others
 // can dial. Later ones change nothing, so forged beacons cannot make a relay flood its peers.
 func (e *Engine) reviseIntroduction(p *peer, addr netip.AddrPort) {
-	if p.path.introduced && !p.path.revised && isLinkLocal(p.route().Remote) && !isLinkLocal(addr) {
-		p.path.revised = true
+	if p.path.introduced && !p.path.introductionRevised && isLinkLocal(p.route().Remote) && !isLinkLocal(addr) {
+		p.path.introductionRevised = true
 		e.queueIntroduction(p)
 	}
 }
@@ -85,7 +85,8 @@ func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
 // cluster has peers of all clusters.
 func (e *Engine) introductionTargets(p *peer) (others []*peer) {
 	for _, other := range e.peers.sorted {
-		a, b := p.profile.cluster, other.profile.cluster
+		a := p.profile.cluster
+		b := other.profile.cluster
 		isSameCluster := a == b || a == "" || b == ""
 		if other.id != p.id && other.path.introduced && e.forwards(other) && isSameCluster {
 			others = append(others, other)

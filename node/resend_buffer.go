@@ -59,18 +59,21 @@ func (r *resendBuffer) add(group string, content [][]byte) (copyRef, bool) {
 func (r *resendBuffer) addAll(t *copyList, sent int64, whispers [][][]byte) {
 	const half = resendBufferBytes / 2
 	if skip := len(whispers) - maxCopies; skip > 0 {
-		sent, whispers = sent+int64(skip), whispers[skip:]
+		sent = sent + int64(skip)
+		whispers = whispers[skip:]
 	}
 	spots := t.room(sent, len(whispers))
 	b := r.halves[r.generation%2]
 	for _, content := range whispers {
 		f := content[0]
-		at, end := len(b), len(b)+8+len(f)
+		at := len(b)
+		end := len(b) + 8 + len(f)
 		if end > half {
 			r.halves[r.generation%2] = b
 			r.generation++
 			b = r.halves[r.generation%2]
-			at, end = 0, 8+len(f)
+			at = 0
+			end = 8 + len(f)
 		}
 		if end > cap(b) {
 			b = slices.Grow(b[:at], end-at)
@@ -82,7 +85,8 @@ func (r *resendBuffer) addAll(t *copyList, sent int64, whispers [][][]byte) {
 		spots = append(spots, copyRef(r.generation)<<32|copyRef(at))
 	}
 	r.halves[r.generation%2] = b
-	t.end, t.refs = sent+int64(len(whispers)), spots
+	t.end = sent + int64(len(whispers))
+	t.refs = spots
 }
 
 // has reports whether the copy at s still exists.
@@ -92,7 +96,8 @@ func (r *resendBuffer) has(s copyRef) bool { return r.generation-s.generation() 
 func (r *resendBuffer) get(s copyRef) *zre.Msg {
 	b := r.halves[s.generation()%2][uint32(s):]
 	head := binary.NativeEndian.Uint32(b)
-	frames, group := int(head>>8), int(head&0xff)
+	frames := int(head >> 8)
+	group := int(head & 0xff)
 	m := &zre.Msg{Kind: zre.KindWhisper, Group: string(b[4 : 4+group]), Content: make([][]byte, frames)}
 	if group > 0 { // a group's name is never empty
 		m.Kind = zre.KindShout
@@ -100,19 +105,23 @@ func (r *resendBuffer) get(s copyRef) *zre.Msg {
 	b = b[4+group:]
 	for i := range m.Content {
 		n := 4 + int(binary.NativeEndian.Uint32(b))
-		m.Content[i], b = bytes.Clone(b[4:n]), b[n:]
+		m.Content[i] = bytes.Clone(b[4:n])
+		b = b[n:]
 	}
 	return m
 }
 
 // copyList holds the locations of the most recent copies for one peer, without a gap.
 type copyList struct {
-	end  int64 // the number of the last message, counted as in sendState.sent
+	end  int64 // the number of the last message, counted as in ledger.sent
 	refs []copyRef
 }
 
 // add records the location of the copy of message n.
-func (t *copyList) add(n int64, s copyRef) { t.end, t.refs = n, append(t.room(n-1, 1), s) }
+func (t *copyList) add(n int64, s copyRef) {
+	t.refs = append(t.room(n-1, 1), s)
+	t.end = n
+}
 
 // room returns the locations up to message n. It drops old ones if k more would exceed maxCopies.
 func (t *copyList) room(n int64, k int) []copyRef {

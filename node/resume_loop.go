@@ -19,11 +19,11 @@ type futileResumes struct {
 
 // countResume records that the mailbox b replaces before.
 func (b *mailbox) countResume(now mono.Time, before *mailbox, cfg *Config) {
-	f := &b.futile
+	f := &b.ledger.futile
 	switch {
 	case b.unacked() == 0:
 		*f = futileResumes{}
-	case before.resumePending: // not even HELLO has arrived, so the peer falls silent
+	case before.awaitsResumeAck: // not even HELLO has arrived, so the peer falls silent
 	case f.count == 0:
 		*f = futileResumes{count: 1, since: now}
 	default:

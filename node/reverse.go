@@ -66,7 +66,7 @@ type reverseState struct {
 // mayCallBack reports whether this node may open connections on behalf of p. It does so only
 // toward an address that it has dialed itself, never one that it was given.
 func (e *Engine) mayCallBack(p *peer) bool {
-	return !e.cfg.NoReverse && p.canSend() && p.box.preambles && p.box.path == Direct && p.phase != phaseOtherCluster
+	return !e.cfg.NoReverse && p.canSend() && p.mailbox.acceptsPreambles && p.mailbox.path == Direct && p.phase != phaseOtherCluster
 }
 
 // reverseDue returns when to offer p a reverse connection, or mono.Never.
@@ -81,23 +81,23 @@ func (e *Engine) reverseDue(p *peer) mono.Time {
 // reverseNeededAt returns the time by which p should have connected on its own.
 func (e *Engine) reverseNeededAt(p *peer) mono.Time {
 	delay := p.scaledTimeout(reverseDelay, dialRoundTrips)
-	wasReverse := p.path.in == Reverse
-	wasLost := p.recv.lostAt != mono.Never
+	wasReverse := p.path.inbound == Reverse
+	wasLost := p.recv.linkLostAt != mono.Never
 	switch {
 	case wasLost && wasReverse:
-		return p.recv.lostAt // the peer cannot dial, and soon times out
+		return p.recv.linkLostAt // the peer cannot dial, and soon times out
 	case wasLost:
-		return p.recv.lostAt.Add(delay)
+		return p.recv.linkLostAt.Add(delay)
 	case p.recv.link == 0, !p.recv.helloReceived:
-		return p.hello.last.Add(delay)
+		return p.hello.sentAt.Add(delay)
 	case p.recv.paused:
 		return mono.Never // it is silent only because this node is not reading
-	case p.path.in == Relayed:
-		return p.hello.last.Add(delay)
-	case p.box.resumePending && p.live.lastHeard <= p.hello.last:
-		return p.hello.last.Add(delay) // what broke our mailbox seems to have broken its own
-	case wasReverse && p.live.openPings > 0:
-		return max(p.live.lastHeard, p.live.lastPingAt, p.box.pingSentAt()).Add(e.answerGrace(p))
+	case p.path.inbound == Relayed:
+		return p.hello.sentAt.Add(delay)
+	case p.mailbox.awaitsResumeAck && p.liveness.lastHeard <= p.hello.sentAt:
+		return p.hello.sentAt.Add(delay) // what broke our mailbox seems to have broken its own
+	case wasReverse && p.pings.unanswered > 0:
+		return max(p.liveness.lastHeard, p.pings.lastAt, p.mailbox.queue.pingSentAt()).Add(e.answerGrace(p))
 	}
 	return mono.Never
 }
@@ -110,7 +110,7 @@ func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 	r := &p.path.reverse
 	r.offeredAt = now
 	r.backoff = min(max(2*r.backoff, p.scaledTimeout(reverseDelay, dialRoundTrips)), reverseBackoffMax)
-	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.box.remote, Replaces: p.recv.box})
+	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.mailbox.remote, Replaces: p.recv.peerMailbox})
 }
 
 // reversed accepts the connection that a peer offers, unless the current mailbox is as good.
@@ -120,33 +120,33 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 		return
 	}
 	const why = "the peer has opened a reverse connection"
-	switch b := p.box; {
+	switch b := p.mailbox; {
 	case p.isReversing():
 		// An earlier offer is still in its handshake.
 	case !p.canSend():
 		e.dropMailbox(b, why, fx)
-		p.box = e.takeReverse(now, p, in, fx)
-		p.dial.at = mono.Never
+		p.mailbox = e.takeReverse(now, p, in, fx)
+		p.dial.nextAt = mono.Never
 		if p.reconnecting() {
-			p.box.sendState = b.sendState
+			p.mailbox.ledger = b.ledger
 		}
 	case b.link != in.Replaces || !p.visible():
 		// The offer has crossed our HELLO.
 	case b.path == Relayed:
 		e.cancelHandover(p, why, fx)
-		p.extra().handover.next = e.takeReverse(now, p, in, fx)
-	case b.path == Reverse, p.live.mailboxSuspectAt != mono.Never:
-		e.dropMailbox(p.newBox, why, fx)
+		p.extra().handover.candidate = e.takeReverse(now, p, in, fx)
+	case b.path == Reverse, p.isMailboxSuspect():
+		e.dropMailbox(p.replacement, why, fx)
 		e.recordDial(now, p)
-		p.newBox = e.takeReverse(now, p, in, fx)
+		p.replacement = e.takeReverse(now, p, in, fx)
 	}
 	e.markActive(p, mono.Never)
 }
 
 // isReversing reports whether a reverse connection of p is in its handshake.
 func (p *peer) isReversing() bool {
-	for _, b := range []*mailbox{p.box, p.newBox, p.nextBox()} {
-		if b != nil && b.path == Reverse && !b.up && !b.failed {
+	for _, b := range []*mailbox{p.mailbox, p.replacement, p.handoverCandidate()} {
+		if b != nil && b.path == Reverse && !b.open && !b.dialFailed {
 			return true
 		}
 	}
@@ -173,6 +173,6 @@ func (e *Engine) callbackWanted(now mono.Time, in *CallbackWanted, fx *Effects) 
 func (e *Engine) callbackRequested(p *peer, text string, fx *Effects) {
 	nonce, err := strconv.ParseUint(text, 10, 64)
 	if err == nil && nonce != 0 && e.mayCallBack(p) {
-		fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.box.remote, Nonce: nonce})
+		fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.mailbox.remote, Nonce: nonce})
 	}
 }

@@ -6,13 +6,20 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
+// tickSchedule decides when timers run. The engine has one timer for everything.
+type tickSchedule struct {
+	next     mono.Time // when the next tick is due; never later than any deadline
+	last     mono.Time // when the last tick ran
+	duePeers []*peer   // the peers that the running tick checks; empty between ticks
+}
+
 // wake makes sure that tick runs at t or earlier.
-func (e *Engine) wake(t mono.Time) { e.next = e.next.Min(t) }
+func (e *Engine) wake(t mono.Time) { e.ticks.next = e.ticks.next.Min(t) }
 
 // markActive makes every tick look at p until it is idle again. The next tick comes at t or
 // earlier.
 func (e *Engine) markActive(p *peer, t mono.Time) {
-	p.due.check = longAgo
+	p.deadlines.nextCheck = longAgo
 	e.wake(t)
 }
 
@@ -21,21 +28,22 @@ func (e *Engine) markActive(p *peer, t mono.Time) {
 func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 	// Gather them first, as a peer may leave the table during the loop. When a silent peer
 	// is due can change with the other peers: see pingDue.
-	late, away := e.pingInterval()+e.cfg.Evasive/5, e.beaconTimeout()
+	late := e.pingInterval() + e.cfg.Evasive/5
+	away := e.beaconTimeout()
 	for _, p := range e.peers.sorted {
-		quiet := now.Sub(p.live.lastHeard)
+		quiet := now.Sub(p.liveness.lastHeard)
 		switch {
-		case p.due.check <= now || quiet >= e.cfg.Evasive && (quiet >= late || p.beaconsMissing(now, away)):
-			e.toCheck = append(e.toCheck, p)
-		case p.due.check < e.next && len(p.addrs.beacons) > 1:
-			// Each beacon postpones leftDeadline. With IPv4 and IPv6, every peer would cause a
+		case p.deadlines.nextCheck <= now || quiet >= e.cfg.Evasive && (quiet >= late || p.beaconsMissing(now, away)):
+			e.ticks.duePeers = append(e.ticks.duePeers, p)
+		case p.deadlines.nextCheck < e.ticks.next && len(p.addrs.beacons) > 1:
+			// Each beacon postpones addrCheckDeadline. With IPv4 and IPv6, every peer would cause a
 			// needless tick every few beacons.
 			e.scheduleCheck(p)
 		default:
-			e.wake(p.due.check)
+			e.wake(p.deadlines.nextCheck)
 		}
 	}
-	for _, p := range e.toCheck {
+	for _, p := range e.ticks.duePeers {
 		if p.phase != phaseRemoved {
 			e.tickPeer(now, p, fx)
 		}
@@ -43,16 +51,16 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 			e.scheduleCheck(p)
 		}
 	}
-	clear(e.toCheck)
-	e.toCheck = e.toCheck[:0]
+	clear(e.ticks.duePeers)
+	e.ticks.duePeers = e.ticks.duePeers[:0]
 }
 
 // scheduleCheck sets when to look at p next.
 func (e *Engine) scheduleCheck(p *peer) {
 	at := e.deadline(p)
 	e.wake(at)
-	if p.due.check = longAgo; p.isIdle() {
-		p.due.check = at
+	if p.deadlines.nextCheck = longAgo; p.isIdle() {
+		p.deadlines.nextCheck = at
 	}
 }
 
@@ -60,9 +68,9 @@ func (e *Engine) scheduleCheck(p *peer) {
 // call markActive. Postponing a deadline, as each message does, needs no call: it only causes one
 // early tick.
 func (p *peer) isIdle() bool {
-	return p.phase == phaseEntered && p.canSend() && p.box.msgs == 0 && p.recv.link != 0 && p.live.state == StateReady && p.live.openPings == 0 &&
-		!p.recv.paused && !p.hello.unconfirmed && p.newBox == nil && p.held == nil &&
-		p.dial.at == mono.Never && p.due.leave == mono.Never && p.due.goneCheck == mono.Never
+	return p.phase == phaseEntered && p.canSend() && p.mailbox.queue.msgs == 0 && p.recv.link != 0 && p.liveness.state == StateReady && p.pings.unanswered == 0 &&
+		!p.recv.paused && !p.hello.unconfirmed && p.replacement == nil && p.heldShouts == nil &&
+		p.dial.nextAt == mono.Never && p.deadlines.leave == mono.Never && p.deadlines.goneCheck == mono.Never
 }
 
 // pingDue returns when to ping a silent peer that has no PING outstanding: after Evasive, or after
@@ -71,10 +79,10 @@ func (p *peer) isIdle() bool {
 // need not send a PING of its own.
 func (e *Engine) pingDue(p *peer) mono.Time {
 	gap := e.cfg.Evasive
-	if !p.profile.sameLib {
-		return p.live.lastHeard.Add(gap)
+	if !p.profile.isGoZyre {
+		return p.liveness.lastHeard.Add(gap)
 	}
-	spared := p.canSend() && p.box.acked == p.box.sent && e.seemsPresent(p)
+	spared := p.canSend() && p.mailbox.ledger.acked == p.mailbox.ledger.sent && e.seemsPresent(p)
 	if spared {
 		gap = e.pingInterval()
 	}
@@ -82,10 +90,10 @@ func (e *Engine) pingDue(p *peer) mono.Time {
 		if spared && gap > e.cfg.Evasive {
 			gap += e.cfg.Evasive / 5 // it may know a few more peers than this node
 		}
-		return p.live.lastHeard.Add(gap)
+		return p.liveness.lastHeard.Add(gap)
 	}
 	grid := min(pingAlign, e.cfg.Evasive/20)
-	return p.live.lastHeard.Add(gap - grid/2).Truncate(grid)
+	return p.liveness.lastHeard.Add(gap - grid/2).Truncate(grid)
 }
 
 // pingInterval returns how long a peer may be silent while its beacons come. Above manyPeers
@@ -96,7 +104,7 @@ func (e *Engine) pingInterval() time.Duration {
 	if n := len(e.peers.sorted); n > manyPeers {
 		quiet = e.cfg.Evasive * time.Duration(n) / manyPeers
 	}
-	if e.saves.pings {
+	if e.powerSavings.pings {
 		quiet = max(quiet, lowPowerQuiet)
 	}
 	return max(e.cfg.Evasive, min(quiet, e.cfg.Expired/2))
@@ -104,15 +112,15 @@ func (e *Engine) pingInterval() time.Duration {
 
 // beaconsMissing reports whether p's beacons have stopped, or never came.
 func (p *peer) beaconsMissing(now mono.Time, gap time.Duration) bool {
-	return now.Sub(p.live.lastBeacon) > gap
+	return now.Sub(p.liveness.lastBeacon) > gap
 }
 
 // keepAliveDue returns when to send a PING to a peer of another library because this node is
 // silent. The peer's own PING may wait behind everything that it sends us, and it would consider
 // this node dead.
 func (e *Engine) keepAliveDue(p *peer) mono.Time {
-	if p.profile.sameLib || !p.canSend() || p.box.msgs > 0 {
+	if p.profile.isGoZyre || !p.canSend() || p.mailbox.queue.msgs > 0 {
 		return mono.Never
 	}
-	return p.box.queuedAt.Add(2 * e.cfg.Evasive)
+	return p.mailbox.queue.lastAddedAt.Add(2 * e.cfg.Evasive)
 }

@@ -48,7 +48,7 @@ func engineWithPeers(t *testing.T, peers int) (e *Engine, now mono.Time) {
 func drain(e *Engine, now mono.Time, fx *Effects) {
 	fx.Reset()
 	for _, p := range e.peers.sorted {
-		e.Step(now, &Wrote{Link: p.box.link, Msgs: p.box.msgs, Bytes: p.box.bytes}, fx)
+		e.Step(now, &Wrote{Link: p.mailbox.link, Msgs: p.mailbox.queue.msgs, Bytes: p.mailbox.queue.bytes}, fx)
 	}
 	fx.Reset()
 }
@@ -95,7 +95,7 @@ func TestPingSchedule(t *testing.T) {
 				}
 				e.Step(now, &Tick{}, &fx)
 				for _, s := range fx.Sends {
-					if asked == 0 && s.Link == p.box.link && s.Msg.Kind == zre.KindPing {
+					if asked == 0 && s.Link == p.mailbox.link && s.Msg.Kind == zre.KindPing {
 						asked = after
 					}
 				}

@@ -223,7 +223,7 @@ func (s *script) fastForward(l *golden.Line) {
 	who := l.Part(l.Word())
 	seq := uint16(l.After("seq").Number())
 	if strings.HasPrefix(who.Rest(), "out") {
-		s.e.outs[parseLink(who)].box.seq = seq
+		s.e.links.outbound[parseLink(who)].mailbox.lastSeq = seq
 		return
 	}
 	s.e.peers.get(s.parseID(who)).recv.lastSeq = seq

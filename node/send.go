@@ -17,38 +17,35 @@ const shortContent = 255
 // It must pass the remaining messages to Append or Do.
 func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.box.credit.limited || p.profile.limits.bytes < shortContent {
+	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.mailbox.credit.limited || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
 	}
-	b := p.box
-	n, size := e.series(b, messages)
+	b := p.mailbox
+	n, size := e.shortSeries(b, messages)
 	if n == 0 {
 		return 0, 0, 0
 	}
 	if p.keepsCopies() {
-		e.resendBuffer.addAll(&b.copies, b.sent, messages[:n])
+		e.resendBuffer.addAll(&b.ledger.copies, b.ledger.sent, messages[:n])
 	}
-	if b.msgs == 0 {
-		b.progressAt = now
+	if b.queue.msgs == 0 {
 		e.markActive(p, now.Add(e.cfg.SlowPeer))
 	}
-	b.queuedAt = now
-	first = b.seq + 1
-	b.seq += uint16(n)
-	b.sent += int64(n)
-	b.msgs += n
-	b.bytes += size
+	first = b.lastSeq + 1
+	b.lastSeq += uint16(n)
+	b.ledger.sent += int64(n)
+	b.queue.add(now, n, size)
 	return b.link, first, n
 }
 
-// series returns how many of the first messages are short and have room in b, before the
+// shortSeries returns how many of the first messages are short and have room in b, before the
 // sequence number at which implementations differ. size is their size with headers.
-func (e *Engine) series(b *mailbox, messages [][][]byte) (n, size int) {
+func (e *Engine) shortSeries(b *mailbox, messages [][][]byte) (n, size int) {
 	l := &e.cfg.Limits
-	most := min(len(messages), l.QueueMsgs-b.msgs, maxCommonSeq-int(b.seq))
+	most := min(len(messages), l.QueueMsgs-b.queue.msgs, maxCommonSeq-int(b.lastSeq))
 	for n < most {
 		content := messages[n]
-		if len(content) != 1 || len(content[0]) > shortContent || b.bytes+size+len(content[0])+headerAllowance > l.QueueBytes {
+		if len(content) != 1 || len(content[0]) > shortContent || b.queue.bytes+size+len(content[0])+headerAllowance > l.QueueBytes {
 			break
 		}
 		size += whisperHead + len(content[0])
@@ -78,7 +75,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	if !p.acceptsMessages() || !p.box.room(size, &e.cfg.Limits) {
+	if !p.acceptsMessages() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
 		if c.DelaysOthers {
 			e.awaitRoom(now, []*peer{p}, content, size)
 		}
@@ -90,19 +87,19 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 		}
 		return ErrSlowPeer
 	}
-	e.spendCredit(p.box, content)
-	e.scratch = zre.Msg{Kind: zre.KindWhisper, Content: content}
+	e.spendCredit(p.mailbox, content)
+	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
 	e.keepCopy(p, content)
-	e.send(now, p, &e.scratch, fx)
+	e.send(now, p, &e.scratchMsg, fx)
 	return nil
 }
 
 // keepCopy counts a whisper to p, and keeps a copy if the session can be resumed.
 func (e *Engine) keepCopy(p *peer, content [][]byte) {
-	p.box.sent++
+	p.mailbox.ledger.sent++
 	if p.keepsCopies() {
 		if at, ok := e.resendBuffer.add("", content); ok {
-			p.box.copies.add(p.box.sent, at)
+			p.mailbox.ledger.copies.add(p.mailbox.ledger.sent, at)
 		}
 	}
 }
@@ -113,17 +110,18 @@ func (e *Engine) keepCopy(p *peer, content [][]byte) {
 // Append has had no effect, and the caller must use Do instead.
 func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.box.credit.limited {
+	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.mailbox.credit.limited {
 		return 0, 0, false
 	}
-	b, l := p.box, &e.cfg.Limits
-	if b.msgs == 0 || len(content) == 0 || len(content) > p.profile.limits.frames || size > p.profile.limits.bytes ||
-		!b.room(size+headerAllowance, l) || p.needsFiller(b) {
+	b := p.mailbox
+	l := &e.cfg.Limits
+	if b.queue.msgs == 0 || len(content) == 0 || len(content) > p.profile.limits.frames || size > p.profile.limits.bytes ||
+		!b.queue.hasRoom(size+headerAllowance, l) || p.needsFiller(b) {
 		return 0, 0, false
 	}
 	e.keepCopy(p, content)
-	b.msgs++
-	b.bytes += whisperHead + size
+	b.queue.msgs++
+	b.queue.bytes += whisperHead + size
 	return b.link, p.nextSeq(b), true
 }
 
@@ -141,7 +139,7 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	members := e.groups[c.Group]
+	members := e.members[c.Group]
 	bytes := size - headerAllowance
 	size += len(c.Group)
 	if c.Partial {
@@ -155,22 +153,23 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 		}
 		e.noteExceededLimits(members, len(content), bytes, fx)
 	}
-	e.scratch = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
-	e.sendShout(now, members, &e.scratch, fx)
+	e.scratchMsg = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
+	e.sendShout(now, members, &e.scratchMsg, fx)
 	return nil
 }
 
 // sendShout sends m to members that have room for it.
 func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effects) {
-	at, kept := copyRef(0), slices.ContainsFunc(members, (*peer).keepsCopies)
+	at := copyRef(0)
+	kept := slices.ContainsFunc(members, (*peer).keepsCopies)
 	if kept {
 		at, kept = e.resendBuffer.add(m.Group, m.Content)
 	}
 	for _, p := range members {
-		p.box.sent++
-		e.spendCredit(p.box, m.Content)
+		p.mailbox.ledger.sent++
+		e.spendCredit(p.mailbox, m.Content)
 		if kept && p.keepsCopies() {
-			p.box.copies.add(p.box.sent, at)
+			p.mailbox.ledger.copies.add(p.mailbox.ledger.sent, at)
 		}
 		e.send(now, p, m, fx)
 	}
@@ -183,12 +182,12 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, siz
 	for _, p := range members {
 		if !p.acceptsMessages() {
 			full = true // it is reconnecting or changing its path, which has its own timeout
-		} else if b := p.box; !b.room(size, &e.cfg.Limits) {
+		} else if b := p.mailbox; !b.queue.hasRoom(size, &e.cfg.Limits) {
 			full = true
-			if b.fullAt == mono.Never {
-				b.fullAt = now
-				b.fullNeed = size
-				b.fullTimeout = e.slow.timeout(now, p.id, &e.cfg)
+			if b.queue.blocked.since == mono.Never {
+				b.queue.blocked.since = now
+				b.queue.blocked.bytes = size
+				b.queue.blocked.timeout = e.slowPeers.timeout(now, p.id, &e.cfg)
 				e.markActive(p, b.overflowAt(&e.cfg))
 			}
 		} else if e.refuseWithoutCredit(now, p, content) {
@@ -204,7 +203,7 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, siz
 func (e *Engine) membersWithRoom(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) []*peer {
 	bytes := contentSize(content)
 	misses := func(p *peer) bool {
-		return !p.canSend() || !p.box.room(size, &e.cfg.Limits) || p.profile.limits.check("", len(content), bytes) != nil ||
+		return !p.canSend() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) || p.profile.limits.check("", len(content), bytes) != nil ||
 			e.refuseWithoutCredit(now, p, content)
 	}
 	if !slices.ContainsFunc(members, misses) {
@@ -245,19 +244,19 @@ func (e *Engine) checkContent(content [][]byte) (size int, err error) {
 // send queues m for p with the next sequence number. The caller has checked that there is
 // room.
 func (e *Engine) send(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
-	if p.box.msgs == 0 {
+	if p.mailbox.queue.msgs == 0 {
 		e.markActive(p, now.Add(e.cfg.SlowPeer))
 	}
-	if p.needsFiller(p.box) {
-		e.queue(now, p.box, &wrapFiller, p.nextSeq(p.box), fx)
+	if p.needsFiller(p.mailbox) {
+		e.queue(now, p.mailbox, &wrapFiller, p.nextSeq(p.mailbox), fx)
 	}
-	e.queue(now, p.box, m, p.nextSeq(p.box), fx)
+	e.queue(now, p.mailbox, m, p.nextSeq(p.mailbox), fx)
 }
 
 // sendControl queues a message of the engine. It may exceed the limits of the queue, and a
 // peer that does not even accept those is closed.
 func (e *Engine) sendControl(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
-	if p.box.overLimit(&e.cfg.Limits) {
+	if p.mailbox.queue.isOverLimit(&e.cfg.Limits) {
 		e.note(p.id, "peer is not reading, and its queue of control messages is full", "", fx)
 		e.exit(now, p, ReasonOverflow, fx)
 		return
@@ -267,23 +266,19 @@ func (e *Engine) sendControl(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 
 // queue adds m to the queue of b and requests that it is sent.
 func (e *Engine) queue(now mono.Time, b *mailbox, m *zre.Msg, seq uint16, fx *Effects) {
-	if b.msgs == 0 {
-		b.progressAt = now
-	}
-	b.queuedAt = now
-	b.msgs++
-	b.bytes += zre.HeadSize(m) + contentSize(m.Content)
+	b.queue.add(now, 1, zre.HeadSize(m)+contentSize(m.Content))
 	fx.Sends = append(fx.Sends, Send{Link: b.link, Seq: seq, Msg: m})
 }
 
 // wrote removes the messages that the network has accepted from a queue.
 func (e *Engine) wrote(now mono.Time, in *Wrote, fx *Effects) {
-	if d := e.outs[in.Link]; d != nil {
-		d.box.wrote(in.Msgs, in.Bytes, now, &e.cfg.Limits)
-		if d.peer != nil && d.peer.held != nil {
+	if d := e.links.outbound[in.Link]; d != nil {
+		d.mailbox.queue.wrote(in.Msgs, in.Bytes, now, &e.cfg.Limits)
+		d.mailbox.ledger.unackedBytes += int64(in.Bytes)
+		if d.peer != nil && d.peer.heldShouts != nil {
 			e.releaseHeld(now, d.peer, fx)
 		}
-	} else if l := e.ins[in.Link]; l != nil {
+	} else if l := e.links.inbound[in.Link]; l != nil {
 		l.queuedReports = max(0, l.queuedReports-in.Msgs)
 	}
 }

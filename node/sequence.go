@@ -47,17 +47,17 @@ var wrapFiller = zre.Msg{
 // ambiguous, p has not shown how it counts, and its ID is a random UUID, like those of zyre.js and
 // C. NetMQ has byte-swapped UUIDs and fails on messages that it does not know.
 func (p *peer) needsFiller(b *mailbox) bool {
-	return b.seq == maxCommonSeq && p.recv.seqWrap == wrapUnknown && isRandomUUID(p.id)
+	return b.lastSeq == maxCommonSeq && p.recv.seqWrap == wrapUnknown && isRandomUUID(p.id)
 }
 
 // nextSeq returns the sequence number of the next message to p, and counts it.
 func (p *peer) nextSeq(b *mailbox) uint16 {
-	if b.seq == maxCommonSeq && p.recv.seqWrap == wrap65535 {
-		b.seq = 0
+	if b.lastSeq == maxCommonSeq && p.recv.seqWrap == wrap65535 {
+		b.lastSeq = 0
 	} else {
-		b.seq++
+		b.lastSeq++
 	}
-	return b.seq
+	return b.lastSeq
 }
 
 // isRandomUUID reports whether id has the version and variant bits of RFC 9562

@@ -1,7 +1,7 @@
 package node
 
 // peerPhase is the stage of the connection with a peer. Only these functions change it: emitEnter,
-// lostMailbox, resumeSession, endSession, startSession, rejectCluster and table.remove.
+// lostMailbox, requestResume, endSession, startSession, rejectCluster and table.remove.
 type peerPhase uint8
 
 const (
@@ -18,12 +18,12 @@ func (p *peer) visible() bool { return p.phase == phaseEntered || p.phase == pha
 // reconnecting reports whether p's mailbox broke and EXIT is pending.
 func (p *peer) reconnecting() bool { return p.phase == phaseReconnecting }
 
-// reconnectsDirectly reports whether p is reconnecting, and the mailbox that broke was direct. Only
+// isResumingDirectly reports whether p is reconnecting, and the mailbox that broke was direct. Only
 // then does the result of a dial show whether p is still running.
-func (p *peer) reconnectsDirectly() bool { return p.reconnecting() && p.route().Path == Direct }
+func (p *peer) isResumingDirectly() bool { return p.reconnecting() && p.route().Path == Direct }
 
 // canSend reports whether our HELLO is sent or queued, so that messages may follow.
-func (p *peer) canSend() bool { return p.box != nil && p.box.up }
+func (p *peer) canSend() bool { return p.mailbox != nil && p.mailbox.open }
 
 // acceptsMessages reports whether a whisper or shout that can wait may be queued for p now.
 func (p *peer) acceptsMessages() bool { return p.canSend() && !p.isHandingOver() }

@@ -18,7 +18,7 @@ import (
 // token cannot resume the session: it can only send a new HELLO, which starts another one.
 type sessionInfo struct {
 	token     uint64 // identifies the direction from sender to receiver
-	box       Link   // the sender's mailbox that carries it
+	mailbox   Link   // the sender's mailbox that carries it
 	peerToken uint64 // identifies the opposite direction; 0 before the receiver's HELLO
 	received  int64  // whispers and shouts that the sender has read in the opposite direction
 
@@ -31,7 +31,7 @@ type sessionInfo struct {
 }
 
 func (t *sessionInfo) header() zre.Header {
-	s := fmt.Sprintf("%x,%d,%x,%d", t.token, t.box, t.peerToken, t.received)
+	s := fmt.Sprintf("%x,%d,%x,%d", t.token, t.mailbox, t.peerToken, t.received)
 	if t.resumes {
 		s += fmt.Sprintf(",%d,%d,%d", t.sent, t.resent, t.unanswered)
 	}
@@ -88,9 +88,10 @@ func newTokenSource(cfg *Config) *rand.ChaCha8 {
 
 // sessionInfo returns the session information for the next HELLO to p.
 func (e *Engine) sessionInfo(p *peer) *sessionInfo {
-	t := &sessionInfo{token: p.box.token, box: p.box.link}
+	t := &sessionInfo{token: p.mailbox.ledger.token, mailbox: p.mailbox.link}
 	if p.recv.token != 0 {
-		t.peerToken, t.received = p.recv.token, p.recv.count
+		t.peerToken = p.recv.token
+		t.received = p.recv.received
 	}
 	return t
 }

@@ -12,46 +12,54 @@ import (
 // ours. If that is uncertain, a PING decides. A HELLO from a new run of the peer is never a reply,
 // because our messages went to the previous run.
 func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, said []zre.Endpoint, fx *Effects) {
-	answer := now.Sub(p.hello.last) < p.scaledTimeout(answerWindow, dialRoundTrips) &&
-		!p.restarted(m.Hello) && !(p.canSend() && p.box.resumePending)
-	redialled := p.canSend() && p.newBox != nil
+	answer := now.Sub(p.hello.sentAt) < p.scaledTimeout(answerWindow, dialRoundTrips) &&
+		!p.restarted(m.Hello) && !(p.canSend() && p.mailbox.awaitsResumeAck)
+	redialled := p.canSend() && p.replacement != nil
 	if p.recv.helloReceived {
-		box := p.box
+		box := p.mailbox
 		switch {
 		case p.canSend() && !answer:
-			e.dropMailbox(p.box, "peer started a new session", fx)
-			p.box, p.newBox = p.newBox, nil
+			e.dropMailbox(p.mailbox, "peer started a new session", fx)
+			p.mailbox = p.replacement
+			p.replacement = nil
 		case p.hello.unanswered == 0:
 			p.hello.unconfirmed = p.canSend()
 		}
-		open := p.live.openPings
+		open := p.pings.unanswered
 		e.endSession(now, p, ReasonReplaced, box, fx)
-		if box != nil && p.box == box {
-			p.live.openPings, p.live.firstPingAt = open, mono.Never // they are still unanswered
+		if box != nil && p.mailbox == box {
+			p.pings.unanswered = open
+			p.pings.firstAt = mono.Never // they are still unanswered
 		}
 	}
 	p.hello.unanswered = max(0, p.hello.unanswered-1)
 	if p.recv.link != 0 && p.recv.link != l.link {
 		e.closeInbound(p.recv.link, "peer started a new session", fx)
 	}
-	p.phase, p.recv.helloReceived = phaseKnown, true
+	p.phase = phaseKnown
+	p.recv.helloReceived = true
 	e.inboundOpened(p, l)
-	p.live.lastHeard, p.recv.lastSeq, p.profile.status = now, 1, m.Status
-	p.recv.count, p.recv.resentLeft, p.recv.pings = 0, 0, 0
+	p.liveness.lastHeard = now
+	p.recv.lastSeq = 1
+	p.profile.status = m.Status
+	p.recv.received = 0
+	p.recv.duplicatesLeft = 0
+	p.recv.pingsOnLink = 0
 	e.takePending(p)
 	p.addrs.offered = said
-	p.profile.name, p.profile.headers = m.Hello.Name, shownHeaders(m.Hello.Headers)
+	p.profile.name = m.Hello.Name
+	p.profile.headers = shownHeaders(m.Hello.Headers)
 	p.profile.limits = e.messageLimits().within(m.Hello)
 	p.profile.cluster, _ = m.Hello.Headers.Get(clusterHeader)
 	p.profile.groups = validGroups(m.Hello)
 	e.chargeTo(e.ownerOf(l), p)
-	if p.box == nil && !e.adoptStatic(now, p, fx) {
+	if p.mailbox == nil && !e.adoptStatic(now, p, fx) {
 		if !e.canDial(p) {
 			e.note(p.id, "HELLO has no dialable endpoint", m.Hello.Endpoint, fx)
 		}
 		e.scheduleDial(now, p)
 		if e.awaitingStatic() {
-			p.dial.at = max(p.dial.at, now.Add(staticAnswerTimeout)) // the static endpoint may be this peer's: see adoptAnswered
+			p.dial.nextAt = max(p.dial.nextAt, now.Add(staticAnswerTimeout)) // the static endpoint may be this peer's: see adoptAnswered
 		}
 	}
 	if redialled && len(said) > 0 {
@@ -72,7 +80,7 @@ func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
 	}
 	p.hello.backoff = helloTimeout
 	if p.recv.paused {
-		p.live.keepAliveAt = now.Add(keepAliveInterval)
+		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
 	}
 	e.emitEnter(now, p, e.shownEndpoint(p), fx)
 	e.queueIntroduction(p)
@@ -93,13 +101,15 @@ func (e *Engine) enterBriefly(now mono.Time, p *peer, fx *Effects) {
 
 // emitEnter reports ENTER to the application, followed by the messages that p has sent so far.
 func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects) {
-	p.phase, p.live.state, p.live.lastHeard = phaseEntered, StateReady, now
+	p.phase = phaseEntered
+	p.liveness.state = StateReady
+	p.liveness.lastHeard = now
 	p.profile.endpoint = endpoint
 	fx.Events = append(fx.Events, Event{
 		Kind: Enter, Peer: p.id, Name: p.profile.name, Headers: headerMap(p.profile.headers), Endpoint: p.profile.endpoint,
 	})
 	for _, g := range p.profile.groups {
-		e.groups.add(g, p)
+		e.members.add(g, p)
 		e.memberJoined(p, g)
 		fx.Events = append(fx.Events, Event{Kind: Join, Peer: p.id, Name: p.profile.name, Group: g})
 	}

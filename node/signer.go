@@ -9,23 +9,23 @@ import (
 // recvState.token, that includes a HELLO whose request to resume was declined, because its sender
 // may have to open a reverse connection before it can learn of that.
 func (p *peer) useToken(token uint64) {
-	if x := p.path.extra; x != nil && token != p.path.token {
-		x.window = preamble.Window{} // preambles of the old token no longer verify
+	if x := p.path.extra; x != nil && token != p.path.preambleToken {
+		x.replayWindow = preamble.Window{} // preambles of the old token no longer verify
 	}
-	p.path.token = token
+	p.path.preambleToken = token
 }
 
 // SignPreamble completes a preamble for the peer to: it sets From, Counter and MAC. It reports
 // false if this node has no session with that peer.
 func (e *Engine) SignPreamble(to zre.ID, m *preamble.Preamble) bool {
 	p := e.peers.get(to)
-	if p == nil || p.box == nil || p.box.token == 0 {
+	if p == nil || p.mailbox == nil || p.mailbox.ledger.token == 0 {
 		return false
 	}
-	e.preambles++
+	e.preambleCounter++
 	m.From = e.cfg.ID
-	m.Counter = e.preambles
-	m.Sign(p.box.token)
+	m.Counter = e.preambleCounter
+	m.Sign(p.mailbox.ledger.token)
 	return true
 }
 
@@ -35,5 +35,5 @@ func (e *Engine) VerifyPreamble(m *preamble.Preamble) bool {
 	if p == nil {
 		return false
 	}
-	return p.path.token != 0 && m.SignedWith(p.path.token) && p.extra().window.Accept(m.Counter)
+	return p.path.preambleToken != 0 && m.SignedWith(p.path.preambleToken) && p.extra().replayWindow.Accept(m.Counter)
 }

@@ -14,18 +14,19 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 	for _, p := range e.peers.sorted {
 		p.shift(late)
 	}
-	for i := range e.awaitingHello {
-		shift(late, &e.awaitingHello[i].deadline)
+	for i := range e.links.awaitingHello {
+		shift(late, &e.links.awaitingHello[i].deadline)
 	}
 	for _, s := range e.statics {
 		shift(late, &s.dialAt, &s.greetedAt)
-		s.box.shift(late)
+		s.mailbox.shift(late)
 	}
 	for _, el := range e.elections.sorted {
 		shift(late, &el.since, &el.nextLeaderAt, &el.wave.timeoutAt)
 	}
-	e.slow.shift(late)
-	shift(late, &e.noHintRoomUntil, &e.hintsCountedAt, &e.ownIDHeard.since, &e.ownIDHeard.last, &e.ownIDDialAt, &e.flush.since, &e.reintroduceAt)
+	e.slowPeers.shift(late)
+	shift(late, &e.hintLoad.fullUntil, &e.hintLoad.countedAt, &e.flush.since, &e.introduced.retryAt)
+	shift(late, &e.duplicates.ownIDHeard.since, &e.duplicates.ownIDHeard.last, &e.duplicates.ownIDDialAt)
 }
 
 func (s slowPeers) shift(late time.Duration) {
@@ -36,21 +37,23 @@ func (s slowPeers) shift(late time.Duration) {
 
 func (p *peer) shift(late time.Duration) {
 	p.addrs.shift(late)
-	p.live.shift(late)
-	p.due.shift(late)
-	p.box.shift(late)
-	p.newBox.shift(late)
+	p.liveness.shift(late)
+	p.pings.shift(late)
+	p.deadlines.shift(late)
+	p.mailbox.shift(late)
+	p.replacement.shift(late)
 	shift(late, &p.path.reverse.offeredAt)
 	if x := p.path.extra; x != nil {
-		x.handover.next.shift(late)
-		shift(late, &x.handover.at)
+		x.handover.candidate.shift(late)
+		shift(late, &x.handover.dueAt)
 	}
-	shift(late, &p.dial.last, &p.dial.at, &p.hello.last, &p.recv.lostAt, &p.link.receivingAt, &p.link.ackedAt, &p.link.reportedAt)
+	shift(late, &p.dial.lastAt, &p.dial.nextAt, &p.hello.sentAt)
+	p.recv.shift(late)
 }
 
 func (a *addresses) shift(late time.Duration) {
 	for i := range a.beacons {
-		shift(late, &a.beacons[i].last, &a.beacons[i].since)
+		shift(late, &a.beacons[i].lastAt, &a.beacons[i].since)
 	}
 	for i := range a.hints {
 		shift(late, &a.hints[i].at)
@@ -58,20 +61,33 @@ func (a *addresses) shift(late time.Duration) {
 }
 
 func (l *liveness) shift(late time.Duration) {
-	shift(late, &l.lastHeard, &l.lastBeacon, &l.keepAliveAt, &l.firstPingAt, &l.lastPingAt, &l.allAnsweredAt, &l.mailboxSuspectAt)
+	shift(late, &l.lastHeard, &l.lastBeacon, &l.keepAliveAt, &l.mailboxSuspectSince)
+}
+
+func (t *pingTracker) shift(late time.Duration) {
+	shift(late, &t.firstAt, &t.lastAt, &t.allAnsweredAt)
+}
+
+func (r *recvState) shift(late time.Duration) {
+	shift(late, &r.linkLostAt, &r.partArrivedAt, &r.progressAckedAt, &r.readingReportedAt)
+}
+
+func (q *sendQueue) shift(late time.Duration) {
+	shift(late, &q.progressAt, &q.lastAddedAt, &q.pingWrittenAt, &q.bulkWrittenAt, &q.blocked.since)
 }
 
 func (d *deadlines) shift(late time.Duration) {
-	shift(late, &d.leave, &d.reconnect, &d.reportedGoneAt, &d.goneCheck, &d.check)
+	shift(late, &d.leave, &d.resume, &d.reportedGoneAt, &d.goneCheck, &d.nextCheck)
 }
 
 // shift does nothing without a mailbox.
 func (b *mailbox) shift(late time.Duration) {
 	if b != nil {
-		shift(late, &b.since, &b.progressAt, &b.queuedAt, &b.askedAt, &b.fullAt, &b.bulkAt, &b.confirmedAt, &b.readingAt, &b.outageExtendedAt, &b.futile.since)
+		b.queue.shift(late)
+		shift(late, &b.dialedAt, &b.progressReportedAt, &b.readingReportedAt, &b.outageExtendedAt, &b.ledger.futile.since)
 		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline)
-		if b.window != nil {
-			shift(late, &b.window.probedAt)
+		if b.latestWindow != nil {
+			shift(late, &b.latestWindow.probedAt)
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 
 // unshifted lists the times that a stall does not shift, with the reason.
 var unshifted = map[string]string{
-	"Engine.next":        "the call that noticed the stall sets it",
-	"Engine.tickedAt":    "the call that noticed the stall sets it",
+	"tickSchedule.next":  "the call that noticed the stall sets it",
+	"tickSchedule.last":  "the call that noticed the stall sets it",
 	"beaconClock.nextAt": "after a stall peers should hear from this node at once",
 	"beaconClock.sentAt": "after a stall peers should hear from this node at once",
 	"Attempt.Since":      "history that people read",
@@ -27,12 +27,12 @@ func TestAStallShiftsAllTimes(t *testing.T) {
 	p := e.peers.sorted[0]
 	p.addrs.hints = []hint{{source: "swim"}}
 	p.extra()
-	p.box.window = new(window)
-	p.newBox = newMailbox(0, 99, nil)
-	e.statics = []*staticEndpoint{{box: newMailbox(0, 97, nil)}}
+	p.mailbox.latestWindow = new(window)
+	p.replacement = newMailbox(0, 99, nil)
+	e.statics = []*staticEndpoint{{mailbox: newMailbox(0, 97, nil)}}
 	e.elections.getOrCreate("G")
-	e.awaitingHello = []awaitedHello{{}}
-	e.slow[p.id] = &slowPeer{}
+	e.links.awaitingHello = []awaitedHello{{}}
+	e.slowPeers[p.id] = &slowPeer{}
 
 	const before, late = mono.Time(time.Hour), 5 * time.Second
 	eachTime(e, func(_ string, at *mono.Time) { *at = before })

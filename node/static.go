@@ -14,13 +14,13 @@ import (
 // identifies itself in READY, and other implementations when they answer. Until then the mailbox
 // belongs to the endpoint, and then to the peer.
 type staticEndpoint struct {
-	ep      zre.Endpoint
-	key     curve.Key // the key that the node there must authenticate with; zero unless secure
-	dialAt  mono.Time
-	backoff time.Duration
+	endpoint zre.Endpoint
+	key      curve.Key // the key that the node there must authenticate with; zero unless secure
+	dialAt   mono.Time
+	backoff  time.Duration
 
 	attempt      Attempt
-	box          *mailbox // a dial, or a connection to a node that has not answered HELLO yet
+	mailbox      *mailbox // a dial, or a connection to a node that has not answered HELLO yet
 	greetedAt    mono.Time
 	replyTimeout time.Duration // for the answer to that HELLO
 	peer         *peer         // the node there; the endpoint is dialed again when it has left
@@ -32,18 +32,18 @@ type staticEndpoint struct {
 }
 
 func newStaticEndpoint(to Target) *staticEndpoint {
-	return &staticEndpoint{ep: to.Endpoint, key: to.Key, backoff: dialBackoff, remembered: to.Remembered}
+	return &staticEndpoint{endpoint: to.Endpoint, key: to.Key, backoff: dialBackoff, remembered: to.Remembered}
 }
 
 // ownEndpoint is the failure reason of a static endpoint that points to this node itself.
 const ownEndpoint = "our own endpoint"
 
 // awaitingHello reports whether s has sent HELLO to a node that has not answered yet.
-func (s *staticEndpoint) awaitingHello() bool { return s.box != nil && s.box.up }
+func (s *staticEndpoint) awaitingHello() bool { return s.mailbox != nil && s.mailbox.open }
 
-// retry schedules the next dial, with exponential backoff.
-func (e *Engine) retry(now mono.Time, s *staticEndpoint) {
-	s.box = nil
+// retryStatic schedules the next dial, with exponential backoff.
+func (e *Engine) retryStatic(now mono.Time, s *staticEndpoint) {
+	s.mailbox = nil
 	s.backoff = min(2*s.backoff, staticBackoffMax)
 	s.dialAt = now.Add(s.backoff - time.Duration(e.rng.Int64N(int64(s.backoff/4)+1)))
 	e.wake(s.dialAt)
@@ -54,7 +54,7 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 		return err
 	}
 	for _, s := range e.statics {
-		if s.ep == to.Endpoint && s.key == to.Key {
+		if s.endpoint == to.Endpoint && s.key == to.Key {
 			s.remembered = false
 			return nil
 		}
@@ -72,22 +72,22 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 	switch {
 	case s.awaitingHello() && now >= s.greetedAt.Add(s.replyTimeout):
-		e.note(zre.ID{}, "static endpoint does not answer HELLO", s.ep.String(), fx)
-		s.attempt.failed(now, s.box, &Lost{Why: "no answer to HELLO"})
-		e.dropMailbox(s.box, "no HELLO", fx)
-		e.retry(now, s)
+		e.note(zre.ID{}, "static endpoint does not answer HELLO", s.endpoint.String(), fx)
+		s.attempt.failed(now, s.mailbox, &Lost{Why: "no answer to HELLO"})
+		e.dropMailbox(s.mailbox, "no HELLO", fx)
+		e.retryStatic(now, s)
 	case s.awaitingHello():
 		e.wake(s.greetedAt.Add(s.replyTimeout))
-	case s.box == nil && s.peer == nil && now >= s.dialAt:
+	case s.mailbox == nil && s.peer == nil && now >= s.dialAt:
 		switch p := e.dialingPeer(s); {
 		case p == nil:
-			s.box = e.dialLink(now, []zre.Endpoint{s.ep}, &outbound{static: s}, fx)
+			s.mailbox = e.dialLink(now, []zre.Endpoint{s.endpoint}, &outbound{static: s}, fx)
 		case p.canSend():
 			s.peer = p
 		default:
-			e.retry(now, s)
+			e.retryStatic(now, s)
 		}
-	case s.box == nil && s.peer == nil:
+	case s.mailbox == nil && s.peer == nil:
 		e.wake(s.dialAt)
 	}
 }
@@ -98,31 +98,32 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 	p := e.peerAt(s, in)
 	switch {
 	case s.hasOwnID && (in.Peer != e.cfg.ID || e.isSelfEndpoint(s, in)):
-		e.dropMailbox(s.box, "no other node has this ID", fx)
+		e.dropMailbox(s.mailbox, "no other node has this ID", fx)
 		e.forgetStatic(s)
 	case in.Peer == e.cfg.ID:
 		why := ownEndpoint
 		if e.isSelfEndpoint(s, in) {
-			e.note(zre.ID{}, "static endpoint is this node's own endpoint", s.ep.String(), fx)
+			e.note(zre.ID{}, "static endpoint is this node's own endpoint", s.endpoint.String(), fx)
 		} else {
 			why = NoteOwnID
-			e.noteOwnID(s.ep, fx)
+			e.noteOwnID(s.endpoint, fx)
 		}
-		s.attempt.failed(now, s.box, &Lost{Why: why})
-		e.dropMailbox(s.box, why, fx)
+		s.attempt.failed(now, s.mailbox, &Lost{Why: why})
+		e.dropMailbox(s.mailbox, why, fx)
 		s.backoff = staticBackoffMax
-		e.retry(now, s)
+		e.retryStatic(now, s)
 	case p == nil && in.Peer.IsZero():
-		s.box.up, s.greetedAt = true, now
-		e.sendHello(now, s.box, in.Local, nil, fx)
-		s.box.seq++
-		e.queue(now, s.box, &pingMsg, s.box.seq, fx) // see adoptAnswered
+		s.mailbox.open = true
+		s.greetedAt = now
+		e.sendHello(now, s.mailbox, in.Local, nil, fx)
+		s.mailbox.lastSeq++
+		e.queue(now, s.mailbox, &pingMsg, s.mailbox.lastSeq, fx) // see adoptAnswered
 		s.replyTimeout = max(helloTimeout, dialRoundTrips*min(in.RoundTrip, maxLag))
 		e.wake(now.Add(s.replyTimeout))
 	case p == nil:
 		if p = e.discover(now, in.Peer, fx); p == nil {
-			e.dropMailbox(s.box, "too many peers", fx)
-			e.retry(now, s)
+			e.dropMailbox(s.mailbox, "too many peers", fx)
+			e.retryStatic(now, s)
 			return
 		}
 		fallthrough
@@ -137,7 +138,7 @@ func (e *Engine) peerAt(s *staticEndpoint, in *Up) *peer {
 		return e.peers.get(in.Peer)
 	}
 	for _, p := range e.peers.sorted {
-		if p.key == s.key && p.mayBeAt(s.box.remote) {
+		if p.key == s.key && p.mayBeAt(s.mailbox.remote) {
 			return p
 		}
 	}
@@ -146,8 +147,10 @@ func (e *Engine) peerAt(s *staticEndpoint, in *Up) *peer {
 
 // assignStatic gives p the new mailbox of s, unless p has one that works.
 func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up, fx *Effects) {
-	box := s.box
-	s.box, s.peer, s.backoff = nil, p, dialBackoff
+	box := s.mailbox
+	s.mailbox = nil
+	s.peer = p
+	s.backoff = dialBackoff
 	s.attempt = Attempt{}
 	if p.canSend() || p.reconnecting() || p.phase == phaseOtherCluster {
 		e.dropMailbox(box, "peer is already connected", fx)
@@ -155,20 +158,21 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 		return
 	}
 	if p.ownsID() && p.key != box.key {
-		e.note(p.id, "static endpoint belongs to a peer with a different key", s.ep.String(), fx)
+		e.note(p.id, "static endpoint belongs to a peer with a different key", s.endpoint.String(), fx)
 		e.dropMailbox(box, "peer has a different key", fx)
 		s.peer = nil
-		e.retry(now, s)
+		e.retryStatic(now, s)
 		return
 	}
-	e.dropMailbox(p.box, "reached by its static endpoint", fx)
-	p.box = box
-	e.outs[box.link].peer = p
+	e.dropMailbox(p.mailbox, "reached by its static endpoint", fx)
+	p.mailbox = box
+	e.links.outbound[box.link].peer = p
 	if !in.Peer.IsZero() {
-		p.profile.sameLib, p.recv.seqWrap = true, wrap65536
+		p.profile.isGoZyre = true
+		p.recv.seqWrap = wrap65536
 		e.bind(p, box.key, fx)
 	}
-	p.link.connected(in.RoundTrip)
+	p.rtt.connected(in.RoundTrip)
 	e.greet(now, p, box, in.Local, fx)
 	e.enter(now, p, fx)
 }
@@ -179,9 +183,9 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 func (e *Engine) dialingPeer(s *staticEndpoint) *peer {
 	for _, p := range e.peers.sorted {
 		switch {
-		case p.box == nil || p.box.key != s.key:
+		case p.mailbox == nil || p.mailbox.key != s.key:
 		case p.isIndirect(): // it has no address of its own
-		case p.box.up && p.box.remote == addrOf(s.ep), !p.box.up && slices.Contains(p.box.eps, s.ep):
+		case p.mailbox.open && p.mailbox.remote == addrOf(s.endpoint), !p.mailbox.open && slices.Contains(p.mailbox.endpoints, s.endpoint):
 			return p
 		}
 	}
@@ -190,13 +194,13 @@ func (e *Engine) dialingPeer(s *staticEndpoint) *peer {
 
 // adoptStatic gives p, which has no mailbox, the one of a static endpoint at an address of p.
 func (e *Engine) adoptStatic(now mono.Time, p *peer, fx *Effects) bool {
-	if p.box != nil || p.phase == phaseOtherCluster {
+	if p.mailbox != nil || p.phase == phaseOtherCluster {
 		return false
 	}
 	eps := e.endpoints(p)
 	for _, s := range e.statics {
-		if s.box != nil && s.key == p.key && slices.ContainsFunc(eps, s.connectsTo) {
-			e.adopt(now, p, s, fx)
+		if s.mailbox != nil && s.key == p.key && slices.ContainsFunc(eps, s.connectsTo) {
+			e.takeStaticMailbox(now, p, s, fx)
 			return true
 		}
 	}
@@ -205,10 +209,10 @@ func (e *Engine) adoptStatic(now mono.Time, p *peer, fx *Effects) bool {
 
 // connectsTo reports whether s is connected to ep, or dials it.
 func (s *staticEndpoint) connectsTo(ep zre.Endpoint) bool {
-	if s.box.up {
-		return addrOf(ep) == s.box.remote
+	if s.mailbox.open {
+		return addrOf(ep) == s.mailbox.remote
 	}
-	return ep == s.ep
+	return ep == s.endpoint
 }
 
 // adoptAnswered gives p the mailbox of a static endpoint, because p answered a PING that only that
@@ -220,16 +224,16 @@ func (e *Engine) adoptAnswered(now mono.Time, p *peer, fx *Effects) {
 	for _, s := range e.statics {
 		if s.awaitingHello() && s.key == p.key {
 			any = append(any, s)
-			if l := e.ins[p.recv.link]; l != nil && s.box.remote.Addr() == l.remote {
+			if l := e.links.inbound[p.recv.link]; l != nil && s.mailbox.remote.Addr() == l.remote {
 				here = append(here, s)
 			}
 		}
 	}
 	switch {
 	case len(here) == 1:
-		e.adopt(now, p, here[0], fx)
+		e.takeStaticMailbox(now, p, here[0], fx)
 	case len(any) == 1:
-		e.adopt(now, p, any[0], fx)
+		e.takeStaticMailbox(now, p, any[0], fx)
 	}
 }
 
@@ -238,21 +242,27 @@ func (e *Engine) awaitingStatic() bool {
 	return slices.ContainsFunc(e.statics, (*staticEndpoint).awaitingHello)
 }
 
-// adopt gives p the mailbox of s.
-func (e *Engine) adopt(now mono.Time, p *peer, s *staticEndpoint, fx *Effects) {
-	e.dropMailbox(p.box, "reached by its static endpoint", fx)
-	p.box, p.dial.at = s.box, mono.Never
-	e.outs[p.box.link].peer = p
-	s.box, s.peer, s.attempt = nil, p, Attempt{}
-	if !p.box.up {
+// takeStaticMailbox gives p the mailbox of s.
+func (e *Engine) takeStaticMailbox(now mono.Time, p *peer, s *staticEndpoint, fx *Effects) {
+	e.dropMailbox(p.mailbox, "reached by its static endpoint", fx)
+	p.mailbox = s.mailbox
+	p.dial.nextAt = mono.Never
+	e.links.outbound[p.mailbox.link].peer = p
+	s.mailbox = nil
+	s.peer = p
+	s.attempt = Attempt{}
+	if !p.mailbox.open {
 		return
 	}
-	p.box.progressAt = now // the queue counts as p's from now on
-	p.hello.last, s.backoff = s.greetedAt, dialBackoff
+	p.mailbox.queue.progressAt = now // the queue counts as p's from now on
+	p.hello.sentAt = s.greetedAt
+	s.backoff = dialBackoff
 	if !p.recv.helloReceived {
-		p.hello.unanswered = min(p.hello.unanswered+1, 3)
+		p.hello.countUnanswered()
 	}
-	p.live.openPings, p.live.lastPingAt, p.live.firstPingAt = 1, s.greetedAt, mono.Never
+	p.pings.unanswered = 1
+	p.pings.lastAt = s.greetedAt
+	p.pings.firstAt = mono.Never
 	e.enter(now, p, fx)
 }
 
@@ -262,11 +272,11 @@ func (e *Engine) lostStatic(now mono.Time, s *staticEndpoint, in *Lost, fx *Effe
 		e.forgetStatic(s)
 		return
 	}
-	s.attempt.failed(now, s.box, in)
+	s.attempt.failed(now, s.mailbox, in)
 	if !s.remembered {
-		e.note(zre.ID{}, "cannot reach static endpoint", s.ep.String()+": "+in.Why, fx)
+		e.note(zre.ID{}, "cannot reach static endpoint", s.endpoint.String()+": "+in.Why, fx)
 	}
-	e.retry(now, s)
+	e.retryStatic(now, s)
 }
 
 // endpoints returns the endpoints at which p can be dialed, best first: the addresses of its
@@ -276,7 +286,7 @@ func (e *Engine) endpoints(p *peer) []zre.Endpoint {
 	eps := p.beaconEndpoints()
 	for _, s := range e.statics {
 		if s.peer == p && s.key == p.key {
-			eps = append(eps, s.ep)
+			eps = append(eps, s.endpoint)
 		}
 	}
 	for _, ep := range slices.Concat(p.hintEndpoints(), p.addrs.offered) {
@@ -292,7 +302,7 @@ func (e *Engine) retryStatics(now mono.Time, p *peer) {
 	for _, s := range e.statics {
 		if s.peer == p {
 			s.peer = nil
-			e.retry(now, s)
+			e.retryStatic(now, s)
 		}
 	}
 }

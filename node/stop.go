@@ -17,31 +17,32 @@ func (e *Engine) stop(now mono.Time, atOnce bool, fx *Effects) {
 		e.startStopping(now, fx)
 	}
 	if atOnce {
-		e.next = now
+		e.ticks.next = now
 	}
 	e.tickStopping(now, fx)
 }
 
 // startStopping sends GOODBYE, or a PING to peers that still have something to read.
 func (e *Engine) startStopping(now mono.Time, fx *Effects) {
-	e.stopping, e.next = true, now.Add(stopTimeout)
+	e.stopping = true
+	e.ticks.next = now.Add(stopTimeout)
 	for _, p := range slices.Clone(e.peers.sorted) { // a PING may close a peer whose queue is full
-		e.closeAfterFlush(p.newBox, fx)
-		p.newBox = nil
+		e.closeAfterFlush(p.replacement, fx)
+		p.replacement = nil
 		e.cancelHandover(p, "stop", fx)
-		if e.cfg.Beacon && !p.profile.sameLib && p.visible() && p.canSend() && p.box.unacked() > 0 {
+		if e.cfg.Beacon && !p.profile.isGoZyre && p.visible() && p.canSend() && p.mailbox.unacked() > 0 {
 			e.ping(now, p, fx)
 			continue
 		}
-		p.live.openPings = 0
+		p.pings.unanswered = 0
 		e.sayGoodbye(p, fx)
 	}
 	for _, s := range e.statics {
 		if s.awaitingHello() {
-			s.box.seq++
-			fx.Sends = append(fx.Sends, Send{Link: s.box.link, Seq: s.box.seq, Msg: &goodbyeMsg})
+			s.mailbox.lastSeq++
+			fx.Sends = append(fx.Sends, Send{Link: s.mailbox.link, Seq: s.mailbox.lastSeq, Msg: &goodbyeMsg})
 		}
-		e.closeAfterFlush(s.box, fx)
+		e.closeAfterFlush(s.mailbox, fx)
 	}
 }
 
@@ -49,7 +50,7 @@ func (e *Engine) startStopping(now mono.Time, fx *Effects) {
 func (e *Engine) stepStopping(now mono.Time, in Input, fx *Effects) {
 	switch in := in.(type) {
 	case *Read:
-		if l := e.ins[in.Link]; l != nil && l.peer != nil && l.peer.recv.link == l.link {
+		if l := e.links.inbound[in.Link]; l != nil && l.peer != nil && l.peer.recv.link == l.link {
 			for i := range in.Msgs {
 				if in.Msgs[i].Kind == zre.KindPingOK {
 					e.pingOK(now, l.peer)
@@ -57,13 +58,13 @@ func (e *Engine) stepStopping(now mono.Time, in Input, fx *Effects) {
 			}
 		}
 	case *Lost:
-		if l := e.ins[in.Link]; l != nil && l.peer != nil {
-			l.peer.live.openPings = 0 // the peer can no longer answer
+		if l := e.links.inbound[in.Link]; l != nil && l.peer != nil {
+			l.peer.pings.unanswered = 0 // the peer can no longer answer
 		}
-		if d := e.outs[in.Link]; d != nil && d.peer != nil {
-			d.peer.live.openPings = 0
+		if d := e.links.outbound[in.Link]; d != nil && d.peer != nil {
+			d.peer.pings.unanswered = 0
 		}
-		delete(e.outs, in.Link)
+		delete(e.links.outbound, in.Link)
 	}
 	e.tickStopping(now, fx)
 }
@@ -72,8 +73,8 @@ func (e *Engine) stepStopping(now mono.Time, in Input, fx *Effects) {
 // sends GOODBYE to the peers that were waited for and the leaving beacon, three times as it
 // may be lost, and reports STOP. The driver closes the inbound connections.
 func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
-	unread := func(p *peer) bool { return p.live.openPings > 0 }
-	if now < e.next && slices.ContainsFunc(e.peers.sorted, unread) {
+	unread := func(p *peer) bool { return p.pings.unanswered > 0 }
+	if now < e.ticks.next && slices.ContainsFunc(e.peers.sorted, unread) {
 		return
 	}
 	for _, p := range e.peers.sorted {
@@ -84,28 +85,28 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 	}
 	fx.Events = append(fx.Events, Event{Kind: Stop, Peer: e.cfg.ID, Name: e.cfg.Name})
 	e.stopped = true
-	e.next = mono.Never
+	e.ticks.next = mono.Never
 }
 
 // sayGoodbye sends GOODBYE to p, if it was sent HELLO, and closes its mailbox. NetMQ gets none, as
 // it fails on messages that it does not recognize. Peers of this library are first sent an
 // acknowledgment, so that their EXIT counts only the other messages as lost.
 func (e *Engine) sayGoodbye(p *peer, fx *Effects) {
-	mayBeNetMQ := !p.profile.sameLib && isSwappedUUID(p.id)
-	if p.canSend() && e.outs[p.box.link] != nil && !mayBeNetMQ {
-		if p.recv.box != 0 && p.recv.count > 0 {
-			fx.Sends = append(fx.Sends, Send{Link: p.box.link, Seq: p.nextSeq(p.box), Msg: p.ackMsg()})
+	mayBeNetMQ := !p.profile.isGoZyre && isSwappedUUID(p.id)
+	if p.canSend() && e.links.isLive(p.mailbox) && !mayBeNetMQ {
+		if p.recv.peerMailbox != 0 && p.recv.received > 0 {
+			fx.Sends = append(fx.Sends, Send{Link: p.mailbox.link, Seq: p.nextSeq(p.mailbox), Msg: p.ackMsg()})
 		}
-		fx.Sends = append(fx.Sends, Send{Link: p.box.link, Seq: p.nextSeq(p.box), Msg: &goodbyeMsg})
+		fx.Sends = append(fx.Sends, Send{Link: p.mailbox.link, Seq: p.nextSeq(p.mailbox), Msg: &goodbyeMsg})
 	}
-	e.closeAfterFlush(p.box, fx)
-	p.box = nil
+	e.closeAfterFlush(p.mailbox, fx)
+	p.mailbox = nil
 }
 
 // closeAfterFlush closes a mailbox once its queue is sent.
 func (e *Engine) closeAfterFlush(b *mailbox, fx *Effects) {
-	if b != nil && e.outs[b.link] != nil {
-		delete(e.outs, b.link)
-		fx.Closes = append(fx.Closes, Close{Link: b.link, Flush: b.up, Reason: "stop"})
+	if b != nil && e.links.isLive(b) {
+		delete(e.links.outbound, b.link)
+		fx.Closes = append(fx.Closes, Close{Link: b.link, Flush: b.open, Reason: "stop"})
 	}
 }

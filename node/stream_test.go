@@ -29,7 +29,7 @@ func engineWithPeer(t *testing.T, seed uint64, limits Limits, seq uint16) (*Engi
 	up := &Up{Link: 1, Remote: netip.AddrPortFrom(addr, 7)}
 	hello := &zre.Hello{Endpoint: "tcp://10.0.0.1:7", Groups: []string{"G"}, Name: "bob"}
 	if seed%2 == 0 {
-		up.Peer, hello.Headers = id, zre.Headers{(&sessionInfo{token: 1, box: 1}).header()}
+		up.Peer, hello.Headers = id, zre.Headers{(&sessionInfo{token: 1, mailbox: 1}).header()}
 	}
 	e.Step(0, up, &fx)
 	e.Step(0, &Accepted{Link: 2, Peer: id, Remote: netip.AddrPortFrom(addr, 1)}, &fx)
@@ -40,8 +40,8 @@ func engineWithPeer(t *testing.T, seed uint64, limits Limits, seq uint16) (*Engi
 	if p == nil || !p.visible() {
 		t.Fatalf("the peer has not entered:\n%s", &fx)
 	}
-	e.Step(0, &Wrote{Link: 1, Msgs: p.box.msgs, Bytes: p.box.bytes}, &fx)
-	p.recv.lastSeq, p.box.seq = seq, seq
+	e.Step(0, &Wrote{Link: 1, Msgs: p.mailbox.queue.msgs, Bytes: p.mailbox.queue.bytes}, &fx)
+	p.recv.lastSeq, p.mailbox.lastSeq = seq, seq
 	return e, id
 }
 
@@ -90,7 +90,7 @@ func TestAppendMatchesWhisperTo(t *testing.T) {
 			t.Fatalf("seed %d: nothing was appended", seed)
 		}
 		for i, p := range quick.peers.sorted {
-			p.box.queuedAt = plain.peers.sorted[i].box.queuedAt // Append does not know the time, so another PING may follow
+			p.mailbox.queue.lastAddedAt = plain.peers.sorted[i].mailbox.queue.lastAddedAt // Append does not know the time, so another PING may follow
 		}
 		sameEngine(t, seed, quick, plain)
 	}
@@ -177,7 +177,7 @@ func same(a, b error) bool { return fmt.Sprint(a) == fmt.Sprint(b) }
 
 func sameEngine(t *testing.T, seed uint64, a, b *Engine) {
 	t.Helper()
-	a.scratch, b.scratch = zre.Msg{}, zre.Msg{}
+	a.scratchMsg, b.scratchMsg = zre.Msg{}, zre.Msg{}
 	if !reflect.DeepEqual(a, b) {
 		t.Fatalf("seed %d: the engines differ:\n%s\n%s", seed, peersOf(a), peersOf(b))
 	}
@@ -185,7 +185,7 @@ func sameEngine(t *testing.T, seed uint64, a, b *Engine) {
 
 func peersOf(e *Engine) (s string) {
 	for _, p := range e.peers.sorted {
-		s += fmt.Sprintf("%+v %+v\n", *p, p.box)
+		s += fmt.Sprintf("%+v %+v\n", *p, p.mailbox)
 	}
 	return s
 }

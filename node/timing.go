@@ -18,9 +18,9 @@ const (
 	// stopTimeout is how long a stopping node waits for third-party peers to read its messages.
 	stopTimeout = 200 * time.Millisecond
 
-	// reconnectTimeout is how long a peer whose connection broke stays visible while this
+	// resumeTimeout is how long a peer whose connection broke stays visible while this
 	// node dials it again.
-	reconnectTimeout = 900 * time.Millisecond
+	resumeTimeout = 900 * time.Millisecond
 
 	// inboundGrace is how long a peer may be without its connection to us. libzmq
 	// reconnects in 100 ms and continues the sequence.
@@ -51,7 +51,7 @@ const (
 
 	// relayDelay is the head start of direct and reverse connections over a relay.
 	// failoverRelayDelay replaces it for a connected peer, which must reconnect within
-	// reconnectTimeout.
+	// resumeTimeout.
 	relayDelay         = 700 * time.Millisecond
 	failoverRelayDelay = 200 * time.Millisecond
 

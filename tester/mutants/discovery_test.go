@@ -87,7 +87,7 @@ var interconnection = []mutant{
 				fx.Events = append(fx.Events, Event{Kind: Whisper, Frames: in.Msgs[0].Content})
 			}`,
 	}, {
-		"queue-unbounded", "send queues have a high-water mark", "mailbox.room",
+		"queue-unbounded", "send queues have a high-water mark", "sendQueue.hasRoom",
 		`return queued == 0 ||`, `return queued >= 0 ||`,
 	}, {
 		"stranger-refused", "HELLO from an unknown node adds a peer", "Engine.hello",

@@ -91,7 +91,7 @@ var messages = []mutant{
 		`broadcast(now, fx)
 		left(name)`, `left(name)`,
 	}, {
-		"leave-not-counted", "LEAVE carries the updated status", "Engine.leaveOwn",
+		"leave-not-counted", "LEAVE carries the updated status", "joinedGroups.remove",
 		`status++`, ``,
 	}, {
 		"never-pings", "a silent peer is sent PING", "Engine.tickSilence",

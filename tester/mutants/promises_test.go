@@ -22,7 +22,7 @@ var sessions = []mutant{
 		"stall-is-silence", "a local stall does not make peers expire", "Engine.Step",
 		`late > slack {`, `late > 1000*slack {`,
 	}, {
-		"resumes-with-a-gap", "a resumed session loses and repeats nothing", "Engine.acceptResume",
+		"resumes-with-a-gap", "a resumed session loses and repeats nothing", "Engine.handleResumeRequest",
 		`whole := … && received <= sent`, `whole := received <= sent`,
 	}, {
 		"resent-twice", "a resumed session loses and repeats nothing", "Engine.receive",
@@ -80,7 +80,7 @@ var promises = []mutant{
 		ack(sent)`, `measured(now.Sub(first))
 		ack(sent + 1<<20)`,
 	}, {
-		"reconnect-forgets", "EXIT counts the messages that may be lost", "Engine.reconnect",
+		"reconnect-forgets", "EXIT counts the messages that may be lost", "Engine.dialToResume",
 		`state = before
 		}`, `}`,
 	}, {

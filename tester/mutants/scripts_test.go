@@ -151,10 +151,10 @@ var scripts = []scripted{
 		"any-key", secrecy, "Engine.checkSender",
 		`case key != own:`, `case key != key:`, "secure-impostor",
 	}, {
-		"plain-beacons-heeded", secrecy, "Engine.credible",
+		"plain-beacons-heeded", secrecy, "Engine.isCredible",
 		`case !b.Secure:`, `case false:`, "secure-meet",
 	}, {
-		"leaving-believed", secrecy, "Engine.credible",
+		"leaving-believed", secrecy, "Engine.isCredible",
 		`ping(now, p, fx)
 		}
 		return false`, `}

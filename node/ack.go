@@ -8,39 +8,52 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// sendAck acknowledges the messages that this node has read from p: which of p's mailboxes carries
-// the session, how many PINGs arrived on it, and how many whispers and shouts arrived in total. The
-// answers to those PINGs may have been lost with one of our mailboxes. The message is a LEADER for
-// a group without members, which other implementations ignore.
+// Messages are not acknowledged one by one. A sender learns what has arrived from a PING-OK, from the
+// peer's HELLO, and from the acknowledgments in this file. These are sent on the receiver's own mailbox:
+// after a resume, while a long message arrives or reading is paused, and before GOODBYE.
+
+// ackFormat is the text of an acknowledgment: the sender's mailbox that it refers to, the PINGs that
+// arrived from that mailbox, and the whispers and shouts that arrived in the whole session.
+const ackFormat = "%d,%d,%d"
+
+// sendAck acknowledges what we have received from p, if p is a go-zyre node.
 func (e *Engine) sendAck(now mono.Time, p *peer, fx *Effects) {
 	if p.canSend() && p.recv.peerMailbox != 0 {
 		e.sendControl(now, p, p.ackMsg(), fx)
 	}
 }
 
+// ackMsg returns an acknowledgment for p. ZRE has no such message, so it is a LEADER for a group
+// without members.
 func (p *peer) ackMsg() *zre.Msg {
-	return &zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: fmt.Sprintf("%d,%d,%d", p.recv.peerMailbox, p.recv.pingsOnLink, p.recv.received)}
+	text := fmt.Sprintf(ackFormat, p.recv.peerMailbox, p.recv.pingsOnLink, p.recv.received)
+	return &zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: text}
 }
 
-// handleAck handles an acknowledgment sent by the peer's sendAck.
+// handleAck handles an acknowledgment from p. One that refers to our current mailbox also confirms that
+// p has accepted our request to resume. Any other is outdated, and is ignored.
 func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
-	var box Link
-	var asked int
-	var read int64
-	if n, err := fmt.Sscanf(text, "%d,%d,%d", &box, &asked, &read); n != 3 || err != nil || !p.canSend() || p.mailbox.link != box {
+	var link Link
+	var pingsReceived int
+	var received int64
+	if _, err := fmt.Sscanf(text, ackFormat, &link, &pingsReceived, &received); err != nil {
 		return
 	}
 	b := p.mailbox
+	if !p.canSend() || b.link != link {
+		return
+	}
 	b.awaitsResumeAck = false
-	b.ledger.ack(read)
+	b.ledger.ack(received)
 	if strings.HasSuffix(text, movingSuffix) {
 		b.progressReportedAt = now
 	}
-	open := max(0, b.pingsSent-asked)
-	if open >= p.pings.unanswered {
-		return // these PINGs are still unanswered
-	}
-	if p.pings.unanswered, p.pings.firstAt = open, mono.Never; open == 0 {
-		p.liveness.mailboxSuspectSince = mono.Never
+	// The PING-OKs may have been lost with p's previous mailbox, so PINGs that arrived count as answered.
+	pingsInFlight := max(0, b.pingsSent-pingsReceived)
+	if pingsInFlight < p.pings.unanswered {
+		p.pings.setUnanswered(pingsInFlight)
+		if pingsInFlight == 0 {
+			p.liveness.mailboxSuspectSince = mono.Never
+		}
 	}
 }

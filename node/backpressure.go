@@ -21,11 +21,11 @@ var readingMsg = zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: "read
 
 // consumed notifies the peer behind a paused link that the application is still receiving events.
 func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
-	l := e.links.inbound[in.Link]
-	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.visible() {
+	p := e.links.sessionPeer(in.Link)
+	if p == nil || !p.visible() {
 		return
 	}
-	p := l.peer
+	l := e.links.inbound[in.Link]
 	isDue := now.Sub(p.recv.readingReportedAt) >= readingReportInterval
 	if p.recv.peerMailbox != 0 && isDue && l.queuedReports == 0 {
 		p.recv.readingReportedAt = now

@@ -9,9 +9,9 @@ import (
 // beaconClock schedules this node's beacons. After a change, one is sent immediately and repeated
 // soon, since Wi-Fi loses broadcasts. Otherwise there is one each interval.
 type beaconClock struct {
-	nextAt    mono.Time
-	sentAt    mono.Time
-	burstLeft int // beacons still to come in a burst
+	nextAt    mono.Time // when the next beacon is due
+	sentAt    mono.Time // when the last one was sent
+	burstLeft int       // beacons still to come in a burst; 0 to 3
 }
 
 func (c *beaconClock) start(now mono.Time) {

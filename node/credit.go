@@ -23,8 +23,8 @@ const (
 // credit is the amount that the application may still send on a mailbox.
 type credit struct {
 	limited bool // false until the peer grants credit, and after it lifts the limit
-	msgs    int
-	bytes   int // negative after a message that was larger than the rest of the credit
+	msgs    int  // never negative
+	bytes   int  // negative after a message that was larger than the rest of the credit
 
 	// Both are mono.Never unless a message was refused since the peer's last report.
 	refusedAt     mono.Time
@@ -46,7 +46,8 @@ func (e *Engine) sendCredit(in *Credit, fx *Effects) {
 			return
 		}
 	} else {
-		understands := l.creditLimited || (l.peer != nil && l.peer.route().Preambles)
+		supportsCredit := l.peer != nil && l.peer.route().Preambles
+		understands := l.creditLimited || supportsCredit
 		if !understands || l.queuedReports >= maxQueuedReports {
 			return
 		}
@@ -90,8 +91,10 @@ func (e *Engine) needsCredit(b *mailbox, content [][]byte) bool {
 // lacksCredit reports whether a message has to wait for credit. Any remaining credit admits one
 // message of any size.
 func (e *Engine) lacksCredit(b *mailbox, content [][]byte) bool {
-	return e.needsCredit(b, content) && (b.credit.msgs <= 0 || b.credit.bytes <= 0)
+	return e.needsCredit(b, content) && b.credit.isUsedUp()
 }
+
+func (c *credit) isUsedUp() bool { return c.msgs <= 0 || c.bytes <= 0 }
 
 // spendCredit accounts for a message that is sent.
 func (e *Engine) spendCredit(b *mailbox, content [][]byte) {

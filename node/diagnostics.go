@@ -17,7 +17,7 @@ type Known struct {
 
 	Heard   []Source // where its beacons came from, latest first
 	Hinted  []string // where hints say that it may be
-	Offered []string // where its HELLO says that it can be dialed
+	Offered []string // where its HELLO announces that it can be dialed
 	Refused bool     // it belongs to another cluster
 	Cluster string   // from its HELLO; "" for none
 
@@ -27,7 +27,7 @@ type Known struct {
 	Greeted    mono.Time // when our last HELLO was sent; negative if none was
 	Attempt    Attempt   // if Out is not Direct, the last attempt to dial the peer directly
 
-	Out, In Path       // of our mailbox, and of the peer's connection to our inbox
+	Out, In Path       // the paths of our mailbox, and of the peer's connection to our inbox
 	From    netip.Addr // the source address of that connection; invalid if there is none, or if it is relayed
 }
 
@@ -87,7 +87,7 @@ func (e *Engine) Known() []Known {
 	list := make([]Known, 0, len(e.peers.sorted))
 	for _, p := range e.peers.sorted {
 		k := Known{
-			PeerInfo: p.info(), Entered: p.visible(), Refused: p.phase == phaseOtherCluster, Cluster: p.profile.cluster,
+			PeerInfo: p.info(), Entered: p.visible(), Refused: p.session == sessionClosed, Cluster: p.profile.cluster,
 			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.sentAt,
 			Attempt: p.dial.attempt.withDial(p.mailbox), Out: p.route().Path, In: p.path.inbound,
 		}

@@ -9,16 +9,20 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// needsDial reports whether p has no mailbox, and no dial is scheduled.
+func (p *peer) needsDial() bool { return p.mailbox == nil && p.dial.nextAt == mono.Never }
+
 // scheduleDial schedules p's next dial: now, or as soon as its backoff allows.
 func (e *Engine) scheduleDial(now mono.Time, p *peer) {
 	p.requestDial(now)
 	e.markActive(p, p.dial.nextAt)
 }
 
-// dialNow is like scheduleDial, but needs no tick for a dial that is due. A tick looks at all
-// peers that are not idle, which are most of them when many nodes start together.
+// dialNow is like scheduleDial, but starts a dial that is due without a tick. A tick checks all peers
+// that are not idle, which are most of them when many nodes start together.
 func (e *Engine) dialNow(now mono.Time, p *peer, fx *Effects) {
-	if p.requestDial(now); now >= p.dial.nextAt {
+	p.requestDial(now)
+	if now >= p.dial.nextAt {
 		e.tickDial(now, p, fx)
 	}
 	e.markActive(p, e.deadline(p))
@@ -26,13 +30,13 @@ func (e *Engine) dialNow(now mono.Time, p *peer, fx *Effects) {
 
 // requestDial is scheduleDial for callers that run in a tick, which then dials.
 func (p *peer) requestDial(now mono.Time) {
-	if p.phase != phaseOtherCluster {
+	if p.session != sessionClosed {
 		p.dial.nextAt = p.dial.nextAt.Min(max(now, p.dial.allowedAt()))
 	}
 }
 
-// tickDial dials p if that is due: again if it has no mailbox, or beside its mailbox if it has
-// moved.
+// tickDial dials p if that is due: as a replacement if its mailbox seems to be dead or outdated, and
+// otherwise if it has no mailbox.
 func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	to, ok := e.redialTarget(now, p)
 	if ok && now >= p.dial.allowedAt() && !e.keepsMailbox(now, p, to) {
@@ -41,8 +45,7 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 			why = "the peer sends beacons but does not answer: dialing it again"
 		}
 		e.note(p.id, why, to.String(), fx)
-		e.recordDial(now, p)
-		p.replacement = e.dialLink(now, []zre.Endpoint{endpointOf(to)}, &outbound{peer: p}, fx)
+		e.dialReplacement(now, p, []zre.Endpoint{endpointOf(to)}, fx)
 		p.dial.nextAt = mono.Never
 		return
 	}
@@ -50,11 +53,11 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	p.dial.nextAt = mono.Never
-	if p.mailbox != nil || p.phase == phaseOtherCluster || e.adoptStatic(now, p, fx) {
+	if p.mailbox != nil || p.session == sessionClosed || e.adoptStatic(now, p, fx) {
 		return
 	}
 	p.nextKey()
-	if !e.mayDialHint(now, p) { // before withoutTaken, which looks at all peers
+	if !e.mayDialHint(now, p) { // before withoutTaken, which scans all peers
 		return
 	}
 	eps := e.withoutTaken(now, p, e.endpoints(p))
@@ -66,16 +69,16 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	p.mailbox = e.dialLink(now, eps, &outbound{peer: p}, fx)
 }
 
-// redialTarget returns where to dial p beside its mailbox, if that is due. A reverse or relayed
-// mailbox has no address to migrate from: see tickFailover.
-func (e *Engine) redialTarget(now mono.Time, p *peer) (to netip.AddrPort, ok bool) {
+// redialTarget returns where to dial a replacement for p's direct mailbox, and whether one is needed.
+// tickFailover handles reverse and relayed mailboxes.
+func (e *Engine) redialTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if p.isIndirect() {
-		return to, false
+		return netip.AddrPort{}, false
 	}
-	if to, ok = e.migrateTo(now, p); ok {
+	if to, ok := e.migrateTo(now, p); ok {
 		return to, true
 	}
-	if to, ok = e.migrateToHint(now, p); ok {
+	if to, ok := e.migrateToHint(now, p); ok {
 		return to, true
 	}
 	return e.redialSuspect(now, p)
@@ -95,7 +98,7 @@ func (e *Engine) recordDial(now mono.Time, p *peer) {
 	p.dial.backoff -= time.Duration(e.rng.Int64N(int64(p.dial.backoff/4) + 1))
 }
 
-// up handles a finished handshake.
+// up handles a dial that has completed its handshake. What follows depends on why it was dialed.
 func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	d := e.links.outbound[in.Link]
 	if d == nil {
@@ -128,26 +131,14 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	}
 	p.rtt.connected(in.RoundTrip)
 	switch {
-	case p.replacement == d.mailbox && p.repeatsHello():
-		e.greetAgain(now, p, in.Local, fx)
-		return
-	case p.replacement == d.mailbox && (e.migrationObsolete(p) || p.profile.isGoZyre && e.keepsMailbox(now, p, p.replacementAddr())):
-		e.dropMailbox(p.replacement, "the current connection has recovered", fx)
-		p.replacement = nil
-		return
-	case p.replacement == d.mailbox:
-		e.replaceMailbox(now, p, in.Local, fx)
-		return
-	case p.reconnecting() && p.canResume(p.mailbox):
-		e.dropMailbox(p.replacement, "the peer answers at its earlier endpoint", fx)
-		p.replacement = nil
-		e.requestResume(now, p, p.mailbox, in.Local, fx)
-		return
-	case p.reconnecting():
-		e.endSession(now, p, ReasonClosed, p.mailbox, fx)
+	case d.mailbox == p.replacement:
+		e.replacementUp(now, p, in.Local, fx)
+	case p.session == sessionResuming:
+		e.resumeOrRestart(now, p, in.Local, fx)
+	default:
+		e.greet(now, p, d.mailbox, in.Local, fx)
+		e.enter(now, p, fx)
 	}
-	e.greet(now, p, d.mailbox, in.Local, fx)
-	e.enter(now, p, fx)
 }
 
 // wrongPeer handles a dial that has led to another node, which uses the port now. If p's
@@ -172,7 +163,7 @@ func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx 
 		p.replacement = nil
 		return
 	}
-	if p.reconnecting() {
+	if p.session == sessionResuming {
 		e.dialToResume(now, p, b, nil, fx) // by a relay, or until the peer opens a reverse connection
 		return
 	}
@@ -211,20 +202,14 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	}
 }
 
-// lostDial handles a failed dial of a peer without a mailbox.
+// lostDial handles a failed dial of a peer that has no open mailbox.
 func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	p.mailbox.dialFailed = true
 	if len(p.mailbox.endpoints) > 0 {
 		p.dial.attempt.failed(now, p.mailbox, in)
 	}
-	if p.isResumingDirectly() && in.Refused {
-		e.exit(now, p, ReasonRefused, fx)
-		return
-	}
-	if p.reconnecting() {
-		// An exiting process closes its sockets one by one, so it may accept the first dial and then close it.
-		p.dial.nextAt = now.Add(dialBackoff)
-		e.markActive(p, p.dial.nextAt)
+	if p.session == sessionResuming {
+		e.resumeDialFailed(now, p, in, fx)
 		return
 	}
 	pause := e.congestionPause(now, p)

@@ -28,54 +28,80 @@ func (e *Engine) heard(now mono.Time, in *Heard, fx *Effects) {
 	if e.secure() {
 		key = b.Key
 	}
-	if p != nil && p.noteBeacon(addr, key, now, e.beaconTimeout()) {
-		e.addDialAddr(now, p, addr, fx)
-		c := p.beaconAddr(addr, key)
-		if c.since == now {
-			e.probeSoon(now, p)
-		}
-		switch {
-		case p.mailbox == nil && p.dial.nextAt == mono.Never:
-			e.scheduleDial(now, p)
-		case c.since == now && p.canSend() && now.Sub(p.liveness.lastHeard) > e.beaconTimeout():
-			e.beaconsResumed(now, p, fx)
-		case c.since == now, p.canSend() && p.mailbox.remote != addr && (p.mailbox.remote.Port() != b.Port || e.hasLeftAddr(now, p, c)):
-			e.markActive(p, mono.Never) // see migrateTo
-		} // otherwise nothing is new: the common case
-		return
-	}
 	switch {
+	case p != nil && p.noteBeacon(addr, key, now, e.beaconTimeout()):
+		e.heardKnownAddr(now, p, addr, key, fx)
 	case b.Port == 0:
 		if p != nil {
 			e.leavingBeacon(now, p, fx)
 		}
-		return
 	case b.Secure && !e.secure():
 		e.note(b.ID, NoteSecureBeacon, addr.String(), fx)
-		return
 	case e.isOwnInbox(addr):
 		e.note(b.ID, "beacon with our own endpoint ignored", addr.String(), fx)
-		return
+	default:
+		e.heardNewAddr(now, b.ID, addr, key, fx)
 	}
-	greeted := e.evict(now, addr, b.ID, curve.Key{}, fx)
+}
+
+// heardKnownAddr handles a beacon from an address that p has sent beacons from before. Usually there is
+// nothing to do.
+func (e *Engine) heardKnownAddr(now mono.Time, p *peer, addr netip.AddrPort, key curve.Key, fx *Effects) {
+	e.addDialAddr(now, p, addr, fx)
+	source := p.beaconAddr(addr, key)
+	followsGap := source.since == now
+	if followsGap {
+		e.probeSoon(now, p)
+	}
+	wasSilent := now.Sub(p.liveness.lastHeard) > e.beaconTimeout()
+	switch {
+	case p.needsDial():
+		e.scheduleDial(now, p)
+	case followsGap && wasSilent && p.canSend():
+		e.beaconsResumed(now, p, fx)
+	case followsGap, e.mayHaveMoved(now, p, source):
+		e.markActive(p, mono.Never) // so that migrateTo decides
+	}
+}
+
+// mayHaveMoved reports whether p's beacons from source suggest that its mailbox leads to an old address.
+func (e *Engine) mayHaveMoved(now mono.Time, p *peer, source *beaconAddr) bool {
+	if !p.canSend() || p.mailbox.remote == source.addr {
+		return false
+	}
+	return p.mailbox.remote.Port() != source.addr.Port() || e.hasLeftAddr(now, p, source)
+}
+
+// heardNewAddr handles the first beacon of the node id from addr.
+func (e *Engine) heardNewAddr(now mono.Time, id zre.ID, addr netip.AddrPort, key curve.Key, fx *Effects) {
+	greeted := e.evict(now, addr, id, curve.Key{}, fx)
+	p := e.peerOrNew(now, id, fx)
 	if p == nil {
-		if p = e.discover(now, b.ID, fx); p == nil {
-			e.dropMailbox(greeted, "too many peers", fx)
-			return
-		}
+		e.dropMailbox(greeted, "too many peers", fx)
+		return
 	}
 	p.addBeaconAddr(addr, key, now)
 	e.ports.note(addr.Port(), p.id)
 	e.reviseIntroduction(p, addr)
 	e.adoptGreeted(now, p, greeted, fx)
+	if e.adoptStatic(now, p, fx) {
+		return
+	}
 	switch {
-	case e.adoptStatic(now, p, fx):
-	case p.mailbox == nil && p.dial.nextAt == mono.Never:
+	case p.needsDial():
 		e.dialNow(now, p, fx)
 	case p.mailbox != nil:
 		e.considerMigration(now, p, addr, fx)
 		e.addDialAddr(now, p, addr, fx)
 	}
+}
+
+// peerOrNew returns the peer id, and adds it if it is unknown. It returns nil if the table is full.
+func (e *Engine) peerOrNew(now mono.Time, id zre.ID, fx *Effects) *peer {
+	if p := e.peers.get(id); p != nil {
+		return p
+	}
+	return e.discover(now, id, fx)
 }
 
 // discover adds a peer to the table, and sends a beacon soon so that the peer sees this node.
@@ -115,11 +141,14 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 	}
 	for i := 0; i < len(e.peers.sorted); i++ {
 		q := e.peers.sorted[i]
-		if q.id == except || !q.mayBeAt(addr) || e.secure() && (!q.keyBound || q.key != key) {
+		hasSameKey := q.keyBound && q.key == key
+		isProtected := e.secure() && !hasSameKey
+		if q.id == except || !q.mayBeAt(addr) || isProtected {
 			continue
 		}
 		e.note(q.id, "another node is using this peer's endpoint", addr.String(), fx)
-		if q.canSend() && !q.recv.helloReceived && !q.profile.isGoZyre && q.mailbox.remote == addr {
+		isUnidentified := !q.recv.helloReceived && !q.profile.isGoZyre // so the new node may have our HELLO
+		if isUnidentified && q.canSend() && q.mailbox.remote == addr {
 			e.dropMailbox(greeted, "duplicate HELLO", fx)
 			greeted = q.mailbox
 			q.mailbox = nil
@@ -160,9 +189,13 @@ func (e *Engine) isOwnInbox(addr netip.AddrPort) bool {
 
 // endpointTaken reports whether addr belongs to this node or to a peer other than id.
 func (e *Engine) endpointTaken(addr netip.AddrPort, id zre.ID) bool {
-	return e.isOwnInbox(addr) || addr.IsValid() && !e.ports.free(addr.Port(), id) && slices.ContainsFunc(e.peers.sorted, func(q *peer) bool {
-		return q.id != id && q.mayBeAt(addr) && q.keyBound == e.secure()
-	})
+	if e.isOwnInbox(addr) {
+		return true
+	}
+	if !addr.IsValid() || e.ports.free(addr.Port(), id) {
+		return false
+	}
+	return slices.ContainsFunc(e.peers.sorted, func(q *peer) bool { return q.id != id && q.mayBeAt(addr) && e.isVerified(q) })
 }
 
 // addrsChanged handles a change of this host's addresses. Beacons are sent from the new ones
@@ -191,18 +224,20 @@ func (e *Engine) addrsChanged(now mono.Time, in *Addrs, fx *Effects) {
 	}
 }
 
-// redialIfAddrGone dials p again if its mailbox uses an address that this host has lost. A relayed
+// redialIfAddrGone dials a replacement if p's mailbox uses an address that this host has lost. A relayed
 // mailbox follows its relay instead: the driver closes it when that has moved.
 func (e *Engine) redialIfAddrGone(now mono.Time, p *peer, fx *Effects) {
 	e.probeSoon(now, p)
-	if p.mailbox.path == Relayed {
+	b := p.mailbox
+	if b.path == Relayed {
 		return
 	}
-	here := e.ownsAddr(p.mailbox.local)
-	if p.mailbox.localWasOurs = p.mailbox.localWasOurs || here; p.mailbox.localWasOurs && !here && p.replacement == nil {
-		e.note(p.id, "our address has changed: dialing again", p.mailbox.local.String(), fx)
-		e.recordDial(now, p)
-		p.replacement = e.dialLink(now, []zre.Endpoint{endpointOf(p.mailbox.remote)}, &outbound{peer: p}, fx)
+	if e.ownsAddr(b.local) {
+		b.localWasOurs = true
+	}
+	if e.hasLostLocalAddr(b) && p.replacement == nil {
+		e.note(p.id, "our address has changed: dialing again", b.local.String(), fx)
+		e.dialReplacement(now, p, []zre.Endpoint{endpointOf(b.remote)}, fx)
 		e.markActive(p, mono.Never)
 	}
 }

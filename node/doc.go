@@ -11,6 +11,9 @@
 // inbox is the port on which this node accepts links. A peer has entered once it is connected in
 // both directions and the Enter event has been reported.
 //
+// To read the code, start with session.go, which describes the states of a session (dialing, open,
+// resuming, changing paths and closed), and leads to the file for each transition.
+//
 // Append, AppendAll and Stream are faster forms of Do and Step for streams of messages. They
 // handle only the common case, and otherwise do nothing.
 //

@@ -62,7 +62,8 @@ func (e *Engine) checkIncarnation(id zre.ID, h *zre.Hello, at zre.Endpoint, fx *
 
 // ownIDHeard tracks how long beacons with this node's ID have been arriving from another address.
 type ownIDHeard struct {
-	since, last mono.Time
+	since mono.Time // when the series began, or was last reported
+	last  mono.Time // when the latest arrived
 }
 
 // heardOwnID handles a beacon with this node's own ID, which is usually this node's own beacon.
@@ -89,12 +90,17 @@ func (e *Engine) heardOwnID(now mono.Time, from netip.AddrPort, fx *Effects) {
 // with it.
 func (e *Engine) foundOwnID(now mono.Time, in *Found) {
 	i := slices.IndexFunc(in.Endpoints, e.isDialable)
-	if i < 0 || now < e.duplicates.ownIDDialAt || in.Key.IsZero() != e.cfg.Key.IsZero() ||
-		slices.ContainsFunc(e.statics, func(s *staticEndpoint) bool { return s.hasOwnID || s.endpoint == in.Endpoints[i] }) {
+	matchesSecurity := in.Key.IsZero() == e.cfg.Key.IsZero()
+	if i < 0 || now < e.duplicates.ownIDDialAt || !matchesSecurity {
+		return
+	}
+	isBeingChecked := func(s *staticEndpoint) bool { return s.hasOwnID || s.endpoint == in.Endpoints[i] }
+	if slices.ContainsFunc(e.statics, isBeingChecked) {
 		return
 	}
 	s := newStaticEndpoint(Target{Endpoint: in.Endpoints[i], Key: in.Key})
-	if s.hasOwnID = true; e.dialingPeer(s) != nil {
+	s.hasOwnID = true
+	if e.dialingPeer(s) != nil {
 		return
 	}
 	s.dialAt = now
@@ -112,7 +118,8 @@ func (e *Engine) forgetStatic(s *staticEndpoint) {
 // and not another one that has the ID too.
 func (e *Engine) isSelfEndpoint(s *staticEndpoint, in *Up) bool {
 	sameHost := in.Local.Addr() == in.Remote.Addr() || e.ownsAddr(in.Remote.Addr().Unmap())
-	return sameHost && in.Remote.Port() == e.cfg.Port || slices.Contains(e.cfg.Advertise, s.endpoint)
+	isOwnInbox := sameHost && in.Remote.Port() == e.cfg.Port
+	return isOwnInbox || slices.Contains(e.cfg.Advertise, s.endpoint)
 }
 
 func (e *Engine) noteOwnID(at zre.Endpoint, fx *Effects) {

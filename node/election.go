@@ -12,11 +12,11 @@ import (
 // The leader is the contender with the lowest ID, as in C Zyre. A contender is a member that has
 // sent us ELECT with its own ID, in its current session and membership. So the leader follows from
 // the membership: nodes that agree on the members agree on the leader, whatever messages were lost
-// or crossed. Nodes of this library announce their candidacy to each other once, when both are in
+// or crossed. go-zyre nodes announce their candidacy to each other once, when both are in
 // the group. Members that run other implementations need a wave.
 type election struct {
 	group    string
-	dirty    bool      // in elections.dirty
+	dirty    bool      // it is listed in elections.dirty, and awaits reviewElections
 	contests bool      // this node contends while it is in the group
 	since    mono.Time // when this node joined
 
@@ -33,7 +33,7 @@ type election struct {
 // elections holds the state of each election: in a map, and sorted by group.
 type elections struct {
 	byGroup map[string]*election
-	sorted  []*election
+	sorted  []*election // the same elections, so that loops have a fixed order
 	dirty   []*election // elections whose members have changed, for reviewElections
 }
 
@@ -51,7 +51,7 @@ func (es *elections) getOrCreate(group string) *election {
 	return el
 }
 
-// markDirty makes reviewElections look at el.
+// markDirty makes reviewElections check el.
 func (es *elections) markDirty(el *election) {
 	if !el.dirty {
 		el.dirty = true
@@ -112,7 +112,8 @@ func (e *Engine) lowestContender(el *election) (id zre.ID) {
 	if len(el.contenders) > 0 {
 		id = el.contenders[0].id
 	}
-	if e.weContend(el) && (id.IsZero() || e.cfg.ID.Compare(id) < 0) {
+	weAreLowest := id.IsZero() || e.cfg.ID.Compare(id) < 0
+	if e.weContend(el) && weAreLowest {
 		id = e.cfg.ID
 	}
 	return id
@@ -123,6 +124,17 @@ func (e *Engine) memberJoined(p *peer, group string) {
 	if el := e.elections.get(group); el != nil {
 		el.newMembers = append(el.newMembers, p)
 		e.elections.markDirty(el)
+	}
+}
+
+// repeatCandidacies makes this node announce its candidacies to p again, because an ELECT may have been
+// lost with a mailbox.
+func (e *Engine) repeatCandidacies(p *peer) {
+	for _, el := range e.elections.sorted {
+		if slices.Contains(e.members[el.group], p) && !slices.Contains(el.newMembers, p) {
+			el.newMembers = append(el.newMembers, p)
+			e.elections.markDirty(el)
+		}
 	}
 }
 
@@ -177,20 +189,20 @@ func (e *Engine) reviewElections(now mono.Time, fx *Effects) {
 
 // announceCandidacy informs new go-zyre members that this node is a contender.
 func (e *Engine) announceCandidacy(now mono.Time, el *election, fx *Effects) {
-	unmet := el.newMembers
+	newMembers := el.newMembers
 	el.newMembers = nil
-	if !e.weContend(el) || len(unmet) == 0 {
+	if !e.weContend(el) || len(newMembers) == 0 {
 		return
 	}
 	m := voteMsg(zre.KindElect, el.group, e.cfg.ID)
-	voters := false
-	for _, p := range unmet {
+	hasVoters := false
+	for _, p := range newMembers {
 		if p.profile.isGoZyre {
 			e.sendVote(now, p, m, fx)
 		}
-		voters = voters || p.profile.votesInWaves
+		hasVoters = hasVoters || p.profile.votesInWaves
 	}
-	if voters && e.shouldStartWave(el) {
+	if hasVoters && e.shouldStartWave(el) {
 		e.startWave(now, el, fx)
 	}
 }

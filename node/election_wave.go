@@ -23,12 +23,12 @@ import (
 // hang when members come and go. This node remembers each member's messages, checks again whenever
 // the electorate changes, and aborts a wave that takes too long.
 type wave struct {
-	challenger zre.ID // the contender that the wave elects; zero if no wave runs
-	parent     *peer  // the member that brought the wave; nil if it is ours, or if that member has left
-	echoed     bool   // all members have sent us the ID, and we have returned it
-	leader     zre.ID // the ID in the LEADER messages; zero before the first
-	relayed    bool   // we have sent LEADER too
-	voters     []voter
+	challenger zre.ID  // the contender that the wave elects; zero if no wave runs
+	parent     *peer   // the member that brought the wave; nil if it is ours, or if that member has left
+	echoed     bool    // all members have sent us the ID, and we have returned it
+	leader     zre.ID  // the ID in the LEADER messages; zero before the first
+	relayed    bool    // we have sent LEADER too
+	voters     []voter // the members with which ELECT or LEADER was exchanged; kept across waves
 
 	timeoutAt mono.Time // when the wave has taken too long; mono.Never if none runs
 }
@@ -107,7 +107,7 @@ func (e *Engine) mayLead(el *election, id zre.ID) bool {
 	return found
 }
 
-// isLowest reports whether no contender is lower than id. There is no point in following other
+// isLowest reports whether no contender is lower than id. There is no need to follow other
 // waves, because that of the lowest contender will supersede them.
 func (e *Engine) isLowest(el *election, id zre.ID) bool {
 	best := e.lowestContender(el)
@@ -284,7 +284,8 @@ func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
 // waveEnded sets the leader after a wave. For a group that this node has not joined, waves are its
 // only source of information.
 func (e *Engine) waveEnded(el *election, id zre.ID, fx *Effects) {
-	if id == e.lowestContender(el) || !e.joined.contains(el.group) && e.isContender(el, id) {
+	isOnlyEvidence := !e.joined.contains(el.group) && e.isContender(el, id)
+	if id == e.lowestContender(el) || isOnlyEvidence {
 		e.setLeader(el, id, fx)
 	}
 }
@@ -314,9 +315,9 @@ func (e *Engine) tickWave(now mono.Time, el *election, fx *Effects) {
 		e.wake(w.timeoutAt)
 		return
 	}
-	said := w.relayed
+	sentLeader := w.relayed
 	w.end()
-	if !said && !el.leader.IsZero() {
+	if !sentLeader && !el.leader.IsZero() {
 		e.sendLeader(now, el, el.leader, fx)
 	}
 }

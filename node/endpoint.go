@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// offeredOn is like offered for a HELLO that came by l. Without a source address to fall back to, a
+// offeredOn is like offered for a HELLO that arrived on l. Without a source address to fall back to, a
 // relayed HELLO may name an endpoint that means something else here.
 func (e *Engine) offeredOn(l *inbound, h *zre.Hello) []zre.Endpoint {
 	eps := offered(h, l.remote)
@@ -18,7 +18,7 @@ func (e *Engine) offeredOn(l *inbound, h *zre.Hello) []zre.Endpoint {
 	return eps
 }
 
-// offered returns where the sender of a HELLO can be dialed, best first. Peers of this library
+// offered returns where the sender of a HELLO can be dialed, best first. go-zyre peers
 // name all the endpoints that they advertise.
 func offered(h *zre.Hello, remote netip.Addr) []zre.Endpoint {
 	eps := resolve(h.Endpoint, remote)
@@ -82,4 +82,14 @@ func resolve(text string, remote netip.Addr) []zre.Endpoint {
 		eps = append(eps, from)
 	}
 	return eps
+}
+
+// overlap reports whether a and b have an endpoint in common.
+func overlap(a, b []zre.Endpoint) bool {
+	return slices.ContainsFunc(a, func(ep zre.Endpoint) bool { return slices.Contains(b, ep) })
+}
+
+// containsAddr reports whether one of endpoints is addr.
+func containsAddr(endpoints []zre.Endpoint, addr netip.AddrPort) bool {
+	return slices.ContainsFunc(endpoints, func(ep zre.Endpoint) bool { return addrOf(ep) == addr })
 }

@@ -193,7 +193,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	case *Malformed:
 		e.malformed(now, in, fx)
 	case *Paused:
-		e.paused(now, in, fx)
+		e.paused(now, in)
 	case *Consumed:
 		e.consumed(now, in, fx)
 	case *Credit:
@@ -231,7 +231,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 // Do executes a command. If it returns an error, the command had no effect, except as documented
 // for ShoutLatest.
 func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
-	if stop, ok := c.(*StopNode); ok && !e.stopped && (stop.Now || !e.closing()) {
+	if stop, ok := c.(*StopNode); ok && e.acceptsStop(stop) {
 		if stop.Flush && !stop.Now {
 			e.startFlush(now, fx)
 		} else {
@@ -248,6 +248,14 @@ func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
 	}
 	e.reviewElections(now, fx)
 	return err
+}
+
+// acceptsStop reports whether c has any effect. A shutdown in progress can only be cut short.
+func (e *Engine) acceptsStop(c *StopNode) bool {
+	if e.stopped {
+		return false
+	}
+	return c.Now || !e.closing()
 }
 
 func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {

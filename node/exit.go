@@ -2,21 +2,20 @@ package node
 
 import "github.com/zyremesh/go-zyre/internal/mono"
 
-// exit removes p and closes its connections, with EXIT if it had entered. A later beacon or
-// HELLO adds it again.
+// exit closes p's session for good: it closes all connections, reports EXIT if p was visible, and
+// removes p. A later beacon or HELLO adds the node again, as a new peer.
 func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 	if !p.visible() && p.addrs.hinted {
 		e.hintExpired(p.id, fx)
 	}
-	box := p.mailbox
+	last := p.mailbox
 	e.dropMailbox(p.mailbox, reason, fx)
-	e.dropMailbox(p.replacement, reason, fx)
+	e.dropReplacement(p, reason, fx)
 	p.mailbox = nil
-	p.replacement = nil
 	if p.recv.link != 0 {
 		e.closeInbound(p.recv.link, reason, fx)
 	}
-	e.endSession(now, p, reason, box, fx)
+	e.endSession(now, p, reason, last, fx)
 	e.refund(p)
 	e.peers.remove(p)
 	e.prunePorts()
@@ -26,13 +25,13 @@ func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 	}
 }
 
-// endSession ends p's session, with EXIT if it had entered, but keeps p and its links. EXIT
-// counts the unconfirmed messages of box.
-func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox, fx *Effects) {
+// endSession reports EXIT if p was visible, and returns its session to sessionDialing. Unlike exit, it
+// keeps p and its connections for the next session. EXIT counts the unacknowledged messages of last.
+func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox, fx *Effects) {
 	visible := p.visible()
 	if visible {
 		fx.Events = append(fx.Events, Event{
-			Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: box.unacked() + p.heldShouts.len(),
+			Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: last.unacked() + p.heldShouts.len(),
 		})
 		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
 	}
@@ -42,16 +41,16 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, box *mailbox,
 		e.members.remove(g, p)
 		e.memberLeft(p, g)
 	}
-	if box != nil {
-		box.ledger.reset()
+	if last != nil {
+		last.ledger.reset()
 	}
-	if p.reconnecting() && p.mailbox != nil && !e.links.isLive(p.mailbox) {
+	if p.session == sessionResuming && p.mailbox != nil && !e.links.isLive(p.mailbox) {
 		p.mailbox = nil // the last dial has failed, and the next is not due yet
 	}
 	p.profile.groups = nil
 	e.updateCharge(p)
 	if visible {
-		p.phase = phaseKnown
+		p.session = sessionDialing
 		p.resetBackoff(now)
 	} else {
 		p.recv.received = 0 // the application has not received these messages

@@ -28,9 +28,9 @@ type Unconfirmed struct {
 // no commands during it, but otherwise works normally, so that sessions survive and peers can
 // confirm.
 type flushState struct {
-	active      bool
-	since       mono.Time
-	unconfirmed []Unconfirmed
+	active      bool          // the flush has started, and has not ended
+	since       mono.Time     // when it started
+	unconfirmed []Unconfirmed // the peers that exited or timed out with unacknowledged messages
 }
 
 // Unconfirmed returns the messages that peers had not confirmed when StopNode with Flush finished.
@@ -94,14 +94,14 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 
 // flushDeadline returns when to abandon p unless the transfer makes progress.
 func (e *Engine) flushDeadline(p *peer) mono.Time {
-	movedAt := max(e.flush.since, p.mailbox.queue.bulkWrittenAt, p.mailbox.progressReportedAt, p.recv.partArrivedAt)
-	movedAt = movedAt.Min(e.flush.since.Add(p.deadlines.flushAllowance))
+	progressAt := max(e.flush.since, p.mailbox.queue.bulkWrittenAt, p.mailbox.progressReportedAt, p.recv.partArrivedAt)
+	progressAt = progressAt.Min(e.flush.since.Add(p.deadlines.flushAllowance))
 	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialRoundTrips)
-	transfers := e.flush.since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= movedAt
-	if transfers {
+	isTransferring := e.flush.since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= progressAt
+	if isTransferring {
 		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt it
 	}
-	return movedAt.Add(timeout)
+	return progressAt.Add(timeout)
 }
 
 // endFlush records the peers that have not confirmed everything.

@@ -9,7 +9,7 @@ import (
 // ticket returns a session header for a HELLO: what the engine expects, almost that, or
 // nonsense.
 func (f *fuzzer) ticket(link Link) zre.Header {
-	t := sessionInfo{token: uint64(1 + f.n(2)), mailbox: Link(f.n(4)), resumes: f.n(2) == 0, unanswered: f.n(2)}
+	t := sessionInfo{token: uint64(1 + f.n(2)), mailbox: Link(f.n(4)), resumes: f.n(2) == 0, hearsNothing: f.n(2) == 1}
 	if p := f.e.peers.get(f.ids[link]); p != nil {
 		t.peerToken, t.received = 1, int64(f.n(8))
 		if p.mailbox != nil {

@@ -24,7 +24,8 @@ func (gs groupMembers) remove(name string, p *peer) {
 	if !found {
 		return
 	}
-	if members = slices.Delete(members, i, i+1); len(members) == 0 {
+	members = slices.Delete(members, i, i+1)
+	if len(members) == 0 {
 		delete(gs, name)
 		return
 	}

@@ -9,16 +9,37 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// A session on a reverse or relayed mailbox keeps probing the direct path. When a better
-// connection is ready, the session resumes on it. Resuming repeats only a few recent messages, so
-// senders are held back until the peer has confirmed the older ones, and nothing is lost.
+// A handover moves a session from a reverse or relayed mailbox that works to a more direct connection.
+//
+//  1. While the session is open, tickHandover dials the peer directly, with exponential backoff. That
+//     dial is called a probe. The probe, or a reverse connection that the peer offers in place of a
+//     relayed one, is the candidate.
+//  2. When the candidate connects, probeUp puts the session in sessionChangingPaths. New whispers and
+//     shouts wait, and nothing is sent on the candidate yet. Switching now could lose messages, because
+//     only recent, small ones can be resent.
+//  3. continueHandover sends PINGs on the old mailbox, until the peer has acknowledged every message
+//     that cannot be resent. That is often the case from the start.
+//  4. completeHandover closes the old mailbox, and resumes the session on the candidate.
+//
+// If the candidate breaks, or step 3 takes half of Config.Expired, the session is open again on the old
+// mailbox. If the old mailbox breaks, step 4 follows immediately. Each direction has its own handover.
 
 // handoverState is the search for a more direct mailbox.
 type handoverState struct {
-	candidate *mailbox  // the probe, or a reverse connection in place of a relayed one; nil for none
-	ready     bool      // next has finished its handshake, and senders are held back
-	dueAt     mono.Time // when to probe; if ready, when to give up next
-	backoff   time.Duration
+	// candidate is the connection that may take over, or nil. It has connected if the session is in
+	// sessionChangingPaths, and is still dialing otherwise.
+	candidate *mailbox
+	// dueAt is when to start the next probe or, in sessionChangingPaths, when to give up the candidate.
+	dueAt   mono.Time
+	backoff time.Duration // the current time between probes; 0 for a new mailbox
+}
+
+// handoverCandidate returns the connection that may take over p's session, or nil.
+func (p *peer) handoverCandidate() *mailbox {
+	if p.path.extra == nil {
+		return nil
+	}
+	return p.path.extra.handover.candidate
 }
 
 // restartProbes schedules the first probe for a new mailbox of p.
@@ -42,7 +63,7 @@ func (p *peer) scheduleProbe(now mono.Time) {
 	h.dueAt = now.Add(h.backoff)
 }
 
-// probeSoon brings the next probe forward, because p has shown up at an address.
+// probeSoon brings the next probe forward, because there is a sign that p may now be reachable directly.
 func (e *Engine) probeSoon(now mono.Time, p *peer) {
 	if p.isIndirect() && p.handoverCandidate() == nil {
 		h := &p.extra().handover
@@ -54,38 +75,41 @@ func (e *Engine) probeSoon(now mono.Time, p *peer) {
 // isIndirect reports whether p has an open mailbox that is reverse or relayed.
 func (p *peer) isIndirect() bool { return p.canSend() && p.mailbox.path != Direct }
 
-// isHandingOver reports whether whispers and shouts to p have to wait for a handover.
-func (p *peer) isHandingOver() bool { return p.path.extra != nil && p.path.extra.handover.ready }
-
 // handoverDue returns when tickHandover has something to do, or mono.Never.
 func (p *peer) handoverDue() mono.Time {
-	isDialing := p.handoverCandidate() != nil && !p.isHandingOver()
-	if p.phase != phaseEntered || !p.isIndirect() || isDialing {
-		return mono.Never
+	awaitsNextProbe := p.session == sessionOpen && p.isIndirect() && p.handoverCandidate() == nil
+	if awaitsNextProbe || p.session == sessionChangingPaths {
+		return p.extra().handover.dueAt
 	}
-	return p.extra().handover.dueAt
+	return mono.Never
 }
 
-// tickHandover starts a probe, or gives up a handover for which the peer confirms too slowly.
+// tickHandover starts a probe, or advances or abandons a handover.
 func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
 	switch {
 	case now < p.handoverDue():
 		e.continueHandover(now, p, fx)
-	case p.isHandingOver():
+	case p.session == sessionChangingPaths:
 		e.note(p.id, "session handover abandoned: the peer did not confirm its messages in time", "", fx)
 		e.cancelHandover(p, "the handover timed out", fx)
 		p.scheduleProbe(now)
-		e.ping(now, p, fx) // when it is written, the driver wakes the senders that were held back
+		e.wakeSenders(now, p, fx)
 	default:
-		p.scheduleProbe(now)
-		isTaken := func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) }
-		if eps := slices.DeleteFunc(e.endpoints(p), isTaken); len(eps) > 0 {
-			p.extra().handover.candidate, _ = e.newLink(now, eps, &outbound{peer: p}, fx)
-		}
+		e.startProbe(now, p, fx)
 	}
 }
 
-// probeUp handles the end of the handshake of p's next mailbox.
+// startProbe dials p's own endpoints, without falling back to a relay.
+func (e *Engine) startProbe(now mono.Time, p *peer, fx *Effects) {
+	p.scheduleProbe(now)
+	isTaken := func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) }
+	endpoints := slices.DeleteFunc(e.endpoints(p), isTaken)
+	if len(endpoints) > 0 {
+		p.extra().handover.candidate, _ = e.newLink(now, endpoints, &outbound{peer: p}, fx)
+	}
+}
+
+// probeUp handles a candidate that has connected.
 func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 	h := &p.extra().handover
 	if in.Peer != p.id {
@@ -97,46 +121,55 @@ func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 		p.dial.attempt = Attempt{}
 	}
 	p.rtt.connected(in.RoundTrip)
-	h.ready = true
 	h.dueAt = now.Add(e.cfg.Expired / 2) // the peer closes a connection without HELLO after Expired
 	e.markActive(p, h.dueAt)
+	if p.session == sessionResuming {
+		e.completeHandover(now, p, fx) // the old mailbox broke during the dial, so waiting gains nothing
+		return
+	}
+	p.session = sessionChangingPaths
 	e.continueHandover(now, p, fx)
 }
 
-// probeFailed handles the failure or the end of p's next mailbox.
+// probeFailed handles a candidate that has failed to connect, or has broken.
 func (e *Engine) probeFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	h := &p.extra().handover
-	heldSenders := h.ready
+	wasChangingPaths := p.session == sessionChangingPaths
 	if h.candidate.path == Direct {
 		p.dial.attempt.failed(now, h.candidate, in)
 	}
 	e.cancelHandover(p, in.Why, fx)
 	h.dueAt = now.Add(h.backoff)
 	e.markActive(p, p.handoverDue())
-	if heldSenders && p.canSend() {
-		e.ping(now, p, fx) // see tickHandover
+	if wasChangingPaths {
+		e.wakeSenders(now, p, fx)
 	}
 }
 
-// continueHandover moves p's session to its next mailbox once no message would be lost, or the
-// current mailbox has broken. Until then it asks p to confirm what it has read.
+// continueHandover completes p's handover if no message would be lost, and otherwise asks p for an
+// acknowledgment. It runs after each acknowledgment, and does nothing outside sessionChangingPaths.
 func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
-	if !p.isHandingOver() {
+	if p.session != sessionChangingPaths {
 		return
 	}
-	h := &p.extra().handover
-	if p.canSend() && len(e.resendableMsgs(p.mailbox)) < p.mailbox.unacked() {
+	couldLoseMessages := len(e.resendableMsgs(p.mailbox)) < p.mailbox.unacked()
+	if couldLoseMessages {
 		e.pingOnce(now, p, fx)
 		return
 	}
-	e.dropMailbox(p.replacement, "the peer has a better path", fx)
+	e.completeHandover(now, p, fx)
+}
+
+// completeHandover resumes p's session on the candidate, which has connected.
+func (e *Engine) completeHandover(now mono.Time, p *peer, fx *Effects) {
+	h := &p.extra().handover
+	e.dropReplacement(p, "the peer has a better path", fx)
 	p.replacement = h.candidate
 	h.candidate = nil
-	h.ready = false
 	e.replaceMailbox(now, p, netip.AddrPortFrom(p.replacement.local, 0), fx)
 }
 
-// cancelHandover drops p's next mailbox, if there is one.
+// cancelHandover closes p's candidate, if there is one. The session stays on its mailbox.
 func (e *Engine) cancelHandover(p *peer, why string, fx *Effects) {
 	if p.handoverCandidate() == nil {
 		return
@@ -144,5 +177,11 @@ func (e *Engine) cancelHandover(p *peer, why string, fx *Effects) {
 	h := &p.extra().handover
 	e.dropMailbox(h.candidate, why, fx)
 	h.candidate = nil
-	h.ready = false
+	if p.session == sessionChangingPaths {
+		p.session = sessionOpen
+	}
 }
+
+// wakeSenders releases the senders that waited for a handover that was canceled. The driver retries
+// them whenever it has written something, so a PING suffices.
+func (e *Engine) wakeSenders(now mono.Time, p *peer, fx *Effects) { e.ping(now, p, fx) }

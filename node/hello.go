@@ -8,10 +8,9 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// greet opens a mailbox that has just connected: it sends HELLO with sequence 1, first and
-// once. RFC 36, "The HELLO Command". HELLO is made now, not when the dial began, so that
-// groups and status are up to date and the endpoint is the address by which we reach this
-// peer.
+// greet starts our direction of a new session on a mailbox that has just connected. It sends HELLO with
+// sequence 1, first and only once: RFC 36, "The HELLO Command". HELLO is built now, not when the dial
+// began, so that it has the current groups, and the address from which we reach this peer.
 func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort, fx *Effects) {
 	b.open = true
 	p.hello.unconfirmed = false
@@ -29,22 +28,22 @@ func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort,
 	e.mailboxOpened(now, p, fx)
 }
 
-// sendHello queues HELLO as the first message of b, with t if it is not nil.
-func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, t *sessionInfo, fx *Effects) {
-	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), e.sessionHeaders(t))
+// sendHello queues HELLO as the first message of b, with info if it is not nil.
+func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, info *sessionInfo, fx *Effects) {
+	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), e.sessionHeaders(info))
 	b.lastSeq = 1
 	e.queue(now, b, m, b.lastSeq, fx)
 }
 
-// sessionHeaders returns the headers that only peers of this library get. For others, t is nil.
-func (e *Engine) sessionHeaders(t *sessionInfo) []zre.Header {
+// sessionHeaders returns the headers that only go-zyre peers get. For others, info is nil.
+func (e *Engine) sessionHeaders(info *sessionInfo) []zre.Header {
 	switch {
-	case t == nil:
+	case info == nil:
 		return nil
 	case e.announcesLimits:
-		return []zre.Header{t.header(), e.messageLimits().header()}
+		return []zre.Header{info.header(), e.messageLimits().header()}
 	}
-	return []zre.Header{t.header()}
+	return []zre.Header{info.header()}
 }
 
 // helloMsg returns our HELLO, with extra after the configured headers.
@@ -62,67 +61,91 @@ func (e *Engine) helloMsg(ep zre.Endpoint, extra []zre.Header) *zre.Msg {
 	}
 }
 
-// hello handles a HELLO, which starts a session in which the peer sends to us.
+// peerHello is a HELLO that has passed all checks, and what we have derived from it.
+type peerHello struct {
+	from    *inbound       // the connection that brought it
+	msg     *zre.Msg       // valid only during the current call
+	session sessionInfo    // zero unless the sender is a go-zyre node
+	offered []zre.Endpoint // where the sender can be dialed, best first
+}
+
+// hello handles a HELLO, which starts or resumes the direction of a session in which the peer sends.
 func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
+	if !e.admitHello(now, l, m, fx) {
+		return
+	}
+	h := &peerHello{from: l, msg: m, session: parseSessionInfo(m.Hello), offered: e.offeredOn(l, m.Hello)}
+	p := e.identifySender(now, h, fx)
+	if p == nil {
+		return
+	}
+	h.offered = slices.DeleteFunc(h.offered, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), l.id) })
+	e.cancelRepeat(p, "the peer has answered", fx)
+	p.useToken(h.session.token)
+	if h.session.knowsOurDirection(p) {
+		p.mailbox.ledger.ack(h.session.received) // even if the session ends now, so that EXIT counts exactly
+	}
+	switch {
+	case h.session.resumes && !p.missedFirstHello(&h.session):
+		e.handleResumeRequest(now, p, h, fx)
+	case p.isRepeat(&h.session, m.Hello):
+		e.acceptResume(now, p, h, fx)
+	default:
+		e.startSession(now, p, h, fx)
+		if h.session.resumes {
+			e.sendAck(now, p, fx) // for the peer, this is still the session that it asked to resume
+		}
+	}
+}
+
+// admitHello reports whether to process a HELLO. If not, it has closed the connection.
+func (e *Engine) admitHello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) bool {
 	if why := e.checkHelloOrigin(l, m); why != "" {
 		e.refuse(now, l, why, l.remote.String(), fx)
-		return
+		return false
 	}
-	if !e.helloFitsBudget(l, m.Hello) {
-		e.refuse(now, l, overBudgetText, e.budgetInfo(), fx)
-		return
-	}
-	said := e.offeredOn(l, m.Hello)
-	if c, ok := m.Hello.Headers.Get(clusterHeader); ok && c != e.cfg.Cluster && c != "" && e.cfg.Cluster != "" {
-		e.rejectCluster(now, l, m, c, fx)
-		return
-	}
-	if len(m.Hello.Groups) > e.cfg.Limits.Groups {
-		e.refuse(now, l, "HELLO with more groups than Limits.Groups allows", l.remote.String(), fx)
-		return
-	}
+	cluster, _ := m.Hello.Headers.Get(clusterHeader)
 	p := e.peers.get(l.id)
-	if p != nil && p.recv.helloReceived && p.recv.link > l.link {
+	hasNewerConnection := p != nil && p.recv.helloReceived && p.recv.link > l.link
+	switch {
+	case !e.helloFitsBudget(l, m.Hello):
+		e.refuse(now, l, overBudgetText, e.budgetInfo(), fx)
+	case !clustersMatch(cluster, e.cfg.Cluster):
+		e.rejectCluster(now, l, m, cluster, fx)
+	case len(m.Hello.Groups) > e.cfg.Limits.Groups:
+		e.refuse(now, l, "HELLO with more groups than Limits.Groups allows", l.remote.String(), fx)
+	case hasNewerConnection:
 		e.closeInbound(l.link, "another connection uses the same routing identity", fx)
-		return
+	default:
+		return true
 	}
-	if len(said) > 0 {
-		e.checkIncarnation(l.id, m.Hello, said[0], fx)
-	}
+	return false
+}
+
+// clustersMatch reports whether nodes of two clusters may connect. A node without one matches all.
+func clustersMatch(a, b string) bool { return a == b || a == "" || b == "" }
+
+// identifySender returns the peer that has sent h, and adds it if it is new. If the table is full, it
+// closes the connection and returns nil.
+func (e *Engine) identifySender(now mono.Time, h *peerHello, fx *Effects) *peer {
+	l := h.from
 	var greeted *mailbox
-	if len(said) > 0 && addrOf(said[0]).Addr() == l.remote {
-		greeted = e.evict(now, addrOf(said[0]), l.id, l.key, fx) // a HELLO may evict only peers on the sender's own host
-	}
-	if p == nil {
-		if p = e.discover(now, l.id, fx); p == nil {
-			e.dropMailbox(greeted, "too many peers", fx)
-			e.refuse(now, l, "HELLO refused: too many peers", l.remote.String(), fx)
-			return
+	if len(h.offered) > 0 {
+		e.checkIncarnation(l.id, h.msg.Hello, h.offered[0], fx)
+		// A HELLO may evict only peers on the sender's own host.
+		if inbox := addrOf(h.offered[0]); inbox.Addr() == l.remote {
+			greeted = e.evict(now, inbox, l.id, l.key, fx)
 		}
+	}
+	p := e.peerOrNew(now, l.id, fx)
+	if p == nil {
+		e.dropMailbox(greeted, "too many peers", fx)
+		e.refuse(now, l, "HELLO refused: too many peers", l.remote.String(), fx)
+		return nil
 	}
 	e.bind(p, l.key, fx)
 	e.adoptGreeted(now, p, greeted, fx)
-	said = slices.DeleteFunc(said, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), l.id) })
-	e.cancelRepeat(p, "the peer has answered", fx)
-	t := parseSessionInfo(m.Hello)
-	p.useToken(t.token)
-	if t.peerToken != 0 && p.mailbox != nil && p.mailbox.ledger.token == t.peerToken {
-		p.mailbox.ledger.ack(t.received)
-	}
-	if t.resumes && !p.missedFirstHello(&t) {
-		e.handleResumeRequest(now, p, l, m, &t, said, fx)
-		return
-	}
-	if p.isRepeat(&t, m.Hello) {
-		e.acceptResume(now, p, l, m, &t, said, fx)
-		return
-	}
-	p.recv.token = t.token
-	p.recv.peerMailbox = t.mailbox
-	e.startSession(now, p, l, m, said, fx)
-	if t.resumes {
-		e.sendAck(now, p, fx)
-	}
+	return p
 }
 
 // checkHelloOrigin returns why a HELLO cannot be the first message of another node, or "" if it can.
@@ -157,20 +180,19 @@ func (e *Engine) refuse(now mono.Time, l *inbound, why, info string, fx *Effects
 func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster string, fx *Effects) {
 	e.otherClusterHellos++
 	p := e.peers.get(l.id)
-	if p == nil || p.phase != phaseOtherCluster {
+	if p == nil || p.session != sessionClosed {
 		e.note(l.id, "refused a peer from a different cluster", cluster, fx)
 	}
 	if p == nil {
 		p = e.discover(now, l.id, fx)
 	}
 	if p != nil && p.recv.helloReceived {
-		box := p.mailbox
+		last := p.mailbox
 		e.dropMailbox(p.mailbox, "another cluster", fx)
-		e.dropMailbox(p.replacement, "another cluster", fx)
+		e.dropReplacement(p, "another cluster", fx)
 		p.mailbox = nil
-		p.replacement = nil
 		e.closeInbound(p.recv.link, "another cluster", fx)
-		e.endSession(now, p, ReasonReplaced, box, fx)
+		e.endSession(now, p, ReasonReplaced, last, fx)
 	}
 	e.closeInbound(l.link, "another cluster", fx)
 	if p == nil {
@@ -178,12 +200,12 @@ func (e *Engine) rejectCluster(now mono.Time, l *inbound, m *zre.Msg, cluster st
 	}
 	e.bind(p, l.key, fx)
 	if p.mailbox == nil && now >= p.hello.sentAt.Add(helloTimeout) {
-		p.phase = phaseKnown
+		p.session = sessionDialing
 		p.addrs.offered = e.offeredOn(l, m.Hello) // temporarily, so that this one dial can start
 		p.requestDial(now)
 		e.tickDial(now, p, fx)
 	}
-	p.phase = phaseOtherCluster
+	p.session = sessionClosed
 	p.dial.nextAt = mono.Never
 	p.liveness.lastHeard = now
 	p.profile.name = m.Hello.Name

@@ -9,7 +9,8 @@ import (
 
 // helloDeadline returns when to repeat our HELLO to a peer that has not entered, or mono.Never.
 func (p *peer) helloDeadline() mono.Time {
-	if !p.canSend() || p.recv.helloReceived && !p.hello.unconfirmed || p.repeatsHello() {
+	isAnswered := p.recv.helloReceived && !p.hello.unconfirmed
+	if !p.canSend() || isAnswered || p.repeatsHello() {
 		return mono.Never
 	}
 	return p.hello.sentAt.Add(p.scaledTimeout(p.hello.backoff, dialRoundTrips))
@@ -25,9 +26,8 @@ func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 	e.note(p.id, "peer does not answer HELLO", p.mailbox.remote.String(), fx)
 	p.hello.backoff = min(2*p.hello.backoff, helloTimeoutMax)
 	if eps := e.endpoints(p); p.atFirstContact() && p.replacement == nil && len(eps) > 0 {
-		e.recordDial(now, p)
 		p.hello.sentAt = now
-		p.replacement = e.dialLink(now, eps, &outbound{peer: p}, fx)
+		e.dialReplacement(now, p, eps, fx)
 		p.replacement.repeatsHello = true
 		return
 	}
@@ -41,8 +41,7 @@ func (e *Engine) repeatHello(now mono.Time, p *peer, fx *Effects) {
 func (e *Engine) greetAgain(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
 	e.dropMailbox(p.mailbox, "no HELLO", fx)
 	p.replacement.ledger.token = p.mailbox.ledger.token
-	p.mailbox = p.replacement
-	p.replacement = nil
+	p.promoteReplacement()
 	p.mailbox.open = true
 	p.pings.unanswered = 0
 	p.hello.unconfirmed = false
@@ -55,24 +54,23 @@ func (e *Engine) greetAgain(now mono.Time, p *peer, local netip.AddrPort, fx *Ef
 // cancelRepeat cancels the dial started by repeatHello, if there is one.
 func (e *Engine) cancelRepeat(p *peer, why string, fx *Effects) {
 	if p.repeatsHello() {
-		e.dropMailbox(p.replacement, why, fx)
-		p.replacement = nil
+		e.dropReplacement(p, why, fx)
 	}
 }
 
 // isRepeat reports whether a HELLO repeats the one with which p has entered.
-func (p *peer) isRepeat(t *sessionInfo, h *zre.Hello) bool {
-	return p.visible() && t.token != 0 && t.token == p.recv.token && t.mailbox > p.recv.peerMailbox &&
+func (p *peer) isRepeat(info *sessionInfo, h *zre.Hello) bool {
+	return p.visible() && info.token != 0 && info.token == p.recv.token && info.mailbox > p.recv.peerMailbox &&
 		p.recv.received == 0 && !p.restarted(h)
 }
 
 // missedFirstHello reports whether a HELLO resumes a session from which this node has received
 // nothing, and whose messages will all be resent. Such a HELLO can start that session.
-func (p *peer) missedFirstHello(t *sessionInfo) bool {
-	return p.atFirstContact() && p.mailbox.ledger.token == t.peerToken && t.sent == t.resent
+func (p *peer) missedFirstHello(info *sessionInfo) bool {
+	return p.atFirstContact() && info.knowsOurDirection(p) && info.notResent() == 0
 }
 
-// atFirstContact reports whether p runs this library, has been greeted, and has never sent HELLO.
+// atFirstContact reports whether p runs go-zyre, has been greeted, and has never sent HELLO.
 func (p *peer) atFirstContact() bool {
-	return p.phase == phaseKnown && p.canSend() && p.mailbox.ledger.token != 0 && p.recv.token == 0 && !p.recv.helloReceived
+	return p.session == sessionDialing && p.canSend() && p.mailbox.ledger.token != 0 && p.recv.token == 0 && !p.recv.helloReceived
 }

@@ -80,7 +80,8 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 			fx.Lapses = append(fx.Lapses, HintExpired{in.ID, true})
 			return
 		}
-		if p = e.discover(now, in.ID, fx); p == nil {
+		p = e.discover(now, in.ID, fx)
+		if p == nil {
 			fx.Lapses = append(fx.Lapses, HintExpired{in.ID, true})
 			return
 		}
@@ -90,11 +91,9 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	p.addrs.hints = append(p.addrs.hints, hint{source: in.Source, endpoints: eps[:min(len(eps), maxBeaconAddrs)], key: in.Key, at: now})
 	switch {
 	case e.adoptStatic(now, p, fx):
-	case p.mailbox == nil && p.dial.nextAt == mono.Never:
+	case p.needsDial():
 		e.scheduleDial(now, p)
-	case p.phase == phaseEntered && p.pings.unanswered == 0 && !slices.ContainsFunc(eps, func(ep zre.Endpoint) bool {
-		return addrOf(ep) == p.mailbox.remote
-	}):
+	case p.isConnected() && p.pings.unanswered == 0 && !containsAddr(eps, p.mailbox.remote):
 		// The peer may have moved: see migrateToHint.
 		e.ping(now, p, fx)
 		p.dial.nextAt = now.Add(e.answerGrace(p))
@@ -121,12 +120,12 @@ func (e *Engine) isDialable(ep zre.Endpoint) bool {
 	return !e.isOwnInbox(addrOf(ep))
 }
 
-// withdrawHint removes a source's hint. A peer in session is asked whether it is still there.
+// withdrawHint removes a source's hint. A connected peer gets a PING to check that it is still there.
 // A peer that was known only by this hint is forgotten.
 func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects) {
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.source == source })
 	switch {
-	case p.phase == phaseEntered && p.canSend() && !p.recv.paused && p.deadlines.goneCheck == mono.Never:
+	case p.isConnected() && p.canSend() && !p.recv.paused && p.deadlines.goneCheck == mono.Never:
 		e.pingOnce(now, p, fx)
 		p.deadlines.reportedGoneAt = now
 		p.deadlines.goneCheck = now.Add(2 * e.answerGrace(p))
@@ -182,7 +181,11 @@ func (e *Engine) roomForHint(now mono.Time, fx *Effects) bool {
 func (e *Engine) evictHintOnly(now mono.Time, fx *Effects) bool {
 	var oldest *peer
 	for _, p := range e.peers.sorted {
-		if p.hintOnly() && p.mailbox == nil && p.dial.attempt.Failed != "" && (oldest == nil || p.addrs.hints[0].at < oldest.addrs.hints[0].at) {
+		hasFailed := p.hintOnly() && p.mailbox == nil && p.dial.attempt.Failed != ""
+		if !hasFailed {
+			continue
+		}
+		if oldest == nil || p.addrs.hints[0].at < oldest.addrs.hints[0].at {
 			oldest = p
 		}
 	}
@@ -198,7 +201,7 @@ func (p *peer) hintOnly() bool {
 }
 
 // mayDialHint limits the concurrent dials to peers that are known only by hints: false hints must
-// not trigger a thousand dials at once.
+// not trigger a thousand concurrent dials.
 func (e *Engine) mayDialHint(now mono.Time, p *peer) bool {
 	if !p.hintOnly() {
 		return true
@@ -242,18 +245,24 @@ func (e *Engine) withoutTaken(now mono.Time, p *peer, eps []zre.Endpoint) []zre.
 	return eps
 }
 
-// migrateToHint returns the endpoint of a newer hint if a peer in session does not answer at
+// migrateToHint returns the endpoint of a newer hint if a connected peer does not answer at
 // the one in use.
 func (e *Engine) migrateToHint(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if !p.canSend() || p.replacement != nil || p.pings.unanswered == 0 {
 		return netip.AddrPort{}, false
 	}
-	if grace := e.answerGrace(p); now.Sub(p.pings.lastAt) < grace || now.Sub(p.liveness.lastHeard) < grace || p.mailbox.queue.isPingQueued(now, grace) {
+	grace := e.answerGrace(p)
+	isOverdue := now.Sub(p.pings.lastAt) >= grace && !p.mailbox.queue.isPingQueued(now, grace)
+	if !isOverdue || !p.isSilentFor(now, grace) {
 		return netip.AddrPort{}, false
 	}
 	for _, h := range p.addrs.hints {
+		isNewerThanMailbox := h.at > p.hello.sentAt
+		if h.key != p.key || !isNewerThanMailbox {
+			continue
+		}
 		for _, ep := range h.endpoints {
-			if to := addrOf(ep); h.key == p.key && h.at > p.hello.sentAt && to.IsValid() && to != p.mailbox.remote && !e.endpointTaken(to, p.id) {
+			if to := addrOf(ep); to.IsValid() && to != p.mailbox.remote && !e.endpointTaken(to, p.id) {
 				return to, true
 			}
 		}
@@ -276,7 +285,8 @@ func (p *peer) hintEndpoints() []zre.Endpoint {
 func (p *peer) dropHintsAt(b *mailbox) {
 	for i := range p.addrs.hints {
 		p.addrs.hints[i].endpoints = slices.DeleteFunc(p.addrs.hints[i].endpoints, func(ep zre.Endpoint) bool {
-			return addrOf(ep) == b.remote || len(b.endpoints) == 1 && ep == b.endpoints[0]
+			wasOnlyCandidate := len(b.endpoints) == 1 && ep == b.endpoints[0] // so a host name matches too
+			return addrOf(ep) == b.remote || wasOnlyCandidate
 		})
 	}
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return len(h.endpoints) == 0 })

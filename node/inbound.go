@@ -22,8 +22,8 @@ type inbound struct {
 	peer   *peer // the peer whose session it carries or has carried; nil before HELLO
 	closed bool  // it has been removed from the linkTable
 
-	resumeDeclined bool // its HELLO asked in vain to resume a session, so its messages must not be delivered
-	creditLimited  bool // we have told the peer to wait for credit
+	resumeDeclined bool // its HELLO asked to resume a session and was rejected, so its messages must not be delivered
+	creditLimited  bool // we have limited the peer with a grant of credit
 	queuedReports  int  // our reports and grants on it that the network has not accepted yet
 }
 
@@ -63,8 +63,8 @@ func (e *Engine) tickAwaitingHello(now mono.Time, fx *Effects) {
 	e.links.awaitingHello = nil
 }
 
-// lostInbound handles the end of a peer's connection to our inbox. The peer may reconnect, as
-// libzmq does, or start a new session: see tickPeer.
+// lostInbound handles the end of a peer's connection to our inbox. Repairing it is up to the peer: a
+// go-zyre node resumes, and libzmq reconnects and continues its sequence. We wait until inboundDeadline.
 func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 	e.links.forgetInbound(l)
 	p := l.peer

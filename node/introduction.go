@@ -14,9 +14,9 @@ import (
 // hint, it is unauthenticated, but it does not expire: it holds until the relay withdraws it or
 // exits.
 type introduction struct {
-	id        zre.ID
-	key       curve.Key // zero unless secure
-	endpoints []zre.Endpoint
+	id        zre.ID         // the introduced peer
+	key       curve.Key      // zero unless secure
+	endpoints []zre.Endpoint // where it may be dialed directly; at most maxOffered, and may be empty
 }
 
 // introductionIndex finds the introductions that this node has received. Each relay's own list is in
@@ -54,11 +54,13 @@ func (e *Engine) parseIntroduction(text string) (in introduction, ok bool) {
 		return in, false
 	}
 	var err error
-	if in.id, err = zre.ParseID(words[0]); err != nil || in.id.IsZero() || in.id == e.cfg.ID {
+	in.id, err = zre.ParseID(words[0])
+	if err != nil || in.id.IsZero() || in.id == e.cfg.ID {
 		return in, false
 	}
 	if e.secure() {
-		if in.key, err = curve.ParseKey(words[1]); err != nil || in.key.IsZero() {
+		in.key, err = curve.ParseKey(words[1])
+		if err != nil || in.key.IsZero() {
 			return in, false
 		}
 	}
@@ -118,9 +120,14 @@ func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, 
 		e.probeSoon(now, p)
 	case p.mailbox == nil:
 		e.scheduleDial(now, p)
-	case !p.mailbox.open && !p.mailbox.hasRelays && p.mailbox.path == Direct && e.links.outbound[p.mailbox.link].static == nil:
+	case e.isDialingWithoutRelays(p.mailbox):
 		e.redial(now, p, p.mailbox, e.endpoints(p), "a relay has introduced the peer", fx)
 	}
+}
+
+// isDialingWithoutRelays reports whether b is a pending direct dial of a peer, with no relay to fall back to.
+func (e *Engine) isDialingWithoutRelays(b *mailbox) bool {
+	return !b.open && !b.hasRelays && b.path == Direct && e.links.outbound[b.link].static == nil
 }
 
 // addIntroduction stores h in place of the last introduction by the same owner. Those of a few other
@@ -141,7 +148,7 @@ func (a *addresses) addIntroduction(h hint) {
 }
 
 // introductionWithdrawn handles verbGone. The relay's report does not end a session: a peer that
-// depended on it is asked whether it is still there.
+// depended on it gets a PING to check that it is still there.
 func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, fx *Effects) {
 	id, _ := zre.ParseID(text) // zero after an error, which nobody has introduced
 	i, isKnown := relay.findIntroduction(id)
@@ -182,7 +189,7 @@ func (e *Engine) relaysTo(p *peer) (ids []zre.ID) {
 	}
 	doubt := func(relay *peer) int {
 		switch {
-		case relay.reconnecting() || relay.liveness.state != StateReady:
+		case relay.session == sessionResuming || relay.liveness.state != StateReady:
 			return 2
 		case relay.id == p.route().Relay:
 			return 1 // it may be the reason for this dial

@@ -313,7 +313,11 @@ func (o *observer) peer(p *peer) error {
 	switch {
 	case p.recv.link != 0 && (l == nil || l.peer != p):
 		return fmt.Errorf("its session has no link")
-	case p.visible() && (!p.recv.helloReceived || p.mailbox == nil || !p.canSend() && !p.reconnecting()):
+	case p.isConnected() && !p.canSend(), p.session == sessionResuming && p.canSend():
+		return fmt.Errorf("its session is in state %d, which contradicts its mailbox", p.session)
+	case (p.session == sessionResuming) != (p.deadlines.resume != mono.Never):
+		return fmt.Errorf("its session is in state %d, and has to resume by %s", p.session, p.deadlines.resume)
+	case p.visible() && (!p.recv.helloReceived || p.mailbox == nil || !p.canSend() && p.session != sessionResuming):
 		return fmt.Errorf("it has entered and cannot be sent to")
 	case e.secure() && p.visible() && (!p.keyBound || p.mailbox.key != p.key || l != nil && l.key != p.key):
 		return fmt.Errorf("it has entered, and a connection of it has another key")

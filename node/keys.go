@@ -31,10 +31,14 @@ func (c *Config) checkTarget(to Target) error {
 	return nil
 }
 
+// isVerified reports whether p has authenticated its key, or does not need to because the mesh is open.
+func (e *Engine) isVerified(p *peer) bool { return p.keyBound == e.secure() }
+
 // ownsID reports whether p's ID currently belongs to p.key: p is bound, and the session or mailbox
 // that bound it still exists.
 func (p *peer) ownsID() bool {
-	return p.keyBound && (p.recv.helloReceived || p.visible() || p.canSend())
+	isInContact := p.recv.helloReceived || p.visible() || p.canSend()
+	return p.keyBound && isInContact
 }
 
 // isCredible reports whether to act on a beacon. In a secure mesh, a leaving beacon only causes a
@@ -81,7 +85,8 @@ func (e *Engine) checkSender(l *inbound, m *zre.Msg) string {
 // bind assigns p's ID to key, which a connection of p has authenticated. It discards state created
 // for other keys.
 func (e *Engine) bind(p *peer, key curve.Key, fx *Effects) {
-	if !e.secure() || p.ownsID() || p.keyBound && p.key == key {
+	isAlreadyBound := p.keyBound && p.key == key
+	if !e.secure() || p.ownsID() || isAlreadyBound {
 		return
 	}
 	p.keyBound = true

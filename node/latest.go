@@ -14,9 +14,9 @@ type heldKey struct{ group, key string }
 // heldShouts holds the newest message of ShoutLatest for each key, until the link to one member
 // has room. A nil *heldShouts is empty.
 type heldShouts struct {
-	order []heldKey // by the time at which they began to wait
-	byKey map[heldKey]*zre.Msg
-	bytes int
+	order []heldKey            // the keys of byKey, longest waiting first
+	byKey map[heldKey]*zre.Msg // members may share a message, so it is read-only
+	bytes int                  // size of all keys and messages
 }
 
 func (h *heldShouts) len() int {
@@ -44,7 +44,8 @@ func (h *heldShouts) put(k heldKey, m *zre.Msg, l *Limits) bool {
 		others--
 		size -= len(k.key) + shoutSize(old)
 	}
-	if others > 0 && (others >= l.QueueMsgs || size > l.QueueBytes) {
+	isFull := others >= l.QueueMsgs || size > l.QueueBytes
+	if others > 0 && isFull {
 		return false
 	}
 	if old == nil {

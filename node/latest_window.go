@@ -19,10 +19,10 @@ const (
 // confirms their arrival. That works with every implementation and operating system, and also
 // accounts for queues in routers.
 type window struct {
-	size     int
-	inFlight int // bytes that were sent and not confirmed
-	probed   int // the part of inFlight sent before the outstanding PING; 0 without one
-	probedAt mono.Time
+	size     int           // the limit for inFlight; between minWindow and maxWindow
+	inFlight int           // bytes that were sent and not confirmed
+	probed   int           // the part of inFlight sent before the outstanding PING; 0 without one
+	probedAt mono.Time     // when that PING was sent
 	minRTT   time.Duration // the shortest recent round trip of such a PING
 }
 

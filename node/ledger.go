@@ -40,6 +40,9 @@ func (l *ledger) ack(n int64) {
 	}
 }
 
+// hasCopyOfLast reports whether copies extends to the last message. It does not if that was too large.
+func (l *ledger) hasCopyOfLast() bool { return l.copies.end == l.sent }
+
 // unacked returns how many whispers and shouts may not have arrived. It is 0 if b is nil.
 func (b *mailbox) unacked() int {
 	if b == nil {

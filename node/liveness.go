@@ -18,36 +18,45 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	case now >= p.deadlines.resume:
 		e.exit(now, p, ReasonClosed, fx)
 	case p.canSend() && now >= p.mailbox.overflowAt(&e.cfg):
-		limit := e.cfg.SlowPeer
-		if now >= p.mailbox.queue.blocked.since.Add(p.mailbox.queue.blocked.timeout) {
-			limit = p.mailbox.queue.blocked.timeout
-		}
-		e.note(p.id, "peer is not reading data", limit.String(), fx)
-		e.slowPeers.overflowed(now, p.id, &e.cfg)
-		e.exit(now, p, ReasonOverflow, fx)
+		e.closeSlowPeer(now, p, fx)
 	case p.canSend() && p.mailbox.ledger.futile.exhausted:
 		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
 		e.exit(now, p, ReasonExpired, fx)
 	case now >= p.inboundDeadline():
-		// The peer closed its connection to us and did not return: it has forgotten this node, or
-		// is about to exit. Start over.
-		box := p.mailbox
-		e.dropMailbox(p.mailbox, "peer has stopped sending", fx)
-		p.mailbox = nil
-		e.endSession(now, p, ReasonClosed, box, fx)
-		p.requestDial(now)
-		e.tickDial(now, p, fx)
-	case p.reconnecting():
+		e.restartSession(now, p, fx)
+	case p.session == sessionResuming:
 		e.tickResuming(now, p, fx)
-	case p.visible():
+	case p.session == sessionOpen, p.session == sessionChangingPaths:
 		e.tickSilence(now, p, fx)
 		e.releaseHeld(now, p, fx)
 	default:
 		e.tickNotEntered(now, p, fx)
 	}
-	if p.phase != phaseRemoved {
+	if !p.removed {
 		e.tickPaths(now, p, fx)
 	}
+}
+
+// closeSlowPeer disconnects a peer that has accepted no data for too long.
+func (e *Engine) closeSlowPeer(now mono.Time, p *peer, fx *Effects) {
+	timeout := e.cfg.SlowPeer
+	if blocked := &p.mailbox.queue.blocked; now >= blocked.deadline() {
+		timeout = blocked.timeout
+	}
+	e.note(p.id, "peer is not reading data", timeout.String(), fx)
+	e.slowPeers.overflowed(now, p.id, &e.cfg)
+	e.exit(now, p, ReasonOverflow, fx)
+}
+
+// restartSession ends the session of a peer whose connection to us broke and was not replaced in time,
+// and dials it again. The peer has forgotten this node, or is about to exit.
+func (e *Engine) restartSession(now mono.Time, p *peer, fx *Effects) {
+	last := p.mailbox
+	e.dropMailbox(last, "peer has stopped sending", fx)
+	p.mailbox = nil
+	e.endSession(now, p, ReasonClosed, last, fx)
+	p.requestDial(now)
+	e.tickDial(now, p, fx)
 }
 
 // tickSilence handles the silence of an entered peer. RFC 36, "The PING Command": after
@@ -68,19 +77,30 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	}
 	e.tickDial(now, p, fx) // before the next PING, which restarts the wait for an answer
 	e.pingIfLeftAddr(now, p, fx)
-	if p.pings.unanswered == 0 && now >= e.pingDue(p) || now >= e.keepAliveDue(p) ||
-		p.pings.unanswered > 0 && quiet >= e.cfg.Evasive && now >= p.pings.lastAt.Add(e.cfg.Evasive) && p.mailbox.queue.msgsUntilPing == 0 {
+	if e.needsPing(now, p, quiet) {
 		e.ping(now, p, fx)
 	}
-	owes := e.answerDueSince(p)
-	if now >= owes.Add(grace/2) && p.liveness.state == StateReady {
+	answerDueSince := e.answerDueSince(p)
+	if now >= answerDueSince.Add(grace/2) && p.liveness.state == StateReady {
 		p.liveness.state = StateEvasive
 		fx.Events = append(fx.Events, Event{Kind: Evasive, Peer: p.id, Name: p.profile.name})
 	}
-	if now >= owes.Add(grace) && p.liveness.state == StateEvasive {
+	if now >= answerDueSince.Add(grace) && p.liveness.state == StateEvasive {
 		p.liveness.state = StateSilent
 		fx.Events = append(fx.Events, Event{Kind: Silent, Peer: p.id, Name: p.profile.name})
 	}
+}
+
+// needsPing reports whether a PING to p is due. quiet is how long p has been silent.
+func (e *Engine) needsPing(now mono.Time, p *peer, quiet time.Duration) bool {
+	if now >= e.keepAliveDue(p) {
+		return true
+	}
+	if p.pings.unanswered == 0 {
+		return now >= e.pingDue(p)
+	}
+	isRepeatDue := quiet >= e.cfg.Evasive && now >= p.pings.lastAt.Add(e.cfg.Evasive)
+	return isRepeatDue && p.mailbox.queue.msgsUntilPing == 0
 }
 
 // silentSince returns when p's silence began. While a PING waits in the queue for the network,
@@ -123,9 +143,9 @@ func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 	e.tickDial(now, p, fx)
 }
 
-// deadline returns when to look at p next.
+// deadline returns when to check p next.
 func (e *Engine) deadline(p *peer) mono.Time {
-	if p.reconnecting() {
+	if p.session == sessionResuming {
 		return p.deadlines.leave.Min(p.deadlines.resume).Min(p.dial.nextAt).Min(p.deadlines.goneCheck)
 	}
 	at := p.deadlines.leave.Min(p.dial.nextAt).Min(p.inboundDeadline()).Min(p.deadlines.goneCheck)
@@ -169,12 +189,11 @@ func (e *Engine) silenceDeadline(p *peer) mono.Time {
 }
 
 // paused records whether the driver reads a peer's link.
-func (e *Engine) paused(now mono.Time, in *Paused, fx *Effects) {
-	l := e.links.inbound[in.Link]
-	if l == nil || l.peer == nil || l.peer.recv.link != l.link {
+func (e *Engine) paused(now mono.Time, in *Paused) {
+	p := e.links.sessionPeer(in.Link)
+	if p == nil {
 		return
 	}
-	p := l.peer
 	p.recv.paused = in.On
 	p.liveness.lastHeard = now
 	p.liveness.keepAliveAt = mono.Never

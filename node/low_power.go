@@ -8,7 +8,7 @@ import (
 // The intervals and timeouts of Config.LowPower. Peers do not need the same setting.
 const (
 	// LowPowerInterval is the time between beacons. It is below the beaconTimeout of an
-	// ordinary node, which therefore sees no break in them.
+	// ordinary node, which therefore sees no gap in them.
 	LowPowerInterval = 2 * time.Second
 	// lowPowerQuiet is how long an idle peer may be silent before it is sent a PING.
 	lowPowerQuiet = 30 * time.Second
@@ -50,5 +50,6 @@ func (e *Engine) tickInterval() time.Duration {
 // seemsPresent reports whether p may be spared PINGs, because its beacons arrive. With low
 // power, that also holds for a peer that was found in another way.
 func (e *Engine) seemsPresent(p *peer) bool {
-	return !p.beaconsMissing(e.ticks.last, e.beaconTimeout()) || e.powerSavings.pings && len(p.addrs.beacons) == 0
+	needsNoBeacons := e.powerSavings.pings && len(p.addrs.beacons) == 0
+	return !p.beaconsMissing(e.ticks.last, e.beaconTimeout()) || needsNoBeacons
 }

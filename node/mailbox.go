@@ -73,22 +73,28 @@ func (b *mailbox) port() uint16 {
 	return b.endpoints[0].Port
 }
 
-// overflowAt returns when to close the mailbox unless it makes progress. A report from a slow
-// application restarts SlowPeer. An acknowledgment that bytes arrive extends it up to Expired, and
-// so does an outage, unless the peer blocks a shout. Lack of credit counts like a full queue.
+// overflowAt returns when to disconnect the peer as too slow unless it makes progress, or mono.Never.
+// Each report that its application is reading restarts all of these timeouts.
 func (b *mailbox) overflowAt(cfg *Config) mono.Time {
-	at := mono.Never
-	limit := b.queue.progressAt.Add(cfg.Expired)
-	if b.queue.blocked.since != mono.Never {
-		at = max(b.queue.blocked.since.Add(b.queue.blocked.timeout), b.progressReportedAt.Add(b.queue.blocked.timeout).Min(limit))
-	}
+	at := b.blockedShoutDeadline(cfg).Min(b.stallDeadline(cfg)).Min(b.credit.shoutDeadline)
+	return max(at, b.readingReportedAt.Add(cfg.SlowPeer))
+}
+
+// blockedShoutDeadline returns how long a shout may wait for room in the queue, or mono.Never if none
+// waits. Reports that bytes are arriving extend that, up to Expired.
+func (b *mailbox) blockedShoutDeadline(cfg *Config) mono.Time {
+	blocked := &b.queue.blocked
+	extended := b.progressReportedAt.Add(blocked.timeout).Min(b.queue.progressAt.Add(cfg.Expired))
+	return max(blocked.deadline(), extended)
+}
+
+// stallDeadline returns how long the peer may accept no data or grant no credit, or mono.Never if
+// nothing waits. Reports that bytes are arriving, and a network outage, extend that up to Expired.
+func (b *mailbox) stallDeadline(cfg *Config) mono.Time {
 	stalledAt := b.credit.refusedAt
 	if b.queue.msgs > 0 {
 		stalledAt = stalledAt.Min(b.queue.progressAt)
 	}
-	if stalledAt != mono.Never {
-		extended := max(b.progressReportedAt, b.outageExtendedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
-		at = at.Min(max(stalledAt.Add(cfg.SlowPeer), extended))
-	}
-	return max(at.Min(b.credit.shoutDeadline), b.readingReportedAt.Add(cfg.SlowPeer))
+	extended := max(b.progressReportedAt, b.outageExtendedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
+	return max(stalledAt.Add(cfg.SlowPeer), extended)
 }

@@ -17,8 +17,8 @@ var minShoutLimits = messageLimits{64 << 10, 64}
 
 // messageLimits is how large a message may be.
 type messageLimits struct {
-	bytes  int // of content, all frames together
-	frames int // of content
+	bytes  int // total size of the content frames
+	frames int // number of content frames
 }
 
 func (e *Engine) messageLimits() messageLimits {
@@ -57,7 +57,8 @@ func (e *Engine) MaxMessage(id zre.ID) int {
 func checkMembers(members []*peer, frames, bytes int) error {
 	var err error
 	for _, p := range members {
-		if err = p.profile.limits.forShouts().check(p.profile.name, frames, bytes); err == nil {
+		err = p.profile.limits.forShouts().check(p.profile.name, frames, bytes)
+		if err == nil {
 			break
 		}
 	}

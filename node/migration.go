@@ -18,6 +18,7 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 	case p.mailbox.path != Direct:
 		e.probeSoon(now, p)
 	case !p.mailbox.remote.IsValid(), p.mailbox.remote == addr:
+		// It is still dialing, or already connected there.
 	case p.mailbox.remote.Port() != addr.Port() && e.secure() && p.canSend():
 		// Anyone can replay a beacon with a different port and proxy the traffic, so check the
 		// current connection first.
@@ -31,11 +32,11 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 	}
 }
 
-// addDialAddr adds the address of a beacon to the current dial, see addDialEndpoint. Many hosts
-// have two addresses and send beacons from both, so a first dial keeps its single address for a
-// moment.
+// addDialAddr adds the address of a beacon to the current dial. Many hosts have two addresses and send
+// beacons from both, so a first dial keeps its single address for a moment.
 func (e *Engine) addDialAddr(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
-	if p.visible() || p.mailbox != nil && now.Sub(p.mailbox.dialedAt) >= dialWidenDelay {
+	isTakingLong := p.mailbox != nil && now.Sub(p.mailbox.dialedAt) >= dialWidenDelay
+	if p.visible() || isTakingLong {
 		e.addDialEndpoint(now, p, endpointOf(addr), fx)
 	}
 }
@@ -48,7 +49,7 @@ func (e *Engine) addDialEndpoint(now mono.Time, p *peer, ep zre.Endpoint, fx *Ef
 	if b == nil {
 		b = p.mailbox
 	}
-	if b == nil || b.remote.IsValid() || b.port() != ep.Port || slices.Contains(b.endpoints, ep) || p.keyBound != e.secure() {
+	if b == nil || b.remote.IsValid() || b.port() != ep.Port || slices.Contains(b.endpoints, ep) || !e.isVerified(p) {
 		return
 	}
 	eps := append([]zre.Endpoint{ep}, b.endpoints...)
@@ -62,7 +63,7 @@ func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, 
 	case b == p.replacement:
 		p.replacement = e.dialLink(now, eps, &outbound{peer: p}, fx)
 		p.replacement.repeatsHello = b.repeatsHello
-	case p.reconnecting():
+	case p.session == sessionResuming:
 		e.dialToResume(now, p, b, eps, fx)
 	default:
 		p.mailbox = e.dialLink(now, eps, &outbound{peer: p}, fx)
@@ -72,52 +73,54 @@ func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, 
 // beaconsResumed sends a PING to a connected peer whose beacons come from a new address, or resume
 // after a gap, because the current connection may be broken.
 func (e *Engine) beaconsResumed(now mono.Time, p *peer, fx *Effects) {
-	if p.phase != phaseEntered {
+	if !p.isConnected() {
 		return
 	}
 	e.pingOnce(now, p, fx)
 	e.markActive(p, e.migrateDeadline(p))
 }
 
-// migrateTo returns the address of p's last beacon if the connected peer p should be redialed
-// there. That is the case if the port has changed, or if a PING stays unanswered while beacons
-// arrive from that address. In a secure mesh, another port needs an unanswered PING too, since
-// anybody can send the beacon.
+// migrateTo returns the address of p's latest beacon, and whether to dial a replacement there. Another
+// port means that p has restarted, which is enough in an open mesh. In all other cases, a PING must
+// stay unanswered, and one of these must apply:
 //
-// After a short outage, TCP recovers on its own without loss, so it is given a moment to do so.
-// After a longer outage, it retransmits too rarely. The current address is redialed only if its
-// beacons were missing, because a hung peer may still send beacons. A peer that has left the
-// current address may not receive our messages, even if its own messages arrive.
+//   - The port has changed in a secure mesh, where anybody could have sent the beacon.
+//   - p's messages arrive, but it has left the address of our mailbox, so it may not receive ours.
+//   - p is silent, and its beacons have returned after an outage. TCP gets a moment to recover without
+//     loss, but after a long outage it retransmits too rarely.
+//   - p is silent, and its beacons come from another address.
+//
+// A silent peer whose beacons never stopped is busy or hung, so a new connection would not help.
 func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
-	if !p.canSend() || p.replacement != nil || len(p.addrs.beacons) == 0 || p.keyBound != e.secure() {
+	if !p.canSend() || p.replacement != nil || len(p.addrs.beacons) == 0 || !e.isVerified(p) {
 		return netip.AddrPort{}, false
 	}
-	best := p.latestBeacon()
-	otherPort := best.addr.Port() != p.mailbox.remote.Port()
-	if otherPort && !e.secure() {
-		return best.addr, true
+	latest := p.latestBeacon()
+	hasOtherPort := latest.addr.Port() != p.mailbox.remote.Port()
+	if hasOtherPort && !e.secure() {
+		return latest.addr, true
 	}
 	grace := e.answerGrace(p)
-	if p.mailbox.queue.isPingQueued(now, grace) {
-		return netip.AddrPort{}, false // the PING is queued behind data that is still being sent
+	if p.pings.unanswered == 0 || p.mailbox.queue.isPingQueued(now, grace) {
+		return netip.AddrPort{}, false // there is no evidence that the mailbox is dead
 	}
-	if otherPort {
-		asked := p.pings.unanswered > 0 && now.Sub(p.pings.oldestAt()) >= grace
-		return best.addr, asked && now.Sub(p.liveness.lastHeard) >= grace
-	}
-	unanswered := p.visible() && p.pings.unanswered > 0 && now.Sub(p.liveness.lastHeard) >= grace
-	switch wasOffline := p.wasOffline(&best); {
-	case !unanswered:
-		return best.addr, p.pings.unanswered > 0 && now >= e.leftAddrDeadline(p) && e.hasLeftAddr(now, p, &best)
-	case wasOffline:
-		return best.addr, best.lastAt > best.since && now >= e.recoveryDeadline(p, &best)
-	case best.addr != p.mailbox.remote:
-		return best.addr, best.lastAt > p.pings.lastAt && now.Sub(p.pings.lastAt) >= grace
+	isSilent := p.isSilentFor(now, grace)
+	switch {
+	case hasOtherPort:
+		return latest.addr, isSilent && p.pings.isOverdue(now, grace)
+	case !p.visible() || !isSilent:
+		return latest.addr, now >= e.leftAddrDeadline(p) && e.hasLeftAddr(now, p, &latest)
+	case p.wasOffline(&latest):
+		hasSecondBeacon := latest.lastAt > latest.since
+		return latest.addr, hasSecondBeacon && now >= e.recoveryDeadline(p, &latest)
+	case latest.addr != p.mailbox.remote:
+		hasBeaconSincePing := latest.lastAt > p.pings.lastAt
+		return latest.addr, hasBeaconSincePing && now.Sub(p.pings.lastAt) >= grace
 	}
 	return netip.AddrPort{}, false
 }
 
-// wasOffline reports whether p's beacons have come back after a break, and this node has neither
+// wasOffline reports whether p's beacons have resumed after a gap, and this node has neither
 // received anything else from p nor sent HELLO since.
 func (p *peer) wasOffline(c *beaconAddr) bool {
 	return c.returned && c.since > max(p.liveness.lastHeard, p.hello.sentAt)
@@ -144,8 +147,8 @@ func (p *peer) lastSeenInUse(best *beaconAddr) mono.Time {
 	return p.hello.sentAt
 }
 
-// pingIfLeftAddr asks a peer that seems to have left the address in use whether it still
-// receives our messages. It asks once.
+// pingIfLeftAddr sends a PING to a peer that seems to have left the address in use, to test whether it
+// still receives our messages. Once that is answered, it sends no more.
 func (e *Engine) pingIfLeftAddr(now mono.Time, p *peer, fx *Effects) {
 	if p.pings.unanswered > 0 || !p.canSend() || p.replacement != nil || len(p.addrs.beacons) == 0 {
 		return

@@ -54,7 +54,7 @@ func (r Route) text() string {
 	return fmt.Sprintf("%s %s>%s", r.Path, r.Local, r.Remote)
 }
 
-// Route returns the route to an entered peer. While the peer is reconnecting, it returns the most
+// Route returns the route to an entered peer. While the session is resuming, it returns the most
 // recent route.
 func (e *Engine) Route(id zre.ID) (Route, bool) {
 	if p := e.peers.get(id); p != nil && p.visible() {
@@ -78,8 +78,8 @@ func (b *mailbox) connected(in *Up) {
 	}
 }
 
-// mailboxOpened runs after HELLO has been queued on a new mailbox of p. Messages about paths may
-// have been lost with the mailbox before, so their state is sent again.
+// mailboxOpened runs after HELLO has been queued on a new mailbox of p. It reports a changed route, and
+// repeats the messages about paths, which may have been lost with the previous mailbox.
 func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 	if !p.canSend() {
 		return // a full queue has ended the session
@@ -103,7 +103,7 @@ func (e *Engine) mailboxOpened(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// inboundOpened makes l the connection that carries p's session.
+// inboundOpened makes l the connection on which p sends.
 func (e *Engine) inboundOpened(p *peer, l *inbound) {
 	l.peer = p
 	p.setInboundLink(l.link)

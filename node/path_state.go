@@ -45,14 +45,6 @@ func (p *peer) route() Route {
 	return Route{Path: b.path, Local: b.local, Remote: b.remote, Relay: b.relay, Preambles: b.acceptsPreambles}
 }
 
-// handoverCandidate returns the mailbox that may take over p's session, or nil: see handoverState.
-func (p *peer) handoverCandidate() *mailbox {
-	if p.path.extra == nil {
-		return nil
-	}
-	return p.path.extra.handover.candidate
-}
-
 // introductions returns the peers that p has introduced as a relay, sorted by ID.
 func (p *peer) introductions() []introduction {
 	if p.path.extra == nil {

@@ -20,8 +20,11 @@ const (
 
 // peer is another node that this node has discovered. session.go describes its life cycle.
 type peer struct {
-	id    zre.ID // constant
-	phase peerPhase
+	id      zre.ID       // constant
+	session sessionState // decides what may be sent, and which timers run
+	// removed is true once the peer has left the table. Sending can remove a peer whose queue is
+	// full, so a caller may still hold it. It implies sessionClosed.
+	removed bool
 
 	// key is the key that the peer must authenticate with; zero unless secure. Until keyBound is set,
 	// it is only a claim from a beacon or hint.
@@ -109,6 +112,15 @@ type recvState struct {
 	pendingBytes int       // the memory that pending uses
 }
 
+// start resets the counts for a new session, whose HELLO has just arrived.
+func (r *recvState) start() {
+	r.helloReceived = true
+	r.lastSeq = 1
+	r.pingsOnLink = 0
+	r.received = 0
+	r.duplicatesLeft = 0
+}
+
 // profile holds the details that a peer announces, and what its messages reveal about its implementation.
 type profile struct {
 	name         string        // from its HELLO; neither unique nor authenticated here
@@ -122,6 +134,16 @@ type profile struct {
 	votesInWaves bool          // it runs another implementation, and has sent ELECT or LEADER
 }
 
+// update stores what the HELLO m announces. own is this node's limits.
+func (pr *profile) update(m *zre.Msg, own messageLimits) {
+	pr.name = m.Hello.Name
+	pr.headers = shownHeaders(m.Hello.Headers)
+	pr.groups = validGroups(m.Hello)
+	pr.status = m.Status
+	pr.cluster, _ = m.Hello.Headers.Get(clusterHeader)
+	pr.limits = own.within(m.Hello)
+}
+
 // liveness records the signs that a peer is alive, and that our mailbox reaches it.
 type liveness struct {
 	state       State     // the last of EVASIVE and SILENT that was reported; any message resets it
@@ -131,6 +153,11 @@ type liveness struct {
 	// mailboxSuspectSince is when the peer resumed on a new connection. Whatever broke its mailbox may
 	// have broken ours. It is mono.Never once our PINGs are answered, or our mailbox is replaced.
 	mailboxSuspectSince mono.Time
+}
+
+// isSilentFor reports whether nothing has been received from p for at least d.
+func (p *peer) isSilentFor(now mono.Time, d time.Duration) bool {
+	return now.Sub(p.liveness.lastHeard) >= d
 }
 
 // isMailboxSuspect reports whether p has replaced its mailbox, and ours is not known to work since.
@@ -144,7 +171,7 @@ type deadlines struct {
 	reportedGoneAt mono.Time // when a source of hints last reported that the peer has left
 	goneCheck      mono.Time // EXIT unless the peer has sent something since reportedGoneAt
 
-	// nextCheck is when a tick must look at the peer. It is never later than Engine.deadline, and is
+	// nextCheck is when a tick must check the peer. It is never later than Engine.deadline, and is
 	// longAgo unless the peer is idle.
 	nextCheck mono.Time
 	// flushAllowance is how long progress can extend a flush. It is set when the flush starts.

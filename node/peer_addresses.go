@@ -23,12 +23,12 @@ type addresses struct {
 type beaconAddr struct {
 	addr     netip.AddrPort
 	key      curve.Key // the key in the beacon; zero unless secure
-	lastAt   mono.Time // when the last beacon came
+	lastAt   mono.Time // when the last beacon arrived
 	since    mono.Time // start of the current uninterrupted series of beacons
 	returned bool      // beacons have resumed after a gap
 }
 
-// lastSeen returns when the last beacon or hint of p came.
+// lastSeen returns when the last beacon or hint of p arrived.
 func (p *peer) lastSeen() mono.Time {
 	last := longAgo
 	for i := range p.addrs.beacons {
@@ -41,7 +41,7 @@ func (p *peer) lastSeen() mono.Time {
 }
 
 // noteBeacon records a beacon from addr with that key, and reports whether the address was
-// known. After a break longer than gap, the beacons count as returned.
+// known. After a pause longer than gap, the beacons count as returned.
 func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap time.Duration) bool {
 	c := p.beaconAddr(addr, key)
 	if c == nil {
@@ -116,14 +116,14 @@ func (p *peer) beaconEndpoints() []zre.Endpoint {
 	return eps
 }
 
-// mayBeAt reports whether p is, or may be, at addr. While p reconnects, that includes the
+// mayBeAt reports whether p is, or may be, at addr. While its session is resuming, that includes the
 // endpoints that are dialed. The address of a reverse connection does not count, because
 // several hosts behind one NAT can share it.
 func (p *peer) mayBeAt(addr netip.AddrPort) bool {
 	if p.mailbox != nil && p.mailbox.path == Direct && p.mailbox.remote == addr {
 		return true
 	}
-	if p.isResumingDirectly() && p.mailbox != nil && slices.ContainsFunc(p.mailbox.endpoints, func(ep zre.Endpoint) bool { return addrOf(ep) == addr }) {
+	if p.isResumingDirectly() && p.mailbox != nil && containsAddr(p.mailbox.endpoints, addr) {
 		return true
 	}
 	return p.beaconAddr(addr, p.key) != nil

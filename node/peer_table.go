@@ -6,11 +6,11 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// peerTable holds the peers: in a map, and sorted by ID so that loops have a fixed order.
+// peerTable holds the known peers.
 type peerTable struct {
 	byID      map[zre.ID]*peer
-	sorted    []*peer
-	lastFound *peer // the result of the last get: the messages of a stream ask for the same peer
+	sorted    []*peer // the same peers, sorted by ID, so that loops have a fixed order
+	lastFound *peer   // caches the last lookup, since messages come in runs; nil or in byID
 }
 
 func (t *peerTable) get(id zre.ID) *peer {
@@ -34,7 +34,8 @@ func (t *peerTable) remove(p *peer) {
 	if i, ok := slices.BinarySearchFunc(t.sorted, p.id, comparePeer); ok {
 		t.sorted = slices.Delete(t.sorted, i, i+1)
 		delete(t.byID, p.id)
-		p.phase = phaseRemoved
+		p.session = sessionClosed
+		p.removed = true
 	}
 	if t.lastFound == p {
 		t.lastFound = nil

@@ -33,7 +33,8 @@ func (e *Engine) keepPending(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	size := messageOverhead + len(m.Group) + len(m.Node) + contentSize(m.Content) + frameOverhead*len(m.Content)
 	p.recv.pending = append(p.recv.pending, *m)
 	p.recv.pendingBytes += size
-	if e.pendingBytes += size; e.pendingBytes <= maxPendingTotal {
+	e.pendingBytes += size
+	if e.pendingBytes <= maxPendingTotal {
 		return
 	}
 	e.closeUnreachable(now, e.largestPendingSender(), fx)
@@ -77,5 +78,6 @@ func (e *Engine) ShouldPauseReading(in Link) bool {
 		return false
 	}
 	p := l.peer
-	return !p.visible() && p.mailbox != nil && (len(p.recv.pending) >= pauseAtPending || p.recv.pendingBytes >= pauseAtPendingBytes)
+	hasManyPending := len(p.recv.pending) >= pauseAtPending || p.recv.pendingBytes >= pauseAtPendingBytes
+	return !p.visible() && p.mailbox != nil && hasManyPending
 }

@@ -76,7 +76,8 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 		p.mailbox.ledger.ack(p.mailbox.ledger.sentAtPing)
 		p.pings.firstAt = mono.Never
 	}
-	if p.pings.unanswered--; p.pings.unanswered == 0 {
+	p.pings.unanswered--
+	if p.pings.unanswered == 0 {
 		p.pings.allAnsweredAt = now
 		p.liveness.mailboxSuspectSince = mono.Never
 		e.wake(e.deadline(p))

@@ -22,7 +22,8 @@ func (t portIndex) note(port uint16, id zre.ID) {
 // free reports whether no peer other than id can use port.
 func (t portIndex) free(port uint16, id zre.ID) bool {
 	had, taken := t[port]
-	return !taken || had == id && !id.IsZero()
+	isOnlyUser := had == id && !id.IsZero()
+	return !taken || isOnlyUser
 }
 
 // maxStalePorts is how many outdated entries may remain.

@@ -17,7 +17,7 @@ func TestStalePortsAreForgotten(t *testing.T) {
 		if broken {
 			var fx Effects
 			e.Step(mono.Time(1), &Lost{Link: 1, Why: "reset"}, &fx)
-			if p := e.peers.get(id); !p.reconnecting() {
+			if p := e.peers.get(id); p.session != sessionResuming {
 				t.Fatalf("the session does not wait:\n%s", &fx)
 			}
 		}

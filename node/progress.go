@@ -45,7 +45,8 @@ func (p *peer) scaledTimeout(least time.Duration, trips int) time.Duration {
 	return max(least, time.Duration(trips)*p.rtt.sustained)
 }
 
-// inboundDeadline returns the deadline for a peer to reconnect after its connection to us has closed.
+// inboundDeadline returns by when p must replace its broken connection to us, or mono.Never. The session
+// stays in its state meanwhile, and ends at the deadline: see restartSession.
 func (p *peer) inboundDeadline() mono.Time {
 	if p.hello.unconfirmed {
 		return p.recv.linkLostAt.Add(inboundGrace)
@@ -66,11 +67,10 @@ func (e *Engine) leaveDeadline(now mono.Time, p *peer) mono.Time {
 // receiving handles a part of a message, which is a sign of life. The peer's PING waits behind that
 // message, so this node sends an unsolicited acknowledgment.
 func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
-	l := e.links.inbound[in.Link]
-	if l == nil || l.peer == nil || l.peer.recv.link != l.link || !l.peer.recv.helloReceived {
+	p := e.links.sessionPeer(in.Link)
+	if p == nil || !p.recv.helloReceived {
 		return
 	}
-	p := l.peer
 	p.recv.partArrivedAt = now
 	e.recordAlive(now, p)
 	e.acknowledgeProgress(now, p, fx)
@@ -95,7 +95,7 @@ func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 // extendForOutage gives a peer more time to accept data while neither its messages nor its beacons
 // arrive. The network is down then, and Expired applies instead of SlowPeer.
 func (e *Engine) extendForOutage(now mono.Time, p *peer) {
-	const gap = keepAliveInterval * 5 / 4 // a node of this library that does not read still sends PINGs
+	const gap = keepAliveInterval * 5 / 4 // a go-zyre node that does not read still sends PINGs
 	givesSigns := p.profile.isGoZyre || len(p.addrs.beacons) > 0
 	silent := now.Sub(max(p.liveness.lastHeard, p.liveness.lastBeacon)) > gap
 	if p.visible() && p.canSend() && givesSigns && silent {

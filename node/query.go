@@ -18,7 +18,7 @@ type PeerInfo struct {
 	Headers     map[string]string
 	Groups      []string // sorted
 	State       State
-	RTT         time.Duration // of the last PING or handshake
+	RTT         time.Duration // round-trip latency, measured by the last PING or handshake
 	LastHeard   mono.Time
 	QueuedMsgs  int // not yet accepted by the network
 	QueuedBytes int

@@ -29,7 +29,7 @@ func (e *Engine) read(now mono.Time, in *Read, fx *Effects) {
 	}
 }
 
-// senderOf returns the peer that sends by l, or nil if it has not sent HELLO. Its messages are
+// senderOf returns the peer that sends on l, or nil if it has not sent HELLO. Its messages are
 // then dropped without notice. RFC 36, "The HELLO Command".
 func (e *Engine) senderOf(now mono.Time, l *inbound, fx *Effects) *peer {
 	p := l.peer
@@ -69,7 +69,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	e.recordAlive(now, p)
 	if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
 		if p.recv.duplicatesLeft > 0 {
-			p.recv.duplicatesLeft--
+			p.recv.duplicatesLeft-- // resent after a resume, but already delivered
 			return
 		}
 		p.recv.received++
@@ -108,7 +108,8 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 	if p.recv.seqWrap == wrap65536 {
 		last = math.MaxUint16
 	}
-	if p.recv.link != in || !p.visible() || p.recv.duplicatesLeft > 0 || p.recv.lastSeq+1 != first || int(first)+n-1 > last {
+	isInSequence := p.recv.lastSeq+1 == first && int(first)+n-1 <= last
+	if p.recv.link != in || !p.visible() || p.recv.duplicatesLeft > 0 || !isInSequence {
 		return zre.ID{}, "", false
 	}
 	p.recv.lastSeq += uint16(n)

@@ -1,15 +1,21 @@
 package node
 
 import (
+	"net/netip"
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// lostMailbox handles the loss of a working mailbox. This node can no longer send to the peer. A
-// dial determines whether the peer is gone or only the connection; until then its messages are
-// still delivered.
+// When the mailbox of a visible peer breaks, the session enters sessionResuming, and we redial
+// immediately. The result shows whether the peer is gone, or only the connection:
+//
+//   - The dial connects: resumeOrRestart continues the session if it can.
+//   - A direct peer refuses it: its process has exited, so we report EXIT immediately.
+//   - It fails in another way: we retry until deadlines.resume, and then report EXIT.
+
+// lostMailbox handles the loss of p's open mailbox.
 func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	broken := p.mailbox
 	if !p.visible() {
@@ -18,42 +24,74 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 		e.scheduleDial(now, p)
 		return
 	}
-	p.phase = phaseReconnecting
+	wasChangingPaths := p.session == sessionChangingPaths
+	p.session = sessionResuming
 	p.deadlines.resume = now.Add(p.scaledTimeout(resumeTimeout, dialRoundTrips))
 	e.markActive(p, p.deadlines.resume)
-	if p.isHandingOver() {
+	if wasChangingPaths {
+		// Another connection is ready, and no more acknowledgments can be requested.
 		broken.open = false
-		e.continueHandover(now, p, fx)
+		e.completeHandover(now, p, fx)
 		return
 	}
-	var eps []zre.Endpoint
+	e.dialToResume(now, p, broken, e.resumeEndpoints(p, broken), fx)
+}
+
+// resumeEndpoints returns where to dial p after its mailbox broke.
+func (e *Engine) resumeEndpoints(p *peer, broken *mailbox) (endpoints []zre.Endpoint) {
 	if broken.path == Direct {
-		eps = append(eps, endpointOf(broken.remote))
+		endpoints = append(endpoints, endpointOf(broken.remote))
 	}
-	// In a secure mesh, a false beacon may have led to a proxy, so a closed connection is not
-	// evidence that the peer is gone.
+	// In a secure mesh, a false beacon may have led us to a proxy, so a refusal at that address alone
+	// is not evidence that the peer is gone.
 	if e.secure() || broken.path != Direct {
 		for _, ep := range e.endpoints(p) {
-			if !slices.Contains(eps, ep) {
-				eps = append(eps, ep)
+			if !slices.Contains(endpoints, ep) {
+				endpoints = append(endpoints, ep)
 			}
 		}
 	}
-	e.dialToResume(now, p, broken, eps, fx)
+	return endpoints
 }
 
-// reconnect dials p where its mailbox broke, or where it may be instead.
-func (e *Engine) dialToResume(now mono.Time, p *peer, broken *mailbox, eps []zre.Endpoint, fx *Effects) {
+// dialToResume starts a dial in sessionResuming, in place of a broken mailbox or an earlier dial. It
+// falls back to p's relays.
+func (e *Engine) dialToResume(now mono.Time, p *peer, previous *mailbox, endpoints []zre.Endpoint, fx *Effects) {
 	p.dial.lastAt = now
 	p.dial.nextAt = mono.Never
-	p.mailbox = e.dialLink(now, eps, &outbound{peer: p}, fx)
-	// EXIT must report the lost messages, and a PING-OK may still arrive.
-	p.mailbox.ledger = broken.ledger
+	p.mailbox = e.dialLink(now, endpoints, &outbound{peer: p}, fx)
+	// The dial carries the ledger, so that it can resume the session, or EXIT can count the losses.
+	p.mailbox.ledger = previous.ledger
 }
 
-// tickResuming dials again.
+// resumeDialFailed handles a failed dial in sessionResuming.
+func (e *Engine) resumeDialFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
+	if p.isResumingDirectly() && in.Refused {
+		e.exit(now, p, ReasonRefused, fx)
+		return
+	}
+	// An exiting process closes its sockets one by one, so it may accept the first dial and then close it.
+	p.dial.nextAt = now.Add(dialBackoff)
+	e.markActive(p, p.dial.nextAt)
+}
+
+// tickResuming repeats a failed dial in sessionResuming.
 func (e *Engine) tickResuming(now mono.Time, p *peer, fx *Effects) {
 	if now >= p.dial.nextAt {
 		e.dialToResume(now, p, p.mailbox, p.mailbox.endpoints, fx)
 	}
+}
+
+// resumeOrRestart handles a dial that has connected in sessionResuming. If the session cannot resume,
+// it ends, and the connection starts a new one.
+func (e *Engine) resumeOrRestart(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
+	dialed := p.mailbox // stands in for the broken mailbox, whose ledger it carries
+	if p.canResume(dialed) {
+		e.dropReplacement(p, "the peer answers at its earlier endpoint", fx)
+		e.requestResume(now, p, dialed, local, fx)
+		return
+	}
+	e.endSession(now, p, ReasonClosed, dialed, fx)
+	e.greet(now, p, dialed, local, fx)
+	e.enter(now, p, fx)
 }

@@ -85,9 +85,7 @@ func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
 // cluster has peers of all clusters.
 func (e *Engine) introductionTargets(p *peer) (others []*peer) {
 	for _, other := range e.peers.sorted {
-		a := p.profile.cluster
-		b := other.profile.cluster
-		isSameCluster := a == b || a == "" || b == ""
+		isSameCluster := clustersMatch(p.profile.cluster, other.profile.cluster)
 		if other.id != p.id && other.path.introduced && e.forwards(other) && isSameCluster {
 			others = append(others, other)
 		}

@@ -4,59 +4,127 @@ import (
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
-// replacementAddr returns the address of p's new mailbox. A relay does not reveal p's location, so
-// switching to or from a relay does not count as a move.
+// A connection can die without an error, for example when a host changes its address or a relay loses
+// power. If we suspect that, we dial a replacement beside the mailbox. The session stays open, and
+// messages still go to the old mailbox. These functions start such a dial:
+//
+//   - tickDial, if the peer shows up at another address, or does not answer while its beacons arrive;
+//   - redialIfAddrGone, if this host has lost the mailbox's address;
+//   - checkReturnPath, if the peer had to replace its own mailbox;
+//   - tickFailover, if the peer does not answer and has other paths;
+//   - reversed, if the peer offers a reverse connection.
+//
+// When the replacement connects, it is dropped if the old mailbox has recovered. Otherwise it takes
+// over immediately. Unlike a handover, that does not wait for acknowledgments, because none would come.
+
+// dialReplacement starts a dial to p beside its mailbox. p must have no replacement yet.
+func (e *Engine) dialReplacement(now mono.Time, p *peer, endpoints []zre.Endpoint, fx *Effects) {
+	e.recordDial(now, p)
+	p.replacement = e.dialLink(now, endpoints, &outbound{peer: p}, fx)
+}
+
+// dropReplacement closes p's replacement, if there is one.
+func (e *Engine) dropReplacement(p *peer, why string, fx *Effects) {
+	e.dropMailbox(p.replacement, why, fx)
+	p.replacement = nil
+}
+
+// promoteReplacement makes p's replacement its mailbox, which is nil if there is none. The caller
+// closes the previous mailbox.
+func (p *peer) promoteReplacement() {
+	p.mailbox = p.replacement
+	p.replacement = nil
+}
+
+// replacementUp handles a replacement that has connected.
+func (e *Engine) replacementUp(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
+	if p.repeatsHello() {
+		e.greetAgain(now, p, local, fx)
+		return
+	}
+	// The inbox of another implementation has already closed our old connection in favor of the new one.
+	canGoBack := p.profile.isGoZyre
+	isUnnecessary := e.migrationObsolete(p) || e.keepsMailbox(now, p, p.replacementAddr())
+	if canGoBack && isUnnecessary {
+		e.dropReplacement(p, "the current connection has recovered", fx)
+		return
+	}
+	e.replaceMailbox(now, p, local, fx)
+}
+
+// replaceMailbox closes p's mailbox, and switches to the replacement, which has connected. It resumes
+// the session if it can, and otherwise starts another.
+func (e *Engine) replaceMailbox(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
+	previous := p.mailbox
+	p.promoteReplacement()
+	e.dropMailbox(previous, "moved to "+p.mailbox.remote.String(), fx)
+	if p.canResume(previous) {
+		e.requestResume(now, p, previous, local, fx)
+		return
+	}
+	e.endSession(now, p, ReasonReplaced, previous, fx)
+	e.greet(now, p, p.mailbox, local, fx)
+	e.enter(now, p, fx)
+}
+
+// replacementAddr returns the address of p's replacement. A relay does not reveal p's location, so
+// switching to or from a relay does not count as a move, and the result is the current address.
 func (p *peer) replacementAddr() netip.AddrPort {
-	if p.canSend() && (p.mailbox.path == Relayed || p.replacement.path == Relayed) {
+	if !p.canSend() {
+		return p.replacement.remote
+	}
+	if p.mailbox.path == Relayed || p.replacement.path == Relayed {
 		return p.mailbox.remote
 	}
 	return p.replacement.remote
 }
 
-// replaceMailbox makes p's new mailbox, which has finished its handshake, the one in use. It
-// resumes the session if it can, and otherwise starts another.
-func (e *Engine) replaceMailbox(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
-	before := p.mailbox
-	p.mailbox = p.replacement
-	p.replacement = nil
-	e.dropMailbox(before, "moved to "+p.mailbox.remote.String(), fx)
-	if p.canResume(before) {
-		e.requestResume(now, p, before, local, fx)
-		return
-	}
-	e.endSession(now, p, ReasonReplaced, before, fx)
-	e.greet(now, p, p.mailbox, local, fx)
-	e.enter(now, p, fx)
-}
-
-// keepsMailbox reports whether p's mailbox is kept despite an unanswered PING, instead of being
-// replaced by one to the address to. The reply may be queued behind other data. A mailbox whose
-// messages cannot be resent gets more time, because replacing it ends the session.
-func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
-	b := p.mailbox
-	if !p.visible() || !p.canSend() || to.Port() != b.remote.Port() || b.localWasOurs && !e.ownsAddr(b.local) {
+// migrationObsolete reports whether p has answered our PINGs on the current mailbox since its
+// replacement was dialed. In an open mesh, another port still wins, because it means a restart.
+func (e *Engine) migrationObsolete(p *peer) bool {
+	hasAnswered := p.canSend() && p.pings.allAnsweredAt > p.dial.lastAt
+	if !hasAnswered {
 		return false
 	}
-	movedAt := b.progressReportedAt
-	if !p.isMailboxSuspect() {
-		movedAt = max(movedAt, p.recv.partArrivedAt)
+	return e.secure() || p.replacementAddr().Port() == p.mailbox.remote.Port()
+}
+
+// keepsMailbox reports whether to keep p's mailbox despite an unanswered PING, instead of replacing it
+// with one to the address to. The answer may only be queued behind other data. A mailbox whose messages
+// cannot all be resent gets more time, because replacing it probably ends the session.
+func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
+	b := p.mailbox
+	if !p.isConnected() || to.Port() != b.remote.Port() || e.hasLostLocalAddr(b) {
+		return false
 	}
+	progressAt := b.progressReportedAt
+	if !p.isMailboxSuspect() {
+		progressAt = max(progressAt, p.recv.partArrivedAt) // the answer may be behind that long message
+	}
+	stalledFor := now.Sub(progressAt)
+	cannotResume := p.recv.token == 0
 	switch {
-	case now.Sub(movedAt) < leftAddrGrace*e.answerGrace(p):
+	case stalledFor < leftAddrGrace*e.answerGrace(p):
 		return true
 	case now.Sub(b.readingReportedAt) < e.cfg.SlowPeer:
 		return true // the connection works, and the PING waits for a slow application
 	case e.canResendAll(b):
-		return false
-	case now.Sub(movedAt) < e.cfg.Evasive:
+		return false // replacing it loses nothing
+	case stalledFor < e.cfg.Evasive:
 		return true
-	case p.recv.token == 0:
-		return now.Sub(b.queue.bulkWrittenAt) < e.cfg.Evasive && !e.hasMoved(now, p, to)
+	case e.hasMoved(now, p, to):
+		return false // it will not recover
+	case cannotResume:
+		return now.Sub(b.queue.bulkWrittenAt) < e.cfg.Evasive
 	}
-	return now.Sub(p.pings.oldestAt()) < e.cfg.Expired && !e.hasMoved(now, p, to) && !p.hasLeftPath()
+	return now.Sub(p.pings.oldestAt()) < e.cfg.Expired && !p.hasLeftPath()
 }
+
+// hasLostLocalAddr reports whether b is connected from an address that this host no longer has.
+func (e *Engine) hasLostLocalAddr(b *mailbox) bool { return b.localWasOurs && !e.ownsAddr(b.local) }
 
 // hasMoved reports whether p has left the address of its mailbox for the address to. A second
 // address, whose beacons are lost less often, does not count as a move.
@@ -74,38 +142,31 @@ func (e *Engine) hasMoved(now mono.Time, p *peer, to netip.AddrPort) bool {
 	return now.Sub(max(used.lastAt, other.since)) > 2*e.beaconTimeout()
 }
 
-// migrationObsolete reports whether a dial to another address of p is no longer needed, because p
-// has since answered on the current connection. If p runs another library, its inbox has already
-// closed that connection in favor of the new one.
-func (e *Engine) migrationObsolete(p *peer) bool {
-	return p.profile.isGoZyre && p.canSend() && p.pings.allAnsweredAt > p.dial.lastAt &&
-		(e.secure() || p.replacementAddr().Port() == p.mailbox.remote.Port())
-}
-
-// tickFailover dials p on all of its paths if its mailbox seems to be dead. A peer with a direct
-// mailbox and no relay is left to migrateTo, which waits for a beacon.
-func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
-	if p.phase != phaseEntered || p.pings.unanswered == 0 || p.replacement != nil || p.recv.paused {
-		return
-	}
-	if !p.isIndirect() && len(e.relaysTo(p)) == 0 {
-		return
-	}
-	grace := e.answerGrace(p)
-	isOverdue := now.Sub(max(p.mailbox.queue.pingSentAt(), p.pings.oldestAt())) >= grace && !p.mailbox.queue.isPingQueued(now, grace)
-	isSuspect := now.Sub(p.liveness.lastHeard) >= grace || p.isMailboxSuspect()
-	if !isOverdue || !isSuspect || now < p.dial.allowedAt() || e.keepsMailbox(now, p, p.mailbox.remote) {
-		return
-	}
-	if e.canDial(p) {
-		e.note(p.id, "the peer does not answer: trying its other paths", "", fx)
-		e.recordDial(now, p)
-		p.replacement = e.dialLink(now, e.endpoints(p), &outbound{peer: p}, fx)
-	}
-}
-
 // hasLeftPath reports whether p has just failed over to a relay that our mailbox does not use. Then
 // the mailbox's path is down and the network is not, so waiting for it only loses more messages.
 func (p *peer) hasLeftPath() bool {
 	return p.isMailboxSuspect() && p.path.inbound == Relayed && p.extra().inboundRelay != p.mailbox.relay
+}
+
+// tickFailover dials a replacement on all of p's paths if its mailbox seems to be dead. A peer with a
+// direct mailbox and no relay is left to migrateTo, which waits for a beacon.
+func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
+	if !p.isConnected() || p.pings.unanswered == 0 || p.replacement != nil || p.recv.paused {
+		return
+	}
+	hasOtherPaths := p.isIndirect() || len(e.relaysTo(p)) > 0
+	if !hasOtherPaths {
+		return
+	}
+	grace := e.answerGrace(p)
+	queue := &p.mailbox.queue
+	isOverdue := now.Sub(max(queue.pingSentAt(), p.pings.oldestAt())) >= grace && !queue.isPingQueued(now, grace)
+	seemsDead := p.isSilentFor(now, grace) || p.isMailboxSuspect()
+	if !isOverdue || !seemsDead || now < p.dial.allowedAt() || e.keepsMailbox(now, p, p.mailbox.remote) {
+		return
+	}
+	if e.canDial(p) {
+		e.note(p.id, "the peer does not answer: trying its other paths", "", fx)
+		e.dialReplacement(now, p, e.endpoints(p), fx)
+	}
 }

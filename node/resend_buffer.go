@@ -20,8 +20,8 @@ const (
 // resendBuffer holds copies of the last whispers and shouts to any peer. It has two halves:
 // when one is full, the other is overwritten.
 type resendBuffer struct {
-	halves     [2][]byte
-	generation uint32 // how often a half was full; halves[generation%2] is being written
+	halves     [2][]byte // each grows to at most half of resendBufferBytes
+	generation uint32    // how often a half was full; halves[generation%2] is being written
 }
 
 // copyRef is the location of a copy: its generation, and the offset in that half.
@@ -62,7 +62,7 @@ func (r *resendBuffer) addAll(t *copyList, sent int64, whispers [][][]byte) {
 		sent = sent + int64(skip)
 		whispers = whispers[skip:]
 	}
-	spots := t.room(sent, len(whispers))
+	refs := t.room(sent, len(whispers))
 	b := r.halves[r.generation%2]
 	for _, content := range whispers {
 		f := content[0]
@@ -82,11 +82,11 @@ func (r *resendBuffer) addAll(t *copyList, sent int64, whispers [][][]byte) {
 		binary.NativeEndian.PutUint32(b[at:], 1<<8)
 		binary.NativeEndian.PutUint32(b[at+4:], uint32(len(f)))
 		copy(b[at+8:], f)
-		spots = append(spots, copyRef(r.generation)<<32|copyRef(at))
+		refs = append(refs, copyRef(r.generation)<<32|copyRef(at))
 	}
 	r.halves[r.generation%2] = b
 	t.end = sent + int64(len(whispers))
-	t.refs = spots
+	t.refs = refs
 }
 
 // has reports whether the copy at s still exists.
@@ -113,8 +113,8 @@ func (r *resendBuffer) get(s copyRef) *zre.Msg {
 
 // copyList holds the locations of the most recent copies for one peer, without a gap.
 type copyList struct {
-	end  int64 // the number of the last message, counted as in ledger.sent
-	refs []copyRef
+	end  int64     // the number of the last message, counted as in ledger.sent
+	refs []copyRef // oldest first, at most maxCopies; the buffer may have overwritten the oldest
 }
 
 // add records the location of the copy of message n.
@@ -129,7 +129,9 @@ func (t *copyList) room(n int64, k int) []copyRef {
 	case n != t.end:
 		return t.refs[:0]
 	case len(t.refs)+k > maxCopies:
-		return t.refs[:copy(t.refs, t.refs[len(t.refs)-min(maxCopies/2, maxCopies-k, len(t.refs)):])]
+		keep := min(maxCopies/2, maxCopies-k, len(t.refs))
+		copy(t.refs, t.refs[len(t.refs)-keep:])
+		return t.refs[:keep]
 	}
 	return t.refs
 }

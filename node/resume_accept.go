@@ -8,67 +8,83 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// handleResumeRequest handles a HELLO that asks to resume p's session. If everything that p sent has
-// arrived, or will be resent, the session resumes, and the application sees only what has changed.
-// Otherwise the session ends and both sides start a new one: p answers a HELLO that it does not
-// know with its own.
-func (e *Engine) handleResumeRequest(now mono.Time, p *peer, l *inbound, m *zre.Msg, t *sessionInfo, said []zre.Endpoint, fx *Effects) {
-	whole := t.sent-t.resent <= p.recv.received && p.recv.received <= t.sent
-	mine := p.mailbox != nil && p.mailbox.ledger.token == t.peerToken
-	if !p.visible() || p.recv.token != t.token || !whole || !mine {
-		reason := ReasonReplaced
-		if p.visible() && p.recv.token == t.token && !whole {
-			e.note(p.id, "messages from the peer were lost", fmt.Sprintf("%d sent, %d of them resent, %d read", t.sent, t.resent, p.recv.received), fx)
-			reason = ReasonSequence
-		}
-		l.resumeDeclined = true
-		e.rejectResume(now, p, t, reason, fx)
-		p.addrs.offered = said
-		if p.mailbox == nil {
-			e.scheduleDial(now, p)
-		}
-		return
+// This file is the receiver's side of resuming a session. resume_request.go is the sender's side, and
+// session.go has an overview.
+
+// handleResumeRequest decides about a HELLO that asks to resume p's direction of the session. Both nodes
+// must mean the same session, and every message must either have arrived or be about to be resent.
+//
+// For example, p has sent 10 messages and resends the last 4. If we have received 8, we accept, and
+// discard 2 duplicates. If we have received 5, message 6 is lost, so we reject.
+func (e *Engine) handleResumeRequest(now mono.Time, p *peer, h *peerHello, fx *Effects) {
+	info := &h.session
+	knowsItsDirection := p.visible() && p.recv.token == info.token
+	nothingIsMissing := info.notResent() <= p.recv.received && p.recv.received <= info.sent
+	switch {
+	case !knowsItsDirection:
+		e.rejectResume(now, p, h, ReasonReplaced, fx)
+	case !nothingIsMissing:
+		counts := fmt.Sprintf("%d sent, %d of them resent, %d read", info.sent, info.resent, p.recv.received)
+		e.note(p.id, "messages from the peer were lost", counts, fx)
+		e.rejectResume(now, p, h, ReasonSequence, fx)
+	case !info.knowsOurDirection(p):
+		e.rejectResume(now, p, h, ReasonReplaced, fx)
+	default:
+		e.acceptResume(now, p, h, fx)
 	}
-	e.acceptResume(now, p, l, m, t, said, fx)
 }
 
-// acceptResume makes l the connection of p's session, after the HELLO m.
-func (e *Engine) acceptResume(now mono.Time, p *peer, l *inbound, m *zre.Msg, t *sessionInfo, said []zre.Endpoint, fx *Effects) {
-	if p.recv.link != 0 && p.recv.link != l.link {
-		e.closeInbound(p.recv.link, "session resumed on "+l.link.String(), fx)
+// acceptResume moves p's direction of the session to the connection that brought h. The application
+// sees only the groups that p has joined or left meanwhile. The state of the session, which describes
+// our own mailbox, does not change.
+func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects) {
+	if p.recv.link != 0 && p.recv.link != h.from.link {
+		e.closeInbound(p.recv.link, "session resumed on "+h.from.link.String(), fx)
 	}
-	e.inboundOpened(p, l)
+	e.inboundOpened(p, h.from)
 	p.recv.lastSeq = 1
 	p.recv.pingsOnLink = 0
-	p.recv.peerMailbox = t.mailbox
-	p.addrs.offered = said
-	p.recv.duplicatesLeft = p.recv.received - (t.sent - t.resent)
-	p.profile.headers = shownHeaders(m.Hello.Headers)
+	p.recv.peerMailbox = h.session.mailbox
+	p.recv.duplicatesLeft = p.recv.received - h.session.notResent()
+
+	p.addrs.offered = h.offered
+	p.profile.headers = shownHeaders(h.msg.Hello.Headers)
 	e.recordAlive(now, p)
-	e.syncGroups(p, m, fx)
-	e.chargeTo(e.ownerOf(l), p)
+	e.syncGroups(p, h.msg, fx)
+	e.chargeTo(e.ownerOf(h.from), p)
 	e.markActive(p, mono.Never)
-	e.checkReturnPath(now, p, l, t.unanswered > 0, fx)
+
+	e.checkReturnPath(now, p, h, fx)
 	e.sendAck(now, p, fx)
 }
 
-// rejectResume ends a session that cannot be resumed.
-func (e *Engine) rejectResume(now mono.Time, p *peer, t *sessionInfo, reason string, fx *Effects) {
-	box := p.mailbox
+// rejectResume ends the session in both directions, and prepares a new one. There is no message for a
+// rejection: p learns of it from our next HELLO, which has a new token, and answers with its own.
+func (e *Engine) rejectResume(now mono.Time, p *peer, h *peerHello, reason string, fx *Effects) {
+	const why = "session cannot be resumed"
+	h.from.resumeDeclined = true
+	ended := p.mailbox
 	// A mailbox that p does not know yet can start the next session, unless it has carried messages
 	// of this one: p would see no EXIT between those and the ones after our next ENTER.
-	if p.canSend() && (p.mailbox.ledger.token == t.peerToken || p.mailbox.ledger.sent > 0) {
-		e.dropMailbox(p.mailbox, "session cannot be resumed", fx)
-		p.mailbox = p.replacement
-		p.replacement = nil
+	if p.canSend() {
+		belongsToEndedSession := h.session.knowsOurDirection(p) || p.mailbox.ledger.sent > 0
+		if belongsToEndedSession {
+			e.dropMailbox(p.mailbox, why, fx)
+			p.promoteReplacement()
+		}
 	}
 	if p.recv.link != 0 {
-		e.closeInbound(p.recv.link, "session cannot be resumed", fx)
+		e.closeInbound(p.recv.link, why, fx)
 	}
-	e.endSession(now, p, reason, box, fx)
+	e.endSession(now, p, reason, ended, fx)
+	p.addrs.offered = h.offered
+	if p.mailbox == nil {
+		e.scheduleDial(now, p)
+	}
 }
 
-// syncGroups applies the groups in a HELLO that resumes a session.
+// syncGroups reports the JOINs and LEAVEs that were lost with p's previous mailbox, by comparing its
+// groups with those in the HELLO m.
 func (e *Engine) syncGroups(p *peer, m *zre.Msg, fx *Effects) {
 	p.profile.status = m.Status
 	current := validGroups(m.Hello)

@@ -10,20 +10,21 @@ import "github.com/zyremesh/go-zyre/internal/mono"
 // first resume.
 const maxFutileResumes = 3
 
-// futileResumes counts the confirmed resumes after which the peer has read no further message.
+// futileResumes counts consecutive resumes that the peer accepted, but that delivered no message.
 type futileResumes struct {
-	since     mono.Time // of the first
-	count     int32
-	exhausted bool // the session has to end
+	since     mono.Time // when the first happened; valid if count > 0
+	count     int32     // reset when a message is acknowledged
+	exhausted bool      // the limit is exceeded, so the next tick ends the session
 }
 
-// countResume records that the mailbox b replaces before.
-func (b *mailbox) countResume(now mono.Time, before *mailbox, cfg *Config) {
+// countResume records that the mailbox b replaces previous.
+func (b *mailbox) countResume(now mono.Time, previous *mailbox, cfg *Config) {
 	f := &b.ledger.futile
 	switch {
 	case b.unacked() == 0:
 		*f = futileResumes{}
-	case before.awaitsResumeAck: // not even HELLO has arrived, so the peer falls silent
+	case previous.awaitsResumeAck:
+		// Not even the last HELLO arrived. The peer is silent then, and expires in the usual way.
 	case f.count == 0:
 		*f = futileResumes{count: 1, since: now}
 	default:

@@ -8,83 +8,97 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// canResume reports whether this node may ask p to resume the session over a new mailbox. The
-// mailbox before it broke, or leads to an address that p has left. p decides, see
-// handleResumeRequest. On direct paths, another port means another process, which cannot resume.
-func (p *peer) canResume(before *mailbox) bool {
-	if !p.visible() || before.ledger.token == 0 || p.recv.token == 0 {
+// This file is the sender's side of resuming a session. resume_accept.go is the receiver's side, and
+// session.go has an overview.
+
+// canResume reports whether we may ask p to resume the session on p.mailbox, which has just connected
+// in place of previous. It does not check whether messages are missing: only the peer knows that.
+func (p *peer) canResume(previous *mailbox) bool {
+	if !p.visible() {
+		return false // there is no session, and previous may be nil
+	}
+	bothSupportIt := previous.ledger.token != 0 && p.recv.token != 0
+	if !bothSupportIt {
 		return false
 	}
+	// A process keeps its port, so another port means another process, which lacks the session's state.
 	portsAreComparable := p.route().Path == Direct && p.mailbox.path == Direct
-	return !portsAreComparable || before.port() == p.mailbox.remote.Port()
+	return !portsAreComparable || previous.port() == p.mailbox.remote.Port()
 }
 
-// requestResume asks p to resume the session over its new mailbox, and repeats the messages
-// that p may not have read. If p declines, it ignores everything on this mailbox until the
-// next HELLO, so no message can end up in the wrong session.
-func (e *Engine) requestResume(now mono.Time, p *peer, before *mailbox, local netip.AddrPort, fx *Effects) {
+// requestResume opens p.mailbox with a HELLO that asks to resume the session of previous, and resends
+// what p may have missed. The session is open again without waiting for the answer. That is safe: if p
+// declines, it delivers nothing from this mailbox, so no message can end up in the wrong session.
+func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local netip.AddrPort, fx *Effects) {
+	heardSinceLastHello := p.liveness.lastHeard >= p.hello.sentAt
+	wasAwaitingPingOK := p.pings.unanswered > 0
+
 	b := p.mailbox
-	b.ledger = before.ledger
+	b.ledger = previous.ledger
+	b.countResume(now, previous, &e.cfg)
 	b.open = true
-	b.countResume(now, before, &e.cfg)
 	b.awaitsResumeAck = true
-	p.liveness.mailboxSuspectSince = mono.Never
-	p.profile.endpoint = e.shownEndpoint(p)
-	lastResumeFailed := p.liveness.lastHeard < p.hello.sentAt
-	p.phase = phaseEntered
-	p.hello.sentAt = now
+	p.session = sessionOpen
 	p.deadlines.resume = mono.Never
-	again := e.resendableMsgs(b)
-	t := e.sessionInfo(p)
-	t.resumes = true
-	t.sent = b.ledger.sent
-	t.resent = int64(len(again))
-	if grace := e.answerGrace(p); p.pings.unanswered > 0 && now.Sub(p.liveness.lastHeard) >= grace && now.Sub(p.pings.oldestAt()) >= grace {
-		t.unanswered = 1
-	}
-	asked := p.pings.unanswered > 0
-	p.pings.unanswered = 0
-	p.pings.firstAt = mono.Never
-	e.sendHello(now, b, local, t, fx)
-	for _, m := range again {
-		e.queue(now, b, m, p.nextSeq(b), fx)
-	}
-	for _, el := range e.elections.sorted { // its ELECT may have been lost
-		if slices.Contains(e.members[el.group], p) && !slices.Contains(el.newMembers, p) {
-			el.newMembers = append(el.newMembers, p)
-			e.elections.markDirty(el)
-		}
-	}
+	p.liveness.mailboxSuspectSince = mono.Never
+	p.hello.sentAt = now
+	p.profile.endpoint = e.shownEndpoint(p)
+
+	e.sendResumeHello(now, p, local, fx)
+	p.pings.setUnanswered(0) // they were sent on the previous mailbox
 	e.markActive(p, mono.Never)
+
+	// Only whispers and shouts are resent. HELLO replaces lost JOINs and LEAVEs, and the rest of the
+	// engine's messages are repeated from their current state.
+	e.repeatCandidacies(p)
 	e.mailboxOpened(now, p, fx)
 	e.queueIntroduction(p)
 	e.sendAck(now, p, fx)
-	if asked && p.canSend() {
+	if wasAwaitingPingOK && p.canSend() {
 		e.ping(now, p, fx)
-		if lastResumeFailed {
-			// Otherwise each PING would restart the silence, and a peer with which only
+		if !heardSinceLastHello {
+			// The last resume did not help. If each PING restarted the silence, a peer with which only
 			// handshakes work would never expire.
 			p.pings.silenceBefore = max(p.pings.silenceBefore, now.Sub(p.liveness.lastHeard))
 		}
 	}
 }
 
-// resendableMsgs returns the whispers and shouts that b's peer may not have read. It returns only
-// the last ones: those with a copy, and as many as the queue has room for beside HELLO.
+// sendResumeHello queues the HELLO that asks to resume, followed by the messages that can be resent.
+func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
+	b := p.mailbox
+	resend := e.resendableMsgs(b)
+	grace := e.answerGrace(p)
+
+	info := e.sessionInfo(p)
+	info.resumes = true
+	info.sent = b.ledger.sent
+	info.resent = int64(len(resend))
+	info.hearsNothing = p.pings.isOverdue(now, grace) && p.isSilentFor(now, grace)
+	e.sendHello(now, b, local, info, fx)
+	for _, m := range resend {
+		e.queue(now, b, m, p.nextSeq(b), fx)
+	}
+}
+
+// resendableMsgs returns the unacknowledged whispers and shouts of b that can be resent, oldest first.
+// They are the most recent ones, without a gap. An older one is left out if it has no copy, or if the
+// queue has no room for it. The resume still succeeds if the peer has received those.
 func (e *Engine) resendableMsgs(b *mailbox) (msgs []*zre.Msg) {
-	l := &e.cfg.Limits
-	spots := b.ledger.copies.refs
-	size := 0
-	if b.ledger.copies.end != b.ledger.sent {
+	if !b.ledger.hasCopyOfLast() {
 		return nil
 	}
-	for n := min(len(spots), b.unacked(), l.QueueMsgs-1); len(msgs) < n; {
-		s := spots[len(spots)-1-len(msgs)]
-		if !e.resendBuffer.has(s) {
+	limits := &e.cfg.Limits
+	refs := b.ledger.copies.refs
+	count := min(len(refs), b.unacked(), limits.QueueMsgs-1) // HELLO needs one place in the queue
+	bytes := 0
+	for _, ref := range slices.Backward(refs[len(refs)-count:]) {
+		if !e.resendBuffer.has(ref) {
 			break
 		}
-		m := e.resendBuffer.get(s)
-		if size += contentSize(m.Content) + headerAllowance; size > l.QueueBytes {
+		m := e.resendBuffer.get(ref)
+		bytes += contentSize(m.Content) + headerAllowance
+		if bytes > limits.QueueBytes {
 			break
 		}
 		msgs = append(msgs, m)
@@ -93,14 +107,18 @@ func (e *Engine) resendableMsgs(b *mailbox) (msgs []*zre.Msg) {
 	return msgs
 }
 
-// keepsCopies reports whether this node keeps copies of its messages to p, for resendableMsgs.
-func (p *peer) keepsCopies() bool {
-	return p.recv.token != 0 && p.canSend() && p.mailbox.ledger.token != 0
+// canResendAll reports whether there is a copy of every unacknowledged message of b.
+func (e *Engine) canResendAll(b *mailbox) bool {
+	unacked := b.unacked()
+	if unacked == 0 {
+		return true
+	}
+	refs := b.ledger.copies.refs
+	hasAllRefs := b.ledger.hasCopyOfLast() && unacked <= len(refs)
+	return hasAllRefs && e.resendBuffer.has(refs[len(refs)-unacked]) // the oldest copy is overwritten first
 }
 
-// canResendAll reports whether there is a copy of every message that b's peer has not confirmed.
-func (e *Engine) canResendAll(b *mailbox) bool {
-	n := b.unacked()
-	refs := b.ledger.copies.refs
-	return n == 0 || b.ledger.copies.end == b.ledger.sent && n <= len(refs) && e.resendBuffer.has(refs[len(refs)-n])
+// keepsCopies reports whether we copy our messages to p, which is useful only if the session can resume.
+func (p *peer) keepsCopies() bool {
+	return p.recv.token != 0 && p.canSend() && p.mailbox.ledger.token != 0
 }

@@ -2,66 +2,65 @@ package node
 
 import (
 	"net/netip"
-	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// checkReturnPath checks this node's mailbox after the peer has lost its own, as it may be broken
-// too. It checks with a PING: see redialSuspect. The peer is dialed immediately if it receives
-// nothing from us, or if its HELLO came from an address other than the one we dialed. If it has
-// both addresses, it answers the PING, and the dial is dropped, see migrationObsolete.
-func (e *Engine) checkReturnPath(now mono.Time, p *peer, l *inbound, unheard bool, fx *Effects) {
+// When a peer resumes on a new connection, whatever broke its mailbox may have broken ours too, without
+// any error on our side. Our mailbox is then suspect until the peer answers a PING that we sent on it.
+
+// checkReturnPath tests our mailbox with a PING, after accepting p's request to resume. If that stays
+// unanswered, redialSuspect dials a replacement. If h shows that p has moved or receives nothing, one is
+// dialed right away, and migrationObsolete drops it should the PING be answered after all.
+func (e *Engine) checkReturnPath(now mono.Time, p *peer, h *peerHello, fx *Effects) {
 	if p.canSend() && !p.mailbox.awaitsResumeAck && !p.isMailboxSuspect() {
 		p.liveness.mailboxSuspectSince = now
-		e.ping(now, p, fx) // even if a PING is outstanding, which the peer may have read earlier
+		e.ping(now, p, fx) // even if a PING is unanswered: the peer may have read that one before the break
 	}
 	if p.isIndirect() {
-		e.probeSoon(now, p) // if the mailbox is dead, see tickFailover and reversed
+		e.probeSoon(now, p) // tickFailover and reversed replace a dead indirect mailbox
 		return
 	}
-	if p.mailbox == nil || len(p.addrs.offered) == 0 || l.path == Relayed {
+	if p.mailbox == nil || len(p.addrs.offered) == 0 || h.from.path == Relayed {
 		return
 	}
-	to := p.addrs.offered
-	if l.remote == p.mailbox.remote.Addr() || slices.ContainsFunc(to, func(ep zre.Endpoint) bool { return addrOf(ep) == p.mailbox.remote }) {
-		if !unheard || !p.canSend() || p.mailbox.awaitsResumeAck || p.replacement != nil {
-			return
-		}
-		to = []zre.Endpoint{endpointOf(p.mailbox.remote)}
+	isStillAtOurAddr := h.from.remote == p.mailbox.remote.Addr() || containsAddr(p.addrs.offered, p.mailbox.remote)
+	isAlreadyRepairing := !p.canSend() || p.mailbox.awaitsResumeAck || p.replacement != nil
+	switch {
+	case !isStillAtOurAddr:
+		e.followPeer(now, p, p.addrs.offered, fx)
+	case h.session.hearsNothing && !isAlreadyRepairing:
+		e.followPeer(now, p, []zre.Endpoint{endpointOf(p.mailbox.remote)}, fx)
 	}
-	if p.reconnecting() {
-		if broken := p.mailbox; !overlap(to, broken.endpoints) && !p.isReversing() {
-			e.dropMailbox(broken, "peer has moved to another endpoint", fx)
-			e.dialToResume(now, p, broken, to, fx)
-		}
-		return
-	}
-	if p.replacement != nil && overlap(to, p.replacement.endpoints) {
-		return
-	}
-	e.dropMailbox(p.replacement, "peer has moved to another endpoint", fx)
-	e.recordDial(now, p)
-	p.replacement = e.dialLink(now, to, &outbound{peer: p}, fx)
 }
 
-// overlap reports whether a and b have an endpoint in common.
-func overlap(a, b []zre.Endpoint) bool {
-	return slices.ContainsFunc(a, func(ep zre.Endpoint) bool { return slices.Contains(b, ep) })
+// followPeer dials p at endpoints, unless a dial to one of them is already in progress.
+func (e *Engine) followPeer(now mono.Time, p *peer, endpoints []zre.Endpoint, fx *Effects) {
+	const why = "peer has moved to another endpoint"
+	if p.session == sessionResuming {
+		dial := p.mailbox
+		if !overlap(endpoints, dial.endpoints) && !p.isReversing() {
+			e.dropMailbox(dial, why, fx)
+			e.dialToResume(now, p, dial, endpoints, fx)
+		}
+		return
+	}
+	if p.replacement == nil || !overlap(endpoints, p.replacement.endpoints) {
+		e.dropReplacement(p, why, fx)
+		e.dialReplacement(now, p, endpoints, fx)
+	}
 }
 
-// redialSuspect reports whether to dial p again at the same address: p has lost its mailbox to
-// us and did not answer over ours in time.
+// redialSuspect returns the address of p's suspect mailbox, and true, if its PING is overdue.
 func (e *Engine) redialSuspect(now mono.Time, p *peer) (netip.AddrPort, bool) {
-	if at := e.redialSuspectAt(p); now < at || p.mailbox.queue.isPingQueued(now, e.answerGrace(p)) {
+	if now < e.redialSuspectAt(p) || p.mailbox.queue.isPingQueued(now, e.answerGrace(p)) {
 		return netip.AddrPort{}, false
 	}
 	return p.mailbox.remote, true
 }
 
-// redialSuspectAt returns when redialSuspect will report true, or mono.Never if no mailbox is
-// suspect.
+// redialSuspectAt returns when redialSuspect will report true, or mono.Never.
 func (e *Engine) redialSuspectAt(p *peer) mono.Time {
 	if !p.isMailboxSuspect() || !p.canSend() || p.replacement != nil {
 		return mono.Never

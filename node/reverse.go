@@ -59,14 +59,14 @@ func (i *CallbackWanted) String() string {
 
 // reverseState paces the reverse connections that this node offers to a peer.
 type reverseState struct {
-	offeredAt mono.Time
-	backoff   time.Duration // 0 after the peer has connected
+	offeredAt mono.Time     // when the last one was offered; longAgo before the first
+	backoff   time.Duration // minimum time until the next; 0 after the peer has connected without a relay
 }
 
 // mayCallBack reports whether this node may open connections on behalf of p. It does so only
 // toward an address that it has dialed itself, never one that it was given.
 func (e *Engine) mayCallBack(p *peer) bool {
-	return !e.cfg.NoReverse && p.canSend() && p.mailbox.acceptsPreambles && p.mailbox.path == Direct && p.phase != phaseOtherCluster
+	return !e.cfg.NoReverse && p.canSend() && p.mailbox.acceptsPreambles && p.mailbox.path == Direct && p.session != sessionClosed
 }
 
 // reverseDue returns when to offer p a reverse connection, or mono.Never.
@@ -116,7 +116,7 @@ func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 // reversed accepts the connection that a peer offers, unless the current mailbox is as good.
 func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 	p := e.peers.get(in.Peer)
-	if p == nil || p.phase == phaseOtherCluster {
+	if p == nil || p.session == sessionClosed {
 		return
 	}
 	const why = "the peer has opened a reverse connection"
@@ -124,18 +124,21 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 	case p.isReversing():
 		// An earlier offer is still in its handshake.
 	case !p.canSend():
+		// The offer takes the place of our own dial.
 		e.dropMailbox(b, why, fx)
 		p.mailbox = e.takeReverse(now, p, in, fx)
 		p.dial.nextAt = mono.Never
-		if p.reconnecting() {
+		if p.session == sessionResuming {
 			p.mailbox.ledger = b.ledger
 		}
 	case b.link != in.Replaces || !p.visible():
-		// The offer has crossed our HELLO.
+		// The offer has crossed our HELLO, so the peer did not know of this mailbox yet.
 	case b.path == Relayed:
+		// The mailbox may well work, so switch with a handover.
 		e.cancelHandover(p, why, fx)
 		p.extra().handover.candidate = e.takeReverse(now, p, in, fx)
 	case b.path == Reverse, p.isMailboxSuspect():
+		// The mailbox is probably dead, so replace it.
 		e.dropMailbox(p.replacement, why, fx)
 		e.recordDial(now, p)
 		p.replacement = e.takeReverse(now, p, in, fx)

@@ -16,7 +16,7 @@ type tickSchedule struct {
 // wake makes sure that tick runs at t or earlier.
 func (e *Engine) wake(t mono.Time) { e.ticks.next = e.ticks.next.Min(t) }
 
-// markActive makes every tick look at p until it is idle again. The next tick comes at t or
+// markActive makes every tick check p until it is idle again. The next tick comes at t or
 // earlier.
 func (e *Engine) markActive(p *peer, t mono.Time) {
 	p.deadlines.nextCheck = longAgo
@@ -26,14 +26,16 @@ func (e *Engine) markActive(p *peer, t mono.Time) {
 // tickPeers handles the peers that are active or due. Those are few: for each of the others, a
 // tick compares one number.
 func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
-	// Gather them first, as a peer may leave the table during the loop. When a silent peer
-	// is due can change with the other peers: see pingDue.
-	late := e.pingInterval() + e.cfg.Evasive/5
-	away := e.beaconTimeout()
+	// Collect them first, because a peer may leave the table during the loop. A silent peer may be
+	// due before its nextCheck, because pingDue depends on the number of peers and on beacons.
+	longestSilence := e.pingInterval() + e.cfg.Evasive/5
+	beaconTimeout := e.beaconTimeout()
 	for _, p := range e.peers.sorted {
 		quiet := now.Sub(p.liveness.lastHeard)
+		isSpared := quiet < longestSilence && !p.beaconsMissing(now, beaconTimeout)
+		mayNeedPing := quiet >= e.cfg.Evasive && !isSpared
 		switch {
-		case p.deadlines.nextCheck <= now || quiet >= e.cfg.Evasive && (quiet >= late || p.beaconsMissing(now, away)):
+		case p.deadlines.nextCheck <= now || mayNeedPing:
 			e.ticks.duePeers = append(e.ticks.duePeers, p)
 		case p.deadlines.nextCheck < e.ticks.next && len(p.addrs.beacons) > 1:
 			// Each beacon postpones addrCheckDeadline. With IPv4 and IPv6, every peer would cause a
@@ -44,10 +46,10 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 		}
 	}
 	for _, p := range e.ticks.duePeers {
-		if p.phase != phaseRemoved {
+		if !p.removed {
 			e.tickPeer(now, p, fx)
 		}
-		if p.phase != phaseRemoved {
+		if !p.removed {
 			e.scheduleCheck(p)
 		}
 	}
@@ -55,22 +57,29 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 	e.ticks.duePeers = e.ticks.duePeers[:0]
 }
 
-// scheduleCheck sets when to look at p next.
+// scheduleCheck sets when to check p next.
 func (e *Engine) scheduleCheck(p *peer) {
 	at := e.deadline(p)
 	e.wake(at)
-	if p.deadlines.nextCheck = longAgo; p.isIdle() {
+	p.deadlines.nextCheck = longAgo
+	if p.isIdle() {
 		p.deadlines.nextCheck = at
 	}
 }
 
-// isIdle reports whether p is in session and nothing is pending. Code that makes p non-idle must
+// isIdle reports whether p's session is open and nothing is pending. Code that makes p non-idle must
 // call markActive. Postponing a deadline, as each message does, needs no call: it only causes one
 // early tick.
 func (p *peer) isIdle() bool {
-	return p.phase == phaseEntered && p.canSend() && p.mailbox.queue.msgs == 0 && p.recv.link != 0 && p.liveness.state == StateReady && p.pings.unanswered == 0 &&
-		!p.recv.paused && !p.hello.unconfirmed && p.replacement == nil && p.heldShouts == nil &&
-		p.dial.nextAt == mono.Never && p.deadlines.leave == mono.Never && p.deadlines.goneCheck == mono.Never
+	if !p.isConnected() {
+		return false
+	}
+	nothingToSend := p.mailbox.queue.msgs == 0 && p.heldShouts == nil
+	isReceiving := p.recv.link != 0 && !p.recv.paused
+	owesNoAnswer := p.liveness.state == StateReady && p.pings.unanswered == 0 && !p.hello.unconfirmed
+	needsNoDial := p.replacement == nil && p.dial.nextAt == mono.Never
+	isStaying := p.deadlines.leave == mono.Never && p.deadlines.goneCheck == mono.Never
+	return nothingToSend && isReceiving && owesNoAnswer && needsNoDial && isStaying
 }
 
 // pingDue returns when to ping a silent peer that has no PING outstanding: after Evasive, or after
@@ -96,7 +105,7 @@ func (e *Engine) pingDue(p *peer) mono.Time {
 	return p.liveness.lastHeard.Add(gap - grid/2).Truncate(grid)
 }
 
-// pingInterval returns how long a peer may be silent while its beacons come. Above manyPeers
+// pingInterval returns how long a peer may be silent while its beacons arrive. Above manyPeers
 // peers it grows with their number, so a node sends no more PINGs in a large mesh than in a
 // small one. It leaves half of Expired to find out whether the peer answers.
 func (e *Engine) pingInterval() time.Duration {
@@ -110,12 +119,12 @@ func (e *Engine) pingInterval() time.Duration {
 	return max(e.cfg.Evasive, min(quiet, e.cfg.Expired/2))
 }
 
-// beaconsMissing reports whether p's beacons have stopped, or never came.
+// beaconsMissing reports whether p's beacons have stopped, or never arrived.
 func (p *peer) beaconsMissing(now mono.Time, gap time.Duration) bool {
 	return now.Sub(p.liveness.lastBeacon) > gap
 }
 
-// keepAliveDue returns when to send a PING to a peer of another library because this node is
+// keepAliveDue returns when to send a PING to a third-party peer because this node is
 // silent. The peer's own PING may wait behind everything that it sends us, and it would consider
 // this node dead.
 func (e *Engine) keepAliveDue(p *peer) mono.Time {

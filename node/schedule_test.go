@@ -104,7 +104,7 @@ func TestPingSchedule(t *testing.T) {
 						told[ev.Kind] = after
 					}
 				}
-				if p.phase == phaseRemoved {
+				if p.removed {
 					break
 				}
 				drain(e, now, &fx)

@@ -17,7 +17,7 @@ const shortContent = 255
 // It must pass the remaining messages to Append or Do.
 func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.mailbox.credit.limited || p.profile.limits.bytes < shortContent {
+	if p == nil || p.session != sessionOpen || e.closing() || p.mailbox.credit.limited || p.profile.limits.bytes < shortContent {
 		return 0, 0, 0
 	}
 	b := p.mailbox
@@ -75,7 +75,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	if !p.acceptsMessages() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
+	if p.session != sessionOpen || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
 		if c.DelaysOthers {
 			e.awaitRoom(now, []*peer{p}, content, size)
 		}
@@ -110,13 +110,13 @@ func (e *Engine) keepCopy(p *peer, content [][]byte) {
 // Append has had no effect, and the caller must use Do instead.
 func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
 	p := e.peers.get(id)
-	if p == nil || !p.visible() || e.closing() || !p.acceptsMessages() || p.mailbox.credit.limited {
+	if p == nil || p.session != sessionOpen || e.closing() || p.mailbox.credit.limited {
 		return 0, 0, false
 	}
 	b := p.mailbox
 	l := &e.cfg.Limits
-	if b.queue.msgs == 0 || len(content) == 0 || len(content) > p.profile.limits.frames || size > p.profile.limits.bytes ||
-		!b.queue.hasRoom(size+headerAllowance, l) || p.needsFiller(b) {
+	isAllowed := len(content) > 0 && p.profile.limits.allows(len(content), size)
+	if b.queue.msgs == 0 || !isAllowed || !b.queue.hasRoom(size+headerAllowance, l) || p.needsFiller(b) {
 		return 0, 0, false
 	}
 	e.keepCopy(p, content)
@@ -180,8 +180,8 @@ func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effec
 // longer blocks the others.
 func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, size int) (full bool) {
 	for _, p := range members {
-		if !p.acceptsMessages() {
-			full = true // it is reconnecting or changing its path, which has its own timeout
+		if p.session != sessionOpen {
+			full = true // the session is resuming or changing paths, and both have their own timeout
 		} else if b := p.mailbox; !b.queue.hasRoom(size, &e.cfg.Limits) {
 			full = true
 			if b.queue.blocked.since == mono.Never {

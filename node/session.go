@@ -1,29 +1,72 @@
 package node
 
-// peerPhase is the stage of the connection with a peer. Only these functions change it: emitEnter,
-// lostMailbox, requestResume, endSession, startSession, rejectCluster and table.remove.
-type peerPhase uint8
+// A session lasts from a peer's ENTER event to its EXIT event. It uses two connections, which break
+// and are replaced independently: our mailbox, on which we send (peer.mailbox), and the peer's
+// mailbox, on which we receive (peer.recv.link). Each node repairs only its own mailbox.
+//
+// To resume a session is to continue it on a new mailbox, so that neither application sees EXIT, and
+// no whisper or shout is lost or repeated. Only two go-zyre nodes can do that. There are three ways
+// to get a new mailbox:
+//
+//   - The mailbox breaks. The session is in sessionResuming while we redial: see reconnect.go.
+//   - The mailbox seems dead, or leads to an old address. The session stays in sessionOpen while we
+//     dial a replacement beside it: see replacement.go.
+//   - The mailbox is reverse or relayed, and a more direct connection becomes ready. The session is
+//     in sessionChangingPaths until switching would lose nothing: see handover.go.
+//
+// All three end with the same exchange:
+//
+//  1. We send a HELLO with our ledger on the new mailbox, and resend the unacknowledged messages of
+//     which we still have a copy. The session is open again immediately: see requestResume.
+//  2. The peer compares our counts with what it has received: see handleResumeRequest.
+//  3. If nothing is missing, it discards the duplicates and acknowledges: see acceptResume and
+//     handleAck. It also tests its own mailbox, which may have broken too: see checkReturnPath.
+//  4. Otherwise it reports EXIT, and sends the HELLO of a new session. That makes us report EXIT too,
+//     with the number of messages that were lost: see rejectResume and startSession.
+//
+// docs/design/sessions.md has a diagram of the states.
+
+// sessionState is the state of our session with a peer. It describes our direction: the peer's
+// connection to us can break and resume while the session stays open, see inboundDeadline.
+type sessionState uint8
 
 const (
-	phaseKnown        peerPhase = iota // dialed or greeted, and not visible to the application
-	phaseEntered                       // ENTER was reported
-	phaseReconnecting                  // still visible; its mailbox broke, and EXIT is pending
-	phaseOtherCluster                  // neither dialed nor answered
-	phaseRemoved                       // no longer in the table
+	// sessionDialing: we have discovered the peer, or its last session has ended. The application does
+	// not see it. When our mailbox is open and its HELLO has arrived, emitEnter opens the session.
+	sessionDialing sessionState = iota
+
+	// sessionOpen: the mailbox is open. This is the only state in which Whisper and Shout proceed.
+	sessionOpen
+
+	// sessionResuming: the mailbox broke, and peer.mailbox is the dial that should replace it. The
+	// application still sees the peer and receives its messages, but senders wait. The state lasts
+	// until requestResume, or at most until deadlines.resume.
+	sessionResuming
+
+	// sessionChangingPaths: the mailbox is open, and a more direct connection is ready to take over.
+	// Senders wait, so that the peer's acknowledgments can catch up. The state lasts until
+	// completeHandover or cancelHandover.
+	sessionChangingPaths
+
+	// sessionClosed: there is no session, and we do not try to start one. The peer has been removed
+	// from the table, or belongs to another cluster.
+	sessionClosed
 )
 
 // visible reports whether the application knows of p: ENTER was reported, and EXIT was not.
-func (p *peer) visible() bool { return p.phase == phaseEntered || p.phase == phaseReconnecting }
+func (p *peer) visible() bool { return p.isConnected() || p.session == sessionResuming }
 
-// reconnecting reports whether p's mailbox broke and EXIT is pending.
-func (p *peer) reconnecting() bool { return p.phase == phaseReconnecting }
+// isConnected reports whether p is visible and its mailbox is open.
+func (p *peer) isConnected() bool {
+	return p.session == sessionOpen || p.session == sessionChangingPaths
+}
 
-// isResumingDirectly reports whether p is reconnecting, and the mailbox that broke was direct. Only
-// then does the result of a dial show whether p is still running.
-func (p *peer) isResumingDirectly() bool { return p.reconnecting() && p.route().Path == Direct }
-
-// canSend reports whether our HELLO is sent or queued, so that messages may follow.
+// canSend reports whether p's mailbox is open, so that the engine may send its own messages. That is
+// also the case in sessionDialing, once our HELLO is queued.
 func (p *peer) canSend() bool { return p.mailbox != nil && p.mailbox.open }
 
-// acceptsMessages reports whether a whisper or shout that can wait may be queued for p now.
-func (p *peer) acceptsMessages() bool { return p.canSend() && !p.isHandingOver() }
+// isResumingDirectly reports whether the session is resuming, and the mailbox that broke was direct.
+// Only then does a refused dial show that p has exited: on other paths, dials failed all along.
+func (p *peer) isResumingDirectly() bool {
+	return p.session == sessionResuming && p.route().Path == Direct
+}

@@ -7,63 +7,32 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// startSession starts p's session on l. A second HELLO ends the previous session. Our mailbox is
-// closed too, because the peer has forgotten what we sent on it, unless its HELLO is the reply to
-// ours. If that is uncertain, a PING decides. A HELLO from a new run of the peer is never a reply,
-// because our messages went to the previous run.
-func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, said []zre.Endpoint, fx *Effects) {
-	answer := now.Sub(p.hello.sentAt) < p.scaledTimeout(answerWindow, dialRoundTrips) &&
-		!p.restarted(m.Hello) && !(p.canSend() && p.mailbox.awaitsResumeAck)
-	redialled := p.canSend() && p.replacement != nil
+// startSession starts p's direction of a new session, and ends the previous session if there is one.
+func (e *Engine) startSession(now mono.Time, p *peer, h *peerHello, fx *Effects) {
+	wasDialingReplacement := p.canSend() && p.replacement != nil
+	p.recv.token = h.session.token
+	p.recv.peerMailbox = h.session.mailbox
 	if p.recv.helloReceived {
-		box := p.mailbox
-		switch {
-		case p.canSend() && !answer:
-			e.dropMailbox(p.mailbox, "peer started a new session", fx)
-			p.mailbox = p.replacement
-			p.replacement = nil
-		case p.hello.unanswered == 0:
-			p.hello.unconfirmed = p.canSend()
-		}
-		open := p.pings.unanswered
-		e.endSession(now, p, ReasonReplaced, box, fx)
-		if box != nil && p.mailbox == box {
-			p.pings.unanswered = open
-			p.pings.firstAt = mono.Never // they are still unanswered
-		}
+		e.endReplacedSession(now, p, h.msg.Hello, fx)
 	}
 	p.hello.unanswered = max(0, p.hello.unanswered-1)
-	if p.recv.link != 0 && p.recv.link != l.link {
+	if p.recv.link != 0 && p.recv.link != h.from.link {
 		e.closeInbound(p.recv.link, "peer started a new session", fx)
 	}
-	p.phase = phaseKnown
-	p.recv.helloReceived = true
-	e.inboundOpened(p, l)
-	p.liveness.lastHeard = now
-	p.recv.lastSeq = 1
-	p.profile.status = m.Status
-	p.recv.received = 0
-	p.recv.duplicatesLeft = 0
-	p.recv.pingsOnLink = 0
+	p.session = sessionDialing
+	e.inboundOpened(p, h.from)
 	e.takePending(p)
-	p.addrs.offered = said
-	p.profile.name = m.Hello.Name
-	p.profile.headers = shownHeaders(m.Hello.Headers)
-	p.profile.limits = e.messageLimits().within(m.Hello)
-	p.profile.cluster, _ = m.Hello.Headers.Get(clusterHeader)
-	p.profile.groups = validGroups(m.Hello)
-	e.chargeTo(e.ownerOf(l), p)
+	p.recv.start()
+	p.liveness.lastHeard = now
+	p.addrs.offered = h.offered
+	p.profile.update(h.msg, e.messageLimits())
+	e.chargeTo(e.ownerOf(h.from), p)
+
 	if p.mailbox == nil && !e.adoptStatic(now, p, fx) {
-		if !e.canDial(p) {
-			e.note(p.id, "HELLO has no dialable endpoint", m.Hello.Endpoint, fx)
-		}
-		e.scheduleDial(now, p)
-		if e.awaitingStatic() {
-			p.dial.nextAt = max(p.dial.nextAt, now.Add(staticAnswerTimeout)) // the static endpoint may be this peer's: see adoptAnswered
-		}
+		e.dialBack(now, p, h, fx)
 	}
-	if redialled && len(said) > 0 {
-		e.addDialEndpoint(now, p, said[0], fx)
+	if wasDialingReplacement && len(h.offered) > 0 {
+		e.addDialEndpoint(now, p, h.offered[0], fx)
 	}
 	if p.hello.unconfirmed && p.canSend() {
 		e.ping(now, p, fx)
@@ -72,8 +41,44 @@ func (e *Engine) startSession(now mono.Time, p *peer, l *inbound, m *zre.Msg, sa
 	e.enter(now, p, fx)
 }
 
-// enter makes p visible once its HELLO has arrived and our mailbox is open. So the application
-// never sees a peer that it cannot send to.
+// endReplacedSession ends p's session because of a second HELLO. Normally the peer has forgotten us, so
+// we close our mailbox too, and greet it again. But if we have just sent a HELLO, this may be the answer,
+// and greeting again would start an endless exchange. If that is uncertain, a PING decides.
+func (e *Engine) endReplacedSession(now mono.Time, p *peer, hello *zre.Hello, fx *Effects) {
+	weJustSentHello := now.Sub(p.hello.sentAt) < p.scaledTimeout(answerWindow, dialRoundTrips)
+	rejectsOurResume := p.canSend() && p.mailbox.awaitsResumeAck
+	mayBeAnswer := weJustSentHello && !rejectsOurResume && !p.restarted(hello)
+
+	previous := p.mailbox
+	switch {
+	case p.canSend() && !mayBeAnswer:
+		e.dropMailbox(previous, "peer started a new session", fx)
+		p.promoteReplacement()
+	case p.hello.unanswered == 0:
+		p.hello.unconfirmed = p.canSend()
+	}
+	unansweredPings := p.pings.unanswered
+	e.endSession(now, p, ReasonReplaced, previous, fx)
+	keptMailbox := previous != nil && p.mailbox == previous
+	if keptMailbox {
+		p.pings.setUnanswered(unansweredPings)
+	}
+}
+
+// dialBack schedules the dial to a peer whose HELLO has arrived before we had a mailbox.
+func (e *Engine) dialBack(now mono.Time, p *peer, h *peerHello, fx *Effects) {
+	if !e.canDial(p) {
+		e.note(p.id, "HELLO has no dialable endpoint", h.msg.Hello.Endpoint, fx)
+	}
+	e.scheduleDial(now, p)
+	if e.awaitingStatic() {
+		// That static endpoint may turn out to be this peer's: see adoptAnswered.
+		p.dial.nextAt = max(p.dial.nextAt, now.Add(staticAnswerTimeout))
+	}
+}
+
+// enter opens p's session once its HELLO has arrived and our mailbox is open, so the application never
+// sees a peer that it cannot send to.
 func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
 	if p.visible() || !p.recv.helloReceived || !p.canSend() || p.hello.unconfirmed {
 		return
@@ -90,18 +95,18 @@ func (e *Engine) enter(now mono.Time, p *peer, fx *Effects) {
 // enterBriefly delivers the messages of a peer that has left before this node could reach it,
 // between an ENTER and an EXIT. The peer's Whisper had succeeded.
 func (e *Engine) enterBriefly(now mono.Time, p *peer, fx *Effects) {
-	said := slices.ContainsFunc(p.recv.pending, func(m zre.Msg) bool {
+	hasMessages := slices.ContainsFunc(p.recv.pending, func(m zre.Msg) bool {
 		return m.Kind == zre.KindWhisper || m.Kind == zre.KindShout
 	})
 	eps := e.endpoints(p)
-	if said && len(eps) > 0 {
+	if hasMessages && len(eps) > 0 {
 		e.emitEnter(now, p, eps[0].String(), fx)
 	}
 }
 
 // emitEnter reports ENTER to the application, followed by the messages that p has sent so far.
 func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects) {
-	p.phase = phaseEntered
+	p.session = sessionOpen
 	p.liveness.state = StateReady
 	p.liveness.lastHeard = now
 	p.profile.endpoint = endpoint

@@ -12,23 +12,26 @@ import (
 
 // staticEndpoint is an endpoint that the user configured. It is dialed forever. A go-zyre node
 // identifies itself in READY, and other implementations when they answer. Until then the mailbox
-// belongs to the endpoint, and then to the peer.
+// belongs to the endpoint, and then to the peer, so mailbox and peer are never both set.
 type staticEndpoint struct {
 	endpoint zre.Endpoint
 	key      curve.Key // the key that the node there must authenticate with; zero unless secure
-	dialAt   mono.Time
-	backoff  time.Duration
 
-	attempt      Attempt
-	mailbox      *mailbox // a dial, or a connection to a node that has not answered HELLO yet
-	greetedAt    mono.Time
-	replyTimeout time.Duration // for the answer to that HELLO
-	peer         *peer         // the node there; the endpoint is dialed again when it has left
+	dialAt  mono.Time     // when to dial; applies only while mailbox and peer are nil
+	backoff time.Duration // doubles with each failure, up to staticBackoffMax
+	attempt Attempt       // the last failure, for diagnostics
+
+	mailbox      *mailbox      // a dial, or a connection to a node that has not answered HELLO yet
+	greetedAt    mono.Time     // when HELLO was sent on mailbox
+	replyTimeout time.Duration // how long to wait for the answer
+	peer         *peer         // the node there; the endpoint is dialed again when it has exited
 
 	// hasOwnID is true if the endpoint was not configured, but came from a hint for this node's own
 	// ID. It is dialed for as long as a node with that ID answers.
-	hasOwnID   bool
-	remembered bool // see Target.Remembered
+	hasOwnID bool
+	// remembered is true if the endpoint was saved by an earlier run. Its dials are guarded, and its
+	// failures are not reported.
+	remembered bool
 }
 
 func newStaticEndpoint(to Target) *staticEndpoint {
@@ -96,8 +99,9 @@ func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 // must not get a second mailbox, and with it a second HELLO.
 func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects) {
 	p := e.peerAt(s, in)
+	isDuplicateOfUs := in.Peer == e.cfg.ID && !e.isSelfEndpoint(s, in)
 	switch {
-	case s.hasOwnID && (in.Peer != e.cfg.ID || e.isSelfEndpoint(s, in)):
+	case s.hasOwnID && !isDuplicateOfUs:
 		e.dropMailbox(s.mailbox, "no other node has this ID", fx)
 		e.forgetStatic(s)
 	case in.Peer == e.cfg.ID:
@@ -121,7 +125,8 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 		s.replyTimeout = max(helloTimeout, dialRoundTrips*min(in.RoundTrip, maxLag))
 		e.wake(now.Add(s.replyTimeout))
 	case p == nil:
-		if p = e.discover(now, in.Peer, fx); p == nil {
+		p = e.discover(now, in.Peer, fx)
+		if p == nil {
 			e.dropMailbox(s.mailbox, "too many peers", fx)
 			e.retryStatic(now, s)
 			return
@@ -152,7 +157,7 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 	s.peer = p
 	s.backoff = dialBackoff
 	s.attempt = Attempt{}
-	if p.canSend() || p.reconnecting() || p.phase == phaseOtherCluster {
+	if p.canSend() || p.session == sessionResuming || p.session == sessionClosed {
 		e.dropMailbox(box, "peer is already connected", fx)
 		e.probeSoon(now, p)
 		return
@@ -194,7 +199,7 @@ func (e *Engine) dialingPeer(s *staticEndpoint) *peer {
 
 // adoptStatic gives p, which has no mailbox, the one of a static endpoint at an address of p.
 func (e *Engine) adoptStatic(now mono.Time, p *peer, fx *Effects) bool {
-	if p.mailbox != nil || p.phase == phaseOtherCluster {
+	if p.mailbox != nil || p.session == sessionClosed {
 		return false
 	}
 	eps := e.endpoints(p)
@@ -220,20 +225,20 @@ func (s *staticEndpoint) connectsTo(ep zre.Endpoint) bool {
 // HELLO alone is not sufficient: it may come from another node at the same moment, which would then
 // receive p's messages.
 func (e *Engine) adoptAnswered(now mono.Time, p *peer, fx *Effects) {
-	var here, any []*staticEndpoint
+	var atSourceAddr, waiting []*staticEndpoint
 	for _, s := range e.statics {
 		if s.awaitingHello() && s.key == p.key {
-			any = append(any, s)
+			waiting = append(waiting, s)
 			if l := e.links.inbound[p.recv.link]; l != nil && s.mailbox.remote.Addr() == l.remote {
-				here = append(here, s)
+				atSourceAddr = append(atSourceAddr, s)
 			}
 		}
 	}
 	switch {
-	case len(here) == 1:
-		e.takeStaticMailbox(now, p, here[0], fx)
-	case len(any) == 1:
-		e.takeStaticMailbox(now, p, any[0], fx)
+	case len(atSourceAddr) == 1:
+		e.takeStaticMailbox(now, p, atSourceAddr[0], fx)
+	case len(waiting) == 1:
+		e.takeStaticMailbox(now, p, waiting[0], fx)
 	}
 }
 

@@ -50,10 +50,10 @@ func (e *Engine) startStopping(now mono.Time, fx *Effects) {
 func (e *Engine) stepStopping(now mono.Time, in Input, fx *Effects) {
 	switch in := in.(type) {
 	case *Read:
-		if l := e.links.inbound[in.Link]; l != nil && l.peer != nil && l.peer.recv.link == l.link {
+		if p := e.links.sessionPeer(in.Link); p != nil {
 			for i := range in.Msgs {
 				if in.Msgs[i].Kind == zre.KindPingOK {
-					e.pingOK(now, l.peer)
+					e.pingOK(now, p)
 				}
 			}
 		}
@@ -89,7 +89,7 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 }
 
 // sayGoodbye sends GOODBYE to p, if it was sent HELLO, and closes its mailbox. NetMQ gets none, as
-// it fails on messages that it does not recognize. Peers of this library are first sent an
+// it fails on messages that it does not recognize. go-zyre peers are first sent an
 // acknowledgment, so that their EXIT counts only the other messages as lost.
 func (e *Engine) sayGoodbye(p *peer, fx *Effects) {
 	mayBeNetMQ := !p.profile.isGoZyre && isSwappedUUID(p.id)

@@ -120,7 +120,7 @@ const (
 const (
 	maxBeaconAddrs   = 16   // addresses of one peer; a peer with more would seem new at each beacon
 	controlFactor    = 2    // control messages may exceed the limits of a queue this many times
-	maxElections     = 4096 // of groups that this node has not joined
+	maxElections     = 4096 // elections in groups that this node has not joined
 	maxStatics       = 1024
 	maxOffered       = 8  // endpoints taken from endpointsHeader
 	maxHintDials     = 64 // dials in progress to peers known only by hints
@@ -128,7 +128,7 @@ const (
 	maxAwaitingHello = 64      // connections remembered beyond twice the open ones
 	maxListeners     = 32      // ports in verbPorts
 	maxDialRelays    = 3       // relays that one dial tries
-	maxIntroductions = 1 << 16 // of all relays together
+	maxIntroductions = 1 << 16 // introductions by all relays together
 )
 
 // The headers of this library in HELLO. See also limitsHeader.
@@ -136,5 +136,5 @@ const (
 	clusterHeader     = "X-ZYRE-CLUSTER"     // Config.Cluster
 	endpointsHeader   = "X-ZYRE-ENDPOINTS"   // Config.Advertise without the first, separated by commas
 	incarnationHeader = "X-ZYRE-INCARNATION" // Config.Incarnation
-	sessionHeader     = "X-ZYRE-SESSION"     // sessionInfo, only for nodes of this library
+	sessionHeader     = "X-ZYRE-SESSION"     // sessionInfo, only for go-zyre nodes
 )

@@ -20,7 +20,11 @@ var discovery = []mutant{
 		return`, ``,
 	}, {
 		"beacon-ignored", "a beacon from an unknown node adds a peer", "Engine.heard",
-		`if p = discover(…); p == nil {`, `if p == nil {`,
+		`case p != nil && …:
+		…
+		default:`, `case p != nil && …:
+		…
+		case p != nil:`,
 	}, {
 		"leaving-ignored", "a beacon with port 0 disconnects its sender", "Engine.leavingBeacon",
 		`deadline = deadline.Min(until(now, p))`, ``,
@@ -41,13 +45,9 @@ var discovery = []mutant{
 		if quiet >= cfg.Expired {`, `grace := answer(p)
 		if quiet >= cfg.Evasive+2*grace {`,
 	}, {
-		"beacons-are-life", "only messages count as a sign of life, not beacons", "Engine.heard",
-		`c := latest(addr, key)
-		…
-		case … && now.Sub(heard) >`, `heard = now
-		c := latest(addr, key)
-		…
-		case … && now.Sub(heard) >`,
+		"beacons-are-life", "only messages count as a sign of life, not beacons", "Engine.heardKnownAddr",
+		`silent := now.Sub(heard) >`, `heard = now
+		silent := now.Sub(heard) >`,
 	},
 }
 
@@ -90,7 +90,7 @@ var interconnection = []mutant{
 		"queue-unbounded", "send queues have a high-water mark", "sendQueue.hasRoom",
 		`return queued == 0 ||`, `return queued >= 0 ||`,
 	}, {
-		"stranger-refused", "HELLO from an unknown node adds a peer", "Engine.hello",
-		`if p = discover(…); p == nil {`, `if p == nil {`,
+		"stranger-refused", "HELLO from an unknown node adds a peer", "Engine.admitHello",
+		`newer := p != nil && helloed && link > own`, `newer := p == nil || helloed && link > own`,
 	},
 }

@@ -51,7 +51,7 @@ var commands = []mutant{
 		"hello-any-sequence", "HELLO with a sequence other than 1 is rejected", "Engine.checkHelloOrigin",
 		`if m.Seq != 1 {`, `if m.Seq == 0 {`,
 	}, {
-		"hello-not-dialled", "a node dials the endpoint in a new peer's HELLO", "Engine.startSession",
+		"hello-not-dialled", "a node dials the endpoint in a new peer's HELLO", "Engine.dialBack",
 		`dial(now, p)
 		if waiting() {`, `if waiting() {`,
 	}, {
@@ -95,9 +95,7 @@ var messages = []mutant{
 		`status++`, ``,
 	}, {
 		"never-pings", "a silent peer is sent PING", "Engine.tickSilence",
-		`open > 0 && quiet >= cfg.Evasive && now >= pinged.Add(cfg.Evasive) && … {
-			ping(now, p, fx)`, `open > 0 && quiet >= cfg.Evasive && now >= pinged.Add(cfg.Evasive) && … {
-			open, pinged = open+1, now`,
+		`if needed(now, p, quiet) {`, `if needed(now, p, quiet) && false {`,
 	}, {
 		"ping-unanswered", "PING is answered with PING-OK", "Engine.message",
 		`pings++

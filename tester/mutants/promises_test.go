@@ -3,7 +3,7 @@ package mutants
 // sessions are about "Beyond RFC 36" in docs/protocols/zre.md.
 var sessions = []mutant{
 	{
-		"second-hello-quiet", "a second HELLO ends the previous session", "Engine.startSession",
+		"second-hello-quiet", "a second HELLO ends the previous session", "Engine.endReplacedSession",
 		`end(now, p, ReasonReplaced, box, fx)`, ``,
 	}, {
 		"no-handover", "a reconnecting DEALER continues its sequence", "Engine.senderOf",
@@ -13,7 +13,7 @@ var sessions = []mutant{
 		"not-evicted", "a new node on a known endpoint replaces the old peer", "Engine.evict",
 		`if id == except ||`, `if id != except ||`,
 	}, {
-		"refusal-unheard", "a refused reconnection causes EXIT immediately", "Engine.lostDial",
+		"refusal-unheard", "a refused reconnection causes EXIT immediately", "Engine.resumeDialFailed",
 		`if … && in.Refused {`, `if false {`,
 	}, {
 		"reconnects-for-long", "a broken connection causes EXIT within a second", "Engine.lostMailbox",
@@ -30,7 +30,9 @@ var sessions = []mutant{
 		resent--`, `if false {`,
 	}, {
 		"acknowledged-unread", "a resumed session loses and repeats nothing", "Engine.handleAck",
-		`ack(read)`, `ack(read + 1<<20)`,
+		`awaits = false
+		ack(read)`, `awaits = false
+		ack(read + 1<<20)`,
 	},
 }
 
@@ -46,7 +48,9 @@ var elections = []mutant{
 		review(now, el, fx)`, `review(now, el, fx)`,
 	}, {
 		"we-lead", "the contender with the lowest ID leads", "Engine.lowestContender",
-		`if contend(el) && (…) {`, `if contend(el) {`,
+		`lowest := id.IsZero() || …
+		if`, `lowest := true
+		if`,
 	}, {
 		"strangers-told", "ELECT and LEADER go only to peers that support them", "Engine.announceCandidacy",
 		`range unmet {
@@ -121,7 +125,7 @@ var promises = []mutant{
 		if true {`,
 	}, {
 		"goes-without-a-word", "a stopping node notifies all peers", "Engine.sayGoodbye",
-		`links[link] != nil`, `links[link] == nil`,
+		`&& live(box) &&`, `&& !live(box) &&`,
 	}, {
 		"goes-without-a-beacon", "a stopping node notifies all peers", "Engine.tickStopping",
 		`fx.Beacons = append(fx.Beacons, Beacon{}, Beacon{}, Beacon{})`, ``,
@@ -130,6 +134,6 @@ var promises = []mutant{
 		`backoff = min(2*backoff, longest)`, `backoff = 8 * backoff`,
 	}, {
 		"waits-for-tcp", "all nodes reconnect after the faults", "Engine.migrateTo",
-		`case away:`, `case away && false:`,
+		`case away(&best):`, `case away(&best) && false:`,
 	},
 }

@@ -110,7 +110,7 @@ var scripts = []scripted{
 		"undoubted", doubts, "Engine.markHelloUnconfirmed",
 		`unconfirmed = true`, `unconfirmed = false`, "returned-by-old-link",
 	}, {
-		"undoubted-again", doubts, "Engine.startSession",
+		"undoubted-again", doubts, "Engine.endReplacedSession",
 		`case unanswered == 0:
 			unconfirmed = canSend()`, `case unanswered == 0:
 			unconfirmed = false`, "second-hello-soon",
@@ -133,7 +133,7 @@ var scripts = []scripted{
 		*m = Msg{}
 		return fmt.Errorf(…, ErrMalformed, kind, err)`, "zre.TestDecodeKeepsTheSequenceOfUnknownMessages",
 	}, {
-		"slow-for-ever", stuck, "mailbox.overflowAt",
+		"slow-for-ever", stuck, "mailbox.stallDeadline",
 		`if queued > 0 {`, `if queued < 0 {`, "slow-peer",
 	}, {
 		"pending-unbounded", limits, "Engine.keepPending",
@@ -164,7 +164,7 @@ var scripts = []scripted{
 		`exit(now, p, ReasonRevoked, fx)`, ``, "secure-revoked",
 	}, {
 		"never-resumes", moves, "peer.canResume",
-		`token == 0 || mine == 0`, `token != 1 || mine == 0`, "session-own-address",
+		`token != 0 && mine != 0`, `token == 1 && mine != 0`, "session-own-address",
 	}, {
 		"dials-where-it-was", moves, "Engine.addDialEndpoint",
 		`eps := append([]zre.Endpoint{ep}, old...)`, `eps := old`, "session-all-addresses",

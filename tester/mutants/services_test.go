@@ -11,7 +11,7 @@ var serviceMutants = []scripted{
 		fx.Cancel = append(fx.Cancel, r)`, `case running:`, "tester.TestServiceWorlds",
 	}, {
 		"service-place-lost", "a finished call frees its slot", "service/engine/Engine.releaseSlot",
-		`a.Offer.running--`, ``, "tester.TestServiceWorlds",
+		`count(-1)`, ``, "tester.TestServiceWorlds",
 	}, {
 		"service-credit-ignored", "a caller buffers at most its credit plus one PART", "service/engine/Answer.Next",
 		`credit -= int64(len(msg))`, ``, "tester.TestServiceWorlds",

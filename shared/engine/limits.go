@@ -39,6 +39,13 @@ const (
 	othersLimitFactor = 2
 )
 
+// allBoundBytes limits the bound entries of all members together, because one writer can run any
+// number of nodes. It is 512 MiB by default.
+func (l Limits) allBoundBytes() int64 {
+	const fullMembers = 16
+	return othersLimitFactor * max(l.Bytes, fullMembers*l.BoundBytes)
+}
+
 // makeRoom reports whether e fits within the limits multiplied by times. It evicts bound tombstones to
 // make room for a bound entry.
 func (m *Map) makeRoom(e *Entry, times int) bool {
@@ -59,6 +66,9 @@ func (m *Map) fits(e *Entry, times int) bool {
 		o := m.owner(e.Stamp.Writer)
 		freeEntries = times*m.limits.Bound - len(o.entries)
 		freeBytes = int64(times)*m.limits.BoundBytes - o.bytes
+	}
+	if e.Bound && e.Stamp.Writer != m.id {
+		freeBytes = min(freeBytes, m.limits.allBoundBytes()-m.boundBytes)
 	}
 	if freeEntries > 0 && e.size() <= freeBytes {
 		return true

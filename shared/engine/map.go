@@ -27,6 +27,7 @@ type Map struct {
 
 	count, deleted int
 	bytes          int64
+	boundBytes     int64 // of all owners
 	digests        [256]uint64
 	uncounted      bool // a shared entry may be missing from digests
 
@@ -257,6 +258,7 @@ func (m *Map) place(it *item, e *Entry) {
 		o := m.owner(e.Stamp.Writer)
 		o.entries[e.Key] = e
 		o.bytes += e.size()
+		m.boundBytes += e.size()
 		it.bound = append(it.bound, e)
 		return
 	}
@@ -279,6 +281,7 @@ func (m *Map) release(it *item, e *Entry) {
 		o := m.owner(e.Stamp.Writer)
 		delete(o.entries, e.Key)
 		o.bytes -= e.size()
+		m.boundBytes -= e.size()
 		it.bound = slices.DeleteFunc(it.bound, func(other *Entry) bool { return other == e })
 		return
 	}

@@ -2,7 +2,6 @@ package bridge
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
-	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // perform queues the effects of the engine. The caller must hold mu, so that they stay in order.
@@ -92,7 +90,7 @@ func (b *Bridge) performInMesh(fx *calls.Effects) {
 		for _, f := range s.Frames {
 			size += len(f)
 		}
-		b.toMesh.put(size, func() { b.shout(s.Group, frames) })
+		b.toMesh.put(size, func() { b.report("shout", b.node.Shout(b.ctx, s.Group, frames...)) })
 	}
 	for _, w := range fx.Whisper {
 		b.toMesh.put(len(w.Data), func() { _ = b.node.Whisper(b.ctx, w.To, w.Data) }) // It fails only if either node is gone.
@@ -100,18 +98,6 @@ func (b *Bridge) performInMesh(fx *calls.Effects) {
 	if fx.Busy {
 		b.toMesh.put(0, func() { _, _ = b.node.TryShout(calls.BusyGroup, []byte(calls.BusyMessage)) }) // If it is dropped, another BUSY follows soon.
 	}
-}
-
-// shout delivers a shout of another site. A member that announces a low limit is skipped, so that
-// the others still get it.
-func (b *Bridge) shout(group string, frames [][]byte) {
-	err := b.node.Shout(b.ctx, group, frames...)
-	if errors.Is(err, zyre.ErrTooLarge) {
-		if missed, unsent := b.node.TryShout(group, frames...); unsent == nil {
-			err = fmt.Errorf("skipped %d of the members of %q: %w", len(missed), group, err)
-		}
-	}
-	b.report("shout", err)
 }
 
 // queueNotice logs a notice, unless it has been repeated too often. The caller must hold mu.

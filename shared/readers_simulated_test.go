@@ -33,6 +33,16 @@ func TestAListenerWithALowLimitMissesOnlyItsOwnEntries(t *testing.T) {
 	}
 }
 
+func TestAListenerWithALowLimitDoesNotFailALoneWriter(t *testing.T) {
+	simulate(t, func(s *scene) {
+		writer := s.open(s.host("writer", 0))
+		guest := servicetest.AddHostWith(s.lan, "guest", zyre.Config{Limits: zyre.Limits{Message: 64 << 10}})
+		s.must(guest.Mesh.Node().Join(writer.group))
+		time.Sleep(10 * time.Second)
+		s.set(writer, "k", strings.Repeat("v", 100_000))
+	})
+}
+
 // setMany writes more than a caller's flow control window holds.
 func (s *scene) setMany(m *Map, keys int) {
 	for i := range keys {

@@ -171,7 +171,8 @@ func (sm *Map) shout(entries []*engine.Entry) (failed error) {
 	for _, e := range entries {
 		err := sm.node.ShoutLatest(sm.group, member.Slot(e), e.Message())
 		if errors.Is(err, zyre.ErrTooLarge) {
-			// Any peer can join the group and announce a low limit. Only that peer misses the entry.
+			// No peer in the group accepts the entry. Anyone can join it, so that must not fail the
+			// write. TryShout fails only for this node's own limit.
 			_, err = sm.node.TryShout(sm.group, e.Message())
 		}
 		if err != nil && !errors.Is(err, zyre.ErrSlowPeer) {

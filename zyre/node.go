@@ -39,24 +39,24 @@ type Node struct {
 	id          ID
 	name        string
 	cluster     string
-	clock       clock
-	selective   bool // the inbox accepts connections only on the chosen interfaces
-	isRelay     bool
-	limits      Limits
-	codec       zre.Limits
-	transport   transport
-	network     Network      // nil for the operating system
-	unfinished  *link.Budget // for partly received messages
-	dialLimiter *diallimit.Limiter
-	auth        *authorizer // nil without security
-	curve       *link.Curve // security of every connection; nil without security
-	logLimiter  *logLimiter
-	asyncLog    *asynclog.Buffer
-	events      *eventqueue.Queue
-	inbox       listener
+	clock       clock              // the engine's time
+	selective   bool               // the inbox accepts connections only on the chosen interfaces
+	isRelay     bool               // the node forwards connections between its peers
+	limits      Limits             // Config.Limits, with defaults
+	codec       zre.Limits         // the part of limits that the decoder enforces
+	transport   transport          // opens sockets
+	network     Network            // nil for the operating system
+	unfinished  *link.Budget       // for partly received messages
+	dialLimiter *diallimit.Limiter // orders the dials; may be shared with other nodes
+	auth        *authorizer        // nil without security
+	curve       *link.Curve        // security of every connection; nil without security
+	logLimiter  *logLimiter        // limits the rate of each log message
+	asyncLog    *asynclog.Buffer   // buffers lines for Config.Logger
+	events      *eventqueue.Queue  // the events that the application has not received
+	inbox       listener           // accepts the connections of peers
 	dials       dialer
-	gossip      *gossipState // nil without gossip
-	layers      atomic.Pointer[layerList]
+	gossip      *gossipState              // nil without gossip
+	layers      atomic.Pointer[layerList] // the functions of Handle; replaced, never changed in place
 	topics      lazyTopics
 
 	// These synchronize themselves.

@@ -162,10 +162,10 @@ func (n *Node) notifyMessage(m Message) {
 
 // notifyRun passes the messages of a run to the observers, before a receiver can get
 // them. The caller must hold mu.
-func (n *Node) notifyRun(c *eventqueue.Run, sizes func(i int) (frames, bytes int)) {
+func (n *Node) notifyRun(run *eventqueue.Run, sizes func(i int) (frames, bytes int)) {
 	var ev Event
-	for i := range c.Len() {
-		c.Event(&ev, i)
+	for i := range run.Len() {
+		run.Event(&ev, i)
 		frames, bytes := sizes(i)
 		n.notifyMessage(Message{Kind: ev.Kind, Peer: ev.Peer, Group: ev.Group, Frames: frames, Bytes: bytes})
 	}

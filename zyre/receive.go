@@ -33,16 +33,16 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 	w.layers = w.n.Get().layers.Load()
 	end := b.Len()
 	for i := 0; i < end; {
-		c, at := w.nextRun(b, i)
+		run, at := w.nextRun(b, i)
 		if at > i && !w.readMessages(b, i, at) {
 			return
 		}
 		i = at
-		if c == nil {
+		if run == nil {
 			continue
 		}
-		n := c.Len()
-		if !w.readRun(b, c, at) && !w.readMessages(b, at, at+n) {
+		n := run.Len()
+		if !w.readRun(b, run, at) && !w.readMessages(b, at, at+n) {
 			return
 		}
 		i += n // if the run ends the batch, the batch can't be used anymore
@@ -51,53 +51,53 @@ func (w *peerConn) Receive(conn *link.Conn, b *link.Batch) {
 
 // nextRun finds the first run that begins with message i of a batch or later.
 // Without one, at is the end of the batch.
-func (w *peerConn) nextRun(b *link.Batch, i int) (c *eventqueue.Run, at int) {
+func (w *peerConn) nextRun(b *link.Batch, i int) (run *eventqueue.Run, at int) {
 	if i == 0 {
-		c = w.newShortRun(b)
-		if c != nil {
-			return c, 0
+		run = w.newShortRun(b)
+		if run != nil {
+			return run, 0
 		}
 	}
 	for i < b.Len() {
-		c = w.newRun(b, i)
-		if c.Len() >= minRunMsgs || c.Bytes() >= minRunBytes {
-			return c, i
+		run = w.newRun(b, i)
+		if run.Len() >= minRunMsgs || run.Bytes() >= minRunBytes {
+			return run, i
 		}
-		i += c.Len() + 1
-		c.Free()
+		i += run.Len() + 1
+		run.Free()
 	}
 	return nil, b.Len()
 }
 
 // readRun passes a run, which begins with message from of a batch, to the application. If
 // the engine has to see the messages, it does nothing and returns false.
-func (w *peerConn) readRun(b *link.Batch, c *eventqueue.Run, from int) bool {
+func (w *peerConn) readRun(b *link.Batch, run *eventqueue.Run, from int) bool {
 	n := w.n.Get()
-	w.awaitRoom(c.Len(), c.Bytes())
+	w.awaitRoom(run.Len(), run.Bytes())
 	n.mu.Lock()
 	defer n.unlock()
 	ok := false
 	if n.mu.phase.active() && w.layers == n.layers.Load() {
 		var peer ID
 		var name string
-		peer, name, ok = n.mu.engine.Stream(n.clock.now(), w.link, c.FirstSeq(), c.Len())
-		c.SetSender(peer, name)
+		peer, name, ok = n.mu.engine.Stream(n.clock.now(), w.link, run.FirstSeq(), run.Len())
+		run.SetSender(peer, name)
 	}
 	if !ok {
-		c.Free()
+		run.Free()
 		return false
 	}
 	if n.mu.observers.wantMessages {
-		n.notifyRun(c, func(i int) (frames, bytes int) { return b.Content(from + i) })
+		n.notifyRun(run, func(i int) (frames, bytes int) { return b.Content(from + i) })
 	}
-	if from == 0 && c.Len() == b.Len() && b.Take() {
-		c.SetBatch(b)
+	if from == 0 && run.Len() == b.Len() && b.Take() {
+		run.SetBatch(b)
 	} else {
 		b.Keep() // the application gets its frames
-		c.SetFrames(b.Contents(from, from+c.Len()))
+		run.SetFrames(b.Contents(from, from+run.Len()))
 	}
-	n.mu.counts.received += uint64(c.Len())
-	awaited := n.events.PutRun(c)
+	n.mu.counts.received += uint64(run.Len())
+	awaited := n.events.PutRun(run)
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
 	n.noteRead(w, awaited || w.source.IsReadByReceiver())
 	return true

@@ -54,6 +54,9 @@ func (x *exchanger) apply() error {
 	x.guard.SetPolicy(r.Policy)
 	err := x.saveOrWarn()
 	x.log.Info("the roster has changed", "serial", r.Serial, "members", len(r.Members))
+	if r.Rules != x.current.Rules { // only this goroutine writes current
+		x.logWarnings()
+	}
 	if x.guard.Self().Name == "" {
 		x.warn("this member was removed from the roster")
 	}

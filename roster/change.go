@@ -80,7 +80,9 @@ func SetRoles(ownerDir, name string, roles ...string) error {
 // {name} stands for the member's own name, and * matches any text.
 //
 // SetRules fails if a line contains an unknown verb, or a name or role that no member has and the
-// current rules do not mention. The error includes the line number.
+// current rules do not mention. The error includes the line number. It accepts a rule that is valid but
+// probably a mistake, such as "call port:80,443", in which 443 is a service: call [Read] and
+// [List.Warnings] afterwards. Nodes also log these warnings, at the level Info.
 func SetRules(ownerDir, rules string) error {
 	return change(ownerDir, func(c *rosterfile.Content) error { return c.SetRules(rules) })
 }

@@ -77,6 +77,7 @@ func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(
 	var cancel context.CancelFunc
 	x.ctx, cancel = context.WithCancel(context.Background())
 	return func(stop <-chan struct{}) {
+		x.logWarnings()
 		x.run(stop)
 		cancel()
 		guard.Settle()

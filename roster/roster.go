@@ -63,9 +63,15 @@ func Read(dir string) (*List, error) {
 		return nil, err
 	}
 	self, _ := r.Policy.Member(cert.PublicKey())
-	list := &List{Serial: r.Serial, Self: self.Name, Rules: r.Rules}
+	list := listOf(r)
+	list.Self = self.Name
+	return list, nil
+}
+
+func listOf(r *rosterfile.Roster) *List {
+	list := &List{Serial: r.Serial, Rules: r.Rules}
 	for _, m := range r.Members {
 		list.Members = append(list.Members, zyre.Identity(m))
 	}
-	return list, nil
+	return list
 }

@@ -9,6 +9,17 @@ import (
 // quotes contains the characters with which people and word processors quote a name.
 const quotes = "\"'`“”„‘’«»"
 
+// onlyPrefixes explains an object such as Port:80 or map:settings.
+const onlyPrefixes = "the only prefixes are port: for call and serve, and topic: for write, in lower case"
+
+// hasUnknownPrefix reports whether an object begins with a word and a colon. The caller has ruled out the
+// prefix that its verb accepts.
+func hasUnknownPrefix(object string) bool {
+	word, _, hasColon := strings.Cut(object, ":")
+	isWord := !strings.ContainsFunc(strings.TrimSpace(word), func(r rune) bool { return !unicode.IsLetter(r) })
+	return hasColon && isWord
+}
+
 // Malformed returns the reason why a rule's object is not a valid name or pattern, or "" if it is
 // valid. Such mistakes usually come from using the syntax of another language. ParseRules accepts
 // it, because signed rosters may contain it, so check it only in new rules.
@@ -80,6 +91,9 @@ func malformedKey(object string) string {
 // malformedName checks a pattern for the name of a service, map or lease. It may also contain the
 // characters in extra.
 func malformedName(pattern, extra string) string {
+	if hasUnknownPrefix(pattern) {
+		return onlyPrefixes
+	}
 	for _, r := range strings.ReplaceAll(pattern, ownName, "") {
 		isAlphanumeric := r <= unicode.MaxASCII && unicode.In(r, unicode.Letter, unicode.Digit)
 		if !isAlphanumeric && !strings.ContainsRune("-_"+Any+extra, r) {

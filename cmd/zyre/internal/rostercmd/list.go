@@ -44,13 +44,13 @@ func printList(_ context.Context, s *session) error {
 		rows = append(rows, []string{console.Escape(m.Name), console.Cell(console.Escape(strings.Join(m.Roles, ","))), stateOf(line)})
 	}
 	if s.out.JSON {
-		return nil
+		return s.warnAboutRules(list, maxWarnings)
 	}
 	if err := console.WriteTable(s.out.W, rows); err != nil {
 		return err
 	}
 	s.out.Linef("\nRoster %d. %s", list.Serial, describeRules(list))
-	return nil
+	return s.warnAboutRules(list, maxWarnings)
 }
 
 func stateOf(m jsonMember) string {

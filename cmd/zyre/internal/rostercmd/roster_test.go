@@ -108,7 +108,7 @@ func TestBadRulesFilesChangeNothing(t *testing.T) {
 	} {
 		n.want(cli.ExitFailure, pattern, office, "rules", clitest.WriteFile(t, "rules", text))
 	}
-	n.want(cli.ExitOK, `^owner write "a/."\n$`, office, "rules")
+	n.want(cli.ExitOK, `^owner write "a/."\nzyre: line 1 of the rules: .* allows nothing.*\n$`, office, "rules")
 	n.want(cli.ExitOK, `line 2 of the rules: "a/." allows nothing`, office, "rules", clitest.WriteFile(t, "rules", "owner call b\n"+released))
 	n.want(cli.ExitOK, "There are no rules", office, "rules", clitest.WriteFile(t, "rules", "# none\n"))
 }

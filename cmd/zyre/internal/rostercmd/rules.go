@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"strings"
 
@@ -43,7 +44,10 @@ own name, and * matches any text. The meaning of "what" depends on the verb in
   write         MAP/KEY, or topic:TOPIC for a topic and its subtopics
   keep          a map; the member may replicate entries written by others
   publish       the name of a file
-  hold, vote    a lease`,
+  hold, vote    a lease
+
+Each name in a list stands alone: write port:80, port:443. The command warns
+about rules that are valid but probably mistakes.`,
 		Example: `  zyre roster rules > rules.txt
   zyre roster rules rules.txt`,
 		Args: cli.Paths(0, 1, "at most one FILE"),
@@ -138,5 +142,5 @@ func printRules(_ context.Context, s *session) error {
 	for line := range strings.Lines(list.Rules) {
 		s.out.Linef("%s", strings.TrimSuffix(line, "\n")) // tabs are the only control characters in rules
 	}
-	return nil
+	return s.warnAboutRules(list, math.MaxInt)
 }

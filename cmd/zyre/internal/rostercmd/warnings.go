@@ -10,49 +10,34 @@ import (
 	"github.com/zyremesh/go-zyre/roster"
 )
 
-// maxWarnings limits the number of warnings about rules that are printed.
+// maxWarnings limits the warnings about rules, unless the command prints the rules themselves.
 const maxWarnings = 5
 
-// warnAndDistribute warns about rules that allow nothing, and then calls distribute.
+// warnAndDistribute warns about rules that are probably mistakes, and then calls distribute.
 func warnAndDistribute(ctx context.Context, s *session) error {
 	list, err := roster.Read(s.dir)
 	if err != nil {
 		return err
 	}
-	if err := s.out.Flush(); err != nil {
+	if err := s.warnAboutRules(list, maxWarnings); err != nil {
 		return err
-	}
-	all := ruleWarnings(list)
-	for _, warning := range all[:min(len(all), maxWarnings)] {
-		s.cmd.PrintErrf("zyre: %s\n", console.Escape(warning))
-	}
-	if len(all) > maxWarnings {
-		s.cmd.PrintErrf("zyre: and %d more such rules\n", len(all)-maxWarnings)
 	}
 	return s.distribute(ctx)
 }
 
-// ruleWarnings returns a warning for each rule that is valid but probably a mistake.
-func ruleWarnings(list *roster.List) []string {
-	words := map[string]bool{access.Any: true}
-	for _, m := range list.Members {
-		for _, word := range append([]string{m.Name}, m.Roles...) {
-			words[access.Fold(word)] = true
-		}
+// warnAboutRules prints at most limit warnings on standard error, after the output so far.
+func (s *session) warnAboutRules(list *roster.List, limit int) error {
+	if err := s.out.Flush(); err != nil {
+		return err
 	}
-	var all []string
-	rules, _ := access.ParseRules(list.Rules) // a signed roster's rules always parse
-	for _, rule := range rules {
-		if !words[access.Fold(rule.Who)] {
-			all = append(all, fmt.Sprintf("line %d of the rules refers to %q, but no member has that name or role; the rule will apply to the next member that gets it", rule.Line, rule.Who))
-		}
-		for _, object := range rule.Objects {
-			if why := access.Ineffective(rule.Verb, object); why != "" {
-				all = append(all, fmt.Sprintf("line %d of the rules: %s allows nothing, because %s", rule.Line, object, why))
-			}
-		}
+	all := list.Warnings()
+	for _, warning := range all[:min(len(all), limit)] {
+		s.cmd.PrintErrf("zyre: %s\n", console.Escape(warning))
 	}
-	return all
+	if len(all) > limit {
+		s.cmd.PrintErrf("zyre: and %d more such rules\n", len(all)-limit)
+	}
+	return nil
 }
 
 // checkNewRules rejects a rules file that has a malformed object. It accepts one that the current rules

@@ -104,6 +104,7 @@ func (c *Session) selectFiles(argument string) (s selection, ok bool) {
 
 // copyFiles runs a job that offers files, and calls sent if it succeeds.
 func (c *Session) copyFiles(s selection, job func() error, sent func()) {
+	job, sent = c.withLocationWarning(s, job, sent)
 	c.markRead()
 	isLong := s.size() >= longCopy
 	if isLong {

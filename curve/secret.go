@@ -28,6 +28,9 @@ type MeshSecret struct{ key *[keySize]byte }
 // NewMeshSecret derives the secret from a passphrase with Argon2id. This deliberately takes about 50 ms
 // and 46 MiB, to slow down guessing. It then runs the garbage collector to return that memory to the
 // operating system.
+//
+// The salt is the same for all meshes, so the secrets of likely passphrases can be computed in advance.
+// Use a random passphrase.
 func NewMeshSecret(passphrase string) *MeshSecret {
 	text := []byte(passphrase)
 	defer clear(text)

@@ -30,6 +30,16 @@ func newPassphrase(secret string) *passphrase {
 	return p
 }
 
+// warnIfWeak logs a warning if cfg has a passphrase that may be easy to guess.
+func (cfg *Config) warnIfWeak() {
+	if cfg.Logger == nil || cfg.Security == nil || cfg.Security.Secret == "" {
+		return
+	}
+	if textfile.IsWeak(cfg.Security.Secret) {
+		cfg.Logger.Warn(textfile.WeakPassphrase)
+	}
+}
+
 // prove returns the proofs that the owner of the key prover sends to the owner of verifier.
 func (p *passphrase) prove(prover, verifier curve.Key, server bool) []link.Property {
 	proof := p.exact.Proof(prover, verifier, server)

@@ -1,6 +1,10 @@
 package zyre
 
 import (
+	"bytes"
+	"context"
+	"log/slog"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -22,5 +26,31 @@ func TestFirstProofUsesTheExactPassphraseBytes(t *testing.T) {
 	}
 	if proofs := newPassphrase("five random words").prove(prover, verifier, false); len(proofs) != 1 {
 		t.Errorf("%d proofs of a passphrase in its normal form", len(proofs))
+	}
+}
+
+func TestWeakPassphraseIsAcceptedWithOneWarning(t *testing.T) {
+	type closer interface{ Close(context.Context) error }
+	starters := map[string]func(Config) (closer, error){
+		"node": func(cfg Config) (closer, error) { return Start(t.Context(), cfg) },
+		"hub":  func(cfg Config) (closer, error) { return ServeGossip(t.Context(), cfg, nil) },
+	}
+	for name, start := range starters {
+		for secret, want := range map[string]int{"hunter2": 1, "gravel tulip orbit maple shiver": 0} {
+			var log bytes.Buffer
+			started, err := start(Config{
+				Interface: "lo", BeaconPort: -1, GossipBind: []string{"tcp://127.0.0.1:0"},
+				Security: &Security{Secret: secret}, Logger: slog.New(slog.NewTextHandler(&log, nil)),
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := started.Close(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if strings.Count(log.String(), "easy to guess") != want || strings.Contains(log.String(), secret) {
+				t.Errorf("a %s with %q logs:\n%s", name, secret, &log)
+			}
+		}
 	}
 }

@@ -40,8 +40,10 @@ type Security struct {
 	// ignored, except when SwimConfig.Key is derived from it.
 	//
 	// If a node dials an attacker, the attacker can use the handshake to guess passphrases
-	// offline. Each guess costs 46 MiB of memory and about 50 ms. Use a random passphrase, or
-	// at least five random words.
+	// offline. Each guess costs 46 MiB of memory and about 50 ms, but the salt is the same for
+	// all meshes, so an attacker can compute a dictionary once and try it on any mesh at almost
+	// no cost. Use a random passphrase, or at least five random words. Start logs a warning if
+	// the passphrase is short or regular, but accepts it.
 	Secret string
 	// Allow is AllowAny, or a file or directory of public keys as written by zyre keygen, zyre
 	// keyring and CZMQ: see curve.LoadKeys. The node reloads it every second (every two with

@@ -5,5 +5,5 @@
 // byte-order mark, and UTF-16 as written by Windows PowerShell and Notepad, and it normalizes line
 // endings to "\n". If the encoding is ambiguous, the error describes the problem and how to fix it.
 //
-// Decode and Passphrase are pure. Only read.go opens files.
+// Decode, Passphrase and IsWeak are pure. Only read.go opens files.
 package textfile

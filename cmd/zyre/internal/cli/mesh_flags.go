@@ -170,6 +170,9 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		return cfg, err
 	}
 	f.warnPassphrase(&cfg)
+	if cfg.Logger == nil && !f.flags.Changed("log-level") { // the command has turned off the node's own warning
+		WarnIfWeak(logs, cfg.Security)
+	}
 	if missing, have := missingInterfaces(cmp.Or(f.Interface, beacon.DefaultSelector())); len(missing) > 0 && cfg.Logger != nil {
 		cfg.Logger.Warn("no such interface", "want", strings.Join(missing, ","), "have", strings.Join(have, ","))
 	}

@@ -49,6 +49,7 @@ not register itself with the hub.`,
 			if err := console.CheckValue("ENDPOINT", zyre.Config{GossipConnect: args, Security: security}); err != nil {
 				return err
 			}
+			cli.WarnIfWeak(cmd.ErrOrStderr(), security)
 			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
 			ctx, cancel := context.WithTimeout(cmd.Context(), wait)
 			defer cancel()

@@ -24,7 +24,8 @@ const mapSyncTime = 2 * time.Second
 func (b *bridge) observe(ev *zyre.Event) {
 	switch ev.Kind {
 	case zyre.Enter:
-		b.update(func(e *engine.Engine) { e.Entered(ev.Peer.String(), ev.Name, ev.Headers[Header]) })
+		key := hooks.Guard(b.node).Key(ev.Peer).String()
+		b.update(func(e *engine.Engine) { e.Entered(ev.Peer.String(), key, ev.Name, ev.Headers[Header]) })
 	case zyre.Exit:
 		b.update(func(e *engine.Engine) { e.Exited(ev.Peer.String(), ev.Name) })
 	}

@@ -62,7 +62,10 @@ func parseProfile(header string) Profile {
 type bridge struct {
 	Profile
 	id   string
+	key  string
 	name string
+	// hasTakenID is set if a bridge with another key has had this ID. An offline status may be that one's.
+	hasTakenID bool
 	// sharesBroker is set once the bridge's status has been seen at this broker. Comparing URLs would
 	// not do: one broker has many, and any member could claim one to silence this bridge.
 	sharesBroker bool
@@ -76,19 +79,22 @@ type bridges struct {
 	online   map[string]bool    // by ID: those that are connected to the broker
 }
 
-// Entered records that a node has entered the mesh. header is its Profile.Header, or "" if it is not
-// a bridge. The driver must call Entered before it passes on any message of that node.
-func (e *Engine) Entered(id, name, header string) {
+// Entered records that a node has entered the mesh. key is its authenticated key, which is the same for
+// all nodes of an open mesh. header is its Profile.Header, or "" if it is not a bridge. The driver must
+// call Entered before it passes on any message of that node.
+func (e *Engine) Entered(id, key, name, header string) {
 	e.countNode(name, 1)
+	old := e.bridges.known[id]
+	e.bridges.departed = slices.DeleteFunc(e.bridges.departed, func(other string) bool { return other == id })
 	if header == "" {
+		delete(e.bridges.known, id) // or whoever had posed as a bridge with this ID would silence the node
 		return
 	}
-	b := &bridge{Profile: parseProfile(header), id: id, name: name}
-	old := e.bridges.known[id]
-	wasConfirmed := old != nil && old.sharesBroker
+	b := &bridge{Profile: parseProfile(header), id: id, key: key, name: name}
+	b.hasTakenID = old != nil && (old.key != key || old.hasTakenID)
+	wasConfirmed := old != nil && old.sharesBroker && old.key == key
 	b.sharesBroker = wasConfirmed || e.bridges.online[id]
 	e.bridges.known[id] = b
-	e.bridges.departed = slices.DeleteFunc(e.bridges.departed, func(other string) bool { return other == id })
 	if cmp.Or(cmp.Compare(b.Started, e.cfg.Started), cmp.Compare(id, e.cfg.ID)) < 0 {
 		e.bridges.seniors = append(e.bridges.seniors, b)
 	}
@@ -116,10 +122,11 @@ func (e *Engine) Exited(id, name string) {
 
 // observeStatus records the status topic of another bridge.
 func (e *Engine) observeStatus(in Incoming) {
-	if b := e.bridges.known[in.Bridge]; b != nil {
+	isOnline := string(in.Payload) == online
+	if b := e.bridges.known[in.Bridge]; b != nil && (isOnline || !b.hasTakenID) {
 		b.sharesBroker = true
 	}
-	if string(in.Payload) != online {
+	if !isOnline {
 		delete(e.bridges.online, in.Bridge)
 	} else if len(e.bridges.online) < maxOnline {
 		e.bridges.online[in.Bridge] = true

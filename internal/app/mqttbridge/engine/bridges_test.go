@@ -19,7 +19,7 @@ func TestProfileHeader(t *testing.T) {
 
 func TestOlderBridgeForwardsUntilItLeaves(t *testing.T) {
 	h := newHarness(t)
-	h.Entered("OLD", "old", senior.Header())
+	h.Entered("OLD", "key", "old", senior.Header())
 	h.SetKey("m", "k", []byte("1"))
 	h.MapComplete("m")
 	h.mesh("s/a=1", "a=1")
@@ -49,13 +49,13 @@ func TestOlderBridgeForwardsUntilItLeaves(t *testing.T) {
 	h.broker("t/s=3")
 	h.wantExports("s/a=3")
 	h.wantImports("t/s=3")
-	h.Entered("OLD", "old", senior.Header())
+	h.Entered("OLD", "key", "old", senior.Header())
 	equal(t, []string{h.Senior()}, "old")
 }
 
 func TestBridgeOfAnotherBrokerOnlyDelaysTheStart(t *testing.T) {
 	h := newHarness(t)
-	h.Entered("OLD", "old", senior.Header())
+	h.Entered("OLD", "key", "old", senior.Header())
 	h.connect()
 	h.pass(seniorWait - 1)
 	h.wantExports(status)
@@ -73,7 +73,7 @@ func TestSeniority(t *testing.T) {
 	}{{"Z", 9, "other"}, {"A", 10, "other"}, {"Z", 10, ""}, {"A", 11, ""}} {
 		h := started(t)
 		h.state(c.id, "!zyre/bridges/other=online")
-		h.Entered(c.id, "other", Profile{Started: c.started}.Header())
+		h.Entered(c.id, "key", "other", Profile{Started: c.started}.Header())
 		equal(t, []string{h.Senior()}, c.want)
 		h.SetKey("m", "k", []byte("1"))
 		if sent := h.send(); !slices.Contains(sent, "!m/k=1") {
@@ -82,13 +82,38 @@ func TestSeniority(t *testing.T) {
 	}
 }
 
+func TestAnotherKeyDoesNotInheritTheRoleOfABridge(t *testing.T) {
+	h := started(t)
+	h.Entered("OLD", "key", "old", senior.Header())
+	h.state("OLD", "!zyre/bridges/old=online", "!zyre/bridges/old=offline")
+	for range 2 {
+		h.Exited("OLD", "old")
+		h.Entered("OLD", "another key", "old", senior.Header())
+		h.state("OLD", "!zyre/bridges/old=offline") // the broker repeats it on each connection
+		equal(t, []string{h.Senior()}, "")
+	}
+	h.state("OLD", "!zyre/bridges/old=online")
+	equal(t, []string{h.Senior()}, "old")
+}
+
+func TestPosingAsABridgeDoesNotSilenceTheOwnerOfAnID(t *testing.T) {
+	h := started(t)
+	h.Entered("SENSOR", "another key", "guest", Profile{Started: 11}.Header())
+	h.Exited("SENSOR", "guest")
+	h.Entered("SENSOR", "key", "sensor", "")
+	h.FromMesh("SENSOR", Message{Topic: "a", Payload: []byte("1")})
+	if sent := h.send(); !slices.Contains(sent, "a=1") {
+		t.Errorf("the bridge sends only %q", sent)
+	}
+}
+
 func TestTablesOfBridgesAreLimited(t *testing.T) {
 	h := started(t)
-	h.Entered("BACK", "b", senior.Header())
+	h.Entered("BACK", "key", "b", senior.Header())
 	h.Exited("BACK", "b")
-	h.Entered("BACK", "b", senior.Header())
+	h.Entered("BACK", "key", "b", senior.Header())
 	for i := range maxDeparted + 1 {
-		h.Entered(fmt.Sprint(i), "b", senior.Header())
+		h.Entered(fmt.Sprint(i), "key", "b", senior.Header())
 		h.Exited(fmt.Sprint(i), "b")
 	}
 	known := h.bridges.known

@@ -138,7 +138,7 @@ func TestFiltersSelectMessages(t *testing.T) {
 
 func TestMessagesOfBridgesDoNotReturn(t *testing.T) {
 	h := started(t)
-	h.Entered("OTHER", "other", Profile{Started: 11}.Header())
+	h.Entered("OTHER", "key", "other", Profile{Started: 11}.Header())
 	h.Exited("OTHER", "other")
 	h.wantExports("!zyre/nodes/other=offline")
 	for _, bridge := range []string{"ME", "OTHER", "FOREIGN"} {

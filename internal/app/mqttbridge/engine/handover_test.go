@@ -21,7 +21,7 @@ func TestANewConnectionStartsWithAnEmptyWindow(t *testing.T) {
 // A bridge that has left the mesh can stay connected to the broker, but no longer knows who is online.
 func TestStaleTopicsOfABridgeThatHasLeftTheMeshAreCorrected(t *testing.T) {
 	h := newHarness(t)
-	h.Entered("OLD", "old", Profile{Started: 1}.Header())
+	h.Entered("OLD", "key", "old", Profile{Started: 1}.Header())
 	h.connect()
 	h.state("OLD", "!zyre/bridges/old=online", "!zyre/nodes/gone=online")
 	h.pass(settleTime)

@@ -4,10 +4,10 @@ import "testing"
 
 func TestPresence(t *testing.T) {
 	h := started(t)
-	h.Entered("1", "a/b", "")
-	h.Entered("2", "12AB34", "")
+	h.Entered("1", "key", "a/b", "")
+	h.Entered("2", "key", "12AB34", "")
 	h.wantExports("!zyre/nodes/a%2Fb=online", "!zyre/nodes/12AB34=online")
-	h.Entered("3", "a/b", "")
+	h.Entered("3", "key", "a/b", "")
 	h.Exited("1", "a/b")
 	h.wantExports()
 	h.Exited("3", "a/b")
@@ -40,7 +40,7 @@ func TestOnlyTheLatestValueOfAKeyIsSent(t *testing.T) {
 
 func TestStaleTopicsAreCorrected(t *testing.T) {
 	h := newHarness(t)
-	h.Entered("1", "here", "")
+	h.Entered("1", "key", "here", "")
 	h.connect()
 	h.state("EARLIER", "!zyre/bridges/earlier=offline", "!zyre/nodes/here=online", "!zyre/nodes/gone=online",
 		"!zyre/nodes/off=offline", "!m/gone=offline", "!m/cleared=1", "!m/cleared=", "!zyre/unknown=1")
@@ -69,7 +69,7 @@ func TestStaleTopicsAreCorrected(t *testing.T) {
 func TestOverwrittenTopicsAreRestored(t *testing.T) {
 	h := started(t)
 	h.SetKey("m", "k", []byte("1"))
-	h.Entered("1", "a", "")
+	h.Entered("1", "key", "a", "")
 	h.wantExports("!m/k=1", "!zyre/nodes/a=online")
 	h.broker("!m/k=1", "m/k=not retained")
 	h.state("FOREIGN", "!m/k=theirs")

@@ -24,6 +24,17 @@
 //
 //	go test ./internal/suite/soak -run Roster -roster-seeds 1000 -cpu 1 -timeout 1h
 //
+// # Hostile member
+//
+// In TestHostileMember, three honest hosts use topics, streams and the other layers beside a member that
+// has a valid key and no permissions. A proxy decrypts that member's connections. It announces extreme
+// limits and headers, mutates the member's own messages, and injects mutations of messages that an honest
+// host has sent. Streams are mutated only as ciphertext. Nothing may panic, even in a callback, the heap
+// must stay small, and the layers must keep their guarantees. The test runs two seeds by default, and
+// eight in a long run. To run more:
+//
+//	go test ./internal/suite/soak -run HostileMember -hostile-seeds 100 -cpu 1 -timeout 1h
+//
 // # Related tests in other packages
 //
 // Two tests repeatedly kill real processes. The first kills the workers of a service, and the

@@ -76,6 +76,9 @@ type world struct {
 	config func(host int, cfg *zyre.Config) // nil for the defaults
 	pace   time.Duration                    // the unit of the times between two actions
 
+	// prepare is called before config, and may replace m.log. It may be nil.
+	prepare func(m *member, cfg *zyre.Config)
+
 	largeFiles bool // publishers also send a file that is transferred in pieces
 
 	failures atomic.Int32
@@ -135,6 +138,9 @@ func (m *member) open() (err error) {
 		m.log = slog.New(slog.NewTextHandler(m.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})).With("run", m.run)
 	}
 	cfg := zyre.Config{Name: fmt.Sprint("h", m.host), ID: hostID(m.host), Contest: []string{talkGroup}, Logger: m.log}
+	if m.prepare != nil {
+		m.prepare(m, &cfg)
+	}
 	if m.config != nil {
 		m.config(m.host, &cfg)
 	}

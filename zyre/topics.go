@@ -8,17 +8,16 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/node"
 )
 
 // minSharedRun is the size from which a run of received messages stays in the buffer that it was
 // read into. Smaller runs are copied, so that a queued message cannot pin many times its size.
 const minSharedRun = 16 << 10
-
-// hostPrefixBits is the length of the IPv6 prefix in which one host can use any address.
-const hostPrefixBits = 64
 
 // lazyTopics creates the topic driver on first use.
 type lazyTopics struct {
@@ -115,21 +114,14 @@ func (t *topicDriver) observe(ev *Event) {
 	}
 }
 
-// ownerOf returns what identifies the nodes that share their budgets with a peer: its key or, in an
-// open mesh, its address. The caller holds Node.mu.
-func (t *topicDriver) ownerOf(peer ID) string {
-	if t.guard != nil {
-		return t.guard.Key(peer).String()
-	}
+// ownerOf returns the owner whose budgets a peer uses. The caller holds Node.mu.
+func (t *topicDriver) ownerOf(peer ID) fairshare.Owner {
 	route, _ := t.n.mu.engine.Route(peer)
+	addr := route.Remote.Addr()
 	if route.Path == node.Relayed {
-		return route.Relay.String() // the address is derived from the peer's ID, which it can choose
+		addr = preamble.RelayedAddr(route.Relay) // the peer's own is derived from its ID, which it can choose
 	}
-	addr := route.Remote.Addr().Unmap()
-	if network, err := addr.Prefix(hostPrefixBits); addr.Is6() && err == nil {
-		return network.Addr().WithZone(addr.Zone()).String()
-	}
-	return addr.String()
+	return fairshare.OwnerOf(t.guard.Key(peer), addr)
 }
 
 // receive handles a message of the topic protocol. The caller holds Node.mu.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -18,9 +19,9 @@ type Engine[S comparable] struct {
 	incoming routeCache[S] // for messages of peers; these routes contain only subscriptions
 
 	remote        Tree[*peer]
-	accounts      map[string]*account // by owner
-	filterBytes   int                 // the sum over accounts
-	routes        routeCache[S]       // for messages of this node
+	accounts      map[fairshare.Owner]*account
+	filterBytes   int           // the sum over accounts
+	routes        routeCache[S] // for messages of this node
 	searchCounter uint64
 
 	peers       []*peer // members of the group, and peers that watch this node; sorted by ID

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 )
 
 // The budgets for the filters of peers, in bytes of memory. A peer that exceeds one is sent every
@@ -34,7 +36,7 @@ const maxFiltersBody = 64 << 10
 
 // account is what the members of one owner use together.
 type account struct {
-	owner      string
+	owner      fairshare.Owner
 	members    int
 	bytes      int      // the sum of their filterSet.peak
 	deepShapes []uint32 // all that they have used
@@ -74,9 +76,9 @@ func (s *filterSet) remove(filter string) {
 }
 
 // openAccount returns the account of an owner, and counts one more member in it.
-func (e *Engine[S]) openAccount(owner string) *account {
+func (e *Engine[S]) openAccount(owner fairshare.Owner) *account {
 	if e.accounts == nil {
-		e.accounts = map[string]*account{}
+		e.accounts = map[fairshare.Owner]*account{}
 	}
 	if e.accounts[owner] == nil {
 		e.accounts[owner] = &account{owner: owner}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -26,7 +27,7 @@ func newPublisher() *publisher {
 func (p *publisher) join(owner string, maxMessage int) zre.ID {
 	p.members++
 	id := zre.ID{byte(p.members >> 8), byte(p.members)}
-	p.Joined(id, Member{Name: owner, Owner: owner, MaxMessage: maxMessage})
+	p.Joined(id, Member{Name: owner, Owner: fairshare.Owner(owner), MaxMessage: maxMessage})
 	return id
 }
 

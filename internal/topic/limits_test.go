@@ -12,7 +12,7 @@ import (
 
 var ann, bob = golden.ID("ann"), golden.ID("bob")
 
-func member(name string) Member { return Member{Name: name, Owner: name, MaxMessage: 1 << 20} }
+func member(name string) Member { return Member{Name: name, MaxMessage: 1 << 20} }
 
 func receive(e *Engine[int], kind, body string) {
 	e.Receive(bob, [][]byte{[]byte(kind), []byte(body)}, func(*Route[int], Run) {})

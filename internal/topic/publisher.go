@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -20,8 +21,8 @@ const maxOverdueHolds = 8
 // A Member describes a peer that has joined the subscribers' group.
 type Member struct {
 	Name       string
-	Owner      string // its key or address; members with the same owner share their budgets
-	MaxMessage int    // the size of the largest whisper that it accepts; may be absurdly low
+	Owner      fairshare.Owner // members with the same owner share their budgets
+	MaxMessage int             // the size of the largest whisper that it accepts; may be absurdly low
 }
 
 // Joined records that a peer is a member of the subscribers' group. It remains one until it exits.

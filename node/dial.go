@@ -38,8 +38,8 @@ func (p *peer) requestDial(now mono.Time) {
 // tickDial dials p if that is due: as a replacement if its mailbox seems to be dead or outdated, and
 // otherwise if it has no mailbox.
 func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
-	to, ok := e.redialTarget(now, p)
-	if ok && now >= p.dial.allowedAt() && !e.keepsMailbox(now, p, to) {
+	to, needsReplacement := e.redialTarget(now, p)
+	if needsReplacement && now >= p.dial.allowedAt() && !e.keepsMailbox(now, p, to) {
 		why := "the peer's beacon announces a different endpoint: dialing that endpoint"
 		if to == p.mailbox.remote {
 			why = "the peer sends beacons but does not answer: dialing it again"
@@ -190,6 +190,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	case p.handoverCandidate() == d.mailbox:
 		e.probeFailed(now, p, in, fx)
 	case p.replacement == d.mailbox:
+		// The session stays on its mailbox. A later beacon restores the addresses that failed.
 		p.replacement = nil
 		p.dial.attempt.failed(now, d.mailbox, in)
 		for _, ep := range d.mailbox.endpoints {

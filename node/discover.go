@@ -58,7 +58,7 @@ func (e *Engine) heardKnownAddr(now mono.Time, p *peer, addr netip.AddrPort, key
 	case p.needsDial():
 		e.scheduleDial(now, p)
 	case followsGap && wasSilent && p.canSend():
-		e.beaconsResumed(now, p, fx)
+		e.beaconsReturned(now, p, fx)
 	case followsGap, e.mayHaveMoved(now, p, source):
 		e.markActive(p, mono.Never) // so that migrateTo decides
 	}

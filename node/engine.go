@@ -203,7 +203,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	case *Found:
 		e.found(now, in, fx)
 	case *Woke:
-		e.resumeFromSuspend(now, fx)
+		e.wokeFromSuspend(now, fx)
 	case *Revoked:
 		e.revoked(now, in, fx)
 	case *Reversed:
@@ -292,9 +292,9 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.tickElections(now, fx)
 }
 
-// resumeFromSuspend handles the host resuming from suspend. Peers may have expired this node, so it
+// wokeFromSuspend handles the host resuming from suspend. Peers may have expired this node, so it
 // immediately sends beacons, and a PING to each peer.
-func (e *Engine) resumeFromSuspend(now mono.Time, fx *Effects) {
+func (e *Engine) wokeFromSuspend(now mono.Time, fx *Effects) {
 	e.advertiseSoon(now)
 	e.wake(now)
 	for _, p := range slices.Clone(e.peers.sorted) {

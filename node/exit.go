@@ -2,8 +2,8 @@ package node
 
 import "github.com/zyremesh/go-zyre/internal/mono"
 
-// exit closes p's session for good: it closes all connections, reports EXIT if p was visible, and
-// removes p. A later beacon or HELLO adds the node again, as a new peer.
+// exit puts p's session in sessionClosed: it closes all connections, reports EXIT if p was visible,
+// and removes p. A later beacon or HELLO adds the node again, as a new peer.
 func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 	if !p.visible() && p.addrs.hinted {
 		e.hintExpired(p.id, fx)

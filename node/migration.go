@@ -28,7 +28,7 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 	case p.mailbox.remote.Port() != addr.Port():
 		e.scheduleDial(now, p)
 	default:
-		e.beaconsResumed(now, p, fx)
+		e.beaconsReturned(now, p, fx)
 	}
 }
 
@@ -70,9 +70,9 @@ func (e *Engine) redial(now mono.Time, p *peer, b *mailbox, eps []zre.Endpoint, 
 	}
 }
 
-// beaconsResumed sends a PING to a connected peer whose beacons come from a new address, or resume
+// beaconsReturned sends a PING to a connected peer whose beacons come from a new address, or resume
 // after a gap, because the current connection may be broken.
-func (e *Engine) beaconsResumed(now mono.Time, p *peer, fx *Effects) {
+func (e *Engine) beaconsReturned(now mono.Time, p *peer, fx *Effects) {
 	if !p.isConnected() {
 		return
 	}

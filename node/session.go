@@ -44,8 +44,9 @@ const (
 	sessionResuming
 
 	// sessionChangingPaths: the mailbox is open, and a more direct connection is ready to take over.
-	// Senders wait, so that the peer's acknowledgments can catch up. The state lasts until
-	// completeHandover or cancelHandover.
+	// Whisper and Shout wait, so that the peer's acknowledgments can catch up. Partial shouts and
+	// ShoutLatest, which never wait, still use the old mailbox. The state lasts until completeHandover
+	// or cancelHandover.
 	sessionChangingPaths
 
 	// sessionClosed: there is no session, and we do not try to start one. The peer has been removed

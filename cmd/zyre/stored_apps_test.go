@@ -1,0 +1,140 @@
+//go:build linux
+
+package main
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/order"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+)
+
+// wantLastRecord checks that a journal's last line, which is the final record of a file, is read without losing a field.
+func wantLastRecord[R jsonlog.Record](s *sample, name string) {
+	s.Helper()
+	lines := s.objects(s.read(name), "")
+	root, err := os.OpenRoot(s.dir)
+	s.check(err)
+	defer root.Close()
+	records, err := jsonlog.Read[R](root, name)
+	s.check(err)
+	last := lines[len(lines)-1]
+	var found []object
+	for _, record := range records {
+		if record.Key() == last["file"] || record.Key() == last["name"] {
+			text, err := json.Marshal(record)
+			s.check(err)
+			found = append(found, s.objects(string(text), "")...)
+		}
+	}
+	s.wantSame(found, []object{last})
+}
+
+// The device accepts the next version only from the same key, and only if it knows the receipt of the last.
+func TestStoredRollOutContinues(t *testing.T) {
+	eachSample(t, func(s *sample) {
+		wantLastRecord[order.Record](s, "inbox/.publications-1")
+		wantLastRecord[queue.Entry](s, "inbox/.results-1")
+		wantLastRecord[fileguard.Receipt](s, "inbox/.senders")
+
+		const ledger = ".config/zyre/publications-1.json"
+		before := s.objects(s.read(ledger), "")[0]
+		s.Setenv("XDG_CONFIG_HOME", s.path(".config"))
+		s.start(nil, "receive", s.path("inbox"), "--name", "lamp", "--secret-file", s.path("secret"), "--", "tee", "-a", s.path("installed"))
+		s.write("firmware/fw", "v3\n")
+		publisher := s.run("", s.inMesh("publish", s.path("firmware/fw"), "--expect", "lamp", "--wait", "1m", "--secret-file", s.path("secret"))...)
+		s.wantSameNode(publisher, "publisher", "key")
+		clitest.WantFile(s.T, s.path("installed"), "v3\n")
+
+		after := s.objects(s.read(ledger), "")[0]
+		if after["origin"] != before["origin"] || after["counter"] != 3.0 {
+			s.Errorf("the ledger %v does not continue %v", after, before)
+		}
+		first := func(ledger object) []object { return []object{ledger["entries"].([]any)[0].(object)} }
+		s.wantSame(first(after), first(before))
+	})
+}
+
+// A file in the copy is kept only if it was modified after its delivery.
+func TestStoredMirrorContinues(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		wantLastRecord[fileguard.Receipt](s, "mirror/.filemq/receipts")
+		s.write("mirror/edited", "mine")
+		s.write("photos/edited", "the second version")
+		s.write("photos/same", "the second version")
+		track := clitest.Start(s.T, nil, "track", s.path("photos"), s.path("mirror"), "--json")
+		for _, name := range []string{"same", "edited"} {
+			track.Want(`"type":"DELIVERED","file":"` + name)
+			clitest.WantFile(s.T, s.path("mirror/"+name), "the second version")
+		}
+		clitest.WantFile(s.T, s.path("mirror/edited.changed-1"), "mine")
+		if kept, _ := filepath.Glob(s.path("mirror/same.*")); len(kept) > 0 {
+			s.Errorf("%v was not modified, but is kept", kept)
+		}
+	})
+}
+
+// The job log says that jobs 1 and 2 have passed, and the index of returned files that job 2 had a file.
+func TestStoredFarmRunResumes(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		s.start(nil, "serve", "build", "--workspace", s.path("jobs"), "--", "sh", "-c", "{ cat; printf ' again'; } >out")
+		call := s.inMesh("call", "build", "--each", "--with", s.path("src"), "--return", "out", "--results", s.path("zyre-results"), "--wait", "1m")
+		s.check(os.Remove(s.path("zyre-results/2/out")))
+		s.run("one\ntwo\nthree\n", append(call, "--joblog", s.path("jobs.tsv"), "--resume", "--idempotent")...)
+		for job, want := range []string{"one", "two again", "three again"} {
+			clitest.WantFile(s.T, s.path(fmt.Sprintf("zyre-results/%d/out", job+1)), want)
+		}
+	})
+}
+
+func TestStoredChatOpens(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		window, err := url.Parse(fmt.Sprint(s.printed("chat-ann", "WINDOW")[0]["url"]))
+		s.check(err)
+		isWindowPortFree := canListen(window.Host)
+		_, token, _ := strings.Cut(fmt.Sprint(s.printed("chat-ann", "PAGE")[0]["url"]), "?")
+
+		ann := s.start(strings.NewReader(""), "chat", "--state", s.path("chat"), "--open", "--web", "127.0.0.1:0", "--wait", "1ms")
+		ann.Want(`"type":"WINDOW"`)
+		ann.Want(token)
+		ann.Want(`"name":"plan.txt"`)
+		ann.Want(`"name":"notes.txt"`)
+		output := ann.Stdout.String()
+		output = output[:strings.LastIndex(output, "\n")+1]
+		s.wantSameNode(output, "chat-ann", "peer", "name")
+		if got := fmt.Sprint(s.objects(output, "WINDOW")[0]["url"]); isWindowPortFree && !strings.Contains(got, window.Host) {
+			s.Errorf("the window has moved from %s to %s", window.Host, got)
+		}
+		var history []string
+		for _, message := range s.objects(output, "HISTORY") {
+			file, _ := message["file"].(object)
+			history = append(history, fmt.Sprint(message["name"], " ", message["frames"], " ", file["name"]))
+		}
+		slices.Sort(history) // the two wrote concurrently
+		want := []string{"ann [] plan.txt", "ann [hello] <nil>", "bob [] notes.txt", "bob [good morning] <nil>"}
+		if !slices.Equal(history, want) {
+			s.Errorf("got the history %q, want %q", history, want)
+		}
+		clitest.WantFile(s.T, s.path(fmt.Sprintf("chat/open/files/%x", sha256.Sum256([]byte("draft\n")))), "draft\n")
+	})
+}
+
+func canListen(address string) bool {
+	listener, err := net.Listen("tcp", address)
+	return err == nil && listener.Close() == nil
+}

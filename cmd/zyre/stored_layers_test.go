@@ -1,0 +1,136 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/app/apptest"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/lease/engine"
+)
+
+func TestStoredKeysOpen(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		listen := func(name string, more ...string) []string {
+			args := []string{"listen", "--name", name, "--id-file", s.path(name + ".id"), "--cert", s.path(name), "--allow", s.path("keyring")}
+			return append(args, more...)
+		}
+		known := s.read("known")
+		ann := s.start(nil, listen("ann", "--known", s.path("known"))...)
+		s.start(nil, listen("bob")...)
+		ann.Want(`"type":"ENTER"`)
+		ann.Interrupt()
+		s.wantSameNode(ann.Stdout.String(), "ann", "peer", "key", "member")
+		s.wantSame(s.objects(ann.Stdout.String(), "ENTER")[:1], s.printed("ann", "ENTER")[:1], "endpoint", "headers")
+		if got := s.read("known"); got != known {
+			s.Errorf("bob was known already, but the file has changed to:\n%s", got)
+		}
+	})
+}
+
+func TestStoredRosterOpens(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		gateway := s.printed("gateway", "READY")[0]
+		addresses, err := rosterfile.Dir(s.path("office")).Addresses()
+		s.check(err)
+		if len(addresses) != 1 {
+			s.Fatalf("got the addresses %v, want one", addresses)
+		}
+		got := addresses[0]
+		if got.Key.String() != gateway["key"] || got.Endpoint.String() != gateway["endpoint"] || got.BeaconPort != 5670 {
+			s.Errorf("got the address %+v, want that of %v", got, gateway)
+		}
+		s.check(os.Remove(s.path("office/.addresses"))) // so that no node dials a port outside this test
+
+		member := s.start(nil, "listen", "--roster", s.path("gw"))
+		s.wantSameNode(member.Stdout.String(), "gateway", "key", "member", "roles")
+		member.Interrupt()
+		rules := s.run("", s.inMesh("roster", "rules", "--roster", s.path("office"))...)
+		s.wantSame(s.objects(rules, "RULES"), s.printed("rules", "RULES"))
+		s.run("", s.inMesh("roster", "roles", "gw", "relay", "--wait", "1ms", "--roster", s.path("office"))...) // needs the signing key
+	})
+}
+
+func TestStoredLogOpens(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		s.wantSame(s.objects(s.run("", "log", "query", "--db", s.path("mesh.db")), "LOG"), s.printed("log", "LOG"))
+	})
+}
+
+func TestStoredMapOpens(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		s.start(nil, "map", "keep", "lobby", "--file", s.path("lobby.map"))
+		watcher := s.start(nil, "map", "watch", "lobby")
+		watcher.Want(`"key":"color","value":"blue"`)
+		watcher.Want(`"key":"größe","value":"42"`)
+		if strings.Contains(watcher.Stdout.String(), "soon") {
+			s.Errorf("a deleted entry is back:\n%s", watcher.Stdout)
+		}
+	})
+}
+
+func TestStoredLetterBoxesOpen(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		for box, command := range map[string]string{"sender.db": "letters", "chat/open/letters.db": "whispers"} {
+			letters := s.run("", "letters", "ls", "--all", "--box", s.path(box))
+			s.wantSame(s.objects(letters, "LETTER"), s.printed(command, "LETTER"), "reason") // which changes when a letter is overdue
+		}
+		printer := s.start(nil, "inbox", "--service", "print", "--box", s.path("printer.db"))
+		s.wantSameNode(printer.Stdout.String(), "printer", "peer")
+	})
+}
+
+// The last holder got its promise from at least two of the three voters.
+func TestStoredVotersOpen(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		epoch := s.printed("lease", "HOLD")[0]["epoch"]
+		holder := s.printed("lease", "READY")[0]["peer"]
+		promises := 0
+		for _, name := range []string{"a", "b", "c"} {
+			voter := s.start(nil, "lease", "vote", "backup", "--file", s.path(name+".lease"))
+			s.wantSameNode(voter.Stdout.String(), "voter-"+name, "peer")
+			answer := s.run("", s.inMesh("call", "lease/backup.show", "", "--wait", "1m")...)
+			state, err := engine.ParseState(fmt.Sprint(s.objects(answer, "ANSWER")[0]["text"]))
+			s.check(err)
+			if float64(state.Epoch) == epoch && state.Holder.String() == holder {
+				promises++
+			}
+			voter.Interrupt()
+		}
+		if promises < 2 {
+			s.Errorf("%d voters remember epoch %v of %v", promises, epoch, holder)
+		}
+	})
+}
+
+func TestStoredPlanOpens(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		plan, err := apptest.ReadPlan(s.path("faults.plan"), 0, 0)
+		s.check(err)
+		if want := s.read("faults.plan"); plan.String() != want {
+			s.Errorf("got\n%v\nwant\n%s", plan, want)
+		}
+	})
+}
+
+func TestStoredTraceOpens(t *testing.T) {
+	t.Parallel()
+	eachSample(t, func(s *sample) {
+		lines := strings.Count(s.run("", "tester", "show", s.path("sim.trace")), "\n")
+		if want := strings.TrimSpace(s.read("output/trace-lines")); strconv.Itoa(lines) != want {
+			s.Errorf("got %d records, want %s", lines, want)
+		}
+	})
+}

@@ -1,0 +1,190 @@
+#!/usr/bin/env bash
+# Has a released program write every format of docs/reference/stored-data.md except the PostgreSQL log,
+# and packs the files. The directory "output" in the archive has what the commands printed.
+# Needs root on Linux, iproute2 and nftables. All traffic stays in a new network namespace.
+#   cmd/zyre/testdata/stored/write.sh PROGRAM ARCHIVE
+set -euo pipefail
+if [[ -z ${IS_ISOLATED:-} ]]; then
+	exec env -i IS_ISOLATED=1 PATH="$PATH" unshare --net "$0" "$(realpath "${1:?no program}")" "$(realpath "${2:?no archive}")"
+fi
+program=$1
+archive=$2
+ip link set lo up
+echo 61500 65000 >/proc/sys/net/ipv4/ip_local_port_range # a chat stores its port, so use one that is rarely taken
+dir=$(mktemp -d)
+trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$dir"' EXIT
+cd "$dir"
+mkdir output
+export HOME=$dir ZYRE_INTERFACE=lo
+
+# become ARGUMENT… replaces this shell with a command, and adds --json to its flags.
+become() {
+	local flags=()
+	while (($#)) && [[ $1 != -- ]]; do
+		flags+=("$1")
+		shift
+	done
+	exec "$program" "${flags[@]}" --json "$@"
+}
+
+# run NAME ARGUMENT… runs a command, and keeps its output.
+run() { (become "${@:2}") >"output/$1"; }
+
+# start NAME ARGUMENT… starts a command, and waits until it is ready.
+declare -A pids=()
+start() {
+	become "${@:2}" >"output/$1" <&0 &
+	pids[$1]=$!
+	await "output/$1" READY
+}
+
+stop() {
+	local name
+	for name; do
+		kill "${pids[$name]}"
+		wait "${pids[$name]}" || true
+	done
+}
+
+# await FILE TEXT waits until a file contains a text.
+await() {
+	for _ in {1..600}; do
+		! grep -qs "$2" "$1" || return 0
+		sleep 0.1
+	done
+	echo "$1 does not contain $2" >&2
+	exit 1
+}
+
+write_keys() {
+	local name
+	for name in ann bob; do
+		run "key-$name" keygen "$name" --name "$name"
+		"$program" keyring allow keyring "$name" >/dev/null
+	done
+	start ann listen --name ann --id-file ann.id --cert ann --allow keyring --known known
+	start bob listen --name bob --id-file bob.id --cert bob --allow keyring
+	await known bob
+	stop ann bob
+}
+
+write_roster() {
+	run roster roster init office --roster office
+	run roster-add roster add gw --role gateway --out gw --roster office
+	echo 'gateway call reboot' >rules.txt
+	run roster-rules roster rules rules.txt --roster office
+	start gateway listen --roster gw --listen 41000
+	start office listen --roster office
+	await office/.addresses 41000
+	stop gateway office
+	run rules roster rules --roster office
+}
+
+write_log() {
+	start collector log collect --db mesh.db
+	start reporter listen --name reporter
+	start visitor listen --name visitor --group lobby
+	until run log log query --db mesh.db --event JOIN --group lobby && grep -q reporter output/log; do
+		sleep 0.1
+	done
+	stop visitor reporter collector
+	run log log query --db mesh.db
+}
+
+write_map() {
+	start keeper map keep lobby --file lobby.map
+	run map map set lobby color blue
+	run map map set lobby größe 42
+	run map map set lobby deleted soon
+	run map map del lobby deleted
+	stop keeper
+}
+
+write_letters() {
+	start printer inbox --service print --box printer.db
+	run letter-done post @print 'page one' --box sender.db --wait 1m
+	stop printer
+	run letter-waiting post @print 'page two and three' --box sender.db --wait 1ms
+	run letters letters ls --all --box sender.db
+}
+
+write_lease() {
+	local name voters=()
+	for name in a b c; do
+		start "voter-$name" lease vote backup --file "$name.lease"
+		voters+=(--voter "$(cat "$name.lease.id")")
+	done
+	for _ in 1 2 3; do
+		run lease lease hold backup "${voters[@]}" -- true
+	done
+	stop voter-a voter-b voter-c
+}
+
+# The device installs v1, and fails to install v2.
+write_rollout() {
+	"$program" keygen --passphrase secret >/dev/null
+	mkdir firmware
+	echo v1 >firmware/fw
+	start device receive inbox --name lamp --secret-file secret -- grep -q v1
+	start publisher publish firmware/fw --stay --expect lamp --name desk --secret-file secret
+	await output/publisher CONFIRMED
+	echo v2 >firmware/fw
+	await output/publisher FAILED
+	stop publisher device
+}
+
+write_track() {
+	mkdir photos
+	echo first | tee photos/same >photos/edited
+	start track track photos mirror
+	await output/track 'DELIVERED.*same'
+	await output/track 'DELIVERED.*edited'
+	stop track
+}
+
+# Job 3 fails.
+write_farm() {
+	mkdir src
+	echo source >src/file
+	start worker serve build --workspace jobs -- sh -c 'cat >out; ! grep -q three out'
+	printf 'one\ntwo\nthree\n' | run farm call build --each --with src --return out --joblog jobs.tsv --wait 1m || true
+	stop worker
+	rm -r jobs
+}
+
+# Ann writes to the room, gets a file, and whispers to Bob after he has left.
+write_chat() {
+	mkfifo ann.in bob.in
+	exec 3<>ann.in 4<>bob.in
+	start chat-ann chat --name ann --state chat --inbox chat-inbox --open --web 127.0.0.1:0 <ann.in
+	start chat-bob chat --name bob --state chat-bob <bob.in
+	await output/chat-ann ENTER
+	echo draft >plan.txt
+	echo minutes >notes.txt
+	printf 'hello\n/file plan.txt\n' >&3
+	await output/chat-bob hello
+	printf 'good morning\n/file notes.txt\n' >&4
+	await output/chat-ann DELIVERED
+	stop chat-bob
+	await output/chat-ann EXIT
+	echo '/w bob psst' >&3
+	await chat/open/history.jsonl psst
+	stop chat-ann
+	exec 3>&- 4>&-
+	rm ann.in bob.in
+	run whispers letters ls --all --box chat/open/letters.db
+}
+
+write_testers() {
+	run sim tester sim --seed 1 --nodes 2 --duration 1s --trace sim.trace
+	"$program" tester show sim.trace --json | wc -l >output/trace-lines
+	run plan tester app --seed 1 --duration 10s --faults all,delay --dir app -- sleep 600
+	mv app/faults.plan .
+	rm -r app
+}
+
+for part in keys roster log map letters lease rollout track farm chat testers; do
+	echo "$part"
+	"write_$part"
+done
+tar -c --sort=name --format=posix --owner=0 --group=0 --numeric-owner . | gzip -9n >"$archive"

@@ -1,0 +1,16 @@
+package chat
+
+import (
+	"slices"
+	"testing"
+)
+
+// The sample is from the archive of release ad58f38d in cmd/zyre/testdata/stored. Never rewrite it.
+func TestReleasedReceiptsOpen(t *testing.T) {
+	const messageWithNotes = "ca865d15acbb4c3aaea751682cc062dd"
+	r, err := openReceipts("testdata/inbox-ad58f38")
+	must(t, err)
+	if !r.has(messageWithNotes) || !slices.Equal(r.order, []string{messageWithNotes}) {
+		t.Errorf("got %v, want only %s", r.order, messageWithNotes)
+	}
+}

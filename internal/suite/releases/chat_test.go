@@ -29,8 +29,10 @@ func TestChatHistoryBetweenReleases(t *testing.T) {
 		bob.Expect(fields{"type": "HISTORY", "name": "ann", "frames": []string{""}})
 		fmt.Fprint(bob.In, "/get 1\nafter\n")
 		ann.Expect(fields{"type": "SHOUT", "name": "bob", "frames": []string{"after"}})
-		zyretest.Wait(m, func() bool { return exists(filepath.Join(m.dir, "Downloads/plan.txt")) }, "the attachment does not arrive")
-		m.expectFile("Downloads/plan.txt", "draft")
+		zyretest.Wait(m, func() bool {
+			content, _ := os.ReadFile(filepath.Join(m.dir, "Downloads/plan.txt")) // it may be empty at first
+			return string(content) == "draft"
+		}, "the attachment does not arrive")
 		m.endInput(bob)
 
 		// A whisper is stored while its receiver is offline.

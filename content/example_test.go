@@ -14,13 +14,13 @@ import (
 // Bob publishes a note, and Alice receives it. The nodes connect on this machine without beacons.
 func ExampleAttach() {
 	ctx := context.Background()
-	alice, err := zyre.Start(ctx, zyre.Config{Name: "alice", Interface: "lo", BeaconPort: -1})
+	alice, err := zyre.Start(ctx, zyre.Config{Name: "alice", Discard: true, Interface: "lo", BeaconPort: -1})
 	if err != nil {
 		fmt.Println(err)
 		return
 	}
 	defer alice.Close(ctx)
-	bob, err := zyre.Start(ctx, zyre.Config{Name: "bob", Interface: "lo", BeaconPort: -1, Peers: alice.Endpoints()[:1]})
+	bob, err := zyre.Start(ctx, zyre.Config{Name: "bob", Discard: true, Interface: "lo", BeaconPort: -1, Peers: alice.Endpoints()[:1]})
 	if err != nil {
 		fmt.Println(err)
 		return

@@ -12,7 +12,7 @@ import (
 // The collectors of the mesh receive the log lines of a program and the events of its
 // node.
 func Example() {
-	node, err := zyre.Start(context.Background(), zyre.Config{Name: "press-3", Groups: []string{"PLANT"}})
+	node, err := zyre.Start(context.Background(), zyre.Config{Name: "press-3", Groups: []string{"PLANT"}, Discard: true})
 	if err != nil {
 		log.Fatal(err)
 	}

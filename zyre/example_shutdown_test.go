@@ -15,7 +15,9 @@ import (
 // service.Mesh and shared.Map register themselves.
 func ExampleNode_Shutdown() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	node, err := zyre.Start(ctx, onLoopback())
+	cfg := onLoopback()
+	cfg.Discard = true // this program reads no events
+	node, err := zyre.Start(ctx, cfg)
 	if err != nil {
 		log.Fatal(err)
 	}

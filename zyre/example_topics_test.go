@@ -44,7 +44,9 @@ func ExampleNode_Subscribe() {
 func ExampleNode_PublishJSON() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	node, err := zyre.Start(ctx, onLoopback())
+	cfg := onLoopback()
+	cfg.Discard = true // this program reads no events
+	node, err := zyre.Start(ctx, cfg)
 	if err != nil {
 		panic(err)
 	}

@@ -17,7 +17,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // sensor publishes one reading as soon as someone subscribes, and then stays online.
 func sensor(ctx context.Context, _ string) error {
-	node, err := zyre.Start(ctx, zyre.Config{Name: "sensor"})
+	node, err := zyre.Start(ctx, zyre.Config{Name: "sensor", Discard: true})
 	if err != nil {
 		return err
 	}

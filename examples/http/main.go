@@ -28,7 +28,7 @@ func main() {
 }
 
 func run(ctx context.Context, out io.Writer, name string, peers []string) error {
-	node, err := zyre.Start(ctx, zyre.Config{Name: name})
+	node, err := zyre.Start(ctx, zyre.Config{Name: name, Discard: true})
 	if err != nil {
 		return err
 	}

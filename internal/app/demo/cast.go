@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -43,8 +43,7 @@ func (o *observation) at(node, kind, peer string) bool {
 // each node's watcher sends to observed.
 type demo struct {
 	text    *textWriter
-	pace    time.Duration
-	log     *slog.Logger
+	opt     Options
 	port    int
 	nodes   map[string]*zyre.Node
 	started map[string]time.Time
@@ -58,13 +57,13 @@ type demo struct {
 }
 
 // newDemo prepares a mesh on an unused beacon port, so that it finds no other nodes.
-func newDemo(ctx context.Context, out io.Writer, pace time.Duration) (*demo, error) {
+func newDemo(ctx context.Context, out io.Writer, opt Options) (*demo, error) {
 	port, err := process.FreePort()
 	if err != nil {
 		return nil, err
 	}
 	d := &demo{
-		text: newTextWriter(out), pace: pace, port: port,
+		text: newTextWriter(out), opt: opt, port: port,
 		nodes: map[string]*zyre.Node{}, started: map[string]time.Time{},
 		observed: make(chan observation, 256),
 	}
@@ -76,7 +75,7 @@ func newDemo(ctx context.Context, out io.Writer, pace time.Duration) (*demo, err
 func (d *demo) start(ctx context.Context, name string) error {
 	d.started[name] = time.Now()
 	node, err := zyre.Start(ctx, zyre.Config{
-		Name: name, Interface: "lo", BeaconPort: d.port, Logger: d.log,
+		Name: name, Interface: "lo", BeaconPort: d.port, Logger: d.opt.Logger,
 		Headers: map[string]string{"X-DEMO": "yes"},
 	})
 	if err != nil {
@@ -101,10 +100,10 @@ func (d *demo) start(ctx context.Context, name string) error {
 	return nil
 }
 
-// startCarol runs "zyre listen" as a child process and watches its output.
+// startCarol starts a child process that calls RunCarol, and watches its output.
 func (d *demo) startCarol(ctx context.Context) error {
-	c, err := process.StartChild(ctx, "listen", "--json", "--name", carol, "--interface", "lo", "--roster=",
-		"--port", strconv.Itoa(d.port), "--group", teaGroup, "--for", demoTimeout.String())
+	args := append(slices.Clone(d.opt.Command), "--"+CarolFlag, strconv.Itoa(d.port))
+	c, err := process.StartChild(ctx, args...)
 	if err != nil {
 		return fmt.Errorf("starting carol: %w", err)
 	}
@@ -211,7 +210,7 @@ func (d *demo) end() {
 	}
 	d.stop()
 	d.watchers.Wait()
-	if err := errors.Join(errs...); err != nil && d.log != nil {
-		d.log.Warn("cannot shut down the demo cleanly", "err", err)
+	if err := errors.Join(errs...); err != nil && d.opt.Logger != nil {
+		d.opt.Logger.Warn("cannot shut down the demo cleanly", "err", err)
 	}
 }

@@ -14,16 +14,36 @@ import (
 // demoTimeout limits the duration of the whole demo, with ample room for the longest --pace.
 const demoTimeout = 30 * time.Second
 
-// Run plays the demo on loopback and narrates it to out, pausing for pace after each scene. It
-// returns an error if an expected event does not occur. log may be nil.
-func Run(ctx context.Context, out io.Writer, pace time.Duration, log *slog.Logger) error {
+// The default and the longest pause after each scene.
+const (
+	DefaultPace = 700 * time.Millisecond
+	MaxPace     = 3 * time.Second
+)
+
+// Options configures Run.
+type Options struct {
+	Pace    time.Duration // the pause after each scene
+	Logger  *slog.Logger  // receives the logs of the nodes; may be nil
+	Command []string      // the arguments that precede CarolFlag when the demo starts its own executable
+}
+
+// CheckPace returns a usage error if pace is not a valid value for --pace.
+func CheckPace(pace time.Duration) error {
+	if pace < 0 || pace > MaxPace {
+		return console.Usagef("--pace %v: must be between 0s and %v", pace, MaxPace)
+	}
+	return nil
+}
+
+// Run plays the demo on loopback and narrates it to out. It returns an error if an expected event
+// does not occur.
+func Run(ctx context.Context, out io.Writer, opt Options) error {
 	ctx, cancel := context.WithTimeout(ctx, demoTimeout)
 	defer cancel()
-	d, err := newDemo(ctx, out, pace)
+	d, err := newDemo(ctx, out, opt)
 	if err != nil {
 		return err
 	}
-	d.log = log
 	defer d.end()
 	return d.play(ctx)
 }
@@ -50,12 +70,13 @@ func (d *demo) play(ctx context.Context) error {
 		if err := scene.act(ctx); err != nil {
 			return fmt.Errorf("demo, step %d (%s): %w", i+1, scene.title, err)
 		}
-		if err := lifecycle.Pause(ctx, d.pace); err != nil {
+		if err := lifecycle.Pause(ctx, d.opt.Pace); err != nil {
 			return err
 		}
 	}
 	d.text.title("Next steps")
-	d.text.para(fmt.Sprintf("The demo took %s. To try a mesh yourself, run \"zyre chat\" on two machines on the same "+
-		"network, or \"zyre chat --interface lo\" in two terminals on this one.", console.FormatDuration(time.Since(began))))
+	d.text.para(fmt.Sprintf("The demo took %s. To try a mesh yourself, run \"zyre sub 'home/#'\" in one terminal, and "+
+		"\"zyre pub home/temperature 21.5\" in another terminal or on another machine. In a clone of the repository, "+
+		"\"go install ./cmd/zyre\" installs that command.", console.FormatDuration(time.Since(began))))
 	return d.text.err
 }

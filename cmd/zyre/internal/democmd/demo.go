@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/demo"
 )
 
@@ -15,6 +14,7 @@ import (
 func New() *cobra.Command {
 	var pace time.Duration
 	var logLevel string
+	var carolPort int
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Run a demo mesh on this machine",
@@ -28,17 +28,22 @@ to other nodes. It exits when it is done, with exit code 1 if a step failed.`,
   zyre demo --pace 0s   # do not pause between steps`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if pace < 0 || pace > 3*time.Second {
-				return console.Usagef("--pace %v: must be between 0s and 3s", pace)
+			if carolPort != 0 {
+				return demo.RunCarol(cmd.Context(), cmd.OutOrStdout(), carolPort)
+			}
+			if err := demo.CheckPace(pace); err != nil {
+				return err
 			}
 			log, err := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
 			if err != nil {
 				return err
 			}
-			return demo.Run(cmd.Context(), cmd.OutOrStdout(), pace, log)
+			return demo.Run(cmd.Context(), cmd.OutOrStdout(), demo.Options{Pace: pace, Logger: log, Command: []string{cmd.Name()}})
 		},
 	}
-	cli.DurationVar(cmd.Flags(), &pace, "pace", 700*time.Millisecond, "`time` to pause between steps")
+	cli.DurationVar(cmd.Flags(), &pace, "pace", demo.DefaultPace, "`time` to pause between steps")
 	cmd.Flags().StringVar(&logLevel, "log-level", "off", "log `level` for standard error: debug, info, warn, error or off")
+	cmd.Flags().IntVar(&carolPort, demo.CarolFlag, 0, "run the child process of the demo on this beacon `port`")
+	cmd.Flags().Lookup(demo.CarolFlag).Hidden = true
 	return cmd
 }

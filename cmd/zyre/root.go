@@ -28,10 +28,12 @@ func newRoot() *cobra.Command {
 	})
 	root.Long = `Run a node in a peer-to-peer mesh. Nodes on a local network discover each other
 without a server, and exchange messages, calls, files and shared state.`
-	root.Example = `  zyre demo                         # run a demo mesh; needs no network
-  zyre chat                         # chat with everybody on this network
-  zyre chat --interface lo          # chat between terminals on this host
-  zyre peers                        # list the nodes on this network
-  zyre shout CHAT "lunch is ready"  # send one message to a group`
+	root.Example = `  zyre demo                       # run a demo mesh; needs no network
+  zyre peers                      # list the nodes on this network
+  zyre sub 'home/#'               # print the messages on these topics
+  zyre pub home/temperature 21.5  # send a message to the subscribers
+  zyre serve date -- date         # offer a command as a service
+  zyre call date                  # call it from any other node
+  zyre chat --open                # chat with everybody on this network`
 	return root
 }

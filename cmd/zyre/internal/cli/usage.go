@@ -57,14 +57,12 @@ func usage(cmd *cobra.Command) error {
 		section("Aliases", "  "+cmd.NameAndAliases())
 	}
 	section("Examples", cmd.Example)
-	for _, g := range cmd.Groups() {
-		section(g.Title, listCommands(cmd, g.ID))
+	if featured := featuredCommands(cmd); len(featured) > 0 {
+		section("Main commands", describeCommands(featured))
+		section("More commands", summarizeGroups(cmd, featured))
+	} else {
+		listGroups(cmd, section)
 	}
-	ungrouped := "Commands"
-	if len(cmd.Groups()) > 0 {
-		ungrouped = "Other commands"
-	}
-	section(ungrouped, listCommands(cmd, ""))
 	own, common := splitFlags(cmd)
 	section("Flags", listFlags(own))
 	section("Common flags", listFlags(common))
@@ -77,17 +75,6 @@ func usage(cmd *cobra.Command) error {
 	}
 	_, err := fmt.Fprint(cmd.OutOrStderr(), b.String())
 	return err
-}
-
-// listCommands lists the subcommands of a group, one per line.
-func listCommands(cmd *cobra.Command, group string) string {
-	var b strings.Builder
-	for _, sub := range cmd.Commands() {
-		if sub.GroupID == group && (sub.IsAvailableCommand() || sub.Name() == "help") {
-			fmt.Fprintf(&b, "  %-*s %s\n", sub.NamePadding(), sub.Name(), sub.Short)
-		}
-	}
-	return b.String()
 }
 
 // listFlags lists flags with their descriptions wrapped to the page, ignoring line breaks in the source.

@@ -43,7 +43,7 @@ func New(name string, large Large) *cobra.Command {
 		letterscmd.NewPost(), letterscmd.NewInbox(), letterscmd.NewLetters(),
 		callcmd.NewServe(), callcmd.NewCall(),
 		suggest(pipecmd.New(), "rpc", "stdio"))
-	group(root, "share", "Share files, state and jobs",
+	group(root, "share", "Share files and state",
 		suggest(publishcmd.NewPublish(), "send", "upload", "share"),
 		suggest(publishcmd.NewReceive(), "download"),
 		publishcmd.NewInventory(),
@@ -64,6 +64,8 @@ func New(name string, large Large) *cobra.Command {
 		cmp.Or(large.Bench, unavailableCommand("bench")),
 		suggest(cmp.Or(large.Tester, unavailableCommand("tester")), "test"))
 	root.AddCommand(cli.NewVersion(), cli.NewFlagsTopic(), cmp.Or(large.Man, unavailableCommand("man")))
+	cli.Feature(root, "demo", "peers", "pub", "sub", "serve", "call", "publish", "receive", "chat", "pipe", "roster", "doctor")
+	addConfusionHints(root)
 	return root
 }
 

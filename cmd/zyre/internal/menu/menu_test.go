@@ -60,3 +60,28 @@ func TestOnlyFixedArgumentsCanBeKeys(t *testing.T) {
 		t.Errorf("a pattern that looks like a key is not expanded: %q", got)
 	}
 }
+
+func TestHelpLeadsWithTheMainCommandsAndNamesAll(t *testing.T) {
+	_, help := runSmall(t, "--help")
+	_, commands, _ := strings.Cut(help, "Main commands:\n")
+	main, more, _ := strings.Cut(commands, "More commands:\n")
+	if !strings.HasPrefix(main, "  peers ") {
+		t.Errorf("the first available main command is not peers:\n%s", main)
+	}
+	var others []string
+	for line := range strings.Lines(more) {
+		_, names, _ := strings.Cut(strings.TrimSpace(line), "  ") // after the title of the group
+		others = append(others, strings.Split(strings.TrimSpace(names), ", ")...)
+	}
+	for _, cmd := range New("zyre-device", Large{}).Commands() {
+		isMain := strings.Contains(main, "  "+cmd.Name()+" ")
+		isOther := slices.Contains(others, cmd.Name())
+		isListed := isMain || isOther
+		if isListed == cmd.Hidden {
+			t.Errorf("%s: listed is %t, hidden is %t", cmd.Name(), isListed, cmd.Hidden)
+		}
+		if isMain && isOther {
+			t.Errorf("%s is listed twice", cmd.Name())
+		}
+	}
+}

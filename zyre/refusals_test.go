@@ -1,11 +1,13 @@
 package zyre
 
 import (
+	"context"
 	"io"
 	"net"
 	"strconv"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
@@ -69,4 +71,32 @@ func TestCommandsHaveALimit(t *testing.T) {
 	_, err = c.Write(opening(zre.AppendIdentity(nil, ID{1})))
 	send(t, err)
 	eventually(t, "a connection", func() bool { return bob.Stats().Connections > 0 })
+}
+
+// earlyCaller is a transport on which someone connects after the inbox is open, but before the beacon is.
+type earlyCaller struct {
+	system
+	inbox listener
+	call  func(inbox zre.Endpoint)
+}
+
+func (e *earlyCaller) listen(ctx context.Context, addr string, cfg link.Config, accept func(*link.Conn)) (l listener, err error) {
+	e.inbox, err = e.system.listen(ctx, addr, cfg, accept)
+	return e.inbox, err
+}
+
+func (e *earlyCaller) broadcast(cfg beacon.Config, h beacon.Handler) (broadcaster, error) {
+	e.call(zre.Endpoint{Host: "127.0.0.1", Port: e.inbox.Addr().Port()})
+	return e.system.broadcast(cfg, h)
+}
+
+func TestAConnectionDuringStartIsRefused(t *testing.T) {
+	alice, err := start(t.Context(), loopback(t), &earlyCaller{call: func(inbox zre.Endpoint) {
+		greet(t, inbox, opening(zre.AppendIdentity(nil, ID{1})))
+	}})
+	send(t, err)
+	if refused := alice.Stats().Refused; refused != 1 {
+		t.Errorf("%d connections were refused, want 1", refused)
+	}
+	send(t, alice.Close(t.Context()))
 }

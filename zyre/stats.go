@@ -53,7 +53,8 @@ type counts struct {
 // countRefusal counts a refused connection to a local address. The caller must hold mu.
 func (n *Node) countRefusal(local netip.Addr) {
 	n.mu.counts.refused++
-	if !n.serves(local) {
+	// The inbox accepts connections before Start has selected the interfaces.
+	if n.mu.phase != phaseStarting && !n.serves(local) {
 		n.mu.counts.excluded++
 	}
 }

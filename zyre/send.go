@@ -108,6 +108,10 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 // slowest member sets the pace. A member that makes no progress for Config.SlowPeer is
 // disconnected. Use TryShout to skip slow members instead.
 //
+// A member whose Limits.Message or Limits.Frames the message exceeds is disconnected too, so
+// that it cannot keep the message from the others. If no member accepts a message of more than
+// 64 KiB or 64 frames, Shout returns ErrTooLarge instead.
+//
 // The error matches ErrInvalidGroup, ErrTooLarge, ErrClosed, or ctx.Err(). It also
 // matches ErrSlowPeer if ctx was done while a queue was full.
 func (n *Node) Shout(ctx context.Context, group string, frames ...[]byte) error {
@@ -160,7 +164,7 @@ func (n *Node) TryShout(group string, frames ...[]byte) (missed []ID, err error)
 //
 // Messages with the same key stay in order. If messages with different keys are queued, the
 // keys take turns. Messages sent with other methods can overtake the queued ones. The
-// caller may reuse the frames after the call.
+// caller may reuse the frames after the call. The limits of members apply as in Shout.
 //
 // If the error matches ErrInvalidGroup, ErrTooLarge or ErrClosed, nothing was sent.
 // ErrSlowPeer means that a member misses this message, because the values already queued

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
 )
 
 // handshake is an accepted connection whose handshake is in progress.
@@ -37,8 +35,18 @@ type admission struct {
 	conns       int                // sum of connsByAddr
 }
 
-// networkOf returns the key under which the connections from an address are counted.
-func networkOf(addr netip.Addr) netip.Addr { return budget.NetworkOf(addr) }
+// networkOf returns the value under which an address is counted: the address itself for IPv4, and
+// its /64 network for IPv6, where one host can use any address in the network.
+func networkOf(addr netip.Addr) netip.Addr {
+	if !addr.Is6() {
+		return addr
+	}
+	network, err := addr.Prefix(64)
+	if err != nil {
+		return addr
+	}
+	return network.Addr().WithZone(addr.Zone())
+}
 
 // admit starts the handshake of v, which fails immediately if the Listener is closed. It returns a
 // handshake that must be closed to make room, or nil. If wait is positive, nothing has started yet:

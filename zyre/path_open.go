@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
@@ -125,12 +126,12 @@ func (n *Node) route(peer ID) (node.Route, bool) {
 }
 
 // ownerOf returns who the connections of a peer at addr are counted for. The caller must hold mu.
-func (n *Node) ownerOf(peer ID, addr netip.Addr) budget.Owner {
+func (n *Node) ownerOf(peer ID, addr netip.Addr) fairshare.Owner {
 	var key curve.Key
 	if _, hasEntered := n.mu.engine.Route(peer); hasEntered { // until then, the guard may have the key of the ID's last user
 		key = n.auth.guardOrNil().Key(peer)
 	}
-	return budget.OwnerOf(key, addr)
+	return fairshare.OwnerOf(key, addr)
 }
 
 // abortMoved aborts the connections that were on the route that a peer's mailbox has left. Their

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 )
@@ -32,7 +33,7 @@ type relayedEnd struct {
 // relayedNode includes the owner, because an ID can pass to another key.
 type relayedNode struct {
 	id    ID
-	owner budget.Owner
+	owner fairshare.Owner
 }
 
 // hasRoom reports whether the limits allow another connection from origin to target.

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 )
 
 // nodeOf returns the node with that number among those of a key.
 func nodeOf(key byte, number int) relayedNode {
-	return relayedNode{ID{key, byte(number), byte(number >> 8)}, budget.OwnerOf(curve.Key{key}, netip.Addr{})}
+	return relayedNode{ID{key, byte(number), byte(number >> 8)}, fairshare.OwnerOf(curve.Key{key}, netip.Addr{})}
 }
 
 func TestRelayLimitsCountForOwners(t *testing.T) {

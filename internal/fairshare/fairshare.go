@@ -30,6 +30,9 @@ func OwnerOf(key curve.Key, addr netip.Addr) Owner {
 	return Owner(addr.AsSlice())
 }
 
+// HasKey reports whether o has authenticated with key.
+func (o Owner) HasKey(key curve.Key) bool { return !key.IsZero() && o == Owner(key[:]) }
+
 // OwnerAt is like OwnerOf, for a peer with the given endpoint. All host names count as one address,
 // because a host can have any number of them.
 func OwnerAt(key curve.Key, endpoint string) Owner {

@@ -52,3 +52,17 @@ func TestOneItemMayFillTheLimit(t *testing.T) {
 		t.Error("the largest item is not exactly the limit")
 	}
 }
+
+func TestOnlyTheOwnerOfAKeyHasIt(t *testing.T) {
+	const endpoint = "tcp://10.0.0.1:1"
+	member := OwnerAt(curve.Key{1}, endpoint)
+	if !member.HasKey(curve.Key{1}) {
+		t.Error("a member does not have its own key")
+	}
+	if member.HasKey(curve.Key{2}) {
+		t.Error("a member has another's key")
+	}
+	if OwnerAt(curve.Key{}, endpoint).HasKey(curve.Key{}) {
+		t.Error("an address has the zero key")
+	}
+}

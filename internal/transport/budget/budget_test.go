@@ -6,34 +6,14 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 )
 
-func member(n byte) Owner { return OwnerOf(curve.Key{n}, netip.Addr{}) }
-
-func TestOwnersAreKeysOrNetworks(t *testing.T) {
-	at := func(key curve.Key, addr string) Owner { return OwnerOf(key, netip.MustParseAddr(addr)) }
-	var none curve.Key
-	for name, c := range map[string]struct {
-		a, b   Owner
-		isSame bool
-	}{
-		"one key at two addresses": {at(curve.Key{1}, "10.0.0.1"), at(curve.Key{1}, "10.0.0.2"), true},
-		"two keys at one address":  {at(curve.Key{1}, "10.0.0.1"), at(curve.Key{2}, "10.0.0.1"), false},
-		"two IPv4 addresses":       {at(none, "10.0.0.1"), at(none, "10.0.0.2"), false},
-		"one IPv6 network":         {at(none, "2001:db8::1"), at(none, "2001:db8::2"), true},
-	} {
-		if got := c.a == c.b; got != c.isSame {
-			t.Errorf("%s: the same owner: %t", name, got)
-		}
-	}
-	if at(none, "10.0.0.1").HasKey(none) {
-		t.Error("an address has the zero key")
-	}
-}
+func member(n byte) fairshare.Owner { return fairshare.OwnerOf(curve.Key{n}, netip.Addr{}) }
 
 func TestQuotaLeavesRoomForOthers(t *testing.T) {
 	var q Quota
-	takeAll := func(owner Owner) (taken int) {
+	takeAll := func(owner fairshare.Owner) (taken int) {
 		for q.Take(owner, 20, 100) {
 			taken++
 		}

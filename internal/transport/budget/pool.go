@@ -1,8 +1,12 @@
+// Package budget divides a node's memory and connections among its peers. One key can run any
+// number of nodes, so everything is counted for a fairshare.Owner instead of a node ID.
 package budget
 
 import (
 	"sync"
 	"sync/atomic"
+
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 )
 
 // hoardDivisor defines hoarding: besides its largest share, an owner holds more than the limit
@@ -27,7 +31,7 @@ type Pool struct {
 // Share is the part of a Pool that one connection holds.
 type Share struct {
 	pool       *Pool
-	owner      Owner
+	owner      fairshare.Owner
 	evict      func()
 	progressAt atomic.Uint64 // by Pool.clock
 	isClosed   bool          // guarded by Pool.mu
@@ -48,7 +52,7 @@ func (p *Pool) Used() int64 {
 
 // NewShare returns an empty share. evict must close the connection without blocking. It is called
 // at most once, by Set of any share, and the share is closed by then.
-func (p *Pool) NewShare(owner Owner, evict func()) *Share {
+func (p *Pool) NewShare(owner fairshare.Owner, evict func()) *Share {
 	return &Share{pool: p, owner: owner, evict: evict}
 }
 
@@ -108,7 +112,7 @@ func (h holding) hoarded() int64 { return h.bytes - h.largest }
 
 // chooseVictim requires mu, and at least one share.
 func (p *Pool) chooseVictim() *Share {
-	holdings := map[Owner]holding{}
+	holdings := map[fairshare.Owner]holding{}
 	for s, bytes := range p.shares {
 		h := holdings[s.owner]
 		holdings[s.owner] = holding{bytes: h.bytes + bytes, largest: max(h.largest, bytes), stalest: staler(h.stalest, s)}

@@ -1,6 +1,10 @@
 package budget
 
-import "sync"
+import (
+	"sync"
+
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+)
 
 // MayTake reports whether an owner that holds some units of a resource may take another, while
 // free units are left. Up to guaranteed, it only needs a free unit. Beyond that, it must leave as
@@ -14,19 +18,19 @@ func MayTake(held, guaranteed, free int) bool {
 type Quota struct {
 	mu      sync.Mutex
 	total   int
-	byOwner map[Owner]int
+	byOwner map[fairshare.Owner]int
 }
 
 // Take counts one of limit units for owner. It reports false, and counts nothing, if owner may not
 // have it.
-func (q *Quota) Take(owner Owner, guaranteed, limit int) bool {
+func (q *Quota) Take(owner fairshare.Owner, guaranteed, limit int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if !MayTake(q.byOwner[owner], guaranteed, limit-q.total) {
 		return false
 	}
 	if q.byOwner == nil {
-		q.byOwner = map[Owner]int{}
+		q.byOwner = map[fairshare.Owner]int{}
 	}
 	q.total++
 	q.byOwner[owner]++
@@ -34,7 +38,7 @@ func (q *Quota) Take(owner Owner, guaranteed, limit int) bool {
 }
 
 // Release undoes a successful Take.
-func (q *Quota) Release(owner Owner) {
+func (q *Quota) Release(owner fairshare.Owner) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.total--

@@ -6,7 +6,7 @@ import (
 	"net/netip"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -18,7 +18,7 @@ var errRefused = errors.New("the stream was refused")
 // which takes over the connection and returns when the handshake has ended.
 func (h *Host) Admit(from zre.ID, addr netip.Addr) (serve func(net.Conn), ok bool) {
 	peer, _ := h.peer(from) // it has no key until it has entered
-	s := &slot{inbound: true, peer: Peer{ID: from}, owner: budget.OwnerOf(peer.Key, addr)}
+	s := &slot{inbound: true, peer: Peer{ID: from}, owner: fairshare.OwnerOf(peer.Key, addr)}
 	if h.reserve(h.ctx, s) != nil {
 		return nil, false
 	}
@@ -105,7 +105,7 @@ func (h *Host) chargeKey(s *slot) bool {
 	if s.peer.Key.IsZero() || s.owner.HasKey(s.peer.Key) {
 		return true
 	}
-	s.owner = budget.OwnerOf(s.peer.Key, netip.Addr{})
+	s.owner = fairshare.OwnerOf(s.peer.Key, netip.Addr{})
 	u := h.usageFor(s)
 	return u.ofPeer < h.cfg.PerPeer && h.hasInboundRoom(u)
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
@@ -68,7 +68,7 @@ func (h *Host) dial(ctx context.Context, network, address string) (*Conn, error)
 }
 
 func (h *Host) dialPeer(ctx context.Context, peer Peer, port uint16) (*Conn, error) {
-	s := &slot{peer: peer, owner: budget.OwnerOf(peer.Key, netip.Addr{}), port: port}
+	s := &slot{peer: peer, owner: fairshare.OwnerOf(peer.Key, netip.Addr{}), port: port}
 	if err := h.reserve(ctx, s); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 	"github.com/zyremesh/go-zyre/zre"
@@ -93,7 +94,7 @@ func FuzzStreamRecords(f *testing.F) {
 		isIntact := bytes.HasPrefix(wire, valid)
 		source := bytes.NewReader(wire)
 		receive := func(p []byte) (int, error) { return source.Read(p[:min(len(p), int(segment)+1)]) }
-		account := &bufferAccount{share: budget.NewPool(largeBuffer).NewShare(budget.Owner{}, nil), readAhead: new(budget.Quota)}
+		account := &bufferAccount{share: budget.NewPool(largeBuffer).NewShare(fairshare.Owner(""), nil), readAhead: new(budget.Quota)}
 		account.isClosed = cut%2 == 1 // which denies reading ahead
 		r := recordReader{account: account}
 		var got []byte

@@ -3,6 +3,7 @@ package stream
 import (
 	"sync"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 )
@@ -46,7 +47,7 @@ func returnBuffer(buf []byte) {
 // bufferAccount counts the borrowed buffer of one stream against the limits of its host. Only
 // close may be called concurrently with other methods.
 type bufferAccount struct {
-	owner     budget.Owner
+	owner     fairshare.Owner
 	share     *budget.Share
 	charged   int // the size of share
 	readAhead *budget.Quota

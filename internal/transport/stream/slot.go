@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 )
 
@@ -39,7 +40,7 @@ type slot struct {
 
 	stage      stage
 	peer       Peer // an inbound slot has only the ID until the request is authenticated
-	owner      budget.Owner
+	owner      fairshare.Owner
 	port       uint16 // of the listener; 0 until then
 	sourcePort uint16 // of the client; 0 until the server has assigned it
 	exit       error  // set if the peer exits during the handshake

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 )
 
 const (
@@ -85,14 +85,14 @@ func (h *Host) retire(s *slot) {
 // addressBook maps addresses to the nodes that have used them. The zero value is ready to use.
 type addressBook struct {
 	byAddr    map[netip.AddrPort][]*bookEntry
-	retired   []*bookEntry         // those without streams, the oldest first
-	retiredOf map[budget.Owner]int // the number of those; never 0
+	retired   []*bookEntry            // those without streams, the oldest first
+	retiredOf map[fairshare.Owner]int // the number of those; never 0
 }
 
 type bookEntry struct {
 	addr    netip.AddrPort
 	peer    Peer
-	owner   budget.Owner
+	owner   fairshare.Owner
 	streams int
 }
 
@@ -104,10 +104,10 @@ func (b *addressBook) find(addr netip.AddrPort) (peers []Peer) {
 }
 
 // use returns the entry for peer at addr, and keeps it at least until release is called.
-func (b *addressBook) use(addr netip.AddrPort, peer Peer, owner budget.Owner) *bookEntry {
+func (b *addressBook) use(addr netip.AddrPort, peer Peer, owner fairshare.Owner) *bookEntry {
 	if b.byAddr == nil {
 		b.byAddr = map[netip.AddrPort][]*bookEntry{}
-		b.retiredOf = map[budget.Owner]int{}
+		b.retiredOf = map[fairshare.Owner]int{}
 	}
 	i := slices.IndexFunc(b.byAddr[addr], func(e *bookEntry) bool { return e.peer.is(peer) })
 	if i < 0 {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -129,7 +129,7 @@ func TestAnIDOfTwoKeysIsAmbiguous(t *testing.T) {
 func (n *testNode) openAndClose(client Peer) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	s := &slot{peer: client, owner: budget.OwnerOf(client.Key, netip.Addr{})}
+	s := &slot{peer: client, owner: fairshare.OwnerOf(client.Key, netip.Addr{})}
 	port := n.nextSourcePort(client)
 	n.remember(s, port)
 	n.retire(s)

@@ -7,14 +7,14 @@ import (
 	"errors"
 	"io"
 	"net"
-	"net/netip"
 	"os"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/internal/transport/budget"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -135,13 +135,13 @@ func TestRequestTimesOutAndCloses(t *testing.T) {
 
 func TestARelayedConnectionCountsForItsRelayAndPeer(t *testing.T) {
 	nc, _ := socketPair(t)
-	counted := func(relay, peer zre.ID) netip.Addr {
-		return budget.NetworkOf(CountedAddr(OnClose(Relayed(nc, relay, peer), nil)))
+	counted := func(relay, peer zre.ID) fairshare.Owner {
+		return fairshare.OwnerOf(curve.Key{}, CountedAddr(OnClose(Relayed(nc, relay, peer), nil)))
 	}
 	relay, peer, similar := zre.ID{1}, zre.ID{2}, zre.ID{0: 2, 14: 1, 15: 1}
 	own := counted(relay, peer)
 	if own != counted(relay, peer) || own == counted(relay, similar) || own == counted(zre.ID{3}, peer) {
-		t.Errorf("%s is not the address of exactly one relay and peer", own)
+		t.Errorf("%x is not the owner of exactly one relay and peer", own)
 	}
 	if direct, socket := CountedAddr(nc), SocketAddr(Relayed(nc, relay, peer)); !direct.IsLoopback() || !socket.IsLoopback() {
 		t.Errorf("the socket counts for %s, and leads to %s", direct, socket)

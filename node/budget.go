@@ -14,6 +14,10 @@ const (
 	// 75 nodes that reach every limit, or Limits.Peers nodes with 8 KiB each.
 	minOwnerBudget = 32 << 20
 
+	// nodeAllowance is what each node may announce even if its owner's budget is used up. In an open
+	// mesh, all nodes behind one relay have the same owner, and one of them must not lock out the rest.
+	nodeAllowance = 2 << 10
+
 	headerOverhead = 32 // bytes that a header uses in addition to its name and value
 	groupOverhead  = 96 // bytes that a membership uses in addition to the group's name
 	// introductionCost covers an introduction and the peer that it adds. One owner can thus use
@@ -71,10 +75,19 @@ func (e *Engine) fitsBudget(o owner, bytes int) bool {
 func (e *Engine) helloFitsBudget(l *inbound, h *zre.Hello) bool {
 	o := e.ownerOf(l)
 	bytes := announcedBytes(h.Name, h.Headers, h.Groups)
+	if bytes <= nodeAllowance {
+		return true
+	}
 	if p := e.peers.get(l.id); p != nil && p.charge.owner == o {
 		bytes -= announcedBytes(p.profile.name, p.profile.headers, p.profile.groups)
 	}
 	return e.fitsBudget(o, bytes)
+}
+
+// joinFitsBudget reports whether there is room for p's membership in another group.
+func (e *Engine) joinFitsBudget(p *peer, group string) bool {
+	bytes := groupOverhead + len(group)
+	return p.charge.bytes+bytes <= nodeAllowance || e.fitsBudget(p.charge.owner, bytes)
 }
 
 // chargeTo charges o, in place of p's previous owner, for what p has announced. It must be called

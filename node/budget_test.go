@@ -120,6 +120,28 @@ func TestOneOwnerCannotAnnounceMoreThanItsBudget(t *testing.T) {
 	}
 }
 
+func TestASmallNodeFitsBesideAGreedyOneOfItsOwner(t *testing.T) {
+	c := newCrowd(t, curve.Key{})
+	modest := c.enter(1, zre.Hello{})
+	largest := largestHello()
+	for range 80 {
+		c.greet(1, largest)
+	}
+	for range 1000 {
+		c.greet(1, zre.Hello{Groups: largest.Groups[:2]})
+	}
+	if c.e.fitsBudget(c.e.peers.get(modest.Peer).charge.owner, 1) {
+		t.Fatal("the budget is not used up")
+	}
+	c.step(&Read{Link: modest.Link, Msgs: []zre.Msg{{Kind: zre.KindJoin, Seq: 2, Status: 1, Group: "CHAT"}}})
+	if !c.e.SaidHello(modest.Peer) {
+		t.Error("a node with one group was disconnected")
+	}
+	if !c.e.SaidHello(c.greet(1, zre.Hello{Name: "late"}).Peer) {
+		t.Error("a node without groups was refused")
+	}
+}
+
 func TestOneOwnerCannotUseUpTheIntroductions(t *testing.T) {
 	c := newCrowd(t, curve.Key{})
 	c.e.cfg.Limits.Peers = 1024

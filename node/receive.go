@@ -171,7 +171,7 @@ func (e *Engine) membership(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	switch {
 	case m.Kind == zre.KindLeave:
 		e.removeFromGroup(p, m.Group, fx)
-	case !e.fitsBudget(p.charge.owner, groupOverhead+len(m.Group)):
+	case !e.joinFitsBudget(p, m.Group):
 		e.note(p.id, overBudgetText, e.budgetInfo(), fx)
 		e.exit(now, p, ReasonProtocol, fx)
 		return

@@ -107,3 +107,17 @@ func (e *Engine) markHelloUnconfirmed(id zre.ID) {
 		e.markActive(p, mono.Never)
 	}
 }
+
+// inboundDeadline returns by when p must replace its broken connection to us, or mono.Never. The session
+// stays in its state meanwhile, and ends at the deadline: see restartSession.
+func (p *peer) inboundDeadline() mono.Time {
+	if p.hello.unconfirmed {
+		return p.recv.linkLostAt.Add(inboundGrace)
+	}
+	grace := p.scaledTimeout(inboundGrace, dialRoundTrips)
+	if p.path.inbound == Relayed && p.canSend() && p.mailbox.awaitsResumeAck {
+		// This node has failed over first. The peer follows when its own PING stays unanswered.
+		grace += p.scaledTimeout(failoverGrace, dialRoundTrips)
+	}
+	return p.recv.linkLostAt.Add(grace)
+}

@@ -40,25 +40,6 @@ func (l *roundTrips) connected(rtt time.Duration) {
 	}
 }
 
-// scaledTimeout returns least, or the duration of the given number of round trips if that is longer.
-func (p *peer) scaledTimeout(least time.Duration, trips int) time.Duration {
-	return max(least, time.Duration(trips)*p.rtt.sustained)
-}
-
-// inboundDeadline returns by when p must replace its broken connection to us, or mono.Never. The session
-// stays in its state meanwhile, and ends at the deadline: see restartSession.
-func (p *peer) inboundDeadline() mono.Time {
-	if p.hello.unconfirmed {
-		return p.recv.linkLostAt.Add(inboundGrace)
-	}
-	grace := p.scaledTimeout(inboundGrace, dialRoundTrips)
-	if p.path.inbound == Relayed && p.canSend() && p.mailbox.awaitsResumeAck {
-		// This node has failed over first. The peer follows when its own PING stays unanswered.
-		grace += p.scaledTimeout(failoverGrace, dialRoundTrips)
-	}
-	return p.recv.linkLostAt.Add(grace)
-}
-
 // leaveDeadline returns how long to wait for the rest of the stream of a peer that is leaving.
 func (e *Engine) leaveDeadline(now mono.Time, p *peer) mono.Time {
 	return max(now.Add(p.scaledTimeout(leaveGrace, 2)), p.recv.partArrivedAt.Add(e.cfg.Evasive))

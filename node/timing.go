@@ -138,3 +138,8 @@ const (
 	incarnationHeader = "X-ZYRE-INCARNATION" // Config.Incarnation
 	sessionHeader     = "X-ZYRE-SESSION"     // sessionInfo, only for go-zyre nodes
 )
+
+// scaledTimeout returns least, or the duration of the given number of round trips if that is longer.
+func (p *peer) scaledTimeout(least time.Duration, trips int) time.Duration {
+	return max(least, time.Duration(trips)*p.rtt.sustained)
+}

@@ -45,7 +45,7 @@ func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
 	}
 	b.awaitsResumeAck = false
 	b.ledger.ack(received)
-	if strings.HasSuffix(text, movingSuffix) {
+	if strings.HasSuffix(text, progressSuffix) {
 		b.progressReportedAt = now
 	}
 	// The PING-OKs may have been lost with p's previous mailbox, so PINGs that arrived count as answered.

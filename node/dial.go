@@ -75,13 +75,13 @@ func (e *Engine) redialTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if p.isIndirect() {
 		return netip.AddrPort{}, false
 	}
-	if to, ok := e.migrateTo(now, p); ok {
+	if to, ok := e.migrationTarget(now, p); ok {
 		return to, true
 	}
 	if to, ok := e.migrateToHint(now, p); ok {
 		return to, true
 	}
-	return e.redialSuspect(now, p)
+	return e.suspectTarget(now, p)
 }
 
 // resetBackoff shortens the backoff of a peer whose session is stable.
@@ -113,7 +113,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 	}
 	p := d.peer
 	if d.mailbox == p.handoverCandidate() {
-		e.probeUp(now, p, in, fx)
+		e.candidateUp(now, p, in, fx)
 		return
 	}
 	if d.mailbox.path == Direct {
@@ -146,7 +146,7 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx *Effects) {
 	e.note(p.id, "another node answers at this peer's endpoint", short(found)+" at "+b.remote.String(), fx)
 	if p.isResumingDirectly() && p.mailbox == b {
-		e.exit(now, p, ReasonReplaced, fx)
+		e.removePeer(now, p, ReasonReplaced, fx)
 		return
 	}
 	e.dropMailbox(b, "a different node answered at that endpoint", fx)
@@ -188,7 +188,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	case p == nil:
 		e.lostStatic(now, d.static, in, fx)
 	case p.handoverCandidate() == d.mailbox:
-		e.probeFailed(now, p, in, fx)
+		e.candidateFailed(now, p, in, fx)
 	case p.replacement == d.mailbox:
 		// The session stays on its mailbox. A later beacon restores the addresses that failed.
 		p.replacement = nil

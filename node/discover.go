@@ -60,7 +60,7 @@ func (e *Engine) heardKnownAddr(now mono.Time, p *peer, addr netip.AddrPort, key
 	case followsGap && wasSilent && p.canSend():
 		e.beaconsReturned(now, p, fx)
 	case followsGap, e.mayHaveMoved(now, p, source):
-		e.markActive(p, mono.Never) // so that migrateTo decides
+		e.markActive(p, mono.Never) // so that migrationTarget decides
 	}
 }
 
@@ -123,7 +123,7 @@ func (e *Engine) discover(now mono.Time, id zre.ID, fx *Effects) *peer {
 // arrive by TCP, so EXIT waits a moment for the end of its stream.
 func (e *Engine) leavingBeacon(now mono.Time, p *peer, fx *Effects) {
 	if !p.recv.helloReceived {
-		e.exit(now, p, ReasonGoodbye, fx)
+		e.removePeer(now, p, ReasonGoodbye, fx)
 		return
 	}
 	p.deadlines.leave = p.deadlines.leave.Min(e.leaveDeadline(now, p))
@@ -153,7 +153,7 @@ func (e *Engine) evict(now mono.Time, addr netip.AddrPort, except zre.ID, key cu
 			greeted = q.mailbox
 			q.mailbox = nil
 		}
-		e.exit(now, q, ReasonReplaced, fx)
+		e.removePeer(now, q, ReasonReplaced, fx)
 		i--
 	}
 	return greeted

@@ -9,7 +9,8 @@
 //
 // A link is one connection. A peer's mailbox is the link on which this node sends to it, and the
 // inbox is the port on which this node accepts links. A peer has entered once it is connected in
-// both directions and the Enter event has been reported.
+// both directions and the Enter event has been reported. A preamble is a request that a go-zyre node
+// sends to an inbox before the handshake, to use the connection for something else, such as relaying.
 //
 // To read the code, start with session.go, which describes the states of a session (dialing, open,
 // resuming, changing paths and closed), and leads to the file for each transition.
@@ -26,7 +27,8 @@
 //   - Queue all Sends of one link in the order in which they were returned, over all calls. The
 //     engine assigns sequence numbers and never skips one.
 //   - Never use a link number twice. The engine numbers the links that it dials (odd), and the
-//     driver those that it accepts (even). So a late event on an old link cannot affect a new one.
+//     driver those that it accepts (even), in increasing order. So a late event on an old link
+//     cannot affect a new one, and the engine can tell which of two links is newer.
 //
 // The same configuration and inputs give the same effects, byte for byte: time is an argument,
 // randomness comes from Config.Seed, and no code loops over a map.

@@ -48,7 +48,7 @@ const (
 	ReasonReplaced = "replaced" // the peer started a new session or moved, or another node has its endpoint
 	ReasonProtocol = "protocol" // the peer violated the protocol
 	ReasonRevoked  = "revoked"  // its key was revoked: see Revoked
-	ReasonClosed   = "closed"   // its connection broke, although a redial succeeded
+	ReasonClosed   = "closed"   // a connection broke, and the session could not be resumed, or not in time
 )
 
 // Event is a notification for the application. It shares no memory with the node. Frames may share

@@ -2,9 +2,9 @@ package node
 
 import "github.com/zyremesh/go-zyre/internal/mono"
 
-// exit puts p's session in sessionClosed: it closes all connections, reports EXIT if p was visible,
+// removePeer puts p's session in sessionClosed: it closes all connections, reports EXIT if p was visible,
 // and removes p. A later beacon or HELLO adds the node again, as a new peer.
-func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
+func (e *Engine) removePeer(now mono.Time, p *peer, reason string, fx *Effects) {
 	if !p.visible() && p.addrs.hinted {
 		e.hintExpired(p.id, fx)
 	}
@@ -25,8 +25,8 @@ func (e *Engine) exit(now mono.Time, p *peer, reason string, fx *Effects) {
 	}
 }
 
-// endSession reports EXIT if p was visible, and returns its session to sessionDialing. Unlike exit, it
-// keeps p and its connections for the next session. EXIT counts the unacknowledged messages of last.
+// endSession reports EXIT if p was visible, and returns its session to sessionDialing. Unlike removePeer,
+// it keeps p and its connections for the next session. EXIT counts the unacknowledged messages of last.
 func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox, fx *Effects) {
 	visible := p.visible()
 	if visible {
@@ -42,7 +42,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 		e.memberLeft(p, g)
 	}
 	if last != nil {
-		last.ledger.reset()
+		last.ledger.writeOffUnacked()
 	}
 	if p.session == sessionResuming && p.mailbox != nil && !e.links.isLive(p.mailbox) {
 		p.mailbox = nil // the last dial has failed, and the next is not due yet
@@ -50,6 +50,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 	p.profile.groups = nil
 	e.updateCharge(p)
 	if visible {
+		// recv.token and recv.received stay: our next HELLO quotes them, so that p can count its losses exactly.
 		p.session = sessionDialing
 		p.resetBackoff(now)
 	} else {

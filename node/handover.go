@@ -14,7 +14,7 @@ import (
 //  1. While the session is open, tickHandover dials the peer directly, with exponential backoff. That
 //     dial is called a probe. The probe, or a reverse connection that the peer offers in place of a
 //     relayed one, is the candidate.
-//  2. When the candidate connects, probeUp puts the session in sessionChangingPaths. New whispers and
+//  2. When the candidate connects, candidateUp puts the session in sessionChangingPaths. New whispers and
 //     shouts wait, and nothing is sent on the candidate yet. Switching now could lose messages, because
 //     only recent, small ones can be resent.
 //  3. continueHandover sends PINGs on the old mailbox, until the peer has acknowledged every message
@@ -86,15 +86,17 @@ func (p *peer) handoverDue() mono.Time {
 
 // tickHandover starts a probe, or advances or abandons a handover.
 func (e *Engine) tickHandover(now mono.Time, p *peer, fx *Effects) {
+	isDue := now >= p.handoverDue()
+	isChangingPaths := p.session == sessionChangingPaths
 	switch {
-	case now < p.handoverDue():
+	case isChangingPaths && !isDue:
 		e.continueHandover(now, p, fx)
-	case p.session == sessionChangingPaths:
+	case isChangingPaths:
 		e.note(p.id, "session handover abandoned: the peer did not confirm its messages in time", "", fx)
 		e.cancelHandover(p, "the handover timed out", fx)
 		p.scheduleProbe(now)
 		e.wakeSenders(now, p, fx)
-	default:
+	case isDue:
 		e.startProbe(now, p, fx)
 	}
 }
@@ -109,12 +111,12 @@ func (e *Engine) startProbe(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
-// probeUp handles a candidate that has connected.
-func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
+// candidateUp handles a candidate that has connected.
+func (e *Engine) candidateUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 	h := &p.extra().handover
 	if in.Peer != p.id {
 		// Several hosts behind one NAT share an address, and may share a port.
-		e.probeFailed(now, p, &Lost{Why: "a different node answered at that endpoint"}, fx)
+		e.candidateFailed(now, p, &Lost{Why: "a different node answered at that endpoint"}, fx)
 		return
 	}
 	if h.candidate.path == Direct {
@@ -131,8 +133,8 @@ func (e *Engine) probeUp(now mono.Time, p *peer, in *Up, fx *Effects) {
 	e.continueHandover(now, p, fx)
 }
 
-// probeFailed handles a candidate that has failed to connect, or has broken.
-func (e *Engine) probeFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
+// candidateFailed handles a candidate that has failed to connect, or has broken.
+func (e *Engine) candidateFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	h := &p.extra().handover
 	wasChangingPaths := p.session == sessionChangingPaths
 	if h.candidate.path == Direct {

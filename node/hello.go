@@ -82,16 +82,18 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	h.offered = slices.DeleteFunc(h.offered, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), l.id) })
 	e.cancelRepeat(p, "the peer has answered", fx)
 	p.useToken(h.session.token)
-	if h.session.knowsOurDirection(p) {
+	if h.session.quotesOurToken(p) {
 		p.mailbox.ledger.ack(h.session.received) // even if the session ends now, so that EXIT counts exactly
 	}
 	switch {
 	case h.session.resumes && !p.missedFirstHello(&h.session):
 		e.handleResumeRequest(now, p, h, fx)
 	case p.isRepeat(&h.session, m.Hello):
+		// p has not seen our answer, and greets again on a new connection. Its session goes on.
 		e.acceptResume(now, p, h, fx)
 	default:
-		e.startSession(now, p, h, fx)
+		// A new session, or a request to resume one of which we have received nothing, not even HELLO.
+		e.acceptNewHello(now, p, h, fx)
 		if h.session.resumes {
 			e.sendAck(now, p, fx) // for the peer, this is still the session that it asked to resume
 		}
@@ -168,7 +170,7 @@ func (e *Engine) checkHelloOrigin(l *inbound, m *zre.Msg) string {
 func (e *Engine) refuse(now mono.Time, l *inbound, why, info string, fx *Effects) {
 	e.note(l.id, why, info, fx)
 	if p := l.peer; p != nil && p.recv.link == l.link {
-		e.exit(now, p, ReasonProtocol, fx)
+		e.removePeer(now, p, ReasonProtocol, fx)
 		return
 	}
 	e.links.forgetInbound(l)

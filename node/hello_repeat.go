@@ -67,7 +67,7 @@ func (p *peer) isRepeat(info *sessionInfo, h *zre.Hello) bool {
 // missedFirstHello reports whether a HELLO resumes a session from which this node has received
 // nothing, and whose messages will all be resent. Such a HELLO can start that session.
 func (p *peer) missedFirstHello(info *sessionInfo) bool {
-	return p.atFirstContact() && info.knowsOurDirection(p) && info.notResent() == 0
+	return p.atFirstContact() && info.quotesOurToken(p) && info.notResent() == 0
 }
 
 // atFirstContact reports whether p runs go-zyre, has been greeted, and has never sent HELLO.

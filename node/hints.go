@@ -131,7 +131,7 @@ func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects
 		p.deadlines.goneCheck = now.Add(2 * e.answerGrace(p))
 		e.markActive(p, p.deadlines.goneCheck)
 	case !p.visible() && !p.recv.helloReceived && !p.canSend() && len(e.endpoints(p)) == 0:
-		e.exit(now, p, ReasonExpired, fx)
+		e.removePeer(now, p, ReasonExpired, fx)
 	}
 }
 
@@ -147,7 +147,7 @@ func (e *Engine) tickReportedGone(now mono.Time, p *peer, fx *Effects) bool {
 		return false
 	}
 	e.note(p.id, "peer was reported gone and does not answer", "", fx)
-	e.exit(now, p, ReasonExpired, fx)
+	e.removePeer(now, p, ReasonExpired, fx)
 	return true
 }
 
@@ -190,7 +190,7 @@ func (e *Engine) evictHintOnly(now mono.Time, fx *Effects) bool {
 		}
 	}
 	if oldest != nil {
-		e.exit(now, oldest, ReasonExpired, fx)
+		e.removePeer(now, oldest, ReasonExpired, fx)
 	}
 	return oldest != nil
 }

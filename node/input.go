@@ -106,7 +106,7 @@ type Wrote struct {
 // after StopNode with Flush.
 type Drained struct{ Link Link }
 
-// Paused means that the driver has stopped reading a link (On), or resumed it, because the
+// Paused means that the driver has stopped reading a link (On), or continued, because the
 // application is slow.
 type Paused struct {
 	Link Link

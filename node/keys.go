@@ -32,7 +32,7 @@ func (c *Config) checkTarget(to Target) error {
 }
 
 // isVerified reports whether p has authenticated its key, or does not need to because the mesh is open.
-func (e *Engine) isVerified(p *peer) bool { return p.keyBound == e.secure() }
+func (e *Engine) isVerified(p *peer) bool { return !e.secure() || p.keyBound }
 
 // ownsID reports whether p's ID currently belongs to p.key: p is bound, and the session or mailbox
 // that bound it still exists.
@@ -140,7 +140,7 @@ func (e *Engine) revoked(now mono.Time, in *Revoked, fx *Effects) {
 	for _, p := range slices.Clone(e.peers.sorted) {
 		if p.keyBound && p.key == in.Key && e.peers.get(p.id) == p {
 			e.note(p.id, "peer is no longer allowed", in.Key.String(), fx)
-			e.exit(now, p, ReasonRevoked, fx)
+			e.removePeer(now, p, ReasonRevoked, fx)
 		}
 	}
 }

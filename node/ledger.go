@@ -19,8 +19,8 @@ type ledger struct {
 	futile       futileResumes // resumes since acked last grew
 }
 
-// reset forgets the unacknowledged messages, after EXIT has reported them as lost.
-func (l *ledger) reset() {
+// writeOffUnacked forgets the unacknowledged messages, after EXIT has reported them as lost.
+func (l *ledger) writeOffUnacked() {
 	l.acked = l.sent
 	l.sentAtPing = l.sent
 	l.copies.refs = nil

@@ -14,14 +14,14 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	e.extendForOutage(now, p)
 	switch {
 	case now >= p.deadlines.leave:
-		e.exit(now, p, ReasonGoodbye, fx)
+		e.removePeer(now, p, ReasonGoodbye, fx)
 	case now >= p.deadlines.resume:
-		e.exit(now, p, ReasonClosed, fx)
+		e.removePeer(now, p, ReasonClosed, fx)
 	case p.canSend() && now >= p.mailbox.overflowAt(&e.cfg):
 		e.closeSlowPeer(now, p, fx)
 	case p.canSend() && p.mailbox.ledger.futile.exhausted:
 		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
-		e.exit(now, p, ReasonExpired, fx)
+		e.removePeer(now, p, ReasonExpired, fx)
 	case now >= p.inboundDeadline():
 		e.restartSession(now, p, fx)
 	case p.session == sessionResuming:
@@ -45,7 +45,7 @@ func (e *Engine) closeSlowPeer(now mono.Time, p *peer, fx *Effects) {
 	}
 	e.note(p.id, "peer is not reading data", timeout.String(), fx)
 	e.slowPeers.overflowed(now, p.id, &e.cfg)
-	e.exit(now, p, ReasonOverflow, fx)
+	e.removePeer(now, p, ReasonOverflow, fx)
 }
 
 // restartSession ends the session of a peer whose connection to us broke and was not replaced in time,
@@ -72,7 +72,7 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	quiet := now.Sub(e.silentSince(p))
 	grace := e.answerGrace(p)
 	if quiet >= e.cfg.Expired {
-		e.exit(now, p, ReasonExpired, fx)
+		e.removePeer(now, p, ReasonExpired, fx)
 		return
 	}
 	e.tickDial(now, p, fx) // before the next PING, which restarts the wait for an answer
@@ -134,7 +134,7 @@ func (e *Engine) answerGrace(p *peer) time.Duration {
 // answer, and forgets the peer if nothing is received from it.
 func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 	if now >= max(p.liveness.lastHeard, p.lastSeen()).Add(e.cfg.Expired) {
-		e.exit(now, p, ReasonExpired, fx)
+		e.removePeer(now, p, ReasonExpired, fx)
 		return
 	}
 	if now >= p.helloDeadline() {

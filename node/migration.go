@@ -12,7 +12,7 @@ import (
 // considerMigration decides whether to dial a new address of a connected peer while keeping the
 // current mailbox open. A different port means a restarted process. A different host address may be
 // the peer's second interface, or the peer may have moved: a PING on the current connection decides
-// which. See migrateTo.
+// which. See migrationTarget.
 func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, fx *Effects) {
 	switch {
 	case p.mailbox.path != Direct:
@@ -23,10 +23,10 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 		// Anyone can replay a beacon with a different port and proxy the traffic, so check the
 		// current connection first.
 		e.pingOnce(now, p, fx)
-		p.dial.nextAt = p.dial.nextAt.Min(now.Add(e.answerGrace(p))) // see migrateTo
+		p.dial.nextAt = p.dial.nextAt.Min(now.Add(e.answerGrace(p))) // see migrationTarget
 		e.markActive(p, p.dial.nextAt)
 	case p.mailbox.remote.Port() != addr.Port():
-		e.scheduleDial(now, p)
+		e.scheduleDial(now, p) // migrationTarget then returns the new address
 	default:
 		e.beaconsReturned(now, p, fx)
 	}
@@ -80,18 +80,10 @@ func (e *Engine) beaconsReturned(now mono.Time, p *peer, fx *Effects) {
 	e.markActive(p, e.migrateDeadline(p))
 }
 
-// migrateTo returns the address of p's latest beacon, and whether to dial a replacement there. Another
+// migrationTarget returns the address of p's latest beacon, and whether to dial a replacement there. Another
 // port means that p has restarted, which is enough in an open mesh. In all other cases, a PING must
-// stay unanswered, and one of these must apply:
-//
-//   - The port has changed in a secure mesh, where anybody could have sent the beacon.
-//   - p's messages arrive, but it has left the address of our mailbox, so it may not receive ours.
-//   - p is silent, and its beacons have returned after an outage. TCP gets a moment to recover without
-//     loss, but after a long outage it retransmits too rarely.
-//   - p is silent, and its beacons come from another address.
-//
-// A silent peer whose beacons never stopped is busy or hung, so a new connection would not help.
-func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
+// stay unanswered, and there must be another sign that the mailbox is dead.
+func (e *Engine) migrationTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if !p.canSend() || p.replacement != nil || len(p.addrs.beacons) == 0 || !e.isVerified(p) {
 		return netip.AddrPort{}, false
 	}
@@ -107,16 +99,24 @@ func (e *Engine) migrateTo(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	isSilent := p.isSilentFor(now, grace)
 	switch {
 	case hasOtherPort:
+		// The mesh is secure, and anybody could have sent the beacon.
 		return latest.addr, isSilent && p.pings.isOverdue(now, grace)
-	case !p.visible() || !isSilent:
+	case !p.visible():
+		return latest.addr, false
+	case !isSilent:
+		// p's messages arrive, but if it has left the address of our mailbox, it may not receive ours.
 		return latest.addr, now >= e.leftAddrDeadline(p) && e.hasLeftAddr(now, p, &latest)
 	case p.wasOffline(&latest):
+		// p's beacons have returned after an outage. TCP gets a moment to recover without loss, but
+		// after a long outage it retransmits too rarely.
 		hasSecondBeacon := latest.lastAt > latest.since
 		return latest.addr, hasSecondBeacon && now >= e.recoveryDeadline(p, &latest)
 	case latest.addr != p.mailbox.remote:
+		// p is silent, and its beacons come from another address.
 		hasBeaconSincePing := latest.lastAt > p.pings.lastAt
 		return latest.addr, hasBeaconSincePing && now.Sub(p.pings.lastAt) >= grace
 	}
+	// A silent peer whose beacons never stopped is busy or hung, so a new connection would not help.
 	return netip.AddrPort{}, false
 }
 
@@ -178,7 +178,7 @@ func (e *Engine) addrCheckDeadline(p *peer) mono.Time {
 	return at
 }
 
-// migrateDeadline returns when migrateTo must check a peer whose beacons have resumed, or
+// migrateDeadline returns when migrationTarget must check a peer whose beacons have resumed, or
 // mono.Never if no check is pending.
 func (e *Engine) migrateDeadline(p *peer) mono.Time {
 	if p.pings.unanswered == 0 || len(p.addrs.beacons) == 0 {

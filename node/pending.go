@@ -57,7 +57,7 @@ func (e *Engine) largestPendingSender() *peer {
 
 func (e *Engine) closeUnreachable(now mono.Time, p *peer, fx *Effects) {
 	e.note(p.id, "peer is sending messages, but this node cannot connect to it", "", fx)
-	e.exit(now, p, ReasonProtocol, fx)
+	e.removePeer(now, p, ReasonProtocol, fx)
 }
 
 // takePending removes and returns the messages buffered for p.

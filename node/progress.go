@@ -13,8 +13,8 @@ const (
 	// dialRoundTrips is how many round trips a new connection may take until its HELLO arrives. TCP
 	// and CURVE need four and a half.
 	dialRoundTrips = 7
-	// movingSuffix is the suffix of an acknowledgment that reports progress. Older releases ignore it.
-	movingSuffix = ",moving"
+	// progressSuffix is the suffix of an acknowledgment that reports progress. Older releases ignore it.
+	progressSuffix = ",moving"
 )
 
 // roundTrips holds measurements of the round-trip latency to a peer. Both are 0 before the first.
@@ -68,7 +68,7 @@ func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 	case now.Sub(p.recv.progressAckedAt) >= min(silentAfter, e.cfg.Evasive)/2:
 		p.recv.progressAckedAt = now
 		ack := p.ackMsg()
-		ack.Node += movingSuffix
+		ack.Node += progressSuffix
 		e.sendControl(now, p, ack, fx)
 	}
 }

@@ -62,7 +62,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		// RFC 36, "ZRE Commands": a message is missing, so the ones that follow may be out
 		// of order.
 		e.note(p.id, "messages from the peer were lost", fmt.Sprintf("%s has sequence %d, expected %d", m.Kind, m.Seq, want), fx)
-		e.exit(now, p, ReasonSequence, fx)
+		e.removePeer(now, p, ReasonSequence, fx)
 		return
 	}
 	p.recv.lastSeq = want
@@ -146,7 +146,7 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		e.continueHandover(now, p, fx)
 		e.releaseHeld(now, p, fx)
 	case zre.KindGoodbye:
-		e.exit(now, p, ReasonGoodbye, fx)
+		e.removePeer(now, p, ReasonGoodbye, fx)
 	case zre.KindElect, zre.KindLeader:
 		switch m.Group {
 		case sessionHeader:
@@ -173,11 +173,11 @@ func (e *Engine) membership(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		e.removeFromGroup(p, m.Group, fx)
 	case !e.joinFitsBudget(p, m.Group):
 		e.note(p.id, overBudgetText, e.budgetInfo(), fx)
-		e.exit(now, p, ReasonProtocol, fx)
+		e.removePeer(now, p, ReasonProtocol, fx)
 		return
 	case !e.addToGroup(p, m.Group, fx):
 		e.note(p.id, "peer joined more groups than Limits.Groups allows", "", fx)
-		e.exit(now, p, ReasonProtocol, fx)
+		e.removePeer(now, p, ReasonProtocol, fx)
 		return
 	}
 	e.updateCharge(p)

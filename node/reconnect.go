@@ -29,7 +29,8 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	p.deadlines.resume = now.Add(p.scaledTimeout(resumeTimeout, dialRoundTrips))
 	e.markActive(p, p.deadlines.resume)
 	if wasChangingPaths {
-		// Another connection is ready, and no more acknowledgments can be requested.
+		// Another connection is ready, and no more acknowledgments can be requested. The session
+		// is in sessionResuming only during this call, while it has no open mailbox.
 		broken.open = false
 		e.completeHandover(now, p, fx)
 		return
@@ -67,11 +68,11 @@ func (e *Engine) dialToResume(now mono.Time, p *peer, previous *mailbox, endpoin
 // resumeDialFailed handles a failed dial in sessionResuming.
 func (e *Engine) resumeDialFailed(now mono.Time, p *peer, in *Lost, fx *Effects) {
 	if p.isResumingDirectly() && in.Refused {
-		e.exit(now, p, ReasonRefused, fx)
+		e.removePeer(now, p, ReasonRefused, fx)
 		return
 	}
 	// An exiting process closes its sockets one by one, so it may accept the first dial and then close it.
-	p.dial.nextAt = now.Add(dialBackoff)
+	p.dial.nextAt = now.Add(resumeRedialDelay)
 	e.markActive(p, p.dial.nextAt)
 }
 
@@ -85,7 +86,9 @@ func (e *Engine) tickResuming(now mono.Time, p *peer, fx *Effects) {
 // resumeOrRestart handles a dial that has connected in sessionResuming. If the session cannot resume,
 // it ends, and the connection starts a new one.
 func (e *Engine) resumeOrRestart(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
-	dialed := p.mailbox // stands in for the broken mailbox, whose ledger it carries
+	// The dial stands in for the broken mailbox, whose ledger it carries. So canResume cannot compare
+	// ports here: if another process has answered, it rejects our token instead.
+	dialed := p.mailbox
 	if p.canResume(dialed) {
 		e.dropReplacement(p, "the peer answers at its earlier endpoint", fx)
 		e.requestResume(now, p, dialed, local, fx)

@@ -13,7 +13,7 @@ import (
 //
 //   - tickDial, if the peer shows up at another address, or does not answer while its beacons arrive;
 //   - redialIfAddrGone, if this host has lost the mailbox's address;
-//   - checkReturnPath, if the peer had to replace its own mailbox;
+//   - checkOwnMailbox, if the peer had to replace its own mailbox;
 //   - tickFailover, if the peer does not answer and has other paths;
 //   - reversed, if the peer offers a reverse connection.
 //
@@ -47,7 +47,7 @@ func (e *Engine) replacementUp(now mono.Time, p *peer, local netip.AddrPort, fx 
 	}
 	// The inbox of another implementation has already closed our old connection in favor of the new one.
 	canGoBack := p.profile.isGoZyre
-	isUnnecessary := e.migrationObsolete(p) || e.keepsMailbox(now, p, p.replacementAddr())
+	isUnnecessary := e.replacementObsolete(p) || e.keepsMailbox(now, p, p.replacementAddr())
 	if canGoBack && isUnnecessary {
 		e.dropReplacement(p, "the current connection has recovered", fx)
 		return
@@ -82,9 +82,9 @@ func (p *peer) replacementAddr() netip.AddrPort {
 	return p.replacement.remote
 }
 
-// migrationObsolete reports whether p has answered our PINGs on the current mailbox since its
+// replacementObsolete reports whether p has answered our PINGs on the current mailbox since its
 // replacement was dialed. In an open mesh, another port still wins, because it means a restart.
-func (e *Engine) migrationObsolete(p *peer) bool {
+func (e *Engine) replacementObsolete(p *peer) bool {
 	hasAnswered := p.canSend() && p.pings.allAnsweredAt > p.dial.lastAt
 	if !hasAnswered {
 		return false
@@ -94,7 +94,15 @@ func (e *Engine) migrationObsolete(p *peer) bool {
 
 // keepsMailbox reports whether to keep p's mailbox despite an unanswered PING, instead of replacing it
 // with one to the address to. The answer may only be queued behind other data. A mailbox whose messages
-// cannot all be resent gets more time, because replacing it probably ends the session.
+// cannot all be resent gets more time, because replacing it probably ends the session. The first rule
+// that applies decides:
+//
+//	keep     if it has made progress recently, or the peer reports that it is reading
+//	replace  if that loses nothing
+//	keep     if it has stalled for less than Config.Evasive
+//	replace  if the peer has moved
+//	keep     for a third-party peer, while we have written bulk data within Config.Evasive
+//	keep     for a go-zyre peer, until Config.Expired or until the peer has left this path
 func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 	b := p.mailbox
 	if !p.isConnected() || to.Port() != b.remote.Port() || e.hasLostLocalAddr(b) {
@@ -149,7 +157,7 @@ func (p *peer) hasLeftPath() bool {
 }
 
 // tickFailover dials a replacement on all of p's paths if its mailbox seems to be dead. A peer with a
-// direct mailbox and no relay is left to migrateTo, which waits for a beacon.
+// direct mailbox and no relay is left to migrationTarget, which waits for a beacon.
 func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
 	if !p.isConnected() || p.pings.unanswered == 0 || p.replacement != nil || p.recv.paused {
 		return

@@ -18,16 +18,16 @@ import (
 // discard 2 duplicates. If we have received 5, message 6 is lost, so we reject.
 func (e *Engine) handleResumeRequest(now mono.Time, p *peer, h *peerHello, fx *Effects) {
 	info := &h.session
-	knowsItsDirection := p.visible() && p.recv.token == info.token
+	tokenMatches := p.visible() && p.recv.token == info.token
 	nothingIsMissing := info.notResent() <= p.recv.received && p.recv.received <= info.sent
 	switch {
-	case !knowsItsDirection:
+	case !tokenMatches:
 		e.rejectResume(now, p, h, ReasonReplaced, fx)
 	case !nothingIsMissing:
 		counts := fmt.Sprintf("%d sent, %d of them resent, %d read", info.sent, info.resent, p.recv.received)
 		e.note(p.id, "messages from the peer were lost", counts, fx)
 		e.rejectResume(now, p, h, ReasonSequence, fx)
-	case !info.knowsOurDirection(p):
+	case !info.quotesOurToken(p):
 		e.rejectResume(now, p, h, ReasonReplaced, fx)
 	default:
 		e.acceptResume(now, p, h, fx)
@@ -54,7 +54,7 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	e.chargeTo(e.ownerOf(h.from), p)
 	e.markActive(p, mono.Never)
 
-	e.checkReturnPath(now, p, h, fx)
+	e.checkOwnMailbox(now, p, h, fx)
 	e.sendAck(now, p, fx)
 }
 
@@ -67,7 +67,7 @@ func (e *Engine) rejectResume(now mono.Time, p *peer, h *peerHello, reason strin
 	// A mailbox that p does not know yet can start the next session, unless it has carried messages
 	// of this one: p would see no EXIT between those and the ones after our next ENTER.
 	if p.canSend() {
-		belongsToEndedSession := h.session.knowsOurDirection(p) || p.mailbox.ledger.sent > 0
+		belongsToEndedSession := h.session.quotesOurToken(p) || p.mailbox.ledger.sent > 0
 		if belongsToEndedSession {
 			e.dropMailbox(p.mailbox, why, fx)
 			p.promoteReplacement()

@@ -53,7 +53,7 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	e.repeatCandidacies(p)
 	e.mailboxOpened(now, p, fx)
 	e.queueIntroduction(p)
-	e.sendAck(now, p, fx)
+	e.sendAck(now, p, fx) // p may have asked to resume its own direction while we could not answer
 	if wasAwaitingPingOK && p.canSend() {
 		e.ping(now, p, fx)
 		if !heardSinceLastHello {

@@ -89,13 +89,13 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	}
 	e.spendCredit(p.mailbox, content)
 	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
-	e.keepCopy(p, content)
+	e.countAndCopy(p, content)
 	e.send(now, p, &e.scratchMsg, fx)
 	return nil
 }
 
-// keepCopy counts a whisper to p, and keeps a copy if the session can be resumed.
-func (e *Engine) keepCopy(p *peer, content [][]byte) {
+// countAndCopy counts a whisper to p, and keeps a copy if the session can be resumed.
+func (e *Engine) countAndCopy(p *peer, content [][]byte) {
 	p.mailbox.ledger.sent++
 	if p.keepsCopies() {
 		if at, ok := e.resendBuffer.add("", content); ok {
@@ -119,7 +119,7 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 	if b.queue.msgs == 0 || !isAllowed || !b.queue.hasRoom(size+headerAllowance, l) || p.needsFiller(b) {
 		return 0, 0, false
 	}
-	e.keepCopy(p, content)
+	e.countAndCopy(p, content)
 	b.queue.msgs++
 	b.queue.bytes += whisperHead + size
 	return b.link, p.nextSeq(b), true
@@ -258,7 +258,7 @@ func (e *Engine) send(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 func (e *Engine) sendControl(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	if p.mailbox.queue.isOverLimit(&e.cfg.Limits) {
 		e.note(p.id, "peer is not reading, and its queue of control messages is full", "", fx)
-		e.exit(now, p, ReasonOverflow, fx)
+		e.removePeer(now, p, ReasonOverflow, fx)
 		return
 	}
 	e.send(now, p, m, fx)

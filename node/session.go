@@ -14,15 +14,21 @@ package node
 //   - The mailbox is reverse or relayed, and a more direct connection becomes ready. The session is
 //     in sessionChangingPaths until switching would lose nothing: see handover.go.
 //
-// All three end with the same exchange:
+// migration.go and suspect_mailbox.go only decide when to dial a replacement. All three ways end with the
+// same exchange:
 //
 //  1. We send a HELLO with our ledger on the new mailbox, and resend the unacknowledged messages of
 //     which we still have a copy. The session is open again immediately: see requestResume.
 //  2. The peer compares our counts with what it has received: see handleResumeRequest.
 //  3. If nothing is missing, it discards the duplicates and acknowledges: see acceptResume and
-//     handleAck. It also tests its own mailbox, which may have broken too: see checkReturnPath.
-//  4. Otherwise it reports EXIT, and sends the HELLO of a new session. That makes us report EXIT too,
-//     with the number of messages that were lost: see rejectResume and startSession.
+//     handleAck. It also tests its own mailbox, which may have broken too: see checkOwnMailbox.
+//  4. Otherwise it reports EXIT with ReasonSequence, and sends the HELLO of a new session. That makes
+//     us report EXIT with ReasonReplaced and the number of lost messages: see rejectResume and
+//     acceptNewHello.
+//
+// Only messages of up to 16 KiB are copied, into one buffer for all peers, so traffic to another peer
+// can overwrite a copy. JOIN and LEAVE are not resent but derived from the HELLO, so their events can
+// overtake the messages that are resent.
 //
 // docs/design/sessions.md has a diagram of the states.
 
@@ -35,12 +41,14 @@ const (
 	// not see it. When our mailbox is open and its HELLO has arrived, emitEnter opens the session.
 	sessionDialing sessionState = iota
 
-	// sessionOpen: the mailbox is open. This is the only state in which Whisper and Shout proceed.
+	// sessionOpen: the mailbox is open. This is the only state in which Whisper and Shout proceed. In
+	// the next two, the engine returns ErrSlowPeer, and the driver makes the sender wait and retry.
 	sessionOpen
 
 	// sessionResuming: the mailbox broke, and peer.mailbox is the dial that should replace it. The
 	// application still sees the peer and receives its messages, but senders wait. The state lasts
-	// until requestResume, or at most until deadlines.resume.
+	// until requestResume, or at most until deadlines.resume. It covers only the redial: the answer to
+	// our request arrives in sessionOpen, while mailbox.awaitsResumeAck is set.
 	sessionResuming
 
 	// sessionChangingPaths: the mailbox is open, and a more direct connection is ready to take over.

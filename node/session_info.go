@@ -55,8 +55,8 @@ func (e *Engine) sessionInfo(p *peer) *sessionInfo {
 // notResent returns how many messages the receiver must already have, because they are not resent.
 func (s *sessionInfo) notResent() int64 { return s.sent - s.resent }
 
-// knowsOurDirection reports whether s, which came from p, quotes the token of our current mailbox.
-func (s *sessionInfo) knowsOurDirection(p *peer) bool {
+// quotesOurToken reports whether s, which came from p, quotes the token of our current mailbox.
+func (s *sessionInfo) quotesOurToken(p *peer) bool {
 	return s.peerToken != 0 && p.mailbox != nil && p.mailbox.ledger.token == s.peerToken
 }
 

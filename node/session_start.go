@@ -7,8 +7,8 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// startSession starts p's direction of a new session, and ends the previous session if there is one.
-func (e *Engine) startSession(now mono.Time, p *peer, h *peerHello, fx *Effects) {
+// acceptNewHello starts p's direction of a new session, and ends the previous session if there is one.
+func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effects) {
 	wasDialingReplacement := p.canSend() && p.replacement != nil
 	p.recv.token = h.session.token
 	p.recv.peerMailbox = h.session.mailbox
@@ -44,6 +44,10 @@ func (e *Engine) startSession(now mono.Time, p *peer, h *peerHello, fx *Effects)
 // endReplacedSession ends p's session because of a second HELLO. Normally the peer has forgotten us, so
 // we close our mailbox too, and greet it again. But if we have just sent a HELLO, this may be the answer,
 // and greeting again would start an endless exchange. If that is uncertain, a PING decides.
+//
+// For example, both nodes restart the session at the same time, and their HELLOs cross. Each has a HELLO
+// that is still unanswered, takes the other's as the answer, and keeps its mailbox. If our recent HELLO
+// has been answered already, we also keep the mailbox, but as unconfirmed: ENTER waits for a PING-OK.
 func (e *Engine) endReplacedSession(now mono.Time, p *peer, hello *zre.Hello, fx *Effects) {
 	weJustSentHello := now.Sub(p.hello.sentAt) < p.scaledTimeout(answerWindow, dialRoundTrips)
 	rejectsOurResume := p.canSend() && p.mailbox.awaitsResumeAck

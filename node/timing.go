@@ -36,6 +36,9 @@ const (
 	// same moment could replace each other's session forever.
 	answerWindow = 2 * time.Second
 
+	// resumeRedialDelay is the fixed time between two dials in sessionResuming.
+	resumeRedialDelay = 50 * time.Millisecond
+
 	// dialBackoff is the minimum time between two dials of one peer. It doubles with each dial that
 	// fails, up to dialBackoffMax.
 	dialBackoff    = 50 * time.Millisecond

@@ -35,7 +35,7 @@ var discovery = []mutant{
 		"never-dead", "a silent peer expires on time", "Engine.tickSilence",
 		`heard = now
 		…
-		exit(now, p, ReasonExpired, fx)
+		removePeer(now, p, ReasonExpired, fx)
 		return`, `heard = now
 		…
 		heard = now`,

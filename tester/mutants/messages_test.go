@@ -103,6 +103,6 @@ var messages = []mutant{
 		if … && pings%2 == 0 {`,
 	}, {
 		"goodbye-ignored", "GOODBYE ends the session", "Engine.message",
-		`exit(now, p, ReasonGoodbye, fx)`, ``,
+		`removePeer(now, p, ReasonGoodbye, fx)`, ``,
 	},
 }

@@ -133,7 +133,7 @@ var promises = []mutant{
 		"never-dials-again", "all nodes reconnect after the faults", "Engine.recordDial",
 		`backoff = min(2*backoff, longest)`, `backoff = 8 * backoff`,
 	}, {
-		"waits-for-tcp", "all nodes reconnect after the faults", "Engine.migrateTo",
+		"waits-for-tcp", "all nodes reconnect after the faults", "Engine.migrationTarget",
 		`case away(&best):`, `case away(&best) && false:`,
 	},
 }

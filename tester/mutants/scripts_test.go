@@ -95,7 +95,7 @@ var scripts = []scripted{
 		"wave-for-ever", waves, "Engine.sendElect",
 		`now.Add(timeout)`, `now.Add(1000 * timeout)`, "election-c-hangs",
 	}, {
-		"other-port-ignored", otherPort, "Engine.migrateTo",
+		"other-port-ignored", otherPort, "Engine.migrationTarget",
 		`return addr, true`, `return addr, false`, "known-id-other-port",
 	}, {
 		"left-unasked", otherPort, "Engine.tickSilence",
@@ -161,7 +161,7 @@ var scripts = []scripted{
 		return true`, "secure-leaving-beacon",
 	}, {
 		"revoked-stays", secrecy, "Engine.revoked",
-		`exit(now, p, ReasonRevoked, fx)`, ``, "secure-revoked",
+		`removePeer(now, p, ReasonRevoked, fx)`, ``, "secure-revoked",
 	}, {
 		"never-resumes", moves, "peer.canResume",
 		`token != 0 && mine != 0`, `token == 1 && mine != 0`, "session-own-address",

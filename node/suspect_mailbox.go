@@ -10,10 +10,10 @@ import (
 // When a peer resumes on a new connection, whatever broke its mailbox may have broken ours too, without
 // any error on our side. Our mailbox is then suspect until the peer answers a PING that we sent on it.
 
-// checkReturnPath tests our mailbox with a PING, after accepting p's request to resume. If that stays
-// unanswered, redialSuspect dials a replacement. If h shows that p has moved or receives nothing, one is
-// dialed right away, and migrationObsolete drops it should the PING be answered after all.
-func (e *Engine) checkReturnPath(now mono.Time, p *peer, h *peerHello, fx *Effects) {
+// checkOwnMailbox tests our mailbox with a PING, after accepting p's request to resume. If that stays
+// unanswered, suspectTarget dials a replacement. If h shows that p has moved or receives nothing, one is
+// dialed right away, and replacementObsolete drops it should the PING be answered after all.
+func (e *Engine) checkOwnMailbox(now mono.Time, p *peer, h *peerHello, fx *Effects) {
 	if p.canSend() && !p.mailbox.awaitsResumeAck && !p.isMailboxSuspect() {
 		p.liveness.mailboxSuspectSince = now
 		e.ping(now, p, fx) // even if a PING is unanswered: the peer may have read that one before the break
@@ -52,15 +52,15 @@ func (e *Engine) followPeer(now mono.Time, p *peer, endpoints []zre.Endpoint, fx
 	}
 }
 
-// redialSuspect returns the address of p's suspect mailbox, and true, if its PING is overdue.
-func (e *Engine) redialSuspect(now mono.Time, p *peer) (netip.AddrPort, bool) {
+// suspectTarget returns the address of p's suspect mailbox, and true, if its PING is overdue.
+func (e *Engine) suspectTarget(now mono.Time, p *peer) (netip.AddrPort, bool) {
 	if now < e.redialSuspectAt(p) || p.mailbox.queue.isPingQueued(now, e.answerGrace(p)) {
 		return netip.AddrPort{}, false
 	}
 	return p.mailbox.remote, true
 }
 
-// redialSuspectAt returns when redialSuspect will report true, or mono.Never.
+// redialSuspectAt returns when suspectTarget will report true, or mono.Never.
 func (e *Engine) redialSuspectAt(p *peer) mono.Time {
 	if !p.isMailboxSuspect() || !p.canSend() || p.replacement != nil {
 		return mono.Never

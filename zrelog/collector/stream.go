@@ -13,6 +13,10 @@ import (
 // again.
 const maxStreams = 16 << 10
 
+// maxGap limits the number of records that one gap counts as lost. A reporter chooses its sequence
+// numbers, and stores add up all gaps in 64 bits.
+const maxGap = math.MaxInt32
+
 // nodeRun identifies a run of a node.
 type nodeRun struct {
 	node zre.ID
@@ -76,7 +80,7 @@ func gapRecord(r *zrelog.Record, missing uint64) zrelog.Record {
 		Time: r.Time, Received: r.Received, Node: r.Node, Name: r.Name, Run: r.Run,
 		Level: zrelog.Warning, Event: zrelog.Gap, Text: fmt.Sprintf("%d %s missing", missing, what),
 		Attrs: map[string]any{
-			zrelog.AttrLost: int64(min(missing, math.MaxInt64)), zrelog.AttrFirst: int64(min(r.Seq-missing, math.MaxInt64)),
+			zrelog.AttrLost: int64(min(missing, maxGap)), zrelog.AttrFirst: int64(min(r.Seq-missing, math.MaxInt64)),
 		},
 	}
 }
@@ -111,7 +115,7 @@ func (c *Collector) dedupe(ctx context.Context, list []zrelog.Record) []zrelog.R
 			continue
 		case missing > 0:
 			c.counts.gaps.Add(1)
-			c.counts.lost.Add(missing)
+			c.counts.lost.Add(min(missing, maxGap))
 			if !own {
 				sorted = append(make([]zrelog.Record, 0, len(list)+1), sorted...)
 				own = true

@@ -148,7 +148,7 @@ func TestAConnectionReportsForOnlyOneNode(t *testing.T) {
 	a.Log(zrelog.Info, "second", nil)
 	sink.text(t, alice, "second")
 	gap := sink.find(t, "the gap", func(r *zrelog.Record) bool { return r.Event == zrelog.Gap && r.Node == stranger })
-	if gap.Attrs[zrelog.AttrLost] != int64(math.MaxInt64) || gap.Attrs[zrelog.AttrFirst] != int64(6) {
+	if gap.Attrs[zrelog.AttrLost] != int64(maxGap) || gap.Attrs[zrelog.AttrFirst] != int64(6) {
 		t.Errorf("the gap is %+v", gap)
 	}
 	var got []string

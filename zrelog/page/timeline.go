@@ -3,6 +3,7 @@ package page
 import (
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"strconv"
@@ -95,7 +96,7 @@ func loadTimeline(ctx context.Context, s store.Store, from, to time.Time, steps 
 		c.RTT.Median[i], c.RTT.Max[i] = roundTrips(said[i])
 		for k := range exits[i] {
 			if lost, ok := number(exits[i][k].Attrs[zrelog.AttrLost]); ok {
-				c.Lost[i] += int64(lost)
+				c.Lost[i] += int64(min(max(lost, 0), math.MaxInt32)) // A reporter must not overflow the sum.
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -25,5 +26,14 @@ func TestAFloodOfStatusRecordsIsBounded(t *testing.T) {
 	}
 	if len(s.rtts) != maxRTTs || s.list[0].RTT != 5 {
 		t.Errorf("%d round trips are kept, with a median of %d", len(s.rtts), s.list[0].RTT)
+	}
+}
+
+func TestHugeLostCountsDoNotOverflow(t *testing.T) {
+	var s samples
+	s.lose(begin, math.MaxInt64)
+	s.lose(begin, math.MaxInt64)
+	if lost := s.list[0].Lost; lost != 2*math.MaxInt32 {
+		t.Errorf("the sum is %d", lost)
 	}
 }

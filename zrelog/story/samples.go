@@ -1,6 +1,7 @@
 package story
 
 import (
+	"math"
 	"slices"
 	"time"
 )
@@ -63,6 +64,6 @@ func (s *samples) add(now int64, before, c *Change) {
 
 func (s *samples) lose(now, lost int64) {
 	if lost > 0 {
-		s.latest(now).Lost += lost
+		s.latest(now).Lost += min(lost, math.MaxInt32) // A reporter must not overflow the sum.
 	}
 }

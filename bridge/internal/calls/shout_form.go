@@ -192,12 +192,21 @@ func handoverMessage(h *engine.Handover) []byte {
 	return data
 }
 
+// A handover has a line for each run that a bridge tracks. The longest names fit into these limits.
+const (
+	maxHandoverRuns  = 4096
+	maxHandoverBytes = maxHandoverRuns * 2048
+)
+
 // parseHandover reads a handover, and reports whether data is meant as one.
 func parseHandover(data []byte) (h engine.Handover, ok bool, err error) {
 	head, spans, _ := bytes.Cut(data, []byte("\n\n"))
 	h.Yields = string(head) == yieldHead
 	if !h.Yields && string(head) != handledHead {
 		return h, false, nil
+	}
+	if len(spans) > maxHandoverBytes || bytes.Count(spans, []byte("\n")) > maxHandoverRuns {
+		return h, true, fmt.Errorf("the handover exceeds the limit of %d runs or %d bytes", maxHandoverRuns, maxHandoverBytes)
 	}
 	h.Runs, err = parseSpans(spans)
 	return h, true, err

@@ -3,6 +3,8 @@ package calls
 import (
 	"fmt"
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -34,6 +36,28 @@ func TestCatchUpMessagesFitMaxPayload(t *testing.T) {
 	}
 	if !reflect.DeepEqual(spans, report.Runs) {
 		t.Errorf("the reports have %d of %d runs, or other ones", len(spans), len(report.Runs))
+	}
+}
+
+func TestHandoversHaveASizeLimit(t *testing.T) {
+	short := engine.Span{Site: "far", Group: "g", Run: "0123456789abcdef", First: 1, Last: 2}
+	longest := short
+	longest.Site = strings.Repeat(" ", 255)
+	longest.Group = longest.Site
+	if size := maxHandoverRuns * len(spanLine(&longest)); size > maxHandoverBytes {
+		t.Errorf("a handover with the longest names has %d bytes", size)
+	}
+	full := handoverMessage(&engine.Handover{Runs: slices.Repeat([]engine.Span{short}, maxHandoverRuns)})
+	if h, _, err := parseHandover(full); err != nil || len(h.Runs) != maxHandoverRuns {
+		t.Errorf("a full handover has %d runs, %v", len(h.Runs), err)
+	}
+	for name, data := range map[string]string{
+		"one more run": string(full) + spanLine(&short),
+		"a long line":  handledHead + "\n\n" + strings.Repeat(" ", maxHandoverBytes) + spanLine(&short),
+	} {
+		if h, ok, err := parseHandover([]byte(data)); !ok || err == nil {
+			t.Errorf("%s: accepted %d runs", name, len(h.Runs))
+		}
 	}
 }
 

@@ -39,7 +39,7 @@ const (
 
 // Limits restricts the state that others can make an engine store. A zero field selects the default.
 type Limits struct {
-	Tuples     int // known tuples, including dead ones; one leaf may publish half of them
+	Tuples     int // known tuples, including dead ones; one leaf may publish half, and one address 3/4 of what others leave
 	Value      int // size of a value in bytes
 	QueueBytes int // bytes queued to one hub or leaf
 }

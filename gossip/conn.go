@@ -4,18 +4,20 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // conn is one connection: to a hub, or from a leaf.
 type conn struct {
 	link   Link
-	hub    *hub           // the hub that it leads to; nil for a leaf
-	remote netip.AddrPort // a leaf's address
-	open   bool           // changes are sent to it: the leaf has sent HELLO, or the hub has received it
-	since  mono.Time      // when it became open or, before that, when it was accepted
-	hello  mono.Time      // time of the last HELLO
-	queued int            // bytes that the network has not accepted yet
+	hub    *hub            // the hub that it leads to; nil for a leaf
+	remote netip.AddrPort  // a leaf's address
+	owner  fairshare.Owner // whose share of the table its tuples use; zero for a hub
+	open   bool            // changes are sent to it: the leaf has sent HELLO, or the hub has received it
+	since  mono.Time       // when it became open or, before that, when it was accepted
+	hello  mono.Time       // time of the last HELLO
+	queued int             // bytes that the network has not accepted yet
 
 	local    netip.Addr // this end of a connection to a hub
 	observes bool       // the other end has announced observedExtension
@@ -126,7 +128,7 @@ func (e *Engine) forgetConn(now mono.Time, ln *conn, why string, fx *Effects) {
 		if t.conn != ln {
 			continue
 		}
-		t.conn = nil
+		e.release(t)
 		if !t.dead {
 			t.expiresAt = now.Add(e.cfg.Hidden)
 			if t.hub != nil {
@@ -140,7 +142,8 @@ func (e *Engine) forgetConn(now mono.Time, ln *conn, why string, fx *Effects) {
 
 // accepted adds the connection of a leaf.
 func (e *Engine) accepted(now mono.Time, in *Accepted) {
-	e.conns[in.Link] = &conn{link: in.Link, remote: in.Remote, since: now}
+	owner := fairshare.OwnerOf([32]byte{}, in.Remote.Addr()) // gossip is not authenticated
+	e.conns[in.Link] = &conn{link: in.Link, remote: in.Remote, owner: owner, since: now}
 	e.awaitingHello = append(e.awaitingHello, in.Link)
 	e.wakeTable(now.Add(helloTimeout))
 }

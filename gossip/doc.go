@@ -75,8 +75,9 @@
 // only every 2 s. If a peer uses only beacons, the nodes that connect to it publish its tuple after
 // 0.5 to 1 s.
 //
-// By default, a hub stores 8192 tuples of up to 1 KiB, at most half of them from one leaf, and
-// queues 16 MiB per connection. Package node dials at most 64 gossiped peers concurrently, and
+// By default, a hub stores 8192 tuples of up to 1 KiB, and queues 16 MiB per connection. One leaf
+// may publish half of the tuples, and all leaves at one address three quarters of what others leave.
+// Package node dials at most 64 gossiped peers concurrently, and
 // those that have not answered can fill at most half of its peer table.
 //
 // The implementation is based on the observed behavior of CZMQ 4.2. docs/design/discovery.md

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -24,6 +25,7 @@ type Engine struct {
 	nextLink      Link
 
 	table    table
+	shares   fairshare.Ledger // counts the tuples of open connections
 	sessions map[zre.ID]*session
 	vouching []zre.ID // peers whose vouchAt is pending
 

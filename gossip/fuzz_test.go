@@ -175,13 +175,18 @@ func (w *fuzzedEngine) check() {
 			}
 		}
 	}
+	sourced := 0
 	for link, ln := range e.conns {
+		sourced += ln.tuples
 		if ln.tuples != brought[ln] {
 			w.t.Fatalf("%s brought %d tuples, counted %d", link, brought[ln], ln.tuples)
 		}
 		if ln.queued > e.cfg.Limits.QueueBytes {
 			w.t.Fatalf("%d bytes are queued to %s", ln.queued, link)
 		}
+	}
+	if total := e.shares.Total(); total != int64(sourced) {
+		w.t.Fatalf("connections brought %d tuples, and the shares count %d", sourced, total)
 	}
 	if e.Next() <= w.now {
 		e.Step(w.now, &Tick{}, &w.fx) // commands do not run due ticks

@@ -34,6 +34,8 @@ func (e *Engine) published(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 		e.ignore("tuple ignored: it has no public key, and this mesh is secure", ln, fx)
 	case t == nil && bye:
 		// The farewell of an unknown node.
+	case !bye && e.exceedsShare(ln, t, m.Value):
+		e.ignore("tuple ignored: this address has used its share of Limits.Tuples", ln, fx)
 	case t == nil:
 		e.addTuple(now, ln, &tuple{key: key}, m.Value, id, isNode, fx)
 	case t.dead:
@@ -44,6 +46,32 @@ func (e *Engine) published(now mono.Time, ln *conn, m *Msg, fx *Effects) {
 		e.refreshTuple(now, ln, t, fx)
 	default:
 		e.updateTuple(now, ln, t, m.Value, fx)
+	}
+}
+
+// exceedsShare reports whether publishing value would give the address of a leaf more than its share
+// of the table. t is nil for a new key. Known keys count too, because a leaf could otherwise take
+// back the tuples of its earlier connections. A hub is exempt: it speaks for many addresses.
+func (e *Engine) exceedsShare(ln *conn, t *tuple, value string) bool {
+	if ln.hub != nil || e.shares.Held(ln.owner) == 0 {
+		return false
+	}
+	if t != nil {
+		isEcho := t.visible && t.value == value
+		isOwn := t.conn != nil && t.conn.owner == ln.owner
+		if isEcho || isOwn {
+			return false
+		}
+	}
+	return e.shares.Room(ln.owner, int64(e.cfg.Limits.Tuples)) == 0
+}
+
+// release detaches t from the connection on which it arrived, if any.
+func (e *Engine) release(t *tuple) {
+	if t.conn != nil {
+		t.conn.tuples--
+		e.shares.Add(t.conn.owner, -1)
+		t.conn = nil
 	}
 }
 
@@ -123,11 +151,10 @@ func (e *Engine) updateTuple(now mono.Time, ln *conn, t *tuple, value string, fx
 
 // setSource sets the source of t, and sends t to others.
 func (e *Engine) setSource(now mono.Time, ln *conn, t *tuple, fx *Effects) {
-	if t.conn != nil {
-		t.conn.tuples--
-	}
+	e.release(t)
 	t.conn, t.hub, t.expiresAt = ln, ln.hub, mono.Never
 	ln.tuples++
+	e.shares.Add(ln.owner, 1)
 	e.updateVisibility(now, t, ln, fx)
 }
 

@@ -42,10 +42,8 @@ func (e *Engine) emitFind(t *tuple, gone bool, fx *Effects) {
 func (e *Engine) markDead(now mono.Time, t *tuple, from *conn, fx *Effects) {
 	e.broadcast(now, Msg{KindPublish, t.key, farewell(t.value)}, from, fx)
 	e.emitFind(t, true, fx)
-	if t.conn != nil {
-		t.conn.tuples--
-	}
-	t.conn, t.hub, t.publishedByUs, t.connected, t.unreachable = nil, nil, false, false, false
+	e.release(t)
+	t.hub, t.publishedByUs, t.connected, t.unreachable = nil, false, false, false
 	t.dispute, t.disputeAt = nil, mono.Never
 	t.dead, t.visible, t.changedAt, t.contradicted = true, false, now, nil
 	t.expiresAt, t.retryAt = now.Add(e.cfg.Dead), mono.Never
@@ -164,9 +162,7 @@ func (e *Engine) tickTable(now mono.Time, fx *Effects) {
 
 // remove removes t.
 func (e *Engine) remove(t *tuple) {
-	if t.conn != nil {
-		t.conn.tuples--
-	}
+	e.release(t)
 	e.table.remove(t)
 }
 

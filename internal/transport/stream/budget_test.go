@@ -142,3 +142,20 @@ func TestStreamsThatAreReadSlowlyAreNotUnfinished(t *testing.T) {
 		}
 	})
 }
+
+func TestAStreamThatIsClosedWithUnreadDataEndsItsReadAhead(t *testing.T) {
+	runMesh(t, true, func(t *testing.T, m *testMesh) {
+		ann, _, l := m.pair()
+		for i := range maxReadAhead + 1 {
+			dialed, accepted := ann.connectTo(l)
+			dialed.Write(make([]byte, recordPayload))
+			readErr(accepted)
+			if !accepted.input.readsAhead {
+				t.Fatalf("a stream gets no large buffer after %d others were closed", i)
+			}
+			accepted.Close()
+			dialed.Close()
+			synctest.Wait()
+		}
+	})
+}

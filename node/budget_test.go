@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 
@@ -139,6 +140,30 @@ func TestASmallNodeFitsBesideAGreedyOneOfItsOwner(t *testing.T) {
 	}
 	if !c.e.SaidHello(c.greet(1, zre.Hello{Name: "late"}).Peer) {
 		t.Error("a node without groups was refused")
+	}
+}
+
+func TestANewHelloReplacesOnlyAChargeToTheSameOwner(t *testing.T) {
+	c := newCrowd(t, curve.Key{})
+	h := largestHello()
+	resident := c.enter(1, h)
+	stranger := c.enter(2, h)
+	for range 80 { // these exhaust the budget of the resident's address
+		c.greet(1, h)
+	}
+	isOverBudget := func(id zre.ID) bool {
+		c.nodes++
+		in := &Accepted{Link: Link(2 * c.nodes), Peer: id, Remote: resident.Remote}
+		h.Endpoint = endpointOf(in.Remote).String()
+		c.step(in)
+		c.step(&Read{Link: in.Link, Msgs: []zre.Msg{{Kind: zre.KindHello, Seq: 1, Hello: &h}}})
+		return slices.ContainsFunc(c.fx.Notes, func(n Note) bool { return n.Text == overBudgetText })
+	}
+	if isOverBudget(resident.Peer) {
+		t.Error("a node that reconnects is charged twice")
+	}
+	if !isOverBudget(stranger.Peer) {
+		t.Error("a node that moves to the address bypasses its budget")
 	}
 }
 

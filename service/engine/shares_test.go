@@ -145,3 +145,24 @@ func TestAnUnreadShortAnswerBlocksNoHandler(t *testing.T) {
 		t.Error("the next call waits until the guest reads its answer")
 	}
 }
+
+func TestAKeyWithoutItsResponseStillCountsForItsOwner(t *testing.T) {
+	const maxKeys = 10
+	c := newCrowd(Limits{Keys: maxKeys, KeyBytes: 20})
+	store := func(from zre.ID, key string) *Run {
+		r, _ := c.call(from, key, nil)
+		c.complete(r, []byte("answer"))
+		return r
+	}
+	want := []string{store(honest, "payment").slot}
+	var flood []string
+	for i := range 100 {
+		flood = append(flood, store(zre.ID{byte(i % guestNodes)}, fmt.Sprint(i)).slot)
+	}
+	want = append(want, flood[len(flood)-(maxKeys-1):]...)
+	for _, slot := range want {
+		if c.keys[slot] == nil {
+			t.Errorf("key %q is lost, although the guest has older ones", slot)
+		}
+	}
+}

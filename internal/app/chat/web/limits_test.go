@@ -103,6 +103,26 @@ func TestRefusedPagesDoNotStayOpen(t *testing.T) {
 	joined(t, s, "Tom").open()
 }
 
+func TestARefusedPageReleasesItsSlot(t *testing.T) {
+	s := startServer(t)
+	joined(t, s, "Mia")
+	g := onlyGuest(s)
+	returned := make(chan error, 1)
+	refuser := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		returned <- g.refuseSocket(w, r, "too many tabs")
+	}))
+	defer refuser.Close()
+	for i := range maxRefusedPages + 1 {
+		conn, _, err := websocket.Dial(t.Context(), refuser.URL, nil) //nolint:bodyclose // Dial has closed it
+		if err == nil {
+			_, _, err = conn.Read(t.Context())
+		}
+		if refusal := <-returned; websocket.CloseStatus(err) != websocket.StatusTryAgainLater {
+			t.Fatalf("after %d refused pages, the next gets no close frame: %v (the handler returned %v)", i, err, refusal)
+		}
+	}
+}
+
 func TestAnnouncementsOfOneGuestAreLimited(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")

@@ -97,9 +97,13 @@ func (f *Fetch) pick(s *source) (p int, need Need, ok bool) {
 		return 0, First, false
 	}
 	for p, ok = f.late.pop(); ok; p, ok = f.late.pop() {
-		if state := &f.pieces[p]; !state.present && !state.askedAgain && !slices.Contains(s.asked, p) {
+		if state := &f.pieces[p]; !state.present && f.mayAskAgain(state) && !slices.Contains(s.asked, p) {
 			state.askedAgain, state.extraRequests = true, 1
+			state.deferred = false
 			f.pace.allowed--
+			if f.pace.insists {
+				return p, Must, true
+			}
 			return p, Again, true
 		}
 	}

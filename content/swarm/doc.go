@@ -12,9 +12,13 @@
 //
 // If the data from other peers almost stops, the receiver asks the publisher for a second copy of
 // one piece, and asks for more as long as these copies arrive much faster than the other pieces.
-// Slow peers therefore never make the publisher send a piece more than twice. A receiver reports
-// holders that are slow, unreachable or send corrupt data, and is not redirected to them again. The
-// publisher sends further copies only if all holders of a piece have been reported.
+// The publisher redirects that request if the piece already has two holders. Holders with the same
+// key, or the same address in an open mesh, count as one, unless the receiver shares it. If pieces
+// are still late 150 s after the first such redirect, the receiver requests its copies
+// unconditionally, so it can always fall back to the publisher.
+//
+// A receiver reports holders that have timed out, are unreachable or send
+// corrupt data, and is not redirected to them again.
 //
 // After the publisher has left, the receivers request missing pieces from each other. The download
 // completes as long as the publisher has sent each piece once and its holders stay online.

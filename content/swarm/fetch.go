@@ -60,6 +60,7 @@ type Fetch struct {
 type piece struct {
 	present       bool
 	askedAgain    bool  // a publisher was asked for its second copy
+	deferred      bool  // a publisher has redirected that request
 	extraRequests int8  // number of extra sources that may be asked, because the piece is late
 	requested     int8  // number of sources that are asked for it
 	hops          int   // number of redirects
@@ -106,7 +107,7 @@ type Need byte
 const (
 	First Need = iota // send the piece, or redirect to other holders
 	Again             // other holders are late: send the second copy, unless it was already sent
-	Must              // send it unconditionally: there is no publisher, and other holders are late
+	Must              // send it unconditionally: other holders are late, and no second copy has helped
 )
 
 // Loss tells a source that a holder to which it redirected a request is unusable.
@@ -268,6 +269,10 @@ func (f *Fetch) Elsewhere(now mono.Time, i, p int, holders []Holder, fx *Effects
 	}
 	if state.namedAt == 0 {
 		state.namedAt = now
+	}
+	if state.askedAgain && f.sources[i].publishes {
+		state.deferred = true
+		f.pace.noteDeferral(now)
 	}
 	f.queue(p)
 	f.requestMore(now, fx)

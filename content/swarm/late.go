@@ -9,7 +9,9 @@ import (
 
 // A second copy helps if a holder is slow, but hurts if the whole network is slow. A receiver
 // therefore tries one when data has almost stopped arriving, and requests more only while second
-// copies arrive much faster than the other pieces.
+// copies arrive much faster than the other pieces. A publisher redirects the request if it has sent
+// the second copy to someone else. If pieces are still late after insistAfter, the receiver insists
+// on copies of its own, at the same pace.
 
 const (
 	// minProgress is how many bytes of pieces show that a source is not stalled.
@@ -26,6 +28,9 @@ const (
 	// trialLulls is the time between two trials while data flows, in lulls. Such a trial finds
 	// holders that were slow from the start.
 	trialLulls = 15
+	// insistAfter is longer than Stall. Otherwise, one frozen holder would make all receivers
+	// download from the publisher before they have dropped it.
+	insistAfter = Stall + Patience
 )
 
 // pace measures how fast pieces arrive, and limits the second copies.
@@ -35,6 +40,9 @@ type pace struct {
 	flowedAt mono.Time // the last Tick with more than a trickle, or the end of the last lull
 	triedAt  mono.Time // when the last trial began
 	allowed  int       // number of second copies that may be requested
+
+	deferredAt mono.Time // when a publisher first redirected the request for a second copy; 0 if none has
+	insists    bool      // second copies are requested with Must
 
 	// These count bytes since the trial began, or since the last second copy arrived.
 	firstBytes, secondBytes int64
@@ -64,6 +72,13 @@ func (p *pace) beginTrial(now mono.Time) {
 	p.flowedAt, p.triedAt = now, now
 	p.firstBytes, p.secondBytes = 0, 0
 	p.allowed = max(p.allowed, 1)
+}
+
+// noteDeferral records that a publisher has redirected the request for a second copy.
+func (p *pace) noteDeferral(now mono.Time) {
+	if p.deferredAt == 0 {
+		p.deferredAt = now
+	}
 }
 
 // scoreSecondCopy handles the arrival of a piece that was requested twice. A fast one allows two more.
@@ -103,6 +118,14 @@ func (p *piece) isLate(now mono.Time) bool {
 	return !p.present && p.namedAt != 0 && now >= p.namedAt.Add(Late)
 }
 
+// mayAskAgain reports whether a publisher may be asked for another copy of a late piece.
+func (f *Fetch) mayAskAgain(p *piece) bool {
+	if p.deferred {
+		return f.pace.insists
+	}
+	return !p.askedAgain
+}
+
 // tickLate decides which late pieces to request once more.
 func (f *Fetch) tickLate(now mono.Time) {
 	stopped := f.pace.tick(now)
@@ -119,9 +142,10 @@ func (f *Fetch) tickLate(now mono.Time) {
 
 // queueSecondCopies queues the late pieces for publishers, and begins a trial if one is due.
 func (f *Fetch) queueSecondCopies(now mono.Time, stopped bool) {
+	f.pace.insists = f.pace.deferredAt != 0 && now >= f.pace.deferredAt.Add(insistAfter)
 	// Holders are least likely to have begun with the last pieces.
 	for _, p := range slices.Backward(f.order) {
-		if state := &f.pieces[p]; state.isLate(now) && !state.askedAgain {
+		if state := &f.pieces[p]; state.isLate(now) && f.mayAskAgain(state) {
 			f.late.push(p)
 		}
 	}

@@ -1,6 +1,10 @@
 package swarm
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+)
 
 // Limits of a Share.
 const (
@@ -93,6 +97,7 @@ func (s *Share) Asked(link uint64, who Holder, piece int, need Need) (a Answer, 
 	limit := s.first
 	if need == Again {
 		limit = MaxHolders
+		others = independent(others, who)
 	}
 	if n := len(others); n >= limit && need != Must {
 		return Name, others[max(0, n-MaxHolders):]
@@ -113,6 +118,22 @@ func (s *Share) Asked(link uint64, who Holder, piece int, need Need) (a Answer, 
 	s.waiting = append(s.waiting, waiting{link, piece, s.note(who, piece)})
 	return Wait, nil
 }
+
+// independent keeps only the most recent holder of each key, or of each address in an open mesh, so
+// that one member cannot hold both copies of a piece. Holders with the key or address of the asking
+// peer are all kept: such receivers have to share the load too.
+func independent(holders []Holder, asking Holder) (kept []Holder) {
+	for i, h := range holders {
+		owner := h.owner()
+		hasSameOwner := func(later Holder) bool { return later.owner() == owner }
+		if owner == asking.owner() || !slices.ContainsFunc(holders[i+1:], hasSameOwner) {
+			kept = append(kept, h)
+		}
+	}
+	return kept
+}
+
+func (h Holder) owner() fairshare.Owner { return fairshare.OwnerOf(h.Key, h.Addr.Addr()) }
 
 // note records who as a holder of a piece, unless it does not accept connections.
 func (s *Share) note(who Holder, piece int) (holder uint32) {

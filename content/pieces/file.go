@@ -42,7 +42,7 @@ type file struct {
 	removed     bool                 // guarded by mu
 	sums        []byte               // guarded by mu; digests of all pieces, one after the other; nil if not known
 	sumsMu      sync.Mutex           // locked while sums is computed
-	chunks      []byte               // guarded by mu; the list of chunks; nil if not known, or if no connection is open
+	chunks      []byte               // guarded by mu; the list of chunks; nil if not known
 	chunksMu    sync.Mutex           // locked while chunks is computed
 }
 
@@ -129,7 +129,6 @@ func (f *file) closeIfIdle() {
 		return
 	}
 	f.idle.Store(time.Now().UnixNano())
-	f.chunks = nil
 	if f.closer != nil {
 		_ = f.closer.Close() // opened read-only
 	}

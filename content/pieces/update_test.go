@@ -93,6 +93,25 @@ func TestAWrongListOfChunksOnlyCostsBytes(t *testing.T) {
 	}
 }
 
+func TestTheChunkListOutlivesItsConnections(t *testing.T) {
+	alice := newPeer(t, true)
+	_, e := alice.publish(2)
+	f := alice.file(fileID{e.Path, e.SHA256})
+	visitor := &uploader{}
+	if err := f.join(visitor); err != nil {
+		t.Fatal(err)
+	}
+	first, err := f.cut(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.leave(visitor)
+	// The file is closed now, so reading it again would fail.
+	if again, err := f.cut(t.Context()); err != nil || !bytes.Equal(again, first) {
+		t.Errorf("the list has %d bytes instead of %d, %v", len(again), len(first), err)
+	}
+}
+
 func TestGapsOfAPiece(t *testing.T) {
 	have := []filemq.Span{{Start: 0, End: 110}, {Start: 120, End: 130}, {Start: 190, End: 250}}
 	for off, want := range map[int64][]delta.Range{

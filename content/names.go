@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -89,6 +90,30 @@ func endpointOf(p *zyre.Peer, endpoint string) string {
 		return ""
 	}
 	return "tcp://" + net.JoinHostPort(ep.Host, port)
+}
+
+// serverOf returns the endpoint to dial for a peer's server, or "". own lists the endpoints of this
+// node. If a peer on another host announces a loopback address, its own host is used instead.
+func serverOf(p *zyre.Peer, prefix string, own []string) string {
+	endpoint := announced(p, prefix)
+	server, err := zre.ParseEndpoint(endpoint)
+	if err != nil || !loopback.MayBe(server) || isOnThisHost(p, own) {
+		return endpoint
+	}
+	return endpointOf(p, fmt.Sprintf("tcp://*:%d", server.Port))
+}
+
+// isOnThisHost reports whether a peer was reached at a loopback address, or at the host of an
+// endpoint in own.
+func isOnThisHost(p *zyre.Peer, own []string) bool {
+	reached, err := zre.ParseEndpoint(p.Endpoint)
+	if err != nil {
+		return false
+	}
+	return loopback.MayBe(reached) || slices.ContainsFunc(own, func(endpoint string) bool {
+		ours, err := zre.ParseEndpoint(endpoint)
+		return err == nil && ours.Host == reached.Host
+	})
 }
 
 // groupOf returns the group that a directory belongs to.

@@ -67,16 +67,17 @@ func (c *Content) syncPublishers() {
 	current := map[publisherID][]string{}
 	peers := map[zyre.ID]zyre.Peer{}
 	present := map[string]bool{}
+	own := c.node.Endpoints()
 	for _, p := range c.node.Peers() {
 		if !c.accepts(&p) {
 			continue
 		}
 		peers[p.ID] = p
 		present[c.senderID(&p)] = true
-		if endpoint := announced(&p, Prefix); endpoint != "" {
+		if endpoint := serverOf(&p, Prefix, own); endpoint != "" {
 			current[publisherID{p.ID, c.keyOf(&p), endpoint, false}] = []string{""}
 		}
-		if endpoint := announced(&p, GroupPrefix); endpoint != "" && len(mine) > 0 {
+		if endpoint := serverOf(&p, GroupPrefix, own); endpoint != "" && len(mine) > 0 {
 			current[publisherID{p.ID, c.keyOf(&p), endpoint, true}] = mine
 		}
 	}

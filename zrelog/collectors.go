@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -194,9 +194,9 @@ func candidates(header, reached string) ([]zre.Endpoint, error) {
 func plausible(said, at zre.Endpoint) bool {
 	addr, literal := said.Addr()
 	if !literal {
-		return said.Host != "*" && said.Host != "localhost" && !strings.HasSuffix(said.Host, ".localhost")
+		return !loopback.MayBe(said)
 	}
-	switch addr = addr.Unmap(); {
+	switch addr = addr.WithZone("").Unmap(); {
 	case addr.IsUnspecified(), addr.IsMulticast():
 		return false
 	case addr.IsLoopback():

@@ -27,6 +27,8 @@ func TestCollectorEndpointCandidates(t *testing.T) {
 		{"tcp://127.0.0.1:9992", peer, "tcp://10.0.0.2:9992"}, // this would be the reporter's own host
 		{"tcp://[::1]:9992", peer, "tcp://10.0.0.2:9992"},
 		{"tcp://localhost:9992", peer, "tcp://10.0.0.2:9992"},
+		{"tcp://LOCALHOST:9992", peer, "tcp://10.0.0.2:9992"},
+		{"tcp://ip6-loopback:9992", peer, "tcp://10.0.0.2:9992"},
 		{"tcp://a.localhost:9992", peer, "tcp://10.0.0.2:9992"},
 		{"tcp://[::ffff:127.0.0.1]:9992", peer, "tcp://10.0.0.2:9992"},
 		{"tcp://127.0.0.1:9992", "tcp://127.0.0.1:41000", "tcp://127.0.0.1:9992"},

@@ -1,0 +1,46 @@
+package pieces
+
+import (
+	"context"
+	"net"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/content/swarm"
+	"github.com/zyremesh/go-zyre/link"
+)
+
+// distantNetwork makes loopback connections look as if they led to another host.
+type distantNetwork struct{ link.Network }
+
+func (distantNetwork) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return distantConn{conn}, nil
+}
+
+type distantConn struct{ net.Conn }
+
+func (distantConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 1} }
+
+func TestOnlyASourceOnThisHostMayNameLoopbackHolders(t *testing.T) {
+	t.Parallel()
+	for _, isDistant := range []bool{false, true} {
+		alice := newPeer(t, true)
+		bob := newPeer(t, false)
+		if isDistant {
+			bob.cfg.Network = distantNetwork{}
+		}
+		data, e := alice.publish(4)
+		holder := &impostor{t: t, layout: swarm.LayoutOf(e.Size), data: data}
+		holder.answer = func(i *impostor, conn *link.Conn, m *swarm.Msg) { i.say(conn, i.validPiece(m.Piece)) }
+		holder.enter(alice, &e)
+		g := bob.get(e, nil)
+		g.run(t.Context(), alice)
+		g.has(data)
+		if wasAsked := holder.asked.Load() > 0; wasAsked == isDistant {
+			t.Errorf("the publisher is on another host: %v, and the loopback holder was asked: %v", isDistant, wasAsked)
+		}
+	}
+}

@@ -18,8 +18,8 @@ const (
 	pngEndSize = 12
 	// maxInflated limits a compressed text chunk, in bytes.
 	maxInflated = 4 << 20
-	// inflaterSize is the least that a compressed chunk counts, for the memory of its decompressor.
-	inflaterSize = 64 << 10
+	// inflaterSize is the least that a compressed chunk counts, for setting up its decompressor.
+	inflaterSize = 1 << 10
 )
 
 // pngChunks calls visit with each chunk's type, and the region of its type, data and checksum.
@@ -146,17 +146,18 @@ func pngTextValue(b *budget, kind string, data []byte) (text []byte, isCompresse
 		}
 	}
 	// The limit is charged in advance, and the unused part is returned if the chunk is valid.
-	if err := b.spend(maxInflated); err != nil {
+	limit := max(min(b.bytes, maxInflated), inflaterSize)
+	if err := b.spend(limit); err != nil {
 		return nil, true, err
 	}
 	inflater, err := zlib.NewReader(bytes.NewReader(text))
 	if err == nil {
-		text, err = io.ReadAll(io.LimitReader(inflater, maxInflated+1))
+		text, err = io.ReadAll(io.LimitReader(inflater, limit+1))
 	}
-	if err != nil || len(text) > maxInflated {
+	if err != nil || int64(len(text)) > limit {
 		return nil, true, errMalformed
 	}
-	b.bytes += maxInflated - max(int64(len(text)), inflaterSize)
+	b.bytes += limit - max(int64(len(text)), inflaterSize)
 	return text, true, nil
 }
 

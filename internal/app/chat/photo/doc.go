@@ -1,6 +1,7 @@
 // Package photo creates thumbnails, and removes location data from photos without re-encoding them.
 //
-// All input is untrusted. The work and memory that one file can cause are limited before allocation.
+// All input is untrusted. The work and memory that one file can cause are limited before allocation,
+// and the work is at most proportional to its size.
 //
 // # Location data
 //

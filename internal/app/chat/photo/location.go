@@ -30,9 +30,7 @@ const maxNesting = 8
 // color profile do not change. It returns only I/O errors.
 func RemoveLocation(f File, size int64, name string) (Location, error) {
 	var c cleaner
-	work := newBudget()
-	work.searched += searchPasses * size
-	err := c.tolerate(c.file(region{file: f, size: size, budget: work}, name))
+	err := c.tolerate(c.file(region{file: f, size: size, budget: newBudget(size)}, name))
 	switch {
 	case err != nil:
 		return LocationMayRemain, fmt.Errorf("cannot remove the location metadata: %w", err)

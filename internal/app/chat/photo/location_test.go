@@ -99,7 +99,7 @@ func TestFilesWithoutLocation(t *testing.T) {
 		"JPEG padding":      "\xff\xd8\xff\xff" + jpegWith()[2:],
 		"damaged JPEG":      "\xff\xd8\xff" + zeros(maxReads+10),
 		"PNG comment":       pngWith("tEXt", "Comment\x00taken with a Latitude 5420"),
-		"largest PNG text":  pngWith("zTXt", "Comment\x00\x00"+deflated(zeros(maxInflated))),
+		"largest PNG text":  pngWith("zTXt", "Comment\x00\x00"+deflated(zeros(maxInflated))) + zeros(maxInflated/2),
 		"many PNG texts":    pngWith("IEND", "")[:33] + strings.Repeat(chunk("zTXt", "Title\x00\x00"+deflated("a")), 50),
 		"color profile":     jpegWithSegment(0xe2, "ICC_PROFILE\x00colors"),
 		"color transform":   jpegWithSegment(0xee, "Adobed\x00\x00\x00\x00\x00\x01"),
@@ -149,7 +149,7 @@ func TestLocationMayRemain(t *testing.T) {
 		"many boxes":         videoWith(strings.Repeat(boxOf("free"), maxReads)),
 		"short box":          videoWith(be32(7) + "free"),
 		"large XMP":          webpWith("XMP ", zeros(maxMetadata)),
-		"compression bomb":   pngWith("zTXt", "XML:com.adobe.xmp\x00\x00"+deflated(zeros(maxInflated+1))),
+		"compression bomb":   pngWith("zTXt", "XML:com.adobe.xmp\x00\x00"+deflated(zeros(maxInflated+1))) + zeros(maxInflated/2),
 		"no item location":   strings.Replace(heic, "iloc", "none", 1),
 		"unlisted item":      strings.Replace(heic, "\x44\x40\x00\x03", "\x44\x40\x00\x02", 1),
 		"compressed item":    strings.Replace(heic, "XMP\x00application/rdf+xml\x00", "\x00application/rdf+xml\x00gz\x00", 1),
@@ -211,7 +211,7 @@ func FuzzRemoveLocation(f *testing.F) {
 			t.Fatal("a file without a location has changed")
 		}
 		for _, format := range []string{"jpeg", "png", "webp"} {
-			readTraits(region{budget: newBudget()}.over(file), format)
+			readTraits(region{budget: newBudget(int64(len(file)))}.over(file), format)
 		}
 	})
 }

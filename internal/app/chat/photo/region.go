@@ -12,8 +12,12 @@ var errMalformed = errors.New("malformed or unsupported metadata")
 const (
 	maxReads    = 200_000  // headers and metadata blocks
 	maxMetadata = 32 << 20 // bytes that are read into memory or cleared, in total
-	// A search reads one block at a time. All searches together may read the file searchPasses times, and
-	// maxMetadata bytes more.
+	// Metadata can be compressed or refer to itself, so a small file must get less than those limits.
+	// It gets minMetadata bytes, and metadataPerByte more for each of its own.
+	minMetadata     = 64 << 10
+	metadataPerByte = 8
+	// A search reads one block at a time. All searches together may read as much as the limit for
+	// metadata, and the file searchPasses times.
 	searchPasses = 4
 )
 
@@ -30,8 +34,10 @@ type budget struct {
 	searched int64
 }
 
-func newBudget() *budget {
-	return &budget{reads: maxReads, bytes: maxMetadata, searched: maxMetadata}
+// newBudget returns the budget for a file of the given size.
+func newBudget(size int64) *budget {
+	bytes := min(minMetadata+metadataPerByte*size, maxMetadata)
+	return &budget{reads: int(min(bytes/metadataPerByte, maxReads)), bytes: bytes, searched: bytes + searchPasses*size}
 }
 
 func (b *budget) spend(bytes int64) error {

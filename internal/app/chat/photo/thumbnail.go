@@ -32,6 +32,13 @@ const (
 	maxDecoders = 2
 	// maxScans limits the passes of a progressive JPEG. Each costs a pass over all pixels, however short it is.
 	maxScans = 200
+
+	// A file of a few kilobytes can describe a huge image. To keep the work proportional to its size, it may
+	// have minPixels, and pixelsPerByte more for each byte. That allows a blank 4K screenshot.
+	minPixels     = 2 << 20
+	pixelsPerByte = 256
+	// usualScans is how many passes a progressive JPEG with that many pixels may have. Encoders write about 10.
+	usualScans = 16
 )
 
 // ErrNoThumbnail means that a file is not a supported image, is damaged, or is too large to decode.
@@ -51,18 +58,25 @@ func Thumbnail(ctx context.Context, file io.ReaderAt, size int64) ([]byte, error
 	if err != nil {
 		return nil, source.explain(err)
 	}
-	traits := readTraits(region{file: readOnly{file}, size: size, budget: newBudget()}, format)
+	traits := readTraits(region{file: readOnly{file}, size: size, budget: newBudget(size)}, format)
 	pixels := int64(config.Width) * int64(config.Height)
 	perPixel := bytesPerPixel(format, config.ColorModel, traits.isBaseline)
 	if pixels <= 0 || pixels > maxMemory/perPixel {
 		return nil, fmt.Errorf("%w: cannot decode %d × %d pixels within the memory limit", ErrNoThumbnail, config.Width, config.Height)
+	}
+	allowedPixels := minPixels + pixelsPerByte*size
+	if pixels > allowedPixels {
+		return nil, fmt.Errorf("%w: %d × %d pixels are too many for a file of %d bytes", ErrNoThumbnail, config.Width, config.Height, size)
 	}
 	weight := max(pixels*perPixel, maxMemory/maxDecoders)
 	if err := decoding.Acquire(ctx, weight); err != nil {
 		return nil, err
 	}
 	defer decoding.Release(weight)
-	source = &sourceReader{ctx: ctx, file: io.NewSectionReader(file, 0, size), countsScans: format == "jpeg" && !traits.isBaseline}
+	source = &sourceReader{ctx: ctx, file: io.NewSectionReader(file, 0, size)}
+	if format == "jpeg" && !traits.isBaseline {
+		source.scanLimit = min(usualScans*allowedPixels/pixels, maxScans)
+	}
 	full, _, err := image.Decode(source)
 	if err != nil {
 		return nil, source.explain(err)
@@ -128,12 +142,12 @@ func bytesPerPixel(format string, model color.Model, isBaseline bool) int64 {
 // A sourceReader feeds a decoder. It stops when its context ends, and remembers its own errors, which
 // a decoder may replace.
 type sourceReader struct {
-	ctx         context.Context
-	file        io.Reader
-	countsScans bool
-	scans       int
-	last        byte
-	failure     error
+	ctx       context.Context
+	file      io.Reader
+	scanLimit int64 // 0 if scans are not counted
+	scans     int64
+	last      byte
+	failure   error
 }
 
 func (r *sourceReader) Read(b []byte) (int, error) {
@@ -144,7 +158,7 @@ func (r *sourceReader) Read(b []byte) (int, error) {
 	if err != io.EOF {
 		r.failure = err
 	}
-	if !r.countsScans {
+	if r.scanLimit == 0 {
 		return n, err
 	}
 	for _, next := range b[:n] {
@@ -153,8 +167,8 @@ func (r *sourceReader) Read(b []byte) (int, error) {
 		}
 		r.last = next
 	}
-	if r.scans > maxScans {
-		r.failure = fmt.Errorf("%w: the JPEG image has more than %d scans", ErrNoThumbnail, maxScans)
+	if r.scans > r.scanLimit {
+		r.failure = fmt.Errorf("%w: the JPEG image has more than %d scans", ErrNoThumbnail, r.scanLimit)
 		return 0, r.failure
 	}
 	return n, err

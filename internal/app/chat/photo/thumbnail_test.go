@@ -100,7 +100,7 @@ func TestNoThumbnail(t *testing.T) {
 		{"\xff\xd8\xff\x00\xff\xd0\xff\xff\xd7" + jpegHeader(markerBaseline, 16384)[2:], "SOS"},
 		{progressive, "more than 200 scans"},
 	} {
-		_, err := Thumbnail(t.Context(), strings.NewReader(c.file), int64(len(c.file)))
+		_, err := Thumbnail(t.Context(), strings.NewReader(c.file), MaxSource) // enough for any number of pixels
 		if !errors.Is(err, ErrNoThumbnail) || !strings.Contains(err.Error(), c.reason) {
 			t.Errorf("case %d: error = %v, want %q", i, err, c.reason)
 		}

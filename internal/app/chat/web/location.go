@@ -6,7 +6,6 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/photo"
-	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
@@ -28,21 +27,24 @@ type sentView struct {
 	Located []string `json:"located,omitempty"` // the files that may still have their location
 }
 
-func removeLocations(ctx context.Context, uploads []*talk.Upload, policy locationPolicy) (view sentView, err error) {
+// removeLocations cleans the files that no earlier call has cleaned. Calls must not be concurrent.
+func (t *transfer) removeLocations(ctx context.Context, policy locationPolicy) (sentView, error) {
 	if policy == keepLocation {
-		return view, nil
+		return sentView{}, nil
 	}
-	for _, u := range uploads {
-		err := u.Edit(ctx, func(f *os.File) (bool, error) {
-			result, err := photo.RemoveLocation(f, u.Size(), u.Path())
-			if result == photo.LocationMayRemain {
-				view.Located = append(view.Located, safetext.Line(u.Path()))
-			}
+	for _, u := range t.uploads[t.cleaned:] {
+		var result photo.Location
+		err := u.Edit(ctx, func(f *os.File) (changed bool, err error) {
+			result, err = photo.RemoveLocation(f, u.Size(), u.Path())
 			return result != photo.NoLocation, err
 		})
 		if err != nil {
-			return view, err
+			return sentView{}, err
+		}
+		t.cleaned++
+		if result == photo.LocationMayRemain {
+			t.located = append(t.located, safetext.Line(u.Path()))
 		}
 	}
-	return view, nil
+	return sentView{Located: t.located}, nil
 }

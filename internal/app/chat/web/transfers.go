@@ -28,6 +28,10 @@ type transfer struct {
 	specs   []fileSpec
 	uploads []*talk.Upload
 
+	// Only the request that sends the transfer uses these, and guest.once allows one at a time.
+	cleaned int      // how many of the first uploads have had their location removed
+	located []string // the names of those in which it may remain
+
 	// The mutex of transfers guards these.
 	requests  int // in progress
 	idleSince time.Time

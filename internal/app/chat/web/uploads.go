@@ -171,14 +171,14 @@ func (s *Server) serveSend(w http.ResponseWriter, r *http.Request, g *guest) err
 	policy := locationPolicy(query.Get("location"))
 	var view sentView
 	err := g.once(key, func() error {
-		if !g.messages.Allow() { // each attempt reads the metadata of all files
+		if !g.messages.Allow() {
 			return errManyFiles
 		}
 		return g.transfers.use(g.seat, key, func(t *transfer) (err error) {
 			if slices.ContainsFunc(t.uploads, func(u *talk.Upload) bool { return u.Offset() < u.Size() }) {
 				return refusal{http.StatusConflict, "the upload is incomplete"}
 			}
-			if view, err = removeLocations(s.ctx, t.uploads, policy); err != nil {
+			if view, err = t.removeLocations(s.ctx, policy); err != nil {
 				return err
 			}
 			if len(view.Located) > 0 && policy != tryRemoving {
@@ -220,7 +220,7 @@ func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) e
 		if err := s.receive(r.Context(), g, t.uploads[0], 0, bodyOf(w, r)); err != nil {
 			return err
 		}
-		view, err := removeLocations(s.ctx, t.uploads, locationPolicy(query.Get("location")))
+		view, err := t.removeLocations(s.ctx, locationPolicy(query.Get("location")))
 		if err != nil {
 			return err
 		}

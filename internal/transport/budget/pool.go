@@ -11,7 +11,8 @@ import (
 
 // hoardDivisor defines hoarding: besides its largest share, an owner holds more than the limit
 // divided by this number. The largest share is exempt, because one message may need the whole limit.
-const hoardDivisor = 16
+// With the default limits, an owner can send two messages of the largest size without hoarding.
+const hoardDivisor = 4
 
 // Pool limits the memory that connections hold for data that has partly arrived. It is safe for
 // concurrent use.

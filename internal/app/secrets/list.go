@@ -38,9 +38,10 @@ var sources = []source{
 
 // The names of the files in which the program stores secrets. A * stands for any text.
 var (
-	configNames = []string{"publish.key", "letters.db*", "publish-*.db*"} // in Locations.Config
-	keyNames    = []string{"*_secret", "publish.key"}                     // certificates with a secret key
-	rosterNames = []string{"signing.key"}                                 // in addition to the certificate
+	boxNames    = []string{"letters.db*", "publish-*.db*"}
+	configNames = append([]string{"publish.key"}, boxNames...) // in Locations.Config
+	keyNames    = []string{"*_secret", "publish.key"}          // certificates with a secret key
+	rosterNames = []string{"signing.key"}                      // in addition to the certificate
 	chatNames   = []string{chatIdentity, "history.jsonl", "web-token", "window.json"}
 	// customaryNames are those that the manual and the NATS tools suggest for files that users name.
 	customaryNames = []string{"*.secret", "*.creds", "*.nk"}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -81,6 +82,16 @@ func TestStoredSecretsAreRecognizedAnywhere(t *testing.T) {
 	wantSecret(t, Set{}, true, "attachments", "attachments/abc")
 	t.Chdir("old/open")
 	wantSecret(t, Set{}, true, ".", "identity", "files/abc")
+}
+
+func TestACopyOfTheSigningKeyIsRecognized(t *testing.T) {
+	t.Chdir(t.TempDir())
+	seed := strings.Repeat("5a", 32) + "\n"
+	testfiles.Write(t, "backup/signing.key", seed)
+	testfiles.Write(t, "backup/digest", seed)
+	writeAll(t, "slides/signing.key")
+	wantSecret(t, Set{}, true, "backup/signing.key")
+	wantSecret(t, Set{}, false, "backup", "backup/digest", "slides/signing.key")
 }
 
 func TestNamesMatchTheStoredSecrets(t *testing.T) {

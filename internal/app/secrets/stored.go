@@ -1,6 +1,9 @@
 package secrets
 
 import (
+	"bytes"
+	"crypto/ed25519"
+	"encoding/hex"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,13 +18,13 @@ import (
 const (
 	// chatIdentity is the file from which a chat derives its keys.
 	chatIdentity = "identity"
-	// maxCert limits how much of a file is read to check whether it is a certificate, in bytes.
+	// maxCert limits how much of a file is read to check whether it is a key, in bytes.
 	maxCert = 1 << 20
 )
 
 // IsStored reports whether path, which info describes, is a secret that the program has stored for any
 // mesh, whether or not this command uses it. That is a roster directory or a secret key in one, a chat's
-// state or any part of it, or a certificate with a secret key under its usual name.
+// state or any part of it, a letter box, or a signing key or secret certificate under its usual name.
 func IsStored(path string, info fs.FileInfo) bool {
 	parent := filepath.Dir(path)
 	// Attachments are one level further down. The system resolves "..", because parent may be a link.
@@ -31,7 +34,7 @@ func IsStored(path string, info fs.FileInfo) bool {
 	if info.IsDir() {
 		return isRoster(rosterfile.Dir(path)) || isChatState(path)
 	}
-	return isRosterKey(path) || isSecretCert(path, info)
+	return isRosterKey(path) || isSigningKey(path, info) || isSecretCert(path, info) || isBoxFile(path, info)
 }
 
 func isRoster(dir rosterfile.Dir) bool {
@@ -43,6 +46,22 @@ func isRosterKey(path string) bool {
 	dir := rosterfile.Dir(filepath.Dir(path))
 	isPath := func(key string) bool { return strings.EqualFold(key, filepath.Clean(path)) }
 	return slices.ContainsFunc(dir.SecretFiles(), isPath) && dir.IsMember()
+}
+
+// isSigningKey recognizes a copy of a roster's signing key, such as a backup. Its content is only a seed
+// in hexadecimal, so it also needs the usual name.
+func isSigningKey(path string, info fs.FileInfo) bool {
+	if !info.Mode().IsRegular() || !matchesAny(rosterNames, filepath.Base(path)) {
+		return false
+	}
+	text, err := textfile.Bytes(path, maxCert, textfile.Anyone)
+	if err != nil {
+		return false
+	}
+	defer clear(text)
+	seed, err := hex.AppendDecode(nil, bytes.TrimSpace(text))
+	defer clear(seed)
+	return err == nil && len(seed) == ed25519.SeedSize
 }
 
 func isSecretCert(path string, info fs.FileInfo) bool {

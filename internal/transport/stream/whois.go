@@ -18,7 +18,8 @@ const (
 
 // WhoIs returns the node at the remote address of a stream, or the current owner of an address
 // without a port. A peer can choose an ID that has the address of another, or reuse the ID of one
-// that has left. So WhoIs returns false if the address can mean several IDs or keys.
+// that has left. So WhoIs returns false if the address can mean several IDs or keys. The
+// exception is an ID that has restarted with a new key: its open streams replace its closed ones.
 func (h *Host) WhoIs(remoteAddr string) (Peer, bool) {
 	if addr, err := netip.ParseAddr(remoteAddr); err == nil {
 		connected, remembered := h.nodesAt(addr)
@@ -33,7 +34,7 @@ func (h *Host) WhoIs(remoteAddr string) (Peer, bool) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return onlyNode(h.knownStreams.find(remote))
+	return onlyNode(h.knownStreams.findCurrent(remote))
 }
 
 // onlyNode returns the first of nodes if they all have the same ID and key.
@@ -99,6 +100,19 @@ type bookEntry struct {
 func (b *addressBook) find(addr netip.AddrPort) (peers []Peer) {
 	for _, e := range b.byAddr[addr] {
 		peers = append(peers, e.peer)
+	}
+	return peers
+}
+
+// findCurrent is like find, but omits the retired entries of an ID that has an open stream at addr.
+func (b *addressBook) findCurrent(addr netip.AddrPort) (peers []Peer) {
+	entries := b.byAddr[addr]
+	open := slices.IndexFunc(entries, func(e *bookEntry) bool { return e.streams > 0 })
+	for _, e := range entries {
+		isReplaced := e.streams == 0 && open >= 0 && entries[open].peer.ID == e.peer.ID
+		if !isReplaced {
+			peers = append(peers, e.peer)
+		}
 	}
 	return peers
 }

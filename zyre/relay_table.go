@@ -40,8 +40,10 @@ type relayedNode struct {
 //
 // Peers connect to every node that is introduced to them. An owner could therefore fill the relay,
 // or the part of one peer, just by running many nodes. So its nodes also count as targets.
+// An owner does not choose who connects to it, so no single origin can use up that part.
 func (t *relayTable) hasRoom(origin, target relayedNode, limits *Limits) bool {
 	var fromNode, fromOwner, toSiblings, fromNodeToSiblings int
+	toSiblingsFrom := map[fairshare.Owner]int{}
 	for _, c := range t.conns {
 		isFromNode := c.origin.relayedNode == origin
 		isToSibling := c.target.owner == target.owner && c.target.id != target.id
@@ -51,7 +53,8 @@ func (t *relayTable) hasRoom(origin, target relayedNode, limits *Limits) bool {
 		if c.origin.owner == origin.owner {
 			fromOwner++
 		}
-		if isToSibling {
+		if isToSibling && toSiblingsFrom[c.origin.owner] < limits.RelayedPerPeer {
+			toSiblingsFrom[c.origin.owner]++
 			toSiblings++
 		}
 		if isFromNode && isToSibling {

@@ -284,7 +284,7 @@ func (s *Subscription) wakeReader() {
 func (s *Subscription) push(run topic.Run, from *origin) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.queue.Push(run, from)
+	s.queue.Push(run, len(from.topic), from)
 	s.wakeReader()
 	return s.queue.NeedsPause()
 }

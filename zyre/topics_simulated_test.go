@@ -178,7 +178,7 @@ func TestPayloadsBelongToTheirReceivers(t *testing.T) {
 }
 
 func TestAFullSubscriptionDropsItsOldestMessages(t *testing.T) {
-	cfg := zyre.Config{Limits: zyre.Limits{SubscriptionMsgs: 3, SubscriptionBytes: 10}}
+	cfg := zyre.Config{Limits: zyre.Limits{SubscriptionMsgs: 3, SubscriptionBytes: 12}}
 	withTopicHosts(t, cfg, func(t *testing.T, _ *zyretest.LAN, pub, sub *topicHost) {
 		remote, local, other := sub.subscribe(t, "a"), pub.subscribe(t, "a"), sub.subscribe(t, "b")
 		pub.publish(t, "b", "0")

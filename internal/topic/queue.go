@@ -14,7 +14,7 @@ const (
 // of a run.
 type Queue[O any] struct {
 	MaxMsgs  int
-	MaxBytes int // of payloads; the newest message is kept even if it is larger
+	MaxBytes int // of each message's topic and payload; the newest message is kept even if it is larger
 
 	ring    []entry[O] // its length is a power of two
 	head    int
@@ -28,8 +28,9 @@ type Queue[O any] struct {
 }
 
 type entry[O any] struct {
-	run    Run
-	origin O
+	run       Run
+	topicSize int
+	origin    O
 }
 
 // Len returns the number of queued messages.
@@ -50,17 +51,18 @@ func (q *Queue[O]) NeedsPause() bool {
 	return true
 }
 
-// Push appends the messages of a run that is not empty. The queue keeps its memory.
-func (q *Queue[O]) Push(run Run, origin O) {
+// Push appends the messages of a run that is not empty, and whose topic has topicSize bytes. The queue
+// keeps the run's memory.
+func (q *Queue[O]) Push(run Run, topicSize int, origin O) {
 	q.msgs += run.Count
-	q.bytes += run.Bytes
+	q.bytes += run.Bytes + run.Count*topicSize
 	for q.runs > 0 && q.isOverfull() { // before the ring grows, so that a full queue never does
 		q.drop()
 	}
 	if q.runs == len(q.ring) {
 		q.grow()
 	}
-	q.ring[(q.head+q.runs)&(len(q.ring)-1)] = entry[O]{run, origin}
+	q.ring[(q.head+q.runs)&(len(q.ring)-1)] = entry[O]{run, topicSize, origin}
 	q.runs++
 	for q.msgs > 1 && q.isOverfull() {
 		q.drop()
@@ -98,7 +100,7 @@ func (q *Queue[O]) removeOldest() (payload []byte, origin O) {
 	payload = e.run.Cut()
 	origin = e.origin
 	q.msgs--
-	q.bytes -= len(payload)
+	q.bytes -= e.topicSize + len(payload)
 	if e.run.Count == 0 {
 		*e = entry[O]{}
 		q.head = (q.head + 1) & (len(q.ring) - 1)

@@ -27,9 +27,10 @@ func TestQueueAgreesWithReference(t *testing.T) {
 	q := Queue[int]{MaxMsgs: 20, MaxBytes: 100}
 	var want []message
 	dropped := 0
+	topicSize := func(origin int) int { return 1 + origin%4 }
 	size := func() (n int) {
 		for _, m := range want {
-			n += len(m.payload)
+			n += topicSize(m.origin) + len(m.payload)
 		}
 		return n
 	}
@@ -48,7 +49,7 @@ func TestQueueAgreesWithReference(t *testing.T) {
 			payloads[i] = bytes.Repeat([]byte{byte(step + i)}, []int{0, 1, 2, 3, 5, 8, 101}[rng.IntN(6+step%50/49)])
 			want = append(want, message{payloads[i], step})
 		}
-		q.Push(runOf(payloads...), step)
+		q.Push(runOf(payloads...), topicSize(step), step)
 		for len(want) > 1 && (len(want) > 20 || size() > 100) {
 			want = want[1:]
 			dropped++
@@ -65,7 +66,7 @@ func TestOnlyAReaderThatWasKeepingUpCausesPauses(t *testing.T) {
 		t.Helper()
 		var got []int
 		for range 2 * q.MaxMsgs {
-			q.Push(runOf(nil), 0)
+			q.Push(runOf(nil), 0, 0)
 			if q.NeedsPause() {
 				got = append(got, q.Len()/pauseStep)
 			}
@@ -91,7 +92,7 @@ func TestOnlyAReaderThatWasKeepingUpCausesPauses(t *testing.T) {
 func TestQueueFreesItsMemory(t *testing.T) {
 	q := Queue[int]{MaxMsgs: 2 * maxIdleRing, MaxBytes: 1}
 	for range 3 * maxIdleRing {
-		q.Push(runOf(nil), 0)
+		q.Push(runOf(nil), 0, 0)
 	}
 	if len(q.ring) != q.MaxMsgs {
 		t.Errorf("the ring of a full queue has %d entries, want %d", len(q.ring), q.MaxMsgs)

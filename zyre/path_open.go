@@ -137,16 +137,19 @@ func (n *Node) ownerOf(peer ID, addr netip.Addr) fairshare.Owner {
 // abortMoved aborts the connections that were on the route that a peer's mailbox has left. Their
 // owners then reconnect on the new route, instead of waiting minutes for TCP to give up.
 func (n *Node) abortMoved(m *node.Move) {
-	from, to := m.From.Remote.Addr(), m.To.Remote.Addr()
+	from := m.From.Remote.Addr()
+	to := m.To.Remote.Addr()
 	changedRelay := m.From.Path == node.Relayed && m.To.Path == node.Relayed && m.From.Relay != m.To.Relay
 	n.tunnels.Abort(func(c tunnel.Ends) bool {
 		if c.Beyond == m.Peer && c.Neighbor == m.From.Relay {
 			return changedRelay
 		}
-		leadsToPeer := c.Neighbor == m.Peer || c.Neighbor.IsZero() && c.Remote == from
+		isUnidentifiedAtOldAddr := c.Neighbor.IsZero() && c.Remote == from
+		leadsToPeer := c.Neighbor == m.Peer || isUnidentifiedAtOldAddr
 		weMoved := m.From.Local != m.To.Local && c.Local == m.From.Local
 		peerMoved := from != to && c.Remote != to
-		return leadsToPeer && (weMoved || peerMoved)
+		isOnOldRoute := weMoved || peerMoved
+		return leadsToPeer && isOnOldRoute
 	})
 }
 

@@ -39,7 +39,11 @@ func (t *topicDriver) wakeFlusher() {
 
 // hasWork reports whether the flusher is needed. The caller must hold mu.
 func (t *topicDriver) hasWork() bool {
-	return !t.isStopped && (t.engine.HasOutgoing() || t.engine.Next() != mono.Never)
+	if t.isStopped {
+		return false
+	}
+	awaitsAnswer := t.engine.Next() != mono.Never
+	return t.engine.HasOutgoing() || awaitsAnswer
 }
 
 // runFlusher sends outgoing messages until there are none, and no answer is awaited.

@@ -130,13 +130,13 @@ func TestEveryCommandHasHelp(t *testing.T) {
 	}
 }
 
-// The help of zyre groups the commands. The help of a command lists its own flags first.
+// The help of zyre leads with the main commands. The help of a command lists its own flags first.
 func TestHelpIsInOrder(t *testing.T) {
 	for _, c := range []struct {
 		line  string
 		parts []string
 	}{
-		{"--help", []string{"Usage:", "Examples:", "Send and receive messages:", "  chat ", "Share files", "  publish ", "Inspect", "  peers ", "Secure", "Develop", "  bench ", "Other commands:", "  version "}},
+		{"--help", []string{"Usage:", "Examples:", "Main commands:", "  demo ", "  pub ", "  chat ", "More commands:", "Send and", "Share", "Inspect", "Secure", "Develop", "bench", "Other", "version"}},
 		{"map set --help", []string{"Usage:", "Flags:", "--ttl", "--help", "Common flags", "-n, --name", "-j, --json", "zyre help flags"}},
 		{"help flags", []string{"-n, --name", "--gossip-connect", "--swim", "--roster", "--log-level"}},
 		{"bench --help", []string{"Usage:", "Commands:", "  flood ", "Flags:"}},

@@ -35,7 +35,7 @@ type Report struct {
 type Finding struct {
 	Severity Severity `json:"severity"`
 	// Code is a machine-readable name for the kind of finding. The codes are listed in
-	// docs/guide/discovery.md.
+	// docs/reference/findings.md.
 	Code      string `json:"code"`
 	Peer      ID     `json:"peer,omitzero"`
 	Interface string `json:"interface,omitempty"`

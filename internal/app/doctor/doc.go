@@ -1,28 +1,6 @@
 // Package doctor implements "zyre doctor". It extends the report of a node with what peers see,
 // beacons on other ports and MTU probes, and prints the causes of connection problems with their
-// remedies.
-//
-// # Findings
-//
-// Wi-Fi clients that are isolated by their access point cannot discover each other without a relay.
-// The doctor then reports unseen-node or peers-apart if the mesh has a wired node, and nobody-heard
-// otherwise.
-//
-// To detect other-port, the doctor listens on all UDP ports if it runs on Linux as root or with
-// CAP_NET_RAW. Otherwise it listens on the ports within 10 of its own beacon port, and within 10 of
-// 5670.
-//
-// For shared-key, hosts behind one NAT address count as one. Nodes named after their own roster
-// member are exempt from duplicate-name.
-//
-// Some problems are reported with a lower severity in these cases:
-//
-//   - own-beacons-unheard is a remark if the node has peers over reverse or relayed connections.
-//   - not-authorized is a remark if the other node uses a passphrase, while this node uses a roster
-//     and already has peers.
-//   - other-port is a warning if this node has peers.
-//   - security-mismatch is a warning if no outgoing connection was affected.
-//   - seed-unreachable is a warning if other members are known.
+// remedies. docs/reference/findings.md describes the findings.
 //
 // # Warnings from other commands
 //

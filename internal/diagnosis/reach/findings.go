@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// The codes of the findings that explain why two nodes cannot dial each other. docs/guide/discovery.md
+// The codes of the findings that explain why two nodes cannot dial each other. docs/reference/findings.md
 // describes them.
 const (
 	Blocked    = "tcp-blocked"

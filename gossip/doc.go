@@ -77,8 +77,8 @@
 //
 // By default, a hub stores 8192 tuples of up to 1 KiB, and queues 16 MiB per connection. One leaf
 // may publish half of the tuples, and all leaves at one address three quarters of what others leave.
-// Package node dials at most 64 gossiped peers concurrently, and
-// those that have not answered can fill at most half of its peer table.
+// Package node dials at most 64 gossiped peers concurrently, and those that have not answered can
+// fill at most half of its peer table.
 //
 // The implementation is based on the observed behavior of CZMQ 4.2. docs/design/discovery.md
 // describes the differences.

@@ -17,8 +17,8 @@
 // are still late 150 s after the first such redirect, the receiver requests its copies
 // unconditionally, so it can always fall back to the publisher.
 //
-// A receiver reports holders that have timed out, are unreachable or send
-// corrupt data, and is not redirected to them again.
+// A receiver reports holders that have timed out, are unreachable or send corrupt data, and is not
+// redirected to them again.
 //
 // After the publisher has left, the receivers request missing pieces from each other. The download
 // completes as long as the publisher has sent each piece once and its holders stay online.

@@ -44,6 +44,33 @@ func TestALowLimitAffectsOnlyItsSubscriber(t *testing.T) {
 	}
 }
 
+func TestALowLimitLosesNoFilters(t *testing.T) {
+	low := zyre.Config{Limits: zyre.Limits{Message: 100}}
+	for name, c := range map[string]struct{ pub, sub zyre.Config }{"subscriber": {sub: low}, "publisher": {pub: low}} {
+		t.Run(name, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				s := addTopicHost(lan, "sub", c.sub).subscribe(t, "a")
+				var want []string
+				for i := range 200 {
+					topic := "f/" + strconv.Itoa(i)
+					if err := s.Add(topic); err != nil {
+						t.Fatal(err)
+					}
+					want = append(want, topic+"=1")
+				}
+				pub := addTopicHost(lan, "pub", c.pub)
+				if err := pub.WaitSubscribers(t.Context(), "f/99", 1); err != nil { // the last in sorted order
+					t.Fatal(err)
+				}
+				for i := range 200 {
+					pub.publish(t, "f/"+strconv.Itoa(i), "1")
+				}
+				wantMessages(t, s, strings.Join(want, " "))
+			})
+		})
+	}
+}
+
 // One turn of the flusher has many whispers for such a subscriber, and the node's queue has room for only some.
 func TestALowLimitKeepsTheOrder(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -58,6 +58,7 @@ type peer struct {
 	// The peer as a publisher.
 	isWatcher bool
 	changes   []change // of this node's filters, which it has not been sent yet
+	maxLines  int      // in one Filters message; 0 until one has been too large
 }
 
 func (p *peer) isMember() bool { return p.account != nil }

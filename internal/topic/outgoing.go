@@ -63,7 +63,8 @@ func (p *peer) takeChanges() (body []byte, taken []change) {
 	n := 0
 	for _, c := range p.changes {
 		line := c.kind + c.filter + "\n"
-		if n > 0 && len(body)+len(line) > filtersSize {
+		isFull := n == p.maxLines || len(body)+len(line) > filtersSize
+		if n > 0 && isFull {
 			break
 		}
 		body = append(body, line...)
@@ -92,9 +93,14 @@ func (e *Engine[S]) Sent(now mono.Time, w *Whisper) {
 	}
 }
 
-// Refused records that w exceeds a limit of the peer, which reason describes. A member that cannot even be
-// asked for its filters is not awaited.
+// Refused records that w exceeds a limit of either node, which reason describes. Filters are sent again in
+// smaller messages. A member that cannot even be asked for its filters is not awaited.
 func (e *Engine[S]) Refused(now mono.Time, w *Whisper, reason string) {
+	if len(w.changes) > 1 {
+		w.peer.maxLines = len(w.changes) / 2
+		e.Blocked(w)
+		return
+	}
 	e.Sent(now, w)
 	if w.Kind != Watch {
 		e.note(w.To, noteUnsent, reason)

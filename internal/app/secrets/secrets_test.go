@@ -14,7 +14,11 @@ import (
 func writeAll(t *testing.T, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		testfiles.Write(t, name, "text")
+		content := "text"
+		if strings.HasSuffix(name, "open/identity") {
+			content = strings.Repeat("5a", 32) + "\n" // as a chat writes it
+		}
+		testfiles.Write(t, name, content)
 	}
 }
 
@@ -71,7 +75,7 @@ func TestStoredSecretsAreRecognizedAnywhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	secret := []string{"mesh/key_secret", "old/open/identity", "old/open/profile.json", "old/open/history.jsonl", "old/open/files/abc"}
-	public := []string{"mesh/roster", "old/notes", "top_secret", "app/identity/main.go", "app/profile.json", "docs/identity"}
+	public := []string{"mesh/roster", "old/notes", "top_secret", "app/identity/main.go", "app/profile.json", "docs/identity", "docs/profile.json"}
 	writeAll(t, slices.Concat(secret, public)...)
 	wantSecret(t, Set{}, true, append(secret, "bob_secret", "mesh", "old/open", "old/open/files")...)
 	wantSecret(t, Set{}, false, append(public, "bob", "old", "app")...)

@@ -51,9 +51,11 @@ func isRosterKey(path string) bool {
 // isSigningKey recognizes a copy of a roster's signing key, such as a backup. Its content is only a seed
 // in hexadecimal, so it also needs the usual name.
 func isSigningKey(path string, info fs.FileInfo) bool {
-	if !info.Mode().IsRegular() || !matchesAny(rosterNames, filepath.Base(path)) {
-		return false
-	}
+	return info.Mode().IsRegular() && matchesAny(rosterNames, filepath.Base(path)) && containsSeed(path)
+}
+
+// containsSeed reports whether a regular file consists of 32 bytes in hexadecimal.
+func containsSeed(path string) bool {
 	text, err := textfile.Bytes(path, maxCert, textfile.Anyone)
 	if err != nil {
 		return false
@@ -85,7 +87,11 @@ func isChatState(dir string) bool {
 	if err != nil || !identity.Mode().IsRegular() {
 		return false
 	}
-	return exists(prefix+chatIdentity+".lock") || exists(prefix+"profile.json")
+	if exists(prefix + chatIdentity + ".lock") {
+		return true
+	}
+	// A backup may lack the lock. Other programs use these two names too.
+	return exists(prefix+"profile.json") && containsSeed(prefix+chatIdentity)
 }
 
 // chatState returns the directories that chats have created in the directory of --state, and their

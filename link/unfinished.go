@@ -20,7 +20,7 @@ type Opening struct {
 
 // Budget limits the total memory used by partially received messages on all connections that share
 // it. When it is exceeded, the connection whose message has been stalled the longest is closed.
-// But a peer that holds more than a sixteenth of the limit besides its largest message loses its own
+// But a peer that holds more than a quarter of the limit besides its largest message loses its own
 // connections first. A peer is a key, or an address without Curve.
 type Budget budget.Pool
 

@@ -46,7 +46,8 @@ type Limits struct {
 	EventBytes int // 64 MiB
 
 	// SubscriptionMsgs and SubscriptionBytes limit the queue of each Subscription, by number of
-	// messages and by payload size. At either limit, the oldest message is dropped.
+	// messages and by the size of their topics and payloads. At either limit, the oldest message
+	// is dropped.
 	SubscriptionMsgs  int // 65,536
 	SubscriptionBytes int // 64 MiB
 

@@ -74,7 +74,8 @@ func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, err
 // A peer can choose an ID that has the same address as another, or reuse the ID of a node that has
 // left. An address without a port is ambiguous if it has several IDs or keys, counting connected
 // nodes and those that had streams recently. Pass the port if you can: this node gives each incoming
-// stream its own.
+// stream its own. Streams that it dials to one port share an address. If the peer has restarted with
+// a new key, that address means the key that has open streams, unless both or neither have some.
 func (n *Node) WhoIs(remoteAddr string) (Peer, Identity, bool) {
 	streams := n.activeStreams()
 	if streams == nil {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -13,7 +14,7 @@ import (
 func (e *Engine) offeredOn(l *inbound, h *zre.Hello) []zre.Endpoint {
 	eps := offered(h, l.remote)
 	if l.path == Relayed {
-		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return mayBeLoopback(ep) || !e.isDialable(ep) })
+		eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return loopback.MayBe(ep) || !e.isDialable(ep) })
 	}
 	return eps
 }
@@ -64,7 +65,7 @@ func resolve(text string, remote netip.Addr) []zre.Endpoint {
 	switch {
 	case !remote.IsValid():
 		return []zre.Endpoint{ep}
-	case ep.Host == "*", !literal && mayBeLoopback(ep) && !remote.IsLoopback():
+	case ep.Host == "*", !literal && loopback.MayBe(ep) && !remote.IsLoopback():
 		return []zre.Endpoint{from}
 	case !literal:
 		return []zre.Endpoint{from, ep}
@@ -92,4 +93,9 @@ func overlap(a, b []zre.Endpoint) bool {
 // containsAddr reports whether one of endpoints is addr.
 func containsAddr(endpoints []zre.Endpoint, addr netip.AddrPort) bool {
 	return slices.ContainsFunc(endpoints, func(ep zre.Endpoint) bool { return addrOf(ep) == addr })
+}
+
+// isThisHost reports whether a connection with the remote address addr stays on this host.
+func (e *Engine) isThisHost(addr netip.Addr) bool {
+	return addr.IsLoopback() || e.ownsAddr(addr.WithZone(""))
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -109,7 +110,7 @@ func (e *Engine) isDialable(ep zre.Endpoint) bool {
 	switch {
 	case ep.Host == "*":
 		return false
-	case addr.IsLoopback(), !literal && mayBeLoopback(ep):
+	case addr.IsLoopback(), !literal && loopback.MayBe(ep):
 		usesLoopback := slices.ContainsFunc(e.hostAddrs, func(own netip.Prefix) bool { return own.Addr().IsLoopback() })
 		return usesLoopback && !e.isOwnInbox(addrOf(ep))
 	case !literal:

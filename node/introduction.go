@@ -7,6 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -80,7 +81,7 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 		return
 	}
 	if !e.isThisHost(relay.route().Remote.Addr()) {
-		in.endpoints = slices.DeleteFunc(in.endpoints, mayBeLoopback)
+		in.endpoints = slices.DeleteFunc(in.endpoints, loopback.MayBe)
 	}
 	switch i, isKnown := relay.findIntroduction(in.id); {
 	case isKnown:

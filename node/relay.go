@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -108,7 +109,7 @@ func introductionText(p, to *peer) string {
 		seenAt = p.beaconEndpoints()
 	}
 	for _, ep := range slices.Concat(seenAt, p.addrs.offered) {
-		isForeignLoopback := mayBeLoopback(ep) && !to.route().Remote.Addr().IsLoopback()
+		isForeignLoopback := loopback.MayBe(ep) && !to.route().Remote.Addr().IsLoopback()
 		isOnlyValidHere := isLinkLocal(addrOf(ep)) || isForeignLoopback
 		longer := text + " " + ep.String()
 		if !isOnlyValidHere && !slices.Contains(named, ep) && len(longer) <= maxPathText {

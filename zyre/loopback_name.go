@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
 
@@ -28,7 +29,7 @@ func (n *Node) dialEndpoint(ctx context.Context, address string, guarded bool) (
 	}
 	// Config.Network resolves names itself, and a second DNS answer may differ from the first.
 	nc, err := n.dialSocket(ctx, address, guarded)
-	if err == nil && leadsToLoopback(netif.AddrPort(nc.RemoteAddr()).Addr()) {
+	if err == nil && loopback.Is(netif.AddrPort(nc.RemoteAddr()).Addr()) {
 		nc.Close()
 		return nil, errLoopbackName
 	}
@@ -44,12 +45,8 @@ func (n *Node) checkHostName(ctx context.Context, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, n.limits.Handshake)
 	defer cancel()
 	addrs, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
-	if slices.ContainsFunc(addrs, leadsToLoopback) {
+	if slices.ContainsFunc(addrs, loopback.Is) {
 		return errLoopbackName
 	}
 	return err
-}
-
-func leadsToLoopback(addr netip.Addr) bool {
-	return addr.IsLoopback() || addr.Unmap().IsUnspecified()
 }

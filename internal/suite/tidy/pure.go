@@ -31,6 +31,7 @@ var pure = map[string][]string{
 	"internal/preset":             nil,
 	"internal/text/errtext":       nil,
 	"internal/topic":              nil,
+	"internal/transport/loopback": nil,
 	"internal/transport/preamble": nil,
 	"lease/internal/machine":      nil,
 	"letters/internal/box":        nil,

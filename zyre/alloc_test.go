@@ -16,7 +16,7 @@ import (
 // receive takes n events at bob.
 func allocsOf(t *testing.T, n, size int, receive func(bob *Node, n int)) float64 {
 	t.Helper()
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	frame := make([]byte, size)
 	return testing.AllocsPerRun(5, func() {
 		done := make(chan struct{})
@@ -68,7 +68,7 @@ func TestAllocationsPerWhisper(t *testing.T) {
 // Sending a batch allocates nothing, whatever its size.
 func TestAllocationsPerBatch(t *testing.T) {
 	const n = 50_000
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	batch := alikeBatch(500, 64)
 	if got := testing.AllocsPerRun(5, func() { inBatches(t, alice, bob, n, batch) }) / n; got > 0.02 {
 		t.Errorf("%.3f allocations a whisper", got)
@@ -92,7 +92,7 @@ func inBatches(t *testing.T, alice, bob *Node, n int, batch [][][]byte) {
 // rounds, and later too on a busy machine, so the best round counts.
 func TestMessageStreamDoesNotAllocate(t *testing.T) {
 	const n, enough = 8 << 16 / 500 * 500, 2
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	batch := alikeBatch(500, 64)
 	best := math.Inf(1)
 	for round := 0; round < 10 && best > enough; round++ {
@@ -111,7 +111,7 @@ func TestMessageStreamDoesNotAllocate(t *testing.T) {
 // is allocated for a member.
 func TestAllocationsPerShout(t *testing.T) {
 	const members, n = 4, 20_000
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	alice := startReal(t, cfg)
 	var others []*Node
 	cfg.Groups = []string{"G"}
@@ -151,7 +151,7 @@ func TestAllocationsPerShout(t *testing.T) {
 // A lone whisper allocates nothing at its sender, and at its receiver only what the
 // application keeps.
 func TestALoneWhisperAllocatesOnce(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	frame := make([]byte, 64)
 	if n := testing.AllocsPerRun(1000, func() {
 		if err := alice.Whisper(context.Background(), bob.ID(), frame); err != nil {

@@ -30,7 +30,7 @@ func count(b *testing.B, at *Node, n int) {
 
 // From call to Recv, 64 bytes, one sender and one receiver in one process.
 func BenchmarkWhisper(b *testing.B) {
-	alice, bob := pair(b, loopback(b))
+	alice, bob := pair(b, loopbackConfig(b))
 	frame := make([]byte, 64)
 	b.ReportAllocs()
 	b.SetBytes(int64(len(frame)))
@@ -56,7 +56,7 @@ func alikeBatch(n, size int) [][][]byte {
 
 // The same with WhisperBatch and Borrow.
 func BenchmarkWhisperBatch(b *testing.B) {
-	alice, bob := pair(b, loopback(b))
+	alice, bob := pair(b, loopbackConfig(b))
 	batch := alikeBatch(256, 64)
 	b.ReportAllocs()
 	b.SetBytes(64)
@@ -89,7 +89,7 @@ func BenchmarkWhisperBatch(b *testing.B) {
 // One shout of 64 bytes to 50 members in the same process, until all have it.
 func BenchmarkShout50(b *testing.B) {
 	const members = 50
-	cfg := loopback(b)
+	cfg := loopbackConfig(b)
 	alice := startReal(b, cfg)
 	cfg.Groups = []string{"G"}
 	nodes := []*Node{alice}
@@ -118,7 +118,7 @@ func BenchmarkShout50(b *testing.B) {
 
 // The round-trip latency of a whisper.
 func BenchmarkRoundTrip(b *testing.B) {
-	alice, bob := pair(b, loopback(b))
+	alice, bob := pair(b, loopbackConfig(b))
 	go func() {
 		for ev := range bob.Events(context.Background()) {
 			if ev.Kind == Whisper {
@@ -141,7 +141,7 @@ func BenchmarkRoundTrip(b *testing.B) {
 // each peer once an interval.
 func BenchmarkIdleNode(b *testing.B) {
 	const nodes = 20
-	cfg := loopback(b)
+	cfg := loopbackConfig(b)
 	before := live()
 	var all []*Node
 	for range nodes {

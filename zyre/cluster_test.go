@@ -11,7 +11,7 @@ func TestClustersOnOneNetwork(t *testing.T) {
 	hub, err := ServeGossip(t.Context(), Config{Interface: "lo", GossipBind: []string{"tcp://127.0.0.1:*"}}, nil)
 	send(t, err)
 	defer func() { send(t, hub.Close(context.Background())) }()
-	port := loopback(t).BeaconPort
+	port := loopbackConfig(t).BeaconPort
 	for _, way := range []struct {
 		name string
 		cfg  Config

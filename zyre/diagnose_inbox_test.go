@@ -41,7 +41,7 @@ func inboundLink(t *testing.T, n *Node, local string, identity []byte) *link.Con
 }
 
 func TestDiagnoseBlamesTheInterfaceOnlyIfItIsExcluded(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Listen = "0.0.0.0:0"
 	n := startReal(t, cfg)
 	identity := zre.AppendIdentity(nil, ID{1})

@@ -106,7 +106,7 @@ func TestSightingsAreBounded(t *testing.T) {
 
 // The JSON form is stable: lists are never null, and every name has one style.
 func TestReportAsJSON(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	n := startReal(t, cfg)
 	r := n.Diagnose()
 	text, err := json.Marshal(r)

@@ -68,7 +68,7 @@ func reads(t *testing.T, ctx context.Context, alice, bob *Node) <-chan any {
 }
 
 func TestReceiverThatReadsHearsOthers(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	alice, bob, carol := startReal(t, cfg), startReal(t, cfg), startReal(t, cfg)
 	awaitConnected(t, alice, bob, carol)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -100,7 +100,7 @@ func TestReceiverThatReadsSeesTheEnd(t *testing.T) {
 		"the peer's": func(_, bob *Node) *Node { return bob },
 	} {
 		t.Run(name, func(t *testing.T) {
-			alice, bob := pair(t, loopback(t))
+			alice, bob := pair(t, loopbackConfig(t))
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			go echo(ctx, bob)
@@ -115,7 +115,7 @@ func TestReceiverThatReadsSeesTheEnd(t *testing.T) {
 
 // If the application stops receiving, a goroutine reads the connection again.
 func TestReceiverThatReadsIsReplaced(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go echo(ctx, bob)
@@ -136,7 +136,7 @@ func TestReceiverThatReadsIsReplaced(t *testing.T) {
 // A context for each call rules out direct reads: watching it would cost more than waking
 // a thread.
 func TestReceiverWithAContextForEachCallDoesNotRead(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go echo(ctx, bob)
@@ -167,7 +167,7 @@ func TestReceiverWithAContextForEachCallDoesNotRead(t *testing.T) {
 // Several receivers whose contexts end, one peer that sends heavily, others that interrupt, and
 // pauses: nothing is lost or out of order, and no receiver waits while there are events.
 func TestReceiversThatRead(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	alice, bob, carol := startReal(t, cfg), startReal(t, cfg), startReal(t, cfg)
 	awaitConnected(t, alice, bob, carol)
 	const count = 20_000

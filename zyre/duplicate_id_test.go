@@ -16,7 +16,7 @@ import (
 // endpoints.
 func TestDuplicateIDIsReported(t *testing.T) {
 	t.Run("beacons", func(t *testing.T) {
-		cfg := loopback(t)
+		cfg := loopbackConfig(t)
 		cfg.Interval = 200 * time.Millisecond
 		wantDuplicateIDReported(t, startReal(t, cfg), cfg)
 	})
@@ -73,7 +73,7 @@ func namesPorts(t *testing.T, text string, nodes []*Node) bool {
 // A node hears its own beacons from all addresses of its host, also from those that it
 // does not listen on. It does not report a second node.
 func TestOwnBeaconsFromAnotherAddressAreNotADuplicate(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Interval, cfg.Listen = 20*time.Millisecond, "127.0.0.1:0"
 	n := startReal(t, cfg)
 	other := netip.MustParseAddr("10.0.0.7")

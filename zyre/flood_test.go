@@ -19,7 +19,7 @@ import (
 // serves its peers, and accepts new ones, all the time.
 func TestHostileClients(t *testing.T) {
 	long.Only(t)
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	target := strings.TrimPrefix(alice.Endpoints()[0], "tcp://")
 	before := memory()
 

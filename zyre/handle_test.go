@@ -78,7 +78,7 @@ func TestPrefixesOfLayersDiffer(t *testing.T) {
 // In a stream, the layer and the application each get their own messages, complete and in
 // order, whether they arrive one by one or in series.
 func TestLayerReceivesItsMessagesFromABurst(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	const count = 20_000
 	want := uint64(7) // only one goroutine at a time calls a layer
 	done := make(chan struct{})
@@ -146,7 +146,7 @@ func TestALayerNeedNotWaitForTheApplication(t *testing.T) {
 }
 
 func TestDiscard(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Name, cfg.Discard = "bob", true
 	bob := startReal(t, cfg)
 	cfg.Name, cfg.Discard = "alice", false

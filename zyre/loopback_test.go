@@ -14,9 +14,9 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// loopback returns the configuration of nodes that only discover each other, on lo and an unused
+// loopbackConfig returns the configuration of nodes that only discover each other, on lo and an unused
 // UDP port.
-func loopback(t testing.TB) Config {
+func loopbackConfig(t testing.TB) Config {
 	t.Helper()
 	c, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -49,7 +49,7 @@ func pair(t testing.TB, cfg Config) (alice, bob *Node) {
 }
 
 func TestLoopback(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Groups = []string{"G"}
 	alice, bob := pair(t, cfg)
 	until(t, alice, "JOIN", func(ev *Event) bool { return ev.Kind == Join })
@@ -83,7 +83,7 @@ func TestLoopback(t *testing.T) {
 
 // Closed nodes leave no file descriptor and no goroutine.
 func TestStartAndCloseOftenLeavesNothing(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	stays := startReal(t, cfg)
 	cycle := func() {
 		n, err := Start(t.Context(), cfg)
@@ -127,7 +127,7 @@ func descriptors(t *testing.T) int {
 // The inbox accepts connections only on the chosen interfaces, even if it listens on all
 // addresses.
 func TestInboxServesTheChosenInterfaces(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Listen = "0.0.0.0:0"
 	n := startReal(t, cfg)
 	for text, want := range map[string]bool{

@@ -8,7 +8,7 @@ import (
 
 // A sender gets an error that names the limit of a peer, and stays connected.
 func TestErrorReportsThePeersLimit(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Groups = []string{"G"}
 	alice := startReal(t, cfg)
 	cfg.Name, cfg.Limits = "bob", Limits{Message: 1 << 20, Frames: 100}

@@ -64,7 +64,7 @@ func byAllWays(t *testing.T, n *Node, see func(*Event) bool) {
 }
 
 func mixedStream(t *testing.T, receive func(t *testing.T, n *Node, see func(*Event) bool)) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Groups = []string{"A", "B"}
 	alice, bob := pair(t, cfg)
 	eventually(t, "bob in both groups", func() bool {

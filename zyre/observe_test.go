@@ -88,7 +88,7 @@ func TestObserverSeesEventsBeforeTheApplication(t *testing.T) {
 // Observers see each message of a stream, although the engine does not, in both
 // directions.
 func TestObserverSeesEveryMessageOfABurst(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	var sent, received recordingObserver
 	alice.Observe(sent.observer())
 	bob.Observe(received.observer())
@@ -122,7 +122,7 @@ func TestObserverSeesEveryMessageOfABurst(t *testing.T) {
 }
 
 func TestObserversComeAndGoWhileTheNodeWorks(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	done := time.After(200 * time.Millisecond)
 	var wg sync.WaitGroup
 	for i := 0; ; i++ {

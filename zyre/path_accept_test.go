@@ -63,7 +63,7 @@ func acceptAll(t *testing.T, n *Node, network, address string) (net.Listener, ui
 }
 
 func TestABadPreambleClosesOnlyItsConnection(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Relay = true
 	alice, bob := pair(t, cfg)
 	_, port := acceptAll(t, bob, "tcp", "*:0")
@@ -117,14 +117,14 @@ func TestABadPreambleClosesOnlyItsConnection(t *testing.T) {
 }
 
 func TestOnlyARelayForwards(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	if got := ask(t, bob, signed(t, alice, bob, preamble.Preamble{Kind: preamble.Relay, Peer: ID{1}})); got != preamble.NoRelay {
 		t.Errorf("%q, want %q", got, preamble.NoRelay)
 	}
 }
 
 func TestRelaysFormNoChains(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Relay = true
 	alice, bob := pair(t, cfg)
 	nc, err := alice.openInbox(t.Context(), bob.ID(), preamble.Preamble{Kind: preamble.Relayed, Peer: ID{1}})
@@ -136,7 +136,7 @@ func TestRelaysFormNoChains(t *testing.T) {
 }
 
 func TestPeerNetworkUsesTheInboxPortWhereItCan(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	l, port := acceptAll(t, bob, "tcp", "*:0")
 	if at := netif.AddrPort(l.Addr()).Addr(); at != bob.inbox.Addr().Addr() {
 		t.Errorf("the listener is at %s, and the inbox at %s", at, bob.inbox.Addr())

@@ -86,7 +86,7 @@ func TestOnlyConnectionsOnADeadPathAreAborted(t *testing.T) {
 
 // Limits and access rules use the address that is derived from the origin in the preamble.
 func TestARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
-	relay, bob := pair(t, loopback(t))
+	relay, bob := pair(t, loopbackConfig(t))
 	origin := ID{1}
 	for _, identity := range []ID{{2}, origin} {
 		bob.mu.Lock()
@@ -116,7 +116,7 @@ func TestARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
 
 // Otherwise a peer could reach a listener from the address of another.
 func TestAPreambleOnARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
-	eve, bob := pair(t, loopback(t))
+	eve, bob := pair(t, loopbackConfig(t))
 	nc, err := eve.openInbox(t.Context(), bob.ID(), preamble.Preamble{Kind: preamble.Relayed, Peer: ID{1}})
 	send(t, err)
 	if err := eve.sendPreamble(t.Context(), nc, bob.ID(), preamble.Preamble{Kind: preamble.Listener, Port: 7000}); err != preamble.Unwanted {
@@ -125,7 +125,7 @@ func TestAPreambleOnARelayedConnectionMustComeFromItsOrigin(t *testing.T) {
 }
 
 func TestAPeerThatClaimsToRelayLeavesConnectionsForOthers(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Limits = Limits{Conns: 20, ConnsPerAddr: 5, Handshake: time.Minute}
 	eve, bob := pair(t, cfg)
 	open := func(origin byte) (net.Conn, error) {

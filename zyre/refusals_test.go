@@ -26,7 +26,7 @@ func greet(t *testing.T, ep zre.Endpoint, greeting []byte) {
 }
 
 func TestRefusalsAreCounted(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	a := newCert(t)
 	cfg.Security = &Security{Cert: a, Allow: list(t, newCert(t))}
 	alice := startReal(t, cfg)
@@ -54,7 +54,7 @@ func TestRefusalsAreCounted(t *testing.T) {
 }
 
 func TestCommandsHaveALimit(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Limits.Command = 57 // one less than READY of a DEALER with an ID
 	alice := startReal(t, cfg)
 	ep, err := zre.ParseEndpoint(alice.Endpoints()[0])
@@ -91,7 +91,7 @@ func (e *earlyCaller) broadcast(cfg beacon.Config, h beacon.Handler) (broadcaste
 }
 
 func TestAConnectionDuringStartIsRefused(t *testing.T) {
-	alice, err := start(t.Context(), loopback(t), &earlyCaller{call: func(inbox zre.Endpoint) {
+	alice, err := start(t.Context(), loopbackConfig(t), &earlyCaller{call: func(inbox zre.Endpoint) {
 		greet(t, inbox, opening(zre.AppendIdentity(nil, ID{1})))
 	}})
 	send(t, err)

@@ -39,7 +39,7 @@ func forward(t *testing.T, n *Node) (port uint16, conns *atomic.Int64) {
 // Anybody can send a beacon with the ID and key of a member. If it leads to a relay, the
 // other members keep their working connection.
 func TestReplayedBeaconCausesNoMigration(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Security = &Security{Allow: AllowAny}
 	alice, bob := pair(t, cfg)
 	port, conns := forward(t, bob)

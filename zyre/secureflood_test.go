@@ -35,7 +35,7 @@ func halfHandshake(t *testing.T, server curve.Key) []byte {
 func TestHalfOpenHandshakesDoNotAffectPeers(t *testing.T) {
 	long.Only(t)
 	const attacks, parallel = 10_000, 200
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Security = &Security{Allow: AllowAny}
 	alice, bob := pair(t, cfg)
 	half := halfHandshake(t, alice.auth.cert.PublicKey())

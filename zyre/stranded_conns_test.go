@@ -30,7 +30,7 @@ func TestAddrsOnlyIn(t *testing.T) {
 
 // If a host loses its address and gets it back, its connections continue.
 func TestAddressComesBack(t *testing.T) {
-	alice, bob := pair(t, loopback(t))
+	alice, bob := pair(t, loopbackConfig(t))
 	own := alice.beacon.socket.Own()
 	for _, now := range [][]netip.Prefix{nil, own} {
 		alice.mu.Lock()
@@ -42,7 +42,7 @@ func TestAddressComesBack(t *testing.T) {
 
 // Every dialed mailbox is found, whether or not its dial has ended.
 func TestMailboxesAtAnAddress(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	a, b, c := startReal(t, cfg), startReal(t, cfg), startReal(t, cfg)
 	awaitConnected(t, a, b, c)
 	a.mu.Lock()

@@ -29,7 +29,7 @@ func part(t *testing.T, n *Node, id ID, sent []byte) <-chan struct{} {
 }
 
 func TestUnknownPeersCannotSendLargeMessages(t *testing.T) {
-	alice := startReal(t, loopback(t))
+	alice := startReal(t, loopbackConfig(t))
 	whisper := zre.AppendWhisper([]byte{1, 6}, 1)
 	ended := part(t, alice, randomID(), append(whisper, "\x02\x00\x00\x00\x00\x01\x00\x00\x00"...)) // 16 MiB follow
 	select {
@@ -40,7 +40,7 @@ func TestUnknownPeersCannotSendLargeMessages(t *testing.T) {
 }
 
 func TestUnfinishedMessagesShareOneBudget(t *testing.T) {
-	cfg := loopback(t)
+	cfg := loopbackConfig(t)
 	cfg.Limits = Limits{Message: 2 << 20, Unfinished: 4 << 20}
 	alice := startReal(t, cfg)
 	const peers = 8

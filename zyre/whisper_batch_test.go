@@ -35,7 +35,7 @@ func TestWhisperBatchMatchesIndividualWhispers(t *testing.T) {
 		"RecvBatch": byBatch, "Borrow": byBorrow, "all ways": byAllWays,
 	} {
 		t.Run(name, func(t *testing.T) {
-			alice, bob := pair(t, loopback(t))
+			alice, bob := pair(t, loopbackConfig(t))
 			const count = 150_000
 			go func() {
 				for sent, size := 0, 1; sent < count; size = size*5%1999 + 1 {

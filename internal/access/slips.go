@@ -5,6 +5,17 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+)
+
+const (
+	digits      = "0123456789"
+	standsAlone = "because each name in a list stands alone"
+	// inboxService is the service that receives the letters to a name or an ID.
+	inboxService = "inbox"
+	// maxExtension is the length of the longest common file name extensions, such as jpeg.
+	maxExtension = 4
 )
 
 // A Slip is an object of a rule that probably does not mean what its author intended.
@@ -38,12 +49,18 @@ func Slips(rule Rule) []Slip {
 // as in port:80,443. It returns "" for any other.
 func abbreviation(rule Rule, model, object string) string {
 	isPort := func(object string) bool { return strings.HasPrefix(object, PortPrefix) }
-	isNumber := strings.Trim(object, "0123456789-"+Any) == ""
+	isNumber := strings.Trim(object, digits+"-"+Any) == ""
+	unnumbered := strings.TrimRight(model, digits)
+	continuesNumbering := strings.Trim(object, digits) == "" && unnumbered != model
+	isAllKeys := strings.HasSuffix(object, "/"+Any) && !strings.HasSuffix(model, Any)
 	shared := ""
 	switch {
 	case isPort(object) || strings.HasPrefix(object, TopicPrefix):
 	case isNumber && object != Any && slices.ContainsFunc(rule.Objects, isPort):
-		shared = PortPrefix
+		return fmt.Sprintf("%s, %s: write %s, or move it to a line of its own", meaning(rule.Verb, object), standsAlone, PortPrefix+object)
+	case continuesNumbering:
+		shared = unnumbered // backup-1, 2
+	case isAllKeys: // the usual form for a map, and not for a topic
 	case strings.HasPrefix(model, TopicPrefix):
 		shared = TopicPrefix
 	case isPort(model) && object == Any:
@@ -54,8 +71,8 @@ func abbreviation(rule Rule, model, object string) string {
 	if shared == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s, because each name in a list stands alone: write %s, or move it to a line of its own",
-		meaning(rule.Verb, object), shared+strings.TrimPrefix(object, "."))
+	return fmt.Sprintf("%s, %s. Is that what you mean? If so, move it to a line of its own; if not, write %s",
+		meaning(rule.Verb, object), standsAlone, shared+strings.TrimPrefix(object, "."))
 }
 
 // sharedPath returns the map, directory, service or file name pattern of model if object seems to rely on it.
@@ -64,18 +81,28 @@ func sharedPath(verb Verb, model, object string) string {
 	stem := model[:strings.LastIndex(model, ".")+1]
 	isForServices := verb == Call || verb == Serve
 	isForFiles := verb == Publish || verb == Any
-	isExtension := !strings.ContainsAny(strings.TrimPrefix(object, "."), "."+Any)
 	switch {
 	case strings.Contains(object, "/") || last == Any:
 		return ""
+	case isForServices && object == inboxService:
+		return ""
 	case isForServices && !strings.Contains(object, ".") && !strings.HasSuffix(last, "."+Any):
 		return stem // door.open, close
-	case isForFiles && strings.HasSuffix(stem, Any+".") && isExtension:
+	case isForFiles && strings.HasSuffix(stem, Any+".") && looksLikeExtension(object, path.Ext(model)):
 		return stem // *.jpg, png
 	case isForFiles || verb == Write:
 		return parent // settings/color, size
 	}
 	return ""
+}
+
+// looksLikeExtension reports whether object seems to be a file name extension like other, and not the name
+// of a file, such as Makefile or TODO.
+func looksLikeExtension(object, other string) bool {
+	name, hasDot := strings.CutPrefix(object, ".")
+	hasCapitals := func(s string) bool { return s != strings.ToLower(s) }
+	isAlike := len(name) <= maxExtension && (!hasCapitals(name) || hasCapitals(other))
+	return !strings.ContainsAny(name, "."+Any) && (hasDot || isAlike)
 }
 
 // meaning says what an object without a prefix covers, in words that follow it in a sentence.
@@ -102,7 +129,8 @@ func meaning(verb Verb, object string) string {
 func misleading(verb Verb, object string) string {
 	name, isTopic := strings.CutPrefix(object, TopicPrefix)
 	isPort := strings.HasPrefix(object, PortPrefix) && verb != Publish
-	allowsPorts := verb == Call || verb == Serve || verb == Any
+	isForServices := verb == Call || verb == Serve
+	allowsPorts := isForServices || verb == Any
 	switch {
 	case isPort:
 		return ""
@@ -114,10 +142,21 @@ func misleading(verb Verb, object string) string {
 		return "is one name, because only commas separate names"
 	case isTopic && strings.HasSuffix(name, "/"):
 		return "does not cover the topics below it, because it ends with a slash: remove the slash"
+	case isForServices && hasSlashForDot(object):
+		return "is the name of a service, because only a dot begins an endpoint. Is that what you mean? If not, write " +
+			strings.Replace(object, "/", ".", 1)
 	case allowsPorts && coversPortsByChance(object):
 		return "also covers stream ports, because their names have the form port:80: use a longer pattern"
 	}
 	return ""
+}
+
+// hasSlashForDot reports whether a pattern for services, such as door/open, seems to name an endpoint. The
+// services of maps, leases and the chat do have a slash in their names.
+func hasSlashForDot(object string) bool {
+	service, _, _ := strings.Cut(object, "/")
+	isBuiltIn := slices.Contains([]string{naming.MapService, naming.LeaseService, naming.ChatService}, service+"/")
+	return strings.Count(object, "/") == 1 && !strings.Contains(object, ".") && !isBuiltIn
 }
 
 // hasForeignWildcard reports whether a name uses the patterns of shells, regular expressions or NATS.
@@ -142,6 +181,6 @@ func looksLikeList(name string) bool {
 // coversPortsByChance reports whether a pattern for services, such as p*, matches a port.
 func coversPortsByChance(object string) bool {
 	isOnlyWildcards := strings.Trim(object, Any) == ""
-	mayMatch := strings.Contains(object, Any) && strings.Trim(object, PortPrefix+"0123456789"+Any) == ""
+	mayMatch := strings.Contains(object, Any) && strings.Trim(object, PortPrefix+digits+Any) == ""
 	return mayMatch && !isOnlyWildcards && CanMatchPort(object)
 }

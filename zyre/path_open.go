@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"net/netip"
 	"time"
@@ -18,8 +19,10 @@ import (
 )
 
 const (
-	// A preamble can overtake the HELLO whose token signs it. It is then repeated on a new
-	// connection, with exponential backoff from firstPreambleRetry.
+	// A preamble can overtake the HELLO whose token signs it, and a busy inbox evicts connections
+	// whose preamble it has not read yet. The preamble is then repeated on a new connection, with
+	// jitter and exponential backoff from firstPreambleRetry. An inbox that is full also closes
+	// connections without an answer, so all pauses together last less than a second.
 	firstPreambleRetry = 25 * time.Millisecond
 	preambleTries      = 5
 
@@ -51,14 +54,32 @@ func (n *Node) openInbox(ctx context.Context, peer ID, p preamble.Preamble) (net
 		if err = n.sendPreamble(ctx, nc, peer, p); err == nil {
 			return nc, nil
 		}
-		if !errors.Is(err, preamble.Unauthenticated) || try == preambleTries {
+		isUnanswered := ctx.Err() == nil && closedWithoutAnswer(err)
+		isLastTry := try == preambleTries
+		if isUnanswered && isLastTry {
+			return nil, fmt.Errorf("the peer keeps closing connections; it may have reached Limits.HalfOpenPerAddr, "+
+				"HalfOpen, ConnsPerAddr or Conns: %w", err)
+		}
+		mayRetry := isUnanswered || errors.Is(err, preamble.Unauthenticated)
+		if !mayRetry || isLastTry {
 			return nil, err
 		}
-		if err := pause(ctx, delay); err != nil {
+		if err := pause(ctx, delay+rand.N(delay)); err != nil {
 			return nil, err
 		}
 		delay *= 2
 	}
+}
+
+// closedWithoutAnswer reports whether an error of sendPreamble means that the other end has closed
+// or reset the connection. It rules out the other causes, because each operating system and Network
+// has its own error for a reset.
+func closedWithoutAnswer(err error) bool {
+	_, isAnswer := errors.AsType[preamble.Status](err)
+	failure, isNetError := errors.AsType[net.Error](err)
+	isTimeout := isNetError && failure.Timeout()
+	isLocal := errors.Is(err, ErrUnknownPeer) || errors.Is(err, net.ErrClosed)
+	return !isAnswer && !isTimeout && !isLocal
 }
 
 // connectInbox returns a connection to a peer's inbox for a preamble of the given kind.

@@ -55,6 +55,8 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 //
 // Dial also fails if either node has reached its Limits.StreamsPerPeer. For each peer, a node runs
 // at most 32 outgoing and 64 incoming handshakes concurrently, and further dials wait their turn.
+// If the peer closes the connection at its Limits.HalfOpen or HalfOpenPerAddr, which all nodes of a
+// host share, Dial retries a few times with backoff.
 func (n *Node) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	if n.mu.Reentered() {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: ErrInCallback}

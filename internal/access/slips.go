@@ -97,7 +97,7 @@ func sharedPath(verb Verb, model, object string) string {
 }
 
 // looksLikeExtension reports whether object seems to be a file name extension like other, and not the name
-// of a file, such as Makefile or TODO.
+// of a file, such as Makefile or NEWS.
 func looksLikeExtension(object, other string) bool {
 	name, hasDot := strings.CutPrefix(object, ".")
 	hasCapitals := func(s string) bool { return s != strings.ToLower(s) }

@@ -87,7 +87,7 @@ func TestOrdinaryRulesHaveNoSlips(t *testing.T) {
 		"keep readings, settings",
 		"hold a, b, 1",
 		"hold 1, 2, backup-1, backup-2",
-		"publish *.bin, Makefile, LICENSE, TODO",
+		"publish *.bin, Makefile, LICENSE, NEWS",
 		"call users.get, inbox",
 		"call map/settings, lease/*, site/door.open",
 		"write topic:live/{name}, readings/{name}/*",

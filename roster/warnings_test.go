@@ -57,9 +57,9 @@ func TestNodesLogSlipsAtTheStartAndAfterAChange(t *testing.T) {
 	cfg := mesh.Config("owner")
 	cfg.Logger = slog.New(slog.NewTextHandler(lines, nil))
 	node := zyretest.Start(t, cfg)
-	lines.await("write port:443")
+	lines.await("use port:443")
 	mesh.SetRules("owner write topic:a,b\n")
 	_, err := roster.Sync(t.Context(), node)
 	must(t, err)
-	lines.await("write topic:b")
+	lines.await("use topic:b")
 }

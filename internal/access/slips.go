@@ -57,7 +57,7 @@ func abbreviation(rule Rule, model, object string) string {
 	switch {
 	case isPort(object) || strings.HasPrefix(object, TopicPrefix):
 	case isNumber && object != Any && slices.ContainsFunc(rule.Objects, isPort):
-		return fmt.Sprintf("%s, %s: write %s, or move it to a line of its own", meaning(rule.Verb, object), standsAlone, PortPrefix+object)
+		return fmt.Sprintf("%s, %s: use %s, or move it to a line of its own", meaning(rule.Verb, object), standsAlone, PortPrefix+object)
 	case continuesNumbering:
 		shared = unnumbered // backup-1, 2
 	case isAllKeys: // the usual form for a map, and not for a topic
@@ -71,7 +71,7 @@ func abbreviation(rule Rule, model, object string) string {
 	if shared == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s, %s. Is that what you mean? If so, move it to a line of its own; if not, write %s",
+	return fmt.Sprintf("%s, %s. Is that what you mean? If so, move it to a line of its own; if not, use %s",
 		meaning(rule.Verb, object), standsAlone, shared+strings.TrimPrefix(object, "."))
 }
 
@@ -143,7 +143,7 @@ func misleading(verb Verb, object string) string {
 	case isTopic && strings.HasSuffix(name, "/"):
 		return "does not cover the topics below it, because it ends with a slash: remove the slash"
 	case isForServices && hasSlashForDot(object):
-		return "is the name of a service, because only a dot begins an endpoint. Is that what you mean? If not, write " +
+		return "is the name of a service, because only a dot begins an endpoint. Is that what you mean? If not, use " +
 			strings.Replace(object, "/", ".", 1)
 	case allowsPorts && coversPortsByChance(object):
 		return "also covers stream ports, because their names have the form port:80: use a longer pattern"

@@ -46,7 +46,7 @@ own name, and * matches any text. The meaning of "what" depends on the verb in
   publish       the name of a file
   hold, vote    a lease
 
-Each name in a list stands alone: write port:80, port:443. The command warns
+Each name in a list stands alone: use port:80, port:443. The command warns
 about rules that are valid but probably mistakes.`,
 		Example: `  zyre roster rules > rules.txt
   zyre roster rules rules.txt`,

@@ -16,7 +16,7 @@ func TestSlipsAreReportedWhereverRulesAreSetOrShown(t *testing.T) {
 	office := rostertest.New(t, "").Dir("owner")
 	for _, args := range [][]string{{"rules", "-"}, {"rules"}, {"rules", "--json"}, {"list"}, {"list", "--json"}, {"roles", "owner", "admin"}} {
 		code, stdout, stderr := clitest.Execute(t, rules, n.args(office, args...)...)
-		if code != cli.ExitOK || strings.Count(stderr, "write port:443") != 1 || strings.Contains(stdout, "port:443") {
+		if code != cli.ExitOK || strings.Count(stderr, "use port:443") != 1 || strings.Contains(stdout, "port:443") {
 			t.Errorf("%q exits with %d:\n%s%s", args, code, stdout, stderr)
 		}
 	}

@@ -104,7 +104,7 @@ func run(t *testing.T, bin string, b *block, script string) {
 
 // scriptOf prepares the text of a recipe. It changes the ports, so that no other nodes
 // interfere, and puts background before commands that don't end by themselves. It leaves out
-// the commands go and make, except that the built program stands for go run ./cmd/zyre.
+// the commands go and make, except that the built program stands for go run ./cmd/zyre and ./cmd/zyre-demo.
 func scriptOf(t *testing.T, text string) string {
 	t.Helper()
 	beacons := fmt.Sprintf("--port %d ", testport.Free(t))
@@ -120,6 +120,7 @@ func scriptOf(t *testing.T, text string) string {
 	for line := range strings.Lines(text) {
 		line = comment.ReplaceAllString(strings.TrimSpace(line), "")
 		line = strings.ReplaceAll(line, "go run ./cmd/zyre ", "zyre ")
+		line = strings.ReplaceAll(line, "go run ./cmd/zyre-demo", "zyre demo") // that program has its own test
 		if line == "" || builds.MatchString(line) {
 			continue
 		}

@@ -24,7 +24,7 @@ type Links struct {
 	// Browser may appear in a command line, which other local users can read. It works only for programs of
 	// the user who runs the chat.
 	Browser string
-	// Private works for whoever has it, so it must be shown only to the user.
+	// Private works for anyone who has it, so it must be shown only to the user.
 	Private string
 }
 

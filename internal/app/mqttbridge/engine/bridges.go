@@ -87,7 +87,7 @@ func (e *Engine) Entered(id, key, name, header string) {
 	old := e.bridges.known[id]
 	e.bridges.departed = slices.DeleteFunc(e.bridges.departed, func(other string) bool { return other == id })
 	if header == "" {
-		delete(e.bridges.known, id) // or whoever had posed as a bridge with this ID would silence the node
+		delete(e.bridges.known, id) // or a peer that had posed as a bridge with this ID would silence the node
 		return
 	}
 	b := &bridge{Profile: parseProfile(header), id: id, key: key, name: name}

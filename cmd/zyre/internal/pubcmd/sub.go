@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -63,9 +62,7 @@ func (s *subscriber) check() error {
 		if err := topic.CheckFilter(filter); err != nil {
 			return &console.UsageError{Err: err}
 		}
-		if strings.ContainsAny(filter, "*>") {
-			fmt.Fprintf(s.stderr, "zyre: * and > in %q are not wildcards: use + and # instead\n", filter)
-		}
+		console.WarnAboutFilter(s.stderr, filter)
 	}
 	return nil
 }

@@ -72,6 +72,8 @@ type Entry struct {
 
 // Map is this node's replica of a shared map. It is safe for concurrent use.
 type Map struct {
+	mapHooks
+
 	mesh     *service.Mesh
 	node     *zyre.Node
 	name     string
@@ -114,11 +116,21 @@ type Map struct {
 	waits       map[*member.Wait]chan struct{}
 }
 
-// Members returns the number of other nodes that currently have the map open.
+type mapHooks = hooks.Slot[hooks.Map]
+
+// Members returns the number of other nodes that currently have the map open. Under a roster's rules,
+// that includes members that may not pass entries on: see the package documentation.
 func (sm *Map) Members() int {
 	sm.mu.Lock()
 	defer sm.mu.Unlock()
 	return sm.machine.Members()
+}
+
+// holders implements hooks.Map.Holders.
+func (sm *Map) holders(key string) int {
+	sm.mu.Lock()
+	defer sm.mu.Unlock()
+	return sm.machine.Holders(key)
 }
 
 // Get returns the entry for key from the local replica, and reports whether it exists. A closed map

@@ -69,6 +69,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		questions: map[*member.Question]chan struct{}{},
 		waits:     map[*member.Wait]chan struct{}{},
 	}
+	hooks.Of(sm).Holders = sm.holders
 	sm.layer = &hooks.Layer{Name: fmt.Sprintf("shared map %q", name), Close: sm.Close}
 	for phase := range sm.reached {
 		sm.reached[phase] = make(chan struct{})

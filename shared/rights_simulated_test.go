@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -67,6 +68,23 @@ func traffic(h *servicetest.Host, d time.Duration) int64 {
 	defer h.Mesh.Node().Observe(zyre.Observer{Message: func(m zyre.Message) { bytes.Add(int64(m.Bytes)) }})()
 	time.Sleep(d)
 	return bytes.Load()
+}
+
+func TestHoldersCountsOnlyReplicasThatMayPassTheKeyOn(t *testing.T) {
+	simulateRules(t, usualRules, func(s *ruledScene) {
+		s.open(s.member("s2"))
+		gw := s.member("gw")
+		s.must(gw.Mesh.Node().Join("@map/m")) // It only listens.
+		s1 := s.open(s.member("s1"))
+		holders := hooks.Of(s1).Holders
+		if members, n := s1.Members(), holders("s1/temp"); members != 1 || n != 0 {
+			s.Errorf("with another sensor and a listener: %d members and %d holders, want 1 and 0", members, n)
+		}
+		s.keep(gw)
+		if members, n := s1.Members(), holders("s1/temp"); members != 2 || n != 1 {
+			s.Errorf("with a keeper: %d members and %d holders, want 2 and 1", members, n)
+		}
+	})
 }
 
 func TestAMemberWritesOnlyItsOwnKeys(t *testing.T) {

@@ -52,8 +52,26 @@ type member struct {
 	fastUntil mono.Time // its link is considered fast until then
 }
 
-// Members returns the number of other members.
-func (m *Machine) Members() int { return len(m.order) }
+// Members returns the number of other members, without the peers that only listen to the group.
+func (m *Machine) Members() (n int) {
+	for _, p := range m.order {
+		if !p.listens {
+			n++
+		}
+	}
+	return n
+}
+
+// Holders returns the number of other members that are known to have a replica, and are allowed to
+// relay the key.
+func (m *Machine) Holders(key string) (n int) {
+	for _, p := range m.order {
+		if p.responds && p.rights.Writes(key) {
+			n++
+		}
+	}
+	return n
+}
 
 // Keepers returns the other members that have a file, and are allowed to relay the key.
 func (m *Machine) Keepers(key string) (ids []zre.ID) {

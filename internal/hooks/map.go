@@ -1,0 +1,8 @@
+package hooks
+
+// Map contains the hooks of a shared.Map.
+type Map struct {
+	// Holders returns the number of other members from which a later member would accept an entry
+	// for key. If it is zero, the entry is lost when its writer leaves.
+	Holders func(key string) int
+}

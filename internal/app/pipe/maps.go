@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/mapclient"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -146,7 +147,7 @@ func (s *session) mapSet(p setParams) (task, error) {
 	}
 	return s.onKey(p.keyParams, func(ctx context.Context, m *openMap) (any, error) {
 		s.hasSent.Store(true)
-		return written{m.Members()}, m.Set(ctx, p.Key, content, options...)
+		return written{hooks.Of(m.Map).Holders(p.Key)}, m.Set(ctx, p.Key, content, options...)
 	})
 }
 
@@ -159,7 +160,7 @@ type written struct {
 func (s *session) mapDelete(p keyParams) (task, error) {
 	return s.onKey(p, func(ctx context.Context, m *openMap) (any, error) {
 		s.hasSent.Store(true)
-		return written{m.Members()}, m.Delete(ctx, p.Key)
+		return written{hooks.Of(m.Map).Holders(p.Key)}, m.Delete(ctx, p.Key)
 	})
 }
 

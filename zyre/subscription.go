@@ -30,6 +30,14 @@ type Publication struct {
 	Peer    ID     // the publisher; pass it to Node.Identity for its authenticated identity
 	Name    string // the publisher's name
 	Dropped int    // messages that this subscription lost just before this one, because its queue was full
+
+	// Retained reports that the message was published with [Node.PublishRetained], whether just now or
+	// before this subscription started. If Payload is empty, the publisher has cleared the value.
+	Retained bool
+
+	// AfterGap reports that messages from this publisher may be missing before this one, because its
+	// previous session with this node ended without a clean goodbye. Dropped cannot count those messages.
+	AfterGap bool
 }
 
 // Decode parses the payload as JSON into v, as json.Unmarshal does.

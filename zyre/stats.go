@@ -38,9 +38,20 @@ type Stats struct {
 	// Discarded counts the whispers and shouts dropped because of Config.Discard.
 	Discarded uint64
 
+	Streams     StreamStats // zero until the first call of Listen or Dial
 	Gossip      GossipStats // zero without gossip
 	SwimMembers int         // including this node; 0 without SWIM
 	Swim        SwimStats   // zero without SWIM
+}
+
+// StreamStats counts the streams of [Node.Listen] and [Node.Dial].
+type StreamStats struct {
+	Open int // streams in both directions that are not closed
+	// Dialed counts the streams that this node has opened, and Accepted those that peers have opened.
+	Dialed, Accepted uint64
+	// FailedDials counts the calls of Dial that returned an error. Refused counts incoming streams that
+	// found no listener, lacked permission, exceeded a limit, or did not complete their handshake.
+	FailedDials, Refused uint64
 }
 
 // counts has the counters of Stats. Guarded by Node.mu.
@@ -73,6 +84,10 @@ func (n *Node) Stats() Stats {
 		members = w.swim.Members()
 		swim = w.swim.Stats()
 	}
+	var streams StreamStats
+	if host := n.activeStreams(); host != nil {
+		streams = StreamStats(host.Stats())
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	c := &n.mu.counts
@@ -85,5 +100,6 @@ func (n *Node) Stats() Stats {
 		BadGreeting: in.BadGreeting, BadCommand: in.BadMetadata, BadSocket: in.BadSocket, BadIdentity: in.BadIdentity,
 		OtherKey: n.auth.otherKey(), OtherCluster: n.mu.engine.OtherCluster(),
 		Events: events, EventBytes: bytes, Discarded: n.events.Discarded(), Gossip: gossipStats, SwimMembers: members, Swim: swim,
+		Streams: streams,
 	}
 }

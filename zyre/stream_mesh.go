@@ -24,6 +24,7 @@ type streamHost interface {
 	PeerExited(id ID, reason string)
 	Revoke(key curve.Key)
 	ApplyPolicy()
+	Stats() stream.Stats
 	Stop()
 	Abort()
 	Wait()

@@ -20,15 +20,18 @@ func (h *Host) Admit(from zre.ID, addr netip.Addr) (serve func(net.Conn), ok boo
 	peer, _ := h.peer(from) // it has no key until it has entered
 	s := &slot{inbound: true, peer: Peer{ID: from}, owner: fairshare.OwnerOf(peer.Key, addr)}
 	if h.reserve(h.ctx, s) != nil {
+		h.count(&h.counts.Refused)
 		return nil, false
 	}
 	return func(nc net.Conn) {
 		c, err := h.runHandshake(s, nc, h.answer)
 		if err != nil {
+			h.count(&h.counts.Refused)
 			h.free(s)
 			h.cfg.Log.Debug("stream not accepted", "peer", from.String(), "error", err)
 			return
 		}
+		h.count(&h.counts.Accepted)
 		if !h.enqueue(c) {
 			c.abort(errNotQueued)
 		}

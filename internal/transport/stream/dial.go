@@ -24,8 +24,10 @@ func (h *Host) Dial(ctx context.Context, network, address string) (net.Conn, err
 	defer context.AfterFunc(h.ctx, cancel)()
 	c, err := h.dial(ctx, network, address)
 	if err == nil {
+		h.count(&h.counts.Dialed)
 		return c, nil
 	}
+	h.count(&h.counts.FailedDials)
 	switch {
 	case h.isStopped():
 		err = errNodeClosed

@@ -93,6 +93,7 @@ type Host struct {
 	slotChanged signal  // a slot has reached another stage
 	listeners   map[uint16]*listener
 	lastPort    uint16 // the last ephemeral port that Listen chose
+	counts      Stats  // without Open
 
 	lastSourcePort uint16
 	knownStreams   addressBook // by remote address

@@ -118,6 +118,15 @@ func (e *Engine) Known() []Known {
 // cluster.
 func (e *Engine) OtherCluster() uint64 { return e.otherClusterHellos }
 
+// deliveryTotals holds the results of Totals. They only grow.
+type deliveryTotals struct{ resumed, retransmitted, lost uint64 }
+
+// Totals returns how often this node has resumed a session on a new connection, how many whispers and
+// shouts it has retransmitted then, and the sum of Event.Lost in all its EXIT events.
+func (e *Engine) Totals() (resumed, retransmitted, lost uint64) {
+	return e.totals.resumed, e.totals.retransmitted, e.totals.lost
+}
+
 // Statics returns the static endpoints, in the order in which they were added.
 func (e *Engine) Statics() []KnownStatic {
 	list := make([]KnownStatic, 0, len(e.statics))

@@ -51,6 +51,7 @@ type Engine struct {
 	slowPeers    slowPeers     // peers that were recently disconnected for not reading
 	resendBuffer resendBuffer  // copies of recent messages to all peers, for resuming sessions
 
+	totals             deliveryTotals    // what has happened to sessions since the start
 	duplicates         duplicateDetector // evidence that two nodes share an ID
 	otherClusterHellos uint64            // HELLOs refused because of their cluster; only grows
 

@@ -36,6 +36,7 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	b := p.mailbox
 	b.ledger = previous.ledger
 	b.countResume(now, previous, &e.cfg)
+	e.totals.resumed++
 	b.open = true
 	b.awaitsResumeAck = true
 	p.session = sessionOpen
@@ -76,6 +77,7 @@ func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, f
 	info.resent = int64(len(resend))
 	info.hearsNothing = p.pings.isOverdue(now, grace) && p.isSilentFor(now, grace)
 	e.sendHello(now, b, local, info, fx)
+	e.totals.retransmitted += uint64(len(resend))
 	for _, m := range resend {
 		e.queue(now, b, m, p.nextSeq(b), fx)
 	}

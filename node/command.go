@@ -64,6 +64,8 @@ type StopNode struct {
 	// Flush makes the engine first wait until all peers have confirmed the messages sent to them,
 	// as long as the transfers make progress. Engine.Unconfirmed returns any that remain.
 	Flush bool
+	// Awaited, if not nil, limits Flush to the peers that it contains.
+	Awaited interface{ Contains(zre.ID) bool }
 }
 
 func (*JoinGroup) command()   {}

@@ -234,7 +234,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 func (e *Engine) Do(now mono.Time, c Command, fx *Effects) error {
 	if stop, ok := c.(*StopNode); ok && e.acceptsStop(stop) {
 		if stop.Flush && !stop.Now {
-			e.startFlush(now, fx)
+			e.startFlush(now, stop, fx)
 		} else {
 			e.stop(now, stop.Now, fx)
 		}

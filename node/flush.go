@@ -31,6 +31,12 @@ type flushState struct {
 	active      bool          // the flush has started, and has not ended
 	since       mono.Time     // when it started
 	unconfirmed []Unconfirmed // the peers that exited or timed out with unacknowledged messages
+	command     StopNode      // what started it
+}
+
+// awaits reports whether the flush covers a peer.
+func (f *flushState) awaits(p *peer) bool {
+	return f.command.Awaited == nil || f.command.Awaited.Contains(p.id)
 }
 
 // Unconfirmed returns the messages that peers had not confirmed when StopNode with Flush finished.
@@ -61,8 +67,8 @@ func (e *Engine) drained(in *Drained) {
 	}
 }
 
-func (e *Engine) startFlush(now mono.Time, fx *Effects) {
-	e.flush = flushState{active: true, since: now}
+func (e *Engine) startFlush(now mono.Time, c *StopNode, fx *Effects) {
+	e.flush = flushState{active: true, since: now, command: *c}
 	for _, p := range e.peers.sorted {
 		if p.mailbox != nil {
 			bytes := p.mailbox.ledger.unackedBytes + int64(p.mailbox.queue.bytes+p.heldShouts.size())
@@ -78,7 +84,7 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	waits := false
 	for i := len(e.peers.sorted) - 1; i >= 0; i-- { // a PING may remove its peer
 		p := e.peers.sorted[i]
-		if !p.visible() || p.unconfirmed() == 0 || now >= e.flushDeadline(p) {
+		if !p.visible() || p.unconfirmed() == 0 || now >= e.flushDeadline(p) || !e.flush.awaits(p) {
 			continue
 		}
 		waits = true
@@ -126,7 +132,7 @@ func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effect
 }
 
 func (e *Engine) noteUnconfirmed(p *peer, messages int, fx *Effects) {
-	if e.flush.active && messages > 0 {
+	if e.flush.active && messages > 0 && e.flush.awaits(p) {
 		e.flush.unconfirmed = append(e.flush.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
 		e.note(p.id, "the node stopped before the peer confirmed all messages", strconv.Itoa(messages), fx)
 	}

@@ -157,7 +157,7 @@ func (n *Node) stop(immediate bool) {
 		n.signalRoom()
 	}
 	n.stopStreams(immediate)
-	_ = n.request(&node.StopNode{Now: immediate, Flush: true}) // fails if it is stopping already
+	_ = n.request(&node.StopNode{Now: immediate, Flush: true, Awaited: n.mu.recipients}) // fails if it is stopping already
 }
 
 // drainedPoll is the interval at which a closing node polls the kernel's send queues.

@@ -97,6 +97,8 @@ type Node struct {
 		flusher   flusher
 		scratch   sendScratch
 
+		recipients hooks.Recipients // the peers that Close waits for; nil for all
+
 		counts counts       // reported by Stats
 		diag   diagCounters // reported by Diagnose
 	}

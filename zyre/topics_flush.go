@@ -165,6 +165,9 @@ func (t *topicDriver) whisper(w *topic.Whisper) error {
 	if err == nil && n.mu.observers.wantMessages {
 		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
 	}
+	if err == nil && w.Kind == topic.Pub && n.mu.recipients != nil {
+		n.mu.recipients.Published(w.To)
+	}
 	return err
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Node contains the hooks of a zyre.Node.
@@ -24,10 +26,22 @@ type Node struct {
 	Layers *Layers
 	// Ended is canceled when the node has stopped, before Close returns.
 	Ended context.Context
+	// AwaitOnly makes Node.Close wait only for the acknowledgments of these peers.
+	AwaitOnly func(Recipients)
+	// Unconfirmed returns the peers that Node.Close has given up on.
+	Unconfirmed func() []node.Unconfirmed
+}
+
+// Recipients are the peers that a program addresses, as opposed to those with which its node only
+// exchanges rosters or topic filters. The node calls the methods while it holds its lock.
+type Recipients interface {
+	Contains(zre.ID) bool
+	// Published reports that the node has queued topic messages for a subscriber.
+	Published(to zre.ID)
 }
 
 // Guard returns the guard of a zyre.Node, or nil if the node has no security.
-func Guard(node Holder[Node]) *access.Guard { return Of(node).Guard }
+func Guard(n Holder[Node]) *access.Guard { return Of(n).Guard }
 
 // Security contains the hooks of a zyre.Security. N is zyre.Node, which this package cannot import.
 type Security[N any] struct {

@@ -3,6 +3,7 @@ package bridge
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -31,6 +32,11 @@ const (
 	peerCredit = calls.MaxCalls / 4 * calls.Credit
 )
 
+// bridged contains each *zyre.Node that has an open bridge.
+var bridged sync.Map
+
+var errSecondBridge = errors.New("bridge: the node already has a bridge, which reads its events: start another node for this one")
+
 // Bridge forwards shouts and calls between a mesh and a NATS server. It is safe for concurrent use.
 type Bridge struct {
 	cfg   Config
@@ -52,10 +58,11 @@ type Bridge struct {
 	toLog    *queue
 
 	subscriptions subscriptions                          // belongs to the goroutine of toServer
-	served        map[string]map[string]*service.Service // by service and full name; belongs to the goroutine of toOffers
+	served        map[string]map[string]*service.Service // by service and full name, or nil once closed; belongs to the goroutine of toOffers
 	denied        map[string]bool                        // full names whose denial was logged; belongs to the goroutine of toOffers
 
 	layer     *hooks.Layer
+	joined    []string // the groups that the node has joined for the bridge
 	unobserve func()
 	closeOnce sync.Once
 	closed    chan struct{} // closed when all resources are released
@@ -75,7 +82,8 @@ type Bridge struct {
 
 // Connect connects to the NATS server and starts a bridge, which takes about 4 seconds to become
 // active. The node joins the configured groups. The bridge reads the node's events, so the node must
-// not set zyre.Config.Discard.
+// not set zyre.Config.Discard, and can have only one bridge. All other layers can share the node, and
+// may start before or after the bridge. It also exports the services that its own node offers.
 //
 // ctx limits only the startup. If the connection is lost later, the bridge reconnects automatically. If
 // the node has a zyre.Config.Network, the bridge dials the server through it, unless cfg.Options
@@ -83,6 +91,9 @@ type Bridge struct {
 func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) {
 	if err := cfg.Check(); err != nil {
 		return nil, fmt.Errorf("bridge: %w", err)
+	}
+	if _, taken := bridged.LoadOrStore(node, true); taken {
+		return nil, errSecondBridge
 	}
 	b := &Bridge{
 		cfg:        cfg,
@@ -106,6 +117,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 	nc, err := b.firstClient(ctx)
 	if err != nil {
 		b.end()
+		bridged.Delete(node)
 		return nil, fmt.Errorf("bridge: %w", err)
 	}
 	if err := b.start(nc); err != nil {
@@ -120,6 +132,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 
 // start starts the engine and all goroutines. After an error, the bridge has to be closed.
 func (b *Bridge) start(nc *nats.Conn) error {
+	meshErr := b.borrowMesh() // Close needs the engine and the queues even after an error.
 	b.mu.Lock()
 	b.client = nc
 	b.alarm = alarm.New(b.tick, &b.tasks)
@@ -139,6 +152,9 @@ func (b *Bridge) start(nc *nats.Conn) error {
 	go b.toLog.run() // Close waits for it only briefly, because a log handler may call Close.
 	for _, q := range []*queue{b.toServer, b.toMesh, b.toOffers} {
 		b.tasks.Go(q.run)
+	}
+	if meshErr != nil {
+		return meshErr
 	}
 	if err := b.enterMesh(); err != nil {
 		return err
@@ -185,6 +201,7 @@ func (b *Bridge) await(ctx context.Context, reached func() bool) error {
 
 func (b *Bridge) tick() {
 	b.do(func(now mono.Time) {
+		b.followMesh()
 		b.engine.Tick(now)
 		if carrying, loaded := b.uplink.check(now); carrying {
 			b.engine.Carrying(now, loaded)

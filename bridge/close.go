@@ -9,7 +9,6 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -21,7 +20,8 @@ const releaseTimeout = 500 * time.Millisecond
 
 // Close hands over to the site's other bridges, and disconnects from the server. It rejects new
 // calls, and waits until the shouts and calls in flight have finished or ctx is done. A call that
-// makes no progress for 30 s is abandoned. The node stays open.
+// makes no progress for 30 s is abandoned. The node stays open, and so does its service.Mesh if the
+// application has obtained it.
 //
 // The error matches zyre.ErrUnconfirmed if shouts or completed responses could not be sent. Further
 // calls of Close wait for the first one, and return nil. [zyre.Node.Shutdown] calls Close.
@@ -37,6 +37,7 @@ func (b *Bridge) Close(ctx context.Context) error {
 		first = true
 		go func() {
 			defer close(b.closed)
+			defer bridged.Delete(b.node)
 			defer hooks.LayersOf(b.node).Remove(b.layer)
 			err := b.finish(ctx)
 			b.free()
@@ -81,7 +82,7 @@ func (b *Bridge) finish(ctx context.Context) error {
 		if ctx.Err() != nil {
 			b.abortCalls()
 		}
-		err = joinNew(err, b.mesh.Close(ctx))
+		err = joinNew(err, b.releaseMesh(ctx))
 	}
 	err = joinNew(err, b.toMesh.wait(ctx))
 	b.do(func(mono.Time) { answers = b.engine.Unanswered() })
@@ -142,7 +143,7 @@ func (b *Bridge) abortCalls() {
 	}
 	ctx, cancel := context.WithTimeout(b.ctx, releaseTimeout/2)
 	defer cancel()
-	_ = b.mesh.Close(ctx) // Close reports that its own context has ended.
+	_ = b.releaseMesh(ctx) // Close reports that its own context has ended.
 	_ = b.flush(ctx)
 }
 
@@ -175,7 +176,10 @@ func (b *Bridge) free() {
 	if b.unobserve != nil {
 		b.unobserve()
 	}
-	b.toMesh.put(0, func() { _ = b.node.Leave(calls.BusyGroup) }) // It fails only if the node is closed.
+	// Shouts that nobody reads would fill the event queue, and stall the node's other layers.
+	for _, group := range b.joined {
+		b.toMesh.put(0, func() { _ = b.node.Leave(group) }) // It fails only if the node is closed.
+	}
 	b.mu.Lock()
 	b.stopped = true
 	b.alarm.Stop()

@@ -133,9 +133,10 @@ func TestConnectCleansUpAfterAnError(t *testing.T) {
 	if _, err := bridge.Connect(endedContext(), node, cfg); !errors.Is(err, context.Canceled) {
 		t.Errorf("with an ended context: got %v", err)
 	}
-	servicetest.Attach(t, node)
-	if _, err := bridge.Connect(t.Context(), node, cfg); err == nil {
-		t.Error("a node with services of its own is taken")
+	servicetest.Must(0, servicetest.Must(bridge.Connect(t.Context(), node, cfg)).Close(t.Context()))
+	servicetest.Must(0, node.Close(t.Context()))
+	if _, err := bridge.Connect(t.Context(), node, cfg); !errors.Is(err, zyre.ErrClosed) {
+		t.Errorf("with a closed node: got %v", err)
 	}
 	cfg.Groups = []string{"CHAT"}
 	deaf := zyretest.Start(t, zyre.Config{Discard: true})

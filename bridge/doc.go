@@ -6,7 +6,8 @@
 //	br, err := bridge.Connect(ctx, node, bridge.Config{URL: "nats://hub:4222", Site: "berlin", Groups: []string{"CHAT"}})
 //
 // For failover, run two bridges at each site. One is active, and the other takes over within seconds. A
-// bridge needs a dedicated node and reads its events, so that node must not set zyre.Config.Discard.
+// bridge reads the events of its node, so the application must not read them or set
+// zyre.Config.Discard. Services, topics and all other layers can share that node.
 //
 // If a node shouts faster than the link to the server allows, its shouts queue up in the bridge's
 // node, and delay those of other nodes. If you expect such traffic, shorten that queue by setting

@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // siteLine marks a call that arrived through a bridge.
@@ -38,6 +39,9 @@ func (b *Bridge) begin(r *calls.Run) {
 		if errors.Is(err, access.ErrDenied) {
 			name, _, _ := strings.Cut(r.Name, ".")
 			b.notice(calls.Warn, "the roster rules denied a call from another site", "service", name, "from", r.Site, "err", err)
+		}
+		if errors.Is(err, zyre.ErrClosed) && !errors.Is(err, service.ErrInDoubt) {
+			err = service.ErrBusy // The call has not run, so another bridge may take it.
 		}
 		b.do(func(now mono.Time) { b.engine.Finish(now, r, err) })
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -16,6 +17,9 @@ import (
 
 // serve makes this node offer exactly the given endpoints of an imported service.
 func (b *Bridge) serve(wanted calls.Served) {
+	if b.served == nil {
+		return // The bridge is closing.
+	}
 	offers := b.served[wanted.Service]
 	if offers == nil {
 		offers = map[string]*service.Service{}
@@ -35,7 +39,7 @@ func (b *Bridge) serve(wanted calls.Served) {
 		if offers[name] != nil {
 			continue
 		}
-		s, err := b.mesh.Serve(name, b.relay,
+		s, err := b.mesh.Serve(name, b.relay, markRelayed,
 			service.Parallel(calls.MaxCalls/4), service.Waiting(0), service.Metadata(map[string]string{"bridge": b.cfg.Site}))
 		if err == nil {
 			offers[name] = s
@@ -43,6 +47,8 @@ func (b *Bridge) serve(wanted calls.Served) {
 		b.reportOffer(name, err)
 	}
 }
+
+func markRelayed(s *service.Service) { hooks.Of(s).Relayed = true }
 
 // reportOffer logs the result of an offer only when it changes, because the engine retries failed
 // offers.
@@ -62,6 +68,19 @@ func (b *Bridge) reportOffer(name string, err error) {
 
 // relay forwards a call from this mesh to another site.
 func (b *Bridge) relay(ctx context.Context, r *service.Request) ([]byte, error) {
+	// A Mesh that outlives the bridge does not cancel this handler.
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(b.ctx, cancel)()
+	answer, err := b.forward(ctx, r)
+	if errors.Is(err, context.Canceled) && b.ctx.Err() != nil {
+		return nil, calls.ErrBridgeClosed
+	}
+	return answer, err
+}
+
+// forward passes a call to the engine, and its answer to the caller.
+func (b *Bridge) forward(ctx context.Context, r *service.Request) ([]byte, error) {
 	request := calls.Request{Name: r.Name, Body: r.Body, Key: r.Key, Timeout: r.Line("timeout"), Crossed: r.Line(siteLine) != ""}
 	w := &waiter{wake: make(chan struct{}, 1)}
 	var c *calls.Call

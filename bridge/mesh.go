@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
@@ -12,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
-	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -38,13 +38,7 @@ func Origin(ev zyre.Event) (Author, bool) {
 }
 
 // enterMesh joins the groups, and reports the current peers to the engine.
-func (b *Bridge) enterMesh() (err error) {
-	if len(b.cfg.Export)+len(b.cfg.Import) > 0 {
-		b.mesh, err = service.Attach(b.node, service.Options{Logger: b.cfg.Logger, Limits: service.Limits{PeerCredit: peerCredit}})
-		if err != nil {
-			return err
-		}
-	}
+func (b *Bridge) enterMesh() error {
 	b.unobserve = b.node.Observe(zyre.Observer{Event: b.observe, Present: true})
 	peers := b.node.Peers()
 	b.do(func(now mono.Time) {
@@ -56,14 +50,19 @@ func (b *Bridge) enterMesh() (err error) {
 	})
 	ctx, cancel := context.WithTimeout(b.ctx, firstEventTimeout)
 	defer cancel()
-	err = b.readEvents(ctx, make([]zyre.Event, 1))
+	err := b.readEvents(ctx, make([]zyre.Event, 1))
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) && len(b.cfg.Groups) > 0 {
 		return fmt.Errorf("a bridge must be able to receive its node's shouts: %w", err)
 	}
+	joinedBefore := b.node.Groups()
 	for _, group := range append([]string{calls.BusyGroup}, b.cfg.Groups...) {
+		if slices.Contains(joinedBefore, group) {
+			continue
+		}
 		if err := b.node.Join(group); err != nil {
 			return fmt.Errorf("join group %q: %w", group, err)
 		}
+		b.joined = append(b.joined, group)
 	}
 	return nil
 }

@@ -23,22 +23,72 @@ var errAttached = errors.New("service: the node already has a Mesh: use service.
 // [zyre.Node.Shutdown] closes the Mesh. If you call [Mesh.Close] yourself, the Mesh is closed for
 // every part of the program that shares it.
 func Of(node *zyre.Node) (*Mesh, error) {
-	known, ok := attached.Load(node)
-	if !ok {
-		known, _ = attached.LoadOrStore(node, newMesh(node, Options{}))
-	}
-	return known.(*Mesh).attachOnce()
+	m, _, err := obtain(node, Options{})
+	return m, err
 }
 
-// Attach creates the Mesh of a node with the given options, and fails if the node already has one.
-// The application still receives the node's other messages as events. Close the Mesh before the node,
-// or call [zyre.Node.Shutdown], which closes both.
+// Attach creates the Mesh of a node with the given options, and fails if Of or Attach has already
+// returned one. The application still receives the node's other messages as events. Close the Mesh
+// before the node, or call [zyre.Node.Shutdown], which closes both.
 func Attach(node *zyre.Node, opts Options) (*Mesh, error) {
-	m := newMesh(node, opts)
-	if _, taken := attached.LoadOrStore(node, m); taken {
+	m, wasClaimed, err := obtain(node, opts)
+	if wasClaimed && !hooks.Of(&opts).Borrow {
 		return nil, errAttached
 	}
-	return m.attachOnce()
+	return m, err
+}
+
+// ownership records who decides when a Mesh closes.
+type ownership uint8
+
+const (
+	unclaimed ownership = iota // at most a borrower uses it: see hooks.MeshOptions
+	claimed                    // the application has it
+	released                   // its borrower is closing it
+)
+
+// obtain returns the Mesh of a node, which it creates if necessary. The first caller that is not a
+// borrower claims it, and sets its options.
+func obtain(node *zyre.Node, opts Options) (m *Mesh, wasClaimed bool, err error) {
+	for {
+		known, ok := attached.Load(node)
+		if !ok {
+			known, _ = attached.LoadOrStore(node, newMesh(node, opts))
+		}
+		if m, err = known.(*Mesh).attachOnce(); err != nil {
+			return nil, false, err
+		}
+		if before := m.claim(opts); before != released {
+			return m, before == claimed, nil
+		}
+		<-m.done
+	}
+}
+
+// claim passes an unclaimed Mesh to the application, and returns its previous ownership.
+func (m *Mesh) claim(opts Options) ownership {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	before := m.ownership
+	if before == unclaimed && !hooks.Of(&opts).Borrow {
+		m.ownership = claimed
+		m.log.Store(cmp.Or(opts.Logger, m.node.Logger()))
+		m.engine.Configure(opts.Limits, opts.Patient)
+		m.pacer.Limit(cmp.Or(opts.Limits.Message, defaultMessage))
+	}
+	return before
+}
+
+// release implements hooks.Mesh.Release.
+func (m *Mesh) release(ctx context.Context) error {
+	m.mu.Lock()
+	if m.ownership == claimed {
+		m.mu.Unlock()
+		return nil
+	}
+	m.ownership = released
+	m.mu.Unlock()
+	return m.Close(ctx)
 }
 
 // attach connects the Mesh to its node.

@@ -41,12 +41,13 @@ type lifecycle struct {
 	endSending context.CancelFunc
 	done       chan struct{} // closed when the Mesh is detached
 
-	phase    phase
-	draining []*Service    // closed services that still have calls
-	leftAt   time.Time     // when this node last left the group of a service
-	active   int           // calls of this node
-	aborted  bool          // a call was aborted because the context of Close ended
-	changed  chan struct{} // closed when a condition of waitUntil may have changed; nil if nobody waits
+	phase     phase
+	ownership ownership
+	draining  []*Service    // closed services that still have calls
+	leftAt    time.Time     // when this node last left the group of a service
+	active    int           // calls of this node
+	aborted   bool          // a call was aborted because the context of Close ended
+	changed   chan struct{} // closed when a condition of waitUntil may have changed; nil if nobody waits
 }
 
 // Close stops offering the service. Queued and newly arriving calls go to other instances. Close

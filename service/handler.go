@@ -56,10 +56,10 @@ func (x *execution) call() (body []byte, failure *Failure) {
 func (m *Mesh) reportCrash(name string, p any) string {
 	stack := string(debug.Stack())
 	if p == nil {
-		m.log.Error("a service handler called runtime.Goexit", "service", name, "stack", stack)
+		m.log.Load().Error("a service handler called runtime.Goexit", "service", name, "stack", stack)
 		return errGoexit.Error()
 	}
-	m.log.Error("a service handler panicked", "service", name, "panic", p, "stack", stack)
+	m.log.Load().Error("a service handler panicked", "service", name, "panic", p, "stack", stack)
 	return fmt.Sprintf("the handler panicked: %v", p)
 }
 

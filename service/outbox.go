@@ -89,7 +89,7 @@ func (m *Mesh) reply(msg engine.Message) {
 		return
 	}
 	if dropped, allowed := m.logLimit.Allow("", time.Now()); allowed {
-		go m.log.Warn("dropping call refusals because the peer is not reading them", "peer", msg.Peer, "dropped", dropped+1)
+		go m.log.Load().Warn("dropping call refusals because the peer is not reading them", "peer", msg.Peer, "dropped", dropped+1)
 	}
 }
 

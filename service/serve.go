@@ -197,3 +197,11 @@ func (m *Mesh) offer(g *group, s *Service) bool {
 	}
 	return true
 }
+
+// serves implements hooks.Mesh.Serves.
+func (m *Mesh) serves(service string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	g := m.services[service]
+	return g != nil && slices.ContainsFunc(g.own, func(s *Service) bool { return !hooks.Of(s).Relayed })
+}

@@ -25,7 +25,7 @@ func (m *Mesh) noteWaiting(c *call) {
 		}
 		m.mu.Unlock()
 		if allowed {
-			m.log.Warn("a call is waiting for an instance", "service", name, "reason", why)
+			m.log.Load().Warn("a call is waiting for an instance", "service", name, "reason", why)
 		}
 	})
 	c.report = report

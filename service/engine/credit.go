@@ -55,7 +55,7 @@ func (e *Engine) widen(c *Call) int64 {
 	if c.share > 0 || c.peer.credit+full > e.cfg.Limits.PeerCredit {
 		return 0
 	}
-	added := full - (c.window - c.pace.extra)
+	added := max(full-(c.window-c.pace.extra), 0) // Configure may have lowered the limit.
 	c.share = full
 	c.peer.credit += full
 	c.window += added

@@ -138,23 +138,29 @@ type Message struct {
 
 // New returns an engine for one run of a node.
 func New(cfg Config) *Engine {
-	growsCredit := cfg.Limits.Credit == 0 && cfg.Limits.PeerCredit == 0
-	cfg.Limits = cfg.Limits.withDefaults()
 	e := &Engine{
-		cfg:         cfg,
-		idPrefix:    fmt.Sprintf("%016x-", cfg.Run),
-		rng:         rand.New(rand.NewPCG(cfg.Seed, cfg.Run)),
-		peers:       map[zre.ID]*peer{},
-		owners:      map[zre.ID]fairshare.Owner{},
-		services:    map[string]*service{},
-		offers:      map[string]*Offer{},
-		keys:        map[string]*Run{},
-		growsCredit: growsCredit,
-		affinities:  keyAffinities{byKey: map[string]*list.Element{}},
-		timers:      newTimers(),
+		cfg:        cfg,
+		idPrefix:   fmt.Sprintf("%016x-", cfg.Run),
+		rng:        rand.New(rand.NewPCG(cfg.Seed, cfg.Run)),
+		peers:      map[zre.ID]*peer{},
+		owners:     map[zre.ID]fairshare.Owner{},
+		services:   map[string]*service{},
+		offers:     map[string]*Offer{},
+		keys:       map[string]*Run{},
+		affinities: keyAffinities{byKey: map[string]*list.Element{}},
+		timers:     newTimers(),
 	}
 	e.key = e.keyOf(cfg.ID)
+	e.Configure(cfg.Limits, cfg.Patient)
 	return e
+}
+
+// Configure replaces Config.Limits and Config.Patient. Existing offers keep their numbers of slots,
+// and calls in progress keep their credit.
+func (e *Engine) Configure(limits Limits, patient bool) {
+	e.growsCredit = limits.Credit == 0 && limits.PeerCredit == 0
+	e.cfg.Limits = limits.withDefaults()
+	e.cfg.Patient = patient
 }
 
 // Effects returns the actions accumulated since its last call.

@@ -22,6 +22,9 @@ const (
 	codeBusy    = 503
 )
 
+// ErrBridgeClosed is the failure of a call that was in progress when this bridge closed.
+var ErrBridgeClosed = inDoubt("the bridge was closed")
+
 // inDoubt returns the failure of a call whose outcome is unknown.
 func inDoubt(why string) error {
 	return &engine.Failure{Code: codeInDoubt, Text: why + ": the call may have run"}

@@ -122,7 +122,7 @@ func (e *Engine) updateExport(x *export) {
 }
 
 func (e *Engine) wantsExport(x *export) bool {
-	return !e.isClosing() && len(e.mesh.instances(x.name)) > 0
+	return e.forwardsCalls() && len(e.mesh.instances(x.name)) > 0
 }
 
 func (e *Engine) inspect(x *export) {

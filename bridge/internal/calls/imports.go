@@ -60,7 +60,7 @@ func (in *imported) forget() {
 
 // wantsImport reports whether calls of this mesh have to go to another site.
 func (e *Engine) wantsImport(in *imported) bool {
-	return e.link && !e.isClosing() && len(e.mesh.instances(in.name)) == 0
+	return e.link && e.forwardsCalls() && len(e.mesh.instances(in.name)) == 0
 }
 
 // importRound asks who offers a service, and forgets those that have stopped answering.

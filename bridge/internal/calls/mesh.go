@@ -13,6 +13,7 @@ import (
 type mesh struct {
 	offers  map[string][]zre.ID // by service; sorted
 	bridges map[zre.ID][]string // with their groups of bridges
+	closed  bool                // see MeshClosed
 
 	mayServe func(peer zre.ID, service string) bool // see Config
 }
@@ -73,3 +74,23 @@ func (m *mesh) instances(name string) (ids []zre.ID) {
 	}
 	return ids
 }
+
+// OwnOffers records which of the bridged services the application offers on the bridge's own node.
+func (e *Engine) OwnOffers(serves func(service string) bool) {
+	for name, peers := range e.mesh.offers { // in any order
+		if offered := serves(name); offered != slices.Contains(peers, e.cfg.ID) {
+			e.Offers(e.cfg.ID, engine.Group(name), offered)
+		}
+	}
+}
+
+// MeshClosed records that the node can no longer make or receive calls. The services are withdrawn,
+// so that other bridges get their calls.
+func (e *Engine) MeshClosed() {
+	if e.forwardsCalls() {
+		e.notice(Warn, "the bridge no longer forwards calls, because the application has closed the node's service.Mesh")
+	}
+	e.mesh.closed = true
+}
+
+func (e *Engine) forwardsCalls() bool { return !e.isClosing() && !e.mesh.closed }

@@ -123,7 +123,7 @@ func (e *Engine) admit(x *export, r *Run, m *Message) error {
 		return &engine.Failure{Code: engine.CodeNoName, Text: err.Error()}
 	}
 	instances := e.mesh.instances(x.name)
-	if e.isClosing() || len(instances) == 0 || len(x.endpoints) == 0 {
+	if !e.forwardsCalls() || len(instances) == 0 || len(x.endpoints) == 0 {
 		return engine.ErrBusy
 	}
 	service, endpoint, ok := splitName(r.Name)

@@ -99,8 +99,13 @@ type peer struct {
 
 // New returns a Pacer that accepts bodies of up to maxBody bytes. run is drawn at random.
 func New(run uint64, maxBody int) *Pacer {
-	return &Pacer{run: run, maxMessage: min(int64(maxBody), 1<<50) + wire.MaxHead, peers: map[zre.ID]*peer{}}
+	e := &Pacer{run: run, peers: map[zre.ID]*peer{}}
+	e.Limit(maxBody)
+	return e
 }
+
+// Limit sets the size in bytes of the largest body that the Pacer accepts.
+func (e *Pacer) Limit(maxBody int) { e.maxMessage = min(int64(maxBody), 1<<50) + wire.MaxHead }
 
 // Effects returns the actions accumulated since its last call.
 func (e *Pacer) Effects() Effects {

@@ -1,0 +1,124 @@
+package bridge_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// startSharedNode starts a node whose Mesh both the test and a bridge use.
+func startSharedNode(t *testing.T, cfg bridge.Config) *office {
+	t.Helper()
+	o := &office{node: zyretest.Start(t, zyre.Config{})}
+	o.Mesh = servicetest.Attach(t, o.node)
+	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
+	o.bridge = servicetest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	servicetest.Close(t, o.bridge)
+	return o
+}
+
+func TestServicesOfTheBridgesOwnNodeCross(t *testing.T) {
+	t.Parallel()
+	ctx := servicetest.Context(t)
+	url := startServer(t, 0).ClientURL()
+	both := []string{"print"}
+	exporter := startSharedNode(t, bridge.Config{URL: url, Site: "a", Export: both, Import: both})
+	servicetest.Must(exporter.Serve("print", says("printed")))
+	importer := startSharedNode(t, bridge.Config{URL: url, Site: "b", Export: both, Import: both})
+	if answer, err := importer.Call(ctx, "print", nil); string(answer) != "printed" {
+		t.Fatalf("got %q, %v", answer, err)
+	}
+
+	servicetest.Must(0, errors.Join(importer.bridge.Close(ctx), exporter.bridge.Close(ctx)))
+	if _, err := importer.Call(ctx, "print", nil, service.NoWait()); !errors.Is(err, service.ErrNoInstance) {
+		t.Errorf("a call of the closed bridge's import returned %v, want ErrNoInstance", err)
+	}
+	if answer, err := exporter.Call(ctx, "print", nil); string(answer) != "printed" {
+		t.Errorf("the application's service after the bridge has closed: %q, %v", answer, err)
+	}
+}
+
+func TestAbortedBridgeFailsItsCallsOnASharedMesh(t *testing.T) {
+	t.Parallel()
+	ctx := servicetest.Context(t)
+	url := startServer(t, 0).ClientURL()
+	started := make(chan struct{})
+	startOffice(t, bridge.Config{URL: url, Site: "a"}, func(ctx context.Context, _ *service.Request) ([]byte, error) {
+		close(started)
+		<-ctx.Done()
+		return nil, ctx.Err()
+	})
+	importer := startSharedNode(t, bridge.Config{URL: url, Site: "b", Import: []string{"print"}})
+	result := make(chan error, 1)
+	go func() {
+		_, err := importer.Call(ctx, "print", nil)
+		result <- err
+	}()
+	<-started
+	ended, end := context.WithCancel(ctx)
+	end()
+	importer.bridge.Close(ended)
+	if err := <-result; codeOf(err) != 502 {
+		t.Errorf("got %v, want code 502", err)
+	}
+}
+
+func TestBridgeWithdrawsItsExportsWhenTheMeshCloses(t *testing.T) {
+	t.Parallel()
+	ctx := servicetest.Context(t)
+	url := startServer(t, 0).ClientURL()
+	exporter := startOffice(t, bridge.Config{URL: url, Site: "a"}, says("printed"))
+	nc := connectNATS(t, url)
+	isExported := func() bool {
+		_, err := nc.RequestWithContext(ctx, "$SRV.PING.print", nil)
+		return err == nil
+	}
+	zyretest.Wait(t, isExported, "the service is not exported")
+	servicetest.Must(0, servicetest.Must(service.Of(exporter.node)).Close(ctx))
+	exporter.awaitLog(t, "no longer forwards calls")
+	zyretest.Wait(t, func() bool { return !isExported() }, "the service is still exported")
+}
+
+func TestAttachAfterABridgeSetsTheOptions(t *testing.T) {
+	t.Parallel()
+	node := zyretest.Start(t, zyre.Config{})
+	cfg := bridge.Config{URL: startServer(t, 0).ClientURL(), Site: "a", Import: []string{"print"}}
+	servicetest.Close(t, servicetest.Must(bridge.Connect(t.Context(), node, cfg)))
+	m := servicetest.Must(service.Attach(node, service.Options{Limits: service.Limits{Message: 10}}))
+	servicetest.Close(t, m)
+	if _, err := m.Call(t.Context(), "print", make([]byte, 11), service.NoWait()); codeOf(err) != 413 {
+		t.Errorf("a request over the limit returned %v, want code 413", err)
+	}
+	if _, err := service.Attach(node, service.Options{}); err == nil {
+		t.Error("a second Attach succeeded")
+	}
+}
+
+func TestClosedBridgeLeavesItsNodeAsItWas(t *testing.T) {
+	t.Parallel()
+	node := zyretest.Start(t, zyre.Config{Groups: []string{"MINE"}})
+	cfg := bridge.Config{URL: startServer(t, 0).ClientURL(), Site: "a", Groups: []string{"MINE", "CHAT"}, Import: []string{"print"}}
+	for range 2 {
+		br := servicetest.Must(bridge.Connect(t.Context(), node, cfg))
+		if _, err := bridge.Connect(t.Context(), node, cfg); err == nil || !strings.Contains(err.Error(), "already has a bridge") {
+			t.Errorf("a second bridge on the node: %v", err)
+		}
+		servicetest.Must(0, br.Close(t.Context()))
+		if groups := node.Groups(); !slices.Equal(groups, []string{"MINE"}) {
+			t.Errorf("the node is in %q", groups)
+		}
+		if layers := hooks.LayersOf(node).Names(); len(layers) > 0 {
+			t.Errorf("the node has the layers %q", layers)
+		}
+	}
+}

@@ -24,6 +24,16 @@ type window struct {
 	probed   int           // the part of inFlight sent before the outstanding PING; 0 without one
 	probedAt mono.Time     // when that PING was sent
 	minRTT   time.Duration // the shortest recent round trip of such a PING
+
+	isExhausted bool // Pace has found no room since the last resize
+}
+
+// window returns the window of p's mailbox, which it creates on first use.
+func (p *peer) window() *window {
+	if p.mailbox.latestWindow == nil {
+		p.mailbox.latestWindow = &window{size: firstWindow, minRTT: p.rtt.sustained}
+	}
+	return p.mailbox.latestWindow
 }
 
 // takeWindow counts m as in flight to p, if there is room and credit for it.
@@ -33,10 +43,7 @@ func (e *Engine) takeWindow(p *peer, m *zre.Msg) bool {
 	}
 	b := p.mailbox
 	size := shoutSize(m)
-	if b.latestWindow == nil {
-		b.latestWindow = &window{size: firstWindow, minRTT: p.rtt.sustained}
-	}
-	w := b.latestWindow
+	w := p.window()
 	if w.inFlight >= w.size || b.queue.bytes >= w.size || !b.queue.hasRoom(size, &e.cfg.Limits) {
 		return false
 	}
@@ -67,7 +74,8 @@ func (e *Engine) updateWindow(now mono.Time, p *peer) {
 	case p.pings.unanswered == 0 && w.probed > 0:
 		w.inFlight -= w.probed
 		w.probed = 0
-		w.resize(took, p.heldShouts != nil)
+		w.resize(took, p.heldShouts != nil || w.isExhausted)
+		w.isExhausted = false
 	case p.pings.unanswered > 0 && answerWaits && took >= grace && p.mailbox.queue.msgs == 0:
 		// The reply is queued behind the peer's own messages, so its delay does not reflect ours.
 		w.inFlight = 0

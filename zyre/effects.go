@@ -46,6 +46,9 @@ func (n *Node) request(c node.Command) error {
 	if !n.mu.phase.active() {
 		return ErrClosed
 	}
+	if n.mu.topics.mustWait(c) {
+		return ErrSlowPeer
+	}
 	now := n.clock.now()
 	err := n.mu.engine.Do(now, c, &n.mu.fx)
 	n.perform()
@@ -128,6 +131,7 @@ func (n *Node) deliver() {
 			n.noticeDoctor(&events[i])
 		case Exit:
 			n.mu.counts.peers--
+			n.mu.topics.countLost(&events[i])
 			n.endStreams(&events[i])
 			n.abortRelayed(&events[i])
 			n.signalRoom() // callers blocked on this peer's queue must fail
@@ -143,7 +147,7 @@ func (n *Node) deliver() {
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
 	reader := n.mu.reads.reader
 	isReadByReceiver := reader != nil && reader.source.IsReadByReceiver()
-	n.noteRead(reader, awaited || isReadByReceiver)
+	n.noteRead(reader, n.mu.topics.takeAwaited() || awaited || isReadByReceiver)
 }
 
 // send queues messages on their connections. A shout is encoded once; only the sequence

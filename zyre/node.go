@@ -93,6 +93,7 @@ type Node struct {
 		waiters   waiters
 		observers observerList
 		reads     readTracker
+		topics    topicHooks
 		credit    creditors
 		flusher   flusher
 		scratch   sendScratch

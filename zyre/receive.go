@@ -195,8 +195,8 @@ func (w *peerConn) read(msgs []zre.Msg, foreign int, malformed error) (crowded b
 		n.stepLocked(&n.mu.scratch.read)
 		n.mu.scratch.read = node.Read{}
 		n.mu.reads.reader = nil
-		if w.link.Dialled() {
-			n.signalRoom() // the peer may have granted credit
+		if w.link.Dialled() || n.mu.topics.awaitsWindow {
+			n.signalRoom() // the peer may have granted credit, or answered a PING
 		}
 		if borrowed != nil {
 			*borrowed = n.mu.fx.Events

@@ -75,7 +75,7 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 		return false
 	}
 	n.mu.Lock()
-	if !n.mu.phase.active() {
+	if !n.mu.phase.active() || n.mu.topics.owesFilters {
 		n.mu.Unlock()
 		return false
 	}

@@ -41,7 +41,7 @@ func (n *Node) series(peer ID, messages [][][]byte) int {
 		return 0
 	}
 	n.mu.Lock()
-	if !n.mu.phase.active() {
+	if !n.mu.phase.active() || n.mu.topics.owesFilters {
 		n.mu.Unlock()
 		return 0
 	}

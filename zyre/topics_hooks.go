@@ -1,0 +1,49 @@
+package zyre
+
+import "github.com/zyremesh/go-zyre/node"
+
+// topicHooks is how the rest of the node reaches the topic driver. It has function values, which are nil
+// until topics are used, so that other programs do not link their code. Guarded by Node.mu.
+type topicHooks struct {
+	owesFilters  bool // a peer has had no room for a change of this node's filters
+	awaitsWindow bool // retained values wait until a peer has confirmed earlier ones
+	wasAwaited   bool // a subscription's reader was waiting for a message of the current input
+
+	overtakes func(node.Command) bool // reports whether a command would overtake the owed filters
+	addLost   func(exit *Event)
+	count     func() topicCounts
+}
+
+// topicCounts contains the counters of topics for Stats.
+type topicCounts struct {
+	published uint64 // calls of Publish and PublishRetained that returned nil
+	delivered uint64 // messages that subscriptions have returned to the application
+	dropped   uint64 // messages that full subscriptions have dropped
+	lost      uint64 // what countLost has added to the engine's Event.Lost
+	retained  int    // values that this node currently retains
+}
+
+// mustWait reports whether c has to wait until a peer has been sent this node's filters.
+func (h *topicHooks) mustWait(c node.Command) bool { return h.owesFilters && h.overtakes(c) }
+
+// countLost adds the published messages that a peer may have missed to its Exit event.
+func (h *topicHooks) countLost(exit *Event) {
+	if h.addLost != nil {
+		h.addLost(exit)
+	}
+}
+
+// takeAwaited returns and clears wasAwaited.
+func (h *topicHooks) takeAwaited() bool {
+	wasAwaited := h.wasAwaited
+	h.wasAwaited = false
+	return wasAwaited
+}
+
+// counts returns the counters, which are zero if the node has not used topics.
+func (h *topicHooks) counts() topicCounts {
+	if h.count == nil {
+		return topicCounts{}
+	}
+	return h.count()
+}

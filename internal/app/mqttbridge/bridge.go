@@ -44,7 +44,9 @@ type bridge struct {
 	exportReady chan struct{} // signaled when NextExport may return a message
 	importReady chan struct{} // signaled when NextImport may return a message
 
-	wasConnected bool // belongs to the goroutine that connects
+	// These belong to the goroutine that connects.
+	wasConnected bool
+	takeovers    takeovers
 
 	mu     sync.Mutex // is taken under the node's mutex, so its holder must not call the node
 	engine *engine.Engine
@@ -158,6 +160,7 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 			began := time.Now()
 			if err := s.run(ctx); err != nil {
 				b.reportDisconnected(err)
+				b.checkClientID(err, s.wasRetrying)
 			}
 			// A broker that accepts connections and closes them must not be flooded.
 			if time.Since(began) > maxBackoff {

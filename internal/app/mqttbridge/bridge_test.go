@@ -135,6 +135,34 @@ func TestBrokerLimitsAndAccessControl(t *testing.T) {
 	equal(t, bridge.ofType("DISCONNECTED"))
 }
 
+func TestSharedClientIDIsReported(t *testing.T) {
+	t.Parallel()
+	cfg := configFor(newMosquitto(t).start().url(), engine.Profile{Import: []string{"#"}})
+	cfg.Broker.ClientID = "gateway"
+	first := newMesh(t).bridge("first", cfg)
+	first.want("CONNECTED", "")
+	newMesh(t).bridge("second", cfg)
+	first.want("WARNING", `the client ID "gateway"`)
+}
+
+func TestPartlyOverlappingImportsAndMissingSubscribers(t *testing.T) {
+	t.Parallel()
+	broker := newMosquitto(t).start()
+	m := newMesh(t)
+	d := m.device(zyre.Config{}, "hall/#")
+	bridge := m.bridge("gateway", configFor(broker.url(), engine.Profile{Export: []string{"#"}, Import: []string{"+/set", "hall/#"}}))
+	bridge.want("ACTING", "")
+	awaitSubscribers(t, bridge.node, "hall/set", 2)
+	app := broker.client("app", "none")
+	for _, topic := range []string{"hall/set", "hall/set", "hall/end", "attic/set"} {
+		app.publish(topic, "on")
+	}
+	d.want(t, "hall/end on")
+	equal(t, d.all(), "hall/set on", "hall/set on", "hall/end on")
+	report := bridge.want("DROPPED", "no subscriber")
+	equal(t, []any{report.Direction, report.Count, report.Topic}, any(engine.Import), 1, "attic/set")
+}
+
 func TestImportsHaveTheBridgesPermissions(t *testing.T) {
 	t.Parallel()
 	broker := newMosquitto(t).start()

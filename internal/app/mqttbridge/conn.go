@@ -5,6 +5,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/eclipse/paho.golang/packets"
@@ -28,6 +29,8 @@ type brokerConn struct {
 	reader *bufio.Reader
 	mu     sync.Mutex
 	writer *bufio.Writer
+	// greeting contains the first bytes from the broker. Paho cannot parse those of an old broker.
+	greeting atomic.Pointer[[oldConnackSize]byte]
 }
 
 func newBrokerConn(conn net.Conn) *brokerConn {
@@ -35,7 +38,17 @@ func newBrokerConn(conn net.Conn) *brokerConn {
 	return &brokerConn{Conn: conn, reader: bufio.NewReaderSize(timed, chunkSize), writer: bufio.NewWriterSize(timed, chunkSize)}
 }
 
-func (c *brokerConn) Read(p []byte) (int, error)  { return c.reader.Read(p) }
+func (c *brokerConn) Read(p []byte) (int, error) {
+	if c.greeting.Load() == nil {
+		first, err := c.reader.Peek(oldConnackSize)
+		if err != nil {
+			return 0, err
+		}
+		c.greeting.Store(new([oldConnackSize]byte(first)))
+	}
+	return c.reader.Read(p)
+}
+
 func (c *brokerConn) Write(p []byte) (int, error) { return c.writer.Write(p) }
 func (c *brokerConn) Lock()                       { c.mu.Lock() }
 

@@ -74,10 +74,33 @@ func (b *bridge) publishImports(ctx context.Context) {
 		if !ok {
 			return
 		}
-		if err := b.node.Publish(ctx, m.Topic, m.Payload); err != nil {
-			b.update(func(e *engine.Engine) { e.Drop(engine.Import, m.Topic, importFailure(err), 1) })
+		if failure := b.publish(ctx, m); failure != "" {
+			b.update(func(e *engine.Engine) { e.Drop(engine.Import, m.Topic, failure, 1) })
 		}
 	}
+}
+
+// publish returns the reason why an ordinary message has reached no receiver, or "".
+func (b *bridge) publish(ctx context.Context, m engine.Message) string {
+	// This comes first, because a subscriber may leave as soon as it has the message.
+	hasReceiver := b.hasReceiver(ctx, m.Topic)
+	if err := b.node.Publish(ctx, m.Topic, m.Payload); err != nil {
+		return importFailure(err)
+	}
+	if !hasReceiver {
+		return "there is no subscriber for it on the mesh"
+	}
+	return ""
+}
+
+// hasReceiver reports whether a node other than a bridge subscribes to topic. It does not wait.
+func (b *bridge) hasReceiver(ctx context.Context, topic string) bool {
+	b.mu.Lock()
+	bridges := b.engine.SubscribedBridges(topic)
+	b.mu.Unlock()
+	ctx, cancel := context.WithCancel(ctx)
+	cancel()
+	return b.node.WaitSubscribers(ctx, topic, bridges+1) == nil
 }
 
 // importFailure returns the reason for an error of Publish, without the topic that its text contains.

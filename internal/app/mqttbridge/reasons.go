@@ -22,6 +22,9 @@ type refusal struct{ error }
 
 func (r refusal) Unwrap() error { return r.error }
 
+var errOldBroker = refusal{errors.New("the broker does not support MQTT 5, which the bridge requires: " +
+	"upgrade it, or connect it to a broker that does, such as Mosquitto 2")}
+
 // reasonText shortens Paho's description of a reason code, such as "Not authorized - The Client is …".
 func reasonText(code byte, description string) string {
 	name, _, _ := strings.Cut(description, " - ")
@@ -41,10 +44,35 @@ func connackError(code byte) error {
 	switch {
 	case slices.Contains(temporary, code):
 		return err
+	case code == packets.ConnackUnsupportedProtocolVersion:
+		return errOldBroker
 	case code == packets.ConnackBadUsernameOrPassword || code == packets.ConnackNotAuthorized:
 		return refusal{fmt.Errorf("%w; check --user and the password, and that the user may publish below --prefix", err)}
 	}
 	return refusal{err}
+}
+
+// oldConnackSize is the size of a CONNACK in MQTT 3.1 and 3.1.1. That of MQTT 5 is longer.
+const oldConnackSize = 4
+
+// oldConnack returns the code of a CONNACK that has the format of MQTT 3. greeting may be nil.
+func oldConnack(greeting *[oldConnackSize]byte) (code byte, ok bool) {
+	if greeting == nil {
+		return 0, false
+	}
+	return greeting[3], greeting[0] == packets.CONNACK<<4 && greeting[1] == oldConnackSize-2
+}
+
+// oldConnackError returns the error for the result of oldConnack.
+func oldConnackError(code byte) error {
+	const serverUnavailable = 3
+	switch {
+	case code >= firstFailureCode: // a code of MQTT 5, without the properties
+		return connackError(code)
+	case code == serverUnavailable:
+		return connackError(packets.ConnackServerUnavailable)
+	}
+	return errOldBroker
 }
 
 // isHangUp reports whether the broker has closed the connection without a response.

@@ -40,6 +40,8 @@ type session struct {
 	// isLeftover marks a session of an earlier run, whose subscriptions and messages are outdated.
 	isLeftover  bool
 	connectDone chan struct{} // closed once the two fields above are set
+
+	wasRetrying bool // set by close: the connection has ended on a message that had failed before
 }
 
 // connect connects to the broker and subscribes. After success, the caller must call run.
@@ -51,6 +53,7 @@ func (b *bridge) connect(ctx context.Context) (*session, error) {
 		s, err = b.openSession(ctx, false)
 	}
 	if err != nil {
+		b.takeovers.closes = 0 // The broker has been down, which explains the last one.
 		return nil, err
 	}
 	if err := s.begin(ctx); err != nil {
@@ -87,7 +90,10 @@ func (b *bridge) openSession(ctx context.Context, wantsNew bool) (*session, erro
 		OnServerDisconnect: s.disconnected,
 	})
 	answer, err := s.client.Connect(ctx, request)
+	code, isOld := oldConnack(s.conn.greeting.Load())
 	switch {
+	case err != nil && isOld:
+		return nil, oldConnackError(code)
 	case err != nil && answer != nil:
 		return nil, connackError(answer.ReasonCode)
 	case err != nil:
@@ -157,16 +163,8 @@ func (s *session) begin(ctx context.Context) error {
 }
 
 func (s *session) subscribe(ctx context.Context) error {
-	// A retained message is not imported when the bridge subscribes: topics have no history, and a
-	// command would run again after each reconnect.
-	const withoutRetained = 2
-	properties := &paho.SubscribeProperties{}
-	if s.connack.Properties.SubIDAvailable {
-		properties.SubscriptionIdentifier = new(1)
-	}
-	for _, filter := range s.engine.ImportFilters() {
-		options := paho.SubscribeOptions{Topic: filter, QoS: 1, NoLocal: true, RetainAsPublished: true, RetainHandling: withoutRetained}
-		if err := s.subscribeTo(ctx, options, properties); err != nil {
+	for i, subscription := range s.engine.Subscriptions(s.connack.Properties.SubIDAvailable) {
+		if err := s.subscribeForImports(ctx, subscription, i+1); err != nil {
 			return err
 		}
 	}
@@ -176,6 +174,28 @@ func (s *session) subscribe(ctx context.Context) error {
 		if errors.As(err, new(refusal)) {
 			s.warn(err.Error() + "; without it, stale retained topics and other bridges are not detected")
 		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *session) subscribeForImports(ctx context.Context, subscription engine.Subscription, id int) error {
+	// A retained message is not imported when the bridge subscribes, because a command would run again
+	// after each reconnect.
+	const withoutRetained = 2
+	options := paho.SubscribeOptions{Topic: subscription.Filter, QoS: 1, NoLocal: true, RetainAsPublished: true, RetainHandling: withoutRetained}
+	properties := &paho.SubscribeProperties{}
+	if s.connack.Properties.SubIDAvailable {
+		properties.SubscriptionIdentifier = &id
+	}
+	err := s.subscribeTo(ctx, options, properties)
+	if subscription.Parts == nil || !errors.As(err, new(refusal)) {
+		return err
+	}
+	s.warn(err.Error() + "; subscribing to each overlapping filter instead, so a message that matches several may be imported twice")
+	for _, options.Topic = range subscription.Parts {
+		if err := s.subscribeTo(ctx, options, properties); err != nil {
 			return err
 		}
 	}
@@ -210,6 +230,9 @@ func (s *session) receive(received paho.PublishReceived) (bool, error) {
 		// Only the subscriptions for imports have QoS 1 and an identifier.
 		IsImport: p.QoS > 0 || p.Properties.SubscriptionIdentifier != nil,
 	}
+	if id := p.Properties.SubscriptionIdentifier; id != nil {
+		in.Subscription = *id
+	}
 	if !s.connack.Properties.SubIDAvailable && p.QoS == 0 {
 		in.IsImport = !p.Retain || !s.engine.IsStateTopic(p.Topic)
 	}
@@ -218,7 +241,7 @@ func (s *session) receive(received paho.PublishReceived) (bool, error) {
 }
 
 func (s *session) disconnected(d *paho.Disconnect) {
-	s.end(fmt.Errorf("the broker disconnected: %s", reasonText(d.ReasonCode, d.Packet().Reason())))
+	s.end(disconnectError(d.ReasonCode))
 }
 
 // end records the first reason why the connection has ended.

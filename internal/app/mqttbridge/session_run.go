@@ -108,5 +108,8 @@ func (s *session) close() {
 	_ = s.conn.Close()
 	<-s.client.Done()
 	_ = s.state.Close() // Its stores are in memory, and cannot fail.
-	s.update((*engine.Engine).Disconnected)
+	s.update(func(e *engine.Engine) {
+		s.wasRetrying = e.IsRetrying()
+		e.Disconnected()
+	})
 }

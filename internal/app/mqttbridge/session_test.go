@@ -101,6 +101,37 @@ func TestFirstRefusalTerminatesTheBridge(t *testing.T) {
 	}
 }
 
+func TestBrokerWithoutMQTT5(t *testing.T) {
+	t.Parallel()
+	for connack, want := range map[string]string{
+		"\x20\x02\x00\x01":     "does not support MQTT 5",
+		"\x20\x03\x00\x84\x00": "does not support MQTT 5",
+		"\x20\x02\x00\x87":     "not authorized",
+	} {
+		broker := newFakeBroker(t)
+		bridge := newMesh(t).bridge("gw", configFor(broker.url(), engine.Profile{}))
+		c := broker.conns.await(t, 1, func(*fakeConn) bool { return true })
+		expect[*packets.Connect](c)
+		_, err := io.WriteString(c.conn, connack)
+		must(t, err)
+		wantError(t, bridge.wait(), want)
+	}
+}
+
+func TestARefusedMergedFilterIsSplit(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	bridge := newMesh(t).bridge("gw", configFor(broker.url(), engine.Profile{Import: []string{"a/+", "+/b"}}))
+	c, _ := broker.accept(packets.Connack{Properties: &packets.Properties{SubIDAvailable: new(byte(0))}})
+	var filters []string
+	for _, options := range c.suback(packets.SubackNotauthorized, 1, 1, 0) {
+		filters = append(filters, options.Topic)
+	}
+	equal(t, filters, "+/+", "a/+", "+/b", "zyre/#")
+	c.ack(online)
+	bridge.want("WARNING", "may be imported twice")
+}
+
 func TestLeftoverSessionAndLimitedBroker(t *testing.T) {
 	t.Parallel()
 	broker := newFakeBroker(t)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"math"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -79,6 +80,9 @@ func noArguments(cmd *cobra.Command, args []string) error {
 func (c *command) run(cmd *cobra.Command, _ []string) error {
 	if err := c.check(); err != nil {
 		return err
+	}
+	for _, filter := range slices.Concat(c.cfg.Export, c.cfg.Import) {
+		console.WarnAboutFilter(cmd.ErrOrStderr(), filter)
 	}
 	c.cfg.Started = time.Now().UnixNano()
 	c.flags.ExtraHeaders = map[string]string{mqttbridge.Header: c.cfg.Header()}

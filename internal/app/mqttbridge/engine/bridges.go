@@ -74,6 +74,7 @@ type bridge struct {
 // bridges is what the engine knows about other bridges.
 type bridges struct {
 	known    map[string]*bridge // by ID: those of this mesh, including departed ones
+	present  []*bridge          // those that are on the mesh
 	seniors  []*bridge          // those that are on the mesh and older than this one
 	departed []string           // IDs, oldest first
 	online   map[string]bool    // by ID: those that are connected to the broker
@@ -95,6 +96,7 @@ func (e *Engine) Entered(id, key, name, header string) {
 	wasConfirmed := old != nil && old.sharesBroker && old.key == key
 	b.sharesBroker = wasConfirmed || e.bridges.online[id]
 	e.bridges.known[id] = b
+	e.bridges.present = append(e.bridges.present, b)
 	if cmp.Or(cmp.Compare(b.Started, e.cfg.Started), cmp.Compare(id, e.cfg.ID)) < 0 {
 		e.bridges.seniors = append(e.bridges.seniors, b)
 	}
@@ -107,6 +109,7 @@ func (e *Engine) Exited(id, name string) {
 	if b == nil {
 		return
 	}
+	e.bridges.present = slices.DeleteFunc(e.bridges.present, func(other *bridge) bool { return other == b })
 	e.bridges.departed = append(e.bridges.departed, id)
 	if len(e.bridges.departed) > maxDeparted {
 		delete(e.bridges.known, e.bridges.departed[0])
@@ -137,6 +140,23 @@ func (e *Engine) observeStatus(in Incoming) {
 // task.
 func (e *Engine) hasSenior(does func(*Profile) bool) bool {
 	return slices.ContainsFunc(e.bridges.seniors, func(b *bridge) bool { return b.sharesBroker && does(&b.Profile) })
+}
+
+// SubscribedBridges returns how many bridges of the mesh, including this one, subscribe to topic. They
+// ignore imports, so they do not count as receivers.
+func (e *Engine) SubscribedBridges(topic string) int {
+	// On the mesh, "$" has no special meaning.
+	matches := func(filter string) bool { return overlaps("/"+filter, "/"+topic) }
+	count := 0
+	if slices.ContainsFunc(e.cfg.Export, matches) {
+		count++
+	}
+	for _, b := range e.bridges.present {
+		if slices.ContainsFunc(b.Export, matches) {
+			count++
+		}
+	}
+	return count
 }
 
 func (e *Engine) hasUnconfirmedSenior() bool {

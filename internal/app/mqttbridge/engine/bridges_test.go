@@ -123,3 +123,11 @@ func TestTablesOfBridgesAreLimited(t *testing.T) {
 	}
 	equal(t, []int{len(h.bridges.online)}, maxOnline)
 }
+
+func TestSubscribedBridges(t *testing.T) {
+	h := started(t)
+	h.Entered("OLD", "key", "old", senior.Header())
+	equal(t, []int{h.SubscribedBridges("s/a"), h.SubscribedBridges("a"), h.SubscribedBridges("$SYS/a")}, 2, 1, 1)
+	h.Exited("OLD", "old")
+	equal(t, []int{h.SubscribedBridges("s/a")}, 1)
+}

@@ -43,12 +43,16 @@ type Message struct {
 	Retain  bool // a map entry, presence or status
 }
 
+func (m Message) isClear() bool { return m.Retain && len(m.Payload) == 0 }
+
 // Incoming is a message from the broker.
 type Incoming struct {
 	Message
 	Bridge   string // the value of BridgeProperty, or ""
 	State    string // the value of StateProperty, or ""
-	IsImport bool   // this copy was sent for a subscription of ImportFilters
+	IsImport bool   // this copy was sent for one of Subscriptions
+	// Subscription identifies that subscription. It is 0 if the broker has no identifiers.
+	Subscription int
 }
 
 // The MQTT user properties that mark what a bridge publishes.
@@ -61,7 +65,7 @@ const (
 // also calls Tick and TakeDrops a few times per second.
 //
 // It is not safe for concurrent use, except for the methods that depend only on its Config:
-// ImportFilters, StateFilters, IsStateTopic and LastWill.
+// Subscriptions, StateFilters, IsStateTopic and LastWill.
 type Engine struct {
 	cfg      Config
 	bridges  bridges
@@ -71,6 +75,9 @@ type Engine struct {
 	retained retained
 	drops    []*dropCounter
 
+	stateFilters []string
+	copies       map[string]*copies // by topic
+
 	isConnected bool
 	connectedAt mono.Time
 	isSettled   bool // the current connection is older than settleTime
@@ -79,7 +86,8 @@ type Engine struct {
 
 // New returns an engine that is not connected to the broker.
 func New(cfg Config) *Engine {
-	e := &Engine{cfg: cfg}
+	e := &Engine{cfg: cfg, copies: map[string]*copies{}}
+	e.stateFilters = e.StateFilters()
 	e.bridges.known = map[string]*bridge{}
 	e.bridges.online = map[string]bool{}
 	e.retained = retained{
@@ -92,26 +100,6 @@ func New(cfg Config) *Engine {
 	e.want(e.statusTopic(), []byte(online))
 	return e
 }
-
-// ImportFilters returns the subscriptions for imports. No two of them overlap.
-func (e *Engine) ImportFilters() []string { return disjoint(e.cfg.Import) }
-
-// StateFilters returns the subscriptions through which the bridge reads the retained topics that it
-// maintains. None equals one of ImportFilters, which it would replace at the broker.
-func (e *Engine) StateFilters() []string {
-	var filters []string
-	for _, root := range append([]string{e.cfg.Prefix}, e.cfg.Maps...) {
-		filter := root + "/#"
-		if slices.Contains(e.ImportFilters(), filter) {
-			filter = root + "/+/#"
-		}
-		filters = append(filters, filter)
-	}
-	return filters
-}
-
-// IsStateTopic reports whether one of StateFilters matches topic.
-func (e *Engine) IsStateTopic(topic string) bool { return matchesAny(e.StateFilters(), topic) }
 
 // FromMesh handles a message that a node has published. The engine keeps the payload.
 func (e *Engine) FromMesh(publisher string, m Message) {
@@ -140,7 +128,7 @@ func (e *Engine) FromBroker(in Incoming) {
 		e.observe(in)
 	}
 	m := queued{Message: Message{Topic: in.Topic, Payload: in.Payload}, exporter: in.Bridge}
-	if !in.IsImport || in.State != "" || !e.isImported(m) {
+	if !in.IsImport || in.State != "" || e.isCopy(in) || !e.isImported(m) {
 		return
 	}
 	if e.isMirrored(m.Topic) {

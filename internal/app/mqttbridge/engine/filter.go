@@ -57,8 +57,22 @@ func cover(a, b string) string {
 	return strings.Join(levels, "/")
 }
 
-// disjoint merges overlapping filters, because a broker may send one copy of a message for each
-// subscription that it matches. The result can match more topics than the filters do.
+// includes reports whether filter a matches every topic that b does.
+func includes(a, b string) bool { return overlaps(a, b) && cover(a, b) == a }
+
+// broadest returns filters without those that another one includes.
+func broadest(filters []string) []string {
+	var kept []string
+	for _, filter := range filters {
+		if !slices.ContainsFunc(kept, func(other string) bool { return includes(other, filter) }) {
+			kept = slices.DeleteFunc(kept, func(other string) bool { return includes(filter, other) })
+			kept = append(kept, filter)
+		}
+	}
+	return kept
+}
+
+// disjoint merges overlapping filters. The result can match more topics than the filters do.
 func disjoint(filters []string) []string {
 	var merged []string
 	for _, filter := range filters {

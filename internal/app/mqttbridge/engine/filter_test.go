@@ -39,10 +39,3 @@ func TestTopicsAndNames(t *testing.T) {
 	equal(t, []string{escapeLevel("a/+#% ü\n\xff\uffff")}, "a%2F%2B%23%25 ü%0A%FF%EF%BF%BF")
 	equal(t, []bool{isGenerated("09ABEF"), isGenerated("09ABE"), isGenerated("09ABEF0"), isGenerated("09GBEF")}, true, false, false, false)
 }
-
-func TestSubscriptions(t *testing.T) {
-	e := New(Config{Prefix: "zyre", Profile: Profile{Import: []string{"a/#", "a/b"}, Maps: []string{"a", "b"}}})
-	equal(t, e.ImportFilters(), "a/#")
-	equal(t, e.StateFilters(), "zyre/#", "a/+/#", "b/#")
-	equal(t, []bool{e.IsStateTopic("b/x"), e.IsStateTopic("c/x")}, true, false)
-}

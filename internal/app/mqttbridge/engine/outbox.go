@@ -20,7 +20,7 @@ const (
 type outbox struct {
 	inFlight  []queued // sent on this connection, oldest first
 	bytes     int      // of inFlight
-	retries   []queued // not acknowledged on an earlier connection
+	retries   []queued // not acknowledged on an earlier connection, and clears for refused values
 	isRetry   bool     // inFlight is one message of retries
 	maxPacket int
 	// isStateTurn alternates between retained topics and messages, so that neither starves the other.
@@ -82,10 +82,30 @@ func (e *Engine) Acknowledged(refusal string) {
 	o.inFlight = slices.Delete(o.inFlight, 0, 1)
 	o.bytes -= m.size()
 	o.isRetry = false
-	if refusal != "" {
+	switch {
+	case refusal == "":
+	case m.isClear():
+		e.Drop(Export, m.Topic, "the broker refused it: "+refusal+"; the topic is not cleared, and may have an outdated value", 1)
+	default:
 		e.Drop(Export, m.Topic, "the broker refused it: "+refusal, 1)
+		e.clearInstead(m.Message)
 	}
 }
+
+// clearInstead clears the topic of a retained message that the broker has not accepted, because
+// subscribers would take an earlier value for the current one.
+func (e *Engine) clearInstead(m Message) {
+	o := &e.outbox
+	replaces := func(later queued) bool { return later.Retain && later.Topic == m.Topic }
+	isReplaced := slices.ContainsFunc(o.inFlight, replaces) || slices.ContainsFunc(o.retries, replaces)
+	if m.Retain && !m.isClear() && !isReplaced {
+		m.Payload = nil
+		o.retries = slices.Insert(o.retries, 0, queued{Message: m})
+	}
+}
+
+// IsRetrying reports whether the only message in flight is one that an earlier connection did not deliver.
+func (e *Engine) IsRetrying() bool { return e.outbox.isRetry }
 
 // requeueUnacknowledged makes the next connection begin with the messages in flight.
 func (e *Engine) requeueUnacknowledged() {
@@ -98,14 +118,17 @@ func (e *Engine) requeueUnacknowledged() {
 		return
 	}
 	unacknowledged[0].failures++
-	if m := unacknowledged[0]; m.failures == maxFailures {
-		e.Drop(Export, m.Topic, fmt.Sprintf("the connection ended %d times before the broker acknowledged it", maxFailures), 1)
-		unacknowledged = unacknowledged[1:]
-		if wanted := e.retained.wanted[m.Topic]; m.Retain && wanted != nil && bytes.Equal(wanted.value, m.Payload) {
-			wanted.isAbandoned = true
-		}
-	}
 	o.retries = append(unacknowledged, o.retries...)
+	m := o.retries[0]
+	if m.failures < maxFailures {
+		return
+	}
+	o.retries = o.retries[1:]
+	e.Drop(Export, m.Topic, fmt.Sprintf("the connection ended %d times before the broker acknowledged it", maxFailures), 1)
+	if wanted := e.retained.wanted[m.Topic]; m.Retain && wanted != nil && bytes.Equal(wanted.value, m.Payload) {
+		wanted.isAbandoned = true
+	}
+	e.clearInstead(m.Message)
 }
 
 // packetSize returns the size of the MQTT 5 PUBLISH packet for m, with QoS 1 and the user properties.

@@ -52,10 +52,30 @@ func TestMessageThatEndsConnectionsIsDropped(t *testing.T) {
 			h.connect()
 		}
 		h.wantDrops("export 1 m/k: the connection ended 5 times before the broker acknowledged it")
+		if parse(poison).Retain {
+			equal(t, h.send(), "!m/k=")
+			h.Acknowledged("")
+		}
 		h.wantExports(status)
 		h.SetKey("m", "k", []byte("good"))
 		h.wantExports("!m/k=good")
 	}
+}
+
+func TestARefusedValueClearsItsTopic(t *testing.T) {
+	h := started(t)
+	h.SetKey("m", "k", []byte("1"))
+	h.send()
+	h.SetKey("m", "k", []byte("2"))
+	h.send()
+	h.Acknowledged("quota exceeded")
+	equal(t, h.send()) // A clear would remove the newer value.
+	h.Acknowledged("quota exceeded")
+	equal(t, h.send(), "!m/k=")
+	h.Acknowledged("quota exceeded")
+	h.wantExports()
+	h.wantDrops("export 2 m/k: the broker refused it: quota exceeded",
+		"export 1 m/k: the broker refused it: quota exceeded; the topic is not cleared, and may have an outdated value")
 }
 
 func TestMaximumPacketSize(t *testing.T) {

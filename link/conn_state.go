@@ -1,9 +1,11 @@
 package link
 
 import (
+	"errors"
 	"io"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
@@ -66,6 +68,19 @@ func (s *closeState) reason(readErr error) error {
 		return s.failure
 	}
 	return readErr
+}
+
+// EndedCleanly reports whether one end has closed the connection, as opposed to a reset or a timeout. err
+// is the argument of Handler.Closed. That alone does not tell: if a write has reported the reset, reading
+// ends with io.EOF.
+func (c *Conn) EndedCleanly(err error) bool {
+	c.mu.Lock()
+	failure := c.mu.closing.failure
+	c.mu.Unlock()
+	// A write fails with EPIPE if the peer has closed the connection before it was reset.
+	isWriteClean := failure == nil || errors.Is(failure, syscall.EPIPE)
+	isReadClean := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.EPIPE)
+	return err == nil || isWriteClean && isReadClean
 }
 
 // readState is what one reader of a connection passes on to the next.

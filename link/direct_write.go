@@ -120,7 +120,7 @@ func (c *Conn) finishWrite() {
 	}
 	left := c.unwritten()
 	for i := range left {
-		if s := &left[i]; s.shared {
+		if s := &left[i]; s.memory == sharedFrame {
 			s.buf = bytes.Clone(s.buf[s.written:])
 			s.written = 0
 		}

@@ -4,15 +4,29 @@ import "sync"
 
 // segment is a run of the encoded bytes that wait to be written.
 type segment struct {
-	buf     []byte // a chunk, or a shared body
-	written int    // buf[:written] is written
-	msgs    int    // messages that end in buf
-	bytes   int    // the sizes of all their frames
-	shared  bool   // buf belongs to the caller, and must not change
+	buf     []byte
+	written int        // buf[:written] is written
+	msgs    int        // messages that end in buf
+	bytes   int        // the sizes of all their frames
+	memory  memoryKind // where buf comes from
 }
 
+// memoryKind identifies the owner of a segment's memory. The connection may change and recycle only its
+// own chunks.
+type memoryKind uint8
+
+const (
+	ownChunk     memoryKind = iota // from newChunk
+	sharedFrame                    // one large frame, which may belong to the caller
+	backlogChunk                   // small messages that the engine keeps: see QueueEncoded
+	backlogBody                    // the content of a large message that the engine keeps
+)
+
+// isLarge reports whether s is a part of one large message, which needs a gathering write.
+func (s *segment) isLarge() bool { return s.memory == sharedFrame || s.memory == backlogBody }
+
 func (s *segment) free() {
-	if !s.shared {
+	if s.memory == ownChunk {
 		freeChunk(s.buf)
 	}
 	*s = segment{}
@@ -83,7 +97,7 @@ func (o *outbox) addCoalesced(head []byte, content [][]byte, encoded int) bool {
 	if len(o.segs) == 0 || encoded > smallChunk/4 {
 		return false
 	}
-	if s := &o.segs[len(o.segs)-1]; s.shared || cap(s.buf) != largeChunk {
+	if s := &o.segs[len(o.segs)-1]; s.memory != ownChunk || cap(s.buf) != largeChunk {
 		return false
 	}
 	if o.coalesced == nil {
@@ -148,7 +162,7 @@ func (o *outbox) addFrame(f []byte, more bool, ahead int, share bool) {
 	var header [longHeader]byte
 	o.write(appendHeader(header[:0], moreIf(more), len(f)), ahead)
 	if share {
-		o.segs = append(o.segs, segment{buf: f, shared: true})
+		o.segs = append(o.segs, segment{buf: f, memory: sharedFrame})
 		return
 	}
 	o.write(f, ahead)
@@ -183,7 +197,7 @@ func (o *outbox) room(n int) *segment {
 		free := cap(s.buf) - len(s.buf)
 		fitsNoChunk := n > largeChunk
 		switch {
-		case s.shared:
+		case s.memory != ownChunk:
 		case free >= n, fitsNoChunk && free > 0 && cap(s.buf) == largeChunk:
 			return s
 		case cap(s.buf) == smallChunk:

@@ -53,7 +53,7 @@ func (c *Conn) sealSome() bool {
 			s.buf = c.boxes.seal(s.buf, record)
 		} else {
 			buf := c.boxes.seal(make([]byte, 0, n), record)
-			sealed.segs = append(sealed.segs, segment{buf: buf, shared: true})
+			sealed.segs = append(sealed.segs, segment{buf: buf, memory: sharedFrame})
 		}
 		msgs, bytes := c.writer.unsealed.ended()
 		last := &sealed.segs[len(sealed.segs)-1]
@@ -110,7 +110,7 @@ func (s *frameWalker) record() []byte {
 	}
 	flags &^= flagLong
 	n := int(size)
-	if s.off > 0 && !s.segs[s.index].shared && len(s.segs[s.index].buf)-s.off >= n {
+	if s.off > 0 && s.segs[s.index].memory == ownChunk && len(s.segs[s.index].buf)-s.off >= n {
 		// The byte in front belongs to the header, which has been read.
 		record := s.segs[s.index].buf[s.off-1 : s.off+n]
 		s.off += n

@@ -213,8 +213,8 @@ func (c *Conn) writeLoop() {
 func (c *Conn) writeSome() error {
 	left := c.unwritten()
 	s := &left[0]
-	precedesShared := len(left) > 1 && left[1].shared
-	if !precedesShared && !s.shared && c.records == nil {
+	precedesLarge := len(left) > 1 && left[1].isLarge()
+	if !precedesLarge && !s.isLarge() && c.records == nil {
 		n, err := c.writer.raw.try(s.buf[s.written:])
 		if err != nil {
 			return err

@@ -8,9 +8,10 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// Messages are not acknowledged one by one. A sender learns what has arrived from a PING-OK, from the
-// peer's HELLO, and from the acknowledgments in this file. These are sent on the receiver's own mailbox:
-// after a resume, while a long message arrives or reading is paused, and before GOODBYE.
+// A sender learns what has arrived from a PING-OK, from the peer's HELLO, and from the acknowledgments in
+// this file. These are sent on the receiver's own mailbox, in order with its PING-OKs: after a resume, and
+// before GOODBYE. Lossless sessions add the reports in ack_report.go. Other sessions also use these
+// acknowledgments while a long message arrives or reading is paused.
 
 // ackFormat is the text of an acknowledgment: the sender's mailbox that it refers to, the PINGs that
 // arrived from that mailbox, and the whispers and shouts that arrived in the whole session.
@@ -44,7 +45,7 @@ func (e *Engine) handleAck(now mono.Time, p *peer, text string) {
 		return
 	}
 	b.awaitsResumeAck = false
-	b.ledger.ack(received)
+	e.acknowledged(now, p, received)
 	if strings.HasSuffix(text, progressSuffix) {
 		b.progressReportedAt = now
 	}

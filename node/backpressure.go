@@ -1,6 +1,7 @@
 package node
 
 import (
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -16,8 +17,8 @@ import (
 // readingReportInterval is the minimum time between two reports on one connection.
 const readingReportInterval = 200 * time.Millisecond
 
-// readingMsg is the report. It has no sequence number, and older releases ignore it.
-var readingMsg = zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: "reading"}
+// readingText is the report. Older releases ignore it.
+const readingText = "reading"
 
 // consumed notifies the peer behind a paused link that the application is still receiving events.
 func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
@@ -29,10 +30,11 @@ func (e *Engine) consumed(now mono.Time, in *Consumed, fx *Effects) {
 	isDue := now.Sub(p.recv.readingReportedAt) >= readingReportInterval
 	if p.recv.peerMailbox != 0 && isDue && l.queuedReports == 0 {
 		p.recv.readingReportedAt = now
-		l.queuedReports++
-		fx.Sends = append(fx.Sends, Send{Link: l.link, Msg: &readingMsg})
+		l.report(readingText, fx)
 	}
-	e.acknowledgeProgress(now, p, fx) // for peers that do not understand the report
+	if !p.isLossless() {
+		e.acknowledgeProgress(now, p, fx) // for peers that do not understand the report
+	}
 }
 
 // readMailbox handles messages that arrive on a mailbox. Everything but a report is ignored.
@@ -41,11 +43,15 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 	if d == nil || d.peer == nil {
 		return
 	}
-	isCurrent := d.peer.mailbox == d.mailbox && d.peer.visible()
+	isCurrent := d.peer.mailbox == d.mailbox && d.peer.isConnected()
 	for i := range in.Msgs {
 		m := &in.Msgs[i]
-		isReport := m.Kind == readingMsg.Kind && m.Group == readingMsg.Group
-		if isReport && d.mailbox.credit.update(m.Node) && isCurrent {
+		ack, isAck := strings.CutPrefix(m.Node, ackReportPrefix)
+		switch {
+		case m.Kind != zre.KindLeader || m.Group != sessionHeader:
+		case isAck && isCurrent:
+			e.handleAckReport(now, d.peer, ack)
+		case d.mailbox.credit.update(m.Node) && isCurrent:
 			d.mailbox.readingReportedAt = now
 			d.mailbox.progressReportedAt = now
 			e.recordAlive(now, d.peer)

@@ -33,10 +33,10 @@ var tableBounds = map[string]int{
 	"election.contenders": fewPeers, "election.newMembers": fewPeers, "wave.voters": fewPeers,
 
 	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 2 + maxDialRelays, "hint.endpoints": maxBeaconAddrs,
-	"mailbox.endpoints": 2*maxBeaconAddrs + maxOffered + 3, "Attempt.Targets": 2*maxBeaconAddrs + maxOffered + 3, "copyList.refs": maxCopies,
+	"mailbox.endpoints": 2*maxBeaconAddrs + maxOffered + 3, "Attempt.Targets": 2*maxBeaconAddrs + maxOffered + 3,
 	"recvState.pending": maxPending, "profile.headers": zre.DefaultHeaders, "profile.groups": fewGroups,
 
-	"Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "Engine.toIntroduce": fewPeers,
+	"Engine.featureHeaders": 2, "Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "Engine.toIntroduce": fewPeers,
 	"pathExtra.introductions": fewPeers, "pathExtra.listenerPorts": maxListeners, "introduction.endpoints": maxOffered,
 }
 

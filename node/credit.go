@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Pausing a connection also blocks the calls and lease renewals on it. A receiver whose application
@@ -54,8 +53,7 @@ func (e *Engine) sendCredit(in *Credit, fx *Effects) {
 		text = fmt.Sprintf(creditFormat, in.Msgs, in.Bytes)
 	}
 	l.creditLimited = !in.Unlimited
-	l.queuedReports++
-	fx.Sends = append(fx.Sends, Send{Link: l.link, Msg: &zre.Msg{Kind: zre.KindLeader, Group: sessionHeader, Node: text}})
+	l.report(text, fx)
 }
 
 // update applies a report, and returns whether it shows that the peer's application makes progress.
@@ -65,7 +63,7 @@ func (c *credit) update(text string) (progress bool) {
 		*c = noLimit
 		return false
 	}
-	if text != readingMsg.Node {
+	if text != readingText {
 		var msgs, bytes int
 		if _, err := fmt.Sscanf(text, creditFormat, &msgs, &bytes); err != nil || msgs < 0 || bytes < 0 {
 			return false
@@ -74,9 +72,14 @@ func (c *credit) update(text string) (progress bool) {
 		c.msgs = max(c.msgs, msgs)
 		c.bytes = max(c.bytes, bytes+min(c.bytes, 0))
 	}
+	c.noteProgress()
+	return true
+}
+
+// noteProgress stops the timeouts, until the next message is refused.
+func (c *credit) noteProgress() {
 	c.refusedAt = mono.Never
 	c.shoutDeadline = mono.Never
-	return true
 }
 
 // needsCredit reports whether a message on b counts against its credit. When the node closes, held
@@ -88,10 +91,10 @@ func (e *Engine) needsCredit(b *mailbox, content [][]byte) bool {
 	return e.cfg.IsLayer == nil || !e.cfg.IsLayer(content)
 }
 
-// lacksCredit reports whether a message has to wait for credit. Any remaining credit admits one
-// message of any size.
-func (e *Engine) lacksCredit(b *mailbox, content [][]byte) bool {
-	return e.needsCredit(b, content) && b.credit.isUsedUp()
+// lacksCredit reports whether a message has to wait for a report from p: for credit, or for an
+// acknowledgment that makes room in the ledger. Any remaining credit admits one message of any size.
+func (e *Engine) lacksCredit(p *peer, content [][]byte) bool {
+	return e.isLedgerFull(p) || e.needsCredit(p.mailbox, content) && p.mailbox.credit.isUsedUp()
 }
 
 func (c *credit) isUsedUp() bool { return c.msgs <= 0 || c.bytes <= 0 }
@@ -106,7 +109,7 @@ func (e *Engine) spendCredit(b *mailbox, content [][]byte) {
 
 // refuseWithoutCredit is like lacksCredit, and starts the timeout of a full queue if it returns true.
 func (e *Engine) refuseWithoutCredit(now mono.Time, p *peer, content [][]byte) bool {
-	if !e.lacksCredit(p.mailbox, content) {
+	if !e.lacksCredit(p, content) {
 		return false
 	}
 	p.mailbox.credit.refusedAt = p.mailbox.credit.refusedAt.Min(now)

@@ -42,7 +42,7 @@ func (e *Engine) tickDial(now mono.Time, p *peer, fx *Effects) {
 	if needsReplacement && now >= p.dial.allowedAt() && !e.keepsMailbox(now, p, to) {
 		why := "the peer's beacon announces a different endpoint: dialing that endpoint"
 		if to == p.mailbox.remote {
-			why = "the peer sends beacons but does not answer: dialing it again"
+			why = "the peer does not answer on its connection: dialing it again"
 		}
 		e.note(p.id, why, to.String(), fx)
 		e.dialReplacement(now, p, []zre.Endpoint{endpointOf(to)}, fx)
@@ -176,7 +176,7 @@ func (e *Engine) wrongPeer(now mono.Time, p *peer, b *mailbox, found zre.ID, fx 
 // lost handles the end of a connection, or a dial that failed.
 func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 	if l := e.links.inbound[in.Link]; l != nil {
-		e.lostInbound(now, l)
+		e.lostInbound(now, l, in, fx)
 		return
 	}
 	d := e.links.outbound[in.Link]
@@ -197,6 +197,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 			p.forgetAddr(addrOf(ep))
 		}
 	case d.mailbox.open:
+		p.noteEnd(in, d.mailbox.path)
 		e.lostMailbox(now, p, fx)
 	default:
 		e.lostDial(now, p, in, fx)

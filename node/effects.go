@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -23,6 +24,17 @@ type Effects struct {
 	Beacons   []Beacon
 	Lapses    []HintExpired
 	Notes     []Note
+
+	wires []backlog.Wire // the memory for Send.Wire
+}
+
+// maxIdleSends is the capacity of Sends that Reset keeps. Resuming a session may need far more.
+const maxIdleSends = 8192
+
+// newWire returns memory that is valid until Reset.
+func (fx *Effects) newWire() *backlog.Wire {
+	fx.wires = append(fx.wires, backlog.Wire{})
+	return &fx.wires[len(fx.wires)-1]
 }
 
 // HintExpired reports that the engine has given up on a peer that a Found input announced, but that
@@ -58,6 +70,9 @@ type Send struct {
 	Link Link
 	Seq  uint16
 	Msg  *zre.Msg
+	// Wire is the same message in encoded form, if the engine keeps it for resending, and otherwise nil.
+	// Its bytes stay unchanged until Wrote reports the message, so the driver need not copy Msg.
+	Wire *backlog.Wire
 }
 
 // Close requests that Link be closed. If Flush is set, the driver first sends the queued messages,
@@ -90,8 +105,15 @@ const NotePlainBeacon = "beacon without a key ignored: this node talks to secure
 // Reset empties fx and keeps its memory.
 func (fx *Effects) Reset() {
 	clear(fx.Events) // release the application's data
+	clear(fx.Sends)
+	clear(fx.wires)
+	if cap(fx.Sends) > maxIdleSends {
+		fx.Sends = nil
+		fx.wires = nil
+	}
 	fx.Dials = fx.Dials[:0]
 	fx.Sends = fx.Sends[:0]
+	fx.wires = fx.wires[:0]
 	fx.Events = fx.Events[:0]
 	fx.Closes = fx.Closes[:0]
 	fx.Beacons = fx.Beacons[:0]

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -17,8 +18,8 @@ type Engine struct {
 	powerSavings powerSavings  // what Config.LowPower changes; constant after New
 	rng          *rand.Rand    // jitter for backoffs and beacons
 	tokenSource  *rand.ChaCha8 // session tokens; separate from rng, whose output peers can observe
-	// announcesLimits is false if HELLO has no room for limitsHeader. It is constant after New.
-	announcesLimits bool
+	// featureHeaders follow sessionHeader in a HELLO to a go-zyre node. They are constant after New.
+	featureHeaders zre.Headers
 
 	// A shutdown has three steps, in this order. The first is optional.
 	flush    flushState // waiting for peers to acknowledge our messages
@@ -49,7 +50,6 @@ type Engine struct {
 	pendingBytes int           // sum of recv.pendingBytes of all peers
 	hintLoad     hintLoad      // limits the work for peers that are known only by hints
 	slowPeers    slowPeers     // peers that were recently disconnected for not reading
-	resendBuffer resendBuffer  // copies of recent messages to all peers, for resuming sessions
 
 	totals             deliveryTotals    // what has happened to sessions since the start
 	duplicates         duplicateDetector // evidence that two nodes share an ID
@@ -61,7 +61,8 @@ type Engine struct {
 	// scratchMsg is the message that the current command sends. Effects point to it, so they are
 	// valid only until the next call.
 	scratchMsg   zre.Msg
-	scratchPeers []*peer // memory that shoutLatest reuses; holds no pointers between calls
+	appended     backlog.Wire // the result of Appended; empty if there is none
+	scratchPeers []*peer      // memory that shoutLatest reuses; holds no pointers between calls
 }
 
 // New validates cfg and returns an engine that has not started. Its errors match ErrInvalidGroup,
@@ -116,8 +117,7 @@ func New(cfg Config) (*Engine, error) {
 		e.joined.add(g)
 		e.elections.getOrCreate(g).contests = true
 	}
-	// Leave the limits out rather than refuse a HELLO that is full.
-	e.announcesLimits = e.checkHelloWith(longestSessionInfo.header(), e.messageLimits().header()) == nil
+	e.featureHeaders = e.chooseFeatureHeaders()
 	if err := e.checkHello(); err != nil {
 		own := len(e.cfg.Headers) - given + 1 // and sessionHeader
 		return nil, fmt.Errorf("%w: the node's name, groups or headers are too large (this library adds %d headers of its own): %w", ErrTooLarge, own, err)
@@ -281,6 +281,7 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 // traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
 	e.tickIntroductions(now, fx) // first, because it may schedule work that the rest of this tick performs
+	e.appended = backlog.Wire{}  // an idle node holds no buffer
 	e.ticks.last = now
 	e.ticks.next = now.Add(e.tickInterval())
 	e.tickBeacons(now, fx)

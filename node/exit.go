@@ -61,7 +61,8 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 	e.takePending(p)
 	p.pings.unanswered = 0
 	p.liveness.mailboxSuspectSince = mono.Never
-	p.deadlines.resume = mono.Never
+	p.liveness.seemsToHaveLeft = false
+	p.deadlines.mailboxLostAt = mono.Never
 	p.deadlines.leave = mono.Never
 	p.recv.linkLostAt = mono.Never
 	p.liveness.lastHeard = now

@@ -71,7 +71,8 @@ func (e *Engine) startFlush(now mono.Time, c *StopNode, fx *Effects) {
 	e.flush = flushState{active: true, since: now, command: *c}
 	for _, p := range e.peers.sorted {
 		if p.mailbox != nil {
-			bytes := p.mailbox.ledger.unackedBytes + int64(p.mailbox.queue.bytes+p.heldShouts.size())
+			b := p.mailbox
+			bytes := max(b.ledger.unackedBytes+int64(b.queue.bytes), int64(b.ledger.kept.Size())) + int64(p.heldShouts.size())
 			p.deadlines.flushAllowance = time.Duration(min(bytes, 1<<32)) * flushByteTime
 		}
 	}
@@ -101,6 +102,9 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 // flushDeadline returns when to abandon p unless the transfer makes progress.
 func (e *Engine) flushDeadline(p *peer) mono.Time {
 	progressAt := max(e.flush.since, p.mailbox.queue.bulkWrittenAt, p.mailbox.progressReportedAt, p.recv.partArrivedAt)
+	if p.isLossless() {
+		progressAt = max(progressAt, p.mailbox.ledger.progressAt)
+	}
 	progressAt = progressAt.Min(e.flush.since.Add(p.deadlines.flushAllowance))
 	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialRoundTrips)
 	isTransferring := e.flush.since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= progressAt

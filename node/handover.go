@@ -15,10 +15,10 @@ import (
 //     dial is called a probe. The probe, or a reverse connection that the peer offers in place of a
 //     relayed one, is the candidate.
 //  2. When the candidate connects, candidateUp puts the session in sessionChangingPaths. New whispers and
-//     shouts wait, and nothing is sent on the candidate yet. Switching now could lose messages, because
-//     only recent, small ones can be resent.
+//     shouts wait, and nothing is sent on the candidate yet. Switching now could lose messages,
+//     unless the session is lossless.
 //  3. continueHandover sends PINGs on the old mailbox, until the peer has acknowledged every message
-//     that cannot be resent. That is often the case from the start.
+//     that cannot be resent. In a lossless session, that is the case from the start.
 //  4. completeHandover closes the old mailbox, and resumes the session on the candidate.
 //
 // If the candidate breaks, or step 3 takes half of Config.Expired, the session is open again on the old
@@ -154,8 +154,7 @@ func (e *Engine) continueHandover(now mono.Time, p *peer, fx *Effects) {
 	if p.session != sessionChangingPaths {
 		return
 	}
-	couldLoseMessages := len(e.resendableMsgs(p.mailbox)) < p.mailbox.unacked()
-	if couldLoseMessages {
+	if !p.mailbox.canResendAll() {
 		e.pingOnce(now, p, fx)
 		return
 	}

@@ -44,7 +44,7 @@ func TestAppendDeclinesDuringAHandover(t *testing.T) {
 		720ms up out3 local 10.0.0.1:33000 remote 10.0.0.9:5000 peer A0000000 preambles relay E0000000
 		730ms accepted in4 peer A0000000 remote 10.0.0.9:44000 relay E0000000
 		730ms read in4 | HELLO seq 1 endpoint tcp://10.0.0.2:5000 groups [] status 0 name ann X-ZYRE-SESSION=a1,3,0,0
-		1s whisper A0000000 <20000 bytes>
+		1s whisper A0000000 <200000 bytes>
 		1.7s whisper A0000000 "small"`)
 	check("before the handover", true)
 	s.play(t, "1.8s up out5 local 10.0.0.1:33001 remote 10.0.0.2:5000 peer A0000000 preambles")

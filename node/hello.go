@@ -37,13 +37,26 @@ func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, info
 
 // sessionHeaders returns the headers that only go-zyre peers get. For others, info is nil.
 func (e *Engine) sessionHeaders(info *sessionInfo) []zre.Header {
-	switch {
-	case info == nil:
+	if info == nil {
 		return nil
-	case e.announcesLimits:
-		return []zre.Header{info.header(), e.messageLimits().header()}
 	}
-	return []zre.Header{info.header()}
+	return append([]zre.Header{info.header()}, e.featureHeaders...)
+}
+
+// chooseFeatureHeaders returns the optional headers for go-zyre peers. It leaves some out rather than
+// refuse a HELLO that is full.
+func (e *Engine) chooseFeatureHeaders() []zre.Header {
+	headers := []zre.Header{longestSessionInfo.header(), e.messageLimits().header(), {Name: acksHeader, Value: "1"}}
+	for len(headers) > 1 && e.checkHelloWith(headers...) != nil {
+		headers = headers[:len(headers)-1]
+	}
+	return headers[1:]
+}
+
+// announcesAcks reports whether headers offer a lossless session.
+func announcesAcks(headers zre.Headers) bool {
+	_, ok := headers.Get(acksHeader)
+	return ok
 }
 
 // helloMsg returns our HELLO, with extra after the configured headers.
@@ -83,7 +96,7 @@ func (e *Engine) hello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) {
 	e.cancelRepeat(p, "the peer has answered", fx)
 	p.useToken(h.session.token)
 	if h.session.quotesOurToken(p) {
-		p.mailbox.ledger.ack(h.session.received) // even if the session ends now, so that EXIT counts exactly
+		e.acknowledged(now, p, h.session.received) // even if the session ends now, so that EXIT counts exactly
 	}
 	switch {
 	case h.session.resumes && !p.missedFirstHello(&h.session):

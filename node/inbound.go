@@ -65,7 +65,7 @@ func (e *Engine) tickAwaitingHello(now mono.Time, fx *Effects) {
 
 // lostInbound handles the end of a peer's connection to our inbox. Repairing it is up to the peer: a
 // go-zyre node resumes, and libzmq reconnects and continues its sequence. We wait until inboundDeadline.
-func (e *Engine) lostInbound(now mono.Time, l *inbound) {
+func (e *Engine) lostInbound(now mono.Time, l *inbound, in *Lost, fx *Effects) {
 	e.links.forgetInbound(l)
 	p := l.peer
 	if p == nil {
@@ -93,7 +93,11 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound) {
 	if p.hello.unconfirmed {
 		p.recv.linkLostAt = now.Add(-inboundGrace) // it has dropped our HELLO
 	}
-	e.markActive(p, p.inboundDeadline().Min(e.reverseDue(p)))
+	p.noteEnd(in, l.path)
+	e.markActive(p, e.deadline(p))
+	if p.outlastsOutages() && p.canSend() {
+		e.suspectMailbox(now, p, fx)
+	}
 }
 
 // markHelloUnconfirmed makes a PING confirm our HELLO before the peer may enter. The peer's
@@ -110,7 +114,10 @@ func (e *Engine) markHelloUnconfirmed(id zre.ID) {
 
 // inboundDeadline returns by when p must replace its broken connection to us, or mono.Never. The session
 // stays in its state meanwhile, and ends at the deadline: see restartSession.
-func (p *peer) inboundDeadline() mono.Time {
+func (e *Engine) inboundDeadline(p *peer) mono.Time {
+	if p.outlastsOutages() {
+		return p.recv.linkLostAt.Add(e.cfg.Expired)
+	}
 	if p.hello.unconfirmed {
 		return p.recv.linkLostAt.Add(inboundGrace)
 	}

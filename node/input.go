@@ -87,6 +87,9 @@ type Lost struct {
 	Link Link
 	// Refused means that every address refused the connection.
 	Refused bool
+	// Broken means that an open connection has failed, for example by a reset, and was not closed
+	// cleanly by the peer. The peer may then still be running.
+	Broken bool
 	// Why is the human-readable reason.
 	Why string
 	// Err is the underlying error, if any. The engine does not inspect it, and only reports it as
@@ -225,6 +228,9 @@ func (i *Malformed) String() string { return fmt.Sprintf("malformed %s %q", i.Li
 func (i *Lost) String() string {
 	if i.Refused {
 		return fmt.Sprintf("lost %s refused", i.Link)
+	}
+	if i.Broken {
+		return fmt.Sprintf("lost %s broken %q", i.Link, i.Why)
 	}
 	return fmt.Sprintf("lost %s %q", i.Link, i.Why)
 }

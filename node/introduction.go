@@ -165,6 +165,8 @@ func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, 
 	case p.visible() && p.route().Path != Relayed:
 		p.addrs.hints = slices.DeleteFunc(p.addrs.hints, isIntroduction)
 	default:
+		p.liveness.seemsToHaveLeft = p.visible()
+		e.markActive(p, e.deadline(p))
 		e.withdrawHint(now, p, relaySource, fx)
 	}
 }

@@ -315,8 +315,8 @@ func (o *observer) peer(p *peer) error {
 		return fmt.Errorf("its session has no link")
 	case p.isConnected() && !p.canSend(), p.session == sessionResuming && p.canSend():
 		return fmt.Errorf("its session is in state %d, which contradicts its mailbox", p.session)
-	case (p.session == sessionResuming) != (p.deadlines.resume != mono.Never):
-		return fmt.Errorf("its session is in state %d, and has to resume by %s", p.session, p.deadlines.resume)
+	case (p.session == sessionResuming) != (p.deadlines.mailboxLostAt != mono.Never):
+		return fmt.Errorf("its session is in state %d, and its mailbox broke at %s", p.session, p.deadlines.mailboxLostAt)
 	case p.visible() && (!p.recv.helloReceived || p.mailbox == nil || !p.canSend() && p.session != sessionResuming):
 		return fmt.Errorf("it has entered and cannot be sent to")
 	case e.secure() && p.visible() && (!p.keyBound || p.mailbox.key != p.key || l != nil && l.key != p.key):
@@ -328,6 +328,9 @@ func (o *observer) peer(p *peer) error {
 	for _, b := range []*mailbox{p.mailbox, p.replacement} {
 		if b != nil && (b.queue.msgs < 0 || b.queue.bytes < 0 || b.ledger.acked > b.ledger.sent || b.ledger.sentAtPing > b.ledger.sent) {
 			return fmt.Errorf("%s counts wrong: %+v", b.link, b)
+		}
+		if b == p.mailbox && p.visible() && p.isLossless() && p.keepsMessages() && !b.canResendAll() {
+			return fmt.Errorf("%s keeps %d of %d unacknowledged messages", b.link, b.ledger.kept.Len(), b.unacked())
 		}
 		if b != nil && b.open && !e.links.isLive(b) {
 			return fmt.Errorf("%s is open, and its news would be lost", b.link)

@@ -38,7 +38,7 @@ func (p *peer) window() *window {
 
 // takeWindow counts m as in flight to p, if there is room and credit for it.
 func (e *Engine) takeWindow(p *peer, m *zre.Msg) bool {
-	if !p.canSend() || e.lacksCredit(p.mailbox, m.Content) {
+	if !p.canSend() || e.lacksCredit(p, m.Content) {
 		return false
 	}
 	b := p.mailbox

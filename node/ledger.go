@@ -1,47 +1,61 @@
 package node
 
-// ledger counts the whispers and shouts that this node sends to a peer in one session. When the session
-// resumes, the new mailbox takes over the ledger, so the counts continue, whereas ZRE sequence numbers
-// restart on each connection. The peer's counterpart is recvState.received.
+import (
+	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+const (
+	// maxInFlightBytes and maxInFlightMsgs limit the messages that a peer has not acknowledged, in addition
+	// to the limits of its queue. They allow for the socket buffers at both ends.
+	maxInFlightBytes = 8 << 20
+	maxInFlightMsgs  = 256 << 10
+
+	// bestEffortBytes is how much of the written messages we keep for a go-zyre peer that does not announce
+	// acksHeader. It acknowledges too rarely to keep everything.
+	bestEffortBytes = 128 << 10
+)
+
+// ledger counts and keeps the whispers and shouts that this node sends to a peer in one session. When the
+// session resumes, the new mailbox takes over the ledger, so the counts continue, whereas ZRE sequence
+// numbers restart on each connection. The peer's counterpart is recvState.received.
 //
-// Invariants: acked ≤ sent, and sentAtPing ≤ sent.
+// Invariants: acked ≤ sent, sentAtPing ≤ sent, and kept.Len() ≤ sent.
 type ledger struct {
 	// token is a random number that identifies our direction of the session. A request to resume must
 	// quote it. It is 0 for a third-party peer, which cannot resume.
 	token uint64
 
-	sent       int64 // messages queued; resending one does not count again
-	acked      int64 // how many of them the peer is known to have received
-	sentAtPing int64 // sent when the oldest unanswered PING was queued; its answer acknowledges that many
+	sent       int64     // messages accepted from the application; resending one does not count again
+	acked      int64     // how many of them the peer is known to have received
+	sentAtPing int64     // sent when the oldest unanswered PING was queued; its answer acknowledges that many
+	progressAt mono.Time // when acked last grew, or sent last exceeded it
+
+	// kept holds the last messages: in a lossless session, at least all that are unacknowledged. It is nil
+	// if there are none. The connection writes from the same memory.
+	kept *backlog.Log
 
 	unackedBytes int64         // bytes written since acked last equaled sent
-	copies       copyList      // where Engine.resendBuffer has copies of the last messages
 	futile       futileResumes // resumes since acked last grew
+}
+
+// takeLedger moves the ledger of previous to b, with the time of the last progress, which a flush depends
+// on. The counts stay readable in previous.
+func (b *mailbox) takeLedger(previous *mailbox) {
+	taken := previous.ledger
+	previous.ledger.kept = nil
+	b.ledger = taken
+	b.progressReportedAt = previous.progressReportedAt
+	b.queue.bulkWrittenAt = previous.queue.bulkWrittenAt
 }
 
 // writeOffUnacked forgets the unacknowledged messages, after EXIT has reported them as lost.
 func (l *ledger) writeOffUnacked() {
 	l.acked = l.sent
 	l.sentAtPing = l.sent
-	l.copies.refs = nil
+	l.kept = nil
 	l.futile = futileResumes{}
 }
-
-// ack records that the peer has received the first n messages.
-func (l *ledger) ack(n int64) {
-	n = min(n, l.sent) // n comes from the peer
-	if n > l.acked {
-		l.acked = n
-		l.futile = futileResumes{}
-	}
-	if l.acked == l.sent {
-		l.copies.refs = nil
-		l.unackedBytes = 0
-	}
-}
-
-// hasCopyOfLast reports whether copies extends to the last message. It does not if that was too large.
-func (l *ledger) hasCopyOfLast() bool { return l.copies.end == l.sent }
 
 // unacked returns how many whispers and shouts may not have arrived. It is 0 if b is nil.
 func (b *mailbox) unacked() int {
@@ -49,4 +63,59 @@ func (b *mailbox) unacked() int {
 		return 0
 	}
 	return int(b.ledger.sent - b.ledger.acked)
+}
+
+// acknowledged records that p has received the first n messages.
+func (e *Engine) acknowledged(now mono.Time, p *peer, n int64) {
+	b := p.mailbox
+	l := &b.ledger
+	n = min(n, l.sent) // n comes from the peer
+	if n > l.acked {
+		if e.isLedgerFull(p) {
+			b.credit.noteProgress()
+		}
+		l.acked = n
+		l.progressAt = now
+		l.futile = futileResumes{}
+	}
+	if l.acked == l.sent {
+		l.unackedBytes = 0
+	}
+	p.releaseKept()
+}
+
+// releaseKept frees the messages that are needed neither for resending nor by the connection. An
+// acknowledgment alone is not enough: it may cover duplicates that are still queued, or be a lie.
+func (p *peer) releaseKept() {
+	b := p.mailbox
+	if !b.open {
+		return // the broken connection may still be writing
+	}
+	l := &b.ledger
+	l.kept = l.kept.KeepLast(max(b.unacked(), b.queue.msgs))
+	if !p.isLossless() {
+		l.kept = l.kept.Trim(b.queue.msgs, bestEffortBytes)
+	}
+}
+
+// isLedgerFull reports whether the next message to p must wait for an acknowledgment. Until then, a
+// message of any size is admitted.
+func (e *Engine) isLedgerFull(p *peer) bool {
+	b := p.mailbox
+	msgs := b.unacked()
+	bytes := b.ledger.kept.Size()
+	if b.open {
+		msgs -= maxInFlightMsgs
+		bytes -= maxInFlightBytes
+	}
+	isOverLimit := msgs >= e.cfg.Limits.QueueMsgs || bytes >= e.cfg.Limits.QueueBytes
+	return isOverLimit && b.unacked() > 0 && p.isLossless()
+}
+
+// log returns where to keep the next message.
+func (l *ledger) log() *backlog.Log {
+	if l.kept == nil {
+		l.kept = backlog.New()
+	}
+	return l.kept
 }

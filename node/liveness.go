@@ -15,14 +15,16 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	switch {
 	case now >= p.deadlines.leave:
 		e.removePeer(now, p, ReasonGoodbye, fx)
-	case now >= p.deadlines.resume:
+	case now >= e.resumeDeadline(p) && p.outlastsOutages():
+		e.removePeer(now, p, ReasonExpired, fx)
+	case now >= e.resumeDeadline(p):
 		e.removePeer(now, p, ReasonClosed, fx)
 	case p.canSend() && now >= p.mailbox.overflowAt(&e.cfg):
 		e.closeSlowPeer(now, p, fx)
 	case p.canSend() && p.mailbox.ledger.futile.exhausted:
 		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
 		e.removePeer(now, p, ReasonExpired, fx)
-	case now >= p.inboundDeadline():
+	case now >= e.inboundDeadline(p):
 		e.restartSession(now, p, fx)
 	case p.session == sessionResuming:
 		e.tickResuming(now, p, fx)
@@ -31,6 +33,10 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 		e.releaseHeld(now, p, fx)
 	default:
 		e.tickNotEntered(now, p, fx)
+	}
+	if !p.removed {
+		e.reportIfDue(now, p, fx)
+		e.tickSuspicion(now, p, fx)
 	}
 	if !p.removed {
 		e.tickPaths(now, p, fx)
@@ -70,7 +76,6 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	}
 	p.resetBackoff(now)
 	quiet := now.Sub(e.silentSince(p))
-	grace := e.answerGrace(p)
 	if quiet >= e.cfg.Expired {
 		e.removePeer(now, p, ReasonExpired, fx)
 		return
@@ -80,6 +85,12 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	if e.needsPing(now, p, quiet) {
 		e.ping(now, p, fx)
 	}
+	e.reportSilence(now, p, fx)
+}
+
+// reportSilence reports EVASIVE and SILENT when they are due.
+func (e *Engine) reportSilence(now mono.Time, p *peer, fx *Effects) {
+	grace := e.answerGrace(p)
 	answerDueSince := e.answerDueSince(p)
 	if now >= answerDueSince.Add(grace/2) && p.liveness.state == StateReady {
 		p.liveness.state = StateEvasive
@@ -117,6 +128,8 @@ func (e *Engine) silentSince(p *peer) mono.Time {
 func (e *Engine) answerDueSince(p *peer) mono.Time {
 	at := p.liveness.lastHeard.Add(e.cfg.Evasive)
 	switch {
+	case p.session == sessionResuming:
+		return max(at, p.deadlines.mailboxLostAt) // the redial takes the place of a PING
 	case !p.canSend():
 		return at
 	case p.pings.unanswered == 0:
@@ -145,10 +158,11 @@ func (e *Engine) tickNotEntered(now mono.Time, p *peer, fx *Effects) {
 
 // deadline returns when to check p next.
 func (e *Engine) deadline(p *peer) mono.Time {
+	at := p.deadlines.leave.Min(p.deadlines.goneCheck).Min(p.recv.acks.dueAt)
 	if p.session == sessionResuming {
-		return p.deadlines.leave.Min(p.deadlines.resume).Min(p.dial.nextAt).Min(p.deadlines.goneCheck)
+		return at.Min(e.resumingDeadline(p))
 	}
-	at := p.deadlines.leave.Min(p.dial.nextAt).Min(p.inboundDeadline()).Min(p.deadlines.goneCheck)
+	at = at.Min(p.dial.nextAt).Min(e.inboundDeadline(p)).Min(p.ackDeadline())
 	if p.canSend() {
 		at = at.Min(p.mailbox.overflowAt(&e.cfg)).Min(e.pathDeadline(p))
 	}
@@ -166,7 +180,6 @@ func (e *Engine) deadline(p *peer) mono.Time {
 
 // silenceDeadline returns when the next step of tickSilence is due.
 func (e *Engine) silenceDeadline(p *peer) mono.Time {
-	grace := e.answerGrace(p)
 	since := e.silentSince(p)
 	at := since.Add(e.cfg.Expired).Min(e.keepAliveDue(p))
 	switch {
@@ -179,13 +192,18 @@ func (e *Engine) silenceDeadline(p *peer) mono.Time {
 	if redialAt := e.redialSuspectAt(p); redialAt > e.ticks.last {
 		at = at.Min(redialAt)
 	}
+	return at.Min(e.silenceReportDue(p))
+}
+
+// silenceReportDue returns when reportSilence has something to do, or mono.Never.
+func (e *Engine) silenceReportDue(p *peer) mono.Time {
 	switch p.liveness.state {
 	case StateReady:
-		at = at.Min(e.answerDueSince(p).Add(grace / 2))
+		return e.answerDueSince(p).Add(e.answerGrace(p) / 2)
 	case StateEvasive:
-		at = at.Min(e.answerDueSince(p).Add(grace))
+		return e.answerDueSince(p).Add(e.answerGrace(p))
 	}
-	return at
+	return mono.Never
 }
 
 // paused records whether the driver reads a peer's link.
@@ -200,5 +218,6 @@ func (e *Engine) paused(now mono.Time, in *Paused) {
 	if in.On {
 		p.liveness.keepAliveAt = now.Add(keepAliveInterval)
 		e.markActive(p, p.liveness.keepAliveAt)
+		e.oweAck(now, p, 0, 0) // and more of them while the pause lasts
 	}
 }

@@ -38,7 +38,7 @@ type mailbox struct {
 	// on the previous mailbox.
 	awaitsResumeAck bool
 
-	ledger       ledger    // the session's messages; the only state that passes to the next mailbox
+	ledger       ledger    // the session's messages; passes to the next mailbox
 	queue        sendQueue // what the network has not accepted yet
 	credit       credit    // what the peer's application is ready to receive
 	latestWindow *window   // limits ShoutLatest; nil before the first
@@ -47,6 +47,11 @@ type mailbox struct {
 	progressReportedAt mono.Time // when the peer last reported that our bytes are arriving
 	readingReportedAt  mono.Time // when the peer last reported that its application is reading
 	outageExtendedAt   mono.Time // when a tick last found the network to the peer down
+
+	// Acknowledgments on this connection, in a lossless session.
+	ackReportedAt    mono.Time // when the last one arrived; longAgo before the first
+	movingReportedAt mono.Time // when the last one arrived that reported a part of a message; likewise
+	ackAwaitedSince  mono.Time // since when one has been expected; valid while messages are unacknowledged
 
 	drained bool // during a flush, TCP has confirmed everything for a peer that does not answer PING
 }
@@ -61,6 +66,8 @@ func newMailbox(now mono.Time, link Link, endpoints []zre.Endpoint) *mailbox {
 		progressReportedAt: longAgo,
 		readingReportedAt:  longAgo,
 		outageExtendedAt:   longAgo,
+		ackReportedAt:      longAgo,
+		movingReportedAt:   longAgo,
 	}
 }
 

@@ -102,6 +102,7 @@ type recvState struct {
 	// duplicatesLeft is how many of the next whispers and shouts to discard. After a resume, the peer
 	// resends what we have not acknowledged, which includes some that we have received.
 	duplicatesLeft int64
+	acks           ackState // when to acknowledge them, in a lossless session
 
 	// Reports of progress. The times are longAgo before the first.
 	partArrivedAt     mono.Time // when a part of a long message last arrived
@@ -119,6 +120,7 @@ func (r *recvState) start() {
 	r.pingsOnLink = 0
 	r.received = 0
 	r.duplicatesLeft = 0
+	r.acks = ackState{dueAt: mono.Never}
 }
 
 // profile holds the details that a peer announces, and what its messages reveal about its implementation.
@@ -131,6 +133,7 @@ type profile struct {
 	cluster      string        // its Config.Cluster; "" for none
 	limits       messageLimits // the lower of its limits and ours; zero before its HELLO
 	isGoZyre     bool          // it has announced its ID in READY, which only go-zyre does
+	acknowledges bool          // both nodes have announced acksHeader: see isLossless
 	votesInWaves bool          // it runs another implementation, and has sent ELECT or LEADER
 }
 
@@ -146,12 +149,15 @@ func (pr *profile) update(m *zre.Msg, own messageLimits) {
 
 // liveness records the signs that a peer is alive, and that our mailbox reaches it.
 type liveness struct {
-	state       State     // the last of EVASIVE and SILENT that was reported; any message resets it
-	lastHeard   mono.Time // when a message, or a part of one, last arrived; beacons do not count
-	lastBeacon  mono.Time // when a beacon last arrived; longAgo before the first
-	keepAliveAt mono.Time // when to show a paused peer that we are alive; mono.Never unless recv.paused
-	// mailboxSuspectSince is when the peer resumed on a new connection. Whatever broke its mailbox may
-	// have broken ours. It is mono.Never once our PINGs are answered, or our mailbox is replaced.
+	// seemsToHaveLeft is true if the peer has closed a connection cleanly, or its last relay has reported it
+	// gone, and it has neither resumed nor answered a PING since.
+	seemsToHaveLeft bool
+	state           State     // the last of EVASIVE and SILENT that was reported; any message resets it
+	lastHeard       mono.Time // when a message, or a part of one, last arrived; beacons do not count
+	lastBeacon      mono.Time // when a beacon last arrived; longAgo before the first
+	keepAliveAt     mono.Time // when to show a paused peer that we are alive; mono.Never unless recv.paused
+	// mailboxSuspectSince is when we began to doubt that our mailbox works: see suspect_mailbox.go. It is
+	// mono.Never once our PINGs are answered, an acknowledgment arrives on it, or it is replaced.
 	mailboxSuspectSince mono.Time
 }
 
@@ -160,13 +166,15 @@ func (p *peer) isSilentFor(now mono.Time, d time.Duration) bool {
 	return now.Sub(p.liveness.lastHeard) >= d
 }
 
-// isMailboxSuspect reports whether p has replaced its mailbox, and ours is not known to work since.
+// isMailboxSuspect reports whether we have a reason to doubt that p's mailbox works.
 func (p *peer) isMailboxSuspect() bool { return p.liveness.mailboxSuspectSince != mono.Never }
 
 // deadlines holds the times at which a peer exits. A deadline that does not apply is mono.Never.
 type deadlines struct {
-	leave  mono.Time // EXIT after a leaving beacon; each message that still arrives postpones it
-	resume mono.Time // EXIT unless a new mailbox connects; set only in sessionResuming
+	leave mono.Time // EXIT after a leaving beacon; each message that still arrives postpones it
+	// mailboxLostAt is when the mailbox broke, from which resumeDeadline counts. It is set only in
+	// sessionResuming.
+	mailboxLostAt mono.Time
 
 	reportedGoneAt mono.Time // when a source of hints last reported that the peer has left
 	goneCheck      mono.Time // EXIT unless the peer has sent something since reportedGoneAt
@@ -183,13 +191,16 @@ const longAgo = mono.Time(-1 << 62)
 
 func newPeer(id zre.ID) *peer {
 	return &peer{
-		id:        id,
-		recv:      recvState{linkLostAt: mono.Never, partArrivedAt: longAgo, progressAckedAt: longAgo, readingReportedAt: longAgo},
+		id: id,
+		recv: recvState{
+			linkLostAt: mono.Never, acks: ackState{dueAt: mono.Never},
+			partArrivedAt: longAgo, progressAckedAt: longAgo, readingReportedAt: longAgo,
+		},
 		dial:      dialState{backoff: dialBackoff, lastAt: longAgo, nextAt: mono.Never},
 		hello:     helloState{backoff: helloTimeout, sentAt: longAgo},
 		path:      pathState{reverse: reverseState{offeredAt: longAgo}},
 		liveness:  liveness{lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectSince: mono.Never},
-		deadlines: deadlines{leave: mono.Never, resume: mono.Never, goneCheck: mono.Never, nextCheck: longAgo},
+		deadlines: deadlines{leave: mono.Never, mailboxLostAt: mono.Never, goneCheck: mono.Never, nextCheck: longAgo},
 	}
 }
 

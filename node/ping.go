@@ -73,13 +73,14 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 	}
 	if p.pings.firstAt != mono.Never {
 		p.rtt.measured(now.Sub(p.pings.firstAt))
-		p.mailbox.ledger.ack(p.mailbox.ledger.sentAtPing)
+		e.acknowledged(now, p, p.mailbox.ledger.sentAtPing)
 		p.pings.firstAt = mono.Never
 	}
 	p.pings.unanswered--
 	if p.pings.unanswered == 0 {
 		p.pings.allAnsweredAt = now
 		p.liveness.mailboxSuspectSince = mono.Never
+		p.liveness.seemsToHaveLeft = p.liveness.seemsToHaveLeft && !p.canSend()
 		e.wake(e.deadline(p))
 	}
 }

@@ -59,13 +59,19 @@ func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 
 // acknowledgeProgress notifies p, at a limited rate, that its messages are being received.
 func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
+	isDue := now.Sub(p.recv.progressAckedAt) >= min(silentAfter, e.cfg.Evasive)/2
 	switch {
+	case p.isLossless():
+		if isDue {
+			p.recv.progressAckedAt = now
+			e.reportAck(now, p, progressSuffix, fx)
+		}
 	case !p.visible() || !p.canSend() || p.mailbox.queue.msgs > 0:
 	case p.recv.peerMailbox == 0:
 		if now.Sub(p.mailbox.queue.lastAddedAt) >= keepAliveInterval {
 			e.ping(now, p, fx)
 		}
-	case now.Sub(p.recv.progressAckedAt) >= min(silentAfter, e.cfg.Evasive)/2:
+	case isDue:
 		p.recv.progressAckedAt = now
 		ack := p.ackMsg()
 		ack.Node += progressSuffix
@@ -78,8 +84,11 @@ func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 func (e *Engine) extendForOutage(now mono.Time, p *peer) {
 	const gap = keepAliveInterval * 5 / 4 // a go-zyre node that does not read still sends PINGs
 	givesSigns := p.profile.isGoZyre || len(p.addrs.beacons) > 0
-	silent := now.Sub(max(p.liveness.lastHeard, p.liveness.lastBeacon)) > gap
-	if p.visible() && p.canSend() && givesSigns && silent {
+	if !p.isConnected() || !givesSigns {
+		return
+	}
+	lastSign := max(p.liveness.lastHeard, p.liveness.lastBeacon, p.mailbox.ackReportedAt)
+	if now.Sub(lastSign) > gap {
 		p.mailbox.outageExtendedAt = now
 	}
 }

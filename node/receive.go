@@ -27,6 +27,9 @@ func (e *Engine) read(now mono.Time, in *Read, fx *Effects) {
 			return // a message has closed it
 		}
 	}
+	if p := e.links.sessionPeer(in.Link); p != nil {
+		e.reportIfDue(now, p, fx)
+	}
 }
 
 // senderOf returns the peer that sends on l, or nil if it has not sent HELLO. Its messages are
@@ -68,6 +71,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	p.recv.lastSeq = want
 	e.recordAlive(now, p)
 	if m.Kind == zre.KindWhisper || m.Kind == zre.KindShout {
+		e.oweAck(now, p, 1, contentSize(m.Content))
 		if p.recv.duplicatesLeft > 0 {
 			p.recv.duplicatesLeft-- // resent after a resume, but already delivered
 			return
@@ -96,7 +100,7 @@ func (e *Engine) receive(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 
 // Stream is a fast path for Read. It accounts for n consecutive whispers and shouts from an entered
 // peer, starting at the sequence number first. The caller creates the events itself, using the
-// returned ID and name. If ok is false, Stream has had no effect, and the caller must pass a Read
+// returned ID and name, and then calls Streamed. If ok is false, Stream has had no effect, and the caller must pass a Read
 // to Step instead.
 func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID, name string, ok bool) {
 	l := e.links.inbound[in]
@@ -114,6 +118,7 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 	}
 	p.recv.lastSeq += uint16(n)
 	p.recv.received += int64(n)
+	e.oweAck(now, p, n, 0)
 	e.recordAlive(now, p)
 	return p.id, p.profile.name, true
 }

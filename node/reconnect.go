@@ -13,7 +13,31 @@ import (
 //
 //   - The dial connects: resumeOrRestart continues the session if it can.
 //   - A direct peer refuses it: its process has exited, so we report EXIT immediately.
-//   - It fails in another way: we retry until deadlines.resume, and then report EXIT.
+//   - It fails in another way: we retry until resumeDeadline, and then report EXIT.
+
+// outlastsOutages reports whether p's session waits for broken connections until it expires. Other
+// sessions wait for about a second: they would probably have lost messages, or the peer has exited.
+func (p *peer) outlastsOutages() bool {
+	return p.visible() && p.isLossless() && !p.liveness.seemsToHaveLeft
+}
+
+// noteEnd records how a connection of p's session has ended. When a process exits, its connections close
+// cleanly. So do relayed ones when their relay exits, which is why only the relay's report counts for them.
+func (p *peer) noteEnd(in *Lost, path Path) {
+	if !in.Broken && path != Relayed {
+		p.liveness.seemsToHaveLeft = true
+	}
+}
+
+// resumeDeadline returns when p exits unless a new mailbox connects, or mono.Never outside sessionResuming.
+func (e *Engine) resumeDeadline(p *peer) mono.Time {
+	lostAt := p.deadlines.mailboxLostAt
+	soonest := lostAt.Add(p.scaledTimeout(resumeTimeout, dialRoundTrips))
+	if !p.outlastsOutages() {
+		return soonest
+	}
+	return max(soonest, lostAt.Min(p.liveness.lastHeard).Add(e.cfg.Expired))
+}
 
 // lostMailbox handles the loss of p's open mailbox.
 func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
@@ -26,8 +50,8 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	}
 	wasChangingPaths := p.session == sessionChangingPaths
 	p.session = sessionResuming
-	p.deadlines.resume = now.Add(p.scaledTimeout(resumeTimeout, dialRoundTrips))
-	e.markActive(p, p.deadlines.resume)
+	p.deadlines.mailboxLostAt = now
+	e.markActive(p, e.resumeDeadline(p))
 	if wasChangingPaths {
 		// Another connection is ready, and no more acknowledgments can be requested. The session
 		// is in sessionResuming only during this call, while it has no open mailbox.
@@ -46,10 +70,16 @@ func (e *Engine) resumeEndpoints(p *peer, broken *mailbox) (endpoints []zre.Endp
 	// In a secure mesh, a false beacon may have led us to a proxy, so a refusal at that address alone
 	// is not evidence that the peer is gone.
 	if e.secure() || broken.path != Direct {
-		for _, ep := range e.endpoints(p) {
-			if !slices.Contains(endpoints, ep) {
-				endpoints = append(endpoints, ep)
-			}
+		return e.withKnownEndpoints(p, endpoints)
+	}
+	return endpoints
+}
+
+// withKnownEndpoints appends the endpoints at which p has been discovered, without duplicates.
+func (e *Engine) withKnownEndpoints(p *peer, endpoints []zre.Endpoint) []zre.Endpoint {
+	for _, ep := range e.endpoints(p) {
+		if !slices.Contains(endpoints, ep) {
+			endpoints = append(endpoints, ep)
 		}
 	}
 	return endpoints
@@ -61,8 +91,14 @@ func (e *Engine) dialToResume(now mono.Time, p *peer, previous *mailbox, endpoin
 	p.dial.lastAt = now
 	p.dial.nextAt = mono.Never
 	p.mailbox = e.dialLink(now, endpoints, &outbound{peer: p}, fx)
-	// The dial carries the ledger, so that it can resume the session, or EXIT can count the losses.
-	p.mailbox.ledger = previous.ledger
+	p.mailbox.takeOver(previous)
+}
+
+// takeOver makes the dial b stand in for previous in sessionResuming. It carries the ledger, so that it
+// can resume the session, or EXIT can count the losses. A blocked shout waits no longer because of it.
+func (b *mailbox) takeOver(previous *mailbox) {
+	b.takeLedger(previous)
+	b.credit.shoutDeadline = previous.credit.shoutDeadline
 }
 
 // resumeDialFailed handles a failed dial in sessionResuming.
@@ -72,15 +108,40 @@ func (e *Engine) resumeDialFailed(now mono.Time, p *peer, in *Lost, fx *Effects)
 		return
 	}
 	// An exiting process closes its sockets one by one, so it may accept the first dial and then close it.
-	p.dial.nextAt = now.Add(resumeRedialDelay)
+	overtime := now.Sub(p.deadlines.mailboxLostAt) - resumeTimeout
+	p.dial.nextAt = now.Add(min(max(resumeRedialDelay, overtime/4), resumeRedialDelayMax))
 	e.markActive(p, p.dial.nextAt)
 }
 
-// tickResuming repeats a failed dial in sessionResuming.
+// tickResuming repeats a failed dial in sessionResuming, and reports the silence of a long outage.
 func (e *Engine) tickResuming(now mono.Time, p *peer, fx *Effects) {
-	if now >= p.dial.nextAt {
-		e.dialToResume(now, p, p.mailbox, p.mailbox.endpoints, fx)
+	if now >= p.mailbox.credit.shoutDeadline {
+		e.closeSlowPeer(now, p, fx)
+		return
 	}
+	if p.recv.paused {
+		p.liveness.lastHeard = now // this node does not read the peer's messages
+	}
+	if p.isLossless() {
+		e.reportSilence(now, p, fx)
+	}
+	if now < p.dial.nextAt {
+		return
+	}
+	endpoints := p.mailbox.endpoints
+	if now.Sub(p.deadlines.mailboxLostAt) > resumeTimeout && p.isLossless() {
+		endpoints = e.withKnownEndpoints(p, slices.Clone(endpoints[:min(len(endpoints), maxBeaconAddrs)]))
+	}
+	e.dialToResume(now, p, p.mailbox, endpoints, fx)
+}
+
+// resumingDeadline returns when tickPeer must check p in sessionResuming.
+func (e *Engine) resumingDeadline(p *peer) mono.Time {
+	at := e.resumeDeadline(p).Min(p.dial.nextAt).Min(p.mailbox.credit.shoutDeadline)
+	if p.isLossless() {
+		at = at.Min(e.silenceReportDue(p))
+	}
+	return at
 }
 
 // resumeOrRestart handles a dial that has connected in sessionResuming. If the session cannot resume,

@@ -13,7 +13,7 @@ import (
 //
 //   - tickDial, if the peer shows up at another address, or does not answer while its beacons arrive;
 //   - redialIfAddrGone, if this host has lost the mailbox's address;
-//   - checkOwnMailbox, if the peer had to replace its own mailbox;
+//   - checkOwnMailbox, if the peer had to replace its own mailbox, and tickDial, if ours stays suspect;
 //   - tickFailover, if the peer does not answer and has other paths;
 //   - reversed, if the peer offers a reverse connection.
 //
@@ -95,7 +95,7 @@ func (e *Engine) replacementObsolete(p *peer) bool {
 // keepsMailbox reports whether to keep p's mailbox despite an unanswered PING, instead of replacing it
 // with one to the address to. The answer may only be queued behind other data. A mailbox whose messages
 // cannot all be resent gets more time, because replacing it probably ends the session. The first rule
-// that applies decides:
+// that applies decides, except in a lossless session:
 //
 //	keep     if it has made progress recently, or the peer reports that it is reading
 //	replace  if that loses nothing
@@ -108,6 +108,9 @@ func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 	if !p.isConnected() || to.Port() != b.remote.Port() || e.hasLostLocalAddr(b) {
 		return false
 	}
+	if p.isLossless() {
+		return e.keepsLosslessMailbox(now, p, to)
+	}
 	progressAt := b.progressReportedAt
 	if !p.isMailboxSuspect() {
 		progressAt = max(progressAt, p.recv.partArrivedAt) // the answer may be behind that long message
@@ -119,8 +122,8 @@ func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 		return true
 	case now.Sub(b.readingReportedAt) < e.cfg.SlowPeer:
 		return true // the connection works, and the PING waits for a slow application
-	case e.canResendAll(b):
-		return false // replacing it loses nothing
+	case b.canResendAll() && b.ledger.kept.Size() <= bestEffortBytes:
+		return false // replacing it loses nothing, and costs little
 	case stalledFor < e.cfg.Evasive:
 		return true
 	case e.hasMoved(now, p, to):
@@ -129,6 +132,37 @@ func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 		return now.Sub(b.queue.bulkWrittenAt) < e.cfg.Evasive
 	}
 	return now.Sub(p.pings.oldestAt()) < e.cfg.Expired && !p.hasLeftPath()
+}
+
+// keepsLosslessMailbox is keepsMailbox for a lossless session. A replacement then loses nothing, but has
+// to send a partly transferred message again. So TCP gets about as long to recover as that would take.
+func (e *Engine) keepsLosslessMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
+	b := p.mailbox
+	progressAt := b.ackReportedAt
+	switch {
+	case p.liveness.state == StateSilent:
+		progressAt = b.movingReportedAt // only our request to resume tells p that its own mailbox is dead
+	case !p.isMailboxSuspect():
+		progressAt = max(progressAt, p.recv.partArrivedAt) // the answer may be behind that long message
+	}
+	hasMoved := e.hasMoved(now, p, to)
+	testedAt := p.pings.oldestAt()
+	if p.replacement != nil {
+		testedAt = max(testedAt, p.dial.lastAt)
+	}
+	if hasMoved && progressAt <= testedAt {
+		return false
+	}
+	patience := leftAddrGrace * e.answerGrace(p)
+	isInMidMessage := b.movingReportedAt > b.ledger.progressAt
+	if mayRecover := !p.isIndirect() && !hasMoved; mayRecover && isInMidMessage {
+		limit := min(e.cfg.Evasive+patience, e.cfg.Expired/2)
+		if wasOutage := b.outageExtendedAt > progressAt; wasOutage {
+			limit = e.cfg.Expired / 2
+		}
+		patience = max(patience, min(b.movingReportedAt.Sub(b.ledger.progressAt), limit))
+	}
+	return now.Sub(progressAt) < patience
 }
 
 // hasLostLocalAddr reports whether b is connected from an address that this host no longer has.
@@ -159,7 +193,8 @@ func (p *peer) hasLeftPath() bool {
 // tickFailover dials a replacement on all of p's paths if its mailbox seems to be dead. A peer with a
 // direct mailbox and no relay is left to migrationTarget, which waits for a beacon.
 func (e *Engine) tickFailover(now mono.Time, p *peer, fx *Effects) {
-	if !p.isConnected() || p.pings.unanswered == 0 || p.replacement != nil || p.recv.paused {
+	answerMayBeUnread := p.recv.paused && !(p.isLossless() && p.isMailboxSuspect())
+	if !p.isConnected() || p.pings.unanswered == 0 || p.replacement != nil || answerMayBeUnread {
 		return
 	}
 	hasOtherPaths := p.isIndirect() || len(e.relaysTo(p)) > 0

@@ -49,6 +49,7 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 
 	p.addrs.offered = h.offered
 	p.profile.headers = shownHeaders(h.msg.Hello.Headers)
+	p.liveness.seemsToHaveLeft = false
 	e.recordAlive(now, p)
 	e.syncGroups(p, h.msg, fx)
 	e.chargeTo(e.ownerOf(h.from), p)
@@ -56,6 +57,7 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 
 	e.checkOwnMailbox(now, p, h, fx)
 	e.sendAck(now, p, fx)
+	e.reportAck(now, p, "", fx)
 }
 
 // rejectResume ends the session in both directions, and prepares a new one. There is no message for a

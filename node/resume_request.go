@@ -2,10 +2,8 @@ package node
 
 import (
 	"net/netip"
-	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/zre"
 )
 
 // This file is the sender's side of resuming a session. resume_accept.go is the receiver's side, and
@@ -34,20 +32,23 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	wasAwaitingPingOK := p.pings.unanswered > 0
 
 	b := p.mailbox
-	b.ledger = previous.ledger
+	b.takeLedger(previous)
+	b.credit = noLimit
+	b.ackAwaitedSince = now
 	b.countResume(now, previous, &e.cfg)
 	e.totals.resumed++
 	b.open = true
 	b.awaitsResumeAck = true
 	p.session = sessionOpen
-	p.deadlines.resume = mono.Never
+	p.deadlines.mailboxLostAt = mono.Never
+	p.liveness.seemsToHaveLeft = false
 	p.liveness.mailboxSuspectSince = mono.Never
 	p.hello.sentAt = now
 	p.profile.endpoint = e.shownEndpoint(p)
 
 	e.sendResumeHello(now, p, local, fx)
 	p.pings.setUnanswered(0) // they were sent on the previous mailbox
-	e.markActive(p, mono.Never)
+	e.markActive(p, p.ackDeadline())
 
 	// Only whispers and shouts are resent. HELLO replaces lost JOINs and LEAVEs, and the rest of the
 	// engine's messages are repeated from their current state.
@@ -68,59 +69,29 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 // sendResumeHello queues the HELLO that asks to resume, followed by the messages that can be resent.
 func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, fx *Effects) {
 	b := p.mailbox
-	resend := e.resendableMsgs(b)
+	kept := b.ledger.kept
+	resent := min(kept.Len(), b.unacked())
 	grace := e.answerGrace(p)
 
 	info := e.sessionInfo(p)
 	info.resumes = true
 	info.sent = b.ledger.sent
-	info.resent = int64(len(resend))
+	info.resent = int64(resent)
 	info.hearsNothing = p.pings.isOverdue(now, grace) && p.isSilentFor(now, grace)
 	e.sendHello(now, b, local, info, fx)
-	e.totals.retransmitted += uint64(len(resend))
-	for _, m := range resend {
-		e.queue(now, b, m, p.nextSeq(b), fx)
+
+	// The messages get new sequence numbers, and the previous connection may still be reading the old ones.
+	b.ledger.kept = nil
+	for m, body := range kept.Last(resent) {
+		e.keepAndSend(now, p, m, body, fx)
 	}
+	b.queue.resentMsgs = b.queue.msgs
+	b.queue.resentBytes = b.queue.bytes
+	e.totals.retransmitted += uint64(resent)
 }
 
-// resendableMsgs returns the unacknowledged whispers and shouts of b that can be resent, oldest first.
-// They are the most recent ones, without a gap. An older one is left out if it has no copy, or if the
-// queue has no room for it. The resume still succeeds if the peer has received those.
-func (e *Engine) resendableMsgs(b *mailbox) (msgs []*zre.Msg) {
-	if !b.ledger.hasCopyOfLast() {
-		return nil
-	}
-	limits := &e.cfg.Limits
-	refs := b.ledger.copies.refs
-	count := min(len(refs), b.unacked(), limits.QueueMsgs-1) // HELLO needs one place in the queue
-	bytes := 0
-	for _, ref := range slices.Backward(refs[len(refs)-count:]) {
-		if !e.resendBuffer.has(ref) {
-			break
-		}
-		m := e.resendBuffer.get(ref)
-		bytes += contentSize(m.Content) + headerAllowance
-		if bytes > limits.QueueBytes {
-			break
-		}
-		msgs = append(msgs, m)
-	}
-	slices.Reverse(msgs)
-	return msgs
-}
+// canResendAll reports whether the ledger has every unacknowledged message of b.
+func (b *mailbox) canResendAll() bool { return b.ledger.kept.Len() >= b.unacked() }
 
-// canResendAll reports whether there is a copy of every unacknowledged message of b.
-func (e *Engine) canResendAll(b *mailbox) bool {
-	unacked := b.unacked()
-	if unacked == 0 {
-		return true
-	}
-	refs := b.ledger.copies.refs
-	hasAllRefs := b.ledger.hasCopyOfLast() && unacked <= len(refs)
-	return hasAllRefs && e.resendBuffer.has(refs[len(refs)-unacked]) // the oldest copy is overwritten first
-}
-
-// keepsCopies reports whether we copy our messages to p, which is useful only if the session can resume.
-func (p *peer) keepsCopies() bool {
-	return p.recv.token != 0 && p.canSend() && p.mailbox.ledger.token != 0
-}
+// keepsMessages reports whether we keep our messages to p, which is useful only if the session can resume.
+func (p *peer) keepsMessages() bool { return p.recv.token != 0 && p.mailbox.ledger.token != 0 }

@@ -75,7 +75,12 @@ func (e *Engine) reverseDue(p *peer) mono.Time {
 		return mono.Never
 	}
 	r := &p.path.reverse
-	return max(e.reverseNeededAt(p), r.offeredAt.Add(max(dialBackoff, r.backoff)))
+	backoff := max(dialBackoff, r.backoff)
+	sessionDependsOnIt := p.visible() && p.isLossless() && (p.recv.link == 0 || p.path.inbound == Reverse)
+	if sessionDependsOnIt {
+		backoff = min(backoff, p.scaledTimeout(dialBackoffMax, dialRoundTrips))
+	}
+	return max(e.reverseNeededAt(p), r.offeredAt.Add(backoff))
 }
 
 // reverseNeededAt returns the time by which p should have connected on its own.
@@ -129,7 +134,7 @@ func (e *Engine) reversed(now mono.Time, in *Reversed, fx *Effects) {
 		p.mailbox = e.takeReverse(now, p, in, fx)
 		p.dial.nextAt = mono.Never
 		if p.session == sessionResuming {
-			p.mailbox.ledger = b.ledger
+			p.mailbox.takeOver(b)
 		}
 	case b.link != in.Replaces || !p.visible():
 		// The offer has crossed our HELLO, so the peer did not know of this mailbox yet.

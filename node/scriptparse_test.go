@@ -80,7 +80,7 @@ func (s *script) parseInput(l *golden.Line) Input {
 	case "malformed":
 		return &Malformed{Link: parseLink(l), What: l.Text()}
 	case "lost":
-		lost := &Lost{Link: parseLink(l), Refused: l.Accept("refused")}
+		lost := &Lost{Link: parseLink(l), Refused: l.Accept("refused"), Broken: l.Accept("broken")}
 		lost.Why = l.Text()
 		return lost
 	case "wrote":

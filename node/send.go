@@ -3,56 +3,10 @@ package node
 import (
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
-
-// shortContent is the maximum size of a message for AppendAll: a frame of that size has a
-// short header.
-const shortContent = 255
-
-// AppendAll is a fast path for WhisperTo with many messages. It queues as many leading messages as
-// it can, and returns their number n. It accepts only messages that are a single frame of up to 255
-// bytes. The caller must send those n messages on link before anything else, numbered from first.
-// It must pass the remaining messages to Append or Do.
-func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
-	p := e.peers.get(id)
-	if p == nil || p.session != sessionOpen || e.closing() || p.mailbox.credit.limited || p.profile.limits.bytes < shortContent {
-		return 0, 0, 0
-	}
-	b := p.mailbox
-	n, size := e.shortSeries(b, messages)
-	if n == 0 {
-		return 0, 0, 0
-	}
-	if p.keepsCopies() {
-		e.resendBuffer.addAll(&b.ledger.copies, b.ledger.sent, messages[:n])
-	}
-	if b.queue.msgs == 0 {
-		e.markActive(p, now.Add(e.cfg.SlowPeer))
-	}
-	first = b.lastSeq + 1
-	b.lastSeq += uint16(n)
-	b.ledger.sent += int64(n)
-	b.queue.add(now, n, size)
-	return b.link, first, n
-}
-
-// shortSeries returns how many of the first messages are short and have room in b, before the
-// sequence number at which implementations differ. size is their size with headers.
-func (e *Engine) shortSeries(b *mailbox, messages [][][]byte) (n, size int) {
-	l := &e.cfg.Limits
-	most := min(len(messages), l.QueueMsgs-b.queue.msgs, maxCommonSeq-int(b.lastSeq))
-	for n < most {
-		content := messages[n]
-		if len(content) != 1 || len(content[0]) > shortContent || b.queue.bytes+size+len(content[0])+headerAllowance > l.QueueBytes {
-			break
-		}
-		size += whisperHead + len(content[0])
-		n++
-	}
-	return n, size
-}
 
 // These messages have no body. Only their sequence numbers differ, which are in Send.
 var (
@@ -75,7 +29,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	if err != nil {
 		return err
 	}
-	if p.session != sessionOpen || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
+	if !p.acceptsMessages() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
 		if c.DelaysOthers {
 			e.awaitRoom(now, []*peer{p}, content, size)
 		}
@@ -87,46 +41,10 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 		}
 		return ErrSlowPeer
 	}
-	e.spendCredit(p.mailbox, content)
 	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
-	e.countAndCopy(p, content)
-	e.send(now, p, &e.scratchMsg, fx)
+	e.sendContent(now, []*peer{p}, &e.scratchMsg, fx)
 	return nil
 }
-
-// countAndCopy counts a whisper to p, and keeps a copy if the session can be resumed.
-func (e *Engine) countAndCopy(p *peer, content [][]byte) {
-	p.mailbox.ledger.sent++
-	if p.keepsCopies() {
-		if at, ok := e.resendBuffer.add("", content); ok {
-			p.mailbox.ledger.copies.add(p.mailbox.ledger.sent, at)
-		}
-	}
-}
-
-// Append is a fast path for WhisperTo. It works only if the peer's queue is not empty, because the
-// engine then does not need the current time. size is the total length of content. The caller must
-// send the message on link, with the sequence number seq, before anything else. If ok is false,
-// Append has had no effect, and the caller must use Do instead.
-func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
-	p := e.peers.get(id)
-	if p == nil || p.session != sessionOpen || e.closing() || p.mailbox.credit.limited {
-		return 0, 0, false
-	}
-	b := p.mailbox
-	l := &e.cfg.Limits
-	isAllowed := len(content) > 0 && p.profile.limits.allows(len(content), size)
-	if b.queue.msgs == 0 || !isAllowed || !b.queue.hasRoom(size+headerAllowance, l) || p.needsFiller(b) {
-		return 0, 0, false
-	}
-	e.countAndCopy(p, content)
-	b.queue.msgs++
-	b.queue.bytes += whisperHead + size
-	return b.link, p.nextSeq(b), true
-}
-
-// whisperHead is the size of the header frame of a WHISPER.
-var whisperHead = zre.HeadSize(&zre.Msg{Kind: zre.KindWhisper})
 
 // shout sends a message to all members of a group or, if one of them has no room, to none. A
 // partial shout goes to those that have room.
@@ -154,25 +72,52 @@ func (e *Engine) shout(now mono.Time, c *ShoutTo, fx *Effects) error {
 		e.noteExceededLimits(members, len(content), bytes, fx)
 	}
 	e.scratchMsg = zre.Msg{Kind: zre.KindShout, Group: c.Group, Content: content}
-	e.sendShout(now, members, &e.scratchMsg, fx)
+	e.sendContent(now, members, &e.scratchMsg, fx)
 	return nil
 }
 
-// sendShout sends m to members that have room for it.
-func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effects) {
-	at := copyRef(0)
-	kept := slices.ContainsFunc(members, (*peer).keepsCopies)
-	if kept {
-		at, kept = e.resendBuffer.add(m.Group, m.Content)
+// sendContent sends the whisper or shout m to peers that have room for it.
+func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects) {
+	var body *backlog.Body // one copy serves all
+	if slices.ContainsFunc(to, (*peer).keepsMessages) {
+		body = backlog.NewBody(m.Content, contentSize(m.Content))
 	}
-	for _, p := range members {
-		p.mailbox.ledger.sent++
+	for _, p := range to {
+		e.countSent(now, p, 1)
 		e.spendCredit(p.mailbox, m.Content)
-		if kept && p.keepsCopies() {
-			p.mailbox.ledger.copies.add(p.mailbox.ledger.sent, at)
+		if p.keepsMessages() {
+			e.keepAndSend(now, p, m, body, fx)
+		} else {
+			e.send(now, p, m, fx)
 		}
-		e.send(now, p, m, fx)
 	}
+}
+
+// countSent adds n messages to p's ledger.
+func (e *Engine) countSent(now mono.Time, p *peer, n int) {
+	b := p.mailbox
+	wasIdle := b.unacked() == 0
+	b.ledger.sent += int64(n)
+	if wasIdle && p.isLossless() {
+		b.ledger.progressAt = now
+		b.ackAwaitedSince = now
+		e.markActive(p, p.ackDeadline())
+	}
+}
+
+// keepAndSend keeps m in p's ledger, and queues it unless the session is resuming. body is the result of
+// backlog.NewBody for m.
+func (e *Engine) keepAndSend(now mono.Time, p *peer, m *zre.Msg, body *backlog.Body, fx *Effects) {
+	b := p.mailbox
+	wire := fx.newWire()
+	if !b.open {
+		b.ledger.log().Add(m, 0, body, wire)
+		return
+	}
+	e.send(now, p, m, fx)
+	sent := &fx.Sends[len(fx.Sends)-1]
+	b.ledger.log().Add(m, sent.Seq, body, wire)
+	sent.Wire = wire
 }
 
 // awaitRoom reports whether a member has no room for size bytes, or no credit. That member is closed after
@@ -180,7 +125,7 @@ func (e *Engine) sendShout(now mono.Time, members []*peer, m *zre.Msg, fx *Effec
 // longer blocks the others.
 func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, size int) (full bool) {
 	for _, p := range members {
-		if p.session != sessionOpen {
+		if !p.acceptsMessages() {
 			full = true // the session is resuming or changing paths, and both have their own timeout
 		} else if b := p.mailbox; !b.queue.hasRoom(size, &e.cfg.Limits) {
 			full = true
@@ -203,7 +148,8 @@ func (e *Engine) awaitRoom(now mono.Time, members []*peer, content [][]byte, siz
 func (e *Engine) membersWithRoom(now mono.Time, members []*peer, content [][]byte, size int, fx *Effects) []*peer {
 	bytes := contentSize(content)
 	misses := func(p *peer) bool {
-		return !p.canSend() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) || p.profile.limits.check("", len(content), bytes) != nil ||
+		isReachable := p.canSend() || p.acceptsMessages()
+		return !isReachable || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) || p.profile.limits.check("", len(content), bytes) != nil ||
 			e.refuseWithoutCredit(now, p, content)
 	}
 	if !slices.ContainsFunc(members, misses) {
@@ -275,6 +221,9 @@ func (e *Engine) wrote(now mono.Time, in *Wrote, fx *Effects) {
 	if d := e.links.outbound[in.Link]; d != nil {
 		d.mailbox.queue.wrote(in.Msgs, in.Bytes, now, &e.cfg.Limits)
 		d.mailbox.ledger.unackedBytes += int64(in.Bytes)
+		if d.peer != nil && d.peer.mailbox == d.mailbox {
+			d.peer.releaseKept()
+		}
 		if d.peer != nil && d.peer.heldShouts != nil {
 			e.releaseHeld(now, d.peer, fx)
 		}

@@ -12,6 +12,9 @@ type sendQueue struct {
 	msgs  int // never negative
 	bytes int // including header frames; never negative
 
+	// What resuming has put into the queue at its start, which may exceed its limits.
+	resentMsgs, resentBytes int
+
 	progressAt    mono.Time // when the network last accepted something, or the queue stopped being empty
 	lastAddedAt   mono.Time // when the last message was added, except by Append, which has no clock
 	bulkWrittenAt mono.Time // when the network last accepted bulkBytes, or a part of a long message
@@ -54,7 +57,7 @@ func (q *sendQueue) hasRoom(size int, l *Limits) bool {
 
 // isOverLimit reports whether the queue has no room even for the engine's own messages.
 func (q *sendQueue) isOverLimit(l *Limits) bool {
-	return q.msgs > controlFactor*l.QueueMsgs || q.bytes > controlFactor*l.QueueBytes+l.Message
+	return q.msgs-q.resentMsgs > controlFactor*l.QueueMsgs || q.bytes-q.resentBytes > controlFactor*l.QueueBytes+l.Message
 }
 
 // wrote removes the messages that the network has accepted.

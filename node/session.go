@@ -11,14 +11,13 @@ package node
 //   - The mailbox breaks. The session is in sessionResuming while we redial: see reconnect.go.
 //   - The mailbox seems dead, or leads to an old address. The session stays in sessionOpen while we
 //     dial a replacement beside it: see replacement.go.
-//   - The mailbox is reverse or relayed, and a more direct connection becomes ready. The session is
-//     in sessionChangingPaths until switching would lose nothing: see handover.go.
+//   - The mailbox is reverse or relayed, and a more direct connection becomes ready: see handover.go.
 //
 // migration.go and suspect_mailbox.go only decide when to dial a replacement. All three ways end with the
 // same exchange:
 //
-//  1. We send a HELLO with our ledger on the new mailbox, and resend the unacknowledged messages of
-//     which we still have a copy. The session is open again immediately: see requestResume.
+//  1. We send a HELLO with our ledger on the new mailbox, and resend the unacknowledged messages. The
+//     session is open again immediately: see requestResume.
 //  2. The peer compares our counts with what it has received: see handleResumeRequest.
 //  3. If nothing is missing, it discards the duplicates and acknowledges: see acceptResume and
 //     handleAck. It also tests its own mailbox, which may have broken too: see checkOwnMailbox.
@@ -26,9 +25,10 @@ package node
 //     us report EXIT with ReasonReplaced and the number of lost messages: see rejectResume and
 //     acceptNewHello.
 //
-// Only messages of up to 16 KiB are copied, into one buffer for all peers, so traffic to another peer
-// can overwrite a copy. JOIN and LEAVE are not resent but derived from the HELLO, so their events can
-// overtake the messages that are resent.
+// In a lossless session, the ledger keeps every message until the peer acknowledges it (ack_report.go),
+// so step 4 happens only if the peer has ended the session. For a go-zyre peer without those
+// acknowledgments, the ledger keeps only the last bestEffortBytes. JOIN and LEAVE are not resent but
+// derived from the HELLO, so their events can overtake the messages that are resent.
 //
 // docs/design/sessions.md has a diagram of the states.
 
@@ -41,17 +41,18 @@ const (
 	// not see it. When our mailbox is open and its HELLO has arrived, emitEnter opens the session.
 	sessionDialing sessionState = iota
 
-	// sessionOpen: the mailbox is open. This is the only state in which Whisper and Shout proceed. In
-	// the next two, the engine returns ErrSlowPeer, and the driver makes the sender wait and retry.
+	// sessionOpen: the mailbox is open, and Whisper and Shout proceed.
 	sessionOpen
 
 	// sessionResuming: the mailbox broke, and peer.mailbox is the dial that should replace it. The
-	// application still sees the peer and receives its messages, but senders wait. The state lasts
-	// until requestResume, or at most until deadlines.resume. It covers only the redial: the answer to
-	// our request arrives in sessionOpen, while mailbox.awaitsResumeAck is set.
+	// application still sees the peer and receives its messages. In a lossless session, new messages wait
+	// in the ledger. Otherwise the engine returns ErrSlowPeer, and the driver makes the sender wait.
+	// The state lasts until requestResume, or at most until resumeDeadline. It covers only the redial: the
+	// answer to our request arrives in sessionOpen, while mailbox.awaitsResumeAck is set.
 	sessionResuming
 
-	// sessionChangingPaths: the mailbox is open, and a more direct connection is ready to take over.
+	// sessionChangingPaths: the mailbox is open, and a more direct connection is ready to take over, but
+	// the ledger lacks some unacknowledged messages. That never happens in a lossless session.
 	// Whisper and Shout wait, so that the peer's acknowledgments can catch up. Partial shouts and
 	// ShoutLatest, which never wait, still use the old mailbox. The state lasts until completeHandover
 	// or cancelHandover.
@@ -68,6 +69,16 @@ func (p *peer) visible() bool { return p.isConnected() || p.session == sessionRe
 // isConnected reports whether p is visible and its mailbox is open.
 func (p *peer) isConnected() bool {
 	return p.session == sessionOpen || p.session == sessionChangingPaths
+}
+
+// isLossless reports whether the session keeps every message until it is acknowledged, so that it can
+// resume after any failure. Both nodes must have announced acksHeader.
+func (p *peer) isLossless() bool { return p.profile.acknowledges }
+
+// acceptsMessages reports whether Whisper and Shout may proceed. While a lossless session is resuming,
+// their messages wait in the ledger.
+func (p *peer) acceptsMessages() bool {
+	return p.session == sessionOpen || p.session == sessionResuming && p.isLossless()
 }
 
 // canSend reports whether p's mailbox is open, so that the engine may send its own messages. That is

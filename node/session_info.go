@@ -106,7 +106,9 @@ func parseSessionInfo(h *zre.Hello) sessionInfo {
 // shownHeaders returns the headers of a HELLO that the application sees, without those for
 // this library alone. It does not change h.
 func shownHeaders(h zre.Headers) zre.Headers {
-	internal := func(h zre.Header) bool { return h.Name == sessionHeader || h.Name == limitsHeader }
+	internal := func(h zre.Header) bool {
+		return h.Name == sessionHeader || h.Name == limitsHeader || h.Name == acksHeader
+	}
 	if !slices.ContainsFunc(h, internal) {
 		return h
 	}

@@ -15,6 +15,7 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 	if p.recv.helloReceived {
 		e.endReplacedSession(now, p, h.msg.Hello, fx)
 	}
+	p.profile.acknowledges = h.session.token != 0 && announcesAcks(h.msg.Hello.Headers) && announcesAcks(e.featureHeaders)
 	p.hello.unanswered = max(0, p.hello.unanswered-1)
 	if p.recv.link != 0 && p.recv.link != h.from.link {
 		e.closeInbound(p.recv.link, "peer started a new session", fx)
@@ -121,6 +122,9 @@ func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects)
 		e.members.add(g, p)
 		e.memberJoined(p, g)
 		fx.Events = append(fx.Events, Event{Kind: Join, Peer: p.id, Name: p.profile.name, Group: g})
+	}
+	if p.recv.received > 0 {
+		e.oweAck(now, p, 0, 0)
 	}
 	pending := e.takePending(p)
 	for i := range pending {

@@ -69,7 +69,7 @@ func (t *pingTracker) shift(late time.Duration) {
 }
 
 func (r *recvState) shift(late time.Duration) {
-	shift(late, &r.linkLostAt, &r.partArrivedAt, &r.progressAckedAt, &r.readingReportedAt)
+	shift(late, &r.linkLostAt, &r.partArrivedAt, &r.progressAckedAt, &r.readingReportedAt, &r.acks.dueAt)
 }
 
 func (q *sendQueue) shift(late time.Duration) {
@@ -77,7 +77,7 @@ func (q *sendQueue) shift(late time.Duration) {
 }
 
 func (d *deadlines) shift(late time.Duration) {
-	shift(late, &d.leave, &d.resume, &d.reportedGoneAt, &d.goneCheck, &d.nextCheck)
+	shift(late, &d.leave, &d.mailboxLostAt, &d.reportedGoneAt, &d.goneCheck, &d.nextCheck)
 }
 
 // shift does nothing without a mailbox.
@@ -85,6 +85,7 @@ func (b *mailbox) shift(late time.Duration) {
 	if b != nil {
 		b.queue.shift(late)
 		shift(late, &b.dialedAt, &b.progressReportedAt, &b.readingReportedAt, &b.outageExtendedAt, &b.ledger.futile.since)
+		shift(late, &b.ackReportedAt, &b.ackAwaitedSince, &b.movingReportedAt, &b.ledger.progressAt)
 		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline)
 		if b.latestWindow != nil {
 			shift(late, &b.latestWindow.probedAt)

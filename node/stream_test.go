@@ -8,13 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // engineWithPeer returns an engine with one entered peer in group G. Its links are out1 and in2,
 // and its last sequence number is seq. If seed is even, the peer runs this library, so its
-// session can be resumed.
+// session can be resumed. If it is a multiple of 4, the session is lossless.
 func engineWithPeer(t *testing.T, seed uint64, limits Limits, seq uint16) (*Engine, zre.ID) {
 	t.Helper()
 	id := zre.ID{1, 6: 0x40, 8: 0x80}
@@ -30,6 +31,9 @@ func engineWithPeer(t *testing.T, seed uint64, limits Limits, seq uint16) (*Engi
 	hello := &zre.Hello{Endpoint: "tcp://10.0.0.1:7", Groups: []string{"G"}, Name: "bob"}
 	if seed%2 == 0 {
 		up.Peer, hello.Headers = id, zre.Headers{(&sessionInfo{token: 1, mailbox: 1}).header()}
+	}
+	if seed%4 == 0 {
+		hello.Headers = append(hello.Headers, zre.Header{Name: acksHeader, Value: "1"})
 	}
 	e.Step(0, up, &fx)
 	e.Step(0, &Accepted{Link: 2, Peer: id, Remote: netip.AddrPortFrom(addr, 1)}, &fx)
@@ -117,9 +121,12 @@ func TestStreamMatchesRead(t *testing.T) {
 			if len(msgs) > 0 && msgs[0].Kind != zre.KindPing {
 				if _, name, ok := quick.Stream(now, in.Link, msgs[0].Seq, len(msgs)); ok {
 					streamed++
+					bytes := 0
 					for i := range msgs {
 						quickFx.Events = append(quickFx.Events, eventOf(id, name, &msgs[i]))
+						bytes += contentSize(msgs[i].Content)
 					}
+					quick.Streamed(now, in.Link, bytes, &quickFx)
 				} else {
 					quick.Step(now, in, &quickFx)
 				}
@@ -178,9 +185,24 @@ func same(a, b error) bool { return fmt.Sprint(a) == fmt.Sprint(b) }
 func sameEngine(t *testing.T, seed uint64, a, b *Engine) {
 	t.Helper()
 	a.scratchMsg, b.scratchMsg = zre.Msg{}, zre.Msg{}
+	a.appended, b.appended = backlog.Wire{}, backlog.Wire{}
+	if !reflect.DeepEqual(takeKept(a), takeKept(b)) {
+		t.Fatalf("seed %d: the engines keep different messages", seed)
+	}
 	if !reflect.DeepEqual(a, b) {
 		t.Fatalf("seed %d: the engines differ:\n%s\n%s", seed, peersOf(a), peersOf(b))
 	}
+}
+
+// takeKept removes the unacknowledged messages from e, because their layout in memory may differ.
+func takeKept(e *Engine) (msgs []*zre.Msg) {
+	for _, p := range e.peers.sorted {
+		for m := range p.mailbox.ledger.kept.Last(p.mailbox.unacked()) {
+			msgs = append(msgs, m)
+		}
+		p.mailbox.ledger.kept = nil
+	}
+	return msgs
 }
 
 func peersOf(e *Engine) (s string) {

@@ -7,16 +7,39 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// When a peer resumes on a new connection, whatever broke its mailbox may have broken ours too, without
-// any error on our side. Our mailbox is then suspect until the peer answers a PING that we sent on it.
+// A mailbox can break without any error on our side. It is suspect when the peer has had to replace its
+// own, because both may have broken together. In a lossless session, it is also suspect when the peer's
+// connection breaks, when acknowledgments stop, and when the peer is SILENT. A suspect mailbox is
+// replaced unless the peer answers a PING that we sent on it, or acknowledges on it.
+
+// suspectMailbox starts to test p's open mailbox, unless that is in progress.
+func (e *Engine) suspectMailbox(now mono.Time, p *peer, fx *Effects) {
+	if p.isMailboxSuspect() {
+		return
+	}
+	p.liveness.mailboxSuspectSince = now
+	p.mailbox.ackAwaitedSince = now
+	e.ping(now, p, fx) // even if a PING is unanswered: the peer may have read that one before the break
+}
+
+// tickSuspicion suspects the mailbox of a lossless session that shows no sign of working. A new connection
+// loses nothing, and after a long outage, TCP may not retransmit before the session expires.
+func (e *Engine) tickSuspicion(now mono.Time, p *peer, fx *Effects) {
+	if !p.isConnected() || !p.isLossless() {
+		return
+	}
+	isSilent := p.liveness.state == StateSilent && now.Sub(p.mailbox.ackAwaitedSince) >= ackTimeout
+	if isSilent || now >= p.ackDeadline() {
+		e.suspectMailbox(now, p, fx)
+	}
+}
 
 // checkOwnMailbox tests our mailbox with a PING, after accepting p's request to resume. If that stays
 // unanswered, suspectTarget dials a replacement. If h shows that p has moved or receives nothing, one is
 // dialed right away, and replacementObsolete drops it should the PING be answered after all.
 func (e *Engine) checkOwnMailbox(now mono.Time, p *peer, h *peerHello, fx *Effects) {
-	if p.canSend() && !p.mailbox.awaitsResumeAck && !p.isMailboxSuspect() {
-		p.liveness.mailboxSuspectSince = now
-		e.ping(now, p, fx) // even if a PING is unanswered: the peer may have read that one before the break
+	if p.canSend() && !p.mailbox.awaitsResumeAck {
+		e.suspectMailbox(now, p, fx)
 	}
 	if p.isIndirect() {
 		e.probeSoon(now, p) // tickFailover and reversed replace a dead indirect mailbox

@@ -19,7 +19,7 @@ const (
 	stopTimeout = 200 * time.Millisecond
 
 	// resumeTimeout is how long a peer whose connection broke stays visible while this
-	// node dials it again.
+	// node dials it again, unless it outlasts outages.
 	resumeTimeout = 900 * time.Millisecond
 
 	// inboundGrace is how long a peer may be without its connection to us. libzmq
@@ -36,8 +36,10 @@ const (
 	// same moment could replace each other's session forever.
 	answerWindow = 2 * time.Second
 
-	// resumeRedialDelay is the fixed time between two dials in sessionResuming.
-	resumeRedialDelay = 50 * time.Millisecond
+	// resumeRedialDelay is the time between two dials in sessionResuming. After resumeTimeout, it grows
+	// up to resumeRedialDelayMax.
+	resumeRedialDelay    = 50 * time.Millisecond
+	resumeRedialDelayMax = 500 * time.Millisecond
 
 	// dialBackoff is the minimum time between two dials of one peer. It doubles with each dial that
 	// fails, up to dialBackoffMax.
@@ -136,6 +138,7 @@ const (
 
 // The headers of this library in HELLO. See also limitsHeader.
 const (
+	acksHeader        = "X-ZYRE-ACKS"        // announces the reports in ack_report.go, only to go-zyre nodes
 	clusterHeader     = "X-ZYRE-CLUSTER"     // Config.Cluster
 	endpointsHeader   = "X-ZYRE-ENDPOINTS"   // Config.Advertise without the first, separated by commas
 	incarnationHeader = "X-ZYRE-INCARNATION" // Config.Incarnation

@@ -91,7 +91,7 @@ func (w *checker) beforeInput(in node.Input) {
 	w.noteInput(in)
 	switch in := in.(type) {
 	case *node.Read:
-		if l := w.h.links[in.Link]; l != nil && l.conn != nil {
+		if l := w.h.links[in.Link]; l != nil && l.conn != nil && !in.Link.Dialled() {
 			w.reader, w.reads = l.conn.fromID, in.Link
 			for i := range in.Msgs {
 				if in.Msgs[i].Kind == zre.KindPing {
@@ -208,13 +208,14 @@ func (w *checker) checkEffects(fx *node.Effects) {
 // the next number. Status and groups are ours.
 func (w *checker) send(s *node.Send) error {
 	l := w.h.links[s.Link]
+	if l != nil && !s.Link.Dialled() {
+		return checkReport(l, s.Msg)
+	}
 	if l == nil || !l.seen.up {
 		return fmt.Errorf("the link is not open")
 	}
 	v := &l.seen
 	switch hello := s.Msg.Kind == zre.KindHello; {
-	case !s.Link.Dialled():
-		return fmt.Errorf("cannot send on an inbound link")
 	case !v.greeted && (!hello || s.Seq != 1):
 		return fmt.Errorf("the first message must be HELLO with sequence 1")
 	case v.greeted && hello:
@@ -255,6 +256,14 @@ func (w *checker) send(s *node.Send) error {
 	return nil
 }
 
+// checkReport checks a message on an inbound link.
+func checkReport(l *linkState, m *zre.Msg) error {
+	if m.Kind != zre.KindLeader || m.Group != sessionHeader || l.conn == nil || !l.conn.isLossless() {
+		return fmt.Errorf("an inbound link carries only reports, and only to peers that announce them")
+	}
+	return nil
+}
+
 func (w *checker) hello(s *node.Send, v *sentState) error {
 	w.hellos++
 	w.h.report.Hellos++
@@ -286,6 +295,7 @@ func (w *checker) event(ev *node.Event) {
 	case ev.Kind == node.Stop:
 		w.stopped = true
 		w.checkGoodbye()
+	case ev.Kind == node.Evasive && w.isReconnecting(ev.Peer): // there is no connection for a PING
 	case ev.Kind == node.Evasive:
 		at, ever := w.pinged[ev.Peer]
 		if !ever || w.awakeTime().Sub(max(at, w.askedAt(ev.Peer))) > 2*w.h.spec.evasive()+2*time.Second {

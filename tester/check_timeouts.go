@@ -32,10 +32,11 @@ type silentPeer struct {
 
 // overdue is a visible peer that must be gone at a time.
 type overdue struct {
-	id   zre.ID
-	by   mono.Time // by the same clock as awake
-	why  string
-	hung bool // its connection broke, so it must go at once if its dial is refused
+	id      zre.ID
+	by      mono.Time // by the same clock as awake
+	why     string
+	timeout time.Duration // how long it has to reconnect; 0 unless hung
+	hung    bool          // its connection broke, so it must go at once if its dial is refused
 }
 
 const (
@@ -129,11 +130,16 @@ func closes(fx *node.Effects, link node.Link) bool {
 }
 
 // noteLinkEnd sees the end of a link before the engine does.
-func (w *checker) noteLinkEnd(l *linkState, refused bool) {
+func (w *checker) noteLinkEnd(l *linkState, why string) {
 	switch w.refused = (zre.ID{}); {
 	case l.seen.greeted && w.peerVisible(w.mailboxPeer(l)):
-		w.timeouts.require(overdue{id: w.mailboxPeer(l), by: w.deadline(w.mailboxPeer(l), reconnectTimeout, dialRoundTrips), why: "the connection to the peer broke", hung: true})
-	case refused:
+		d := overdue{id: w.mailboxPeer(l), why: "the connection to the peer broke", hung: true, timeout: reconnectTimeout}
+		if why == "reset" && l.conn.isLossless() {
+			d.timeout = w.h.spec.expired()
+		}
+		d.by = w.deadline(d.id, d.timeout, dialRoundTrips)
+		w.timeouts.require(d)
+	case why == "refused":
 		w.refused = l.seen.peer
 	}
 }
@@ -220,7 +226,7 @@ func (w *checker) noteEvent(ev *node.Event) {
 func (w *checker) checkOverdue(in node.Input, fx *node.Effects) {
 	if w.disturbed || w.stopped {
 		for i := range w.timeouts.due {
-			w.timeouts.due[i].by = w.deadline(w.timeouts.due[i].id, reconnectTimeout, dialRoundTrips)
+			w.timeouts.due[i].by = w.deadline(w.timeouts.due[i].id, max(w.timeouts.due[i].timeout, reconnectTimeout), dialRoundTrips)
 		}
 		return
 	}
@@ -274,6 +280,7 @@ func (w *checker) checkSilence() {
 		quiet := now.Sub(s.awake)
 		unanswered := now.Sub(max(s.awake, s.met, w.askedAt(k.id).Add(-spec.evasive())))
 		switch pinged, ever := w.pinged[k.id]; {
+		case w.isReconnecting(k.id): // there is no connection for a PING, and checkOverdue limits the wait
 		case w.notReading(s) && quiet > keepAlive+tolerance && (!ever || now.Sub(pinged) > keepAlive+tolerance):
 			w.fail("ping", "reading from %s has been paused for %s, but it was not sent a PING", k.name, quiet)
 		case w.notReading(s):

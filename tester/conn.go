@@ -32,6 +32,7 @@ type conn struct {
 	bytes         int          // in flight
 	idle          mono.Time    // when the next packet can leave
 	last          mono.Time    // when the last packet arrives
+	lastReport    mono.Time    // when the last report of the receiver arrives
 	arrivalQueued bool         // an arrival is scheduled
 	paused        bool         // the receiver does not read
 

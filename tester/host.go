@@ -326,6 +326,10 @@ func (h *host) send(s *node.Send) {
 	if w == nil || w.conn == nil {
 		return // the checker has reported it
 	}
+	if !s.Link.Dialled() {
+		w.conn.sendReport(*s.Msg)
+		return
+	}
 	if h.World.watch.Record != nil {
 		h.traceSend(w.conn, s)
 	}
@@ -347,9 +351,9 @@ func (h *host) close(c *node.Close) {
 // lose reports the end of a link, unless the engine closed it itself.
 func (h *host) lose(link node.Link, why string) {
 	if w := h.links[link]; w != nil {
-		h.watch.noteLinkEnd(w, why == "refused")
+		h.watch.noteLinkEnd(w, why)
 		delete(h.links, link)
-		in := &node.Lost{Link: link, Why: why}
+		in := &node.Lost{Link: link, Broken: why == "reset", Why: why}
 		if why == "refused" {
 			in.Why, in.Refused = "", true
 		}

@@ -16,8 +16,8 @@ func (h *host) traceSend(c *conn, s *node.Send) {
 
 // traceRead records the messages that a step reads.
 func (h *host) traceRead(in node.Input) {
-	_, ok := in.(*node.Read)
-	if !ok {
+	read, ok := in.(*node.Read)
+	if !ok || read.Link.Dialled() {
 		return
 	}
 	peer := h.watch.reader

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
+	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -161,6 +162,12 @@ func (n *Node) send(sends []node.Send) {
 		if w == nil {
 			continue // the engine only sends on connected links
 		}
+		n.mu.counts.sent++
+		isLargeWhisper := n.mu.scratch.largeWhisper && len(sends) == 1
+		if s.Wire != nil {
+			n.sendEncoded(w, s.Wire, isLargeWhisper)
+			continue
+		}
 		if s.Msg != last {
 			last = s.Msg
 			shared = nil
@@ -171,11 +178,10 @@ func (n *Node) send(sends []node.Send) {
 			}
 		}
 		zre.PutSeq(n.mu.scratch.head, s.Seq)
-		n.mu.counts.sent++
 		switch {
 		case shared != nil:
 			w.conn.QueueLocked(n.mu.scratch.head, shared, true)
-		case n.mu.scratch.largeWhisper && len(sends) == 1:
+		case isLargeWhisper:
 			n.mu.deferred.large = w.conn.QueueLargeLocked(n.mu.scratch.head, s.Msg.Content)
 			continue
 		default:
@@ -183,6 +189,16 @@ func (n *Node) send(sends []node.Send) {
 		}
 		n.flushLater(w)
 	}
+}
+
+// sendEncoded queues a message that the engine has encoded.
+func (n *Node) sendEncoded(w *peerConn, wire *backlog.Wire, isLargeWhisper bool) {
+	if isLargeWhisper {
+		n.mu.deferred.large = w.conn.QueueEncodedLarge(wire)
+		return
+	}
+	w.conn.QueueEncoded(wire)
+	n.flushLater(w)
 }
 
 // cloneFrames copies frames, which hold size bytes, into one allocation.

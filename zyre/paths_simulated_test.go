@@ -337,9 +337,8 @@ func TestAFullRelayKeepsServing(t *testing.T) {
 	}
 }
 
-// The lost messages are too large to be repeated, so the session has to end. It must not wait for the
-// direct path to come back while the relay works.
-func TestAFailoverThatLosesMessagesIsPromptAndReported(t *testing.T) {
+// A session must not wait for the direct path to come back while the relay works.
+func TestAFailoverIsPromptAndLosesNoLargeMessage(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann, bob, _ := isolatedPair(lan, zyre.Config{})
 		ann.host.Isolate(false)
@@ -348,11 +347,10 @@ func TestAFailoverThatLosesMessagesIsPromptAndReported(t *testing.T) {
 		if err := ann.Whisper(t.Context(), bob.ID(), make([]byte, 20_000)); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(12 * time.Second)
+		time.Sleep(5 * time.Second)
 		wantPath(t, ann, bob, "relay")
-		if exits := ann.got(zyre.Exit); len(exits) != 1 || exits[0].Lost != 1 {
-			t.Errorf("exits: %v, want one with one lost message", exits)
-		}
+		bob.want(t, zyre.Whisper, 1)
+		ann.want(t, zyre.Exit, 0)
 	})
 }
 

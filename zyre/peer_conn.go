@@ -318,5 +318,5 @@ func (w *peerConn) Closed(conn *link.Conn, err error) {
 	if err != nil {
 		why = err.Error()
 	}
-	n.stepLocked(&node.Lost{Link: w.link, Why: why})
+	n.stepLocked(&node.Lost{Link: w.link, Broken: !conn.EndedCleanly(err), Why: why})
 }

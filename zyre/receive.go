@@ -76,17 +76,21 @@ func (w *peerConn) readRun(b *link.Batch, run *eventqueue.Run, from int) bool {
 	w.awaitRoom(run.Len(), run.Bytes())
 	n.mu.Lock()
 	defer n.unlock()
+	now := n.clock.now()
 	ok := false
 	if n.mu.phase.active() && w.layers == n.layers.Load() {
 		var peer ID
 		var name string
-		peer, name, ok = n.mu.engine.Stream(n.clock.now(), w.link, run.FirstSeq(), run.Len())
+		peer, name, ok = n.mu.engine.Stream(now, w.link, run.FirstSeq(), run.Len())
 		run.SetSender(peer, name)
 	}
 	if !ok {
 		run.Free()
 		return false
 	}
+	n.mu.engine.Streamed(now, w.link, run.Bytes(), &n.mu.fx)
+	n.perform()
+	n.mu.alarm.Set(now, n.mu.engine.Next())
 	if n.mu.observers.wantMessages {
 		n.notifyRun(run, func(i int) (frames, bytes int) { return b.Content(from + i) })
 	}

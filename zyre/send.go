@@ -86,7 +86,11 @@ func (n *Node) append(peer ID, frames [][]byte) bool {
 	}
 	w := n.connected(number)
 	if w != nil {
-		w.conn.QueueLocked(zre.AppendWhisper(n.mu.scratch.head[:0], seq), frames, false)
+		if wire := n.mu.engine.Appended(); wire != nil {
+			w.conn.QueueEncoded(wire)
+		} else {
+			w.conn.QueueLocked(zre.AppendWhisper(n.mu.scratch.head[:0], seq), frames, false)
+		}
 		n.mu.counts.sent++
 	}
 	if n.mu.observers.wantMessages {

@@ -18,17 +18,17 @@ func (n *Node) WhisperBatch(ctx context.Context, peer ID, messages ...[][]byte) 
 	}
 	sent := 0
 	for {
-		if err := ctx.Err(); err != nil {
+		if err := ctx.Err(); err != nil || len(messages) == 0 {
 			return sent, err
 		}
-		sent += n.series(peer, messages[sent:])
-		if sent == len(messages) {
-			return sent, nil
+		queued := n.series(peer, messages[sent:])
+		if queued == 0 {
+			if err := n.Whisper(ctx, peer, messages[sent]...); err != nil {
+				return sent, err
+			}
+			queued = 1
 		}
-		if err := n.Whisper(ctx, peer, messages[sent]...); err != nil {
-			return sent, err
-		}
-		sent++
+		sent += queued
 		if sent == len(messages) {
 			return sent, nil
 		}
@@ -54,7 +54,11 @@ func (n *Node) series(peer ID, messages [][][]byte) int {
 	n.mu.alarm.Set(now, n.mu.engine.Next())
 	w := n.connected(number)
 	if w != nil {
-		w.conn.PutSeries(zre.AppendWhisper(n.mu.scratch.head[:0], first), messages[:k])
+		if wire := n.mu.engine.Appended(); wire != nil {
+			w.conn.QueueEncoded(wire)
+		} else {
+			w.conn.PutSeries(zre.AppendWhisper(n.mu.scratch.head[:0], first), messages[:k])
+		}
 		n.mu.counts.sent += uint64(k)
 	}
 	if n.mu.observers.wantMessages {

@@ -22,6 +22,7 @@ var pure = map[string][]string{
 	"internal/app/rollout/queue":  nil,
 	"internal/app/rollout/status": nil,
 	"internal/app/rollout/tally":  nil,
+	"internal/backlog":            {"pool.go"}, // recycles memory, which has no visible effect
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          nil,
 	"internal/indexheap":          nil,

@@ -1,0 +1,48 @@
+package link
+
+import "github.com/zyremesh/go-zyre/internal/backlog"
+
+// QueueEncoded queues messages that the node's engine has encoded, and keeps for retransmission. The
+// connection writes them from that memory, which must not change until Handler.Wrote has reported them.
+// The caller must hold Config.Guard, and call Flush afterwards.
+func (c *Conn) QueueEncoded(w *backlog.Wire) {
+	if c.state.isOpen() {
+		c.queue.outbox.addEncoded(w)
+	}
+}
+
+// QueueEncodedLarge is like QueueEncoded for a large message, but the caller must flush the result
+// instead, as with QueueLarge.
+func (c *Conn) QueueEncodedLarge(w *backlog.Wire) LargeWrite {
+	isIdle := c.canWriteDirect() && c.queue.outbox.isEmpty()
+	if isIdle && c.becomeWriter(func() { c.queue.outbox.addEncoded(w) }) {
+		return LargeWrite{c: c, direct: true}
+	}
+	c.QueueEncoded(w)
+	return LargeWrite{c: c, wait: true}
+}
+
+// addEncoded adds references to encoded messages. Consecutive ones become one segment.
+func (o *outbox) addEncoded(w *backlog.Wire) {
+	o.flushCoalesced()
+	if last := len(o.segs) - 1; last >= 0 && o.segs[last].isContinuedBy(w.Inline) {
+		s := &o.segs[last]
+		s.buf = s.buf[:len(s.buf)+len(w.Inline)]
+	} else {
+		o.segs = append(o.segs, segment{buf: w.Inline, memory: backlogChunk})
+	}
+	if w.Body != nil {
+		o.segs = append(o.segs, segment{buf: w.Body, memory: backlogBody})
+	}
+	last := &o.segs[len(o.segs)-1]
+	last.msgs += w.Msgs
+	last.bytes += w.Bytes
+	o.msgs += w.Msgs
+	o.bytes += w.Bytes
+}
+
+// isContinuedBy reports whether next directly follows s in the same chunk of a backlog.
+func (s *segment) isContinuedBy(next []byte) bool {
+	end := len(s.buf)
+	return s.memory == backlogChunk && end < cap(s.buf) && &s.buf[:end+1][end] == &next[0]
+}

@@ -1,0 +1,100 @@
+package node
+
+import (
+	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// shortContent is the maximum size of a message for AppendAll: a frame of that size has a
+// short header.
+const shortContent = 255
+
+// whisperHead is the size of the header frame of a WHISPER.
+var whisperHead = zre.HeadSize(&zre.Msg{Kind: zre.KindWhisper})
+
+// Append is a fast path for WhisperTo. It works only if earlier messages are still queued, because the
+// engine then does not need the current time. size is the total length of content. The caller must
+// send the message on link, with the sequence number seq, before anything else. If ok is false,
+// Append has had no effect, and the caller must use Do instead.
+func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq uint16, ok bool) {
+	p := e.peers.get(id)
+	if !e.mayAppend(p) {
+		return 0, 0, false
+	}
+	b := p.mailbox
+	isAllowed := len(content) > 0 && p.profile.limits.allows(len(content), size)
+	startsTimers := b.queue.msgs == 0 || b.unacked() == 0 && p.isLossless()
+	if startsTimers || !isAllowed || !b.queue.hasRoom(size+headerAllowance, &e.cfg.Limits) || p.needsFiller(b) {
+		return 0, 0, false
+	}
+	seq = p.nextSeq(b)
+	b.ledger.sent++
+	b.queue.msgs++
+	b.queue.bytes += whisperHead + size
+	e.appended.Msgs = 0
+	if p.keepsMessages() {
+		b.ledger.log().AddWhisper(content, size, seq, &e.appended)
+	}
+	return b.link, seq, true
+}
+
+// AppendAll is a fast path for WhisperTo with many messages. It queues some leading messages, and
+// returns their number n. It accepts only messages that are a single frame of up to 255
+// bytes. The caller must send those n messages on link before anything else, numbered from first.
+// It must pass the remaining messages to AppendAll, Append or Do.
+func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link Link, first uint16, n int) {
+	p := e.peers.get(id)
+	if !e.mayAppend(p) || p.profile.limits.bytes < shortContent {
+		return 0, 0, 0
+	}
+	b := p.mailbox
+	n, size := e.shortSeries(b, messages)
+	if n == 0 {
+		return 0, 0, 0
+	}
+	first = b.lastSeq + 1
+	e.appended.Msgs = 0
+	if p.keepsMessages() {
+		b.ledger.log().AddSeries(messages[:n], first, &e.appended)
+		n = e.appended.Msgs
+		size = e.appended.Bytes
+	}
+	if b.queue.msgs == 0 {
+		e.markActive(p, now.Add(e.cfg.SlowPeer))
+	}
+	b.lastSeq += uint16(n)
+	e.countSent(now, p, n)
+	b.queue.add(now, n, size)
+	return b.link, first, n
+}
+
+// Appended returns the encoded messages of the last call, which must be a successful Append or AppendAll.
+// The result is like Send.Wire, and may be nil.
+func (e *Engine) Appended() *backlog.Wire {
+	if e.appended.Msgs == 0 {
+		return nil
+	}
+	return &e.appended
+}
+
+// mayAppend reports whether messages to p, which may be nil, need no check but those of size and room.
+func (e *Engine) mayAppend(p *peer) bool {
+	return p != nil && p.session == sessionOpen && !e.closing() && !p.mailbox.credit.limited && !e.isLedgerFull(p)
+}
+
+// shortSeries returns how many of the first messages are short and have room in b, before the
+// sequence number at which implementations differ. size is their size with headers.
+func (e *Engine) shortSeries(b *mailbox, messages [][][]byte) (n, size int) {
+	l := &e.cfg.Limits
+	most := min(len(messages), l.QueueMsgs-b.queue.msgs, maxCommonSeq-int(b.lastSeq))
+	for n < most {
+		content := messages[n]
+		if len(content) != 1 || len(content[0]) > shortContent || b.queue.bytes+size+len(content[0])+headerAllowance > l.QueueBytes {
+			break
+		}
+		size += whisperHead + len(content[0])
+		n++
+	}
+	return n, size
+}

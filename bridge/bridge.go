@@ -47,6 +47,10 @@ type Bridge struct {
 	end   context.CancelFunc
 	tasks sync.WaitGroup
 
+	open     context.Context // ends when Close is called
+	endOpen  context.CancelFunc
+	caughtUp chan struct{} // closed once the events that were queued at that time are read; nil if start failed
+
 	uplink     *uplink
 	changed    chan struct{} // signaled when the state of the NATS client may have changed
 	fromServer chan *nats.Msg
@@ -114,6 +118,7 @@ func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) 
 	b.layer = &hooks.Layer{Name: fmt.Sprintf("bridge of site %q", cfg.Site), Close: b.Close}
 	b.stepped.L = &b.mu
 	b.ctx, b.end = context.WithCancel(context.Background())
+	b.open, b.endOpen = context.WithCancel(b.ctx)
 	nc, err := b.firstClient(ctx)
 	if err != nil {
 		b.end()
@@ -160,6 +165,7 @@ func (b *Bridge) start(nc *nats.Conn) error {
 		return err
 	}
 	b.beginSession(nc)
+	b.caughtUp = make(chan struct{})
 	for _, task := range []func(){b.readMesh, b.readServer, b.watchClient, b.pingLoop} {
 		b.tasks.Go(task)
 	}

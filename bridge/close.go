@@ -72,6 +72,7 @@ func closesInTime(done <-chan struct{}) bool {
 
 // finish hands the shouts over to another bridge, and waits for the calls in flight.
 func (b *Bridge) finish(ctx context.Context) error {
+	unread := b.catchUp(ctx)
 	b.do(func(now mono.Time) { b.engine.Close(now) })
 	// Flush first, or the next bridge would duplicate the shouts still in flight to the server.
 	err := b.flush(ctx)
@@ -86,11 +87,27 @@ func (b *Bridge) finish(ctx context.Context) error {
 	}
 	err = joinNew(err, b.toMesh.wait(ctx))
 	b.do(func(mono.Time) { answers = b.engine.Unanswered() })
+	shouts += unread
 	if shouts+answers > 0 {
 		lost := fmt.Errorf("bridge: %d shouts and %d answers have not reached the NATS server: %w", shouts, answers, zyre.ErrUnconfirmed)
 		err = errors.Join(err, lost)
 	}
 	return err
+}
+
+// catchUp waits until the engine has the shouts that the node received before Close. If ctx is done
+// first, it returns the number of unread events that no other bridge has.
+func (b *Bridge) catchUp(ctx context.Context) (unread int) {
+	b.endOpen()
+	if b.caughtUp == nil || !b.isOnlyReader() {
+		return 0
+	}
+	select {
+	case <-b.caughtUp:
+		return 0
+	case <-ctx.Done():
+		return b.node.Stats().Events
+	}
 }
 
 // joinNew joins two errors, unless err already matches next.

@@ -3,6 +3,7 @@ package bridge_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync"
@@ -144,4 +145,31 @@ func TestConnectCleansUpAfterAnError(t *testing.T) {
 		t.Errorf("with Config.Discard: got %v", err)
 	}
 	servicetest.Attach(t, deaf)
+}
+
+func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
+	t.Parallel()
+	const shouts = 5000
+	ctx := servicetest.Context(t)
+	hub := startServer(t, 0)
+	nc := connectNATS(t, hub.ClientURL())
+	forwarded := servicetest.Must(nc.SubscribeSync("zyre.*.shout.>"))
+	member := zyretest.Start(t, zyre.Config{Discard: true})
+	node := zyretest.Start(t, zyre.Config{}, member)
+	var received atomic.Int32
+	node.Observe(zyre.Observer{Message: func(m zyre.Message) {
+		if m.Group == "CHAT" {
+			received.Add(1)
+		}
+	}})
+	br := servicetest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
+	zyretest.Wait(t, br.Acting, "the bridge does not act")
+	for i := range shouts {
+		servicetest.Must(0, member.Shout(ctx, "CHAT", fmt.Appendf(nil, "%2000d", i)))
+	}
+	zyretest.Wait(t, func() bool { return received.Load() == shouts }, "the shouts do not arrive")
+	servicetest.Must(0, errors.Join(br.Close(ctx), nc.Flush()))
+	if n, _, err := forwarded.Pending(); n < shouts {
+		t.Errorf("Close succeeded, but the server has %d of %d shouts: %v", n, shouts, err)
+	}
 }

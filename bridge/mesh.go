@@ -50,7 +50,7 @@ func (b *Bridge) enterMesh() error {
 	})
 	ctx, cancel := context.WithTimeout(b.ctx, firstEventTimeout)
 	defer cancel()
-	err := b.readEvents(ctx, make([]zyre.Event, 1))
+	_, err := b.readEvents(ctx, make([]zyre.Event, 1))
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) && len(b.cfg.Groups) > 0 {
 		return fmt.Errorf("a bridge must be able to receive its node's shouts: %w", err)
 	}
@@ -95,30 +95,58 @@ func (b *Bridge) observe(ev *zyre.Event) {
 	})
 }
 
-// readMesh passes the node's events to the engine. It pauses while too many of this site's shouts are
-// unconfirmed. This applies backpressure to the sender of a flood, instead of letting it reach a place
-// where messages are dropped.
+// readMesh passes the node's events to the engine. When Close begins, it first catches up with the
+// events that are queued, so that their shouts are forwarded.
 func (b *Bridge) readMesh() {
 	buf := make([]zyre.Event, maxBatch)
-	for {
-		b.toServer.awaitRoom()
-		err := b.await(b.ctx, func() bool { return !b.engine.Congested(bootclock.Mono()) })
-		if err == nil {
-			err = b.readEvents(b.ctx, buf)
-		}
-		if err != nil {
-			if len(b.cfg.Groups) > 0 && !errors.Is(err, zyre.ErrClosed) {
-				b.report("receive the shouts of its node", err)
-			}
-			return
-		}
+	var err error
+	for err == nil {
+		_, err = b.readWhenReady(b.open, buf)
+	}
+	if b.open.Err() == nil && len(b.cfg.Groups) > 0 && !errors.Is(err, zyre.ErrClosed) {
+		b.report("receive the shouts of its node", err)
+	}
+	b.readBacklog(buf)
+	close(b.caughtUp)
+	for err = nil; err == nil; {
+		_, err = b.readWhenReady(b.ctx, buf)
 	}
 }
 
-func (b *Bridge) readEvents(ctx context.Context, buf []zyre.Event) error {
+// isOnlyReader reports whether the node receives shouts that no other bridge can forward.
+func (b *Bridge) isOnlyReader() bool {
+	return len(b.cfg.Groups) > 0 && len(b.node.PeersByGroup(calls.BusyGroup)) == 0
+}
+
+// readBacklog reads the events that are queued now.
+func (b *Bridge) readBacklog(buf []zyre.Event) {
+	// Stats may still count a few events that were received, so a read must not wait for long.
+	for left := b.node.Stats().Events; left > 0; left = min(left, b.node.Stats().Events) {
+		ctx, cancel := context.WithTimeout(b.ctx, firstEventTimeout)
+		n, err := b.readWhenReady(ctx, buf)
+		cancel()
+		if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+			return
+		}
+		left -= n
+	}
+}
+
+// readWhenReady reads a batch of events. It pauses while too many of this site's shouts are
+// unconfirmed. This applies backpressure to the sender of a flood, instead of letting it reach a place
+// where messages are dropped.
+func (b *Bridge) readWhenReady(ctx context.Context, buf []zyre.Event) (int, error) {
+	b.toServer.awaitRoom()
+	if err := b.await(ctx, func() bool { return !b.engine.Congested(bootclock.Mono()) }); err != nil {
+		return 0, err
+	}
+	return b.readEvents(ctx, buf)
+}
+
+func (b *Bridge) readEvents(ctx context.Context, buf []zyre.Event) (int, error) {
 	n, err := b.node.RecvBatch(ctx, buf)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	b.do(func(now mono.Time) {
 		for i := range buf[:n] {
@@ -126,7 +154,7 @@ func (b *Bridge) readEvents(ctx context.Context, buf []zyre.Event) error {
 		}
 	})
 	clear(buf[:n])
-	return nil
+	return n, nil
 }
 
 // event passes an event to the engine. The caller must hold mu.

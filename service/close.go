@@ -74,10 +74,22 @@ func (s *Service) Close(ctx context.Context) error {
 		return err
 	}
 	drained := func() bool { return !slices.Contains(m.draining, s) }
-	if m.waitUntil(ctx, drained) && m.flushed(ctx) {
+	if m.waitUntil(ctx, drained) && m.flushed(ctx, s.mayHaveAnswersIn) {
 		return nil
 	}
 	return ctx.Err()
+}
+
+// mayHaveAnswersIn reports whether o may contain a response of s. The caller must hold the Mesh's mu and o.mu.
+func (s *Service) mayHaveAnswersIn(o *outbox) bool { return o.hasAnswer && s.callers[o.peer] }
+
+// forgetCaller removes a peer that has exited from the callers of all services. The caller must hold mu.
+func (m *Mesh) forgetCaller(id zyre.ID) {
+	for _, g := range m.services {
+		for _, s := range slices.Concat(g.own, g.system) {
+			delete(s.callers, id)
+		}
+	}
 }
 
 // drain stops offering a service. The caller must hold mu.
@@ -128,7 +140,7 @@ func (m *Mesh) announce(service string) error {
 //
 // If ctx is done first, running handlers and calls are canceled, and their peers are notified.
 // Responses that are already complete get another half second to be sent. Close returns ctx.Err() if
-// a call was aborted.
+// a call was aborted, or its response could not be sent.
 //
 // Close may be called more than once. When called from a handler, or from the body of a loop over
 // [Mesh.Stream], it returns immediately, and the Mesh closes in the background.
@@ -176,7 +188,12 @@ func (m *Mesh) shutDown() {
 	m.mu.Unlock()
 	m.waitUntil(m.sending, func() bool { return m.active == 0 })
 	m.linger()
-	m.flushed(m.sending)
+	if !m.flushed(m.sending, func(o *outbox) bool { return o.hasAnswer }) {
+		m.mu.Lock()
+		m.aborted = true
+		m.mu.Unlock()
+	}
+	m.flushed(m.sending, func(*outbox) bool { return true })
 	m.detach()
 	close(m.done)
 }
@@ -297,5 +314,8 @@ func (m *Mesh) halt() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.alarm.Stop()
+	for _, timer := range m.silent {
+		timer.Stop()
+	}
 	m.stopWorkers()
 }

@@ -19,7 +19,7 @@
 //
 // Every node that offers a service is an instance of it, including the caller's own node. The caller
 // picks two instances at random, and uses the one to which it has fewer calls in flight. It skips
-// instances that are busy or lack the endpoint.
+// instances that are busy or lack the endpoint, and avoids those whose node is silent.
 //
 // # Errors and retries
 //

@@ -8,6 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // execution is one run of a handler.
@@ -56,6 +57,7 @@ func (x *execution) finish(body []byte, failure *Failure) {
 	answers := m.engine.Finish(m.clock.Now(), x.engineRun, body, failure)
 	m.perform()
 	for _, a := range answers {
+		x.service.callers[a.Peer()] = true
 		o := m.outboxOf(a.Peer())
 		var lead, put bool
 		if a.Short(maxBatchedSize) && a.Peer() != m.node.ID() {
@@ -68,8 +70,9 @@ func (x *execution) finish(body []byte, failure *Failure) {
 		}
 		m.engine.Sent(a)
 		m.perform()
+		hasMoreWork := len(m.begun) > 0 || len(answers) > 1
 		switch {
-		case lead && len(m.begun) > 0: // this goroutine has more to do
+		case lead && hasMoreWork:
 			go m.flush(m.sending, o)
 		case lead:
 			m.mu.Unlock()
@@ -175,6 +178,9 @@ func (m *Mesh) pull(ctx context.Context, a *engine.Answer, more func() bool) err
 		}
 		if err != nil && ctx.Err() != nil && m.sending.Err() == nil {
 			return err // The handler has abandoned one Send, but can still respond.
+		}
+		if errors.Is(err, zyre.ErrTooLarge) {
+			m.engine.OversizedAnswer(a)
 		}
 		if last || err != nil {
 			m.engine.Sent(a)

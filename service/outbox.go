@@ -33,6 +33,7 @@ type outbox struct {
 	mu        sync.Mutex
 	batched   []engine.Message
 	waiters   []chan struct{}  // closed when the messages queued so far have been passed to the node
+	hasAnswer bool             // the last message of a response was queued since the outbox was idle
 	busy      bool             // a goroutine is sending, and owns the fields below
 	unbatched int              // messages in a row that were sent without others
 	spare     []engine.Message // memory for the next batch
@@ -49,9 +50,20 @@ func (o *outbox) put(msg engine.Message, limit int) (lead, ok bool) {
 		return false, false
 	}
 	o.batched = append(o.batched, msg)
+	o.hasAnswer = o.hasAnswer || endsCall(msg.Data)
 	lead = !o.busy
 	o.busy = true
 	return lead, true
+}
+
+// endsCall reports whether a message, which this node has encoded, is the last one of a response.
+func endsCall(data []byte) bool {
+	const verbAt = len(engine.Magic + " ")
+	switch string(data[verbAt : verbAt+len("DONE")]) {
+	case "DONE", "FAIL", "BUSY":
+		return true
+	}
+	return false
 }
 
 // send whispers a message, or delivers it locally if it is for this node. A short message may still
@@ -142,6 +154,7 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 		o.spare = nil
 	}
 	o.busy = len(o.batched)+len(o.waiters) > 0
+	o.hasAnswer = o.hasAnswer && o.busy
 	more := o.busy
 	o.mu.Unlock()
 	if more {
@@ -149,28 +162,29 @@ func (m *Mesh) flush(ctx context.Context, o *outbox) {
 	}
 }
 
-// flushed waits until all currently queued messages have been passed to the node. It reports false if
-// ctx is done first.
-func (m *Mesh) flushed(ctx context.Context) bool {
+// flushed waits until the messages that are now in the selected outboxes have been passed to the node.
+// It reports false if ctx is done first. selects is called with mu and the outbox's lock held.
+func (m *Mesh) flushed(ctx context.Context, selects func(*outbox) bool) bool {
 	var waiters []chan struct{}
+	m.mu.Lock()
 	for _, value := range m.outboxes.Range {
 		o := value.(*outbox)
 		o.mu.Lock()
-		if o.busy {
+		if o.busy && selects(o) {
 			sent := make(chan struct{})
 			o.waiters = append(o.waiters, sent)
 			waiters = append(waiters, sent)
 		}
 		o.mu.Unlock()
 	}
+	m.mu.Unlock()
 	for _, sent := range waiters {
 		select {
 		case <-sent:
 		case <-ctx.Done():
-			return false
 		}
 	}
-	return true
+	return len(waiters) == 0 || ctx.Err() == nil // A flush that ctx has ended also wakes its waiters.
 }
 
 // outboxOf returns the outbox for a peer.

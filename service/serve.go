@@ -112,7 +112,8 @@ type Service struct {
 	offer             *engine.Offer
 	group             *group
 	handlerStats      handlerStats
-	layer             *hooks.Layer // nil for $ping, $info and $stats
+	callers           map[zyre.ID]bool // the connected peers that it has answered; guarded by the Mesh's mu
+	layer             *hooks.Layer     // nil for $ping, $info and $stats
 }
 
 // group is a service of this node, with all its endpoints.
@@ -184,6 +185,7 @@ func (m *Mesh) Serve(name string, h Handler, opts ...ServeOption) (*Service, err
 // offer offers a service. The caller must hold mu.
 func (m *Mesh) offer(g *group, s *Service) bool {
 	s.group = g
+	s.callers = map[zyre.ID]bool{}
 	s.offer = m.engine.Serve(s.name, s.parallel, s.waiting)
 	if s.offer == nil {
 		return false

@@ -19,10 +19,11 @@ type service struct {
 }
 
 type instance struct {
-	id    zre.ID
-	key   curve.Key
-	calls int  // calls of this node that are in progress there
-	late  bool // a call timed out here, and the instance has not responded since
+	id     zre.ID
+	key    curve.Key
+	calls  int  // calls of this node that are in progress there
+	late   bool // a call timed out here, and the instance has not responded since
+	silent bool // its node does not answer PINGs
 
 	missing map[string]mono.Time // endpoints that it lacked, and until when to avoid it for them
 }
@@ -64,6 +65,17 @@ func (e *Engine) Left(id zre.ID, name string) {
 	}
 	s.instances = slices.Delete(s.instances, i, i+1)
 	e.forgetService(s)
+}
+
+// SetSilent records whether a peer has stopped answering PINGs. While it has, calls prefer other instances.
+func (e *Engine) SetSilent(id zre.ID, silent bool) {
+	for _, s := range e.services { // in any order
+		for _, in := range s.instances {
+			if in.id == id {
+				in.silent = silent
+			}
+		}
+	}
 }
 
 // Instances returns the peers that offer a service, and the number of this node's calls in progress at each.
@@ -149,7 +161,7 @@ type rank uint8
 
 const (
 	rankGood    rank = iota
-	rankLate         // a call timed out there
+	rankLate         // a call timed out there, or it is silent
 	rankLacking      // it recently lacked the endpoint
 	ranks
 )
@@ -158,7 +170,7 @@ func (in *instance) rank(now mono.Time, name string) rank {
 	switch {
 	case in.lacks(now, name):
 		return rankLacking
-	case in.late:
+	case in.late || in.silent:
 		return rankLate
 	}
 	return rankGood

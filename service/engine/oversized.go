@@ -23,3 +23,13 @@ func (e *Engine) Oversized(m Message, err error) {
 	}
 	e.end(c, err)
 }
+
+var overCallersLimit = &Failure{CodeTooLarge, "the answer exceeds a node's Limits.Message"}
+
+// OversizedAnswer reports that a message of a was not sent because it exceeds a message size limit.
+// The call fails.
+func (e *Engine) OversizedAnswer(a *Answer) {
+	if !a.closed {
+		e.giveUp(a, overCallersLimit)
+	}
+}

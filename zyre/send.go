@@ -27,9 +27,10 @@ type sendScratch struct {
 // Whisper sends a message to one peer. The caller may reuse the frames after the call.
 // Without frames, Whisper sends one empty frame.
 //
-// A nil error means that the message is queued behind earlier ones. It is delivered
-// unless the peer exits first, in which case Event.Lost of the Exit event counts the
-// messages that may have been lost.
+// A nil error means that the message is queued behind earlier ones. It is delivered once
+// and in order, even if connections break, unless the peer exits first. In that case,
+// Event.Lost of the Exit event counts the messages that may have been lost. See
+// docs/reference/guarantees.md.
 //
 // Whisper applies backpressure: while the peer's queue is full (see Limits.QueueMsgs
 // and Limits.QueueBytes) or the peer has asked this node to slow down, it blocks until

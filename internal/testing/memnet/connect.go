@@ -88,11 +88,14 @@ func (p *Process) dial(ctx context.Context, address string) (*conn, error) {
 		return nil, err
 	}
 	flow := to.index<<16 | int(port)
+	source := from.addr
+	target := to.addrIn(address)
 	for pause := time.Duration(0); ; pause = maxRetransmit {
 		from.net.sleep(ctx, pause+from.delay(to, flow)+to.delay(from, flow))
 		passes := from.reaches(to) && to.reaches(from) && !from.loses(to, flow) && !to.loses(from, flow)
 		blocked := to.blocking && to != from
-		answered := passes && !blocked
+		renumbered := from.addr != source || to.addr != target
+		answered := passes && !blocked && !renumbered
 		switch l := to.process.listeners[port]; {
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
@@ -125,7 +128,7 @@ func (p *Process) connect(l *listener, flow int) *conn {
 	accepted := &conn{flow: ^dialed.flow - p.host.index*104729, accepted: true, peer: dialed}
 	dialed.peer = accepted
 	dialed.open(p, netip.AddrPortFrom(p.host.addr, uint16(firstDialPort+count%portRange)))
-	accepted.open(l.process, l.addr)
+	accepted.open(l.process, netip.AddrPortFrom(l.host.addr, l.addr.Port()))
 	p.host.conns = append(p.host.conns, dialed)
 	l.host.conns = append(l.host.conns, accepted)
 	l.queue = append(l.queue, accepted)

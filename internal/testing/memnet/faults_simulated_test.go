@@ -1,6 +1,7 @@
 package memnet
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -63,4 +64,30 @@ func TestHowThePeerSeesAClose(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARenumberedHostAnswersOnlyAtItsNewAddress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := New(1)
+		client := n.Add("a").Boot()
+		server := n.Add("b").Boot()
+		l := must(server.Listen("tcp", ":1"))
+		old := must(client.Dial(t.Context(), "tcp", "b:1"))
+		accepted := must(l.Accept())
+		server.Renumber()
+
+		must(old.Write([]byte("x")))
+		if _, err := accepted.Read(make([]byte, 1)); !errors.Is(err, syscall.ETIMEDOUT) {
+			t.Errorf("reading from an old connection: got %v, want a timeout", err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if _, err := client.Dial(ctx, "tcp", old.RemoteAddr().String()); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("dialing the old address: got %v, want a timeout", err)
+		}
+		got := must(client.Dial(t.Context(), "tcp", "b:1")).RemoteAddr().String()
+		if want := server.Addrs()[0].Addr().String() + ":1"; got != want {
+			t.Errorf("the name leads to %s, want %s", got, want)
+		}
+	})
 }

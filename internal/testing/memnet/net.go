@@ -20,6 +20,8 @@ type Net struct {
 	paths map[route]*path // only those with a fault
 	sides [][]*Host       // of the partitions, for hosts that are added later
 
+	renumbered int // addresses that Renumber has assigned
+
 	agenda agenda
 }
 
@@ -39,6 +41,8 @@ type Host struct {
 	conns    []*conn // also those that are closed and still send
 	lastPort uint16
 	dials    map[netip.AddrPort]int // connections so far, by destination
+
+	formerAddrs []netip.Addr // given up by Renumber; packets to them are dropped
 }
 
 // Add adds a host, which other hosts can dial by its name.

@@ -2,6 +2,7 @@ package memnet
 
 import (
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"syscall"
@@ -53,7 +54,8 @@ func (c *packetConn) WriteTo(b []byte, addr net.Addr) (int, error) {
 	if !ok {
 		return 0, syscall.EINVAL
 	}
-	d := &datagram{data: slices.Clone(b), from: c.LocalAddr(), port: uint16(to.Port)}
+	source := netip.AddrPortFrom(c.host.addr, c.addr.Port())
+	d := &datagram{data: slices.Clone(b), from: net.UDPAddrFromAddrPort(source), port: uint16(to.Port)}
 	broadcast := to.IP.Equal(net.IPv4bcast) || to.IP.Equal(subnetBroadcast)
 	for _, h := range c.net.hosts {
 		addressed := broadcast || h.addr == to.AddrPort().Addr().Unmap()

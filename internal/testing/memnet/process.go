@@ -70,7 +70,11 @@ func (p *Process) exit() {
 }
 
 // Addrs returns the address of the host.
-func (p *Process) Addrs() []netip.Prefix { return []netip.Prefix{netip.PrefixFrom(p.host.addr, 16)} }
+func (p *Process) Addrs() []netip.Prefix {
+	p.host.net.mu.Lock()
+	defer p.host.net.mu.Unlock()
+	return []netip.Prefix{netip.PrefixFrom(p.host.addr, 16)}
+}
 
 // resolve returns the host and the port of an address. Loopback means the process's own host.
 func (p *Process) resolve(address string) (*Host, uint16, error) {
@@ -90,7 +94,7 @@ func (p *Process) resolve(address string) (*Host, uint16, error) {
 		return p.host, uint16(port), nil
 	}
 	for _, h := range p.host.net.hosts {
-		if h.addr == addr || strings.EqualFold(h.name, name) {
+		if h.addr == addr || slices.Contains(h.formerAddrs, addr) || strings.EqualFold(h.name, name) {
 			return h, uint16(port), nil
 		}
 	}

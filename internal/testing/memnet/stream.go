@@ -130,7 +130,7 @@ func (c *conn) reset() {
 func (c *conn) abort() {
 	c.fail(syscall.ECONNRESET)
 	c.net.after(c.host.delay(c.peer.host, c.flow), func() {
-		if c.host.reaches(c.peer.host) {
+		if c.reachesPeer() {
 			c.peer.fail(syscall.ECONNRESET)
 		}
 	})

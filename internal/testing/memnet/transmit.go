@@ -81,8 +81,8 @@ func (c *conn) arrive() {
 	}
 	to := c.peer
 	waited := time.Since(c.unconfirmedSince)
-	there := c.host.reaches(to.host)
-	back := to.host.reaches(c.host)
+	there := c.reachesPeer()
+	back := to.reachesPeer()
 	passes := there && !c.host.loses(to.host, c.flow)
 	refused := to.err != nil || to.closed && c.flight[0].size > 0
 	switch {
@@ -137,7 +137,15 @@ func (c *conn) awaitConfirmation() {
 }
 
 // connected reports whether packets pass in both directions.
-func (c *conn) connected() bool { return c.host.reaches(c.peer.host) && c.peer.host.reaches(c.host) }
+func (c *conn) connected() bool { return c.reachesPeer() && c.peer.reachesPeer() }
+
+// reachesPeer reports whether packets pass to the other end.
+func (c *conn) reachesPeer() bool {
+	return c.host.reaches(c.peer.host) && !c.isStranded() && !c.peer.isStranded()
+}
+
+// isStranded reports whether the host has given up the address of c.
+func (c *conn) isStranded() bool { return c.addr.Addr() != c.host.addr }
 
 // keepAlive begins to probe an accepted connection that may have lost its other end. Healthy
 // connections are not probed, which saves their timers.

@@ -38,10 +38,27 @@ type Stats struct {
 	// Discarded counts the whispers and shouts dropped because of Config.Discard.
 	Discarded uint64
 
+	// Resumed counts how often this node has resumed a session on a new connection, and Retransmitted
+	// the whispers and shouts that it sent again then. Topics and calls are carried by whispers, and
+	// one whisper can carry many of their messages.
+	Resumed, Retransmitted uint64
+	// Lost is the sum of [Event.Lost] in all Exit events: the messages of this node that may not have
+	// reached a peer before its session ended.
+	Lost uint64
+
+	Topics      TopicStats  // zero until the node uses topics
 	Streams     StreamStats // zero until the first call of Listen or Dial
 	Gossip      GossipStats // zero without gossip
 	SwimMembers int         // including this node; 0 without SWIM
 	Swim        SwimStats   // zero without SWIM
+}
+
+// TopicStats counts the messages of all topics of a node.
+type TopicStats struct {
+	Published uint64 // calls of Publish and PublishRetained that returned nil
+	Delivered uint64 // messages that subscriptions have returned to the application
+	Dropped   uint64 // messages that full subscriptions have dropped, including subscriptions that are closed now
+	Retained  int    // values that this node currently retains
 }
 
 // StreamStats counts the streams of [Node.Listen] and [Node.Dial].
@@ -91,6 +108,8 @@ func (n *Node) Stats() Stats {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	c := &n.mu.counts
+	topics := n.mu.topics.counts()
+	resumed, retransmitted, lost := n.mu.engine.Totals()
 	return Stats{
 		Peers: c.peers, Connections: len(n.mu.links.byID),
 		Sent: c.sent, Received: c.received, Foreign: c.foreign, Beacons: c.beacons,
@@ -100,6 +119,8 @@ func (n *Node) Stats() Stats {
 		BadGreeting: in.BadGreeting, BadCommand: in.BadMetadata, BadSocket: in.BadSocket, BadIdentity: in.BadIdentity,
 		OtherKey: n.auth.otherKey(), OtherCluster: n.mu.engine.OtherCluster(),
 		Events: events, EventBytes: bytes, Discarded: n.events.Discarded(), Gossip: gossipStats, SwimMembers: members, Swim: swim,
+		Resumed: resumed, Retransmitted: retransmitted, Lost: lost + topics.lost,
+		Topics:  TopicStats{Published: topics.published, Delivered: topics.delivered, Dropped: topics.dropped, Retained: topics.retained},
 		Streams: streams,
 	}
 }

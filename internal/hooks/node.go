@@ -24,6 +24,8 @@ type Node struct {
 	NoteProgress func()
 	// Layers contains what Node.Shutdown closes.
 	Layers *Layers
+	// Calls receives the calls of package service, whether or not the node has a Mesh yet.
+	Calls *CallObservers
 	// Ended is canceled when the node has stopped, before Close returns.
 	Ended context.Context
 	// AwaitOnly makes Node.Close wait only for the acknowledgments of these peers.

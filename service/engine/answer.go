@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -29,6 +30,9 @@ type Answer struct {
 	callerGone bool      // the caller has exited; the run continues for its key
 	deadline   mono.Time // when the caller stops waiting
 	timer      timer
+
+	arrived mono.Time
+	outcome error // what Effects.Served reports; ErrCanceled until there is a final message
 }
 
 func (*Answer) owner() {}
@@ -36,7 +40,7 @@ func (*Answer) owner() {}
 func (e *Engine) newAnswer(now mono.Time, from zre.ID, id string, r *Run, m *wire.Message) *Answer {
 	p := e.peer(from)
 	e.calls++
-	a := &Answer{id: id, peer: p, run: r, number: e.calls}
+	a := &Answer{id: id, peer: p, run: r, number: e.calls, arrived: now, outcome: ErrCanceled}
 	a.credit, a.streams = m.Number("credit")
 	a.timer.owner = a
 	a.deadline = timeoutOf(now, m)
@@ -69,12 +73,15 @@ func (a *Answer) Next() (msg []byte, last, over bool) {
 	case a.hasPart || !a.done:
 		return nil, false, false
 	case a.run.failure == Busy:
+		a.outcome = ErrBusy
 		return encode("BUSY", nil, a.id), true, false
 	case a.run.failure != nil:
 		f := a.run.failure
+		a.outcome = f
 		text := f.Text[:min(len(f.Text), maxText)]
 		return encode("FAIL", []byte(text), a.id, strconv.Itoa(f.Code)), true, false
 	case !a.streams || len(a.rest) <= partSize:
+		a.outcome = nil
 		return encode("DONE", a.rest, a.id), true, false
 	case a.credit > 0:
 		msg = encode("PART", a.rest[:partSize], a.id)
@@ -144,6 +151,14 @@ func (e *Engine) giveUp(a *Answer, f *Failure) {
 	if !a.callerGone {
 		e.fail(a.peer.id, a.id, f)
 	}
+	a.outcome = f
+	e.drop(a)
+}
+
+// redirect answers BUSY to a call that has not started, so that its caller tries again.
+func (e *Engine) redirect(a *Answer) {
+	e.reply(a.peer.id, "BUSY", "", a.id)
+	a.outcome = ErrBusy
 	e.drop(a)
 }
 
@@ -159,6 +174,7 @@ func (e *Engine) drop(a *Answer) {
 	}
 	r := a.run
 	o := r.Offer
+	e.fx.Served = append(e.fx.Served, served.Call{Name: r.Name, Arrived: a.arrived, Err: a.outcome})
 	r.answers = slices.DeleteFunc(r.answers, func(other *Answer) bool { return other == a })
 	delete(o.answers, a.number)
 	o.shares.answers.Add(a.peer.origin, -1)

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -124,6 +125,8 @@ type Effects struct {
 	Wake    []Owner   // these may have new messages to pull
 	Replies []Message // short messages, sent without waiting
 	Drained []*Offer  // offers that have no calls left
+
+	Served []served.Call // incoming calls that have ended, for statistics
 }
 
 // Owner is a *Call or an *Answer.
@@ -179,6 +182,7 @@ func (e *Engine) Reuse(fx Effects) {
 	e.fx.Wake = emptied(fx.Wake)
 	e.fx.Replies = emptied(fx.Replies)
 	e.fx.Drained = emptied(fx.Drained)
+	e.fx.Served = emptied(fx.Served)
 }
 
 func emptied[T any](s []T) []T {

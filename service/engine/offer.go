@@ -74,8 +74,7 @@ func (e *Engine) Drain(now mono.Time, o *Offer) {
 	o.draining = true
 	for _, r := range slices.Clone(o.queue) {
 		for _, a := range slices.Clone(r.answers) {
-			e.reply(a.peer.id, "BUSY", "", a.id)
-			e.drop(a)
+			e.redirect(a)
 		}
 	}
 	e.timers.set(&o.timer, now.Add(drainTimeout))

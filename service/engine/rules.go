@@ -88,8 +88,7 @@ func (e *Engine) recheckPermission(r *Run) {
 		if f := e.admission(a.peer.key, r.Name, r.Body); f != nil {
 			e.giveUp(a, f)
 		} else if isOrphan { // It reused the key of a denied call, and must retry on its own behalf.
-			e.reply(a.peer.id, "BUSY", "", a.id)
-			e.drop(a)
+			e.redirect(a)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service/internal/served"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -65,20 +66,31 @@ func (r *Run) Deadline() mono.Time {
 
 // called handles a CALL.
 func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
+	if refusal := e.accept(now, from, m); refusal != nil {
+		e.fx.Served = append(e.fx.Served, served.Call{Name: m.Word(1), Arrived: mono.Never, Err: refusal})
+	}
+}
+
+// refuse answers a call with FAIL, and returns f.
+func (e *Engine) refuse(from zre.ID, id string, f *Failure) error {
+	e.fail(from, id, f)
+	return f
+}
+
+// accept starts or queues a call. Otherwise it sends a refusal, and returns the reason.
+func (e *Engine) accept(now mono.Time, from zre.ID, m *wire.Message) error {
 	id := string(m.ID())
 	name := m.Word(1)
 	service, _, ok := Split(name)
 	if !ok {
-		e.fail(from, id, &Failure{CodeNoName, "the call does not specify a service"})
-		return
+		return e.refuse(from, id, &Failure{CodeNoName, "the call does not specify a service"})
 	}
 	p := e.peer(from)
 	if p.answers[id] != nil {
-		return // it is already running
+		return nil // it is already running
 	}
 	if f := e.admission(p.key, name, m.Body); f != nil {
-		e.fail(from, id, f)
-		return
+		return e.refuse(from, id, f)
 	}
 	o := e.offers[name]
 	if o != nil && o.running >= o.parallel {
@@ -87,18 +99,19 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	switch {
 	case o == nil && e.offersAny(service):
 		e.reply(from, "FAIL", noEndpointText, id, strconv.Itoa(CodeNoEndpoint), notRunWord)
-		return
-	case o == nil || o.draining || !o.hasSlotFor(p):
+		return noEndpoint()
+	case o == nil:
 		e.reply(from, "BUSY", "", id)
-		return
+		return ErrNoInstance
+	case o.draining || !o.hasSlotFor(p):
+		e.reply(from, "BUSY", "", id)
+		return ErrBusy
 	case len(m.Body) > e.cfg.Limits.Message:
-		e.fail(from, id, &Failure{CodeTooLarge, "the request is too large"})
-		return
+		return e.refuse(from, id, &Failure{CodeTooLarge, "the request is too large"})
 	}
 	key, _ := m.Line("key")
 	if key != "" && (len(key) < 16 || len(key) > 128) {
-		e.fail(from, id, &Failure{CodeNoName, "expected a key of 16 to 128 bytes"})
-		return
+		return e.refuse(from, id, &Failure{CodeNoName, "expected a key of 16 to 128 bytes"})
 	}
 	size := int64(len(m.Body))
 	mayStart := e.mayStart(o, p.origin, size)
@@ -106,12 +119,11 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 	if r == nil {
 		if !mayStart && !e.waitingBytes.Allows(p.origin, size, e.cfg.Limits.WaitingBytes) {
 			e.reply(from, "BUSY", "", id)
-			return
+			return ErrBusy
 		}
 		r = e.newRun(o, name, p, key, m)
 	} else if *r.sum != sha256.Sum256(m.Body) {
-		e.fail(from, id, &Failure{CodeKeyReused, "this key was used for another request"})
-		return
+		return e.refuse(from, id, &Failure{CodeKeyReused, "this key was used for another request"})
 	}
 	a := e.newAnswer(now, from, id, r, m)
 	switch {
@@ -127,6 +139,7 @@ func (e *Engine) called(now mono.Time, from zre.ID, m *wire.Message) {
 		o.queue = append(o.queue, r)
 		e.waitingBytes.Add(r.origin, r.size)
 	}
+	return nil
 }
 
 func (e *Engine) offersAny(service string) bool {

@@ -28,6 +28,7 @@ type script struct {
 	runs   map[string]*Run
 	offers map[string]*Offer
 	out    strings.Builder
+	served []string // not printed yet
 }
 
 func text(s string) []byte {
@@ -89,6 +90,11 @@ func (s *script) instance(verb string, a *golden.Line) bool {
 		s.offers[name] = s.e.Serve(name, a.Number(), a.Number())
 	case "drain":
 		s.e.Drain(s.now, s.offers[a.Word()])
+	case "served":
+		for _, call := range s.served {
+			s.line("%s", call)
+		}
+		s.served = nil
 	case "abort": // NAME [all]
 		s.line("%d failed", s.e.Abort(s.offers[a.Word()], a.Word() == "all"))
 	case "from": // PEER MESSAGE
@@ -204,6 +210,13 @@ func (s *script) note(what string, err error) {
 func (s *script) settle() {
 	for {
 		fx := s.e.Effects()
+		for _, c := range fx.Served {
+			when := "on arrival"
+			if c.Arrived != mono.Never {
+				when = "after " + s.now.Sub(c.Arrived).String()
+			}
+			s.served = append(s.served, fmt.Sprintf("%s %s: %v", c.Name, when, c.Err))
+		}
 		if len(fx.Begin)+len(fx.Cancel)+len(fx.Answers)+len(fx.Wake)+len(fx.Replies)+len(fx.Drained) == 0 {
 			return
 		}

@@ -1,7 +1,10 @@
 package page
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,8 +15,11 @@ import (
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
-// maxNodeSeries limits how many nodes get their own time series.
-const maxNodeSeries = 1000
+// These limit how many nodes and groups get their own time series.
+const (
+	maxNodeSeries  = 1000
+	maxGroupSeries = 1000
+)
 
 // meshMetrics is a prometheus.Collector for the mesh. Node states come from the store, and per-node
 // values from each node's last Status record.
@@ -114,7 +120,7 @@ func (f *meshMetrics) Collect(c chan<- prometheus.Metric) {
 			if totals[attr] {
 				kind = prometheus.CounterValue
 			}
-			c <- prometheus.MustNewConstMetric(d, kind, v, id.String(), safetext.UTF8(s.name))
+			c <- prometheus.MustNewConstMetric(d, kind, v, id.String(), label(s.name))
 		}
 	}
 }
@@ -130,19 +136,29 @@ func mesh(p *meshView, gauge func(*prometheus.Desc, float64, ...string)) {
 		}
 		states[n.State]++
 		for _, g := range n.Groups {
-			if _, known := groups[g]; known || len(groups) < maxNodeSeries {
-				groups[g]++
-			}
+			groups[label(g)]++ // Two series with the same label would fail the scrape.
 		}
 	}
 	for s, n := range states {
 		gauge(descNodes, float64(n), s)
 	}
-	for g, n := range groups {
-		gauge(descMembers, float64(n), g)
+	for _, g := range largest(groups) {
+		gauge(descMembers, float64(groups[g]), g)
 	}
 	gauge(descDoubts, float64(len(p.Doubts)))
 }
+
+// largest returns up to maxGroupSeries groups with the most members, so that a node that joins many
+// groups of its own does not displace those that others share.
+func largest(members map[string]int) []string {
+	groups := slices.SortedFunc(maps.Keys(members), func(a, b string) int {
+		return cmp.Or(cmp.Compare(members[b], members[a]), cmp.Compare(a, b))
+	})
+	return groups[:min(len(groups), maxGroupSeries)]
+}
+
+// label converts a name that a node has chosen to valid UTF-8 without control characters.
+func label(name string) string { return safetext.Line(safetext.UTF8(name)) }
 
 // has reports whether a node is in the view.
 func (p *meshView) has(id zre.ID) bool {

@@ -1,9 +1,12 @@
 package page
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -37,5 +40,35 @@ func TestMetricsOfTheMesh(t *testing.T) {
 	}
 	if code, _, body := s.get("/metrics"); code != 200 || !strings.Contains(body, "zyre_mesh_store_up 0\n") {
 		t.Errorf("with a store that does not answer: %d %s", code, body)
+	}
+}
+
+func TestGroupLabelsAreValidAndEscaped(t *testing.T) {
+	s := three(t)
+	for i, group := range []string{"caf\xe9", "caf\xe8", "\"a\"\n\x1b[2J"} {
+		s.add(5*time.Second, byte(i+1), zrelog.Record{Event: zrelog.Join, Group: group})
+	}
+	code, _, body := s.get("/metrics")
+	for _, want := range []string{"{group=\"caf\ufffd\"} 2\n", `{group="\"a\"\\n\\x1b[2J"} 1` + "\n"} {
+		if code != 200 || !strings.Contains(body, want) {
+			t.Errorf("%q is missing in the response with status %d:\n%s", want, code, body)
+		}
+	}
+}
+
+func TestTheGroupsOfOneNodeDoNotDisplaceSharedOnes(t *testing.T) {
+	var own []string
+	for i := range 2 * maxGroupSeries {
+		own = append(own, fmt.Sprint("A", i))
+	}
+	view := &meshView{Nodes: []member{{State: ready, Groups: append(own, "CHAT")}, {State: ready, Groups: []string{"CHAT"}}}}
+	members := map[string]float64{}
+	mesh(view, func(d *prometheus.Desc, v float64, labels ...string) {
+		if d == descMembers {
+			members[labels[0]] = v
+		}
+	})
+	if len(members) != maxGroupSeries || members["CHAT"] != 2 {
+		t.Errorf("%d groups have series, and CHAT has %v members; want %d and 2", len(members), members["CHAT"], maxGroupSeries)
 	}
 }

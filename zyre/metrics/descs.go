@@ -32,4 +32,16 @@ var (
 	peerQuiet      = desc("zyre_peer_quiet_seconds", "Time since the last message from the peer.", "peer", "name")
 	gossipHubs     = desc("zyre_gossip_hubs", "Gossip hubs that this node is connected to.")
 	swimMembers    = desc("zyre_swim_members", "Members of the SWIM group, including this node; 0 without SWIM.")
+
+	resumed       = desc("zyre_resumed_sessions_total", "Sessions that this node has resumed on a new connection.")
+	retransmitted = desc("zyre_retransmitted_messages_total", "Whispers and shouts sent again when a session was resumed.")
+	lost          = desc("zyre_lost_messages_total", "Messages sent by this node that may have been lost, according to EXIT events.")
+
+	topicPublished = desc("zyre_topic_published_messages_total", "Messages published on topics, including retained values.")
+	topicDelivered = desc("zyre_topic_delivered_messages_total", "Messages that subscriptions have returned to the application.")
+	topicDropped   = desc("zyre_topic_dropped_messages_total", "Messages dropped because a subscription was full.")
+	topicRetained  = desc("zyre_topic_retained_values", "Topics whose latest value this node retains.")
+
+	openStreams = desc("zyre_open_streams", "Streams in both directions that are not closed.")
+	streams     = desc("zyre_streams_total", "Attempts to open a stream, by direction and outcome.", "direction", "outcome")
 )

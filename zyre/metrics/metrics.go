@@ -8,6 +8,7 @@
 //
 //	prometheus.WrapRegistererWith(prometheus.Labels{"node": name}, registry)
 //
+// The metrics include the calls of package service, whether its Mesh is attached before or after New.
 // docs/guide/logging.md describes the metrics, and provides a dashboard.
 package metrics
 
@@ -44,12 +45,12 @@ type Options struct {
 type Metrics struct {
 	node  *zyre.Node
 	opts  Options
-	stop  func()
+	stop  []func() // end the counting
 	layer *hooks.Layer
 
 	events  *prometheus.CounterVec // by kind
 	exits   *prometheus.CounterVec // by reason
-	lost    prometheus.Counter
+	calls   *callMetrics
 	content *prometheus.CounterVec // by direction and kind; nil without Options.Messages
 	bytes   *prometheus.CounterVec // by direction; nil without Options.Messages
 	ending  sync.Once
@@ -64,8 +65,7 @@ func New(node *zyre.Node, o Options) *Metrics {
 		node: node, opts: o,
 		events: counters("zyre_events_total", "Events other than whispers and shouts, by kind.", "kind"),
 		exits:  counters("zyre_exits_total", "Peers that have exited, by reason.", "reason"),
-		lost: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "zyre_lost_messages_total", Help: "Messages sent by this node that may have been lost, according to EXIT events."}),
+		calls:  newCallMetrics(),
 	}
 	seen := zyre.Observer{Event: m.event}
 	if o.Messages {
@@ -73,7 +73,7 @@ func New(node *zyre.Node, o Options) *Metrics {
 		m.bytes = counters("zyre_content_bytes_total", "Payload bytes of whispers and shouts, by direction; a shout counts once.", "direction")
 		seen.Message = m.message
 	}
-	m.stop = node.Observe(seen)
+	m.stop = []func(){node.Observe(seen), hooks.Of(node).Calls.Add(m.calls.count)}
 	m.layer = &hooks.Layer{Name: "metrics", Close: func(context.Context) error {
 		m.Close()
 		return nil
@@ -89,7 +89,11 @@ func counters(name, help string, labels ...string) *prometheus.CounterVec {
 // Close stops counting. The metrics can still be scraped. Further calls do nothing. [zyre.Node.Shutdown]
 // calls Close.
 func (m *Metrics) Close() {
-	m.ending.Do(m.stop)
+	m.ending.Do(func() {
+		for _, stop := range m.stop {
+			stop()
+		}
+	})
 	hooks.LayersOf(m.node).Remove(m.layer)
 }
 
@@ -98,7 +102,6 @@ func (m *Metrics) event(ev *zyre.Event) {
 	m.events.WithLabelValues(ev.Kind.String()).Inc()
 	if ev.Kind == zyre.Exit {
 		m.exits.WithLabelValues(ev.Reason).Inc()
-		m.lost.Add(float64(ev.Lost))
 	}
 }
 
@@ -123,7 +126,7 @@ func (m *Metrics) Describe(to chan<- *prometheus.Desc) {
 }
 
 func (m *Metrics) counters() []prometheus.Collector {
-	all := []prometheus.Collector{m.events, m.exits, m.lost}
+	all := []prometheus.Collector{m.events, m.exits, m.calls.outcomes, m.calls.durations}
 	if m.content != nil {
 		all = append(all, m.content, m.bytes)
 	}
@@ -158,6 +161,18 @@ func (m *Metrics) stats(to chan<- prometheus.Metric) {
 	count(to, otherCluster, s.OtherCluster)
 	gauge(to, gossipHubs, float64(s.Gossip.Hubs))
 	gauge(to, swimMembers, float64(s.SwimMembers))
+	count(to, resumed, s.Resumed)
+	count(to, retransmitted, s.Retransmitted)
+	count(to, lost, s.Lost)
+	count(to, topicPublished, s.Topics.Published)
+	count(to, topicDelivered, s.Topics.Delivered)
+	count(to, topicDropped, s.Topics.Dropped)
+	gauge(to, topicRetained, float64(s.Topics.Retained))
+	gauge(to, openStreams, float64(s.Streams.Open))
+	count(to, streams, s.Streams.Dialed, "outgoing", "ok")
+	count(to, streams, s.Streams.FailedDials, "outgoing", "failed")
+	count(to, streams, s.Streams.Accepted, "incoming", "ok")
+	count(to, streams, s.Streams.Refused, "incoming", "failed")
 }
 
 // peers sends the aggregate peer metrics and, within Options.Peers, the per-peer ones.
@@ -199,10 +214,11 @@ func (m *Metrics) peers(to chan<- prometheus.Metric, peers []zyre.Peer, now time
 	}
 }
 
-// fit converts labels to valid UTF-8, because one invalid label would fail the whole scrape.
+// fit converts labels to valid UTF-8, because one invalid label would fail the whole scrape, and
+// escapes their control characters, most of which the text format would pass on.
 func fit(labels []string) []string {
 	for i := range labels {
-		labels[i] = safetext.UTF8(labels[i])
+		labels[i] = safetext.Line(safetext.UTF8(labels[i]))
 	}
 	return labels
 }

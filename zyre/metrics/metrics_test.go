@@ -62,7 +62,7 @@ func await(t *testing.T, n *zyre.Node, kind zyre.EventKind) {
 	}
 }
 
-// series returns the series of a registry as text.
+// series returns the series of a registry as text. The value of a histogram is its number of samples.
 func series(t *testing.T, r *prometheus.Registry) string {
 	t.Helper()
 	families, err := r.Gather()
@@ -76,7 +76,7 @@ func series(t *testing.T, r *prometheus.Registry) string {
 			for _, l := range s.GetLabel() {
 				labels = append(labels, fmt.Sprintf("%s=%q", l.GetName(), l.GetValue()))
 			}
-			v := s.GetCounter().GetValue() + s.GetGauge().GetValue()
+			v := s.GetCounter().GetValue() + s.GetGauge().GetValue() + float64(s.GetHistogram().GetSampleCount())
 			fmt.Fprintf(&b, "%s{%s} %g\n", f.GetName(), strings.Join(labels, ","), v)
 		}
 	}
@@ -185,7 +185,7 @@ func TestDashboard(t *testing.T) {
 	for _, p := range board.Panels {
 		for _, target := range p.Targets {
 			for _, name := range regexp.MustCompile(`\bzyre_\w+`).FindAllString(target.Expr, -1) {
-				if shown++; !there[name] {
+				if shown++; !there[strings.TrimSuffix(name, "_bucket")] {
 					t.Errorf("panel %q shows %s, which there is not", p.Title, name)
 				}
 			}

@@ -39,6 +39,7 @@ var pure = map[string][]string{
 	"node":                        nil,
 	"roster/internal/exchange":    nil,
 	"service/internal/pacer":      nil,
+	"service/internal/served":     nil,
 	"shared/internal/member":      nil,
 	"tester":                      nil,
 	"tester/check":                nil,

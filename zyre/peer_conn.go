@@ -223,7 +223,7 @@ func (n *Node) closeLink(c *node.Close) {
 	case w.conn == nil:
 		n.endDial(w)
 	case c.Flush:
-		w.conn.CloseAfterFlush(time.Now().Add(flushTimeout))
+		w.conn.CloseAfterFlush(time.Now().Add(n.flushTimeoutOf(w.conn)))
 	default:
 		w.conn.Close()
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -15,7 +16,26 @@ const leavePoll = 250 * time.Millisecond
 // Leave closes the node of a command that does not need its messages confirmed. Calls, letters and
 // leases have their own acknowledgments, so an unresponsive peer neither delays the command nor
 // makes it fail. The node logs that peer.
-func Leave(node *zyre.Node) error {
+func Leave(node *zyre.Node) error { return leave(node, everyone) }
+
+// Quit is like Leave, but waits for no peer. It is for a command that only listens, or that has
+// received the responses to its requests.
+func Quit(node *zyre.Node) error { return leave(node, nobody) }
+
+// An audience is a hooks.Recipients that contains all peers or none.
+type audience bool
+
+const (
+	everyone audience = true
+	nobody   audience = false
+)
+
+func (a audience) Contains(zyre.ID) bool { return bool(a) }
+
+func (audience) Published(zyre.ID) {}
+
+func leave(node *zyre.Node, awaited audience) error {
+	hooks.Of(node).AwaitOnly(awaited)
 	ctx, giveUp := context.WithCancel(context.Background())
 	defer giveUp()
 	go func() {

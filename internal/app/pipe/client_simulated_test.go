@@ -3,6 +3,7 @@ package pipe
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -31,7 +32,6 @@ type client struct {
 	stderr  *lockedBuffer
 	records chan zrelog.Record
 	ended   chan error
-	hasSent bool // set before ended receives
 }
 
 func startClient(t *testing.T, lan *zyretest.LAN, name string, cfg zyre.Config) *client {
@@ -71,7 +71,8 @@ func (p *client) serve(ctx context.Context) error {
 			p.records <- *r
 		}
 	}})
-	p.hasSent, err = p.conn.Serve(ctx, m, reporter, console.NewPrinter(io.Discard, false))
+	p.conn.Delivery.Attach(p.node)
+	err = p.conn.Serve(ctx, m, reporter, console.NewPrinter(io.Discard, false))
 	var discarding sync.WaitGroup
 	discarding.Go(func() { // Unread events would keep the node from closing.
 		for {
@@ -81,7 +82,7 @@ func (p *client) serve(ctx context.Context) error {
 		}
 	})
 	m.Close(context.Background())
-	p.node.Close(context.Background())
+	err = errors.Join(err, p.conn.Delivery.Close(context.Background()))
 	discarding.Wait()
 	reporter.Close()
 	return p.conn.Close(ctx, err)

@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/letters"
@@ -29,6 +30,9 @@ func Groups() []string { return []string{rollout.OrdersGroup} }
 type Conn struct {
 	// HasStableID means that the node keeps its ID across restarts. UseBox sets it.
 	HasStableID bool
+	// Delivery records the peers that the client addresses. The caller attaches it to the node before
+	// Serve, and closes the node through it.
+	Delivery lifecycle.Delivery
 
 	in     io.Reader
 	out    *output
@@ -65,19 +69,15 @@ func (c *Conn) releaseBox() {
 
 // Serve handles requests until the input ends, ctx is canceled, or the output fails. It consumes
 // the node's events, and uses keys only to track the authenticated keys of peers.
-//
-// hasSent reports whether the client sent a message or wrote to a map. If so, the caller should
-// wait for delivery when it closes the node.
-func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Reporter, keys *console.Printer) (hasSent bool, _ error) {
+func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Reporter, keys *console.Printer) error {
 	s := newSession(m, reporter, c)
 	if c.box != "" {
 		if err := s.mail.open(m, c.box); err != nil {
-			return false, err
+			return err
 		}
 		c.releaseBox()
 	}
-	err := s.run(ctx, c.in, keys)
-	return s.hasSent.Load(), err
+	return s.run(ctx, c.in, keys)
 }
 
 // Close flushes the remaining output for as long as the client keeps reading. It returns serveErr,

@@ -67,8 +67,8 @@ func TestTopics(t *testing.T) {
 		ann.ask("publish", `"topic":"a/c","wait":5`, `"result":{}`)
 		bob.want(`"topic":"a/c"`)
 		bob.wantNone(`"message"`)
-		if err := ann.finish(); err != nil || !ann.hasSent {
-			t.Errorf("hasSent is %v, error %v", ann.hasSent, err)
+		if err := ann.finish(); err != nil {
+			t.Error(err)
 		}
 	})
 }
@@ -242,12 +242,12 @@ func TestAMissingKeyIsNullOnlyIfAMemberMayProvideIt(t *testing.T) {
 		defer gateway.end()
 		gateway.ask("map.keep", `"map":"m","flush":300,`+file, `"result":{}`)
 		s1.ask("map.get", `"map":"m","key":"limit"`, `"result":null`)
-		s2.ask("map.set", `"map":"m","key":"s2","text":"batched"`, `"members":2`)
+		s2.ask("map.set", `"map":"m","key":"s2","text":"batched"`, `"members":1`) // s1 may not pass it on
 		time.Sleep(time.Minute)
 		if saved, err := os.ReadFile(path); err != nil || strings.Contains(string(saved), "batched") {
 			t.Errorf("the entry was not held back: %q, %v", saved, err)
 		}
-		gateway.ask("map.set", `"map":"m","key":"limit","text":"80"`, `"members":2`)
+		gateway.ask("map.set", `"map":"m","key":"limit","text":"80"`, `"members":0`)
 		for _, c := range []*client{gateway, s1, s2} {
 			if err := c.finish(); err != nil {
 				t.Fatal(err)

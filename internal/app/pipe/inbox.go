@@ -73,6 +73,7 @@ type letterReader struct {
 // responded.
 func (r *letterReader) forward(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 	s := r.session
+	defer s.awaitResponse(d.From)
 	counted := d.Key + servicerules.Scope(hooks.Guard(s.node).Policy(), d.FromKey)
 	r.mu.Lock()
 	refusal := r.failures.Refusal(counted)

@@ -3,17 +3,21 @@ package pipe
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/mapclient"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // The limits on the maps of one client.
@@ -34,6 +38,7 @@ type openMap struct {
 	*shared.Map                 // nil if opening failed; the next request retries
 	watched     map[string]bool // prefixes
 	file        string          // where it is saved; empty if it is only in memory
+	lastWritten string          // the key of the client's latest write, if any
 	isKept      bool            // map.keep has succeeded
 }
 
@@ -146,20 +151,55 @@ func (s *session) mapSet(p setParams) (task, error) {
 		options = append(options, shared.Bound())
 	}
 	return s.onKey(p.keyParams, func(ctx context.Context, m *openMap) (any, error) {
-		s.hasSent.Store(true)
+		s.noteWrite(m, p.Map, p.Key)
 		return written{hooks.Of(m.Map).Holders(p.Key)}, m.Set(ctx, p.Key, content, options...)
 	})
 }
 
-// written is the result of a write. If there are no other members, the write is lost when this node
-// exits.
+// noteWrite records that the client is about to write a key.
+func (s *session) noteWrite(m *openMap, name, key string) {
+	m.lastWritten = key
+	s.addressReplicas(name, key)
+}
+
+// checkWrites returns an error if a replica may have missed a write, and none is left to take it. All
+// tasks must have finished.
+func (s *session) checkWrites() (err error) {
+	for name, m := range s.maps.byName {
+		if m.lastWritten == "" || m.file != "" {
+			continue
+		}
+		s.addressReplicas(name, m.lastWritten) // They may have connected since.
+		if s.delivery.HasMissed() && hooks.Of(m.Map).Holders(m.lastWritten) == 0 {
+			err = errors.Join(err, fmt.Errorf("%w: the last replica of map %s has exited", zyre.ErrUnconfirmed, name))
+		}
+	}
+	return err
+}
+
+// addressReplicas makes the session's result depend on the members that may pass a key on, because
+// the others can get it from them. Without such members, it depends on all.
+func (s *session) addressReplicas(name, key string) {
+	guard := hooks.Guard(s.node)
+	members := s.node.PeersByGroup(naming.MapGroup + name)
+	mayPassOn := func(p zyre.Peer) bool { return guard.Policy().OnMap(guard.Key(p.ID), name).Writes(key) }
+	if holders := lookup.FilterPeers(members, mayPassOn); len(holders) > 0 {
+		members = holders
+	}
+	for _, p := range members {
+		s.delivery.Add(p.ID, lifecycle.AtClose)
+	}
+}
+
+// written is the result of a write. Members counts the other replicas that may pass the entry on.
+// Without any, the write is lost when this node exits, unless it keeps the map in a file.
 type written struct {
 	Members int `json:"members"`
 }
 
 func (s *session) mapDelete(p keyParams) (task, error) {
 	return s.onKey(p, func(ctx context.Context, m *openMap) (any, error) {
-		s.hasSent.Store(true)
+		s.noteWrite(m, p.Map, p.Key)
 		return written{hooks.Of(m.Map).Holders(p.Key)}, m.Delete(ctx, p.Key)
 	})
 }

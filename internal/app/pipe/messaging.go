@@ -103,10 +103,9 @@ func (s *session) whisper(p whisperParams) (task, error) {
 			return nil, err
 		}
 		peers, err := lookup.FindReaders(s.node, p.Peer)
-		s.hasSent.Store(true)
-		s.losses.addReceivers(peers)
 		for _, peer := range peers {
-			err = errors.Join(err, lookup.WhisperTo(ctx, s.node, peer, content))
+			whisper := func() error { return lookup.WhisperTo(ctx, s.node, peer, content) }
+			err = errors.Join(err, s.delivery.SendTo(peer, whisper))
 		}
 		return emptyResult{}, err
 	}}, err
@@ -129,13 +128,14 @@ func (s *session) shout(p shoutParams) (task, error) {
 		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
 			return nil, err
 		}
-		s.hasSent.Store(true)
 		members := s.node.PeersByGroup(p.Group)
-		s.losses.addReceivers(members)
 		result := map[string]int{"members": len(members)}
-		if p.Latest != "" {
-			return result, s.node.ShoutLatest(p.Group, p.Latest, content)
+		if p.Latest == "" {
+			return result, s.delivery.Shout(ctx, p.Group, content)
 		}
-		return result, s.node.Shout(ctx, p.Group, content)
+		for _, member := range members {
+			s.delivery.Add(member.ID, lifecycle.Always)
+		}
+		return result, s.node.ShoutLatest(p.Group, p.Latest, content)
 	}}, err
 }

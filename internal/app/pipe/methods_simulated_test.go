@@ -50,27 +50,6 @@ func TestTheFirstShoutWaitsForAllMembers(t *testing.T) {
 	})
 }
 
-func TestOnlyWritesNeedDelivery(t *testing.T) {
-	for request, want := range map[string]bool{
-		`"peers"`: false,
-		`"map.get","params":{"map":"m","key":"k"}`: false,
-		`"whisper","params":{"peer":"bob"}`:        true,
-		`"shout","params":{"group":"G"}`:           true,
-		`"map.set","params":{"map":"m","key":"k"}`: true,
-		`"map.del","params":{"map":"m","key":"k"}`: true,
-	} {
-		t.Run("", func(t *testing.T) {
-			simulate(t, func(t *testing.T, ann, _ *client) {
-				ann.send(`"id":1,"method":%s`, request)
-				ann.want(`"id":1,`)
-				if err := ann.finish(); err != nil || ann.hasSent != want || ann.stderr.String() != "" {
-					t.Errorf("%s: hasSent %v, error %v, warnings %q", request, ann.hasSent, err, ann.stderr)
-				}
-			})
-		})
-	}
-}
-
 func TestSessionShutdown(t *testing.T) {
 	simulate(t, func(t *testing.T, ann, bob *client) {
 		ann.send(`"method":"whisper","params":{"peer":"cy","wait":5}`)

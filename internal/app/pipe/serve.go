@@ -8,8 +8,10 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // The limits on what one client serves.
@@ -80,6 +82,7 @@ type request struct {
 
 // forwardCall sends an incoming call to the client, and waits for its response.
 func (s *session) forwardCall(ctx context.Context, r *service.Request) ([]byte, error) {
+	defer s.awaitResponse(r.Caller)
 	if s.served.hasEnded() && r.Caller == s.node.ID() {
 		return nil, errClientExited // ErrBusy would make the call retry, and the session's shutdown waits for it.
 	}
@@ -109,6 +112,13 @@ func (s *session) askClient(ctx context.Context, method string, send func(contex
 		return a.content, a.err
 	default:
 		return nil, errClientExited
+	}
+}
+
+// awaitResponse makes the node deliver its response to a caller before it closes.
+func (s *session) awaitResponse(caller zyre.ID) {
+	if _, isHere := s.node.Peer(caller); isHere {
+		s.delivery.Add(caller, lifecycle.BestEffort)
 	}
 }
 

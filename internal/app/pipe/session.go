@@ -106,9 +106,8 @@ type session struct {
 	inputOpen context.Context
 	workers   sync.WaitGroup
 
-	hasSent   atomic.Bool // a message or map write must be delivered before the node closes
 	hasLogged atomic.Bool
-	losses    *lossTracker
+	delivery  *lifecycle.Delivery
 	settled   sync.Once // the wait for initial discovery; see awaitPeers
 
 	callBudget  *budget
@@ -128,7 +127,7 @@ func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
 	return &session{
 		node: m.Node(), mesh: m, reporter: reporter, out: c.out, stderr: c.stderr, rawStderr: c.rawStderr,
 		hasStableID: c.HasStableID, began: time.Now(),
-		losses:      &lossTracker{receivers: map[zyre.ID]bool{}},
+		delivery:    &c.Delivery,
 		callBudget:  newBudget(maxCallBytes),
 		otherBudget: newBudget(maxOtherBytes),
 		running:     make(chan struct{}, maxRunningCalls),
@@ -146,7 +145,6 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	var stopWorkers func()
 	s.inputOpen, stopWorkers = context.WithCancel(ctx)
 	_ = s.out.notify(ctx, encodeRequest(nil, "event", console.JSONReady(s.node))) // This cannot block or fail: the queue is empty.
-	defer s.losses.watch(s.node)()
 	var background sync.WaitGroup
 	background.Go(func() { s.forwardEvents(ctx, keys) })
 	background.Go(func() {
@@ -169,10 +167,9 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	s.flushLetters(ctx)
 	stopWorkers()
 	s.workers.Wait()
-	err = errors.Join(err, s.files.err, s.mail.close(), lifecycle.CloseInTime(&s.maps))
+	err = errors.Join(err, s.files.err, s.mail.close(), s.checkWrites(), lifecycle.CloseInTime(&s.maps))
 	if ctx.Err() == nil {
 		s.flushLog(ctx)
-		err = errors.Join(err, s.losses.err())
 	}
 	if errors.Is(context.Cause(ctx), errOutputBroken) {
 		err = errors.Join(err, errOutputBroken)

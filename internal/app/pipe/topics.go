@@ -33,7 +33,6 @@ func (s *session) publish(p publishParams) (task, error) {
 		if err := s.awaitSubscriber(ctx, &p); err != nil {
 			return nil, err
 		}
-		s.hasSent.Store(true)
 		return emptyResult{}, s.node.Publish(ctx, p.Topic, payload)
 	}}, err
 }
@@ -70,6 +69,7 @@ type filterParams struct {
 // subscribe adds a filter. Adding it again has no effect.
 func (s *session) subscribe(p filterParams) (task, error) {
 	return task{lane: meshLane, run: func(context.Context) (any, error) {
+		console.WarnAboutFilter(s.rawStderr, p.Filter)
 		return emptyResult{}, s.addFilter(p.Filter)
 	}}, invalidParams(topic.CheckFilter(p.Filter))
 }

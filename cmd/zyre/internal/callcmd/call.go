@@ -28,7 +28,7 @@ type callFlags struct {
 
 // NewCall returns the command "call".
 func NewCall() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var f callFlags
 	cmd := &cobra.Command{
 		Use:   "call NAME [TEXT...|-]",

@@ -17,7 +17,7 @@ import (
 
 // NewServices returns the command "services".
 func NewServices() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "services",

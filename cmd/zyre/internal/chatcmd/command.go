@@ -21,6 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -198,6 +199,8 @@ func (s *settings) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+	delivery := new(lifecycle.Delivery)
+	opt.OnSend = recordIn(delivery, ui.IsPiped(scr))
 	var core *talk.Chat
 	var links web.Links
 	if s.open {
@@ -212,6 +215,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 		scr.Close()
 		return chat.ShowWindow(links, s.sessionOptions(cmd))
 	}
+	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()
 	s.content.Logger = cfg.Logger
@@ -222,7 +226,19 @@ func (s *settings) run(cmd *cobra.Command) error {
 	err = session.Run(ctx)
 	explained()
 	scr.Close() // Deliver may block, and Ctrl-C must be able to interrupt it
-	return errors.Join(err, session.Flush(), cli.Deliver(cmd, core.Node(), mtu))
+	return errors.Join(err, session.Flush(), cli.Deliver(cmd, delivery, mtu))
+}
+
+// recordIn returns the function for talk.Options.OnSend. Only a script fails because of a peer that
+// exited earlier: an interactive user has seen it leave.
+func recordIn(delivery *lifecycle.Delivery, isPiped bool) func(zyre.ID, bool) {
+	return func(to zyre.ID, canCatchUp bool) {
+		need := lifecycle.AtClose
+		if isPiped && !canCatchUp {
+			need = lifecycle.Always
+		}
+		delivery.Add(to, need)
+	}
 }
 
 func (s *settings) sessionOptions(cmd *cobra.Command) chat.Options {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -16,20 +17,20 @@ import (
 const deliveryNoticeDelay = 3 * time.Second
 
 // Deliver closes the node of a command whose purpose is to send messages. It waits while the transfer
-// makes progress, or until the next signal, and fails if a peer has not confirmed them. If that takes
-// long, mtu probes the paths to the peers.
-func Deliver(cmd *cobra.Command, node *zyre.Node, mtu *pathmtu.Watch) error {
+// makes progress, or until the next signal, and fails if a recipient has not confirmed them. If that
+// takes long, mtu probes the paths to the recipients.
+func Deliver(cmd *cobra.Command, delivery *lifecycle.Delivery, mtu *pathmtu.Watch) error {
 	ctx := cmd.Context()
 	if ctx.Err() != nil {
 		ctx = context.Background() // the next signal terminates the process
 	}
 	closed := make(chan error, 1)
-	go func() { closed <- node.Close(ctx) }()
+	go func() { closed <- delivery.Close(ctx) }()
 	for slow := time.After(deliveryNoticeDelay); ; {
 		select {
 		case <-slow:
 			fmt.Fprintln(cmd.ErrOrStderr(), "zyre: waiting until the messages have arrived; press Ctrl-C to cancel")
-			mtu.Suspect(node.Peers()...)
+			mtu.Suspect(delivery.Recipients()...)
 		case err := <-closed:
 			if errors.Is(err, context.Canceled) {
 				return fmt.Errorf("%w: the command was interrupted", zyre.ErrUnconfirmed)

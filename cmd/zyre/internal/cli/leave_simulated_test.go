@@ -23,6 +23,9 @@ func TestOnlyDeliverFailsForAVanishedPeer(t *testing.T) {
 		time.Sleep(time.Second)
 		gone.PowerOff()
 		daemon.Whisper(t.Context(), gone.ID())
+		delivery := new(lifecycle.Delivery)
+		delivery.Attach(sender)
+		delivery.Add(gone.ID(), lifecycle.Always)
 		sender.Whisper(t.Context(), gone.ID())
 		time.Sleep(5 * time.Second)
 
@@ -36,7 +39,7 @@ func TestOnlyDeliverFailsForAVanishedPeer(t *testing.T) {
 		cmd.SetErr(&said)
 		mtu := pathmtu.Start(sender, func(hole *pathmtu.Hole) { t.Error(hole) })
 		defer mtu.Stop()
-		if err := Deliver(cmd, sender, mtu); !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(said.String(), "waiting") {
+		if err := Deliver(cmd, delivery, mtu); !errors.Is(err, zyre.ErrUnconfirmed) || !strings.Contains(said.String(), "waiting") {
 			t.Errorf("Deliver returns %v, and says %q", err, said.String())
 		}
 	})

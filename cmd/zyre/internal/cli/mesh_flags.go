@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
@@ -38,7 +39,11 @@ type MeshFlags struct {
 	// ShowHint displays the lines of ReportMismatches, for a command that manages its own screen.
 	ShowHint func(lines []string)
 
-	Delivers     bool // WithNode ends with Deliver instead of Leave
+	// Delivery, if not nil, makes WithNode end with Deliver. Otherwise it ends with lifecycle.Quit if
+	// IsClient is set, or else with lifecycle.Leave.
+	Delivery *lifecycle.Delivery
+	IsClient bool
+
 	Name         string
 	idFile       string
 	Interface    string

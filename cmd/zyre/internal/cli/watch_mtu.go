@@ -26,6 +26,9 @@ func (f *MeshFlags) MTU() *pathmtu.Watch { return f.mtu }
 
 // leaveAfter closes the node of a command whose work has ended with err.
 func (f *MeshFlags) leaveAfter(ctx context.Context, node *zyre.Node, err error) error {
+	if f.IsClient {
+		return lifecycle.Quit(node)
+	}
 	if _, isBlocked := errors.AsType[*pathmtu.Hole](err); !isBlocked {
 		return lifecycle.Leave(node)
 	}

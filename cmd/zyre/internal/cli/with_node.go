@@ -27,6 +27,9 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if err != nil {
 		return err
 	}
+	if f.Delivery != nil {
+		f.Delivery.Attach(node)
+	}
 	f.reporter = zrelog.Attach(node, f.Reports())
 	defer f.reporter.Close()
 	out := console.NewPrinter(cmd.OutOrStdout(), f.JSON)
@@ -47,8 +50,8 @@ func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, 
 	if err != nil {
 		f.mtu.Finish(ctx)
 	}
-	if f.Delivers {
-		return errors.Join(err, Deliver(cmd, node, f.mtu))
+	if f.Delivery != nil {
+		return errors.Join(err, Deliver(cmd, f.Delivery, f.mtu))
 	}
 	return errors.Join(err, f.leaveAfter(ctx, node, err))
 }

@@ -16,7 +16,7 @@ import (
 
 // New returns the command "doctor".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true, ExtraHeaders: doctor.Headers}
+	flags := cli.MeshFlags{Brief: true, IsClient: true, ExtraHeaders: doctor.Headers}
 	flags.ShowHint = func([]string) {} // The findings are more detailed.
 	var wait time.Duration
 	var check bool

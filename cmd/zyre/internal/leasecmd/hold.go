@@ -32,7 +32,7 @@ type holder struct {
 }
 
 func newHold() *cobra.Command {
-	var h holder
+	h := holder{flags: cli.MeshFlags{IsClient: true}}
 	h.cmd = &cobra.Command{
 		Use:   "hold NAME --voter ID... -- COMMAND...",
 		Short: "Run a command only while this node holds the lease",

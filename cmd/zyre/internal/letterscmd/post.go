@@ -30,7 +30,7 @@ const (
 
 // NewPost returns the command "post".
 func NewPost() *cobra.Command {
-	p := &poster{flags: &cli.MeshFlags{Brief: true, Discard: true}}
+	p := &poster{flags: &cli.MeshFlags{Brief: true, IsClient: true, Discard: true}}
 	var box string
 	cmd := &cobra.Command{
 		Use:   "post PEER|@SERVICE TEXT...",

@@ -18,7 +18,7 @@ import (
 )
 
 func newLogTail() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var tail logTail
 	cmd := &cobra.Command{
 		Use:   "tail",

@@ -26,7 +26,7 @@ type writeFlags struct {
 
 // New returns the command "write".
 func New() *cobra.Command {
-	f := writeFlags{mesh: cli.MeshFlags{Brief: true, Discard: true}}
+	f := writeFlags{mesh: cli.MeshFlags{Brief: true, IsClient: true, Discard: true}}
 	cmd := &cobra.Command{
 		Use:   "write TEXT...|-",
 		Short: "Send a log line to the collectors",

@@ -48,7 +48,7 @@ stays online before you use the other commands.`,
 // withClient completes a command that accesses a map without becoming a member. The command's arguments
 // are the map and either a key (if exact is true) or a prefix.
 func withClient(c *cobra.Command, exact bool, work func(context.Context, *mapclient.Client, *console.Printer) error) *cobra.Command {
-	flags := &cli.MeshFlags{Discard: true, Brief: true}
+	flags := &cli.MeshFlags{Discard: true, Brief: true, IsClient: true}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		r := &mapclient.Client{Name: args[0], Exact: exact, Notes: cmd.ErrOrStderr()}
 		if len(args) > 1 {

@@ -19,7 +19,7 @@ import (
 
 // NewListen returns the command "listen".
 func NewListen() *cobra.Command {
-	var flags cli.MeshFlags
+	flags := cli.MeshFlags{IsClient: true}
 	var until listenEnd
 	var on []string
 	cmd := &cobra.Command{
@@ -108,5 +108,5 @@ func (until listenEnd) listen(ctx context.Context, node *zyre.Node, out *console
 		return err
 	}
 	// Print the remaining events, up to and including STOP.
-	return errors.Join(lifecycle.Leave(node), console.Follow(context.Background(), node, out, show))
+	return errors.Join(lifecycle.Quit(node), console.Follow(context.Background(), node, out, show))
 }

@@ -19,7 +19,7 @@ import (
 
 // NewPeers returns the command "peers".
 func NewPeers() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "peers",

@@ -18,7 +18,7 @@ import (
 
 // NewPing returns the command "ping".
 func NewPing() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var end, every time.Duration
 	cmd := &cobra.Command{
 		Use:     "ping",

@@ -9,13 +9,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // NewWhisper returns the command "whisper".
 func NewWhisper() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, Delivery: new(lifecycle.Delivery)}
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "whisper PEER TEXT...",
@@ -38,7 +39,6 @@ as "zyre serve", accept the message but discard it.`,
 			if err != nil {
 				return err
 			}
-			flags.Delivers = true
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				peers, err := lookup.AwaitReaders(ctx, node, out, args[0], wait)
 				if err != nil {
@@ -47,7 +47,7 @@ as "zyre serve", accept the message but discard it.`,
 				var failures []error
 				for _, peer := range peers {
 					out.Linef("to %s", console.NameWithID(peer.Name, peer.ID))
-					if err := lookup.WhisperTo(ctx, node, peer, text); err != nil {
+					if err := flags.Delivery.SendTo(peer, func() error { return lookup.WhisperTo(ctx, node, peer, text) }); err != nil {
 						failures = append(failures, err)
 						continue
 					}
@@ -65,7 +65,7 @@ as "zyre serve", accept the message but discard it.`,
 
 // NewShout returns the command "shout".
 func NewShout() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, Delivery: new(lifecycle.Delivery)}
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "shout GROUP TEXT...",
@@ -88,7 +88,6 @@ the group, it prints a warning and still sends the message to the other members.
 			if err != nil {
 				return err
 			}
-			flags.Delivers = true
 			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
 				group, members, err := lookup.AwaitMembers(ctx, node, out, group, wait)
 				if err != nil {
@@ -98,7 +97,7 @@ the group, it prints a warning and still sends the message to the other members.
 				for _, m := range members {
 					out.Linef("to %s", console.NameWithID(m.Name, m.ID))
 				}
-				if err := node.Shout(ctx, group, text); err != nil {
+				if err := flags.Delivery.Shout(ctx, group, text); err != nil {
 					return err
 				}
 				for _, m := range members {

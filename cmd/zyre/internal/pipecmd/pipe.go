@@ -74,6 +74,7 @@ func New() *cobra.Command {
 
 			flags.JSON = false // The first line of --json output is not a JSON-RPC message.
 			conn := pipe.NewConn(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
+			flags.Delivery = &conn.Delivery
 			conn.HasStableID = cmd.Flags().Changed("id-file")
 			if box != "" {
 				var err error
@@ -83,8 +84,7 @@ func New() *cobra.Command {
 			}
 			stopDropping := func() {}
 			err := flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, events *console.Printer) error {
-				hasSent, err := conn.Serve(ctx, m, flags.Reporter(), events)
-				flags.Delivers = hasSent
+				err := conn.Serve(ctx, m, flags.Reporter(), events)
 				stopDropping = lifecycle.DropEvents(m.Node())
 				return err
 			})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/topic"
@@ -19,7 +20,7 @@ import (
 
 // NewPub returns the command "pub".
 func NewPub() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true, Delivers: true}
+	flags := cli.MeshFlags{Brief: true, Delivery: new(lifecycle.Delivery)}
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "pub TOPIC [TEXT...|-]",

@@ -25,7 +25,7 @@ type subscriber struct {
 
 // NewSub returns the command "sub".
 func NewSub() *cobra.Command {
-	flags := cli.MeshFlags{Discard: true}
+	flags := cli.MeshFlags{Discard: true, IsClient: true}
 	var s subscriber
 	cmd := &cobra.Command{
 		Use:   "sub FILTER...",

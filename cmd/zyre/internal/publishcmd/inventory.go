@@ -14,7 +14,7 @@ import (
 
 // NewInventory returns the command "inventory".
 func NewInventory() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var wait time.Duration
 	cmd := &cobra.Command{
 		Use:   "inventory",

@@ -68,7 +68,7 @@ The exit code is 1 in each of these cases:
 
 // NewPublish returns the command "publish".
 func NewPublish() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var p publish.Options
 	cmd := &cobra.Command{
 		Use:   "publish FILE... | FILE NAME",

@@ -17,7 +17,7 @@ import (
 
 // New returns the command "top".
 func New() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true}
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var every time.Duration
 	var count int
 	cmd := &cobra.Command{

@@ -50,6 +50,9 @@ type Options struct {
 	DefaultName string           // if neither the node's Config nor Dir has a name
 	Now         func() time.Time // the wall clock; if nil, time.Now
 	Files       Limits
+	// OnSend, if not nil, is called before a message is sent to a peer that will not respond to it.
+	// canCatchUp reports that the peer is a chat, which can fetch a missed message later.
+	OnSend func(to zyre.ID, canCatchUp bool)
 }
 
 // A Chat is one running instance of the chat: a node with its rooms, history and seats.
@@ -65,6 +68,7 @@ type Chat struct {
 	isEncrypted bool
 	serviceName string // differs between clusters
 	now         func() time.Time
+	onSend      func(to zyre.ID, canCatchUp bool)
 	host        *Seat
 	events      *Watcher // the host's events; see Events
 
@@ -107,6 +111,9 @@ type Chat struct {
 // except as described for opt.Exclusive.
 func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	c := newChat(cfg.Cluster, opt)
+	if opt.OnSend != nil {
+		c.onSend = opt.OnSend
+	}
 	c.isEncrypted = cfg.Security != nil
 	c.joined = slices.Clone(cfg.Groups)
 	if opt.Dir != "" {
@@ -138,6 +145,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 func newChat(cluster string, opt Options) *Chat {
 	c := &Chat{
 		history:     opt.History,
+		onSend:      func(zyre.ID, bool) {},
 		cluster:     cluster,
 		serviceName: naming.ChatService + hashOf([]string{cluster}).String()[:16],
 		now:         opt.Now,

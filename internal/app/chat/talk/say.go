@@ -48,7 +48,15 @@ func (c *Chat) SayRaw(ctx context.Context, room, text string) (raw bool, err err
 	if len(c.node.PeersByGroup(room)) == 0 {
 		return true, ErrAlone
 	}
+	c.addressRoom(room)
 	return true, c.node.Shout(ctx, room, []byte(text))
+}
+
+// addressRoom reports the members of a room to Options.OnSend.
+func (c *Chat) addressRoom(room string) {
+	for _, p := range c.node.PeersByGroup(room) {
+		c.onSend(p.ID, c.isChat(p.Headers))
+	}
 }
 
 func (s *Seat) say(ctx context.Context, r record) error {
@@ -57,6 +65,7 @@ func (s *Seat) say(ctx context.Context, r record) error {
 	if err != nil {
 		return err
 	}
+	c.addressRoom(r.Room)
 	switch {
 	case !s.ReachesPrograms():
 		c.noticeWithheld(r.Room)

@@ -33,6 +33,7 @@ func (c *Chat) WhisperRaw(ctx context.Context, to Who, text string) (raw bool, e
 	if _, err := c.host.receiver(to); err != nil {
 		return true, err
 	}
+	c.onSend(to.Node, false)
 	return true, c.node.Whisper(ctx, to.Node, []byte(text))
 }
 
@@ -72,6 +73,7 @@ func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
 	case !p.Plain:
 		return c.postWhisper(ctx, e, p.isPersistent)
 	}
+	c.onSend(p.Node, false)
 	if err := c.node.Whisper(ctx, p.Node, plainText(&e.record)); err != nil {
 		return err
 	}

@@ -1,0 +1,123 @@
+package pipe
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// sendingRequests address bob, and not cy, in the mesh of simulateBystander.
+var sendingRequests = map[string]string{
+	"whisper": `"whisper","params":{"peer":"bob"}`,
+	"shout":   `"shout","params":{"group":"G"}`,
+	"latest":  `"shout","params":{"group":"G","latest":"k"}`,
+	"publish": `"publish","params":{"topic":"t"}`,
+	"map.set": `"map.set","params":{"map":"m","key":"k"}`,
+	"map.del": `"map.del","params":{"map":"m","key":"old"}`,
+}
+
+// simulateBystander runs a test for each of sendingRequests, which send makes ann perform.
+func simulateBystander(t *testing.T, test func(t *testing.T, ann, bob, cy *client, send func())) {
+	for name, request := range sendingRequests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				ann := startClient(t, lan, "ann", zyre.Config{})
+				defer ann.end()
+				bob := startClient(t, lan, "bob", zyre.Config{Groups: []string{"G"}})
+				defer bob.end()
+				cy := startClient(t, lan, "cy", zyre.Config{})
+				defer cy.end()
+				bob.ask("subscribe", `"filter":"t"`, `"result":{}`)
+				cy.ask("subscribe", `"filter":"other"`, `"result":{}`)
+				ann.ask("publish", `"topic":"t","wait":1`, `"result":{}`) // A node learns the filters when it first publishes.
+				bob.ask("map.set", `"map":"m","key":"old"`, `"result"`)
+				ann.ask("map.get", `"map":"m","key":"old"`, `"result":{`)
+				time.Sleep(time.Minute)
+				test(t, ann, bob, cy, func() {
+					ann.send(`"id":1,"method":%s`, request)
+					ann.want(`"id":1,"result"`)
+				})
+			})
+		})
+	}
+}
+
+func TestASilentBystanderNeitherDelaysNorFailsASession(t *testing.T) {
+	simulateBystander(t, func(t *testing.T, ann, _, cy *client, send func()) {
+		cy.host.PowerOff()
+		if err := ann.node.Whisper(t.Context(), cy.node.ID(), []byte("like a roster")); err != nil {
+			t.Fatal(err)
+		}
+		began := time.Now()
+		send()
+		if err := ann.finish(); err != nil || time.Since(began) > time.Second {
+			t.Errorf("got %v after %v, want success within a second", err, time.Since(began))
+		}
+	})
+}
+
+func TestASilentRecipientFailsASession(t *testing.T) {
+	simulateBystander(t, func(t *testing.T, ann, bob, _ *client, send func()) {
+		bob.host.PowerOff()
+		send()
+		if err := ann.finish(); !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Errorf("got %v, want ErrUnconfirmed", err)
+		}
+	})
+}
+
+func TestARecipientThatExpiredEarlierFailsASession(t *testing.T) {
+	simulateBystander(t, func(t *testing.T, ann, bob, _ *client, send func()) {
+		bob.host.PowerOff()
+		send()
+		ann.want(`"type":"EXIT"`)
+		if err := ann.finish(); !errors.Is(err, zyre.ErrUnconfirmed) {
+			t.Errorf("got %v, want ErrUnconfirmed", err)
+		}
+	})
+}
+
+func TestLaterTrafficToARecipientDoesNotFailASession(t *testing.T) {
+	for _, hasExpired := range []bool{false, true} {
+		t.Run("", func(t *testing.T) {
+			simulate(t, func(t *testing.T, ann, bob *client) {
+				ann.ask("whisper", `"peer":"bob"`, `"result":{}`)
+				time.Sleep(time.Minute)
+				bob.host.PowerOff()
+				if err := ann.node.Whisper(t.Context(), bob.node.ID(), []byte("like a roster")); err != nil {
+					t.Fatal(err)
+				}
+				if hasExpired {
+					ann.want(`"type":"EXIT"`, `"lost":1`)
+				}
+				if err := ann.finish(); err != nil {
+					t.Errorf("expired %v: %v", hasExpired, err)
+				}
+			})
+		})
+	}
+}
+
+func TestSubscribeWarnsAboutForeignWildcards(t *testing.T) {
+	simulate(t, func(t *testing.T, ann, _ *client) {
+		ann.ask("subscribe", `"filter":"home/>"`, `"result":{}`)
+		ann.wantWarning("are not wildcards")
+	})
+}
+
+func TestASilentCallerDoesNotFailASession(t *testing.T) {
+	simulate(t, func(t *testing.T, ann, bob *client) {
+		ann.ask("serve", `"service":"s"`, `"result":{}`)
+		bob.send(`"method":"call","params":{"service":"s"}`)
+		ann.want(`"id":1,"method":"call"`)
+		bob.host.PowerOff()
+		ann.send(`"id":1,"result":{}`)
+		if err := ann.finish(); err != nil {
+			t.Error(err)
+		}
+	})
+}

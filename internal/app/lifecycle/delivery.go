@@ -120,6 +120,16 @@ func (d *Delivery) HasMissed() bool {
 	return d.mu.hasMissed
 }
 
+// TakeLost returns how many messages were unacknowledged when their recipients exited, since the last
+// call. The caller reports them, so Close no longer fails because of them.
+func (d *Delivery) TakeLost() int {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	lost := d.mu.lost
+	d.mu.lost = 0
+	return lost
+}
+
 // Contains implements hooks.Recipients.
 func (d *Delivery) Contains(id zyre.ID) bool {
 	d.mu.Lock()

@@ -5,6 +5,7 @@ package mqttbridge
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 	"math/rand/v2"
@@ -41,6 +42,8 @@ type bridge struct {
 	id    string
 	epoch time.Time
 
+	interrupted int // imports that were being published when the bridge stopped; set by publishImports
+
 	exportReady chan struct{} // signaled when NextExport may return a message
 	importReady chan struct{} // signaled when NextImport may return a message
 
@@ -54,11 +57,11 @@ type bridge struct {
 
 // Run forwards messages until ctx is done, and then drains the buffers for as long as that makes
 // progress. It waits for a broker that is unreachable, and returns an error if the broker refuses the
-// first connection.
+// first connection, or if messages remain in the buffers.
 //
-// cfg must have passed Check, and the node must have Header. Status changes are written to out, and
-// warnings to notes.
-func Run(ctx context.Context, mesh *service.Mesh, cfg Config, out *console.Printer, notes io.Writer) error {
+// cfg must have passed Check, and the node must have Header. delivery must be attached to the node. Status
+// changes are written to out, and warnings to notes.
+func Run(ctx context.Context, mesh *service.Mesh, delivery *lifecycle.Delivery, cfg Config, out *console.Printer, notes io.Writer) error {
 	b := newBridge(mesh, cfg, out, notes)
 	// An observer learns of a bridge before any of its messages can arrive.
 	defer b.node.Observe(zyre.Observer{Present: true, Event: b.observe})()
@@ -68,8 +71,8 @@ func Run(ctx context.Context, mesh *service.Mesh, cfg Config, out *console.Print
 	}
 	intake, stopIntake := context.WithCancelCause(ctx)
 	defer stopIntake(nil)
-	delivery, stopDelivery := context.WithCancel(context.WithoutCancel(ctx))
-	defer stopDelivery()
+	output, stopOutput := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopOutput()
 
 	var sources, sinks sync.WaitGroup
 	if sub != nil {
@@ -79,21 +82,35 @@ func Run(ctx context.Context, mesh *service.Mesh, cfg Config, out *console.Print
 	for _, name := range cfg.Maps {
 		sources.Go(func() { stopIntake(b.readMap(intake, name)) })
 	}
-	sinks.Go(func() { stopIntake(b.stayConnected(delivery)) })
-	sinks.Go(func() { b.publishImports(delivery) })
-	sinks.Go(func() { b.tick(delivery) })
+	sinks.Go(func() { stopIntake(b.stayConnected(output)) })
+	sinks.Go(func() { b.publishImports(output) })
+	sinks.Go(func() { b.tick(output, delivery) })
 
 	<-intake.Done()
 	sources.Wait()
 	b.drain()
-	stopDelivery()
+	stopOutput()
 	sinks.Wait()
-	b.update((*engine.Engine).Stop)
-	b.reportDrops(b.engine.TakeDrops(b.now()))
+	err = b.finish()
 	if ctx.Err() != nil {
-		return nil
+		return err
 	}
 	return context.Cause(intake)
+}
+
+// finish reports the last drops, and returns an error if stopping has caused any.
+func (b *bridge) finish() error {
+	count := b.interrupted
+	var drops []engine.Drop
+	b.update(func(e *engine.Engine) {
+		count += e.Stop()
+		drops = e.TakeDrops(b.now())
+	})
+	b.reportDrops(drops)
+	if count > 0 {
+		return fmt.Errorf("the bridge has stopped before it could forward %s", console.Count(count, "message"))
+	}
+	return nil
 }
 
 func newBridge(mesh *service.Mesh, cfg Config, out *console.Printer, notes io.Writer) *bridge {
@@ -180,14 +197,18 @@ func (b *bridge) stayConnected(ctx context.Context) error {
 }
 
 // tick drives the engine's timers and prints its reports, until ctx is done.
-func (b *bridge) tick(ctx context.Context) {
+func (b *bridge) tick(ctx context.Context, delivery *lifecycle.Delivery) {
 	for lifecycle.Pause(ctx, tickInterval) == nil {
 		var (
 			drops     []engine.Drop
 			isStarted bool
 			senior    string
 		)
+		lost := delivery.TakeLost()
 		b.update(func(e *engine.Engine) {
+			if lost > 0 {
+				e.Drop(engine.Import, "", "a subscriber left the mesh without acknowledging them, so it may have missed them", lost)
+			}
 			e.Tick(b.now())
 			drops = e.TakeDrops(b.now())
 			isStarted = e.IsStarted()

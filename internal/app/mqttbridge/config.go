@@ -37,13 +37,14 @@ var mapName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
 // broker, and removes repeated maps.
 func (c *Config) Check() error {
 	c.Maps = slices.Compact(slices.Sorted(slices.Values(c.Maps)))
-	if max(len(c.Export), len(c.Import), len(c.Maps)) > engine.MaxFilters {
-		return fmt.Errorf("--export, --import and --map can each be given at most %d times", engine.MaxFilters)
+	if max(len(c.Export), len(c.Import)+len(c.ImportRetained), len(c.Maps)) > engine.MaxFilters {
+		return fmt.Errorf("--export, --import and --map can each be given at most %d times; --import-retained counts as --import", engine.MaxFilters)
 	}
 	if c.MaxMessages < 1 || c.MaxBytes < 1 {
 		return errors.New("--buffer and --buffer-size must be positive")
 	}
-	if err := cmp.Or(checkFilters("--export", c.Export), checkFilters("--import", c.Import), c.checkPrefix()); err != nil {
+	errFilters := cmp.Or(checkFilters("--export", c.Export), checkFilters("--import", c.Import), checkFilters("--import-retained", c.ImportRetained))
+	if err := cmp.Or(errFilters, c.checkPrefix()); err != nil {
 		return err
 	}
 	root, _, _ := strings.Cut(c.Prefix, "/")

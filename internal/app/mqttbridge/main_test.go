@@ -222,7 +222,9 @@ func (m mesh) bridgeAs(nodeConfig zyre.Config, cfg Config) *running {
 	must(m.t, err)
 	ctx, cancel := context.WithTimeout(context.Background(), 2*waitLimit)
 	result := make(chan error, 1)
-	go func() { result <- Run(ctx, services, cfg, console.NewPrinter(r, true), io.Discard) }()
+	var delivery lifecycle.Delivery
+	delivery.Attach(r.node)
+	go func() { result <- Run(ctx, services, &delivery, cfg, console.NewPrinter(r, true), io.Discard) }()
 	r.wait = sync.OnceValue(func() error {
 		defer shutdown(r.node)
 		return <-result

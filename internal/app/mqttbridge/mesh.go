@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/mqttbridge/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -19,6 +20,9 @@ import (
 // mapSyncTime is how long a map that opened without a complete source is given to synchronize with
 // the first one that appears.
 const mapSyncTime = 2 * time.Second
+
+// restTimeout is how long a stopping bridge waits for a message before it considers its subscription empty.
+const restTimeout = 100 * time.Millisecond
 
 // observe runs under the node's mutex.
 func (b *bridge) observe(ev *zyre.Event) {
@@ -49,22 +53,49 @@ func (b *bridge) subscribe() (*zyre.Subscription, error) {
 	return sub, nil
 }
 
-// readTopics passes the messages of the mesh to the engine, until ctx is done or the node closes.
+// readTopics passes the messages of the mesh to the engine, until ctx is done or the node closes. That
+// includes those which the node has acknowledged by then.
 func (b *bridge) readTopics(ctx context.Context, sub *zyre.Subscription) error {
 	for p, err := range sub.Messages(ctx) {
 		if err != nil {
+			b.readRest(ctx, sub)
 			return err
 		}
-		// The payload shares memory with others, which the buffer's limit would not count.
-		m := engine.Message{Topic: p.Topic, Payload: bytes.Clone(p.Payload)}
-		b.update(func(e *engine.Engine) {
-			if p.Dropped > 0 {
-				e.Drop(engine.Export, "", "messages are published in the mesh faster than the bridge can read them", p.Dropped)
-			}
-			e.FromMesh(p.Peer.String(), m)
-		})
+		b.export(p)
 	}
 	return nil
+}
+
+// readRest unsubscribes, and reads the messages that are still queued.
+func (b *bridge) readRest(ctx context.Context, sub *zyre.Subscription) {
+	for _, filter := range b.cfg.Export {
+		hooks.Of(sub).Remove(filter)
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	idle := time.AfterFunc(restTimeout, cancel)
+	defer idle.Stop()
+	for p, err := range sub.Messages(ctx) {
+		if err == nil {
+			idle.Stop()
+			b.export(p)
+			idle.Reset(restTimeout)
+		}
+	}
+}
+
+func (b *bridge) export(p zyre.Publication) {
+	if p.AfterGap {
+		b.warn("messages from " + console.NameWithID(p.Name, p.Peer) + " may not have been exported, because its session with the bridge was interrupted")
+	}
+	// The payload shares memory with others, which the buffer's limit would not count.
+	m := engine.Message{Topic: p.Topic, Payload: bytes.Clone(p.Payload), Retain: p.Retained}
+	b.update(func(e *engine.Engine) {
+		if p.Dropped > 0 {
+			e.Drop(engine.Export, "", "messages are published in the mesh faster than the bridge can read them", p.Dropped)
+		}
+		e.FromMesh(p.Peer.String(), m)
+	})
 }
 
 // publishImports publishes the broker's messages as this node, and so with its permissions.
@@ -74,11 +105,39 @@ func (b *bridge) publishImports(ctx context.Context) {
 		if !ok {
 			return
 		}
-		if failure := b.publish(ctx, m); failure != "" {
+		var failure string
+		switch {
+		case m.IsWithdrawal:
+			b.withdraw(m.Topic)
+		case m.IsValue:
+			failure = b.retain(m)
+		default:
+			failure = b.publish(ctx, m)
+		}
+		if failure == engine.ReasonStopped {
+			b.interrupted++
+		}
+		if failure != "" {
 			b.update(func(e *engine.Engine) { e.Drop(engine.Import, m.Topic, failure, 1) })
 		}
 	}
 }
+
+// retain returns the reason why the node does not retain a value, or "".
+func (b *bridge) retain(m engine.Message) string {
+	err := b.node.PublishRetained(m.Topic, m.Payload)
+	if err == nil {
+		return ""
+	}
+	// A subscriber must not take an earlier value for the current one.
+	b.withdraw(m.Topic)
+	if errors.Is(err, zyre.ErrTooLarge) {
+		return "it exceeds the node's limits on the number and size of retained values"
+	}
+	return importFailure(err)
+}
+
+func (b *bridge) withdraw(topic string) { _ = b.node.PublishRetained(topic, nil) }
 
 // publish returns the reason why an ordinary message has reached no receiver, or "".
 func (b *bridge) publish(ctx context.Context, m engine.Message) string {
@@ -113,7 +172,7 @@ func importFailure(err error) string {
 	case errors.Is(err, zyre.ErrTooLarge):
 		return "the message is larger than the bridge's message limit"
 	}
-	return "the bridge has stopped"
+	return engine.ReasonStopped
 }
 
 // readMap joins a map, and passes its content to the engine until ctx is done or the node closes.

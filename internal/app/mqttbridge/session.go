@@ -122,7 +122,7 @@ func (b *bridge) connectPacket() (*paho.Connect, error) {
 		Password:       []byte(password),
 		PasswordFlag:   password != "",
 		WillMessage:    &paho.WillMessage{Topic: will.Topic, Payload: will.Payload, QoS: 1, Retain: true},
-		WillProperties: &paho.WillProperties{User: paho.UserPropertiesFromPacketUser(b.marks(true))},
+		WillProperties: &paho.WillProperties{User: paho.UserPropertiesFromPacketUser(b.marks(will))},
 		Properties: &paho.ConnectProperties{
 			SessionExpiryInterval: new(uint32(sessionExpiry)),
 			ReceiveMaximum:        new(uint16(importWindow)),
@@ -133,10 +133,10 @@ func (b *bridge) connectPacket() (*paho.Connect, error) {
 }
 
 // marks returns the user properties of a message for the broker.
-func (b *bridge) marks(isRetained bool) []packets.User {
+func (b *bridge) marks(m engine.Message) []packets.User {
 	marks := []packets.User{{Key: engine.BridgeProperty, Value: b.id}}
-	if isRetained {
-		marks = append(marks, packets.User{Key: engine.StateProperty, Value: b.cfg.Prefix})
+	if key := m.PrefixProperty(); key != "" {
+		marks = append(marks, packets.User{Key: key, Value: b.cfg.Prefix})
 	}
 	return marks
 }
@@ -151,14 +151,19 @@ func (s *session) begin(ctx context.Context) error {
 	if err := s.subscribe(ctx); err != nil {
 		return err
 	}
-	if s.wasConnected && !s.connack.SessionPresent && len(s.cfg.Import) > 0 {
+	if s.wasConnected && !s.connack.SessionPresent && len(s.cfg.Import)+len(s.cfg.ImportRetained) > 0 {
 		s.warn("the broker has lost the bridge's session, so messages published while the bridge was disconnected are not imported")
 	}
 	maxPacket := 1<<28 - 1 // the limit of MQTT's length field
 	if offers.MaximumPacketSize != nil {
 		maxPacket = min(maxPacket, int(min(*offers.MaximumPacketSize, math.MaxInt32)))
 	}
-	s.update(func(e *engine.Engine) { e.Connected(s.now(), maxPacket) })
+	s.update(func(e *engine.Engine) {
+		if !s.connack.SessionPresent {
+			e.SessionLost()
+		}
+		e.Connected(s.now(), maxPacket)
+	})
 	return nil
 }
 
@@ -181,10 +186,12 @@ func (s *session) subscribe(ctx context.Context) error {
 }
 
 func (s *session) subscribeForImports(ctx context.Context, subscription engine.Subscription, id int) error {
-	// A retained message is not imported when the bridge subscribes, because a command would run again
-	// after each reconnect.
-	const withoutRetained = 2
-	options := paho.SubscribeOptions{Topic: subscription.Filter, QoS: 1, NoLocal: true, RetainAsPublished: true, RetainHandling: withoutRetained}
+	options := paho.SubscribeOptions{Topic: subscription.Filter, QoS: 1, NoLocal: true, RetainAsPublished: true}
+	if !subscription.WantsStored {
+		// A stored command would run again after each reconnect.
+		const withoutStored = 2
+		options.RetainHandling = withoutStored
+	}
 	properties := &paho.SubscribeProperties{}
 	if s.connack.Properties.SubIDAvailable {
 		properties.SubscriptionIdentifier = &id
@@ -227,6 +234,7 @@ func (s *session) receive(received paho.PublishReceived) (bool, error) {
 		Message: engine.Message{Topic: p.Topic, Payload: p.Payload, Retain: p.Retain},
 		Bridge:  p.Properties.User.Get(engine.BridgeProperty),
 		State:   p.Properties.User.Get(engine.StateProperty),
+		Prefix:  p.Properties.User.Get(engine.ValueProperty),
 		// Only the subscriptions for imports have QoS 1 and an identifier.
 		IsImport: p.QoS > 0 || p.Properties.SubscriptionIdentifier != nil,
 	}

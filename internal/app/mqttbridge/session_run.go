@@ -54,7 +54,7 @@ func (s *session) send(ctx context.Context, answers chan<- (<-chan packets.Contr
 		if !ok {
 			return
 		}
-		p := &packets.Publish{Topic: m.Topic, Payload: m.Payload, QoS: 1, Retain: m.Retain, Properties: &packets.Properties{User: s.marks(m.Retain)}}
+		p := &packets.Publish{Topic: m.Topic, Payload: m.Payload, QoS: 1, Retain: m.Retain, Properties: &packets.Properties{User: s.marks(m)}}
 		answer, err := s.state.AddToSession(ctx, p)
 		if err == nil {
 			answers <- answer

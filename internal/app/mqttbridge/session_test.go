@@ -1,6 +1,7 @@
 package mqttbridge
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -11,9 +12,11 @@ import (
 
 	"github.com/eclipse/paho.golang/packets"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/mqttbridge/engine"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -214,6 +217,35 @@ func TestErrorsAreExplained(t *testing.T) {
 		"reason code 0xFE", "the message is larger than the bridge's message limit", "the bridge has stopped")
 }
 
+func TestStoppingBuffersWhatTheNodeHasAcknowledged(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	services, err := service.Of(m.start(zyre.Config{}))
+	must(t, err)
+	b := newBridge(services, configFor("", engine.Profile{Export: []string{"out"}}), nil, io.Discard)
+	sub, err := b.subscribe()
+	must(t, err)
+	d := m.start(zyre.Config{})
+	awaitSubscribers(t, d, "out", 1)
+	for range 3 {
+		must(t, d.Publish(t.Context(), "out", nil))
+	}
+	must(t, d.Close(t.Context()))
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	wantError(t, b.readTopics(stopped, sub), "canceled")
+	equal(t, []int{b.engine.Stop()}, 3)
+}
+
+func TestAGapInAPublishersMessagesIsReported(t *testing.T) {
+	r := &running{t: t}
+	b := &bridge{reporter: reporter{out: console.NewPrinter(r, true), notes: io.Discard}, engine: engine.New(engine.Config{})}
+	b.exportReady = make(chan struct{}, 1)
+	b.export(zyre.Publication{Topic: "out", Name: "sensor"})
+	b.export(zyre.Publication{Topic: "out", Name: "sensor", AfterGap: true})
+	equal(t, r.all(), r.want("WARNING", "messages from sensor"))
+}
+
 func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {
 	t.Parallel()
 	broker := newFakeBroker(t)
@@ -226,7 +258,7 @@ func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {
 	c.ack(online, "zyre/nodes/d online")
 	must(t, d.Publish(t.Context(), "out", nil))
 	expect[*packets.Publish](c)
-	must(t, bridge.stop())
+	wantError(t, bridge.stop(), "stopped before it could forward 1 message")
 	equal(t, bridge.ofType("DROPPED"),
 		jsonReport{Type: "DROPPED", Broker: broker.url(), Direction: engine.Export, Count: 1, Topic: "out", Reason: "the bridge has stopped"})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/mqttbridge"
 	"github.com/zyremesh/go-zyre/internal/text/units"
 	"github.com/zyremesh/go-zyre/service"
@@ -35,6 +36,10 @@ func New() *cobra.Command {
 topics to send to the broker, and --import selects the topics to receive from
 it. Messages never loop, even if the filters overlap.
 
+A value that a node retains is exported with the retain flag. --import-retained
+is like --import, but also imports the messages that the broker retains, and
+retains them on the mesh for subscribers that start later.
+
 With --map NAME, each key of that shared map is published to the broker as the
 retained topic NAME/KEY; MQTT clients cannot change the map. The retained topics
 zyre/nodes/NAME and zyre/bridges/NAME report whether each node and bridge is
@@ -55,6 +60,7 @@ MQTT_PASSWORD, never in the URL.`,
 	fs.StringVar(&broker.URL, "broker", "", "`URL` of the broker: mqtt://HOST[:PORT], or mqtts://\nfor TLS")
 	fs.StringArrayVar(&c.cfg.Export, "export", nil, "send topics that match this `filter` to the broker;\nmay be repeated")
 	fs.StringArrayVar(&c.cfg.Import, "import", nil, "send topics that match this `filter` to the mesh;\nmay be repeated")
+	fs.StringArrayVar(&c.cfg.ImportRetained, "import-retained", nil, "like --import, but also import the retained messages\nthat match this `filter`, and retain them on the mesh")
 	fs.StringArrayVar(&c.cfg.Maps, "map", nil, "mirror the shared map with this `name` as retained\ntopics; may be repeated")
 	fs.StringVar(&c.cfg.Prefix, "prefix", mqttbridge.DefaultPrefix, "`topic` prefix for the online/offline status topics")
 	fs.IntVar(&c.cfg.MaxMessages, "buffer", mqttbridge.DefaultMaxMessages, "buffer up to `N` messages in each direction")
@@ -81,11 +87,12 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 	if err := c.check(); err != nil {
 		return err
 	}
-	for _, filter := range slices.Concat(c.cfg.Export, c.cfg.Import) {
+	for _, filter := range slices.Concat(c.cfg.Export, c.cfg.Import, c.cfg.ImportRetained) {
 		console.WarnAboutFilter(cmd.ErrOrStderr(), filter)
 	}
 	c.cfg.Started = time.Now().UnixNano()
 	c.flags.ExtraHeaders = map[string]string{mqttbridge.Header: c.cfg.Header()}
+	c.flags.Delivery = new(lifecycle.Delivery)
 	return c.flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
 		if !out.JSON {
 			out.Ready(m.Node())
@@ -93,7 +100,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		if err := out.Flush(); err != nil {
 			return err
 		}
-		return mqttbridge.Run(ctx, m, c.cfg, out, cmd.ErrOrStderr())
+		return mqttbridge.Run(ctx, m, c.flags.Delivery, c.cfg, out, cmd.ErrOrStderr())
 	})
 }
 

@@ -30,6 +30,7 @@ func TestUsageErrors(t *testing.T) {
 		"--broker 127.0.0.1 --buffer-size 0":     "--buffer-size",
 		"--broker 127.0.0.1 --import a#":         "--import",
 
+		"--broker 127.0.0.1 --import-retained a#":    "--import-retained",
 		"--broker 127.0.0.1 --password-file hunter2": "cannot read the file given to --password-file",
 	} {
 		code, _, stderr := clitest.Execute(t, "", strings.Fields("mqtt "+args)...)
@@ -48,6 +49,16 @@ func TestWaitsForTheBrokerAndAnnouncesItself(t *testing.T) {
 	listener.Want(`"X-MQTT-BRIDGE":"started 1`)
 	listener.Want(`\nexport a,b\nimport c\nmap d"`)
 	if code := bridge.Interrupt(); code != cli.ExitOK {
+		t.Errorf("exit code %d, %s", code, bridge.Stderr)
+	}
+}
+
+func TestWarnsAboutForeignWildcards(t *testing.T) {
+	broker := fmt.Sprintf("127.0.0.1:%d", testport.Free(t))
+	args := []string{"mqtt", "--broker", broker, "--export", "a/*", "--import", "b.>", "--import-retained", "c/*", "--json"}
+	bridge := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), args...)...)
+	bridge.Want(`"WAITING"`)
+	if code := bridge.Interrupt(); code != cli.ExitOK || strings.Count(bridge.Stderr.String(), "are not wildcards") != 3 {
 		t.Errorf("exit code %d, %s", code, bridge.Stderr)
 	}
 }

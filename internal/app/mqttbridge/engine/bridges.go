@@ -25,7 +25,12 @@ type Profile struct {
 	Export  []string // filters
 	Import  []string // filters
 	Maps    []string // names
+	// ImportRetained contains the filters whose retained messages are imported as values.
+	ImportRetained []string
 }
+
+// allImports returns the filters of both kinds.
+func (p Profile) allImports() []string { return slices.Concat(p.Import, p.ImportRetained) }
 
 // Header returns the profile as the value of a node header.
 func (p Profile) Header() string {
@@ -33,8 +38,12 @@ func (p Profile) Header() string {
 	for _, filter := range p.Export {
 		lines = append(lines, "export "+filter)
 	}
-	for _, filter := range p.Import {
+	// A bridge that does not know the lines for values must still leave these topics to this one.
+	for _, filter := range p.allImports() {
 		lines = append(lines, "import "+filter)
+	}
+	for _, filter := range p.ImportRetained {
+		lines = append(lines, "import-retained "+filter)
 	}
 	for _, name := range p.Maps {
 		lines = append(lines, "map "+name)
@@ -45,7 +54,7 @@ func (p Profile) Header() string {
 // parseProfile reads the result of Header. It skips unknown lines, so that the format can be extended.
 func parseProfile(header string) Profile {
 	var p Profile
-	lists := map[string]*[]string{"export": &p.Export, "import": &p.Import, "map": &p.Maps}
+	lists := map[string]*[]string{"export": &p.Export, "import": &p.Import, "import-retained": &p.ImportRetained, "map": &p.Maps}
 	for line := range strings.SplitSeq(header, "\n") {
 		key, value, _ := strings.Cut(line, " ")
 		if list := lists[key]; list != nil && len(*list) < MaxFilters {
@@ -78,6 +87,8 @@ type bridges struct {
 	seniors  []*bridge          // those that are on the mesh and older than this one
 	departed []string           // IDs, oldest first
 	online   map[string]bool    // by ID: those that are connected to the broker
+	// predecessor is the ID of the bridge that had this one's status topic when it started, or "".
+	predecessor string
 }
 
 // Entered records that a node has entered the mesh. key is its authenticated key, which is the same for
@@ -85,6 +96,8 @@ type bridges struct {
 // call Entered before it passes on any message of that node.
 func (e *Engine) Entered(id, key, name, header string) {
 	e.countNode(name, 1)
+	e.members[id] = true
+	e.needsReview = e.needsReview || header != ""
 	old := e.bridges.known[id]
 	e.bridges.departed = slices.DeleteFunc(e.bridges.departed, func(other string) bool { return other == id })
 	if header == "" {
@@ -105,6 +118,8 @@ func (e *Engine) Entered(id, key, name, header string) {
 // Exited records that a node has left the mesh.
 func (e *Engine) Exited(id, name string) {
 	e.countNode(name, -1)
+	delete(e.members, id)
+	e.needsReview = true
 	b := e.bridges.known[id]
 	if b == nil {
 		return
@@ -126,6 +141,10 @@ func (e *Engine) Exited(id, name string) {
 // observeStatus records the status topic of another bridge.
 func (e *Engine) observeStatus(in Incoming) {
 	isOnline := string(in.Payload) == online
+	e.needsReview = true
+	if !e.isStarted && in.Topic == e.statusTopic() && in.Bridge != e.cfg.ID {
+		e.bridges.predecessor = in.Bridge
+	}
 	if b := e.bridges.known[in.Bridge]; b != nil && (isOnline || !b.hasTakenID) {
 		b.sharesBroker = true
 	}

@@ -4,9 +4,13 @@
 // Three rules prevent loops and duplicates:
 //
 //   - A message that any MQTT bridge has published on the mesh is never exported.
-//   - A message that a bridge of this mesh has published to the broker is never imported.
+//   - A message that a bridge of this mesh has published to the broker is never imported. A retained
+//     one outlasts that bridge, so it also carries the prefix of the mesh.
 //   - If several bridges connect this mesh to this broker, a message is forwarded only by the oldest
 //     one whose filters match it.
+//
+// There are two kinds of retained messages. State is what the bridge itself maintains at the broker: map
+// entries, presence and its status. A value is the retained message of a node or an MQTT client.
 package engine
 
 import (
@@ -40,7 +44,24 @@ type Config struct {
 type Message struct {
 	Topic   string
 	Payload []byte
-	Retain  bool // a map entry, presence or status
+	Retain  bool
+	IsValue bool // it is retained, and not state
+	// IsWithdrawal marks an import that makes the node stop retaining the topic. Unlike a clear, it is
+	// not sent to subscribers, because another node has the current value.
+	IsWithdrawal bool
+}
+
+func (m Message) isState() bool { return m.Retain && !m.IsValue }
+
+// PrefixProperty returns the user property in which an export carries the bridge's prefix, or "".
+func (m Message) PrefixProperty() string {
+	switch {
+	case m.IsValue:
+		return ValueProperty
+	case m.Retain:
+		return StateProperty
+	}
+	return ""
 }
 
 func (m Message) isClear() bool { return m.Retain && len(m.Payload) == 0 }
@@ -50,6 +71,7 @@ type Incoming struct {
 	Message
 	Bridge   string // the value of BridgeProperty, or ""
 	State    string // the value of StateProperty, or ""
+	Prefix   string // the value of ValueProperty, or ""
 	IsImport bool   // this copy was sent for one of Subscriptions
 	// Subscription identifies that subscription. It is 0 if the broker has no identifiers.
 	Subscription int
@@ -58,7 +80,8 @@ type Incoming struct {
 // The MQTT user properties that mark what a bridge publishes.
 const (
 	BridgeProperty = "zyre-bridge" // on every message: the bridge's node ID
-	StateProperty  = "zyre-state"  // on retained messages: the bridge's prefix
+	StateProperty  = "zyre-state"  // on state: the bridge's prefix
+	ValueProperty  = "zyre-value"  // on values: the bridge's prefix
 )
 
 // Engine is the state of one bridge. After any input, the driver calls NextExport and NextImport. It
@@ -75,6 +98,11 @@ type Engine struct {
 	retained retained
 	drops    []*dropCounter
 
+	members     map[string]bool // by ID: the nodes that are on the mesh
+	needsReview bool            // it may have changed which values are to be forwarded or remembered
+	withdrawn   []string        // topics of imported values that the node must stop retaining
+	resync      resync
+
 	stateFilters []string
 	copies       map[string]*copies // by topic
 
@@ -86,7 +114,10 @@ type Engine struct {
 
 // New returns an engine that is not connected to the broker.
 func New(cfg Config) *Engine {
-	e := &Engine{cfg: cfg, copies: map[string]*copies{}}
+	cfg.Import = cfg.allImports()
+	e := &Engine{cfg: cfg, copies: map[string]*copies{}, members: map[string]bool{}}
+	e.exports.values = newValues()
+	e.imports.values = newValues()
 	e.stateFilters = e.StateFilters()
 	e.bridges.known = map[string]*bridge{}
 	e.bridges.online = map[string]bool{}
@@ -103,23 +134,37 @@ func New(cfg Config) *Engine {
 
 // FromMesh handles a message that a node has published. The engine keeps the payload.
 func (e *Engine) FromMesh(publisher string, m Message) {
-	isFromBridge := publisher == e.cfg.ID || e.bridges.known[publisher] != nil
-	if isFromBridge || !e.isExported(m.Topic) {
+	if e.isOfThisMesh(publisher) || !matchesAny(e.cfg.Export, m.Topic) {
 		return
 	}
+	m.IsValue = m.Retain
+	obstacle := e.exportObstacle(m)
+	switch {
+	case obstacle == "" && m.IsValue:
+		e.exportValue(queued{Message: m, publisher: publisher})
+	case !e.isExported(m.Topic):
+	case obstacle != "":
+		e.Drop(Export, m.Topic, obstacle, 1)
+	default:
+		e.enqueue(&e.exports, Export, queued{Message: m})
+	}
+}
+
+// exportObstacle returns the reason why a message of a node must not reach the broker, or "".
+func (e *Engine) exportObstacle(m Message) string {
+	// A value would pass for a key even if the map has no such key.
+	root, _, hasKey := strings.Cut(m.Topic, "/")
+	resemblesKey := m.IsValue && hasKey && slices.Contains(e.cfg.Maps, root)
 	if e.isReserved(m.Topic) {
-		e.Drop(Export, m.Topic, "the topic is reserved for presence", 1)
-		return
+		return "the topic is reserved for presence"
 	}
-	if e.isMirrored(m.Topic) {
-		e.Drop(Export, m.Topic, "the topic mirrors a key of a map, so write the key instead", 1)
-		return
+	if e.isMirrored(m.Topic) || resemblesKey {
+		return "the topic mirrors a key of a map, so write the key instead"
 	}
 	if err := CheckTopic(m.Topic); err != nil {
-		e.Drop(Export, m.Topic, err.Error(), 1)
-		return
+		return err.Error()
 	}
-	e.enqueue(&e.exports, Export, queued{Message: m})
+	return ""
 }
 
 // FromBroker handles a message from the broker. The engine keeps the payload.
@@ -127,26 +172,42 @@ func (e *Engine) FromBroker(in Incoming) {
 	if in.Retain {
 		e.observe(in)
 	}
-	m := queued{Message: Message{Topic: in.Topic, Payload: in.Payload}, exporter: in.Bridge}
-	if !in.IsImport || in.State != "" || e.isCopy(in) || !e.isImported(m) {
+	if !in.IsImport || in.State != "" || e.isCopy(in) {
 		return
 	}
-	if e.isMirrored(m.Topic) {
+	m := queued{Message: Message{Topic: in.Topic, Payload: in.Payload}, exporter: in.Bridge, prefix: in.Prefix}
+	m.IsValue = in.Retain && matchesAny(e.cfg.ImportRetained, in.Topic)
+	m.Retain = m.IsValue
+	if in.Retain {
+		e.noteReplacement(m)
+	}
+	switch {
+	case m.IsValue && !e.isMirrored(m.Topic):
+		e.importValue(m)
+	case !e.isImported(m):
+	case e.isMirrored(m.Topic):
 		e.Drop(Import, m.Topic, reasonReadOnly, 1)
-		return
+	case in.Retain && e.isRetainedByOther(m.Topic):
+	default:
+		e.enqueue(&e.imports, Import, m)
 	}
-	e.enqueue(&e.imports, Import, m)
 }
+
+// isOfThisMesh reports whether id is that of a bridge of this mesh.
+func (e *Engine) isOfThisMesh(id string) bool { return id == e.cfg.ID || e.bridges.known[id] != nil }
 
 func (e *Engine) isExported(topic string) bool {
 	return matchesAny(e.cfg.Export, topic) && !e.hasSenior(func(p *Profile) bool { return matchesAny(p.Export, topic) })
 }
 
 func (e *Engine) isImported(m queued) bool {
-	if m.exporter == e.cfg.ID || e.bridges.known[m.exporter] != nil {
-		return false
+	imports := func(p *Profile) bool {
+		if m.IsValue {
+			return matchesAny(p.ImportRetained, m.Topic)
+		}
+		return matchesAny(p.Import, m.Topic)
 	}
-	return matchesAny(e.cfg.Import, m.Topic) && !e.hasSenior(func(p *Profile) bool { return matchesAny(p.Import, m.Topic) })
+	return !e.isOfThisMesh(m.exporter) && imports(&e.cfg.Profile) && !e.hasSenior(imports)
 }
 
 // isReserved reports whether topic is for presence or status, which a node must not be able to forge.
@@ -160,10 +221,20 @@ func (e *Engine) isMirrored(topic string) bool { return e.retained.wanted[topic]
 
 // NextImport removes and returns the next message to publish on the mesh.
 func (e *Engine) NextImport() (Message, bool) {
-	if !e.isStarted || len(e.imports.items) == 0 {
+	if !e.isStarted {
 		return Message{}, false
 	}
-	return e.imports.pop().Message, true
+	if len(e.withdrawn) > 0 {
+		topic := e.withdrawn[0]
+		e.withdrawn = e.withdrawn[1:]
+		return Message{Topic: topic, IsWithdrawal: true}, true
+	}
+	m, ok := e.imports.take()
+	if v := e.imports.values.of(m); v != nil {
+		v.isOnMesh = !v.isClear()
+		e.imports.values.finish(v)
+	}
+	return m.Message, ok
 }
 
 // Connected records that the bridge has connected and subscribed. maxPacket is the broker's maximum
@@ -186,6 +257,7 @@ func (e *Engine) Disconnected() {
 	e.requeueUnacknowledged()
 	clear(e.retained.stored)
 	clear(e.bridges.online)
+	e.beginResync()
 }
 
 // Tick advances the time.
@@ -197,19 +269,33 @@ func (e *Engine) Tick(now mono.Time) {
 	if !e.isSettled && age >= settleTime {
 		e.isSettled = true
 		e.retained.needsSweep = true
+		e.needsReview = true
 	}
 	mayStart := age >= seniorWait || !e.hasUnconfirmedSenior()
 	if !e.isStarted && e.isSettled && mayStart {
 		e.start()
 	}
-	if e.isStarted && e.isSettled {
-		e.correct()
+	if !e.isStarted || !e.isSettled {
+		return
+	}
+	e.correct()
+	e.finishResync(now)
+	if e.needsReview {
+		e.needsReview = false
+		e.reviewExports()
+		e.reviewImports()
 	}
 }
 
 // start discards the buffered messages that turn out to be another bridge's, and releases the rest.
 func (e *Engine) start() {
 	e.isStarted = true
+	e.needsReview = true
+	for _, v := range e.exports.values.byTopic { // in any order
+		if !e.isExported(v.Topic) {
+			v.stage = held
+		}
+	}
 	e.exports.keep(func(m queued) bool { return e.isExported(m.Topic) })
 	e.imports.keep(e.isImported)
 }
@@ -220,8 +306,8 @@ func (e *Engine) IsStarted() bool { return e.isStarted }
 // Backlog returns the number of messages that wait for the broker or its acknowledgment, and the
 // number that wait for the mesh.
 func (e *Engine) Backlog() (exports, imports int) {
-	exports = len(e.exports.items) + len(e.outbox.retries) + len(e.outbox.inFlight) + len(e.retained.dirty)
-	return exports, len(e.imports.items)
+	exports = e.exports.len() + len(e.outbox.retries) + len(e.outbox.inFlight) + len(e.retained.dirty)
+	return exports, e.imports.len() + len(e.withdrawn)
 }
 
 // Deliverable returns the part of the backlog that can be forwarded without a new connection.
@@ -236,18 +322,20 @@ func (e *Engine) Deliverable() int {
 	return 0
 }
 
-// Stop counts all messages that are still buffered as dropped. Call it after Disconnected.
-func (e *Engine) Stop() {
-	const reason = "the bridge has stopped"
-	for _, m := range slices.Concat(e.outbox.retries, e.exports.items) {
-		if !m.Retain {
-			e.Drop(Export, m.Topic, reason, 1)
-		}
+// Stop counts all messages that are still buffered as dropped, and returns their number. State is not
+// counted, because the next bridge publishes it again. Call Stop after Disconnected.
+func (e *Engine) Stop() int {
+	exports := slices.Concat(e.outbox.retries, e.exports.takeAll())
+	exports = slices.DeleteFunc(exports, queued.isState)
+	for _, m := range exports {
+		e.Drop(Export, m.Topic, ReasonStopped, 1)
 	}
-	for _, m := range e.imports.items {
-		e.Drop(Import, m.Topic, reason, 1)
+	imports := e.imports.takeAll()
+	for _, m := range imports {
+		e.Drop(Import, m.Topic, ReasonStopped, 1)
 	}
 	for _, counter := range e.drops {
 		counter.isQuiet = false
 	}
+	return len(exports) + len(imports)
 }

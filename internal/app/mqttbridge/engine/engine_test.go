@@ -74,7 +74,11 @@ func (h *harness) state(writer string, messages ...string) {
 
 func takeAll(next func() (Message, bool), each func()) (messages []string) {
 	for m, ok := next(); ok; m, ok = next() {
-		messages = append(messages, map[bool]string{true: "!"}[m.Retain]+m.Topic+"="+string(m.Payload))
+		text := map[bool]string{true: "!"}[m.Retain] + m.Topic + "=" + string(m.Payload)
+		if m.IsWithdrawal {
+			text = "withdraw " + m.Topic
+		}
+		messages = append(messages, text)
 		each()
 	}
 	return messages

@@ -40,6 +40,7 @@ func (e *Engine) NextExport() (Message, bool) {
 		}
 		if e.packetSize(m.Message) > o.maxPacket {
 			e.Drop(Export, m.Topic, fmt.Sprintf("the broker's maximum packet size is %d bytes", o.maxPacket), 1)
+			e.abandon(m)
 			// A subscriber must not take an earlier value for the current one.
 			m.Payload = nil
 			if !m.Retain || e.packetSize(m.Message) > o.maxPacket {
@@ -61,17 +62,20 @@ func (e *Engine) takeExport() (queued, bool) {
 		o.retries = slices.Delete(o.retries, 0, 1)
 		return m, true
 	}
-	hasMessage := e.isStarted && len(e.exports.items) > 0
+	hasMessage := e.isStarted && e.exports.len() > 0
 	o.isStateTurn = !o.isStateTurn
-	if o.isStateTurn || !hasMessage {
+	if o.isStateTurn {
 		if m, ok := e.nextRetained(); ok {
 			return queued{Message: m}, true
 		}
 	}
 	if hasMessage {
-		return e.exports.pop(), true
+		if m, ok := e.exports.take(); ok {
+			return m, true
+		}
 	}
-	return queued{}, false
+	m, ok := e.nextRetained()
+	return queued{Message: m}, ok
 }
 
 // Acknowledged records the broker's answer to the oldest message in flight. refusal is the reason
@@ -82,7 +86,12 @@ func (e *Engine) Acknowledged(refusal string) {
 	o.inFlight = slices.Delete(o.inFlight, 0, 1)
 	o.bytes -= m.size()
 	o.isRetry = false
+	if refusal != "" {
+		e.abandon(m)
+	}
 	switch {
+	case refusal == "" && m.IsValue:
+		e.exported(m)
 	case refusal == "":
 	case m.isClear():
 		e.Drop(Export, m.Topic, "the broker refused it: "+refusal+"; the topic is not cleared, and may have an outdated value", 1)
@@ -125,7 +134,8 @@ func (e *Engine) requeueUnacknowledged() {
 	}
 	o.retries = o.retries[1:]
 	e.Drop(Export, m.Topic, fmt.Sprintf("the connection ended %d times before the broker acknowledged it", maxFailures), 1)
-	if wanted := e.retained.wanted[m.Topic]; m.Retain && wanted != nil && bytes.Equal(wanted.value, m.Payload) {
+	e.abandon(m)
+	if wanted := e.retained.wanted[m.Topic]; m.isState() && wanted != nil && bytes.Equal(wanted.value, m.Payload) {
 		wanted.isAbandoned = true
 	}
 	e.clearInstead(m.Message)
@@ -139,8 +149,8 @@ func (e *Engine) packetSize(m Message) int {
 		propertySize = 1 + 2*lengthSize
 	)
 	properties := propertySize + len(BridgeProperty) + len(e.cfg.ID)
-	if m.Retain {
-		properties += propertySize + len(StateProperty) + len(e.cfg.Prefix)
+	if key := m.PrefixProperty(); key != "" {
+		properties += propertySize + len(key) + len(e.cfg.Prefix)
 	}
 	body := lengthSize + len(m.Topic) + packetIDSize + varintSize(properties) + properties + len(m.Payload)
 	return 1 + varintSize(body) + body

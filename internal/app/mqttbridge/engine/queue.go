@@ -14,19 +14,59 @@ const (
 	maxDropReasons = 64
 )
 
+// ReasonStopped is the reason for the messages that a stopping bridge could not forward.
+const ReasonStopped = "the bridge has stopped"
+
+const reasonTooLarge = "the message is larger than the buffer"
+
 // queued is a message in a buffer.
 type queued struct {
 	Message
 	exporter string // of an import: the bridge that has published it to the broker, or ""
 	failures int    // of an export: how many connections have ended while it was the oldest in flight
+
+	serial    uint64 // of a value: distinguishes it from the others of its direction; otherwise 0
+	publisher string // of an exported value: the ID of its node
+	prefix    string // of an imported value: that of its exporter, or ""
 }
 
 func (m queued) size() int { return len(m.Topic) + len(m.Payload) }
 
 // queue is the buffer of one direction.
 type queue struct {
-	items []queued
-	bytes int
+	items  []queued
+	bytes  int
+	values values
+}
+
+// len returns an upper limit for the number of messages that take will return.
+func (q *queue) len() int { return len(q.items) + len(q.values.overdue) }
+
+// take removes and returns the next message to forward.
+func (q *queue) take() (queued, bool) {
+	if v := q.values.takeOverdue(); v != nil {
+		v.stage = inFlight
+		return v.queued, true
+	}
+	for len(q.items) > 0 {
+		m := q.pop()
+		if q.values.isObsolete(m) {
+			continue
+		}
+		if v := q.values.of(m); v != nil {
+			v.stage = inFlight
+		}
+		return m, true
+	}
+	return queued{}, false
+}
+
+func (q *queue) takeAll() []queued {
+	var all []queued
+	for m, ok := q.take(); ok; m, ok = q.take() {
+		all = append(all, m)
+	}
+	return all
 }
 
 func (q *queue) pop() queued {
@@ -46,14 +86,20 @@ func (q *queue) keep(wanted func(queued) bool) {
 	}
 }
 
-// enqueue adds m to q, and drops the oldest messages if there is no room.
+// enqueue adds m to q, and drops the oldest messages if there is no room. The latest value of a
+// topic is not dropped.
 func (e *Engine) enqueue(q *queue, direction Direction, m queued) {
 	if m.size() > e.cfg.MaxBytes {
-		e.Drop(direction, m.Topic, "the message is larger than the buffer", 1)
+		e.Drop(direction, m.Topic, reasonTooLarge, 1)
 		return
 	}
 	for len(q.items) >= e.cfg.MaxMessages || q.bytes+m.size() > e.cfg.MaxBytes {
-		e.Drop(direction, q.pop().Topic, "the buffer is full", 1)
+		oldest := q.pop()
+		if v := q.values.of(oldest); v != nil && v.stage == buffered {
+			q.values.schedule(v)
+		} else {
+			e.Drop(direction, oldest.Topic, "the buffer is full", 1)
+		}
 	}
 	q.items = append(q.items, m)
 	q.bytes += m.size()

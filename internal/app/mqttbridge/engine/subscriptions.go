@@ -14,13 +14,17 @@ type Subscription struct {
 	// Parts contains the filters that were merged into Filter, if any. They replace it if the broker
 	// refuses it.
 	Parts []string
+	// WantsStored is set if the broker is to send the retained messages that it already has.
+	WantsStored bool
 }
 
 // Subscriptions returns the subscriptions for imports. A broker may send one copy of a message for each
 // subscription that it matches. Only identifiers tell these copies from repeated messages, so
-// overlapping filters are merged for a broker that has none.
+// overlapping filters are merged for a broker that has none. Those of ImportRetained never are: stored
+// messages look like new ones, so a broader filter could import a stored command.
 func (e *Engine) Subscriptions(hasIdentifiers bool) []Subscription {
-	filters := broadest(e.cfg.Import)
+	retained := broadest(e.cfg.ImportRetained)
+	filters := slices.DeleteFunc(broadest(e.cfg.Import), func(filter string) bool { return slices.Contains(retained, filter) })
 	requested := filters
 	if !hasIdentifiers {
 		requested = disjoint(filters)
@@ -32,6 +36,9 @@ func (e *Engine) Subscriptions(hasIdentifiers bool) []Subscription {
 			s.Parts = slices.DeleteFunc(slices.Clone(filters), func(part string) bool { return !includes(filter, part) })
 		}
 		subscriptions = append(subscriptions, s)
+	}
+	for _, filter := range retained {
+		subscriptions = append(subscriptions, Subscription{Filter: filter, WantsStored: true})
 	}
 	return subscriptions
 }

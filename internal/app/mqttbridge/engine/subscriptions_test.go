@@ -13,8 +13,18 @@ func TestSubscriptions(t *testing.T) {
 		{"# $SYS/a", "[{# []} {$SYS/a []}]", "[{# []} {$SYS/a []}]"},
 	} {
 		e := New(Config{Profile: Profile{Import: strings.Fields(c.imports)}})
-		equal(t, []string{fmt.Sprint(e.Subscriptions(true)), fmt.Sprint(e.Subscriptions(false))}, c.withIdentifiers, c.without)
+		equal(t, []string{describe(e.Subscriptions(true)), describe(e.Subscriptions(false))}, c.withIdentifiers, c.without)
 	}
+}
+
+func describe(subscriptions []Subscription) string {
+	return strings.NewReplacer(" false", "", "true", "stored").Replace(fmt.Sprint(subscriptions))
+}
+
+func TestOnlyFiltersForValuesAskForStoredMessages(t *testing.T) {
+	e := New(Config{Profile: Profile{Import: []string{"a/#", "b/x", "c"}, ImportRetained: []string{"a/x", "b/+", "+/y", "c"}}})
+	const want = "[{a/# []} {a/x [] stored} {b/+ [] stored} {+/y [] stored} {c [] stored}]"
+	equal(t, []string{describe(e.Subscriptions(true)), describe(e.Subscriptions(false))}, want, want)
 }
 
 func TestStateFilters(t *testing.T) {

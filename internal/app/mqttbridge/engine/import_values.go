@@ -1,0 +1,130 @@
+package engine
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// resyncTime is how long a new connection waits for the next of the values that were imported before
+// it, until it concludes that the broker no longer has the rest. It lets the bridges of other meshes
+// reconnect and restore theirs.
+const resyncTime = 8 * time.Second
+
+// resync compares the imported values with those that the broker sends after a reconnect.
+type resync struct {
+	isActive   bool
+	hasMoved   bool // a value has been confirmed since the last tick
+	progressAt mono.Time
+}
+
+// importValue handles a retained message that matches a filter of ImportRetained.
+func (e *Engine) importValue(m queued) {
+	old := e.imports.values.byTopic[m.Topic]
+	if old != nil && old.isUnconfirmed {
+		old.isUnconfirmed = false
+		e.resync.hasMoved = true
+	}
+	// The broker sends all its values on each connection, and subscribers need no repeats.
+	mayBeStored := !e.isSettled || e.resync.isActive
+	if mayBeStored && old != nil && old.stage != held && bytes.Equal(old.Payload, m.Payload) {
+		return
+	}
+	v := e.remember(&e.imports.values, m)
+	if e.isImported(m) && !e.mayBeOwn(m) {
+		e.bufferValue(&e.imports, Import, v)
+		return
+	}
+	e.hold(v)
+	e.needsReview = e.needsReview || v.isClear()
+}
+
+// mayBeOwn reports whether a value may have been exported from this mesh by a bridge that has since
+// stopped. Its ID is unknown then, so the prefix identifies the mesh. Meshes that share a prefix are
+// told apart only while the exporter is online.
+func (e *Engine) mayBeOwn(m queued) bool {
+	if m.prefix != e.cfg.Prefix || !e.mayExport(m.Topic) {
+		return false
+	}
+	// After a power cut, the broker takes a while to notice that a bridge is offline.
+	isOnline := e.bridges.online[m.exporter] && m.exporter != e.bridges.predecessor
+	own := e.exports.values.byTopic[m.Topic]
+	isAboutToBeReplaced := own != nil && own.isPending()
+	return !e.isStarted || !isOnline || isAboutToBeReplaced
+}
+
+// hold stops importing a value, and withdraws the node's copy, which nothing would update.
+func (e *Engine) hold(v *value) {
+	v.stage = held
+	if v.isOnMesh {
+		v.isOnMesh = false
+		e.withdrawn = append(e.withdrawn, v.Topic)
+	}
+}
+
+// noteReplacement forgets an exported value that an MQTT client or another mesh has replaced at the broker.
+func (e *Engine) noteReplacement(m queued) {
+	v := e.exports.values.byTopic[m.Topic]
+	if v != nil && !v.isPending() && !e.isOfThisMesh(m.exporter) && !e.mayBeOwn(m) {
+		e.exports.values.forget(m.Topic)
+	}
+}
+
+// isRetainedByOther reports whether another bridge between this mesh and this broker imports the
+// retained messages on topic as values.
+func (e *Engine) isRetainedByOther(topic string) bool {
+	return slices.ContainsFunc(e.bridges.present, func(b *bridge) bool {
+		return b.sharesBroker && matchesAny(b.ImportRetained, topic)
+	})
+}
+
+// reviewImports adapts the imported values to the bridges that are on the mesh and at the broker.
+func (e *Engine) reviewImports() {
+	table := &e.imports.values
+	for _, v := range e.imports.review() {
+		// A value stays on the mesh when its exporter goes offline, as it does at the broker.
+		isDue := e.isImported(v.queued) && (v.stage == forwarded || !e.mayBeOwn(v.queued))
+		switch {
+		case isDue && v.stage == held && !v.isUnconfirmed:
+			table.schedule(v)
+		case !isDue && v.stage != held:
+			e.hold(v)
+		case v.isClear() && v.stage == held:
+			table.forget(v.Topic)
+		}
+	}
+}
+
+// beginResync is called when a connection has ended.
+func (e *Engine) beginResync() {
+	for _, v := range e.imports.values.byTopic { // in any order
+		v.isUnconfirmed = true
+	}
+	e.resync = resync{isActive: len(e.imports.values.byTopic) > 0, hasMoved: true}
+}
+
+// finishResync clears the imported values that the broker no longer has, once it has sent all others.
+func (e *Engine) finishResync(now mono.Time) {
+	r := &e.resync
+	if r.hasMoved {
+		r.hasMoved = false
+		r.progressAt = now
+	}
+	if !r.isActive || now.Sub(r.progressAt) < resyncTime {
+		return
+	}
+	r.isActive = false
+	table := &e.imports.values
+	for _, v := range e.imports.review() {
+		switch {
+		case !v.isUnconfirmed:
+		case v.stage == held:
+			table.forget(v.Topic)
+		case !v.isClear():
+			empty := queued{Message: Message{Topic: v.Topic, Retain: true, IsValue: true}}
+			e.bufferValue(&e.imports, Import, e.remember(table, empty))
+		}
+	}
+}

@@ -1,0 +1,89 @@
+package engine
+
+import "testing"
+
+// exportedBy passes on values that a bridge has exported.
+func (h *harness) exportedBy(bridge, prefix string, messages ...string) {
+	for _, m := range messages {
+		h.FromBroker(Incoming{Message: parse(m), Bridge: bridge, Prefix: prefix, IsImport: true})
+	}
+}
+
+func TestOnlyRetainedMessagesOfTheirFiltersBecomeValues(t *testing.T) {
+	h := withValues(t).settle()
+	h.broker("!far/a=1", "!far/a=1", "far/a=2", "!far/a=", "!cmd/a=3", "!other=4")
+	h.FromBroker(Incoming{Message: parse("!far/key=1"), Bridge: "FAR", State: "far", IsImport: true})
+	h.wantImports("!far/a=1", "!far/a=1", "far/a=2", "!far/a=", "cmd/a=3")
+	equal(t, []int{len(h.imports.values.byTopic)}, 0)
+}
+
+func TestExportsOfAnEarlierBridgeDoNotReturn(t *testing.T) {
+	h := withValues(t)
+	h.mesh("!v/current=2")
+	h.exportedBy("STOPPED", "zyre", "!v/a=1")
+	h.exportedBy("UNPLUGGED", "zyre", "!v/b=1")
+	h.exportedBy("UNNAMED", "zyre", "!v/current=1")
+	h.state("UNPLUGGED", "!zyre/bridges/gw=online")
+	h.state("UNNAMED", "!zyre/bridges/ABCDEF=online")
+	h.settle().wantImports()
+	h.wantValues("!v/current=2")
+	h.Exited("NODE", "node")
+	h.pass(resyncTime)
+	h.wantImports()
+}
+
+func TestValuesOfOtherMeshesAreImported(t *testing.T) {
+	h := withValues(t)
+	h.exportedBy("OFFLINE", "far", "!v/prefix=1")
+	h.exportedBy("OFFLINE", "zyre", "!far/filter=1")
+	h.exportedBy("TWIN", "zyre", "!v/online=1")
+	h.state("TWIN", "!zyre/bridges/twin=online")
+	h.settle().wantImports("!v/online=1", "!v/prefix=1", "!far/filter=1")
+	h.exportedBy("TWIN", "zyre", "!v/online=2")
+	h.wantImports("!v/online=2")
+	h.state("TWIN", "!zyre/bridges/twin=offline")
+	h.pass(0)
+	h.wantImports()
+}
+
+func TestAReconnectImportsOnlyTheDifferences(t *testing.T) {
+	h := withValues(t).settle()
+	h.broker("!far/same=1", "!far/slow=1", "!far/changed=1", "!far/removed=1")
+	h.wantImports("!far/same=1", "!far/slow=1", "!far/changed=1", "!far/removed=1")
+	h.Disconnected()
+	h.pass(2 * resyncTime)
+	h.broker("!far/changed=2", "!far/same=1", "!far/changed=2")
+	h.settle()
+	h.pass(resyncTime - 1)
+	h.broker("!far/slow=1")
+	h.pass(1)
+	h.pass(resyncTime - 1)
+	h.wantImports("!far/changed=2")
+	h.pass(1)
+	h.wantImports("!far/removed=")
+	h.broker("!far/same=1")
+	h.wantImports("!far/same=1")
+}
+
+func TestAnExportReplacesAnImportedValue(t *testing.T) {
+	h := withValues(t).settle()
+	h.Entered("YOUNG", "key", "young", Profile{Started: 11}.Header())
+	h.broker("!v/a=1", "!v/b=1")
+	h.wantImports("!v/a=1", "!v/b=1")
+	h.broker("!v/a=2")
+	h.mesh("!v/a=3")
+	h.wantValues("!v/a=3")
+	h.exportedBy("YOUNG", "zyre", "!v/b=2")
+	h.wantImports("withdraw v/a", "withdraw v/b")
+	h.pass(0)
+	h.wantImports()
+}
+
+func TestABridgeThatRetainsAValueTakesPrecedence(t *testing.T) {
+	h := withValues(t).settle()
+	h.addSenior(Profile{Import: []string{"far/#"}})
+	h.Entered("YOUNG", "key", "young", Profile{Started: 11, ImportRetained: []string{"cmd/#"}}.Header())
+	h.state("YOUNG", "!zyre/bridges/young=online")
+	h.broker("!far/a=1", "far/a=2", "!cmd/a=3", "cmd/a=4")
+	h.wantImports("!far/a=1", "cmd/a=4")
+}

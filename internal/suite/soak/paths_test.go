@@ -17,7 +17,7 @@ type topology struct {
 	firewalled []int // hosts that accept no connections
 	isolated   []int // hosts that cannot reach each other
 	relays     []int
-	noBeacons  bool // the other hosts name the first relay as their only peer
+	noBeacons  bool // the other hosts name the relays as their only peers
 }
 
 // TestPaths runs all layers over reverse and relayed connections, during all kinds of faults.
@@ -117,11 +117,13 @@ func (top topology) configure(host int, cfg *zyre.Config) {
 		cfg.Listen = relayPort
 		return
 	}
-	peer := fmt.Sprintf("tcp://h%d:%s", top.relays[0], relayPort)
-	if cfg.Security != nil {
-		peer += "|" + hostCert(top.relays[0]).PublicKey().String()
+	for _, relay := range top.relays {
+		peer := fmt.Sprintf("tcp://h%d:%s", relay, relayPort)
+		if cfg.Security != nil {
+			peer += "|" + hostCert(relay).PublicKey().String()
+		}
+		cfg.Peers = append(cfg.Peers, peer)
 	}
-	cfg.Peers = []string{peer}
 }
 
 // pathsByDirectness lists the values of Peer.Path, from the best to the worst.

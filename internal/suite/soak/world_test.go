@@ -1,6 +1,7 @@
 package soak
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -24,7 +25,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the first seed")
-	seeds     = flag.Uint64("seeds", 1, "number of seeds for each test")
+	seeds     = flag.Uint64("seeds", 0, "number of seeds for each test; by default one, or a few of a cheap test")
 	verbose   = flag.Bool("log", false, "print the logs of all nodes")
 )
 
@@ -38,11 +39,16 @@ func must[T any](v T, err error) T {
 }
 
 // quick lists the conditions that also run in quick mode.
-var quick = []string{"secure", "kills", "outage", "firewallsAndRelay/secure"}
+var quick = []string{"secure", "kills", "outage", "firewallsAndRelay/secure", "lossless", "reported"}
 
 // simulate runs a test once for each seed.
 func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {
-	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+	simulateSeeds(t, name, 1, test)
+}
+
+// simulateSeeds is like simulate, with the number of seeds to run without the flag -seeds.
+func simulateSeeds(t *testing.T, name string, count uint64, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*seeds, count); seed++ {
 		t.Run(fmt.Sprint(name, "/", seed), func(t *testing.T) {
 			if !slices.Contains(quick, name) {
 				long.Only(t)

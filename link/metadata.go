@@ -15,12 +15,20 @@ type peer struct {
 	key        curve.Key   // authenticated by CURVE; zero with NULL
 	membership *membership // nil unless Curve.Authorize let it in
 	diverts    bool        // it has announced Config.Divert
+	acks       bool        // it has announced acksProperty
 }
 
 const (
 	socketProperty   = "Socket-Type"
 	identityProperty = "Identity"
+
+	// acksProperty accompanies divertProperty. It tells a go-zyre node that it may offer a lossless
+	// session in its HELLO. Earlier releases would show that header to their applications.
+	acksProperty = "X-Zyre-Acks"
 )
+
+// PeerAcks reports whether the peer is the inbox of a node that can acknowledge messages.
+func (c *Conn) PeerAcks() bool { return c.peer.acks }
 
 // appendMetadata appends our properties. libzmq compares the names case-sensitively, so they are
 // spelled as in the RFC.
@@ -35,6 +43,7 @@ func appendMetadata(dst []byte, c *Config) []byte {
 	}
 	if c.Divert != nil {
 		dst = appendProperty(dst, divertProperty, divertVersion)
+		dst = appendProperty(dst, acksProperty, "1")
 	}
 	return dst
 }
@@ -69,6 +78,8 @@ func parseMetadata(b []byte) (peer, error) {
 			p.identity = append([]byte(nil), value...)
 		case strings.EqualFold(name, divertProperty):
 			p.diverts = string(value) == divertVersion
+		case strings.EqualFold(name, acksProperty):
+			p.acks = true
 		}
 	}
 	return p, nil

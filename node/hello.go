@@ -30,7 +30,11 @@ func (e *Engine) greet(now mono.Time, p *peer, b *mailbox, local netip.AddrPort,
 
 // sendHello queues HELLO as the first message of b, with info if it is not nil.
 func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, info *sessionInfo, fx *Effects) {
-	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), e.sessionHeaders(info))
+	headers := e.sessionHeaders(info)
+	if !b.acceptsAcks {
+		headers = slices.DeleteFunc(headers, func(h zre.Header) bool { return h.Name == acksHeader })
+	}
+	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), headers)
 	b.lastSeq = 1
 	e.queue(now, b, m, b.lastSeq, fx)
 }

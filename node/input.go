@@ -50,6 +50,7 @@ type Up struct {
 	// RoundTrip is the time of one round trip in the handshake, or 0 if it is not known.
 	RoundTrip time.Duration
 	Preambles bool   // READY has announced that the peer's inbox accepts preambles
+	NoAcks    bool   // READY lacks the announcement of lossless sessions, so HELLO does not offer one
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
 }
 
@@ -190,6 +191,9 @@ func (i *Up) String() string {
 	}
 	if i.Preambles {
 		s += " preambles"
+	}
+	if i.NoAcks {
+		s += " no-acks"
 	}
 	if !i.Relay.IsZero() {
 		s += " relay " + short(i.Relay)

@@ -67,6 +67,7 @@ func (e *Engine) Route(id zre.ID) (Route, bool) {
 func (b *mailbox) connected(in *Up) {
 	b.local = in.Local.Addr().Unmap()
 	b.acceptsPreambles = in.Preambles && !in.Peer.IsZero()
+	b.acceptsAcks = !in.NoAcks
 	switch {
 	case b.path == Reverse: // the preamble has named the peer's inbox
 	case !in.Relay.IsZero():

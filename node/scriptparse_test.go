@@ -59,6 +59,7 @@ func (s *script) parseInput(l *golden.Line) Input {
 			u.RoundTrip = l.Duration()
 		}
 		u.Preambles = l.Accept("preambles")
+		u.NoAcks = l.Accept("no-acks")
 		if l.Accept("relay") {
 			u.Relay = s.parseID(l)
 		}

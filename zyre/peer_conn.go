@@ -148,7 +148,7 @@ func (n *Node) dial(w *peerConn, k *diallimit.Request, d *mailboxDial) {
 		peer, _ := zre.ParseIdentity(conn.PeerIdentity()) // zero: libzmq announces none
 		n.stepLocked(&node.Up{
 			Link: w.link, Local: conn.Local(), Remote: conn.Remote(), Peer: peer, RoundTrip: conn.RoundTrip(),
-			Preambles: conn.PeerDiverts(), Relay: relay,
+			Preambles: conn.PeerDiverts(), NoAcks: !conn.PeerAcks(), Relay: relay,
 		})
 	}
 }

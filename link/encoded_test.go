@@ -1,0 +1,73 @@
+package link
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"net"
+	"syscall"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/backlog"
+)
+
+// Encoded messages of any size keep their order among each other, and among messages that are copied.
+func TestEncodedAndCopiedMessagesStayInOrder(t *testing.T) {
+	e := connect(t, tcp, dealer, router)
+	rnd := rand.New(rand.NewPCG(1, 2))
+	log := backlog.New()
+	var sizes []int
+	for i := range 1000 {
+		size := []int{1, 64, 64, 64, 300, 20_000, 100_000}[rnd.IntN(7)]
+		sizes = append(sizes, size)
+		content := [][]byte{bytes.Repeat([]byte{byte(i)}, size)}
+		if rnd.IntN(5) == 0 {
+			e.d.QueueLarge([]byte("head"), content).Flush()
+			continue
+		}
+		var wire backlog.Wire
+		e.d.queue.mu.Lock()
+		log.AddWhisper(content, size, uint16(i), &wire)
+		write := e.d.QueueEncodedLarge(&wire)
+		e.d.queue.mu.Unlock()
+		clear(content[0])
+		write.Flush()
+	}
+	for i, size := range sizes {
+		m := e.aTape.message(t)
+		if len(m) != 2 || !bytes.Equal(m[1], bytes.Repeat([]byte{byte(i)}, size)) {
+			t.Fatalf("message %d of %d bytes has changed on its way", i, size)
+		}
+	}
+	e.dTape.written(t, len(sizes))
+	if msgs, n := e.d.Queued(); msgs != 0 || n != 0 {
+		t.Errorf("%d messages, %d bytes still queued", msgs, n)
+	}
+}
+
+func TestACloseIsCleanAndAResetIsNot(t *testing.T) {
+	for _, resets := range []bool{false, true} {
+		client, c, r := openForRawPeer(t, router)
+		if resets {
+			if err := client.(*net.TCPConn).SetLinger(0); err != nil {
+				t.Fatal(err)
+			}
+		}
+		client.Close()
+		if err := r.end(t); c.EndedCleanly(err) == resets {
+			t.Errorf("reset: %t; EndedCleanly(%v) is %t", resets, err, resets)
+		}
+	}
+}
+
+// The kernel reports a reset only once. If a write gets it, the reader sees the end of the stream.
+func TestAResetIsNotCleanIfAWriteReportedIt(t *testing.T) {
+	for failure, want := range map[error]bool{syscall.ECONNRESET: false, syscall.EPIPE: true, errors.New("timeout"): false} {
+		var c Conn
+		c.mu.closing.failure = failure
+		if got := c.EndedCleanly(io.EOF); got != want {
+			t.Errorf("after a write failed with %q, EndedCleanly is %t", failure, got)
+		}
+	}
+}

@@ -134,6 +134,41 @@ func TestDialsZMTP2Router(t *testing.T) {
 	}
 }
 
+// A connection that breaks in the handshake looks like an older ROUTER, but a node must still get ZMTP 3.
+func TestABrokenHandshakeDoesNotDowngradeANode(t *testing.T) {
+	inbox := router
+	inbox.Divert = func(nc net.Conn, _ []byte) { nc.Close() }
+	accepted := make(chan *Conn, 2)
+	l, err := Listen(within(t), "127.0.0.1:0", inbox, func(c *Conn) { accepted <- c })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	end, front := silent(t)
+	go func() {
+		for isFirst := true; ; isFirst = false {
+			switch nc, err := front.Accept(); {
+			case err != nil:
+				return
+			case isFirst:
+				nc.Close()
+			default:
+				l.Serve(nc, func(c *Conn) { accepted <- c })
+			}
+		}
+	}()
+	c, err := Dial(within(t), []zre.Endpoint{end}, dealer)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if !c.PeerDiverts() || !c.PeerAcks() {
+		t.Errorf("PeerDiverts is %t, and PeerAcks is %t", c.PeerDiverts(), c.PeerAcks())
+	}
+	next(t, accepted, "the connection of ZMTP 2.0").Close()
+	next(t, accepted, "the connection of ZMTP 3").Close()
+}
+
 func TestZMTP2Refusals(t *testing.T) {
 	plain := Config{Socket: Router, Accept: []SocketType{Dealer}, CheckIdentity: func(id []byte) error {
 		if string(id) == "bad" {

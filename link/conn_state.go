@@ -98,6 +98,8 @@ type sendQueue struct {
 	mu     *sync.Mutex // guards outbox; it is Config.Guard, or else points to ownMu
 	ownMu  sync.Mutex
 	outbox outbox
+
+	lastLargeAt time.Duration // since epoch; when QueueEncodedLarge was last called
 }
 
 // hasGuard reports whether the lock is Config.Guard, which some callers hold already.

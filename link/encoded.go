@@ -1,6 +1,19 @@
 package link
 
-import "github.com/zyremesh/go-zyre/internal/backlog"
+import (
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/backlog"
+)
+
+const (
+	// streamGap is the time between large messages below which they form a stream. The engine has copied
+	// them anyway, so a stream is faster if the writer goroutine writes while the caller copies the next.
+	streamGap = 50 * time.Microsecond
+	// streamBatch is how much of a stream may be queued before the caller waits for the writer. It keeps
+	// the copies in the CPU's cache.
+	streamBatch = 512 << 10
+)
 
 // QueueEncoded queues messages that the node's engine has encoded, and keeps for retransmission. The
 // connection writes them from that memory, which must not change until Handler.Wrote has reported them.
@@ -14,12 +27,15 @@ func (c *Conn) QueueEncoded(w *backlog.Wire) {
 // QueueEncodedLarge is like QueueEncoded for a large message, but the caller must flush the result
 // instead, as with QueueLarge.
 func (c *Conn) QueueEncodedLarge(w *backlog.Wire) LargeWrite {
-	isIdle := c.canWriteDirect() && c.queue.outbox.isEmpty()
+	now := time.Since(epoch)
+	isIsolated := now-c.queue.lastLargeAt > streamGap
+	c.queue.lastLargeAt = now
+	isIdle := isIsolated && c.canWriteDirect() && c.queue.outbox.isEmpty()
 	if isIdle && c.becomeWriter(func() { c.queue.outbox.addEncoded(w) }) {
 		return LargeWrite{c: c, direct: true}
 	}
 	c.QueueEncoded(w)
-	return LargeWrite{c: c, wait: true}
+	return LargeWrite{c: c, wait: c.queue.outbox.bytes >= streamBatch}
 }
 
 // addEncoded adds references to encoded messages. Consecutive ones become one segment.

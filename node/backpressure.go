@@ -47,8 +47,11 @@ func (e *Engine) readMailbox(now mono.Time, in *Read, fx *Effects) {
 	for i := range in.Msgs {
 		m := &in.Msgs[i]
 		ack, isAck := strings.CutPrefix(m.Node, ackReportPrefix)
+		request, wantsReverse := strings.CutPrefix(m.Node, reverseRequestPrefix)
 		switch {
 		case m.Kind != zre.KindLeader || m.Group != sessionHeader:
+		case wantsReverse && isCurrent:
+			e.reverseRequested(now, d.peer, request)
 		case isAck && isCurrent:
 			e.handleAckReport(now, d.peer, ack)
 		case d.mailbox.credit.update(m.Node) && isCurrent:

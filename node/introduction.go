@@ -148,27 +148,35 @@ func (a *addresses) addIntroduction(h hint) {
 	a.hints = append(a.hints, h)
 }
 
-// introductionWithdrawn handles verbGone. The relay's report does not end a session: a peer that
-// depended on it gets a PING to check that it is still there.
-func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, fx *Effects) {
-	id, _ := zre.ParseID(text) // zero after an error, which nobody has introduced
-	i, isKnown := relay.findIntroduction(id)
-	if !isKnown {
-		return
-	}
-	relay.extra().introductions = slices.Delete(relay.introductions(), i, i+1)
-	e.introduced.count--
-	e.updateCharge(relay)
-	p := e.peers.get(id)
+// introductionWithdrawn handles verbGone, or verbUnrouted if isAlive is set. The relay's report does not
+// end a session: a peer that depended on it gets a PING to check that it is still there.
+func (e *Engine) introductionWithdrawn(now mono.Time, relay *peer, text string, isAlive bool, fx *Effects) {
+	p := e.dropIntroduction(relay, text)
 	switch {
-	case p == nil || e.introduced.contains(id):
+	case p == nil || e.introduced.contains(p.id):
 	case p.visible() && p.route().Path != Relayed:
 		p.addrs.hints = slices.DeleteFunc(p.addrs.hints, isIntroduction)
+	case isAlive && p.visible() && p.isLossless():
+		// The session lasts until a relay introduces the peer again, or until it expires.
 	default:
 		p.liveness.seemsToHaveLeft = p.visible()
 		e.markActive(p, e.deadline(p))
 		e.withdrawHint(now, p, relaySource, fx)
 	}
+}
+
+// dropIntroduction removes relay's introduction of the ID in text. It returns that peer, or nil if the
+// introduction or the peer is unknown.
+func (e *Engine) dropIntroduction(relay *peer, text string) *peer {
+	id, _ := zre.ParseID(text) // zero after an error, which nobody has introduced
+	i, isKnown := relay.findIntroduction(id)
+	if !isKnown {
+		return nil
+	}
+	relay.extra().introductions = slices.Delete(relay.introductions(), i, i+1)
+	e.introduced.count--
+	e.updateCharge(relay)
+	return e.peers.get(id)
 }
 
 // forgetIntroductions drops the introductions that p has made. Sessions with those peers continue.

@@ -109,6 +109,7 @@ func (e *Engine) inboundOpened(p *peer, l *inbound) {
 	l.peer = p
 	p.setInboundLink(l.link)
 	p.path.inbound = l.path
+	p.path.reverse.requestedFor = 0
 	if l.path == Relayed {
 		p.extra().inboundRelay = l.relay
 	} else {

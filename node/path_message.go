@@ -22,6 +22,7 @@ const (
 	verbCallback = "callback" // NONCE: open a connection to the sender
 	verbPeer     = "peer"     // ID KEY ENDPOINT…: the sender relays to this peer
 	verbGone     = "gone"     // ID: the sender no longer does
+	verbUnrouted = "unrouted" // ID: like gone, but the sender still has a session with the peer; only in lossless sessions
 	verbReset    = "reset"    // forget all of the sender's introductions
 )
 
@@ -46,8 +47,8 @@ func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 		e.callbackRequested(p, args, fx)
 	case verbPeer:
 		e.peerIntroduced(now, p, args, fx)
-	case verbGone:
-		e.introductionWithdrawn(now, p, args, fx)
+	case verbGone, verbUnrouted:
+		e.introductionWithdrawn(now, p, args, verb == verbUnrouted, fx)
 	case verbReset:
 		e.forgetIntroductions(p)
 	}

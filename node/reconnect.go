@@ -133,6 +133,9 @@ func (e *Engine) tickResuming(now mono.Time, p *peer, fx *Effects) {
 		endpoints = e.withKnownEndpoints(p, slices.Clone(endpoints[:min(len(endpoints), maxBeaconAddrs)]))
 	}
 	e.dialToResume(now, p, p.mailbox, endpoints, fx)
+	if p.outlastsOutages() {
+		e.requestReverse(p, fx)
+	}
 }
 
 // resumingDeadline returns when tickPeer must check p in sessionResuming.

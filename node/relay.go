@@ -78,7 +78,11 @@ func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
 		e.sendPathMsg(now, p, verbReset, fx)
 	}
 	for _, other := range e.introductionTargets(p) {
-		e.sendPathMsg(now, other, verbGone+" "+p.id.String(), fx)
+		verb := verbGone
+		if p.visible() && other.isLossless() {
+			verb = verbUnrouted // "gone" would make other give up on p before a path is back
+		}
+		e.sendPathMsg(now, other, verb+" "+p.id.String(), fx)
 	}
 }
 

@@ -55,9 +55,13 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	e.chargeTo(e.ownerOf(h.from), p)
 	e.markActive(p, mono.Never)
 
+	wasReplacing := p.replacement != nil
 	e.checkOwnMailbox(now, p, h, fx)
 	e.sendAck(now, p, fx)
 	e.reportAck(now, p, "", fx)
+	if wasReplacing {
+		e.requestReverse(p, fx) // the first request may have been lost with p's previous mailbox
+	}
 }
 
 // rejectResume ends the session in both directions, and prepares a new one. There is no message for a

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"strconv"
@@ -61,6 +62,41 @@ func (i *CallbackWanted) String() string {
 type reverseState struct {
 	offeredAt mono.Time     // when the last one was offered; longAgo before the first
 	backoff   time.Duration // minimum time until the next; 0 after the peer has connected without a relay
+
+	// The peer's last request for one, which the next offer or a new connection of the peer fulfills.
+	requestedAt  mono.Time
+	requestedFor Link // the mailbox that the peer wants to replace; 0 if there is no request
+}
+
+// reverseRequestPrefix starts the report that asks for a reverse connection. The number of the
+// reporter's mailbox follows.
+const reverseRequestPrefix = "reverse,"
+
+// requestReverse tells p that we are dialing it because our mailbox seems dead. p cannot see that if its own
+// mailbox works, and a firewall that is younger than the session may block our dial.
+func (e *Engine) requestReverse(p *peer, fx *Effects) {
+	l := e.links.inbound[p.recv.link]
+	if l == nil || l.path != Direct || l.queuedReports >= maxQueuedReports || !p.visible() || !p.isLossless() {
+		return
+	}
+	isReplacing := p.replacement != nil && p.isMailboxSuspect()
+	if (isReplacing || p.session == sessionResuming) && !p.isReversing() {
+		l.report(reverseRequestPrefix+strconv.FormatUint(uint64(p.mailbox.link), 10), fx)
+	}
+}
+
+// reverseRequested handles the report of requestReverse. text follows reverseRequestPrefix.
+func (e *Engine) reverseRequested(now mono.Time, p *peer, text string) {
+	link, err := strconv.ParseUint(text, 10, 64)
+	if err != nil || !p.isLossless() {
+		return
+	}
+	r := &p.path.reverse
+	if r.requestedFor == 0 {
+		r.requestedAt = now
+	}
+	r.requestedFor = Link(link)
+	e.markActive(p, e.reverseDue(p))
 }
 
 // mayCallBack reports whether this node may open connections on behalf of p. It does so only
@@ -76,7 +112,7 @@ func (e *Engine) reverseDue(p *peer) mono.Time {
 	}
 	r := &p.path.reverse
 	backoff := max(dialBackoff, r.backoff)
-	sessionDependsOnIt := p.visible() && p.isLossless() && (p.recv.link == 0 || p.path.inbound == Reverse)
+	sessionDependsOnIt := p.visible() && p.isLossless() && (p.recv.link == 0 || p.path.inbound == Reverse || r.requestedFor != 0)
 	if sessionDependsOnIt {
 		backoff = min(backoff, p.scaledTimeout(dialBackoffMax, dialRoundTrips))
 	}
@@ -95,6 +131,8 @@ func (e *Engine) reverseNeededAt(p *peer) mono.Time {
 		return p.recv.linkLostAt.Add(delay)
 	case p.recv.link == 0, !p.recv.helloReceived:
 		return p.hello.sentAt.Add(delay)
+	case p.path.reverse.requestedFor != 0:
+		return p.path.reverse.requestedAt.Add(delay)
 	case p.recv.paused:
 		return mono.Never // it is silent only because this node is not reading
 	case p.path.inbound == Relayed:
@@ -115,7 +153,9 @@ func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 	r := &p.path.reverse
 	r.offeredAt = now
 	r.backoff = min(max(2*r.backoff, p.scaledTimeout(reverseDelay, dialRoundTrips)), reverseBackoffMax)
-	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.mailbox.remote, Replaces: p.recv.peerMailbox})
+	replaces := cmp.Or(r.requestedFor, p.recv.peerMailbox)
+	r.requestedFor = 0
+	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.mailbox.remote, Replaces: replaces})
 }
 
 // reversed accepts the connection that a peer offers, unless the current mailbox is as good.

@@ -42,7 +42,7 @@ func (p *peer) shift(late time.Duration) {
 	p.deadlines.shift(late)
 	p.mailbox.shift(late)
 	p.replacement.shift(late)
-	shift(late, &p.path.reverse.offeredAt)
+	shift(late, &p.path.reverse.offeredAt, &p.path.reverse.requestedAt)
 	if x := p.path.extra; x != nil {
 		x.handover.candidate.shift(late)
 		shift(late, &x.handover.dueAt)

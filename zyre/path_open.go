@@ -31,6 +31,9 @@ const (
 	// callback and a preamble of its own.
 	callbackSteps = 3
 	relaySteps    = callbackSteps + 2
+
+	// callbackDelay is how long a dial of a direct peer may take before this node also requests a callback.
+	callbackDelay = time.Second
 )
 
 // pathTable has the state of reverse and relayed connections. Guarded by Node.mu.
@@ -96,11 +99,36 @@ func (n *Node) connectInbox(ctx context.Context, peer ID, kind preamble.Kind) (n
 	case route.Path == node.Relayed:
 		return nil, errors.New("the peer is reached through a relay, and relays cannot be chained")
 	}
-	nc, err := n.dialSocket(ctx, route.Remote.String(), kind == preamble.Relay)
+	return n.dialOrCallBack(ctx, peer, route, kind == preamble.Relay)
+}
+
+// dialOrCallBack dials the inbox of a direct peer. If that hangs, it also asks the peer to connect: the
+// route is as old as the session, and a firewall may have been turned on since.
+func (n *Node) dialOrCallBack(ctx context.Context, peer ID, route node.Route, guarded bool) (net.Conn, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	calledBack := make(chan net.Conn, 1)
+	fallback := time.AfterFunc(callbackDelay, func() {
+		nc, err := n.awaitCallback(ctx, peer, route)
+		if err == nil {
+			cancel()
+		}
+		calledBack <- nc
+	})
+	dialed, err := n.dialSocket(ctx, route.Remote.String(), guarded)
+	cancel()
+	if !fallback.Stop() {
+		if nc := <-calledBack; nc != nil {
+			if err == nil {
+				dialed.Close()
+			}
+			return nc, nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
-	return n.tunnels.Add(nc, peer, ID{}), nil
+	return n.tunnels.Add(dialed, peer, ID{}), nil
 }
 
 // openRelayed returns a connection to the inbox of peer, which relay forwards.

@@ -378,3 +378,17 @@ func TestTheSecondNodeHasTimeToFailOver(t *testing.T) {
 		})
 	}
 }
+
+// A firewall does not affect established connections, so the route of the session stays direct.
+func TestAStreamPassesAFirewallThatIsYoungerThanTheSession(t *testing.T) {
+	plainAndSecure(t, func(t *testing.T, lan *zyretest.LAN, cfg zyre.Config) {
+		ann := addStation(lan, "ann", cfg)
+		bob := addStation(lan, "bob", cfg)
+		time.Sleep(2 * time.Second)
+		bob.host.BlockIncoming(true)
+		dialed, accepted := dialPair(t, ann.Node, bob.Node)
+		dialed.Close()
+		accepted.Close()
+		wantPath(t, ann, bob, "direct")
+	})
+}

@@ -29,6 +29,9 @@ type WhisperTo struct {
 	// DelaysOthers indicates that messages to other peers are waiting behind this one. If the
 	// peer's queue is full, the peer is then disconnected after Config.SlowPeer, as for a shout.
 	DelaysOthers bool
+	// Batch is the number of messages that a layer has packed into Content, if there are several.
+	// Event.Lost counts each of them.
+	Batch int
 }
 
 // ShoutTo sends Content to every peer in Group or, if Do returns an error, to none. The engine does

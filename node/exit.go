@@ -30,7 +30,7 @@ func (e *Engine) removePeer(now mono.Time, p *peer, reason string, fx *Effects) 
 func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox, fx *Effects) {
 	visible := p.visible()
 	if visible {
-		lost := last.unacked() + p.heldShouts.len()
+		lost := last.unacked() + last.unackedInBatches() + p.heldShouts.len()
 		e.totals.lost += uint64(lost)
 		fx.Events = append(fx.Events, Event{Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: lost})
 		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)

@@ -35,6 +35,8 @@ type ledger struct {
 	// if there are none. The connection writes from the same memory.
 	kept *backlog.Log
 
+	batches []batchMark // the unacknowledged whispers that contain several messages, oldest first
+
 	unackedBytes int64         // bytes written since acked last equaled sent
 	futile       futileResumes // resumes since acked last grew
 }
@@ -54,6 +56,7 @@ func (l *ledger) writeOffUnacked() {
 	l.acked = l.sent
 	l.sentAtPing = l.sent
 	l.kept = nil
+	l.batches = nil
 	l.futile = futileResumes{}
 }
 
@@ -75,6 +78,7 @@ func (e *Engine) acknowledged(now mono.Time, p *peer, n int64) {
 			b.credit.noteProgress()
 		}
 		l.acked = n
+		l.releaseBatches()
 		l.progressAt = now
 		l.futile = futileResumes{}
 	}

@@ -42,6 +42,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 		return ErrSlowPeer
 	}
 	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
+	p.mailbox.ledger.noteBatch(c.Batch)
 	e.sendContent(now, []*peer{p}, &e.scratchMsg, fx)
 	return nil
 }

@@ -16,8 +16,8 @@ import (
 // control characters, "+" or "#", and has at most 1024 bytes and 32 levels. The caller may reuse
 // payload after the call.
 //
-// The message is sent once to each node that has a matching subscription, and to no other. It is not
-// stored for later subscribers. If no subscription matches, Publish does nothing and returns nil.
+// The message is sent once to each node that has a matching subscription, and to no other. Unlike with
+// [Node.PublishRetained], it is not stored. If no subscription matches, Publish does nothing and returns nil.
 // Use [Node.WaitSubscribers] if a program publishes right after it starts. Messages from one node
 // arrive in the order in which they were published, across all topics.
 //
@@ -93,8 +93,8 @@ func (t *topicDriver) countSubscribers(name string) (nodes int, progress <-chan 
 
 func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) error {
 	m := topic.Message{Topic: name, Payload: payload}
-	if limit := t.n.limits.Message; m.Size() > limit {
-		return fmt.Errorf("%w: %d bytes including the topic and header, but Limits.Message is %d at this node", ErrTooLarge, m.Size(), limit)
+	if m.Size() > t.n.limits.Message {
+		return t.errTooLarge(&m)
 	}
 	m.Encode()
 	for {
@@ -119,6 +119,11 @@ func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) 
 	}
 }
 
+func (t *topicDriver) errTooLarge(m *topic.Message) error {
+	const format = "%w: %d bytes including the topic and header, but Limits.Message is %d at this node"
+	return fmt.Errorf(format, ErrTooLarge, m.Size(), t.n.limits.Message)
+}
+
 // checkOwn returns an error unless the roster lets this node publish to a topic.
 func (t *topicDriver) checkOwn(ctx context.Context, name string) error {
 	if t.guard.Policy().AllowsTopic(t.ownKey, name) {
@@ -139,8 +144,15 @@ func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (needs
 		return false, nil, ErrClosed
 	}
 	route, err := t.engine.Route(m.Topic)
-	if err == nil {
+	switch {
+	case err != nil:
+	case m.Retained:
+		err = t.engine.Retain(route, m)
+	default:
 		err = t.engine.Publish(route, m)
+	}
+	if err == nil {
+		t.counts.published++
 	}
 	t.kickFlusher()
 	switch {
@@ -156,12 +168,13 @@ func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (needs
 func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic.Message, policy *access.Policy) (needsPause bool) {
 	run, isShared := m.Copy()
 	from := origin{
-		topic:    route.Topic,
-		peer:     t.n.id,
-		name:     t.n.name,
-		key:      t.ownKey,
-		policy:   policy,
-		isShared: isShared || len(route.Local) > 1,
+		topic:      route.Topic,
+		peer:       t.n.id,
+		name:       t.n.name,
+		key:        t.ownKey,
+		policy:     policy,
+		isShared:   isShared || len(route.Local) > 1,
+		isRetained: m.Retained,
 	}
 	if t.ownOrigin == nil || *t.ownOrigin != from {
 		t.ownOrigin = new(from)

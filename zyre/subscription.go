@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -57,6 +58,9 @@ type Subscription struct {
 	ready  chan struct{} // has a signal if a waiting reader should look at the queue
 	ended  chan struct{} // closed when err is set
 
+	gapsBefore uint64              // how many gaps the node had seen when the subscription started
+	lastGap    atomic.Pointer[gap] // one that it need not report anymore
+
 	mu      sync.Mutex
 	queue   topic.Queue[*origin]
 	readers int   // those that wait for ready
@@ -68,12 +72,14 @@ type subscriptionHooks = hooks.Slot[hooks.Filters]
 // origin holds the fields that consecutive messages of one publisher and topic have in common. It
 // never changes.
 type origin struct {
-	topic    string
-	peer     ID
-	name     string
-	key      curve.Key
-	policy   *access.Policy // the one that has allowed the messages
-	isShared bool           // others have the same payloads, so each reader needs a copy
+	topic      string
+	peer       ID
+	name       string
+	key        curve.Key
+	policy     *access.Policy // the one that has allowed the messages
+	isShared   bool           // others have the same payloads, so each reader needs a copy
+	isRetained bool
+	gap        *gap // the publisher's last one, or nil
 }
 
 // Subscribe returns a subscription to the topics that match filter. As in MQTT, the level "+"
@@ -90,9 +96,10 @@ type origin struct {
 // not have to call those methods, but should set Config.Discard, so that whispers and shouts from
 // other programs cannot fill its event queue.
 //
-// Publishers learn of the subscription within a round trip. A peer learns of it before any message
-// that this node sends after Subscribe has returned, unless the queue to that peer was full. You can
-// therefore subscribe to a reply topic and immediately send a request, without missing the reply.
+// Publishers learn of the subscription within a round trip, and then send their retained values: see
+// [Node.PublishRetained]. A peer learns of it before any whisper, call, Shout or publication that this
+// node sends after Subscribe has returned. You can therefore subscribe to a reply topic and immediately
+// send a request, without missing the reply.
 //
 // The error matches ErrInvalidTopic, ErrTooLarge if the node already has 16,384 subscriptions, or
 // ErrClosed.
@@ -125,6 +132,7 @@ func (n *Node) Subscribe(filter string) (*Subscription, error) {
 
 // Add makes the subscription also receive the topics that match filter. Unlike a second subscription,
 // this keeps the order between all messages, and delivers a message once even if several filters match.
+// The subscription gets the retained values that none of its earlier filters match.
 // Each filter counts toward the node's limit on the number of subscriptions. The errors are those of
 // [Node.Subscribe].
 func (s *Subscription) Add(filter string) error {
@@ -153,7 +161,15 @@ func (t *topicDriver) add(s *Subscription, filter string) error {
 	if err := t.engine.Subscribe(filter, s); err != nil {
 		return err
 	}
+	if _, isOpen := t.subscriptions[s]; !isOpen {
+		s.gapsBefore = t.gaps.count
+	}
 	t.subscriptions[s] = append(t.subscriptions[s], filter)
+	t.engine.OwnValues(filter, s, func(m *topic.Message) {
+		run, isShared := m.Copy()
+		// Without a policy, the reader checks whether this node may still publish the value.
+		s.push(run, &origin{topic: m.Topic, peer: t.n.id, name: t.n.name, key: t.ownKey, isShared: isShared, isRetained: true})
+	})
 	t.signalProgress()
 	return nil
 }
@@ -172,11 +188,15 @@ func (s *Subscription) removeFilter(filter string) {
 	t.kickFlusher()
 }
 
-// remove ends a subscription, and withdraws its filters.
+// remove ends a subscription, discards its messages, and withdraws its filters.
 func (t *topicDriver) remove(s *Subscription) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s.end(errtext.New("zyre: the subscription is closed", ErrClosed))
+	s.mu.Lock()
+	s.queue.Clear()
+	s.mu.Unlock()
+	t.collectCounts(s)
 	for _, filter := range t.subscriptions[s] {
 		t.engine.Unsubscribe(filter, s)
 	}
@@ -188,9 +208,6 @@ func (t *topicDriver) remove(s *Subscription) {
 // more than once, and from a loop over Messages. The error is always nil.
 func (s *Subscription) Close() error {
 	s.driver.remove(s)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.queue.Clear()
 	return nil
 }
 
@@ -244,12 +261,14 @@ func (s *Subscription) next(ctx context.Context, p *Publication) error {
 		dropped += droppedBefore
 		// The publisher may have lost its permission while the message was queued.
 		if guard.Policy() != from.policy && guard.CheckTopic(from.key, from.topic) != nil {
+			s.driver.denied.Add(1)
 			continue
 		}
 		if from.isShared {
 			payload = bytes.Clone(payload)
 		}
-		*p = Publication{Topic: from.topic, Payload: payload, Peer: from.peer, Name: from.name, Dropped: dropped}
+		*p = Publication{Topic: from.topic, Payload: payload, Peer: from.peer, Name: from.name, Dropped: dropped, Retained: from.isRetained}
+		p.AfterGap = from.gap != nil && s.reportGap(from.gap)
 		return nil
 	}
 }

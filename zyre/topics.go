@@ -40,12 +40,18 @@ type topicDriver struct {
 	results   []error
 	kindFrame []byte
 
+	order  filterOrder   // guarded by Node.mu
+	gaps   gapTable      // guarded by mu
+	denied atomic.Uint64 // messages that left a queue after their publisher had lost its permission
+
 	// mu guards the fields below. Lock it after Node.mu, and before Subscription.mu.
 	mu            sync.Mutex
 	engine        topic.Engine[*Subscription]
 	subscriptions map[*Subscription][]string // the open ones, with their filters
 	ownOrigin     *origin                    // of the last message that this node published to itself
 	progress      chan struct{}              // closed when outboxes shrink or subscribers change; nil if nobody waits
+	counts        topicCounts                // without what the queues of subscriptions have yet to report
+	abandoned     []string                   // subscribers that exited with unsent messages after Close had begun
 	isClosed      bool                       // Close has begun
 	isStopped     bool                       // the node has stopped
 	isFlushing    bool                       // the goroutine of runFlusher exists
@@ -77,6 +83,9 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 	if n.life.closeCalled.Load() { // Close may have missed drain
 		return nil, ErrClosed
 	}
+	n.mu.Lock()
+	n.mu.topics = topicHooks{overtakes: t.overtakes, addLost: t.addLost, count: t.count}
+	n.mu.Unlock()
 	// The observer comes first, so that the engine learns of the exit of every peer that it hears from.
 	stop := n.Observe(Observer{Event: t.observe, Present: true})
 	if _, err := n.Handle(topic.Prefix, t.receive); err != nil {
@@ -101,10 +110,14 @@ func (t *topicDriver) observe(ev *Event) {
 	defer t.mu.Unlock()
 	switch {
 	case ev.Kind == Join && ev.Group == naming.TopicGroup:
-		t.engine.Joined(ev.Peer, topic.Member{Name: ev.Name, Owner: t.ownerOf(ev.Peer), MaxMessage: t.n.mu.engine.MaxMessage(ev.Peer)})
+		maxMessage := min(t.n.mu.engine.MaxMessage(ev.Peer), t.n.limits.Message)
+		t.engine.Joined(ev.Peer, topic.Member{Name: ev.Name, Owner: t.ownerOf(ev.Peer), MaxMessage: maxMessage})
 		t.kickFlusher()
 	case ev.Kind == Exit:
-		t.engine.Exited(ev.Peer)
+		t.engine.Exited(ev.Peer) // again, because events of the peer may have been observed since addLost
+		if ev.Reason != node.ReasonGoodbye {
+			t.gaps.add(ev.Peer)
+		}
 		t.signalProgress()
 	case ev.Kind == Stop:
 		t.isStopped = true
@@ -132,7 +145,7 @@ func (t *topicDriver) receive(ev *Event) {
 		t.deliverRun(ev, route, run)
 	})
 	t.logNotes()
-	if string(ev.Frames[0]) != topic.Pub {
+	if !topic.HasRecords(ev.Frames[0]) {
 		t.kickFlusher()
 		t.signalProgress()
 		t.n.signalChange() // a condition of WaitFor may depend on the subscribers
@@ -142,12 +155,14 @@ func (t *topicDriver) receive(ev *Event) {
 // deliverRun queues messages of a peer for the subscriptions on their route.
 func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], run topic.Run) {
 	from := &origin{
-		topic:    route.Topic,
-		peer:     ev.Peer,
-		name:     ev.Name,
-		key:      t.guard.Key(ev.Peer),
-		policy:   t.guard.Policy(),
-		isShared: len(route.Local) > 1,
+		topic:      route.Topic,
+		peer:       ev.Peer,
+		name:       ev.Name,
+		key:        t.guard.Key(ev.Peer),
+		policy:     t.guard.Policy(),
+		isShared:   len(route.Local) > 1,
+		isRetained: route.Retained,
+		gap:        t.gaps.byPeer[ev.Peer],
 	}
 	if t.guard.CheckTopic(from.key, from.topic) != nil {
 		return // the guard has logged it
@@ -161,6 +176,29 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], r
 			t.n.mu.deferred.pause = true
 		}
 	}
+}
+
+// count implements topicHooks.count.
+func (t *topicDriver) count() topicCounts {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	denied := t.denied.Load() // first, so that the queues have counted all of these
+	for s := range t.subscriptions {
+		t.collectCounts(s)
+	}
+	counts := t.counts
+	counts.delivered -= denied
+	counts.retained = t.engine.Retained()
+	return counts
+}
+
+// collectCounts moves the counts of a subscription to the driver. The caller must hold mu.
+func (t *topicDriver) collectCounts(s *Subscription) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	counts := s.queue.TakeCounts()
+	t.counts.delivered += counts.Popped
+	t.counts.dropped += counts.Dropped
 }
 
 // logNotes logs the engine's warnings. The caller must hold Node.mu and mu.

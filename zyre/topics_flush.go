@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,8 +43,8 @@ func (t *topicDriver) hasWork() bool {
 	if t.isStopped {
 		return false
 	}
-	awaitsAnswer := t.engine.Next() != mono.Never
-	return t.engine.HasOutgoing() || awaitsAnswer
+	hasDeadline := t.engine.Next() != mono.Never
+	return t.engine.HasOutgoing() || t.engine.AwaitsWindow() || hasDeadline
 }
 
 // runFlusher sends outgoing messages until there are none, and no answer is awaited.
@@ -58,7 +59,7 @@ func (t *topicDriver) runFlusher() {
 		if !hasWork {
 			return
 		}
-		if !result.sentAny {
+		if !result.sentAny && !result.hasRoomForValues {
 			t.awaitWork(result.room, next)
 		}
 	}
@@ -77,8 +78,8 @@ func (t *topicDriver) awaitWork(room <-chan struct{}, next mono.Time) {
 	}
 }
 
-// flushNow sends a change of the filters before it returns, unless a peer's queue is full. A peer that
-// then receives any message from this node already knows of the change.
+// flushNow sends a change of the filters before it returns, unless a peer's queue is full. In that case,
+// filterOrder makes later messages to that peer wait.
 func (t *topicDriver) flushNow() {
 	for t.flush().sentFilters {
 		// A long list of changes takes several whispers.
@@ -91,9 +92,11 @@ func (t *topicDriver) flushNow() {
 }
 
 type flushResult struct {
-	sentAny     bool
-	sentFilters bool
-	room        <-chan struct{} // closed when a peer that had no room may have some; nil if all had
+	sentAny          bool
+	sentFilters      bool
+	isBlocked        bool
+	hasRoomForValues bool
+	room             <-chan struct{} // closed when a peer that had no room may have some; nil if all had
 }
 
 // flush offers the node the next messages of each peer, without waiting.
@@ -117,12 +120,31 @@ func (t *topicDriver) flush() (result flushResult) {
 	t.whisperAll()
 
 	t.mu.Lock()
-	defer t.mu.Unlock()
+	result = t.recordResults(now)
+	if n.mu.phase.active() {
+		result.hasRoomForValues = t.engine.Pace(func(peer ID, sent int) int {
+			return n.mu.engine.Pace(now, peer, sent, &n.mu.fx)
+		})
+	}
+	n.mu.topics.awaitsWindow = t.engine.AwaitsWindow()
+	t.mu.Unlock()
+	if len(n.mu.fx.Sends) > 0 { // a PING of Pace
+		n.perform()
+		n.mu.alarm.Set(now, n.mu.engine.Next())
+	}
+	if n.mu.topics.awaitsWindow || result.isBlocked {
+		result.room = n.roomSignal(ErrSlowPeer)
+	}
+	return result
+}
+
+// recordResults passes t.results to the engine. The caller must hold Node.mu and mu.
+func (t *topicDriver) recordResults(now mono.Time) (result flushResult) {
 	for i, err := range t.results {
 		w := &t.whispers[i]
 		if errors.Is(err, ErrSlowPeer) {
 			t.engine.Blocked(w)
-			result.room = n.roomSignal(err)
+			result.isBlocked = true
 			continue
 		}
 		if errors.Is(err, ErrTooLarge) { // after the other errors, the peer or this node is gone
@@ -133,6 +155,7 @@ func (t *topicDriver) flush() (result flushResult) {
 		result.sentAny = true
 		result.sentFilters = result.sentFilters || w.Kind == topic.Filters
 	}
+	t.noteOwedFilters()
 	clear(t.whispers)
 	t.logNotes()
 	if result.sentAny { // otherwise, a blocked Publish and the flusher would wake each other forever
@@ -144,6 +167,7 @@ func (t *topicDriver) flush() (result flushResult) {
 // whisperAll offers the node t.whispers, and stores its answers in t.results. The caller must hold Node.mu.
 func (t *topicDriver) whisperAll() {
 	t.results = t.results[:0]
+	t.n.mu.topics.owesFilters = false // the engine keeps these messages in order
 	var err error
 	for i := range t.whispers {
 		// A smaller message must not overtake one for which the peer had no room.
@@ -159,13 +183,18 @@ func (t *topicDriver) whisperAll() {
 func (t *topicDriver) whisper(w *topic.Whisper) error {
 	n := t.n
 	t.kindFrame = append(t.kindFrame[:0], w.Kind...)
-	n.mu.scratch.whisper = node.WhisperTo{Peer: w.To, Content: n.content([][]byte{t.kindFrame, w.Body}), DelaysOthers: w.Kind == topic.Pub}
+	n.mu.scratch.whisper = node.WhisperTo{
+		Peer:         w.To,
+		Content:      n.content([][]byte{t.kindFrame, w.Body}),
+		DelaysOthers: w.DelaysOthers || slices.Contains(t.order.delaysShout, w.To),
+		Batch:        w.Messages,
+	}
 	defer n.release()
 	err := n.request(&n.mu.scratch.whisper)
 	if err == nil && n.mu.observers.wantMessages {
 		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
 	}
-	if err == nil && w.Kind == topic.Pub && n.mu.recipients != nil {
+	if err == nil && w.Messages > 0 && n.mu.recipients != nil {
 		n.mu.recipients.Published(w.To)
 	}
 	return err
@@ -181,15 +210,18 @@ func (t *topicDriver) drain(ctx context.Context) error {
 	var grace <-chan time.Time
 	t.mu.Lock()
 	t.isClosed = true
+	t.engine.Close()
+	t.kickFlusher()
 	t.signalProgress()
 	t.mu.Unlock()
 	for {
 		t.mu.Lock()
 		names := t.engine.Undelivered()
+		abandoned := t.abandoned
 		progress := t.progressSignal()
 		t.mu.Unlock()
 		if len(names) == 0 {
-			return nil
+			return errUnsent(abandoned)
 		}
 		select {
 		case <-progress:
@@ -203,6 +235,14 @@ func (t *topicDriver) drain(ctx context.Context) error {
 		case <-grace:
 		case <-t.n.life.stopping: // another call of Close has given up
 		}
-		return fmt.Errorf("%w: published messages were not sent to %.200s", ErrUnconfirmed, strings.Join(names, ", "))
+		return errUnsent(append(names, abandoned...))
 	}
+}
+
+// errUnsent returns the error of Close if there are subscribers that have missed messages, or else nil.
+func errUnsent(names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: published messages were not sent to %.200s", ErrUnconfirmed, strings.Join(names, ", "))
 }

@@ -99,13 +99,19 @@ func readAll(s *zyre.Subscription) (all []zyre.Publication) {
 	return all
 }
 
-// wantMessages compares what arrives with a text such as "a=1 (2 dropped) a=4".
+// wantMessages compares what arrives with a text such as "a=1 (2 dropped) a=4". A retained value is "a:=1".
 func wantMessages(t *testing.T, s *zyre.Subscription, want string) {
 	t.Helper()
 	var words []string
 	for _, m := range readAll(s) {
 		if m.Dropped > 0 {
 			words = append(words, fmt.Sprintf("(%d dropped)", m.Dropped))
+		}
+		if m.AfterGap {
+			words = append(words, "(gap)")
+		}
+		if m.Retained {
+			m.Topic += ":"
 		}
 		words = append(words, m.Topic+"="+string(m.Payload))
 	}
@@ -317,7 +323,7 @@ func TestSubscriptionsOutliveAPartitionAndARestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		pub.publish(t, "a", "2")
-		wantMessages(t, s, "a=2")
+		wantMessages(t, s, "(gap) a=2")
 		pub.host.Kill()
 		pub.host.Start()
 		time.Sleep(time.Minute)

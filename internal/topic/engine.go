@@ -14,9 +14,10 @@ import (
 //
 // After any input, the driver sends what Outgoing returns, and logs what TakeNotes returns.
 type Engine[S comparable] struct {
-	local    Tree[S]
-	filters  []string      // of all subscriptions, sorted, with repetitions
-	incoming routeCache[S] // for messages of peers; these routes contain only subscriptions
+	local    Tree[use[S]]
+	filters  []localFilter[S] // of all subscriptions, sorted, with repetitions
+	serial   uint64           // of the last filter that was added
+	incoming routeCache[S]    // for messages of peers; these routes contain only subscriptions
 
 	remote        Tree[*peer]
 	accounts      map[fairshare.Owner]*account
@@ -24,10 +25,15 @@ type Engine[S comparable] struct {
 	routes        routeCache[S] // for messages of this node
 	searchCounter uint64
 
+	values     store
+	requesting []*peer // members whose requests for values Tick has to answer
+	paced      []*peer // members whose room Pace has to update
+
 	peers       []*peer // members of the group, and peers that watch this node; sorted by ID
 	awaited     []*peer // members that have been asked for their filters, and have not answered
 	unsent      []*peer // peers that may have something to send
 	isPublisher bool    // this node watches the members of the group
+	isClosing   bool
 	spare       buffers
 	notes       []Note
 }
@@ -52,13 +58,18 @@ type peer struct {
 	filters        filterSet
 	getsEverything bool // its filters were over a limit, and have been replaced with "#"
 
+	requests requests
+	waiting  waitingValues
+
+	unheld       int    // messages that did not fit in its outbox while it was overdue
 	skipped      int    // messages that exceeded maxMessage, and have not been noted yet
 	skippedTopic string // of the last one
 
 	// The peer as a publisher.
-	isWatcher bool
-	changes   []change // of this node's filters, which it has not been sent yet
-	maxLines  int      // in one Filters message; 0 until one has been too large
+	isWatcher    bool
+	wantsNumbers bool     // it understands lineNumber
+	changes      []change // of this node's filters, which it has not been sent yet
+	maxLines     int      // in one Filters message; 0 until one has been too large
 }
 
 func (p *peer) isMember() bool { return p.account != nil }
@@ -101,34 +112,41 @@ func (e *Engine[S]) Receive(from zre.ID, frames [][]byte, deliver func(*Route[S]
 	}
 	switch string(frames[0]) {
 	case Watch:
-		e.watched(from)
+		e.watched(from, string(body) == watchNumbered)
 	case Filters:
 		// Filters count only if this node has asked for them.
 		if i, found := e.findPeer(from); found && e.peers[i].isMember() && e.isPublisher {
 			e.filtersChanged(e.peers[i], body)
 		}
-	case Pub:
-		if err := e.published(body, deliver); err != nil {
+	default:
+		if !HasRecords(frames[0]) {
+			return
+		}
+		if err := e.published(frames[0], body, deliver); err != nil {
 			e.note(from, noteMalformed, err.Error())
 		}
 	}
 }
 
-// Exited forgets a peer, including the messages that have not been sent to it.
-func (e *Engine[S]) Exited(id zre.ID) {
+// Exited forgets a peer, including the messages that have not been sent to it. It returns their number.
+// isSubscriber is false if the peer had not sent its filters, and may not have wanted any of them.
+func (e *Engine[S]) Exited(id zre.ID) (lost int, isSubscriber bool) {
 	i, found := e.findPeer(id)
 	if !found {
-		return
+		return 0, false
 	}
 	p := e.peers[i]
 	e.peers = slices.Delete(e.peers, i, i+1)
 	e.awaited = without(e.awaited, p)
 	e.unsent = without(e.unsent, p)
+	e.requesting = without(e.requesting, p)
+	e.paced = without(e.paced, p)
 	if p.isMember() {
 		e.noteSkipped(p)
 		e.dropFilters(p)
 		e.closeAccount(p.account)
 	}
+	return p.outbox.total.messages + p.waiting.len() + p.unheld, !p.isAwaited
 }
 
 func (e *Engine[S]) findPeer(id zre.ID) (index int, found bool) {

@@ -3,6 +3,7 @@ package topic
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
@@ -53,11 +54,23 @@ type filterSet struct {
 // filterCost returns the memory of a filter. Its text is stored twice, and allocations are rounded up.
 func filterCost(filter string) int { return filterOverhead + len(filter)*5/2 }
 
+func (s *filterSet) has(filter string) bool {
+	_, found := s.index[filter]
+	return found
+}
+
+// keepOnly replaces the filters, if there are any, with one.
+func (s *filterSet) keepOnly(filter string) {
+	if len(s.list) > 0 {
+		*s = filterSet{}
+		s.add(filter)
+	}
+}
+
 func (s *filterSet) add(filter string) {
 	if s.index == nil {
 		s.index = map[string]int{}
 	}
-	filter = strings.Clone(filter)
 	s.index[filter] = len(s.list)
 	s.list = append(s.list, filter)
 	s.bytes += filterCost(filter)
@@ -118,16 +131,33 @@ func (e *Engine[S]) applyLine(p *peer, line string) error {
 		return nil
 	}
 	kind, filter := line[:1], line[1:]
-	_, isKnown := p.filters.index[filter]
 	switch {
 	case kind == lineEnd && p.isAwaited:
 		e.answered(p)
-	case p.getsEverything:
-	case kind == lineRemove && isKnown:
+	case kind == lineRemove && p.filters.has(filter) && !p.getsEverything:
 		e.remote.Remove(filter, p)
 		p.filters.remove(filter)
 		e.routes.clear()
-	case kind == lineAdd && !isKnown:
+		if p.requests.pending.has(filter) {
+			p.requests.pending.remove(filter)
+		}
+	case kind == lineAdd && !p.filters.has(filter):
+		return e.subscribed(p, filter, p.requests.latest+1)
+	case kind == lineNumber:
+		number, filter, _ := strings.Cut(filter, " ")
+		serial, err := strconv.ParseUint(number, 10, 64)
+		if err != nil {
+			return fmt.Errorf("invalid serial number %.32q", number)
+		}
+		p.requests.isNumbered = true
+		return e.subscribed(p, filter, serial)
+	}
+	return nil
+}
+
+// subscribed adds a filter of p unless it is known, and records the request for its values.
+func (e *Engine[S]) subscribed(p *peer, filter string, serial uint64) error {
+	if !p.getsEverything && !p.filters.has(filter) {
 		if err := CheckFilter(filter); err != nil {
 			return err
 		}
@@ -135,10 +165,15 @@ func (e *Engine[S]) applyLine(p *peer, line string) error {
 			e.note(p.id, noteOverBudget, fmt.Sprintf("%q %s", p.name, excess))
 			e.dropFilters(p)
 			p.getsEverything = true
+			p.requests.pending.keepOnly(anyRest)
 			filter = anyRest
 		}
 		e.addFilter(p, filter)
 	}
+	if p.getsEverything {
+		filter = anyRest
+	}
+	e.requested(p, p.filters.list[p.filters.index[filter]], serial) // the stored copy does not pin the message
 	return nil
 }
 
@@ -166,7 +201,7 @@ func (e *Engine[S]) addFilter(p *peer, filter string) {
 		p.account.deepShapes = append(p.account.deepShapes, shapeOf(filter))
 	}
 	before := p.filters.peak
-	p.filters.add(filter)
+	p.filters.add(strings.Clone(filter))
 	e.charge(p, p.filters.peak-before)
 	e.remote.Add(filter, p)
 	e.routes.clear()

@@ -124,7 +124,7 @@ func TestASharedRecordIsNotRecycled(t *testing.T) {
 	var spare buffers
 	m := Message{Topic: "a", Payload: make([]byte, batchSize)}
 	m.Encode()
-	o.add(&m, batchSize, &spare)
+	o.add(&m, label{}, batchSize, &spare)
 	o.next()
 	o.pop(&spare)
 	if _, isShared := m.Copy(); !isShared || len(spare) > 0 || !o.isEmpty() {

@@ -22,11 +22,29 @@ type outbox struct {
 	popped    int     // how many of the first batches have been removed
 	open      []byte  // the batch that is being filled
 	openTopic string  // of the last record in open
-	bytes     int     // of batches and open
+	openLabel label
+	openTally tally
+	bytes     int   // of batches and open
+	total     tally // of batches and open
 }
 
-// batch is the body of one Pub message.
+// tally counts the content of batches.
+type tally struct {
+	messages   int
+	valueBytes int // of the records that are retained values
+}
+
+func (t *tally) count(m *Message) {
+	t.messages++
+	if m.Retained {
+		t.valueBytes += m.recordSize()
+	}
+}
+
+// batch is one message with records.
 type batch struct {
+	tally
+	label    label
 	body     []byte
 	isShared bool // body is a Message.record, and cannot be reused
 }
@@ -34,10 +52,13 @@ type batch struct {
 func (o *outbox) isEmpty() bool { return o.bytes == 0 }
 
 // add appends m. No batch of several messages exceeds maxBody bytes.
-func (o *outbox) add(m *Message, maxBody int, spare *buffers) {
+func (o *outbox) add(m *Message, l label, maxBody int, spare *buffers) {
+	o.total.count(m)
 	if m.record != nil {
 		o.seal()
-		o.batches = append(o.batches, batch{body: m.record, isShared: true})
+		b := batch{label: l, body: m.record, isShared: true}
+		b.count(m)
+		o.batches = append(o.batches, b)
 		o.bytes += len(m.record)
 		return
 	}
@@ -45,6 +66,8 @@ func (o *outbox) add(m *Message, maxBody int, spare *buffers) {
 	switch {
 	case o.open == nil:
 		o.open = spare.get()
+	case l != o.openLabel:
+		o.seal() // without a spare buffer, which many small batches would waste
 	case len(o.open)+m.recordSize() > maxBody:
 		o.seal()
 		o.open = slices.Grow(spare.get(), maxBody) // this is a burst, so the next batch will fill up too
@@ -53,13 +76,16 @@ func (o *outbox) add(m *Message, maxBody int, spare *buffers) {
 	}
 	o.open = appendRecord(o.open, topic, m.Payload)
 	o.openTopic = m.Topic
+	o.openLabel = l
+	o.openTally.count(m)
 	o.bytes += recordOverhead + len(topic) + len(m.Payload)
 }
 
 // seal completes the open batch, if there is one.
 func (o *outbox) seal() {
 	if o.open != nil {
-		o.batches = append(o.batches, batch{body: o.open})
+		o.batches = append(o.batches, batch{tally: o.openTally, label: o.openLabel, body: o.open})
+		o.openTally = tally{}
 		o.open = nil
 	}
 }
@@ -97,26 +123,28 @@ func (o *outbox) pop(spare *buffers) {
 		}
 	}
 	o.bytes -= len(b.body)
+	o.total.messages -= b.messages
+	o.total.valueBytes -= b.valueBytes
 	if !b.isShared {
 		spare.put(b.body)
 	}
 }
 
 // each calls f with every message, oldest first.
-func (o *outbox) each(f func(m *Message)) {
+func (o *outbox) each(f func(*Message, label)) {
 	o.seal()
 	for _, b := range o.batches[o.popped:] {
 		for rest := b.body; len(rest) > 0; {
 			var topic []byte
 			var run Run
 			topic, run, rest, _ = cutRun(rest) // add has encoded it
-			m := Message{Topic: string(topic)}
+			m := Message{Topic: string(topic), Retained: b.label.class == classValue}
 			if b.isShared {
 				m.record = b.body
 			}
 			for run.Count > 0 {
 				m.Payload = run.Cut()
-				f(&m)
+				f(&m, b.label)
 			}
 		}
 	}

@@ -17,8 +17,13 @@ type Whisper struct {
 	Kind string // the first frame
 	Body []byte // the second frame
 
-	peer    *peer
-	changes []change // the lines of a Filters message
+	Messages int // how many published messages Body contains
+	// DelaysOthers is set if Publish or Close may be waiting for this peer.
+	DelaysOthers bool
+
+	valueBytes int
+	peer       *peer
+	changes    []change // the lines of a Filters message
 }
 
 func (e *Engine[S]) markUnsent(p *peer) {
@@ -36,6 +41,9 @@ func (e *Engine[S]) HasOutgoing() bool { return len(e.unsent) > 0 }
 // are adjacent, and once one of them is blocked, so are the rest.
 func (e *Engine[S]) Outgoing(whispers []Whisper) []Whisper {
 	for _, p := range e.unsent {
+		if !p.isAwaited {
+			e.releaseWaiting(p)
+		}
 		p.isUnsent = false
 		e.noteSkipped(p)
 		switch {
@@ -43,10 +51,14 @@ func (e *Engine[S]) Outgoing(whispers []Whisper) []Whisper {
 			body, changes := p.takeChanges()
 			whispers = append(whispers, Whisper{To: p.id, Kind: Filters, Body: body, peer: p, changes: changes})
 		case p.needsWatch:
-			whispers = append(whispers, Whisper{To: p.id, Kind: Watch, peer: p})
+			whispers = append(whispers, Whisper{To: p.id, Kind: Watch, Body: []byte(watchNumbered), peer: p})
 		case p.hasBatch():
 			for _, b := range p.outbox.next() {
-				whispers = append(whispers, Whisper{To: p.id, Kind: Pub, Body: b.body, peer: p})
+				whispers = append(whispers, Whisper{
+					To: p.id, Kind: b.label.String(), Body: b.body, Messages: b.messages,
+					DelaysOthers: b.label.class != classValue || p.isFull() || e.isClosing,
+					valueBytes:   b.valueBytes, peer: p,
+				})
 			}
 		}
 	}
@@ -62,7 +74,7 @@ func (p *peer) hasBatch() bool { return !p.isAwaited && !p.outbox.isEmpty() }
 func (p *peer) takeChanges() (body []byte, taken []change) {
 	n := 0
 	for _, c := range p.changes {
-		line := c.kind + c.filter + "\n"
+		line := c.line()
 		isFull := n == p.maxLines || len(body)+len(line) > filtersSize
 		if n > 0 && isFull {
 			break
@@ -81,17 +93,26 @@ func (p *peer) takeChanges() (body []byte, taken []change) {
 // Sent records that the node has accepted w, or that the peer is gone.
 func (e *Engine[S]) Sent(now mono.Time, w *Whisper) {
 	p := w.peer
-	switch w.Kind {
-	case Watch:
+	switch {
+	case w.Kind == Watch:
 		p.needsWatch = false
 		p.dueAt = now.Add(answerTimeout)
-	case Pub:
+	case w.Messages > 0:
 		p.outbox.pop(e.spareFor(p))
 	}
-	if len(p.changes) > 0 || p.needsWatch || p.hasBatch() {
+	if w.valueBytes > 0 && e.isPresent(p) {
+		p.waiting.unreported += w.valueBytes
+		e.markPaced(p)
+	}
+	hasValues := p.waiting.len() > 0 && !p.isAwaited
+	if len(p.changes) > 0 || p.needsWatch || p.hasBatch() || hasValues {
 		e.keepUnsent(p)
 	}
 }
+
+// OwesFilters reports whether changes of the filters are still queued for the receiver of w, after Sent,
+// Refused or Blocked.
+func (w *Whisper) OwesFilters() bool { return len(w.peer.changes) > 0 }
 
 // Refused records that w exceeds a limit of either node, which reason describes. Filters are sent again in
 // smaller messages. A member that cannot even be asked for its filters is not awaited.
@@ -123,10 +144,12 @@ func (e *Engine[S]) Blocked(w *Whisper) {
 
 // keepUnsent is markUnsent for a peer that may have exited since Outgoing.
 func (e *Engine[S]) keepUnsent(p *peer) {
-	if p.isUnsent {
-		return
-	}
-	if i, found := e.findPeer(p.id); found && e.peers[i] == p {
+	if !p.isUnsent && e.isPresent(p) {
 		e.markUnsent(p)
 	}
+}
+
+func (e *Engine[S]) isPresent(p *peer) bool {
+	i, found := e.findPeer(p.id)
+	return found && e.peers[i] == p
 }

@@ -54,6 +54,7 @@ func (e *Engine[S]) watch(p *peer) {
 	p.needsWatch = true
 	p.isAwaited = true
 	p.holdLimit = holdSize
+	p.waiting.room = firstRoom
 	e.awaited = append(e.awaited, p)
 	e.markUnsent(p)
 	e.routes.clear()
@@ -69,22 +70,30 @@ func (e *Engine[S]) Publish(route *Route[S], m *Message) error {
 	}
 	for _, p := range route.peers {
 		switch {
-		case !p.isAwaited:
-			e.queue(p, m)
-		case !p.isFull(): // otherwise it is overdue, which Tick has reported
-			p.outbox.add(m, batchSize, &e.spare)
+		case p.isAwaited && p.isFull(): // it is overdue, which Tick has reported
+			p.unheld++
+		case len(e.values.list) > 0 || p.waiting.len() > 0:
+			e.queueAfterValue(p, m)
+		default:
+			e.queue(p, m, label{})
 		}
 	}
 	return nil
 }
 
-// queue appends m to the outbox of a peer that is not awaited, or counts it as skipped.
-func (e *Engine[S]) queue(p *peer, m *Message) {
-	if p.refuses(m) {
+// queue appends m to the outbox of p, or counts it as skipped. It sets the end of the label's range.
+func (e *Engine[S]) queue(p *peer, m *Message, l label) {
+	switch {
+	case p.isAwaited:
+		p.outbox.add(m, l, batchSize, &e.spare)
+		return
+	case p.refuses(m):
 		p.skipped++
 		p.skippedTopic = m.Topic
-	} else {
-		p.outbox.add(m, p.maxBody(), e.spareFor(p))
+	case l.class == classPub:
+		p.outbox.add(m, l, p.maxBody(), e.spareFor(p))
+	default:
+		p.outbox.add(m, p.labelFor(m, l), min(batchSize, p.maxMessage-len(Pub)-labelOverhead), e.spareFor(p))
 	}
 	e.markUnsent(p)
 }
@@ -128,12 +137,26 @@ func (e *Engine[S]) answered(p *peer) {
 	e.routes.clear()
 	held := p.outbox
 	p.outbox = outbox{}
-	held.each(func(m *Message) {
-		route, _ := e.Route(m.Topic) // it was valid when it was published
-		if slices.Contains(route.peers, p) {
-			e.queue(p, m)
+	p.waiting.room = firstRoom
+	p.requests.served = nil
+	subscribes := func(topic string) bool {
+		route, _ := e.Route(topic) // it was valid when it was published
+		return slices.Contains(route.peers, p)
+	}
+	held.each(func(m *Message, l label) {
+		switch {
+		case !subscribes(m.Topic):
+		case m.Retained:
+			e.queueValue(p, m, 0)
+		default:
+			e.queue(p, m, l)
 		}
 	})
+	p.waiting.keep(subscribes)
+	if p.waiting.len() > 0 {
+		e.markUnsent(p)
+	}
+	e.listRequests(p)
 }
 
 // Next returns when Tick has to be called.
@@ -144,20 +167,28 @@ func (e *Engine[S]) Next() mono.Time {
 			next = next.Min(p.dueAt)
 		}
 	}
+	for _, p := range e.requesting {
+		next = next.Min(p.requests.dueAt())
+	}
 	return next
 }
 
-// Tick stops waiting for members whose answer is overdue, and reports whether there were any.
-func (e *Engine[S]) Tick(now mono.Time) (gaveUp bool) {
+// Tick answers requests for values, and stops waiting for members whose answer is overdue. It reports
+// whether it did either.
+func (e *Engine[S]) Tick(now mono.Time) (hasChanged bool) {
+	if before := len(e.requesting); before > 0 {
+		e.answerRequests(now)
+		hasChanged = len(e.requesting) < before
+	}
 	for _, p := range e.awaited {
 		if !p.isOverdue && now >= p.dueAt {
 			e.limitOverdueHolds(p)
 			p.isOverdue = true
-			gaveUp = true
+			hasChanged = true
 			e.note(p.id, noteOverdue, fmt.Sprintf("%q has not answered for %v", p.name, answerTimeout))
 		}
 	}
-	return gaveUp
+	return hasChanged
 }
 
 // limitOverdueHolds discards what is held for p, which is about to become overdue, if its owner has too
@@ -171,7 +202,21 @@ func (e *Engine[S]) limitOverdueHolds(p *peer) {
 	}
 	if holds >= maxOverdueHolds {
 		p.holdLimit = 0
+		p.unheld += p.outbox.total.messages
+		p.outbox.each(func(m *Message, _ label) {
+			if m.Retained {
+				p.waiting.add(waitingValue{topic: m.Topic})
+			}
+		})
 		p.outbox = outbox{}
+	}
+}
+
+// Close lifts the limits that make values wait, because none of them will be replaced anymore.
+func (e *Engine[S]) Close() {
+	e.isClosing = true
+	for _, p := range slices.Concat(e.paced, e.requesting) {
+		e.markUnsent(p)
 	}
 }
 
@@ -179,7 +224,8 @@ func (e *Engine[S]) limitOverdueHolds(p *peer) {
 // overdue ones. A node that is closing waits until there are none.
 func (e *Engine[S]) Undelivered() (names []string) {
 	for _, p := range e.peers {
-		if !p.outbox.isEmpty() && !p.isOverdue {
+		hasUnsent := !p.outbox.isEmpty() || p.waiting.len() > 0 || p.requests.isListed
+		if hasUnsent && !p.isOverdue {
 			names = append(names, p.name)
 		}
 	}

@@ -22,9 +22,20 @@ type Queue[O any] struct {
 	msgs    int
 	bytes   int
 	dropped int // since the last Pop
+	counts  Counts
 	// pauseAt is the length at which NeedsPause next returns true. It is zero unless the reader has
 	// emptied the queue since the last drop.
 	pauseAt int
+}
+
+// Counts counts the messages that have left a Queue.
+type Counts struct{ Popped, Dropped uint64 }
+
+// TakeCounts returns the counts since its last call.
+func (q *Queue[O]) TakeCounts() Counts {
+	counts := q.counts
+	q.counts = Counts{}
+	return counts
 }
 
 type entry[O any] struct {
@@ -74,6 +85,7 @@ func (q *Queue[O]) isOverfull() bool { return q.msgs > q.MaxMsgs || q.bytes > q.
 func (q *Queue[O]) drop() {
 	q.removeOldest()
 	q.dropped++
+	q.counts.Dropped++
 	q.pauseAt = 0
 }
 
@@ -83,6 +95,7 @@ func (q *Queue[O]) Pop() (payload []byte, origin O, dropped int) {
 	payload, origin = q.removeOldest()
 	dropped = q.dropped
 	q.dropped = 0
+	q.counts.Popped++
 	if q.msgs == 0 && len(q.ring) > maxIdleRing {
 		q.Clear()
 	}
@@ -93,7 +106,7 @@ func (q *Queue[O]) Pop() (payload []byte, origin O, dropped int) {
 }
 
 // Clear removes all messages, and frees their memory.
-func (q *Queue[O]) Clear() { *q = Queue[O]{MaxMsgs: q.MaxMsgs, MaxBytes: q.MaxBytes} }
+func (q *Queue[O]) Clear() { *q = Queue[O]{MaxMsgs: q.MaxMsgs, MaxBytes: q.MaxBytes, counts: q.counts} }
 
 func (q *Queue[O]) removeOldest() (payload []byte, origin O) {
 	e := &q.ring[q.head]

@@ -1,6 +1,7 @@
 package topic
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -20,7 +21,11 @@ type Route[S comparable] struct {
 	// Nodes counts the nodes that are known to have a matching subscription, including this one.
 	Nodes int
 
-	peers []*peer // those with a matching filter, and all awaited ones
+	// Retained is set if Receive delivers retained values.
+	Retained bool
+
+	serials []uint64 // for each of Local, the serial number of its oldest matching filter
+	peers   []*peer  // those with a matching filter, and all awaited ones
 }
 
 // routeCache makes the cost of a message independent of the number of subscriptions.
@@ -33,7 +38,7 @@ type routeCache[S comparable] struct {
 func (c *routeCache[S]) clear() { *c = routeCache[S]{} }
 
 func (c *routeCache[S]) add(r *Route[S]) {
-	size := routeOverhead + len(r.Topic) + receiverSize*(len(r.Local)+len(r.peers))
+	size := routeOverhead + len(r.Topic) + receiverSize*(2*len(r.Local)+len(r.peers))
 	if c.byTopic == nil || c.bytes+size > maxRouteBytes {
 		*c = routeCache[S]{byTopic: map[string]*Route[S]{}}
 	}
@@ -61,7 +66,23 @@ func (e *Engine[S]) localRoute(topic string) (*Route[S], error) {
 	if err := CheckTopic(topic); err != nil {
 		return nil, err
 	}
-	return &Route[S]{Topic: strings.Clone(topic), Local: unique(e.local.Match(nil, topic))}, nil
+	r := &Route[S]{Topic: strings.Clone(topic)}
+	for _, u := range oldestUses(e.local.Match(nil, topic)) {
+		r.Local = append(r.Local, u.subscription)
+		r.serials = append(r.serials, u.serial)
+	}
+	return r, nil
+}
+
+// within returns the part of an incoming route that a label other than Pub addresses.
+func (r *Route[S]) within(l label) *Route[S] {
+	part := &Route[S]{Topic: r.Topic, Retained: l.class == classValue}
+	for i, serial := range r.serials {
+		if l.after < serial && serial <= l.upTo {
+			part.Local = append(part.Local, r.Local[i])
+		}
+	}
+	return part
 }
 
 // search validates a topic, and adds its route to the cache.
@@ -86,15 +107,16 @@ func (e *Engine[S]) search(topic string) (*Route[S], error) {
 	return r, nil
 }
 
-// unique removes repetitions, which occur if a subscription has several matching filters.
-func unique[S comparable](all []S) []S {
+// oldestUses keeps the oldest filter of each subscription that has several matching ones.
+func oldestUses[S comparable](all []use[S]) []use[S] {
 	if len(all) < 2 {
 		return all
 	}
+	slices.SortFunc(all, func(a, b use[S]) int { return cmp.Compare(a.serial, b.serial) })
 	seen := make(map[S]bool, len(all))
-	return slices.DeleteFunc(all, func(s S) bool {
-		isRepeated := seen[s]
-		seen[s] = true
+	return slices.DeleteFunc(all, func(u use[S]) bool {
+		isRepeated := seen[u.subscription]
+		seen[u.subscription] = true
 		return isRepeated
 	})
 }

@@ -10,15 +10,19 @@ import (
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/testing/golden"
 	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // script runs one engine, and plays its driver. The commands are:
 //
 //	subscribe NAME FILTER, unsubscribe NAME FILTER
 //	publish TOPIC PAYLOAD [COUNT]     a payload such as 40000B stands for that many bytes
+//	retain TOPIC [PAYLOAD]
+//	window PEER BYTES                 the room that the link to the peer has now; unlimited by default
+//	close
 //	nodes TOPIC                       the number of nodes that subscribe
 //	join PEER [MAXMESSAGE], exit PEER
-//	from PEER KIND "BODY"             a whisper
+//	from PEER KIND "BODY"             a whisper; "_" in KIND stands for a space
 //	block PEER, unblock PEER          the node's queue for the peer is full, or has room again
 //	at TIME, undelivered
 type script struct {
@@ -26,12 +30,13 @@ type script struct {
 	now     mono.Time
 	blocked map[string]bool
 	limits  map[string]int
+	windows map[string]int
 	out     strings.Builder
 }
 
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
-		s := &script{blocked: map[string]bool{}, limits: map[string]int{}}
+		s := &script{blocked: map[string]bool{}, limits: map[string]int{}, windows: map[string]int{}}
 		return func(command string) string {
 			s.out.Reset()
 			s.run(golden.Read(t, command))
@@ -48,7 +53,16 @@ func (s *script) run(line *golden.Line) {
 	switch verb := line.Word(); verb {
 	case "subscribe":
 		name := line.Word()
-		line.Check(e.Subscribe(line.Word(), name))
+		filter := line.Word()
+		line.Check(e.Subscribe(filter, name))
+		e.OwnValues(filter, name, func(m *Message) { s.printf("own value: %s[%s]", m.Topic, m.Payload) })
+	case "retain":
+		s.retain(line)
+	case "window":
+		name := line.Word()
+		s.windows[name] = line.Number()
+	case "close":
+		e.Close()
 	case "unsubscribe":
 		name := line.Word()
 		e.Unsubscribe(line.Word(), name)
@@ -67,15 +81,21 @@ func (s *script) run(line *golden.Line) {
 		s.limits[m.Name] = m.MaxMessage
 		e.Joined(id, m)
 	case "exit":
-		e.Exited(line.Node())
+		if lost, _ := e.Exited(line.Node()); lost > 0 {
+			s.printf("lost %d", lost)
+		}
 	case "from":
 		id := line.Node()
-		frames := [][]byte{[]byte(Prefix + line.Word())}
+		frames := [][]byte{[]byte(Prefix + strings.ReplaceAll(line.Word(), "_", " "))}
 		if line.More() {
 			frames = append(frames, []byte(line.Text()))
 		}
 		e.Receive(id, frames, func(route *Route[string], run Run) {
-			s.printf("deliver to %v: %s%s", route.Local, route.Topic, describeRun(run))
+			mark := ""
+			if route.Retained {
+				mark = " retained"
+			}
+			s.printf("deliver to %v: %s%s%s", route.Local, route.Topic, describeRun(run), mark)
 		})
 	case "block", "unblock":
 		s.blocked[line.Word()] = verb == "block"
@@ -90,12 +110,41 @@ func (s *script) run(line *golden.Line) {
 	}
 }
 
-func (s *script) publish(line *golden.Line) {
-	m := Message{Topic: line.Word(), Payload: []byte(line.Word())}
+func readMessage(line *golden.Line) Message {
+	m := Message{Topic: line.Word()}
+	if line.More() {
+		m.Payload = []byte(line.Word())
+	}
 	if size := 0; strings.HasSuffix(string(m.Payload), "B") {
 		fmt.Sscanf(string(m.Payload), "%d", &size)
 		m.Payload = make([]byte, size)
 	}
+	return m
+}
+
+func (s *script) retain(line *golden.Line) {
+	m := readMessage(line)
+	m.Retained = true
+	m.Encode()
+	route, err := s.engine.Route(m.Topic)
+	line.Check(err)
+	if err := s.engine.Retain(route, &m); err != nil {
+		s.printf("error: %v", err)
+	}
+}
+
+func (s *script) window(id zre.ID, sent int) int {
+	room, isLimited := s.windows[golden.Name(id)]
+	if !isLimited {
+		return 1 << 20
+	}
+	room = max(0, room-sent)
+	s.windows[golden.Name(id)] = room
+	return room
+}
+
+func (s *script) publish(line *golden.Line) {
+	m := readMessage(line)
 	count := 1
 	if line.More() {
 		count = line.Number()
@@ -122,6 +171,7 @@ func (s *script) publish(line *golden.Line) {
 func (s *script) flush() {
 	for madeProgress := true; madeProgress; {
 		madeProgress = false
+		s.engine.Tick(s.now)
 		for _, w := range s.engine.Outgoing(nil) {
 			if s.blocked[golden.Name(w.To)] {
 				s.engine.Blocked(&w)
@@ -135,6 +185,7 @@ func (s *script) flush() {
 			s.printf("to %s: %s%s", golden.Name(w.To), strings.TrimPrefix(w.Kind, Prefix), describeBody(&w))
 			s.engine.Sent(s.now, &w)
 		}
+		madeProgress = s.engine.Pace(s.window) || madeProgress
 	}
 	for _, n := range s.engine.TakeNotes() {
 		s.printf("note %s: %s: %s", golden.Name(n.Peer), n.Text, n.Info)
@@ -142,10 +193,10 @@ func (s *script) flush() {
 }
 
 func describeBody(w *Whisper) (text string) {
-	switch w.Kind {
-	case Filters:
+	switch {
+	case w.Kind == Filters:
 		return fmt.Sprintf(" %q", w.Body)
-	case Pub:
+	case w.Messages > 0:
 		for rest := w.Body; len(rest) > 0; {
 			var topic []byte
 			var run Run

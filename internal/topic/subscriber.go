@@ -3,16 +3,44 @@ package topic
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// use is one filter of a local subscription.
+type use[S comparable] struct {
+	subscription S
+	serial       uint64 // counts the calls of Subscribe, from 1
+}
+
+type localFilter[S comparable] struct {
+	use[S]
+	filter string
+}
+
 // change is one line of a Filters message.
 type change struct {
-	kind   string // lineAdd, lineRemove or lineEnd
-	filter string
+	kind     string // lineAdd, lineNumber, lineRemove or lineEnd
+	filter   string
+	serial   uint64
+	isRepeat bool // another subscription has added the filter
+}
+
+func (c change) line() string {
+	if c.kind == lineNumber {
+		return fmt.Sprintf("%s%d %s\n", c.kind, c.serial, c.filter)
+	}
+	return c.kind + c.filter + "\n"
+}
+
+// findFilter returns the position of the first subscription with a filter.
+func (e *Engine[S]) findFilter(filter string) (index int, found bool) {
+	return slices.BinarySearchFunc(e.filters, filter, func(f localFilter[S], filter string) int {
+		return strings.Compare(f.filter, filter)
+	})
 }
 
 // Subscribe adds a valid filter to a local subscription. The error matches node.ErrTooLarge.
@@ -21,68 +49,93 @@ func (e *Engine[S]) Subscribe(filter string, s S) error {
 		const format = "zyre: the node has reached its limit of %d subscriptions: close some, or combine them with wildcards"
 		return errtext.New(fmt.Sprintf(format, MaxSubscriptions), node.ErrTooLarge)
 	}
-	i, isKnown := slices.BinarySearch(e.filters, filter)
-	e.filters = slices.Insert(e.filters, i, filter)
-	e.local.Add(filter, s)
+	e.serial++
+	u := use[S]{s, e.serial}
+	i, isKnown := e.findFilter(filter)
+	e.filters = slices.Insert(e.filters, i, localFilter[S]{u, filter})
+	e.local.Add(filter, u)
 	e.routes.clear()
 	e.incoming.clear()
-	if !isKnown {
-		e.notifyWatchers(change{lineAdd, filter})
+	for _, p := range e.peers {
+		isNews := p.wantsNumbers || !isKnown
+		if p.isWatcher && isNews {
+			p.changes = append(p.changes, change{p.additionKind(), filter, e.serial, isKnown})
+			e.markUnsent(p)
+		}
 	}
 	return nil
 }
 
-// Unsubscribe undoes one successful call of Subscribe.
-func (e *Engine[S]) Unsubscribe(filter string, s S) {
-	i, _ := slices.BinarySearch(e.filters, filter)
-	e.filters = slices.Delete(e.filters, i, i+1)
-	e.local.Remove(filter, s)
-	e.routes.clear()
-	e.incoming.clear()
-	if _, isStillUsed := slices.BinarySearch(e.filters, filter); !isStillUsed {
-		e.notifyWatchers(change{lineRemove, filter})
+func (p *peer) additionKind() string {
+	if p.wantsNumbers {
+		return lineNumber
 	}
+	return lineAdd
 }
 
-func (e *Engine[S]) notifyWatchers(c change) {
+// Unsubscribe undoes the last successful call of Subscribe with these arguments.
+func (e *Engine[S]) Unsubscribe(filter string, s S) {
+	i, _ := e.findFilter(filter)
+	for e.filters[i].subscription != s {
+		i++
+	}
+	u := e.filters[i].use
+	e.filters = slices.Delete(e.filters, i, i+1)
+	e.local.Remove(filter, u)
+	e.routes.clear()
+	e.incoming.clear()
+	_, isStillUsed := e.findFilter(filter)
 	for _, p := range e.peers {
-		if p.isWatcher {
-			p.addChange(c)
+		switch {
+		case !p.isWatcher:
+		case isStillUsed:
+			p.changes = slices.DeleteFunc(p.changes, func(c change) bool { return c.isRepeat && c.serial == u.serial })
+		default:
+			p.removeFilter(filter)
 			e.markUnsent(p)
 		}
 	}
 }
 
-// addChange queues c. A removal cancels an addition that has not been sent, which limits the queue
-// of a peer that does not read to one removal and one addition for each subscription.
-func (p *peer) addChange(c change) {
-	if c.kind == lineRemove {
-		if i := slices.Index(p.changes, change{lineAdd, c.filter}); i >= 0 {
-			p.changes = slices.Delete(p.changes, i, i+1)
-			return
+// removeFilter queues the removal of a filter, or cancels its addition if that has not been sent. This
+// limits the queue of a peer that does not read to one removal and two additions for each subscription.
+func (p *peer) removeFilter(filter string) {
+	wasSent := true
+	p.changes = slices.DeleteFunc(p.changes, func(c change) bool {
+		isAddition := c.filter == filter && c.kind != lineRemove
+		if isAddition && !c.isRepeat {
+			wasSent = false
 		}
+		return isAddition
+	})
+	if wasSent {
+		p.changes = append(p.changes, change{kind: lineRemove, filter: filter})
 	}
-	p.changes = append(p.changes, c)
 }
 
 // watched answers the first Watch of a session. Answering more would let a peer multiply its traffic.
-func (e *Engine[S]) watched(from zre.ID) {
+func (e *Engine[S]) watched(from zre.ID, wantsNumbers bool) {
 	p := e.peer(from)
 	if p.isWatcher {
 		return
 	}
 	p.isWatcher = true
-	for i, filter := range e.filters {
-		if i == 0 || filter != e.filters[i-1] {
-			p.changes = append(p.changes, change{lineAdd, filter})
+	p.wantsNumbers = wantsNumbers
+	for i, f := range e.filters {
+		if i == 0 || f.filter != e.filters[i-1].filter {
+			p.changes = append(p.changes, change{kind: p.additionKind(), filter: f.filter, serial: e.serial})
 		}
 	}
 	p.changes = append(p.changes, change{kind: lineEnd})
 	e.markUnsent(p)
 }
 
-// published delivers the records of a Pub message, up to the first malformed run.
-func (e *Engine[S]) published(body []byte, deliver func(*Route[S], Run)) error {
+// published delivers the records of a message, up to the first malformed run.
+func (e *Engine[S]) published(kind, body []byte, deliver func(*Route[S], Run)) error {
+	l, err := parseLabel(kind)
+	if err != nil {
+		return err
+	}
 	for runs := 0; len(body) > 0; runs++ {
 		if runs == maxRuns {
 			return errTooManyRuns
@@ -98,6 +151,9 @@ func (e *Engine[S]) published(body []byte, deliver func(*Route[S], Run)) error {
 				return err
 			}
 			e.incoming.add(route)
+		}
+		if l.class != classPub {
+			route = route.within(l)
 		}
 		if len(route.Local) > 0 {
 			deliver(route, run)

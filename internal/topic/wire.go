@@ -20,8 +20,12 @@ const (
 const (
 	lineAdd    = "+"
 	lineRemove = "-"
+	lineNumber = "*" // like lineAdd, but for every subscription, and with its serial number before the filter
 	lineEnd    = "." // all filters that existed at the time of Watch have been listed
 )
+
+// watchNumbered is the body of a Watch whose sender understands lineNumber.
+const watchNumbered = "*"
 
 const (
 	topicLengthSize   = 2
@@ -99,8 +103,9 @@ func cutRun(body []byte) (topic []byte, run Run, rest []byte, err error) {
 
 // A Message is a topic and a payload that are about to be published.
 type Message struct {
-	Topic   string
-	Payload []byte
+	Topic    string
+	Payload  []byte
+	Retained bool
 
 	// record is the encoded form of a payload that is too large for a batch, and otherwise nil. All
 	// receivers share it, so it must not be changed.
@@ -126,5 +131,10 @@ func (m *Message) Copy() (run Run, isShared bool) {
 
 func (m *Message) recordSize() int { return recordOverhead + len(m.Topic) + len(m.Payload) }
 
-// Size returns the content size of a whisper that carries only this message.
-func (m *Message) Size() int { return len(Pub) + m.recordSize() }
+// Size returns the largest content size of a whisper that carries only this message.
+func (m *Message) Size() int {
+	if m.Retained {
+		return len(Pub) + labelOverhead + m.recordSize()
+	}
+	return len(Pub) + m.recordSize()
+}

@@ -1,0 +1,74 @@
+package zyre
+
+import (
+	"sync"
+
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// maxGaps is the number of sessions without a clean goodbye that a node remembers.
+const maxGaps = 4096
+
+// A gap is the end of a peer's session without a clean goodbye.
+type gap struct {
+	peer   ID
+	number uint64 // counts the gaps of this node, from 1
+
+	mu       sync.Mutex
+	reported map[*Subscription]bool
+}
+
+// gapTable holds the last gap of each peer.
+type gapTable struct {
+	byPeer map[ID]*gap
+	recent []*gap // oldest first
+	count  uint64
+}
+
+func (t *gapTable) add(peer ID) {
+	if t.byPeer == nil {
+		t.byPeer = map[ID]*gap{}
+	}
+	if len(t.recent) == maxGaps {
+		if oldest := t.recent[0]; t.byPeer[oldest.peer] == oldest {
+			delete(t.byPeer, oldest.peer)
+		}
+		t.recent = t.recent[1:]
+	}
+	t.count++
+	g := &gap{peer: peer, number: t.count}
+	t.byPeer[peer] = g
+	t.recent = append(t.recent, g)
+}
+
+// reportGap reports whether the message that s is about to return is its first since g. Deciding that only
+// now keeps the report from being dropped with a message.
+func (s *Subscription) reportGap(g *gap) bool {
+	if g.number <= s.gapsBefore || s.lastGap.Load() == g {
+		return false
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	s.lastGap.Store(g)
+	if g.reported[s] {
+		return false
+	}
+	if g.reported == nil {
+		g.reported = map[*Subscription]bool{}
+	}
+	g.reported[s] = true
+	return true
+}
+
+// addLost implements topicHooks.addLost. It removes the peer at once, so that no message is queued for it
+// without being counted.
+func (t *topicDriver) addLost(exit *Event) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	lost, isSubscriber := t.engine.Exited(exit.Peer)
+	exit.Lost += lost
+	t.counts.lost += uint64(lost)
+	if t.isClosed && lost > 0 && isSubscriber && exit.Reason != node.ReasonGoodbye {
+		t.abandoned = append(t.abandoned, exit.Name)
+	}
+}

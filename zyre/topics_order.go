@@ -1,0 +1,53 @@
+package zyre
+
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/node"
+)
+
+// filterOrder keeps whispers and shouts behind an earlier Subscribe whose filter a peer has had no room for.
+type filterOrder struct {
+	owed        []ID // the peers that have yet to be sent a change of the filters
+	delaysShout []ID // those of them for which a Shout has had to wait
+}
+
+// noteOwedFilters updates the order after a flush. The caller must hold Node.mu and mu.
+func (t *topicDriver) noteOwedFilters() {
+	o := &t.order
+	var owed []ID
+	for i := range t.whispers {
+		if w := &t.whispers[i]; w.Messages == 0 && w.OwesFilters() {
+			owed = append(owed, w.To)
+		}
+	}
+	isServed := func(peer ID) bool { return !slices.Contains(owed, peer) }
+	if slices.ContainsFunc(o.owed, isServed) {
+		t.n.signalRoom()
+	}
+	o.owed = owed
+	o.delaysShout = slices.DeleteFunc(o.delaysShout, isServed)
+	t.n.mu.topics.owesFilters = len(owed) > 0
+}
+
+// overtakes implements topicHooks.overtakes. TryShout and ShoutLatest cannot wait, so they may overtake.
+func (t *topicDriver) overtakes(c node.Command) (mustWait bool) {
+	o := &t.order
+	switch c := c.(type) {
+	case *node.WhisperTo:
+		return slices.Contains(o.owed, c.Peer)
+	case *node.ShoutTo:
+		if c.Partial {
+			return false
+		}
+		for _, info := range t.n.mu.engine.PeersByGroup(c.Group) {
+			member := info.ID
+			isOwed := slices.Contains(o.owed, member)
+			if isOwed && !slices.Contains(o.delaysShout, member) {
+				o.delaysShout = append(o.delaysShout, member) // so that it is disconnected if it stays stuck
+			}
+			mustWait = mustWait || isOwed
+		}
+	}
+	return mustWait
+}

@@ -15,6 +15,15 @@
 //     path without losing messages.
 //   - TestBridges applies similar conditions to two sites, four bridges and a NATS server.
 //
+// # Ledger
+//
+// TestLedger records every whisper, shout and publication whose send has returned nil, from 1 byte to
+// 16 MiB, plain and encrypted. Under resets, short outages, relay failures, new firewalls and new
+// addresses, each must arrive once and in order. Under long outages and crashes, each must arrive or
+// be covered by a reported loss. The test runs four seeds by default. To run more:
+//
+//	go test ./internal/suite/soak -run Ledger -seeds 1000 -cpu 1 -timeout 1h
+//
 // # Roster
 //
 // In TestRoster, five members attempt every action, whether or not the rules allow it. One member

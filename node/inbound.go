@@ -93,6 +93,10 @@ func (e *Engine) lostInbound(now mono.Time, l *inbound, in *Lost, fx *Effects) {
 	if p.hello.unconfirmed {
 		p.recv.linkLostAt = now.Add(-inboundGrace) // it has dropped our HELLO
 	}
+	if p.session == sessionResuming && p.outlastsOutages() && !in.Broken && l.path != Relayed {
+		// The peer also closes a mailbox that it has replaced, and its HELLO on the new one may arrive later.
+		p.deadlines.mailboxLostAt = now
+	}
 	p.noteEnd(in, l.path)
 	e.markActive(p, e.deadline(p))
 	if p.outlastsOutages() && p.canSend() {

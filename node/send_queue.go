@@ -12,7 +12,7 @@ type sendQueue struct {
 	msgs  int // never negative
 	bytes int // including header frames; never negative
 
-	// What resuming has put into the queue at its start, which may exceed its limits.
+	// The part of them that resuming has put at the start of the queue, which may exceed its limits.
 	resentMsgs, resentBytes int
 
 	progressAt    mono.Time // when the network last accepted something, or the queue stopped being empty
@@ -64,6 +64,8 @@ func (q *sendQueue) isOverLimit(l *Limits) bool {
 func (q *sendQueue) wrote(msgs, bytes int, now mono.Time, l *Limits) {
 	q.msgs = max(0, q.msgs-msgs)
 	q.bytes = max(0, q.bytes-bytes)
+	q.resentMsgs = max(0, q.resentMsgs-msgs)
+	q.resentBytes = max(0, q.resentBytes-bytes)
 	q.progressAt = now
 	if msgs == 0 || bytes >= bulkBytes {
 		q.bulkWrittenAt = now

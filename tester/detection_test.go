@@ -88,8 +88,8 @@ func (m *nodeFault) detection(t *testing.T, talks bool) string {
 		for i := range sc.Nodes {
 			sc.Nodes[i].Keeps = true
 		}
-		var w *World
-		w = newWorld(sc, Watch{Record: func(r *history.Record) { observed.take(w, r) }})
+		w := newWorld(sc, Watch{})
+		w.observe = func(r *history.Record) { observed.take(w, r) }
 		for _, h := range w.hosts {
 			w.at(epoch.Add(h.spec.Start), nil, h.start)
 		}

@@ -64,12 +64,13 @@ func newElectionWorld(t *testing.T, seed uint64, voters, simple int) *electionWo
 
 func openElectionWorld(t *testing.T, sc *Scenario, rng *rand.Rand) *electionWorld {
 	e := &electionWorld{rng: rng, leaderEvents: map[*host]int{}, enterCounts: map[*host]int{}, exitCounts: map[*host]int{}}
-	watch := Watch{Record: e.count}
+	var watch Watch
 	if *oneSeed != 0 {
 		t.Logf("%+v", sc)
-		watch.Record = func(r *history.Record) { e.count(r); t.Log(r) }
+		watch.Record = func(r *history.Record) { t.Log(r) }
 	}
 	e.World = newWorld(sc, watch)
+	e.observe = e.count
 	for _, h := range e.hosts {
 		h.id = zre.ID{byte(rng.Uint32()), 6: 0x40, 8: 0x80, 15: byte(h.n + 1)}
 	}

@@ -28,11 +28,12 @@ func TestHeartbeatsSurviveLoad(t *testing.T) {
 				sc.Nodes = append(sc.Nodes, s)
 			}
 			var trouble []string
-			w := newWorld(sc, Watch{Record: func(r *history.Record) {
+			w := newWorld(sc, Watch{})
+			w.observe = func(r *history.Record) {
 				if r.Kind == history.Evasive || r.Kind == history.Silent || r.Kind == history.Exit {
 					trouble = append(trouble, r.String())
 				}
-			}})
+			}
 			for _, h := range w.hosts {
 				w.at(epoch.Add(h.spec.Start), nil, h.start)
 			}

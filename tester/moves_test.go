@@ -20,9 +20,8 @@ func TestMoves(t *testing.T) {
 	playElections(t, long.Pick[uint64](20, 100), func(seed uint64) *electionWorld {
 		rng := rand.New(rand.NewPCG(seed, 21))
 		m := &moving{electionWorld: newElectionWorld(t, seed, 0, 0), exits: map[pair]string{}, heard: map[pair]int{}}
-		m.World.watch.Record = m.see
+		m.observe = m.see
 		if *oneSeed != 0 {
-			m.World.watch.Record = func(r *history.Record) { m.see(r); t.Log(r) }
 			m.World.watch.Line = func(host int, at time.Duration, line, effects string) {
 				t.Logf("%12s n%c %s\n%s", at, 'a'+host, line, effects)
 			}

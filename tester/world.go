@@ -42,6 +42,8 @@ type World struct {
 	failure  *Failure
 	broken   func(*node.Effects) // changes the effects of our engines, to test whether that is noticed
 	watch    Watch
+	// observe is like Watch.Record, without the records of the wire, whose text takes long to format.
+	observe func(*history.Record)
 }
 
 // Watch contains callbacks that observe a run. Each field may be nil.
@@ -152,6 +154,9 @@ func between(rng *rand.Rand, from, to time.Duration) time.Duration {
 func (w *World) record(r *history.Record) {
 	r.At = w.since()
 	w.suite.Take(r)
+	if w.observe != nil {
+		w.observe(r)
+	}
 	if w.watch.Record != nil {
 		w.watch.Record(r)
 	}

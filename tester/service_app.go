@@ -46,6 +46,8 @@ type simCall struct {
 	probe      bool // the call must succeed
 	ended      bool
 	unread     []int // sizes of the PARTs that the application has not read
+	read       int   // bytes of the answer that it has read
+	repeated   int   // how many of those the current attempt has yet to repeat
 }
 
 // The services of a simulation. Their concurrency limit and credit are small, so that both get
@@ -147,16 +149,22 @@ func (s *serviceApp) receive(from zre.ID, data []byte) {
 	case "STOP":
 		defer s.callEnds(key)
 	case "PART":
-		s.checkCredit(s.own[m.Word(0)], len(data))
+		s.checkCredit(s.own[m.Word(0)], len(data), len(m.Body))
 	}
 	s.e.Receive(s.ownTime(), from, data)
 }
 
-// checkCredit checks that a caller buffers no more than its credit plus one PART.
-func (s *serviceApp) checkCredit(c *simCall, size int) {
+// checkCredit checks that a caller buffers no more than its credit plus one PART. size is that of a PART
+// which has arrived, and body that of its content.
+func (s *serviceApp) checkCredit(c *simCall, size, body int) {
 	if c == nil || c.ended || !c.stream {
 		return
 	}
+	if body <= c.repeated { // the engine discards what the application has read in an earlier attempt
+		c.repeated -= body
+		return
+	}
+	c.repeated = 0
 	c.unread = append(c.unread, size)
 	sum := 0
 	for _, n := range c.unread {
@@ -232,6 +240,7 @@ func (s *serviceApp) advance(call *engine.Call) {
 			}
 			if m.Begins != nil {
 				c.unread = nil // the engine has dropped the pieces of an earlier attempt
+				c.repeated = c.read
 			}
 			if !s.sendOrQueue(m) {
 				s.e.Unsent(m)
@@ -242,7 +251,8 @@ func (s *serviceApp) advance(call *engine.Call) {
 			s.soon(between(s.rng, 0, 50*time.Millisecond), func() { s.advance(call) })
 			return
 		}
-		if _, ok := call.Piece(); ok {
+		if piece, ok := call.Piece(); ok {
+			c.read += len(piece)
 			c.unread = c.unread[min(1, len(c.unread)):]
 			continue
 		}

@@ -41,9 +41,7 @@ var discovery = []mutant{
 		heard = now`,
 	}, {
 		"dead-too-soon", "a silent peer expires on time", "Engine.tickSilence",
-		`grace := answer(p)
-		if quiet >= cfg.Expired {`, `grace := answer(p)
-		if quiet >= cfg.Evasive+2*grace {`,
+		`if quiet >= cfg.Expired {`, `if quiet >= cfg.Evasive+cfg.Evasive/4 {`,
 	}, {
 		"beacons-are-life", "only messages count as a sign of life, not beacons", "Engine.heardKnownAddr",
 		`silent := now.Sub(heard) >`, `heard = now
@@ -69,12 +67,12 @@ var interconnection = []mutant{
 		`eps = append(eps, endpoint(addr))`, `eps = append(eps, endpoint(addr))
 		eps[len(eps)-1].Port++`,
 	}, {
-		"anothers-dealer", "each peer's messages use its own DEALER", "Engine.sendShout",
+		"anothers-dealer", "each peer's messages use its own DEALER", "Engine.sendContent",
 		`range members {
 		…
-		send(now, p, m, fx)`, `range members {
+		keep(now, p, m, body, fx)`, `range members {
 		…
-		send(now, members[0], m, fx)`,
+		keep(now, members[0], m, body, fx)`,
 	}, {
 		"link-twice", "a DEALER is connected to at most one peer", "Engine.newLink",
 		`next += 2`, ``,

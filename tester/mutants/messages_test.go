@@ -68,10 +68,8 @@ var messages = []mutant{
 		"whisper-shouted", "a message to one peer is a WHISPER", "Engine.whisper",
 		`Kind: zre.KindWhisper`, `Kind: zre.KindShout`,
 	}, {
-		"shout-to-half", "a message to a group is sent to each member", "Engine.sendShout",
-		`range members {
-		sent++`, `range members[len(members)/2:] {
-		sent++`,
+		"shout-to-half", "a message to a group is sent to each member", "Engine.sendContent",
+		`range members {`, `range members[len(members)/2:] {`,
 	}, {
 		"shout-to-those-who-left", "a message to a group is sent to its members", "Engine.removeFromGroup",
 		`remove(group, p)

@@ -16,14 +16,11 @@ var sessions = []mutant{
 		"refusal-unheard", "a refused reconnection causes EXIT immediately", "Engine.resumeDialFailed",
 		`if … && in.Refused {`, `if false {`,
 	}, {
-		"reconnects-for-long", "a broken connection causes EXIT within a second", "Engine.lostMailbox",
-		`now.Add(scaledTimeout(timeout, trips))`, `now.Add(scaledTimeout(5*timeout, trips))`,
+		"reconnects-for-long", "a closed connection causes EXIT within a second", "Engine.resumeDeadline",
+		`lost.Add(scaledTimeout(timeout, trips))`, `lost.Add(scaledTimeout(5*timeout, trips))`,
 	}, {
 		"stall-is-silence", "a local stall does not make peers expire", "Engine.Step",
 		`late > slack {`, `late > 1000*slack {`,
-	}, {
-		"resumes-with-a-gap", "a resumed session loses and repeats nothing", "Engine.handleResumeRequest",
-		`whole := … && received <= sent`, `whole := received <= sent`,
 	}, {
 		"resent-twice", "a resumed session loses and repeats nothing", "Engine.receive",
 		`if resent > 0 {
@@ -31,8 +28,26 @@ var sessions = []mutant{
 	}, {
 		"acknowledged-unread", "a resumed session loses and repeats nothing", "Engine.handleAck",
 		`awaits = false
-		ack(read)`, `awaits = false
-		ack(read + 1<<20)`,
+		ack(now, p, read)`, `awaits = false
+		ack(now, p, read+1<<20)`,
+	}, {
+		"keeps-only-queued", "a lossless session keeps every unacknowledged message", "peer.releaseKept",
+		`max(unacked(), queued)`, `queued`,
+	}, {
+		"resends-too-few", "a lossless session keeps every unacknowledged message", "Engine.sendResumeHello",
+		`min(kept.Len(), unacked())`, `min(kept.Len(), unacked(), 1)`,
+	}, {
+		"reports-too-many", "a report counts the delivered messages", "Engine.reportAck",
+		`strconv.FormatInt(received, 10)`, `strconv.FormatInt(received+1, 10)`,
+	}, {
+		"reports-late", "messages are acknowledged promptly", "Engine.oweAck",
+		`now.Add(delay).Truncate(delay)`, `now.Add(50*delay)`,
+	}, {
+		"reports-ignored", "acknowledged messages are not kept", "Engine.handleAckReport",
+		`ack(now, p, received)`, `ack(now, p, received-1)`,
+	}, {
+		"waiting-unbounded", "the messages that wait for a connection are limited", "Engine.isLedgerFull",
+		`if open {`, `if true {`,
 	},
 }
 
@@ -77,16 +92,15 @@ var promises = []mutant{
 		return`,
 	}, {
 		"lost-nothing", "EXIT counts the messages that may be lost", "Engine.endSession",
-		`Lost: unacked()`, `Lost: 0`,
+		`Lost: lost`, `Lost: 0`,
 	}, {
 		"acked-too-much", "EXIT counts the messages that may be lost", "Engine.pingOK",
 		`measured(now.Sub(first))
-		ack(sent)`, `measured(now.Sub(first))
-		ack(sent + 1<<20)`,
+		ack(now, p, sent)`, `measured(now.Sub(first))
+		ack(now, p, sent+1<<20)`,
 	}, {
-		"reconnect-forgets", "EXIT counts the messages that may be lost", "Engine.dialToResume",
-		`state = before
-		}`, `}`,
+		"reconnect-forgets", "EXIT counts the messages that may be lost", "mailbox.takeOver",
+		`take(previous)`, ``,
 	}, {
 		"enter-too-soon", "a peer enters only once it is reachable", "Engine.enter",
 		`|| !helloed || !canSend() || unconfirmed {
@@ -102,11 +116,11 @@ var promises = []mutant{
 		`if c.Partial {`, `if true {`,
 	}, {
 		"exit-untold", "EXIT is always delivered", "Engine.endSession",
-		`if … {
-		fx.Events = append(fx.Events, Event{
-			Kind: Exit, … Reason: reason,`, `if … && reason != ReasonReplaced {
-		fx.Events = append(fx.Events, Event{
-			Kind: Exit, … Reason: reason,`,
+		`if visible {
+		…
+		fx.Events = append(fx.Events, Event{Kind: Exit, … Reason: reason,`, `if visible && reason != ReasonReplaced {
+		…
+		fx.Events = append(fx.Events, Event{Kind: Exit, … Reason: reason,`,
 	}, {
 		"leave-not-delivered", "LEAVE is always delivered", "Engine.removeFromGroup",
 		`fx.Events = append(fx.Events, Event{Kind: Leave,`, `_ = append(fx.Events, Event{Kind: Leave,`,

@@ -17,6 +17,7 @@ const (
 	limits     = "pending messages, groups, silent connections and peers are limited"
 	stuck      = "a peer is dropped if its send queue stays full"
 	secrecy    = "a secure mesh authenticates its peers"
+	bestEffort = "a session without acknowledgments ends if messages are missing"
 	moves      = "sessions between go-zyre nodes survive reconnection"
 )
 
@@ -147,6 +148,12 @@ var scripts = []scripted{
 	}, {
 		"peers-unbounded", limits, "Engine.discover",
 		`if len(peers) >= cfg.Limits.Peers {`, `if false {`, "peers-limit",
+	}, {
+		"unacknowledged-unbounded", limits, "Engine.isLedgerFull",
+		`|| bytes >= cfg.Limits.QueueBytes`, ``, "lossless-no-acks",
+	}, {
+		"resumes-with-a-gap", bestEffort, "Engine.handleResumeRequest",
+		`whole := … && received <= sent`, `whole := received <= sent`, "session-messages-missing",
 	}, {
 		"any-key", secrecy, "Engine.checkSender",
 		`case key != own:`, `case key != key:`, "secure-impostor",

@@ -27,6 +27,7 @@ var unseens = []unseen{
 	{stuck, "in 100 seeds, no live peer's queue stalls for that long"},
 	{limits, "simulations are too small to reach the limits"},
 	{secrecy, "the simulator has no encryption"},
+	{bestEffort, "simulations rarely lose more than the 128 KiB that are kept"},
 	{moves, "an EXIT that reports the losses violates no guarantee"},
 }
 

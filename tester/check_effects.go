@@ -32,6 +32,7 @@ type checker struct {
 	ins       map[node.Link]*inboundSeq // connections to our inbox
 	greetedBy []zre.ID                  // peers that have ever sent us HELLO, sorted
 	timeouts  timeouts
+	sessions  map[zre.ID]*sessionCounts
 
 	// These fields describe the current input.
 	reads  node.Link
@@ -41,23 +42,7 @@ type checker struct {
 	// refused a dial.
 	verdict verdict
 	refused zre.ID
-}
-
-// sentState describes what was sent through a mailbox.
-type sentState struct {
-	up, greeted bool
-	sentGoodbye bool // GOODBYE was sent
-	seq         uint16
-	status      byte
-	peer        zre.ID // the peer that the engine expects there
-	// queued is the number of messages that the network has not accepted, and moved when it
-	// last accepted one.
-	queued int
-	moved  mono.Time
-	// ahead is the number of these messages up to and including an unanswered PING. asked is when the network
-	// accepted that PING.
-	ahead int
-	asked mono.Time
+	reports []sentReport
 }
 
 const (
@@ -72,6 +57,7 @@ const (
 func newChecker(h *host, cfg *node.Config) checker {
 	w := checker{h: h, limits: cfg.Limits, every: cfg.Interval, beaconAt: -1, pinged: map[zre.ID]mono.Time{},
 		ins: map[node.Link]*inboundSeq{}, timeouts: timeouts{lastHeard: map[zre.ID]silentPeer{}}}
+	w.sessions = map[zre.ID]*sessionCounts{}
 	w.limits.QueueMsgs = cmp.Or(w.limits.QueueMsgs, node.DefaultQueueMsgs)
 	w.every = cmp.Or(w.every, node.DefaultInterval)
 	for _, g := range slices.Concat(cfg.Groups, cfg.Contest) {
@@ -91,7 +77,11 @@ func (w *checker) beforeInput(in node.Input) {
 	w.noteInput(in)
 	switch in := in.(type) {
 	case *node.Read:
-		if l := w.h.links[in.Link]; l != nil && l.conn != nil && !in.Link.Dialled() {
+		switch l := w.h.links[in.Link]; {
+		case l == nil || l.conn == nil:
+		case in.Link.Dialled():
+			w.noteReports(l, in.Msgs)
+		default:
 			w.reader, w.reads = l.conn.fromID, in.Link
 			for i := range in.Msgs {
 				if in.Msgs[i].Kind == zre.KindPing {
@@ -114,6 +104,9 @@ func (w *checker) checkTick(in node.Input) {
 		w.fail("clock", "after %s at %s: Next returns %s, which isn't later", in, w.h.clock(), next)
 	}
 	w.checkVerdict(in, &w.h.fx)
+	if in, ok := in.(*node.Read); ok {
+		w.checkNothingMissing(in, &w.h.fx)
+	}
 	w.noteSignOfLife(in, &w.h.fx)
 	w.checkOverdue(in, &w.h.fx)
 }
@@ -134,6 +127,7 @@ func (w *checker) checkCommand(c node.Command, err error) {
 		}
 		return
 	}
+	w.countCommand(c)
 	var group string
 	kind := zre.KindJoin
 	switch c := c.(type) {
@@ -187,13 +181,17 @@ func (w *checker) checkEffects(fx *node.Effects) {
 			w.fail("wire", "%s: %v", &fx.Sends[i], err)
 		}
 	}
+	w.checkResends(fx)
 	for i := range fx.Events {
 		w.event(&fx.Events[i])
 	}
+	w.checkReportCounts()
 	w.checkPingOK(fx)
 	for i := range fx.Closes {
 		c := &fx.Closes[i]
-		if w.h.links[c.Link] == nil {
+		// The driver starts the dials of a call before it closes links.
+		isNewDial := slices.ContainsFunc(fx.Dials, func(d node.Dial) bool { return d.Link == c.Link })
+		if w.h.links[c.Link] == nil && !isNewDial {
 			w.fail("links", "%s: the link isn't open", c)
 		}
 		w.closed(c.Link)
@@ -202,83 +200,6 @@ func (w *checker) checkEffects(fx *node.Effects) {
 	for range fx.Beacons {
 		w.beacon()
 	}
-}
-
-// send checks a message: HELLO comes first, with sequence 1, and once. Each message has
-// the next number. Status and groups are ours.
-func (w *checker) send(s *node.Send) error {
-	l := w.h.links[s.Link]
-	if l != nil && !s.Link.Dialled() {
-		return checkReport(l, s.Msg)
-	}
-	if l == nil || !l.seen.up {
-		return fmt.Errorf("the link is not open")
-	}
-	v := &l.seen
-	switch hello := s.Msg.Kind == zre.KindHello; {
-	case !v.greeted && (!hello || s.Seq != 1):
-		return fmt.Errorf("the first message must be HELLO with sequence 1")
-	case v.greeted && hello:
-		return fmt.Errorf("a second HELLO")
-	case v.greeted && s.Seq != v.seq+1 && (v.seq != lastCommon || s.Seq != 0):
-		return fmt.Errorf("the last sequence was %d", v.seq)
-	}
-	if v.seq = s.Seq; v.queued == 0 {
-		v.moved = w.awakeTime()
-	}
-	v.queued++
-	switch s.Msg.Kind {
-	case zre.KindHello:
-		return w.hello(s, v)
-	case zre.KindJoin, zre.KindLeave:
-		v.status++
-		if s.Msg.Status != v.status {
-			return fmt.Errorf("expected status %d", v.status)
-		}
-	case zre.KindElect, zre.KindLeader:
-		w.h.report.Votes++
-	case zre.KindGoodbye:
-		v.sentGoodbye = true
-	case zre.KindPing:
-		to := w.mailboxPeer(l)
-		w.pinged[to] = w.awakeTime()
-		if v.ahead == 0 && v.asked <= w.timeouts.lastHeard[to].awake {
-			v.ahead = v.queued
-		}
-	case zre.KindWhisper, zre.KindShout:
-		if v.queued > w.limits.QueueMsgs {
-			return fmt.Errorf("%d messages are queued", v.queued)
-		}
-		if len(s.Msg.Content) == 0 {
-			return fmt.Errorf("no content: the C implementation would read the next event as the content")
-		}
-	}
-	return nil
-}
-
-// checkReport checks a message on an inbound link.
-func checkReport(l *linkState, m *zre.Msg) error {
-	if m.Kind != zre.KindLeader || m.Group != sessionHeader || l.conn == nil || !l.conn.isLossless() {
-		return fmt.Errorf("an inbound link carries only reports, and only to peers that announce them")
-	}
-	return nil
-}
-
-func (w *checker) hello(s *node.Send, v *sentState) error {
-	w.hellos++
-	w.h.report.Hellos++
-	w.h.greets[w.h.links[s.Link].conn.to.n]++
-	w.timeouts.greeted(w.mailboxPeer(w.h.links[s.Link]), w.awakeTime())
-	v.greeted, v.status = true, s.Msg.Status
-	i, _ := slices.BinarySearch(w.open, s.Link)
-	w.open = slices.Insert(w.open, i, s.Link)
-	if s.Msg.Status != w.status || !slices.Equal(s.Msg.Hello.Groups, w.own) {
-		return fmt.Errorf("expected groups %v with status %d", w.own, w.status)
-	}
-	if want := fmt.Sprintf("tcp://%s:%d", w.h.links[s.Link].conn.fromAddr, w.h.port); s.Msg.Hello.Endpoint != want {
-		return fmt.Errorf("expected endpoint %s", want)
-	}
-	return nil
 }
 
 func (w *checker) closed(l node.Link) {
@@ -307,6 +228,7 @@ func (w *checker) event(ev *node.Event) {
 		delete(w.pinged, ev.Peer)
 	}
 	w.noteEvent(ev)
+	w.countEvent(ev)
 }
 
 // reassignMailbox assigns a mailbox to the peer that enters with its endpoint, if the peer that was

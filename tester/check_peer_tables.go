@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/node"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // checkTables compares what the engine reports about its peers with its events and its
@@ -40,14 +41,25 @@ func (w *checker) checkTables() {
 }
 
 func (w *checker) compare(i *node.PeerInfo, k *known) {
+	limit := controlFactor*w.limits.QueueMsgs + 1
 	switch {
 	case i.ID != k.id || i.Name != k.name || !slices.Equal(i.Groups, k.groups):
 		w.fail("snapshot", "Peers returns %s in groups %v, the events report %s in %v", i.Name, i.Groups, k.name, k.groups)
 	case i.State != node.StateReady && i.State != k.state:
 		w.fail("snapshot", "Peers returns %s as %s, the events report %s", i.Name, i.State, k.state)
-	case i.QueuedMsgs < 0, i.QueuedBytes < 0, i.QueuedMsgs > controlFactor*w.limits.QueueMsgs+1:
+	case i.QueuedMsgs < 0, i.QueuedBytes < 0, i.QueuedMsgs > limit && i.QueuedMsgs-w.resendsQueued(k.id) > limit:
 		w.fail("bounds", "%d messages with %d bytes are queued for %s", i.QueuedMsgs, i.QueuedBytes, i.Name)
 	}
+}
+
+// resendsQueued returns how many of the messages that are queued for a peer belong to a resumption.
+func (w *checker) resendsQueued(id zre.ID) (n int) {
+	for _, link := range w.open {
+		if l := w.h.links[link]; l != nil && l.seen.peer == id {
+			n += l.seen.resendsQueued
+		}
+	}
+	return n
 }
 
 func (w *checker) members(group string) {

@@ -37,6 +37,7 @@ type overdue struct {
 	why     string
 	timeout time.Duration // how long it has to reconnect; 0 unless hung
 	hung    bool          // its connection broke, so it must go at once if its dial is refused
+	lastOut node.Link     // if hung, our last dial before that; a refusal counts only for a later one
 }
 
 const (
@@ -103,6 +104,7 @@ func (w *checker) noteInput(in node.Input) {
 	case *node.Wrote:
 		if l := w.h.links[in.Link]; l != nil {
 			l.seen.queued -= in.Msgs
+			l.seen.resendsQueued = max(0, l.seen.resendsQueued-in.Msgs)
 			l.seen.moved = w.awakeTime()
 			if l.seen.ahead > 0 {
 				l.seen.ahead = max(0, l.seen.ahead-in.Msgs)
@@ -134,6 +136,7 @@ func (w *checker) noteLinkEnd(l *linkState, why string) {
 	switch w.refused = (zre.ID{}); {
 	case l.seen.greeted && w.peerVisible(w.mailboxPeer(l)):
 		d := overdue{id: w.mailboxPeer(l), why: "the connection to the peer broke", hung: true, timeout: reconnectTimeout}
+		d.lastOut = w.lastOut
 		if why == "reset" && l.conn.isLossless() {
 			d.timeout = w.h.spec.expired()
 		}
@@ -237,16 +240,16 @@ func (w *checker) checkOverdue(in node.Input, fx *node.Effects) {
 		case gone:
 		case w.awakeTime().Sub(d.by) > leaveGrace:
 			w.fail("gone", "%s, but %s after its deadline it is still visible", d.why, w.awakeTime().Sub(d.by))
-		case d.hung && refusedBy(in, w, d.id):
+		case d.hung && w.isRedialRefused(in, d):
 			w.fail("gone", "%s and its endpoint refuses connections, but it is still visible", d.why)
 		}
 	}
 }
 
-// refusedBy reports whether in says that the endpoint of id refused a dial.
-func refusedBy(in node.Input, w *checker, id zre.ID) bool {
+// isRedialRefused reports whether in is the refusal of a dial that began after the connection to a peer broke.
+func (w *checker) isRedialRefused(in node.Input, d overdue) bool {
 	lost, ok := in.(*node.Lost)
-	return ok && lost.Refused && w.refused == id
+	return ok && lost.Refused && w.refused == d.id && lost.Link > d.lastOut
 }
 
 // askedAt returns when the network accepted the first unanswered PING to a peer, or last
@@ -276,6 +279,7 @@ func (w *checker) checkSilence() {
 	}
 	spec, now := w.h.spec, w.awakeTime()
 	for _, k := range w.h.talkerApp.peers {
+		w.checkAckDelay(k)
 		s := w.timeouts.lastHeard[k.id]
 		quiet := now.Sub(s.awake)
 		unanswered := now.Sub(max(s.awake, s.met, w.askedAt(k.id).Add(-spec.evasive())))

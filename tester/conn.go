@@ -46,11 +46,25 @@ type packet struct {
 	at   mono.Time // when it arrives
 }
 
-// sessionHeader is the header of HELLO with which our nodes resume a session.
-const sessionHeader = "X-ZYRE-SESSION"
+const (
+	// sessionHeader is the header of HELLO with which our nodes resume a session.
+	sessionHeader = "X-ZYRE-SESSION"
+	// acksHeader announces that a node acknowledges messages, and keeps its own until they are acknowledged.
+	acksHeader = "X-ZYRE-ACKS"
+)
 
-// send queues a copy of a message. Nodes of an old release do not know that sessions can
-// be resumed, so the header is removed in both directions.
+// hides reports whether one end of c runs an earlier release, which neither sends nor understands a header.
+func (c *conn) hides(h zre.Header) bool {
+	switch h.Name {
+	case sessionHeader:
+		return c.from.spec.Old || c.to.spec.Old
+	case acksHeader:
+		return !c.isLossless()
+	}
+	return false
+}
+
+// send queues a copy of a message.
 func (c *conn) send(m *zre.Msg, seq uint16) {
 	p := packet{msg: *m, size: zre.HeadSize(m)}
 	p.msg.Seq = seq
@@ -59,9 +73,7 @@ func (c *conn) send(m *zre.Msg, seq uint16) {
 	}
 	if p.msg.Hello != nil {
 		hello := *p.msg.Hello
-		if c.from.spec.Old || c.to.spec.Old {
-			hello.Headers = slices.DeleteFunc(slices.Clone(hello.Headers), func(h zre.Header) bool { return h.Name == sessionHeader })
-		}
+		hello.Headers = slices.DeleteFunc(slices.Clone(hello.Headers), c.hides)
 		p.msg.Hello = &hello
 	}
 	c.queue.push(p)

@@ -19,7 +19,8 @@
 //   - Nodes: there are 5 to 12, all with the same random timeouts and limits. Some may share a
 //     machine or belong to another cluster, and one may use only static peers. In some runs, about
 //     half of the nodes imitate the wire behavior of C Zyre, pyre, zyre.js or go-zeromq/zyre. In
-//     one run out of four, some imitate an old go-zyre release that cannot resume sessions.
+//     half of the runs, some imitate an earlier go-zyre release: one that cannot resume sessions,
+//     or one that resumes without acknowledgments.
 //   - Network: lost, delayed and duplicated beacons, and the latency, bandwidth and buffers of
 //     connections. The profile is lan, wifi, phone or hostile.
 //   - Traffic: message rates and sizes. In one out of 32 runs with up to six nodes, sequence

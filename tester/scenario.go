@@ -39,6 +39,8 @@ type Spec struct {
 	// These are as in node.Config; zero is the default.
 	Interval, Evasive, Expired, SlowPeer time.Duration
 	QueueMsgs                            int
+
+	lacksAcks bool // it runs a release that resumes sessions, but keeps only its last messages for that
 }
 
 // Air describes the network.
@@ -258,15 +260,15 @@ func (sc *Scenario) drawNodes(rng *rand.Rand, p *profile, n int) {
 	sc.drawOldReleases(rand.New(rand.NewPCG(sc.Seed, 0x01d)))
 }
 
-// drawOldReleases makes some of our nodes run an old release, in a quarter of the worlds. Like drawVoters, it uses a
+// drawOldReleases makes some of our nodes run an earlier release, in half of the worlds. Like drawVoters, it uses a
 // separate random source.
 func (sc *Scenario) drawOldReleases(rng *rand.Rand) {
-	if rng.IntN(4) > 0 {
-		return
-	}
+	release := rng.IntN(4)
 	for i := range sc.Nodes {
 		s := &sc.Nodes[i]
-		s.Old = s.Kind == Ours && rng.IntN(3) == 0
+		isEarlier := s.Kind == Ours && rng.IntN(3) == 0
+		s.Old = isEarlier && release == 0
+		s.lacksAcks = isEarlier && release == 1
 	}
 }
 

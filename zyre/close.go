@@ -1,6 +1,7 @@
 package zyre
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,6 +52,11 @@ type lifecycle struct {
 // called do not cause an error, nor do peers that shut down at the same moment as this
 // node. Messages lost to those peers are counted only in their Exit events.
 //
+// The error also matches ErrUnconfirmed if Close gives up on the data of a stream that the
+// application has closed, or if such a stream has failed in the last two minutes. Close waits
+// for a stream until it makes no progress for 2 s. On a relayed path, it then waits up to
+// Limits.Handshake for the peer to confirm the data.
+//
 // After Close, no goroutine, socket or timer of the node remains, except for a blocked call
 // of Config.Logger. Recv still returns the remaining events, ending with Stop. [Node.Peers]
 // and similar methods return the final state.
@@ -70,10 +76,11 @@ func (n *Node) Close(ctx context.Context) error {
 	}
 	first := !n.life.closeCalled.Swap(true)
 	unsent := n.drainTopics(ctx)
-	if err := n.close(ctx, first); err != nil || !first {
+	err := n.close(ctx, first)
+	if !first {
 		return err
 	}
-	return unsent
+	return n.withStreamLosses(cmp.Or(err, unsent))
 }
 
 func (n *Node) close(ctx context.Context, first bool) error {

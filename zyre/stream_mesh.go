@@ -28,6 +28,7 @@ type streamHost interface {
 	Stop()
 	Abort()
 	Wait()
+	Unconfirmed() error
 }
 
 // startStreams returns the node's stream host, and creates it on first use.
@@ -40,7 +41,7 @@ func (n *Node) startStreams() streamHost {
 	cfg := stream.Config{
 		Mesh: streamMesh{n}, Self: stream.Peer{ID: n.id, Name: n.name}, Log: n.Logger(),
 		Timeout: n.limits.Handshake, PerPeer: n.limits.StreamsPerPeer, Inbound: n.limits.Conns,
-		Unfinished: (*budget.Pool)(n.unfinished), ErrAmbiguous: ErrAmbiguousName,
+		Unfinished: (*budget.Pool)(n.unfinished), ErrAmbiguous: ErrAmbiguousName, ErrUnconfirmed: ErrUnconfirmed,
 	}
 	if n.auth != nil {
 		cfg.Cert = n.auth.cert
@@ -100,6 +101,18 @@ func (n *Node) stopStreams(immediate bool) {
 	default:
 		n.mu.streams.Stop()
 	}
+}
+
+// withStreamLosses adds the closed streams whose data may not have arrived to the result of Close.
+func (n *Node) withStreamLosses(err error) error {
+	streams := n.activeStreams()
+	if streams == nil {
+		return err
+	}
+	if lost := streams.Unconfirmed(); lost != nil {
+		return errors.Join(err, lost)
+	}
+	return err
 }
 
 // keyOf returns the authenticated key of a peer with these headers. Without security it returns

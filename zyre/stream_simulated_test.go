@@ -157,7 +157,7 @@ func TestShutdownDeliversWrittenStreamData(t *testing.T) {
 			t.Errorf("closed stream: got %d of %d bytes: %v", len(got), len(sent), err)
 		}
 		got, err := io.ReadAll(openAtBob)
-		if !bytes.Equal(got, sent) || isEncrypted(bob.Node) && err == nil {
+		if !bytes.Equal(got, sent) || err == nil {
 			t.Errorf("open stream: got %d of %d bytes: %v", len(got), len(sent), err)
 		}
 	})
@@ -174,7 +174,7 @@ func TestStreamFailsWhenThePeerVanishes(t *testing.T) {
 				vanish(bob.host)
 				_, idleErr := idle.Read(make([]byte, 1))
 				for _, err := range []error{<-errs, <-errs, idleErr} {
-					if err == nil || isEncrypted(ann.Node) && errors.Is(err, io.EOF) {
+					if err == nil || errors.Is(err, io.EOF) {
 						t.Errorf("got %v, want a failure", err)
 					}
 				}

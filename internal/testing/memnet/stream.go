@@ -88,6 +88,12 @@ func (c *conn) Unconfirmed() (n int) {
 	return n
 }
 
+// InputEnded reports whether the end of the peer's direction has arrived, like POLLRDHUP.
+func (c *conn) InputEnded() (eof bool) {
+	c.locked(func() { eof = c.eof })
+	return eof
+}
+
 // SetLinger with 0 makes Close reset the connection, as for a net.TCPConn.
 func (c *conn) SetLinger(seconds int) error {
 	c.locked(func() { c.noLinger = seconds == 0 })

@@ -30,6 +30,7 @@ type Session struct {
 
 	send, receive direction
 	cipher        Cipher
+	isPlain       bool // see NewPlainSession
 	failed        bool // Open has rejected a record
 }
 
@@ -91,7 +92,7 @@ func (s *Session) Open(dst []byte, h Header, record []byte) ([]byte, error) {
 
 // advance sets the key and the nonce of d for its next record.
 func (s *Session) advance(d *direction) {
-	if d.count%s.RecordsPerKey == 0 {
+	if !s.isPlain && d.count%s.RecordsPerKey == 0 {
 		if err := d.rekey(s.cipher); err != nil {
 			panic("invariant: record: HKDF and both ciphers accept keys of 32 bytes: " + err.Error())
 		}

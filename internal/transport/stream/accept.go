@@ -55,6 +55,8 @@ func (h *Host) answer(s *slot, x *handshake) (record.Cipher, error) {
 	if answer.status != statusOK {
 		return 0, errors.Join(errRefused, x.writeReply(&answer))
 	}
+	x.marksEnds = r.ciphers.Contains(endMarks)
+	answer.marksEnds = x.marksEnds
 	answer.sourcePort = s.sourcePort
 	if h.cfg.Cert != nil {
 		answer.cipher = cipher

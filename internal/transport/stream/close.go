@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"io"
 	"net"
 	"syscall"
@@ -30,6 +31,7 @@ func (c *Conn) CloseWrite() error {
 	w := &c.writes
 	if w.err == nil {
 		w.err = syscall.EPIPE
+		c.isFinished = true
 		c.applyWriteDeadline()
 	}
 	err := w.err
@@ -41,17 +43,26 @@ func (c *Conn) CloseWrite() error {
 	return nil
 }
 
-// Close interrupts reads and writes. Written data is delivered in the background.
+// Close interrupts reads and writes. Written data is delivered in the background. If the stream has
+// failed before that data was confirmed, and no other call has returned the failure, the error
+// matches Config.ErrUnconfirmed.
 func (c *Conn) Close() error {
 	c.mu.Lock()
 	if c.closed {
 		c.mu.Unlock()
 		return c.opError("close", net.ErrClosed)
 	}
-	c.closed = true
-	isOrphan := c.reads.drain != nil
-	hasEnded := c.writes.ended
 	isTakenOver := c.lingering || c.released
+	isCutOff := c.reads.drain != nil && !c.writes.ended && !isTakenOver
+	mayHaveReceipt := c.usesReceipts && c.hasPeerLeft // linger looks for it in the unread input
+	wasAborted := c.released && !c.lingering
+	hasFailed := wasAborted || (isCutOff && !mayHaveReceipt)
+	isLost := hasFailed && c.isUnconfirmed()
+	c.hasReportedFailure = c.hasReportedFailure || isLost
+	c.closed = true
+	if !hasFailed && !isTakenOver {
+		c.isFinished = true
+	}
 	if !isTakenOver {
 		c.fail(net.ErrClosed)
 	} else if c.reads.err != errNodeClosed {
@@ -61,8 +72,8 @@ func (c *Conn) Close() error {
 	c.mu.Unlock()
 	switch {
 	case isTakenOver:
-	case isOrphan && !hasEnded:
-		c.abort(net.ErrClosed) // writes may have failed, so the peer must not read EOF
+	case isCutOff:
+		c.closeCutOff()
 	default:
 		c.host.advance(c.slot, stageClosed)
 		c.endOutput(true)
@@ -70,7 +81,25 @@ func (c *Conn) Close() error {
 		c.startLinger(c.linger)
 		c.mu.Unlock()
 	}
+	if isLost {
+		return c.opError("close", describe("the stream has failed, and its last data may not have arrived", c.host.cfg.ErrUnconfirmed))
+	}
 	return nil
+}
+
+// closeCutOff closes a stream whose peer has exited. Writes may have failed, so the peer must not
+// read EOF. A reset ensures that, but would discard a receipt that the peer is waiting for.
+func (c *Conn) closeCutOff() {
+	if !c.usesReceipts {
+		c.abort(net.ErrClosed)
+		return
+	}
+	c.host.advance(c.slot, stageClosed)
+	c.endOutput(false)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.hasPeerLeft = true
+	c.startLinger(c.linger)
 }
 
 // stop ends the stream because the node is closing. Written data is delivered, but without an end
@@ -91,28 +120,31 @@ func (c *Conn) stop() {
 	})
 }
 
-// endOutput half-closes the socket after the backlog. If isComplete, and no Write was cut short,
-// an end record comes first. Writes must fail already. It reports whether a Write was cut short.
+// endOutput ends the output after the backlog. If isComplete, and no Write was cut short, it sends
+// an end record. Writes must fail already. It reports whether a Write was cut short.
 func (c *Conn) endOutput(isComplete bool) (wasCut bool) {
 	c.writeTurn.Lock()
 	defer c.writeTurn.Unlock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	w := &c.writes
-	if w.ended {
-		return w.cut
-	}
-	if w.cut && !isComplete {
+	if w.cut && !isComplete && !w.ended {
 		return true // stop resets the connection, which a half-close must not precede
 	}
+	sendsEnd := !w.ended && isComplete && !w.cut
 	w.ended = true
-	if c.records != nil && isComplete && !w.cut {
-		c.flushLater(c.records.SealEnd(nil))
+	if sendsEnd && c.records != nil {
+		c.flushTrailer(c.records.SealEnd(nil))
+	}
+	// After CloseWrite, the socket stays open for the receipt.
+	owesReceipt := c.usesReceipts && isComplete && !w.cut && !c.closed
+	if !owesReceipt {
+		c.endSocket(c.closed || c.usesReceipts && c.hasAllInput())
+	}
+	if sendsEnd && c.records != nil {
 		for deadline := time.Now().Add(endRecordWait); w.flushing && !hasPassed(deadline); {
 			c.changed.wait(&c.mu, deadline)
 		}
-	} else if !w.flushing {
-		c.closeSocketWrite()
 	}
 	return w.cut
 }
@@ -136,7 +168,7 @@ func (c *Conn) startLinger(f func()) {
 // earlier could lose data: TCP resets a closed connection that receives anything, and drops what
 // it has not sent.
 //
-// On an encrypted stream, a peer that only reads still sends its end record. So linger also waits
+// On a stream with records, a peer that only reads still sends its end record. So linger also waits
 // for that, unless the peer sends data, for which a reset is the right answer.
 func (c *Conn) linger() {
 	defer c.release()
@@ -144,13 +176,16 @@ func (c *Conn) linger() {
 	c.input = recordReader{}
 	c.account.close()
 	c.readTurn.Unlock()
-	in := discarder{socket: c.socket}
+	in := discarder{conn: c}
 	lastQueued, progressAt := -1, time.Now()
-	for poll := firstLingerPoll; ; poll = min(2*poll, lastLingerPoll) {
+	var urgentAt time.Time
+	for poll := firstLingerPoll; in.discard(poll); poll = min(2*poll, lastLingerPoll) {
 		c.mu.Lock()
 		isFlushing, isReleased := c.writes.flushing, c.released
+		awaitsReceipt := c.awaitsReceipt() && c.isFinished && !c.hasReportedFailure && !in.ended
+		isLeaving := c.host.isStopped() || c.hasPeerLeft
 		c.mu.Unlock()
-		if isReleased || !in.discard(poll) {
+		if isReleased {
 			return
 		}
 		queued := unconfirmed(c.socket)
@@ -158,31 +193,52 @@ func (c *Conn) linger() {
 			lastQueued = queued
 			progressAt = time.Now()
 		}
+		isUrgent := isLeaving || in.bytes > c.maxTrailer()
+		isSent := queued == 0 && !isFlushing
 		timeout := lingerTimeout
-		isUrgent := c.host.isStopped() || in.bytes > record.EndSize
-		if isUrgent {
+		switch {
+		case isSent && !awaitsReceipt && (c.records == nil || in.ended || isUrgent):
+			return
+		case isSent && isUrgent:
+			// The relay's progress is invisible, so the wait starts with the urgency.
+			urgentAt = cmp.Or(urgentAt, time.Now())
+			progressAt = urgentAt
+			timeout = c.host.cfg.Timeout
+		case isSent:
+			c.host.advance(c.slot, stageDelivered)
+		case isUrgent:
 			timeout = urgentTimeout
 		}
-		if queued == 0 && !isFlushing {
-			if c.records == nil || in.ended || isUrgent {
-				return
-			}
-			c.host.advance(c.slot, stageDelivered)
-		}
 		if time.Since(progressAt) >= timeout {
-			if isFlushing {
-				c.host.cfg.Log.Warn("stream closed with unsent data: the peer is not reading", "peer", c.slot.peer.Name, "port", c.slot.port)
+			if !isLeaving {
+				c.waiveReceipt()
 			}
 			return
 		}
 	}
 }
 
+// maxTrailer returns how many bytes a peer sends after its data.
+func (c *Conn) maxTrailer() int {
+	if c.usesReceipts {
+		return record.EndSize + len(receipt)
+	}
+	return record.EndSize
+}
+
+// waiveReceipt stops expecting a receipt from a peer that is still in the mesh, and whose
+// application just keeps the stream open.
+func (c *Conn) waiveReceipt() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.isReceiptWaived = true
+}
+
 // discarder reads and drops the input of a closed stream.
 type discarder struct {
-	socket net.Conn
-	bytes  int64
-	ended  bool
+	conn  *Conn
+	bytes int
+	ended bool
 }
 
 // discard reads for d, or until the input ends. It reports false if the connection has failed.
@@ -191,13 +247,22 @@ func (in *discarder) discard(d time.Duration) bool {
 		time.Sleep(d)
 		return true
 	}
-	if in.socket.SetReadDeadline(time.Now().Add(d)) != nil {
+	if in.conn.socket.SetReadDeadline(time.Now().Add(d)) != nil {
 		return false
 	}
-	n, err := io.Copy(io.Discard, struct{ io.Reader }{in.socket})
-	in.bytes += n
+	_, err := io.Copy(io.Discard, in)
 	in.ended = err == nil
 	return in.ended || isDeadline(err)
+}
+
+func (in *discarder) Read(p []byte) (int, error) {
+	c := in.conn
+	n, err := c.socket.Read(p)
+	in.bytes += n
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.reads.tail.add(p[:n])
+	return n, err
 }
 
 // abort makes reads and writes fail with err, and resets the connection. It does not block.
@@ -206,7 +271,7 @@ func (c *Conn) abort(err error) {
 	if !c.closed && !c.lingering && !c.released {
 		c.fail(err)
 	}
-	c.released = true // from here on, Close sends no end record
+	c.markReleased() // from here on, Close sends no end record
 	c.mu.Unlock()
 	if socket, ok := c.socket.(interface{ SetLinger(seconds int) error }); ok {
 		_ = socket.SetLinger(0) // fails only if the connection has ended
@@ -214,14 +279,27 @@ func (c *Conn) abort(err error) {
 	c.release()
 }
 
+// markReleased records the state of the socket before it is closed. It requires mu.
+func (c *Conn) markReleased() {
+	c.wasUnconfirmed = c.isUnconfirmed()
+	c.released = true
+}
+
 // release closes the socket, and frees the slot. Reads and writes must fail already.
 func (c *Conn) release() {
 	c.mu.Lock()
-	c.released = true
+	c.markReleased()
+	// Only a stream that the application has finished is a promise. Close reports earlier failures.
+	isUnwatched := c.closed || c.host.isStopped()
+	isLost := c.isFinished && isUnwatched && c.isUnconfirmed()
+	c.hasReportedFailure = c.hasReportedFailure || isLost
 	if d := c.reads.drain; d != nil {
 		d.timer.Stop()
 	}
 	c.mu.Unlock()
+	if isLost {
+		c.host.recordLoss(c.slot)
+	}
 	c.nc.Close()
 	c.account.close()
 	c.host.free(c.slot)

@@ -20,7 +20,8 @@ type Conn struct {
 	local, remote *net.TCPAddr
 	nc            net.Conn        // for closing
 	socket        net.Conn        // nc without its wrappers
-	records       *record.Session // nil without security
+	records       *record.Session // nil without security, if the peer is an older release
+	usesReceipts  bool
 	account       bufferAccount
 
 	// readTurn and writeTurn are held for a whole Read or Write. They are locked before mu.
@@ -37,6 +38,12 @@ type Conn struct {
 	closed    bool // the application has called Close
 	lingering bool // the goroutine of linger owns the socket
 	released  bool // the socket is closed
+
+	isFinished         bool // Close or CloseWrite has accepted the written data for delivery
+	hasPeerLeft        bool // the session has ended, but the peer may still be delivering its streams
+	isReceiptWaived    bool // the lack of a receipt does not suggest a loss
+	hasReportedFailure bool // an error has told the application that the stream is broken
+	wasUnconfirmed     bool // the result of isUnconfirmed when the socket was closed
 }
 
 func newConn(h *Host, s *slot, nc net.Conn, records *record.Session) *Conn {

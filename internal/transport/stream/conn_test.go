@@ -30,14 +30,6 @@ func wantData(t *testing.T, c net.Conn, want []byte, wantErr error) {
 	}
 }
 
-// truncation returns the error expected from reading all of a stream that its sender did not close.
-func (m *testMesh) truncation() error {
-	if m.secure {
-		return io.ErrUnexpectedEOF
-	}
-	return nil
-}
-
 func TestWriteReportsWhatThePeerReceives(t *testing.T) {
 	plainAndSecure(t, func(t *testing.T, m *testMesh) {
 		ann, _, l := m.pair()
@@ -117,7 +109,7 @@ func TestCloseDuringAWriteIsNotACleanEnd(t *testing.T) {
 		dialed.Close()
 		wantError(t, "Write", <-wrote, net.ErrClosed)
 		wantError(t, "Read", <-read, net.ErrClosed)
-		wantData(t, accepted, sent[:n], m.truncation())
+		wantData(t, accepted, sent[:n], io.ErrUnexpectedEOF)
 	})
 }
 
@@ -132,7 +124,7 @@ func TestStopEndsOpenStreamsWithoutEOF(t *testing.T) {
 		accepted.Close() // as a handler does after an error
 		bob.Wait()
 		wantError(t, "Write", writeErr(accepted), net.ErrClosed, node.ErrClosed)
-		wantData(t, dialed, []byte("x"), m.truncation())
+		wantData(t, dialed, []byte("x"), io.ErrUnexpectedEOF)
 		wantError(t, "queued stream", readErr(queued), syscall.ECONNRESET)
 		if _, ok := bob.Admit(ann.id(), ann.addr); ok {
 			t.Error("a stopped host admits a stream")

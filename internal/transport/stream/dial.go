@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
+	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -145,13 +146,14 @@ func (h *Host) runHandshake(s *slot, nc net.Conn, side func(*slot, *handshake) (
 		return nil, err
 	}
 	c := newConn(h, s, nc, x.records(cipher))
+	c.usesReceipts = x.marksEnds && tunnel.IsRelayed(nc)
 	if err := h.establish(c); err != nil {
 		nc.Close()
 		return nil, err
 	}
 	c.watchPath()
 	if s.exit != nil { // safe without the lock: exit is fixed after establish
-		c.orphan(s.exit, h.cfg.Timeout)
+		c.peerLeft(s.exit)
 	}
 	return c, nil
 }
@@ -163,6 +165,7 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 		r.ciphers = record.LocalOffer()
 		r.proofs = h.cfg.Mesh.Proofs(s.peer.Key, false)
 	}
+	r.ciphers = append(r.ciphers, endMarks)
 	x.timeout *= 2 // before it replies, the server may wait one timeout for this node to enter
 	answer, err := x.call(s.peer.Key, &r)
 	switch {
@@ -180,6 +183,7 @@ func (h *Host) call(s *slot, x *handshake) (record.Cipher, error) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	x.marksEnds = answer.marksEnds
 	s.sourcePort = answer.sourcePort
 	h.remember(s, s.port)
 	return answer.cipher, nil

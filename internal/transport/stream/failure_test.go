@@ -41,14 +41,16 @@ func TestStopResetsAStreamWithABlockedWrite(t *testing.T) {
 	})
 }
 
-func TestPlainStreamDoesNotWaitForThePeerToClose(t *testing.T) {
-	runMesh(t, false, func(t *testing.T, m *testMesh) {
+// Closing the socket earlier would answer the peer's end record with a reset.
+func TestAClosedStreamWaitsForThePeersEndRecord(t *testing.T) {
+	plainAndSecure(t, func(t *testing.T, m *testMesh) {
 		ann, _, l := m.pair()
-		dialed, _ := ann.connectTo(l)
+		dialed, accepted := ann.connectTo(l)
 		start := time.Now()
 		dialed.Close()
+		time.AfterFunc(time.Second, func() { accepted.Close() })
 		ann.Wait()
-		wantElapsed(t, "closing", start, time.Millisecond)
+		wantElapsed(t, "closing", start, time.Second)
 	})
 }
 
@@ -92,7 +94,7 @@ func TestSocketErrorsAreFinal(t *testing.T) {
 		}
 		wantError(t, "next Write", writeErr(dialed), syscall.ECONNRESET)
 		dialed.Close()
-		wantData(t, accepted, nil, m.truncation())
+		wantData(t, accepted, nil, io.ErrUnexpectedEOF)
 	})
 }
 

@@ -21,6 +21,8 @@ type handshake struct {
 
 	server  *curve.Server  // between readRequest and writeReply
 	session *curve.Session // after the reply
+
+	marksEnds bool // both ends have agreed on endMarks
 }
 
 func (x *handshake) write(body []byte) error {
@@ -123,8 +125,11 @@ func (x *handshake) writeReply(r *reply) (err error) {
 	return x.write(body)
 }
 
-// records returns the record layer after a successful handshake, or nil without security.
+// records returns the record layer after a successful handshake, or nil if the stream has none.
 func (x *handshake) records(cipher record.Cipher) *record.Session {
+	if x.cert == nil && x.marksEnds {
+		return record.NewPlainSession()
+	}
 	if x.cert == nil {
 		return nil
 	}

@@ -2,7 +2,7 @@
 // of a mesh. docs/protocols/streams.md specifies the protocol.
 //
 // Each stream is one TCP connection to the peer's inbox. After a handshake, it carries the
-// application's bytes unchanged, or in encrypted records if the mesh is secure. A Host tracks the
+// application's bytes in records, which are encrypted if the mesh is secure. A Host tracks the
 // listeners and streams of one node, and ends the streams when a session or a permission ends.
 package stream
 
@@ -75,6 +75,8 @@ type Config struct {
 	Unfinished *budget.Pool
 	// ErrAmbiguous is wrapped by the error for a name that several nodes use.
 	ErrAmbiguous error
+	// ErrUnconfirmed is wrapped by the errors for written data that may not have arrived.
+	ErrUnconfirmed error
 }
 
 // Host manages the listeners and streams of a node. It is safe for concurrent use. PeerExited,
@@ -94,6 +96,8 @@ type Host struct {
 	listeners   map[uint16]*listener
 	lastPort    uint16 // the last ephemeral port that Listen chose
 	counts      Stats  // without Open
+	losses      []loss // the oldest first
+	stoppedAt   time.Time
 
 	lastSourcePort uint16
 	knownStreams   addressBook // by remote address
@@ -125,7 +129,9 @@ func (h *Host) PeerExited(id zre.ID, reason string) {
 		}
 	case node.ReasonExpired:
 		for _, c := range h.interrupt(err, ofPeer) {
-			c.orphan(err, expiredDrain)
+			if isLingering := c.orphan(err, expiredDrain); isLingering {
+				c.release()
+			}
 		}
 	default:
 		// GOODBYE can overtake the end of a handshake, and the data that follows it.
@@ -137,7 +143,7 @@ func (h *Host) PeerExited(id zre.ID, reason string) {
 			return ofPeer(s)
 		})
 		for _, c := range selected {
-			c.orphan(err, h.cfg.Timeout)
+			c.peerLeft(err)
 		}
 	}
 }
@@ -188,6 +194,9 @@ func (h *Host) checkRules(s *slot) error {
 func (h *Host) Stop() {
 	h.mu.Lock()
 	wasStopped := h.isStopped()
+	if !wasStopped {
+		h.stoppedAt = time.Now()
+	}
 	h.stop(errNodeClosed)
 	var unaccepted []*Conn
 	for _, l := range h.listeners {

@@ -25,7 +25,10 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const timeout = 5 * time.Second
 
-var errAmbiguous = errors.New("ambiguous")
+var (
+	errAmbiguous   = errors.New("ambiguous")
+	errUnconfirmed = errors.New("unconfirmed")
+)
 
 // testMesh connects hosts through pipes, in virtual time.
 type testMesh struct {
@@ -63,6 +66,7 @@ func (m *testMesh) add(name string) *testNode {
 	cfg := Config{
 		Mesh: n, Self: Peer{ID: zre.ID{byte(len(m.nodes) + 1)}, Name: name}, Log: slog.New(slog.DiscardHandler),
 		Timeout: timeout, PerPeer: 100, Inbound: 1000, Unfinished: budget.NewPool(1 << 20), ErrAmbiguous: errAmbiguous,
+		ErrUnconfirmed: errUnconfirmed,
 	}
 	if m.secure {
 		cfg.Cert, _ = curve.Generate()

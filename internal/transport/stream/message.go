@@ -19,6 +19,10 @@ const (
 	// maxProofs limits the passphrase proofs in a request or reply, in bytes.
 	maxProofs = 2 * curve.ProofSize
 
+	// endMarks negotiates end records without security, and receipts on a relayed stream. The client
+	// offers it like a cipher, which released servers ignore. The server sets it as a bit in its choice.
+	endMarks = 0x80
+
 	idSize      = len(zre.ID{})
 	requestSize = len(magic) + 2*idSize + 2 + 1 // without ciphers and proofs
 	replySize   = len(magic) + 1 + 2 + 1        // without proofs
@@ -28,7 +32,7 @@ const (
 type request struct {
 	from, to zre.ID
 	port     uint16
-	ciphers  record.Offer // empty without security
+	ciphers  record.Offer // only endMarks without security
 	proofs   []byte
 }
 
@@ -50,6 +54,7 @@ type reply struct {
 	status     status
 	sourcePort uint16
 	cipher     record.Cipher // 0 without security
+	marksEnds  bool
 	proofs     []byte
 }
 
@@ -80,7 +85,11 @@ func parseRequest(b []byte) (request, error) {
 func (r *reply) encode() []byte {
 	b := append([]byte(magic), byte(r.status))
 	b = binary.BigEndian.AppendUint16(b, r.sourcePort)
-	b = append(b, byte(r.cipher))
+	choice := byte(r.cipher)
+	if r.marksEnds {
+		choice |= endMarks
+	}
+	b = append(b, choice)
 	return append(b, r.proofs...)
 }
 
@@ -90,7 +99,13 @@ func parseReply(b []byte) (reply, error) {
 		return reply{}, errMalformed
 	}
 	b = b[len(magic):]
-	return reply{status: status(b[0]), sourcePort: binary.BigEndian.Uint16(b[1:]), cipher: record.Cipher(b[3]), proofs: b[4:]}, nil
+	return reply{
+		status:     status(b[0]),
+		sourcePort: binary.BigEndian.Uint16(b[1:]),
+		cipher:     record.Cipher(b[3] &^ endMarks),
+		marksEnds:  b[3]&endMarks != 0,
+		proofs:     b[4:],
+	}, nil
 }
 
 func writeFrame(w io.Writer, body []byte) error {

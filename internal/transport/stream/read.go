@@ -15,6 +15,9 @@ type readState struct {
 	deadline time.Time
 	blocked  bool   // a read of the socket is in progress
 	drain    *drain // nil while the peer has a session
+
+	isComplete bool      // Read has returned io.EOF
+	tail       inputTail // only if the stream uses receipts
 }
 
 // drain limits how long reads wait for a peer that has exited. Only time spent waiting counts, so
@@ -27,7 +30,7 @@ type drain struct {
 	timer   *time.Timer
 }
 
-// Read reads data from the peer. On an encrypted stream, it returns io.EOF only if the peer's
+// Read reads data from the peer. If the stream has records, it returns io.EOF only if the peer's
 // application has called Close or CloseWrite.
 func (c *Conn) Read(p []byte) (n int, err error) {
 	c.readTurn.Lock()
@@ -40,7 +43,23 @@ func (c *Conn) Read(p []byte) (n int, err error) {
 			c.abort(err)
 		}
 	}
+	if err != nil {
+		c.readFailed(err)
+	}
 	return n, c.opError("read", err)
+}
+
+// readFailed records what an error of Read tells the application.
+func (c *Conn) readFailed(err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	isLocal := c.closed || c.lingering
+	switch {
+	case err == io.EOF:
+		c.reads.isComplete = true
+	case !isDeadline(err) && !isLocal:
+		c.hasReportedFailure = true
+	}
 }
 
 // checkRead returns the error that takes precedence over buffered data.
@@ -59,7 +78,7 @@ func (c *Conn) readSocket(p []byte) (int, error) {
 		return 0, err
 	}
 	n, err := c.socket.Read(p)
-	return n, c.endRead(n, err)
+	return n, c.endRead(p[:n], err)
 }
 
 func (c *Conn) beginRead() error {
@@ -78,15 +97,18 @@ func (c *Conn) beginRead() error {
 }
 
 // endRead returns the error to report for a read of the socket.
-func (c *Conn) endRead(n int, err error) error {
+func (c *Conn) endRead(got []byte, err error) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := &c.reads
 	r.blocked = false
+	if c.usesReceipts {
+		r.tail.add(got)
+	}
 	if d := r.drain; d != nil {
 		d.timer.Stop()
 		d.waited += time.Since(d.since)
-		if n > 0 {
+		if len(got) > 0 {
 			d.waited = 0
 		}
 	}
@@ -101,19 +123,29 @@ func (c *Conn) endRead(n int, err error) error {
 	return err
 }
 
-// orphan fails writes with err, and reads once they have waited for timeout without any data.
-func (c *Conn) orphan(err error, timeout time.Duration) {
+// peerLeft ends the stream of a peer that has exited, and that may still be delivering its data.
+// If the stream is closed already, linger has a little time left to get its data confirmed.
+func (c *Conn) peerLeft(err error) {
+	c.orphan(err, c.host.cfg.Timeout)
 	c.mu.Lock()
-	isLingering := c.lingering
-	if !isLingering && !c.released && c.reads.drain == nil {
+	defer c.mu.Unlock()
+	c.hasPeerLeft = true
+	if c.usesReceipts && !c.lingering && !c.released {
+		c.host.work.Go(c.confirmArrival)
+	}
+}
+
+// orphan fails writes with err, and reads once they have waited for timeout without any data. It
+// does nothing to a stream that is lingering.
+func (c *Conn) orphan(err error, timeout time.Duration) (isLingering bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.lingering && !c.released && c.reads.drain == nil {
 		c.reads.drain = &drain{err: err, timeout: timeout, since: time.Now(), timer: time.AfterFunc(timeout, c.checkDrain)}
 		c.writes.err = err
 		c.applyWriteDeadline()
 	}
-	c.mu.Unlock()
-	if isLingering {
-		c.release()
-	}
+	return c.lingering
 }
 
 // checkDrain aborts the stream if the current read has waited long enough.

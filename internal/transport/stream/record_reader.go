@@ -35,6 +35,8 @@ func (r *recordReader) read(p []byte, session *record.Session, receive func([]by
 		h, err := record.ParseStreamHeader(r.sealed)
 		isComplete := h.Length > 0 && len(r.sealed) >= h.RecordSize()
 		switch {
+		case err != nil && r.sealed[0] == receipt[0]:
+			r.err = errTruncated
 		case err != nil:
 			r.err = err
 		case isComplete:

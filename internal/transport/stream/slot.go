@@ -145,6 +145,7 @@ func (h *Host) evict(selects func(*slot) bool) bool {
 	c := h.slots[i].conn
 	h.mu.Unlock()
 	defer h.mu.Lock()
+	c.waiveReceipt()
 	c.release()
 	return true
 }

@@ -3,9 +3,17 @@ package stream
 import "golang.org/x/sys/unix"
 
 func kernelQueue(fd uintptr) int {
-	if _, err := unix.Getpeername(int(fd)); err != nil {
-		return 0 // after a reset, the count stays as it was
-	}
 	n, _ := unix.IoctlGetUint32(int(fd), unix.SIOCOUTQ) // 0 after an error
 	return int(n)
+}
+
+func isConnected(fd uintptr) bool {
+	_, err := unix.Getpeername(int(fd))
+	return err == nil
+}
+
+func hasReceivedFIN(fd uintptr) bool {
+	fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}
+	_, err := unix.Poll(fds, 0)
+	return err == nil && fds[0].Revents&(unix.POLLRDHUP|unix.POLLERR) == unix.POLLRDHUP
 }

@@ -30,7 +30,12 @@ type writeState struct {
 	backlog  []byte
 	flushing bool // the goroutine of flush owns the sending side of the socket
 	cut      bool // a Write was in progress when err was set, and could not finish
-	ended    bool // nothing follows the backlog
+	ended    bool // no data follows the backlog
+
+	isSocketEnded bool // nothing at all follows the backlog
+	hasData       bool // Write was called with data
+	unsent        int  // bytes of the backlog that the socket has not accepted, even if it has failed
+	trailer       int  // bytes of the end record and the receipt
 }
 
 // Write sends p to the peer. It blocks while the peer's application does not read. After a
@@ -38,7 +43,7 @@ type writeState struct {
 func (c *Conn) Write(p []byte) (n int, err error) {
 	c.writeTurn.Lock()
 	defer c.writeTurn.Unlock()
-	if err := c.awaitFlush(); err != nil {
+	if err := c.beginWrite(len(p)); err != nil {
 		return 0, c.opError("write", err)
 	}
 	if c.records == nil {
@@ -52,8 +57,8 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 	return n, c.opError("write", err)
 }
 
-// awaitFlush waits until there is no backlog, and returns an error if a write may not start.
-func (c *Conn) awaitFlush() error {
+// beginWrite waits until there is no backlog, and returns an error if a write may not start.
+func (c *Conn) beginWrite(size int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for w := &c.writes; ; c.changed.wait(&c.mu, w.deadline) {
@@ -63,6 +68,7 @@ func (c *Conn) awaitFlush() error {
 		case hasPassed(w.deadline):
 			return os.ErrDeadlineExceeded
 		case !w.flushing:
+			w.hasData = w.hasData || size > 0
 			return nil
 		}
 	}
@@ -105,6 +111,7 @@ func (c *Conn) writeFailed(err error) error {
 		w.err = err
 	}
 	w.cut = true
+	c.hasReportedFailure = true
 	return w.err
 }
 
@@ -127,11 +134,18 @@ func (c *Conn) flushLater(sealed []byte) {
 		return
 	}
 	w.backlog = append(w.backlog, sealed...)
+	w.unsent += len(sealed)
 	if !w.flushing {
 		w.flushing = true
 		c.applyWriteDeadline()
 		c.host.work.Go(c.flush)
 	}
+}
+
+// flushTrailer is flushLater for the marks that follow the data.
+func (c *Conn) flushTrailer(mark []byte) {
+	c.writes.trailer += len(mark)
+	c.flushLater(mark)
 }
 
 // flush sends the backlog, and then half-closes the socket if the output has ended.
@@ -143,8 +157,9 @@ func (c *Conn) flush() {
 		sealed := w.backlog
 		w.backlog = nil
 		c.mu.Unlock()
-		_, err := c.socket.Write(sealed)
+		n, err := c.socket.Write(sealed)
 		c.mu.Lock()
+		w.unsent -= n
 		if err != nil {
 			w.backlog = nil
 			w.cut = true
@@ -155,7 +170,7 @@ func (c *Conn) flush() {
 	}
 	w.flushing = false
 	c.applyWriteDeadline()
-	if w.ended {
+	if w.isSocketEnded {
 		c.closeSocketWrite()
 	}
 }

@@ -56,6 +56,16 @@ func CountedAddr(nc net.Conn) netip.Addr {
 	return netif.AddrPort(nc.RemoteAddr()).Addr()
 }
 
+// IsRelayed reports whether nc is, or wraps, a result of Relayed.
+func IsRelayed(nc net.Conn) bool {
+	for c, ok := nc.(*Conn); ok; c, ok = c.Conn.(*Conn) {
+		if c.counted.IsValid() {
+			return true
+		}
+	}
+	return false
+}
+
 // SocketAddr returns the remote address of the socket inside nc, which is the relay's if nc is
 // relayed. It returns the zero Addr if that is not an IP address.
 func SocketAddr(nc net.Conn) netip.Addr { return netif.AddrPort(Socket(nc).RemoteAddr()).Addr() }

@@ -1,0 +1,82 @@
+package stream
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// maxLosses is how many streams with unconfirmed data a Host remembers, and lists in an error.
+const maxLosses = 8
+
+// loss is a stream that ended before its data was confirmed, although the application had closed it
+// without an error.
+type loss struct {
+	peer string
+	port uint16
+	at   time.Time
+}
+
+// isDataInFlight reports whether the next host has not acknowledged all the written data. The marks
+// that end the stream do not count: an idle stream to a dead peer has lost nothing. It requires mu.
+func (c *Conn) isDataInFlight() bool {
+	w := &c.writes
+	marks := w.trailer
+	if w.isSocketEnded {
+		marks++ // TCP counts FIN as a byte
+	}
+	return w.hasData && unacknowledged(c.socket)+w.unsent > marks
+}
+
+// awaitsReceipt reports whether the data is known to have reached only a relay. It requires mu.
+func (c *Conn) awaitsReceipt() bool {
+	return c.usesReceipts && c.writes.hasData && !c.reads.tail.isReceipt() && !c.isReceiptWaived
+}
+
+// isUnconfirmed reports whether written data may be lost if the socket is closed now, and no error
+// has told the application so. It requires mu.
+func (c *Conn) isUnconfirmed() bool {
+	switch {
+	case c.hasReportedFailure:
+		return false
+	case c.released:
+		return c.wasUnconfirmed
+	case c.usesReceipts && c.reads.tail.isReceipt():
+		return false
+	}
+	return c.isDataInFlight() || c.awaitsReceipt()
+}
+
+// recordLoss logs the loss of the stream of s, and remembers it for Unconfirmed.
+func (h *Host) recordLoss(s *slot) {
+	h.cfg.Log.Warn("the last data of a closed stream may not have arrived: the peer has left, is not reading, or is unreachable",
+		"peer", s.peer.Name, "port", s.port)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if len(h.losses) == maxLosses {
+		h.losses = slices.Delete(h.losses, 0, 1)
+	}
+	h.losses = append(h.losses, loss{peer: s.peer.Name, port: s.port, at: time.Now()})
+}
+
+// Unconfirmed returns an error that lists the latest closed streams whose data may not have arrived,
+// or nil. Call it after Wait.
+//
+// It includes the streams that failed up to lingerTimeout before Stop. Those could still have been
+// waiting, and the result must not depend on how quickly a failure was noticed.
+func (h *Host) Unconfirmed() error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	var streams []string
+	for _, l := range h.losses {
+		if h.stoppedAt.Sub(l.at) <= lingerTimeout {
+			streams = append(streams, fmt.Sprintf("%q on port %d", l.peer, l.port))
+		}
+	}
+	if len(streams) == 0 {
+		return nil
+	}
+	const text = "the last data of streams may not have arrived: %s: the peer has left, is not reading, or is unreachable"
+	return describe(fmt.Sprintf(text, strings.Join(slices.Compact(streams), ", ")), h.cfg.ErrUnconfirmed)
+}

@@ -219,3 +219,57 @@ func TestExpiryDuringDowntimeDoesNotRestoreAnOlderValue(t *testing.T) {
 		s.want("key", "", s.keep(bob), m)
 	})
 }
+
+func TestAWriteAtBootReplacesTheValueOfTheLastBoot(t *testing.T) {
+	for name, skew := range map[string]struct{ device, keeper time.Duration }{
+		"device in 1970":   {device: in1970},
+		"device behind":    {device: -time.Hour},
+		"both in 1970":     {device: in1970, keeper: in1970},
+		"both behind":      {device: -time.Hour, keeper: -20 * time.Minute},
+		"keeper in 1970":   {keeper: in1970},
+		"keeper far ahead": {device: -time.Hour, keeper: 48 * time.Hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(s *scene) {
+				keeper := s.host("keeper", 0)
+				device := s.host("device", 0)
+				s.keep(keeper)
+				m := s.open(device)
+				s.set(m, "version", "old")
+				s.set(m, "status", "old")
+				time.Sleep(time.Minute)
+				device.PowerOff()
+				s.lan.Partition(device.Host)
+				kept := s.restart(keeper, skew.keeper)
+				device.SetClock(time.Now().Add(skew.device))
+				device.Start()
+				m = s.open(device)
+				s.set(m, "version", "new")
+				s.set(m, "status", "new", Bound())
+				s.set(m, "setting", "default")
+				time.Sleep(time.Minute)
+				s.set(kept, "setting", "chosen later")
+				time.Sleep(time.Minute)
+				s.lan.Heal()
+				time.Sleep(time.Minute)
+				s.want("version", "new", m, kept)
+				s.want("status", "new", m, kept)
+				s.want("setting", "chosen later", m, kept)
+			})
+		})
+	}
+}
+
+func TestAProxiedWriteAtBootReplacesAnOlderValue(t *testing.T) {
+	simulate(t, func(s *scene) {
+		away := s.host("away", 0)
+		m := s.open(away)
+		s.set(m, "k", "old")
+		s.lan.Partition(away.Host)
+		proxy := s.open(s.host("proxy", in1970))
+		servicetest.Must(s.host("script", 0).Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nnew")))
+		s.lan.Heal()
+		time.Sleep(time.Minute)
+		s.want("k", "new", m, proxy)
+	})
+}

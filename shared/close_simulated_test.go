@@ -3,10 +3,13 @@ package shared
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -139,6 +142,43 @@ func TestStuckWatchDoesNotRetainDeletedKeys(t *testing.T) {
 		}
 		if len(w.pending) != 0 {
 			s.Errorf("%d changes wait", len(w.pending))
+		}
+	})
+}
+
+// overflow cuts a member off, and writes more entries than the writer can queue for it.
+func (s *scene) overflow(entries int) (writer, reader *Map) {
+	h := s.host("reader", 0)
+	reader = s.open(h)
+	writer = s.open(servicetest.AddHostWith(s.lan, "writer", zyre.Config{Limits: zyre.Limits{QueueMsgs: 100}}))
+	time.Sleep(time.Second)
+	s.lan.Partition(h.Host)
+	for i := range entries {
+		s.set(writer, fmt.Sprint("k", i), strings.Repeat("v", 4000))
+	}
+	return writer, reader
+}
+
+func TestCloseDeliversWritesThatMissedAFullQueue(t *testing.T) {
+	simulate(t, func(s *scene) {
+		const entries = 1000
+		writer, reader := s.overflow(entries)
+		s.lan.Heal()
+		time.Sleep(5 * time.Second)
+		s.must(writer.node.Shutdown(s.Context()))
+		if n := count(reader, ""); n != entries {
+			s.Errorf("Set and Shutdown returned nil, but %d of %d entries arrived", n, entries)
+		}
+	})
+}
+
+func TestCloseReportsWritesThatItCannotRepeat(t *testing.T) {
+	simulate(t, func(s *scene) {
+		writer, _ := s.overflow(1000)
+		ctx, cancel := context.WithTimeout(s.Context(), time.Second)
+		defer cancel()
+		if err := writer.Close(ctx); !errors.Is(err, zyre.ErrUnconfirmed) {
+			s.Errorf("got %v, want ErrUnconfirmed", err)
 		}
 	})
 }

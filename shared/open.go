@@ -169,9 +169,10 @@ func (sm *Map) abort() error {
 }
 
 // Close leaves the map. The other members then remove the entries that this node wrote with [Bound].
-// Close first waits for large values that are still being sent. If the transfer stalls or ctx is
-// done, Close moves those values to the node's send queue, and [zyre.Node.Close] later reports any
-// that were not delivered. Close also returns an error if entries could not be saved to the file.
+// Close first waits for large values that are still being sent, and repeats recent writes that a slow
+// member has missed. If the transfer stalls or ctx is done, Close moves those entries to the node's
+// send queue, and [zyre.Node.Close] later reports any that were not delivered. If they do not fit, the
+// error matches zyre.ErrUnconfirmed. Close also fails if entries could not be saved to the file.
 //
 // Writes and watches fail with zyre.ErrClosed once Close begins, or once the Mesh or its node is closed.
 // Further calls of Close only wait for the first one. [zyre.Node.Shutdown] calls Close.
@@ -193,6 +194,9 @@ func (sm *Map) Close(ctx context.Context) error {
 		return errors.Join(err, fmt.Errorf("map %q: the file is still being written: %w", sm.name, stuck))
 	}
 	sm.done.Wait()
+	if sm.machine.HasUnsent() {
+		err = errors.Join(err, fmt.Errorf("map %q: a member is too slow, and has missed some entries: %w", sm.name, zyre.ErrUnconfirmed))
+	}
 	if lack := sm.machine.Err(); lack != nil {
 		return errors.Join(err, fmt.Errorf("map %q: some entries were not saved to the file: %w", sm.name, lack))
 	}

@@ -166,7 +166,7 @@ func (sm *Map) takeShouts() []*engine.Entry {
 }
 
 // shout sends entries to all members. A member whose queue is full misses the entry, and recovers it by
-// sync. The caller must hold writing.
+// sync, or when this member closes. The caller must hold writing.
 func (sm *Map) shout(entries []*engine.Entry) (failed error) {
 	for _, e := range entries {
 		err := sm.node.ShoutLatest(sm.group, member.Slot(e), e.Message())
@@ -175,7 +175,9 @@ func (sm *Map) shout(entries []*engine.Entry) (failed error) {
 			// write. TryShout fails only for this node's own limit.
 			_, err = sm.node.TryShout(sm.group, e.Message())
 		}
-		if err != nil && !errors.Is(err, zyre.ErrSlowPeer) {
+		if errors.Is(err, zyre.ErrSlowPeer) {
+			sm.input(func(now mono.Time) { sm.machine.Missed(now, e) })
+		} else if err != nil {
 			failed = err
 		}
 	}

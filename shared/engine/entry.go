@@ -65,6 +65,9 @@ type Entry struct {
 
 	deleted   bool
 	bucket    uint8
+	renewals  uint8  // how often Reconcile may still repeat the write; 0 unless this member made it
+	hadTime   bool   // the map's time was set when this member made the write
+	writtenAt int64  // when this member made the write, on its own clock
 	message   []byte // the encoded entry; Value is its suffix
 	seen      []Stamp
 	expiresAt int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock

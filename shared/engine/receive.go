@@ -44,6 +44,10 @@ func (m *Map) Take(now int64, from zre.ID, data []byte, left time.Duration) erro
 	if err != nil {
 		return err
 	}
+	return m.mergeHeld(now, from, e, left)
+}
+
+func (m *Map) mergeHeld(now int64, from zre.ID, e *Entry, left time.Duration) error {
 	if left < 0 {
 		return m.merge(now, from, e, m.leftAt(now, from, e))
 	}

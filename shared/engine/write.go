@@ -93,6 +93,9 @@ func (m *Map) write(now int64, u update) error {
 	if e.expiresAt > 0 {
 		e.expireAfter(now, e.ttl())
 	}
+	e.writtenAt = now
+	e.hadTime = m.time(now) >= firstMillis
+	e.renewals = maxRenewals
 	m.replace(it.held(e), e, notOverruled)
 	m.shouts.add(e)
 	return nil

@@ -28,13 +28,18 @@ func (m *Machine) route(now mono.Time, e *engine.Entry) {
 		return
 	}
 	for _, p := range m.order {
-		if p.large.bytes < maxBacklog {
-			p.large.put(e)
-		}
-		if !p.sending {
-			p.sending = true
-			m.senders++
-		}
+		m.queueLarge(p, e)
+	}
+}
+
+// queueLarge adds an entry to the backlog of a member.
+func (m *Machine) queueLarge(p *member, e *engine.Entry) {
+	if p.large.bytes < maxBacklog {
+		p.large.put(e)
+	}
+	if !p.sending {
+		p.sending = true
+		m.senders++
 	}
 }
 

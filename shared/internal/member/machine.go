@@ -53,6 +53,7 @@ type Machine struct {
 	shouted int
 	disk    *disk // nil without a file
 	overdue overdue
+	missed  missed
 }
 
 // New returns a member in the phase Opening.
@@ -122,6 +123,7 @@ func (m *Machine) Effects(now mono.Time) Effects {
 		m.release()
 		m.tickAsking(now)
 		m.tickLarge(now)
+		m.missed.tick(now)
 	}
 	m.fx.Changes = m.content.Changes()
 	if m.disk != nil && m.phase < Closed {
@@ -151,7 +153,7 @@ func (m *Machine) Next() mono.Time {
 	if m.phase == Open {
 		next = next.Min(m.overdue.next())
 	}
-	return next.Min(m.nextAsking()).Min(m.nextLarge())
+	return next.Min(m.nextAsking()).Min(m.nextLarge()).Min(m.missed.next())
 }
 
 func (m *Machine) enter(phase Phase) {
@@ -161,9 +163,11 @@ func (m *Machine) enter(phase Phase) {
 
 func (m *Machine) note(n Note) { m.fx.Notes = append(m.fx.Notes, n) }
 
-// Close starts closing the map. The phase Sent follows once the large values in flight have arrived.
+// Close starts closing the map. The phase Sent follows once the large values in flight and the
+// missed entries have arrived.
 func (m *Machine) Close() {
 	if m.phase < Closing {
+		m.repeatMissed()
 		m.enter(Closing)
 	}
 }

@@ -206,7 +206,15 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 		p.hasBound = true
 	}
 	m.defendOverdue(now, message)
+	if left != justWritten && m.mayRepeat(message) {
+		return m.wrote(now, m.content.Reconcile(m.steady(now), p.id, message, left))
+	}
 	return m.content.Take(m.steady(now), p.id, message, left)
+}
+
+// mayRepeat reports whether this member may still write the key of a message.
+func (m *Machine) mayRepeat(message []byte) bool {
+	return m.phase == Open && (m.own.Keeps() || m.own.Writes(keyOf(message)))
 }
 
 // report logs the first refused entry of a peer.

@@ -125,6 +125,9 @@ func (s *script) peer(verb string, l *golden.Line) bool {
 			remaining.owners = append(remaining.owners, golden.ID(owner))
 		}
 		s.m.Piece(s.now, c, remaining.encode())
+	case "tells-clock": // PEER SKEW: it is complete, and has a clock of its own
+		c := s.call("sync", l.Word())
+		s.m.Piece(s.now, c, state{word: stateComplete, clock: epoch + (s.now.Sub(0) + l.Duration()).Milliseconds()}.encode())
 	case "tells-file": // PEER: it is complete, and has a file
 		s.m.Piece(s.now, s.call("sync", l.Word()), state{word: stateComplete, clock: s.wall(), hasFile: true}.encode())
 	case "tells-cut": // PEER WAITED
@@ -196,6 +199,8 @@ func (s *script) application(verb string, l *golden.Line) bool {
 		}
 	case "delete":
 		err = s.m.Delete(s.now, l.Word())
+	case "missed": // KEY
+		s.m.Missed(s.now, s.m.Get(l.Word()))
 	case "close":
 		s.m.Close()
 	case "abandon":

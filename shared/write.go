@@ -62,8 +62,9 @@ func (sm *Map) Set(ctx context.Context, key string, value []byte, opts ...SetOpt
 	return sm.write(ctx, how, func(now mono.Time) error { return sm.machine.Set(now, key, value, o.ttl, o.bound) })
 }
 
-// Delete removes a key. Deleting a key that does not exist is not an error. Like [Map.Set], it waits
-// until the change is saved to the map's file, if there is one, and is subject to the roster's rules.
+// Delete removes a key. Deleting a key that this replica does not have is not an error, and has no
+// effect on other replicas. Like [Map.Set], Delete waits until the change is saved to the map's file,
+// if there is one, and is subject to the roster's rules.
 func (sm *Map) Delete(ctx context.Context, key string) error {
 	sm.awaitRoster(ctx, key)
 	return sm.write(ctx, written, func(now mono.Time) error { return sm.machine.Delete(now, key) })

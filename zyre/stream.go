@@ -42,10 +42,10 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 // A stream takes the same path as messages, and is encrypted if the mesh uses security. It behaves
 // like a TCP connection, and has a method CloseWrite() error. Read returns io.EOF only after the
 // other application has called Close or CloseWrite, unless the stream is unencrypted and the peer
-// runs a release without end records for that case. A stream fails when either node closes, the peer
-// exits or changes its address, or the roster's rules no longer allow the stream. [Node.Close] and
-// [Node.Shutdown] still deliver the data that was written. If they cannot, their error matches
-// ErrUnconfirmed, as does that of the stream's Close after a failure that no other call has returned.
+// runs release ad58f38d. A stream fails when either node closes, the peer exits or changes its
+// address, or the roster's rules no longer allow the stream. [Node.Close] and [Node.Shutdown] still
+// deliver the data that was written. If they cannot, their error matches ErrUnconfirmed, as does that
+// of the stream's Close after a failure that no other call has returned.
 //
 // The error is a *net.OpError. It matches:
 //   - ErrUnknownPeer if no node matches the host, or ErrAmbiguousName if several do; an address

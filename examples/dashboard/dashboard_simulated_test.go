@@ -15,18 +15,14 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// sensor publishes one reading as soon as someone subscribes, and then stays online.
+// sensor publishes one reading, and then stays online.
 func sensor(ctx context.Context, _ string) error {
 	node, err := zyre.Start(ctx, zyre.Config{Name: "sensor", Discard: true})
 	if err != nil {
 		return err
 	}
 	defer node.Shutdown(ctx)
-	if err := node.WaitSubscribers(ctx, "home/kitchen/temperature", 1); err != nil {
-		return err
-	}
-	time.Sleep(time.Second) // virtual time, so this is instant
-	if err := node.PublishJSON(ctx, "home/kitchen/temperature", 21.5); err != nil {
+	if err := node.PublishRetained("home/kitchen/temperature", []byte("21.5")); err != nil {
 		return err
 	}
 	<-ctx.Done()
@@ -35,19 +31,27 @@ func sensor(ctx context.Context, _ string) error {
 
 func TestDashboard(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		var out strings.Builder
-		dashboard := lan.Host("dashboard", func(ctx context.Context, _ string) error {
-			return run(ctx, log.New(&out, "", 0))
-		})
+		var text strings.Builder
+		out := log.New(&text, "", 0)
 		kitchen := lan.Host("kitchen", sensor)
+		time.Sleep(time.Minute) // virtual time, so this is instant
+		dashboard := lan.Host("dashboard", func(ctx context.Context, _ string) error {
+			return run(ctx, out)
+		})
 		time.Sleep(time.Minute)
+		// The replacement has the same name, and starts while the old node is still listed.
+		kitchen.PowerOff()
+		kitchen = lan.Host("replacement", sensor)
+		time.Sleep(time.Minute)
+		out.Print("power cut")
 		kitchen.PowerOff()
 		time.Sleep(time.Minute)
 		dashboard.Stop()
 
-		want := "ENTER \"sensor\"\nhome/kitchen/temperature: 21.5 °C\nEXIT \"sensor\"\n"
-		if out.String() != want {
-			t.Errorf("got:\n%swant:\n%s", out.String(), want)
+		const reading = "home/kitchen/temperature: \"21.5\"\n"
+		want := reading + reading + "power cut\nhome/kitchen/temperature: offline\n"
+		if text.String() != want {
+			t.Errorf("got:\n%swant:\n%s", text.String(), want)
 		}
 	})
 }

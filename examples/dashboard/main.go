@@ -1,7 +1,7 @@
-// Command dashboard prints the temperatures that sensors publish, and who is online:
+// Command dashboard prints the current temperature of each sensor that is online, even if it starts later:
 //
+//	go run ./cmd/zyre pub home/kitchen/temperature 21.5 --stay &
 //	go run ./examples/dashboard
-//	go run ./cmd/zyre pub home/kitchen/temperature 21.5
 package main
 
 import (
@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"sync"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -28,10 +29,14 @@ func run(ctx context.Context, out *log.Logger) error {
 	}
 	defer node.Shutdown(ctx)
 
+	// The ID of each topic's sensor. A restarted sensor keeps its name, and may be back before its old ID exits.
+	var sensors sync.Map
 	go func() {
-		for ev, err := range node.WatchPeers(ctx) {
-			if err == nil {
-				out.Printf("%s %q", ev.Kind, ev.Name)
+		for ev := range node.WatchPeers(ctx) {
+			for topic := range sensors.Range {
+				if ev.Kind == zyre.Exit && sensors.CompareAndDelete(topic, ev.Peer) {
+					out.Printf("%s: offline", topic)
+				}
 			}
 		}
 	}()
@@ -44,12 +49,8 @@ func run(ctx context.Context, out *log.Logger) error {
 		if err != nil {
 			return err
 		}
-		var celsius float64
-		if err := m.Decode(&celsius); err != nil {
-			out.Print(err)
-			continue
-		}
-		out.Printf("%s: %.1f °C", m.Topic, celsius)
+		sensors.Store(m.Topic, m.Peer)
+		out.Printf("%s: %q", m.Topic, m.Payload) // empty if the sensor has cleared its value
 	}
 	return nil
 }

@@ -148,7 +148,7 @@ func (n *Node) deliver() {
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
 	reader := n.mu.reads.reader
 	isReadByReceiver := reader != nil && reader.source.IsReadByReceiver()
-	n.noteRead(reader, n.mu.topics.takeAwaited() || awaited || isReadByReceiver)
+	n.noteRead(reader, awaited || isReadByReceiver)
 }
 
 // send queues messages on their connections. A shout is encoded once; only the sequence

@@ -104,15 +104,18 @@ func (t *topicDriver) publish(ctx context.Context, name string, payload []byte) 
 				return err
 			}
 		}
-		needsPause, room, err := t.tryPublish(&m, policy)
-		if needsPause {
+		next, err := t.tryPublish(&m, policy)
+		if next.flush {
+			t.flushNow()
+		}
+		if next.pause {
 			time.Sleep(readerPause)
 		}
-		if room == nil {
+		if next.room == nil {
 			return err
 		}
 		select {
-		case <-room:
+		case <-next.room:
 		case <-ctx.Done():
 			return fmt.Errorf("%w: %w: a subscriber of %q is not keeping up", ctx.Err(), ErrSlowPeer, name)
 		}
@@ -135,13 +138,19 @@ func (t *topicDriver) checkOwn(ctx context.Context, name string) error {
 	return t.guard.CheckOwnTopic(ctx, name)
 }
 
-// tryPublish queues m for all receivers. If one of them has no room, it returns a channel that is
-// closed when another attempt is worthwhile. needsPause reports that a local reader lags.
-func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (needsPause bool, room <-chan struct{}, err error) {
+// afterPublish is what the caller of tryPublish has to do without the lock.
+type afterPublish struct {
+	flush bool            // send the message; never set for a retained value
+	pause bool            // a local reader lags
+	room  <-chan struct{} // if a receiver has no room: closed when another attempt is worthwhile
+}
+
+// tryPublish queues m for all receivers, unless one of them has no room.
+func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (next afterPublish, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.isClosed {
-		return false, nil, ErrClosed
+		return next, ErrClosed
 	}
 	route, err := t.engine.Route(m.Topic)
 	switch {
@@ -154,14 +163,17 @@ func (t *topicDriver) tryPublish(m *topic.Message, policy *access.Policy) (needs
 	if err == nil {
 		t.counts.published++
 	}
-	t.kickFlusher()
+	next.flush = err == nil && !m.Retained && t.isIsolated()
+	if !next.flush {
+		t.kickFlusher()
+	}
 	switch {
 	case err == nil && len(route.Local) > 0:
-		return t.deliverLocally(route, m, policy), nil, nil
+		next.pause = t.deliverLocally(route, m, policy)
 	case err != nil && errors.Is(err, ErrSlowPeer):
-		return false, t.progressSignal(), err
+		next.room = t.progressSignal()
 	}
-	return false, nil, err
+	return next, err
 }
 
 // deliverLocally queues m for this node's own subscriptions. The caller must hold mu.

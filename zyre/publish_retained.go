@@ -46,6 +46,6 @@ func (t *topicDriver) publishRetained(name string, payload []byte) error {
 		}
 	}
 	m.Encode()
-	_, _, err := t.tryPublish(&m, policy)
+	_, err := t.tryPublish(&m, policy)
 	return err
 }

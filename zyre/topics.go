@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
@@ -52,6 +53,8 @@ type topicDriver struct {
 	progress      chan struct{}              // closed when outboxes shrink or subscribers change; nil if nobody waits
 	counts        topicCounts                // without what the queues of subscriptions have yet to report
 	abandoned     []string                   // subscribers that exited with unsent messages after Close had begun
+	lastIdleSend  mono.Time                  // when Publish last found the flusher idle
+	hasReceived   bool                       // a message has arrived since the last Publish
 	isClosed      bool                       // Close has begun
 	isStopped     bool                       // the node has stopped
 	isFlushing    bool                       // the goroutine of runFlusher exists
@@ -142,6 +145,7 @@ func (t *topicDriver) receive(ev *Event) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.engine.Receive(ev.Peer, ev.Frames, func(route *topic.Route[*Subscription], run topic.Run) {
+		t.hasReceived = true
 		t.deliverRun(ev, route, run)
 	})
 	t.logNotes()

@@ -18,6 +18,23 @@ import (
 // topicDrainGrace is how long Close waits for published messages after its context is canceled.
 const topicDrainGrace = flushTimeout / 2
 
+// burstInterval is the time within which a second message starts a burst, unless one was received in between.
+const burstInterval = time.Millisecond
+
+// isIsolated reports whether Publish should send the message that it has just queued on its own goroutine.
+// That saves waking the flusher, but would cost a burst one write for each message. The caller must hold mu.
+func (t *topicDriver) isIsolated() bool {
+	isReply := t.hasReceived
+	t.hasReceived = false
+	if t.isFlushing || !t.engine.HasOutgoing() {
+		return false
+	}
+	now := t.n.clock.now()
+	isFirst := now.Sub(t.lastIdleSend) >= burstInterval
+	t.lastIdleSend = now
+	return isReply || isFirst
+}
+
 // kickFlusher makes sure that the engine's outgoing messages will be sent. Leaving that to another
 // goroutine lets the messages of a burst share a whisper. The caller must hold mu.
 func (t *topicDriver) kickFlusher() {
@@ -78,7 +95,7 @@ func (t *topicDriver) awaitWork(room <-chan struct{}, next mono.Time) {
 	}
 }
 
-// flushNow sends a change of the filters before it returns, unless a peer's queue is full. In that case,
+// flushNow sends a change of the filters, or an isolated message, before it returns, unless a peer's queue is full. In that case,
 // filterOrder makes later messages to that peer wait.
 func (t *topicDriver) flushNow() {
 	for t.flush().sentFilters {

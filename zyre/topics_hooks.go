@@ -7,7 +7,6 @@ import "github.com/zyremesh/go-zyre/node"
 type topicHooks struct {
 	owesFilters  bool // a peer has had no room for a change of this node's filters
 	awaitsWindow bool // retained values wait until a peer has confirmed earlier ones
-	wasAwaited   bool // a subscription's reader was waiting for a message of the current input
 
 	overtakes func(node.Command) bool // reports whether a command would overtake the owed filters
 	addLost   func(exit *Event)
@@ -31,13 +30,6 @@ func (h *topicHooks) countLost(exit *Event) {
 	if h.addLost != nil {
 		h.addLost(exit)
 	}
-}
-
-// takeAwaited returns and clears wasAwaited.
-func (h *topicHooks) takeAwaited() bool {
-	wasAwaited := h.wasAwaited
-	h.wasAwaited = false
-	return wasAwaited
 }
 
 // counts returns the counters, which are zero if the node has not used topics.

@@ -49,3 +49,10 @@ func (t *topicDriver) publishRetained(name string, payload []byte) error {
 	_, err := t.tryPublish(&m, policy)
 	return err
 }
+
+// withdraw implements topicHooks.withdraw.
+func (t *topicDriver) withdraw(name string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.engine.Withdraw(name)
+}

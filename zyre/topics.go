@@ -87,7 +87,7 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 		return nil, ErrClosed
 	}
 	n.mu.Lock()
-	n.mu.topics = topicHooks{overtakes: t.overtakes, addLost: t.addLost, count: t.count}
+	n.mu.topics = topicHooks{overtakes: t.overtakes, addLost: t.addLost, count: t.count, withdraw: t.withdraw}
 	n.mu.Unlock()
 	// The observer comes first, so that the engine learns of the exit of every peer that it hears from.
 	stop := n.Observe(Observer{Event: t.observe, Present: true})

@@ -11,6 +11,7 @@ type topicHooks struct {
 	overtakes func(node.Command) bool // reports whether a command would overtake the owed filters
 	addLost   func(exit *Event)
 	count     func() topicCounts
+	withdraw  func(topic string) // must be called without Node.mu
 }
 
 // topicCounts contains the counters of topics for Stats.
@@ -29,6 +30,16 @@ func (h *topicHooks) mustWait(c node.Command) bool { return h.owesFilters && h.o
 func (h *topicHooks) countLost(exit *Event) {
 	if h.addLost != nil {
 		h.addLost(exit)
+	}
+}
+
+// withdraw implements hooks.Node.Withdraw.
+func (n *Node) withdraw(topic string) {
+	n.mu.Lock()
+	withdraw := n.mu.topics.withdraw
+	n.mu.Unlock()
+	if withdraw != nil {
+		withdraw(topic)
 	}
 }
 

@@ -32,6 +32,9 @@ type Node struct {
 	AwaitOnly func(Recipients)
 	// Unconfirmed returns the peers that Node.Close has given up on.
 	Unconfirmed func() []node.Unconfirmed
+	// Withdraw stops retaining the value of a topic. Unlike a clear, it sends nothing to the subscribers
+	// that already have the value.
+	Withdraw func(topic string)
 }
 
 // Recipients are the peers that a program addresses, as opposed to those with which its node only

@@ -118,6 +118,10 @@ func (e *Engine[S]) Retain(route *Route[S], m *Message) error {
 	return nil
 }
 
+// Withdraw removes the value of a topic without sending a clear. A peer for which the value is still
+// waiting gets one instead of the value.
+func (e *Engine[S]) Withdraw(topic string) { e.values.remove(topic) }
+
 // Retained returns the number of values that this node retains.
 func (e *Engine[S]) Retained() int { return len(e.values.list) }
 

@@ -108,7 +108,7 @@ func (b *bridge) publishImports(ctx context.Context) {
 		var failure string
 		switch {
 		case m.IsWithdrawal:
-			b.withdraw(m.Topic)
+			hooks.Of(b.node).Withdraw(m.Topic)
 		case m.IsValue:
 			failure = b.retain(m)
 		default:
@@ -129,15 +129,13 @@ func (b *bridge) retain(m engine.Message) string {
 	if err == nil {
 		return ""
 	}
-	// A subscriber must not take an earlier value for the current one.
-	b.withdraw(m.Topic)
+	// A later subscriber must not take an earlier value for the current one.
+	hooks.Of(b.node).Withdraw(m.Topic)
 	if errors.Is(err, zyre.ErrTooLarge) {
 		return "it exceeds the node's limits on the number and size of retained values"
 	}
 	return importFailure(err)
 }
-
-func (b *bridge) withdraw(topic string) { _ = b.node.PublishRetained(topic, nil) }
 
 // publish returns the reason why an ordinary message has reached no receiver, or "".
 func (b *bridge) publish(ctx context.Context, m engine.Message) string {

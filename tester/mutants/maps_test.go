@@ -39,7 +39,7 @@ var mapMutants = []scripted{
 		"map-cut-untold", "a newcomer completes no member that was cut off", "shared/internal/member/Machine.stateFor",
 		`if isPartial() {`, `if false {`, "shared.TestNewMemberDoesNotCompleteAnInterruptedSync",
 	}, {
-		"map-ttl-by-clocks", "other members' clocks never expire an entry early", "shared/engine/Map.Take",
+		"map-ttl-by-clocks", "other members' clocks never expire an entry early", "shared/engine/Map.mergeHeld",
 		`if left < 0 {`, `if true {`, "shared.TestOtherClocksChangeNoTTL",
 	}, {
 		"map-hidden-returns", "a deleted key stays deleted when a bound entry ends", "shared/engine/Map.delete",

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/iotest"
 	"time"
 
 	"github.com/zyremesh/go-zyre/service"
@@ -140,20 +139,6 @@ func TestExpandHome(t *testing.T) {
 	}
 	if got := ExpandHome("~/a"); got != "~/a" {
 		t.Errorf("with a directory of that name: %q", got)
-	}
-}
-
-func TestLinesAtTheirLimit(t *testing.T) {
-	var got []string
-	err := Lines(strings.NewReader("abc\nabcd\nabcdef\nstop\nunread\n"), 3, func(line []byte, isWhole bool) bool {
-		got = append(got, fmt.Sprint(string(line), " ", isWhole))
-		return string(line) != "stop"
-	})
-	if want := []string{"abc true", "abcd false", "abcd false", "stop false"}; err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %q, %v", got, err)
-	}
-	if err := Lines(iotest.ErrReader(io.ErrClosedPipe), 3, nil); !errors.Is(err, io.ErrClosedPipe) {
-		t.Errorf("a failing reader: %v", err)
 	}
 }
 

@@ -13,6 +13,9 @@ import (
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
+// MaxLine limits a line of input, in bytes.
+const MaxLine = 1 << 20
+
 // Escape makes text from a peer safe to print on one line of a terminal.
 func Escape(s string) string { return safetext.Line(s) }
 

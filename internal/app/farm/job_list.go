@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/text/linereader"
 )
 
 // longLinePrefix is how many bytes of an overlong line are kept to identify it.
@@ -27,7 +28,7 @@ func readJobs(r io.Reader, add func(*Job) bool) error {
 	raw := &edgeReader{r: r}
 	number := 0
 	var encodingErr error
-	err := console.Lines(raw, console.MaxLine, func(line []byte, isWhole bool) bool {
+	err := linereader.Each(raw, console.MaxLine, func(line []byte, isWhole bool) bool {
 		number++
 		job := &Job{Number: number, Input: string(line)}
 		switch {

@@ -7,8 +7,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/logline"
+	"github.com/zyremesh/go-zyre/internal/text/linereader"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -36,7 +36,7 @@ func (w *writer) copy(ctx context.Context, r io.Reader) error {
 	lines := make(chan string)
 	ended := make(chan error, 1)
 	go func() { // The read may block until the program exits.
-		ended <- console.Lines(r, zrelog.MaxText, func(line []byte, _ bool) bool {
+		ended <- linereader.Each(r, zrelog.MaxText, func(line []byte, _ bool) bool {
 			select {
 			case lines <- string(line):
 			case <-ctx.Done():

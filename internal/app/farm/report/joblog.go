@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/text/linereader"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
@@ -147,7 +148,7 @@ func (l *jobLog) close() error { return errors.Join(l.flusher.finish(), l.file.C
 func (l *jobLog) read(resume bool) error {
 	isFirst := true
 	isOtherFile := false
-	err := console.Lines(l.file, maxLogLine, func(line []byte, _ bool) bool {
+	err := linereader.Each(l.file, maxLogLine, func(line []byte, _ bool) bool {
 		if lastZero := bytes.LastIndexByte(line, 0); lastZero >= 0 && !isFirst {
 			l.hasZeros = true
 			line = line[lastZero+1:] // what precedes the zeros is a part of another line

@@ -15,6 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/text/linereader"
 )
 
 const (
@@ -70,7 +71,7 @@ func (d *Dir) load(resume bool) error {
 	if errors.Is(filelock.Lock(d.index), filelock.ErrInUse) { // Some file systems have no locks.
 		return errors.New("another run is using the directory: choose a different one")
 	}
-	err := console.Lines(d.index, console.MaxLine, func(line []byte, _ bool) bool {
+	err := linereader.Each(d.index, console.MaxLine, func(line []byte, _ bool) bool {
 		if ownName.Match(line) {
 			d.isOwn[string(line)] = true
 		} else if resume {

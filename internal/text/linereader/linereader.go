@@ -1,4 +1,5 @@
-package console
+// Package linereader reads lines of text that other programs and editors have written.
+package linereader
 
 import (
 	"bufio"
@@ -10,15 +11,15 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// MaxLine limits a line of input, in bytes.
-const MaxLine = 1 << 20
+// maxKeptBuffer is the size of the largest buffer that is reused for the next line.
+const maxKeptBuffer = 2 << 20
 
 const byteOrderMark = "\ufeff"
 
-// Lines calls see for each non-blank line until see returns false. It accepts any line endings, a
+// Each calls see for each non-blank line until see returns false. It accepts any line endings, a
 // byte-order mark and UTF-16. A line longer than limit bytes is truncated, with isWhole set to
 // false. see must not retain the slice.
-func Lines(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
+func Each(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
 	text := bufio.NewReader(decoded(bufio.NewReader(r)))
 	var line []byte
 	for {
@@ -32,7 +33,7 @@ func Lines(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) err
 		if !wantsMore || err != nil {
 			return nil
 		}
-		if cap(line) > 2*MaxLine {
+		if cap(line) > maxKeptBuffer {
 			line = nil // Release the memory of an unusually long line.
 		}
 	}

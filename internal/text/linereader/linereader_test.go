@@ -1,6 +1,7 @@
-package console
+package linereader
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -20,7 +21,7 @@ func TestLinesAcceptsCommonEncodings(t *testing.T) {
 		"UTF-16":      "\xff\xfea\x00 \x00b\x00\r\x00\n\x00\xe9\x00",
 	} {
 		var got []string
-		err := Lines(strings.NewReader(text), 3, func(line []byte, isWhole bool) bool {
+		err := Each(strings.NewReader(text), 3, func(line []byte, isWhole bool) bool {
 			got = append(got, string(line))
 			return isWhole
 		})
@@ -39,12 +40,26 @@ func TestLinesDoNotDependOnReadBoundaries(t *testing.T) {
 		"data with EOF":    iotest.DataErrReader(strings.NewReader(text)),
 	} {
 		var got []string
-		err := Lines(r, 4, func(line []byte, isWhole bool) bool {
+		err := Each(r, 4, func(line []byte, isWhole bool) bool {
 			got = append(got, fmt.Sprintf("%s %t", line, isWhole))
 			return true
 		})
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
+	}
+}
+
+func TestLinesAtTheirLimit(t *testing.T) {
+	var got []string
+	err := Each(strings.NewReader("abc\nabcd\nabcdef\nstop\nunread\n"), 3, func(line []byte, isWhole bool) bool {
+		got = append(got, fmt.Sprint(string(line), " ", isWhole))
+		return string(line) != "stop"
+	})
+	if want := []string{"abc true", "abcd false", "abcd false", "stop false"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v", got, err)
+	}
+	if err := Each(iotest.ErrReader(io.ErrClosedPipe), 3, nil); !errors.Is(err, io.ErrClosedPipe) {
+		t.Errorf("a failing reader: %v", err)
 	}
 }

@@ -14,6 +14,9 @@ type JSONMessage struct {
 	Text    *string `json:"text,omitempty"`
 	Body64  []byte  `json:"body64,omitempty"`
 	Dropped int     `json:"dropped,omitempty"`
+
+	Retained bool `json:"retained,omitempty"`
+	AfterGap bool `json:"after_gap,omitempty"`
 	Identity
 }
 
@@ -25,6 +28,8 @@ func JSONMessageOf(node *zyre.Node, m *zyre.Publication) JSONMessage {
 		Peer:     m.Peer.String(),
 		Name:     m.Name,
 		Dropped:  m.Dropped,
+		Retained: m.Retained,
+		AfterGap: m.AfterGap,
 		Identity: IdentityOf(node, hooks.Guard(node).Key(m.Peer)),
 	}
 	if IsText(m.Payload) {

@@ -37,12 +37,12 @@ type Delivery struct {
 
 	mu struct { // The node's callbacks lock it, so it is never held while the node is called.
 		sync.Mutex
-		recipients map[zyre.ID]*recipient
-		isClosing  bool   // Close was called
-		sending    int    // running calls of SendTo and Shout
-		lost       int    // messages that were unacknowledged when their recipient exited
-		hasMissed  bool   // see HasMissed
-		lastLoser  string // the latest such recipient
+		recipients map[zyre.ID]*recipient // nil until the first one
+		isClosing  bool                   // Close was called
+		sending    int                    // running calls of SendTo and Shout
+		lost       int                    // messages that were unacknowledged when their recipient exited
+		hasMissed  bool                   // see HasMissed
+		lastLoser  string                 // the latest such recipient
 	}
 }
 
@@ -111,6 +111,13 @@ func (d *Delivery) record(id zyre.ID, need Need) *recipient {
 // Recipients returns the connected peers that the command has addressed.
 func (d *Delivery) Recipients() []zyre.Peer {
 	return slices.DeleteFunc(d.node.Peers(), func(p zyre.Peer) bool { return !d.Contains(p.ID) })
+}
+
+// IsUnused reports whether the command has never addressed a peer.
+func (d *Delivery) IsUnused() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.mu.recipients == nil
 }
 
 // HasMissed reports whether a recipient whose need is AtClose has exited with unacknowledged messages.

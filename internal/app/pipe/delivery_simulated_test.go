@@ -33,7 +33,6 @@ func simulateBystander(t *testing.T, test func(t *testing.T, ann, bob, cy *clien
 				defer cy.end()
 				bob.ask("subscribe", `"filter":"t"`, `"result":{}`)
 				cy.ask("subscribe", `"filter":"other"`, `"result":{}`)
-				ann.ask("publish", `"topic":"t","wait":1`, `"result":{}`) // A node learns the filters when it first publishes.
 				bob.ask("map.set", `"map":"m","key":"old"`, `"result"`)
 				ann.ask("map.get", `"map":"m","key":"old"`, `"result":{`)
 				time.Sleep(time.Minute)

@@ -146,6 +146,7 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	var stopWorkers func()
 	s.inputOpen, stopWorkers = context.WithCancel(ctx)
 	_ = s.out.notify(ctx, encodeRequest(nil, "event", console.JSONReady(s.node))) // This cannot block or fail: the queue is empty.
+	s.learnFilters(ctx)
 	var background sync.WaitGroup
 	background.Go(func() { s.forwardEvents(ctx, keys) })
 	background.Go(func() {

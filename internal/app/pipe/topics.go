@@ -21,7 +21,8 @@ type topics struct {
 type publishParams struct {
 	Topic string `json:"topic" required:"true"`
 	body
-	Wait *seconds `json:"wait"`
+	Retain bool     `json:"retain"`
+	Wait   *seconds `json:"wait"`
 }
 
 func (s *session) publish(p publishParams) (task, error) {
@@ -33,8 +34,18 @@ func (s *session) publish(p publishParams) (task, error) {
 		if err := s.awaitSubscriber(ctx, &p); err != nil {
 			return nil, err
 		}
+		if p.Retain {
+			return emptyResult{}, s.node.PublishRetained(p.Topic, payload)
+		}
 		return emptyResult{}, s.node.Publish(ctx, p.Topic, payload)
 	}}, err
+}
+
+// learnFilters makes the node ask its peers for their filters now, instead of at the first publish.
+// If a peer had become silent by then, nothing would tell whether the message was meant for it, and
+// so whether the session must wait for it and fail without it.
+func (s *session) learnFilters(ctx context.Context) {
+	_ = s.node.WaitSubscribers(ctx, "any", 0) // It fails only if the node is closed.
 }
 
 // awaitSubscriber is like awaitPeers for a topic. If the client has asked to wait, it is an error that
@@ -46,6 +57,9 @@ func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
 	}
 	if err := hooks.Guard(s.node).CheckOwnTopic(ctx, p.Topic); err != nil {
 		return err
+	}
+	if p.Retain && p.Wait == nil {
+		return nil // Subscribers that are discovered later get the value too.
 	}
 	appearsWithin := func(d time.Duration) bool {
 		waiting, cancel := context.WithTimeout(ctx, d)

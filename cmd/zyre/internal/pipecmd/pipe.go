@@ -28,7 +28,7 @@ seconds. BODY stands for a "text" field, or a "body64" field with base64 data.
   join, leave  group
   whisper      peer, BODY, [wait]
   shout        group, BODY, [latest, wait]         members
-  publish      topic, BODY, [wait]
+  publish      topic, BODY, [retain, wait]
   subscribe    filter
   unsubscribe  filter
   call         service, BODY, [to, idempotent,     BODY

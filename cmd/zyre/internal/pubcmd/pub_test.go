@@ -1,10 +1,14 @@
 package pubcmd
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestMain(m *testing.M) { clitest.Main(m, clitest.Root(NewPub, NewSub)) }
@@ -70,6 +74,56 @@ func TestUsage(t *testing.T) {
 		code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), strings.Fields(line)...)...)
 		if code != want.code || !strings.Contains(stderr, want.text) {
 			t.Errorf("%s: exit code %d: %s", line, code, stderr)
+		}
+	}
+}
+
+func TestPubStayServesLateSubscribers(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	pub := clitest.Start(t, strings.NewReader("away"), clitest.OnLoopback(port, "pub", "home/mode", "-", "--stay", "--json")...)
+	pub.Want(`{"type":"SENT","topic":"home/mode","retained":true}`)
+	for range 2 {
+		code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "sub", "home/#", "--json", "--count", "1")...)
+		if code != 0 || !strings.Contains(stdout, `"text":"away","retained":true}`) {
+			t.Errorf("exit code %d: %s%s", code, stdout, stderr)
+		}
+	}
+	if code := pub.Interrupt(); code != 0 {
+		t.Errorf("an interrupted publisher exits with %d", code)
+	}
+}
+
+func TestPubFailsIfNoSubscriberAcceptsTheMessage(t *testing.T) {
+	t.Parallel()
+	port := testport.Free(t)
+	small, err := zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: port, Discard: true, Limits: zyre.Limits{Message: 1 << 20}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer small.Close(t.Context())
+	if _, err := small.Subscribe("t"); err != nil {
+		t.Fatal(err)
+	}
+	large := strings.Repeat("x", 2<<20)
+	code, _, stderr := clitest.Execute(t, large, clitest.OnLoopback(strconv.Itoa(port), "pub", "t", "-", "--wait", "1m")...)
+	if code != 1 || !strings.Contains(stderr, `no subscriber of "t" received the message`) {
+		t.Errorf("exit code %d: %s", code, stderr)
+	}
+}
+
+func TestSubWarnsAboutAGap(t *testing.T) {
+	t.Parallel()
+	for _, isAfterGap := range []bool{false, true} {
+		var stdout, stderr strings.Builder
+		out := console.NewPrinter(&stdout, false)
+		s := subscriber{stderr: &stderr}
+		s.print(nil, out, &zyre.Publication{Topic: "t", Name: "ann", AfterGap: isAfterGap})
+		if err := out.Flush(); err != nil || !strings.Contains(stdout.String(), "MESSAGE ann") {
+			t.Errorf("printed %q: %v", &stdout, err)
+		}
+		if hasWarned := strings.Contains(stderr.String(), "messages from ann"); hasWarned != isAfterGap {
+			t.Errorf("AfterGap is %v, and standard error has %q", isAfterGap, &stderr)
 		}
 	}
 }

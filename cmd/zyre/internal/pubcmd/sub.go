@@ -34,7 +34,11 @@ func NewSub() *cobra.Command {
 A topic consists of levels separated by slashes. In a filter, + matches one
 level, and a final # matches any number of levels. Put # in quotes, because
 shells treat it as the start of a comment. Long messages are abbreviated; --json
-prints them in full, as "text" or, for binary data, as "body64".`,
+prints them in full, as "text" or, for binary data, as "body64".
+
+You also get the values that publishers retain ("zyre pub --stay"). If messages
+may be missing, a warning goes to standard error. Instead of that, --json sets
+"after_gap" or "dropped"; it marks retained values with "retained".`,
 		Example: `  zyre sub 'home/+/temperature' 'alarm/#'
   zyre sub '#' --for 10s --json
   zyre sub build/done --count 1   # wait for one message`,
@@ -108,5 +112,9 @@ func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Public
 	if m.Dropped > 0 {
 		fmt.Fprintf(s.stderr, "zyre: dropped %s, because the output is too slow\n", console.Count(m.Dropped, "message"))
 	}
-	out.Linef("%s MESSAGE %s %s %s", out.Clock(), console.NameWithID(m.Name, m.Peer), console.Escape(m.Topic), console.Quoted(m.Payload))
+	publisher := console.NameWithID(m.Name, m.Peer)
+	if m.AfterGap {
+		fmt.Fprintf(s.stderr, "zyre: messages from %s may be missing, because the connection to it was lost\n", publisher)
+	}
+	out.Linef("%s MESSAGE %s %s %s", out.Clock(), publisher, console.Escape(m.Topic), console.Quoted(m.Payload))
 }

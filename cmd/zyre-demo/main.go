@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
-const usage = `Run three nodes on the loopback interface, and explain each step.
+const usage = `Run a few nodes on the loopback interface, and explain each step.
 
 Usage:
   zyre-demo [--pace time]

@@ -49,7 +49,7 @@ func TestExitCodes(t *testing.T) {
 
 // The program is the first one that a newcomer compiles.
 func TestLinksOnlyWhatTheDemoNeeds(t *testing.T) {
-	const maxPackages = 290
+	const maxPackages = 300 // of which net/http brings 54
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", ".").Output()
 	if err != nil {
 		t.Fatal(err)

@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/process"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -25,14 +24,13 @@ const processEnded = "ENDED"
 
 // observation is an event that one of the nodes reported, and when.
 type observation struct {
-	when     time.Time
-	node     string // who reported it
-	kind     string
-	peer     string // the peer's name
-	group    string
-	text     string // of the first frame
-	reason   string
-	endpoint string
+	when   time.Time
+	node   string // who reported it
+	kind   string
+	peer   string // the peer's name
+	group  string
+	text   string // of the first frame
+	reason string
 }
 
 func (o *observation) at(node, kind, peer string) bool {
@@ -42,18 +40,17 @@ func (o *observation) at(node, kind, peer string) bool {
 // demo holds the mesh and the events observed in it. Its methods are called from one goroutine;
 // each node's watcher sends to observed.
 type demo struct {
-	text    *textWriter
-	opt     Options
-	port    int
-	nodes   map[string]*zyre.Node
-	started map[string]time.Time
-	carol   *process.Child
+	text  *textWriter
+	opt   Options
+	port  int
+	nodes map[string]*zyre.Node
+	carol *process.Child
 
 	observed chan observation
 	stop     context.CancelFunc // stops the watchers
 	watching context.Context
 	watchers sync.WaitGroup
-	history  []observation // received from observed since the last clearObserved
+	history  []observation // received from observed
 }
 
 // newDemo prepares a mesh on an unused beacon port, so that it finds no other nodes.
@@ -64,7 +61,7 @@ func newDemo(ctx context.Context, out io.Writer, opt Options) (*demo, error) {
 	}
 	d := &demo{
 		text: newTextWriter(out), opt: opt, port: port,
-		nodes: map[string]*zyre.Node{}, started: map[string]time.Time{},
+		nodes:    map[string]*zyre.Node{},
 		observed: make(chan observation, 256),
 	}
 	d.watching, d.stop = context.WithCancel(ctx)
@@ -73,11 +70,7 @@ func newDemo(ctx context.Context, out io.Writer, opt Options) (*demo, error) {
 
 // start starts a node in this process and watches its events.
 func (d *demo) start(ctx context.Context, name string) error {
-	d.started[name] = time.Now()
-	node, err := zyre.Start(ctx, zyre.Config{
-		Name: name, Interface: "lo", BeaconPort: d.port, Logger: d.opt.Logger,
-		Headers: map[string]string{"X-DEMO": "yes"},
-	})
+	node, err := zyre.Start(ctx, zyre.Config{Name: name, Interface: "lo", BeaconPort: d.port, Logger: d.opt.Logger})
 	if err != nil {
 		return fmt.Errorf("starting %s: %w", name, err)
 	}
@@ -89,7 +82,7 @@ func (d *demo) start(ctx context.Context, name string) error {
 			}
 			o := observation{
 				when: time.Now(), node: name, kind: ev.Kind.String(), peer: ev.Name,
-				group: ev.Group, reason: ev.Reason, endpoint: ev.Endpoint,
+				group: ev.Group, reason: ev.Reason,
 			}
 			if len(ev.Frames) > 0 {
 				o.text = string(ev.Frames[0])
@@ -114,9 +107,6 @@ func (d *demo) startCarol(ctx context.Context) error {
 				when: time.Now(), node: carol, kind: line.Type, peer: line.Name,
 				group: line.Group, reason: line.Reason,
 			}
-			if line.Endpoint != nil {
-				o.endpoint = *line.Endpoint
-			}
 			if line.Frames != nil && len(*line.Frames) > 0 {
 				o.text = (*line.Frames)[0]
 			}
@@ -134,19 +124,7 @@ func (d *demo) record(o observation) {
 	}
 }
 
-// clearObserved drops what was observed, so that await waits for new events.
-func (d *demo) clearObserved() {
-	d.history = nil
-	for {
-		select {
-		case <-d.observed:
-		default:
-			return
-		}
-	}
-}
-
-// await returns the first observation since the last clearObserved that matches.
+// await returns the first observation that matches.
 func (d *demo) await(what string, match func(observation) bool) (observation, error) {
 	for _, o := range d.history {
 		if match(o) {
@@ -188,21 +166,12 @@ func (d *demo) both(a, b string, kind zyre.EventKind) (time.Time, error) {
 	return last, nil
 }
 
-// sendWhisper whispers text to the peer of that name.
-func (d *demo) sendWhisper(ctx context.Context, from, to, text string) error {
-	peer, err := lookup.FindPeer(d.nodes[from].Peers(), to)
-	if err != nil {
-		return err
-	}
-	return d.nodes[from].Whisper(ctx, peer.ID, []byte(text))
-}
-
 // end stops all nodes and waits for the watchers.
 func (d *demo) end() {
 	var errs []error
 	for _, name := range []string{alice, bob} {
 		if n := d.nodes[name]; n != nil {
-			errs = append(errs, lifecycle.Leave(n))
+			errs = append(errs, lifecycle.Quit(n))
 		}
 	}
 	if d.carol != nil {

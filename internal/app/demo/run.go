@@ -54,17 +54,15 @@ func (d *demo) play(ctx context.Context) error {
 		title string
 		act   func(context.Context) error
 	}{
-		{"Discovery", d.meet},
-		{"Groups", d.group},
-		{"Whisper: a message to one peer", d.whisper},
-		{"Shout: a message to a group", d.shout},
-		{"Crash detection", d.crash},
-		{"Reconnection", d.restartCarol},
-		{"Clean shutdown", d.goodbye},
+		{"Discovery", d.discover},
+		{"Topics", d.retain},
+		{"Calls", d.call},
+		{"HTTP between peers", d.fetchPage},
+		{"A broken connection loses nothing", d.breakConnection},
+		{"Groups and raw messages", d.talk},
+		{"A crash", d.crash},
 	}
-	d.text.para("In a Zyre mesh, programs on the same network discover each other without a server, a name service or " +
-		"any configuration. This demo runs a real mesh on your loopback interface. All times are measured live.")
-	began := time.Now()
+	d.text.para("This is a real mesh on your loopback interface, with no server and no configuration. All numbers are measured live.")
 	for i, scene := range scenes {
 		d.text.title(fmt.Sprintf("%d. %s", i+1, scene.title))
 		if err := scene.act(ctx); err != nil {
@@ -75,8 +73,8 @@ func (d *demo) play(ctx context.Context) error {
 		}
 	}
 	d.text.title("Next steps")
-	d.text.para(fmt.Sprintf("The demo took %s. To try a mesh yourself, run \"zyre sub 'home/#'\" in one terminal, and "+
-		"\"zyre pub home/temperature 21.5\" in another terminal or on another machine. In a clone of the repository, "+
-		"\"go install ./cmd/zyre\" installs that command.", console.FormatDuration(time.Since(began))))
+	d.text.para(`Install the command with "go install ./cmd/zyre" in a clone. Then run these in two terminals, or on two machines:`)
+	d.text.command("zyre pub home/temperature 21.5 --stay")
+	d.text.command("zyre sub 'home/#'")
 	return d.text.err
 }

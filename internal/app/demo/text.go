@@ -36,6 +36,9 @@ func (n *textWriter) para(s string) {
 	}
 }
 
+// command writes a command line, which is never wrapped, so that it can be copied.
+func (n *textWriter) command(s string) { n.write("  " + s + "\n") }
+
 // fact writes a bullet point about an observed event.
 func (n *textWriter) fact(format string, args ...any) {
 	mark := "  " + n.colors.Good("*") + " "

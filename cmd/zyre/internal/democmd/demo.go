@@ -18,9 +18,9 @@ func New() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "demo",
 		Short: "Run a demo mesh on this machine",
-		Long: `Run three nodes on the loopback interface and show them discovering each other,
-joining groups, exchanging messages, detecting a crash, reconnecting and
-shutting down. Each step is explained and timed.
+		Long: `Run a few nodes on the loopback interface, and show discovery, a retained topic,
+a call, HTTP between peers, a broken connection that loses nothing, groups and a
+crash. Each step is explained and timed.
 
 The demo needs no network and uses a private beacon port, so it does not connect
 to other nodes. It exits when it is done, with exit code 1 if a step failed.`,

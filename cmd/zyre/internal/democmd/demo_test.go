@@ -17,15 +17,21 @@ func TestDemoRunsToCompletion(t *testing.T) {
 		t.Fatalf("exit code %d, stderr %q, stdout\n%s", code, stderr, stdout)
 	}
 	for _, s := range []string{
-		"alice and bob connected ", "carol is running as process ", "carol saw bob join TEA after ",
-		"alice saw bob leave WORK after ", `bob received "Is the tea ready?" from alice after `,
-		`carol received "The kettle is on!" from alice in TEA after `,
-		`bob detected the crash after `, `EXIT, reason "refused"`, `carol received "Welcome back!" from bob after `,
-		`carol saw bob exit after `, `reason "goodbye"`, "Next steps",
+		"ENTER: alice and bob connected ", "ENTER: carol connected to both ",
+		"bob received home/kitchen/temperature = 21.5 from alice ", `upper("hello") returned "HELLO" `,
+		`GET http://alice/ returned 200 OK, "hello, bob"`,
+		"dave reconnected and resumed the session", "bob received 10000 of 10000, each once and in order",
+		"JOIN: alice saw bob join TEA", `SHOUT: bob and carol received "Is the tea ready?"`,
+		`WHISPER: alice received "In two minutes." from bob`,
+		"EXIT: bob detected the crash after ", `reason "refused"`, "Next steps",
 	} {
 		if !strings.Contains(stdout, s) {
 			t.Errorf("the output does not contain %q", s)
 		}
+	}
+	const twoScreens = 2 * 24
+	if lines := strings.Count(stdout, "\n"); lines >= twoScreens { // The prompt needs a line too.
+		t.Errorf("%d lines do not fit on two screens", lines)
 	}
 	for line := range strings.Lines(stdout) {
 		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > console.PageWidth {

@@ -122,8 +122,8 @@ demo: ## run a narrated demo on loopback
 	go run ./cmd/zyre demo
 
 demo-svg: ## record the demo as docs/demo.svg, for the README
-	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir/zyre" ./cmd/zyre && \
-		go run ./internal/cmd/record docs/demo.svg 'zyre demo --pace 2.5s' "$$dir/zyre" demo --pace 2.5s
+	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir/zyre-demo" ./cmd/zyre-demo && \
+		go run ./internal/cmd/record docs/demo.svg 'zyre-demo --pace 2.5s' "$$dir/zyre-demo" --pace 2.5s
 
 dist: ## build release archives, packages, checksums and SBOMs in dist/
 	packaging/build.sh

@@ -144,6 +144,9 @@ func (t *topicDriver) ownerOf(peer ID) fairshare.Owner {
 func (t *topicDriver) receive(ev *Event) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if t.engine.IsGap(ev.Peer, ev.Frames[0]) {
+		t.gaps.add(ev.Peer)
+	}
 	t.engine.Receive(ev.Peer, ev.Frames, func(route *topic.Route[*Subscription], run topic.Run) {
 		t.hasReceived = true
 		t.deliverRun(ev, route, run)

@@ -9,7 +9,7 @@ import (
 // maxGaps is the number of sessions without a clean goodbye that a node remembers.
 const maxGaps = 4096
 
-// A gap is the end of a peer's session without a clean goodbye.
+// A gap is the end of a peer's session without a clean goodbye, or its report of dropped messages.
 type gap struct {
 	peer   ID
 	number uint64 // counts the gaps of this node, from 1

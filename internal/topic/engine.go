@@ -67,6 +67,7 @@ type peer struct {
 
 	// The peer as a publisher.
 	isWatcher    bool
+	hasSentGap   bool
 	wantsNumbers bool     // it understands lineNumber
 	changes      []change // of this node's filters, which it has not been sent yet
 	maxLines     int      // in one Filters message; 0 until one has been too large

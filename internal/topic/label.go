@@ -23,6 +23,7 @@ const (
 	classPub class = iota
 	classValue
 	classNewer
+	classGap // a Gap message, which has no records
 )
 
 // A label is the first frame of a message with records. The zero label is Pub. With the other classes,
@@ -40,6 +41,8 @@ func (l label) String() string {
 		return fmt.Sprintf("%s%d %d", kindValue, l.after, l.upTo)
 	case classNewer:
 		return fmt.Sprintf("%s%d", kindNewer, l.upTo)
+	case classGap:
+		return Gap
 	}
 	return Pub
 }

@@ -1,6 +1,9 @@
 package topic
 
-import "slices"
+import (
+	"slices"
+	"strconv"
+)
 
 const (
 	// batchSize is the size up to which messages for one peer share a whisper.
@@ -46,7 +49,7 @@ type batch struct {
 	tally
 	label    label
 	body     []byte
-	isShared bool // body is a Message.record, and cannot be reused
+	isShared bool // body is not from the spare buffers, and cannot be reused
 }
 
 func (o *outbox) isEmpty() bool { return o.bytes == 0 }
@@ -79,6 +82,14 @@ func (o *outbox) add(m *Message, l label, maxBody int, spare *buffers) {
 	o.openLabel = l
 	o.openTally.count(m)
 	o.bytes += recordOverhead + len(topic) + len(m.Payload)
+}
+
+// addGap appends a Gap message. Its body is the number of missing messages.
+func (o *outbox) addGap(missing int) {
+	o.seal()
+	body := []byte(strconv.Itoa(missing))
+	o.batches = append(o.batches, batch{label: label{class: classGap}, body: body, isShared: true})
+	o.bytes += len(body)
 }
 
 // seal completes the open batch, if there is one.

@@ -97,7 +97,7 @@ func (e *Engine[S]) Sent(now mono.Time, w *Whisper) {
 	case w.Kind == Watch:
 		p.needsWatch = false
 		p.dueAt = now.Add(answerTimeout)
-	case w.Messages > 0:
+	case w.Messages > 0, w.Kind == Gap:
 		p.outbox.pop(e.spareFor(p))
 	}
 	if w.valueBytes > 0 && e.isPresent(p) {

@@ -152,6 +152,10 @@ func (e *Engine[S]) answered(p *peer) {
 			e.queue(p, m, l)
 		}
 	})
+	if p.unheld > 0 && len(p.filters.list) > 0 {
+		p.outbox.addGap(p.unheld)
+		e.markUnsent(p)
+	}
 	p.waiting.keep(subscribes)
 	if p.waiting.len() > 0 {
 		e.markUnsent(p)

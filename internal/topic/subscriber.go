@@ -130,6 +130,20 @@ func (e *Engine[S]) watched(from zre.ID, wantsNumbers bool) {
 	e.markUnsent(p)
 }
 
+// IsGap reports whether a message is a valid Gap. Only the first of a session is, so that a peer cannot
+// displace the gaps of others.
+func (e *Engine[S]) IsGap(from zre.ID, kind []byte) bool {
+	if string(kind) != Gap {
+		return false
+	}
+	i, found := e.findPeer(from)
+	if !found || e.peers[i].hasSentGap {
+		return false
+	}
+	e.peers[i].hasSentGap = true
+	return true
+}
+
 // published delivers the records of a message, up to the first malformed run.
 func (e *Engine[S]) published(kind, body []byte, deliver func(*Route[S], Run)) error {
 	l, err := parseLabel(kind)

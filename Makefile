@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-roster bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-roster bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -56,6 +56,9 @@ bench-log: ## measure log writes, and searches in ten million records (several m
 # with CURVE. Ratios are computed per round.
 bench-libzmq: ## compare zyre bench all with libzmq's sockets; needs a C compiler and libzmq3-dev
 	interop/bench-libzmq.sh $(FLAGS)
+
+bench-zenoh: ## compare the round trips of topics, whispers and Zenoh; needs a C compiler and micromamba (Linux)
+	interop/bench-zenoh.sh
 
 bench-rsync: ## compare zyre publish with rsync for a large file; installs rsync on Debian
 	interop/bench-rsync.sh

@@ -172,11 +172,26 @@ func (w *checker) checkNothingMissing(in *node.Read, fx *node.Effects) {
 // checkReport checks a message on an inbound link. An acknowledgment must count the messages that were
 // delivered. Some of those may be among the events of the same call.
 func (w *checker) checkReport(l *linkState, m *zre.Msg) error {
-	count, isAck := parseReport(m)
-	if m.Kind != zre.KindLeader || m.Group != sessionHeader || !isAck || l.conn == nil || !l.conn.isLossless() {
+	if m.Kind != zre.KindLeader || m.Group != sessionHeader || l.conn == nil || !l.conn.isLossless() {
 		return fmt.Errorf("an inbound link carries only reports, and only to peers that announce them")
 	}
+	if mailbox, wantsReverse := strings.CutPrefix(m.Node, "reverse,"); wantsReverse {
+		return w.checkReverseRequest(mailbox)
+	}
+	count, isAck := parseReport(m)
+	if !isAck {
+		return fmt.Errorf("the report is neither an acknowledgment nor a request for a reverse connection")
+	}
 	w.reports = append(w.reports, sentReport{peer: l.conn.fromID, count: count})
+	return nil
+}
+
+// checkReverseRequest checks the mailbox number in a request for a reverse connection.
+func (w *checker) checkReverseRequest(mailbox string) error {
+	n, err := strconv.ParseUint(mailbox, 10, 64)
+	if link := node.Link(n); err != nil || !link.Dialled() || link > w.lastOut {
+		return fmt.Errorf("the request names no mailbox that this node has dialed")
+	}
 	return nil
 }
 

@@ -61,7 +61,7 @@ type peer struct {
 	requests requests
 	waiting  waitingValues
 
-	unheld       int    // messages that did not fit in its outbox while it was overdue
+	unheld       int    // messages that did not fit in its outbox while it was overdue, or in waiting
 	skipped      int    // messages that exceeded maxMessage, and have not been noted yet
 	skippedTopic string // of the last one
 

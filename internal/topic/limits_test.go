@@ -172,3 +172,31 @@ func FuzzReceive(f *testing.F) {
 		}
 	})
 }
+
+// A member that takes no values cannot make the publisher remember every topic that it has ever had.
+func TestWaitingValuesAreLimited(t *testing.T) {
+	var e Engine[int]
+	e.Joined(bob, member("bob"))
+	nodesOf(&e, "a")
+	receive(&e, Filters, "+#\n.\n")
+	p := e.peer(bob)
+	p.waiting.room = 0
+	retain := func(topic, payload string) {
+		route, _ := e.Route(topic)
+		if err := e.Retain(route, &Message{Topic: topic, Payload: []byte(payload), Retained: true}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	retain("current", "1")
+	for i := range maxWaiting + 10 {
+		topic := fmt.Sprint(i)
+		retain(topic, "1")
+		e.Withdraw(topic) // like a clear at a moment when the member is not subscribed
+		if p.waiting.len() > maxWaiting {
+			t.Fatalf("%d topics are waiting", p.waiting.len())
+		}
+	}
+	if p.waiting.get("current") == nil {
+		t.Error("a current value was dropped")
+	}
+}

@@ -93,7 +93,8 @@ func (e *Engine[S]) queue(p *peer, m *Message, l label) {
 	case l.class == classPub:
 		p.outbox.add(m, l, p.maxBody(), e.spareFor(p))
 	default:
-		p.outbox.add(m, p.labelFor(m, l), min(batchSize, p.maxMessage-len(Pub)-labelOverhead), e.spareFor(p))
+		room := max(0, p.maxMessage-len(Pub)-labelOverhead) // the peer's limit may be less than a label
+		p.outbox.add(m, p.labelFor(m, l), min(batchSize, room), e.spareFor(p))
 	}
 	e.markUnsent(p)
 }
@@ -209,7 +210,7 @@ func (e *Engine[S]) limitOverdueHolds(p *peer) {
 		p.unheld += p.outbox.total.messages
 		p.outbox.each(func(m *Message, _ label) {
 			if m.Retained {
-				p.waiting.add(waitingValue{topic: m.Topic})
+				e.letWait(p, waitingValue{topic: m.Topic})
 			}
 		})
 		p.outbox = outbox{}

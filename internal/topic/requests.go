@@ -112,7 +112,7 @@ func (e *Engine[S]) answerRequestsOf(now mono.Time, p *peer) {
 	cost := 0
 	searched := e.values.match(r.pending.list, func(m *Message) {
 		if after := r.servedUpTo(m.Topic); after < r.latest {
-			p.waiting.add(waitingValue{topic: m.Topic, after: after})
+			e.letWait(p, waitingValue{topic: m.Topic, after: after})
 			cost += sendCost + storedSize(m)
 		}
 	})

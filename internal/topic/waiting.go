@@ -11,6 +11,8 @@ const (
 	firstRoom = 16 << 10
 	// maxQueuedValues limits the bytes of values in an outbox, where they can no longer be replaced.
 	maxQueuedValues = outboxSize / 2
+	// maxWaiting limits the topics that wait for one member, most of which have then been cleared.
+	maxWaiting = 3 * MaxRetained
 )
 
 // waitingValues lists the topics whose current value a member has yet to be sent, because its link has
@@ -70,6 +72,16 @@ func (w *waitingValues) keep(isWanted func(topic string) bool) {
 	}
 }
 
+// letWait lists v for p. A member that takes no values, and unsubscribes before each clear, would collect
+// topics forever. So at maxWaiting, it loses the clears.
+func (e *Engine[S]) letWait(p *peer, v waitingValue) {
+	if p.waiting.len() >= maxWaiting {
+		p.waiting.keep(func(topic string) bool { return e.values.get(topic) != nil })
+		p.unheld += maxWaiting - p.waiting.len()
+	}
+	p.waiting.add(v)
+}
+
 func (p *peer) hasRoomForValue() bool {
 	return p.waiting.room > 0 && p.outbox.total.valueBytes < maxQueuedValues && !p.isFull()
 }
@@ -85,7 +97,7 @@ func (e *Engine[S]) valueChanged(p *peer, m *Message, isNew bool) {
 	if w.len() == 0 {
 		e.markUnsent(p)
 	}
-	w.add(waitingValue{topic: m.Topic, isNew: isNew})
+	e.letWait(p, waitingValue{topic: m.Topic, isNew: isNew})
 	// Otherwise, a program that keeps creating and clearing topics would make the list grow without limit.
 	if len(m.Payload) == 0 && w.len() > MaxRetained && w.get(m.Topic).isNew {
 		w.remove(m.Topic)

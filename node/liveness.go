@@ -37,6 +37,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	if !p.removed {
 		e.reportIfDue(now, p, fx)
 		e.tickSuspicion(now, p, fx)
+		e.resolveAgain(now, p)
 	}
 	if !p.removed {
 		e.tickPaths(now, p, fx)

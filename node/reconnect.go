@@ -60,6 +60,7 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 		return
 	}
 	e.dialToResume(now, p, broken, e.resumeEndpoints(p, broken), fx)
+	e.resolveAgain(now, p)
 }
 
 // resumeEndpoints returns where to dial p after its mailbox broke.

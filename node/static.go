@@ -24,7 +24,7 @@ type staticEndpoint struct {
 	mailbox      *mailbox      // a dial, or a connection to a node that has not answered HELLO yet
 	greetedAt    mono.Time     // when HELLO was sent on mailbox
 	replyTimeout time.Duration // how long to wait for the answer
-	peer         *peer         // the node there; the endpoint is dialed again when it has exited
+	peer         *peer         // the node there; the endpoint is dialed again when it has exited, or by resolveAgain
 
 	// hasOwnID is true if the endpoint was not configured, but came from a hint for this node's own
 	// ID. It is dialed for as long as a node with that ID answers.
@@ -155,8 +155,14 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 	box := s.mailbox
 	s.mailbox = nil
 	s.peer = p
-	s.backoff = dialBackoff
 	s.attempt = Attempt{}
+	if s.isName() && p.visible() && e.isFailing(now, p) {
+		// The backoff keeps growing, because resolveAgain repeats the dial until p recovers.
+		e.dropMailbox(box, "peer is already connected", fx)
+		e.followName(now, p, box, fx)
+		return
+	}
+	s.backoff = dialBackoff
 	if p.canSend() || p.session == sessionResuming || p.session == sessionClosed {
 		e.dropMailbox(box, "peer is already connected", fx)
 		e.probeSoon(now, p)

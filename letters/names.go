@@ -9,7 +9,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/namesake"
 	"github.com/zyremesh/go-zyre/internal/virtual"
+	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -69,7 +73,7 @@ func InUse(path string) (bool, error) {
 // If several peers have used the name, Find prefers the latest one that offered the service "inbox",
 // then one that has sent a letter, then one that offered any service, and then any other. While the
 // chosen peer is connected, the name keeps resolving to it, unless a peer that ranks higher in this
-// order appears.
+// order appears, or a new inbox with the name finds that the chosen peer no longer answers.
 //
 // With a roster, or a keyring with named keys, the box also remembers which member the peer
 // authenticated as. Letters to the returned ID are delivered only to that member. To address a
@@ -81,4 +85,18 @@ func Find(path, name string) (id zyre.ID, ok bool, err error) {
 		return err
 	})
 	return id, err == nil && !id.IsZero(), err
+}
+
+// checkNamesakes passes a name on if its holder is dead and the rival is alive, as after a power cut. If
+// both remain, it calls warn, which may be nil.
+func (b *Box) checkNamesakes(r box.Report, warn func()) {
+	both := []zyre.ID{r.Former, r.Peer}
+	check := hooks.Of(b.mesh.Node()).CheckAlive
+	alive, _ := namesake.Narrow(b.ctx, check, namesake.Fresh, both, func(id zyre.ID) zyre.ID { return id })
+	switch {
+	case len(alive) == 1 && alive[0] == r.Peer:
+		b.do(func(now mono.Time) { b.engine.Replaced(now, r.Former, r.Peer) })
+	case len(alive) == len(both) && warn != nil:
+		warn()
+	}
 }

@@ -100,6 +100,7 @@ func (e *Engine) handleAckReport(now mono.Time, p *peer, text string) {
 	}
 	b := p.mailbox
 	b.ackReportedAt = now
+	p.liveness.check.answer(now) // a peer whose application is slow does not read the PING
 	b.ackAwaitedSince = now
 	p.liveness.mailboxSuspectSince = mono.Never
 	e.acknowledged(now, p, received)

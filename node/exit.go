@@ -58,6 +58,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 	}
 	p.recv.helloReceived = false
 	p.liveness.state = StateReady
+	p.liveness.check.isPending = false
 	e.takePending(p)
 	p.pings.unanswered = 0
 	p.liveness.mailboxSuspectSince = mono.Never

@@ -127,7 +127,7 @@ func (e *Engine) silentSince(p *peer) mono.Time {
 // answerDueSince returns the time since which p has owed an answer, or mono.Never if no PING is
 // outstanding.
 func (e *Engine) answerDueSince(p *peer) mono.Time {
-	at := p.liveness.lastHeard.Add(e.cfg.Evasive)
+	at := e.evasiveAt(p)
 	switch {
 	case p.session == sessionResuming:
 		return max(at, p.deadlines.mailboxLostAt) // the redial takes the place of a PING

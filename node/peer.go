@@ -159,6 +159,7 @@ type liveness struct {
 	// mailboxSuspectSince is when we began to doubt that our mailbox works: see suspect_mailbox.go. It is
 	// mono.Never once our PINGs are answered, an acknowledgment arrives on it, or it is replaced.
 	mailboxSuspectSince mono.Time
+	check               aliveCheck
 }
 
 // isSilentFor reports whether nothing has been received from p for at least d.
@@ -196,10 +197,13 @@ func newPeer(id zre.ID) *peer {
 			linkLostAt: mono.Never, acks: ackState{dueAt: mono.Never},
 			partArrivedAt: longAgo, progressAckedAt: longAgo, readingReportedAt: longAgo,
 		},
-		dial:      dialState{backoff: dialBackoff, lastAt: longAgo, nextAt: mono.Never},
-		hello:     helloState{backoff: helloTimeout, sentAt: longAgo},
-		path:      pathState{reverse: reverseState{offeredAt: longAgo}},
-		liveness:  liveness{lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectSince: mono.Never},
+		dial:  dialState{backoff: dialBackoff, lastAt: longAgo, nextAt: mono.Never},
+		hello: helloState{backoff: helloTimeout, sentAt: longAgo},
+		path:  pathState{reverse: reverseState{offeredAt: longAgo}},
+		liveness: liveness{
+			lastBeacon: longAgo, keepAliveAt: mono.Never, mailboxSuspectSince: mono.Never,
+			check: aliveCheck{startedAt: longAgo, answeredAt: longAgo},
+		},
 		deadlines: deadlines{leave: mono.Never, mailboxLostAt: mono.Never, goneCheck: mono.Never, nextCheck: longAgo},
 	}
 }

@@ -127,6 +127,7 @@ func (e *Engine) Stream(now mono.Time, in Link, first uint16, n int) (id zre.ID,
 func (e *Engine) recordAlive(now mono.Time, p *peer) {
 	p.liveness.lastHeard = now
 	p.liveness.state = StateReady
+	p.liveness.check.answer(now)
 	if p.deadlines.leave != mono.Never {
 		p.deadlines.leave = e.leaveDeadline(now, p) // its stream has not ended yet
 	}

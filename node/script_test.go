@@ -36,6 +36,7 @@ import (
 // is a beacon heard, our link up, a link accepted and the HELLO read from it; with
 // "meet-ours" the link up announces the peer's ID, as this library does, and with
 // "meet-paths" also preambles. And "flood in2 from 2 count 1000" is that number of whispers, read at once.
+// "check A0000000 since 1s" calls CheckAlive.
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{ids: map[zre.ID]zre.ID{}, cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: 1}}
@@ -122,6 +123,12 @@ func (s *script) act(l *golden.Line) string {
 		return s.meet(l, " peer ID")
 	case l.Accept("meet-paths"):
 		return s.meet(l, " peer ID preambles")
+	case l.Accept("check"):
+		state, isDecided := s.e.CheckAlive(s.now, s.parseID(l), mono.Time(l.After("since").Duration()), &s.fx)
+		if !isDecided {
+			return s.effects("") + "undecided\n"
+		}
+		return s.effects("") + state.String() + "\n"
 	case l.Accept("flood"):
 		s.e.Step(s.now, parseFlood(l), &s.fx)
 		return s.effects("")

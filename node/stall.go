@@ -61,7 +61,7 @@ func (a *addresses) shift(late time.Duration) {
 }
 
 func (l *liveness) shift(late time.Duration) {
-	shift(late, &l.lastHeard, &l.lastBeacon, &l.keepAliveAt, &l.mailboxSuspectSince)
+	shift(late, &l.lastHeard, &l.lastBeacon, &l.keepAliveAt, &l.mailboxSuspectSince, &l.check.startedAt, &l.check.answeredAt)
 }
 
 func (t *pingTracker) shift(late time.Duration) {

@@ -65,7 +65,7 @@ func (n *Node) PeersByGroup(group string) []Peer {
 }
 
 // PeersByName returns the peers with the given name, sorted by ID. Names are not
-// unique.
+// unique, and a node that has lost power is listed until it expires. WaitPeer skips such a node.
 func (n *Node) PeersByName(name string) []Peer {
 	n.mu.Lock()
 	infos := n.mu.engine.PeersByName(name)

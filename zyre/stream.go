@@ -37,7 +37,8 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 // "localhost" means this node. Names are case-insensitive, but an exact match is preferred. If a
 // member of the roster or keyring runs several nodes, its name refers to the first one that listens
 // on the port. If no such node is connected, Dial waits up to Limits.Handshake for it, or up to
-// three times as long while this node is still connecting to peers.
+// three times as long while this node is still connecting to peers. If several nodes match a name,
+// Dial ignores those that are no longer alive, as WaitPeer does.
 //
 // A stream takes the same path as messages, and is encrypted if the mesh uses security. It behaves
 // like a TCP connection, and has a method CloseWrite() error. Read returns io.EOF only after the

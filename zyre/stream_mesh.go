@@ -42,6 +42,7 @@ func (n *Node) startStreams() streamHost {
 		Mesh: streamMesh{n}, Self: stream.Peer{ID: n.id, Name: n.name}, Log: n.Logger(),
 		Timeout: n.limits.Handshake, PerPeer: n.limits.StreamsPerPeer, Inbound: n.limits.Conns,
 		Unfinished: (*budget.Pool)(n.unfinished), ErrAmbiguous: ErrAmbiguousName, ErrUnconfirmed: ErrUnconfirmed,
+		CheckAlive: n.checkAlive,
 	}
 	if n.auth != nil {
 		cfg.Cert = n.auth.cert

@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/namesake"
 )
 
 // waiters has the signals for calls that wait. Guarded by Node.mu.
@@ -15,16 +18,25 @@ type waiters struct {
 // WaitPeer blocks until a peer with the given name is connected, and returns it. It
 // does not consume events.
 //
-// The error is ErrClosed or ctx.Err(). If several peers use the name, the error matches
+// If several peers use the name, WaitPeer sends each a PING, and ignores those that exit or become
+// Silent instead of answering. That takes about a second if one of them has lost power.
+//
+// The error is ErrClosed or ctx.Err(). If several peers remain, the error matches
 // ErrAmbiguousName and lists their IDs.
 func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 	var found []Peer
-	err := n.WaitFor(ctx, func() bool {
-		found = n.PeersByName(name)
-		return len(found) > 0
-	})
-	if err != nil {
-		return Peer{}, err
+	for len(found) == 0 {
+		err := n.WaitFor(ctx, func() bool {
+			found = n.PeersByName(name)
+			return len(found) > 0
+		})
+		if err != nil {
+			return Peer{}, err
+		}
+		found, err = namesake.Narrow(ctx, n.checkAlive, namesake.Fresh, found, func(p Peer) ID { return p.ID })
+		if err != nil {
+			return Peer{}, err
+		}
 	}
 	if len(found) > 1 {
 		ids := make([]string, len(found))
@@ -35,6 +47,20 @@ func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 			ErrAmbiguousName, name, strings.Join(ids, " and "))
 	}
 	return found[0], nil
+}
+
+// checkAlive implements namesake.Check.
+func (n *Node) checkAlive(id ID, maxAge time.Duration) (state PeerState, isDecided bool) {
+	n.mu.Lock()
+	defer n.unlock()
+	if !n.mu.phase.active() {
+		return Exit, true
+	}
+	now := n.clock.now()
+	state, isDecided = n.mu.engine.CheckAlive(now, id, now.Add(-maxAge), &n.mu.fx)
+	n.perform()
+	n.mu.alarm.Set(now, n.mu.engine.Next())
+	return state, isDecided
 }
 
 // WaitGroup blocks until at least count peers are in group, not counting this node, and

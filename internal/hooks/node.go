@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/namesake"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -19,6 +20,8 @@ type Node struct {
 	NewPulse func() <-chan struct{}
 	// IsConnecting reports whether the node is connecting to a peer that has not entered yet.
 	IsConnecting func() bool
+	// CheckAlive is the argument of namesake.Narrow.
+	CheckAlive namesake.Check
 	// NoteProgress records that the application has processed one event of a batch. Peers otherwise
 	// see no progress until the next RecvBatch, and disconnect the node if that takes too long.
 	NoteProgress func()

@@ -18,7 +18,7 @@ const MinPrefix = 4
 var ErrNoPeer = errors.New("no such peer")
 
 // FindPeer resolves who as an ID in any format, a name, or an ID prefix, in that order. It returns
-// an error if several peers match. It ignores roster members, so commands must use FindNode or
+// an error if several peers match. It ignores roster members, so commands must use ResolveNode or
 // FindNodes for names typed by users.
 func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 	if id, err := zyre.ParseID(who); err == nil {
@@ -29,10 +29,7 @@ func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 		}
 		return zyre.Peer{}, fmt.Errorf("%w: no node has the ID %s", ErrNoPeer, id)
 	}
-	found := FilterPeers(peers, func(p zyre.Peer) bool { return p.Name == who })
-	if len(found) == 0 {
-		found = FilterPeers(peers, func(p zyre.Peer) bool { return SameName(p.Name, who) })
-	}
+	found := peersNamed(peers, who)
 	if len(found) == 0 && len(who) >= MinPrefix {
 		prefix := strings.ToUpper(who)
 		found = FilterPeers(peers, func(p zyre.Peer) bool { return strings.HasPrefix(p.ID.String(), prefix) })
@@ -48,6 +45,18 @@ func FindPeer(peers []zyre.Peer, who string) (zyre.Peer, error) {
 		fmt.Fprintf(&b, "\n  %s  %s  %s", p.ID, console.Escape(p.Name), console.Escape(p.Endpoint))
 	}
 	return zyre.Peer{}, fmt.Errorf("%q matches %d peers: use one of their IDs:%s", who, len(found), b.String())
+}
+
+// peersNamed returns the peers with exactly that name, or else those that match by SameName. A full ID
+// is never a name, because any peer could choose it as its own.
+func peersNamed(peers []zyre.Peer, name string) []zyre.Peer {
+	if _, err := zyre.ParseID(name); err == nil {
+		return nil
+	}
+	if found := FilterPeers(peers, func(p zyre.Peer) bool { return p.Name == name }); len(found) > 0 {
+		return found
+	}
+	return FilterPeers(peers, func(p zyre.Peer) bool { return SameName(p.Name, name) })
 }
 
 // SameName reports whether two names look the same. It ignores Unicode normalization, which differs

@@ -20,23 +20,26 @@ const QuietTime = 300 * time.Millisecond
 // because a second peer with that name would make it ambiguous.
 func AwaitPeer(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.Peers(), who) }
-	return awaitFound(ctx, node, out, wait, find, false)
+	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.Peers(), who) }
+	return awaitFound(ctx, node, out, wait, find, resolve, false)
 }
 
 // AwaitMember is like AwaitPeer, but only the members of a group count.
 func AwaitMember(ctx context.Context, node *zyre.Node, out *console.Printer, group, who string, wait time.Duration) (zyre.Peer, error) {
 	find := func() (zyre.Peer, error) { return FindNode(node, node.PeersByGroup(group), who) }
-	return awaitFound(ctx, node, out, wait, find, false)
+	resolve := func() (zyre.Peer, error) { return ResolveNode(ctx, node, node.PeersByGroup(group), who) }
+	return awaitFound(ctx, node, out, wait, find, resolve, false)
 }
 
 // AwaitReaders is like AwaitPeer, and returns the peers of FindReaders.
 func AwaitReaders(ctx context.Context, node *zyre.Node, out *console.Printer, who string, wait time.Duration) ([]zyre.Peer, error) {
 	find := func() ([]zyre.Peer, error) { return FindReaders(node, who) }
-	return awaitFound(ctx, node, out, wait, find, hooks.Guard(node).Policy().IsReserved(who))
+	resolve := func() ([]zyre.Peer, error) { return ResolveReaders(ctx, node, who) }
+	return awaitFound(ctx, node, out, wait, find, resolve, hooks.Guard(node).Policy().IsReserved(who))
 }
 
-// awaitFound is like await, and returns the last result of find.
-func awaitFound[T any](ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, find func() (T, error), all bool) (found T, err error) {
+// awaitFound awaits a match of find, and then returns the result of resolve.
+func awaitFound[T any](ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, find, resolve func() (T, error), all bool) (found T, err error) {
 	isHere := func() bool {
 		_, err := find()
 		return !errors.Is(err, ErrNoPeer) // one, or too many
@@ -44,7 +47,7 @@ func awaitFound[T any](ctx context.Context, node *zyre.Node, out *console.Printe
 	if err := await(ctx, node, out, wait, isHere, all); err != nil {
 		return found, err
 	}
-	found, err = find()
+	found, err = resolve()
 	if errors.Is(err, ErrNoPeer) {
 		err = fmt.Errorf("waited %v: %w", wait, err)
 	}

@@ -76,35 +76,42 @@ func (s *session) findServer(ctx context.Context, p *callParams, request []byte)
 	if p.Wait != nil {
 		wait = time.Duration(*p.Wait)
 	}
-	err := lookup.AwaitFirst(ctx, s.node, wait, func() bool {
-		_, err := s.pickServer(p, request)
-		return !errors.Is(err, lookup.ErrNoPeer)
-	})
-	if err != nil {
+	isFound := func() bool { return !errors.Is(s.checkServed(p, request), lookup.ErrNoPeer) }
+	if err := lookup.AwaitFirst(ctx, s.node, wait, isFound); err != nil {
 		return nil, err
 	}
-	peer, err := s.pickServer(p, request)
-	if errors.Is(err, lookup.ErrNoPeer) && p.To == "" {
-		return nil, errorf(codeNoReceiver, "%s", lookup.NoServer(s.node, p.baseName()))
-	}
-	if err != nil || p.To == "" {
+	if p.To == "" {
+		err := s.checkServed(p, request)
+		if errors.Is(err, lookup.ErrNoPeer) {
+			return nil, errorf(codeNoReceiver, "%s", lookup.NoServer(s.node, p.baseName()))
+		}
 		return options, err
+	}
+	servers, _ := s.servers(p, request)
+	peer, err := lookup.ResolveNode(ctx, s.node, servers, p.To)
+	if err != nil {
+		return nil, err
 	}
 	toKey := service.ToKey(console.KeyOf(s.node, peer.Headers)) // A peer with another key could take over the ID.
 	return append(options, service.To(peer.ID), toKey), nil
 }
 
-// pickServer returns the peer that "to" names. Without "to", it returns the zero Peer if any node can
-// serve the call, and leaves the choice to the mesh.
-func (s *session) pickServer(p *callParams, request []byte) (zyre.Peer, error) {
-	peers, refusal := lookup.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.baseName()), p.Service, request)
+// servers returns the peers that may serve a call, like lookup.Servers.
+func (s *session) servers(p *callParams, request []byte) (_ []zyre.Peer, refusal error) {
+	return lookup.Servers(s.node, s.node.PeersByGroup(naming.ServiceGroup+p.baseName()), p.Service, request)
+}
+
+// checkServed returns nil if one peer matches "to" or, without "to", if any node can serve the call.
+func (s *session) checkServed(p *callParams, request []byte) error {
+	peers, refusal := s.servers(p, request)
 	switch {
 	case p.To != "":
-		return lookup.FindNode(s.node, peers, p.To)
+		_, err := lookup.FindNode(s.node, peers, p.To)
+		return err
 	case len(peers) > 0 || s.served.offers(p.baseName()):
-		return zyre.Peer{}, nil
+		return nil
 	case refusal != nil:
-		return zyre.Peer{}, refusal
+		return refusal
 	}
-	return zyre.Peer{}, lookup.ErrNoPeer
+	return lookup.ErrNoPeer
 }

@@ -35,6 +35,10 @@ type client struct {
 }
 
 func startClient(t *testing.T, lan *zyretest.LAN, name string, cfg zyre.Config) *client {
+	return startClientOn(t, lan, name, name, cfg)
+}
+
+func startClientOn(t *testing.T, lan *zyretest.LAN, host, name string, cfg zyre.Config) *client {
 	cfg.Name = name
 	cfg.Headers = Headers()
 	cfg.Groups = slices.Concat(cfg.Groups, Groups())
@@ -47,7 +51,7 @@ func startClient(t *testing.T, lan *zyretest.LAN, name string, cfg zyre.Config) 
 	}
 	p.conn = NewConn(stdin, stdout, p.stderr)
 	started := make(chan struct{})
-	p.host = lan.Host(name, func(ctx context.Context, _ string) (err error) {
+	p.host = lan.Host(host, func(ctx context.Context, _ string) (err error) {
 		p.node, err = zyre.Start(ctx, cfg)
 		close(started)
 		if err != nil {

@@ -102,7 +102,7 @@ func (s *session) whisper(p whisperParams) (task, error) {
 		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
 			return nil, err
 		}
-		peers, err := lookup.FindReaders(s.node, p.Peer)
+		peers, err := lookup.ResolveReaders(ctx, s.node, p.Peer)
 		for _, peer := range peers {
 			whisper := func() error { return lookup.WhisperTo(ctx, s.node, peer, content) }
 			err = errors.Join(err, s.delivery.SendTo(peer, whisper))

@@ -105,11 +105,9 @@ func (s *session) awaitReceipt(ctx context.Context, pending receipt, wait time.D
 // else to a connected node, for which it may wait.
 func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name string, wait *seconds) error {
 	isMember := func() bool { return hooks.Guard(s.node).Policy().IsReserved(name) }
-	findPeer := func() (zyre.Peer, error) {
-		return lookup.FindPeer(s.node.PeersByGroup(naming.ServiceGroup+l.Service), name)
-	}
+	receivers := func() []zyre.Peer { return s.node.PeersByGroup(naming.ServiceGroup + l.Service) }
 	isFound := func() bool {
-		_, err := findPeer()
+		_, err := lookup.FindPeer(receivers(), name)
 		return isMember() || !errors.Is(err, lookup.ErrNoPeer)
 	}
 	if !isFound() {
@@ -133,7 +131,7 @@ func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name s
 		l.Member = name
 		return nil
 	}
-	peer, err := findPeer()
+	peer, err := lookup.ResolveNode(ctx, s.node, receivers(), name)
 	if errors.Is(err, lookup.ErrNoPeer) {
 		return errorf(codeNoReceiver, "this box has never seen a node named %q that receives letters: use its ID, or a service", name)
 	}

@@ -85,9 +85,18 @@ func (d *direct) awaitReceiver(ctx context.Context) (zyre.Peer, error) {
 			return zyre.Peer{}, err
 		}
 		if receivers := d.node.PeersByGroup(rollout.OffersGroup); d.meant(receivers) {
-			return d.find(receivers)
+			return d.resolve(ctx, receivers)
 		}
 	}
+}
+
+// resolve is like find, but skips nodes with the same name that are no longer alive.
+func (d *direct) resolve(ctx context.Context, peers []zyre.Peer) (zyre.Peer, error) {
+	peer, err := lookup.ResolveNode(ctx, d.node, peers, d.To)
+	if err != nil {
+		return zyre.Peer{}, err
+	}
+	return d.find([]zyre.Peer{peer})
 }
 
 // whyNobody returns an error that explains why --to matches no receiver.

@@ -22,6 +22,15 @@ func AddHost(lan *zyretest.LAN, name string) *Host { return AddHostWith(lan, nam
 // AddHostWith is like AddHost for a node with more settings, such as Security.
 func AddHostWith(lan *zyretest.LAN, name string, cfg zyre.Config) *Host {
 	cfg.Name = name
+	return addHost(lan, name, cfg)
+}
+
+// AddNamesake adds a host whose node has the same name as that of other, and a different ID.
+func AddNamesake(lan *zyretest.LAN, name string, other *Host) *Host {
+	return addHost(lan, name, zyre.Config{Name: other.Mesh.Node().Name()})
+}
+
+func addHost(lan *zyretest.LAN, name string, cfg zyre.Config) *Host {
 	cfg.Discard = true
 	copy(cfg.ID[:], name)
 	h := new(Host)

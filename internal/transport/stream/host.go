@@ -17,6 +17,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/namesake"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -77,6 +78,8 @@ type Config struct {
 	ErrAmbiguous error
 	// ErrUnconfirmed is wrapped by the errors for written data that may not have arrived.
 	ErrUnconfirmed error
+	// CheckAlive tests the nodes that use one name. It is called without a lock.
+	CheckAlive namesake.Check
 }
 
 // Host manages the listeners and streams of a node. It is safe for concurrent use. PeerExited,

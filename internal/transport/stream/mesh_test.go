@@ -18,6 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
+	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -67,6 +68,7 @@ func (m *testMesh) add(name string) *testNode {
 		Mesh: n, Self: Peer{ID: zre.ID{byte(len(m.nodes) + 1)}, Name: name}, Log: slog.New(slog.DiscardHandler),
 		Timeout: timeout, PerPeer: 100, Inbound: 1000, Unfinished: budget.NewPool(1 << 20), ErrAmbiguous: errAmbiguous,
 		ErrUnconfirmed: errUnconfirmed,
+		CheckAlive:     func(zre.ID, time.Duration) (node.State, bool) { return node.Ready, true },
 	}
 	if m.secure {
 		cfg.Cert, _ = curve.Generate()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/namesake"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -33,6 +34,9 @@ func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 			found = h.find(host)
 			return len(found) > 0
 		})
+		if !isAddress(host) {
+			found = h.dropDead(ctx, found)
+		}
 		switch {
 		case len(found) == 1, len(found) > 1 && haveOneKey(found) && !isAddress(host):
 			return found, nil
@@ -46,6 +50,16 @@ func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 			return nil, fmt.Errorf("%w: no peer has the name or ID %q; Peers lists the connected peers, and WaitPeer waits for one", node.ErrUnknownPeer, host)
 		}
 	}
+}
+
+// dropDead applies namesake.Narrow to the nodes that a name matches. It returns none if ctx is done.
+func (h *Host) dropDead(ctx context.Context, nodes []Peer) []Peer {
+	maxAge := namesake.Fresh
+	if len(nodes) > 0 && haveOneKey(nodes) {
+		maxAge = namesake.Recent
+	}
+	alive, _ := namesake.Narrow(ctx, h.cfg.CheckAlive, maxAge, nodes, func(p Peer) zre.ID { return p.ID })
+	return alive
 }
 
 func isAddress(host string) bool {
@@ -72,7 +86,8 @@ func (h *Host) siblings(ctx context.Context, host string, key curve.Key, tried [
 		if isMemberName {
 			nodes = append(h.cfg.Mesh.Peers(), h.cfg.Self)
 		}
-		nodes = slices.DeleteFunc(nodes, func(p Peer) bool { return p.Key != key || slices.Contains(tried, p.ID) })
+		nodes = h.dropDead(ctx, slices.DeleteFunc(nodes, func(p Peer) bool { return p.Key != key }))
+		nodes = slices.DeleteFunc(nodes, func(p Peer) bool { return slices.Contains(tried, p.ID) })
 		if len(nodes) > 0 || !mayGetMore {
 			return nodes
 		}

@@ -58,6 +58,8 @@ type claim struct {
 	Name
 	key    curve.Key
 	warned bool // the name conflict has been reported
+	// replaces is the holder of the name that was found dead while this peer answered, or zero.
+	replaces zre.ID
 }
 
 func newNames(stored []Name) names {
@@ -103,6 +105,16 @@ func (n *names) exited(id zre.ID) {
 	n.open[c.Name.Name] = true
 	if tooMany := len(n.open) > maxNames || len(n.claims[c.Name.Name]) > maxNames; tooMany {
 		n.dropGone(c.Name.Name)
+	}
+}
+
+// Replaced reports that the holder of a name, from a Namesake report, has stopped answering while its
+// rival answers. The rival gets the name without waiting for the holder's session to expire.
+func (e *Engine) Replaced(now mono.Time, holder, rival zre.ID) {
+	if c := e.names.peers[rival]; c != nil {
+		c.replaces = holder
+		e.names.open[c.Name.Name] = true
+		e.upkeep.nextPoll = now
 	}
 }
 
@@ -198,7 +210,8 @@ func (n *names) best(name string, old Name, claims []*claim) Name {
 	for _, c := range claims {
 		holder := n.peers[best.Peer]
 		holderIsConnected := holder != nil && holder.Name.Name == name
-		wins := c.Rank > best.Rank || c.Rank == best.Rank && !holderIsConnected
+		isVacant := !holderIsConnected || c.replaces == best.Peer
+		wins := c.Rank > best.Rank || c.Rank == best.Rank && isVacant
 		if wins && c.Peer != best.Peer {
 			best = c.Name
 		}

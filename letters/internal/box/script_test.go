@@ -80,6 +80,8 @@ func (s *script) world(verb string, l *golden.Line) bool {
 		s.e.Joined(s.now, l.Node(), l.Word())
 	case "leaves":
 		s.e.Left(l.Node(), l.Word())
+	case "replaced":
+		s.e.Replaced(s.now, l.Node(), l.After("by").Node())
 	case "exits":
 		s.e.Exited(s.now, l.Node())
 	case "disk":

@@ -2,6 +2,7 @@ package letterscmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -103,7 +104,7 @@ func (s *sender) inboxes() []zyre.Peer { return s.node.PeersByGroup(naming.Servi
 func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 	isHere := func() bool {
 		_, err := lookup.FindNode(s.node, s.inboxes(), s.name)
-		return err == nil
+		return !errors.Is(err, lookup.ErrNoPeer) // An ambiguous name also ends the wait.
 	}
 	if err := lookup.AwaitFirst(ctx, s.node, wait, isHere); err != nil {
 		return err
@@ -115,7 +116,7 @@ func (s *sender) resolveName(ctx context.Context, wait time.Duration) error {
 	if s.addressed() {
 		return nil
 	}
-	peer, err := lookup.FindPeer(s.inboxes(), s.name)
+	peer, err := lookup.ResolveNode(ctx, s.node, s.inboxes(), s.name)
 	if err == nil {
 		s.letter.To = peer.ID
 		s.name = ""

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/namesake"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -109,6 +111,7 @@ func trueFirst(a, b bool) int {
 
 // Find resolves a name, an ID or an ID prefix to the receivers of a whisper: one person, or all online
 // nodes of a member. A name from the roster or keyring only ever resolves to the keys that own it.
+// If several people have the name, Find blocks while it checks which of their nodes are alive.
 func (s *Seat) Find(name string) ([]Person, error) {
 	people := s.People()
 	if owners, reserved := s.chat.node.Owners(name); reserved {
@@ -131,6 +134,9 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		hasPrefix,
 	} {
 		found := nearest(filter(people, matches))
+		if len(found) > 1 && isCalled(found[0]) {
+			found = s.dropDead(found)
+		}
 		if len(found) == 1 && !strings.EqualFold(found[0].ID(), digits) {
 			// A name that spells the start of another person's ID must not intercept their whispers.
 			isRival := func(p Person) bool { return p.Here && p.Address != found[0].Address && hasPrefix(p) }
@@ -150,6 +156,17 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		return nil, fmt.Errorf("no user is named %q; no peer is here", name)
 	}
 	return nil, fmt.Errorf("no online or offline user is named %q", name)
+}
+
+// dropDead applies namesake.Narrow to people with one name. It keeps all of them if none is left.
+func (s *Seat) dropDead(people []Person) []Person {
+	node := s.chat.node
+	nodeOf := func(p Person) zyre.ID { return p.Node }
+	alive, _ := namesake.Narrow(hooks.Of(node).Ended, hooks.Of(node).CheckAlive, namesake.Fresh, people, nodeOf)
+	if len(alive) == 0 {
+		return people
+	}
+	return alive
 }
 
 func findMember(people []Person, name string, owners []zyre.Identity) ([]Person, error) {

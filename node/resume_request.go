@@ -56,13 +56,19 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	e.mailboxOpened(now, p, fx)
 	e.queueIntroduction(p)
 	e.sendAck(now, p, fx) // p may have asked to resume its own direction while we could not answer
-	if wasAwaitingPingOK && p.canSend() {
-		e.ping(now, p, fx)
-		if !heardSinceLastHello {
-			// The last resume did not help. If each PING restarted the silence, a peer with which only
-			// handshakes work would never expire.
-			p.pings.silenceBefore = max(p.pings.silenceBefore, now.Sub(p.liveness.lastHeard))
-		}
+	if !p.canSend() {
+		return
+	}
+	// No PING could be sent or scheduled while the mailbox was broken.
+	if pingDue := e.pingDue(p); !wasAwaitingPingOK && now < pingDue {
+		e.markActive(p, pingDue)
+		return
+	}
+	e.ping(now, p, fx)
+	if !heardSinceLastHello {
+		// The last resume did not help. If each PING restarted the silence, a peer with which only
+		// handshakes work would never expire.
+		p.pings.silenceBefore = max(p.pings.silenceBefore, now.Sub(p.liveness.lastHeard))
 	}
 }
 

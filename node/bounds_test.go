@@ -35,6 +35,7 @@ var tableBounds = map[string]int{
 	"addresses.beacons": maxBeaconAddrs, "addresses.offered": 2 + maxOffered, "addresses.hints": 2 + maxDialRelays, "hint.endpoints": maxBeaconAddrs,
 	"mailbox.endpoints": 2*maxBeaconAddrs + maxOffered + 3, "Attempt.Targets": 2*maxBeaconAddrs + maxOffered + 3,
 	"recvState.pending": maxPending, "profile.headers": zre.DefaultHeaders, "profile.groups": fewGroups, "ledger.batches": maxBatchMarks,
+	"sendQueue.controls": controlFactor*DefaultQueueMsgs + 1,
 
 	"Engine.featureHeaders": 2, "Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "Engine.toIntroduce": fewPeers,
 	"pathExtra.introductions": fewPeers, "pathExtra.listenerPorts": maxListeners, "introduction.endpoints": maxOffered,

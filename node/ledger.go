@@ -96,9 +96,10 @@ func (p *peer) releaseKept() {
 		return // the broken connection may still be writing
 	}
 	l := &b.ledger
-	l.kept = l.kept.KeepLast(max(b.unacked(), b.queue.msgs))
+	queued := b.queue.contentMsgs()
+	l.kept = l.kept.KeepLast(max(b.unacked(), queued))
 	if !p.isLossless() {
-		l.kept = l.kept.Trim(b.queue.msgs, bestEffortBytes)
+		l.kept = l.kept.Trim(queued, bestEffortBytes)
 	}
 }
 
@@ -113,7 +114,8 @@ func (e *Engine) isLedgerFull(p *peer) bool {
 		bytes -= maxInFlightBytes
 	}
 	isOverLimit := msgs >= e.cfg.Limits.QueueMsgs || bytes >= e.cfg.Limits.QueueBytes
-	return isOverLimit && b.unacked() > 0 && p.isLossless()
+	isWaiting := b.unacked() > 0 || !b.open // without a connection, acknowledgments free nothing
+	return isOverLimit && isWaiting && p.isLossless()
 }
 
 // log returns where to keep the next message.

@@ -214,6 +214,9 @@ func (e *Engine) sendControl(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 // queue adds m to the queue of b and requests that it is sent.
 func (e *Engine) queue(now mono.Time, b *mailbox, m *zre.Msg, seq uint16, fx *Effects) {
 	b.queue.add(now, 1, zre.HeadSize(m)+contentSize(m.Content))
+	if m.Kind != zre.KindWhisper && m.Kind != zre.KindShout {
+		b.queue.markControl()
+	}
 	fx.Sends = append(fx.Sends, Send{Link: b.link, Seq: seq, Msg: m})
 }
 

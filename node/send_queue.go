@@ -1,10 +1,14 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
+
+// maxIdleControls is the largest capacity that an empty sendQueue.controls keeps.
+const maxIdleControls = 8
 
 // sendQueue accounts for the messages of a mailbox that the network has not accepted yet. The driver
 // holds the messages themselves, and reports their progress with Wrote.
@@ -14,6 +18,10 @@ type sendQueue struct {
 
 	// The part of them that resuming has put at the start of the queue, which may exceed its limits.
 	resentMsgs, resentBytes int
+
+	// A peer can fill the queue with the engine's own messages, which must not count as whispers or shouts.
+	written  int   // the messages that have left the queue; may wrap
+	controls []int // for each of the engine's messages in the queue, written+msgs after it was added
 
 	progressAt    mono.Time // when the network last accepted something, or the queue stopped being empty
 	lastAddedAt   mono.Time // when the last message was added, except by Append, which has no clock
@@ -49,6 +57,25 @@ func (q *sendQueue) add(now mono.Time, msgs, bytes int) {
 	q.bytes += bytes
 }
 
+// markControl records that the last message is neither a whisper nor a shout.
+func (q *sendQueue) markControl() { q.controls = append(q.controls, q.written+q.msgs) }
+
+// contentMsgs returns the number of whispers and shouts.
+func (q *sendQueue) contentMsgs() int { return q.msgs - len(q.controls) }
+
+// forgetControls is called when that many messages have left the queue.
+func (q *sendQueue) forgetControls(msgs int) {
+	q.written += msgs
+	done := 0
+	for done < len(q.controls) && q.controls[done]-q.written <= 0 {
+		done++
+	}
+	q.controls = slices.Delete(q.controls, 0, done)
+	if len(q.controls) == 0 && cap(q.controls) > maxIdleControls {
+		q.controls = nil
+	}
+}
+
 // hasRoom reports whether size more bytes may be queued. An empty queue accepts one message of any size.
 func (q *sendQueue) hasRoom(size int, l *Limits) bool {
 	fits := q.msgs < l.QueueMsgs && q.bytes+size <= l.QueueBytes
@@ -62,6 +89,7 @@ func (q *sendQueue) isOverLimit(l *Limits) bool {
 
 // wrote removes the messages that the network has accepted.
 func (q *sendQueue) wrote(msgs, bytes int, now mono.Time, l *Limits) {
+	q.forgetControls(min(msgs, q.msgs))
 	q.msgs = max(0, q.msgs-msgs)
 	q.bytes = max(0, q.bytes-bytes)
 	q.resentMsgs = max(0, q.resentMsgs-msgs)

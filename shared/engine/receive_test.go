@@ -94,3 +94,19 @@ func TestMembersMakeDifferentStampsForOnePeer(t *testing.T) {
 		t.Errorf("the stamps are %v", stamps)
 	}
 }
+
+// Under a roster's rules, the clock of a member without permissions must not decide which write wins.
+func TestAnUntrustedClockDoesNotDateAnEntry(t *testing.T) {
+	const now, day = 1_800_000_000_000, 24 * 3600 * 1000
+	departed := NewMap(zre.ID{9}, Limits{})
+	m := NewMap(zre.ID{1}, Limits{})
+	keeper, reader := zre.ID{2}, zre.ID{3}
+	m.Clock(now, keeper, now)
+	m.TrustClocks(now, []zre.ID{keeper})
+	m.Clock(now, reader, now+day-1000)
+	err := errors.Join(departed.Set(now+day, "a", []byte("old"), 0, false), m.Set(now, "a", []byte("new"), 0, false))
+	err = errors.Join(err, m.Reconcile(now, keeper, departed.Get("a").Message(), 0))
+	if got := string(m.Get("a").Value); err != nil || got != "new" {
+		t.Errorf("the value is %q, with the error %v", got, err)
+	}
+}

@@ -57,7 +57,7 @@ func (m *Map) isLater(now int64, own *Entry, holder zre.ID, e *Entry) bool {
 }
 
 // clockFor returns the offset of the clock that tells the age of a stamp: the holder's if it has
-// reached the stamp, and otherwise the earliest one that has.
+// reached the stamp, and otherwise the earliest trusted one that has.
 func (m *Map) clockFor(now int64, holder zre.ID, s Stamp) (ahead int64, ok bool) {
 	least := s.Millis() - now - clockTolerance.Milliseconds()
 	if offset, isKnown := m.clocks[holder]; isKnown && offset >= least {
@@ -65,8 +65,9 @@ func (m *Map) clockFor(now int64, holder zre.ID, s Stamp) (ahead int64, ok bool)
 	}
 	ahead = m.clocks[m.id]
 	ok = ahead >= least
-	for _, offset := range m.clocks { // in any order
-		if offset >= least && (!ok || offset < ahead) {
+	for id, offset := range m.clocks { // in any order
+		isTrusted := m.trusted == nil || slices.Contains(m.trusted, id)
+		if isTrusted && offset >= least && (!ok || offset < ahead) {
 			ahead = offset
 			ok = true
 		}

@@ -10,12 +10,16 @@ import (
 // maxLosses is how many streams with unconfirmed data a Host remembers, and lists in an error.
 const maxLosses = 8
 
+// lossLogInterval is the minimum time between two warnings about the same peer and port.
+const lossLogInterval = 10 * time.Second
+
 // loss is a stream that ended before its data was confirmed, although the application had closed it
 // without an error.
 type loss struct {
-	peer string
-	port uint16
-	at   time.Time
+	peer     string
+	port     uint16
+	at       time.Time
+	loggedAt time.Time
 }
 
 // isDataInFlight reports whether the next host has not acknowledged all the written data. The marks
@@ -48,16 +52,26 @@ func (c *Conn) isUnconfirmed() bool {
 	return c.isDataInFlight() || c.awaitsReceipt()
 }
 
-// recordLoss logs the loss of the stream of s, and remembers it for Unconfirmed.
+// recordLoss logs the loss of the stream of s, and remembers it for Unconfirmed. A peer can cause any
+// number of losses, so those with the same name and port share an entry.
 func (h *Host) recordLoss(s *slot) {
-	h.cfg.Log.Warn("the last data of a closed stream may not have arrived: the peer has left, is not reading, or is unreachable",
-		"peer", s.peer.Name, "port", s.port)
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if len(h.losses) == maxLosses {
+	i := slices.IndexFunc(h.losses, func(l loss) bool { return l.peer == s.peer.Name && l.port == s.port })
+	l := loss{peer: s.peer.Name, port: s.port, at: time.Now()}
+	switch {
+	case i >= 0:
+		l.loggedAt = h.losses[i].loggedAt
+		h.losses = slices.Delete(h.losses, i, i+1)
+	case len(h.losses) == maxLosses:
 		h.losses = slices.Delete(h.losses, 0, 1)
 	}
-	h.losses = append(h.losses, loss{peer: s.peer.Name, port: s.port, at: time.Now()})
+	if l.at.Sub(l.loggedAt) >= lossLogInterval {
+		l.loggedAt = l.at
+		h.cfg.Log.Warn("the last data of a closed stream may not have arrived: the peer has left, is not reading, or is unreachable",
+			"peer", l.peer, "port", l.port)
+	}
+	h.losses = append(h.losses, l)
 }
 
 // Unconfirmed returns an error that lists the latest closed streams whose data may not have arrived,
@@ -78,5 +92,5 @@ func (h *Host) Unconfirmed() error {
 		return nil
 	}
 	const text = "the last data of streams may not have arrived: %s: the peer has left, is not reading, or is unreachable"
-	return describe(fmt.Sprintf(text, strings.Join(slices.Compact(streams), ", ")), h.cfg.ErrUnconfirmed)
+	return describe(fmt.Sprintf(text, strings.Join(streams, ", ")), h.cfg.ErrUnconfirmed)
 }

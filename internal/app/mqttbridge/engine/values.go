@@ -86,6 +86,19 @@ func (t *values) schedule(v *value) {
 		t.isListed[v.Topic] = true
 		t.overdue = append(t.overdue, v.Topic)
 	}
+	if len(t.overdue) > 2*len(t.byTopic) {
+		t.unlistForgotten()
+	}
+}
+
+// unlistForgotten keeps overdue from growing without limit while nothing is taken from it.
+func (t *values) unlistForgotten() {
+	t.overdue = slices.DeleteFunc(t.overdue, func(topic string) bool {
+		if t.byTopic[topic] == nil {
+			delete(t.isListed, topic)
+		}
+		return !t.isListed[topic]
+	})
 }
 
 // takeOverdue removes and returns the oldest overdue value, or nil.

@@ -258,3 +258,22 @@ func (w *valueWorld) arrive(m Message) {
 	}
 	w.arrived[m.Topic] = number
 }
+
+// While the broker is down, a publisher can make the bridge forget a value by replacing it with one that
+// does not fit in the table.
+func TestForgottenValuesDoNotStayScheduled(t *testing.T) {
+	h := withValues(t)
+	table := &h.exports.values
+	table.schedule(h.remember(table, queued{Message: parse("!v/kept=1")}))
+	for i := range 1000 {
+		v := h.remember(table, queued{Message: parse("!v/" + strconv.Itoa(i) + "=1")})
+		table.schedule(v)
+		table.forget(v.Topic)
+	}
+	if len(table.overdue) > 10 || len(table.isListed) != len(table.overdue) {
+		t.Errorf("%d topics are scheduled, and %d are listed", len(table.overdue), len(table.isListed))
+	}
+	if v := table.takeOverdue(); v == nil || v.Topic != "v/kept" {
+		t.Errorf("the overdue value is %v", v)
+	}
+}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +31,13 @@ type Effects struct {
 
 // maxIdleSends is the capacity of Sends that Reset keeps. Resuming a session may need far more.
 const maxIdleSends = 8192
+
+// reserve makes room for n encoded messages, and for the few others that follow them in a resume.
+func (fx *Effects) reserve(n int) {
+	const others = 8
+	fx.Sends = slices.Grow(fx.Sends, n+others)
+	fx.wires = slices.Grow(fx.wires, n)
+}
 
 // newWire returns memory that is valid until Reset.
 func (fx *Effects) newWire() *backlog.Wire {

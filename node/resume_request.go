@@ -88,6 +88,7 @@ func (e *Engine) sendResumeHello(now mono.Time, p *peer, local netip.AddrPort, f
 
 	// The messages get new sequence numbers, and the previous connection may still be reading the old ones.
 	b.ledger.kept = nil
+	fx.reserve(resent)
 	for m, body := range kept.Last(resent) {
 		e.keepAndSend(now, p, m, body, fx)
 	}

@@ -70,8 +70,6 @@ func randomBytes(size int) []byte {
 	return b
 }
 
-func isEncrypted(n *zyre.Node) bool { return n.Curve() != nil }
-
 // blockOn starts a Read and a Write that block, and returns their results.
 func blockOn(conn net.Conn) <-chan error {
 	errs := make(chan error, 2)

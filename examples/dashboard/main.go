@@ -32,9 +32,9 @@ func run(ctx context.Context, out *log.Logger) error {
 	// The ID of each topic's sensor. A restarted sensor keeps its name, and may be back before its old ID exits.
 	var sensors sync.Map
 	go func() {
-		for ev := range node.WatchPeers(ctx) {
+		for ev, err := range node.WatchPeers(ctx) {
 			for topic := range sensors.Range {
-				if ev.Kind == zyre.Exit && sensors.CompareAndDelete(topic, ev.Peer) {
+				if err == nil && ev.Kind == zyre.Exit && sensors.CompareAndDelete(topic, ev.Peer) {
 					out.Printf("%s: offline", topic)
 				}
 			}

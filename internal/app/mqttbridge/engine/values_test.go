@@ -277,3 +277,16 @@ func TestForgottenValuesDoNotStayScheduled(t *testing.T) {
 		t.Errorf("the overdue value is %v", v)
 	}
 }
+
+func TestARefusedValueDoesNotAffectItsSuccessor(t *testing.T) {
+	h := withValues(t).settle()
+	h.wantValues()
+	h.mesh("!v/a=1", "!v/a=2")
+	equal(t, h.send(), "!v/a=1", "!v/a=2")
+	h.Acknowledged("quota exceeded")
+	h.Acknowledged("")
+	h.wantValues()
+	h.Disconnected()
+	h.SessionLost()
+	h.settle().wantValues("!v/a=2")
+}

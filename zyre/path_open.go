@@ -33,6 +33,7 @@ const (
 	relaySteps    = callbackSteps + 2
 
 	// callbackDelay is how long a dial of a direct peer may take before this node also requests a callback.
+	// It is also the time until the first repetition of that request.
 	callbackDelay = time.Second
 )
 

@@ -97,23 +97,30 @@ func (n *Node) awaitCallback(ctx context.Context, peer ID, route node.Route) (ne
 		n.mu.paths.callbacks.awaited = map[callbackID]chan net.Conn{}
 	}
 	n.mu.paths.callbacks.awaited[id] = arrived
-	n.stepLocked(&node.CallbackWanted{Peer: peer, Nonce: id.nonce})
-	n.unlock()
+	n.mu.Unlock()
 
 	var err error
 	timeout := callbackSteps * n.limits.Handshake
-	select {
-	case nc := <-arrived:
-		if !n.answer(nc, preamble.OK) {
-			return nil, fmt.Errorf("the peer at %s has closed its reverse connection", route.Remote.Addr())
+	expired := time.After(timeout)
+	// The request is repeated, because it is lost if the session is resuming on either side.
+	for delay := callbackDelay; err == nil; delay *= 2 {
+		n.mu.Lock()
+		n.stepLocked(&node.CallbackWanted{Peer: peer, Nonce: id.nonce})
+		n.unlock()
+		select {
+		case nc := <-arrived:
+			if !n.answer(nc, preamble.OK) {
+				return nil, fmt.Errorf("the peer at %s has closed its reverse connection", route.Remote.Addr())
+			}
+			return n.tunnels.Add(nc, peer, ID{}), nil
+		case <-time.After(delay):
+		case <-expired:
+			err = fmt.Errorf("%w: the peer at %s did not open a reverse connection within %s", link.ErrTimeout, route.Remote.Addr(), timeout)
+		case <-n.life.stopped:
+			err = ErrClosed
+		case <-ctx.Done():
+			err = context.Cause(ctx)
 		}
-		return n.tunnels.Add(nc, peer, ID{}), nil
-	case <-time.After(timeout):
-		err = fmt.Errorf("%w: the peer at %s did not open a reverse connection within %s", link.ErrTimeout, route.Remote.Addr(), timeout)
-	case <-n.life.stopped:
-		err = ErrClosed
-	case <-ctx.Done():
-		err = context.Cause(ctx)
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()

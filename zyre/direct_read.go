@@ -1,5 +1,7 @@
 package zyre
 
+import "github.com/zyremesh/go-zyre/internal/eventqueue"
+
 const (
 	// directReadAfter is the number of consecutive reads of one connection that a
 	// receiver must have waited for before it reads that connection itself.
@@ -12,30 +14,59 @@ const (
 // readTracker finds the connection that is worth reading directly. Guarded by
 // Node.mu.
 type readTracker struct {
-	hotConn  *peerConn // the connection that a receiver waited for last
-	hotReads int       // number of consecutive reads that it waited for
-	reader   *peerConn // the connection whose messages the engine handles now; nil for other inputs
+	hotConn   *peerConn           // the connection that a receiver waited for last
+	hotTarget *eventqueue.Handoff // that of the receiver's queue
+	hotReads  int                 // number of consecutive reads that it waited for
+	reader    *peerConn           // the connection whose messages the engine handles now; nil for other inputs
+
+	// What subscriptions have been given during the current call of Node.deliver.
+	publications int
+	subscriber   *eventqueue.Handoff // that of the last subscription
+	isAwaited    bool                // it had a sleeping reader
 }
 
-// noteRead records that a read of w brought events, or with nil that another input did,
-// and whether a receiver waited for them. The caller must hold n.mu.
-func (n *Node) noteRead(w *peerConn, awaited bool) {
-	if w != nil && w == n.mu.reads.hotConn && awaited {
-		n.mu.reads.hotReads++
-		if n.mu.reads.hotReads%directReadRetry == directReadAfter {
-			n.events.Nominate(&w.source)
+// noteDelivery is like noteRead, for any events of the engine. isSingle means that there was one.
+//
+// A subscription may read a connection only as long as each read brings one message for it alone. A burst
+// is faster on two threads, and messages for others should not wait for this subscriber. It also cannot
+// wait for room in the event queue, so it must not read while that is full.
+func (n *Node) noteDelivery(isSingle, awaited bool) {
+	r := &n.mu.reads
+	target := &n.events.Handoff
+	if isSingle && r.publications == 1 && !n.events.IsFull() {
+		target = r.subscriber
+		awaited = r.isAwaited
+	}
+	r.publications = 0
+	r.subscriber = nil
+	n.noteRead(r.reader, target, awaited)
+}
+
+// noteRead records that a read of w brought something for target, or with nil that another input did,
+// and whether a receiver slept until then. The caller must hold n.mu.
+func (n *Node) noteRead(w *peerConn, target *eventqueue.Handoff, awaited bool) {
+	r := &n.mu.reads
+	if w != nil {
+		w.source.SetTarget(target)
+	}
+	isSame := w != nil && w == r.hotConn && target == r.hotTarget
+	if isSame && (awaited || w.source.IsReadByReceiver()) {
+		r.hotReads++
+		if r.hotReads%directReadRetry == directReadAfter {
+			target.Nominate(&w.source)
 		}
 		return
 	}
-	if n.mu.reads.hotReads >= directReadAfter {
-		n.events.Nominate(nil)
+	if r.hotReads >= directReadAfter {
+		r.hotTarget.Nominate(nil)
 	}
-	n.mu.reads.hotConn = w
-	n.mu.reads.hotReads = 0
+	r.hotConn = w
+	r.hotTarget = target
+	r.hotReads = 0
 }
 
 // Relieves implements link.Relief. It reports whether a receiver should read w.
-func (w *peerConn) Relieves() bool { return w.n.Get().events.Wants(&w.source) }
+func (w *peerConn) Relieves() bool { return w.source.IsWanted() }
 
 // Vacant implements link.Relief. It offers w to receivers, or resumes its reader.
-func (w *peerConn) Vacant() { w.n.Get().events.Offer(&w.source, w.conn) }
+func (w *peerConn) Vacant() { w.source.Offer(w.conn) }

@@ -146,9 +146,7 @@ func (n *Node) deliver() {
 	}
 	awaited := n.events.Put(events)
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
-	reader := n.mu.reads.reader
-	isReadByReceiver := reader != nil && reader.source.IsReadByReceiver()
-	n.noteRead(reader, awaited || isReadByReceiver)
+	n.noteDelivery(len(n.mu.fx.Events) == 1, awaited)
 }
 
 // send queues messages on their connections. A shout is encoded once; only the sequence

@@ -306,7 +306,7 @@ func (w *peerConn) Closed(conn *link.Conn, err error) {
 	if !w.link.Dialled() {
 		n.mu.links.contacts.disconnected(w.peer)
 	}
-	n.events.Withdraw(&w.source)
+	w.source.Withdraw()
 	if w.closed {
 		return
 	}

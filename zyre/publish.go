@@ -192,7 +192,7 @@ func (t *topicDriver) deliverLocally(route *topic.Route[*Subscription], m *topic
 		t.ownOrigin = new(from)
 	}
 	for _, s := range route.Local {
-		if s.push(run, t.ownOrigin) {
+		if _, lags := s.push(run, t.ownOrigin); lags {
 			needsPause = true
 		}
 	}

@@ -103,7 +103,7 @@ func (w *peerConn) readRun(b *link.Batch, run *eventqueue.Run, from int) bool {
 	n.mu.counts.received += uint64(run.Len())
 	awaited := n.events.PutRun(run)
 	n.mu.deferred.wake = n.mu.deferred.wake || awaited
-	n.noteRead(w, awaited || w.source.IsReadByReceiver())
+	n.noteRead(w, &n.events.Handoff, awaited)
 	return true
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
@@ -58,6 +59,8 @@ type Subscription struct {
 	driver *topicDriver
 	ready  chan struct{} // has a signal if a waiting reader should look at the queue
 	ended  chan struct{} // closed when err is set
+
+	handoff eventqueue.Handoff // lets a reader read the publisher's connection instead of waiting
 
 	gapsBefore uint64              // how many gaps the node had seen when the subscription started
 	lastGap    atomic.Pointer[gap] // one that it need not report anymore
@@ -118,6 +121,7 @@ func (n *Node) Subscribe(filter string) (*Subscription, error) {
 		ended:  make(chan struct{}),
 		queue:  topic.Queue[*origin]{MaxMsgs: n.limits.SubscriptionMsgs, MaxBytes: n.limits.SubscriptionBytes},
 	}
+	s.handoff.Init(&s.mu, func() bool { return s.queue.Len() == 0 }, func() { alarm.Wake(s.ready) })
 	hooks.Of(s).Remove = s.removeFilter
 	if err := t.add(s, filter); err != nil {
 		return nil, err
@@ -219,6 +223,7 @@ func (s *Subscription) end(err error) {
 	if s.err == nil {
 		s.err = err
 		close(s.ended)
+		s.handoff.Stop()
 	}
 }
 
@@ -286,33 +291,53 @@ func (s *Subscription) pop(ctx context.Context) (payload []byte, from *origin, d
 			return nil, nil, 0, err
 		}
 		s.queue.CaughtUp()
-		s.readers++
-		s.mu.Unlock()
-		select {
-		case <-s.ready:
-		case <-s.ended:
-		case <-ctx.Done():
-		}
-		s.mu.Lock()
-		s.readers--
+		s.await(ctx)
 	}
 	payload, from, dropped = s.queue.Pop()
 	s.wakeReader()
 	return payload, from, dropped, nil
 }
 
+// await returns when there may be a message, or a reason to stop waiting. The caller must hold mu,
+// which await unlocks meanwhile.
+func (s *Subscription) await(ctx context.Context) {
+	if s.handoff.IsAssigned() {
+		s.mu.Unlock()
+		hasRead := s.handoff.ReadDirect(ctx)
+		s.mu.Lock()
+		if hasRead || s.queue.Len() > 0 {
+			return
+		}
+	}
+	s.handoff.NoteWait(ctx)
+	s.readers++
+	s.mu.Unlock()
+	select {
+	case <-s.ready:
+	case <-s.ended:
+	case <-ctx.Done():
+	}
+	s.mu.Lock()
+	s.readers--
+}
+
 // wakeReader wakes one waiting reader if there is a message for it. The caller must hold mu.
 func (s *Subscription) wakeReader() {
-	if s.readers > 0 && s.queue.Len() > 0 {
+	switch {
+	case s.queue.Len() == 0:
+	case s.readers > 0:
 		alarm.Wake(s.ready)
+	default:
+		s.handoff.Interrupt()
 	}
 }
 
-// push queues messages, and reports whether the caller should sleep for readerPause.
-func (s *Subscription) push(run topic.Run, from *origin) bool {
+// push queues messages. It reports whether a reader was sleeping, and whether the caller should sleep
+// for readerPause.
+func (s *Subscription) push(run topic.Run, from *origin) (isAwaited, needsPause bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queue.Push(run, len(from.topic), from)
 	s.wakeReader()
-	return s.queue.NeedsPause()
+	return s.readers > 0, s.queue.NeedsPause()
 }

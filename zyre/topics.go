@@ -178,10 +178,15 @@ func (t *topicDriver) deliverRun(ev *Event, route *topic.Route[*Subscription], r
 	if !fillsBuffer {
 		run.Records = bytes.Clone(run.Records)
 	}
+	reads := &t.n.mu.reads
 	for _, s := range route.Local {
-		if needsPause := s.push(run, from); needsPause {
+		isAwaited, needsPause := s.push(run, from)
+		if needsPause {
 			t.n.mu.deferred.pause = true
 		}
+		reads.publications += run.Count
+		reads.subscriber = &s.handoff
+		reads.isAwaited = isAwaited
 	}
 }
 

@@ -2,6 +2,7 @@ package eventqueue
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,22 +13,66 @@ import (
 // not return within one to two timeouts, a goroutine reads again.
 const directReadTimeout = 5 * time.Millisecond
 
-// A Source is a connection that receivers may read themselves. The zero value is ready. Only the
-// goroutine that reads the connection, which may be a receiver, uses its fields.
+// A Source is a connection that receivers may read themselves. The zero value is ready.
 type Source struct {
+	// target belongs to the receivers of the last read. Only they may read the connection.
+	target atomic.Pointer[Handoff]
+
+	// Only the goroutine that reads the connection, which may be a receiver, uses these fields.
 	conn       *link.Conn // nil until the first Offer
 	onData     func()     // called when a receiver has read something; nil until the first Offer
-	readDirect bool       // a receiver is handling what it has read
+	visitor    *Handoff   // belongs to the receiver that is reading
+	readDirect bool       // that receiver is handling what it has read
 }
 
 // IsReadByReceiver reports whether the caller, which handles messages of the connection, is a
 // receiver. It must then not wait for the application.
 func (src *Source) IsReadByReceiver() bool { return src.readDirect }
 
-// directRead lets receivers read a connection themselves. If the application waits for each message
-// of one peer, that saves waking another thread, which costs more than all other processing of a
-// message.
-type directRead struct {
+// SetTarget records whose receivers the current read is for. Any other receiver gives the connection
+// back after this read.
+func (src *Source) SetTarget(h *Handoff) {
+	if src.target.Load() != h {
+		src.target.Store(h)
+	}
+}
+
+// IsWanted reports whether the reader goroutine should exit, and call Offer.
+func (src *Source) IsWanted() bool {
+	h := src.target.Load()
+	return h != nil && h.candidate.Load() == src && h.assigned.Load() == nil
+}
+
+// Offer leaves conn, which has no reader goroutine, to receivers. If they do not take it, Offer
+// resumes that goroutine. Each connection has its own src.
+func (src *Source) Offer(conn *link.Conn) {
+	if src.onData == nil {
+		src.conn = conn
+		src.onData = func() {
+			src.readDirect = true
+			src.visitor.inRead.CompareAndSwap(src, nil)
+		}
+	}
+	if !src.target.Load().take(src) {
+		conn.ResumeReader()
+	}
+}
+
+// Withdraw stops receivers from reading the connection, which has closed.
+func (src *Source) Withdraw() {
+	if h := src.target.Load(); h != nil {
+		h.assigned.CompareAndSwap(src, nil)
+	}
+}
+
+// A Handoff lets the receivers of one queue, which is a Queue or that of a subscription, read a
+// connection themselves. If the application waits for each message of one peer, that saves waking
+// another thread, which costs more than all other processing of a message.
+type Handoff struct {
+	mu      *sync.Mutex // the queue's lock
+	isEmpty func() bool // reports whether the queue is empty; called with mu
+	wake    func()      // wakes a receiver that sleeps; called without mu
+
 	// candidate is the connection that a receiver should read itself.
 	candidate atomic.Pointer[Source]
 	// assigned is the connection that receivers read instead of its goroutine, or nil.
@@ -35,7 +80,9 @@ type directRead struct {
 	// inRead is assigned while a receiver waits in its Read.
 	inRead atomic.Pointer[Source]
 
-	// Guarded by Queue.mu: whether the timer runs, and the number of direct reads,
+	isStopped bool // guarded by mu
+
+	// Guarded by mu: whether the timer runs, and the number of direct reads,
 	// now and when the timer was set.
 	watching           bool
 	visits, lastVisits int
@@ -46,76 +93,87 @@ type directRead struct {
 	stopWatching         func() bool
 }
 
+// Init prepares h for a queue. It must be called before any other method.
+func (h *Handoff) Init(mu *sync.Mutex, isEmpty func() bool, wake func()) {
+	h.mu = mu
+	h.isEmpty = isEmpty
+	h.wake = wake
+}
+
 // Nominate makes src the connection that receivers should read. With nil, there is none.
-func (q *Queue) Nominate(src *Source) { q.candidate.Store(src) }
+func (h *Handoff) Nominate(src *Source) { h.candidate.Store(src) }
 
-// Wants reports whether the reader goroutine of src should exit, and call Offer.
-func (q *Queue) Wants(src *Source) bool { return q.candidate.Load() == src && q.assigned.Load() == nil }
+// NoteWait records that a receiver is about to sleep. The caller must hold the queue's lock.
+func (h *Handoff) NoteWait(ctx context.Context) { h.lastCtx = ctx.Done() }
 
-// Withdraw stops receivers from reading src, whose connection has closed.
-func (q *Queue) Withdraw(src *Source) { q.assigned.CompareAndSwap(src, nil) }
+// Stop ends direct reading for good. The caller must hold the queue's lock.
+func (h *Handoff) Stop() {
+	h.isStopped = true
+	h.Interrupt()
+	if src := h.assigned.Load(); src != nil {
+		h.returnReader(src)
+	}
+	if h.stopWatching != nil {
+		h.stopWatching()
+	}
+}
 
 // DirectReadState reports which stages of direct reading some connection has reached: it is
 // nominated, it is left to receivers, and a receiver waits in its Read.
-func (q *Queue) DirectReadState() DirectReadState {
+func (h *Handoff) DirectReadState() DirectReadState {
 	return DirectReadState{
-		Nominated: q.candidate.Load() != nil,
-		Assigned:  q.assigned.Load() != nil,
-		Reading:   q.inRead.Load() != nil,
+		Nominated: h.candidate.Load() != nil,
+		Assigned:  h.assigned.Load() != nil,
+		Reading:   h.inRead.Load() != nil,
 	}
 }
 
 // DirectReadState lets tests of the node wait for a stage of direct reading.
 type DirectReadState struct{ Nominated, Assigned, Reading bool }
 
-// Offer leaves conn, which has no reader goroutine, to receivers. If they do not take it, Offer
-// resumes that goroutine. Each connection has its own src.
-func (q *Queue) Offer(src *Source, conn *link.Conn) {
-	if src.onData == nil {
-		src.conn = conn
-		src.onData = func() {
-			src.readDirect = true
-			q.inRead.CompareAndSwap(src, nil)
-		}
-	}
-	q.mu.Lock()
-	taken := !q.closed && q.assigned.CompareAndSwap(nil, src)
+// take assigns src to the receivers, unless they already have a connection.
+func (h *Handoff) take(src *Source) bool {
+	h.mu.Lock()
+	taken := !h.isStopped && h.assigned.CompareAndSwap(nil, src)
 	if taken {
-		q.watchReader()
+		h.watchReader()
 	}
-	q.mu.Unlock()
-	if !taken {
-		src.conn.ResumeReader()
-	} else if q.waiting.Load() > 0 {
-		q.Wake()
+	h.mu.Unlock()
+	if taken {
+		h.wake()
 	}
+	return taken
 }
 
-// readDirect reads the assigned connection until there is an event. It reports false if
-// there is nothing to read.
-func (q *Queue) readDirect(ctx context.Context) bool {
-	src := q.assigned.Load()
+// IsAssigned reports whether a receiver should call ReadDirect before it sleeps.
+func (h *Handoff) IsAssigned() bool { return h.assigned.Load() != nil }
+
+// ReadDirect reads the assigned connection once, or until it is interrupted. It reports false if
+// there is nothing to read. The caller must hold no lock.
+func (h *Handoff) ReadDirect(ctx context.Context) bool {
+	src := h.assigned.Load()
 	if src == nil || !src.conn.AcquireReader() {
 		return false
 	}
-	entered, interruptible := q.beginRead(ctx, src)
+	src.visitor = h
+	entered, interruptible := h.beginRead(ctx, src)
 	if entered && ctx.Err() == nil {
 		src.conn.Read(src.onData)
 	}
-	q.inRead.CompareAndSwap(src, nil)
+	h.inRead.CompareAndSwap(src, nil)
 	src.readDirect = false
 	recalled := src.conn.ReleaseReader()
 	if !interruptible {
-		q.candidate.Store(nil) // back off before the next attempt
+		h.candidate.Store(nil) // back off before the next attempt
 	}
-	if recalled || !interruptible {
-		q.returnReader(src)
+	if recalled || !interruptible || src.target.Load() != h {
+		h.returnReader(src)
 	}
-	q.mu.Lock()
-	q.visits++
-	q.watchReader()
-	left := q.assigned.Load() != src
-	q.mu.Unlock()
+	h.mu.Lock()
+	h.visits++
+	h.watchReader()
+	left := h.assigned.Load() != src
+	h.mu.Unlock()
 	if left {
 		src.conn.ResumeReader()
 	}
@@ -124,81 +182,82 @@ func (q *Queue) readDirect(ctx context.Context) bool {
 
 // beginRead records that a receiver waits in the Read of src. It refuses if there is an
 // event, or if the end of ctx could not interrupt the read (interruptible is false).
-func (q *Queue) beginRead(ctx context.Context, src *Source) (entered, interruptible bool) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if q.head != nil || q.closed || q.inRead.Load() != nil || q.assigned.Load() != src {
+func (h *Handoff) beginRead(ctx context.Context, src *Source) (entered, interruptible bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	isOurs := h.assigned.Load() == src && src.target.Load() == h
+	if !isOurs || !h.isEmpty() || h.isStopped || h.inRead.Load() != nil {
 		return false, true
 	}
-	if !q.canInterrupt(ctx) {
+	if !h.canInterrupt(ctx) {
 		return false, false
 	}
-	q.inRead.Store(src)
+	h.inRead.Store(src)
 	return true, true
 }
 
 // canInterrupt reports whether the end of ctx interrupts a direct read. It does not for a
-// context that is used for one call only. The caller must hold q.mu, and no receiver may be in Read.
-func (q *Queue) canInterrupt(ctx context.Context) bool {
+// context that is used for one call only. The caller must hold h.mu, and no receiver may be in Read.
+func (h *Handoff) canInterrupt(ctx context.Context) bool {
 	done := ctx.Done()
-	if done == nil || done == q.watchedDone {
+	if done == nil || done == h.watchedDone {
 		return true
 	}
-	if done != q.lastCtx {
+	if done != h.lastCtx {
 		return false
 	}
-	if q.stopWatching != nil {
-		q.stopWatching()
+	if h.stopWatching != nil {
+		h.stopWatching()
 	}
-	q.watchedDone = done
-	q.stopWatching = context.AfterFunc(ctx, q.interrupt)
+	h.watchedDone = done
+	h.stopWatching = context.AfterFunc(ctx, h.Interrupt)
 	return true
 }
 
-// interrupt makes a receiver that reads directly look at the queue.
-func (q *Queue) interrupt() {
-	if src := q.inRead.Load(); src != nil {
+// Interrupt makes a receiver that reads directly look at the queue.
+func (h *Handoff) Interrupt() {
+	if src := h.inRead.Load(); src != nil {
 		src.conn.InterruptRead()
 	}
 }
 
 // returnReader gives src back to a reader goroutine.
-func (q *Queue) returnReader(src *Source) {
-	if q.assigned.CompareAndSwap(src, nil) {
+func (h *Handoff) returnReader(src *Source) {
+	if h.assigned.CompareAndSwap(src, nil) {
 		src.conn.ResumeReader()
 	}
 }
 
 // watchReader starts the timer that finds a connection without a reader. The caller must
 // hold mu.
-func (q *Queue) watchReader() {
-	if q.watching || q.assigned.Load() == nil {
+func (h *Handoff) watchReader() {
+	if h.watching || h.assigned.Load() == nil {
 		return
 	}
-	q.watching = true
-	q.lastVisits = q.visits
-	if q.timer == nil {
-		q.timer = time.AfterFunc(directReadTimeout, q.checkReader)
+	h.watching = true
+	h.lastVisits = h.visits
+	if h.timer == nil {
+		h.timer = time.AfterFunc(directReadTimeout, h.checkReader)
 	} else {
-		q.timer.Reset(directReadTimeout)
+		h.timer.Reset(directReadTimeout)
 	}
 }
 
 // checkReader gives the connection back to a goroutine if no receiver has read it since
 // watchReader.
-func (q *Queue) checkReader() {
-	q.mu.Lock()
-	src := q.assigned.Load()
-	q.watching = false
-	left := src != nil && q.inRead.Load() == nil && q.lastVisits == q.visits
+func (h *Handoff) checkReader() {
+	h.mu.Lock()
+	src := h.assigned.Load()
+	h.watching = false
+	left := src != nil && h.inRead.Load() == nil && h.lastVisits == h.visits
 	switch {
 	case left:
-		q.assigned.Store(nil)
-		q.candidate.Store(nil) // back off before the next attempt
-	case src != nil && q.inRead.Load() == nil:
-		q.watchReader()
+		h.assigned.Store(nil)
+		h.candidate.Store(nil) // back off before the next attempt
+	case src != nil && h.inRead.Load() == nil:
+		h.watchReader()
 	}
-	q.mu.Unlock()
+	h.mu.Unlock()
 	if left {
 		src.conn.ResumeReader()
 	}

@@ -85,7 +85,7 @@ type Queue struct {
 	msgCredit, byteCredit creditAccount
 	reserveExhausted      bool // UseReserve has failed since the last grant
 
-	directRead
+	Handoff
 
 	// The chunk that a receiver has removed from the list and not returned completely.
 	take sync.Mutex // locked before mu
@@ -94,10 +94,12 @@ type Queue struct {
 
 // New returns a queue that is full at maxMsgs whispers and shouts, or maxBytes of content.
 func New(maxMsgs, maxBytes int) *Queue {
-	return &Queue{
+	q := &Queue{
 		maxMsgs: maxMsgs, maxBytes: maxBytes, cancelAt: MaxNotices,
 		ready: make(chan struct{}, 1), done: make(chan struct{}),
 	}
+	q.Init(&q.mu, func() bool { return q.head == nil }, q.wakeSleeper)
+	return q
 }
 
 // Discard makes the queue drop all events: see Config.Discard. Call it before any other method.
@@ -197,11 +199,18 @@ func (q *Queue) PutRun(run *Run) (wake bool) {
 // are left.
 func (q *Queue) Wake() {
 	if q.waiting.Load() == 0 {
-		q.interrupt()
+		q.Interrupt()
 	}
 	select {
 	case q.ready <- struct{}{}:
 	default:
+	}
+}
+
+// wakeSleeper is like Wake, but does nothing unless a receiver sleeps.
+func (q *Queue) wakeSleeper() {
+	if q.waiting.Load() > 0 {
+		q.Wake()
 	}
 }
 
@@ -212,12 +221,7 @@ func (q *Queue) Close() {
 	if !q.closed {
 		q.closed = true
 		close(q.done)
-		if w := q.inRead.Load(); w != nil {
-			w.conn.InterruptRead()
-		}
-		if q.stopWatching != nil {
-			q.stopWatching()
-		}
+		q.Stop()
 	}
 }
 

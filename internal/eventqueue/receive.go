@@ -34,7 +34,7 @@ func (q *Queue) Recv(ctx context.Context, buf []Event) (int, error) {
 // await returns when there may be an event, or when ctx has ended. The error is that of
 // startWaiting.
 func (q *Queue) await(ctx context.Context) error {
-	if q.assigned.Load() != nil && q.readDirect(ctx) {
+	if q.IsAssigned() && q.ReadDirect(ctx) {
 		return nil
 	}
 	wait, err := q.startWaiting(ctx)
@@ -65,7 +65,7 @@ func (q *Queue) startWaiting(ctx context.Context) (bool, error) {
 		return false, ErrDiscard
 	}
 	q.waiting.Add(1)
-	q.lastCtx = ctx.Done()
+	q.NoteWait(ctx)
 	return true, nil
 }
 

@@ -229,7 +229,7 @@ func (d *Delivery) losses() error {
 	if d.mu.lost == 0 {
 		return nil
 	}
-	const form = "%s may be lost because the receiver exited; the last such receiver was %s"
+	const form = "%s may be lost because the receiver left or was unreachable; the last such receiver was %s"
 	return lossError(fmt.Sprintf(form, console.Count(d.mu.lost, "message"), d.mu.lastLoser))
 }
 

@@ -67,7 +67,7 @@ func TestSessionShutdown(t *testing.T) {
 
 func TestLossesAreCountedOnlyForReceivers(t *testing.T) {
 	for method, want := range map[string]string{
-		`"shout","params":{"group":"G"}`: "2 messages may be lost because the receiver exited; the last such receiver was bob",
+		`"shout","params":{"group":"G"}`: "2 messages may be lost because the receiver left or was unreachable; the last such receiver was bob",
 		`"join","params":{"group":"H"}`:  "<nil>",
 	} {
 		t.Run("", func(t *testing.T) {

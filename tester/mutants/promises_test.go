@@ -16,9 +16,6 @@ var sessions = []mutant{
 		"refusal-unheard", "a refused reconnection causes EXIT immediately", "Engine.resumeDialFailed",
 		`if … && in.Refused {`, `if false {`,
 	}, {
-		"reconnects-for-long", "a closed connection causes EXIT within a second", "Engine.resumeDeadline",
-		`lost.Add(scaledTimeout(timeout, trips))`, `lost.Add(scaledTimeout(5*timeout, trips))`,
-	}, {
 		"stall-is-silence", "a local stall does not make peers expire", "Engine.Step",
 		`late > slack {`, `late > 1000*slack {`,
 	}, {

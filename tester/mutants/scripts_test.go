@@ -18,6 +18,7 @@ const (
 	stuck      = "a peer is dropped if its send queue stays full"
 	secrecy    = "a secure mesh authenticates its peers"
 	bestEffort = "a session without acknowledgments ends if messages are missing"
+	halfClosed = "a closed mailbox causes EXIT within a second"
 	moves      = "sessions between go-zyre nodes survive reconnection"
 )
 
@@ -151,6 +152,9 @@ var scripts = []scripted{
 	}, {
 		"unacknowledged-unbounded", limits, "Engine.isLedgerFull",
 		`|| bytes >= cfg.Limits.QueueBytes`, ``, "lossless-no-acks",
+	}, {
+		"reconnects-for-long", halfClosed, "Engine.resumeDeadline",
+		`lost.Add(scaledTimeout(timeout, trips))`, `lost.Add(scaledTimeout(5*timeout, trips))`, "lossless-crash",
 	}, {
 		"resumes-with-a-gap", bestEffort, "Engine.handleResumeRequest",
 		`whole := … && received <= sent`, `whole := received <= sent`, "session-messages-missing",

@@ -27,6 +27,7 @@ var unseens = []unseen{
 	{stuck, "in 100 seeds, no live peer's queue stalls for that long"},
 	{limits, "simulations are too small to reach the limits"},
 	{secrecy, "the simulator has no encryption"},
+	{halfClosed, "a simulated crash closes the peer's connection too, which ends the session as quickly"},
 	{bestEffort, "simulations rarely lose more than the 128 KiB that are kept"},
 	{moves, "an EXIT that reports the losses violates no guarantee"},
 }

@@ -19,6 +19,7 @@ type Effects struct {
 	Callbacks []Callback
 	Sends     []Send
 	Missed    []zre.ID // members that a partial ShoutTo left out, sorted by ID
+	Truncated []zre.ID // peers in Events that exit with ReasonGoodbye, although their last messages may be missing
 	Events    []Event
 	Closes    []Close
 	Moves     []Move
@@ -128,6 +129,7 @@ func (fx *Effects) Reset() {
 	fx.Notes = fx.Notes[:0]
 	fx.Lapses = fx.Lapses[:0]
 	fx.Missed = fx.Missed[:0]
+	fx.Truncated = fx.Truncated[:0]
 	fx.Callbacks = fx.Callbacks[:0]
 	fx.Moves = fx.Moves[:0]
 }
@@ -146,6 +148,9 @@ func (fx *Effects) String() string {
 	}
 	for _, id := range fx.Missed {
 		fmt.Fprintln(&b, "missed", short(id))
+	}
+	for _, id := range fx.Truncated {
+		fmt.Fprintln(&b, "truncated", short(id))
 	}
 	for i := range fx.Events {
 		fmt.Fprintln(&b, "event", &fx.Events[i])

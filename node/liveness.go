@@ -14,6 +14,9 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	e.extendForOutage(now, p)
 	switch {
 	case now >= p.deadlines.leave:
+		if p.visible() && p.isLossless() {
+			fx.Truncated = append(fx.Truncated, p.id) // only its beacon has arrived, and not its GOODBYE
+		}
 		e.removePeer(now, p, ReasonGoodbye, fx)
 	case now >= e.resumeDeadline(p) && p.outlastsOutages():
 		e.removePeer(now, p, ReasonExpired, fx)

@@ -1,6 +1,7 @@
 package zyre
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/node"
@@ -66,6 +67,9 @@ func (t *topicDriver) addLost(exit *Event) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	lost, isSubscriber := t.engine.Exited(exit.Peer)
+	if slices.Contains(t.n.mu.fx.Truncated, exit.Peer) {
+		t.gaps.add(exit.Peer)
+	}
 	exit.Lost += lost
 	t.counts.lost += uint64(lost)
 	if t.isClosed && lost > 0 && isSubscriber && exit.Reason != node.ReasonGoodbye {

@@ -28,16 +28,25 @@ const (
 func TestLedger(t *testing.T) {
 	for _, name := range []string{"lossless", "reported"} {
 		simulateSeeds(t, name, ledgerSeeds, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
-			tr := newTrial(t, lan, seed, name == "lossless")
-			tr.awaitSessions()
-			for range ledgerRounds {
-				if !t.Failed() {
-					tr.round()
-				}
-			}
-			tr.settle()
+			newTrial(t, lan, seed, name == "lossless").run()
 		})
 	}
+}
+
+// In this seed, a publisher's leaving beacon arrives without its last messages.
+func TestAGoodbyeWithoutTheLastMessagesIsAGap(t *testing.T) {
+	const seed = 448
+	zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { newTrial(t, lan, seed, false).run() })
+}
+
+func (tr *trial) run() {
+	tr.awaitSessions()
+	for range ledgerRounds {
+		if !tr.t.Failed() {
+			tr.round()
+		}
+	}
+	tr.settle()
 }
 
 // A trial is a world whose hosts, links and faults follow from the seed.

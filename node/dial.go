@@ -193,6 +193,7 @@ func (e *Engine) lost(now mono.Time, in *Lost, fx *Effects) {
 		// The session stays on its mailbox. A later beacon restores the addresses that failed.
 		p.replacement = nil
 		p.dial.attempt.failed(now, d.mailbox, in)
+		e.requestReverse(p, fx)
 		for _, ep := range d.mailbox.endpoints {
 			p.forgetAddr(addrOf(ep))
 		}

@@ -23,6 +23,7 @@ type Effects struct {
 	Events    []Event
 	Closes    []Close
 	Moves     []Move
+	Stalls    []Stall
 	Beacons   []Beacon
 	Lapses    []HintExpired
 	Notes     []Note
@@ -132,6 +133,7 @@ func (fx *Effects) Reset() {
 	fx.Truncated = fx.Truncated[:0]
 	fx.Callbacks = fx.Callbacks[:0]
 	fx.Moves = fx.Moves[:0]
+	fx.Stalls = fx.Stalls[:0]
 }
 
 // String formats fx with one effect on each line, in the order in which they are performed.
@@ -160,6 +162,9 @@ func (fx *Effects) String() string {
 	}
 	for i := range fx.Moves {
 		fmt.Fprintln(&b, &fx.Moves[i])
+	}
+	for _, s := range fx.Stalls {
+		fmt.Fprintln(&b, s)
 	}
 	for i := range fx.Beacons {
 		fmt.Fprintln(&b, &fx.Beacons[i])

@@ -22,6 +22,8 @@ type mailbox struct {
 	dialFailed   bool           // it has failed, and the mailbox is kept only for its ledger
 	repeatsHello bool           // its purpose is to repeat a HELLO that the peer has not answered
 
+	hasRequestedReverse bool // it hangs, so the peer has been asked for a reverse connection
+
 	// The connection. The addresses are invalid until it is established.
 	path             Path           // how it was established
 	relay            zre.ID         // the node that forwards it; zero unless path is Relayed

@@ -137,7 +137,7 @@ func (e *Engine) tickPaths(now mono.Time, p *peer, fx *Effects) {
 
 // pathDeadline returns when tickPaths has something to do for p.
 func (e *Engine) pathDeadline(p *peer) mono.Time {
-	return e.reverseDue(p).Min(p.handoverDue())
+	return e.reverseDue(p).Min(p.reverseRequestDue()).Min(p.handoverDue())
 }
 
 // addRelays lets the dial d of p fall back to the relays that have introduced p.

@@ -103,6 +103,7 @@ type recvState struct {
 	// resends what we have not acknowledged, which includes some that we have received.
 	duplicatesLeft int64
 	acks           ackState // when to acknowledge them, in a lossless session
+	resumes        inboundResumes
 
 	// Reports of progress. The times are longAgo before the first.
 	partArrivedAt     mono.Time // when a part of a long message last arrived
@@ -117,6 +118,7 @@ type recvState struct {
 func (r *recvState) start() {
 	r.helloReceived = true
 	r.lastSeq = 1
+	r.resumes = inboundResumes{}
 	r.pingsOnLink = 0
 	r.received = 0
 	r.duplicatesLeft = 0

@@ -53,6 +53,7 @@ func (e *Engine) receiving(now mono.Time, in *Receiving, fx *Effects) {
 		return
 	}
 	p.recv.partArrivedAt = now
+	p.recv.resumes.partArrived = true
 	e.recordAlive(now, p)
 	e.acknowledgeProgress(now, p, fx)
 }

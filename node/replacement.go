@@ -24,7 +24,7 @@ import (
 func (e *Engine) dialReplacement(now mono.Time, p *peer, endpoints []zre.Endpoint, fx *Effects) {
 	e.recordDial(now, p)
 	p.replacement = e.dialLink(now, endpoints, &outbound{peer: p}, fx)
-	e.requestReverse(p, fx)
+	e.markActive(p, p.reverseRequestDue())
 }
 
 // dropReplacement closes p's replacement, if there is one.

@@ -46,6 +46,10 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	p.recv.pingsOnLink = 0
 	p.recv.peerMailbox = h.session.mailbox
 	p.recv.duplicatesLeft = p.recv.received - h.session.notResent()
+	p.recv.countInboundResume(h.session.sent)
+	if p.isLossless() && p.recv.resumes.futile >= stallResumes {
+		fx.Stalls = append(fx.Stalls, Stall{Peer: p.id, Inbound: true})
+	}
 
 	p.addrs.offered = h.offered
 	p.profile.headers = shownHeaders(h.msg.Hello.Headers)
@@ -55,12 +59,12 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	e.chargeTo(e.ownerOf(h.from), p)
 	e.markActive(p, mono.Never)
 
-	wasReplacing := p.replacement != nil
 	e.checkOwnMailbox(now, p, h, fx)
 	e.sendAck(now, p, fx)
 	e.reportAck(now, p, "", fx)
-	if wasReplacing {
-		e.requestReverse(p, fx) // the first request may have been lost with p's previous mailbox
+	if p.replacement != nil {
+		p.replacement.hasRequestedReverse = false // that may have been lost with p's previous mailbox
+		e.markActive(p, max(now, p.reverseRequestDue()))
 	}
 }
 

@@ -1,6 +1,9 @@
 package node
 
-import "github.com/zyremesh/go-zyre/internal/mono"
+import (
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
 
 // A path that drops large packets can deliver every HELLO, and none of the messages that are
 // repeated behind it. Both nodes then seem alive to each other, and would resume forever.
@@ -30,5 +33,38 @@ func (b *mailbox) countResume(now mono.Time, previous *mailbox, cfg *Config) {
 	default:
 		f.count++
 		f.exhausted = f.count > maxFutileResumes && now.Sub(f.since) >= cfg.Expired*2/3
+	}
+}
+
+// stallResumes is how many futile resumes in a row are reported as a Stall.
+const stallResumes = 2
+
+// A Stall reports that a session keeps resuming without delivering its messages. The peer does not
+// become SILENT then, because each resume is a sign of life.
+type Stall struct {
+	Peer    zre.ID
+	Inbound bool // it is the peer's messages that do not arrive
+}
+
+func (s Stall) String() string {
+	if s.Inbound {
+		return "stall from " + short(s.Peer)
+	}
+	return "stall to " + short(s.Peer)
+}
+
+// inboundResumes counts the peer's consecutive resumes between which nothing has arrived.
+type inboundResumes struct {
+	received    int64 // recvState.received at the last one
+	partArrived bool  // a part of a long message has arrived since then
+	futile      int32
+}
+
+// countInboundResume records that the peer has resumed, after sending the given number of messages.
+func (r *recvState) countInboundResume(sent int64) {
+	last := r.resumes
+	r.resumes = inboundResumes{received: r.received}
+	if sent > r.received && r.received == last.received && !last.partArrived {
+		r.resumes.futile = min(last.futile+1, stallResumes)
 	}
 }

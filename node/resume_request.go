@@ -36,6 +36,9 @@ func (e *Engine) requestResume(now mono.Time, p *peer, previous *mailbox, local 
 	b.credit = noLimit
 	b.ackAwaitedSince = now
 	b.countResume(now, previous, &e.cfg)
+	if p.isLossless() && b.ledger.futile.count >= stallResumes {
+		fx.Stalls = append(fx.Stalls, Stall{Peer: p.id})
+	}
 	e.totals.resumed++
 	b.open = true
 	b.awaitsResumeAck = true

@@ -72,15 +72,23 @@ type reverseState struct {
 // reporter's mailbox follows.
 const reverseRequestPrefix = "reverse,"
 
-// requestReverse tells p that we are dialing it because our mailbox seems dead. p cannot see that if its own
+// reverseRequestDue returns when the dial that replaces p's suspect mailbox has hung for so long that we
+// request a reverse connection, or mono.Never.
+func (p *peer) reverseRequestDue() mono.Time {
+	if p.replacement == nil || p.replacement.hasRequestedReverse || !p.isLossless() || !p.isMailboxSuspect() {
+		return mono.Never
+	}
+	return p.replacement.dialedAt.Add(p.scaledTimeout(reverseDelay, dialRoundTrips))
+}
+
+// requestReverse tells p that our mailbox seems dead, and that we cannot dial it. p cannot see that if its own
 // mailbox works, and a firewall that is younger than the session may block our dial.
 func (e *Engine) requestReverse(p *peer, fx *Effects) {
 	l := e.links.inbound[p.recv.link]
 	if l == nil || l.path != Direct || l.queuedReports >= maxQueuedReports || !p.visible() || !p.isLossless() {
 		return
 	}
-	isReplacing := p.replacement != nil && p.isMailboxSuspect()
-	if (isReplacing || p.session == sessionResuming) && !p.isReversing() {
+	if (p.isMailboxSuspect() || p.session == sessionResuming) && !p.isReversing() {
 		l.report(reverseRequestPrefix+strconv.FormatUint(uint64(p.mailbox.link), 10), fx)
 	}
 }
@@ -91,11 +99,8 @@ func (e *Engine) reverseRequested(now mono.Time, p *peer, text string) {
 	if err != nil || !p.isLossless() {
 		return
 	}
-	r := &p.path.reverse
-	if r.requestedFor == 0 {
-		r.requestedAt = now
-	}
-	r.requestedFor = Link(link)
+	p.path.reverse.requestedAt = now
+	p.path.reverse.requestedFor = Link(link)
 	e.markActive(p, e.reverseDue(p))
 }
 
@@ -132,7 +137,7 @@ func (e *Engine) reverseNeededAt(p *peer) mono.Time {
 	case p.recv.link == 0, !p.recv.helloReceived:
 		return p.hello.sentAt.Add(delay)
 	case p.path.reverse.requestedFor != 0:
-		return p.path.reverse.requestedAt.Add(delay)
+		return p.path.reverse.requestedAt
 	case p.recv.paused:
 		return mono.Never // it is silent only because this node is not reading
 	case p.path.inbound == Relayed:
@@ -145,8 +150,12 @@ func (e *Engine) reverseNeededAt(p *peer) mono.Time {
 	return mono.Never
 }
 
-// tickReverse offers p a reverse connection if that is due.
+// tickReverse requests a reverse connection from p, or offers one, if that is due.
 func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
+	if now >= p.reverseRequestDue() {
+		p.replacement.hasRequestedReverse = true
+		e.requestReverse(p, fx)
+	}
 	if now < e.reverseDue(p) {
 		return
 	}

@@ -102,6 +102,11 @@ func (n *Node) perform() {
 	for i := range fx.Moves {
 		n.abortMoved(&fx.Moves[i])
 	}
+	for _, s := range fx.Stalls {
+		if onStall := n.mu.observers.onStall; onStall != nil {
+			onStall(s)
+		}
+	}
 	for i := range fx.Beacons {
 		n.mu.queuedBeacons = append(n.mu.queuedBeacons, fx.Beacons[i].Port)
 		n.mu.deferred.beacons = true

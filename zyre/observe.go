@@ -58,6 +58,14 @@ type observer struct {
 type observerList struct {
 	list         []*observer
 	wantMessages bool // any observer has a Message function
+	onStall      func(node.Stall)
+}
+
+// setOnStall implements hooks.Node.OnStall.
+func (n *Node) setOnStall(f func(node.Stall)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.mu.observers.onStall = f
 }
 
 // Observe registers o until stop is called. After stop returns, no function of o is

@@ -35,6 +35,9 @@ type Node struct {
 	AwaitOnly func(Recipients)
 	// Unconfirmed returns the peers that Node.Close has given up on.
 	Unconfirmed func() []node.Unconfirmed
+	// OnStall sets the function that receives the node's stalls, or removes it if f is nil. The node calls it
+	// while it holds its lock.
+	OnStall func(f func(node.Stall))
 	// Withdraw stops retaining the value of a topic. Unlike a clear, it sends nothing to the subscribers
 	// that already have the value.
 	Withdraw func(topic string)

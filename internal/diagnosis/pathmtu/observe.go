@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,18 +21,47 @@ func (w *Watch) observe(ev *zyre.Event) {
 		}
 		p.peer = zyre.Peer{ID: ev.Peer, Name: ev.Name, Endpoint: ev.Endpoint, RTT: p.peer.RTT, Path: p.peer.Path}
 		p.isPresent = true
+		p.hasStalled = false
 	case p == nil:
 	case ev.Kind == zyre.Silent:
-		p.suspectedAt = time.Now()
-		if !p.isFollowed && w.silent < maxSilent {
-			p.isFollowed = true
-			w.silent++
-			id := ev.Peer
-			w.work.Go(func() { w.followSilence(id, p) })
-		}
+		w.follow(ev.Peer, p)
 	case ev.Kind == zyre.Exit:
 		w.exited(p, ev)
 	}
+}
+
+// stalled handles a session that keeps resuming in vain. If it is the peer's messages that do not
+// arrive, that counts as silence.
+func (w *Watch) stalled(s node.Stall) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch p := w.paths[s.Peer]; {
+	case p == nil:
+	case s.Inbound:
+		p.stalledAt = time.Now()
+		w.follow(s.Peer, p)
+	default:
+		p.suspectedAt = time.Now()
+		p.hasStalled = true
+		w.measure(p)
+	}
+}
+
+// follow starts followSilence, unless it is running for p or for too many others. The caller must hold mu.
+func (w *Watch) follow(id zyre.ID, p *path) {
+	p.suspectedAt = time.Now()
+	if !p.isFollowed && w.silent < maxSilent {
+		p.isFollowed = true
+		w.silent++
+		w.work.Go(func() { w.followSilence(id, p) })
+	}
+}
+
+// isStalled reports whether the peer of p has just resumed in vain.
+func (w *Watch) isStalled(p *path) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return time.Since(p.stalledAt) < silentInterval
 }
 
 // exited handles the end of a session. The caller must hold mu.
@@ -47,11 +77,12 @@ func (w *Watch) exited(p *path, ev *zyre.Event) {
 	}
 	p.failures++
 	p.failedAt = time.Now()
+	keepsFailing := p.failures >= maxFailures || p.hasStalled && ev.Lost > 0
 	switch {
 	case p.hasHole():
 	case p.passes >= silentPasses-1:
 		w.found(p, p.inferred(true))
-	case p.failures >= maxFailures && isIndirect(&p.peer) && p.verdict == Unknown && ev.Reason != zyre.ReasonSequence:
+	case keepsFailing && isIndirect(&p.peer) && p.verdict == Unknown && ev.Reason != zyre.ReasonSequence:
 		w.found(p, p.inferred(false))
 	}
 	// A peer expires after a silence, in which its path was measured already. Another attempt would
@@ -93,7 +124,8 @@ func (w *Watch) followSilence(id zyre.ID, p *path) {
 	peer, _ := w.node.Peer(id)
 	isStillSilent := func() bool {
 		now, ok := w.node.Peer(id)
-		return ok && now.State == zyre.Silent && now.LastSeen.Sub(peer.LastSeen) < time.Second
+		isSilent := now.State == zyre.Silent && now.LastSeen.Sub(peer.LastSeen) < time.Second
+		return ok && (isSilent || w.isStalled(p))
 	}
 	for isStillSilent() {
 		verdict, _ := w.check(w.ctx, &peer)

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -28,11 +29,12 @@ const (
 	silentPasses   = 3
 	// A peer that cannot be probed is assumed to be behind a hole when maxFailures sessions have
 	// failed, each within failureInterval of the last. Small packets have passed to start them.
+	// One session is enough if it has stalled, because small packets have passed to resume it.
 	maxFailures     = 2
 	failureInterval = 40 * time.Second
 )
 
-// A Watch looks for a hole when a peer falls silent or a session ends with unconfirmed messages.
+// A Watch looks for a hole when a peer falls silent, or a session stalls or ends with unconfirmed messages.
 // Its methods are safe for concurrent use.
 type Watch struct {
 	node      *zyre.Node
@@ -68,10 +70,12 @@ type path struct {
 	hasWarned   bool
 
 	isFollowed  bool // followSilence is running
+	hasStalled  bool // our messages have stalled in the current session
 	passes      int  // measurements that have passed during the current silence
 	failures    int  // sessions that have failed in quick succession
 	failedAt    time.Time
-	suspectedAt time.Time // when the peer last fell silent or exited
+	suspectedAt time.Time // when the peer last fell silent, stalled or exited
+	stalledAt   time.Time // when the peer last resumed its session although its messages do not arrive
 }
 
 type measurement struct {
@@ -85,12 +89,14 @@ func Start(node *zyre.Node, warn func(*Hole)) *Watch {
 	w := &Watch{node: node, warn: warn, sockets: backloggedSockets, paths: map[zyre.ID]*path{}}
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	w.unobserve = node.Observe(zyre.Observer{Event: w.observe, Present: true})
+	hooks.Of(node).OnStall(w.stalled)
 	return w
 }
 
 // Stop cancels the measurements. After it has returned, warn is not called.
 func (w *Watch) Stop() {
 	w.unobserve()
+	hooks.Of(w.node).OnStall(nil)
 	w.mu.Lock()
 	w.cancel()
 	w.mu.Unlock()

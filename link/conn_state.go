@@ -99,7 +99,8 @@ type sendQueue struct {
 	ownMu  sync.Mutex
 	outbox outbox
 
-	lastLargeAt time.Duration // since epoch; when QueueEncodedLarge was last called
+	lastLargeAt time.Duration              // since epoch; when QueueEncodedLarge was last called
+	spareTimer  atomic.Pointer[time.Timer] // a stopped one for waitQueued, or nil; not guarded by mu
 }
 
 // hasGuard reports whether the lock is Config.Guard, which some callers hold already.

@@ -163,8 +163,16 @@ func (c *Conn) waitQueued() {
 	if !c.worthWaiting() {
 		return
 	}
-	timer := time.NewTimer(directWriteWait)
-	defer timer.Stop()
+	timer := c.queue.spareTimer.Swap(nil)
+	if timer == nil {
+		timer = time.NewTimer(directWriteWait)
+	} else {
+		timer.Reset(directWriteWait)
+	}
+	defer func() {
+		timer.Stop()
+		c.queue.spareTimer.Store(timer)
+	}()
 	for {
 		before := c.bytesWritten()
 		done := c.whenWriterDone()

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/backlog"
@@ -13,6 +14,8 @@ const (
 	// streamBatch is how much of a stream may be queued before the caller waits for the writer. It keeps
 	// the copies in the CPU's cache.
 	streamBatch = 512 << 10
+	// streamSegments is the room that a stream reserves for the segments of a batch.
+	streamSegments = 32
 )
 
 // QueueEncoded queues messages that the node's engine has encoded, and keeps for retransmission. The
@@ -33,6 +36,9 @@ func (c *Conn) QueueEncodedLarge(w *backlog.Wire) LargeWrite {
 	isIdle := isIsolated && c.canWriteDirect() && c.queue.outbox.isEmpty()
 	if isIdle && c.becomeWriter(func() { c.queue.outbox.addEncoded(w) }) {
 		return LargeWrite{c: c, direct: true}
+	}
+	if !isIsolated && c.queue.outbox.isEmpty() {
+		c.queue.outbox.segs = slices.Grow(c.queue.outbox.segs, streamSegments)
 	}
 	c.QueueEncoded(w)
 	return LargeWrite{c: c, wait: c.queue.outbox.bytes >= streamBatch}

@@ -25,6 +25,7 @@ type writer struct {
 	unsealed frameWalker   // with boxes: the frames that are taken from the queue and not yet sealed
 	sealed   sealedRecords // with records: the beginning of batch, encrypted
 	vector   net.Buffers   // reusable memory for the list of a gathering write
+	pending  net.Buffers   // the rest of vector during a write; a local variable would be allocated
 	written  atomic.Int64  // the bytes that this writer has written; read by callers that wait for it
 }
 
@@ -236,11 +237,12 @@ func (c *Conn) writeVector(timeout time.Duration) error {
 		}
 		return err
 	}
-	v := c.vector()
-	n, err := c.writer.raw.wait(&v, timeout)
+	c.writer.pending = c.vector()
+	n, err := c.writer.raw.wait(&c.writer.pending, timeout)
 	if timeout == writeStallTimeout && err == nil {
-		c.adaptKernel(n, len(v) > 0)
+		c.adaptKernel(n, len(c.writer.pending) > 0)
 	}
+	c.writer.pending = nil
 	clear(c.writer.vector[:cap(c.writer.vector)])
 	if n > 0 {
 		c.advance(int(n))

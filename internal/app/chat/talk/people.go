@@ -2,14 +2,13 @@ package talk
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/namesake"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -158,12 +157,24 @@ func (s *Seat) Find(name string) ([]Person, error) {
 	return nil, fmt.Errorf("no online or offline user is named %q", name)
 }
 
-// dropDead applies namesake.Narrow to people with one name. It keeps all of them if none is left.
+// namesakeWait limits how long dropDead waits for the answers to its PINGs.
+const namesakeWait = 5 * time.Second
+
+// dropDead returns those of people who use the only live node with their name. If there is no such node,
+// or if their nodes have different names, it returns all of them.
 func (s *Seat) dropDead(people []Person) []Person {
 	node := s.chat.node
-	nodeOf := func(p Person) zyre.ID { return p.Node }
-	alive, _ := namesake.Narrow(hooks.Of(node).Ended, hooks.Of(node).CheckAlive, namesake.Fresh, people, nodeOf)
-	if len(alive) == 0 {
+	first, _ := node.Peer(people[0].Node)
+	for _, p := range people {
+		if peer, ok := node.Peer(p.Node); !ok || peer.Name != first.Name {
+			return people
+		}
+	}
+	ctx, cancel := context.WithTimeout(s.chat.ctx, namesakeWait)
+	defer cancel()
+	live, err := node.WaitPeer(ctx, first.Name)
+	alive := filter(people, func(p Person) bool { return p.Node == live.ID })
+	if err != nil || len(alive) == 0 {
 		return people
 	}
 	return alive

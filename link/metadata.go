@@ -16,6 +16,7 @@ type peer struct {
 	membership *membership // nil unless Curve.Authorize let it in
 	diverts    bool        // it has announced Config.Divert
 	acks       bool        // it has announced acksProperty
+	leaf       bool        // it has announced Config.Leaf
 }
 
 const (
@@ -25,10 +26,14 @@ const (
 	// acksProperty accompanies divertProperty. It tells a go-zyre node that it may offer a lossless
 	// session in its HELLO. Earlier releases would show that header to their applications.
 	acksProperty = "X-Zyre-Acks"
+	leafProperty = "X-Zyre-Leaf"
 )
 
 // PeerAcks reports whether the peer is the inbox of a node that can acknowledge messages.
 func (c *Conn) PeerAcks() bool { return c.peer.acks }
+
+// PeerLeaf reports whether the peer has announced Config.Leaf.
+func (c *Conn) PeerLeaf() bool { return c.peer.leaf }
 
 // appendMetadata appends our properties. libzmq compares the names case-sensitively, so they are
 // spelled as in the RFC.
@@ -44,6 +49,9 @@ func appendMetadata(dst []byte, c *Config) []byte {
 	if c.Divert != nil {
 		dst = appendProperty(dst, divertProperty, divertVersion)
 		dst = appendProperty(dst, acksProperty, "1")
+	}
+	if c.Leaf {
+		dst = appendProperty(dst, leafProperty, "1")
 	}
 	return dst
 }
@@ -80,6 +88,8 @@ func parseMetadata(b []byte) (peer, error) {
 			p.diverts = string(value) == divertVersion
 		case strings.EqualFold(name, acksProperty):
 			p.acks = true
+		case strings.EqualFold(name, leafProperty):
+			p.leaf = true
 		}
 	}
 	return p, nil

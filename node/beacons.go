@@ -41,7 +41,7 @@ func (e *Engine) beaconSpacing() time.Duration {
 
 // tickBeacons sends a beacon if one is due. RFC 36, "Node Discovery and Presence".
 func (e *Engine) tickBeacons(now mono.Time, fx *Effects) {
-	if !e.cfg.Beacon {
+	if !e.sendsBeacons() {
 		return
 	}
 	c := &e.beaconClock

@@ -37,6 +37,8 @@ var tableBounds = map[string]int{
 	"recvState.pending": maxPending, "profile.headers": zre.DefaultHeaders, "profile.groups": fewGroups, "ledger.batches": maxBatchMarks,
 	"sendQueue.controls": controlFactor*DefaultQueueMsgs + 1,
 
+	"leafState.deferred": maxDeferredBeacons, "leafState.others": fewPeers,
+
 	"Engine.featureHeaders": 2, "Engine.listenerPorts": maxListeners, "introductionIndex.relays": fewPeers, "Engine.toIntroduce": fewPeers,
 	"pathExtra.introductions": fewPeers, "pathExtra.listenerPorts": maxListeners, "introduction.endpoints": maxOffered,
 }

@@ -50,6 +50,7 @@ type Config struct {
 	Beacon    bool           // send and handle beacons
 	NoReverse bool           // never open reverse connections
 	Relay     bool           // introduce peers to each other; the driver forwards between them
+	Leaf      bool           // send no beacons, and connect only to nodes that are not leaves
 
 	Interval time.Duration // between beacons; if zero, DefaultInterval
 	Evasive  time.Duration // silence before PING and EVASIVE; if zero, DefaultEvasive

@@ -124,6 +124,10 @@ func (e *Engine) up(now mono.Time, in *Up, fx *Effects) {
 		e.wrongPeer(now, p, d.mailbox, in.Peer, fx)
 		return
 	}
+	if in.Leaf && e.cfg.Leaf {
+		e.reachedLeaf(now, p, d.mailbox, fx)
+		return
+	}
 	if !in.Peer.IsZero() {
 		p.profile.isGoZyre = true
 		p.recv.seqWrap = wrap65536

@@ -107,6 +107,15 @@ func (e *Engine) peerOrNew(now mono.Time, id zre.ID, fx *Effects) *peer {
 // discover adds a peer to the table, and sends a beacon soon so that the peer sees this node.
 // It returns nil if the table is full.
 func (e *Engine) discover(now mono.Time, id zre.ID, fx *Effects) *peer {
+	p := e.addPeer(now, id, fx)
+	if p != nil {
+		e.advertiseSoon(now)
+	}
+	return p
+}
+
+// addPeer is like discover, but sends no beacon.
+func (e *Engine) addPeer(now mono.Time, id zre.ID, fx *Effects) *peer {
 	if len(e.peers.sorted) >= e.cfg.Limits.Peers {
 		e.note(id, "peer ignored: Limits.Peers is reached", "", fx)
 		return nil
@@ -114,7 +123,6 @@ func (e *Engine) discover(now mono.Time, id zre.ID, fx *Effects) *peer {
 	p := newPeer(id)
 	p.liveness.lastHeard = now
 	e.peers.add(p)
-	e.advertiseSoon(now)
 	e.wake(e.deadline(p))
 	return p
 }

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/backlog"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -46,6 +48,8 @@ type Engine struct {
 	// Step and Do empty it before they return.
 	toIntroduce []*peer
 
+	leaves leafState // how many leaves there are, and what a leaf has postponed
+
 	ownerBytes   map[owner]int // sum of peer.charge for each owner; has no zero entries
 	pendingBytes int           // sum of recv.pendingBytes of all peers
 	hintLoad     hintLoad      // limits the work for peers that are known only by hints
@@ -74,19 +78,7 @@ func New(cfg Config) (*Engine, error) {
 	if cfg.ID.IsZero() {
 		return nil, fmt.Errorf("zyre: the node's ID is zero")
 	}
-	if cfg.Cluster != "" {
-		cfg.Headers = append(slices.Clone(cfg.Headers), zre.Header{Name: clusterHeader, Value: cfg.Cluster})
-	}
-	if cfg.Incarnation != 0 {
-		cfg.Headers = append(slices.Clone(cfg.Headers),
-			zre.Header{Name: incarnationHeader, Value: strconv.FormatUint(cfg.Incarnation, 10)})
-	}
-	if len(cfg.Advertise) > 1 {
-		cfg.Headers = append(slices.Clone(cfg.Headers), advertised(cfg.Advertise[1:]))
-	}
-	if !cfg.Key.IsZero() {
-		cfg.Headers = append(slices.Clone(cfg.Headers), zre.Header{Name: zre.KeyHeader, Value: cfg.Key.String()})
-	}
+	cfg.Headers = slices.Concat(cfg.Headers, cfg.libraryHeaders())
 	e := &Engine{
 		cfg:          cfg,
 		powerSavings: saves,
@@ -98,6 +90,7 @@ func New(cfg Config) (*Engine, error) {
 		members:      groupMembers{},
 		elections:    elections{byGroup: map[string]*election{}},
 		introduced:   introductionIndex{retryAt: mono.Never},
+		leaves:       leafState{others: map[zre.ID]curve.Key{}},
 		ownerBytes:   map[owner]int{},
 		hintLoad:     hintLoad{countedAt: longAgo},
 		slowPeers:    slowPeers{},
@@ -134,6 +127,26 @@ func New(cfg Config) (*Engine, error) {
 	return e, nil
 }
 
+// libraryHeaders returns the headers that this library adds to every HELLO.
+func (c *Config) libraryHeaders() (headers zre.Headers) {
+	if c.Cluster != "" {
+		headers = append(headers, zre.Header{Name: clusterHeader, Value: c.Cluster})
+	}
+	if c.Incarnation != 0 {
+		headers = append(headers, zre.Header{Name: incarnationHeader, Value: strconv.FormatUint(c.Incarnation, 10)})
+	}
+	if len(c.Advertise) > 1 {
+		headers = append(headers, advertised(c.Advertise[1:]))
+	}
+	if !c.Key.IsZero() {
+		headers = append(headers, zre.Header{Name: zre.KeyHeader, Value: c.Key.String()})
+	}
+	if c.Leaf {
+		headers = append(headers, zre.Header{Name: naming.LeafHeader, Value: "1"})
+	}
+	return headers
+}
+
 func checkPeriods(cfg *Config) error {
 	if cfg.Expired <= cfg.Evasive {
 		return fmt.Errorf("zyre: Expired (%s) must be longer than Evasive (%s)", cfg.Expired, cfg.Evasive)
@@ -145,6 +158,7 @@ func checkPeriods(cfg *Config) error {
 func (e *Engine) Start(now mono.Time, fx *Effects) {
 	e.ticks.last = now
 	e.beaconClock.start(now)
+	e.startListening(now)
 	for _, s := range e.statics {
 		s.dialAt = now
 	}
@@ -184,7 +198,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	case *Drained:
 		e.drained(in)
 	case *Heard:
-		e.heard(now, in, fx)
+		e.heardOrDefer(now, in, fx)
 	case *Up:
 		e.up(now, in, fx)
 	case *Accepted:
@@ -280,16 +294,21 @@ func (e *Engine) do(now mono.Time, c Command, fx *Effects) error {
 // tick handles expired timers and schedules the next tick. Every Step runs it if it is due, so
 // traffic cannot delay it.
 func (e *Engine) tick(now mono.Time, fx *Effects) {
-	e.tickIntroductions(now, fx) // first, because it may schedule work that the rest of this tick performs
-	e.appended = backlog.Wire{}  // an idle node holds no buffer
+	// These come first, because they may schedule work that the rest of this tick performs.
+	e.tickIntroductions(now, fx)
+	nextBeacon := e.tickDeferredBeacons(now, fx)
+
+	e.appended = backlog.Wire{} // an idle node holds no buffer
 	e.ticks.last = now
 	e.ticks.next = now.Add(e.tickInterval())
 	e.tickBeacons(now, fx)
+	e.tickLeafCount(now, fx)
 	e.tickAwaitingHello(now, fx)
 	for _, s := range e.statics {
 		e.tickStatic(now, s, fx)
 	}
 	e.wake(e.introduced.retryAt)
+	e.wake(nextBeacon)
 	e.tickPeers(now, fx)
 	e.tickElections(now, fx)
 }

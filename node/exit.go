@@ -35,6 +35,9 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 		fx.Events = append(fx.Events, Event{Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: lost})
 		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
 	}
+	if visible && p.profile.isLeaf {
+		e.leaves.connected--
+	}
 	p.heldShouts = nil
 	e.endPaths(p, fx)
 	for _, g := range p.profile.groups {

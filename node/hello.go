@@ -34,6 +34,9 @@ func (e *Engine) sendHello(now mono.Time, b *mailbox, local netip.AddrPort, info
 	if !b.acceptsAcks {
 		headers = slices.DeleteFunc(headers, func(h zre.Header) bool { return h.Name == acksHeader })
 	}
+	if announcesAcks(headers) {
+		headers = e.withLeafCount(now, headers)
+	}
 	m := e.helloMsg(endpointOf(netip.AddrPortFrom(local.Addr().Unmap(), e.cfg.Port)), headers)
 	b.lastSeq = 1
 	e.queue(now, b, m, b.lastSeq, fx)
@@ -129,6 +132,8 @@ func (e *Engine) admitHello(now mono.Time, l *inbound, m *zre.Msg, fx *Effects) 
 	switch {
 	case !e.helloFitsBudget(l, m.Hello):
 		e.refuse(now, l, overBudgetText, e.budgetInfo(), fx)
+	case e.cfg.Leaf && announcesLeaf(m.Hello):
+		e.refuse(now, l, bothLeavesText, l.remote.String(), fx)
 	case !clustersMatch(cluster, e.cfg.Cluster):
 		e.rejectCluster(now, l, m, cluster, fx)
 	case len(m.Hello.Groups) > e.cfg.Limits.Groups:
@@ -156,7 +161,14 @@ func (e *Engine) identifySender(now mono.Time, h *peerHello, fx *Effects) *peer 
 			greeted = e.evict(now, inbox, l.id, l.key, fx)
 		}
 	}
-	p := e.peerOrNew(now, l.id, fx)
+	p := e.peers.get(l.id)
+	switch {
+	case p != nil:
+	case announcesLeaf(h.msg.Hello):
+		p = e.addPeer(now, l.id, fx) // a beacon for each leaf would wake all the others
+	default:
+		p = e.discover(now, l.id, fx)
+	}
 	if p == nil {
 		e.dropMailbox(greeted, "too many peers", fx)
 		e.refuse(now, l, "HELLO refused: too many peers", l.remote.String(), fx)

@@ -59,9 +59,13 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	}
 	p := e.peers.get(in.ID)
 	if len(in.Endpoints) == 0 {
+		delete(e.leaves.others, in.ID)
 		if p != nil {
 			e.withdrawHint(now, p, in.Source, fx)
 		}
+		return
+	}
+	if e.isKnownLeaf(in.ID, in.Key) {
 		return
 	}
 	if why := e.checkHint(p, in); why != "" {
@@ -93,7 +97,7 @@ func (e *Engine) found(now mono.Time, in *Found, fx *Effects) {
 	switch {
 	case e.adoptStatic(now, p, fx):
 	case p.needsDial():
-		e.scheduleDial(now, p)
+		e.scheduleHintDial(now, p)
 	case p.isConnected() && p.pings.unanswered == 0 && !containsAddr(eps, p.mailbox.remote):
 		// The peer may have moved: see migrateToHint.
 		e.ping(now, p, fx)

@@ -51,6 +51,7 @@ type Up struct {
 	RoundTrip time.Duration
 	Preambles bool   // READY has announced that the peer's inbox accepts preambles
 	NoAcks    bool   // READY lacks the announcement of lossless sessions, so HELLO does not offer one
+	Leaf      bool   // READY has announced that the peer is a leaf
 	Relay     zre.ID // the one of Dial.Relays that forwards the link; Remote is then ignored
 }
 
@@ -194,6 +195,9 @@ func (i *Up) String() string {
 	}
 	if i.NoAcks {
 		s += " no-acks"
+	}
+	if i.Leaf {
+		s += " leaf"
 	}
 	if !i.Relay.IsZero() {
 		s += " relay " + short(i.Relay)

@@ -102,6 +102,9 @@ func (e *Engine) peerIntroduced(now mono.Time, relay *peer, text string, fx *Eff
 
 // applyIntroduction makes an introduction a hint, and dials its peer unless that is connected.
 func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, fx *Effects) {
+	if e.isKnownLeaf(in.id, in.key) {
+		return
+	}
 	p := e.peers.get(in.id)
 	if why := e.checkHint(p, &Found{Key: in.key}); why != "" {
 		e.note(in.id, why, relaySource, fx)
@@ -120,7 +123,7 @@ func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, 
 	case p.visible():
 		e.probeSoon(now, p)
 	case p.mailbox == nil:
-		e.scheduleDial(now, p)
+		e.scheduleHintDial(now, p)
 	case e.isDialingWithoutRelays(p.mailbox):
 		e.redial(now, p, p.mailbox, e.endpoints(p), "a relay has introduced the peer", fx)
 	}
@@ -175,6 +178,7 @@ func (e *Engine) dropIntroduction(relay *peer, text string) *peer {
 	}
 	relay.extra().introductions = slices.Delete(relay.introductions(), i, i+1)
 	e.introduced.count--
+	delete(e.leaves.others, id)
 	e.updateCharge(relay)
 	return e.peers.get(id)
 }

@@ -48,8 +48,8 @@ func (e *Engine) tickInterval() time.Duration {
 }
 
 // seemsPresent reports whether p may be spared PINGs, because its beacons arrive. With low
-// power, that also holds for a peer that was found in another way.
+// power, that also holds for a peer that was found in another way. A leaf never sends beacons.
 func (e *Engine) seemsPresent(p *peer) bool {
 	needsNoBeacons := e.powerSavings.pings && len(p.addrs.beacons) == 0
-	return !p.beaconsMissing(e.ticks.last, e.beaconTimeout()) || needsNoBeacons
+	return !p.beaconsMissing(e.ticks.last, e.beaconTimeout()) || needsNoBeacons || p.profile.isLeaf
 }

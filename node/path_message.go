@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/zre"
@@ -24,6 +25,7 @@ const (
 	verbGone     = "gone"     // ID: the sender no longer does
 	verbUnrouted = "unrouted" // ID: like gone, but the sender still has a session with the peer; only in lossless sessions
 	verbReset    = "reset"    // forget all of the sender's introductions
+	verbLeaves   = "leaves"   // COUNT: the sender has that many leaves; only to leaves
 )
 
 // sendPathMsg sends a message about paths, if p can receive one.
@@ -51,6 +53,8 @@ func (e *Engine) pathMsg(now mono.Time, p *peer, text string, fx *Effects) {
 		e.introductionWithdrawn(now, p, args, verb == verbUnrouted, fx)
 	case verbReset:
 		e.forgetIntroductions(p)
+	case verbLeaves:
+		e.noteLeafCount(now, p, leaves.ParseCount(args))
 	}
 }
 

@@ -136,6 +136,8 @@ type profile struct {
 	limits       messageLimits // the lower of its limits and ours; zero before its HELLO
 	isGoZyre     bool          // it has announced its ID in READY, which only go-zyre does
 	acknowledges bool          // both nodes have announced acksHeader: see isLossless
+	isLeaf       bool          // it has announced Config.Leaf; constant while it is visible
+	leafCount    int           // the number of leaves that it has announced: see leaf_count.go
 	votesInWaves bool          // it runs another implementation, and has sent ELECT or LEADER
 }
 
@@ -147,6 +149,8 @@ func (pr *profile) update(m *zre.Msg, own messageLimits) {
 	pr.status = m.Status
 	pr.cluster, _ = m.Hello.Headers.Get(clusterHeader)
 	pr.limits = own.within(m.Hello)
+	pr.isLeaf = announcesLeaf(m.Hello)
+	pr.leafCount = parseLeafCount(m.Hello)
 }
 
 // liveness records the signs that a peer is alive, and that our mailbox reaches it.

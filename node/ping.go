@@ -52,7 +52,7 @@ func (e *Engine) ping(now mono.Time, p *peer, fx *Effects) {
 	first := p.pings.unanswered == 0
 	if first {
 		p.pings.firstAt = now
-		p.pings.silenceBefore = max(e.cfg.Evasive, min(now.Sub(p.liveness.lastHeard), e.pingInterval()))
+		p.pings.silenceBefore = max(e.cfg.Evasive, min(now.Sub(p.liveness.lastHeard), e.pingIntervalTo(p)))
 		b.ledger.sentAtPing = b.ledger.sent
 	}
 	b.pingsSent++

@@ -24,6 +24,7 @@ type PeerInfo struct {
 	QueuedBytes int
 	Path        Path   // the less direct one of the two directions
 	Relay       zre.ID // the node that forwards; zero unless Path is Relayed
+	Leaf        bool   // it has announced Config.Leaf
 }
 
 // ID returns this node's ID.
@@ -129,6 +130,7 @@ func (p *peer) info() PeerInfo {
 	i := PeerInfo{
 		ID: p.id, Name: p.profile.name, Endpoint: p.profile.endpoint, Headers: headerMap(p.profile.headers),
 		Groups: slices.Clone(p.profile.groups), State: p.liveness.state, RTT: p.rtt.last, LastHeard: p.liveness.lastHeard,
+		Leaf: p.profile.isLeaf,
 	}
 	i.Path, i.Relay = p.shownPath()
 	if p.mailbox != nil {

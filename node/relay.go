@@ -91,7 +91,8 @@ func (e *Engine) withdraw(now mono.Time, p *peer, fx *Effects) {
 func (e *Engine) introductionTargets(p *peer) (others []*peer) {
 	for _, other := range e.peers.sorted {
 		isSameCluster := clustersMatch(p.profile.cluster, other.profile.cluster)
-		if other.id != p.id && other.path.introduced && e.forwards(other) && isSameCluster {
+		areBothLeaves := p.profile.isLeaf && other.profile.isLeaf
+		if !areBothLeaves && other.id != p.id && other.path.introduced && e.forwards(other) && isSameCluster {
 			others = append(others, other)
 		}
 	}

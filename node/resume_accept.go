@@ -55,6 +55,7 @@ func (e *Engine) acceptResume(now mono.Time, p *peer, h *peerHello, fx *Effects)
 	p.profile.headers = shownHeaders(h.msg.Hello.Headers)
 	p.liveness.seemsToHaveLeft = false
 	e.recordAlive(now, p)
+	e.noteLeafCount(now, p, parseLeafCount(h.msg.Hello))
 	e.syncGroups(p, h.msg, fx)
 	e.chargeTo(e.ownerOf(h.from), p)
 	e.markActive(p, mono.Never)

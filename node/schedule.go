@@ -32,7 +32,8 @@ func (e *Engine) tickPeers(now mono.Time, fx *Effects) {
 	beaconTimeout := e.beaconTimeout()
 	for _, p := range e.peers.sorted {
 		quiet := now.Sub(p.liveness.lastHeard)
-		isSpared := quiet < longestSilence && !p.beaconsMissing(now, beaconTimeout)
+		lacksBeacons := !p.profile.isLeaf && p.beaconsMissing(now, beaconTimeout)
+		isSpared := quiet < longestSilence && !lacksBeacons
 		mayNeedPing := quiet >= e.cfg.Evasive && !isSpared
 		switch {
 		case p.deadlines.nextCheck <= now || mayNeedPing:
@@ -83,8 +84,8 @@ func (p *peer) isIdle() bool {
 }
 
 // pingDue returns when to ping a silent peer that has no PING outstanding: after Evasive, or after
-// pingInterval if it has acknowledged all our messages. Between two go-zyre nodes, the one with the
-// lower ID pings slightly earlier, at aligned times that cover several peers. The other node then
+// pingInterval if it has acknowledged all our messages. Between two go-zyre nodes, one
+// pings slightly earlier, at aligned times that cover several peers. The other node then
 // need not send a PING of its own.
 func (e *Engine) pingDue(p *peer) mono.Time {
 	gap := e.cfg.Evasive
@@ -93,9 +94,9 @@ func (e *Engine) pingDue(p *peer) mono.Time {
 	}
 	spared := p.canSend() && p.mailbox.ledger.acked == p.mailbox.ledger.sent && e.seemsPresent(p)
 	if spared {
-		gap = e.pingInterval()
+		gap = e.pingIntervalTo(p)
 	}
-	if e.cfg.ID.Compare(p.id) > 0 {
+	if !e.pingsFirst(p) {
 		if spared && gap > e.cfg.Evasive {
 			gap += e.cfg.Evasive / 5 // it may know a few more peers than this node
 		}
@@ -105,12 +106,31 @@ func (e *Engine) pingDue(p *peer) mono.Time {
 	return p.liveness.lastHeard.Add(gap - grid/2).Truncate(grid)
 }
 
+// pingsFirst reports whether this node, and not p, sends the PINGs of an idle session. That is the node
+// with the lower ID, but never a leaf: its peer can serve many leaves in one wake-up.
+func (e *Engine) pingsFirst(p *peer) bool {
+	if e.cfg.Leaf != p.profile.isLeaf && p.isLossless() {
+		return p.profile.isLeaf
+	}
+	return e.cfg.ID.Compare(p.id) < 0
+}
+
+// pingIntervalTo is pingInterval, except that a leaf follows the pace of a peer that has many leaves.
+func (e *Engine) pingIntervalTo(p *peer) time.Duration {
+	if e.cfg.Leaf {
+		return e.pingIntervalAmong(len(e.peers.sorted) + p.profile.leafCount)
+	}
+	return e.pingInterval()
+}
+
 // pingInterval returns how long a peer may be silent while its beacons arrive. Above manyPeers
 // peers it grows with their number, so a node sends no more PINGs in a large mesh than in a
 // small one. It leaves half of Expired to find out whether the peer answers.
-func (e *Engine) pingInterval() time.Duration {
+func (e *Engine) pingInterval() time.Duration { return e.pingIntervalAmong(len(e.peers.sorted)) }
+
+func (e *Engine) pingIntervalAmong(n int) time.Duration {
 	quiet := e.cfg.Evasive
-	if n := len(e.peers.sorted); n > manyPeers {
+	if n > manyPeers {
 		quiet = e.cfg.Evasive * time.Duration(n) / manyPeers
 	}
 	if e.powerSavings.pings {

@@ -17,7 +17,7 @@ import (
 //	config KEY VALUE…     before start: id, seed, name, group, contest, header,
 //	                      cluster, incarnation, port, static, advertise,
 //	                      interval, evasive, expired, lowpower, slowpeer, queuemsgs, queuebytes, groups, peers,
-//	                      nobeacon, key, noreverse, relay, remembered, layer
+//	                      nobeacon, key, noreverse, relay, leaf, remembered, layer
 //	uuid ID FORM          the rest of ID: v4, or swapped as .NET writes it
 //	start                 at time 0
 //	run 5s                tick whenever Next says so, until 5s
@@ -285,6 +285,8 @@ func (s *script) config(l *golden.Line) {
 		s.cfg.Limits.Peers = l.Number()
 	case "noreverse":
 		s.cfg.NoReverse = true
+	case "leaf":
+		s.cfg.Leaf = true
 	case "relay":
 		s.cfg.Relay = true
 	case "remembered":

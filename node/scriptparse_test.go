@@ -60,6 +60,7 @@ func (s *script) parseInput(l *golden.Line) Input {
 		}
 		u.Preambles = l.Accept("preambles")
 		u.NoAcks = l.Accept("no-acks")
+		u.Leaf = l.Accept("leaf")
 		if l.Accept("relay") {
 			u.Relay = s.parseID(l)
 		}

@@ -107,7 +107,7 @@ func parseSessionInfo(h *zre.Hello) sessionInfo {
 // this library alone. It does not change h.
 func shownHeaders(h zre.Headers) zre.Headers {
 	internal := func(h zre.Header) bool {
-		return h.Name == sessionHeader || h.Name == limitsHeader || h.Name == acksHeader
+		return h.Name == sessionHeader || h.Name == limitsHeader || h.Name == acksHeader || h.Name == leafCountHeader
 	}
 	if !slices.ContainsFunc(h, internal) {
 		return h

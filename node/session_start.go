@@ -115,6 +115,7 @@ func (e *Engine) emitEnter(now mono.Time, p *peer, endpoint string, fx *Effects)
 	p.liveness.state = StateReady
 	p.liveness.lastHeard = now
 	p.profile.endpoint = endpoint
+	e.countEntered(now, p)
 	fx.Events = append(fx.Events, Event{
 		Kind: Enter, Peer: p.id, Name: p.profile.name, Headers: headerMap(p.profile.headers), Endpoint: p.profile.endpoint,
 	})

@@ -25,8 +25,17 @@ func (e *Engine) shiftDeadlines(late time.Duration) {
 		shift(late, &el.since, &el.nextLeaderAt, &el.wave.timeoutAt)
 	}
 	e.slowPeers.shift(late)
+	e.leaves.shift(late)
 	shift(late, &e.hintLoad.fullUntil, &e.hintLoad.countedAt, &e.flush.since, &e.introduced.retryAt)
 	shift(late, &e.duplicates.ownIDHeard.since, &e.duplicates.ownIDHeard.last, &e.duplicates.ownIDDialAt)
+}
+
+func (l *leafState) shift(late time.Duration) {
+	l.arrivals.Shift(late)
+	shift(late, &l.settledAt)
+	for i := range l.deferred {
+		shift(late, &l.deferred[i].dueAt)
+	}
 }
 
 func (s slowPeers) shift(late time.Duration) {

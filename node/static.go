@@ -32,6 +32,8 @@ type staticEndpoint struct {
 	// remembered is true if the endpoint was saved by an earlier run. Its dials are guarded, and its
 	// failures are not reported.
 	remembered bool
+	// isReportedLeaf is true once this leaf has warned that the node there is a leaf too.
+	isReportedLeaf bool
 }
 
 func newStaticEndpoint(to Target) *staticEndpoint {
@@ -49,6 +51,7 @@ func (e *Engine) retryStatic(now mono.Time, s *staticEndpoint) {
 	s.mailbox = nil
 	s.backoff = min(2*s.backoff, staticBackoffMax)
 	s.dialAt = now.Add(s.backoff - time.Duration(e.rng.Int64N(int64(s.backoff/4)+1)))
+	s.dialAt = s.dialAt.Add(e.spreadDelay(now))
 	e.wake(s.dialAt)
 }
 
@@ -116,6 +119,8 @@ func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects)
 		e.dropMailbox(s.mailbox, why, fx)
 		s.backoff = staticBackoffMax
 		e.retryStatic(now, s)
+	case in.Leaf && e.cfg.Leaf:
+		e.staticIsLeaf(now, s, fx)
 	case p == nil && in.Peer.IsZero():
 		s.mailbox.open = true
 		s.greetedAt = now

@@ -80,7 +80,7 @@ func (e *Engine) tickStopping(now mono.Time, fx *Effects) {
 	for _, p := range e.peers.sorted {
 		e.sayGoodbye(p, fx)
 	}
-	if e.cfg.Beacon {
+	if e.sendsBeacons() {
 		fx.Beacons = append(fx.Beacons, Beacon{}, Beacon{}, Beacon{})
 	}
 	fx.Events = append(fx.Events, Event{Kind: Stop, Peer: e.cfg.ID, Name: e.cfg.Name})

@@ -142,6 +142,7 @@ const (
 	clusterHeader     = "X-ZYRE-CLUSTER"     // Config.Cluster
 	endpointsHeader   = "X-ZYRE-ENDPOINTS"   // Config.Advertise without the first, separated by commas
 	incarnationHeader = "X-ZYRE-INCARNATION" // Config.Incarnation
+	leafCountHeader   = "X-ZYRE-LEAVES"      // the number in leaf_count.go, only together with acksHeader
 	sessionHeader     = "X-ZYRE-SESSION"     // sessionInfo, only for go-zyre nodes
 )
 

@@ -43,7 +43,7 @@ func (cfg Config) Check() error {
 	if cfg.Security != nil {
 		s.auth = &authorizer{}
 	}
-	for _, step := range []func(*Config) error{s.checkTexts, s.checkPeriods, s.checkDiscovery, s.checkInbox, s.checkGossip, s.checkLimits} {
+	for _, step := range []func(*Config) error{s.checkTexts, s.checkPeriods, s.checkLeaf, s.checkDiscovery, s.checkInbox, s.checkGossip, s.checkLimits} {
 		if err := step(&cfg); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/gossip/relay"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -160,9 +161,10 @@ func (n *Node) isOurs(addr netip.Addr) bool {
 	return slices.ContainsFunc(n.mu.engine.Endpoints(), func(ep zre.Endpoint) bool { return ep.Host == addr.String() })
 }
 
-// publish updates this node's tuple if its endpoint has changed. The caller must hold mu.
+// publish updates this node's tuple if its endpoint has changed. A leaf has no tuple. The caller must
+// hold mu.
 func (n *Node) publish() {
-	if n.gossip == nil || !n.mu.phase.active() {
+	if n.gossip == nil || n.isLeaf || !n.mu.phase.active() {
 		return
 	}
 	if n.isOurs(n.gossip.local) {
@@ -202,7 +204,8 @@ func (n *Node) reportPeers(events []node.Event) {
 	for i := range events {
 		switch ev := &events[i]; ev.Kind {
 		case Enter:
-			if ep, err := zre.ParseEndpoint(ev.Endpoint); err == nil {
+			isLeaf := ev.Headers[naming.LeafHeader] != ""
+			if ep, err := zre.ParseEndpoint(ev.Endpoint); err == nil && !isLeaf {
 				peer, _ := n.mu.engine.Peer(ev.Peer)
 				met := &gossip.Met{ID: ev.Peer, Endpoint: ep, Indirect: peer.Path != node.Direct}
 				if n.auth != nil {

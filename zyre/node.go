@@ -41,6 +41,7 @@ type Node struct {
 	cluster     string
 	clock       clock              // the engine's time
 	selective   bool               // the inbox accepts connections only on the chosen interfaces
+	isLeaf      bool               // Config.Leaf
 	isRelay     bool               // the node forwards connections between its peers
 	limits      Limits             // Config.Limits, with defaults
 	codec       zre.Limits         // the part of limits that the decoder enforces

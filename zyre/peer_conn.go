@@ -148,7 +148,7 @@ func (n *Node) dial(w *peerConn, k *diallimit.Request, d *mailboxDial) {
 		peer, _ := zre.ParseIdentity(conn.PeerIdentity()) // zero: libzmq announces none
 		n.stepLocked(&node.Up{
 			Link: w.link, Local: conn.Local(), Remote: conn.Remote(), Peer: peer, RoundTrip: conn.RoundTrip(),
-			Preambles: conn.PeerDiverts(), NoAcks: !conn.PeerAcks(), Relay: relay,
+			Preambles: conn.PeerDiverts(), NoAcks: !conn.PeerAcks(), Leaf: conn.PeerLeaf(), Relay: relay,
 		})
 	}
 }
@@ -204,6 +204,7 @@ func (n *Node) linkConfig(socket link.SocketType) link.Config {
 	}
 	cfg.Accept = []link.SocketType{link.Dealer}
 	cfg.Divert = n.divert
+	cfg.Leaf = n.isLeaf
 	cfg.Opening.Ends = zre.IsHello
 	cfg.CheckIdentity = func(id []byte) error {
 		_, err := zre.ParseIdentity(id)

@@ -30,6 +30,9 @@ type Peer struct {
 	// "chacha20-poly1305", or "xsalsa20-poly1305" for a peer that supports only standard
 	// CURVE. It is empty without Config.Security, and while the peer is reconnecting.
 	Cipher string
+
+	// Leaf reports whether the peer is a leaf: see Config.Leaf.
+	Leaf bool
 }
 
 // PeerState is the responsiveness of a peer: Ready, Evasive or Silent. It is the same
@@ -86,7 +89,7 @@ func (n *Node) peer(i *node.PeerInfo) Peer {
 	return Peer{
 		ID: i.ID, Name: i.Name, Endpoint: i.Endpoint, Headers: i.Headers, Groups: i.Groups,
 		State: i.State, RTT: i.RTT, LastSeen: n.clock.wall(i.LastHeard), Queued: i.QueuedMsgs,
-		Path: i.Path.String(), Relay: i.Relay, Cipher: n.cipherOf(i.ID),
+		Path: i.Path.String(), Relay: i.Relay, Cipher: n.cipherOf(i.ID), Leaf: i.Leaf,
 	}
 }
 

@@ -18,13 +18,13 @@ import (
 // start. A host that receives no beacons therefore needs Config.Peers only once.
 
 // loadAddresses adds the remembered addresses to the static endpoints, and announces a fixed
-// port. Call it after secure, checkDiscovery and checkInbox.
+// port unless the node is a leaf. Call it after secure, checkDiscovery and checkInbox.
 func (s *settings) loadAddresses(cfg *Config) error {
 	guard := s.auth.guardOrNil()
 	if guard.Roster() == nil {
 		return nil
 	}
-	if isFixedPort(cfg.Listen) {
+	if isFixedPort(cfg.Listen) && !cfg.Leaf {
 		s.engine.Headers = append(s.engine.Headers, zre.Header{Name: access.FixedPortHeader, Value: "1"})
 	}
 	stored, err := guard.Roster().AddressBook().Addresses()

@@ -2,10 +2,12 @@ package zyre
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/namesake"
 )
 
@@ -21,7 +23,7 @@ type waiters struct {
 // If several peers use the name, WaitPeer sends each a PING, and ignores those that exit or become
 // Silent instead of answering. That takes about a second if one of them has lost power.
 //
-// The error is ErrClosed or ctx.Err(). If several peers remain, the error matches
+// The error is ErrClosed or ctx.Err(), which a leaf wraps. If several peers remain, the error matches
 // ErrAmbiguousName and lists their IDs.
 func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 	var found []Peer
@@ -30,6 +32,9 @@ func (n *Node) WaitPeer(ctx context.Context, name string) (Peer, error) {
 			found = n.PeersByName(name)
 			return len(found) > 0
 		})
+		if n.isLeaf && errors.Is(err, context.DeadlineExceeded) {
+			return Peer{}, fmt.Errorf("zyre: no peer is named %q: %w%s", name, err, leaves.Hint(true))
+		}
 		if err != nil {
 			return Peer{}, err
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/namesake"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -18,8 +19,13 @@ type Node struct {
 	// process each time. Ticks that are not received are dropped, and there are none after the node
 	// has closed. The node keeps the channel for its lifetime.
 	NewPulse func() <-chan struct{}
-	// IsConnecting reports whether the node is connecting to a peer that has not entered yet.
+	// IsConnecting reports whether the node is connecting to a peer that has not entered yet, or
+	// whether Leaves is incomplete.
 	IsConnecting func() bool
+	// IsLeaf is Config.Leaf.
+	IsLeaf bool
+	// Leaves reports how far the discovery of leaves, or by a leaf, has come.
+	Leaves func() leaves.Status
 	// CheckAlive is the argument of namesake.Narrow.
 	CheckAlive namesake.Check
 	// NoteProgress records that the application has processed one event of a batch. Peers otherwise

@@ -33,7 +33,7 @@ func FlagOf(field string) string { return flagOf[field] }
 
 // flagOf maps each field of zyre.Config to its flag.
 var flagOf = map[string]string{
-	"Name": "name", "Cluster": "cluster", "Groups": "group", "Contest": "contest", "Headers": "header",
+	"Name": "name", "Cluster": "cluster", "Groups": "group", "Contest": "contest", "Headers": "header", "Leaf": "leaf",
 	"BeaconPort": "port", "Interval": "interval", "Evasive": "evasive", "Expired": "expired", "Interface": "interface",
 	"Listen": "listen", "Peers": "peer", "GossipConnect": "gossip-connect", "GossipBind": "gossip-bind",
 	"Swim": "swim", "Swim.Bind": "swim", "Swim.Seeds": "swim-join", "Swim.Key": "swim-key-file",

@@ -12,6 +12,7 @@ var FlagVariables = map[string]string{
 	"name":        "ZYRE_NAME",
 	"port":        "ZYRE_PORT",
 	"cluster":     "ZYRE_CLUSTER",
+	"leaf":        "ZYRE_LEAF",
 	"low-power":   "ZYRE_LOW_POWER",
 	"relay":       "ZYRE_RELAY",
 	"no-reverse":  "ZYRE_NO_REVERSE",

@@ -27,3 +27,6 @@ const (
 // begin with ServiceGroup, and do not mistake this one for a service, because it is not a valid
 // service name.
 const TopicGroup = ServiceGroup + "topics/#"
+
+// LeafHeader is the header with which a leaf identifies itself in HELLO. Its value is "1".
+const LeafHeader = "X-ZYRE-LEAF"

@@ -26,6 +26,7 @@ var pure = map[string][]string{
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          nil,
 	"internal/indexheap":          nil,
+	"internal/leaves":             nil,
 	"internal/mono":               nil,
 	"internal/names/namecache":    nil,
 	"internal/names/naming":       nil,

@@ -80,6 +80,8 @@ type Config struct {
 	ErrUnconfirmed error
 	// CheckAlive tests the nodes that use one name. It is called without a lock.
 	CheckAlive namesake.Check
+	// NotFoundHint is appended to the errors for a host that matches no node.
+	NotFoundHint string
 }
 
 // Host manages the listeners and streams of a node. It is safe for concurrent use. PeerExited,

@@ -45,9 +45,10 @@ func (h *Host) resolve(ctx context.Context, host string) ([]Peer, error) {
 		case errors.Is(err, node.ErrClosed):
 			return nil, errNodeClosed
 		case ctx.Err() != nil:
-			return nil, describe(fmt.Sprintf("peer %q is not connected: %v", host, ctx.Err()), node.ErrUnknownPeer, ctx.Err())
+			return nil, describe(fmt.Sprintf("peer %q is not connected: %v%s", host, ctx.Err(), h.cfg.NotFoundHint), node.ErrUnknownPeer, ctx.Err())
 		case round == maxResolveRounds || !h.cfg.Mesh.IsConnecting():
-			return nil, fmt.Errorf("%w: no peer has the name or ID %q; Peers lists the connected peers, and WaitPeer waits for one", node.ErrUnknownPeer, host)
+			return nil, fmt.Errorf("%w: no peer has the name or ID %q; Peers lists the connected peers, and WaitPeer waits for one%s",
+				node.ErrUnknownPeer, host, h.cfg.NotFoundHint)
 		}
 	}
 }

@@ -56,6 +56,7 @@ type MeshFlags struct {
 	evasive      time.Duration
 	expired      time.Duration
 	lowPower     bool
+	leaf         bool
 	secure       bool // set by Config
 	listen       string
 	peers        []string
@@ -106,6 +107,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	DurationVar(fs, &f.evasive, "evasive", 5*time.Second, "ping a peer that has been silent for this\n`time`")
 	DurationVar(fs, &f.expired, "expired", 30*time.Second, "disconnect a peer that has been silent for this\n`time`")
 	fs.BoolVar(&f.lowPower, "low-power", false, "save power by waking up less often when idle; failed peers take longer to detect")
+	fs.BoolVar(&f.leaf, "leaf", false, "connect only to nodes that are not leaves, such as gateways; for meshes with many devices")
 	fs.StringVar(&f.listen, "listen", "", "listen for TCP connections from peers at this `address`: "+
 		"host:port, a port, or a range such as 41000-41010 (default: any free port)")
 	fs.Var((*listValue)(&f.peers), "peer", "connect to the peer at this `endpoint` (tcp://host:port) without discovery; may be repeated")
@@ -118,7 +120,7 @@ func (f *MeshFlags) Add(cmd *cobra.Command) {
 	fs.BoolVar(&f.report, "report", true, "send this node's events to the mesh's log collectors (see zyre log); --report=false turns this off")
 	fs.StringVar(&f.LogLevel, "log-level", "warn", "log `level` for standard error: debug, info, warn,\nerror or off")
 	fs.BoolVarP(&f.JSON, "json", "j", false, "print one JSON object per line")
-	BindVariables(cmd, "name", "port", "cluster", "low-power")
+	BindVariables(cmd, "name", "port", "cluster", "low-power", "leaf")
 	f.completeFlags(cmd)
 	fs.VisitAll(func(flag *pflag.Flag) {
 		if !own[flag.Name] {
@@ -134,7 +136,7 @@ func (f *MeshFlags) Config(logs io.Writer) (zyre.Config, error) {
 		BeaconPort: f.Port, Interval: f.interval, Evasive: f.evasive, Expired: f.expired,
 		Listen: CleanAddress(f.listen), Peers: cleanEndpoints(f.peers),
 		GossipConnect: cleanEndpoints(f.gossipTo), GossipBind: cleanEndpoints(f.gossipAt), Headers: map[string]string{},
-		ID: f.ID, Discard: f.Discard, Limits: f.Limits, LowPower: f.lowPower,
+		ID: f.ID, Discard: f.Discard, Limits: f.Limits, LowPower: f.lowPower, Leaf: f.leaf,
 	}
 	err := f.paths.Apply(&cfg)
 	if err != nil {

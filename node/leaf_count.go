@@ -1,0 +1,102 @@
+package node
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Nodes announce the number of leaves in HELLO, and send their leaves verbLeaves when it has changed much.
+// A leaf uses the number to spread its dials, and repeats it to the nodes that it dials. A new node thus
+// knows how many leaves to expect, even if it is the only node that is not a leaf.
+
+// Leaves reports how far the discovery of leaves, or by a leaf, has come. Its result is for package zyre.
+func (e *Engine) Leaves(now mono.Time) leaves.Status {
+	if e.cfg.Leaf {
+		return leaves.Status{IsIncomplete: e.cfg.Beacon && now < e.leaves.settledAt}
+	}
+	return leaves.Status{
+		Connected:    e.leaves.connected,
+		Announced:    e.announcedLeaves(),
+		IsIncomplete: e.leaves.arrivals.Expected(now) > 0,
+	}
+}
+
+// announcedLeaves returns the highest number that a peer has announced, other than a leaf.
+func (e *Engine) announcedLeaves() (most int) {
+	for _, p := range e.peers.sorted {
+		if p.visible() && !p.profile.isLeaf {
+			most = max(most, p.profile.leafCount)
+		}
+	}
+	return most
+}
+
+// leafCount returns the number of leaves that this node announces. Estimates count only in a large mesh:
+// in a small one, they would make a new node wait for leaves that have left.
+func (e *Engine) leafCount(now mono.Time) int {
+	if estimate := max(e.leaves.meshSize, e.leaves.arrivals.Expected(now)); estimate > leaves.Few {
+		return estimate
+	}
+	return e.leaves.connected
+}
+
+// withLeafCount appends leafCountHeader to the extra headers of a HELLO, if there are leaves and it fits.
+func (e *Engine) withLeafCount(now mono.Time, headers []zre.Header) []zre.Header {
+	count := e.leafCount(now)
+	if count == 0 {
+		return headers
+	}
+	longer := append(slices.Clip(headers), zre.Header{Name: leafCountHeader, Value: strconv.Itoa(count)})
+	if e.checkHelloWith(longer...) != nil {
+		return headers
+	}
+	return longer
+}
+
+// parseLeafCount returns the number of leaves that h announces.
+func parseLeafCount(h *zre.Hello) int {
+	if text, ok := h.Headers.Get(leafCountHeader); ok {
+		return leaves.ParseCount(text)
+	}
+	return 0
+}
+
+// noteLeafCount records the number of leaves that the visible peer p has announced.
+func (e *Engine) noteLeafCount(now mono.Time, p *peer, count int) {
+	p.profile.leafCount = count
+	switch {
+	case !e.cfg.Leaf:
+		e.leaves.arrivals.Update(now, count, e.leaves.connected)
+	case p.isLossless(): // earlier releases announce nothing, which does not mean that there are no leaves
+		e.leaves.meshSize = e.announcedLeaves()
+	}
+}
+
+// countEntered updates the numbers of leaves for p, which has just become visible.
+func (e *Engine) countEntered(now mono.Time, p *peer) {
+	if p.profile.isLeaf {
+		e.leaves.connected++
+	}
+	e.noteLeafCount(now, p, p.profile.leafCount)
+}
+
+// tickLeafCount sends the number of leaves to all of them if it has grown by a quarter, or halved. Each
+// leaf that arrives thus causes a few messages on average, however large the mesh is.
+func (e *Engine) tickLeafCount(now mono.Time, fx *Effects) {
+	count := e.leafCount(now)
+	reported := e.leaves.reported
+	hasChangedMuch := count > reported+reported/4 || count < reported/2
+	if !hasChangedMuch || max(count, reported) <= leaves.Few {
+		return
+	}
+	e.leaves.reported = count
+	for _, p := range slices.Clone(e.peers.sorted) { // a full queue removes its peer
+		if p.profile.isLeaf {
+			e.sendPathMsg(now, p, verbLeaves+" "+strconv.Itoa(count), fx)
+		}
+	}
+}

@@ -1,0 +1,97 @@
+package node
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// All leaves learn of a new or restarted node at the same moment. In a large mesh, each of them therefore
+// reacts after a random delay: to a beacon, to a hint, and to the loss of a static peer.
+
+// maxDeferredBeacons limits the beacons that wait. Further ones are handled immediately, so that forged
+// beacons cannot hide a real one.
+const maxDeferredBeacons = 64
+
+// deferredBeacon is a beacon that a leaf handles later.
+type deferredBeacon struct {
+	heard Heard
+	dueAt mono.Time // the same for all beacons of one node
+}
+
+// spreadDelay returns a random delay for a dial. It is zero unless this node is one of many leaves. A
+// leaf that has just started discovers nodes that the others already know, so it does not wait either.
+func (e *Engine) spreadDelay(now mono.Time) time.Duration {
+	window := min(leaves.Window(e.leaves.meshSize), e.cfg.Expired/2) // a hint expires
+	if window == 0 || now < e.leaves.settledAt {
+		return 0
+	}
+	return time.Duration(e.rng.Int64N(int64(window)))
+}
+
+// scheduleHintDial is scheduleDial for a peer that a hint has announced. The peer's HELLO ends the delay.
+func (e *Engine) scheduleHintDial(now mono.Time, p *peer) {
+	e.scheduleDial(now.Add(e.spreadDelay(now)), p)
+}
+
+// heardOrDefer handles a beacon now or later.
+func (e *Engine) heardOrDefer(now mono.Time, in *Heard, fx *Effects) {
+	if !e.deferBeacon(now, in) {
+		e.heard(now, in, fx)
+	}
+}
+
+// deferBeacon reports whether it has kept a beacon for tickDeferredBeacons.
+func (e *Engine) deferBeacon(now mono.Time, in *Heard) bool {
+	if e.leaves.meshSize <= leaves.Few || !e.isNews(now, in) {
+		return false
+	}
+	dueAt := now.Add(e.spreadDelay(now))
+	for _, d := range e.leaves.deferred {
+		if d.heard == *in {
+			return true
+		}
+		if d.heard.Beacon.ID == in.Beacon.ID {
+			dueAt = d.dueAt
+		}
+	}
+	if dueAt <= now || len(e.leaves.deferred) == maxDeferredBeacons {
+		return false
+	}
+	e.leaves.deferred = append(e.leaves.deferred, deferredBeacon{heard: *in, dueAt: dueAt})
+	e.wake(dueAt)
+	return true
+}
+
+// isNews reports whether a beacon may cause a dial: its node or address is new, or is back after a gap.
+func (e *Engine) isNews(now mono.Time, in *Heard) bool {
+	b := &in.Beacon
+	if b.Port == 0 || b.Secure != e.secure() {
+		return false
+	}
+	p := e.peers.get(b.ID)
+	if p == nil {
+		return true
+	}
+	source := p.beaconAddr(netip.AddrPortFrom(in.From.Unmap(), b.Port), curve.Key(b.Key))
+	return source == nil || now.Sub(source.lastAt) > e.beaconTimeout()
+}
+
+// tickDeferredBeacons handles the beacons that are due, and returns when the next one is.
+func (e *Engine) tickDeferredBeacons(now mono.Time, fx *Effects) mono.Time {
+	next := mono.Never
+	isDue := func(d deferredBeacon) bool { return d.dueAt <= now }
+	for _, d := range e.leaves.deferred {
+		if isDue(d) {
+			e.heard(now, &d.heard, fx)
+		} else {
+			next = next.Min(d.dueAt)
+		}
+	}
+	e.leaves.deferred = slices.DeleteFunc(e.leaves.deferred, isDue)
+	return next
+}

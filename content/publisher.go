@@ -42,7 +42,9 @@ func (c *Content) followPeers() {
 	for c.ctx.Err() == nil {
 		ctx, cancel := context.WithTimeout(c.ctx, time.Second)
 		err := c.node.WaitFor(ctx, func() bool {
-			c.syncPublishers()
+			peers := c.node.Peers()
+			c.syncPublishers(peers)
+			c.batchChanges(len(peers))
 			return false
 		})
 		cancel()
@@ -52,8 +54,26 @@ func (c *Content) followPeers() {
 	}
 }
 
+// In a mesh of at least manyPeers, changes are collected for batchTimePerPeer for each peer.
+const (
+	manyPeers        = 100
+	batchTimePerPeer = 200 * time.Microsecond
+)
+
+// batchChanges pauses in a large mesh, where listing all peers whenever one of them enters would take
+// quadratic time.
+func (c *Content) batchChanges(peers int) {
+	if peers < manyPeers {
+		return
+	}
+	select {
+	case <-time.After(time.Duration(peers) * batchTimePerPeer):
+	case <-c.ctx.Done():
+	}
+}
+
 // syncPublishers connects to new servers, and disconnects those that are gone.
-func (c *Content) syncPublishers() {
+func (c *Content) syncPublishers(connected []zyre.Peer) {
 	var mine []string
 	for _, g := range c.node.Groups() {
 		if announcesServer(g) {
@@ -68,7 +88,7 @@ func (c *Content) syncPublishers() {
 	peers := map[zyre.ID]zyre.Peer{}
 	present := map[string]bool{}
 	own := c.node.Endpoints()
-	for _, p := range c.node.Peers() {
+	for _, p := range connected {
 		if !c.accepts(&p) {
 			continue
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,13 +21,14 @@ type simulatedHost struct {
 	inbox string
 }
 
-// simulatedHosts starts hosts and lets them connect. Then all links get the given quality.
+// simulatedHosts starts hosts and lets them connect. Then all links get the given quality. A host is a
+// leaf if its name begins with "leaf".
 func simulatedHosts(lan *zyretest.LAN, quality zyretest.Link, names ...string) []*simulatedHost {
 	var hosts []*simulatedHost
 	for _, name := range names {
 		h := new(simulatedHost)
 		h.Host = lan.Host(name, func(ctx context.Context, dir string) error {
-			node, err := zyre.Start(ctx, zyre.Config{Name: name, Discard: true})
+			node, err := zyre.Start(ctx, zyre.Config{Name: name, Discard: true, Leaf: strings.HasPrefix(name, "leaf")})
 			if err != nil {
 				return err
 			}
@@ -115,5 +117,18 @@ func TestSlowHoldersAreBypassed(t *testing.T) {
 		lan.SetLink(hosts[1].Host, hosts[2].Host, zyretest.Link{Rate: 2000})
 		lan.SetLink(hosts[2].Host, hosts[1].Host, zyretest.Link{Rate: 2000})
 		distribute(t, hosts, 5<<20, 15*time.Second)
+	})
+}
+
+func TestLeavesPassNoPiecesOn(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		hosts := simulatedHosts(lan, zyretest.Link{}, "ann", "leaf1", "leaf2", "leaf3", "gateway")
+		time.Sleep(3 * time.Second) // until the leaves have heard a beacon
+		distribute(t, hosts, 4<<20, time.Second)
+		for _, leaf := range hosts[1:4] {
+			if passed := leaf.files.Stats().PassedBytes; passed > 0 {
+				t.Errorf("%v has passed on %d bytes", leaf, passed)
+			}
+		}
 	})
 }

@@ -48,10 +48,11 @@
 //	22  CHUNKS     size:varint  digest:8 …
 //	23  PACKED     data
 //
-// WANT is the first message. Its port is the port on which the receiver itself serves pieces. If
-// digests is 1, the reply is DIGESTS, with the digests of all pieces in order. If the file's digest
-// is not known yet, WANT may carry its early id in place of the sha256. PEERS lists up to 16 other
-// receivers: it is sent in reply to WANT, and to introduce the new receiver to the others.
+// WANT is the first message. Its port is the port on which the receiver itself serves pieces, or 0
+// if others must not be redirected to it, as for a leaf. If digests is 1, the reply is DIGESTS, with
+// the digests of all pieces in order. If the file's digest is not known yet, WANT may carry its early
+// id in place of the sha256. PEERS lists up to 16 other receivers: it is sent in reply to WANT, and
+// to introduce the new receiver to the others.
 //
 // The reply to ASK is a series of PIECE messages with contiguous ascending offsets, an ELSEWHERE
 // with one or two holders, or NO. need is 1 to request the second copy, and 2 to request a copy

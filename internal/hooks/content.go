@@ -39,6 +39,12 @@ type ContentOptions struct {
 	HasGate bool
 }
 
+// PiecesConfig contains the hooks of a pieces.Config.
+type PiecesConfig struct {
+	// IsLeaf keeps the host from offering the files that it downloads to other receivers.
+	IsLeaf bool
+}
+
 // A Gate returns nil if a file may be received. It is called before the transfer if the digest is
 // known, and always just before the file gets its name. An error that matches filemq.ErrDeclined is
 // final, and any other is retried. If it also matches access.ErrDenied, the file is requested again

@@ -20,6 +20,13 @@ if [[ -z ${OLD:-} ]]; then
 	go build -C "$dir/release" -o "$dir/old" ./cmd/zyre
 fi
 [[ -n ${NEW:-} ]] || go build -o "$dir/new" ./cmd/zyre
+# How much of a program is resident depends on how it entered the page cache, by up to a quarter. So
+# both are copied in the same small blocks.
+for side in old new; do
+	dd if="${programs[$side]}" of="$dir/$side.copy" bs=4096 status=none
+	chmod +x "$dir/$side.copy"
+	programs[$side]=$dir/$side.copy
+done
 export HOME=$dir XDG_CONFIG_HOME=$dir # so that no roster of the user applies
 
 # record ROW VALUE keeps a figure of the current side.

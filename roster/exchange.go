@@ -188,7 +188,7 @@ func (x *exchanger) tick() {
 	if !isDue {
 		return
 	}
-	meeting := isConnecting(x.node.Diagnose())
+	meeting := hooks.Of(x.node).Leaves().IsIncomplete || isConnecting(x.node.Diagnose())
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.perform(x.engine.Tick(x.clock.Now(), meeting))

@@ -67,7 +67,7 @@ func Run(ctx context.Context, m *service.Mesh, wait time.Duration, out *console.
 	lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
 	receivers := lookup.FilterPeers(node.Peers(), isReceiver)
 	if len(receivers) == 0 {
-		return fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait", wait)
+		return fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait%s", wait, lookup.LeafHint(node))
 	}
 	devices := make([]device, len(receivers))
 	var work sync.WaitGroup

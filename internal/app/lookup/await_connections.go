@@ -37,7 +37,8 @@ func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, 
 	if !isSecure {
 		dialTimeout -= time.Second // The plaintext handshake is one round trip shorter.
 	}
-	prolong(ctx, node, wait, func(r *zyre.Report) bool { return isConnecting(r, dialTimeout) })
+	prolong(ctx, node, wait, never, func(r *zyre.Report) bool { return isConnecting(r, dialTimeout) })
+	warnOfMissingLeaves(node)
 }
 
 // AwaitFirst waits until isHere returns true, for at most wait plus the time that pending
@@ -48,14 +49,14 @@ func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere
 	if err := node.WaitFor(waiting, isHere); err == nil || waiting.Err() == nil {
 		return err
 	}
-	prolong(ctx, node, wait, func(r *zyre.Report) bool { return !isHere() && isConnecting(r, slowDial) })
+	prolong(ctx, node, wait, isHere, func(r *zyre.Report) bool { return isConnecting(r, slowDial) })
 	return nil
 }
 
 // AwaitOthers waits for peers that packet loss has delayed. On a fast network without pending
 // connections, it returns immediately.
 func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
-	prolong(ctx, node, wait, func(r *zyre.Report) bool {
+	prolong(ctx, node, wait, never, func(r *zyre.Report) bool {
 		trip := LongestRTT(r)
 		beaconsMayBeLost := trip >= wirelessRTT && r.Uptime < min(wait, retransmitTime)
 		return beaconsMayBeLost || isConnecting(r, retransmitTime+dialTrips*trip)
@@ -68,6 +69,7 @@ func AwaitIntroduced(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	AwaitOthers(ctx, node, wait)
 	if lifecycle.Pause(ctx, min(wait, QuietTime)) == nil {
 		AwaitOthers(ctx, node, wait)
+		warnOfMissingLeaves(node)
 	}
 }
 
@@ -83,18 +85,26 @@ func LongestRTT(r *zyre.Report) time.Duration {
 	return longest
 }
 
-// prolong waits while busy returns true, for at most three times wait, so that a short wait
-// stays short.
-func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, busy func(*zyre.Report) bool) {
-	ctx, cancel := context.WithTimeout(ctx, 3*min(wait, maxOvertime/3))
+// prolong waits while busy returns true, for at most three times wait, so that a short wait stays
+// short. Unless wait is zero, it also waits for leaves. It returns early once isHere returns true.
+func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, isHere func() bool, busy func(*zyre.Report) bool) {
+	if wait <= 0 {
+		return
+	}
+	AwaitLeaves(ctx, node, isHere)
+	overtime, cancel := context.WithTimeout(ctx, 3*min(wait, maxOvertime/3))
 	defer cancel()
-	for {
+	for !isHere() {
 		report := node.Diagnose()
-		if !busy(&report) || lifecycle.Pause(ctx, connectPollInterval) != nil {
-			return
+		if !busy(&report) || lifecycle.Pause(overtime, connectPollInterval) != nil {
+			break
 		}
 	}
+	AwaitLeaves(ctx, node, isHere) // a peer that has just connected may have announced some
 }
+
+// never is the argument of prolong for a caller that waits for all peers.
+func never() bool { return false }
 
 // mayTakeDetour reports whether a peer may still enter over a reverse or relayed connection. A
 // failed direct dial does not rule that out.

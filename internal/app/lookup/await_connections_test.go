@@ -86,8 +86,8 @@ func TestHowLongCommandsWait(t *testing.T) {
 			wait func()
 			want time.Duration
 		}{
-			"prolonged":        {func() { prolong(ctx, node, time.Second, always) }, 3 * time.Second},
-			"prolonged most":   {func() { prolong(ctx, node, time.Hour, always) }, 10 * time.Second},
+			"prolonged":        {func() { prolong(ctx, node, time.Second, never, always) }, 3 * time.Second},
+			"prolonged most":   {func() { prolong(ctx, node, time.Hour, never, always) }, 10 * time.Second},
 			"nobody comes":     {func() { _ = AwaitFirst(ctx, node, time.Second, func() bool { return false }) }, time.Second},
 			"somebody is here": {func() { _ = AwaitFirst(ctx, node, time.Second, func() bool { return true }) }, 0},
 			"no connections":   {func() { AwaitConnections(ctx, node, time.Second, false) }, 0},

@@ -19,6 +19,9 @@ func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, err
 	policy := hooks.Guard(node).Policy()
 	if !policy.IsReserved(who) {
 		peer, err := FindPeer(peers, who)
+		if errors.Is(err, ErrNoPeer) {
+			return nil, fmt.Errorf("%w%s", err, LeafHint(node))
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -26,7 +29,7 @@ func FindNodes(node *zyre.Node, peers []zyre.Peer, who string) ([]zyre.Peer, err
 	}
 	found := FilterPeers(peers, func(p zyre.Peer) bool { return policy.HasName(console.KeyOf(node, p.Headers), who) })
 	if len(found) == 0 {
-		return nil, fmt.Errorf("%w: no node of the member %q is here%s", ErrNoPeer, who, listPeers(peers))
+		return nil, fmt.Errorf("%w: no node of the member %q is here%s%s", ErrNoPeer, who, listPeers(peers), LeafHint(node))
 	}
 	return found, nil
 }

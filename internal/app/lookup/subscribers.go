@@ -33,5 +33,5 @@ func AwaitSubscribers(ctx context.Context, node *zyre.Node, out *console.Printer
 	if text := UnreachableMembers(node, naming.TopicGroup); text != "" {
 		return fmt.Errorf("waited %v: no subscriber is connected: %s", wait, text)
 	}
-	return fmt.Errorf("waited %v: %q has no subscribers%s", wait, topic, listPeers(node.Peers()))
+	return fmt.Errorf("waited %v: %q has no subscribers%s%s", wait, topic, listPeers(node.Peers()), LeafHint(node))
 }

@@ -91,7 +91,7 @@ func NoServer(node *zyre.Node, service string) string {
 	default:
 		advice = `"zyre services" lists the available services`
 	}
-	return fmt.Sprintf("no node offers %q; %s", service, advice)
+	return fmt.Sprintf("no node offers %q; %s%s", service, advice, LeafHint(node))
 }
 
 // ListNodes lists the first few labels, followed by the number of remaining ones.

@@ -49,6 +49,7 @@ func awaitFound[T any](ctx context.Context, node *zyre.Node, out *console.Printe
 	}
 	found, err = resolve()
 	if errors.Is(err, ErrNoPeer) {
+		warnOfMissingLeaves(node)
 		err = fmt.Errorf("waited %v: %w", wait, err)
 	}
 	return found, err
@@ -80,7 +81,7 @@ func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, na
 		if text := UnreachableMembers(node, group); text != "" {
 			return "", nil, fmt.Errorf("waited %v: no member is connected: %s", wait, text)
 		}
-		return "", nil, fmt.Errorf("waited %v: group %q has no members%s", wait, group, listPeers(node.Peers()))
+		return "", nil, fmt.Errorf("waited %v: group %q has no members%s%s", wait, group, listPeers(node.Peers()), LeafHint(node))
 	}
 	return group, members, nil
 }
@@ -104,6 +105,7 @@ func await(ctx context.Context, node *zyre.Node, out *console.Printer, wait time
 	if all && isHere() {
 		// Introductions cause no events, so one may have arrived while the mesh seemed quiet.
 		AwaitOthers(ctx, node, wait)
+		warnOfMissingLeaves(node)
 	}
 	if node.Stats().Events > 0 {
 		if err := awaitQuiet(ctx, waiting, node, out); err != nil {

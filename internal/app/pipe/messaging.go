@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -39,6 +40,9 @@ func (s *session) awaitPeers(ctx context.Context, wait *seconds, isFound func() 
 func (s *session) waitLimit(wait *seconds) time.Duration {
 	if wait != nil {
 		return time.Duration(*wait)
+	}
+	if hooks.Of(s.node).Leaves().IsIncomplete {
+		return max(defaultWait-time.Since(s.began), lookup.QuietTime) // which package lookup extends
 	}
 	return defaultWait - time.Since(s.began)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/topic"
@@ -66,14 +67,18 @@ func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
 		defer cancel()
 		return s.node.WaitSubscribers(waiting, p.Topic, 1) == nil
 	}
-	if appearsWithin(limit) {
+	isFound := func() bool { return appearsWithin(0) }
+	if !appearsWithin(limit) {
+		lookup.AwaitLeaves(ctx, s.node, isFound)
+	}
+	if isFound() {
 		return s.awaitDiscovery(ctx, limit)
 	}
 	// A peer that has only just connected needs another round trip to send its filters.
 	if p.Wait == nil || appearsWithin(peerwait.ConnectTime(s.node)) || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	return errorf(codeNoReceiver, "waited %v: no node is subscribed to %q", limit, p.Topic)
+	return errorf(codeNoReceiver, "waited %v: no node is subscribed to %q%s", limit, p.Topic, lookup.LeafHint(s.node))
 }
 
 type filterParams struct {

@@ -110,8 +110,7 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	}
 	// The verdict on expected devices replaces the verdict on whichever receivers connected.
 	isQuiet := !s.connecting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime
-	expectsDevices := len(p.Expect) > 0 || p.Role != ""
-	if expectsDevices && isQuiet {
+	if p.expectsDevices() && isQuiet {
 		transfers = console.ErrStop
 	}
 	if transfers == nil {
@@ -119,6 +118,8 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	}
 	return cmp.Or(p.verdict(out), transfers)
 }
+
+func (p *Job) expectsDevices() bool { return len(p.Expect) > 0 || p.Role != "" }
 
 // interrupted returns an error unless all receivers had the files when the job was canceled.
 func (p *Job) interrupted(s *publicationState, st content.Stats, out *transfer.Printer) error {

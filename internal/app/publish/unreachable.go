@@ -56,6 +56,10 @@ func (p *Job) reportUnreached(node *zyre.Node, result error) error {
 	for _, text := range sentences {
 		lookup.Warn(p.Stderr, text)
 	}
+	lacksDevices := result != nil && p.expectsDevices()
+	if lacksDevices || errors.Is(result, errNobody) {
+		result = fmt.Errorf("%w%s", result, lookup.LeafHint(node))
+	}
 	return result
 }
 

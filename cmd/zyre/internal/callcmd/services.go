@@ -37,6 +37,7 @@ Nodes that the roster does not allow to serve a service are omitted.`,
 				if err := lifecycle.Pause(ctx, wait); err != nil {
 					return err
 				}
+				flags.AwaitConnections(ctx, m.Node(), wait)
 				return printServices(out, catalog.Collect(ctx, m))
 			})
 		},

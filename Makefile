@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-roster bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -84,6 +84,11 @@ bench-wifi: ## measure messages, calls and files on emulated WiFi; ROWS selects 
 bench-paths: ## measure connection setup time and relay throughput (three minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
 		go run ./tester/internal/cmd/benchpaths -program "$$dir/zyre" $(FLAGS)
+
+bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50,500 (ten minutes, 12 GB; root, Linux)
+	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && CGO_ENABLED=0 go build -o "$$dir" ./cmd/zyre-device && \
+		go test -count=1 -timeout 40m -v ./internal/suite/networks -run CostOfLeaves -program "$$dir/zyre-device" \
+			-leaves $${LEAVES:-10,100,1000}
 
 bench-roster: ## time roster changes on eight hosts (root, Linux)
 	.ci/run roster

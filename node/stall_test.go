@@ -33,6 +33,7 @@ func TestAStallShiftsAllTimes(t *testing.T) {
 	e.elections.getOrCreate("G")
 	e.links.awaitingHello = []awaitedHello{{}}
 	e.slowPeers[p.id] = &slowPeer{}
+	e.leaves.deferred = []deferredBeacon{{}}
 
 	const before, late = mono.Time(time.Hour), 5 * time.Second
 	eachTime(e, func(_ string, at *mono.Time) { *at = before })

@@ -40,13 +40,18 @@ type lab struct {
 
 // newLab makes the test parallel, or skips it if it cannot run.
 func newLab(t *testing.T) *lab {
+	t.Parallel()
+	return newSerialLab(t)
+}
+
+// newSerialLab is like newLab for a measurement, beside which nothing may run.
+func newSerialLab(t *testing.T) *lab {
 	if *program == "" {
 		t.Skip("needs the flag -program: run make networks")
 	}
 	if err := netlab.Able(); err != nil {
 		t.Skip(err)
 	}
-	t.Parallel()
 	l := &lab{T: t, dir: t.TempDir()}
 	var err error
 	l.net, err = netlab.New(t.Context())
@@ -202,11 +207,7 @@ func (h *host) start(args ...string) *proctest.Process {
 	if !slices.Contains(args, "--name") {
 		args = append(args, "--name", h.name)
 	}
-	cmd := h.Command(ctx, *program, slices.Concat(args, h.flags, []string{"--json"})...)
-	cmd.Dir = h.home
-	cmd.Env = []string{"HOME=" + h.home, "PATH=" + os.Getenv("PATH")}
-	cmd.WaitDelay = 10 * time.Second
-	return proctest.StartWithInput(h.lab.T, cmd)
+	return proctest.StartWithInput(h.lab.T, h.zyre(ctx, append(args, "--json")))
 }
 
 // startReady is like start, but waits until the node listens.

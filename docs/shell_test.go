@@ -19,6 +19,7 @@ import (
 var userPages = []string{
 	"README.md", "docs/guide/getting-started.md", "docs/guide/discovery.md", "docs/guide/security.md", "docs/guide/files.md", "docs/guide/logging.md", "docs/reference/cli.md",
 	"docs/guide/topics.md",
+	"docs/guide/leaves.md",
 	"docs/guide/services.md", "docs/guide/shared.md", "docs/guide/letters.md", "docs/guide/roster.md", "docs/guide/farm.md", "docs/reference/pipe.md",
 	"docs/guide/rollouts.md", "docs/guide/filemq.md",
 }

@@ -46,7 +46,7 @@ func (sm *Map) call(ctx context.Context, c *member.Call) {
 		err = sm.fetch(ctx, c)
 	case member.Probe:
 		_, err = sm.mesh.Call(ctx, sm.endpoint("$ping"), nil, service.To(c.To), service.NoWait())
-	case member.Put:
+	case member.Put, member.Invite: // An invitation is a put without entries.
 		_, err = sm.mesh.Call(ctx, sm.endpoint("put"), encodePut(c.Entries), service.To(c.To), service.Patience(putIdleTimeout))
 	}
 	if errors.Is(err, zyre.ErrClosed) {

@@ -8,7 +8,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -58,7 +60,9 @@ func (sm *Map) perform(now mono.Time, how durability) (notes []member.Note, quic
 	if len(sm.watchers) > 0 {
 		for w := range sm.watchers {
 			for _, c := range fx.Changes {
-				w.add(c)
+				if visible, ok := sm.machine.ChangeFor(w.remote.peer(), c); ok {
+					w.add(visible)
+				}
 			}
 		}
 	}
@@ -145,6 +149,8 @@ func (sm *Map) receive(from zyre.ID, message []byte) {
 // event handles an event of the node, and must not call the node.
 func (sm *Map) event(ev *zyre.Event) {
 	switch {
+	case ev.Kind == zyre.Enter && ev.Headers[naming.LeafHeader] != "":
+		sm.input(func(mono.Time) { sm.machine.LeafEntered(ev.Peer) })
 	case ev.Kind == zyre.Join && ev.Group == sm.group:
 		sm.input(func(now mono.Time) {
 			sm.trackSuspend()
@@ -163,6 +169,7 @@ func (sm *Map) reportView(l *member.Look) {
 	var v member.View
 	if l.Discovery {
 		v.Meeting = peerwait.IsConnecting(sm.node)
+		v.AwaitsBeacons = hooks.Of(sm.node).IsLeaf && hooks.Of(sm.node).Leaves().IsIncomplete
 		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
 			return !h.Own && !h.Connected && h.Error == ""
 		})

@@ -26,7 +26,8 @@ const maxFlushInterval = 365 * 24 * time.Hour
 
 // Open joins the named map, and returns once it has synchronized with the other members. The first
 // member of a map waits two seconds for others to appear, or up to eight while the node is still
-// connecting to peers. The name consists of 1 to 64 letters, digits, hyphens and underscores.
+// connecting to peers. A leaf waits for at least one beacon interval. The name consists of 1 to 64
+// letters, digits, hyphens and underscores.
 //
 // If the only other member does not respond, Open logs that member's ID after 5 s, and keeps waiting.
 // If that member exits before sending anything, Open returns an empty map. If it exits during the
@@ -85,6 +86,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	sm.machine = member.New(member.Config{
 		Key:    sm.key,
 		ID:     sm.node.ID(),
+		IsLeaf: hooks.Of(sm.node).IsLeaf,
 		Limits: opts.Limits,
 		Seed:   virtual.Seed(sm.node.Network(), "map "+name),
 		Wall:   wall.UnixMilli(),

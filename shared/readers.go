@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Reading needs no permission, and a request of a few bytes makes a member list the whole map. These
@@ -74,6 +75,15 @@ func (sm *Map) releaseListing(owner fairshare.Owner, keys int64) {
 type remoteReader struct {
 	readers *readers
 	owner   fairshare.Owner
+	caller  zyre.ID
+}
+
+// peer returns the ID of the caller, or zero for a local watcher.
+func (r *remoteReader) peer() zyre.ID {
+	if r == nil {
+		return zyre.ID{}
+	}
+	return r.caller
 }
 
 // reserve counts another change, and reports whether there was room.

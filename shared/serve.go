@@ -18,8 +18,9 @@ import (
 
 const (
 	// maxCalls limits the concurrent calls per endpoint. It is high because most calls only wait for
-	// their caller or the disk, and a few stuck ones must not block the others.
-	maxCalls = 1024
+	// their caller or the disk, and a few stuck ones must not block the others. Each of a thousand
+	// leaves may also follow the map.
+	maxCalls = 4096
 	// batchSize is how many pieces are sent together.
 	batchSize = 64
 	// codeNotSaved is the code of a write that is in the map, but not in its file.
@@ -173,7 +174,7 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 		}
 	}
 	defer release()
-	w := sm.newWatcher(keys, &remoteReader{readers: &sm.readers, owner: owner})
+	w := sm.newWatcher(keys, &remoteReader{readers: &sm.readers, owner: owner, caller: r.Caller})
 	defer sm.endWatcher(w)
 	follows := r.Line(followLine) == "1"
 	for {
@@ -203,8 +204,10 @@ func (sm *Map) serveGet(_ context.Context, r *service.Request) ([]byte, error) {
 	if !sm.isOpen() {
 		return nil, service.ErrBusy
 	}
-	e, ok := sm.Get(string(r.Body))
-	if !ok {
+	sm.mu.Lock()
+	e := sm.machine.GetFor(r.Caller, string(r.Body))
+	sm.mu.Unlock()
+	if e == nil {
 		return nil, service.Fail(404, "this key has no value")
 	}
 	return e.Value, nil
@@ -246,9 +249,12 @@ func (sm *Map) serveWrite(ctx context.Context, r *service.Request) ([]byte, erro
 	return nil, err
 }
 
-// servePut accepts entries as if the caller had shouted them.
+// servePut accepts entries as if the caller had shouted them. Without entries, it is an invitation to sync.
 func (sm *Map) servePut(ctx context.Context, r *service.Request) ([]byte, error) {
 	caller := callerOf(r)
+	if len(r.Body) == 0 {
+		sm.input(func(mono.Time) { sm.machine.Invited(caller) })
+	}
 	var refused error
 	for rest := r.Body; len(rest) > 0; {
 		if len(rest) < lengthSize || int64(binary.BigEndian.Uint32(rest)) > int64(len(rest)-lengthSize) {

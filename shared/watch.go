@@ -98,12 +98,13 @@ func (sm *Map) endWatcher(w *watcher) {
 // nextChanges waits for up to limit changes, which are valid until the next call. After the initial
 // keys, it returns once with ready set instead.
 func (sm *Map) nextChanges(ctx context.Context, w *watcher, limit int) (changes []engine.Change, ready bool, err error) {
+	get := func(key string) *engine.Entry { return sm.machine.GetFor(w.remote.peer(), key) }
 	for {
 		if err := cmp.Or(ctx.Err(), sm.closed()); err != nil {
 			return nil, false, err
 		}
 		sm.mu.Lock()
-		changes, ready = w.next(sm.machine.Get, limit)
+		changes, ready = w.next(get, limit)
 		overflowed := w.overflowed
 		sm.mu.Unlock()
 		if overflowed {

@@ -30,20 +30,23 @@ func (m *Map) Clock(now int64, member zre.ID, says int64) {
 // while none of them is set. After this call, a received stamp no longer raises the stamps of other
 // keys.
 func (m *Map) TrustClocks(now int64, members []zre.ID) {
-	m.trusted = append([]zre.ID{}, members...)
+	m.trusted = make(map[zre.ID]bool, len(members))
+	for _, id := range members {
+		m.trusted[id] = true
+	}
 	m.setTime(now)
 }
 
 // votes returns the offsets of the clocks that are trusted and set.
 func (m *Map) votes(now int64) (votes []int64) {
 	for id, ahead := range m.clocks { // in any order
-		if id != m.id && (m.trusted == nil || slices.Contains(m.trusted, id)) {
+		if id != m.id && (m.trusted == nil || m.trusted[id]) {
 			votes = append(votes, ahead)
 		}
 	}
 	isUnset := func(ahead int64) bool { return now+ahead < firstMillis || now+ahead > lastMillis }
 	votes = slices.DeleteFunc(votes, isUnset)
-	ownCounts := len(votes) == 0 || m.trusted == nil || slices.Contains(m.trusted, m.id)
+	ownCounts := len(votes) == 0 || m.trusted == nil || m.trusted[m.id]
 	if own := m.clocks[m.id]; ownCounts && !isUnset(own) {
 		votes = append(votes, own)
 	}

@@ -19,7 +19,7 @@ type Map struct {
 	items   map[string]*item
 	highest uint64           // Time of the greatest stamp written or received, unless that is far ahead
 	clocks  map[zre.ID]int64 // milliseconds by which each member's clock is ahead of ours
-	trusted []zre.ID         // the members whose clocks are trusted; nil means all
+	trusted map[zre.ID]bool  // the members whose clocks are trusted; nil means all
 	ahead   int64            // milliseconds by which the map's time is ahead of our clock
 	offset  uint64           // added to the stamps of writes on behalf of other peers
 	owners  map[zre.ID]*owner
@@ -141,6 +141,17 @@ func (m *Map) Bytes() int64 { return m.bytes }
 
 // Get returns the newest of a key's shared and bound entries, or nil if the key has no value.
 func (m *Map) Get(key string) *Entry { return m.items[key].best() }
+
+// Select returns the newest entry of a key for which include returns true, or nil. It may be a tombstone.
+func (m *Map) Select(key string, include func(*Entry) bool) (newest *Entry) {
+	for _, e := range m.items[key].all() {
+		isNewer := newest == nil || e.Stamp.Compare(newest.Stamp) > 0
+		if isNewer && include(e) {
+			newest = e
+		}
+	}
+	return newest
+}
 
 // Newest returns the greatest stamp of a key, including tombstones, or zero if there is none.
 func (m *Map) Newest(key string) (newest Stamp) {

@@ -66,7 +66,7 @@ func (m *Map) clockFor(now int64, holder zre.ID, s Stamp) (ahead int64, ok bool)
 	ahead = m.clocks[m.id]
 	ok = ahead >= least
 	for id, offset := range m.clocks { // in any order
-		isTrusted := m.trusted == nil || slices.Contains(m.trusted, id)
+		isTrusted := m.trusted == nil || m.trusted[id]
 		if isTrusted && offset >= least && (!ok || offset < ahead) {
 			ahead = offset
 			ok = true

@@ -213,7 +213,8 @@ func TestAnAnswerByOtherRulesDoesNotDelayATrustedNewcomer(t *testing.T) {
 }
 
 func TestTheCallersOwnAnswerDoesNotKeepItWaiting(t *testing.T) {
-	wantEqual(t, "state", play(t, "start | joins ANN | sends ANN a=v").m.stateFor(ann), stateNew)
+	newcomer := play(t, "start | joins ANN | sends ANN a=v").m
+	wantEqual(t, "state", newcomer.stateFor(ann, newcomer.unheard()), stateNew)
 }
 
 func TestADistantMemberMayBeSilentForFourMoreRoundTrips(t *testing.T) {

@@ -47,9 +47,10 @@ type Verb int
 
 // The verbs of calls.
 const (
-	Sync  Verb = iota // fetch entries; each piece of the response is passed to Piece
-	Probe             // check whether the peer responds to calls at all
-	Put               // send large entries
+	Sync   Verb = iota // fetch entries; each piece of the response is passed to Piece
+	Probe              // check whether the peer responds to calls at all
+	Put                // send large entries
+	Invite             // ask a leaf to call sync
 )
 
 // A Call is a call to another member.
@@ -78,7 +79,7 @@ const (
 // A Look requests node state for which there are no events.
 type Look struct {
 	Peers     []zre.ID
-	Discovery bool // also fill in Meeting and DialsHub
+	Discovery bool // also fill in the fields about discovery
 }
 
 // A View is the result of a Look.
@@ -86,6 +87,8 @@ type View struct {
 	Peers    []Peer
 	Meeting  bool // the node is connecting to a peer that has not entered yet
 	DialsHub bool // the first dial of a gossip hub is in progress
+
+	AwaitsBeacons bool // the node is a leaf, and has not listened for a whole beacon interval
 }
 
 // Peer is what the node knows about the link to a member.

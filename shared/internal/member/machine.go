@@ -16,6 +16,7 @@ const jumpThreshold = time.Second
 type Config struct {
 	ID     zre.ID
 	Key    curve.Key // needed with rules
+	IsLeaf bool
 	Limits engine.Limits
 	Seed   uint64
 	Wall   int64 // Unix milliseconds at time zero
@@ -28,6 +29,7 @@ type Config struct {
 // A Machine is one member of one map. It is not safe for concurrent use.
 type Machine struct {
 	id      zre.ID
+	isLeaf  bool
 	content *engine.Map
 	phase   Phase
 	err     error
@@ -48,6 +50,7 @@ type Machine struct {
 
 	opening
 	asking
+	forwarding
 	held    []*Question
 	senders int // members with a backlog
 	shouted int
@@ -60,6 +63,7 @@ type Machine struct {
 func New(cfg Config) *Machine {
 	return &Machine{
 		id:       cfg.ID,
+		isLeaf:   cfg.IsLeaf,
 		content:  engine.NewMap(cfg.ID, cfg.Limits),
 		key:      cfg.Key,
 		own:      allRights{},
@@ -69,6 +73,8 @@ func New(cfg Config) *Machine {
 		former:   map[zre.ID]bool{},
 		warned:   map[zre.ID]bool{},
 		asking:   newAsking(cfg.Seed),
+
+		forwarding: forwarding{leaves: map[zre.ID]bool{}, inviteAt: mono.Never},
 	}
 }
 
@@ -123,6 +129,7 @@ func (m *Machine) Effects(now mono.Time) Effects {
 		m.release()
 		m.tickAsking(now)
 		m.tickLarge(now)
+		m.tickInvites(now)
 		m.missed.tick(now)
 	}
 	m.fx.Changes = m.content.Changes()
@@ -153,7 +160,7 @@ func (m *Machine) Next() mono.Time {
 	if m.phase == Open {
 		next = next.Min(m.overdue.next())
 	}
-	return next.Min(m.nextAsking()).Min(m.nextLarge()).Min(m.missed.next())
+	return next.Min(m.nextAsking()).Min(m.nextLarge()).Min(m.missed.next()).Min(m.inviteAt)
 }
 
 func (m *Machine) enter(phase Phase) {
@@ -184,6 +191,7 @@ func (m *Machine) Stop(now mono.Time) {
 	for _, p := range m.order {
 		m.cancel(p.probe)
 		m.cancel(p.put)
+		m.cancel(p.invite)
 	}
 	m.order = nil
 	clear(m.members)
@@ -212,5 +220,7 @@ func (m *Machine) Ended(now mono.Time, c *Call, result Result) {
 		m.probeEnded(c.member, result)
 	case Put:
 		m.putEnded(now, c, result)
+	case Invite:
+		m.inviteEnded(c.member, result)
 	}
 }

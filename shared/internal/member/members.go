@@ -45,6 +45,9 @@ type member struct {
 	serving int  // number of its sync calls in progress
 	served  bool // one such call has completed
 
+	invite      *Call // our invitation in progress
+	needsInvite bool
+
 	queue     queue
 	large     backlog
 	sending   bool // it is counted in Machine.senders
@@ -92,6 +95,9 @@ func (m *Machine) Joined(now mono.Time, peer Sender) {
 	p := &member{id: id, key: peer.Key, rights: m.rightsOf(peer.Key), joined: now}
 	m.members[id] = p
 	m.order = append(m.order, p)
+	if m.leaves[id] {
+		m.leafMembers++
+	}
 	delete(m.former, id)
 	m.addToSchedule(now, p)
 }
@@ -107,6 +113,7 @@ func (m *Machine) Left(now mono.Time, id zre.ID, exited bool) {
 		m.countClocks(now)
 	}
 	if exited {
+		delete(m.leaves, id)
 		delete(m.former, id)
 	} else {
 		m.former[id] = true
@@ -118,10 +125,14 @@ func (m *Machine) Left(now mono.Time, id zre.ID, exited bool) {
 func (m *Machine) remove(p *member) {
 	p.gone = true
 	delete(m.members, p.id)
+	if m.leaves[p.id] {
+		m.leafMembers--
+	}
 	m.order = slices.DeleteFunc(m.order, func(other *member) bool { return other == p })
 	m.expected = slices.DeleteFunc(m.expected, func(id zre.ID) bool { return id == p.id })
 	m.dropBacklog(p)
 	m.cancel(p.probe)
+	m.cancel(p.invite)
 	if !m.trusted && !p.listens && p.sync != nil && p.sync.silent {
 		m.note(Note{Level: Warning, Text: "a member of a shared map left without sending its entries", Peer: p.id})
 	}
@@ -147,8 +158,10 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 		m.report(from.ID, err)
 		return err
 	}
+	before := m.forwardable(from.ID, message)
+	isMember := p != nil && !p.listens
 	switch {
-	case p != nil && !p.listens:
+	case isMember:
 		m.report(p.id, m.take(now, p, message, justWritten))
 	case m.former[from.ID] && isBound(message):
 		// The entry ended when its writer left the map.
@@ -160,6 +173,7 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 		m.defendOverdue(now, message)
 		m.report(from.ID, m.content.Receive(m.steady(now), from.ID, message))
 	}
+	m.forward(now, from.ID, message, before, isMember || m.former[from.ID])
 	return nil
 }
 
@@ -186,7 +200,10 @@ func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time
 	if !m.isRedundant(p, message) {
 		err = m.admit(p.key, p.rights, message)
 		if err == nil {
+			const isFresh = false
+			before := m.forwardable(p.id, message)
 			err = m.take(now, p, message, left)
+			m.forward(now, p.id, message, before, isFresh)
 		} else if isBound(message) {
 			c.refusedBound = true
 		}

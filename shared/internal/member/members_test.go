@@ -164,7 +164,8 @@ func TestWhichMembersDelayOpening(t *testing.T) {
 	for commands, want := range map[string]string{
 		"effects": stateWaiting, "refused sync ANN": stateNew, "tells ANN waiting": stateNew, "rules BOB keep m": stateNew,
 	} {
-		wantEqual(t, commands, play(t, "start | joins ANN | "+commands).m.stateFor(bob), want)
+		newcomer := play(t, "start | joins ANN | "+commands).m
+		wantEqual(t, commands, newcomer.stateFor(bob, newcomer.unheard()), want)
 	}
 }
 

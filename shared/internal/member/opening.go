@@ -50,7 +50,7 @@ func (m *Machine) searchedUntil(now mono.Time, v View) {
 	if v.Meeting {
 		wait = connectingTimeout
 	}
-	m.searched = now.Sub(m.searching) >= wait
+	m.searched = now.Sub(m.searching) >= wait && !v.AwaitsBeacons
 }
 
 // tickOpening ends the phase Opening when the content is complete.
@@ -95,9 +95,12 @@ func (m *Machine) isPartial() bool { return m.interrupted && !m.trusted && !m.pl
 // responded, only bound entries can be missing, and those do not justify waiting for a stuck member.
 func (m *Machine) awaited() (id zre.ID, ok bool) {
 	for _, p := range m.order {
+		if p.answered {
+			continue
+		}
 		isStuck := p.failed || p.sync != nil && p.sync.isStuck()
 		isExcused := p.listens || !p.maySupply() || m.trusted && (isStuck || p.waits)
-		if !p.answered && !isExcused {
+		if !isExcused {
 			return p.id, true
 		}
 	}
@@ -125,16 +128,29 @@ func (m *Machine) awaitsUnjoined() bool {
 	return !m.searched && (!m.trusted || slices.ContainsFunc(m.expected, isStranger))
 }
 
+// unheard returns members that a new member has yet to hear from. Two are enough to tell every caller
+// whether there is one besides itself.
+func (m *Machine) unheard() (ids []zre.ID) {
+	for _, p := range m.order {
+		if m.trusted || len(ids) == 2 {
+			break
+		}
+		if !p.listens && !p.answered && !p.waits && p.maySupply() {
+			ids = append(ids, p.id)
+		}
+	}
+	return ids
+}
+
 // stateFor returns the state to report to a caller. New members cannot deadlock, because each reports a
-// state immediately, and that is all that the others wait for here.
-func (m *Machine) stateFor(caller zre.ID) string {
+// state immediately, and that is all that the others wait for here. unheard is the result of the method
+// of that name.
+func (m *Machine) stateFor(caller zre.ID, unheard []zre.ID) string {
 	if m.trusted {
 		return stateComplete
 	}
-	for _, p := range m.order {
-		if p.id != caller && p.maySupply() && !p.listens && !p.answered && !p.waits {
-			return stateWaiting
-		}
+	if slices.ContainsFunc(unheard, func(id zre.ID) bool { return id != caller }) {
+		return stateWaiting
 	}
 	if slices.ContainsFunc(m.syncs, (*Call).outlastsMember) {
 		return stateWaiting

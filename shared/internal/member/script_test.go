@@ -45,7 +45,7 @@ type script struct {
 }
 
 var (
-	verbs   = []string{"sync", "probe", "put"}
+	verbs   = []string{"sync", "probe", "put", "invite"}
 	results = []string{"done", "refused", "stalled", "broken"}
 	phases  = []string{"opening", "failed", "open", "closing", "sent", "stopped", "closed"}
 	hexID   = regexp.MustCompile(`[0-9A-F]{32}`)
@@ -79,10 +79,12 @@ func (s *script) setting(verb string, l *golden.Line) bool {
 	case "clock": // SKEW
 		s.skew = l.Duration()
 		s.m.Clock(s.now, s.wall())
-	case "node": // meeting, dialing or idle
+	case "node": // meeting, dialing, listening or idle
 		word := l.Word()
-		s.view = View{Meeting: word == "meeting", DialsHub: word == "dialing"}
+		s.view = View{Meeting: word == "meeting", DialsHub: word == "dialing", AwaitsBeacons: word == "listening"}
 	case "effects": // prints what direct calls of the machine have caused
+	case "is-leaf":
+		s.m.isLeaf = true
 	case "quiet":
 		s.quiet = true
 	default:
@@ -111,6 +113,10 @@ func (s *script) peer(verb string, l *golden.Line) bool {
 	switch verb {
 	case "joins":
 		s.m.Joined(s.now, sender(l.Node()))
+	case "leaf": // PEER enters as a leaf
+		s.m.LeafEntered(l.Node())
+	case "invites":
+		s.m.Invited(sender(l.Node()))
 	case "leaves", "exits":
 		s.m.Left(s.now, l.Node(), verb == "exits")
 	case "heard": // PEER: the node gets a message

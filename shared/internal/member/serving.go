@@ -6,6 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // ErrNeverComplete is the response of a member that closes before its map has opened.
@@ -45,7 +46,8 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 			m.recordClock(now, p, q.Clock)
 		}
 	}
-	held = m.holds(q)
+	unheard := m.unheard()
+	held = m.holds(q, unheard)
 	if held {
 		m.held = append(m.held, q)
 	}
@@ -53,10 +55,10 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 		return nil, held
 	}
 	q.waited = held
-	s := state{word: m.stateFor(q.Caller.ID), clock: m.wall(now), hasFile: m.disk != nil}
+	s := state{word: m.stateFor(q.Caller.ID, unheard), clock: m.wall(now), hasFile: m.disk != nil}
 	s.waited = now.Sub(m.interruptedAt).Milliseconds()
 	for _, p := range m.order {
-		if p.hasBound {
+		if p.hasBound && !m.areApart(q.Caller.ID, p.id) {
 			s.owners = append(s.owners, p.id)
 		}
 	}
@@ -66,19 +68,23 @@ func (m *Machine) Asked(now mono.Time, q *Question) (first []byte, held bool) {
 // holds reports whether a response must be delayed because it would mislead the caller. A caller that
 // does not understand STATE trusts every response, so it must also wait until the search for members is
 // over.
-func (m *Machine) holds(q *Question) bool {
+func (m *Machine) holds(q *Question, unheard []zre.ID) bool {
 	if m.phase != Opening {
 		return false
 	}
-	state := m.stateFor(q.Caller.ID)
+	state := m.stateFor(q.Caller.ID, unheard)
 	mayLack := state == stateInterrupted || state == stateNew && !m.searched
 	return state == stateWaiting || mayLack && !q.TakesState
 }
 
 // release resumes the questions that no longer need to be delayed.
 func (m *Machine) release() {
+	if len(m.held) == 0 {
+		return
+	}
+	unheard := m.unheard()
 	m.held = slices.DeleteFunc(m.held, func(q *Question) bool {
-		if m.holds(q) {
+		if m.holds(q, unheard) {
 			return false
 		}
 		m.fx.Released = append(m.fx.Released, q)

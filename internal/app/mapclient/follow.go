@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -36,7 +35,7 @@ type follower struct {
 func (f *follower) run(ctx context.Context) error {
 	f.emitted = map[string]Record{}
 	f.findOnly = true
-	err := lookup.AwaitFirst(ctx, f.Mesh.Node(), memberWait, f.hasMember)
+	err := f.awaitSource(ctx)
 	f.awaitRoster(ctx)
 	for f.err == nil && ctx.Err() == nil && !errors.Is(err, zyre.ErrClosed) {
 		var pause time.Duration

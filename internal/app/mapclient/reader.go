@@ -71,7 +71,7 @@ func (r *Client) endpoint(name string) string { return naming.MapService + r.Nam
 
 // first waits for a member, and reads the map.
 func (r *Client) first(ctx context.Context) (snapshot, error) {
-	if err := lookup.AwaitFirst(ctx, r.Mesh.Node(), memberWait, r.hasMember); err != nil {
+	if err := r.awaitSource(ctx); err != nil {
 		return snapshot{}, err
 	}
 	r.awaitRoster(ctx)

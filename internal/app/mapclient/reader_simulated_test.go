@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/shared/engine"
+	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -161,6 +162,24 @@ func TestAFollowerOutlivesMembers(t *testing.T) {
 		wait.Wait()
 		if got, want := strings.Join(emitted, " "), "= color=blue ann=here ann= bob=here bob= color=red"; got != want {
 			t.Errorf("told %q, want %q", got, want)
+		}
+	})
+}
+
+func TestReadersAmongLeavesAskTheGateway(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		gateway := servicetest.AddHost(lan, "gateway")
+		member(t, gateway).Set(t.Context(), "shared", []byte("1"))
+		for _, name := range []string{"ann", "bob"} {
+			leaf := servicetest.AddHostWith(lan, name, zyre.Config{Leaf: true})
+			member(t, leaf).Set(t.Context(), name, []byte("1"), shared.Bound())
+		}
+		for isLeaf, want := range map[bool]int{false: 3, true: 1} {
+			h := servicetest.AddHostWith(lan, fmt.Sprint("reader", want), zyre.Config{Leaf: isLeaf})
+			lan.SetLink(gateway.Host, h.Host, zyretest.Link{Delay: 10 * time.Millisecond})
+			if entries, err := readerOn(h).List(t.Context()); err != nil || len(entries) != want {
+				t.Errorf("%v has %d entries, %v", h, len(entries), err)
+			}
 		}
 	})
 }

@@ -30,6 +30,17 @@ type source struct {
 
 func (p source) keeps() bool { return p.rights.Keeps() }
 
+// rank is lower for a source with more of the map. A leaf lacks the bound entries of other leaves.
+func (p source) rank() (rank int) {
+	if !p.keeps() {
+		rank += 2
+	}
+	if p.Leaf {
+		rank++
+	}
+	return rank
+}
+
 func (r *Client) guard() *access.Guard { return hooks.Guard(r.Mesh.Node()) }
 
 func (r *Client) group() string { return naming.MapGroup + r.Name }
@@ -47,26 +58,34 @@ func (r *Client) trusts(rights access.MapRights) bool {
 	return rights.WritesBelow(r.Prefix)
 }
 
-// members returns the sources, sorted by responsiveness, then by keep permission, then by latency.
+// members returns the sources, sorted by responsiveness, then by rank, then by latency.
 func (r *Client) members() (sources []source) {
 	for _, p := range r.Mesh.Node().PeersByGroup(r.group()) {
 		if rights := r.rightsOf(p.ID); r.trusts(rights) {
 			sources = append(sources, source{p, rights})
 		}
 	}
-	rank := func(p source) int {
-		if p.keeps() {
-			return 0
-		}
-		return 1
-	}
 	slices.SortStableFunc(sources, func(a, b source) int {
-		return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(rank(a), rank(b)), cmp.Compare(a.RTT, b.RTT))
+		return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.RTT, b.RTT))
 	})
 	return sources
 }
 
 func (r *Client) hasMember() bool { return len(r.members()) > 0 }
+
+// awaitSource waits for the first member. If that is a leaf, it briefly waits for a better one.
+func (r *Client) awaitSource(ctx context.Context) error {
+	node := r.Mesh.Node()
+	if err := lookup.AwaitFirst(ctx, node, memberWait, r.hasMember); err != nil || !r.hasMember() {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, othersWait)
+	defer cancel()
+	_ = node.WaitFor(ctx, func() bool { // After the timeout, a leaf is used.
+		return slices.ContainsFunc(r.members(), func(p source) bool { return !p.Leaf })
+	})
+	return nil
+}
 
 func (r *Client) hasKeeper() bool { return slices.ContainsFunc(r.members(), source.keeps) }
 

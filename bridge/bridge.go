@@ -37,6 +37,8 @@ var bridged sync.Map
 
 var errSecondBridge = errors.New("bridge: the node already has a bridge, which reads its events: start another node for this one")
 
+var errLeaf = errors.New("bridge: a leaf cannot be a bridge, because it misses the shouts and bridges of other leaves: use a node that is not a leaf")
+
 // Bridge forwards shouts and calls between a mesh and a NATS server. It is safe for concurrent use.
 type Bridge struct {
 	cfg   Config
@@ -86,8 +88,9 @@ type Bridge struct {
 
 // Connect connects to the NATS server and starts a bridge, which takes about 4 seconds to become
 // active. The node joins the configured groups. The bridge reads the node's events, so the node must
-// not set zyre.Config.Discard, and can have only one bridge. All other layers can share the node, and
-// may start before or after the bridge. It also exports the services that its own node offers.
+// not set zyre.Config.Discard, and can have only one bridge. It must not be a leaf. All other layers can
+// share the node, and may start before or after the bridge. It also exports the services that its own
+// node offers.
 //
 // ctx limits only the startup. If the connection is lost later, the bridge reconnects automatically. If
 // the node has a zyre.Config.Network, the bridge dials the server through it, unless cfg.Options
@@ -95,6 +98,9 @@ type Bridge struct {
 func Connect(ctx context.Context, node *zyre.Node, cfg Config) (*Bridge, error) {
 	if err := cfg.Check(); err != nil {
 		return nil, fmt.Errorf("bridge: %w", err)
+	}
+	if hooks.Of(node).IsLeaf {
+		return nil, errLeaf
 	}
 	if _, taken := bridged.LoadOrStore(node, true); taken {
 		return nil, errSecondBridge

@@ -18,6 +18,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -311,4 +312,14 @@ func TestConnectRefuses(t *testing.T) {
 			t.Errorf("%+v is taken", cfg)
 		}
 	}
+}
+
+func TestALeafCannotBeABridge(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		leaf := servicetest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true}).Mesh.Node()
+		_, err := bridge.Connect(t.Context(), leaf, bridge.Config{URL: "nats://leaf", Site: "paris", Groups: []string{"CHAT"}})
+		if err == nil || !strings.Contains(err.Error(), "a leaf cannot be a bridge") {
+			t.Errorf("got %v", err)
+		}
+	})
 }

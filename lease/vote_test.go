@@ -38,3 +38,13 @@ func TestAVoterWritesAMovedFileAgain(t *testing.T) {
 		return strings.HasPrefix(string(text), strconv.FormatUint(term.Epoch(), 10)+" ")
 	}, "%s does not have the promise", file)
 }
+
+func TestALeafCannotVote(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		h := servicetest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true})
+		_, err := lease.Vote(h.Mesh, "primary", filepath.Join(h.Dir, "primary.lease"))
+		if err == nil || !strings.Contains(err.Error(), "a leaf cannot vote") {
+			t.Errorf("got %v", err)
+		}
+	})
+}

@@ -127,6 +127,9 @@ func (c *command) check(cmd *cobra.Command) error {
 	case cfg.URL == "" && c.hub == "":
 		return console.Usagef("--nats or --hub is required: pass the URL of a NATS server, or use --hub to run an embedded server")
 	}
+	if err := c.flags.RejectLeaf("a leaf cannot be a bridge, because it misses the shouts and bridges of other leaves"); err != nil {
+		return err
+	}
 	servers, err := natsurl.Parse(cfg.URL)
 	if err != nil {
 		return console.Usagef("--nats or NATS_URL: %w", err)

@@ -256,3 +256,11 @@ func NewLogger(w io.Writer, level string) (*slog.Logger, error) {
 
 // Reports returns the reporting options of this command's node.
 func (f *MeshFlags) Reports() zrelog.Options { return zrelog.Options{Off: !f.report} }
+
+// RejectLeaf returns a usage error with the given reason if --leaf is set.
+func (f *MeshFlags) RejectLeaf(reason string) error {
+	if f.leaf {
+		return console.Usagef("%s: run this command without --leaf and ZYRE_LEAF", reason)
+	}
+	return nil
+}

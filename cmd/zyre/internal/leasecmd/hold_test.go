@@ -68,3 +68,11 @@ func TestHoldReportsWhyItWaitsAndFailsIfStopped(t *testing.T) {
 		t.Errorf("standard error of the voter has:\n%s", v.Stderr)
 	}
 }
+
+func TestALeafCannotVote(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "lease", "vote", "job", "--leaf")...)
+	if code != cli.ExitUsage || !strings.Contains(stderr, "a leaf cannot vote") || exists("job.lease.id") {
+		t.Errorf("exit code %d, %s", code, stderr)
+	}
+}

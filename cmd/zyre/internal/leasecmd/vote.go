@@ -39,6 +39,9 @@ permission is restored.`,
 			if err := checkName(name); err != nil {
 				return err
 			}
+			if err := flags.RejectLeaf("a leaf cannot vote, because other leaves cannot reach it"); err != nil {
+				return err
+			}
 			if file == "" {
 				file = name + ".lease"
 			}

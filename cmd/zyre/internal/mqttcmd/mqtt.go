@@ -110,6 +110,9 @@ func (c *command) check() error {
 	if broker.URL == "" {
 		return console.Usagef("--broker is required: pass the URL of the MQTT broker, such as mqtt://localhost")
 	}
+	if err := c.flags.RejectLeaf("a leaf cannot be a bridge, because it misses the topics and bridges of other leaves"); err != nil {
+		return err
+	}
 	size, err := units.Size(c.bufferSize)
 	if err != nil {
 		return console.Usagef("--buffer-size: %w", err)

@@ -28,6 +28,7 @@ func TestUsageErrors(t *testing.T) {
 		"--broker mqtt://ann:hunter2@127.0.0.1":  "must not contain a password",
 		"--broker 127.0.0.1 --buffer-size large": "--buffer-size",
 		"--broker 127.0.0.1 --buffer-size 0":     "--buffer-size",
+		"--broker 127.0.0.1 --leaf":              "a leaf cannot be a bridge",
 		"--broker 127.0.0.1 --import a#":         "--import",
 
 		"--broker 127.0.0.1 --import-retained a#":    "--import-retained",

@@ -29,6 +29,7 @@ type condition struct {
 	name   string
 	play   func(w *world)
 	hosts  int           // 5 by default
+	leaves int           // how many of them are leaves
 	pace   time.Duration // a second by default
 	config func(host int, cfg *zyre.Config)
 
@@ -66,8 +67,11 @@ func playAll(t *testing.T, conditions []condition) {
 	for _, c := range conditions {
 		simulate(t, c.name, func(t *testing.T, lan *zyretest.LAN, seed uint64) {
 			w := &world{
-				t: t, lan: lan, seed: seed, began: time.Now(),
+				t: t, lan: lan, seed: seed, began: time.Now(), leaves: c.leaves,
 				config: c.config, pace: cmp.Or(c.pace, time.Second), topology: c.topology, largeFiles: c.largeFiles,
+			}
+			if c.leaves > 0 {
+				w.layers = append(w.layers, leafRule{})
 			}
 			for _, l := range layers {
 				w.layers = append(w.layers, l())

@@ -13,6 +13,7 @@
 //   - TestPaths, TestPathsOnSlowLinks and TestPathsChange use reverse and relayed connections under
 //     faults, on slow links, and while firewalls change. Sessions must move to the best available
 //     path without losing messages.
+//   - TestLeaves injects the faults of TestChaos into a mesh of two gateways and three leaves.
 //   - TestBridges applies similar conditions to two sites, four bridges and a NATS server.
 //
 // # Ledger

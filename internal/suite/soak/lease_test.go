@@ -10,7 +10,7 @@ import (
 )
 
 // leases checks that terms never overlap, that epochs grow, and that the lease has a holder in
-// the end. The first three hosts vote, and a holder steps down after a while.
+// the end. The first three hosts vote unless they are leaves, and a holder steps down after a while.
 type leases struct {
 	holder *member
 	term   *lease.Term
@@ -22,6 +22,7 @@ func (l *leases) held() bool {
 
 func (l *leases) start(m *member) error {
 	voters := []zyre.ID{hostID(0), hostID(1), hostID(2)}
+	voters = voters[:min(len(voters), len(m.members)-m.leaves)]
 	if m.host < len(voters) {
 		voter, err := lease.Vote(m.mesh, "job", filepath.Join(m.dir, "votes"))
 		if err != nil {

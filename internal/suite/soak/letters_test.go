@@ -67,7 +67,7 @@ func (l *mail) start(m *member) error {
 	m.atEnd(box.Close)
 	m.note(func() { l.boxes[m] = box })
 	m.every(4, func(rng *rand.Rand, n int) {
-		r := route{m.host, rng.IntN(len(m.members))}
+		r := route{m.host, pick(rng, m.reachable(m.host)...)}
 		var number int
 		m.locked(func() { number = len(l.keys[r]) + 1 })
 		post := box.Post

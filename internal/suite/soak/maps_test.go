@@ -134,7 +134,7 @@ func (l *sharedMap) write(m *member, sm *shared.Map, rng *rand.Rand, value strin
 	case kind == 1:
 		err = sm.Set(m.ctx, key, []byte("brief"), shared.TTL(5*time.Second))
 		value = ""
-	case kind == 2 && !own:
+	case kind == 2 && !own && !m.isLeaf(m.host): // Other leaves would see another value.
 		err = sm.Set(m.ctx, key, []byte(value), shared.Bound())
 	default:
 		err = sm.Set(m.ctx, key, []byte(value))
@@ -153,6 +153,12 @@ func (l *sharedMap) write(m *member, sm *shared.Map, rng *rand.Rand, value strin
 func (l *sharedMap) unsettled(w *world) error {
 	first := l.watched[w.members[0]]
 	for _, m := range w.members {
+		visible := maps.Clone(first)
+		for _, other := range w.members {
+			if w.areApart(m.host, other.host) {
+				delete(visible, "here/"+other.run)
+			}
+		}
 		all := map[string]string{}
 		bound := 0
 		for key, e := range l.open[m].All("") {
@@ -167,9 +173,9 @@ func (l *sharedMap) unsettled(w *world) error {
 		switch {
 		case !maps.Equal(all, l.watched[m]):
 			return fmt.Errorf("%s has\n%v\nbut Watch has reported\n%v", m.run, all, l.watched[m])
-		case !maps.Equal(all, first):
+		case !maps.Equal(all, visible):
 			return fmt.Errorf("%s has\n%v\nbut h0 has\n%v", m.run, all, first)
-		case bound != len(w.members) || all["here/"+m.run] == "":
+		case bound != len(w.reachable(m.host)) || all["here/"+m.run] == "":
 			return fmt.Errorf("the bound entries are not those of the members: %v", all)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 const talkGroup = "G"
 
 // talk checks that shouts arrive once, in order, and without a gap between ENTER and EXIT. In
-// the end, all members see each other and follow one leader.
+// the end, all members see those that they can reach, and the contestants follow one leader.
 type talk struct{ heard int }
 
 func (l *talk) start(m *member) error {
@@ -50,10 +50,10 @@ func (l *talk) start(m *member) error {
 
 func (l *talk) unsettled(w *world) error {
 	for _, m := range w.members {
-		if peers := len(m.node.PeersByGroup(talkGroup)); peers != len(w.members)-1 {
+		if peers := len(m.node.PeersByGroup(talkGroup)); peers != len(w.reachable(m.host))-1 {
 			return fmt.Errorf("%s has %d peers", m.run, peers)
 		}
-		if leader, _ := m.node.Leader(talkGroup); leader != hostID(0) {
+		if leader, _ := m.node.Leader(talkGroup); leader != hostID(0) && !w.isLeaf(m.host) {
 			return fmt.Errorf("%s follows %v", m.run, leader)
 		}
 	}

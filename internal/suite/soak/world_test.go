@@ -39,7 +39,7 @@ func must[T any](v T, err error) T {
 }
 
 // quick lists the conditions that also run in quick mode.
-var quick = []string{"secure", "kills", "outage", "firewallsAndRelay/secure", "lossless", "reported"}
+var quick = []string{"secure", "kills", "outage", "firewallsAndRelay/secure", "lossless", "reported", "leaves"}
 
 // simulate runs a test once for each seed.
 func simulate(t *testing.T, name string, test func(t *testing.T, lan *zyretest.LAN, seed uint64)) {
@@ -86,6 +86,8 @@ type world struct {
 	prepare func(m *member, cfg *zyre.Config)
 
 	largeFiles bool // publishers also send a file that is transferred in pieces
+
+	leaves int // the last hosts are leaves
 
 	failures atomic.Int32
 
@@ -144,6 +146,11 @@ func (m *member) open() (err error) {
 		m.log = slog.New(slog.NewTextHandler(m.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})).With("run", m.run)
 	}
 	cfg := zyre.Config{Name: fmt.Sprint("h", m.host), ID: hostID(m.host), Contest: []string{talkGroup}, Logger: m.log}
+	if m.isLeaf(m.host) {
+		cfg.Leaf = true
+		cfg.Groups = cfg.Contest
+		cfg.Contest = nil
+	}
 	if m.prepare != nil {
 		m.prepare(m, &cfg)
 	}

@@ -78,8 +78,8 @@ func TestDevicesGuide(t *testing.T) {
 	}
 	script.WriteString("until zyre log query --db mesh.db --event text | grep 'new settings'; do sleep 1; done\n")
 	wantAll(t, runTour(t, dir, script.String()),
-		`s1/load = \d+\.\d\d`, `s2/load = `, `(?m)^the LED is on`, `s\d .*: the LED is off`, `sensors are not allowed to send commands`,
-		`s1 .*the battery is low`, `confirmed by 2 devices`, `new settings every=2`, `MESSAGE .* live/s\d/load`, `delivered: the LED is on`)
+		`readings/s1/load "\d+\.\d\d"`, `(?m)^the LED is on`, `s\d .*: the LED is off`, `sensors are not allowed to send commands`,
+		`s1 .*the battery is low`, `confirmed by 2 devices`, `new settings every=2`, `MESSAGE .* readings/s2/load`, `delivered: the LED is on`)
 	history, err := os.ReadFile(filepath.Join(dir, "history.txt"))
 	if err != nil {
 		t.Fatal(err)
@@ -110,8 +110,8 @@ umask 077
 echo "four long random words" > secret
 export ZYRE_SECRET_FILE=secret
 zyre log tail > log &
-node '`+example+`' --name n1 --box n1.db &
-until zyre map get readings n1/load; do sleep 0.1; done
+node '`+example+`' --name n1 --box n1.db --leaf &
+zyre sub readings/n1/load --count 1
 until zyre map set settings every 2; do sleep 0.1; done
 zyre call led on --wait 1m
 zyre call led blink --wait 1m || true
@@ -120,5 +120,5 @@ echo v2 > firmware
 zyre publish firmware --expect n1
 cmp firmware n1.installed
 until grep 'new settings' log; do sleep 0.1; done
-`), `(?m)^\d+\.\d\d$`, `the LED is on`, `want on or off`, `delivered: the LED is off`, `n1 .*new settings every=2`)
+`), `readings/n1/load "\d+\.\d\d"`, `the LED is on`, `want on or off`, `delivered: the LED is off`, `n1 .*new settings every=2`)
 }

@@ -1,4 +1,4 @@
-"""A gateway on one node: it persists two maps, and records all readings. Arguments go to zyre pipe."""
+"""A gateway on one node: it persists the settings, and records readings. Arguments go to zyre pipe."""
 
 import json
 import os
@@ -16,15 +16,15 @@ def send(**message: object) -> None:
     zyre.stdin.flush()
 
 
-send(method="map.keep", params={"map": "readings", "file": "readings.map", "flush": 300})
-send(method="map.keep", params={"map": "settings", "file": "settings.map"})
-send(method="inbox", params={"service": "history"})
 with open("history.txt", "a", encoding="utf-8") as history:
     for line in zyre.stdout or []:
         message = json.loads(line)
-        if message.get("method") == "letter":
-            letter = message["params"]
-            print(letter.get("member", letter["name"]), *letter.get("text", "").split(), file=history, flush=True)
+        method, params = message.get("method"), message.get("params", {})
+        if method == "event" and params["type"] == "READY":
+            send(method="map.keep", params={"map": "settings", "file": params["name"] + ".map"})
+            send(method="inbox", params={"service": "history"})
+        elif method == "letter":
+            print(params.get("member", params["name"]), *params.get("text", "").split(), file=history, flush=True)
             os.fsync(history.fileno())
             send(id=message["id"], result={})  # Only now is the letter acknowledged.
 sys.exit(zyre.wait())

@@ -20,9 +20,8 @@ function send(message) {
 function report(number) {
   const load = loadavg()[0].toFixed(2);
   const now = Math.round(Date.now() / 1000);
-  send({ method: "map.set", params: { map: "readings", key: `${name}/load`, text: load } });
+  send({ method: "publish", params: { topic: `readings/${name}/load`, text: load, retain: true } });
   send({ method: "post", params: { service: "history", text: `${number} ${now} ${load}` } });
-  send({ method: "publish", params: { topic: `live/${name}/load`, text: load } });
   setTimeout(report, 1000 * Math.max(Number(settings.every) || 5, 1), number + 1);
 }
 

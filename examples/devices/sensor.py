@@ -25,9 +25,8 @@ def send(**message: object) -> None:
 def report() -> None:
     for number in itertools.count(1):
         load = f"{os.getloadavg()[0]:.2f}"
-        send(method="map.set", params={"map": "readings", "key": f"{name}/load", "text": load})
+        send(method="publish", params={"topic": f"readings/{name}/load", "text": load, "retain": True})
         send(method="post", params={"service": "history", "text": f"{number} {time.time():.0f} {load}"})
-        send(method="publish", params={"topic": f"live/{name}/load", "text": load})
         every = settings.get("every", "")
         time.sleep(max(int(every), 1) if every.isdecimal() else 5)
 

@@ -15,10 +15,13 @@ import (
 
 const (
 	// forwardBudget limits the bytes that are shouted in each forwardPeriod, counted once for each
-	// member. A message counts as forwardOverhead more than its size.
-	forwardBudget   = 8 << 20
-	forwardPeriod   = time.Second
+	// member. A message counts as forwardOverhead more than its size. The budget lets each of a
+	// thousand leaves write once, because a sync sends whole buckets, and would cost more.
+	forwardBudget   = 512 << 20
+	forwardPeriod   = 5 * time.Second
 	forwardOverhead = 256
+	// minFanOut is the least number of members to count. It limits the shouts that wait in the driver.
+	minFanOut = 64
 
 	// Invitations wait for inviteDelay plus inviteDelayPerLeaf for each leaf. That limits the rate of
 	// the resulting syncs, whatever the number of leaves.
@@ -79,7 +82,7 @@ func (m *Machine) spendBudget(now mono.Time, e *engine.Entry) bool {
 		m.periodEnd = now.Add(forwardPeriod)
 		m.forwarded = 0
 	}
-	cost := int64(len(m.order)) * int64(len(e.Message())+forwardOverhead)
+	cost := int64(max(len(m.order), minFanOut)) * int64(len(e.Message())+forwardOverhead)
 	if m.forwarded+cost > forwardBudget {
 		return false
 	}

@@ -15,10 +15,10 @@ func TestLeavesSyncWhatIsTooMuchToShout(t *testing.T) {
 	s.want("wait 1s | done invite BOB", "call invite BOB")
 
 	total := 0
-	for key := range 300 {
+	for key := range 600 {
 		total += shouts(1+key, largeValue)
 	}
-	wantEqual(t, "shouts of a burst", total, 250)
-	s.want("wait 1s", "call invite BOB")
+	wantEqual(t, "shouts of a burst", total, 501)
+	s.want("wait 5s", "call invite BOB")
 	wantEqual(t, "shouts in the next period", shouts(1000, largeValue), 1)
 }

@@ -1,6 +1,9 @@
 package netif
 
-import "path"
+import (
+	"path"
+	"strings"
+)
 
 // kind describes the interfaces whose name matches glob.
 type kind struct{ glob, text string }
@@ -9,7 +12,7 @@ type kind struct{ glob, text string }
 // other hosts. The first match counts.
 var internalKinds = []kind{
 	{"docker*", "Docker bridge"},
-	{"br-*", "Docker network bridge"},
+	{"br-" + strings.Repeat("[0-9a-f]", 12), "Docker network bridge"}, // but not br-lan of OpenWrt
 	{"podman*", "Podman bridge"},
 	{"cni*", "container bridge"},
 	{"flannel*", "Kubernetes overlay"},

@@ -7,9 +7,9 @@ import (
 )
 
 func TestKindsOfInterfaces(t *testing.T) {
-	internal := []string{"docker0", "br-1a2b3c", "veth12ab", "bridge100", "vEthernet (WSL (Hyper-V firewall))", "vEthernet (Default Switch)"}
+	internal := []string{"docker0", "br-1a2b3c4d5e6f", "veth12ab", "bridge100", "vEthernet (WSL (Hyper-V firewall))", "vEthernet (Default Switch)"}
 	vpn := []string{"utun3", "tailscale0", "wg0"}
-	ordinary := []string{"eth0", "br0", "bridge0", "en0", "wlan0", "bond0", "Wi-Fi", "vEthernet (External)", "lo"}
+	ordinary := []string{"eth0", "br0", "br-lan", "br-lan.10", "br-ex", "br-cafe", "bridge0", "en0", "wlan0", "bond0", "Wi-Fi", "vEthernet (External)", "lo"}
 	for _, name := range slices.Concat(internal, vpn, ordinary) {
 		if got := Virtual(name); (got == "") != slices.Contains(ordinary, name) {
 			t.Errorf("Virtual(%q) = %q", name, got)

@@ -157,6 +157,9 @@ func (b *Beacon) Send(payload []byte) {
 		if len(payload) > 0 && len(payload) <= MaxPayload {
 			err = r.sender.send(payload, netip.AddrPortFrom(r.Path.Broadcast, uint16(b.port)), now)
 		}
+		if err == nil && r.needsLinkCopy() {
+			r.sender.copyToLink(payload, uint16(b.port))
+		}
 		if r.countSend(now, err); err != nil && r.worthLogging(now) {
 			b.queueLog(logEntry{slog.LevelWarn, "beacon not sent", r.Path.Name, err.Error()}, now)
 		}

@@ -13,6 +13,9 @@
 // address of a beacon. A [Selector] chooses the paths. [Beacon.Report] explains why each address of
 // the host was or was not chosen.
 //
+// To reach hosts with a different netmask, an IPv4 path also sends its first three datagrams, and
+// then every 16th, to 255.255.255.255.
+//
 // On loopback, beacons are broadcast to 127.255.255.255. A process tests once whether the system
 // delivers that broadcast, which delays its first Open by at most 100 ms. If it does not, beacons
 // are also sent to the multicast group 239.255.56.70, which other implementations do not use. This

@@ -127,7 +127,7 @@ func TestLinkDualStack(t *testing.T) {
 	ours := openWith(t, Config{Port: freePort(t), Interface: "one", Rescan: time.Hour}, e)
 	ours.Send([]byte("hello"))
 	from := map[netip.Addr]bool{}
-	for range 2 {
+	for range 3 { // IPv4 also sends a copy to the whole link
 		p := e.expect(t, "hello")
 		from[p.From.Addr()] = true
 		if p.Interface != one.Index {
@@ -138,8 +138,36 @@ func TestLinkDualStack(t *testing.T) {
 		t.Errorf("heard from %v", from)
 	}
 	for _, a := range ours.Report().Addresses {
-		if a.Chosen && (a.Sent != 1 || a.Heard != 1) {
+		wantHeard := uint64(1)
+		if a.Broadcast.Is4() {
+			wantHeard = 2
+		}
+		if a.Chosen && (a.Sent != 1 || a.Heard != wantHeard) {
 			t.Errorf("report %+v", a)
+		}
+	}
+}
+
+// A host with a different netmask receives only what is sent to the limited broadcast address.
+func TestLinkOtherNetmask(t *testing.T) {
+	vethPair(t)
+	ip(t, "addr", "replace", "10.77.0.1/24", "brd", "+", "dev", "one")
+	port := freePort(t)
+	lc := net.ListenConfig{Control: shareReceive}
+	other, err := lc.ListenPacket(t.Context(), "udp4", fmt.Sprintf("%s:%d", limitedBroadcast, port))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	_ = other.SetReadDeadline(time.Now().Add(time.Minute))
+	ours := openWith(t, Config{Port: port, Interface: "one,!::/0", Rescan: time.Hour}, newEar())
+	for i := range byte(33) {
+		ours.Send([]byte{i})
+	}
+	for _, want := range []byte{0, 1, 2, 16, 32} {
+		var got [1]byte
+		if _, _, err := other.ReadFrom(got[:]); err != nil || got[0] != want {
+			t.Fatalf("received beacon %d, want %d: %v", got[0], want, err)
 		}
 	}
 }

@@ -73,6 +73,33 @@ func (s *sender) send(payload []byte, to netip.AddrPort, now time.Time) error {
 	return err
 }
 
+// A host with a different netmask does not recognize our subnet's broadcast address, so some
+// datagrams are also sent to the limited broadcast address: the first few of a path, which announce
+// a new node, and then one in linkCopyEvery. That address cannot replace the subnet's, because
+// C Zyre binds its socket to the latter.
+const (
+	firstLinkCopies = 3
+	linkCopyEvery   = 16
+)
+
+// needsLinkCopy reports whether r's current datagram also goes to the limited broadcast address.
+func (r *addrState) needsLinkCopy() bool {
+	isSubnetBroadcast := r.Path.Broadcast.Is4() && r.Path.Broadcast != limitedBroadcast
+	isDue := r.sent < firstLinkCopies || r.sent%linkCopyEvery == 0
+	return isSubnetBroadcast && !r.Path.Loopback && isDue
+}
+
+// copyToLink sends payload to the limited broadcast address. It ignores errors, because a firewall
+// that forbids this address must not break the socket.
+func (s *sender) copyToLink(payload []byte, port uint16) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.out != nil {
+		n := copy(s.buf[:], payload)
+		_ = s.out.send(s.buf[:n], netip.AddrPortFrom(limitedBroadcast, port))
+	}
+}
+
 // deliver sends data to the broadcast address of a subnet. If the system refuses that, it
 // uses the limited broadcast address, except on loopback and for IPv6.
 func deliver(send func([]byte, netip.AddrPort) error, data []byte, to netip.AddrPort) error {

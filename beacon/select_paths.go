@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 )
@@ -48,6 +49,8 @@ type decision struct {
 	Own    bool // peers may dial it: it is a path, in the subnet of a path, or named
 	Chosen bool
 	Why    string
+
+	NoCarrier bool // it qualifies as a path, but its interface has no link
 }
 
 // choose accepts or rejects every address of every interface, in order. group is the IPv6 group of
@@ -68,7 +71,26 @@ func choose(ifaces []netif.Interface, sel Selector, group netip.Addr) []decision
 		}
 		onePathPerLink(all[first:])
 	}
+	preferCarrier(all)
 	return all
+}
+
+// preferCarrier rejects the addresses without carrier if another network is available. Otherwise they
+// stay in use: there is nothing to fail over to, and some drivers do not report their carrier.
+func preferCarrier(all []decision) {
+	isLive := func(d decision) bool { return d.Chosen && !d.Path.Loopback && !d.NoCarrier }
+	hasAlternative := slices.ContainsFunc(all, isLive)
+	for i := range all {
+		d := &all[i]
+		if !d.NoCarrier {
+			continue
+		}
+		d.Why = netif.NoCarrier
+		if hasAlternative {
+			d.Chosen = false
+			d.Own = false
+		}
+	}
 }
 
 func decide(ifc netif.Interface, p netip.Prefix, sel Selector, group netip.Addr) decision {
@@ -77,6 +99,7 @@ func decide(ifc netif.Interface, p netip.Prefix, sel Selector, group netip.Addr)
 	d.Served = p.IsValid() && (verdict == Named || verdict == ByDefault)
 	d.Chosen, d.Why = isPath(ifc, p, sel)
 	d.Own = d.Chosen || verdict == Named && isHost(ifc, p)
+	d.NoCarrier = d.Chosen && !ifc.Loopback() && ifc.Flags&net.FlagRunning == 0
 	return d
 }
 

@@ -14,7 +14,7 @@ import (
 const (
 	ethernet = net.FlagUp | net.FlagBroadcast | net.FlagMulticast | net.FlagRunning
 	loFlags  = net.FlagUp | net.FlagLoopback | net.FlagRunning
-	p2pFlags = net.FlagUp | net.FlagPointToPoint | net.FlagMulticast
+	p2pFlags = net.FlagUp | net.FlagPointToPoint | net.FlagMulticast | net.FlagRunning
 )
 
 // ifc makes an interface whose index is its place in a test's list.
@@ -59,7 +59,7 @@ type chooseCase struct {
 }
 
 func TestChoose(t *testing.T) {
-	for _, tt := range slices.Concat(chooseCases(), choose6Cases()) {
+	for _, tt := range slices.Concat(chooseCases(), choose6Cases(), carrierCases()) {
 		t.Run(tt.name, func(t *testing.T) {
 			sel, err := ParseSelector(tt.selector)
 			if err != nil {
@@ -128,5 +128,15 @@ func chooseCases() []chooseCase {
 		{"subnet term", "10.0.0.0/8", []netif.Interface{ifc("eth0", ethernet, "192.168.1.5/24", "10.0.0.5/24"), docker}, []string{
 			"-eth0 192.168.1.5/24: not among the chosen interfaces", "+eth0 10.0.0.5/24 > 10.0.0.255",
 			"-docker0 172.17.0.1/16: not among the chosen interfaces"}},
+	}
+}
+
+func carrierCases() []chooseCase {
+	unplugged := ifc("eth0", ethernet&^net.FlagRunning, "10.0.0.1/24")
+	return []chooseCase{
+		{"no carrier beside Wi-Fi", "", []netif.Interface{unplugged, ifc("wlan0", ethernet, "10.0.0.2/24")}, []string{
+			"-eth0 10.0.0.1/24: no carrier", "+wlan0 10.0.0.2/24 > 10.0.0.255"}},
+		{"no carrier and no alternative", "", []netif.Interface{unplugged, ifc("lo", loFlags, "127.0.0.1/8")}, []string{
+			"+eth0 10.0.0.1/24 > 10.0.0.255", "+lo 127.0.0.1/8 > 127.255.255.255"}},
 	}
 }

@@ -20,6 +20,9 @@ type Interface struct {
 // Loopback reports whether traffic sent there stays on this host.
 func (i Interface) Loopback() bool { return i.Flags&net.FlagLoopback != 0 }
 
+// NoCarrier is the reason that reports give for the addresses of an interface that is up, but has no link.
+const NoCarrier = "no carrier"
+
 // Equal reports whether i and other are identical.
 func (i Interface) Equal(other Interface) bool {
 	return i.Index == other.Index && i.Name == other.Name && i.Flags == other.Flags && i.BondMember == other.BondMember &&

@@ -14,6 +14,7 @@ import (
 type Known struct {
 	PeerInfo // before HELLO, only ID is set
 	Entered  bool
+	IsRelay  bool // it has introduced other peers
 
 	Heard   []Source // where its beacons came from, latest first
 	Hinted  []string // where hints say that it may be
@@ -91,6 +92,7 @@ func (e *Engine) Known() []Known {
 			Helloed: p.recv.helloReceived, Connected: p.canSend(), Unanswered: p.hello.unanswered, Greeted: p.hello.sentAt,
 			Attempt: p.dial.attempt.withDial(p.mailbox), Out: p.route().Path, In: p.path.inbound,
 		}
+		k.IsRelay = slices.Contains(e.introduced.relays, p)
 		if p.isIndirect() {
 			k.Attempt = p.dial.attempt.withDial(p.handoverCandidate())
 		}

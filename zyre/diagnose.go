@@ -159,6 +159,7 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 		p.State = k.State.String()
 		p.Path = k.Path.String()
 		p.Relay = k.Relay
+		p.IsRelay = k.IsRelay
 		member, _ := n.auth.guardOrNil().Policy().Member(authenticatedKey(k.Headers))
 		p.Member = member.Name
 	} else {

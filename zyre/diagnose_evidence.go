@@ -12,7 +12,7 @@ import (
 // hold mu.
 func (n *Node) evidence(r *Report, known []node.Known, statics []node.KnownStatic) *rules.Evidence {
 	e := &rules.Evidence{
-		Time: r.Time, ID: r.ID, Name: r.Name, Cluster: r.Cluster, Uptime: r.Uptime,
+		Time: r.Time, ID: r.ID, Name: r.Name, Cluster: r.Cluster, Uptime: r.Uptime, Endpoints: r.Endpoints,
 		Beacon:         beaconEvidence(&r.Beacon),
 		Interfaces:     convert(r.Interfaces, interfaceEvidence),
 		Hubs:           convert(r.Hubs, func(h HubReport) rules.Hub { return rules.Hub(h) }),
@@ -20,6 +20,7 @@ func (n *Node) evidence(r *Report, known []node.Known, statics []node.KnownStati
 		Clock:          rules.Clock(r.Clock),
 		Troubles:       convert(r.Troubles, func(t Trouble) rules.Trouble { return rules.Trouble(t) }),
 		Setup:          n.setup(),
+		HasKeyList:     n.auth != nil && n.auth.list != nil,
 		ReloadInterval: keyringInterval,
 	}
 	for i := range known {
@@ -56,7 +57,7 @@ func peerEvidence(p *PeerReport, k *node.Known) rules.Peer {
 	return rules.Peer{
 		ID: p.ID, Name: p.Name, Member: p.Member, State: p.State, Cluster: p.Cluster,
 		Endpoint: p.Endpoint, Hinted: p.Hinted, Offered: p.Offered,
-		ReachesUs: p.ReachesUs, Reached: p.Reached, Path: p.Path, Relay: p.Relay,
+		ReachesUs: p.ReachesUs, Reached: p.Reached, Path: p.Path, Relay: p.Relay, IsRelay: p.IsRelay,
 		Out: k.Out, In: k.In, From: k.From.Unmap(),
 		Heard: convert(p.Heard, func(h HeardReport) string { return h.Address }),
 		Dial:  dialEvidence(&p.DialReport, k.Attempt.Err),

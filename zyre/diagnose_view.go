@@ -9,12 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/node"
 )
 
-const (
-	// maxDoctors limits how many peers concurrently receive this node's peer list.
-	maxDoctors = 4
-	// viewInterval is the minimum time between two views to one doctor.
-	viewInterval = 500 * time.Millisecond
-)
+// viewInterval is the minimum time between two views to one doctor.
+const viewInterval = 500 * time.Millisecond
 
 // A doctor is a peer that has asked which peers this node has. Guarded by Node.mu.
 type doctor struct {
@@ -34,7 +30,7 @@ func (n *Node) noticeDoctor(enter *Event) {
 			return
 		}
 	}
-	if len(n.mu.diag.doctors) == maxDoctors {
+	if len(n.mu.diag.doctors) == peerview.MaxDoctors {
 		return
 	}
 	d := &doctor{id: enter.Peer}

@@ -137,6 +137,8 @@ type PeerReport struct {
 	// peer is connected.
 	Path  string `json:"path,omitempty"`
 	Relay ID     `json:"relay,omitzero"`
+	// IsRelay reports whether the peer has introduced other nodes to this one: see Config.Relay.
+	IsRelay bool `json:"is_relay,omitempty"`
 	// Groups are the peer's groups. They are known only if ReachesUs is true.
 	Groups []string `json:"groups"`
 }

@@ -30,7 +30,8 @@ func (v views) detectOwnNAT(r *zyre.Report) {
 		f.Code = reach.OwnNAT
 		f.Text = fmt.Sprintf("%s is connected over a reverse connection, because this node is behind NAT: the peer sees it at %s, which is not an address of this host.",
 			console.NameWithID(r.Peers[at].Name, f.Peer), outside)
-		f.Advice = reach.Optional + reach.OwnNATAdvice(outside.String(), r.Inbox.FixedPorts)
+		isAdvertised := slices.Contains(addressesOf(r.Endpoints...), outside)
+		f.Advice = reach.Optional + reach.OwnNATAdvice(outside.String(), r.Inbox.FixedPorts, isAdvertised)
 	}
 }
 
@@ -78,7 +79,10 @@ const (
 
 // gapAdvice returns the advice about gaps. relay is the name of a node that is connected to both
 // sides of each gap.
-func gapAdvice(inLAN bool, relay string) string {
+func gapAdvice(r *zyre.Report, inLAN bool, relay string) string {
+	if slices.ContainsFunc(r.Peers, func(p zyre.PeerReport) bool { return p.IsRelay }) {
+		return "Nodes that are not connected miss each other's messages. Run zyre doctor on both hosts, and " + reach.RelayLimits + "."
+	}
 	if inLAN {
 		return fmt.Sprintf(isolatedAdvice, relay)
 	}

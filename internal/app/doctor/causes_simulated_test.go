@@ -71,6 +71,9 @@ func (s obstacleScene) play(t *testing.T, lan *zyretest.LAN) {
 }
 
 func (s obstacleScene) check(t *testing.T, r *zyre.Report) {
+	if advice := gapAdvice(r, true, "wired"); strings.Contains(advice, "--relay") == s.relay {
+		t.Errorf("relay running: %t, advice: %s", s.relay, advice)
+	}
 	var codes []string
 	for _, f := range r.Findings {
 		codes = append(codes, string(f.Severity)+" "+f.Code)

@@ -117,7 +117,7 @@ func warn(r *zyre.Report, code, text, relay string, facts []gapFacts) {
 		inLAN = inLAN && f.inLAN
 	}
 	slices.Sort(gaps)
-	addWarning(r, zyre.Finding{Severity: zyre.Warning, Code: code, Text: text + ": " + joinLimited(gaps) + ".", Advice: gapAdvice(inLAN, relay)})
+	addWarning(r, zyre.Finding{Severity: zyre.Warning, Code: code, Text: text + ": " + joinLimited(gaps) + ".", Advice: gapAdvice(r, inLAN, relay)})
 }
 
 // joinLimited joins the first maxNamed items, and counts the others.

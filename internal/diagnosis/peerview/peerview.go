@@ -21,6 +21,8 @@ const (
 	// MaxPeers is the maximum number of peers in a view. A node with more sends no view, because their total size
 	// grows quadratically with the mesh.
 	MaxPeers = 256
+	// MaxDoctors limits how many peers concurrently receive a node's view.
+	MaxDoctors = 4
 )
 
 // A Peer is one entry of a view.

@@ -17,10 +17,12 @@ const (
 	OwnNAT     = "behind-nat"
 	Isolation  = "client-isolation"
 	VPNRoute   = "vpn-route"
+	NoCarrier  = "no-carrier"
+	Limit      = "limit-reached"
 )
 
 // Codes lists all of these codes.
-var Codes = []string{Blocked, Refused, DialFailed, Unanswered, PeerNAT, OwnNAT, Isolation, VPNRoute}
+var Codes = []string{Blocked, Refused, DialFailed, Unanswered, PeerNAT, OwnNAT, Isolation, VPNRoute, NoCarrier, Limit}
 
 // SuggestedPorts is the range that advice proposes for nodes that have no fixed inbox port.
 const SuggestedPorts = "41000-41010"
@@ -51,14 +53,29 @@ func FirewallCommands(inboxPorts string, beaconPort int) string {
 // NATAdvice returns how to make a node behind NAT reachable. node is its name, outside is the
 // address of the NAT, and port is the inbox port to publish.
 func NATAdvice(node, outside, port string) string {
-	return fmt.Sprintf("forward TCP port %[3]s from %[2]s to %[1]s (with Docker: -p %[3]s:%[3]s), and start it with --listen %[3]s --advertise %[2]s. "+
-		"A container can use the host's network instead (--network host), and a virtual machine a bridged network.", node, outside, port)
+	return natAdvice(node, outside, port, " --listen "+port+" --advertise "+outside)
 }
 
-// OwnNATAdvice is NATAdvice for this node, whose inbox has a fixed port or range, or "".
-func OwnNATAdvice(outside, fixedPorts string) string {
+func natAdvice(node, outside, port, missingFlags string) string {
+	advice := fmt.Sprintf("forward TCP port %[3]s from %[2]s to %[1]s (with Docker: -p %[3]s:%[3]s)", node, outside, port)
+	if missingFlags != "" {
+		advice += ", and start it with" + missingFlags
+	}
+	return advice + ". A container can use the host's network instead (--network host), and a virtual machine a bridged network."
+}
+
+// OwnNATAdvice is NATAdvice for this node, whose inbox has a fixed port or range, or "". It omits
+// the flags that the node already has.
+func OwnNATAdvice(outside, fixedPorts string, isAdvertised bool) string {
 	port, _, _ := strings.Cut(cmp.Or(fixedPorts, SuggestedPorts), "-")
-	return NATAdvice("this node", outside, port)
+	var flags string
+	if fixedPorts == "" {
+		flags += " --listen " + port
+	}
+	if !isAdvertised {
+		flags += " --advertise " + outside
+	}
+	return natAdvice("this node", outside, port, flags)
 }
 
 // IsolationAdvice explains how to connect Wi-Fi clients that their access point isolates.
@@ -66,3 +83,7 @@ const IsolationAdvice = `turn off "AP isolation" or "client isolation" in the ac
 
 // RelayAdvice explains how to connect two nodes that have no direct path.
 const RelayAdvice = "run a node with --relay on a host that both can reach"
+
+// RelayLimits replaces RelayAdvice in a mesh that already has a relay.
+const RelayLimits = "check that both nodes can connect to the same one of the running relays: " +
+	"go-zyre does not forward across two relays, beyond Limits.Relayed and Limits.RelayedPerPeer, or for older releases and other implementations"

@@ -8,6 +8,21 @@ import (
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 )
 
+const staticAdvice = " Without beacons, configure static peers: Config.Peers (--peer)."
+
+// usesOnlyBeacons reports whether the node has no static peers, gossip hubs or SWIM.
+func (r *Evidence) usesOnlyBeacons() bool {
+	return len(r.Static) == 0 && len(r.Hubs) == 0 && r.Swim == nil
+}
+
+// ifOnlyBeacons returns advice to use another kind of discovery, or "" if the node already does.
+func (r *Evidence) ifOnlyBeacons(advice string) string {
+	if r.usesOnlyBeacons() {
+		return advice
+	}
+	return ""
+}
+
 // checkInterfaces finds problems that prevent beacons from being sent.
 func (r *Evidence) checkInterfaces() {
 	b := &r.Beacon
@@ -20,8 +35,8 @@ func (r *Evidence) checkInterfaces() {
 	if b.ScanError != "" {
 		r.add(Problem, Finding{Code: findNoList,
 			Text: fmt.Sprintf("The interfaces of this host cannot be listed: %s. Interfaces found earlier: %s.", b.ScanError, r.interfaceNames()),
-			Advice: "Allow the program to open sockets of the families AF_NETLINK and AF_INET. A systemd unit restricts them with RestrictAddressFamilies=. " +
-				"Without beacons, configure static peers: Config.Peers (--peer)."})
+			Advice: "Allow the program to open sockets of the families AF_NETLINK and AF_INET. A systemd unit restricts them with RestrictAddressFamilies=." +
+				r.ifOnlyBeacons(staticAdvice)})
 		if len(r.Interfaces) == 0 {
 			return
 		}
@@ -41,13 +56,14 @@ func (r *Evidence) checkInterfaces() {
 	if !used {
 		r.add(Problem, Finding{Code: findNoInterface,
 			Text:   "The node uses no interface, so it neither sends nor receives beacons: " + r.unusedReasons() + ".",
-			Advice: "Connect a network, or choose an interface: Config.Interface (--interface, ZYRE_INTERFACE). Without beacons, configure static peers: Config.Peers (--peer)."})
+			Advice: "Connect a network, or choose an interface: Config.Interface (--interface, ZYRE_INTERFACE)." + r.ifOnlyBeacons(staticAdvice)})
 	}
 }
 
 // checkAddress checks the beacons sent and received at one address.
 func (r *Evidence) checkAddress(i *Interface, a *Address) {
 	switch {
+	case i.lacksCarrier(): // checkCarriers reports the cause
 	case a.Used && a.Failed > 0 && a.ErrorAt.After(a.LastSent):
 		r.add(Problem, Finding{Code: findCannotSend, Interface: i.Name,
 			Text:   fmt.Sprintf("Beacons cannot be sent on %s (%s): %s.", i.Name, a.Address, a.Error),
@@ -57,8 +73,20 @@ func (r *Evidence) checkAddress(i *Interface, a *Address) {
 	case !a.Own && a.Heard > 0:
 		r.add(Warning, Finding{Code: findElsewhere, Interface: i.Name,
 			Text:   fmt.Sprintf("%d beacons were received on %s (%s) and ignored: %s.", a.Heard, i.Name, a.Address, a.Why),
-			Advice: fmt.Sprintf("To connect to the nodes there, select the interface: Config.Interface, --interface or ZYRE_INTERFACE %q.", i.Name)})
+			Advice: "To connect to the nodes there, " + unusedFix(i, a)})
 	}
+}
+
+// unusedFix returns how to make the node use an address.
+func unusedFix(i *Interface, a *Address) string {
+	isPartlySelected := slices.ContainsFunc(i.Addresses, func(other Address) bool { return other.Own })
+	switch {
+	case a.Why == "down" || a.Why == "no address":
+		return "the interface must be up and have an address."
+	case isPartlySelected:
+		return "change Config.Interface, --interface or ZYRE_INTERFACE so that it includes this address."
+	}
+	return fmt.Sprintf("select the interface: Config.Interface, --interface or ZYRE_INTERFACE %q.", i.Name)
 }
 
 // ownBeaconsUnheard reports a firewall that drops beacons. A node that has connected through that
@@ -74,7 +102,7 @@ func (r *Evidence) ownBeaconsUnheard(i *Interface, a *Address) {
 		return
 	}
 	f.Advice = "To let beacons and connections in, " + r.firewallAdvice() +
-		"\n\nAlternatively, specify one node with --peer tcp://HOST:PORT. If that node runs with --relay, it introduces the others."
+		r.ifOnlyBeacons("\n\nAlternatively, specify one node with --peer tcp://HOST:PORT. If that node runs with --relay, it introduces the others.")
 	r.add(Problem, f)
 }
 
@@ -129,6 +157,22 @@ func (r *Evidence) checkNoPeers() {
 	r.add(Warning, Finding{Code: findNobody,
 		Text: fmt.Sprintf("No beacon from another node was received on UDP port %d in %s.", b.Port, r.Uptime.Round(slowAnswer/10)),
 		Advice: "If other nodes are running, they may use a different port or interface, a firewall may drop UDP, or the network may not support broadcast, " +
-			"as is usual for VPNs, clouds, containers and isolating access points. In that case, configure a static peer (Config.Peers, --peer), or use gossip. " +
-			"If an access point isolates its clients, run a node with --relay on a wired host."})
+			"as is usual for VPNs, clouds, containers and isolating access points." + r.skippedInterfaces() +
+			r.ifOnlyBeacons(" Without broadcast, configure a static peer (Config.Peers, --peer), or use gossip. "+
+				"If an access point isolates its clients, they need a node with --relay on a wired host.")})
+}
+
+// skippedInterfaces returns a sentence about the interfaces that the default selection excludes, or "".
+func (r *Evidence) skippedInterfaces() string {
+	isSkipped := func(a Address) bool { return strings.HasPrefix(a.Why, "excluded by default") }
+	var names []string
+	for _, i := range r.Interfaces {
+		if slices.ContainsFunc(i.Addresses, isSkipped) {
+			names = append(names, i.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return " go-zyre skips these interfaces unless --interface selects them: " + strings.Join(names, ", ") + "."
 }

@@ -23,6 +23,7 @@ type Evidence struct {
 	ID         zre.ID
 	Name       string
 	Cluster    string
+	Endpoints  []string
 	Uptime     time.Duration
 	Beacon     Beacon
 	Interfaces []Interface
@@ -35,6 +36,7 @@ type Evidence struct {
 	Troubles   []Trouble
 
 	Setup          mismatch.Setup // the node's security settings
+	HasKeyList     bool           // it has a keyring or a roster
 	ReloadInterval time.Duration  // how often the node reads its access control files
 
 	detours  []detour  // set by InspectRoutes
@@ -76,6 +78,7 @@ type Peer struct {
 	Reached   bool
 	Path      string
 	Relay     zre.ID
+	IsRelay   bool
 	Dial
 
 	Out  node.Path  // the path of our mailbox

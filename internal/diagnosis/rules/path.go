@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -43,7 +44,39 @@ func (r *Evidence) checkPath(p *Peer) {
 	if o.bypass != "" {
 		f.Advice += "\n\nAlternatively, " + o.bypass + "."
 	}
-	r.add(Problem, f)
+	severity := Problem
+	if r.isInOtherSubnet(p) {
+		severity = r.outsiderSeverity(p.ID)
+	}
+	r.add(severity, f)
+}
+
+// isInOtherSubnet reports whether p is known only by beacons from another subnet on the same link.
+func (r *Evidence) isInOtherSubnet(p *Peer) bool {
+	isOnlyHeard := len(p.Heard) > 0 && len(p.Hinted) == 0 && !p.ReachesUs && !p.Reached
+	return isOnlyHeard && !r.isOnLink(p.addr())
+}
+
+// relayAdvice returns ifNone, unless a relay is already running.
+func (r *Evidence) relayAdvice(ifNone string) string {
+	if slices.ContainsFunc(r.Peers, func(p Peer) bool { return p.IsRelay }) {
+		return reach.RelayLimits
+	}
+	return ifNone
+}
+
+// restrictionFix returns how to lift the restrictions that are in effect.
+func (r *Evidence) restrictionFix() string {
+	const ofListen = "set --listen (Config.Listen) to a port without an address."
+	inbox, err := netip.ParseAddrPort(r.Inbox.Address)
+	isBound := err == nil && !inbox.Addr().IsUnspecified()
+	switch {
+	case !isBound:
+		return "add that network to --interface (Config.Interface)."
+	case r.Beacon.Selector == "":
+		return ofListen
+	}
+	return ofListen + " --interface (Config.Interface) must include that network too."
 }
 
 // pathText describes a path that is not direct.
@@ -79,7 +112,15 @@ func (r *Evidence) obstacleOf(p *Peer) obstacle {
 		host, _ := p.address()
 		return obstacle{code: reach.DialFailed,
 			cause: fmt.Sprintf("--listen or --interface excludes the network that leads to %s", host),
-			fix:   "add that network to --interface (Config.Interface), and set --listen (Config.Listen) to a port without an address."}
+			fix:   r.restrictionFix()}
+	}
+	if !p.isIndirect() && strings.Contains(p.Error, preamble.Full.Error()) {
+		return obstacle{code: reach.Limit,
+			cause: "it has no direct path, and the relay is at its limit of connections",
+			fix:   "raise Limits.Relayed and Limits.RelayedPerPeer on the relay, or run another one."}
+	}
+	if o, ok := r.deadRoute(p); ok {
+		return o
 	}
 	if d, ok := r.detourTo(p.addr(), p.source); ok {
 		return d.obstacle()
@@ -115,7 +156,7 @@ func (r *Evidence) localObstacle(p *Peer) obstacle {
 	if isRouted && looksTranslated(source, addr) {
 		return obstacle{code: reach.OwnNAT, bypass: reverseAdvice,
 			cause: fmt.Sprintf("this node appears to be behind NAT: %s cannot dial its private address %s", host, source),
-			fix:   reach.OwnNATAdvice("NAT-ADDRESS", r.Inbox.FixedPorts)}
+			fix:   reach.OwnNATAdvice("NAT-ADDRESS", r.Inbox.FixedPorts, r.advertisesOtherHost())}
 	}
 	o := obstacle{code: reach.Unanswered, fix: r.firewallAdvice(), bypass: reverseAdvice}
 	o.cause = fmt.Sprintf("it cannot connect to TCP port %s of this host, while this node reaches it at %s, port %s: a firewall on this host blocks incoming connections",
@@ -174,7 +215,7 @@ func (r *Evidence) isolation(p *Peer) (obstacle, bool) {
 	default:
 		return obstacle{}, false
 	}
-	o := obstacle{code: reach.Isolation, iface: lan.iface, fix: reach.IsolationAdvice, bypass: reach.RelayAdvice + ", such as a wired one"}
+	o := obstacle{code: reach.Isolation, iface: lan.iface, fix: reach.IsolationAdvice, bypass: r.relayAdvice(reach.RelayAdvice + ", such as a wired one")}
 	o.cause = fmt.Sprintf("%s is in the subnet of %s, but %s: the Wi-Fi access point or switch isolates its clients", addr, lan.iface, evidence)
 	if !p.isIndirect() {
 		o.cause += ", or that host is offline"
@@ -186,7 +227,7 @@ func (r *Evidence) isolation(p *Peer) (obstacle, bool) {
 func (r *Evidence) remoteObstacle(p *Peer) obstacle {
 	host, port := p.address()
 	isRouted := p.addr().IsValid() && !r.isOnLink(p.addr())
-	o := obstacle{bypass: reach.RelayAdvice}
+	o := obstacle{bypass: r.relayAdvice(reach.RelayAdvice)}
 	if p.dialsUs() {
 		o.bypass = reverseAdvice
 	}

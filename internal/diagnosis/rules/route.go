@@ -12,9 +12,10 @@ import (
 
 // A subnet is an address of this host, with its interface.
 type subnet struct {
-	iface  string
-	prefix netip.Prefix
-	own    bool // peers may reach this node at this address
+	iface     string
+	prefix    netip.Prefix
+	own       bool // peers may reach this node at this address
+	noCarrier bool
 }
 
 // A detour is a route that sends traffic for a local subnet through another interface.
@@ -77,7 +78,7 @@ func (r *Evidence) detourTo(addr, source netip.Addr) (detour, bool) {
 	lan, isLocal := r.subnetOf(addr)
 	all := r.subnets()
 	i := slices.IndexFunc(all, func(s subnet) bool { return s.prefix.Addr() == source })
-	if !isLocal || i < 0 || addr == source {
+	if !isLocal || i < 0 || addr == source || all[i].noCarrier {
 		return detour{}, false
 	}
 	via := all[i].iface
@@ -90,7 +91,7 @@ func (r *Evidence) subnets() (all []subnet) {
 	for _, i := range r.Interfaces {
 		for _, a := range i.Addresses {
 			if prefix, err := netip.ParsePrefix(a.Address); err == nil && !i.Loopback {
-				all = append(all, subnet{i.Name, prefix, a.Own})
+				all = append(all, subnet{i.Name, prefix, a.Own, i.lacksCarrier()})
 			}
 		}
 	}
@@ -106,6 +107,13 @@ func (r *Evidence) subnetOf(addr netip.Addr) (subnet, bool) {
 		}
 	}
 	return subnet{}, false
+}
+
+// advertisesOtherHost reports whether this node announces an address that this host does not have.
+func (r *Evidence) advertisesOtherHost() bool {
+	announced := firstAddr(r.Endpoints).WithZone("")
+	isAnnounced := func(s subnet) bool { return s.prefix.Addr() == announced }
+	return len(r.Endpoints) > 0 && !announced.IsLoopback() && !slices.ContainsFunc(r.subnets(), isAnnounced)
 }
 
 // isOnLink reports whether this host reaches addr without a router.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -64,6 +65,8 @@ func (r *Evidence) evaluate() {
 		r.checkPeer(&r.Peers[i])
 	}
 	r.checkDetours()
+	r.checkCarriers()
+	r.checkLimits()
 	r.checkSecurity()
 	r.checkIDs()
 	r.checkApplication()
@@ -108,11 +111,11 @@ func (r *Evidence) checkPeer(p *Peer) {
 	failed := p.State == StateUnreachable
 	switch {
 	case p.State == StateRefused:
-		r.add(Problem, Finding{Code: findCluster, Peer: p.ID,
+		r.add(r.outsiderSeverity(p.ID), Finding{Code: findCluster, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s is in cluster %q, and this node is in %q, so they cannot connect.", p.title(), host, p.Cluster, r.Cluster),
 			Advice: "To connect them, give both the same Config.Cluster (--cluster), or none."})
 	case failed && errors.Is(p.Cause, link.ErrMechanism):
-		r.add(Problem, Finding{Code: findMechanism, Peer: p.ID,
+		r.add(r.outsiderSeverity(p.ID), Finding{Code: findMechanism, Peer: p.ID,
 			Text:   fmt.Sprintf("%s at %s uses a different security mechanism: %s.", p.title(), host, p.Error),
 			Advice: r.adviceOn(mismatch.Plain, "Secure and insecure nodes cannot connect to each other. Give both Config.Security (--allow, --secret-file), or none.")})
 	case failed && errors.Is(p.Cause, knownpeers.ErrOtherKey):
@@ -138,12 +141,12 @@ func (r *Evidence) checkSecurity() {
 	for _, t := range r.Troubles {
 		switch t.Text {
 		case node.NoteSecureBeacon:
-			r.add(Problem, Finding{Code: findSecureBeacon, Peer: t.Peer,
+			r.add(r.outsiderSeverity(t.Peer), Finding{Code: findSecureBeacon, Peer: t.Peer,
 				Text: fmt.Sprintf("Peer %s at %s uses security (CURVE), and this node does not, so they cannot connect.",
 					t.Peer.String()[:6], t.Info),
 				Advice: "Join its roster (zyre roster join), or set Config.Security on this node (--cert, --allow, --secret-file), or remove it from the other node."})
 		case node.NotePlainBeacon:
-			r.add(Problem, Finding{Code: findPlainBeacon, Peer: t.Peer,
+			r.add(r.outsiderSeverity(t.Peer), Finding{Code: findPlainBeacon, Peer: t.Peer,
 				Text: fmt.Sprintf("Peer %s at %s uses no security, and this node does (CURVE), so they cannot connect.",
 					t.Peer.String()[:6], t.Info),
 				Advice: r.adviceOn(mismatch.Plain, "Set Config.Security on the other node (--cert, --allow, --secret-file), or remove it from this node.")})
@@ -190,6 +193,22 @@ func (r *Evidence) checkApplication() {
 			Text: fmt.Sprintf("The application is blocked sending to %s, and %s. If the other side does the same, both block until one disconnects the other (reason overflow).",
 				whom, t.Info),
 			Advice: "Send and receive in different goroutines, so that the application always receives."})
+	}
+}
+
+// checkLimits finds the limits that have kept a peer out within the last minute.
+func (r *Evidence) checkLimits() {
+	for _, limit := range []struct{ note, advice string }{
+		{"Limits.Peers", "Raise Limits.Peers, or run devices as leaves (--leaf)."},
+		{"too many introduced peers", "Raise Limits.Peers, or run fewer relays."},
+		{"Limits.Groups", "Raise Limits.Groups, or make that peer join fewer groups."},
+		{"too many headers and groups", "Give those nodes fewer headers and groups, or separate keys."},
+	} {
+		isRecent := func(t Trouble) bool { return strings.Contains(t.Text, limit.note) && r.Time.Sub(t.Last) <= time.Minute }
+		if i := slices.IndexFunc(r.Troubles, isRecent); i >= 0 {
+			r.add(Problem, Finding{Code: reach.Limit, Advice: limit.advice,
+				Text: fmt.Sprintf("A limit of this node keeps peers out (%s).", r.Troubles[i].Text)})
+		}
 	}
 }
 
@@ -302,10 +321,15 @@ func (r *Evidence) checkInbox() {
 			Text:   fmt.Sprintf("This node refused %d connections that used a different security mechanism.", in.Mechanism),
 			Advice: r.adviceOn(mismatch.Plain, "Secure and insecure nodes cannot connect to each other. Set Config.Security on all of them, or on none.")})
 	}
-	if in.Full > 0 || in.AcceptErrors > 0 {
+	if in.Full > 0 {
 		r.add(Warning, Finding{Code: findFull,
-			Text:   fmt.Sprintf("This node refused %d connections because it had too many, and %d because the system had no resources.", in.Full, in.AcceptErrors),
-			Advice: "Raise Limits.Conns and Limits.HalfOpen, and the process's open file limit: each peer needs 2 descriptors."})
+			Text:   fmt.Sprintf("This node refused %d connections because it had too many.", in.Full),
+			Advice: "Raise Limits.Conns and Limits.HalfOpen or, if many nodes share an address, Limits.ConnsPerAddr and Limits.HalfOpenPerAddr."})
+	}
+	if in.AcceptErrors > 0 {
+		r.add(Warning, Finding{Code: findFull,
+			Text:   fmt.Sprintf("This node refused %d connections because the system had no resources.", in.AcceptErrors),
+			Advice: "Raise the process's open file limit: each peer needs 2 descriptors."})
 	}
 	if in.Interface > 0 {
 		r.add(Remark, Finding{Code: findInterface,

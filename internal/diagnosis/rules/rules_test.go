@@ -63,7 +63,7 @@ type findingCase struct {
 }
 
 func allFindings() []findingCase {
-	return slices.Concat(airFindings(), securityFindings(), namedFindings(), peerFindings())
+	return slices.Concat(airFindings(), securityFindings(), namedFindings(), peerFindings(), causeFindings())
 }
 
 func airFindings() []findingCase {
@@ -103,7 +103,7 @@ func airFindings() []findingCase {
 // securityFindings returns cases about security.
 func securityFindings() []findingCase {
 	return []findingCase{
-		{findUnauthorized, Problem, func(r *Evidence) {
+		{findUnauthorized, Warning, func(r *Evidence) {
 			p := discoveredPeer(StateUnreachable)
 			p.fail(fmt.Errorf("%w: its key is not on the list", link.ErrUnauthorized))
 			r.Peers = append(r.Peers, p)
@@ -113,12 +113,12 @@ func securityFindings() []findingCase {
 			p.fail(fmt.Errorf("%w: %w, K", link.ErrUnauthorized, knownpeers.ErrOtherKey))
 			r.Peers = append(r.Peers, p)
 		}, []string{"is refused", "a different key, K", "--known"}},
-		{findUnauthorized, Problem, func(r *Evidence) {
+		{findUnauthorized, Warning, func(r *Evidence) {
 			p := discoveredPeer(StateUnreachable)
 			p.fail(&link.PeerError{Reason: "400"})
 			r.Peers = append(r.Peers, p)
 		}, []string{"refuses this node", "list there"}},
-		{findPlainBeacon, Problem, func(r *Evidence) {
+		{findPlainBeacon, Warning, func(r *Evidence) {
 			r.Troubles = []Trouble{{Peer: zre.ID{0: 0xC0}, Text: node.NotePlainBeacon, Info: "10.0.0.3:5000"}}
 		}, []string{"C00000", "10.0.0.3", "uses no security"}},
 		{findStaleList, Warning, func(r *Evidence) {
@@ -184,14 +184,14 @@ func peerFindings() []findingCase {
 			p.fail(errors.New("no route to host"))
 			r.Peers = append(r.Peers, p)
 		}, []string{"no route to host", "a route to 10.0.0.2"}},
-		{findMechanism, Problem, func(r *Evidence) {
+		{findMechanism, Warning, func(r *Evidence) {
 			p := discoveredPeer(StateUnreachable)
 			p.fail(fmt.Errorf("%w: CURVE", link.ErrMechanism))
 			r.Peers = append(r.Peers, p)
 		}, []string{"CURVE", "Config.Security"}},
 		{reach.Unanswered, Problem, func(r *Evidence) { r.Peers = append(r.Peers, discoveredPeer(StateUnanswered)) },
 			[]string{"10.0.0.2, port 5000", "TCP port 41000 of this host"}},
-		{findCluster, Problem, func(r *Evidence) {
+		{findCluster, Warning, func(r *Evidence) {
 			p := discoveredPeer(StateRefused)
 			p.Name, p.Cluster, r.Cluster = "carol", "red", "blue"
 			r.Peers = append(r.Peers, p)
@@ -199,7 +199,7 @@ func peerFindings() []findingCase {
 		{"", "", func(r *Evidence) {
 			r.Peers = append(r.Peers, discoveredPeer(StateDialing), discoveredPeer(StateWaiting))
 		}, nil},
-		{findSecureBeacon, Problem, func(r *Evidence) {
+		{findSecureBeacon, Warning, func(r *Evidence) {
 			r.Troubles = []Trouble{{Peer: zre.ID{0: 0xC0}, Text: node.NoteSecureBeacon, Info: "10.0.0.3:5000"}}
 		}, []string{"C00000", "10.0.0.3", "CURVE"}},
 		{findDuplicateID, Problem, func(r *Evidence) {

@@ -33,12 +33,30 @@ func (r *Evidence) unauthorized(p *Peer, host string) {
 	kind := r.mismatchOf(p.ID, &p.Dial)
 	f := Finding{Code: findUnauthorized, Peer: p.ID, Advice: r.Setup.Advice(kind)}
 	f.Text = fmt.Sprintf("%s at %s cannot connect to this node: %s.", p.title(), host, r.Setup.Reason(kind))
-	severity := Problem
-	hasPeers := slices.ContainsFunc(r.Peers, func(p Peer) bool { return p.ReachesUs && p.Reached })
-	if r.Setup.Roster && hasPeers && kind == mismatch.TheirPassphrase {
+	severity := r.outsiderSeverity(p.ID)
+	dialsOnlyListedKeys := r.Setup.Roster || r.HasKeyList && !r.Setup.Passphrase
+	if kind == mismatch.Refused && dialsOnlyListedKeys {
+		severity = Problem // The peer belongs to this mesh.
+	}
+	if r.Setup.Roster && r.hasPeers() && kind == mismatch.TheirPassphrase {
 		severity = Remark // The nodes of an invitation use its code as their passphrase.
 	}
 	r.add(severity, f)
+}
+
+// hasPeers reports whether any peer is connected.
+func (r *Evidence) hasPeers() bool {
+	return slices.ContainsFunc(r.Peers, func(p Peer) bool { return p.ReachesUs && p.Reached })
+}
+
+// outsiderSeverity returns the severity of a finding about a node whose settings differ. Once this
+// node has peers, the other probably belongs to an unrelated mesh, unless it is a static peer.
+func (r *Evidence) outsiderSeverity(id zre.ID) Severity {
+	isStatic := slices.ContainsFunc(r.Static, func(s Static) bool { return s.Peer == id })
+	if r.hasPeers() && !isStatic {
+		return Warning
+	}
+	return Problem
 }
 
 // adviceOn returns the advice for a mismatch with a roster, and otherwise the given advice.

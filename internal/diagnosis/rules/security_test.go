@@ -17,7 +17,7 @@ func TestAdviceFitsARoster(t *testing.T) {
 		severity Severity
 		advice   string
 	}{
-		{errUnlisted, mismatch.Unlisted, Problem, "invite it"},
+		{errUnlisted, mismatch.Unlisted, Warning, "invite it"},
 		{&link.PeerError{Reason: "400"}, mismatch.Refused, Problem, "was removed"},
 		{errUnlisted, mismatch.TheirPassphrase, Remark, "An invitation in progress"},
 	} {

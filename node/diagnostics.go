@@ -57,6 +57,7 @@ type KnownStatic struct {
 	Peer     zre.ID // the node there; zero if it is not known
 	Greeted  bool   // a node is connected there, and has not sent its ID
 	Own      bool   // the endpoint belongs to this node
+	OfName   string // the host name that has resolved to Endpoint, if any
 	Attempt  Attempt
 }
 
@@ -138,6 +139,9 @@ func (e *Engine) Statics() []KnownStatic {
 		}
 		k := KnownStatic{Endpoint: s.endpoint.Local(), Greeted: s.awaitingHello(), Attempt: s.attempt.withDial(s.mailbox)}
 		k.Own = k.Attempt.Failed == ownEndpoint
+		if s.ofName != nil {
+			k.OfName = s.ofName.endpoint.Host
+		}
 		if s.peer != nil {
 			k.Peer = s.peer.id
 		}

@@ -217,6 +217,8 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 		e.addrsChanged(now, in, fx)
 	case *Found:
 		e.found(now, in, fx)
+	case *Resolved:
+		e.resolved(now, in, fx)
 	case *Woke:
 		e.wokeFromSuspend(now, fx)
 	case *Revoked:

@@ -103,6 +103,8 @@ func (s *script) parseInput(l *golden.Line) Input {
 		}
 		f.Key = optionalKey(l)
 		return f
+	case "resolved":
+		return parseResolved(l)
 	case "tick":
 		return &Tick{}
 	case "woke":
@@ -121,6 +123,14 @@ func parseCredit(l *golden.Line) *Credit {
 		c.Bytes = l.After("bytes").Number()
 	}
 	return c
+}
+
+func parseResolved(l *golden.Line) *Resolved {
+	r := &Resolved{Host: l.Text()}
+	for l.More() {
+		r.Addrs = append(r.Addrs, netip.MustParseAddr(l.Text()))
+	}
+	return r
 }
 
 func parseAddrs(l *golden.Line) *Addrs {

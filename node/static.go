@@ -26,6 +26,9 @@ type staticEndpoint struct {
 	replyTimeout time.Duration // how long to wait for the answer
 	peer         *peer         // the node there; the endpoint is dialed again when it has exited, or by resolveAgain
 
+	addrs  nameAddrs       // zero unless endpoint has a host name
+	ofName *staticEndpoint // the host name that has resolved to endpoint; nil for other endpoints
+
 	// hasOwnID is true if the endpoint was not configured, but came from a hint for this node's own
 	// ID. It is dialed for as long as a node with that ID answers.
 	hasOwnID bool
@@ -62,6 +65,7 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 	for _, s := range e.statics {
 		if s.endpoint == to.Endpoint && s.key == to.Key {
 			s.remembered = false
+			s.ofName = nil
 			return nil
 		}
 	}
@@ -101,6 +105,9 @@ func (e *Engine) tickStatic(now mono.Time, s *staticEndpoint, fx *Effects) {
 // upStatic handles a static endpoint that has answered. A peer that is reached in two ways
 // must not get a second mailbox, and with it a second HELLO.
 func (e *Engine) upStatic(now mono.Time, s *staticEndpoint, in *Up, fx *Effects) {
+	if s.isName() && !in.Peer.IsZero() {
+		e.nameAnswered(now, s, fx)
+	}
 	p := e.peerAt(s, in)
 	isDuplicateOfUs := in.Peer == e.cfg.ID && !e.isSelfEndpoint(s, in)
 	switch {
@@ -161,7 +168,8 @@ func (e *Engine) assignStatic(now mono.Time, s *staticEndpoint, p *peer, in *Up,
 	s.mailbox = nil
 	s.peer = p
 	s.attempt = Attempt{}
-	if s.isName() && p.visible() && e.isFailing(now, p) {
+	isFromDNS := s.isName() || s.ofName != nil
+	if isFromDNS && p.visible() && e.isFailing(now, p) {
 		// The backoff keeps growing, because resolveAgain repeats the dial until p recovers.
 		e.dropMailbox(box, "peer is already connected", fx)
 		e.followName(now, p, box, fx)
@@ -301,7 +309,7 @@ func (e *Engine) lostStatic(now mono.Time, s *staticEndpoint, in *Lost, fx *Effe
 func (e *Engine) endpoints(p *peer) []zre.Endpoint {
 	eps := p.beaconEndpoints()
 	for _, s := range e.statics {
-		if s.peer == p && s.key == p.key {
+		if s.peer == p && s.key == p.key && !s.addrs.isExpanded {
 			eps = append(eps, s.endpoint)
 		}
 	}

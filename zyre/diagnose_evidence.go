@@ -28,7 +28,7 @@ func (n *Node) evidence(r *Report, known []node.Known, statics []node.KnownStati
 	}
 	for i, s := range r.Static {
 		dial := dialEvidence(&s.DialReport, statics[i].Attempt.Err)
-		e.Static = append(e.Static, rules.Static{Endpoint: s.Endpoint, Peer: s.Peer, Own: s.Own, Dial: dial})
+		e.Static = append(e.Static, rules.Static{Endpoint: s.Endpoint, Peer: s.Peer, Own: s.Own, OfName: statics[i].OfName, Dial: dial})
 	}
 	if r.Swim != nil {
 		seeds := convert(r.Swim.Seeds, func(s SeedReport) rules.Seed { return rules.Seed(s) })

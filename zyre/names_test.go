@@ -2,6 +2,7 @@ package zyre
 
 import (
 	"net/netip"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,6 +37,27 @@ func TestNamesAreResolvedAgain(t *testing.T) {
 			awaitEvent(t, near, Enter, far)
 		})
 	}
+}
+
+func TestEveryAddressOfANameIsDialed(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("needs several loopback addresses")
+	}
+	names := fakedns.Start(t)
+	one := startReal(t, Config{Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0"})
+	port := strconv.Itoa(int(one.inbox.Addr().Port()))
+	two := startReal(t, Config{Interface: "lo", BeaconPort: -1, Listen: "127.0.0.2:" + port})
+	names.Set("mesh.example.", one.inbox.Addr().Addr())
+	configured := startReal(t, Config{Interface: "lo", BeaconPort: -1, Peers: []string{"tcp://mesh.example:" + port}})
+	later := startReal(t, Config{Interface: "lo", BeaconPort: -1})
+	if err := later.Connect("tcp://mesh.example:" + port); err != nil {
+		t.Fatal(err)
+	}
+	awaitEvent(t, configured, Enter, one)
+	awaitEvent(t, later, Enter, one)
+	names.Set("mesh.example.", one.inbox.Addr().Addr(), two.inbox.Addr().Addr())
+	awaitEvent(t, configured, Enter, two)
+	awaitEvent(t, later, Enter, two)
 }
 
 // awaitError waits until dialing the only configured peer or hub of n has failed for that

@@ -87,6 +87,7 @@ type Node struct {
 
 		links         linkTable
 		paths         pathTable
+		names         peerNames
 		streams       streamHost // nil until the first Listen or Dial
 		swim          *swimState // nil without SWIM
 		queuedBeacons []uint16   // the ports to announce, oldest first
@@ -172,7 +173,11 @@ func (n *Node) Connect(endpoint string) error {
 	if err != nil {
 		return fmt.Errorf("zyre: the endpoint %w", err)
 	}
-	return n.do(&node.ConnectTo{Endpoint: to.Endpoint, Key: to.Key})
+	if err := n.do(&node.ConnectTo{Endpoint: to.Endpoint, Key: to.Key}); err != nil {
+		return err
+	}
+	n.watchName(to.Endpoint)
+	return nil
 }
 
 // Groups returns the groups that this node has joined, sorted.

@@ -159,7 +159,7 @@ type DialReport struct {
 }
 
 // StaticReport describes an endpoint that was listed in Config.Peers or passed to
-// [Node.Connect].
+// [Node.Connect], or one of several addresses of its host name.
 type StaticReport struct {
 	Endpoint string `json:"endpoint"`
 	Peer     ID     `json:"peer,omitzero"` // the peer at that endpoint

@@ -35,6 +35,9 @@ func makeAlone(r *Evidence) {
 func causeFindings() []findingCase {
 	const full = "peer ignored: Limits.Peers is reached"
 	return []findingCase{
+		{findStatic, Warning, func(r *Evidence) {
+			r.Static = []Static{{Endpoint: "tcp://10.0.0.3:1", OfName: "mesh.example", Dial: Dial{Error: "refused"}}}
+		}, []string{"10.0.0.3", "mesh.example"}},
 		{reach.NoCarrier, Remark, addUnplugged, []string{"eth1"}},
 		{reach.NoCarrier, Problem, func(r *Evidence) {
 			addUnplugged(r)

@@ -106,6 +106,7 @@ type Static struct {
 	Endpoint string
 	Peer     zre.ID
 	Own      bool
+	OfName   string // the host name that has resolved to Endpoint, if any
 	Dial
 }
 

@@ -201,6 +201,7 @@ func (r *Evidence) checkLimits() {
 	for _, limit := range []struct{ note, advice string }{
 		{"Limits.Peers", "Raise Limits.Peers, or run devices as leaves (--leaf)."},
 		{"too many introduced peers", "Raise Limits.Peers, or run fewer relays."},
+		{"too many addresses", "Use gossip or SWIM for a mesh of this size."},
 		{"Limits.Groups", "Raise Limits.Groups, or make that peer join fewer groups."},
 		{"too many headers and groups", "Give those nodes fewer headers and groups, or separate keys."},
 	} {
@@ -268,7 +269,17 @@ func (r *Evidence) checkStatics() {
 			cause = r.Setup.Reason(kind)
 			advice = r.Setup.Advice(kind)
 		}
-		r.add(Problem, Finding{Code: findStatic, Advice: advice,
+		severity := Problem
+		if s.OfName != "" {
+			advice = "It is one of the addresses of " + s.OfName + ". " + advice
+			if r.Setup.Secure {
+				advice += " A node with another key needs a --peer of its own."
+			}
+			if r.hasPeers() {
+				severity = Warning // It may be another address of a connected host.
+			}
+		}
+		r.add(severity, Finding{Code: findStatic, Advice: advice,
 			Text: fmt.Sprintf("No peer is connected at %s, which this node is configured to dial: %s.", s.Endpoint, cause)})
 	}
 }

@@ -14,7 +14,7 @@ import (
 // Server is a name server that knows IPv4 addresses.
 type Server struct {
 	mu    sync.Mutex
-	hosts map[string]netip.Addr
+	hosts map[string][]netip.Addr
 	mute  bool
 	ended bool
 	conns []net.Conn // of the resolver, which may keep waiting after its caller has given up
@@ -23,7 +23,7 @@ type Server struct {
 // Start makes this process resolve names through a new server until the test ends. The test must not run in
 // parallel with others that resolve names.
 func Start(t *testing.T) *Server {
-	s := &Server{hosts: map[string]netip.Addr{}}
+	s := &Server{hosts: map[string][]netip.Addr{}}
 	pc, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -73,11 +73,11 @@ func (s *Server) end() {
 	}
 }
 
-// Set assigns an address to a host name, which must end with a dot. Other names do not resolve.
-func (s *Server) Set(host string, addr netip.Addr) {
+// Set assigns addresses to a host name, which must end with a dot. Other names do not resolve.
+func (s *Server) Set(host string, addrs ...netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.hosts[host] = addr
+	s.hosts[host] = addrs
 }
 
 // Mute makes the server stop responding.
@@ -110,14 +110,16 @@ func (s *Server) answer(question []byte) []byte {
 	}
 	q := m.Questions[0]
 	m.Response, m.Additionals = true, nil
-	switch addr, known := s.hosts[q.Name.String()]; {
+	switch addrs, known := s.hosts[q.Name.String()]; {
 	case !known:
 		m.RCode = dnsmessage.RCodeNameError
 	case q.Type == dnsmessage.TypeA:
-		m.Answers = []dnsmessage.Resource{{
-			Header: dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class},
-			Body:   &dnsmessage.AResource{A: addr.As4()},
-		}}
+		for _, addr := range addrs {
+			m.Answers = append(m.Answers, dnsmessage.Resource{
+				Header: dnsmessage.ResourceHeader{Name: q.Name, Type: q.Type, Class: q.Class},
+				Body:   &dnsmessage.AResource{A: addr.As4()},
+			})
+		}
 	}
 	out, err := m.Pack()
 	if err != nil {

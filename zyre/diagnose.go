@@ -25,7 +25,7 @@ func (n *Node) Diagnose() Report {
 	n.mu.Lock()
 	now := n.clock.now()
 	r := Report{
-		Time: virtual.Now(n.network), ID: n.id, Name: n.name, Cluster: n.cluster,
+		Time: virtual.Now(n.network), ID: n.id, Name: n.name, Cluster: n.cluster, Leaf: n.isLeaf,
 		Uptime: time.Duration(now), Endpoints: n.endpoints(), Hubs: hubs, Swim: members,
 		Clock: n.mu.sleep.report, Member: n.auth.guardOrNil().Self().Name,
 	}
@@ -147,7 +147,7 @@ func interfaces(air *beacon.Report) []InterfaceReport {
 
 func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 	p := PeerReport{
-		ID: k.ID, Name: k.Name, Cluster: k.Cluster, Endpoint: k.Endpoint,
+		ID: k.ID, Name: k.Name, Cluster: k.Cluster, Endpoint: k.Endpoint, Leaf: k.Leaf,
 		Heard: make([]HeardReport, len(k.Heard)), Offered: append([]string{}, k.Offered...), Hinted: append([]string{}, k.Hinted...),
 		ReachesUs: k.Helloed, Reached: k.Connected, RTT: k.RTT, Queued: k.QueuedMsgs,
 		DialReport: n.dialReport(now, &k.Attempt), Groups: append([]string{}, k.Groups...),

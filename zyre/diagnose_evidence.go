@@ -12,7 +12,7 @@ import (
 // hold mu.
 func (n *Node) evidence(r *Report, known []node.Known, statics []node.KnownStatic) *rules.Evidence {
 	e := &rules.Evidence{
-		Time: r.Time, ID: r.ID, Name: r.Name, Cluster: r.Cluster, Uptime: r.Uptime, Endpoints: r.Endpoints,
+		Time: r.Time, ID: r.ID, Name: r.Name, Cluster: r.Cluster, Leaf: r.Leaf, Uptime: r.Uptime, Endpoints: r.Endpoints,
 		Beacon:         beaconEvidence(&r.Beacon),
 		Interfaces:     convert(r.Interfaces, interfaceEvidence),
 		Hubs:           convert(r.Hubs, func(h HubReport) rules.Hub { return rules.Hub(h) }),
@@ -55,7 +55,7 @@ func interfaceEvidence(i InterfaceReport) rules.Interface {
 
 func peerEvidence(p *PeerReport, k *node.Known) rules.Peer {
 	return rules.Peer{
-		ID: p.ID, Name: p.Name, Member: p.Member, State: p.State, Cluster: p.Cluster,
+		ID: p.ID, Name: p.Name, Member: p.Member, State: p.State, Cluster: p.Cluster, Leaf: p.Leaf,
 		Endpoint: p.Endpoint, Hinted: p.Hinted, Offered: p.Offered,
 		ReachesUs: p.ReachesUs, Reached: p.Reached, Path: p.Path, Relay: p.Relay, IsRelay: p.IsRelay,
 		Out: k.Out, In: k.In, From: k.From.Unmap(),

@@ -62,11 +62,18 @@ func (n *Node) sendView(d *doctor) bool {
 		return false
 	}
 	isBacklogged := info.QueuedMsgs > 0 && d.sent != nil
-	if isBacklogged || n.mu.counts.peers > peerview.MaxPeers {
+	listed := n.mu.counts.peers - n.mu.engine.Leaves(n.clock.now()).Connected
+	if info.Leaf {
+		listed++
+	}
+	if isBacklogged || listed > peerview.MaxPeers {
 		return true
 	}
 	var peers []peerview.Peer
 	for _, p := range n.mu.engine.Peers() {
+		if p.Leaf && p.ID != d.id {
+			continue
+		}
 		peers = append(peers, peerview.Peer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: p.Endpoint})
 	}
 	view := peerview.Encode(peers)

@@ -12,6 +12,7 @@ type Report struct {
 	Name      string        `json:"name"`
 	Member    string        `json:"member,omitempty"` // Identity.Name of this node
 	Cluster   string        `json:"cluster,omitempty"`
+	Leaf      bool          `json:"leaf,omitempty"` // Config.Leaf
 	Uptime    time.Duration `json:"uptime_ns"`
 	Endpoints []string      `json:"endpoints"`
 
@@ -137,6 +138,8 @@ type PeerReport struct {
 	// peer is connected.
 	Path  string `json:"path,omitempty"`
 	Relay ID     `json:"relay,omitzero"`
+	// Leaf reports whether the peer is a leaf. It is known only if ReachesUs is true.
+	Leaf bool `json:"leaf,omitempty"`
 	// IsRelay reports whether the peer has introduced other nodes to this one: see Config.Relay.
 	IsRelay bool `json:"is_relay,omitempty"`
 	// Groups are the peer's groups. They are known only if ReachesUs is true.

@@ -22,3 +22,11 @@ func PathLabel(path string, relay zyre.ID, relayName string) string {
 	}
 	return path + ":" + Escape(relayName)
 }
+
+// KindLabel returns the cell that marks a leaf in a table, or "" for another node.
+func KindLabel(isLeaf bool) string {
+	if isLeaf {
+		return "leaf"
+	}
+	return ""
+}

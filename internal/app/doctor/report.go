@@ -37,7 +37,8 @@ func writeReport(out *console.Printer, r *zyre.Report, colors console.Palette) e
 		out.Linef("Nothing is wrong as far as this node can see.")
 	}
 	writeFindings(out, r.Findings, colors)
-	peers := peerTable(r)
+	listed := listedPeers(r)
+	peers := peerTable(r, listed)
 	for _, table := range []struct {
 		rows [][]string
 		long []int // columns that may be truncated
@@ -50,7 +51,24 @@ func writeReport(out *console.Printer, r *zyre.Report, colors console.Palette) e
 			return err
 		}
 	}
+	if omitted := len(r.Peers) - len(listed); omitted > 0 {
+		out.Linef("")
+		out.Linef("Not listed: %d connected leaves. --json lists all peers.", omitted)
+	}
 	return nil
+}
+
+// maxListedLeaves is the number of healthy leaves above which they would push the findings off the screen.
+const maxListedLeaves = 20
+
+// listedPeers returns the peers for the table.
+func listedPeers(r *zyre.Report) []zyre.PeerReport {
+	isHealthyLeaf := func(p zyre.PeerReport) bool { return p.Leaf && p.State == zyre.Ready.String() }
+	others := slices.DeleteFunc(slices.Clone(r.Peers), isHealthyLeaf)
+	if len(r.Peers)-len(others) > maxListedLeaves {
+		return others
+	}
+	return r.Peers
 }
 
 func counted(n int, one, many string) string {
@@ -72,9 +90,9 @@ func interfaceTable(r *zyre.Report) [][]string {
 	return rows
 }
 
-func peerTable(r *zyre.Report) [][]string {
+func peerTable(r *zyre.Report, peers []zyre.PeerReport) [][]string {
 	rows := [][]string{{"PEER", "NAME", "STATE", "PATH", "REACHES US", "REACHED", "HEARD AT", "CLUSTER", "LAST DIAL ERROR"}}
-	for _, p := range r.Peers {
+	for _, p := range peers {
 		heard := make([]string, len(p.Heard))
 		for i, h := range p.Heard {
 			heard[i] = h.Address
@@ -88,10 +106,13 @@ func peerTable(r *zyre.Report) [][]string {
 			rows[i] = rows[i][:last]
 		}
 	}
-	members := make([]string, len(r.Peers))
-	for i, p := range r.Peers {
+	members := make([]string, len(peers))
+	kinds := make([]string, len(peers))
+	for i, p := range peers {
+		kinds[i] = console.KindLabel(p.Leaf)
 		members[i] = console.Escape(p.Member)
 	}
+	rows = console.WithColumn(rows, 2, "KIND", kinds)
 	return console.WithColumn(rows, 2, "MEMBER", members)
 }
 

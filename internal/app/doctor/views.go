@@ -64,7 +64,11 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 		}
 		for _, b := range connected[:i] {
 			otherCluster := a.Cluster != "" && b.Cluster != "" && a.Cluster != b.Cluster
-			if !otherCluster && (v.misses(a.ID, b.ID) || v.misses(b.ID, a.ID)) {
+			bothLeaves := a.Leaf && b.Leaf
+			if otherCluster || bothLeaves {
+				continue
+			}
+			if v.misses(&a, &b) || v.misses(&b, &a) {
 				lan := lanOf(r, a.Endpoint)
 				areHeard := len(a.Heard) > 0 && len(b.Heard) > 0 // a node behind NAT only seems to be in the LAN
 				inLAN := areHeard && lan.IsValid() && lan == lanOf(r, b.Endpoint)
@@ -75,11 +79,11 @@ func (v views) gaps(r *zyre.Report) map[gap]gapFacts {
 	return gaps
 }
 
-// misses reports whether a has reported its peers, and b is not among them.
-func (v views) misses(a, b zyre.ID) bool {
-	view, hasView := v[a]
-	_, sees := view[b]
-	return hasView && !sees
+// misses reports whether a has reported its peers, and b is not among them. Views omit leaves.
+func (v views) misses(a, b *zyre.PeerReport) bool {
+	view, hasView := v[a.ID]
+	_, sees := view[b.ID]
+	return hasView && !sees && !b.Leaf
 }
 
 // connectedPeers returns the peers that are connected in both directions.
@@ -100,7 +104,11 @@ func (v views) conclude(r *zyre.Report, earlier map[gap]gapFacts) {
 			apart = append(apart, facts)
 		}
 	}
-	warn(r, "unseen-node", "Peers see nodes that this node does not see", "the peer that sees both", unseen)
+	unseenText := "Peers see nodes that this node does not see"
+	if r.Leaf { // the views of earlier releases include leaves
+		unseenText += ", which is normal only if they are leaves too"
+	}
+	warn(r, "unseen-node", unseenText, "the peer that sees both", unseen)
 	warn(r, "peers-apart", "Peers of this node do not see each other", "a node on this host", apart)
 }
 

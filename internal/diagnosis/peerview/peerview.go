@@ -4,6 +4,8 @@
 // The doctor requests views with a header in its HELLO, so no other node ever receives one. A view
 // is a whisper of one frame: [Format], then for each peer its ID, a byte that is 1 if it is ready,
 // its name and its endpoint. Each string has a one-byte length prefix.
+//
+// A view omits leaves other than the doctor: there may be thousands, and each sends its own view.
 package peerview
 
 import (

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
@@ -38,6 +39,11 @@ func causeFindings() []findingCase {
 		{findStatic, Warning, func(r *Evidence) {
 			r.Static = []Static{{Endpoint: "tcp://10.0.0.3:1", OfName: "mesh.example", Dial: Dial{Error: "refused"}}}
 		}, []string{"10.0.0.3", "mesh.example"}},
+		{findLeafAlone, Warning, func(r *Evidence) {
+			makeAlone(r)
+			r.Leaf = true
+		}, []string{"without --leaf", "5670"}},
+		{findStatic, Problem, func(r *Evidence) { r.Static = []Static{{Dial: Dial{Error: leaves.StaticIsLeaf}}} }, []string{"remove --leaf"}},
 		{reach.NoCarrier, Remark, addUnplugged, []string{"eth1"}},
 		{reach.NoCarrier, Problem, func(r *Evidence) {
 			addUnplugged(r)
@@ -88,6 +94,12 @@ func TestAdviceOmitsWhatDoesNotApply(t *testing.T) {
 	for unwanted, change := range map[string]func(*Evidence){
 		"--advertise": behindNAT,
 		"--listen":    behindNAT,
+		"its beacons": func(r *Evidence) {
+			p := addPeer(r, StateUnreachable)
+			p.moveTo("tcp://10.0.0.2:5000")
+			p.fail(syscall.EHOSTUNREACH)
+			p.Leaf = true
+		},
 		"--relay": func(r *Evidence) {
 			r.Peers[0].IsRelay = true
 			addPeer(r, StateUnreachable)

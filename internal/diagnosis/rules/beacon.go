@@ -146,6 +146,19 @@ func (r *Evidence) checkListening() {
 	}
 }
 
+// checkLeaf explains why a leaf may be alone although other nodes are running.
+func (r *Evidence) checkLeaf() {
+	if !r.Leaf || len(r.Peers) > 0 {
+		return
+	}
+	advice := "At least one node, such as a gateway, must run without --leaf (Config.Leaf)."
+	if r.Beacon.Port > 0 {
+		advice += fmt.Sprintf(" A leaf sends no beacons, so this host must receive that node's on UDP port %d.", r.Beacon.Port)
+	}
+	r.add(Warning, Finding{Code: findLeafAlone, Advice: advice,
+		Text: "This node is a leaf, and has found no other node. Two leaves never connect."})
+}
+
 // checkNoPeers explains why a node has not discovered any other node.
 func (r *Evidence) checkNoPeers() {
 	b := &r.Beacon

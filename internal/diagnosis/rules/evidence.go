@@ -24,6 +24,7 @@ type Evidence struct {
 	Name       string
 	Cluster    string
 	Endpoints  []string
+	Leaf       bool
 	Uptime     time.Duration
 	Beacon     Beacon
 	Interfaces []Interface
@@ -78,6 +79,7 @@ type Peer struct {
 	Reached   bool
 	Path      string
 	Relay     zre.ID
+	Leaf      bool
 	IsRelay   bool
 	Dial
 

@@ -204,7 +204,7 @@ func (r *Evidence) isolation(p *Peer) (obstacle, bool) {
 	if !isLocal || p.dialsUs() || link.Refused(p.Cause) {
 		return obstacle{}, false
 	}
-	missesBeacons := len(p.Heard) == 0 && r.hearsBeaconsOn(lan.iface)
+	missesBeacons := !p.Leaf && len(p.Heard) == 0 && r.hearsBeaconsOn(lan.iface)
 	missesConnections := p.isIndirect() || errors.Is(p.Cause, syscall.EHOSTUNREACH)
 	var evidence string
 	switch {

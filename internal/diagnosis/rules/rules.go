@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -30,6 +31,7 @@ const (
 	findOwnUnheard    = "own-beacons-unheard"
 	findElsewhere     = "heard-on-unused-interface"
 	findNobody        = "nobody-heard"
+	findLeafAlone     = "leaf-alone"
 	findForeign       = "foreign-datagrams"
 	findMechanism     = "security-mismatch"
 	findSecureBeacon  = "secure-beacon"
@@ -81,6 +83,7 @@ func (r *Evidence) evaluate() {
 			Text:   fmt.Sprintf("The clock jumped %d times, last by %s: the machine slept, or its clock was set.", r.Clock.Jumps, r.Clock.Last),
 			Advice: "The node immediately checked which peers still respond. No action is needed."})
 	}
+	r.checkLeaf()
 	r.checkNoPeers()
 	slices.SortStableFunc(r.findings, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
 }
@@ -268,6 +271,9 @@ func (r *Evidence) checkStatics() {
 		if kind := r.mismatchOf(zre.ID{}, &s.Dial); kind != "" {
 			cause = r.Setup.Reason(kind)
 			advice = r.Setup.Advice(kind)
+		}
+		if s.Error == leaves.StaticIsLeaf {
+			advice = "Use the address of a node that is not a leaf, or remove --leaf (Config.Leaf) from one of the two."
 		}
 		severity := Problem
 		if s.OfName != "" {

@@ -102,6 +102,7 @@ type JSONPeer struct {
 	Path     string            `json:"path"`
 	Relay    string            `json:"relay,omitempty"` // the ID of the node that forwards
 	Cipher   string            `json:"cipher,omitempty"`
+	Leaf     bool              `json:"leaf,omitempty"`
 	Identity
 }
 
@@ -110,7 +111,7 @@ func JSONPeerOf(p zyre.Peer, identity Identity) JSONPeer {
 	j := JSONPeer{
 		Type: "PEER", Peer: p.ID.String(), Name: p.Name, Headers: p.Headers, Endpoint: p.Endpoint,
 		Groups: p.Groups, State: StateWord(p.State), RTT: p.RTT.Microseconds(), Path: p.Path, Cipher: p.Cipher,
-		Identity: identity,
+		Leaf: p.Leaf, Identity: identity,
 	}
 	if !p.Relay.IsZero() {
 		j.Relay = p.Relay.String()

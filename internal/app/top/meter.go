@@ -28,14 +28,20 @@ type meter struct {
 	last     sample
 }
 
-// serviceQueryInterval is how often peers are queried for their services.
-const serviceQueryInterval = 2 * time.Second
+// serviceQueryInterval is how often peers are queried for their services. With many instances, it
+// grows to intervalPerInstance for each, so that top does not keep a thousand devices busy.
+const (
+	serviceQueryInterval = 2 * time.Second
+	intervalPerInstance  = 20 * time.Millisecond
+)
 
 // askServices queries peers for their services until ctx is done.
 func (t *meter) askServices(ctx context.Context, m *service.Mesh) {
 	for tick := time.NewTicker(serviceQueryInterval); ; {
 		services := map[string][]catalog.Offered{}
-		for _, o := range catalog.Collect(ctx, m) {
+		instances := catalog.Collect(ctx, m)
+		tick.Reset(max(serviceQueryInterval, intervalPerInstance*time.Duration(len(instances))))
+		for _, o := range instances {
 			services[o.Peer] = append(services[o.Peer], o)
 		}
 		t.mu.Lock()
@@ -163,7 +169,10 @@ type sortOrder struct {
 }
 
 var sortOrders = []sortOrder{
-	{"name", func(a, b *peerRow) int { return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) }},
+	{"name", func(a, b *peerRow) int {
+		leavesLast := cmp.Compare(console.KindLabel(a.Leaf), console.KindLabel(b.Leaf))
+		return cmp.Or(leavesLast, cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)))
+	}},
 	{"state", func(a, b *peerRow) int { return cmp.Compare(b.State, a.State) }},
 	{"round trip", func(a, b *peerRow) int { return cmp.Compare(b.RTT, a.RTT) }},
 	{"silence", func(a, b *peerRow) int { return cmp.Compare(b.silence, a.silence) }},
@@ -187,7 +196,7 @@ func (l *snapshot) arrange(order sortOrder, reverse bool, filter string) []peerR
 
 func (p *peerRow) has(text string) bool {
 	in := func(s string) bool { return strings.Contains(strings.ToLower(s), text) }
-	if in(p.path) || in(p.identity.Member) || slices.ContainsFunc(p.identity.Roles, in) {
+	if in(p.path) || in(console.KindLabel(p.Leaf)) || in(p.identity.Member) || slices.ContainsFunc(p.identity.Roles, in) {
 		return true
 	}
 	if in(p.Name) || in(p.ID.String()) || in(p.Endpoint) || in(console.StateWord(p.State)) || in(stateLabels[p.State]) || slices.ContainsFunc(p.Groups, in) {
@@ -243,10 +252,13 @@ var headings = []string{"NAME", "ID", "STATE", "RTT", "SILENCE", "MSG/S", "BYTES
 func tableOf(peers []peerRow) [][]string {
 	table := [][]string{headings}
 	members := make([]string, len(peers))
+	kinds := make([]string, len(peers))
 	for i := range peers {
+		kinds[i] = console.KindLabel(peers[i].Leaf)
 		table = append(table, peers[i].cells())
 		members[i] = console.Escape(peers[i].identity.Member)
 	}
+	table = console.WithColumn(table, 1, "KIND", kinds)
 	return console.WithColumn(table, 1, "MEMBER", members)
 }
 

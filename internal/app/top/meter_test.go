@@ -156,3 +156,16 @@ func TestRunPrintsTheRequestedNumberOfTables(t *testing.T) {
 		t.Errorf("%d tables, %v", got, err)
 	}
 }
+
+func TestLeavesAreMarkedAndComeLast(t *testing.T) {
+	leaf := topPeerOf("ann", 1, zyre.Ready, 0, 0)
+	leaf.Leaf = true
+	s := snapshot{peers: []peerRow{leaf, topPeerOf("gateway", 2, zyre.Ready, 0, 0)}}
+	table := tableOf(s.arrange(sortOrders[0], false, ""))
+	if table[1][0] != "gateway" || table[2][1] != "leaf" {
+		t.Errorf("the table is %q", table)
+	}
+	if rows := s.arrange(sortOrders[0], false, "leaf"); len(rows) != 1 || !console.JSONPeerOf(rows[0].Peer, console.Identity{}).Leaf {
+		t.Errorf("the filter matches %+v", rows)
+	}
+}

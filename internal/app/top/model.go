@@ -185,7 +185,8 @@ func fitColumns(cells [][]string, width int) []table.Column {
 		columns[c].Width -= cut
 		left += cut
 	}
-	if isCrowded := len(names) > 1; isCrowded && left < least { // STATE also shows a long silence.
+	isCrowded := len(names) > 1 || slices.Contains(cells[0], "KIND")
+	if isCrowded && left < least { // STATE also shows a long silence.
 		silence := &columns[slices.Index(cells[0], "SILENCE")]
 		left += silence.Width + padding
 		silence.Width = 0

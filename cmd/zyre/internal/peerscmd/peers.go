@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -30,7 +31,7 @@ In the table, NAME is chosen by the peer and is not verified. In a secure mesh,
 MEMBER and ROLES show the peer's authenticated identity. RTT is the most
 recently measured round-trip time. PATH shows how the peer is connected: direct,
 reverse (only one side can open connections) or relay:NAME (through the node
-NAME).`,
+NAME). KIND marks leaves, which are listed after the other peers, by name.`,
 		Example: `  zyre peers
   zyre peers --wait 500ms --interface lo
   zyre peers --json | jq -r 'select(.type == "PEER").name'`,
@@ -71,18 +72,28 @@ NAME).`,
 	return cmd
 }
 
+// leavesLast orders leaves by name, after the other peers.
+func leavesLast(a, b zyre.Peer) int {
+	if a.Leaf && b.Leaf {
+		return strings.Compare(a.Name, b.Name)
+	}
+	return strings.Compare(console.KindLabel(a.Leaf), console.KindLabel(b.Leaf))
+}
+
 func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 	rows := [][]string{{"ID", "NAME", "ENDPOINT", "GROUPS", "HEADERS", "STATE", "RTT", "PATH"}}
-	var members, roles []string
+	slices.SortStableFunc(peers, leavesLast)
+	var members, roles, kinds []string
 	for _, p := range peers {
 		identity := console.PeerIdentity(node, p)
 		members = append(members, console.Escape(identity.Member))
 		roles = append(roles, console.Escape(strings.Join(identity.Roles, ",")))
+		kinds = append(kinds, console.KindLabel(p.Leaf))
 		headers := make([]string, 0, len(p.Headers))
 		for _, k := range slices.Sorted(maps.Keys(p.Headers)) {
 			// Every roster member has these headers, so they add nothing to its name.
 			isImplied := identity.Member != "" && (k == zre.KeyHeader || k == access.RosterHeader || k == access.FixedPortHeader)
-			if !isImplied {
+			if !isImplied && k != naming.LeafHeader {
 				headers = append(headers, console.Escape(k)+"="+console.Escape(p.Headers[k]))
 			}
 		}
@@ -94,6 +105,7 @@ func writePeers(w io.Writer, node *zyre.Node, peers []zyre.Peer) error {
 			console.Escape(p.Endpoint), console.Cell(console.Escape(strings.Join(console.TalkGroups(p.Groups), " "))),
 			console.Cell(strings.Join(headers, " ")), console.StateWord(p.State), rtt, console.PathText(node, p)})
 	}
+	rows = console.WithColumn(rows, 2, "KIND", kinds)
 	rows = console.WithColumn(rows, 2, "ROLES", roles)
 	rows = console.WithColumn(rows, 2, "MEMBER", members)
 	return console.WriteTable(w, rows, console.ColumnsOf(rows[0], "NAME", "MEMBER", "ROLES", "GROUPS", "HEADERS", "PATH")...)

@@ -1,6 +1,7 @@
 package zrelog
 
 import (
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -28,6 +29,9 @@ func (r *Reporter) event(ev *zyre.Event) {
 	switch kind {
 	case Enter:
 		rec.Attrs = map[string]any{AttrEndpoint: ev.Endpoint}
+		if hooks.Of(r.node).IsLeaf {
+			rec.Attrs[AttrLeaf] = true
+		}
 		if len(ev.Headers) > 0 {
 			headers := make(map[string]any, len(ev.Headers))
 			for name, value := range ev.Headers {

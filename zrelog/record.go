@@ -54,6 +54,7 @@ const (
 	AttrReason   = "reason"   // Exit: one of the Reason constants of package zyre
 	AttrLost     = "lost"     // Exit: number of messages that may be lost; Gap: number of lost records
 	AttrEndpoint = "endpoint" // Enter: the peer's endpoint
+	AttrLeaf     = "leaf"     // Enter: true if the reporting node is a leaf
 	AttrHeaders  = "headers"  // Enter: the headers of the peer
 	AttrBytes    = "bytes"    // Send, Recv: size of the content
 	AttrFrames   = "frames"   // Send, Recv: number of content frames

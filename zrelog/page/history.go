@@ -20,7 +20,7 @@ const (
 	// maxPauses limits how many collector pauses are loaded.
 	maxPauses = 2000
 	// maxAddresses limits how many nodes' addresses are looked up.
-	maxAddresses = 300
+	maxAddresses = story.MaxNodes
 )
 
 // history maintains the story.Story of the mesh. It reads the store once, when the first page is

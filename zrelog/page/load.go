@@ -148,27 +148,45 @@ func prime(snap *store.Snapshot) (changes []story.Change) {
 	return changes
 }
 
-// findAddresses adds to each Enter the endpoint and member of the node, and whether it is a collector.
+// findAddresses adds to each Enter what a snapshot lacks: the endpoint and member of the peer, whether
+// it is a collector, and whether either node is a leaf.
 func findAddresses(ctx context.Context, s store.Store, changes []story.Change, until time.Time) error {
-	known := map[zre.ID]story.Change{}
+	about := lastEnters{}
+	by := lastEnters{}
 	for i := range changes {
 		c := &changes[i]
 		if c.Event != zrelog.Enter {
 			continue
 		}
-		if _, ok := known[c.Peer]; !ok && len(known) < maxAddresses {
-			page, err := s.Query(ctx, store.Filter{Peers: []zre.ID{c.Peer}, Events: []zrelog.Event{zrelog.Enter}, Until: until, Limit: 1})
-			if err != nil {
-				return err
-			}
-			known[c.Peer] = story.Change{}
-			for k := range page.Entries {
-				known[c.Peer], _ = story.ChangeOf(&page.Entries[k].Record)
-			}
+		if err := about.find(ctx, s, c.Peer, store.Filter{Peers: []zre.ID{c.Peer}, Until: until}); err != nil {
+			return err
 		}
-		c.Endpoint = known[c.Peer].Endpoint
-		c.Collector = known[c.Peer].Collector
-		c.PeerMember = known[c.Peer].PeerMember
+		if err := by.find(ctx, s, c.Node, store.Filter{Nodes: []zre.ID{c.Node}, Until: until}); err != nil {
+			return err
+		}
+		c.Endpoint = about[c.Peer].Endpoint
+		c.Collector = about[c.Peer].Collector
+		c.PeerMember = about[c.Peer].PeerMember
+		c.PeerLeaf = about[c.Peer].PeerLeaf
+		c.Leaf = by[c.Node].Leaf
 	}
 	return nil
+}
+
+// lastEnters caches one Enter for each of up to maxAddresses nodes.
+type lastEnters map[zre.ID]story.Change
+
+// find stores the last Enter that matches f under id, unless id is known.
+func (known lastEnters) find(ctx context.Context, s store.Store, id zre.ID, f store.Filter) error {
+	if _, ok := known[id]; ok || len(known) == maxAddresses {
+		return nil
+	}
+	f.Events = []zrelog.Event{zrelog.Enter}
+	f.Limit = 1
+	page, err := s.Query(ctx, f)
+	known[id] = story.Change{}
+	for k := range page.Entries {
+		known[id], _ = story.ChangeOf(&page.Entries[k].Record)
+	}
+	return err
 }

@@ -3,6 +3,7 @@ package story
 import (
 	"strings"
 
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -29,6 +30,8 @@ type Change struct {
 	Peers    int64 // Status: number of peers
 
 	Collector bool  // Enter: Peer is a collector
+	Leaf      bool  // Enter: Node is a leaf
+	PeerLeaf  bool  // Enter: Peer is a leaf
 	Paused    int64 // if not 0, the collector did not run from this time until At
 	Started   bool  // the pause ended with a restart of the collector
 
@@ -62,6 +65,8 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		c.Endpoint, _ = r.Attrs[zrelog.AttrEndpoint].(string)
 		headers, _ := r.Attrs[zrelog.AttrHeaders].(map[string]any)
 		c.Collector = headers[zrelog.Header] != nil
+		c.PeerLeaf = headers[naming.LeafHeader] != nil
+		c.Leaf = r.Attrs[zrelog.AttrLeaf] != nil
 	case zrelog.Exit:
 		c.Reason, _ = r.Attrs[zrelog.AttrReason].(string)
 	case zrelog.Status:

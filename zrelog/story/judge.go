@@ -21,18 +21,9 @@ func (s *Story) judge() {
 	s.unsettled = false
 	trusted := s.trusted()
 	counts := s.count(trusted)
-	witnesses := 0
-	for _, n := range s.order {
-		if trusted[n] {
-			witnesses++
-		}
-	}
+	s.countWitnesses(trusted)
 	for _, n := range s.order {
 		t := counts[n]
-		n.of = witnesses
-		if trusted[n] {
-			n.of--
-		}
 		n.seen = t.connected + t.quiet
 		state := stateOf(n, t, trusted[n])
 		if s.unconfirmed(n) && t == (tally{}) && state != Missing && state != Left {
@@ -94,7 +85,7 @@ func (s *Story) lasting(v view) int64 {
 // arePartitioned reports whether two nodes report each other as unresponsive, which means that both are
 // running and the network between them is down.
 func (s *Story) arePartitioned(a, b *node) bool {
-	return a != b && s.cannotReach(a, b) && s.cannotReach(b, a)
+	return mayConnect(a, b) && s.cannotReach(a, b) && s.cannotReach(b, a)
 }
 
 // isResponding reports whether a node is responding, possibly with a delay.
@@ -338,7 +329,7 @@ func (s *Story) doubt(trusted map[*node]bool) {
 		}
 		for _, from := range s.order {
 			v, met := from.sees[to]
-			if from == to || !trusted[from] || !from.isResponding() || s.now-from.first <= int64(discoveryTime) || v.state == Quiet {
+			if !mayConnect(from, to) || !trusted[from] || !from.isResponding() || s.now-from.first <= int64(discoveryTime) || v.state == Quiet {
 				continue
 			}
 			d := Doubt{from.id, to.id, v.state, v.at}

@@ -93,6 +93,7 @@ type node struct {
 	known          int64 // when its state was first known
 	alive          int64 // its latest sign of life: its own report, or a peer's report that it responded
 	collector      bool
+	leaf           bool
 	partial        bool // it has peers whose Enter is not in the log
 	status         Change
 	groups         map[string]bool
@@ -238,6 +239,8 @@ func (s *Story) see(n, peer *node, c *Change) {
 			peer.first = s.now
 		}
 		peer.collector = peer.collector || c.Collector
+		peer.leaf = c.PeerLeaf
+		n.leaf = c.Leaf
 		peer.alive = s.now
 	case zrelog.Heard:
 		peer.alive = s.now

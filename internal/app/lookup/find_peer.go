@@ -63,7 +63,13 @@ func peersNamed(peers []zyre.Peer, name string) []zyre.Peer {
 // between systems, and leading, trailing and repeated whitespace.
 func SameName(a, b string) bool { return readable(a) == readable(b) && readable(a) != "" }
 
-func readable(name string) string { return norm.NFC.String(strings.Join(strings.Fields(name), " ")) }
+func readable(name string) string {
+	mayChange := func(r rune) bool { return r <= ' ' || r > '~' }
+	if !strings.ContainsFunc(name, mayChange) {
+		return name // a roll-out compares every expected name with every peer
+	}
+	return norm.NFC.String(strings.Join(strings.Fields(name), " "))
+}
 
 // FilterPeers returns the peers that match.
 func FilterPeers(peers []zyre.Peer, match func(zyre.Peer) bool) []zyre.Peer {

@@ -51,6 +51,8 @@ type Config struct {
 	NoReverse bool           // never open reverse connections
 	Relay     bool           // introduce peers to each other; the driver forwards between them
 	Leaf      bool           // send no beacons, and connect only to nodes that are not leaves
+	// MeshSize is how many leaves a leaf assumes to exist until a peer reports their number.
+	MeshSize int
 
 	Interval time.Duration // between beacons; if zero, DefaultInterval
 	Evasive  time.Duration // silence before PING and EVASIVE; if zero, DefaultEvasive

@@ -219,7 +219,7 @@ func (e *Engine) lostDial(now mono.Time, p *peer, in *Lost, fx *Effects) {
 		e.resumeDialFailed(now, p, in, fx)
 		return
 	}
-	pause := e.congestionPause(now, p)
+	pause := e.congestionPause(now, p) + e.crowdPause(p)
 	p.mailbox = nil
 	e.retryStatics(now, p)
 	e.note(p.id, "cannot reach peer", in.Why, fx)

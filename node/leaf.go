@@ -52,6 +52,9 @@ func (e *Engine) sendsBeacons() bool { return e.cfg.Beacon && !e.cfg.Leaf }
 // startListening starts the time in which a new leaf waits for beacons. Its peers may use low power.
 func (e *Engine) startListening(now mono.Time) {
 	e.leaves.settledAt = now.Add(max(e.cfg.Interval, LowPowerInterval) + listenSlack)
+	if e.cfg.Leaf {
+		e.leaves.meshSize = e.cfg.MeshSize
+	}
 }
 
 // isKnownLeaf reports whether a hint leads to a leaf that this leaf has already dialed. The key must

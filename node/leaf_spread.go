@@ -17,6 +17,9 @@ import (
 // beacons cannot hide a real one.
 const maxDeferredBeacons = 64
 
+// crowdBackoffFactor stretches the dial backoff, so that the first retries are spread over about a second.
+const crowdBackoffFactor = 12
+
 // deferredBeacon is a beacon that a leaf handles later.
 type deferredBeacon struct {
 	heard Heard
@@ -31,6 +34,17 @@ func (e *Engine) spreadDelay(now mono.Time) time.Duration {
 		return 0
 	}
 	return time.Duration(e.rng.Int64N(int64(window)))
+}
+
+// crowdPause returns an extra wait for a leaf whose connection to p has failed before the session began.
+// The cause may be a thousand leaves that have started together, and do not know their number yet. If they
+// all retried soon, their handshakes would keep evicting each other.
+func (e *Engine) crowdPause(p *peer) time.Duration {
+	if !e.cfg.Leaf || p.recv.helloReceived {
+		return 0
+	}
+	window := max(leaves.Window(e.leaves.meshSize), crowdBackoffFactor*p.dial.backoff)
+	return time.Duration(e.rng.Int64N(int64(min(window, leaves.MaxWindow))))
 }
 
 // scheduleHintDial is scheduleDial for a peer that a hint has announced. The peer's HELLO ends the delay.

@@ -45,7 +45,7 @@ func (e *Engine) lostMailbox(now mono.Time, p *peer, fx *Effects) {
 	if !p.visible() {
 		e.cancelRepeat(p, "the first connection was closed", fx)
 		p.mailbox = nil
-		e.scheduleDial(now, p)
+		e.scheduleDial(now.Add(e.crowdPause(p)), p)
 		return
 	}
 	wasChangingPaths := p.session == sessionChangingPaths

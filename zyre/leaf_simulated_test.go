@@ -148,3 +148,17 @@ func TestALeafRejectsSettingsThatCannotWork(t *testing.T) {
 		}
 	}
 }
+
+func TestLeavesWithoutAGatewayAssumeTheSizeOfTheRoster(t *testing.T) {
+	var names []string
+	for i := range 2 * leaves.Few {
+		names = append(names, fmt.Sprint("sensor", i))
+	}
+	members := rostertest.New(t, "", names...)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		addLeaves(lan, len(names), members.Config(names[0]))
+		time.Sleep(time.Minute)
+		gateway := servicetest.AddHostWith(lan, "gateway", members.Config(rostertest.Owner))
+		wantSpreadArrivals(t, gateway.Mesh.Node(), len(names))
+	})
+}

@@ -111,6 +111,14 @@ func (p *Policy) grant(rule Rule) {
 // IsRoster reports whether the policy comes from a roster, in which every key has a name.
 func (p *Policy) IsRoster() bool { return p != nil && p.roster }
 
+// RosterSize returns the number of members, or 0 without a roster.
+func (p *Policy) RosterSize() int {
+	if !p.IsRoster() {
+		return 0
+	}
+	return len(p.members)
+}
+
 // HasRules reports whether the policy has rules, and so may deny an action.
 func (p *Policy) HasRules() bool { return p != nil && len(p.grants) > 0 }
 

@@ -25,8 +25,8 @@ const (
 
 	// timePerLeaf allows 200 new sessions a second, each with two handshakes.
 	timePerLeaf = 5 * time.Millisecond
-	// maxWindow limits the delay that a peer can cause by announcing a false number.
-	maxWindow = 10 * time.Second
+	// MaxWindow limits the delay that a peer can cause by announcing a false number.
+	MaxWindow = 10 * time.Second
 )
 
 // Window returns the time over which that many leaves spread their dials to one node.
@@ -34,7 +34,7 @@ func Window(count int) time.Duration {
 	if count <= Few {
 		return 0
 	}
-	return min(time.Duration(count)*timePerLeaf, maxWindow)
+	return min(time.Duration(count)*timePerLeaf, MaxWindow)
 }
 
 // ParseCount returns the number of leaves that a peer has announced, or 0 if it is malformed.

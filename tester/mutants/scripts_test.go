@@ -147,7 +147,7 @@ var scripts = []scripted{
 		"mute-stay", limits, "Engine.tickAwaitingHello",
 		`} else if open {`, `} else if false {`, "mute-inbound",
 	}, {
-		"peers-unbounded", limits, "Engine.discover",
+		"peers-unbounded", limits, "Engine.addPeer",
 		`if len(peers) >= cfg.Limits.Peers {`, `if false {`, "peers-limit",
 	}, {
 		"unacknowledged-unbounded", limits, "Engine.isLedgerFull",

@@ -107,12 +107,15 @@ func (m *Machine) tickAsking(now mono.Time) {
 	if m.phase == Opening && m.trusted {
 		m.askRemaining(now)
 	}
-	for !slices.ContainsFunc(m.syncs, (*Call).hasTurn) {
+	for m.hasFreeTurn() {
 		p := m.nextInTurn(now)
 		if p == nil {
 			break
 		}
 		m.ask(now, p)
+	}
+	if len(m.syncs) == 0 {
+		m.extraTurns = 0
 	}
 	m.pollNode(now)
 }
@@ -270,6 +273,9 @@ func (m *Machine) syncEnded(now mono.Time, c *Call, result Result) {
 	default:
 		p.responded()
 		p.answered = true
+		if m.leaves[p.id] {
+			m.extraTurns = min(m.extraTurns+1, maxExtraTurns)
+		}
 		m.rememberDifference(c)
 		if c.refusedBound {
 			p.skipUntil = now.Add(deniedBackoff)
@@ -362,7 +368,7 @@ func (m *Machine) nextAsking() mono.Time {
 	if !m.mayAsk() {
 		return mono.Never
 	}
-	if slices.ContainsFunc(m.syncs, (*Call).hasTurn) {
+	if !m.hasFreeTurn() {
 		return m.pollAt.Min(m.recheckAt)
 	}
 	return m.pollAt.Min(m.recheckAt).Min(m.keepers.Next()).Min(m.writers.Next())

@@ -11,6 +11,7 @@
 //
 //   - It syncs with one member at a time. If that member is silent for 2 s plus four round trips,
 //     it also asks the next one. A sync times out after 10 minutes without progress.
+//   - Each response from a leaf allows one more concurrent sync with a leaf, up to 64.
 //   - With access rules, it syncs with keepers before writers, with a random one of each every
 //     minute, and again when a member's permissions change. It never syncs with a peer that may not
 //     write any key.

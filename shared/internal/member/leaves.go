@@ -27,12 +27,16 @@ const (
 	// the resulting syncs, whatever the number of leaves.
 	inviteDelay        = 250 * time.Millisecond
 	inviteDelayPerLeaf = 3 * time.Millisecond
+
+	// maxExtraTurns limits how many leaves are asked concurrently, besides the first.
+	maxExtraTurns = 63
 )
 
 // forwarding is the state of a member that has leaves among its peers.
 type forwarding struct {
 	leaves      map[zre.ID]bool // the peers that are leaves, even if they are not members
 	leafMembers int
+	extraTurns  int   // see hasFreeTurn
 	forwarded   int64 // the part of forwardBudget that is used until periodEnd
 	periodEnd   mono.Time
 	inviteAt    mono.Time
@@ -40,6 +44,23 @@ type forwarding struct {
 
 // LeafEntered reports that a new peer is a leaf. Call it before Joined.
 func (m *Machine) LeafEntered(id zre.ID) { m.leaves[id] = true }
+
+// hasFreeTurn reports whether another member may be asked. Asking a thousand leaves one by one would
+// take minutes on a slow network. After the first, they have little to add, so each response allows one
+// more concurrent call to a leaf.
+func (m *Machine) hasFreeTurn() bool {
+	taken := 0
+	for _, c := range m.syncs {
+		if !c.hasTurn() {
+			continue
+		}
+		taken++
+		if !m.leaves[c.To] || taken > m.extraTurns {
+			return false
+		}
+	}
+	return true
+}
 
 // forwardable returns the shared entry for the key of a peer's message, if this member has to pass that
 // peer's writes to the key on. Otherwise, it returns nil.

@@ -35,9 +35,6 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 		fx.Events = append(fx.Events, Event{Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: lost})
 		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
 	}
-	if visible && p.profile.isLeaf {
-		e.leaves.connected--
-	}
 	p.heldShouts = nil
 	e.endPaths(p, fx)
 	for _, g := range p.profile.groups {
@@ -56,6 +53,7 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 		// recv.token and recv.received stay: our next HELLO quotes them, so that p can count its losses exactly.
 		p.session = sessionDialing
 		p.resetBackoff(now)
+		e.countExited(p)
 	} else {
 		p.recv.received = 0 // the application has not received these messages
 	}

@@ -35,13 +35,17 @@ func (e *Engine) announcedLeaves() (most int) {
 	return most
 }
 
-// leafCount returns the number of leaves that this node announces. Estimates count only in a large mesh:
-// in a small one, they would make a new node wait for leaves that have left.
+// leafCount returns the number of leaves that this node announces. It repeats the numbers of others only
+// in a large mesh. In a small one, a stale or false number would otherwise circulate forever.
 func (e *Engine) leafCount(now mono.Time) int {
-	if estimate := max(e.leaves.meshSize, e.leaves.arrivals.Expected(now)); estimate > leaves.Few {
-		return estimate
+	switch l := &e.leaves; {
+	case l.meshSize > leaves.Few:
+		return l.meshSize
+	case l.connected > leaves.Few:
+		return max(l.connected, l.arrivals.Expected(now))
+	default:
+		return l.connected
 	}
-	return e.leaves.connected
 }
 
 // withLeafCount appends leafCountHeader to the extra headers of a HELLO, if there are leaves and it fits.
@@ -82,6 +86,17 @@ func (e *Engine) countEntered(now mono.Time, p *peer) {
 		e.leaves.connected++
 	}
 	e.noteLeafCount(now, p, p.profile.leafCount)
+}
+
+// countExited undoes countEntered. A leaf keeps p's number only if no other peer has announced one.
+func (e *Engine) countExited(p *peer) {
+	if p.profile.isLeaf {
+		e.leaves.connected--
+	}
+	announces := func(other *peer) bool { return other.visible() && other.isLossless() }
+	if e.cfg.Leaf && slices.ContainsFunc(e.peers.sorted, announces) {
+		e.leaves.meshSize = e.announcedLeaves()
+	}
 }
 
 // tickLeafCount sends the number of leaves to all of them if it has grown by a quarter, or halved. Each

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/leaves"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
@@ -13,8 +12,7 @@ import (
 // All leaves learn of a new or restarted node at the same moment. In a large mesh, each of them therefore
 // reacts after a random delay: to a beacon, to a hint, and to the loss of a static peer.
 
-// maxDeferredBeacons limits the beacons that wait. Further ones are handled immediately, so that forged
-// beacons cannot hide a real one.
+// maxDeferredBeacons limits the beacons that wait.
 const maxDeferredBeacons = 64
 
 // crowdBackoffFactor stretches the dial backoff, so that the first retries are spread over about a second.
@@ -54,12 +52,27 @@ func (e *Engine) scheduleHintDial(now mono.Time, p *peer) {
 
 // heardOrDefer handles a beacon now or later.
 func (e *Engine) heardOrDefer(now mono.Time, in *Heard, fx *Effects) {
+	e.dropOutdatedBeacons(in)
 	if !e.deferBeacon(now, in) {
 		e.heard(now, in, fx)
 	}
 }
 
-// deferBeacon reports whether it has kept a beacon for tickDeferredBeacons.
+// dropOutdatedBeacons forgets the deferred beacons of a node that has left, or whose port has passed to
+// another node, which they would evict. In a secure mesh, beacons cannot evict, and are not believed.
+func (e *Engine) dropOutdatedBeacons(in *Heard) {
+	if e.secure() {
+		return
+	}
+	e.leaves.deferred = slices.DeleteFunc(e.leaves.deferred, func(d deferredBeacon) bool {
+		if d.heard.Beacon.ID == in.Beacon.ID {
+			return d.heard.Beacon.Port != in.Beacon.Port
+		}
+		return d.heard.From == in.From && d.heard.Beacon.Port == in.Beacon.Port
+	})
+}
+
+// deferBeacon reports whether it is too early to handle a beacon, and keeps it for tickDeferredBeacons.
 func (e *Engine) deferBeacon(now mono.Time, in *Heard) bool {
 	if e.leaves.meshSize <= leaves.Few || !e.isNews(now, in) {
 		return false
@@ -73,8 +86,12 @@ func (e *Engine) deferBeacon(now mono.Time, in *Heard) bool {
 			dueAt = d.dueAt
 		}
 	}
-	if dueAt <= now || len(e.leaves.deferred) == maxDeferredBeacons {
+	if dueAt <= now {
 		return false
+	}
+	if len(e.leaves.deferred) == maxDeferredBeacons {
+		// Forged beacons can fill the table. Real ones are repeated, so only some leaves react to each.
+		return dueAt.Sub(now) > e.cfg.Interval
 	}
 	e.leaves.deferred = append(e.leaves.deferred, deferredBeacon{heard: *in, dueAt: dueAt})
 	e.wake(dueAt)
@@ -91,7 +108,7 @@ func (e *Engine) isNews(now mono.Time, in *Heard) bool {
 	if p == nil {
 		return true
 	}
-	source := p.beaconAddr(netip.AddrPortFrom(in.From.Unmap(), b.Port), curve.Key(b.Key))
+	source := p.beaconAddr(netip.AddrPortFrom(in.From.Unmap(), b.Port), b.Key)
 	return source == nil || now.Sub(source.lastAt) > e.beaconTimeout()
 }
 

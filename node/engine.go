@@ -301,8 +301,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	nextBeacon := e.tickDeferredBeacons(now, fx)
 
 	e.appended = backlog.Wire{} // an idle node holds no buffer
-	e.ticks.last = now
-	e.ticks.next = now.Add(e.tickInterval())
+	e.ticks.begin(now, e.tickInterval(), len(e.peers.sorted))
 	e.tickBeacons(now, fx)
 	e.tickLeafCount(now, fx)
 	e.tickAwaitingHello(now, fx)

@@ -8,13 +8,37 @@ import (
 
 // tickSchedule decides when timers run. The engine has one timer for everything.
 type tickSchedule struct {
-	next     mono.Time // when the next tick is due; never later than any deadline
-	last     mono.Time // when the last tick ran
-	duePeers []*peer   // the peers that the running tick checks; empty between ticks
+	next     mono.Time     // when the next tick is due; never later than any deadline, except for minGap
+	last     mono.Time     // when the last tick ran
+	minGap   time.Duration // the least time from last to next; zero up to crowdedPeers
+	duePeers []*peer       // the peers that the running tick checks; empty between ticks
 }
 
-// wake makes sure that tick runs at t or earlier.
-func (e *Engine) wake(t mono.Time) { e.ticks.next = e.ticks.next.Min(t) }
+// A tick scans all peers. With more than crowdedPeers, their deadlines would cause one for nearly every
+// input, and a node that has fallen behind would never catch up. Ticks are then tickGapPerPeer apart for
+// each peer.
+const (
+	crowdedPeers   = 256
+	tickGapPerPeer = 20 * time.Microsecond
+)
+
+// begin records the start of a tick.
+func (s *tickSchedule) begin(now mono.Time, interval time.Duration, peers int) {
+	s.last = now
+	s.next = now.Add(interval)
+	s.minGap = 0
+	if peers > crowdedPeers {
+		s.minGap = time.Duration(peers) * tickGapPerPeer
+	}
+}
+
+// wake makes sure that tick runs at t or earlier, or as soon after t as minGap allows.
+func (e *Engine) wake(t mono.Time) {
+	if e.ticks.minGap > 0 {
+		t = max(t, e.ticks.last.Add(e.ticks.minGap))
+	}
+	e.ticks.next = e.ticks.next.Min(t)
+}
 
 // markActive makes every tick check p until it is idle again. The next tick comes at t or
 // earlier.

@@ -21,8 +21,8 @@ func engineWithPeers(t *testing.T, peers int) (e *Engine, now mono.Time) {
 	var fx Effects
 	e.Start(0, &fx)
 	for i := range peers {
-		id := zre.ID{2, byte(i), 6: 0x40, 8: 0x80}
-		addr := netip.AddrFrom4([4]byte{10, 0, 1, byte(i)})
+		id := zre.ID{2, byte(i), byte(i >> 8), 6: 0x40, 8: 0x80}
+		addr := netip.AddrFrom4([4]byte{10, byte(i >> 8), 1, byte(i)})
 		fx.Reset()
 		e.Step(0, &Heard{Beacon: zre.Beacon{ID: id, Port: 7}, From: addr}, &fx)
 		in, out := Link(2*i+2), fx.Dials[0].Link
@@ -125,5 +125,17 @@ func TestPingSchedule(t *testing.T) {
 func beaconAll(e *Engine, now mono.Time, fx *Effects) {
 	for _, p := range slices.Clone(e.peers.sorted) {
 		e.Step(now, &Heard{Beacon: zre.Beacon{ID: p.id, Port: 7}, From: p.addrs.beacons[0].addr.Addr()}, fx)
+	}
+}
+
+func TestTicksAreBatchedInACrowd(t *testing.T) {
+	for peers, want := range map[int]time.Duration{crowdedPeers: 0, 1000: 20 * time.Millisecond} {
+		e, _ := engineWithPeers(t, peers)
+		now := e.Next()
+		e.Step(now, &Tick{}, new(Effects))
+		e.markActive(e.peers.sorted[0], now)
+		if got := e.Next().Sub(now); got != want {
+			t.Errorf("with %d peers, the next tick comes after %v, want %v", peers, got, want)
+		}
 	}
 }

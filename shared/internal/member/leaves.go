@@ -2,8 +2,10 @@ package member
 
 import (
 	"bytes"
+	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -11,7 +13,7 @@ import (
 
 // Two leaves never connect, so the other members pass their writes on. A fresh write is shouted again.
 // For everything else, the leaves are invited to sync, which preserves TTLs, skips what a leaf already
-// has, and adapts to its link. Only entries from leaves are passed on, so there are no loops.
+// has, and adapts to its link. Only entries from leaves are shouted again, so there are no loops.
 
 const (
 	// forwardBudget limits the bytes that are shouted in each forwardPeriod, counted once for each
@@ -36,8 +38,8 @@ const (
 type forwarding struct {
 	leaves      map[zre.ID]bool // the peers that are leaves, even if they are not members
 	leafMembers int
-	extraTurns  int   // see hasFreeTurn
-	forwarded   int64 // the part of forwardBudget that is used until periodEnd
+	extraTurns  int              // see hasFreeTurn
+	forwarded   fairshare.Ledger // what each key has used of forwardBudget until periodEnd
 	periodEnd   mono.Time
 	inviteAt    mono.Time
 }
@@ -62,14 +64,14 @@ func (m *Machine) hasFreeTurn() bool {
 	return true
 }
 
-// forwardable returns the shared entry for the key of a peer's message, if this member has to pass that
+// forwardable returns the shared entry for the key of a peer's message, if this member may have to pass that
 // peer's writes to the key on. Otherwise, it returns nil.
 func (m *Machine) forwardable(from zre.ID, message []byte) *engine.Entry {
-	if !m.leaves[from] || m.phase >= Closing {
+	if m.leafMembers == 0 || m.phase >= Closing {
 		return nil
 	}
 	otherLeaves := m.leafMembers
-	if m.members[from] != nil {
+	if m.leaves[from] && m.members[from] != nil {
 		otherLeaves--
 	}
 	key := keyOf(message)
@@ -81,33 +83,44 @@ func (m *Machine) forwardable(from zre.ID, message []byte) *engine.Entry {
 
 // forward passes on a message that has just been merged. before is the result of forwardable before the
 // merge. isFresh means that the entry's TTL has just begun.
-func (m *Machine) forward(now mono.Time, from zre.ID, message []byte, before *engine.Entry, isFresh bool) {
-	e := m.forwardable(from, message)
+func (m *Machine) forward(now mono.Time, from Sender, message []byte, before *engine.Entry, isFresh bool) {
+	e := m.forwardable(from.ID, message)
 	if e == nil {
 		return
 	}
 	// The copy from another gateway may have arrived first, but that gateway may not reach all leaves.
 	isCurrentWrite := isFresh && bytes.Equal(e.Message(), message)
 	switch {
-	case isCurrentWrite && len(e.Value) <= largeValue && m.spendBudget(now, e):
+	case !m.leaves[from.ID]:
+		// Another gateway has passed on the write of a leaf that we lack. It may lack our leaves too.
+		isFromAfar := e.Stamp.Writer != from.ID && m.members[e.Stamp.Writer] == nil
+		if isCurrentWrite && e != before && isFromAfar {
+			m.inviteSoon(now)
+		}
+	case isCurrentWrite && len(e.Value) <= largeValue && m.spendBudget(now, from, e):
 		m.shoutInstead(e)
 	case isCurrentWrite || e != before:
-		delay := inviteDelay + time.Duration(m.leafMembers)*inviteDelayPerLeaf
-		m.inviteAt = m.inviteAt.Min(now.Add(delay))
+		m.inviteSoon(now)
 	}
 }
 
+func (m *Machine) inviteSoon(now mono.Time) {
+	delay := inviteDelay + time.Duration(m.leafMembers)*inviteDelayPerLeaf
+	m.inviteAt = m.inviteAt.Min(now.Add(delay))
+}
+
 // spendBudget counts the shout of an entry, and reports whether it fits into forwardBudget.
-func (m *Machine) spendBudget(now mono.Time, e *engine.Entry) bool {
+func (m *Machine) spendBudget(now mono.Time, from Sender, e *engine.Entry) bool {
 	if now >= m.periodEnd {
 		m.periodEnd = now.Add(forwardPeriod)
-		m.forwarded = 0
+		m.forwarded = fairshare.Ledger{}
 	}
 	cost := int64(max(len(m.order), minFanOut)) * int64(len(e.Message())+forwardOverhead)
-	if m.forwarded+cost > forwardBudget {
+	owner := fairshare.OwnerOf(from.Key, netip.Addr{}) // without security, all leaves count as one
+	if !m.forwarded.Allows(owner, cost, forwardBudget) {
 		return false
 	}
-	m.forwarded += cost
+	m.forwarded.Add(owner, cost)
 	return true
 }
 

@@ -18,7 +18,7 @@ func TestLeavesSyncWhatIsTooMuchToShout(t *testing.T) {
 	for key := range 600 {
 		total += shouts(1+key, largeValue)
 	}
-	wantEqual(t, "shouts of a burst", total, 501)
+	wantEqual(t, "shouts of a burst", total, 376) // one key's share of the budget
 	s.want("wait 5s", "call invite BOB")
 	wantEqual(t, "shouts in the next period", shouts(1000, largeValue), 1)
 }

@@ -173,7 +173,7 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 		m.defendOverdue(now, message)
 		m.report(from.ID, m.content.Receive(m.steady(now), from.ID, message))
 	}
-	m.forward(now, from.ID, message, before, isMember || m.former[from.ID])
+	m.forward(now, from, message, before, isMember || m.former[from.ID])
 	return nil
 }
 
@@ -203,7 +203,7 @@ func (m *Machine) takeAnswered(now mono.Time, c *Call, message []byte, left time
 			const isFresh = false
 			before := m.forwardable(p.id, message)
 			err = m.take(now, p, message, left)
-			m.forward(now, p.id, message, before, isFresh)
+			m.forward(now, Sender{ID: p.id, Key: p.key}, message, before, isFresh)
 		} else if isBound(message) {
 			c.refusedBound = true
 		}

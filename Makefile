@@ -85,7 +85,7 @@ bench-paths: ## measure connection setup time and relay throughput (three minute
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
 		go run ./tester/internal/cmd/benchpaths -program "$$dir/zyre" $(FLAGS)
 
-bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50,500 (ten minutes, 12 GB; root, Linux)
+bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50,500 (ten minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && CGO_ENABLED=0 go build -o "$$dir" ./cmd/zyre-device && \
 		go test -count=1 -timeout 40m -v ./internal/suite/networks -run CostOfLeaves -program "$$dir/zyre-device" \
 			-leaves $${LEAVES:-10,100,1000}

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// closeTimeout limits the time to remove one namespace.
+// closeTimeout limits the time to remove the namespaces.
 const closeTimeout = 20 * time.Second
 
 // labs counts the labs of this process, for their names.
@@ -68,6 +68,8 @@ func (l *Lab) newNamespace(ctx context.Context, part string) (string, error) {
 // Close kills all processes on the hosts, and removes the hosts. It works even after the context
 // passed to New is canceled.
 func (l *Lab) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
+	defer cancel()
 	l.mu.Lock()
 	spaces := l.namespaces
 	l.namespaces = nil
@@ -79,9 +81,7 @@ func (l *Lab) Close() error {
 	}
 	var errs []error
 	for _, name := range spaces {
-		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 		errs = append(errs, removeNamespace(ctx, name))
-		cancel()
 	}
 	return errors.Join(errs...)
 }

@@ -21,13 +21,20 @@ import (
 	"github.com/zyremesh/go-zyre/roster"
 )
 
-// A fleet is two gateways, a laptop and many devices, each a host of its own on one IPv4 subnet.
+// A fleet is two gateways, a laptop and many devices on one IPv4 subnet.
 type fleet struct {
 	*lab
 	laptop   *host
 	gateways []*host
-	devices  []*host
+	size     int     // number of devices
+	devices  []*host // the first devices, which run the real program
+	crowds   []*host // the others; their flags are roster directories
 }
+
+const (
+	maxRealDevices = 10
+	crowdSize      = 100
+)
 
 func deviceName(i int) string { return fmt.Sprint("d", i) }
 
@@ -61,9 +68,17 @@ func newFleet(l *lab, rosters string, size int) *fleet {
 		h.flags = []string{"--roster", filepath.Join(rosters, name)}
 		return h
 	}
-	f := &fleet{lab: l, gateways: []*host{add("gw0", 0), add("gw1", 1)}, laptop: add("laptop", 2)}
-	for i := range size {
+	f := &fleet{lab: l, size: size, gateways: []*host{add("gw0", 0), add("gw1", 1)}, laptop: add("laptop", 2)}
+	for i := range min(size, maxRealDevices) {
 		f.devices = append(f.devices, add(deviceName(i), 3+i))
+	}
+	for first := maxRealDevices; first < size; first += crowdSize {
+		h := add(deviceName(first), 3+first)
+		h.flags = nil
+		for i := first; i < min(first+crowdSize, size); i++ {
+			h.flags = append(h.flags, filepath.Join(rosters, deviceName(i)))
+		}
+		f.crowds = append(f.crowds, h)
 	}
 	return f
 }
@@ -80,7 +95,10 @@ type daemon struct {
 }
 
 func (h *host) startDaemon(flags []string, requests ...rpcMessage) *daemon {
-	cmd := h.zyre(h.lab.Context(), append([]string{"pipe"}, flags...))
+	return h.runDaemon(h.zyre(h.lab.Context(), append([]string{"pipe"}, flags...)), requests)
+}
+
+func (h *host) runDaemon(cmd *exec.Cmd, requests []rpcMessage) *daemon {
 	cmd.Stderr = os.Stderr
 	in, err := cmd.StdinPipe()
 	h.lab.must(err)
@@ -94,20 +112,32 @@ func (h *host) startDaemon(flags []string, requests ...rpcMessage) *daemon {
 	})
 	h.lab.Cleanup(d.kill)
 	encoder := json.NewEncoder(in)
-	for _, request := range requests {
-		request.Version = "2.0"
-		h.lab.must(encoder.Encode(request))
-	}
-	go d.serve(out, encoder)
-	select {
-	case <-d.ready:
-	case <-time.After(waitTimeout):
-		h.lab.Fatalf("%s has not started", h.name)
-	}
+	h.lab.must(sendAll(encoder, requests))
+	go d.serve(out, encoder, io.Discard)
 	return d
 }
 
-func (d *daemon) serve(out io.Reader, in *json.Encoder) {
+func sendAll(encoder *json.Encoder, requests []rpcMessage) error {
+	for _, request := range requests {
+		request.Version = "2.0"
+		if err := encoder.Encode(request); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *lab) awaitReady(daemons ...*daemon) {
+	for _, d := range daemons {
+		select {
+		case <-d.ready:
+		case <-time.After(waitTimeout):
+			l.Fatalf("process %d has not started", d.pid)
+		}
+	}
+}
+
+func (d *daemon) serve(out io.Reader, in *json.Encoder, messages io.Writer) {
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		var m rpcMessage
 		switch {
@@ -116,6 +146,7 @@ func (d *daemon) serve(out io.Reader, in *json.Encoder) {
 			in.Encode(rpcMessage{Version: "2.0", ID: m.ID, Result: fields{"text": "done"}})
 		case m.Method == "message":
 			d.messages.Add(1)
+			fmt.Fprintln(messages, lines.Text())
 		case m.Method != "event":
 		case m.Params["type"] == "READY":
 			d.key, _ = m.Params["key"].(string)
@@ -128,17 +159,28 @@ func (d *daemon) serve(out io.Reader, in *json.Encoder) {
 	}
 }
 
-// startDevices starts nodes that have a reading, settings, a service and a firmware inbox.
+// deviceRequests gives a node a reading, settings, a service and a firmware inbox.
+func deviceRequests(name string) []rpcMessage {
+	return []rpcMessage{
+		{Method: "serve", Params: fields{"service": "led"}},
+		{Method: "subscribe", Params: fields{"filter": "notices"}},
+		{Method: "publish", Params: fields{"topic": "readings/" + name, "text": "21.5", "retain": true}},
+		{Method: "map.watch", Params: fields{"map": "settings"}},
+		{Method: "receive", Params: fields{"dir": name + ".inbox"}},
+	}
+}
+
+// startDevices returns the real devices, which get the flags, followed by the crowds.
 func (f *fleet) startDevices(flags ...string) (all []*daemon) {
 	for _, h := range f.devices {
-		all = append(all, h.startDaemon(flags,
-			rpcMessage{Method: "serve", Params: fields{"service": "led"}},
-			rpcMessage{Method: "subscribe", Params: fields{"filter": "notices"}},
-			rpcMessage{Method: "publish", Params: fields{"topic": "readings/" + h.name, "text": "21.5", "retain": true}},
-			rpcMessage{Method: "map.watch", Params: fields{"map": "settings"}},
-			rpcMessage{Method: "receive", Params: fields{"dir": "inbox"}},
-		))
+		all = append(all, h.startDaemon(flags, deviceRequests(h.name)...))
 	}
+	self, err := os.Executable()
+	f.must(err)
+	for _, h := range f.crowds {
+		all = append(all, h.runDaemon(h.command(f.Context(), self, []string{crowdArgument}), nil))
+	}
+	f.awaitReady(all...)
 	return all
 }
 
@@ -155,7 +197,7 @@ func (f *fleet) awaitReadings(gateways ...*daemon) {
 	f.poll(2*waitTimeout, func() error {
 		for _, g := range gateways {
 			peers := g.enters.Load() - g.exits.Load()
-			if min(peers, g.messages.Load()) < int64(len(f.devices)) {
+			if min(peers, g.messages.Load()) < int64(f.size) {
 				return fmt.Errorf("a gateway has %d peers and %d readings", peers, g.messages.Load())
 			}
 		}
@@ -177,9 +219,13 @@ func (f *fleet) run(count int, text string, args ...string) {
 	}
 }
 
-// zyre returns a command with the flags and the home directory of the host.
 func (h *host) zyre(ctx context.Context, args []string) *exec.Cmd {
-	cmd := h.Command(ctx, *program, slices.Concat(args, h.flags)...)
+	return h.command(ctx, *program, args)
+}
+
+// command returns a command with the flags and the home directory of the host.
+func (h *host) command(ctx context.Context, path string, args []string) *exec.Cmd {
+	cmd := h.Command(ctx, path, slices.Concat(args, h.flags)...)
 	cmd.Dir = h.home
 	cmd.Env = []string{"HOME=" + h.home, "PATH=" + os.Getenv("PATH")}
 	cmd.WaitDelay = 10 * time.Second

@@ -39,10 +39,11 @@ type jsonVerdicts struct {
 
 // follow prints new results from receivers, and reports whether more are expected.
 func (p *Job) follow(out *transfer.Printer, st *content.Stats, now time.Time) (isWaiting bool, err error) {
-	for _, r := range p.tracker.Look(now, st) {
+	news := p.tracker.Look(now, st)
+	names := p.tracker.Waiting(now)
+	for _, r := range append(news, p.tracker.TakeNews()...) { // the last results may have arrived in between
 		p.printReport(out, &r)
 	}
-	names := p.tracker.Waiting(now)
 	if len(names) > 0 && !slices.Equal(names, p.awaited.names) && now.Sub(p.awaited.since) >= waitingInterval {
 		p.awaited = awaited{names, now}
 		printWaiting(out, names)

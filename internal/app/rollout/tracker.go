@@ -179,6 +179,11 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	}
 	t.stats = *st
 	t.apply(func() { t.engine.Look(now, view) })
+	return t.TakeNews()
+}
+
+// TakeNews returns the reports since the last call, or since Look.
+func (t *Tracker) TakeNews() (news []Report) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	news = t.news

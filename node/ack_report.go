@@ -116,5 +116,5 @@ func (p *peer) ackDeadline() mono.Time {
 	if !p.isConnected() || !p.isLossless() || p.mailbox.unacked() == 0 || p.isMailboxSuspect() {
 		return mono.Never
 	}
-	return p.mailbox.ackAwaitedSince.Add(p.scaledTimeout(ackTimeout, dialRoundTrips))
+	return p.mailbox.ackAwaitedSince.Add(p.retryTimeout(ackTimeout, dialRoundTrips))
 }

@@ -122,6 +122,7 @@ func (e *Engine) addPeer(now mono.Time, id zre.ID, fx *Effects) *peer {
 	}
 	p := newPeer(id)
 	p.liveness.lastHeard = now
+	e.allowForCrowd(now, p)
 	e.peers.add(p)
 	e.wake(e.deadline(p))
 	return p

@@ -13,7 +13,7 @@ func (p *peer) helloDeadline() mono.Time {
 	if !p.canSend() || isAnswered || p.repeatsHello() {
 		return mono.Never
 	}
-	return p.hello.sentAt.Add(p.scaledTimeout(p.hello.backoff, dialRoundTrips))
+	return p.hello.sentAt.Add(p.retryTimeout(p.hello.backoff, dialRoundTrips))
 }
 
 // repeatsHello reports whether a dial started by repeatHello is in progress.

@@ -78,6 +78,14 @@ func (e *Engine) noteLeafCount(now mono.Time, p *peer, count int) {
 	case p.isLossless(): // earlier releases announce nothing, which does not mean that there are no leaves
 		e.leaves.meshSize = e.announcedLeaves()
 	}
+	e.allowForCrowd(now, p)
+}
+
+// allowForCrowd adapts p's timeouts to the number of leaves.
+func (e *Engine) allowForCrowd(now mono.Time, p *peer) {
+	if e.cfg.Leaf || p.profile.isLeaf {
+		p.rtt.crowded = leaves.Lag(e.leafCount(now))
+	}
 }
 
 // countEntered updates the numbers of leaves for p, which has just become visible.
@@ -111,6 +119,7 @@ func (e *Engine) tickLeafCount(now mono.Time, fx *Effects) {
 	e.leaves.reported = count
 	for _, p := range slices.Clone(e.peers.sorted) { // a full queue removes its peer
 		if p.profile.isLeaf {
+			e.allowForCrowd(now, p)
 			e.sendPathMsg(now, p, verbLeaves+" "+strconv.Itoa(count), fx)
 		}
 	}

@@ -14,7 +14,7 @@ func TestForgedBeaconsNeitherHideAGatewayNorCauseAStampede(t *testing.T) {
 	now := mono.Time(3 * time.Second)
 	dialed := 0
 	for seed := range uint64(count) {
-		e, err := New(Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Leaf: true, MeshSize: 1000, Seed: seed})
+		e, err := New(Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Leaf: true, MeshSize: 625, Seed: seed})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -144,7 +144,7 @@ func (e *Engine) answerDueSince(p *peer) mono.Time {
 
 // answerGrace returns the time from a PING to SILENT.
 func (e *Engine) answerGrace(p *peer) time.Duration {
-	return min(p.scaledTimeout(min(silentAfter, e.cfg.Evasive), 3), (e.cfg.Expired-e.cfg.Evasive)/2)
+	return min(p.retryTimeout(min(silentAfter, e.cfg.Evasive), 3), (e.cfg.Expired-e.cfg.Evasive)/2)
 }
 
 // tickNotEntered handles a peer that has not entered. It sends HELLO again if the peer does not

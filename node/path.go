@@ -150,7 +150,7 @@ func (e *Engine) addRelays(d *Dial, p *peer) {
 	case p.visible():
 		d.RelayAfter = failoverRelayDelay
 	default:
-		d.RelayAfter = p.scaledTimeout(relayDelay, dialRoundTrips)
+		d.RelayAfter = p.retryTimeout(relayDelay, dialRoundTrips)
 	}
 }
 

@@ -17,12 +17,14 @@ const (
 	progressSuffix = ",moving"
 )
 
-// roundTrips holds measurements of the round-trip latency to a peer. Both are 0 before the first.
+// roundTrips holds measurements of the round-trip latency to a peer. They are 0 before the first.
 type roundTrips struct {
 	last time.Duration // the latest measurement
 	// sustained is the smaller of the last two measurements, and at most maxLag. A single slow answer
 	// means that the peer was busy, and not that it is far away.
 	sustained time.Duration
+	// crowded is the latency that many leaves can cause at any moment, for a session of which one end is a leaf.
+	crowded time.Duration
 }
 
 // measured records a round trip.

@@ -78,7 +78,7 @@ func (p *peer) reverseRequestDue() mono.Time {
 	if p.replacement == nil || p.replacement.hasRequestedReverse || !p.isLossless() || !p.isMailboxSuspect() {
 		return mono.Never
 	}
-	return p.replacement.dialedAt.Add(p.scaledTimeout(reverseDelay, dialRoundTrips))
+	return p.replacement.dialedAt.Add(p.retryTimeout(reverseDelay, dialRoundTrips))
 }
 
 // requestReverse tells p that our mailbox seems dead, and that we cannot dial it. p cannot see that if its own
@@ -126,14 +126,14 @@ func (e *Engine) reverseDue(p *peer) mono.Time {
 
 // reverseNeededAt returns the time by which p should have connected on its own.
 func (e *Engine) reverseNeededAt(p *peer) mono.Time {
-	delay := p.scaledTimeout(reverseDelay, dialRoundTrips)
+	delay := p.retryTimeout(reverseDelay, dialRoundTrips)
 	wasReverse := p.path.inbound == Reverse
 	wasLost := p.recv.linkLostAt != mono.Never
 	switch {
 	case wasLost && wasReverse:
 		return p.recv.linkLostAt // the peer cannot dial, and soon times out
 	case wasLost:
-		return p.recv.linkLostAt.Add(delay)
+		return p.recv.linkLostAt.Add(p.scaledTimeout(reverseDelay, dialRoundTrips)) // within inboundGrace
 	case p.recv.link == 0, !p.recv.helloReceived:
 		return p.hello.sentAt.Add(delay)
 	case p.path.reverse.requestedFor != 0:
@@ -161,7 +161,7 @@ func (e *Engine) tickReverse(now mono.Time, p *peer, fx *Effects) {
 	}
 	r := &p.path.reverse
 	r.offeredAt = now
-	r.backoff = min(max(2*r.backoff, p.scaledTimeout(reverseDelay, dialRoundTrips)), reverseBackoffMax)
+	r.backoff = min(max(2*r.backoff, p.retryTimeout(reverseDelay, dialRoundTrips)), reverseBackoffMax)
 	replaces := cmp.Or(r.requestedFor, p.recv.peerMailbox)
 	r.requestedFor = 0
 	fx.Callbacks = append(fx.Callbacks, Callback{Peer: p.id, Remote: p.mailbox.remote, Replaces: replaces})

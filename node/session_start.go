@@ -50,7 +50,7 @@ func (e *Engine) acceptNewHello(now mono.Time, p *peer, h *peerHello, fx *Effect
 // that is still unanswered, takes the other's as the answer, and keeps its mailbox. If our recent HELLO
 // has been answered already, we also keep the mailbox, but as unconfirmed: ENTER waits for a PING-OK.
 func (e *Engine) endReplacedSession(now mono.Time, p *peer, hello *zre.Hello, fx *Effects) {
-	weJustSentHello := now.Sub(p.hello.sentAt) < p.scaledTimeout(answerWindow, dialRoundTrips)
+	weJustSentHello := now.Sub(p.hello.sentAt) < p.retryTimeout(answerWindow, dialRoundTrips)
 	rejectsOurResume := p.canSend() && p.mailbox.awaitsResumeAck
 	mayBeAnswer := weJustSentHello && !rejectsOurResume && !p.restarted(hello)
 

@@ -150,3 +150,9 @@ const (
 func (p *peer) scaledTimeout(least time.Duration, trips int) time.Duration {
 	return max(least, time.Duration(trips)*p.rtt.sustained)
 }
+
+// retryTimeout is scaledTimeout for a wait that ends with another connection to p. A node that is busy with
+// many leaves answers late, and a handshake more for each of them would keep it from ever catching up.
+func (p *peer) retryTimeout(least time.Duration, trips int) time.Duration {
+	return p.scaledTimeout(least, trips) + p.rtt.crowded
+}

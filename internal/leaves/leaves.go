@@ -23,8 +23,8 @@ const (
 	// Limits.HalfOpenPerAddr.
 	Few = 32
 
-	// timePerLeaf allows 200 new sessions a second, each with two handshakes.
-	timePerLeaf = 5 * time.Millisecond
+	// timePerLeaf allows 125 new sessions a second, each with two handshakes.
+	timePerLeaf = 8 * time.Millisecond
 	// MaxWindow limits the delay that a peer can cause by announcing a false number.
 	MaxWindow = 10 * time.Second
 )
@@ -36,6 +36,9 @@ func Window(count int) time.Duration {
 	}
 	return min(time.Duration(count)*timePerLeaf, MaxWindow)
 }
+
+// Lag returns how late a node may answer while it is busy with that many leaves.
+func Lag(count int) time.Duration { return Window(count) / 2 }
 
 // ParseCount returns the number of leaves that a peer has announced, or 0 if it is malformed.
 func ParseCount(text string) int {

@@ -9,7 +9,7 @@ import (
 
 func TestWindowOfAnAnnouncedNumber(t *testing.T) {
 	for text, want := range map[string]time.Duration{
-		"32": 0, "33": 165 * time.Millisecond, "1000": 5 * time.Second, "65535": 10 * time.Second,
+		"32": 0, "33": 264 * time.Millisecond, "1000": 8 * time.Second, "65535": 10 * time.Second,
 		"": 0, "-1": 0, "many": 0, "99999999999999999999": 0,
 	} {
 		if got := Window(ParseCount(text)); got != want {
@@ -28,11 +28,11 @@ func TestHowLongLeavesAreExpected(t *testing.T) {
 		"no leaves":                       {[]update{{10, 0, 0}}, 0},
 		"all of a few":                    {[]update{{10, 3, 0}, {20, 0, 3}}, 0},
 		"one of a few is missing":         {[]update{{10, 3, 0}, {20, 0, 2}}, 2520},
-		"few of many are in range":        {[]update{{10, 1000, 0}, {20, 0, 2}}, 5010},
-		"progress extends the wait":       {[]update{{0, 1000, 0}, {4900, 0, 700}}, 7400},
+		"few of many are in range":        {[]update{{10, 1000, 0}, {20, 0, 2}}, 8010},
+		"progress extends the wait":       {[]update{{0, 1000, 0}, {7900, 0, 700}}, 10_400},
 		"a reconnection is not progress":  {[]update{{0, 3, 2}, {1000, 3, 1}, {2000, 3, 2}}, 2500},
 		"the estimate was too low":        {[]update{{0, 800, 0}, {4000, 0, 801}}, 4500},
-		"the network came up late":        {[]update{{0, 0, 0}, {90_000, 1000, 0}}, 95_000},
+		"the network came up late":        {[]update{{0, 0, 0}, {90_000, 1000, 0}}, 98_000},
 		"peers cannot extend it for ever": {[]update{{0, 1000, 0}, {59_000, 0, 500}}, 60_000},
 	} {
 		var a Arrivals

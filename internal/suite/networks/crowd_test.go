@@ -46,7 +46,7 @@ func runCrowd(rosters []string) {
 }
 
 func startCrowdLeaf(ctx context.Context, dir string) error {
-	node, err := roster.Start(ctx, dir, zyre.Config{Leaf: true})
+	node, err := roster.Start(ctx, dir, zyre.Config{Leaf: true, Limits: pipe.NodeLimits(), Headers: pipe.Headers(), Groups: pipe.Groups()})
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,32 @@
+package lookup
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/leaves"
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestLeavesAnnouncedDuringOvertimeAreAwaited(t *testing.T) {
+	const count = leaves.Few + 8
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		servicetest.AddHost(lan, "gateway")
+		for i := range count {
+			servicetest.AddHostWith(lan, fmt.Sprint("leaf", i), zyre.Config{Leaf: true})
+		}
+		time.Sleep(5 * time.Second)
+		node := servicetest.AddHost(lan, "laptop").Mesh.Node()
+		isAlone := func(*zyre.Report) bool { return len(node.Peers()) == 0 }
+		if !isAlone(nil) {
+			t.Fatal("a peer has connected before the wait")
+		}
+		prolong(t.Context(), node, time.Second, never, isAlone)
+		if got := len(node.Peers()); got != count+1 {
+			t.Errorf("got %d peers, want %d", got, count+1)
+		}
+	})
+}

@@ -2,11 +2,14 @@ package doctor
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -76,5 +79,20 @@ func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait t
 	}
 	peerViews.detectOwnNAT(&report)
 	checkKeys(node, &report)
+	checkLeaves(node, &report)
 	return &report, nil
+}
+
+// checkLeaves warns if a peer has leaves that this node lacks. The views of peers do not list leaves.
+func checkLeaves(node *zyre.Node, r *zyre.Report) {
+	status := hooks.Of(node).Leaves()
+	if status.Connected >= status.Announced {
+		return
+	}
+	advice := "They may just have gone offline. Otherwise, run zyre doctor --leaf on one of them."
+	if !slices.ContainsFunc(r.Peers, func(p zyre.PeerReport) bool { return p.IsRelay }) {
+		advice += " If they receive no beacons from this host, start their gateway with --relay."
+	}
+	text := fmt.Sprintf("A peer has %s, but this node sees %d.", counted(status.Announced, "leaf", "leaves"), status.Connected)
+	addWarning(r, zyre.Finding{Severity: zyre.Warning, Code: "unseen-node", Text: text, Advice: advice})
 }

@@ -121,6 +121,10 @@ func (noSource) Is(target error) bool { return target == errNoMember }
 
 // noSourceError returns the error for a map that has no source.
 func (r *Client) noSourceError() error {
+	return fmt.Errorf("%w%s", r.whyNoSource(), lookup.LeafHint(r.Mesh.Node()))
+}
+
+func (r *Client) whyNoSource() error {
 	if !r.guard().Policy().HasRules() {
 		return errNoMember
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/catalog"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -38,7 +39,7 @@ Nodes that the roster does not allow to serve a service are omitted.`,
 					return err
 				}
 				flags.AwaitConnections(ctx, m.Node(), wait)
-				return printServices(out, catalog.Collect(ctx, m))
+				return printServices(out, catalog.Collect(ctx, m), lookup.LeafHint(m.Node()))
 			})
 		},
 	}
@@ -47,9 +48,9 @@ Nodes that the roster does not allow to serve a service are omitted.`,
 	return cmd
 }
 
-func printServices(out *console.Printer, all []catalog.Offered) error {
+func printServices(out *console.Printer, all []catalog.Offered, hint string) error {
 	if len(all) == 0 {
-		out.Linef("no node offers a service")
+		out.Linef("no node offers a service%s", hint)
 	}
 	table := tabwriter.NewWriter(out.W, 0, 0, 2, ' ', 0)
 	if !out.JSON && len(all) > 0 {

@@ -51,20 +51,7 @@ func (s *script) parseInput(l *golden.Line) Input {
 		h.Beacon.Secure = h.Beacon.Key != [32]byte{}
 		return h
 	case "up":
-		u := &Up{Link: parseLink(l), Local: l.After("local").AddrPort(), Remote: l.After("remote").AddrPort()}
-		if l.Accept("peer") {
-			u.Peer = s.parseID(l)
-		}
-		if l.Accept("rtt") {
-			u.RoundTrip = l.Duration()
-		}
-		u.Preambles = l.Accept("preambles")
-		u.NoAcks = l.Accept("no-acks")
-		u.Leaf = l.Accept("leaf")
-		if l.Accept("relay") {
-			u.Relay = s.parseID(l)
-		}
-		return u
+		return s.parseUp(l)
 	case "accepted":
 		return s.parseAccepted(l)
 	case "reversed", "callback-wanted", "listening":
@@ -139,6 +126,23 @@ func parseAddrs(l *golden.Line) *Addrs {
 		a.Own = append(a.Own, netip.MustParsePrefix(l.Text()))
 	}
 	return a
+}
+
+func (s *script) parseUp(l *golden.Line) *Up {
+	u := &Up{Link: parseLink(l), Local: l.After("local").AddrPort(), Remote: l.After("remote").AddrPort()}
+	if l.Accept("peer") {
+		u.Peer = s.parseID(l)
+	}
+	if l.Accept("rtt") {
+		u.RoundTrip = l.Duration()
+	}
+	u.Preambles = l.Accept("preambles")
+	u.NoAcks = l.Accept("no-acks")
+	u.Leaf = l.Accept("leaf")
+	if l.Accept("relay") {
+		u.Relay = s.parseID(l)
+	}
+	return u
 }
 
 func (s *script) parseAccepted(l *golden.Line) *Accepted {

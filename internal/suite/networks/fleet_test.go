@@ -184,11 +184,14 @@ func (f *fleet) startDevices(flags ...string) (all []*daemon) {
 	return all
 }
 
-func (f *fleet) startGateway(i int, flags ...string) *daemon {
-	return f.gateways[i].startDaemon(flags,
-		rpcMessage{Method: "subscribe", Params: fields{"filter": "readings/#"}},
-		rpcMessage{Method: "map.keep", Params: fields{"map": "settings", "file": "settings.map"}},
-	)
+// The requests of a gateway.
+var (
+	readReadings = rpcMessage{Method: "subscribe", Params: fields{"filter": "readings/#"}}
+	keepSettings = rpcMessage{Method: "map.keep", Params: fields{"map": "settings", "file": "settings.map"}}
+)
+
+func (f *fleet) startGateway(i int) *daemon {
+	return f.gateways[i].startDaemon(nil, readReadings, keepSettings)
 }
 
 // awaitReadings waits until each gateway is connected to all devices, and has their readings.

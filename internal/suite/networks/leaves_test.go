@@ -57,12 +57,14 @@ func TestCostOfLeaves(t *testing.T) {
 	for _, size := range sizes {
 		t.Run(fmt.Sprint(size, " leaves"), func(t *testing.T) { newFleet(newSerialLab(t), rosters, size).measure() })
 	}
-	t.Run("low power without beacons", func(t *testing.T) {
-		f := newFleet(newSerialLab(t), rosters, min(sizes[0], maxRealDevices))
-		gateway := f.startGateway(0, "--low-power", "--port=-1", "--listen=41000")
-		f.awaitReady(gateway)
-		f.measureIdle(f.startDevices("--leaf", "--low-power", "--port=-1", "--peer=tcp://10.1.0.1:41000|"+gateway.key), gateway)
-	})
+	for name, requests := range map[string][]rpcMessage{"with": {readReadings, keepSettings}, "without": {readReadings}} {
+		t.Run("low power "+name+" a map", func(t *testing.T) {
+			f := newFleet(newSerialLab(t), rosters, min(sizes[0], maxRealDevices))
+			gateway := f.gateways[0].startDaemon([]string{"--low-power", "--port=-1", "--listen=41000"}, requests...)
+			f.awaitReady(gateway)
+			f.measureIdle(f.startDevices("--leaf", "--low-power", "--port=-1", "--peer=tcp://10.1.0.1:41000|"+gateway.key), gateway)
+		})
+	}
 }
 
 // measure starts the gateways last, so that all leaves discover both at the same moment.

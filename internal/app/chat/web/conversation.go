@@ -116,7 +116,7 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 // summarize returns a summary of each conversation that has messages. read contains the Order up to which
 // the guest has read each one. A room that is missing from read counts as fully read. For the host, read is
 // ignored: the chat stores their unread marks, which the terminal also uses.
-func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map[conversation]summaryView {
+func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64) map[conversation]summaryView {
 	isHost := seat.Self().Guest == ""
 	all := map[conversation]summaryView{}
 	name := seat.Self().Name
@@ -147,12 +147,12 @@ func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map
 		}
 		all[c] = summary
 	}
-	for _, room := range rooms {
+	for _, room := range chat.Rooms() {
 		readUpTo, ok := read[inRoom(room)]
 		if !ok {
 			readUpTo = math.MaxInt64
 		}
-		for _, m := range latestRows(seat, room) {
+		for _, m := range fold(unreadTail(chat, seat, room, readUpTo)) {
 			count(m, readUpTo)
 		}
 	}
@@ -165,4 +165,24 @@ func summarize(seat *talk.Seat, rooms []string, read map[conversation]int64) map
 		all[c] = summary
 	}
 	return all
+}
+
+// unreadTail returns enough of the latest messages of a room to include all that are unread. It starts with a few,
+// because a room is large and usually read. readUpTo applies only to guests.
+func unreadTail(chat *talk.Chat, seat *talk.Seat, room string, readUpTo int64) []talk.Message {
+	for n := maxUnread; ; n *= 4 {
+		tail := seat.Messages(room, n)
+		if len(tail) < n {
+			return tail
+		}
+		isComplete := tail[0].Order <= readUpTo
+		if seat.Self().Guest == "" {
+			// History that arrives late is unread even if newer messages have been read.
+			unread := slices.DeleteFunc(slices.Clone(tail), func(m talk.Message) bool { return !m.Unread })
+			isComplete = len(unread) >= chat.Unread(room)
+		}
+		if isComplete {
+			return tail
+		}
+	}
 }

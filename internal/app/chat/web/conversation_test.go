@@ -58,3 +58,24 @@ func TestASummaryHasTheNewestUnreadMention(t *testing.T) {
 		t.Errorf("alert = %+v, want none after the last mention was read", got)
 	}
 }
+
+func TestAllUnreadMessagesAreCounted(t *testing.T) {
+	const count = 250
+	s := startServer(t)
+	w, _ := startWindow(t, s)
+	tom := must(s.chat.Admit(strings.Repeat("a", 32), "Tom"))
+	tom.Say(t.Context(), "office", "ann and Mia, this is the only mention")
+	for i := range count - 1 {
+		tom.Say(t.Context(), "office", strconv.Itoa(i))
+	}
+	first := tom.Messages("office", -1)[0]
+	wantEqual(t, "the window is open before a tab connects", w.IsOpen(), false)
+	ann := openWindow(t, w)
+	wantEqual(t, "the window is open", w.IsOpen(), true)
+	for _, p := range []*page{ann, joined(t, s, "Mia").open()} {
+		summary := p.ask(request{Do: "summarize", Read: map[conversation]int64{office: 0}}).Summaries[office]
+		wantEqual(t, p.self.Name+": unread", summary.Unread, count)
+		wantEqual(t, p.self.Name+": is alerted", summary.Alert != nil, true)
+	}
+	wantEqual(t, "mark", *ann.ask(request{Do: "summarize"}).Summaries[office].Read, first.Order-1)
+}

@@ -37,42 +37,4 @@
 // These requests are not a public API: the page and the server are always built together.
 //
 // The source of the page is in web/chat at the root of the repository. Run make page to build it into dist.
-//
-// # Guests
-//
-// A new guest starts in the room that the host last selected with /join, or else in the host's
-// first room. If the host leaves a room, messages that guests have queued for it are marked as not
-// sent. The page refuses text that begins with /w, /whisper or /msg, which would otherwise go to
-// the whole room. A guest cannot choose a name that looks like someone else's, or that contains
-// check marks, invisible characters or any of these characters:
-//
-//	( ) [ ] " ~ :
-//
-// A guest is shown as offline as soon as their phone hides the page, or after 25 s without contact.
-// The page reconnects automatically, and opens the room at the first unread message. A message can
-// be duplicated only if the host's chat restarts between receiving and acknowledging it. When a
-// chat has 50 guests, a new guest can replace one who has been offline for a day.
-//
-// Enter sends a message, and Shift+Enter inserts a line break. On a phone, Enter inserts a line
-// break, and the arrow button sends. Text between lines of three backticks is shown as a code block
-// with a copy button. On a phone, swiping right lists the rooms and users.
-//
-// The tab's title shows the number of unread messages. If several tabs are open, they share this
-// count and the mute setting, and only one notifies the user.
-//
-// Devices stay linked when the chat restarts, and kicking a guest disconnects all of their devices.
-//
-// # Uploads
-//
-// Inside a directory, the page skips dotfiles such as .git, empty directories, Thumbs.db and
-// desktop.ini. A guest can send up to 1000 files at a time, totaling twice --max-upload or 1 GiB,
-// whichever is larger.
-//
-// An upload continues while the tab is hidden, unless the phone suspends the browser. The host's
-// chat keeps an unfinished upload for an hour, unless it restarts or the same guest needs the
-// space.
-//
-// JPEG, PNG, GIF and WebP images of up to 64 MiB get a thumbnail of at most 48 KiB. The original is
-// loaded when someone opens or saves it. A single image of up to 300 KiB, or a GIF of up to 10 MiB,
-// is shown without a thumbnail.
 package web

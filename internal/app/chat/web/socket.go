@@ -260,7 +260,11 @@ func (c *socket) answer(ctx context.Context, r request) error {
 		reply.HasOlder = part.hasOlder
 		reply.HasNewer = part.hasNewer
 	case r.Do == "summarize":
-		reply.Summaries = summarize(seat, c.server.chat.Rooms(), r.Read)
+		reply.Summaries = summarize(c.server.chat, seat, r.Read)
+	case r.Do == "locate":
+		if m, ok := seat.Message(r.Message); ok {
+			messages = append(messages, m)
+		}
 	case r.Do == "search":
 		messages = seat.Search(r.Text, maxFound)
 	}
@@ -289,7 +293,7 @@ func (c *socket) act(r request, reply *frame) error {
 			return retryLater("you are searching too fast: try again in a moment")
 		}
 		return nil
-	case "read", "summarize", "seen":
+	case "read", "summarize", "locate", "seen":
 		if !g.queries.Allow() {
 			return retryLater("too many requests from this page: try again in a moment")
 		}

@@ -114,7 +114,7 @@ func TestInvalidFramesCloseTheSocket(t *testing.T) {
 	}
 }
 
-func TestSearchesAndUnreadCountsAreLimited(t *testing.T) {
+func TestSearchesAreLimitedButUnreadCountsAreNot(t *testing.T) {
 	s := startServer(t)
 	for range 101 {
 		s.chat.Host().Say(t.Context(), "office", "hello")
@@ -130,9 +130,9 @@ func TestSearchesAndUnreadCountsAreLimited(t *testing.T) {
 		return mia.ask(request{Do: "summarize", Read: read}).Summaries[office].Unread
 	}
 	wantEqual(t, "unread in a new room", unread(nil), 0)
-	wantEqual(t, "unread", unread(map[conversation]int64{office: 0}), 100)
+	wantEqual(t, "unread", unread(map[conversation]int64{office: 0}), 101)
 	mia.say(office, "own")
-	wantEqual(t, "unread with an own message", unread(map[conversation]int64{office: 0}), 99)
+	wantEqual(t, "unread with an own message", unread(map[conversation]int64{office: 0}), 101)
 }
 
 // connect returns a socket whose events are only written when the test asks, and its page.

@@ -103,6 +103,9 @@ func (w *Window) Close(ctx context.Context) error {
 	return w.server.Close(ctx)
 }
 
+// IsOpen reports whether a tab of the window is connected. Linked devices do not count.
+func (w *Window) IsOpen() bool { return len(w.owner.pages) > 0 }
+
 // guard checks the Host, the Origin and the key of a request. The files of the page are public, because a
 // reload sends no key.
 func (w *Window) guard(next http.Handler, rw http.ResponseWriter, r *http.Request) {

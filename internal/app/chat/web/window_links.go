@@ -7,6 +7,8 @@ import (
 	"io"
 	"net/http"
 	"net/netip"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 )
 
 const (
@@ -32,6 +34,13 @@ type Links struct {
 func (w *Window) Links() Links {
 	port := w.server.address.Port
 	return Links{Browser: windowURL(port, w.newCode(&w.browserTickets)), Private: windowURL(port, w.newCode(&w.privateTickets))}
+}
+
+// LinksTo is like Links, but the window opens at the conversation of a message.
+func (w *Window) LinksTo(m talk.Message) Links {
+	links := w.Links()
+	query := "&message=" + m.ID
+	return Links{Browser: links.Browser + query, Private: links.Private + query}
 }
 
 func windowURL(port int, code string) string {

@@ -33,6 +33,7 @@ type Session struct {
 	window         *web.Window // nil without --open and a state directory
 	controls       *controls
 	files          *transfers
+	levels         notifyLevels
 	joinBurstStart time.Time // when peers last began to connect all at once
 	isPiped        bool      // input comes from a script, and the exit code reports whether it was sent
 
@@ -104,8 +105,12 @@ func (c *Session) begin(ctx context.Context) error {
 			return err
 		}
 	}
+	levelsErr := c.levels.load(c.talk.Dir())
 	if err := c.startWindow(ctx); err != nil {
 		return err
+	}
+	if levelsErr != nil {
+		c.notify("All rooms now notify you of mentions: " + levelsErr.Error() + ".")
 	}
 	if err := c.startPage(ctx); err != nil {
 		return err

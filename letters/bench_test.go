@@ -2,13 +2,16 @@ package letters_test
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -94,4 +97,29 @@ func benchBox(b *testing.B, path string) *letters.Box {
 	}
 	servicetest.Close(b, box)
 	return box
+}
+
+// BenchmarkDiskWrites reports what a small letter that is delivered immediately costs its sender, as
+// write_bytes of /proc/self/io. The receiver has no box, so it writes nothing. TMPDIR must be on a disk.
+func BenchmarkDiskWrites(b *testing.B) {
+	sender := zyretest.Start(b, zyre.Config{})
+	receiver := servicetest.Attach(b, zyretest.Start(b, zyre.Config{}, sender))
+	servicetest.Must(receiver.Serve("history", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+	box := servicetest.Must(letters.Open(servicetest.Attach(b, sender), filepath.Join(b.TempDir(), "box.db"), letters.Options{}))
+	servicetest.Close(b, box)
+	before := bytesWritten(b)
+	for b.Loop() {
+		key := servicetest.Must(box.Post(b.Context(), letters.Letter{Service: "history", Body: make([]byte, 17)}))
+		servicetest.Must(box.Answer(b.Context(), key))
+	}
+	b.ReportMetric((bytesWritten(b)-before)/1000/float64(b.N), "KB/letter")
+}
+
+func bytesWritten(b *testing.B) (n float64) {
+	counters, _ := os.ReadFile("/proc/self/io")
+	_, value, _ := strings.Cut(string(counters), "write_bytes:")
+	if _, err := fmt.Sscan(value, &n); err != nil {
+		b.Skip("needs /proc/self/io")
+	}
+	return n
 }

@@ -57,6 +57,9 @@ type posting struct {
 	host    virtual.Network
 	row     boxfile.Letter
 	refusal error // why the box rejected the letter
+
+	marked    int64 // the letter that the transaction has marked as sent, or zero
+	forgotten int   // the number of delivered letters that it has deleted
 }
 
 // newPosting validates a letter. host provides the wall clock.
@@ -120,18 +123,41 @@ func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 	if err := b.checkPost(ctx, &l, p.draft.Service); err != nil {
 		return "", err
 	}
-	err = b.file.Commit(ctx, func(tx *boxfile.Tx) error {
-		load, err := tx.Load()
-		if err != nil {
+	err = b.file.Commit(ctx, func(tx *boxfile.Tx) error { return b.insert(tx, p, l.To) })
+	if key, err = p.result(b.explain(err)); err != nil {
+		return "", err
+	}
+	if p.forgotten > 0 {
+		b.log.warn(lineKind{message: "the disk is nearly full, so the box forgets its oldest delivered letters early"})
+	}
+	b.do(func(mono.Time) {
+		b.engine.Marked(p.row.Chain, p.marked)
+		b.engine.Posted(p.row.Chain)
+	})
+	return key, nil
+}
+
+// insert is the transaction of Post. To save a commit, it marks a letter that can leave immediately as
+// sent.
+func (b *Box) insert(tx *boxfile.Tx, p *posting, to zyre.ID) error {
+	load, err := tx.Load()
+	if err != nil {
+		return err
+	}
+	if err := p.insert(tx, load, b.limits, b.numbers); err != nil || p.refusal != nil {
+		return err
+	}
+	b.mu.Lock()
+	peer := b.engine.NextReceiver(p.row.Chain, box.Letter{To: to, Member: p.member, Service: p.row.Service, Size: p.draft.Size})
+	b.mu.Unlock()
+	p.marked = 0 // The transaction may be a retry.
+	if !peer.IsZero() {
+		if p.marked, err = tx.MarkNext(p.row.Chain, peer); err != nil {
 			return err
 		}
-		return p.insert(tx, load, b.limits, b.numbers)
-	})
-	key, err = p.result(b.explain(err))
-	if err == nil {
-		b.do(func(mono.Time) { b.engine.Posted(p.row.Chain) })
 	}
-	return key, err
+	p.forgotten, err = tx.MakeRoom()
+	return err
 }
 
 // Add posts a letter to the box at path without opening the box. If another program has it open, that

@@ -203,11 +203,24 @@ func (t *Tx) finish(changes ...*change) error {
 			return err
 		}
 	}
-	if err := t.tx.Commit(); err != nil {
+	if err := t.file.commit(t.tx); err != nil {
 		return err
 	}
 	t.file.tally = t.tally
 	return nil
+}
+
+// commit commits a transaction of the write connection. With a rollback journal, it must wait for the
+// readers.
+func (f *File) commit(tx *sql.Tx) error {
+	if f.hasLog {
+		return tx.Commit()
+	}
+	// These pragmas do no I/O, and Commit reports a connection that is broken.
+	_, _ = tx.Exec(fmt.Sprint("PRAGMA busy_timeout = ", lockTimeout.Milliseconds()))
+	err := tx.Commit()
+	_, _ = f.write.Exec("PRAGMA busy_timeout = 0")
+	return err
 }
 
 // stmt returns a prepared statement for the write connection.

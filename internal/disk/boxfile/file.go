@@ -1,7 +1,5 @@
 // Package boxfile reads and writes the SQLite file of a letter box, for package letters and for the
 // commands. Several programs may use one file concurrently, but only one sends its letters.
-//
-// Package letters registers the driver "sqlite".
 package boxfile
 
 import (
@@ -39,6 +37,9 @@ type File struct {
 	ended     chan struct{} // closed when the writer goroutine has exited
 	watch     func(error)
 
+	hasLog       bool                   // the file uses a write-ahead log, not a rollback journal
+	isLowOnSpace func(path string) bool // replaced by tests
+
 	role       role
 	triedSpare atomic.Bool // the file was moved, and the owner has tried to make a spare copy
 	spare      spare       // guarded by turn
@@ -69,6 +70,9 @@ func Open(ctx context.Context, path string, watch func(error)) (*File, error) {
 }
 
 func openAs(ctx context.Context, path string, watch func(error), as role) (*File, error) {
+	if !sqlitefile.Available {
+		return nil, sqlitefile.ErrUnavailable
+	}
 	f := &File{
 		role:      as,
 		stmtCache: map[string]*sql.Stmt{},
@@ -76,6 +80,8 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 		ended:     make(chan struct{}),
 		turn:      make(chan struct{}, 1),
 		wake:      make(chan struct{}, 1),
+
+		isLowOnSpace: isLowOnSpace,
 	}
 	if watch == nil {
 		f.watch = func(error) {}
@@ -120,8 +126,9 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	if err := f.find(path); err != nil {
 		return err
 	}
-	// On macOS, only fullfsync flushes the disk's cache. The writer waits for locks in whileBusy.
-	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(FULL)", "fullfsync(1)")
+	// On macOS, only fullfsync flushes the disk's cache. The writer waits for locks in whileBusy. EXTRA
+	// also flushes the deletion of a rollback journal, and costs nothing with a write-ahead log.
+	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(EXTRA)", "fullfsync(1)", logLimit)
 	if f.write, err = f.pool(writer + "&_txlock=immediate"); err != nil {
 		return err
 	}
@@ -132,6 +139,9 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	f.read.SetMaxOpenConns(readers)
 	f.read.SetMaxIdleConns(readers)
 	if err := f.whileBusy(ctx, func() error { return f.prepare(ctx) }); err != nil {
+		return err
+	}
+	if err := f.limitLog(); err != nil {
 		return err
 	}
 	for _, text := range []string{insertLetter, countNew, markSent, markNext, settleOne, noteWaited, insertReceipt} {

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
-	_ "modernc.org/sqlite"
 
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -20,7 +19,7 @@ func TestCommitsAreFlushed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	for pragma, want := range map[string]int{"synchronous": 2, "fullfsync": 1} {
+	for pragma, want := range map[string]int{"synchronous": 3, "fullfsync": 1} {
 		var got int
 		if err := f.write.QueryRow("PRAGMA " + pragma).Scan(&got); err != nil || got != want {
 			t.Errorf("%s is %d (%v), want %d", pragma, got, err, want)

@@ -59,7 +59,7 @@ func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, erro
 func rescueFile(ctx context.Context, path string) error {
 	fresh := path + ".new"
 	aside := path + ".damaged"
-	for _, end := range []string{"-wal", ""} {
+	for _, end := range []string{"-wal", "-journal", ""} {
 		if err := os.Remove(fresh + end); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -71,7 +71,7 @@ func rescueFile(ctx context.Context, path string) error {
 	if err := errors.Join(f.rescue(ctx, path), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(fresh))
 	}
-	for _, end := range []string{"", "-wal", "-shm"} {
+	for _, end := range []string{"", "-wal", "-shm", "-journal"} {
 		if err := os.Rename(path+end, aside+end); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

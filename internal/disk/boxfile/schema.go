@@ -94,11 +94,16 @@ func missing(row *sql.Row) (string, error) {
 // prepare creates the missing tables. Other programs may be doing the same concurrently.
 func (f *File) prepare(ctx context.Context) error {
 	script, err := missing(f.write.QueryRow(describe))
+	if sqlitefile.NeedsRollbackJournal(f.path, err) {
+		if err := sqlitefile.UseRollbackJournal(f.path); err != nil {
+			return err
+		}
+		script, err = missing(f.write.QueryRow(describe))
+	}
 	if err != nil || script == "" {
 		return err
 	}
-	var mode string
-	if err := f.write.QueryRow("PRAGMA journal_mode = WAL").Scan(&mode); err != nil {
+	if _, err := f.write.Exec(smallPages + "; PRAGMA journal_mode = " + sqlitefile.JournalMode(f.path)); err != nil {
 		return err
 	}
 	tx, err := f.write.BeginTx(ctx, nil)
@@ -113,5 +118,5 @@ func (f *File) prepare(ctx context.Context) error {
 		_ = tx.Rollback() // SQLite may have done that already.
 		return err
 	}
-	return tx.Commit()
+	return f.commit(tx)
 }

@@ -1,5 +1,5 @@
-// Package sqlitefile builds SQLite data source names for package sql, and classifies SQLite's errors. The
-// caller must import the "sqlite" driver.
+// Package sqlitefile registers the "sqlite" driver in builds that have it, builds data source names for
+// package sql, chooses journal modes, and classifies SQLite's errors.
 package sqlitefile
 
 import (
@@ -8,7 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
+
+// ErrUnavailable is the error for opening a database if Available is false.
+var ErrUnavailable = errtext.New("this build has no SQLite, because it is for MIPS or has the tag nosqlite: "+
+	"use topics or calls here, and keep letter boxes and log databases on another host", errors.ErrUnsupported)
 
 // Source returns the data source name of a file that exists. mode is "ro" or "rw". Each
 // connection runs the pragmas, which have the form "query_only(1)".
@@ -51,10 +57,12 @@ const (
 )
 
 // Code returns the primary result code of an SQLite error, and 0 for other errors.
-func Code(err error) int {
+func Code(err error) int { return extendedCode(err) & 0xff }
+
+func extendedCode(err error) int {
 	var e interface{ Code() int }
 	if errors.As(err, &e) {
-		return e.Code() & 0xff
+		return e.Code()
 	}
 	return 0
 }

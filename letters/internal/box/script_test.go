@@ -106,6 +106,14 @@ func (s *script) sender(verb string, l *golden.Line) bool {
 	switch verb {
 	case "post": // CHAIN RECEIVER SERVICE [large | largest | last PEER]
 		s.e.Posted(s.insert(l.Word(), l))
+	case "post-ahead": // the same, but marked as sent in that transaction if the engine knows the receiver
+		chain := s.insert(l.Word(), l)
+		r := s.rows[len(s.rows)-1]
+		if r.last = s.e.NextReceiver(chain, r.Letter); !r.last.IsZero() {
+			s.printf("mark %d ahead", r.Seq)
+			s.e.Marked(chain, r.Seq)
+		}
+		s.e.Posted(chain)
 	case "add": // the same by another program
 		s.insert(l.Word(), l)
 		s.view.Added = s.view.Newest

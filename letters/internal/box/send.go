@@ -63,6 +63,30 @@ const (
 	changed               // The head may have been settled.
 )
 
+// NextReceiver returns the peer to which a new letter would be sent immediately, or zero. It predicts
+// only for a small letter while nothing is in flight: a busy box batches its commits anyway.
+func (e *Engine) NextReceiver(chain string, l Letter) zre.ID {
+	isIdle := len(e.flights) == 0 && !e.outbox.Has(chain) && !e.closed
+	here := e.outbox.receivers(&l)
+	switch {
+	case !isIdle || l.Size > largeThreshold || len(here) == 0:
+		return zre.ID{}
+	case l.To.IsZero():
+		return e.outbox.pick(&Chain{Letter: l}, here)
+	case slices.Contains(here, l.To):
+		return l.To
+	}
+	return zre.ID{}
+}
+
+// Marked reports that the head of a chain was marked as sent ahead of time, so that the receiver in the
+// file cannot have handled it yet. It ignores a zero seq.
+func (e *Engine) Marked(chain string, seq int64) {
+	if seq != 0 {
+		e.marked[chain] = seq
+	}
+}
+
 // Posted reports that the file has a new letter in a chain.
 func (e *Engine) Posted(chain string) {
 	if since, reading := e.reading[chain]; reading {
@@ -214,7 +238,7 @@ func (e *Engine) Saved(now mono.Time, seq int64, ok bool, marked int64) {
 	case !ok:
 		f.unsaved = true // The letter is not sent again, and the next one waits.
 	default:
-		e.marked[f.chain.Name] = marked
+		e.Marked(f.chain.Name, marked)
 		e.Gone(seq)
 	}
 }

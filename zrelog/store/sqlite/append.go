@@ -82,10 +82,10 @@ func (w *writer) setUp(ctx context.Context, o Options) error {
 	}
 	durable := "NORMAL"
 	if o.Sync {
-		durable = "FULL"
+		durable = "EXTRA" // FULL would not flush the deletion of a rollback journal.
 	}
 	for _, pragma := range []string{
-		"auto_vacuum = INCREMENTAL", "journal_mode = WAL", "synchronous = " + durable,
+		"auto_vacuum = INCREMENTAL", "journal_mode = " + sqlitefile.JournalMode(w.path), "synchronous = " + durable,
 		"fullfsync = ON", // On macOS, a plain fsync leaves the data in the cache of the disk.
 		fmt.Sprintf("cache_size = -%d", writerCache), fmt.Sprintf("wal_autocheckpoint = %d", walPages),
 	} {

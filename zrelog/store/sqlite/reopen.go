@@ -79,6 +79,9 @@ func setAside(path string, log *slog.Logger) error {
 // of it are zeroed, and starts a new one. A file of another program is left alone.
 func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, error) {
 	w, err := newWriter(ctx, path, o)
+	if sqlitefile.NeedsRollbackJournal(path, err) && sqlitefile.UseRollbackJournal(path) == nil {
+		w, err = newWriter(ctx, path, o)
+	}
 	hasZeroHead := sqlitefile.Code(err) == sqlitefile.NotDatabase && durable.StartsWithZeros(path)
 	hasZeroTail := sqlitefile.Code(err) == sqlitefile.Corrupt && durable.EndsWithZeros(path)
 	isZeroed := hasZeroHead || hasZeroTail
@@ -105,7 +108,7 @@ func renameDamaged(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, suffix := range []string{"-shm", "-wal", ""} {
+	for _, suffix := range []string{"-shm", "-wal", "-journal", ""} {
 		if err := os.Rename(path+suffix, aside+suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", err
 		}

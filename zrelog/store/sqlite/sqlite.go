@@ -11,8 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	_ "modernc.org/sqlite" // registers itself as "sqlite"
-
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -64,6 +62,9 @@ var _ store.Store = (*Store)(nil)
 // Open opens the log in the file at path. Unless o.ReadOnly is set, it upgrades a file from an
 // earlier version.
 func Open(ctx context.Context, path string, o Options) (_ *Store, err error) {
+	if !sqlitefile.Available {
+		return nil, sqlitefile.ErrUnavailable
+	}
 	s := &Store{path: path, opt: o}
 	defer func() {
 		if err != nil {

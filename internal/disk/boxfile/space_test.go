@@ -1,0 +1,83 @@
+package boxfile
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// fill posts the letters from first to last in one transaction. Letter 1 stays pending, 2 is rejected,
+// 3 gets an answer, and the others are delivered.
+func fill(t *testing.T, f *File, first, last int64, body []byte) {
+	t.Helper()
+	err := f.Commit(t.Context(), func(tx *Tx) error {
+		_, err := tx.Load()
+		for seq := first; seq <= last && err == nil; seq++ {
+			inserted := tx.Insert(&Letter{Key: fmt.Sprint(seq), Body: body})
+			_, made := tx.MakeRoom()
+			end := Ending{State: Done, Wall: 1}
+			switch seq {
+			case 1:
+				continue
+			case 2:
+				end.State = Failed
+			case 3:
+				end.Answer = []byte("yes")
+			}
+			_, settled := tx.Settle(seq, &end)
+			err = errors.Join(inserted, made, settled)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func newFile(t *testing.T) *File {
+	f, err := Open(t.Context(), filepath.Join(t.TempDir(), "box.db"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { f.Close() })
+	return f
+}
+
+func TestTheLogStaysSmall(t *testing.T) {
+	f := newFile(t)
+	wantAtMost := func(limit int64) {
+		t.Helper()
+		if log, _ := os.Stat(f.path + "-wal"); log.Size() > limit {
+			t.Errorf("the log has %d bytes, want at most %d", log.Size(), limit)
+		}
+	}
+	for seq := range int64(200) {
+		fill(t, f, seq+1, seq+1, nil)
+	}
+	wantAtMost(512 << 10)
+	fill(t, f, 201, 201, make([]byte, 8<<20))
+	fill(t, f, 202, 202, nil)
+	wantAtMost(512 << 10)
+}
+
+func TestAFullDiskCostsOnlyOldDeliveredLetters(t *testing.T) {
+	const last = 40 * spaceInterval
+	for _, isLow := range []bool{false, true} {
+		f := newFile(t)
+		f.isLowOnSpace = func(string) bool { return isLow }
+		fill(t, f, 1, last, nil)
+		for seq := 1; seq <= last; seq++ {
+			wantGone := isLow && seq > 3 && seq <= last-keptOutcomes
+			if _, err := f.Status(fmt.Sprint(seq)); errors.Is(err, ErrUnknown) != wantGone {
+				t.Fatalf("letter %d, with little space %v: %v", seq, isLow, err)
+			}
+		}
+		var orphans int
+		err := f.read.QueryRow("SELECT count(*) FROM letters_notes WHERE seq NOT IN (SELECT seq FROM letters)").Scan(&orphans)
+		if orphans > 0 || err != nil {
+			t.Errorf("%d notes have no letter: %v", orphans, err)
+		}
+	}
+}

@@ -1,0 +1,5 @@
+//go:build !unix
+
+package sqlitefile
+
+func refusesMappings(string) bool { return false }

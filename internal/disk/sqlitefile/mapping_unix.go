@@ -1,0 +1,25 @@
+//go:build unix
+
+package sqlitefile
+
+import (
+	"errors"
+	"os"
+	"syscall"
+)
+
+// refusesMappings reports whether the file system of dir is known to lack writable shared mappings. It
+// tests a new file, because closing a descriptor of a database would release SQLite's locks on it.
+func refusesMappings(dir string) bool {
+	probe, err := os.CreateTemp(dir, ".zyre-probe-")
+	if err != nil {
+		return false
+	}
+	defer func() { _ = probe.Close() }() // nothing was written
+	_ = os.Remove(probe.Name())          // an empty file does no harm
+	page, err := syscall.Mmap(int(probe.Fd()), 0, 1, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+	if err == nil {
+		_ = syscall.Munmap(page) // cannot fail for a whole mapping
+	}
+	return err != nil && !errors.Is(err, syscall.ENOMEM)
+}

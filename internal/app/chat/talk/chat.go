@@ -180,7 +180,7 @@ func unique(names []string) (once []string) {
 
 // headers returns a copy of the user's headers with Header added.
 func (c *Chat) headers(own map[string]string) map[string]string {
-	words := []string{version, flagFiles}
+	words := []string{version, flagFiles, flagDelete, flagParties}
 	if c.state != nil {
 		words = append(words, flagPersistent)
 	}
@@ -271,6 +271,9 @@ func (c *Chat) Mesh() *service.Mesh { return c.mesh }
 
 // Host returns the seat of the user who runs the chat.
 func (c *Chat) Host() *Seat { return c.host }
+
+// IsEncrypted reports whether the mesh is encrypted. If not, anyone on the network can read whispers.
+func (c *Chat) IsEncrypted() bool { return c.isEncrypted }
 
 // History returns the chat's history mode.
 func (c *Chat) History() History { return c.history }

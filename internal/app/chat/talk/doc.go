@@ -14,7 +14,9 @@
 // A room message is sent twice: as a plain ZRE shout for other programs, and as a record to each chat
 // (say.go). Chats that were offline catch up by comparing a digest for each day (sync.go). Shouts from
 // other programs have no record, so one of the chats creates it (plain.go). Whispers are service calls,
-// carried by package letters when the chat has a state directory (whisper.go, outbox.go).
+// carried by package letters when the chat has a state directory (whisper.go, outbox.go). A private
+// conversation sends one whisper to each recipient (party.go). A signed deletion replaces its message
+// (deletion.go), whose text is then erased from the disk (erase.go).
 //
 // # Files
 //

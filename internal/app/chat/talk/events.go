@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -17,7 +18,8 @@ const (
 	Said          Kind = iota // Message is new, and may be this seat's own. A whisper may have been delayed.
 	Changed                   // Message has a new State, or its author has confirmed it.
 	Merged                    // Room has gained earlier messages, or their order has changed: read it again.
-	PeopleChanged             // The result of Rooms, People or Self has changed.
+	PeopleChanged             // The result of Rooms, People, Self or IsUnsaved has changed.
+	Deleted                   // Message was deleted. Its Text is omitted.
 
 	// Only the watchers from Watch get these.
 	Behind    // The watcher was too slow, and events were dropped: read everything again.
@@ -184,10 +186,17 @@ func (s *Seat) emit(ev Event) {
 func (c *Chat) emitMessage(kind Kind, e *entry) {
 	emitTo := func(s *Seat) {
 		// Only the author of a whisper sees its state change.
-		isNews := kind == Said || e.Room != Whispers || s.wrote(e)
+		isNews := kind != Changed || e.Room != Whispers || s.wrote(e)
 		if len(s.watchers) > 0 && s.sees(e) && isNews {
-			s.emit(Event{Kind: kind, Room: e.Room, Message: s.view(e)})
+			m := s.view(e)
+			if kind == Deleted {
+				m.Text = ""
+			}
+			s.emit(Event{Kind: kind, Room: e.Room, Message: m})
 		}
+	}
+	if kind == Changed && e.With != nil {
+		e = cmp.Or(c.room(Whispers).byID[e.FirstID], e) // the copy that the author sees
 	}
 	emitTo(c.host)
 	for _, guest := range c.guests {
@@ -200,7 +209,9 @@ func (c *Chat) emitRecalled(room string, entries []*entry) {
 	r := c.room(room)
 	var kept []*entry
 	for _, e := range entries {
-		if shown := r.shown(e.shownID()); shown != nil {
+		if e.With != nil {
+			kept = append(kept, e)
+		} else if shown := r.shown(e.shownID()); shown != nil {
 			kept = append(kept, shown)
 		}
 	}

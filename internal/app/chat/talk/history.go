@@ -102,11 +102,15 @@ func (c *Chat) expire() (changed bool) {
 
 // sees reports whether the seat may see an entry. The caller must hold mu.
 func (s *Seat) sees(e *entry) bool {
+	if e.isDeletion() {
+		return false
+	}
 	if e.Room != Whispers {
 		return slices.Contains(s.chat.joined, e.Room)
 	}
 	isReceiver := e.Incoming && e.To.Guest == s.guest
-	return isReceiver || s.wrote(e)
+	isAuthor := s.wrote(e) && e.To == e.firstRecipient()
+	return isReceiver || isAuthor
 }
 
 func (s *Seat) wrote(e *entry) bool { return e.Outgoing && e.From.Guest == s.guest }
@@ -139,10 +143,17 @@ func (s *Seat) view(e *entry) Message {
 	if e.Room == Whispers {
 		m.To = s.chat.forDisplay(e.Receiver)
 	}
-	if m.Own {
+	if m.Own && !e.isNote() {
 		m.State = e.State
 		m.Reason = e.Reason
 	}
+	if e.With != nil {
+		m.Party = s.viewParty(e.With)
+		if m.Own {
+			m.State, m.Reason = s.chat.combinedState(e)
+		}
+	}
+	m.CanDelete = e.Outgoing && s.checkDeletable(e) == nil
 	return m
 }
 
@@ -195,18 +206,31 @@ func (r *room) firstFrom(key int64) int {
 
 // Message returns the message with the given ID, if the seat may see it.
 func (s *Seat) Message(id string) (Message, bool) {
-	var want digest
-	if want.UnmarshalText([]byte(id)) != nil {
-		return Message{}, false
-	}
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
-	for _, r := range s.chat.rooms {
-		if e := r.shown(want); e != nil && s.sees(e) {
-			return s.view(e), true
-		}
+	if e := s.entry(id); e != nil {
+		return s.view(e), true
 	}
 	return Message{}, false
+}
+
+// entry returns the entry that the seat sees under a Message.ID, or nil. The caller must hold mu.
+func (s *Seat) entry(id string) *entry {
+	var want digest
+	if want.UnmarshalText([]byte(id)) != nil {
+		return nil
+	}
+	for _, r := range s.chat.rooms {
+		if e := r.shown(want); e != nil && s.sees(e) {
+			return e
+		}
+	}
+	for _, e := range slices.Backward(s.chat.room(Whispers).entries) {
+		if e.With != nil && e.FirstID == want && s.sees(e) {
+			return e
+		}
+	}
+	return nil
 }
 
 // isUnread reports whether an entry counts as unread for the host. The caller must hold mu.

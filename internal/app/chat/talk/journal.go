@@ -36,6 +36,9 @@ type journalRecord struct {
 	Room    string `json:"room,omitempty"`  // the room that Drop or Read applies to
 	Drop    digest `json:"drop,omitzero"`
 	Read    bool   `json:"read,omitempty"` // the host has read all earlier entries
+	// Deletion replaces Entry for a deletion, and comes with its own ID in Drop. Earlier releases then skip the
+	// line instead of reporting it as damaged.
+	Deletion *entry `json:"deletion,omitempty"`
 }
 
 // appendJournal schedules a line to be appended to the history file. The caller must hold mu.
@@ -106,6 +109,7 @@ func (c *Chat) readHistory(st *state) error {
 // replay applies a line of the history file, and reports whether it is valid.
 func (c *Chat) replay(l journalRecord) bool {
 	id := l.Drop
+	l.Entry = cmp.Or(l.Entry, l.Deletion)
 	if e := l.Entry; e != nil {
 		if !e.isConsistent() {
 			return false
@@ -128,7 +132,7 @@ func (c *Chat) replay(l journalRecord) bool {
 
 // isConsistent reports whether an entry from the history file is valid and agrees with its record.
 func (e *entry) isConsistent() bool {
-	if e.check() != nil || e.id() != e.ID {
+	if e.check() != nil || e.id() != e.ID || !isValidParty(e.With, &e.record) {
 		return false
 	}
 	if e.Room == Whispers {
@@ -179,6 +183,14 @@ func (c *Chat) save() error {
 	}
 	st.saving.Lock()
 	defer st.saving.Unlock()
+	c.mu.Lock()
+	hasErased := st.hasErased
+	st.hasErased = false
+	c.mu.Unlock()
+	var eraseErr error
+	if hasErased {
+		eraseErr = st.removeCopies(historyFile+".damaged", boxFile+".damaged")
+	}
 	profileText, lines, whole := c.takeChanges()
 	var profileErr error
 	if profileText != nil {
@@ -193,15 +205,28 @@ func (c *Chat) save() error {
 		st.rewrite = true // the file may end with a partial line
 		st.pending = nil
 	}
-	err := cmp.Or(historyErr, profileErr)
+	st.hasErased = st.hasErased || eraseErr != nil
+	err := cmp.Or(historyErr, profileErr, eraseErr)
 	switch {
 	case err != nil && !st.failing:
-		c.notice("Cannot save the chat: %v. It continues in memory, and will be saved as soon as possible.", err)
+		c.notice("Cannot save the chat: %v. %s", err, UnsavedWarning)
+		c.emit(Event{Kind: PeopleChanged})
 	case err == nil && st.failing:
 		c.notice("Saving works again, and everything has been saved.")
+		c.emit(Event{Kind: PeopleChanged})
 	}
 	st.failing = err != nil
 	return err
+}
+
+// UnsavedWarning explains IsUnsaved to the user.
+const UnsavedWarning = "New messages are only in memory, and may be lost if this chat stops before it can write to its disk again."
+
+// IsUnsaved reports whether the last attempt to save has failed, for example because the disk is full.
+func (c *Chat) IsUnsaved() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.state != nil && c.state.failing
 }
 
 // takeChanges returns the data that save must write. If whole is true, the lines replace the history file.
@@ -241,6 +266,9 @@ func writeHistory(path string, lines []journalRecord, whole bool) error {
 	write := func(w io.Writer) error {
 		buffered := bufio.NewWriter(w)
 		for _, l := range lines {
+			if e := l.Entry; e != nil && e.isDeletion() {
+				l = journalRecord{Room: e.Room, Drop: e.ID, Deletion: e}
+			}
 			_, _ = buffered.Write(append(encode(l), '\n')) // Flush returns the error
 		}
 		return buffered.Flush()

@@ -14,7 +14,8 @@ type Message struct {
 	Order int64
 	Time  time.Time // the author's timestamp if it is plausible, otherwise the local one
 	From  Who
-	To    Who // only set for a whisper
+	To    Who    // only set for a whisper
+	Party *Party // only set in a private conversation, where To is just one of the recipients
 	Text  string
 	File  File  // zero without an attachment
 	Batch Batch // zero unless File was sent together with other files
@@ -25,10 +26,14 @@ type Message struct {
 	Plain    bool // it is plain text from a program other than the chat
 	// FromDevice means that a host wrote it on a linked device, which does not have the host's permissions.
 	FromDevice bool
+	CanDelete  bool // this seat may pass it to Delete
 
 	State  State  // only set for a whisper that this seat wrote
 	Reason string // why the whisper failed
 }
+
+// IsNote reports whether the seat's user wrote the message to themselves.
+func (m Message) IsNote() bool { return m.Own && m.Room == Whispers && m.To.Address == m.From.Address }
 
 // Compare sorts the messages of one room, or whispers.
 func (m Message) Compare(other Message) int {

@@ -86,7 +86,7 @@ func (c *Chat) openBox() {
 func (c *Chat) checkOutbox(from Address, count int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	waiting := c.outbox.count(func(e *entry) bool { return e.From == from })
+	waiting := c.outbox.count(func(e *entry) bool { return e.From == from && !e.isDeletion() })
 	if waiting+count > maxWaiting {
 		return fmt.Errorf("%d of your whispers are undelivered, and the limit is %d: wait until some have arrived", waiting, maxWaiting)
 	}
@@ -99,27 +99,38 @@ func (c *Chat) postWhisper(ctx context.Context, e *entry, isPersistent bool) err
 	if err := c.checkOutbox(e.From, 1); err != nil {
 		return err
 	}
-	life := transientLifetime
-	if isPersistent {
-		life = retention
-	}
-	var postErr error
-	if c.box != nil {
-		letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: encode(e.record)}
-		if !isPersistent {
-			letter.Expires = c.now().Add(life)
-		}
-		e.Letter, postErr = c.box.Post(ctx, letter)
-	}
-	e.State = Waiting
+	life := whisperLifetime(isPersistent)
+	c.postLetter(ctx, e, life)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if postErr != nil {
-		c.noticeOnce("box", "Cannot store a whisper: %v. It is sent anyway, but may be lost if you quit before it is delivered.", postErr)
-	}
 	c.addWhisper(e)
 	c.trackWhisper(e, life)
 	return nil
+}
+
+func whisperLifetime(isPersistent bool) time.Duration {
+	if isPersistent {
+		return retention
+	}
+	return transientLifetime
+}
+
+// postLetter marks a new entry as waiting, and stores a letter for it if the chat has a box.
+func (c *Chat) postLetter(ctx context.Context, e *entry, life time.Duration) {
+	e.State = Waiting
+	if c.box == nil {
+		return
+	}
+	letter := letters.Letter{To: e.To.Node, Member: e.Receiver.Member, Service: c.serviceName, Body: c.envelopeOf(e)}
+	if life < retention {
+		letter.Expires = c.now().Add(life)
+	}
+	var err error
+	if e.Letter, err = c.box.Post(ctx, letter); err != nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.noticeOnce("box", "Cannot store a whisper: %v. It is sent anyway, but may be lost if you quit before it is delivered.", err)
+	}
 }
 
 // resumeWhispers tracks the whispers that an earlier run left undelivered. The caller must hold mu.
@@ -149,11 +160,16 @@ func (c *Chat) trackWhisper(e *entry, life time.Duration) {
 			answer, err = c.callUntilAnswered(ctx, e, before, life)
 		}
 		c.mu.Lock()
+		c.finishWhisper(e, State(answer), err)
+		c.mu.Unlock()
+		if before != nil && errors.Is(err, errCanceled) {
+			<-before // the next whisper must not overtake the previous one
+		}
+		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.outbox.lastCall[e.To.Node] == done {
 			delete(c.outbox.lastCall, e.To.Node)
 		}
-		c.finishWhisper(e, State(answer), err)
 	})
 }
 
@@ -162,6 +178,7 @@ func (c *Chat) finishWhisper(e *entry, answer State, err error) {
 	switch {
 	case err != nil && c.ctx.Err() != nil:
 		return // the chat is closing; the next run resumes the whisper
+	case errors.Is(err, errCanceled): // Delete removes the entry
 	case err != nil:
 		c.settle(e, Failed, err.Error())
 	case answer == Held:
@@ -209,11 +226,14 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 		p, ok := c.node.Peer(e.To.Node)
 		identity, _ := c.node.Identity(e.To.Node)
 		hasRightKey := e.Receiver.Member == "" || identity.Name == e.Receiver.Member
+		if to, isParty := findParticipant(e.With, e.To); isParty {
+			hasRightKey = identity.Key == to.Key
+		}
 		return ok && c.isChat(p.Headers) && hasRightKey
 	}
 	for ctx.Err() == nil && c.node.WaitFor(ctx, isHere) == nil {
 		// NoWait keeps the call from waiting for a later session, whose key isHere has not checked.
-		answer, err := c.mesh.Call(ctx, c.serviceName, encode(e.record), service.To(e.To.Node), service.NoWait(), service.Patience(idleTimeout))
+		answer, err := c.mesh.Call(ctx, c.serviceName, c.envelopeOf(e), service.To(e.To.Node), service.NoWait(), service.Patience(idleTimeout))
 		if err == nil || isRefusal(err) {
 			return answer, err
 		}
@@ -230,7 +250,7 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 func (c *Chat) AwaitWhispers(ctx context.Context) int {
 	for {
 		c.mu.Lock()
-		waiting := c.outbox.count(c.host.wrote)
+		waiting := c.outbox.count(func(e *entry) bool { return c.host.wrote(e) && !e.isDeletion() })
 		inFlight := c.outbox.count(func(e *entry) bool {
 			_, isHere := c.node.Peer(e.To.Node)
 			return isHere && c.host.wrote(e)

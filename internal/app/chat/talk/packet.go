@@ -20,6 +20,8 @@ const (
 	flagPersistent = "lasting" // the node keeps its ID across restarts
 	flagHistory    = "history" // the chat stores and relays history
 	flagFiles      = "files"   // the chat serves previews and offers
+	flagDelete     = "delete"  // the chat accepts deletions
+	flagParties    = "with"    // the chat supports private conversations
 
 	clusterHeader = "X-ZYRE-CLUSTER"
 	// commandHeader names a short-lived zyre command, such as ping, that is not a person.

@@ -3,6 +3,7 @@ package talk
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -41,10 +42,11 @@ type guestInfo struct {
 type peer struct {
 	id        zyre.ID
 	key       curve.Key
-	name      string // the node's name
-	nick      string // the name in its presence, if that is acceptable
-	member    string // the authenticated name of its key
-	command   string // see commandHeader
+	name      string   // the node's name
+	nick      string   // the name in its presence, if that is acceptable
+	member    string   // the authenticated name of its key
+	command   string   // see commandHeader
+	flags     []string // those of flagDelete and flagParties that it announces
 	rooms     map[string]bool
 	guests    []guestInfo
 	enteredAt int64 // Unix milliseconds, by the local clock
@@ -65,6 +67,36 @@ type contact struct {
 	Key    curve.Key   `json:"key,omitzero"`
 	Guests []guestInfo `json:"guests,omitempty"`
 	Seen   time.Time   `json:"seen"`
+	Flags  []string    `json:"flags,omitempty"` // see peer.flags
+}
+
+// lacks reports whether a node is known not to announce one of peer.flags. The caller must hold mu.
+func (c *Chat) lacks(id zyre.ID, flag string) bool {
+	if p, isOnline := c.node.Peer(id); isOnline {
+		return !hasFlag(p.Headers, flag)
+	}
+	return c.contacts[id] != nil && !slices.Contains(c.contacts[id].Flags, flag)
+}
+
+// Forget removes an offline person from People: another chat's host together with their guests, or a guest of
+// this chat. Their messages remain, and a host is listed again when they reconnect.
+func (c *Chat) Forget(a Address) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	guest := c.guests[a.Guest]
+	switch {
+	case a.Node == c.node.ID() && guest != nil && len(guest.watchers) == 0:
+		c.dismiss(guest)
+	case a.Node != c.node.ID() && a.Guest != "":
+		return errors.New("the guest of another chat can be removed only by or together with their host")
+	case c.peers[a.Node] != nil || c.contacts[a.Node] == nil:
+		return errors.New("only people who are listed as offline can be removed")
+	default:
+		delete(c.contacts, a.Node)
+		c.profileChanged()
+		c.emit(Event{Kind: PeopleChanged})
+	}
+	return nil
 }
 
 // entered records a peer. The caller must hold mu.
@@ -76,6 +108,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	p.isPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
+	p.flags = slices.DeleteFunc([]string{flagDelete, flagParties}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
 	// Another key may have taken over the ID while the event was queued.
 	if identity, ok := c.node.Identity(p.id); ok && identity.Key.String() == ev.Headers[zre.KeyHeader] {
 		p.key = identity.Key
@@ -105,7 +138,7 @@ func (c *Chat) remember(p *peer) {
 	if !p.isPersistent {
 		return
 	}
-	c.contacts[p.id] = &contact{Who: p.who(), Key: p.key, Guests: p.guests, Seen: c.now()}
+	c.contacts[p.id] = &contact{Who: p.who(), Key: p.key, Guests: p.guests, Seen: c.now(), Flags: p.flags}
 	if len(c.contacts) > maxContacts {
 		c.forgetContact()
 	}

@@ -46,6 +46,7 @@ func (s *Seat) people() []Person {
 	c := s.chat
 	own, _ := c.node.Identity(c.node.ID())
 	host := Person{Who: c.host.who(), Here: true, State: zyre.Ready, Rooms: slices.Clone(c.joined), key: own.Key}
+	host.isPersistent = c.state != nil
 	var guests []guestInfo
 	for _, g := range c.guests {
 		guests = append(guests, guestInfo{ID: g.guest, Name: g.name, Here: len(g.watchers) > 0, Seen: g.lastSeen})

@@ -84,7 +84,7 @@ func (c *Chat) receivePlain(p *peer, ev *zyre.Event) {
 		if ev.Kind == zyre.Whisper {
 			r.To = c.host.address()
 			r.Order = c.room(Whispers).nextOrder(c.now())
-			_, _ = c.acceptWhisper(r, p.member, true) // fails only if the receiver is a guest
+			_, _ = c.acceptWhisper(envelope{record: r}, p.member, true) // fails only if the receiver is a guest
 			continue
 		}
 		r.Room = ev.Group

@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -27,10 +28,11 @@ func (r *record) textID() digest {
 	return hashOf([]string{r.Room, string(r.From.Node[:]), r.Name, r.Text})
 }
 
-// shownID returns the ID that seats see. Duplicate records of one shout share it.
+// shownID returns the ID that seats see. Duplicate records of one shout share it, as do the
+// copies of one whisper.
 func (e *entry) shownID() digest {
 	if e.Occurrence == 0 {
-		return e.ID
+		return cmp.Or(e.FirstID, e.ID)
 	}
 	text := e.textID()
 	return hashOf([]string{string(text[:])}, e.Occurrence)

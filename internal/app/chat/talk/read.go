@@ -5,6 +5,25 @@ import "slices"
 // MarkReadUpTo records that the host has read the messages of a room whose Order is at most order. In
 // Whispers, it marks only those from the person with from's Address and Member.
 func (c *Chat) MarkReadUpTo(room string, from Who, order int64) {
+	c.markReadWhere(room, order, func(e *entry) bool {
+		isFromPartner := e.With == nil && e.From == from.Address && e.Member == from.Member
+		return room != Whispers || isFromPartner
+	})
+}
+
+// MarkPartyRead is like MarkReadUpTo for the private conversation with the given ID.
+func (c *Chat) MarkPartyRead(id string, order int64) {
+	c.markReadWhere(Whispers, order, func(e *entry) bool { return c.isUnread(e) && partyID(e.With) == id })
+}
+
+// UnreadMessages returns all messages in a room or in Whispers that the host has not read, oldest first.
+func (c *Chat) UnreadMessages(room string) []Message {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.host.newest(c.room(room).entries, -1, c.isUnread)
+}
+
+func (c *Chat) markReadWhere(room string, order int64, isInConversation func(*entry) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := c.rooms[room]
@@ -13,9 +32,7 @@ func (c *Chat) MarkReadUpTo(room string, from Who, order int64) {
 	}
 	var read []*entry
 	for _, e := range r.entries {
-		isFromPartner := e.From == from.Address && e.Member == from.Member
-		isInConversation := room != Whispers || isFromPartner
-		if e.Unread && e.SortKey <= order && isInConversation {
+		if e.Unread && e.SortKey <= order && isInConversation(e) {
 			e.Unread = false
 			read = append(read, e)
 		}

@@ -59,10 +59,12 @@ type record struct {
 	Occurrence int64 `json:"heard,omitempty"`
 	// Ephemeral means that no chat stores or relays the record.
 	Ephemeral bool `json:"fleeting,omitempty"`
+	// Deletes is the ID of the message that this record deletes. See deletion.go.
+	Deletes digest `json:"deletes,omitzero"`
 	// Signer is the public key of a chat with a persistent identity. It authenticates no name; it only
-	// prevents others from using up that chat's quota.
+	// prevents others from using up that chat's quota, and from deleting its messages.
 	Signer    []byte `json:"signer,omitempty"`
-	Signature []byte `json:"signature,omitempty"` // of the ID
+	Signature []byte `json:"signature,omitempty"` // of the ID, or of the deletionStatement
 }
 
 // hashOf returns the digest of texts and numbers. Length prefixes keep the boundaries between texts
@@ -80,8 +82,15 @@ func hashOf(texts []string, numbers ...int64) digest {
 	return digest(sum[:])
 }
 
-// id returns the digest of everything but the signature.
 func (r *record) id() digest {
+	if r.isDeletion() {
+		return deletionID(r.Signer, r.Deletes)
+	}
+	return r.contentDigest()
+}
+
+// contentDigest returns the digest of a message without its signature.
+func (r *record) contentDigest() digest {
 	var ephemeral int64
 	if r.Ephemeral {
 		ephemeral = 1
@@ -98,6 +107,10 @@ func (r *record) sign(key ed25519.PrivateKey) {
 		return
 	}
 	r.Signer = key.Public().(ed25519.PublicKey)
+	if r.isDeletion() {
+		r.Signature = ed25519.Sign(key, r.deletionStatement())
+		return
+	}
 	id := r.id()
 	r.Signature = ed25519.Sign(key, id[:])
 }
@@ -148,6 +161,8 @@ func (r *record) check() error {
 		return errors.New("a plain-text record may contain only text for a room")
 	case !isSigned && len(r.Signer)+len(r.Signature) > 0:
 		return errors.New("invalid signature")
+	case r.isDeletion() && !r.isValidDeletion():
+		return errors.New("invalid deletion")
 	}
 	return nil
 }
@@ -163,6 +178,9 @@ func (f File) isValid() bool { return f.Size >= 0 && f.Size <= MaxFile && isHex(
 // isWrittenBy reports whether the record names a node as its author. A record of plain text never
 // does, because it was created by a chat that overheard the author.
 func (r *record) isWrittenBy(node zyre.ID) bool { return r.From.Node == node && r.Occurrence == 0 }
+
+// isNote reports whether the record is a whisper to its own author.
+func (r *record) isNote() bool { return r.To == r.From }
 
 // isGuestID reports whether s can be Address.Guest.
 func isGuestID(s string) bool { return s == "" || isHex(s, guestDigits) }

@@ -33,6 +33,10 @@ type entry struct {
 	// seats is both.
 	Outgoing bool `json:"outgoing,omitempty"`
 	Incoming bool `json:"incoming,omitempty"`
+	// Deletable means that a local seat wrote it with a release that supports deletion.
+	Deletable bool `json:"deletable,omitempty"`
+	// Matched means that this chat has seen the message of a deletion, and that the same key signed both.
+	Matched bool `json:"matched,omitempty"`
 
 	// These fields are only used for whispers.
 	Receiver Who    `json:"receiver,omitzero"`
@@ -41,6 +45,9 @@ type entry struct {
 	Letter   string `json:"letter,omitempty"` // the key of the letter that carries it
 	// OwesReceipt means that the sender was told Held, and has not been told the final state yet.
 	OwesReceipt bool `json:"owes_receipt,omitempty"`
+	// In a private conversation, With lists the participants, and FirstID is the ID that seats see.
+	With    []participant `json:"with,omitempty"`
+	FirstID digest        `json:"first,omitzero"`
 
 	unannounced bool      // a sync has fetched it, but has not emitted it to the host yet
 	provisional bool      // it is a draft
@@ -49,6 +56,16 @@ type entry struct {
 
 func (e *entry) compare(other *entry) int {
 	return cmp.Or(cmp.Compare(e.SortKey, other.SortKey), bytes.Compare(e.ID[:], other.ID[:]))
+}
+
+// size estimates the memory of the entry, in bytes.
+func (e *entry) size() int {
+	const perParticipant = 100
+	size := e.record.size()
+	for _, p := range e.With {
+		size += perParticipant + len(p.Name) + len(p.Host)
+	}
+	return size
 }
 
 // isShared reports whether the entry is part of the history that chats store and exchange.
@@ -106,7 +123,7 @@ func (r *room) put(e *entry) {
 		r.quotas[key] = &quota{unverified: map[*entry]bool{}}
 	}
 	r.quotas[key].insert(e)
-	if len(e.Signer) > 0 && !e.Outgoing {
+	if len(e.Signer) > 0 && !e.Outgoing && !e.isDeletion() {
 		r.quotas[key].unverified[e] = true
 	}
 	r.plain.add(e)

@@ -114,6 +114,7 @@ func (s *Seat) compose(r record) (*entry, error) {
 	e.FromAuthor = true
 	e.Member = self.Member
 	e.Outgoing = true
+	e.Deletable = true
 	return e, nil
 }
 
@@ -144,7 +145,8 @@ func (c *Chat) pushRecord(ctx context.Context, r *record) error {
 	frames := packet{Record: r}.frames()
 	var errs []error
 	for _, p := range c.node.PeersByGroup(r.Room) {
-		if !c.isChat(p.Headers) {
+		isUnsupported := r.isDeletion() && !hasFlag(p.Headers, flagDelete)
+		if !c.isChat(p.Headers) || isUnsupported {
 			continue
 		}
 		switch err := c.send(ctx, p.ID, frames); {
@@ -189,6 +191,14 @@ func (c *Chat) receiveRecord(p *peer, r record) {
 func (c *Chat) merge(p *peer, r record, age time.Duration) (e *entry, isNew bool) {
 	isFromAuthor := r.isWrittenBy(p.id)
 	e = c.newEntry(r, age)
+	if r.isDeletion() {
+		c.applyDeletion(e)
+		return e, false
+	}
+	if deletion := c.room(r.Room).deletionOf(&r); deletion != nil {
+		deletion.Matched = true
+		return e, false
+	}
 	if known := c.room(r.Room).byID[e.ID]; known != nil {
 		if known.provisional {
 			known.provisional = false // both chats received the shout in the same millisecond

@@ -58,7 +58,7 @@ func (s *Seat) searchable() (rooms [][]*entry) {
 func (s *Seat) appendIfShown(found []Message, e *entry) []Message {
 	s.chat.mu.Lock()
 	defer s.chat.mu.Unlock()
-	if !s.sees(e) || s.chat.room(e.Room).shown(e.shownID()) != e {
+	if !s.sees(e) || s.chat.room(e.Room).byID[e.ID] != e || !s.chat.room(e.Room).plain.isShown(e) {
 		return found
 	}
 	return append(found, s.view(e))

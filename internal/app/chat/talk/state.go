@@ -36,6 +36,7 @@ const (
 	profileFile  = "profile.json"
 	historyFile  = "history.jsonl"
 	boxFile      = "letters.db"
+	tempPrefix   = ".zyre-save-" // of the temporary files of package savefile
 )
 
 var errNewer = errors.New("written by a newer version of zyre")
@@ -58,6 +59,7 @@ type state struct {
 	pending      []journalRecord // not in the history file yet
 	lines        int             // in the history file
 	rewrite      bool            // the history file has to be replaced
+	hasErased    bool            // a message was deleted since the last save
 	profileDirty bool
 	failing      bool // the last save has failed
 }
@@ -107,6 +109,7 @@ func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
 	if st.lock, err = filelock.Beside(filepath.Join(st.dir, identityFile)); err != nil {
 		return err
 	}
+	_ = st.removeCopies(tempPrefix) // the first save reports a directory that is not writable
 	saved, err := c.readProfile(filepath.Join(st.dir, profileFile))
 	if err != nil {
 		return err

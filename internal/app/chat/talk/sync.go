@@ -236,6 +236,10 @@ func (c *Chat) fetchDay(ctx context.Context, w syncTask, day int64, gained *harv
 	c.mu.Lock()
 	for _, e := range c.room(w.room).ofDay(day) {
 		request.Have = append(request.Have, e.ID[:shortIDBytes]...)
+		// An older chat still has the deleted message. Without Matched, anyone could hide a message from this chat.
+		if e.Matched && !slices.Contains(w.peer.flags, flagDelete) {
+			copy(request.Have[len(request.Have)-shortIDBytes:], e.Deletes[:])
+		}
 	}
 	c.mu.Unlock()
 	var text []byte
@@ -327,6 +331,9 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 	r, err := c.sharedRoom(request.Room)
 	if err == nil {
 		entries = r.ofDay(request.Day)
+	}
+	if c.lacks(call.Caller, flagDelete) {
+		entries = slices.DeleteFunc(entries, (*entry).isDeletion)
 	}
 	c.mu.Unlock()
 	var piece []byte

@@ -15,8 +15,30 @@ const maxRecentWhispers = 1000
 
 var errGuestLeft = errors.New("the guest has left")
 
+// An envelope is the body of the call that delivers a whisper, or the deletion of one.
+type envelope struct {
+	record
+	With []participant `json:"with,omitempty"`
+	// Deletion replaces the other fields. A chat that was downgraded while the call waited rejects it, instead of
+	// showing an empty whisper.
+	Deletion *record `json:"deletion,omitempty"`
+}
+
+// envelopeOf returns the encoded envelope of an outgoing entry.
+func (c *Chat) envelopeOf(e *entry) []byte {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case e.isDeletion():
+		return encode(map[string]record{"deletion": e.record})
+	case c.lacks(e.To.Node, flagParties):
+		return encode(e.record)
+	}
+	return encode(envelope{record: e.record, With: e.With})
+}
+
 // Whisper sends a private message to the person with to's Address and Member. It does not wait for
-// delivery: events report the State of the whisper.
+// delivery: events report the State of the whisper. A whisper to Self is a note, which never leaves this chat.
 func (s *Seat) Whisper(ctx context.Context, to Who, text string) error {
 	if err := checkText(text); err != nil {
 		return err
@@ -40,7 +62,7 @@ func (c *Chat) WhisperRaw(ctx context.Context, to Who, text string) (raw bool, e
 // receiver looks up a person. It fails if another key has taken over their ID, or if the seat may not write
 // to them.
 func (s *Seat) receiver(to Who) (Person, error) {
-	people := s.People()
+	people := append(s.People(), Person{Who: s.Self(), Here: true})
 	i := slices.IndexFunc(people, func(p Person) bool { return p.Address == to.Address })
 	switch {
 	case i < 0:
@@ -104,7 +126,7 @@ func (c *Chat) deliverLocally(e *entry) error {
 	e.Incoming = true
 	e.Receiver = seat.who()
 	e.State = Delivered
-	if len(seat.watchers) == 0 {
+	if len(seat.watchers) == 0 && !e.isNote() {
 		e.State = Held
 	}
 	if !c.addWhisper(e) && e.State == Held {
@@ -115,14 +137,19 @@ func (c *Chat) deliverLocally(e *entry) error {
 
 // acceptWhisper delivers a peer's whisper. For a repeated delivery, it only returns the state. The caller
 // must hold mu.
-func (c *Chat) acceptWhisper(r record, member string, plain bool) (State, error) {
-	e := c.newEntry(r, 0)
+func (c *Chat) acceptWhisper(in envelope, member string, plain bool) (State, error) {
+	e := c.newEntry(in.record, 0)
+	if e.isDeletion() {
+		c.applyDeletion(e)
+		return Delivered, nil
+	}
+	e.setParty(in.With)
 	if known := c.room(Whispers).byID[e.ID]; known != nil && known.State == Failed {
 		return Failed, errGuestLeft
 	} else if known != nil {
 		return known.State, nil
 	}
-	if slices.Contains(c.recentWhispers, e.ID) {
+	if slices.Contains(c.recentWhispers, e.ID) || c.room(Whispers).deletionOf(&e.record) != nil {
 		return Delivered, nil
 	}
 	e.FromAuthor = true
@@ -159,15 +186,25 @@ func (c *Chat) serveWhisper(ctx context.Context, call *service.Request) ([]byte,
 		return nil, service.Fail(410, err.Error())
 	}
 	// Save before acknowledging. If that fails, the user is notified and still sees the whisper.
-	_ = c.save()
+	if c.save() != nil && r.isDeletion() {
+		return nil, service.ErrBusy // a restart would bring the message back, so the sender must retry
+	}
 	return []byte(state), nil
 }
 
-// parseWhisper returns the record in a call, and reports whether it is a valid whisper from the caller
+// parseWhisper returns the envelope in a call, and reports whether it is a valid whisper from the caller
 // to this node.
-func (c *Chat) parseWhisper(call *service.Request) (r record, ok bool) {
-	if len(call.Body) > maxPacket || json.Unmarshal(call.Body, &r) != nil || r.check() != nil {
-		return record{}, false
+func (c *Chat) parseWhisper(call *service.Request) (r envelope, ok bool) {
+	if len(call.Body) > maxPacket || json.Unmarshal(call.Body, &r) != nil {
+		return envelope{}, false
+	}
+	if r.Deletion != nil {
+		r = envelope{record: *r.Deletion}
+	}
+	author, isParty := findParticipant(r.With, r.From)
+	isImpostor := isParty && author.Key != call.CallerKey
+	if r.check() != nil || !isValidParty(r.With, &r.record) || isImpostor {
+		return envelope{}, false
 	}
 	isFromCaller := r.From.Node == call.Caller
 	isForThisNode := r.To.Node == c.node.ID()
@@ -206,10 +243,13 @@ func (c *Chat) settle(e *entry, state State, reason string) {
 	if e.State != Waiting && e.State != Held {
 		return // a receipt has overtaken the answer
 	}
+	before, _ := c.combinedState(e)
 	e.State = state
 	e.Reason = truncate(reason, maxReasonBytes)
 	c.store(e)
-	c.emitMessage(Changed, e)
+	if combined, _ := c.combinedState(e); combined != before || state == Failed || e.With == nil {
+		c.emitMessage(Changed, e)
+	}
 }
 
 // maxReasonBytes limits the reason for a failure, which a peer may supply.

@@ -1,0 +1,236 @@
+package talk
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// A deletion is a record without content that takes the place of a message: it has the same audience, author
+// and order. It is therefore stored, synchronized, limited and expired like that message. No seat sees it.
+
+// DeletionCaveat tells a user who deletes a message which copies remain.
+const DeletionCaveat = "Older versions of the chat, other programs and saved files keep their copy."
+
+var errCanceled = errors.New("the whisper was canceled")
+
+func (r *record) isDeletion() bool { return r.Deletes != digest{} }
+
+// deletionID returns the ID of a key's deletion of a message. Only the deletion by the message's own signer
+// is ever looked up, so that of another key has no effect.
+func deletionID(signer []byte, message digest) digest {
+	return hashOf([]string{"deletion", string(signer), string(message[:])})
+}
+
+// deletionStatement returns the bytes that a deletion's signature covers. They are longer than an ID, so the
+// signature of a message is never valid for them.
+func (r *record) deletionStatement() []byte {
+	fields := r.contentDigest()
+	return slices.Concat([]byte("zyre-chat deletion\x00"), r.Deletes[:], fields[:])
+}
+
+// isValidDeletion reports whether a deletion has no content and a correct signature.
+func (r *record) isValidDeletion() bool {
+	isEmpty := r.Text == "" && r.File == File{}
+	return isEmpty && len(r.Signer) == ed25519.PublicKeySize && ed25519.Verify(r.Signer, r.deletionStatement(), r.Signature)
+}
+
+// deletionOf returns the entry that has deleted a message, or nil.
+func (r *room) deletionOf(message *record) *entry {
+	return r.byID[deletionID(message.Signer, message.id())]
+}
+
+// checkDeletable returns an error unless the seat may delete an entry that it sees. The caller must hold mu.
+func (s *Seat) checkDeletable(e *entry) error {
+	isHostOfAuthor := e.Outgoing && s == s.chat.host
+	switch {
+	case !s.wrote(e) && !isHostOfAuthor:
+		return errors.New("only its author, or the host of a guest, can delete a message")
+	case e.isNote(), s.chat.isAllWaiting(e):
+		return nil
+	case len(e.Signer) == 0:
+		return errors.New("the message is not signed, because this chat stores nothing: use --state DIR to be able to delete messages")
+	case !s.chat.canSignDeletion(e):
+		return errors.New("the message was written with an older version of the chat, or under another identity")
+	}
+	return nil
+}
+
+// isAllWaiting reports whether a whisper is waiting for all its recipients. The caller must hold mu.
+func (c *Chat) isAllWaiting(e *entry) bool {
+	return !slices.ContainsFunc(c.copiesOf(e), func(other *entry) bool { return other.State != Waiting })
+}
+
+func (c *Chat) canSignDeletion(e *entry) bool {
+	return e.Deletable && c.signer != nil && ed25519.PublicKey(e.Signer).Equal(c.signer.Public())
+}
+
+// Delete deletes messages here and in all chats that support deletion, and cancels those that are waiting. If
+// the seat may not delete one of them, it deletes none. On success, their text is no longer on this chat's disk.
+func (s *Seat) Delete(ctx context.Context, ids ...string) error {
+	c := s.chat
+	entries, err := s.beginDeletion(ids)
+	if err != nil {
+		return err
+	}
+	ctx = context.WithoutCancel(ctx) // a closed page must not leave the deletion half done
+	// The letters go first: after a crash, a letter without its entry would still be delivered.
+	boxErr := c.eraseLetters(ctx, entries)
+	var forRooms []*entry
+	for _, e := range entries {
+		if deletion := c.deleteOwn(ctx, e); deletion != nil && e.Room != Whispers {
+			forRooms = append(forRooms, deletion)
+		}
+	}
+	saveErr := c.save()
+	ctx, stop := context.WithTimeout(ctx, sendTimeout)
+	defer stop()
+	for _, deletion := range forRooms {
+		c.addressRoom(deletion.Room)
+		_ = c.pushRecord(ctx, &deletion.record) // a chat that misses it fetches it later
+	}
+	if err := cmp.Or(saveErr, boxErr); err != nil {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.notice("Cannot erase a deleted message: %v.", err) // guests must not see the paths in err
+		return errors.New("the message was removed from the conversation, but could not be erased from this chat's disk")
+	}
+	return nil
+}
+
+// beginDeletion returns the entries of messages that the seat may delete, and stops their delivery.
+func (s *Seat) beginDeletion(ids []string) (entries []*entry, _ error) {
+	c := s.chat
+	if len(ids) > MaxBatch {
+		return nil, fmt.Errorf("at most %d messages can be deleted at a time", MaxBatch)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := s.checkSeated(); err != nil {
+		return nil, err
+	}
+	for _, id := range unique(ids) {
+		e := s.entry(id)
+		if e == nil {
+			return nil, errors.New("there is no such message: it may have been deleted already")
+		}
+		if err := s.checkDeletable(e); err != nil {
+			return nil, err
+		}
+		entries = append(entries, c.copiesOf(e)...)
+	}
+	for _, e := range entries {
+		if cancel := c.outbox.waiting[e]; cancel != nil {
+			cancel(errCanceled)
+		}
+	}
+	return entries, nil
+}
+
+// deleteOwn replaces a local seat's entry with its deletion, and returns that, or nil if no other chat needs
+// one. It queues the deletion of a whisper even if that was waiting, because only the response may have been lost.
+func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
+	c.mu.Lock()
+	isOutOfReach := e.State == Sent || c.lacks(e.To.Node, flagDelete)
+	if e.Incoming || isOutOfReach || !c.canSignDeletion(e) {
+		c.erase(e)
+		c.mu.Unlock()
+		return nil
+	}
+	r := record{Room: e.Room, To: e.To, From: e.From, Order: e.Order, Ephemeral: e.Ephemeral, Deletes: e.ID}
+	r.sign(c.signer)
+	deletion := c.newEntry(r, 0)
+	deletion.Outgoing = true
+	deletion.Receiver = e.Receiver
+	c.mu.Unlock()
+	if e.Room == Whispers {
+		c.postLetter(ctx, deletion, retention)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.applyDeletion(deletion) && e.Room == Whispers {
+		c.trackWhisper(deletion, retention)
+	}
+	return deletion
+}
+
+// applyDeletion stores a verified deletion, erases its message, and reports whether the deletion is new. The
+// caller must hold mu.
+func (c *Chat) applyDeletion(deletion *entry) bool {
+	r := c.room(deletion.Room)
+	if r.byID[deletion.ID] != nil {
+		return false
+	}
+	deletion.Unread = false
+	if e := r.byID[deletion.Deletes]; e != nil && !e.isDeletion() && deletionID(e.Signer, e.ID) == deletion.ID {
+		deletion.Matched = true
+		if e.Room != Whispers {
+			deletion.LocalTime = e.LocalTime // the time of the room advances from this sample
+		}
+		c.erase(e)
+	}
+	c.addEntry(deletion)
+	return true
+}
+
+// erase removes a message, and schedules its removal from the disk. The caller must hold mu.
+func (c *Chat) erase(e *entry) {
+	r := c.room(e.Room)
+	if r.byID[e.ID] != e {
+		return
+	}
+	c.emitMessage(Deleted, e)
+	r.drop(e)
+	if c.historyDir() != "" && e.isShared() {
+		c.state.rewrite = true
+		c.state.hasErased = true
+	}
+	c.saveDue.raise()
+}
+
+// Latest returns the latest message by an author at this chat that contains all the words in its text or file
+// name. Without words, it returns the latest one in a room. There are several results if one command has sent
+// them: a whisper to each machine of a member or, without words, a batch.
+func (s *Seat) Latest(author Address, room, words string) (found []Message) {
+	entries := slices.DeleteFunc(slices.Concat(s.searchable()...), func(e *entry) bool {
+		return !e.Outgoing || e.From.Guest != author.Guest || e.isDeletion()
+	})
+	q := newQuery(words)
+	entries = slices.DeleteFunc(entries, func(e *entry) bool {
+		switch {
+		case words == "":
+			return room == Whispers || e.Room != room
+		case e.File != File{}:
+			return !q.matches(&record{File: e.File}) // the caption of a batch is not the user's text
+		}
+		return !q.matches(&record{Text: e.Text})
+	})
+	if len(entries) == 0 {
+		return nil
+	}
+	last := slices.MaxFunc(entries, func(a, b *entry) int {
+		if a.Room == b.Room {
+			return a.compare(b)
+		}
+		return cmp.Or(cmp.Compare(a.LocalTime, b.LocalTime), a.compare(b))
+	})
+	batch := last.batch().ID
+	for _, e := range entries {
+		isInBatch := words == "" && batch != "" && e.batch().ID == batch
+		if e == last || isInBatch || e.isForOtherMachine(last) {
+			found = s.appendIfShown(found, e)
+		}
+	}
+	return found
+}
+
+// isForOtherMachine reports whether e is the same whisper as later, sent to another node of the same member.
+func (e *entry) isForOtherMachine(later *entry) bool {
+	isToMember := func(e *entry) bool { return e.With == nil && e.To.Guest == "" && e.Receiver.Member != "" }
+	isSameMember := isToMember(e) && isToMember(later) && e.Receiver.Member == later.Receiver.Member
+	isSameContent := e.Text == later.Text && e.File == later.File
+	return isSameMember && isSameContent && e.To != later.To && later.LocalTime-e.LocalTime < clockTolerance.Milliseconds()
+}

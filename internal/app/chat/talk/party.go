@@ -1,0 +1,285 @@
+package talk
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+// A message in a private conversation is an ordinary whisper to each recipient, accompanied by the list of
+// participants. The copy for the first recipient represents the message: the author sees only that one, and
+// all seats know the message by its ID.
+
+// MaxRecipients limits the people in a private conversation, not counting the author.
+const MaxRecipients = 20
+
+// A Party is a private conversation of three or more people, as one seat sees it.
+type Party struct {
+	ID     string // the same for all participants; derived from them, so they cannot change
+	Others []Who  // everybody except the seat's user
+
+	all []participant
+}
+
+// A participant is a person in a private conversation. Lists of them are sorted, and include the author.
+type participant struct {
+	Address
+	Name string `json:"name"` // claimed by the author
+	Host string `json:"host,omitempty"`
+	// Key keeps replies from reaching another key that has taken over the node's ID.
+	Key          curve.Key `json:"key,omitzero"`
+	IsPersistent bool      `json:"lasting,omitempty"`
+}
+
+func (p participant) compare(other participant) int {
+	return cmp.Or(p.Node.Compare(other.Node), cmp.Compare(p.Guest, other.Guest))
+}
+
+func partyID(all []participant) string {
+	var texts []string
+	for _, p := range all {
+		texts = append(texts, string(p.Node[:]), p.Guest, string(p.Key[:]))
+	}
+	return hashOf(texts).String()
+}
+
+func findParticipant(all []participant, a Address) (participant, bool) {
+	i := slices.IndexFunc(all, func(p participant) bool { return p.Address == a })
+	if i < 0 {
+		return participant{}, false
+	}
+	return all[i], true
+}
+
+// isValidParty reports whether a list of participants is absent, or is well-formed and fits a whisper.
+func isValidParty(all []participant, r *record) bool {
+	for i, p := range all {
+		isSorted := i == 0 || all[i-1].compare(p) < 0
+		if !isSorted || p.Node.IsZero() || !isGuestID(p.Guest) || max(len(p.Name), len(p.Host)) > maxNameBytes {
+			return false
+		}
+	}
+	_, hasAuthor := findParticipant(all, r.From)
+	_, hasReceiver := findParticipant(all, r.To)
+	isComplete := hasAuthor && hasReceiver && len(all) > 2 && len(all) <= MaxRecipients+1
+	return all == nil || isComplete
+}
+
+// firstRecipient returns the receiver of the copy that represents a whisper.
+func (e *entry) firstRecipient() Address {
+	for _, p := range e.With {
+		if p.Address != e.From {
+			return p.Address
+		}
+	}
+	return e.To
+}
+
+// setParty makes a whisper part of a private conversation, unless all is nil.
+func (e *entry) setParty(all []participant) {
+	if all != nil {
+		e.With = all
+		first := e.record
+		first.To = e.firstRecipient()
+		e.FirstID = first.id()
+	}
+}
+
+// copiesOf returns all entries of a local seat's message. They share a SortKey. The caller must hold mu.
+func (c *Chat) copiesOf(e *entry) []*entry {
+	copies := []*entry{e}
+	if e.With == nil {
+		return copies
+	}
+	r := c.room(Whispers)
+	for _, other := range r.entries[r.firstFrom(e.SortKey):r.firstFrom(e.SortKey+1)] {
+		if other != e && other.FirstID == e.FirstID {
+			copies = append(copies, other)
+		}
+	}
+	return copies
+}
+
+// progress lists the states of a whisper to a chat, from the least to the most advanced.
+var progress = []State{Failed, Waiting, Held, Delivered}
+
+// combinedState returns the least advanced state among the copies of a message, and the reasons for any
+// failures. The caller must hold mu.
+func (c *Chat) combinedState(e *entry) (State, string) {
+	least := len(progress) - 1
+	var reasons []string
+	for _, one := range c.copiesOf(e) {
+		least = min(least, max(0, slices.Index(progress, one.State)))
+		if one.State == Failed {
+			reasons = append(reasons, "not delivered to "+QuoteName(one.Receiver.Name)+": "+one.Reason)
+		}
+	}
+	return progress[least], strings.Join(reasons, "; ")
+}
+
+// identify returns what this chat itself knows about a participant's node, or else the author's claim. The
+// caller must hold mu.
+func (c *Chat) identify(p participant) (_ Who, isKnown bool) {
+	var host Who
+	switch online, contact := c.peers[p.Node], c.contacts[p.Node]; {
+	case p.Node == c.node.ID():
+		host = c.host.who()
+	case online != nil && online.key == p.Key:
+		host = online.who()
+	case contact != nil && contact.Key == p.Key:
+		host = contact.Who
+	default:
+		return Who{Address: p.Address, Name: p.Name, Host: p.Host}, false
+	}
+	if p.Guest == "" {
+		return host, true
+	}
+	return Who{Address: p.Address, Name: p.Name, Host: host.Name, Member: host.Member}, true
+}
+
+// viewParty returns a private conversation as the seat sees it. The caller must hold mu.
+func (s *Seat) viewParty(all []participant) *Party {
+	party := &Party{ID: partyID(all), all: all}
+	for _, p := range all {
+		if p.Address != s.address() {
+			who, _ := s.chat.identify(p)
+			party.Others = append(party.Others, s.chat.forDisplay(who))
+		}
+	}
+	slices.SortStableFunc(party.Others, func(a, b Who) int { return cmp.Compare(fold(a.Name), fold(b.Name)) })
+	return party
+}
+
+// NewParty returns the private conversation of the seat's user and the given people. It sends nothing.
+func (s *Seat) NewParty(to []Who) (*Party, error) {
+	c := s.chat
+	errCount := fmt.Errorf("a private conversation needs 2 to %d other people", MaxRecipients)
+	if len(to) > MaxRecipients {
+		return nil, errCount
+	}
+	self := s.Self()
+	own, _ := c.node.Identity(self.Node)
+	all := []participant{{self.Address, self.Name, self.Host, own.Key, c.state != nil}}
+	for _, who := range to {
+		p, err := s.receiver(who)
+		if err != nil {
+			return nil, err
+		}
+		if p.Plain {
+			return nil, fmt.Errorf("%s is a program, and cannot join a private conversation: whisper to it separately", QuoteName(p.Name))
+		}
+		if _, isListed := findParticipant(all, p.Address); !isListed {
+			all = append(all, participant{p.Address, p.Name, p.Host, p.key, p.isPersistent})
+		}
+	}
+	if len(all) <= 2 {
+		return nil, errCount
+	}
+	slices.SortFunc(all, participant.compare)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return s.viewParty(all), nil
+}
+
+// Parties returns the seat's private conversations that have messages, the most recently used first.
+func (s *Seat) Parties() (parties []*Party) {
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	isListed := map[string]bool{}
+	for _, e := range slices.Backward(s.chat.room(Whispers).entries) {
+		if e.With != nil && s.sees(e) && !isListed[partyID(e.With)] {
+			isListed[partyID(e.With)] = true
+			parties = append(parties, s.viewParty(e.With))
+		}
+	}
+	return parties
+}
+
+// Party returns the one of Parties with the given ID.
+func (s *Seat) Party(id string) (*Party, error) {
+	for _, party := range s.Parties() {
+		if party.ID == id {
+			return party, nil
+		}
+	}
+	return nil, errors.New("there is no such private conversation")
+}
+
+// WhisperParty is like Whisper for a private conversation.
+func (s *Seat) WhisperParty(ctx context.Context, party *Party, text string) error {
+	if err := cmp.Or(checkText(text), s.checkParty(party, 1)); err != nil {
+		return err
+	}
+	return s.whisperParty(ctx, party.all, record{Text: text})
+}
+
+// SendToParty is like SendTo for a private conversation.
+func (s *Seat) SendToParty(ctx context.Context, party *Party, uploads ...*Upload) error {
+	if err := s.checkParty(party, len(uploads)); err != nil {
+		return err
+	}
+	return s.sendBatch(ctx, uploads, func(r record) error { return s.whisperParty(ctx, party.all, r) })
+}
+
+// checkParty returns an error unless the seat may send count messages to a private conversation.
+func (s *Seat) checkParty(party *Party, count int) error {
+	if _, isListed := findParticipant(party.all, s.address()); !isListed {
+		return errors.New("you are not part of this private conversation")
+	}
+	if most := maxWaiting / (len(party.all) - 1); count > most {
+		return fmt.Errorf("send at most %d files at a time to this many people", most)
+	}
+	return s.chat.checkOutbox(s.address(), count*(len(party.all)-1))
+}
+
+func (s *Seat) whisperParty(ctx context.Context, all []participant, r record) error {
+	c := s.chat
+	r.To = s.address() // each copy replaces it
+	original, err := s.compose(r)
+	if err != nil {
+		return err
+	}
+	var copies []*entry
+	for _, p := range slices.Backward(all) { // the copy that the author sees comes last, when the others have a state
+		if p.Address != original.From {
+			copies = append(copies, c.postCopy(ctx, *original, all, p))
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range copies {
+		if e.To.Node != c.node.ID() {
+			p, _ := findParticipant(all, e.To)
+			c.addWhisper(e)
+			c.trackWhisper(e, whisperLifetime(p.IsPersistent))
+		} else if err := c.deliverLocally(e); err != nil {
+			e.State = Failed
+			e.Reason = err.Error()
+			c.addWhisper(e)
+		}
+	}
+	return nil
+}
+
+// postCopy returns the copy of a whisper for one participant, and posts its letter if it can have one.
+func (c *Chat) postCopy(ctx context.Context, e entry, all []participant, to participant) *entry {
+	e.To = to.Address
+	e.sign(c.signer)
+	e.ID = e.id()
+	e.State = Waiting
+	e.setParty(all)
+	var isKnown bool
+	c.mu.Lock()
+	e.Receiver, isKnown = c.identify(to)
+	c.mu.Unlock()
+	// A letter can require a member's name, but only a call can wait for a key that this chat has not met.
+	if isKnown && to.Node != c.node.ID() {
+		c.postLetter(ctx, &e, whisperLifetime(to.IsPersistent))
+	}
+	return &e
+}

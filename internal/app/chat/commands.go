@@ -12,9 +12,11 @@ import (
 // chatHelp is the output of /help. It fits beside the side column of an 80×24 window.
 const chatHelp = `/w NAME TEXT   whisper; queued if they are offline
                NAME can be "Ann Lee" or an ID
-/join ROOM     join a room, or make it the current one
-/leave [ROOM]  leave a room, by default the current one
-/peers         list who is online and offline
+/with A,B TEXT talk in private with up to 20 people
+/note TEXT     write to yourself; also /notefile PATH…
+/delete [WORD] delete your latest message, or a match
+/join ROOM     join or switch rooms; also /leave [ROOM]
+/peers         list people; /forget NAME removes one
 /nick NAME     change your name
 /search WORDS  search your rooms and whispers
 /file PATH…    offer files or directories to the room
@@ -22,11 +24,9 @@ const chatHelp = `/w NAME TEXT   whisper; queued if they are offline
 /get [WHICH]   save the latest, or 3, 3-7, NAME or all
 /files [WHICH] list what /get would save
 /link [new]    show or replace the link for guests
-/kick GUEST    remove one of your guests
-/quit          leave; Ctrl-C does the same
-//TEXT         send text that starts with a slash
-✓ann, ~ann     authenticated name, unverified name
-»              history relayed by someone else
+/kick GUEST    remove a guest; also /deletefrom GUEST
+/quit, //TEXT  leave; send text that starts with a slash
+✓ann, ~ann, »  authenticated, unverified, relayed
 Tab completes, Alt+Enter adds a line, PgUp scrolls.`
 
 // runLine executes a line that the user entered. It returns false when the user wants to leave.
@@ -47,7 +47,12 @@ func (c *Session) runLine(ctx context.Context, in ui.Input) bool {
 	if !c.isPiped {
 		c.markRead()
 	}
-	word, rest := cutWord("/" + command)
+	return c.runCommand(ctx, "/"+command)
+}
+
+// runCommand is like runLine for a line that starts with a slash.
+func (c *Session) runCommand(ctx context.Context, line string) bool {
+	word, rest := cutWord(line)
 	switch strings.ToLower(word) {
 	case "/quit", "/q", "/exit":
 		return false
@@ -55,6 +60,18 @@ func (c *Session) runLine(ctx context.Context, in ui.Input) bool {
 		c.display.List(strings.Split(chatHelp, "\n"))
 	case "/w", "/whisper", "/msg":
 		c.whisper(ctx, rest)
+	case "/with":
+		c.with(ctx, rest)
+	case "/note":
+		c.noteToSelf(ctx, rest)
+	case "/notefile":
+		c.noteFile(ctx, rest)
+	case "/delete":
+		c.deleteLatest(ctx, c.seat.Self(), rest)
+	case "/deletefrom":
+		c.deleteFrom(ctx, rest)
+	case "/forget":
+		c.forget(rest)
 	case "/join", "/j":
 		c.join(rest)
 	case "/leave":

@@ -12,7 +12,10 @@ import (
 )
 
 // commands are what Tab completes after a slash.
-var commands = []string{"/w ", "/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/files", "/link", "/kick ", "/help", "/quit"}
+var commands = []string{
+	"/w ", "/with ", "/note ", "/notefile ", "/delete ", "/deletefrom ", "/forget ",
+	"/join ", "/leave ", "/peers", "/nick ", "/search ", "/file ", "/send ", "/get ", "/files", "/link", "/kick ", "/help", "/quit",
+}
 
 // complete completes a command, its name or room argument, or a name after @. It runs on the screen's
 // goroutine, so it must only use what is safe for concurrent use.
@@ -21,21 +24,36 @@ func (c *Session) complete(line string) string {
 	switch {
 	case !hasArgument && strings.HasPrefix(line, "/"):
 		return commonCompletion(commands, line)
-	case command == "/file", command == "/send" && hasReceiver(stem):
+	case command == "/file", command == "/notefile", command == "/send" && hasReceiver(stem):
 		return command + " " + completePath(stem)
 	case command == "/get" || command == "/files":
 		return command + " " + commonCompletion(c.offerNames(), stem)
-	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick"}, command):
+	case slices.Contains([]string{"/w", "/whisper", "/msg", "/send", "/kick", "/forget", "/deletefrom"}, command) && !strings.Contains(stem, " @"):
 		return command + " " + completeName(c.names(), stem)
+	case command == "/with" && !strings.Contains(stem, " @"):
+		last := strings.TrimLeft(stem[strings.LastIndexByte(stem, ',')+1:], " ")
+		return strings.TrimSuffix(line, last) + completeName(c.names(), last)
 	case command == "/join":
 		return command + " " + commonCompletion(append(c.talk.Rooms(), console.TalkGroups(c.node.PeerGroups())...), stem)
 	case command == "/leave":
 		return command + " " + commonCompletion(c.talk.Rooms(), stem)
 	}
 	if at := strings.LastIndexByte(line, '@'); at >= 0 {
-		return line[:at+1] + commonCompletion(c.names(), line[at+1:])
+		return line[:at+1] + completeMention(c.names(), line[at+1:])
 	}
 	return line
+}
+
+// completeMention completes a name after @, or "all" if no name fits. Like a mention, it ignores case.
+func completeMention(names []string, stem string) string {
+	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(strings.ToLower(name), strings.ToLower(stem)) })
+	if len(names) == 0 {
+		return commonCompletion([]string{"all"}, stem)
+	}
+	if common := commonCompletion(names, ""); len(common) >= len(stem) {
+		return common
+	}
+	return commonCompletion(names, stem)
 }
 
 // hasReceiver reports whether the arguments of /send continue after the name.
@@ -117,7 +135,7 @@ func completeName(names []string, stem string) string {
 
 // quotedName returns a name in the form that /w reads.
 func quotedName(name string) string {
-	if strings.ContainsAny(name, ` "`) {
+	if strings.ContainsAny(name, ` ,"`) {
 		return `"` + name + `"`
 	}
 	return name

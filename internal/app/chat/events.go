@@ -36,6 +36,9 @@ func (c *Session) handleEvent(ev *talk.Event) {
 		c.onSaid(ev.Message)
 	case talk.Changed:
 		c.onStateChange(ev.Message)
+	case talk.Deleted:
+		delete(c.undelivered, ev.Message.ID)
+		c.display.Deleted(ev.Message)
 	case talk.Recalled:
 		c.onRecalled(ev.Room, ev.Messages)
 	case talk.Notice:
@@ -50,11 +53,13 @@ func (c *Session) handleEvent(ev *talk.Event) {
 func (c *Session) onSaid(m talk.Message) {
 	c.style.Number(m)
 	c.display.Said(m)
-	if m.Own && m.File != (talk.File{}) {
+	if m.Own && !m.IsNote() && m.File != (talk.File{}) {
 		c.onOwnAttachment(m)
 	}
-	isForUser := m.IsFor(c.seat.Self().Name)
-	if isForUser && !m.Own && time.Since(c.lastBell) >= minBellInterval {
+	if m.Own && m.Batch.Index == 0 && c.talk.IsUnsaved() {
+		c.note("Your message is not saved. %s", talk.UnsavedWarning)
+	}
+	if c.shouldNotify(m) && time.Since(c.lastBell) >= minBellInterval {
 		c.lastBell = time.Now()
 		c.screen.Bell()
 	}

@@ -67,3 +67,20 @@ func (c *Session) nick(name string) {
 	}
 	c.note("You are now called %s.", c.style.Who(c.seat.Self()))
 }
+
+// forget removes an offline person from the list of people.
+func (c *Session) forget(name string) {
+	if name == "" {
+		c.note("Which person? /forget NAME")
+		return
+	}
+	found, err := c.seat.Find(unquoted(name))
+	if err == nil {
+		err = c.talk.Forget(found[0].Address)
+	}
+	if err != nil {
+		c.note("Cannot remove %s: %s. /peers lists names and IDs.", console.Escape(name), console.Escape(err.Error()))
+		return
+	}
+	c.note("%s is no longer listed. Their messages remain.", c.style.Who(found[0].Who))
+}

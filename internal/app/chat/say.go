@@ -62,7 +62,6 @@ func (c *Session) whisper(ctx context.Context, rest string) {
 	if !ok {
 		return
 	}
-	c.markRead()
 	whisperTo := func(p talk.Person) error {
 		if c.isPiped {
 			_, err := c.talk.WhisperRaw(ctx, p.Who, text)
@@ -72,15 +71,11 @@ func (c *Session) whisper(ctx context.Context, rest string) {
 		defer cancel()
 		return c.seat.Whisper(ctx, p.Who, text)
 	}
-	c.beforeNextLine(func() (err error) {
+	c.sendPrivately(func() (err error) {
 		for _, p := range to {
 			err = errors.Join(err, whisperTo(p))
 		}
 		return err
-	}, func(err error) {
-		if err != nil {
-			c.refuse(err)
-		}
 	})
 }
 

@@ -16,6 +16,8 @@ type Display interface {
 	List(lines []string)
 	// Said shows a message that has just arrived.
 	Said(m talk.Message)
+	// Deleted removes a message, or reports its deletion if it cannot be removed.
+	Deleted(m talk.Message)
 	// Recalled shows history, oldest first.
 	Recalled(room string, messages []talk.Message)
 	// Found shows the results of a search.
@@ -52,3 +54,4 @@ type noticesOnly struct{ Display }
 func (noticesOnly) Said(talk.Message)               {}
 func (noticesOnly) Recalled(string, []talk.Message) {}
 func (noticesOnly) StateOf(talk.Message)            {}
+func (noticesOnly) Deleted(talk.Message)            {}

@@ -11,6 +11,8 @@ import (
 // jsonMessage is a message of a chat, as --json prints it.
 type jsonMessage struct {
 	console.JSONEvent
+	ID    string     `json:"id,omitempty"`
+	With  []string   `json:"with,omitempty"` // the IDs that /with needs for a reply
 	Time  time.Time  `json:"time"`
 	Guest *jsonGuest `json:"guest,omitempty"`
 	File  *jsonFile  `json:"file,omitempty"`
@@ -25,6 +27,11 @@ type jsonFile struct {
 	talk.File
 	Number int        `json:"number"` // for /get
 	Batch  talk.Batch `json:"batch,omitzero"`
+}
+
+type jsonDeleted struct {
+	Type string `json:"type"`
+	ID   string `json:"id"`
 }
 
 type jsonPage struct {
@@ -49,6 +56,8 @@ func (j *jsonLines) Refresh() { _ = j.out.Flush() } // the last Flush returns th
 func (j *jsonLines) Said(m talk.Message) {
 	j.isNew(m)
 	switch {
+	case m.IsNote():
+		j.print("NOTE", m, console.Identity{})
 	case m.Own:
 	case m.Plain: // it was printed as an event of the node
 	case m.Room == talk.Whispers:
@@ -57,6 +66,8 @@ func (j *jsonLines) Said(m talk.Message) {
 		j.print("SHOUT", m, j.out.IdentityOf(m.From.Node))
 	}
 }
+
+func (j *jsonLines) Deleted(m talk.Message) { j.out.Object(jsonDeleted{Type: "DELETED", ID: m.ID}) }
 
 func (j *jsonLines) Recalled(room string, messages []talk.Message) {
 	for _, m := range messages {
@@ -71,6 +82,12 @@ func (j *jsonLines) print(kind string, m talk.Message, identity console.Identity
 	line := jsonMessage{
 		JSONEvent: console.JSONEvent{Type: kind, Peer: m.From.Node.String(), Name: m.From.Name, Group: m.Room, Frames: &[]string{m.Text}},
 		Time:      m.Time,
+		ID:        m.ID,
+	}
+	if m.Party != nil {
+		for _, who := range m.Party.Others {
+			line.With = append(line.With, who.ID())
+		}
 	}
 	switch {
 	case m.From.Guest != "":

@@ -116,7 +116,9 @@ func (s *Style) message(m talk.Message, current string) []string {
 	case m.File != (talk.File{}):
 		return []string{head + s.offer(m)}
 	case m.Room == talk.Whispers && m.Own:
-		head += s.Alarm(" to ") + s.Who(m.To)
+		head += s.Alarm(" to ") + s.recipients(m)
+	case m.Party != nil:
+		head += s.Alarm(" whispers to ") + s.recipients(m)
 	case m.Room == talk.Whispers:
 		head += s.Alarm(" whispers")
 	}
@@ -128,6 +130,26 @@ func (s *Style) message(m talk.Message, current string) []string {
 	return lines
 }
 
+// recipients returns the people to whom a whisper was sent.
+func (s *Style) recipients(m talk.Message) string {
+	switch {
+	case m.IsNote():
+		return "self"
+	case m.Party == nil:
+		return s.Who(m.To)
+	}
+	var names []string
+	if !m.Own {
+		names = append(names, "you")
+	}
+	for _, who := range m.Party.Others {
+		if who.Address != m.From.Address {
+			names = append(names, s.Who(who))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
 // offer returns what follows the name of a person who offers a file.
 func (s *Style) offer(m talk.Message) string {
 	text := fmt.Sprintf(" offers %s (%s)", s.Strong(console.Escape(m.File.Name)), console.SizeText(m.File.Size))
@@ -135,8 +157,10 @@ func (s *Style) offer(m talk.Message) string {
 		text += " and " + s.Strong(fmt.Sprintf("%d more files", m.Batch.Count-1))
 	}
 	switch {
+	case m.IsNote(), m.Party != nil && !m.Own:
+		text += s.Alarm(" to ") + s.recipients(m)
 	case m.Own && m.Room == talk.Whispers:
-		return text + s.Alarm(" to ") + s.Who(m.To)
+		return text + s.Alarm(" to ") + s.recipients(m)
 	case m.Own:
 		return text
 	case m.Room == talk.Whispers:

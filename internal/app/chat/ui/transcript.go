@@ -67,7 +67,7 @@ func (t *transcript) repeats(what string, m talk.Message) bool {
 func (t *transcript) Said(m talk.Message) {
 	t.isNew(m)
 	switch {
-	case m.Own: // the line that the user typed is still on the screen
+	case m.Own && !m.IsNote(): // the line that the user typed is still on the screen
 	case t.repeats("offer", m):
 	case !t.isPiped:
 		t.screen.print(t.timed(m)...)
@@ -76,6 +76,12 @@ func (t *transcript) Said(m talk.Message) {
 		fallthrough
 	default:
 		t.screen.print(t.lines("", t.style.individually(m))...)
+	}
+}
+
+func (t *transcript) Deleted(m talk.Message) {
+	if _, wasShown := t.shown.get(m.ID); wasShown && !t.repeats("deleted", m) {
+		t.Note(fmt.Sprintf("The message of %s at %s was deleted.", t.style.Who(m.From), m.Time.Format(time.TimeOnly)))
 	}
 }
 
@@ -139,7 +145,7 @@ func (t *transcript) StateOf(m talk.Message) {
 	if t.repeats(string(m.State), m) {
 		return
 	}
-	t.Note(fmt.Sprintf("Your whisper at %s to %s: %s", m.Time.Format(time.TimeOnly), t.style.Who(m.To), t.style.state(m)))
+	t.Note(fmt.Sprintf("Your whisper at %s to %s: %s", m.Time.Format(time.TimeOnly), t.style.recipients(m), t.style.state(m)))
 }
 
 func (t *transcript) Link(urls, code []string) {

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -118,6 +119,15 @@ func (f *feed) Said(m talk.Message) {
 		if isElsewhere || !isKept {
 			f.add(&f.elsewhere, item{kind: messageItem, message: &m, isUnstored: !isKept})
 		}
+	})
+}
+
+// Deleted removes the feed's own copies of a message: search results, and messages from other rooms.
+func (f *feed) Deleted(m talk.Message) {
+	isCopy := func(it item) bool { return it.message != nil && it.message.ID == m.ID }
+	f.change(func() {
+		f.notices = slices.DeleteFunc(slices.Clone(f.notices), isCopy)
+		f.elsewhere = slices.DeleteFunc(slices.Clone(f.elsewhere), isCopy)
 	})
 }
 

@@ -52,7 +52,9 @@ func (c *conversation) read(n snapshot) {
 	}
 	c.bottom.item = find()
 	if c.bottom.item < 0 {
-		c.bottom = position{} // the history has dropped it
+		// It was deleted or has expired, so stay at the item before it.
+		next, _ := slices.BinarySearchFunc(c.items, anchor.at, func(it item, at time.Time) int { return it.at.Compare(at) })
+		c.bottom = position{item: max(0, next-1)}
 		c.fill()
 	}
 }

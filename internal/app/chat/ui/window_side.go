@@ -37,10 +37,8 @@ type sidePerson struct {
 func sideOf(core *talk.Chat, st *Style, room string) side {
 	s := side{self: st.label(core.Host().Self()), room: room, whispers: core.Unread(talk.Whispers)}
 	unread := map[talk.Address]int{}
-	for _, m := range core.Host().Messages(talk.Whispers, firstDepth) {
-		if m.Unread {
-			unread[m.From.Address]++
-		}
+	for _, m := range core.UnreadMessages(talk.Whispers) {
+		unread[m.From.Address]++
 	}
 	people := core.Host().People()
 	for _, name := range slices.Sorted(slices.Values(core.Rooms())) {

@@ -1,0 +1,135 @@
+package chat
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+)
+
+// with writes to the private conversation of the user and the people that the arguments start with.
+func (c *Session) with(ctx context.Context, arguments string) {
+	names, text, ok := cutNames(arguments)
+	if !ok || text == "" {
+		c.notSent(`use /with NAME,NAME TEXT, and put quotes around a name with spaces or commas: /with "Ann Lee",bob hello`)
+		return
+	}
+	c.sendPrivately(func() error {
+		to, party, err := c.findParty(names)
+		switch {
+		case err != nil:
+			return err
+		case party != nil:
+			return c.seat.WhisperParty(ctx, party, text)
+		}
+		ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+		defer cancel()
+		return c.seat.Whisper(ctx, to, text)
+	})
+}
+
+// findParty resolves names to a private conversation or, if they mean only one person, to that person.
+func (c *Session) findParty(names []string) (talk.Who, *talk.Party, error) {
+	self := c.seat.Self()
+	var known []talk.Who
+	var unknown []string
+	var findErr error
+	for _, name := range names {
+		found, err := c.seat.Find(name)
+		if err != nil && !strings.EqualFold(name, self.Name) {
+			unknown = append(unknown, name)
+			findErr = err
+		}
+		for _, p := range found {
+			if !slices.Contains(known, p.Who) {
+				known = append(known, p.Who)
+			}
+		}
+	}
+	switch {
+	case findErr != nil: // a reply may include people whom this chat has never met
+		for _, party := range c.seat.Parties() {
+			if len(known) > 0 && consistsOf(party, known, unknown) {
+				return talk.Who{}, party, nil
+			}
+		}
+		return talk.Who{}, nil, findErr
+	case len(known) == 1:
+		return known[0], nil, nil
+	}
+	party, err := c.seat.NewParty(known)
+	return talk.Who{}, party, err
+}
+
+// consistsOf reports whether a party has exactly the known people and people with the other names.
+func consistsOf(party *talk.Party, known []talk.Who, names []string) bool {
+	rest := slices.DeleteFunc(slices.Clone(party.Others), func(w talk.Who) bool { return slices.Contains(known, w) })
+	if len(rest)+len(known) != len(party.Others) {
+		return false
+	}
+	for _, name := range names {
+		i := slices.IndexFunc(rest, func(w talk.Who) bool { return strings.EqualFold(w.Name, name) || w.ID() == name })
+		if i < 0 {
+			return false
+		}
+		rest = slices.Delete(rest, i, i+1)
+	}
+	return len(rest) == 0
+}
+
+// cutNames splits arguments into a comma-separated list of names, which may be quoted, and the rest.
+func cutNames(arguments string) (names []string, rest string, ok bool) {
+	rest = arguments
+	for hasMore := true; hasMore; rest, hasMore = strings.CutPrefix(strings.TrimSpace(rest), ",") {
+		rest = strings.TrimSpace(rest)
+		var name string
+		if quoted, isQuoted := strings.CutPrefix(rest, `"`); isQuoted {
+			name, rest, ok = strings.Cut(quoted, `"`)
+		} else {
+			end := strings.IndexFunc(rest+",", func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+			name, rest, ok = rest[:end], rest[end:], true
+		}
+		if !ok || name == "" {
+			return nil, "", false
+		}
+		names = append(names, name)
+	}
+	return names, rest, true
+}
+
+// noteToSelf writes text to the user's conversation with themselves.
+func (c *Session) noteToSelf(ctx context.Context, text string) {
+	if text == "" {
+		c.notSent("Note what? /note TEXT")
+		return
+	}
+	c.sendPrivately(func() error { return c.seat.Whisper(ctx, c.seat.Self(), text) })
+}
+
+// noteFile is like noteToSelf for files.
+func (c *Session) noteFile(ctx context.Context, argument string) {
+	if argument == "" {
+		c.notSent("Which file? /notefile PATH")
+		return
+	}
+	s, ok := c.selectFiles(argument)
+	if !ok {
+		return
+	}
+	send := func(uploads []*talk.Upload) error { return c.seat.SendTo(ctx, c.seat.Self(), uploads...) }
+	c.copyFiles(s, func() error { return c.withStaged(ctx, s.files, send) }, func() {
+		c.note("Added %s to your notes, which only you and your linked devices see.", s.title())
+	})
+}
+
+// sendPrivately runs a job that whispers, and reports its error.
+func (c *Session) sendPrivately(job func() error) {
+	c.markRead()
+	c.beforeNextLine(job, func(err error) {
+		if err != nil {
+			c.refuse(err)
+		}
+	})
+}

@@ -127,13 +127,16 @@ func (f *transfers) openInbox() error {
 		},
 	}
 	f.inbox.ctx, f.inbox.cancel = context.WithCancel(context.Background())
+	f.talk.ServeInbox(f.inbox.find)
 	return nil
 }
 
-// feedInbox passes an event of the chat to the inbox, if there is one.
+// feedInbox passes an event of the chat to the transfers, and to the inbox if there is one.
 func (c *Session) feedInbox(ev *talk.Event) {
 	b := c.files.inbox
 	switch {
+	case ev.Kind == talk.Deleted:
+		c.files.forget(ev.Message)
 	case b == nil:
 	case ev.Kind == talk.Said:
 		if err := b.onMessage(ev.Message, true); err != nil {

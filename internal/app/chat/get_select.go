@@ -61,14 +61,16 @@ func (c *Session) findAttachments(which string) ([]talk.Message, error) {
 
 var errAllSaved = sentenceError("All files are already saved.")
 
-// offers returns the attachments that others have sent, oldest first. It is safe for concurrent use.
+// offers returns the attachments that others have sent and those of notes, oldest first. It is safe for concurrent use.
 func (c *Session) offers() (offers []talk.Message) {
 	for _, room := range append(c.talk.Rooms(), talk.Whispers) {
-		offers = append(offers, filter(c.seat.Messages(room, -1), func(m talk.Message) bool { return m.File != talk.File{} && !m.Own })...)
+		offers = append(offers, filter(c.seat.Messages(room, -1), func(m talk.Message) bool { return m.File != talk.File{} && isReceived(m) })...)
 	}
 	slices.SortStableFunc(offers, func(a, b talk.Message) int { return a.Time.Compare(b.Time) })
 	return offers
 }
+
+func isReceived(m talk.Message) bool { return !m.Own || m.IsNote() }
 
 func filter(messages []talk.Message, keep func(talk.Message) bool) (kept []talk.Message) {
 	for _, m := range messages {
@@ -116,7 +118,7 @@ func (c *Session) findNumbered(which string) (found []talk.Message, err error) {
 		switch {
 		case !ok:
 			return nil, notFound(strconv.Itoa(n))
-		case !m.Own || len(numbers) == 1: // a range may span the user's own files, whose numbers are not shown
+		case isReceived(m) || len(numbers) == 1: // a range may span the user's own files, whose numbers are not shown
 			found = append(found, m)
 		}
 	}

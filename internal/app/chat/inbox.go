@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -262,11 +263,23 @@ func (b *inbox) save(ctx context.Context, m talk.Message) (path string, err erro
 			return "", err
 		}
 	}
-	if err := b.received.add(m.ID); err != nil {
+	inside, _ := filepath.Rel(b.saver.dir, path) // the saver has joined the two
+	if err := b.received.add(receiptOf(m, inside)); err != nil {
 		return "", fmt.Errorf("the file is in %s, but might be downloaded again because saving the download record failed: %w", path, err)
 	}
 	if !downloaded && b.talk.SupportsOffers(m.From.Node) {
 		_ = b.talk.Acknowledge(ctx, m) // best effort: it only lets a piped sender exit sooner
 	}
 	return path, nil
+}
+
+// find returns the received files with a digest, including those that older chats have published.
+func (b *inbox) find(sum string) []talk.SavedFile {
+	files := b.received.find(sum)
+	for _, r := range b.rules.Receipts() {
+		if r.SHA256 == sum && r.Group != "" {
+			files = append(files, talk.SavedFile{Room: r.Group, Path: filepath.Join(b.saver.dir, b.rules.Path(r.File))})
+		}
+	}
+	return files
 }

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
@@ -25,13 +27,13 @@ const (
 
 // receipts records which attachments an inbox has received, so that a file that was moved away is
 // not downloaded again. It is stored in the inbox, because a chat may have no state directory. The
-// file has one message ID per line.
+// file has one message ID per line, optionally followed by a space and the URL-encoded location of the file.
 type receipts struct {
 	path    string
 	writing sync.Mutex // serializes add
 
 	mu    sync.Mutex
-	order []string // oldest first
+	order []string // the lines, oldest first
 	ids   map[string]bool
 }
 
@@ -41,13 +43,14 @@ func openReceipts(inbox string) (*receipts, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	r.set(strings.Fields(string(text)))
+	r.set(strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' }))
 	return r, nil
 }
 
 func (r *receipts) set(order []string) {
 	ids := make(map[string]bool, len(order))
-	for _, id := range order {
+	for _, line := range order {
+		id, _, _ := strings.Cut(line, " ")
 		ids[id] = true
 	}
 	r.mu.Lock()
@@ -62,11 +65,33 @@ func (r *receipts) has(id string) bool {
 	return r.ids[id]
 }
 
-func (r *receipts) add(id string) error {
+// receiptOf returns the line for an attachment that was saved under a path relative to the inbox.
+func receiptOf(m talk.Message, name string) string {
+	return m.ID + " " + url.Values{"path": {filepath.ToSlash(name)}, "room": {m.Room}, "sha256": {m.File.SHA256}}.Encode()
+}
+
+// find returns where the attachments with a digest were saved.
+func (r *receipts) find(sum string) (files []talk.SavedFile) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, line := range r.order {
+		if !strings.HasSuffix(line, sum) {
+			continue
+		}
+		id, location, _ := strings.Cut(line, " ")
+		if v, err := url.ParseQuery(location); err == nil && filepath.IsLocal(v.Get("path")) {
+			files = append(files, talk.SavedFile{ID: id, Room: v.Get("room"), Path: filepath.Join(filepath.Dir(r.path), v.Get("path"))})
+		}
+	}
+	return files
+}
+
+func (r *receipts) add(line string) error {
+	id, _, _ := strings.Cut(line, " ")
 	r.writing.Lock()
 	defer r.writing.Unlock()
 	r.mu.Lock()
-	r.order = append(r.order, id)
+	r.order = append(r.order, line)
 	r.ids[id] = true
 	order := r.order
 	r.mu.Unlock()
@@ -79,7 +104,7 @@ func (r *receipts) add(id string) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString("\n" + id) // the line break comes first, to end a line that a power failure has truncated
+	_, err = f.WriteString("\n" + line) // the line break comes first, to end a line that a power failure has truncated
 	return cmp.Or(err, f.Sync(), f.Close())
 }
 

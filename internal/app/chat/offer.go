@@ -160,6 +160,7 @@ func copySnapshot(ctx context.Context, u *talk.Upload, path string) error {
 	if err != nil {
 		return err
 	}
+	u.SetModified(before.ModTime().UnixMilli())
 	copied, err := u.Append(ctx, 0, io.LimitReader(f, u.Size()))
 	if err != nil {
 		return err

@@ -23,10 +23,22 @@ const maxUnpublished = 10_000
 // onOwnAttachment records a file that the host has sent.
 func (c *Session) onOwnAttachment(m talk.Message) {
 	f := c.files
+	if m.IsNote() {
+		return
+	}
 	f.unfetched[m.ID] = m
 	if m.Room != talk.Whispers && !m.FromDevice {
 		waiting := f.unpublished[m.Room]
 		f.unpublished[m.Room] = append(waiting[max(0, len(waiting)+1-maxUnpublished):], m)
+	}
+}
+
+// forget stops offering the file of a deleted message.
+func (f *transfers) forget(m talk.Message) {
+	delete(f.unfetched, m.ID)
+	f.unpublished[m.Room] = slices.DeleteFunc(f.unpublished[m.Room], func(other talk.Message) bool { return other.ID == m.ID })
+	if len(f.unpublished[m.Room]) == 0 {
+		delete(f.unpublished, m.Room)
 	}
 }
 
@@ -96,7 +108,7 @@ func namesInInbox(room []talk.Message) map[string]string {
 			sums[name] = append(sums[name], m.File.SHA256)
 		}
 		dir, base := path.Split(name)
-		names[m.ID] = dir + numbered(base, slices.Index(sums[name], m.File.SHA256)+1)
+		names[m.ID] = dir + talk.Numbered(base, slices.Index(sums[name], m.File.SHA256)+1)
 	}
 	return names
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
@@ -75,9 +76,15 @@ func (s *saver) save(ctx context.Context, m talk.Message, name func() (string, e
 	if err := s.checkSpace(0); err != nil {
 		return "", false, err
 	}
-	if downloaded, err = s.talk.Export(ctx, m, filepath.Join(s.dir, part)); err != nil {
+	downloaded, err = s.talk.Export(ctx, m, filepath.Join(s.dir, part))
+	if s.talk.IsDeleted(m.Room, m.ID) {
+		_ = os.Remove(filepath.Join(s.dir, part)) // it may not exist
+		return "", false, errors.New("the message was deleted")
+	}
+	if err != nil {
 		return "", false, err
 	}
+	_ = os.Chtimes(filepath.Join(s.dir, part), time.Time{}, m.File.ModTime()) // some file systems cannot set it
 	target, err := name()
 	if err == nil {
 		saved, err = s.place(part, target)
@@ -207,7 +214,7 @@ func (s *saver) newDirectory(name string) (string, error) {
 // firstFree calls create with numbered names in dir until one is not taken, and returns its path.
 func firstFree(root *os.Root, dir, name string, create func(path string) error) (string, error) {
 	for n := 1; ; n++ {
-		candidate := path.Join(dir, numbered(name, n))
+		candidate := path.Join(dir, talk.Numbered(name, n))
 		err := create(candidate)
 		if err == nil {
 			return candidate, nil
@@ -223,7 +230,7 @@ func firstFree(root *os.Root, dir, name string, create func(path string) error) 
 func (s *saver) find(ctx context.Context, name string, want talk.File) (found string, ok bool) {
 	dir, base := path.Split(name)
 	for n := 1; ; n++ {
-		candidate := filepath.Join(s.dir, dir, numbered(base, n))
+		candidate := filepath.Join(s.dir, dir, talk.Numbered(base, n))
 		info, err := os.Lstat(candidate)
 		if err != nil {
 			return "", false
@@ -241,13 +248,4 @@ func hasContent(ctx context.Context, path string, want talk.File) bool {
 	}
 	defer f.Close() // it is only read
 	return want.Matches(ctx, f)
-}
-
-// numbered returns the name of the nth file of one name.
-func numbered(name string, n int) string {
-	if n == 1 {
-		return name
-	}
-	extension := filepath.Ext(name)
-	return fmt.Sprintf("%s (%d)%s", strings.TrimSuffix(name, extension), n, extension)
 }

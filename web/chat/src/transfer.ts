@@ -102,7 +102,7 @@ export class Transfer {
     const earlier = this.key ? undefined : this.remembered().find(([files]) => files === this.fingerprint)?.[1];
     this.key ??= earlier ?? newKey();
     this.remember(this.key);
-    const files = this.files.map(({ path, file }) => ({ name: path, size: file.size }));
+    const files = this.files.map(({ path, file }) => ({ name: path, size: file.size, modified: file.lastModified }));
     const { offsets } = await this.ask<{ offsets?: number[] }>("PUT", "", JSON.stringify({ files }));
     if (!offsets && earlier) {
       this.key = newKey(); // the user wants to send the same files again

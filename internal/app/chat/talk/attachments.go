@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -19,6 +20,9 @@ import (
 
 // filePiece is the size of the chunks in which an attachment is sent, in bytes.
 const filePiece = 64 << 10
+
+// progressInterval is how often a download that waits for another one reports its progress.
+const progressInterval = 200 * time.Millisecond
 
 // Errors of downloads.
 var (
@@ -30,8 +34,8 @@ var (
 	errWrongContent = errors.New("the received file does not match the announced checksum")
 )
 
-// A fileRequest requests an attachment from an offset, or its preview. The digest acts as a capability: only
-// those who received the message know it.
+// A fileRequest requests an attachment from an offset, or its preview. A request from the end of the file
+// acknowledges that the caller has it.
 //
 // Previews and offers share the endpoint for files, because released nodes exempt only a fixed list of the
 // chat's endpoints from the roster's rules. Only chats with flagFiles are sent the optional fields.
@@ -54,7 +58,7 @@ func (s *Seat) attachment(id string) (Message, error) {
 }
 
 // Fetch opens the attachment of the message with the given ID. The caller must close it. If the
-// file is not stored locally, Fetch downloads it from its sender or from another chat in the room,
+// file is not stored locally, Fetch downloads it from its sender or from another recipient,
 // resuming any partial download. It calls progress, unless that is nil, with the number of bytes
 // received so far. The error matches ErrTooLarge or ErrNoSpace if a limit rejects the download.
 func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) (*os.File, error) {
@@ -63,10 +67,11 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 	if err != nil {
 		return nil, err
 	}
-	path, err := c.ensureStored(ctx, m, progress)
+	path, err := c.ensureStored(ctx, &download{Message: m, progress: progress})
 	if err != nil {
 		return nil, err
 	}
+	s.markOpened(m.File)
 	if s.guest != "" {
 		c.reportFetchedByGuest(m, s.Self())
 	}
@@ -74,13 +79,15 @@ func (s *Seat) Fetch(ctx context.Context, id string, progress func(have int64)) 
 }
 
 // ensureStored downloads an attachment into the store unless it is there, and returns its path.
-func (c *Chat) ensureStored(ctx context.Context, m Message, progress func(int64)) (string, error) {
+func (c *Chat) ensureStored(ctx context.Context, d *download) (string, error) {
 	store := c.files
+	m := d.Message
+	defer c.useFile(m.File.SHA256)()
 	dir, err := store.ensureDir()
 	if err != nil {
 		return "", err
 	}
-	release, err := store.claim(ctx, m.File.SHA256)
+	release, err := store.claimPart(ctx, d)
 	if err != nil {
 		return "", err
 	}
@@ -92,24 +99,76 @@ func (c *Chat) ensureStored(ctx context.Context, m Message, progress func(int64)
 	if err := cmp.Or(store.limits.checkFile(m.File.Size), ctx.Err()); err != nil {
 		return "", err
 	}
-	if len(c.sources(m)) == 0 {
-		return "", senderOffline(m) // before reserve evicts anything
+	saved := openSaved(ctx, c.savedFiles(m.File.SHA256, func(room string) bool { return room == m.Room }), m.File.SHA256, nil)
+	if saved != nil {
+		defer saved.Close()
+	} else if len(c.sources(m)) == 0 {
+		return "", senderOffline(m) // before admit evicts anything
 	}
-	sender := c.budgetOf(m.From.Node)
-	if err := store.downloads.acquire(ctx, sender); err != nil {
-		return "", err
+	if !d.isPrefetch { // those run one at a time for each sender, and must not delay the user's
+		sender := c.budgetOf(m.From.Node)
+		if err := store.downloads.acquire(ctx, sender); err != nil {
+			return "", err
+		}
+		defer store.downloads.release(sender)
+		defer store.pruneIfFull(m.File)
 	}
-	defer store.downloads.release(sender)
-	defer store.pruneIfFull(m.File)
-	space, err := store.reserveFor(Address{Node: m.From.Node}, path+partSuffix, m.File.Size, true)
+	d.space, err = store.admit(&reservation{
+		path: store.path(partName(m)), size: m.File.Size, counted: true, sender: Address{Node: m.From.Node}, isPrefetch: d.isPrefetch,
+	})
 	if err != nil {
 		return "", err
 	}
-	defer space.release()
-	if err := c.fetchFile(ctx, &download{Message: m, space: space, progress: progress}); err != nil {
+	defer d.space.release()
+	if saved != nil {
+		err = d.copyFrom(ctx, saved)
+	} else {
+		err = c.fetchFile(ctx, d)
+	}
+	if err != nil {
 		return "", err
 	}
-	return path, store.commit(space.path, m.File)
+	return path, store.commit(d.space.path, m.File)
+}
+
+// partName returns the name of an incomplete download in the store. That of a whisper includes the sender,
+// who could otherwise stall another person's file just by offering its digest.
+func partName(m Message) string {
+	if m.Room == Whispers {
+		return m.File.SHA256 + "." + m.From.Node.String() + partSuffix
+	}
+	return m.File.SHA256 + partSuffix
+}
+
+// claimPart is like claim for a download. While it waits, it reports the progress of the other download.
+func (s *fileStore) claimPart(ctx context.Context, d *download) (release func(), err error) {
+	name := partName(d.Message)
+	for {
+		brief, cancel := context.WithTimeout(ctx, progressInterval)
+		release, err = s.claim(brief, strings.TrimSuffix(name, partSuffix))
+		cancel()
+		if err == nil || ctx.Err() != nil {
+			return release, err
+		}
+		if info, err := os.Stat(s.path(name)); err == nil && d.progress != nil {
+			d.progress(info.Size())
+		}
+	}
+}
+
+// copyFrom completes a download from a local file.
+func (d *download) copyFrom(ctx context.Context, saved *os.File) error {
+	part, err := os.OpenFile(d.space.path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	d.space.written.Store(0)
+	sum := sha256.New()
+	_, err = io.Copy(reservedWriter{d.space, part, sum}, contextReader{ctx, io.NewSectionReader(saved, 0, d.File.Size)})
+	if err == nil && hexSum(sum) != d.File.SHA256 {
+		err = errWrongContent
+	}
+	return cmp.Or(err, part.Sync(), part.Close())
 }
 
 // Export writes a verified copy of an attachment to path, outside the store. It copies the stored file if
@@ -173,9 +232,10 @@ func (s *fileStore) open(ctx context.Context, f File) (*os.File, error) {
 // A download is the transfer of an attachment to the file of a reservation.
 type download struct {
 	Message
-	space    *reservation
-	progress func(int64) // may be nil
-	forInbox bool
+	space      *reservation
+	progress   func(int64) // may be nil
+	forInbox   bool
+	isPrefetch bool
 }
 
 // sources returns the online chats that may have an attachment, starting with its sender.
@@ -185,6 +245,13 @@ func (c *Chat) sources(m Message) []zyre.ID {
 		for _, p := range c.node.PeersByGroup(m.Room) {
 			if p.ID != m.From.Node {
 				ids = append(ids, p.ID)
+			}
+		}
+	}
+	if m.Party != nil {
+		for _, other := range m.Party.Others {
+			if !slices.Contains(ids, other.Node) {
+				ids = append(ids, other.Node)
 			}
 		}
 	}
@@ -280,84 +347,3 @@ func isRefusal(err error) bool {
 	var failure *service.Failure
 	return errors.As(err, &failure) && !errors.Is(err, service.ErrInDoubt)
 }
-
-// IsSendingFile reports whether another chat is fetching an attachment from this one.
-func (c *Chat) IsSendingFile() bool { return c.serving.Load() > 0 }
-
-func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, error) {
-	var request fileRequest
-	isJSON := json.Unmarshal(call.Body, &request) == nil
-	switch {
-	case isJSON && request.Offers != nil:
-		return c.serveOffers(call.Caller, *request.Offers)
-	case !isJSON || !isHex(request.SHA256, sumDigits) || request.Offset < 0:
-		return nil, service.Fail(400, "malformed file request")
-	case request.Preview:
-		return c.servePreview(ctx, request.SHA256)
-	}
-	file, err := os.Open(c.files.path(request.SHA256))
-	if err != nil {
-		return nil, service.Fail(404, "this chat does not have the file")
-	}
-	defer file.Close()
-	c.serving.Add(1)
-	defer c.serving.Add(-1)
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(c.ctx, cancel)() // a long transfer does not hold up Close
-	piece := make([]byte, filePiece)
-	for offset := request.Offset; ; offset += filePiece {
-		n, err := file.ReadAt(piece, offset)
-		if err == io.EOF {
-			c.reportFetchedByPeer(request, call.Caller)
-			return piece[:n], nil
-		}
-		if err == nil {
-			err = call.Send(ctx, piece)
-		}
-		if err != nil {
-			return nil, service.Fail(502, "this chat has stopped sending the file")
-		}
-	}
-}
-
-func (c *Chat) reportFetchedByPeer(request fileRequest, id zyre.ID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	var who Who
-	if p := c.peers[id]; p != nil {
-		who = c.forDisplay(p.who())
-	}
-	for _, r := range c.rooms {
-		for _, e := range r.entries {
-			if e.File.SHA256 == request.SHA256 {
-				c.reportFetched(e, who, request.Inbox)
-			}
-		}
-	}
-}
-
-func (c *Chat) reportFetchedByGuest(m Message, guest Who) {
-	var id digest
-	if id.UnmarshalText([]byte(m.ID)) != nil {
-		return
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if e := c.room(m.Room).byID[id]; e != nil {
-		c.reportFetched(e, guest, false)
-	}
-}
-
-// reportFetched tells the host, once per person, that somebody has fetched one of the host's files. The
-// caller must hold mu.
-func (c *Chat) reportFetched(e *entry, by Who, toInbox bool) {
-	if !c.host.wrote(e) || slices.Contains(e.fetchedBy, by.Address) || len(e.fetchedBy) >= maxFetchReports {
-		return
-	}
-	e.fetchedBy = append(e.fetchedBy, by.Address)
-	c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by, ToInbox: toInbox})
-}
-
-// maxFetchReports limits the Taken events for one attachment.
-const maxFetchReports = 1000

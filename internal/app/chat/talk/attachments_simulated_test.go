@@ -59,6 +59,7 @@ func TestAnAttachmentIsResumedAndChecked(t *testing.T) {
 		bob := addDesk(t, lan, "bob")
 		guest := bob.admit("Mia")
 		content := strings.Repeat("0123456789abcdef", 8*filePiece/16)
+		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 4000})
 		to, _ := ann.seat().Find("bob")
 		ann.must(ann.seat().AttachFor(t.Context(), to[0].Who, "photo", strings.NewReader(content)))
 		time.Sleep(time.Second)
@@ -66,7 +67,6 @@ func TestAnAttachmentIsResumedAndChecked(t *testing.T) {
 		if _, err := fetch(t.Context(), guest, m, nil); err == nil {
 			t.Error("a guest gets the file of the host")
 		}
-		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 4000})
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if _, err := fetch(ctx, bob.seat(), m, nil); !errors.Is(err, context.DeadlineExceeded) {

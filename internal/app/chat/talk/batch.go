@@ -43,6 +43,28 @@ func (r *record) batch() Batch {
 	return Batch{ID: id.String(), Index: number - 1, Count: count}
 }
 
+// BatchState returns one of the seat's own messages with the least advanced state in its batch, because a
+// batch is delivered only when all its files are.
+func (s *Seat) BatchState(m Message) Message {
+	if m.Batch.ID == "" || m.State == "" {
+		return m
+	}
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	own := s.entry(m.ID)
+	if own == nil {
+		return m
+	}
+	for _, e := range s.chat.room(Whispers).entries {
+		isInBatch := e.Time == own.Time && e.From == own.From && e.File != File{} // see nextBatchTime
+		if isInBatch && slices.Index(progress, e.shownState()) < slices.Index(progress, m.State) {
+			m.State = e.shownState()
+			m.Reason = e.Reason
+		}
+	}
+	return m
+}
+
 // Send offers complete uploads to a room, as a batch if there are several. If the room or one of the uploads
 // is invalid, they all remain staged.
 func (s *Seat) Send(ctx context.Context, room string, uploads ...*Upload) error {
@@ -58,8 +80,8 @@ func (s *Seat) Send(ctx context.Context, room string, uploads ...*Upload) error 
 	})
 }
 
-// SendTo is like Send, but whispers the offer to one person. They can fetch the files while this chat is
-// running.
+// SendTo is like Send, but whispers the offer to one person. Each whisper is Offered until their chat has
+// the file.
 func (s *Seat) SendTo(ctx context.Context, to Who, uploads ...*Upload) error {
 	p, err := s.receiver(to)
 	if err != nil {
@@ -84,7 +106,10 @@ func (s *Seat) sendBatch(ctx context.Context, uploads []*Upload, send func(recor
 	defer s.chat.files.pruneIfFull(files...) // the loop below fills the slice
 	for i, u := range uploads {
 		var err error
-		if files[i], err = u.commit(ctx); err != nil {
+		release := func() {}
+		files[i], err = u.commit(ctx, func(sum string) { release = s.chat.useFile(sum) })
+		defer release()
+		if err != nil {
 			return err
 		}
 	}

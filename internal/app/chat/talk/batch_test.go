@@ -49,6 +49,17 @@ func TestSafePath(t *testing.T) {
 	}
 }
 
+func TestLegitimateNamesAreKept(t *testing.T) {
+	longest := strings.Repeat("語", 84) + ".md"
+	for _, name := range []string{
+		"Screenshot 9.41\u202fAM.png", "a\u00a0b", "会議\u3000資料", "می\u200cروم", "👩\u200d💻", "🏴\U000e0067\U000e007f", "\u200fשלום.doc", longest,
+	} {
+		wantEqual(t, "name", SafePath(name), name)
+	}
+	wantEqual(t, "hidden", SafePath("\u200c.git/a"), "git/a")
+	wantEqual(t, "numbered", Numbered(longest, 2), strings.Repeat("語", 66)+" (2).md")
+}
+
 func TestLongPathsKeepTheirName(t *testing.T) {
 	long := strings.Repeat("d", 245)
 	for name, want := range map[string]string{

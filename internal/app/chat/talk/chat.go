@@ -97,6 +97,7 @@ type Chat struct {
 	outbox     outbox
 	noticed    map[string][]string // the topics of noticeOnce, by format
 	offers     []offer
+	lastOffer  int64 // the Number of the latest offer, which may have been deleted
 	// lastBatchTime is the Time of the records in the latest batch that this chat has sent.
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.

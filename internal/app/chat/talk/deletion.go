@@ -184,6 +184,7 @@ func (c *Chat) erase(e *entry) {
 	}
 	c.emitMessage(Deleted, e)
 	r.drop(e)
+	c.dropAttachment(e)
 	if c.historyDir() != "" && e.isShared() {
 		c.state.rewrite = true
 		c.state.hasErased = true

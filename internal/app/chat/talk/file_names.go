@@ -2,6 +2,7 @@ package talk
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
@@ -9,7 +10,7 @@ import (
 	"unicode"
 )
 
-// Limits for the name of a saved file, in bytes. They leave room for a number.
+// The lengths to which a name is cut if it exceeds maxNameBytes. They leave room for a number.
 const (
 	maxStem      = 200
 	maxExtension = 20
@@ -20,6 +21,10 @@ const maxPathBytes = 4096
 
 // deviceName matches the names that Windows reserves for devices.
 var deviceName = regexp.MustCompile(`(?i)^(CON|PRN|AUX|NUL|CONIN\$|CONOUT\$|(COM|LPT)[0-9¹²³]) *(\.|$)`)
+
+// hiddenPrefix matches what would hide a file, or make it a flag of other commands. Some file systems
+// ignore invisible characters before the dot.
+var hiddenPrefix = regexp.MustCompile(`^(\p{Cf}*[. -])+`)
 
 // pathElements splits a path at the given separators, and drops empty elements, "." and "..". It returns at
 // least one element.
@@ -70,15 +75,37 @@ func SafePath(name string) string {
 
 func safeElement(name string) string {
 	name = strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) || strings.ContainsRune(`<>:"|?*`, r) {
+		if IsUnsafeInName(r) || strings.ContainsRune(`<>:"|?*`, r) {
 			return '_'
 		}
 		return r
 	}, name)
-	name = shortName(strings.TrimLeft(name, ". -")) // a dash would make it a flag of other commands
+	if name = hiddenPrefix.ReplaceAllString(name, ""); len(name) > maxNameBytes {
+		name = shortName(name)
+	}
 	name = cmp.Or(strings.TrimRight(name, ". "), "file")
 	if deviceName.MatchString(name) {
-		return "_" + name
+		return "_" + shortName(name)
 	}
 	return name
+}
+
+// IsUnsafeInName reports whether r breaks a line, controls a terminal, or can disguise an extension by
+// reordering text. Other invisible characters, such as joiners and no-break spaces, are ordinary spelling.
+func IsUnsafeInName(r rune) bool {
+	isDirectionMark := r == '\u200e' || r == '\u200f' || r == '\u061c' // no stronger than a letter
+	return !isDirectionMark && unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Bidi_Control)
+}
+
+// Numbered returns the name of the nth file of one name, such as "plan (2).txt".
+func Numbered(name string, n int) string {
+	if n == 1 {
+		return name
+	}
+	number := fmt.Sprintf(" (%d)", n)
+	if len(name)+len(number) > maxNameBytes {
+		name = shortName(name)
+	}
+	extension := path.Ext(name)
+	return strings.TrimSuffix(name, extension) + number + extension
 }

@@ -68,7 +68,7 @@ type owner int
 
 const (
 	ownedByPeer  owner = iota // a cached copy, which can be downloaded again
-	ownedByGuest              // possibly the only copy
+	ownedByGuest              // or whispered and not opened yet: possibly the only copy
 	ownedByHost
 )
 
@@ -132,11 +132,8 @@ func (s *fileStore) evict(files []storedFile, enough int64) (freed int64) {
 			break
 		}
 		// Windows cannot delete an open file. The next one is deleted instead.
-		if os.Remove(s.path(f.Name())) == nil {
+		if s.remove(f.Name()) {
 			freed += f.Size()
-			s.mu.Lock()
-			delete(s.verified, f.Name())
-			s.mu.Unlock()
 		}
 	}
 	return freed
@@ -182,12 +179,15 @@ func (c *Chat) fileOwners() map[string]owner {
 			case sum == "":
 			case c.host.wrote(e):
 				owners[sum] = ownedByHost
-			case e.Outgoing:
+			case e.Outgoing, e.PrefetchedFor != "":
 				owners[sum] = max(owners[sum], ownedByGuest)
 			default:
 				owners[sum] = max(owners[sum], ownedByPeer)
 			}
 		}
+	}
+	for _, o := range c.offers { // a full room may not have stored the message
+		owners[o.Record.File.SHA256] = max(owners[o.Record.File.SHA256], ownedByPeer)
 	}
 	return owners
 }

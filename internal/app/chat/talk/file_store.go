@@ -8,12 +8,14 @@ import (
 	"hash"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // Suffixes of the files in the store. A complete attachment has none.
@@ -33,9 +35,14 @@ type fileStore struct {
 	freeSpace func(dir string) (free, defaultReserve int64, isKnown bool) // diskFree, except in tests
 	downloads *downloadSlots
 
+	// The chat's mu guards these.
+	prefetching map[zyre.ID]signal           // wakes the prefetchLoop of a sender
+	inbox       func(sum string) []SavedFile // nil without an inbox
+
 	// accounting serializes decisions about space. It is held while the directory is read, so only
 	// operations that add or delete files take it.
 	accounting sync.Mutex
+	users      map[string]int // by digest: see useFile; guarded by accounting
 
 	mu        sync.Mutex
 	dir       string // empty until a temporary directory is needed
@@ -44,7 +51,8 @@ type fileStore struct {
 	used      int64                    // upper estimate of the stored bytes
 	busy      map[string]chan struct{} // by name: closed when its claim is released
 	verified  map[string]fs.FileInfo   // by digest: the file as it was when its digest last matched
-	pinned    map[string]bool          // by digest: never deleted in this run
+	pinned    map[string]bool          // by digest: never evicted in this run
+	dropped   map[string]bool          // by digest: see dropAttachment
 	reserved  map[*reservation]bool
 	staging   map[string]*staging // by Seat.guest
 }
@@ -53,17 +61,20 @@ type fileStore struct {
 func newFileStore(stateDir string, limits Limits, owners func() map[string]owner) *fileStore {
 	limits = limits.withDefaults()
 	s := &fileStore{
-		limits:    limits,
-		quota:     limits.storeQuota(),
-		owners:    owners,
-		freeSpace: diskFree,
-		downloads: newDownloadSlots(),
-		temporary: stateDir == "",
-		busy:      map[string]chan struct{}{},
-		verified:  map[string]fs.FileInfo{},
-		pinned:    map[string]bool{},
-		reserved:  map[*reservation]bool{},
-		staging:   map[string]*staging{},
+		limits:      limits,
+		quota:       limits.storeQuota(),
+		owners:      owners,
+		freeSpace:   diskFree,
+		downloads:   newDownloadSlots(),
+		temporary:   stateDir == "",
+		busy:        map[string]chan struct{}{},
+		verified:    map[string]fs.FileInfo{},
+		pinned:      map[string]bool{},
+		dropped:     map[string]bool{},
+		users:       map[string]int{},
+		prefetching: map[zyre.ID]signal{},
+		reserved:    map[*reservation]bool{},
+		staging:     map[string]*staging{},
 	}
 	if !s.temporary {
 		s.dir = filepath.Join(stateDir, "files")
@@ -147,6 +158,24 @@ func (s *fileStore) commit(from string, file File) error {
 	s.verified[file.SHA256] = info
 	s.used += file.Size
 	return nil
+}
+
+// remove deletes a file from the store, and reports whether it could.
+func (s *fileStore) remove(name string) bool {
+	s.mu.Lock()
+	delete(s.verified, name)
+	delete(s.pinned, name)
+	s.mu.Unlock()
+	return os.Remove(s.path(name)) == nil
+}
+
+// ModTime returns the modification time, or the zero time if it is unknown or os.Chtimes cannot set it.
+func (f File) ModTime() time.Time {
+	const limit = math.MaxInt64 / int64(time.Millisecond)
+	if f.Modified == 0 || f.Modified < -limit || f.Modified > limit {
+		return time.Time{}
+	}
+	return time.UnixMilli(f.Modified)
 }
 
 // Matches reads content, and reports whether it has the size and digest of f.

@@ -144,7 +144,7 @@ func (s *Seat) view(e *entry) Message {
 		m.To = s.chat.forDisplay(e.Receiver)
 	}
 	if m.Own && !e.isNote() {
-		m.State = e.State
+		m.State = e.shownState()
 		m.Reason = e.Reason
 	}
 	if e.With != nil {

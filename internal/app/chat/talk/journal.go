@@ -177,6 +177,7 @@ func (c *Chat) cleanUp() {
 // save writes all pending changes to disk. It notifies the user when saving starts to fail, and when it
 // recovers.
 func (c *Chat) save() error {
+	c.eraseFiles()
 	st := c.state
 	if st == nil {
 		return nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -36,11 +37,8 @@ type offersRequest struct {
 
 // addOffer remembers an attachment for inboxes. The caller must hold mu.
 func (c *Chat) addOffer(r record) {
-	number := int64(1)
-	if n := len(c.offers); n > 0 {
-		number = c.offers[n-1].Number + 1
-	}
-	c.offers = append(c.offers[max(0, len(c.offers)+1-maxOffers):], offer{number, r})
+	c.lastOffer++
+	c.offers = append(c.offers[max(0, len(c.offers)+1-maxOffers):], offer{c.lastOffer, r})
 }
 
 func (c *Chat) serveOffers(caller zyre.ID, request offersRequest) ([]byte, error) {
@@ -107,14 +105,17 @@ func (c *Chat) Offers(ctx context.Context, from zyre.ID, room string, cursor int
 // Acknowledge notifies the sender of an attachment that this chat already has the file, and does
 // not need to download it.
 func (c *Chat) Acknowledge(ctx context.Context, m Message) error {
+	if _, isOnline := c.node.Peer(m.From.Node); !isOnline {
+		return senderOffline(m)
+	}
 	for _, err := range c.requestFile(ctx, m.From.Node, fileRequest{SHA256: m.File.SHA256, Offset: m.File.Size}) {
 		return err
 	}
 	return nil
 }
 
-// Pin keeps a stored attachment from being evicted until the chat closes, and returns its path. The caller
-// must not modify the file.
+// Pin keeps a stored attachment from being evicted until the chat closes, and returns its path. The file gets
+// the modification time of f. The caller must not modify it.
 func (c *Chat) Pin(f File) (string, error) {
 	store := c.files
 	store.accounting.Lock()
@@ -123,6 +124,7 @@ func (c *Chat) Pin(f File) (string, error) {
 	if _, err := os.Stat(path); err != nil {
 		return "", fmt.Errorf("the attachment is no longer stored: %w", err)
 	}
+	_ = os.Chtimes(path, time.Time{}, f.ModTime()) // some file systems cannot set it
 	store.mu.Lock()
 	defer store.mu.Unlock()
 	store.pinned[f.SHA256] = true

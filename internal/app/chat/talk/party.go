@@ -106,7 +106,7 @@ func (c *Chat) copiesOf(e *entry) []*entry {
 }
 
 // progress lists the states of a whisper to a chat, from the least to the most advanced.
-var progress = []State{Failed, Waiting, Held, Delivered}
+var progress = []State{Failed, Waiting, Offered, Held, Delivered}
 
 // combinedState returns the least advanced state among the copies of a message, and the reasons for any
 // failures. The caller must hold mu.
@@ -114,7 +114,7 @@ func (c *Chat) combinedState(e *entry) (State, string) {
 	least := len(progress) - 1
 	var reasons []string
 	for _, one := range c.copiesOf(e) {
-		least = min(least, max(0, slices.Index(progress, one.State)))
+		least = min(least, max(0, slices.Index(progress, one.shownState())))
 		if one.State == Failed {
 			reasons = append(reasons, "not delivered to "+QuoteName(one.Receiver.Name)+": "+one.Reason)
 		}

@@ -33,6 +33,7 @@ func (s *Seat) Preview(ctx context.Context, id string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer c.useFile(m.File.SHA256)()
 	own := previewName(m.File, c.node.ID())
 	if !c.files.exists(m.File.SHA256) && !c.files.exists(own) {
 		// The digest cannot verify a preview. It is therefore accepted only from the sender, and cached under
@@ -48,7 +49,7 @@ func (s *Seat) Preview(ctx context.Context, id string) ([]byte, error) {
 		}
 	}
 	return c.files.cachedPreview(ctx, own, func() ([]byte, error) {
-		if _, err := c.ensureStored(ctx, m, nil); err != nil {
+		if _, err := c.ensureStored(ctx, &download{Message: m}); err != nil {
 			return nil, err
 		}
 		return c.makePreview(ctx, m.File)
@@ -138,9 +139,10 @@ func (c *Chat) requestPreview(ctx context.Context, m Message) ([]byte, error) {
 
 // servePreview responds with the preview of a stored attachment, or with nothing if it has none.
 func (c *Chat) servePreview(ctx context.Context, sum string) ([]byte, error) {
+	defer c.useFile(sum)()
 	info, err := os.Stat(c.files.path(sum))
 	if err != nil {
-		return nil, service.Fail(404, "this chat does not have the file")
+		return nil, errNoFile
 	}
 	file := File{SHA256: sum, Size: info.Size()}
 	preview, err := c.files.cachedPreview(ctx, previewName(file, c.node.ID()), func() ([]byte, error) {

@@ -19,13 +19,14 @@ const recheckBytes = 16 << 20
 // The size of a file from a guest or a peer is only a claim. It has to fit, but others are denied only the
 // space that the file has used so far, and a margin. So announcing a file blocks nobody else.
 type reservation struct {
-	store   *fileStore
-	path    string
-	size    int64
-	counted bool // it counts towards Limits.Inbox
-	written atomic.Int64
-	sender  Address      // a local guest, a peer's node, or zero if the size is trusted
-	held    atomic.Int64 // the part of size that other senders cannot use
+	store      *fileStore
+	path       string
+	size       int64
+	counted    bool // it counts towards Limits.Inbox
+	isPrefetch bool // nobody has asked for the file, so it evicts nothing
+	written    atomic.Int64
+	sender     Address      // a local guest, a peer's node, or zero if the size is trusted
+	held       atomic.Int64 // the part of size that other senders cannot use
 }
 
 // heldAgainst returns how much of the reservation is unavailable to a sender.
@@ -44,9 +45,14 @@ func (s *fileStore) reserve(path string, size int64, counted bool) (*reservation
 
 // reserveFor is like reserve for a file whose size a sender has announced.
 func (s *fileStore) reserveFor(sender Address, path string, size int64, counted bool) (*reservation, error) {
-	r := &reservation{store: s, path: path, size: size, counted: counted, sender: sender}
-	if info, err := os.Stat(path); err == nil {
-		r.written.Store(min(info.Size(), size))
+	return s.admit(&reservation{path: path, size: size, counted: counted, sender: sender})
+}
+
+// admit registers a new reservation, if it fits.
+func (s *fileStore) admit(r *reservation) (*reservation, error) {
+	r.store = s
+	if info, err := os.Stat(r.path); err == nil {
+		r.written.Store(min(info.Size(), r.size))
 	}
 	s.accounting.Lock()
 	defer s.accounting.Unlock()
@@ -96,7 +102,11 @@ func (s *fileStore) makeSpace(r *reservation) error {
 			counted += held
 		}
 	}
+	exceedsQuota := s.used+counted > s.quota
 	s.mu.Unlock()
+	if r.isPrefetch && exceedsQuota {
+		return ErrNoSpace
+	}
 	var lacking int64
 	spare, reserve, isKnown := s.spareSpace(r.path)
 	if isKnown {
@@ -120,7 +130,7 @@ func (s *fileStore) makeSpace(r *reservation) error {
 		lacking = excess
 		failure = fmt.Errorf("%w for %s: this chat stores up to %s (--max-inbox)", ErrNoSpace, sizeText(r.size), sizeText(s.limits.Inbox))
 	}
-	cached := slices.DeleteFunc(files, func(f storedFile) bool { return f.owner != ownedByPeer })
+	cached := slices.DeleteFunc(files, func(f storedFile) bool { return r.isPrefetch || f.owner != ownedByPeer })
 	if totalSize(cached) < lacking || s.evict(cached, lacking) < lacking {
 		return failure
 	}

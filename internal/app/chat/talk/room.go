@@ -48,6 +48,7 @@ type entry struct {
 	// In a private conversation, With lists the participants, and FirstID is the ID that seats see.
 	With    []participant `json:"with,omitempty"`
 	FirstID digest        `json:"first,omitzero"`
+	fileDelivery
 
 	unannounced bool      // a sync has fetched it, but has not emitted it to the host yet
 	provisional bool      // it is a draft

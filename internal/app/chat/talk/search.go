@@ -1,10 +1,13 @@
 package talk
 
 import (
-	"bytes"
+	"cmp"
 	"slices"
+	"strings"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/zyremesh/go-zyre/internal/text/searchtext"
 )
 
 // maxSearchedBytes limits the normalized text of one message that a search examines. Ordinary text stays
@@ -12,7 +15,7 @@ import (
 const maxSearchedBytes = 2 * maxRecordText
 
 // Search returns the last n messages in the seat's rooms and whispers that contain all the words in their
-// text, author or file name, oldest first. It ignores case.
+// text, author or file name, oldest first. It ignores case and accents.
 //
 // The chat continues while a search runs. Guests search one at a time, so that together they use at most
 // one CPU, and each guest has only one place in that queue.
@@ -66,17 +69,19 @@ func (s *Seat) appendIfShown(found []Message, e *entry) []Message {
 
 // A query matches records against words. It is not safe for concurrent use.
 type query struct {
-	words      [][]byte
+	words      []string
 	normalized []byte // a buffer of maxSearchedBytes
 }
 
 func newQuery(words string) *query {
-	return &query{words: bytes.Fields([]byte(fold(words))), normalized: make([]byte, maxSearchedBytes)}
+	// A query of nothing but accents must not match every message.
+	folded := cmp.Or(strings.TrimSpace(searchtext.Fold(words)), words)
+	return &query{words: strings.Fields(folded), normalized: make([]byte, maxSearchedBytes)}
 }
 
 func (q *query) matches(r *record) bool {
 	// The only possible error is a full buffer, which is the intended limit.
 	n, _, _ := norm.NFKC.Transform(q.normalized, []byte(r.Name+" "+r.File.Name+" "+r.Text), true)
-	text := bytes.ToLower(q.normalized[:n])
-	return !slices.ContainsFunc(q.words, func(word []byte) bool { return !bytes.Contains(text, word) })
+	text := searchtext.Fold(string(q.normalized[:n]))
+	return !slices.ContainsFunc(q.words, func(word string) bool { return !strings.Contains(text, word) })
 }

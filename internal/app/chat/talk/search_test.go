@@ -20,6 +20,8 @@ func TestSearch(t *testing.T) {
 	f.must(tom.Whisper(t.Context(), f.host.Self(), "secret tea"))
 	search := func(s *Seat, words string, n int) string { return strings.Join(texts(s.Search(words, n)), "|") }
 	wantEqual(t, "guest", search(mia, "Tea", 9), "green tea|ＴＥＡ time|more tea")
+	wantEqual(t, "accents", search(mia, "CÖFFÉE", 9), "coffee")
+	wantEqual(t, "only an accent", search(mia, "\u0301", 9), "")
 	wantEqual(t, "latest", search(f.host, "tea", 2), "more tea|secret tea")
 	wantEqual(t, "all words", search(f.host, "tea tom", 9), "secret tea")
 

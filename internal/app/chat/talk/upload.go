@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -43,6 +44,8 @@ type Upload struct {
 	id    string
 	name  string
 	space *reservation
+
+	modified atomic.Int64
 
 	writing semaphore // guards the following fields, and the file
 	sum     hash.Hash
@@ -193,6 +196,9 @@ func (u *Upload) Size() int64 { return u.space.size }
 // Offset returns the number of bytes received so far. It never blocks.
 func (u *Upload) Offset() int64 { return u.space.written.Load() }
 
+// SetModified sets the modification time that is sent with the file, in Unix milliseconds.
+func (u *Upload) SetModified(at int64) { u.modified.Store(at) }
+
 func (u *Upload) isStaged() bool {
 	_, ok := u.seat.Upload(u.id)
 	return ok
@@ -278,8 +284,8 @@ func (u *Upload) checkComplete() error {
 	return nil
 }
 
-// commit moves a complete upload into the store.
-func (u *Upload) commit(ctx context.Context) (File, error) {
+// commit moves a complete upload into the store. It first calls use with the digest.
+func (u *Upload) commit(ctx context.Context, use func(sum string)) (File, error) {
 	if err := u.writing.acquire(ctx); err != nil {
 		return File{}, err
 	}
@@ -288,7 +294,8 @@ func (u *Upload) commit(ctx context.Context) (File, error) {
 		return File{}, err
 	}
 	defer u.Discard()
-	file := File{Name: u.name, Size: u.size, SHA256: hexSum(u.sum)}
+	file := File{Name: u.name, Size: u.size, SHA256: hexSum(u.sum), Modified: u.modified.Load()}
+	use(file.SHA256)
 	return file, u.space.store.commit(u.space.path, file)
 }
 

@@ -108,6 +108,7 @@ func (s *Seat) whisper(ctx context.Context, to Who, r record) error {
 
 // addWhisper stores and emits a whisper, and reports whether it was kept. The caller must hold mu.
 func (c *Chat) addWhisper(e *entry) bool {
+	c.expectFile(e)
 	kept := c.room(Whispers).byID[e.ID] != nil || c.addEntry(e)
 	c.emitMessage(Said, e)
 	return kept

@@ -175,7 +175,12 @@ func (s *Style) offer(m talk.Message) string {
 
 // state returns the delivery state of one of the user's whispers, or "".
 func (s *Style) state(m talk.Message) string {
+	if IsCollapsed(m) && m.State == talk.Delivered {
+		m = s.seat.BatchState(m)
+	}
 	switch m.State {
+	case talk.Offered:
+		return s.Alarm("offered")
 	case talk.Waiting:
 		return s.Alarm("waiting")
 	case talk.Held:

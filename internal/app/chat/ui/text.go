@@ -10,7 +10,8 @@ import (
 // IsRecent reports whether the stored whisper m is shown on startup, given the start time. /search
 // finds the others.
 func IsRecent(m talk.Message, start time.Time) bool {
-	return m.Unread || m.State == talk.Waiting || m.State == talk.Held || start.Sub(m.Time) < 24*time.Hour
+	isUndelivered := m.State == talk.Waiting || m.State == talk.Held || m.State == talk.Offered
+	return m.Unread || isUndelivered || start.Sub(m.Time) < 24*time.Hour
 }
 
 // IsInvisible reports whether r prints nothing, such as a space, a byte-order mark or a zero-width space.

@@ -142,6 +142,9 @@ func (t *transcript) lines(stamp string, m talk.Message) []string {
 }
 
 func (t *transcript) StateOf(m talk.Message) {
+	if m.State == talk.Delivered && t.style.seat.BatchState(m).State != m.State {
+		return // the notice names no file, so it would seem to cover the whole batch
+	}
 	if t.repeats(string(m.State), m) {
 		return
 	}

@@ -2,17 +2,17 @@ package web
 
 import (
 	"archive/zip"
+	"compress/flate"
 	"context"
-	"fmt"
 	"io"
 	"net/http"
 	"path"
 	"strings"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
 // serveArchive streams the files of a batch as one ZIP archive. They are not compressed, because photos and
@@ -45,9 +45,13 @@ func (s *Server) serveArchive(w http.ResponseWriter, r *http.Request, g *guest) 
 
 func writeArchive(ctx context.Context, w io.Writer, seat *talk.Seat, members []talk.Message) error {
 	archive := zip.NewWriter(w)
+	// A streaming reader cannot find the end of a stored entry whose size follows it. Deflate marks its end.
+	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		return flate.NewWriter(w, flate.NoCompression)
+	})
 	names := entryNames{}
 	for _, m := range members {
-		header := &zip.FileHeader{Name: names.unique(talk.SafePath(m.File.Name)), Method: zip.Store, Modified: m.Time.Local()}
+		header := &zip.FileHeader{Name: names.unique(talk.SafePath(m.File.Name)), Method: zip.Deflate, Modified: entryTime(m)}
 		header.SetMode(0o644)
 		entry, err := archive.CreateHeader(header)
 		if err != nil {
@@ -66,6 +70,14 @@ func writeArchive(ctx context.Context, w io.Writer, seat *talk.Seat, members []t
 	return archive.Close()
 }
 
+// entryTime returns the modification time of a file if ZIP can represent it, and otherwise when it was sent.
+func entryTime(m talk.Message) time.Time {
+	if at := m.File.ModTime(); at.Year() >= 1980 && at.Year() < 2106 {
+		return at
+	}
+	return m.Time.Local()
+}
+
 // archiveName names an archive after the directory that contains all its files, or else after its time.
 func archiveName(members []talk.Message) string {
 	top, _, _ := strings.Cut(talk.SafePath(members[0].File.Name), "/")
@@ -74,7 +86,7 @@ func archiveName(members []talk.Message) string {
 			return members[0].Time.Local().Format("files-2006-01-02-150405.zip")
 		}
 	}
-	return safetext.Line(top) + ".zip"
+	return top + ".zip"
 }
 
 // entryNames records the paths in an archive, and whether each is a directory. Its keys ignore case and
@@ -87,10 +99,9 @@ func (names entryNames) unique(name string) string {
 	chosen := ""
 	for i, element := range elements {
 		isDir := i < len(elements)-1
-		extension := path.Ext(element)
 		candidate := path.Join(chosen, element)
 		for n := 2; !names.claim(candidate, isDir); n++ {
-			candidate = path.Join(chosen, fmt.Sprintf("%s (%d)%s", strings.TrimSuffix(element, extension), n, extension))
+			candidate = path.Join(chosen, talk.Numbered(element, n))
 		}
 		chosen = candidate
 	}

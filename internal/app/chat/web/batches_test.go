@@ -75,7 +75,7 @@ func TestSaveAll(t *testing.T) {
 	wantEqual(t, "name", archive.Header.Get("Content-Disposition"), "attachment; filename=trip.zip")
 	var entries []string
 	for _, f := range must(zip.NewReader(strings.NewReader(archive.body), int64(len(archive.body)))).File {
-		wantEqual(t, "method", f.Method, zip.Store)
+		wantEqual(t, "method", f.Method, zip.Deflate)
 		entries = append(entries, f.Name+"="+string(must(io.ReadAll(must(f.Open())))))
 	}
 	wantEqual(t, "entries", strings.Join(entries, ", "), "trip/a.txt=trip/a.txt, trip/day 1/ü.txt=trip/day 1/ü.txt, trip/A (2).txt=trip/A.txt")

@@ -136,10 +136,14 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, g *guest) err
 		contentType = "application/octet-stream"
 		disposition = "attachment"
 	}
-	setFileHeaders(w.Header(), contentType, disposition, fileName(m.File))
+	name := baseName(m.File.Name) // the browser replaces what its own file system does not allow
+	if strings.ContainsFunc(name, talk.IsUnsafeInName) {
+		name = fileName(m.File)
+	}
+	setFileHeaders(w.Header(), contentType, disposition, name)
 	w.Header().Set("Cache-Control", fileCaching)
 	w.Header().Set("ETag", `"`+m.File.SHA256+`"`)
-	http.ServeContent(w, r, "", time.Time{}, file)
+	http.ServeContent(w, r, "", m.File.ModTime(), file)
 	return nil
 }
 
@@ -180,5 +184,5 @@ func baseName(name string) string {
 	return cmp.Or(name[strings.LastIndexAny(name, `/\`)+1:], "file")
 }
 
-// fileName returns the name under which a file is shown and saved.
+// fileName returns the name under which a file is shown.
 func fileName(f talk.File) string { return safetext.Line(baseName(f.Name)) }

@@ -21,6 +21,8 @@ var errNoTransfer = refusal{http.StatusNotFound, "this upload has expired or was
 type fileSpec struct {
 	Name string `json:"name"` // a relative path with slashes
 	Size int64  `json:"size"`
+	// Modified is the modification time in Unix milliseconds, or zero if it is unknown.
+	Modified int64 `json:"modified,omitempty"`
 }
 
 // A transfer is the resumable upload of files that will be sent together.
@@ -50,6 +52,7 @@ func stage(seat *talk.Seat, specs []fileSpec) (*transfer, error) {
 			}
 			return nil, err
 		}
+		u.SetModified(spec.Modified)
 		t.uploads = append(t.uploads, u)
 	}
 	return t, nil

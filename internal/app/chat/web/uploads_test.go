@@ -75,7 +75,7 @@ func (b *browser) startAppend(s *Server, key string, length int, start string) n
 func TestUploadResumesAndIsSentOnce(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")
-	files := []fileSpec{{"trip/empty", 0}, {"trip/a.txt", 6}}
+	files := []fileSpec{{Name: "trip/empty", Size: 0}, {Name: "trip/a.txt", Size: 6}}
 	b.announce("k", files...).want(http.StatusOK, `{"offsets":[0,0]}`)
 	b.appendTo("k", 1, 0, "abcde").want(http.StatusOK, "")
 	b.announce("k", files...).want(http.StatusOK, `{"offsets":[0,5]}`)
@@ -103,9 +103,9 @@ func TestUploadResumesAndIsSentOnce(t *testing.T) {
 func TestResumingInterruptsAStalledRequest(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")
-	b.announce("k", fileSpec{"a", 6})
+	b.announce("k", fileSpec{Name: "a", Size: 6})
 	stalled := b.startAppend(s, "k", 6, "abc")
-	zyretest.Wait(t, func() bool { return strings.Contains(b.announce("k", fileSpec{"a", 6}).body, "[3]") }, "nothing has arrived")
+	zyretest.Wait(t, func() bool { return strings.Contains(b.announce("k", fileSpec{Name: "a", Size: 6}).body, "[3]") }, "nothing has arrived")
 	stalled.SetReadDeadline(time.Now().Add(idleTimeout / 2))
 	b.appendTo("k", 0, 3, "def").want(http.StatusOK, "")
 	wantEqual(t, "stalled request", must(http.ReadResponse(bufio.NewReader(stalled), nil)).StatusCode, http.StatusTooManyRequests)
@@ -117,22 +117,22 @@ func TestAnnouncementsAreChecked(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")
 	b.announce("k").want(http.StatusBadRequest, "")
-	b.announce(strings.Repeat("k", maxKeySize+1), fileSpec{"a", 1}).want(http.StatusBadRequest, "")
-	b.announce("k", fileSpec{"a", -1}).want(http.StatusUnprocessableEntity, "negative")
+	b.announce(strings.Repeat("k", maxKeySize+1), fileSpec{Name: "a", Size: 1}).want(http.StatusBadRequest, "")
+	b.announce("k", fileSpec{Name: "a", Size: -1}).want(http.StatusUnprocessableEntity, "negative")
 	b.announce("k", make([]fileSpec, talk.MaxBatch+1)...).want(http.StatusRequestEntityTooLarge, "1000 files")
-	b.announce("k", fileSpec{"a", 1}, fileSpec{"b", 4<<30 + 1}).want(http.StatusRequestEntityTooLarge, "4 GiB")
+	b.announce("k", fileSpec{Name: "a", Size: 1}, fileSpec{Name: "b", Size: 4<<30 + 1}).want(http.StatusRequestEntityTooLarge, "4 GiB")
 	b.do("GET", "/api/uploads/k", "").want(http.StatusNotFound, "")
 	// This fits only if the rejected announcements have left nothing staged.
 	b.announce(strings.Repeat("k", maxKeySize), make([]fileSpec, talk.MaxBatch)...).want(http.StatusOK, "offsets")
 
-	b.announce("next", fileSpec{"a", 1}).want(http.StatusInsufficientStorage, "1000 files")
+	b.announce("next", fileSpec{Name: "a", Size: 1}).want(http.StatusInsufficientStorage, "1000 files")
 	ts := &onlyGuest(s).transfers
 	ts.mu.Lock()
 	for _, abandoned := range ts.byKey {
 		abandoned.idleSince = time.Now().Add(-abandonedAfter)
 	}
 	ts.mu.Unlock()
-	b.announce("next", fileSpec{"a", 1}).want(http.StatusOK, "[0]")
+	b.announce("next", fileSpec{Name: "a", Size: 1}).want(http.StatusOK, "[0]")
 	wantEqual(t, "a transfer with a request is abandoned", isAbandoned("", &transfer{requests: 1}), false)
 }
 
@@ -160,12 +160,12 @@ func TestUploadRateLimits(t *testing.T) {
 	g := onlyGuest(s)
 	allowOnly(g.files, 3)
 	allowOnly(g.volume, 2) // of 4 KiB each
-	b.announce("k", fileSpec{"a", 9000}, fileSpec{"b", 1}).want(http.StatusOK, "")
-	b.announce("two more", fileSpec{"a", 1}, fileSpec{"b", 1}).want(http.StatusTooManyRequests, "many files")
+	b.announce("k", fileSpec{Name: "a", Size: 9000}, fileSpec{Name: "b", Size: 1}).want(http.StatusOK, "")
+	b.announce("two more", fileSpec{Name: "a", Size: 1}, fileSpec{Name: "b", Size: 1}).want(http.StatusTooManyRequests, "many files")
 	b.appendTo("k", 0, 0, strings.Repeat("x", 8191)).want(http.StatusOK, "")
 	b.appendTo("k", 0, 8191, "x").want(http.StatusOK, "")
 	b.appendTo("k", 0, 8192, "x").want(http.StatusTooManyRequests, "many files")
-	b.announce("one more", fileSpec{"a", 1}).want(http.StatusTooManyRequests, "many files")
+	b.announce("one more", fileSpec{Name: "a", Size: 1}).want(http.StatusTooManyRequests, "many files")
 
 	allowOnly(g.messages, 0)
 	b.finish("k", office, "").want(http.StatusTooManyRequests, "many files")
@@ -173,7 +173,7 @@ func TestUploadRateLimits(t *testing.T) {
 	host := newGuest(s.chat.Host())
 	allowOnly(host.uploads, 0)
 	allowOnly(host.volume, 0)
-	wantEqual(t, "the host is limited", host.admit([]fileSpec{{"a", 1}}) != nil || !host.hasVolume(), false)
+	wantEqual(t, "the host is limited", host.admit([]fileSpec{{Name: "a", Size: 1}}) != nil || !host.hasVolume(), false)
 }
 
 func TestLocationIsRemovedUnlessKept(t *testing.T) {
@@ -204,7 +204,7 @@ func TestRemainingLocationIsReported(t *testing.T) {
 func TestOversizedAppendIsRejectedBeforeItsBody(t *testing.T) {
 	s := startServer(t)
 	b := joined(t, s, "Mia")
-	b.announce("k", fileSpec{"a", 1 << 20})
+	b.announce("k", fileSpec{Name: "a", Size: 1 << 20})
 	response := must(http.ReadResponse(bufio.NewReader(b.startAppend(s, "k", 1<<20+1, "")), nil))
 	wantEqual(t, string(must(io.ReadAll(response.Body))), response.StatusCode, http.StatusRequestEntityTooLarge)
 }
@@ -214,14 +214,14 @@ func TestRetriesDoNotRestartATransfer(t *testing.T) {
 	b := joined(t, s, "Mia")
 	g := onlyGuest(s)
 	b.stageAll("k", "a", "content")
-	wantEqual(t, "error of a concurrent start", g.transfers.start(g.seat, "k", []fileSpec{{"a", 7}}), nil)
+	wantEqual(t, "error of a concurrent start", g.transfers.start(g.seat, "k", []fileSpec{{Name: "a", Size: 7}}), nil)
 	b.do("GET", "/api/uploads/k", "").want(http.StatusOK, "[7]")
 	g.once("k", func() error {
-		b.announce("k", fileSpec{"a", 7}).want(http.StatusTooManyRequests, "still being sent")
+		b.announce("k", fileSpec{Name: "a", Size: 7}).want(http.StatusTooManyRequests, "still being sent")
 		return errLocationRemains
 	})
 	allowOnly(g.queries, 0)
-	b.announce("k", fileSpec{"a", 7}).want(http.StatusTooManyRequests, "many files")
+	b.announce("k", fileSpec{Name: "a", Size: 7}).want(http.StatusTooManyRequests, "many files")
 	b.do("GET", "/api/uploads/k", "").want(http.StatusTooManyRequests, "many files")
 	b.do("GET", "/api/batches/0", "").want(http.StatusTooManyRequests, "many files")
 }

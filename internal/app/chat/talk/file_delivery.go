@@ -1,0 +1,169 @@
+package talk
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// A whisper carries only the offer of a file. The recipient's chat downloads the file automatically and then
+// acknowledges it, so that the sender knows when it is safe to leave.
+
+const (
+	// maxPrefetch limits the bytes from one sender that were downloaded automatically and not opened yet.
+	maxPrefetch = 256 << 20
+	// maxPrefetchTotal is that limit for all senders together. Half of Limits.Inbox applies if that is less.
+	maxPrefetchTotal = 2 << 30
+	// maxPendingFiles limits the files of one sender that an attempt considers. It prefers the latest.
+	maxPendingFiles = MaxBatch
+	// maxPrefetchPause limits the exponential backoff between attempts, which starts at retryDelay.
+	maxPrefetchPause = 5 * time.Minute
+)
+
+// A fileDelivery is the part of an entry that tracks a whispered file.
+type fileDelivery struct {
+	// FilePending means that the recipient's chat has not acknowledged the file yet. Both chats store it.
+	FilePending bool `json:"file_pending,omitempty"`
+	// PrefetchedFor is the budget that an automatic download is charged to, until the recipient opens the
+	// file. Meanwhile the file is not evicted like a cached copy.
+	PrefetchedFor string `json:"prefetched_for,omitempty"`
+
+	isCorrupt bool // the sender's file did not match its digest, so it is not downloaded automatically again
+	isOpened  bool // the recipient has opened the file in this run
+}
+
+// shownState returns the state of a whisper for its author.
+func (e *entry) shownState() State {
+	hasOffer := e.State == Delivered || e.State == Held
+	if hasOffer && e.FilePending {
+		return Offered
+	}
+	return e.State
+}
+
+// expectFile starts tracking the file of a new whisper between two chats. The caller must hold mu.
+func (c *Chat) expectFile(e *entry) {
+	e.FilePending = e.File != File{} && e.From.Node != e.To.Node
+	if e.FilePending && e.Incoming {
+		c.fetchWhispered(e.From.Node)
+	}
+}
+
+// fetchWhispered starts or wakes the goroutine that receives a peer's pending files. The caller must hold mu.
+func (c *Chat) fetchWhispered(from zyre.ID) {
+	if wake := c.files.prefetching[from]; wake != nil {
+		wake.raise()
+		return
+	}
+	if p := c.peers[from]; p == nil || !p.isChat || c.ctx.Err() != nil {
+		return
+	}
+	wake := newSignal()
+	c.files.prefetching[from] = wake
+	c.running.Go(func() { c.prefetchLoop(from, wake) })
+}
+
+func (c *Chat) prefetchLoop(from zyre.ID, wake signal) {
+	for pause := retryDelay; c.ctx.Err() == nil; pause = min(2*pause, maxPrefetchPause) {
+		pending := c.nextPending(from)
+		if len(pending) == 0 {
+			return
+		}
+		for _, e := range pending {
+			c.receiveFile(e)
+		}
+		ctx, cancel := context.WithTimeout(c.ctx, pause)
+		if wake.wait(ctx) {
+			pause = retryDelay
+		}
+		cancel()
+		c.pause(minSaveInterval) // a flood of offers must not cause one pass each
+	}
+}
+
+// nextPending returns the unacknowledged files of an online peer. If there are none, prefetchLoop must return.
+func (c *Chat) nextPending(from zyre.ID) (pending []*entry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	p := c.peers[from]
+	for _, e := range c.room(Whispers).entries {
+		if p != nil && e.FilePending && e.From.Node == from && p.isMember(e.Member) && e.State != Failed {
+			pending = append(pending, e)
+		}
+	}
+	if len(pending) == 0 {
+		delete(c.files.prefetching, from)
+	}
+	return pending[max(0, len(pending)-maxPendingFiles):]
+}
+
+// isMember reports whether the peer's key has an authenticated name. Every peer matches the empty name.
+func (p *peer) isMember(name string) bool { return name == "" || p.member == name }
+
+// receiveFile makes one attempt to download and acknowledge a file. After a failure, it remains on offer.
+func (c *Chat) receiveFile(e *entry) {
+	m, isAllowed := c.chargePrefetch(e)
+	var err error
+	if isAllowed {
+		_, err = c.ensureStored(c.ctx, &download{Message: m, isPrefetch: true})
+	}
+	isStored := c.files.has(c.ctx, m.File)
+	usesSpace := isStored || c.files.exists(partName(m))
+	isAcknowledged := isStored && c.Acknowledge(c.ctx, m) == nil
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e.FilePending = !isAcknowledged
+	e.isCorrupt = e.isCorrupt || errors.Is(err, errWrongContent)
+	if !usesSpace {
+		e.PrefetchedFor = ""
+	}
+	if isStored || e.PrefetchedFor != "" {
+		c.store(e)
+	}
+}
+
+// chargePrefetch charges a file to its sender's budget, and reports whether it fits.
+func (c *Chat) chargePrefetch(e *entry) (m Message, fits bool) {
+	from := c.budgetOf(e.From.Node)
+	sender := hashOf([]string{from.key.String(), from.node.String()}).String()
+	totalLimit := int64(maxPrefetchTotal)
+	if inbox := c.files.limits.Inbox; inbox > 0 {
+		totalLimit = min(totalLimit, inbox/2) // leaves space for what the user asks for
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	whispers := c.room(Whispers)
+	own, total := e.File.Size, e.File.Size
+	for _, other := range whispers.entries {
+		if other == e || other.PrefetchedFor == "" {
+			continue
+		}
+		total += other.File.Size
+		if other.PrefetchedFor == sender {
+			own += other.File.Size
+		}
+	}
+	isWanted := whispers.byID[e.ID] == e && !e.isCorrupt && !e.isOpened && from != budget{}
+	if fits = isWanted && own <= maxPrefetch && total <= totalLimit; fits {
+		e.PrefetchedFor = sender
+	}
+	return c.host.view(e), fits
+}
+
+// markOpened makes a whispered file an ordinary cached copy, which frees its sender's budget.
+func (s *Seat) markOpened(f File) {
+	c := s.chat
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.room(Whispers).entries {
+		isTracked := e.FilePending || e.PrefetchedFor != ""
+		if isTracked && e.Incoming && e.File == f && s.sees(e) {
+			e.PrefetchedFor = ""
+			e.isOpened = true
+			c.store(e)
+			c.fetchWhispered(e.From.Node)
+		}
+	}
+}

@@ -1,0 +1,224 @@
+package talk
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"io"
+	"maps"
+	"os"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// verifyStep is how many bytes of a saved file are verified between two signs of progress.
+const verifyStep = 8 << 20
+
+// errNoFile is also the response to a caller who may not have a file, so that it reveals nothing.
+var errNoFile = service.Fail(404, "this chat does not have the file")
+
+// A SavedFile is an attachment that an inbox has received. The user may have changed or removed it since.
+type SavedFile struct {
+	ID   string // of its message, if that is known
+	Room string
+	Path string
+}
+
+// ServeInbox lets the people in a room download its attachments from an inbox. find returns those with a digest.
+func (c *Chat) ServeInbox(find func(sum string) []SavedFile) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.files.inbox = find
+}
+
+// savedFiles returns the inbox's copies of a file that were sent to certain rooms.
+func (c *Chat) savedFiles(sum string, isInRoom func(string) bool) []SavedFile {
+	c.mu.Lock()
+	find := c.files.inbox
+	c.mu.Unlock()
+	if find == nil {
+		return nil
+	}
+	return slices.DeleteFunc(find(sum), func(f SavedFile) bool { return !isInRoom(f.Room) || c.IsDeleted(f.Room, f.ID) })
+}
+
+// openSaved opens the first file that still has a digest, so that the user's edits are never sent. It returns
+// nil if there is none. Unless call is nil, it keeps that from timing out meanwhile.
+func openSaved(ctx context.Context, files []SavedFile, want string, call *service.Request) *os.File {
+	for _, saved := range files {
+		if info, err := os.Lstat(saved.Path); err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		file, err := os.Open(saved.Path)
+		if err != nil {
+			continue
+		}
+		sum := sha256.New()
+		for err == nil {
+			if _, err = io.CopyN(sum, contextReader{ctx, file}, verifyStep); err == nil && call != nil {
+				err = call.Send(ctx, nil)
+			}
+		}
+		if err == io.EOF && hexSum(sum) == want {
+			return file
+		}
+		file.Close()
+	}
+	return nil
+}
+
+// caller returns a copy of the peer that has made a call, or nil if it has left.
+func (c *Chat) caller(call *service.Request) *peer {
+	// The node is ahead of c.peers while events are queued.
+	if p, isOnline := c.node.Peer(call.Caller); isOnline {
+		caller := &peer{id: p.ID, key: call.CallerKey, rooms: map[string]bool{}}
+		for _, room := range p.Groups {
+			caller.rooms[room] = true
+		}
+		if identity, _ := c.node.Identity(p.ID); identity.Key == call.CallerKey {
+			caller.member = identity.Name
+		}
+		return caller
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if p := c.peers[call.Caller]; p != nil {
+		return &peer{id: p.id, rooms: maps.Clone(p.rooms)}
+	}
+	return nil
+}
+
+// wasSentTo reports whether a peer is in the audience of an entry.
+func (e *entry) wasSentTo(p *peer) bool {
+	if e.Room != Whispers {
+		return p.rooms[e.Room]
+	}
+	if e.With != nil {
+		return slices.ContainsFunc(e.With, func(one participant) bool { return one.Node == p.id && one.Key == p.key })
+	}
+	return e.Outgoing && e.To.Node == p.id && p.isMember(e.Receiver.Member)
+}
+
+// withFile returns the entries that refer to a file. The caller must hold mu.
+func (c *Chat) withFile(sum string) (entries []*entry) {
+	for _, r := range c.rooms {
+		for _, e := range r.entries {
+			if e.File.SHA256 == sum {
+				entries = append(entries, e)
+			}
+		}
+	}
+	return entries
+}
+
+// mayFetch reports whether a stored file was sent to a peer. Anybody can write a message with any digest, so
+// only this chat's own messages grant access to a file in one of its own whispers or notes.
+func (c *Chat) mayFetch(p *peer, sum string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	entries := c.withFile(sum)
+	isPrivate := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
+	grants := func(e *entry) bool { return e.wasSentTo(p) && (e.Outgoing || !isPrivate) }
+	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }
+	return slices.ContainsFunc(entries, grants) || slices.ContainsFunc(c.offers, isOffered)
+}
+
+// IsSendingFile reports whether another chat is fetching an attachment from this one.
+func (c *Chat) IsSendingFile() bool { return c.serving.Load() > 0 }
+
+func (c *Chat) serveFile(ctx context.Context, call *service.Request) ([]byte, error) {
+	var request fileRequest
+	isJSON := json.Unmarshal(call.Body, &request) == nil
+	switch {
+	case isJSON && request.Offers != nil:
+		return c.serveOffers(call.Caller, *request.Offers)
+	case !isJSON || !isHex(request.SHA256, sumDigits) || request.Offset < 0:
+		return nil, service.Fail(400, "malformed file request")
+	}
+	caller := c.caller(call)
+	if caller == nil {
+		return nil, errNoFile
+	}
+	var file *os.File
+	if c.mayFetch(caller, request.SHA256) {
+		if request.Preview {
+			return c.servePreview(ctx, request.SHA256)
+		}
+		file, _ = os.Open(c.files.path(request.SHA256)) // the inbox may still have it
+	}
+	c.serving.Add(1)
+	defer c.serving.Add(-1)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.ctx, cancel)() // a long transfer does not hold up Close
+	if file == nil && !request.Preview {
+		file = openSaved(ctx, c.savedFiles(request.SHA256, func(room string) bool { return caller.rooms[room] }), request.SHA256, call)
+	}
+	if file == nil {
+		return nil, errNoFile
+	}
+	defer file.Close()
+	piece := make([]byte, filePiece)
+	for offset := request.Offset; ; offset += filePiece {
+		n, err := file.ReadAt(piece, offset)
+		if err == io.EOF {
+			c.reportFetchedByPeer(request, caller)
+			return piece[:n], nil
+		}
+		if err == nil {
+			_, err = os.Stat(file.Name()) // deleting the message stops a running transfer
+		}
+		if err == nil {
+			err = call.Send(ctx, piece)
+		}
+		if err != nil {
+			return nil, service.Fail(502, "this chat has stopped sending the file")
+		}
+	}
+}
+
+func (c *Chat) reportFetchedByPeer(request fileRequest, caller *peer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var who Who
+	if p := c.peers[caller.id]; p != nil {
+		who = c.forDisplay(p.who())
+	}
+	for _, e := range c.withFile(request.SHA256) {
+		if !e.Outgoing || !e.wasSentTo(caller) {
+			continue
+		}
+		c.reportFetched(e, who, request.Inbox)
+		isAcknowledged := request.Offset == e.File.Size && e.To.Node == caller.id
+		if isAcknowledged && e.FilePending {
+			e.FilePending = false
+			c.store(e)
+			if e.State != Waiting {
+				c.emitMessage(Changed, e)
+			}
+		}
+	}
+}
+
+func (c *Chat) reportFetchedByGuest(m Message, guest Who) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.host.entry(m.ID); e != nil {
+		c.reportFetched(e, guest, false)
+	}
+}
+
+// reportFetched tells the host, once per person, that somebody has fetched one of the host's files. The
+// caller must hold mu.
+func (c *Chat) reportFetched(e *entry, by Who, toInbox bool) {
+	isOwn := c.host.wrote(e) && e.To == e.firstRecipient()
+	if !isOwn || slices.Contains(e.fetchedBy, by.Address) || len(e.fetchedBy) >= maxFetchReports {
+		return
+	}
+	e.fetchedBy = append(e.fetchedBy, by.Address)
+	c.emitToHost(Event{Kind: Taken, Room: e.Room, Message: c.host.view(e), Who: by, ToInbox: toInbox})
+}
+
+// maxFetchReports limits the Taken events for one attachment.
+const maxFetchReports = 1000

@@ -11,11 +11,11 @@ import (
 // jsonMessage is a message of a chat, as --json prints it.
 type jsonMessage struct {
 	console.JSONEvent
-	ID    string     `json:"id,omitempty"`
-	With  []string   `json:"with,omitempty"` // the IDs that /with needs for a reply
 	Time  time.Time  `json:"time"`
 	Guest *jsonGuest `json:"guest,omitempty"`
 	File  *jsonFile  `json:"file,omitempty"`
+	ID    string     `json:"id,omitempty"`
+	With  []string   `json:"with,omitempty"` // the IDs that /with needs for a reply
 }
 
 type jsonGuest struct {

@@ -95,6 +95,7 @@ type Chat struct {
 	syncQueue  []syncTask
 	syncing    bool // a task has left syncQueue, and may still be running
 	outbox     outbox
+	clones     cloneWatch
 	noticed    map[string][]string // the topics of noticeOnce, by format
 	offers     []offer
 	lastOffer  int64 // the Number of the latest offer, which may have been deleted
@@ -116,6 +117,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 		c.onSend = opt.OnSend
 	}
 	c.isEncrypted = cfg.Security != nil
+	c.clones.hasFixedID = cfg.ID != zyre.ID{}
 	c.joined = slices.Clone(cfg.Groups)
 	if opt.Dir != "" {
 		if err := c.openState(&cfg, opt); err != nil {
@@ -137,6 +139,7 @@ func Start(ctx context.Context, cfg zyre.Config, opt Options) (*Chat, error) {
 	}
 	c.ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	c.host.name = validName(c.node.Name())
+	c.watchClones(cfg)
 	if err := c.begin(); err != nil {
 		return nil, errors.Join(err, c.Close(ctx), c.node.Close(ctx))
 	}
@@ -161,6 +164,7 @@ func newChat(cluster string, opt Options) *Chat {
 		guests:      map[string]*Seat{},
 		lookalikes:  lookalikes{isStale: true},
 		outbox:      newOutbox(),
+		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
 		noticed:     map[string][]string{},
 	}
 	if c.now == nil {
@@ -181,7 +185,7 @@ func unique(names []string) (once []string) {
 
 // headers returns a copy of the user's headers with Header added.
 func (c *Chat) headers(own map[string]string) map[string]string {
-	words := []string{version, flagFiles, flagDelete, flagParties}
+	words := []string{version, flagFiles, flagDelete, flagParties, flagClones}
 	if c.state != nil {
 		words = append(words, flagPersistent)
 	}
@@ -249,7 +253,7 @@ func (c *Chat) Close(ctx context.Context) (err error) {
 		if saveErr := c.save(); saveErr != nil {
 			err = errors.Join(err, fmt.Errorf("the latest messages are not saved: %w", saveErr))
 		}
-		err = errors.Join(err, c.files.close(), c.state.close())
+		err = errors.Join(err, c.files.close(), c.yieldToClone(), c.state.close())
 	})
 	return err
 }

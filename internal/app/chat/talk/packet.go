@@ -22,6 +22,7 @@ const (
 	flagFiles      = "files"   // the chat serves previews and offers
 	flagDelete     = "delete"  // the chat accepts deletions
 	flagParties    = "with"    // the chat supports private conversations
+	flagClones     = "clones"  // the chat exchanges the claims that detect clones
 
 	clusterHeader = "X-ZYRE-CLUSTER"
 	// commandHeader names a short-lived zyre command, such as ping, that is not a person.
@@ -39,6 +40,7 @@ type packet struct {
 	Record   *record   `json:"record,omitempty"`
 	Presence *presence `json:"presence,omitempty"`
 	Receipt  *receipt  `json:"receipt,omitempty"`
+	Run      *runClaim `json:"run,omitempty"`
 }
 
 // A receipt reports the final state of a whisper that was held for a guest.
@@ -142,6 +144,8 @@ func (c *Chat) receivePacket(p *peer, text []byte) {
 	switch {
 	case in.Record != nil:
 		c.receiveRecord(p, *in.Record)
+	case in.Run != nil:
+		c.receiveRun(p, in.Run)
 	case in.Presence != nil:
 		c.receivePresence(p, in.Presence)
 	case in.Receipt != nil:

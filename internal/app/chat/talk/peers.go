@@ -55,6 +55,9 @@ type peer struct {
 
 	hasPresence bool                        // it has been sent this chat's current presence
 	fetched     map[string]map[int64]digest // by room and day: its digest at the last complete fetch
+
+	otherRun      *runClaim // the reply to its last claim
+	needsOtherRun bool      // that reply has not been sent yet
 }
 
 func (p *peer) who() Who {
@@ -108,7 +111,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	p.isPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
-	p.flags = slices.DeleteFunc([]string{flagDelete, flagParties}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
+	p.flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })
 	// Another key may have taken over the ID while the event was queued.
 	if identity, ok := c.node.Identity(p.id); ok && identity.Key.String() == ev.Headers[zre.KeyHeader] {
 		p.key = identity.Key
@@ -231,6 +234,9 @@ func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 	for id, p := range c.peers {
 		if p.isChat && !p.hasPresence {
 			due[id] = append(due[id], packet{Presence: own})
+		}
+		for _, claim := range c.takeDueClaims(p) {
+			due[id] = append(due[id], claim)
 		}
 		p.hasPresence = true
 	}

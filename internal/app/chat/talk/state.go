@@ -78,7 +78,7 @@ type profile struct {
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
 // chat runs without storing anything. The only error is an *InUseError.
 func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
-	name := "open"
+	name := OpenMeshDir
 	if opt.Mesh != "" || cfg.Cluster != "" {
 		name = hashOf([]string{opt.Mesh, cfg.Cluster}).String()
 	}

@@ -1,0 +1,46 @@
+package talk
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestOnlyAFreshClaimWithTheOwnKeyProvesAClone(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version, flagClones)
+	claim := func(key string, run digest, later ...digest) *runClaim {
+		f.signer = keyOf(key)
+		f.signClaim(&runClaim{Run: run, Later: later})
+		return f.clones.own
+	}
+	earlier := digest{1}
+	own := digest{5}
+	edited := claim("ann", earlier)
+	edited.Later = []digest{own}
+	harmless := map[string]*runClaim{
+		"another key":         claim("bob", earlier, own),
+		"before this run":     claim("ann", earlier, digest{2}),
+		"from this run":       claim("ann", own, own),
+		"from a later run":    claim("ann", digest{9}),
+		"edited":              edited,
+		"without a signature": {Node: f.node.ID(), Run: earlier, Later: []digest{own}},
+	}
+	proof := claim("ann", earlier, own)
+	claim("ann", own)
+	for name, in := range harmless {
+		f.receive(bobID, packet{Run: in})
+		wantEqual(t, name, f.clones.isProven, false)
+	}
+	wantEqual(t, "lists only the later run", slices.Equal(f.clones.own.Later, []digest{{9}}), true)
+	f.receive(bobID, packet{Run: proof})
+	f.receive(bobID, packet{Run: proof})
+	wantEqual(t, "a proof", f.clones.isProven, true)
+	f.clones.isProven = false // the fixture has no identity to delete
+
+	for i := range maxContacts + 1 {
+		f.receiveRun(f.peers[bobID], &runClaim{Node: zyre.ID{1, byte(i), byte(i >> 8)}, Signature: proof.Signature})
+	}
+	wantEqual(t, "stored claims", len(f.clones.latest), maxContacts)
+}

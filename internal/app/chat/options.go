@@ -24,6 +24,12 @@ type Options struct {
 	// Open shows the user's own window in the browser. The session then keeps running after piped
 	// input has ended.
 	Open bool
+	// Background, with Open, starts no browser.
+	Background bool
+	// Autostart is what the window's switch turns on and off.
+	Autostart Autostart
+	// Notices are shown at the start, both in the terminal and in the window.
+	Notices []string
 	// HasNoInput means that nobody can type, as after a start from a desktop menu. With Open, the session then
 	// prints no messages, because its output would end up in the system log.
 	HasNoInput bool

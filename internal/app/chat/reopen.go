@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
@@ -37,15 +38,41 @@ func StartOrReopen(ctx context.Context, cfg zyre.Config, opt talk.Options) (core
 			return nil, links, nil
 		}
 		if lifecycle.Pause(waiting, pollInterval) != nil {
-			return nil, web.Links{}, fmt.Errorf("%w, but its window cannot be opened (%v): quit that chat, or choose another directory with --state", inUse, err)
+			return nil, web.Links{}, reopenFailure(inUse, err)
 		}
 	}
+}
+
+// ShowRunning calls ShowWindow for the first of dirs in which a chat is running, if there is one.
+func ShowRunning(ctx context.Context, dirs []string, opt Options) (isRunning bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, reopenTimeout)
+	defer cancel()
+	for {
+		i := slices.IndexFunc(dirs, talk.IsRunning)
+		if i < 0 {
+			return false, nil
+		}
+		links, err := web.Reopen(ctx, dirs[i])
+		if err == nil {
+			return true, ShowWindow(links, opt)
+		}
+		if lifecycle.Pause(ctx, pollInterval) != nil {
+			return true, reopenFailure(&talk.InUseError{Dir: dirs[i]}, err)
+		}
+	}
+}
+
+func reopenFailure(inUse *talk.InUseError, err error) error {
+	return fmt.Errorf("%w, but its window cannot be opened (%v): quit that chat, or choose another directory with --state", inUse, err)
 }
 
 // ShowWindow opens the window of a chat that runs in another process, or prints its URL as JSON.
 func ShowWindow(links web.Links, opt Options) error {
 	out := console.NewPrinter(opt.Stdout, opt.JSON)
 	fmt.Fprintln(opt.Stderr, "The chat is already running, and keeps the options that it was started with.")
+	if opt.Background {
+		return nil
+	}
 	if opt.JSON {
 		printWindow(out, links.Private)
 		return out.Flush()

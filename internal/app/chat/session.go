@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/app/chat/desktop"
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
 	"github.com/zyremesh/go-zyre/internal/app/chat/web"
@@ -34,6 +35,8 @@ type Session struct {
 	controls       *controls
 	files          *transfers
 	levels         notifyLevels
+	notifier       *desktop.Notifier
+	usesDesktop    bool      // messages cause desktop notifications
 	joinBurstStart time.Time // when peers last began to connect all at once
 	isPiped        bool      // input comes from a script, and the exit code reports whether it was sent
 
@@ -67,6 +70,8 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 		style:          ui.NewStyle(screen.Palette(), core.Host()),
 		out:            console.NewPrinter(opt.Stdout, opt.JSON),
 		files:          newTransfers(core, opt),
+		notifier:       desktop.NewNotifier(),
+		usesDesktop:    opt.Background,
 		isPiped:        ui.IsPiped(screen),
 		room:           core.Rooms()[0],
 		joinBurstStart: time.Now(),
@@ -81,6 +86,7 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 	if opt.Open && opt.HasNoInput && !opt.JSON {
 		c.display = ui.NoticesOnly(c.display)
 	}
+	c.display = notifyingDisplay{c.display, c}
 	return c
 }
 
@@ -129,6 +135,7 @@ func (c *Session) begin(ctx context.Context) error {
 		c.openWindow()
 	}
 	c.takeEvents()
+	c.usesDesktop = c.opt.Open || !c.isPiped // only now, because the user is about to see the stored history
 	c.screen.Start(c.talk, c.style, c.complete)
 	return nil
 }
@@ -147,6 +154,9 @@ func (c *Session) welcome() {
 	if c.opt.Warning != "" {
 		c.note("%s", c.opt.Warning)
 	}
+	for _, text := range c.opt.Notices {
+		c.notify(text)
+	}
 }
 
 // loop is the event loop. It runs until the user quits, the input ends or ctx is canceled.
@@ -156,6 +166,7 @@ func (c *Session) loop(ctx context.Context) error {
 	defer close(c.ended)
 	defer cancel()
 	c.stop = cancel
+	c.running.Go(func() { c.runNotifier(ctx) })
 	isService := c.opt.Open || c.server != nil
 
 	lines := make(chan ui.Input)
@@ -184,7 +195,11 @@ func (c *Session) loop(ctx context.Context) error {
 			return c.finish(ctx)
 		}
 	}
-	c.awaitLastWhispers(ctx)
+	select {
+	case <-c.talk.Cloned(): // any delay would let it receive more of the clone's whispers
+	default:
+		c.awaitLastWhispers(ctx)
+	}
 	return nil
 }
 
@@ -195,6 +210,8 @@ func (c *Session) step(ctx context.Context, lines <-chan ui.Input) (in ui.Input,
 	}
 	select {
 	case <-ctx.Done():
+	case <-c.talk.Cloned():
+		c.stop()
 	case <-c.talk.Events().Ready():
 		c.takeEvents()
 	case ev := <-c.files.events:

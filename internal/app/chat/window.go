@@ -43,6 +43,9 @@ func (c *Session) openWindow() {
 	if c.opt.Warning != "" {
 		c.window.Notify("This chat is " + c.opt.Warning + ".")
 	}
+	if c.opt.Background {
+		return
+	}
 	links := c.window.Links()
 	if c.out.JSON {
 		printWindow(c.out, links.Private)
@@ -50,6 +53,11 @@ func (c *Session) openWindow() {
 		return
 	}
 	c.note("Opening your window in the browser. To open it again, run zyre chat --open.")
+	c.browse(links)
+}
+
+// browse opens the window in the user's browser.
+func (c *Session) browse(links web.Links) {
 	c.running.Go(func() {
 		select {
 		case err := <-startBrowser(links.Browser):

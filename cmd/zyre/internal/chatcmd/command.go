@@ -51,6 +51,9 @@ Marks show whether you can trust a name:
 --open also shows the chat in your browser, and needs no terminal. If the chat
 is already running, --open opens another browser window for that chat. With
 --json, zyre prints the window's one-time URL instead of starting a browser.
+Unless you pass security options, --open and --autostart reuse the options of
+your last chat if that was encrypted. While no window is open, whispers and
+mentions appear as desktop notifications.
 
 --web prints a link and a QR code with which guests can join from a browser,
 without installing zyre.
@@ -68,6 +71,8 @@ type settings struct {
 	wait       time.Duration
 	lines      bool
 	open       bool
+	background bool
+	autostart  string
 	state      string
 	noHistory  bool
 	maxUpload  string
@@ -75,6 +80,8 @@ type settings struct {
 	web        web.Options
 	content    content.Options
 	limitFlags publishcmd.InboxFlags
+
+	notices []string // for chat.Options
 }
 
 // New returns the command "chat".
@@ -94,7 +101,10 @@ func New() *cobra.Command {
 			if err := s.check(cmd); err != nil {
 				return err
 			}
-			return s.run(cmd)
+			if cmd.Flags().Changed("autostart") {
+				return s.setAutostart(cmd)
+			}
+			return s.launch(cmd)
 		},
 	}
 	fs := cmd.Flags()
@@ -103,6 +113,8 @@ func New() *cobra.Command {
 		"configuration directory)")
 	fs.BoolVar(&s.noHistory, "no-history", false, "store no history, and ask other chats not to store\nyour messages")
 	fs.BoolVar(&s.open, "open", false, "open the chat in your browser ($BROWSER); if a chat is\nalready running, open that one")
+	fs.BoolVar(&s.background, "background", false, "like --open, but open no window and read no input")
+	fs.StringVar(&s.autostart, "autostart", "", "turn starting this chat at login `on|off`, and exit")
 	fs.StringVar(&s.web.Address, "web", "", "serve a page for guests at this `address`: host:port,\nor :port for all interfaces")
 	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page over HTTPS, with the certificate in this\nPEM `file`")
 	cli.PathVar(fs, &s.web.KeyFile, "web-key", "PEM `file` with the key of --web-cert")
@@ -149,14 +161,19 @@ func (s *settings) applyLimits() error {
 	return nil
 }
 
+// isPerson reports whether a person uses the chat, as opposed to a script.
+func (s *settings) isPerson(cmd *cobra.Command) bool {
+	isTyping := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
+	return isTyping || s.open
+}
+
 // talkOptions decides what the chat stores. A script stores nothing unless it passes --state.
 func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
-	isTyping := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
-	isPerson := isTyping || s.open
+	isPerson := s.isPerson(cmd)
 	opt.Dir = s.state
 	opt.Files = s.limits
-	if isPerson && !cmd.Flags().Changed("state") {
-		opt.Dir = cli.DefaultChatState()
+	if isPerson {
+		opt.Dir = s.stateRoot(cmd)
 	}
 	remembers := isPerson || opt.Dir != ""
 	switch {
@@ -215,6 +232,7 @@ func (s *settings) run(cmd *cobra.Command) error {
 		scr.Close()
 		return chat.ShowWindow(links, s.sessionOptions(cmd))
 	}
+	s.recordRun(cmd, core.Dir(), cfg.Security != nil)
 	delivery.Attach(core.Node())
 	report := zrelog.Attach(core.Node(), s.mesh.Reports())
 	defer report.Close()
@@ -249,7 +267,10 @@ func (s *settings) sessionOptions(cmd *cobra.Command) chat.Options {
 		Wait:        s.wait,
 		Web:         s.web,
 		Open:        s.open,
-		HasNoInput:  ui.IsNullDevice(cmd.InOrStdin()),
+		HasNoInput:  s.hasNoInput(cmd),
+		Background:  s.background,
+		Autostart:   s.loginItem(cmd, profileFlags...),
+		Notices:     s.notices,
 		Content:     s.content,
 		Secrets:     s.mesh.Secrets,
 		MTU:         s.mesh.MTU(),

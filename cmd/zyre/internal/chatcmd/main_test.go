@@ -1,6 +1,7 @@
 package chatcmd
 
 import (
+	"os"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -9,5 +10,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	os.Unsetenv("DBUS_SESSION_BUS_ADDRESS") // keeps notifications off the developer's desktop
 	clitest.Main(m, clitest.Root(New, peerscmd.NewListen, peerscmd.NewWhisper, publishcmd.NewPublish), clitest.IgnoreProbe())
 }

@@ -1,0 +1,85 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/chat/desktop"
+	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
+	"github.com/zyremesh/go-zyre/internal/app/chat/ui"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+// maxExcerpt limits the text of a notification, in characters.
+const maxExcerpt = 200
+
+// A notifyingDisplay also shows messages as desktop notifications while no window is open.
+type notifyingDisplay struct {
+	ui.Display
+	session *Session
+}
+
+func (d notifyingDisplay) Said(m talk.Message) {
+	d.Display.Said(m)
+	if d.session.shouldNotify(m) {
+		d.session.showOnDesktop(m)
+	}
+}
+
+// Recalled notifies the user of the latest message that they have missed.
+func (d notifyingDisplay) Recalled(room string, messages []talk.Message) {
+	d.Display.Recalled(room, messages)
+	for _, m := range slices.Backward(messages) {
+		if m.Unread && d.session.shouldNotify(m) {
+			d.session.showOnDesktop(m)
+			return
+		}
+	}
+}
+
+func (d notifyingDisplay) Deleted(m talk.Message) {
+	d.Display.Deleted(m)
+	d.session.notifier.Withdraw(m.ID)
+}
+
+// runNotifier shows desktop notifications until ctx ends.
+func (c *Session) runNotifier(ctx context.Context) {
+	c.notifier.Run(ctx, func(err error) {
+		if !errors.Is(err, desktop.ErrNoDesktop) {
+			c.note("Cannot show desktop notifications: %s", console.Escape(err.Error()))
+		}
+	})
+}
+
+func (c *Session) showOnDesktop(m talk.Message) {
+	hasOpenWindow := c.window != nil && c.window.IsOpen()
+	if hasOpenWindow || !c.usesDesktop {
+		return
+	}
+	note := desktop.Notification{Topic: "room " + m.Room, Subject: m.ID, Body: excerpt(m)}
+	place := " in " + m.Room
+	if m.Room == talk.Whispers {
+		note.Topic = "person " + m.From.Node.String() + m.From.Guest
+		place = " (private)"
+	}
+	if m.Party != nil {
+		note.Topic = "party " + m.Party.ID
+	}
+	note.Title = safetext.Line(m.From.String() + place)
+	if c.window != nil {
+		note.OnClick = func() { go c.post(func() { c.browse(c.window.LinksTo(m)) }) }
+	}
+	c.notifier.Show(note)
+}
+
+// excerpt returns the start of a message as one line.
+func excerpt(m talk.Message) string {
+	text := []rune(strings.Join(strings.Fields(m.Text+" "+m.File.Name), " "))
+	if len(text) > maxExcerpt {
+		text = append(text[:maxExcerpt], '…')
+	}
+	return safetext.Line(string(text))
+}

@@ -44,6 +44,19 @@ func (c *Content) publishInPlace(group, path, name string) error {
 	return c.serveFor(group)
 }
 
+// unpublish implements hooks.Content.Unpublish.
+func (c *Content) unpublish(group, name string) error {
+	full, err := storeName(group, name)
+	if err != nil {
+		return err
+	}
+	out, err := c.openOutbox()
+	if err == nil {
+		hooks.Of(out).Forget(full)
+	}
+	return err
+}
+
 // ownName returns the name of a file in the outbox, if this node may publish it.
 func (c *Content) ownName(group, name string) (string, error) {
 	full, err := storeName(group, name)

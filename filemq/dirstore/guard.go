@@ -21,6 +21,7 @@ func (s *Store) setHooks() {
 	h := hooks.Of(s)
 	h.FollowRename = s.followRename
 	h.MarkDeleted = s.markDeleted
+	h.Forget = s.forgetLink
 	h.OpenParts = s.openParts
 	h.DropPart = s.dropIdlePart
 }

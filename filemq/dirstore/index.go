@@ -160,6 +160,17 @@ func (x *index) put(r *record) {
 	}
 }
 
+// drop removes the record of a file, without a change that followers would see.
+func (x *index) drop(path string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if r := x.records[path]; r != nil && !r.entry.Deleted {
+		x.files--
+		x.size -= r.size()
+		delete(x.records, path)
+	}
+}
+
 // close closes the journal.
 func (x *index) close() error {
 	x.mu.Lock()

@@ -52,6 +52,15 @@ func (s *Store) Unlink(name string) bool {
 	return ok
 }
 
+// forgetLink implements hooks.Store.Forget.
+func (s *Store) forgetLink(name string) {
+	s.names.Lock() // keeps the scanner from recording a deletion meanwhile
+	defer s.names.Unlock()
+	if s.Unlink(name) {
+		s.index.drop(name)
+	}
+}
+
 // openDirect opens a regular file at any path.
 func openDirect(path string) (*os.File, stamp, error) {
 	file, err := os.OpenFile(path, os.O_RDONLY|nonblock, 0)

@@ -17,6 +17,8 @@ type Content struct {
 	// PublishInPlace is like PublishTo, but does not require permission to publish the name, as chats
 	// accept attachments without one. The file is not copied, and must stay until the Content is closed.
 	PublishInPlace func(group, path, name string) error
+	// Unpublish undoes PublishInPlace. Unlike RetractFrom, it lets receivers keep their copies.
+	Unpublish func(group, name string) error
 	// Published yields all published files once they have been hashed, and again after each change.
 	// The sequence ends when ctx is done or the Content is closed.
 	Published func(ctx context.Context) iter.Seq[[]File]

@@ -12,6 +12,8 @@ type Store[Entry, Digest any] struct {
 	// MarkDeleted records the deletion of a name that the store has never contained. It does
 	// nothing for other names.
 	MarkDeleted func(name string, at time.Time) error
+	// Forget is like Unlink, but publishes no deletion, so receivers keep their copies.
+	Forget func(name string)
 	// OpenParts returns the digests of the files that are being written, by name. A digest is zero
 	// if it is unknown.
 	OpenParts func() map[string]Digest

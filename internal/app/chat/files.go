@@ -36,6 +36,7 @@ type transfers struct {
 	taken        int                       // number of times that any of them was fetched
 	unpublished  map[string][]talk.Message // by room: attachments that are not published with content
 	isPublishing bool
+	publishedAs  map[string]string       // by message ID: the published name
 	published    map[string]talk.Message // by published name
 	arrived      map[string]bool         // by published name: whether the last transfer succeeded
 	inboxOnly    map[string]bool         // by name: files that were published but not attached
@@ -58,6 +59,7 @@ func newTransfers(core *talk.Chat, opt Options) *transfers {
 		attached:    make(chan struct{}),
 		unfetched:   map[string]talk.Message{},
 		unpublished: map[string][]talk.Message{},
+		publishedAs: map[string]string{},
 		published:   map[string]talk.Message{},
 		arrived:     map[string]bool{},
 		inboxOnly:   map[string]bool{},

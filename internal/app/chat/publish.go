@@ -40,6 +40,9 @@ func (f *transfers) forget(m talk.Message) {
 	if len(f.unpublished[m.Room]) == 0 {
 		delete(f.unpublished, m.Room)
 	}
+	if name, ok := f.publishedAs[m.ID]; ok && f.content != nil {
+		_ = hooks.Of(f.content).Unpublish(m.Room, name) // fails only if publishing has failed too
+	}
 }
 
 // publishAttachments publishes the host's attachments in each room that has a peer who cannot fetch them.
@@ -59,9 +62,10 @@ func (c *Session) publishAttachments() {
 		delete(f.unpublished, room)
 		names := namesInInbox(c.seat.Messages(room, -1))
 		for _, m := range messages {
-			name := cmp.Or(names[m.ID], m.File.Name)
+			name := f.unusedName(cmp.Or(names[m.ID], m.File.Name), m)
 			names[m.ID] = name
 			f.published[name] = m
+			f.publishedAs[m.ID] = name
 			f.arrived[name] = false
 		}
 		attachErr := f.attach()
@@ -73,12 +77,28 @@ func (c *Session) publishAttachments() {
 			return f.publish(messages, names)
 		}, func(err error) {
 			f.isPublishing = false
+			for _, m := range messages {
+				if c.talk.IsDeleted(room, m.ID) { // while it was being published
+					f.forget(m)
+				}
+			}
 			if err != nil {
 				c.note("Chats in %s can /get your files, but some could not be published for older chats and zyre receive: %s.",
 					console.Escape(room), console.Escape(err.Error()))
 			}
 			c.publishAttachments()
 		})
+	}
+}
+
+// unusedName numbers a name that another file in the room was published under, as happens after a deletion.
+func (f *transfers) unusedName(name string, m talk.Message) string {
+	dir, base := path.Split(name)
+	for n := 1; ; n++ {
+		name = dir + talk.Numbered(base, n)
+		if other := f.published[name]; other.Room != m.Room || other.File.SHA256 == m.File.SHA256 {
+			return name
+		}
 	}
 }
 

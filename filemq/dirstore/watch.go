@@ -12,6 +12,10 @@ import (
 	"github.com/fsnotify/fsnotify"
 )
 
+// canWatch is false on MIPS, where fsnotify reads its events from an unaligned buffer. That crashes the
+// program unless the kernel emulates such reads.
+var canWatch = !strings.HasPrefix(runtime.GOARCH, "mips")
+
 // Limits on watches. Beyond them, the directory is only scanned.
 const (
 	maxDirs   = 8192 // the per-user inotify limit on small machines

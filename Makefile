@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -69,7 +69,7 @@ bench-updates: ## compare compression and delta updates with rsync at 20 Mbit/s;
 bench-files: ## measure the CPU time of publish, receive and track for many small files (Linux)
 	interop/bench-files.sh
 
-bench-rest: ## measure the size, memory and wake-ups of idle nodes, and their collector's disk writes (13 minutes; Linux)
+bench-rest: ## measure the size, memory and wake-ups of idle nodes, and their collector's disk writes (19 minutes; Linux)
 	interop/bench-rest.sh
 
 bench-wear: ## measure the disk writes of map keepers, with and without --flush (11 minutes; root, Linux)
@@ -107,6 +107,9 @@ releases: ## test interoperability with every earlier release
 
 interop: ## test with zyre.js, libzmq and zmq4; needs root on Linux
 	interop/run.sh
+
+mips: ## check the size of the MIPS build, and test it in an emulator
+	.ci/run mips
 
 windows: ## test the Windows build under Wine, against nodes on Linux
 	.ci/run windows

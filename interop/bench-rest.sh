@@ -7,9 +7,10 @@
 # by default, and 0 skips it. The log is in a directory under TMPDIR, by default /var/tmp: it has to be on
 # a disk. DEVICE is the program of the nodes, and ZYRE that of the collector. The script builds
 # those that are unset; if only ZYRE is set, it is both. INTERFACE is lo by default; one with IPv4 and
-# IPv6 carries twice as many beacons.
+# IPv6 carries twice as many beacons. SENSOR is the number of seconds for the sensor of
+# docs/guide/devices.md, 300 by default, and 0 skips it. It needs Python.
 set -euo pipefail
-rest=${REST:-60} collect=${COLLECT:-600} settle=10
+rest=${REST:-60} collect=${COLLECT:-600} sensor=${SENSOR:-300} settle=10
 export ZYRE_INTERFACE=${INTERFACE:-lo} TMPDIR=${TMPDIR:-/var/tmp}
 
 dir=$(mktemp -d)
@@ -71,6 +72,32 @@ wakeups() {
 	end
 }
 
+# guide_device measures the node of the guide's sensor, which reports to two gateways every 5 s.
+guide_device() (
+	examples=$(realpath "$(dirname "$0")/../examples/devices")
+	mkdir "$dir/guide"
+	ln -s "$(realpath "$device")" "$dir/guide/zyre"
+	cd "$dir/guide"
+	trap 'kill $(jobs -p); wait' EXIT
+	export PATH=$PWD:$PATH ZYRE_PORT=$port ZYRE_ROSTER=office
+	zyre roster init office >/dev/null
+	for name in gw1 gw2 s1; do zyre roster add $name --out $name >/dev/null; done
+	for name in gw1 gw2; do python3 "$examples/gateway.py" --roster $name --box $name.db & done
+	zyre roster list >/dev/null
+	python3 "$examples/sensor.py" --roster s1 --box s1.db --leaf --low-power &
+	sleep $((2 * settle))
+	pids=("$(pgrep -P $!)")
+	woken=$(switches)
+	written=$(total write_bytes "/proc/${pids[0]}/io")
+	letters=$(wc -l <history.txt)
+	sleep "$sensor"
+	written=$(($(total write_bytes "/proc/${pids[0]}/io") - written))
+	row "sensor, wake-ups" "($(switches) - $woken) / $sensor" "per second"
+	row "sensor, memory" "$(resident) * 1024 / 1e6" MB
+	row "sensor, written" "$written / ($(wc -l <history.txt) - $letters) / 1e3" "KB a letter"
+	row "sensor, written" "$written / $sensor * 86400 / 1e6" "MB a day"
+)
+
 row "program" "$(wc -c <"$device") / 1e6" MB
 wakeups ordinary
 if "$device" listen --low-power --help >/dev/null 2>&1; then wakeups "all with --low-power" --low-power; fi
@@ -78,6 +105,7 @@ if "$device" listen --low-power --help >/dev/null 2>&1; then wakeups "all with -
 mesh --secret-file "$dir/secret"
 row "memory, with a passphrase" "$(resident) * 1024 / 1e6" MB
 end
+((sensor == 0)) || guide_device
 ((collect > 0)) || exit 0
 
 # A shell adds the counts of a child that has exited to its own. So the figure includes what the

@@ -31,12 +31,17 @@
 // expired or was canceled after it was sent may still have been handled. A letter to a service may be
 // handled by two instances if the first one exits or becomes unreachable before its response arrives.
 //
+// Builds for MIPS, and those with the tag nosqlite, have no SQLite. There, opening a box fails with an
+// error that matches errors.ErrUnsupported.
+//
 // # Disk failures
 //
 // Opening a file that is not a box fails. A box logs transactions that take over 5 s, and the
 // following problems:
 //
 //   - If the disk is full, Post fails, pending letters wait, and a closed box may fail to open.
+//   - With less than 1 MiB free, the box forgets delivered letters without a response before their
+//     30 days are over, except the last 2000.
 //   - If the file is moved, removed or replaced, Post fails and no handler runs until you put it
 //     back. Meanwhile, a copy of the box is saved as NAME.saved-NUMBER. The copy remains if the
 //     program exits before you restore the file.

@@ -10,11 +10,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0
 cyclonedx=github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
-targets=(linux/amd64 linux/arm64 linux/arm linux/riscv64 windows/amd64 darwin/amd64 darwin/arm64 freebsd/amd64)
+targets=(linux/amd64 linux/arm64 linux/arm linux/riscv64 linux/mips linux/mipsle windows/amd64 darwin/amd64 darwin/arm64 freebsd/amd64)
 (($# == 0)) || targets=("$@")
 
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
-export SOURCE_DATE_EPOCH CGO_ENABLED=0 GOARM=6 GOFLAGS=-trimpath TZ=UTC LC_ALL=C
+export SOURCE_DATE_EPOCH CGO_ENABLED=0 GOARM=6 GOMIPS=softfloat GOFLAGS=-trimpath TZ=UTC LC_ALL=C
 umask 022
 work=$PWD/dist/build # the contents of the archives and packages
 rm -rf dist
@@ -81,12 +81,18 @@ done
 for target in "${targets[@]}"; do
 	export GOOS=${target%/*} GOARCH=${target#*/}
 	suffix=${VERSION}_${GOOS}_${GOARCH/%arm/armv6}
+	if [[ $GOOS == linux ]]; then
+		install -D -m 644 LICENSE "$work/zyre-device_$suffix/LICENSE"
+	fi
+	if [[ $GOARCH == mips* ]]; then # Routers have little flash, so they get only the smallest build.
+		GOFLAGS="$GOFLAGS -tags=noswim" archive zyre-device "zyre-device_$suffix"
+		continue
+	fi
 	name=zyre_$suffix
 	cp -r "$common" "$work/$name"
 	[[ $GOOS != linux ]] || cp -r packaging/systemd packaging/desktop "$work/$name"
 	archive zyre "$name"
 	[[ $GOOS == linux ]] || continue
-	install -D -m 644 LICENSE "$work/zyre-device_$suffix/LICENSE"
 	archive zyre-device "zyre-device_$suffix"
 	ln -sfn "$name" "$work/package"
 	for packager in deb rpm apk; do

@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -52,6 +53,9 @@ func NewConn(in io.Reader, out, stderr io.Writer) *Conn {
 // UseBox makes Serve open the letter box at path when it starts, and returns the ID that the node
 // must have so that letters reach it after a restart. It creates the box if necessary.
 func (c *Conn) UseBox(ctx context.Context, path string) (id zyre.ID, err error) {
+	if !sqlitefile.Available {
+		return id, sqlitefile.ErrUnavailable
+	}
 	if c.boxTurn, err = postbox.AwaitTurn(ctx, path, c.rawStderr); err != nil {
 		return id, err
 	}

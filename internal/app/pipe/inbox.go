@@ -10,6 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
@@ -25,6 +26,9 @@ type inboxParams struct {
 // inbox starts receiving letters. The client may receive the first one before the response to this
 // request.
 func (s *session) inbox(p inboxParams) (task, error) {
+	if !sqlitefile.Available {
+		return task{}, sqlitefile.ErrUnavailable
+	}
 	name := cmp.Or(p.Service, inboxService)
 	if err := cmp.Or(boxfile.CheckService(name), lookup.CheckOwnService(s.node, name)); err != nil {
 		return task{}, invalidParams(err)
@@ -42,7 +46,8 @@ func (s *session) inbox(p inboxParams) (task, error) {
 		if isAddressedByID && !s.hasStableID {
 			warn(s.stderr, "without --box or --id-file, this node gets a new ID at each start, and misses letters that were posted to the old one")
 		}
-		return emptyResult{}, s.addOffer(name, letterOffer, func() error { return s.mail.box.Receive(name, r.forward) })
+		box := s.mail.box.(*letters.Box)
+		return emptyResult{}, s.addOffer(name, letterOffer, func() error { return box.Receive(name, r.forward) })
 	}}, nil
 }
 

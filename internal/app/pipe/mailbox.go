@@ -11,6 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,8 +25,16 @@ type mailbox struct {
 	recent []postedLetter // the oldest first; only the tasks of postLane change it
 
 	mu   sync.Mutex // held while the box is being opened
-	box  *letters.Box
+	box  letterBox
 	path string // absolute
+}
+
+// A letterBox is a *letters.Box. Naming that type or letters.Handler in a session would link the whole
+// box, and package sql, into builds without SQLite.
+type letterBox interface {
+	Post(context.Context, letters.Letter) (key string, err error)
+	Answer(ctx context.Context, key string) ([]byte, error)
+	Close(context.Context) error
 }
 
 // A postedLetter is a letter that the client has posted.
@@ -41,10 +50,16 @@ type destination struct {
 }
 
 func (mb *mailbox) open(m *service.Mesh, path string) (err error) {
+	if !sqlitefile.Available {
+		return sqlitefile.ErrUnavailable
+	}
 	if mb.path, err = filepath.Abs(path); err != nil {
 		return err
 	}
-	mb.box, err = letters.Open(m, path, letters.Options{})
+	box, err := letters.Open(m, path, letters.Options{})
+	if err == nil {
+		mb.box = box
+	}
 	return err
 }
 

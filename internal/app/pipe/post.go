@@ -9,6 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/app/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/letters"
@@ -64,6 +65,9 @@ func (p *postParams) letter() (l letters.Letter, name string, err error) {
 
 // post responds once the letter is on disk, or with "wait" once the receiver has acknowledged it.
 func (s *session) post(p postParams) (task, error) {
+	if !sqlitefile.Available {
+		return task{}, sqlitefile.ErrUnavailable
+	}
 	l, name, err := p.letter()
 	result := receipt{State: letters.Waiting}
 	t := task{lane: postLane, run: func(ctx context.Context) (_ any, err error) {

@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/gossipcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/keycmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/leasecmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mapcmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/peerscmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/pipecmd"
@@ -35,12 +34,13 @@ type Large struct {
 func New(name string, large Large) *cobra.Command {
 	root := &cobra.Command{Use: name, Short: "Communicate with Zyre nodes on your network"}
 	cli.AddVersionFlag(root)
+	post, inbox, letters := letterCommands()
 	group(root, "talk", "Send and receive messages",
 		cmp.Or(large.Chat, unavailableCommand("chat")),
 		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
 		suggest(peerscmd.NewShout(), "send", "broadcast"),
 		suggest(pubcmd.NewPub(), "topic"), suggest(pubcmd.NewSub(), "subscribe", "topic"),
-		letterscmd.NewPost(), letterscmd.NewInbox(), letterscmd.NewLetters(),
+		post, inbox, letters,
 		callcmd.NewServe(), callcmd.NewCall(),
 		suggest(pipecmd.New(), "rpc", "stdio"))
 	group(root, "share", "Share files and state",

@@ -7,15 +7,30 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logwritecmd"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
 // unavailableCommand returns a hidden command that refers the user to the full program, regardless of its arguments.
 func unavailableCommand(name string) *cobra.Command {
-	why := func(cmd *cobra.Command) string {
+	return refusingCommand(name, func(cmd *cobra.Command) string {
 		program, path, _ := strings.Cut(cmd.CommandPath(), " ")
 		return fmt.Sprintf("%s has no command %q: run \"zyre %s\" from the full program, on any host in the mesh", program, path, path)
+	})
+}
+
+// letterCommands returns the commands that need SQLite, or stand-ins if the build has none.
+func letterCommands() (post, inbox, letters *cobra.Command) {
+	if sqlitefile.Available {
+		return letterscmd.NewPost(), letterscmd.NewInbox(), letterscmd.NewLetters()
 	}
+	why := func(*cobra.Command) string { return sqlitefile.ErrUnavailable.Error() }
+	return refusingCommand("post", why), refusingCommand("inbox", why), refusingCommand("letters", why)
+}
+
+// refusingCommand returns a hidden command that only explains why it cannot run.
+func refusingCommand(name string, why func(*cobra.Command) string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:                name,
 		Hidden:             true,

@@ -43,11 +43,11 @@ func TestAnUnavailableCommandRefersToTheFullProgram(t *testing.T) {
 }
 
 func TestTheSmallProgramImportsNothingLarge(t *testing.T) {
-	out, err := exec.Command("go", "list", "-tags", "noswim", "-deps", "github.com/zyremesh/go-zyre/cmd/zyre-device").Output()
+	out, err := exec.Command("go", "list", "-tags", "noswim,nosqlite", "-deps", "github.com/zyremesh/go-zyre/cmd/zyre-device").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	large := regexp.MustCompile(`(?m)^.*(memberlist|crypto/tls|nats-io|jackc|charm\.land|prometheus|cobra/doc|go-zyre/tester|zrelog/(collector|store|page)).*$`)
+	large := regexp.MustCompile(`(?m)^.*(modernc|memberlist|crypto/tls|nats-io|jackc|charm\.land|prometheus|cobra/doc|go-zyre/tester|zrelog/(collector|store|page)).*$`)
 	if found := large.FindAllString(string(out), -1); found != nil {
 		t.Errorf("it imports %q", found)
 	}

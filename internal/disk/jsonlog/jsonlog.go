@@ -2,17 +2,20 @@
 //
 // Each line is one record, and the last line with a given key wins. The whole table is also kept
 // in memory. Torn lines and runs of zeros are skipped and reported as Damage, so a crash or a full
-// disk loses at most the records that were not flushed yet. The file is compacted when it is
-// opened, and whenever outdated lines dominate it. Compaction is atomic and durable.
+// disk loses at most the records that were not flushed yet. The file is compacted if it has
+// outdated lines when it is opened, and whenever they dominate it. Compaction is atomic and durable.
 //
 // Put does not flush. Call Sync before relying on a record to survive a power cut.
 package jsonlog
 
 import (
 	"bufio"
+	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -95,6 +98,9 @@ func (l *Log[R]) load(upgrade func(R) R) error {
 			l.records[key] = upgrade(r)
 		}
 	}
+	if l.reuse() {
+		return nil
+	}
 	err := l.compact()
 	if err != nil && l.file == nil {
 		// There may be no room for a second copy. Continue the old file, so that a program can
@@ -107,6 +113,34 @@ func (l *Log[R]) load(upgrade func(R) R) error {
 		}
 	}
 	return err
+}
+
+// reuse continues the file if compaction would not change it, which spares flash memory a rewrite at
+// every start. It flushes the file, in case an earlier process did not.
+func (l *Log[R]) reuse() bool {
+	file, err := l.root.OpenFile(l.name, os.O_RDWR|os.O_APPEND, 0)
+	if err != nil {
+		return false
+	}
+	have, want := sha256.New(), sha256.New()
+	_, err = io.Copy(have, file)
+	isCompact := err == nil && l.writeAll(want) == nil && bytes.Equal(have.Sum(nil), want.Sum(nil))
+	if !isCompact || l.flush(file) != nil || l.flushDir() != nil {
+		_ = file.Close() // it was only read
+		return false
+	}
+	l.file = file
+	return true
+}
+
+// writeAll writes a line for each live record.
+func (l *Log[R]) writeAll(to io.Writer) error {
+	w := bufio.NewWriter(to)
+	enc := json.NewEncoder(w)
+	for _, r := range l.sorted() {
+		_ = enc.Encode(r) // Flush returns the error of a failed write
+	}
+	return w.Flush()
 }
 
 func (l *Log[R]) apply(r R) {
@@ -125,12 +159,7 @@ func (l *Log[R]) compact() error {
 	if err != nil {
 		return err
 	}
-	w := bufio.NewWriter(file)
-	enc := json.NewEncoder(w)
-	for _, r := range l.sorted() {
-		_ = enc.Encode(r) // Flush returns the error of a failed write
-	}
-	if err := errors.Join(w.Flush(), l.flush(file), file.Close()); err != nil {
+	if err := errors.Join(l.writeAll(file), l.flush(file), file.Close()); err != nil {
 		_ = l.root.Remove(temp) // if this fails, the next compaction overwrites it
 		return err
 	}

@@ -155,3 +155,16 @@ func TestAClosedLogReturnsErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenDoesNotRewriteACompactFile(t *testing.T) {
+	const text = `{"k":"a","v":1}` + "\n"
+	dir := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(dir, "first"), []byte(text), 0o600))
+	check(t, os.Link(filepath.Join(dir, "first"), filepath.Join(dir, "log")))
+	l, err := Open[row](dir, "log", nil)
+	check(t, err)
+	check(t, errors.Join(l.Put(row{"b", 1}), l.Close()))
+	if got, _ := os.ReadFile(filepath.Join(dir, "first")); string(got) != text+`{"k":"b","v":1}`+"\n" {
+		t.Errorf("the original file contains %q", got)
+	}
+}

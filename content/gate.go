@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -15,12 +17,16 @@ import (
 type gate struct {
 	once  sync.Once
 	isSet chan struct{}
-	admit hooks.Gate // set before isSet is closed
+
+	// These are set before isSet is closed.
+	admit       hooks.Gate
+	isInstalled func(hooks.File) bool
 }
 
-func (g *gate) set(admit hooks.Gate) {
+func (g *gate) set(admit hooks.Gate, isInstalled func(hooks.File) bool) {
 	g.once.Do(func() {
 		g.admit = admit
+		g.isInstalled = isInstalled
 		close(g.isSet)
 	})
 }
@@ -51,10 +57,8 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
-	select {
-	case <-c.gate.isSet:
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := c.awaitGate(ctx); err != nil {
+		return err
 	}
 	peer := &b.rights.peer
 	arrival := hooks.Arrival{Peer: peer.ID, PeerName: peer.Name, Key: b.rights.key, Groups: peer.Groups, IsCommit: isCommit}
@@ -68,6 +72,42 @@ func (b *inbox) askGate(ctx context.Context, name string, digest filemq.SHA256, 
 		return fmt.Errorf("content: %w", err)
 	}
 	return nil
+}
+
+func (c *Content) awaitGate(ctx context.Context) error {
+	select {
+	case <-c.gate.isSet:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-c.ctx.Done():
+		return ErrClosed
+	}
+}
+
+// consumed returns the sender's files that were installed and then removed. They need no new transfer.
+func (b *inbox) consumed(ctx context.Context) (entries []filemq.Entry) {
+	c := b.rights.c
+	if !b.isGated() || c.awaitGate(ctx) != nil {
+		return nil
+	}
+	receipts := []fileguard.Receipt{b.senders.Get(b.offered)}
+	if b.offered == "" {
+		receipts = b.senders.All()
+	}
+	for _, r := range receipts {
+		path, ok := b.localName(r.Name)
+		if ok && b.owns(r.Name) && c.gate.isInstalled(receiptOf(r).File) && b.senders.Missing(r.Name) {
+			entries = append(entries, filemq.Entry{Path: path, SHA256: r.Digest()})
+		}
+	}
+	return entries
+}
+
+// isDelivered is like has, but also accepts a file that was consumed. The inbox must be that of an offer.
+func (b *inbox) isDelivered(ctx context.Context, want *filemq.Entry) bool {
+	isWanted := func(e filemq.Entry) bool { return e.SHA256 == want.SHA256 }
+	return b.has(ctx, b.offered, want) || slices.ContainsFunc(b.consumed(ctx), isWanted)
 }
 
 // stopEarly stops the sender's download of a file whose digest was not known when it began.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -78,6 +79,8 @@ func (b *inbox) Snapshot(ctx context.Context) (filemq.State, error) {
 		e.Path = path
 		kept = append(kept, e)
 	}
+	kept = append(kept, b.consumed(ctx)...)
+	slices.SortFunc(kept, func(a, b filemq.Entry) int { return comparePath(a, b.Path) })
 	st.Entries = b.hideContested(kept, arriving)
 	return st, err
 }

@@ -113,7 +113,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	if c.incoming.isContested(o.File, want.SHA256) {
 		in.clear(ctx, o.File)
 	}
-	if !c.incoming.isContested(o.File, want.SHA256) && in.has(ctx, o.File, &want) {
+	if !c.incoming.isContested(o.File, want.SHA256) && in.isDelivered(ctx, &want) {
 		return nil
 	}
 	part, err := in.create(ctx, want, in.Store.Resume)
@@ -155,7 +155,7 @@ func (c *Content) fetchOffer(ctx context.Context, p *zyre.Peer, in *inbox, want 
 		emit(ev)
 		name := in.groupDir + want.Path
 		switch {
-		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.has(ctx, name, want): // another transfer delivered it
+		case ev.Kind == filemq.Delivered, ev.Kind == filemq.Subscribed && in.isDelivered(ctx, want): // another transfer delivered it
 			cancel(errArrived)
 		case ev.Kind == filemq.Refused, isChangedFailure(ev), isFullFailure(ev):
 			cancel(fmt.Errorf("%w: %s", ErrNotTaken, ev.Reason))

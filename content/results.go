@@ -55,6 +55,28 @@ func (c *Content) notifySubscription(ev *filemq.Event) {
 	}
 }
 
+// resume implements hooks.Content.Resume.
+func (c *Content) resume() {
+	c.mu.Lock()
+	public, groups := c.server, c.groups
+	c.mu.Unlock()
+	c.restrict(public)
+	c.restrict(groups)
+}
+
+// restrict applies hooks.ContentOptions.MaySend to a server, which may be nil.
+func (c *Content) restrict(server *filemq.Server) {
+	maySend := hooks.Of(&c.opt).MaySend
+	if server == nil || maySend == nil {
+		return
+	}
+	hooks.Of(server).Restrict(func(client string, key curve.Key, path, sha256 string) bool {
+		peer, _ := zyre.ParseID(client) // zero if the client does not run this library
+		group, name := splitPath(path)
+		return maySend(peer, key, hooks.File{Group: group, Name: name, SHA256: sha256})
+	})
+}
+
 // inboxView implements hooks.Inbox.
 type inboxView struct{ c *Content }
 
@@ -89,7 +111,9 @@ func receiptOf(stored fileguard.Receipt) hooks.Receipt {
 
 func (v inboxView) Dir() string { return v.c.opt.Inbox }
 
-func (v inboxView) SetGate(admit hooks.Gate) { v.c.gate.set(admit) }
+func (v inboxView) SetGate(admit hooks.Gate, isInstalled func(hooks.File) bool) {
+	v.c.gate.set(admit, isInstalled)
+}
 
 func (v inboxView) MayReplace(from zyre.ID, f hooks.File) bool {
 	p, connected := v.c.node.Peer(from)

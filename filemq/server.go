@@ -6,19 +6,24 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
 
 // Server publishes the files of one or more Sources. It is safe for concurrent use.
 type Server struct {
 	driver
+	serverHooks
 	cfg      ServerConfig
 	listener *link.Listener
 	server   *engine.Server              // guarded by mu
 	conns    map[engine.Link]*serverConn // guarded by mu
 	last     engine.Link                 // guarded by mu
 }
+
+type serverHooks = hooks.Slot[hooks.FileServer]
 
 // Serve starts a server, which runs until Close. ctx applies only to startup. Serve returns an
 // error if the server cannot listen. If a mount's path is invalid or overlaps another, the error
@@ -31,6 +36,7 @@ func Serve(ctx context.Context, cfg ServerConfig) (*Server, error) {
 	s.server = engine.NewServer(engine.ServerConfig{Timeout: cfg.Timeout, Pieces: cfg.Pieces, PiecesFrom: cfg.PiecesFrom, Limits: cfg.Limits})
 	s.init(s.server, cfg.Notify, cfg.Logger)
 	s.driver.perform, s.describeEvent = s.applyEffects, s.describe
+	hooks.Of(s).Restrict = s.restrict
 	l, err := link.Listen(ctx, cfg.Listen, cfg.link(), s.accept)
 	if err != nil {
 		s.cancel()
@@ -71,6 +77,15 @@ func (s *Server) early(in *engine.Early) {
 	defer s.unlock()
 	if !s.stopped {
 		s.step(in)
+	}
+}
+
+func (s *Server) restrict(maySend func(client string, key curve.Key, path, sha256 string) bool) {
+	s.mu.Lock()
+	defer s.unlock()
+	if !s.stopped {
+		s.server.Restrict(s.clock.Now(), maySend, &s.fx)
+		s.performEffects()
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -18,6 +19,7 @@ type Server struct {
 	next    mono.Time // the earliest deadline, or earlier
 	stats   ServerStats
 	shares  serverShares
+	maySend func(client string, key curve.Key, path, sha256 string) bool // nil allows everything
 }
 
 // ServerStats contains a server's cumulative counters and current state.
@@ -61,7 +63,7 @@ func (s *Server) behind(c *client) bool {
 		return true
 	}
 	return c.cur != nil || c.loading || c.queued > 0 || len(c.retries) > 0 || len(c.inPieces) > 0 ||
-		slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.position < min(s.tree.rev, sub.until) })
+		slices.ContainsFunc(c.subs, func(sub *sub) bool { return !sub.isWithheld && sub.position < min(s.tree.rev, sub.until) })
 }
 
 func bit(b bool) uint8 {
@@ -105,6 +107,20 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 	}
 }
 
+// Restrict makes the server call maySend before it sends or announces a file, with the name that the
+// client claims and the file's digest in hex. If the result is false, the subscription pauses at that
+// file, and does not count as behind. Call Restrict again whenever a result may have changed.
+func (s *Server) Restrict(now mono.Time, maySend func(client string, key curve.Key, path, sha256 string) bool, fx *Effects) {
+	s.maySend = maySend
+	for _, c := range s.clients {
+		s.sendMore(now, c, fx)
+	}
+}
+
+func (s *Server) withholds(c *client, e *Entry) bool {
+	return s.maySend != nil && !e.Deleted && !s.maySend(c.clientName, c.key, e.Path, e.SHA256.String())
+}
+
 // Stop closes every connection once its queue is sent.
 func (s *Server) Stop(fx *Effects) {
 	for _, c := range s.clients {
@@ -131,7 +147,7 @@ func (s *Server) accepted(now mono.Time, in *Accepted, fx *Effects) {
 		fx.Closes = append(fx.Closes, Close{Link: in.Link, Reason: "too many clients"})
 		return
 	}
-	c := &client{link: in.Link, remote: in.Remote, owner: owner, lastHeard: now}
+	c := &client{link: in.Link, remote: in.Remote, key: in.Key, owner: owner, lastHeard: now}
 	s.shares.clients.Add(owner, 1)
 	i, _ := slices.BinarySearchFunc(s.clients, in.Link, compareClient)
 	s.clients = slices.Insert(s.clients, i, c)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -15,6 +16,7 @@ import (
 type client struct {
 	link       Link
 	remote     netip.AddrPort
+	key        curve.Key
 	owner      fairshare.Owner
 	clientName string    // the name that it has sent
 	ready      bool      // it has sent OHAI
@@ -46,6 +48,7 @@ type sub struct {
 	pieces     bool   // large files are only announced
 	early      bool   // even before their digests are known
 	delta      bool   // smaller ones too, if they have changed
+	isWithheld bool   // it waits at a file that the client may not get yet
 
 	// The files that the client has, without those that were offered since.
 	cache        map[string]SHA1

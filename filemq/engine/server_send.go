@@ -152,7 +152,7 @@ func (s *Server) nextFile(now mono.Time, c *client, fx *Effects) bool {
 		switch sub := c.subs[i]; {
 		case s.advance(now, c, sub, fx):
 			return true
-		case sub.until != forever:
+		case sub.until != forever && !sub.isWithheld:
 			s.forgetCache(sub)
 			c.subs = slices.Delete(c.subs, i, i+1)
 		default:
@@ -164,6 +164,7 @@ func (s *Server) nextFile(now mono.Time, c *client, fx *Effects) bool {
 
 // advance reads the log up to the next change that the client needs.
 func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
+	sub.isWithheld = false
 	for i := s.tree.after(sub.position); i < len(s.tree.log); i++ {
 		l := &s.tree.log[i]
 		if l.rev > sub.until {
@@ -174,11 +175,16 @@ func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
 			fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: l.file.entry, N: len(SHA1{}), Digest: true})
 			return true
 		}
-		sub.position = l.rev
-		if l.superseded() {
-			continue
+		isWanted := false
+		if !l.superseded() {
+			_, isWanted = Below(l.file.entry.Path, sub.path)
 		}
-		if _, below := Below(l.file.entry.Path, sub.path); below && s.offer(now, c, sub, l.file, fx) {
+		if isWanted && !sub.has(now, l.file) && s.withholds(c, &l.file.entry) {
+			sub.isWithheld = true
+			return false
+		}
+		sub.position = l.rev
+		if isWanted && s.offer(now, c, sub, l.file, fx) {
 			return true
 		}
 	}
@@ -210,12 +216,23 @@ func (s *Server) digested(now mono.Time, c *client, sha1 []byte) {
 	c.digesting = Entry{}
 }
 
+// has reports whether the subscriber has listed this version of a file.
+func (sub *sub) has(now mono.Time, f *file) bool {
+	e := &f.entry
+	isCacheValid := f.rev <= sub.cacheUntil || now < sub.cacheExpires
+	isCached := !e.SHA1.IsZero() && sub.cache[e.Path] == e.SHA1
+	held := sub.held[e.Path]
+	isHeld := held.complete && !e.SHA256.IsZero() && held.sha256 == e.SHA256
+	return isCacheValid && (isCached || isHeld)
+}
+
 // offer starts to send a file to a subscriber. It reports false if the subscriber has the
 // file.
 func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects) bool {
 	e := &f.entry
 	getting := c.inPieces[e.Path]
 	delete(c.inPieces, e.Path)
+	hasFile := sub.has(now, f)
 	sha1, held := s.takeCached(now, sub, f)
 	if e.Deleted {
 		if f.rev <= sub.cacheUntil && sha1.IsZero() && !held.complete {
@@ -227,7 +244,7 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 		return true
 	}
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
-	if !sha1.IsZero() && sha1 == e.SHA1 || same && held.complete {
+	if hasFile {
 		s.stats.Skipped++
 		return false
 	}

@@ -22,6 +22,8 @@ type Content struct {
 	// Published yields all published files once they have been hashed, and again after each change.
 	// The sequence ends when ctx is done or the Content is closed.
 	Published func(ctx context.Context) iter.Seq[[]File]
+	// Resume makes the servers ask ContentOptions.MaySend again about the files that it has withheld.
+	Resume func()
 	// Inbox describes the received files. It is nil without Options.Inbox.
 	Inbox Inbox
 }
@@ -35,10 +37,19 @@ type ContentOptions struct {
 	// ServeOnly restricts the keys that may download files from a secure node. If it is nil, every
 	// peer that the node admits may download them.
 	ServeOnly func(curve.Key) bool
+	// MaySend, if not nil, decides whether a client gets a file now. If not, the client's later files
+	// wait too, until Content.Resume. It must not block or use the Content. peer is only a claim.
+	MaySend func(peer zre.ID, key curve.Key, f File) bool
 	// OnSubscription is called when a peer subscribes to files or disconnects. It may be nil.
 	OnSubscription func(Subscription)
 	// HasGate makes the inbox store only the files that pass its Gate. They wait for Inbox.SetGate.
 	HasGate bool
+}
+
+// FileServer contains the hooks of a filemq.Server.
+type FileServer struct {
+	// Restrict calls the method of the same name of the server's engine.
+	Restrict func(maySend func(client string, key curve.Key, path, sha256 string) bool)
 }
 
 // PiecesConfig contains the hooks of a pieces.Config.
@@ -93,7 +104,8 @@ type Inbox interface {
 	// Dir returns the directory of the inbox.
 	Dir() string
 	// SetGate sets the Gate that ContentOptions.HasGate announces. Later calls have no effect.
-	SetGate(Gate)
+	// isInstalled reports whether a delivered file need not be downloaded again once it is removed.
+	SetGate(admit Gate, isInstalled func(File) bool)
 	// Receipt returns the receipt for the path of f, which may be for another version, or empty.
 	Receipt(f File) Receipt
 	// MayReplace reports whether a version of f from a peer would currently take its name.

@@ -122,6 +122,10 @@ func (r *Receiver) warnUnusable(job *queue.Job, reason error) {
 // because the command cannot start or the receiver is shutting down.
 func (r *Receiver) attempt(ctx context.Context, job *queue.Job) (outcome Outcome, ok bool) {
 	file, err := r.openVerified(job.File)
+	if errors.Is(err, errFileRemoved) && r.isInstalled(hooks.File(job.File)) {
+		// An interrupted attempt has deleted the image. Reads must fail, so that this one cannot install an empty file.
+		file, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	}
 	if err != nil {
 		r.warnUnusable(job, err)
 		r.apply(func() { r.engine.Unusable(job, err.Error()) })

@@ -46,6 +46,11 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 	return nil
 }
 
+func (r *Receiver) isInstalled(f hooks.File) (isInstalled bool) {
+	r.apply(func() { isInstalled = r.engine.IsInstalled(status.File(f)) })
+	return isInstalled
+}
+
 // fetchOffer asks the publisher of a file for its publication. It returns nil if the publisher does
 // not number its publications.
 func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *order.Offer, err error) {

@@ -17,6 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/rollout/queue"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
@@ -84,6 +85,10 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		if command.Execute != nil {
 			r.execute = command.Execute
 		}
+		if diskfree.IsInMemory(command.Inbox) {
+			log.Warn("the inbox is in RAM (tmpfs), so the command runs again for the same files after a reboot; "+
+				"use a directory that survives reboots and updates", "inbox", command.Inbox)
+		}
 		r.queued = make(chan struct{}, 1)
 		r.runDone = make(chan struct{})
 	}
@@ -94,7 +99,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	if err != nil {
 		return nil, errors.Join(err, r.closeFiles())
 	}
-	inbox.SetGate(r.admit)
+	inbox.SetGate(r.admit, r.isInstalled)
 	return r, nil
 }
 

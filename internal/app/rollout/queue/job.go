@@ -152,3 +152,14 @@ func (e *Engine) Fail(j *Job, exit int, reason string) {
 	j.starts = 0
 	e.record(j, status.Result{State: status.Failed, Exit: exit, Reason: reason})
 }
+
+// IsInstalled reports whether the command has succeeded for a file, or has started and has no result
+// yet. It may have deleted the file, which is then neither downloaded again nor needed for the next attempt.
+func (e *Engine) IsInstalled(f status.File) bool {
+	j := e.jobs[e.inbox.Path(f)]
+	if !j.isFor(f) {
+		return false
+	}
+	hasStarted := j.result.State == status.Waiting && j.starts > 0
+	return hasStarted || j.result.State == status.OK
+}

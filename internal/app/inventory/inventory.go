@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
@@ -35,13 +36,14 @@ var errIdle = errors.New("it stopped responding")
 type device struct {
 	Type    string `json:"type"`
 	Device  string `json:"device"` // the authenticated name, if there is one
-	Peer    string `json:"peer"`
+	Peer    string `json:"peer,omitempty"`
 	Command bool   `json:"command"`
 	Files   []file `json:"files"`
 	Hidden  int    `json:"hidden,omitempty"`
 	// Unsupported means that the receiver cannot list its files.
 	Unsupported bool   `json:"unsupported,omitempty"`
-	Error       string `json:"error,omitempty"` // why Files is empty or incomplete
+	Error       string `json:"error,omitempty"`   // why Files is empty or incomplete
+	Missing     bool   `json:"missing,omitempty"` // it is a member without a connected receiver
 
 	label string
 }
@@ -57,17 +59,25 @@ type file struct {
 }
 
 // Run waits for receivers to connect, and prints the files of each. The node must discard its
-// events. Run returns an error if there is
+// events. With all, it also lists the other members of the roster. Run returns an error if there is
 // no receiver, or if one that supports inventories does not answer.
-func Run(ctx context.Context, m *service.Mesh, wait time.Duration, out *console.Printer) error {
+func Run(ctx context.Context, m *service.Mesh, wait time.Duration, all bool, out *console.Printer) error {
 	node := m.Node()
+	if all && !hooks.Guard(node).Policy().IsRoster() {
+		return console.Usagef("--all needs a roster, which lists the members: pass --roster")
+	}
 	if err := lifecycle.Pause(ctx, wait); err != nil {
 		return err
 	}
 	lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
 	receivers := lookup.FilterPeers(node.Peers(), isReceiver)
+	var missing []device
+	if all {
+		missing = missingMembers(node, receivers)
+	}
 	if len(receivers) == 0 {
-		return fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait%s", wait, lookup.LeafHint(node))
+		err := fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait%s", wait, lookup.LeafHint(node))
+		return errors.Join(report(out, missing), err)
 	}
 	devices := make([]device, len(receivers))
 	var work sync.WaitGroup
@@ -80,7 +90,28 @@ func Run(ctx context.Context, m *service.Mesh, wait time.Duration, out *console.
 		})
 	}
 	work.Wait()
-	return report(out, devices)
+	return report(out, append(devices, missing...))
+}
+
+// missingMembers returns the other members of the roster that run none of the receivers.
+func missingMembers(node *zyre.Node, receivers []zyre.Peer) (missing []device) {
+	reasons := map[curve.Key]string{}
+	for _, p := range node.Peers() {
+		reasons[console.KeyOf(node, p.Headers)] = "it is online, but does not run zyre receive"
+	}
+	isListed := map[curve.Key]bool{node.Curve().Cert.PublicKey(): true}
+	for _, p := range receivers {
+		isListed[console.KeyOf(node, p.Headers)] = true
+	}
+	for _, member := range hooks.Guard(node).Policy().Members() {
+		if !isListed[member.Key] {
+			missing = append(missing, device{
+				Type: "INVENTORY", Device: member.Name, Files: []file{}, Missing: true, label: console.Escape(member.Name),
+				Error: "did not answer: " + cmp.Or(reasons[member.Key], "it is offline or unreachable"),
+			})
+		}
+	}
+	return missing
 }
 
 func isReceiver(p zyre.Peer) bool {
@@ -147,7 +178,7 @@ func report(out *console.Printer, devices []device) error {
 		case len(d.Files) == 0:
 			out.Linef("  no files")
 		}
-		if d.Error != "" && !d.Unsupported {
+		if d.Error != "" && !d.Unsupported && !d.Missing {
 			failures++
 		}
 	}

@@ -55,7 +55,7 @@ var ids = regexp.MustCompile(`\b[0-9A-F]{6}\b|\b[0-9A-F]{32}\b`)
 
 func run(t *testing.T, m *service.Mesh, asJSON bool) (text, failure string) {
 	var b strings.Builder
-	if err := Run(t.Context(), m, 3*time.Second, console.NewPrinter(&b, asJSON)); err != nil {
+	if err := Run(t.Context(), m, 3*time.Second, false, console.NewPrinter(&b, asJSON)); err != nil {
 		failure = err.Error()
 	}
 	return ids.ReplaceAllString(b.String(), "ID"), failure

@@ -35,6 +35,7 @@ type jsonVerdicts struct {
 	Type    string           `json:"type"`
 	OK      bool             `json:"ok"`
 	Devices []rollout.Report `json:"devices"`
+	Stopped bool             `json:"stopped,omitempty"` // too many devices have failed
 }
 
 // follow prints new results from receivers, and reports whether more are expected.
@@ -78,24 +79,69 @@ func (p *Job) printReport(out *transfer.Printer, r *rollout.Report) {
 // verdict prints the results, and returns an error that lists the receivers that did not confirm.
 func (p *Job) verdict(out *transfer.Printer) error {
 	all := p.tracker.Verdicts()
-	if len(all) == 0 {
+	_, isStopped := p.tracker.Batch()
+	if len(all) == 0 && !isStopped {
 		return nil
 	}
-	var lines []string
-	for _, r := range all {
-		if r.Type != rollout.Confirmed {
-			lines = append(lines, fmt.Sprintf("  %-7s  %s: %s", strings.ToLower(r.Type), r.Label, r.Why()))
-		}
-	}
+	lines, confirmed := listVerdicts(all, p.Batch > 0 || isStopped)
+	isOK := confirmed == len(all) && !isStopped
 	out.Clear()
-	out.Object(jsonVerdicts{"RESULTS", len(lines) == 0, all})
-	if len(lines) == 0 {
+	out.Object(jsonVerdicts{"RESULTS", isOK, all, isStopped})
+	if isOK {
 		out.Linef("%s: confirmed by %s", console.Escape(p.title()), console.Count(len(all), "device"))
 		return out.Flush()
 	}
-	slices.Sort(lines)
+	if isStopped {
+		lines = append(lines, p.stopAdvice())
+	}
 	const text = "%s: confirmed by %d of %s\n%s"
-	return errors.Join(out.Flush(), fmt.Errorf(text, console.Escape(p.title()), len(all)-len(lines), console.Count(len(all), "device"), strings.Join(lines, "\n")))
+	return errors.Join(out.Flush(), fmt.Errorf(text, console.Escape(p.title()), confirmed, console.Count(len(all), "device"), strings.Join(lines, "\n")))
+}
+
+// listVerdicts returns a line for each device that did not confirm. With batches, it lists all devices.
+func listVerdicts(all []rollout.Report, hasBatches bool) (lines []string, confirmed int) {
+	width := len(rollout.Missing)
+	if hasBatches {
+		width = len(rollout.Confirmed)
+	}
+	for _, r := range all {
+		line := fmt.Sprintf("  %-*s  %s", width, strings.ToLower(r.Type), r.Label)
+		if r.Type != rollout.Confirmed {
+			lines = append(lines, line+": "+r.Why())
+			continue
+		}
+		confirmed++
+		if hasBatches {
+			lines = append(lines, line)
+		}
+	}
+	slices.Sort(lines)
+	return lines, confirmed
+}
+
+func (p *Job) stopAdvice() string {
+	name, retry := "under the same names", "run this command again"
+	if len(p.files) == 1 {
+		name = fmt.Sprintf("with --as %q", p.files[0].name)
+	}
+	if p.Stay {
+		retry += " with --force"
+	}
+	return "The roll-out has stopped, because more devices failed than --max-failures allows.\n" +
+		"To roll back, publish the previous version to the same devices " + name + ". To retry, " + retry + "."
+}
+
+// reportStop prints the verdict of a standing offer once it has stopped, and its last batch has ended.
+// The offer keeps running, because its files may be replaced.
+func (p *Job) reportStop(out *transfer.Printer) {
+	isUpdating, isStopped := p.tracker.Batch()
+	hasStopped := isStopped && !isUpdating
+	if p.Stay && hasStopped && !p.hasStopped {
+		if err := p.verdict(out); err != nil {
+			fmt.Fprintln(p.Stderr, "zyre:", err)
+		}
+	}
+	p.hasStopped = hasStopped
 }
 
 // checkAll is like checkDone, but also waits for expected devices and for commands.
@@ -106,6 +152,7 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 		return transfers
 	}
 	isWaiting, err := p.follow(out, st, now)
+	p.reportStop(out)
 	if err != nil || isWaiting || p.Stay {
 		return err
 	}

@@ -38,6 +38,9 @@ type Options struct {
 	Secrets   secrets.Set   // never published, like all stored secrets
 	Stderr    io.Writer     // receives warnings and the list of omitted files
 	Logger    *slog.Logger  // may be nil
+
+	Batch       int // how many expected devices are updated at a time; 0 means no limit
+	MaxFailures int // with Batch, how many may fail before the roll-out stops
 }
 
 // Job is one run of "zyre publish". It is not safe for concurrent use.
@@ -50,6 +53,7 @@ type Job struct {
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
 	awaited    awaited
+	hasStopped bool // see reportStop
 	stall      *pathmtu.Stall
 }
 
@@ -75,7 +79,9 @@ func (p *Job) Omitted() error { return p.left.failure() }
 // runs until ctx is done. It consumes the events of the node.
 func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) (err error) {
 	node := m.Node()
-	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger})
+	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{
+		Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger, Batch: p.Batch, MaxFailures: p.MaxFailures,
+	})
 	if err != nil {
 		return err
 	}
@@ -160,7 +166,8 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 				return err
 			}
 			st := c.Stats()
-			tick.Reset(checkIntervalOf(p.Stay && st == state.last && st.Behind == 0))
+			isUpdating, _ := p.tracker.Batch()
+			tick.Reset(checkIntervalOf(p.Stay && !isUpdating && st == state.last && st.Behind == 0))
 			state.notePeers(node)
 			state.connecting = discovery.Err() == nil
 			if err := p.progress(out, &st); err != nil {

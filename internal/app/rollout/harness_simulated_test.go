@@ -94,6 +94,8 @@ type device struct {
 	flush   func() error                                  // replaces the flush of the journal; may be nil
 	count   int                                           // outcomes after which Run returns; 0 for no limit
 
+	ignoresInput bool // leaves stdin to the command
+
 	host
 	receiver *Receiver
 
@@ -163,6 +165,9 @@ func (d *device) main(ctx context.Context) error {
 }
 
 func (d *device) execute(ctx context.Context, c *execute.Command) error {
+	if d.ignoresInput {
+		return d.command(ctx, c)
+	}
 	input, err := io.ReadAll(c.Stdin)
 	d.mu.Lock()
 	d.inputs = append(d.inputs, strings.TrimSpace(string(input)))

@@ -59,18 +59,24 @@ func (f *ledgerFile) update(ctx context.Context, change func(*order.Ledger)) {
 	change(f.inMemory)
 }
 
-func (f *ledgerFile) updateFile(ctx context.Context, change func(*order.Ledger)) error {
-	if f.dir == "" {
-		config, err := os.UserConfigDir()
-		if err != nil {
-			return err
-		}
-		f.dir = filepath.Join(config, "zyre")
+// configDir returns dir, or the default directory of the ledger if that is empty.
+func configDir(dir string) (string, error) {
+	if dir != "" {
+		return dir, nil
 	}
-	if err := durable.MkdirAll(f.dir, 0o700); err != nil {
+	config, err := os.UserConfigDir()
+	return filepath.Join(config, "zyre"), err
+}
+
+func (f *ledgerFile) updateFile(ctx context.Context, change func(*order.Ledger)) error {
+	dir, err := configDir(f.dir)
+	if err != nil {
 		return err
 	}
-	path := filepath.Join(f.dir, LedgerName)
+	if err := durable.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	path := filepath.Join(dir, LedgerName)
 	lock, err := lockLedger(ctx, path)
 	if err != nil {
 		return err

@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/tally"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -31,6 +32,8 @@ type Plan struct {
 	// Role, if not empty, restricts the roll-out to the members with that role, and expects them all.
 	Role   string
 	Logger *slog.Logger // may be nil
+
+	Batch, MaxFailures int // see tally.Config
 }
 
 // Tracker collects the results of the published files from the expected devices, and from all
@@ -43,9 +46,13 @@ type Tracker struct {
 	ctx     context.Context // canceled by Stop
 	stop    context.CancelFunc
 	work    sync.WaitGroup
+	looked  chan struct{} // signaled when the engine may allow more transfers
 
 	policy *access.Policy // the one that the expected devices were resolved with
 	stats  content.Stats  // at the last Look
+
+	storing sync.Mutex   // locked before mu
+	stored  progressFile // guarded by storing
 
 	mu      sync.Mutex
 	engine  *tally.Engine           // guarded by mu; see apply
@@ -55,8 +62,11 @@ type Tracker struct {
 
 // NewTracker returns a tracker, or an error if the plan names a device that cannot exist.
 func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, error) {
-	t := &Tracker{client: newClient(m), plan: plan, node: m.Node(), pollers: map[*tally.Poll]*poller{}}
-	t.engine = tally.New(tally.Config{Wait: plan.Wait, Stay: plan.Stay, QuietTime: lookup.QuietTime, MemberName: t.memberName})
+	t := &Tracker{client: newClient(m), plan: plan, node: m.Node(), pollers: map[*tally.Poll]*poller{}, looked: make(chan struct{}, 1)}
+	t.engine = tally.New(tally.Config{
+		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
+		QuietTime: lookup.QuietTime, MemberName: t.memberName,
+	})
 	err := t.resolveDevices()
 	isUnknown := err != nil || plan.Role != "" && !t.policy.IsRole(plan.Role)
 	if guard := hooks.Guard(t.node); isUnknown && guard.Policy().IsRoster() {
@@ -106,15 +116,19 @@ func (t *Tracker) apply(input func()) {
 	t.news = append(t.news, newReports(effects.Reports)...)
 }
 
-// Watch modifies opt so that the resulting Content reports its subscribers to t. If the plan has a
-// role, the Content serves only the members with that role.
+// Watch modifies opt so that the resulting Content reports its subscribers to t, and sends only what t
+// allows. If the plan has a role, the Content serves only the members with that role.
 func (t *Tracker) Watch(opt *content.Options) {
 	if t.plan.Role != "" {
 		hooks.Of(opt).ServeOnly = func(key curve.Key) bool { return hasRole(t.node, key, t.plan.Role) }
 	}
+	hooks.Of(opt).MaySend = func(peer zyre.ID, key curve.Key, f hooks.File) (maySend bool) {
+		t.apply(func() { maySend = t.engine.MaySend(tally.Identity{ID: peer, Key: key}, status.File(f)) })
+		return maySend
+	}
 	hooks.Of(opt).OnSubscription = func(s hooks.Subscription) {
 		if s.Ended {
-			t.apply(func() { t.engine.Unsubscribed(s.Peer) })
+			t.apply(func() { t.engine.Unsubscribed(s.Peer, s.Key) })
 			return
 		}
 		var peer *tally.Peer
@@ -137,7 +151,19 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 			if err != nil {
 				return // the publisher is shutting down
 			}
-			t.apply(func() { t.engine.SetFiles(files) })
+			t.setFiles(files)
+			signal(t.looked)
+		}
+	})
+	// A server may report events while it resumes, so the goroutine that consumes them cannot do this.
+	t.work.Go(func() {
+		for {
+			select {
+			case <-t.looked:
+				hooks.Of(t.content).Resume()
+			case <-t.ctx.Done():
+				return
+			}
 		}
 	})
 }
@@ -178,7 +204,11 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 		Progressed:  *st != t.stats,
 	}
 	t.stats = *st
+	t.storing.Lock()
+	defer t.storing.Unlock()
 	t.apply(func() { t.engine.Look(now, view) })
+	t.saveProgress(false)
+	signal(t.looked)
 	return t.TakeNews()
 }
 
@@ -216,6 +246,13 @@ func (t *Tracker) Waiting(now time.Time) (names []string) {
 	connectTime := peerwait.ConnectTime(t.node)
 	t.apply(func() { names = t.engine.Waiting(now, connectTime) })
 	return names
+}
+
+// Batch reports whether some device is taking its turn, and whether no further one will.
+func (t *Tracker) Batch() (isUpdating, isStopped bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.engine.Updating()) > 0, t.engine.IsStopped()
 }
 
 // HasConnected reports whether a peer has subscribed to files, or has been sent one.

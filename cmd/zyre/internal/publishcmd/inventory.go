@@ -16,6 +16,7 @@ import (
 func NewInventory() *cobra.Command {
 	flags := cli.MeshFlags{Brief: true, IsClient: true}
 	var wait time.Duration
+	var all bool
 	cmd := &cobra.Command{
 		Use:   "inventory",
 		Short: "List the files that each receiver has",
@@ -26,10 +27,10 @@ each file. The result is ok, failed, waiting, refused (the command could not
 start), or stored (no command has run).
 
 A receiver lists only the files that you are allowed to publish to it. Receivers
-that run an older release are listed without files. The exit code is 1 if there
-is no receiver, or if one does not answer.`,
+before release ad58f38d are listed without files. The exit code is 1 if there is
+no receiver, or if one that is online does not answer.`,
 		Example: `  zyre inventory
-  zyre inventory --json`,
+  zyre inventory --all --json`,
 		Args: cli.Wants(0, 0, ""),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if wait < 0 {
@@ -37,11 +38,12 @@ is no receiver, or if one does not answer.`,
 			}
 			flags.Discard = true
 			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-				return inventory.Run(ctx, m, wait, out)
+				return inventory.Run(ctx, m, wait, all, out)
 			})
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &wait, "wait", 2*time.Second, "`time` to wait for receivers")
+	cmd.Flags().BoolVar(&all, "all", false, "with a roster, also list the members that did not answer")
 	flags.Add(cmd)
 	return cmd
 }

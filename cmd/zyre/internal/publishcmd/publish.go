@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/publish"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -49,12 +50,14 @@ to peers that are offline, not to a transfer or command in progress. With
 --stay, the exit code reflects the confirmations at the time you stop publish.
 
 To resume an interrupted transfer or retry a failed COMMAND, run publish again.
-Restarting publish --stay with unchanged files neither retries a COMMAND nor
-replaces a newer version, unless you add --force. Stopping publish does not
-withdraw a file: to do that, publish another version under the same name.
+Restarting publish --stay with unchanged files does not retry a COMMAND, replace
+a newer version or continue a stopped roll-out, unless you add --force. Stopping
+publish does not withdraw a file: to do that, publish another version under the
+same name.
 
 See docs/guide/files.md for permissions and publisher keys, and
-docs/guide/rollouts.md for firmware updates and rollback.
+docs/guide/rollouts.md for firmware updates and rollback. --to and --stay store
+state in the configuration directory. Byte counts are before compression.
 
 The exit code is 1 in each of these cases:
 
@@ -80,7 +83,7 @@ func NewPublish() *cobra.Command {
   zyre publish config.json --stay       # also send later changes
   zyre publish holiday.mp4 --to ann     # waits if she is offline
   zyre publish fw-1.2.bin --as fw.bin --expect sensor --wait 5m
-  zyre publish fw.bin --role sensor --stay`,
+  zyre publish fw.bin --role sensor --stay --batch 5`,
 		Args:        cli.Wants(1, -1, "FILE..., or FILE NAME"),
 		Annotations: map[string]string{cli.PublishesFiles: ""},
 		RunE:        func(cmd *cobra.Command, args []string) error { return runPublish(cmd, &flags, p, args) },
@@ -91,6 +94,8 @@ func NewPublish() *cobra.Command {
 	cmd.Flags().BoolVar(&p.Stay, "stay", false, "keep running, to send changes and serve new receivers")
 	cmd.Flags().StringVar(&p.Role, "role", "", "send only to the members with this `role`, and fail\nunless all of them confirm the files")
 	cmd.Flags().BoolVar(&p.Force, "force", false, "with --stay, replace the receivers' version and retry\nfailed commands even if your files are unchanged")
+	cmd.Flags().IntVar(&p.Batch, "batch", 0, "with --expect or --role, update at most `N` devices at a\ntime, and no other receivers (default: no limit)")
+	cmd.Flags().IntVar(&p.MaxFailures, "max-failures", 0, "with --batch, stop once more than `N` devices have failed")
 	cli.DurationVar(cmd.Flags(), &p.Wait, "wait", 3*time.Second, "`time` to wait for the first "+
 		"receiver; unless you set it, it is 30s with --expect or --role, and unlimited with --to")
 	flags.Add(cmd)
@@ -126,6 +131,9 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, a
 	case opt.Stay || len(opt.Groups) > 0:
 		return console.Usagef("--to sends to one peer, so it cannot be combined with --stay or --group")
 	default:
+		if !sqlitefile.Available {
+			return console.Usagef("--to needs SQLite, which this build does not have: use --expect or --group")
+		}
 		err = publishTo(cmd, flags, job)
 		for errors.Is(err, letters.ErrInUse) { // two commands have chosen the same outbox
 			err = publishTo(cmd, flags, job)
@@ -134,9 +142,10 @@ func runPublish(cmd *cobra.Command, flags *cli.MeshFlags, opt publish.Options, a
 	return cmp.Or(err, job.Omitted())
 }
 
-// checkExpect checks --expect and --role, and returns the node's role in roll-outs.
+// checkExpect checks the flags that select devices, and returns the node's role in roll-outs.
 func checkExpect(cmd *cobra.Command, opt *publish.Options) (role string, err error) {
 	opt.Expect, err = rollout.SplitExpected(opt.Expect)
+	selectsDevices := opt.Role != "" || len(opt.Expect) > 0
 	switch {
 	case err != nil:
 		return "", err
@@ -144,7 +153,15 @@ func checkExpect(cmd *cobra.Command, opt *publish.Options) (role string, err err
 		return "", console.Usagef("--role is empty: pass a role from zyre roster list")
 	case opt.Role != "" && opt.To != "":
 		return "", console.Usagef("--to sends to one peer, so it cannot be combined with --role")
-	case opt.Role == "" && len(opt.Expect) == 0:
+	case opt.Batch < 1 && cmd.Flags().Changed("batch"):
+		return "", console.Usagef("--batch %d: must be at least 1", opt.Batch)
+	case opt.MaxFailures < 0:
+		return "", console.Usagef("--max-failures %d: must not be negative", opt.MaxFailures)
+	case opt.Batch == 0 && cmd.Flags().Changed("max-failures"):
+		return "", console.Usagef("--max-failures needs --batch: without it, all devices start at the same time")
+	case opt.Batch > 0 && !selectsDevices:
+		return "", console.Usagef("--batch needs --expect or --role to select the devices")
+	case !selectsDevices:
 		return rollout.AsksCommands, nil
 	case opt.To != "":
 		return "", console.Usagef("--to already waits for its peer, so it cannot be combined with --expect")

@@ -36,7 +36,8 @@ on standard input. In its environment, ZYRE_FILE contains the file's path, and
 ZYRE_FILE_NAME, ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and
 digest. ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name.
 ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's
-authenticated identity.
+authenticated identity. After a restart, ZYRE_PEER is empty. If a new version
+arrives while COMMAND runs, only standard input still provides the old one.
 
 The publisher waits for COMMAND, and receives its exit code and the last line of
 its standard error. If COMMAND fails, it is retried only when the file is

@@ -1,5 +1,5 @@
 // Package tally makes the decisions of a publisher in a roll-out: which receivers to poll for their
-// results, how long to wait for them, and what the verdict on each device is.
+// results, which of them may get the files, how long to wait, and what the verdict on each device is.
 //
 // The package is pure. Its driver, rollout.Tracker, passes in the peers, the progress of transfers
 // and the answers of receivers, and performs the [Effects] after each input. The engine sets no
@@ -24,6 +24,9 @@ import (
 type Config struct {
 	Wait time.Duration // how long to wait for a device that is offline
 	Stay bool          // the publisher runs until it is interrupted
+	// Batch, if not zero, limits the devices that are updated at a time, and excludes unexpected receivers.
+	// No further device starts once more than MaxFailures have failed.
+	Batch, MaxFailures int
 	// QuietTime is how long transfers must be idle, on a fast network, to count as finished.
 	QuietTime time.Duration
 	// MemberName returns the authenticated name of a key, or "". It must not block.
@@ -100,12 +103,22 @@ type Engine struct {
 	files   []status.File // nil until they have been hashed
 	version int           // counts the changes of files
 
-	receivers []*receiver          // in the order of their discovery
-	clients   map[Identity]*client // what the file servers have seen of each peer
+	receivers []*receiver            // in the order of their discovery
+	clients   map[Identity]*client   // what the file servers have seen of each peer
+	online    map[Identity]*receiver // the responsive peers of the view; nil for those that are not tracked
+
+	progress   Progress
+	resumed    time.Time            // when progress was loaded
+	isUnsaved  bool                 // progress has changed
+	hasRepeats bool                 // some device may have reached maxInstalls
+	holders    map[string]*receiver // of the current turns, by Device.Name
 }
 
 // New returns the engine of a publisher.
-func New(cfg Config) *Engine { return &Engine{cfg: cfg, clients: map[Identity]*client{}} }
+func New(cfg Config) *Engine {
+	progress := Progress{Turns: map[string]Turn{}, Installs: map[string]Installs{}}
+	return &Engine{cfg: cfg, clients: map[Identity]*client{}, progress: progress, holders: map[string]*receiver{}}
+}
 
 // Begin starts the wait for expected devices.
 func (e *Engine) Begin(now time.Time) { e.began = now }
@@ -146,31 +159,41 @@ func (e *Engine) Look(now time.Time, view View) {
 	for _, r := range e.receivers {
 		e.update(now, r, connected[r.peer.Identity])
 	}
+	e.online = map[Identity]*receiver{}
 	for i := range view.Peers {
 		// An unresponsive peer may have been replaced and pruned already, and must not come back.
 		if view.Peers[i].IsReady {
-			e.discover(now, &view.Peers[i])
+			e.online[view.Peers[i].Identity] = e.discover(now, &view.Peers[i])
 		}
+	}
+	e.checkRepeats(now)
+	if e.isBatched() && e.files != nil {
+		e.takeTurns(now)
 	}
 	e.pruneReceivers()
 	e.pruneClients(now, connected)
 }
 
 // discover begins to track a peer, if it is new and has a command, is an expected receiver, or
-// may report a conflict.
-func (e *Engine) discover(now time.Time, p *Peer) {
+// may report a conflict. It returns the peer's receiver, or nil.
+func (e *Engine) discover(now time.Time, p *Peer) *receiver {
+	if i := slices.IndexFunc(e.receivers, func(r *receiver) bool { return r.is(p) }); i >= 0 {
+		return e.receivers[i]
+	}
 	receivesFiles := p.Kind == Stores || p.TakesOffers || e.clients[p.Identity].isSubscribed()
 	isExpectedReceiver := receivesFiles && e.isExpected(p)
 	mayConflict := p.Kind == Stores && p.KeepsOrder
 	if p.Kind != Runs && !isExpectedReceiver && !mayConflict {
-		return
-	}
-	if slices.ContainsFunc(e.receivers, func(r *receiver) bool { return r.is(p) }) {
-		return
+		return nil
 	}
 	r := &receiver{peer: *p, member: e.cfg.MemberName(p.Key), discovered: now}
 	e.receivers = append(e.receivers, r)
 	e.update(now, r, p)
+	if c := e.clients[p.Identity]; c != nil && c.uncounted != nil {
+		e.countInstall(now, r, *c.uncounted)
+		c.uncounted = nil
+	}
+	return r
 }
 
 func (e *Engine) isExpected(p *Peer) bool {
@@ -181,6 +204,9 @@ func (e *Engine) isExpected(p *Peer) bool {
 // the receiver's identity, or nil.
 func (e *Engine) update(now time.Time, r *receiver, p *Peer) {
 	isOnline := p != nil && r.is(p)
+	if isBack := isOnline && p.IsReady && !r.isResponsive(); isBack {
+		e.reconnected(r)
+	}
 	if isOnline {
 		r.peer = *p
 	}
@@ -188,6 +214,7 @@ func (e *Engine) update(now time.Time, r *receiver, p *Peer) {
 		r.isOnline = isOnline
 		r.lastChange = now
 	}
+	r.hasCopy = r.hasCopy && r.isResponsive()
 	if isBystander := r.peer.Kind == Stores && r.peer.KeepsOrder && !e.isExpected(&r.peer); isBystander != r.isBystander {
 		r.isBystander = isBystander
 		r.results = nil // a bystander's results do not show whether it has the files
@@ -199,7 +226,7 @@ func (e *Engine) update(now time.Time, r *receiver, p *Peer) {
 		r.version = e.version
 		r.assign(e.files)
 	}
-	if !isOnline {
+	if !isOnline || e.isBatched() && !r.holdsTurn {
 		e.stopPoll(r)
 		return
 	}
@@ -213,6 +240,17 @@ func (e *Engine) update(now time.Time, r *receiver, p *Peer) {
 	}
 }
 
+// reconnected discards the results of a receiver if they decide whether it gets the files. A node with
+// a fixed ID may have rebooted, and lost its inbox.
+func (e *Engine) reconnected(r *receiver) {
+	needsTurn := e.isBatched() && !r.holdsTurn && r.isComplete()
+	if needsTurn || e.mayLoop(r) {
+		r.attempt = attempt{hadTurn: r.holdsTurn}
+		r.results = nil
+		r.version = 0
+	}
+}
+
 // pruneReceivers forgets the receivers that are gone and do not affect any verdict.
 func (e *Engine) pruneReceivers() {
 	all := slices.Clone(e.receivers)
@@ -220,7 +258,7 @@ func (e *Engine) pruneReceivers() {
 		// A publisher that stays would otherwise accumulate every receiver that it has ever seen.
 		owesResult := r.isInvolved && !e.cfg.Stay
 		matters := r.isOnline || owesResult || e.isExpected(&r.peer)
-		if matters && !slices.ContainsFunc(all, r.isReplacedBy) {
+		if r.holdsTurn || matters && !slices.ContainsFunc(all, r.isReplacedBy) {
 			return false
 		}
 		e.stopPoll(r)

@@ -55,6 +55,8 @@ func (e *Engine) Answered(now time.Time, p *Poll, file status.File, result statu
 	}
 	p.awaitsAnswer = false
 	p.receiver.lastAnswer = now
+	p.receiver.hasAnswered = true
+	e.checkInstall(p.receiver, file, result)
 	e.set(now, p.receiver, file, result)
 }
 

@@ -27,7 +27,23 @@ type receiver struct {
 	files   []status.File // the published files that are meant for it
 	results map[status.File]status.Result
 	counts  map[status.State]int // number of results in each state
+
+	holdsTurn bool // it is in Engine.holders
+	turnBegan time.Time
+	attempt
 }
+
+// attempt is the state of a receiver that starts over with new files.
+type attempt struct {
+	hadTurn     bool // it holds a turn, or has finished one
+	mayDownload bool // its turn has been stored
+	hasAnswered bool
+	hasCopy     bool   // it has Installs.File, and has been connected ever since
+	isCounted   bool   // its last transfer counts as an install, but has no result yet
+	failure     string // why the publisher has given up on it
+}
+
+func (r *receiver) isResponsive() bool { return r.isOnline && r.peer.IsReady }
 
 // is reports whether p is this receiver. A node that restarts with the same identity but another
 // kind is a new one: having stored a file says nothing about a command.
@@ -38,9 +54,9 @@ func (r *receiver) name() string { return cmp.Or(r.member, r.peer.Name) }
 // isComplete reports whether the receiver has confirmed all its files.
 func (r *receiver) isComplete() bool { return len(r.files) > 0 && r.counts[status.OK] == len(r.files) }
 
-// isSettled reports whether all its results are final.
+// isSettled reports whether all its results are final, or the publisher has given up on it.
 func (r *receiver) isSettled() bool {
-	return len(r.files) > 0 && r.counts[status.OK]+r.counts[status.Failed]+r.counts[status.Conflict] == len(r.files)
+	return r.failure != "" || len(r.files) > 0 && r.counts[status.OK]+r.counts[status.Failed]+r.counts[status.Conflict] == len(r.files)
 }
 
 // acceptsFiles reports whether there is a file that the receiver has not declined.
@@ -51,7 +67,7 @@ func (r *receiver) isReplacedBy(next *receiver) bool {
 	hasSameName := next.member == r.member && next.peer.Name == r.peer.Name
 	lostCommand := r.peer.Kind == Runs && next.peer.Kind != Runs
 	// A device that lost power still looks connected for a while, but is unresponsive.
-	isGone := !r.isOnline || !r.peer.IsReady
+	isGone := !r.isResponsive()
 	// If r answered after next had appeared, they are two nodes with the same name.
 	cameLater := next.discovered.After(r.discovered) && next.discovered.After(r.lastAnswer)
 	// Final results give way only to other final results, so that a restart cannot hide a failure.

@@ -3,6 +3,7 @@ package tally
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -34,6 +35,7 @@ type script struct {
 	now    time.Time
 	view   View
 	polls  []*Poll // poll1 is the first
+	disk   Progress
 	out    strings.Builder
 }
 
@@ -76,8 +78,13 @@ func memberName(key curve.Key) string { return strings.TrimRight(string(key[:]),
 func (s *script) do(l *golden.Line) {
 	switch verb := l.Word(); verb {
 	case "publisher":
-		*s = script{now: epoch}
-		s.engine = New(Config{Wait: l.After("wait").Duration(), Stay: l.Accept("stay"), QuietTime: time.Second, MemberName: memberName})
+		*s = script{now: epoch, disk: s.disk}
+		cfg := Config{Wait: l.After("wait").Duration(), Stay: l.Accept("stay"), QuietTime: time.Second, MemberName: memberName}
+		if l.Accept("batch") {
+			cfg.Batch = l.Number()
+			cfg.MaxFailures = l.After("failures").Number()
+		}
+		s.engine = New(cfg)
 		s.engine.Begin(s.now)
 	case "expect":
 		var devices []Device
@@ -123,11 +130,20 @@ func (s *script) input(verb string, l *golden.Line) {
 		}
 		s.engine.Subscribed(s.now, id, l.Word(), peer)
 	case "unsubscribed":
-		s.engine.Unsubscribed(l.Node())
+		id := readIdentity(l)
+		s.engine.Unsubscribed(id.ID, id.Key)
 	case "sent":
 		s.engine.Sent(s.now, readIdentity(l), parseFile(l.Word()))
 	case "transfer-failed":
 		s.engine.TransferFailed(s.now, readIdentity(l), parseFile(l.Word()), l.Text())
+	case "resume":
+		isNew := l.Accept("new")
+		s.engine.Resume(s.now, readFiles(l), s.disk, isNew)
+	case "save":
+		if p := s.engine.TakeProgress(); p != nil {
+			s.disk = Progress{p.Stopped, maps.Clone(p.Turns), maps.Clone(p.Installs)}
+		}
+		s.engine.Saved()
 	case "query":
 		s.engine.QuerySent(s.poll(l))
 	case "answer":
@@ -163,6 +179,13 @@ func (s *script) show(verb string, l *golden.Line) {
 	case "tracked":
 		for _, r := range s.engine.receivers {
 			words = append(words, golden.Name(r.peer.ID))
+		}
+	case "allowed":
+		file := parseFile(l.Word())
+		for _, p := range s.view.Peers {
+			if s.engine.MaySend(p.Identity, file) {
+				words = append(words, golden.Name(p.ID))
+			}
 		}
 	case "current":
 		words = []string{fmt.Sprint(s.engine.IsCurrent())}

@@ -1,8 +1,10 @@
 package tally
 
 import (
+	"cmp"
 	"time"
 
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -14,10 +16,11 @@ const clientRetention = 10 * time.Second
 // client is what the publisher's file servers have seen of a peer. For a Legacy receiver, this may
 // be the only evidence there is.
 type client struct {
-	lastSeen time.Time
-	peer     *Peer               // as it was when it subscribed; nil if it had not entered yet
-	groups   map[string]bool     // the subscriptions of its open connection
-	failures map[fileName]string // why the last transfer of a file failed
+	lastSeen  time.Time
+	peer      *Peer               // as it was when it subscribed; nil if it had not entered yet
+	groups    map[string]bool     // the subscriptions of its open connection
+	failures  map[fileName]string // why the last transfer of a file failed
+	uncounted *status.File        // the first file that it was sent before it was tracked
 }
 
 // fileName identifies a file in any version.
@@ -58,11 +61,14 @@ func (e *Engine) Subscribed(now time.Time, id Identity, group string, p *Peer) {
 	}
 }
 
-// Unsubscribed records that a client has disconnected. Its key is no longer known at that point.
-func (e *Engine) Unsubscribed(peer zre.ID) {
+// Unsubscribed records that a client has disconnected. key is zero if it is no longer known.
+func (e *Engine) Unsubscribed(peer zre.ID, key curve.Key) {
 	for id, c := range e.clients { // in any order
 		if id.ID == peer {
 			clear(c.groups)
+			if r := e.online[id]; r != nil && id.Key == key {
+				r.hasCopy = false // it may restart before the next Look
+			}
 		}
 	}
 }
@@ -70,6 +76,11 @@ func (e *Engine) Unsubscribed(peer zre.ID) {
 // TransferFailed records why a client could not store a file.
 func (e *Engine) TransferFailed(now time.Time, id Identity, file status.File, reason string) {
 	e.touch(now, id).failures[nameOf(file)] = reason
+	for _, r := range e.receivers {
+		if r.peer.Identity == id && r.isCounted && r.results[file].State != status.Waiting {
+			e.checkInstall(r, file, status.Result{State: status.Refused})
+		}
+	}
 }
 
 // Sent records that a client has downloaded a file.
@@ -79,10 +90,13 @@ func (e *Engine) Sent(now time.Time, id Identity, file status.File) {
 	if c.peer != nil {
 		e.discover(now, c.peer) // its command may shut it down before the next Look
 	}
+	c.uncounted = cmp.Or(c.uncounted, &file)
 	for _, r := range e.receivers {
 		if r.peer.Identity != id {
 			continue
 		}
+		c.uncounted = nil
+		e.countInstall(now, r, file)
 		r.isInvolved = true
 		if r.poll != nil {
 			e.effects.Wake = append(e.effects.Wake, r.poll)

@@ -21,6 +21,7 @@ const (
 	Confirmed = "CONFIRMED" // the receiver has all files, and its command, if any, succeeded
 	Failed    = "FAILED"    // it could not store a file, keeps another version, or its command failed
 	Missing   = "MISSING"   // it gave no result
+	Untouched = "UNTOUCHED" // it was not in any batch
 )
 
 // Report is an update about a receiver, or the verdict on a device.
@@ -79,11 +80,18 @@ func (e *Engine) subjects() (all []subject) {
 		wasReached := r.isOnline || r.isInvolved
 		runsCommand := r.peer.Kind == Runs && r.acceptsFiles() && wasReached
 		needsVerdict := runsCommand || r.counts[status.Conflict] > 0
-		if needsVerdict && !isCounted[r] {
+		if needsVerdict && !isCounted[r] && (!e.isBatched() || e.isSecondNode(r)) {
 			all = append(all, subject{receiver: r})
 		}
 	}
 	return all
+}
+
+// isSecondNode reports whether an expected device runs r next to its best receiver. Otherwise, one is
+// a restart of the other, and the device's Turn covers both.
+func (e *Engine) isSecondNode(r *receiver) bool {
+	i := slices.IndexFunc(e.devices, func(d Device) bool { return d.Matches(&r.peer) })
+	return i >= 0 && r.isResponsive() && e.bestReceiver(&e.devices[i]).isResponsive()
 }
 
 // bestReceiver returns the receiver that represents a device, or nil. The oldest wins a tie.
@@ -115,9 +123,13 @@ func (r *receiver) rank() (rank int) {
 // have timed out. connectTime extends each timeout.
 func (e *Engine) Waiting(now time.Time, connectTime time.Duration) (names []string) {
 	now = now.Add(-connectTime)
+	if names = e.Updating(); names != nil || e.progress.Stopped {
+		return names
+	}
 	allTimedOut := true
 	for _, s := range e.subjects() {
 		switch {
+		case s.device != nil && e.isBatched() && e.progress.Turns[s.device.Name] != Turn{}:
 		case s.receiver == nil:
 			names = append(names, s.device.Name)
 			allTimedOut = allTimedOut && e.files != nil && now.Sub(e.began) >= e.cfg.Wait
@@ -156,14 +168,14 @@ func (e *Engine) hasTimedOut(now time.Time, r *receiver) bool {
 func (e *Engine) Verdicts(peers []Peer) (all []Report) {
 	for _, s := range e.subjects() {
 		if s.receiver != nil {
-			all = append(all, s.receiver.verdict())
+			all = append(all, e.applyTurn(s, s.receiver.verdict()))
 			continue
 		}
 		report := Report{Type: Missing, Device: s.device.Name, Reason: "is not here"}
 		if slices.ContainsFunc(peers, func(p Peer) bool { return s.device.Matches(&p) }) {
 			report.Reason = "is here, but does not receive files: start zyre receive on that host"
 		}
-		all = append(all, report)
+		all = append(all, e.applyTurn(s, report))
 	}
 	return all
 }
@@ -173,6 +185,9 @@ var worstFirst = []status.State{status.Failed, status.Conflict, status.Refused, 
 
 // verdict returns a confirmation, or a report on the receiver's worst result.
 func (r *receiver) verdict() Report {
+	if r.failure != "" {
+		return r.report(Failed, status.File{}, status.Result{Reason: r.failure})
+	}
 	if r.isComplete() {
 		return r.confirmation()
 	}

@@ -1,0 +1,89 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestAStoppedOfferStaysStoppedUntilItIsForced(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		a := (&device{cfg: zyre.Config{Name: "a"}, command: slowly(time.Second, errors.New("no"))}).start(lan)
+		b := (&device{cfg: zyre.Config{Name: "b"}, command: succeed}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"a", "b"}, Stay: true, Batch: 1})
+		restart := func() {
+			gw.Stop()
+			gw.Start()
+			time.Sleep(2 * time.Second)
+			gw.publish(t, "fw", "v1")
+			gw.run(10 * time.Second)
+		}
+		restart()
+		a.Stop()
+		restart()
+		gw.expectVerdicts(t, "FAILED a no", "UNTOUCHED b the roll-out stopped before its turn")
+		check(t, os.WriteFile(gw.tracker.stored.path, []byte("damaged"), 0o600))
+		restart()
+		b.expectRuns(t, "")
+		gw.how.Force = true
+		restart()
+		b.expectRuns(t, "v1")
+	})
+}
+
+func TestADeviceThatLosesItsInboxInstallsOnlyTwice(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		erase := func(dir string) error { return errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)) }
+		lamp := (&device{command: succeed, prepare: erase}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Stay: true})
+		gw.publish(t, "fw", "v1")
+		for range 4 {
+			gw.run(10 * time.Second)
+			lamp.Stop()
+			lamp.Start()
+		}
+		gw.run(10 * time.Second)
+		if all := gw.tracker.Verdicts(); len(all) != 1 || all[0].Type != Failed {
+			t.Errorf("the verdicts are %+v, want one failure", all)
+		}
+		gw.publish(t, "fw", "v2")
+		gw.run(10 * time.Second)
+		lamp.expectRuns(t, "v1 v1 v2")
+	})
+}
+
+func TestAnImageThatIsDeletedBeforeARebootIsNotSentAgain(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := &device{ignoresInput: true}
+		lamp.command = func(_ context.Context, c *execute.Command) error {
+			if os.Remove(filepath.Join(lamp.dir, "fw")) == nil {
+				return execute.ErrStopped
+			}
+			if _, err := io.ReadAll(c.Stdin); err == nil {
+				return errors.New("the deleted image reads as an empty one")
+			}
+			return nil
+		}
+		lamp.start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"lamp"}, Stay: true})
+		gw.publish(t, "fw", "v1")
+		for range 3 {
+			gw.run(10 * time.Second)
+			lamp.Stop()
+			lamp.Start()
+		}
+		gw.run(10 * time.Second)
+		gw.expectVerdicts(t, "CONFIRMED lamp")
+		if sent := gw.content.Stats().Sent; sent != 1 {
+			t.Errorf("the image was sent %d times", sent)
+		}
+	})
+}

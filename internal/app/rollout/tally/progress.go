@@ -1,0 +1,90 @@
+package tally
+
+import (
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
+)
+
+// Progress is the part of a roll-out that survives a restart of the publisher. It applies to one
+// version of the files.
+type Progress struct {
+	Stopped  bool                `json:"stopped,omitempty"`  // too many devices have failed
+	Turns    map[string]Turn     `json:"turns,omitempty"`    // by Device.Name
+	Installs map[string]Installs `json:"installs,omitempty"` // by receiver.lasting; at most maxWatched
+}
+
+// Resume sets the files, and continues their roll-out from the stored progress. For a new publication,
+// only the unfinished turns remain, because those devices may still be installing.
+func (e *Engine) Resume(now time.Time, files []status.File, stored Progress, isNew bool) {
+	next := Progress{Stopped: stored.Stopped && !isNew, Turns: map[string]Turn{}, Installs: map[string]Installs{}}
+	for name, turn := range stored.Turns { // in any order
+		if !isNew {
+			next.Turns[name] = turn
+		} else if turn.Running {
+			next.Turns[name] = Turn{Running: true, Command: turn.Command}
+		}
+	}
+	for name, installs := range stored.Installs { // in any order
+		if !isNew {
+			installs.last = now // wall clocks cannot tell how long the publisher was down
+			next.Installs[name] = installs
+		}
+	}
+	for name, installs := range e.progress.Installs { // in any order
+		if wasSentEarly := !slices.Contains(e.files, installs.File) && slices.Contains(files, installs.File); wasSentEarly {
+			next.Installs[name] = installs
+		}
+	}
+	e.progress = next
+	e.resumed = now
+	e.isUnsaved = true
+	e.hasRepeats = len(next.Installs) > 0
+	e.SetFiles(files)
+	for _, r := range e.receivers {
+		e.stopPoll(r)
+		r.attempt = attempt{}
+	}
+	for _, r := range e.holders { // in any order
+		r.hadTurn = true // it may still be installing the previous version
+	}
+}
+
+// TakeProgress returns the progress if it has changed, and otherwise nil. It is valid until the next
+// input. The driver must store it durably, and call Saved before the next Look or Resume.
+func (e *Engine) TakeProgress() *Progress {
+	if !e.isUnsaved {
+		return nil
+	}
+	e.isUnsaved = false
+	return &e.progress
+}
+
+// Saved releases the files to the devices whose turns a restarted publisher would now know about.
+func (e *Engine) Saved() {
+	for name, r := range e.holders { // in any order
+		r.mayDownload = e.progress.Turns[name].Running
+	}
+}
+
+// MaySend reports whether a client of the file servers may get a file now. Receivers download only what
+// the publisher announces to them, even from each other, so this restrains those of every release.
+func (e *Engine) MaySend(id Identity, file status.File) bool {
+	if e.cfg.Stay && e.resumed.IsZero() {
+		return false // the roll-out may have been stopped
+	}
+	if !e.isBatched() && !e.hasRepeats {
+		return true
+	}
+	r := e.online[id]
+	switch {
+	case r == nil:
+		_, isIdentified := e.online[id]
+		return !e.isBatched() && (isIdentified || id.ID.IsZero())
+	case e.mayLoop(r):
+		return false
+	}
+	_, isAssigned := r.results[file]
+	return !e.isBatched() || r.mayDownload && isAssigned
+}

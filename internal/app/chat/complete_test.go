@@ -24,7 +24,10 @@ func TestCompletion(t *testing.T) {
 
 func TestCompleteCommandsNamesAndRooms(t *testing.T) {
 	c, _ := newTestSession(t)
-	for typed, want := range map[string]string{"/sea": "/search ", "/w M": "/w Mia ", "/leave ": "/leave CHAT", "/join C": "/join CHAT", "hi @M": "hi @Mia", "M": "M"} {
+	for typed, want := range map[string]string{
+		"hi @m": "hi @Mia", "/w Mia hi @a": "/w Mia hi @all", "/with bob,M": "/with bob,Mia ",
+		"/sea": "/search ", "/w M": "/w Mia ", "/leave ": "/leave CHAT", "/join C": "/join CHAT", "hi @M": "hi @Mia", "M": "M",
+	} {
 		if got := c.complete(typed); got != want {
 			t.Errorf("%q becomes %q, want %q", typed, got, want)
 		}

@@ -33,7 +33,7 @@ func (c *Session) deleteLatest(ctx context.Context, author talk.Who, words strin
 		case m.IsNote():
 			c.note("Deleted the note.")
 		case m.State == talk.Waiting:
-			c.note("Canceled the whisper. In case it has already arrived: %s", talk.DeletionCaveat)
+			c.note("Canceled the whisper. If it has already arrived, it will be deleted where possible. %s", talk.DeletionCaveat)
 		default:
 			c.note("Deleted %s. %s", console.Count(len(ids), "message"), talk.DeletionCaveat)
 		}
@@ -49,12 +49,12 @@ func (c *Session) deleteFrom(ctx context.Context, arguments string) {
 	}
 	var latest talk.Message
 	for _, m := range c.seat.Search(names[0]+" "+words, talk.PerPerson) {
-		if m.CanDelete && !m.Own && strings.EqualFold(m.From.Name, names[0]) {
+		if m.From.Node == c.node.ID() && !m.Own && strings.EqualFold(m.From.Name, names[0]) {
 			latest = m
 		}
 	}
 	if latest.ID == "" {
-		c.notSent("Nothing was deleted: no guest of yours named “%s” has such a message that can be deleted.", console.Escape(names[0]))
+		c.notSent("Nothing was deleted: no guest of yours named “%s” has such a message.", console.Escape(names[0]))
 		return
 	}
 	c.deleteLatest(ctx, latest.From, words)

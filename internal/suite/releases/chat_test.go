@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -49,6 +50,56 @@ func TestChatHistoryBetweenReleases(t *testing.T) {
 		upgraded.Expect(before)
 		if upgraded.ID != bob.ID {
 			m.Errorf("the ID has changed from %s to %s", bob.ID, upgraded.ID)
+		}
+	})
+}
+
+func TestChatDeletionWithARelease(t *testing.T) {
+	eachRelease(t, "chat history", func(m *mesh, old string) {
+		ann := m.join(current, "chat", "--name=ann", "--state=ann", wait)
+		olga := m.join(old, "chat", "--name=olga", "--state=olga", wait)
+		bob := m.keep(current, "chat", "--name=bob", "--state=bob", wait)
+		ann.Expect(fields{"type": "JOIN", "name": "bob", "group": "CHAT"})
+		fmt.Fprintln(olga.In, "immutable")
+		ann.Expect(fields{"frames": []string{"immutable"}})
+		for _, line := range []string{"secret", "/with olga,bob secret"} {
+			fmt.Fprintln(ann.In, line)
+			olga.Expect(fields{"frames": []string{"secret"}})
+			id := bob.Expect(fields{"frames": []string{"secret"}})["id"]
+			fmt.Fprintln(ann.In, "/delete secret")
+			bob.Expect(fields{"type": "DELETED", "id": id})
+		}
+		m.endInput(bob)
+		fmt.Fprint(ann.In, "later\n/w olga bye\n")
+		if got := olga.Expect(fields{"type": "WHISPER"}); !got.Has(fields{"frames": []string{"bye"}}) {
+			m.Errorf("the released chat shows a deletion as %v", got)
+		}
+		m.endInput(ann)
+
+		// Bob now synchronizes with the released chat, which still has the message.
+		bob = m.keep(current, "chat", "--state=bob", wait)
+		bob.Expect(fields{"type": "HISTORY", "frames": []string{"later"}})
+		m.endInput(bob)
+		m.endInput(olga)
+		files, err := filepath.Glob(filepath.Join(m.dir, "[ab]*/open/*.*"))
+		if err != nil || len(files) == 0 {
+			m.Fatal("found no state files: ", err)
+		}
+		for _, path := range files {
+			if content, err := os.ReadFile(path); err != nil || strings.Contains(string(content), "secret") {
+				m.Errorf("%s may have the deleted text: %v", path, err)
+			}
+		}
+
+		m.flags = nil
+		m.endInput(m.keep(old, "chat", "--state=ann", "--wait=1ms"))
+		if exists(filepath.Join(m.dir, "ann/open/history.jsonl.damaged")) {
+			m.Error("the released chat takes a deletion for damage")
+		}
+		upgraded := m.command(current, "chat", "--state=olga", "--wait=1ms", "--port=-1")
+		upgraded.Stdin = strings.NewReader("/delete immutable\n")
+		if out, err := upgraded.CombinedOutput(); err == nil || !strings.Contains(string(out), "written with an older version") {
+			m.Errorf("deleting a released chat's message: %v: %s", err, out)
 		}
 	})
 }

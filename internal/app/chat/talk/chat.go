@@ -103,6 +103,7 @@ type Chat struct {
 	lastBatchTime int64
 	// recentWhispers detects repeated deliveries across restarts when there is no history file.
 	recentWhispers []digest
+	deletedLetters []string // the keys that eraseLetters has yet to erase
 	// hasAuthenticatedNames is set once any key in this mesh is known to have a name. From then on,
 	// all other names are marked as doubtful.
 	hasAuthenticatedNames bool

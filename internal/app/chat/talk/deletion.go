@@ -77,8 +77,6 @@ func (s *Seat) Delete(ctx context.Context, ids ...string) error {
 		return err
 	}
 	ctx = context.WithoutCancel(ctx) // a closed page must not leave the deletion half done
-	// The letters go first: after a crash, a letter without its entry would still be delivered.
-	boxErr := c.eraseLetters(ctx, entries)
 	var forRooms []*entry
 	for _, e := range entries {
 		if deletion := c.deleteOwn(ctx, e); deletion != nil && e.Room != Whispers {
@@ -92,11 +90,8 @@ func (s *Seat) Delete(ctx context.Context, ids ...string) error {
 		c.addressRoom(deletion.Room)
 		_ = c.pushRecord(ctx, &deletion.record) // a chat that misses it fetches it later
 	}
-	if err := cmp.Or(saveErr, boxErr); err != nil {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.notice("Cannot erase a deleted message: %v.", err) // guests must not see the paths in err
-		return errors.New("the message was removed from the conversation, but could not be erased from this chat's disk")
+	if saveErr != nil { // the host has a notice with the cause, whose paths guests must not see
+		return errors.New("the message was removed from the conversation, but stays on this chat's disk until saving works again")
 	}
 	return nil
 }
@@ -125,6 +120,10 @@ func (s *Seat) beginDeletion(ids []string) (entries []*entry, _ error) {
 	for _, e := range entries {
 		if cancel := c.outbox.waiting[e]; cancel != nil {
 			cancel(errCanceled)
+		}
+		if e.Letter != "" {
+			c.deletedLetters = append(c.deletedLetters, e.Letter)
+			c.profileChanged()
 		}
 	}
 	return entries, nil
@@ -165,11 +164,13 @@ func (c *Chat) applyDeletion(deletion *entry) bool {
 		return false
 	}
 	deletion.Unread = false
+	// The time of the room advances from its last entry, so an old order with the current time would set it back.
+	if n := len(r.entries); n > 0 && deletion.SortKey >= r.entries[n-1].SortKey {
+		last := r.entries[n-1]
+		deletion.LocalTime = min(deletion.LocalTime, last.LocalTime+(deletion.SortKey-last.SortKey)/1000)
+	}
 	if e := r.byID[deletion.Deletes]; e != nil && !e.isDeletion() && deletionID(e.Signer, e.ID) == deletion.ID {
 		deletion.Matched = true
-		if e.Room != Whispers {
-			deletion.LocalTime = e.LocalTime // the time of the room advances from this sample
-		}
 		c.erase(e)
 	}
 	c.addEntry(deletion)

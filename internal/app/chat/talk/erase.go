@@ -12,28 +12,30 @@ import (
 	"github.com/zyremesh/go-zyre/letters"
 )
 
-// eraseLetters cancels the letters that carry entries, and removes their text from the box's files.
-func (c *Chat) eraseLetters(ctx context.Context, entries []*entry) (failure error) {
-	hasLetters := false
-	for _, e := range entries {
-		if e.Letter == "" {
-			continue
-		}
-		if c.box == nil {
-			return errors.New(boxFile + " is not open")
-		}
-		hasLetters = true
-		err := c.box.Cancel(ctx, e.Letter)
+// eraseLetters cancels the letters of deleted whispers, and removes their text from the box's files. After a
+// failure, the next save tries again. The caller must hold state.saving.
+func (c *Chat) eraseLetters() error {
+	c.mu.Lock()
+	keys := c.deletedLetters
+	c.mu.Unlock()
+	if len(keys) == 0 || c.box == nil {
+		return nil
+	}
+	ctx := context.WithoutCancel(c.ctx)
+	for _, key := range keys {
+		err := c.box.Cancel(ctx, key)
 		if err != nil && !errors.Is(err, letters.ErrSettled) && !errors.Is(err, letters.ErrUnknown) {
-			failure = err
+			return err
 		}
 	}
-	if !hasLetters || failure != nil {
-		return failure
+	if err := compactBox(ctx, filepath.Join(c.state.dir, boxFile)); err != nil {
+		return err
 	}
-	c.state.saving.Lock()
-	defer c.state.saving.Unlock()
-	return compactBox(ctx, filepath.Join(c.state.dir, boxFile))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.deletedLetters = c.deletedLetters[len(keys):]
+	c.state.profileDirty = true
+	return nil
 }
 
 // compactBox rebuilds a box and empties its write-ahead log. The box discards the body of a settled letter, but

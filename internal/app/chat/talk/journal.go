@@ -188,9 +188,10 @@ func (c *Chat) save() error {
 	hasErased := st.hasErased
 	st.hasErased = false
 	c.mu.Unlock()
-	var eraseErr error
+	// The letters go first: after a crash, a letter without its entry would still be delivered.
+	eraseErr := c.eraseLetters()
 	if hasErased {
-		eraseErr = st.removeCopies(historyFile+".damaged", boxFile+".damaged")
+		eraseErr = cmp.Or(eraseErr, st.removeCopies(historyFile+".damaged", boxFile+".damaged"))
 	}
 	profileText, lines, whole := c.takeChanges()
 	var profileErr error

@@ -73,6 +73,7 @@ type profile struct {
 	Guests         []guestInfo `json:"guests,omitempty"`
 	Devices        []Device    `json:"devices,omitempty"`
 	RecentWhispers []digest    `json:"seen,omitempty"`
+	DeletedLetters []string    `json:"deleted_letters,omitempty"`
 }
 
 // openState loads the state directory into the chat and cfg. If that fails, it notifies the user, and the
@@ -210,11 +211,13 @@ func (c *Chat) applyProfile(p profile, cfg *zyre.Config) {
 	}
 	c.restoreDevices(p.Devices)
 	c.recentWhispers = p.RecentWhispers
+	c.deletedLetters = p.DeletedLetters
 }
 
 // currentProfile returns the profile as JSON. The caller must hold mu.
 func (c *Chat) currentProfile() []byte {
 	p := profile{Version: stateVersion, Rooms: c.joined, RecentWhispers: c.recentWhispers}
+	p.DeletedLetters = c.deletedLetters
 	if self := c.host.who(); !self.IsAuthenticated() { // the roster may give this key another name
 		p.Name = self.Name
 	}

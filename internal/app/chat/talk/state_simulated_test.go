@@ -117,6 +117,8 @@ func TestTheChatSurvivesADiskFailure(t *testing.T) {
 		ann.say("two")
 		bob.whisper("ann", "psst")
 		ann.wantNotice("Cannot save the chat")
+		ann.wantNotice(UnsavedWarning)
+		wantEqual(t, "IsUnsaved", ann.current().IsUnsaved(), true)
 		bob.want(FirstRoom, "one", "two")
 		bob.Stop()
 		ann.must(os.RemoveAll(ann.path(historyFile)))

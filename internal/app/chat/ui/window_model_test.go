@@ -262,3 +262,15 @@ func TestAQRCodeIsWholeOrAbsent(t *testing.T) {
 	w.want(url)
 	w.wantNo("█")
 }
+
+func TestWindowRemovesADeletedSearchResult(t *testing.T) {
+	w := newTestWindow(t, 80, 10)
+	host := w.talk.Host()
+	must(t, host.Whisper(t.Context(), host.Self(), "milk"))
+	found := host.Search("milk", 1)
+	w.feed.Found(found)
+	w.want("ann to self: milk", "found")
+	must(t, host.Delete(t.Context(), found[0].ID))
+	w.feed.Deleted(found[0])
+	w.wantNo("milk")
+}

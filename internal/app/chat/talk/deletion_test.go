@@ -1,0 +1,100 @@
+package talk
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"strings"
+	"testing"
+	"time"
+)
+
+func signingKey(seed byte) ed25519.PrivateKey {
+	return ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize))
+}
+
+func TestOnlyTheSignerCanDelete(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version, flagDelete)
+	unsigned := f.roomRecord("unsigned")
+	f.advance(time.Second)
+	signed := f.roomRecord("signed")
+	signed.sign(signingKey(1))
+	genuine := deletionBy(signingKey(1), signed)
+	replayed, moved, bare := genuine, genuine, genuine
+	replayed.Signature = signed.Signature
+	moved.Order++
+	bare.Signer, bare.Signature = nil, nil
+	otherKey := deletionBy(signingKey(2), signed)
+	for _, r := range []record{otherKey, unsigned, signed, replayed, moved, bare, deletionBy(signingKey(3), signed), deletionBy(signingKey(1), unsigned)} {
+		f.receive(bobID, packet{Record: &r})
+	}
+	f.want(FirstRoom, "unsigned", "signed")
+
+	for _, r := range []record{genuine, deletionBy(signingKey(1), genuine), signed, genuine} {
+		f.receive(bobID, packet{Record: &r})
+	}
+	f.shout(bobID, FirstRoom, "signed")
+	f.want(FirstRoom, "unsigned")
+	wantEqual(t, "events", len(f.take(Deleted)), 1)
+	wantEqual(t, "unread", len(f.UnreadMessages(FirstRoom)), 1)
+}
+
+func TestADeletionDoesNotSetTheRoomTimeBack(t *testing.T) {
+	f := newFixture(t)
+	f.enter(bobID, "bob", version, flagDelete)
+	f.receive(bobID, packet{Record: new(f.roomRecord("first"))})
+	f.advance(time.Minute)
+	deletion := deletionBy(signingKey(1), f.roomRecord("missed"))
+	f.advance(time.Hour)
+	f.receive(bobID, packet{Record: &deletion})
+	wantEqual(t, "order", f.room(FirstRoom).nextOrder(f.clock), f.clock.UnixMicro())
+}
+
+func TestWhichSeatsCanDelete(t *testing.T) {
+	f := newFixture(t)
+	f.signer = signingKey(1)
+	mia := f.admit(miaID, "Mia")
+	tom := f.admit(tomID, "Tom")
+	for name, tt := range map[string]struct {
+		author, deleter *Seat
+		isAllowed       bool
+	}{
+		"own": {mia, mia, true}, "by the host": {mia, f.host, true}, "on a device": {f.host, f.DeviceSeat(), true},
+		"the host's": {f.host, mia, false}, "another guest's": {mia, tom, false}, "a guest's on a device": {mia, f.DeviceSeat(), false},
+	} {
+		f.must(tt.author.Say(t.Context(), FirstRoom, name))
+		m := tt.deleter.Messages(FirstRoom, 1)[0]
+		wantEqual(t, name, m.CanDelete, tt.isAllowed)
+		wantEqual(t, name, tt.deleter.Delete(t.Context(), m.ID) == nil, tt.isAllowed)
+		_, isKept := f.host.Message(m.ID)
+		wantEqual(t, name, isKept, !tt.isAllowed)
+	}
+}
+
+func TestDeletingACopyKeepsTheOtherAttachment(t *testing.T) {
+	f := newFixture(t)
+	f.signer = signingKey(1)
+	for _, s := range []*Seat{f.host, f.admit(miaID, "Mia")} {
+		f.must(s.Attach(t.Context(), FirstRoom, "plan", strings.NewReader("draft")))
+	}
+	for i, m := range f.want(FirstRoom, "", "") {
+		f.must(f.host.Delete(t.Context(), m.ID))
+		wantEqual(t, "stored", f.files.has(t.Context(), m.File), i == 0)
+	}
+}
+
+func TestMalformedPartiesAreRejected(t *testing.T) {
+	f := newFixture(t)
+	bob := participant{Address: Address{Node: bobID}}
+	ann := participant{Address: f.host.address()}
+	carol := participant{Address: Address{Node: carolID}}
+	mia := participant{Address: Address{Node: carolID, Guest: miaID}}
+	otherKey := bob
+	otherKey.Key[0] = 1
+	for _, with := range [][]participant{{bob, ann}, {ann, bob, carol}, {bob, ann, ann}, {ann, carol, mia}, {bob, carol, mia}, {otherKey, ann, carol}} {
+		_, code := f.whisperFromBob(encode(envelope{record: f.whisperRecord("bad"), With: with}))
+		wantEqual(t, "code", code, 400)
+	}
+	f.whisperFromBob(encode(envelope{record: f.whisperRecord("good"), With: []participant{bob, ann, carol}}))
+	f.want(Whispers, "good")
+}

@@ -11,7 +11,7 @@ import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { drawings, Network, picture, Terminal, until } from "./office.mjs";
-import { button, complaints, desktop, field, go, host, join, launch, phone, row, say, sees, shoot, showMenu, visit } from "./visitor.mjs";
+import { button, choose, complaints, confirm, desktop, field, go, host, join, launch, phone, row, say, sees, shoot, showMenu, visit } from "./visitor.mjs";
 
 const { ZYRE, OFFLINE = "2" } = process.env;
 const dir = mkdtempSync(path.join(tmpdir(), "zyre-chat-"));
@@ -39,9 +39,8 @@ async function rename(page, name) {
 }
 
 async function attach(page, name, buffer) {
-  const chooser = page.waitForEvent("filechooser");
-  await button(page, "Attach a photo or file").click();
-  await (await chooser).setFiles({ name, buffer, mimeType: "application/octet-stream" });
+  await choose(page, { name, buffer, mimeType: "application/octet-stream" });
+  await confirm(page);
 }
 
 const showsPicture = (page, name) =>

@@ -10,7 +10,7 @@ import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
 import { Network, until } from "./office.mjs";
 import { cameraPhoto, coordinates, withExif } from "./photos.mjs";
-import { button, complaints, desktop, host, join, launch, phone, row, say, sees, shoot, visit } from "./visitor.mjs";
+import { button, choose, complaints, confirm, desktop, host, join, launch, phone, row, say, sees, shoot, visit } from "./visitor.mjs";
 
 const dir = mkdtempSync(path.join(tmpdir(), "zyre-files-"));
 const wifi = new Network();
@@ -24,10 +24,9 @@ function write(name, content) {
   return file;
 }
 
-async function pick(page, files, label = "Attach a photo or file") {
-  const chooser = page.waitForEvent("filechooser");
-  await button(page, label).click();
-  await (await chooser).setFiles(files);
+async function pick(page, files) {
+  await choose(page, files);
+  await confirm(page);
 }
 
 // save clicks a link, and returns the name and the path of its download.
@@ -125,10 +124,10 @@ test("a folder is one card, whether it is picked or dropped", async () => {
   await say(mia, "Here are the papers.");
   await button(mia, "Folder and photo options").click();
   await shoot(mia, "options");
-  await pick(mia, path.join(dir, "Move"), "Send a folder");
+  await choose(mia, path.join(dir, "Move"), "Attach a folder");
   await mia.getByText("Hidden files are left out, such as Move/.git/config.").waitFor();
   await shoot(mia, "hidden");
-  await button(mia, /^OK$/).click();
+  await confirm(mia);
   await sees(bob, "152 files");
   await bob.reload();
   await sees(bob, "152 files");
@@ -144,8 +143,10 @@ test("a folder is one card, whether it is picked or dropped", async () => {
   write("Keys/door/.env", "secret");
   await drop(bob, [path.join(dir, "Keys")]);
   await bob.getByText("Hidden files are left out, such as Keys/door/.env.").waitFor();
+  await confirm(bob);
   await row(mia, "Keys").getByText("2 files").waitFor();
   await drop(bob, [write("a.jpg", photos[0]), write("b.jpg", photos[1]), write("Budget.xlsx", "numbers")]);
+  await confirm(bob);
   await until(async () => (await loaded(row(mia, "Budget.xlsx").locator("img"))) === 2, () => "a mixed set");
   await shoot(mia, "folder");
   await shoot(bob, "folder");
@@ -182,12 +183,14 @@ for (const [name, sender, network, receiver] of [["phone", () => mia, wifi, () =
 
 test("uploads continue on a hidden page without timers", async () => {
   const files = Array.from({ length: 12 }, (_, i) => write(`minutes ${i}.txt`, randomBytes(200e3)));
+  await choose(mia, files);
+  await mia.getByText("12 files, not sent yet").waitFor();
   await mia.evaluate(() => {
     Object.defineProperty(document, "hidden", { value: true });
     document.dispatchEvent(new Event("visibilitychange"));
     window.setTimeout = window.setInterval = window.requestAnimationFrame = () => 0;
   });
-  await pick(mia, files);
+  await confirm(mia);
   await sees(bob, "12 files");
   await mia.reload();
 });
@@ -200,8 +203,9 @@ test("an upload can be canceled, and one over the limit is not started", async (
   wifi.state = "up";
   const large = write("large.mov", "");
   truncateSync(large, 101 << 20);
-  await pick(mia, large);
+  await choose(mia, large);
   await mia.getByText("large.mov is too large. You can send files of up to 100 MiB.").waitFor();
+  assert.equal(await button(mia, /^Send$/).isDisabled(), true);
   await button(mia, "Discard").click();
   await pick(mia, write("right.txt", "right"));
   await sees(bob, "right.txt");

@@ -19,6 +19,14 @@ export async function until(look, describe) {
   throw new Error(`waited in vain for ${describe()}`);
 }
 
+export async function freePort() {
+  const server = net.createServer();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address();
+  await once(server.close(), "close");
+  return port;
+}
+
 // A Terminal runs a command in a tmux server of its own, with dir as its home.
 export class Terminal {
   constructor(dir) {

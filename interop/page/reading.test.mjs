@@ -158,6 +158,24 @@ test("tabs agree on unread counts and on muting, and only one notifies", async (
   await go(tab, "office");
 });
 
+test("a room notifies of all messages, of mentions or of nothing, and a deletion withdraws the notification", async () => {
+  await go(kim, "ann");
+  await kim.evaluate(() => notifications.splice(0));
+  await button(kim, "Settings").click();
+  for (const [i, [level, text]] of [["Nothing", "Kim, @all: unheard"], ["Mentions", "Cake, @ALL!"], ["All messages", "Any news?"]].entries()) {
+    await kim.getByLabel("Notifications for office").selectOption({ label: level });
+    await say(mia, text);
+    await kim.locator("nav .entry", { hasText: `office${i + 1} unread` }).waitFor();
+  }
+  await awaitNotifications(kim, 2);
+  assert.deepEqual(await notified(kim), ["Mention in #office by Mia (guest of ann): Cake, @ALL!", "Message in #office by Mia (guest of ann): Any news?"]);
+  await button(row(mia, "Any news?"), "Delete message").click();
+  await button(mia, /^Delete$/).click();
+  await kim.waitForFunction(() => notifications[1].isClosed);
+  await button(kim, "Close").click();
+  await go(kim, "office");
+});
+
 test("Enter breaks the line on a phone, and never sends during composition", async () => {
   await field(mia).fill("one");
   await field(mia).press("Enter");

@@ -1,6 +1,8 @@
 // What a person does on the chat page, for all tests of that page. run.sh sets CHROMIUM.
 // If SCREENSHOTS names a directory, shoot saves screenshots there.
+import assert from "node:assert/strict";
 import path from "node:path";
+import axe from "axe-core";
 import { chromium } from "playwright-core";
 import { timeout } from "./office.mjs";
 
@@ -46,6 +48,19 @@ export async function shoot(page, name) {
   }
 }
 
+// inspect checks that a screen is accessible and fits its width, and shoots it.
+export async function inspect(page, name) {
+  await shoot(page, name);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
+  const violations = await page.evaluate(async () => {
+    const result = await axe.run({ preload: false, resultTypes: ["violations"] });
+    return result.violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html}`));
+  });
+  assert.deepEqual(violations, []);
+  const tooWide = await page.locator("html, .list, .composer, dialog").evaluateAll((all) => all.some((e) => e.scrollWidth > e.clientWidth));
+  assert.equal(tooWide, false, `${name} is too wide`);
+}
+
 export const isPhone = (page) => page.viewportSize().width === phone.viewport.width;
 export const button = (page, name) => page.getByRole("button", { name });
 export const field = (page) => page.getByRole("textbox", { name: "Message" });
@@ -62,6 +77,15 @@ export async function say(page, text) {
   await field(page).fill(text);
   await field(page).press(isPhone(page) ? "Control+Enter" : "Enter");
 }
+
+// choose puts files in the composer, and confirm sends them.
+export async function choose(page, files, label = "Attach a photo or file") {
+  const chooser = page.waitForEvent("filechooser");
+  await button(page, label).click();
+  await (await chooser).setFiles(files);
+}
+
+export const confirm = (page) => button(page, /^Send$/).click();
 
 // showMenu opens the list of rooms and people, which a large screen always shows.
 export async function showMenu(page) {

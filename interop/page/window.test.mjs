@@ -5,12 +5,11 @@ import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import net from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
-import { drawings, picture, until } from "./office.mjs";
-import { button, complaints, desktop, field, go, join, launch, openTab, phone, say, sees, shoot, showMenu, visit } from "./visitor.mjs";
+import { drawings, freePort, picture, until } from "./office.mjs";
+import { button, complaints, confirm, desktop, field, go, join, launch, openTab, phone, say, sees, shoot, showMenu, visit } from "./visitor.mjs";
 
 const { ZYRE } = process.env;
 const dir = mkdtempSync(path.join(tmpdir(), "zyre-window-"));
@@ -18,14 +17,6 @@ const opened = path.join(dir, "opened");
 const env = { HOME: dir, PATH: path.join(dir, "empty"), BROWSER: path.join(dir, "browser") };
 const android = { ...phone, userAgent: "Mozilla/5.0 (Linux; Android 14) AppleWebKit/537.36 Chrome/130.0 Mobile Safari/537.36" };
 let browser, mesh, ann, bob, own, annsPhone, mia, guestLink;
-
-async function freePort() {
-  const server = net.createServer();
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return port;
-}
 
 function start(stdin, ...args) {
   const child = spawn(ZYRE, ["chat", ...mesh, ...args], { env, stdio: [stdin, "pipe", "inherit"] });
@@ -118,6 +109,7 @@ test("ann chats under her own name, and her output has no messages", async () =>
   await prints(bob, "ann: Good morning!");
   const buffer = await picture(browser, drawings.plan, "png");
   await own.locator("input[type=file]").first().setInputFiles({ name: "plan.png", mimeType: "image/png", buffer });
+  await confirm(own);
   await prints(bob, "plan.png");
   await own.locator(".unsent").waitFor({ state: "detached" });
   await own.reload(); // the picture now comes from the server

@@ -14,20 +14,37 @@ export type Who = {
   conversation: string;
   id: string;
   name: string;
+  /** unquoted is set if name is shown in quotes. */
+  unquoted?: string;
   note?: string;
   proved?: boolean;
   doubtful?: boolean;
 };
 
-export type Person = Who & { here: boolean; isHost?: boolean; isGuest?: boolean; rooms?: string[] };
+export type Person = Who & {
+  here: boolean;
+  isHost?: boolean;
+  isGuest?: boolean;
+  rooms?: string[];
+  plain?: boolean;
+  seen?: number;
+  removable?: boolean;
+};
+/** A Party is a private conversation of several people. */
+export type Party = { conversation: string; others: Who[] };
 export type Room = { conversation: string; name: string };
 
-export const isWhisper = (conversation: string) => conversation.startsWith("@");
+/** isWhisper is true for every conversation except a room. */
+export const isWhisper = (conversation: string) => !conversation.startsWith("#");
+export const isParty = (conversation: string) => conversation.startsWith("&");
+
+/** A Level selects the messages of a room that notify the user. */
+export type Level = "all" | "mentions" | "nothing";
 
 export type Presence = {
   role: Role;
   devices?: Device[];
-  owner?: { guestLink?: string; notices?: string[] };
+  owner?: { guestLink?: string; notices?: string[]; autostart?: boolean; levels?: Record<string, Level> };
   self: Who;
   host: string;
   rooms: Room[];
@@ -35,13 +52,17 @@ export type Presence = {
   days: number;
   maxText: number;
   maxFile: number;
+  maxRecipients: number;
   secretNames: string[];
+  encrypted?: boolean;
+  deletionCaveat: string;
+  warning?: string;
 };
 
 export type Attached = { name: string; size: number };
 /** A Batch marks a message as one of several files that were sent together. */
 export type Batch = { id: string; count: number };
-export type WhisperState = "waiting" | "held" | "delivered" | "sent" | "failed";
+export type WhisperState = "waiting" | "held" | "offered" | "delivered" | "sent" | "failed";
 
 export type Message = {
   id: string;
@@ -54,6 +75,7 @@ export type Message = {
   file?: Attached;
   batch?: Batch;
   own?: boolean;
+  canDelete?: boolean;
   passedOn?: boolean;
   state?: WhisperState;
   reason?: string;
@@ -62,8 +84,16 @@ export type Message = {
 /** rowKey is the same for all messages of a batch, which share one row. */
 export const rowKey = (message: Message) => message.batch?.id ?? message.id;
 
-/** A Summary describes a conversation. alert is its newest unread whisper or mention. */
-export type Summary = { last: number; unread: number; read?: number; batch?: string; with?: Who; alert?: Message };
+/** A Summary describes a conversation. alert is its newest unread message that notifies. */
+export type Summary = {
+  last: number;
+  unread: number;
+  read?: number;
+  batch?: string;
+  with?: Who;
+  party?: Party;
+  alert?: Message;
+};
 
 /** A Place in a conversation is a message, or the end of all messages of an order. */
 export type Place = { order: number; message?: string };
@@ -75,12 +105,18 @@ export type Request =
   | { do: "seen"; conversation: string; order: number }
   | { do: "deviceLink" | "revoke" | "otherRooms" | "join" | "leave" | "dismissNotice" | "quit"; text?: string }
   | { do: "startGuests" | "stopGuests" | "guestLink" | "renewLink" | "kick"; text?: string }
-  | { do: "summarize"; read: Record<string, number> };
+  | { do: "delete" | "locate"; message: string }
+  | { do: "party"; with: string[] }
+  | { do: "autostart"; text: "on" | "off" }
+  | { do: "notify"; conversation: string; text: Level }
+  | { do: "forget"; conversation: string }
+  | { do: "summarize"; read: Record<string, number>; notifyAll: string[] };
 
 export type Frame = {
   presence?: Presence;
   messages?: Message[];
   stale?: boolean;
+  purge?: boolean;
   recount?: boolean;
   dismissed?: boolean;
   revoked?: boolean;
@@ -94,6 +130,7 @@ export type Frame = {
   summaries?: Record<string, Summary>;
   rooms?: Room[];
   link?: Link;
+  party?: Party;
 };
 
 /** A Refusal is the server's answer. Any other error means that no answer has come. */

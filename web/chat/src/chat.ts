@@ -1,16 +1,27 @@
-import { type Frame, isWhisper, type Message, type Person, type Presence, type Role, type Summary } from "./api";
+import {
+  type Frame,
+  isParty,
+  isWhisper,
+  type Level,
+  type Message,
+  type Presence,
+  type Role,
+  type Summary,
+} from "./api";
 import { Connection, type Ending } from "./connection";
+import { Contacts } from "./contacts";
 import { Marks } from "./marks";
 import { mentionOf } from "./markup";
 import { Memory } from "./memory";
 import { Notifier } from "./notifier";
+import { forgetOriginals } from "./originals";
 import { Outbox } from "./outbox";
-import type { Selection } from "./picking";
+import type { Picked, Selection } from "./picking";
 import { Receipts } from "./receipts";
 import { secretWarning } from "./secrets";
-import { objectionTo } from "./summary";
 import { pause } from "./time";
 import { Timeline } from "./timeline";
+import { Tray } from "./tray";
 import { escaped, isWhisperCommand } from "./words";
 
 /** refreshTime is the minimum interval between two refreshes, in milliseconds. */
@@ -27,14 +38,20 @@ export class Chat {
   ending?: Ending;
   /** leftRoom is the room that was open when the host left it, until the guest goes on. */
   leftRoom?: string;
+  /** purges counts how often messages may have been deleted. Whatever has a copy of one must then reload it. */
+  purges = 0;
+  readonly contacts: Contacts;
   readonly memory: Memory;
   readonly connection: Connection;
   readonly outbox: Outbox;
   readonly notifier: Notifier;
+  readonly tray = new Tray(() => this.onChange());
   /** read has the order up to which the guest has read each conversation. */
   private readonly read: Marks;
   private readonly receipts: Receipts;
   private drafts = new Map<string, string>();
+  /** linked is the message of the desktop notification that opened the page, until its conversation is known. */
+  private linked = new URLSearchParams(location.search).get("message");
   private hasBeenAway = true;
   private hasSummaries = false;
   private needsRefresh = false;
@@ -45,10 +62,13 @@ export class Chat {
     readonly role: Role,
   ) {
     this.memory = new Memory(guest);
+    this.contacts = new Contacts(this, this.memory);
     this.read = new Marks(this.memory, "read");
     this.memory.watch("read", () => this.followOtherTab());
     this.notifier = new Notifier(this.memory, {
       isWatching: (conversation) => document.hasFocus() && this.isAtEndOf(conversation),
+      exists: (id) => this.locate(id).then(Boolean, () => true),
+      isMention: (message) => this.isMention(message),
       onOpen: (conversation) => this.open(conversation),
       onChange: () => this.onChange(),
     });
@@ -74,12 +94,9 @@ export class Chat {
     this.connection.connect();
   }
 
-  /** people returns everybody else, and those who have left only whispers behind. */
-  get people(): Person[] {
-    const known = this.presence?.people ?? [];
-    const partners = Object.values(this.summaries).flatMap((summary) => summary.with ?? []);
-    const gone = partners.filter((who) => !known.some((p) => p.conversation === who.conversation));
-    return [...known, ...gone.map((who) => ({ ...who, here: false }))];
+  levelOf(conversation: string): Level {
+    const levels = this.role === "owner" ? this.presence?.owner?.levels : this.notifier.levels;
+    return isWhisper(conversation) ? "all" : (levels?.[conversation] ?? "mentions");
   }
 
   unread(conversation: string): number {
@@ -103,8 +120,11 @@ export class Chat {
     this.onChange();
   }
 
-  /** whyGone returns a sentence for a room that the host has left, and otherwise nothing. */
+  /** whyGone returns a sentence for a conversation that is no longer listed, and otherwise nothing. */
   whyGone(conversation: string): string | undefined {
+    if (isParty(conversation) && this.contacts.membersOf(conversation).length === 0) {
+      return "That private conversation has no messages. Start it again.";
+    }
     const isThere = isWhisper(conversation) || this.presence?.rooms.some((room) => room.conversation === conversation);
     const who = this.role === "guest" ? "The host has" : "You have";
     return isThere ? undefined : `${who} left the room ${escaped(conversation.slice(1))}.`;
@@ -128,14 +148,17 @@ export class Chat {
     }
   }
 
-  /** attach sends the files of one action together. */
+  /** attach puts files in the composer, where they wait until the user sends them. */
   attach(selection: Selection) {
+    if (this.timeline) {
+      this.tray.add(this.timeline.conversation, selection);
+    }
+  }
+
+  sendFiles(files: Picked[]) {
     const conversation = this.prepareToSend();
     if (conversation) {
-      this.outbox.setHidden(selection.hidden);
-      const objection = objectionTo(selection, this.presence?.maxFile ?? 0);
-      const warning = secretWarning(selection.files, this.presence?.secretNames ?? []);
-      this.outbox.addFiles(conversation, selection.files, objection, warning);
+      this.outbox.addFiles(conversation, files, secretWarning(files, this.presence?.secretNames ?? []));
     }
   }
 
@@ -200,13 +223,19 @@ export class Chat {
     return this.timeline?.conversation;
   }
 
-  private receive({ presence, stale, recount, messages = [] }: Frame) {
+  private receive({ presence, stale, purge, recount, messages = [] }: Frame) {
+    if (purge) {
+      this.purges++;
+      this.notifier.dismissDeleted();
+      forgetOriginals();
+    }
     if (presence) {
       this.setPresence(presence);
     }
+    const hasNewParty = messages.some(({ conversation }) => isParty(conversation) && !this.summaries[conversation]);
     if (stale) {
       this.refresh();
-    } else if (recount) {
+    } else if (recount || hasNewParty) {
       this.summarize().catch(() => this.refresh());
     }
     for (const message of messages) {
@@ -266,16 +295,34 @@ export class Chat {
       last: order,
       batch: message.batch?.id ?? summary.batch,
       unread: summary.unread + (isUnread ? 1 : 0),
+      party: summary.party,
       with: message.to && (own ? message.to : message.from),
     };
-    if (isNews && this.isForMe(message)) {
+    if (isNews && this.notifies(message)) {
       this.notifier.announce(message);
     }
   }
 
-  private isForMe({ conversation, text }: Message): boolean {
-    const name = this.presence?.self.name;
-    return isWhisper(conversation) || (name !== undefined && mentionOf(name).test(text));
+  private isMention({ text }: Message): boolean {
+    return this.presence !== undefined && mentionOf(this.presence.self.name).test(text);
+  }
+
+  private notifies(message: Message): boolean {
+    const level = this.levelOf(message.conversation);
+    return level === "mentions" ? this.isMention(message) : level === "all";
+  }
+
+  private async locate(message: string): Promise<Message | undefined> {
+    return (await this.connection.ask({ do: "locate", message })).messages?.[0];
+  }
+
+  /** followLink runs before the first conversation is loaded, which would mark that one as read. */
+  private async followLink() {
+    const message = this.linked && (await this.locate(this.linked));
+    this.linked = null;
+    if (message) {
+      this.open(message.conversation);
+    }
   }
 
   /** refresh reads the counts and the open conversation again. Calls that come meanwhile cause one more round. */
@@ -290,6 +337,7 @@ export class Chat {
     this.isRefreshing = true;
     while (this.needsRefresh && this.connection.isOpen) {
       try {
+        await this.followLink();
         await this.summarize();
         this.needsRefresh = false;
         await this.reload();
@@ -305,7 +353,9 @@ export class Chat {
 
   private async summarize() {
     const read = { ...this.read.all() };
-    const reply = await this.connection.ask({ do: "summarize", read });
+    const rooms = this.presence?.rooms.map((room) => room.conversation) ?? [];
+    const notifyAll = rooms.filter((room) => this.levelOf(room) === "all");
+    const reply = await this.connection.ask({ do: "summarize", read, notifyAll });
     this.summaries = reply.summaries ?? {};
     for (const { conversation } of this.presence?.rooms ?? []) {
       // A mark beyond the last message is from a history that the host no longer has.
@@ -317,7 +367,7 @@ export class Chat {
     this.followChat();
     // Messages that arrived in a burst or during an outage are announced, but not those from before the page opened.
     for (const alert of Object.values(this.summaries).flatMap((summary) => summary.alert ?? [])) {
-      if (this.hasSummaries) {
+      if (this.hasSummaries && this.levelOf(alert.conversation) !== "nothing") {
         this.notifier.announce(alert);
       } else {
         this.notifier.skip(alert);
@@ -332,7 +382,7 @@ export class Chat {
     if (!timeline) {
       return;
     }
-    const isArriving = this.hasBeenAway || !timeline.isLoaded;
+    const isArriving = this.hasBeenAway || document.hidden || !timeline.isLoaded;
     if (timeline.found && !timeline.isLoaded) {
       await timeline.showMessage(timeline.found);
     } else if (!timeline.isFollowing) {

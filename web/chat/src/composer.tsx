@@ -1,10 +1,14 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { isWhisper, type Presence } from "./api";
+import { isWhisper, type Presence, type Who } from "./api";
 import type { Chat } from "./chat";
+import { Chosen } from "./chosen";
+import { type Candidate, useCompletion } from "./completion";
 import { useMedia } from "./hooks";
 import { Icon } from "./icon";
-import { FilePicker, HiddenNotice, LocationNotice, Pasted } from "./picker";
-import { readSelection, type Selection, selectionOf } from "./picking";
+import { nameOf } from "./labels";
+import { FilePicker, LocationNotice } from "./picker";
+import { readSelection, selectionOf } from "./picking";
+import { objectionTo } from "./summary";
 import { isWhisperCommand } from "./words";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text).length;
@@ -12,11 +16,12 @@ const bytesOf = (text: string) => new TextEncoder().encode(text).length;
 /** imeKeyCode is the code of a key that an input method has handled. */
 const imeKeyCode = 229;
 
+/** isComposing also checks the code, because Safari ends the composition before it reports the final Enter. */
+const isComposing = (event: KeyboardEvent) => event.isComposing || event.keyCode === imeKeyCode;
+
 /** isSendKey reports whether a key press sends the message. Touch keyboards have no Shift+Enter for a line break. */
 function isSendKey(event: KeyboardEvent, isTouch: boolean): boolean {
-  // Safari ends the composition before it reports the Enter that confirmed it.
-  const isComposing = event.isComposing || event.keyCode === imeKeyCode;
-  if (event.key !== "Enter" || isComposing || event.shiftKey) {
+  if (event.key !== "Enter" || event.shiftKey) {
     return false;
   }
   return !isTouch || event.ctrlKey || event.metaKey;
@@ -37,24 +42,27 @@ type Props = { chat: Chat; presence: Presence; conversation: string };
 export function Composer(props: Props) {
   const { chat, presence, conversation } = props;
   const [text, setText] = useDraft(props);
-  const [pasted, setPasted] = useState<Selection>();
   const [longPaste, setLongPaste] = useState("");
-  const area = useRef<HTMLTextAreaElement>(null);
-  const isTouch = useMedia("(pointer: coarse)");
+  const selection = chat.tray.get(conversation);
+  const objection = selection && objectionTo(selection, presence.maxFile);
   const isTooLong = bytesOf(text) > presence.maxText;
   const isCommand = isWhisperCommand(text);
-  const canSend = text.trim() !== "" && !isTooLong && !isCommand;
-  useLayoutEffect(() => {
-    if (matchMedia("(pointer: fine)").matches) {
-      area.current?.focus(); // on a phone, this would open the keyboard
-    }
-  }, []);
-  useLayoutEffect(() => fitHeight(area.current, text), [text]);
+  const hasText = text.trim() !== "";
+  const hasContent = hasText || selection !== undefined;
+  const canSend = hasContent && !isTooLong && !isCommand && !objection;
   const send = (event: Event) => {
     event.preventDefault();
-    if (canSend) {
+    if (!canSend) {
+      return;
+    }
+    if (hasText) {
       chat.say(text.trimEnd());
-      setText("");
+    }
+    setText("");
+    // Drawing is throttled, so the files on the screen may have been sent or removed already.
+    if (selection && selection === chat.tray.get(conversation)) {
+      chat.tray.clear(conversation);
+      chat.sendFiles(selection.files);
     }
   };
   const onPaste = (event: ClipboardEvent) => {
@@ -64,7 +72,7 @@ export function Composer(props: Props) {
       setLongPaste(pastedText);
     } else if (pastedText === "" && event.clipboardData?.types.includes("Files")) {
       // The text wins, because a spreadsheet copies its cells also as a picture.
-      readSelection(event.clipboardData).then(setPasted);
+      readSelection(event.clipboardData).then((pasted) => chat.tray.add(conversation, pasted));
     }
   };
   return (
@@ -73,21 +81,10 @@ export function Composer(props: Props) {
       {isTooLong && <TooLong {...props} text={text} onDone={() => setText("")} />}
       {longPaste !== "" && <TooLong {...props} text={longPaste} onDone={() => setLongPaste("")} />}
       <LocationNotice chat={chat} />
-      <HiddenNotice chat={chat} />
+      {selection && <Chosen chat={chat} conversation={conversation} selection={selection} objection={objection} />}
       <form onSubmit={send}>
         <FilePicker chat={chat} />
-        <textarea
-          ref={area}
-          rows={1}
-          dir="auto"
-          enterkeyhint={isTouch ? "enter" : "send"}
-          aria-label="Message"
-          placeholder={isWhisper(conversation) ? "Whisper a message" : "Write a message"}
-          value={text}
-          onInput={(event) => setText(event.currentTarget.value)}
-          onKeyDown={(event) => isSendKey(event, isTouch) && send(event)}
-          onPaste={onPaste}
-        />
+        <TextArea {...props} text={text} onText={setText} onSend={send} onPaste={onPaste} />
         <button
           type="submit"
           class="round solid"
@@ -98,9 +95,90 @@ export function Composer(props: Props) {
           <Icon name="up" />
         </button>
       </form>
-      {pasted && <Pasted chat={chat} selection={pasted} onClose={() => setPasted(undefined)} />}
     </div>
   );
+}
+
+/** candidatesOf returns who can be mentioned. The rooms of people who are offline are unknown, so they are included. */
+function candidatesOf({ chat, presence, conversation }: Props): Candidate[] {
+  const candidate = (who: Who) => ({ name: nameOf(who), who });
+  if (isWhisper(conversation)) {
+    return chat.contacts.membersOf(conversation).map(candidate);
+  }
+  const people = presence.people.filter(({ here, rooms }) => !here || rooms?.includes(conversation));
+  return [...people.map(candidate), { name: "all" }];
+}
+
+type TextAreaProps = Props & {
+  text: string;
+  onText(text: string): void;
+  onSend(event: Event): void;
+  onPaste(event: ClipboardEvent): void;
+};
+
+function TextArea(props: TextAreaProps) {
+  const { chat, conversation, text, onText, onSend, onPaste } = props;
+  const area = useRef<HTMLTextAreaElement>(null);
+  const [caret, setCaret] = useState(0);
+  const isTouch = useMedia("(pointer: coarse)");
+  const readCaret = () => setCaret(area.current?.selectionStart ?? 0);
+  const onInput = () => {
+    onText(area.current?.value ?? "");
+    readCaret();
+  };
+  const completion = useCompletion(text.slice(0, caret), candidatesOf(props), (mention, start, end) => {
+    area.current?.setRangeText(mention, start, end, "end");
+    onInput();
+  });
+  useLayoutEffect(() => {
+    if (matchMedia("(pointer: fine)").matches) {
+      area.current?.focus(); // on a phone, this would open the keyboard
+    }
+  }, [chat.tray.get(conversation)]);
+  useLayoutEffect(() => fitHeight(area.current, text), [text]);
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (isComposing(event)) {
+      return;
+    }
+    if (completion.handleKey(event)) {
+      event.preventDefault();
+    } else if (isSendKey(event, isTouch)) {
+      event.preventDefault();
+      // A key that is still held from the file dialog must not confirm the files.
+      if (!event.repeat) {
+        onSend(event);
+      }
+    }
+  };
+  return (
+    <>
+      {completion.list}
+      <textarea
+        ref={area}
+        rows={1}
+        dir="auto"
+        enterkeyhint={isTouch ? "enter" : "send"}
+        aria-label="Message"
+        aria-autocomplete="list"
+        {...completion.attributes}
+        placeholder={placeholderOf(props)}
+        value={text}
+        onInput={onInput}
+        onKeyDown={onKeyDown}
+        onKeyUp={readCaret}
+        onClick={readCaret}
+        onBlur={() => setCaret(0)}
+        onPaste={onPaste}
+      />
+    </>
+  );
+}
+
+function placeholderOf({ presence, conversation }: Props): string {
+  if (conversation === presence.self.conversation) {
+    return "Write a note";
+  }
+  return isWhisper(conversation) ? "Whisper a message" : "Write a message";
 }
 
 function fitHeight(area: HTMLTextAreaElement | null, text: string) {
@@ -120,7 +198,7 @@ function NoCommands() {
 
 function TooLong({ chat, presence, text, onDone }: Props & { text: string; onDone(): void }) {
   const sendAsFile = () => {
-    chat.attach(selectionOf([new File([text], "message.txt")]));
+    chat.sendFiles(selectionOf([new File([text], "message.txt")]).files);
     onDone();
   };
   return (

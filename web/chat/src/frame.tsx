@@ -1,5 +1,5 @@
 import { useCallback, useState } from "preact/hooks";
-import { isWhisper, type Presence } from "./api";
+import { isParty, isWhisper, type Presence } from "./api";
 import { Bell, NotificationOffer } from "./bell";
 import type { Chat } from "./chat";
 import { Composer } from "./composer";
@@ -9,39 +9,62 @@ import { NameForm } from "./entrance";
 import { Guests } from "./guests";
 import { useDrop, useMedia, useSwipe } from "./hooks";
 import { Brand, Icon, IconButton } from "./icon";
+import { Names, notesTitle } from "./labels";
 import { MessageList } from "./list";
 import { Notices, Quit } from "./owner";
+import { Members, NewParty, Unencrypted } from "./party";
 import { Rooms } from "./rooms";
 import { UnsentRow } from "./rows";
 import { Search } from "./search";
-import { Badge, Sidebar, type Tool } from "./sidebar";
+import { Settings } from "./settings";
+import { Badge, Sidebar } from "./sidebar";
+import { Switcher, shortcut, useShortcut } from "./switcher";
 import { Name, Note } from "./who";
 
 type Props = { chat: Chat; presence: Presence };
 
+const dialogs = {
+  devices: Devices,
+  guests: Guests,
+  members: Members,
+  party: NewParty,
+  quit: Quit,
+  rename: Rename,
+  rooms: Rooms,
+  search: Search,
+  settings: Settings,
+  switcher: Switcher,
+};
+
 /** Frame lays out the chat. On a narrow screen, rooms and people are in a drawer. */
 export function Frame({ chat, presence }: Props) {
   const isWide = useMedia("(min-width: 760px)");
-  const [dialog, setDialog] = useState<"menu" | "search" | Tool>();
+  const [dialog, setDialog] = useState<"menu" | keyof typeof dialogs>();
+  useShortcut(useCallback(() => setDialog("switcher"), []));
   const isDropping = useDrop(useCallback((files) => chat.attach(files), [chat]));
   const swipe = useSwipe(() => !isWide && setDialog("menu"));
   const close = () => setDialog(undefined);
+  const Shown = dialog && dialog !== "menu" && dialogs[dialog];
   const { timeline } = chat;
   const elsewhere = chat.allUnread - chat.unread(timeline?.conversation ?? "");
   const sidebar = <Sidebar chat={chat} presence={presence} onOpen={close} onTool={setDialog} />;
-  const rename = async (text: string) => {
-    await chat.connection.ask({ do: "rename", text });
-    close();
-  };
+  const isPrivate = timeline !== undefined && isWhisper(timeline.conversation);
+  const crossesPlainMesh = !presence.encrypted && timeline?.conversation !== presence.self.conversation;
+  const isExposed = crossesPlainMesh || !isSecureContext;
   return (
     <div class="frame">
       {isWide && (
         <aside>
-          <Brand />
+          <div class="top">
+            <Brand />
+            <button type="button" class="hint" onClick={() => setDialog("switcher")}>
+              Go to <kbd>{shortcut}</kbd>
+            </button>
+          </div>
           {sidebar}
         </aside>
       )}
-      <main class={timeline && isWhisper(timeline.conversation) ? "whispers" : undefined} {...swipe}>
+      <main class={isPrivate ? "whispers" : undefined} {...swipe}>
         <header>
           {!isWide && (
             <button type="button" class="round" onClick={() => setDialog("menu")}>
@@ -51,12 +74,21 @@ export function Frame({ chat, presence }: Props) {
             </button>
           )}
           <Title chat={chat} presence={presence} />
+          {timeline && isParty(timeline.conversation) && (
+            <IconButton icon="people" label="Members" onClick={() => setDialog("members")} />
+          )}
           <Bell notifier={chat.notifier} />
           <IconButton icon="search" label="Search" onClick={() => setDialog("search")} />
         </header>
         <p class="outage" role="status">
           {statusOf(chat)}
         </p>
+        {presence.warning && (
+          <p class="outage" role="alert">
+            {presence.warning}
+          </p>
+        )}
+        {isPrivate && isExposed && <Unencrypted />}
         {presence.owner && <Notices chat={chat} presence={presence} />}
         <NotificationOffer notifier={chat.notifier} />
         {timeline && <MessageList chat={chat} presence={presence} timeline={timeline} />}
@@ -64,24 +96,27 @@ export function Frame({ chat, presence }: Props) {
           <Composer key={timeline.conversation} chat={chat} presence={presence} conversation={timeline.conversation} />
         )}
         {!timeline && <NoRoom chat={chat} />}
-        {timeline && isDropping && <p class="drop">Drop to send</p>}
+        {timeline && isDropping && <p class="drop">Drop to attach</p>}
       </main>
       {dialog === "menu" && !isWide && (
         <Dialog key="menu" kind="drawer" title="zyre chat" onClose={close}>
           {sidebar}
         </Dialog>
       )}
-      {dialog === "search" && <Search chat={chat} presence={presence} onClose={close} />}
-      {dialog === "devices" && <Devices chat={chat} presence={presence} onClose={close} />}
-      {dialog === "guests" && <Guests chat={chat} presence={presence} onClose={close} />}
-      {dialog === "rooms" && <Rooms chat={chat} presence={presence} onClose={close} />}
-      {dialog === "quit" && <Quit chat={chat} onClose={close} />}
-      {dialog === "rename" && (
-        <Dialog key="rename" title="Change your name" onClose={close}>
-          <NameForm action="Save" initial={presence.self.name} submit={rename} />
-        </Dialog>
-      )}
+      {Shown && <Shown chat={chat} presence={presence} onClose={close} />}
     </div>
+  );
+}
+
+function Rename({ chat, presence, onClose }: Props & { onClose(): void }) {
+  const rename = async (text: string) => {
+    await chat.connection.ask({ do: "rename", text });
+    onClose();
+  };
+  return (
+    <Dialog title="Change your name" onClose={onClose}>
+      <NameForm action="Save" initial={presence.self.name} submit={rename} />
+    </Dialog>
   );
 }
 
@@ -110,7 +145,24 @@ function NoRoom({ chat }: { chat: Chat }) {
 function Title({ chat, presence }: Props) {
   const conversation = chat.timeline?.conversation;
   const room = presence.rooms.find((r) => r.conversation === conversation);
-  const person = chat.people.find((p) => p.conversation === conversation);
+  const members = chat.contacts.membersOf(conversation ?? "");
+  const [person] = members;
+  if (conversation === presence.self.conversation) {
+    return (
+      <div class="title">
+        <h1>{notesTitle}</h1>
+        <p>Shown only on your devices</p>
+      </div>
+    );
+  }
+  if (conversation && isParty(conversation)) {
+    return (
+      <div class="title">
+        <h1>{person ? <Names people={members} /> : "Private conversation"}</h1>
+        {person && <p>Private · {members.length + 1} people</p>}
+      </div>
+    );
+  }
   if (room) {
     const here = 1 + presence.people.filter((p) => p.here && p.rooms?.includes(room.conversation)).length;
     return (

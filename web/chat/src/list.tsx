@@ -1,10 +1,10 @@
 import { Component, createRef } from "preact";
-import { isWhisper, type Presence } from "./api";
+import { isParty, isWhisper, type Presence, rowKey } from "./api";
 import type { Chat } from "./chat";
+import { Deletion } from "./deletion";
 import { Icon } from "./icon";
 import { Rows, UnsentRow } from "./rows";
 import type { Target, Timeline } from "./timeline";
-import { count } from "./words";
 
 // Distances in pixels.
 const nearEnd = 24;
@@ -13,6 +13,9 @@ const aboveTarget = 72;
 
 type Props = { chat: Chat; presence: Presence; timeline: Timeline };
 
+/** deleting is the key of the row that the user is about to delete. */
+type State = { deleting?: string };
+
 /** An Anchor is a message on the screen, and its distance from the top of the list. */
 type Anchor = { id: string; message: string; order: number; offset: number };
 
@@ -20,7 +23,7 @@ type Anchor = { id: string; message: string; order: number; offset: number };
  * MessageList scrolls a timeline. It stays at the end while the reader is there, and otherwise keeps the
  * visible messages in their place. It is a class, because no hook can measure just before an update.
  */
-export class MessageList extends Component<Props> {
+export class MessageList extends Component<Props, State> {
   private list = createRef<HTMLDivElement>();
   private resizes = new ResizeObserver(() => this.place());
   private lastTop = 0;
@@ -46,7 +49,10 @@ export class MessageList extends Component<Props> {
 
   private anchor(): Anchor | undefined {
     const top = this.list.current?.scrollTop ?? 0;
-    const rows = [...(this.list.current?.querySelectorAll<HTMLElement>("[data-id]") ?? [])];
+    // The row at the top may be the one that this update deletes.
+    const kept = new Set(this.props.timeline.messages.map(rowKey));
+    const drawn = [...(this.list.current?.querySelectorAll<HTMLElement>("[data-id]") ?? [])];
+    const rows = drawn.filter((r) => kept.has(r.dataset.id ?? ""));
     const row = rows.find((r) => r.offsetTop >= top) ?? rows.at(-1);
     const { id = "", message = "", order } = row?.dataset ?? {};
     return row && { id, message, order: Number(order), offset: row.offsetTop - top };
@@ -105,7 +111,10 @@ export class MessageList extends Component<Props> {
     }
   };
 
-  render({ chat, presence, timeline }: Props) {
+  private setDeleting = (deleting?: string) => this.setState({ deleting });
+
+  render({ chat, presence, timeline }: Props, { deleting }: State) {
+    const toDelete = timeline.messages.find((message) => rowKey(message) === deleting);
     // What has failed for a room that the host has left would be shown nowhere else.
     const unsent = chat.outbox.items.filter(
       (item) => item.conversation === timeline.conversation || (item.failure && chat.whyGone(item.conversation)),
@@ -125,15 +134,16 @@ export class MessageList extends Component<Props> {
         >
           <div class="column">
             <Beginning chat={chat} presence={presence} timeline={timeline} />
-            <Rows timeline={timeline} name={presence.self.name} />
+            <Rows timeline={timeline} name={presence.self.name} onDelete={this.setDeleting} />
             {unsent.map((item) => (
               <UnsentRow key={item.key} chat={chat} item={item} />
             ))}
           </div>
         </div>
+        {toDelete && <Deletion chat={chat} presence={presence} message={toDelete} onClose={() => this.setDeleting()} />}
         {!timeline.isFollowing && (
           <button type="button" class="button jump" onClick={() => timeline.follow()}>
-            <Icon name="down" /> {unread > 0 ? `${count(unread)} unread` : "Latest"}
+            <Icon name="down" /> {unread > 0 ? `${unread.toLocaleString("en")} unread` : "Latest"}
           </button>
         )}
       </div>
@@ -146,6 +156,22 @@ function Beginning({ chat, presence, timeline }: Props) {
     return <p class="beginning">{chat.outage === undefined ? "Loading…" : "More is shown when the chat is back."}</p>;
   }
   const host = <bdi>{presence.host}</bdi>;
+  if (timeline.conversation === presence.self.conversation) {
+    return (
+      <p class="beginning">
+        Move text and files between your phone and your computer. Nothing here is sent to other chats.
+        {chat.role === "guest" && <> It is stored on {host}’s computer.</>}
+      </p>
+    );
+  }
+  if (isParty(timeline.conversation)) {
+    return (
+      <p class="beginning">
+        Messages are shown only to the members, and replies go to all of them. A guest’s messages pass through their
+        host’s computer.
+      </p>
+    );
+  }
   if (isWhisper(timeline.conversation) && chat.role !== "guest") {
     return <p class="beginning">Whispers are shown only to the two of you.</p>;
   }

@@ -4,6 +4,7 @@ import "./frame.css";
 import "./manage.css";
 import "./messages.css";
 import "./files.css";
+import "./composer.css";
 import { App } from "./app";
 
 /** fitKeyboard keeps the page above the keyboard of an iPhone, which covers a page and does not resize it. */

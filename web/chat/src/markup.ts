@@ -45,10 +45,10 @@ export function splitLinks(text: string): Part[] {
 const wordCharacter = String.raw`(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}])[\p{L}\p{N}]`;
 
 /**
- * mentionOf returns a pattern for a name as a whole word, like talk.Mentions in Go. Its groups are the
+ * mentionOf returns a pattern for a name or @all as a whole word, like talk.Mentions in Go. Its groups are the
  * character before the name, and the name.
  */
 export function mentionOf(name: string): RegExp {
   const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&");
-  return new RegExp(`(^|(?!${wordCharacter}|@)[^])(@?${literal})(?!${wordCharacter})`, "iu");
+  return new RegExp(`(^|(?!${wordCharacter}|@)[^])(@?${literal}|@all)(?!${wordCharacter})`, "iu");
 }

@@ -1,4 +1,4 @@
-import { isWhisper, type Message } from "./api";
+import { isParty, isWhisper, type Level, type Message } from "./api";
 import { Chime } from "./chime";
 import { Marks } from "./marks";
 import type { Memory } from "./memory";
@@ -15,23 +15,30 @@ const maxPreview = 200;
 type Listener = {
   /** isWatching reports whether the user is looking at the end of a conversation. */
   isWatching(conversation: string): boolean;
+  /** exists resolves to false if a message has been deleted. */
+  exists(id: string): Promise<boolean>;
   /** onOpen is called when the user clicks a system notification. */
   onOpen(conversation: string): void;
+  isMention(message: Message): boolean;
   onChange(): void;
 };
 
-/** A Notifier announces whispers and mentions with a sound and a system notification, in only one tab. */
+/** A Notifier announces messages with a sound and a system notification, in only one tab. */
 export class Notifier {
   private readonly tab = Math.random();
   private readonly chime = new Chime();
   /** announced has the order of the last message in each conversation that needs no further notification. */
   private readonly announced: Marks;
-  private readonly shown = new Map<string, Notification>();
+  private readonly shown = new Map<string, { id: string; notification: Notification }>();
   private soundedAt = Number.NEGATIVE_INFINITY;
   /** sound tells whether the last sound could be played. */
   private sound = Promise.resolve(false);
+  /** purges counts the calls of dismissDeleted, which may come while a notification is delayed. */
+  private purges = 0;
   private muted: boolean;
   private declined: boolean;
+  /** levels belong to this browser. The host's window uses those of the chat instead. */
+  levels: Record<string, Level>;
 
   constructor(
     private memory: Memory,
@@ -42,6 +49,11 @@ export class Notifier {
     this.declined = memory.get("declined") ?? false;
     memory.watch("muted", () => {
       this.muted = memory.get("muted") ?? false;
+      listener.onChange();
+    });
+    this.levels = memory.get("levels") ?? {};
+    memory.watch("levels", () => {
+      this.levels = memory.get("levels") ?? {};
       listener.onChange();
     });
     const claim = () => memory.set("lastTab", this.tab);
@@ -62,6 +74,12 @@ export class Notifier {
       this.chime.play();
       this.requestPermission();
     }
+  }
+
+  setLevel(conversation: string, level: Level) {
+    this.levels[conversation] = level;
+    this.memory.set("levels", this.levels);
+    this.listener.onChange();
   }
 
   /** shouldAsk reports whether the page should offer to turn on system notifications. */
@@ -95,6 +113,7 @@ export class Notifier {
       this.skip(message);
       return;
     }
+    const { purges } = this;
     if ((this.memory.get("lastTab") ?? this.tab) !== this.tab) {
       await pause(otherTabDelay);
     }
@@ -105,13 +124,26 @@ export class Notifier {
       this.soundedAt = performance.now();
       this.sound = this.chime.play();
     }
-    this.show(message, await this.sound);
+    const hasSounded = await this.sound;
+    if (purges === this.purges || (await this.listener.exists(message.id))) {
+      this.show(message, hasSounded);
+    }
   }
 
   /** dismiss removes the system notification of a conversation that has been read. */
   dismiss(conversation: string) {
-    this.shown.get(conversation)?.close();
+    this.shown.get(conversation)?.notification.close();
     this.shown.delete(conversation);
+  }
+
+  /** dismissDeleted removes the system notifications of messages that no longer exist. */
+  async dismissDeleted() {
+    this.purges++;
+    for (const [conversation, { id }] of [...this.shown]) {
+      if (!(await this.listener.exists(id)) && this.shown.get(conversation)?.id === id) {
+        this.dismiss(conversation);
+      }
+    }
   }
 
   /** show replaces the system notification of a conversation. Unless silent, it plays the system's sound. */
@@ -123,12 +155,12 @@ export class Notifier {
     const body = [...flattened(message.text || (message.file?.name ?? ""))].slice(0, maxPreview).join("");
     this.dismiss(conversation);
     try {
-      const notification = new Notification(titleOf(message), { body, silent });
+      const notification = new Notification(titleOf(message, this.listener.isMention(message)), { body, silent });
       notification.addEventListener("click", () => {
         window.focus();
         this.listener.onOpen(conversation);
       });
-      this.shown.set(conversation, notification);
+      this.shown.set(conversation, { id: message.id, notification });
     } catch {
       // Chrome on Android allows notifications only from a service worker. The sound still plays.
     }
@@ -141,8 +173,10 @@ function permission(): NotificationPermission {
 }
 
 /** titleOf starts with fixed words, so that a name cannot imitate them, and keeps the marks of a name. */
-function titleOf({ conversation, from }: Message): string {
-  const kind = isWhisper(conversation) ? "Whisper from" : `Mention in #${escaped(conversation.slice(1))} by`;
+function titleOf({ conversation, from }: Message, isMention: boolean): string {
+  const inPrivate = isParty(conversation) ? "Private message from" : "Whisper from";
+  const inRoom = `${isMention ? "Mention" : "Message"} in #${escaped(conversation.slice(1))} by`;
+  const kind = isWhisper(conversation) ? inPrivate : inRoom;
   const name = `${from.proved ? "✓ " : ""}${from.doubtful ? "~" : ""}${from.name}`;
   return from.note ? `${kind} ${name} (${from.note})` : `${kind} ${name}`;
 }

@@ -11,6 +11,11 @@ const keyOf = ({ name, size }: Attached) => `${size}/${name}`;
 
 export const originalOf = (file: Attached) => addresses.get(keyOf(file));
 
+export const forgetOriginals = () => [...addresses.keys()].forEach(forget);
+
+/** localURL returns a URL for a picture. With this type, a browser shows it in an img element, but never as a page. */
+export const localURL = (file: File) => URL.createObjectURL(new Blob([file], { type: "application/octet-stream" }));
+
 export function keepOriginal(file: File) {
   if (!looksLikePicture(file.name)) {
     return;
@@ -18,9 +23,7 @@ export function keepOriginal(file: File) {
   const key = keyOf(file);
   const isAmbiguous = addresses.has(key);
   forget(key);
-  // Under this type, a browser shows a picture in an img element, and never runs the file as a page.
-  const bytes = new Blob([file], { type: "application/octet-stream" });
-  addresses.set(key, isAmbiguous ? "" : URL.createObjectURL(bytes));
+  addresses.set(key, isAmbiguous ? "" : localURL(file));
   [...addresses.keys()].slice(0, -maxKept).forEach(forget);
 }
 

@@ -20,8 +20,6 @@ export type Unsent = {
   /** delay says why files are waiting, and failure why a text or files are not retried. */
   delay?: string;
   failure?: string;
-  /** isHopeless means that another attempt would fail in the same way. */
-  isHopeless?: boolean;
   /** needsConsent means that failure is a warning, and that nothing has been uploaded yet. */
   needsConsent?: boolean;
   isInterrupted?: boolean;
@@ -34,8 +32,6 @@ export class Outbox {
   textDelay?: string;
   /** keepsLocation is deliberately forgotten with the page, so that nobody leaves it on by mistake. */
   keepsLocation = false;
-  /** hidden is an example of what the latest selection has left out, until the user dismisses it. */
-  hidden?: string;
   private isSendingTexts = false;
   private isSendingFiles = false;
   /** wake ends the delay before the next attempt to send files. */
@@ -55,7 +51,7 @@ export class Outbox {
     });
   }
 
-  add(content: Pick<Unsent, "conversation" | "text" | "transfer" | "failure" | "isHopeless" | "needsConsent">) {
+  add(content: Pick<Unsent, "conversation" | "text" | "transfer" | "failure" | "needsConsent">) {
     const serial = Math.max(Date.now(), (this.items.at(-1)?.serial ?? 0) + 1);
     const item = { ...content, key: newKey(), serial };
     this.items.push(item);
@@ -63,11 +59,8 @@ export class Outbox {
     this.flush();
   }
 
-  /**
-   * addFiles queues files that are sent together. With an objection, it only shows why they are not sent. With a
-   * warning, they wait until the user confirms.
-   */
-  addFiles(conversation: string, files: Picked[], objection?: string, warning?: string) {
+  /** addFiles queues files that are sent together. With a warning, they wait until the user confirms again. */
+  addFiles(conversation: string, files: Picked[], warning?: string) {
     for (const { file } of files) {
       keepOriginal(file);
     }
@@ -77,9 +70,8 @@ export class Outbox {
       this.onChange();
     };
     const transfer = new Transfer(files, this.keepsLocation ? "keep" : "remove", this.memory, onProgress);
-    const isHopeless = objection !== undefined;
     const needsConsent = warning !== undefined;
-    this.add({ conversation, text: "", transfer, failure: objection ?? warning, isHopeless, needsConsent });
+    this.add({ conversation, text: "", transfer, failure: warning, needsConsent });
   }
 
   /** keepLocation sets whether photos keep their location. Turning it off also applies to those not yet sent. */
@@ -90,11 +82,6 @@ export class Outbox {
         transfer.location = "remove";
       }
     }
-    this.onChange();
-  }
-
-  setHidden(path?: string) {
-    this.hidden = path;
     this.onChange();
   }
 

@@ -1,12 +1,9 @@
 // The composer's controls for files.
 import { useRef, useState } from "preact/hooks";
-import { FileLabel } from "./attachment";
 import type { Chat } from "./chat";
 import { Dialog } from "./dialog";
 import { Icon, IconButton } from "./icon";
-import { type Selection, selectionOf } from "./picking";
-import { summarize } from "./summary";
-import { escaped } from "./words";
+import { selectionOf } from "./picking";
 
 export function FilePicker({ chat }: { chat: Chat }) {
   const files = useRef<HTMLInputElement>(null);
@@ -36,7 +33,7 @@ function Options({ chat, onFolder, onClose }: OptionsProps) {
   return (
     <Dialog title="Folders and photos" onClose={onClose}>
       <button type="button" class="button solid" onClick={() => folder.current?.click()}>
-        <Icon name="folder" /> Send a folder
+        <Icon name="folder" /> Attach a folder
       </button>
       <input ref={folder} type="file" hidden {...{ webkitdirectory: true }} onChange={onFolder} />
       <label class="option">
@@ -64,40 +61,4 @@ export function LocationNotice({ chat }: { chat: Chat }) {
       </button>
     </div>
   ) : null;
-}
-
-/** HiddenNotice reports that a folder is sent without its hidden files. */
-export function HiddenNotice({ chat }: { chat: Chat }) {
-  const { hidden } = chat.outbox;
-  return hidden ? (
-    <div class="objection located" role="status">
-      <p>
-        Hidden files are left out, such as <bdi>{escaped(hidden)}</bdi>.
-      </p>
-      <button type="button" class="button" onClick={() => chat.outbox.setHidden(undefined)}>
-        OK
-      </button>
-    </div>
-  ) : null;
-}
-
-/** Pasted asks before it sends files, because people forget what their clipboard contains. */
-export function Pasted({ chat, selection, onClose }: { chat: Chat; selection: Selection; onClose(): void }) {
-  const { files } = selection;
-  const paths = files.map(({ path }) => path);
-  const bytes = files.reduce((sum, { file }) => sum + file.size, 0);
-  const send = () => {
-    chat.attach(selection);
-    onClose();
-  };
-  return (
-    <Dialog title="Send what you have pasted?" onClose={onClose}>
-      <div class="file">
-        <FileLabel {...summarize(paths, bytes)} />
-      </div>
-      <button type="button" class="button solid" onClick={send}>
-        Send
-      </button>
-    </Dialog>
-  );
 }

@@ -3,6 +3,8 @@ import { type Message, rowKey, type WhisperState } from "./api";
 import { Attachment } from "./attachment";
 import { BatchCard } from "./batch";
 import type { Chat } from "./chat";
+import { deleteLabel } from "./deletion";
+import { IconButton } from "./icon";
 import { mentionOf } from "./markup";
 import type { Unsent } from "./outbox";
 import { SendingRow } from "./sending";
@@ -21,6 +23,7 @@ const rightToLeft = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/;
 const states: Record<WhisperState, string> = {
   waiting: "waiting",
   held: "held until they are back",
+  offered: "offered",
   delivered: "delivered",
   sent: "sent",
   failed: "failed",
@@ -32,7 +35,7 @@ function continues(previous: Message, message: Message): boolean {
 }
 
 /** Rows draws the messages of a timeline with day lines and the mark of the first unread. */
-export function Rows({ timeline, name }: { timeline: Timeline; name: string }) {
+export function Rows({ timeline, name, onDelete }: { timeline: Timeline; name: string; onDelete(key: string): void }) {
   const mention = useMemo(() => mentionOf(name), [name]);
   const { messages, unreadAfter = Number.POSITIVE_INFINITY } = timeline;
   const firstUnread = messages.find((m) => !m.own && m.order > unreadAfter);
@@ -55,6 +58,7 @@ export function Rows({ timeline, name }: { timeline: Timeline; name: string }) {
         key={rowKey(message)}
         message={message}
         mention={mention}
+        onDelete={onDelete}
         startsRun={startsRun}
         isFound={timeline.found !== undefined && rowKey(message) === rowKey(timeline.found)}
       />,
@@ -63,9 +67,15 @@ export function Rows({ timeline, name }: { timeline: Timeline; name: string }) {
   return <>{rows.filter(Boolean)}</>;
 }
 
-type RowProps = { message: Message; mention: RegExp; startsRun: boolean; isFound: boolean };
+type RowProps = {
+  message: Message;
+  mention: RegExp;
+  startsRun: boolean;
+  isFound: boolean;
+  onDelete(key: string): void;
+};
 
-function Row({ message, mention, startsRun, isFound }: RowProps) {
+function Row({ message, mention, startsRun, isFound, onDelete }: RowProps) {
   // Preact skips an element that it has seen before, so a new message costs only its own row.
   return useMemo(() => {
     const { from, own, file, batch, state } = message;
@@ -80,19 +90,27 @@ function Row({ message, mention, startsRun, isFound }: RowProps) {
       >
         {startsRun && (own ? <p class="unseen">You</p> : <Author message={message} />)}
         {startsRun && !own && <Avatar who={from} />}
-        <div class={file || rightToLeft.test(message.text) ? "bubble" : "bubble spoken"}>
-          {batch && <BatchCard message={message} batch={batch} />}
-          {file && !batch && <Attachment file={{ ...file, id: message.id }} isOwn={own} />}
-          {message.text !== "" && <Text text={message.text} mention={isMention ? mention : undefined} />}
-          <p class="meta">
-            <time dateTime={new Date(message.time).toISOString()}>{clock(message.time)}</time>
-            {state && <span class={state}> · {states[state]}</span>}
-          </p>
+        {/* A tap gives the line the focus, which reveals its button. */}
+        <div class="line" tabIndex={message.canDelete ? -1 : undefined}>
+          <div class={file || rightToLeft.test(message.text) ? "bubble" : "bubble spoken"}>
+            {batch && <BatchCard message={message} batch={batch} />}
+            {file && !batch && <Attachment file={{ ...file, id: message.id }} isOwn={own} />}
+            {message.text !== "" && <Text text={message.text} mention={isMention ? mention : undefined} />}
+            <p class="meta">
+              <time dateTime={new Date(message.time).toISOString()}>{clock(message.time)}</time>
+              {state && <span class={state}> · {states[state]}</span>}
+            </p>
+          </div>
+          {message.canDelete && (
+            <IconButton icon="trash" label={deleteLabel(message)} onClick={() => onDelete(rowKey(message))} />
+          )}
         </div>
+        {state === "offered" && <small>They can fetch it only while this chat is running.</small>}
+        {state !== "failed" && message.reason && <p class="failure">{message.reason}</p>}
         {state === "failed" && <p class="failure">Not delivered: {message.reason}</p>}
       </article>
     );
-  }, [message, mention, startsRun, isFound]);
+  }, [message, mention, startsRun, isFound, onDelete]);
 }
 
 export function UnsentRow({ chat, item }: { chat: Chat; item: Unsent }) {

@@ -20,9 +20,13 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
       setFound(messages.reverse());
       setStatus(isEmpty ? "" : messages.length > 0 ? "Newest first" : "No message has all these words.");
     };
-    const timer = setTimeout(() => search().catch((error) => setStatus(reasonOf(error))), typingTime);
+    const fail = (error: unknown) => {
+      setFound([]);
+      setStatus(reasonOf(error));
+    };
+    const timer = setTimeout(() => search().catch(fail), typingTime);
     return () => clearTimeout(timer);
-  }, [chat, words]);
+  }, [chat, words, chat.purges]);
   const show = (message: Message) => {
     chat.open(message.conversation, message);
     onClose();
@@ -52,7 +56,10 @@ export function Search({ chat, presence, onClose }: { chat: Chat; presence: Pres
                 {flattened(message.file?.name ?? message.text)}
               </span>
               <small>
-                {day(message.time)}, {clock(message.time)} · <bdi>{place(message) ?? "whisper"}</bdi>
+                {day(message.time)}, {clock(message.time)} ·{" "}
+                <bdi>
+                  {place(message) ?? (message.conversation === presence.self.conversation ? "note" : "whisper")}
+                </bdi>
               </small>
             </button>
           </li>

@@ -54,7 +54,7 @@ export function SendingRow(props: Props) {
         </p>
       )}
       <p class="actions">
-        {failure && !item.isHopeless && !whyGone && (
+        {failure && !whyGone && (
           <button type="button" onClick={retry}>
             {isLocated || item.needsConsent ? "Send anyway" : "Try again"}
           </button>

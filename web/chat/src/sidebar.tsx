@@ -1,8 +1,8 @@
-import type { ComponentChildren } from "preact";
-import type { Person, Presence } from "./api";
+import type { Presence } from "./api";
 import type { Chat } from "./chat";
 import { Cautions } from "./entrance";
 import { Icon, IconButton, type IconName } from "./icon";
+import { type Listing, listingsOf, unreadFirst } from "./labels";
 import { Avatar, Legend, Name, Note } from "./who";
 import { count } from "./words";
 
@@ -19,16 +19,14 @@ export function Badge({ unread }: { unread: number }) {
 }
 
 /** A Tool is a dialog that the sidebar opens. */
-export type Tool = "rename" | "devices" | "guests" | "rooms" | "quit";
+export type Tool = "rename" | "devices" | "guests" | "rooms" | "party" | "settings" | "quit";
 
 type Props = { chat: Chat; presence: Presence; onOpen(): void; onTool(tool: Tool): void };
 
 export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
   const { role, self } = presence;
-  const hasUnread = (person: Person) => Number(chat.unread(person.conversation) > 0);
-  const people = chat.people.sort((a, b) => hasUnread(b) - hasUnread(a));
-  const rooms = [...presence.rooms].sort((a, b) => a.name.localeCompare(b.name));
-  const entry = (conversation: string, content: ComponentChildren) => (
+  const { rooms, personal, people } = listingsOf(chat, presence);
+  const entry = ({ conversation, label }: Listing) => (
     <li key={conversation}>
       <button
         type="button"
@@ -39,7 +37,7 @@ export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
           onOpen();
         }}
       >
-        {content}
+        {label}
         {chat.outbox.items.some((item) => item.failure && item.conversation === conversation) && (
           <span class="failure">not sent</span>
         )}
@@ -57,20 +55,28 @@ export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
     <>
       <nav aria-label="Rooms and people">
         <h3>Rooms</h3>
-        <ul>{rooms.map((room) => entry(room.conversation, <RoomLabel name={room.name} />))}</ul>
+        <ul>{rooms.map(entry)}</ul>
         {role === "owner" && (
           <button type="button" class="entry more" onClick={() => onTool("rooms")}>
             <Icon name="plus" />
             <span class="label">Join or leave rooms</span>
           </button>
         )}
+        <h3>Private</h3>
+        <ul>{personal.map(entry)}</ul>
+        {presence.people.length > 1 && (
+          <button type="button" class="entry more" onClick={() => onTool("party")}>
+            <Icon name="plus" />
+            <span class="label">New private conversation</span>
+          </button>
+        )}
         <h3>People</h3>
         {people.length === 0 && <p class="entry hint">Nobody else is here yet.</p>}
-        <ul>{people.map((person) => entry(person.conversation, <PersonLabel person={person} />))}</ul>
+        <ul>{unreadFirst(chat, people).map(entry)}</ul>
+        {role !== "owner" && <Cautions host={role === "guest" ? presence.host : undefined} />}
       </nav>
       <footer>
-        <Legend people={[presence.self, ...people]} />
-        {role !== "owner" && <Cautions host={role === "guest" ? presence.host : undefined} />}
+        <Legend people={[presence.self, ...chat.contacts.people]} />
         <div class="self">
           <Avatar who={presence.self} here={chat.outage === undefined} />
           <span class="label">
@@ -83,6 +89,7 @@ export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
           {role !== "device" && !self.proved && (
             <IconButton icon="pencil" label="Change your name" onClick={() => onTool("rename")} />
           )}
+          <IconButton icon="settings" label="Settings" onClick={() => onTool("settings")} />
         </div>
         {role !== "device" && (
           <div class="tools">
@@ -92,34 +99,6 @@ export function Sidebar({ chat, presence, onOpen, onTool }: Props) {
           </div>
         )}
       </footer>
-    </>
-  );
-}
-
-function RoomLabel({ name }: { name: string }) {
-  return (
-    <>
-      <Icon name="room" />
-      <span class="label">
-        <bdi class="name">{name}</bdi>
-      </span>
-    </>
-  );
-}
-
-function PersonLabel({ person }: { person: Person }) {
-  const details = [person.here ? "here" : "away", person.isHost && "your host"];
-  return (
-    <>
-      <Avatar who={person} here={person.here} />
-      <span class={person.here ? "label" : "label soft"}>
-        <Name who={person} />{" "}
-        <small>
-          {details.filter(Boolean).join(" · ")}
-          {person.note && " · "}
-          <Note who={person} />
-        </small>
-      </span>
     </>
   );
 }

@@ -44,3 +44,8 @@ export function day(time: number): string {
   }
   return isSameDay(time, now.setDate(now.getDate() - 1)) ? "Yesterday" : dayFormat.format(time);
 }
+
+export function daysAgo(time: number): string {
+  const days = Math.round((midnight(time) - midnight(Date.now())) / 86_400_000);
+  return new Intl.RelativeTimeFormat("en", { numeric: "auto" }).format(Math.min(days, 0), "day");
+}

@@ -83,6 +83,13 @@ export class Timeline {
     const fitting = messages.filter((m) => m.order >= first && m.order <= last);
     // The last message of a batch stands for all of it.
     const rows = new Map([...this.messages, ...fitting].sort(compare).map((m) => [rowKey(m), m]));
+    // An earlier message of a batch also reports the state of the whole batch.
+    for (const message of messages) {
+      const row = rows.get(rowKey(message));
+      if (row && row.state !== message.state) {
+        rows.set(rowKey(message), { ...row, state: message.state, reason: message.reason });
+      }
+    }
     const all = [...rows.values()].sort(compare);
     const isOverfull = all.length > maxShown;
     if (this.isFollowing) {

@@ -20,3 +20,12 @@ export const flattened = (text: string) => text.replace(/(\p{M}{2})\p{M}{5,}/gu,
 export function isWhisperCommand(text: string): boolean {
   return /^[\s\p{C}\p{M}\p{DI}\u2800]*\/\p{DI}*(w|whisper|msg)(?![\p{L}\p{N}])/iu.test(text);
 }
+
+const folded = (text: string) =>
+  text
+    .normalize("NFKD")
+    .replace(/\p{Mn}/gu, "")
+    .toUpperCase();
+
+/** matchesName reports whether a word of a name starts with what was typed, ignoring case and accents. */
+export const matchesName = (name: string, typed: string) => ` ${folded(name)}`.includes(` ${folded(typed)}`);

@@ -42,15 +42,6 @@ func fold(messages []talk.Message) []talk.Message {
 	return folded
 }
 
-// latestRows returns the messages of a room that count as unread, with one for each batch.
-func latestRows(seat *talk.Seat, room string) []talk.Message {
-	rows := fold(seat.Messages(room, maxUnread))
-	if len(rows) < maxUnread {
-		rows = fold(seat.Messages(room, maxUnread+batchSearchRange))
-	}
-	return rows[max(0, len(rows)-maxUnread):]
-}
-
 // batch returns the files of a batch in their order, up to the requested message.
 func (g *guest) batch(r *http.Request) ([]talk.Message, error) {
 	m, err := g.attachment(r)

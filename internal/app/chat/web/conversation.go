@@ -14,13 +14,14 @@ import (
 // Numbers of messages.
 const (
 	maxExcerpt = 400 // before and after the requested position
-	maxUnread  = 100 // unread messages that are counted per room
+	firstTail  = 100 // see unreadTail
 	maxFound   = 50
 	// recentMessages is how many messages are read first, which usually avoids copying the whole room.
 	recentMessages = 2 * maxExcerpt
 )
 
-// A conversation names a room, or the whispers between a guest and one person.
+// A conversation names a room, a private conversation, or the whispers between a guest and one person. Notes
+// are the guest's conversation with themselves.
 type conversation string
 
 func inRoom(name string) conversation { return conversation("#" + name) }
@@ -34,6 +35,9 @@ func conversationWith(who talk.Who) conversation {
 func conversationOf(m talk.Message) conversation {
 	if m.Room != "" {
 		return inRoom(m.Room)
+	}
+	if m.Party != nil {
+		return inParty(m.Party)
 	}
 	return conversationWith(partnerOf(m))
 }
@@ -52,6 +56,9 @@ func (c conversation) room() (name string, ok bool) {
 }
 
 func (c conversation) partner(seat *talk.Seat) (talk.Who, error) {
+	if self := seat.Self(); conversationWith(self) == c {
+		return self, nil
+	}
 	for _, p := range seat.People() {
 		if conversationWith(p.Who) == c {
 			return p.Who, nil
@@ -64,6 +71,10 @@ func (c conversation) partner(seat *talk.Seat) (talk.Who, error) {
 func (c conversation) markRead(chat *talk.Chat, order int64) {
 	if room, ok := c.room(); ok {
 		chat.MarkReadUpTo(room, talk.Who{}, order)
+		return
+	}
+	if id, ok := c.party(); ok {
+		chat.MarkPartyRead(id, order)
 		return
 	}
 	for _, m := range chat.Host().Messages(talk.Whispers, -1) {
@@ -115,13 +126,14 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 
 // summarize returns a summary of each conversation that has messages. read contains the Order up to which
 // the guest has read each one. A room that is missing from read counts as fully read. For the host, read is
-// ignored: the chat stores their unread marks, which the terminal also uses.
-func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64) map[conversation]summaryView {
+// ignored: the chat stores their unread marks, which the terminal also uses. In the rooms of notifyAll, any
+// unread message is an alert.
+func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64, notifyAll []conversation) map[conversation]summaryView {
 	isHost := seat.Self().Guest == ""
 	all := map[conversation]summaryView{}
 	name := seat.Self().Name
 	alerts := map[conversation]talk.Message{}
-	count := func(m talk.Message, readUpTo int64) {
+	count := func(m talk.Message, readUpTo int64, alwaysAlerts bool) {
 		c := conversationOf(m)
 		summary := all[c]
 		summary.Last = m.Order
@@ -138,11 +150,13 @@ func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64) ma
 		}
 		if isUnread {
 			summary.Unread++
-			if m.IsFor(name) {
+			if alwaysAlerts || m.IsFor(name) {
 				alerts[c] = m
 			}
 		}
-		if m.Room == "" {
+		if m.Party != nil {
+			summary.Party = viewParty(m.Party)
+		} else if m.Room == "" {
 			summary.With = new(viewWho(partnerOf(m)))
 		}
 		all[c] = summary
@@ -152,12 +166,13 @@ func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64) ma
 		if !ok {
 			readUpTo = math.MaxInt64
 		}
+		alwaysAlerts := slices.Contains(notifyAll, inRoom(room))
 		for _, m := range fold(unreadTail(chat, seat, room, readUpTo)) {
-			count(m, readUpTo)
+			count(m, readUpTo, alwaysAlerts)
 		}
 	}
 	for _, m := range fold(seat.Messages("", -1)) {
-		count(m, read[conversationOf(m)])
+		count(m, read[conversationOf(m)], true)
 	}
 	for c, m := range alerts {
 		summary := all[c]
@@ -170,7 +185,7 @@ func summarize(chat *talk.Chat, seat *talk.Seat, read map[conversation]int64) ma
 // unreadTail returns enough of the latest messages of a room to include all that are unread. It starts with a few,
 // because a room is large and usually read. readUpTo applies only to guests.
 func unreadTail(chat *talk.Chat, seat *talk.Seat, room string, readUpTo int64) []talk.Message {
-	for n := maxUnread; ; n *= 4 {
+	for n := firstTail; ; n *= 4 {
 		tail := seat.Messages(room, n)
 		if len(tail) < n {
 			return tail

@@ -26,13 +26,15 @@
 //	POST /api/batches/{id}        makes the host fetch all of them
 //	GET  /api/batches/{id}/zip    returns them as an archive
 //
+// Browsers may not cache these responses, so that a deleted file does not stay on their disks.
+//
 // POST /api/device redeems a one-time device link, which adds the browser to an existing seat.
 //
 // A [Window] serves the same page and routes to the host, on a separate loopback listener and without
 // cookies. POST /api/window exchanges the code of its one-time URL for keys, one of which every request must
 // carry; the key in links works only for files, thumbnails and archives. See [Links] for who may use such a URL.
 // POST /api/reopen returns a new code to a process that can read the state directory. Only the
-// window's WebSocket accepts requests that manage rooms and guests.
+// window's WebSocket accepts requests that manage rooms, guests and settings.
 //
 // These requests are not a public API: the page and the server are always built together.
 //

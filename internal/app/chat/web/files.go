@@ -19,8 +19,6 @@ import (
 const (
 	// filePolicy keeps an attachment from running or loading anything, should a browser ever show it.
 	filePolicy = "sandbox; default-src 'none'; frame-ancestors 'none'"
-	// fileCaching lets a browser keep a file, whose URL never gets other content.
-	fileCaching = "private, max-age=86400, immutable"
 	// progressInterval is the minimum interval between progress reports.
 	progressInterval = 200 * time.Millisecond
 )
@@ -141,7 +139,6 @@ func (s *Server) serveFile(w http.ResponseWriter, r *http.Request, g *guest) err
 		name = fileName(m.File)
 	}
 	setFileHeaders(w.Header(), contentType, disposition, name)
-	w.Header().Set("Cache-Control", fileCaching)
 	w.Header().Set("ETag", `"`+m.File.SHA256+`"`)
 	http.ServeContent(w, r, "", m.File.ModTime(), file)
 	return nil
@@ -158,7 +155,6 @@ func (s *Server) servePreview(w http.ResponseWriter, r *http.Request, g *guest) 
 		return err
 	}
 	setFileHeaders(w.Header(), "image/jpeg", "inline", "preview.jpg")
-	w.Header().Set("Cache-Control", fileCaching)
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(preview))
 	return nil
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -38,6 +39,7 @@ type guest struct {
 	mu      sync.Mutex
 	sending map[string]bool // keys of messages in progress
 	sent    []string        // keys of the latest sent messages
+	started []*talk.Party   // the latest results of startParty
 }
 
 func newGuest(seat *talk.Seat) *guest {
@@ -167,11 +169,58 @@ func (g *guest) say(ctx context.Context, to conversation, text string) error {
 	if room, ok := to.room(); ok {
 		return g.seat.Say(ctx, room, text)
 	}
+	if id, ok := to.party(); ok {
+		party, err := g.findParty(id)
+		if err != nil {
+			return err
+		}
+		return g.seat.WhisperParty(ctx, party, text)
+	}
 	who, err := to.partner(g.seat)
 	if err != nil {
 		return err
 	}
 	return g.seat.Whisper(ctx, who, text)
+}
+
+// send sends complete uploads to a conversation.
+func (g *guest) send(ctx context.Context, to conversation, uploads ...*talk.Upload) error {
+	if room, ok := to.room(); ok {
+		return g.seat.Send(ctx, room, uploads...)
+	}
+	if id, ok := to.party(); ok {
+		party, err := g.findParty(id)
+		if err != nil {
+			return err
+		}
+		return g.seat.SendToParty(ctx, party, uploads...)
+	}
+	who, err := to.partner(g.seat)
+	if err != nil {
+		return err
+	}
+	return g.seat.SendTo(ctx, who, uploads...)
+}
+
+// deleteRow deletes a message together with the rest of its batch.
+func (g *guest) deleteRow(ctx context.Context, id string) error {
+	if !g.messages.Allow() {
+		return retryLater("you are deleting too fast: try again in a moment")
+	}
+	m, ok := g.seat.Message(id)
+	if !ok {
+		return errors.New("that message no longer exists")
+	}
+	if m.Batch.ID == "" {
+		return g.seat.Delete(ctx, id)
+	}
+	var ids []string
+	for _, other := range g.seat.Messages(m.Room, -1) {
+		if other.Batch.ID == m.Batch.ID {
+			ids = append(ids, other.ID)
+		}
+	}
+	return g.seat.Delete(ctx, ids...)
 }
 
 func (g *guest) rename(name string) error {

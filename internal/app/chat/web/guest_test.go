@@ -166,7 +166,7 @@ func TestAConversationNamesTheKeyOfItsPartner(t *testing.T) {
 	other := s.chat.Host().Self()
 	other.Member = "boss"
 	mia := b.open()
-	for _, c := range []conversation{conversationWith(other), mia.self.Conversation, "#", ""} {
+	for _, c := range []conversation{conversationWith(other), mia.self.Conversation + "boss", "#", ""} {
 		wantEqual(t, string(c), mia.ask(request{Do: "say", Conversation: c, Key: "1", Text: "a"}).Error, "That person has left the chat.")
 		b.upload(c, "1", "a", "a").want(http.StatusUnprocessableEntity, "has left")
 	}

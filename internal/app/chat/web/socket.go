@@ -43,6 +43,8 @@ type request struct {
 	After        int                    `json:"after"`
 	Fold         bool                   `json:"fold"` // return one message for each batch
 	Read         map[conversation]int64 `json:"read"`
+	NotifyAll    []conversation         `json:"notifyAll"`
+	With         []conversation         `json:"with"` // the people of a new private conversation
 }
 
 // A frame is sent to the page, and contains events or part of a reply. An empty one is a heartbeat.
@@ -50,6 +52,7 @@ type frame struct {
 	Presence  *presenceView `json:"presence,omitempty"`
 	Messages  []messageView `json:"messages,omitempty"` // new or changed, unless they belong to a reply
 	Stale     bool          `json:"stale,omitempty"`    // the page must read its messages again
+	Purge     bool          `json:"purge,omitempty"`    // with Stale: messages may have been deleted
 	Recount   bool          `json:"recount,omitempty"`  // the page must read its unread counts again
 	Revoked   bool          `json:"revoked,omitempty"`
 	Dismissed bool          `json:"dismissed,omitempty"`
@@ -64,6 +67,7 @@ type frame struct {
 	Summaries map[conversation]summaryView `json:"summaries,omitempty"`
 	Rooms     []roomView                   `json:"rooms,omitempty"`
 	Link      *linkView                    `json:"link,omitempty"`
+	Party     *partyView                   `json:"party,omitempty"`
 }
 
 // A socket connects one open page with the seat of its guest.
@@ -107,7 +111,7 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) er
 	}
 	defer context.AfterFunc(s.ctx, leave)()
 	defer context.AfterFunc(l.access, leave)()
-	if c.write(ctx, frame{Presence: c.presence(), Stale: true}) != nil {
+	if c.write(ctx, frame{Presence: c.presence(), Stale: true, Purge: true}) != nil {
 		return nil
 	}
 	var pushing sync.WaitGroup
@@ -193,6 +197,11 @@ func (c *socket) writeEvents(ctx context.Context) error {
 	for _, ev := range events {
 		switch ev.Kind {
 		case talk.Said, talk.Changed:
+			if c.guest.role == roleDevice {
+				// The event is the host's, who may delete more than a linked device.
+				own, _ := c.guest.seat.Message(ev.Message.ID)
+				ev.Message.CanDelete = own.CanDelete
+			}
 			messages = append(messages, ev.Message)
 		case talk.Merged:
 			f.Stale = true
@@ -200,8 +209,13 @@ func (c *socket) writeEvents(ctx context.Context) error {
 			f.Recount = true
 		case talk.PeopleChanged:
 			hasNewPeople = true
+		case talk.Deleted:
+			messages = nil // they may include the deleted text
+			f.Stale = true
+			f.Purge = true
 		case talk.Behind:
 			f.Stale = true
+			f.Purge = true
 			hasNewPeople = true
 		}
 	}
@@ -260,7 +274,7 @@ func (c *socket) answer(ctx context.Context, r request) error {
 		reply.HasOlder = part.hasOlder
 		reply.HasNewer = part.hasNewer
 	case r.Do == "summarize":
-		reply.Summaries = summarize(c.server.chat, seat, r.Read)
+		reply.Summaries = summarize(c.server.chat, seat, r.Read, r.NotifyAll)
 	case r.Do == "locate":
 		if m, ok := seat.Message(r.Message); ok {
 			messages = append(messages, m)
@@ -281,6 +295,8 @@ func (c *socket) act(r request, reply *frame) error {
 	case "say":
 		// A connection that breaks must not leave a message with only some of the peers.
 		return g.once(r.Key, func() error { return g.say(c.server.ctx, r.Conversation, r.Text) })
+	case "delete":
+		return g.deleteRow(c.server.ctx, r.Message)
 	case "rename":
 		return g.rename(r.Text)
 	case "deviceLink", "revoke":
@@ -293,9 +309,12 @@ func (c *socket) act(r request, reply *frame) error {
 			return retryLater("you are searching too fast: try again in a moment")
 		}
 		return nil
-	case "read", "summarize", "locate", "seen":
+	case "read", "summarize", "locate", "seen", "party":
 		if !g.queries.Allow() {
 			return retryLater("too many requests from this page: try again in a moment")
+		}
+		if r.Do == "party" {
+			return g.startParty(r.With, reply)
 		}
 		if r.Do == "seen" && g.role != roleGuest {
 			r.Conversation.markRead(c.server.chat, r.Order)
@@ -316,7 +335,7 @@ func (c *socket) writeWith(ctx context.Context, f frame, messages []talk.Message
 			f.Messages = nil
 			size = 0
 		}
-		f.Messages = append(f.Messages, viewMessage(m))
+		f.Messages = append(f.Messages, viewMessage(c.guest.seat.BatchState(m)))
 		size += messageBytes + len(m.Text)
 	}
 	return c.write(ctx, f)

@@ -234,15 +234,3 @@ func (s *Server) serveUpload(w http.ResponseWriter, r *http.Request, g *guest) e
 func bodyOf(w http.ResponseWriter, r *http.Request) io.Reader {
 	return idleTimeoutReader{body: r.Body, control: http.NewResponseController(w)}
 }
-
-// send sends complete uploads to a conversation.
-func (g *guest) send(ctx context.Context, to conversation, uploads ...*talk.Upload) error {
-	if room, ok := to.room(); ok {
-		return g.seat.Send(ctx, room, uploads...)
-	}
-	who, err := to.partner(g.seat)
-	if err != nil {
-		return err
-	}
-	return g.seat.SendTo(ctx, who, uploads...)
-}

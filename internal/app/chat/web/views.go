@@ -24,30 +24,44 @@ type whoView struct {
 	Conversation  conversation `json:"conversation"`
 	ID            string       `json:"id"`
 	Name          string       `json:"name"`
-	Note          string       `json:"note,omitempty"` // such as "guest of ann"
+	Unquoted      string       `json:"unquoted,omitempty"` // for mentions, if Name has quotes
+	Note          string       `json:"note,omitempty"`     // such as "guest of ann"
 	Authenticated bool         `json:"proved,omitempty"`
 	Doubtful      bool         `json:"doubtful,omitempty"`
 }
 
 func viewWho(who talk.Who) whoView {
 	note := strings.TrimSpace(who.Note() + " " + who.Tag)
-	return whoView{
+	v := whoView{
 		Conversation: conversationWith(who), ID: who.ID(), Name: safetext.Line(talk.QuoteName(who.Name)), Note: safetext.Line(note),
 		Authenticated: who.IsAuthenticated(), Doubtful: who.Doubtful,
 	}
+	if name := safetext.Line(who.Name); name != v.Name {
+		v.Unquoted = name
+	}
+	return v
 }
 
 type personView struct {
 	whoView
-	Here    bool           `json:"here"`
-	IsHost  bool           `json:"isHost,omitempty"`  // of this page
-	IsGuest bool           `json:"isGuest,omitempty"` // of this page's host
-	Rooms   []conversation `json:"rooms,omitempty"`
+	Here      bool           `json:"here"`
+	IsHost    bool           `json:"isHost,omitempty"`  // of this page
+	IsGuest   bool           `json:"isGuest,omitempty"` // of this page's host
+	Rooms     []conversation `json:"rooms,omitempty"`
+	Plain     bool           `json:"plain,omitempty"`
+	Seen      int64          `json:"seen,omitempty"`      // Unix milliseconds
+	Removable bool           `json:"removable,omitempty"` // by the host
 }
 
 func viewPerson(p talk.Person, chat *talk.Chat) personView {
 	v := personView{whoView: viewWho(p.Who), Here: p.Here, IsHost: p.Address == talk.Address{Node: chat.Node().ID()}}
 	v.IsGuest = p.Guest != "" && p.Node == chat.Node().ID()
+	v.Plain = p.Plain
+	isRemoteGuest := p.Guest != "" && !v.IsGuest
+	v.Removable = !p.Here && !isRemoteGuest
+	if !p.Seen.IsZero() {
+		v.Seen = p.Seen.UnixMilli()
+	}
 	for _, room := range p.Rooms {
 		v.Rooms = append(v.Rooms, inRoom(room))
 	}
@@ -75,14 +89,22 @@ type presenceView struct {
 	MaxText int          `json:"maxText"`
 	MaxFile int64        `json:"maxFile"`
 	// SecretNames are patterns for the names of files that the page sends only after a warning.
-	SecretNames []string `json:"secretNames"`
+	SecretNames    []string `json:"secretNames"`
+	MaxRecipients  int      `json:"maxRecipients"`
+	Encrypted      bool     `json:"encrypted,omitempty"` // the mesh, not the page
+	DeletionCaveat string   `json:"deletionCaveat"`
+	Warning        string   `json:"warning,omitempty"`
 }
 
 func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	v := &presenceView{
 		Self: viewWho(seat.Self()), Host: safetext.Line(chat.Host().Self().Name),
 		Rooms: []roomView{}, People: []personView{}, MaxText: talk.MaxText, MaxFile: seat.MaxUpload(),
-		SecretNames: secrets.Set{}.Names(),
+		SecretNames: secrets.Set{}.Names(), MaxRecipients: talk.MaxRecipients,
+		Encrypted: chat.IsEncrypted(), DeletionCaveat: talk.DeletionCaveat,
+	}
+	if chat.IsUnsaved() {
+		v.Warning = talk.UnsavedWarning
 	}
 	v.Self.Name = safetext.Line(seat.Self().Name) // without quotes, because the page edits it and looks for mentions of it
 	if chat.History() == talk.Shared {
@@ -115,6 +137,7 @@ type messageView struct {
 	File         fileView     `json:"file,omitzero"`
 	Batch        batchView    `json:"batch,omitzero"`
 	Own          bool         `json:"own,omitempty"`
+	CanDelete    bool         `json:"canDelete,omitempty"`
 	PassedOn     bool         `json:"passedOn,omitempty"`
 	State        talk.State   `json:"state,omitempty"`
 	Reason       string       `json:"reason,omitempty"`
@@ -124,8 +147,9 @@ func viewMessage(m talk.Message) messageView {
 	v := messageView{
 		ID: m.ID, Conversation: conversationOf(m), Order: m.Order, Time: m.Time.UnixMilli(), From: viewWho(m.From),
 		Text: safetext.Lines(m.Text), Own: m.Own, PassedOn: m.PassedOn, State: m.State, Reason: safetext.Line(m.Reason),
+		CanDelete: m.CanDelete,
 	}
-	if m.Room == "" {
+	if m.Room == "" && m.Party == nil {
 		v.To = viewWho(m.To)
 	}
 	if m.File != (talk.File{}) {
@@ -144,12 +168,13 @@ func viewAlert(m talk.Message) messageView {
 }
 
 type summaryView struct {
-	Last   int64    `json:"last"`            // the Order of the last message
-	Batch  string   `json:"batch,omitempty"` // the ID of the last batch, which the page must not count again
-	Unread int      `json:"unread"`
-	Read   *int64   `json:"read,omitempty"` // for the host, the Order before the first unread message
-	With   *whoView `json:"with,omitempty"`
-	// Alert is the newest unread whisper or mention. With it, a page can announce messages that it was not
+	Last   int64      `json:"last"`            // the Order of the last message
+	Batch  string     `json:"batch,omitempty"` // the ID of the last batch, which the page must not count again
+	Unread int        `json:"unread"`
+	Read   *int64     `json:"read,omitempty"` // for the host, the Order before the first unread message
+	With   *whoView   `json:"with,omitempty"`
+	Party  *partyView `json:"party,omitempty"`
+	// Alert is the newest unread message that notifies. With it, a page can announce messages that it was not
 	// sent one by one.
 	Alert *messageView `json:"alert,omitempty"`
 }

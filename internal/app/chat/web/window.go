@@ -35,6 +35,14 @@ type Controls interface {
 	RenewLink() error
 	// SecretNames returns the result of secrets.Set.Names for this chat.
 	SecretNames() []string
+	// Autostart reports whether the chat starts at login.
+	Autostart() bool
+	// SetAutostart changes whether it does.
+	SetAutostart(on bool) error
+	// NotifyLevels returns the levels that the host has chosen, by room.
+	NotifyLevels() map[string]talk.NotifyLevel
+	// SetNotifyLevel validates and stores the level of a room, and refreshes the window.
+	SetNotifyLevel(room string, level talk.NotifyLevel) error
 	// Quit stops the chat, without waiting for it to exit.
 	Quit()
 }

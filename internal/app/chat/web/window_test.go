@@ -21,14 +21,23 @@ import (
 // fakeControls apply changes directly to the chat, and record the others.
 type fakeControls struct {
 	*talk.Chat
-	page           *Server
-	isOff, hasQuit atomic.Bool
+	page                       *Server
+	isOff, hasQuit, autostarts atomic.Bool
 }
 
 func (c *fakeControls) Join(room string) (string, error) { return room, c.Chat.Join(room) }
 func (c *fakeControls) OtherRooms() []string             { return []string{"tea"} }
 func (c *fakeControls) SecretNames() []string            { return []string{"tls.pem"} }
 func (c *fakeControls) Quit()                            { c.hasQuit.Store(true) }
+
+func (c *fakeControls) NotifyLevels() map[string]talk.NotifyLevel     { return nil }
+func (c *fakeControls) SetNotifyLevel(string, talk.NotifyLevel) error { return nil }
+func (c *fakeControls) Autostart() bool                               { return c.autostarts.Load() }
+
+func (c *fakeControls) SetAutostart(on bool) error {
+	c.autostarts.Store(on)
+	return nil
+}
 
 func (c *fakeControls) SetGuestPage(on bool) error {
 	c.isOff.Store(!on)

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, afterEach, before, test } from "node:test";
@@ -56,7 +56,8 @@ before(async () => {
   for (const page of [ann, mia]) await page.getByText("4 here").waitFor();
 });
 
-afterEach(() => assert.deepEqual(complaints.splice(0), []));
+// A page may request a file just as it is being deleted.
+afterEach(() => assert.deepEqual(complaints.splice(0).filter((text) => !text.includes("status of 404")), []));
 
 after(async () => {
   await browser?.close();
@@ -100,6 +101,15 @@ test("authors delete their messages, and the host those of guests", async () => 
   await prints(bob, /"DELETED"/);
   await remove(ann, "minutes.txt", { screen: "delete" });
   await vanishes(mia, "minutes.txt");
+});
+
+test("one file that is deleted in a terminal leaves its card", async () => {
+  for (const name of ["bonus.txt", "menu.txt"]) writeFileSync(path.join(dir, name), name);
+  bob.stdin.write("/file bonus.txt menu.txt\n");
+  await row(mia, "menu.txt").getByText("bonus.txt").waitFor();
+  bob.stdin.write("/delete bonus\n");
+  await vanishes(mia, "bonus.txt");
+  await row(mia, "menu.txt").getByText("1 of 2 available").waitFor();
 });
 
 test("a deleted message leaves a disconnected tab, its search results and its storage", async () => {

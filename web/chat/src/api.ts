@@ -60,8 +60,8 @@ export type Presence = {
 };
 
 export type Attached = { name: string; size: number };
-/** A Batch marks a message as one of several files that were sent together. */
-export type Batch = { id: string; count: number };
+/** A Batch marks a message as one of several files that were sent together. present is how many the chat has. */
+export type Batch = { id: string; count: number; present?: number };
 export type WhisperState = "waiting" | "held" | "offered" | "delivered" | "sent" | "failed";
 
 export type Message = {
@@ -127,6 +127,7 @@ export type Frame = {
   retry?: boolean;
   hasOlder?: boolean;
   hasNewer?: boolean;
+  batches?: Record<string, number>;
   summaries?: Record<string, Summary>;
   rooms?: Room[];
   link?: Link;

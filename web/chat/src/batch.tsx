@@ -22,36 +22,39 @@ type Member = Remote & { path: string };
 
 const batchPath = (id: string) => `api/batches/${id}`;
 
-/** useMembers lists the files of a batch, and reloads them whenever a later message represents the batch. */
-function useMembers(id: string) {
+/** useMembers lists the files of a batch, and reloads them whenever one arrives or is deleted. */
+function useMembers(id: string, present?: number) {
   const [members, setMembers] = useState<Member[]>([]);
   const [failure, setFailure] = useState("");
-  const latest = useRef({ id, isBusy: false }).current;
+  const latest = useRef({ id, isBusy: false, isWanted: false }).current;
   const load = async () => {
+    latest.isWanted = true;
     if (latest.isBusy) {
       return;
     }
     latest.isBusy = true;
-    setFailure("");
-    try {
-      for (let listed = ""; listed !== latest.id; await pause(listInterval)) {
-        listed = latest.id;
-        setMembers(await (await call(batchPath(listed), {})).json());
+    while (latest.isWanted) {
+      latest.isWanted = false;
+      setFailure("");
+      try {
+        setMembers(await (await call(batchPath(latest.id), {})).json());
+      } catch (error) {
+        setMembers([]); // the old list may contain a deleted file
+        setFailure(reasonOf(error));
       }
-    } catch (error) {
-      setFailure(reasonOf(error));
+      await pause(listInterval);
     }
     latest.isBusy = false;
   };
   useEffect(() => {
     latest.id = id;
     load();
-  }, [id]);
+  }, [id, present]);
   return { members, failure, load };
 }
 
 export function BatchCard({ message, batch }: { message: Message; batch: Batch }) {
-  const { members, failure, load } = useMembers(message.id);
+  const { members, failure, load } = useMembers(message.id, batch.present);
   const [isListed, setListed] = useState(false);
   const paths = members.map(({ path }) => path);
   const bytes = members.reduce((sum, { size }) => sum + size, 0);
@@ -64,7 +67,7 @@ export function BatchCard({ message, batch }: { message: Message; batch: Batch }
   const label = summarize(paths, bytes);
   if (members.length < batch.count) {
     label.name = folder ?? counted(batch.count, "file");
-    label.detail = members.length === 0 ? "Loading…" : `${members.length} of ${batch.count} have arrived`;
+    label.detail = members.length === 0 ? "Loading…" : `${members.length} of ${batch.count} available`;
   }
   return (
     <>

@@ -18,6 +18,7 @@ export function Deletion({ chat, presence, message, onClose }: Props) {
   const { ask, failure } = useRequests(chat);
   const [isBusy, setBusy] = useState(false);
   const { batch, file, text } = message;
+  const others = (batch?.present ?? batch?.count ?? 1) - 1;
   const isNote = message.conversation === presence.self.conversation;
   const remove = async () => {
     setBusy(true);
@@ -33,7 +34,7 @@ export function Deletion({ chat, presence, message, onClose }: Props) {
           {!message.own && <Author message={message} />}
           <p class="text" dir="auto">
             {flattened(file?.name ?? text)}
-            {batch && ` and ${counted(batch.count - 1, "other file")}`}
+            {others > 0 && ` and ${counted(others, "other file")}`}
           </p>
         </blockquote>
         <p class="hint">

@@ -105,7 +105,7 @@ function Row({ message, mention, startsRun, isFound, onDelete }: RowProps) {
             <IconButton icon="trash" label={deleteLabel(message)} onClick={() => onDelete(rowKey(message))} />
           )}
         </div>
-        {state === "offered" && <small>They can fetch it only while this chat is running.</small>}
+        {state === "offered" && <small>Available while this chat is running.</small>}
         {state !== "failed" && message.reason && <p class="failure">{message.reason}</p>}
         {state === "failed" && <p class="failure">Not delivered: {message.reason}</p>}
       </article>

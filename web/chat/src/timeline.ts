@@ -107,6 +107,9 @@ export class Timeline {
       const { conversation } = this;
       const reply = await this.connection.ask({ do: "read", conversation, ...place, before: step, after, fold: true });
       this.messages = reply.messages ?? [];
+      for (const batch of this.messages.flatMap((message) => message.batch ?? [])) {
+        batch.present = reply.batches?.[batch.id];
+      }
       this.hasOlder = reply.hasOlder ?? false;
       this.hasNewer = reply.hasNewer ?? false;
       this.isLoaded = true;

@@ -16,7 +16,8 @@ type Props = { photos: Remote[]; first: number; isOwn?: boolean; onClose(): void
 
 /** Viewer shows one photo at a time on the whole screen. Buttons, arrow keys and swipes change it. */
 export function Viewer({ photos, first, isOwn, onClose }: Props) {
-  const [index, setIndex] = useState(first);
+  const [chosen, setIndex] = useState(first);
+  const index = Math.min(chosen, photos.length - 1); // a photo may have been deleted
   const touch = useRef<Touch | undefined>(undefined);
   const step = (by: number) => setIndex((current) => (current + by + photos.length) % photos.length);
   useEffect(() => {

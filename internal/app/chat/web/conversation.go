@@ -89,6 +89,7 @@ func (c conversation) markRead(chat *talk.Chat, order int64) {
 type excerpt struct {
 	messages           []talk.Message
 	hasOlder, hasNewer bool
+	batchSizes         map[string]int // by batch ID; a size falls when one file is deleted
 }
 
 // around returns up to before messages that end at place, and up to after messages that follow it. Only
@@ -97,7 +98,12 @@ type excerpt struct {
 func (c conversation) around(seat *talk.Seat, place talk.Message, before, after int, folds bool) excerpt {
 	before = min(max(before, 0), maxExcerpt)
 	after = min(max(after, 0), maxExcerpt)
+	sizes := map[string]int{}
 	folded := func(messages []talk.Message) []talk.Message {
+		clear(sizes)
+		for _, m := range messages {
+			sizes[m.Batch.ID]++
+		}
 		if folds {
 			return fold(messages)
 		}
@@ -121,7 +127,13 @@ func (c conversation) around(seat *talk.Seat, place talk.Message, before, after 
 	middle := sort.Search(len(all), func(i int) bool { return all[i].Compare(place) > 0 })
 	first := max(0, middle-before)
 	end := min(len(all), middle+after)
-	return excerpt{messages: all[first:end], hasOlder: first > 0, hasNewer: end < len(all)}
+	part := excerpt{messages: all[first:end], hasOlder: first > 0, hasNewer: end < len(all), batchSizes: map[string]int{}}
+	for _, m := range part.messages {
+		if id := m.Batch.ID; id != "" {
+			part.batchSizes[id] = sizes[id]
+		}
+	}
+	return part
 }
 
 // summarize returns a summary of each conversation that has messages. read contains the Order up to which

@@ -64,6 +64,7 @@ type frame struct {
 	Retry     bool                         `json:"retry,omitempty"`
 	HasOlder  bool                         `json:"hasOlder,omitempty"`
 	HasNewer  bool                         `json:"hasNewer,omitempty"`
+	Batches   map[string]int               `json:"batches,omitempty"` // see excerpt.batchSizes
 	Summaries map[conversation]summaryView `json:"summaries,omitempty"`
 	Rooms     []roomView                   `json:"rooms,omitempty"`
 	Link      *linkView                    `json:"link,omitempty"`
@@ -273,6 +274,7 @@ func (c *socket) answer(ctx context.Context, r request) error {
 		messages = part.messages
 		reply.HasOlder = part.hasOlder
 		reply.HasNewer = part.hasNewer
+		reply.Batches = part.batchSizes
 	case r.Do == "summarize":
 		reply.Summaries = summarize(c.server.chat, seat, r.Read, r.NotifyAll)
 	case r.Do == "locate":

@@ -2,14 +2,18 @@ package chatcmd
 
 import (
 	"bufio"
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/coder/websocket"
 	"github.com/godbus/dbus/v5"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
@@ -30,6 +34,7 @@ func startDesktop(t *testing.T) (*dbus.Conn, *clitest.Output) {
 		t.Skip(err)
 	}
 	daemon := exec.Command("dbus-daemon", "--print-address", "--config-file", clitest.WriteFile(t, "bus.conf", busConfig))
+	daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	out, err := daemon.StdoutPipe()
 	must(t, err)
 	must(t, daemon.Start())
@@ -57,6 +62,25 @@ func startDesktop(t *testing.T) (*dbus.Conn, *clitest.Output) {
 	_, err = bus.RequestName(notifications, 0)
 	must(t, err)
 	return bus, calls
+}
+
+// openWindow connects to the URL in a chat's output, as a browser would.
+func openWindow(t *testing.T, output string) {
+	link := regexp.MustCompile(`(http://[\d.:]+)/\?open=(\w+)`).FindStringSubmatch(output)
+	origin := link[1]
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, origin+"/api/window", strings.NewReader(`{"code":"`+link[2]+`"}`))
+	must(t, err)
+	request.Header.Set("Origin", origin)
+	response, err := http.DefaultClient.Do(request)
+	must(t, err)
+	defer response.Body.Close()
+	var keys struct{ Request string }
+	must(t, json.NewDecoder(response.Body).Decode(&keys))
+	socket, _, err := websocket.Dial(t.Context(), origin+"/api/socket?auth="+keys.Request, &websocket.DialOptions{HTTPHeader: request.Header})
+	must(t, err)
+	t.Cleanup(func() { socket.CloseNow() })
+	_, _, err = socket.Read(t.Context())
+	must(t, err)
 }
 
 func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
@@ -87,8 +111,13 @@ func TestAChatWithoutAWindowNotifiesOnTheDesktop(t *testing.T) {
 	}
 	must(t, bus.Emit(notificationsPath, notifications+".ActionInvoked", uint32(7), "default"))
 	ann.Want("/?open=")
-	bob.Type("/delete éé")
+	openWindow(t, ann.Stdout.String())
+	bob.Type("seen in the window")
+	bob.Type("/delete " + strings.Repeat("é", 300))
 	want("close 7")
+	if strings.Contains(calls.String(), "seen in the window") {
+		t.Errorf("notified while a window was open:\n%s", calls)
+	}
 
 	wantResult(t, cli.ExitUsage, "missing", clitest.OnLoopback(port, "chat", "--background", "--secret-file", state+"/missing")...)
 	want("Zyre Chat has stopped: --secret-file")

@@ -3,7 +3,11 @@ package desktop
 import (
 	"strconv"
 	"testing"
+
+	"go.uber.org/goleak"
 )
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestABurstLeavesTheLatestOfEachTopic(t *testing.T) {
 	n := NewNotifier()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/engine"
+	sendgate "github.com/zyremesh/go-zyre/filemq/internal/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
@@ -84,8 +85,8 @@ func (s *Server) restrict(maySend func(client string, key curve.Key, path, sha25
 	s.mu.Lock()
 	defer s.unlock()
 	if !s.stopped {
-		s.server.Restrict(s.clock.Now(), maySend, &s.fx)
-		s.performEffects()
+		*sendgate.Of(s.server) = maySend
+		s.step(&engine.Tick{})
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/curve"
+	sendgate "github.com/zyremesh/go-zyre/filemq/internal/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -12,6 +12,7 @@ import (
 
 // Server is the state of one server. See the package comment.
 type Server struct {
+	sendGate
 	cfg     ServerConfig
 	tree    tree
 	reading []Entry   // files that are being hashed
@@ -19,8 +20,9 @@ type Server struct {
 	next    mono.Time // the earliest deadline, or earlier
 	stats   ServerStats
 	shares  serverShares
-	maySend func(client string, key curve.Key, path, sha256 string) bool // nil allows everything
 }
+
+type sendGate = sendgate.Slot
 
 // ServerStats contains a server's cumulative counters and current state.
 type ServerStats struct {
@@ -50,7 +52,7 @@ func (s *Server) Stats() ServerStats {
 	st := s.stats
 	for _, c := range s.clients {
 		st.Clients += int(bit(c.ready))
-		st.Behind += int(bit(c.ready && s.behind(c)))
+		st.Behind += int(bit(c.ready && s.behind(c) && !s.withholds(c, &Entry{})))
 	}
 	st.Files = s.tree.files
 	st.Deletions = s.tree.live - s.tree.files
@@ -101,24 +103,21 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 		s.changed(now, in, fx)
 	case *Early:
 		s.early(in, fx)
+	case *Tick:
+		for _, c := range s.clients {
+			if slices.ContainsFunc(c.subs, func(sub *sub) bool { return sub.isWithheld }) {
+				s.sendMore(now, c, fx)
+			}
+		}
 	}
 	if now >= s.next {
 		s.tick(now, fx)
 	}
 }
 
-// Restrict makes the server call maySend before it sends or announces a file, with the name that the
-// client claims and the file's digest in hex. If the result is false, the subscription pauses at that
-// file, and does not count as behind. Call Restrict again whenever a result may have changed.
-func (s *Server) Restrict(now mono.Time, maySend func(client string, key curve.Key, path, sha256 string) bool, fx *Effects) {
-	s.maySend = maySend
-	for _, c := range s.clients {
-		s.sendMore(now, c, fx)
-	}
-}
-
 func (s *Server) withholds(c *client, e *Entry) bool {
-	return s.maySend != nil && !e.Deleted && !s.maySend(c.clientName, c.key, e.Path, e.SHA256.String())
+	maySend := *sendgate.Of(s)
+	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 
 // Stop closes every connection once its queue is sent.

@@ -154,7 +154,11 @@ func (p *Job) checkAll(s *publicationState, st *content.Stats, out *transfer.Pri
 	isWaiting, err := p.follow(out, st, now)
 	p.reportStop(out)
 	if err != nil || isWaiting || p.Stay {
+		s.lastWait = now
 		return err
+	}
+	if p.Batch > 0 {
+		s.since = s.lastWait // no other client gets anything, so none may delay the exit
 	}
 	// The verdict on expected devices replaces the verdict on whichever receivers connected.
 	isQuiet := !s.connecting && now.Sub(s.since) >= lookup.QuietTime+s.connectTime

@@ -197,6 +197,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 type publicationState struct {
 	since       time.Time     // the last change, or the start while there are no receivers
 	last        content.Stats // the statistics at that time
+	lastWait    time.Time     // when results were last outstanding
 	connectTime time.Duration // how long the most distant peer may take to subscribe
 	connecting  bool          // the first peers are still connecting
 	warned      bool          // see warnWhileStaying

@@ -39,6 +39,26 @@ func TestAStoppedOfferStaysStoppedUntilItIsForced(t *testing.T) {
 	})
 }
 
+func TestLaterBatchesReplaceTheVersionOfAnotherHost(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		b := (&device{cfg: zyre.Config{Name: "b"}, command: succeed}).start(lan)
+		other := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"b"}})
+		other.publish(t, "fw", "v1")
+		other.expectVerdicts(t, "CONFIRMED b")
+		other.Stop()
+		(&device{cfg: zyre.Config{Name: "a"}, command: slowly(3*freshTime, nil)}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"a", "b"}, Stay: true, Batch: 1})
+		gw.numbers.Force = true
+		gw.publish(t, "fw", "v2")
+		gw.expectVerdicts(t, "CONFIRMED a", "CONFIRMED b")
+		b.expectRuns(t, "v1 v2")
+		gw.run(2 * freshTime)
+		if gw.numbers.offers(gw.tracker.stored.files)[0].Fresh {
+			t.Error("the offer is still fresh after the last batch")
+		}
+	})
+}
+
 func TestADeviceThatLosesItsInboxInstallsOnlyTwice(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		erase := func(dir string) error { return errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)) }

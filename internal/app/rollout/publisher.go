@@ -140,6 +140,18 @@ func (p *Publisher) offers(files []status.File) []*order.Offer {
 	return offers
 }
 
+// prolong restarts freshTime for the publications that are still fresh.
+func (p *Publisher) prolong() {
+	window := freshTime + peerwait.ConnectTime(p.node)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, pub := range p.publications {
+		if time.Since(pub.issued) <= window {
+			pub.issued = time.Now()
+		}
+	}
+}
+
 // serveOffer returns the offer for a file that a receiver is about to store.
 func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]byte, error) {
 	files := make([]status.File, 1)

@@ -86,7 +86,8 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 			r.execute = command.Execute
 		}
 		if diskfree.IsInMemory(command.Inbox) {
-			log.Warn("the inbox is in RAM (tmpfs), so the command runs again for the same files after a reboot; "+
+			log.Warn("the inbox is in RAM (tmpfs), so the command runs again for the same files after a reboot, and "+
+				"a publisher can stop that loop only if this node has a fixed name (--name or a roster); "+
 				"use a directory that survives reboots and updates", "inbox", command.Inbox)
 		}
 		r.queued = make(chan struct{}, 1)

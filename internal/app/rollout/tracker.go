@@ -208,6 +208,9 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	defer t.storing.Unlock()
 	t.apply(func() { t.engine.Look(now, view) })
 	t.saveProgress(false)
+	if isUpdating, _ := t.Batch(); isUpdating {
+		t.publisher.prolong() // the next batch has not seen the offer yet
+	}
 	signal(t.looked)
 	return t.TakeNews()
 }

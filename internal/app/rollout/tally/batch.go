@@ -17,13 +17,16 @@ const gatherTime = 2 * time.Second
 
 const goneReason = "it started the update, and did not come back within --wait"
 
-// Turn is the state of a device in a roll-out with batches. The zero value means that it is untouched.
+// Turn is the state of a device in a roll-out with batches.
 type Turn struct {
 	Running   bool   `json:"running,omitempty"` // it may be installing, and occupies a place in the batch
 	Confirmed bool   `json:"confirmed,omitempty"`
 	Failure   string `json:"failure,omitempty"` // why it counts as failed
 	Command   bool   `json:"command,omitempty"` // its receiver has a command
+	Retry     bool   `json:"retry,omitempty"`   // it failed in an earlier publication of these files
 }
+
+func (t Turn) isUntouched() bool { return t == Turn{Retry: t.Retry} }
 
 func (e *Engine) isBatched() bool { return e.cfg.Batch > 0 || e.progress.Stopped }
 
@@ -68,7 +71,7 @@ func (e *Engine) takeTurns(now time.Time) {
 				return
 			}
 			turn := e.progress.Turns[d.Name]
-			if turn.Running || e.holders[d.Name] != nil || wantsUntouched != (turn == Turn{}) {
+			if turn.Running || e.holders[d.Name] != nil || wantsUntouched != turn.isUntouched() {
 				continue
 			}
 			if r := e.nextReceiver(&d, time.Time{}); r != nil {
@@ -106,6 +109,9 @@ func (t Turn) admits(r *receiver) bool {
 
 func (e *Engine) giveTurn(now time.Time, name string, r *receiver) {
 	e.releaseTurn(name)
+	if e.progress.Turns[name].Retry { // the query restarts its command, which may reboot it before it answers
+		e.setTurn(name, Turn{Running: true, Command: r.peer.Kind == Runs})
+	}
 	e.holders[name] = r
 	r.holdsTurn = true
 	r.hadTurn = true

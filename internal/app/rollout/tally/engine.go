@@ -149,7 +149,7 @@ func (e *Engine) TakeEffects() Effects {
 // Look updates the receivers from a new view, and starts and stops their polls.
 func (e *Engine) Look(now time.Time, view View) {
 	e.view = view
-	if view.Progressed || view.Behind > 0 {
+	if view.Behind > 0 || view.Progressed && !e.isBatched() { // any client can change the statistics
 		e.lastProgress = now
 	}
 	connected := map[Identity]*Peer{}

@@ -24,6 +24,8 @@ func (e *Engine) Resume(now time.Time, files []status.File, stored Progress, isN
 			next.Turns[name] = turn
 		} else if turn.Running {
 			next.Turns[name] = Turn{Running: true, Command: turn.Command}
+		} else if turn.Failure != "" || turn.Retry {
+			next.Turns[name] = Turn{Retry: true}
 		}
 	}
 	for name, installs := range stored.Installs { // in any order
@@ -70,17 +72,20 @@ func (e *Engine) Saved() {
 
 // MaySend reports whether a client of the file servers may get a file now. Receivers download only what
 // the publisher announces to them, even from each other, so this restrains those of every release.
+// For a file without a name, it reports whether the client's activity counts as progress.
 func (e *Engine) MaySend(id Identity, file status.File) bool {
+	r, isIdentified := e.online[id]
+	if file.Name == "" {
+		return !e.isBatched() || r != nil && r.mayDownload
+	}
 	if e.cfg.Stay && e.resumed.IsZero() {
 		return false // the roll-out may have been stopped
 	}
 	if !e.isBatched() && !e.hasRepeats {
 		return true
 	}
-	r := e.online[id]
 	switch {
 	case r == nil:
-		_, isIdentified := e.online[id]
 		return !e.isBatched() && (isIdentified || id.ID.IsZero())
 	case e.mayLoop(r):
 		return false

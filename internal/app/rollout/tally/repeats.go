@@ -27,6 +27,7 @@ type Installs struct {
 }
 
 // lasting returns a name of the receiver that survives reboots. No other key can claim that of a member.
+// A default name is derived from the ID, so it lasts only if the ID does.
 func (r *receiver) lasting() string {
 	if r.member != "" {
 		return "member " + r.member

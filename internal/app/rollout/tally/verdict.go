@@ -129,7 +129,7 @@ func (e *Engine) Waiting(now time.Time, connectTime time.Duration) (names []stri
 	allTimedOut := true
 	for _, s := range e.subjects() {
 		switch {
-		case s.device != nil && e.isBatched() && e.progress.Turns[s.device.Name] != Turn{}:
+		case s.device != nil && e.isBatched() && !e.progress.Turns[s.device.Name].isUntouched():
 		case s.receiver == nil:
 			names = append(names, s.device.Name)
 			allTimedOut = allTimedOut && e.files != nil && now.Sub(e.began) >= e.cfg.Wait

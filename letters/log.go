@@ -25,7 +25,8 @@ const answerLost = "a letter was handled, but its answer is too long"
 // A logger formats and rate-limits the log messages of a box.
 type logger struct {
 	*slog.Logger
-	failing atomic.Bool // the last line about the file was an error
+	failing    atomic.Bool // the last line about the file was an error
+	forgetting atomic.Bool // the warning about a nearly full disk has been logged
 
 	mu         sync.Mutex
 	limiter    loglimit.Limiter[lineKind]

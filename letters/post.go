@@ -36,7 +36,8 @@ const Unordered = box.Unordered
 
 // Errors returned by a Box and by Add.
 var (
-	// ErrFull means that the pending letters have reached Options.Letters or Options.Bytes.
+	// ErrFull means that the pending letters have reached Options.Letters or Options.Bytes, or have
+	// filled the disk.
 	ErrFull = box.ErrFull
 	// ErrTooLarge means that the body of a letter exceeds 16 MiB.
 	ErrTooLarge = box.ErrTooLarge
@@ -57,9 +58,7 @@ type posting struct {
 	host    virtual.Network
 	row     boxfile.Letter
 	refusal error // why the box rejected the letter
-
-	marked    int64 // the letter that the transaction has marked as sent, or zero
-	forgotten int   // the number of delivered letters that it has deleted
+	marked  int64 // the letter that the transaction has marked as sent, or zero
 }
 
 // newPosting validates a letter. host provides the wall clock.
@@ -87,6 +86,10 @@ func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits box.Limits, n
 	p.refusal = limits.Room(load.Letters, load.Bytes, p.draft.Size)
 	if p.refusal != nil {
 		return nil
+	}
+	if admitted, err := tx.Admits(load, p.draft.Size); !admitted {
+		p.refusal = fmt.Errorf("%w: the disk is full, except for the space that deliveries need", ErrFull)
+		return err
 	}
 	p.row.Chain, p.row.Key = numbers.Next(p.draft.To, boxfile.Destination(p.draft.Service, p.member), p.draft.Lane)
 	p.row.Posted = virtual.Now(p.host).UnixMilli()
@@ -127,9 +130,6 @@ func (b *Box) Post(ctx context.Context, l Letter) (key string, err error) {
 	if key, err = p.result(b.explain(err)); err != nil {
 		return "", err
 	}
-	if p.forgotten > 0 {
-		b.log.warn(lineKind{message: "the disk is nearly full, so the box forgets its oldest delivered letters early"})
-	}
 	b.do(func(mono.Time) {
 		b.engine.Marked(p.row.Chain, p.marked)
 		b.engine.Posted(p.row.Chain)
@@ -152,11 +152,8 @@ func (b *Box) insert(tx *boxfile.Tx, p *posting, to zyre.ID) error {
 	b.mu.Unlock()
 	p.marked = 0 // The transaction may be a retry.
 	if !peer.IsZero() {
-		if p.marked, err = tx.MarkNext(p.row.Chain, peer); err != nil {
-			return err
-		}
+		p.marked, err = tx.MarkNext(p.row.Chain, peer)
 	}
-	p.forgotten, err = tx.MakeRoom()
 	return err
 }
 
@@ -182,11 +179,13 @@ func Add(ctx context.Context, path string, l Letter) (key string, err error) {
 	limits := box.Limits(stored).WithDefaults()
 	return p.result(f.Commit(ctx, func(tx *boxfile.Tx) error {
 		load, err := tx.EstimateLoad()
-		if err == nil && limits.Room(load.Letters, load.Bytes, len(l.Body)) != nil {
-			load, err = tx.Load()
-		}
 		if err == nil {
 			err = p.insert(tx, load, limits, newNumbers(host))
+		}
+		if err == nil && p.refusal != nil { // The exact load may be lower.
+			if load, err = tx.Load(); err == nil {
+				err = p.insert(tx, load, limits, newNumbers(host))
+			}
 		}
 		if err != nil || p.refusal != nil {
 			return err

@@ -94,6 +94,7 @@ func (b *Box) noteCrowded(seqs []int64) {
 func (b *Box) save(r box.Result) {
 	var ended []boxfile.Ended
 	var marked int64
+	var forgotten int
 	err := b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
 		if r.Outcome == box.Postponed {
 			return tx.NoteFailure(r.Seq, r.Reason, r.Doubts)
@@ -109,8 +110,14 @@ func (b *Box) save(r box.Result) {
 		if err == nil && len(ended) > 0 && b.ctx.Err() == nil {
 			marked, err = tx.MarkNext(ended[0].Chain, r.Peer)
 		}
+		if err == nil {
+			forgotten, err = tx.MakeRoom(r.Seq)
+		}
 		return err
 	})
+	if forgotten > 0 && !b.log.forgetting.Swap(true) {
+		b.log.Warn("the disk is nearly full, so the box forgets its oldest delivered letters early")
+	}
 	b.do(func(now mono.Time) {
 		b.engine.Saved(now, r.Seq, err == nil, marked)
 		for _, l := range ended {

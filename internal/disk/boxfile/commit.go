@@ -40,6 +40,9 @@ type Tx struct {
 	stmts   map[string]*sql.Stmt
 	tally   tally
 	counted bool // tally includes what other programs have written
+
+	spare    int64 // the bytes that new letters may still use
+	measured bool  // spare is known
 }
 
 // A change is one caller's part of a transaction.

@@ -37,8 +37,8 @@ type File struct {
 	ended     chan struct{} // closed when the writer goroutine has exited
 	watch     func(error)
 
-	hasLog       bool                   // the file uses a write-ahead log, not a rollback journal
-	isLowOnSpace func(path string) bool // replaced by tests
+	hasLog    bool                    // the file uses a write-ahead log, not a rollback journal
+	freeSpace func(path string) int64 // replaced by tests
 
 	role       role
 	triedSpare atomic.Bool // the file was moved, and the owner has tried to make a spare copy
@@ -80,8 +80,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 		ended:     make(chan struct{}),
 		turn:      make(chan struct{}, 1),
 		wake:      make(chan struct{}, 1),
-
-		isLowOnSpace: isLowOnSpace,
+		freeSpace: freeSpace,
 	}
 	if watch == nil {
 		f.watch = func(error) {}

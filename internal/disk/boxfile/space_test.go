@@ -16,7 +16,7 @@ func fill(t *testing.T, f *File, first, last int64, body []byte) {
 		_, err := tx.Load()
 		for seq := first; seq <= last && err == nil; seq++ {
 			inserted := tx.Insert(&Letter{Key: fmt.Sprint(seq), Body: body})
-			_, made := tx.MakeRoom()
+			_, made := tx.MakeRoom(seq)
 			end := Ending{State: Done, Wall: 1}
 			switch seq {
 			case 1:
@@ -66,7 +66,7 @@ func TestAFullDiskCostsOnlyOldDeliveredLetters(t *testing.T) {
 	const last = 40 * spaceInterval
 	for _, isLow := range []bool{false, true} {
 		f := newFile(t)
-		f.isLowOnSpace = func(string) bool { return isLow }
+		f.freeSpace = func(string) int64 { return map[bool]int64{true: lowSpace - 1, false: lowSpace}[isLow] }
 		fill(t, f, 1, last, nil)
 		for seq := 1; seq <= last; seq++ {
 			wantGone := isLow && seq > 3 && seq <= last-keptOutcomes
@@ -79,5 +79,24 @@ func TestAFullDiskCostsOnlyOldDeliveredLetters(t *testing.T) {
 		if orphans > 0 || err != nil {
 			t.Errorf("%d notes have no letter: %v", orphans, err)
 		}
+	}
+}
+
+func TestABacklogLeavesRoomForDeliveries(t *testing.T) {
+	f := newFile(t)
+	f.freeSpace = func(string) int64 { return deliveryReserve + 3000 }
+	err := f.Commit(t.Context(), func(tx *Tx) error {
+		for i, post := range []struct {
+			pending, size int
+			want          bool
+		}{{0, 1 << 20, false}, {100, 1000, true}, {101, 1000, false}, {1, 1000, true}} {
+			if got, err := tx.Admits(Load{Letters: post.pending}, post.size); got != post.want || err != nil {
+				t.Errorf("post %d: got %v, %v", i, got, err)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }

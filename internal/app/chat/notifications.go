@@ -16,7 +16,7 @@ import (
 // maxExcerpt limits the text of a notification, in characters.
 const maxExcerpt = 200
 
-// A notifyingDisplay also shows messages as desktop notifications while no window is open.
+// A notifyingDisplay also shows messages as desktop notifications unless a window announces them.
 type notifyingDisplay struct {
 	ui.Display
 	session *Session
@@ -55,18 +55,15 @@ func (c *Session) runNotifier(ctx context.Context) {
 }
 
 func (c *Session) showOnDesktop(m talk.Message) {
-	hasOpenWindow := c.window != nil && c.window.IsOpen()
-	if hasOpenWindow || !c.usesDesktop {
+	isAnnounced := c.window != nil && c.window.Announces()
+	if isAnnounced || !c.usesDesktop {
 		return
 	}
 	note := desktop.Notification{Topic: "room " + m.Room, Subject: m.ID, Body: excerpt(m)}
 	place := " in " + m.Room
 	if m.Room == talk.Whispers {
-		note.Topic = "person " + m.From.Node.String() + m.From.Guest
+		note.Topic = "chat " + m.From.Node.String() // a peer can invent any number of guests and conversations
 		place = " (private)"
-	}
-	if m.Party != nil {
-		note.Topic = "party " + m.Party.ID
 	}
 	note.Title = safetext.Line(m.From.String() + place)
 	if c.window != nil {

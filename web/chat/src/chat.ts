@@ -73,6 +73,7 @@ export class Chat {
       onChange: () => this.onChange(),
     });
     this.connection = new Connection(role, {
+      isSilent: () => this.notifier.isBlocked && !document.hasFocus(),
       onFrame: (frame) => this.receive(frame),
       onOpen: () => {
         this.outage = undefined;

@@ -24,6 +24,8 @@ type Listener = {
   /** onLost gets the server's reason, if it has given one. */
   onLost(reason: string): void;
   onEnd(ending: Ending): void;
+  /** isSilent reports whether the chat should show desktop notifications instead of this page. */
+  isSilent(): boolean;
 };
 
 type Question = { messages: Message[]; resolve(reply: Frame): void; reject(error: Error): void };
@@ -48,6 +50,9 @@ export class Connection {
   ) {
     addEventListener("online", () => this.connect());
     addEventListener("offline", () => role !== "owner" && this.retry()); // loopback needs no network
+    for (const type of ["focus", "blur"]) {
+      addEventListener(type, () => this.isOpen && this.send({})); // updates isSilent
+    }
     addEventListener("pagehide", () => this.drop());
     addEventListener("pageshow", (event) => event.persisted && this.wake());
     document.addEventListener("freeze", () => this.drop());
@@ -122,7 +127,7 @@ export class Connection {
 
   private send(request: object) {
     this.sentAt = Date.now();
-    this.socket?.send(JSON.stringify(request));
+    this.socket?.send(JSON.stringify({ ...request, silent: this.listener.isSilent() }));
   }
 
   private receive(frame: Frame) {

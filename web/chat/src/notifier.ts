@@ -66,6 +66,11 @@ export class Notifier {
     return this.muted;
   }
 
+  /** isBlocked reports whether the user wants notifications, but the browser does not allow them. */
+  get isBlocked(): boolean {
+    return !this.muted && permission() !== "granted";
+  }
+
   setMuted(isMuted: boolean) {
     this.muted = isMuted;
     this.memory.set("muted", isMuted);

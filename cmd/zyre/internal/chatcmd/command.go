@@ -172,6 +172,7 @@ func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt
 	isPerson := s.isPerson(cmd)
 	opt.Dir = s.state
 	opt.Files = s.limits
+	opt.AlwaysSign = isPerson || s.web.Address != ""
 	if isPerson {
 		opt.Dir = s.stateRoot(cmd)
 	}

@@ -36,6 +36,7 @@ type Notification struct {
 
 	id          uint32 // set once it is shown
 	isWithdrawn bool
+	isObsolete  bool // it must be removed even if its waiting replacement is withdrawn too
 }
 
 // A Notifier shows notifications in the background. Its methods may be called concurrently.
@@ -61,8 +62,10 @@ func (n *Notifier) Withdraw(subject string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.waiting = slices.DeleteFunc(n.waiting, func(note Notification) bool { return note.Subject == subject })
-	for _, note := range n.shown {
-		if note.Subject == subject && !slices.ContainsFunc(n.waiting, note.hasSameTopic) {
+	for i := range n.shown {
+		note := &n.shown[i]
+		note.isObsolete = note.isObsolete || note.Subject == subject
+		if note.isObsolete && !slices.ContainsFunc(n.waiting, note.hasSameTopic) {
 			n.queue(Notification{Topic: note.Topic, isWithdrawn: true})
 		}
 	}

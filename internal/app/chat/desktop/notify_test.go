@@ -26,3 +26,15 @@ func TestABurstLeavesTheLatestOfEachTopic(t *testing.T) {
 		t.Errorf("%+v is still waiting", note)
 	}
 }
+
+func TestWithdrawingTheReplacementStillRemovesTheOriginal(t *testing.T) {
+	n := NewNotifier()
+	n.Show(Notification{Topic: "room", Subject: "shown"})
+	n.next()
+	n.Show(Notification{Topic: "room", Subject: "waiting"})
+	n.Withdraw("shown")
+	n.Withdraw("waiting")
+	if note, _ := n.next(); !note.isWithdrawn {
+		t.Errorf("got %+v, want a removal", note)
+	}
+}

@@ -41,6 +41,9 @@ type Options struct {
 	// Dir is the state directory for the identity, history and waiting whispers. If it is empty, in use or not
 	// writable, the chat gets a new ID and stores nothing.
 	Dir string
+	// AlwaysSign gives a chat that stores nothing a signing key for this run, so that it can delete its messages.
+	// Each key has its own history quota, so a script that runs often would fill the room with this option.
+	AlwaysSign bool
 	// Exclusive makes Start fail with an *InUseError if another chat is using Dir.
 	Exclusive bool
 	// Mesh identifies a secure mesh, and is empty for an open one. Each mesh and cluster gets its own
@@ -62,7 +65,7 @@ type Chat struct {
 	box         *letters.Box // nil if whispers cannot wait on disk
 	state       *state       // nil if nothing is stored
 	files       *fileStore
-	signer      ed25519.PrivateKey // nil without a persistent identity
+	signer      ed25519.PrivateKey // nil without a persistent identity or Options.AlwaysSign
 	history     History
 	cluster     string
 	isEncrypted bool
@@ -167,6 +170,9 @@ func newChat(cluster string, opt Options) *Chat {
 		outbox:      newOutbox(),
 		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
 		noticed:     map[string][]string{},
+	}
+	if opt.AlwaysSign {
+		_, c.signer, _ = ed25519.GenerateKey(nil) // never fails
 	}
 	if c.now == nil {
 		c.now = time.Now

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -177,8 +178,11 @@ func (c *Chat) probeLoop(cfg zyre.Config) {
 func probeConfig(own zyre.Config, endpoint string, isDirect bool) zyre.Config {
 	cfg := zyre.Config{
 		Cluster: own.Cluster, Interface: own.Interface, Network: own.Network, Security: own.Security,
-		BeaconPort: own.BeaconPort, Peers: own.Peers,
+		BeaconPort: own.BeaconPort, Peers: own.Peers, NoReverse: own.NoReverse,
 		Headers: map[string]string{Header: version + " " + flagClones, commandHeader: "chat"},
+	}
+	if host, _, err := net.SplitHostPort(own.Listen); err == nil {
+		cfg.Listen = net.JoinHostPort(host, "0") // any peer can cause a probe, so it must not listen more widely
 	}
 	if own.Security != nil {
 		endpoint += "|" + own.Security.Cert.PublicKey().String()

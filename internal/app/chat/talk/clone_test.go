@@ -44,3 +44,14 @@ func TestOnlyAFreshClaimWithTheOwnKeyProvesAClone(t *testing.T) {
 	}
 	wantEqual(t, "stored claims", len(f.clones.latest), maxContacts)
 }
+
+func TestAProbeIsNoMoreReachableThanItsChat(t *testing.T) {
+	cfg := probeConfig(zyre.Config{Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:41000-41010", NoReverse: true}, "", false)
+	wantEqual(t, "address", cfg.Listen, "127.0.0.1:0")
+	wantEqual(t, "NoReverse", cfg.NoReverse, true)
+	node, err := zyre.Start(t.Context(), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantEqual(t, "closing", node.Close(t.Context()), nil)
+}

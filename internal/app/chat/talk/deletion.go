@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // A deletion is a record without content that takes the place of a message: it has the same audience, author
@@ -52,7 +53,7 @@ func (s *Seat) checkDeletable(e *entry) error {
 	case e.isNote(), s.chat.isAllWaiting(e):
 		return nil
 	case len(e.Signer) == 0:
-		return errors.New("the message is not signed, because this chat stores nothing: use --state DIR to be able to delete messages")
+		return errors.New("the message is not signed, because this chat runs as a script: use --state DIR to be able to delete messages")
 	case !s.chat.canSignDeletion(e):
 		return errors.New("the message was written with an older version of the chat, or under another identity")
 	}
@@ -133,8 +134,7 @@ func (s *Seat) beginDeletion(ids []string) (entries []*entry, _ error) {
 // one. It queues the deletion of a whisper even if that was waiting, because only the response may have been lost.
 func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
 	c.mu.Lock()
-	isOutOfReach := e.State == Sent || c.lacks(e.To.Node, flagDelete)
-	if e.Incoming || isOutOfReach || !c.canSignDeletion(e) {
+	if e.Incoming || e.State == Sent || !c.canSignDeletion(e) {
 		c.erase(e)
 		c.mu.Unlock()
 		return nil
@@ -144,8 +144,12 @@ func (c *Chat) deleteOwn(ctx context.Context, e *entry) *entry {
 	deletion := c.newEntry(r, 0)
 	deletion.Outgoing = true
 	deletion.Receiver = e.Receiver
-	c.mu.Unlock()
 	if e.Room == Whispers {
+		deletion.State = Waiting
+	}
+	mayHaveLetter := !c.lacks(e.To.Node, flagDelete) // only a call can check first whether it has been upgraded
+	c.mu.Unlock()
+	if e.Room == Whispers && mayHaveLetter {
 		c.postLetter(ctx, deletion, retention)
 	}
 	c.mu.Lock()
@@ -185,30 +189,29 @@ func (c *Chat) erase(e *entry) {
 	}
 	c.emitMessage(Deleted, e)
 	r.drop(e)
+	c.forget(e)
 	c.dropAttachment(e)
 	if c.historyDir() != "" && e.isShared() {
-		c.state.rewrite = true
+		c.state.rewrite = c.state.rewrite || e.Outgoing // a peer's deletion waits for nextErase
 		c.state.hasErased = true
 	}
 	c.saveDue.raise()
 }
 
 // Latest returns the latest message by an author at this chat that contains all the words in its text or file
-// name. Without words, it returns the latest one in a room. There are several results if one command has sent
-// them: a whisper to each machine of a member or, without words, a batch.
+// name, ignoring case but not accents. Without words, it returns the latest one in a room. There are several
+// results if one command has sent them: a whisper to each machine of a member or, without words, a batch.
 func (s *Seat) Latest(author Address, room, words string) (found []Message) {
 	entries := slices.DeleteFunc(slices.Concat(s.searchable()...), func(e *entry) bool {
 		return !e.Outgoing || e.From.Guest != author.Guest || e.isDeletion()
 	})
-	q := newQuery(words)
+	wanted := strings.Fields(fold(words))
 	entries = slices.DeleteFunc(entries, func(e *entry) bool {
-		switch {
-		case words == "":
+		if len(wanted) == 0 {
 			return room == Whispers || e.Room != room
-		case e.File != File{}:
-			return !q.matches(&record{File: e.File}) // the caption of a batch is not the user's text
 		}
-		return !q.matches(&record{Text: e.Text})
+		text := fold(cmp.Or(e.File.Name, e.Text)) // the caption of a batch is not the user's text
+		return slices.ContainsFunc(wanted, func(word string) bool { return !strings.Contains(text, word) })
 	})
 	if len(entries) == 0 {
 		return nil

@@ -249,3 +249,17 @@ func (d *desk) daysToFetch(from *desk) int {
 	c.mu.Unlock()
 	return len(c.differingDays(syncTask{p, FirstRoom}, theirs))
 }
+
+func TestAChatThatStoresNothingCanDelete(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann", func(d *desk) { d.stateless, d.opt.AlwaysSign = true, true })
+		bob := addDesk(t, lan, "bob")
+		ann.say("créée")
+		ann.say("seen")
+		ann.whisper("bob", "secret")
+		ann.delete("ÉÉ")
+		ann.delete("secret")
+		bob.want(FirstRoom, "seen")
+		bob.want(Whispers)
+	})
+}

@@ -7,10 +7,33 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
 )
+
+// beginErase reports whether this save must remove deleted messages from the disk. Without a delay, a peer could
+// make the chat rewrite its whole history continuously, by sending and deleting short messages.
+func (c *Chat) beginErase() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	st := c.state
+	if !st.hasErased {
+		return false
+	}
+	if mayWait := !st.rewrite && c.ctx.Err() == nil; mayWait && time.Now().Before(st.nextErase) {
+		c.saveDue.raise()
+		return false
+	}
+	st.hasErased = false
+	st.rewrite = true
+	st.nextErase = time.Now()
+	for _, r := range c.rooms {
+		st.nextErase = st.nextErase.Add(time.Duration(r.bytes) * time.Second / eraseRate)
+	}
+	return true
+}
 
 // eraseLetters cancels the letters of deleted whispers, and removes their text from the box's files. After a
 // failure, the next save tries again. The caller must hold state.saving.

@@ -113,13 +113,18 @@ func (c *Chat) withFile(sum string) (entries []*entry) {
 }
 
 // mayFetch reports whether a stored file was sent to a peer. Anybody can write a message with any digest, so
-// only this chat's own messages grant access to a file in one of its own whispers or notes.
+// only this chat can grant access to a file in its own whispers and notes, and only the sender to one that was
+// whispered to it.
 func (c *Chat) mayFetch(p *peer, sum string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	entries := c.withFile(sum)
-	isPrivate := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
-	grants := func(e *entry) bool { return e.wasSentTo(p) && (e.Outgoing || !isPrivate) }
+	isOwn := slices.ContainsFunc(entries, func(e *entry) bool { return e.Outgoing && e.Room == Whispers })
+	first := slices.IndexFunc(entries, func(e *entry) bool { return e.Room == Whispers })
+	grants := func(e *entry) bool {
+		isByOwner := first < 0 || (e.FromAuthor && e.From == entries[first].From && e.Member == entries[first].Member)
+		return e.wasSentTo(p) && (e.Outgoing || (isByOwner && !isOwn))
+	}
 	isOffered := func(o offer) bool { return o.Record.File.SHA256 == sum && p.rooms[o.Record.Room] }
 	return slices.ContainsFunc(entries, grants) || slices.ContainsFunc(c.offers, isOffered)
 }

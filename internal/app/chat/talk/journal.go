@@ -26,6 +26,8 @@ const (
 	// compactionSlack delays compaction: the history file is rewritten when it has more than two lines per entry
 	// plus this many.
 	compactionSlack = 1000
+	// eraseRate limits the bytes of history per second that are rewritten because of peers' deletions.
+	eraseRate = 1 << 20
 )
 
 // A journalRecord is one line of the history file, which is an append-only log of changes. The first line
@@ -76,6 +78,7 @@ func (c *Chat) readHistory(st *state) error {
 	} else if err != nil {
 		return err
 	}
+	var lastDrop digest
 	damaged := 0
 	if len(text) == 0 {
 		damaged++ // the line with the version is missing
@@ -92,6 +95,10 @@ func (c *Chat) readHistory(st *state) error {
 			damaged++
 		}
 		st.lines++
+		if l.Deletion != nil && l.Deletion.Deletes == lastDrop {
+			st.hasErased = true // a crash has prevented the rewrite
+		}
+		lastDrop = l.Drop
 		st.rewrite = st.rewrite || !isWhole
 	}
 	for name, r := range c.rooms {
@@ -184,10 +191,7 @@ func (c *Chat) save() error {
 	}
 	st.saving.Lock()
 	defer st.saving.Unlock()
-	c.mu.Lock()
-	hasErased := st.hasErased
-	st.hasErased = false
-	c.mu.Unlock()
+	hasErased := c.beginErase()
 	// The letters go first: after a crash, a letter without its entry would still be delivered.
 	eraseErr := c.eraseLetters()
 	if hasErased {
@@ -207,7 +211,7 @@ func (c *Chat) save() error {
 		st.rewrite = true // the file may end with a partial line
 		st.pending = nil
 	}
-	st.hasErased = st.hasErased || eraseErr != nil
+	st.hasErased = st.hasErased || (hasErased && eraseErr != nil)
 	err := cmp.Or(historyErr, profileErr, eraseErr)
 	switch {
 	case err != nil && !st.failing:

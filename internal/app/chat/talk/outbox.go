@@ -86,7 +86,8 @@ func (c *Chat) openBox() {
 func (c *Chat) checkOutbox(from Address, count int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	waiting := c.outbox.count(func(e *entry) bool { return e.From == from && !e.isDeletion() })
+	// A guest's deletions count too, or whispering and deleting in turn would fill the box.
+	waiting := c.outbox.count(func(e *entry) bool { return e.From == from && (from.Guest != "" || !e.isDeletion()) })
 	if waiting+count > maxWaiting {
 		return fmt.Errorf("%d of your whispers are undelivered, and the limit is %d: wait until some have arrived", waiting, maxWaiting)
 	}
@@ -232,6 +233,9 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 		return ok && c.isChat(p.Headers) && hasRightKey
 	}
 	for ctx.Err() == nil && c.node.WaitFor(ctx, isHere) == nil {
+		if p, ok := c.node.Peer(e.To.Node); ok && e.isDeletion() && !hasFlag(p.Headers, flagDelete) {
+			return nil, errors.ErrUnsupported
+		}
 		// NoWait keeps the call from waiting for a later session, whose key isHere has not checked.
 		answer, err := c.mesh.Call(ctx, c.serviceName, c.envelopeOf(e), service.To(e.To.Node), service.NoWait(), service.Patience(idleTimeout))
 		if err == nil || isRefusal(err) {

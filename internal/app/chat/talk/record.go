@@ -61,7 +61,7 @@ type record struct {
 	Ephemeral bool `json:"fleeting,omitempty"`
 	// Deletes is the ID of the message that this record deletes. See deletion.go.
 	Deletes digest `json:"deletes,omitzero"`
-	// Signer is the public key of a chat with a persistent identity. It authenticates no name; it only
+	// Signer is the public key of the author's chat, if it has one. It authenticates no name; it only
 	// prevents others from using up that chat's quota, and from deleting its messages.
 	Signer    []byte `json:"signer,omitempty"`
 	Signature []byte `json:"signature,omitempty"` // of the ID, or of the deletionStatement

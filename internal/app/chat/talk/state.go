@@ -59,7 +59,8 @@ type state struct {
 	pending      []journalRecord // not in the history file yet
 	lines        int             // in the history file
 	rewrite      bool            // the history file has to be replaced
-	hasErased    bool            // a message was deleted since the last save
+	hasErased    bool            // the files may still contain a deleted message
+	nextErase    time.Time       // see eraseRate
 	profileDirty bool
 	failing      bool // the last save has failed
 }

@@ -69,9 +69,13 @@ func TestAllUnreadMessagesAreCounted(t *testing.T) {
 		tom.Say(t.Context(), "office", strconv.Itoa(i))
 	}
 	first := tom.Messages("office", -1)[0]
-	wantEqual(t, "the window is open before a tab connects", w.IsOpen(), false)
+	wantEqual(t, "the window is open before a tab connects", w.Announces(), false)
 	ann := openWindow(t, w)
-	wantEqual(t, "the window is open", w.IsOpen(), true)
+	wantEqual(t, "the window is open", w.Announces(), true)
+	for _, isSilent := range []bool{true, true, false} {
+		ann.ask(request{Do: "locate", Silent: isSilent})
+		wantEqual(t, "the window announces messages", w.Announces(), !isSilent)
+	}
 	for _, p := range []*page{ann, joined(t, s, "Mia").open()} {
 		summary := p.ask(request{Do: "summarize", Read: map[conversation]int64{office: 0}}).Summaries[office]
 		wantEqual(t, p.self.Name+": unread", summary.Unread, count)

@@ -40,6 +40,7 @@ type guest struct {
 	sending map[string]bool // keys of messages in progress
 	sent    []string        // keys of the latest sent messages
 	started []*talk.Party   // the latest results of startParty
+	silent  []*socket       // the pages that cannot notify the user
 }
 
 func newGuest(seat *talk.Seat) *guest {
@@ -221,6 +222,15 @@ func (g *guest) deleteRow(ctx context.Context, id string) error {
 		}
 	}
 	return g.seat.Delete(ctx, ids...)
+}
+
+func (g *guest) setSilent(page *socket, isSilent bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.silent = slices.DeleteFunc(g.silent, func(other *socket) bool { return other == page })
+	if isSilent {
+		g.silent = append(g.silent, page)
+	}
 }
 
 func (g *guest) rename(name string) error {

@@ -44,7 +44,8 @@ type request struct {
 	Fold         bool                   `json:"fold"` // return one message for each batch
 	Read         map[conversation]int64 `json:"read"`
 	NotifyAll    []conversation         `json:"notifyAll"`
-	With         []conversation         `json:"with"` // the people of a new private conversation
+	With         []conversation         `json:"with"`   // the people of a new private conversation
+	Silent       bool                   `json:"silent"` // in every frame: the page cannot notify the user
 }
 
 // A frame is sent to the page, and contains events or part of a reply. An empty one is a heartbeat.
@@ -104,6 +105,7 @@ func (s *Server) serveSocket(w http.ResponseWriter, r *http.Request, l login) er
 	defer stop()
 
 	c := &socket{login: l, server: s, origin: r.Header.Get("Origin"), conn: conn, events: events}
+	defer g.setSilent(c, false)
 	ctx, cancel := context.WithCancel(context.WithoutCancel(s.ctx))
 	defer cancel()
 	leave := func() {
@@ -248,6 +250,7 @@ func (c *socket) readRequests(ctx context.Context) {
 			c.conn.Close(websocket.StatusUnsupportedData, sentence(errUnreadable))
 			return
 		}
+		c.guest.setSilent(c, r.Silent)
 		if r.Do != "" && c.answer(ctx, r) != nil {
 			return
 		}

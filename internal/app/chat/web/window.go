@@ -111,8 +111,12 @@ func (w *Window) Close(ctx context.Context) error {
 	return w.server.Close(ctx)
 }
 
-// IsOpen reports whether a tab of the window is connected. Linked devices do not count.
-func (w *Window) IsOpen() bool { return len(w.owner.pages) > 0 }
+// Announces reports whether a connected tab notifies the user of messages. Linked devices do not count.
+func (w *Window) Announces() bool {
+	w.owner.mu.Lock()
+	defer w.owner.mu.Unlock()
+	return len(w.owner.pages) > len(w.owner.silent)
+}
 
 // guard checks the Host, the Origin and the key of a request. The files of the page are public, because a
 // reload sends no key.

@@ -1,0 +1,94 @@
+package talk
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestDeletionsByPeersShareARewrite(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob", func(d *desk) { d.opt.History = Live })
+		for range 300 { // a rewrite of these delays the next by over 4 s
+			bob.must(bob.seat().Say(t.Context(), FirstRoom, strings.Repeat("x", MaxText)))
+		}
+		for i := range 4 {
+			bob.say(fmt.Sprint("secret", i))
+		}
+		bob.delete("secret0")
+		wantEqual(t, "after the first deletion", ann.filesWith("secret0"), "")
+		bob.delete("secret1")
+		wantEqual(t, "messages", len(ann.seat().Search("secret", 4)), 2)
+		wantEqual(t, "right after the second", ann.filesWith("secret1"), historyFile)
+		time.Sleep(4 * time.Second)
+		wantEqual(t, "later", ann.filesWith("secret1"), "")
+
+		bob.delete("secret2")
+		atCrash, err := os.ReadFile(ann.path(historyFile))
+		ann.must(err)
+		ann.Stop()
+		wantEqual(t, "after closing", ann.filesWith("secret2"), "")
+		ann.must(os.WriteFile(ann.path(historyFile), atCrash, 0o600))
+		ann.restart()
+		wantEqual(t, "after a crash", ann.filesWith("secret2"), "")
+		wantEqual(t, "messages", len(ann.seat().Search("secret", 4)), 1)
+	})
+}
+
+func TestAGuestsDeletionsCountAsWaitingWhispers(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		to := bob.seat().Self()
+		bob.Stop()
+		mia, err := ann.current().Admit(miaID, "Mia")
+		ann.must(err)
+		for _, s := range []*Seat{mia, ann.seat()} {
+			ann.must(s.Whisper(t.Context(), to, "hi"))
+			ann.must(s.Delete(t.Context(), s.Messages(Whispers, 1)[0].ID))
+			time.Sleep(time.Second)
+			wantEqual(t, "the place is free", ann.current().checkOutbox(s.address(), maxWaiting) == nil, s != mia)
+		}
+	})
+}
+
+func TestAnotherAuthorsMessageGrantsNoWhisperedFile(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		dave := addDesk(t, lan, "dave")
+		m := ann.whisperFiles(bob, "plan")
+		dave.must(dave.seat().say(t.Context(), record{Room: FirstRoom, File: m.File}))
+		time.Sleep(time.Second)
+		dave.wantRefused(bob, m.File)
+
+		published := ann.attach("a", "plan")
+		ann.Stop()
+		time.Sleep(time.Second)
+		dave.wantFile(published, "plan")
+	})
+}
+
+func TestADeletionReachesAChatThatWasUpgradedOffline(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		bob := addDesk(t, lan, "bob")
+		ann.whisper("bob", "secret")
+		bob.Stop()
+		time.Sleep(time.Second)
+		c := ann.current()
+		c.mu.Lock()
+		c.contacts[bob.current().node.ID()].Flags = nil
+		c.mu.Unlock()
+		ann.delete("secret")
+		ann.restart()
+		bob.restart()
+		time.Sleep(2 * retryDelay)
+		bob.want(Whispers)
+	})
+}

@@ -103,6 +103,22 @@ test("the window opens once, without a cookie, and survives a reload", async () 
   await tab.close();
 });
 
+test("a window that may not notify tells the chat while it is in the background", async () => {
+  const reported = await own.evaluate(() =>
+    ["blur", "focus"].map((type) => {
+      const { send } = WebSocket.prototype;
+      let frame;
+      WebSocket.prototype.send = (text) => (frame = JSON.parse(text));
+      document.hasFocus = () => type === "focus";
+      dispatchEvent(new Event(type));
+      delete document.hasFocus;
+      WebSocket.prototype.send = send;
+      return frame?.silent;
+    }),
+  );
+  assert.deepEqual(reported, [true, false]);
+});
+
 test("ann chats under her own name, and her output has no messages", async () => {
   await prints(bob, "ann is here");
   await say(own, "Good morning! The floor plan is ready.");

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"sync/atomic"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
@@ -17,32 +16,9 @@ import (
 // levelsFile is a JSON object that maps rooms to their notification levels.
 const levelsFile = "notify.json"
 
-// notifyLevels holds the host's notification level of each room. Only the event loop replaces the map.
-type notifyLevels struct {
-	byRoom atomic.Pointer[map[string]talk.NotifyLevel]
-}
-
-// load reads the levels from a state directory, unless dir is empty.
-func (l *notifyLevels) load(dir string) error {
-	var levels map[string]talk.NotifyLevel
-	if err := readSettings(dir, levelsFile, &levels); err != nil {
-		return err
-	}
-	l.byRoom.Store(&levels)
-	return nil
-}
-
-// current returns a map that must not be changed.
-func (l *notifyLevels) current() map[string]talk.NotifyLevel {
-	if levels := l.byRoom.Load(); levels != nil {
-		return *levels
-	}
-	return nil
-}
-
 // shouldNotify reports whether the user wants to be notified of a message.
 func (c *Session) shouldNotify(m talk.Message) bool {
-	switch c.levels.current()[m.Room] {
+	switch (*c.levels.Load())[m.Room] {
 	case talk.NotifyAll:
 		return !m.Own
 	case talk.NotifyNothing:
@@ -51,7 +27,7 @@ func (c *Session) shouldNotify(m talk.Message) bool {
 	return m.IsFor(c.seat.Self().Name)
 }
 
-func (w *controls) NotifyLevels() map[string]talk.NotifyLevel { return w.session.levels.current() }
+func (w *controls) NotifyLevels() map[string]talk.NotifyLevel { return *w.session.levels.Load() }
 
 // SetNotifyLevel also forgets the rooms that the user has left, so the limit on rooms applies to the file.
 func (w *controls) SetNotifyLevel(room string, level talk.NotifyLevel) error {
@@ -64,13 +40,13 @@ func (w *controls) SetNotifyLevel(room string, level talk.NotifyLevel) error {
 			return fmt.Errorf("you are not in %s", room)
 		}
 		levels := map[string]talk.NotifyLevel{}
-		maps.Copy(levels, c.levels.current())
+		maps.Copy(levels, w.NotifyLevels())
 		maps.DeleteFunc(levels, func(name string, _ talk.NotifyLevel) bool { return !c.hasRoom(name) })
 		levels[room] = level
 		if err := writeSettings(c.talk.Dir(), levelsFile, levels); err != nil {
 			return err
 		}
-		c.levels.byRoom.Store(&levels)
+		c.levels.Store(&levels)
 		c.window.Refresh()
 		return nil
 	})

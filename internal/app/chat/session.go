@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/desktop"
@@ -34,7 +35,7 @@ type Session struct {
 	window         *web.Window // nil without --open and a state directory
 	controls       *controls
 	files          *transfers
-	levels         notifyLevels
+	levels         atomic.Pointer[map[string]talk.NotifyLevel] // by room; replaced, never changed
 	notifier       *desktop.Notifier
 	usesDesktop    bool      // messages cause desktop notifications
 	joinBurstStart time.Time // when peers last began to connect all at once
@@ -87,6 +88,7 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 		c.display = ui.NoticesOnly(c.display)
 	}
 	c.display = notifyingDisplay{c.display, c}
+	c.levels.Store(new(map[string]talk.NotifyLevel))
 	return c
 }
 
@@ -111,7 +113,9 @@ func (c *Session) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	levelsErr := c.levels.load(c.talk.Dir())
+	var levels map[string]talk.NotifyLevel
+	levelsErr := readSettings(c.talk.Dir(), levelsFile, &levels)
+	c.levels.Store(&levels)
 	if err := c.startWindow(ctx); err != nil {
 		return err
 	}

@@ -81,6 +81,9 @@ func (b *inbox) FetchEarly(want filemq.Entry, from filemq.Origin) {
 	if b.rights.check(name) != nil {
 		return // Fetch reports it
 	}
+	if b.isConsumed(b.incoming.ctx, b.senders.Get(name)) {
+		return // if it is that version, no digest would follow to end the download
+	}
 	if f, err := b.Store.Open(b.incoming.ctx, name); err == nil {
 		size := f.Entry().Size
 		_ = f.Close() // opened read-only

@@ -3,10 +3,12 @@ package content_test
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // slowDigest makes a Content compute no digest of a large file before release is called. begun
@@ -92,4 +94,29 @@ func TestAnEarlyFileMayChange(t *testing.T) {
 	release()
 	bob.until(content.Delivered, "film")
 	bob.has("film", after)
+}
+
+// The server skips the file once its digest is known, so an early download would never end.
+func TestAnInstalledFileIsNotFetchedEarly(t *testing.T) {
+	m := &mesh{t: t}
+	m.node("hub")
+	path := file(t, random(t, 5_000_000, 8))
+	var gated content.Options
+	hooks.Of(&gated).HasGate = true
+	alice, bob := m.attach(m.node("alice"), content.Options{}), m.attach(m.node("bob"), gated)
+	inbox := hooks.Of(bob.Content).Inbox
+	inbox.SetGate(func(context.Context, *hooks.Arrival) error { return nil }, func(hooks.File) bool { return true })
+	alice.must(alice.Publish(path, "film"))
+	installed := hooks.File{Name: "film", SHA256: bob.until(content.Delivered, "film").File.SHA256.String()}
+	alice.close()
+	bob.must(os.Remove(filepath.Join(bob.inbox, "film")))
+
+	alice = m.attach(alice.node, content.Options{})
+	alice.must(alice.Publish(file(t, "text"), "before"))
+	bob.until(content.Delivered, "before")
+	alice.must(alice.Publish(path, "film"))
+	alice.shows("skipped", func(st content.Stats) bool { return st.Had == 1 })
+	alice.must(alice.Publish(file(t, "text"), "after"))
+	bob.until(content.Delivered, "after")
+	bob.must(inbox.CheckLatest(installed))
 }

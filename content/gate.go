@@ -87,8 +87,7 @@ func (c *Content) awaitGate(ctx context.Context) error {
 
 // consumed returns the sender's files that were installed and then removed. They need no new transfer.
 func (b *inbox) consumed(ctx context.Context) (entries []filemq.Entry) {
-	c := b.rights.c
-	if !b.isGated() || c.awaitGate(ctx) != nil {
+	if !b.isGated() {
 		return nil
 	}
 	receipts := []fileguard.Receipt{b.senders.Get(b.offered)}
@@ -97,11 +96,17 @@ func (b *inbox) consumed(ctx context.Context) (entries []filemq.Entry) {
 	}
 	for _, r := range receipts {
 		path, ok := b.localName(r.Name)
-		if ok && b.owns(r.Name) && c.gate.isInstalled(receiptOf(r).File) && b.senders.Missing(r.Name) {
+		if ok && b.owns(r.Name) && b.isConsumed(ctx, r) {
 			entries = append(entries, filemq.Entry{Path: path, SHA256: r.Digest()})
 		}
 	}
 	return entries
+}
+
+func (b *inbox) isConsumed(ctx context.Context, r fileguard.Receipt) bool {
+	c := b.rights.c
+	hasGate := b.isGated() && c.awaitGate(ctx) == nil
+	return hasGate && c.gate.isInstalled(receiptOf(r).File) && b.senders.Missing(r.Name)
 }
 
 // isDelivered is like has, but also accepts a file that was consumed. The inbox must be that of an offer.

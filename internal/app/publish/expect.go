@@ -49,7 +49,7 @@ func (p *Job) follow(out *transfer.Printer, st *content.Stats, now time.Time) (i
 		p.awaited = awaited{names, now}
 		printWaiting(out, names)
 	}
-	return len(names) > 0 || !p.tracker.IsReady(), out.Flush()
+	return len(names) > 0 || !p.tracker.IsReady(), errors.Join(out.Flush(), p.tracker.Err())
 }
 
 func printWaiting(out *transfer.Printer, names []string) {
@@ -98,22 +98,30 @@ func (p *Job) verdict(out *transfer.Printer) error {
 	return errors.Join(out.Flush(), fmt.Errorf(text, console.Escape(p.title()), confirmed, console.Count(len(all), "device"), strings.Join(lines, "\n")))
 }
 
-// listVerdicts returns a line for each device that did not confirm. With batches, it lists all devices.
+// listVerdicts returns a line for each device that did not confirm. With batches, it lists all devices,
+// and the untouched ones share a line for each reason, so that the failures stay on the screen.
 func listVerdicts(all []rollout.Report, hasBatches bool) (lines []string, confirmed int) {
 	width := len(rollout.Missing)
 	if hasBatches {
 		width = len(rollout.Confirmed)
 	}
+	untouched := map[string][]string{}
 	for _, r := range all {
 		line := fmt.Sprintf("  %-*s  %s", width, strings.ToLower(r.Type), r.Label)
-		if r.Type != rollout.Confirmed {
+		switch r.Type {
+		case rollout.Untouched:
+			untouched[r.Why()] = append(untouched[r.Why()], console.Escape(r.Device))
+		case rollout.Confirmed:
+			confirmed++
+			if hasBatches {
+				lines = append(lines, line)
+			}
+		default:
 			lines = append(lines, line+": "+r.Why())
-			continue
 		}
-		confirmed++
-		if hasBatches {
-			lines = append(lines, line)
-		}
+	}
+	for reason, names := range untouched {
+		lines = append(lines, "  untouched  "+strings.Join(names, ", ")+": "+reason)
 	}
 	slices.Sort(lines)
 	return lines, confirmed
@@ -124,11 +132,13 @@ func (p *Job) stopAdvice() string {
 	if len(p.files) == 1 {
 		name = fmt.Sprintf("with --as %q", p.files[0].name)
 	}
+	rollBack := "publish the previous version "
 	if p.Stay {
+		rollBack = "stop this command, and " + rollBack
 		retry += " with --force"
 	}
 	return "The roll-out has stopped, because more devices failed than --max-failures allows.\n" +
-		"To roll back, publish the previous version to the same devices " + name + ". To retry, " + retry + "."
+		"To roll back any device that has installed it, " + rollBack + name + ". To retry, " + retry + "."
 }
 
 // reportStop prints the verdict of a standing offer once it has stopped, and its last batch has ended.

@@ -59,6 +59,38 @@ func TestLaterBatchesReplaceTheVersionOfAnotherHost(t *testing.T) {
 	})
 }
 
+func TestNoDeviceStartsUnlessItsTurnIsStored(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := (&device{command: succeed}).start(lan)
+		gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"lamp"}, Stay: true, Batch: 1})
+		check(t, os.WriteFile(gw.how.Dir, nil, 0o600))
+		gw.publish(t, "fw", "v1")
+		gw.run(5 * time.Second)
+		lamp.expectRuns(t, "")
+		if gw.tracker.Err() == nil {
+			t.Error("the publisher reports no error")
+		}
+	})
+}
+
+func TestASecondPublisherOfOneRollOutIsRefused(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		first := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"a", "b"}, Batch: 1, Stay: true})
+		second := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"b", "a"}, Batch: 1})
+		second.tracker.storing.Lock()
+		second.numbers.Dir = first.how.Dir
+		second.tracker.storing.Unlock()
+		for _, gw := range []*publisher{first, second} {
+			gw.publish(t, "fw", "v1")
+			gw.run(time.Second)
+		}
+		check(t, first.tracker.Err())
+		if second.tracker.Err() == nil {
+			t.Error("both publishers run")
+		}
+	})
+}
+
 func TestADeviceThatLosesItsInboxInstallsOnlyTwice(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		erase := func(dir string) error { return errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)) }

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/rollout/status"
 	"github.com/zyremesh/go-zyre/internal/app/rollout/tally"
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
@@ -20,7 +22,9 @@ const (
 	// progressDir is next to the ledger, and contains a tally.Progress for each roll-out. The number
 	// is the version of the format.
 	progressDir = "rollouts-1"
-	// maxProgressFiles limits the files in progressDir. The oldest are removed.
+	// locksDir is next to it, and contains a lock file for each roll-out with batches.
+	locksDir = "rollout-locks"
+	// maxProgressFiles limits the files in each directory. The oldest are removed.
 	maxProgressFiles = 256
 )
 
@@ -28,17 +32,30 @@ const (
 type progressFile struct {
 	files     []status.File
 	path      string
-	hasTurns  bool // it must be kept, in case these files return
-	hasFailed bool // a warning has been logged
+	hasTurns  bool     // it must be kept, in case these files return
+	hasFailed bool     // a warning has been logged
+	lock      *os.File // may be nil
+	err       error    // why no further device may start
+}
+
+// tag identifies the roll-out of files to some devices, in any order.
+func (p *Plan) tag(files []status.File, devices []string) string {
+	return order.Tag(fmt.Sprintf("%q %q %q", p.Role, files, slices.Sorted(slices.Values(devices))))
 }
 
 // progressName returns the name of a roll-out's file. A standing offer keeps it if --expect is edited.
 func (p *Plan) progressName(files []status.File) string {
-	identity := fmt.Sprintf("%q %q", p.Role, files)
-	if !p.Stay {
-		identity += fmt.Sprintf(" %q", p.Expect)
+	if p.Stay {
+		return p.tag(files, nil) + ".json"
 	}
-	return order.Tag(identity) + ".json"
+	return p.tag(files, p.Expect) + "-once.json"
+}
+
+// Err returns the reason why the roll-out cannot continue safely, or nil.
+func (t *Tracker) Err() error {
+	t.storing.Lock()
+	defer t.storing.Unlock()
+	return t.stored.err
 }
 
 // setFiles passes the files to the engine, with the stored progress of their roll-out.
@@ -51,11 +68,21 @@ func (t *Tracker) setFiles(files []status.File) {
 	if t.stored.path != "" && !t.stored.hasTurns {
 		_ = os.Remove(t.stored.path) // it may not exist
 	}
+	_ = t.stored.lock.Close() // it may be nil, and was not written
 	t.stored = progressFile{files: files, hasFailed: t.stored.hasFailed}
 	isNew := slices.ContainsFunc(t.publisher.offers(files), func(o *order.Offer) bool { return o != nil && o.Fresh })
 	var progress tally.Progress
-	// The ledger warns if there is no directory.
-	if dir, err := configDir(t.publisher.Dir); err == nil && (t.plan.Stay || t.plan.Batch > 0) {
+	if dir, err := configDir(t.publisher.Dir); err != nil {
+		t.cannotStore(err)
+	} else if t.plan.Stay || t.plan.Batch > 0 {
+		needsLock := t.plan.Batch > 0 && len(files) > 0
+		if needsLock && makeRoom(filepath.Join(dir, locksDir)) == nil { // saveProgress reports an unusable disk
+			t.stored.lock, err = filelock.Beside(filepath.Join(dir, locksDir, t.plan.tag(files, t.plan.Expect)))
+		}
+		if errors.Is(err, filelock.ErrInUse) {
+			t.stored.err = errors.New("another zyre publish is rolling out these files to these devices: stop it first")
+			return
+		}
 		t.stored.path = filepath.Join(dir, progressDir, t.plan.progressName(files))
 		if progress, err = t.stored.read(); err != nil {
 			t.publisher.ledger.log.Warn("the progress of the roll-out is damaged, so it may need --force", "file", t.stored.path, "error", err)
@@ -82,11 +109,22 @@ func (t *Tracker) saveProgress(isNew bool) {
 			text = nil // another offer of the same files has stopped, and must stay so
 		}
 	}
-	if err := t.stored.write(text); err != nil && !t.stored.hasFailed {
-		t.stored.hasFailed = true
-		t.publisher.ledger.log.Warn("cannot store the progress of the roll-out, so a restart would continue it even if it has stopped", "error", err)
+	if err := t.stored.write(text); err != nil {
+		t.cannotStore(err)
 	}
-	t.apply(t.engine.Saved)
+	if t.stored.err == nil {
+		t.apply(t.engine.Saved)
+	}
+}
+
+// cannotStore ends a standing offer with batches, because each restart would update further devices.
+func (t *Tracker) cannotStore(err error) {
+	if t.plan.Stay && t.plan.Batch > 0 {
+		t.stored.err = fmt.Errorf("cannot store the progress of the roll-out: %w; free some space, or set XDG_CONFIG_HOME", err)
+	} else if t.stored.path != "" && !t.stored.hasFailed {
+		t.stored.hasFailed = true
+		t.publisher.ledger.log.Warn("cannot store the progress of the roll-out, so a restart would forget it", "error", err)
+	}
 }
 
 func (f *progressFile) read() (progress tally.Progress, err error) {

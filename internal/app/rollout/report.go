@@ -12,6 +12,7 @@ const (
 	Confirmed = tally.Confirmed
 	Failed    = tally.Failed
 	Missing   = tally.Missing
+	Untouched = tally.Untouched
 )
 
 // Report is an update about a receiver, or the verdict on a device, in the form that --json prints.

@@ -172,6 +172,7 @@ func (t *Tracker) Start(ctx context.Context, p *Publisher) {
 func (t *Tracker) Stop() {
 	t.stop()
 	t.work.Wait()
+	_ = t.stored.lock.Close() // it may be nil, and was not written
 }
 
 // Note records the end of a transfer: an event of the kind Sent or Failed.

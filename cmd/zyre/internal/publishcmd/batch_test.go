@@ -63,3 +63,14 @@ func TestAnInboxInRAMCausesAWarning(t *testing.T) {
 		t.Errorf("no warning in %q", r.Stderr)
 	}
 }
+
+func TestAStandingOfferToARoleStops(t *testing.T) {
+	ownConfig(t)
+	r := rostertest.New(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor")
+	port := clitest.Port(t)
+	installer(t, port, t.TempDir(), "s1", "exit 3", "--roster", r.Dir("s1"))
+	image := clitest.WriteFile(t, "fw", "v1")
+	p := clitest.Start(t, nil, clitest.OnLoopback(port, "publish", image, "--roster", r.Dir("gw"), "--role=sensor", "--stay", "--batch=1")...)
+	p.Want("FAILED")
+	wantEnd(t, p, p.Interrupt(), cli.ExitFailure, "untouched  s2, s3:", "stop this command")
+}

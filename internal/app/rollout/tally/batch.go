@@ -24,9 +24,10 @@ type Turn struct {
 	Failure   string `json:"failure,omitempty"` // why it counts as failed
 	Command   bool   `json:"command,omitempty"` // its receiver has a command
 	Retry     bool   `json:"retry,omitempty"`   // it failed in an earlier publication of these files
+	Earlier   bool   `json:"earlier,omitempty"` // it confirmed one, but may have changed since
 }
 
-func (t Turn) isUntouched() bool { return t == Turn{Retry: t.Retry} }
+func (t Turn) isUntouched() bool { return t == Turn{Retry: t.Retry, Earlier: t.Earlier} }
 
 func (e *Engine) isBatched() bool { return e.cfg.Batch > 0 || e.progress.Stopped }
 
@@ -215,7 +216,12 @@ func (e *Engine) applyTurn(s subject, report Report) Report {
 	case turn.Confirmed && turn.Command == next.HasCommand:
 		next.Type = Confirmed
 	case turn.Running:
+		if r == nil {
+			report.Reason = "it started the update, and has not come back"
+		}
 		return report
+	case turn.Earlier && e.progress.Stopped:
+		next.Reason = "confirmed these files in an earlier run, and was not asked again"
 	case r != nil && r.peer.Kind == Legacy:
 		next.Reason = "was left out, because it cannot report results: --batch needs zyre receive of release 310ecf1 or later"
 	case e.progress.Stopped:

@@ -20,12 +20,13 @@ type Progress struct {
 func (e *Engine) Resume(now time.Time, files []status.File, stored Progress, isNew bool) {
 	next := Progress{Stopped: stored.Stopped && !isNew, Turns: map[string]Turn{}, Installs: map[string]Installs{}}
 	for name, turn := range stored.Turns { // in any order
-		if !isNew {
+		switch {
+		case !isNew:
 			next.Turns[name] = turn
-		} else if turn.Running {
+		case turn.Running:
 			next.Turns[name] = Turn{Running: true, Command: turn.Command}
-		} else if turn.Failure != "" || turn.Retry {
-			next.Turns[name] = Turn{Retry: true}
+		default:
+			next.Turns[name] = Turn{Retry: turn.Retry || turn.Failure != "", Earlier: turn.Earlier || turn.Confirmed}
 		}
 	}
 	for name, installs := range stored.Installs { // in any order

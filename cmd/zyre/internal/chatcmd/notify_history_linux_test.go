@@ -1,0 +1,28 @@
+package chatcmd
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+)
+
+func TestReadHistoryDoesNotNotifyAtLogin(t *testing.T) {
+	_, calls := startDesktop(t)
+	port := clitest.Port(t)
+	state := t.TempDir()
+	ann := clitest.StartChat(t, port, "ann", "--state", state)
+	bob := clitest.StartChat(t, port, "bob", "--state", t.TempDir())
+	bob.Want("ann is here")
+	bob.Type("@ann already read")
+	ann.Want("already read")
+	ann.Type("/quit")
+	ann.Exit()
+
+	clitest.Start(t, nil, clitest.OnLoopback(port, "chat", "--background", "--name", "ann", "--state", state)...)
+	bob.Type("/w ann still unread")
+	// Notifications are shown in order, so one for the stored history would come first.
+	if !calls.Await("still unread") || strings.Contains(calls.String(), "already read") {
+		t.Errorf("want a notification only for the unread message, got:\n%s", calls)
+	}
+}

@@ -1,0 +1,29 @@
+package talk
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestAFileInUseIsErasedAfterItsLastUse(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		m := ann.attach("plan", "secret")
+		c := ann.current()
+		releaseFirst := c.useFile(m.File.SHA256)
+		releaseLast := c.useFile(m.File.SHA256)
+		ann.delete("plan")
+		releaseFirst()
+		time.Sleep(time.Second)
+		wantEqual(t, "files while in use", ann.storedFiles(), 1)
+
+		// A download that was running during the deletion can still write.
+		ann.must(os.WriteFile(c.files.path(partName(m)), []byte("secret"), 0o600))
+		releaseLast()
+		time.Sleep(time.Second)
+		wantEqual(t, "files after the last use", ann.storedFiles(), 0)
+	})
+}

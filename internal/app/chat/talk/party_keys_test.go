@@ -1,0 +1,39 @@
+package talk
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/curve"
+)
+
+// receiveInParty stores a file offer from bob in a private conversation with the host and carol.
+func (f *fixture) receiveInParty(carolKey curve.Key) File {
+	f.t.Helper()
+	r := f.whisperRecord("for " + carolKey.String())
+	r.File = File{Name: "plan", Size: 1, SHA256: miaID + tomID}
+	e := f.newEntry(r, 0)
+	e.FromAuthor = true
+	e.setParty([]participant{{Address: r.From}, {Address: r.To}, {Address: Address{Node: carolID}, Key: carolKey}})
+	f.must(f.deliverLocally(e))
+	return r.File
+}
+
+func TestAnotherKeyMakesAnotherPrivateConversation(t *testing.T) {
+	f := newFixture(t)
+	f.receiveInParty(curve.Key{1})
+	id := f.host.Parties()[0].ID
+	f.receiveInParty(curve.Key{2})
+	wantEqual(t, "conversations", len(f.host.Parties()), 2)
+	party, err := f.host.Party(id)
+	f.must(err)
+	carol, _ := findParticipant(party.all, Address{Node: carolID})
+	wantEqual(t, "key that replies are sent to", carol.Key, curve.Key{1})
+}
+
+func TestAPrivateFileRequiresTheKeyOfAParticipant(t *testing.T) {
+	f := newFixture(t)
+	sum := f.receiveInParty(curve.Key{1}).SHA256
+	wantEqual(t, "the listed key", f.mayFetch(&peer{id: carolID, key: curve.Key{1}}, sum), true)
+	wantEqual(t, "another key", f.mayFetch(&peer{id: carolID, key: curve.Key{2}}, sum), false)
+	wantEqual(t, "no key", f.mayFetch(&peer{id: carolID}, sum), false)
+}

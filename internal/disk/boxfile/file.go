@@ -127,7 +127,7 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	}
 	// On macOS, only fullfsync flushes the disk's cache. The writer waits for locks in whileBusy. EXTRA
 	// also flushes the deletion of a rollback journal, and costs nothing with a write-ahead log.
-	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(EXTRA)", "fullfsync(1)", logLimit)
+	writer := sqlitefile.Source(f.path, "rw", "busy_timeout(0)", "synchronous(EXTRA)", "fullfsync(1)", checkpointPages, logLimit)
 	if f.write, err = f.pool(writer + "&_txlock=immediate"); err != nil {
 		return err
 	}

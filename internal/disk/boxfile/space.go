@@ -11,9 +11,11 @@ import (
 // Settings for small flash partitions.
 const (
 	// smallPages applies to new files. A commit rewrites one page of each table and index that it changes.
-	smallPages = "PRAGMA page_size = 1024"
+	smallPages = "PRAGMA page_size = 512"
 	// checkpointBytes is the size of the pages in the write-ahead log at which the log starts over.
 	checkpointBytes = 480 << 10
+	// checkpointPages is that size in the largest pages. It applies to a connection that limitLog has not set up.
+	checkpointPages = "wal_autocheckpoint(120)"
 	// logLimit shrinks the log again after a large transaction.
 	logLimit = "journal_size_limit(524288)"
 

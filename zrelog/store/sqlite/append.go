@@ -81,11 +81,12 @@ func (w *writer) setUp(ctx context.Context, o Options) error {
 		return errEmpty
 	}
 	durable := "NORMAL"
-	if o.Sync {
+	journal := sqlitefile.JournalMode(w.path)
+	if o.Sync || journal != "WAL" { // With NORMAL, a power cut can corrupt a rollback journal.
 		durable = "EXTRA" // FULL would not flush the deletion of a rollback journal.
 	}
 	for _, pragma := range []string{
-		"auto_vacuum = INCREMENTAL", "journal_mode = " + sqlitefile.JournalMode(w.path), "synchronous = " + durable,
+		"auto_vacuum = INCREMENTAL", "journal_mode = " + journal, "synchronous = " + durable,
 		"fullfsync = ON", // On macOS, a plain fsync leaves the data in the cache of the disk.
 		fmt.Sprintf("cache_size = -%d", writerCache), fmt.Sprintf("wal_autocheckpoint = %d", walPages),
 	} {

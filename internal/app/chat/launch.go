@@ -19,14 +19,14 @@ const lastRunFile = "last-run.json"
 
 // A LastRun describes the chat that the user started last, for the menu entry.
 type LastRun struct {
-	Dir         string   `json:"dir"` // the absolute talk.Chat.Dir
+	Dir         string   `json:"dir"` // the absolute talk.Chat.Dir, or "" after --autostart
 	IsEncrypted bool     `json:"encrypted"`
 	Flags       []string `json:"flags"` // as --name=value
 }
 
 // ReadLastRun returns the zero value if no chat has run in root.
 func ReadLastRun(root string) (last LastRun, err error) {
-	if err := readSettings(root, lastRunFile, &last); err != nil || last.Dir != "" {
+	if err := readSettings(root, lastRunFile, &last); err != nil || last.Dir != "" || last.IsEncrypted {
 		return last, err
 	}
 	if dirs := talk.MeshDirs(root); len(dirs) > 0 && filepath.Base(dirs[0]) != talk.OpenMeshDir {
@@ -48,14 +48,23 @@ type Autostart struct {
 	State string   // the absolute state directory
 	Mesh  []string // the flags that select the mesh, as --name=value
 	Other []string // the remaining flags
+
+	MeshNames []string // the names of all flags that can select a mesh
 }
 
 func (a Autostart) item() desktop.LoginItem {
 	return desktop.LoginItem(fmt.Sprintf("zyre-chat-%.4x", sha256.Sum256([]byte(a.State))))
 }
 
-// IsOn reports whether a chat with this state directory and these Mesh flags starts at login.
-func (a Autostart) IsOn() bool { return a.State != "" && a.item().IsEnabled(a.Mesh...) }
+// IsOn reports whether a chat with this state directory and exactly these Mesh flags starts at login.
+func (a Autostart) IsOn() bool {
+	isOnlyInItem := func(name string) bool {
+		prefix := "--" + name + "="
+		isInMesh := slices.ContainsFunc(a.Mesh, func(flag string) bool { return strings.HasPrefix(flag, prefix) })
+		return !isInMesh && a.item().HasValue(prefix)
+	}
+	return a.State != "" && a.item().IsEnabled(a.Mesh...) && !slices.ContainsFunc(a.MeshNames, isOnlyInItem)
+}
 
 // Set creates, replaces or removes the login item.
 func (a Autostart) Set(on bool) error {

@@ -51,8 +51,8 @@ Marks show whether you can trust a name:
 --open also shows the chat in your browser, and needs no terminal. If the chat
 is already running, --open opens another browser window for that chat. With
 --json, zyre prints the window's one-time URL instead of starting a browser.
-Unless you pass security options, --open and --autostart reuse the options of
-your last chat if that was encrypted. While no window is open, whispers and
+Unless you pass security options, --open, --background and --autostart reuse the
+options of your last encrypted chat. While no window is open, whispers and
 mentions appear as desktop notifications.
 
 --web prints a link and a QR code with which guests can join from a browser,

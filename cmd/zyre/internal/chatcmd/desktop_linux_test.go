@@ -150,3 +150,19 @@ func TestAutostartRepeatsTheSettings(t *testing.T) {
 	wantResult(t, cli.ExitOK, "no longer", "chat", "--autostart", "off")
 	wantResult(t, cli.ExitOK, "was not set", "chat", "--autostart", "off")
 }
+
+func TestEncryptionIsRememberedFromAutostart(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	t.Setenv(clitest.DefaultChatState, t.TempDir())
+	port := clitest.Port(t)
+	secret := filepath.Join(t.TempDir(), "secret")
+	must(t, os.WriteFile(secret, []byte(passphrase), 0o600))
+	wantResult(t, cli.ExitOK, "starts at login", clitest.OnLoopback(port, "chat", "--autostart=on", "--secret-file", secret)...)
+	plain := clitest.Start(t, strings.NewReader(""), clitest.OnLoopback(port, "chat", "--open", "--json", "--cluster=plain")...)
+	plain.Want(`"WINDOW"`)
+	plain.Interrupt()
+	must(t, os.Remove(secret))
+	for _, mode := range []string{"--open", "--background"} {
+		wantResult(t, cli.ExitUsage, "cannot start your last chat", clitest.OnLoopback(port, "chat", "--json", mode)...)
+	}
+}

@@ -68,8 +68,11 @@ func (s *settings) stateRoot(cmd *cobra.Command) string {
 
 // reopenOrRun returns to the user's chat if the command line has --open and selects no mesh, like the menu entry.
 func (s *settings) reopenOrRun(cmd *cobra.Command) error {
-	if !s.open || s.background || selectsMesh(cmd) {
+	if !s.open || selectsMesh(cmd) {
 		return s.run(cmd)
+	}
+	if s.background {
+		return s.runLikeLast(cmd)
 	}
 	root := s.stateRoot(cmd)
 	dirs := talk.MeshDirs(root)
@@ -79,6 +82,10 @@ func (s *settings) reopenOrRun(cmd *cobra.Command) error {
 	if isRunning, err := chat.ShowRunning(cmd.Context(), dirs, s.sessionOptions(cmd)); isRunning {
 		return err
 	}
+	return s.runLikeLast(cmd)
+}
+
+func (s *settings) runLikeLast(cmd *cobra.Command) error {
 	if err := s.keepEncryption(cmd); err != nil {
 		return err
 	}
@@ -121,7 +128,7 @@ func (s *settings) keepEncryption(cmd *cobra.Command) error {
 }
 
 // recordRun makes the chat in dir the one that the menu entry returns to. An unencrypted chat with its own
-// --state is a second chat, unless it starts at login.
+// --state is a second chat, unless it starts at login. Only --secret-file= makes the entry forget encryption.
 func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 	root := cli.DefaultChatState()
 	isSecond := cmd.Flags().Changed("state") && !isEncrypted && !s.background
@@ -129,6 +136,11 @@ func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
 		return
 	}
 	run := chat.LastRun{Dir: cli.Absolute(dir), IsEncrypted: isEncrypted, Flags: s.flagsExcept(profileFlags, guestFlags)}
+	last, _ := chat.ReadLastRun(root) // a damaged record is replaced
+	if last.IsEncrypted && !isEncrypted && !cmd.Flags().Changed("secret-file") {
+		run.IsEncrypted, run.Flags = true, last.Flags
+		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
+	}
 	if err := run.Save(root); err != nil {
 		s.notices = append(s.notices, "The menu entry will not remember this chat's options: "+err.Error()+".")
 	}
@@ -145,6 +157,8 @@ func (s *settings) loginItem(cmd *cobra.Command, omitted ...string) chat.Autosta
 		State: cli.Absolute(s.stateRoot(cmd)),
 		Mesh:  s.mesh.Repeat(func(name string) bool { return slices.Contains(meshFlags, name) }),
 		Other: s.flagsExcept(meshFlags, omitted),
+
+		MeshNames: meshFlags,
 	}
 }
 
@@ -152,9 +166,11 @@ func (s *settings) loginItem(cmd *cobra.Command, omitted ...string) chat.Autosta
 func (s *settings) setAutostart(cmd *cobra.Command) error {
 	item := chat.Autostart{State: cli.Absolute(s.stateRoot(cmd))}
 	result := "This chat no longer starts at login."
+	var isEncrypted bool
 	switch {
 	case s.autostart == "on":
-		if err := s.configureLogin(cmd); err != nil {
+		var err error
+		if isEncrypted, err = s.configureLogin(cmd); err != nil {
 			return err
 		}
 		item = s.loginItem(cmd)
@@ -167,18 +183,25 @@ func (s *settings) setAutostart(cmd *cobra.Command) error {
 	if err := item.Set(s.autostart == "on"); err != nil {
 		return fmt.Errorf("--autostart: %w", err)
 	}
+	if root := cli.DefaultChatState(); isEncrypted && root != "" {
+		run := chat.LastRun{IsEncrypted: true, Flags: s.flagsExcept(profileFlags, guestFlags)}
+		if err := run.Save(root); err != nil {
+			return fmt.Errorf("this chat starts at login, but --open cannot remember its options: %w", err)
+		}
+	}
 	cmd.PrintErrln(result)
 	return nil
 }
 
 // configureLogin validates the flags now, because nobody can correct them at login.
-func (s *settings) configureLogin(cmd *cobra.Command) error {
+func (s *settings) configureLogin(cmd *cobra.Command) (isEncrypted bool, _ error) {
 	if err := s.keepEncryption(cmd); err != nil {
-		return err
+		return false, err
 	}
-	if _, err := s.mesh.Config(cmd.ErrOrStderr()); err != nil {
-		return err
+	cfg, err := s.mesh.Config(cmd.ErrOrStderr())
+	if err != nil {
+		return false, err
 	}
 	s.mesh.WarnOpen(cmd.ErrOrStderr())
-	return nil
+	return cfg.Security != nil, nil
 }

@@ -40,3 +40,9 @@ func (item LoginItem) IsEnabled(args ...string) bool {
 	isMissing := func(arg string) bool { return !strings.Contains(text, " "+quote(arg)+" ") }
 	return err == nil && !slices.ContainsFunc(args, isMissing)
 }
+
+// HasValue reports whether the item's command has a value after a prefix such as "--name=".
+func (item LoginItem) HasValue(prefix string) bool {
+	text, err := item.read()
+	return err == nil && strings.Contains(text, prefix) && !item.IsEnabled(prefix)
+}

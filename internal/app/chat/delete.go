@@ -3,14 +3,14 @@ package chat
 import (
 	"cmp"
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/app/chat/talk"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 )
 
-// deleteLatest deletes the latest message of the user or a guest that contains the words, or their latest
-// message in the current room.
+// deleteLatest deletes the message of the user or a guest that talk.Seat.Latest selects.
 func (c *Session) deleteLatest(ctx context.Context, author talk.Who, words string) {
 	found := c.seat.Latest(author.Address, c.room, cmp.Or(strings.TrimSpace(unquoted(words)), words))
 	switch {
@@ -28,14 +28,16 @@ func (c *Session) deleteLatest(ctx context.Context, author talk.Who, words strin
 	}
 	c.beforeNextLine(func() error { return c.seat.Delete(ctx, ids...) }, func(err error) {
 		switch m := found[0]; {
+		case errors.Is(err, talk.ErrNotErased):
+			c.notSent("Not erased yet: %v.", err)
 		case err != nil:
 			c.notSent("Cannot delete: %s", console.Escape(err.Error()))
 		case m.IsNote():
-			c.note("Deleted the note.")
-		case m.State == talk.Waiting:
-			c.note("Canceled the whisper. If it has already arrived, it will be deleted where possible. %s", talk.DeletionCaveat)
+			c.note("Deleted the note %s.", c.style.Origin(m))
+		case m.State == talk.Waiting && m.Party == nil:
+			c.note("Canceled the whisper %s. If it has already arrived, it will be deleted where possible. %s", c.style.Origin(m), talk.DeletionCaveat)
 		default:
-			c.note("Deleted %s. %s", console.Count(len(ids), "message"), talk.DeletionCaveat)
+			c.note("Deleted %s %s. %s", console.Count(len(ids), "message"), c.style.Origin(m), talk.DeletionCaveat)
 		}
 	})
 }

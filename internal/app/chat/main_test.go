@@ -16,7 +16,12 @@ import (
 // newTestSession returns a session of ann that is not running, and its output. Ann has one guest, Mia.
 func newTestSession(t *testing.T) (*Session, *strings.Builder) {
 	t.Helper()
-	core, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, talk.Options{})
+	return newTestSessionWith(t, talk.Options{})
+}
+
+func newTestSessionWith(t *testing.T, opt talk.Options) (*Session, *strings.Builder) {
+	t.Helper()
+	core, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, opt)
 	must(t, err)
 	t.Cleanup(func() {
 		must(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))

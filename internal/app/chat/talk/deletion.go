@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // A deletion is a record without content that takes the place of a message: it has the same audience, author
@@ -15,6 +16,9 @@ import (
 
 // DeletionCaveat tells a user who deletes a message which copies remain.
 const DeletionCaveat = "Older versions of the chat, other programs and saved files keep their copy."
+
+// ErrNotErased means that Delete succeeded, except that it could not write to the disk.
+var ErrNotErased = errors.New("the message was removed from the conversation, but stays on this chat's disk until saving works again")
 
 var errCanceled = errors.New("the whisper was canceled")
 
@@ -92,7 +96,7 @@ func (s *Seat) Delete(ctx context.Context, ids ...string) error {
 		_ = c.pushRecord(ctx, &deletion.record) // a chat that misses it fetches it later
 	}
 	if saveErr != nil { // the host has a notice with the cause, whose paths guests must not see
-		return errors.New("the message was removed from the conversation, but stays on this chat's disk until saving works again")
+		return ErrNotErased
 	}
 	return nil
 }
@@ -199,29 +203,23 @@ func (c *Chat) erase(e *entry) {
 }
 
 // Latest returns the latest message by an author at this chat that contains all the words in its text or file
-// name, ignoring case but not accents. Without words, it returns the latest one in a room. There are several
+// name, ignoring case but not accents, and preferring whole words. Without words, it returns the author's latest
+// message if that is a waiting whisper, and otherwise the latest one in a room. There are several
 // results if one command has sent them: a whisper to each machine of a member or, without words, a batch.
 func (s *Seat) Latest(author Address, room, words string) (found []Message) {
 	entries := slices.DeleteFunc(slices.Concat(s.searchable()...), func(e *entry) bool {
 		return !e.Outgoing || e.From.Guest != author.Guest || e.isDeletion()
 	})
 	wanted := strings.Fields(fold(words))
-	entries = slices.DeleteFunc(entries, func(e *entry) bool {
-		if len(wanted) == 0 {
-			return room == Whispers || e.Room != room
-		}
-		text := fold(cmp.Or(e.File.Name, e.Text)) // the caption of a batch is not the user's text
-		return slices.ContainsFunc(wanted, func(word string) bool { return !strings.Contains(text, word) })
-	})
+	if len(wanted) > 0 {
+		entries = withWords(entries, wanted)
+	} else if !s.endsWithWaiting(entries) {
+		entries = slices.DeleteFunc(entries, func(e *entry) bool { return room == Whispers || e.Room != room })
+	}
 	if len(entries) == 0 {
 		return nil
 	}
-	last := slices.MaxFunc(entries, func(a, b *entry) int {
-		if a.Room == b.Room {
-			return a.compare(b)
-		}
-		return cmp.Or(cmp.Compare(a.LocalTime, b.LocalTime), a.compare(b))
-	})
+	last := slices.MaxFunc(entries, compareAcrossRooms)
 	batch := last.batch().ID
 	for _, e := range entries {
 		isInBatch := words == "" && batch != "" && e.batch().ID == batch
@@ -230,6 +228,53 @@ func (s *Seat) Latest(author Address, room, words string) (found []Message) {
 		}
 	}
 	return found
+}
+
+func compareAcrossRooms(a, b *entry) int {
+	if a.Room == b.Room {
+		return a.compare(b)
+	}
+	return cmp.Or(cmp.Compare(a.LocalTime, b.LocalTime), a.compare(b))
+}
+
+// endsWithWaiting reports whether the latest of the entries is a whisper that is waiting for a recipient.
+func (s *Seat) endsWithWaiting(entries []*entry) bool {
+	if len(entries) == 0 {
+		return false
+	}
+	last := slices.MaxFunc(entries, compareAcrossRooms)
+	s.chat.mu.Lock()
+	defer s.chat.mu.Unlock()
+	isWaiting := func(e *entry) bool { return e.State == Waiting || e.State == Held }
+	isWaitingElsewhere := func(e *entry) bool { return isWaiting(e) && e.isForOtherMachine(last) }
+	return slices.ContainsFunc(s.chat.copiesOf(last), isWaiting) || slices.ContainsFunc(entries, isWaitingElsewhere)
+}
+
+// withWords returns the entries that contain all the folded words or, if none does, those that contain them
+// inside longer words.
+func withWords(entries []*entry, words []string) []*entry {
+	var whole, partial []*entry
+	wanted := splitWords(strings.Join(words, " "))
+	for _, e := range entries {
+		text := fold(cmp.Or(e.File.Name, e.Text)) // the caption of a batch is not the user's text
+		if slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) }) {
+			continue
+		}
+		present := splitWords(text)
+		if slices.ContainsFunc(wanted, func(word string) bool { return !slices.Contains(present, word) }) {
+			partial = append(partial, e)
+		} else {
+			whole = append(whole, e)
+		}
+	}
+	if len(whole) == 0 {
+		return partial
+	}
+	return whole
+}
+
+func splitWords(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.In(r, unicode.Letter, unicode.Number, unicode.Mark) })
 }
 
 // isForOtherMachine reports whether e is the same whisper as later, sent to another node of the same member.

@@ -83,6 +83,8 @@ func TestDeletedWhispersLeaveNoText(t *testing.T) {
 		lan.Heal()
 		ann.whisper("bob", strings.Repeat("secret waiting ", 1000))
 		ann.whisper("bob", "kept")
+		ann.whisper("bob", "oops")
+		ann.delete("")
 		for _, name := range []string{historyFile + ".damaged", tempPrefix + "X"} {
 			ann.must(os.WriteFile(ann.path(name), []byte("secret"), 0o600))
 		}

@@ -97,7 +97,8 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	case isInUse && opt.Exclusive:
 		return &InUseError{Dir: st.dir}
 	case isInUse:
-		c.notice("Another chat is using %s. This one has a new ID and stores nothing; use --state to give it its own directory.", opt.Dir)
+		c.notice("Another chat is using %s. This one has a new ID and stores nothing; use --state to give it its own directory. "+
+			"To open the running chat, run zyre chat --open.", opt.Dir)
 	default:
 		c.notice("This chat has a new ID and stores nothing: %v. Fix that, or choose another directory with --state.", err)
 	}

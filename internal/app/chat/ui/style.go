@@ -205,3 +205,12 @@ func (s *Style) dayLine(day time.Time) string {
 func (s *Style) unreadLine() string { return s.Alarm("── new, unread ──") }
 
 func isSameDay(a, b time.Time) bool { return a.Year() == b.Year() && a.YearDay() == b.YearDay() }
+
+// Origin identifies a sent message by its conversation and time, without repeating its text.
+func (s *Style) Origin(m talk.Message) string {
+	place := "in " + console.Escape(m.Room)
+	if m.Room == talk.Whispers {
+		place = "to " + s.recipients(m)
+	}
+	return place + " (" + m.Time.Format(shortDate) + ")"
+}

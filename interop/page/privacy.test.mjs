@@ -171,6 +171,9 @@ test("the keyboard switches conversations, and a notification's link opens one",
   const id = await row(ann, "bake").getAttribute("data-message");
   await ann.keyboard.press("ControlOrMeta+k");
   await inspect(ann, "switcher");
+  await ann.keyboard.type("mia, bob");
+  await ann.getByRole("option", { name: /bob.*Mia|Mia.*bob/ }).waitFor();
+  await ann.getByPlaceholder("Room or person").clear();
   await ann.keyboard.type("note\n");
   await ann.getByPlaceholder("Write a note").waitFor();
   await ann.keyboard.type("Buy candles\n");

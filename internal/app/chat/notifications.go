@@ -29,13 +29,14 @@ func (d notifyingDisplay) Said(m talk.Message) {
 	}
 }
 
-// Recalled notifies the user of the latest message that they have missed.
+// Recalled notifies the user of the latest message that they have missed in a room, or from each chat that whispered.
 func (d notifyingDisplay) Recalled(room string, messages []talk.Message) {
 	d.Display.Recalled(room, messages)
+	isNotified := map[string]bool{}
 	for _, m := range slices.Backward(messages) {
-		if m.Unread && d.session.shouldNotify(m) {
+		if m.Unread && !isNotified[topicOf(m)] && d.session.shouldNotify(m) {
 			d.session.showOnDesktop(m)
-			return
+			isNotified[topicOf(m)] = true
 		}
 	}
 }
@@ -59,10 +60,9 @@ func (c *Session) showOnDesktop(m talk.Message) {
 	if isAnnounced || !c.usesDesktop {
 		return
 	}
-	note := desktop.Notification{Topic: "room " + m.Room, Subject: m.ID, Body: excerpt(m)}
+	note := desktop.Notification{Topic: topicOf(m), Subject: m.ID, Body: excerpt(m)}
 	place := " in " + m.Room
 	if m.Room == talk.Whispers {
-		note.Topic = "chat " + m.From.Node.String() // a peer can invent any number of guests and conversations
 		place = " (private)"
 	}
 	note.Title = safetext.Line(m.From.String() + place)
@@ -70,6 +70,13 @@ func (c *Session) showOnDesktop(m talk.Message) {
 		note.OnClick = func() { go c.post(func() { c.browse(c.window.LinksTo(m)) }) }
 	}
 	c.notifier.Show(note)
+}
+
+func topicOf(m talk.Message) string {
+	if m.Room == talk.Whispers {
+		return "chat " + m.From.Node.String() // a peer can invent any number of guests and conversations
+	}
+	return "room " + m.Room
 }
 
 // excerpt returns the start of a message as one line.

@@ -20,6 +20,9 @@ func (c *Session) setRoom(room string) {
 
 // markRead notes that the user has seen the current room and the whispers.
 func (c *Session) markRead() {
+	if c.isPiped && c.opt.Open { // the user reads in the window, which marks each conversation
+		return
+	}
 	c.talk.MarkRead(c.room)
 	c.talk.MarkRead(talk.Whispers)
 	c.display.Refresh()

@@ -8,6 +8,7 @@ import { Badge } from "./sidebar";
 import { matchesName } from "./words";
 
 const maxListed = 8;
+const separators = /[\s,#@]+/g;
 
 // On a Mac, Ctrl+K deletes to the end of the line.
 const isApple = /Mac|iPhone|iPad/.test(navigator.userAgent);
@@ -39,7 +40,10 @@ export function Switcher({ chat, presence, onClose }: { chat: Chat; presence: Pr
   });
   const [typed, setTyped] = useState("");
   const [index, setIndex] = useState(0);
-  const shown = all.filter(({ name }) => matchesName(name, typed.trim().replace(/^[#@]/, ""))).slice(0, maxListed);
+  const words = typed.split(separators);
+  const shown = all
+    .filter(({ name }) => words.every((word) => matchesName(name.replace(separators, " "), word)))
+    .slice(0, maxListed);
   const active = shown[index];
   const open = (conversation: string) => {
     chat.open(conversation);

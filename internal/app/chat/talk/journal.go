@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
@@ -215,7 +216,8 @@ func (c *Chat) save() error {
 	err := cmp.Or(historyErr, profileErr, eraseErr)
 	switch {
 	case err != nil && !st.failing:
-		c.notice("Cannot save the chat: %v. %s", err, UnsavedWarning)
+		cause, _, _ := strings.Cut(err.Error(), "\n") // writing and flushing fail with the same error
+		c.notice("Cannot save the chat: %s. %s", cause, UnsavedWarning)
 		c.emit(Event{Kind: PeopleChanged})
 	case err == nil && st.failing:
 		c.notice("Saving works again, and everything has been saved.")

@@ -4,12 +4,13 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	sendgate "github.com/zyremesh/go-zyre/filemq/internal/engine"
 )
 
 // An early announcement would let a client download the pieces of a withheld file.
 func TestAWithheldFileIsNotAnnouncedEarly(t *testing.T) {
 	s := NewServer(ServerConfig{Pieces: 7000, PiecesFrom: 100})
-	s.Restrict(0, func(_ string, key curve.Key, _, _ string) bool { return key == curve.Key{honestKey} }, new(Effects))
+	*sendgate.Of(s) = func(_ string, key curve.Key, _, _ string) bool { return key == curve.Key{honestKey} }
 	subscription := subscriptionWithCache("/", 0)
 	subscription.Options.Add(optionPieces, piecesEarly)
 	connectAs(s, 1, honestKey, subscription)

@@ -48,7 +48,7 @@ type ContentOptions struct {
 
 // FileServer contains the hooks of a filemq.Server.
 type FileServer struct {
-	// Restrict calls the method of the same name of the server's engine.
+	// Restrict sets the function that decides which files the server sends to each client.
 	Restrict func(maySend func(client string, key curve.Key, path, sha256 string) bool)
 }
 

@@ -47,7 +47,7 @@ linters:
             - {pkg: github.com/zyremesh/go-zyre/letters$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/lease$, desc: put what layers share into internal}
             - {pkg: github.com/zyremesh/go-zyre/bridge$, desc: put what layers share into internal}
-        # The chat shows that the public packages are enough. The others only write files, or have its name.
+        # The chat shows that the public packages are enough. The others only write files, fold text, or have its name.
         chat:
           files: ["**/chat/talk/*.go", "!$test"]
           list-mode: strict
@@ -67,6 +67,8 @@ linters:
             - github.com/zyremesh/go-zyre/internal/disk/filelock$
             - github.com/zyremesh/go-zyre/internal/names/naming$
             - github.com/zyremesh/go-zyre/internal/disk/savefile$
+            - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
+            - github.com/zyremesh/go-zyre/internal/text/searchtext$
         # Each of these modules may be used in one place only, so that other programs don't include it.
         programs:
           files: ["!**/cmd/**", "!$test"]
@@ -77,8 +79,10 @@ linters:
             - {pkg: charm.land, desc: only applications draw on terminals}
             - {pkg: github.com/zyremesh/go-zyre/internal/app/, desc: libraries do not depend on applications}
         databases:
-          files: ["!**/cmd/**", "!**/internal/app/**", "!**/zrelog/store/**", "!**/letters/*.go", "!$test"]
+          files: ["!**/cmd/**", "!**/internal/app/**", "!**/zrelog/store/**", "!**/letters/*.go", "!**/internal/disk/{boxfile,sqlitefile}/*.go", "!$test"]
           deny:
+            - {pkg: github.com/zyremesh/go-zyre/internal/disk/sqlitefile, desc: it links SQLite}
+            - {pkg: github.com/zyremesh/go-zyre/internal/disk/boxfile, desc: it links SQLite}
             - {pkg: modernc.org/sqlite, desc: not every program keeps a database}
             - {pkg: github.com/jackc/pgx, desc: not every program keeps a database}
         bridges:

@@ -8,8 +8,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	sendgate "github.com/zyremesh/go-zyre/filemq/internal/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/sendgate"
 	"github.com/zyremesh/go-zyre/link"
 )
 

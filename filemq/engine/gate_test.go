@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	sendgate "github.com/zyremesh/go-zyre/filemq/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/sendgate"
 )
 
 func TestAClientThatIsNotServedIsNeverBehind(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	sendgate "github.com/zyremesh/go-zyre/filemq/internal/engine"
+	"github.com/zyremesh/go-zyre/internal/sendgate"
 )
 
 // An early announcement would let a client download the pieces of a withheld file.

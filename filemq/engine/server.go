@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	sendgate "github.com/zyremesh/go-zyre/filemq/internal/engine"
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/sendgate"
 )
 
 // Server is the state of one server. See the package comment.
@@ -116,7 +116,7 @@ func (s *Server) Step(now mono.Time, in Input, fx *Effects) {
 }
 
 func (s *Server) withholds(c *client, e *Entry) bool {
-	maySend := *sendgate.Of(s)
+	maySend := *sendgate.Of(&s.sendGate)
 	return maySend != nil && !e.Deleted && !maySend(c.clientName, c.key, e.Path, e.SHA256.String())
 }
 

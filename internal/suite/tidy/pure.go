@@ -27,6 +27,7 @@ var pure = map[string][]string{
 	"internal/fairshare":          nil,
 	"internal/indexheap":          nil,
 	"internal/leaves":             nil,
+	"internal/sendgate":           nil,
 	"internal/mono":               nil,
 	"internal/names/namecache":    nil,
 	"internal/names/naming":       nil,

@@ -202,7 +202,10 @@ func (c *Chat) probe(cfg zyre.Config) {
 	if err != nil {
 		return // the chat's node has warned of the duplicate ID, and probeLoop tries again
 	}
-	for ev := range node.Events(ctx) {
+	for ev, err := range node.Events(ctx) {
+		if err != nil {
+			break
+		}
 		var in packet
 		hasClaim := isPacket(&ev) && len(ev.Frames[1]) <= maxPacket && json.Unmarshal(ev.Frames[1], &in) == nil && in.Run != nil
 		c.mu.Lock()

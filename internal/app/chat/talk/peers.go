@@ -235,8 +235,8 @@ func (c *Chat) takeDuePackets() map[zyre.ID][]packet {
 		if p.isChat && !p.hasPresence {
 			due[id] = append(due[id], packet{Presence: own})
 		}
-		for _, claim := range c.takeDueClaims(p) {
-			due[id] = append(due[id], claim)
+		if claims := c.takeDueClaims(p); len(claims) > 0 {
+			due[id] = append(due[id], claims...)
 		}
 		p.hasPresence = true
 	}

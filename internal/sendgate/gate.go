@@ -1,6 +1,6 @@
-// Package engine lets package filemq restrict a server engine without a public API. It works like
+// Package sendgate lets package filemq restrict a server engine without a public API. It works like
 // package hooks, which a pure package cannot import.
-package engine
+package sendgate
 
 import "github.com/zyremesh/go-zyre/curve"
 

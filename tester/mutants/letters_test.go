@@ -3,8 +3,8 @@ package mutants
 // letterMutants break the rules of letters.
 var letterMutants = []scripted{
 	{
-		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/disk/boxfile/Tx.finish",
-		`tx.Commit()`, `tx.Rollback()`, "letters.TestALetterWaits",
+		"letter-unwritten", "a letter that Post has confirmed is on disk", "internal/disk/boxfile/File.commit",
+		`return tx.Commit()`, `return tx.Rollback()`, "letters.TestALetterWaits",
 	}, {
 		"letter-repeated", "a letter takes effect once", "letters/internal/box/Receipt.Repeats",
 		`if number == r.Number {`, `if false {`, "letters.TestLostResponseDoesNotRerunTheHandler",
@@ -25,7 +25,7 @@ var letterMutants = []scripted{
 		`Lane: last.Lane, Number: number,`, `Lane: last.Lane + string(rune(number)), Number: number,`, "letters.TestEffectAndReceiptAreAtomic",
 	}, {
 		"letter-unflushed", "a letter survives a loss of power", "internal/disk/boxfile/File.open",
-		`"synchronous(FULL)"`, `"synchronous(OFF)"`, "internal/disk/boxfile.TestCommitsAreFlushed",
+		`"synchronous(EXTRA)"`, `"synchronous(OFF)"`, "internal/disk/boxfile.TestCommitsAreFlushed",
 	}, {
 		"letter-forgotten", "settled letters are kept for 30 days", "letters/internal/box/Engine.Looked",
 		`(keepTime + Promptly)`, `(Promptly)`, "letters.TestSettledLettersStayThirtyDays",

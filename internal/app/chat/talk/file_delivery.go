@@ -3,6 +3,7 @@ package talk
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/zyremesh/go-zyre/zyre"
@@ -48,6 +49,14 @@ func (c *Chat) expectFile(e *entry) {
 	e.FilePending = e.File != File{} && e.From.Node != e.To.Node
 	if e.FilePending && e.Incoming {
 		c.fetchWhispered(e.From.Node)
+	}
+}
+
+// resumeWhispered fetches the files that a peer offered before it connected. The caller must hold mu.
+func (c *Chat) resumeWhispered(from zyre.ID) {
+	isPending := func(e *entry) bool { return e.FilePending && e.From.Node == from }
+	if slices.ContainsFunc(c.room(Whispers).entries, isPending) {
+		c.fetchWhispered(from)
 	}
 }
 

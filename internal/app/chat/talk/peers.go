@@ -119,7 +119,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	}
 	c.hasAuthenticatedNames = c.hasAuthenticatedNames || p.member != ""
 	c.peers[p.id] = p
-	c.fetchWhispered(p.id)
+	c.resumeWhispered(p.id)
 	c.lookalikes.isStale = true
 	c.remember(p)
 	c.presenceDue.raise()

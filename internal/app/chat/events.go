@@ -53,7 +53,7 @@ func (c *Session) handleEvent(ev *talk.Event) {
 func (c *Session) onSaid(m talk.Message) {
 	c.style.Number(m)
 	c.display.Said(m)
-	if m.Own && !m.IsNote() && m.File != (talk.File{}) {
+	if m.Own && m.File != (talk.File{}) {
 		c.onOwnAttachment(m)
 	}
 	if m.Own && m.Batch.Index == 0 && c.talk.IsUnsaved() {

@@ -26,8 +26,11 @@ const (
 	// The interval between two looks for another node with this ID grows from the first to the second.
 	minProbeInterval = 2 * time.Second
 	maxProbeInterval = time.Minute
-	// probeTime is how long a probe exchanges claims.
-	probeTime = 3 * time.Second
+	// The first shortProbes probes exchange claims only briefly, so that both routes are tried soon. Later ones
+	// leave time for a handshake on a slow link.
+	shortProbes    = 6
+	shortProbeTime = 3 * time.Second
+	longProbeTime  = 20 * time.Second
 )
 
 const cloneFound = "another running chat had the same identity, because a machine or its state directory was copied"
@@ -162,14 +165,19 @@ func (c *Chat) receiveOtherRun(claim *runClaim) {
 // alternates between that endpoint and the whole mesh, because a firewall may block the clone.
 func (c *Chat) probeLoop(cfg zyre.Config) {
 	var probed time.Time
-	isDirect := false
+	probes := 0
 	for wait := minProbeInterval; c.pause(wait); wait = min(wait+time.Second, maxProbeInterval) {
 		for _, trouble := range c.node.Diagnose().Troubles {
 			_, address, hasEndpoint := strings.Cut(trouble.Info, " and tcp://")
 			if hasEndpoint && trouble.Peer == c.node.ID() && !trouble.Last.Equal(probed) {
 				probed = trouble.Last
-				isDirect = !isDirect
-				c.probe(probeConfig(cfg, "tcp://"+address, isDirect))
+				probes++
+				isDirect := probes%2 == 1
+				probeTime := shortProbeTime
+				if probes > shortProbes {
+					probeTime = longProbeTime
+				}
+				c.probe(probeConfig(cfg, "tcp://"+address, isDirect), probeTime)
 			}
 		}
 	}
@@ -195,7 +203,7 @@ func probeConfig(own zyre.Config, endpoint string, isDirect bool) zyre.Config {
 }
 
 // probe exchanges claims with other chats through a temporary node, which has an ID of its own.
-func (c *Chat) probe(cfg zyre.Config) {
+func (c *Chat) probe(cfg zyre.Config, probeTime time.Duration) {
 	ctx, cancel := context.WithTimeout(c.ctx, probeTime)
 	defer cancel()
 	node, err := zyre.Start(ctx, cfg)

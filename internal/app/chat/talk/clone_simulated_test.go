@@ -70,3 +70,26 @@ func TestTheSameIDWithAnotherKeyIsNotAClone(t *testing.T) {
 		wantEqual(t, "the other has yielded", other.hasYielded(), false)
 	})
 }
+
+func TestACloneIsFoundOverASlowLink(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		encrypted := func(d *desk) { d.cfg.Security = &zyre.Security{Secret: "seven green ladders by the river"} }
+		lena := addDesk(t, lan, "lena", encrypted)
+		lena.restart()
+		image := t.TempDir()
+		lena.must(os.CopyFS(filepath.Join(image, filepath.Base(lena.current().Dir())), os.DirFS(lena.current().Dir())))
+		omar := addDesk(t, lan, "omar", encrypted)
+		slow := zyretest.Link{Rate: 8000, Delay: 500 * time.Millisecond}
+		lan.SetLink(lena.Host, omar.Host, slow)
+		lan.SetLink(omar.Host, lena.Host, slow)
+		omar.stateless = true
+		omar.opt.Dir = image
+		omar.restart()
+		wantEqual(t, "same ID", omar.current().node.ID(), lena.current().node.ID())
+		time.Sleep(2 * time.Minute)
+		wantEqual(t, "lena has yielded", lena.hasYielded(), false)
+		wantEqual(t, "omar has yielded", omar.hasYielded(), true)
+		wantEqual(t, "Close explains it", errors.Is(omar.current().Close(context.Background()), ErrCloned), true)
+		omar.Stop()
+	})
+}

@@ -46,7 +46,7 @@ type peer struct {
 	nick      string   // the name in its presence, if that is acceptable
 	member    string   // the authenticated name of its key
 	command   string   // see commandHeader
-	flags     []string // those of flagDelete and flagParties that it announces
+	flags     []string // those of flagDelete, flagParties and flagClones that it announces
 	rooms     map[string]bool
 	guests    []guestInfo
 	enteredAt int64 // Unix milliseconds, by the local clock

@@ -49,6 +49,8 @@ type File struct {
 	holds atomic.Int32  // number of open Held transactions
 	tally tally         // guarded by turn
 
+	settlements int // counts the calls of MakeRoom; guarded by turn
+
 	wake   chan struct{}
 	mu     sync.Mutex
 	queue  []*change

@@ -70,7 +70,8 @@ func (t *Tx) Admits(load Load, size int) (bool, error) {
 // MakeRoom deletes the oldest letters that were delivered without an answer if the disk is nearly full,
 // because their rows would otherwise fill it. Call it for each settled letter. It returns their number.
 func (t *Tx) MakeRoom(settled int64) (int, error) {
-	if settled%spaceInterval != 0 || t.file.freeSpace(t.file.path) >= lowSpace {
+	t.file.settlements++
+	if t.file.settlements%spaceInterval != 0 || t.file.freeSpace(t.file.path) >= lowSpace {
 		return 0, nil
 	}
 	const oldest = " WHERE seq IN (SELECT seq FROM letters WHERE seq <= min(?1, " + newest + " - ?2)" +

@@ -100,3 +100,24 @@ func TestABacklogLeavesRoomForDeliveries(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// With two receivers in turn, of which one is offline, only every second letter is settled.
+func TestRoomIsMadeWhicheverLettersAreSettled(t *testing.T) {
+	f := newFile(t)
+	fill(t, f, 1, keptOutcomes+spaceInterval, nil)
+	f.freeSpace = func(string) int64 { return 0 }
+	forgotten := 0
+	err := f.Commit(t.Context(), func(tx *Tx) error {
+		for i := range int64(spaceInterval) {
+			n, err := tx.MakeRoom(1001 + 2*i)
+			if err != nil {
+				return err
+			}
+			forgotten += n
+		}
+		return nil
+	})
+	if forgotten == 0 || err != nil {
+		t.Errorf("%d letters were forgotten: %v", forgotten, err)
+	}
+}

@@ -1,6 +1,7 @@
 package sqlitefile_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -59,10 +60,14 @@ func openLog(t *testing.T, path string) error {
 
 func TestWithoutSharedMappings(t *testing.T) {
 	if os.Getenv("ZYRE_TEST_CHILD") == "" { // A filter cannot be removed, so it gets its own process.
-		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		child := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
 		child.Env = append(os.Environ(), "ZYRE_TEST_CHILD=1")
-		if out, err := child.CombinedOutput(); err != nil {
+		out, err := child.CombinedOutput()
+		if err != nil {
 			t.Fatalf("%v: %s", err, out)
+		}
+		if bytes.Contains(out, []byte("--- SKIP")) {
+			t.Skipf("%s", out)
 		}
 		return
 	}

@@ -106,7 +106,7 @@ func (e *Engine) checkRepeats(now time.Time) {
 		installs := e.progress.Installs[r.lasting()]
 		lacksFile := r.isResponsive() && r.hasAnswered && r.results[installs.File].State == status.Absent
 		// A restarted publisher must first hear from the devices that share the name.
-		isSure := now.Sub(r.lastChange) >= gatherTime
+		isSure := now.Sub(r.lastChange) >= gatherTime+e.view.ConnectTime
 		if lacksFile && isSure && r.failure == "" && e.mayLoop(r) {
 			installs.Looping = true
 			e.setInstalls(r, installs)

@@ -44,6 +44,23 @@ type Command struct {
 	Until func() time.Duration
 	// Signals are forwarded to all processes of the command.
 	Signals <-chan os.Signal
+
+	// NoDaemons makes Run also stop the processes that have left the command's process group, so that
+	// none remains when it returns.
+	NoDaemons bool
+	// Adopt, if set, receives the processes that outlive the command, and Run does not stop them. It is
+	// called before Run returns, and only if there are any.
+	Adopt func(*Background)
+	// Warn, if set, receives a copy of each warning about the command's processes.
+	Warn func(text string)
+}
+
+// warn reports what zyre does to the command's processes.
+func (c *Command) warn(text string) {
+	warn("%s", text)
+	if c.Warn != nil {
+		c.Warn(text)
+	}
 }
 
 // environment returns all variables of the command.

@@ -14,6 +14,15 @@ const (
 	// filterTimeout limits the wait for a filter, and filterPollInterval is how often it is checked.
 	filterTimeout      = time.Minute
 	filterPollInterval = 200 * time.Millisecond
+	// groupPollInterval is how often a process group is checked for members.
+	groupPollInterval = 20 * time.Millisecond
+	// probeSignal has no effect, but fails if no process would receive it.
+	probeSignal syscall.Signal = 0
+)
+
+const (
+	leftoversWarning = "stopping processes that the command left in the background"
+	killedWarning    = "sent SIGKILL to the command's remaining processes, which did not exit after SIGTERM"
 )
 
 // awaitFilters waits while a leftover has unread data in its input pipe. Such a process is a filter,
@@ -31,30 +40,78 @@ func awaitFilters(ctx context.Context, t *tree, c *Command, input os.FileInfo) e
 	return nil
 }
 
-// stopLeftovers stops all leftovers of a command that ran under a lease, because nothing may run after
-// the lease is released.
+// stopLeftovers stops all leftovers, including daemons, and returns when none remains.
 func stopLeftovers(ctx context.Context, t *tree, c *Command) {
 	if !emptyWithin(ctx, t, c, lingerTime) {
-		warnLeftovers()
+		c.warn(leftoversWarning)
 		stop(t, c)
 	}
 }
 
-// watchLeftovers stops the leftovers of any other command. Daemons, which have left the command's
-// process group, may run until the supervisor closes.
-func (s *Supervisor) watchLeftovers(t *tree, immediately bool) {
-	defer s.work.Done()
-	none := &Command{}
-	defer stop(t, none)
-	if immediately || emptyWithin(s.stopping, t, none, lingerTime) || s.stopping.Err() != nil {
+// stopAttached stops the leftovers that are still in the command's process group, and waits for them, so
+// that the next command can use their ports and files.
+func stopAttached(ctx context.Context, t *tree, c *Command) {
+	if groupEndsWithin(ctx, t, lingerTime) || !t.signalAttached(syscall.SIGTERM) {
 		return
 	}
-	if t.signalAttached(syscall.SIGTERM) {
-		warnLeftovers()
-		emptyWithin(context.Background(), t, none, gracePeriod)
-		t.signalAttached(syscall.SIGKILL)
+	c.warn(leftoversWarning)
+	if groupEndsWithin(context.Background(), t, gracePeriod) {
+		return
 	}
-	_ = await(s.stopping, t, nil, t.empty) // The deferred stop handles what remains.
+	t.signalAttached(syscall.SIGKILL)
+	c.warn(killedWarning)
+	closedWithin(context.Background(), t.empty, lingerTime) // Daemons may remain.
 }
 
-func warnLeftovers() { warn("stopping processes that the command left in the background") }
+// groupEndsWithin reports whether the command's process group is empty within d, and before ctx is
+// canceled.
+func groupEndsWithin(ctx context.Context, t *tree, d time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	for t.signalAttached(probeSignal) {
+		if ctx.Err() != nil {
+			return false
+		}
+		if closedWithin(ctx, t.empty, groupPollInterval) {
+			break
+		}
+	}
+	return true
+}
+
+// A Background is the leftovers of a command with Command.Adopt. They run until Stop is called, or the
+// supervisor stops. Their output is discarded.
+type Background struct{ tree *tree }
+
+func handOver(ctx context.Context, t *tree, c *Command) {
+	if !emptyWithin(ctx, t, c, lingerTime) {
+		c.Adopt(&Background{tree: t})
+	}
+}
+
+// Gone returns a channel that is closed when all the processes have exited.
+func (b *Background) Gone() <-chan struct{} { return b.tree.empty }
+
+// Stop stops the processes that do not exit on their own within a second, and waits for them. It
+// reports whether there were any.
+func (b *Background) Stop() bool {
+	if closedWithin(context.Background(), b.Gone(), lingerTime) {
+		return false
+	}
+	stop(b.tree, &Command{})
+	return true
+}
+
+// watchDaemons lets the remaining processes of a finished command run until the supervisor stops.
+func (s *Supervisor) watchDaemons(t *tree, streams *streams, stopNow bool) {
+	defer s.work.Done()
+	defer streams.closeParentEnds()
+	if isClosed(t.empty) {
+		return
+	}
+	streams.discardOutput()
+	if !stopNow {
+		_ = await(s.stopping, t, nil, t.empty) // The next line handles what remains.
+	}
+	stop(t, &Command{})
+}

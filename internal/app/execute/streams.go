@@ -90,8 +90,17 @@ func (s *streams) copy(settled <-chan struct{}, fail func(error)) (wait func() e
 	}
 	return func() error {
 		pumps.Wait()
-		s.closeParentEnds()
 		return outputErr
+	}
+}
+
+// discardOutput reads the output pipes until they are closed. Without a reader, a daemon that writes
+// to them would block, or be killed by SIGPIPE.
+func (s *streams) discardOutput() {
+	for _, f := range s.parent[1:] {
+		if f != nil {
+			go func() { _, _ = io.Copy(io.Discard, f) }()
+		}
 	}
 }
 

@@ -55,8 +55,9 @@ func (s *Supervisor) Running() int {
 	return s.running
 }
 
-// Run runs a command until its process exits. If ctx is canceled first, Run stops the command and all
-// its descendants, and returns context.Cause(ctx).
+// Run runs a command until its process exits, and then stops its background processes (leftovers.go).
+// If ctx is canceled first, Run stops the command and all its descendants, and returns
+// context.Cause(ctx).
 func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -84,13 +85,17 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	switch {
 	case stopped != nil:
 		stop(t, c)
-	case c.Until != nil:
+	case c.Until != nil || c.NoDaemons:
 		stopLeftovers(ctx, t, c)
+	case c.Adopt != nil:
+		handOver(ctx, t, c)
+	default:
+		stopAttached(ctx, t, c)
 	}
 	close(settled)
 	s.leave()
 	outputErr := copied()
-	go s.watchLeftovers(t, outputErr != nil)
+	go s.watchDaemons(t, streams, outputErr != nil)
 	return cmp.Or(stopped, outputErr, t.result)
 }
 
@@ -156,7 +161,7 @@ func stop(t *tree, c *Command) {
 	t.terminate()
 	if !emptyWithin(context.Background(), t, c, grace) {
 		t.signal(os.Kill)
-		warn("sent SIGKILL to the command's remaining processes, which did not exit after SIGTERM")
+		c.warn(killedWarning)
 	}
 	<-t.empty
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/app/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/app/farm/results"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -39,6 +40,9 @@ type Result struct {
 	Output  Output
 	Files   []string // the local paths of the returned files
 
+	Tests        *junit.Report // from the files of Config.Reports; nil if there are none
+	HasLostFiles bool          // a file could not be returned or read, so Tests may be incomplete
+
 	IsFlaky bool      // the verdict is OK, but only after a retry
 	Retried []*Result // the job's other attempts that failed
 }
@@ -60,7 +64,9 @@ type attempt struct {
 	caps     capabilities // of the worker when the attempt began
 	options  Options
 	download *results.Download // nil until the first chunk arrives, and without Options.Return
+	live     *lineSplitter     // nil without Config.Live
 
+	end       *exitInfo // nil until it arrives
 	rejection rejection
 	launch    launch
 	hasStdout bool
@@ -81,6 +87,7 @@ func (a *attempt) run(ctx context.Context, m *service.Mesh, cfg *Config) {
 	} else {
 		a.err = a.callService(ctx, m, cfg)
 	}
+	a.live.flush()
 	if a.Took == 0 { // The worker did not report a duration.
 		a.Took = time.Since(a.Began)
 	}
@@ -94,15 +101,30 @@ func (a *attempt) finishDownload() {
 		return
 	}
 	var err error
-	a.Files, err = a.download.Finish()
-	switch {
-	case err == nil:
-	case a.Verdict == OK:
-		a.Verdict = Failed
-		a.Reason = "--return: " + err.Error()
-	case a.Verdict == Failed:
-		a.Reason += "; --return: " + err.Error()
+	if a.Files, err = a.download.Finish(); err != nil {
+		a.failForFiles("--return: " + err.Error())
 	}
+}
+
+// failForFiles fails a job that has passed, or adds to the reason of one that has failed.
+func (a *attempt) failForFiles(reason string) {
+	a.HasLostFiles = true
+	switch a.Verdict {
+	case OK:
+		a.Verdict = Failed
+		a.Reason = reason
+	case Failed:
+		a.Reason += "; " + reason
+	}
+}
+
+// addOutput stores a chunk of output, and passes it on with Config.Live.
+func (a *attempt) addOutput(s Stream, text []byte) error {
+	if err := a.Output.Add(s, text); err != nil {
+		return fmt.Errorf("%w: %w", errOutputNotStored, err)
+	}
+	a.live.add(s, text)
+	return nil
 }
 
 // callService sends the job as a plain call, to an instance that is not a Worker.
@@ -122,8 +144,8 @@ func (a *attempt) callService(ctx context.Context, m *service.Mesh, cfg *Config)
 		if err != nil {
 			return err
 		}
-		if err := a.Output.Add(Stdout, chunk); err != nil {
-			return fmt.Errorf("%w: %w", errOutputNotStored, err)
+		if err := a.addOutput(Stdout, chunk); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -166,14 +188,13 @@ func (a *attempt) handleChunk(mark byte, rest []byte) error {
 		}
 	case stdoutMark, stderrMark:
 		a.hasStdout = a.hasStdout || mark == stdoutMark
-		if err := a.Output.Add(Stream(mark), rest); err != nil {
-			return fmt.Errorf("%w: %w", errOutputNotStored, err)
-		}
+		return a.addOutput(Stream(mark), rest)
 	case endMark:
 		var end exitInfo
 		if err := json.Unmarshal(rest, &end); err != nil {
 			return fmt.Errorf("malformed response from the worker: %w", err)
 		}
+		a.end = &end
 		a.Exit = end.Exit
 		a.launch = launchOf(end, a.caps)
 		a.Took = time.Duration(max(end.Millis, 0)) * time.Millisecond

@@ -65,11 +65,17 @@ func (c *Command) describe(t *Task, callerName string) *execute.Command {
 	env := []string{"ZYRE_SERVICE=" + c.Service, "ZYRE_CALLER=" + t.Caller.String(), "ZYRE_CALLER_NAME=" + console.Escape(callerName)}
 	command := &execute.Command{
 		Args:   c.Args,
-		Script: t.Options.Setup,
+		Script: t.Options.script(t.Hook),
 		Dir:    t.Dir,
 		Env:    slices.Concat(t.Options.Env, env, lookup.PeerVariables(c.Node, t.CallerKey), t.Env),
 		Stdin:  bytes.NewReader(t.Body),
 		Stdout: t.Stdout,
+		Adopt:  t.Adopt,
+		// The next job gets the same slot, and so the same ports.
+		NoDaemons: t.Job != 0 || t.Hook == Teardown,
+	}
+	if t.Stderr != nil {
+		command.Warn = func(text string) { fmt.Fprintf(t.Stderr, "zyre: %s\n", text) }
 	}
 	if t.Dir != "" {
 		command.Unset = tree.GitVariables

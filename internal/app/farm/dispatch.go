@@ -32,6 +32,8 @@ type Config struct {
 	Retries    int            // further attempts for a job that does not pass
 	FailFast   bool           // abort the run when a job has finally failed
 	Remind     bool           // periodically send the Observer a notice of what is still running
+	Live       bool           // pass each line of output to the Observer as it arrives
+	Reports    glob.List      // the patterns of Options.Return that select JUnit files
 	Estimate   Estimate       // if set, the slowest jobs start first
 	Results    *results.Dir   // receives the files of Options.Return
 	Tree       *tree.Snapshot // if set, jobs run in a copy of it
@@ -52,6 +54,8 @@ type Observer interface {
 	// Finished receives the result of a job. The output is valid only during the call. An error aborts
 	// the run.
 	Finished(*Result) error
+	// Output receives output as it is produced, with Config.Live. An error aborts the run.
+	Output(*Lines) error
 	// Notice receives a message for the user. It may contain untrusted text from peers.
 	Notice(string)
 	// Progress is called several times a second, and at the end.
@@ -70,6 +74,11 @@ type dispatcher struct {
 	admitted int    // jobs that were queued
 	running  map[*attempt]bool
 	ended    chan *attempt
+
+	// waiting outlasts the context of the run, so that teardowns can be awaited after an interrupt.
+	waiting         context.Context
+	stopWaiting     context.CancelCauseFunc
+	failedTeardowns int
 
 	firstFailure int // the number of the first job that did not pass, or zero
 	remindedAt   time.Time
@@ -92,6 +101,9 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 	d := &dispatcher{mesh: m, cfg: cfg, observer: o, hasMore: true, ended: make(chan *attempt), updates: make(chan update)}
 	d.running = map[*attempt]bool{}
 	d.remindedAt = time.Now()
+	d.waiting, d.stopWaiting = context.WithCancelCause(context.WithoutCancel(ctx))
+	defer d.stopWaiting(nil)
+	defer d.watchSecondSignal(ctx)()
 	d.input = readInput(running, jobs)
 	if cfg.Estimate != nil {
 		d.input.jobs = slowestFirst(d.input.jobs, cfg.Estimate)
@@ -106,31 +118,9 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 	err = cmp.Or(err, d.drain(running))
 	o.Progress(d.status())
 	if cfg.Results != nil && d.admitted > 0 && err == nil {
-		for _, pattern := range cfg.Results.Unmatched() {
-			o.Notice(fmt.Sprintf("--return %q matched no file that a job wrote; %s", pattern, glob.Advice))
-		}
+		d.warnUnmatched()
 	}
-	return cmp.Or(err, d.inputErr())
-}
-
-// drain waits for all goroutines after ctx was canceled, and reports every job that may have run.
-func (d *dispatcher) drain(ctx context.Context) (err error) {
-	for len(d.running) > 0 {
-		err = cmp.Or(err, d.finishAttempt(ctx, <-d.ended))
-	}
-	d.preparations.Wait()
-	for _, job := range d.queue {
-		if len(job.failures) == 0 {
-			continue
-		}
-		// It was waiting for a retry, so it must not count as "not run".
-		if last := job.failures[len(job.failures)-1]; last.Verdict == InDoubt {
-			last.Reason = "its worker was lost, and no other worker took over"
-			last.Output.Close() // Only completed attempts of a retried job are printed.
-		}
-		err = cmp.Or(err, d.giveUp(job))
-	}
-	return err
+	return cmp.Or(err, d.inputErr(), d.teardownErr())
 }
 
 // inputErr returns the read error of the input. That field may only be read after the channel was
@@ -177,7 +167,7 @@ func (d *dispatcher) run(ctx context.Context) (err error) {
 		case a := <-d.ended:
 			err = d.finishAttempt(ctx, a)
 		case u := <-d.updates:
-			d.applyUpdate(u)
+			err = d.applyUpdate(u)
 		case <-ticker.C:
 			if !d.discoveredAt.IsZero() {
 				d.refreshPool(ctx)
@@ -227,6 +217,7 @@ func (d *dispatcher) startJobs(ctx context.Context) {
 			continue
 		}
 		a := newAttempt(d.queue[i], w, w.caps, Options{Env: d.cfg.Env, Return: d.cfg.Return})
+		a.live = newLineSplitter(&d.cfg, Lines{Job: a.Job, Worker: w.peer}, func(u update) { d.updates <- u })
 		d.queue = slices.Delete(d.queue, i, i+1)
 		w.running++
 		d.running[a] = true
@@ -247,6 +238,7 @@ func (d *dispatcher) finishAttempt(ctx context.Context, a *attempt) error {
 	a.worker.isContended = false
 	a.mustMove = false
 	d.judgeWorker(a)
+	d.readReports(a)
 	if a.Verdict == OK || ctx.Err() != nil {
 		return d.conclude(a)
 	}

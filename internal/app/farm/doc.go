@@ -7,8 +7,8 @@
 // scheduling state. Three kinds of goroutines report to it over channels:
 //
 //   - The input reader turns lines into jobs, and reads a limited amount ahead (input.go).
-//   - One goroutine per node asks for its capabilities, uploads the source tree (prepare.go), and runs
-//     the setup command (setup.go).
+//   - One goroutine per node asks for its capabilities, uploads the source tree (prepare.go), runs the
+//     setup command (setup.go), and holds the tree until the teardown has run (held_tree.go).
 //   - One goroutine per running job makes the call and classifies its outcome (attempt.go).
 //
 // The dispatcher polls for nodes that have joined or left (pool.go), requeues jobs that were
@@ -20,6 +20,6 @@
 // Any instance of the service can run jobs, as plain calls. A [Worker], which implements "zyre
 // serve", advertises more in its $ping metadata: it states how many jobs it runs concurrently,
 // returns standard error and the exit code, and can run jobs in a copy of the caller's directory
-// (hosted_run.go). Package tree makes that copy, package workspace manages the disk space, and
-// package results returns the files that jobs write.
+// (hosted_run.go), between a setup and a teardown (hosted_setup.go). Package tree makes that copy,
+// package workspace manages the disk space, and package results returns the files that jobs write.
 package farm

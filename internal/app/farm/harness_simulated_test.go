@@ -94,14 +94,26 @@ type run struct {
 	notices  []string
 	results  map[int]Result // by job number, without their output
 	statuses []Status
+	began    time.Time
+	live     []string // for each call of Output: the minute, the job or hook, the stream and the text
 
 	skip        string // the input that IsDone reports as done
 	finishedErr error  // returned by Finished
+	outputErr   error  // returned by Output
 }
 
 func (r *run) IsDone(job *Job) (bool, error) { return job.Input == r.skip, nil }
 func (r *run) Notice(text string)            { r.notices = append(r.notices, text) }
 func (r *run) Progress(s Status)             { r.statuses = append(r.statuses, s) }
+
+func (r *run) Output(lines *Lines) error {
+	label := string(lines.Phase)
+	if lines.Job != nil {
+		label = fmt.Sprint(lines.Job.Number)
+	}
+	r.live = append(r.live, fmt.Sprintf("%v %s %c %q", time.Since(r.began).Round(time.Minute), label, lines.Stream, lines.Text))
+	return r.outputErr
+}
 
 func (r *run) Finished(result *Result) error {
 	stdout, _ := result.Output.Excerpt(Stdout, 1000)
@@ -131,9 +143,9 @@ func (r *run) start(ctx context.Context, caller *servicetest.Host, cfg Config, i
 	}
 	cfg.Peers = func() []zyre.Peer { return m.Node().PeersByGroup("@test") }
 	r.done.Go(func() {
-		began := time.Now()
+		r.began = time.Now()
 		r.err = Run(ctx, m, cfg, input, r)
-		r.took = time.Since(began)
+		r.took = time.Since(r.began)
 	})
 	return r
 }

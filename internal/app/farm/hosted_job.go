@@ -1,9 +1,7 @@
 package farm
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -31,6 +29,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 			return nil, service.Fail(codeNoRun, "the worker no longer has the files of this run")
 		}
 		defer run.users.Done()
+		defer run.tasks.Done()
 		defer context.AfterFunc(run.overQuota, func() { stop(context.Cause(run.overQuota)) })()
 		t.Dir = run.checkout.Tree
 		t.Env = append(t.Env, run.checkout.Env()...)
@@ -43,8 +42,7 @@ func (w *Worker) answerJob(ctx context.Context, r *service.Request) ([]byte, err
 	if w.wasStoppedByShutdown(err) {
 		return nil, service.Fail(codeStopped, "the worker was stopped")
 	}
-	chunk, _ := json.Marshal(end) // Encoding numbers cannot fail.
-	chunk = append([]byte{endMark}, chunk...)
+	chunk := end.chunk()
 	if err == nil {
 		return chunk, nil
 	}
@@ -69,6 +67,7 @@ func (w *Worker) newTask(ctx context.Context, r *service.Request) (*Task, error)
 	r.Body = input
 	t := &Task{Request: r, Options: options, Stdout: markedWriter(ctx, r, stdoutMark), Stderr: markedWriter(ctx, r, stderrMark)}
 	if options.Setup != "" {
+		t.Hook = Setup
 		return t, nil
 	}
 	if t.Job, err = strconv.Atoi(r.Line(jobHeader)); err != nil || t.Job < 1 {
@@ -80,9 +79,8 @@ func (w *Worker) newTask(ctx context.Context, r *service.Request) (*Task, error)
 
 // runInSlot runs a task and handles the files that it has written. The caller must hold a slot.
 func (w *Worker) runInSlot(ctx context.Context, t *Task, run *hostedRun) (exitInfo, error) {
-	if t.Options.Setup != "" {
-		end, err := w.runTask(ctx, t)
-		return end, cmp.Or(run.keepSetupOutput(ctx, err), err)
+	if t.Hook == Setup {
+		return w.runSetup(ctx, t, run)
 	}
 	slot, release := w.numberSlot()
 	defer release()

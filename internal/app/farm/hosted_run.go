@@ -8,9 +8,9 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/app/farm/workspace"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
@@ -36,6 +36,15 @@ type hostedRun struct {
 	overQuota context.Context // canceled if the checkout outgrows the workspace
 	users     sync.WaitGroup  // the call to treeEndpoint and the running jobs
 	isReady   bool            // all files have arrived; guarded by Worker.mu
+
+	origin   string
+	hasSetup bool                        // the caller has announced a setup
+	setup    atomic.Pointer[hostedSetup] // set when that starts; its fields may be read once tasks is done
+	tasks    sync.WaitGroup              // what must finish before the teardown
+	ending   context.Context             // canceled when the run accepts no more jobs
+	end      context.CancelFunc
+	ended    chan struct{}     // closed after the teardown
+	tell     func(text string) // sends a notice to the caller, if it is still there
 }
 
 // A runKey includes the caller, so that no other node can use a run's tree.
@@ -47,51 +56,60 @@ type runKey struct {
 func keyOf(r *service.Request) runKey { return runKey{r.Caller, r.Line(runHeader)} }
 
 // answerTree copies the caller's tree into a checkout, and holds that until the caller cancels the
-// call.
+// call or ends the run, or the worker shuts down.
 func (w *Worker) answerTree(ctx context.Context, r *service.Request) ([]byte, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(w.closing, cancel)()
-	err := w.hostRun(ctx, r)
+	run := &hostedRun{hasSetup: r.Line(setupHeader) != "", ended: make(chan struct{})}
+	defer close(run.ended)
+	run.tell = func(text string) { _ = r.Send(ctx, append([]byte{noticeMark}, text...)) }
+	run.ending, run.end = context.WithCancel(ctx)
+	defer run.end()
+	defer context.AfterFunc(w.closing, run.end)()
+	run.users.Add(1)
+	defer run.users.Done()
+	defer w.unregister(r, run)
+	err := w.hostRun(run.ending, r, run)
+	wasEnded := run.ending.Err() != nil
+	w.rejectJobs(run)
+	if run.hasSetup {
+		w.undoSetup(ctx, r, run)
+	}
 	switch {
 	case errors.Is(err, workspace.ErrFull):
 		return nil, service.ErrBusy
-	case ctx.Err() != nil:
+	case wasEnded:
 		return nil, nil
 	}
 	return nil, err
 }
 
-func (w *Worker) hostRun(ctx context.Context, r *service.Request) error {
-	w.unpacking <- struct{}{}
-	manifest, err := tree.Unpack(r.Body)
-	<-w.unpacking
+// hostRun prepares the tree of a run, and then accepts its jobs until ctx is canceled or the tree
+// outgrows the workspace.
+func (w *Worker) hostRun(ctx context.Context, r *service.Request, run *hostedRun) error {
+	order, err := w.parseTree(r, run)
 	if err != nil {
 		return err
 	}
-	origin, err := url.PathUnescape(r.Line(originHeader))
-	if err != nil {
-		return err
+	if run.hasSetup {
+		if err := w.awaitTeardowns(ctx, run.origin, run.tell); err != nil {
+			return err
+		}
 	}
-	if r.Line(setupHeader) != "" {
-		origin = "setup@" + origin // Runs without a setup must neither see nor remove its output.
-	}
-	checkout, err := w.cfg.Workspace.Acquire(ctx, origin, manifest.DiskUsage())
-	if err != nil {
+	if run.checkout, err = w.cfg.Workspace.Acquire(ctx, run.origin, run.manifest.DiskUsage()); err != nil {
 		return err
 	}
 	incoming, files := io.Pipe()
 	defer incoming.Close()
 	defer context.AfterFunc(ctx, func() { _ = incoming.Close() })()
 	overQuota, stopJobs := context.WithCancelCause(context.Background())
-	run := &hostedRun{checkout: checkout, manifest: manifest, files: files, overQuota: overQuota}
-	run.users.Add(1)
-	defer run.users.Done()
+	run.files = files
+	run.overQuota = overQuota
 	synced := make(chan struct{})
 	w.monitors.Go(func() { w.monitor(run, synced, stopJobs) })
+	if run.checkout.LostCache {
+		run.tell("deleted the build cache of this directory to make space")
+	}
 	w.register(r, run, false)
-	defer w.unregister(r)
-	if err := syncTree(ctx, r, manifest, checkout, incoming); err != nil {
+	if err := run.syncTree(ctx, r, order, incoming); err != nil {
 		_ = incoming.CloseWithError(err) // This fails an upload in progress with the same reason.
 		return err
 	}
@@ -108,9 +126,31 @@ func (w *Worker) hostRun(ctx context.Context, r *service.Request) error {
 	}
 }
 
+// parseTree stores the manifest and the origin of a request in run, and returns the order of its files.
+func (w *Worker) parseTree(r *service.Request, run *hostedRun) (order []byte, err error) {
+	order, packed, ok := cutPrefix(r.Body, r.Line(orderHeader))
+	if !ok {
+		return nil, errors.New("malformed order of files")
+	}
+	r.Body = nil // It would become the standard input of the teardown.
+	w.unpacking <- struct{}{}
+	run.manifest, err = tree.Unpack(packed)
+	<-w.unpacking
+	if err != nil {
+		return nil, err
+	}
+	run.origin, err = url.PathUnescape(r.Line(originHeader))
+	if run.hasSetup {
+		run.origin = "setup@" + run.origin // Runs without a setup must neither see nor remove its output.
+	}
+	return order, err
+}
+
 // syncTree makes a checkout equal to the caller's tree. It asks the caller only for the files that no
 // local checkout has.
-func syncTree(ctx context.Context, r *service.Request, manifest *tree.Manifest, checkout *workspace.Checkout, incoming io.Reader) error {
+func (run *hostedRun) syncTree(ctx context.Context, r *service.Request, order []byte, incoming io.Reader) error {
+	manifest := run.manifest
+	checkout := run.checkout
 	root, err := os.OpenRoot(checkout.Tree)
 	if err != nil {
 		return err
@@ -128,29 +168,21 @@ func syncTree(ctx context.Context, r *service.Request, manifest *tree.Manifest, 
 	for _, other := range similar {
 		_ = other.Close() // It was only read.
 	}
-	if err != nil || wanted.IsEmpty() {
-		return err
-	}
-	if err := r.Send(ctx, append([]byte{wantedMark}, wanted...)); err != nil {
-		return err
-	}
-	return manifest.Receive(ctx, root, wanted, incoming)
-}
-
-// keepSetupOutput records what the setup command has added to the tree, so that the next run keeps
-// it. After a failure, that run starts from scratch, because the kept files may be the cause.
-func (run *hostedRun) keepSetupOutput(ctx context.Context, setupErr error) error {
-	if errors.As(setupErr, new(*execute.FailedError)) {
-		return run.checkout.Keep(nil)
-	}
-	if setupErr != nil {
-		return nil // It was interrupted, so the output of the previous setup is still the best.
-	}
-	added, err := run.manifest.Extras(context.WithoutCancel(ctx), run.checkout.Tree)
 	if err != nil {
 		return err
 	}
-	return run.checkout.Keep(added)
+	if !wanted.IsEmpty() {
+		if err := r.Send(ctx, append([]byte{wantedMark}, wanted...)); err != nil {
+			return err
+		}
+		if err := manifest.Receive(ctx, root, wanted, incoming); err != nil {
+			return err
+		}
+	}
+	if len(order) == 0 {
+		return nil
+	}
+	return manifest.ApplyOrder(ctx, root, order)
 }
 
 // monitor stops the jobs of a run whose checkout outgrows the workspace, and releases the checkout
@@ -178,11 +210,20 @@ func (w *Worker) monitor(run *hostedRun, synced <-chan struct{}, stopJobs contex
 	}
 }
 
-// unregister makes the worker reject further jobs and files of a run.
-func (w *Worker) unregister(r *service.Request) {
+// rejectJobs makes the worker reject further jobs and files of a run. The lock ensures that no job is
+// still about to join it.
+func (w *Worker) rejectJobs(run *hostedRun) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	delete(w.runs, keyOf(r))
+	run.end()
+}
+
+func (w *Worker) unregister(r *service.Request, run *hostedRun) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.runs[keyOf(r)] == run {
+		delete(w.runs, keyOf(r))
+	}
 }
 
 // register makes the worker accept the files of a run or, once it is ready, its jobs.
@@ -198,10 +239,11 @@ func (w *Worker) joinRun(r *service.Request) *hostedRun {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	run := w.runs[keyOf(r)]
-	if run == nil || !run.isReady || run.overQuota.Err() != nil {
+	if run == nil || !run.isReady || run.overQuota.Err() != nil || run.ending.Err() != nil {
 		return nil
 	}
 	run.users.Add(1)
+	run.tasks.Add(1)
 	return run
 }
 
@@ -209,7 +251,7 @@ func (w *Worker) joinRun(r *service.Request) *hostedRun {
 func (w *Worker) answerFiles(_ context.Context, r *service.Request) ([]byte, error) {
 	w.mu.Lock()
 	run := w.runs[keyOf(r)]
-	isExpected := run != nil && !run.isReady
+	isExpected := run != nil && !run.isReady && run.ending.Err() == nil
 	w.mu.Unlock()
 	if !isExpected {
 		return nil, service.Fail(codeNoRun, "the worker has not requested any files")

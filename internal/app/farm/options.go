@@ -1,6 +1,7 @@
 package farm
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -16,17 +17,41 @@ const maxOptions = 64 << 10
 
 // Each option is encoded as one of these bytes, its text, and NUL.
 const (
-	envOption    = 'e'
-	returnOption = 'r'
-	setupOption  = 's'
+	envOption      = 'e'
+	returnOption   = 'r'
+	setupOption    = 's'
+	teardownOption = 't'
 )
 
-// Options change how a Worker runs jobs. Released workers do not support them.
+// Options change how a Worker runs jobs. Workers advertise which of them they support.
 type Options struct {
-	Env    []string  // NAME=VALUE
-	Return glob.List // the files to send back after each job; needs a tree
-	Setup  string    // a shell command line that each worker runs first; needs a tree
+	Env      []string  // NAME=VALUE
+	Return   glob.List // the files to send back after each job; needs a tree
+	Setup    string    // a shell command line that each worker runs first; needs a tree
+	Teardown string    // a shell command line that each worker runs last, if it has started the setup
 }
+
+// A Hook is a command line that a worker runs once in a run. Its value is the name of its flag.
+type Hook string
+
+// The hooks.
+const (
+	Setup    Hook = "setup"
+	Teardown Hook = "teardown"
+)
+
+// script returns the command line of a hook, or nothing for the empty Hook.
+func (o Options) script(hook Hook) string {
+	switch hook {
+	case Setup:
+		return o.Setup
+	case Teardown:
+		return o.Teardown
+	}
+	return ""
+}
+
+func (o Options) hasHooks() bool { return o.Setup != "" || o.Teardown != "" }
 
 var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
@@ -63,15 +88,15 @@ func checkVariable(variable string) error {
 // Check returns an error if the options are too large to send.
 func (o Options) Check() error {
 	if len(o.encode()) > maxOptions {
-		return fmt.Errorf("--env, --return and --setup exceed %d KiB together: move long values to a file", maxOptions>>10)
+		return fmt.Errorf("--env, --return, --setup and --teardown exceed %d KiB together: move long values to a file", maxOptions>>10)
 	}
 	return nil
 }
 
 // needsPermission reports whether the options could bypass checks in the worker's own command.
-func (o Options) needsPermission() bool { return o.Setup != "" || len(o.Env) > 0 }
+func (o Options) needsPermission() bool { return o.hasHooks() || len(o.Env) > 0 }
 
-func (o Options) needsTree() bool { return o.Setup != "" || len(o.Return) > 0 }
+func (o Options) needsTree() bool { return o.hasHooks() || len(o.Return) > 0 }
 
 func (o Options) encode() (b []byte) {
 	add := func(kind byte, texts ...string) {
@@ -84,21 +109,22 @@ func (o Options) encode() (b []byte) {
 	if o.Setup != "" {
 		add(setupOption, o.Setup)
 	}
+	if o.Teardown != "" {
+		add(teardownOption, o.Teardown)
+	}
 	return b
 }
 
 // splitRequest validates the options at the start of a job's request, and returns them and the rest.
 // size is the value of optionsHeader.
 func splitRequest(body []byte, size string) (o Options, input []byte, _ error) {
-	if size == "" {
-		return o, body, nil
-	}
-	n, err := strconv.Atoi(size)
-	if err != nil || n < 0 || n > min(len(body), maxOptions) {
+	encoded, input, ok := cutPrefix(body, size)
+	if !ok || len(encoded) > maxOptions {
 		return o, nil, errors.New("malformed job options")
 	}
+	var err error
 	var patterns []string
-	for option := range strings.FieldsFuncSeq(string(body[:n]), func(r rune) bool { return r == 0 }) {
+	for option := range strings.FieldsFuncSeq(string(encoded), func(r rune) bool { return r == 0 }) {
 		switch text := option[1:]; option[0] {
 		case envOption:
 			err = checkVariable(text)
@@ -107,6 +133,8 @@ func splitRequest(body []byte, size string) (o Options, input []byte, _ error) {
 			patterns = append(patterns, text)
 		case setupOption:
 			o.Setup = text
+		case teardownOption:
+			o.Teardown = text
 		default:
 			err = fmt.Errorf("unknown job option %q: upgrade zyre on the worker", option[0])
 		}
@@ -115,5 +143,14 @@ func splitRequest(body []byte, size string) (o Options, input []byte, _ error) {
 		}
 	}
 	o.Return, err = glob.Parse(patterns)
-	return o, body[n:], err
+	return o, input, err
+}
+
+// cutPrefix splits a request after as many bytes as a header states. size is empty without that header.
+func cutPrefix(body []byte, size string) (prefix, rest []byte, ok bool) {
+	n, err := strconv.Atoi(cmp.Or(size, "0"))
+	if err != nil || n < 0 || n > len(body) {
+		return nil, nil, false
+	}
+	return body[:n], body[n:], true
 }

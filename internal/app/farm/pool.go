@@ -93,12 +93,16 @@ func (w *worker) markBusy() {
 	}
 }
 
-// An update is a message from a preparation goroutine to the dispatcher. Besides worker, exactly one field is set.
+// An update is a message to the dispatcher from the goroutine of a preparation or an attempt. Exactly
+// one of notice, lines, caps and err is set.
 type update struct {
 	worker *worker
 	notice string        // a message for the user
+	lines  *Lines        // output for the user
 	caps   *capabilities // the worker is ready
 	err    error         // the worker accepts no more jobs
+
+	hasTeardownFailed bool // accompanies a notice
 }
 
 // refreshPool adds the nodes that now offer the service, drops those that no longer do, and
@@ -135,14 +139,18 @@ func (d *dispatcher) prepare(ctx context.Context, w *worker) {
 	w.release = cancel
 	report := func(u update) {
 		u.worker = w
+		var obsolete <-chan struct{} // Messages for the user never are.
+		if u.caps != nil || u.err != nil {
+			obsolete = ctx.Done()
+		}
 		select {
 		case d.updates <- u:
-		case <-ctx.Done():
+		case <-obsolete:
 		}
 	}
 	d.preparations.Go(func() {
 		defer cancel()
-		s := preparation{mesh: d.mesh, cfg: &d.cfg, worker: w, report: report}
+		s := preparation{mesh: d.mesh, cfg: &d.cfg, worker: w, report: report, waiting: d.waiting}
 		if err := s.run(ctx); err != nil && ctx.Err() == nil {
 			report(update{err: err})
 		}
@@ -156,9 +164,14 @@ func (d *dispatcher) drop(w *worker) {
 	d.workers = slices.DeleteFunc(d.workers, func(other *worker) bool { return other == w })
 }
 
-func (d *dispatcher) applyUpdate(u update) {
+func (d *dispatcher) applyUpdate(u update) error {
 	w := u.worker
+	if u.hasTeardownFailed {
+		d.failedTeardowns++
+	}
 	switch {
+	case u.lines != nil:
+		return d.observer.Output(u.lines)
 	case u.caps != nil:
 		d.markReady(w, *u.caps)
 	case errors.Is(u.err, errLost):
@@ -176,6 +189,7 @@ func (d *dispatcher) applyUpdate(u update) {
 	default:
 		d.observer.Notice(u.notice)
 	}
+	return nil
 }
 
 func (d *dispatcher) markReady(w *worker, caps capabilities) {
@@ -185,7 +199,7 @@ func (d *dispatcher) markReady(w *worker, caps capabilities) {
 	if w.slots > 1 && results.AreAmbiguous(d.cfg.Return) {
 		w.slots = 1
 		d.observer.Notice(fmt.Sprintf("%s runs one job at a time, so that returned files are not mixed up; "+
-			"to use its %d slots, put {job} or {slot} in every --return pattern, not next to a *", w.label(), caps.slots))
+			"to use its %d slots, put {job} or {slot} in every pattern of --return and --junit-from, not next to a *", w.label(), caps.slots))
 	}
 	if !d.hadWorker {
 		d.hadWorker = true

@@ -8,8 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/url"
-	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -34,8 +32,9 @@ var (
 	errNoWorkspace     = errors.New("it was started without --workspace")
 	errPingTimeout     = errors.New("it timed out when asked which options it supports")
 	errNoEndpoint      = errors.New("it is not accepting files at the moment")
-	errNoOptions       = errors.New("it does not support --return, --setup or --env: upgrade zyre on that worker")
-	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup and --env need")
+	errNoOptions       = errors.New("it does not support --return, --junit-from, --setup, --teardown or --env: upgrade zyre on that worker")
+	errSetupNotAllowed = errors.New("it was started without --allow-setup, which --setup, --teardown and --env need")
+	errNoTeardown      = errors.New("it does not support --teardown: upgrade zyre on that worker")
 	errShuttingDown    = errors.New("it is shutting down")
 )
 
@@ -44,7 +43,9 @@ type capabilities struct {
 	isFarmWorker bool   // it is a Worker; any other instance gets plain calls
 	hasWorkspace bool   // it is a Worker that accepts trees
 	hasOptions   bool   // it is a Worker that understands Options
-	allowsSetup  bool   // it accepts Options.Setup and Options.Env
+	allowsSetup  bool   // it accepts Options.Env and the hooks
+	hasTeardown  bool   // it understands Options.Teardown, and has endEndpoint
+	hasOrder     bool   // it keeps the order in which files were modified
 	slots        int    // the concurrent jobs that a Worker advertises
 	runID        string // identifies the uploaded tree on that node; empty without a tree
 }
@@ -59,6 +60,8 @@ func (c capabilities) check(cfg *Config) error {
 		return errNoOptions
 	case cfg.needsPermission() && !c.allowsSetup:
 		return errSetupNotAllowed
+	case cfg.Teardown != "" && !c.hasTeardown:
+		return errNoTeardown
 	}
 	return nil
 }
@@ -69,6 +72,8 @@ type preparation struct {
 	cfg    *Config
 	worker *worker
 	report func(update)
+
+	waiting context.Context // see dispatcher.waiting
 }
 
 // run reports the node's capabilities once it is ready. With a tree, it then blocks until the node
@@ -144,6 +149,8 @@ func parseCapabilities(answer []byte, id zyre.ID) capabilities {
 		hasWorkspace: pong.Metadata[workspaceKey] != "",
 		hasOptions:   pong.Metadata[optionsKey] != "",
 		allowsSetup:  pong.Metadata[setupKey] != "",
+		hasTeardown:  pong.Metadata[teardownKey] != "",
+		hasOrder:     pong.Metadata[orderKey] != "",
 		slots:        slots,
 	}
 }
@@ -155,38 +162,6 @@ var errLost = errors.New("the connection was lost")
 func isConnectionLost(err error) bool {
 	wasCutOff := errors.Is(err, service.ErrInDoubt) && !errors.Is(err, context.DeadlineExceeded)
 	return wasCutOff || errors.Is(err, service.ErrNoInstance)
-}
-
-// holdTree sends the manifest and the files that the node asks for. The call then stays open, which
-// keeps the tree checked out. holdTree returns why the call ended.
-func (s *preparation) holdTree(ctx context.Context, caps capabilities) error {
-	host, _ := os.Hostname() // Without a host name, callers may reuse each other's checkouts, which is only slower.
-	opts := append(s.worker.options(), service.Line(runHeader, caps.runID))
-	if s.cfg.Setup != "" {
-		opts = append(opts, service.Line(setupHeader, "1"))
-	}
-	origin := service.Line(originHeader, url.PathEscape(host+":"+s.cfg.Tree.Dir))
-	for chunk, err := range s.mesh.Stream(ctx, s.cfg.Service+treeEndpoint, s.cfg.Tree.Packed, append(opts, origin)...) {
-		switch {
-		case err != nil:
-			return simplifyError(err)
-		case len(chunk) == 0:
-		case chunk[0] == readyMark:
-			if err := s.runSetup(ctx, caps); err != nil {
-				return err
-			}
-			s.report(update{caps: &caps})
-		case chunk[0] == wantedMark:
-			err := s.upload(ctx, chunk[1:], opts)
-			failure, isFailure := errors.AsType[*service.Failure](err)
-			// If the worker aborted the transfer, the next element of this stream has the real reason.
-			workerAborted := isFailure && failure.Code == codeNoRun
-			if err != nil && !workerAborted {
-				return simplifyError(err)
-			}
-		}
-	}
-	return errShuttingDown
 }
 
 // simplifyError reduces the error of a call to what the dispatcher or the user needs.

@@ -1,6 +1,7 @@
 package farm
 
 import (
+	"encoding/json"
 	"strings"
 	"time"
 )
@@ -10,12 +11,13 @@ const (
 	jobEndpoint   = ".zyre-job"
 	treeEndpoint  = ".zyre-tree"
 	filesEndpoint = ".zyre-files"
+	endEndpoint   = ".zyre-end"
 )
 
 // IsTreeEndpoint reports whether a full endpoint name belongs to the tree transfer. Calls to these
 // endpoints are not jobs, so statistics leave them out.
 func IsTreeEndpoint(name string) bool {
-	return strings.HasSuffix(name, treeEndpoint) || strings.HasSuffix(name, filesEndpoint)
+	return strings.HasSuffix(name, treeEndpoint) || strings.HasSuffix(name, filesEndpoint) || strings.HasSuffix(name, endEndpoint)
 }
 
 // The keys of a Worker's $ping metadata.
@@ -24,6 +26,8 @@ const (
 	workspaceKey = "zyre-workspace" // "1" if it accepts trees
 	optionsKey   = "zyre-options"   // "1" if it understands Options
 	setupKey     = "zyre-setup"     // "1" if it allows Options.Setup and Options.Env
+	teardownKey  = "zyre-teardown"  // "1" if it has endEndpoint, and understands Options.Teardown
+	orderKey     = "zyre-order"     // "1" if it understands orderHeader
 )
 
 // The request headers, which package service calls lines.
@@ -34,6 +38,7 @@ const (
 	timeoutHeader = "x-timeout" // the job's time limit in milliseconds
 	optionsHeader = "x-options" // the size of the encoded Options that precede the job's input
 	setupHeader   = "x-setup"   // "1" for the tree of a run that has a setup command
+	orderHeader   = "x-order"   // the size of the tree.Snapshot.Order that precedes the manifest
 )
 
 // The first byte of each chunk of a response identifies its type. Package results defines two more.
@@ -43,6 +48,7 @@ const (
 	endMark    = 'x' // an exitInfo as JSON
 	wantedMark = 'w' // a tree.Wanted
 	readyMark  = 'r' // no payload: the tree is ready
+	noticeMark = 'n' // a message about the run, for the user
 )
 
 // The status codes of failed calls.
@@ -54,11 +60,17 @@ const (
 	codeFailed     = 500 // the job failed; its exitInfo was sent first
 )
 
-// An exitInfo is the last chunk of the response to a job that ran.
+// An exitInfo is the last chunk of the response to a job that ran, and to the tree of a run with a setup.
 type exitInfo struct {
-	Exit       int   `json:"exit"` // noExit if the command did not start or was stopped
-	Millis     int64 `json:"ms"`
-	NotStarted bool  `json:"not_started,omitempty"` // so it is safe to run the job elsewhere
+	Exit       int    `json:"exit"` // noExit if the command did not start or was stopped
+	Millis     int64  `json:"ms"`
+	NotStarted bool   `json:"not_started,omitempty"` // so it is safe to run the job elsewhere
+	Error      string `json:"error,omitempty"`       // why a teardown failed; a job fails its call instead
+}
+
+func (e exitInfo) chunk() []byte {
+	text, _ := json.Marshal(e) // Encoding numbers and strings cannot fail.
+	return append([]byte{endMark}, text...)
 }
 
 // noExit means that a job's exit code is unknown.

@@ -80,7 +80,7 @@ func TestAPlainCallTimesOutAsAFailure(t *testing.T) {
 func addMock(lan *zyretest.LAN, handleTree service.Handler) *service.Mesh {
 	m := servicetest.AddHost(lan, "mock").Mesh
 	succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
-	servicetest.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1"})))
+	servicetest.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", orderKey: "1"})))
 	servicetest.Must(m.Serve("test"+jobEndpoint, succeed))
 	servicetest.Must(m.Serve("test"+treeEndpoint, handleTree))
 	return m

@@ -9,20 +9,25 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/farm/workspace"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// A Task is a plain call, a job or a setup command that has acquired a slot on a Worker.
+// A Task is a plain call, a job or a hook that a Worker runs.
 type Task struct {
 	*service.Request
 	Job     int      // the job's number; otherwise zero
-	Options Options  // from the caller; if Setup is set, it replaces the worker's command
+	Hook    Hook     // if set, that line of Options replaces the worker's command
+	Options Options  // from the caller
 	Dir     string   // working directory; empty without a tree
 	Env     []string // variables that the worker adds, which override those in Options
 	Stdout  io.Writer
 	Stderr  io.Writer // nil for a plain call, whose response is a single stream
+
+	Adopt func(*execute.Background) // receives the background processes of a setup; otherwise nil
 }
 
 // WorkerConfig is the configuration of a Worker.
@@ -30,7 +35,7 @@ type WorkerConfig struct {
 	Service    string
 	Slots      int                  // limit on concurrent tasks
 	Workspace  *workspace.Workspace // if nil, the worker accepts no trees
-	AllowSetup bool                 // accept Options.Setup and Options.Env
+	AllowSetup bool                 // accept Options.Env and the hooks
 	// Run performs a task. If ctx is canceled first, it must return context.Cause(ctx). It reports a
 	// nonzero exit code as an *execute.FailedError, and a failure to start as an *execute.StartError.
 	Run func(ctx context.Context, t *Task) error
@@ -41,6 +46,7 @@ type WorkerConfig struct {
 // A Worker offers a service both to plain callers and to Run. They share its slots.
 type Worker struct {
 	cfg          WorkerConfig
+	guard        *access.Guard      // nil in an open mesh
 	services     []*service.Service // in the order in which Close closes them
 	slots        chan struct{}      // semaphore; a channel serves its waiters in FIFO order
 	unpacking    chan struct{}      // semaphore that limits the memory for parsing manifests
@@ -56,7 +62,7 @@ type Worker struct {
 // Serve starts a worker, which must be closed. If the service name includes an endpoint, the worker
 // accepts only plain calls.
 func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
-	w := &Worker{cfg: cfg, slots: make(chan struct{}, cfg.Slots), runs: map[runKey]*hostedRun{}}
+	w := &Worker{cfg: cfg, guard: hooks.Guard(m.Node()), slots: make(chan struct{}, cfg.Slots), runs: map[runKey]*hostedRun{}}
 	w.unpacking = make(chan struct{}, 1)
 	w.closing, w.beginClosing = context.WithCancel(context.Background())
 	var err error
@@ -79,12 +85,15 @@ func Serve(m *service.Mesh, cfg WorkerConfig) (*Worker, error) {
 	}
 	if cfg.Workspace != nil {
 		metadata[workspaceKey] = "1"
+		metadata[orderKey] = "1"
+		metadata[teardownKey] = "1"
 	}
 	serve("", w.answerCall, service.Parallel(cfg.Slots), service.Metadata(metadata))
 	// Package service gives one caller at most a quarter of an endpoint's concurrency, but a single
 	// run must be able to fill all slots.
 	serve(jobEndpoint, w.answerJob, service.Parallel(4*(cfg.Slots+spareCalls)))
 	if cfg.Workspace != nil {
+		serve(endEndpoint, w.answerEnd)
 		serve(filesEndpoint, w.answerFiles)
 		serve(treeEndpoint, w.answerTree)
 	}

@@ -56,6 +56,25 @@ func TestJobOptionsBetweenReleases(t *testing.T) {
 	})
 }
 
+func TestReleasedWorkersReturnJUnitReportsButRunNoTeardown(t *testing.T) {
+	eachRelease(t, "job options", func(m *mesh, old string) {
+		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
+		m.write("src/template", []byte(`<testsuite><testcase name="a"/><testcase name="b"/></testsuite>`))
+		m.join(old, "serve", "test", "--workspace=jobs", "--allow-setup", "--", "sh", "-c", "cp template r.xml; echo copied")
+		call := m.start(current, "call", "test", "--each", "--with=src", "--junit=all.xml", "--junit-from=r.xml", "--live", wait)
+		fmt.Fprintln(call.In, "one")
+		m.endInput(call, fields{"type": "OUTPUT", "text": "copied"}, fields{"type": "SUMMARY", "ok": 1, "tests": 2})
+
+		call = m.start(current, "call", "test", "--each", "--with=src", "--teardown=true", "--wait=5s")
+		fmt.Fprintln(call.In, "one")
+		m.closeInput(call)
+		summary := call.Expect(fields{"type": "SUMMARY", "not_run": 1})
+		if call.Wait() == nil || !strings.Contains(fmt.Sprint(summary["error"]), "does not support --teardown") {
+			m.Errorf("got %v", summary)
+		}
+	})
+}
+
 // An older worker would ignore the options, or pass them to its command as input.
 func TestReleasedWorkersGetNoJobsWithOptions(t *testing.T) {
 	eachReleaseWithout(t, "job options", "farm", func(m *mesh, old string) {

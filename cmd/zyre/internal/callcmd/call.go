@@ -46,18 +46,22 @@ retried on another node only with --idempotent. Output that was already printed
 is not repeated; if the second node's output differs from it, the call fails.
 
 --each runs one job for each line of standard input, spread over all workers. It
-prints each job as it finishes, and lists the failures at the end. --timeout
-applies to each job. A job that passes after a retry is reported as flaky.
---resume skips the jobs that are already in the --joblog file; add --idempotent
-to rerun those that did not pass. If that file contains durations from an
-earlier run, the slowest jobs start first.
+prints each job as it finishes, or each line immediately with --live, and lists
+the failures at the end. --timeout applies to each job. A job that passes after
+a retry is reported as flaky. --resume skips the jobs that are already in the
+--joblog file; add --idempotent to rerun those that did not pass. If that file
+contains durations from an earlier run, the slowest jobs start first.
 
 --with copies a directory to each worker that was started with --workspace. It
 leaves out .git, files that git ignores, and the mesh's secret keys. --return
 fetches files that the jobs write, and saves them in zyre-results/JOB-NUMBER,
-replacing the results of earlier runs. --setup and --env require workers that
-were started with --allow-setup. --env, --include and --return may be repeated.
-In a glob, ** matches any number of directories.`,
+replacing the results of earlier runs. --junit-from fetches the JUnit files that
+the jobs write, so that --junit and the summary list each test. In a glob, **
+matches any number of directories, and {slot} stands for $ZYRE_JOB_SLOT.
+
+Servers that --setup starts run until the end, when --teardown runs, even after
+Ctrl-C. Both, and --env, require workers that were started with --allow-setup.
+--env, --include, --junit-from and --return may be repeated.`,
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
   zyre call status --all --json

@@ -21,9 +21,13 @@ import (
 // callEach makes a call for each line of standard input.
 func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name string) (err error) {
 	e := &f.each
+	keptResults := ""
+	if e.keepsResults {
+		keptResults = e.results
+	}
 	output, err := report.Open(report.Config{
 		Service: name, Raw: f.raw, JUnit: e.junit, Log: e.joblog, Resume: e.resume, Idempotent: f.idempotent,
-		Secrets: redact.Env(e.options.Env), Results: e.results,
+		Secrets: redact.Env(e.options.Env), Results: keptResults, Reports: e.reports, Live: e.live,
 		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(),
 	})
 	if err != nil {
@@ -32,7 +36,7 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	defer func() { err = errors.Join(err, output.Close()) }()
 	cfg := farm.Config{
 		Service: name, Options: e.options, Jobs: e.jobs, Timeout: f.timeout, Wait: f.wait,
-		Idempotent: f.idempotent, Retries: e.retries, FailFast: e.failFast,
+		Idempotent: f.idempotent, Retries: e.retries, FailFast: e.failFast, Live: e.live, Reports: e.reports,
 		Estimate: output.Estimate(), Remind: !console.IsTerminal(cmd.ErrOrStderr()),
 	}
 	treeID := ""
@@ -44,8 +48,8 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 		treeID = cfg.Tree.ID()
 	}
 	if len(cfg.Return) > 0 {
-		if cfg.Results, err = results.Open(e.results, cfg.Return, e.resume); err != nil {
-			return fmt.Errorf("--results %s: %w", e.results, err)
+		if cfg.Results, err = e.openResults(); err != nil {
+			return err
 		}
 		defer cfg.Results.Close()
 		output.Track(cfg.Results)
@@ -72,6 +76,17 @@ func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name stri
 	})
 }
 
+func (e *eachFlags) openResults() (*results.Dir, error) {
+	if !e.keepsResults {
+		return results.OpenTemporary(e.options.Return)
+	}
+	dir, err := results.Open(e.results, e.options.Return, e.resume)
+	if err != nil {
+		return nil, fmt.Errorf("--results %s: %w", e.results, err)
+	}
+	return dir, nil
+}
+
 // snapshot copies the directory of --with, and reports what it leaves out.
 func (e *eachFlags) snapshot(cmd *cobra.Command, flags *cli.MeshFlags, output *report.Report) (*tree.Snapshot, error) {
 	log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
@@ -83,7 +98,7 @@ func (e *eachFlags) snapshot(cmd *cobra.Command, flags *cli.MeshFlags, output *r
 		Secrets: flags.Secrets(),
 		Include: e.include,
 	}
-	if len(e.returns) > 0 {
+	if e.keepsResults {
 		filter.Results = e.results
 	}
 	s, err := tree.Take(cmd.Context(), e.with, filter)

@@ -19,15 +19,16 @@ const defaultResults = "zyre-results"
 
 // eachFlags holds the flags of "zyre call --each".
 type eachFlags struct {
-	on, resume, failFast   bool
-	jobs, retries          int
-	with, junit, joblog    string
-	results, setup         string
-	env, returns, includes []string
+	on, resume, failFast, live        bool
+	jobs, retries                     int
+	with, junit, joblog               string
+	results, setup, teardown          string
+	env, returns, includes, junitFrom []string
 
-	// The parsed values of setup, env, returns and includes.
-	options farm.Options
-	include glob.List
+	// The parsed values of the flags.
+	options          farm.Options
+	include, reports glob.List
+	keepsResults     bool // returned files are stored in results, and not in a temporary directory
 }
 
 func (e *eachFlags) add(fs *pflag.FlagSet) {
@@ -35,6 +36,8 @@ func (e *eachFlags) add(fs *pflag.FlagSet) {
 	fs.IntVar(&e.jobs, "jobs", 0, "run up to `N` jobs concurrently (default: no limit)")
 	cli.PathVar(fs, &e.with, "with", "run the jobs in a copy of this `directory`")
 	cli.PathVar(fs, &e.junit, "junit", "write the results to this `file` as JUnit XML")
+	fs.StringArrayVar(&e.junitFrom, "junit-from", nil, "merge the jobs' JUnit files that match this `glob`")
+	fs.BoolVar(&e.live, "live", false, "print each line of output as it is produced")
 	cli.PathVar(fs, &e.joblog, "joblog", "write a line to this `file` for each finished job")
 	fs.BoolVar(&e.resume, "resume", false, "skip the jobs that are already in the job log")
 	fs.BoolVar(&e.failFast, "fail-fast", false, "stop the run as soon as a job has failed")
@@ -43,14 +46,15 @@ func (e *eachFlags) add(fs *pflag.FlagSet) {
 	fs.StringArrayVar(&e.returns, "return", nil, "fetch each job's output files that match this `glob`")
 	cli.PathVar(fs, &e.results, "results", "`directory` for returned files (default: "+defaultResults+")")
 	fs.StringVar(&e.setup, "setup", "", "run this shell `command` on each worker before its jobs")
+	fs.StringVar(&e.teardown, "teardown", "", "run this shell `command` on each worker at the end")
 	fs.StringArrayVar(&e.env, "env", nil, "pass this `variable` to the jobs: NAME or NAME=VALUE")
 }
 
 // checkEach returns an error for flags and arguments that cannot be combined.
 func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 	e := &f.each
-	needTree := []string{"include", "return", "results", "setup"}
-	for _, name := range append([]string{"jobs", "with", "junit", "joblog", "resume", "fail-fast", "retries", "env"}, needTree...) {
+	needTree := []string{"include", "return", "results", "setup", "teardown", "junit-from"}
+	for _, name := range append([]string{"jobs", "with", "junit", "joblog", "resume", "fail-fast", "retries", "env", "live"}, needTree...) {
 		if fs.Changed(name) && !e.on {
 			return console.Usagef("--%s needs --each, which reads the jobs from standard input", name)
 		}
@@ -78,6 +82,10 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 		return console.Usagef("--retries %d: must be between 0 and %d", e.retries, farm.MaxRetries)
 	case e.resume && e.joblog == "":
 		return console.Usagef("--resume needs --joblog: pass the job log of the earlier run")
+	case len(e.reports) > 0 && e.junit == "":
+		return console.Usagef("--junit-from needs --junit, the file for the merged report")
+	case e.live && f.raw:
+		return console.Usagef("--live prefixes each line with its job, so it cannot be combined with --raw")
 	case e.junit != "" && e.junit == e.joblog:
 		return console.Usagef("--junit and --joblog must be different files")
 	case e.with == "":
@@ -96,12 +104,20 @@ func (f *callFlags) checkEach(fs *pflag.FlagSet, args []string) error {
 }
 
 func (e *eachFlags) parse() (err error) {
+	// A run with a job log may be resumed, and then needs the reports of the jobs that it skips.
+	wantsReports := e.results != "" || e.joblog != ""
+	keepsReports := len(e.junitFrom) > 0 && wantsReports
+	e.keepsResults = len(e.returns) > 0 || keepsReports
 	e.results = cmp.Or(e.results, defaultResults)
 	e.options.Setup = e.setup
+	e.options.Teardown = e.teardown
 	if e.include, err = glob.Parse(e.includes); err != nil {
 		return fmt.Errorf("--include %w", err)
 	}
-	if e.options.Return, err = glob.Parse(e.returns); err != nil {
+	if e.reports, err = glob.Parse(e.junitFrom); err != nil {
+		return fmt.Errorf("--junit-from %w", err)
+	}
+	if e.options.Return, err = glob.Parse(slices.Concat(e.returns, e.junitFrom)); err != nil {
 		return fmt.Errorf("--return %w", err)
 	}
 	if e.options.Env, err = farm.ParseEnv(e.env); err != nil {

@@ -53,9 +53,9 @@ func TestAFarmNeedsOnlyTheRulesOfItsService(t *testing.T) {
 	as := func(member string, args ...string) []string {
 		return clitest.OnLoopback(port, append(args, "--roster", r.Dir(member))...)
 	}
-	clitest.Start(t, nil, append(as("gw", "serve", "test", "--workspace", t.TempDir()), "--", "xargs", "cat")...).Want("offers test")
+	clitest.Start(t, nil, append(as("gw", "serve", "test", "--workspace", t.TempDir(), "--allow-setup"), "--", "xargs", "cat")...).Want("offers test")
 	file := clitest.WriteFile(t, "f", "from the tree")
-	call := []string{"call", "test", "--each", "--with", filepath.Dir(file), "--wait", "1m"}
+	call := []string{"call", "test", "--each", "--with", filepath.Dir(file), "--wait", "1m", "--teardown=true"}
 	if code, out, errs := clitest.Execute(t, "f", as("s1", call...)...); code != cli.ExitOK || !strings.Contains(out, "from the tree") {
 		t.Errorf("with a rule: %d, %s, %s", code, out, errs)
 	}

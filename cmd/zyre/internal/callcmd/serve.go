@@ -55,8 +55,8 @@ caller's DIR. This lets callers run any code on this host; to restrict them, see
 "zyre roster --help". Jobs get the variables ZYRE_JOB_NUMBER, ZYRE_JOB_SLOT
 (from 1 to --parallel) and ZYRE_BUILD_CACHE, a directory kept between runs.
 
---allow-setup lets callers run a setup command and set environment variables.
-Both can bypass any checks that COMMAND makes.`,
+--allow-setup lets callers run setup and teardown commands, and set environment
+variables. These can bypass any checks that COMMAND makes.`,
 		Example: `  zyre serve upper -- tr a-z A-Z
   zyre serve test --workspace ~/jobs -- xargs go test   # on each machine`,
 		Args: f.checkArgs,
@@ -66,7 +66,7 @@ Both can bypass any checks that COMMAND makes.`,
 	fs.IntVar(&f.parallel, "parallel", 1, "run up to `N` commands concurrently")
 	cli.PathVar(fs, &f.workspace, "workspace", "store callers' files in this `directory`")
 	fs.StringVar(&f.size, "workspace-size", "20G", "maximum total `size` of the workspace")
-	fs.BoolVar(&f.allowSetup, "allow-setup", false, "accept --setup and --env from callers")
+	fs.BoolVar(&f.allowSetup, "allow-setup", false, "accept --setup, --teardown and --env from callers")
 	cli.DrainVar(cmd.Flags(), &f.drain.Limit)
 	f.mesh.Add(cmd)
 	return cmd

@@ -31,6 +31,18 @@ func Env(variables []string) (v Values) {
 	return v
 }
 
+// String returns s without the values.
+func (v Values) String(s string) string {
+	if len(v) == 0 {
+		return s
+	}
+	var b strings.Builder
+	w := v.Writer(&b)
+	_, _ = io.WriteString(w, s) // A strings.Builder never fails.
+	_ = w.Flush()
+	return b.String()
+}
+
 // A Writer redacts a stream, even where a value spans several writes.
 type Writer struct {
 	to       io.Writer

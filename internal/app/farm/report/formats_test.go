@@ -95,7 +95,7 @@ func TestTheFiles(t *testing.T) {
 }
 
 func TestTheSummary(t *testing.T) {
-	wantText(t, &run(t, Config{}, nil).stderr, "zyre: no jobs: standard input has no lines\n")
+	wantText(t, &run(t, Config{}, nil).stderr, "zyre: warning: no jobs: standard input has no lines, so nothing ran; check the command that lists the jobs\n")
 	wantText(t, &run(t, Config{}, errors.New("no worker")).stderr, "")
 	for failures, want := range map[int]string{100: "why\\n!\n", 101: "why\\n!\nand 1 more, which --joblog and --junit list\n"} {
 		got := run(t, Config{}, nil, append(strings.Split(strings.Repeat("!", failures), ""), "ok")...).stderr.String()

@@ -2,7 +2,6 @@ package report
 
 import (
 	"bufio"
-	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -11,185 +10,115 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/app/farm"
-	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
+	"github.com/zyremesh/go-zyre/internal/app/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/app/farm/scratch"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
-// maxInJUnit limits each output stream of a job in the XML, because CI servers reject large files.
-const maxInJUnit = 512 << 10
-
-// junit writes JUnit XML. The totals precede the test cases, so the cases are buffered in a temporary
-// file.
-type junit struct {
-	path, service           string
-	cases                   *scratch.File
-	buffer                  *bufio.Writer
-	tests, failures, errors int
+// A junitFile writes the file of --junit. It has one suite with the test cases that stand for whole
+// jobs, followed by the suites from the jobs' own reports.
+type junitFile struct {
+	path, service string
+	jobs, suites  section
 }
 
-type testCase struct {
-	XMLName  xml.Name      `xml:"testcase"`
-	Name     string        `xml:"name,attr"`
-	Class    string        `xml:"classname,attr"`
-	Seconds  string        `xml:"time,attr"`
-	Property *property     `xml:"properties>property"`
-	Failure  *junitProblem `xml:"failure"`
-	Reruns   []rerun       `xml:"rerunFailure"`
-	Flaky    []rerun       `xml:"flakyFailure"`
-	Error    *junitProblem `xml:"error"`
-	Stdout   *text         `xml:"system-out"`
-	Stderr   *text         `xml:"system-err"`
-}
-
-type property struct {
-	Name  string `xml:"name,attr"`
-	Value string `xml:"value,attr"`
-}
-
-type junitProblem struct {
-	Message string `xml:"message,attr"`
-	Type    string `xml:"type,attr"`
-	Text    string `xml:",cdata"`
-}
-
-type rerun struct {
-	Message string `xml:"message,attr"`
-	Type    string `xml:"type,attr"`
-	Output  text   `xml:"stackTrace"`
-}
-
-type text struct {
-	Text string `xml:",cdata"`
+// A section is a part of the file. The totals precede it, so it is buffered in a temporary file.
+type section struct {
+	junit.Totals
+	file   *scratch.File
+	buffer *bufio.Writer
 }
 
 var errUnfinished = errors.New("the run is still in progress, or was killed")
 
 // openJUnit overwrites an existing file with an "unfinished" report. Otherwise, if this run is killed,
 // CI would show the results of the previous one.
-func openJUnit(path, service string) (*junit, error) {
+func openJUnit(path, service string) (*junitFile, error) {
 	if savefile.Replaces(path) {
 		j, err := newJUnit(path, service)
 		if err != nil {
 			return nil, err
 		}
-		if err := errors.Join(j.write(time.Now(), errUnfinished), j.cases.Close()); err != nil {
+		if err := errors.Join(j.write(time.Now(), errUnfinished), j.close()); err != nil {
 			return nil, err
 		}
 	}
 	return newJUnit(path, service)
 }
 
-func newJUnit(path, service string) (*junit, error) {
+func newJUnit(path, service string) (*junitFile, error) {
 	if err := savefile.Check(path); err != nil {
 		return nil, fmt.Errorf("--junit: %w", err)
 	}
-	cases, err := scratch.New()
-	if err != nil {
+	j := &junitFile{path: path, service: service}
+	if err := j.jobs.open(); err != nil {
 		return nil, err
 	}
-	return &junit{path: path, service: service, cases: cases, buffer: bufio.NewWriter(cases)}, nil
+	if err := j.suites.open(); err != nil {
+		return nil, errors.Join(err, j.jobs.file.Close())
+	}
+	return j, nil
 }
 
-func (j *junit) add(result *farm.Result, secrets redact.Values) error {
-	stdout, stderr, err := excerpts(result, secrets)
-	if err != nil {
-		return err
-	}
-	c := testCase{Name: safetext.Line(result.Input), Seconds: seconds(result.Took)}
-	if worker := workerOf(result); worker != "" {
-		c.Property = &property{Name: "worker", Value: worker}
-	}
-	// Many viewers show only the text of a failure, so repeat the output there.
-	problem := &junitProblem{Message: safetext.Line(result.Reason), Type: string(result.Verdict), Text: stdout + stderr}
-	switch result.Verdict {
-	case farm.OK:
-	case farm.Failed:
-		c.Failure = problem
-	default:
-		c.Error = problem
-	}
-	if stdout != "" {
-		c.Stdout = &text{stdout}
-	}
-	if stderr != "" {
-		c.Stderr = &text{stderr}
-	}
-	if err := c.addReruns(result, secrets); err != nil {
-		return err
-	}
-	return j.addCase(&c)
+func (j *junitFile) close() error { return errors.Join(j.jobs.file.Close(), j.suites.file.Close()) }
+
+func (s *section) open() (err error) {
+	s.file, err = scratch.New()
+	s.buffer = bufio.NewWriter(s.file)
+	return err
 }
 
-// excerpts returns both output streams, with characters that XML forbids escaped.
-func excerpts(result *farm.Result, secrets redact.Values) (stdout, stderr string, err error) {
-	excerpt := func(s farm.Stream) string {
-		b, readErr := result.Output.Excerpt(s, maxInJUnit, secrets...)
-		err = cmp.Or(err, readErr)
-		return safetext.Lines(strings.ReplaceAll(string(b), "\r\n", "\n"))
-	}
-	stdout = excerpt(farm.Stdout)
-	stderr = excerpt(farm.Stderr)
-	return stdout, stderr, err
-}
-
-// addReruns lists a job's other attempts in the format of Maven Surefire, which CI servers understand.
-func (c *testCase) addReruns(result *farm.Result, secrets redact.Values) error {
-	var reruns []rerun
-	for _, earlier := range result.Retried {
-		stdout, stderr, err := excerpts(earlier, secrets)
-		if err != nil {
-			return err
-		}
-		message := fmt.Sprintf("on %s: %s", workerOf(earlier), safetext.Line(earlier.Reason))
-		reruns = append(reruns, rerun{Message: message, Type: string(earlier.Verdict), Output: text{stdout + stderr}})
-	}
-	if result.IsFlaky {
-		c.Flaky = reruns
-	} else {
-		c.Reruns = reruns
-	}
-	return nil
-}
-
-func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
-
-func (j *junit) addCase(c *testCase) error {
-	c.Class = j.service
-	j.tests++
-	if c.Failure != nil {
-		j.failures++
-	}
-	if c.Error != nil {
-		j.errors++
-	}
-	line, err := xml.Marshal(c)
+func (s *section) add(element any) error {
+	line, err := xml.Marshal(element)
 	if err == nil {
-		_, err = j.buffer.Write(append(line, '\n'))
+		_, err = s.buffer.Write(append(line, '\n'))
 	}
 	return err
 }
 
-// write saves the file. An aborted run gets an extra test case with an error, so that no viewer shows
-// it as passed.
-func (j *junit) write(began time.Time, runErr error) error {
+// rewind prepares the file for reading.
+func (s *section) rewind() error {
+	if err := s.buffer.Flush(); err != nil {
+		return err
+	}
+	_, err := s.file.Seek(0, io.SeekStart)
+	return err
+}
+
+func (j *junitFile) addJob(c *junit.Case) error {
+	c.Class = j.service
+	j.jobs.Count(c)
+	return j.jobs.add(c)
+}
+
+func (j *junitFile) addSuite(s *junit.Suite) error {
+	j.suites.Add(s.Totals)
+	return j.suites.add(s)
+}
+
+// write saves the file. A run with an error gets an extra test case, so that no viewer shows it as
+// passed.
+func (j *junitFile) write(began time.Time, runErr error) error {
 	var err error
 	if runErr != nil {
-		unfinished := &junitProblem{Message: safetext.Line(runErr.Error()), Type: "unfinished"}
-		err = j.addCase(&testCase{Name: "all jobs have run", Seconds: seconds(0), Error: unfinished})
+		err = j.addJob(caseOfRun(runErr))
 	}
-	if err := errors.Join(err, j.buffer.Flush()); err != nil {
+	if err := errors.Join(err, j.jobs.rewind(), j.suites.rewind()); err != nil {
 		return fmt.Errorf("--junit: %w", err)
 	}
-	counts := fmt.Sprintf(`tests="%d" failures="%d" errors="%d" time="%s"`, j.tests, j.failures, j.errors, seconds(time.Since(began)))
-	head := fmt.Sprintf("%s<testsuites %s>\n<testsuite name=\"%s\" %s timestamp=\"%s\">\n",
-		xml.Header, counts, safetext.XML(j.service), counts, began.UTC().Format("2006-01-02T15:04:05"))
+	all := j.jobs.Totals
+	all.Add(j.suites.Totals)
+	took := time.Since(began)
+	parts := []io.Reader{strings.NewReader(fmt.Sprintf("%s<testsuites %s>\n", xml.Header, attributes(all, took)))}
+	if j.jobs.Tests > 0 || j.suites.Tests == 0 {
+		head := fmt.Sprintf("<testsuite name=\"%s\" %s timestamp=\"%s\">\n",
+			safetext.XML(j.service), attributes(j.jobs.Totals, took), began.UTC().Format("2006-01-02T15:04:05"))
+		parts = append(parts, strings.NewReader(head), j.jobs.file, strings.NewReader("</testsuite>\n"))
+	}
+	parts = append(parts, j.suites.file, strings.NewReader("</testsuites>\n"))
 	err = savefile.Write(j.path, 0o666, func(w io.Writer) error {
-		if _, err := j.cases.Seek(0, io.SeekStart); err != nil {
-			return err
-		}
-		_, err := io.Copy(w, io.MultiReader(strings.NewReader(head), j.cases, strings.NewReader("</testsuite>\n</testsuites>\n")))
+		_, err := io.Copy(w, io.MultiReader(parts...))
 		return err
 	})
 	if err != nil {
@@ -197,3 +126,23 @@ func (j *junit) write(began time.Time, runErr error) error {
 	}
 	return nil
 }
+
+func caseOfRun(runErr error) *junit.Case {
+	name := "all jobs have run"
+	problem := junit.Problem{Message: safetext.Line(runErr.Error()), Type: "unfinished"}
+	if errors.Is(runErr, farm.ErrTeardownFailed) {
+		name = "--teardown"
+		problem.Type = string(farm.Failed)
+	}
+	return &junit.Case{Name: name, Seconds: seconds(0), Errors: []junit.Problem{problem}}
+}
+
+func attributes(t junit.Totals, took time.Duration) string {
+	text := fmt.Sprintf(`tests="%d" failures="%d" errors="%d"`, t.Tests, t.Failures, t.Errors)
+	if t.Skipped > 0 {
+		text += fmt.Sprintf(` skipped="%d"`, t.Skipped)
+	}
+	return fmt.Sprintf(`%s time="%s"`, text, seconds(took))
+}
+
+func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }

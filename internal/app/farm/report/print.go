@@ -26,15 +26,19 @@ func title(result *farm.Result) string {
 }
 
 func titleAs(verdict string, result *farm.Result) string {
-	input := result.Input
-	if len(input) > maxTitleInput {
-		input = string(console.Truncate([]byte(input), maxTitleInput)) + "…"
-	}
-	text := verdict + " " + console.Escape(input)
+	text := verdict + " " + shortInput(result.Input)
 	if result.Worker.ID.IsZero() {
 		return text
 	}
 	return fmt.Sprintf("%s (on %s, %s)", text, workerOf(result), console.FormatDuration(result.Took))
+}
+
+// shortInput returns a job's input, or another name, truncated and escaped.
+func shortInput(input string) string {
+	if len(input) > maxTitleInput {
+		input = string(console.Truncate([]byte(input), maxTitleInput)) + "…"
+	}
+	return console.Escape(input)
 }
 
 // workerOf returns the name of a job's worker, escaped; empty if it had none.
@@ -66,6 +70,9 @@ func (r *Report) printText(heading string, result *farm.Result) error {
 		paint = r.cfg.Palette.Good
 	}
 	r.out.Linef("%s", paint("=== "+heading))
+	if r.cfg.Live {
+		return r.out.Flush()
+	}
 	value := r.out.Value(false)
 	last := byte('\n')
 	err := result.Output.Each(func(_ farm.Stream, text []byte) error {
@@ -109,6 +116,8 @@ type job struct {
 	Files    []string     `json:"files,omitempty"`
 	Flaky    bool         `json:"flaky,omitempty"`
 	Retried  []*job       `json:"retried,omitempty"`
+
+	FailedTests []failedTest `json:"failed_tests,omitempty"`
 }
 
 func (r *Report) printJSON(result *farm.Result) error {
@@ -141,7 +150,7 @@ func jobOf(result *farm.Result) (*job, error) {
 	}
 	j := &job{
 		Type: "FAILED", Job: result.Number, Input: result.Input, Result: result.Verdict, Name: result.Worker.Name,
-		Stderr: string(stderr), Error: result.Reason, Millis: result.Took.Milliseconds(),
+		Stderr: string(stderr), Error: result.Reason, Millis: result.Took.Milliseconds(), FailedTests: failedTestsOf(result),
 	}
 	if result.Verdict == farm.OK {
 		j.Type = "ANSWER"
@@ -174,6 +183,10 @@ type summary struct {
 	Earlier int    `json:"earlier"`
 	Error   string `json:"error,omitempty"`
 	Millis  int64  `json:"ms"`
+
+	Tests        int `json:"tests,omitempty"`
+	TestsFailed  int `json:"tests_failed,omitempty"`
+	TestsSkipped int `json:"tests_skipped,omitempty"`
 }
 
 func (r *Report) summaryObject(runErr error) summary {
@@ -181,6 +194,7 @@ func (r *Report) summaryObject(runErr error) summary {
 		Type: "SUMMARY", Jobs: r.status.Read, OK: r.verdicts[farm.OK], Failed: r.verdicts[farm.Failed],
 		InDoubt: r.verdicts[farm.InDoubt], Stopped: r.verdicts[farm.Stopped], NotRun: r.status.Read - r.results,
 		Flaky: r.flaky, Earlier: r.resumed, Millis: time.Since(r.began).Milliseconds(),
+		Tests: r.tests.Tests, TestsFailed: r.tests.Failed(), TestsSkipped: r.tests.Skipped,
 	}
 	if runErr != nil {
 		s.Error = runErr.Error()

@@ -1,5 +1,5 @@
 // Package report presents the results of a farm run. A [Report] prints each job as text or JSON
-// (print.go), draws a progress bar (bar.go), and writes JUnit XML (junit.go) and a job log
+// (print.go, live.go), draws a progress bar (bar.go), and writes JUnit XML (junit.go) and a job log
 // (joblog.go). The job log is also what lets a later run resume.
 //
 // Call Open, Begin, farm.Run with the Report as its observer, End, and Close, in that order.
@@ -14,13 +14,15 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
+	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
+	"github.com/zyremesh/go-zyre/internal/app/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
 	"github.com/zyremesh/go-zyre/internal/app/farm/results"
 )
 
 const (
-	// maxListedJobs limits the unsuccessful jobs that the summary lists.
-	maxListedJobs = 100
+	// maxListed limits the unsuccessful jobs, and the failed tests, that the summary lists.
+	maxListed = 100
 	// maxTitleInput limits the bytes of a job's input in its title line.
 	maxTitleInput = 200
 )
@@ -29,12 +31,14 @@ const (
 type Config struct {
 	Service    string
 	Raw        bool          // print only the output of the jobs
+	Live       bool          // the output arrives through Output, so do not repeat it
 	JUnit      string        // path; empty for none
+	Reports    glob.List     // the patterns of the jobs' own JUnit files
 	Log        string        // path; empty for none
 	Resume     bool          // skip the jobs that are already in Log
 	Idempotent bool          // with Resume, skip only those that were ok
 	Secrets    redact.Values // hidden in the JUnit file
-	Results    string        // the directory of returned files
+	Results    string        // the directory of returned files; empty if they are not kept
 	Palette    console.Palette
 	Stderr     io.Writer
 }
@@ -46,8 +50,8 @@ type Report struct {
 	treeID string // ID of the snapshot; empty without one
 	began  time.Time
 	bar    bar
-	log    *jobLog // or nil
-	junit  *junit  // or nil
+	log    *jobLog    // or nil
+	junit  *junitFile // or nil
 
 	returned *results.Dir // nil unless jobs return files
 
@@ -62,6 +66,7 @@ type Report struct {
 	listedFlaky []string
 	files       int // returned files
 	scores      scores
+	tests       testSummary
 }
 
 // Open checks that the output files are writable, so that a bad path fails before any job runs. It
@@ -84,7 +89,7 @@ func Open(cfg Config) (_ *Report, err error) {
 // Close closes the files.
 func (r *Report) Close() (err error) {
 	if r.junit != nil {
-		err = r.junit.cases.Close()
+		err = r.junit.close()
 	}
 	if r.log != nil {
 		err = errors.Join(err, r.log.close())
@@ -156,6 +161,14 @@ func (r *Report) resumedResult(job *farm.Job, earlier *logEntry, lacksFiles bool
 		result.IsFlaky = true
 		result.Reason = "in an earlier run"
 	}
+	if hasEnded := result.Verdict == farm.OK || result.Verdict == farm.Failed; hasEnded && r.returned != nil {
+		files, _ := r.returned.Earlier(job.Number, job.Input)
+		var err error
+		if result.Tests, err = junit.Read(r.returned.Select(job.Number, files, r.cfg.Reports), r.cfg.Secrets); err != nil {
+			result.Verdict = farm.Failed
+			result.Reason = "--junit-from, in an earlier run: " + err.Error()
+		}
+	}
 	return result
 }
 
@@ -163,6 +176,9 @@ func (r *Report) resumedResult(job *farm.Job, earlier *logEntry, lacksFiles bool
 // whose output was not printed.
 func (r *Report) Finished(result *farm.Result) error {
 	r.bar.clear()
+	if r.cfg.Results == "" {
+		result.Files = nil
+	}
 	err := errors.Join(r.print(result), r.count(result))
 	if r.log == nil || err != nil {
 		return err
@@ -181,6 +197,9 @@ func (r *Report) count(result *farm.Result) error {
 	r.results++
 	r.files += len(result.Files)
 	r.scores.add(result)
+	if len(r.cfg.Reports) > 0 {
+		r.tests.add(result)
+	}
 	if result.IsFlaky {
 		r.flaky++
 		r.listedFlaky = appendListed(r.listedFlaky, result)
@@ -194,19 +213,19 @@ func (r *Report) count(result *farm.Result) error {
 }
 
 func appendListed(list []string, result *farm.Result) []string {
-	if len(list) == maxListedJobs {
+	if len(list) == maxListed {
 		return list
 	}
 	return append(list, fmt.Sprintf("%s: %s", title(result), console.Escape(result.Reason)))
 }
 
-// printList prints the listed jobs, out of total.
-func (r *Report) printList(list []string, total int) {
+// printList prints the listed jobs or tests, out of total. rest says where to find the others.
+func (r *Report) printList(list []string, total int, rest string) {
 	if len(list) > 0 {
 		fmt.Fprintf(r.cfg.Stderr, "\n%s\n", strings.Join(list, "\n"))
 	}
 	if more := total - len(list); more > 0 {
-		fmt.Fprintf(r.cfg.Stderr, "and %d more, which --joblog and --junit list\n", more)
+		fmt.Fprintf(r.cfg.Stderr, "and %d more, which %s\n", more, rest)
 	}
 }
 
@@ -230,10 +249,11 @@ func (r *Report) End(runErr error) error {
 		r.Notice(fmt.Sprintf("%s in the job log came from a different version of the files; omit --resume to run all jobs",
 			console.Count(r.stale, "result")))
 	}
-	r.printList(r.listedFlaky, r.flaky)
-	r.printList(r.listed, r.results-r.verdicts[farm.OK])
-	for _, warning := range r.scores.warnings() {
-		r.Notice(warning)
+	r.printList(r.listedFlaky, r.flaky, "--joblog and --junit list")
+	r.printList(r.listed, r.results-r.verdicts[farm.OK], "--joblog and --junit list")
+	r.printList(r.tests.listed, r.tests.Failed(), "--junit lists")
+	for _, text := range append(r.scores.warnings(), r.tests.notices()...) {
+		r.Notice(text)
 	}
 	r.out.Object(r.summaryObject(runErr))
 	err := runErr
@@ -252,7 +272,7 @@ func (r *Report) End(runErr error) error {
 // summary returns one line such as "9 jobs in 3.1 s: 7 ok, 2 failed".
 func (r *Report) summary() string {
 	if r.status.Read == 0 {
-		return "no jobs: standard input has no lines"
+		return "warning: no jobs: standard input has no lines, so nothing ran; check the command that lists the jobs"
 	}
 	var parts []string
 	add := func(n int, what string) {

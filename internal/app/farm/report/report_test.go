@@ -15,6 +15,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
+	"github.com/zyremesh/go-zyre/internal/app/farm/junit"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -87,23 +88,23 @@ func TestJobsStandTogetherAndFailuresComeLast(t *testing.T) {
 
 func TestJUnitIsValidWhateverJobsPrint(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "junit.xml")
-	run(t, Config{JUnit: path}, errors.New("all <lost>"), "a\x00\x1b\xff\uffff]]><&\"", "!"+strings.Repeat("x", 2*maxInJUnit)+"end")
+	run(t, Config{JUnit: path}, errors.New("all <lost>"), "a\x00\x1b\xff\uffff]]><&\"", "!"+strings.Repeat("x", 2*junit.MaxText)+"end")
 	text, err := os.ReadFile(path)
 	must(t, err)
 	var got struct {
-		Tests    int        `xml:"tests,attr"`
-		Failures int        `xml:"failures,attr"`
-		Errors   int        `xml:"errors,attr"`
-		Cases    []testCase `xml:"testsuite>testcase"`
+		Tests    int          `xml:"tests,attr"`
+		Failures int          `xml:"failures,attr"`
+		Errors   int          `xml:"errors,attr"`
+		Cases    []junit.Case `xml:"testsuite>testcase"`
 	}
 	must(t, xml.Unmarshal(text, &got))
 	if got.Tests != 3 || got.Failures != 1 || got.Errors != 1 || len(got.Cases) != 3 {
 		t.Fatalf("%d tests, %d failures, %d errors, %d cases", got.Tests, got.Failures, got.Errors, len(got.Cases))
 	}
-	if c := got.Cases[0]; c.Stdout.Text != `a\x00\x1b\xff\uffff]]><&"` || c.Name != c.Stdout.Text || c.Failure != nil {
-		t.Errorf("%q has printed %q", c.Name, c.Stdout.Text)
+	if c := got.Cases[0]; c.Stdout[0].Text != `a\x00\x1b\xff\uffff]]><&"` || c.Name != c.Stdout[0].Text || c.Failures != nil {
+		t.Errorf("%q has printed %q", c.Name, c.Stdout[0].Text)
 	}
-	if text := got.Cases[1].Failure.Text; len(text) > maxInJUnit+100 || !strings.HasSuffix(text, "xend") {
+	if text := got.Cases[1].Failures[0].Text; len(text) > junit.MaxText+100 || !strings.HasSuffix(text, "xend") {
 		t.Errorf("the failure has %d bytes", len(text))
 	}
 }

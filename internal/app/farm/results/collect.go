@@ -32,8 +32,6 @@ const (
 	maxBytes = 1 << 30
 	// chunkBytes limits the data in one chunk.
 	chunkBytes = 256 << 10
-	// clockTick is how long two writes may be apart and still get the same modification time.
-	clockTick = 20 * time.Millisecond
 )
 
 // A budget counts the results of one job.
@@ -65,11 +63,11 @@ func Watch(ctx context.Context, dir string, patterns glob.List) (*Collector, err
 	isAnyFresh := false
 	err := c.walk(ctx, func(name string, info fs.FileInfo) error {
 		c.before[name] = info
-		isAnyFresh = isAnyFresh || time.Since(info.ModTime()) < clockTick
+		isAnyFresh = isAnyFresh || time.Since(info.ModTime()) < tree.ClockTick
 		return nil
 	})
 	if err == nil && isAnyFresh {
-		err = lifecycle.Pause(ctx, clockTick)
+		err = lifecycle.Pause(ctx, tree.ClockTick)
 	}
 	return c, err
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -38,6 +39,8 @@ type Dir struct {
 	index    *os.File        // locked
 	receipts map[int]receipt // of earlier runs, by job number; read-only after Open
 
+	isTemporary bool // Close removes it
+
 	mu        sync.Mutex
 	isOwn     map[string]bool // guarded by mu; the content of the index
 	unmatched glob.List       // guarded by mu; the patterns for which no file has arrived
@@ -64,6 +67,20 @@ func Open(path string, patterns glob.List, resume bool) (*Dir, error) {
 	if err := d.load(resume); err != nil {
 		return nil, errors.Join(err, index.Close(), root.Close())
 	}
+	return d, nil
+}
+
+// OpenTemporary creates a directory that Close removes.
+func OpenTemporary(patterns glob.List) (*Dir, error) {
+	path, err := os.MkdirTemp("", "zyre-results-")
+	if err != nil {
+		return nil, err
+	}
+	d, err := Open(path, patterns, false)
+	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(path))
+	}
+	d.isTemporary = true
 	return d, nil
 }
 
@@ -97,7 +114,11 @@ func (d *Dir) load(resume bool) error {
 
 // Close releases the directory.
 func (d *Dir) Close() error {
-	return errors.Join(d.root.RemoveAll(incompleteDir), d.index.Close(), d.root.Close())
+	err := errors.Join(d.root.RemoveAll(incompleteDir), d.index.Close(), d.root.Close())
+	if d.isTemporary {
+		return errors.Join(err, os.RemoveAll(d.root.Name()))
+	}
+	return err
 }
 
 // Unmatched returns the patterns for which no job has returned a file.
@@ -114,6 +135,18 @@ func (d *Dir) accepts(job int, name string) bool {
 	d.unmatched = slices.DeleteFunc(d.unmatched, matches)
 	d.mu.Unlock()
 	return slices.ContainsFunc(d.patterns, matches)
+}
+
+// Select returns those of a job's stored files that match patterns.
+func (d *Dir) Select(job int, paths []string, patterns glob.List) (selected []string) {
+	patterns = Expand(patterns, job, AnySlot)
+	jobDir := filepath.Join(d.root.Name(), strconv.Itoa(job))
+	for _, path := range paths {
+		if name, err := filepath.Rel(jobDir, path); err == nil && patterns.Matches(filepath.ToSlash(name)) {
+			selected = append(selected, path)
+		}
+	}
+	return selected
 }
 
 // create makes a subdirectory and adds it to the index, unless it exists.

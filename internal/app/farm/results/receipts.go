@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path/filepath"
 	"strconv"
 )
 
@@ -39,7 +40,7 @@ func (d *Dir) loadReceipt(line []byte) {
 
 // Record notes that the directory now contains all files of a finished job.
 func (d *Dir) Record(job int, input string, passed bool) error {
-	stored, err := d.measure(job)
+	_, stored, err := d.measure(job)
 	if err == nil {
 		_, err = fmt.Fprintf(d.index, receiptFormat, job, digest(input), stored.files, stored.bytes, passed)
 	}
@@ -48,28 +49,42 @@ func (d *Dir) Record(job int, input string, passed bool) error {
 
 // HasPassed reports whether the directory still contains all files of a job that passed in an earlier run.
 func (d *Dir) HasPassed(job int, input string) bool {
-	r := d.receipts[job]
-	if !r.passed || r.input != digest(input) {
-		return false
-	}
-	now, err := d.measure(job)
-	return err == nil && now.files >= r.stored.files && now.bytes >= r.stored.bytes
+	_, isComplete := d.Earlier(job, input)
+	return isComplete && d.receipts[job].passed
 }
 
-func (d *Dir) measure(job int) (u usage, _ error) {
-	err := fs.WalkDir(d.root.FS(), strconv.Itoa(job), func(_ string, e fs.DirEntry, err error) error {
+// Earlier returns the files of a job that an earlier run finished, if the directory still contains all
+// of them.
+func (d *Dir) Earlier(job int, input string) (paths []string, isComplete bool) {
+	r := d.receipts[job]
+	if r.input != digest(input) {
+		return nil, false
+	}
+	paths, now, err := d.measure(job)
+	if err != nil || now.files < r.stored.files || now.bytes < r.stored.bytes {
+		return nil, false
+	}
+	if !d.owns(strconv.Itoa(job)) {
+		paths = nil // They may be the user's own.
+	}
+	return paths, true
+}
+
+func (d *Dir) measure(job int) (paths []string, u usage, _ error) {
+	err := fs.WalkDir(d.root.FS(), strconv.Itoa(job), func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
 		}
 		info, err := e.Info()
 		if err == nil {
+			paths = append(paths, filepath.Join(d.root.Name(), name))
 			u.files++
 			u.bytes += info.Size()
 		}
 		return err
 	})
 	if errors.Is(err, fs.ErrNotExist) { // The job returned nothing.
-		return usage{}, nil
+		return nil, usage{}, nil
 	}
-	return u, err
+	return paths, u, err
 }

@@ -4,6 +4,7 @@
 // The sender takes a [Snapshot] and sends its packed manifest. The receiver validates that with
 // [Unpack]. [Manifest.Restore] then brings a local directory as close to the manifest as it can, and
 // returns the files that are still [Wanted]. [Snapshot.Send] and [Manifest.Receive] transfer those.
+// Finally, [Manifest.ApplyOrder] gives the files the same order of modification as the sender's.
 //
 // A manifest is untrusted input. Unpack rejects paths and links that could escape the tree, and all
 // writes go through an [os.Root].
@@ -22,6 +23,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 const (
@@ -56,6 +58,8 @@ type entry struct {
 	size   int64
 	sum    [sha256.Size]byte
 	target string // of a link
+
+	modified time.Time // of a file; known only to the sender
 }
 
 func (e *entry) isFile() bool { return e.kind == kindFile || e.kind == kindExecutable }

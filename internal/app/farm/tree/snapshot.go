@@ -26,6 +26,7 @@ const maxReadAttempts = 3
 type Snapshot struct {
 	Dir      string   // absolute
 	Packed   []byte   // the manifest, for Unpack
+	Order    []byte   // for Manifest.ApplyOrder; separate, because released workers reject it in a manifest
 	Warnings []string // about skipped or changing files, and ignore rules that were not applied
 	Ignored  []string // paths left out because of git, shallowest first; directories end in a slash
 	Withheld []string // secrets that were left out, in the same form
@@ -103,7 +104,12 @@ func (s *Snapshot) fill(ctx context.Context, entries []entry) (err error) {
 		s.size += e.size
 		s.manifest.entries = append(s.manifest.entries, e)
 	}
+	s.Order = s.manifest.encodeOrder()
 	s.Packed, err = s.manifest.pack()
+	if len(s.Order)+len(s.Packed) > maxPacked {
+		s.Order = nil
+		s.Warnings = append(s.Warnings, "the file list is too long to include the order of modification, so make may rebuild files on the workers")
+	}
 	return err
 }
 
@@ -139,6 +145,7 @@ func (s *Snapshot) readFile(ctx context.Context, e *entry, buf []byte) (changed 
 	if err != nil {
 		return false, err
 	}
+	e.modified = after.ModTime()
 	e.kind = kindFile
 	if after.Mode()&0o100 != 0 {
 		e.kind = kindExecutable

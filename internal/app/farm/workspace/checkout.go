@@ -34,6 +34,8 @@ type Checkout struct {
 	Tree  string // the working directory of the jobs
 	Cache string // a directory that persists between runs
 
+	LostCache bool // Acquire had to empty Cache
+
 	workspace *Workspace
 	name      string
 	lock      *os.File
@@ -102,6 +104,7 @@ func (w *Workspace) tryAcquire(name, dirName string, treeSize int64) (*Checkout,
 func (c *Checkout) reserve(treeSize int64, diskHasSpace bool) error {
 	c.reserved = treeSize + diskUsage(c.Cache)
 	if c.reserved > c.workspace.limit || !diskHasSpace {
+		c.LostCache = c.reserved > treeSize
 		c.reserved = treeSize
 		if err := c.removePart(cacheDir); err != nil {
 			return err

@@ -1,0 +1,84 @@
+package farm
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+)
+
+var (
+	errEndTimeout     = fmt.Errorf("there was no answer within %v", endTimeout)
+	errEndInterrupted = errors.New("the wait was interrupted")
+)
+
+// drain waits for all goroutines after ctx was canceled, and reports every job that may have run.
+func (d *dispatcher) drain(ctx context.Context) (err error) {
+	for len(d.running) > 0 {
+		select {
+		case a := <-d.ended:
+			err = cmp.Or(err, d.finishAttempt(ctx, a))
+		case u := <-d.updates:
+			err = cmp.Or(err, d.applyUpdate(u))
+		}
+	}
+	for _, job := range d.queue {
+		if len(job.failures) == 0 {
+			continue
+		}
+		// It was waiting for a retry, so it must not count as "not run".
+		if last := job.failures[len(job.failures)-1]; last.Verdict == InDoubt {
+			last.Reason = "its worker was lost, and no other worker took over"
+			last.Output.Close() // Only completed attempts of a retried job are printed.
+		}
+		err = cmp.Or(err, d.giveUp(job))
+	}
+	return cmp.Or(err, d.awaitPreparations())
+}
+
+// awaitPreparations waits until the workers have released their trees, which includes their teardowns.
+func (d *dispatcher) awaitPreparations() (err error) {
+	done := make(chan struct{})
+	go func() {
+		d.preparations.Wait()
+		close(done)
+	}()
+	defer time.AfterFunc(endTimeout, func() { d.stopWaiting(errEndTimeout) }).Stop()
+	slow := time.After(slowEnd)
+	for {
+		select {
+		case <-done:
+			return err
+		case u := <-d.updates:
+			err = cmp.Or(err, d.applyUpdate(u))
+		case <-slow:
+			if d.cfg.Teardown != "" {
+				d.observer.Notice("waiting for --teardown; if you interrupt this command, the workers continue with it")
+			}
+		}
+	}
+}
+
+// slowEnd is how long the end of a run may take before the user is told what it is waiting for.
+const slowEnd = 2 * time.Second
+
+// watchSecondSignal makes a second Ctrl-C end the wait for teardowns, instead of the process, so that
+// the reports are still written. ctx is the context of the command.
+func (d *dispatcher) watchSecondSignal(ctx context.Context) (stop func() bool) {
+	second := context.Background()
+	if d.cfg.hasHooks() {
+		second = lifecycle.SecondSignal(ctx)
+	}
+	return context.AfterFunc(second, func() { d.stopWaiting(errEndInterrupted) })
+}
+
+func (d *dispatcher) teardownErr() error {
+	if d.failedTeardowns == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w on %s", ErrTeardownFailed, console.Count(d.failedTeardowns, "worker"))
+}

@@ -1,0 +1,138 @@
+package farm
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// endTimeout is how long a finished run waits for its workers to undo their setups. They enforce
+// teardownTimeout themselves, so this only protects against one that does not.
+const endTimeout = teardownTimeout + time.Minute
+
+// ErrTeardownFailed is returned by Run if all jobs have a result, but Options.Teardown failed on a worker.
+var ErrTeardownFailed = errors.New("--teardown failed")
+
+// A heldTree is the caller's side of one call to treeEndpoint. The call stays open, which keeps the tree
+// checked out on the worker. Usually the caller ends it by canceling. After a setup, it asks the worker
+// to end it instead, so that it learns how the teardown went.
+type heldTree struct {
+	*preparation
+	caps     capabilities
+	opts     []service.CallOption
+	needsEnd atomic.Bool // a setup was requested from a worker that has endEndpoint
+
+	setupErr error
+	teardown *attempt // collects what the worker sends about the teardown
+}
+
+// holdTree sends the manifest and the files that the node asks for, and runs the setup. It holds the
+// tree until ctx is canceled, or the worker ends the call, and returns why the call ended.
+func (s *preparation) holdTree(ctx context.Context, caps capabilities) error {
+	h := &heldTree{preparation: s, caps: caps, teardown: s.newHookAttempt(Teardown, caps, Options{})}
+	defer h.teardown.Output.Close()
+	h.opts = append(s.worker.options(), service.Line(runHeader, caps.runID))
+	ctx, finish := context.WithCancel(ctx)
+	defer finish()
+	holding, hangUp := context.WithCancel(s.waiting)
+	defer hangUp()
+	defer context.AfterFunc(ctx, func() {
+		if !h.needsEnd.Load() || h.requestEnd(holding) != nil {
+			hangUp()
+		}
+	})()
+	body, opts := h.request()
+	err := errShuttingDown
+	for chunk, callErr := range s.mesh.Stream(holding, s.cfg.Service+treeEndpoint, body, opts...) {
+		if callErr == nil && len(chunk) > 0 {
+			callErr = h.handleChunk(ctx, chunk[0], chunk[1:])
+		}
+		if callErr != nil {
+			err = simplifyError(callErr)
+			break
+		}
+		if h.setupErr != nil {
+			finish()
+		}
+	}
+	h.reportTeardown(err)
+	return cmp.Or(h.setupErr, err)
+}
+
+// request returns the body and the options of the call.
+func (h *heldTree) request() ([]byte, []service.CallOption) {
+	host, _ := os.Hostname() // Without a host name, callers may reuse each other's checkouts, which is only slower.
+	opts := append(slices.Clone(h.opts), service.Line(originHeader, url.PathEscape(host+":"+h.cfg.Tree.Dir)))
+	if h.cfg.hasHooks() {
+		opts = append(opts, service.Line(setupHeader, "1"))
+	}
+	order := h.cfg.Tree.Order
+	if !h.caps.hasOrder || len(order) == 0 {
+		return h.cfg.Tree.Packed, opts
+	}
+	return slices.Concat(order, h.cfg.Tree.Packed), append(opts, service.Line(orderHeader, strconv.Itoa(len(order))))
+}
+
+// handleChunk processes one chunk of the response. An error ends the call.
+func (h *heldTree) handleChunk(ctx context.Context, mark byte, rest []byte) error {
+	switch mark {
+	case wantedMark:
+		err := h.upload(ctx, rest, h.opts)
+		// If the worker aborted the transfer, the next element of this stream has the real reason.
+		if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeNoRun {
+			return nil
+		}
+		return err
+	case readyMark:
+		if h.caps.hasOptions && !h.caps.hasOrder {
+			h.report(update{notice: h.worker.label() + " runs an older zyre: it does not keep the order of file times, or the servers that --setup starts"})
+		}
+		if h.cfg.hasHooks() {
+			h.needsEnd.Store(h.caps.hasTeardown)
+			h.setupErr = h.runSetup(ctx, h.caps)
+		}
+		if h.setupErr == nil {
+			h.report(update{caps: &h.caps})
+		}
+	case noticeMark:
+		h.report(update{notice: fmt.Sprintf("%s: %.1000s", h.worker.label(), rest)})
+	default:
+		return h.teardown.handleChunk(mark, rest)
+	}
+	return nil
+}
+
+func (h *heldTree) requestEnd(ctx context.Context) error {
+	_, err := h.mesh.Call(ctx, h.cfg.Service+endEndpoint, nil, h.opts...)
+	return err
+}
+
+// reportTeardown tells the user unless the teardown has succeeded. callErr is why the call ended.
+func (h *heldTree) reportTeardown(callErr error) {
+	h.teardown.live.flush()
+	end := h.teardown.end
+	switch {
+	case h.cfg.Teardown == "" || !h.needsEnd.Load():
+	case end == nil && errors.Is(callErr, errShuttingDown):
+		// The call ended normally, so the setup never started.
+	case end == nil:
+		reason := cmp.Or(context.Cause(h.waiting), callErr)
+		h.report(update{notice: fmt.Sprintf("%s has not confirmed its --teardown: %v; it still runs it, unless it has crashed", h.worker.label(), reason)})
+	case end.Error != "":
+		h.showOutput(Teardown, &h.teardown.Output)
+		// After a failed setup, the teardown may have nothing to undo, and no job depended on it.
+		h.report(update{
+			notice:            fmt.Sprintf("--teardown failed on %s: %.1000s", h.worker.label(), end.Error),
+			hasTeardownFailed: h.setupErr == nil,
+		})
+	}
+}

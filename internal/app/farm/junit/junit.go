@@ -1,0 +1,112 @@
+// Package junit reads the JUnit XML files that test runners write, and defines the elements of the
+// merged report.
+//
+// The format has no standard. These types cover what pytest, gotestsum, Node and Maven Surefire write
+// and CI servers display. Reading a file into them drops everything else.
+package junit
+
+import "encoding/xml"
+
+// A Suite is a group of tests. After Read, it contains no other suites, and its totals are correct.
+type Suite struct {
+	XMLName xml.Name `xml:"testsuite"`
+	Name    string   `xml:"name,attr"`
+	Totals
+	Seconds    string      `xml:"time,attr,omitempty"`
+	Properties *Properties `xml:"properties"`
+	Cases      []Case      `xml:"testcase"`
+	Stdout     []Text      `xml:"system-out"`
+	Stderr     []Text      `xml:"system-err"`
+}
+
+// Totals counts tests by their outcome.
+type Totals struct {
+	Tests    int `xml:"tests,attr"`
+	Failures int `xml:"failures,attr"`
+	Errors   int `xml:"errors,attr"`
+	Skipped  int `xml:"skipped,attr"`
+}
+
+// A Case is one test.
+type Case struct {
+	XMLName    xml.Name    `xml:"testcase"`
+	Name       string      `xml:"name,attr"`
+	Class      string      `xml:"classname,attr"`
+	Seconds    string      `xml:"time,attr,omitempty"`
+	File       string      `xml:"file,attr,omitempty"`
+	Line       string      `xml:"line,attr,omitempty"`
+	Properties *Properties `xml:"properties"`
+	Failures   []Problem   `xml:"failure"`
+	Reruns     []Rerun     `xml:"rerunFailure"` // other attempts of a test that never passed
+	Flaky      []Rerun     `xml:"flakyFailure"` // other attempts of a test that passed in the end
+	Errors     []Problem   `xml:"error"`
+	Skipped    []Problem   `xml:"skipped"`
+	Stdout     []Text      `xml:"system-out"`
+	Stderr     []Text      `xml:"system-err"`
+}
+
+// Properties annotate a suite or a test.
+type Properties struct {
+	List []Property `xml:"property"`
+}
+
+// A Property is one annotation.
+type Property struct {
+	Name  string `xml:"name,attr"`
+	Value string `xml:"value,attr"`
+}
+
+// A Problem is the reason why a test did not pass.
+type Problem struct {
+	Message string `xml:"message,attr"`
+	Type    string `xml:"type,attr"`
+	Text    string `xml:",cdata"`
+}
+
+// A Rerun is a failed attempt of a test that was retried, in the format of Maven Surefire.
+type Rerun struct {
+	Message string `xml:"message,attr"`
+	Type    string `xml:"type,attr"`
+	Output  Text   `xml:"stackTrace"`
+}
+
+// Text is the output of a test. pytest writes one for each phase.
+type Text struct {
+	Text string `xml:",cdata"`
+}
+
+// Problem returns why the test failed, or nil if it passed or was skipped. Node marks a test that is
+// expected to fail as both failed and skipped.
+func (c *Case) Problem() *Problem {
+	switch {
+	case len(c.Errors) > 0:
+		return &c.Errors[0]
+	case len(c.Failures) > 0 && len(c.Skipped) == 0:
+		return &c.Failures[0]
+	}
+	return nil
+}
+
+// Count adds a test to the totals.
+func (t *Totals) Count(c *Case) {
+	t.Tests++
+	switch {
+	case len(c.Errors) > 0:
+		t.Errors++
+	case len(c.Skipped) > 0:
+		t.Skipped++
+	case len(c.Failures) > 0:
+		t.Failures++
+	}
+}
+
+// Add adds other totals.
+func (t *Totals) Add(other Totals) {
+	t.Tests += other.Tests
+	t.Failures += other.Failures
+	t.Errors += other.Errors
+	t.Skipped += other.Skipped
+}
+
+// Failed returns the number of tests with a failure or an error.
+func (t Totals) Failed() int { return t.Failures + t.Errors }

@@ -1,0 +1,81 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/farm"
+	"github.com/zyremesh/go-zyre/internal/app/farm/junit"
+)
+
+// A testSummary counts the tests in the jobs' own JUnit reports.
+type testSummary struct {
+	junit.Totals
+	listed         []string // a line for each failed test
+	withoutReport  int      // jobs that passed without writing a report
+	failedInPassed int      // failed tests of jobs that passed
+}
+
+func (s *testSummary) add(result *farm.Result) {
+	isOK := result.Verdict == farm.OK
+	if result.Tests == nil {
+		if isOK {
+			s.withoutReport++
+		}
+		return
+	}
+	s.Add(result.Tests.Totals)
+	if isOK {
+		s.failedInPassed += result.Tests.Failed()
+	}
+	for _, c := range result.Tests.Cases() {
+		if p := c.Problem(); p != nil && len(s.listed) < maxListed {
+			s.listed = append(s.listed, failedTestLine(result, c, p))
+		}
+	}
+}
+
+func failedTestLine(result *farm.Result, c *junit.Case, p *junit.Problem) string {
+	line := fmt.Sprintf("FAILED test %s (in %s)", shortInput(c.Name), shortInput(result.Input))
+	if c.Class != "" && c.Class != result.Input {
+		line = fmt.Sprintf("FAILED test %s (%s, in %s)", shortInput(c.Name), shortInput(c.Class), shortInput(result.Input))
+	}
+	if reason, _, _ := strings.Cut(strings.TrimSpace(p.Message), "\n"); reason != "" {
+		line += ": " + shortInput(reason)
+	}
+	return line
+}
+
+// notices returns any warnings, and the totals.
+func (s *testSummary) notices() (texts []string) {
+	if s.withoutReport > 0 {
+		texts = append(texts, fmt.Sprintf("%s passed without writing a file that matches --junit-from; each appears as one test case",
+			console.Count(s.withoutReport, "job")))
+	}
+	if s.failedInPassed > 0 {
+		texts = append(texts, fmt.Sprintf("%s failed in jobs that count as ok, because they exited with 0: make the worker's command pass on the test runner's exit code",
+			console.Count(s.failedInPassed, "test")))
+	}
+	if s.Tests > 0 {
+		texts = append(texts, fmt.Sprintf("%s: %d passed, %d failed, %d skipped",
+			console.Count(s.Tests, "test"), s.Tests-s.Failed()-s.Skipped, s.Failed(), s.Skipped))
+	}
+	return texts
+}
+
+// failedTest is the JSON form of a test that has failed.
+type failedTest struct {
+	Name    string `json:"name"`
+	Class   string `json:"classname,omitempty"`
+	Message string `json:"message,omitempty"`
+}
+
+func failedTestsOf(result *farm.Result) (tests []failedTest) {
+	for _, c := range result.Tests.Cases() {
+		if p := c.Problem(); p != nil {
+			tests = append(tests, failedTest{Name: c.Name, Class: c.Class, Message: p.Message})
+		}
+	}
+	return tests
+}

@@ -5,7 +5,7 @@
 // [Invite] and [Join], or provisions the device's directory with [Add]. Each member then starts its
 // nodes from its own directory:
 //
-//	node, err := roster.Start(ctx, dir, zyre.Config{})
+//	node, err := roster.Start(ctx, dir, zyre.Config{Discard: true}) // omit Discard to read events
 //
 // Such a node accepts only members, and [zyre.Node.Identity] returns a peer's authenticated name.
 // Topics, services, letters, maps, files and leases on the node enforce the rules: see [SetRules].

@@ -20,7 +20,7 @@ var wrongUsage = []struct {
 	{"lisen", `did you mean "listen"?`},
 	{"members", `did you mean "peers"?`},
 	{"status", `did you mean "doctor" or "top"?`},
-	{"send", `did you mean "publish" or "shout" or "whisper"?`},
+	{"send", `did you mean "pub" or "publish" or "shout" or "whisper"?`},
 	{"--frobnicate", "unknown flag"},
 	{"listen --frobnicate", "unknown flag"},
 	{"listen extra", "takes no arguments"},

@@ -39,7 +39,7 @@ func New(name string, large Large) *cobra.Command {
 		cmp.Or(large.Chat, unavailableCommand("chat")),
 		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
 		suggest(peerscmd.NewShout(), "send", "broadcast"),
-		suggest(pubcmd.NewPub(), "topic"), suggest(pubcmd.NewSub(), "subscribe", "topic"),
+		suggest(pubcmd.NewPub(), "send", "topic"), suggest(pubcmd.NewSub(), "subscribe", "topic"),
 		post, inbox, letters,
 		callcmd.NewServe(), callcmd.NewCall(),
 		suggest(pipecmd.New(), "rpc", "stdio"))

@@ -153,7 +153,7 @@ func ExampleNode_Peers() {
 func ExampleConfig_peers() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	alice, err := zyre.Start(ctx, zyre.Config{Name: "alice", Interface: "lo", BeaconPort: -1})
+	alice, err := zyre.Start(ctx, zyre.Config{Name: "alice", Interface: "lo", BeaconPort: -1, Discard: true})
 	if err != nil {
 		fmt.Println(err)
 		return
@@ -176,7 +176,7 @@ func ExampleConfig_peers() {
 func ExampleNode_Leader() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Contest: []string{"CHAT"}}
+	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Contest: []string{"CHAT"}, Discard: true}
 	cfg.Name, cfg.ID = "alice", zyre.ID{0: 1}
 	alice, err := zyre.Start(ctx, cfg)
 	if err != nil {

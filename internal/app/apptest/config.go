@@ -20,13 +20,15 @@ type Config struct {
 	Settle       time.Duration // how long Check may fail afterwards
 	Seed         uint64
 	Kinds        []Kind
-	Plan         *Plan    // if not nil, replaces Seed and Kinds; must agree with Hosts and Duration
-	Unprivileged bool     // run all commands as the user nobody
-	WiFi         bool     // the hosts share a radio medium instead of a switch
-	Command      []string // runs on each host
-	Workload     string   // a shell command that runs during the faults, or ""
-	Check        string   // a shell command that verifies the result, or ""
-	Dir          string   // contains the hosts' directories; if empty, a temporary directory is used
+	Plan         *Plan         // if not nil, replaces Seed and Kinds; must agree with Hosts and Duration
+	Unprivileged bool          // run all commands as the user nobody
+	WiFi         bool          // the hosts share a radio medium instead of a switch
+	Command      []string      // runs on each host
+	Ready        string        // a shell command that must pass before the workload and the faults start, or ""
+	ReadyTimeout time.Duration // how long Ready may fail
+	Workload     string        // a shell command that runs during the faults, or ""
+	Check        string        // a shell command that verifies the result, or ""
+	Dir          string        // contains the hosts' directories; if empty, a temporary directory is used
 }
 
 // An EventType classifies an Event.
@@ -41,8 +43,9 @@ const (
 	Note   EventType = "NOTE"   // any other step of the test
 )
 
-// The sources of events about the check and the workload.
+// The sources of events that do not come from a program's host.
 const (
+	readyName    = "ready"
 	checkName    = "check"
 	workloadName = "workload"
 )
@@ -51,7 +54,7 @@ const (
 type Event struct {
 	Type   EventType     `json:"type"`
 	At     time.Duration `json:"at_ns"`            // since the start of the programs
-	Source string        `json:"source,omitempty"` // the name of a host, "workload" or "check"
+	Source string        `json:"source,omitempty"` // the name of a host, "ready", "workload" or "check"
 	Kind   Kind          `json:"fault,omitempty"`
 	Hosts  []int         `json:"hosts,omitempty"` // the hosts that a fault affects
 	Text   string        `json:"text"`            // contains no control characters except tabs

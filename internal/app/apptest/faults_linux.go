@@ -12,10 +12,11 @@ import (
 
 // injectFaults executes the schedule, and returns at the end of the duration with all faults healed.
 func (l *lab) injectFaults(ctx context.Context) error {
+	origin := time.Now()
 	var delay time.Duration // On a busy host, a slow step postpones the later ones, so that no fault is shortened.
 	var lastStart time.Time // of a restarted program
 	for _, s := range steps(l.effectivePlan().Faults) {
-		if err := lifecycle.Pause(ctx, time.Until(l.began.Add(s.at+delay))); err != nil {
+		if err := lifecycle.Pause(ctx, time.Until(origin.Add(s.at+delay))); err != nil {
 			return err
 		}
 		began := time.Now()
@@ -32,7 +33,7 @@ func (l *lab) injectFaults(ctx context.Context) error {
 			lastStart = time.Now()
 		}
 	}
-	return lifecycle.Pause(ctx, max(time.Until(l.began.Add(l.Duration+delay)), time.Until(lastStart.Add(minRestartedRunTime))))
+	return lifecycle.Pause(ctx, max(time.Until(origin.Add(l.Duration+delay)), time.Until(lastStart.Add(minRestartedRunTime))))
 }
 
 const (

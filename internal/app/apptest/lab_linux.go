@@ -3,6 +3,7 @@ package apptest
 import (
 	"context"
 	"encoding/gob"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -35,6 +36,7 @@ type lab struct {
 	began      time.Time
 	abort      context.CancelFunc // ends the test early
 	partitions []*fault           // the active splits and cuts
+	result     outcome            // filled in as the test proceeds
 
 	// The first failure of a program and of the workload, or nil.
 	programFailure, workloadFailure atomic.Pointer[string]
@@ -103,7 +105,7 @@ func (l *lab) build(ctx context.Context) (err error) {
 	if err := mountNames(l.hosts); err != nil {
 		l.Notes = append(l.Notes, fmt.Sprintf("host names may not resolve, so use addresses: %v", err))
 	}
-	l.checker, err = l.addHost(ctx, lan, l.Hosts+1, checkName, []string{shellPath, "-c", l.Check})
+	l.checker, err = l.addHost(ctx, lan, l.Hosts+1, checkName, nil)
 	if err == nil && l.Workload != "" {
 		l.workload, err = l.addHost(ctx, lan, l.Hosts+2, workloadName, []string{shellPath, "-c", l.Workload})
 	}
@@ -148,12 +150,39 @@ func (l *lab) test(interrupted context.Context) *outcome {
 	for _, note := range l.Notes {
 		l.emit(Event{Type: Note, Text: note})
 	}
+	err := l.runPhases(ctx)
 	running := slices.Clone(l.hosts)
 	if l.workload != nil {
 		running = append(running, l.workload)
 	}
-	var checked *report.Check
-	err := l.startPrograms(running...)
+	l.stopPrograms(running)
+
+	result := &l.result
+	exits := []report.Check{exitCheck("programs", "none ended with an error", l.programFailure.Load())}
+	if l.workload != nil && l.workload.current != nil {
+		exits = append(exits, exitCheck(workloadName, "did not fail during the faults", l.workloadFailure.Load()))
+	}
+	result.Checks = append(exits, result.Checks...)
+	aborted := l.programFailure.Load() != nil || l.workloadFailure.Load() != nil
+	switch {
+	case err == nil || aborted || errors.Is(err, errNotReady):
+	case interrupted.Err() != nil:
+		result.Incomplete = "interrupted"
+	default:
+		result.Incomplete = safetext.Line(err.Error())
+	}
+	return result
+}
+
+// runPhases runs the test from the start of the programs to the end of the check.
+func (l *lab) runPhases(ctx context.Context) error {
+	err := l.startPrograms(l.hosts...)
+	if err == nil && l.Ready != "" {
+		err = l.awaitReady(ctx)
+	}
+	if err == nil && l.workload != nil {
+		err = l.startPrograms(l.workload)
+	}
 	if err == nil {
 		err = l.injectFaults(ctx)
 	}
@@ -161,26 +190,9 @@ func (l *lab) test(interrupted context.Context) *outcome {
 		err = l.stopWorkload(ctx)
 	}
 	if err == nil && l.Check != "" {
-		checked, err = l.awaitCheck(ctx)
+		err = l.awaitCheck(ctx)
 	}
-	l.stopPrograms(running)
-
-	result := &outcome{Checks: []report.Check{exitCheck("programs", "none ended with an error", l.programFailure.Load())}}
-	if l.workload != nil {
-		result.Checks = append(result.Checks, exitCheck(workloadName, "did not fail during the faults", l.workloadFailure.Load()))
-	}
-	if checked != nil {
-		result.Checks = append(result.Checks, *checked)
-	}
-	aborted := l.programFailure.Load() != nil || l.workloadFailure.Load() != nil
-	switch {
-	case err == nil || aborted:
-	case interrupted.Err() != nil:
-		result.Incomplete = "interrupted"
-	default:
-		result.Incomplete = safetext.Line(err.Error())
-	}
-	return result
+	return err
 }
 
 // exitCheck returns the result of the programs or the workload, which passed if failure is nil.

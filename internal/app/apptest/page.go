@@ -75,6 +75,9 @@ func newChart(cfg *Config, events []Event) *chart {
 		const goldenAngle = 137 // keeps the colors of neighbors apart
 		c.Lanes = append(c.Lanes, &lane{Name: HostName(number), Hue: (80 + number*goldenAngle) % 360})
 	}
+	if cfg.Ready != "" {
+		c.Lanes = append(c.Lanes, &lane{Name: readyName, Hue: 180})
+	}
 	if cfg.Workload != "" {
 		c.Lanes = append(c.Lanes, &lane{Name: workloadName, Hue: 290})
 	}

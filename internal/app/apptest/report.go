@@ -22,7 +22,8 @@ type Report struct {
 	Config     Config
 	Began      time.Time
 	Took       time.Duration
-	Checks     []report.Check // the results of the programs, the workload, and the check if it finished
+	Checks     []report.Check // the results of the programs, and of the other commands that finished
+	Output     []Event        // the last output of the check, or of Config.Ready if that did not pass
 	Incomplete string         // why the test did not finish, or ""
 	Warning    string         // a caveat about the verdict, or ""
 
@@ -130,6 +131,9 @@ func (c *Config) CommandLine() string {
 	}
 	if c.Unprivileged {
 		words = append(words, "--user")
+	}
+	if c.Ready != "" {
+		words = append(words, "--ready-timeout", shortDuration(c.ReadyTimeout), "--ready", c.Ready)
 	}
 	if c.Workload != "" {
 		words = append(words, "--workload", c.Workload)

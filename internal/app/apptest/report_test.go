@@ -50,6 +50,7 @@ func TestThePage(t *testing.T) {
 	const markup = `"><script src=x></script>`
 	r := newReport(Config{Hosts: 2, Seed: 7, Command: []string{markup}, Check: markup})
 	r.Checks = []report.Check{{Name: "check", Got: "did not pass"}}
+	r.Output = []Event{{Source: checkName, Text: "lost <key>"}}
 	r.add(Event{Type: Fault, At: 2 * time.Second, Kind: Freeze, Hosts: []int{2}, Text: "freeze"})
 	r.add(Event{Type: Output, At: 3 * time.Second, Source: "host-1", Text: markup})
 	r.add(Event{Type: Healed, At: 5 * time.Second, Kind: Freeze, Hosts: []int{2}, Text: "runs again"})
@@ -61,6 +62,7 @@ func TestThePage(t *testing.T) {
 	}
 	for _, want := range []string{
 		`<span class="bad">failed`, "did not pass", "zyre tester app --seed 7 ",
+		"Last output of <code>--check</code></h2>\n<pre>lost &lt;key&gt;\n</pre>",
 		`href="#e0" title="freeze" style="left: 20%; width: 30%"`, "<td>3.00 s<td>host-1<td>&#34;&gt;&lt;script",
 	} {
 		if !strings.Contains(page.String(), want) {

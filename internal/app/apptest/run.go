@@ -33,8 +33,9 @@ type message struct {
 // An outcome is the result of a test.
 type outcome struct {
 	Checks     []report.Check
-	Incomplete string // why the test did not finish
-	SetupError string // why the test could not start
+	Output     []Event // of the last attempt of the check, or of Config.Ready if that did not pass
+	Incomplete string  // why the test did not finish
+	SetupError string  // why the test could not start
 }
 
 // Run runs a test, and passes each event to onEvent as it happens. It returns an error only if the
@@ -70,6 +71,7 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 	}
 	r.Took = time.Since(r.Began)
 	r.Checks = result.Checks
+	r.Output = result.Output
 	r.Incomplete = result.Incomplete
 	return r, nil
 }
@@ -87,6 +89,7 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 	if request.Command, request.Notes, err = locateCommand(cfg.Command, cwd); err != nil {
 		return nil, err
 	}
+	request.Ready = locateLine(cfg.Ready, cwd, request.Dir)
 	request.Check = locateLine(cfg.Check, cwd, request.Dir)
 	request.Workload = locateLine(cfg.Workload, cwd, request.Dir)
 	if cfg.Unprivileged {

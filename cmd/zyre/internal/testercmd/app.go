@@ -37,10 +37,11 @@ func newTesterApp() *cobra.Command {
 		Use:   "app [flags] -- COMMAND...",
 		Short: "Test your program on several virtual hosts with injected faults",
 		Long: `Run COMMAND on several virtual hosts, named host-1, host-2 and so on, while
-injecting network partitions, packet loss, pauses and crashes. Optionally, run a
-client (--workload) during the faults. Then end all faults, and retry the
---check command until it passes. The test fails if the check does not pass in
-time, or if COMMAND, a daemon that it started, or the workload fails.
+injecting network partitions, packet loss, pauses and crashes. Optionally, wait
+until --ready passes first, and run a client (--workload) during the faults.
+Then end all faults, and retry the --check command until it passes. The test
+fails if --ready or the check does not pass in time, or if COMMAND, a daemon
+that it started, or the workload fails.
 
 Each host has its own working directory under --dir, such as host-1, which
 persists across restarts. ZYRE_TESTER_HOST contains the host's number, and
@@ -74,6 +75,11 @@ namespaces. See docs/guide/tester-app.md for complete examples.`,
 			return o.run(cmd)
 		},
 	}
+	o.addFlags(cmd)
+	return cmd
+}
+
+func (o *appOptions) addFlags(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.SetInterspersed(false) // flags after COMMAND belong to it
@@ -86,18 +92,19 @@ namespaces. See docs/guide/tester-app.md for complete examples.`,
 	cli.PathVar(fs, &o.plan, "plan", "inject the faults from the plan in this `file`, instead of random ones")
 	fs.StringVar(&o.link, "link", "lan", "`kind` of network to emulate: lan or wifi")
 	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as the user \"nobody\" instead of root; they can still access your files")
+	fs.StringVar(&o.Ready, "ready", "", "shell `command` that must exit with code 0 before the workload and the faults start")
+	cli.DurationVar(fs, &o.ReadyTimeout, "ready-timeout", time.Minute, "`time` within which --ready must pass")
 	fs.StringVar(&o.Workload, "workload", "", "shell `command` to run as a client during the faults; it gets SIGTERM when they end")
 	fs.StringVar(&o.Check, "check", "", "shell `command` that must exit with code 0 after the faults")
 	cli.DurationVar(fs, &o.Settle, "settle", 30*time.Second, "`time` within which the check must pass")
 	cli.PathVar(fs, &o.Dir, "dir", "keep the hosts' files in this `directory`\n(default: a temporary one)")
 	cli.PathVar(fs, &o.html, "html", "write an HTML report to this `file`")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
-	return cmd
 }
 
 // validate checks the values of the flags.
 func (o *appOptions) validate(cmd *cobra.Command) error {
-	for _, name := range []string{"check", "workload"} {
+	for _, name := range []string{"ready", "check", "workload"} {
 		if flag := cmd.Flag(name); flag.Changed && strings.TrimSpace(flag.Value.String()) == "" {
 			return console.Usagef("--%s is empty: pass a shell command", name)
 		}
@@ -109,6 +116,8 @@ func (o *appOptions) validate(cmd *cobra.Command) error {
 		return console.Usagef("--duration %v: must be from 1s to 24h", o.Duration)
 	case o.Settle <= 0:
 		return console.Usagef("--settle %v: must be positive", o.Settle)
+	case o.ReadyTimeout <= 0:
+		return console.Usagef("--ready-timeout %v: must be positive", o.ReadyTimeout)
 	case !strings.EqualFold(o.link, "lan") && !strings.EqualFold(o.link, "wifi"):
 		return console.Usagef("--link %q: must be lan or wifi", o.link)
 	}

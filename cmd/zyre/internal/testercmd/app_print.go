@@ -40,17 +40,22 @@ func (p appPrinter) event(e apptest.Event) {
 // saved.
 func (p appPrinter) report(r *apptest.Report, planPath string) {
 	repeat := r.Config.CommandLine()
+	var output []string
+	for _, e := range r.Output {
+		output = append(output, e.Text)
+	}
 	p.Object(struct {
 		Type       string         `json:"type"`
 		OK         bool           `json:"ok"`
 		Seed       uint64         `json:"seed"`
 		Took       float64        `json:"took_s"`
 		Checks     []report.Check `json:"checks"`
+		Output     []string       `json:"output,omitempty"`
 		Incomplete string         `json:"failed,omitempty"`
 		Warning    string         `json:"warning,omitempty"`
 		Repeat     string         `json:"repeat"`
 		Plan       string         `json:"plan,omitempty"`
-	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, r.Incomplete, r.Warning, repeat, planPath})
+	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, output, r.Incomplete, r.Warning, repeat, planPath})
 	p.Linef("")
 	for _, c := range r.Checks {
 		word := p.colors.Good("ok    ")
@@ -61,6 +66,12 @@ func (p appPrinter) report(r *apptest.Report, planPath string) {
 	}
 	if r.Warning != "" {
 		p.Linef("%s %s", p.colors.Alarm("note  "), r.Warning)
+	}
+	if len(output) > 0 {
+		p.Linef("\nLast output of --%s:", r.Output[0].Source)
+	}
+	for _, line := range output {
+		p.Linef("  | %s", line)
 	}
 	if planPath != "" {
 		p.Linef("\nTo change the faults, edit the saved plan and add --plan %s", safetext.Line(apptest.Quote(planPath)))

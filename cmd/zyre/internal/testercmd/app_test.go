@@ -30,15 +30,17 @@ func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 func TestTesterAppRejectsBadFlags(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "hosts")
 	for args, want := range map[string]string{
-		"--hosts 2":          "expected a command",
-		"-- ./missing":       `command "./missing"`,
-		"--hosts 0 -- x":     "--hosts 0: must be from 1 to 30",
-		"--duration 0s -- x": "--duration 0s: must be from 1s to 24h",
-		"--settle 0s -- x":   "--settle 0s: must be positive",
-		"--workload= -- x":   "--workload is empty",
-		"--plan absent -- x": "--plan: ",
-		"--link dsl -- x":    "must be lan or wifi",
-		"--faults fire -- x": "split,cut,loss,slow,freeze,kill,address",
+		"--hosts 2":               "expected a command",
+		"-- ./missing":            `command "./missing"`,
+		"--hosts 0 -- x":          "--hosts 0: must be from 1 to 30",
+		"--duration 0s -- x":      "--duration 0s: must be from 1s to 24h",
+		"--settle 0s -- x":        "--settle 0s: must be positive",
+		"--workload= -- x":        "--workload is empty",
+		"--ready= -- x":           "--ready is empty",
+		"--ready-timeout 0s -- x": "--ready-timeout 0s: must be positive",
+		"--plan absent -- x":      "--plan: ",
+		"--link dsl -- x":         "must be lan or wifi",
+		"--faults fire -- x":      "split,cut,loss,slow,freeze,kill,address",
 	} {
 		code, _, stderr := clitest.Execute(t, "", append([]string{"tester", "app", "--dir", dir}, strings.Fields(args)...)...)
 		if code != cli.ExitUsage || !strings.Contains(stderr, want) {
@@ -115,5 +117,19 @@ func TestTesterAppChecksCommandsFirst(t *testing.T) {
 	code, stdout, stderr := testerApp(t, "--workload", "./absent.sh", "true")
 	if code != cli.ExitUsage || stdout != "" || !strings.Contains(stderr, "./absent.sh") {
 		t.Errorf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
+	}
+}
+
+func TestTesterAppShowsTheLastOutputInTheVerdict(t *testing.T) {
+	args := []string{"--hosts", "1", "--faults", "none", "--duration", "1s", "--dir", t.TempDir(),
+		"--settle", "2s", "--check", `printf 'lost\033\nkey-7'; exit 1`}
+	_, stdout, _ := testerApp(t, append(args, "true")...)
+	_, verdict, _ := strings.Cut(stdout, "\nFAILED check")
+	if !strings.Contains(verdict, "Last output of --check:\n  | lost\\x1b\n  | key-7\n") {
+		t.Errorf("the verdict lacks the output:\n%s", stdout)
+	}
+	_, stdout, _ = testerApp(t, append(args, "--json", "true")...)
+	if !strings.Contains(stdout, `"output":["lost\\x1b","key-7"]`) {
+		t.Errorf("the JSON verdict lacks the output:\n%s", stdout)
 	}
 }

@@ -25,36 +25,57 @@ var (
 	opaqueText = regexp.MustCompile(`(?s)'[^']*'|"(\\.|[^"\\(` + "`" + `])*"|\\.|\$#|\$\(\([^()]*\)\)|\$\([^()'"]*\)|\$\{[^{}]*\}|[<>][&|]|\B#[^\n]*`)
 	// complexSyntax matches the syntax at which simpleCommands stops.
 	complexSyntax = regexp.MustCompile(`[("` + "`" + `]|<<|\|\||\bPATH=`)
-	// commandPrefix matches the keywords and assignments that may precede a command's name.
-	commandPrefix = regexp.MustCompile(`^(while|until|do|!|\{|exec|\w+=.*)$`)
+	// commandPrefix matches the keywords, wrappers and assignments that may precede a command's name.
+	commandPrefix = regexp.MustCompile(`^(while|until|do|!|\{|exec|env|nohup|timeout|[\d.]+[smh]?|\w+=.*)$`)
 	// dynamicCommands make it impossible to tell which later commands run, or where they are found.
 	dynamicCommands = []string{"if", "case", "cd", "pushd", ".", "source", "eval", "alias", "function", "command", "type", "which", "[["}
 )
 
-// ErrCheckMayFail matches the error of CheckCommands if the only problem is a command in the check that
-// cannot run yet. The programs or the workload may still create it, so the test must start anyway.
-var ErrCheckMayFail = errors.New("starting anyway, in case the test provides it")
-
-// CheckCommands returns an error if the program, the workload or the check cannot start, so that a typo
-// does not waste a whole run. It runs none of them.
+// CheckCommands returns an error if the program, Ready, the workload or the check cannot start, so that
+// a typo does not waste a whole run. It runs none of them.
 func (c *Config) CheckCommands() error {
+	const advice = "(if the test creates it, quote its name inside a shell command)"
 	if err := checkExecutable(c.Command[0]); err != nil {
 		return err
 	}
-	if err := checkSyntax(c.Workload); err != nil {
-		return fmt.Errorf("--workload: %w", err)
+	cwd, err := os.Getwd()
+	if err != nil {
+		return err
 	}
-	if err := checkSyntax(c.Check); err != nil {
-		return fmt.Errorf("--check: %w", err)
+	if err := c.checkProgram(cwd); err != nil {
+		return fmt.Errorf("%w %s", err, advice)
 	}
-	program := strings.Join(c.Command, " ")
-	if err := c.checkLine(c.Workload, program); err != nil {
-		return fmt.Errorf("--workload: %w (if the test creates it, quote its name inside the command)", err)
-	}
-	if err := c.checkLine(c.Check, program+" "+c.Workload); err != nil {
-		return fmt.Errorf("--check: %w (%w)", err, ErrCheckMayFail)
+	earlier := strings.Join(c.Command, " ")
+	for _, command := range []struct{ flag, line string }{{readyName, c.Ready}, {workloadName, c.Workload}, {checkName, c.Check}} {
+		if err := checkSyntax(command.line); err != nil {
+			return fmt.Errorf("--%s: %w", command.flag, err)
+		}
+		search := fileSearch{dir: c.Dir, cwd: cwd, earlier: earlier}
+		if err := search.checkLine(command.line); err != nil {
+			return fmt.Errorf("--%s: %w %s", command.flag, err, advice)
+		}
+		earlier += " " + command.line
 	}
 	return nil
+}
+
+// checkProgram checks the script or the shell command line that the program runs, if any.
+func (c *Config) checkProgram(cwd string) error {
+	search := fileSearch{cwd: cwd}
+	if c.Dir != "" {
+		search.dir = filepath.Join(c.Dir, HostName(1))
+	}
+	if len(c.Command) > 2 && shell.MatchString(c.Command[0]) && c.Command[1] == "-c" {
+		return search.checkLine(c.Command[2])
+	}
+	return search.checkScript(c.Command)
+}
+
+// A fileSearch finds the programs and scripts of a command before the test starts.
+type fileSearch struct {
+	dir     string // contains the files that the command's working directory starts with, or is ""
+	cwd     string // the user's working directory, or "" if the command cannot find files there
+	earlier string // the text of the commands that may create files for this one
 }
 
 // checkSyntax has the shell parse a command line without running it.
@@ -68,14 +89,26 @@ func checkSyntax(line string) error {
 	return nil
 }
 
-// checkLine checks the commands of a shell command line. earlier is the text of the commands that start
-// before it, and so may create files for it.
-func (c *Config) checkLine(line, earlier string) error {
+// checkLine checks the commands of a shell command line.
+func (s fileSearch) checkLine(line string) error {
+	if err := s.checkCommands(line); err != nil {
+		return err
+	}
+	// The paths that locateLine leaves relative do not refer to the user's directory.
+	located := locateLine(line, s.cwd, s.dir)
+	s.cwd = ""
+	if err := s.checkCommands(located); err != nil {
+		return fmt.Errorf(`%w; after a quotation mark or backslash, prefix a relative path with "$PWD"/`, err)
+	}
+	return nil
+}
+
+func (s fileSearch) checkCommands(line string) error {
 	for _, words := range simpleCommands(line) {
-		if err := c.checkCommand(words, earlier); err != nil {
+		if err := s.checkCommand(words); err != nil {
 			return err
 		}
-		earlier += " " + strings.Join(words, " ")
+		s.earlier += " " + strings.Join(words, " ")
 	}
 	return nil
 }
@@ -107,13 +140,13 @@ func simpleCommands(line string) [][]string {
 }
 
 // checkCommand checks the executable of a command, and the script if that is an interpreter.
-func (c *Config) checkCommand(words []string, earlier string) error {
+func (s fileSearch) checkCommand(words []string) error {
 	name := words[0]
 	switch {
 	case !plainWord.MatchString(name) || strings.HasPrefix(name, "-"):
 		return nil
 	case strings.Contains(name, "/"):
-		if err := c.checkFile(name, earlier, checkExecutable); err != nil {
+		if err := s.checkFile(name, checkExecutable); err != nil {
 			return err
 		}
 	case exec.Command(shellPath, "-c", `command -v "$0"`, name).Run() != nil: // The shell also knows its builtins.
@@ -122,7 +155,12 @@ func (c *Config) checkCommand(words []string, earlier string) error {
 		}
 		return fmt.Errorf("command %q not found: install it, or use its full path", name)
 	}
-	if len(words) < 2 || !interpreter.MatchString(name) {
+	return s.checkScript(words)
+}
+
+// checkScript checks that the script exists, if a command is an interpreter followed by one.
+func (s fileSearch) checkScript(words []string) error {
+	if len(words) < 2 || !interpreter.MatchString(words[0]) {
 		return nil
 	}
 	script := words[1]
@@ -130,19 +168,22 @@ func (c *Config) checkCommand(words []string, earlier string) error {
 	if !isScript {
 		return nil
 	}
-	return c.checkFile(script, earlier, func(string) error { return nil })
+	return s.checkFile(script, func(string) error { return nil })
 }
 
-// checkFile finds a file in c.Dir or the current directory, and passes it to check. It accepts any file
+// checkFile finds a file in s.dir or s.cwd, and passes it to check. It accepts any file
 // that the test may still create or change.
-func (c *Config) checkFile(path, earlier string, check func(path string) error) error {
+func (s fileSearch) checkFile(path string, check func(path string) error) error {
 	mentioned := regexp.MustCompile(`(^|[^\w.-])` + regexp.QuoteMeta(filepath.Base(path)) + `($|[^\w.-])`)
-	if inHostDirectory.MatchString(path) || mentioned.MatchString(earlier) {
+	if inHostDirectory.MatchString(path) || mentioned.MatchString(s.earlier) {
 		return nil
 	}
-	candidates := []string{path}
-	if c.Dir != "" && !filepath.IsAbs(path) {
-		candidates = []string{c.Dir + "/" + path, path}
+	var candidates []string
+	if s.dir != "" && !filepath.IsAbs(path) {
+		candidates = append(candidates, s.dir+"/"+path)
+	}
+	if s.cwd != "" || filepath.IsAbs(path) {
+		candidates = append(candidates, path)
 	}
 	for _, candidate := range candidates {
 		if _, err := os.Stat(candidate); err == nil {

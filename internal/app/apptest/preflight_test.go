@@ -21,13 +21,16 @@ func TestCheckCommandsFindsMistakes(t *testing.T) {
 		"./absent":                             `"./absent" not found`,
 		"/absent/x":                            `"/absent/x" not found`,
 		"sh absent.sh":                         `"absent.sh" not found`,
+		"timeout 5s ./absent":                  `"./absent" not found`,
+		"env A=b ./absent":                     `"./absent" not found`,
+		"echo 'first'; ./myapp":                `prefix a relative path with "$PWD"/`,
 		"myapp":                                "did you mean ./myapp?",
 		"./app.py":                             "chmod +x",
 		"./crlf":                               "Windows line endings",
 		"./exotic":                             `interpreter "absent"`,
 		"echo 'open":                           "invalid shell command",
 	} {
-		for flag, cfg := range map[string]Config{"--check": {Check: line}, "--workload": {Workload: line}} {
+		for flag, cfg := range map[string]Config{"--ready": {Ready: line}, "--check": {Check: line}, "--workload": {Workload: line}} {
 			cfg.Command = []string{"sh"}
 			if err := cfg.CheckCommands(); err == nil || !strings.HasPrefix(err.Error(), flag) || !strings.Contains(err.Error(), want) {
 				t.Errorf("%s %q: got %v, want %s", flag, line, err, want)
@@ -55,5 +58,19 @@ func TestCheckCommandsAcceptsWhatMayWork(t *testing.T) {
 	}
 	if _, err := os.Stat("ran"); err == nil {
 		t.Error("a command was executed")
+	}
+}
+
+func TestCheckCommandsLooksInTheHostsDirectory(t *testing.T) {
+	enterProject(t)
+	must(t, os.MkdirAll("run/host-1", 0o777))
+	must(t, os.WriteFile("run/host-1/own.sh", nil, 0o755))
+	for _, command := range [][]string{{"sh", "own.sh"}, {"sh", "-c", "./own.sh"}} {
+		if err := (&Config{Command: command, Dir: "run"}).CheckCommands(); err != nil {
+			t.Errorf("%q with the file: %v", command, err)
+		}
+		if err := (&Config{Command: command}).CheckCommands(); err == nil {
+			t.Errorf("%q was accepted without the file", command)
+		}
 	}
 }

@@ -69,7 +69,7 @@ namespaces. See docs/guide/tester-app.md for complete examples.`,
 			if err := o.chooseFaults(cmd); err != nil {
 				return err
 			}
-			if err := o.checkCommands(cmd); err != nil {
+			if err := o.checkCommands(); err != nil {
 				return err
 			}
 			return o.run(cmd)
@@ -159,18 +159,15 @@ func (o *appOptions) chooseFaults(cmd *cobra.Command) (err error) {
 	return nil
 }
 
-// checkCommands verifies that the program, the workload and the check can start on this machine.
-func (o *appOptions) checkCommands(cmd *cobra.Command) error {
+// checkCommands verifies that all commands of the test can start on this machine.
+func (o *appOptions) checkCommands() error {
 	if err := execute.Check(o.Command); err != nil {
 		return fmt.Errorf("%w%s", err, commandHint(o.Command, err))
 	}
 	if err := apptest.CheckSupport(); err != nil {
 		return err
 	}
-	switch err := o.CheckCommands(); {
-	case errors.Is(err, apptest.ErrCheckMayFail):
-		cmd.PrintErrln("zyre: warning:", safetext.Line(err.Error()))
-	case err != nil:
+	if err := o.CheckCommands(); err != nil {
 		return console.Usagef("%w", err)
 	}
 	return nil

@@ -24,9 +24,8 @@ func TestTesterAppRunsACheckThatTheProgramCreates(t *testing.T) {
 	dir := t.TempDir()
 	program := writeAppFile(t, filepath.Join(dir, "program"), "echo 'echo verified' >../verify; chmod +x ../verify", 0o644)
 	code, stdout, stderr := testerApp(t, "--hosts", "1", "--faults", "none", "--duration", "1s", "--dir", dir,
-		"--check", "./verify", "sh", program)
-	warned := strings.Contains(stderr, `warning: --check: file "./verify" not found`)
-	if code != cli.ExitOK || !warned || !strings.Contains(stdout, "| verified") {
+		"--check", `"./verify"`, "sh", program)
+	if code != cli.ExitOK || !strings.Contains(stdout, "| verified") {
 		t.Errorf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
 	}
 }
@@ -41,6 +40,10 @@ func TestTesterAppExplainsWhyItCannotStart(t *testing.T) {
 		"--check: invalid shell command": {"--check", "./absent; if", "true"},
 		"quote its name":                 {"--workload", "./absent", "--check", "./missing", "true"},
 		`"./second" not found`:           {"--workload", "/bin/sh; ./second", "true"},
+		`--check: file "./missing"`:      {"--check", "./missing", "true"},
+		`--ready: file "bin/missing"`:    {"--ready", "bin/missing", "true"},
+		`file "missing.sh"`:              {"sh", "missing.sh"},
+		`file "./server"`:                {"sh", "-c", "exec ./server"},
 		"pass --hosts 5":                 {"--plan", file("hosts.plan", "1s 2s kill host-5"), "true"},
 		"before the start":               {"--plan", file("times.plan", "5s 2s kill host-1"), "true"},
 	} {

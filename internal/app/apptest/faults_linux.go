@@ -27,9 +27,9 @@ func (l *lab) injectFaults(ctx context.Context) error {
 			delay += time.Since(began)
 		}
 		if time.Since(began) > verySlowStep {
-			l.emit(Event{Type: Note, Text: fmt.Sprintf("the faults are %.1f s behind schedule: the machine is overloaded, or this output is not being read fast enough", delay.Seconds())})
+			l.emit(Event{Type: Note, Text: fmt.Sprintf("the faults are %.1f s behind schedule: a program is slow to stop, the machine is overloaded, or this output is not being read fast enough", delay.Seconds())})
 		}
-		if s.ends && s.fault.Kind == Kill {
+		if s.ends && s.fault.Kind.stopsProgram() {
 			lastStart = time.Now()
 		}
 	}
@@ -50,6 +50,11 @@ func (l *lab) applyStep(ctx context.Context, s step) error {
 	f := s.fault
 	begins, ends := f.describe()
 	if s.ends {
+		if f.Kind == Restart {
+			if err := forEach(l.hostsByNumber(f.Hosts), func(h *host) error { return h.awaitStop(ctx) }); err != nil {
+				return err
+			}
+		}
 		l.emit(Event{Type: Healed, Kind: f.Kind, Hosts: f.Hosts, Text: ends})
 		return l.heal(ctx, f)
 	}
@@ -71,15 +76,25 @@ func (l *lab) inject(ctx context.Context, f *fault) error {
 		return forEach(targets, func(h *host) error { return h.Delay(iface, f.Latency, f.Jitter) })
 	case Address:
 		return forEach(targets, func(h *host) error { return l.changeAddress(ctx, h, h.nextOffset()) })
+	case Reset:
+		return forEach(targets, func(h *host) error { return h.resetConnections(ctx) })
+	case Restart:
+		for _, h := range targets {
+			h.stop(ctx)
+		}
+		return nil
 	}
 	// A kill also freezes all its targets first, so that none sees another one die.
 	for _, h := range targets {
 		h.freeze()
 	}
-	if f.Kind == Kill {
+	if f.Kind.stopsProgram() {
 		for _, h := range targets {
 			h.kill()
 		}
+	}
+	if f.Kind == Power {
+		return forEach(targets, func(h *host) error { return h.disk.cutPower() })
 	}
 	return nil
 }
@@ -98,7 +113,7 @@ func (l *lab) heal(ctx context.Context, f *fault) error {
 		return forEach(targets, func(h *host) error { return h.Delay(iface, 0, 0) })
 	case Address:
 		return forEach(targets, func(h *host) error { return l.changeAddress(ctx, h, 0) })
-	case Kill:
+	case Kill, Restart, Power:
 		return l.startPrograms(targets...)
 	case Freeze:
 		for _, h := range targets {

@@ -41,6 +41,7 @@ type host struct {
 	env          []string
 	unprivileged bool
 	output       *throttle
+	disk         *disk    // nil unless the test may use power faults
 	current      *process // the most recently started process, or nil
 }
 

@@ -19,14 +19,17 @@ const (
 	Kill    Kind = "kill"
 	Address Kind = "address"
 	Delay   Kind = "delay"
+	Reset   Kind = "reset"
+	Restart Kind = "restart"
+	Power   Kind = "power"
 )
 
 var (
 	networkKinds = []Kind{Split, Cut, Loss, Slow}
-	hostKinds    = []Kind{Freeze, Kill, Address}
+	hostKinds    = []Kind{Freeze, Kill, Restart, Power, Address}
 	// defaultKinds is what "all" selects. Adding to it would change the schedules of existing seeds.
-	defaultKinds = slices.Concat(networkKinds, hostKinds)
-	allKinds     = slices.Concat(defaultKinds, []Kind{Delay})
+	defaultKinds = slices.Concat(networkKinds, []Kind{Freeze, Kill, Address})
+	allKinds     = slices.Concat(defaultKinds, []Kind{Delay, Reset, Restart, Power})
 )
 
 // synonyms lists the other accepted names of each kind, such as those that zyretest and the simulator
@@ -37,9 +40,10 @@ var synonyms = map[Kind][]string{
 	Loss:    {"packetloss"},
 	Slow:    {"slowlink"},
 	Freeze:  {"sleep", "suspend", "pause"},
-	Kill:    {"crash", "restart"},
+	Kill:    {"crash"},
 	Address: {"newaddress", "renumber"},
 	Delay:   {"latency"},
+	Power:   {"powercut", "powerloss"},
 }
 
 var wordSeparators = strings.NewReplacer("-", "", "_", "", " ", "")
@@ -49,6 +53,22 @@ func (k Kind) needsTwoHosts() bool { return k == Split || k == Cut }
 
 // canExpirePeers reports whether the fault makes nodes expire their peers if it lasts long enough.
 func (k Kind) canExpirePeers() bool { return k == Split || k == Cut || k == Freeze }
+
+// stopsProgram reports whether the program exits when the fault begins, and starts again when it ends.
+func (k Kind) stopsProgram() bool { return k == Kill || k == Restart || k == Power }
+
+// control returns the property of a host that the fault controls, as the first kind that does so. Two
+// faults must not control the same property concurrently, because healing one would also heal the
+// other. It returns "" for faults that may overlap with any other.
+func (k Kind) control() Kind {
+	switch {
+	case k == Split || k == Cut || k == Reset:
+		return ""
+	case k.stopsProgram():
+		return Freeze
+	}
+	return k
+}
 
 // matches reports whether name means k, in the singular or plural.
 func (k Kind) matches(name string) bool {
@@ -71,7 +91,7 @@ func kindNamed(name string) Kind {
 	return ""
 }
 
-// ParseKinds parses a comma-separated list. "all" means every kind except Delay that is possible with
+// ParseKinds parses a comma-separated list. "all" means every default kind that is possible with
 // this number of hosts, and "none" means no faults. The result is always in the same order.
 func ParseKinds(list string, hosts int) ([]Kind, error) {
 	chosen := map[Kind]bool{}

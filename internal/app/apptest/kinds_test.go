@@ -15,9 +15,10 @@ func TestParseKinds(t *testing.T) {
 		{"all", 2, all},
 		{"all", 1, "loss,slow,freeze,kill,address"},
 		{"latency,all", 2, all + ",delay"},
+		{"power-cuts,restarts,all,reset", 2, all + ",reset,restart,power"},
 		{"none", 3, "none"},
 		{"kill, Split,kill", 3, "split,kill"},
-		{"splits,one-way cuts,losses,slow-links,freezes,restarts,new_addresses", 3, all},
+		{"splits,one-way cuts,losses,slow-links,freezes,crashes,new_addresses", 3, all},
 		{"Partitions,Cuts,SlowLinks,Kills", 3, "split,cut,slow,kill"},
 		{"island,one-way,sleep,crash", 3, "split,cut,freeze,kill"},
 	} {

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -61,7 +63,18 @@ func runAsLab(requests io.Reader, messages io.Writer) error {
 	if err := l.build(ctx); err != nil {
 		return l.send(message{Outcome: &outcome{SetupError: err.Error()}})
 	}
-	return l.send(message{Outcome: l.test(ctx)})
+	if !l.KeepFiles || !l.mayUse(Power) {
+		return l.send(message{Outcome: l.test(ctx)})
+	}
+	// The files must be copied from the disks even if the caller is killed.
+	signal.Notify(make(chan os.Signal, 1), unix.SIGPIPE)
+	result := l.test(ctx)
+	for _, h := range l.hosts {
+		if err := h.disk.keepFiles(context.WithoutCancel(ctx)); err != nil {
+			result.Incomplete = safetext.Line(fmt.Sprintf("keeping the files of %s: %v", h.name, err))
+		}
+	}
+	return l.send(message{Outcome: result})
 }
 
 func (l *lab) send(m message) error {
@@ -87,7 +100,7 @@ func (l *lab) build(ctx context.Context) (err error) {
 	switch {
 	case l.WiFi:
 		lan, err = l.addRadio(wifi)
-	case slices.Contains(l.effectivePlan().kinds(), Delay):
+	case l.mayUse(Delay):
 		lan, err = l.addRadio(fastRadio)
 	default:
 		lan, err = l.network.Bridge(ctx)
@@ -108,6 +121,12 @@ func (l *lab) build(ctx context.Context) (err error) {
 	l.checker, err = l.addHost(ctx, lan, l.Hosts+1, checkName, nil)
 	if err == nil && l.Workload != "" {
 		l.workload, err = l.addHost(ctx, lan, l.Hosts+2, workloadName, []string{shellPath, "-c", l.Workload})
+	}
+	if err == nil && l.mayUse(Reset) {
+		err = checkReset(ctx)
+	}
+	if err == nil && l.mayUse(Power) {
+		err = l.mountDisks(ctx)
 	}
 	return err
 }

@@ -12,10 +12,11 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
-// These arguments make the test binary run probe or unicastProbe.
+// These arguments make the test binary run probe, unicastProbe or tcpProbe.
 const (
 	probeArg   = "probe"
 	unicastArg = "unicast"
+	tcpArg     = "tcp"
 )
 
 func TestMain(m *testing.M) {
@@ -25,6 +26,10 @@ func TestMain(m *testing.M) {
 	}
 	if len(os.Args) == 2 && os.Args[1] == unicastArg {
 		fmt.Println(unicastProbe())
+		os.Exit(1)
+	}
+	if len(os.Args) == 2 && os.Args[1] == tcpArg {
+		fmt.Println(tcpProbe())
 		os.Exit(1)
 	}
 	long.Overlap()
@@ -107,4 +112,28 @@ func unicastProbe() error {
 		}
 		fmt.Println("received after", time.Since(sent))
 	}
+}
+
+// tcpProbe keeps an idle connection from host-2 to host-1, and appends its events to the file "log".
+func tcpProbe() error {
+	log, err := os.Create("log")
+	if err != nil {
+		return err
+	}
+	listener, err := net.Listen("tcp", ":7000")
+	if err != nil {
+		return err
+	}
+	connect := listener.Accept
+	if os.Getenv(hostVariable) == "2" {
+		connect = func() (net.Conn, error) { return net.Dial("tcp", "host-1:7000") }
+	}
+	for range time.Tick(100 * time.Millisecond) {
+		if conn, err := connect(); err == nil {
+			fmt.Fprintln(log, "connected")
+			_, err = conn.Read(make([]byte, 1))
+			fmt.Fprintln(log, err)
+		}
+	}
+	return nil
 }

@@ -36,6 +36,11 @@ func (c *Config) effectivePlan() *Plan {
 	return &Plan{Hosts: c.Hosts, Duration: c.Duration, Faults: schedule(c)}
 }
 
+// mayUse reports whether a kind of fault may occur in the test.
+func (c *Config) mayUse(kind Kind) bool {
+	return slices.Contains(c.effectivePlan().kinds(), kind)
+}
+
 // kinds returns the kinds of faults that occur in p.
 func (p *Plan) kinds() []Kind {
 	return slices.DeleteFunc(slices.Clone(allKinds), func(k Kind) bool {

@@ -33,6 +33,9 @@ var exampleArguments = map[Kind]string{
 	Freeze:  "host-1",
 	Kill:    "host-1",
 	Address: "host-1",
+	Reset:   "host-1",
+	Restart: "host-1",
+	Power:   "host-1",
 }
 
 // separators lets hosts be separated by commas, and makes the spaces around a bar optional.
@@ -268,8 +271,8 @@ func parseTime(what, text string, low, high time.Duration) (time.Duration, error
 	return d, nil
 }
 
-// checkOverlaps rejects concurrent faults that control the same property of a host, because healing one
-// would also heal the other. faults must be sorted by start time.
+// checkOverlaps rejects concurrent faults that control the same property of a host. faults must be
+// sorted by start time.
 func checkOverlaps(faults []fault) error {
 	type property struct {
 		kind Kind
@@ -277,12 +280,9 @@ func checkOverlaps(faults []fault) error {
 	}
 	latest := map[property]fault{}
 	for _, f := range faults {
-		kind := f.Kind
-		switch kind {
-		case Split, Cut:
+		kind := f.Kind.control()
+		if kind == "" {
 			continue
-		case Freeze:
-			kind = Kill // Both control the host's processes.
 		}
 		for _, host := range f.Hosts {
 			key := property{kind, host}

@@ -39,7 +39,9 @@ func TestPlanVersion1Opens(t *testing.T) {
 		utf16 = append(utf16, b, 0)
 	}
 	windows := "\ufeff" + strings.ReplaceAll(string(sample), "\n", "\r\n")
-	cfg := Config{Seed: 1, Hosts: 3, Duration: 10 * time.Second, Kinds: allKinds}
+	cfg := Config{Seed: 1, Hosts: 3, Duration: 10 * time.Second}
+	cfg.Kinds, err = ParseKinds("all,delay", cfg.Hosts)
+	must(t, err)
 	for _, content := range [][]byte{sample, utf16, []byte(windows)} {
 		path := filepath.Join(t.TempDir(), "copy.plan")
 		must(t, os.WriteFile(path, content, 0o644))
@@ -73,35 +75,36 @@ func TestPlanShorthands(t *testing.T) {
 
 func TestBadPlansAreRejected(t *testing.T) {
 	for text, want := range map[string]string{
-		"# nothing":                          "the plan is empty",
-		"\n# comment\n1s 2s kill host-4":     `line 3: unknown host "host-4"`,
-		"hosts 1\n1s 2s kill host-2":         `line 2: unknown host "host-2"`,
-		"1s 2s kill host-0":                  "line 1: unknown host",
-		"1s 2s kill 1":                       "line 1: unknown host",
-		"1s 2s kill":                         "line 1: no host is specified",
-		"1s 2s \x1bfire host-1":              `line 1: unknown fault "\x1bfire"`,
-		"kill host-1":                        "line 1: cannot parse",
-		"1s kill host-1":                     "line 1: invalid end time",
-		"2s 1s kill host-1":                  "line 1: invalid end time",
-		"-1s 1s kill host-1":                 "line 1: invalid start time",
-		"1s 25h kill host-1":                 "line 1: invalid end time",
-		"1s 2s cut host-1":                   "line 1: a cut needs",
-		"1s 2s cut host-1 host-1":            "line 1: host-1 is listed twice",
-		"1s 2s split host-1 |":               "line 1: a split needs",
-		"1 2 split host-1|host-2|host-3":     "line 1: a split has two sides",
-		"1s 2s loss 101%":                    "line 1: invalid loss",
-		"1s 2s loss 1 0%":                    "line 1: invalid loss",
-		"1s 2s loss host-1 5%":               "applies to all hosts",
-		"1s 2s slow host-1 64":               "line 1: invalid bandwidth",
-		"1s 2s delay host-1":                 "line 1: a delay needs",
-		"1s 2s delay host-1 100":             "line 1: invalid latency",
-		"1s 2s delay host-1 1ms 2ms":         "line 1: invalid jitter",
-		"zyre-plan 2":                        "line 1: unsupported plan version",
-		"hosts 31":                           "line 1: invalid number of hosts",
-		"1s 2s loss 1%\nhosts 2":             `line 2: "hosts" may appear only once`,
-		"duration 1s\n1s 2s loss 1%":         "line 2: the fault ends at 2s",
-		"2 4 freeze host-1\n1 3 kill host-1": "line 1: freeze overlaps with the kill on line 2",
-		strings.Repeat("x", maxPlanLine+1):   "line 1: the line is longer",
+		"# nothing":                            "the plan is empty",
+		"\n# comment\n1s 2s kill host-4":       `line 3: unknown host "host-4"`,
+		"hosts 1\n1s 2s kill host-2":           `line 2: unknown host "host-2"`,
+		"1s 2s kill host-0":                    "line 1: unknown host",
+		"1s 2s kill 1":                         "line 1: unknown host",
+		"1s 2s kill":                           "line 1: no host is specified",
+		"1s 2s \x1bfire host-1":                `line 1: unknown fault "\x1bfire"`,
+		"kill host-1":                          "line 1: cannot parse",
+		"1s kill host-1":                       "line 1: invalid end time",
+		"2s 1s kill host-1":                    "line 1: invalid end time",
+		"-1s 1s kill host-1":                   "line 1: invalid start time",
+		"1s 25h kill host-1":                   "line 1: invalid end time",
+		"1s 2s cut host-1":                     "line 1: a cut needs",
+		"1s 2s cut host-1 host-1":              "line 1: host-1 is listed twice",
+		"1s 2s split host-1 |":                 "line 1: a split needs",
+		"1 2 split host-1|host-2|host-3":       "line 1: a split has two sides",
+		"1s 2s loss 101%":                      "line 1: invalid loss",
+		"1s 2s loss 1 0%":                      "line 1: invalid loss",
+		"1s 2s loss host-1 5%":                 "applies to all hosts",
+		"1s 2s slow host-1 64":                 "line 1: invalid bandwidth",
+		"1s 2s delay host-1":                   "line 1: a delay needs",
+		"1s 2s delay host-1 100":               "line 1: invalid latency",
+		"1s 2s delay host-1 1ms 2ms":           "line 1: invalid jitter",
+		"zyre-plan 2":                          "line 1: unsupported plan version",
+		"hosts 31":                             "line 1: invalid number of hosts",
+		"1s 2s loss 1%\nhosts 2":               `line 2: "hosts" may appear only once`,
+		"duration 1s\n1s 2s loss 1%":           "line 2: the fault ends at 2s",
+		"1 3 power host-1\n2 4 restart host-1": "line 2: restart overlaps with the power on line 1",
+		"2 4 freeze host-1\n1 3 kill host-1":   "line 1: freeze overlaps with the kill on line 2",
+		strings.Repeat("x", maxPlanLine+1):     "line 1: the line is longer",
 	} {
 		if _, err := parsePlan(text, 0, 0); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: got %v, want %s", text, err, want)

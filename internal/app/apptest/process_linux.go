@@ -27,6 +27,7 @@ type process struct {
 	exited     chan struct{}      // closed when the command has exited
 	reaped     chan struct{}      // closed when all its descendants have exited too
 	drained    chan struct{}      // closed at the end of the output
+	stopping   chan struct{}      // nil until host.stop is called, and closed when its work is done
 }
 
 // start starts a command under a supervisor. It calls onLine for each line of standard output and

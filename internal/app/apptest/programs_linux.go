@@ -11,8 +11,8 @@ import (
 
 // The time between SIGTERM and SIGKILL.
 const (
-	programGracePeriod  = 2 * time.Second
-	workloadGracePeriod = 10 * time.Second // allows for a pending request, and for saving results
+	programGracePeriod = 2 * time.Second  // at the end of the test
+	stopGracePeriod    = 10 * time.Second // for the workload and a restart fault; allows for a pending request, and for saving data
 )
 
 // startPrograms starts the commands of hosts concurrently.
@@ -61,21 +61,47 @@ func (l *lab) handleExit(h *host, p *process, e exit) {
 // stopWorkload stops the workload and waits for all its processes, so that the check sees complete
 // files.
 func (l *lab) stopWorkload(ctx context.Context) error {
-	h := l.workload
 	l.emit(Event{Type: Note, Text: "stopping the workload"})
+	l.workload.stop(ctx)
+	return l.workload.awaitStop(ctx)
+}
+
+// stop sends SIGTERM to the processes of the host, and kills those that remain after stopGracePeriod.
+// It does not wait for them, so that other faults begin and end on time.
+func (h *host) stop(ctx context.Context) {
+	p := h.current
 	h.terminate()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-h.current.reaped:
-		const shellTerminated = 128 + int(syscall.SIGTERM)
-		if code := h.current.status.ExitStatus(); code > 0 && code != shellTerminated {
-			h.output.note(fmt.Sprintf("ignoring exit code %d after SIGTERM", code))
+	p.stopping = make(chan struct{})
+	go func() {
+		select {
+		case <-ctx.Done():
+			return // stopPrograms takes over.
+		case <-p.reaped:
+			const shellTerminated = 128 + int(syscall.SIGTERM)
+			if code := p.status.ExitStatus(); code > 0 && code != shellTerminated {
+				h.output.note(fmt.Sprintf("ignoring exit code %d after SIGTERM", code))
+			}
+		case <-time.After(stopGracePeriod):
+			h.output.note(fmt.Sprintf("still running %v after SIGTERM; sending SIGKILL", stopGracePeriod))
 		}
-	case <-time.After(workloadGracePeriod):
-		h.output.note(fmt.Sprintf("still running %v after SIGTERM; sending SIGKILL", workloadGracePeriod))
+		h.kill()
+		close(p.stopping)
+	}()
+}
+
+// awaitStop waits until the work of stop is done, if it was called for the current process.
+func (h *host) awaitStop(ctx context.Context) error {
+	return awaitClosed(ctx, h.current.stopping)
+}
+
+// awaitClosed waits until done is closed, unless it is nil.
+func awaitClosed(ctx context.Context, done <-chan struct{}) error {
+	if done != nil {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
 	}
-	h.kill()
 	return ctx.Err()
 }
 

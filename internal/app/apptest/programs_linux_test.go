@@ -91,3 +91,30 @@ func TestTheMachinesEntriesForHostsAreHidden(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// The program stops only after the split has ended, so the restart must not hold up other faults.
+func TestARestartWaitsForAGracefulStop(t *testing.T) {
+	needFlag(t)
+	r, lines := runScript(t, withPlan(t, Config{
+		Ready:        "test -s host-1/log",
+		ReadyTimeout: time.Minute,
+		Check:        `test "$(echo $(cat host-1/log))" = "start stop start"`,
+	}, "hosts 2\nduration 1s\n0s 0.5s restart host-1\n0.1s 0.2s split host-1"),
+		"trap 'sleep 2; echo stop | tee -a log; exit 1' TERM; sleep 3600 & echo start >>log; wait")
+	wantVerdict(t, r, "passed", "after the faults")
+	_, afterSplit, _ := strings.Cut(lines, "the split is over")
+	if !strings.Contains(afterSplit, "host-1: stop\nhost-1: ignoring exit code 1 after SIGTERM\nHEALED: host-1 restarts") {
+		t.Error("want the end of the split, then the stop, then the restart")
+	}
+}
+
+func TestARestartKillsAProgramThatDoesNotStop(t *testing.T) {
+	needFlag(t)
+	cfg := Config{Ready: "test -f host-1/lock", ReadyTimeout: time.Minute}
+	r, lines := runScript(t, withPlan(t, cfg, "hosts 1\nduration 1s\n0s 0s restart host-1"),
+		"trap '' TERM; exec 9>>lock; flock -n 9 || exit 5; sleep 3600")
+	wantVerdict(t, r, "passed", "none ended")
+	if !strings.Contains(lines, "sending SIGKILL") {
+		t.Error("the timeline does not mention SIGKILL")
+	}
+}

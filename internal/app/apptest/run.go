@@ -20,6 +20,7 @@ var ErrUnsupported = errors.New("cannot create the virtual hosts")
 type labRequest struct {
 	Config
 	Env        []string // of all hosts
+	KeepFiles  bool     // Dir is not temporary
 	Notes      []string // the first entries of the timeline
 	StaleFiles string   // a warning about hosts that start with existing files, or ""
 }
@@ -41,7 +42,7 @@ type outcome struct {
 // Run runs a test, and passes each event to onEvent as it happens. It returns an error only if the
 // test could not start. When Run returns, no process or namespace of the test remains.
 func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err error) {
-	if err := CheckSupport(); err != nil {
+	if err := cfg.CheckSupport(); err != nil {
 		return nil, err
 	}
 	temporary := ""
@@ -82,7 +83,7 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	request := &labRequest{Config: cfg, Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
+	request := &labRequest{Config: cfg, KeepFiles: cfg.Dir != "", Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
 	if request.Dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}

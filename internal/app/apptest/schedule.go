@@ -41,14 +41,14 @@ type slot struct {
 
 // schedule returns the faults of a test, sorted by start time. The same seed, hosts, duration and
 // kinds give the same faults. Each kind occurs at least once. A network fault may overlap with a host
-// fault, but not with another network fault. Delays may overlap with both: they are drawn last, so
-// that enabling them does not change the other faults.
+// fault, but not with another network fault. Delays and resets may overlap with all others: they are drawn
+// last, so that enabling them does not change the other faults.
 func schedule(cfg *Config) []fault {
 	rng := rand.New(rand.NewPCG(cfg.Seed, 0))
 	begin := min(maxWarmUp, cfg.Duration/5)
 	end := cfg.Duration - min(maxCoolDown, cfg.Duration/8)
 	var faults []fault
-	for _, lane := range [][]Kind{networkKinds, hostKinds, {Delay}} {
+	for _, lane := range [][]Kind{networkKinds, hostKinds, {Delay}, {Reset}} {
 		kinds := slices.DeleteFunc(slices.Clone(lane), func(k Kind) bool { return !slices.Contains(cfg.Kinds, k) })
 		at := begin
 		for _, t := range planSlots(rng, kinds, end-begin) {
@@ -155,6 +155,12 @@ func (f *fault) describe() (begins, ends string) {
 		return "freeze: " + names + " does not run", names + " runs again"
 	case Kill:
 		return "kill: " + names + " is killed", names + " restarts"
+	case Restart:
+		return "restart: " + names + " is asked to stop", names + " restarts"
+	case Power:
+		return "power: " + names + " is killed, and loses its unflushed data", names + " restarts"
+	case Reset:
+		return "reset: the TCP connections of " + names + " are aborted", "the reset is over"
 	}
 	return "address: " + names + " gets a new address", names + " has its original address again"
 }

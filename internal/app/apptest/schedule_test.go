@@ -31,7 +31,7 @@ func TestASeedKeepsItsFaults(t *testing.T) {
 }
 
 func TestSchedulesKeepTheirRules(t *testing.T) {
-	for _, kinds := range [][]Kind{nil, {Split}, {Kill}, {Loss, Freeze, Address}, defaultKinds} {
+	for _, kinds := range [][]Kind{nil, {Split}, {Kill}, {Loss, Freeze, Address}, {Kill, Restart, Power}, defaultKinds} {
 		for _, duration := range []time.Duration{MinDuration, 5 * time.Second, 30 * time.Second, 10 * time.Minute} {
 			for seed := range uint64(50) {
 				cfg := &Config{Seed: seed, Hosts: 2 + int(seed)%(MaxHosts-1), Duration: duration, Kinds: kinds}
@@ -49,7 +49,7 @@ func TestSchedulesKeepTheirRules(t *testing.T) {
 
 // brokenRule returns what is wrong with a schedule, or "".
 func brokenRule(cfg *Config, faults []fault) string {
-	for _, k := range defaultKinds {
+	for _, k := range allKinds {
 		if slices.ContainsFunc(faults, func(f fault) bool { return f.Kind == k }) != slices.Contains(cfg.Kinds, k) {
 			return fmt.Sprintf("%s is missing or unwanted", k)
 		}
@@ -118,13 +118,13 @@ func TestLongSchedulesDoNotChange(t *testing.T) {
 	}
 }
 
-func TestDelaysDoNotChangeTheOtherFaults(t *testing.T) {
+func TestDelaysAndResetsDoNotChangeTheOtherFaults(t *testing.T) {
 	for seed := range uint64(50) {
 		without := schedule(&Config{Seed: seed, Hosts: 3, Duration: time.Minute, Kinds: defaultKinds})
-		with := schedule(&Config{Seed: seed, Hosts: 3, Duration: time.Minute, Kinds: allKinds})
-		others := slices.DeleteFunc(slices.Clone(with), func(f fault) bool { return f.Kind == Delay })
+		with := schedule(&Config{Seed: seed, Hosts: 3, Duration: time.Minute, Kinds: slices.Concat(defaultKinds, []Kind{Delay, Reset})})
+		others := slices.DeleteFunc(slices.Clone(with), func(f fault) bool { return f.Kind == Delay || f.Kind == Reset })
 		if len(others) == len(with) || !reflect.DeepEqual(others, without) {
-			t.Fatalf("seed %d: %v with delays, %v without", seed, with, without)
+			t.Fatalf("seed %d: %v with delays and resets, %v without", seed, with, without)
 		}
 	}
 }

@@ -29,15 +29,24 @@ must be 0. A container needs --privileged.`
 // toolPath returns the PATH for the lab. A user's PATH often lacks the directories of ip and nft.
 func toolPath() string { return os.Getenv("PATH") + ":/usr/local/sbin:/usr/sbin:/sbin" }
 
-// CheckSupport returns an error that matches ErrUnsupported if a required network utility is missing.
-func CheckSupport() error {
+func hasTool(name string) bool {
+	return slices.ContainsFunc(filepath.SplitList(toolPath()), func(dir string) bool {
+		_, err := exec.LookPath(filepath.Join(dir, name))
+		return err == nil
+	})
+}
+
+// CheckSupport returns an error that matches ErrUnsupported if a utility or a permission that the test
+// needs is missing.
+func (c *Config) CheckSupport() error {
 	for _, tool := range []struct{ name, pkg string }{{"ip", "iproute2"}, {"tc", "iproute2"}, {"nft", "nftables"}} {
-		hasTool := func(dir string) bool {
-			_, err := exec.LookPath(filepath.Join(dir, tool.name))
-			return err == nil
-		}
-		if !slices.ContainsFunc(filepath.SplitList(toolPath()), hasTool) {
+		if !hasTool(tool.name) {
 			return fmt.Errorf("%w: the program %s is missing: install %s", ErrUnsupported, tool.name, tool.pkg)
+		}
+	}
+	if c.mayUse(Power) {
+		if err := checkDisks(); err != nil {
+			return fmt.Errorf("%w: %w", ErrUnsupported, err)
 		}
 	}
 	return nil

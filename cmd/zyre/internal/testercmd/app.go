@@ -87,8 +87,9 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "`time` during which faults are injected")
 	fs.Uint64Var(&o.Seed, "seed", 0, "`seed` that determines the faults (default: random)")
 	fs.StringVar(&o.faults, "faults", "all", "comma-separated `list` of faults: split (partition), "+
-		"cut (one-way block), loss, slow (low bandwidth), freeze, kill, address (IP change) or delay; "+
-		"\"all\" selects all but delay, and \"none\" selects none")
+		"cut (one-way block), loss, slow (low bandwidth), freeze, kill, address (IP change), delay, "+
+		"reset (abort TCP connections), restart (graceful) or power (kill, and lose unflushed data; needs root); "+
+		"\"all\" selects the first seven, and \"none\" selects none")
 	cli.PathVar(fs, &o.plan, "plan", "inject the faults from the plan in this `file`, instead of random ones")
 	fs.StringVar(&o.link, "link", "lan", "`kind` of network to emulate: lan or wifi")
 	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as the user \"nobody\" instead of root; they can still access your files")
@@ -164,7 +165,7 @@ func (o *appOptions) checkCommands() error {
 	if err := execute.Check(o.Command); err != nil {
 		return fmt.Errorf("%w%s", err, commandHint(o.Command, err))
 	}
-	if err := apptest.CheckSupport(); err != nil {
+	if err := o.CheckSupport(); err != nil {
 		return err
 	}
 	if err := o.CheckCommands(); err != nil {

@@ -17,7 +17,7 @@ import (
 // testerApp runs the command, and skips the test if this machine cannot make hosts.
 func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	if err := apptest.CheckSupport(); err != nil {
+	if err := new(apptest.Config).CheckSupport(); err != nil {
 		t.Skip(err)
 	}
 	code, stdout, stderr = clitest.Execute(t, "", append([]string{"tester", "app"}, args...)...)

@@ -21,6 +21,7 @@ type Config struct {
 	Seed         uint64
 	Kinds        []Kind
 	Plan         *Plan         // if not nil, replaces Seed and Kinds; must agree with Hosts and Duration
+	Inject       []Kind        // prepare the hosts for these faults, which the workload may inject
 	Unprivileged bool          // run all commands as the user nobody
 	WiFi         bool          // the hosts share a radio medium instead of a switch
 	Command      []string      // runs on each host

@@ -42,6 +42,9 @@ func sharedEnvironment(inherited []string, cwd string, hosts int) []string {
 				setting = name + "=" + filepath.Join(cwd, value)
 			}
 		}
+		if name == "PATH" {
+			setting = "PATH=" + extendPath(value, cwd)
+		}
 		if !slices.Contains(perHostVariables, name) {
 			env = append(env, setting)
 		}
@@ -53,6 +56,17 @@ func sharedEnvironment(inherited []string, cwd string, hosts int) []string {
 		hostsVariable+"="+strconv.Itoa(hosts),
 		"PYTHONUNBUFFERED=1", // Otherwise Python's output is delayed, or lost in a kill.
 	)
+}
+
+// extendPath adds toolDir to a PATH, and the absolute form of each relative entry, so that the hosts find
+// the same programs as the user.
+func extendPath(path, cwd string) string {
+	for _, dir := range filepath.SplitList(path) {
+		if !filepath.IsAbs(dir) {
+			path += ":" + filepath.Join(cwd, dir)
+		}
+	}
+	return path + ":" + toolDir
 }
 
 // proxyExceptions returns the variables that make HTTP clients connect to the hosts directly, if the

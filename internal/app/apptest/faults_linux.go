@@ -2,47 +2,9 @@ package apptest
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"time"
 
-	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/tester/netlab"
-)
-
-// injectFaults executes the schedule, and returns at the end of the duration with all faults healed.
-func (l *lab) injectFaults(ctx context.Context) error {
-	origin := time.Now()
-	var delay time.Duration // On a busy host, a slow step postpones the later ones, so that no fault is shortened.
-	var lastStart time.Time // of a restarted program
-	for _, s := range steps(l.effectivePlan().Faults) {
-		if err := lifecycle.Pause(ctx, time.Until(origin.Add(s.at+delay))); err != nil {
-			return err
-		}
-		began := time.Now()
-		if err := l.applyStep(ctx, s); err != nil {
-			return fmt.Errorf("fault %s: %w", s.fault.Kind, err)
-		}
-		if time.Since(began) > slowStep {
-			delay += time.Since(began)
-		}
-		if time.Since(began) > verySlowStep {
-			l.emit(Event{Type: Note, Text: fmt.Sprintf("the faults are %.1f s behind schedule: a program is slow to stop, the machine is overloaded, or this output is not being read fast enough", delay.Seconds())})
-		}
-		if s.ends && s.fault.Kind.stopsProgram() {
-			lastStart = time.Now()
-		}
-	}
-	return lifecycle.Pause(ctx, max(time.Until(origin.Add(l.Duration+delay)), time.Until(lastStart.Add(minRestartedRunTime))))
-}
-
-const (
-	// A step that takes longer than slowStep delays the schedule. Beyond verySlowStep, the user is
-	// warned.
-	slowStep     = 200 * time.Millisecond
-	verySlowStep = 2 * time.Second
-	// minRestartedRunTime is how long a restarted program runs at least before the check, so that it can fail.
-	minRestartedRunTime = 3 * time.Second
 )
 
 // applyStep adds a step to the timeline and performs it.
@@ -50,16 +12,26 @@ func (l *lab) applyStep(ctx context.Context, s step) error {
 	f := s.fault
 	begins, ends := f.describe()
 	if s.ends {
-		if f.Kind == Restart {
-			if err := forEach(l.hostsByNumber(f.Hosts), func(h *host) error { return h.awaitStop(ctx) }); err != nil {
-				return err
-			}
+		if err := awaitStopped(ctx, l.stopping(f)); err != nil {
+			return err
 		}
 		l.emit(Event{Type: Healed, Kind: f.Kind, Hosts: f.Hosts, Text: ends})
 		return l.heal(ctx, f)
 	}
 	l.emit(Event{Type: Fault, Kind: f.Kind, Hosts: f.Hosts, Text: begins})
 	return l.inject(ctx, f)
+}
+
+// stopping returns the processes that a restart fault has asked to stop. f must be active.
+func (l *lab) stopping(f *fault) []*process {
+	if f.Kind != Restart {
+		return nil
+	}
+	var processes []*process
+	for _, h := range l.hostsByNumber(f.Hosts) {
+		processes = append(processes, h.current)
+	}
+	return processes
 }
 
 func (l *lab) inject(ctx context.Context, f *fault) error {

@@ -165,7 +165,7 @@ func TestWithoutRoot(t *testing.T) {
 	}
 	t.Parallel()
 	const nobody = 65534
-	cmd := exec.Command(self, "-test.v", "-test.run", "TestHostsHave|TestAKillHits|TestAnInterrupt|TestUnprivileged|TestPowerNeedsRoot|TestBothEnds")
+	cmd := exec.Command(self, "-test.v", "-test.run", "TestHostsHave|TestAKillHits|TestAnInterrupt|TestUnprivileged|TestPowerNeedsRoot|TestBothEnds|TestOnlyTheWorkload")
 	cmd.Dir = "/"
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
@@ -173,7 +173,7 @@ func TestWithoutRoot(t *testing.T) {
 	switch {
 	case err == nil && strings.Contains(string(out), namespaceAdvice[:20]):
 		t.Skipf("%s", out)
-	case err != nil || strings.Count(string(out), "--- PASS") != 6:
+	case err != nil || strings.Count(string(out), "--- PASS") != 7:
 		t.Errorf("%v\n%s", err, out)
 	}
 }

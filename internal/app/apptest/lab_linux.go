@@ -38,7 +38,12 @@ type lab struct {
 	began      time.Time
 	abort      context.CancelFunc // ends the test early
 	partitions []*fault           // the active splits and cuts
-	result     outcome            // filled in as the test proceeds
+	hasRadio   bool               // the network can delay packets
+	timetable  *timetable
+	injections chan *injection
+	injected   bool          // the workload has injected a fault
+	faultsOver chan struct{} // closed when the workload has received SIGTERM, so that a refusal cannot fail it
+	result     outcome       // filled in as the test proceeds
 
 	// The first failure of a program and of the workload, or nil.
 	programFailure, workloadFailure atomic.Pointer[string]
@@ -53,6 +58,9 @@ func runAsLab(requests io.Reader, messages io.Writer) error {
 	if err := gob.NewDecoder(requests).Decode(l.labRequest); err != nil {
 		return err
 	}
+	l.timetable = newTimetable(l.effectivePlan())
+	l.injections = make(chan *injection)
+	l.faultsOver = make(chan struct{})
 	ctx, interrupt := context.WithCancel(context.Background())
 	defer interrupt()
 	go func() {
@@ -128,6 +136,9 @@ func (l *lab) build(ctx context.Context) (err error) {
 	if err == nil && l.mayUse(Power) {
 		err = l.mountDisks(ctx)
 	}
+	if err == nil {
+		err = errors.Join(l.linkTool(), l.acceptInjections())
+	}
 	return err
 }
 
@@ -135,6 +146,7 @@ func (l *lab) addRadio(quality netlab.Radio) (*netlab.Bridge, error) {
 	if err := unix.Access("/dev/net/tun", unix.R_OK|unix.W_OK); err != nil {
 		return nil, fmt.Errorf("the delay fault and --link wifi need read and write access to /dev/net/tun: %w", err)
 	}
+	l.hasRadio = true
 	return l.network.Radio(quality)
 }
 
@@ -177,6 +189,8 @@ func (l *lab) test(interrupted context.Context) *outcome {
 	l.stopPrograms(running)
 
 	result := &l.result
+	result.Record = l.timetable.record(l.Hosts)
+	result.Record.IgnoreInject = l.injected || l.effectivePlan().IgnoreInject
 	exits := []report.Check{exitCheck("programs", "none ended with an error", l.programFailure.Load())}
 	if l.workload != nil && l.workload.current != nil {
 		exits = append(exits, exitCheck(workloadName, "did not fail during the faults", l.workloadFailure.Load()))

@@ -1,9 +1,11 @@
 package apptest
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,6 +33,13 @@ func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == tcpArg {
 		fmt.Println(tcpProbe())
 		os.Exit(1)
+	}
+	if len(os.Args) > 2 && os.Args[1] == "tester" && os.Args[2] == "inject" {
+		if err := Inject(context.Background(), strings.Join(os.Args[3:], " ")); err != nil {
+			fmt.Println(err)
+			os.Exit(1)
+		}
+		return
 	}
 	long.Overlap()
 	goleak.VerifyTestMain(m)

@@ -53,14 +53,12 @@ func (r *Report) HTML(w io.Writer) error {
 	return page.Execute(w, struct {
 		*Report
 		Title, Repeat string
-		Plan          *Plan
 		Chart         *chart
 		Events        []Event
 	}{
 		Report: r,
 		Title:  safetext.Line(Quote(r.Config.Command...)),
 		Repeat: safetext.Lines(r.Config.CommandLine()),
-		Plan:   r.Config.effectivePlan(),
 		Chart:  newChart(&r.Config, events),
 		Events: events,
 	})

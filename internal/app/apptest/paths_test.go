@@ -86,3 +86,10 @@ func TestHostsBypassAProxy(t *testing.T) {
 		t.Errorf("got %q", env)
 	}
 }
+
+func TestThePathContainsRelativeEntriesAndTheTester(t *testing.T) {
+	env := sharedEnvironment([]string{"PATH=bin:/usr/bin"}, "/here", 1)
+	if want := "PATH=bin:/usr/bin:/here/bin:" + toolDir; env[0] != want {
+		t.Errorf("got %s, want %s", env[0], want)
+	}
+}

@@ -3,9 +3,9 @@ package apptest
 import (
 	"crypto/sha256"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,10 +14,12 @@ import (
 )
 
 const (
-	planMagic      = "zyre-plan"
-	planVersion    = "1"
-	planFileName   = "faults.plan" // in Config.Dir
-	maxCachedPlans = 100
+	planMagic        = "zyre-plan"
+	firstPlanVersion = 1
+	planVersion      = 2 // adds injectOff, and the faults reset, restart and power
+	injectOff        = "inject off"
+	planFileName     = "faults.plan" // in Config.Dir
+	maxCachedPlans   = 100
 )
 
 // A Plan is a schedule of faults. docs/guide/tester-app.md describes its file format.
@@ -26,6 +28,10 @@ type Plan struct {
 	Duration time.Duration
 	Faults   []fault // sorted by start time
 	Path     string  // the file that the plan was read from, or ""
+
+	// IgnoreInject makes Inject do nothing, because Faults contains what the workload injected in the
+	// recorded run.
+	IgnoreInject bool
 }
 
 // effectivePlan returns c.Plan, or else the schedule of c.Seed.
@@ -36,9 +42,10 @@ func (c *Config) effectivePlan() *Plan {
 	return &Plan{Hosts: c.Hosts, Duration: c.Duration, Faults: schedule(c)}
 }
 
-// mayUse reports whether a kind of fault may occur in the test.
+// mayUse reports whether a kind of fault may occur in the test, as far as can be known in advance.
 func (c *Config) mayUse(kind Kind) bool {
-	return slices.Contains(c.effectivePlan().kinds(), kind)
+	injects := regexp.MustCompile(`\btester\s+inject\s+\S+\s+` + string(kind) + `\b`)
+	return slices.Contains(c.Inject, kind) || injects.MatchString(c.Workload) || slices.Contains(c.effectivePlan().kinds(), kind)
 }
 
 // kinds returns the kinds of faults that occur in p.
@@ -48,11 +55,25 @@ func (p *Plan) kinds() []Kind {
 	})
 }
 
+// version returns the oldest version of the format that can express p, so that older releases read what
+// they can.
+func (p *Plan) version() int {
+	isNew := func(f fault) bool { return f.Kind == Reset || f.Kind == Restart || f.Kind == Power }
+	if p.IgnoreInject || slices.ContainsFunc(p.Faults, isNew) {
+		return planVersion
+	}
+	return firstPlanVersion
+}
+
 // String returns p in the format that ReadPlan reads.
 func (p *Plan) String() string {
 	const row = "%-9s %-9s %s\n"
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s %s\nhosts %d\nduration %s\n\n", planMagic, planVersion, p.Hosts, shortDuration(p.Duration))
+	fmt.Fprintf(&b, "%s %d\nhosts %d\nduration %s\n", planMagic, p.version(), p.Hosts, shortDuration(p.Duration))
+	if p.IgnoreInject {
+		fmt.Fprintln(&b, injectOff, "# this plan includes the faults that the workload injected")
+	}
+	fmt.Fprintln(&b)
 	fmt.Fprintf(&b, row, "# start", "end", "fault")
 	for _, f := range p.Faults {
 		fmt.Fprintf(&b, row, shortDuration(f.Start), shortDuration(f.End), string(f.Kind)+" "+f.arguments())
@@ -76,26 +97,27 @@ func (f *fault) arguments() string {
 	return hosts
 }
 
-// SavePlan saves the schedule of the test in c.Dir, or else in the user's cache directory, and returns
-// the path. It never rewrites the file that c.Plan was read from.
-func (c *Config) SavePlan() (string, error) {
-	plan := c.effectivePlan()
+// SavePlan saves the schedule of a test that is about to start, and returns the path.
+func (c *Config) SavePlan() (string, error) { return c.savePlan(c.effectivePlan()) }
+
+// SavePlan saves the faults that occurred, and returns the path.
+func (r *Report) SavePlan() (string, error) { return r.Config.savePlan(r.Record) }
+
+// savePlan saves a plan in c.Dir. It uses the user's cache directory if there is none, or if it would
+// overwrite the file that c.Plan was read from.
+func (c *Config) savePlan(plan *Plan) (string, error) {
 	content := []byte(plan.String())
 	path := filepath.Join(c.Dir, planFileName)
-	if c.Dir == "" {
-		cache, err := os.UserCacheDir()
+	if c.Dir == "" || isSameFile(path, c.effectivePlan().Path) {
+		dir, err := cacheDir("plans")
 		if err != nil {
 			return "", err
 		}
-		dir := filepath.Join(cache, "zyre", "plans")
-		if err := os.MkdirAll(dir, 0o777); err != nil {
-			return "", err
-		}
-		defer prunePlans(dir)
+		defer prune(dir, "*.plan", maxCachedPlans)
 		path = filepath.Join(dir, fmt.Sprintf("%.6x.plan", sha256.Sum256(content)))
-	}
-	if isSameFile(path, plan.Path) {
-		return path, nil
+		if isSameFile(path, c.effectivePlan().Path) {
+			return path, nil
+		}
 	}
 	if err := savefile.Bytes(path, 0o644, content); err != nil {
 		return "", err
@@ -107,20 +129,4 @@ func isSameFile(a, b string) bool {
 	infoA, errA := os.Stat(a)
 	infoB, errB := os.Stat(b)
 	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
-}
-
-// prunePlans removes all but the newest plans in dir. It ignores errors, because concurrent tests
-// prune the same directory.
-func prunePlans(dir string) {
-	entries, _ := os.ReadDir(dir)
-	var plans []fs.FileInfo
-	for _, entry := range entries {
-		if info, err := entry.Info(); err == nil && filepath.Ext(entry.Name()) == ".plan" {
-			plans = append(plans, info)
-		}
-	}
-	slices.SortFunc(plans, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	for _, old := range plans[min(len(plans), maxCachedPlans):] {
-		os.Remove(filepath.Join(dir, old.Name()))
-	}
 }

@@ -92,16 +92,20 @@ func (p *planParser) parseLine(line string) error {
 	if len(line) > maxPlanLine {
 		return fmt.Errorf("the line is longer than %d bytes", maxPlanLine)
 	}
-	words := strings.Fields(separators.Replace(strings.ToLower(line)))
+	words := planWords(line)
 	switch {
 	case len(words) == 0:
 		return nil
-	case slices.Contains([]string{planMagic, "hosts", "duration"}, words[0]):
+	case slices.Contains([]string{planMagic, "hosts", "duration", "inject"}, words[0]):
 		return p.parseSetting(words[0], strings.Join(words[1:], " "))
 	case len(p.Faults) == maxPlanFaults:
 		return fmt.Errorf("the plan has more than %d faults", maxPlanFaults)
 	}
 	return p.parseFault(words)
+}
+
+func planWords(line string) []string {
+	return strings.Fields(separators.Replace(strings.ToLower(line)))
 }
 
 func (p *planParser) parseSetting(name, value string) error {
@@ -111,9 +115,14 @@ func (p *planParser) parseSetting(name, value string) error {
 	p.settings = append(p.settings, name)
 	switch name {
 	case planMagic:
-		if value != planVersion {
-			return fmt.Errorf("unsupported plan version %q: this release reads version %s; upgrade zyre", value, planVersion)
+		if _, err := parseNumber("version", value, "", firstPlanVersion, planVersion); err != nil {
+			return fmt.Errorf("unsupported plan version %q: this release reads versions up to %d; upgrade zyre", value, planVersion)
 		}
+	case "inject":
+		if value != "off" {
+			return fmt.Errorf("invalid setting %q: write %q, or delete the line", name+" "+value, injectOff)
+		}
+		p.IgnoreInject = true
 	case "hosts":
 		hosts, err := parseNumber("number of hosts", value, "", 1, MaxHosts)
 		p.Hosts = cmp.Or(p.Hosts, hosts)
@@ -141,16 +150,24 @@ func (p *planParser) parseFault(words []string) (err error) {
 	if f.End < f.Start {
 		return fmt.Errorf("invalid end time %q: it is before the start; both times count from the beginning of the test", words[1])
 	}
-	if f.Kind = kindNamed(words[2]); f.Kind == "" {
-		return fmt.Errorf("unknown fault %q: use one of %s", words[2], FormatKinds(allKinds))
-	}
-	if err := f.parseArguments(words[3:], cmp.Or(p.Hosts, DefaultHosts)); err != nil {
-		return fmt.Errorf("%w (example: %s %s)", err, f.Kind, exampleArguments[f.Kind])
+	if err := f.parse(words[2:], cmp.Or(p.Hosts, DefaultHosts)); err != nil {
+		return err
 	}
 	if p.Duration > 0 && f.End > p.Duration {
 		return fmt.Errorf("the fault ends at %v, but the test lasts %v: increase the duration", f.End, p.Duration)
 	}
 	p.Faults = append(p.Faults, f)
+	return nil
+}
+
+// parse parses the kind of a fault and its arguments. count is the number of hosts in the test.
+func (f *fault) parse(words []string, count int) error {
+	if f.Kind = kindNamed(words[0]); f.Kind == "" {
+		return fmt.Errorf("unknown fault %q: use one of %s", words[0], FormatKinds(allKinds))
+	}
+	if err := f.parseArguments(words[1:], count); err != nil {
+		return fmt.Errorf("%w (example: %s %s)", err, f.Kind, exampleArguments[f.Kind])
+	}
 	return nil
 }
 

@@ -98,7 +98,8 @@ func TestBadPlansAreRejected(t *testing.T) {
 		"1s 2s delay host-1":                   "line 1: a delay needs",
 		"1s 2s delay host-1 100":               "line 1: invalid latency",
 		"1s 2s delay host-1 1ms 2ms":           "line 1: invalid jitter",
-		"zyre-plan 2":                          "line 1: unsupported plan version",
+		"inject on":                            "line 1: invalid setting",
+		"zyre-plan 3":                          "line 1: unsupported plan version",
 		"hosts 31":                             "line 1: invalid number of hosts",
 		"1s 2s loss 1%\nhosts 2":               `line 2: "hosts" may appear only once`,
 		"duration 1s\n1s 2s loss 1%":           "line 2: the fault ends at 2s",
@@ -113,6 +114,7 @@ func TestBadPlansAreRejected(t *testing.T) {
 }
 
 func TestSavePlanKeepsTheEditedFile(t *testing.T) {
+	useNewCache(t)
 	cfg := Config{Hosts: 1, Duration: MinDuration, Dir: t.TempDir()}
 	path, err := cfg.SavePlan()
 	must(t, err)
@@ -122,15 +124,32 @@ func TestSavePlanKeepsTheEditedFile(t *testing.T) {
 	must(t, err)
 	again, err := cfg.SavePlan()
 	must(t, err)
-	if content, _ := os.ReadFile(again); string(content) != edited {
-		t.Errorf("%s contains %q", again, content)
+	if content, _ := os.ReadFile(path); string(content) != edited || again == path {
+		t.Errorf("saved in %s, and %s contains %q", again, path, content)
+	}
+}
+
+func TestAPlanUsesTheOldestPossibleVersion(t *testing.T) {
+	for text, want := range map[string]string{
+		"1 2 kill host-1": "1", "1 2 restart host-1": "2", "1 2 reset host-1": "2", "1 2 power host-1": "2", "inject off": "2",
+	} {
+		plan := mustParsePlan(t, text)
+		if !strings.HasPrefix(plan.String(), "zyre-plan "+want+"\n") {
+			t.Errorf("%q: want version %s:\n%v", text, want, plan)
+		}
+		wantSamePlan(t, mustParsePlan(t, plan.String()), plan)
+	}
+}
+
+func useNewCache(t *testing.T) {
+	t.Helper()
+	for _, name := range []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"} {
+		t.Setenv(name, t.TempDir())
 	}
 }
 
 func TestThePlanCacheIsLimited(t *testing.T) {
-	for _, name := range []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"} {
-		t.Setenv(name, t.TempDir())
-	}
+	useNewCache(t)
 	cfg := Config{Hosts: 1, Duration: MinDuration}
 	path, err := cfg.SavePlan()
 	must(t, err)

@@ -143,7 +143,7 @@ func simpleCommands(line string) [][]string {
 func (s fileSearch) checkCommand(words []string) error {
 	name := words[0]
 	switch {
-	case !plainWord.MatchString(name) || strings.HasPrefix(name, "-"):
+	case !plainWord.MatchString(name) || strings.HasPrefix(name, "-") || name == toolName:
 		return nil
 	case strings.Contains(name, "/"):
 		if err := s.checkFile(name, checkExecutable); err != nil {

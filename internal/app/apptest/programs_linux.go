@@ -63,7 +63,8 @@ func (l *lab) handleExit(h *host, p *process, e exit) {
 func (l *lab) stopWorkload(ctx context.Context) error {
 	l.emit(Event{Type: Note, Text: "stopping the workload"})
 	l.workload.stop(ctx)
-	return l.workload.awaitStop(ctx)
+	close(l.faultsOver)
+	return awaitStopped(ctx, []*process{l.workload.current})
 }
 
 // stop sends SIGTERM to the processes of the host, and kills those that remain after stopGracePeriod.
@@ -89,16 +90,11 @@ func (h *host) stop(ctx context.Context) {
 	}()
 }
 
-// awaitStop waits until the work of stop is done, if it was called for the current process.
-func (h *host) awaitStop(ctx context.Context) error {
-	return awaitClosed(ctx, h.current.stopping)
-}
-
-// awaitClosed waits until done is closed, unless it is nil.
-func awaitClosed(ctx context.Context, done <-chan struct{}) error {
-	if done != nil {
+// awaitStopped waits for processes for which host.stop has been called.
+func awaitStopped(ctx context.Context, processes []*process) error {
+	for _, p := range processes {
 		select {
-		case <-done:
+		case <-p.stopping:
 		case <-ctx.Done():
 		}
 	}

@@ -24,6 +24,7 @@ type Report struct {
 	Took       time.Duration
 	Checks     []report.Check // the results of the programs, and of the other commands that finished
 	Output     []Event        // the last output of the check, or of Config.Ready if that did not pass
+	Record     *Plan          // the faults that occurred, with their real times
 	Incomplete string         // why the test did not finish, or ""
 	Warning    string         // a caveat about the verdict, or ""
 
@@ -45,7 +46,7 @@ type excerpt struct {
 }
 
 func newReport(cfg Config) *Report {
-	return &Report{Config: cfg, Began: time.Now(), sources: map[string]*excerpt{}}
+	return &Report{Config: cfg, Began: time.Now(), Record: cfg.effectivePlan(), sources: map[string]*excerpt{}}
 }
 
 func (r *Report) add(e Event) {
@@ -122,6 +123,9 @@ func (c *Config) CommandLine() string {
 	words = append(words, "--hosts", strconv.Itoa(c.Hosts), "--duration", shortDuration(c.Duration))
 	if c.Plan == nil && !slices.Equal(c.Kinds, defaultKinds) {
 		words = append(words, "--faults", FormatKinds(c.Kinds))
+	}
+	if len(c.Inject) > 0 {
+		words = append(words, "--inject", FormatKinds(c.Inject))
 	}
 	if c.WiFi {
 		words = append(words, "--link", "wifi")

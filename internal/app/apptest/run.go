@@ -21,6 +21,7 @@ type labRequest struct {
 	Config
 	Env        []string // of all hosts
 	KeepFiles  bool     // Dir is not temporary
+	Executable string   // of the caller of Run
 	Notes      []string // the first entries of the timeline
 	StaleFiles string   // a warning about hosts that start with existing files, or ""
 }
@@ -35,6 +36,7 @@ type message struct {
 type outcome struct {
 	Checks     []report.Check
 	Output     []Event // of the last attempt of the check, or of Config.Ready if that did not pass
+	Record     *Plan   // the faults that occurred
 	Incomplete string  // why the test did not finish
 	SetupError string  // why the test could not start
 }
@@ -73,6 +75,7 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 	r.Took = time.Since(r.Began)
 	r.Checks = result.Checks
 	r.Output = result.Output
+	r.Record = result.Record
 	r.Incomplete = result.Incomplete
 	return r, nil
 }
@@ -85,6 +88,9 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 	}
 	request := &labRequest{Config: cfg, KeepFiles: cfg.Dir != "", Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
 	if request.Dir, err = filepath.Abs(dir); err != nil {
+		return nil, err
+	}
+	if request.Executable, err = os.Executable(); err != nil {
 		return nil, err
 	}
 	if request.Command, request.Notes, err = locateCommand(cfg.Command, cwd); err != nil {

@@ -20,12 +20,8 @@ const (
 	supervisorName = "zyre-tester-supervisor"
 )
 
-const (
-	// sandboxExecutable is the path of this executable for any process in the sandbox.
-	sandboxExecutable = "/proc/1/exe"
-	// overlayDir contains the sandbox's replacements for files in /etc.
-	overlayDir = "/run/zyre-tester"
-)
+// sandboxExecutable is the path of this executable for any process in the sandbox.
+const sandboxExecutable = "/proc/1/exe"
 
 // hiddenRunEntries are the entries of /run that the sandbox does not inherit. nscd would resolve host
 // names outside the sandbox.

@@ -191,6 +191,10 @@ func steps(faults []fault) []step {
 		all = append(all, step{at: f.Start, fault: f})
 		all = append(all, step{at: f.End, fault: f, ends: true})
 	}
-	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.at, b.at) })
+	sortSteps(all)
 	return all
+}
+
+func sortSteps(all []step) {
+	slices.SortStableFunc(all, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 }

@@ -25,6 +25,7 @@ const randomSeeds = 1_000_000
 type appOptions struct {
 	apptest.Config
 	faults string
+	inject string
 	plan   string
 	link   string
 	html   string
@@ -53,7 +54,7 @@ files.
 Each run saves its faults as a plan, which you can edit and replay with --plan.
 A plan has one fault per line, with its start and end time. For example,
 "5s 10s kill host-1" kills the program on host-1 after 5 seconds and restarts
-it at 10 seconds.
+it at 10 seconds. The workload can also start faults, with "zyre tester inject".
 
 This command requires Linux with iproute2 and nftables, and either root or user
 namespaces. See docs/guide/tester-app.md for complete examples.`,
@@ -91,6 +92,8 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 		"reset (abort TCP connections), restart (graceful) or power (kill, and lose unflushed data; needs root); "+
 		"\"all\" selects the first seven, and \"none\" selects none")
 	cli.PathVar(fs, &o.plan, "plan", "inject the faults from the plan in this `file`, instead of random ones")
+	fs.StringVar(&o.inject, "inject", "none", "prepare the hosts for this `list` of faults, which a script of the workload injects; "+
+		"only power and delay need it")
 	fs.StringVar(&o.link, "link", "lan", "`kind` of network to emulate: lan or wifi")
 	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as the user \"nobody\" instead of root; they can still access your files")
 	fs.StringVar(&o.Ready, "ready", "", "shell `command` that must exit with code 0 before the workload and the faults start")
@@ -131,6 +134,9 @@ func (o *appOptions) chooseFaults(cmd *cobra.Command) (err error) {
 	isSet := cmd.Flags().Changed
 	if o.Kinds, err = apptest.ParseKinds(o.faults, o.Hosts); err != nil {
 		return console.Usagef("--faults: %w", err)
+	}
+	if o.Inject, err = apptest.ParseKinds(o.inject, o.Hosts); err != nil {
+		return console.Usagef("--inject: %w", err)
 	}
 	if !isSet("plan") {
 		if !isSet("seed") {
@@ -211,14 +217,17 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	if err := o.prepareFiles(); err != nil {
 		return err
 	}
-	planPath, err := o.SavePlan()
-	if err != nil {
-		cmd.PrintErrln("zyre: warning: cannot save the plan; pass a writable --dir:", safetext.Line(err.Error()))
+	if o.Dir != "" {
+		_, _ = o.SavePlan() // This one remains only if the tester is killed. An error recurs below.
 	}
 	out := appPrinter{console.NewPrinter(cmd.OutOrStdout(), o.json), console.PaletteOf(cmd.OutOrStdout())}
 	r, err := apptest.Run(cmd.Context(), o.Config, out.event)
 	if r == nil {
 		return stopped(cmd.Context(), err)
+	}
+	planPath, saveErr := r.SavePlan()
+	if saveErr != nil {
+		cmd.PrintErrln("zyre: warning: cannot save the plan; pass a writable --dir:", safetext.Line(saveErr.Error()))
 	}
 	out.report(r, planPath)
 	if o.html != "" {

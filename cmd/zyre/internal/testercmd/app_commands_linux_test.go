@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
 )
 
 func writeAppFile(t *testing.T, path, content string, mode os.FileMode) string {
@@ -51,5 +52,20 @@ func TestTesterAppExplainsWhyItCannotStart(t *testing.T) {
 		if code != cli.ExitUsage || stdout != "" || !strings.Contains(stderr, want) {
 			t.Errorf("%q: exit code %d, stdout %s, stderr %s; want %s", args, code, stdout, stderr, want)
 		}
+	}
+}
+
+func TestTesterAppSavesInjectedFaultsAfterAFailure(t *testing.T) {
+	t.Setenv(clitest.AsProgram, "yes")
+	t.Setenv("PATH", "/bin") // Only the tester provides zyre, unless it is installed there.
+	dir := t.TempDir()
+	const inject = "zyre tester inject 1m freeze host-2"
+	code, stdout, stderr := testerApp(t, "--faults", "none", "--duration", "1h", "--dir", dir, "--workload", inject+"; "+inject, "true")
+	if code != cli.ExitFailure || !strings.Contains(stdout, "workload ended with exit code 1") || !strings.Contains(stdout, "still affected") {
+		t.Errorf("exit code %d, stdout %s, stderr %s", code, stdout, stderr)
+	}
+	plan, err := os.ReadFile(filepath.Join(dir, "faults.plan"))
+	if strings.Count(string(plan), " freeze host-2\n") != 1 || !strings.Contains(string(plan), "\ninject off ") {
+		t.Errorf("the plan: %v\n%s", err, plan)
 	}
 }

@@ -74,7 +74,11 @@ func (p appPrinter) report(r *apptest.Report, planPath string) {
 		p.Linef("  | %s", line)
 	}
 	if planPath != "" {
-		p.Linef("\nTo change the faults, edit the saved plan and add --plan %s", safetext.Line(apptest.Quote(planPath)))
+		flags := apptest.Quote("--plan", planPath)
+		if r.Record.Duration > r.Config.Duration { // The faults ran late, and do not fit into the original duration.
+			flags += fmt.Sprint(" --duration ", r.Record.Duration)
+		}
+		p.Linef("\nTo change the faults, edit the saved plan and add %s", safetext.Line(flags))
 	}
 	p.Linef("\n%s after %.1f s, with %s. To repeat it:", p.colors.Strong(r.Verdict()), r.Took.Seconds(), r.Config.Origin())
 	p.Linef("  %s", safetext.Lines(repeat))

@@ -96,15 +96,20 @@ func TestTesterAppAsJSON(t *testing.T) {
 
 func TestTesterAppReplaysItsPlan(t *testing.T) {
 	dir := t.TempDir()
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	plan := filepath.Join(dir, "faults.plan")
 	faults := regexp.MustCompile(`(FAULT|HEALED) .*`)
 	_, first, _ := testerApp(t, "--hosts", "4", "--faults", "split,freeze", "--duration", "1s", "--dir", dir, "true")
+	duration := "1s"
+	if longer := regexp.MustCompile(`add --plan .* --duration (\S+)`).FindStringSubmatch(first); longer != nil {
+		duration = longer[1]
+	}
 	code, second, stderr := testerApp(t, "--plan", plan, "--dir", dir, "true")
 	want := faults.FindAllString(first, -1)
 	if code != cli.ExitOK || len(want) != 4 || !slices.Equal(faults.FindAllString(second, -1), want) {
 		t.Errorf("first run:\n%s\nreplay, with exit code %d:\n%s%s", first, code, second, stderr)
 	}
-	if !strings.Contains(first, plan) || !strings.Contains(second, "--plan "+apptest.Quote(plan)+" --hosts 4 --duration 1s") {
+	if !strings.Contains(first, plan) || !strings.Contains(second, "--plan "+apptest.Quote(plan)+" --hosts 4 --duration "+duration+" ") {
 		t.Errorf("the plan is not mentioned:\n%s%s", first, second)
 	}
 	code, _, stderr = testerApp(t, "--plan", plan, "--hosts", "3", "true")
@@ -131,5 +136,12 @@ func TestTesterAppShowsTheLastOutputInTheVerdict(t *testing.T) {
 	_, stdout, _ = testerApp(t, append(args, "--json", "true")...)
 	if !strings.Contains(stdout, `"output":["lost\\x1b","key-7"]`) {
 		t.Errorf("the JSON verdict lacks the output:\n%s", stdout)
+	}
+}
+
+func TestTesterInjectOutsideAWorkload(t *testing.T) {
+	code, _, stderr := clitest.Execute(t, "", "tester", "inject", "2s", "kill", "host-1")
+	if code != cli.ExitUsage || !strings.Contains(stderr, "only the --workload") {
+		t.Errorf("exit code %d, stderr %s", code, stderr)
 	}
 }

@@ -41,13 +41,13 @@ they find any.`,
   zyre tester cluster --quick`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return console.Usagef("%s requires a command: app, sim, swarm, mutate, cluster, agent, run or show", cmd.CommandPath())
+				return console.Usagef("%s requires a command: app, inject, sim, swarm, mutate, cluster, agent, run or show", cmd.CommandPath())
 			}
 			return cli.NoSuchCommand(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	addGroup(cmd, "Test your program", newTesterApp())
+	addGroup(cmd, "Test your program", newTesterApp(), newTesterInject())
 	addGroup(cmd, "Test this library",
 		newTesterSim(), newTesterSwarm(), newTesterMutate(), newTesterCluster(), newTesterAgent(), newTesterRun(), newTesterShow())
 	cmd.AddCommand(newTesterHouse())

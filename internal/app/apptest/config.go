@@ -30,6 +30,12 @@ type Config struct {
 	Workload     string        // a shell command that runs during the faults, or ""
 	Check        string        // a shell command that verifies the result, or ""
 	Dir          string        // contains the hosts' directories; if empty, a temporary directory is used
+	From         string        // a directory or FromEmpty, whose files the test uses instead of those in Dir; or ""
+
+	// PrepareDir sets these.
+	standIn  string // with From, the directory that is mounted on Dir in the sandbox
+	snapshot string // without From, its value for a repeat
+	warning  string // why a repeat starts with other files
 }
 
 // An EventType classifies an Event.

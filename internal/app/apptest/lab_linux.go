@@ -101,6 +101,12 @@ func (l *lab) emit(e Event) {
 
 // build creates the network and the hosts.
 func (l *lab) build(ctx context.Context) (err error) {
+	// With the same path as in the first run, even absolute paths in the commands refer to the new files.
+	if l.StandIn != "" {
+		if err := unix.Mount(l.StandIn, l.Dir, "", unix.MS_BIND, ""); err != nil {
+			return fmt.Errorf("mounting %s on %s: %w", l.StandIn, l.Dir, err)
+		}
+	}
 	if l.network, err = netlab.New(ctx); err != nil {
 		return err
 	}

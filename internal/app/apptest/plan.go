@@ -103,11 +103,11 @@ func (c *Config) SavePlan() (string, error) { return c.savePlan(c.effectivePlan(
 // SavePlan saves the faults that occurred, and returns the path.
 func (r *Report) SavePlan() (string, error) { return r.Config.savePlan(r.Record) }
 
-// savePlan saves a plan in c.Dir. It uses the user's cache directory if there is none, or if it would
+// savePlan saves a plan in c.FilesDir. It uses the user's cache directory if there is none, or if it would
 // overwrite the file that c.Plan was read from.
 func (c *Config) savePlan(plan *Plan) (string, error) {
 	content := []byte(plan.String())
-	path := filepath.Join(c.Dir, planFileName)
+	path := filepath.Join(c.FilesDir(), planFileName)
 	if c.Dir == "" || isSameFile(path, c.effectivePlan().Path) {
 		dir, err := cacheDir("plans")
 		if err != nil {

@@ -50,7 +50,7 @@ func (c *Config) CheckCommands() error {
 		if err := checkSyntax(command.line); err != nil {
 			return fmt.Errorf("--%s: %w", command.flag, err)
 		}
-		search := fileSearch{dir: c.Dir, cwd: cwd, earlier: earlier}
+		search := fileSearch{dir: c.initialDir(), cwd: cwd, earlier: earlier}
 		if err := search.checkLine(command.line); err != nil {
 			return fmt.Errorf("--%s: %w %s", command.flag, err, advice)
 		}
@@ -62,8 +62,8 @@ func (c *Config) CheckCommands() error {
 // checkProgram checks the script or the shell command line that the program runs, if any.
 func (c *Config) checkProgram(cwd string) error {
 	search := fileSearch{cwd: cwd}
-	if c.Dir != "" {
-		search.dir = filepath.Join(c.Dir, HostName(1))
+	if dir := c.initialDir(); dir != "" {
+		search.dir = filepath.Join(dir, HostName(1))
 	}
 	if len(c.Command) > 2 && shell.MatchString(c.Command[0]) && c.Command[1] == "-c" {
 		return search.checkLine(c.Command[2])

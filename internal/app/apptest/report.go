@@ -133,6 +133,9 @@ func (c *Config) CommandLine() string {
 	if c.Dir != "" {
 		words = append(words, "--dir", c.Dir)
 	}
+	if from := cmp.Or(c.From, c.snapshot); from != "" {
+		words = append(words, "--from", from)
+	}
 	if c.Unprivileged {
 		words = append(words, "--user")
 	}

@@ -1,11 +1,13 @@
 package apptest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
@@ -21,6 +23,7 @@ type labRequest struct {
 	Config
 	Env        []string // of all hosts
 	KeepFiles  bool     // Dir is not temporary
+	StandIn    string   // a directory to mount on Dir, or ""
 	Executable string   // of the caller of Run
 	Notes      []string // the first entries of the timeline
 	StaleFiles string   // a warning about hosts that start with existing files, or ""
@@ -61,7 +64,7 @@ func Run(ctx context.Context, cfg Config, onEvent func(Event)) (_ *Report, err e
 		return nil, err
 	}
 	r := newReport(cfg)
-	r.Warning = request.StaleFiles
+	r.Warning = strings.Trim(request.StaleFiles+"; "+cfg.warning, "; ")
 	result, err := runSandbox(ctx, request, temporary, func(e Event) {
 		r.add(e)
 		onEvent(e)
@@ -86,7 +89,7 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 	if err != nil {
 		return nil, err
 	}
-	request := &labRequest{Config: cfg, KeepFiles: cfg.Dir != "", Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
+	request := &labRequest{Config: cfg, KeepFiles: cfg.Dir != "", StandIn: cfg.standIn, Env: sharedEnvironment(os.Environ(), cwd, cfg.Hosts)}
 	if request.Dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
@@ -96,15 +99,16 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 	if request.Command, request.Notes, err = locateCommand(cfg.Command, cwd); err != nil {
 		return nil, err
 	}
-	request.Ready = locateLine(cfg.Ready, cwd, request.Dir)
-	request.Check = locateLine(cfg.Check, cwd, request.Dir)
-	request.Workload = locateLine(cfg.Workload, cwd, request.Dir)
+	files := cmp.Or(cfg.standIn, request.Dir)
+	request.Ready = locateLine(cfg.Ready, cwd, files)
+	request.Check = locateLine(cfg.Check, cwd, files)
+	request.Workload = locateLine(cfg.Workload, cwd, files)
 	if cfg.Unprivileged {
 		request.Env = append(request.Env, "USER="+nobodyName, "LOGNAME="+nobodyName)
 	}
 	var used []int
 	for number := 1; number <= cfg.Hosts; number++ {
-		hostDir := filepath.Join(request.Dir, HostName(number))
+		hostDir := filepath.Join(files, HostName(number))
 		if err := os.MkdirAll(hostDir, 0o777); err != nil {
 			return nil, err
 		}
@@ -113,7 +117,7 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 		}
 	}
 	if len(used) > 0 {
-		request.StaleFiles = safetext.Line(fmt.Sprintf("%s already had files in %s, which may affect the result", dir, hostNames(used)))
+		request.StaleFiles = safetext.Line(fmt.Sprintf("%s already had files in %s, which may affect the result", cmp.Or(cfg.From, dir), hostNames(used)))
 		request.Notes = append(request.Notes, request.StaleFiles)
 	}
 	for i, note := range request.Notes {

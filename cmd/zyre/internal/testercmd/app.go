@@ -102,6 +102,8 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 	fs.StringVar(&o.Check, "check", "", "shell `command` that must exit with code 0 after the faults")
 	cli.DurationVar(fs, &o.Settle, "settle", 30*time.Second, "`time` within which the check must pass")
 	cli.PathVar(fs, &o.Dir, "dir", "keep the hosts' files in this `directory`\n(default: a temporary one)")
+	cli.PathVar(fs, &o.From, "from", "start with a copy of this `directory`, or \"empty\", instead of the files in --dir; "+
+		"these stay unchanged, and the new ones are kept in DIR.2, DIR.3 and so on")
 	cli.PathVar(fs, &o.html, "html", "write an HTML report to this `file`")
 	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
 }
@@ -120,12 +122,19 @@ func (o *appOptions) validate(cmd *cobra.Command) error {
 		return console.Usagef("--duration %v: must be from 1s to 24h", o.Duration)
 	case o.Settle <= 0:
 		return console.Usagef("--settle %v: must be positive", o.Settle)
+	case o.From != "" && o.Dir == "":
+		return console.Usagef("--from needs --dir")
 	case o.ReadyTimeout <= 0:
 		return console.Usagef("--ready-timeout %v: must be positive", o.ReadyTimeout)
 	case !strings.EqualFold(o.link, "lan") && !strings.EqualFold(o.link, "wifi"):
 		return console.Usagef("--link %q: must be lan or wifi", o.link)
 	}
 	o.WiFi = strings.EqualFold(o.link, "wifi")
+	if o.From != "" && o.From != apptest.FromEmpty {
+		if _, err := os.ReadDir(o.From); err != nil {
+			return console.Usagef("--from: %w", err)
+		}
+	}
 	return nil
 }
 
@@ -216,6 +225,9 @@ func (o *appOptions) prepareFiles() error {
 func (o *appOptions) run(cmd *cobra.Command) error {
 	if err := o.prepareFiles(); err != nil {
 		return err
+	}
+	if err := o.PrepareDir(cmd.Context()); err != nil {
+		return stopped(cmd.Context(), fmt.Errorf("--dir: %w", err))
 	}
 	if o.Dir != "" {
 		_, _ = o.SavePlan() // This one remains only if the tester is killed. An error recurs below.

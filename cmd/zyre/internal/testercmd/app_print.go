@@ -54,8 +54,9 @@ func (p appPrinter) report(r *apptest.Report, planPath string) {
 		Incomplete string         `json:"failed,omitempty"`
 		Warning    string         `json:"warning,omitempty"`
 		Repeat     string         `json:"repeat"`
+		Dir        string         `json:"dir,omitempty"`
 		Plan       string         `json:"plan,omitempty"`
-	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, output, r.Incomplete, r.Warning, repeat, planPath})
+	}{"APP", r.OK(), r.Config.Seed, r.Took.Seconds(), r.Checks, output, r.Incomplete, r.Warning, repeat, r.Config.FilesDir(), planPath})
 	p.Linef("")
 	for _, c := range r.Checks {
 		word := p.colors.Good("ok    ")
@@ -72,6 +73,9 @@ func (p appPrinter) report(r *apptest.Report, planPath string) {
 	}
 	for _, line := range output {
 		p.Linef("  | %s", line)
+	}
+	if r.Config.From != "" {
+		p.Linef("\nThe files of this run are in %s", safetext.Line(apptest.Quote(r.Config.FilesDir())))
 	}
 	if planPath != "" {
 		flags := apptest.Quote("--plan", planPath)

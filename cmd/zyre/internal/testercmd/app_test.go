@@ -20,6 +20,7 @@ func testerApp(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	if err := new(apptest.Config).CheckSupport(); err != nil {
 		t.Skip(err)
 	}
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	code, stdout, stderr = clitest.Execute(t, "", append([]string{"tester", "app"}, args...)...)
 	if strings.Contains(stderr, apptest.ErrUnsupported.Error()) {
 		t.Skip(stderr)
@@ -38,6 +39,8 @@ func TestTesterAppRejectsBadFlags(t *testing.T) {
 		"--workload= -- x":        "--workload is empty",
 		"--ready= -- x":           "--ready is empty",
 		"--ready-timeout 0s -- x": "--ready-timeout 0s: must be positive",
+		"--from absent -- x":      "--from: ",
+		"--inject fire -- x":      "--inject: unknown fault",
 		"--plan absent -- x":      "--plan: ",
 		"--link dsl -- x":         "must be lan or wifi",
 		"--faults fire -- x":      "split,cut,loss,slow,freeze,kill,address",
@@ -63,7 +66,7 @@ func TestTesterAppReportsAFailure(t *testing.T) {
 	for _, want := range []string{
 		`s host-1  | \x1b[2Jbye` + "\n",
 		"\nFAILED programs  host-1 ended with exit code 3 after ",
-		`zyre tester app --seed 7 --hosts 1 --duration 1m --faults none --dir ` + apptest.Quote(dir) + ` -- sh -c 'printf '\''\033[2Jbye'\''; exit 3'`,
+		`zyre tester app --seed 7 --hosts 1 --duration 1m --faults none --dir ` + apptest.Quote(dir) + ` --from empty -- sh -c 'printf '\''\033[2Jbye'\''; exit 3'`,
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, stdout)
@@ -96,7 +99,6 @@ func TestTesterAppAsJSON(t *testing.T) {
 
 func TestTesterAppReplaysItsPlan(t *testing.T) {
 	dir := t.TempDir()
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	plan := filepath.Join(dir, "faults.plan")
 	faults := regexp.MustCompile(`(FAULT|HEALED) .*`)
 	_, first, _ := testerApp(t, "--hosts", "4", "--faults", "split,freeze", "--duration", "1s", "--dir", dir, "true")

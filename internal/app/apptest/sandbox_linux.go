@@ -61,7 +61,9 @@ func runAsSandbox(temporary string) (err error) {
 		return gob.NewEncoder(os.Stdout).Encode(message{Outcome: &outcome{SetupError: reason}})
 	}
 	streams := []*os.File{os.Stdin, os.Stdout, os.Stderr}
-	lab, err := os.StartProcess(self, []string{labName}, &os.ProcAttr{Files: streams})
+	// The lab's mounts end with it, so that they cannot keep temporary from being removed.
+	ownMounts := &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS}
+	lab, err := os.StartProcess(self, []string{labName}, &os.ProcAttr{Files: streams, Sys: ownMounts})
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -13,15 +15,16 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/apptest"
 )
 
-// The directory is removed last, so no process remains once it is gone.
-func TestTesterAppCleansUpAfterSIGKILL(t *testing.T) {
-	temporary := t.TempDir()
+// killTesterApp starts a long test, and kills it when its program has started.
+func killTesterApp(t *testing.T, temporary string, flags ...string) {
+	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(clitest.Context(t), self, "tester", "app", "--hosts", "1", "--faults", "none", "--duration", "1h",
-		"sh", "-c", "touch file; echo started; exec sleep 3600")
+	args := slices.Concat([]string{"tester", "app", "--hosts", "1", "--faults", "none", "--duration", "1h"}, flags,
+		[]string{"sh", "-c", "touch file; echo started; exec sleep 3600"})
+	cmd := exec.CommandContext(clitest.Context(t), self, args...)
 	cmd.Env = append(os.Environ(), clitest.AsProgram+"=yes", "TMPDIR="+temporary, "XDG_CACHE_HOME="+t.TempDir())
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	var stderr strings.Builder
@@ -45,14 +48,49 @@ func TestTesterAppCleansUpAfterSIGKILL(t *testing.T) {
 	case !started:
 		t.Fatalf("the program has not started: %s", &stderr)
 	}
+}
+
+// awaitNone waits until list returns nothing.
+func awaitNone(t *testing.T, list func() []string) {
+	t.Helper()
 	late := time.Now().Add(clitest.Timeout)
 	for range time.Tick(10 * time.Millisecond) {
-		left, err := os.ReadDir(temporary)
-		if err != nil || time.Now().After(late) {
-			t.Fatalf("left behind: %v, %v", left, err)
-		}
+		left := list()
 		if len(left) == 0 {
 			return
 		}
+		if time.Now().After(late) {
+			t.Fatalf("left behind: %v", left)
+		}
 	}
+}
+
+// loopDevices returns the loop devices whose files are in dir. A mount would keep its device.
+func loopDevices(dir string) []string {
+	devices, _ := filepath.Glob("/sys/block/loop*/loop/backing_file")
+	return slices.DeleteFunc(devices, func(path string) bool {
+		file, _ := os.ReadFile(path)
+		return !strings.HasPrefix(string(file), dir)
+	})
+}
+
+// The directory is removed last, so no process remains once it is gone.
+func TestTesterAppCleansUpAfterSIGKILL(t *testing.T) {
+	for _, faults := range []string{"none", "power"} {
+		t.Run(faults, func(t *testing.T) {
+			temporary := t.TempDir()
+			killTesterApp(t, temporary, "--inject", faults)
+			awaitNone(t, func() []string {
+				files, _ := filepath.Glob(filepath.Join(temporary, "*"))
+				return append(files, loopDevices(temporary)...)
+			})
+		})
+	}
+}
+
+func TestTesterAppKeepsTheFilesOfItsDisksAfterSIGKILL(t *testing.T) {
+	dir := t.TempDir()
+	killTesterApp(t, t.TempDir(), "--inject", "power", "--dir", dir)
+	awaitNone(t, func() []string { return loopDevices(dir) })
+	clitest.WantFile(t, filepath.Join(dir, "host-1", "file"), "")
 }

@@ -22,11 +22,20 @@
 // # Fault schedule
 //
 // In a schedule generated from a seed, one network fault (split, cut, loss or slow) and one host
-// fault (freeze, kill or address) can be active at the same time, and delay can overlap with both.
+// fault (freeze, kill, restart, power or address) can be active at the same time, and delay and reset
+// can overlap with both.
 // To let the programs connect, no fault starts in the first 3 s, or in the first fifth of a test
 // shorter than 15 s. A restarted program runs for at least 3 s before the check starts.
 //
 // The delay fault is emulated in user space, so it does not need the kernel's netem module.
+//
+// With the power fault, each host's directory is an ext4 image. The fault shuts that file system down
+// without a flush, and mounts a copy of the image. The hosts share a kernel, so sync(2) on any of them,
+// or anywhere else on the machine, flushes all images. The kernel also writes back data after about
+// 30 s. With Config.Dir, the files are copied back when the test ends.
+//
+// The workload sends injected faults to a Unix socket of the lab, which identifies the caller by its
+// network namespace.
 //
 // # Processes
 //
@@ -34,9 +43,9 @@
 // LOGNAME. XDG_CONFIG_HOME is .config in the working directory. If an HTTP proxy is in use, no_proxy
 // and NO_PROXY are extended with the host names.
 //
-// The search for missing commands does not look inside scripts or "sh -c", and stops at shell
-// constructs such as if, cd and ||. A command that is missing from the check causes only a warning,
-// because the programs may still create it.
+// The search for missing commands does not look inside scripts or nested shells, and stops at shell
+// constructs such as if, cd and ||. It accepts files in a host's directory, and files that an
+// earlier command mentions, because the test may still create them.
 //
 // The flag --user maps nobody (UID 65534) to the caller's account in a user namespace, and drops
 // all Linux capabilities. Without --user, the programs of an unprivileged caller appear to run as

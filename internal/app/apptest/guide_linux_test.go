@@ -34,6 +34,12 @@ func TestTheGuidesPlanShowsEveryFault(t *testing.T) {
 	}
 }
 
+func TestTheGuidesEtcdExampleIsShort(t *testing.T) {
+	if lines := strings.Count(guideBlocks(t, "Test etcd for lost writes")[0], "\n"); lines >= 30 {
+		t.Errorf("it has %d lines", lines)
+	}
+}
+
 // TestTheGuidesServers runs the guide's recipes for real servers as printed.
 func TestTheGuidesServers(t *testing.T) {
 	needFlag(t)
@@ -44,20 +50,26 @@ func TestTheGuidesServers(t *testing.T) {
 	}
 	etcd := guideBlocks(t, "Test etcd for lost writes")[0]
 	// The check must fail if all members lose their data at the same time.
-	lossyEtcd := "echo 8s 9s kill host-1 host-2 host-3 >plan\n" + strings.NewReplacer(
-		"tester app", "tester app --plan plan --settle 10s",
+	lossyEtcd := "printf 'inject off\\n8s 9s kill host-1 host-2 host-3' >plan\n" + strings.NewReplacer(
+		"tester app --faults split,loss", "tester app --plan plan --settle 10s",
 		"exec etcd", "rm -rf data; exec etcd",
 	).Replace(etcd)
+	postgres := guideBlocks(t, "Test PostgreSQL for power loss")[0]
+	lossyPostgres := strings.NewReplacer("tester app", "tester app --settle 10s", "fsync=on", "fsync=off").Replace(postgres)
 	for _, c := range []struct {
 		name, needs, script, want string
 		exitCode                  int
 	}{
-		{"etcd", "etcdctl", etcd, `check +\| all [1-9]\d* acknowledged writes`, 0},
+		{"etcd", "etcdctl", etcd, `(?s)ready +passed.*FAULT +kill: .*check +\| all [1-9]\d* acknowledged writes`, 0},
 		{"etcd with data loss", "etcdctl", lossyEtcd, `(?s)check +\| key-\d+.*ok +programs.*FAILED check`, 1},
-		{"PostgreSQL", "pg_config", guideBlocks(t, "Servers that refuse to run as root")[0], "automatic recovery", 0},
+		{"PostgreSQL", "pg_config", postgres, `(?s)FAULT +power: .*automatic recovery.*all [1-9]\d* acknowledged writes`, 0},
+		{"PostgreSQL without fsync", "pg_config", lossyPostgres, `(?s)FAILED check.*\| \d+\n +\| these writes are lost`, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if _, err := exec.LookPath(c.needs); err != nil {
+				t.Skip(err)
+			}
+			if err := checkDisks(); err != nil && strings.Contains(c.script, "power") {
 				t.Skip(err)
 			}
 			t.Parallel()

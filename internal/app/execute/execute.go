@@ -46,7 +46,7 @@ type Command struct {
 	Signals <-chan os.Signal
 
 	// NoDaemons makes Run also stop the processes that have left the command's process group, so that
-	// none remains when it returns.
+	// none remains when it returns. If one cannot be killed, Run warns and returns after killTimeout.
 	NoDaemons bool
 	// Adopt, if set, receives the processes that outlive the command, and Run does not stop them. It is
 	// called before Run returns, and only if there are any.

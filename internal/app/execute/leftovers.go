@@ -23,6 +23,7 @@ const (
 const (
 	leftoversWarning = "stopping processes that the command left in the background"
 	killedWarning    = "sent SIGKILL to the command's remaining processes, which did not exit after SIGTERM"
+	stuckWarning     = "some of the command's processes are still running after SIGKILL: they may belong to another user, as with sudo"
 )
 
 // awaitFilters waits while a leftover has unread data in its input pipe. Such a process is a filter,
@@ -40,7 +41,7 @@ func awaitFilters(ctx context.Context, t *tree, c *Command, input os.FileInfo) e
 	return nil
 }
 
-// stopLeftovers stops all leftovers, including daemons, and returns when none remains.
+// stopLeftovers stops all leftovers, including daemons, and waits for them.
 func stopLeftovers(ctx context.Context, t *tree, c *Command) {
 	if !emptyWithin(ctx, t, c, lingerTime) {
 		c.warn(leftoversWarning)
@@ -92,14 +93,10 @@ func handOver(ctx context.Context, t *tree, c *Command) {
 // Gone returns a channel that is closed when all the processes have exited.
 func (b *Background) Gone() <-chan struct{} { return b.tree.empty }
 
-// Stop stops the processes that do not exit on their own within a second, and waits for them. It
-// reports whether there were any.
-func (b *Background) Stop() bool {
-	if closedWithin(context.Background(), b.Gone(), lingerTime) {
-		return false
-	}
-	stop(b.tree, &Command{})
-	return true
+// Stop stops the processes that do not exit on their own within a second, and waits for them. If there
+// are any, it passes warnings to warn.
+func (b *Background) Stop(warn func(text string)) {
+	stopLeftovers(context.Background(), b.tree, &Command{NoDaemons: true, Warn: warn})
 }
 
 // watchDaemons lets the remaining processes of a finished command run until the supervisor stops.

@@ -14,6 +14,9 @@ import (
 // gracePeriod is the time between SIGTERM and SIGKILL.
 const gracePeriod = 3 * time.Second
 
+// killTimeout is how long a farm's command waits for its processes after SIGKILL.
+const killTimeout = 10 * time.Second
+
 // Supervisor runs commands. None of their processes outlives the supervisor or this program.
 type Supervisor struct {
 	guards   guardPool
@@ -96,7 +99,10 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	s.leave()
 	outputErr := copied()
 	go s.watchDaemons(t, streams, outputErr != nil)
-	return cmp.Or(stopped, outputErr, t.result)
+	if stopped != nil {
+		return stopped // The command may not have exited, and then has no result.
+	}
+	return cmp.Or(outputErr, t.result)
 }
 
 // enter counts a new command, unless the supervisor is stopping.
@@ -152,7 +158,8 @@ func emptyWithin(ctx context.Context, t *tree, c *Command, d time.Duration) bool
 	return await(ctx, t, c.Signals, t.empty) == nil
 }
 
-// stop sends SIGTERM and, after the grace period, SIGKILL. It returns when the tree is empty.
+// stop sends SIGTERM and, after the grace period, SIGKILL. It returns when the tree is empty. A process
+// that cannot be killed must not hold a farm's slot forever, so for such commands the wait is limited.
 func stop(t *tree, c *Command) {
 	grace := gracePeriod
 	if c.Until != nil {
@@ -163,7 +170,11 @@ func stop(t *tree, c *Command) {
 		t.signal(os.Kill)
 		c.warn(killedWarning)
 	}
-	<-t.empty
+	if mayGiveUp := c.NoDaemons || c.Adopt != nil; !mayGiveUp {
+		<-t.empty
+	} else if !closedWithin(context.Background(), t.empty, killTimeout) {
+		c.warn(stuckWarning)
+	}
 }
 
 // warn tells the user what happened to a command's processes.

@@ -11,10 +11,17 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 )
 
-var (
-	errEndTimeout     = fmt.Errorf("there was no answer within %v", endTimeout)
-	errEndInterrupted = errors.New("the wait was interrupted")
+const (
+	// cleanupTimeout is how long a finished run waits for its workers to stop their processes.
+	cleanupTimeout = time.Minute
+	// endTimeout replaces it if there is a teardown. Workers enforce teardownTimeout themselves, so this
+	// only protects against one that does not.
+	endTimeout = teardownTimeout + cleanupTimeout
+	// slowEnd is how long the end of a run may take before the user is told what it is waiting for.
+	slowEnd = 3 * time.Second
 )
+
+var errEndInterrupted = errors.New("the wait was interrupted")
 
 // drain waits for all goroutines after ctx was canceled, and reports every job that may have run.
 func (d *dispatcher) drain(ctx context.Context) (err error) {
@@ -47,7 +54,11 @@ func (d *dispatcher) awaitPreparations() (err error) {
 		d.preparations.Wait()
 		close(done)
 	}()
-	defer time.AfterFunc(endTimeout, func() { d.stopWaiting(errEndTimeout) }).Stop()
+	limit := cleanupTimeout
+	if d.cfg.Teardown != "" {
+		limit = endTimeout
+	}
+	defer time.AfterFunc(limit, func() { d.stopWaiting(fmt.Errorf("there was no answer within %v", limit)) }).Stop()
 	slow := time.After(slowEnd)
 	for {
 		select {
@@ -56,15 +67,20 @@ func (d *dispatcher) awaitPreparations() (err error) {
 		case u := <-d.updates:
 			err = cmp.Or(err, d.applyUpdate(u))
 		case <-slow:
-			if d.cfg.Teardown != "" {
-				d.observer.Notice("waiting for --teardown; if you interrupt this command, the workers continue with it")
+			if d.cfg.hasHooks() {
+				d.observer.Notice("waiting for " + d.cfg.cleanupName() + "; if you interrupt this command, the workers continue with it")
 			}
 		}
 	}
 }
 
-// slowEnd is how long the end of a run may take before the user is told what it is waiting for.
-const slowEnd = 2 * time.Second
+// cleanupName describes what workers do at the end of a run with hooks.
+func (o Options) cleanupName() string {
+	if o.Teardown != "" {
+		return "the --teardown"
+	}
+	return "the cleanup after --setup"
+}
 
 // watchSecondSignal makes a second Ctrl-C end the wait for teardowns, instead of the process, so that
 // the reports are still written. ctx is the context of the command.

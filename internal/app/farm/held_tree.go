@@ -10,14 +10,14 @@ import (
 	"slices"
 	"strconv"
 	"sync/atomic"
-	"time"
 
 	"github.com/zyremesh/go-zyre/service"
 )
 
-// endTimeout is how long a finished run waits for its workers to undo their setups. They enforce
-// teardownTimeout themselves, so this only protects against one that does not.
-const endTimeout = teardownTimeout + time.Minute
+// maxNotices limits the messages from a worker about one run. It has only a few to send.
+const maxNotices = 20
+
+var errTooManyNotices = errors.New("it sends too many notices")
 
 // ErrTeardownFailed is returned by Run if all jobs have a result, but Options.Teardown failed on a worker.
 var ErrTeardownFailed = errors.New("--teardown failed")
@@ -31,6 +31,7 @@ type heldTree struct {
 	opts     []service.CallOption
 	needsEnd atomic.Bool // a setup was requested from a worker that has endEndpoint
 
+	notices  int // from the worker
 	setupErr error
 	teardown *attempt // collects what the worker sends about the teardown
 }
@@ -102,8 +103,14 @@ func (h *heldTree) handleChunk(ctx context.Context, mark byte, rest []byte) erro
 		}
 		if h.setupErr == nil {
 			h.report(update{caps: &h.caps})
+		} else if errors.Is(h.setupErr, errSetupFailed) {
+			h.report(update{err: h.setupErr}) // The run may be over by the end of the teardown.
 		}
 	case noticeMark:
+		h.notices++
+		if h.notices > maxNotices {
+			return errTooManyNotices
+		}
 		h.report(update{notice: fmt.Sprintf("%s: %.1000s", h.worker.label(), rest)})
 	default:
 		return h.teardown.handleChunk(mark, rest)
@@ -121,12 +128,13 @@ func (h *heldTree) reportTeardown(callErr error) {
 	h.teardown.live.flush()
 	end := h.teardown.end
 	switch {
-	case h.cfg.Teardown == "" || !h.needsEnd.Load():
+	case !h.needsEnd.Load():
 	case end == nil && errors.Is(callErr, errShuttingDown):
 		// The call ended normally, so the setup never started.
 	case end == nil:
 		reason := cmp.Or(context.Cause(h.waiting), callErr)
-		h.report(update{notice: fmt.Sprintf("%s has not confirmed its --teardown: %v; it still runs it, unless it has crashed", h.worker.label(), reason)})
+		h.report(update{notice: fmt.Sprintf("%s has not confirmed %s: %v; that continues there, unless the worker has crashed",
+			h.worker.label(), h.cfg.cleanupName(), reason)})
 	case end.Error != "":
 		h.showOutput(Teardown, &h.teardown.Output)
 		// After a failed setup, the teardown may have nothing to undo, and no job depended on it.

@@ -43,8 +43,9 @@ type hostedRun struct {
 	tasks    sync.WaitGroup              // what must finish before the teardown
 	ending   context.Context             // canceled when the run accepts no more jobs
 	end      context.CancelFunc
-	ended    chan struct{}     // closed after the teardown
 	tell     func(text string) // sends a notice to the caller, if it is still there
+
+	endingSince time.Time // zero until rejectJobs; guarded by Worker.mu
 }
 
 // A runKey includes the caller, so that no other node can use a run's tree.
@@ -58,8 +59,7 @@ func keyOf(r *service.Request) runKey { return runKey{r.Caller, r.Line(runHeader
 // answerTree copies the caller's tree into a checkout, and holds that until the caller cancels the
 // call or ends the run, or the worker shuts down.
 func (w *Worker) answerTree(ctx context.Context, r *service.Request) ([]byte, error) {
-	run := &hostedRun{hasSetup: r.Line(setupHeader) != "", ended: make(chan struct{})}
-	defer close(run.ended)
+	run := &hostedRun{hasSetup: r.Line(setupHeader) != ""}
 	run.tell = func(text string) { _ = r.Send(ctx, append([]byte{noticeMark}, text...)) }
 	run.ending, run.end = context.WithCancel(ctx)
 	defer run.end()
@@ -89,10 +89,8 @@ func (w *Worker) hostRun(ctx context.Context, r *service.Request, run *hostedRun
 	if err != nil {
 		return err
 	}
-	if run.hasSetup {
-		if err := w.awaitTeardowns(ctx, run.origin, run.tell); err != nil {
-			return err
-		}
+	if w.isUndoingSetup(run.origin) {
+		return service.ErrBusy
 	}
 	if run.checkout, err = w.cfg.Workspace.Acquire(ctx, run.origin, run.manifest.DiskUsage()); err != nil {
 		return err
@@ -216,6 +214,7 @@ func (w *Worker) rejectJobs(run *hostedRun) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	run.end()
+	run.endingSince = time.Now()
 }
 
 func (w *Worker) unregister(r *service.Request, run *hostedRun) {

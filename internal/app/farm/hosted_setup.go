@@ -91,8 +91,8 @@ func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedR
 	if setup.options.Teardown != "" {
 		end = w.runTeardown(ctx, r, run, setup.options)
 	}
-	if setup.background != nil && setup.background.Stop() {
-		run.tell("stopped the processes that --setup left in the background")
+	if setup.background != nil {
+		setup.background.Stop(func(warning string) { run.tell("--setup: " + warning) })
 	}
 	_ = r.Send(ctx, end.chunk()) // A caller that misses it warns the user.
 }
@@ -122,26 +122,16 @@ func (w *Worker) runTeardown(ctx context.Context, r *service.Request, run *hoste
 	return end
 }
 
-// awaitTeardowns waits until no earlier run from the same origin is still ending. Its teardown or its
-// servers would otherwise collide with the new setup.
-func (w *Worker) awaitTeardowns(ctx context.Context, origin string, tell func(string)) error {
-	var pending []<-chan struct{}
+// isUndoingSetup reports whether an earlier run from an origin is still ending. Its teardown or its
+// servers would collide with a new setup. An origin is only a claim, so a run counts for a limited time.
+func (w *Worker) isUndoingSetup(origin string) bool {
 	w.mu.Lock()
+	defer w.mu.Unlock()
 	for _, run := range w.runs {
-		if run.origin == origin && run.ending.Err() != nil {
-			pending = append(pending, run.ended)
+		isEnding := !run.endingSince.IsZero() && time.Since(run.endingSince) < endTimeout
+		if run.hasSetup && run.origin == origin && isEnding {
+			return true
 		}
 	}
-	w.mu.Unlock()
-	if len(pending) > 0 {
-		tell("waiting for an earlier run from the same directory to end")
-	}
-	for _, ended := range pending {
-		select {
-		case <-ended:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return nil
+	return false
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/farm/workspace"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -82,7 +83,7 @@ func TestARunWaitsForItsTeardown(t *testing.T) {
 			r := start(t.Context(), caller, withHooks(t, setup, "sleep 5m"), 1, "sleep 1s")
 			r.want(t, "", map[string]int{slept: 1})
 			w.want(t, "<setup setup> <job job> <teardown teardown>")
-			r.wantNotice(t, "waiting for --teardown")
+			r.wantNotice(t, "waiting for the --teardown")
 			r.wantWithin(t, 6*time.Minute)
 		})
 	}
@@ -114,6 +115,56 @@ func TestTheTeardownFollowsAFailedSetupWithoutFailingTheRun(t *testing.T) {
 	})
 }
 
+func TestAFailedSetupIsReportedEvenIfTheJobsEndBeforeItsTeardown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		addHookWorker(t, lan)
+		addCustom(t, lan, "good", 1, perform)
+		r := start(t.Context(), caller, withHooks(t, "fail", "sleep 5m"), 1, "sleep 10s")
+		r.want(t, "", map[string]int{slept: 1})
+		r.wantNotice(t, "its --setup failed")
+	})
+}
+
+func TestAWorkerCannotHoldOrFloodItsCaller(t *testing.T) {
+	for notices, want := range map[int]string{0: "there was no answer within 1m0s", 1000: "gets no jobs: it sends too many notices"} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			m := servicetest.AddHost(lan, "mock").Mesh
+			succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
+			metadata := map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", setupKey: "1", orderKey: "1", teardownKey: "1"}
+			servicetest.Must(m.Serve("test", succeed, service.Metadata(metadata), service.Also("zyre-job", "zyre-end")))
+			servicetest.Must(m.Serve("test"+treeEndpoint, func(ctx context.Context, r *service.Request) ([]byte, error) {
+				for range notices {
+					r.Send(ctx, []byte("nhello"))
+				}
+				r.Send(ctx, []byte{readyMark})
+				<-ctx.Done()
+				return nil, nil
+			}))
+			r := start(t.Context(), caller, withHooks(t, "ok", ""), 1, "job")
+			r.done.Wait()
+			r.wantNotice(t, want)
+			r.wantWithin(t, 2*time.Minute)
+			if r.countNotices("hello") > maxNotices {
+				t.Errorf("%d notices", len(r.notices))
+			}
+		})
+	}
+}
+
+func TestAnEndingRunDelaysTheNextForALimitedTime(t *testing.T) {
+	w := &Worker{runs: map[runKey]*hostedRun{
+		{runID: "1"}: {hasSetup: true, origin: "recent", endingSince: time.Now()},
+		{runID: "2"}: {hasSetup: true, origin: "stuck", endingSince: time.Now().Add(-endTimeout)},
+		{runID: "3"}: {hasSetup: true, origin: "running"},
+		{runID: "4"}: {origin: "no setup", endingSince: time.Now()},
+	}}
+	for _, run := range w.runs {
+		if got := w.isUndoingSetup(run.origin); got != (run.origin == "recent") {
+			t.Errorf("%s: got %t", run.origin, got)
+		}
+	}
+}
+
 func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
 	for setup, events := range map[string]string{
 		"ok":       "<setup setup> <job stopped job> <teardown teardown>",
@@ -137,12 +188,12 @@ func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
 		time.Sleep(time.Minute)
 		lan.Partition(caller.Host)
 		lost.want(t, "", map[string]int{"in doubt: begun its worker was lost": 1})
-		lost.wantNotice(t, "w 770000 has not confirmed its --teardown: the connection was lost")
+		lost.wantNotice(t, "w 770000 has not confirmed the --teardown: the connection was lost")
 		lan.Heal()
 		time.Sleep(time.Minute)
 		next := start(t.Context(), caller, cfg, 1, "sleep 1s")
 		next.want(t, "", map[string]int{slept: 1})
-		next.wantNotice(t, "waiting for an earlier run")
+		next.wantNotice(t, "for the teardown of an earlier run")
 		w.want(t, "<setup setup> <job stopped job> <teardown teardown> <setup setup> <job job> <teardown teardown>")
 	})
 }

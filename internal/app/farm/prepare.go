@@ -99,7 +99,7 @@ func (s *preparation) run(ctx context.Context) error {
 			}
 		case errors.Is(err, service.ErrBusy):
 			if isFirst {
-				s.report(update{notice: "waiting for space in the workspace of " + s.worker.label()})
+				s.report(update{notice: s.busyNotice()})
 			}
 		default:
 			return err
@@ -108,6 +108,14 @@ func (s *preparation) run(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+func (s *preparation) busyNotice() string {
+	text := "waiting for space in the workspace of " + s.worker.label()
+	if s.cfg.hasHooks() {
+		text += ", or for the teardown of an earlier run from this directory"
+	}
+	return text
 }
 
 // probe asks the node for its capabilities. A node without a usable $ping response has none.

@@ -18,6 +18,7 @@ func (d *dispatcher) readReports(a *attempt) {
 	}
 	var err error
 	a.Tests, err = junit.Read(d.cfg.Results.Select(a.Number, a.Files, d.cfg.Reports), redact.Env(d.cfg.Env))
+	d.cfg.Results.Release(a.Number)
 	if err != nil {
 		a.failForFiles("--junit-from: " + err.Error())
 	}

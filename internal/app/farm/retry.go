@@ -86,6 +86,11 @@ func (d *dispatcher) isExcused(a *attempt) bool {
 // it otherwise.
 func (d *dispatcher) handleFailure(a *attempt) error {
 	job := a.Job
+	if a.isRealFailure() {
+		for _, earlier := range job.failures { // They can no longer become the job's result: see giveUp.
+			earlier.Tests = earlier.Tests.OnlyFailed()
+		}
+	}
 	job.failures = append(job.failures, a)
 	if a.Verdict == InDoubt {
 		job.losses++
@@ -146,12 +151,15 @@ func (d *dispatcher) reportStranded() error {
 func (d *dispatcher) giveUp(job *Job) error {
 	last := job.failures[len(job.failures)-1]
 	for _, a := range job.failures {
-		if a.Verdict == Failed && a.launch == launched {
+		if a.isRealFailure() {
 			last = a
 		}
 	}
 	return d.conclude(last)
 }
+
+// isRealFailure reports whether the command of an attempt has run, and failed.
+func (a *attempt) isRealFailure() bool { return a.Verdict == Failed && a.launch == launched }
 
 // conclude reports an attempt as the result of its job, and frees the output of all attempts.
 func (d *dispatcher) conclude(final *attempt) error {

@@ -46,11 +46,11 @@ func TestAServerOfTheSetupRunsUntilAfterTheTeardown(t *testing.T) {
 	if code != cli.ExitOK || !strings.Contains(out, "[teardown on ") || !strings.HasSuffix(out, "] b\n") {
 		t.Errorf("exit code %d\n%s%s", code, out, errs)
 	}
-	p.wantParts(errs, "--setup left processes in the background", "stopped the processes that --setup left")
+	p.wantParts(errs, "--setup left processes in the background", "--setup: stopping processes")
 	p.worker.Want("teardown from")
 	// The next setup fails unless the server has exited.
 	code, _, errs = p.call("kill $(cat pid); while test -e port; do sleep 0.1; done; sleep 1", "--setup=sh start")
-	if code != cli.ExitOK || !strings.Contains(errs, "have exited before the end") || strings.Contains(errs, "stopped the processes") {
+	if code != cli.ExitOK || !strings.Contains(errs, "have exited before the end") || strings.Contains(errs, "stopping processes") {
 		t.Errorf("exit code %d\n%s", code, errs)
 	}
 }

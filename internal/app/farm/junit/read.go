@@ -24,14 +24,19 @@ import (
 const (
 	// maxBytes and maxElements limit all reports of one job together.
 	maxBytes    = 32 << 20
-	maxElements = 500_000
+	maxElements = 300_000
 	// maxDepth limits the nesting of elements.
 	maxDepth = 64
+	// maxAttributes limits the attributes of one element.
+	maxAttributes = 100
+	// maxKeptFailures limits the result of OnlyFailed.
+	maxKeptFailures = 1000
 )
 
 var (
 	errTooLarge = fmt.Errorf("the job's reports exceed %d MiB or %d elements: split the job, or capture less output", maxBytes>>20, maxElements)
 	errTooDeep  = fmt.Errorf("its elements are nested more than %d deep", maxDepth)
+	errTooWide  = fmt.Errorf("an element has more than %d attributes", maxAttributes)
 	errNotJUnit = errors.New("it is not a JUnit report, which has one <testsuites> or <testsuite> element at the top")
 )
 
@@ -53,6 +58,18 @@ func (r *Report) Cases() iter.Seq2[*Suite, *Case] {
 			}
 		}
 	}
+}
+
+// OnlyFailed returns a report with only the failed tests, and without their captured output.
+func (r *Report) OnlyFailed() *Report {
+	failed := new(Report)
+	for suite, c := range r.Cases() {
+		if p := c.Problem(); p != nil && len(failed.Suites) < maxKeptFailures {
+			kept := Case{Name: c.Name, Class: c.Class, Failures: []Problem{*p}}
+			failed.Suites = append(failed.Suites, Suite{Name: suite.Name, Cases: []Case{kept}})
+		}
+	}
+	return failed
 }
 
 // A nestedSuite is a <testsuites> or <testsuite> element as it is read.
@@ -106,7 +123,7 @@ func (r *reader) readFile(path string) error {
 		return err
 	}
 	text := repair(raw)
-	if err := r.checkLimits(newDecoder(text)); err != nil {
+	if err := r.checkLimits(text); err != nil {
 		return err
 	}
 	var top nestedSuite
@@ -133,10 +150,14 @@ func newDecoder(text string) *xml.Decoder {
 
 // checkLimits reads a document without storing it, because a few bytes of XML can decode to a large
 // struct. It also checks that there is exactly one root element.
-func (r *reader) checkLimits(d *xml.Decoder) error {
+func (r *reader) checkLimits(text string) error {
+	d := newDecoder(text)
 	depth := 0
 	roots := 0
 	for {
+		if hasTooManyAttributes(text[d.InputOffset():]) {
+			return errTooWide
+		}
 		token, err := d.Token()
 		if errors.Is(err, io.EOF) {
 			break
@@ -165,6 +186,22 @@ func (r *reader) checkLimits(d *xml.Decoder) error {
 		return errNotJUnit
 	}
 	return nil
+}
+
+// hasTooManyAttributes examines a start tag at the beginning of text. The decoder would allocate all its
+// attributes before it returned any.
+func hasTooManyAttributes(text string) bool {
+	if !strings.HasPrefix(text, "<") || strings.HasPrefix(text, "<!") {
+		return false
+	}
+	for range maxAttributes + 1 {
+		at := strings.IndexAny(text, `>"'`)
+		if at < 0 || text[at] == '>' {
+			return false
+		}
+		_, text, _ = strings.Cut(text[at+1:], text[at:at+1])
+	}
+	return true
 }
 
 // flatten adds a suite and those inside it to the report, because many CI servers ignore nested ones.

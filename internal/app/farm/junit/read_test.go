@@ -115,6 +115,7 @@ func TestBadFilesAreRejectedAndTheOthersKept(t *testing.T) {
 			`<!DOCTYPE x [<!ENTITY e SYSTEM "0.xml">]><testsuite><testcase name="&e;"/></testsuite>`,
 			`<testsuite></hunter2>`,
 		},
+		"attributes":       {"<testsuite><a/><testcase" + strings.Repeat(` a='>"'`, maxAttributes+1) + "/></testsuite>"},
 		"nested more than": {strings.Repeat("<testsuite>", maxDepth+1)},
 		"exceed":           {"<testsuite>" + strings.Repeat("<a/>", maxElements-2), strings.Repeat(" ", maxBytes-len(good)+1)},
 	} {

@@ -9,8 +9,12 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 )
 
-// maxPrefixInput limits the characters of a job's input in front of each of its lines.
-const maxPrefixInput = 40
+const (
+	// maxPrefixInput limits the characters of a job's input in front of each of its lines.
+	maxPrefixInput = 40
+	// maxLiveBatch limits what is printed at once. Prefixes can make short lines much larger.
+	maxLiveBatch = 64 << 10
+)
 
 // liveLine is the JSON form of a line that --live prints.
 type liveLine struct {
@@ -28,18 +32,24 @@ type liveLine struct {
 func (r *Report) Output(lines *farm.Lines) error {
 	r.bar.clear()
 	prefix := prefixOf(lines)
+	value := r.out.Value(false)
 	var text []byte
 	for line := range bytes.Lines(lines.Text) {
 		line = bytes.TrimSuffix(line, []byte("\n"))
+		if lines.Job == nil { // As in the message about a failed hook.
+			line = []byte(r.cfg.Secrets.String(string(line)))
+		}
 		if r.out.JSON {
 			r.out.Object(liveLineOf(lines, line))
-		} else {
-			text = fmt.Appendf(text, "%s%s\n", prefix, line)
+			continue
 		}
+		if len(text) > maxLiveBatch {
+			_ = value.Add(text) // Flush reports the error.
+			text = text[:0]
+		}
+		text = fmt.Appendf(text, "%s%s\n", prefix, line)
 	}
-	if err := r.out.Value(false).Add(text); err != nil {
-		return err
-	}
+	_ = value.Add(text)
 	return r.out.Flush()
 }
 

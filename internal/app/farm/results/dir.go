@@ -121,6 +121,13 @@ func (d *Dir) Close() error {
 	return err
 }
 
+// Release removes the files of a job if the directory is temporary.
+func (d *Dir) Release(job int) {
+	if d.isTemporary {
+		_ = d.root.RemoveAll(strconv.Itoa(job)) // Close tries again.
+	}
+}
+
 // Unmatched returns the patterns for which no job has returned a file.
 func (d *Dir) Unmatched() glob.List {
 	d.mu.Lock()

@@ -23,7 +23,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 )
 
 const (
@@ -59,7 +58,7 @@ type entry struct {
 	sum    [sha256.Size]byte
 	target string // of a link
 
-	modified time.Time // of a file; known only to the sender
+	modified int64 // of a file, in Unix nanoseconds; known only to the sender
 }
 
 func (e *entry) isFile() bool { return e.kind == kindFile || e.kind == kindExecutable }

@@ -25,15 +25,15 @@ var errMalformedOrder = errors.New("malformed order of files")
 // same modification time have the same rank. The times themselves are not sent, because the clocks of
 // two hosts may differ.
 func (m *Manifest) encodeOrder() (order []byte) {
-	var times []time.Time
+	var times []int64
 	for i := range m.entries {
 		if e := &m.entries[i]; e.isFile() {
 			times = append(times, e.modified)
 		}
 	}
-	distinct := slices.CompactFunc(slices.SortedFunc(slices.Values(times), time.Time.Compare), time.Time.Equal)
+	distinct := slices.Compact(slices.Sorted(slices.Values(times)))
 	for _, t := range times {
-		rank, _ := slices.BinarySearchFunc(distinct, t, time.Time.Compare)
+		rank, _ := slices.BinarySearch(distinct, t)
 		order = binary.AppendUvarint(order, uint64(rank))
 	}
 	return order

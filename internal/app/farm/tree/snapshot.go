@@ -145,7 +145,7 @@ func (s *Snapshot) readFile(ctx context.Context, e *entry, buf []byte) (changed 
 	if err != nil {
 		return false, err
 	}
-	e.modified = after.ModTime()
+	e.modified = after.ModTime().UnixNano()
 	e.kind = kindFile
 	if after.Mode()&0o100 != 0 {
 		e.kind = kindExecutable

@@ -49,7 +49,7 @@ type Command struct {
 	// none remains when it returns. If one cannot be killed, Run warns and returns after killTimeout.
 	NoDaemons bool
 	// Adopt, if set, receives the processes that outlive the command, and Run does not stop them. It is
-	// called before Run returns, and only if there are any.
+	// called before Run returns, and only if there were any when the command exited.
 	Adopt func(*Background)
 	// Warn, if set, receives a copy of each warning about the command's processes.
 	Warn func(text string)

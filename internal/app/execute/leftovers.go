@@ -84,8 +84,9 @@ func groupEndsWithin(ctx context.Context, t *tree, d time.Duration) bool {
 // supervisor stops. Their output is discarded.
 type Background struct{ tree *tree }
 
-func handOver(ctx context.Context, t *tree, c *Command) {
-	if !emptyWithin(ctx, t, c, lingerTime) {
+// handOver passes the leftovers of a command that has just exited to Command.Adopt.
+func handOver(t *tree, c *Command) {
+	if c.Adopt != nil && !closedWithin(context.Background(), t.empty, groupPollInterval) {
 		c.Adopt(&Background{tree: t})
 	}
 }

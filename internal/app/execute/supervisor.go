@@ -83,6 +83,7 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	copied := streams.copy(settled, cancel)
 	stopped := await(ctx, t, c.Signals, t.exited)
 	if stopped == nil {
+		handOver(t, c)
 		stopped = awaitFilters(ctx, t, c, streams.input)
 	}
 	switch {
@@ -91,7 +92,7 @@ func (s *Supervisor) Run(ctx context.Context, c *Command) error {
 	case c.Until != nil || c.NoDaemons:
 		stopLeftovers(ctx, t, c)
 	case c.Adopt != nil:
-		handOver(ctx, t, c)
+		emptyWithin(ctx, t, c, lingerTime) // This collects the output of a server that fails to start.
 	default:
 		stopAttached(ctx, t, c)
 	}

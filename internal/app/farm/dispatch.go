@@ -115,7 +115,7 @@ func Run(ctx context.Context, m *service.Mesh, cfg Config, jobs io.Reader, o Obs
 		err = ErrInterrupted
 	}
 	stop()
-	err = cmp.Or(err, d.drain(running))
+	err = cmp.Or(err, d.drain(running), d.awaitPreparations(ctx))
 	o.Progress(d.status())
 	if cfg.Results != nil && d.admitted > 0 && err == nil {
 		d.warnUnmatched()

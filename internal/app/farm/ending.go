@@ -21,9 +21,13 @@ const (
 	slowEnd = 3 * time.Second
 )
 
+// ErrTeardown is wrapped by the error of Run if all jobs have a result, but Options.Teardown has failed on
+// a worker, or was not awaited.
+var ErrTeardown = errors.New("--teardown")
+
 var errEndInterrupted = errors.New("the wait was interrupted")
 
-// drain waits for all goroutines after ctx was canceled, and reports every job that may have run.
+// drain waits for all attempts after ctx was canceled, and reports every job that may have run.
 func (d *dispatcher) drain(ctx context.Context) (err error) {
 	for len(d.running) > 0 {
 		select {
@@ -44,11 +48,15 @@ func (d *dispatcher) drain(ctx context.Context) (err error) {
 		}
 		err = cmp.Or(err, d.giveUp(job))
 	}
-	return cmp.Or(err, d.awaitPreparations())
+	return err
 }
 
 // awaitPreparations waits until the workers have released their trees, which includes their teardowns.
-func (d *dispatcher) awaitPreparations() (err error) {
+// The next signal ends the wait. ctx is the context of the command.
+func (d *dispatcher) awaitPreparations(ctx context.Context) (err error) {
+	if ctx.Err() == nil {
+		defer context.AfterFunc(ctx, func() { d.stopWaiting(errEndInterrupted) })()
+	}
 	done := make(chan struct{})
 	go func() {
 		d.preparations.Wait()
@@ -93,8 +101,11 @@ func (d *dispatcher) watchSecondSignal(ctx context.Context) (stop func() bool) {
 }
 
 func (d *dispatcher) teardownErr() error {
-	if d.failedTeardowns == 0 {
-		return nil
+	switch cause := context.Cause(d.waiting); {
+	case d.failedTeardowns > 0:
+		return fmt.Errorf("%w failed on %s", ErrTeardown, console.Count(d.failedTeardowns, "worker"))
+	case cause != nil && d.cfg.Teardown != "":
+		return fmt.Errorf("%w may not have finished: %w", ErrTeardown, cause)
 	}
-	return fmt.Errorf("%w on %s", ErrTeardownFailed, console.Count(d.failedTeardowns, "worker"))
+	return nil
 }

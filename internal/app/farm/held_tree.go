@@ -19,9 +19,6 @@ const maxNotices = 20
 
 var errTooManyNotices = errors.New("it sends too many notices")
 
-// ErrTeardownFailed is returned by Run if all jobs have a result, but Options.Teardown failed on a worker.
-var ErrTeardownFailed = errors.New("--teardown failed")
-
 // A heldTree is the caller's side of one call to treeEndpoint. The call stays open, which keeps the tree
 // checked out on the worker. Usually the caller ends it by canceling. After a setup, it asks the worker
 // to end it instead, so that it learns how the teardown went.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -38,24 +39,32 @@ func (w *Worker) runSetup(ctx context.Context, t *Task, run *hostedRun) (exitInf
 	t.Adopt = func(b *execute.Background) { setup.background = b }
 	end, err := w.runTask(ctx, t)
 	if setup.background != nil && err == nil {
-		run.tell("--setup left processes in the background; they run until the run ends, and their output is discarded")
 		run.tasks.Go(func() { run.watchBackground(setup.background) })
 	}
-	return end, cmp.Or(run.keepSetupOutput(ctx, err), err)
+	return end, cmp.Or(run.keepSetupOutput(ctx, setup, err), err)
 }
 
-// watchBackground tells the caller if the servers of the setup exit early, which would explain failed jobs.
+// watchBackground tells the caller about the servers of the setup. If they exit early, that would explain
+// failed jobs.
 func (run *hostedRun) watchBackground(b *execute.Background) {
+	const exited = "the background processes of --setup have exited before the end of the run"
 	select {
 	case <-b.Gone():
-		run.tell("the background processes of --setup have exited before the end of the run")
+		run.tell(exited + "; --live shows their output")
+		return
+	default:
+	}
+	run.tell("--setup left processes in the background; they run until the run ends, and their output is discarded")
+	select {
+	case <-b.Gone():
+		run.tell(exited)
 	case <-run.ending.Done():
 	}
 }
 
 // keepSetupOutput records what the setup command has added to the tree, so that the next run keeps
 // it. After a failure, that run starts from scratch, because the kept files may be the cause.
-func (run *hostedRun) keepSetupOutput(ctx context.Context, setupErr error) error {
+func (run *hostedRun) keepSetupOutput(ctx context.Context, setup *hostedSetup, setupErr error) error {
 	if errors.As(setupErr, new(*execute.FailedError)) {
 		return run.checkout.Keep(nil)
 	}
@@ -65,6 +74,14 @@ func (run *hostedRun) keepSetupOutput(ctx context.Context, setupErr error) error
 	added, err := run.manifest.Extras(context.WithoutCancel(ctx), run.checkout.Tree)
 	if err != nil {
 		return err
+	}
+	if setup.background != nil {
+		// Any new directory may belong to a database, which would be corrupt without its later files.
+		for _, name := range added {
+			if parent := path.Dir(name); parent == "." || run.manifest.Contains(parent) {
+				added = append(added, name+"/")
+			}
+		}
 	}
 	return run.checkout.Keep(added)
 }

@@ -172,12 +172,25 @@ func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
 	} {
 		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
 			w := addHookWorker(t, lan)
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-			defer cancel()
+			ctx, cancel := context.WithCancel(t.Context())
+			time.AfterFunc(time.Minute, cancel)
 			start(ctx, caller, withHooks(t, setup, "sleep 1m"), 1, "sleep 1h").done.Wait()
 			w.want(t, events)
 		})
 	}
+}
+
+func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		w := addHookWorker(t, lan)
+		ctx, cancel := context.WithCancel(t.Context())
+		time.AfterFunc(time.Minute, cancel)
+		r := start(ctx, caller, withHooks(t, "ok", "sleep 5m"), 1, "sleep 1s")
+		r.want(t, "--teardown may not have finished: the wait was interrupted", map[string]int{slept: 1})
+		r.wantWithin(t, time.Minute+time.Second)
+		time.Sleep(5 * time.Minute)
+		w.want(t, "<setup setup> <job job> <teardown teardown>")
+	})
 }
 
 func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {

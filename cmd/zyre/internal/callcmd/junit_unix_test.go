@@ -89,6 +89,9 @@ func TestAJobIsATestCaseUnlessItsReportExplainsIt(t *testing.T) {
 	p.wantParts(out, "--junit-from: r.xml: XML syntax error", "1 job passed without writing a file")
 	p.wantParts(p.wantMerged(cli.ExitOK, []string{"true"}, "true"), `--junit-from "r.xml" matched no file`)
 	p.wantParts(p.wantMerged(cli.ExitOK, []string{"a F"}, "sh run !a; true"), "1 test failed in jobs that count as ok")
+	p.wantParts(p.wantMerged(cli.ExitOK, nil, "sh run"), "reports contain no tests")
+	const link = "ln -s r.xml link.xml"
+	p.wantMerged(cli.ExitOK, []string{link, "test ! -L link.xml"}, link+"\ntest ! -L link.xml", "--junit-from=link.xml")
 	const partly = "sh run !a; echo > second.xml; exit 1"
 	p.wantMerged(cli.ExitFailure, []string{"a F", partly + " F"}, partly, "--junit-from=second.xml")
 }
@@ -112,6 +115,10 @@ func TestAResumedRunMergesTheEarlierReports(t *testing.T) {
 	const first = "sh run a; echo text > out\n"
 	p.wantMerged(cli.ExitOK, []string{"a"}, first, flags...)
 	p.wantParts(p.wantMerged(cli.ExitOK, []string{"a", "b"}, first+"sh run b", flags...), "1 from the job log", "2 tests")
+	const failing = first + "sh run b\nsh run !c\nsh run !d; kill -9 $$"
+	for range 2 {
+		p.wantMerged(cli.ExitFailure, []string{"a", "b", "c F", "d F", "sh run !d; kill -9 $$ F"}, failing, flags...)
+	}
 	os.Remove(p.path("kept/2/r.xml"))
 	p.wantMerged(cli.ExitFailure, []string{"a", "sh run b F"}, first+"sh run b", flags...)
 }

@@ -55,6 +55,15 @@ func TestAServerOfTheSetupRunsUntilAfterTheTeardown(t *testing.T) {
 	}
 }
 
+func TestTheDirectoriesOfAServerAreKeptWhole(t *testing.T) {
+	p := newServerProject(t)
+	const setup = "--setup=mkdir -p db/tables && sh start"
+	p.wantOutput("", "touch db/tables/new junk", setup)
+	p.wantOutput("new", "ls db/tables; test ! -e junk", setup)
+	_, _, errs := p.call("sleep 2", "--setup=sleep 0.5 &")
+	p.wantParts(errs, "have exited before the end")
+}
+
 func TestFilesKeepTheirOrderOnTheWorker(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, t.TempDir())

@@ -80,6 +80,8 @@ type nestedSuite struct {
 	Properties *Properties   `xml:"properties"`
 	Suites     []nestedSuite `xml:"testsuite"`
 	Cases      []Case        `xml:"testcase"`
+	Failures   []Problem     `xml:"failure"`
+	Errors     []Problem     `xml:"error"`
 	Stdout     []Text        `xml:"system-out"`
 	Stderr     []Text        `xml:"system-err"`
 }
@@ -113,6 +115,9 @@ func (r *reader) readFile(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
+	}
+	if info.Size() == 0 {
+		return errors.New("the file is empty")
 	}
 	if r.bytes+info.Size() > maxBytes {
 		return errTooLarge
@@ -212,6 +217,9 @@ func (r *reader) flatten(nested *nestedSuite, parent string) {
 		name = parent + " / " + nested.Name
 	}
 	name = r.name(name, maxSuiteName)
+	if len(nested.Failures)+len(nested.Errors) > 0 { // CI servers look for problems only in test cases.
+		nested.Cases = append(nested.Cases, Case{Name: cmp.Or(name, "testsuite"), Failures: nested.Failures, Errors: nested.Errors})
+	}
 	if len(nested.Cases) > 0 {
 		suite := Suite{
 			Name: name, Seconds: cleanSeconds(nested.Seconds), Properties: nested.Properties,

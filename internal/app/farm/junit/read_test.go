@@ -45,9 +45,9 @@ func TestNestedSuitesAreFlattenedAndCounted(t *testing.T) {
 			<testcase name="a" classname="c" time="1.5"><failure message="bad"/></testcase>
 			<testcase name="todo"><skipped/><failure message="expected"/></testcase>
 			<testcase name="both"><skipped/><error message="in a fixture"/></testcase>
-		</testsuite></testsuite></testsuite></testsuites>`, `<testsuite name="second"><testcase name="b"/></testsuite>`)
-	const want = "||top\nouter / inner|c|a|bad\nouter / inner||todo\nouter / inner||both|in a fixture\nsecond||b"
-	if err != nil || outline(r) != want || r.Totals != (Totals{Tests: 5, Failures: 1, Errors: 1, Skipped: 1}) {
+		</testsuite></testsuite></testsuite></testsuites>`, `<testsuite name="second"><testcase name="b"/><error message="init"/></testsuite>`)
+	const want = "||top\nouter / inner|c|a|bad\nouter / inner||todo\nouter / inner||both|in a fixture\nsecond||b\nsecond||second|init"
+	if err != nil || outline(r) != want || r.Totals != (Totals{Tests: 6, Failures: 1, Errors: 2, Skipped: 1}) {
 		t.Fatalf("got %v, %+v\n%s", err, r.Totals, outline(r))
 	}
 	if top, a := r.Suites[0].Cases[0], r.Suites[1].Cases[0]; top.Seconds != "" || a.Seconds != "1.5" {
@@ -109,7 +109,8 @@ func TestTextsAreEscapedRedactedAndLimited(t *testing.T) {
 func TestBadFilesAreRejectedAndTheOthersKept(t *testing.T) {
 	const good = `<testsuite><testcase name="kept"/></testsuite>`
 	for want, texts := range map[string][]string{
-		"not a JUnit report": {"", "plain text", "<coverage/>", good + good},
+		"is empty":           {""},
+		"not a JUnit report": {"plain text", "<coverage/>", good + good},
 		"syntax error": {
 			`<testsuite><testcase name="cut"/>`,
 			`<!DOCTYPE x [<!ENTITY e SYSTEM "0.xml">]><testsuite><testcase name="&e;"/></testsuite>`,

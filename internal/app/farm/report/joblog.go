@@ -32,6 +32,7 @@ const (
 	serviceColumn = 1
 	inputColumn   = 2
 	secondsColumn = 5
+	exitColumn    = 6
 	treeColumn    = 7
 	whyColumn     = 8
 	resultColumn  = 9
@@ -63,6 +64,7 @@ type logEntry struct {
 	rank      uint8    // index in finalVerdicts
 	isClaimed bool     // a job of this run was matched to it
 	isFlaky   bool
+	exit      uint8 // at most 255; zero if unknown
 	number    int32
 	seconds   float32
 	tree      uint32 // see treeKey
@@ -74,7 +76,9 @@ func parseEntry(fields []string, rank int) logEntry {
 	// A spreadsheet may have written a decimal comma. A bad number only affects the order of jobs.
 	seconds, _ := strconv.ParseFloat(strings.Replace(fields[secondsColumn], ",", ".", 1), 32)
 	number, _ := strconv.ParseInt(fields[numberColumn], 10, 32) // A bad one counts as changed.
+	exit, _ := strconv.ParseUint(fields[exitColumn], 10, 8)
 	return logEntry{
+		exit:    uint8(exit),
 		number:  int32(number),
 		key:     lineKey(fields[serviceColumn], fields[inputColumn]),
 		rank:    uint8(rank),

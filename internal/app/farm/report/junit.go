@@ -130,7 +130,7 @@ func (j *junitFile) write(began time.Time, runErr error) error {
 func caseOfRun(runErr error) *junit.Case {
 	name := "all jobs have run"
 	problem := junit.Problem{Message: safetext.Line(runErr.Error()), Type: "unfinished"}
-	if errors.Is(runErr, farm.ErrTeardownFailed) {
+	if errors.Is(runErr, farm.ErrTeardown) {
 		name = "--teardown"
 		problem.Type = string(farm.Failed)
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/farm"
 	"github.com/zyremesh/go-zyre/internal/app/farm/glob"
-	"github.com/zyremesh/go-zyre/internal/app/farm/junit"
 	"github.com/zyremesh/go-zyre/internal/app/farm/redact"
 	"github.com/zyremesh/go-zyre/internal/app/farm/results"
 )
@@ -133,7 +132,7 @@ func (r *Report) IsDone(job *farm.Job) (bool, error) {
 		return false, nil
 	}
 	if r.returned != nil && int(earlier.number) != job.Number {
-		return false, fmt.Errorf("job %d was job %d in the earlier run, but --return stores files by job number: run again without --resume",
+		return false, fmt.Errorf("job %d was job %d in the earlier run, but returned files are stored by job number: run again without --resume",
 			job.Number, earlier.number)
 	}
 	lacksFiles := r.returned != nil && !r.returned.HasPassed(job.Number, job.Input)
@@ -150,7 +149,7 @@ func (r *Report) IsDone(job *farm.Job) (bool, error) {
 // resumedResult returns the result of a job that an earlier run finished.
 func (r *Report) resumedResult(job *farm.Job, earlier *logEntry, lacksFiles bool) *farm.Result {
 	const advice = "; with --idempotent, --resume runs it again"
-	result := &farm.Result{Job: job, Verdict: earlier.verdict(), Exit: -1}
+	result := &farm.Result{Job: job, Verdict: earlier.verdict(), Exit: int(earlier.exit)}
 	switch {
 	case result.Verdict != farm.OK:
 		result.Reason = "in an earlier run" + advice
@@ -162,12 +161,7 @@ func (r *Report) resumedResult(job *farm.Job, earlier *logEntry, lacksFiles bool
 		result.Reason = "in an earlier run"
 	}
 	if hasEnded := result.Verdict == farm.OK || result.Verdict == farm.Failed; hasEnded && r.returned != nil {
-		files, _ := r.returned.Earlier(job.Number, job.Input)
-		var err error
-		if result.Tests, err = junit.Read(r.returned.Select(job.Number, files, r.cfg.Reports), r.cfg.Secrets); err != nil {
-			result.Verdict = farm.Failed
-			result.Reason = "--junit-from, in an earlier run: " + err.Error()
-		}
+		r.readEarlierReports(result)
 	}
 	return result
 }

@@ -107,6 +107,10 @@ func (c *Collector) Send(ctx context.Context, send func(chunk []byte) error, not
 		if existed && isUnchanged(old, info) {
 			return nil
 		}
+		isFileOrLink := info.Mode().Type()&^fs.ModeSymlink == 0
+		if !existed && isFileOrLink { // A socket may belong to a server of the setup.
+			defer func() { _ = root.Remove(name) }() // If it stays, the next job sees it as unchanged.
+		}
 		if !info.Mode().IsRegular() {
 			fmt.Fprintf(notes, "zyre: %q is not returned: it is a link or a special file\n", name)
 			return nil
@@ -116,9 +120,6 @@ func (c *Collector) Send(ctx context.Context, send func(chunk []byte) error, not
 			err = sendFile(root, name, info.Size(), send)
 		}
 		firstErr = cmp.Or(firstErr, err)
-		if !existed {
-			_ = root.Remove(name) // If it stays, the next job sees it as unchanged.
-		}
 		return nil
 	})
 	return cmp.Or(firstErr, err)

@@ -39,7 +39,7 @@ type restorer struct {
 // transfer: directories, links, empty files, and files that exist in one of the similar trees. It
 // returns the files that are still missing. Files are compared by content. Unchanged files keep their
 // modification times, so build caches stay valid. The paths in spared are not removed, unless the
-// manifest lists them or their directory is removed.
+// manifest lists them or their directory is removed. One that ends in a slash also spares all its contents.
 func (m *Manifest) Restore(ctx context.Context, root *os.Root, similar []*os.Root, spared ...string) (Wanted, error) {
 	r := restorer{Manifest: m, root: root, present: make([]bool, len(m.entries)), buf: make([]byte, copyBuffer)}
 	r.spared = make(map[string]bool, len(spared))
@@ -106,6 +106,7 @@ func (r *restorer) prune(ctx context.Context, dir string) error {
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case !isListed && r.spared[name+"/"]:
 		case !isListed && r.spared[name]:
 			err = r.pruneSpared(ctx, name)
 		case !keep:

@@ -36,11 +36,11 @@ type Case struct {
 	File       string      `xml:"file,attr,omitempty"`
 	Line       string      `xml:"line,attr,omitempty"`
 	Properties *Properties `xml:"properties"`
+	Skipped    []Problem   `xml:"skipped"`
 	Failures   []Problem   `xml:"failure"`
 	Reruns     []Rerun     `xml:"rerunFailure"` // other attempts of a test that never passed
 	Flaky      []Rerun     `xml:"flakyFailure"` // other attempts of a test that passed in the end
 	Errors     []Problem   `xml:"error"`
-	Skipped    []Problem   `xml:"skipped"`
 	Stdout     []Text      `xml:"system-out"`
 	Stderr     []Text      `xml:"system-err"`
 }

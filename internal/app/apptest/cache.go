@@ -30,6 +30,6 @@ func prune(dir, pattern string, keep int) {
 	}
 	slices.SortFunc(found, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	for _, old := range found[min(len(found), keep):] {
-		os.RemoveAll(filepath.Join(dir, old.Name()))
+		_ = os.RemoveAll(filepath.Join(dir, old.Name()))
 	}
 }

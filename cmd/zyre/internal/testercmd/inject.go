@@ -23,8 +23,10 @@ The exit code is 1 if the fault conflicts with one that is active or scheduled,
 such as a second kill of the same host. Run the test with --faults none to have
 only injected faults. If a script injects power or delay, also list them in the
 test's --inject flag.`,
-		Example: `  zyre tester app --faults none --workload 'zyre tester inject 2s kill host-2' -- ./myapp
-  zyre tester app --faults none --workload 'zyre tester inject 5s split host-1' -- ./myapp`,
+		Example: `  zyre tester app --faults none \
+    --workload 'zyre tester inject 2s kill host-2' -- ./myapp
+  zyre tester app --faults none --inject power \
+    --workload ./client.sh -- ./myapp`,
 		Args: cli.Wants(1, -1, "DURATION FAULT..."),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			err := apptest.Inject(cmd.Context(), strings.Join(args, " "))

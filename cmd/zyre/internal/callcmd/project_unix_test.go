@@ -6,11 +6,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/app/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
@@ -32,7 +35,27 @@ func newProject(t *testing.T, workspace string) *project {
 func (p *project) path(name string) string { return filepath.Join(p.dir, name) }
 
 func (p *project) call(jobs string, flags ...string) (code int, stdout, stderr string) {
+	defer p.awaitUnlocked(flags)
 	return clitest.Execute(p.T, jobs, append(clitest.OnLoopback(p.port, "call", "test", "--each", "--with", p.dir, "--wait", "1m"), flags...)...)
+}
+
+// awaitUnlocked waits until the job log and the results directory of a finished call are unlocked. All
+// tests share one process, so a child that another test has just forked holds their locks until its exec.
+func (p *project) awaitUnlocked(flags []string) {
+	paths := []string{filepath.Join(defaultResults, tree.ResultsIndexFile)}
+	if i := slices.Index(flags, "--joblog"); i >= 0 {
+		paths = append(paths, flags[i+1])
+	}
+	if i := slices.Index(flags, "--results"); i >= 0 {
+		paths = append(paths, filepath.Join(flags[i+1], tree.ResultsIndexFile))
+	}
+	for _, path := range paths {
+		if f, err := os.Open(path); err == nil {
+			syscall.Flock(int(f.Fd()), syscall.LOCK_EX)
+			syscall.Flock(int(f.Fd()), syscall.LOCK_UN) // Unlike Close, this also affects a child's copy.
+			f.Close()
+		}
+	}
 }
 
 func (p *project) wantOutput(want, jobs string, flags ...string) {

@@ -27,6 +27,7 @@ func TestCommandsObeyTheRules(t *testing.T) {
 		return clitest.Start(t, nil, slices.Concat(args, command)...)
 	}
 	start("gw", "serve who --name kitchen", "--", "sh", "-c", "echo $ZYRE_CALLER_NAME $ZYRE_PEER_MEMBER $ZYRE_PEER_ROLES ${#ZYRE_PEER_KEY}").Want("offers who")
+	denied := start("s1", "serve who", "--", "true")
 	cases := []struct {
 		c    *clitest.Command
 		code int
@@ -35,7 +36,6 @@ func TestCommandsObeyTheRules(t *testing.T) {
 		{start("s1", "call who --to gw --name probe --wait 30s"), cli.ExitOK, "probe s1 sensor,cellar 40"},
 		{start("owner", "call who --json"), cli.ExitFailure, `"code":403`},
 		{start("s1", "call other --all"), cli.ExitFailure, `s1 may not call "other"`},
-		{start("s1", "serve who", "--", "true"), cli.ExitFailure, `s1 may not serve "who"`},
 		{start("s1", "serve files", "--", "true"), cli.ExitUsage, "choose another name"},
 	}
 	for _, tc := range cases {
@@ -43,6 +43,11 @@ func TestCommandsObeyTheRules(t *testing.T) {
 		if got := tc.c.Stdout.String() + tc.c.Stderr.String(); code != tc.code || !strings.Contains(got, tc.text) {
 			t.Errorf("exit code %d and %q, want %d and %q", code, got, tc.code, tc.text)
 		}
+	}
+	// If it had no peer yet when it checked the rules, it waits for newer ones instead of exiting.
+	wasRefused := denied.Stderr.Await(`s1 may not serve "who"`)
+	if code := denied.Interrupt(); !wasRefused || code != cli.ExitFailure {
+		t.Errorf("serving without a rule: exit code %d and %q, want %d and a refusal", code, denied.Stderr, cli.ExitFailure)
 	}
 }
 

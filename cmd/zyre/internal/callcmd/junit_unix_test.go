@@ -6,6 +6,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +19,11 @@ import (
 // newJUnitProject returns a project in which the job "sh run A !B" reports a passed test A and a failed test B.
 func newJUnitProject(t *testing.T) *project {
 	t.Parallel()
+	return newSerialJUnitProject(t)
+}
+
+// newSerialJUnitProject is newJUnitProject for a test that cannot run in parallel.
+func newSerialJUnitProject(t *testing.T) *project {
 	p := newProject(t, t.TempDir())
 	testfiles.Write(t, p.path("r.xml"), `<testsuite><testcase name="stale"/></testsuite>`)
 	testfiles.Write(t, p.path("run"), `exec > r.xml; echo '<testsuite name="s">'
@@ -121,6 +127,23 @@ func TestAResumedRunMergesTheEarlierReports(t *testing.T) {
 	}
 	os.Remove(p.path("kept/2/r.xml"))
 	p.wantMerged(cli.ExitFailure, []string{"a", "sh run b F"}, first+"sh run b", flags...)
+}
+
+func TestAJobLogAloneKeepsTheReportsForAResumedRun(t *testing.T) {
+	t.Chdir(t.TempDir()) // The default results directory is relative.
+	p := newSerialJUnitProject(t)
+	p.wantMerged(cli.ExitOK, []string{"a"}, "sh run a", "--joblog", p.path("log"))
+	if _, err := os.Stat(filepath.Join(defaultResults, "1", "r.xml")); err != nil {
+		t.Errorf("the report was not kept: %v", err)
+	}
+	out := p.wantMerged(cli.ExitOK, []string{"a", "b"}, "sh run a\nsh run b", "--joblog", p.path("log"), "--resume")
+	p.wantParts(out, "1 from the job log")
+}
+
+func TestReportsMayBeNamedAfterTheirJobOrSlot(t *testing.T) {
+	p := newJUnitProject(t)
+	const jobs = "sh run a; mv r.xml slot-$ZYRE_JOB_SLOT.xml\nsh run b; mv r.xml job-$ZYRE_JOB_NUMBER.xml"
+	p.wantMerged(cli.ExitOK, []string{"a", "b"}, jobs, "--junit-from=slot-{slot}.xml", "--junit-from=job-{job}.xml")
 }
 
 func TestAFailedTeardownIsInTheReport(t *testing.T) {

@@ -5,6 +5,7 @@ package callcmd
 import (
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -53,6 +54,26 @@ func TestAServerOfTheSetupRunsUntilAfterTheTeardown(t *testing.T) {
 	if code != cli.ExitOK || !strings.Contains(errs, "have exited before the end") || strings.Contains(errs, "stopping processes") {
 		t.Errorf("exit code %d\n%s", code, errs)
 	}
+}
+
+func TestARunEndsOnlyAfterTheDaemonsOfItsTeardownHaveExited(t *testing.T) {
+	if _, err := exec.LookPath("setsid"); err != nil || runtime.GOOS != "linux" {
+		t.Skip("needs Linux and setsid")
+	}
+	p := newServerProject(t)
+	code, out, errs := p.call("true", "--teardown=sh start setsid", "--live")
+	if code != cli.ExitOK || !strings.Contains(out, "] stopping\n") {
+		t.Errorf("exit code %d; want the teardown's daemon to print \"stopping\" in\n%s%s", code, out, errs)
+	}
+}
+
+func TestTheDirectoryOfAServerIsKeptWholeInsideASourceDirectory(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, t.TempDir())
+	testfiles.Write(t, p.path("var/source"), "")
+	hooks := []string{"--setup=mkdir -p var/db; sleep 600 & echo $! > pid", "--teardown=kill $(cat pid)"}
+	p.wantOutput("", "touch var/db/new var/junk", hooks...)
+	p.wantOutput("var/db/new var/source", "find var -type f | sort", hooks...)
 }
 
 func TestTheDirectoriesOfAServerAreKeptWhole(t *testing.T) {

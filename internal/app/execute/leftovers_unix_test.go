@@ -26,13 +26,16 @@ func TestADaemonMayKeepWritingToItsOutput(t *testing.T) {
 	needLinux(t)
 	s := newSupervisor(t)
 	dir := t.TempDir()
+	// Each write exceeds the capacity of a pipe. Without a reader, it ends with timeout's exit code, 124.
 	script := `cd "$0"; mkfifo go done
-		setsid sh -c 'read line < go; head -c 1000000 /dev/zero; echo $? > done' &`
+		setsid sh -c 'read line < go
+			timeout 60 head -c 1000000 /dev/zero; stdout=$?
+			timeout 60 head -c 1000000 /dev/zero >&2; echo $stdout $? > done' &`
 	if _, _, err := run(s, "", "sh", "-c", script, dir); err != nil {
 		t.Fatal(err)
 	}
 	os.WriteFile(filepath.Join(dir, "go"), []byte("\n"), 0)
-	if code, err := os.ReadFile(filepath.Join(dir, "done")); string(code) != "0\n" {
-		t.Errorf("writing ended with %q, %v", code, err)
+	if codes, err := os.ReadFile(filepath.Join(dir, "done")); string(codes) != "0 0\n" {
+		t.Errorf("writing to stdout and stderr ended with exit codes %q, %v; want 0 for both", codes, err)
 	}
 }

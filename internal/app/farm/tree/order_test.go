@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -31,7 +32,11 @@ func copyInOrder(t *testing.T, from, to, order string) (touched string) {
 	copyTo(t, s, to)
 	m, err := Unpack(s.Packed)
 	must(t, err)
-	must(t, m.ApplyOrder(t.Context(), open(t, to), s.Order))
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if err := m.ApplyOrder(ctx, open(t, to), s.Order); err != nil {
+		t.Fatalf("applying the order %q failed, or waited for a file dated in the future: %v", order, err)
+	}
 	write(t, marker, files{"after": ""})
 	var previous time.Time
 	for group := range strings.FieldsSeq(order) {

@@ -46,7 +46,11 @@ func TestCommandsObeyTheRules(t *testing.T) {
 	}
 	// If it had no peer yet when it checked the rules, it waits for newer ones instead of exiting.
 	wasRefused := denied.Stderr.Await(`s1 may not serve "who"`)
-	if code := denied.Interrupt(); !wasRefused || code != cli.ExitFailure {
+	end := denied.Exit
+	if strings.Contains(denied.Stderr.String(), "waiting for rules") {
+		end = denied.Interrupt
+	}
+	if code := end(); !wasRefused || code != cli.ExitFailure {
 		t.Errorf("serving without a rule: exit code %d and %q, want %d and a refusal", code, denied.Stderr, cli.ExitFailure)
 	}
 }

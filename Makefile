@@ -1,6 +1,6 @@
 # Shortcuts for common tasks. Most of them call .ci/run.
 
-.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
+.PHONY: help test long race lint fuzz fuzz-long mutants cross bench bench-headline bench-log bench-libzmq bench-zenoh bench-rsync bench-updates bench-files bench-rest bench-wear bench-wifi bench-paths bench-leaves bench-roster bench-release page page-test releases interop mips windows postgres chaos networks powercut kills demo demo-svg dist ci ci-all
 .DEFAULT_GOAL := help
 
 help: ## list the targets
@@ -48,6 +48,12 @@ cross: ## build for every platform, and test 32-bit and big-endian builds
 #   go test ./zrelog -run '^$' -bench .
 bench: ## run every Go benchmark briefly
 	go test -run '^$$' -bench . -benchmem -benchtime 200ms ./...
+
+bench-headline: ## measure the figures of the README in one run (ten minutes; root, Linux)
+	$(MAKE) bench-libzmq FLAGS=--encrypted
+	go test -C service/natsbench -run '^$$' -bench Topics -count 5
+	$(MAKE) bench-updates ROWS=changed
+	$(MAKE) bench-leaves LEAVES=1000
 
 bench-log: ## measure log writes, and searches in ten million records (several minutes, 2 GB)
 	go test -count=1 -timeout 60m -run 'TestStorm$$|TestLarge$$' ./zrelog/store/sqlite -storm 30s -large 10000000

@@ -157,6 +157,22 @@ func TestTheExamples(t *testing.T) {
 	}
 }
 
+// publicExecutable returns a copy of the test binary that any user can run. The original is in a private
+// directory of "go test".
+func publicExecutable(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	path := filepath.Join(dir, "apptest.test")
+	original, err := os.Executable()
+	must(t, err)
+	// Another process writes the copy, because a concurrent fork would inherit the open file and cause ETXTBSY.
+	must(t, copyFiles(t.Context(), path, original))
+	for _, name := range []string{filepath.Dir(dir), dir, path} {
+		must(t, os.Chmod(name, 0o755))
+	}
+	return path
+}
+
 // TestWithoutRoot runs other tests as the user nobody, whose PATH lacks /usr/sbin.
 func TestWithoutRoot(t *testing.T) {
 	needFlag(t)
@@ -165,7 +181,8 @@ func TestWithoutRoot(t *testing.T) {
 	}
 	t.Parallel()
 	const nobody = 65534
-	cmd := exec.Command(self, "-test.v", "-test.run", "TestHostsHave|TestAKillHits|TestAnInterrupt|TestUnprivileged|TestPowerNeedsRoot|TestBothEnds|TestOnlyTheWorkload")
+	cmd := exec.Command(publicExecutable(t), "-test.v", "-test.run",
+		"TestHostsHave|TestAKillHits|TestAnInterrupt|TestUnprivileged|TestPowerNeedsRoot|TestBothEnds|TestOnlyTheWorkload")
 	cmd.Dir = "/"
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}

@@ -57,3 +57,12 @@ func TestProgramsThatAreNeverReadyFail(t *testing.T) {
 		})
 	}
 }
+
+func TestTheVerdictOmitsTheOutputOfReadyIfItPassed(t *testing.T) {
+	cfg := Config{Ready: "echo healthy", ReadyTimeout: time.Minute}
+	r, _ := runScript(t, withPlan(t, cfg, "hosts 1\nduration 1s"), "sleep 3600")
+	wantVerdict(t, r, "passed", "after the start")
+	if got := lastOutput(r); got != "" {
+		t.Errorf("the last output is %q, want none", got)
+	}
+}

@@ -93,3 +93,17 @@ func TestThePathContainsRelativeEntriesAndTheTester(t *testing.T) {
 		t.Errorf("got %s, want %s", env[0], want)
 	}
 }
+
+func TestEveryShellCommandFindsTheUsersPrograms(t *testing.T) {
+	enterProject(t)
+	program, err := filepath.Abs("myapp")
+	must(t, err)
+	cfg := Config{Command: []string{"sh"}, Ready: "./myapp --ready", Workload: "./myapp --workload", Check: "./myapp --check"}
+	request, err := prepare(cfg, t.TempDir())
+	must(t, err)
+	for flag, got := range map[string]string{"--ready": request.Ready, "--workload": request.Workload, "--check": request.Check} {
+		if want := Quote(program, flag); got != want {
+			t.Errorf("%s runs %s, want %s", flag, got, want)
+		}
+	}
+}

@@ -118,3 +118,23 @@ func TestARestartKillsAProgramThatDoesNotStop(t *testing.T) {
 		t.Error("the timeline does not mention SIGKILL")
 	}
 }
+
+// A program that cannot recover needs time to fail, even if its fault ends with the test.
+func TestARestartedProgramRunsForAWhileBeforeTheCheck(t *testing.T) {
+	needFlag(t)
+	t.Parallel()
+	for _, kind := range []Kind{Kill, Restart, Power} {
+		t.Run(string(kind), func(t *testing.T) {
+			plan := "hosts 1\nduration 1s\n0.9s 1s " + string(kind) + " host-1"
+			r, _ := runScript(t, withPlan(t, Config{Check: "true"}, plan), "exec sleep 3600")
+			wantVerdict(t, r, "passed", "after the faults")
+			at := map[string]time.Duration{}
+			for _, e := range r.timeline() {
+				at[e.Label()] = e.At
+			}
+			if ran := at[checkName] - at[string(Healed)]; ran < minRestartedRunTime {
+				t.Errorf("the check passed %v after the restart, want at least %v", ran, minRestartedRunTime)
+			}
+		})
+	}
+}

@@ -24,6 +24,8 @@ type disk struct {
 	dir        string // the host's directory
 	mountPoint string // a second path of the file system, which leaves dir accessible for copying
 	image      *image
+	hidden     *hiddenDir // what the disk covers
+	isCut      bool       // a power cut has not been completed, so mountPoint does not show the files
 }
 
 // checkDisks returns an error if this user or machine cannot create disks.
@@ -49,15 +51,25 @@ func (l *lab) mountDisks(ctx context.Context) error {
 	}
 	return forEach(l.hosts, func(h *host) (err error) {
 		if h.disk, err = newDisk(ctx, h.dir); err != nil {
-			return fmt.Errorf("the power fault needs a disk image for %s, and root outside of any user namespace: %w", h.name, err)
+			return fmt.Errorf("the power fault needs a disk image for %s: %w", h.name, explainPermission(err))
 		}
 		return nil
 	})
 }
 
+func explainPermission(err error) error {
+	if errors.Is(err, os.ErrPermission) {
+		return fmt.Errorf("%w; it needs root outside of any user namespace", err)
+	}
+	return err
+}
+
 // newDisk replaces dir with a disk that contains the same files.
 func newDisk(ctx context.Context, dir string) (d *disk, err error) {
 	d = &disk{dir: dir, mountPoint: filepath.Join(overlayDir, filepath.Base(dir))}
+	if d.hidden, err = openHidden(dir); err != nil {
+		return nil, err
+	}
 	if err := os.Mkdir(d.mountPoint, 0o755); err != nil {
 		return nil, err
 	}
@@ -101,6 +113,7 @@ func unmount(path string) error {
 // because the old file system stays mounted for as long as the workload has one of its files open.
 func (d *disk) cutPower() error {
 	old := d.image
+	d.isCut = true
 	if err := old.shutDown(d.mountPoint); err != nil {
 		return err
 	}
@@ -115,42 +128,9 @@ func (d *disk) cutPower() error {
 	if err := d.image.mount(d.mountPoint); err != nil {
 		return err
 	}
+	d.isCut = false
 	if err := unmount(d.dir); err != nil {
 		return err
 	}
 	return d.attach()
-}
-
-// keepFiles replaces the files that the disk has hidden with its own. It removes nothing until the copy
-// is complete.
-func (d *disk) keepFiles(ctx context.Context) error {
-	if err := unmount(d.dir); err != nil {
-		return err
-	}
-	stale, err := os.ReadDir(d.dir)
-	if err != nil {
-		return err
-	}
-	copied, err := os.MkdirTemp(d.dir, "from-disk-")
-	if err != nil {
-		return err
-	}
-	if err := copyFiles(ctx, copied, d.mountPoint+"/."); err != nil {
-		return err
-	}
-	current, err := os.ReadDir(copied)
-	if err != nil {
-		return err
-	}
-	for _, entry := range stale {
-		if err := os.RemoveAll(filepath.Join(d.dir, entry.Name())); err != nil {
-			return err
-		}
-	}
-	for _, entry := range current {
-		if err := os.Rename(filepath.Join(copied, entry.Name()), filepath.Join(d.dir, entry.Name())); err != nil {
-			return err
-		}
-	}
-	return os.Remove(copied)
 }

@@ -11,15 +11,17 @@ import (
 func (l *lab) applyStep(ctx context.Context, s step) error {
 	f := s.fault
 	begins, ends := f.describe()
+	event := Event{Type: Fault, Kind: f.Kind, Hosts: f.Hosts, Text: begins}
+	perform := l.inject
 	if s.ends {
-		if err := awaitStopped(ctx, l.stopping(f)); err != nil {
-			return err
-		}
-		l.emit(Event{Type: Healed, Kind: f.Kind, Hosts: f.Hosts, Text: ends})
-		return l.heal(ctx, f)
+		event.Type = Healed
+		event.Text = ends
+		perform = l.heal
 	}
-	l.emit(Event{Type: Fault, Kind: f.Kind, Hosts: f.Hosts, Text: begins})
-	return l.inject(ctx, f)
+	l.emit(event)
+	l.faultMu.Lock()
+	defer l.faultMu.Unlock()
+	return perform(ctx, f)
 }
 
 // stopping returns the processes that a restart fault has asked to stop. f must be active.
@@ -52,7 +54,7 @@ func (l *lab) inject(ctx context.Context, f *fault) error {
 		return forEach(targets, func(h *host) error { return h.resetConnections(ctx) })
 	case Restart:
 		for _, h := range targets {
-			h.stop(ctx)
+			l.stopHost(ctx, h)
 		}
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -48,6 +49,10 @@ type lab struct {
 	// The first failure of a program and of the workload, or nil.
 	programFailure, workloadFailure atomic.Pointer[string]
 
+	// faultMu is held while a fault begins or ends. The tools for that run on the hosts, so no host may be
+	// killed concurrently.
+	faultMu sync.Mutex
+
 	mu       sync.Mutex
 	messages *gob.Encoder // guarded by mu
 }
@@ -71,16 +76,14 @@ func runAsLab(requests io.Reader, messages io.Writer) error {
 	if err := l.build(ctx); err != nil {
 		return l.send(message{Outcome: &outcome{SetupError: err.Error()}})
 	}
-	if !l.KeepFiles || !l.mayUse(Power) {
+	if !l.copiesFromDisks() {
 		return l.send(message{Outcome: l.test(ctx)})
 	}
 	// The files must be copied from the disks even if the caller is killed.
 	signal.Notify(make(chan os.Signal, 1), unix.SIGPIPE)
 	result := l.test(ctx)
-	for _, h := range l.hosts {
-		if err := h.disk.keepFiles(context.WithoutCancel(ctx)); err != nil {
-			result.Incomplete = safetext.Line(fmt.Sprintf("keeping the files of %s: %v", h.name, err))
-		}
+	if err := l.keepFiles(context.WithoutCancel(ctx)); err != nil {
+		result.Incomplete = strings.TrimPrefix(result.Incomplete+"; "+safetext.Line(err.Error()), "; ")
 	}
 	return l.send(message{Outcome: result})
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -44,8 +43,7 @@ func (c *Config) effectivePlan() *Plan {
 
 // mayUse reports whether a kind of fault may occur in the test, as far as can be known in advance.
 func (c *Config) mayUse(kind Kind) bool {
-	injects := regexp.MustCompile(`\btester\s+inject\s+\S+\s+` + string(kind) + `\b`)
-	return slices.Contains(c.Inject, kind) || injects.MatchString(c.Workload) || slices.Contains(c.effectivePlan().kinds(), kind)
+	return slices.Contains(c.Inject, kind) || injects(c.Workload, kind) || slices.Contains(c.effectivePlan().kinds(), kind)
 }
 
 // kinds returns the kinds of faults that occur in p.

@@ -2,6 +2,7 @@ package apptest
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -66,6 +67,7 @@ func (c *Config) checkProgram(cwd string) error {
 		search.dir = filepath.Join(dir, HostName(1))
 	}
 	if len(c.Command) > 2 && shell.MatchString(c.Command[0]) && c.Command[1] == "-c" {
+		search.shell = c.Command[0]
 		return search.checkLine(c.Command[2])
 	}
 	return search.checkScript(c.Command)
@@ -76,6 +78,7 @@ type fileSearch struct {
 	dir     string // contains the files that the command's working directory starts with, or is ""
 	cwd     string // the user's working directory, or "" if the command cannot find files there
 	earlier string // the text of the commands that may create files for this one
+	shell   string // the shell that runs the command, or "" for shellPath
 }
 
 // checkSyntax has the shell parse a command line without running it.
@@ -149,7 +152,7 @@ func (s fileSearch) checkCommand(words []string) error {
 		if err := s.checkFile(name, checkExecutable); err != nil {
 			return err
 		}
-	case exec.Command(shellPath, "-c", `command -v "$0"`, name).Run() != nil: // The shell also knows its builtins.
+	case exec.Command(cmp.Or(s.shell, shellPath), "-c", `command -v "$0"`, name).Run() != nil: // The shell also knows its builtins.
 		if _, err := os.Stat(name); err == nil {
 			return fmt.Errorf("command %q not found in $PATH; did you mean ./%[1]s?", name)
 		}

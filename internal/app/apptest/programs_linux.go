@@ -62,14 +62,14 @@ func (l *lab) handleExit(h *host, p *process, e exit) {
 // files.
 func (l *lab) stopWorkload(ctx context.Context) error {
 	l.emit(Event{Type: Note, Text: "stopping the workload"})
-	l.workload.stop(ctx)
+	l.stopHost(ctx, l.workload)
 	close(l.faultsOver)
 	return awaitStopped(ctx, []*process{l.workload.current})
 }
 
-// stop sends SIGTERM to the processes of the host, and kills those that remain after stopGracePeriod.
+// stopHost sends SIGTERM to the processes of a host, and kills those that remain after stopGracePeriod.
 // It does not wait for them, so that other faults begin and end on time.
-func (h *host) stop(ctx context.Context) {
+func (l *lab) stopHost(ctx context.Context, h *host) {
 	p := h.current
 	h.terminate()
 	p.stopping = make(chan struct{})
@@ -85,12 +85,14 @@ func (h *host) stop(ctx context.Context) {
 		case <-time.After(stopGracePeriod):
 			h.output.note(fmt.Sprintf("still running %v after SIGTERM; sending SIGKILL", stopGracePeriod))
 		}
+		l.faultMu.Lock()
+		defer l.faultMu.Unlock()
 		h.kill()
 		close(p.stopping)
 	}()
 }
 
-// awaitStopped waits for processes for which host.stop has been called.
+// awaitStopped waits for processes for which stopHost has been called.
 func awaitStopped(ctx context.Context, processes []*process) error {
 	for _, p := range processes {
 		select {

@@ -23,6 +23,9 @@ const (
 	maxSnapshotFiles = 20_000
 )
 
+// snapshotPrefix begins the name of each copy, so that nothing else is ever pruned.
+const snapshotPrefix = "zyre-files-"
+
 // PrepareDir makes a test with a Dir repeatable, and must precede any change to that directory. Without
 // From, it saves the initial files for CommandLine. With From, it copies them into a new directory next
 // to Dir, which takes the place of Dir during the test.
@@ -59,15 +62,19 @@ func (c *Config) initialDir() string {
 	return c.From
 }
 
-// newSibling creates the first of DIR.2, DIR.3 and so on that does not exist.
+// newSibling creates the first of DIR.2, DIR.3 and so on that does not exist, with the permissions of DIR.
 func newSibling(dir string) (string, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
 	}
+	info, err := os.Stat(dir)
+	if err != nil {
+		return "", err
+	}
 	for number := 2; ; number++ {
 		sibling := fmt.Sprintf("%s.%d", dir, number)
-		if err := os.Mkdir(sibling, 0o777); !errors.Is(err, fs.ErrExist) {
+		if err := os.Mkdir(sibling, info.Mode().Perm()); !errors.Is(err, fs.ErrExist) {
 			return sibling, err
 		}
 	}
@@ -87,7 +94,7 @@ func saveSnapshot(ctx context.Context, dir string) (string, error) {
 		return "", err
 	}
 	// The outer directory is private, whatever the mode of dir, and has the time of the snapshot.
-	outer, err := os.MkdirTemp(snapshots, time.Now().Format("20060102-"))
+	outer, err := os.MkdirTemp(snapshots, snapshotPrefix+time.Now().Format("20060102-"))
 	if err != nil {
 		return "", err
 	}
@@ -95,11 +102,12 @@ func saveSnapshot(ctx context.Context, dir string) (string, error) {
 	if err := copyFiles(ctx, snapshot, dir+"/."); err != nil {
 		return "", errors.Join(err, os.RemoveAll(outer))
 	}
-	prune(snapshots, "*", maxSnapshots)
+	prune(snapshots, snapshotPrefix+"*", maxSnapshots)
 	return snapshot, nil
 }
 
-// checkSnapshotLimits returns an error if dir is too large to be copied, or contains the destination.
+// checkSnapshotLimits returns an error if dir is too large to be copied, contains the destination, or
+// keeps the files of a host elsewhere.
 func checkSnapshotLimits(dir, destination string) error {
 	var size, files int64
 	return filepath.WalkDir(dir+"/.", func(path string, entry fs.DirEntry, err error) error {
@@ -117,6 +125,8 @@ func checkSnapshotLimits(dir, destination string) error {
 			return fmt.Errorf("%s contains more than %d MiB or %d files", dir, maxSnapshotSize>>20, maxSnapshotFiles)
 		case entry.IsDir() && isSameFile(path, destination):
 			return fmt.Errorf("%s contains the cache directory", dir)
+		case entry.Type() == fs.ModeSymlink && inHostDirectory.MatchString(entry.Name()+"/"):
+			return fmt.Errorf("%s is a link", path)
 		}
 		return nil
 	})

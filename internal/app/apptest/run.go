@@ -29,6 +29,9 @@ type labRequest struct {
 	StaleFiles string   // a warning about hosts that start with existing files, or ""
 }
 
+// copiesFromDisks reports whether the test ends by copying the hosts' files from disk images.
+func (r *labRequest) copiesFromDisks() bool { return r.KeepFiles && r.mayUse(Power) }
+
 // A message is sent from the lab to the caller of Run. The last one contains the outcome.
 type message struct {
 	Event   *Event

@@ -57,7 +57,13 @@ func (s *scheduler) now() time.Duration { return time.Since(s.origin) - s.delay 
 func (s *scheduler) performUntil(ctx context.Context, now time.Duration) error {
 	for ctx.Err() == nil {
 		began := time.Now()
-		next, due := s.timetable.take(now, began.Sub(s.origin))
+		// A restart ends only when its program has stopped, and is recorded with that time.
+		if f := s.timetable.ending(now); f != nil {
+			if err := awaitStopped(ctx, s.stopping(f)); err != nil {
+				return err
+			}
+		}
+		next, due := s.timetable.take(now, time.Since(s.origin))
 		if !due {
 			break
 		}

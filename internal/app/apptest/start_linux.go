@@ -61,13 +61,15 @@ type sandbox struct {
 }
 
 // startSandbox starts the sandbox, which removes the directory temporary when it exits.
-func startSandbox(ctx context.Context, temporary string, newUserNamespace bool) (s *sandbox, err error) {
+func startSandbox(ctx context.Context, request *labRequest, temporary string, newUserNamespace bool) (s *sandbox, err error) {
 	s = &sandbox{cmd: exec.CommandContext(ctx, self, temporary)}
 	s.cmd.Args[0] = sandboxName
 	s.cmd.Env = append(os.Environ(), "PATH="+toolPath())
 	s.cmd.Stderr = &s.stderr
 	s.cmd.Cancel = func() error { return s.requests.Close() }
-	s.cmd.WaitDelay = exitTimeout
+	if !request.copiesFromDisks() { // That takes as long as the files are large, and must not be cut short.
+		s.cmd.WaitDelay = exitTimeout
+	}
 	// In a session of its own, the sandbox survives signals to the caller's group, and cleans up.
 	// The IPC namespace removes the shared memory segments of killed servers.
 	attr := &syscall.SysProcAttr{Setsid: true, Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWNET | syscall.CLONE_NEWIPC}
@@ -89,9 +91,9 @@ func startSandbox(ctx context.Context, temporary string, newUserNamespace bool) 
 // runSandbox runs a test in a new sandbox, and returns when that has exited.
 func runSandbox(ctx context.Context, request *labRequest, temporary string, onEvent func(Event)) (*outcome, error) {
 	isRoot := os.Geteuid() == 0
-	s, err := startSandbox(ctx, temporary, !isRoot)
+	s, err := startSandbox(ctx, request, temporary, !isRoot)
 	if isRoot && errors.Is(err, syscall.EPERM) {
-		s, err = startSandbox(ctx, temporary, true) // root of a container may lack the capability
+		s, err = startSandbox(ctx, request, temporary, true) // root of a container may lack the capability
 	}
 	switch refused := syscall.Errno(0); {
 	case errors.Is(err, syscall.ENOSPC):

@@ -27,6 +27,14 @@ func (t *timetable) next() time.Duration {
 	return t.pending[0].at
 }
 
+// ending returns the fault of the next step, if that is due at now and ends it.
+func (t *timetable) ending(now time.Duration) *fault {
+	if len(t.pending) == 0 || t.next() > now || !t.pending[0].ends {
+		return nil
+	}
+	return t.pending[0].fault
+}
+
 // take removes the next step if it is due at now, and records it at the real time.
 func (t *timetable) take(now, realTime time.Duration) (s step, due bool) {
 	if len(t.pending) == 0 || t.next() > now {

@@ -92,7 +92,7 @@ func (o *appOptions) addFlags(cmd *cobra.Command) {
 		"reset (abort TCP connections), restart (graceful) or power (kill, and lose unflushed data; needs root); "+
 		"\"all\" selects the first seven, and \"none\" selects none")
 	cli.PathVar(fs, &o.plan, "plan", "inject the faults from the plan in this `file`, instead of random ones")
-	fs.StringVar(&o.inject, "inject", "none", "prepare the hosts for this `list` of faults, which a script of the workload injects; "+
+	fs.StringVar(&o.inject, "inject", "none", "prepare the hosts for this `list` of faults, which the workload injects indirectly; "+
 		"only power and delay need it")
 	fs.StringVar(&o.link, "link", "lan", "`kind` of network to emulate: lan or wifi")
 	fs.BoolVar(&o.Unprivileged, "user", false, "run all commands as the user \"nobody\" instead of root; they can still access your files")
@@ -180,6 +180,7 @@ func (o *appOptions) checkCommands() error {
 	if err := execute.Check(o.Command); err != nil {
 		return fmt.Errorf("%w%s", err, commandHint(o.Command, err))
 	}
+	o.AnnounceInjections()
 	if err := o.CheckSupport(); err != nil {
 		return err
 	}

@@ -59,8 +59,8 @@ func TestInjectExplainsARefusal(t *testing.T) {
 		"1s fire host-1":        `unknown fault "fire"`,
 		"1s kill host-2":        `unknown host "host-2"`,
 		"1h kill host-1":        "a freeze fault is scheduled",
-		"1s 'power' host-1":     "--inject power",
-		"1s 'delay' host-1 5ms": "--inject delay",
+		"1s $(echo power) host-1":     "--inject power",
+		"1s $(echo delay) host-1 5ms": "--inject delay",
 	}
 	var workload strings.Builder
 	for line := range refusals {

@@ -92,6 +92,18 @@ func (l *lab) stopHost(ctx context.Context, h *host) {
 	}()
 }
 
+// haveStopped reports whether awaitStopped would return immediately.
+func haveStopped(processes []*process) bool {
+	for _, p := range processes {
+		select {
+		case <-p.stopping:
+		default:
+			return false
+		}
+	}
+	return true
+}
+
 // awaitStopped waits for processes for which stopHost has been called.
 func awaitStopped(ctx context.Context, processes []*process) error {
 	for _, p := range processes {

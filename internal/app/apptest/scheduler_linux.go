@@ -16,6 +16,8 @@ const (
 	verySlowStep = 2 * time.Second
 	// minRestartedRunTime is how long a restarted program runs at least before the check, so that it can fail.
 	minRestartedRunTime = 3 * time.Second
+	// restartPollInterval is the step by which the end of a restart is postponed.
+	restartPollInterval = 50 * time.Millisecond
 )
 
 // A scheduler performs the faults of the plan, and those that the workload injects, one step at a time.
@@ -57,8 +59,12 @@ func (s *scheduler) now() time.Duration { return time.Since(s.origin) - s.delay 
 func (s *scheduler) performUntil(ctx context.Context, now time.Duration) error {
 	for ctx.Err() == nil {
 		began := time.Now()
-		// A restart ends only when its program has stopped, and is recorded with that time.
-		if f := s.timetable.ending(now); f != nil {
+		// A restart ends only when its program has stopped. Other faults continue meanwhile, unless they
+		// need that program.
+		if f := s.timetable.ending(now); f != nil && !haveStopped(s.stopping(f)) {
+			if s.timetable.postponeNext(s.now() + restartPollInterval) {
+				continue
+			}
 			if err := awaitStopped(ctx, s.stopping(f)); err != nil {
 				return err
 			}

@@ -35,6 +35,24 @@ func (t *timetable) ending(now time.Duration) *fault {
 	return t.pending[0].fault
 }
 
+// postponeNext moves the next step, which ends a fault, to a later time. It refuses if a conflicting
+// fault would begin first.
+func (t *timetable) postponeNext(to time.Duration) bool {
+	next := &t.pending[0]
+	for _, s := range t.pending[1:] {
+		if s.at > to {
+			break
+		}
+		if next.fault.sharedHost(s.fault) != 0 {
+			return false
+		}
+	}
+	next.at = to
+	next.fault.End = to
+	sortSteps(t.pending)
+	return true
+}
+
 // take removes the next step if it is due at now, and records it at the real time.
 func (t *timetable) take(now, realTime time.Duration) (s step, due bool) {
 	if len(t.pending) == 0 || t.next() > now {

@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/apptest"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
@@ -224,6 +225,7 @@ func (o *appOptions) prepareFiles() error {
 }
 
 func (o *appOptions) run(cmd *cobra.Command) error {
+	lifecycle.CatchUrgentSignals(cmd.Context()) // The plan and the report are saved even if the terminal closes.
 	if err := o.prepareFiles(); err != nil {
 		return err
 	}

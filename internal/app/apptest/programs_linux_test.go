@@ -138,3 +138,30 @@ func TestARestartedProgramRunsForAWhileBeforeTheCheck(t *testing.T) {
 		})
 	}
 }
+
+func TestARestartSparesTheToolsOfOtherFaultsAndIsRecordedWithItsRealEnd(t *testing.T) {
+	needFlag(t)
+	cfg := Config{Ready: "test -e host-1/ready && test -e host-2/ready", ReadyTimeout: time.Minute}
+	const plan = "hosts 2\nduration 2s\n0.1s 0.2s restart host-1\n0.1s 0.2s restart host-2\n0.1s 0.1s reset host-1\n0.1s 0.2s address host-1\n" +
+		"0.3s 0.4s split host-1\n1s 1.1s kill host-2"
+	r, timeline := runScript(t, withPlan(t, cfg, plan), `test $ZYRE_TESTER_HOST = 1 -o -e ready || trap 'sleep 5; exit' TERM; touch ready; sleep 3600 & wait`)
+	if !r.OK() {
+		t.Fatalf("%s %+v", r.Incomplete, r.Checks)
+	}
+	if _, later, _ := strings.Cut(timeline, "host-2 restarts"); strings.Contains(later, "split") || !strings.Contains(later, "host-2 is killed") {
+		t.Errorf("the slow restart has delayed the split, or overlapped with the kill:\n%s", timeline)
+	}
+	for _, f := range r.Record.Faults {
+		if f.Kind == Restart && f.Hosts[0] == 2 && f.End-f.Start < 5*time.Second {
+			t.Errorf("the slow restart is recorded from %v to %v", f.Start, f.End)
+		}
+	}
+}
+
+func TestAProgramMayUseTheBuiltinsOfItsShell(t *testing.T) {
+	cfg := Config{Command: []string{"bash", "-c", "declare -A seen; exec sleep 5"}}
+	if !hasTool("bash") {
+		t.Skip("needs bash")
+	}
+	must(t, cfg.CheckCommands())
+}

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 func TestSnapshotsAreLimitedAndPrivate(t *testing.T) {
@@ -34,5 +36,34 @@ func TestARepeatWarnsIfTheFilesCannotBeSaved(t *testing.T) {
 		if line := cfg.CommandLine(); !strings.Contains(cfg.warning, c.want) || !strings.Contains(line, fmt.Sprint("--from ", Quote(c.dir+"/."))) {
 			t.Errorf("warning %q, want %q; command %s", cfg.warning, c.want, line)
 		}
+	}
+}
+
+func TestARepeatIsAsPrivateAsTheFirstRun(t *testing.T) {
+	cfg := Config{Dir: filepath.Join(t.TempDir(), "run"), From: FromEmpty}
+	must(t, os.Mkdir(cfg.Dir, 0o700))
+	must(t, cfg.PrepareDir(t.Context()))
+	if info, err := os.Stat(cfg.FilesDir()); err != nil || info.Mode().Perm() != 0o700 {
+		t.Errorf("got %v, %v", info, err)
+	}
+}
+
+func TestSnapshotsSpareOtherFilesAndWarnAboutLinkedHosts(t *testing.T) {
+	useNewCache(t)
+	snapshots, err := cacheDir("snapshots")
+	must(t, err)
+	testfiles.Write(t, filepath.Join(snapshots, "mine"), "")
+	cfg := Config{Dir: t.TempDir()}
+	testfiles.Write(t, filepath.Join(cfg.Dir, "file"), "")
+	for range maxSnapshots + 1 {
+		must(t, cfg.PrepareDir(t.Context()))
+	}
+	if left, _ := os.ReadDir(snapshots); len(left) != maxSnapshots+1 || left[0].Name() != "mine" {
+		t.Errorf("the cache contains %v", left)
+	}
+	must(t, os.Symlink(t.TempDir(), filepath.Join(cfg.Dir, "host-1")))
+	must(t, cfg.PrepareDir(t.Context()))
+	if !strings.Contains(cfg.warning, "host-1 is a link") {
+		t.Errorf("the warning is %q", cfg.warning)
 	}
 }

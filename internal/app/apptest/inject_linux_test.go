@@ -54,11 +54,11 @@ func TestOnlyTheWorkloadCanInject(t *testing.T) {
 
 func TestInjectExplainsARefusal(t *testing.T) {
 	refusals := map[string]string{
-		"kill host-1":           `invalid duration "kill"`,
-		"1s":                    "expected DURATION FAULT",
-		"1s fire host-1":        `unknown fault "fire"`,
-		"1s kill host-2":        `unknown host "host-2"`,
-		"1h kill host-1":        "a freeze fault is scheduled",
+		"kill host-1":                 `invalid duration "kill"`,
+		"1s":                          "expected DURATION FAULT",
+		"1s fire host-1":              `unknown fault "fire"`,
+		"1s kill host-2":              `unknown host "host-2"`,
+		"1h kill host-1":              "a freeze fault is scheduled",
 		"1s $(echo power) host-1":     "--inject power",
 		"1s $(echo delay) host-1 5ms": "--inject delay",
 	}

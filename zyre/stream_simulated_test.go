@@ -263,9 +263,13 @@ func TestDialErrors(t *testing.T) {
 }
 
 func TestStreamLimitsOnEveryPath(t *testing.T) {
-	const limit = 100 // above the limits on handshakes, so that dials have to queue
+	testStreamLimit(t, 100) // above the limits on handshakes, so that dials have to queue
+	testStreamLimit(t, 1)   // so that bob closes the very stream that ann has already dropped
+}
+
+func testStreamLimit(t *testing.T, limit int) {
 	for path, connect := range streamPaths {
-		t.Run(path, func(t *testing.T) {
+		t.Run(fmt.Sprint(path, ",", limit), func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				ann, bob := connect(lan, zyre.Config{Limits: zyre.Limits{StreamsPerPeer: limit}})
 				l, _ := bob.Listen("tcp", ":80")

@@ -94,6 +94,12 @@ func (c *conn) InputEnded() (eof bool) {
 	return eof
 }
 
+// HasFailed reports whether the host has given up the connection, like ENOTCONN from getpeername.
+func (c *conn) HasFailed() (failed bool) {
+	c.locked(func() { failed = c.err != nil })
+	return failed
+}
+
 // SetLinger with 0 makes Close reset the connection, as for a net.TCPConn.
 func (c *conn) SetLinger(seconds int) error {
 	c.locked(func() { c.noLinger = seconds == 0 })

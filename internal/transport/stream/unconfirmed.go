@@ -18,6 +18,9 @@ func unacknowledged(socket net.Conn) (n int) {
 // unconfirmed is like unacknowledged, but returns 0 once the kernel has stopped sending.
 func unconfirmed(socket net.Conn) int {
 	hasEnded := false
+	if s, ok := socket.(interface{ HasFailed() bool }); ok { // of a simulated network
+		hasEnded = s.HasFailed()
+	}
 	control(socket, func(fd uintptr) { hasEnded = !isConnected(fd) })
 	if hasEnded {
 		return 0

@@ -26,14 +26,7 @@ type callFlags struct {
 	each                 eachFlags
 }
 
-// NewCall returns the command "call".
-func NewCall() *cobra.Command {
-	flags := cli.MeshFlags{Brief: true, IsClient: true}
-	var f callFlags
-	cmd := &cobra.Command{
-		Use:   "call NAME [TEXT...|-]",
-		Short: "Call a service, and print its answer",
-		Long: `Send a request to one of the nodes that offer a service, and print the answer.
+const callHelp = `Send a request to one of the nodes that offer a service, and print the answer.
 The words of TEXT are joined with spaces; "-" sends standard input instead. NAME
 may include an endpoint after a dot, as in users.get.
 
@@ -61,7 +54,16 @@ matches any number of directories, and {slot} stands for $ZYRE_JOB_SLOT.
 
 Servers that --setup starts run until the end, when --teardown runs, even after
 Ctrl-C. Both, and --env, require workers that were started with --allow-setup.
---env, --include, --junit-from and --return may be repeated.`,
+--env, --include, --junit-from and --return may be repeated.`
+
+// NewCall returns the command "call".
+func NewCall() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
+	var f callFlags
+	cmd := &cobra.Command{
+		Use:   "call NAME [TEXT...|-]",
+		Short: "Call a service, and print its answer",
+		Long:  callHelp,
 		Example: `  zyre call upper hello
   zyre call test --timeout 10m - < suite.txt
   zyre call status --all --json

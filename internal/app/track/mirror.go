@@ -77,7 +77,7 @@ func contains(outer, inner string) bool {
 
 // Run copies Source to Dest, and then every change, until Limit has passed or ctx is done. If
 // either directory is moved or replaced, it continues with the directory that is now at that path.
-// When Limit expires, it returns an error if files could not be copied. log may be nil.
+// When Limit expires, it returns an error unless Dest has every file. log may be nil.
 func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logger) error {
 	log = cmp.Or(log, slog.New(slog.DiscardHandler))
 	if err := t.check(); err != nil {
@@ -85,7 +85,7 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 	}
 	deadline := transfer.Deadline{Limit: t.Limit}
 	for {
-		moved, err := t.track(ctx, log, func(ctx context.Context, events <-chan content.Event) error {
+		moved, err := t.track(ctx, log, out, func(ctx context.Context, events <-chan content.Event) error {
 			ctx, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
 			defer cancel()
 			return t.printEvents(ctx, events, out)
@@ -99,8 +99,11 @@ func (t *Mirror) Run(ctx context.Context, out *transfer.Printer, log *slog.Logge
 		waiting, cancel := lifecycle.WithOptionalTimeout(ctx, deadline.Remaining())
 		err = t.awaitDirs(waiting, log)
 		over := waiting.Err() != nil
-		if cancel(); err != nil || over {
+		if cancel(); err != nil || ctx.Err() != nil {
 			return err
+		}
+		if over {
+			return fmt.Errorf("the copy may be incomplete, because %s or %s was moved before --for ended", t.Source, t.Dest)
 		}
 	}
 }
@@ -147,7 +150,7 @@ const snapshotInterval = 10 * time.Second
 
 // track keeps Dest equal to Source while work runs. If either directory is replaced, it cancels
 // work and returns true.
-func (t *Mirror) track(ctx context.Context, log *slog.Logger, work func(context.Context, <-chan content.Event) error) (moved bool, err error) {
+func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Printer, work func(context.Context, <-chan content.Event) error) (moved bool, err error) {
 	closeCtx := context.Background() // writes that have begun are completed
 	src, err := dirstore.Open(dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: snapshotInterval, ReadOnly: t.ReadOnly, Logger: log})
 	if err != nil {
@@ -183,13 +186,9 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, work func(context.
 		return false, err
 	}
 	events := transfer.NewQueue()
-	var failed failedCopies
 	client, err := filemq.Connect(filemq.ClientConfig{
 		Endpoint: "tcp://" + server.Addr().String(), Curve: &link.Curve{Cert: keys}, PeerKey: keys.PublicKey(), Links: true, Logger: log,
-		Notify: func(ev filemq.Event) {
-			failed.note(&ev)
-			t.notify(events, &ev)
-		},
+		Notify: func(ev filemq.Event) { t.notify(events, &ev) },
 	})
 	if err != nil {
 		return false, err
@@ -203,7 +202,7 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, work func(context.
 	err = work(here, events.Events)
 	moved = movedNow()
 	if isTimeOver := err == nil && !moved && ctx.Err() == nil; isTimeOver {
-		err = t.missing(ctx, &failed, src, dst)
+		err = t.finish(ctx, finishTime, src, dst, events.Events, out)
 	}
 	return moved, err
 }

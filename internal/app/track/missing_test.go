@@ -1,28 +1,77 @@
 package track
 
 import (
+	"io"
+	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
-	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
-func TestTrackListsFailedFiles(t *testing.T) {
-	opt := Mirror{Source: t.TempDir(), Dest: t.TempDir()}
-	for _, name := range []string{"sub/full", "later", "on its way", ".hidden", "x.ln"} {
-		testfiles.Write(t, filepath.Join(opt.Source, name), "text")
+// openStalled opens both directories without a transfer between them, as if copying were very slow.
+func openStalled(t *testing.T, m *Mirror) (*dirstore.Store, *trackedCopy) {
+	t.Helper()
+	src, err := dirstore.Open(dirstore.Config{Dir: m.Source, AllNames: true, Quiet: -time.Nanosecond})
+	if err != nil {
+		t.Fatal(err)
 	}
-	var failed failedCopies
-	for _, name := range []string{"sub/full", "later", "removed"} {
-		failed.note(&filemq.Event{Kind: filemq.Failed, Entry: filemq.Entry{Path: name}})
+	t.Cleanup(func() { _ = src.Close() })
+	dst, err := openCopy(m.Dest, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
 	}
-	failed.note(&filemq.Event{Kind: filemq.Delivered, Entry: filemq.Entry{Path: "later"}})
-	empty := memstore.New(memstore.Options{})
-	err := opt.missing(t.Context(), &failed, empty, empty)
-	if err == nil || !strings.HasPrefix(err.Error(), "could not copy 1 file to "+opt.Dest+": sub/full;") {
+	t.Cleanup(func() { _ = dst.Close() })
+	for _, store := range []*dirstore.Store{src, dst.Store} {
+		if err := store.Settle(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return src, dst
+}
+
+func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
+	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
+	for _, name := range []string{"sub/on its way", "copied", "outdated", ".hidden"} {
+		testfiles.Write(t, filepath.Join(m.Source, name), "new")
+	}
+	testfiles.Write(t, filepath.Join(m.Dest, "copied"), "new")
+	testfiles.Write(t, filepath.Join(m.Dest, "outdated"), "old")
+	src, dst := openStalled(t, m)
+	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
+	err := m.finish(t.Context(), 0, src, dst, nil, out)
+	if err == nil || !strings.HasPrefix(err.Error(), "could not copy 3 files to "+m.Dest+": .hidden, outdated, sub/on its way;") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestChangesAfterTheLimitAreNotAwaited(t *testing.T) {
+	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
+	for _, name := range []string{"log", "log without a copy", "removed"} {
+		testfiles.Write(t, filepath.Join(m.Source, name), "one two")
+	}
+	testfiles.Write(t, filepath.Join(m.Dest, "log"), "one")
+	src, dst := openStalled(t, m)
+	pending, _, err := m.listSource(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"log", "log without a copy", "new"} {
+		testfiles.Write(t, filepath.Join(m.Source, name), "one two three")
+	}
+	if err := os.Remove(filepath.Join(m.Source, "removed")); err != nil {
+		t.Fatal(err)
+	}
+	if err := m.dropCopied(t.Context(), pending, src, dst); err != nil {
+		t.Fatal(err)
+	}
+	if len(pending) != 1 || pending["log without a copy"] == nil {
+		t.Errorf("still pending: %v", pending)
 	}
 }

@@ -36,7 +36,10 @@ If SRC or DST is moved, replaced or mounted over, the command continues with the
 directory that is now at that path. Replacing SRC does not delete the copies of
 files that existed only in the old SRC.
 
-With --for, the exit code is 1 if any file could not be copied by the end.
+With --for, exit code 0 means that DST has every file. If files are missing or
+outdated when the time is over, copying continues for up to 5 seconds. The
+command then lists the remaining files, and exits with code 1.
+
 Internally, the command copies the files with the FILEMQ protocol, over a
 private, encrypted loopback connection.`,
 		Example: `  zyre track photos /mnt/backup/photos

@@ -30,6 +30,15 @@ const (
 	connectPollInterval = 50 * time.Millisecond
 )
 
+// Overtime returns how long pending connections may extend a wait. A short wait stays short.
+func Overtime(wait time.Duration) time.Duration { return 3 * min(wait, maxOvertime/3) }
+
+// discoveryLeft returns how much of the overtime of a node's initial discovery is left. All steps of a
+// command share it, so that nodes that keep appearing cannot extend each step.
+func discoveryLeft(r *zyre.Report, wait time.Duration) time.Duration {
+	return min(wait-r.Uptime, 0) + Overtime(wait)
+}
+
 // AwaitConnections extends a wait while the node is connecting to a peer that it has discovered. It
 // does not wait for a dial that has failed, or that is too slow for a round trip of 1 s.
 func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, isSecure bool) {
@@ -37,7 +46,9 @@ func AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration, 
 	if !isSecure {
 		dialTimeout -= time.Second // The plaintext handshake is one round trip shorter.
 	}
-	prolong(ctx, node, wait, never, func(r *zyre.Report) bool { return isConnecting(r, dialTimeout) })
+	prolong(ctx, node, wait, never, func(r *zyre.Report) bool {
+		return discoveryLeft(r, wait) > 0 && isConnecting(r, dialTimeout)
+	})
 	warnOfMissingLeaves(node)
 }
 
@@ -53,13 +64,14 @@ func AwaitFirst(ctx context.Context, node *zyre.Node, wait time.Duration, isHere
 	return nil
 }
 
-// AwaitOthers waits for peers that packet loss has delayed. On a fast network without pending
-// connections, it returns immediately.
+// AwaitOthers waits for peers that packet loss has delayed during the node's initial discovery. On a fast
+// network without pending connections, it returns immediately.
 func AwaitOthers(ctx context.Context, node *zyre.Node, wait time.Duration) {
 	prolong(ctx, node, wait, never, func(r *zyre.Report) bool {
 		trip := LongestRTT(r)
 		beaconsMayBeLost := trip >= wirelessRTT && r.Uptime < min(wait, retransmitTime)
-		return beaconsMayBeLost || isConnecting(r, retransmitTime+dialTrips*trip)
+		mayGetMore := beaconsMayBeLost || isConnecting(r, retransmitTime+dialTrips*trip)
+		return mayGetMore && discoveryLeft(r, wait) > 0
 	})
 }
 
@@ -85,14 +97,14 @@ func LongestRTT(r *zyre.Report) time.Duration {
 	return longest
 }
 
-// prolong waits while busy returns true, for at most three times wait, so that a short wait stays
-// short. Unless wait is zero, it also waits for leaves. It returns early once isHere returns true.
+// prolong waits while busy returns true, for at most Overtime. Unless wait is zero, it also waits
+// for leaves. It returns early once isHere returns true.
 func prolong(ctx context.Context, node *zyre.Node, wait time.Duration, isHere func() bool, busy func(*zyre.Report) bool) {
 	if wait <= 0 {
 		return
 	}
 	AwaitLeaves(ctx, node, isHere)
-	overtime, cancel := context.WithTimeout(ctx, 3*min(wait, maxOvertime/3))
+	overtime, cancel := context.WithTimeout(ctx, Overtime(wait))
 	defer cancel()
 	for !isHere() {
 		report := node.Diagnose()

@@ -27,7 +27,8 @@ func AwaitSubscribers(ctx context.Context, node *zyre.Node, out *console.Printer
 		return err
 	}
 	// A peer that has only just connected needs another round trip to send its filters.
-	if appearsWithin(peerwait.ConnectTime(node)) {
+	report := node.Diagnose()
+	if appearsWithin(min(peerwait.ConnectTime(node), discoveryLeft(&report, wait))) {
 		return nil
 	}
 	if text := UnreachableMembers(node, naming.TopicGroup); text != "" {

@@ -91,11 +91,13 @@ func AwaitMembers(ctx context.Context, node *zyre.Node, out *console.Printer, na
 // for delayed peers. It then prints the events. It returns an error only if ctx is done or printing
 // fails.
 func await(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, isHere func() bool, all bool) error {
-	waiting, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
+	began := time.Now()
 	if err := AwaitFirst(ctx, node, wait, isHere); err != nil {
 		return err
 	}
+	report := node.Diagnose()
+	waiting, cancel := context.WithTimeout(ctx, min(wait-time.Since(began), discoveryLeft(&report, wait)))
+	defer cancel()
 	if all && isHere() {
 		AwaitOthers(ctx, node, wait)
 	}
@@ -118,27 +120,30 @@ func await(ctx context.Context, node *zyre.Node, out *console.Printer, wait time
 	return nil
 }
 
-// awaitQuiet receives events until none has arrived for QuietTime, or until waiting is done and the
-// queue is empty. With --json, it prints them.
+// awaitQuiet receives events until none has arrived for QuietTime, or until waiting is done and it
+// has received those that were queued by then. With --json, it prints them.
 func awaitQuiet(ctx, waiting context.Context, node *zyre.Node, out *console.Printer) error {
 	buf := make([]zyre.Event, 64)
+	received := 0
 	show := func(ev *zyre.Event) error {
+		received++
 		if out.JSON {
 			out.Event(ev)
 		}
 		return nil
 	}
-	for more := true; more; {
-		limit := waiting
-		if waiting.Err() != nil && node.Stats().Events > 0 {
-			limit = context.WithoutCancel(ctx) // Events are queued, so this will not block.
-		}
-		round, cancel := context.WithTimeout(limit, QuietTime)
-		var err error
-		more, err = console.FollowBatch(round, node, out, buf, show)
-		if cancel(); err != nil {
-			return err
-		}
+	receive := func(ctx context.Context) (more bool, err error) {
+		round, cancel := context.WithTimeout(ctx, QuietTime)
+		defer cancel()
+		return console.FollowBatch(round, node, out, buf, show)
 	}
-	return nil
+	var err error
+	for more := true; more && waiting.Err() == nil; {
+		more, err = receive(waiting)
+	}
+	last := received + node.Stats().Events
+	for more := err == nil; more && received < last; {
+		more, err = receive(context.WithoutCancel(ctx)) // Events are queued, so this will not block.
+	}
+	return err
 }

@@ -147,7 +147,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 	}()
 	tick := time.NewTicker(publishCheckInterval)
 	defer tick.Stop()
-	state := publicationState{since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
+	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
 	for {
 		select {
 		case ev := <-events:
@@ -168,7 +168,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 			st := c.Stats()
 			isUpdating, _ := p.tracker.Batch()
 			tick.Reset(checkIntervalOf(p.Stay && !isUpdating && st == state.last && st.Behind == 0))
-			state.notePeers(node)
+			p.notePeers(&state, node)
 			state.connecting = discovery.Err() == nil
 			if err := p.progress(out, &st); err != nil {
 				return err
@@ -195,6 +195,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 
 // publicationState is the state that checkDone keeps between calls.
 type publicationState struct {
+	began       time.Time     // when the files were published
 	since       time.Time     // the last change, or the start while there are no receivers
 	last        content.Stats // the statistics at that time
 	lastWait    time.Time     // when results were last outstanding
@@ -203,6 +204,7 @@ type publicationState struct {
 	warned      bool          // see warnWhileStaying
 	settled     bool          // the node has compared its roster with those of its peers
 	mostPeers   int           // the largest number of peers so far
+	mostMeant   int           // the same for the peers that the files are meant for
 	checked     int           // how many files checkPresent has examined
 	mostClients int           // the largest number of receivers so far
 	caughtUp    bool          // some receiver has been offered all files
@@ -212,11 +214,22 @@ type publicationState struct {
 }
 
 // notePeers gives new peers, and those with high latency, time to subscribe.
-func (s *publicationState) notePeers(node *zyre.Node) {
+func (p *Job) notePeers(s *publicationState, node *zyre.Node) {
 	s.connectTime = peerwait.ConnectTime(node)
-	if peers := node.Stats().Peers; peers > s.mostPeers {
-		s.mostPeers, s.since = peers, time.Now()
+	peers := node.Peers()
+	meant := lookup.FilterPeers(peers, func(peer zyre.Peer) bool { return p.isAudience(peer.Groups) && p.tracker.IsFor(&peer) })
+	mayBeReceiver := len(peers) > s.mostPeers && p.isDiscovering(s, time.Now())
+	if mayBeReceiver || len(meant) > s.mostMeant {
+		s.since = time.Now()
 	}
+	s.mostPeers = max(s.mostPeers, len(peers))
+	s.mostMeant = max(s.mostMeant, len(meant))
+}
+
+// isDiscovering reports whether any new peer or client still restarts the wait. Later, only receivers
+// and transfers do, so that unrelated nodes cannot keep the command running.
+func (p *Job) isDiscovering(s *publicationState, now time.Time) bool {
+	return now.Sub(s.began) < lookup.Overtime(p.Wait)
 }
 
 // note records the end of a transfer. A small file can fail after it was sent.
@@ -254,6 +267,9 @@ func (p *Job) checkDone(s *publicationState, st content.Stats, now time.Time) er
 	}
 	s.mostClients = max(s.mostClients, st.Clients)
 	s.caughtUp = s.caughtUp || st.Files >= p.count() && st.Clients > st.Behind
+	if !p.isDiscovering(s, now) {
+		s.last.Clients = st.Clients
+	}
 	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent
 		s.last, s.since = st, now
 		return nil

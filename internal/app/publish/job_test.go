@@ -144,3 +144,21 @@ func TestPublishFailsIfNoReceiverStoresAFile(t *testing.T) {
 		t.Errorf("after another receiver got b: %v", err)
 	}
 }
+
+func TestUnrelatedClientsDoNotExtendTheWaitForever(t *testing.T) {
+	p := &Job{Options: Options{Wait: 3 * time.Second, Groups: []string{"A"}}}
+	began := time.Now()
+	s := publicationState{began: began, since: began}
+	limit := p.Wait + lookup.Overtime(p.Wait)
+	var err error
+	for clients := 1; err == nil; clients++ {
+		elapsed := time.Duration(clients) * time.Second
+		if elapsed > limit {
+			t.Fatalf("still waiting after %v", limit)
+		}
+		err = p.checkDone(&s, content.Stats{Clients: clients}, began.Add(elapsed))
+	}
+	if !errors.Is(err, errNobody) {
+		t.Errorf("got %v", err)
+	}
+}

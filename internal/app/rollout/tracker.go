@@ -197,6 +197,7 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	if t.hasStalePolicy() {
 		_ = t.resolveDevices() // a device that was removed from the list is reported as missing
 	}
+	t.stats.Clients = st.Clients // Unrelated nodes connect too, so that is not progress.
 	view := tally.View{
 		Peers:       t.peers(),
 		ConnectTime: peerwait.ConnectTime(t.node),

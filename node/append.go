@@ -25,7 +25,8 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 	b := p.mailbox
 	isAllowed := len(content) > 0 && p.profile.limits.allows(len(content), size)
 	startsTimers := b.queue.msgs == 0 || b.unacked() == 0 && p.isLossless()
-	if startsTimers || !isAllowed || !b.queue.hasRoom(size+headerAllowance, &e.cfg.Limits) || p.needsFiller(b) {
+	needsControl := p.needsFiller(b) || p.msgsBeforePing(2) < 2
+	if startsTimers || needsControl || !isAllowed || !b.queue.hasRoom(size+headerAllowance, &e.cfg.Limits) {
 		return 0, 0, false
 	}
 	seq = p.nextSeq(b)
@@ -49,7 +50,8 @@ func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link 
 		return 0, 0, 0
 	}
 	b := p.mailbox
-	n, size := e.shortSeries(b, messages)
+	most := p.msgsBeforePing(len(messages)+1) - 1 // Do sends the message that a PING follows
+	n, size := e.shortSeries(b, messages[:most])
 	if n == 0 {
 		return 0, 0, 0
 	}

@@ -244,6 +244,7 @@ func (e *Engine) redialIfAddrGone(now mono.Time, p *peer, fx *Effects) {
 	if e.ownsAddr(b.local) {
 		b.localWasOurs = true
 	}
+	e.cancelTakeover(p, fx)
 	if e.hasLostLocalAddr(b) && p.replacement == nil {
 		e.note(p.id, "our address has changed: dialing again", b.local.String(), fx)
 		e.dialReplacement(now, p, []zre.Endpoint{endpointOf(b.remote)}, fx)

@@ -125,11 +125,16 @@ func (e *Engine) isDialable(ep zre.Endpoint) bool {
 	return !e.isOwnInbox(addrOf(ep))
 }
 
+// gossipSource is Found.Source for the hints of gossip hubs.
+const gossipSource = "gossip"
+
 // withdrawHint removes a source's hint. A connected peer gets a PING to check that it is still there.
-// A peer that was known only by this hint is forgotten.
+// A peer that was known only by this hint is forgotten. A gossip hub also withdraws its hint after a short
+// outage, so that does not end a lossless session.
 func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects) {
 	p.addrs.hints = slices.DeleteFunc(p.addrs.hints, func(h hint) bool { return h.source == source })
 	switch {
+	case source == gossipSource && p.outlastsOutages():
 	case p.isConnected() && p.canSend() && !p.recv.paused && p.deadlines.goneCheck == mono.Never:
 		e.pingOnce(now, p, fx)
 		p.deadlines.reportedGoneAt = now
@@ -144,8 +149,11 @@ func (e *Engine) withdrawHint(now mono.Time, p *peer, source string, fx *Effects
 // peer since, its session ends, and tickReportedGone reports true.
 func (e *Engine) tickReportedGone(now mono.Time, p *peer, fx *Effects) bool {
 	p.deadlines.goneCheck = mono.Never
-	if !p.visible() || p.recv.paused || p.liveness.lastHeard > p.deadlines.reportedGoneAt {
+	if !p.visible() || p.recv.paused || max(p.liveness.lastHeard, p.mailbox.reportedAt()) > p.deadlines.reportedGoneAt {
 		return false
+	}
+	if p.isThirdParty() && p.mailbox.unacked() > 0 {
+		return false // the PING may be waiting behind those messages
 	}
 	if grace := e.answerGrace(p); p.canSend() && p.mailbox.queue.isPingQueued(now, grace) {
 		p.deadlines.goneCheck = now.Add(grace)

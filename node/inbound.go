@@ -40,6 +40,7 @@ func (e *Engine) accepted(now mono.Time, in *Accepted) {
 		l.remote = netip.Addr{}
 	}
 	e.links.inbound[in.Link] = l
+	e.thirdPartyReconnected(l)
 	if len(e.links.awaitingHello) > 2*len(e.links.inbound)+maxAwaitingHello {
 		e.links.awaitingHello = slices.DeleteFunc(e.links.awaitingHello, func(l awaitedHello) bool { return l.closed || l.peer != nil })
 	}
@@ -120,7 +121,7 @@ func (e *Engine) markHelloUnconfirmed(id zre.ID) {
 // stays in its state meanwhile, and ends at the deadline: see restartSession.
 func (e *Engine) inboundDeadline(p *peer) mono.Time {
 	if p.outlastsOutages() {
-		return p.recv.linkLostAt.Add(e.cfg.Expired)
+		return p.recv.linkLostAt.Add(e.outageTimeout(p))
 	}
 	if p.hello.unconfirmed {
 		return p.recv.linkLostAt.Add(inboundGrace)

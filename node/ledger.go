@@ -26,10 +26,11 @@ type ledger struct {
 	// quote it. It is 0 for a third-party peer, which cannot resume.
 	token uint64
 
-	sent       int64     // messages accepted from the application; resending one does not count again
-	acked      int64     // how many of them the peer is known to have received
-	sentAtPing int64     // sent when the oldest unanswered PING was queued; its answer acknowledges that many
-	progressAt mono.Time // when acked last grew, or sent last exceeded it
+	sent           int64     // messages accepted from the application; resending one does not count again
+	acked          int64     // how many of them the peer is known to have received
+	sentAtPing     int64     // sent when the oldest unanswered PING was queued; its answer acknowledges that many
+	sentAtLastPing int64     // sent when the latest PING was queued
+	progressAt     mono.Time // when acked last grew, or sent last exceeded it
 
 	// kept holds the last messages: in a lossless session, at least all that are unacknowledged. It is nil
 	// if there are none. The connection writes from the same memory.

@@ -23,7 +23,7 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	case now >= e.resumeDeadline(p):
 		e.removePeer(now, p, ReasonClosed, fx)
 	case p.canSend() && now >= p.mailbox.overflowAt(&e.cfg):
-		e.closeSlowPeer(now, p, fx)
+		e.closeStalledPeer(now, p, fx)
 	case p.canSend() && p.mailbox.ledger.futile.exhausted:
 		e.note(p.id, "the peer can be reached, but messages to it do not arrive: the MTU may be too large", "", fx)
 		e.removePeer(now, p, ReasonExpired, fx)
@@ -47,13 +47,28 @@ func (e *Engine) tickPeer(now mono.Time, p *peer, fx *Effects) {
 	}
 }
 
+// closeStalledPeer disconnects a peer whose mailbox has accepted no data for too long, and blames either
+// the network or the peer.
+func (e *Engine) closeStalledPeer(now mono.Time, p *peer, fx *Effects) {
+	isOutage := p.mailbox.outageExtendedAt == now && p.isSilentFor(now, e.cfg.Expired)
+	if isOutage {
+		e.removePeer(now, p, ReasonExpired, fx)
+		return
+	}
+	e.closeSlowPeer(now, p, fx)
+}
+
 // closeSlowPeer disconnects a peer that has accepted no data for too long.
 func (e *Engine) closeSlowPeer(now mono.Time, p *peer, fx *Effects) {
 	timeout := e.cfg.SlowPeer
 	if blocked := &p.mailbox.queue.blocked; now >= blocked.deadline() {
 		timeout = blocked.timeout
 	}
-	e.note(p.id, "peer is not reading data", timeout.String(), fx)
+	why := "peer is not reading data"
+	if !p.isConnected() || p.isUnreachable(now) {
+		why = "the queue is full, and the peer cannot be reached"
+	}
+	e.note(p.id, why, timeout.String(), fx)
 	e.slowPeers.overflowed(now, p.id, &e.cfg)
 	e.removePeer(now, p, ReasonOverflow, fx)
 }
@@ -80,7 +95,7 @@ func (e *Engine) tickSilence(now mono.Time, p *peer, fx *Effects) {
 	}
 	p.resetBackoff(now)
 	quiet := now.Sub(e.silentSince(p))
-	if quiet >= e.cfg.Expired {
+	if now >= e.expiresAt(p) {
 		e.removePeer(now, p, ReasonExpired, fx)
 		return
 	}
@@ -185,7 +200,7 @@ func (e *Engine) deadline(p *peer) mono.Time {
 // silenceDeadline returns when the next step of tickSilence is due.
 func (e *Engine) silenceDeadline(p *peer) mono.Time {
 	since := e.silentSince(p)
-	at := since.Add(e.cfg.Expired).Min(e.keepAliveDue(p))
+	at := e.expiresAt(p).Min(e.keepAliveDue(p))
 	switch {
 	case p.pings.unanswered == 0:
 		at = at.Min(e.pingDue(p))

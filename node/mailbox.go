@@ -99,12 +99,16 @@ func (b *mailbox) blockedShoutDeadline(cfg *Config) mono.Time {
 }
 
 // stallDeadline returns how long the peer may accept no data or grant no credit, or mono.Never if
-// nothing waits. Reports that bytes are arriving, and a network outage, extend that up to Expired.
+// nothing waits. Reports that bytes are arriving extend that up to Expired, and a network outage until the
+// session has had time to recover from it.
 func (b *mailbox) stallDeadline(cfg *Config) mono.Time {
 	stalledAt := b.credit.refusedAt
 	if b.queue.msgs > 0 {
 		stalledAt = stalledAt.Min(b.queue.progressAt)
 	}
-	extended := max(b.progressReportedAt, b.outageExtendedAt).Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
-	return max(stalledAt.Add(cfg.SlowPeer), extended)
+	afterReports := b.progressReportedAt.Add(cfg.SlowPeer).Min(stalledAt.Add(cfg.Expired))
+	// The queue of a slow reader may have been stalled long before the outage.
+	outageEnd := max(stalledAt, b.readingReportedAt).Add(cfg.Expired + cfg.Evasive)
+	afterOutage := b.outageExtendedAt.Add(cfg.SlowPeer).Min(outageEnd)
+	return max(stalledAt.Add(cfg.SlowPeer), afterReports, afterOutage)
 }

@@ -19,9 +19,9 @@ func (e *Engine) considerMigration(now mono.Time, p *peer, addr netip.AddrPort, 
 		e.probeSoon(now, p)
 	case !p.mailbox.remote.IsValid(), p.mailbox.remote == addr:
 		// It is still dialing, or already connected there.
-	case p.mailbox.remote.Port() != addr.Port() && e.secure() && p.canSend():
-		// Anyone can replay a beacon with a different port and proxy the traffic, so check the
-		// current connection first.
+	case p.mailbox.remote.Port() != addr.Port() && (e.secure() || !p.profile.isGoZyre) && p.canSend():
+		// Anyone can replay a beacon with a different port and proxy the traffic, and both ports may
+		// lead to one third-party inbox. So check the current connection first.
 		e.pingOnce(now, p, fx)
 		p.dial.nextAt = p.dial.nextAt.Min(now.Add(e.answerGrace(p))) // see migrationTarget
 		e.markActive(p, p.dial.nextAt)
@@ -207,19 +207,12 @@ func (e *Engine) leftAddrDeadline(p *peer) mono.Time {
 // recoveryDeadline returns the time by which TCP should have recovered. The time counts from the
 // return of the beacons, or from the PING if that was later.
 func (e *Engine) recoveryDeadline(p *peer, c *beaconAddr) mono.Time {
-	return max(c.since, p.pings.oldestAt()).Add(p.scaledTimeout(e.recoveryTime(p), 3))
+	return max(c.since, p.pings.oldestAt()).Add(p.scaledTimeout(e.recoveryTime(), 3))
 }
 
 // beaconTimeout returns the gap between beacons that a single lost beacon cannot explain.
 func (e *Engine) beaconTimeout() time.Duration { return e.cfg.Interval * 5 / 2 }
 
-// recoveryTime is how long TCP is given to recover once beacons resume. A go-zyre peer is then
-// reconnected within three intervals. Other implementations get longer, because a new connection
-// loses the messages that they had queued, and TCP retransmits within this time after any outage
-// that they survive.
-func (e *Engine) recoveryTime(p *peer) time.Duration {
-	if !p.profile.isGoZyre {
-		return e.cfg.Interval * 3
-	}
-	return e.cfg.Interval * 7 / 4
-}
+// recoveryTime is how long TCP is given to recover once beacons resume, so that the peer is reconnected
+// within three intervals.
+func (e *Engine) recoveryTime() time.Duration { return e.cfg.Interval * 7 / 4 }

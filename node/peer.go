@@ -158,10 +158,11 @@ type liveness struct {
 	// seemsToHaveLeft is true if the peer has closed a connection cleanly, or its last relay has reported it
 	// gone, and it has neither resumed nor answered a PING since.
 	seemsToHaveLeft bool
-	state           State     // the last of EVASIVE and SILENT that was reported; any message resets it
-	lastHeard       mono.Time // when a message, or a part of one, last arrived; beacons do not count
-	lastBeacon      mono.Time // when a beacon last arrived; longAgo before the first
-	keepAliveAt     mono.Time // when to show a paused peer that we are alive; mono.Never unless recv.paused
+	state           State         // the last of EVASIVE and SILENT that was reported; any message resets it
+	lastHeard       mono.Time     // when a message, or a part of one, last arrived; beacons do not count
+	lastBeacon      mono.Time     // when a beacon last arrived; longAgo before the first
+	beaconGap       time.Duration // the time between the last two beacons from one address; 0 before the second
+	keepAliveAt     mono.Time     // when to show a paused peer that we are alive; mono.Never unless recv.paused
 	// mailboxSuspectSince is when we began to doubt that our mailbox works: see suspect_mailbox.go. It is
 	// mono.Never once our PINGs are answered, an acknowledgment arrives on it, or it is replaced.
 	mailboxSuspectSince mono.Time

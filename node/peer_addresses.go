@@ -51,6 +51,7 @@ func (p *peer) noteBeacon(addr netip.AddrPort, key curve.Key, now mono.Time, gap
 		c.since = now
 		c.returned = true
 	}
+	p.liveness.beaconGap = now.Sub(c.lastAt)
 	c.lastAt = now
 	p.liveness.lastBeacon = now
 	return true

@@ -56,6 +56,7 @@ func (e *Engine) ping(now mono.Time, p *peer, fx *Effects) {
 		b.ledger.sentAtPing = b.ledger.sent
 	}
 	b.pingsSent++
+	b.ledger.sentAtLastPing = b.ledger.sent
 	p.pings.unanswered++
 	p.pings.lastAt = now
 	e.markActive(p, mono.Never)
@@ -77,6 +78,9 @@ func (e *Engine) pingOK(now mono.Time, p *peer) {
 		p.pings.firstAt = mono.Never
 	}
 	p.pings.unanswered--
+	if !p.profile.isGoZyre {
+		p.thirdPartyAnswered(now)
+	}
 	if p.pings.unanswered == 0 {
 		p.pings.allAnsweredAt = now
 		p.liveness.mailboxSuspectSince = mono.Never

@@ -81,17 +81,3 @@ func (e *Engine) acknowledgeProgress(now mono.Time, p *peer, fx *Effects) {
 		e.sendControl(now, p, ack, fx)
 	}
 }
-
-// extendForOutage gives a peer more time to accept data while neither its messages nor its beacons
-// arrive. The network is down then, and Expired applies instead of SlowPeer.
-func (e *Engine) extendForOutage(now mono.Time, p *peer) {
-	const gap = keepAliveInterval * 5 / 4 // a go-zyre node that does not read still sends PINGs
-	givesSigns := p.profile.isGoZyre || len(p.addrs.beacons) > 0
-	if !p.isConnected() || !givesSigns {
-		return
-	}
-	lastSign := max(p.liveness.lastHeard, p.liveness.lastBeacon, p.mailbox.ackReportedAt)
-	if now.Sub(lastSign) > gap {
-		p.mailbox.outageExtendedAt = now
-	}
-}

@@ -149,6 +149,7 @@ func (e *Engine) message(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 		}
 	case zre.KindPingOK:
 		e.pingOK(now, p)
+		e.cancelTakeover(p, fx)
 		e.continueHandover(now, p, fx)
 		e.releaseHeld(now, p, fx)
 	case zre.KindGoodbye:

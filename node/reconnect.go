@@ -36,7 +36,7 @@ func (e *Engine) resumeDeadline(p *peer) mono.Time {
 	if !p.outlastsOutages() {
 		return soonest
 	}
-	return max(soonest, lostAt.Min(p.liveness.lastHeard).Add(e.cfg.Expired))
+	return max(soonest, lostAt.Min(e.outageBeganBy(p, p.liveness.lastHeard)).Add(e.outageTimeout(p)))
 }
 
 // lostMailbox handles the loss of p's open mailbox.

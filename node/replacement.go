@@ -96,20 +96,24 @@ func (e *Engine) replacementObsolete(p *peer) bool {
 // keepsMailbox reports whether to keep p's mailbox despite an unanswered PING, instead of replacing it
 // with one to the address to. The answer may only be queued behind other data. A mailbox whose messages
 // cannot all be resent gets more time, because replacing it probably ends the session. The first rule
-// that applies decides, except in a lossless session:
+// that applies decides, except in a lossless session and for a third-party peer:
 //
 //	keep     if it has made progress recently, or the peer reports that it is reading
 //	replace  if that loses nothing
 //	keep     if it has stalled for less than Config.Evasive
 //	replace  if the peer has moved
-//	keep     for a third-party peer, while we have written bulk data within Config.Evasive
-//	keep     for a go-zyre peer, until Config.Expired or until the peer has left this path
+//	keep     for a peer that cannot resume, while we have written bulk data within Config.Evasive
+//	keep     for any other peer, until Config.Expired or until the peer has left this path
 func (e *Engine) keepsMailbox(now mono.Time, p *peer, to netip.AddrPort) bool {
 	b := p.mailbox
-	if !p.isConnected() || to.Port() != b.remote.Port() || e.hasLostLocalAddr(b) {
+	switch {
+	case !p.isConnected() || e.hasLostLocalAddr(b):
 		return false
-	}
-	if p.isLossless() {
+	case !p.profile.isGoZyre:
+		return !e.isThirdPartyMailboxDead(now, p, to)
+	case to.Port() != b.remote.Port():
+		return false
+	case p.isLossless():
 		return e.keepsLosslessMailbox(now, p, to)
 	}
 	progressAt := b.progressReportedAt

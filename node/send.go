@@ -30,6 +30,7 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 		return err
 	}
 	if !p.acceptsMessages() || !p.mailbox.queue.hasRoom(size, &e.cfg.Limits) {
+		p.mailbox.queue.hasRefused = p.acceptsMessages()
 		if c.DelaysOthers {
 			e.awaitRoom(now, []*peer{p}, content, size)
 		}
@@ -90,6 +91,9 @@ func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects)
 			e.keepAndSend(now, p, m, body, fx)
 		} else {
 			e.send(now, p, m, fx)
+		}
+		if p.msgsBeforePing(1) == 0 {
+			e.ping(now, p, fx)
 		}
 	}
 }

@@ -30,7 +30,8 @@ type sendQueue struct {
 	msgsUntilPing int       // queued messages up to and including the oldest unanswered PING; 0 once it is written
 	pingWrittenAt mono.Time // when the network accepted that PING
 
-	blocked blockedShout // the shout that waits for room, if any
+	blocked    blockedShout // the shout that waits for room, if any
+	hasRefused bool         // a sender has found no room since a message last left the queue
 }
 
 // blockedShout is a shout that waits for room in one member's queue, and so delays all members.
@@ -95,6 +96,7 @@ func (q *sendQueue) wrote(msgs, bytes int, now mono.Time, l *Limits) {
 	q.resentMsgs = max(0, q.resentMsgs-msgs)
 	q.resentBytes = max(0, q.resentBytes-bytes)
 	q.progressAt = now
+	q.hasRefused = q.hasRefused && msgs == 0
 	if msgs == 0 || bytes >= bulkBytes {
 		q.bulkWrittenAt = now
 	}

@@ -74,8 +74,12 @@ func (e *Engine) connect(now mono.Time, to Target) error {
 	}
 	s := newStaticEndpoint(to)
 	s.dialAt = now
+	hasItsPort := func(p *peer) bool { return p.isThirdParty() && p.mailbox.port() == to.Endpoint.Port }
+	if s.isName() && slices.ContainsFunc(e.peers.sorted, hasItsPort) {
+		s.dialAt = now.Add(resolveDelay) // its addresses show whether it leads to that peer: see dialingPeer
+	}
 	e.statics = append(e.statics, s)
-	e.wake(now)
+	e.wake(s.dialAt)
 	return nil
 }
 
@@ -209,6 +213,8 @@ func (e *Engine) dialingPeer(s *staticEndpoint) *peer {
 		switch {
 		case p.mailbox == nil || p.mailbox.key != s.key:
 		case p.isIndirect(): // it has no address of its own
+		case s.mayReachThirdParty(p):
+			return p
 		case p.mailbox.open && p.mailbox.remote == addrOf(s.endpoint), !p.mailbox.open && slices.Contains(p.mailbox.endpoints, s.endpoint):
 			return p
 		}

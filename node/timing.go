@@ -81,6 +81,9 @@ const (
 	// a static endpoint.
 	staticAnswerTimeout = 250 * time.Millisecond
 
+	// resolveDelay is how long the first dial of a host name may wait for Resolved.
+	resolveDelay = 1 * time.Second
+
 	// hintDialDelay is how long a peer known only by hints waits when maxHintDials dials are in progress.
 	hintDialDelay = 50 * time.Millisecond
 

@@ -1,0 +1,83 @@
+package node
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
+
+// The inbox of a third-party peer is a libzmq ROUTER. When a second connection arrives with our identity,
+// it closes the first, and discards whatever it has not read from it. So even a dial does harm, and such
+// a peer is never dialed beside a mailbox that may still work.
+//
+// The peer also cannot report that it reads slowly, and one PING would wait behind everything in the
+// socket buffers. Bursts are therefore interspersed with PINGs, whose answers show its progress.
+
+// pingSpacing is the largest number of whispers and shouts between two PINGs to a third-party peer. With
+// the default SlowPeer, the peer may then take 39 ms for each message, however many are waiting.
+const pingSpacing = 256
+
+// msgsBeforePing returns how many more whispers and shouts p may be sent before a PING, up to most.
+func (p *peer) msgsBeforePing(most int) int {
+	if p.profile.isGoZyre {
+		return most
+	}
+	l := &p.mailbox.ledger
+	return min(most, pingSpacing-int(l.sent-l.sentAtLastPing))
+}
+
+// thirdPartyAnswered handles a PING-OK from a third-party peer, after it has been counted.
+func (p *peer) thirdPartyAnswered(now mono.Time) {
+	b := p.mailbox
+	if p.pings.unanswered > 0 {
+		b.progressReportedAt = now
+		b.queue.msgsUntilPing = b.queue.msgs // the next PING may be anywhere in the queue
+	}
+	if b.queue.msgs > 0 {
+		b.readingReportedAt = now
+	}
+}
+
+// isThirdPartyMailboxDead reports whether there is evidence that p's mailbox leads to an address that p
+// has left for the address to. An outage is not evidence, because TCP recovers from it or reports an
+// error. Neither is a PING that may wait behind messages.
+func (e *Engine) isThirdPartyMailboxDead(now mono.Time, p *peer, to netip.AddrPort) bool {
+	ignoresPing := p.mailbox.unacked() == 0 && p.pings.isOverdue(now, e.cfg.Evasive)
+	return ignoresPing && e.hasMoved(now, p, to)
+}
+
+// cancelTakeover cancels the replacement of a third-party peer's mailbox, which seems to work again. Once
+// the replacement has connected, it is too late.
+func (e *Engine) cancelTakeover(p *peer, fx *Effects) {
+	if p.isThirdParty() && !e.hasLostLocalAddr(p.mailbox) {
+		e.dropReplacement(p, "the current connection has recovered", fx)
+	}
+}
+
+// thirdPartyReconnected ends the wait for a third-party peer whose connection to us broke, if l is its
+// new one. libzmq reconnects without sending anything, so the next message may take seconds.
+func (e *Engine) thirdPartyReconnected(l *inbound) {
+	p := e.peers.get(l.id)
+	if p != nil && p.visible() && !p.profile.isGoZyre && p.key == l.key {
+		p.recv.linkLostAt = mono.Never
+	}
+}
+
+// isThirdParty reports whether p is connected, and runs another implementation.
+func (p *peer) isThirdParty() bool { return p.isConnected() && !p.profile.isGoZyre }
+
+// mayReachThirdParty reports whether a dial of s may arrive at the inbox of p, a third-party peer.
+func (s *staticEndpoint) mayReachThirdParty(p *peer) bool {
+	if !p.isThirdParty() {
+		return false
+	}
+	isInbox := func(addr netip.Addr) bool {
+		to := netip.AddrPortFrom(addr, s.endpoint.Port)
+		return p.mayBeAt(to) || containsAddr(p.addrs.offered, to)
+	}
+	if s.isName() {
+		return slices.Contains(p.addrs.offered, s.endpoint) || slices.ContainsFunc(s.addrs.all, isInbox)
+	}
+	return isInbox(addrOf(s.endpoint).Addr())
+}

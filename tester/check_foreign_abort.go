@@ -30,6 +30,21 @@ func (h *host) checkForeignAbort() {
 	})
 }
 
+// checkTakeover fails the run if c is about to replace a working connection of our node in the inbox of another
+// implementation, which would discard what it has not read.
+func (c *conn) checkTakeover() {
+	if c.to.engine != nil || c.from.engine == nil || !c.from.watch.peerVisible(c.toID) {
+		return
+	}
+	for _, old := range c.to.conns {
+		isOpen := old.in != 0 && old.fromOpen && old.toOpen && !old.dead && !old.silentlyDead
+		hasSameEnds := old.from == c.from && old.to == c.to && old.fromAddr == c.fromAddr && old.toAddr == c.toAddr
+		if isOpen && hasSameEnds {
+			c.fail("takeover", c.from, "%s replaces %s to a %s node, although that works", c.out, old.out, c.to.spec.Kind)
+		}
+	}
+}
+
 // ours returns the host that runs our engine with that ID, or nil.
 func (w *World) ours(id zre.ID) *host {
 	for _, h := range w.hosts {

@@ -111,6 +111,10 @@ func (w *checker) countEvent(ev *node.Event) {
 
 // noteReports records the acknowledgments that the engine is about to read on a mailbox.
 func (w *checker) noteReports(l *linkState, msgs []zre.Msg) {
+	if w.awakeTime().Sub(l.seen.reportedAt) > outageGap {
+		l.seen.reportsReturned = w.awakeTime()
+	}
+	l.seen.reportedAt = w.awakeTime()
 	s := w.counts(w.mailboxPeer(l))
 	for i := range msgs {
 		if count, ok := parseReport(&msgs[i]); ok {

@@ -24,6 +24,10 @@ type sentState struct {
 	// accepted that PING.
 	ahead int
 	asked mono.Time
+	// lastPing is the number of queued messages up to and including the latest PING.
+	lastPing int
+	// reportedAt is when the last report arrived, and reportsReturned when one last ended a pause of outageGap.
+	reportedAt, reportsReturned mono.Time
 	// After a HELLO that resumes a session, resendsDue messages must still follow. resendsQueued is how many
 	// of the queued messages are that HELLO or resent. Only they may exceed the limit of the queue.
 	resendsDue, resendsQueued int
@@ -67,6 +71,7 @@ func (w *checker) send(s *node.Send) error {
 	case zre.KindPing:
 		to := w.mailboxPeer(l)
 		w.pinged[to] = w.awakeTime()
+		v.lastPing = v.queued
 		if v.ahead == 0 && v.asked <= w.timeouts.lastHeard[to].awake {
 			v.ahead = v.queued
 		}

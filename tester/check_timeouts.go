@@ -27,7 +27,8 @@ type silentPeer struct {
 	by       node.Link // the link of the last message
 	held     node.Link // the link that our engine does not read; see notReading
 
-	roundTrip time.Duration // see noteRoundTrip
+	roundTrip  time.Duration // see noteRoundTrip
+	isLossless bool          // its last message arrived in a session with acknowledgments
 }
 
 // overdue is a visible peer that must be gone at a time.
@@ -106,10 +107,12 @@ func (w *checker) noteInput(in node.Input) {
 			l.seen.queued -= in.Msgs
 			l.seen.resendsQueued = max(0, l.seen.resendsQueued-in.Msgs)
 			l.seen.moved = w.awakeTime()
-			if l.seen.ahead > 0 {
-				l.seen.ahead = max(0, l.seen.ahead-in.Msgs)
+			hasPingInBurst := l.seen.lastPing > 0 && l.conn.to.spec.Kind != Ours
+			if l.seen.ahead > 0 || hasPingInBurst {
 				l.seen.asked = w.awakeTime()
 			}
+			l.seen.ahead = max(0, l.seen.ahead-in.Msgs)
+			l.seen.lastPing = max(0, l.seen.lastPing-in.Msgs)
 		}
 	}
 }
@@ -127,6 +130,17 @@ func (w *checker) noteSignOfLife(in node.Input, fx *node.Effects) {
 	}
 }
 
+// longestSilence returns how long a peer may stay visible without a message. A lossless session outlasts
+// every outage that is shorter than Expired. That may begin just before a PING, and a redial follows it.
+func (w *checker) longestSilence(id zre.ID) time.Duration {
+	spec := w.h.spec
+	if !w.timeouts.lastHeard[id].isLossless {
+		return spec.expired()
+	}
+	recovery := min(2*max(time.Second, 3*w.noteRoundTrip(id)), spec.expired()/3)
+	return spec.pingAfter(len(w.h.talkerApp.peers)) + spec.expired() + recovery
+}
+
 func closes(fx *node.Effects, link node.Link) bool {
 	return slices.ContainsFunc(fx.Closes, func(c node.Close) bool { return c.Link == link })
 }
@@ -138,7 +152,7 @@ func (w *checker) noteLinkEnd(l *linkState, why string) {
 		d := overdue{id: w.mailboxPeer(l), why: "the connection to the peer broke", hung: true, timeout: reconnectTimeout}
 		d.lastOut = w.lastOut
 		if why == "reset" && l.conn.isLossless() {
-			d.timeout = w.h.spec.expired()
+			d.timeout = w.longestSilence(d.id)
 		}
 		d.by = w.deadline(d.id, d.timeout, dialRoundTrips)
 		w.timeouts.require(d)
@@ -162,6 +176,9 @@ func (w *checker) isReconnecting(id zre.ID) bool {
 func (w *checker) setReading(id zre.ID, link node.Link, on bool) {
 	s := w.timeouts.lastHeard[id]
 	s.by = link
+	if l := w.h.links[link]; l != nil && l.conn != nil {
+		s.isLossless = l.conn.isLossless()
+	}
 	if s.held = 0; on {
 		s.held = link
 	}
@@ -267,7 +284,7 @@ func (w *checker) askedAt(id zre.ID) (at mono.Time) {
 func (w *checker) pingQueued(id zre.ID) bool {
 	return slices.ContainsFunc(w.open, func(link node.Link) bool {
 		l := w.h.links[link]
-		return l != nil && l.seen.ahead > 0 && w.mailboxPeer(l) == id
+		return l != nil && l.seen.lastPing > 0 && w.mailboxPeer(l) == id
 	})
 }
 
@@ -288,7 +305,7 @@ func (w *checker) checkSilence() {
 		case w.notReading(s) && quiet > keepAlive+tolerance && (!ever || now.Sub(pinged) > keepAlive+tolerance):
 			w.fail("ping", "reading from %s has been paused for %s, but it was not sent a PING", k.name, quiet)
 		case w.notReading(s):
-		case unanswered > spec.expired()+tolerance:
+		case unanswered > w.longestSilence(k.id)+tolerance:
 			w.fail("patience", "%s has been silent for %s but is still visible", k.name, quiet)
 		case quiet > spec.pingAfter(len(w.h.talkerApp.peers))+tolerance && (!ever || pinged < s.awake) && !w.pingQueued(k.id):
 			w.fail("ping", "%s has been silent for %s but was not sent a PING", k.name, quiet)
@@ -300,8 +317,10 @@ func (w *checker) checkSilence() {
 			continue
 		}
 		limit := orDefault(spec.SlowPeer, node.DefaultSlowPeer)
-		if s := w.timeouts.lastHeard[w.mailboxPeer(l)]; now.Sub(s.awake) > outageGap || s.returned > l.seen.moved {
-			limit = max(limit, spec.expired()) // the network may have been down
+		s := w.timeouts.lastHeard[w.mailboxPeer(l)]
+		lacksReports := s.isLossless && (now.Sub(l.seen.reportedAt) > outageGap || l.seen.reportsReturned > l.seen.moved)
+		if now.Sub(s.awake) > outageGap || s.returned > l.seen.moved || lacksReports {
+			limit = max(limit, spec.expired()+spec.evasive()) // the network may have been down
 		}
 		if stuck := now.Sub(l.seen.moved); stuck > limit+tolerance {
 			w.fail("slow", "%s has accepted nothing for %s but is still open", link, stuck)

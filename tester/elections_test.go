@@ -12,7 +12,7 @@ import (
 // TestElections simulates elections of 2 to 20 nodes that start, crash, stop, sleep, lose connections, join
 // and leave, while the network is partitioned for a time. Afterwards, all members of a group must have the
 // same leader: the candidate with the lowest ID. No more ELECT or LEADER may be sent, not even when a follower
-// dies. When the leader dies, its followers must get another one within the expiry time plus two seconds.
+// dies. When the leader dies, its followers must get another one within two seconds of its EXIT.
 func TestElections(t *testing.T) {
 	t.Parallel()
 	playElections(t, long.Pick[uint64](60, 5000), func(seed uint64) *electionWorld {
@@ -141,7 +141,8 @@ func (e *electionWorld) ends(h *host, leaders int) {
 		leaders = 0
 	}
 	late := func(o *host) bool { return e.leaderEvents[o] < before[o] }
-	for limit := e.now.Add(3*time.Second + 2*time.Second); e.failure == nil && e.now < limit &&
+	const exitAfter = 5 * time.Second // Expired, and a second each for the first missing beacon and the recovery
+	for limit := e.now.Add(exitAfter + 2*time.Second); e.failure == nil && e.now < limit &&
 		(leaders == 0 || slices.ContainsFunc(others, late)); {
 		e.wait(100 * time.Millisecond)
 	}

@@ -2,7 +2,6 @@ package tester
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 	"time"
 
@@ -93,6 +92,7 @@ type foreign struct {
 	beacon mono.Time
 	reap   mono.Time
 	ended  bool
+	reader slowReader
 	// ballots are its elections, in the order of their start. strayVoter is a peer that
 	// sent it a vote although it knows no elections.
 	ballots    []*cElection
@@ -106,7 +106,6 @@ type foreign struct {
 type foreignIn struct {
 	link node.Link
 	id   zre.ID
-	addr netip.Addr
 }
 
 // foreignPeer is a DEALER, and what is known of the node behind it.
@@ -157,7 +156,7 @@ func (f *foreign) Next() mono.Time {
 	if f.ended {
 		return mono.Never
 	}
-	at := f.beacon.Min(f.reap)
+	at := f.beacon.Min(f.reap).Min(f.reader.dueAt())
 	for _, p := range f.peers {
 		at = at.Min(p.reconnectAt)
 	}
@@ -165,6 +164,7 @@ func (f *foreign) Next() mono.Time {
 }
 
 func (f *foreign) tick(now mono.Time, fx *node.Effects) {
+	f.readQueued(now, fx)
 	if now >= f.beacon {
 		f.beacon = now.Add(f.cfg.Interval)
 		fx.Beacons = append(fx.Beacons, node.Beacon{Port: f.cfg.Port})
@@ -206,14 +206,15 @@ func (f *foreign) Step(now mono.Time, in node.Input, fx *node.Effects) {
 			p.queue = nil
 		}
 	case *node.Accepted:
-		// ROUTER_HANDOVER: the new connection takes the identity over.
+		// ROUTER_HANDOVER: the new connection takes the identity over, and unread messages are discarded.
+		f.reader.discard(in.Peer)
 		for _, l := range f.ins {
 			if l.id == in.Peer {
 				fx.Closes = append(fx.Closes, node.Close{Link: l.link, Reason: "handover"})
 			}
 		}
 		f.ins = slices.DeleteFunc(f.ins, func(l foreignIn) bool { return l.id == in.Peer })
-		f.ins = append(f.ins, foreignIn{in.Link, in.Peer, in.Remote.Addr()})
+		f.ins = append(f.ins, foreignIn{in.Link, in.Peer})
 	case *node.Lost:
 		f.lost(now, in)
 	case *node.Read:

@@ -3,40 +3,79 @@ package tester
 import (
 	"fmt"
 	"math"
-	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-// read handles messages by the identity of their connection.
+// slowReader is the queue between libzmq and a node that takes time for each message.
+type slowReader struct {
+	unread     []unreadMsg
+	perMessage time.Duration
+	nextAt     mono.Time // when the node is ready for the next message
+	until      mono.Time // when it becomes fast again
+}
+
+type unreadMsg struct {
+	from zre.ID
+	msg  zre.Msg
+}
+
+// dueAt returns when the next message is read, or mono.Never.
+func (r *slowReader) dueAt() mono.Time {
+	if len(r.unread) == 0 {
+		return mono.Never
+	}
+	return r.nextAt.Min(r.until)
+}
+
+// discard drops the unread messages of a node.
+func (r *slowReader) discard(id zre.ID) {
+	r.unread = slices.DeleteFunc(r.unread, func(u unreadMsg) bool { return u.from == id })
+}
+
+// read queues messages with the identity of their connection, and handles those that the node is ready for.
 func (f *foreign) read(now mono.Time, in *node.Read, fx *node.Effects) {
 	i := slices.IndexFunc(f.ins, func(l foreignIn) bool { return l.link == in.Link })
 	if i < 0 {
 		return
 	}
-	id, addr := f.ins[i].id, f.ins[i].addr
-	for k := range in.Msgs {
-		m := &in.Msgs[k]
-		if m.Kind == zre.KindHello {
-			f.hello(now, id, addr, m, fx)
-			continue
-		}
-		// Number 65535 may only fill the sequence: see docs/design/sessions.md.
-		if isVote(m.Kind) && !f.votes && m.Seq != math.MaxUint16 {
-			f.strayVoter = id
-		}
-		// Messages from unknown peers, or before HELLO, are dropped.
-		if p := f.peer(id); p != nil && p.ready && f.inOrder(p, m, fx) {
-			p.lastHeard = now
-			f.message(p, m, fx)
-		}
+	for _, m := range in.Msgs {
+		f.reader.unread = append(f.reader.unread, unreadMsg{f.ins[i].id, m})
+	}
+	f.readQueued(now, fx)
+}
+
+func (f *foreign) readQueued(now mono.Time, fx *node.Effects) {
+	r := &f.reader
+	for now >= r.dueAt() {
+		u := r.unread[0]
+		r.unread = r.unread[1:]
+		r.nextAt = now.Add(r.perMessage)
+		f.readOne(now, u.from, &u.msg, fx)
 	}
 }
 
-func (f *foreign) hello(now mono.Time, id zre.ID, from netip.Addr, m *zre.Msg, fx *node.Effects) {
+func (f *foreign) readOne(now mono.Time, id zre.ID, m *zre.Msg, fx *node.Effects) {
+	if m.Kind == zre.KindHello {
+		f.hello(now, id, m, fx)
+		return
+	}
+	// Number 65535 may only fill the sequence: see docs/design/sessions.md.
+	if isVote(m.Kind) && !f.votes && m.Seq != math.MaxUint16 {
+		f.strayVoter = id
+	}
+	// Messages from unknown peers, or before HELLO, are dropped.
+	if p := f.peer(id); p != nil && p.ready && f.inOrder(p, m, fx) {
+		p.lastHeard = now
+		f.message(p, m, fx)
+	}
+}
+
+func (f *foreign) hello(now mono.Time, id zre.ID, m *zre.Msg, fx *node.Effects) {
 	ep, err := zre.ParseEndpoint(m.Hello.Endpoint)
 	if err != nil || ep == (zre.Endpoint{Host: f.home(), Port: f.cfg.Port}) {
 		return

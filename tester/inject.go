@@ -31,6 +31,10 @@ func (w *World) inject(f *Fault) {
 		a.suspend(end)
 	case Slow:
 		a.slowUntil, a.cost = max(a.slowUntil, end), time.Duration(1+f.X%4)*time.Millisecond
+		if other, isForeign := a.protocol.(*foreign); isForeign {
+			other.reader.perMessage = 100 * a.cost
+			other.reader.until = a.slowUntil - mono.Time(a.skew)
+		}
 	case Busy:
 		if a.alive && a.talkerApp.reading {
 			a.talkerApp.stopReading(end)

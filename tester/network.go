@@ -126,6 +126,7 @@ func (c *conn) accept() {
 	if !c.fromOpen || !c.toOpen || c.dead || c.silentlyDead {
 		return
 	}
+	c.checkTakeover()
 	c.to.lastIn += 2
 	c.in = c.to.lastIn
 	c.to.links[c.in] = &linkState{conn: c, seen: sentState{up: true}}

@@ -18,7 +18,7 @@ type Result struct {
 // After the faults, all nodes must reconnect within a number of beacon intervals, plus a multiple
 // of the maximum message delay, which allows for a beacon, a connection, its handshake and HELLO in
 // each direction. Third-party implementations also get the time that TCP may need to deliver their
-// queued data: see recoveryTime in package node.
+// queued data.
 const (
 	reconnectIntervals        = 3
 	reconnectForeignIntervals = 5
@@ -77,7 +77,7 @@ func (w *World) script() {
 	w.probeServices()
 
 	// Peers detect an unannounced exit by timeout.
-	w.run(w.now.Add(max(staticRetry, w.sc.longest((*Spec).expired)) + w.sc.longest((*Spec).evasive) + 2*time.Second))
+	w.run(w.now.Add(max(staticRetry, w.sc.longest((*Spec).expired)) + w.sc.longest((*Spec).evasive) + 4*time.Second))
 	settled := w.hellos()
 	w.run(w.now.Add(w.sc.longest((*Spec).evasive) + 3*time.Second))
 	w.checkConnected(true)

@@ -41,7 +41,7 @@ var discovery = []mutant{
 		heard = now`,
 	}, {
 		"dead-too-soon", "a silent peer expires on time", "Engine.tickSilence",
-		`if quiet >= cfg.Expired {`, `if quiet >= cfg.Evasive+cfg.Evasive/4 {`,
+		`if now >= expiresAt(p) {`, `if now >= expiresAt(p).Add(-e.cfg.Expired/2) {`,
 	}, {
 		"beacons-are-life", "only messages count as a sign of life, not beacons", "Engine.heardKnownAddr",
 		`silent := now.Sub(heard) >`, `heard = now

@@ -10,6 +10,9 @@ var sessions = []mutant{
 		`carry(p, l)
 		return p`, `return nil`,
 	}, {
+		"third-party-taken-over", "a working connection to a third-party peer is never replaced", "Engine.keepsMailbox",
+		`return !isDead(now, p, to)`, `return false`,
+	}, {
 		"not-evicted", "a new node on a known endpoint replaces the old peer", "Engine.evict",
 		`if id == except ||`, `if id != except ||`,
 	}, {

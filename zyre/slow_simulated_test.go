@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,6 +26,8 @@ type station struct {
 	*zyre.Node
 	mu     sync.Mutex
 	events []zyre.Event
+
+	pauseUntil atomic.Pointer[time.Time] // its application receives no further event before then
 }
 
 func addStation(lan *zyretest.LAN, name string, cfg zyre.Config) *station {
@@ -42,6 +45,9 @@ func addStation(lan *zyretest.LAN, name string, cfg zyre.Config) *station {
 			s.mu.Lock()
 			s.events = append(s.events, ev)
 			s.mu.Unlock()
+			if until := s.pauseUntil.Load(); until != nil {
+				time.Sleep(time.Until(*until))
+			}
 		}
 		return nil
 	})
@@ -194,7 +200,7 @@ func TestTrickledBytesDoNotKeepAPeerAlive(t *testing.T) {
 	overLink(t, zyretest.Link{}, zyre.Config{}, func(t *testing.T, lan *zyretest.LAN, ann, bob *station) {
 		lan.SetLink(ann.host, bob.host, zyretest.Link{Rate: 10})
 		ann.Whisper(t.Context(), bob.ID(), make([]byte, 100_000))
-		time.Sleep(31 * time.Second)
+		time.Sleep(latestExit)
 		if exits := bob.got(zyre.Exit); len(exits) != 1 || exits[0].Reason != zyre.ReasonExpired {
 			t.Errorf("exits: %v", exits)
 		}

@@ -180,7 +180,7 @@ func TestBadPeersDoNotAffectOthers(t *testing.T) {
 		send(t, err)
 
 		for i := range 150 { // 7.5 s: SlowPeer is longer
-			taker.beacon(alice, zre.Beacon{}) // without beacons, it would count as cut off
+			taker.beacon(alice, zre.Beacon{})
 			began := time.Now()
 			send(t, alice.Whisper(t.Context(), taker.id, make([]byte, 1024)))
 			send(t, alice.Shout(t.Context(), "G", []byte("there")))
@@ -196,12 +196,12 @@ func TestBadPeersDoNotAffectOthers(t *testing.T) {
 		if p, _ := alice.Peer(taker.id); p.Queued == 0 {
 			t.Errorf("who takes nothing is %+v", p)
 		}
-		for range 10 {
+		for range 25 { // its queue is not full, and a one-way outage would look the same
 			taker.beacon(alice, zre.Beacon{})
 			<-time.After(time.Second)
 		}
 		until(t, alice, "EXIT of who takes nothing", func(ev *Event) bool {
-			return ev.Kind == Exit && ev.Peer == taker.id && ev.Reason == ReasonOverflow
+			return ev.Kind == Exit && ev.Peer == taker.id && ev.Reason == ReasonExpired
 		})
 		undisturbed(t, carol)
 	})

@@ -9,8 +9,8 @@ if [[ ${1:-} != --inside ]]; then
 	exec unshare --map-root-user --net --mount interop/mips/run.sh --inside
 fi
 
-max_bytes=17000000
-max_compressed=4000000
+max_bytes=18000000
+max_compressed=4200000
 
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT

@@ -43,10 +43,10 @@
 // more arrives within zyre.Config.Expired. The same happens after about that time if two nodes keep
 // reconnecting, but no message gets through.
 //
-// go-zyre 0.1 and third-party implementations count only complete messages as activity, so they
+// go-zyre before 0.2.0 and third-party implementations count only complete messages as activity, so they
 // disconnect a sender whose message takes longer than their timeout to arrive. The sender finds out
 // from the EXIT event or from Close.
 //
-// Senders that run an older release cannot tell a slow receiver from a stalled one. Their calls are
+// Senders that run a release before 0.3.0 cannot tell a slow receiver from a stalled one. Their calls are
 // delayed by the backlog, and they may disconnect the receiver.
 package node

@@ -42,6 +42,11 @@ type Event = node.Event
 //	Leader   a group has a new leader: see Node.Leader
 //	Stop     this node has stopped; the last event
 //
+// Enter means that both sides can send, so you can always reply. Every Enter is followed by one Exit, and
+// every Join by a Leave or by the peer's Exit. When the node itself closes, it reports one Stop instead of
+// an Exit for each remaining peer. If more than 4096 of these events are queued, the node removes pairs
+// that cancel each other, such as a Join and its Leave.
+//
 // String returns the name that the C library uses, such as ENTER.
 type EventKind = node.EventKind
 

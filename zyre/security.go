@@ -62,7 +62,7 @@ type Security struct {
 	// contains an ID, a key and a name; lines that start with # are comments. A peer is
 	// added when it enters. To accept a new key for an ID, delete its line: the node
 	// reloads the file every second (every two with LowPower). Once the file contains
-	// 10,000 IDs, new peers are rejected.
+	// 10,000 IDs, new peers are rejected. A peer without a persistent ID adds one at every start.
 	//
 	// Start returns an error if the file cannot be read or created, or if other users can
 	// write to it. If such a problem arises while the node is running, the node keeps using

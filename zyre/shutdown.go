@@ -36,6 +36,9 @@ const (
 //
 //	node.OnShutdown("HTTP server", server.Shutdown)
 //
+// A function that is registered after service.Of therefore runs while handlers are still running. Register
+// what the handlers use, such as a database, before that call.
+//
 // remove unregisters f. It may be called more than once, and does not wait for a running f.
 // f is never called if it is registered after Shutdown has begun to close the node itself.
 // A nil f is ignored.

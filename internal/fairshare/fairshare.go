@@ -1,8 +1,8 @@
-// Package fairshare divides the tables and queues of a layer among its peers. One key can run any
-// number of nodes, so usage is counted for an Owner instead of a node ID.
+// Package fairshare divides the tables, queues and CPU time of a layer among its peers. One key can run
+// any number of nodes, so usage is counted for an Owner instead of a node ID.
 //
 // An owner may take three quarters of what the other owners leave. A host with many nodes can thus
-// use most of a limit, and still cannot lock others out. The package is pure.
+// use most of a limit, and still cannot lock others out. A Meter paces work. The package is pure.
 package fairshare
 
 import (

@@ -24,7 +24,7 @@ var pure = map[string][]string{
 	"internal/app/rollout/tally":  nil,
 	"internal/backlog":            {"pool.go"}, // recycles memory, which has no visible effect
 	"internal/disk/textfile":      {"read.go"},
-	"internal/fairshare":          nil,
+	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
 	"internal/indexheap":          nil,
 	"internal/leaves":             nil,
 	"internal/sendgate":           nil,

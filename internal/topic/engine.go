@@ -26,8 +26,9 @@ type Engine[S comparable] struct {
 	searchCounter uint64
 
 	values     store
-	requesting []*peer // members whose requests for values Tick has to answer
-	paced      []*peer // members whose room Pace has to update
+	requesting []*peer         // members whose requests for values Tick has to answer, in the order of their turns
+	work       fairshare.Meter // of the searches for values
+	paced      []*peer         // members whose room Pace has to update
 
 	peers       []*peer // members of the group, and peers that watch this node; sorted by ID
 	awaited     []*peer // members that have been asked for their filters, and have not answered
@@ -86,6 +87,7 @@ type Note struct {
 const (
 	noteMalformed   = "ignored a malformed topic message"
 	noteOverBudget  = "a subscriber has too many topic filters, and will be sent every message"
+	noteOverworked  = "the nodes of one key or address search retained values too often, and have to wait"
 	noteUnreachable = "a subscriber's limits are too low for any topic message"
 	noteUnsent      = "could not send a topic message"
 	noteOverdue     = "a member of the topic group has not sent its filters, and may miss messages"

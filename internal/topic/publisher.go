@@ -140,10 +140,7 @@ func (e *Engine[S]) answered(p *peer) {
 	p.outbox = outbox{}
 	p.waiting.room = firstRoom
 	p.requests.served = nil
-	subscribes := func(topic string) bool {
-		route, _ := e.Route(topic) // it was valid when it was published
-		return slices.Contains(route.peers, p)
-	}
+	subscribes := sieve(p.filters.list)
 	held.each(func(m *Message, l label) {
 		switch {
 		case !subscribes(m.Topic):
@@ -173,18 +170,15 @@ func (e *Engine[S]) Next() mono.Time {
 		}
 	}
 	for _, p := range e.requesting {
-		next = next.Min(p.requests.dueAt())
+		next = next.Min(e.answerDueAt(p))
 	}
 	return next
 }
 
-// Tick answers requests for values, and stops waiting for members whose answer is overdue. It reports
-// whether it did either.
+// Tick searches for requested values, for about half a millisecond at most, and stops waiting for members
+// whose answer is overdue. It reports whether it has completed a search or stopped waiting.
 func (e *Engine[S]) Tick(now mono.Time) (hasChanged bool) {
-	if before := len(e.requesting); before > 0 {
-		e.answerRequests(now)
-		hasChanged = len(e.requesting) < before
-	}
+	hasChanged = e.answerRequests(now)
 	for _, p := range e.awaited {
 		if !p.isOverdue && now >= p.dueAt {
 			e.limitOverdueHolds(p)

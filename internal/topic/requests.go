@@ -3,6 +3,7 @@ package topic
 import (
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -15,9 +16,8 @@ const (
 	replayInterval = time.Second
 	// minCopyCost is the least that a copy of all values counts as, so that small ones are hardly limited.
 	minCopyCost = 256 << 10
-	// sendCost and searchCost express the CPU time for one value or filter in bytes.
-	sendCost   = 64
-	searchCost = 16
+	// sendCost expresses the CPU time for one value in bytes.
+	sendCost = 64
 )
 
 // requests tracks the filters for which a member has asked for the current values.
@@ -28,14 +28,25 @@ type requests struct {
 	isNumbered bool   // the member sends serial numbers; others get values as ordinary messages
 	latest     uint64 // the highest serial number
 
-	pending  filterSet // the filters whose values have not been looked up yet
-	answered uint64    // the serial number before the first of them
+	answer   *answer   // nil unless a search is in progress
+	pending  filterSet // the filters for which no search has begun yet
+	answered uint64    // the serial number before the first filter of answer and pending
 	// served has the value of latest at which a topic was sent while filters were pending.
 	served map[string]uint64
 
 	paidUntil mono.Time // the member has used its budget up to this time
 	isListed  bool      // the member is in Engine.requesting
 }
+
+// An answer is the search for the values of the filters that were pending when it began.
+type answer struct {
+	search
+	upTo  uint64 // the highest serial number at that time
+	bytes int    // the cost of sending what it has found
+}
+
+// isOpen reports whether there are filters whose values have not all been found.
+func (r *requests) isOpen() bool { return r.answer != nil || len(r.pending.list) > 0 }
 
 // servedUpTo returns the serial number up to which no pending request needs the value of a topic.
 func (r *requests) servedUpTo(topic string) uint64 { return max(r.answered, r.served[topic]) }
@@ -46,7 +57,7 @@ func (r *requests) mayNeed(topic string, isAwaited bool) bool {
 	if isAwaited {
 		return r.served[topic] == 0
 	}
-	return len(r.pending.list) > 0 && r.servedUpTo(topic) < r.latest
+	return r.isOpen() && r.servedUpTo(topic) < r.latest
 }
 
 // serve records that the value of a topic is being sent. If a request may need it, serve returns the
@@ -66,13 +77,10 @@ func (r *requests) serve(topic string, isAwaited bool) (after uint64, isPending 
 	return after, true
 }
 
-// dueAt returns when the budget allows the next answer.
-func (r *requests) dueAt() mono.Time { return r.paidUntil.Add(-(replayBurst - 1) * replayInterval) }
-
 // requested records that p has a new subscription with one of its filters.
 func (e *Engine[S]) requested(p *peer, filter string, serial uint64) {
 	r := &p.requests
-	if len(r.pending.list) == 0 && !p.isAwaited {
+	if !r.isOpen() && !p.isAwaited {
 		r.answered = r.latest
 		r.served = nil
 	}
@@ -95,33 +103,79 @@ func (e *Engine[S]) listRequests(p *peer) {
 	}
 }
 
-// answerRequests answers the pending requests of the members whose budget allows it.
-func (e *Engine[S]) answerRequests(now mono.Time) {
-	e.requesting = slices.DeleteFunc(e.requesting, func(p *peer) bool {
-		if now < p.requests.dueAt() && !e.isClosing {
-			return false
-		}
-		e.answerRequestsOf(now, p)
-		return true
-	})
+// answerDueAt returns when the budgets allow the search for p to begin or continue.
+func (e *Engine[S]) answerDueAt(p *peer) mono.Time {
+	if e.isClosing {
+		return 0
+	}
+	return max(e.work.DueAt(p.account.owner), p.requests.paidUntil.Add(-(replayBurst-1)*replayInterval))
 }
 
-// answerRequestsOf lets the values that p has asked for wait for its link, and charges them to its budget.
-func (e *Engine[S]) answerRequestsOf(now mono.Time, p *peer) {
-	r := &p.requests
-	cost := 0
-	searched := e.values.match(r.pending.list, func(m *Message) {
-		if after := r.servedUpTo(m.Topic); after < r.latest {
-			e.letWait(p, waitingValue{topic: m.Topic, after: after})
-			cost += sendCost + storedSize(m)
+// answerRequests runs one slice of the searches that are due, and reports whether it has completed any.
+func (e *Engine[S]) answerRequests(now mono.Time) (hasCompleted bool) {
+	var unfinished []*peer
+	left := sliceSteps
+	e.requesting = slices.DeleteFunc(e.requesting, func(p *peer) bool {
+		if left <= 0 || now < e.answerDueAt(p) {
+			return false
 		}
+		left -= e.continueAnswer(now, p, left)
+		hasCompleted = hasCompleted || p.requests.answer == nil
+		p.requests.isListed = p.requests.isOpen()
+		if p.requests.isListed {
+			unfinished = append(unfinished, p)
+		}
+		return true
 	})
-	cost += searchCost * (searched + len(r.pending.list))
-	copyCost := max(minCopyCost, e.values.bytes+(sendCost+searchCost)*len(e.values.list))
-	share := min(1, float64(cost)/float64(copyCost))
+	e.requesting = append(e.requesting, unfinished...) // the others get their turns first
+	return hasCompleted
+}
+
+// continueAnswer searches for the values that p has asked for, for about limit steps. It charges the steps
+// that it has taken to the owner of p, and returns them.
+func (e *Engine[S]) continueAnswer(now mono.Time, p *peer, limit int) (steps int) {
+	r := &p.requests
+	if r.answer == nil {
+		r.answer = &answer{search: search{filters: r.pending.list}, upTo: r.latest}
+		r.pending = filterSet{}
+	}
+	before := r.answer.stepsTaken()
+	isDone := r.answer.run(&e.values, limit, func(m *Message) { e.valueFound(p, m) })
+	steps = r.answer.stepsTaken() - before
+	if e.work.Charge(now, p.account.owner, time.Duration(steps)*stepTime) {
+		e.note(p.id, noteOverworked, strconv.Quote(p.name))
+	}
+	if isDone {
+		e.finishAnswer(now, p)
+	}
+	return steps
+}
+
+// valueFound lets a value that matches the search of p wait for its link, unless p has been sent it.
+func (e *Engine[S]) valueFound(p *peer, m *Message) {
+	r := &p.requests
+	if after := r.servedUpTo(m.Topic); after < r.answer.upTo {
+		e.letWait(p, waitingValue{topic: m.Topic, after: after})
+		r.answer.bytes += sendCost + storedSize(m)
+		e.markUnsent(p)
+	}
+}
+
+// finishAnswer ends the search of p, and charges what it has found to the budget of the session.
+func (e *Engine[S]) finishAnswer(now mono.Time, p *peer) {
+	r := &p.requests
+	copyCost := max(minCopyCost, e.values.bytes+sendCost*len(e.values.list))
+	share := min(1, float64(r.answer.bytes)/float64(copyCost))
 	r.paidUntil = max(r.paidUntil, now).Add(time.Duration(share * float64(replayInterval)))
-	r.pending = filterSet{}
-	r.served = nil
-	r.isListed = false
+	r.answered = r.answer.upTo
+	r.answer = nil
+	if !r.isOpen() {
+		r.served = nil
+	}
+	for topic, upTo := range r.served { // in any order
+		if upTo <= r.answered {
+			delete(r.served, topic)
+		}
+	}
 	e.markUnsent(p)
 }

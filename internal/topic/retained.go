@@ -3,7 +3,7 @@ package topic
 import (
 	"bytes"
 	"fmt"
-	"strings"
+	"math"
 
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/node"
@@ -68,11 +68,9 @@ func errStoreFull(topic, limit string) error {
 	return errtext.New(fmt.Sprintf(format, topic, limit), node.ErrTooLarge)
 }
 
-func (s *store) remove(topic string) {
-	i, found := s.index[topic]
-	if !found {
-		return
-	}
+// remove removes the value at index i of the list, and moves the last one there.
+func (s *store) remove(i int) {
+	topic := s.list[i].Topic
 	s.bytes -= storedSize(&s.list[i])
 	last := len(s.list) - 1
 	s.list[i] = s.list[last]
@@ -82,33 +80,13 @@ func (s *store) remove(topic string) {
 	delete(s.index, topic)
 }
 
-// match calls f with the values that match any of the valid filters, which must be distinct. A value
-// may be passed twice. It returns how many values it had to search.
-func (s *store) match(filters []string, f func(*Message)) (searched int) {
-	var wildcards Tree[struct{}]
-	for _, filter := range filters {
-		if strings.ContainsAny(filter, anyLevel+anyRest) {
-			wildcards.Add(filter, struct{}{})
-			searched = len(s.list)
-		} else if m := s.get(filter); m != nil {
-			f(m)
-		}
-	}
-	for i := range s.list[:searched] {
-		if m := &s.list[i]; len(wildcards.Match(nil, m.Topic)) > 0 {
-			f(m)
-		}
-	}
-	return searched
-}
-
 // Retain stores m as the value of its topic, or clears the value if m is empty, and sends it to the peers
 // on its route. m.Retained must be set. The error matches node.ErrTooLarge, and means that nothing changed.
 func (e *Engine[S]) Retain(route *Route[S], m *Message) error {
 	m.Topic = route.Topic // a copy, which cannot pin a larger string of the caller
 	isNew := e.values.get(m.Topic) == nil
 	if len(m.Payload) == 0 {
-		e.values.remove(m.Topic)
+		e.Withdraw(m.Topic)
 	} else if err := e.values.set(*m); err != nil {
 		return err
 	}
@@ -120,7 +98,18 @@ func (e *Engine[S]) Retain(route *Route[S], m *Message) error {
 
 // Withdraw removes the value of a topic without sending a clear. A peer for which the value is still
 // waiting gets one instead of the value.
-func (e *Engine[S]) Withdraw(topic string) { e.values.remove(topic) }
+func (e *Engine[S]) Withdraw(topic string) {
+	i, found := e.values.index[topic]
+	if !found {
+		return
+	}
+	for _, p := range e.requesting {
+		if a := p.requests.answer; a != nil {
+			a.beforeRemoval(&e.values, i)
+		}
+	}
+	e.values.remove(i)
+}
 
 // Retained returns the number of values that this node retains.
 func (e *Engine[S]) Retained() int { return len(e.values.list) }
@@ -129,7 +118,8 @@ func (e *Engine[S]) Retained() int { return len(e.values.list) }
 // for those that an earlier filter of the subscription s matches.
 func (e *Engine[S]) OwnValues(filter string, s S, f func(*Message)) {
 	var uses []use[S]
-	e.values.match([]string{filter}, func(m *Message) {
+	own := search{filters: []string{filter}}
+	own.run(&e.values, math.MaxInt, func(m *Message) {
 		uses = e.local.Match(uses[:0], m.Topic)
 		for _, u := range uses {
 			if u.subscription == s && u.serial < e.serial {

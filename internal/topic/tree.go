@@ -15,7 +15,15 @@ type Tree[V comparable] struct {
 	// edges is one map for the whole tree. A map in each branch would double the memory that the
 	// filters of a peer can occupy.
 	edges map[edge[V]]*branch[V]
+	// steps counts the work of Match: one for each lookup of an edge and each level that it compares, and more
+	// for long levels. Only differences are meaningful, because it may overflow.
+	steps int
 }
+
+// bytesPerStep is how much text takes as long to hash and compare as one lookup.
+const bytesPerStep = 64
+
+func (t *Tree[V]) isEmpty() bool { return len(t.edges) == 0 }
 
 // branch stands for one prefix of filters.
 type branch[V comparable] struct {
@@ -155,7 +163,9 @@ func (t *Tree[V]) matchBelow(found []V, b *branch[V], levels string) []V {
 	if len(b.children) == 0 {
 		return found
 	}
-	for _, e := range [...]edge[V]{{b, anyRest}, edgeTo(b, levels), {b, anyLevel}} {
+	literal := edgeTo(b, levels)
+	for _, e := range [...]edge[V]{{b, anyRest}, literal, {b, anyLevel}} {
+		t.steps += 1 + len(e.level)/bytesPerStep
 		if child := t.edges[e]; child != nil {
 			found = t.match(found, child, levels)
 		}
@@ -175,6 +185,7 @@ func (t *Tree[V]) match(found []V, b *branch[V], levels string) []V {
 		}
 		var level string
 		level, levels, hasMore = strings.Cut(levels, separator)
+		t.steps += 1 + (len(wanted)+len(level))/bytesPerStep
 		if wanted != level && wanted != anyLevel {
 			return found
 		}

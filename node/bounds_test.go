@@ -26,7 +26,7 @@ const (
 var tableBounds = map[string]int{
 	"peerTable.byID": fewPeers, "peerTable.sorted": fewPeers, "tickSchedule.duePeers": fewPeers,
 	"Engine.ports": 1 << 16, "linkTable.outbound": 3*fewPeers + maxStatics, "linkTable.inbound": fewConns,
-	"Engine.slowPeers": fewPeers, "Engine.ownerBytes": fewPeers, "Engine.scratchPeers": fewPeers, "flushState.unconfirmed": fewPeers,
+	"Engine.slowPeers": fewPeers, "Engine.postponed": fewPeers, "Engine.scratchPeers": fewPeers, "flushState.unconfirmed": fewPeers,
 	"linkTable.awaitingHello": 2*fewConns + maxAwaitingHello + 1,
 	"duplicateDetector.runs":  maxRuns, "joinedGroups.names": 2, "Engine.hostAddrs": 1, "nameAddrs.all": maxStatics,
 	"Engine.statics": 1,

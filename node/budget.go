@@ -2,12 +2,16 @@ package node
 
 import (
 	"fmt"
+	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // Each peer's name, headers, groups and introductions are limited, but one key or host can run
-// thousands of nodes. The memory that they use together is therefore limited too.
+// thousands of nodes. The memory that they use together is therefore limited too, and so is the work
+// that they cause with short messages.
 
 const (
 	// minOwnerBudget is the budget of one owner, in bytes, with the default Limits.Groups. It fits
@@ -25,28 +29,19 @@ const (
 	introductionCost = 2 << 10
 )
 
-// owner identifies who runs a peer: its key in a secure mesh, and otherwise the source address of its
-// connection, or the ID of the relay that forwards it.
-type owner [32]byte
-
 // charge is a peer's share of its owner's budget.
 type charge struct {
-	owner owner // the sender of the peer's last HELLO; zero before the first
-	bytes int   // included in Engine.ownerBytes[owner]
+	owner fairshare.Owner // the sender of the peer's last HELLO; zero before the first
+	bytes int             // included in Engine.ownerBytes
 }
 
-// ownerOf returns the owner of the node that sends on l.
-func (e *Engine) ownerOf(l *inbound) (o owner) {
-	switch {
-	case e.secure():
-		o = owner(l.key)
-	case l.path == Relayed:
-		copy(o[16:], l.relay[:])
-	default:
-		addr := l.remote.As16()
-		copy(o[:], addr[:])
+// ownerOf returns who runs the node that sends on l: its key in a secure mesh, and otherwise the source
+// of its connection, or the relay that forwards it.
+func (e *Engine) ownerOf(l *inbound) fairshare.Owner {
+	if l.path == Relayed && !e.secure() {
+		return fairshare.Owner(l.relay[:]) // no address has that length
 	}
-	return o
+	return fairshare.OwnerOf(l.key, l.remote)
 }
 
 // ownerBudget returns how many bytes the announcements of one owner's nodes may use.
@@ -67,8 +62,8 @@ func announcedBytes(name string, headers zre.Headers, groups []string) int {
 }
 
 // fitsBudget reports whether the nodes of o may use that many more bytes.
-func (e *Engine) fitsBudget(o owner, bytes int) bool {
-	return int64(e.ownerBytes[o])+int64(bytes) <= e.ownerBudget()
+func (e *Engine) fitsBudget(o fairshare.Owner, bytes int) bool {
+	return e.ownerBytes.Held(o)+int64(bytes) <= e.ownerBudget()
 }
 
 // helloFitsBudget reports whether there is room for h in place of its sender's last HELLO.
@@ -92,14 +87,12 @@ func (e *Engine) joinFitsBudget(p *peer, group string) bool {
 
 // chargeTo charges o, in place of p's previous owner, for what p has announced. It must be called
 // whenever that changes.
-func (e *Engine) chargeTo(o owner, p *peer) {
+func (e *Engine) chargeTo(o fairshare.Owner, p *peer) {
 	e.refund(p)
 	bytes := announcedBytes(p.profile.name, p.profile.headers, p.profile.groups)
 	bytes += introductionCost * len(p.introductions())
 	p.charge = charge{owner: o, bytes: bytes}
-	if bytes > 0 {
-		e.ownerBytes[o] += bytes
-	}
+	e.ownerBytes.Add(o, int64(bytes))
 }
 
 // updateCharge is chargeTo for an unchanged owner.
@@ -107,11 +100,23 @@ func (e *Engine) updateCharge(p *peer) { e.chargeTo(p.charge.owner, p) }
 
 // refund returns p's share to the budget of its owner.
 func (e *Engine) refund(p *peer) {
-	o := p.charge.owner
-	e.ownerBytes[o] -= p.charge.bytes
+	e.ownerBytes.Add(p.charge.owner, -int64(p.charge.bytes))
 	p.charge.bytes = 0
-	if e.ownerBytes[o] == 0 {
-		delete(e.ownerBytes, o)
+}
+
+// The CPU time of the steps that are charged to an owner.
+const (
+	visitTime = 20 * time.Nanosecond // looking at one peer or election in a loop over all of them
+	sendTime  = 2 * time.Microsecond // building and sending one message
+)
+
+// workDueAt returns when the owner of p may cause more work that grows with the size of the mesh.
+func (e *Engine) workDueAt(p *peer) mono.Time { return e.work.DueAt(p.charge.owner) }
+
+// chargeWork charges the owner of p for such work.
+func (e *Engine) chargeWork(now mono.Time, p *peer, cost time.Duration, fx *Effects) {
+	if e.work.Charge(now, p.charge.owner, cost) {
+		e.note(p.id, "the nodes of one key or address cause too much work: their introductions wait, and their election waves are ignored", "", fx)
 	}
 }
 

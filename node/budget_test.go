@@ -2,26 +2,26 @@ package node
 
 import (
 	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // checkCharges checks that each owner is charged for exactly what its peers have announced.
 func checkCharges(e *Engine) error {
-	want := map[owner]int{}
+	var want fairshare.Ledger
 	for _, p := range e.peers.sorted {
 		bytes := announcedBytes(p.profile.name, p.profile.headers, p.profile.groups) + introductionCost*len(p.introductions())
-		if bytes > 0 {
-			want[p.charge.owner] += bytes
-		}
+		want.Add(p.charge.owner, int64(bytes))
 	}
-	if !maps.Equal(e.ownerBytes, want) {
+	isWrong := func(p *peer) bool { return e.ownerBytes.Held(p.charge.owner) != want.Held(p.charge.owner) }
+	if e.ownerBytes.Total() != want.Total() || slices.ContainsFunc(e.peers.sorted, isWrong) {
 		return fmt.Errorf("owners are charged %v, want %v", e.ownerBytes, want)
 	}
 	return nil
@@ -32,10 +32,17 @@ type crowd struct {
 	e     *Engine
 	fx    Effects
 	nodes int
+	now   mono.Time
+
+	isThirdParty bool // its nodes run other implementations
 }
 
-func newCrowd(t *testing.T, key curve.Key) *crowd {
-	e, err := New(Config{ID: zre.ID{0xFF}, Port: 9, Key: key})
+func newCrowd(t *testing.T, key curve.Key) *crowd { return newCrowdAround(t, Config{Key: key}) }
+
+func newCrowdAround(t *testing.T, cfg Config) *crowd {
+	cfg.ID = zre.ID{0xFF}
+	cfg.Port = 9
+	e, err := New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +58,7 @@ func newCrowd(t *testing.T, key curve.Key) *crowd {
 
 func (c *crowd) step(in Input) {
 	c.fx.Reset()
-	c.e.Step(0, in, &c.fx)
+	c.e.Step(c.now, in, &c.fx)
 }
 
 // greet lets a new node of the given user send h. In a secure mesh, each node has its own address.
@@ -77,7 +84,12 @@ func (c *crowd) enter(user byte, h zre.Hello) *Accepted {
 	in := c.greet(user, h)
 	for _, d := range c.fx.Dials {
 		if d.Peer == in.Peer {
-			c.step(&Up{Link: d.Link, Local: netip.MustParseAddrPort("10.0.0.1:3"), Remote: in.Remote, Peer: in.Peer, Preambles: true})
+			up := &Up{Link: d.Link, Local: netip.MustParseAddrPort("10.0.0.1:3"), Remote: in.Remote}
+			if !c.isThirdParty {
+				up.Peer = in.Peer
+				up.Preambles = true
+			}
+			c.step(up)
 			break
 		}
 	}
@@ -192,6 +204,20 @@ func TestOneOwnerCannotUseUpTheIntroductions(t *testing.T) {
 	introduce(honest, 1)
 	if len(c.e.peers.get(honest.Peer).introductions()) != 1 {
 		t.Error("another owner's introduction was ignored")
+	}
+}
+
+func TestAnIPv6NetworkIsOneOwner(t *testing.T) {
+	e := newCrowd(t, curve.Key{}).e
+	ownerAt := func(addr string) fairshare.Owner { return e.ownerOf(&inbound{remote: netip.MustParseAddr(addr)}) }
+	if ownerAt("2001:db8:0:1::1") != ownerAt("2001:db8:0:1:ffff::2") {
+		t.Error("two addresses of one /64 network have different owners")
+	}
+	if ownerAt("2001:db8:0:1::1") == ownerAt("2001:db8:0:2::1") {
+		t.Error("two /64 networks have the same owner")
+	}
+	if ownerAt("::ffff:10.0.0.1") == ownerAt("::ffff:10.0.0.2") {
+		t.Error("two IPv4 addresses have the same owner")
 	}
 }
 

@@ -130,8 +130,8 @@ func (e *Engine) memberJoined(p *peer, group string) {
 // repeatCandidacies makes this node announce its candidacies to p again, because an ELECT may have been
 // lost with a mailbox.
 func (e *Engine) repeatCandidacies(p *peer) {
-	for _, el := range e.elections.sorted {
-		if slices.Contains(e.members[el.group], p) && !slices.Contains(el.newMembers, p) {
+	for _, group := range p.profile.groups {
+		if el := e.elections.get(group); el != nil && !slices.Contains(el.newMembers, p) {
 			el.newMembers = append(el.newMembers, p)
 			e.elections.markDirty(el)
 		}
@@ -284,14 +284,9 @@ func (e *Engine) vote(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 	case !p.profile.isGoZyre && id.Compare(p.id) > 0:
 		el.removeContender(p) // a contender would not follow a higher ID
 	}
-	switch {
-	case p.profile.isGoZyre:
-	case m.Kind == zre.KindElect:
+	if !p.profile.isGoZyre {
 		p.profile.votesInWaves = true
-		e.heardElect(now, p, el, id, fx)
-	case m.Kind == zre.KindLeader:
-		p.profile.votesInWaves = true
-		e.heardLeader(now, p, el, id, fx)
+		e.heardWave(now, p, el, m.Kind, id, fx)
 	}
 	e.scheduleLeader(now, el)
 	e.elections.prune(el)

@@ -2,6 +2,8 @@ package node
 
 import (
 	"slices"
+	"sort"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
@@ -28,7 +30,7 @@ type wave struct {
 	echoed     bool    // all members have sent us the ID, and we have returned it
 	leader     zre.ID  // the ID in the LEADER messages; zero before the first
 	relayed    bool    // we have sent LEADER too
-	voters     []voter // the members with which ELECT or LEADER was exchanged; kept across waves
+	voters     []voter // the members with which ELECT or LEADER was exchanged, sorted by ID; kept across waves
 
 	timeoutAt mono.Time // when the wave has taken too long; mono.Never if none runs
 }
@@ -46,14 +48,15 @@ func idleWave() wave { return wave{timeoutAt: mono.Never} }
 
 func (w *wave) idle() bool { return w.challenger.IsZero() }
 
+// voter returns the record of p, which it adds if necessary. The result is valid until the next call.
 func (w *wave) voter(p *peer) *voter {
-	for i := range w.voters {
-		if w.voters[i].peer == p {
-			return &w.voters[i]
-		}
+	i := sort.Search(len(w.voters), func(i int) bool { return comparePeer(w.voters[i].peer, p.id) >= 0 })
+	if i == len(w.voters) || w.voters[i].peer != p {
+		w.voters = append(w.voters, voter{})
+		copy(w.voters[i+1:], w.voters[i:])
+		w.voters[i] = voter{peer: p}
 	}
-	w.voters = append(w.voters, voter{peer: p})
-	return &w.voters[len(w.voters)-1]
+	return &w.voters[i]
 }
 
 // removeMember removes a member. The wave ends if that member was its challenger.
@@ -112,6 +115,23 @@ func (e *Engine) mayLead(el *election, id zre.ID) bool {
 func (e *Engine) isLowest(el *election, id zre.ID) bool {
 	best := e.lowestContender(el)
 	return best.IsZero() || id.Compare(best) <= 0
+}
+
+// heardWave handles an ELECT or LEADER from a member of the electorate. Each can restart the wave, and so
+// cause a message to all others. It is therefore ignored while its sender's owner is over its work budget.
+// That cannot change the leader of a group that this node is in, and tickWave ends a wave that it stalls.
+func (e *Engine) heardWave(now mono.Time, p *peer, el *election, kind zre.Kind, id zre.ID, fx *Effects) {
+	if now < e.workDueAt(p) {
+		return
+	}
+	sends := len(fx.Sends)
+	if kind == zre.KindElect {
+		e.heardElect(now, p, el, id, fx)
+	} else {
+		e.heardLeader(now, p, el, id, fx)
+	}
+	visits := len(e.members[el.group]) + len(e.elections.sorted) // the wave's timeout causes a tick
+	e.chargeWork(now, p, time.Duration(visits)*visitTime+time.Duration(len(fx.Sends)-sends)*sendTime, fx)
 }
 
 // heardElect handles an ELECT from a member of the electorate.
@@ -252,10 +272,10 @@ func (e *Engine) sendLeader(now mono.Time, el *election, id zre.ID, fx *Effects)
 // advance moves the wave to its next step once the whole electorate agrees.
 func (e *Engine) advance(now mono.Time, el *election, fx *Effects) {
 	w := &el.wave
-	all := e.electorate(el)
 	if w.idle() {
 		return
 	}
+	all := e.electorate(el)
 	if len(all) == 0 {
 		w.end()
 		return

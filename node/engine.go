@@ -9,6 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/backlog"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zre"
@@ -47,13 +48,16 @@ type Engine struct {
 	// toIntroduce lists the peers whose introduction this node, as a relay, must send or withdraw.
 	// Step and Do empty it before they return.
 	toIntroduce []*peer
+	// postponed lists the peers whose introduction waits for the work budget of their owner.
+	postponed []*peer
 
 	leaves leafState // how many leaves there are, and what a leaf has postponed
 
-	ownerBytes   map[owner]int // sum of peer.charge for each owner; has no zero entries
-	pendingBytes int           // sum of recv.pendingBytes of all peers
-	hintLoad     hintLoad      // limits the work for peers that are known only by hints
-	slowPeers    slowPeers     // peers that were recently disconnected for not reading
+	ownerBytes   fairshare.Ledger // sum of peer.charge for each owner
+	work         fairshare.Meter  // of introductions and election waves
+	pendingBytes int              // sum of recv.pendingBytes of all peers
+	hintLoad     hintLoad         // limits the work for peers that are known only by hints
+	slowPeers    slowPeers        // peers that were recently disconnected for not reading
 
 	totals             deliveryTotals    // what has happened to sessions since the start
 	duplicates         duplicateDetector // evidence that two nodes share an ID
@@ -91,7 +95,6 @@ func New(cfg Config) (*Engine, error) {
 		elections:    elections{byGroup: map[string]*election{}},
 		introduced:   introductionIndex{retryAt: mono.Never},
 		leaves:       leafState{others: map[zre.ID]curve.Key{}},
-		ownerBytes:   map[owner]int{},
 		hintLoad:     hintLoad{countedAt: longAgo},
 		slowPeers:    slowPeers{},
 		duplicates:   duplicateDetector{ownIDHeard: ownIDHeard{since: longAgo, last: longAgo}},
@@ -310,6 +313,7 @@ func (e *Engine) tick(now mono.Time, fx *Effects) {
 	}
 	e.wake(e.introduced.retryAt)
 	e.wake(nextBeacon)
+	e.tickPostponed(now)
 	e.tickPeers(now, fx)
 	e.tickElections(now, fx)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/transport/loopback"
 	"github.com/zyremesh/go-zyre/zre"
@@ -12,11 +13,11 @@ import (
 
 // hint is an unauthenticated claim by one source about where a peer can be dialed.
 type hint struct {
-	source    string         // Found.Source, or relaySource
-	endpoints []zre.Endpoint // may be empty for an introduction
-	key       curve.Key      // the peer's key according to the source; zero unless secure
-	at        mono.Time      // when the hint arrived
-	owner     owner          // who runs the relay; zero unless the hint is an introduction
+	source    string          // Found.Source, or relaySource
+	endpoints []zre.Endpoint  // may be empty for an introduction
+	key       curve.Key       // the peer's key according to the source; zero unless secure
+	at        mono.Time       // when the hint arrived
+	owner     fairshare.Owner // who runs the relay; zero unless the hint is an introduction
 }
 
 // hintLoad caches counts of the peers that are known only by hints. Counting scans all peers, which a

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -110,8 +111,8 @@ func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, 
 		e.note(in.id, why, relaySource, fx)
 		return
 	}
-	if p == nil && e.roomForHint(now, fx) {
-		p = e.discover(now, in.id, fx)
+	if p == nil {
+		p = e.addIntroduced(now, relay, in.id, fx)
 	}
 	if p == nil {
 		e.reintroduceAfter(now.Add(manyHintsBackoff))
@@ -127,6 +128,20 @@ func (e *Engine) applyIntroduction(now mono.Time, relay *peer, in introduction, 
 	case e.isDialingWithoutRelays(p.mailbox):
 		e.redial(now, p, p.mailbox, e.endpoints(p), "a relay has introduced the peer", fx)
 	}
+}
+
+// addIntroduced adds a peer that relay has introduced. It returns nil if there is no room, or if the
+// relay's owner has to wait: finding room, and removing the peer later, scan all peers.
+func (e *Engine) addIntroduced(now mono.Time, relay *peer, id zre.ID, fx *Effects) *peer {
+	const scans = 2
+	if now < e.workDueAt(relay) || now < e.hintLoad.fullUntil {
+		return nil
+	}
+	e.chargeWork(now, relay, time.Duration(scans*len(e.peers.sorted))*visitTime, fx)
+	if !e.roomForHint(now, fx) {
+		return nil
+	}
+	return e.discover(now, id, fx)
 }
 
 // isDialingWithoutRelays reports whether b is a pending direct dial of a peer, with no relay to fall back to.

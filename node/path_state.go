@@ -15,7 +15,9 @@ type pathState struct {
 	extra         *pathExtra   // nil until it is needed
 
 	introduced          bool // this node is a relay, and has introduced the peer to others
-	introductionRevised bool // it has repeated that with a better address, which it does only once
+	isToIntroduce       bool // the peer is in Engine.toIntroduce
+	isPostponed         bool // the peer is in Engine.postponed
+	introductionRevised bool // this node has repeated the introduction with a better address, which it does only once
 }
 
 // pathExtra is the part of pathState that a direct session does not need. It is allocated on

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -43,7 +44,7 @@ func (e *Engine) keepPending(now mono.Time, p *peer, m *zre.Msg, fx *Effects) {
 // largestPendingSender returns the peer with the most pending bytes, among those of the owner with
 // the most. Spreading messages over many nodes thus cannot get another owner's peer closed.
 func (e *Engine) largestPendingSender() *peer {
-	byOwner := map[owner]int{}
+	byOwner := map[fairshare.Owner]int{}
 	for _, p := range e.peers.sorted {
 		byOwner[p.charge.owner] += p.recv.pendingBytes
 	}

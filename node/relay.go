@@ -3,6 +3,7 @@ package node
 import (
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/transport/loopback"
@@ -16,6 +17,10 @@ import (
 // noKey takes the place of the key in introductions of a mesh without security.
 const noKey = "-"
 
+// introductionTime is the least that an introduction is charged. It limits how often one owner can make
+// the other peers of a small mesh read introductions, and dial.
+const introductionTime = 500 * time.Microsecond
+
 // Forwards reports whether this node is a relay for the peer id.
 func (e *Engine) Forwards(id zre.ID) bool {
 	p := e.peers.get(id)
@@ -28,7 +33,8 @@ func (e *Engine) forwards(p *peer) bool {
 
 // queueIntroduction makes reviewIntroductions check p, whose session or route has changed.
 func (e *Engine) queueIntroduction(p *peer) {
-	if e.cfg.Relay && !slices.Contains(e.toIntroduce, p) {
+	if e.cfg.Relay && !p.path.isToIntroduce {
+		p.path.isToIntroduce = true
 		e.toIntroduce = append(e.toIntroduce, p)
 	}
 }
@@ -49,8 +55,12 @@ func isLinkLocal(addr netip.AddrPort) bool { return addr.Addr().Zone() != "" }
 func (e *Engine) reviewIntroductions(now mono.Time, fx *Effects) {
 	for len(e.toIntroduce) > 0 && !e.stopping {
 		p := e.toIntroduce[0]
-		e.toIntroduce = slices.Delete(e.toIntroduce, 0, 1)
+		e.toIntroduce[0] = nil
+		e.toIntroduce = e.toIntroduce[1:]
+		p.path.isToIntroduce = false
 		switch {
+		case e.forwards(p) && now < e.workDueAt(p):
+			e.postpone(p)
 		case e.forwards(p):
 			e.introduce(now, p, fx)
 		case p.path.introduced:
@@ -59,13 +69,40 @@ func (e *Engine) reviewIntroductions(now mono.Time, fx *Effects) {
 	}
 }
 
-// introduce introduces p and all other peers to each other.
+// postpone delays the introduction of p. Each HELLO of a peer could otherwise cost messages to all others.
+func (e *Engine) postpone(p *peer) {
+	if !p.path.isPostponed {
+		p.path.isPostponed = true
+		e.postponed = append(e.postponed, p)
+	}
+	e.wake(e.workDueAt(p))
+}
+
+// tickPostponed queues the postponed introductions that are due, oldest first.
+func (e *Engine) tickPostponed(now mono.Time) {
+	e.postponed = slices.DeleteFunc(e.postponed, func(p *peer) bool {
+		if dueAt := e.workDueAt(p); now < dueAt && !p.removed {
+			e.wake(dueAt)
+			return false
+		}
+		p.path.isPostponed = false
+		e.queueIntroduction(p)
+		return true
+	})
+}
+
+// introduce introduces p and all other peers to each other. The charge includes withdrawing that, which
+// never waits.
 func (e *Engine) introduce(now mono.Time, p *peer, fx *Effects) {
 	if p.path.introduced {
 		e.sendPathMsg(now, p, verbReset, fx) // a "gone" may have been lost with its last mailbox
 	}
 	p.path.introduced = true
-	for _, other := range e.introductionTargets(p) {
+	const messages = 3 // for each target
+	targets := e.introductionTargets(p)
+	visits := time.Duration(len(e.peers.sorted)) * visitTime
+	e.chargeWork(now, p, introductionTime+visits+time.Duration(messages*len(targets))*sendTime, fx)
+	for _, other := range targets {
 		e.sendPathMsg(now, p, introductionText(other, p), fx)
 		e.sendPathMsg(now, other, introductionText(p, other), fx)
 	}

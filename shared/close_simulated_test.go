@@ -135,7 +135,8 @@ func TestWatchEndsOnABusyMap(t *testing.T) {
 func TestStuckWatchDoesNotRetainDeletedKeys(t *testing.T) {
 	simulate(t, func(s *scene) {
 		m := s.open(s.host("ann", 0))
-		w := m.newWatcher(selection{prefix: ""}, nil)
+		w := newWatcher(selection{prefix: ""}, nil)
+		m.scan(func() { m.startWatcher(w) })
 		for _, key := range []string{"a", "b", "c"} {
 			s.set(m, key, "value")
 			s.must(m.Delete(s.Context(), key))

@@ -98,7 +98,7 @@ type Map struct {
 	key       curve.Key // key of this member
 
 	writing  virtual.Mutex // keeps shouts in timestamp order; locked before the node's lock
-	scanning virtual.Mutex // makes the node wait for at most one full scan; locked before mu
+	scanning virtual.Mutex // makes listings take turns, so that they use at most one CPU; locked before mu
 
 	mu          sync.Mutex // locked after the node's lock
 	machine     *member.Machine
@@ -157,20 +157,11 @@ func public(e *engine.Entry) *Entry {
 func (sm *Map) All(prefix string) iter.Seq2[string, Entry] {
 	return func(yield func(string, Entry) bool) {
 		var keys []string
-		sm.scan(func() { keys = sm.machine.Keys(prefix) })
+		sm.scan(func() { keys = sm.machine.Keys(prefix, sm.pause) })
 		for _, key := range keys {
 			if e, ok := sm.Get(key); ok && !yield(key, e) {
 				return
 			}
 		}
 	}
-}
-
-// scan calls f with mu held. Use it for work that is proportional to the size of the map.
-func (sm *Map) scan(f func()) {
-	sm.scanning.Lock()
-	defer sm.scanning.Unlock()
-	sm.mu.Lock()
-	defer sm.mu.Unlock()
-	f()
 }

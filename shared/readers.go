@@ -19,12 +19,13 @@ const (
 // errFellBehind makes a follower read the map again.
 var errFellBehind = service.Fail(codeNotReady, "the reader has fallen too far behind, and must read the map again")
 
-// readers counts the memory that peers occupy by reading. The Map's mu guards it.
+// readers counts the memory and CPU time that peers use by reading. The Map's mu guards it.
 type readers struct {
 	keyLimit    int64
 	changeLimit int64
 	listed      fairshare.Ledger
 	unread      fairshare.Ledger
+	work        fairshare.Meter
 	released    chan struct{} // closed when a listing ends; nil unless a call waits for that
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -109,17 +110,22 @@ func (sm *Map) serveSync(ctx context.Context, r *service.Request, q *member.Ques
 			return ctx.Err()
 		}
 	}
-	release, err := sm.reserveListing(ctx, sm.ownerOf(r))
+	owner := sm.ownerOf(r)
+	release, err := sm.reserveListing(ctx, owner)
 	if err != nil {
 		return err
 	}
 	defer release()
 	var entries []*engine.Entry
 	var overdue [][]byte
-	sm.scan(func() {
-		entries, err = sm.machine.Answer(q)
+	canceled := sm.scanFor(ctx, owner, func() time.Duration {
+		entries, err = sm.machine.Answer(q, sm.pause)
 		overdue = sm.machine.Overdue(q)
+		return listingTime(q.Visited, q.Listed)
 	})
+	if canceled != nil {
+		return canceled
+	}
 	if errors.Is(err, member.ErrNeverComplete) {
 		return err
 	}
@@ -166,16 +172,13 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 	defer context.AfterFunc(sm.open, cancel)()
 	keys := selection{prefix: string(r.Body), exact: r.Line(exactLine) == "1"}
 	owner := sm.ownerOf(r)
-	release := func() {}
-	if !keys.exact {
-		var err error
-		if release, err = sm.reserveListing(ctx, owner); err != nil {
-			return err
-		}
+	w := newWatcher(keys, &remoteReader{readers: &sm.readers, owner: owner, caller: r.Caller})
+	defer sm.endWatcher(w)
+	release, err := sm.startReader(ctx, w)
+	if err != nil {
+		return err
 	}
 	defer release()
-	w := sm.newWatcher(keys, &remoteReader{readers: &sm.readers, owner: owner, caller: r.Caller})
-	defer sm.endWatcher(w)
 	follows := r.Line(followLine) == "1"
 	for {
 		changes, ready, err := sm.nextChanges(ctx, w, batchSize)
@@ -198,6 +201,30 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 			return err
 		}
 	}
+}
+
+// startReader starts the watcher of a read call. The caller must call release once it has sent the initial keys.
+func (sm *Map) startReader(ctx context.Context, w *watcher) (release func(), err error) {
+	if w.exact {
+		w.first = []string{w.prefix}
+		sm.mu.Lock()
+		defer sm.mu.Unlock()
+		sm.watchers[w] = true
+		return func() {}, nil
+	}
+	release, err = sm.reserveListing(ctx, w.remote.owner)
+	if err != nil {
+		return nil, err
+	}
+	err = sm.scanFor(ctx, w.remote.owner, func() time.Duration {
+		sm.startWatcher(w)
+		return listingTime(sm.machine.Len(), len(w.first))
+	})
+	if err != nil {
+		release()
+		return nil, err
+	}
+	return release, nil
 }
 
 func (sm *Map) serveGet(_ context.Context, r *service.Request) ([]byte, error) {

@@ -30,7 +30,8 @@ type Change struct {
 // ends with the error of ctx, or with zyre.ErrClosed.
 func (sm *Map) Watch(ctx context.Context, prefix string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w := sm.newWatcher(selection{prefix: prefix}, nil)
+		w := newWatcher(selection{prefix: prefix}, nil)
+		sm.scan(func() { sm.startWatcher(w) })
 		defer sm.endWatcher(w)
 		for {
 			changes, ready, err := sm.nextChanges(ctx, w, 1)
@@ -72,20 +73,26 @@ type watcher struct {
 	overflowed bool          // a change was dropped, because the remote reader is too far behind
 }
 
-func (sm *Map) newWatcher(keys selection, remote *remoteReader) *watcher {
-	w := &watcher{selection: keys, remote: remote, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
-	if w.exact {
-		w.first = []string{w.prefix}
-		sm.mu.Lock()
-		defer sm.mu.Unlock()
-		sm.watchers[w] = true
-		return w
+func newWatcher(keys selection, remote *remoteReader) *watcher {
+	return &watcher{selection: keys, remote: remote, pending: map[string]*list.Element{}, wake: make(chan struct{}, 1)}
+}
+
+// startWatcher lists the initial keys of a watcher for a prefix. Call it in a scan.
+func (sm *Map) startWatcher(w *watcher) {
+	sm.watchers[w] = true // first, because the listing may miss keys that change while it runs
+	w.first = sm.machine.Keys(w.prefix, sm.pause)
+	w.forgetOldValues()
+}
+
+// forgetOldValues removes the old values from the pending changes of a watcher that has seen nothing yet.
+func (w *watcher) forgetOldValues() {
+	for _, place := range w.pending {
+		c := place.Value.(*engine.Change)
+		c.Old = nil
+		if c.New == nil && !c.Overruled {
+			w.remove(place)
+		}
 	}
-	sm.scan(func() {
-		w.first = sm.machine.Keys(w.prefix)
-		sm.watchers[w] = true
-	})
-	return w
 }
 
 func (sm *Map) endWatcher(w *watcher) {

@@ -1,28 +1,47 @@
 package engine
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 )
+
+// uncounted lists the items whose shared entry may be missing from the digests. Hashing waits until the
+// digests are needed, because most entries are replaced before that.
+type uncounted struct {
+	items []*item
+	isAll bool // there were too many to list
+}
+
+// add lists an item of a map with that many keys. After one in eight, visiting all costs little for each.
+func (u *uncounted) add(it *item, keys int) {
+	switch {
+	case u.isAll:
+	case len(u.items) < keys/8:
+		u.items = append(u.items, it)
+	default:
+		*u = uncounted{isAll: true}
+	}
+}
 
 // countAll adds the entries that are not yet included in the digests.
 func (m *Map) countAll() {
-	if !m.uncounted {
+	for _, it := range m.uncounted.items {
+		m.countEntry(it.shared)
+	}
+	if m.uncounted.isAll {
+		m.visit(neverPause, func(_ string, it *item) { m.countEntry(it.shared) })
+	}
+	m.uncounted = uncounted{}
+}
+
+func (m *Map) countEntry(e *Entry) {
+	if e == nil || e.counted != 0 {
 		return
 	}
-	m.uncounted = false
-	for key, it := range m.items { // in any order
-		e := it.shared
-		if e == nil || e.counted != 0 {
-			continue
-		}
-		e.bucket = sha256.Sum256([]byte(key))[0]
-		sum := sha256.Sum256(e.Stamp.append([]byte(key + " ")))
-		e.counted = binary.BigEndian.Uint64(sum[:8])
-		m.digests[e.bucket] ^= e.counted
-	}
+	e.bucket = sha256.Sum256([]byte(e.Key))[0]
+	sum := sha256.Sum256(e.Stamp.append([]byte(e.Key + " ")))
+	e.counted = binary.BigEndian.Uint64(sum[:8])
+	m.digests[e.bucket] ^= e.counted
 }
 
 // digestSize is the length of a sync request that contains digests.
@@ -39,21 +58,4 @@ func (m *Map) Digests() []byte {
 		b = binary.BigEndian.AppendUint64(b, d)
 	}
 	return b
-}
-
-// Differing returns the response to a sync request: the entries bound to this member, and then the
-// entries of the buckets whose digests differ, each in stamp order.
-func (m *Map) Differing(request []byte) ([]*Entry, error) {
-	if len(request) != 0 && len(request) != digestSize {
-		return nil, fmt.Errorf("malformed request: expected 0 or %d bytes", digestSize)
-	}
-	own := m.owners[m.id].sorted()
-	if len(request) == 0 {
-		return append(own, m.Shared()...), nil
-	}
-	if bytes.Equal(request, m.Digests()) {
-		return own, nil
-	}
-	differs := func(e *Entry) bool { return binary.BigEndian.Uint64(request[8*int(e.bucket):]) != m.digests[e.bucket] }
-	return append(own, m.entries(differs)...), nil
 }

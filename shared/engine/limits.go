@@ -95,7 +95,7 @@ func (m *Map) forgetDeleted(e *Entry) {
 	if m.deleted <= m.limits.Deleted+m.limits.Deleted/10 {
 		return
 	}
-	all := m.entries((*Entry).Deleted)
+	all := m.entries(neverPause, (*Entry).Deleted)
 	for _, old := range all[:len(all)-max(m.limits.Deleted, 0)] {
 		m.replace(old, nil, notOverruled)
 	}
@@ -103,10 +103,8 @@ func (m *Map) forgetDeleted(e *Entry) {
 
 func (m *Map) forgetDeletedBound(o *owner) {
 	var all []*Entry
-	for _, e := range o.entries { // in any order
-		if e.deleted {
-			all = append(all, e)
-		}
+	for _, e := range o.deleted { // in any order
+		all = append(all, e)
 	}
 	for _, old := range sortByStamp(all) {
 		m.replace(old, nil, notOverruled)

@@ -29,7 +29,7 @@ type Map struct {
 	bytes          int64
 	boundBytes     int64 // of all owners
 	digests        [256]uint64
-	uncounted      bool // a shared entry may be missing from digests
+	uncounted      uncounted
 
 	changes output[Change]
 	shouts  output[*Entry]
@@ -46,7 +46,22 @@ type item struct {
 // owner is a member with bound entries.
 type owner struct {
 	entries map[string]*Entry
+	deleted map[string]*Entry // the tombstones among entries; nil if there are none
 	bytes   int64
+}
+
+func (o *owner) addDeleted(e *Entry) {
+	if o.deleted == nil {
+		o.deleted = map[string]*Entry{}
+	}
+	o.deleted[e.Key] = e
+}
+
+func (o *owner) removeDeleted(key string) {
+	delete(o.deleted, key)
+	if len(o.deleted) == 0 {
+		o.deleted = nil // a map that was large stays slow to iterate
+	}
 }
 
 // Change describes an update of a key. Old or New is nil if the key has no value at that point.
@@ -84,19 +99,6 @@ func (m *Map) Stored() []*Entry {
 	all := m.stored
 	m.stored = nil
 	return all
-}
-
-// Shared returns all shared entries, including tombstones, in stamp order.
-func (m *Map) Shared() []*Entry { return m.entries(func(*Entry) bool { return true }) }
-
-// entries returns the shared entries for which the predicate is true, in stamp order.
-func (m *Map) entries(which func(*Entry) bool) (all []*Entry) {
-	for _, it := range m.items { // in any order
-		if it.shared != nil && which(it.shared) {
-			all = append(all, it.shared)
-		}
-	}
-	return sortByStamp(all)
 }
 
 // sorted returns an owner's entries in stamp order. o may be nil.
@@ -210,18 +212,6 @@ func (it *item) boundTo(id zre.ID) *Entry {
 	return nil
 }
 
-// Keys returns the keys that have a value and begin with prefix, sorted.
-func (m *Map) Keys(prefix string) []string {
-	var keys []string
-	for key, it := range m.items { // in any order
-		if strings.HasPrefix(key, prefix) && it.best() != nil {
-			keys = append(keys, key)
-		}
-	}
-	slices.Sort(keys)
-	return keys
-}
-
 func (m *Map) owner(id zre.ID) *owner {
 	o := m.owners[id]
 	if o == nil {
@@ -268,13 +258,16 @@ func (m *Map) place(it *item, e *Entry) {
 	if e.Bound {
 		o := m.owner(e.Stamp.Writer)
 		o.entries[e.Key] = e
+		if e.deleted {
+			o.addDeleted(e)
+		}
 		o.bytes += e.size()
 		m.boundBytes += e.size()
 		it.bound = append(it.bound, e)
 		return
 	}
 	it.shared = e
-	m.uncounted = true
+	m.uncounted.add(it, len(m.items))
 	m.bytes += e.size()
 	if m.keep {
 		m.stored = append(m.stored, e)
@@ -291,6 +284,7 @@ func (m *Map) release(it *item, e *Entry) {
 	if e.Bound {
 		o := m.owner(e.Stamp.Writer)
 		delete(o.entries, e.Key)
+		o.removeDeleted(e.Key)
 		o.bytes -= e.size()
 		m.boundBytes -= e.size()
 		it.bound = slices.DeleteFunc(it.bound, func(other *Entry) bool { return other == e })

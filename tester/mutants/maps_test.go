@@ -21,7 +21,7 @@ var mapMutants = []scripted{
 		"map-ttl-untold", "Watch and Get agree", "shared/engine/Map.replace",
 		`if after != before {`, `if after != before && after != nil {`, "shared/engine.TestMembersAgree",
 	}, {
-		"map-bound-untold", "a newcomer gets the bound entries of all members", "shared/engine/Map.Differing",
+		"map-bound-untold", "a newcomer gets the bound entries of all members", "shared/engine/Map.ListDiffering",
 		`own := owners[id].sorted()`, `var own []*Entry`, "shared.TestOpenHasAllBoundEntries",
 	}, {
 		"map-clocks-ignored", "a map follows the clocks of the majority", "shared/engine/Map.setTime",

@@ -127,15 +127,13 @@ func (p *member) forgetSent(now mono.Time) {
 
 const withheldStart = engine.Magic + " WITHHELD "
 
-// withhold removes the entries that the caller would reject from a response. It removes none for a
-// caller without a roster, which rejects nothing and would mistake the rest for the whole map.
-func (m *Machine) withhold(q *Question, entries []*engine.Entry) []*engine.Entry {
-	if !q.HasRules || m.own.Keeps() {
-		return entries
-	}
-	allowed := slices.DeleteFunc(entries, func(e *engine.Entry) bool { return !m.own.Writes(e.Key) })
+// withhold removes the entries that the caller would reject from the response of a member with these rights
+// and digests. It is not for a caller without a roster, which rejects nothing and would mistake the rest for
+// the whole map.
+func (q *Question) withhold(entries []*engine.Entry, rights Rights, own *digests) []*engine.Entry {
+	allowed := slices.DeleteFunc(entries, func(e *engine.Entry) bool { return !rights.Writes(e.Key) })
 	if len(allowed) < len(entries) {
-		q.Last = wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "WITHHELD", m.own.Summary()), m.ownDigests()[:])
+		q.Last = wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "WITHHELD", rights.Summary()), own[:])
 	}
 	return allowed
 }

@@ -96,7 +96,7 @@ func TestOnlyLaterAnswersLeaveOutWhatIsBeingPut(t *testing.T) {
 	}{{2, false}, {2, true}, {1, false}, {1, true}} {
 		q := &Question{Caller: sender(ann), TakesPut: true, Last: []byte("digests"), difference: new(digests)}
 		m.Asked(s.now, q)
-		entries, _ := m.Answer(q)
+		entries, _ := m.Answer(q, neverPause)
 		m.Served(q, c.complete)
 		wantEqual(t, "entries", len(entries), c.entries)
 		wantEqual(t, "the answer is summarized", [2]bool{q.Last != nil, q.difference != nil}, [2]bool{c.entries == 2, c.entries == 2})

@@ -88,7 +88,9 @@ func (m *Machine) Err() error { return m.err }
 func (m *Machine) Get(key string) *engine.Entry { return m.content.Get(key) }
 
 // Keys returns the keys that have a value and begin with prefix, sorted.
-func (m *Machine) Keys(prefix string) []string { return m.content.Keys(prefix) }
+func (m *Machine) Keys(prefix string, pause engine.Pause) []string {
+	return m.content.ListKeys(prefix, pause)
+}
 
 // Len returns the number of keys, including deleted ones.
 func (m *Machine) Len() int { return m.content.Len() }

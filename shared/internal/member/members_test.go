@@ -94,7 +94,7 @@ func TestNewPermissionsInvalidateEarlierResponses(t *testing.T) {
 
 	// The rules also apply to the rest of the answer of a member that has left.
 	s = opened(t, "quiet | rules ANN keep m | joins ANN | tells ANN complete | leaves ANN | rules BOB keep m | sends ANN a=v")
-	wantEqual(t, "keys", s.m.Keys(""), nil)
+	wantEqual(t, "keys", s.m.Keys("", neverPause), nil)
 }
 
 func TestTheLossOfKeepIsLoggedOnce(t *testing.T) {
@@ -106,7 +106,7 @@ func TestAnAnswerEndsWithWhatWasWithheld(t *testing.T) {
 	for rules, withheld := range map[string]bool{"SELF write m/a": true, "SELF write m/a, m/b": false, "SELF keep m": false} {
 		s := opened(t, "set a v | set b v | rules "+rules)
 		q := &Question{Caller: sender(ann), HasRules: true}
-		_, err := s.m.Answer(q)
+		_, err := s.m.Answer(q, neverPause)
 		wantEqual(t, "error", err, nil)
 		wantEqual(t, rules, q.Last != nil, withheld)
 		if !withheld {
@@ -128,7 +128,7 @@ func TestOnlySharedEntriesMakeADifference(t *testing.T) {
 	s = newScript(t)
 	s.m = New(Config{ID: self, Wall: epoch, Limits: engine.Limits{Entries: 1}})
 	s.run("rules ANN keep m | start | joins ANN | sends ANN a=v | sends ANN b=v | sends ANN c=v | done sync ANN")
-	wantEqual(t, "keys", s.m.Keys(""), []string{"a", "b"})
+	wantEqual(t, "keys", s.m.Keys("", neverPause), []string{"a", "b"})
 	wantEqual(t, "difference of a full map", s.m.members[ann].difference, nil)
 }
 
@@ -149,7 +149,7 @@ func TestOnlyMembersWithoutARosterGetEachDifferenceOnce(t *testing.T) {
 		ask := func() int {
 			q := &Question{Caller: sender(ann), Digests: make([]byte, len(digests{})), HasRules: c.hasRules}
 			s.m.Asked(s.now, q)
-			entries, _ := s.m.Answer(q)
+			entries, _ := s.m.Answer(q, neverPause)
 			s.m.Served(q, c.complete)
 			return len(entries)
 		}
@@ -183,13 +183,13 @@ func TestAStoppedMemberIgnoresInputs(t *testing.T) {
 	s := play(t, "file | start | wait 2s | set t v 1m | joins ANN | tells ANN complete | stop")
 	s.want("sends ANN a=v | shouts ANN b=v | joins BOB | rules ANN keep m | clock 1h | close | stop | broken sync ANN | leaves ANN", "")
 	wantEqual(t, "members", s.m.Members()+len(s.m.members)+len(s.m.former), 0)
-	wantEqual(t, "keys", s.m.Keys(""), []string{"t"})
+	wantEqual(t, "keys", s.m.Keys("", neverPause), []string{"t"})
 	wantEqual(t, "the end of a call counts", s.m.interrupted, false)
 	wantEqual(t, "clock", s.m.wall(s.now), epoch+2000)
 	s.want("flushes by-script | written | flushed", "flush | phase closed")
 	wantEqual(t, "deadline", s.m.Next(), mono.Never)
 	s.want("wait 1h", "")
-	wantEqual(t, "keys after their TTL", s.m.Keys(""), []string{"t"})
+	wantEqual(t, "keys after their TTL", s.m.Keys("", neverPause), []string{"t"})
 }
 
 func TestTheClocksOfKeepersGiveTheTimeOfTheMap(t *testing.T) {
@@ -263,3 +263,5 @@ func TestTheClockInAnAnswerCounts(t *testing.T) {
 	s.m.Piece(s.now, s.call("sync", "ANN"), state{word: stateComplete, clock: epoch + 3_600_000}.encode())
 	s.want("set a v", "change: a=v@1h0m0s | shout a=v@1h0m0s")
 }
+
+func neverPause(work func()) { work() }

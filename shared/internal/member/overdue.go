@@ -140,6 +140,7 @@ func (m *Machine) Overdue(q *Question) (pieces [][]byte) {
 	if len(q.Digests) == 0 || q.waited || q.member != nil && q.member.served {
 		return nil
 	}
+	q.Listed += len(m.overdue.keys)
 	for _, k := range m.overdue.sorted() {
 		if q.HasRules && !m.own.Writes(k.ended.Key) {
 			continue

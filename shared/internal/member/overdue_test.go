@@ -25,7 +25,7 @@ func overdueKeys(m *Machine) string {
 func TestTheLastRecordOfAKeyDecidesWhetherItIsOverdue(t *testing.T) {
 	s := play(t, "file e"+overdueRecord+" b"+overdueRecord+" b=new@-1h c=old@-3h c"+overdueRecord+" a=v@-1h,ttl=1h,left=1h/-1h d"+overdueRecord)
 	wantEqual(t, "overdue", overdueKeys(s.m), "a c d e")
-	wantEqual(t, "keys", s.m.Keys(""), []string{"b"})
+	wantEqual(t, "keys", s.m.Keys("", neverPause), []string{"b"})
 	wantEqual(t, "stored entries", len(s.m.content.Shared()), 1)
 }
 
@@ -43,7 +43,7 @@ func TestAnOlderValueEndsAnOverdueKeyOnlyAfterTheOpening(t *testing.T) {
 	s.run("tells ANN complete | done sync ANN")
 	wantEqual(t, "when open", overdueKeys(s.m), "b c")
 	s.run("shouts BOB b=old@-3h")
-	wantEqual(t, "keys", s.m.Keys(""), nil)
+	wantEqual(t, "keys", s.m.Keys("", neverPause), nil)
 	wantEqual(t, "after another older value", overdueKeys(s.m), "c")
 	s.run("shouts ANN c=v@-2h,by=SELF,ttl=3h")
 	wantEqual(t, "when a member still has the value", overdueKeys(s.m), "")

@@ -182,7 +182,7 @@ func (s *script) ask(caller zre.ID, features []string) {
 }
 
 func (s *script) answer(q *Question) {
-	entries, err := s.m.Answer(q)
+	entries, err := s.m.Answer(q, neverPause)
 	s.m.Served(q, err == nil)
 	if err != nil {
 		s.say("fail %s: %v", q.Caller.ID, err)

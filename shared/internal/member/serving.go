@@ -24,6 +24,8 @@ type Question struct {
 	HasRules   bool // the caller has a roster, and understands WITHHELD
 
 	Last []byte // set by Answer: the piece that follows the entries, if there is one
+	// Visited and Listed count the keys that Answer and Overdue have looked at, and those that they have sorted.
+	Visited, Listed int
 
 	member     *member  // nil if the caller is not a member
 	waited     bool     // the caller was told stateWaiting
@@ -94,15 +96,24 @@ func (m *Machine) release() {
 
 // Answer returns the entries that the caller lacks, and perhaps some more. A caller that was told
 // to wait gets no entries: its digests are outdated, so it asks again.
-func (m *Machine) Answer(q *Question) (entries []*engine.Entry, err error) {
+func (m *Machine) Answer(q *Question, pause engine.Pause) (entries []*engine.Entry, err error) {
 	if m.phase != Opening && !m.trusted {
 		return nil, ErrNeverComplete
 	}
 	if q.waited {
 		return nil, nil
 	}
-	entries, err = m.content.Differing(m.unanswered(q))
-	entries = m.withhold(q, entries)
+	// WITHHELD must not cover an entry that arrives during a pause, and that the listing may miss.
+	var before *digests
+	if q.HasRules && !m.own.Keeps() {
+		before = m.ownDigests()
+	}
+	entries, q.Visited, err = m.content.ListDiffering(m.unanswered(q), pause)
+	q.Listed = len(entries)
+	if before != nil {
+		rights := m.own
+		pause(func() { entries = q.withhold(entries, rights, before) })
+	}
 	if p := q.member; p != nil && p.served && p.large.bytes > 0 {
 		entries = slices.DeleteFunc(entries, p.large.has) // These are being sent by put.
 		q.Last = nil                                      // The digests in WITHHELD include them.

@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -96,7 +98,9 @@ type Chat struct {
 	devices    []*linkedDevice // of all seats, oldest first
 	drafts     []draft
 	syncQueue  []syncTask
-	syncing    bool // a task has left syncQueue, and may still be running
+	syncing    bool            // a task has left syncQueue, and may still be running
+	work       fairshare.Meter // of the answers to requests for history
+	workClock  alarm.Clock
 	outbox     outbox
 	clones     cloneWatch
 	noticed    map[string][]string // the topics of noticeOnce, by format
@@ -166,7 +170,8 @@ func newChat(cluster string, opt Options) *Chat {
 		peers:       map[zyre.ID]*peer{},
 		contacts:    map[zyre.ID]*contact{},
 		guests:      map[string]*Seat{},
-		lookalikes:  lookalikes{isStale: true},
+		lookalikes:  newLookalikes(),
+		workClock:   alarm.StartClock(),
 		outbox:      newOutbox(),
 		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
 		noticed:     map[string][]string{},
@@ -224,7 +229,7 @@ func (c *Chat) begin() (err error) {
 	c.profileChanged()
 	c.mu.Unlock()
 	handlers := map[string]service.Handler{
-		"": c.serveWhisper, ".days": service.Func(c.serveDays), ".fetch": c.serveFetch, ".file": c.serveFile,
+		"": c.serveWhisper, ".days": c.serveDays, ".fetch": c.serveFetch, ".file": c.serveFile,
 	}
 	serve := func(ctx context.Context, r *service.Request) ([]byte, error) {
 		return handlers[strings.TrimPrefix(r.Name, c.serviceName)](ctx, r)

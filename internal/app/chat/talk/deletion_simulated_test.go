@@ -243,8 +243,10 @@ func (o *deletingOffice) check() {
 
 // daysToFetch returns how many days the next sync with another chat would request.
 func (d *desk) daysToFetch(from *desk) int {
-	theirs, err := from.current().serveDays(d.t.Context(), FirstRoom)
-	d.must(err)
+	other := from.current()
+	other.mu.Lock()
+	theirs := other.room(FirstRoom).days()
+	other.mu.Unlock()
 	c := d.current()
 	c.mu.Lock()
 	p := c.peers[from.current().node.ID()]

@@ -103,10 +103,8 @@ func (e *entry) wasSentTo(p *peer) bool {
 // withFile returns the entries that refer to a file. The caller must hold mu.
 func (c *Chat) withFile(sum string) (entries []*entry) {
 	for _, r := range c.rooms {
-		for _, e := range r.entries {
-			if e.File.SHA256 == sum {
-				entries = append(entries, e)
-			}
+		if same := r.byFile[sum]; same != nil {
+			entries = append(entries, same.entries...)
 		}
 	}
 	return entries

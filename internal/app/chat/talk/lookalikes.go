@@ -18,8 +18,6 @@ const (
 	linePrefixes = "*»─●○"
 	// minTag is the minimum number of digits in Who.Tag.
 	minTag = 6
-	// maxCachedTags limits lookalikes.tags, because peers choose the names in the history.
-	maxCachedTags = 4096
 )
 
 // isInvisible reports whether r has no glyph of its own, although it is not a space.
@@ -139,69 +137,3 @@ func QuoteName(name string) string {
 }
 
 func couldEndQuotes(r rune) bool { return r == '\\' || outline(string(r)) == outline(`"`) }
-
-// lookalikes indexes the people at this chat and at its peers by the appearance of their names.
-type lookalikes struct {
-	isStale bool
-	byKey   map[string][]Address // by the skeletons of Who.String
-	tags    map[Who]string       // cached results of Chat.tag
-}
-
-// indexLookalikes rebuilds the index. The caller must hold mu.
-func (c *Chat) indexLookalikes() {
-	people := []Who{c.host.who()}
-	for _, guest := range c.guests {
-		people = append(people, guest.who())
-	}
-	for _, p := range c.peers {
-		for _, person := range withGuests(nil, Person{Who: p.who()}, p.guests) {
-			people = append(people, person.Who)
-		}
-	}
-	c.lookalikes = lookalikes{byKey: map[string][]Address{}, tags: map[Who]string{}}
-	for _, w := range people {
-		for _, key := range skeletons(c.withMarks(w).String()) {
-			c.lookalikes.byKey[key] = append(c.lookalikes.byKey[key], w.Address)
-		}
-	}
-}
-
-// tag returns Who.Tag for the result of withMarks. The caller must hold mu.
-func (c *Chat) tag(w Who) string {
-	if c.lookalikes.isStale {
-		c.indexLookalikes()
-	}
-	if w.IsAuthenticated() || c.lookalikes.tags == nil {
-		return ""
-	}
-	if tag, ok := c.lookalikes.tags[w]; ok {
-		return tag
-	}
-	var others []Address
-	for _, key := range skeletons(w.String()) {
-		others = append(others, c.lookalikes.byKey[key]...)
-	}
-	if len(c.lookalikes.tags) >= maxCachedTags {
-		clear(c.lookalikes.tags)
-	}
-	c.lookalikes.tags[w] = distinctPrefix(w.Address, others)
-	return c.lookalikes.tags[w]
-}
-
-// distinctPrefix returns the shortest prefix of an ID that distinguishes it from the other addresses, or ""
-// if there are none. A fixed length would not do, because peers choose their own IDs and those of their guests.
-func distinctPrefix(a Address, others []Address) string {
-	full := func(a Address) string { return strings.ToUpper(a.ID() + "@" + a.Node.String()) }
-	own := full(a)
-	length := 0
-	for _, other := range others {
-		if other == a {
-			continue
-		}
-		length = max(length, minTag)
-		for theirs := full(other); length < len(own) && strings.HasPrefix(theirs, own[:length]); {
-			length++
-		}
-	}
-	return own[:length]
-}

@@ -82,10 +82,10 @@ func TestLookalikesGetDistinctTags(t *testing.T) {
 	f.handle(&zyre.Event{Kind: zyre.Exit, Peer: carolID})
 	wantEqual(t, "alone again", tags(), "")
 	wantEqual(t, "namesake of the host", f.forDisplay(Who{Address: Address{Node: bobID}, Name: "ann"}).Tag, "B00000")
-	for i := range maxCachedTags {
+	for i := range 2 * maxCachedTags {
 		f.forDisplay(Who{Name: fmt.Sprint(i)})
 	}
-	wantEqual(t, "cached tags", len(f.lookalikes.tags), 2)
+	wantEqual(t, "the cache is limited", len(f.lookalikes.keys) <= maxCachedTags+1+MaxGuests, true)
 }
 
 func TestACopiedGuestIsDistinguishedByItsNode(t *testing.T) {

@@ -120,7 +120,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 	c.hasAuthenticatedNames = c.hasAuthenticatedNames || p.member != ""
 	c.peers[p.id] = p
 	c.resumeWhispered(p.id)
-	c.lookalikes.isStale = true
+	c.lookalikes.stalePeers[p.id] = true
 	c.remember(p)
 	c.presenceDue.raise()
 	return p
@@ -130,6 +130,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 func (c *Chat) exited(p *peer, reason string) {
 	c.remember(p)
 	delete(c.peers, p.id)
+	c.lookalikes.removePeer(p.id)
 	// After a timeout the process may still be running, and can reconnect with the same ID.
 	hasTerminated := reason == zyre.ReasonGoodbye || reason == zyre.ReasonRefused
 	if hasTerminated && !p.isPersistent {
@@ -189,6 +190,7 @@ func (c *Chat) receivePresence(p *peer, in *presence) {
 	for _, name := range c.joined {
 		c.room(name).learnTime(in.Rooms[name], c.now())
 	}
+	c.lookalikes.stalePeers[p.id] = true
 	c.remember(p)
 	c.emit(Event{Kind: PeopleChanged})
 }

@@ -106,13 +106,14 @@ type quota struct {
 type room struct {
 	sortedEntries
 	byID     map[digest]*entry
+	byFile   map[string]*sortedEntries // the attachments, by digest
 	quotas   map[string]*quota
 	plain    plainIndex
 	peerTime timeSample // the time of the room, as reported by a peer
 }
 
 func newRoom() *room {
-	return &room{byID: map[digest]*entry{}, quotas: map[string]*quota{}, plain: newPlainIndex()}
+	return &room{byID: map[digest]*entry{}, byFile: map[string]*sortedEntries{}, quotas: map[string]*quota{}, plain: newPlainIndex()}
 }
 
 // put adds a new entry without enforcing the limits.
@@ -127,6 +128,12 @@ func (r *room) put(e *entry) {
 	if len(e.Signer) > 0 && !e.Outgoing && !e.isDeletion() {
 		r.quotas[key].unverified[e] = true
 	}
+	if sum := e.File.SHA256; sum != "" {
+		if r.byFile[sum] == nil {
+			r.byFile[sum] = new(sortedEntries)
+		}
+		r.byFile[sum].insert(e)
+	}
 	r.plain.add(e)
 }
 
@@ -138,6 +145,12 @@ func (r *room) drop(e *entry) {
 	delete(r.quotas[key].unverified, e)
 	if len(r.quotas[key].entries) == 0 {
 		delete(r.quotas, key)
+	}
+	if same := r.byFile[e.File.SHA256]; same != nil {
+		same.remove(e)
+		if len(same.entries) == 0 {
+			delete(r.byFile, e.File.SHA256)
+		}
 	}
 	r.plain.remove(e)
 }

@@ -307,14 +307,26 @@ func (c *Chat) sharedRoom(name string) (*room, error) {
 	return c.room(name), nil
 }
 
-func (c *Chat) serveDays(_ context.Context, name string) (map[int64]digest, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	r, err := c.sharedRoom(name)
-	if err != nil {
-		return nil, err
+func (c *Chat) serveDays(ctx context.Context, call *service.Request) ([]byte, error) {
+	var name string
+	if json.Unmarshal(call.Body, &name) != nil {
+		return nil, service.Fail(400, "malformed history request")
 	}
-	return r.days(), nil
+	var days map[int64]digest
+	var refused error
+	err := c.workFor(ctx, call, func() time.Duration {
+		var r *room
+		r, refused = c.sharedRoom(name)
+		if refused != nil {
+			return 0
+		}
+		days = r.days()
+		return time.Duration(len(r.entries))*entryTime + time.Duration(len(days))*dayTime
+	})
+	if err != nil || refused != nil {
+		return nil, cmp.Or(err, refused)
+	}
+	return encode(days), nil
 }
 
 func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, error) {
@@ -327,15 +339,22 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 		have[string(id)] = true
 	}
 	var entries []*entry
-	c.mu.Lock()
-	r, err := c.sharedRoom(request.Room)
-	if err == nil {
+	var refused error
+	err := c.workFor(ctx, call, func() time.Duration {
+		var r *room
+		r, refused = c.sharedRoom(request.Room)
+		if refused != nil {
+			return 0
+		}
 		entries = r.ofDay(request.Day)
+		if c.lacks(call.Caller, flagDelete) {
+			entries = slices.DeleteFunc(entries, (*entry).isDeletion)
+		}
+		return time.Duration(cap(entries)) * entryTime // includes those that were left out
+	})
+	if err != nil || refused != nil {
+		return nil, cmp.Or(err, refused)
 	}
-	if c.lacks(call.Caller, flagDelete) {
-		entries = slices.DeleteFunc(entries, (*entry).isDeletion)
-	}
-	c.mu.Unlock()
 	var piece []byte
 	for _, e := range slices.Backward(entries) { // safe without mu: these fields never change
 		if have[string(e.ID[:shortIDBytes])] {
@@ -350,5 +369,5 @@ func (c *Chat) serveFetch(ctx context.Context, call *service.Request) ([]byte, e
 			piece = piece[:0]
 		}
 	}
-	return piece, err
+	return piece, nil
 }

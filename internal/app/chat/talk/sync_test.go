@@ -19,7 +19,7 @@ func TestOnlyJoinedRoomsWithHistoryAreServed(t *testing.T) {
 	f.must(f.Leave("TEA"))
 	check := func(room string, want int) {
 		t.Helper()
-		_, err := f.serveDays(t.Context(), room)
+		_, err := f.serveDays(t.Context(), &service.Request{Body: encode(room)})
 		wantEqual(t, "days of "+room, codeOf(err), want)
 		request := fetchRequest{Room: room, Day: f.clock.UnixMicro() / dayLength}
 		body, err := f.serveFetch(t.Context(), &service.Request{Body: encode(request)})

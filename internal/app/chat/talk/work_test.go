@@ -1,0 +1,68 @@
+package talk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestRequestsForHistoryAreChargedToTheirKey(t *testing.T) {
+	f := newFixture(t)
+	f.must(f.host.Say(t.Context(), FirstRoom, "hello"))
+	day := f.room(FirstRoom).entries[0].SortKey / dayLength
+	greedy := curve.Key{1}
+	f.work.Charge(f.workClock.Now(), fairshare.OwnerAt(greedy, ""), time.Hour)
+	for name, endpoint := range map[string]struct {
+		serve service.Handler
+		body  []byte
+	}{
+		"days":  {f.serveDays, encode(FirstRoom)},
+		"fetch": {f.serveFetch, encode(fetchRequest{Room: FirstRoom, Day: day})},
+	} {
+		before := fairshare.Charged()
+		_, err := endpoint.serve(t.Context(), &service.Request{Body: endpoint.body, CallerKey: curve.Key{2}})
+		f.must(err)
+		wantEqual(t, name+" is charged", fairshare.Charged() > before, true)
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+		_, err = endpoint.serve(ctx, &service.Request{Body: endpoint.body, CallerKey: greedy})
+		cancel()
+		wantEqual(t, name+" waits for the budget", errors.Is(err, context.DeadlineExceeded), true)
+	}
+}
+
+func TestAPeerDoesNotMakeAChatCompareTheNamesOfOthersAgain(t *testing.T) {
+	f := newFixture(t)
+	for i := range 100 {
+		f.enter(zyre.ID{1, byte(i)}, fmt.Sprint("user ", i))
+	}
+	f.enter(bobID, "bob", version)
+	clear(f.lookalikes.keys)
+	f.receive(bobID, packet{Presence: &presence{Name: "robert"}})
+	f.handle(&zyre.Event{Kind: zyre.Join, Peer: bobID, Group: "TEA"})
+	f.handle(&zyre.Event{Kind: zyre.Leave, Peer: bobID, Group: "TEA"})
+	wantEqual(t, "names whose skeletons were computed", len(f.lookalikes.keys), 2) // the host's and robert's
+}
+
+func TestAttachmentsAreFoundUntilTheyAreDropped(t *testing.T) {
+	f := newFixture(t)
+	r := f.room(FirstRoom)
+	file := File{Name: "a", SHA256: miaID + tomID}
+	first := &entry{ID: digest{1}, record: record{File: file}}
+	second := &entry{ID: digest{2}, record: record{File: file}}
+	r.put(second)
+	r.put(&entry{ID: digest{3}})
+	r.put(first)
+	wantEqual(t, "entries", len(f.withFile(file.SHA256)), 2)
+	wantEqual(t, "the oldest is first", f.withFile(file.SHA256)[0] == first, true)
+	r.drop(first)
+	r.drop(second)
+	wantEqual(t, "indexed files", len(r.byFile), 0)
+}

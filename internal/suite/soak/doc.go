@@ -40,8 +40,9 @@
 // has a valid key and no permissions. A proxy decrypts that member's connections. It announces extreme
 // limits and headers, mutates the member's own messages, and injects mutations of messages that an honest
 // host has sent. Streams are mutated only as ciphertext. Nothing may panic, even in a callback, the heap
-// must stay small, and the layers must keep their guarantees. The test runs two seeds by default, and
-// eight in a long run. To run more:
+// must stay small, and the layers must keep their guarantees. With odd seeds, the member then repeats searches
+// of retained values and of a map from several nodes, and the counted work must stay within the budget of its
+// key. The test runs two seeds by default, and eight in a long run. To run more:
 //
 //	go test ./internal/suite/soak -run HostileMember -hostile-seeds 100 -cpu 1 -timeout 1h
 //

@@ -64,8 +64,8 @@ type siege struct {
 
 // TestHostileMember runs all layers on three honest hosts, beside a member that has a valid key and no
 // permissions. That member announces extreme limits and headers, and sends mutations of real messages.
-// Nothing may panic, the heap must stay small, and the layers must keep the guarantees of a world
-// without faults.
+// With odd seeds, it also repeats expensive searches. Nothing may panic, the heap and the work must stay
+// small, and the layers must keep the guarantees of a world without faults.
 func TestHostileMember(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*hostileSeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -134,6 +134,9 @@ func (s *siege) play() {
 		} else {
 			host.Kill()
 		}
+	}
+	if s.seed%2 == 1 {
+		s.checkWork()
 	}
 	s.settle()
 	if most-before > maxHeapGrowth {

@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/searchtext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -138,10 +140,23 @@ func entryOf(e *store.Entry) entry {
 		Key: e.Place.String(), Time: milli(e), Node: e.Node.String(), Name: e.Name, Level: e.Level, Event: e.Event,
 		Group: e.Group, Text: e.Text, Attrs: e.Attrs, Replayed: e.Replayed, Cut: e.Cut,
 	}
+	if e.Event == zrelog.Text {
+		out.Text = searchtext.WithoutEscapes(e.Text)
+		out.Attrs = withPlainReason(e.Attrs)
+	}
 	if !e.Peer.IsZero() {
 		out.Peer = e.Peer.String()
 	}
 	return out
+}
+
+// withPlainReason removes the color codes from the only attribute that the page shows.
+func withPlainReason(attrs map[string]any) map[string]any {
+	if reason, ok := attrs[zrelog.AttrReason].(string); ok {
+		attrs = maps.Clone(attrs)
+		attrs[zrelog.AttrReason] = searchtext.WithoutEscapes(reason)
+	}
+	return attrs
 }
 
 // maxEntries is the maximum number of entries in a response.

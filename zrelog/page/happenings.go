@@ -9,8 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/unicode/norm"
-
+	"github.com/zyremesh/go-zyre/internal/text/searchtext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/story"
@@ -70,9 +69,6 @@ func span(r *http.Request) (from, to time.Time, err error) {
 	return from, to, err
 }
 
-// plain lower-cases and NFKC-normalizes text. The page does the same with names.
-func plain(text string) string { return strings.ToLower(norm.NFKC.String(text)) }
-
 // happenings serves the merged events, newest first.
 func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 	p.answer(w, r, func(ctx context.Context) (any, error) {
@@ -80,7 +76,7 @@ func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 		if err != nil {
 			return nil, err
 		}
-		only, text := r.FormValue("only"), plain(strings.TrimSpace(r.FormValue("text")))
+		only, text := r.FormValue("only"), searchtext.Fold(strings.TrimSpace(r.FormValue("text")))
 		out := struct {
 			Happenings []happening `json:"happenings"`
 			More       bool        `json:"more"`
@@ -91,7 +87,7 @@ func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 				if at < from.UnixMilli() || at > to.UnixMilli() || only == "problems" && !row.Problem() || only == "log" && row.Kind != story.Line {
 					continue
 				}
-				if text != "" && !strings.Contains(plain(row.Who()+row.What()+" "+strings.Join(row.Names, " ")), text) {
+				if text != "" && !strings.Contains(searchtext.Fold(row.Who()+row.What()+" "+strings.Join(row.Names, " ")), text) {
 					continue
 				}
 				if out.More = len(out.Happenings) == maxHappenings; out.More {

@@ -33,9 +33,9 @@ type Filter struct {
 	// Level is the least severe level to include, so Warning includes Error. Zero selects all
 	// levels.
 	Level zrelog.Level
-	// Text contains words that must all occur in the record's text or attributes, ignoring case. A
-	// trailing * makes a word match as a prefix. In Chinese, Japanese and other scripts without
-	// spaces, parts of words also match. See Terms.
+	// Text contains words that must all occur in the record's text or attributes, ignoring case,
+	// accents and color codes. A trailing * makes a word match as a prefix. In Chinese, Japanese and
+	// other scripts without spaces, parts of words also match. See Terms.
 	Text string
 
 	// Oldest sorts the oldest records first, instead of the newest. Records in the same microsecond

@@ -22,13 +22,15 @@ func TestWords(t *testing.T) {
 		"...":                         "",
 		"Hello, World":                " hello world",
 		"a.b-c_d":                     " a b c d",
-		"ÉTÉ 2026":                    " été 2026",
-		"e\u0301te\u0301":             " été", // a combining accent is composed with its letter
+		"ÉTÉ 2026":                    " ete 2026",
+		"e\u0301te\u0301":             " ete",
+		"\x1b[31mFA\x1b[1mTAL\x1b[0m": " fatal",
 		"İ":                           " i",
 		"bad \xff\xfe bytes":          " bad bytes",
 		"日本 語":                        " 日本 本 語",
 		"ﾃｽﾄ２v日本語で":                   " テス スト ト 2v 日本 本語 語で で",
-		strings.Repeat("é", 70) + "a": " " + strings.Repeat("é", 64),
+		strings.Repeat("é", 70) + "a": " " + strings.Repeat("e", 70) + "a",
+		strings.Repeat("я", 70) + "a": " " + strings.Repeat("я", 64),
 	} {
 		if got := string(store.AppendWords(nil, text)); got != want {
 			t.Errorf("%q has %q, want %q", text, got, want)
@@ -37,6 +39,20 @@ func TestWords(t *testing.T) {
 	want := []store.Term{{Word: "conn", Prefix: true}, {Word: "ref"}, {Word: "x"}}
 	if got := store.Terms("Conn* ref *x ***"); !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, want %+v", got, want)
+	}
+}
+
+// Release 0.4.0 indexed words with their accents, and split them at invisible characters.
+func TestIndexHasTheFormsOfEarlierReleases(t *testing.T) {
+	for text, want := range map[string]string{
+		"disk":           "((disk))",
+		"Küche":          "((kuche)|(küche)|(ku\u0308che))",
+		"Straße":         "((strasse)|(straße))",
+		"soft\u00adware": "((software)|(soft&ware))",
+	} {
+		if got := store.Expression(store.Terms(text), "&", "|", func(t store.Term) string { return t.Word }); got != want {
+			t.Errorf("%q is looked up as %q, want %q", text, got, want)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/zyremesh/go-zyre/internal/text/searchtext"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -19,52 +21,69 @@ const maxWord = 128
 
 // Term is one word of a search.
 type Term struct {
-	Word   string // in lower case
+	Word   string // in lower case, without accents
 	Prefix bool   // also matches longer words that begin with Word
+
+	typed string // with its accents, as release 0.4.0 and earlier indexed it; empty if it has none
 }
 
 // Terms splits a search string into words. A word consists of letters, digits and combining marks;
-// all other characters are separators, as in records.
+// all other visible characters are separators, as in records.
 func Terms(text string) []Term {
 	var terms []Term
-	text = normalize(text)
+	isSeparator := func(r rune) bool { return !isWordPart(r) && !searchtext.IsInvisible(r) }
+	text = normalize(searchtext.WithoutEscapes(text))
 	for text != "" {
-		var word []byte
-		if word, text = nextWord(nil, text); len(word) > maxWord {
-			word = bytes.ToValidUTF8(word[:maxWord], nil)
+		text = strings.TrimLeftFunc(text, isSeparator)
+		end := strings.IndexFunc(text, isSeparator)
+		if end < 0 {
+			end = len(text)
 		}
-		if len(word) > 0 {
-			terms = append(terms, Term{string(word), strings.HasPrefix(text, "*")})
+		typed := strings.ToLower(text[:end])
+		text = text[end:]
+		word, _ := nextWord(nil, searchtext.Fold(typed))
+		term := Term{Word: truncated(string(word)), Prefix: strings.HasPrefix(text, "*")}
+		if typed = truncated(typed); typed != term.Word {
+			term.typed = typed
+		}
+		if term.Word != "" {
+			terms = append(terms, term)
 		}
 	}
 	return terms
 }
 
+func truncated(word string) string { return strings.ToValidUTF8(word[:min(len(word), maxWord)], "") }
+
 // Index returns the alternative lists of words to look up in an index; a record matches if it
 // contains all words of any list. The first list is for records written by this version, and the
 // others are for earlier releases.
 func (t Term) Index() [][]Term {
-	today, unspaced := t.split()
+	today, unspaced := t.split(AppendWords(nil, t.Word))
 	all := [][]Term{today}
-	if unspaced {
-		all = append(all, []Term{{t.Word, true}})
+	typed := cmp.Or(t.typed, t.Word)
+	if accented, _ := t.split(appendWords(nil, typed)); len(accented) > 0 && !slices.Equal(accented, today) {
+		all = append(all, accented)
 	}
-	if apart := norm.NFD.String(t.Word); apart != t.Word {
-		all = append(all, []Term{{apart, t.Prefix || unspaced}})
+	if unspaced {
+		all = append(all, []Term{{Word: typed, Prefix: true}})
+	}
+	if apart := norm.NFD.String(typed); apart != typed {
+		all = append(all, []Term{{Word: apart, Prefix: t.Prefix || unspaced}})
 	}
 	return all
 }
 
-// split returns the words that AppendWords produces for t, and whether t contains a script without
+// split converts the tokenized form of t to terms, and reports whether it contains a script without
 // spaces.
-func (t Term) split() (words []Term, unspaced bool) {
+func (t Term) split(tokenized []byte) (words []Term, unspaced bool) {
 	before := ""
-	for word := range strings.FieldsSeq(string(AppendWords(nil, t.Word))) {
+	for word := range strings.FieldsSeq(string(tokenized)) {
 		first, size := utf8.DecodeRuneInString(word)
 		alone := isUnspaced(first) && size == len(word)
 		unspaced = unspaced || isUnspaced(first)
 		if !alone || !strings.HasSuffix(before, word) { // otherwise the previous bigram covers it
-			words = append(words, Term{word, alone})
+			words = append(words, Term{Word: word, Prefix: alone})
 		}
 		before = word
 	}
@@ -76,7 +95,7 @@ func (t Term) split() (words []Term, unspaced bool) {
 
 // In reports whether words, the result of AppendRecord, contain t.
 func (t Term) In(words []byte) bool {
-	split, _ := t.split()
+	split, _ := t.split(AppendWords(nil, t.Word))
 	return !slices.ContainsFunc(split, func(w Term) bool {
 		for rest, word := words, " "+w.Word; ; {
 			i := bytes.Index(rest, []byte(word))
@@ -111,15 +130,19 @@ func Expression(terms []Term, and, or string, word func(Term) string) string {
 // SameWords reports whether two names consist of the same words, ignoring case, whitespace,
 // punctuation and Unicode normalization.
 func SameWords(a, b string) bool {
-	words := AppendWords(nil, a)
-	return len(words) > 0 && bytes.Equal(words, AppendWords(nil, b))
+	words := appendWords(nil, normalize(a))
+	return len(words) > 0 && bytes.Equal(words, appendWords(nil, normalize(b)))
 }
 
 // AppendWords appends the lower-cased words of text to dst, each preceded by a space, so that all
-// databases tokenize the result identically. Scripts without spaces between words are split into
-// bigrams.
+// databases tokenize the result identically. It omits accents and terminal escape sequences.
+// Scripts without spaces between words are split into bigrams.
 func AppendWords(dst []byte, text string) []byte {
-	text = normalize(text)
+	return appendWords(dst, searchtext.Fold(searchtext.WithoutEscapes(text)))
+}
+
+// appendWords is like AppendWords for text that is already normalized.
+func appendWords(dst []byte, text string) []byte {
 	for text != "" {
 		start := len(dst)
 		if dst, text = nextWord(append(dst, ' '), text); len(dst) == start+1 {
@@ -240,8 +263,10 @@ func lowerLetter(s string) (r rune, size int) {
 		return 0, 1
 	}
 	r, size = utf8.DecodeRuneInString(s)
-	if r == utf8.RuneError || !unicode.In(r, unicode.L, unicode.N, unicode.M) {
+	if !isWordPart(r) {
 		return 0, size
 	}
 	return unicode.ToLower(r), size
 }
+
+func isWordPart(r rune) bool { return unicode.In(r, unicode.L, unicode.N, unicode.M) }

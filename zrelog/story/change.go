@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/text/searchtext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -19,7 +20,7 @@ type Change struct {
 	Event    zrelog.Event
 	Level    zrelog.Level
 	Group    string
-	Text     string // the name of Peer, or a log line
+	Text     string // the name of Peer, or a log line without its color codes
 	Reason   string // of an Exit
 	Endpoint string // of Peer, at an Enter
 	Lost     int64  // lost messages, or missing records of a Gap
@@ -76,7 +77,9 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		c.Peers = whole(r.Attrs[zrelog.AttrPeers])
 		c.Messages = whole(r.Attrs[zrelog.AttrSent]) + whole(r.Attrs[zrelog.AttrReceived])
 	}
-	if r.Event != zrelog.Text {
+	if r.Event == zrelog.Text {
+		c.Text = searchtext.WithoutEscapes(c.Text)
+	} else {
 		c.Text = shortened(c.Text)
 	}
 	c.Endpoint = shortened(c.Endpoint)

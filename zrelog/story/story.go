@@ -112,8 +112,11 @@ type node struct {
 }
 
 // title returns the display name of n. A collector with a default name (an ID prefix) is labeled as
-// such.
+// such, and a node without a name gets an ID prefix.
 func (n *node) title() string {
+	if n.name == "" {
+		return n.id.String()[:defaultNameLen]
+	}
 	if n.collector && len(n.name) == defaultNameLen && strings.HasPrefix(n.id.String(), n.name) {
 		return "collector " + n.name
 	}
@@ -196,6 +199,10 @@ func (s *Story) Add(c *Change) {
 	if !c.Peer.IsZero() {
 		if about = s.node(c.Peer); about == nil {
 			return
+		}
+		namesPeer := c.Event != zrelog.Text && c.Event != zrelog.Gap
+		if about.name == "" && namesPeer {
+			about.name = c.Text // its Enter may be filtered out or pruned
 		}
 	}
 	switch c.Event {

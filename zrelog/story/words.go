@@ -112,13 +112,13 @@ func (r *Row) Detail() string {
 			seen = fmt.Sprintf("Seen by %d of %d", by, r.Of)
 		}
 	}
+	if len(r.Nodes) > 3 && r.Kind != Came {
+		seen = some(r.Names) // Who only counts them
+	}
 	switch r.Kind {
 	case Came, WentLost, NoAnswer:
 		if r.over {
 			return "For " + lasting(r.Lasting)
-		}
-		if len(r.Nodes) > 3 && r.Kind != Came {
-			return some(r.Names)
 		}
 		return seen
 	case CameBack:
@@ -132,7 +132,7 @@ func (r *Row) Detail() string {
 		}
 		return "Clean shutdown" + seen
 	case Visits:
-		return "Each lasted less than a minute"
+		return "Each lasted less than a minute: " + some(r.Names)
 	case SplitUp:
 		return grouped(r.Lines) + " log records merged"
 	case Paused:

@@ -24,3 +24,15 @@ func TestOtherWordsDoNotMatch(t *testing.T) {
 		}
 	}
 }
+
+func TestFoldLimitsGrowth(t *testing.T) {
+	ligatures := strings.Repeat("\ufdfa", 8000)
+	if got, most := len(Fold(ligatures)), maxGrowth*len(ligatures)+spareBytes; got > most {
+		t.Errorf("%d bytes became %d, want at most %d", len(ligatures), got, most)
+	}
+	for _, text := range []string{strings.Repeat("한", 8000), strings.Repeat("ΐ", 8000), "\ufdfa\ufdfa"} {
+		if !strings.HasSuffix(Fold(text+" End"), " end") {
+			t.Errorf("the end of %.9q is missing", text)
+		}
+	}
+}

@@ -24,8 +24,29 @@ export const owner = (n: MeshNode) => (n.member && n.member !== n.name ? `Member
 export const role = (n: MeshNode, p: Page) =>
   !n.collector ? "" : n.id === p.mesh.self ? "Serves this page" : "A log collector";
 
-// plain lower-cases and normalizes text for searching.
-const plain = (s: string) => s.normalize("NFKC").toLowerCase();
+// baseLetters has the letters that Unicode does not decompose, as in the server's package searchtext.
+const baseLetters: Record<string, string> = {
+  ß: "ss",
+  æ: "ae",
+  œ: "oe",
+  ø: "o",
+  ł: "l",
+  đ: "d",
+  ð: "d",
+  ħ: "h",
+  ŧ: "t",
+};
+
+// plain removes case, accents and invisible characters from text, for searching.
+const plain = (s: string) =>
+  s
+    .normalize("NFKD")
+    .toUpperCase()
+    .toLowerCase()
+    .replace(/[^\P{Mn}\u3099\u309a]|\p{Cf}/gu, "") // without its voicing mark, a kana is another syllable
+    .replace(/\p{L}/gu, (letter) => baseLetters[letter] ?? letter)
+    .replaceAll("ς", "σ")
+    .normalize("NFC");
 
 export const fits = (n: MeshNode, text: string) =>
   [n.title, n.member ?? "", n.address ?? "", ...n.groups, ...n.offers].some((s) =>

@@ -182,22 +182,28 @@ func words(t *testing.T, s store.Store) {
 	for i, text := range []string{
 		0: "Connection refused: tcp://10.0.0.7:5670", 1: "connecting", 2: "ÄRGER in der Küche", 3: "re-connect_once",
 		4: "日本語 テスト", 5: strings.Repeat("x", 300) + " tail", 6: "", 7: "n1 e0 l3", 8: "cafe\u0301 ﾃｽﾄ環境v2の再起動",
+		9: "\x1b[1;31mFATAL\x1b[0m Straße soft\u00adware", 10: "uber",
 	} {
 		r := at(time.Duration(i)*time.Second, 1, zrelog.Record{Text: text})
 		r.Seq = uint64(i)
 		if i == 6 {
 			r.Attrs = map[string]any{"error": "disk full", "deep": map[string]any{"Port": int64(-5671), "list": []any{true, 2.5, uint64(math64)}}}
 		}
+		if i == 10 {
+			r.Attrs = map[string]any{"state": "\x1b[32mprêt\x1b[0m"}
+		}
 		appendAll(t, s, r)
 	}
 	for text, want := range map[string]string{
 		"connection": "0", "CONNECTION Refused": "0", "conn*": "0 1 3", "connect": "3", "connect*": "0 1 3", "refused connecting": "",
-		"10.0.0.7": "0", "ärger": "2", "Küche": "2", "kuche": "", "kü*": "2", "日本語": "4", "日本": "4", "本語": "4", "日*": "4", "語日": "", "once": "3",
+		"10.0.0.7": "0", "ärger": "2", "Küche": "2", "kuche": "2", "kü*": "2", "日本語": "4", "日本": "4", "本語": "4", "日*": "4", "語日": "", "once": "3",
 		"テスト": "4 8", "スト": "4 8", "ｽﾄ": "4 8", "起": "8", "環境v2": "8", "環境v": "", "環境v*": "8", "本": "4", "Ｖ２": "8",
-		"CAFÉ": "8", "cafe\u0301": "8", "cafe": "", "a\u0308rger": "2", strings.Repeat(strings.Repeat("長", 50)+" ", store.MaxTerms): "",
+		"CAFÉ": "8", "cafe\u0301": "8", "cafe": "8", "a\u0308rger": "2", strings.Repeat(strings.Repeat("長", 50)+" ", store.MaxTerms): "",
 		strings.Repeat("X", 300): "5", strings.Repeat("x", 128): "5", strings.Repeat("x", 127): "", "tail xxx*": "5",
 		"disk": "6", "ERROR full": "6", "5671": "6", "port list": "6", "true 2 5": "6", fmt.Sprint(uint64(math64)): "6", "n1": "7", "e0*": "7",
 		"AND": "", "NOT": "", "ref*used": "", "refused*": "0",
+		"fatal": "9", "fa*": "9", "31mfatal": "", "\x1b[31mFATAL": "9", "STRASSE": "9", "software": "9", "soft\u00adware": "9",
+		"Über": "10", "pret": "10",
 	} {
 		for _, limit := range []int{0, store.MaxLimit} {
 			var got []string

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/story"
@@ -74,6 +75,14 @@ const foldDelay = time.Second
 
 // foldLog merges the records that match f into rows, and prints the first or last limit rows.
 func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, w io.Writer) error {
+	nodes, err := s.Nodes(ctx)
+	if err != nil {
+		return err
+	}
+	names := make(map[zre.ID]string, len(nodes))
+	for _, node := range nodes {
+		names[node.ID] = node.Name
+	}
 	timeline, end := story.New(), int64(0)
 	f.Oldest = true
 	f.Limit = 0
@@ -82,6 +91,9 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 			return err
 		}
 		if c, ok := story.ChangeOf(&e.Record); ok {
+			if c.Text == "" && c.Event != zrelog.Text {
+				c.Text = names[c.Peer] // the filter may exclude every record that names it
+			}
 			timeline.Add(&c)
 			end = max(end, c.At)
 		}

@@ -58,3 +58,45 @@ func TestFold(t *testing.T) {
 		}
 	}
 }
+
+func TestFoldNamesNodesWhoseEnterIsFilteredOut(t *testing.T) {
+	s, err := sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "log.db"), sqlite.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.Local)
+	report := func(event zrelog.Event, peer byte, text string) {
+		at = at.Add(time.Minute)
+		r := zrelog.Record{
+			Time: at.UnixNano(), Received: at.UnixNano(), Node: zre.ID{1}, Name: "gateway", Run: 1, Level: zrelog.Info,
+			Event: event, Peer: zre.ID{peer}, Text: text,
+		}
+		if err := s.Append(t.Context(), []zrelog.Record{r}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	report(zrelog.Enter, 2, "cellar")
+	report(zrelog.Exit, 2, "")
+	report(zrelog.Silent, 3, "attic")
+	report(zrelog.Exit, 4, "porch")
+	report(zrelog.Exit, 0xAB, "")
+	report(zrelog.Leave, 5, "shed")
+	report(zrelog.Text, 0, "\x1b[31mFATAL\x1b[0m disk")
+	for event, rows := range map[zrelog.Event][]string{
+		zrelog.Exit:   {"cellar went missing", "porch went missing", "AB0000 went missing"},
+		zrelog.Silent: {"attic is not answering"},
+		zrelog.Leave:  {"shed left"},
+		zrelog.Text:   {"gateway: FATAL disk"},
+	} {
+		var out strings.Builder
+		if err := foldLog(t.Context(), s, store.Filter{Events: []zrelog.Event{event}}, 100, false, &out); err != nil {
+			t.Fatal(err)
+		}
+		for _, want := range rows {
+			if !strings.Contains(out.String(), want) {
+				t.Errorf("--event %s lacks %q:\n%s", event, want, &out)
+			}
+		}
+	}
+}

@@ -2,7 +2,6 @@ package chat
 
 import (
 	"context"
-	"slices"
 	"strings"
 	"unicode"
 
@@ -17,7 +16,7 @@ func (c *Session) with(ctx context.Context, arguments string) {
 		return
 	}
 	c.sendPrivately(func() error {
-		to, party, err := c.findParty(names)
+		to, party, err := c.seat.FindParty(names)
 		switch {
 		case err != nil:
 			return err
@@ -28,55 +27,6 @@ func (c *Session) with(ctx context.Context, arguments string) {
 		defer cancel()
 		return c.seat.Whisper(ctx, to, text)
 	})
-}
-
-// findParty resolves names to a private conversation or, if they mean only one person, to that person.
-func (c *Session) findParty(names []string) (talk.Who, *talk.Party, error) {
-	self := c.seat.Self()
-	var known []talk.Who
-	var unknown []string
-	var findErr error
-	for _, name := range names {
-		found, err := c.seat.Find(name)
-		if err != nil && !strings.EqualFold(name, self.Name) {
-			unknown = append(unknown, name)
-			findErr = err
-		}
-		for _, p := range found {
-			if !slices.Contains(known, p.Who) {
-				known = append(known, p.Who)
-			}
-		}
-	}
-	switch {
-	case findErr != nil: // a reply may include people whom this chat has never met
-		for _, party := range c.seat.Parties() {
-			if len(known) > 0 && consistsOf(party, known, unknown) {
-				return talk.Who{}, party, nil
-			}
-		}
-		return talk.Who{}, nil, findErr
-	case len(known) == 1:
-		return known[0], nil, nil
-	}
-	party, err := c.seat.NewParty(known)
-	return talk.Who{}, party, err
-}
-
-// consistsOf reports whether a party has exactly the known people and people with the other names.
-func consistsOf(party *talk.Party, known []talk.Who, names []string) bool {
-	rest := slices.DeleteFunc(slices.Clone(party.Others), func(w talk.Who) bool { return slices.Contains(known, w) })
-	if len(rest)+len(known) != len(party.Others) {
-		return false
-	}
-	for _, name := range names {
-		i := slices.IndexFunc(rest, func(w talk.Who) bool { return strings.EqualFold(w.Name, name) || w.ID() == name })
-		if i < 0 {
-			return false
-		}
-		rest = slices.Delete(rest, i, i+1)
-	}
-	return len(rest) == 0
 }
 
 // cutNames splits arguments into a comma-separated list of names, which may be quoted, and the rest.

@@ -8,8 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -109,6 +111,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 		}
 		return err
 	}
+	show.guard = hooks.Guard(c.Node())
 	defer flags.ReportMismatches(c.Node(), cmd.ErrOrStderr())()
 	if flags.JSON {
 		sink.out.Ready(c.Node())
@@ -156,17 +159,28 @@ type recordFilter struct {
 	level  zrelog.Level // 0 for all
 	events []zrelog.Event
 	nodes  []string
-	since  int64 // the earliest time of a record by its node's clock, in ns
+	since  int64         // the earliest time of a record by its node's clock, in ns
+	guard  *access.Guard // nil without security
 }
 
 func (f *recordFilter) shows(r *zrelog.Record) bool {
 	return (!r.Replayed || r.Time >= f.since) &&
 		(f.level == 0 || r.Level <= f.level) &&
 		(len(f.events) == 0 || slices.Contains(f.events, r.Event)) &&
-		(len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool {
-			isMember := who != "" && who == textOf(r, zrelog.AttrMember)
-			return isMember || who == r.Name || store.SameWords(who, r.Name) || beginsID(r.Node, who)
-		}))
+		(len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool { return f.isFrom(r, who) }))
+}
+
+// isFrom reports whether who refers to the reporter of r. A member's name matches only that member.
+func (f *recordFilter) isFrom(r *zrelog.Record, who string) bool {
+	member := textOf(r, zrelog.AttrMember)
+	isMember := who != "" && who == member
+	if isMember || who == r.Name { // The collector replaces a name that belongs to another key.
+		return true
+	}
+	if policy := f.guard.Policy(); policy.IsReserved(who) {
+		return slices.ContainsFunc(policy.Owners(who), func(owner access.Member) bool { return owner.Name == member })
+	}
+	return store.SameWords(who, r.Name) || beginsID(r.Node, who)
 }
 
 // collectedAt returns the time to print for a record.

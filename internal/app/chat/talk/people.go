@@ -118,9 +118,10 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		return findMember(people, name, owners)
 	}
 	digits := strings.NewReplacer("-", "", "{", "", "}", "").Replace(fold(name))
+	isName := !isFullID(name)
 	isCalled := func(p Person) bool {
 		hasNodeName := name != "" && fold(p.nodeName) == fold(name)
-		return hasNodeName || fold(p.Name) == fold(name)
+		return isName && (hasNodeName || fold(p.Name) == fold(name))
 	}
 	hasPrefix := func(p Person) bool { return len(digits) >= minPrefix && strings.HasPrefix(fold(p.ID()), digits) }
 	// The first rule with a match decides. Hosts come first, so that a guest cannot intercept whispers
@@ -128,7 +129,7 @@ func (s *Seat) Find(name string) ([]Person, error) {
 	for _, matches := range []func(Person) bool{
 		func(p Person) bool { return p.Guest == "" && strings.EqualFold(p.ID(), digits) },
 		func(p Person) bool { return strings.EqualFold(p.ID(), digits) },
-		func(p Person) bool { return p.Guest == "" && p.Here && p.Command == "" && p.Name == name },
+		func(p Person) bool { return p.Guest == "" && p.Here && p.Command == "" && isName && p.Name == name },
 		func(p Person) bool { return p.Guest == "" && p.Command == "" && isCalled(p) },
 		isCalled,
 		hasPrefix,
@@ -143,7 +144,7 @@ func (s *Seat) Find(name string) ([]Person, error) {
 			found = append(found, filter(people, isRival)...)
 		}
 		if len(found) > 1 {
-			return nil, fmt.Errorf("%q matches %d peers: use one of their IDs: %s", name, len(found), listIDs(found))
+			return nil, ambiguousError{name, found}
 		}
 		if len(found) == 1 {
 			return found, nil
@@ -156,6 +157,23 @@ func (s *Seat) Find(name string) ([]Person, error) {
 		return nil, fmt.Errorf("no user is named %q; no peer is here", name)
 	}
 	return nil, fmt.Errorf("no online or offline user is named %q", name)
+}
+
+// isFullID reports whether text is the ID of a node or a guest. That is never a name, because anyone could
+// choose it as theirs.
+func isFullID(text string) bool {
+	_, err := zyre.ParseID(strings.TrimSpace(text))
+	return err == nil
+}
+
+// An ambiguousError means that a name matches several people.
+type ambiguousError struct {
+	name   string
+	people []Person
+}
+
+func (e ambiguousError) Error() string {
+	return fmt.Sprintf("%q matches %d peers: use one of their IDs: %s", e.name, len(e.people), listIDs(e.people))
 }
 
 // namesakeWait limits how long dropDead waits for the answers to its PINGs.

@@ -157,6 +157,7 @@ func (b *Bridge) start(nc *nats.Conn) error {
 		Inbox:    nc.NewInbox(),
 		Seed:     virtual.Seed(b.node.Network(), "bridge"),
 		Codec:    microCodec{started: virtual.Now(b.node.Network()).UTC()},
+		Key:      rosterKey(b.node),
 		MayServe: mayServe(hooks.Guard(b.node)),
 	})
 	b.mu.Unlock()

@@ -2,6 +2,7 @@ package bridge
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,10 +10,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
+	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -43,6 +47,7 @@ func (b *Bridge) enterMesh() error {
 	peers := b.node.Peers()
 	b.do(func(now mono.Time) {
 		for _, p := range peers {
+			b.engine.Entered(now, p.ID, keyOf(p.Headers))
 			for _, group := range p.Groups {
 				b.engine.Member(now, p.ID, group, true)
 			}
@@ -65,6 +70,22 @@ func (b *Bridge) enterMesh() error {
 		b.joined = append(b.joined, group)
 	}
 	return nil
+}
+
+// rosterKey returns the node's key for calls.Config.Key.
+func rosterKey(node *zyre.Node) string {
+	guard := hooks.Guard(node)
+	if !guard.Policy().IsRoster() {
+		return ""
+	}
+	key := guard.Self().Key
+	return hex.EncodeToString(key[:])
+}
+
+// keyOf returns the key in a peer's headers, which a secure node has authenticated.
+func keyOf(headers map[string]string) string {
+	key, _ := curve.ParseKey(headers[zre.KeyHeader]) // Without security, the engine ignores it.
+	return hex.EncodeToString(key[:])
 }
 
 // mayServe returns the function for engine.Config.MayServe, which is nil in an open mesh. The
@@ -115,7 +136,15 @@ func (b *Bridge) readMesh() {
 
 // isOnlyReader reports whether the node receives shouts that no other bridge can forward.
 func (b *Bridge) isOnlyReader() bool {
-	return len(b.cfg.Groups) > 0 && len(b.node.PeersByGroup(calls.BusyGroup)) == 0
+	return len(b.cfg.Groups) > 0 && len(b.otherBridges()) == 0
+}
+
+// otherBridges returns the bridges in the mesh that support BUSY. The caller must not hold mu.
+func (b *Bridge) otherBridges() []zyre.Peer {
+	peers := b.node.PeersByGroup(calls.BusyGroup)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.DeleteFunc(peers, func(p zyre.Peer) bool { return !b.engine.Believes(p.ID) })
 }
 
 // readBacklog reads the events that are queued now.
@@ -160,6 +189,8 @@ func (b *Bridge) readEvents(ctx context.Context, buf []zyre.Event) (int, error) 
 // event passes an event to the engine. The caller must hold mu.
 func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 	switch ev.Kind {
+	case zyre.Enter:
+		b.engine.Entered(now, ev.Peer, keyOf(ev.Headers))
 	case zyre.Join, zyre.Leave:
 		b.engine.Member(now, ev.Peer, ev.Group, ev.Kind == zyre.Join)
 	case zyre.Exit:
@@ -169,7 +200,7 @@ func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 			b.engine.Whispered(now, ev.Peer, ev.Frames[0])
 		}
 	case zyre.Shout:
-		if ev.Group == calls.BusyGroup {
+		if ev.Group == calls.BusyGroup && b.engine.Believes(ev.Peer) {
 			b.uplink.noteBusy(now)
 		}
 		b.engine.Heard(now, engine.Shout{Group: ev.Group, Peer: ev.Peer, Name: ev.Name, Frames: ev.Frames})
@@ -179,7 +210,7 @@ func (b *Bridge) event(now mono.Time, ev *zyre.Event) {
 // measureMesh reports the highest round-trip latency to any other bridge to the engine.
 func (b *Bridge) measureMesh() {
 	var trip time.Duration
-	for _, p := range b.node.PeersByGroup(calls.BusyGroup) {
+	for _, p := range b.otherBridges() {
 		trip = max(trip, p.RTT)
 	}
 	b.do(func(mono.Time) { b.engine.MeshTrip(trip) })

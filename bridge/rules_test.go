@@ -67,3 +67,35 @@ func TestBridgeHasTheRightsOfItsMember(t *testing.T) {
 		return err == nil && string(answer) == "link"
 	}, "the call is not allowed")
 }
+
+func TestAMemberCannotStopABridge(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	hub := startServer(t, -1)
+	far, err := connectNATS(t, hub.ClientURL()).SubscribeSync("zyre.-.shout.a.CHAT")
+	if err != nil {
+		t.Fatal(err)
+	}
+	members := rostertest.New(t, "link serve print", "link", "standby", "guest")
+	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}
+	o := startRuledOffice(t, members, cfg)
+	zyretest.Wait(t, o.bridge.Acting, "the bridge is not active")
+
+	guestConfig := members.Config("guest")
+	guestConfig.Discard = true
+	guestConfig.Groups = []string{"@bridge/x", "@bridge/a"}
+	guest := zyretest.Start(t, guestConfig, o.node)
+	o.awaitLog(t, "ignoring a peer that claims to be a bridge")
+	if err := guest.Shout(t.Context(), "CHAT", []byte("hello")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := far.NextMsgWithContext(servicetest.Context(t)); err != nil {
+		t.Fatalf("the shout did not reach the server: %v", err)
+	}
+
+	// A real bridge is believed, which shows that both sides encode its key alike.
+	cfg.Site = "b"
+	rival := servicetest.Must(bridge.Connect(t.Context(), zyretest.Start(t, members.Config("standby"), o.node), cfg))
+	t.Cleanup(func() { _ = rival.Close(context.Background()) })
+	o.awaitLog(t, "two different site names")
+}

@@ -24,6 +24,7 @@ type Ask struct {
 // including the bridge's own, so a site learns what it has missed even if its request was lost.
 type Report struct {
 	Bridge zre.ID
+	Key    string // the Config.Key of that bridge; empty if it announces none
 	Member bool   // The bridge is in its site's bridge group.
 	Runs   []Span // Last is the latest number that was sent, and First the first that is kept.
 }
@@ -98,7 +99,7 @@ func (e *Engine) report(now mono.Time) {
 	}
 	e.reportDue = false
 	e.reported = now
-	report := &Report{Bridge: e.cfg.ID, Member: e.member(e.cfg.ID) != nil}
+	report := &Report{Bridge: e.cfg.ID, Key: e.cfg.Key, Member: e.member(e.cfg.ID) != nil}
 	tails := e.kept.tails()
 	for i, r := range e.runs.sorted(func(r *run) bool { return r.site == e.cfg.Site && r.next > 1 }) {
 		tail, kept := tails[r.id]
@@ -124,6 +125,7 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 		e.runs.reporting[site] = true
 		e.runs.caughtUp[site] = true
 	}
+	e.noteReport(now, site, &report)
 	if site == e.cfg.Site && report.Bridge != e.cfg.ID {
 		e.siblingReports(now, &report)
 	}

@@ -16,6 +16,8 @@
 //     restart causes no duplicates.
 //   - If a new bridge gets a report from a group member that it has not yet discovered in the mesh,
 //     it waits for that member until 15 s after it subscribed.
+//   - In a roster mesh, a new bridge waits until 5 s after it subscribed for the report of a peer in
+//     its site's group. It requests reports for such peers at most once a second.
 //   - The member with the lowest ID becomes active 1 s after it joined. It also waits until nothing
 //     has arrived from its predecessor for 250 ms, and no bridge has sent BUSY for 1 s.
 //   - A bridge sends BUSY while it waits for other bridges, and while its PING is queued behind its

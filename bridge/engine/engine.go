@@ -31,6 +31,10 @@ type Config struct {
 	Site   string
 	Groups []string
 	Seed   uint64 // random for each run
+
+	// Key is this node's public key, as one word. It is set in a roster mesh, where the engine ignores
+	// the groups, marks, handovers and BUSY messages of a peer until it has a Report with that peer's key.
+	Key string
 }
 
 // Effects lists the actions that the driver must perform, in this order.
@@ -49,6 +53,15 @@ type Effects struct {
 	Handovers []Handover // whisper these, after Deliver
 	Losses    []Loss     // to report to the user
 	Unmet     []zre.ID   // report that this bridge is waiting for these bridges of its site
+
+	OtherSites []Rival  // report that these bridges of other sites are in this mesh
+	Unverified []zre.ID // report that these peers have joined a group of bridges, but have sent no Report
+}
+
+// Rival is a bridge in this mesh that has another site name.
+type Rival struct {
+	Peer zre.ID
+	Site string
 }
 
 // Loss counts shouts that could not be forwarded.
@@ -89,6 +102,7 @@ type Engine struct {
 
 	meshRTT  time.Duration // the longest round trip to another bridge of this site
 	siblings map[zre.ID]*sibling
+	verifier verifier
 	yielded  bool // this bridge has told the new active bridge that it may take over
 
 	members     []member // sorted by ID
@@ -116,7 +130,7 @@ func New(now mono.Time, cfg Config) *Engine {
 		cfg: cfg, rng: rand.New(rand.NewPCG(cfg.Seed, 0)), last: now, listenStart: now,
 		acceptFrom: mono.Never, joinAt: mono.Never, outageStart: mono.Never, gapSeenAt: mono.Never, firstMiss: mono.Never, confirmed: mono.Never,
 		otherSite: map[zre.ID]bool{}, siblings: map[zre.ID]*sibling{}, own: map[string]*ownRun{},
-		out: newHeld(stuckTimeout), in: newHeld(keepTime + holdTime), runs: newRuns(cfg.Site),
+		out: newHeld(stuckTimeout), in: newHeld(keepTime + holdTime), runs: newRuns(cfg.Site), verifier: newVerifier(),
 	}
 	e.renumber(now)
 	return e
@@ -202,6 +216,7 @@ func (e *Engine) Tick(now mono.Time) {
 		e.Member(now, e.cfg.ID, e.cfg.Site, true)
 	}
 	e.ask(now)
+	e.checkDoubted(now)
 	e.skipOverdueGaps(now)
 	e.advance(now)
 	e.checkProgress(now)
@@ -258,7 +273,11 @@ func (e *Engine) Heard(now mono.Time, s Shout) {
 	e.detectSuspend(now)
 	e.advance(now)
 	if marked, ok := ParseMark(s.Group, s.Frames); ok {
-		e.noteMark(now, marked)
+		if e.Believes(s.Peer) {
+			e.noteMark(now, marked)
+		} else {
+			e.verifier.deferMark(s.Peer, &marked)
+		}
 		return
 	}
 	if e.serverTime(now) < e.acceptFrom || e.own[s.Group] == nil || len(s.Frames) == 0 || isLayerShout(s.Frames[0]) {

@@ -38,10 +38,14 @@ type Handover struct {
 
 // Member records that a bridge joined or left the bridge group of site.
 func (e *Engine) Member(now mono.Time, id zre.ID, site string, joined bool) {
+	if !e.admits(now, id, site, joined) {
+		return
+	}
 	e.members = slices.DeleteFunc(e.members, func(m member) bool { return m.id == id && site == e.cfg.Site })
 	switch {
 	case site != e.cfg.Site && joined:
 		e.otherSite[id] = true
+		e.fx.OtherSites = append(e.fx.OtherSites, Rival{Peer: id, Site: site})
 	case site != e.cfg.Site:
 		if e.otherSite[id] {
 			e.activeSince = now // No bridge could be active before.
@@ -215,6 +219,10 @@ func (e *Engine) delivered(now mono.Time) (spans []Span) {
 // HandedOver handles the handover of the bridge h.Peer.
 func (e *Engine) HandedOver(now mono.Time, h Handover) {
 	e.detectSuspend(now)
+	if !e.Believes(h.Peer) {
+		e.verifier.deferHandover(h)
+		return
+	}
 	spans := map[runName]Span{}
 	for _, span := range h.Runs {
 		spans[runName{span.Site, span.Run}] = span

@@ -111,7 +111,7 @@ func (e *Engine) catchingUp(now mono.Time) bool {
 
 // awaitsOthers reports whether this bridge has to hear from other bridges of its site before it becomes active.
 func (e *Engine) awaitsOthers(now mono.Time) bool {
-	return e.awaitsUnseenSibling(now) || e.awaitsHandover(now) || e.catchingUp(now)
+	return e.awaitsUnseenSibling(now) || e.awaitsHandover(now) || e.catchingUp(now) || e.awaitsDoubted(now)
 }
 
 // mayTakeOver reports whether everything sent by this site's other bridges has arrived.

@@ -35,6 +35,9 @@ type Config struct {
 	Seed                   uint64 // random for each run
 	Codec                  Codec
 
+	// Key is this node's public key in a roster mesh, and otherwise empty: see engine.Config.
+	Key string
+
 	// MayServe reports whether the rules of the mesh let a peer offer a service. If it is nil, all may.
 	MayServe func(peer zre.ID, service string) bool
 }
@@ -109,7 +112,7 @@ func New(now mono.Time, cfg Config) *Engine {
 		rng:      rand.New(rand.NewPCG(cfg.Seed, 1)),
 		nextTick: now,
 		closing:  mono.Never,
-		shouts:   engine.New(now, engine.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed}),
+		shouts:   engine.New(now, engine.Config{ID: cfg.ID, Site: cfg.Site, Groups: cfg.Groups, Seed: cfg.Seed, Key: cfg.Key}),
 		mesh:     newMesh(slices.Concat(cfg.Export, cfg.Import), cfg.MayServe),
 		runs:     newRuns(),
 		calls:    map[uint64]*Call{},
@@ -278,7 +281,7 @@ func (e *Engine) isClosing() bool { return e.closing != mono.Never }
 func (e *Engine) Leave(now mono.Time) (lost int) {
 	e.left = true
 	e.shouts.Link(now, false)
-	if len(e.mesh.bridges) == 0 {
+	if !e.HasOtherBridge() {
 		lost = e.shouts.Drop("the only bridge was closed before it could forward them", func(*engine.Shout) bool { return true })
 	}
 	e.takeShoutEffects()

@@ -12,11 +12,12 @@ import (
 const (
 	headHeader = "zyre-head"
 
-	peerHeader   = "zyre-peer"
-	nameHeader   = "zyre-name"
-	framesHeader = "zyre-frames"
-	agoHeader    = "zyre-ago"
-	haveHeader   = "zyre-have"
+	peerHeader    = "zyre-peer"
+	nameHeader    = "zyre-name"
+	framesHeader  = "zyre-frames"
+	agoHeader     = "zyre-ago"
+	haveHeader    = "zyre-have"
+	nodeKeyHeader = "zyre-node-key"
 
 	timeoutHeader = "zyre-timeout"
 	creditHeader  = "zyre-credit"

@@ -125,6 +125,8 @@ func (s *script) configure(line *golden.Line) {
 		s.cfg.Export = strings.Fields(line.Rest())
 	case "import":
 		s.cfg.Import = strings.Fields(line.Rest())
+	case "key":
+		s.cfg.Key = line.Word()
 	case "verbose":
 		s.verbose = true
 	default:
@@ -177,6 +179,8 @@ func bytesOf(text string) []byte {
 
 func (s *script) ofMesh(verb string, line *golden.Line) bool {
 	switch verb {
+	case "enter":
+		s.e.Entered(s.now, line.Node(), line.Word())
 	case "join", "leave":
 		peer := line.Node()
 		for group := range strings.FieldsSeq(line.Rest()) {

@@ -156,6 +156,9 @@ func (e *Engine) reportMessages(report *engine.Report) (all []Message) {
 		state = "member"
 	}
 	empty := newMessage(e.subject("ask", e.site), "SENT", report.Bridge.String(), state)
+	if report.Key != "" {
+		empty.set(nodeKeyHeader, report.Key)
+	}
 	m := empty
 	for _, span := range report.Runs {
 		line := spanLine(&span)
@@ -175,6 +178,7 @@ func parseReport(m *Message) (report engine.Report, err error) {
 	if report.Bridge, err = zre.ParseID(id); err != nil {
 		return report, fmt.Errorf("header %s: %w", headHeader, err)
 	}
+	report.Key = m.get(nodeKeyHeader)
 	report.Member = state == "member"
 	report.Runs, err = parseSpans(m.Data)
 	return report, err

@@ -47,20 +47,29 @@ func (e *Engine) MeshTrip(trip time.Duration) { e.shouts.MeshTrip(trip) }
 func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
 	word, isBridge := strings.CutPrefix(group, naming.BridgeGroup)
 	site, valid := engine.Decode(word)
-	if !isBridge || !valid {
-		return
+	if isBridge && valid {
+		e.shouts.Member(now, peer, site, joined)
 	}
-	if site != e.cfg.Site && joined {
-		e.notice(Error, "the bridges in this mesh use two different site names, so none is active: give them the same site name", "other", site, "peer", peer)
+}
+
+// Entered records the authenticated key of a peer, in order with its shouts.
+func (e *Engine) Entered(now mono.Time, peer zre.ID, key string) { e.shouts.Entered(now, peer, key) }
+
+// Believes reports whether a peer may act as a bridge: see Config.Key.
+func (e *Engine) Believes(peer zre.ID) bool { return e.shouts.Believes(peer) }
+
+// HasOtherBridge reports whether the mesh has another bridge, which receives the same shouts.
+func (e *Engine) HasOtherBridge() bool {
+	for peer := range e.mesh.bridges { // in any order
+		if e.Believes(peer) {
+			return true
+		}
 	}
-	e.shouts.Member(now, peer, site, joined)
+	return false
 }
 
 // Gone records that a peer has exited, in order with its shouts.
-func (e *Engine) Gone(now mono.Time, peer zre.ID) {
-	e.shouts.Member(now, peer, e.cfg.Site, false)
-	e.shouts.Member(now, peer, "", false) // It may have been a bridge of another site.
-}
+func (e *Engine) Gone(now mono.Time, peer zre.ID) { e.shouts.Exited(now, peer) }
 
 // Heard handles a shout from the local mesh.
 func (e *Engine) Heard(now mono.Time, s engine.Shout) {
@@ -173,6 +182,14 @@ func (e *Engine) takeShoutEffects() {
 	for _, peer := range fx.Unmet {
 		e.notice(Warn, "waiting up to 15 s for another bridge of this site, which is connected to the NATS server but not to this mesh",
 			"peer", peer)
+	}
+	for _, other := range fx.OtherSites {
+		e.notice(Error, "the bridges in this mesh use two different site names, so none is active: give them the same site name",
+			"other", other.Site, "peer", other.Peer)
+	}
+	for _, peer := range fx.Unverified {
+		e.notice(Warn, "ignoring a peer that claims to be a bridge, but is not seen at the NATS server: "+
+			"if it is one, give it the same server and cluster", "peer", peer)
 	}
 }
 

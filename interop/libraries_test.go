@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -16,26 +18,45 @@ import (
 // libraryName is the name of every libraryNode.
 const libraryName = "third-party"
 
-// A libraryNode is a process with a node of C Zyre or pyre. Both accept the same commands, and
-// name their events as ZRE does: ENTER, JOIN, WHISPER and so on.
+// A libraryNode is a process with a node of C Zyre, pyre or their stand-in. All accept the same
+// commands, and name their events as ZRE does: ENTER, JOIN, WHISPER and so on.
 type libraryNode struct {
 	*program
-	id zyre.ID
+	id    zyre.ID
+	pause time.Duration // that its application takes for each event; set it before start
 }
 
-// withEachLibrary runs a test with C Zyre and with pyre, on the other host. The node has not been
-// started. A library that is not installed is skipped, even in CI, which installs neither.
+// libraries start the process of each kind of libraryNode, but not yet its node. C Zyre and pyre are
+// skipped if they are not installed, even in CI. The stand-in needs only libzmq, so it always runs.
+var libraries = []struct {
+	name string
+	load func(*testing.T) *libraryNode
+}{
+	{"libzmq", loadStandIn},
+	{"C", loadCZyre},
+	{"pyre", loadPyre},
+}
+
+// withEachLibrary runs a test with each library, on the other host. The node has not been started.
 func withEachLibrary(t *testing.T, test func(t *testing.T, peer *libraryNode)) {
-	t.Run("C", func(t *testing.T) { test(t, loadCZyre(t)) })
-	t.Run("pyre", func(t *testing.T) { test(t, loadPyre(t)) })
+	for _, library := range libraries {
+		t.Run(library.name, func(t *testing.T) { test(t, library.load(t)) })
+	}
 }
 
-// libzyreFlags returns the compiler flags for libzyre, or skips the test.
+// skipWithout skips a test whose peer is not installed. The summary of .ci/run lists these lines.
+func skipWithout(t *testing.T, peer string) {
+	t.Helper()
+	t.Skipf("%s needs the missing peer %s", t.Name(), peer)
+}
+
+// libzyreFlags returns the compiler flags for libzyre and CZMQ, or skips the test.
 func libzyreFlags(t *testing.T) []string {
 	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "pkg-config", "--cflags", "--libs", "libzyre").Output()
+	out, err := exec.CommandContext(t.Context(), "pkg-config", "--cflags", "--libs", "libzyre", "libczmq").Output()
 	if err != nil {
-		t.Skipf("C Zyre is not installed: pkg-config libzyre: %v", err)
+		t.Logf("pkg-config libzyre libczmq: %v", err)
+		skipWithout(t, "C Zyre")
 	}
 	return strings.Fields(string(out))
 }
@@ -53,7 +74,7 @@ func loadCZyre(t *testing.T) *libraryNode {
 func loadDraftCZyre(t *testing.T) *libraryNode {
 	t.Helper()
 	if !strings.Contains(strings.Join(libzyreFlags(t), " "), "-DZYRE_BUILD_DRAFT_API") {
-		t.Skip("C Zyre was built without its draft API")
+		skipWithout(t, "C Zyre with its draft API")
 	}
 	return loadCZyre(t)
 }
@@ -63,16 +84,24 @@ func loadPyre(t *testing.T) *libraryNode {
 	t.Helper()
 	// Unrelated packages are also called pyre, so look for the class.
 	if err := exec.CommandContext(t.Context(), "python3", "-c", "from pyre import Pyre").Run(); err != nil {
-		t.Skipf("pyre is not installed: python3 cannot import it: %v", err)
+		t.Logf("python3 cannot import pyre: %v", err)
+		skipWithout(t, "pyre")
 	}
 	needHosts(t)
-	return &libraryNode{program: startProgram(t, there, ".", "python3", "pyrepeer/peer.py", iface, libraryName)}
+	return &libraryNode{program: startProgram(t, there, ".", "python3", "-B", "pyrepeer/peer.py", "pyre", iface, libraryName)}
+}
+
+// loadStandIn starts the process, but not yet the node. It uses the Python that has Debian's libzmq.
+func loadStandIn(t *testing.T) *libraryNode {
+	t.Helper()
+	needHosts(t)
+	return &libraryNode{program: startProgram(t, there, ".", "/usr/bin/python3", "-B", "pyrepeer/peer.py", "standin", iface, libraryName)}
 }
 
 // start starts the node.
 func (n *libraryNode) start(ctx context.Context) {
 	n.t.Helper()
-	n.do("start")
+	n.do("start", "pause_ms", strconv.FormatInt(n.pause.Milliseconds(), 10))
 	id, err := zyre.ParseID(n.await(ctx, "started").Peer)
 	check(n.t, err)
 	n.id = id

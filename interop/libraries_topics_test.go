@@ -26,7 +26,7 @@ func TestLibrariesTakePartInTopics(t *testing.T) {
 		}
 
 		check(t, us.WaitSubscribers(ctx, "home", 0))
-		awaitWhisper("ZTOP1 WATCH", "")
+		awaitWhisper("ZTOP1 WATCH", "*") // an offer of numbered filters, which the peer may ignore
 		whisper("ZTOP1 FILTERS", "+home/#\n.\n")
 		check(t, us.WaitSubscribers(ctx, "home", 1))
 		check(t, us.Publish(ctx, "garden", []byte("7")))

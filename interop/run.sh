@@ -60,4 +60,5 @@ for ns in "$ours" "$theirs"; do # the link takes a moment to come up
 done
 
 export ZYRE_INTEROP_PEERS=$theirs
-ip netns exec "$ours" go test -tags interop -count=1 -timeout 25m -v "$@" .
+# The parallel tests mostly wait.
+ip netns exec "$ours" go test -tags interop -count=1 -parallel 9 -timeout 25m -v "$@" .

@@ -6,6 +6,7 @@
 #include <zyre.h>
 
 static zyre_t *node;
+static int pause_ms;        /*  after each event, as in a busy application */
 
 /*  Returns a copy of a string member of a command. The process is short-lived, so callers
     do not free it. */
@@ -110,6 +111,7 @@ print_events (void *unused)
             print_frames (zyre_event_msg (event));
         puts ("}");
         zyre_event_destroy (&event);
+        zclock_sleep (pause_ms);
     }
     return unused;
 }
@@ -148,8 +150,12 @@ perform (const char *line)
     zmsg_t *message;
     if (streq (command, "header"))
         zyre_set_header (node, member (line, "name"), "%s", member (line, "value"));
-    else if (streq (command, "start"))
+    else if (streq (command, "port"))
+        zyre_set_port (node, atoi (member (line, "port")));
+    else if (streq (command, "start")) {
+        pause_ms = atoi (member (line, "pause_ms"));
         start ();
+    }
     else if (streq (command, "stop"))
         zyre_stop (node);
     else if (streq (command, "join"))

@@ -1,4 +1,4 @@
-"""Runs a pyre node for a Go test: peer.py INTERFACE NAME.
+"""Runs a node of pyre, or of standin.py, for a Go test: peer.py pyre|standin INTERFACE NAME.
 
 It reads commands from standard input and prints events to standard output, one
 JSON object per line, in the same form as ../libzyre/peer.c. See ../README.md.
@@ -10,14 +10,18 @@ import json
 import os
 import sys
 import threading
+import time
 import uuid
 from typing import Protocol
+
+from standin import StandIn
 
 
 class Node(Protocol):
     """The part of pyre.Pyre that is used here. pyre has no type annotations."""
 
     def set_interface(self, name: str) -> None: ...
+    def set_port(self, port: bytes) -> None: ...
     def set_header(self, name: str, value: str) -> None: ...
     def start(self) -> None: ...
     def stop(self) -> None: ...
@@ -47,10 +51,11 @@ def describe(message: list[bytes]) -> dict[str, object]:
     return event
 
 
-def print_events(node: Node) -> None:
+def print_events(node: Node, pause: float) -> None:
     """Runs in a thread. Events have their own socket, which the main thread does not use."""
     while True:
         tell(describe(node.recv()))
+        time.sleep(pause)
 
 
 def frames_of(command: dict[str, str]) -> list[bytes]:
@@ -62,10 +67,13 @@ def perform(node: Node, command: dict[str, str]) -> None:
     verb = command["do"]
     if verb == "header":
         node.set_header(command["name"], command["value"])
+    elif verb == "port":
+        node.set_port(command["port"].encode())
     elif verb == "start":
         node.start()
         tell({"event": "started", "peer": node.uuid().hex})
-        threading.Thread(target=print_events, args=(node,), daemon=True).start()
+        pause = int(command["pause_ms"]) / 1000
+        threading.Thread(target=print_events, args=(node, pause), daemon=True).start()
     elif verb == "stop":
         node.stop()
     elif verb == "join":
@@ -81,9 +89,9 @@ def perform(node: Node, command: dict[str, str]) -> None:
 
 
 def main() -> None:
-    interface, name = sys.argv[1:]
+    library, interface, name = sys.argv[1:]
     # Imported by name, so that the type checker gives the same result with and without pyre.
-    node: Node = importlib.import_module("pyre").Pyre(name)
+    node: Node = importlib.import_module("pyre").Pyre(name) if library == "pyre" else StandIn(name)
     node.set_interface(interface)
     tell({"event": "up", "pid": os.getpid()})
     for line in sys.stdin:

@@ -67,6 +67,20 @@ func TestStoredRollOutContinues(t *testing.T) {
 	})
 }
 
+// The first bulb failed in its turn and is now offline, so only the stored turns can keep the image from the second.
+func TestStoredBatchesStayStopped(t *testing.T) {
+	eachSampleWith(t, "batches/config/zyre/rollouts-1", func(s *sample) {
+		s.Setenv("XDG_CONFIG_HOME", s.path("batches/config"))
+		s.start(nil, "receive", s.path("batches/bulb-2"), "--name", "bulb-2", "--", "true")
+		publisher := s.start(nil, "publish", s.path("batches/fw"), "--stay", "--batch", "1", "--expect", "bulb-1,bulb-2")
+		publisher.Want(`"type":"RESULTS"`)
+		publisher.Interrupt()
+		s.wantSame(s.objects(publisher.Stdout.String(), "RESULTS")[:1], []object{{"ok": false, "stopped": true}})
+		publisher.Want(`"type":"FAILED","device":"bulb-1"`)
+		publisher.Want(`"type":"UNTOUCHED","device":"bulb-2"`)
+	})
+}
+
 // A file in the copy is kept only if it was modified after its delivery.
 func TestStoredMirrorContinues(t *testing.T) {
 	t.Parallel()

@@ -116,13 +116,15 @@ func TestStoredVotersOpen(t *testing.T) {
 
 func TestStoredPlanOpens(t *testing.T) {
 	t.Parallel()
-	eachSample(t, func(s *sample) {
-		plan, err := apptest.ReadPlan(s.path("faults.plan"), 0, 0)
-		s.check(err)
-		if want := s.read("faults.plan"); plan.String() != want {
-			s.Errorf("got\n%v\nwant\n%s", plan, want)
-		}
-	})
+	for _, name := range []string{"faults.plan", "version-2.plan"} {
+		eachSampleWith(t, name, func(s *sample) {
+			plan, err := apptest.ReadPlan(s.path(name), 0, 0)
+			s.check(err)
+			if want := s.read(name); plan.String() != want {
+				s.Errorf("got\n%v\nwant\n%s", plan, want)
+			}
+		})
+	}
 }
 
 func TestStoredTraceOpens(t *testing.T) {

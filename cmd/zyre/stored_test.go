@@ -43,6 +43,20 @@ func eachSample(t *testing.T, test func(s *sample)) {
 	}
 }
 
+// eachSampleWith is like eachSample, but leaves out the releases that did not write a file yet.
+func eachSampleWith(t *testing.T, name string, test func(s *sample)) {
+	isFound := false
+	eachSample(t, func(s *sample) {
+		if _, err := os.Stat(s.path(name)); err == nil {
+			isFound = true
+			test(s)
+		}
+	})
+	if !isFound {
+		t.Errorf("no sample contains %s", name)
+	}
+}
+
 // unpack keeps modes and times, because programs check the former and journals record the latter.
 func (s *sample) unpack(archive string) {
 	file, err := os.Open(archive)

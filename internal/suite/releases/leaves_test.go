@@ -2,7 +2,12 @@
 
 package releases
 
-import "testing"
+import (
+	"slices"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+)
 
 // A release connects to leaves like to any node. If it is a relay, it also introduces them to each other.
 func TestLeavesWithAReleasedGateway(t *testing.T) {
@@ -20,4 +25,45 @@ func TestLeavesWithAReleasedGateway(t *testing.T) {
 			m.Fatalf("the leaf reports %v, want only the gateway's exit", got)
 		}
 	})
+}
+
+// TestLeavesBetweenReleases has a gateway that runs a, one leaf of each program, and commands that run b.
+func TestLeavesBetweenReleases(t *testing.T) {
+	bothWays(t, "leaves", func(m *mesh, a, b string) {
+		gateway := m.join(a, "listen", "--name=gateway", "--relay")
+		toGateway := slices.Clone(m.flags)
+		first := m.join(b, "listen", "--name=first", "--leaf")
+		second := m.keep(a, "listen", "--name=second", "--leaf") // it also dials the first
+		leaves := map[string]*proctest.Process{"first": first, "second": second}
+		for _, leaf := range leaves {
+			m.expectEnter(leaf, "gateway")
+		}
+
+		// The gateway introduces the leaves to a command, and never to each other.
+		m.flags = toGateway
+		for name, leaf := range leaves {
+			m.start(b, "whisper", name, "hello", "--name=laptop", wait).Finish()
+			m.expectEnter(leaf, "laptop")
+			leaf.Expect(fields{"type": "WHISPER", "frames": []string{"hello"}})
+		}
+
+		m.start(b, "whisper", "gateway", "21.5", "--name=sensor", "--leaf", wait).Finish()
+		gateway.Expect(fields{"type": "WHISPER", "name": "sensor", "frames": []string{"21.5"}})
+		gateway.Kill()
+		for name, leaf := range leaves {
+			for got := leaf.Expect(fields{}); !got.Has(fields{"type": "EXIT", "peer": gateway.ID}); got = leaf.Expect(fields{}) {
+				if got["name"] != "laptop" && got["name"] != "gateway" {
+					m.Errorf("the %s leaf reports %v", name, got)
+				}
+			}
+		}
+	})
+}
+
+// expectEnter checks the name in the next ENTER that a node prints.
+func (m *mesh) expectEnter(p *proctest.Process, name string) {
+	m.Helper()
+	if got := p.Expect(fields{"type": "ENTER"}); got["name"] != name {
+		m.Errorf("got %v, want the ENTER of %s", got, name)
+	}
 }

@@ -2,7 +2,12 @@
 
 package releases
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+)
 
 // TestTopicsBetweenReleases has a subscriber that runs a, and publishers that run b.
 func TestTopicsBetweenReleases(t *testing.T) {
@@ -10,10 +15,7 @@ func TestTopicsBetweenReleases(t *testing.T) {
 		subscriber := m.join(a, "sub", "home/+/temperature", "alarm/#")
 		for _, topic := range []string{"home/küche/temperature", "alarm", "alarm/door/front"} {
 			m.start(b, "pub", topic, "21.5", "--name=sensor", wait).Finish(fields{"type": "SENT"})
-			want := fields{"topic": topic, "name": "sensor", "text": "21.5", "dropped": nil}
-			if got := subscriber.Expect(fields{"type": "MESSAGE"}); !got.Has(want) {
-				m.Errorf("got %v, want %v", got, want)
-			}
+			m.expectMessage(subscriber, fields{"topic": topic, "name": "sensor", "text": "21.5", "dropped": nil})
 		}
 	}
 	t.Run("open", func(t *testing.T) { bothWays(t, "topics", publish) })
@@ -23,4 +25,45 @@ func TestTopicsBetweenReleases(t *testing.T) {
 			publish(m, a, b)
 		})
 	})
+}
+
+// TestRetainedValuesBetweenReleases has a publisher that runs a, and subscribers that run b.
+func TestRetainedValuesBetweenReleases(t *testing.T) {
+	bothWays(t, "retained values", func(m *mesh, a, b string) {
+		early := m.join(b, "sub", "home/#")
+		publisher := m.startPipe(a)
+		ready, _ := publisher.Expect(fields{"method": "event"})["params"].(map[string]any)
+		m.flags = []string{fmt.Sprint("--peer=", ready["endpoint"])}
+		retain := func(topic, text string) {
+			request(publisher, "publish", fields{"topic": topic, "text": text, "retain": true})
+		}
+
+		for _, change := range [][2]string{{"home/door", "open"}, {"home/lamp", "on"}, {"home/lamp", "off"}, {"home/door", ""}} {
+			retain(change[0], change[1])
+			m.expectMessage(early, fields{"topic": change[0], "text": change[1]})
+		}
+
+		// A later subscriber gets the last value once, and nothing for the cleared topic.
+		late := m.keep(b, "sub", "home/#")
+		m.expectMessage(late, fields{"topic": "home/lamp", "text": "off", "retained": true})
+		request(publisher, "publish", fields{"topic": "home/lamp", "text": "flickers"})
+		for _, subscriber := range []*proctest.Process{early, late} {
+			m.expectMessage(subscriber, fields{"topic": "home/lamp", "text": "flickers", "retained": nil})
+		}
+	})
+}
+
+func TestReleasesWithoutRetainedValuesReceiveThem(t *testing.T) {
+	eachReleaseWithout(t, "retained values", "topics", func(m *mesh, old string) {
+		m.join(current, "pub", "home/lamp", "on", "--stay")
+		m.expectMessage(m.keep(old, "sub", "home/#"), fields{"topic": "home/lamp", "text": "on"})
+	})
+}
+
+// expectMessage checks the next message that zyre sub prints.
+func (m *mesh) expectMessage(subscriber *proctest.Process, want fields) {
+	m.Helper()
+	if got := subscriber.Expect(fields{"type": "MESSAGE"}); !got.Has(want) {
+		m.Errorf("got %v, want %v", got, want)
+	}
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Has a released program write every format of docs/reference/stored-data.md except the PostgreSQL log,
 # and packs the files. The directory "output" in the archive has what the commands printed.
-# Needs root on Linux, iproute2 and nftables. All traffic stays in a new network namespace.
+# Needs root on Linux, iproute2, nftables, curl, loop devices and mkfs.ext4. All traffic stays in a new network namespace.
 #   cmd/zyre/testdata/stored/write.sh PROGRAM ARCHIVE
 set -euo pipefail
 if [[ -z ${IS_ISOLATED:-} ]]; then
@@ -133,6 +133,18 @@ write_rollout() {
 	stop publisher device
 }
 
+# The first bulb fails, which stops the roll-out before the turn of the second.
+write_batches() {
+	local -x XDG_CONFIG_HOME=$dir/batches/config
+	mkdir batches
+	echo bad >batches/fw
+	start bulb-1 receive batches/bulb-1 --name bulb-1 -- false
+	start batches publish batches/fw --stay --batch 1 --expect bulb-1,bulb-2
+	await output/batches FAILED
+	await "$XDG_CONFIG_HOME"/zyre/rollouts-1/*.json stopped
+	stop batches bulb-1
+}
+
 write_track() {
 	mkdir photos
 	echo first | tee photos/same >photos/edited
@@ -175,15 +187,45 @@ write_chat() {
 	run whispers letters ls --all --box chat/open/letters.db
 }
 
+# Carol's encrypted chat starts at login, and notifies her of all messages in its room.
+write_settings() {
+	local url host key request='{"id":1,"do":"notify","conversation":"#CHAT","text":"all"}'
+	echo "$dir" >output/home # the settings contain absolute paths
+	"$program" chat --autostart on --secret-file secret
+	mkfifo carol.in
+	exec 3<>carol.in
+	start chat-carol chat --name carol --open --secret-file secret <carol.in
+	await output/chat-carol WINDOW
+
+	# Only the window can change notifications, so send its request in a WebSocket frame with a mask of zeros.
+	url=$(grep -o 'http://[^"]*' output/chat-carol)
+	host=$(cut -d/ -f3 <<<"$url")
+	key=$(curl -fsS -H "Origin: http://$host" -d "{\"code\":\"${url#*open=}\"}" "http://$host/api/window" | cut -d'"' -f4)
+	exec 4<>"/dev/tcp/${host/://}"
+	printf '%s\r\n' "GET /api/socket?auth=$key HTTP/1.1" "Host: $host" "Origin: http://$host" 'Connection: Upgrade' \
+		'Upgrade: websocket' 'Sec-WebSocket-Version: 13' "Sec-WebSocket-Key: $(head -c 16 /dev/zero | base64)" '' >&4
+	read -r _ <&4
+	printf "\\x81\\x$(printf %x $((0x80 + ${#request})))\\0\\0\\0\\0%s" "$request" >&4
+	await "$(echo .config/zyre/chat/*/)notify.json" all
+	exec 4>&-
+	stop chat-carol
+	exec 3>&-
+	rm carol.in
+}
+
 write_testers() {
 	run sim tester sim --seed 1 --nodes 2 --duration 1s --trace sim.trace
 	"$program" tester show sim.trace --json | wc -l >output/trace-lines
 	run plan tester app --seed 1 --duration 10s --faults all,delay --dir app -- sleep 600
 	mv app/faults.plan .
 	rm -r app
+	printf '%s\n' 'inject off' '1s 1s reset host-1' '1s 2s restart host-2' '1s 2s power host-3' >input.plan
+	run plan-2 tester app --plan input.plan --dir app -- sleep 600
+	mv app/faults.plan version-2.plan
+	rm -r app input.plan
 }
 
-for part in keys roster log map letters lease rollout track farm chat testers; do
+for part in keys roster log map letters lease rollout batches track farm chat settings testers; do
 	echo "$part"
 	"write_$part"
 done

@@ -130,6 +130,7 @@ func (t *topicDriver) flush() (result flushResult) {
 	if t.engine.Tick(now) {
 		t.signalProgress()
 	}
+	t.engine.ChargeOverrun(now, n.clock.now)
 	t.whispers = t.engine.Outgoing(t.whispers[:0])
 	t.mu.Unlock()
 

@@ -15,9 +15,9 @@ const (
 // minSweep is the number of accounts below which a Meter keeps those that have been paid.
 const minSweep = 64
 
-// Meter paces the work that peers cause with short requests, such as searches of stored state. Work is
-// counted, not timed: a cost is a number of steps times the CPU time of one step on a current server.
-// Engines therefore stay deterministic, and a busy host delays nobody further.
+// Meter paces the work that peers cause with short requests, such as searches of stored state. A cost
+// is usually counted instead of timed: it is a number of steps times the CPU time of one step on a
+// current server. Engines therefore stay deterministic.
 //
 // An account outlives the sessions of its owner, so reconnecting does not reset it. The zero Meter is
 // ready for use, but not for concurrent use.

@@ -28,6 +28,7 @@ type Engine[S comparable] struct {
 	values     store
 	requesting []*peer         // members whose requests for values Tick has to answer, in the order of their turns
 	work       fairshare.Meter // of the searches for values
+	searcher   *peer           // the member that has used most of the last slice, until ChargeOverrun; usually nil
 	paced      []*peer         // members whose room Pace has to update
 
 	peers       []*peer // members of the group, and peers that watch this node; sorted by ID

@@ -119,7 +119,11 @@ func (e *Engine[S]) answerRequests(now mono.Time) (hasCompleted bool) {
 		if left <= 0 || now < e.answerDueAt(p) {
 			return false
 		}
-		left -= e.continueAnswer(now, p, left)
+		steps := e.continueAnswer(now, p, left)
+		left -= steps
+		if steps > sliceSteps/2 {
+			e.searcher = p
+		}
 		hasCompleted = hasCompleted || p.requests.answer == nil
 		p.requests.isListed = p.requests.isOpen()
 		if p.requests.isListed {
@@ -142,13 +146,29 @@ func (e *Engine[S]) continueAnswer(now mono.Time, p *peer, limit int) (steps int
 	before := r.answer.stepsTaken()
 	isDone := r.answer.run(&e.values, limit, func(m *Message) { e.valueFound(p, m) })
 	steps = r.answer.stepsTaken() - before
-	if e.work.Charge(now, p.account.owner, time.Duration(steps)*stepTime) {
-		e.note(p.id, noteOverworked, strconv.Quote(p.name))
-	}
+	e.chargeWork(now, p, time.Duration(steps)*stepTime)
 	if isDone {
 		e.finishAnswer(now, p)
 	}
 	return steps
+}
+
+func (e *Engine[S]) chargeWork(now mono.Time, p *peer, cost time.Duration) {
+	if e.work.Charge(now, p.account.owner, cost) {
+		e.note(p.id, noteOverworked, strconv.Quote(p.name))
+	}
+}
+
+// ChargeOverrun charges a long search for the time by which the Tick at began has exceeded its estimate.
+// Otherwise, one owner could block a slow or busy host all the time. The driver calls it after Tick.
+func (e *Engine[S]) ChargeOverrun(began mono.Time, clock func() mono.Time) {
+	if e.searcher == nil {
+		return
+	}
+	if overrun := clock().Sub(began) - sliceSteps*stepTime; overrun > 0 {
+		e.chargeWork(began, e.searcher, overrun)
+	}
+	e.searcher = nil
 }
 
 // valueFound lets a value that matches the search of p wait for its link, unless p has been sent it.

@@ -8,15 +8,17 @@ import (
 // Matching is counted in the steps of a Tree, because its cost depends on the filters as much as on the
 // number of topics.
 const (
-	stepTime = 25 * time.Nanosecond // the CPU time of one step
+	stepTime = 60 * time.Nanosecond // the CPU time of one step
 	// sliceSteps is how much one Tick searches. The node is blocked for that long.
-	sliceSteps = 20_000
+	sliceSteps = 8000
 	// filterSteps and foundSteps are the costs of adding a filter to a tree, and of listing a value.
-	filterSteps = 40
-	foundSteps  = 12
+	filterSteps = 16
+	foundSteps  = 5
+	// skipsPerStep is how many topics can be rejected by their prefix in the time of one step.
+	skipsPerStep = 8
 	// maxSiftSteps limits the matching of what was held for a member until it sent its filters. It suffices
-	// for maxWaiting topics and ordinary filters.
-	maxSiftSteps = 2 << 20
+	// for MaxRetained topics and ordinary filters.
+	maxSiftSteps = 1 << 20
 )
 
 // A search finds the values that match any of a list of valid, distinct filters. It runs in slices, between
@@ -24,12 +26,14 @@ const (
 type search struct {
 	filters   []string // those that have not been looked at yet
 	wildcards Tree[struct{}]
+	prefix    string   // with which all topics begin that match wildcards
+	skipped   int      // topics without that prefix
 	next      int      // in store.list
 	moved     []string // topics that have moved to an index below next without having been examined
 	steps     int      // without those of wildcards
 }
 
-func (s *search) stepsTaken() int { return s.steps + s.wildcards.steps }
+func (s *search) stepsTaken() int { return s.steps + s.wildcards.steps + s.skipped/skipsPerStep }
 
 // run calls found with the next values, until it has taken about limit steps. It reports whether the search
 // is complete.
@@ -57,15 +61,30 @@ func (s *search) run(values *store, limit int, found func(*Message)) (isDone boo
 
 func (s *search) addFilter(values *store, filter string, found func(*Message)) {
 	s.steps += filterSteps + len(filter)/bytesPerStep
-	if strings.ContainsAny(filter, anyLevel+anyRest) {
+	if i := strings.IndexAny(filter, anyLevel+anyRest); i >= 0 {
+		s.shortenPrefix(strings.TrimSuffix(filter[:i], separator)) // a/# matches a
 		s.wildcards.Add(filter, struct{}{})
 	} else if m := values.get(filter); m != nil {
 		found(m)
 	}
 }
 
+// shortenPrefix makes prefix fit another filter, which has not been added to wildcards yet.
+func (s *search) shortenPrefix(literal string) {
+	if s.wildcards.isEmpty() {
+		s.prefix = literal
+	}
+	size := 0
+	for size < min(len(s.prefix), len(literal)) && s.prefix[size] == literal[size] {
+		size++
+	}
+	s.prefix = s.prefix[:size]
+}
+
 func (s *search) examine(m *Message, found func(*Message)) {
-	if len(s.wildcards.Match(nil, m.Topic)) > 0 {
+	if !strings.HasPrefix(m.Topic, s.prefix) {
+		s.skipped++
+	} else if len(s.wildcards.Match(nil, m.Topic)) > 0 {
 		s.steps += foundSteps
 		found(m)
 	}

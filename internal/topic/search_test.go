@@ -81,6 +81,25 @@ func TestSearchesAreSlicedAndChargedToTheOwner(t *testing.T) {
 	}
 }
 
+func TestASlowHostChargesWhatASearchReallyTakes(t *testing.T) {
+	const slowSlice = 100 * sliceSteps * stepTime
+	p := newPublisher()
+	p.retainSensors(5000)
+	p.subscriber("greedy", 64, futileFilter)
+	now := mono.Time(0)
+	var blocked time.Duration
+	for p.Next() != mono.Never {
+		began := max(now, p.Next())
+		p.Tick(began)
+		now = began.Add(slowSlice)
+		blocked += slowSlice
+		p.ChargeOverrun(began, func() mono.Time { return now })
+	}
+	if limit := fairshare.WorkBurst + now.Sub(0)/fairshare.WorkDivisor + 2*slowSlice; blocked > limit {
+		t.Errorf("the node was blocked for %v of %v", blocked, now)
+	}
+}
+
 // Values are cleared and subscriptions are added between the slices of a search.
 func TestASlicedSearchDeliversEachValueOnce(t *testing.T) {
 	const values, subscriptions = 8000, 4
@@ -120,6 +139,41 @@ func TestASlicedSearchDeliversEachValueOnce(t *testing.T) {
 				t.Fatalf("subscription %d has received %s %d times", s, m.Topic, count)
 			}
 		}
+	}
+}
+
+func TestASearchFindsWhatItsFiltersMatch(t *testing.T) {
+	p := newPublisher()
+	for _, topic := range []string{"a", "a/b", "a/b/c", "ab/c", "a/bc/d", "b/b"} {
+		p.retain(topic, "1")
+	}
+	for filters, want := range map[string]string{
+		"a/#":         "a a/b a/b/c a/bc/d",
+		"a/b/#":       "a/b a/b/c",
+		"a/b/+ ab/+":  "a/b/c ab/c",
+		"a/bc/+ +/b":  "a/b a/bc/d b/b",
+		"b/b a/b/c/#": "b/b a/b/c",
+	} {
+		var found []string
+		s := search{filters: strings.Fields(filters)}
+		s.run(&p.values, sliceSteps, func(m *Message) { found = append(found, m.Topic) })
+		if got := strings.Join(found, " "); got != want {
+			t.Errorf("%s finds %s, want %s", filters, got, want)
+		}
+	}
+}
+
+func TestManyHonestNodesOfOneOwnerDoNotWait(t *testing.T) {
+	p := newPublisher()
+	p.retainSensors(MaxRetained)
+	for node := range 500 {
+		p.subscriber("fleet", 1, func(int) string { return fmt.Sprintf("a/a/a/a/a/a/%d/#", 10_000+node) })
+	}
+	for p.Next() <= 0 {
+		p.Tick(0)
+	}
+	if p.Next() != mono.Never {
+		t.Errorf("%d nodes have to wait", len(p.requesting))
 	}
 }
 

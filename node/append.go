@@ -31,6 +31,7 @@ func (e *Engine) Append(id zre.ID, content [][]byte, size int) (link Link, seq u
 	}
 	seq = p.nextSeq(b)
 	b.ledger.sent++
+	b.ledger.noteOwn(content)
 	b.queue.msgs++
 	b.queue.bytes += whisperHead + size
 	e.appended.Msgs = 0
@@ -67,6 +68,7 @@ func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link 
 	}
 	b.lastSeq += uint16(n)
 	e.countSent(now, p, n)
+	b.ledger.noteOwnSeries(messages[:n])
 	b.queue.add(now, n, size)
 	return b.link, first, n
 }

@@ -29,7 +29,7 @@ type WhisperTo struct {
 	// DelaysOthers indicates that messages to other peers are waiting behind this one. If the
 	// peer's queue is full, the peer is then disconnected after Config.SlowPeer, as for a shout.
 	DelaysOthers bool
-	// Batch is the number of messages that a layer has packed into Content, if there are several.
+	// Batch is the number of the application's messages that a layer has packed into Content.
 	// Event.Lost counts each of them.
 	Batch int
 }

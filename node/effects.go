@@ -28,6 +28,9 @@ type Effects struct {
 	Lapses    []HintExpired
 	Notes     []Note
 
+	// Unconfirmed lists the peers in Events that exit without confirming a message that Engine.Marks covers.
+	Unconfirmed []zre.ID
+
 	wires []backlog.Wire // the memory for Send.Wire
 }
 
@@ -131,6 +134,7 @@ func (fx *Effects) Reset() {
 	fx.Lapses = fx.Lapses[:0]
 	fx.Missed = fx.Missed[:0]
 	fx.Truncated = fx.Truncated[:0]
+	fx.Unconfirmed = fx.Unconfirmed[:0]
 	fx.Callbacks = fx.Callbacks[:0]
 	fx.Moves = fx.Moves[:0]
 	fx.Stalls = fx.Stalls[:0]

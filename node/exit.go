@@ -34,7 +34,11 @@ func (e *Engine) endSession(now mono.Time, p *peer, reason string, last *mailbox
 		e.totals.lost += uint64(lost)
 		fx.Events = append(fx.Events, Event{Kind: Exit, Peer: p.id, Name: p.profile.name, Reason: reason, Lost: lost})
 		e.exitDuringFlush(now, p, &fx.Events[len(fx.Events)-1], fx)
+		if p.owesConfirmation(last) {
+			fx.Unconfirmed = append(fx.Unconfirmed, p.id)
+		}
 	}
+	p.endMarks(last)
 	p.heldShouts = nil
 	e.endPaths(p, fx)
 	for _, g := range p.profile.groups {

@@ -45,12 +45,18 @@ func (e *Engine) Unconfirmed() []Unconfirmed { return slices.Clone(e.flush.uncon
 // closing reports whether the engine refuses commands.
 func (e *Engine) closing() bool { return e.stopping || e.flush.active }
 
-// unconfirmed returns how many whispers and shouts p has not confirmed.
+// isConfirmed reports whether p has confirmed all whispers and shouts.
+func (p *peer) isConfirmed() bool {
+	return p.mailbox.ledger.confirmed() == p.mailbox.ledger.sent && p.heldShouts.len() == 0
+}
+
+// unconfirmed returns how many messages p has not confirmed.
 func (p *peer) unconfirmed() int {
-	if p.mailbox.drained {
-		return 0
+	l := &p.mailbox.ledger
+	if l.confirmed() == l.sent {
+		return p.heldShouts.len()
 	}
-	return p.mailbox.unacked() + p.heldShouts.len()
+	return p.mailbox.unacked() + p.mailbox.unackedInBatches() + p.heldShouts.len()
 }
 
 // drained accepts TCP's acknowledgment as confirmation from a third-party peer that has never
@@ -61,19 +67,28 @@ func (e *Engine) drained(in *Drained) {
 		return
 	}
 	p := d.peer
-	answers := p.profile.isGoZyre || d.mailbox.pingsSent > p.pings.unanswered
-	if !answers && d.mailbox.queue.msgs == 0 && p.heldShouts.len() == 0 {
-		d.mailbox.drained = true
+	if !p.answersPings() && d.mailbox.queue.msgs == 0 && p.heldShouts.len() == 0 {
+		d.mailbox.ledger.ackedByTCP = d.mailbox.ledger.sent
 	}
+}
+
+// answersPings reports whether p is known to support PING.
+func (p *peer) answersPings() bool {
+	return p.profile.isGoZyre || p.mailbox != nil && p.mailbox.pingsSent > p.pings.unanswered
+}
+
+// flushAllowance returns how long progress can extend the wait for the messages that p has not confirmed.
+func (p *peer) flushAllowance() time.Duration {
+	b := p.mailbox
+	bytes := max(b.ledger.unackedBytes+int64(b.queue.bytes), int64(b.ledger.kept.Size())) + int64(p.heldShouts.size())
+	return time.Duration(min(bytes, 1<<32)) * flushByteTime
 }
 
 func (e *Engine) startFlush(now mono.Time, c *StopNode, fx *Effects) {
 	e.flush = flushState{active: true, since: now, command: *c}
 	for _, p := range e.peers.sorted {
 		if p.mailbox != nil {
-			b := p.mailbox
-			bytes := max(b.ledger.unackedBytes+int64(b.queue.bytes), int64(b.ledger.kept.Size())) + int64(p.heldShouts.size())
-			p.deadlines.flushAllowance = time.Duration(min(bytes, 1<<32)) * flushByteTime
+			p.deadlines.flushAllowance = p.flushAllowance()
 		}
 	}
 	e.tickFlush(now, fx)
@@ -85,7 +100,7 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 	waits := false
 	for i := len(e.peers.sorted) - 1; i >= 0; i-- { // a PING may remove its peer
 		p := e.peers.sorted[i]
-		if !p.visible() || p.unconfirmed() == 0 || now >= e.flushDeadline(p) || !e.flush.awaits(p) {
+		if !p.visible() || p.isConfirmed() || now >= e.flushDeadline(p) || !e.flush.awaits(p) {
 			continue
 		}
 		waits = true
@@ -101,13 +116,18 @@ func (e *Engine) tickFlush(now mono.Time, fx *Effects) {
 
 // flushDeadline returns when to abandon p unless the transfer makes progress.
 func (e *Engine) flushDeadline(p *peer) mono.Time {
-	progressAt := max(e.flush.since, p.mailbox.queue.bulkWrittenAt, p.mailbox.progressReportedAt, p.recv.partArrivedAt)
+	return e.giveUpAt(p, e.flush.since, p.deadlines.flushAllowance)
+}
+
+// giveUpAt returns when a wait for p's confirmation times out. Progress extends it for up to allowance.
+func (e *Engine) giveUpAt(p *peer, since mono.Time, allowance time.Duration) mono.Time {
+	progressAt := max(since, p.mailbox.queue.bulkWrittenAt, p.mailbox.progressReportedAt, p.recv.partArrivedAt)
 	if p.isLossless() {
 		progressAt = max(progressAt, p.mailbox.ledger.progressAt)
 	}
-	progressAt = progressAt.Min(e.flush.since.Add(p.deadlines.flushAllowance))
+	progressAt = progressAt.Min(since.Add(allowance))
 	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialRoundTrips)
-	isTransferring := e.flush.since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= progressAt
+	isTransferring := since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= progressAt
 	if isTransferring {
 		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt it
 	}
@@ -117,9 +137,10 @@ func (e *Engine) flushDeadline(p *peer) mono.Time {
 // endFlush records the peers that have not confirmed everything.
 func (e *Engine) endFlush(fx *Effects) {
 	for _, p := range e.peers.sorted {
-		if p.visible() {
-			e.noteUnconfirmed(p, p.unconfirmed(), fx)
+		if p.visible() && e.noteUnconfirmed(p, p.unconfirmed(), fx) {
+			e.totals.lost += uint64(p.unconfirmed())
 		}
+		p.endMarks(p.mailbox)
 	}
 	e.flush.active = false
 }
@@ -135,9 +156,12 @@ func (e *Engine) exitDuringFlush(now mono.Time, p *peer, exit *Event, fx *Effect
 	}
 }
 
-func (e *Engine) noteUnconfirmed(p *peer, messages int, fx *Effects) {
-	if e.flush.active && messages > 0 && e.flush.awaits(p) {
-		e.flush.unconfirmed = append(e.flush.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
-		e.note(p.id, "the node stopped before the peer confirmed all messages", strconv.Itoa(messages), fx)
+// noteUnconfirmed records messages that p has not confirmed, and reports whether the flush covers them.
+func (e *Engine) noteUnconfirmed(p *peer, messages int, fx *Effects) bool {
+	if !e.flush.active || messages == 0 || !e.flush.awaits(p) {
+		return false
 	}
+	e.flush.unconfirmed = append(e.flush.unconfirmed, Unconfirmed{p.id, p.profile.name, messages})
+	e.note(p.id, "the node stopped before the peer confirmed all messages", strconv.Itoa(messages), fx)
+	return true
 }

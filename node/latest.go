@@ -17,6 +17,8 @@ type heldShouts struct {
 	order []heldKey            // the keys of byKey, longest waiting first
 	byKey map[heldKey]*zre.Msg // members may share a message, so it is read-only
 	bytes int                  // size of all keys and messages
+
+	released int // how many keys have left the front of order
 }
 
 func (h *heldShouts) len() int {
@@ -128,6 +130,7 @@ func (e *Engine) releaseHeld(now mono.Time, p *peer, fx *Effects) {
 			e.sendContent(now, []*peer{p}, m, fx)
 		}
 		h.order = h.order[1:]
+		h.released++
 		h.forget(k)
 	}
 	if p.heldShouts.len() == 0 {

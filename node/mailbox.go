@@ -55,8 +55,6 @@ type mailbox struct {
 	ackReportedAt    mono.Time // when the last one arrived; longAgo before the first
 	movingReportedAt mono.Time // when the last one arrived that reported a part of a message; likewise
 	ackAwaitedSince  mono.Time // since when one has been expected; valid while messages are unacknowledged
-
-	drained bool // during a flush, TCP has confirmed everything for a peer that does not answer PING
 }
 
 func newMailbox(now mono.Time, link Link, endpoints []zre.Endpoint) *mailbox {

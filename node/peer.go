@@ -53,6 +53,8 @@ type peer struct {
 	deadlines deadlines   // when it exits unless something happens first
 
 	heldShouts *heldShouts // messages of ShoutLatest that wait for room; nil if there are none
+
+	outcome *sessionOutcome // shared by the marks of the session; nil if it has had none
 }
 
 // dialState paces the dials to a peer.

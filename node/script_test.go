@@ -36,7 +36,7 @@ import (
 // is a beacon heard, our link up, a link accepted and the HELLO read from it; with
 // "meet-ours" the link up announces the peer's ID, as this library does, and with
 // "meet-paths" also preambles. And "flood in2 from 2 count 1000" is that number of whispers, read at once.
-// "check A0000000 since 1s" calls CheckAlive.
+// "check A0000000 since 1s" calls CheckAlive, "mark" calls Marks, and "confirm" calls Confirm.
 func TestScripts(t *testing.T) {
 	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{ids: map[zre.ID]zre.ID{}, cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: 1}}
@@ -50,6 +50,8 @@ type script struct {
 	e   *Engine
 	now mono.Time
 	fx  Effects
+	// marks are those that Confirm has not decided.
+	marks []*Mark
 	// dialed is the last link that was requested.
 	dialled Link
 	// asleep is true after wake-at: no tick runs before the next input.
@@ -129,6 +131,11 @@ func (s *script) act(l *golden.Line) string {
 			return s.effects("") + "undecided\n"
 		}
 		return s.effects("") + state.String() + "\n"
+	case l.Accept("mark"):
+		s.marks = append(s.marks, s.e.Marks(s.now)...)
+		return ""
+	case l.Accept("confirm"):
+		return s.confirm(l)
 	case l.Accept("flood"):
 		s.e.Step(s.now, parseFlood(l), &s.fx)
 		return s.effects("")

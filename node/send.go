@@ -45,6 +45,9 @@ func (e *Engine) whisper(now mono.Time, c *WhisperTo, fx *Effects) error {
 	e.scratchMsg = zre.Msg{Kind: zre.KindWhisper, Content: content}
 	p.mailbox.ledger.noteBatch(c.Batch)
 	e.sendContent(now, []*peer{p}, &e.scratchMsg, fx)
+	if c.Batch > 0 {
+		p.mailbox.ledger.lastOwn = p.mailbox.ledger.sent
+	}
 	return nil
 }
 
@@ -86,6 +89,7 @@ func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects)
 	}
 	for _, p := range to {
 		e.countSent(now, p, 1)
+		p.mailbox.ledger.noteOwn(m.Content)
 		e.spendCredit(p.mailbox, m.Content)
 		if p.keepsMessages() {
 			e.keepAndSend(now, p, m, body, fx)

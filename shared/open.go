@@ -197,7 +197,7 @@ func (sm *Map) Close(ctx context.Context) error {
 	}
 	sm.done.Wait()
 	if sm.machine.HasUnsent() {
-		err = errors.Join(err, fmt.Errorf("map %q: a member is too slow, and has missed some entries: %w", sm.name, zyre.ErrUnconfirmed))
+		err = errors.Join(cmp.Or(err, ctx.Err()), fmt.Errorf("map %q: a member is too slow, and has missed some entries: %w", sm.name, zyre.ErrUnconfirmed))
 	}
 	if lack := sm.machine.Err(); lack != nil {
 		return errors.Join(err, fmt.Errorf("map %q: some entries were not saved to the file: %w", sm.name, lack))

@@ -1,7 +1,6 @@
 package zyre
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,35 +60,46 @@ type lifecycle struct {
 // of Config.Logger. Recv still returns the remaining events, ending with Stop. [Node.Peers]
 // and similar methods return the final state.
 //
-// If the deadline of ctx passes first, Close drops the queued messages and returns
-// ctx.Err(). If ctx is canceled, before or during the call, Close still spends up to a
-// second delivering queued messages, and half a second more if published messages are
-// waiting to be sent. You can therefore pass a context that signal.NotifyContext has
-// already canceled. The node is stopped in either case. Close may be called repeatedly and
-// concurrently: every call waits until the node has stopped, and only the first
-// returns ErrUnconfirmed.
+// If the deadline of ctx passes first, Close stops waiting. If ctx is canceled, before or
+// during the call, Close still spends up to a second delivering queued messages, and half a
+// second more if published messages are waiting to be sent. You can therefore pass a context
+// that signal.NotifyContext has already canceled. The node is stopped in either case. If that
+// drops messages, the error matches both ctx.Err() and ErrUnconfirmed, and Stats.Lost counts
+// them. Otherwise, Close returns ctx.Err() itself after a deadline, and nil after a cancellation.
 //
-// Close does not close the node's layers; [Node.Shutdown] does.
+// Close may be called repeatedly and concurrently: every call waits until the node has stopped,
+// and only the first returns ErrUnconfirmed.
+//
+// Close does not close the node's layers; [Node.Shutdown] does. To confirm delivery without
+// closing the node, use [Node.Flush].
 func (n *Node) Close(ctx context.Context) error {
 	if n.mu.Reentered() {
 		return ErrInCallback
 	}
 	first := !n.life.closeCalled.Swap(true)
-	unsent := n.drainTopics(ctx)
-	err := n.close(ctx, first)
-	if !first {
-		return err
+	isDrained := n.drainTopics(ctx)
+	isFlushed := n.close(ctx)
+	lost := errors.Join(n.unconfirmed(), n.unsent())
+	if first {
+		if lost := n.withStreamLosses(lost); lost != nil {
+			if isDrained && isFlushed {
+				return lost
+			}
+			return fmt.Errorf("%w: %w", ctx.Err(), lost)
+		}
 	}
-	return n.withStreamLosses(cmp.Or(err, unsent))
+	onlyGoodbyeWasLeft := lost == nil && errors.Is(ctx.Err(), context.Canceled)
+	if isFlushed || onlyGoodbyeWasLeft {
+		return nil
+	}
+	return ctx.Err()
 }
 
-func (n *Node) close(ctx context.Context, first bool) error {
+// close stops the node, and reports false if ctx has cut that short.
+func (n *Node) close(ctx context.Context) bool {
 	n.stop(false)
 	if n.flushed(ctx) {
-		if !first {
-			return nil
-		}
-		return n.unconfirmed()
+		return true
 	}
 	n.stop(true)
 	n.leaveSwim(true)
@@ -98,10 +108,18 @@ func (n *Node) close(ctx context.Context, first bool) error {
 		_ = n.gossip.relay.Close(ctx)
 	}
 	<-n.life.done
-	if n.unconfirmed() == nil && errors.Is(ctx.Err(), context.Canceled) {
-		return nil // only GOODBYE was still in flight
+	return false
+}
+
+// unsent returns an error if the node stopped before it had sent all publications.
+func (n *Node) unsent() error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	names := n.mu.topics.abandoned
+	if len(names) == 0 {
+		return nil
 	}
-	return ctx.Err()
+	return fmt.Errorf("%w: published messages were not sent to %.200s", ErrUnconfirmed, strings.Join(names, ", "))
 }
 
 // unconfirmed returns an error if the node stopped before peers had confirmed all messages.
@@ -162,9 +180,13 @@ func (n *Node) stop(immediate bool) {
 		close(n.life.stopping)
 		n.life.work.Go(n.reportDrained)
 		n.signalRoom()
+		if abandon := n.mu.topics.abandon; abandon != nil {
+			abandon()
+		}
 	}
 	n.stopStreams(immediate)
 	_ = n.request(&node.StopNode{Now: immediate, Flush: true, Awaited: n.mu.recipients}) // fails if it is stopping already
+	n.reviewFlushes()
 }
 
 // drainedPoll is the interval at which a closing node polls the kernel's send queues.

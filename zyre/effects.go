@@ -36,6 +36,7 @@ func (n *Node) stepLocked(in node.Input) {
 	now := n.clock.now()
 	n.mu.engine.Step(now, in, &n.mu.fx)
 	n.perform()
+	n.reviewFlushes()
 	n.mu.alarm.Set(now, n.mu.engine.Next())
 	if n.mu.engine.Stopped() {
 		n.engineStopped()
@@ -137,7 +138,7 @@ func (n *Node) deliver() {
 			n.noticeDoctor(&events[i])
 		case Exit:
 			n.mu.counts.peers--
-			n.mu.topics.countLost(&events[i])
+			n.noteExit(&events[i])
 			n.endStreams(&events[i])
 			n.abortRelayed(&events[i])
 			n.signalRoom() // callers blocked on this peer's queue must fail

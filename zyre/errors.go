@@ -27,8 +27,8 @@ var (
 	// ErrAmbiguousName means that several peers use the same name. Select one by its
 	// ID.
 	ErrAmbiguousName = errors.New("zyre: ambiguous name")
-	// ErrUnconfirmed means that Close stopped waiting for messages or stream data that peers had not
-	// acknowledged. They may or may not have been delivered.
+	// ErrUnconfirmed means that Flush or Close stopped waiting for messages or stream data that peers
+	// had not acknowledged. They may or may not have been delivered.
 	ErrUnconfirmed = errors.New("zyre: messages may not have arrived")
 	// ErrSlowPeer means that the outgoing queue to a peer is full. Methods that block return it
 	// only once their context is done, and the error then also matches the context's error.

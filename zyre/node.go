@@ -98,6 +98,7 @@ type Node struct {
 		topics    topicHooks
 		credit    creditors
 		flusher   flusher
+		flushes   flushTable
 		scratch   sendScratch
 
 		recipients hooks.Recipients // the peers that Close waits for; nil for all

@@ -57,7 +57,8 @@ func (n *Node) OnShutdown(name string, f func(context.Context) error) (remove fu
 // [Node.OnShutdown]. Shutdown continues if a layer fails or panics. It returns all errors joined
 // together, each labeled with the name of its layer.
 //
-// When the deadline of ctx passes, the remaining layers abort their work.
+// When the deadline of ctx passes, the remaining layers abort their work. If the node drops messages
+// because ctx has ended, the error matches both ctx.Err() and ErrUnconfirmed.
 //
 // If ctx is canceled, before or during the call, Shutdown still allows time for a clean exit, so you
 // can pass a context that signal.NotifyContext has already canceled. The layers have two seconds in

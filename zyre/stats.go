@@ -42,8 +42,8 @@ type Stats struct {
 	// the whispers and shouts that it sent again then. Topics and calls are carried by whispers, and
 	// one whisper can carry many of their messages.
 	Resumed, Retransmitted uint64
-	// Lost is the sum of [Event.Lost] in all Exit events: the messages of this node that may not have
-	// reached a peer before its session ended.
+	// Lost counts the messages of this node that may not have reached a peer before its session ended:
+	// the sum of [Event.Lost] in all Exit events, plus those that Close or Shutdown has given up on.
 	Lost uint64
 
 	Topics      TopicStats  // zero until the node uses topics

@@ -26,7 +26,7 @@ type lazyTopics struct {
 	driver atomic.Pointer[topicDriver]
 	// drain is called by Close. It is a function value so that programs that use no topics do not link
 	// their code.
-	drain atomic.Pointer[func(context.Context) error]
+	drain atomic.Pointer[func(context.Context) bool]
 }
 
 // topicDriver runs the engine of package topic.
@@ -41,9 +41,10 @@ type topicDriver struct {
 	results   []error
 	kindFrame []byte
 
-	order  filterOrder   // guarded by Node.mu
-	gaps   gapTable      // guarded by mu
-	denied atomic.Uint64 // messages that left a queue after their publisher had lost its permission
+	order    filterOrder           // guarded by Node.mu
+	requests map[ID]*filterRequest // guarded by Node.mu
+	gaps     gapTable              // guarded by mu
+	denied   atomic.Uint64         // messages that left a queue after their publisher had lost its permission
 
 	// mu guards the fields below. Lock it after Node.mu, and before Subscription.mu.
 	mu            sync.Mutex
@@ -52,7 +53,6 @@ type topicDriver struct {
 	ownOrigin     *origin                    // of the last message that this node published to itself
 	progress      chan struct{}              // closed when outboxes shrink or subscribers change; nil if nobody waits
 	counts        topicCounts                // without what the queues of subscriptions have yet to report
-	abandoned     []string                   // subscribers that exited with unsent messages after Close had begun
 	lastIdleSend  mono.Time                  // when Publish last found the flusher idle
 	hasReceived   bool                       // a message has arrived since the last Publish
 	isClosed      bool                       // Close has begun
@@ -78,6 +78,7 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 		n:             n,
 		guard:         n.auth.guardOrNil(),
 		subscriptions: map[*Subscription][]string{},
+		requests:      map[ID]*filterRequest{},
 		ownKey:        n.auth.guardOrNil().Self().Key,
 		kick:          make(chan struct{}, 1),
 	}
@@ -87,7 +88,10 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 		return nil, ErrClosed
 	}
 	n.mu.Lock()
-	n.mu.topics = topicHooks{overtakes: t.overtakes, addLost: t.addLost, count: t.count, withdraw: t.withdraw}
+	n.mu.topics = topicHooks{
+		overtakes: t.overtakes, addLost: t.addLost, count: t.count, withdraw: t.withdraw,
+		startEpoch: t.startEpoch, holds: t.holds, abandon: t.abandon,
+	}
 	n.mu.Unlock()
 	// The observer comes first, so that the engine learns of the exit of every peer that it hears from.
 	stop := n.Observe(Observer{Event: t.observe, Present: true})
@@ -99,12 +103,11 @@ func (n *Node) topicDriver() (*topicDriver, error) {
 	return t, nil
 }
 
-// drainTopics hands all published messages to the node, which is about to close.
-func (n *Node) drainTopics(ctx context.Context) error {
-	if drain := n.topics.drain.Load(); drain != nil {
-		return (*drain)(ctx)
-	}
-	return nil
+// drainTopics hands all published messages to the node, which is about to close. It reports false if ctx
+// ends first.
+func (n *Node) drainTopics(ctx context.Context) bool {
+	drain := n.topics.drain.Load()
+	return drain == nil || (*drain)(ctx)
 }
 
 // observe passes changes of the mesh to the engine. The caller holds Node.mu.

@@ -3,10 +3,8 @@ package zyre
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock/alarm"
@@ -150,6 +148,7 @@ func (t *topicDriver) flush() (result flushResult) {
 		n.perform()
 		n.mu.alarm.Set(now, n.mu.engine.Next())
 	}
+	n.reviewFlushes()
 	if n.mu.topics.awaitsWindow || result.isBlocked {
 		result.room = n.roomSignal(ErrSlowPeer)
 	}
@@ -209,6 +208,9 @@ func (t *topicDriver) whisper(w *topic.Whisper) error {
 	}
 	defer n.release()
 	err := n.request(&n.mu.scratch.whisper)
+	if err == nil {
+		t.noteSent(w)
+	}
 	if err == nil && n.mu.observers.wantMessages {
 		n.notifyMessage(Message{Sent: true, Kind: Whisper, Peer: w.To, Frames: len(n.mu.scratch.frames), Bytes: contentSize(n.mu.scratch.frames)})
 	}
@@ -222,8 +224,8 @@ func (t *topicDriver) warn(note node.Note) { t.n.logLimiter.writeAt(slog.LevelWa
 
 // drain rejects further messages, and waits until the node has accepted those that were published. It
 // needs no timeout of its own: the node disconnects a peer that stops reading, and the engine stops
-// waiting for one that does not answer.
-func (t *topicDriver) drain(ctx context.Context) error {
+// waiting for one that does not answer. drain reports false if ctx ends first.
+func (t *topicDriver) drain(ctx context.Context) bool {
 	ended := ctx.Done()
 	var grace <-chan time.Time
 	t.mu.Lock()
@@ -235,11 +237,10 @@ func (t *topicDriver) drain(ctx context.Context) error {
 	for {
 		t.mu.Lock()
 		names := t.engine.Undelivered()
-		abandoned := t.abandoned
 		progress := t.progressSignal()
 		t.mu.Unlock()
 		if len(names) == 0 {
-			return errUnsent(abandoned)
+			return true
 		}
 		select {
 		case <-progress:
@@ -252,15 +253,8 @@ func (t *topicDriver) drain(ctx context.Context) error {
 			}
 		case <-grace:
 		case <-t.n.life.stopping: // another call of Close has given up
+			return true
 		}
-		return errUnsent(append(names, abandoned...))
+		return false
 	}
-}
-
-// errUnsent returns the error of Close if there are subscribers that have missed messages, or else nil.
-func errUnsent(names []string) error {
-	if len(names) == 0 {
-		return nil
-	}
-	return fmt.Errorf("%w: published messages were not sent to %.200s", ErrUnconfirmed, strings.Join(names, ", "))
 }

@@ -1,6 +1,9 @@
 package zyre
 
-import "github.com/zyremesh/go-zyre/node"
+import (
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/node"
+)
 
 // topicHooks is how the rest of the node reaches the topic driver. It has function values, which are nil
 // until topics are used, so that other programs do not link their code. Guarded by Node.mu.
@@ -9,9 +12,17 @@ type topicHooks struct {
 	awaitsWindow bool // retained values wait until a peer has confirmed earlier ones
 
 	overtakes func(node.Command) bool // reports whether a command would overtake the owed filters
-	addLost   func(exit *Event)
+	addLost   func(exit *Event) (unsentEpoch uint64)
 	count     func() topicCounts
 	withdraw  func(topic string) // must be called without Node.mu
+
+	// For Flush. holds reports whether a subscriber's outbox has a publication from before that epoch.
+	startEpoch func() uint64
+	holds      func(now mono.Time, epoch uint64, unconfirmed func(node.Link) int) bool
+
+	// For Close.
+	abandon   func()   // drops and counts what the outboxes contain
+	abandoned []string // the subscribers that have missed publications since Close began
 }
 
 // topicCounts contains the counters of topics for Stats.
@@ -26,11 +37,13 @@ type topicCounts struct {
 // mustWait reports whether c has to wait until a peer has been sent this node's filters.
 func (h *topicHooks) mustWait(c node.Command) bool { return h.owesFilters && h.overtakes(c) }
 
-// countLost adds the published messages that a peer may have missed to its Exit event.
-func (h *topicHooks) countLost(exit *Event) {
-	if h.addLost != nil {
-		h.addLost(exit)
+// countLost adds the published messages that a peer may have missed to its Exit event. It returns the
+// epoch of the oldest one that was never sent, or noEpoch.
+func (h *topicHooks) countLost(exit *Event) (unsentEpoch uint64) {
+	if h.addLost == nil {
+		return noEpoch
 	}
+	return h.addLost(exit)
 }
 
 // withdraw implements hooks.Node.Withdraw.

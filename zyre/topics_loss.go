@@ -63,16 +63,20 @@ func (s *Subscription) reportGap(g *gap) bool {
 
 // addLost implements topicHooks.addLost. It removes the peer at once, so that no message is queued for it
 // without being counted.
-func (t *topicDriver) addLost(exit *Event) {
+func (t *topicDriver) addLost(exit *Event) (unsentEpoch uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	unsentEpoch = t.unsentEpoch(t.engine.Backlog(exit.Peer))
+	delete(t.requests, exit.Peer)
 	lost, isSubscriber := t.engine.Exited(exit.Peer)
 	if slices.Contains(t.n.mu.fx.Truncated, exit.Peer) {
 		t.gaps.add(exit.Peer)
 	}
 	exit.Lost += lost
 	t.counts.lost += uint64(lost)
-	if t.isClosed && lost > 0 && isSubscriber && exit.Reason != node.ReasonGoodbye {
-		t.abandoned = append(t.abandoned, exit.Name)
+	isDraining := t.isClosed && t.n.mu.phase == phaseRunning
+	if isDraining && lost > 0 && isSubscriber && exit.Reason != node.ReasonGoodbye {
+		t.n.mu.topics.abandoned = append(t.n.mu.topics.abandoned, exit.Name)
 	}
+	return unsentEpoch
 }

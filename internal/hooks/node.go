@@ -41,6 +41,9 @@ type Node struct {
 	AwaitOnly func(Recipients)
 	// Unconfirmed returns the peers that Node.Close has given up on.
 	Unconfirmed func() []node.Unconfirmed
+	// BeginFlush is Node.Flush in two steps: it covers the messages so far, and the result waits for them.
+	// The result must be called exactly once.
+	BeginFlush func() (await func(context.Context) error)
 	// OnStall sets the function that receives the node's stalls, or removes it if f is nil. The node calls it
 	// while it holds its lock.
 	OnStall func(f func(node.Stall))

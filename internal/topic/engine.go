@@ -36,6 +36,7 @@ type Engine[S comparable] struct {
 	unsent      []*peer // peers that may have something to send
 	isPublisher bool    // this node watches the members of the group
 	isClosing   bool
+	epoch       uint64 // see epoch.go
 	spare       buffers
 	notes       []Note
 }
@@ -64,6 +65,7 @@ type peer struct {
 	waiting  waitingValues
 
 	unheld       int    // messages that did not fit in its outbox while it was overdue, or in waiting
+	unheldEpoch  uint64 // of the first of them
 	skipped      int    // messages that exceeded maxMessage, and have not been noted yet
 	skippedTopic string // of the last one
 

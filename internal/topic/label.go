@@ -31,6 +31,7 @@ const (
 type label struct {
 	class       class
 	after, upTo uint64
+	epoch       uint64 // of the records, at their publisher; not sent
 }
 
 var errLabel = errors.New("invalid serial numbers in the first frame")
@@ -78,7 +79,7 @@ func parseLabel(frame []byte) (l label, err error) {
 func (p *peer) labelFor(m *Message, l label) label {
 	exceedsLimit := !m.Retained && m.Size()+labelOverhead > p.maxMessage
 	if !p.requests.isNumbered || exceedsLimit {
-		return label{}
+		return label{epoch: l.epoch}
 	}
 	l.upTo = p.requests.latest
 	return l

@@ -85,10 +85,10 @@ func (o *outbox) add(m *Message, l label, maxBody int, spare *buffers) {
 }
 
 // addGap appends a Gap message. Its body is the number of missing messages.
-func (o *outbox) addGap(missing int) {
+func (o *outbox) addGap(missing int, epoch uint64) {
 	o.seal()
 	body := []byte(strconv.Itoa(missing))
-	o.batches = append(o.batches, batch{label: label{class: classGap}, body: body, isShared: true})
+	o.batches = append(o.batches, batch{label: label{class: classGap, epoch: epoch}, body: body, isShared: true})
 	o.bytes += len(body)
 }
 

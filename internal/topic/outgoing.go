@@ -17,7 +17,8 @@ type Whisper struct {
 	Kind string // the first frame
 	Body []byte // the second frame
 
-	Messages int // how many published messages Body contains
+	Messages int    // how many published messages Body contains
+	Epoch    uint64 // of these messages, or of the first one that a Gap stands for
 	// DelaysOthers is set if Publish or Close may be waiting for this peer.
 	DelaysOthers bool
 
@@ -25,6 +26,9 @@ type Whisper struct {
 	peer       *peer
 	changes    []change // the lines of a Filters message
 }
+
+// Name returns the name of the receiver.
+func (w *Whisper) Name() string { return w.peer.name }
 
 func (e *Engine[S]) markUnsent(p *peer) {
 	if !p.isUnsent {
@@ -55,7 +59,7 @@ func (e *Engine[S]) Outgoing(whispers []Whisper) []Whisper {
 		case p.hasBatch():
 			for _, b := range p.outbox.next() {
 				whispers = append(whispers, Whisper{
-					To: p.id, Kind: b.label.String(), Body: b.body, Messages: b.messages,
+					To: p.id, Kind: b.label.String(), Body: b.body, Messages: b.messages, Epoch: b.label.epoch,
 					DelaysOthers: b.label.class != classValue || p.isFull() || e.isClosing,
 					valueBytes:   b.valueBytes, peer: p,
 				})

@@ -71,11 +71,11 @@ func (e *Engine[S]) Publish(route *Route[S], m *Message) error {
 	for _, p := range route.peers {
 		switch {
 		case p.isAwaited && p.isFull(): // it is overdue, which Tick has reported
-			p.unheld++
+			p.dropUnheld(1, e.epoch)
 		case len(e.values.list) > 0 || p.waiting.len() > 0:
 			e.queueAfterValue(p, m)
 		default:
-			e.queue(p, m, label{})
+			e.queue(p, m, label{epoch: e.epoch})
 		}
 	}
 	return nil
@@ -145,13 +145,13 @@ func (e *Engine[S]) answered(p *peer) {
 		switch {
 		case !subscribes(m.Topic):
 		case m.Retained:
-			e.queueValue(p, m, 0)
+			e.queueValue(p, m, 0, l.epoch)
 		default:
 			e.queue(p, m, l)
 		}
 	})
 	if p.unheld > 0 && len(p.filters.list) > 0 {
-		p.outbox.addGap(p.unheld)
+		p.outbox.addGap(p.unheld, p.unheldEpoch)
 		e.markUnsent(p)
 	}
 	p.waiting.keep(subscribes)
@@ -201,7 +201,7 @@ func (e *Engine[S]) limitOverdueHolds(p *peer) {
 	}
 	if holds >= maxOverdueHolds {
 		p.holdLimit = 0
-		p.unheld += p.outbox.total.messages
+		p.dropUnheld(p.outbox.total.messages, p.backlog().Epoch)
 		p.outbox.each(func(m *Message, _ label) {
 			if m.Retained {
 				e.letWait(p, waitingValue{topic: m.Topic})

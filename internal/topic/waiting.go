@@ -30,6 +30,7 @@ type waitingValue struct {
 	topic string
 	after uint64 // the subscriptions up to this serial number already have the value
 	isNew bool   // the topic had no value before, so the member would not miss its removal
+	epoch uint64 // in which the topic was listed
 }
 
 func (w *waitingValues) len() int { return len(w.byTopic) }
@@ -77,8 +78,9 @@ func (w *waitingValues) keep(isWanted func(topic string) bool) {
 func (e *Engine[S]) letWait(p *peer, v waitingValue) {
 	if p.waiting.len() >= maxWaiting {
 		p.waiting.keep(func(topic string) bool { return e.values.get(topic) != nil })
-		p.unheld += maxWaiting - p.waiting.len()
+		p.dropUnheld(maxWaiting-p.waiting.len(), e.epoch)
 	}
+	v.epoch = e.epoch
 	p.waiting.add(v)
 }
 
@@ -91,7 +93,7 @@ func (p *peer) hasRoomForValue() bool {
 func (e *Engine[S]) valueChanged(p *peer, m *Message, isNew bool) {
 	w := &p.waiting
 	if w.len() == 0 && p.hasRoomForValue() {
-		e.queueValue(p, m, 0)
+		e.queueValue(p, m, 0, e.epoch)
 		return
 	}
 	if w.len() == 0 {
@@ -105,14 +107,14 @@ func (e *Engine[S]) valueChanged(p *peer, m *Message, isNew bool) {
 }
 
 // queueValue appends a value to the outbox of p, for its subscriptions with a serial number above after.
-func (e *Engine[S]) queueValue(p *peer, m *Message, after uint64) {
+func (e *Engine[S]) queueValue(p *peer, m *Message, after, epoch uint64) {
 	if served, isPending := p.requests.serve(m.Topic, p.isAwaited); isPending {
 		after = min(after, served)
 	}
 	if !p.refuses(m) {
 		p.waiting.room -= m.recordSize()
 	}
-	e.queue(p, m, label{class: classValue, after: after})
+	e.queue(p, m, label{class: classValue, after: after, epoch: epoch})
 }
 
 // sendWaiting moves the current value of a waiting topic to the outbox of p.
@@ -122,7 +124,7 @@ func (e *Engine[S]) sendWaiting(p *peer, v *waitingValue) {
 	if m == nil {
 		m = &Message{Topic: v.topic, Retained: true} // it has been cleared
 	}
-	e.queueValue(p, m, v.after)
+	e.queueValue(p, m, v.after, v.epoch)
 }
 
 // queueAfterValue queues an ordinary message, after the value of its topic if p still needs that.
@@ -131,9 +133,9 @@ func (e *Engine[S]) queueAfterValue(p *peer, m *Message) {
 	if v := p.waiting.get(m.Topic); v != nil {
 		e.sendWaiting(p, v)
 	} else if value != nil && p.requests.mayNeed(m.Topic, p.isAwaited) {
-		e.queueValue(p, value, p.requests.latest)
+		e.queueValue(p, value, p.requests.latest, e.epoch)
 	}
-	var l label
+	l := label{epoch: e.epoch}
 	if value != nil {
 		l.class = classNewer
 	}

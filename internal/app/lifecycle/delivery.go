@@ -200,7 +200,7 @@ func (d *Delivery) Close(ctx context.Context) error {
 	earlier := d.losses()
 	err := d.node.Close(ctx)
 	unconfirmed := hooks.Of(d.node).Unconfirmed()
-	isAboutPeers := errors.Is(err, zyre.ErrUnconfirmed) && len(unconfirmed) > 0
+	isAboutPeers := errors.Is(err, zyre.ErrUnconfirmed) && len(unconfirmed) > 0 && !errors.Is(err, ctx.Err())
 	if err == nil || isAboutPeers && !slices.ContainsFunc(unconfirmed, d.matters) {
 		return d.losses() // The node does not report messages that cross a peer's goodbye.
 	}

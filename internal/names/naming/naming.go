@@ -30,3 +30,19 @@ const TopicGroup = ServiceGroup + "topics/#"
 
 // LeafHeader is the header with which a leaf identifies itself in HELLO. Its value is "1".
 const LeafHeader = "X-ZYRE-LEAF"
+
+// IsLayerMessage reports whether a message with this first frame belongs to the protocol of services,
+// maps, bridges, topics or rosters. It is called for every message that is sent.
+func IsLayerMessage(frame []byte) bool {
+	return len(frame) > 6 && frame[0] == 'Z' && hasLayerPrefix(frame)
+}
+
+func hasLayerPrefix(frame []byte) bool {
+	switch string(frame[:5]) {
+	case "ZSV1 ", "ZKV1 ", "ZBR1 ":
+		return true
+	case "ZTOP1", "ZRST1":
+		return frame[5] == ' '
+	}
+	return false
+}

@@ -1,0 +1,71 @@
+package topic
+
+import (
+	"math"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Each call of Node.Flush starts an epoch. A message keeps the epoch in which it was published until the
+// node accepts it, and no batch mixes epochs, so a call can wait for exactly the messages before it.
+
+// NoEpoch stands for no message. It is later than every epoch.
+const NoEpoch uint64 = math.MaxUint64
+
+// StartEpoch returns a number that is above the epoch of every message so far, and not above any later one.
+func (e *Engine[S]) StartEpoch() uint64 {
+	e.epoch++
+	return e.epoch
+}
+
+// A Backlog describes the messages for one peer that the node has not accepted yet.
+type Backlog struct {
+	Peer      zre.ID
+	Name      string
+	Epoch     uint64 // of the oldest message; NoEpoch if there is none
+	IsAwaited bool   // the peer has not sent its filters, and may not want the messages
+	IsOverdue bool   // it should have sent them by now
+}
+
+// Backlogs calls f for each peer that has a backlog. f must not call the engine.
+func (e *Engine[S]) Backlogs(f func(Backlog)) {
+	for _, p := range e.peers {
+		if b := p.backlog(); b.Epoch != NoEpoch {
+			f(b)
+		}
+	}
+}
+
+// Backlog returns the backlog of one peer.
+func (e *Engine[S]) Backlog(id zre.ID) Backlog {
+	if i, found := e.findPeer(id); found {
+		return e.peers[i].backlog()
+	}
+	return Backlog{Peer: id, Epoch: NoEpoch}
+}
+
+func (p *peer) backlog() Backlog {
+	b := Backlog{Peer: p.id, Name: p.name, Epoch: NoEpoch, IsAwaited: p.isAwaited, IsOverdue: p.isOverdue}
+	o := &p.outbox
+	for i := o.popped; i < len(o.batches); i++ {
+		b.Epoch = min(b.Epoch, o.batches[i].label.epoch) // a value that has waited can follow newer messages
+	}
+	if o.open != nil {
+		b.Epoch = min(b.Epoch, o.openLabel.epoch)
+	}
+	if first := p.waiting.order.Front(); first != nil {
+		b.Epoch = min(b.Epoch, first.Value.(*waitingValue).epoch)
+	}
+	if p.isAwaited && p.unheld > 0 {
+		b.Epoch = min(b.Epoch, p.unheldEpoch)
+	}
+	return b
+}
+
+// dropUnheld counts messages of an epoch that p will miss.
+func (p *peer) dropUnheld(messages int, epoch uint64) {
+	if p.unheld == 0 {
+		p.unheldEpoch = epoch
+	}
+	p.unheld += messages
+}

@@ -34,6 +34,11 @@ func (o callOptions) with(opts []CallOption) callOptions {
 // Idempotent declares that it is safe to run the call more than once. If the instance disconnects, the
 // call is then retried on another instance.
 //
+// The call does not wait for a dead host to expire. Once its instance has failed a PING (see zyre.Silent),
+// it is also sent to another instance, if there is one. The first success cancels the other attempt, and a
+// failure waits for it. With [Mesh.Stream], the first chunk decides. This does not happen for a call with
+// [Key] or [To], once a part of the response has arrived, or while any data arrives from the instance.
+//
 // If [Mesh.Stream] has already yielded part of the first response, it skips the same number of bytes
 // in the new response. If the skipped bytes differ from those already yielded, the call fails with
 // ErrInDoubt.

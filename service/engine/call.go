@@ -21,7 +21,7 @@ type Request struct {
 	Timeout    time.Duration // sent to the instance; 0: none
 	To         zre.ID        // the instance that must receive the call; zero for any
 	ToKey      curve.Key     // the key that the instance must authenticate with; zero for any
-	Idempotent bool          // the call may run twice, so it is retried if its instance exits
+	Idempotent bool          // the call may run twice, so it is retried if its instance exits or falls silent
 	NoWait     bool          // fail immediately if there is no instance, or if all are busy
 	Stream     bool          // the response is read piece by piece instead of being buffered
 }
@@ -31,17 +31,15 @@ type Call struct {
 	Ref     any // for the driver's use
 	req     Request
 	name    string // name of the service
-	id      string
 	number  uint64
 	phase   callPhase
-	lost    bool // the instance has exited
 	inDoubt bool // an instance that has exited may have run it
 	stop    bool // STOP is to be sent
 	err     error
 
-	instance       *instance
-	peer           *peer
-	sentTo         zre.ID
+	attempt // the current or last one
+	hedging
+
 	busy           []zre.ID // instances that refused it since the last pause
 	tooSmall       []zre.ID // instances whose message size limit the request exceeds
 	backoff        time.Duration
@@ -53,9 +51,21 @@ type Call struct {
 	deadline       mono.Time // end of req.Timeout, counted from the first Pull
 
 	lacking        []zre.ID  // instances that lacked the endpoint since the last pause
-	probing        bool      // the answer in flight is that of probeEndpoint
-	sentAt         mono.Time // when the last CALL was sent
 	searchDeadline mono.Time // when it fails if all instances lack the endpoint; 0 until one does
+
+	pieces []piece
+	output *output // nil unless the call is streamed and idempotent
+}
+
+// attempt is the state of a call at one instance.
+type attempt struct {
+	id       string
+	instance *instance
+	peer     *peer
+	sentTo   zre.ID
+	sentAt   mono.Time // when the CALL was sent
+	lost     bool      // the instance has exited
+	probing  bool      // the answer in flight is that of probeEndpoint
 
 	window     int64 // maximum outstanding credit
 	share      int64 // the part of the window that counts against Limits.PeerCredit
@@ -63,8 +73,6 @@ type Call struct {
 	taken      int64 // bytes taken since the last MORE
 	pace       pace
 	answer     []byte
-	pieces     []piece
-	output     *output // nil unless the call is streamed and idempotent
 }
 
 type piece struct {
@@ -98,7 +106,8 @@ func (e *Engine) Call(req Request) (*Call, error) {
 	case len(req.Lines) > wire.MaxHead/2:
 		return nil, fmt.Errorf("the header lines of the request total %d bytes, and the limit is %d", len(req.Lines), wire.MaxHead/2)
 	}
-	c := &Call{req: req, name: name, id: e.newID(), backoff: firstBackoff}
+	c := &Call{req: req, name: name, backoff: firstBackoff}
+	c.id = e.newID()
 	c.number = e.calls
 	c.timer.owner = c
 	if req.Stream && req.Idempotent {
@@ -132,22 +141,46 @@ func (e *Engine) Pull(now mono.Time, c *Call) (m Message, ok bool) {
 		e.afterExit(c)
 	}
 	switch {
+	case c.phase == callWaiting && c.isHedged() && !e.settleHedge(c):
 	case c.phase == callWaiting:
 		return e.choose(now, c)
 	case c.stop:
 		c.stop = false
 		return Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}, true
-	case c.phase == callSent && c.taken >= max(1, c.window/2):
-		n := e.grant(now, c)
-		return Message{Peer: c.peer.id, Data: encode("MORE", nil, c.id, strconv.FormatInt(n, 10))}, true
+	case c.phase == callSent && c.owesCredit():
+		return e.more(now, c), true
+	}
+	for _, a := range c.earlier {
+		if a.owesCredit() {
+			return e.more(now, a), true
+		}
 	}
 	return Message{}, false
+}
+
+func (c *Call) owesCredit() bool { return c.taken >= max(1, c.window/2) }
+
+// more returns the MORE for an attempt.
+func (e *Engine) more(now mono.Time, c *Call) Message {
+	return Message{Peer: c.peer.id, Data: encode("MORE", nil, c.id, strconv.FormatInt(e.grant(now, c), 10))}
+}
+
+// attemptOf returns the attempt that m begins, or nil if it is no longer in flight.
+func attemptOf(m Message) *Call {
+	c := m.Begins
+	switch {
+	case c == nil:
+		return nil
+	case c.phase == callSent && c.peer.id == m.Peer:
+		return c
+	}
+	return c.earlierAt(m.Peer)
 }
 
 // Unsent reports that a message could not be sent. If it was the first message of a call, the call
 // may go to another instance. If it was a PART, its credit is returned.
 func (e *Engine) Unsent(m Message) {
-	if c := m.Begins; c != nil && c.phase == callSent && c.peer.id == m.Peer {
+	if c := attemptOf(m); c != nil {
 		e.refused(c)
 	}
 	part, err := wire.Parse(Magic, m.Data)
@@ -167,6 +200,10 @@ func (e *Engine) refused(c *Call) {
 
 // retry undoes an attempt that has not run.
 func (e *Engine) retry(c *Call) {
+	if c.parent != nil {
+		e.dropEarlier(c)
+		return
+	}
 	e.release(c)
 	e.affinities.refused(c)
 	e.wait(c)
@@ -198,7 +235,7 @@ func (c *Call) Piece() ([]byte, bool) {
 // has finished.
 func (c *Call) Waits() error {
 	switch {
-	case c.phase != callWaiting:
+	case c.phase != callWaiting || c.isHedged():
 		return nil
 	case c.denial != nil:
 		return c.denial
@@ -215,8 +252,13 @@ func (c *Call) Waits() error {
 // answers.
 func (e *Engine) GiveUp(c *Call, late bool) (stop Message, send bool, why error) {
 	why = c.Waits()
-	if c.phase == callSent {
+	switch {
+	case c.failure != nil:
+		why = fmt.Errorf("%w; another attempt has failed: %v", ErrInDoubt, c.failure)
+	case c.phase == callSent || c.isHedged():
 		why = ErrInDoubt
+	}
+	if c.phase == callSent {
 		send = !c.lost
 		stop = Message{Peer: c.peer.id, Data: encode("STOP", nil, c.id)}
 		c.instance.late = c.instance.late || late
@@ -257,7 +299,9 @@ func (e *Engine) end(c *Call, err error) {
 	if c.phase == callEnded {
 		return
 	}
-	if c.inDoubt && deniesRun(err) {
+	mayHaveRun := c.inDoubt || len(c.earlier) > 0
+	e.cancelEarlier(c)
+	if mayHaveRun && deniesRun(err) {
 		err = fmt.Errorf("%w; the call was not retried: %v", ErrInDoubt, err)
 	}
 	if c.phase == callSent {
@@ -278,6 +322,11 @@ func deniesRun(err error) bool {
 // instanceExited records that no answer will come. Whether the call may have run is decided at the
 // next Pull, because it may never have been sent.
 func (e *Engine) instanceExited(_ mono.Time, c *Call) {
+	if c.parent != nil {
+		c.parent.inDoubt = true
+		e.dropEarlier(c)
+		return
+	}
 	e.release(c)
 	c.lost = true
 	e.fx.Wake = append(e.fx.Wake, c)

@@ -27,7 +27,13 @@ type pace struct {
 }
 
 // Moved returns when the last PART of the answer arrived; zero if none has.
-func (c *Call) Moved() mono.Time { return c.pace.progressAt }
+func (c *Call) Moved() mono.Time {
+	at := c.pace.progressAt
+	for _, a := range c.earlier {
+		at = max(at, a.pace.progressAt)
+	}
+	return at
+}
 
 func (p *pace) arrived(now mono.Time) {
 	p.progressAt = now

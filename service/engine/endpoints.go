@@ -51,7 +51,7 @@ func (e *Engine) missedEndpoint(now mono.Time, c *Call, verb string, m *wire.Mes
 	canMove := c.req.To.IsZero() && !c.pace.parts
 	switch {
 	case c.probing && !missing: // The endpoint exists, so the 404 came from its handler.
-		e.end(c, noEndpoint())
+		e.failAttempt(c, noEndpoint())
 	case !missing || !canMove:
 		return false
 	case c.probing || m.Word(2) == notRunWord:
@@ -96,6 +96,9 @@ func (e *Engine) awaitEndpoint(now mono.Time, c *Call) {
 // hasTried reports whether an instance has rejected the call since its last pause, or cannot
 // receive it at all.
 func (c *Call) hasTried(in *instance) bool {
+	if c.earlierAt(in.id) != nil {
+		return true
+	}
 	return slices.Contains(c.busy, in.id) || slices.Contains(c.lacking, in.id) || slices.Contains(c.tooSmall, in.id)
 }
 

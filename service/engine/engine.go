@@ -126,6 +126,10 @@ type Effects struct {
 	Replies []Message // short messages, sent without waiting
 	Drained []*Offer  // offers that have no calls left
 
+	// Interrupt lists the calls that no longer wait for the instance of their last CALL. If that message
+	// is still being sent, stop, and report it to Unsent.
+	Interrupt []*Call
+
 	Served []served.Call // incoming calls that have ended, for statistics
 }
 

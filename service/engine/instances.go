@@ -68,12 +68,24 @@ func (e *Engine) Left(id zre.ID, name string) {
 }
 
 // SetSilent records whether a peer has stopped answering PINGs. While it has, calls prefer other instances.
+// Each time silent is true, the idempotent calls that wait for the peer are also sent to another instance, if
+// there is one. So repeat the call while the silence lasts, and only when nothing has arrived from the peer.
 func (e *Engine) SetSilent(id zre.ID, silent bool) {
 	for _, s := range e.services { // in any order
 		for _, in := range s.instances {
 			if in.id == id {
 				in.silent = silent
 			}
+		}
+	}
+	p := e.peers[id]
+	if p == nil {
+		return
+	}
+	for _, c := range sorted(p.calls, func(c *Call) uint64 { return c.number }) {
+		c.instance.silent = silent // It may have left the service's group.
+		if silent {
+			e.hedge(c)
 		}
 	}
 }
@@ -116,19 +128,20 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 			c.service = e.service(c.name)
 			c.element = c.service.waiting.PushBack(c)
 		}
-		if e.recordDenial(now, c) {
-			return Message{}, false
-		}
 		switch {
+		case c.isHedged(): // The attempt in flight keeps it from failing.
+			if len(c.busy)+len(c.lacking) > 0 {
+				e.backOff(now, c)
+			}
+		case e.recordDenial(now, c):
 		case len(c.busy) == 0 && len(c.lacking) > 0:
 			e.awaitEndpoint(now, c)
 		case len(c.busy) == 0 && (c.req.NoWait || e.stopped):
 			e.end(c, ErrNoInstance)
 		case len(c.busy) > 0 && c.req.NoWait:
 			e.end(c, ErrBusy)
-		case len(c.busy) > 0 && !c.timer.isSet():
-			e.timers.set(&c.timer, now.Add(c.backoff))
-			c.backoff = min(2*c.backoff, longerBackoff)
+		case len(c.busy) > 0:
+			e.backOff(now, c)
 		}
 		return Message{}, false
 	}
@@ -156,12 +169,21 @@ func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
 	return Message{in.id, wire.AppendBody(append(b, c.req.Lines...), c.req.Body), c}, true
 }
 
+// backOff schedules the next round of attempts, unless there is one already.
+func (e *Engine) backOff(now mono.Time, c *Call) {
+	if !c.timer.isSet() {
+		e.timers.set(&c.timer, now.Add(c.backoff))
+		c.backoff = min(2*c.backoff, longerBackoff)
+	}
+}
+
 // rank orders the instances for a call. Lower ranks are tried first.
 type rank uint8
 
 const (
 	rankGood    rank = iota
-	rankLate         // a call timed out there, or it is silent
+	rankLate         // a call timed out there
+	rankSilent       // it has failed its PING
 	rankLacking      // it recently lacked the endpoint
 	ranks
 )
@@ -170,7 +192,9 @@ func (in *instance) rank(now mono.Time, name string) rank {
 	switch {
 	case in.lacks(now, name):
 		return rankLacking
-	case in.late || in.silent:
+	case in.silent:
+		return rankSilent
+	case in.late:
 		return rankLate
 	}
 	return rankGood
@@ -184,10 +208,13 @@ func (e *Engine) pick(now mono.Time, c *Call) *instance {
 	}
 	usable := e.usable(c, s)
 	to := e.affinities.receiver(c, usable)
+	// A busy instance will have room long before a silent one is known to be gone.
+	avoidsSilent := len(c.busy) > 0 || c.isHedged()
 	for wanted := range ranks {
 		fits := func(in *instance) bool {
 			addressed := to.IsZero() || to == in.id
-			return addressed && in.rank(now, c.req.Name) == wanted && !c.hasTried(in)
+			isExcluded := c.hasTried(in) || avoidsSilent && in.silent
+			return addressed && in.rank(now, c.req.Name) == wanted && !isExcluded
 		}
 		n := 0
 		for _, in := range usable {

@@ -8,12 +8,16 @@ import (
 // Oversized reports that the CALL in m was not sent because it exceeds a message size limit. Each
 // instance announces its own, so the call goes to another one, or fails with err if there is none.
 func (e *Engine) Oversized(m Message, err error) {
-	c := m.Begins
-	if c.phase != callSent || c.peer.id != m.Peer {
+	attempt := attemptOf(m)
+	if attempt == nil {
 		return
 	}
+	c := m.Begins
 	c.tooSmall = append(c.tooSmall, m.Peer)
-	e.retry(c)
+	e.retry(attempt)
+	if c.isHedged() || attempt != c {
+		return
+	}
 	mayFit := func(in *instance) bool { return c.accepts(in) && !slices.Contains(c.tooSmall, in.id) }
 	if s := e.services[c.name]; s != nil && slices.ContainsFunc(e.usable(c, s), mayFit) {
 		return

@@ -26,7 +26,7 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 	switch verb {
 	case "BUSY":
 		if c.pace.parts {
-			e.end(c, busyTooLate)
+			e.failAttempt(c, busyTooLate)
 			return
 		}
 		e.refused(c)
@@ -44,16 +44,20 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 		if code >= CodeFailed && code != codeNoAnswer {
 			e.affinities.forget(c.affinityKey())
 		}
-		e.end(c, f)
+		e.failAttempt(c, f)
 	case "PART":
 		if c.creditLeft <= 0 || size > maxPart+wire.MaxHead {
 			e.reject(c, errOverCredit)
 			return
 		}
+		if c.req.Stream {
+			c = e.commit(c)
+		}
 		c.creditLeft -= int64(size)
 		c.pace.arrived(now)
 		e.take(c, m.Body, size)
 	case "DONE":
+		c = e.commit(c)
 		e.take(c, m.Body, size)
 		if c.output.repeating() {
 			e.end(c, errOtherAnswer)
@@ -63,10 +67,10 @@ func (e *Engine) answered(now mono.Time, c *Call, verb string, m *wire.Message, 
 	}
 }
 
-// reject fails a call whose answer is unusable, and notifies its instance.
+// reject fails an attempt whose answer is unusable, and notifies its instance.
 func (e *Engine) reject(c *Call, err error) {
 	c.stop = true
-	e.end(c, err)
+	e.failAttempt(c, err)
 }
 
 // take adds a piece to the answer, or rejects the call. size is that of the whole message.
@@ -112,6 +116,6 @@ func (e *Engine) answerLimit(c *Call) int {
 func (e *Engine) consume(c *Call, size int) {
 	c.taken += int64(size)
 	if c.taken >= c.window/2 {
-		e.fx.Wake = append(e.fx.Wake, c)
+		e.wake(c)
 	}
 }

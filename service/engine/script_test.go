@@ -72,6 +72,8 @@ func (s *script) presence(verb string, a *golden.Line) bool {
 		s.e.Left(a.Node(), a.Word())
 	case "exits":
 		s.e.Exited(s.now, a.Node())
+	case "silent", "recovers":
+		s.e.SetSilent(a.Node(), verb == "silent")
 	case "stop":
 		s.e.Stop()
 	case "idle":
@@ -152,9 +154,13 @@ func (s *script) caller(verb string, a *golden.Line) bool {
 	case "sends": // PEER ID BYTES: a PART
 		peer, id := a.Node(), a.Word()
 		s.e.Receive(s.now, peer, encode("PART", make([]byte, a.Number()), id))
-	case "unsent":
+	case "unsent": // CALL [PEER]
 		c := s.calls[a.Word()]
-		s.e.Unsent(Message{Peer: c.Instance(), Begins: c})
+		m := Message{Peer: c.Instance(), Begins: c}
+		if a.Rest() != "" {
+			m.Peer = a.Node()
+		}
+		s.e.Unsent(m)
 		s.advance(c)
 	case "takes":
 		name := a.Word()

@@ -163,7 +163,7 @@ func toRPCError(err error) *rpcError {
 	failure, isFailure := errors.AsType[*service.Failure](err)
 	code := codeFailed
 	switch {
-	case errors.Is(err, service.ErrInDoubt):
+	case errors.Is(err, service.ErrInDoubt), errors.Is(err, zyre.ErrUnconfirmed):
 		code = codeInDoubt
 	case isFailure:
 		return &rpcError{Code: failure.Code, Message: failure.Text}

@@ -74,6 +74,19 @@ func (o *openMaps) Close(ctx context.Context) error {
 	return err
 }
 
+// closeMaps closes the maps, which give up on a member only if its transfer stalls. Once ctx is canceled,
+// they have lifecycle.CloseTimeout left.
+func (s *session) closeMaps(ctx context.Context) error {
+	closing, giveUp := context.WithCancel(context.Background())
+	defer giveUp()
+	stop := context.AfterFunc(ctx, func() {
+		_ = lifecycle.Pause(closing, lifecycle.CloseTimeout) // It fails only if the maps have closed.
+		giveUp()
+	})
+	defer stop()
+	return s.maps.Close(closing)
+}
+
 // onMap returns a task that works on a map.
 func (s *session) onMap(name string, work func(context.Context, *openMap) (any, error)) (task, error) {
 	return s.onMapWith(name, shared.Options{}, work)

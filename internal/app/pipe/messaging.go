@@ -143,3 +143,26 @@ func (s *session) shout(p shoutParams) (task, error) {
 		return result, s.node.ShoutLatest(p.Group, p.Latest, content)
 	}}, err
 }
+
+type flushParams struct {
+	Timeout seconds `json:"timeout"`
+}
+
+// flush covers the messages of all earlier lines. It waits outside the lane, so later ones neither wait for
+// it nor delay it.
+func (s *session) flush(p flushParams) (task, error) {
+	var await func(context.Context) error
+	begin := func(context.Context) (any, error) {
+		await = hooks.Of(s.node).BeginFlush()
+		return nil, nil
+	}
+	return task{lane: meshLane, run: begin, finish: func(ctx context.Context) (any, error) {
+		ctx, cancel := lifecycle.WithOptionalTimeout(ctx, time.Duration(p.Timeout))
+		defer cancel()
+		err := await(ctx)
+		if errors.Is(err, context.DeadlineExceeded) {
+			return nil, errorf(codeInDoubt, "some messages were not acknowledged within %v: flush again to keep waiting", time.Duration(p.Timeout))
+		}
+		return emptyResult{}, err
+	}}, nil
+}

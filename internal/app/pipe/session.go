@@ -74,6 +74,7 @@ var methods = map[string]method{
 	"leave":       newMethod((*session).leave),
 	"whisper":     newMethod((*session).whisper),
 	"shout":       newMethod((*session).shout),
+	"flush":       newMethod((*session).flush),
 	"call":        newMethod((*session).call),
 	"serve":       newMethod((*session).serve),
 	"map.get":     newMethod((*session).mapGet),
@@ -106,6 +107,9 @@ type session struct {
 	// goroutines that requests have started, which workers counts.
 	inputOpen context.Context
 	workers   sync.WaitGroup
+
+	finished atomic.Int64 // requests that have ended
+	dropped  atomic.Int64 // requests that were canceled without a response that the client could read
 
 	hasLogged atomic.Bool
 	delivery  *lifecycle.Delivery
@@ -152,7 +156,7 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	background.Go(func() {
 		select {
 		case <-s.out.failed:
-			if lifecycle.Pause(ctx, brokenOutputGrace) == nil {
+			if s.awaitLastRequests(ctx) == nil {
 				stop(errOutputBroken)
 			}
 		case <-ctx.Done():
@@ -169,17 +173,34 @@ func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) 
 	s.flushLetters(ctx)
 	stopWorkers()
 	s.workers.Wait()
-	err = errors.Join(err, s.files.err, s.mail.close(), s.checkWrites(), lifecycle.CloseInTime(&s.maps))
+	err = errors.Join(err, s.files.err, s.mail.close(), s.checkWrites(), s.closeMaps(ctx))
 	if ctx.Err() == nil {
 		s.flushLog(ctx)
 	}
 	if errors.Is(context.Cause(ctx), errOutputBroken) {
 		err = errors.Join(err, errOutputBroken)
 	}
+	if dropped := int(s.dropped.Load()); dropped > 0 {
+		err = errors.Join(err, fmt.Errorf("canceled %s without a response, and ignored any further input", console.Count(dropped, "pending request")))
+	}
 	stop(nil)
 	background.Wait()
 	s.maps.watches.Wait()
 	return err
+}
+
+// awaitLastRequests waits for brokenOutputGrace and, if the input has ended, for as long as its requests
+// make progress.
+func (s *session) awaitLastRequests(ctx context.Context) error {
+	for {
+		before := s.finished.Load()
+		if err := lifecycle.Pause(ctx, brokenOutputGrace); err != nil {
+			return err
+		}
+		if !s.served.hasEnded() || s.finished.Load() == before {
+			return nil
+		}
+	}
 }
 
 // forwardEvents sends the node's events to the client until ctx is canceled.
@@ -260,6 +281,7 @@ func (s *session) start(ctx context.Context, m *message, size int) error {
 	awaitTurn, endTurn := s.lanes.enqueue(t.lane)
 	s.tasks.Go(func() {
 		defer release()
+		defer s.finished.Add(1)
 		awaitTurn()
 		endTurn := sync.OnceFunc(endTurn)
 		defer endTurn()
@@ -294,6 +316,10 @@ func (s *session) reserve(ctx context.Context, t task, size int) (release func()
 
 // reply responds to a request. A notification gets no response, so its error goes to standard error.
 func (s *session) reply(ctx context.Context, m *message, result any, err error) {
+	isCanceled := err != nil && ctx.Err() != nil
+	if isCanceled && (m.ID == nil || errors.Is(context.Cause(ctx), errOutputBroken)) {
+		s.dropped.Add(1)
+	}
 	switch {
 	case m.ID != nil:
 		s.out.respond(ctx, encodeResponse(m.ID, result, err))

@@ -49,6 +49,7 @@ func (e *Engine) Member(now mono.Time, peer zre.ID, group string, joined bool) {
 	site, valid := engine.Decode(word)
 	if isBridge && valid {
 		e.shouts.Member(now, peer, site, joined)
+		e.takeShoutEffects() // keeps the notices in order
 	}
 }
 

@@ -199,7 +199,7 @@ func (e *Engine) Step(now mono.Time, in Input, fx *Effects) {
 	case *Wrote:
 		e.wrote(now, in, fx)
 	case *Drained:
-		e.drained(in)
+		e.drained(now, in)
 	case *Heard:
 		e.heardOrDefer(now, in, fx)
 	case *Up:

@@ -61,20 +61,15 @@ func (p *peer) unconfirmed() int {
 
 // drained accepts TCP's acknowledgment as confirmation from a third-party peer that has never
 // answered a PING, because it may not support PING.
-func (e *Engine) drained(in *Drained) {
+func (e *Engine) drained(now mono.Time, in *Drained) {
 	d := e.links.outbound[in.Link]
 	if d == nil || d.peer == nil || !e.flush.active {
 		return
 	}
 	p := d.peer
-	if !p.answersPings() && d.mailbox.queue.msgs == 0 && p.heldShouts.len() == 0 {
+	if e.seemsToLackPing(now, p) && d.mailbox.queue.msgs == 0 && p.heldShouts.len() == 0 {
 		d.mailbox.ledger.ackedByTCP = d.mailbox.ledger.sent
 	}
-}
-
-// answersPings reports whether p is known to support PING.
-func (p *peer) answersPings() bool {
-	return p.profile.isGoZyre || p.mailbox != nil && p.mailbox.pingsSent > p.pings.unanswered
 }
 
 // flushAllowance returns how long progress can extend the wait for the messages that p has not confirmed.

@@ -149,7 +149,7 @@ func (e *Engine) Confirm(now mono.Time, m *Mark, unconfirmed func(Link) int, fx 
 		m.held = nil
 		m.number = l.lastOwn
 	}
-	if m.held == nil && unconfirmed != nil && !p.answersPings() && m.hasReachedHost(unconfirmed) {
+	if m.held == nil && unconfirmed != nil && e.seemsToLackPing(now, p) && m.hasReachedHost(unconfirmed) {
 		l.ackedByTCP = max(l.ackedByTCP, m.number)
 	}
 	switch {

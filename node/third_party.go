@@ -3,6 +3,7 @@ package node
 import (
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
@@ -37,6 +38,19 @@ func (p *peer) thirdPartyAnswered(now mono.Time) {
 	if b.queue.msgs > 0 {
 		b.readingReportedAt = now
 	}
+}
+
+// seemsToLackPing reports whether p has never answered a PING, although a slow reader would have reached
+// the first one by now.
+func (e *Engine) seemsToLackPing(now mono.Time, p *peer) bool {
+	b := p.mailbox
+	hasAnswered := b.pingsSent > p.pings.unanswered
+	if p.profile.isGoZyre || hasAnswered || p.pings.unanswered == 0 {
+		return false
+	}
+	longest := min(e.cfg.SlowPeer, e.cfg.Expired) / 2 // before the flush gives up
+	wait := min(longest, e.answerGrace(p)/2+longest/pingSpacing*time.Duration(min(b.unacked(), pingSpacing)))
+	return now.Sub(b.queue.pingSentAt()) >= wait
 }
 
 // isThirdPartyMailboxDead reports whether there is evidence that p's mailbox leads to an address that p

@@ -124,6 +124,7 @@ func TestClosingWaitsForAThirdPartyThatAnswersPings(t *testing.T) {
 	for i := range uint16(pings) {
 		now = now.Add(4 * time.Second)
 		runUntil(e, now)
+		e.Step(now, &Drained{Link: 1}, &Effects{})
 		if e.stopping {
 			t.Fatalf("the node has stopped before answer %d", i+1)
 		}

@@ -28,8 +28,8 @@ const maxLosses = 256
 //
 // Flush waits through an outage for as long as the session lasts. Other implementations and releases
 // before 0.4.0 are treated as by [Node.Close]: they confirm by answering a PING, and Flush gives up with
-// ErrUnconfirmed if the transfer stalls. For a peer that has never answered a PING, TCP's acknowledgment
-// is enough.
+// ErrUnconfirmed if the transfer stalls. For a peer that has never answered a PING, and does not do so
+// within 0.5 to 5 s, TCP's acknowledgment is enough.
 //
 // If ctx is done first, Flush returns ctx.Err(), and leaves any loss for the next call to report. The error
 // matches ErrClosed if the node was already closed, or if Close drops messages that Flush is waiting for.

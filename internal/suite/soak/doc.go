@@ -21,7 +21,9 @@
 // TestLedger records every whisper, shout and publication whose send has returned nil, from 1 byte to
 // 16 MiB, plain and encrypted. Under resets, short outages, relay failures, new firewalls and new
 // addresses, each must arrive once and in order. Under long outages and crashes, each must arrive or
-// be covered by a reported loss. The test runs four seeds by default. To run more:
+// be covered by a reported loss. Short outages last up to just below Config.Expired, in one direction or both.
+// TestLedgerWithThirdParty adds a peer that behaves like C Zyre, and often reads slowly. The tests run
+// four seeds by default. To run more:
 //
 //	go test ./internal/suite/soak -run Ledger -seeds 1000 -cpu 1 -timeout 1h
 //

@@ -16,9 +16,11 @@ import (
 const (
 	ledgerSeeds  = 4 // without the flag -seeds
 	ledgerRounds = 5
-	// longestOutage leaves a session time to resume within Config.Expired, although it may have been silent
-	// for Config.Evasive before.
-	longestOutage = 18 * time.Second
+	outageRounds = 2
+	// longestOverlap limits a round of overlapping faults, each of which may delay the repair of another.
+	longestOverlap = 18 * time.Second
+	// longestOutage is just below Config.Expired.
+	longestOutage = 29900 * time.Millisecond
 	// recoveryTime separates outages, so that they do not add up.
 	recoveryTime = 8 * time.Second
 )
@@ -44,6 +46,11 @@ func (tr *trial) run() {
 	for range ledgerRounds {
 		if !tr.t.Failed() {
 			tr.round()
+		}
+	}
+	for range outageRounds {
+		if !tr.t.Failed() {
+			tr.longOutage()
 		}
 	}
 	tr.settle()
@@ -143,10 +150,10 @@ func (tr *trial) awaitSessions() {
 	tr.locked(func() { tr.quiet = false })
 }
 
-// round injects up to three overlapping faults, and then undoes those that do not heal themselves.
+// round injects up to three overlapping faults, and then heals them.
 func (tr *trial) round() {
 	faults := []func(){tr.reset, tr.reset, tr.pullCable, tr.renumber, tr.changePaths, tr.failRelay, tr.failRelay}
-	limit := pick(tr.rng, 100*time.Millisecond, 3*time.Second, longestOutage)
+	limit := pick(tr.rng, 100*time.Millisecond, 3*time.Second, longestOverlap)
 	if !tr.traffic.lossless {
 		faults = append(faults, tr.pullCable, tr.endSender, tr.endSender, tr.endSender)
 		limit = pick(tr.rng, limit, time.Minute)
@@ -158,6 +165,44 @@ func (tr *trial) round() {
 		pick(tr.rng, faults...)()
 		time.Sleep(upTo(tr.rng, limit/time.Duration(count)))
 	}
+	tr.heal()
+}
+
+// longOutage drops the packets of a sender, which usually has more to send than its sockets can buffer.
+func (tr *trial) longOutage() {
+	pair := tr.rng.Perm(tr.traffic.senders)
+	tr.dropPackets(tr.hosts[pair[0]])
+	if tr.rng.IntN(4) > 0 {
+		tr.traffic.flood(pair[0], flood{to: pair[1], count: 60, size: 10_000, isShout: tr.rng.IntN(2) == 0})
+	}
+	time.Sleep(tr.lengthUpTo(longestOutage))
+	tr.heal()
+}
+
+// dropPackets drops all packets from a host, to it, or both.
+func (tr *trial) dropPackets(victim *zyretest.Host) {
+	direction := pick(tr.rng, "from", "from", "to", "both")
+	for _, h := range tr.hosts {
+		if h != victim && direction != "to" {
+			tr.lan.Cut(victim, h)
+		}
+		if h != victim && direction != "from" {
+			tr.lan.Cut(h, victim)
+		}
+	}
+}
+
+// lengthUpTo chooses the length of a fault that a session survives up to limit. In a trial that allows losses,
+// it may be longer.
+func (tr *trial) lengthUpTo(limit time.Duration) time.Duration {
+	if !tr.traffic.lossless && tr.rng.IntN(2) == 0 {
+		return limit + upTo(tr.rng, 30*time.Second)
+	}
+	return pick(tr.rng, limit, upTo(tr.rng, limit))
+}
+
+// heal undoes the faults that do not heal themselves.
+func (tr *trial) heal() {
 	tr.lan.Heal()
 	setLinks(tr.lan, tr.hosts, tr.link)
 	for _, h := range tr.stopped {

@@ -22,6 +22,24 @@ type traffic struct {
 	slowReaders bool          // applications sometimes pause
 	large       []int         // the sizes of the large messages that are still to be sent
 	rush        chan struct{} // closed to make all senders send now
+
+	hasThirdParty bool              // the host after the senders runs a thirdParty
+	floods        [maxSenders]flood // still to be sent, by host
+}
+
+// A flood is a run of messages without a pause.
+type flood struct {
+	to          int // unless they are shouts
+	count, size int
+	isShout     bool
+}
+
+// receivers returns the number of hosts that receive messages.
+func (tr *traffic) receivers() int {
+	if tr.hasThirdParty {
+		return tr.senders + 1
+	}
+	return tr.senders
 }
 
 func (tr *traffic) start(m *member) error {
@@ -59,7 +77,7 @@ func (tr *traffic) start(m *member) error {
 
 func (tr *traffic) unsettled(*world) error {
 	for _, m := range tr.w.members[:tr.senders] {
-		for to, s := range tr.open[m][:tr.senders] {
+		for to, s := range tr.open[m][:tr.receivers()] {
 			if s == nil && to != m.host {
 				return fmt.Errorf("%s has no session with h%d", m.run, to)
 			}
@@ -99,6 +117,12 @@ func (tr *traffic) hurry() {
 		close(tr.rush)
 		tr.rush = make(chan struct{})
 	})
+}
+
+// flood makes a sender start a flood.
+func (tr *traffic) flood(from int, f flood) {
+	tr.w.locked(func() { tr.floods[from] = f })
+	tr.hurry()
 }
 
 func upTo(rng *rand.Rand, d time.Duration) time.Duration { return time.Duration(rng.Int64N(int64(d))) }
@@ -184,22 +208,46 @@ func (s *sender) frames(content []byte) (frames [][]byte) {
 }
 
 func (s *sender) whisperOrShout() {
-	to := (s.m.host + 1 + s.rng.IntN(s.senders-1)) % s.senders
+	s.sendFlood()
+	to := (s.m.host + 1 + s.rng.IntN(s.receivers()-1)) % s.receivers()
 	switch s.rng.IntN(8) {
 	case 0:
 		s.whisperBatch(to)
 	case 1, 2, 3:
-		msg, content := s.prepare("shout", s.size())
-		s.sentToGroup(msg, s.m.node.Shout(s.m.ctx, talkGroup, s.frames(content)...))
+		s.shout(s.size())
 	default:
-		msg, content := s.prepare("whisper", s.size())
-		s.whisper(to, []*sentMessage{msg}, func() (int, error) {
-			if err := s.m.node.Whisper(s.m.ctx, hostID(to), s.frames(content)...); err != nil {
-				return 0, err
-			}
-			return 1, nil
-		})
+		s.whisperOne(to, s.size())
 	}
+}
+
+func (s *sender) sendFlood() {
+	var f flood
+	s.m.note(func() {
+		f = s.floods[s.m.host]
+		s.floods[s.m.host] = flood{}
+	})
+	for range f.count {
+		if f.isShout {
+			s.shout(f.size)
+		} else {
+			s.whisperOne(f.to, f.size)
+		}
+	}
+}
+
+func (s *sender) shout(size int) {
+	msg, content := s.prepare("shout", size)
+	s.sentToGroup(msg, s.m.node.Shout(s.m.ctx, talkGroup, s.frames(content)...))
+}
+
+func (s *sender) whisperOne(to, size int) {
+	msg, content := s.prepare("whisper", size)
+	s.whisper(to, []*sentMessage{msg}, func() (int, error) {
+		if err := s.m.node.Whisper(s.m.ctx, hostID(to), s.frames(content)...); err != nil {
+			return 0, err
+		}
+		return 1, nil
+	})
 }
 
 func (s *sender) whisperBatch(to int) {

@@ -66,6 +66,21 @@ func TestLongPartition(t *testing.T) {
 	})
 }
 
+func TestShortPartitionsDoNotAddUp(t *testing.T) {
+	withPair(t, func(t *testing.T, lan *LAN, a, b *bare) {
+		out, in := connect(a, b)
+		for range 4 {
+			lan.Partition(a.Host)
+			time.Sleep(13 * time.Second)
+			lan.Heal()
+			io.WriteString(out, "x")
+			if _, err := read(in, time.Second); err != nil {
+				t.Fatal(err)
+			}
+		}
+	})
+}
+
 func TestCut(t *testing.T) {
 	withPair(t, func(t *testing.T, lan *LAN, a, b *bare) {
 		out, in := connect(b, a)

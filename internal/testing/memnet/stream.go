@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"syscall"
+	"time"
 )
 
 // window is how many bytes of one direction can be written and not yet read.
@@ -18,9 +19,10 @@ type conn struct {
 	peer     *conn
 	flow     int // distinguishes the delays and losses of this direction
 	accepted bool
-	noLinger bool  // Close drops what has not arrived
-	err      error // why the host has forgotten the connection
-	probing  bool  // a keep-alive is pending
+	noLinger bool      // Close drops what has not arrived
+	err      error     // why the host has forgotten the connection
+	probing  bool      // a keep-alive is pending
+	heardAt  time.Time // when data last arrived over a working path
 
 	in  bytes.Buffer
 	eof bool

@@ -90,6 +90,7 @@ func (c *conn) arrive() {
 		c.fail(syscall.ETIMEDOUT)
 	case passes && !refused && back:
 		c.unconfirmedSince = time.Time{}
+		to.heardAt = time.Now()
 		c.deliver()
 	case passes && !refused && waited < minRetransmit:
 		c.deliver() // the acknowledgment is not overdue yet
@@ -157,7 +158,12 @@ func (c *conn) keepAlive() {
 }
 
 func (c *conn) probe(unanswered int) {
+	idle := time.Since(c.heardAt)
+	seemsDead := unanswered == maxProbes || !c.connected()
 	switch {
+	case seemsDead && idle < probeIdle:
+		// The connection has recovered from the fault that began these probes.
+		c.net.after(probeIdle-idle, func() { c.probe(0) })
 	case unanswered == maxProbes:
 		c.fail(syscall.ETIMEDOUT)
 	case !c.connected():

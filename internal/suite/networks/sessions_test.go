@@ -22,6 +22,9 @@ const (
 	// A burst is more than the socket buffers hold, and less than zyre pipe buffers for its output.
 	burstCount  = 300
 	messageSize = 16 << 10
+
+	queueMiB  = 64          // the default of Limits.QueueBytes and Limits.EventBytes
+	largeSize = 1<<20 - 100 // with its header, just below 1 MiB
 )
 
 // A session connects a sender on host a with a receiver on host b.
@@ -177,6 +180,15 @@ func TestARejectedRedialEndsTheSessionBeforeExpired(t *testing.T) {
 	}
 }
 
+// An established connection ignores ICMP errors, so without a reset there is no redial, and only an outage.
+func TestSessionSurvivesICMPErrorsOnItsConnections(t *testing.T) {
+	s := newSession(t, never)
+	end := time.Now().Add(12 * time.Second).Truncate(time.Second)
+	s.b.filter(until(end, "meta l4proto tcp reject with icmpx port-unreachable"))
+	s.send(1)
+	s.checkNothingLost()
+}
+
 // Other ICMP errors do not look like a crash.
 func TestSessionSurvivesAProhibitedRedial(t *testing.T) {
 	s := newSession(t, never)
@@ -188,24 +200,42 @@ func TestSessionSurvivesAProhibitedRedial(t *testing.T) {
 
 func TestAFullQueueEndsTheSessionAtSlowPeer(t *testing.T) {
 	const (
-		slowPeer   = 10 * time.Second
-		queueMiB   = 64
-		sendingMiB = queueMiB + 24 // more than the socket buffers add
+		slowPeer  = 10 * time.Second
+		maxShouts = 2 * queueMiB
 	)
 	s := newSession(t, never)
 	s.receiver.request("join", fields{"group": "all"})
 	s.sender.awaitEvent(fields{"type": "JOIN", "group": "all"})
 	began := time.Now()
 	s.receiver.Signal(syscall.SIGSTOP)
-	shout := fields{"group": "all", "text": strings.Repeat("x", 1<<20)}
-	for range sendingMiB {
-		s.sender.request("shout", shout)
+	shout := fields{"group": "all", "text": strings.Repeat("x", largeSize)}
+	for range maxShouts {
+		if s.sender.request("shout", shout).Has(fields{"members": 0}) {
+			break
+		}
 	}
 	if took := time.Since(began); took < slowPeer {
 		t.Errorf("the shouts took %v, want them to block for %v", took, slowPeer)
 	}
 	if lost := s.sender.awaitExit("overflow"); lost < queueMiB {
 		t.Errorf("EXIT reports %d lost messages, want at least %d", lost, queueMiB)
+	}
+}
+
+func TestAnApplicationThatStopsReadingEndsTheSession(t *testing.T) {
+	const count = queueMiB + 12 // fills the receiver's event queue and the socket buffers, but not the sender's queue
+	m := newMovablePair(t)
+	m.a.flags = append(m.a.flags, "--expired", never.String())
+	m.b.exec("sh", "-c", "echo 4096 131072 1048576 >/proc/sys/net/ipv4/tcp_rmem") // Linux may buffer 32 MiB
+	m.b.startReady("listen")                                                      // nobody reads the rest of its output
+	sender := m.a.startPipe()
+	sender.awaitEvent(fields{"type": "ENTER", "name": m.b.name})
+	whisper := fields{"peer": m.b.name, "text": strings.Repeat("x", largeSize)}
+	for range count {
+		sender.send("whisper", whisper) // on a busy machine, the last ones may follow the EXIT
+	}
+	if lost := sender.awaitExit("overflow"); lost == 0 {
+		t.Error("EXIT does not report the lost messages")
 	}
 }
 

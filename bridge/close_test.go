@@ -173,3 +173,22 @@ func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 		t.Errorf("Close succeeded, but the server has %d of %d shouts: %v", n, shouts, err)
 	}
 }
+
+func TestCloseReportsShoutsThatHaveNotReachedTheServer(t *testing.T) {
+	t.Parallel()
+	ctx := servicetest.Context(t)
+	hub := startServer(t, 0)
+	member := zyretest.Start(t, zyre.Config{Discard: true})
+	node := zyretest.Start(t, zyre.Config{}, member)
+	var received atomic.Bool
+	node.Observe(zyre.Observer{Message: func(m zyre.Message) { received.CompareAndSwap(false, m.Group == "CHAT") }})
+	br := servicetest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
+	zyretest.Wait(t, br.Acting, "the bridge does not act")
+	hub.Shutdown()
+	hub.WaitForShutdown()
+	servicetest.Must(0, member.Shout(ctx, "CHAT", []byte("too late")))
+	zyretest.Wait(t, received.Load, "the shout does not arrive")
+	if err := br.Close(ctx); !errors.Is(err, zyre.ErrUnconfirmed) {
+		t.Errorf("got %v, want ErrUnconfirmed", err)
+	}
+}

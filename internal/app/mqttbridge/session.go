@@ -241,6 +241,9 @@ func (s *session) receive(received paho.PublishReceived) (bool, error) {
 	if id := p.Properties.SubscriptionIdentifier; id != nil {
 		in.Subscription = *id
 	}
+	if seconds := p.Properties.MessageExpiry; seconds != nil {
+		in.ExpiresAt = s.now().Add(time.Duration(*seconds) * time.Second)
+	}
 	if !s.connack.Properties.SubIDAvailable && p.QoS == 0 {
 		in.IsImport = !p.Retain || !s.engine.IsStateTopic(p.Topic)
 	}

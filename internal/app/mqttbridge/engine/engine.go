@@ -75,6 +75,8 @@ type Incoming struct {
 	IsImport bool   // this copy was sent for one of Subscriptions
 	// Subscription identifies that subscription. It is 0 if the broker has no identifiers.
 	Subscription int
+	// ExpiresAt is when its Message Expiry Interval ends, or 0 if it has none.
+	ExpiresAt mono.Time
 }
 
 // The MQTT user properties that mark what a bridge publishes.
@@ -102,6 +104,8 @@ type Engine struct {
 	needsReview bool            // it may have changed which values are to be forwarded or remembered
 	withdrawn   []string        // topics of imported values that the node must stop retaining
 	resync      resync
+	nextExpiry  mono.Time // no imported value expires before this time
+	expiryPause mono.Time // expired values are not searched for before this time
 
 	stateFilters []string
 	copies       map[string]*copies // by topic
@@ -115,7 +119,7 @@ type Engine struct {
 // New returns an engine that is not connected to the broker.
 func New(cfg Config) *Engine {
 	cfg.Import = cfg.allImports()
-	e := &Engine{cfg: cfg, copies: map[string]*copies{}, members: map[string]bool{}}
+	e := &Engine{cfg: cfg, copies: map[string]*copies{}, members: map[string]bool{}, nextExpiry: mono.Never}
 	e.exports.values = newValues()
 	e.imports.values = newValues()
 	e.stateFilters = e.StateFilters()
@@ -183,7 +187,7 @@ func (e *Engine) FromBroker(in Incoming) {
 	}
 	switch {
 	case m.IsValue && !e.isMirrored(m.Topic):
-		e.importValue(m)
+		e.importValue(m, in.ExpiresAt)
 	case !e.isImported(m):
 	case e.isMirrored(m.Topic):
 		e.Drop(Import, m.Topic, reasonReadOnly, 1)
@@ -262,6 +266,7 @@ func (e *Engine) Disconnected() {
 
 // Tick advances the time.
 func (e *Engine) Tick(now mono.Time) {
+	e.expireImports(now)
 	if !e.isConnected {
 		return
 	}

@@ -21,7 +21,7 @@ type resync struct {
 }
 
 // importValue handles a retained message that matches a filter of ImportRetained.
-func (e *Engine) importValue(m queued) {
+func (e *Engine) importValue(m queued, expiresAt mono.Time) {
 	old := e.imports.values.byTopic[m.Topic]
 	if old != nil && old.isUnconfirmed {
 		old.isUnconfirmed = false
@@ -30,9 +30,11 @@ func (e *Engine) importValue(m queued) {
 	// The broker sends all its values on each connection, and subscribers need no repeats.
 	mayBeStored := !e.isSettled || e.resync.isActive
 	if mayBeStored && old != nil && old.stage != held && bytes.Equal(old.Payload, m.Payload) {
+		e.setExpiry(old, expiresAt)
 		return
 	}
 	v := e.remember(&e.imports.values, m)
+	e.setExpiry(v, expiresAt)
 	if e.isImported(m) && !e.mayBeOwn(m) {
 		e.bufferValue(&e.imports, Import, v)
 		return
@@ -123,8 +125,53 @@ func (e *Engine) finishResync(now mono.Time) {
 		case v.stage == held:
 			table.forget(v.Topic)
 		case !v.isClear():
-			empty := queued{Message: Message{Topic: v.Topic, Retain: true, IsValue: true}}
-			e.bufferValue(&e.imports, Import, e.remember(table, empty))
+			e.clearImport(v.Topic)
+		}
+	}
+}
+
+// clearImport clears a value on the mesh, because the broker no longer has it.
+func (e *Engine) clearImport(topic string) {
+	empty := queued{Message: Message{Topic: topic, Retain: true, IsValue: true}}
+	e.bufferValue(&e.imports, Import, e.remember(&e.imports.values, empty))
+}
+
+// expiryInterval is the shortest time between two searches for expired values, each of which reads
+// the whole table. MQTT counts expiry in seconds.
+const expiryInterval = time.Second
+
+func (e *Engine) setExpiry(v *value, at mono.Time) {
+	v.expiresAt = at
+	if at != 0 {
+		e.nextExpiry = e.nextExpiry.Min(at)
+	}
+}
+
+// expireImports clears the imported values that have expired, which a broker does not announce. It
+// does so even while the broker is unreachable.
+func (e *Engine) expireImports(now mono.Time) {
+	if now < e.nextExpiry || now < e.expiryPause {
+		return
+	}
+	e.expiryPause = now.Add(expiryInterval)
+	e.nextExpiry = mono.Never
+	table := &e.imports.values
+	var expired []string
+	for topic, v := range table.byTopic { // in any order
+		if v.expiresAt == 0 || now < v.expiresAt {
+			e.setExpiry(v, v.expiresAt)
+		} else if !v.isClear() {
+			expired = append(expired, topic)
+		}
+	}
+	slices.Sort(expired)
+	// An obsolete message would be forwarded after all once its held value is forgotten.
+	e.imports.keep(func(m queued) bool { return !table.isObsolete(m) })
+	for _, topic := range expired {
+		if table.byTopic[topic].stage == held {
+			table.forget(topic)
+		} else {
+			e.clearImport(topic)
 		}
 	}
 }

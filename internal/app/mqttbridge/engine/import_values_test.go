@@ -1,6 +1,9 @@
 package engine
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 // exportedBy passes on values that a bridge has exported.
 func (h *harness) exportedBy(bridge, prefix string, messages ...string) {
@@ -86,4 +89,52 @@ func TestABridgeThatRetainsAValueTakesPrecedence(t *testing.T) {
 	h.state("YOUNG", "!zyre/bridges/young=online")
 	h.broker("!far/a=1", "far/a=2", "!cmd/a=3", "cmd/a=4")
 	h.wantImports("!far/a=1", "cmd/a=4")
+}
+
+// expiring passes on values that the broker keeps for the given time.
+func (h *harness) expiring(after time.Duration, messages ...string) {
+	for _, m := range messages {
+		h.FromBroker(Incoming{Message: parse(m), IsImport: true, ExpiresAt: h.now.Add(after)})
+	}
+}
+
+func TestAnExpiredValueIsCleared(t *testing.T) {
+	h := withValues(t).settle()
+	h.expiring(5*time.Second, "!far/short=1", "!far/renewed=1", "!far/lasting=1")
+	h.expiring(9*time.Second, "!far/renewed=1")
+	h.broker("!far/lasting=2")
+	h.wantImports("!far/short=1", "!far/renewed=1", "!far/lasting=1", "!far/renewed=1", "!far/lasting=2")
+	h.pass(5*time.Second - 1)
+	h.wantImports()
+	h.pass(1)
+	h.wantImports("!far/short=")
+	h.Disconnected()
+	h.pass(4 * time.Second)
+	h.wantImports("!far/renewed=")
+	h.pass(time.Hour)
+	h.wantImports()
+}
+
+func TestAReconnectUpdatesTheExpiry(t *testing.T) {
+	h := withValues(t).settle()
+	h.expiring(time.Minute, "!far/extended=1")
+	h.broker("!far/shortened=1")
+	h.wantImports("!far/extended=1", "!far/shortened=1")
+	h.Disconnected()
+	h.expiring(time.Hour, "!far/extended=1")
+	h.expiring(time.Minute, "!far/shortened=1")
+	h.settle().pass(time.Minute)
+	h.wantImports("!far/shortened=")
+}
+
+func TestAnExpiryDoesNotClearTheValueOfANode(t *testing.T) {
+	h := withValues(t).settle()
+	h.expiring(time.Minute, "!v/a=1")
+	h.wantImports("!v/a=1")
+	h.mesh("!v/a=2")
+	h.wantValues("!v/a=2")
+	h.wantImports("withdraw v/a")
+	h.pass(time.Minute)
+	h.wantImports()
+	equal(t, []int{len(h.imports.values.byTopic)}, 0)
 }

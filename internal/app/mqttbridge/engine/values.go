@@ -1,6 +1,10 @@
 package engine
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zyremesh/go-zyre/internal/mono"
+)
 
 // The values that are remembered in each direction are limited to these, or to the limits of the buffer
 // if those are higher. Further values are forwarded like ordinary messages, with the retain flag.
@@ -27,8 +31,9 @@ type value struct {
 	stage stage
 
 	// These are for imports.
-	isOnMesh      bool // the node retains this value or an earlier one
-	isUnconfirmed bool // the broker has not sent it since the last connection ended
+	isOnMesh      bool      // the node retains this value or an earlier one
+	isUnconfirmed bool      // the broker has not sent it since the last connection ended
+	expiresAt     mono.Time // when the broker drops it, or 0
 }
 
 func (v *value) isPending() bool { return v.stage != held && v.stage != forwarded }

@@ -31,6 +31,9 @@
 // expired or was canceled after it was sent may still have been handled. A letter to a service may be
 // handled by two instances if the first one exits or becomes unreachable before its response arrives.
 //
+// A letter can outlast the process that posted it, so its body must not depend on that process. For
+// example, a file offer from package content is invalid after a restart: send it in a service call.
+//
 // Builds for MIPS, and those with the tag nosqlite, have no SQLite. There, opening a box fails with an
 // error that matches errors.ErrUnsupported.
 //

@@ -140,6 +140,7 @@ func (a *incomingFile) is(want *filemq.Entry, mine bool) (same bool, known <-cha
 	defer a.mu.Unlock()
 	if a.early && mine && a.want.Size == want.Size && a.ctx.Err() == nil {
 		a.want.SHA256, a.want.SHA1, a.want.ModTime, a.early = want.SHA256, want.SHA1, want.ModTime, false
+		a.want.Modes = want.Modes
 		a.digest <- want.SHA256
 		close(a.known)
 	}

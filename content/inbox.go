@@ -134,6 +134,7 @@ func (b *inbox) create(ctx context.Context, want filemq.Entry, create func(conte
 	if err := b.rights.check(name); err != nil {
 		return nil, err
 	}
+	hooks.Of(b.Store).ReleaseDir(b.asOwner(ctx), name) // the sender may have replaced it with this file
 	if err := b.followRename(want); err != nil {
 		return nil, err
 	}
@@ -201,7 +202,8 @@ func (p *checkedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.En
 	b := p.in
 	path := is.Path
 	is.Path = b.groupDir + path
-	got, err := b.senders.Commit(ctx, p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
+	is.Modes = clipModes(is.Path, is.Modes)
+	got, err := b.senders.Commit(b.asOwner(ctx), p.Partial, is, b.sender, func(next filemq.SHA256) (filemq.SHA256, error) {
 		present, err := b.lastCheck(ctx, is.Path, next)
 		if err != nil {
 			return present, err

@@ -129,7 +129,7 @@ func (a *incomingFile) arrive(host *pieces.Host, from filemq.Origin) error {
 	if a.in.has(a.ctx, a.name, &want) {
 		a.entry = want
 		a.resumedBytes = want.Size
-		return nil
+		return a.in.SetModes(a.ctx, want)
 	}
 	if a.digest != nil {
 		want.SHA256 = filemq.SHA256{} // the partial file is verified once the digest is known

@@ -22,18 +22,42 @@ const OfferService = "files"
 
 // offer is the JSON message that offers a file to one peer.
 type offer struct {
-	File   string `json:"file"`
-	Size   int64  `json:"size"`
-	SHA256 string `json:"sha256"`
-	Port   uint16 `json:"port"` // FILEMQ server port, at the node's address
+	File   string       `json:"file"`
+	Size   int64        `json:"size"`
+	SHA256 string       `json:"sha256"`
+	Port   uint16       `json:"port"`            // FILEMQ server port, at the node's address
+	Modes  string       `json:"modes,omitempty"` // as in filemq.Entry
+	Dirs   []offeredDir `json:"dirs,omitempty"`
+}
+
+// offeredDir is an empty directory that is offered with a file.
+type offeredDir struct {
+	Name  string `json:"name"`
+	Modes string `json:"modes"`
 }
 
 // Offer returns a message that describes the current version of a file published with Publish. To
 // deliver the file to a single peer, send the message to that peer's [OfferService], in a service
-// call or a letter. The peer passes it to [Content.Take], and responds once it has stored the file.
-// Set Options.Unlisted to keep the file from being announced to other peers. The offer is invalid
-// after Close.
+// call. The peer passes it to [Content.Take], and responds once it has stored the file. Set
+// Options.Unlisted to keep the file from being announced to other peers.
+//
+// An offer is valid only until Close, because it refers to this Content's server. Do not store it, for
+// example in a letter that may be delivered after a restart: Take would wait for that server without
+// reporting an error. After a restart, publish the file again, and send a new offer.
 func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
+	return c.offer(ctx, name, nil)
+}
+
+// offerWithDirs implements hooks.Content.OfferWithDirs.
+func (c *Content) offerWithDirs(ctx context.Context, name string) ([]byte, error) {
+	var dirs []offeredDir
+	for _, e := range c.dirs.get().emptyEntries() {
+		dirs = append(dirs, offeredDir{e.Path, e.Modes})
+	}
+	return c.offer(ctx, name, dirs)
+}
+
+func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]byte, error) {
 	if err := c.checkOwn(name); err != nil {
 		return nil, err
 	}
@@ -58,7 +82,7 @@ func (c *Content) Offer(ctx context.Context, name string) ([]byte, error) {
 	c.mu.Lock()
 	port := c.server.Addr().Port()
 	c.mu.Unlock()
-	return json.Marshal(offer{name, is.Size, is.SHA256.String(), port})
+	return json.Marshal(offer{name, is.Size, is.SHA256.String(), port, c.dirs.get().withParents(name, is.Modes), dirs})
 }
 
 // ErrNotTaken is returned by Take when this node rejects the file.
@@ -82,6 +106,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 		return fmt.Errorf("%w: malformed offer", ErrNotTaken)
 	}
 	want.Path, want.Size, want.SHA256 = path.Base(o.File), o.Size, filemq.SHA256(digest)
+	want.Modes = o.Modes
 	p, connected := c.node.Peer(from)
 	switch {
 	case c.in == nil:
@@ -103,6 +128,22 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	defer c.working.Done()
 
 	in := c.inboxOf(c.rightsOf(&p))
+	in.takeDirs(ctx, o.Dirs)
+	return c.take(ctx, &p, in, &o, want)
+}
+
+// takeDirs creates the empty directories of an offer. A failure is reported, but does not affect the file.
+func (b *inbox) takeDirs(ctx context.Context, dirs []offeredDir) {
+	for i := 0; i < len(dirs) && b.PreservesModes() && ctx.Err() == nil; i++ {
+		e := filemq.Entry{Path: dirs[i].Name, Modes: dirs[i].Modes}
+		if err := b.SetModes(ctx, e); err != nil {
+			b.notify(filemq.Event{Kind: filemq.Refused, Path: "/" + e.Path, Entry: e, Reason: err.Error()})
+		}
+	}
+}
+
+// take downloads the file of a valid offer.
+func (c *Content) take(ctx context.Context, p *zyre.Peer, in *inbox, o *offer, want filemq.Entry) error {
 	in.groupDir = strings.TrimSuffix(o.File, want.Path) // a subscription to one file drops the directory
 	in.offered = o.File
 	if err := in.admit(ctx, o.File, want.SHA256); errors.Is(err, filemq.ErrDeclined) {
@@ -114,7 +155,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 		in.clear(ctx, o.File)
 	}
 	if !c.incoming.isContested(o.File, want.SHA256) && in.isDelivered(ctx, &want) {
-		return nil
+		return in.SetModes(ctx, want)
 	}
 	part, err := in.create(ctx, want, in.Store.Resume)
 	switch {
@@ -135,7 +176,7 @@ func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	if err != nil {
 		return err
 	}
-	err = c.fetchOffer(ctx, &p, in, &want, o.Port)
+	err = c.fetchOffer(ctx, p, in, &want, o.Port)
 	if err == nil {
 		return nil
 	}

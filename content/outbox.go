@@ -34,6 +34,7 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 		return o.store, nil
 	}
 	cfg := dirstore.Config{Dir: c.opt.Outbox, Links: c.opt.Links, Quiet: c.opt.Quiet, Reading: c.readFile, Logger: c.log}
+	hooks.Of(&cfg).AnnouncesModes = true
 	var err error
 	if cfg.Dir == "" {
 		err = o.openTemp(cfg)

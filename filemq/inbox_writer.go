@@ -117,6 +117,9 @@ func (k *inboxWriter) performKeep(op *engine.Keep) {
 	case engine.KeepBegin, engine.KeepDelete, engine.KeepFetch:
 		k.endFetch(op)
 		k.await(op.Sub, op.Entry.Path)
+	case engine.KeepModes:
+		k.setModes(op)
+		return
 	case engine.KeepCommit:
 		k.commit(op, part)
 		return
@@ -158,6 +161,25 @@ func (k *inboxWriter) performKeep(op *engine.Keep) {
 	case op.Op == engine.KeepStop || op.Op == engine.KeepDiscard:
 		delete(k.partials, op.Serial)
 	}
+}
+
+// modeKeeper is a Store that can apply Entry.Modes. If it preserves them, the entries of its files have them.
+type modeKeeper interface {
+	PreservesModes() bool
+	// SetModes creates an empty directory, or applies the modes to a file if it has that content.
+	SetModes(ctx context.Context, e Entry) error
+}
+
+// setModes performs a KeepModes. The caller must hold mu. setModes unlocks it meanwhile.
+func (k *inboxWriter) setModes(op *engine.Keep) {
+	var err error
+	if inbox, ok := k.c.inboxes[op.Sub].(modeKeeper); ok {
+		k.await(op.Sub, op.Entry.Path)
+		k.c.mu.Unlock()
+		err = inbox.SetModes(k.c.ctx, op.Entry)
+		k.c.mu.Lock()
+	}
+	k.report(op.Serial, Entry{}, err)
 }
 
 // isFinal reports whether an error is permanent, so that a retry would fail the same way.
@@ -286,6 +308,8 @@ func listInbox(ctx context.Context, inbox Store, in *engine.Prepared) error {
 	_, in.Pieces = inbox.(Fetcher)
 	_, in.Early = inbox.(EarlyFetcher)
 	_, in.Delta = inbox.(deltaFetcher)
+	keeper, isKeeper := inbox.(modeKeeper)
+	in.Modes = isKeeper && keeper.PreservesModes()
 	for _, b := range begun {
 		if len(b.Have) > 0 && b.Have[0].Start == 0 && b.Entry.Size > 0 {
 			in.Begun = append(in.Begun, engine.Held{Entry: b.Entry, Bytes: b.Have[0].End})

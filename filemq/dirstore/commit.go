@@ -47,6 +47,9 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 		s.caseExact[dir] = true
 	}
 	if err == nil {
+		err = s.commitModes(ctx, p, entry.Path, len(made))
+	}
+	if err == nil {
 		err = recheck()
 	}
 	if err == nil {

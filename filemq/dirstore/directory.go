@@ -132,10 +132,11 @@ func (f directory) makeDirs(name string) (changed []string, err error) {
 }
 
 // prune removes the empty parent directories of a deleted file, and returns them. It keeps a file
-// or link that has replaced a directory.
-func (f directory) prune(name string) (removed []string) {
+// or link that has replaced a directory, and a directory for which keep, if not nil, returns true.
+func (f directory) prune(name string, keep func(string) bool) (removed []string) {
 	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
-		if !f.isDirectory(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
+		isKept := keep != nil && keep(dir)
+		if isKept || !f.isDirectory(dir) || f.root.Remove(filepath.FromSlash(dir)) != nil {
 			break
 		}
 		removed = append(removed, dir)

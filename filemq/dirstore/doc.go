@@ -29,6 +29,9 @@
 // system crash may undo the latest renames. The rename replaces an existing file even if it is
 // open; on Windows, this requires version 10 and NTFS.
 //
+// Only its owner can read a partial file. A complete one gets the permission bits of the file that it
+// replaces, or else those that the umask allows. Its owner can always read and write it.
+//
 // All access goes through an os.Root, so no name or link can escape the directory. A Store rejects
 // names that the operating system would alter or interpret, names with a segment that begins with a
 // dot, names that end in .ln, and names that the file system treats as equal to a different

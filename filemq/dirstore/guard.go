@@ -24,6 +24,9 @@ func (s *Store) setHooks() {
 	h.Forget = s.forgetLink
 	h.OpenParts = s.openParts
 	h.DropPart = s.dropIdlePart
+	h.SetModes = s.setModes
+	h.ReleaseDir = s.releaseDir
+	h.PruneDirs = s.pruneDirs
 }
 
 // openParts implements hooks.Store.OpenParts.

@@ -176,15 +176,18 @@ func (s *Store) create(want filemq.Entry, verified bool) (filemq.Partial, error)
 	if err := s.checkSpace(&want, p.have); err != nil {
 		return nil, err
 	}
-	file, err := s.partDir.root.OpenFile(p.data, flag, 0o666)
+	file, err := s.partDir.root.OpenFile(p.data, flag, ownerFileBits)
 	if errors.Is(err, fs.ErrExist) && s.dropPart(want.Path) == nil {
-		file, err = s.partDir.root.OpenFile(p.data, flag, 0o666) // an old file that could not be removed
+		file, err = s.partDir.root.OpenFile(p.data, flag, ownerFileBits) // an old file that could not be removed
 	}
 	if err != nil {
 		return nil, wrap(want.Path, err)
 	}
 	p.file = file
 	info, err := file.Stat()
+	if err == nil && p.exists {
+		_ = file.Chmod(ownerFileBits) // release 0.4.0 made it more readable; some file systems have no modes
+	}
 	p.sequential = err == nil && info.Size() == filemq.Within(p.have, 0) && len(p.have) <= 1
 	s.partCount++
 	p.part.order, p.part.writer = s.partCount, p

@@ -19,6 +19,7 @@ type partial struct {
 	s         *Store
 	data      string   // name of the data file
 	newDirs   []string // directories that were created for its path
+	modes     string   // Entry.Modes, set by Commit
 	resumable bool     // a later Create or Resume can resume it
 	file      *os.File
 
@@ -162,6 +163,7 @@ func (p *partial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, er
 	if !p.end() {
 		return filemq.Entry{}, filemq.ErrEnded
 	}
+	p.modes = is.Modes
 	entry, err := p.verify(ctx, &is)
 	if errors.Is(err, filemq.ErrContent) {
 		return filemq.Entry{}, errors.Join(err, p.discard())

@@ -238,6 +238,7 @@ func (l *scanner) digest(ctx context.Context, r *record, shared *sharedRead) err
 	if now := stampOf(info); d.size != st.size || now != st && !(r.growing && now.continues(st)) {
 		return errFileChanged
 	}
+	r.entry.Modes = l.s.announcedModes(info)
 	return nil
 }
 

@@ -7,6 +7,8 @@ import (
 	"math"
 	"path"
 	"time"
+
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // watchedScanFactor is how many times less often a directory is scanned if the system
@@ -83,6 +85,7 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 		if l.watch != nil {
 			l.watch.add(dir)
 		}
+		l.reportDir(dir)
 		prefix := ""
 		if dir != "." {
 			prefix = dir + "/"
@@ -114,6 +117,13 @@ func (l *scanner) walk(ctx context.Context, directory string, visit func(name st
 		}
 	}
 	return blind
+}
+
+// reportDir calls hooks.StoreConfig.OnDir.
+func (l *scanner) reportDir(name string) {
+	if onDir := hooks.Of(&l.s.cfg).OnDir; onDir != nil {
+		onDir(name)
+	}
 }
 
 // entry visits one file of a directory.

@@ -15,6 +15,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -44,6 +46,11 @@ type Store struct {
 	// the change.
 	names     sync.Mutex
 	caseExact map[string]bool // guarded by names; directories that exist with exactly this spelling
+
+	ownedDirs        *jsonlog.Log[fileguard.Receipt] // nil unless modes are preserved; changed with names held
+	emptyDirs        int                             // guarded by names; records in ownedDirs with emptyMark
+	allowedBits      fs.FileMode                     // guarded by names; 0 until defaultBits has found them
+	hasWarnedOfChmod bool                            // guarded by names
 
 	mu        sync.Mutex
 	parts     map[string]*part  // guarded by mu; by path
@@ -156,12 +163,19 @@ func (s *Store) load() error {
 	if err != nil {
 		return err
 	}
+	s.loadModes()
+	if err := s.loadOwnedDirs(); err != nil {
+		return err
+	}
 	return s.loadParts()
 }
 
 // release closes what load opened.
 func (s *Store) release() error {
 	err := s.index.close()
+	if s.ownedDirs != nil {
+		err = errors.Join(err, s.ownedDirs.Close())
+	}
 	if s.lock != nil {
 		err = errors.Join(err, s.lock.Close())
 	}
@@ -305,8 +319,11 @@ func (s *Store) Delete(ctx context.Context, name string, at time.Time) error {
 		return fmt.Errorf("dirstore: cannot delete %q: %w", name, err)
 	}
 	s.index.put(&record{entry: filemq.Entry{Path: name, Deleted: true, ModTime: at}})
-	for _, dir := range s.files.prune(name) {
+	for _, dir := range s.files.prune(name, hooks.Of(&s.cfg).KeepDir) {
 		delete(s.caseExact, dir)
+		if s.ownedDirs != nil {
+			s.forgetDir(dir)
+		}
 	}
 	s.checkSoon(name) // the file may have hidden a link
 	return s.syncDeletion(name)

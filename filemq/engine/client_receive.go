@@ -12,15 +12,16 @@ import (
 
 // incomingFile is a file that is being received, or a deletion in progress.
 type incomingFile struct {
-	serial uint64
-	sub    int
-	path   string // virtual
-	entry  Entry  // as announced; its Path is the name in the inbox
-	from   int64  // offset at which this transfer began
-	at     int64  // number of bytes that have arrived
-	skip   bool   // the file is no longer wanted; the rest is dropped
-	link   Link   // for a file in pieces: the connection that announced it
-	delta  bool   // for a file in pieces: the server can send it whole on request
+	serial  uint64
+	sub     int
+	path    string // virtual
+	entry   Entry  // as announced; its Path is the name in the inbox
+	from    int64  // offset at which this transfer began
+	at      int64  // number of bytes that have arrived
+	skip    bool   // the file is no longer wanted; the rest is dropped
+	link    Link   // for a file in pieces: the connection that announced it
+	delta   bool   // for a file in pieces: the server can send it whole on request
+	isModes bool   // only the modes of entry are applied
 }
 
 // finished is the last file that has ended.
@@ -35,7 +36,7 @@ func (c *Client) receiveChunk(now mono.Time, m *wire.Msg, fx *Effects) {
 	c.server.flow.arrived(now, len(m.Chunk))
 	c.server.flow.windowed = c.server.flow.windowed || m.Headers.Len() > 0
 	c.grantMore(now, len(m.Chunk), fx)
-	if c.receiveEarly(m, fx) {
+	if c.receiveEarly(m, fx) || c.receiveModes(m, fx) {
 		return
 	}
 	if c.incoming != nil && c.incoming.path != m.Name {
@@ -243,6 +244,10 @@ func (c *Client) kept(now mono.Time, in *Kept, fx *Effects) {
 		return
 	}
 	delete(c.ending, in.Serial)
+	if a.isModes {
+		c.keptModes(a, in, fx)
+		return
+	}
 	if a.link != 0 && !c.fetched(now, a, in, fx) {
 		return
 	}

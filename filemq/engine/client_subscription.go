@@ -71,6 +71,9 @@ func (c *Client) prepared(now mono.Time, in *Prepared, fx *Effects) {
 	if in.Delta {
 		w.message.Options.Add(optionDelta, "1")
 	}
+	if in.Modes {
+		w.message.Options.Add(optionModes, "1")
+	}
 	c.sendSubscribe(now, fx)
 }
 

@@ -27,7 +27,7 @@ func (s *Server) requestConfirmation(c *client, fx *Effects) {
 
 // failUnconfirmed reports the last file of a client that leaves before it has answered.
 func (c *client) failUnconfirmed(fx *Effects) {
-	if last := c.confirm.last; c.confirm.open > 0 {
+	if last := c.confirm.last; c.confirm.open > 0 && last.Path != "" {
 		c.emit(Event{Kind: Failed, Path: last.Path, Entry: last, Reason: "the client left before it confirmed the file"}, fx)
 	}
 	c.confirm = confirmation{}

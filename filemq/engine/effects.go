@@ -64,6 +64,7 @@ const (
 	KeepDelete                    // remove Entry.Path; Kept reports the result
 	KeepFetch                     // download Entry in pieces and commit it; Kept reports the result
 	KeepEarly                     // start downloading Entry in pieces; a KeepFetch with its digest follows; no Kept
+	KeepModes                     // apply Entry.Modes to a file that the inbox has, or create an empty directory; Kept reports the result
 )
 
 // Keep requests an operation on a file of an inbox. Kept reports any failure, which ends
@@ -162,6 +163,8 @@ func (k *Keep) String() string {
 		return fmt.Sprintf("fetch #%d sub%d %s by port %d", k.Serial, k.Sub, &k.Entry, k.Pieces)
 	case KeepEarly:
 		return fmt.Sprintf("early sub%d %s by port %d", k.Sub, &k.Entry, k.Pieces)
+	case KeepModes:
+		return fmt.Sprintf("modes #%d sub%d %s %s", k.Serial, k.Sub, k.Entry.Path, k.Entry.Modes)
 	}
 	return fmt.Sprintf("keep %d", uint8(k.Op))
 }

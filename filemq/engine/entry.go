@@ -48,6 +48,9 @@ type Entry struct {
 	// neither.
 	SHA1   SHA1
 	SHA256 SHA256
+	// Modes contains the permission bits in octal, after those of the file's innermost directories, as
+	// in "700/644". With a trailing slash, the entry is an empty directory. It is empty if unknown.
+	Modes string
 }
 
 // SameContent reports whether both entries are known to have the same content.

@@ -19,6 +19,7 @@ const (
 	optionZstd   = "X-ZSTD"
 	optionDelta  = "X-DELTA"
 	optionWhole  = "X-WHOLE"
+	optionModes  = "X-MODES"
 
 	headerSize   = "size"   // decimal, bytes
 	headerTime   = "mtime"  // decimal, nanoseconds since 1970
@@ -29,6 +30,8 @@ const (
 	headerEarly  = "early"  // in place of the digests, which are not known yet: an id for the pieces, hex
 	headerDelta  = "delta"  // with "pieces": the client may ask for the whole file instead
 	headerZstd   = "zstd"   // the chunk is compressed, and unpacks to this many bytes, decimal
+	headerModes  = "modes"  // Entry.Modes
+	headerChmod  = "chmod"  // with "modes": no content follows
 )
 
 // piecesEarly is the value of X-PIECES from a client that supports early announcements.
@@ -67,6 +70,10 @@ func announced(h *wire.Hash) Entry {
 			decode(e.SHA1[:], value)
 		case headerSHA256:
 			decode(e.SHA256[:], value)
+		case headerModes:
+			if len(value) <= maxModes {
+				e.Modes = string(value)
+			}
 		}
 	}
 	return e

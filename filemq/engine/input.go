@@ -89,6 +89,7 @@ type Prepared struct {
 	Pieces bool    // the inbox can download large files in pieces
 	Early  bool    // the inbox can start such downloads before the digest is known
 	Delta  bool    // the inbox supports delta updates
+	Modes  bool    // the inbox preserves modes
 	Err    string  // why the inbox could not be listed
 }
 

@@ -19,7 +19,7 @@ const reasonNotStored = "the client did not store the file"
 
 // announcePieces announces a file to a client that gets it in pieces.
 func (s *Server) announcePieces(c *client, e *Entry, fx *Effects) {
-	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: headersOf(e)}
+	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: c.headersOf(e)}
 	m.Headers.Add(headerPieces, strconv.Itoa(int(s.cfg.Pieces)))
 	if e.Size < s.cfg.PiecesFrom {
 		m.Headers.Add(headerDelta, "1")
@@ -55,6 +55,9 @@ func (s *Server) fetched(c *client, records []byte, fx *Effects) {
 		ev := Event{Kind: Sent, Path: h.path, Entry: f.entry, Offset: min(h.bytes, f.entry.Size)}
 		if h.complete {
 			s.stats.Sent++
+			if f.modesRev != 0 { // they may have changed during the download
+				s.sendModes(c, &f.entry, fx)
+			}
 		} else {
 			ev.Kind, ev.Reason = Failed, reasonNotStored
 		}

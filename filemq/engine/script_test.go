@@ -43,6 +43,7 @@ import (
 //	ICANHAZ PATH [NAME=DIGEST…] [held PATH=SIZE@DIGEST:HELD…]    with RESYNC
 //	ICANHAZ-NEW PATH                                             without
 //	ICANHAZ-PIECES PATH [NAME=DIGEST…]                           with X-PIECES
+//	ICANHAZ-MODES PATH [NAME=DIGEST…]                            with X-PIECES and X-MODES; a FILE may end in ,MODES
 //	ICANHAZ-CREDIT PATH BYTES                                    with X-CREDIT
 //	ICANHAZ-NAME PATH NAME                                       with X-NAME
 //	HAS PATH=SIZE@DIGEST[:0]                                     a file that came in pieces, or did not

@@ -134,6 +134,8 @@ func parsePrepared(l *golden.Line, failure string) *Prepared {
 		} else if l.Accept("delta") {
 			in.Pieces = true
 			in.Delta = true
+		} else if l.Accept("modes") {
+			in.Modes = true
 		} else if e, held := parseFile(l); held >= 0 {
 			in.Begun = append(in.Begun, Held{e, held})
 		} else {
@@ -164,7 +166,9 @@ func parseContent(l *golden.Line) (e Entry, held int64) {
 	if l.Accept("deleted") {
 		return Entry{Deleted: true}, -1
 	}
-	word := l.Part(l.Word())
+	text, modes, _ := strings.Cut(l.Word(), ",")
+	e.Modes = modes
+	word := l.Part(text)
 	size, digest, _ := strings.Cut(word.Until(":"), "@")
 	held = -1
 	if word.More() {
@@ -208,6 +212,10 @@ func parseMessage(l *golden.Line) wire.Msg {
 		m = parseICANHAZ(l)
 		m.Options.Add(optionPieces, "1")
 		m.Options.Add(optionDelta, "1")
+	case "ICANHAZ-MODES":
+		m = parseICANHAZ(l)
+		m.Options.Add(optionPieces, "1")
+		m.Options.Add(optionModes, "1")
 	case "ICANHAZ-ZSTD":
 		m = parseICANHAZ(l)
 		m.Options.Add(optionZstd, "1")
@@ -258,13 +266,15 @@ func parseBurger(l *golden.Line) wire.Msg {
 			m.Headers.Add(headerAbort, "1")
 		case l.Accept("pieces"):
 			m.Headers.Add(headerPieces, "7000")
+		case l.Accept("chmod"):
+			m.Headers.Add(headerChmod, "1")
 		case l.Accept("delta"):
 			m.Headers.Add(headerDelta, "1")
 		case l.Accept("early"):
 			m.Headers.Add(headerEarly, SHA256{9}.String())
 		default:
 			e, _ := parseContent(l)
-			m.Headers = headersOf(&e)
+			m.Headers = (&client{modes: true}).headersOf(&e)
 		}
 	}
 	return m

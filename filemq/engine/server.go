@@ -41,7 +41,7 @@ type ServerStats struct {
 
 // NewServer returns a server that publishes nothing yet.
 func NewServer(cfg ServerConfig) *Server {
-	return &Server{cfg: cfg.withDefaults(), tree: tree{byPath: map[string]*file{}}, next: mono.Never}
+	return &Server{cfg: cfg.withDefaults(), tree: tree{byPath: map[string]*file{}, dirs: map[string]*file{}}, next: mono.Never}
 }
 
 // Next returns the time at which the engine needs a Tick, unless another input arrives first.

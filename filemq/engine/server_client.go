@@ -29,6 +29,7 @@ type client struct {
 	credit    uint64 // remaining credit, in content bytes
 	minCredit int64  // credit to wait for before sending; 0 without X-CREDIT
 	zstd      bool   // it accepts compressed chunks
+	modes     bool   // it preserves modes
 	sequence  uint64 // number of the next CHEEZBURGER
 	cur       *outgoingFile
 	loading   bool  // waits for a Loaded
@@ -118,6 +119,7 @@ func (s *Server) forget(c *client, why string, fx *Effects) {
 	s.drop(c, fx)
 	c.clientName, c.ready, c.credit, c.minCredit, c.sequence = "", false, 0, 0, 0
 	c.zstd = false
+	c.modes = false
 }
 
 // remove removes a client whose connection has ended.
@@ -166,6 +168,7 @@ func (s *Server) subscribe(now mono.Time, c *client, m *wire.Msg, fx *Effects) {
 	news.pieces, news.early = ok, string(pieces) == piecesEarly
 	_, news.delta = m.Options.Get(optionDelta)
 	_, c.zstd = m.Options.Get(optionZstd)
+	_, c.modes = m.Options.Get(optionModes)
 	s.applyCredit(c, m)
 	if name, ok := m.Options.Get(optionName); ok {
 		c.clientName = string(name[:min(len(name), MaxClientName)])

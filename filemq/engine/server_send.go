@@ -35,7 +35,7 @@ func (s *Server) sendMore(now mono.Time, c *client, fx *Effects) {
 		}
 		cur := c.cur
 		if cur == nil {
-			continue // nextFile has sent a deletion
+			continue // nextFile has sent a deletion, or modes
 		}
 		left := cur.entry.Size - cur.at
 		if left == 0 {
@@ -84,7 +84,7 @@ func (s *Server) sendChunk(c *client, m wire.Msg, fx *Effects) {
 	m.Kind, m.Op, m.Name, m.Sequence = wire.CHEEZBURGER, wire.Create, c.cur.entry.Path, c.sequence
 	if !c.cur.started {
 		own := m.Headers
-		m.Headers = headersOf(&c.cur.entry)
+		m.Headers = c.headersOf(&c.cur.entry)
 		for name, value := range own.All() {
 			m.Headers.Add(string(name), string(value))
 		}
@@ -170,6 +170,12 @@ func (s *Server) advance(now mono.Time, c *client, sub *sub, fx *Effects) bool {
 		if l.rev > sub.until {
 			break
 		}
+		if l.isModes {
+			if isSent := s.advanceModes(c, sub, l, fx); isSent || sub.isWithheld {
+				return isSent
+			}
+			continue
+		}
 		if !l.superseded() && s.needsDigest(now, sub, l.file) {
 			c.loading, c.digesting = true, l.file.entry
 			fx.Loads = append(fx.Loads, Load{Link: c.link, Entry: l.file.entry, N: len(SHA1{}), Digest: true})
@@ -226,8 +232,8 @@ func (sub *sub) has(now mono.Time, f *file) bool {
 	return isCacheValid && (isCached || isHeld)
 }
 
-// offer starts to send a file to a subscriber. It reports false if the subscriber has the
-// file.
+// offer starts to send a file to a subscriber. It reports false if the subscriber needs
+// nothing.
 func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects) bool {
 	e := &f.entry
 	getting := c.inPieces[e.Path]
@@ -246,7 +252,7 @@ func (s *Server) offer(now mono.Time, c *client, sub *sub, f *file, fx *Effects)
 	same := !held.sha256.IsZero() && held.sha256 == e.SHA256
 	if hasFile {
 		s.stats.Skipped++
-		return false
+		return s.sendModes(c, e, fx)
 	}
 	hasOld := f.replaced || !sha1.IsZero() || held.complete
 	// A new version cancels the download of the previous one, so a file that keeps changing would

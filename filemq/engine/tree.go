@@ -9,9 +9,10 @@ import (
 // changed.
 type tree struct {
 	byPath map[string]*file
+	dirs   map[string]*file // empty directories, which are never removed
 	log    []change
 	rev    uint64 // revision of the last change
-	live   int    // number of lines in log that are not superseded
+	live   int    // number of paths in byPath
 	files  int    // number of paths that are not deleted
 }
 
@@ -21,20 +22,29 @@ type file struct {
 	entry Entry
 	mount int
 	rev   uint64
+	// modesRev is the revision at which only the modes have changed since rev, or 0.
+	modesRev uint64
 	// replaced is true if the content replaced an earlier version, which clients may have.
 	replaced bool
 }
 
 // change is a line of the log. It is superseded if its file has changed again.
 type change struct {
-	rev  uint64
-	file *file
+	rev     uint64
+	file    *file
+	isModes bool // the content has not changed
 }
 
-func (l *change) superseded() bool { return l.file.rev != l.rev }
+func (l *change) superseded() bool { return l.file.rev != l.rev && l.file.modesRev != l.rev }
 
 // set updates a path, and reports whether it has changed.
 func (t *tree) set(mount int, e Entry) bool {
+	if e.isDir() {
+		if t.dirs[e.Path] == nil {
+			t.dirs[e.Path] = &file{mount: mount}
+		}
+		return t.setModes(t.dirs[e.Path], e)
+	}
 	f := t.byPath[e.Path]
 	t.files += int(bit(!e.Deleted)) - int(bit(f != nil && !f.entry.Deleted))
 	switch {
@@ -45,18 +55,36 @@ func (t *tree) set(mount int, e Entry) bool {
 	case f.entry.Deleted && e.Deleted, f.entry.SameContent(&e):
 		// A new timestamp alone does not justify resending the content. Cache lists do not include
 		// timestamps either.
-		f.entry = e
-		return false
+		return t.setModes(f, e)
 	default:
 		f.replaced = !f.entry.Deleted
 	}
 	t.rev++
-	f.entry, f.rev = e, t.rev
-	t.log = append(t.log, change{t.rev, f})
-	if len(t.log) > 2*t.live+64 {
+	f.entry = e
+	f.rev = t.rev
+	f.modesRev = 0
+	t.append(change{rev: t.rev, file: f})
+	return true
+}
+
+// setModes updates an entry whose content is unchanged, and reports whether its modes have changed.
+func (t *tree) setModes(f *file, e Entry) bool {
+	hasChanged := f.entry.Modes != e.Modes
+	f.entry = e
+	if hasChanged {
+		t.rev++
+		f.modesRev = t.rev
+		t.append(change{rev: t.rev, file: f, isModes: true})
+	}
+	return hasChanged
+}
+
+// append adds a line to the log. Each path has at most two lines that are not superseded.
+func (t *tree) append(l change) {
+	t.log = append(t.log, l)
+	if len(t.log) > 3*(t.live+len(t.dirs))+64 {
 		t.log = slices.DeleteFunc(t.log, func(l change) bool { return l.superseded() })
 	}
-	return true
 }
 
 // replace sets all files of a mount, and reports whether anything has changed. Files that
@@ -70,7 +98,7 @@ func (t *tree) replace(mount int, all []Entry) bool {
 	}
 	for _, l := range slices.Clone(t.log) {
 		f := l.file
-		if l.superseded() || f.mount != mount || there[f.entry.Path] {
+		if l.superseded() || l.isModes || f.mount != mount || there[f.entry.Path] {
 			continue
 		}
 		if f.entry.Deleted {
@@ -87,6 +115,7 @@ func (t *tree) forget(f *file) {
 	delete(t.byPath, f.entry.Path)
 	t.live--
 	f.rev = 0 // no line has this revision
+	f.modesRev = 0
 }
 
 // after returns the index of the first line after rev.

@@ -2,6 +2,7 @@ package hooks
 
 import (
 	"context"
+	"io/fs"
 	"iter"
 
 	"github.com/zyremesh/go-zyre/curve"
@@ -19,6 +20,11 @@ type Content struct {
 	PublishInPlace func(group, path, name string) error
 	// Unpublish undoes PublishInPlace. Unlike RetractFrom, it lets receivers keep their copies.
 	Unpublish func(group, name string) error
+	// PublishDirs replaces the directories whose modes are sent to receivers that preserve them. Call it
+	// before the files in them are published. It does not retain dirs.
+	PublishDirs func(groups []string, dirs []Dir)
+	// OfferWithDirs is like Offer, but the offer also includes the empty directories of PublishDirs.
+	OfferWithDirs func(ctx context.Context, name string) ([]byte, error)
 	// Published yields all published files once they have been hashed, and again after each change.
 	// The sequence ends when ctx is done or the Content is closed.
 	Published func(ctx context.Context) iter.Seq[[]File]
@@ -44,6 +50,15 @@ type ContentOptions struct {
 	OnSubscription func(Subscription)
 	// HasGate makes the inbox store only the files that pass its Gate. They wait for Inbox.SetGate.
 	HasGate bool
+	// Preserve makes the inbox apply the senders' permission bits, and create empty directories.
+	Preserve bool
+}
+
+// Dir is a published directory.
+type Dir struct {
+	Name    string
+	Mode    fs.FileMode
+	IsEmpty bool // nothing in it is published
 }
 
 // FileServer contains the hooks of a filemq.Server.

@@ -1,6 +1,9 @@
 package hooks
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // Store contains the hooks of a dirstore.Store. Entry and Digest are filemq.Entry and
 // filemq.SHA256: importing them would add FILEMQ to every program that uses package zyre.
@@ -19,6 +22,18 @@ type Store[Entry, Digest any] struct {
 	OpenParts func() map[string]Digest
 	// DropPart removes an incomplete file unless it is being written, and reports whether it did.
 	DropPart func(name string) bool
+
+	// The following functions are for a store with StoreConfig.Preserve. ctx may contain the owner of
+	// directories: see filemodes.WithOwner.
+
+	// SetModes applies the modes of an entry to the file, if it has that content, and to its
+	// directories. If the entry is an empty directory, SetModes creates it.
+	SetModes func(ctx context.Context, e Entry) error
+	// ReleaseDir removes a directory if it is empty, and was created for the owner.
+	ReleaseDir func(ctx context.Context, name string)
+	// PruneDirs removes the empty directories that the store has created, unless StoreConfig.KeepDir
+	// keeps them.
+	PruneDirs func()
 }
 
 // StoreConfig contains the hooks of a dirstore.Config. Digest is filemq.SHA256.
@@ -30,7 +45,26 @@ type StoreConfig[Digest any] struct {
 	// journal. The journal cannot distinguish a later delivery from a local edit, so only that
 	// version counts as delivered. A digest is zero if the timestamps show an edit in place.
 	FirstDigests map[string]Digest
+	// AnnouncesModes makes the entries of published files include their permission bits.
+	AnnouncesModes bool
+	// Preserve selects what the store does with the modes of received entries.
+	Preserve Preserve
+	// KeepDir, if it is not nil, reports whether a directory must stay when it becomes empty.
+	KeepDir func(name string) bool
+	// OnDir, if it is not nil, is called with each directory that may be new or have a new mode, before
+	// its files are published, and with "." when directories may have been removed.
+	OnDir func(name string)
 }
+
+// Preserve selects how a store applies the modes of received entries.
+type Preserve int
+
+// The ways to apply modes.
+const (
+	NoModes      Preserve = iota // ignore them
+	LimitedModes                 // for peers: apply the umask, the owners of directories and the limit on empty ones
+	ExactModes                   // for a local mirror
+)
 
 // Rename describes a rename that changes only the case of a name.
 type Rename struct {

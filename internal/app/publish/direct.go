@@ -200,8 +200,10 @@ func (d *direct) send(ctx context.Context) (peer zyre.Peer, again bool, err erro
 	d.last = peer.ID
 	d.key.Store(new(d.keyOf(&peer)))
 	var keys []string
+	makeOffer := hooks.Of(d.content).OfferWithDirs // only for the first file
 	for _, f := range d.files {
-		offer, err := d.content.Offer(ctx, f.name)
+		offer, err := makeOffer(ctx, f.name)
+		makeOffer = d.content.Offer
 		if err != nil {
 			return peer, false, fmt.Errorf("%s: %w", f.path, err)
 		}

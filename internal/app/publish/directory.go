@@ -18,11 +18,13 @@ func (p *Job) addDir(dir, name string, entries []fs.DirEntry) error {
 	if p.Stay {
 		p.added.add(dir, entries)
 	}
+	before := len(p.files) + len(p.modes.dirs)
 	for _, entry := range entries {
 		if err := p.addEntry(filepath.Join(dir, entry.Name()), path.Join(name, entry.Name()), entry); err != nil {
 			return err
 		}
 	}
+	p.modes.add(dir, name, len(p.files)+len(p.modes.dirs) == before)
 	return nil
 }
 
@@ -53,8 +55,8 @@ func (p *Job) addEntry(at, name string, entry fs.DirEntry) error {
 	default:
 		p.addFile(at, name, entry)
 	}
-	if len(p.files) > maxPublished {
-		return fmt.Errorf("cannot publish more than %d files: serve the directory with zyre filemq server instead", maxPublished)
+	if max(len(p.files), len(p.modes.dirs)) > maxPublished {
+		return fmt.Errorf("cannot publish more than %d files or directories: serve the directory with zyre filemq server instead", maxPublished)
 	}
 	return nil
 }

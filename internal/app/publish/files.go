@@ -113,6 +113,7 @@ func (p *Job) add(source, name string) error {
 // publish adds the files to c, and reports the omitted ones to w. log may be nil.
 func (p *Job) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
 	defer p.left.report(w, log)
+	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
 	var kept []publishedFile
 	for _, f := range p.files {
 		err := p.publishFile(c, f)

@@ -50,6 +50,7 @@ type Job struct {
 	size       int64 // of all published files
 	left       omissions
 	added      newNames
+	modes      dirModes
 	ignoreFile string           // the first .gitignore in a published directory
 	tracker    *rollout.Tracker // nil in RunTo
 	awaited    awaited
@@ -175,6 +176,7 @@ func (p *Job) run(ctx context.Context, node *zyre.Node, c *content.Content, even
 			}
 			p.warnWhileStaying(node, &state, out)
 			p.added.check(time.Now(), out)
+			p.modes.check(time.Now(), c, p.Groups)
 			if len(events) > 0 {
 				continue // the result depends on them
 			}

@@ -39,7 +39,7 @@ var reasonTexts = [reasonCount]string{
 	dirLink:        "link to a directory",
 	brokenLink:     "broken link",
 	specialFile:    "device, pipe or socket",
-	emptyDir:       "empty directory",
+	emptyDir:       "empty directory: only receive --preserve creates it",
 	secretInDir:    secrets.Kinds + " are secret",
 	secretArgument: secrets.Kinds + " are secret, even as arguments",
 	badName:        "unsupported file name",

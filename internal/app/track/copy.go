@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
@@ -25,13 +26,18 @@ const receiptsName = ".filemq/receipts"
 // is kept if the source file is deleted, and renamed if the source file is replaced.
 type trackedCopy struct {
 	*dirstore.Store
-	receipts *fileguard.Receipts
-	log      *slog.Logger
+	receipts   *fileguard.Receipts
+	log        *slog.Logger
+	source     string   // the directory that is mirrored
+	failedDirs sync.Map // the names of directories whose failure was logged
 }
 
-func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
+func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
+	c := &trackedCopy{log: log, source: source}
 	// Read the files immediately, so that the client knows them when it subscribes.
 	cfg := dirstore.Config{Dir: dir, AllNames: true, Quiet: -time.Nanosecond, Logger: log}
+	hooks.Of(&cfg).Preserve = hooks.ExactModes
+	hooks.Of(&cfg).KeepDir = c.keepsDir
 	first := map[string]filemq.SHA256{} // files copied by early releases, which wrote no receipts
 	if _, err := os.Stat(filepath.Join(dir, receiptsName)); errors.Is(err, fs.ErrNotExist) {
 		hooks.Of(&cfg).FirstDigests = first
@@ -44,7 +50,8 @@ func openCopy(dir string, log *slog.Logger) (*trackedCopy, error) {
 	if err != nil {
 		return nil, errors.Join(err, store.Close())
 	}
-	c := &trackedCopy{store, receipts, log}
+	c.Store = store
+	c.receipts = receipts
 	receipts.Damage().Report(log, "the records of some copied files were lost, so local changes to those files might be overwritten")
 	var known []fileguard.Receipt
 	for name, digest := range first {
@@ -127,6 +134,7 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 	if err != nil {
 		return err
 	}
+	defer c.mirrorTree(name)
 	return c.receipts.Put(fileguard.Receipt{Name: name})
 }
 
@@ -173,7 +181,7 @@ type trackedPartial struct {
 
 // Commit implements filemq.Partial.
 func (p trackedPartial) Commit(ctx context.Context, is filemq.Entry) (filemq.Entry, error) {
-	return p.to.receipts.Commit(ctx, p.Partial, is, "", func(next filemq.SHA256) (filemq.SHA256, error) {
+	return p.to.receipts.Commit(ctx, p.Partial, p.to.withParents(is), "", func(next filemq.SHA256) (filemq.SHA256, error) {
 		present, err := p.to.check(ctx, is.Path, next)
 		if errors.Is(err, fileguard.ErrChanged) {
 			return filemq.SHA256{}, p.to.setAside(is.Path)

@@ -19,7 +19,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -43,7 +43,7 @@ func (t *Mirror) check() error {
 	if !info.IsDir() {
 		return fmt.Errorf("%s is not a directory", t.Source)
 	}
-	if err := durable.MkdirAll(t.Dest, 0o777); err != nil {
+	if err := makeDest(t.Dest, info.Mode()); err != nil {
 		return err
 	}
 	src, err := realPath(t.Source)
@@ -152,16 +152,16 @@ const snapshotInterval = 10 * time.Second
 // work and returns true.
 func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Printer, work func(context.Context, <-chan content.Event) error) (moved bool, err error) {
 	closeCtx := context.Background() // writes that have begun are completed
-	src, err := dirstore.Open(dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: snapshotInterval, ReadOnly: t.ReadOnly, Logger: log})
-	if err != nil {
-		return false, err
-	}
-	defer func() { err = errors.Join(err, src.Close()) }()
-	dst, err := openCopy(t.Dest, log)
+	dst, err := openCopy(t.Dest, t.Source, log)
 	if err != nil {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, dst.Close()) }()
+	src, err := t.openSource(dst)
+	if err != nil {
+		return false, err
+	}
+	defer func() { err = errors.Join(err, src.Close()) }()
 
 	keys, err := curve.Generate()
 	if err != nil {
@@ -198,13 +198,22 @@ func (t *Mirror) track(ctx context.Context, log *slog.Logger, out *transfer.Prin
 	if err := client.Subscribe("/", dst); err != nil {
 		return false, err
 	}
-	here, movedNow := transfer.UntilMoved(ctx, time.Tick(checkInterval), func() bool { return src.Moved() != nil || dst.Moved() != nil })
+	here, movedNow := transfer.UntilMoved(ctx, time.Tick(checkInterval), func() bool { return dst.checkRoots(src) })
 	err = work(here, events.Events)
 	moved = movedNow()
 	if isTimeOver := err == nil && !moved && ctx.Err() == nil; isTimeOver {
 		err = t.finish(ctx, finishTime, src, dst, events.Events, out)
 	}
 	return moved, err
+}
+
+// openSource opens the source, whose store mirrors the directories to dst as it scans them.
+func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
+	dst.restrictRoot()
+	cfg := dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: snapshotInterval, ReadOnly: t.ReadOnly, Logger: dst.log}
+	hooks.Of(&cfg).AnnouncesModes = true
+	hooks.Of(&cfg).OnDir = dst.mirrorDir
+	return dirstore.Open(cfg)
 }
 
 // allowOnly admits only the holder of keys, which is this process.

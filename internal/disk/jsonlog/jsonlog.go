@@ -29,6 +29,9 @@ import (
 // for each live record. It keeps a small table from being rewritten all the time.
 const compactionSlack = 1000
 
+// fileMode keeps other users from reading the records, which may describe private files.
+const fileMode = 0o600
+
 // A Record is one line of a Log. It must be a struct that encoding/json can encode.
 type Record interface {
 	comparable
@@ -107,7 +110,7 @@ func (l *Log[R]) load(upgrade func(R) R) error {
 		// start on a full disk and free some space.
 		l.mayBeTorn = true
 		l.written++ // an earlier process may not have flushed its records
-		l.file, err = l.root.OpenFile(l.name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
+		l.file, err = l.root.OpenFile(l.name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, fileMode)
 		if err == nil {
 			err = l.flushDir()
 		}
@@ -155,7 +158,7 @@ func (l *Log[R]) apply(r R) {
 // file from then on. The caller must hold fileMu and mu, except during Open.
 func (l *Log[R]) compact() error {
 	temp := l.name + ".new"
-	file, err := l.root.Create(temp)
+	file, err := l.root.OpenFile(temp, os.O_RDWR|os.O_CREATE|os.O_TRUNC, fileMode)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -27,6 +28,10 @@ roster, so can any member that is allowed to publish that file name. Files that
 you put in DIR yourself are never replaced or deleted. Received files that you
 have modified are protected too, unless you pass --overwrite, which is useful on
 unattended devices.
+
+A new file gets the default permissions, and an update keeps those of the file
+that it replaces. With --preserve, files and directories get the publisher's
+permission bits instead, limited by the umask, and empty directories are created.
 
 To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.
@@ -53,7 +58,7 @@ func NewReceive() *cobra.Command {
 	var flags cli.MeshFlags
 	var r transfer.Receiver
 	var bounds InboxFlags
-	var ask, overwrite bool
+	var ask, overwrite, preserve bool
 	cmd := &cobra.Command{
 		Use:   "receive DIR [-- COMMAND...]",
 		Short: "Receive the files that peers publish",
@@ -82,6 +87,7 @@ func NewReceive() *cobra.Command {
 				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
 			}
 			opt := content.Options{Inbox: r.Dir, Overwrite: overwrite, Logger: log}
+			hooks.Of(&opt).Preserve = preserve
 			if err := bounds.Apply(&opt); err != nil {
 				return err
 			}
@@ -107,6 +113,7 @@ func NewReceive() *cobra.Command {
 	cmd.Flags().IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
 	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
 	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
+	cmd.Flags().BoolVar(&preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
 	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
 	bounds.Add(cmd.Flags())
 	flags.Add(cmd)

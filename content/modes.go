@@ -1,0 +1,173 @@
+package content
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"strings"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// publishedDirs contains the directories of hooks.Content.PublishDirs.
+type publishedDirs struct {
+	mu      sync.Mutex
+	current *dirList // guarded by mu; nil before the first call of get or set
+}
+
+// dirList is one version of the published directories. It is never modified.
+type dirList struct {
+	modes    map[string]fs.FileMode // by name in the outbox
+	empty    []string
+	replaced context.Context // ends when there is a newer list
+	replace  context.CancelFunc
+}
+
+func newDirList() *dirList {
+	l := &dirList{modes: map[string]fs.FileMode{}}
+	l.replaced, l.replace = context.WithCancel(context.Background())
+	return l
+}
+
+func (d *publishedDirs) get() *dirList {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.current == nil {
+		d.current = newDirList()
+	}
+	return d.current
+}
+
+// set implements hooks.Content.PublishDirs.
+func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
+	next := newDirList()
+	for _, group := range groups {
+		for _, dir := range dirs {
+			name, err := storeName(group, dir.Name)
+			if err != nil {
+				continue // publishing a file in it reports the error
+			}
+			if other, isMerged := next.modes[name]; isMerged {
+				dir.Mode &= other // two sources have this name
+			}
+			next.modes[name] = dir.Mode
+			if dir.IsEmpty {
+				next.empty = append(next.empty, name)
+			}
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.current != nil {
+		d.current.replace()
+	}
+	d.current = next
+}
+
+// withParents adds the modes of the published directories to those of name.
+func (l *dirList) withParents(name, modes string) string {
+	return filemodes.WithParents(name, modes, func(dir string) (fs.FileMode, bool) {
+		mode, isKnown := l.modes[dir]
+		return mode, isKnown
+	})
+}
+
+// emptyEntries returns an entry for each empty directory.
+func (l *dirList) emptyEntries() (entries []filemq.Entry) {
+	for _, name := range l.empty {
+		entries = append(entries, filemq.Entry{Path: name, Modes: l.withParents(name, filemodes.OfDir(l.modes[name]))})
+	}
+	return entries
+}
+
+// sourceWithDirs adds the published directories to a source. Only one goroutine may call Snapshot and
+// Changes.
+type sourceWithDirs struct {
+	filemq.Source
+	dirs *publishedDirs
+	list *dirList // as of the last Snapshot
+}
+
+// Snapshot implements filemq.Source. The empty directories come first, because a receiver may exit
+// after the last file.
+func (s *sourceWithDirs) Snapshot(ctx context.Context) (filemq.State, error) {
+	st, err := s.Source.Snapshot(ctx)
+	s.list = s.dirs.get()
+	s.addParents(st.Entries)
+	st.Entries = append(s.list.emptyEntries(), st.Entries...)
+	return st, err
+}
+
+// Changes implements filemq.Source. It requests a new snapshot when the directories have changed.
+func (s *sourceWithDirs) Changes(ctx context.Context, after filemq.Revision) (filemq.State, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(s.list.replaced, cancel)()
+	st, err := s.Source.Changes(ctx, after)
+	if s.list.replaced.Err() != nil {
+		return filemq.State{}, filemq.ErrRevision
+	}
+	s.addParents(st.Entries)
+	return st, err
+}
+
+func (s *sourceWithDirs) addParents(entries []filemq.Entry) {
+	for i := range entries {
+		entries[i].Modes = s.list.withParents(entries[i].Path, entries[i].Modes)
+	}
+}
+
+// PreservesModes reports whether the FILEMQ client should request modes.
+func (b *inbox) PreservesModes() bool { return hooks.Of(&b.rights.c.opt).Preserve }
+
+// SetModes creates an empty directory, or changes the modes of a file that the sender has delivered.
+func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
+	name, err := b.name(e.Path)
+	if err != nil || !b.PreservesModes() {
+		return err
+	}
+	e.Path = name
+	e.Modes = clipModes(name, e.Modes)
+	if !filemodes.IsDir(e.Modes) {
+		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) || b.rights.check(name) != nil {
+			return nil // the transfer reports why the file is missing
+		}
+	} else if err := b.admitDir(ctx, e); err != nil {
+		return err
+	}
+	return hooks.Of(b.Store).SetModes(b.asOwner(ctx), e)
+}
+
+// admitDir returns an error unless the sender may create an empty directory.
+func (b *inbox) admitDir(ctx context.Context, e filemq.Entry) error {
+	if err := b.rights.check(e.Path); err != nil {
+		return err
+	}
+	mustAsk := b.ask != nil && b.senders.Missing(e.Path)
+	if mustAsk && !b.ask(ctx, filemq.Entry{Path: e.Path + "/"}) {
+		return fmt.Errorf("content: %q: %w", e.Path, filemq.ErrDeclined)
+	}
+	return b.rights.check(e.Path) // the rules may have changed during Ask
+}
+
+// asOwner identifies the sender to the store. Without security, any peer could use its name, so all
+// senders share their directories.
+func (b *inbox) asOwner(ctx context.Context) context.Context {
+	if !b.senders.secure {
+		return ctx
+	}
+	return filemodes.WithOwner(ctx, b.sender)
+}
+
+// clipModes drops the modes of directories that are not part of the published name, such as that of a group.
+func clipModes(name, modes string) string {
+	_, published := splitPath(name)
+	extra := strings.Count(strings.TrimSuffix(modes, "/"), "/") - strings.Count(published, "/")
+	for range extra {
+		_, modes, _ = strings.Cut(modes, "/")
+	}
+	return modes
+}

@@ -1,0 +1,141 @@
+//go:build unix
+
+package dirstore
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+// withUmask sets the umask, so the test must not be parallel.
+func withUmask(t *testing.T, mask int) {
+	old := syscall.Umask(mask)
+	t.Cleanup(func() { syscall.Umask(old) })
+}
+
+func preserving(dir string) Config {
+	cfg := quick(dir)
+	hooks.Of(&cfg).Preserve = hooks.LimitedModes
+	return cfg
+}
+
+// deliverAs stores a file with modes for an owner.
+func deliverAs(t *testing.T, s *Store, owner, name, modes string) {
+	t.Helper()
+	want := announced(name, nil)
+	want.Modes = modes
+	p, err := s.Create(t.Context(), want)
+	if err == nil {
+		_, err = p.Commit(filemodes.WithOwner(t.Context(), owner), want)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAnUpdateKeepsThePermissions(t *testing.T) {
+	withUmask(t, 0o027)
+	dir := t.TempDir()
+	s := open(t, quick(dir))
+	for name, mode := range map[string]fs.FileMode{"private": 0o600, "setuid": fs.ModeSetuid | 0o755, "read-only": 0o444} {
+		write(t, dir, name, "old")
+		testfiles.Chmod(t, filepath.Join(dir, name), mode)
+		deliverAs(t, s, "ann", name, "666")
+	}
+	deliverAs(t, s, "ann", "new", "600")
+	testfiles.WantModes(t, dir, map[string]string{
+		"private": "-rw-------", "setuid": "-rwxr-xr-x", "read-only": "-rw-r--r--", "new": "-rw-r-----",
+	})
+}
+
+func TestAPartialFileIsPrivate(t *testing.T) {
+	withUmask(t, 0)
+	dir := t.TempDir()
+	if _, err := open(t, quick(dir)).Create(t.Context(), announced("file", []byte("x"))); err != nil {
+		t.Fatal(err)
+	}
+	data, _ := partNames("file")
+	testfiles.WantModes(t, dir, map[string]string{ownDir: "drwx------", partDirName + "/" + data: "-rw-------"})
+}
+
+func TestAnnouncedModesAreLimited(t *testing.T) {
+	withUmask(t, 0o027)
+	dir := t.TempDir()
+	root := testfiles.Mode(dir)
+	s := open(t, preserving(dir))
+	deliverAs(t, s, "ann", "all/file", "777/7777/7777")
+	deliverAs(t, s, "ann", "none/file", "0/0")
+	deliverAs(t, s, "ann", "invalid", "rw")
+	testfiles.WantModes(t, dir, map[string]string{
+		".": root, "all": "drwxr-x---", "all/file": "-rwxr-x---",
+		"none": "drwx------", "none/file": "-rw-------", "invalid": "-rw-r-----",
+	})
+}
+
+func TestOnlyItsOwnerMakesADirectoryMoreAccessible(t *testing.T) {
+	withUmask(t, 0o022)
+	dir := t.TempDir()
+	testfiles.Mkdir(t, filepath.Join(dir, "local"), 0o750)
+	s := open(t, preserving(dir))
+	deliverAs(t, s, "ann", "anns/a", "700/644")
+	deliverAs(t, s, "bob", "anns/b", "755/644")
+	deliverAs(t, s, "bob", "local/b", "715/644")
+	testfiles.WantModes(t, dir, map[string]string{"anns": "drwx------", "local": "drwx--x---"})
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	deliverAs(t, open(t, preserving(dir)), "ann", "anns/c", "755/644")
+	testfiles.WantModes(t, dir, map[string]string{"anns": "drwxr-xr-x"})
+}
+
+func TestModesDoNotFollowLinksOrChangeOtherContent(t *testing.T) {
+	withUmask(t, 0o022)
+	dir := t.TempDir()
+	s := open(t, preserving(dir))
+	deliverAs(t, s, "ann", "real/file", "700/600")
+	if err := os.Symlink("real", filepath.Join(dir, "link")); err != nil {
+		t.Fatal(err)
+	}
+	ctx := filemodes.WithOwner(t.Context(), "ann")
+	for _, name := range []string{"link", "link/inner", "real/file", "../out", ".filemq/inner"} {
+		if err := s.setModes(ctx, filemq.Entry{Path: name, Modes: "755/755/"}); err == nil {
+			t.Errorf("%s was accepted as a directory", name)
+		}
+	}
+	other := announced("real/file", []byte("other"))
+	other.Modes = "755/644"
+	if err := s.setModes(ctx, other); err != nil {
+		t.Error(err)
+	}
+	testfiles.WantModes(t, dir, map[string]string{"real": "drwx------", "real/file": "-rw-------", "real/inner": testfiles.Gone})
+}
+
+func TestEmptyDirectoriesAreLimited(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	s := open(t, preserving(dir))
+	s.emptyDirs = maxEmptyDirs - 3
+	for _, step := range []struct {
+		name string
+		want error
+	}{{"a/b", nil}, {"c/d", filemq.ErrFull}, {"a/e", nil}, {"f", filemq.ErrFull}, {"a/b", nil}} {
+		if err := s.setModes(t.Context(), filemq.Entry{Path: step.name, Modes: "700/"}); !errors.Is(err, step.want) {
+			t.Errorf("%s: %v, want %v", step.name, err, step.want)
+		}
+	}
+	if err := errors.Join(s.Close(), os.Remove(filepath.Join(dir, "a", "e"))); err != nil {
+		t.Fatal(err)
+	}
+	if n := open(t, preserving(dir)).emptyDirs; n != 2 {
+		t.Errorf("%d directories count after a restart, want 2", n)
+	}
+}

@@ -1,0 +1,180 @@
+package dirstore
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// ownedDirsName is the file in which a store that preserves modes records for whom it has created
+// each directory. It is not flushed, because a lost record only keeps a directory from becoming more
+// accessible, or from being removed.
+const ownedDirsName = ownDir + "/directories"
+
+// maxEmptyDirs limits the directories that peers can create without sending a file.
+const maxEmptyDirs = 10_000
+
+// emptyMark ends the name in the record of a directory that counts toward maxEmptyDirs.
+const emptyMark = "/"
+
+// loadOwnedDirs opens the records, if the store preserves modes.
+func (s *Store) loadOwnedDirs() (err error) {
+	if hooks.Of(&s.cfg).Preserve == hooks.NoModes {
+		return nil
+	}
+	s.ownedDirs, err = jsonlog.Open[fileguard.Receipt](s.cfg.Dir, filepath.FromSlash(ownedDirsName), nil)
+	if err == nil {
+		s.pruneDirs()
+	}
+	return err
+}
+
+// ownerOf returns for whom a directory was created, or "".
+func (s *Store) ownerOf(dir string) string {
+	r, isKnown := s.ownedDirs.Get(dir)
+	if !isKnown {
+		r, _ = s.ownedDirs.Get(dir + emptyMark)
+	}
+	return r.Sender
+}
+
+// forgetDir removes the record of a directory. The caller must hold names.
+func (s *Store) forgetDir(dir string) {
+	if _, isEmpty := s.ownedDirs.Get(dir + emptyMark); isEmpty {
+		s.emptyDirs--
+	}
+	// After an error, the next pruneDirs tries again.
+	_ = s.ownedDirs.Put(fileguard.Receipt{Name: dir})
+	_ = s.ownedDirs.Put(fileguard.Receipt{Name: dir + emptyMark})
+}
+
+// setDirModes applies modes to dir and its parents, of which the innermost newDirs were just created.
+// A directory of the local user or another sender can only lose permissions, so that a sender can
+// protect its own files, but cannot expose others. The caller must hold names.
+func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode, newDirs int) error {
+	owner := filemodes.Owner(ctx)
+	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
+	for i := 0; i < len(modes) && dir != "."; i++ {
+		info, err := s.files.lstat(dir)
+		if err != nil {
+			return err
+		}
+		mode, err := s.limitMode(modes[i])
+		if err != nil {
+			return err
+		}
+		isOwned := s.ownerOf(dir) == owner
+		switch {
+		case isOwned:
+		case i < newDirs || isMirror:
+			if err := s.ownedDirs.Put(fileguard.Receipt{Name: dir, Sender: owner}); err != nil {
+				return err
+			}
+		case info.Mode()&fs.ModeSticky != 0: // several users share it
+			mode = info.Mode().Perm()
+		default:
+			mode = info.Mode() & (modes[i] | fs.ModeSetgid)
+		}
+		s.chmod(dir, info, mode|ownerDirBits)
+		dir = path.Dir(dir)
+	}
+	return nil
+}
+
+// makeEmptyDir creates a directory with its parents, and applies modes. The caller must hold names.
+func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []fs.FileMode) error {
+	owner := filemodes.Owner(ctx)
+	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
+	if s.files.isDirectory(dir) && !s.files.pathBlocked(dir) {
+		if !isMirror && s.ownerOf(dir) != owner {
+			return nil
+		}
+		return s.setDirModes(ctx, dir, modes, 0)
+	}
+	if err := s.Moved(); err != nil {
+		return err
+	}
+	if !isMirror {
+		if err := s.checkDirRoom(dir); err != nil {
+			return err
+		}
+	}
+	changed, err := s.files.makeDirs(dir + "/")
+	name := dir
+	for i := 0; i < len(changed) && err == nil; i++ {
+		s.forgetDir(name)
+		s.emptyDirs++
+		err = s.ownedDirs.Put(fileguard.Receipt{Name: name + emptyMark, Sender: owner})
+		name = path.Dir(name)
+	}
+	if err == nil {
+		err = s.setDirModes(ctx, dir, modes, 0)
+	}
+	if err != nil {
+		return nameRefused(dir, err)
+	}
+	return s.syncParentDirs(dir, changed)
+}
+
+// checkDirRoom returns an error if a limit does not allow dir and its missing parents. The caller
+// must hold names.
+func (s *Store) checkDirRoom(dir string) error {
+	if free, ok := diskfree.Bytes(s.files.root); ok && free < s.cfg.Room.Reserve {
+		return fmt.Errorf("%w: the free disk space is below the reserve", filemq.ErrFull)
+	}
+	needed := 0
+	for ; dir != "." && !s.files.isDirectory(dir); dir = path.Dir(dir) {
+		needed++
+	}
+	if s.emptyDirs+needed > maxEmptyDirs {
+		return fmt.Errorf("%w: the limit of %d empty directories has been reached: remove some, and restart the receiver", filemq.ErrFull, maxEmptyDirs)
+	}
+	return nil
+}
+
+// releaseDir implements hooks.Store.ReleaseDir.
+func (s *Store) releaseDir(ctx context.Context, dir string) {
+	s.names.Lock()
+	defer s.names.Unlock()
+	if s.ownedDirs != nil && s.ownerOf(dir) == filemodes.Owner(ctx) {
+		s.removeDir(dir)
+	}
+}
+
+// removeDir removes a directory with its record, unless it has entries. The caller must hold names.
+func (s *Store) removeDir(dir string) {
+	isThere := s.files.isDirectory(dir) && !s.files.pathBlocked(dir)
+	if !isThere || s.files.root.Remove(filepath.FromSlash(dir)) == nil {
+		delete(s.caseExact, dir)
+		s.forgetDir(dir)
+	}
+}
+
+// pruneDirs implements hooks.Store.PruneDirs. It also forgets directories that no longer exist.
+func (s *Store) pruneDirs() {
+	s.names.Lock()
+	defer s.names.Unlock()
+	keep := hooks.Of(&s.cfg).KeepDir
+	all := s.ownedDirs.All()
+	s.emptyDirs = 0
+	for i := len(all) - 1; i >= 0; i-- { // subdirectories first
+		dir, isEmpty := strings.CutSuffix(all[i].Name, emptyMark)
+		if isEmpty {
+			s.emptyDirs++
+		}
+		isUnwanted := keep != nil && !keep(dir)
+		if isUnwanted || !s.files.isDirectory(dir) {
+			s.removeDir(dir)
+		}
+	}
+}

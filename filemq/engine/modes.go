@@ -1,0 +1,77 @@
+package engine
+
+import (
+	"strings"
+
+	"github.com/zyremesh/go-zyre/filemq/wire"
+)
+
+// A client that sends X-MODES gets Entry.Modes in the header "modes" of each file. If no content
+// has to be sent, because the client has the file or the entry is an empty directory, it gets a
+// CHEEZBURGER that also has the header "chmod". No other client gets either header.
+
+// maxModes limits the value of the header "modes", in bytes. A longer one is ignored.
+const maxModes = 512
+
+func (e *Entry) isDir() bool { return strings.HasSuffix(e.Modes, "/") }
+
+// headersOf returns the headers with which a file is announced to c.
+func (c *client) headersOf(e *Entry) wire.Hash {
+	h := headersOf(e)
+	if c.modes && e.Modes != "" {
+		h.Add(headerModes, e.Modes)
+	}
+	return h
+}
+
+// sendModes sends the modes of an entry without content, and reports whether c needs them.
+func (s *Server) sendModes(c *client, e *Entry, fx *Effects) bool {
+	if !c.modes || e.Modes == "" {
+		return false
+	}
+	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: e.Path, Sequence: c.sequence, EOF: true, Headers: c.headersOf(e)}
+	m.Headers.Add(headerChmod, "1")
+	c.sequence++
+	s.send(c, m, fx)
+	if !c.confirm.pending() {
+		c.confirm.last = Entry{} // that file is confirmed, so it cannot fail anymore
+	}
+	c.confirm.due = c.minCredit > 0
+	return true
+}
+
+// advanceModes handles a line of the log that changes only modes, and reports whether it has sent them.
+func (s *Server) advanceModes(c *client, sub *sub, l *change, fx *Effects) bool {
+	_, isBelow := Below(l.file.entry.Path, sub.path)
+	isWanted := c.modes && isBelow && !l.superseded()
+	if isWanted && s.withholds(c, &Entry{}) {
+		sub.isWithheld = true
+		return false
+	}
+	sub.position = l.rev
+	return isWanted && s.sendModes(c, &l.file.entry, fx)
+}
+
+// receiveModes handles a message with the header "chmod". It reports false if m is something else.
+func (c *Client) receiveModes(m *wire.Msg, fx *Effects) bool {
+	if _, isModes := m.Headers.Get(headerChmod); !isModes {
+		return false
+	}
+	w, name := c.inboxFor(m, fx)
+	if w == nil {
+		return true
+	}
+	c.serial++
+	a := &incomingFile{serial: c.serial, sub: w.sub, path: m.Name, entry: announced(&m.Headers), isModes: true}
+	a.entry.Path = name
+	c.ending[a.serial] = a
+	fx.Keeps = append(fx.Keeps, Keep{Op: KeepModes, Serial: a.serial, Sub: a.sub, Entry: a.entry})
+	return true
+}
+
+// keptModes handles the result of a KeepModes. Success causes no event, because nothing was delivered.
+func (c *Client) keptModes(a *incomingFile, in *Kept, fx *Effects) {
+	if in.Err != "" {
+		fx.Events = append(fx.Events, Event{Kind: Refused, Link: c.server.link, Sub: a.sub, Path: a.path, Entry: a.entry, Reason: in.Err})
+	}
+}

@@ -26,10 +26,10 @@ const receiptsName = ".filemq/receipts"
 // is kept if the source file is deleted, and renamed if the source file is replaced.
 type trackedCopy struct {
 	*dirstore.Store
-	receipts   *fileguard.Receipts
-	log        *slog.Logger
-	source     string   // the directory that is mirrored
-	failedDirs sync.Map // the names of directories whose failure was logged
+	receipts *fileguard.Receipts
+	log      *slog.Logger
+	source   string   // the directory that is mirrored
+	warned   sync.Map // the names that warnOnce has logged
 }
 
 func openCopy(dir, source string, log *slog.Logger) (*trackedCopy, error) {
@@ -134,7 +134,9 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 	if err != nil {
 		return err
 	}
-	defer c.mirrorTree(name)
+	if _, isReplaced := c.sourceDirMode(name); isReplaced {
+		c.mirrorTree(name)
+	}
 	return c.receipts.Put(fileguard.Receipt{Name: name})
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/transfer"
+	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
 )
 
 const (
@@ -43,6 +44,7 @@ func (t *Mirror) finish(ctx context.Context, timeout time.Duration, src filemq.S
 	if ctx.Err() != nil {
 		return nil
 	}
+	impossible = append(impossible, dst.mirrorTree(".")...)
 	names := slices.AppendSeq(impossible, maps.Keys(pending))
 	if err != nil || len(names) == 0 {
 		return err
@@ -112,6 +114,10 @@ func (t *Mirror) dropCopied(ctx context.Context, pending map[string]fs.FileInfo,
 		}
 		original, isKnown := originals[name]
 		isHashed := isKnown && original.Size == now.Size() && original.ModTime.Equal(now.ModTime())
+		if isHashed { // a change of mode may still be on its way
+			original.Modes = filemodes.OfFile(now.Mode())
+			dst.warnOnce("cannot set the permissions of a copy", name, dst.SetModes(ctx, original))
+		}
 		// The receipt stands for a copy that the user has modified since.
 		return isHashed && (copies[name].SHA256 == original.SHA256 || dst.receipts.Get(name).Digest() == original.SHA256)
 	})

@@ -23,7 +23,7 @@ func openStalled(t *testing.T, m *Mirror) (*dirstore.Store, *trackedCopy) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = src.Close() })
-	dst, err := openCopy(m.Dest, slog.New(slog.DiscardHandler))
+	dst, err := openCopy(m.Dest, m.Source, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,6 +48,25 @@ func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
 	err := m.finish(t.Context(), 0, src, dst, nil, out)
 	if err == nil || !strings.HasPrefix(err.Error(), "could not copy 3 files to "+m.Dest+": .hidden, outdated, sub/on its way;") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestFinishCompletesModesAndListsMissingDirectories(t *testing.T) {
+	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
+	testfiles.Mkdir(t, filepath.Join(m.Source, "empty"), 0o700)
+	testfiles.Mkdir(t, filepath.Join(m.Source, "blocked"), 0o700)
+	testfiles.Write(t, filepath.Join(m.Source, "key"), "x")
+	testfiles.Write(t, filepath.Join(m.Dest, "key"), "x")
+	testfiles.Chmod(t, filepath.Join(m.Dest, "key"), 0o644)
+	testfiles.Write(t, filepath.Join(m.Dest, "blocked"), "mine")
+	src, dst := openStalled(t, m)
+	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
+	err := m.finish(t.Context(), 0, src, dst, nil, out)
+	if err == nil || !strings.Contains(err.Error(), ": blocked/;") {
+		t.Errorf("got %v", err)
+	}
+	for _, name := range []string{"empty", "key"} {
+		testfiles.WantModes(t, m.Dest, map[string]string{name: testfiles.Mode(filepath.Join(m.Source, name))})
 	}
 }
 

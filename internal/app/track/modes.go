@@ -59,13 +59,13 @@ func (c *trackedCopy) restrictRoot() {
 	}
 }
 
-// warnOnce logs the first error of a directory. err may be nil.
-func (c *trackedCopy) warnOnce(what, dir string, err error) {
+// warnOnce logs the first error for a name. err may be nil.
+func (c *trackedCopy) warnOnce(what, name string, err error) {
 	if err == nil {
 		return
 	}
-	if _, hasWarned := c.failedDirs.Swap(dir, true); !hasWarned {
-		c.log.Warn(what, "directory", dir, "error", err)
+	if _, hasWarned := c.warned.Swap(name, true); !hasWarned {
+		c.log.Warn(what, "file", name, "error", err)
 	}
 }
 
@@ -141,13 +141,12 @@ func (c *trackedCopy) isBehindCopy(name string) bool {
 	return false
 }
 
-// mirrorTree copies the directories that have replaced the file name in the source.
-func (c *trackedCopy) mirrorTree(name string) {
-	if _, isDir := c.sourceDirMode(name); !isDir {
-		return
-	}
+// mirrorTree copies a directory of the source and those below it, without their files. It returns the
+// empty ones that could not be copied.
+func (c *trackedCopy) mirrorTree(top string) (missing []string) {
+	source := os.DirFS(c.source)
 	// The source's store reports the directories that cannot be read.
-	_ = fs.WalkDir(os.DirFS(c.source), name, func(name string, entry fs.DirEntry, err error) error {
+	_ = fs.WalkDir(source, top, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.IsDir() {
 			return nil
 		}
@@ -155,6 +154,13 @@ func (c *trackedCopy) mirrorTree(name string) {
 			return fs.SkipDir
 		}
 		c.mirrorDir(name)
+		if info, err := c.receipts.Root().Lstat(filepath.FromSlash(name)); err == nil && info.IsDir() {
+			return nil
+		}
+		if entries, err := fs.ReadDir(source, name); err == nil && len(entries) == 0 {
+			missing = append(missing, name+"/")
+		}
 		return nil
 	})
+	return missing
 }

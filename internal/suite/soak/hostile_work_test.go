@@ -22,7 +22,7 @@ const (
 
 	greedyNodes = 3
 	greedyTime  = 2 * time.Second // of each node
-	// greedyInterval is the time between two requests of a node. Without its budget, each layer would exceed maxWork.
+	// greedyInterval is the time between two requests of a node.
 	greedyInterval = 2 * time.Millisecond
 
 	// maxWork is what one key may cause in the two layers that it searches. The rest is for requests that

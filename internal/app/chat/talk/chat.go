@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -98,9 +96,8 @@ type Chat struct {
 	devices    []*linkedDevice // of all seats, oldest first
 	drafts     []draft
 	syncQueue  []syncTask
-	syncing    bool            // a task has left syncQueue, and may still be running
-	work       fairshare.Meter // of the answers to requests for history
-	workClock  alarm.Clock
+	syncing    bool                 // a task has left syncQueue, and may still be running
+	workPaidAt map[string]time.Time // see workFor
 	outbox     outbox
 	clones     cloneWatch
 	noticed    map[string][]string // the topics of noticeOnce, by format
@@ -171,7 +168,7 @@ func newChat(cluster string, opt Options) *Chat {
 		contacts:    map[zyre.ID]*contact{},
 		guests:      map[string]*Seat{},
 		lookalikes:  newLookalikes(),
-		workClock:   alarm.StartClock(),
+		workPaidAt:  map[string]time.Time{},
 		outbox:      newOutbox(),
 		clones:      cloneWatch{latest: map[zyre.ID]claimPair{}, proven: make(chan struct{})},
 		noticed:     map[string][]string{},

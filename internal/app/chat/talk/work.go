@@ -2,9 +2,9 @@ package talk
 
 import (
 	"context"
+	"maps"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -14,22 +14,41 @@ const (
 	dayTime   = 1 * time.Microsecond // finding, hashing and encoding a day
 )
 
-// workFor calls f with mu held, once the caller's key or address is within its budget, and charges it the
-// cost that f returns. A request of a few bytes can make a chat visit a whole room.
+// A caller may cause workBurst of work at once, and then work for one part in workDivisor of the time. The
+// library has the same budget, but the chat uses only its public packages.
+const (
+	workBurst   = 500 * time.Millisecond
+	workDivisor = 8
+)
+
+// payerOf returns whose budget a call uses: its key's, or its node's in an open mesh.
+func payerOf(call *service.Request) string {
+	if call.CallerKey.IsZero() {
+		return call.Caller.String()
+	}
+	return call.CallerKey.String()
+}
+
+// workFor calls f with mu held, once the caller is within its budget, and charges it the cost that f
+// returns. A request of a few bytes can make a chat visit a whole room.
 func (c *Chat) workFor(ctx context.Context, call *service.Request, f func() time.Duration) error {
-	caller, _ := c.node.Peer(call.Caller) // if it has left, the call is canceled
-	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
+	payer := payerOf(call)
 	for ctx.Err() == nil {
 		c.mu.Lock()
-		now := c.workClock.Now()
-		wait := c.work.DueAt(owner).Sub(now)
-		if wait <= 0 && c.work.Charge(now, owner, f()) {
-			c.noticeOnce(string(owner), "%s requests history too often, and has to wait for it.", QuoteName(validName(caller.Name)))
+		now := time.Now()
+		maps.DeleteFunc(c.workPaidAt, func(_ string, paidAt time.Time) bool { return !paidAt.After(now) })
+		var debt time.Duration
+		if paidAt, isInDebt := c.workPaidAt[payer]; isInDebt {
+			debt = paidAt.Sub(now)
 		}
-		c.mu.Unlock()
+		wait := debt - workBurst*workDivisor
 		if wait <= 0 {
+			c.workPaidAt[payer] = now.Add(debt + f()*workDivisor)
+			c.mu.Unlock()
 			return nil
 		}
+		c.noticeOnce(payer, "The node %s requests history too often, and has to wait for it.", call.Caller)
+		c.mu.Unlock()
 		select {
 		case <-time.After(wait):
 		case <-ctx.Done():

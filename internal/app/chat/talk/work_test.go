@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -18,7 +17,7 @@ func TestRequestsForHistoryAreChargedToTheirKey(t *testing.T) {
 	f.must(f.host.Say(t.Context(), FirstRoom, "hello"))
 	day := f.room(FirstRoom).entries[0].SortKey / dayLength
 	greedy := curve.Key{1}
-	f.work.Charge(f.workClock.Now(), fairshare.OwnerAt(greedy, ""), time.Hour)
+	f.workPaidAt[greedy.String()] = time.Now().Add(time.Hour)
 	for name, endpoint := range map[string]struct {
 		serve service.Handler
 		body  []byte
@@ -26,10 +25,12 @@ func TestRequestsForHistoryAreChargedToTheirKey(t *testing.T) {
 		"days":  {f.serveDays, encode(FirstRoom)},
 		"fetch": {f.serveFetch, encode(fetchRequest{Room: FirstRoom, Day: day})},
 	} {
-		before := fairshare.Charged()
-		_, err := endpoint.serve(t.Context(), &service.Request{Body: endpoint.body, CallerKey: curve.Key{2}})
+		modest := curve.Key{2}
+		delete(f.workPaidAt, modest.String())
+		before := time.Now()
+		_, err := endpoint.serve(t.Context(), &service.Request{Body: endpoint.body, CallerKey: modest})
 		f.must(err)
-		wantEqual(t, name+" is charged", fairshare.Charged() > before, true)
+		wantEqual(t, name+" is charged", f.workPaidAt[modest.String()].After(before), true)
 
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		_, err = endpoint.serve(ctx, &service.Request{Body: endpoint.body, CallerKey: greedy})

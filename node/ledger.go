@@ -32,8 +32,9 @@ type ledger struct {
 	sentAtLastPing int64     // sent when the latest PING was queued
 	progressAt     mono.Time // when acked last grew, or sent last exceeded it
 
-	lastOwn    int64 // the value of sent that includes the application's last message: see mark.go
-	ackedByTCP int64 // how many have reached the host of a peer that does not answer PING
+	lastOwn      int64     // the value of sent that includes the application's last message: see mark.go
+	ackedByTCP   int64     // how many have reached the host of a peer that does not answer PING
+	outageSeenAt mono.Time // when hasStoppedReading last found the peer unreachable
 
 	// kept holds the last messages: in a lossless session, at least all that are unacknowledged. It is nil
 	// if there are none. The connection writes from the same memory.

@@ -22,10 +22,12 @@ type Mark struct {
 	held      *heldShouts // nil once they have
 	heldUntil int         // the value of held.released that includes the last of them
 
+	since mono.Time // when the wait began
+
 	// For a peer that is not lossless.
-	since     mono.Time
 	allowance time.Duration
 	written   int64 // ledger.unackedBytes when the last message had left the queue; 0 until then
+	ping      int   // for a third-party peer, mailbox.pingsSent after a PING that follows the last message; or 0
 }
 
 // sessionOutcome tells the marks of a session how it has ended.
@@ -135,7 +137,8 @@ func (m *Mark) IsLost() bool {
 
 // Confirm asks the peer to confirm the messages up to m, unless it has already been asked. Call it after
 // each Step, and several times a second, until isDecided is true. isLost then means that the session has
-// ended first, or that a peer whose session cannot resume has timed out as it would in StopNode with Flush.
+// ended first, that the peer has stopped reading, or that a peer whose session cannot resume has timed out
+// as it would in StopNode with Flush.
 //
 // unconfirmed may be nil. Otherwise, it returns the bytes on a link that TCP has not acknowledged, which
 // decide for a third-party peer that has never answered a PING.
@@ -152,15 +155,58 @@ func (e *Engine) Confirm(now mono.Time, m *Mark, unconfirmed func(Link) int, fx 
 	if m.held == nil && unconfirmed != nil && e.seemsToLackPing(now, p) && m.hasReachedHost(unconfirmed) {
 		l.ackedByTCP = max(l.ackedByTCP, m.number)
 	}
+	if m.held == nil && !p.profile.isGoZyre && m.isPingAnswered() {
+		e.acknowledged(now, p, m.number)
+	}
 	switch {
 	case m.held == nil && l.confirmed() >= m.number:
 		return true, false
-	case !p.isLossless() && now >= e.giveUpAt(p, m.since, m.allowance):
+	case !p.isLossless() && now >= e.giveUpAt(p, m.since, m.allowance), e.hasStoppedReading(now, p, m.since):
 		return true, true
-	case m.held == nil && p.canSend():
+	case m.held != nil || !p.canSend():
+	case p.profile.isGoZyre:
 		e.pingOnce(now, p, fx) // its answer does not wait for ackDelay
+	case m.ping == 0:
+		m.ping = p.mailbox.pingsSent + 1
+		e.ping(now, p, fx)
 	}
 	return false, false
+}
+
+// isPingAnswered reports whether a third-party peer has answered a PING that follows m. The ledger knows only
+// the position of the first unanswered PING, and a busy peer may never catch up with all of them.
+func (m *Mark) isPingAnswered() bool {
+	b := m.peer.mailbox
+	if m.ping == 0 && b.ledger.sentAtLastPing >= m.number {
+		m.ping = b.pingsSent
+	}
+	return m.ping > 0 && b.pingsSent-m.peer.pings.unanswered >= m.ping
+}
+
+// HasStoppedReading reports whether the peer of a lossless session has been reachable for Config.SlowPeer
+// after since, without any progress. Its session does not end then, unless our queue has stalled too. To
+// notice outages, HasStoppedReading must be called several times a second.
+func (e *Engine) HasStoppedReading(now mono.Time, id zre.ID, since mono.Time) bool {
+	p := e.peers.get(id)
+	return p != nil && p.visible() && e.hasStoppedReading(now, p, since)
+}
+
+func (e *Engine) hasStoppedReading(now mono.Time, p *peer, since mono.Time) bool {
+	b := p.mailbox
+	if !p.isLossless() {
+		return false
+	}
+	reachedAt := p.liveness.lastHeard
+	isOutage := !p.isConnected() || p.liveness.state != StateReady
+	if b.unacked() > 0 {
+		reachedAt = b.ackReportedAt
+		isOutage = isOutage || p.isUnreachable(now)
+	}
+	if isOutage {
+		b.ledger.outageSeenAt = now
+	}
+	progressAt := max(since, b.ledger.outageSeenAt, b.ledger.progressAt, b.progressReportedAt, b.readingReportedAt)
+	return reachedAt >= progressAt.Add(e.cfg.SlowPeer)
 }
 
 // hasReachedHost reports whether TCP has acknowledged the messages up to m. Later ones may be in flight.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -26,9 +27,10 @@ const maxLosses = 256
 // the other peers first. It covers the whole node, and a loss is reported only once, so independent senders
 // must share one caller of Flush, or use [Event.Lost].
 //
-// Flush waits through an outage for as long as the session lasts. Other implementations and releases
-// before 0.4.0 are treated as by [Node.Close]: they confirm by answering a PING, and Flush gives up with
-// ErrUnconfirmed if the transfer stalls. For a peer that has never answered a PING, and does not do so
+// Flush waits through an outage for as long as the session lasts. It gives up with ErrUnconfirmed on a peer
+// that is reachable, but reads nothing for Config.SlowPeer. Other implementations and releases
+// before 0.4.0 are treated as by [Node.Close]: they confirm by answering a PING, and Flush gives up
+// if the transfer stalls. For a peer that has never answered a PING, and does not do so
 // within 0.5 to 5 s, TCP's acknowledgment is enough.
 //
 // If ctx is done first, Flush returns ctx.Err(), and leaves any loss for the next call to report. The error
@@ -75,6 +77,7 @@ type flushTable struct {
 
 // A flushCall is one call of Flush.
 type flushCall struct {
+	since  mono.Time    // when it began
 	marks  []*node.Mark // what the peers have yet to confirm
 	epoch  uint64       // publications of earlier epochs are awaited; 0 once they have left the outboxes
 	losses []*loss      // what the call will report
@@ -94,13 +97,13 @@ func (n *Node) startFlush() *flushCall {
 	n.mu.Lock()
 	defer n.unlock()
 	t := &n.mu.flushes
-	f := &flushCall{losses: append([]*loss(nil), t.losses...), done: make(chan struct{})}
+	f := &flushCall{since: n.clock.now(), losses: append([]*loss(nil), t.losses...), done: make(chan struct{})}
 	t.calls = append(t.calls, f)
 	if n.mu.phase != phaseRunning {
 		t.finish(f, errors.Join(ErrClosed, t.report(f)))
 		return f
 	}
-	f.marks = n.mu.engine.Marks(n.clock.now())
+	f.marks = n.mu.engine.Marks(f.since)
 	if n.mu.topics.startEpoch != nil {
 		f.epoch = n.mu.topics.startEpoch()
 	}
@@ -141,7 +144,7 @@ func (n *Node) reviewFlush(f *flushCall, unconfirmed func(node.Link) int) {
 		}
 	}
 	f.marks = pending
-	if f.epoch > 0 && !n.mu.topics.holds(now, f.epoch, unconfirmed) {
+	if f.epoch > 0 && !n.mu.topics.holds(now, f, unconfirmed) {
 		f.epoch = 0
 	}
 	if len(n.mu.fx.Sends)+len(n.mu.fx.Events) > 0 { // a PING, or the exit of a peer that has no room for one

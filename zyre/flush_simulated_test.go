@@ -136,6 +136,61 @@ func TestFlushWaitsThroughAnOutage(t *testing.T) {
 	})
 }
 
+func TestAnOutageLongerThanSlowPeerDoesNotFailFlush(t *testing.T) {
+	forEachWayToSend(t, func(m *flushMesh, send func()) {
+		m.lan.Partition(m.bob.host)
+		send()
+		result := m.flush(time.Minute)
+		time.Sleep(20 * time.Second)
+		m.lan.Heal()
+		m.must(<-result)
+	})
+}
+
+// The messages fit in the socket buffers, or wait for a window, so no queue stalls, and the session goes on.
+func TestFlushGivesUpOnAReaderThatHasStopped(t *testing.T) {
+	for _, name := range []string{"whisper", "latest", "retained"} {
+		t.Run(name, func(t *testing.T) {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				m := &flushMesh{T: t, lan: lan, ann: addTopicHost(lan, "ann", zyre.Config{Discard: true})}
+				m.bob = addTopicHost(lan, "bob", zyre.Config{Groups: []string{"bob"}, Limits: zyre.Limits{EventMsgs: 4}})
+				m.bob.subscribe(t, "bob/#")
+				m.learnFilters()
+				for range 100 {
+					m.whisper(m.bob, strings.Repeat("x", 1000))
+				}
+				time.Sleep(time.Second)
+				waysToSend[name](m)
+				m.wantLoss(<-m.flush(15*time.Second), "bob")
+				if _, isConnected := m.ann.Peer(m.bob.ID()); !isConnected {
+					t.Error("the session has ended")
+				}
+			})
+		})
+	}
+}
+
+func TestFlushWaitsForASlowReader(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		m := &flushMesh{T: t, lan: lan, ann: addTopicHost(lan, "ann", zyre.Config{Discard: true})}
+		m.bob = addTopicHost(lan, "bob", zyre.Config{Limits: zyre.Limits{EventMsgs: 4}})
+		for range 100 {
+			m.whisper(m.bob, strings.Repeat("x", 1000))
+		}
+		time.Sleep(time.Second)
+		m.whisper(m.bob, "x")
+		result := m.flush(time.Hour)
+		for range m.bob.Events(t.Context()) {
+			select {
+			case err := <-result:
+				m.must(err)
+				return
+			case <-time.After(time.Second):
+			}
+		}
+	})
+}
+
 func TestFlushReportsALossOnce(t *testing.T) {
 	forEachWayToSend(t, func(m *flushMesh, send func()) {
 		m.bob.host.PowerOff()

@@ -29,11 +29,16 @@ func (t *topicDriver) startEpoch() uint64 {
 }
 
 // holds implements topicHooks.holds.
-func (t *topicDriver) holds(now mono.Time, epoch uint64, unconfirmed func(node.Link) int) (isHolding bool) {
+func (t *topicDriver) holds(now mono.Time, f *flushCall, unconfirmed func(node.Link) int) (isHolding bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	var losses []*loss
 	t.engine.Backlogs(func(b topic.Backlog) {
-		if b.Epoch >= epoch {
+		if b.Epoch >= f.epoch {
+			return
+		}
+		if !b.IsAwaited && t.n.mu.engine.HasStoppedReading(now, b.Peer, f.since) {
+			losses = append(losses, &loss{name: b.Name})
 			return
 		}
 		if r := t.requests[b.Peer]; b.IsAwaited && r != nil && r.mark != nil {
@@ -45,6 +50,9 @@ func (t *topicDriver) holds(now mono.Time, epoch uint64, unconfirmed func(node.L
 		}
 		isHolding = isHolding || !t.ignoresRequest(now, b)
 	})
+	if !isHolding {
+		f.losses = append(f.losses, losses...)
+	}
 	return isHolding
 }
 

@@ -16,9 +16,10 @@ type topicHooks struct {
 	count     func() topicCounts
 	withdraw  func(topic string) // must be called without Node.mu
 
-	// For Flush. holds reports whether a subscriber's outbox has a publication from before that epoch.
+	// For Flush. holds reports whether a subscriber's outbox has a publication that f waits for.
+	// If not, it has added the subscribers that have stopped reading to f.losses.
 	startEpoch func() uint64
-	holds      func(now mono.Time, epoch uint64, unconfirmed func(node.Link) int) bool
+	holds      func(now mono.Time, f *flushCall, unconfirmed func(node.Link) int) bool
 
 	// For Close.
 	abandon   func()   // drops and counts what the outboxes contain

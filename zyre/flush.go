@@ -21,6 +21,7 @@ const maxLosses = 256
 // before the call. Later messages do not delay it, and the messages of layers such as services and shared
 // maps do not count. For ShoutLatest and PublishRetained, a newer value can stand in for an older one. An
 // acknowledgment comes from the peer's node, whose application may not have received the message yet.
+// A peer that a message skips, because of TryShout or the peer's size limit, does not cause an error.
 //
 // If a session ends with such messages unacknowledged, every Flush in progress returns an error that
 // matches ErrUnconfirmed, and names the peers. If none is in progress, the next one does. Flush waits for

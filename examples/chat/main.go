@@ -9,16 +9,19 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
-	"time"
 
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-const group = "CHAT"
+const (
+	group   = "CHAT"
+	maxLine = 1 << 20 // bytes
+)
 
 func main() {
 	cfg := zyre.Config{Groups: []string{group}}
@@ -41,22 +44,39 @@ func main() {
 func chat(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) error {
 	fmt.Fprintf(out, "You are %s. Press Ctrl-C to quit.\n", node.Name())
 
-	ctx, done := context.WithCancel(ctx)
+	chatting, done := context.WithCancel(ctx)
+	failure := make(chan error, 1)
 	go func() {
 		defer done()
-		for lines := bufio.NewScanner(in); lines.Scan(); {
-			if err := node.Shout(ctx, group, lines.Bytes()); err != nil {
-				fmt.Fprintln(out, "not sent:", err)
-			}
-		}
+		failure <- send(ctx, node, in)
 	}()
-	for ev, err := range node.Events(ctx) {
+	for ev, err := range node.Events(chatting) {
 		if err != nil {
-			break // ctx has ended
+			break // ctx or the input has ended
 		}
 		show(out, ev)
 	}
-	return goodbye(node)
+	// Close waits for as long as the peers accept the queued messages, or for a second after Ctrl-C.
+	err := node.Close(ctx)
+	if ctx.Err() != nil {
+		return nil // the user has quit
+	}
+	return errors.Join(<-failure, err)
+}
+
+// send shouts each line of in.
+func send(ctx context.Context, node *zyre.Node, in io.Reader) error {
+	lines := bufio.NewScanner(in)
+	lines.Buffer(nil, maxLine)
+	for lines.Scan() {
+		if err := node.Shout(ctx, group, lines.Bytes()); err != nil {
+			return err
+		}
+	}
+	if err := lines.Err(); err != nil {
+		return fmt.Errorf("the rest of the input was not sent: %w", err)
+	}
+	return nil
 }
 
 // show prints one event. %q escapes control characters in untrusted text.
@@ -73,11 +93,4 @@ func show(out io.Writer, ev zyre.Event) {
 			fmt.Fprintf(out, "%q: %q\n", ev.Name, frame)
 		}
 	}
-}
-
-// goodbye flushes the queued messages, and tells the peers that this node is leaving.
-func goodbye(node *zyre.Node) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
-	defer cancel()
-	return node.Close(ctx)
 }

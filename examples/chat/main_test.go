@@ -3,7 +3,9 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"io"
+	"strings"
 	"testing"
 	"time"
 
@@ -34,6 +36,15 @@ func TestChatOfTwo(t *testing.T) {
 	alice.wants(`* "bob" left: ` + zyre.ReasonGoodbye)
 	if err := alice.leaves(); err != nil {
 		t.Errorf("alice leaves: %v", err)
+	}
+}
+
+func TestOnlyALineOverTheLimitIsAnError(t *testing.T) {
+	for size, want := range map[int]error{maxLine - 1: nil, maxLine + 1: bufio.ErrTooLong} {
+		in := strings.NewReader(strings.Repeat("x", size) + "\n")
+		if err := chat(t.Context(), zyretest.Start(t, zyre.Config{}), in, io.Discard); !errors.Is(err, want) {
+			t.Errorf("a line of %d bytes: got %v, want %v", size, err, want)
+		}
 	}
 }
 

@@ -78,7 +78,8 @@ func enter(ctx context.Context, node *zyre.Node, in io.Reader, out io.Writer) er
 
 // write reads lines from in. "KEY TEXT" sets an entry on the board, and "KEY" alone deletes it.
 func write(ctx context.Context, lobby *shared.Map, in io.Reader) {
-	for lines := bufio.NewScanner(in); lines.Scan(); {
+	lines := bufio.NewScanner(in)
+	for lines.Scan() {
 		key, text, more := strings.Cut(strings.TrimSpace(lines.Text()), " ")
 		var err error
 		if more {
@@ -89,5 +90,8 @@ func write(ctx context.Context, lobby *shared.Map, in io.Reader) {
 		if err != nil {
 			log.Println(err)
 		}
+	}
+	if err := lines.Err(); err != nil {
+		log.Println("the rest of the input was ignored:", err)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/link"
 )
 
 const (
@@ -57,4 +58,35 @@ func (r *Reporter) isLastLinePending(searching bool) bool {
 		return false
 	}
 	return searching || slices.ContainsFunc(r.senders, func(o *recordSender) bool { return !o.failed.Load() })
+}
+
+// markQueued implements hooks.Reporter.MarkQueued.
+func (r *Reporter) markQueued() (remaining func() int64) {
+	type mark struct {
+		sender *recordSender
+		conn   *link.Conn
+		end    int64 // what conn.Moved returns once the queued bytes have arrived
+	}
+	var marks []mark
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, o := range r.senders {
+		if conn := o.conn.Load(); conn != nil {
+			_, arrived := conn.Moved()
+			inSocket := conn.Unconfirmed()
+			_, queued := conn.Queued()
+			marks = append(marks, mark{o, conn, arrived + int64(inSocket+queued)})
+		}
+	}
+	return func() (bytes int64) {
+		for _, m := range marks {
+			// A write in progress is counted twice in the mark, so an idle connection may never reach it.
+			_, queued := m.conn.Queued()
+			isIdle := queued == 0 && m.conn.Unconfirmed() == 0
+			if _, arrived := m.conn.Moved(); !isIdle && m.sender.conn.Load() == m.conn {
+				bytes += max(m.end-arrived, 0)
+			}
+		}
+		return bytes
+	}
 }

@@ -25,6 +25,8 @@ import (
 // A Reporter runs one goroutine per collector to dial and send, and one for Status records.
 // Each connection also runs the goroutines described in package link.
 type Reporter struct {
+	reporterHooks
+
 	network  zyre.Network // that of node
 	node     *zyre.Node
 	id       zre.ID
@@ -64,6 +66,8 @@ type Reporter struct {
 	scratch  []byte // a RECORD, to avoid allocations
 }
 
+type reporterHooks = hooks.Slot[hooks.Reporter]
+
 // Attach starts sending the log of n to the collectors on its mesh, until the Reporter or n is
 // closed. Call it before attaching other layers to n: [zyre.Node.Shutdown] then closes the Reporter
 // last, so lines that are logged during shutdown are still sent.
@@ -71,6 +75,7 @@ func Attach(n *zyre.Node, o Options) *Reporter {
 	o = o.withDefaults()
 	o.Logger = cmp.Or(o.Logger, n.Logger())
 	r := &Reporter{node: n, network: n.Network(), id: n.ID(), name: n.Name(), opt: o, wantsMessages: o.Messages}
+	hooks.Of(r).MarkQueued = r.markQueued
 	r.run = r.now()
 	r.attached = time.Now()
 	r.level.Store(uint32(o.Level))

@@ -22,7 +22,7 @@ func (c *Collector) feedSink() {
 	defer leave()
 	var list []zrelog.Record
 	for {
-		if list = c.queue.take(c.ctx, list); len(list) == 0 {
+		if list = c.queue.take(c.ctx, list, c.cfg.Batch); len(list) == 0 {
 			if waiting, _ := c.queue.size(); waiting > 0 {
 				c.unstored.Store(true)
 			}

@@ -16,8 +16,12 @@ type queue struct {
 	mu    sync.Mutex
 	list  []zrelog.Record
 	bytes int
+	adds  []queueAdd    // the parts of list
 	room  chan struct{} // closed when there is room; nil if no caller is waiting
 }
+
+// queueAdd is the size of the records that one call has added.
+type queueAdd struct{ records, bytes int }
 
 func newQueue(records, bytes int) *queue {
 	return &queue{maxRecords: records, maxBytes: bytes, ready: make(chan struct{}, 1), closed: make(chan struct{})}
@@ -88,15 +92,24 @@ func (q *queue) try(records []zrelog.Record, bytes int) bool {
 func (q *queue) add(records []zrelog.Record, bytes int) {
 	q.list = append(q.list, records...)
 	q.bytes += bytes
+	q.adds = append(q.adds, queueAdd{len(records), bytes})
+	q.signal()
+}
+
+// signal wakes take.
+func (q *queue) signal() {
 	select {
 	case q.ready <- struct{}{}:
 	default:
 	}
 }
 
-// take waits for records and removes all of them, reusing the memory of used. It returns nil if the
-// queue is closed and empty, or if ctx is done.
-func (q *queue) take(ctx context.Context, used []zrelog.Record) []zrelog.Record {
+// take waits for records and removes about batch of them, reusing the memory of used. It returns nil if
+// the queue is closed and empty, or if ctx is done.
+//
+// Taking all of them would stop the reading for as long as a slow Sink needs for a full queue, and
+// reporters could not tell that from a collector that is stuck.
+func (q *queue) take(ctx context.Context, used []zrelog.Record, batch int) []zrelog.Record {
 	for {
 		select {
 		case <-q.ready:
@@ -105,15 +118,11 @@ func (q *queue) take(ctx context.Context, used []zrelog.Record) []zrelog.Record 
 			return nil
 		}
 		q.mu.Lock()
-		list := q.list
-		if len(list) > 0 {
-			clear(used[:cap(used)])
-			q.list = used[:0]
-			q.bytes = 0
-			if q.room != nil {
-				close(q.room)
-				q.room = nil
-			}
+		clear(used)
+		list := q.remove(used[:0], batch)
+		if len(list) > 0 && q.room != nil {
+			close(q.room)
+			q.room = nil
 		}
 		q.mu.Unlock()
 		if len(list) > 0 {
@@ -125,6 +134,32 @@ func (q *queue) take(ctx context.Context, used []zrelog.Record) []zrelog.Record 
 		default:
 		}
 	}
+}
+
+// remove returns the oldest records: whole adds, up to batch records unless the first add is larger. The
+// caller must hold mu, and gives up the empty slice spare.
+func (q *queue) remove(spare []zrelog.Record, batch int) (list []zrelog.Record) {
+	if len(q.list) == 0 {
+		return nil
+	}
+	if len(q.list) <= batch {
+		list = q.list
+		q.list = spare
+		q.adds = q.adds[:0]
+		q.bytes = 0
+		return list
+	}
+	n := 0
+	for len(q.adds) > 0 && (n == 0 || n+q.adds[0].records <= batch) {
+		n += q.adds[0].records
+		q.bytes -= q.adds[0].bytes
+		q.adds = q.adds[1:]
+	}
+	list = append(spare, q.list[:n]...)
+	clear(q.list[:n])
+	q.list = q.list[n:]
+	q.signal()
+	return list
 }
 
 // size returns the number and the size of the waiting records.

@@ -14,3 +14,35 @@ func TestManyAttributesCountTowardTheQueue(t *testing.T) {
 		}
 	}
 }
+
+func TestAFullQueueHasRoomAfterOneBatch(t *testing.T) {
+	q := newQueue(9, 1000)
+	var seq uint64
+	add := func() bool {
+		records := make([]zrelog.Record, 3)
+		for i := range records {
+			records[i].Seq = seq + uint64(i)
+		}
+		isAdded := q.try(records, 10)
+		if isAdded {
+			seq += 3
+		}
+		return isAdded
+	}
+	for add() {
+		continue
+	}
+	var list []zrelog.Record
+	for first := uint64(0); first < 30; first += 3 {
+		list = q.take(t.Context(), list, 4)
+		if len(list) != 3 || list[0].Seq != first {
+			t.Fatalf("took %d records from %d, want 3 from %d", len(list), list[0].Seq, first)
+		}
+		if records, bytes := q.size(); records != 6 || bytes != 20 {
+			t.Fatalf("%d records and %d bytes remain, want 6 and 20", records, bytes)
+		}
+		if !add() {
+			t.Fatal("the queue is still full")
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -15,6 +16,9 @@ import (
 const (
 	// idleTimeout is how long a known collector may accept no records.
 	idleTimeout = 10 * time.Second
+	// busyTimeout replaces it while the collectors' nodes respond. A collector with a slow database or
+	// terminal reads in bursts, and TCP reveals its progress only in large steps.
+	busyTimeout = time.Minute
 	// The reporter has no notifications, so Flush polls it with exponential backoff.
 	firstPoll = time.Millisecond
 	maxPoll   = 200 * time.Millisecond
@@ -23,24 +27,36 @@ const (
 // ErrNoCollector is returned by Flush if no collector was discovered.
 var ErrNoCollector = errors.New("no collector was found")
 
-// Flush waits until at least one collector is connected, and every connected collector has been sent
-// all of the reporter's records. wait is how long a collector may take to appear.
+// Flush waits until at least one collector is connected, and the reporter's records have reached the
+// host of every connected collector. wait is how long a collector may take to appear.
 func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait time.Duration) error {
 	lastProgress := time.Now()
 	var sent uint64
+	var remaining func() int64 // nil until all records are queued
+	var left int64
 	for pause := firstPoll; ; pause = min(2*pause, maxPoll) {
 		stats := reporter.Stats()
-		if stats.Sent != sent {
+		if remaining == nil && stats.Sent != sent {
 			sent = stats.Sent
 			lastProgress = time.Now()
+		}
+		if remaining == nil && stats.Connected > 0 && stats.Behind == 0 {
+			remaining = hooks.Of(reporter).MarkQueued()
+		}
+		if remaining != nil {
+			before := left
+			if left = remaining(); left == 0 {
+				return nil
+			}
+			if left != before {
+				lastProgress = time.Now()
+			}
 		}
 		idle := time.Since(lastProgress)
 		isStillConnecting := idle < wait+peerwait.StartupTime && peerwait.IsConnecting(node)
 		mayAppear := idle <= wait || isStillConnecting
 		switch {
-		case stats.Connected > 0 && stats.Behind == 0:
-			return nil
-		case stats.Collectors > 0 && idle > max(wait, idleTimeout+peerwait.ConnectTime(node)):
+		case stats.Collectors > 0 && idle > max(wait, timeoutOf(node, &stats)):
 			return fmt.Errorf("a collector has accepted no records for %v: check that it is running and that no "+
 				"firewall blocks its port", idle.Round(time.Second))
 		case stats.Collectors == 0 && !mayAppear:
@@ -53,4 +69,18 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 			}
 		}
 	}
+}
+
+// timeoutOf returns how long the collectors may accept no records.
+func timeoutOf(node *zyre.Node, stats *zrelog.Stats) time.Duration {
+	areResponsive := stats.Connected > 0
+	for _, p := range node.Peers() {
+		if p.Headers[zrelog.Header] != "" && p.State != zyre.Ready {
+			areResponsive = false
+		}
+	}
+	if areResponsive {
+		return busyTimeout
+	}
+	return idleTimeout + peerwait.ConnectTime(node)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -101,6 +102,52 @@ func TestFlushTimesOutWithoutProgress(t *testing.T) {
 			lan.Cut(writer, sink)
 			if got := <-result; got.err == nil || !strings.Contains(got.err.Error(), "accepted no records for "+want) {
 				t.Errorf("wait %v: got %v, want a timeout after %s", wait, got.err, want)
+			}
+		})
+	}
+}
+
+// slowSink takes a fixed time for each record, and counts the lines.
+type slowSink struct {
+	each  time.Duration
+	lines atomic.Int64
+}
+
+func (s *slowSink) Append(ctx context.Context, records []zrelog.Record) error {
+	for i := range records {
+		select {
+		case <-time.After(s.each):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		if records[i].Event == zrelog.Text {
+			s.lines.Add(1)
+		}
+	}
+	return nil
+}
+
+func TestFlushWaitsForASlowCollectorButNotForAStuckOne(t *testing.T) {
+	const lines = 3000
+	for name, each := range map[string]time.Duration{"slow": 50 * time.Millisecond, "stuck": time.Hour} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			sink := &slowSink{each: each}
+			lan.Host("collector", func(ctx context.Context, _ string) error {
+				c, err := collector.Start(ctx, collector.Config{Sink: sink, Records: 1500, Batch: 400})
+				if err == nil {
+					<-ctx.Done()
+					_ = c.Close(ctx) // the stuck one drops its records
+				}
+				return err
+			})
+			_, result := addWriter(t.Context(), lan, lines, time.Second)
+			got := <-result
+			time.Sleep(3 * time.Minute)
+			if name == "slow" && (got.err != nil || sink.lines.Load() != lines) {
+				t.Errorf("slow: got %+v, and %d lines were stored", got, sink.lines.Load())
+			}
+			if name == "stuck" && (got.err == nil || got.took.Truncate(10*time.Second) != busyTimeout) {
+				t.Errorf("stuck: got %+v, want a timeout after %v", got, busyTimeout)
 			}
 		})
 	}

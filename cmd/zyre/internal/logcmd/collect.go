@@ -2,6 +2,7 @@ package logcmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -162,9 +163,21 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 	return errors.Join(err, closeCollector(out, pal, col))
 }
 
-// closeCollector closes the collector and prints how much it has stored.
+// closeCollector closes the collector and prints how much it has stored. It waits for as long as the
+// database accepts records.
 func closeCollector(out *console.Printer, pal console.Palette, col *collector.Collector) error {
-	complete := lifecycle.CloseInTime(col) == nil
+	ctx, giveUp := context.WithCancel(context.Background())
+	defer giveUp()
+	go func() {
+		defer giveUp()
+		for {
+			stored := col.Stats().Stored
+			if lifecycle.Pause(ctx, lifecycle.CloseTimeout) != nil || col.Stats().Stored == stored {
+				return
+			}
+		}
+	}()
+	complete := col.Close(ctx) == nil
 	return printCollected(out, pal, col.Stats(), complete)
 }
 

@@ -1,6 +1,7 @@
 package logcmd
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -63,6 +64,9 @@ func addLogListen(cmd *cobra.Command, listen *string) {
 		"range such as 41000-41010 (default: any free port)")
 }
 
+// tailBatch is small, so that reporters see steady progress even if the output is read slowly.
+const tailBatch = 64
+
 // logTail is a collector without a store.
 type logTail struct {
 	end struct {
@@ -86,7 +90,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	if err := console.CheckValue("--log-listen", zyre.Config{Listen: tail.listen}); err != nil {
 		return err
 	}
-	cfg := collector.Config{Listen: tail.listen}
+	cfg := collector.Config{Listen: tail.listen, Batch: tailBatch}
 	if cfg.Node, err = flags.Config(cmd.ErrOrStderr()); err != nil {
 		return err
 	}
@@ -128,7 +132,7 @@ func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
 	default:
 		<-ctx.Done()
 	}
-	closed := lifecycle.CloseInTime(c)
+	closed := c.Close(context.Background()) // A slow reader still gets the records that have arrived.
 	return errors.Join(err, sink.failure(), closed)
 }
 

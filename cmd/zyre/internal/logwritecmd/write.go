@@ -35,7 +35,9 @@ by spaces. With "-", each line of standard input is sent as it arrives. Lines
 are truncated to 24 KiB.
 
 If no collector is connected, the command waits for one. It exits with code 1 if
-none appears within --wait.`,
+none appears within --wait. A slow collector slows down the reading of standard
+input. The command gives up only if a collector accepts nothing for a minute, or
+for 10 seconds if it is unreachable, and then reports how many lines it sent.`,
 		Example: `  zyre log write "pump started"
   zyre log write --level error --attr bar=7.2 "pressure too high"
   journalctl -f -o cat | zyre log write --wait 1d -`,

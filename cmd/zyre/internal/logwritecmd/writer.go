@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/logline"
 	"github.com/zyremesh/go-zyre/internal/text/linereader"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -29,10 +30,21 @@ type writer struct {
 	wait     time.Duration // timeout for finding a collector
 
 	lines, bytes int // written since the last flush
+	delivered    int // lines that were flushed successfully
+	total        int // lines that were written
 }
 
 // copy writes the lines of r until EOF or until ctx is done.
+// An error says how many lines were sent.
 func (w *writer) copy(ctx context.Context, r io.Reader) error {
+	if err := w.copyLines(ctx, r); err != nil {
+		return fmt.Errorf("%w\nsent %s; %d more may be lost, and any further input was not sent",
+			err, console.Count(w.delivered, "line"), w.total-w.delivered)
+	}
+	return nil
+}
+
+func (w *writer) copyLines(ctx context.Context, r io.Reader) error {
 	lines := make(chan string)
 	ended := make(chan error, 1)
 	go func() { // The read may block until the program exits.
@@ -50,7 +62,7 @@ func (w *writer) copy(ctx context.Context, r io.Reader) error {
 			return w.flush(ctx)
 		case err := <-ended:
 			if err != nil {
-				return fmt.Errorf("standard input: %w", err)
+				return errors.Join(fmt.Errorf("standard input: %w", err), w.flush(ctx))
 			}
 			return w.flush(ctx)
 		case line := <-lines:
@@ -67,6 +79,7 @@ func (w *writer) copy(ctx context.Context, r io.Reader) error {
 func (w *writer) write(text string) {
 	w.reporter.Log(w.level, text, w.attrs)
 	w.lines++
+	w.total++
 	w.bytes += len(text)
 	for key, value := range w.attrs {
 		w.bytes += len(key) + len(value.(string))
@@ -80,6 +93,9 @@ func (w *writer) flush(ctx context.Context) error {
 	w.lines = 0
 	w.bytes = 0
 	err := logline.Flush(ctx, w.node, w.reporter, w.wait)
+	if err == nil {
+		w.delivered = w.total
+	}
 	if errors.Is(err, logline.ErrNoCollector) {
 		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait", w.wait, err)
 	}

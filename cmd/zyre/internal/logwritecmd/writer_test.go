@@ -54,7 +54,7 @@ func TestCopyStopConditions(t *testing.T) {
 	}
 	cancel()
 	w.write("pending")
-	if err := w.copy(ctx, open); err == nil {
-		t.Error("an interruption hides a line that was not sent")
+	if err := w.copy(ctx, open); err == nil || !strings.Contains(err.Error(), "sent 0 lines; 2 more may be lost") {
+		t.Errorf("an interruption must report the lines that were not sent: %v", err)
 	}
 }

@@ -1,0 +1,8 @@
+package hooks
+
+// Reporter contains the hooks of a zrelog.Reporter.
+type Reporter struct {
+	// MarkQueued returns a function that counts how many of the bytes that are queued now have not reached
+	// the hosts of the collectors. It ignores connections that have closed.
+	MarkQueued func() (remaining func() int64)
+}

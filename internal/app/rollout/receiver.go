@@ -162,6 +162,12 @@ func (r *Receiver) senderOf(ev *content.Event) queue.Sender {
 	}
 }
 
+// Queued returns the number of files for which the command has not started yet.
+func (r *Receiver) Queued() (n int) {
+	r.apply(func() { n = r.engine.Queued() })
+	return n
+}
+
 // WithAdvice appends a hint about --overwrite if reason says that a file was modified locally.
 func WithAdvice(reason string) string {
 	if !strings.Contains(reason, fileguard.ErrChanged.Error()) {

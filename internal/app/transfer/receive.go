@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/execute"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/rollout"
@@ -88,8 +89,9 @@ func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content
 
 // run prints the events until one of the limits is reached.
 func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Printer) error {
-	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, r.Deadline.Remaining())
+	limited, cancel := lifecycle.WithOptionalTimeout(ctx, r.Deadline.Remaining())
 	defer cancel()
+	unfinished := Unfinished{}
 	for r.Count == 0 || r.seen < r.Count {
 		select {
 		case o := <-r.outcomes:
@@ -99,6 +101,7 @@ func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Pr
 		case ev := <-events:
 			ev.Reason = rollout.WithAdvice(ev.Reason)
 			r.results.Note(&ev)
+			unfinished.note(&ev)
 			r.Asker.hide()
 			if err := out.PrintEvent(&ev); err != nil {
 				return err
@@ -107,10 +110,27 @@ func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Pr
 			if ev.Kind == content.Delivered && r.Command == nil {
 				r.seen++
 			}
-		case <-ctx.Done():
+		case <-limited.Done():
 			out.Clear()
-			return nil
+			if ctx.Err() != nil {
+				return nil
+			}
+			for range len(events) { // The output may be slow.
+				ev := <-events
+				r.results.Note(&ev)
+				unfinished.note(&ev)
+				_ = out.PrintEvent(&ev) // Flush reports the error.
+			}
+			return errors.Join(out.Flush(), unfinished.Err(), r.checkQueue())
 		}
+	}
+	return nil
+}
+
+// checkQueue returns an error if files are still waiting for the Command.
+func (r *Receiver) checkQueue() error {
+	if n := r.results.Queued(); n > 0 {
+		return fmt.Errorf("stopped before the command had run for %s; it runs when zyre receive starts again", console.Count(n, "file"))
 	}
 	return nil
 }

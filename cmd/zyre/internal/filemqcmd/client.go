@@ -12,6 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/app/transfer"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -35,7 +36,8 @@ func newFilemqClient() *cobra.Command {
 		Long: `Connect to a FILEMQ server and mirror the files under a path into a local
 directory, including later changes and deletions. Files that are already in the
 directory are not sent again, and interrupted transfers resume. The command runs
-until interrupted, and reconnects automatically.`,
+until interrupted, and reconnects automatically. With --for or --idle, it exits
+with code 1 if a file has failed or is incomplete at the end.`,
 		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
   zyre filemq client --connect tcp://server:5670 --subscribe /photos \
     --inbox photos --idle 2s                          # fetch, then exit
@@ -119,7 +121,8 @@ func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
 	return nil
 }
 
-// follow prints the events. It fails if the server was never reached.
+// follow prints the events. Unless it is interrupted, it fails if the server was never reached, or a file
+// is incomplete.
 func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
 	if err := out.started(f.connect, "filemq client of "+f.connect); err != nil {
@@ -129,19 +132,27 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
 	defer cancel()
 	subscribed, why := false, ""
+	unfinished := transfer.Unfinished{}
 	err := feed.follow(ctx, f.idle, func(ev *filemq.Event) error {
 		switch ev.Kind {
 		case filemq.Subscribed:
 			subscribed = true
 		case filemq.Disconnected, filemq.Refused:
 			why = ev.Reason
+		case filemq.Progress, filemq.Failed:
+			unfinished[ev.Path] = true
+		case filemq.Delivered, filemq.Deleted:
+			delete(unfinished, ev.Path)
 		}
 		return out.file(ev)
 	})
 	out.clear()
 	err = errors.Join(err, out.Flush())
-	if err == nil && !subscribed && cmd.Context().Err() == nil {
+	if err != nil || cmd.Context().Err() != nil {
+		return err
+	}
+	if !subscribed {
 		return fmt.Errorf("could not subscribe at %s: %s", f.connect, why)
 	}
-	return err
+	return unfinished.Err()
 }

@@ -199,6 +199,12 @@ func (f *fileFeed) follow(ctx context.Context, idle time.Duration, see func(*fil
 			}
 			quiet = time.After(idle)
 		case <-ctx.Done():
+			for range len(f.events) { // The output may be slow.
+				ev := <-f.events
+				if err := see(&ev); err != nil {
+					return err
+				}
+			}
 			return nil
 		}
 	}

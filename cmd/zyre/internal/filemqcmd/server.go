@@ -3,6 +3,7 @@ package filemqcmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -123,6 +124,9 @@ func (f *filemqServer) run(cmd *cobra.Command, cfg filemq.ServerConfig, feed *fi
 	defer cancel()
 	if err == nil {
 		err = feed.follow(ctx, 0, out.file)
+	}
+	if behind := s.Stats().Behind; err == nil && behind > 0 && cmd.Context().Err() == nil {
+		err = fmt.Errorf("--for ended before %s had all files; the transfers resume when the server runs again", console.Count(behind, "client"))
 	}
 	_ = lifecycle.CloseInTime(s) // Clients that have not finished resume when the server restarts.
 	return err

@@ -32,7 +32,9 @@ messages) are received only for the groups given with --group.
 With --on, COMMAND runs for each event of the given type, one event at a time.
 The types are enter, exit, join, leave, whisper, shout, leader (a group has
 elected one), evasive (a peer has gone quiet) and silent (it has also failed to
-answer a ping).
+answer a ping). When --for ends, COMMAND still runs for the events that have
+arrived. If a run then takes more than 5 seconds, zyre stops it, counts the
+remaining events, and exits with code 1.
 
 The event is passed in the environment variables ZYRE_TYPE, ZYRE_PEER,
 ZYRE_PEER_NAME, ZYRE_GROUP, ZYRE_ENDPOINT, ZYRE_REASON and ZYRE_TEXT. ZYRE_TEXT
@@ -55,16 +57,15 @@ and ZYRE_PEER_ROLES contain the peer's authenticated identity, if it has one.`,
 			return execute.Check(args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if until.time < 0 || until.count < 0 {
+				return console.Usagef("--for and --count must not be negative")
+			}
 			r, err := newReaction(cmd, on, args)
 			if err != nil {
 				return err
 			}
-			defer r.close()
 			until.react = r.run
-			if until.time < 0 || until.count < 0 {
-				return console.Usagef("--for and --count must not be negative")
-			}
-			return flags.WithNode(cmd, until.listen)
+			return errors.Join(flags.WithNode(cmd, until.listen), r.close())
 		},
 	}
 	cli.DurationVar(cmd.Flags(), &until.time, "for", 0, "stop after this `time` (default: never)")

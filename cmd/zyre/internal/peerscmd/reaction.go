@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -22,11 +24,14 @@ type reaction struct {
 	kinds    []zyre.EventKind
 	args     []string
 	missed   int // events whose command was interrupted or never started
+	// lastRun limits each run of the command once the time of "listen" is over.
+	lastRun time.Duration
+	isStuck bool // a run has exceeded it, so no further one starts
 }
 
 // newReaction returns a reaction to the event kinds listed in on. The caller must close it.
 func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
-	r := &reaction{cmd: cmd, args: args}
+	r := &reaction{cmd: cmd, args: args, lastRun: lifecycle.CloseTimeout}
 	for _, word := range on {
 		i := slices.IndexFunc(allKinds, func(k zyre.EventKind) bool { return strings.EqualFold(k.String(), word) })
 		if i < 0 {
@@ -42,11 +47,21 @@ func newReaction(cmd *cobra.Command, on, args []string) (*reaction, error) {
 }
 
 // run runs the command if ev is of a selected kind. identity returns the environment variables that
-// describe the peer's authenticated identity.
-func (r *reaction) run(ctx context.Context, ev *zyre.Event, identity func() []string) error {
+// describe the peer's authenticated identity. Once listening is done, the command has lastRun to finish.
+func (r *reaction) run(listening context.Context, ev *zyre.Event, identity func() []string) error {
 	if !slices.Contains(r.kinds, ev.Kind) {
 		return nil
 	}
+	if r.isStuck {
+		r.missed++
+		return nil
+	}
+	ctx, cancel := context.WithCancel(r.cmd.Context())
+	defer cancel()
+	defer context.AfterFunc(listening, func() {
+		_ = lifecycle.Pause(ctx, r.lastRun) // It fails if the command has finished.
+		cancel()
+	})()
 	var input []byte
 	if len(ev.Frames) > 0 {
 		input = ev.Frames[0]
@@ -64,16 +79,25 @@ func (r *reaction) run(ctx context.Context, ev *zyre.Event, identity func() []st
 	}
 	if err != nil && ctx.Err() != nil {
 		r.missed++
+		r.isStuck = true
 		return nil
 	}
 	return err
 }
 
-func (r *reaction) close() {
+// close reports the events that were left unprocessed. They are an error unless the user has interrupted
+// the command.
+func (r *reaction) close() error {
 	r.commands.Close()
-	if r.missed > 0 {
-		r.cmd.PrintErrf("zyre: %s: events left unprocessed: %d\n", r.args[0], r.missed)
+	if r.missed == 0 {
+		return nil
 	}
+	err := fmt.Errorf("%s: events left unprocessed: %d", r.args[0], r.missed)
+	if r.cmd.Context().Err() == nil {
+		return err
+	}
+	r.cmd.PrintErrln("zyre:", err)
+	return nil
 }
 
 var allKinds = []zyre.EventKind{

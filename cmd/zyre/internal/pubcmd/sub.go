@@ -2,6 +2,7 @@ package pubcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -21,6 +22,7 @@ type subscriber struct {
 	duration time.Duration // zero for no limit
 	count    int           // zero for no limit
 	stderr   io.Writer
+	printed  int
 }
 
 // NewSub returns the command "sub".
@@ -90,18 +92,29 @@ func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Prin
 	}
 	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, s.duration)
 	defer cancel()
-	printed := 0
+	if isDone, err := s.follow(ctx, node, sub, out); isDone {
+		return err
+	}
+	// --for has expired, or the user has interrupted the command. Print the messages that have arrived.
+	left := lifecycle.Quit(node)
+	_, err = s.follow(context.Background(), node, sub, out)
+	return errors.Join(left, err)
+}
+
+// follow prints messages until ctx or the subscription ends. isDone means that it has stopped earlier,
+// because of --count or an error.
+func (s *subscriber) follow(ctx context.Context, node *zyre.Node, sub *zyre.Subscription, out *console.Printer) (isDone bool, err error) {
 	for m, err := range sub.Messages(ctx) {
 		if err != nil {
-			break // --for expired, or the user interrupted the command
+			break
 		}
 		s.print(node, out, &m)
-		printed++
-		if err := out.Flush(); err != nil || printed == s.count {
-			return err
+		s.printed++
+		if err := out.Flush(); err != nil || s.printed == s.count {
+			return true, err
 		}
 	}
-	return nil
+	return false, nil
 }
 
 func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Publication) {

@@ -97,6 +97,16 @@ func (e *Engine) record(j *Job, result status.Result) {
 	e.broadcast(j.File, result)
 }
 
+// Queued returns the number of jobs that Next has yet to return.
+func (e *Engine) Queued() (n int) {
+	for _, path := range e.queue {
+		if e.jobs[path] != nil {
+			n++
+		}
+	}
+	return n
+}
+
 // Next removes the oldest job from the queue, or returns nil if there is none. The driver verifies
 // the file, and then calls Unusable or Start.
 func (e *Engine) Next() *Job {

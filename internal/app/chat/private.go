@@ -15,7 +15,7 @@ func (c *Session) with(ctx context.Context, arguments string) {
 		c.notSent(`use /with NAME,NAME TEXT, and put quotes around a name with spaces or commas: /with "Ann Lee",bob hello`)
 		return
 	}
-	c.sendPrivately(func() error {
+	c.sendPrivately(ctx, func() error {
 		to, party, err := c.seat.FindParty(names)
 		switch {
 		case err != nil:
@@ -55,7 +55,7 @@ func (c *Session) noteToSelf(ctx context.Context, text string) {
 		c.notSent("Note what? /note TEXT")
 		return
 	}
-	c.sendPrivately(func() error { return c.seat.Whisper(ctx, c.seat.Self(), text) })
+	c.sendPrivately(ctx, func() error { return c.seat.Whisper(ctx, c.seat.Self(), text) })
 }
 
 // noteFile is like noteToSelf for files.
@@ -74,10 +74,15 @@ func (c *Session) noteFile(ctx context.Context, argument string) {
 	})
 }
 
-// sendPrivately runs a job that whispers, and reports its error.
-func (c *Session) sendPrivately(job func() error) {
+// sendPrivately runs a job that whispers, and reports its error. Slow receivers apply backpressure to a script.
+func (c *Session) sendPrivately(ctx context.Context, job func() error) {
 	c.markRead()
-	c.beforeNextLine(job, func(err error) {
+	c.beforeNextLine(func() error {
+		if c.isPiped {
+			c.talk.AwaitOutbox(ctx)
+		}
+		return job()
+	}, func(err error) {
 		if err != nil {
 			c.refuse(err)
 		}

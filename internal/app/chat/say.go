@@ -71,7 +71,7 @@ func (c *Session) whisper(ctx context.Context, rest string) {
 		defer cancel()
 		return c.seat.Whisper(ctx, p.Who, text)
 	}
-	c.sendPrivately(func() (err error) {
+	c.sendPrivately(ctx, func() (err error) {
 		for _, p := range to {
 			err = errors.Join(err, whisperTo(p))
 		}

@@ -251,7 +251,13 @@ func (c *Chat) callUntilAnswered(ctx context.Context, e *entry, before <-chan st
 
 // AwaitWhispers waits until the host's whispers to online people are settled, or until ctx ends. It
 // returns the number of the host's whispers that are still undelivered.
-func (c *Chat) AwaitWhispers(ctx context.Context) int {
+func (c *Chat) AwaitWhispers(ctx context.Context) int { return c.awaitWhispers(ctx, 0) }
+
+// AwaitOutbox waits until the host's whispers to online people leave room for more, or until ctx ends.
+func (c *Chat) AwaitOutbox(ctx context.Context) { c.awaitWhispers(ctx, maxWaiting/10) }
+
+// awaitWhispers is like AwaitWhispers, but returns once at most that many are on their way.
+func (c *Chat) awaitWhispers(ctx context.Context, most int) int {
 	for {
 		c.mu.Lock()
 		waiting := c.outbox.count(func(e *entry) bool { return c.host.wrote(e) && !e.isDeletion() })
@@ -261,7 +267,7 @@ func (c *Chat) AwaitWhispers(ctx context.Context) int {
 		})
 		settled := c.outbox.settled
 		c.mu.Unlock()
-		if inFlight == 0 || ctx.Err() != nil || c.ctx.Err() != nil {
+		if inFlight <= most || ctx.Err() != nil || c.ctx.Err() != nil {
 			return waiting
 		}
 		select {

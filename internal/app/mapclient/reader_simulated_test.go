@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
@@ -182,4 +183,24 @@ func TestReadersAmongLeavesAskTheGateway(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAWriteWaitsForASlowReplicaButNotForAStuckOne(t *testing.T) {
+	for delay, want := range map[time.Duration]error{longTimeout - time.Second: nil, time.Hour: context.DeadlineExceeded} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			h := servicetest.AddHost(lan, "replica")
+			oldMember(h, "k", "old", false)
+			servicetest.Must(h.Mesh.Serve("map/m.write", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+				return nil, lifecycle.Pause(ctx, delay)
+			}))
+			if err := h.Mesh.Node().Join("@map/m"); err != nil {
+				t.Fatal(err)
+			}
+			began := time.Now()
+			err := readerOn(servicetest.AddHost(lan, "writer")).Write(t.Context(), []byte("ZKV1 SET k\n\nnew"))
+			if took := time.Since(began); !errors.Is(err, want) || took > longTimeout+5*time.Second {
+				t.Errorf("with a delay of %v: got %v after %v, want %v", delay, err, took, want)
+			}
+		})
+	}
 }

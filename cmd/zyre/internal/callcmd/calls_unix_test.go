@@ -3,8 +3,11 @@
 package callcmd
 
 import (
+	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
@@ -69,5 +72,28 @@ func TestWrongUsage(t *testing.T) {
 	}
 	if code, _, errs := clitest.Execute(t, "", clitest.OnLoopback(clitest.Port(t), "call", "nobody", "--wait", "10ms")...); code != cli.ExitFailure || !strings.Contains(errs, `no node offers "nobody"; no other nodes were found`) {
 		t.Errorf("an unknown service: exit code %d, %s", code, errs)
+	}
+}
+
+func TestACallFailsAtItsTimeoutAndWhenItsInstanceLeaves(t *testing.T) {
+	t.Parallel()
+	port := clitest.Port(t)
+	started := filepath.Join(t.TempDir(), "started")
+	if err := syscall.Mkfifo(started, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	serve := clitest.OnLoopback(port, "serve", "slow", "--drain", "1ms")
+	s := clitest.Start(t, nil, append(serve, "--", "sh", "-c", `cat >"$0"; exec sleep 600`, started)...)
+	s.Want("offers slow")
+	call := clitest.Start(t, nil, clitest.OnLoopback(port, "call", "slow", "request", "--wait", "1m")...)
+	clitest.WantFile(t, started, "request") // It blocks until the handler runs.
+	began := time.Now()
+	code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "call", "slow", "--wait", "1m", "--timeout", "200ms")...)
+	if code != cli.ExitFailure || time.Since(began) >= clitest.Timeout {
+		t.Errorf("with --timeout: exit code %d, %s", code, stderr)
+	}
+	s.Interrupt()
+	if code := call.Exit(); code != cli.ExitFailure {
+		t.Errorf("after the instance has left: exit code %d, %s", code, call.Stderr)
 	}
 }

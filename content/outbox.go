@@ -35,6 +35,7 @@ func (c *Content) openOutbox() (*dirstore.Store, error) {
 	}
 	cfg := dirstore.Config{Dir: c.opt.Outbox, Links: c.opt.Links, Quiet: c.opt.Quiet, Reading: c.readFile, Logger: c.log}
 	hooks.Of(&cfg).AnnouncesModes = true
+	hooks.Of(&cfg).IsIncomplete = hooks.Of(&c.opt).IsIncomplete
 	var err error
 	if cfg.Dir == "" {
 		err = o.openTemp(cfg)

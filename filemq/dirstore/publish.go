@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
 // publishQuiet publishes the files that have been unchanged for long enough: first deletions, then
@@ -132,9 +133,17 @@ func (l *scanner) publishOne(ctx context.Context, name string, w pendingFile) {
 	case (r == nil || r.entry.Deleted) && l.s.index.count() >= l.s.cfg.Files:
 		delete(l.pending, name)
 		l.logProblem(name, "cannot publish file", fmt.Errorf("%w: the limit of %d files has been reached", filemq.ErrFull, l.s.cfg.Files))
+	case l.isIncomplete(at):
+		l.postpone(name, pendingFile{at: at, due: l.quietAt(at, now)}, now)
 	default:
 		l.read(ctx, name, at, r)
 	}
+}
+
+// isIncomplete reports whether the program knows that a linked file is still being written.
+func (l *scanner) isIncomplete(at fileState) bool {
+	ask := hooks.Of(&l.s.cfg).IsIncomplete
+	return ask != nil && at.link != "" && ask(at.link)
 }
 
 var (

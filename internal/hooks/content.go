@@ -46,6 +46,8 @@ type ContentOptions struct {
 	// MaySend, if not nil, decides whether a client gets a file now. If not, the client's later files
 	// wait too, until Content.Resume. It must not block or use the Content. peer is only a claim.
 	MaySend func(peer zre.ID, key curve.Key, f File) bool
+	// IsIncomplete is StoreConfig.IsIncomplete for the published files. It may be nil.
+	IsIncomplete func(path string) bool
 	// OnSubscription is called when a peer subscribes to files or disconnects. It may be nil.
 	OnSubscription func(Subscription)
 	// HasGate makes the inbox store only the files that pass its Gate. They wait for Inbox.SetGate.

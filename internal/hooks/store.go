@@ -54,6 +54,9 @@ type StoreConfig[Digest any] struct {
 	// OnDir, if it is not nil, is called with each directory that may be new or have a new mode, before
 	// its files are published, and with "." when directories may have been removed.
 	OnDir func(name string)
+	// IsIncomplete, if it is not nil, is asked about a linked file that has been stable for Config.Quiet.
+	// If it returns true, the file is not published, and it is asked again after that time.
+	IsIncomplete func(path string) bool
 }
 
 // Preserve selects how a store applies the modes of received entries.

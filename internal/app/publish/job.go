@@ -86,7 +86,7 @@ func (p *Job) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out 
 	if err != nil {
 		return err
 	}
-	opt := content.Options{Quiet: -1, Logger: p.Logger}
+	opt := p.contentOptions()
 	p.tracker.Watch(&opt)
 	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
 		publisher, err := p.newPublisher(m, c)

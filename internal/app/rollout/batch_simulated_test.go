@@ -139,3 +139,43 @@ func TestAnImageThatIsDeletedBeforeARebootIsNotSentAgain(t *testing.T) {
 		}
 	})
 }
+
+func TestANewVersionWaitsForTheDevicesOfTheCurrentBatch(t *testing.T) {
+	const wait = time.Minute
+	for name, c := range map[string]struct{ restarts, returns bool }{
+		"the device is lost":                {false, false},
+		"the device returns":                {false, true},
+		"new publisher, the device is lost": {true, false},
+		"new publisher, the device returns": {true, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+				a := (&device{cfg: zyre.Config{Name: "a"}, command: slowly(8*time.Second, nil)}).start(lan)
+				b := (&device{cfg: zyre.Config{Name: "b"}, command: succeed}).start(lan)
+				gw := startPublisher(lan, zyre.Config{}, Plan{Expect: []string{"a", "b"}, Stay: true, Batch: 1, Wait: wait})
+				gw.publish(t, "fw", "v1")
+				gw.run(3 * time.Second)
+				a.expectRuns(t, "v1")
+				a.Kill() // It reboots into the image.
+				gw.run(2 * time.Second)
+				if c.restarts {
+					gw.Stop()
+					gw.Start()
+					time.Sleep(2 * time.Second)
+				}
+				gw.publish(t, "fw", "v2")
+				gw.run(wait / 2)
+				b.expectRuns(t, "")
+				if !c.returns {
+					gw.run(wait)
+					b.expectRuns(t, "v2") // The loss of a is not a failure of v2.
+					return
+				}
+				a.Start()
+				gw.run(5 * time.Second)
+				b.expectRuns(t, "")
+				gw.expectVerdicts(t, "CONFIRMED a", "CONFIRMED b")
+			})
+		})
+	}
+}

@@ -1,6 +1,7 @@
 package rollout
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -32,6 +33,7 @@ const (
 type progressFile struct {
 	files     []status.File
 	path      string
+	batchPath string   // stores the unfinished turns for the next version; only for a standing offer with batches
 	hasTurns  bool     // it must be kept, in case these files return
 	hasFailed bool     // a warning has been logged
 	lock      *os.File // may be nil
@@ -49,6 +51,15 @@ func (p *Plan) progressName(files []status.File) string {
 		return p.tag(files, nil) + ".json"
 	}
 	return p.tag(files, p.Expect) + "-once.json"
+}
+
+// batchName returns the name of the file that all versions of a standing offer share.
+func (p *Plan) batchName(files []status.File) string {
+	files = slices.Clone(files)
+	for i := range files {
+		files[i].SHA256 = ""
+	}
+	return p.tag(files, p.Expect) + "-batch.json"
 }
 
 // Err returns the reason why the roll-out cannot continue safely, or nil.
@@ -84,32 +95,42 @@ func (t *Tracker) setFiles(files []status.File) {
 			return
 		}
 		t.stored.path = filepath.Join(dir, progressDir, t.plan.progressName(files))
-		if progress, err = t.stored.read(); err != nil {
+		if t.plan.Stay && t.plan.Batch > 0 && len(files) > 0 {
+			t.stored.batchPath = filepath.Join(dir, progressDir, t.plan.batchName(files))
+		}
+		if progress, err = readProgress(t.stored.path); err != nil {
 			t.publisher.ledger.log.Warn("the progress of the roll-out is damaged, so it may need --force", "file", t.stored.path, "error", err)
 			progress = tally.Progress{Stopped: t.plan.Batch > 0}
 		}
 	}
-	t.apply(func() { t.engine.Resume(time.Now(), files, progress, isNew) })
+	unfinished, _ := readProgress(t.stored.batchPath) // If it is damaged, one batch may be too large.
+	t.apply(func() {
+		t.engine.Resume(time.Now(), files, progress, isNew)
+		t.engine.Inherit(unfinished)
+	})
 	t.saveProgress(isNew)
 }
 
 // saveProgress stores the engine's progress. The caller must hold t.storing.
 func (t *Tracker) saveProgress(isNew bool) {
-	var text []byte
+	var text, unfinished []byte
 	var isStopped bool
 	t.apply(func() {
 		if p := t.engine.TakeProgress(); p != nil && t.stored.path != "" {
 			t.stored.hasTurns = p.Stopped || len(p.Turns) > 0
 			isStopped = p.Stopped
 			text, _ = json.Marshal(p) // cannot fail for this type
+			if t.stored.batchPath != "" {
+				unfinished, _ = json.Marshal(p.Unfinished())
+			}
 		}
 	})
 	if text != nil && !isNew && !isStopped {
-		if old, _ := t.stored.read(); old.Stopped {
+		if old, _ := readProgress(t.stored.path); old.Stopped {
 			text = nil // another offer of the same files has stopped, and must stay so
 		}
 	}
-	if err := t.stored.write(text); err != nil {
+	if err := cmp.Or(writeProgress(t.stored.path, text), writeProgress(t.stored.batchPath, unfinished)); err != nil {
 		t.cannotStore(err)
 	}
 	if t.stored.err == nil {
@@ -127,31 +148,31 @@ func (t *Tracker) cannotStore(err error) {
 	}
 }
 
-func (f *progressFile) read() (progress tally.Progress, err error) {
-	if _, err := os.Stat(f.path); err != nil {
-		return progress, nil // it is new, or write will report why the directory is unusable
+func readProgress(path string) (progress tally.Progress, err error) {
+	if _, err := os.Stat(path); err != nil {
+		return progress, nil // it is new, or writing will report why the directory is unusable
 	}
-	text, err := os.ReadFile(f.path)
+	text, err := os.ReadFile(path)
 	if err == nil {
 		err = json.Unmarshal(text, &progress)
 	}
 	return progress, err
 }
 
-// write replaces the file, unless text is nil. It creates none for a roll-out without progress.
-func (f *progressFile) write(text []byte) error {
+// writeProgress replaces the file, unless text is nil. It creates none for a roll-out without progress.
+func writeProgress(path string, text []byte) error {
 	if text == nil {
 		return nil
 	}
-	if _, err := os.Stat(f.path); err != nil {
+	if _, err := os.Stat(path); err != nil {
 		if string(text) == "{}" {
 			return nil
 		}
-		if err := makeRoom(filepath.Dir(f.path)); err != nil {
+		if err := makeRoom(filepath.Dir(path)); err != nil {
 			return err
 		}
 	}
-	return savefile.Bytes(f.path, 0o600, append(text, '\n'))
+	return savefile.Bytes(path, 0o600, append(text, '\n'))
 }
 
 // makeRoom creates dir, and removes its oldest file if it is full.

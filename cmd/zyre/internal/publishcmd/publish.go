@@ -41,7 +41,8 @@ With --stay, publish keeps running. It sends the files to receivers that connect
 later, and updates all receivers when you change or delete one of the files.
 Files that you add to a directory later are not sent. If you rename a file,
 receivers therefore delete the old name and do not get the new one. To mirror a
-whole directory, use zyre filemq server.
+whole directory, use zyre filemq server. A changed file is sent once it has been
+stable for one second. To be safe, write it under another name, then rename it.
 
 With --to, --expect or --role, publish waits until the selected peers confirm
 that they have the files. If a receiver runs a command for each file (zyre

@@ -25,6 +25,8 @@ type Turn struct {
 	Command   bool   `json:"command,omitempty"` // its receiver has a command
 	Retry     bool   `json:"retry,omitempty"`   // it failed in an earlier publication of these files
 	Earlier   bool   `json:"earlier,omitempty"` // it confirmed one, but may have changed since
+	// Inherited means that it is Running because of an earlier version, and has not been offered this one.
+	Inherited bool `json:"inherited,omitempty"`
 }
 
 func (t Turn) isUntouched() bool { return t == Turn{Retry: t.Retry, Earlier: t.Earlier} }
@@ -152,9 +154,19 @@ func (e *Engine) followTurn(now time.Time, name string) {
 	e.followReboot(now, name)
 	r, turn := e.holders[name], e.progress.Turns[name]
 	deadline := now.Add(-e.view.ConnectTime)
+	isOverdue := deadline.Sub(e.resumed) >= max(e.cfg.Wait, gatherTime) // for a turn without a holder
+	if r != nil {
+		isOverdue = e.hasTimedOut(deadline, r)
+	}
 	switch {
+	case turn.Inherited && isOverdue && (r == nil || !r.hasAnswered):
+		e.setTurn(name, Turn{}) // The earlier version is to blame, so this is not a failure.
+		e.releaseTurn(name)
+		if r != nil {
+			r.hadTurn = false
+		}
 	case r == nil: // the turn began before the publisher restarted
-		if deadline.Sub(e.resumed) >= max(e.cfg.Wait, gatherTime) {
+		if isOverdue {
 			e.setTurn(name, Turn{Failure: goneReason, Command: turn.Command})
 			e.effects.Reports = append(e.effects.Reports, Report{Type: Failed, Device: name, Reason: goneReason})
 		}
@@ -163,7 +175,7 @@ func (e *Engine) followTurn(now time.Time, name string) {
 	case !turn.Running && r.counts[status.Waiting] == 0 && (e.progress.Stopped || !r.isResponsive()):
 		e.releaseTurn(name) // it has not been sent anything
 		r.hadTurn = false
-	case e.hasTimedOut(deadline, r):
+	case isOverdue:
 		reason := goneReason
 		if r.isOnline {
 			reason = r.verdict().Reason

@@ -40,7 +40,9 @@ func (e *Engine) Resume(now time.Time, files []status.File, stored Progress, isN
 			next.Installs[name] = installs
 		}
 	}
+	previous := e.progress
 	e.progress = next
+	e.Inherit(previous)
 	e.resumed = now
 	e.isUnsaved = true
 	e.hasRepeats = len(next.Installs) > 0
@@ -52,6 +54,27 @@ func (e *Engine) Resume(now time.Time, files []status.File, stored Progress, isN
 	for _, r := range e.holders { // in any order
 		r.hadTurn = true // it may still be installing the previous version
 	}
+}
+
+// Inherit keeps the devices in the batch that may still be installing another version of the files.
+func (e *Engine) Inherit(other Progress) {
+	for name, turn := range other.Turns { // in any order
+		own := e.progress.Turns[name]
+		if turn.Running && !own.Running && own.Failure == "" && !e.progress.Stopped {
+			e.setTurn(name, Turn{Running: true, Command: turn.Command, Inherited: true})
+		}
+	}
+}
+
+// Unfinished returns the part of p that Inherit needs.
+func (p *Progress) Unfinished() Progress {
+	unfinished := Progress{Turns: map[string]Turn{}}
+	for name, turn := range p.Turns { // in any order
+		if turn.Running {
+			unfinished.Turns[name] = turn
+		}
+	}
+	return unfinished
 }
 
 // TakeProgress returns the progress if it has changed, and otherwise nil. It is valid until the next
@@ -67,7 +90,8 @@ func (e *Engine) TakeProgress() *Progress {
 // Saved releases the files to the devices whose turns a restarted publisher would now know about.
 func (e *Engine) Saved() {
 	for name, r := range e.holders { // in any order
-		r.mayDownload = e.progress.Turns[name].Running
+		turn := e.progress.Turns[name]
+		r.mayDownload = turn.Running && !turn.Inherited
 	}
 }
 

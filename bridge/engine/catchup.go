@@ -125,7 +125,7 @@ func (e *Engine) Reported(now mono.Time, site string, report Report) {
 		e.runs.reporting[site] = true
 		e.runs.caughtUp[site] = true
 	}
-	e.noteReport(now, site, &report)
+	e.noteReport(now, &report)
 	if site == e.cfg.Site && report.Bridge != e.cfg.ID {
 		e.siblingReports(now, &report)
 	}

@@ -19,17 +19,11 @@ const (
 // mark, so a peer counts only once a report at the server has named its ID and its key.
 type verifier struct {
 	peers    map[zre.ID]*peer
-	reports  map[zre.ID]credential
-	deferred map[string]int // bytes, by key
-	doubted  []zre.ID       // unverified peers that have joined a group of bridges, until they are reported
-	askDue   bool           // a peer has become doubted since the last request for reports
+	reports  map[zre.ID]string // the key of each bridge; empty until one that announces none is seen in the mesh
+	deferred map[string]int    // bytes, by key
+	doubted  []zre.ID          // unverified peers that have joined a group of bridges, until they are reported
+	askDue   bool              // a peer has become doubted since the last request for reports
 	asked    mono.Time
-}
-
-// credential is what the server has shown about a bridge.
-type credential struct {
-	site string
-	key  string // empty until a bridge that announces no key is seen in the mesh
 }
 
 // peer is a connected node. Until it is verified, its inputs are buffered, because its report may
@@ -37,7 +31,7 @@ type credential struct {
 type peer struct {
 	key      string
 	verified bool
-	site     string    // once verified, the site of its report; until then, the site whose group it is in
+	site     string    // the site whose group it was in before it was verified
 	joinedAt mono.Time // when it joined that group
 	doubted  bool
 	deferred []deferredInput
@@ -51,7 +45,7 @@ type deferredInput struct {
 }
 
 func newVerifier() verifier {
-	return verifier{peers: map[zre.ID]*peer{}, reports: map[zre.ID]credential{}, deferred: map[string]int{}}
+	return verifier{peers: map[zre.ID]*peer{}, reports: map[zre.ID]string{}, deferred: map[string]int{}}
 }
 
 // Entered records the authenticated key of a peer, before its other inputs. It is needed only if
@@ -94,7 +88,7 @@ func (e *Engine) admits(now mono.Time, id zre.ID, site string, joined bool) bool
 	case p == nil:
 		return e.Believes(id) || !joined
 	case p.verified:
-		return site == p.site
+		return true // for any site, because its report may be from before a restart with another site name
 	case joined:
 		p.site = site
 		p.joinedAt = now
@@ -110,19 +104,19 @@ func (e *Engine) admits(now mono.Time, id zre.ID, site string, joined bool) bool
 }
 
 // noteReport records that a bridge is connected to the server.
-func (e *Engine) noteReport(now mono.Time, site string, r *Report) {
+func (e *Engine) noteReport(now mono.Time, r *Report) {
 	v := &e.verifier
 	if e.cfg.Key == "" || r.Bridge == e.cfg.ID {
 		return
 	}
-	c := credential{site: site, key: r.Key}
-	if c.key == "" && v.peers[r.Bridge] == nil {
-		c.key = v.reports[r.Bridge].key // A late report must not free the ID of a bridge that has exited.
+	key := r.Key
+	if key == "" && v.peers[r.Bridge] == nil {
+		key = v.reports[r.Bridge] // A late report must not free the ID of a bridge that has exited.
 	}
 	if _, known := v.reports[r.Bridge]; !known && len(v.reports) >= maxSiblings {
 		clear(v.reports) // Verified peers stay verified, and others cause an ask when they join.
 	}
-	v.reports[r.Bridge] = c
+	v.reports[r.Bridge] = key
 	e.verify(now, r.Bridge)
 }
 
@@ -130,21 +124,19 @@ func (e *Engine) noteReport(now mono.Time, site string, r *Report) {
 func (e *Engine) verify(now mono.Time, id zre.ID) {
 	v := &e.verifier
 	p := v.peers[id]
-	c, reported := v.reports[id]
+	key, reported := v.reports[id]
 	if p == nil || !reported {
 		return
 	}
-	if c.key == "" { // Bridges up to release 0.4.0 announce only their ID.
-		c.key = p.key
-		v.reports[id] = c
+	if key == "" { // Bridges up to release 0.4.0 announce only their ID.
+		key = p.key
+		v.reports[id] = key
 	}
-	if p.verified || c.key != p.key {
+	if p.verified || key != p.key {
 		return
 	}
-	isMember := p.site == c.site
 	p.verified = true
-	p.site = c.site
-	if isMember {
+	if p.site != "" {
 		e.admitLate(now, id, p)
 	}
 	for _, in := range p.deferred {

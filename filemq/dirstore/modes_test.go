@@ -97,6 +97,18 @@ func TestOnlyItsOwnerMakesADirectoryMoreAccessible(t *testing.T) {
 	testfiles.WantModes(t, dir, map[string]string{"anns": "drwxr-xr-x"})
 }
 
+func TestAReadOnlyDirectoryOfTheUserStaysReadOnly(t *testing.T) {
+	withUmask(t, 0o022)
+	dir := t.TempDir()
+	locked := filepath.Join(dir, "locked")
+	testfiles.Mkdir(t, locked, 0o755)
+	testfiles.Mkdir(t, filepath.Join(locked, "drop"), 0o755)
+	testfiles.Chmod(t, locked, 0o555)
+	defer testfiles.Chmod(t, locked, 0o755)
+	deliverAs(t, open(t, preserving(dir)), "ann", "locked/drop/a", "755/0/644")
+	testfiles.WantModes(t, dir, map[string]string{"locked": "dr-xr-xr-x", "locked/drop": "drwx------"})
+}
+
 func TestModesDoNotFollowLinksOrChangeOtherContent(t *testing.T) {
 	withUmask(t, 0o022)
 	dir := t.TempDir()

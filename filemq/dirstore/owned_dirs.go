@@ -59,8 +59,8 @@ func (s *Store) forgetDir(dir string) {
 }
 
 // setDirModes applies modes to dir and its parents, of which the innermost newDirs were just created.
-// A directory of the local user or another sender can only lose permissions, so that a sender can
-// protect its own files, but cannot expose others. The caller must hold names.
+// A directory of the local user or another sender can only lose group and other permissions, so that a
+// sender can protect its own files, but cannot unlock the directory. The caller must hold names.
 func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode, newDirs int) error {
 	owner := filemodes.Owner(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
@@ -73,6 +73,7 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode
 		if err != nil {
 			return err
 		}
+		mode |= ownerDirBits
 		isOwned := s.ownerOf(dir) == owner
 		switch {
 		case isOwned:
@@ -83,9 +84,9 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode
 		case info.Mode()&fs.ModeSticky != 0: // several users share it
 			mode = info.Mode().Perm()
 		default:
-			mode = info.Mode() & (modes[i] | fs.ModeSetgid)
+			mode = info.Mode() & (modes[i] | ownerDirBits | fs.ModeSetgid)
 		}
-		s.chmod(dir, info, mode|ownerDirBits)
+		s.chmod(dir, info, mode)
 		dir = path.Dir(dir)
 	}
 	return nil

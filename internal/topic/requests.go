@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -166,7 +167,7 @@ func (e *Engine[S]) ChargeOverrun(began mono.Time, clock func() mono.Time) {
 		return
 	}
 	if overrun := clock().Sub(began) - sliceSteps*stepTime; overrun > 0 {
-		e.chargeWork(began, e.searcher, overrun)
+		e.chargeWork(began, e.searcher, min(overrun, fairshare.WorkBurst)) // more means that the process was paused
 	}
 	e.searcher = nil
 }

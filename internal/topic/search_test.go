@@ -100,6 +100,19 @@ func TestASlowHostChargesWhatASearchReallyTakes(t *testing.T) {
 	}
 }
 
+func TestAPauseOfTheProcessDoesNotLockOutASearcher(t *testing.T) {
+	p := newPublisher()
+	p.retainSensors(5000)
+	p.subscriber("unlucky", 64, futileFilter)
+	began := max(0, p.Next())
+	p.Tick(began)
+	resumed := began.Add(time.Hour)
+	p.ChargeOverrun(began, func() mono.Time { return resumed })
+	if next := p.Next(); next > resumed {
+		t.Errorf("the search waits for another %v", next.Sub(resumed))
+	}
+}
+
 // Values are cleared and subscriptions are added between the slices of a search.
 func TestASlicedSearchDeliversEachValueOnce(t *testing.T) {
 	const values, subscriptions = 8000, 4

@@ -3,11 +3,16 @@
 package content_test
 
 import (
+	"errors"
+	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
@@ -34,4 +39,28 @@ func TestEmptyDirectoriesObeyTheRulesAndFrom(t *testing.T) {
 	// The sender can replace its empty directory with a file.
 	s1.must(s1.Publish(file(t, "now a file"), "logs/s1/empty"))
 	owner.until(content.Delivered, "logs/s1/empty")
+}
+
+func TestAnOfferWithManyEmptyDirectoriesStaysWithinItsLimit(t *testing.T) {
+	m, r := newRoster(t, firmwareRules)
+	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	gw := m.member(r.Config("gw"), content.Options{Unlisted: true})
+	var dirs []hooks.Dir
+	for i := range 5000 {
+		dirs = append(dirs, hooks.Dir{Name: fmt.Sprint("firmware/", i), Mode: 0o700, IsEmpty: true})
+	}
+	hooks.Of(gw.Content).PublishDirs([]string{""}, dirs)
+	gw.must(gw.offerTo(owner, "firmware/a"))
+	offer, err := hooks.Of(gw.Content).OfferWithDirs(t.Context(), "firmware/a")
+	gw.must(err)
+	guard := hooks.Guard(gw.node)
+	isAllowed := servicerules.Allows(guard.Policy(), guard.Self().Key, access.Call, content.OfferService, offer)
+	if !isAllowed || !strings.Contains(string(offer), `"firmware/1000"`) {
+		t.Errorf("the offer has %d bytes; allowed by the rules: %v", len(offer), isAllowed)
+	}
+	gw.must(owner.Take(t.Context(), gw.node.ID(), offer))
+	flood := strings.Replace(string(offer), `"dirs":[`, `"dirs":[`+strings.Repeat("{},", 100_000), 1)
+	if err := owner.Take(t.Context(), gw.node.ID(), []byte(flood)); !errors.Is(err, content.ErrNotTaken) {
+		t.Errorf("an offer of %d bytes: %v", len(flood), err)
+	}
 }

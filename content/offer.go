@@ -20,6 +20,9 @@ import (
 // only to it. See [Content.Offer].
 const OfferService = "files"
 
+// maxOffer limits the text of an offer, in bytes. A roster's rules treat a longer one as an ordinary call.
+const maxOffer = 64 << 10
+
 // offer is the JSON message that offers a file to one peer.
 type offer struct {
 	File   string       `json:"file"`
@@ -82,7 +85,16 @@ func (c *Content) offer(ctx context.Context, name string, dirs []offeredDir) ([]
 	c.mu.Lock()
 	port := c.server.Addr().Port()
 	c.mu.Unlock()
-	return json.Marshal(offer{name, is.Size, is.SHA256.String(), port, c.dirs.get().withParents(name, is.Modes), dirs})
+	o := offer{name, is.Size, is.SHA256.String(), port, c.dirs.get().withParents(name, is.Modes), dirs}
+	text, err := json.Marshal(o)
+	for err == nil && len(text) > maxOffer && len(o.Dirs) > 0 {
+		o.Dirs = o.Dirs[:int64(len(o.Dirs))*maxOffer/int64(len(text))]
+		text, err = json.Marshal(o)
+	}
+	if omitted := len(dirs) - len(o.Dirs); omitted > 0 {
+		c.log.Warn("too many empty directories for an offer: publish without --to to send all of them", "omitted", omitted)
+	}
+	return text, err
 }
 
 // ErrNotTaken is returned by Take when this node rejects the file.
@@ -97,6 +109,9 @@ var ErrNotTaken = errors.New("content: the file was rejected")
 func (c *Content) Take(ctx context.Context, from zyre.ID, text []byte) error {
 	if c.ctx.Err() != nil {
 		return ErrClosed
+	}
+	if len(text) > maxOffer { // before decoding, which multiplies the size of a list
+		return fmt.Errorf("%w: the offer exceeds %d bytes", ErrNotTaken, maxOffer)
 	}
 	var o offer
 	want := filemq.Entry{}

@@ -18,6 +18,8 @@ const (
 	interopPage = "docs/reference/interop.md"
 	// securityPage lists the tests for each defense.
 	securityPage = "SECURITY.md"
+	// guaranteesPage lists the tests for each delivery promise.
+	guaranteesPage = "docs/reference/guarantees.md"
 )
 
 var (
@@ -39,7 +41,7 @@ var (
 // found reports whether all pages exist.
 func Clauses(t *Tree) (findings []Finding, found bool) {
 	known := t.declared()
-	for _, page := range []string{clausePage, filemqPage, interopPage, securityPage} {
+	for _, page := range []string{clausePage, filemqPage, interopPage, securityPage, guaranteesPage} {
 		body, err := fs.ReadFile(t.files, page)
 		if err != nil {
 			return nil, false
@@ -67,7 +69,8 @@ func (d declarations) page(t *Tree, page, body string) (findings []Finding) {
 		if notKept.MatchString(line) {
 			continue
 		}
-		if !code && page != interopPage && page != securityPage {
+		needsFunction := page == clausePage || page == filemqPage
+		if needsFunction && !code {
 			findings = append(findings, Finding{page, n, "the row does not name a function"})
 		}
 		if !test {

@@ -51,7 +51,7 @@
 // a deadline.
 //
 // A split message is reassembled before your code sees it. Messages are not split if the peer runs
-// an older release or a third-party implementation.
+// a release before 0.2.0 or a third-party implementation.
 //
 // The protocol takes a few lines to implement in another language: see
 // https://github.com/zyremesh/go-zyre/blob/main/docs/protocols/services.md.

@@ -43,7 +43,7 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 // A stream takes the same path as messages, and is encrypted if the mesh uses security. It behaves
 // like a TCP connection, and has a method CloseWrite() error. Read returns io.EOF only after the
 // other application has called Close or CloseWrite, unless the stream is unencrypted and the peer
-// runs release ad58f38d. A stream fails when either node closes, the peer exits or changes its
+// runs release 0.3.0. A stream fails when either node closes, the peer exits or changes its
 // address, or the roster's rules no longer allow the stream. [Node.Close] and [Node.Shutdown] still
 // deliver the data that was written. If they cannot, their error matches ErrUnconfirmed, as does that
 // of the stream's Close after a failure that no other call has returned.
@@ -52,7 +52,7 @@ func (n *Node) Listen(network, address string) (net.Listener, error) {
 //   - ErrUnknownPeer if no node matches the host, or ErrAmbiguousName if several do; an address
 //     also matches nodes that had streams recently (see WhoIs),
 //   - syscall.ECONNREFUSED if the peer does not listen on the port,
-//   - errors.ErrUnsupported if the peer runs an older release or another implementation,
+//   - errors.ErrUnsupported if the peer runs a release before 0.3.0 or another implementation,
 //   - roster.ErrDenied if this node lacks the permission "call port:N", or the peer "serve port:N",
 //   - ErrClosed if the node is closed, or ctx.Err() if ctx is done.
 //

@@ -8,7 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/tester/history"
 )
 
-// Commit b68ff69 wrote the sample. Never rewrite it: add one for a new format.
+// Release 0.0.1 wrote the sample. Never rewrite it: add one for a new format.
 func TestReleasedTrace(t *testing.T) {
 	var got []history.Record
 	err := Each("testdata/v1.trace", func(r *history.Record) error {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The sample is from the archive of release ad58f38d in cmd/zyre/testdata/stored. Never rewrite it.
+// The sample is from the archive of release 0.3.0 in cmd/zyre/testdata/stored. Never rewrite it.
 func TestReleasedReceiptsOpen(t *testing.T) {
 	const messageWithNotes = "ca865d15acbb4c3aaea751682cc062dd"
 	r, err := openReceipts("testdata/inbox-ad58f38")

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/golden"
 )
 
-// TestReleasedBytes replays scripts whose output was recorded with the code of release 310ecf1.
+// TestReleasedBytes replays scripts whose output was recorded with the code of release 0.2.0.
 // The output of a command is what it did to the file. Never run this test with -rewrite.
 func TestReleasedBytes(t *testing.T) {
 	golden.Run(t, "testdata/released-*.txt", func(t *testing.T) func(string) string {

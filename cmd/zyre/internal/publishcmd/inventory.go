@@ -27,7 +27,7 @@ each file. The result is ok, failed, waiting, refused (the command could not
 start), or stored (no command has run).
 
 A receiver lists only the files that you are allowed to publish to it. Receivers
-before release ad58f38d are listed without files. The exit code is 1 if there is
+before release 0.3.0 are listed without files. The exit code is 1 if there is
 no receiver, or if one that is online does not answer.`,
 		Example: `  zyre inventory
   zyre inventory --all --json`,

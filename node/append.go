@@ -51,7 +51,7 @@ func (e *Engine) AppendAll(now mono.Time, id zre.ID, messages [][][]byte) (link 
 		return 0, 0, 0
 	}
 	b := p.mailbox
-	most := p.msgsBeforePing(len(messages)+1) - 1 // Do sends the message that a PING follows
+	most := max(0, p.msgsBeforePing(len(messages)+1)-1) // Do sends the message that a PING follows
 	n, size := e.shortSeries(b, messages[:most])
 	if n == 0 {
 		return 0, 0, 0

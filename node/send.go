@@ -96,8 +96,8 @@ func (e *Engine) sendContent(now mono.Time, to []*peer, m *zre.Msg, fx *Effects)
 		} else {
 			e.send(now, p, m, fx)
 		}
-		if p.msgsBeforePing(1) == 0 {
-			e.ping(now, p, fx)
+		if p.msgsBeforePing(1) == 0 && !p.mailbox.queue.isOverLimit(&e.cfg.Limits) {
+			e.ping(now, p, fx) // over the limit, that would remove p
 		}
 	}
 }

@@ -25,7 +25,7 @@ func (p *peer) msgsBeforePing(most int) int {
 		return most
 	}
 	l := &p.mailbox.ledger
-	return min(most, pingSpacing-int(l.sent-l.sentAtLastPing))
+	return min(most, max(0, pingSpacing-int(l.sent-l.sentAtLastPing)))
 }
 
 // thirdPartyAnswered handles a PING-OK from a third-party peer, after it has been counted.

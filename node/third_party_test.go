@@ -131,3 +131,15 @@ func TestClosingWaitsForAThirdPartyThatAnswersPings(t *testing.T) {
 		e.Step(now, &Read{Link: 2, Msgs: []zre.Msg{{Kind: zre.KindPingOK, Seq: 2 + i}}}, &Effects{})
 	}
 }
+
+// One message may fill a tiny queue so far that a PING behind it would count as an overflow.
+func TestAPingWithinABurstWaitsForRoom(t *testing.T) {
+	e, id := engineWithPeer(t, thirdPartySeed, Limits{QueueBytes: 1, Message: 100}, 1)
+	queue := &e.peers.get(id).mailbox.queue
+	for i := range 2 * pingSpacing {
+		if err := e.Do(0, &WhisperTo{Peer: id, Content: [][]byte{make([]byte, 100)}}, &Effects{}); err != nil {
+			t.Fatalf("message %d: %v", i, err)
+		}
+		e.Step(0, &Wrote{Link: 1, Msgs: queue.msgs, Bytes: queue.bytes}, &Effects{})
+	}
+}

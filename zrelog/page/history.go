@@ -24,9 +24,10 @@ const (
 )
 
 // history maintains the story.Story of the mesh. It reads the store once, when the first page is
-// opened, and then applies new records as they are stored.
+// opened, and then applies the newly stored records before each request.
 type history struct {
-	opt Options
+	opt     Options
+	backlog backlog
 
 	mu      sync.Mutex
 	self    zre.ID  // the node of the collector; zero if it is not known
@@ -41,6 +42,8 @@ type period struct {
 	primed  int // number of changes that lead to the state at from
 	changes []story.Change
 	story   *story.Story
+	// loaded has the recent records that load has read, which the backlog may contain too.
+	loaded map[recordID]bool
 
 	// past is the story replayed up to an earlier time. A request for a later time continues from
 	// there.
@@ -49,12 +52,15 @@ type period struct {
 	pastTime int64
 }
 
-// stored applies newly stored records.
-func (h *history) stored(records []zrelog.Record) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.live = h.live.add(records)
-	h.archive = h.archive.add(records)
+// applyBacklog applies newly stored records. The caller must hold mu.
+func (h *history) applyBacklog() {
+	arrivals, isComplete := h.backlog.take()
+	if !isComplete {
+		h.live = nil
+		h.archive = nil
+	}
+	h.live = h.live.add(arrivals)
+	h.archive = h.archive.add(arrivals)
 	if h.live != nil && h.opt.Now().Sub(h.live.from) > 2*minRetention {
 		h.live = nil
 	}
@@ -72,16 +78,16 @@ func (p *Page) SetCollector(id zre.ID) {
 
 // add adds records to a period, which may be nil. It returns nil if the next request has
 // to read the store again.
-func (p *period) add(records []zrelog.Record) *period {
+func (p *period) add(arrivals []arrival) *period {
 	if p == nil {
 		return nil
 	}
-	for i := range records {
-		c, ok := story.ChangeOf(&records[i])
-		if !ok {
+	for _, a := range arrivals {
+		if p.loaded[a.id] {
 			continue
 		}
-		if p.fillsPause(&c, records[i].Received) {
+		c := a.change
+		if p.fillsPause(&c, a.id.received) {
 			return nil
 		}
 		p.story.Add(&c)
@@ -89,6 +95,7 @@ func (p *period) add(records []zrelog.Record) *period {
 			p.changes = append(p.changes, c)
 		}
 	}
+	p.loaded = nil
 	if len(p.changes) > 2*maxChanges {
 		return nil
 	}
@@ -131,6 +138,7 @@ func (p *period) begin(s *story.Story) {
 
 // period returns a period that begins at from or earlier. The caller must hold mu.
 func (h *history) period(ctx context.Context, from time.Time) (*period, error) {
+	h.applyBacklog()
 	now := h.opt.Now()
 	if h.live == nil {
 		p, err := load(ctx, h.opt.Store, now.Add(-minRetention), now, h.self)

@@ -15,7 +15,7 @@ import (
 
 // load reads a period from a store.
 func load(ctx context.Context, s store.Store, from, until time.Time, self zre.ID) (*period, error) {
-	p := &period{from: from, self: self}
+	p := &period{from: from, self: self, loaded: map[recordID]bool{}}
 	p.story = p.newStory()
 	snap, err := s.Snapshot(ctx, from)
 	if err != nil {
@@ -29,7 +29,7 @@ func load(ctx context.Context, s store.Store, from, until time.Time, self zre.ID
 	if err := findAddresses(ctx, s, p.changes, from); err != nil {
 		return nil, err
 	}
-	changes, err := readChanges(ctx, s, from, until)
+	changes, err := readChanges(ctx, s, from, until, p.loaded)
 	if err != nil {
 		return nil, err
 	}
@@ -51,8 +51,9 @@ type run struct {
 	run  int64
 }
 
-// readChanges returns the changes of a period, sorted by the collector's clock.
-func readChanges(ctx context.Context, s store.Store, from, until time.Time) ([]story.Change, error) {
+// readChanges returns the changes of a period, sorted by the collector's clock. It adds the records
+// that arrived shortly before until, or later, to recent.
+func readChanges(ctx context.Context, s store.Store, from, until time.Time, recent map[recordID]bool) ([]story.Change, error) {
 	var changes []story.Change
 	replayed := map[int]int64{} // times of arrival, by index in changes
 	behind := map[run]int64{}   // the minimum delay between a record's own time and its arrival
@@ -75,6 +76,9 @@ func readChanges(ctx context.Context, s store.Store, from, until time.Time) ([]s
 			}
 			if least, ok := behind[run{e.Node, e.Run}]; !ok || e.Received-e.Time < least {
 				behind[run{e.Node, e.Run}] = e.Received - e.Time
+			}
+			if e.Received > until.Add(-time.Minute).UnixNano() {
+				recent[idOf(&e.Record)] = true
 			}
 			if c.At < e.Received {
 				replayed[len(changes)] = e.Received

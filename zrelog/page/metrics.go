@@ -162,8 +162,9 @@ func label(name string) string { return safetext.Line(safetext.UTF8(name)) }
 
 // has reports whether a node is in the view.
 func (p *meshView) has(id zre.ID) bool {
+	text := id.String()
 	for i := range p.Nodes {
-		if p.Nodes[i].ID == id.String() {
+		if p.Nodes[i].ID == text {
 			return p.Nodes[i].State != gone
 		}
 	}

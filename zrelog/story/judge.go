@@ -248,7 +248,7 @@ func (s *Story) findPartitions(trusted map[*node]bool) {
 			partitioned = append(partitioned, n)
 		}
 	}
-	s.parts = s.partitionsOf(partitioned)
+	s.parts = partitionsOf(partitioned, s.arePartitioned)
 	possible := 0 // pairs of nodes in different partitions; like pairs, it counts each twice
 	for _, part := range s.parts {
 		possible += len(part) * (len(partitioned) - len(part))
@@ -284,30 +284,6 @@ func (s *Story) findPartitions(trusted map[*node]bool) {
 		s.split = 0
 		s.healed = s.now
 	}
-}
-
-// partitionsOf groups nodes into partitions. It repeatedly takes the node that is cut off from the most
-// others, together with the nodes that it sees.
-func (s *Story) partitionsOf(nodes []*node) (parts [][]*node) {
-	for len(nodes) > 0 {
-		var with, without []*node
-		for _, n := range nodes {
-			var near, far []*node
-			for _, other := range nodes {
-				if s.arePartitioned(n, other) {
-					far = append(far, other)
-				} else {
-					near = append(near, other)
-				}
-			}
-			if with == nil || len(far) > len(without) {
-				with, without = near, far
-			}
-		}
-		parts = append(parts, with)
-		nodes = without
-	}
-	return parts
 }
 
 // sees reports whether n is connected to peer, according to n.
@@ -350,7 +326,9 @@ func (s *Story) doubt(trusted map[*node]bool) {
 				s.unsettled = true
 				continue
 			}
-			s.doubts = append(s.doubts, d)
+			if len(s.doubts) < maxDoubts {
+				s.doubts = append(s.doubts, d)
+			}
 		}
 	}
 }

@@ -37,3 +37,43 @@ func TestHugeLostCountsDoNotOverflow(t *testing.T) {
 		t.Errorf("the sum is %d", lost)
 	}
 }
+
+func TestIsolatedNodesCostQuadraticWork(t *testing.T) {
+	const count = 200
+	var nodes []*node
+	for range count {
+		nodes = append(nodes, new(node))
+	}
+	comparisons := 0
+	parts := partitionsOf(nodes, func(a, b *node) bool {
+		comparisons++
+		return a != b
+	})
+	if len(parts) != count || comparisons > 2*count*count {
+		t.Errorf("%d partitions after %d comparisons", len(parts), comparisons)
+	}
+}
+
+func TestChangesPayForJudging(t *testing.T) {
+	const nodes, changes = 100, 400
+	s := New()
+	for n := range nodes {
+		s.Add(&Change{At: begin, Node: id(n), Event: zrelog.Status})
+	}
+	s.debt = maxDebt
+	judgements := 0
+	for i := range int64(changes) {
+		before := s.judged
+		s.Add(&Change{At: begin + (i+1)*judgeEvery, Node: id(0), Peer: id(1), Event: zrelog.Enter})
+		if s.judged != before {
+			judgements++
+		}
+	}
+	if want := changes * pairsPerChange / (nodes * nodes); judgements < want || judgements > want+1 {
+		t.Errorf("%d judgements, want %d", judgements, want)
+	}
+	s.Settle(s.now)
+	if s.dirty {
+		t.Error("Settle has left states out of date")
+	}
+}

@@ -36,6 +36,12 @@ const (
 	// MaxNodes is the number of nodes that a Story remembers. Those that left are
 	// forgotten first.
 	MaxNodes = 2000
+	// maxDebt and pairsPerChange limit the work of Add, counted in the pairs of nodes that judge visits.
+	// Beyond maxDebt, states are updated less often, so the timeline may miss short changes.
+	maxDebt        = 50_000_000
+	pairsPerChange = 250
+	// maxDoubts limits the list of doubts, which could contain every pair of nodes.
+	maxDoubts = 25_000
 )
 
 // State is the state of a node.
@@ -130,6 +136,7 @@ const defaultNameLen = 6
 type Story struct {
 	now    int64
 	judged int64
+	debt   int  // see maxDebt
 	dirty  bool // there are new reports since the last judge
 	// unsettled is true if a state may change without new reports.
 	unsettled bool
@@ -164,6 +171,7 @@ func New() *Story {
 
 // Add applies a change. A change that is older than the previous one is treated as happening now.
 func (s *Story) Add(c *Change) {
+	s.debt = max(s.debt-pairsPerChange, 0)
 	s.Advance(c.At)
 	if c.Paused != 0 {
 		s.pause(c)
@@ -310,7 +318,10 @@ func (s *Story) Advance(now int64) {
 	if now <= s.now {
 		return
 	}
-	if wait := now - s.judged; s.dirty && wait >= judgeEvery || s.unsettled && wait >= int64(time.Second) || wait >= int64(time.Minute) {
+	wait := now - s.judged
+	isDue := s.dirty && wait >= judgeEvery || s.unsettled && wait >= int64(time.Second) || wait >= int64(time.Minute)
+	if isDue && s.debt < maxDebt {
+		s.debt += len(s.order) * len(s.order)
 		s.judge()
 	}
 	s.now = now

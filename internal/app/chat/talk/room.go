@@ -17,6 +17,8 @@ const (
 	maxPersonBytes  = 16 << 20
 	maxRoomMessages = 50_000
 	maxRoomBytes    = 64 << 20
+	// maxVerified limits the earlier signatures that one new message makes a chat verify.
+	maxVerified = 128
 )
 
 // An entry is a record together with what this chat knows about it. It is stored in the history file.
@@ -158,7 +160,7 @@ func (r *room) drop(e *entry) {
 func (r *room) isOverfull() bool { return len(r.entries) > maxRoomMessages || r.bytes > maxRoomBytes }
 
 // trim enforces the limits after put(e), and returns the dropped entries. It drops only from e's quota:
-// first forgeries, then the oldest entries, which may include e.
+// first the forgeries that it finds, then the oldest entries, which may include e. A forged e evicts nothing.
 func (r *room) trim(e *entry) (dropped []*entry) {
 	q := r.quotas[e.quotaKey()]
 	isOver := func() bool { return len(q.entries) > PerPerson || q.bytes > maxPersonBytes || r.isOverfull() }
@@ -166,13 +168,27 @@ func (r *room) trim(e *entry) (dropped []*entry) {
 		return nil
 	}
 	// Signatures matter only here. Checking each on arrival would triple the time of a first sync.
-	for other := range q.unverified {
+	verify := func(other *entry) {
+		delete(q.unverified, other)
 		if !ed25519.Verify(other.Signer, other.ID[:], other.Signature) {
 			dropped = append(dropped, other)
 			r.drop(other)
 		}
 	}
-	q.unverified = map[*entry]bool{} // a map that was large stays slow to iterate
+	if q.unverified[e] {
+		verify(e)
+	}
+	verified := 0
+	for other := range q.unverified { // in any order
+		if verified == maxVerified {
+			break
+		}
+		verify(other)
+		verified++
+	}
+	if len(q.unverified) == 0 {
+		q.unverified = map[*entry]bool{} // a map that was large stays slow to iterate
+	}
 	for isOver() && r.byID[e.ID] != nil {
 		oldest := q.entries[0]
 		dropped = append(dropped, oldest)

@@ -5,14 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/zyremesh/go-zyre/internal/text/searchtext"
 )
-
-// maxSearchedBytes limits the normalized text of one message that a search examines. Ordinary text stays
-// far below it, but normalization makes some ligatures eleven times as long.
-const maxSearchedBytes = 2 * maxRecordText
 
 // Search returns the last n messages in the seat's rooms and whispers that contain all the words in their
 // text, author or file name, oldest first. It ignores case and accents.
@@ -67,21 +61,16 @@ func (s *Seat) appendIfShown(found []Message, e *entry) []Message {
 	return append(found, s.view(e))
 }
 
-// A query matches records against words. It is not safe for concurrent use.
-type query struct {
-	words      []string
-	normalized []byte // a buffer of maxSearchedBytes
-}
+// A query matches records against words.
+type query struct{ words []string }
 
 func newQuery(words string) *query {
 	// A query of nothing but accents must not match every message.
 	folded := cmp.Or(strings.TrimSpace(searchtext.Fold(words)), words)
-	return &query{words: strings.Fields(folded), normalized: make([]byte, maxSearchedBytes)}
+	return &query{words: strings.Fields(folded)}
 }
 
 func (q *query) matches(r *record) bool {
-	// The only possible error is a full buffer, which is the intended limit.
-	n, _, _ := norm.NFKC.Transform(q.normalized, []byte(r.Name+" "+r.File.Name+" "+r.Text), true)
-	text := searchtext.Fold(string(q.normalized[:n]))
+	text := searchtext.Fold(r.Name + " " + r.File.Name + " " + r.Text)
 	return !slices.ContainsFunc(q.words, func(word string) bool { return !strings.Contains(text, word) })
 }

@@ -39,6 +39,7 @@ func TestSearch(t *testing.T) {
 func TestASearchLimitsTheExpansionOfAText(t *testing.T) {
 	q := newQuery("end")
 	wantEqual(t, "longest ordinary text", q.matches(&record{Text: strings.Repeat("½", MaxText/3) + "end"}), true)
+	wantEqual(t, "after a few hundred ligatures", q.matches(&record{Text: strings.Repeat("\ufdfa", 300) + "end"}), false)
 	wantEqual(t, "after ligatures", q.matches(&record{Text: strings.Repeat("\ufdfa", MaxText/4) + "end"}), false)
 	wantEqual(t, "file name", q.matches(&record{File: File{Name: "END.txt"}}), true)
 }

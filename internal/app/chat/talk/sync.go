@@ -277,26 +277,38 @@ func decodeHistory(text []byte, room string) (records []agedRecord, _ error) {
 
 // mergeAll adds fetched records to their room, and returns those that are new.
 func (c *Chat) mergeAll(w syncTask, records []agedRecord) (gained []*entry) {
-	const maxAge = 100 * 365 * dayLength / 1000 // keeps the duration from overflowing
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	room := c.room(w.room)
 	for _, r := range records {
-		age := min(max(0, r.Age), maxAge)
-		now := c.now()
-		written := now.UnixMilli() - age
-		if room.hasExpired(&entry{SortKey: room.sortKey(r.Order, written, now), LocalTime: written}, now) {
-			continue
-		}
-		if e, isNew := c.merge(w.peer, r.record, time.Duration(age)*time.Millisecond); isNew {
-			e.unannounced = true
+		if e := c.mergeFetched(w, r); e != nil {
 			gained = append(gained, e)
 		}
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	if len(gained) > 0 {
 		c.emit(Event{Kind: Merged, Room: w.room})
 	}
 	return gained
+}
+
+// mergeFetched returns the entry of a record if it is new. It locks mu for one record only, because each
+// may cause signatures to be verified.
+func (c *Chat) mergeFetched(w syncTask, r agedRecord) *entry {
+	const maxAge = 100 * 365 * dayLength / 1000 // keeps the duration from overflowing
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	room := c.room(w.room)
+	age := min(max(0, r.Age), maxAge)
+	now := c.now()
+	written := now.UnixMilli() - age
+	if room.hasExpired(&entry{SortKey: room.sortKey(r.Order, written, now), LocalTime: written}, now) {
+		return nil
+	}
+	e, isNew := c.merge(w.peer, r.record, time.Duration(age)*time.Millisecond)
+	if !isNew {
+		return nil
+	}
+	e.unannounced = true
+	return e
 }
 
 // sharedRoom returns a room whose history peers may fetch. The caller must hold mu.

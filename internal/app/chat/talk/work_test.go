@@ -67,3 +67,23 @@ func TestAttachmentsAreFoundUntilTheyAreDropped(t *testing.T) {
 	r.drop(second)
 	wantEqual(t, "indexed files", len(r.byFile), 0)
 }
+
+func TestAFullQuotaIsVerifiedInSteps(t *testing.T) {
+	r := newRoom()
+	ann := keyOf("ann")
+	genuine := longEntry("ann", ann, 0)
+	q := func() *quota { return r.quotas[genuine.quotaKey()] }
+	forged := func(order int) *entry {
+		e := &entry{record: genuine.record, ID: digest{1, byte(order >> 8), byte(order)}, SortKey: int64(order)}
+		e.Text = ""
+		return e
+	}
+	r.add(genuine)
+	for order := 1; order < PerPerson; order++ {
+		r.add(forged(order))
+	}
+	wantEqual(t, "unverified in a full quota", len(q().unverified), PerPerson)
+	r.add(longEntry("ann", ann, PerPerson))
+	wantEqual(t, "verified for one message", PerPerson+1-len(q().unverified), 1+maxVerified)
+	wantEqual(t, "forgeries have made room", r.byID[genuine.ID] == genuine, true)
+}

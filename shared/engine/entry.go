@@ -72,7 +72,7 @@ type Entry struct {
 	seen      []Stamp
 	expiresAt int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
 	counted   uint64          // its contribution to its bucket's digest; 0 if not yet counted
-	place     indexheap.Place // its position in the expiry heap
+	place     indexheap.Place // its position in Map.expiry, or in Map.tombstones if it is deleted
 }
 
 // Deleted reports whether the entry is a tombstone or nil.

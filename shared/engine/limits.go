@@ -3,6 +3,9 @@ package engine
 import (
 	"cmp"
 	"errors"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/internal/indexheap"
 )
 
 // Limits restrict the size of a map. A zero field selects its default.
@@ -82,8 +85,14 @@ func (m *Map) fits(e *Entry, times int) bool {
 	return freeEntries > 0 && e.size() <= freeBytes
 }
 
+// newTombstones returns a heap of entries in the order of sortByStamp.
+func newTombstones() *indexheap.Heap[Entry] {
+	older := func(a, b *Entry) bool { return cmp.Or(a.Stamp.Compare(b.Stamp), strings.Compare(a.Key, b.Key)) < 0 }
+	return indexheap.New(older, func(e *Entry) *indexheap.Place { return &e.place })
+}
+
 // forgetDeleted evicts tombstones of the same kind as e (bound or shared) once there are too many. It
-// keeps the newest shared ones, up to the limit.
+// keeps the newest shared ones.
 func (m *Map) forgetDeleted(e *Entry) {
 	if e.Bound {
 		if o := m.owner(e.Stamp.Writer); len(o.entries) >= m.limits.Bound {
@@ -91,13 +100,9 @@ func (m *Map) forgetDeleted(e *Entry) {
 		}
 		return
 	}
-	// Tolerate 10% more, so that the scan is rare.
-	if m.deleted <= m.limits.Deleted+m.limits.Deleted/10 {
-		return
-	}
-	all := m.entries(neverPause, (*Entry).Deleted)
-	for _, old := range all[:len(all)-max(m.limits.Deleted, 0)] {
-		m.replace(old, nil, notOverruled)
+	// Releases up to 0.4.0 keep up to 10% more than the limit. With fewer, the digests would never match theirs.
+	if m.deleted > m.limits.Deleted+m.limits.Deleted/10 {
+		m.replace(m.tombstones.First(), nil, notOverruled)
 	}
 }
 

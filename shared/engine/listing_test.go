@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -83,5 +84,23 @@ func TestMakingRoomVisitsOnlyBoundTombstones(t *testing.T) {
 	m.Set(listingTime, "k1", nil, 0, true)
 	if deleted := m.owners[m.id].deleted; len(deleted) != 1 || deleted["k0"] == nil {
 		t.Errorf("the tombstones are %v, want k0", deleted)
+	}
+}
+
+func TestADeletionEvictsOnlyTheOldestTombstone(t *testing.T) {
+	const kept = 110
+	m := NewMap(zre.ID{1}, Limits{Deleted: 100})
+	m.Set(listingTime, "expiring", nil, time.Hour, false)
+	for i := range 3 * kept {
+		key := fmt.Sprint("k", i)
+		for range 2 { // The second write replaces a tombstone.
+			m.Set(listingTime, key, nil, time.Minute, false)
+			m.Delete(listingTime, key)
+		}
+		want := min(i+1, kept)
+		hasOldest := m.items[fmt.Sprint("k", i+1-want)] != nil
+		if m.deleted != want || m.tombstones.Len() != want || !hasOldest || m.expiry.Len() != 1 {
+			t.Fatalf("after %s: %d tombstones, %d queued, %d expiring; want the newest %d", key, m.deleted, m.tombstones.Len(), m.expiry.Len(), want)
+		}
 	}
 }

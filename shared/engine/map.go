@@ -25,6 +25,8 @@ type Map struct {
 	owners  map[zre.ID]*owner
 	expiry  *indexheap.Heap[Entry]
 
+	tombstones *indexheap.Heap[Entry] // the shared ones, oldest first
+
 	count, deleted int
 	bytes          int64
 	boundBytes     int64 // of all owners
@@ -82,6 +84,8 @@ func NewMap(id zre.ID, limits Limits) *Map {
 		offset: uint64(binary.BigEndian.Uint16(sum[:])),
 		owners: map[zre.ID]*owner{},
 		expiry: newExpiries(),
+
+		tombstones: newTombstones(),
 	}
 }
 
@@ -274,13 +278,16 @@ func (m *Map) place(it *item, e *Entry) {
 	}
 	if e.deleted {
 		m.deleted++
+		m.tombstones.Put(e)
 	} else {
 		m.count++
 	}
 }
 
 func (m *Map) release(it *item, e *Entry) {
-	m.expiry.Remove(e)
+	if !e.deleted {
+		m.expiry.Remove(e)
+	}
 	if e.Bound {
 		o := m.owner(e.Stamp.Writer)
 		delete(o.entries, e.Key)
@@ -294,6 +301,7 @@ func (m *Map) release(it *item, e *Entry) {
 	m.bytes -= e.size()
 	if e.deleted {
 		m.deleted--
+		m.tombstones.Remove(e)
 	} else {
 		m.count--
 	}

@@ -94,9 +94,10 @@ func writeIn(t *testing.T, srcDir, name string, data []byte) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(path, data, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	// Written in place, the file could be published while it is still empty.
+	complete := filepath.Join(t.TempDir(), "file")
+	check(t, os.WriteFile(complete, data, 0o644))
+	check(t, os.Rename(complete, path))
 }
 
 func TestOurClientGetsTheFilesOfAServerInC(t *testing.T) {

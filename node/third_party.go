@@ -15,8 +15,8 @@ import (
 // The peer also cannot report that it reads slowly, and one PING would wait behind everything in the
 // socket buffers. Bursts are therefore interspersed with PINGs, whose answers show its progress.
 
-// pingSpacing is the largest number of whispers and shouts between two PINGs to a third-party peer. With
-// the default SlowPeer, the peer may then take 39 ms for each message, however many are waiting.
+// pingSpacing is the largest number of whispers and shouts between two PINGs to a third-party peer. A lower
+// number would not help: libzmq wakes a blocked node only when hundreds of its events have been received.
 const pingSpacing = 256
 
 // msgsBeforePing returns how many more whispers and shouts p may be sent before a PING, up to most.

@@ -81,6 +81,21 @@ func TestAnnouncedModesAreLimited(t *testing.T) {
 	})
 }
 
+func TestAChangeOfModeAloneIsLimited(t *testing.T) {
+	withUmask(t, 0o027)
+	dir := t.TempDir()
+	s := open(t, preserving(dir))
+	for name, modes := range map[string]string{"all": "7777", "none": "0"} {
+		deliverAs(t, s, "ann", name, "640")
+		changed := announced(name, nil)
+		changed.Modes = modes
+		if err := s.setModes(filemodes.WithOwner(t.Context(), "ann"), changed); err != nil {
+			t.Fatal(err)
+		}
+	}
+	testfiles.WantModes(t, dir, map[string]string{"all": "-rwxr-x---", "none": "-rw-------"})
+}
+
 func TestOnlyItsOwnerMakesADirectoryMoreAccessible(t *testing.T) {
 	withUmask(t, 0o022)
 	dir := t.TempDir()

@@ -140,9 +140,9 @@ func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
 		case filemq.Disconnected, filemq.Refused:
 			why = ev.Reason
 		case filemq.Progress, filemq.Failed:
-			unfinished[ev.Path] = true
+			unfinished.Add(ev.Path)
 		case filemq.Delivered, filemq.Deleted:
-			delete(unfinished, ev.Path)
+			unfinished.Remove(ev.Path)
 		}
 		return out.file(ev)
 	})

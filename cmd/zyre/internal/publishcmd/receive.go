@@ -51,8 +51,8 @@ file. If COMMAND is interrupted, for example by a reboot, it runs again when
 zyre receive next starts. ZYRE_ATTEMPT numbers these attempts, starting at 1.
 
 On Ctrl-C or SIGTERM, zyre waits for a running COMMAND to finish. With --count,
-zyre exits with code 1 if COMMAND failed. With --for, it does so if a file is
-incomplete, or still waiting for COMMAND, when the time is over.`
+zyre exits with code 1 if COMMAND failed. With --for, it does so if a file has
+failed, is incomplete, or is still waiting for COMMAND when the time is over.`
 
 // NewReceive returns the command "receive".
 func NewReceive() *cobra.Command {

@@ -61,7 +61,7 @@ func (r *Reporter) isLastLinePending(searching bool) bool {
 }
 
 // markQueued implements hooks.Reporter.MarkQueued.
-func (r *Reporter) markQueued() (remaining func() int64) {
+func (r *Reporter) markQueued() (remaining func() (bytes int64, isLost bool)) {
 	type mark struct {
 		sender *recordSender
 		conn   *link.Conn
@@ -71,22 +71,28 @@ func (r *Reporter) markQueued() (remaining func() int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, o := range r.senders {
-		if conn := o.conn.Load(); conn != nil {
+		if conn := o.conn.Load(); conn != nil && o.subscribed.Load() {
 			_, arrived := conn.Moved()
 			inSocket := conn.Unconfirmed()
 			_, queued := conn.Queued()
 			marks = append(marks, mark{o, conn, arrived + int64(inSocket+queued)})
 		}
 	}
-	return func() (bytes int64) {
+	hasArrived := false // at one collector at least
+	return func() (bytes int64, isLost bool) {
 		for _, m := range marks {
 			// A write in progress is counted twice in the mark, so an idle connection may never reach it.
 			_, queued := m.conn.Queued()
 			isIdle := queued == 0 && m.conn.Unconfirmed() == 0
-			if _, arrived := m.conn.Moved(); !isIdle && m.sender.conn.Load() == m.conn {
-				bytes += max(m.end-arrived, 0)
+			_, arrived := m.conn.Moved()
+			switch {
+			case m.sender.conn.Load() != m.conn: // Closing empties the queues, so they prove nothing.
+			case isIdle || arrived >= m.end:
+				hasArrived = true
+			default:
+				bytes += m.end - arrived
 			}
 		}
-		return bytes
+		return bytes, bytes == 0 && !hasArrived
 	}
 }

@@ -28,11 +28,12 @@ const (
 var ErrNoCollector = errors.New("no collector was found")
 
 // Flush waits until at least one collector is connected, and the reporter's records have reached the
-// host of every connected collector. wait is how long a collector may take to appear.
+// host of every connected collector. wait is how long a collector may take to appear, or to be replaced
+// if the last one disconnects first.
 func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait time.Duration) error {
 	lastProgress := time.Now()
 	var sent uint64
-	var remaining func() int64 // nil until all records are queued
+	var remaining func() (int64, bool) // nil until all records are queued
 	var left int64
 	for pause := firstPoll; ; pause = min(2*pause, maxPoll) {
 		stats := reporter.Stats()
@@ -42,13 +43,17 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 		}
 		if remaining == nil && stats.Connected > 0 && stats.Behind == 0 {
 			remaining = hooks.Of(reporter).MarkQueued()
+			pause = firstPoll // A collector may exit as soon as it has the records.
 		}
 		if remaining != nil {
-			before := left
-			if left = remaining(); left == 0 {
+			bytes, isLost := remaining()
+			if isLost {
+				remaining = nil // The reporter sends its buffer again to the next collector.
+			} else if bytes == 0 {
 				return nil
 			}
-			if left != before {
+			if bytes != left {
+				left = bytes
 				lastProgress = time.Now()
 			}
 		}

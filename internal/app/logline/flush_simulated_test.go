@@ -152,3 +152,25 @@ func TestFlushWaitsForASlowCollectorButNotForAStuckOne(t *testing.T) {
 		})
 	}
 }
+
+func TestFlushNeedsAnotherCollectorIfOneClosesWithLinesQueued(t *testing.T) {
+	for _, other := range []string{"none", "present", "restarted"} {
+		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+			sink := lan.Host("collector", runCollector)
+			if other == "present" {
+				lan.Host("other", runCollector)
+			}
+			writer, result := addWriter(t.Context(), lan, 200, 10*time.Second)
+			lan.SetLink(writer, sink, zyretest.Link{Rate: 20_000})
+			time.Sleep(7 * time.Second)
+			sink.Kill()
+			if other == "restarted" {
+				time.Sleep(2 * time.Second)
+				sink.Start()
+			}
+			if got := <-result; (got.err != nil) != (other == "none") {
+				t.Errorf("other collector %s: got %+v", other, got)
+			}
+		})
+	}
+}

@@ -3,6 +3,7 @@ package logcmd
 import (
 	"context"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -84,6 +85,7 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 		names[node.ID] = node.Name
 	}
 	timeline, end := story.New(), int64(0)
+	hasEnter := false
 	f.Oldest = true
 	f.Limit = 0
 	for e, err := range store.All(ctx, s, f) {
@@ -94,12 +96,14 @@ func foldLog(ctx context.Context, s store.Store, f store.Filter, limit int, firs
 			if c.Text == "" && c.Event != zrelog.Text {
 				c.Text = names[c.Peer] // the filter may exclude every record that names it
 			}
+			hasEnter = hasEnter || c.Event == zrelog.Enter
 			timeline.Add(&c)
 			end = max(end, c.At)
 		}
 	}
 	timeline.Settle(end + int64(2*time.Second))
-	rows := timeline.Rows()
+	// A Story infers a connection from any record of a new node, but the filter has not asked for it.
+	rows := slices.DeleteFunc(slices.Clone(timeline.Rows()), func(r *story.Row) bool { return r.Kind == story.Came && !hasEnter })
 	if n := len(rows) - limit; n > 0 && first {
 		rows = rows[:limit]
 	} else if n > 0 {

@@ -100,3 +100,23 @@ func TestFoldNamesNodesWhoseEnterIsFilteredOut(t *testing.T) {
 		}
 	}
 }
+
+func TestFoldAddsNoEventsToFilteredLines(t *testing.T) {
+	s, err := sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "log.db"), sqlite.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for i, text := range []string{"pump failed", "valve stuck"} {
+		at := time.Date(2026, 3, 1, 12+i, 0, 0, 0, time.Local).UnixNano()
+		r := zrelog.Record{Time: at, Received: at, Node: zre.ID{1}, Name: "gw", Run: 1, Level: zrelog.Error, Event: zrelog.Text, Text: text}
+		if err := s.Append(t.Context(), []zrelog.Record{r}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const want = "-- 2026-03-01 --\n12:00:00 gw: pump failed\n13:00:00 gw: valve stuck\n"
+	var out strings.Builder
+	if err := foldLog(t.Context(), s, store.Filter{Level: zrelog.Error}, 100, false, &out); err != nil || out.String() != want {
+		t.Errorf("got %q, %v; want %q", out.String(), err, want)
+	}
+}

@@ -213,7 +213,11 @@ func (t *Mirror) openSource(dst *trackedCopy) (*dirstore.Store, error) {
 	cfg := dirstore.Config{Dir: t.Source, AllNames: true, Snapshot: snapshotInterval, ReadOnly: t.ReadOnly, Logger: dst.log}
 	hooks.Of(&cfg).AnnouncesModes = true
 	hooks.Of(&cfg).OnDir = dst.mirrorDir
-	return dirstore.Open(cfg)
+	store, err := dirstore.Open(cfg)
+	if errors.Is(err, filemq.ErrBusy) {
+		return nil, fmt.Errorf("%w; pass --read-only to copy it anyway", err)
+	}
+	return store, err
 }
 
 // allowOnly admits only the holder of keys, which is this process.

@@ -94,3 +94,19 @@ func TestChangesAfterTheLimitAreNotAwaited(t *testing.T) {
 		t.Errorf("still pending: %v", pending)
 	}
 }
+
+func TestASourceThatIsInUseCanBeCopiedReadOnly(t *testing.T) {
+	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
+	_, dst := openStalled(t, m)
+	if _, err := m.openSource(dst); err == nil || !strings.Contains(err.Error(), "pass --read-only") {
+		t.Errorf("got %v", err)
+	}
+	m.ReadOnly = true
+	src, err := m.openSource(dst)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := src.Close(); err != nil {
+		t.Error(err)
+	}
+}

@@ -20,8 +20,9 @@ func New() *cobra.Command {
 		Short: "Keep a copy of a directory up to date",
 		Long: `Mirror the directory SRC to DST, which is created if necessary, and then copy
 every change and deletion as it happens, until interrupted. Hidden files are
-included. A file appears in DST only when it is complete and verified. A file
-that changes constantly, such as a log, is copied in periodic snapshots.
+included. Symbolic links, devices and pipes are skipped with a warning. A file
+appears in DST only when it is complete and verified. A file that changes
+constantly, such as a log, is copied in periodic snapshots.
 
 Empty directories and permission bits are copied too, except for the setuid,
 setgid and sticky bits. You can always read and write your copies. If DST exists,

@@ -31,7 +31,8 @@ unattended devices.
 
 A new file gets the default permissions, and an update keeps those of the file
 that it replaces. With --preserve, files and directories get the publisher's
-permission bits instead, limited by the umask, and empty directories are created.
+permission bits instead, limited by the umask, and empty directories are
+created.
 
 To resume an interrupted transfer, run zyre receive again. If DIR is moved,
 removed or replaced while zyre is running, new files still go to the path DIR.

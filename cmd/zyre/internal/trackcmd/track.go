@@ -25,8 +25,8 @@ appears in DST only when it is complete and verified. A file that changes
 constantly, such as a log, is copied in periodic snapshots.
 
 Empty directories and permission bits are copied too, except for the setuid,
-setgid and sticky bits. You can always read and write your copies. If DST exists,
-it loses the permissions that SRC lacks, but gains none.
+setgid and sticky bits. You can always read and write your copies. If DST
+exists, it loses the permissions that SRC lacks, but gains none.
 
 Other files in DST are left alone. Your own edits in DST are never lost: if you
 modify a copy and its source file then changes, your version is renamed to

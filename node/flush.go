@@ -123,8 +123,9 @@ func (e *Engine) giveUpAt(p *peer, since mono.Time, allowance time.Duration) mon
 	progressAt = progressAt.Min(since.Add(allowance))
 	timeout := p.scaledTimeout(min(e.cfg.SlowPeer, e.cfg.Expired), dialRoundTrips)
 	isTransferring := since < p.mailbox.progressReportedAt && p.mailbox.progressReportedAt <= progressAt
-	if isTransferring {
-		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt it
+	answersInBursts := p.isThirdParty() && p.mailbox.unacked() >= pingSpacing
+	if isTransferring || answersInBursts {
+		timeout = max(timeout, e.cfg.Expired) // an outage or a congested link may interrupt a transfer
 	}
 	return progressAt.Add(timeout)
 }

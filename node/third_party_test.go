@@ -143,3 +143,21 @@ func TestAPingWithinABurstWaitsForRoom(t *testing.T) {
 		e.Step(0, &Wrote{Link: 1, Msgs: queue.msgs, Bytes: queue.bytes}, &Effects{})
 	}
 }
+
+// libzmq lets a node read ahead of its application, and then blocks it for about a thousand messages.
+func TestClosingWaitsUntilExpiredForAThirdPartyWithABacklog(t *testing.T) {
+	e, id := engineWithPeer(t, thirdPartySeed, Limits{}, 1)
+	burst(t, e, id, 3*pingSpacing, withoutFastPath)
+	queue := &e.peers.get(id).mailbox.queue
+	e.Step(0, &Wrote{Link: 1, Msgs: queue.msgs, Bytes: queue.bytes}, &Effects{})
+	e.Step(0, &Read{Link: 2, Msgs: []zre.Msg{{Kind: zre.KindPingOK, Seq: 2}}}, &Effects{})
+	if err := e.Do(0, &StopNode{Flush: true}, &Effects{}); err != nil {
+		t.Fatal(err)
+	}
+	if runUntil(e, mono.Time(DefaultExpired-time.Second)); e.stopping {
+		t.Error("the node has stopped before Expired")
+	}
+	if runUntil(e, mono.Time(DefaultExpired)); !e.stopping {
+		t.Error("the node still waits after Expired")
+	}
+}

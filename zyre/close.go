@@ -43,8 +43,8 @@ type lifecycle struct {
 //
 // Close keeps waiting for a peer while the transfer averages at least 4 kbit/s. If the
 // transfer stalls, Close gives up on that peer after a timeout, which is initially
-// Config.SlowPeer. Once the peer has acknowledged any data during Close, the timeout is
-// Config.Expired instead.
+// Config.SlowPeer. Once the peer has acknowledged any data during Close, or if it runs another
+// implementation and has a backlog of 256 messages or more, the timeout is Config.Expired.
 //
 // The error matches ErrUnconfirmed, and lists the affected peers, if Close gives up on a
 // peer or a peer exits with unacknowledged messages. Peers that exited before Close was

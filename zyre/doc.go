@@ -55,10 +55,10 @@
 // # Delivery
 //
 // A node reports Enter when a peer has connected, and Exit when it is gone. Between the two, messages to
-// that peer arrive once and in order, even across broken connections and short outages. When a session
-// does end, Exit counts the messages that may have been lost. [Node.Flush] and [Node.Close] wait until
-// peers have acknowledged them. All queues are bounded by [Limits], and a slow receiver slows down its
-// senders. [Guarantees] has the exact promises, their limits, and their tests.
+// that peer arrive once and in order. Between go-zyre nodes, a session also survives broken connections
+// and short outages. When a session does end, Exit counts the messages that may have been lost.
+// [Node.Flush] and [Node.Close] wait until peers have acknowledged them. All queues are bounded by [Limits],
+// and a slow receiver slows down its senders. [Guarantees] has the exact promises and their limits.
 //
 // # Discovery
 //

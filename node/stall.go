@@ -94,7 +94,7 @@ func (b *mailbox) shift(late time.Duration) {
 	if b != nil {
 		b.queue.shift(late)
 		shift(late, &b.dialedAt, &b.progressReportedAt, &b.readingReportedAt, &b.outageExtendedAt, &b.ledger.futile.since)
-		shift(late, &b.ackReportedAt, &b.ackAwaitedSince, &b.movingReportedAt, &b.ledger.progressAt)
+		shift(late, &b.ackReportedAt, &b.ackAwaitedSince, &b.movingReportedAt, &b.ledger.progressAt, &b.ledger.outageSeenAt)
 		shift(late, &b.credit.refusedAt, &b.credit.shoutDeadline)
 		if b.latestWindow != nil {
 			shift(late, &b.latestWindow.probedAt)

@@ -7,7 +7,7 @@ var bridgeMutants = []scripted{
 		`e.reportDue = true`, `e.reportDue = false`, "bridge/engine.TestShoutsArriveOnceAfterOverlappingOutages",
 	}, {
 		"bridge-hasty", "a new bridge waits for its predecessor", "bridge/engine/Engine.awaitsOthers",
-		`e.awaitsUnseenSibling(now) || e.awaitsHandover(now)`, `e.awaitsUnseenSibling(now)`, "bridge/internal/calls.TestScripts",
+		`return e.awaitsUnseenSibling(now) || e.awaitsHandover(now)`, `return e.awaitsUnseenSibling(now)`, "bridge/internal/calls.TestScripts",
 	}, {
 		"bridge-short-answer", "an answer with a missing piece fails", "bridge/internal/calls/Call.continues",
 		`offset == c.received`, `offset >= c.received`, "bridge/internal/calls.TestScripts",

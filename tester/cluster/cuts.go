@@ -13,6 +13,9 @@ import (
 // expired is when a silent peer exits: the default of zyre.Config.
 const expired = 30 * time.Second
 
+// surelyExpired is when the last session has ended: a second after the limit in docs/reference/guarantees.md.
+const surelyExpired = expired + 8*time.Second
+
 // cutDurations are outage durations near the critical thresholds: the beacon interval, the evasive
 // and expiry timeouts, and TCP's retransmissions after about 0.2, 0.4, 0.8 … 12.8, 25.6 s.
 var cutDurations = []time.Duration{
@@ -50,7 +53,7 @@ func cutScenarios() []Scenario {
 	all = append(all, linkScenarios()...)
 	return append(all, Scenario{
 		Name: "partition", Takes: 45 * time.Second, play: partition,
-		About: "the network is partitioned for 35 s; each node reports EXIT for exactly the nodes on the other side; all reconnect within 3 s afterwards",
+		About: "the network is partitioned for 38 s; each node reports EXIT for exactly the nodes on the other side; all reconnect within 3 s afterwards",
 	})
 }
 
@@ -83,6 +86,9 @@ func cut(ctx context.Context, s *testbed, d netlab.Direction, length time.Durati
 		if e.by != victim.place.ID && e.peer != victim.place.ID {
 			return fmt.Errorf("%s, although neither was disconnected", s.describe(e))
 		}
+		if length < expired {
+			return fmt.Errorf("%s, although the outage lasted only %v", s.describe(e), length)
+		}
 	}
 	return nil
 }
@@ -97,7 +103,7 @@ func partition(ctx context.Context, s *testbed) error {
 	if err := s.split(ctx, few, many); err != nil {
 		return err
 	}
-	if err := s.pause(ctx, expired+5*time.Second); err != nil {
+	if err := s.pause(ctx, surelyExpired); err != nil {
 		return err
 	}
 	side := map[string]bool{}
@@ -112,7 +118,7 @@ func partition(ctx context.Context, s *testbed) error {
 		across++
 	}
 	if want := 2 * len(few) * len(many); across != want {
-		return fmt.Errorf("%d EXIT events across the partition within %v: expected %d", across, expired+5*time.Second, want)
+		return fmt.Errorf("%d EXIT events across the partition within %v: expected %d", across, surelyExpired, want)
 	}
 	if err := s.lab.MendAll(ctx); err != nil {
 		return err

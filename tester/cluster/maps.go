@@ -16,8 +16,8 @@ func mapScenarios() []Scenario {
 	}
 	return []Scenario{
 		{
-			Name: "map", Takes: 75 * time.Second, play: mapOf(time.Minute, expired+5*time.Second),
-			About: "all nodes write to a shared map for a minute, including a network partition of 35 s; all converge within 10 s after the last write",
+			Name: "map", Takes: 75 * time.Second, play: mapOf(time.Minute, surelyExpired),
+			About: "all nodes write to a shared map for a minute, including a network partition of 38 s; all converge within 10 s after the last write",
 		},
 		{
 			Name: "map-short", Quick: true, Takes: 20 * time.Second, play: mapOf(12*time.Second, 5*time.Second),

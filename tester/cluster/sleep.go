@@ -19,7 +19,7 @@ func sleepScenarios() []Scenario {
 		},
 		{
 			Name: "suspend-long", Takes: 45 * time.Second, play: suspendLong,
-			About: "a host's process is suspended for 35 s; all others report EXIT with reason expired, and reconnect within 3 s after it resumes",
+			About: "a host's process is suspended for 38 s; all others report EXIT with reason expired, and reconnect within 3 s after it resumes",
 		},
 		{
 			Name: "idle", Takes: 2*time.Minute + 5*time.Second, play: idle,
@@ -50,7 +50,7 @@ func suspendShort(ctx context.Context, s *testbed) error {
 }
 
 func suspendLong(ctx context.Context, s *testbed) error {
-	hosts, from, err := suspend(ctx, s, expired+5*time.Second)
+	hosts, from, err := suspend(ctx, s, surelyExpired)
 	if err != nil {
 		return err
 	}

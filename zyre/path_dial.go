@@ -33,7 +33,9 @@ type mailboxDial struct {
 func (n *Node) dialMailbox(ctx context.Context, d *mailboxDial, cfg link.Config) (_ *link.Conn, relay ID, _ error) {
 	if d.Reverse {
 		cfg.Network = n.dialNetwork(d.takeOffered(n.limits.Handshake))
-	} else if d.Guarded || len(d.Relays) > 0 {
+	} else if len(d.Relays) > 0 {
+		return n.repeatRace(ctx, d, cfg)
+	} else if d.Guarded {
 		return n.raceRelays(ctx, d, cfg)
 	}
 	conn, err := n.transport.dial(ctx, d.Endpoints, cfg)
@@ -50,6 +52,47 @@ func (d *mailboxDial) takeOffered(timeout time.Duration) func(context.Context, s
 		}
 		return nc, nil
 	}
+}
+
+// repeatRace calls raceRelays, and again beside it each Limits.Handshake until the first call has failed. A
+// relay that dies after accepting a connection holds up its race for much longer, and the paths that have
+// failed in that race may work by then.
+func (n *Node) repeatRace(ctx context.Context, d *mailboxDial, cfg link.Config) (_ *link.Conn, relay ID, _ error) {
+	type result struct {
+		conn    *link.Conn
+		relay   ID
+		err     error
+		isFirst bool
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := make(chan result)
+	race := func(isFirst bool) {
+		conn, relay, err := n.raceRelays(ctx, d, cfg)
+		results <- result{conn, relay, err, isFirst}
+	}
+	again := time.NewTicker(n.limits.Handshake)
+	defer again.Stop()
+
+	var outcome *result
+	go race(true)
+	for running := 1; running > 0; {
+		select {
+		case <-again.C:
+			running++
+			go race(false)
+		case r := <-results:
+			running--
+			if outcome == nil && (r.err == nil || r.isFirst) {
+				outcome = &r
+				again.Stop()
+				cancel()
+			} else if r.err == nil {
+				r.conn.Close()
+			}
+		}
+	}
+	return outcome.conn, outcome.relay, outcome.err
 }
 
 // raceRelays lets link.Dial race the endpoints and the relays of d. Each relay is a candidate whose

@@ -41,6 +41,13 @@ func TestAGoodbyeWithoutTheLastMessagesIsAGap(t *testing.T) {
 	zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { newTrial(t, lan, seed, false).run() })
 }
 
+// In these seeds, a relay loses power while a redial waits for its answer, and the other relay fails once.
+func TestADeadRelayDoesNotHoldUpOtherPaths(t *testing.T) {
+	for _, seed := range []uint64{191, 413, 541} {
+		zyretest.Simulate(t, seed, func(t *testing.T, lan *zyretest.LAN) { newTrial(t, lan, seed, true).run() })
+	}
+}
+
 func (tr *trial) run() {
 	tr.awaitSessions()
 	for range ledgerRounds {

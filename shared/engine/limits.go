@@ -92,7 +92,7 @@ func newTombstones() *indexheap.Heap[Entry] {
 }
 
 // forgetDeleted evicts tombstones of the same kind as e (bound or shared) once there are too many. It
-// keeps the newest shared ones.
+// keeps the newest shared ones, up to the limit.
 func (m *Map) forgetDeleted(e *Entry) {
 	if e.Bound {
 		if o := m.owner(e.Stamp.Writer); len(o.entries) >= m.limits.Bound {
@@ -100,8 +100,11 @@ func (m *Map) forgetDeleted(e *Entry) {
 		}
 		return
 	}
-	// Releases up to 0.4.0 keep up to 10% more than the limit. With fewer, the digests would never match theirs.
-	if m.deleted > m.limits.Deleted+m.limits.Deleted/10 {
+	// All releases tolerate 10% more, and then evict down to the limit, so that their digests match.
+	if m.deleted <= m.limits.Deleted+m.limits.Deleted/10 {
+		return
+	}
+	for m.deleted > max(m.limits.Deleted, 0) {
 		m.replace(m.tombstones.First(), nil, notOverruled)
 	}
 }

@@ -87,17 +87,21 @@ func TestMakingRoomVisitsOnlyBoundTombstones(t *testing.T) {
 	}
 }
 
-func TestADeletionEvictsOnlyTheOldestTombstone(t *testing.T) {
-	const kept = 110
-	m := NewMap(zre.ID{1}, Limits{Deleted: 100})
+func TestTheOldestTombstonesAreEvicted(t *testing.T) {
+	const limit, tolerated = 100, 110
+	want := 0
+	m := NewMap(zre.ID{1}, Limits{Deleted: limit})
 	m.Set(listingTime, "expiring", nil, time.Hour, false)
-	for i := range 3 * kept {
+	for i := range 3 * limit {
 		key := fmt.Sprint("k", i)
 		for range 2 { // The second write replaces a tombstone.
 			m.Set(listingTime, key, nil, time.Minute, false)
 			m.Delete(listingTime, key)
 		}
-		want := min(i+1, kept)
+		want++
+		if want > tolerated {
+			want = limit
+		}
 		hasOldest := m.items[fmt.Sprint("k", i+1-want)] != nil
 		if m.deleted != want || m.tombstones.Len() != want || !hasOldest || m.expiry.Len() != 1 {
 			t.Fatalf("after %s: %d tombstones, %d queued, %d expiring; want the newest %d", key, m.deleted, m.tombstones.Len(), m.expiry.Len(), want)

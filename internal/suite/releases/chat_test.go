@@ -55,7 +55,7 @@ func TestChatHistoryBetweenReleases(t *testing.T) {
 }
 
 func TestChatDeletionWithARelease(t *testing.T) {
-	eachRelease(t, "chat history", func(m *mesh, old string) {
+	eachReleaseWithout(t, "chat deletion", "chat history", func(m *mesh, old string) {
 		ann := m.join(current, "chat", "--name=ann", "--state=ann", wait)
 		olga := m.join(old, "chat", "--name=olga", "--state=olga", wait)
 		bob := m.keep(current, "chat", "--name=bob", "--state=bob", wait)

@@ -57,7 +57,7 @@ func TestJobOptionsBetweenReleases(t *testing.T) {
 }
 
 func TestReleasedWorkersReturnJUnitReportsButRunNoTeardown(t *testing.T) {
-	eachRelease(t, "job options", func(m *mesh, old string) {
+	eachReleaseWithout(t, "teardown", "job options", func(m *mesh, old string) {
 		check(m.T, os.Mkdir(filepath.Join(m.dir, "src"), 0o700))
 		m.write("src/template", []byte(`<testsuite><testcase name="a"/><testcase name="b"/></testsuite>`))
 		m.join(old, "serve", "test", "--workspace=jobs", "--allow-setup", "--", "sh", "-c", "cp template r.xml; echo copied")

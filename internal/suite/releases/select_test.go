@@ -25,7 +25,7 @@ var releases = []release{
 	{"9dde00a", []string{"call", "map", "post", "lease"}},
 	{"310ecf1", []string{"roster", "chat history", "farm", "roll-out", "same headers"}},
 	{"ad58f38", []string{"topics", "streams", "relay", "records", "job options"}},
-	{"866fb6c", []string{"acknowledgments", "retained values", "leaves"}},
+	{"866fb6c", []string{"acknowledgments", "retained values", "leaves", "teardown", "chat deletion"}},
 }
 
 // firstWith returns the index of the release that added a feature.

@@ -248,11 +248,13 @@ func (p *peer) hintDialCost() int {
 // withoutTaken removes the endpoints that other peers use. A dial there would end their
 // session, and hints may be old. An endpoint that is taken now may be free later.
 func (e *Engine) withoutTaken(now mono.Time, p *peer, eps []zre.Endpoint) []zre.Endpoint {
-	if !p.hintOnly() {
-		return eps
-	}
 	all := len(eps)
-	eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool { return e.endpointTaken(addrOf(ep), p.id) })
+	eps = slices.DeleteFunc(eps, func(ep zre.Endpoint) bool {
+		if p.hintOnly() {
+			return e.endpointTaken(addrOf(ep), p.id)
+		}
+		return e.isThirdPartyInbox(addrOf(ep), p.id)
+	})
 	if len(eps) == 0 && all > 0 {
 		p.dial.nextAt = now.Add(dialBackoffMax)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/zre"
 )
 
 // The inbox of a third-party peer is a libzmq ROUTER. When a second connection arrives with our identity,
@@ -80,6 +81,14 @@ func (e *Engine) thirdPartyReconnected(l *inbound) {
 
 // isThirdParty reports whether p is connected, and runs another implementation.
 func (p *peer) isThirdParty() bool { return p.isConnected() && !p.profile.isGoZyre }
+
+// isThirdPartyInbox reports whether a third-party peer other than id is connected at addr.
+func (e *Engine) isThirdPartyInbox(addr netip.AddrPort, id zre.ID) bool {
+	if !addr.IsValid() || e.ports.free(addr.Port(), id) {
+		return false
+	}
+	return slices.ContainsFunc(e.peers.sorted, func(q *peer) bool { return q.id != id && q.isThirdParty() && q.mailbox.remote == addr })
+}
 
 // mayReachThirdParty reports whether a dial of s may arrive at the inbox of p, a third-party peer.
 func (s *staticEndpoint) mayReachThirdParty(p *peer) bool {

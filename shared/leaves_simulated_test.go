@@ -1,6 +1,8 @@
 package shared
 
 import (
+	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -93,5 +95,76 @@ func TestBoundEntriesDoNotReachOtherLeaves(t *testing.T) {
 		if got := strings.Join(heads, ", "); got != "ZKV1 SET k, ZKV1 READY m, ZKV1 SET last" {
 			s.Errorf("read returns %s", got)
 		}
+	})
+}
+
+// site adds a gateway that dials its peers, and leaves that connect only to that gateway.
+func (s *scene) site(name string, leaves int, peers ...string) (hosts []*servicetest.Host) {
+	s.open(servicetest.AddHostWith(s.lan, name, zyre.Config{BeaconPort: -1, Listen: ":5000", Peers: peers}))
+	for i := range leaves {
+		cfg := zyre.Config{BeaconPort: -1, Leaf: true, Peers: []string{"tcp://" + name + ":5000"}}
+		hosts = append(hosts, servicetest.AddHostWith(s.lan, fmt.Sprint(name, i), cfg))
+	}
+	return hosts
+}
+
+func (s *scene) openAll(hosts []*servicetest.Host) (maps []*Map) {
+	for _, h := range hosts {
+		maps = append(maps, s.open(h))
+	}
+	return maps
+}
+
+func TestWritesThatAreNotShoutedCrossBetweenGatewaysInAMinute(t *testing.T) {
+	simulate(t, func(s *scene) {
+		eastHosts := s.site("east", 6)
+		writer := s.openAll(eastHosts)[0]
+		west := s.openAll(s.site("west", 6, "tcp://east:5000"))
+		const crossing = 62 * time.Second
+
+		large := strings.Repeat("x", 20_000)
+		s.set(writer, "mode", large)
+		time.Sleep(crossing)
+		s.want("mode", large, west...)
+
+		s.lan.Partition(eastHosts[0].Host)
+		time.Sleep(40 * time.Second)
+		s.must(writer.Delete(s.Context(), "mode"))
+		s.lan.Heal()
+		for writer.Members() == 0 {
+			time.Sleep(time.Second)
+		}
+		time.Sleep(crossing)
+		s.want("mode", "", west...)
+	})
+}
+
+func TestStuckGatewaysDoNotBlockTheSyncWithALeaf(t *testing.T) {
+	simulate(t, func(s *scene) {
+		gateway := s.open(s.host("gateway", 0))
+		host := s.leaf("ann")
+		ann := s.open(host)
+		for i := range 3 {
+			// It makes progress for longer than the retry interval, and then fails.
+			stuck := func(ctx context.Context, r *service.Request) ([]byte, error) {
+				for range 15 {
+					if err := r.Send(ctx, []byte("ZKV1 STATE complete\n\n")); err != nil {
+						return nil, err
+					}
+					select {
+					case <-time.After(time.Second):
+					case <-ctx.Done():
+					}
+				}
+				return nil, service.Fail(500, "stuck")
+			}
+			servicetest.Must(s.host(fmt.Sprint("stuck", i), 0).Mesh.Serve(gateway.endpoint("sync"), stuck))
+		}
+		s.lan.Partition(host.Host)
+		time.Sleep(40 * time.Second)
+		s.set(ann, "k", "offline")
+		s.lan.Heal()
+		time.Sleep(90 * time.Second)
+		s.want("k", "offline", gateway)
 	})
 }

@@ -15,12 +15,13 @@ const (
 	periodicSyncInterval = time.Minute      // periodic sync, which brings entries from peers that this member cannot reach
 )
 
-// Schedule decides which member to sync with next, one at a time.
+// Schedule decides which member to sync with next, one at a time. The periodic syncs go to the
+// members in turn, so one that has nothing to offer cannot delay the others by more than its own turn.
 type Schedule struct {
 	rng     *rand.Rand
-	members []zre.ID
+	members []zre.ID // in the order of their periodic syncs
 	ask     []question
-	any     mono.Time // when a random member is asked
+	any     mono.Time // when the next periodic sync is due
 	asking  bool
 }
 
@@ -39,7 +40,8 @@ func (s *Schedule) Joined(now mono.Time, id zre.ID) {
 	if slices.Contains(s.members, id) {
 		return
 	}
-	s.members = append(s.members, id)
+	// The order is random, so that members do not all ask the same one.
+	s.members = slices.Insert(s.members, s.rng.IntN(len(s.members)+1), id)
 	if len(s.members) == 1 {
 		s.any = now.Add(periodicSyncInterval)
 	}
@@ -68,7 +70,8 @@ func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 	if s.asking {
 		return id, false
 	}
-	if i := slices.IndexFunc(s.ask, func(q question) bool { return q.at <= now }); i >= 0 {
+	due := now.Min(s.any) // Retries must not postpone the periodic sync forever.
+	if i := slices.IndexFunc(s.ask, func(q question) bool { return q.at <= due }); i >= 0 {
 		id = s.ask[i].id
 		s.ask = slices.Delete(s.ask, i, i+1)
 		s.asking = true
@@ -79,7 +82,9 @@ func (s *Schedule) Ask(now mono.Time) (id zre.ID, ok bool) {
 	}
 	s.any = now.Add(periodicSyncInterval)
 	s.asking = true
-	return s.members[s.rng.IntN(len(s.members))], true
+	id = s.members[0]
+	s.members = append(s.members[1:], id)
+	return id, true
 }
 
 // Done reports whether the member responded. If it did not, it is asked again later.

@@ -22,48 +22,22 @@ const (
 
 // asking is the state of this member's outgoing sync calls.
 type asking struct {
-	keepers *engine.Schedule // all members, if there are no rules
-	writers *engine.Schedule // the members that may write, but not keep
-	syncs   []*Call          // in progress
-	repeats int              // upper bound of the number of members to ask again
-	pollAt  mono.Time
-	polling bool
+	schedules [classes]*engine.Schedule
+	syncs     []*Call // in progress
+	repeats   int     // upper bound of the number of members to ask again
+	pollAt    mono.Time
+	polling   bool
 
 	recheckAt   mono.Time
 	recheckTime time.Duration
 }
 
 func newAsking(seed uint64) asking {
-	return asking{
-		keepers:     engine.NewSchedule(seed),
-		writers:     engine.NewSchedule(seed + 1),
-		pollAt:      mono.Never,
-		recheckAt:   mono.Never,
-		recheckTime: firstRecheck,
+	a := asking{pollAt: mono.Never, recheckAt: mono.Never, recheckTime: firstRecheck}
+	for class := range a.schedules {
+		a.schedules[class] = engine.NewSchedule(seed + uint64(class))
 	}
-}
-
-func (a *asking) scheduleOf(p *member) *engine.Schedule {
-	if p.rights.Keeps() {
-		return a.keepers
-	}
-	return a.writers
-}
-
-func (a *asking) addToSchedule(now mono.Time, p *member) {
-	if p.maySupply() {
-		a.scheduleOf(p).Joined(now, p.id)
-	}
-}
-
-// unschedule removes a member from the schedules. It also schedules an early sync with a keeper, which
-// may have entries that a crashed writer sent to only some members.
-func (a *asking) unschedule(now mono.Time, p *member) {
-	if p.maySupply() {
-		a.writers.Left(now, p.id)
-		a.keepers.Joined(now, p.id)
-		a.keepers.Left(now, p.id)
-	}
+	return a
 }
 
 // progress tracks the response to a Call.
@@ -134,10 +108,7 @@ func (m *Machine) askRemaining(now mono.Time) {
 // nextInTurn returns the member to ask now, or nil.
 func (m *Machine) nextInTurn(now mono.Time) *member {
 	for {
-		schedule := m.keepers
-		if schedule.Next() > now {
-			schedule = m.writers
-		}
+		schedule := m.dueSchedule(now)
 		id, ok := schedule.Ask(now)
 		if !ok {
 			return m.nextAgain()
@@ -368,8 +339,11 @@ func (m *Machine) nextAsking() mono.Time {
 	if !m.mayAsk() {
 		return mono.Never
 	}
-	if !m.hasFreeTurn() {
-		return m.pollAt.Min(m.recheckAt)
+	next := m.pollAt.Min(m.recheckAt)
+	if m.hasFreeTurn() {
+		for _, s := range m.schedules {
+			next = next.Min(s.Next())
+		}
 	}
-	return m.pollAt.Min(m.recheckAt).Min(m.keepers.Next()).Min(m.writers.Next())
+	return next
 }

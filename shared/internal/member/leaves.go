@@ -92,9 +92,9 @@ func (m *Machine) forward(now mono.Time, from Sender, message []byte, before *en
 	isCurrentWrite := isFresh && bytes.Equal(e.Message(), message)
 	switch {
 	case !m.leaves[from.ID]:
-		// Another gateway has passed on the write of a leaf that we lack. It may lack our leaves too.
+		// Another gateway has shouted or synced the write of a leaf that we lack. It may lack our leaves too.
 		isFromAfar := e.Stamp.Writer != from.ID && m.members[e.Stamp.Writer] == nil
-		if isCurrentWrite && e != before && isFromAfar {
+		if e != before && isFromAfar {
 			m.inviteSoon(now)
 		}
 	case isCurrentWrite && len(e.Value) <= largeValue && m.spendBudget(now, from, e):

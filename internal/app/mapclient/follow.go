@@ -20,6 +20,9 @@ import (
 // each poll, it pauses this many times as long as the poll took.
 const pollShare = 4
 
+// betterInterval is how often a follower looks for a better source than the one that it follows.
+const betterInterval = 2 * time.Second
+
 // A follower emits the content of a map, and then its changes. It follows one member at a time, or all
 // writers if no member has the keep permission.
 type follower struct {
@@ -75,7 +78,7 @@ func (f *follower) step(ctx context.Context) (pause time.Duration, err error) {
 }
 
 // follow emits the records that the snapshot's sources stream, until one of them leaves or goes silent.
-// If the sources are writers, it also returns when another source joins.
+// It also returns when a better source is ready or, if the sources are writers, when another one joins.
 func (f *follower) follow(ctx context.Context, s snapshot) {
 	sources := s.writers
 	if sources == nil {
@@ -103,7 +106,28 @@ func (f *follower) follow(ctx context.Context, s snapshot) {
 			}
 		})
 	}
+	if s.writers == nil && s.from.rank() > 0 {
+		streams.Go(func() {
+			defer cancel()
+			f.awaitBetter(ctx, s.from)
+		})
+	}
 	streams.Wait()
+}
+
+// awaitBetter returns when a source of a better rank than current responds, or when ctx ends. It polls,
+// because no event reports that a member has finished synchronizing.
+func (f *follower) awaitBetter(ctx context.Context, current source) {
+	for lifecycle.Pause(ctx, betterInterval) == nil {
+		for _, p := range f.members() {
+			if p.State != zyre.Ready || p.rank() >= current.rank() {
+				break // The members are sorted.
+			}
+			if _, err := f.readFrom(ctx, p, service.Patience(shortTimeout)); err == nil {
+				return
+			}
+		}
+	}
 }
 
 // combine applies a record to one view and, once all views are ready, emits the resulting change. It

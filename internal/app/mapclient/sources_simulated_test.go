@@ -14,6 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/shared"
+	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -149,5 +150,57 @@ func TestKeepWarnsWithoutPermission(t *testing.T) {
 		if want := keeperNote("s1", "m", false) + "\n" + keeperNote("s1", "m", true) + "\n"; notes.String() != want {
 			t.Errorf("got %q", &notes)
 		}
+	})
+}
+
+func TestAFollowerReturnsFromALeafToTheGateway(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		gateway := servicetest.AddHost(lan, "gateway")
+		member(t, gateway)
+		var leaves []*shared.Map
+		for _, name := range []string{"ann", "bob"} {
+			leaves = append(leaves, member(t, servicetest.AddHostWith(lan, name, zyre.Config{Leaf: true})))
+		}
+		var mu sync.Mutex
+		seen := map[string]bool{}
+		ctx, cancel := context.WithCancel(t.Context())
+		reader := readerOn(servicetest.AddHost(lan, "reader"))
+		var wait sync.WaitGroup
+		defer wait.Wait()
+		defer cancel()
+		wait.Go(func() {
+			reader.Follow(ctx, func(rec Record) error {
+				mu.Lock()
+				defer mu.Unlock()
+				if !rec.Ready {
+					seen[rec.Key] = !rec.Deleted
+				}
+				return nil
+			})
+		})
+		// Each leaf has only its own bound entry, so their number shows which member is followed.
+		leaves[0].Set(ctx, "ann", []byte("here"), shared.Bound())
+		leaves[1].Set(ctx, "bob", []byte("here"), shared.Bound())
+		wantBoth := func(when string, want bool) {
+			t.Helper()
+			time.Sleep(15 * time.Second)
+			mu.Lock()
+			defer mu.Unlock()
+			hasBoth := seen["ann"] && seen["bob"]
+			hasAny := seen["ann"] || seen["bob"]
+			if hasBoth != want || !hasAny {
+				t.Errorf("%s, the follower has %v", when, seen)
+			}
+		}
+		wantBoth("at first", true)
+		lan.Partition(gateway.Host)
+		wantBoth("while the gateway is silent", false)
+		lan.Heal()
+		wantBoth("after the partition", true)
+		gateway.Stop()
+		wantBoth("without the gateway", false)
+		gateway.Start()
+		member(t, gateway)
+		wantBoth("after the restart", true)
 	})
 }

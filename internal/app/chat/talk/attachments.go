@@ -238,15 +238,22 @@ type download struct {
 	isPrefetch bool
 }
 
-// sources returns the online chats that may have an attachment, starting with its sender.
+// sources returns the online chats that may have an attachment, starting with its sender. A room's leaves
+// come last.
 func (c *Chat) sources(m Message) []zyre.ID {
 	ids := []zyre.ID{m.From.Node}
 	if m.Room != Whispers {
+		var leaves []zyre.ID
 		for _, p := range c.node.PeersByGroup(m.Room) {
-			if p.ID != m.From.Node {
+			switch {
+			case p.ID == m.From.Node:
+			case p.Leaf:
+				leaves = append(leaves, p.ID)
+			default:
 				ids = append(ids, p.ID)
 			}
 		}
+		ids = append(ids, leaves...)
 	}
 	if m.Party != nil {
 		for _, other := range m.Party.Others {

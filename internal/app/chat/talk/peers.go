@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -50,6 +51,7 @@ type peer struct {
 	rooms     map[string]bool
 	guests    []guestInfo
 	enteredAt int64 // Unix milliseconds, by the local clock
+	isLeaf    bool
 
 	inCluster, isChat, isPersistent, hasHistory bool
 
@@ -109,6 +111,7 @@ func (c *Chat) entered(ev *zyre.Event) *peer {
 		rooms: map[string]bool{}, fetched: map[string]map[int64]digest{},
 		inCluster: ev.Headers[clusterHeader] == c.cluster, isChat: c.isChat(ev.Headers),
 	}
+	p.isLeaf = ev.Headers[naming.LeafHeader] != ""
 	p.isPersistent = p.isChat && hasFlag(ev.Headers, flagPersistent)
 	p.hasHistory = p.isChat && hasFlag(ev.Headers, flagHistory)
 	p.flags = slices.DeleteFunc([]string{flagDelete, flagParties, flagClones}, func(flag string) bool { return !hasFlag(ev.Headers, flag) })

@@ -97,16 +97,21 @@ func (c *Chat) syncLoop() {
 	}
 }
 
-// queueGossip schedules one sync for each room. The node's ID offsets the rotation, so that chats do not
+// queueGossip schedules the periodic syncs of each room. Leaves have a rotation of their own, so that they
+// do not delay the syncs between their gateways. The node's ID offsets the rotations, so that chats do not
 // all pick the same peer.
 func (c *Chat) queueGossip(turn int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	ids := slices.SortedFunc(maps.Keys(c.peers), zyre.ID.Compare)
 	for _, room := range c.joined {
-		able := slices.DeleteFunc(slices.Clone(ids), func(id zyre.ID) bool { return !c.canSync(syncTask{c.peers[id], room}) })
-		if len(able) > 0 {
-			c.queueSync(c.peers[able[(turn+int(c.node.ID()[0]))%len(able)]], room)
+		for _, wantsLeaf := range []bool{false, true} {
+			able := slices.DeleteFunc(slices.Clone(ids), func(id zyre.ID) bool {
+				return c.peers[id].isLeaf != wantsLeaf || !c.canSync(syncTask{c.peers[id], room})
+			})
+			if len(able) > 0 {
+				c.queueSync(c.peers[able[(turn+int(c.node.ID()[0]))%len(able)]], room)
+			}
 		}
 	}
 }

@@ -79,6 +79,46 @@ func TestHistoryReachesAChatThatIsNotConnectedToTheAuthor(t *testing.T) {
 	})
 }
 
+func TestHistoryCrossesBetweenGatewaysHoweverManyLeavesTheyHave(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		dials := func(gateway string, isLeaf bool) func(*desk) {
+			return func(d *desk) {
+				d.cfg.BeaconPort = -1
+				d.cfg.Listen = ":5000"
+				d.cfg.Leaf = isLeaf
+				d.cfg.Peers = []string{"tcp://" + gateway + ":5000"}
+			}
+		}
+		addDesk(t, lan, "east", dials("west", false))
+		west := addDesk(t, lan, "west", dials("east", false))
+		ann := addDesk(t, lan, "ann", dials("east", true))
+		for i := range 4 {
+			addDesk(t, lan, fmt.Sprint("leaf", i), dials("west", true))
+		}
+		var said []string
+		for i := range 3 {
+			said = append(said, fmt.Sprint(i))
+			ann.say(said[i])
+			time.Sleep(gossipInterval)
+			west.want(FirstRoom, said...)
+		}
+	})
+}
+
+func TestAttachmentsAreFetchedFromLeavesLast(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		ann := addDesk(t, lan, "ann")
+		for i := range 4 {
+			addDesk(t, lan, fmt.Sprint("leaf", i), func(d *desk) { d.cfg.Leaf = true })
+		}
+		gateway := addDesk(t, lan, "gateway")
+		sources := ann.chat.sources(Message{Room: FirstRoom})
+		if len(sources) != 5 || sources[0] != gateway.chat.node.ID() {
+			t.Errorf("the sources are %v, want the gateway and then four leaves", sources)
+		}
+	})
+}
+
 func TestHistoryOnASlowLink(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann")

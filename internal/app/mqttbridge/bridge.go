@@ -137,6 +137,7 @@ func (b *bridge) now() mono.Time { return mono.Time(time.Since(b.epoch)) }
 // update calls the engine, and wakes the goroutines that take messages from it.
 func (b *bridge) update(input func(*engine.Engine)) {
 	b.mu.Lock()
+	b.engine.Running(b.now())
 	input(b.engine)
 	exports, imports := b.engine.Backlog()
 	b.mu.Unlock()

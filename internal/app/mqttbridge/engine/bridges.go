@@ -136,6 +136,9 @@ func (e *Engine) Exited(id, name string) {
 			e.republish()
 		}
 	}
+	if b.sharesBroker && e.freeze.isHolding() {
+		e.freeze.others = append(e.freeze.others, b)
+	}
 }
 
 // observeStatus records the status topic of another bridge.

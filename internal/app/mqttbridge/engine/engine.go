@@ -98,6 +98,7 @@ type Engine struct {
 	imports  queue
 	outbox   outbox
 	retained retained
+	freeze   freeze
 	drops    []*dropCounter
 
 	members     map[string]bool // by ID: the nodes that are on the mesh
@@ -225,7 +226,7 @@ func (e *Engine) isMirrored(topic string) bool { return e.retained.wanted[topic]
 
 // NextImport removes and returns the next message to publish on the mesh.
 func (e *Engine) NextImport() (Message, bool) {
-	if !e.isStarted {
+	if !e.isStarted || e.freeze.isHolding() {
 		return Message{}, false
 	}
 	if len(e.withdrawn) > 0 {

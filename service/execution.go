@@ -43,6 +43,11 @@ func (x *execution) run() ([]byte, *Failure) {
 		x.cancel()
 		return nil, refusal
 	}
+	// After an outage or a freeze, a call can arrive together with its STOP. Its caller has moved on, and a
+	// handler that ignores its context would undo the effect of newer calls.
+	if x.ctx.Err() != nil {
+		return nil, engine.Busy
+	}
 	x.mesh.mu.Unlock()
 	defer x.mesh.mu.Lock()
 	defer x.cancel()

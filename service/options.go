@@ -39,6 +39,8 @@ func (o callOptions) with(opts []CallOption) callOptions {
 // failure waits for it. With [Mesh.Stream], the first chunk decides. This does not happen for a call with
 // [Key] or [To], once a part of the response has arrived, or while any data arrives from the instance.
 //
+// An abandoned attempt may still run after the call has returned, and so after newer calls.
+//
 // If [Mesh.Stream] has already yielded part of the first response, it skips the same number of bytes
 // in the new response. If the skipped bytes differ from those already yielded, the call fails with
 // ErrInDoubt.

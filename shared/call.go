@@ -18,13 +18,14 @@ import (
 
 // Header lines of the calls between members. See docs/protocols/maps.md.
 const (
-	clockLine  = "clock"  // sync: the caller's clock, in Unix milliseconds
+	clockLine  = "clock"  // sync, read: the caller's clock, in Unix milliseconds
 	putLine    = "put"    // sync: the caller serves the endpoint put
 	stateLine  = "state"  // sync: the caller understands STATE
 	fileLine   = "file"   // sync: the caller has a file
 	rulesLine  = "rules"  // sync: the caller has a roster
 	saveLine   = "save"   // put: respond only once the entries are flushed to disk
 	exactLine  = "exact"  // read: the request is an exact key, not a prefix
+	writeLine  = "write"  // read: the key that the caller is about to write
 	followLine = "follow" // read: keep streaming changes
 )
 

@@ -19,10 +19,11 @@
 //
 // [Open] returns once the map has synchronized with the other members. Maps are eventually
 // consistent: connected members converge, even after a network partition, and the last write to each
-// key wins. Clocks need not be synchronized. A write always wins over the values that its writer had
-// seen, and a wrong clock on another member cannot make an entry expire early. A member that wrote
-// with a clock that was behind repeats its write when it finds an older value with a later timestamp.
-// Watchers see that as a change to the same value.
+// key wins. A write always wins over the values that its writer had seen. Otherwise, the two writers'
+// own clocks decide, so a wrong clock can reorder only the writes of keys that its host writes. It
+// cannot make an entry expire early on other members. A member repeats its write when it finds an
+// older value with a later timestamp, such as its own from before a reboot. Watchers see that as a
+// change to the same value. docs/guide/shared.md describes the effects of wrong clocks.
 //
 // Each member measures an entry's time to live (TTL) from the moment it receives the entry.
 // However, if a persistent replica restarts with a wrong clock, its stored entries may expire too
@@ -37,8 +38,8 @@
 //
 // A member with the "keep" permission is called a keeper. Without a keeper, "zyre map get", "set"
 // and "del" fail unless a member that may write the key is online. "zyre map ls" and "watch" wait
-// 2 s for a keeper, and then merge the writers' copies. Keepers also supply the map's time. Without
-// one, each writer uses its own clock.
+// 2 s for a keeper, and then merge the writers' copies. Keepers also supply the time in
+// Entry.Time. Without one, each writer uses its own clock.
 //
 // A member with only the "write" permission cannot change keys outside its permission, but a
 // malicious one can still:

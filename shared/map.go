@@ -149,7 +149,7 @@ func public(e *engine.Entry) *Entry {
 	if e == nil {
 		return nil
 	}
-	return &Entry{Value: e.Value, By: e.Stamp.Writer, Time: time.UnixMilli(e.Stamp.Millis())}
+	return &Entry{Value: e.Value, By: e.Stamp.Writer, Time: time.UnixMilli(e.Millis())}
 }
 
 // All iterates over the entries whose keys begin with prefix, in key order. It is not a snapshot: each

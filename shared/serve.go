@@ -195,12 +195,29 @@ func (sm *Map) serveRead(ctx context.Context, r *service.Request) error {
 		}
 		if ready {
 			release()
-			pieces = append(pieces, wire.AppendBody(wire.AppendFirst(nil, engine.Magic, "READY", sm.name), nil))
+			pieces = append(pieces, sm.readyFor(r))
 		}
 		if err := r.Send(ctx, pieces...); err != nil || ready && !follows {
 			return err
 		}
 	}
+}
+
+// readyFor returns the READY message of a read call. If the caller is about to write, it reserves a stamp.
+func (sm *Map) readyFor(r *service.Request) []byte {
+	ready := wire.AppendFirst(nil, engine.Magic, "READY", sm.name)
+	if key := r.Line(writeLine); key != "" {
+		caller := callerOf(r)
+		clock, _ := wire.Number(r.Line(clockLine))
+		sm.input(func(now mono.Time) {
+			sm.readWall(now)
+			if stamp, millis, ok := sm.machine.Reserve(now, caller, key, clock); ok {
+				ready = wire.AppendLine(ready, "stamp", stamp.String())
+				ready = wire.AppendNumber(ready, "time", millis)
+			}
+		})
+	}
+	return wire.AppendBody(ready, nil)
 }
 
 // startReader starts the watcher of a read call. The caller must call release once it has sent the initial keys.

@@ -10,6 +10,8 @@ import (
 const (
 	// maxAhead is how far a stamp may be ahead of the map's time and still be trusted.
 	maxAhead = 10 * time.Minute
+	// clockTolerance is how far two clocks may differ, and both count as correct.
+	clockTolerance = 10 * time.Second
 	// A clock before the year 1990 has never been set. One after the year 6429 leaves too little
 	// headroom in a stamp.
 	firstMillis = 631_152_000_000
@@ -27,8 +29,7 @@ func (m *Map) Clock(now int64, member zre.ID, says int64) {
 }
 
 // TrustClocks restricts the map's time to the clocks of these members. The local clock is also used
-// while none of them is set. After this call, a received stamp no longer raises the stamps of other
-// keys.
+// while none of them is set.
 func (m *Map) TrustClocks(now int64, members []zre.ID) {
 	m.trusted = make(map[zre.ID]bool, len(members))
 	for _, id := range members {
@@ -44,7 +45,7 @@ func (m *Map) votes(now int64) (votes []int64) {
 			votes = append(votes, ahead)
 		}
 	}
-	isUnset := func(ahead int64) bool { return now+ahead < firstMillis || now+ahead > lastMillis }
+	isUnset := func(ahead int64) bool { return !isSet(now + ahead) }
 	votes = slices.DeleteFunc(votes, isUnset)
 	ownCounts := len(votes) == 0 || m.trusted == nil || m.trusted[m.id]
 	if own := m.clocks[m.id]; ownCounts && !isUnset(own) {
@@ -64,7 +65,6 @@ func (m *Map) setTime(now int64) {
 	}
 	slices.Sort(votes)
 	m.ahead = min(max(own, votes[(len(votes)-1)/2]), votes[len(votes)/2])
-	m.dropHighestAhead(now)
 }
 
 // isAhead reports whether a stamp is too far in the future. A member whose time is not set trusts every
@@ -73,37 +73,40 @@ func (m *Map) isAhead(now int64, stampTime uint64) bool {
 	return m.time(now) >= firstMillis && int64(stampTime>>16) > m.time(now)+maxAhead.Milliseconds()
 }
 
-// dropHighestAhead keeps the stamps of a wrong clock from spreading to other keys.
-func (m *Map) dropHighestAhead(now int64) {
-	if m.isAhead(now, m.highest) {
-		m.highest = 0
+// isSet reports whether a reading of a clock is plausible.
+func isSet(clock int64) bool { return clock >= firstMillis && clock <= lastMillis }
+
+// clocksAgree reports whether two readings are within clockTolerance.
+func clocksAgree(a, b int64) bool { return max(a-b, b-a) <= clockTolerance.Milliseconds() }
+
+// writeOffset returns the offset of the clock that dates this member's writes: its own, or the map's
+// time if its own is not set. Other clocks must not count, because even most of them can be wrong.
+func (m *Map) writeOffset(now int64) int64 {
+	if own := m.clocks[m.id]; isSet(now + own) {
+		return own
 	}
+	return m.ahead
 }
 
-// nextStamp returns the stamp for a write that overwrites the entries in over. It is greater than their
-// stamps, regardless of the clocks.
-func (m *Map) nextStamp(now int64, writer zre.ID, over []*Entry) Stamp {
-	m.dropHighestAhead(now)
-	next := max(uint64(max(m.time(now), 0))<<16, m.highest+1)
-	if m.trusted != nil {
-		m.highest = next
+// writeTime returns the time of a write that this member makes now.
+func (m *Map) writeTime(now int64) int64 { return max(now+m.writeOffset(now), 0) }
+
+// nextStamp returns the stamp for a write at the given time that overwrites the entries in over. It is
+// greater than their stamps, regardless of the clocks. The stamps of other keys do not raise it.
+func (m *Map) nextStamp(millis int64, writer zre.ID, over []*Entry) Stamp {
+	if millis != m.lastMillis {
+		m.lastMillis = millis
+		m.counter = 0
 	}
+	next := uint64(millis)<<16 + m.counter
+	m.counter++
 	for _, e := range over {
 		next = max(next, e.Stamp.Time+1)
 	}
 	if writer != m.id {
-		// Two members that write concurrently on behalf of the same peer must not produce the same
-		// stamp.
-		next += m.offset
+		// Two writes on behalf of the same peer must not get the same stamp, even from different members.
+		m.offset++
+		next += uint64(m.offset)
 	}
-	m.observeStamp(now, next)
 	return Stamp{next, writer}
-}
-
-// observeStamp ensures that later stamps are greater than this one, unless it is too far ahead or
-// may come from an untrusted clock.
-func (m *Map) observeStamp(now int64, stampTime uint64) {
-	if m.trusted == nil && !m.isAhead(now, stampTime) {
-		m.highest = max(m.highest, stampTime)
-	}
 }

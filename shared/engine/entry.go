@@ -63,16 +63,18 @@ type Entry struct {
 	Stamp Stamp
 	Bound bool // the entry exists only while its writer is a member
 
-	deleted   bool
-	bucket    uint8
-	renewals  uint8  // how often Reconcile may still repeat the write; 0 unless this member made it
-	hadTime   bool   // the map's time was set when this member made the write
-	writtenAt int64  // when this member made the write, on its own clock
-	message   []byte // the encoded entry; Value is its suffix
-	seen      []Stamp
-	expiresAt int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
-	counted   uint64          // its contribution to its bucket's digest; 0 if not yet counted
-	place     indexheap.Place // its position in Map.expiry, or in Map.tombstones if it is deleted
+	deleted       bool
+	bucket        uint8
+	renewals      uint8  // how often Reconcile may still repeat the write; 0 unless this member made it
+	hasOtherClock bool   // time is from the clock of a caller, which differs from this member's
+	writtenAt     int64  // when this member made the write, on its monotonic clock
+	time          int64  // when the write was made, by its writer's clock; the stamp may have been raised above it
+	mapTime       int64  // the same moment by the map's time; it does not affect the order
+	message       []byte // the encoded entry; Value is its suffix
+	seen          []Stamp
+	expiresAt     int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
+	counted       uint64          // its contribution to its bucket's digest; 0 if not yet counted
+	place         indexheap.Place // its position in Map.expiry, or in Map.tombstones if it is deleted
 }
 
 // Deleted reports whether the entry is a tombstone or nil.
@@ -80,6 +82,9 @@ func (e *Entry) Deleted() bool { return e == nil || e.deleted }
 
 // Message returns the wire encoding of the entry. It must not be modified.
 func (e *Entry) Message() []byte { return e.message }
+
+// Millis returns when the entry was written according to the members' clocks, in Unix milliseconds.
+func (e *Entry) Millis() int64 { return e.mapTime }
 
 // Ends returns when the entry's TTL expires, on the clock of the member that holds it. ok is false if
 // it has no TTL.
@@ -120,6 +125,8 @@ func parse(data []byte) (*Entry, error) {
 	}
 	var ttl int64
 	stamped := false
+	hasTime := false
+	hasMapTime := false
 	for line := range bytes.Lines(m.Lines()) {
 		name, value, _ := bytes.Cut(line[:len(line)-1], []byte(": "))
 		switch string(name) {
@@ -127,6 +134,10 @@ func parse(data []byte) (*Entry, error) {
 			e.Stamp, stamped = parseStamp(value)
 		case "ttl":
 			ttl, _ = wire.Number(string(value))
+		case "time":
+			e.time, hasTime = wire.Number(string(value))
+		case "map-time":
+			e.mapTime, hasMapTime = wire.Number(string(value))
 		case "bound":
 			e.Bound = string(value) == "yes"
 		case "seen":
@@ -135,6 +146,12 @@ func parse(data []byte) (*Entry, error) {
 	}
 	if !stamped {
 		return nil, errStamp
+	}
+	if !hasTime || e.time > e.Stamp.Millis() {
+		e.time = e.Stamp.Millis()
+	}
+	if !hasMapTime || e.mapTime > lastMillis {
+		e.mapTime = e.Stamp.Millis()
 	}
 	if ttl > 0 && ttl <= maxTTL.Milliseconds() {
 		e.expiresAt = e.Stamp.Millis() + ttl
@@ -167,7 +184,12 @@ func parseSeen(text []byte) (all []Stamp) {
 
 // newEntry creates a local write that overwrites the entries in over.
 func newEntry(u update, stamp Stamp, over []*Entry) *Entry {
-	e := &Entry{Stamp: stamp, Key: u.key, Bound: u.bound, deleted: u.deleted, seen: seenBy(stamp.Writer, over)}
+	// A member need not list its own writes. Those of a caller may have been performed by another member.
+	var omitted zre.ID
+	if !u.proxied {
+		omitted = stamp.Writer
+	}
+	e := &Entry{Stamp: stamp, Key: u.key, Bound: u.bound, deleted: u.deleted, time: u.time, seen: seenBy(omitted, over)}
 	verb := "SET"
 	if u.deleted {
 		verb = "DEL"
@@ -175,6 +197,14 @@ func newEntry(u update, stamp Stamp, over []*Entry) *Entry {
 	b := make([]byte, 0, headSize+len(u.key)+len(e.seen)*(stampSize+1)+len(u.value))
 	b = wire.AppendFirst(b, Magic, verb, u.key)
 	b = append(stamp.append(append(b, "stamp: "...)), '\n')
+	if u.time != stamp.Millis() {
+		b = wire.AppendNumber(b, "time", u.time)
+	}
+	e.mapTime = stamp.Millis()
+	if !clocksAgree(u.mapTime, e.mapTime) {
+		e.mapTime = max(u.mapTime, 0)
+		b = wire.AppendNumber(b, "map-time", e.mapTime)
+	}
 	if u.ttl > 0 {
 		ms := max(1, u.ttl.Milliseconds())
 		b = wire.AppendNumber(b, "ttl", ms)

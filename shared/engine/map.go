@@ -17,13 +17,15 @@ type Map struct {
 	id      zre.ID
 	limits  Limits
 	items   map[string]*item
-	highest uint64           // Time of the greatest stamp written or received, unless that is far ahead
 	clocks  map[zre.ID]int64 // milliseconds by which each member's clock is ahead of ours
 	trusted map[zre.ID]bool  // the members whose clocks are trusted; nil means all
 	ahead   int64            // milliseconds by which the map's time is ahead of our clock
-	offset  uint64           // added to the stamps of writes on behalf of other peers
+	offset  uint16           // added to the stamps of writes on behalf of other peers
 	owners  map[zre.ID]*owner
 	expiry  *indexheap.Heap[Entry]
+
+	lastMillis int64  // the time of the last stamp that this member made
+	counter    uint64 // how many it has made for that time
 
 	tombstones *indexheap.Heap[Entry] // the shared ones, oldest first
 
@@ -81,7 +83,7 @@ func NewMap(id zre.ID, limits Limits) *Map {
 		limits: limits.withDefaults(),
 		items:  map[string]*item{},
 		clocks: map[zre.ID]int64{},
-		offset: uint64(binary.BigEndian.Uint16(sum[:])),
+		offset: binary.BigEndian.Uint16(sum[:]),
 		owners: map[zre.ID]*owner{},
 		expiry: newExpiries(),
 

@@ -116,7 +116,6 @@ func (w *world) write(m *member) {
 	if it := m.items[key]; it != nil {
 		before = it.shared
 	}
-	highest := m.highest
 	var err error
 	switch w.rng.IntN(6) {
 	case 0:
@@ -136,8 +135,8 @@ func (w *world) write(m *member) {
 	if it == nil || it.shared == before {
 		return
 	}
-	if it.shared.Stamp.Time <= highest {
-		w.t.Fatalf("member %d had seen %016x, and writes %v", m.n, highest, it.shared.Stamp)
+	if before != nil && it.shared.Stamp.Compare(before.Stamp) <= 0 {
+		w.t.Fatalf("member %d had seen %v, and writes %v", m.n, before.Stamp, it.shared.Stamp)
 	}
 	if before != nil {
 		on := w.built[it.shared.Stamp]

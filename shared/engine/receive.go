@@ -98,7 +98,6 @@ func (m *Map) merge(now int64, from zre.ID, e *Entry, left int64) error {
 
 // take replaces held, which may be nil, with the newer entry e.
 func (m *Map) take(now int64, held, e *Entry, left int64) {
-	m.observeStamp(now, e.Stamp.Time)
 	if e.expiresAt > 0 {
 		e.expireAfter(now, min(left, e.ttl()))
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -11,90 +12,105 @@ const (
 	// maxRenewals limits how often one write gets a new stamp, so that two members whose clocks
 	// contradict each other stop overruling each other.
 	maxRenewals = 8
-	// clockTolerance is how far a stamp may be ahead of a clock, and still be dated by it.
-	clockTolerance = 10 * time.Second
+	// justWritten is the remaining TTL of an entry that arrives in a shout.
+	justWritten = time.Duration(math.MaxInt64)
 )
 
-// Reconcile is like Take for an entry in a sync response. If the entry would overrule a write of this
-// member that was made later, but with a clock that was behind, it repeats that write with a greater
-// stamp. Call Shouts afterwards.
+// Reconcile is like Take, but if the entry would overrule a later write of this member, it repeats that
+// write with a greater stamp. For an entry that was just written, left is the maximum duration. Call
+// Shouts afterwards.
 func (m *Map) Reconcile(now int64, from zre.ID, data []byte, left time.Duration) error {
 	e, err := parse(data)
 	if err != nil {
 		return err
 	}
-	if it := m.items[e.Key]; it != nil && e.Stamp.Millis() < lastMillis {
-		if own := it.boundTo(m.id); !own.Deleted() && m.isLater(now, own, from, e) {
-			m.renew(now, own, e)
+	it := m.items[e.Key]
+	if held := it.held(e); it != nil && (held == nil || held.Stamp.Compare(e.Stamp) < 0) {
+		defend := func(own *Entry) {
+			if own.mayOverrule(e) && m.isLater(now, own, e, from, left == justWritten) {
+				m.renew(now, own, e)
+			}
 		}
-		if !e.Bound && m.isLater(now, it.shared, from, e) {
-			m.renew(now, it.shared, e)
+		if own := it.boundTo(m.id); !own.Deleted() {
+			defend(own)
+		}
+		if !e.Bound {
+			defend(it.shared)
 		}
 	}
 	return m.mergeHeld(now, from, e, left)
 }
 
-// isLater reports whether this member gave own a smaller stamp than that of e, although own
-// was written after e. own may be nil.
-func (m *Map) isLater(now int64, own *Entry, holder zre.ID, e *Entry) bool {
-	if own == nil || own.renewals == 0 || own.Stamp.Compare(e.Stamp) >= 0 {
+// mayOverrule reports whether e, which may be nil, can still be renewed, and needs that to win over other.
+func (e *Entry) mayOverrule(other *Entry) bool {
+	return e != nil && e.renewals > 0 && e.Stamp.Compare(other.Stamp) < 0 && other.Stamp.Millis() < lastMillis
+}
+
+// mayHaveSeen reports whether the writer of e knew of other, as far as e shows it.
+func (e *Entry) mayHaveSeen(other *Entry) bool {
+	covers := func(s Stamp) bool { return s.Writer == other.Stamp.Writer && s.Time >= other.Stamp.Time }
+	// The list may omit its own writer, and the oldest stamps. That only matters if the clocks claim the
+	// opposite order.
+	isCutOff := len(e.seen) == maxSeen && other.Stamp.Compare(e.seen[maxSeen-1]) < 0
+	mayBeOmitted := isCutOff || e.Stamp.Writer == other.Stamp.Writer
+	return slices.ContainsFunc(e.seen, covers) || (mayBeOmitted && other.time > e.time)
+}
+
+// isLater reports whether own, a write that this member has performed, was made after e. It consults
+// the clock of e's holder only if the clocks of the two writers cannot both be correct.
+func (m *Map) isLater(now int64, own, e *Entry, holder zre.ID, isFresh bool) bool {
+	switch {
+	case own.Stamp.Writer == m.id && e.Stamp.Writer == m.id:
+		return true // This member does not know e, so it wrote e before it restarted.
+	case e.mayHaveSeen(own):
 		return false
+	case m.timeOf(now, own) > e.time:
+		return true
 	}
-	mayHaveSeen := len(e.seen) == maxSeen || slices.Contains(e.seen, own.Stamp)
+	hasReached := func(offset int64) bool { return now+offset+clockTolerance.Milliseconds() >= e.time }
 	_, isMember := m.clocks[e.Stamp.Writer]
-	isPresent := isMember && e.Stamp.Writer != m.id
-	// Current members share the map's time, so one wrong clock must not reorder their writes.
-	if mayHaveSeen || (isPresent && own.hadTime) {
+	// A writer that this member cannot reach shows that it is running by answering a renewal with its own.
+	isAnswer := own.renewals < maxRenewals && e.Stamp.Millis() <= own.Stamp.Millis()+1
+	isRunning := isMember || isFresh || isAnswer
+	if hasReached(m.writeOffset(now)) || isRunning || own.hasOtherClock {
 		return false
 	}
-	if ahead, ok := m.clockFor(now, holder, e.Stamp); ok {
-		return own.writtenAt+ahead > e.Stamp.Millis()
+	// e is from the future, and its writer seems to have left. It may be this device, before it restarted with
+	// another ID and a clock that is behind.
+	offset, isKnown := m.clocks[holder]
+	if isKnown && hasReached(offset) {
+		return own.writtenAt+offset > e.time
 	}
-	// No clock has reached the stamp, so the clocks have gone back, as in a power cut. A writer that
-	// has left probably wrote before that. A caller may have written again through another member.
-	isSameCaller := e.Stamp.Writer == own.Stamp.Writer && e.Stamp.Writer != m.id
-	return !isPresent && !isSameCaller
+	return e.Stamp.Writer != own.Stamp.Writer // A caller may have written again through another member.
 }
 
-// clockFor returns the offset of the clock that tells the age of a stamp: the holder's if it has
-// reached the stamp, and otherwise the earliest trusted one that has.
-func (m *Map) clockFor(now int64, holder zre.ID, s Stamp) (ahead int64, ok bool) {
-	least := s.Millis() - now - clockTolerance.Milliseconds()
-	if offset, isKnown := m.clocks[holder]; isKnown && offset >= least {
-		return offset, true
+// timeOf returns the time of a write that this member has performed. It follows corrections of the
+// local clock.
+func (m *Map) timeOf(now int64, own *Entry) int64 {
+	if own.hasOtherClock {
+		return own.time
 	}
-	ahead = m.clocks[m.id]
-	ok = ahead >= least
-	for id, offset := range m.clocks { // in any order
-		isTrusted := m.trusted == nil || m.trusted[id]
-		if isTrusted && offset >= least && (!ok || offset < ahead) {
-			ahead = offset
-			ok = true
-		}
-	}
-	return ahead, ok
+	return own.writtenAt + m.writeOffset(now)
 }
 
-// renew replaces own with a copy whose stamp is greater than that of over. The copy does not list
+// renew stores a copy of own whose stamp is greater than that of over. The copy does not list
 // over as seen, so that its writer learns that it was overruled.
 func (m *Map) renew(now int64, own, over *Entry) {
 	u := update{writer: own.Stamp.Writer, key: own.Key, value: own.Value, deleted: own.deleted, bound: own.Bound}
+	u.time = max(m.timeOf(now, own), 0)
+	u.mapTime = m.time(own.writtenAt)
 	ends, hasTTL := own.Ends()
 	if hasTTL {
 		u.ttl = time.Duration(max(ends-now, 1)) * time.Millisecond
 	}
-	stamp := Stamp{Time: max(over.Stamp.Time+1, uint64(max(m.time(own.writtenAt), 0))<<16), Writer: u.writer}
-	if u.writer != m.id {
-		stamp.Time += m.offset // as in nextStamp
-	}
-	e := newEntry(u, stamp, []*Entry{own})
+	u.proxied = u.writer != m.id
+	e := newEntry(u, m.nextStamp(u.time, u.writer, []*Entry{over}), []*Entry{own})
 	e.writtenAt = own.writtenAt
-	e.hadTime = own.hadTime
+	e.hasOtherClock = own.hasOtherClock
 	e.renewals = own.renewals - 1
 	if hasTTL {
 		e.expireAfter(now, e.ttl())
 	}
-	m.observeStamp(now, stamp.Time)
-	m.replace(own, e, notOverruled)
+	m.replace(m.items[e.Key].held(e), e, notOverruled)
 	m.shouts.add(e)
 }

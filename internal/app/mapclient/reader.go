@@ -1,6 +1,7 @@
 package mapclient
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -16,7 +18,10 @@ import (
 	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/app/lookup"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/service/wire"
+	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -40,20 +45,19 @@ var (
 	errNoRead   = errors.New("the map member does not support read requests")
 )
 
-// A Client reads and writes a map without being a member. It needs neither a correct clock nor the
-// other entries, and peers do not mistake it for a replica. Set its exported fields before use.
+// A Client reads and writes a map without being a member. It does not need the other entries,
+// and peers do not mistake it for a replica. Set its exported fields before use.
 type Client struct {
 	Mesh   *service.Mesh
 	Name   string
 	Prefix string
 	Exact  bool // Prefix is the whole key
-	// findOnly makes read find a member that offers the read endpoint, without fetching entries.
-	findOnly bool
-	// writes also makes read accept a member of an older release, without fetching entries.
-	writes bool
 	Notes  io.Writer
 
-	hasWaited bool // the wait for a member with the keep permission is over
+	findOnly  bool   // read only finds a member that offers the read endpoint, without fetching entries
+	writes    string // the key that Write is changing; read then also accepts a member of an older release
+	reserved  []byte // the header lines that fix the place of that write in the order
+	hasWaited bool   // the wait for a member with the keep permission is over
 }
 
 // A snapshot is the content of a map at one time.
@@ -114,17 +118,27 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 	}
 }
 
-// Write asks a member to perform a SET or DEL request. Writes are idempotent, so another member
-// gets the request if the first one leaves.
+// Write asks a member to perform a SET or DEL request. Another member gets the request if the first one
+// leaves. All attempts carry the stamp that the first member has reserved, so that one that is executed late
+// does not replace a newer value. Members up to release 0.4.0 neither reserve nor use such a stamp.
 func (r Client) Write(ctx context.Context, request []byte) error {
+	parsed, err := wire.Parse(engine.Magic, request)
+	if err != nil {
+		return err
+	}
 	r.findOnly = true
-	r.writes = true
+	r.writes = parsed.Word(0)
+	if err := engine.CheckKey(r.writes); err != nil {
+		return err
+	}
+	second := bytes.IndexByte(request, '\n') + 1
 	if err := r.CheckWrite(ctx); err != nil {
 		return err
 	}
 	s, err := r.first(ctx)
 	for tries := 1; err == nil; tries++ {
-		_, err = r.Mesh.Call(ctx, r.endpoint("write"), request, service.To(s.from.ID), service.NoWait(), service.Patience(longTimeout))
+		attempt := slices.Concat(request[:second], r.reserved, request[second:])
+		_, err = r.Mesh.Call(ctx, r.endpoint("write"), attempt, service.To(s.from.ID), service.NoWait(), service.Patience(longTimeout))
 		if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code != 404 {
 			return errors.New(console.Escape(failure.Text))
 		}
@@ -164,7 +178,7 @@ func (r *Client) round(ctx context.Context, timeout time.Duration) (snapshot, er
 		return r.gather(ctx, timeout)
 	case old == nil:
 		return snapshot{}, failed
-	case r.writes:
+	case r.writes != "":
 		return snapshot{from: *old}, nil
 	}
 	return r.merge(ctx, timeout)
@@ -178,6 +192,10 @@ func (r *Client) readFrom(ctx context.Context, p source, timeout service.CallOpt
 	if r.findOnly {
 		request = "" // The empty key matches no entry.
 	}
+	if r.writes != "" {
+		clock := virtual.Now(r.Mesh.Node().Network()).UnixMilli()
+		options = append(options, service.Line("write", r.writes), service.Line("clock", strconv.FormatInt(clock, 10)))
+	}
 	if r.Exact || r.findOnly {
 		options = append(options, service.Line("exact", "1"))
 	}
@@ -186,6 +204,9 @@ func (r *Client) readFrom(ctx context.Context, p source, timeout service.CallOpt
 			return nil, err
 		}
 		if rec.Ready {
+			if r.reserved == nil {
+				r.reserved = rec.reserved
+			}
 			return entries, nil
 		}
 		entries[rec.Key] = rec

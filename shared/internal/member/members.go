@@ -166,7 +166,7 @@ func (m *Machine) Receive(now mono.Time, from Sender, message []byte) error {
 	case m.former[from.ID] && isBound(message):
 		// The entry ended when its writer left the map.
 	case m.former[from.ID]:
-		// It was written by a member, whose stamps depend on its estimate of the other clocks.
+		// It was written by a member, whose stamps are accepted whatever its clock says.
 		m.defendOverdue(now, message)
 		m.report(from.ID, m.content.Take(m.steady(now), from.ID, message, justWritten))
 	default:
@@ -223,7 +223,7 @@ func (m *Machine) take(now mono.Time, p *member, message []byte, left time.Durat
 		p.hasBound = true
 	}
 	m.defendOverdue(now, message)
-	if left != justWritten && m.mayRepeat(message) {
+	if m.mayRepeat(message) {
 		return m.wrote(now, m.content.Reconcile(m.steady(now), p.id, message, left))
 	}
 	return m.content.Take(m.steady(now), p.id, message, left)

@@ -42,6 +42,8 @@ type script struct {
 	flushes bool // the disk completes each flush immediately, without output
 	quiet   bool // changes and shouts are not printed
 	out     strings.Builder
+
+	showsStamps bool
 }
 
 var (
@@ -85,6 +87,8 @@ func (s *script) setting(verb string, l *golden.Line) bool {
 	case "effects": // prints what direct calls of the machine have caused
 	case "is-leaf":
 		s.m.isLeaf = true
+	case "stamps":
+		s.showsStamps = true
 	case "quiet":
 		s.quiet = true
 	default:
@@ -226,7 +230,7 @@ func repeated(text string) []byte {
 	return []byte(strings.Repeat(what, n))
 }
 
-// message makes an entry. Its lines are bound, by=WRITER, ttl=TIME and left=TIME/CLOCK.
+// message makes an entry. Its lines are bound, by=WRITER, time=TIME, ttl=TIME and left=TIME/CLOCK.
 func (s *script) message(writer zre.ID, text string) []byte {
 	words := strings.Split(text, ",")
 	key, rest, _ := strings.Cut(words[0], "=")
@@ -245,6 +249,8 @@ func (s *script) message(writer zre.ID, text string) []byte {
 			writer = golden.ID(arg)
 		case "bound":
 			lines += "bound: yes\n"
+		case "time":
+			lines += fmt.Sprintf("time: %d\n", epoch+millis(arg))
 		case "ttl":
 			lines += fmt.Sprintf("ttl: %d\n", millis(arg))
 		case "left":
@@ -268,7 +274,10 @@ func (s *script) show(entries ...*engine.Entry) string {
 		} else if e.Deleted() {
 			value = "(deleted)"
 		}
-		word := fmt.Sprintf("%s=%s@%v", e.Key, value, time.Duration(e.Stamp.Millis()-epoch)*time.Millisecond)
+		word := fmt.Sprintf("%s=%s@%v", e.Key, value, time.Duration(e.Millis()-epoch)*time.Millisecond)
+		if s.showsStamps {
+			word += fmt.Sprintf(",stamp=%v", time.Duration(e.Stamp.Millis()-epoch)*time.Millisecond)
+		}
 		if _, left, ok := cutLeft(s.m.Moment(s.now).Message(e)); ok {
 			word += fmt.Sprintf(",left=%v", duration(left.millis-1))
 		}

@@ -64,25 +64,36 @@ func (m *Machine) checkFor(caller Sender, key string) error {
 	}
 }
 
-// WriteFor performs a request to the write endpoint. It returns the resulting shared entry, or nil if
-// nothing changed. The phase must be Open.
+// Reserve returns the stamp and the time for a caller's next write of a key. clock is the caller's clock.
+// ok is false if the caller may not write the key.
+func (m *Machine) Reserve(now mono.Time, caller Sender, key string, clock int64) (stamp engine.Stamp, millis int64, ok bool) {
+	if m.phase != Open || !m.rightsOf(caller.Key).Writes(key) {
+		return stamp, 0, false
+	}
+	m.endOverdue(now, key) // The stamp has to be greater.
+	stamp, millis = m.content.Reserve(m.steady(now), caller.ID, key, clock)
+	return stamp, millis, true
+}
+
+// WriteFor performs a request to the write endpoint. It returns the key's shared entry, which may be nil.
+// That entry must be saved even if it is not new, because the request may be a retry. The phase must be Open.
 func (m *Machine) WriteFor(now mono.Time, caller Sender, request []byte) (written *engine.Entry, err error) {
 	parsed, err := wire.Parse(engine.Magic, request)
 	if err != nil {
 		return nil, err
 	}
-	if err := m.checkFor(caller, parsed.Word(0)); err != nil {
+	key := parsed.Word(0)
+	if err := m.checkFor(caller, key); err != nil {
 		return nil, err
 	}
-	m.endOverdue(now, parsed.Word(0))
-	err = m.content.WriteFor(m.steady(now), caller.ID, request)
-	for _, e := range m.content.Shouts() {
-		m.route(now, e)
-		if !e.Bound {
-			written = e
-		}
+	if err := m.admit(caller.Key, m.rightsOf(caller.Key), request); err != nil {
+		return nil, err
 	}
-	return written, err
+	m.endOverdue(now, key)
+	if err := m.wrote(now, m.content.WriteFor(m.steady(now), caller.ID, request)); err != nil {
+		return nil, err
+	}
+	return m.content.Select(key, func(e *engine.Entry) bool { return !e.Bound }), nil
 }
 
 // wrote sends the entries of a write, and returns err.

@@ -1,14 +1,12 @@
 package mapcmd
 
 import (
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/app/console"
 	"github.com/zyremesh/go-zyre/internal/app/mapclient"
-	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -29,13 +27,12 @@ func entryOf(rec mapclient.Record, kind string) entry {
 	} else {
 		j.Value64 = rec.Value
 	}
-	when, who, _ := strings.Cut(rec.Stamp, "-")
+	_, who, _ := strings.Cut(rec.Stamp, "-")
 	if id, err := zre.ParseID(who); err == nil {
 		j.By = id.String()
 	}
-	if n, err := strconv.ParseUint(when, 16, 64); err == nil {
-		written := console.JSONTime(time.UnixMilli(engine.Stamp{Time: n}.Millis()))
-		j.Time = &written
+	if !rec.Time.IsZero() {
+		j.Time = new(console.JSONTime(rec.Time))
 	}
 	return j
 }

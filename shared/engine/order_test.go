@@ -1,0 +1,185 @@
+package engine
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+const (
+	noon   = 1_800_000_000_000
+	minute = 60_000
+	hour   = 60 * minute
+)
+
+var script = zre.ID{0xCC}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// wantValue checks the key "k". "" stands for no value.
+func wantValue(t *testing.T, want string, maps ...*Map) {
+	t.Helper()
+	for _, m := range maps {
+		got := ""
+		if e := m.Get("k"); e != nil {
+			got = string(e.Value)
+		}
+		if got != want {
+			t.Errorf("member %d has %q, want %q", m.id[0], got, want)
+		}
+	}
+}
+
+// pull gives m the shared entries of from, as in a sync response.
+func pull(t *testing.T, now int64, m, from *Map) {
+	t.Helper()
+	for _, e := range from.Shared() {
+		must(t, m.Reconcile(now, from.id, e.Message(), time.Hour))
+	}
+}
+
+// reserved returns a request of the script for the key "k", with a stamp that m has reserved.
+func reserved(m *Map, clock int64, verb, value string) []byte {
+	stamp, millis := m.Reserve(noon, script, "k", clock)
+	return fmt.Appendf(nil, "ZKV1 %s k\nstamp: %v\ntime: %d\n\n%s", verb, stamp, millis, value)
+}
+
+func TestALateAttemptKeepsItsPlace(t *testing.T) {
+	for _, verb := range []string{"SET", "DEL"} {
+		for _, skew := range []int64{0, -hour, hour, -noon} { // of the script
+			for _, knowsNewer := range []bool{false, true} {
+				t.Run(fmt.Sprint(verb, skew, knowsNewer), func(t *testing.T) {
+					frozen := NewMap(zre.ID{1}, Limits{})
+					frozen.Clock(noon, frozen.id, noon+2*minute)
+					must(t, frozen.Set(noon, "k", []byte("bound"), 0, true))
+					other := NewMap(zre.ID{2}, Limits{})
+					must(t, other.Receive(noon, frozen.id, frozen.Get("k").Message()))
+					request := reserved(frozen, noon+skew, verb, "older")
+					must(t, other.WriteFor(noon+1000, script, request))
+					must(t, other.Set(noon+2000, "k", []byte("newer"), 0, false))
+
+					const wakes = noon + 30_000
+					if knowsNewer {
+						pull(t, wakes, frozen, other)
+					}
+					must(t, frozen.WriteFor(wakes, script, request))
+					pull(t, wakes, other, frozen)
+					pull(t, wakes, frozen, other)
+					wantValue(t, "newer", frozen, other)
+				})
+			}
+		}
+	}
+}
+
+func TestARepeatedAttemptChangesNothing(t *testing.T) {
+	m := NewMap(zre.ID{1}, Limits{})
+	request := reserved(m, noon, "SET", "v")
+	must(t, m.WriteFor(noon, script, request))
+	must(t, m.WriteFor(noon+1000, script, request))
+	if changes := m.Changes(); len(changes) != 1 {
+		t.Errorf("got %d changes", len(changes))
+	}
+}
+
+func TestARetryReplacesAValueThatTheFirstMemberLacked(t *testing.T) {
+	ahead := NewMap(zre.ID{1}, Limits{})
+	must(t, ahead.Set(noon+hour, "k", []byte("first"), 0, false))
+	m := NewMap(zre.ID{2}, Limits{})
+	pull(t, noon, m, ahead)
+	must(t, m.Set(noon-minute, "k", []byte("older"), 0, false))
+	must(t, m.WriteFor(noon, script, reserved(NewMap(zre.ID{3}, Limits{}), noon, "SET", "newer")))
+	wantValue(t, "newer", m)
+}
+
+func TestInvalidReservationsAreRejected(t *testing.T) {
+	for _, lines := range []string{
+		"stamp: junk\ntime: 1",
+		fmt.Sprintf("stamp: %v\ntime: 1", Stamp{noon << 16, zre.ID{9}}),
+		fmt.Sprintf("stamp: %v\ntime: 1", Stamp{(lastMillis + 1) << 16, script}),
+		fmt.Sprintf("stamp: %v\ntime: %d", Stamp{noon << 16, script}, noon+1),
+	} {
+		m := NewMap(zre.ID{1}, Limits{})
+		if err := m.WriteFor(noon, script, []byte("ZKV1 SET k\n"+lines+"\n\nv")); err == nil {
+			t.Errorf("%q was accepted", lines)
+		}
+	}
+}
+
+// The device has no file, and gets a new ID at each boot, which fills the list of seen stamps.
+func TestADeviceWithANewIDReplacesItsOlderValue(t *testing.T) {
+	for _, skew := range []int64{-hour, -noon} {
+		keeper := NewMap(zre.ID{1}, Limits{})
+		for boot := range byte(2 * maxSeen) {
+			device := NewMap(zre.ID{2, boot}, Limits{})
+			pull(t, noon, device, keeper)
+			must(t, device.Set(noon, "k", []byte("old"), 0, false))
+			pull(t, noon, keeper, device)
+		}
+		device := NewMap(zre.ID{3}, Limits{})
+		must(t, device.Set(noon+minute+skew, "k", []byte("new"), 0, false))
+		device.Clock(noon+2*minute+skew, keeper.id, noon+2*minute)
+		pull(t, noon+2*minute+skew, device, keeper)
+		pull(t, noon+2*minute, keeper, device)
+		wantValue(t, "new", device, keeper)
+	}
+}
+
+func TestAWriteFromAFastClockStaysReplaced(t *testing.T) {
+	for _, writers := range []byte{1, 2 * maxSeen} {
+		fast := NewMap(zre.ID{1}, Limits{})
+		must(t, fast.Set(noon+hour, "k", []byte("old"), 0, false))
+		last := fast
+		for i := range writers {
+			m := NewMap(zre.ID{2, i}, Limits{})
+			pull(t, noon, m, last)
+			must(t, m.Set(noon+minute, "k", []byte("new"), 0, false))
+			last = m
+		}
+		pull(t, noon+2*hour, fast, last)
+		wantValue(t, "new", fast)
+	}
+}
+
+// Two leaves get each other's entries only in sync responses.
+func TestContradictingClocksSettleAfterOneExchange(t *testing.T) {
+	slow := NewMap(zre.ID{1}, Limits{})
+	fast := NewMap(zre.ID{2}, Limits{})
+	must(t, slow.Set(noon, "k", []byte("slow"), 0, false))
+	must(t, fast.Set(noon+hour, "k", []byte("fast"), 0, false))
+	pull(t, noon, slow, fast)
+	pull(t, noon+hour, fast, slow)
+	pull(t, noon, slow, fast)
+	wantValue(t, "fast", slow, fast)
+}
+
+func TestAScriptReplacesItsOlderValueThroughAReplicaThatIsBehind(t *testing.T) {
+	for _, skew := range []int64{-hour, -noon} {
+		keeper := NewMap(zre.ID{1}, Limits{})
+		must(t, keeper.WriteFor(noon, script, reserved(keeper, noon, "SET", "old")))
+		local := NewMap(zre.ID{2}, Limits{})
+		local.Clock(noon, local.id, noon+minute+skew)
+		must(t, local.WriteFor(noon, script, reserved(local, noon+minute+skew, "SET", "new")))
+		local.Clock(noon, keeper.id, noon+minute)
+		pull(t, noon, local, keeper)
+		wantValue(t, "new", local)
+	}
+}
+
+func TestAJumpAtAReplicaDoesNotRestoreTheOlderValueOfAScript(t *testing.T) {
+	first := NewMap(zre.ID{1}, Limits{})
+	must(t, first.WriteFor(noon, script, reserved(first, noon, "SET", "old")))
+	second := NewMap(zre.ID{2}, Limits{})
+	pull(t, noon, second, first)
+	must(t, second.WriteFor(noon, script, reserved(second, noon+1000, "SET", "new")))
+	first.Clock(noon, first.id, noon+hour)
+	pull(t, noon, first, second)
+	wantValue(t, "new", first)
+}

@@ -82,11 +82,11 @@ func (b *Box) shutDown() {
 	b.work.Wait()
 	var last *box.Chore
 	b.do(func(now mono.Time) { last = b.engine.LastChore(now, b.wall().UnixMilli()) })
-	_, err := b.write(last) // The file logs a failure.
+	done, err := b.write(last) // The file logs a failure.
 	b.work.Wait()
 	var receiptsErr error
-	if err != nil && len(last.Receipts) > 0 {
-		receiptsErr = fmt.Errorf("%d letters were handled without saving a receipt, and may be delivered again: %w", len(last.Receipts), err)
+	if unsaved := len(last.Receipts) - done.Receipts; unsaved > 0 {
+		receiptsErr = fmt.Errorf("%d letters were handled without saving a receipt, and may be delivered again: %w", unsaved, err)
 	}
 	b.closeErr = errors.Join(handlersErr, receiptsErr, closeFile(), b.lock.Close())
 }

@@ -42,17 +42,19 @@
 // Opening a file that is not a box fails. A box logs transactions that take over 5 s, and the
 // following problems:
 //
-//   - If the disk is full, Post fails, pending letters wait, and a closed box may fail to open.
-//   - With less than 1 MiB free, the box forgets delivered letters without a response before their
-//     30 days are over, except the last 2000.
+//   - Post returns ErrFull while there is still room to send the pending letters. If another program
+//     fills the disk, they may have to wait, and a closed box may fail to open.
+//   - With less than 1 MiB free, the box forgets its oldest settled letters and their responses before
+//     their 30 days are over, except the last 2000. On a full disk, it forgets those too. [Box.Answer]
+//     then returns ErrUnknown, unless it was already waiting.
 //   - If the file is moved, removed or replaced, Post fails and no handler runs until you put it
 //     back. Meanwhile, a copy of the box is saved as NAME.saved-NUMBER. The copy remains if the
 //     program exits before you restore the file.
 //   - If another program has locked the file, writes wait for the lock. They fail if that program
 //     commits nothing for 10 s.
-//   - If a receiver has handled a letter but cannot save its receipt, it retries the write every
-//     second. Until that succeeds, it handles no other letters, and reports the error to their
-//     senders.
+//   - If a receiver has handled a letter but cannot save its receipt, it retries the write with
+//     exponential backoff from 1 s to 30 s. Until that succeeds, it handles no other letters, and
+//     reports the error to their senders.
 //
 // A box restored from a backup resends the letters that were queued at backup time, and receivers
 // discard the duplicates. If a box is moved without its write-ahead log, NAME-wal, no new box can

@@ -22,11 +22,13 @@ const logBurst = 10
 // answerLost is the message that both sides log when a response exceeds the size limit.
 const answerLost = "a letter was handled, but its answer is too long"
 
+// misdated is the message for letters that were dated by a wrong clock.
+const misdated = "the timestamps of some letters are far from the current time, so the clock was or is wrong: their lifetime restarts"
+
 // A logger formats and rate-limits the log messages of a box.
 type logger struct {
 	*slog.Logger
-	failing    atomic.Bool // the last line about the file was an error
-	forgetting atomic.Bool // the warning about a nearly full disk has been logged
+	failing atomic.Bool // the last line about the file was an error
 
 	mu         sync.Mutex
 	limiter    loglimit.Limiter[lineKind]
@@ -100,17 +102,14 @@ func (l *logger) report(r box.Report) func() {
 		"name", r.Text, "holder", r.Former)
 }
 
-// expired logs each expired letter, and only a count of those beyond the rate limit.
-func (l *logger) expired(all []boxfile.Ended) {
-	unnamed := 0
+// expired logs each expired letter, and returns the number of those beyond the rate limit.
+func (l *logger) expired(all []boxfile.Ended) (unnamed int) {
 	for _, letter := range all {
 		if !l.warn(lineKind{"a letter has expired", letter.To, letter.Service}, "key", letter.Key, "reason", letter.Reason) {
 			unnamed++
 		}
 	}
-	if unnamed > 0 {
-		l.Warn("more letters have expired", "letters", unnamed)
-	}
+	return unnamed
 }
 
 func (l *logger) handlerFailed(r *service.Request, err error) {

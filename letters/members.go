@@ -60,18 +60,8 @@ func (b *Box) loadOwners(names []boxfile.Name) (map[zyre.ID]string, error) {
 			added = append(added, boxfile.Owner{Peer: n.Peer, Member: n.Name})
 		}
 	}
-	if len(added) == 0 {
-		return owners, nil
-	}
 	// The file logs a failure. A box on a full disk must still open.
-	_ = b.file.Commit(context.Background(), func(tx *boxfile.Tx) error {
-		for _, o := range added {
-			if err := tx.PutOwner(o); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	_, _ = boxfile.CommitEach(context.Background(), b.file, added, (*boxfile.Tx).PutOwner)
 	return owners, nil
 }
 

@@ -87,7 +87,7 @@ func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits box.Limits, n
 	if p.refusal != nil {
 		return nil
 	}
-	if admitted, err := tx.Admits(load, p.draft.Size); !admitted {
+	if admitted, err := tx.Admits(p.draft.Size); err != nil || !admitted {
 		p.refusal = fmt.Errorf("%w: the disk is full, except for the space that deliveries need", ErrFull)
 		return err
 	}
@@ -99,6 +99,9 @@ func (p *posting) insert(tx *boxfile.Tx, load boxfile.Load, limits box.Limits, n
 
 // result converts the transaction's error, which may be nil, to the results of Post.
 func (p *posting) result(err error) (key string, _ error) {
+	if boxfile.Full(err) {
+		return "", fmt.Errorf("%w: the letter was not stored: %w", ErrFull, err)
+	}
 	if err != nil {
 		return "", fmt.Errorf("the letter was not stored: %w", err)
 	}

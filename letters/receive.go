@@ -176,6 +176,11 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	if answer, repeats := last.Repeats(number); repeats {
 		return box.Reply(answer)
 	}
+	if last.Number == 0 {
+		if err := b.file.RoomForReceipt(ctx); err != nil {
+			return nil, errNoStorage(err)
+		}
+	}
 	d := &Delivery{
 		Body:      r.Body,
 		From:      r.Caller,

@@ -107,7 +107,7 @@ func TestARefusalThatIsNotSavedIsNotSentAgain(t *testing.T) {
 		ann.wantState(time.Minute, key, letters.Sent)
 		ann.wantLog("the disk is full")
 		free()
-		ann.wantState(2*time.Second, key, letters.Failed)
+		ann.wantState(31*time.Second, key, letters.Failed) // the longest backoff
 		if runs.Load() != 1 {
 			t.Errorf("the handler has run %d times", runs.Load())
 		}

@@ -59,7 +59,9 @@ func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 	l, err := b.file.Content(s.Seq)
 	b.log.fileError(err)
 	waits := boxfile.Waits(l.State)
-	if err != nil || waits && l.Expires <= min(s.Wall, b.wall().UnixMilli()) {
+	overdue := min(s.Wall, b.wall().UnixMilli()) - l.Expires
+	hasExpired := overdue >= 0 && overdue <= box.MaxOverdue.Milliseconds() // A misdated letter need not wait for its new date.
+	if err != nil || waits && hasExpired {
 		return unsent
 	}
 	if waits && l.Last != s.Peer {
@@ -68,6 +70,9 @@ func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 			waits, err = tx.MarkSent(s.Seq, s.Peer, others)
 			return err
 		})
+	}
+	if boxfile.Full(err) {
+		_ = b.file.Commit(ctx, func(tx *boxfile.Tx) error { return tx.NoteUnsent(s.Seq, err) }) // The file logs a failure.
 	}
 	if err != nil {
 		return unsent
@@ -87,20 +92,19 @@ func (b *Box) try(ctx context.Context, s box.Send) func(mono.Time) {
 
 // noteCrowded records why letters wait. The file logs a failure.
 func (b *Box) noteCrowded(seqs []int64) {
-	_ = b.file.Commit(b.ctx, func(tx *boxfile.Tx) error { return tx.NoteCrowded(seqs) })
+	_, _ = boxfile.CommitEach(b.ctx, b.file, seqs, (*boxfile.Tx).NoteCrowded)
 }
 
 // save writes the result of a delivery attempt.
 func (b *Box) save(r box.Result) {
 	var ended []boxfile.Ended
 	var marked int64
-	var forgotten int
 	err := b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
 		if r.Outcome == box.Postponed {
 			return tx.NoteFailure(r.Seq, r.Reason, r.Doubts)
 		}
-		end := b.ending(b.wall().UnixMilli())
-		end.State = boxfile.Done
+		marked = 0 // The transaction may be a retry.
+		end := &boxfile.Ending{State: boxfile.Done, Wall: b.wall().UnixMilli(), Promptly: box.Promptly.Milliseconds()}
 		if r.Outcome == box.Rejected {
 			end.State = boxfile.Failed
 		}
@@ -110,22 +114,15 @@ func (b *Box) save(r box.Result) {
 		if err == nil && len(ended) > 0 && b.ctx.Err() == nil {
 			marked, err = tx.MarkNext(ended[0].Chain, r.Peer)
 		}
-		if err == nil {
-			forgotten, err = tx.MakeRoom(r.Seq)
-		}
 		return err
 	})
-	if forgotten > 0 && !b.log.forgetting.Swap(true) {
-		b.log.Warn("the disk is nearly full, so the box forgets its oldest delivered letters early")
+	if err != nil {
+		ended = nil
 	}
 	b.do(func(now mono.Time) {
 		b.engine.Saved(now, r.Seq, err == nil, marked)
 		for _, l := range ended {
-			b.answered(l.Key)
+			b.settled(l)
 		}
 	})
-}
-
-func (b *Box) ending(wall box.Millis) *boxfile.Ending {
-	return &boxfile.Ending{Wall: wall, Promptly: box.Promptly.Milliseconds()}
 }

@@ -1,6 +1,7 @@
 package letters
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -38,7 +39,7 @@ type Status struct {
 }
 
 // Letters iterates over the letters posted to this box, oldest first. A letter that has reached a
-// final [State] remains listed for 30 days, but its body is discarded.
+// final [State] remains listed for 30 days, or less on a nearly full disk, but its body is discarded.
 func (b *Box) Letters(ctx context.Context) iter.Seq2[Status, error] {
 	return func(yield func(Status, error) bool) {
 		if err := b.usable(ctx, forReading); err != nil {
@@ -76,7 +77,7 @@ func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 		return nil, err
 	}
 	for {
-		settled := b.watch(key)
+		w := b.watch(key)
 		state, reason, answer, err := b.file.Outcome(key)
 		if err != nil || !boxfile.Waits(state) {
 			b.mu.Lock()
@@ -88,7 +89,10 @@ func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 			return nil, err
 		}
 		select {
-		case <-settled:
+		case <-w.woken:
+			if l := w.letter; l != nil { // On a full disk, the file may have forgotten it already.
+				return bytes.Clone(l.Answer), outcome(State(l.State), l.Reason)
+			}
 		case <-b.ctx.Done():
 			return nil, zyre.ErrClosed
 		case <-ctx.Done():
@@ -97,22 +101,35 @@ func (b *Box) Answer(ctx context.Context, key string) ([]byte, error) {
 	}
 }
 
-// watch returns a channel that is closed when a letter may be settled.
-func (b *Box) watch(key string) <-chan struct{} {
+// A watch wakes the calls that wait for a letter's answer.
+type watch struct {
+	woken  chan struct{}  // closed when the letter may be settled
+	letter *boxfile.Ended // set before that if this box has settled it
+}
+
+func (b *Box) watch(key string) *watch {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.answers[key] == nil {
-		b.answers[key] = make(chan struct{})
+		b.answers[key] = &watch{woken: make(chan struct{})}
 	}
 	return b.answers[key]
 }
 
 // answered wakes the calls that wait for an answer. The caller must hold mu.
 func (b *Box) answered(key string) {
-	if ch := b.answers[key]; ch != nil {
-		close(ch)
+	if w := b.answers[key]; w != nil {
+		close(w.woken)
 		delete(b.answers, key)
 	}
+}
+
+// settled is like answered, and passes the letter's outcome to the calls.
+func (b *Box) settled(l boxfile.Ended) {
+	if w := b.answers[l.Key]; w != nil {
+		w.letter = &l
+	}
+	b.answered(l.Key)
 }
 
 func outcome(state State, reason string) error {

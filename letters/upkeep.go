@@ -2,6 +2,7 @@ package letters
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
@@ -26,26 +27,16 @@ func (b *Box) viewNow(v boxfile.View) box.View {
 	return box.View{Newest: v.Newest, Added: v.Added, Cancels: v.Cancels, Due: v.Due, Wall: b.wall().UnixMilli()}
 }
 
-// choreResult is the result of a chore's transaction.
-type choreResult struct {
-	newest  int64
-	redated int
-	expired []boxfile.Ended
-}
-
 // doChore performs a maintenance task (a chore), and reports its result to the engine.
 func (b *Box) doChore(c *box.Chore) {
-	w, err := b.write(c)
-	done := box.Done{Written: err == nil, Newest: w.newest, Expired: len(w.expired)}
+	done, _ := b.write(c) // The file logs a failure.
 	if c.Scan {
+		var err error
 		done.Chains, err = b.file.Chains(c.After)
 		b.log.fileError(err)
 		done.Scanned = err == nil
 	}
 	b.do(func(now mono.Time) {
-		for _, l := range w.expired {
-			b.ended(l)
-		}
 		if c.Scan && c.After == 0 {
 			for key := range b.answers {
 				b.answered(key) // Another program may have canceled the letter.
@@ -58,77 +49,119 @@ func (b *Box) doChore(c *box.Chore) {
 // ended reports a letter that was settled without a response. The caller must hold mu.
 func (b *Box) ended(l boxfile.Ended) {
 	b.engine.Changed(l.Chain)
-	b.answered(l.Key)
+	b.settled(l)
 }
 
-// write performs the transaction of a chore, and logs what it has done.
-func (b *Box) write(c *box.Chore) (choreResult, error) {
-	var w choreResult
-	if !c.Writes() {
-		return w, nil
-	}
-	err := b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
-		if err := store(tx, c); err != nil {
-			return err
-		}
-		w, err = b.age(tx, c)
-		return err
-	})
-	if err != nil {
-		return choreResult{}, err
-	}
+// write performs the transactions of a chore, and returns their errors.
+func (b *Box) write(c *box.Chore) (d box.Done, _ error) {
+	ctx := context.Background()
+	var jumpErr, ageErr, receiptsErr, namesErr, lanesErr error
 	if c.Jump != 0 {
+		jumpErr = b.file.Commit(ctx, func(tx *boxfile.Tx) (err error) {
+			d.Newest, err = tx.Shift(c.Wall, c.Jump, c.Known)
+			return err
+		})
+	}
+	d.Shifted = jumpErr == nil
+	if d.Shifted && c.Jump != 0 {
 		b.log.Info("the clock has jumped: letters keep their remaining lifetime", "by", time.Duration(c.Jump)*time.Millisecond)
 	}
-	if w.redated > 0 {
-		b.log.Warn("the timestamps of some letters are far from the current time, so the clock was or is wrong: their lifetime restarts", "letters", w.redated)
-	}
-	b.log.expired(w.expired)
-	return w, nil
-}
-
-// store performs the steps of a chore that concern receipts and names.
-func store(tx *boxfile.Tx, c *box.Chore) error {
-	for _, r := range c.Receipts {
-		if err := tx.PutReceipt(boxfile.Receipt(r)); err != nil {
-			return err
-		}
-	}
-	for _, n := range c.Names {
-		if err := tx.PutName(boxfile.Name{Name: n.Name, Peer: n.Peer, Rank: int(n.Rank), Former: n.Former}); err != nil {
-			return err
-		}
-		if n.Owner == "" {
-			continue
-		}
-		if err := tx.PutOwner(boxfile.Owner{Peer: n.Peer, Member: n.Owner}); err != nil {
-			return err
-		}
-	}
+	d.Receipts, receiptsErr = boxfile.CommitEach(ctx, b.file, c.Receipts, func(tx *boxfile.Tx, r box.Receipt) error {
+		return tx.PutReceipt(boxfile.Receipt(r))
+	})
+	d.Names, namesErr = boxfile.CommitEach(ctx, b.file, c.Names, putName)
 	if c.ForgetLanes > 0 {
-		return tx.ForgetLanes(c.ForgetLanes)
+		d.Lanes, lanesErr = b.forgetLanes(c.ForgetLanes)
 	}
-	return nil
+	if d.Shifted {
+		ageErr = b.age(c, max(c.Newest, d.Newest))
+		d.Aged = ageErr == nil
+	}
+	err := errors.Join(jumpErr, receiptsErr, namesErr, lanesErr, ageErr)
+	d.Failed = err != nil
+	return d, err
 }
 
-// age performs the steps of a chore that adjust timestamps, and expire or delete letters.
-func (b *Box) age(tx *boxfile.Tx, c *box.Chore) (w choreResult, err error) {
-	if c.Jump != 0 {
-		w.newest, err = tx.Shift(c.Wall, c.Jump, c.Known)
+func putName(tx *boxfile.Tx, n box.Name) error {
+	err := tx.PutName(boxfile.Name{Name: n.Name, Peer: n.Peer, Rank: int(n.Rank), Former: n.Former})
+	if err != nil || n.Owner == "" {
+		return err
 	}
-	if err == nil && c.Tidy {
-		w.redated, err = tx.RedateAll(c.Wall, c.Misdated)
-	} else if err == nil && c.Expire {
-		w.redated, err = tx.RedateOverdue(c.Wall, c.Misdated)
+	return tx.PutOwner(boxfile.Owner{Peer: n.Peer, Member: n.Owner})
+}
+
+// forgetLanes deletes the least recently used lanes, and returns how many of them it has dealt with.
+func (b *Box) forgetLanes(count int) (int, error) {
+	lanes, err := b.file.OldestLanes(count)
+	b.log.fileError(err)
+	if err != nil {
+		return 0, err
 	}
-	if err == nil && c.Expire {
-		w.expired, err = tx.Expire(b.ending(c.Wall), box.ExpireAtOnce)
+	n, err := boxfile.CommitEach(b.ctx, b.file, lanes, (*boxfile.Tx).ForgetLane)
+	return count - len(lanes) + n, err
+}
+
+// age performs the parts of a chore that adjust timestamps, and expire or delete letters.
+func (b *Box) age(c *box.Chore, newest int64) error {
+	s := &sweeper{
+		box:   b,
+		sweep: boxfile.Sweep{Wall: c.Wall, Newest: newest, Misdated: c.Misdated, Before: c.Forget, Promptly: box.Promptly.Milliseconds()},
 	}
-	if err == nil && c.Tidy {
-		err = tx.Forget(c.Forget, c.Misdated)
+	if c.Jump != 0 || c.Expire || c.Tidy { // The last run may have left a shift.
+		s.repeat((*boxfile.Tx).ApplyShift)
 	}
-	if err == nil && c.Tidy {
-		err = tx.ForgetOwners()
+	redated := 0
+	if c.Tidy {
+		s.repeat((*boxfile.Tx).Forget)
+		s.repeat((*boxfile.Tx).ForgetOwners)
+		redated = s.repeat((*boxfile.Tx).RedateAll)
+	} else if c.Expire {
+		redated = s.repeat((*boxfile.Tx).RedateOverdue)
 	}
-	return w, err
+	if c.Expire {
+		s.repeat((*boxfile.Tx).Expire)
+	}
+	if redated > 0 {
+		b.log.warn(lineKind{message: misdated}, "letters", redated)
+	}
+	if s.unnamed > 0 {
+		b.log.Warn("more letters have expired", "letters", s.unnamed)
+	}
+	return s.err
+}
+
+// A sweeper ages letters in batches.
+type sweeper struct {
+	box     *Box
+	sweep   boxfile.Sweep
+	unnamed int // the expired letters that were not logged
+	err     error
+}
+
+// repeat commits a step until it is complete, fails, or the box closes. It returns the number of rows
+// that have changed. Even a short-lived program completes one batch.
+func (s *sweeper) repeat(step func(*boxfile.Tx, *boxfile.Sweep, int64) (boxfile.Batch, error)) (rows int) {
+	b := s.box
+	for after := int64(0); ; {
+		var batch boxfile.Batch
+		err := b.file.Commit(context.Background(), func(tx *boxfile.Tx) (err error) {
+			batch, err = step(tx, &s.sweep, after)
+			return err
+		})
+		if err != nil {
+			s.err = err
+			return rows
+		}
+		rows += batch.Rows
+		after = batch.Last
+		s.unnamed += b.log.expired(batch.Ended)
+		b.do(func(mono.Time) {
+			for _, l := range batch.Ended {
+				b.ended(l)
+			}
+		})
+		if !batch.More || b.ctx.Err() != nil {
+			return rows
+		}
+	}
 }

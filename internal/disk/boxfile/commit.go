@@ -41,8 +41,12 @@ type Tx struct {
 	tally   tally
 	counted bool // tally includes what other programs have written
 
-	spare    int64 // the bytes that new letters may still use
-	measured bool  // spare is known
+	isHeld bool // the transaction belongs to a handler, so it cannot be repeated
+
+	disk    disk
+	logged  int64 // about the bytes that the changes write to the log
+	squeeze int   // how often the change has failed on a full disk; see lastSqueeze
+	forgot  bool  // letters have been forgotten early
 }
 
 // A change is one caller's part of a transaction.
@@ -54,7 +58,7 @@ type change struct {
 
 // Commit calls do in a transaction, and returns once the transaction is on disk. Changes that queue up
 // while the disk is busy are batched into one transaction, so do may be called again if another change
-// fails. If ctx ends before do is called, Commit writes nothing and returns the context's error.
+// fails, or after room has been made on a full disk. If ctx ends before do is called, Commit writes nothing and returns the context's error.
 func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
 	c := &change{do: do, done: make(chan error, 1)}
 	f.mu.Lock()
@@ -79,6 +83,26 @@ func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
 	return <-c.done // The write has started, so the caller must learn its result.
 }
 
+// CommitEach calls do for each item, in transactions of a few items. It returns how many are on disk.
+func CommitEach[T any](ctx context.Context, f *File, items []T, do func(*Tx, T) error) (written int, err error) {
+	for written < len(items) {
+		var n int
+		err := f.Commit(ctx, func(t *Tx) error {
+			for n = 0; written+n < len(items) && (n == 0 || t.takesMore(n)); n++ {
+				if err := do(t, items[written+n]); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return written, err
+		}
+		written += n
+	}
+	return written, nil
+}
+
 // run writes the changes until the file is closed.
 func (f *File) run() {
 	defer close(f.ended)
@@ -101,22 +125,19 @@ func (f *File) run() {
 func (f *File) writeBatch(batch []*change) {
 	tx, err := f.begin(f.ctx)
 	batch = slices.DeleteFunc(batch, func(c *change) bool { return !c.taken.CompareAndSwap(false, true) })
-	oneMayBeBad := false
-	if err == nil {
+	usable := err == nil
+	if usable {
 		err = tx.finish(batch...)
-		oneMayBeBad = err != nil && len(batch) > 1
 	}
-	for i, c := range batch {
-		if oneMayBeBad {
-			tx, err = f.begin(f.ctx)
-			oneMayBeBad = err == nil
+	hasFailed := err != nil
+	for _, c := range batch {
+		if usable && hasFailed {
+			if len(batch) > 1 {
+				err = errAlone
+			}
+			usable, err = f.retry(c, err)
 		}
-		if oneMayBeBad {
-			err = tx.finish(batch[i])
-		}
-		if !errors.Is(err, ErrClosed) {
-			f.watch(err)
-		}
+		f.report(err)
 		c.done <- err
 	}
 }
@@ -138,6 +159,7 @@ func (f *File) begin(ctx context.Context) (*Tx, error) {
 		f.releaseTurn()
 		return nil, err
 	}
+	tx.disk = f.measure()
 	return tx, nil
 }
 
@@ -199,17 +221,43 @@ func (f *File) whileBusy(ctx context.Context, try func() error) error {
 
 // finish applies and commits changes, and releases the write connection.
 func (t *Tx) finish(changes ...*change) error {
-	defer t.file.releaseTurn()
+	f := t.file
+	err := t.write(changes)
+	f.releaseTurn()
+	if err == nil && t.forgot && !f.hasWarned.Swap(true) {
+		f.Log.Warn("the disk is nearly full, so the box forgets its oldest finished letters and their replies early")
+	}
+	return err
+}
+
+func (t *Tx) write(changes []*change) error {
+	f := t.file
+	isTroubled := f.troubled.Load()
+	var before int64
+	if isTroubled {
+		before = t.changes()
+	}
+	err := t.limitLog()
 	for _, c := range changes {
-		if err := c.do(t); err != nil {
-			_ = t.tx.Rollback() // SQLite may have done that already.
-			return err
+		if err == nil {
+			err = c.do(t)
 		}
 	}
-	if err := t.file.commit(t.tx); err != nil {
+	if err == nil {
+		err = t.checkGrowth()
+	}
+	if err != nil {
+		_ = t.tx.Rollback() // SQLite may have done that already.
 		return err
 	}
-	t.file.tally = t.tally
+	endsTrouble := isTroubled && t.changes() > before
+	if err := f.commit(t.tx); err != nil {
+		return err
+	}
+	f.tally = t.tally
+	if endsTrouble {
+		f.endTrouble()
+	}
 	return nil
 }
 
@@ -254,6 +302,10 @@ type Held struct {
 
 // Hold starts a transaction for a handler. It is rolled back when ctx ends or the file is closed.
 func (f *File) Hold(ctx context.Context) (*Held, error) {
+	if d := f.measure(); !d.isRoomy(0) {
+		// The handler's changes cannot be repeated, so make room first. It learns of a failure by itself.
+		_ = f.Commit(ctx, func(t *Tx) error { return t.makeRoomForDelivery(int(d.reserve() / 8)) })
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	unlink := context.AfterFunc(f.ctx, func() { cancel(ErrClosed) })
 	h := &Held{ctx: ctx, cancel: func() {
@@ -268,6 +320,7 @@ func (f *File) Hold(ctx context.Context) (*Held, error) {
 		h.cancel()
 		return nil, err
 	}
+	h.tx.isHeld = true
 	f.holds.Add(1)
 	context.AfterFunc(ctx, func() {
 		h.Rollback()
@@ -290,7 +343,10 @@ func (h *Held) Commit(do func(*Tx) error) error {
 	err := errors.New("the transaction was rolled back when its context ended")
 	h.once.Do(func() {
 		err = h.tx.finish(&change{do: do})
-		h.tx.file.watch(err)
+		h.tx.file.report(err)
+		if Full(err) {
+			h.tx.file.emptyLog() // The next attempt may fit.
+		}
 	})
 	h.cancel()
 	return err

@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"strings"
 	"sync"
@@ -37,8 +38,12 @@ type File struct {
 	ended     chan struct{} // closed when the writer goroutine has exited
 	watch     func(error)
 
-	hasLog    bool                    // the file uses a write-ahead log, not a rollback journal
-	freeSpace func(path string) int64 // replaced by tests
+	hasLog    bool // the file uses a write-ahead log, not a rollback journal
+	pageBytes int64
+	troubled  atomic.Bool // see troubleSuffix
+
+	// Log gets the warning that letters are forgotten early. It may be replaced before the first write.
+	Log *slog.Logger
 
 	role       role
 	triedSpare atomic.Bool // the file was moved, and the owner has tried to make a spare copy
@@ -49,7 +54,8 @@ type File struct {
 	holds atomic.Int32  // number of open Held transactions
 	tally tally         // guarded by turn
 
-	settlements int // counts the calls of MakeRoom; guarded by turn
+	reserve   int64 // the reserve for which the log was last limited; guarded by turn
+	hasWarned atomic.Bool
 
 	wake   chan struct{}
 	mu     sync.Mutex
@@ -82,7 +88,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 		ended:     make(chan struct{}),
 		turn:      make(chan struct{}, 1),
 		wake:      make(chan struct{}, 1),
-		freeSpace: freeSpace,
+		Log:       slog.Default().With("file", path),
 	}
 	if watch == nil {
 		f.watch = func(error) {}
@@ -101,6 +107,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 	}
 	if as == owner {
 		noteInode(f.path, inode(f.info))
+		f.troubled.Store(f.trouble() != "")
 	}
 	f.slow = time.AfterFunc(time.Hour, func() { f.watch(errSlow) })
 	f.slow.Stop()
@@ -142,10 +149,12 @@ func (f *File) open(ctx context.Context, path string) (err error) {
 	if err := f.whileBusy(ctx, func() error { return f.prepare(ctx) }); err != nil {
 		return err
 	}
-	if err := f.limitLog(); err != nil {
+	if err := f.readLayout(); err != nil {
 		return err
 	}
-	for _, text := range []string{insertLetter, countNew, markSent, markNext, settleOne, noteWaited, insertReceipt} {
+	for _, text := range []string{
+		insertLetter, countNew, selectPages, selectOldestSettled, markSent, markLast, markNext, settleOne, noteWaited, insertReceipt,
+	} {
 		if err := f.whileBusy(ctx, func() error { return f.cacheStatement(f.write, text) }); err != nil {
 			return err
 		}

@@ -58,9 +58,9 @@ func (t *Tx) PutOwner(o Owner) error {
 	return err
 }
 
-// ForgetOwners deletes the owners of IDs that no name or letter refers to.
-func (t *Tx) ForgetOwners() error {
-	_, err := t.tx.Exec("DELETE FROM settings WHERE " + isOwner +
-		" AND substr(name, 7) NOT IN (SELECT peer FROM names UNION SELECT peer FROM letters)")
-	return err
+// ForgetOwners is the step that deletes the owners of IDs that no name or letter refers to.
+func (t *Tx) ForgetOwners(*Sweep, int64) (Batch, error) {
+	n, err := t.affected("DELETE FROM settings WHERE name IN (SELECT name FROM settings WHERE "+isOwner+
+		" AND substr(name, 7) NOT IN (SELECT peer FROM names UNION SELECT peer FROM letters) LIMIT ?)", t.batchRows())
+	return Batch{Rows: n, More: int64(n) == t.batchRows()}, err
 }

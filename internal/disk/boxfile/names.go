@@ -47,6 +47,9 @@ func (t *Tx) PutName(n Name) error {
 		_, err := t.tx.Exec("DELETE FROM names WHERE name = ?1; DELETE FROM names_ranks WHERE name = ?1", n.Name)
 		return err
 	}
+	if err := t.requireRoom(3 * len(n.Name)); err != nil {
+		return err
+	}
 	_, err := t.tx.Exec("INSERT OR REPLACE INTO names(name, peer) VALUES (?1, ?2); INSERT OR REPLACE INTO names_ranks VALUES (?1, ?2, ?3, ?4)",
 		n.Name, formatIDs(n.Peer), n.Rank, formatIDs(n.Former))
 	return err

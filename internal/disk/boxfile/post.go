@@ -26,6 +26,27 @@ type tally struct {
 	Load
 	upTo    int64
 	cancels int64 // the value of the setting "cancels" that the load reflects
+
+	largest       int64 // no pending letter is larger
+	largestIsGone bool  // largest may be far too high
+	pendingUpTo   int64 // no letter up to this one is settled
+}
+
+// remove accounts for a letter that has been settled.
+func (t *tally) remove(seq, size int64) {
+	t.pendingUpTo = min(t.pendingUpTo, seq-1)
+	if seq > t.upTo {
+		return
+	}
+	t.Letters--
+	t.Bytes -= size
+	switch {
+	case t.Letters == 0:
+		t.largest = 0
+		t.largestIsGone = false
+	case size == t.largest && size > minReserve/8: // A small one is not worth counting again.
+		t.largestIsGone = true
+	}
 }
 
 const insertLetter = "INSERT INTO letters(key, chain, peer, service, posted, expires, state, size, body)" +
@@ -39,6 +60,7 @@ func (t *Tx) Insert(l *Letter) error {
 	}
 	t.tally.Letters++
 	t.tally.Bytes += int64(len(l.Body))
+	t.tally.largest = max(t.tally.largest, int64(len(l.Body)))
 	t.tally.upTo, err = r.LastInsertId()
 	return err
 }
@@ -47,7 +69,7 @@ const (
 	newest   = "(SELECT coalesce(max(seq), 0) FROM letters)"
 	added    = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = 'added'), 0)"
 	cancels  = "coalesce((SELECT CAST(value AS INTEGER) FROM settings WHERE name = 'cancels'), 0)"
-	countNew = "SELECT count(*), coalesce(sum(size), 0), " + newest + ", " + cancels +
+	countNew = "SELECT count(*), coalesce(sum(size), 0), coalesce(max(size), 0), " + newest + ", " + cancels +
 		" FROM letters NOT INDEXED WHERE seq > ? AND " + unsettled
 )
 
@@ -55,7 +77,7 @@ const (
 func (t *Tx) Load() (Load, error) {
 	for !t.counted {
 		var more tally
-		err := t.stmt(countNew).QueryRow(t.tally.upTo).Scan(&more.Letters, &more.Bytes, &more.upTo, &more.cancels)
+		err := t.stmt(countNew).QueryRow(t.tally.upTo).Scan(&more.Letters, &more.Bytes, &more.largest, &more.upTo, &more.cancels)
 		if err != nil {
 			return Load{}, err
 		}
@@ -65,6 +87,9 @@ func (t *Tx) Load() (Load, error) {
 		}
 		more.Letters += t.tally.Letters
 		more.Bytes += t.tally.Bytes
+		more.largest = max(more.largest, t.tally.largest)
+		more.largestIsGone = t.tally.largestIsGone
+		more.pendingUpTo = t.tally.pendingUpTo
 		t.tally = more
 		t.counted = true
 	}

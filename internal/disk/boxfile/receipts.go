@@ -36,12 +36,21 @@ const insertReceipt = "INSERT INTO lanes VALUES (?, ?, ?, ?)" +
 
 // PutReceipt replaces the receipt of a lane.
 func (t *Tx) PutReceipt(r Receipt) error {
+	if err := t.makeRoomForDelivery(len(r.Answer)); err != nil {
+		return err
+	}
 	_, err := t.stmt(insertReceipt).Exec(r.Lane, r.Number, r.Used, r.Answer)
 	return err
 }
 
-// ForgetLanes deletes the least recently used lanes.
-func (t *Tx) ForgetLanes(count int) error {
-	_, err := t.tx.Exec("DELETE FROM lanes WHERE lane IN (SELECT lane FROM lanes ORDER BY used LIMIT ?)", count)
+// OldestLanes returns the least recently used lanes, without their numbers and responses.
+func (f *File) OldestLanes(count int) ([]Receipt, error) {
+	rows, err := f.read.Query("SELECT lane, used FROM lanes ORDER BY used LIMIT ?", count)
+	return collect(rows, err, func(r *Receipt) []any { return []any{&r.Lane, &r.Used} })
+}
+
+// ForgetLane deletes a lane that OldestLanes has returned, unless it has been used since.
+func (t *Tx) ForgetLane(r Receipt) error {
+	_, err := t.tx.Exec("DELETE FROM lanes WHERE lane = ? AND used = ?", r.Lane, r.Used)
 	return err
 }

@@ -93,45 +93,65 @@ func (f *File) rescue(ctx context.Context, path string) error {
 		return err
 	}
 	defer func() { _ = old.Close() }() // read-only, so the error does not matter
-	return f.Commit(ctx, func(t *Tx) error {
-		tx := t.tx
-		lost := 0
-		take := func(table, where string, args ...any) bool { return copyRows(tx, old, table, where, args...) == nil }
-		var last int64
-		if err := old.QueryRow("SELECT coalesce(max(seq), 0) FROM sqlite_sequence").Scan(&last); err != nil {
+	lost := 0
+	var failed error // a write has failed, which must not count as lost letters
+	take := func(table, where string, args ...any) bool {
+		var unread error
+		if failed == nil {
+			failed = f.Commit(ctx, func(t *Tx) (err error) {
+				unread, err = copyRows(t.tx, old, table, where, args...)
+				return err
+			})
+		}
+		return unread == nil
+	}
+	var last int64
+	if err := old.QueryRow("SELECT coalesce(max(seq), 0) FROM sqlite_sequence").Scan(&last); err != nil {
+		lost++
+	}
+	for from := int64(0); from <= last; from += chunk {
+		if take("letters", "seq >= ? AND seq < ?", from, from+chunk) {
+			continue
+		}
+		for seq := from; seq < from+chunk; seq++ {
+			if !take("letters", "seq = ?", seq) {
+				lost++
+			}
+		}
+	}
+	for prefix := range 1 << 8 {
+		if from := fmt.Sprintf("%02x", prefix); take("lanes", "lane >= ? AND lane < ?", from, from+"g") {
+			continue
+		}
+		for digit := range 1 << 4 {
+			if from := fmt.Sprintf("%02x%x", prefix, digit); !take("lanes", "lane >= ? AND lane < ?", from, from+"g") {
+				lost++
+			}
+		}
+	}
+	for _, table := range []string{"settings", "names"} {
+		if !take(table, "true") {
 			lost++
 		}
-		for from := int64(0); from <= last; from += chunk {
-			if take("letters", "seq >= ? AND seq < ?", from, from+chunk) {
-				continue
-			}
-			for seq := from; seq < from+chunk; seq++ {
-				if !take("letters", "seq = ?", seq) {
-					lost++
-				}
-			}
-		}
-		for prefix := range 1 << 12 {
-			if from := fmt.Sprintf("%03x", prefix); !take("lanes", "lane >= ? AND lane < ?", from, from+"g") {
-				lost++
-			}
-		}
-		for _, table := range []string{"settings", "names"} {
-			if !take(table, "true") {
-				lost++
-			}
-		}
-		take("letters_notes", "true") // The side tables may be missing, and are not counted.
-		take("names_ranks", "true")
-		_, err := tx.Exec("INSERT INTO settings VALUES ('lost', ?1) ON CONFLICT DO UPDATE SET value = ?1", lost)
+	}
+	for from := int64(0); from <= last; from += chunk { // The side tables may be missing, and are not counted.
+		take("letters_notes", "seq >= ? AND seq < ?", from, from+chunk)
+	}
+	take("names_ranks", "true")
+	if failed != nil {
+		return failed
+	}
+	return f.Commit(ctx, func(t *Tx) error {
+		_, err := t.tx.Exec("INSERT INTO settings VALUES ('lost', ?1) ON CONFLICT DO UPDATE SET value = ?1", lost)
 		return err
 	})
 }
 
-func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) error {
+// copyRows returns an error of the old file as unread, and a full disk as err.
+func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) (unread, err error) {
 	rows, err := old.Query("SELECT * FROM "+table+" WHERE "+where, args...)
 	if err != nil {
-		return err
+		return err, nil
 	}
 	columns, err := rows.Columns()
 	values := make([]any, len(columns))
@@ -144,7 +164,11 @@ func copyRows(tx *sql.Tx, old *sql.DB, table, where string, args ...any) error {
 			_, err = tx.Exec("INSERT OR IGNORE INTO "+table+" VALUES (?"+strings.Repeat(", ?", len(columns)-1)+")", values...)
 		}
 	}
-	return errors.Join(err, rows.Err(), rows.Close())
+	err = errors.Join(err, rows.Err(), rows.Close())
+	if Full(err) {
+		return nil, err
+	}
+	return err, nil
 }
 
 // TakeLost reports whether the file has replaced a damaged one, and how many rows and ranges were

@@ -115,7 +115,10 @@ func TestLetterLifecycle(t *testing.T) {
 	expect(t, *b.status("key"), want)
 
 	ended := b.settle(seq, Ending{State: Failed, Reason: "404 no paper", Answer: []byte("sorry")})
-	expect(t, ended, []Ended{{Key: "key", Chain: "c", Service: "print", Reason: "404 no paper", To: ann, seq: seq, size: 3, posted: 10}})
+	expect(t, ended, []Ended{{
+		Key: "key", Chain: "c", Service: "print", Reason: "404 no paper", To: ann,
+		State: Failed, Answer: []byte("sorry"), seq: seq, size: 3, posted: 10,
+	}})
 
 	// A settled letter never changes.
 	expect(t, b.markSent(seq, ann, ann), false)
@@ -163,7 +166,7 @@ func TestAChainIsSentInOrder(t *testing.T) {
 	expect(t, must(b.Head("c")).Last, bob)
 
 	b.settle(first, Ending{State: Done})
-	b.commit(func(tx *Tx) error { return tx.NoteCrowded([]int64{second}) })
+	b.commit(func(tx *Tx) error { return tx.NoteCrowded(second) })
 	head := must(b.Head("c"))
 	expect(t, []any{head.Key, head.Behind, head.Crowded}, []any{"second", false, true})
 	expect(t, inTx(b, markNext), second)
@@ -172,22 +175,20 @@ func TestAChainIsSentInOrder(t *testing.T) {
 	expect(t, must(b.Chains(0)), []string{"d"})
 }
 
-func TestExpireSettlesTheOldestDueLettersFirst(t *testing.T) {
+func TestExpireSettlesOnlyDueLetters(t *testing.T) {
 	b := newBox(t)
 	b.post("later", "c", 0, 101)
 	b.markSent(b.post("due", "c", 0, 100), bob)
 	b.post("overdue", "c", 0, 50)
 	expect(t, must(b.View()).Due, 50)
-	expire := func(limit int) (reasons []string) {
-		for _, l := range inTx(b, func(tx *Tx) ([]Ended, error) { return tx.Expire(&Ending{Wall: 100}, limit) }) {
-			reasons = append(reasons, l.Key+": "+l.Reason)
-		}
-		return reasons
+	b.post("misdated", "c", -20, -1)
+	b.post("posted since", "c", 0, 100)
+	var reasons []string
+	for _, l := range inTx(b, func(tx *Tx) (Batch, error) { return tx.Expire(&Sweep{Wall: 100, Misdated: 100, Newest: 4}, 0) }).Ended {
+		reasons = append(reasons, l.Key+": "+l.Reason)
 	}
-	expect(t, expire(1), []string{"overdue: it was never sent"})
-	expect(t, expire(9), []string{"due: it was sent, and may have been handled"})
+	expect(t, reasons, []string{"due: it was sent, and may have been handled", "overdue: it was never sent"})
 	expect(t, b.status("due").State, Expired)
-	expect(t, must(b.View()), View{Newest: 3, Due: 101})
 }
 
 func TestWithdrawAndCancel(t *testing.T) {

@@ -1,90 +1,237 @@
 package boxfile
 
 import (
+	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
-// Settings for small flash partitions.
+// SQLite needs space to free space: a deletion goes to the write-ahead log first, and the log starts over
+// only once the database has room for its pages. So the database never grows into a reserve for the log.
+// Below that limit, new letters leave a margin for the rows that grow when letters are sent.
 const (
 	// smallPages applies to new files. A commit rewrites one page of each table and index that it changes.
 	smallPages = "PRAGMA page_size = 512"
-	// checkpointBytes is the size of the pages in the write-ahead log at which the log starts over.
-	checkpointBytes = 480 << 10
-	// checkpointPages is that size in the largest pages. It applies to a connection that limitLog has not set up.
+	// checkpointPages and logLimit apply to a connection that limitLog has not set up.
 	checkpointPages = "wal_autocheckpoint(120)"
-	// logLimit shrinks the log again after a large transaction.
-	logLimit = "journal_size_limit(524288)"
+	logLimit        = "journal_size_limit(524288)"
 
-	// lowSpace is the free space below which the rows of delivered letters are reused.
-	lowSpace = 1 << 20
-	// spaceInterval is the number of letters between two checks of the free space.
-	spaceInterval = 64
-	// keptOutcomes is the number of recent letters whose rows are never reused.
+	// The log's reserve is a third of the space that the box can use, within these limits.
+	minReserve = 64 << 10
+	maxReserve = 640 << 10
+
+	// lowSpace is the free space below which the file grows only for the latest keptOutcomes letters and
+	// for pending ones.
+	lowSpace     = 1 << 20
 	keptOutcomes = 2000
-	// deliveryReserve is the space that a backlog leaves free, for the log and for rows that grow.
-	deliveryReserve = 640 << 10
 	// rowBytes is about the size of a row and its index entries, without the body.
-	rowBytes = 200
+	rowBytes = 256
+	// maxBody is the size of the largest letter.
+	maxBody = 16 << 20
 )
 
-// smallBacklog is the load below which letters are admitted as long as they can be written.
-var smallBacklog = Load{Letters: 64, Bytes: 64 << 10}
+// A margin is the room that a write must leave in the database, as a divisor of the log's reserve.
+type margin int64
 
-// limitLog notes whether the file has a write-ahead log, and limits its size.
-func (f *File) limitLog() error {
-	var pageBytes int
-	row := f.read.QueryRow("SELECT journal_mode = 'wal', page_size FROM pragma_journal_mode, pragma_page_size")
-	if err := row.Scan(&f.hasLog, &pageBytes); err != nil {
-		return err
+const (
+	forPosting margin = 4
+	forUpkeep  margin = 8
+)
+
+var (
+	errFull   = errors.New("the disk is full")
+	errNoRoom = errors.New("the disk is full, except for the space that deliveries need")
+)
+
+// Full reports whether an error means that the disk has no room for a transaction.
+func Full(err error) bool { return errors.Is(err, errFull) || sqlitefile.Code(err) == sqlitefile.Full }
+
+// A disk holds the free bytes, and the sizes of a box's files, at the start of a transaction.
+type disk struct{ free, file, log int64 }
+
+func (d disk) total() int64   { return d.free + d.file + d.log }
+func (d disk) reserve() int64 { return min(max(d.total()/3, minReserve), maxReserve) }
+
+// withOverhead returns the space that size bytes occupy in pages, or in the log and its index.
+func withOverhead(size int64) int64 { return size + size/8 }
+
+func (f *File) measure() disk {
+	size := func(path string) int64 {
+		if info, err := os.Stat(path); err == nil {
+			return info.Size()
+		}
+		return 0
 	}
-	_, err := f.write.Exec(fmt.Sprint("PRAGMA wal_autocheckpoint = ", checkpointBytes/pageBytes))
+	return disk{free: freeSpace(f.path), file: size(f.path), log: size(f.path + "-wal")}
+}
+
+// isRoomy reports whether size more bytes certainly fit, so that the database need not be examined.
+func (d disk) isRoomy(size int64) bool {
+	largestLetter := min(d.file+d.log, maxBody)
+	return d.free >= 2*lowSpace+4*(size+largestLetter)
+}
+
+// readLayout notes the page size, and whether the file has a write-ahead log.
+func (f *File) readLayout() error {
+	row := f.read.QueryRow("SELECT journal_mode = 'wal', page_size FROM pragma_journal_mode, pragma_page_size")
+	return row.Scan(&f.hasLog, &f.pageBytes)
+}
+
+// limitLog makes the log start over before it has used up its reserve, and shrink after a large transaction.
+func (t *Tx) limitLog() error {
+	reserve := t.disk.reserve()
+	if reserve == t.file.reserve {
+		return nil
+	}
+	t.file.reserve = reserve
+	_, err := t.tx.Exec(fmt.Sprintf("PRAGMA wal_autocheckpoint = %d; PRAGMA journal_size_limit = %d", reserve*3/4/t.file.pageBytes, reserve*4/5))
 	return err
 }
 
-// Admits reports whether the disk has room for a new letter, besides the room that is needed to record
-// deliveries. A backlog that filled the disk could never be sent. A small backlog needs no such reserve.
-func (t *Tx) Admits(load Load, size int) (bool, error) {
-	if load.Letters < smallBacklog.Letters && load.Bytes+int64(size) < smallBacklog.Bytes {
+const selectPages = "SELECT page_count, freelist_count FROM pragma_page_count, pragma_freelist_count"
+
+// pages returns the size of the database, and how many of those bytes are in unused pages.
+func (t *Tx) pages() (size, unused int64, err error) {
+	err = t.stmt(selectPages).QueryRow().Scan(&size, &unused)
+	return size * t.file.pageBytes, unused * t.file.pageBytes, err
+}
+
+// checkGrowth rejects a transaction after which the log could not be copied into the database, or would
+// lack its reserve.
+func (t *Tx) checkGrowth() error {
+	if t.disk.isRoomy(t.logged) && !t.isHeld {
+		return nil
+	}
+	size, _, err := t.pages()
+	if err != nil || size <= t.disk.file {
+		return err
+	}
+	reserve := t.disk.reserve()
+	log := withOverhead(max(t.logged, size-t.disk.file)) + reserve/8
+	if t.squeeze == 0 { // Otherwise the log has just been emptied.
+		log += t.disk.log
+	}
+	if size+max(reserve, log) > t.disk.total() {
+		return errFull
+	}
+	return nil
+}
+
+// A shortage is the error of a change that is to be repeated after settled letters have been forgotten.
+type shortage struct {
+	upTo int64 // the last letter that may be forgotten
+}
+
+func (*shortage) Error() string { return "settled letters must be forgotten first" }
+
+// makeRoom reports whether the database has room for size more bytes and a margin. While forgetting
+// settled letters can help, it returns a shortage, which Commit handles. body is the size of a new letter.
+func (t *Tx) makeRoom(size, body int64, m margin) (bool, error) {
+	t.logged += size
+	if t.disk.isRoomy(t.logged) {
 		return true, nil
 	}
-	if !t.measured {
-		row := t.tx.QueryRow("SELECT freelist_count * page_size FROM pragma_freelist_count, pragma_page_size")
-		if err := row.Scan(&t.spare); err != nil {
-			return false, err
-		}
-		t.spare += t.file.freeSpace(t.file.path) - deliveryReserve
-		t.measured = true
+	if _, err := t.Load(); err != nil {
+		return false, err
 	}
-	needed := 2 * (int64(size) + rowBytes) // once in the log, and once in the database
-	if needed > t.spare {
+	current, unused, err := t.pages()
+	if err != nil {
+		return false, err
+	}
+	// Marking a letter as sent copies its body, both in the database and in the log.
+	copied := withOverhead(max(t.tally.largest, body))
+	total := t.disk.total()
+	reserve := t.disk.reserve()
+	limit := max(current, total-max(reserve, copied+reserve/8))
+	needed := withOverhead(size) + copied + reserve/int64(m)
+	fits := current-unused+needed <= limit
+
+	fitsInLog := withOverhead(body)+reserve/8 <= max(reserve, total-current)
+	if canFit := fitsInLog && t.tally.Bytes+needed <= limit; body > 0 && !canFit {
 		return false, nil
 	}
-	t.spare -= needed
+	wouldUseLastSpace := unused < size+reserve/int64(forUpkeep) && total-current-reserve < lowSpace
+	if t.isHeld || fits && !wouldUseLastSpace {
+		return fits, nil
+	}
+	oldest, err := t.oldestSettled()
+	old := t.tally.upTo - keptOutcomes
+	switch {
+	case err != nil || oldest == 0:
+		return fits, err
+	case !fits:
+		return false, &shortage{upTo: math.MaxInt64}
+	case oldest+t.batchRows() <= old: // A full batch is worth a commit.
+		return true, &shortage{upTo: old}
+	}
 	return true, nil
 }
 
-// MakeRoom deletes the oldest letters that were delivered without an answer if the disk is nearly full,
-// because their rows would otherwise fill it. Call it for each settled letter. It returns their number.
-func (t *Tx) MakeRoom(settled int64) (int, error) {
-	t.file.settlements++
-	if t.file.settlements%spaceInterval != 0 || t.file.freeSpace(t.file.path) >= lowSpace {
-		return 0, nil
-	}
-	const oldest = " WHERE seq IN (SELECT seq FROM letters WHERE seq <= min(?1, " + newest + " - ?2)" +
-		" AND state = 'done' AND coalesce(length(answer), 0) = 0 ORDER BY seq LIMIT ?3)"
-	args := []any{settled, keptOutcomes, 2 * spaceInterval}
-	if _, err := t.tx.Exec("DELETE FROM letters_notes"+oldest, args...); err != nil {
+const selectOldestSettled = "SELECT coalesce((SELECT seq FROM letters WHERE seq > ? AND NOT " + unsettled + " ORDER BY seq LIMIT 1), 0)"
+
+// oldestSettled returns the first settled letter, or zero. Call Load first.
+func (t *Tx) oldestSettled() (seq int64, err error) {
+	if err := t.stmt(selectOldestSettled).QueryRow(t.tally.pendingUpTo).Scan(&seq); err != nil {
 		return 0, err
 	}
-	return t.affected("DELETE FROM letters"+oldest, args...)
+	if t.file.role == owner { // A guest does not learn which letters the owner settles.
+		t.tally.pendingUpTo = t.tally.upTo
+		if seq > 0 {
+			t.tally.pendingUpTo = seq - 1
+		}
+	}
+	return seq, nil
 }
 
-// freeSpace returns the free bytes on the disk of a file, or a huge number if they are unknown.
-func freeSpace(path string) int64 {
+// forgetEarly deletes a batch of the oldest settled letters.
+func (t *Tx) forgetEarly(upTo int64) error {
+	if _, err := t.Load(); err != nil {
+		return err
+	}
+	b, err := t.batch("coalesce(length(answer), 0)", "seq > ? AND seq <= ? AND NOT "+unsettled+" ORDER BY seq", t.tally.pendingUpTo, upTo)
+	if err != nil {
+		return err
+	}
+	t.forgot = b.Rows > 0
+	return t.delete(b)
+}
+
+// Admits reports whether the disk has room for a new letter, besides the room that is needed to send the
+// pending ones. A backlog that filled the disk could never be sent.
+func (t *Tx) Admits(size int) (bool, error) {
+	fits, err := t.makeRoom(int64(size)+rowBytes, int64(size), forPosting)
+	if err == nil && !fits && t.tally.largestIsGone {
+		t.tally = tally{}
+		t.counted = false
+		return t.Admits(size)
+	}
+	return fits, err
+}
+
+// makeRoomForDelivery precedes a write that may use up the margins, because letters cannot be delivered
+// without it.
+func (t *Tx) makeRoomForDelivery(size int) error {
+	_, err := t.makeRoom(int64(size)+rowBytes, 0, forUpkeep)
+	return err
+}
+
+// requireRoom precedes a write that must leave room for deliveries.
+func (t *Tx) requireRoom(size int) error {
+	fits, err := t.makeRoom(int64(size)+rowBytes, 0, forUpkeep)
+	if err == nil && !fits {
+		return errNoRoom
+	}
+	return err
+}
+
+// freeSpace returns the free bytes on the disk of a file, or a huge number if they are unknown. Tests
+// replace it.
+var freeSpace = func(path string) int64 {
 	if dir, err := os.OpenRoot(filepath.Dir(path)); err == nil {
 		defer func() { _ = dir.Close() }() // nothing was written
 		if free, ok := diskfree.Bytes(dir); ok {

@@ -3,8 +3,10 @@ package boxfile
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -16,7 +18,6 @@ func fill(t *testing.T, f *File, first, last int64, body []byte) {
 		_, err := tx.Load()
 		for seq := first; seq <= last && err == nil; seq++ {
 			inserted := tx.Insert(&Letter{Key: fmt.Sprint(seq), Body: body})
-			_, made := tx.MakeRoom(seq)
 			end := Ending{State: Done, Wall: 1}
 			switch seq {
 			case 1:
@@ -27,7 +28,7 @@ func fill(t *testing.T, f *File, first, last int64, body []byte) {
 				end.Answer = []byte("yes")
 			}
 			_, settled := tx.Settle(seq, &end)
-			err = errors.Join(inserted, made, settled)
+			err = errors.Join(inserted, settled)
 		}
 		return err
 	})
@@ -62,62 +63,41 @@ func TestTheLogStaysSmall(t *testing.T) {
 	wantAtMost(512 << 10)
 }
 
-func TestAFullDiskCostsOnlyOldDeliveredLetters(t *testing.T) {
-	const last = 40 * spaceInterval
-	for _, isLow := range []bool{false, true} {
-		f := newFile(t)
-		f.freeSpace = func(string) int64 { return map[bool]int64{true: lowSpace - 1, false: lowSpace}[isLow] }
-		fill(t, f, 1, last, nil)
-		for seq := 1; seq <= last; seq++ {
-			wantGone := isLow && seq > 3 && seq <= last-keptOutcomes
-			if _, err := f.Status(fmt.Sprint(seq)); errors.Is(err, ErrUnknown) != wantGone {
-				t.Fatalf("letter %d, with little space %v: %v", seq, isLow, err)
-			}
-		}
-		var orphans int
-		err := f.read.QueryRow("SELECT count(*) FROM letters_notes WHERE seq NOT IN (SELECT seq FROM letters)").Scan(&orphans)
-		if orphans > 0 || err != nil {
-			t.Errorf("%d notes have no letter: %v", orphans, err)
-		}
-	}
+// setFreeSpace makes the disk appear to have the given free space from now on.
+func setFreeSpace(t *testing.T, free int64) {
+	measure := freeSpace
+	freeSpace = func(string) int64 { return free }
+	t.Cleanup(func() { freeSpace = measure })
 }
 
-func TestABacklogLeavesRoomForDeliveries(t *testing.T) {
-	f := newFile(t)
-	f.freeSpace = func(string) int64 { return deliveryReserve + 3000 }
-	err := f.Commit(t.Context(), func(tx *Tx) error {
-		for i, post := range []struct {
-			pending, size int
-			want          bool
-		}{{0, 1 << 20, false}, {100, 1000, true}, {101, 1000, false}, {1, 1000, true}} {
-			if got, err := tx.Admits(Load{Letters: post.pending}, post.size); got != post.want || err != nil {
-				t.Errorf("post %d: got %v, %v", i, got, err)
-			}
-		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
+func TestTheOldestSettledLettersMakeRoom(t *testing.T) {
+	const last = keptOutcomes + 400
+	b := newBox(t)
+	var log strings.Builder
+	b.Log = slog.New(slog.NewTextHandler(&log, nil))
+	fill(t, b.File, 1, last, nil)
+	b.emptyLog()
+	kept := func() (n int) {
+		var orphans, first int
+		row := b.read.QueryRow("SELECT count(*), min(seq), (SELECT count(*) FROM letters_notes WHERE seq NOT IN (SELECT seq FROM letters))" +
+			" FROM letters WHERE seq > 1")
+		expect(t, row.Scan(&n, &first, &orphans), nil)
+		expect(t, []any{first + n - 1, orphans, b.status("1").State}, []any{last, 0, Waiting})
+		return n
 	}
-}
+	admits := func(size int) bool { return inTx(b, func(tx *Tx) (bool, error) { return tx.Admits(size) }) }
 
-// With two receivers in turn, of which one is offline, only every second letter is settled.
-func TestRoomIsMadeWhicheverLettersAreSettled(t *testing.T) {
-	f := newFile(t)
-	fill(t, f, 1, keptOutcomes+spaceInterval, nil)
-	f.freeSpace = func(string) int64 { return 0 }
-	forgotten := 0
-	err := f.Commit(t.Context(), func(tx *Tx) error {
-		for i := range int64(spaceInterval) {
-			n, err := tx.MakeRoom(1001 + 2*i)
-			if err != nil {
-				return err
-			}
-			forgotten += n
-		}
-		return nil
-	})
-	if forgotten == 0 || err != nil {
-		t.Errorf("%d letters were forgotten: %v", forgotten, err)
+	setFreeSpace(t, 2*lowSpace)
+	expect(t, []any{admits(1000), kept(), log.Len()}, []any{true, last - 1, 0})
+	expect(t, []any{admits(2 * lowSpace), kept()}, []any{false, last - 1}) // forgetting would not help
+
+	setFreeSpace(t, lowSpace/2)
+	if !admits(1000) || kept() < keptOutcomes || kept() == last-1 {
+		t.Errorf("%d letters are kept on a disk with little space", kept())
 	}
+	setFreeSpace(t, 0)
+	if !admits(40_000) || kept() >= keptOutcomes {
+		t.Errorf("%d letters are kept on a full disk", kept())
+	}
+	expect(t, strings.Count(log.String(), "the disk is nearly full"), 1)
 }

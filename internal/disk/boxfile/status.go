@@ -44,13 +44,14 @@ type Status struct {
 	Error           string // error of the last failed attempt
 	Behind          bool   // an earlier letter in its chain is pending
 	Crowded         bool   // see NoteCrowded
+	Trouble         string // why the program that sends the letters could not write to the box; set by List and Status
 }
 
 const (
 	selectStatus = "SELECT l.seq, key, chain, state, reason, peer, service, posted, expires, size, last, doubts," +
 		" coalesce(failures, 0), coalesce(error, '')," +
 		" " + unsettled + " AND EXISTS (SELECT 1 FROM letters WHERE " + unsettled + " AND chain = l.chain AND seq < l.seq)," +
-		" state = 'waiting' AND failures IS NOT NULL" +
+		" state = 'waiting' AND failures IS NOT NULL, " + selectShifts +
 		" FROM letters l LEFT JOIN letters_notes USING (seq) WHERE "
 	selectHead = selectStatus + unsettled + " AND chain = ? ORDER BY l.seq LIMIT 1"
 )
@@ -59,6 +60,7 @@ func (s *Status) columns() []any {
 	return []any{
 		&s.Seq, &s.Key, &s.Chain, &s.State, &s.Reason, idColumn{&s.To}, &s.Service, &s.Posted, &s.Expires, &s.Size,
 		idColumn{&s.Last}, idsColumn{&s.Doubts}, &s.Failures, &s.Error, &s.Behind, &s.Crowded,
+		shiftColumn{&s.Seq, &s.Posted, &s.Expires},
 	}
 }
 
@@ -73,11 +75,16 @@ func (s *Status) Tries() int {
 	return s.Failures
 }
 
+// unwritable precedes the error that keeps a box from sending.
+const unwritable = "the sender cannot write to its box: "
+
 // Why explains why a letter is pending, or why it was settled without a response.
 func (s *Status) Why() string {
 	switch {
 	case !Waits(s.State):
 		return s.Reason
+	case s.Trouble != "":
+		return unwritable + s.Trouble
 	case s.Behind:
 		return "an earlier letter must be delivered first"
 	case s.Error != "":
@@ -112,6 +119,7 @@ func (f *File) Status(key string) (s Status, err error) {
 		return s, ErrUnknown
 	}
 	s.readMember()
+	s.Trouble = f.trouble()
 	return s, err
 }
 
@@ -147,7 +155,9 @@ func (f *File) List() iter.Seq2[Status, error] {
 			if len(page) == 0 {
 				return
 			}
+			trouble := f.trouble()
 			for _, s := range page {
+				s.Trouble = trouble
 				s.readMember()
 				if !yield(s, nil) {
 					return

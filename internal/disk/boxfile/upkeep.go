@@ -1,6 +1,11 @@
 package boxfile
 
-import "math"
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+)
 
 // A View holds the values that the program with the box open polls, because they can change without its
 // involvement.
@@ -33,40 +38,132 @@ func (f *File) Chains(after int64) ([]string, error) {
 	return collect(rows, err, func(chain *string) []any { return []any{chain} })
 }
 
-// postAt begins a statement that sets the posting time of letters to ?1, preserving their lifetime.
-const postAt = "UPDATE letters SET posted = ?1, expires = ?1 + expires - posted WHERE "
-
-// Shift adds jump to the times of the letters up to sequence number known, without moving a posting
-// time past wall. Later letters are treated as posted at wall. It returns the highest sequence number.
-func (t *Tx) Shift(wall, jump, known int64) (highest int64, err error) {
-	const posted = "CASE WHEN seq <= ?3 THEN min(posted + ?2, ?1) ELSE ?1 END"
-	if _, err := t.tx.Exec("UPDATE letters SET posted = "+posted+", expires = "+posted+" + expires - posted", wall, jump, known); err != nil {
-		return 0, err
-	}
-	err = t.tx.QueryRow("SELECT " + newest).Scan(&highest)
-	return highest, err
+// A Sweep holds the parameters of the steps that age letters. A step changes one Batch, and gets the
+// Last of the previous one, or zero. The box is correct after any number of steps.
+type Sweep struct {
+	Wall     int64 // the current time
+	Newest   int64 // later letters are left alone, because the clock may have jumped since Wall
+	Misdated int64 // a letter that is overdue by more than this was dated by a wrong clock
+	Before   int64 // Forget deletes the letters that were settled before this time
+	Promptly int64 // see Ending
 }
 
-// RedateOverdue resets the posting time to wall for pending letters that are overdue by more than
-// margin. It returns how many it changed.
-func (t *Tx) RedateOverdue(wall, margin int64) (int, error) {
-	return t.affected(postAt+unsettled+" AND expires < ?2", wall, wall-margin)
+// A Batch is a set of letters that one transaction can change, even on a nearly full disk.
+type Batch struct {
+	More  bool // the step must be repeated
+	Rows  int
+	Last  int64   // the sequence number of the last letter
+	Ended []Ended // the letters that have expired
+
+	where string // selects the letters
+	bytes int64  // the sum of their costs
+}
+
+// The costs of a letter in a batch.
+const (
+	bodyBytes = "coalesce(length(body), 0) + coalesce(length(answer), 0)" // changing a row may copy it
+	freeBytes = "(" + bodyBytes + ") / 64"                                // freeing pages lists them
+)
+
+// batchRows returns the number of rows whose pages fit in the log, even if they are scattered.
+func (t *Tx) batchRows() int64 {
+	return max(1, t.disk.reserve()/(8*t.file.pageBytes)>>(4*t.squeeze))
+}
+
+// takesMore reports whether a transaction that has changed some rows can change another one.
+func (t *Tx) takesMore(rows int) bool {
+	return int64(rows) < t.batchRows() && t.logged < t.disk.reserve()/8
+}
+
+// batch returns the first letters that a condition with an ORDER BY clause selects.
+func (t *Tx) batch(cost, where string, args ...any) (b Batch, _ error) {
+	type row struct{ seq, cost int64 }
+	limit := t.batchRows()
+	rows, err := t.tx.Query(fmt.Sprintf("SELECT seq, %s FROM letters WHERE %s LIMIT %d", cost, where, limit), args...)
+	all, err := collect(rows, err, func(r *row) []any { return []any{&r.seq, &r.cost} })
+	var seqs []string
+	for _, r := range all {
+		if b.Rows > 0 && b.bytes+r.cost > limit*t.file.pageBytes/2 {
+			break
+		}
+		seqs = append(seqs, strconv.FormatInt(r.seq, 10))
+		b.More = true
+		b.Rows++
+		b.Last = r.seq
+		b.bytes += r.cost
+	}
+	b.where = "seq IN (" + strings.Join(seqs, ",") + ")"
+	return b, err
+}
+
+// sweep is like batch, for letters whose stored times are on the scale of s.Wall. In the condition, ?1 is
+// s.Wall, ?2 is s.Misdated, ?3 is s.Before, and ?4 is after.
+func (t *Tx) sweep(s *Sweep, after int64, cost, where string) (Batch, error) {
+	pending, err := t.shifts()
+	if err != nil {
+		return Batch{}, err
+	}
+	first, last := pending.span()
+	return t.batch(cost, "+seq <= ?5 AND seq NOT BETWEEN ?6 AND ?7 AND "+where, s.Wall, s.Misdated, s.Before, after, s.Newest, first, last)
+}
+
+// redate moves the posting times of letters by an amount, but not past limit, preserving their lifetimes.
+// Rows may grow, so it changes nothing while the disk is full. Letters are sent regardless, which makes room.
+func (t *Tx) redate(b Batch, by, limit int64) (Batch, error) {
+	if b.Rows == 0 {
+		return b, nil
+	}
+	if fits, err := t.makeRoom(rowBytes, 0, forUpkeep); err != nil || !fits {
+		return Batch{}, err
+	}
+	t.logged += b.bytes + int64(b.Rows)*rowBytes
+	const posted = "min(posted + ?1, ?2)"
+	_, err := t.tx.Exec("UPDATE letters SET posted = "+posted+", expires = "+posted+" + expires - posted WHERE "+b.where, by, limit)
+	return b, err
+}
+
+func (t *Tx) delete(b Batch) error {
+	_, err := t.tx.Exec("DELETE FROM letters_notes WHERE " + b.where + "; DELETE FROM letters WHERE " + b.where)
+	return err
+}
+
+// RedateOverdue is the step that resets the posting time of pending letters that are misdated.
+func (t *Tx) RedateOverdue(s *Sweep, _ int64) (Batch, error) {
+	b, err := t.sweep(s, 0, bodyBytes, unsettled+" AND expires < ?1 - ?2 ORDER BY expires")
+	if err != nil {
+		return b, err
+	}
+	return t.redate(b, toCap, s.Wall)
 }
 
 // RedateAll is like RedateOverdue, but also covers settled letters and letters dated in the far future.
-// A letter is in the far future if, reposted at wall, it would be overdue by more than margin at its
-// original posting time.
-func (t *Tx) RedateAll(wall, margin int64) (int, error) {
-	return t.affected(postAt+"expires < ?1 - ?2 OR posted > ?1 + ?2 + expires - posted", wall, margin)
+// A letter is in the far future if, reposted now, it would be misdated at its original posting time.
+func (t *Tx) RedateAll(s *Sweep, after int64) (Batch, error) {
+	b, err := t.sweep(s, after, bodyBytes, "seq > ?4 AND (expires < ?1 - ?2 OR posted > ?1 + ?2 + expires - posted) ORDER BY seq")
+	if err != nil {
+		return b, err
+	}
+	return t.redate(b, toCap, s.Wall)
 }
 
-// Forget deletes the letters that were settled before the given time. A letter's settlement time is
-// capped at margin after its expiry.
-func (t *Tx) Forget(before, margin int64) error {
-	n, err := t.affected("DELETE FROM letters WHERE NOT "+unsettled+" AND (state <> 'expired' OR expires < ?1)"+
-		" AND min(posted + coalesce((SELECT waited FROM letters_notes n WHERE n.seq = letters.seq), 0), expires + ?2) < ?1", before, margin)
-	if err == nil && n > 0 {
-		_, err = t.tx.Exec("DELETE FROM letters_notes WHERE seq NOT IN (SELECT seq FROM letters)")
+// Expire is the step that settles the letters that have expired, and are not misdated.
+func (t *Tx) Expire(s *Sweep, _ int64) (Batch, error) {
+	b, err := t.sweep(s, 0, freeBytes, unsettled+" AND expires BETWEEN ?1 - ?2 AND ?1 ORDER BY expires")
+	if err != nil || b.Rows == 0 {
+		return b, err
 	}
-	return err
+	t.logged += b.bytes + int64(b.Rows)*rowBytes
+	b.Ended, err = t.settle(&Ending{State: Expired, Wall: s.Wall, Promptly: s.Promptly}, b.where)
+	return b, err
+}
+
+// Forget is the step that deletes the letters that were settled before s.Before, and are not misdated. A
+// letter's settlement time is capped at s.Misdated after its expiry.
+func (t *Tx) Forget(s *Sweep, after int64) (Batch, error) {
+	b, err := t.sweep(s, after, freeBytes, "seq > ?4 AND NOT "+unsettled+" AND expires >= ?1 - ?2 AND (state <> 'expired' OR expires < ?3)"+
+		" AND min(posted + coalesce((SELECT waited FROM letters_notes n WHERE n.seq = letters.seq), 0), expires + ?2) < ?3 ORDER BY seq")
+	if err != nil || b.Rows == 0 {
+		return b, err
+	}
+	return b, t.delete(b)
 }

@@ -2,6 +2,8 @@ package boxfile
 
 import (
 	"errors"
+	"fmt"
+	"math"
 	"testing"
 	"time"
 
@@ -9,12 +11,64 @@ import (
 	"github.com/zyremesh/go-zyre/zre"
 )
 
+// sweep repeats a step until it is complete, and returns the number of rows that it has changed.
+func (b box) sweep(step func(*Tx, *Sweep, int64) (Batch, error), s Sweep) (rows int) {
+	b.t.Helper()
+	s.Newest = math.MaxInt64
+	for batch := (Batch{More: true}); batch.More; rows += batch.Rows {
+		batch = inTx(b, func(tx *Tx) (Batch, error) { return step(tx, &s, batch.Last) })
+	}
+	return rows
+}
+
+// A power cut leaves the file as it was after some transaction, and the clock may jump again by then.
+func TestAShiftIsCorrectAfterEachBatch(t *testing.T) {
+	b := newBox(t)
+	var posted []int64
+	post := func(count int, wall int64) {
+		b.commit(func(tx *Tx) (err error) {
+			for range count {
+				err = errors.Join(err, tx.Insert(&Letter{Key: fmt.Sprint(len(posted)), Posted: wall, Expires: wall + 100}))
+				posted = append(posted, wall)
+			}
+			return err
+		})
+	}
+	wall := int64(1000)
+	post(400, wall)
+	for _, jump := range []int64{1e12, -5000, 7000, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0} {
+		if jump != 0 {
+			known := len(posted)
+			post(1, wall)
+			wall += 10 + jump
+			inTx(b, func(tx *Tx) (int64, error) { return tx.Shift(wall, jump, int64(known)) })
+			for i := range known {
+				posted[i] += jump
+			}
+			posted[known] = wall
+		}
+		if batch := inTx(b, func(tx *Tx) (Batch, error) { return tx.ApplyShift(nil, 0) }); batch.Rows > 160 {
+			t.Errorf("a batch has %d rows", batch.Rows)
+		}
+		expect(t, b.sweep((*Tx).Expire, Sweep{Wall: wall, Misdated: 1e15}), 0)
+		for s, err := range b.List() {
+			if want := posted[s.Seq-1]; must(s, err).Posted != want || s.Expires != want+100 {
+				t.Fatalf("letter %d lives from %d to %d, want it posted at %d", s.Seq, s.Posted, s.Expires, want)
+			}
+		}
+		expect(t, must(b.Content(400)).Expires, posted[399]+100)
+	}
+	expect(t, len(inTx(b, (*Tx).shifts)), 0)
+}
+
 func TestShiftKeepsTheLifetimeOfLetters(t *testing.T) {
 	b := newBox(t)
 	b.post("old", "c", 10, 30)
 	known := b.post("capped", "c", 900, 950)
 	b.post("unknown", "c", 10, 15)
 	expect(t, inTx(b, func(tx *Tx) (int64, error) { return tx.Shift(1000, 500, known) }), 3)
+	expect(t, b.list(), []string{"old 510-530", "capped 1000-1050", "unknown 1000-1005"})
+	expect(t, b.sweep((*Tx).ApplyShift, Sweep{}), 3)
 	expect(t, b.list(), []string{"old 510-530", "capped 1000-1050", "unknown 1000-1005"})
 }
 
@@ -25,9 +79,9 @@ func TestRedating(t *testing.T) {
 	b.settle(b.post("settled", "c", 0, 10), Ending{State: Done})
 	b.post("future", "c", 1110, 1120)
 	b.post("far", "c", 1111, 1121)
-	expect(t, inTx(b, func(tx *Tx) (int, error) { return tx.RedateOverdue(1000, 100) }), 1)
+	expect(t, b.sweep((*Tx).RedateOverdue, Sweep{Wall: 1000, Misdated: 100}), 1)
 	expect(t, b.list(), []string{"overdue 1000-1010", "due 890-900", "settled 0-10", "future 1110-1120", "far 1111-1121"})
-	expect(t, inTx(b, func(tx *Tx) (int, error) { return tx.RedateAll(1000, 100) }), 2)
+	expect(t, b.sweep((*Tx).RedateAll, Sweep{Wall: 1000, Misdated: 100}), 2)
 	expect(t, b.list(), []string{"overdue 1000-1010", "due 890-900", "settled 1000-1010", "future 1110-1120", "far 1000-1010"})
 }
 
@@ -41,7 +95,7 @@ func TestForgetUsesTheSettlementTime(t *testing.T) {
 	b.settle(b.post("within margin", "c", 0, 90), Ending{State: Done, Wall: 9999})
 	b.settle(b.post("expired at", "c", 0, 100), Ending{State: Expired})
 	b.settle(b.post("expired before", "c", 0, 99), Ending{State: Expired})
-	b.commit(func(tx *Tx) error { return tx.Forget(100, 10) })
+	b.sweep((*Tx).Forget, Sweep{Before: 100, Misdated: 10})
 	expect(t, b.list(), []string{"waiting 0-10", "at 0-500", "within margin 0-90", "expired at 0-100"})
 	var notes int
 	expect(t, b.read.QueryRow("SELECT count(*) FROM letters_notes").Scan(&notes), nil)
@@ -56,7 +110,9 @@ func TestReceipts(t *testing.T) {
 	})
 	count, used, err := b.Lanes()
 	expect(t, []any{count, used, err}, []any{2, int64(30), nil})
-	b.commit(func(tx *Tx) error { return tx.ForgetLanes(1) })
+	oldest := must(b.OldestLanes(1))
+	usedSince := Receipt{Lane: "a", Used: 10}
+	expect(t, must(CommitEach(t.Context(), b.File, append(oldest, usedSince), (*Tx).ForgetLane)), 2)
 	expect(t, must(b.Receipt("a")), recent)
 	expect(t, must(b.Receipt("b")), Receipt{Lane: "b"})
 }
@@ -85,7 +141,7 @@ func TestNamesAndOwners(t *testing.T) {
 	// An owner stays while a name or a letter refers to its node.
 	b.post("for ann", "c", 0, 1)
 	id := must(b.NodeID(eve))
-	b.commit((*Tx).ForgetOwners)
+	b.sweep((*Tx).ForgetOwners, Sweep{})
 	expect(t, must(b.Owners()), []Owner{{ann, "ann"}, {bob, "bob"}})
 	expect(t, must(b.NodeID(ann)), id)
 
@@ -115,6 +171,7 @@ func TestTriesAndWhy(t *testing.T) {
 		{Status{State: Expired, Failures: 2, Last: bob, Reason: "too late", Error: "busy"}, 2, "too late"},
 		{Status{State: Sent, Failures: 1, Behind: true, Error: "busy"}, 1, "an earlier letter must be delivered first"},
 		{Status{State: Sent, Failures: 1, Error: "busy"}, 1, "the last attempt failed: busy"},
+		{Status{State: Sent, Behind: true, Trouble: "full"}, 0, "the sender cannot write to its box: full"},
 		{Status{State: Sent, Last: bob}, 1, "the receiver has not answered yet"},
 		{Status{State: Waiting, Crowded: true}, 0, "postponed because too many other large letters were being sent to the receiver"},
 		{Status{State: Waiting, Service: "s", Member: "m"}, 0, "no node of m that is allowed to receive letters for s has been reached"},

@@ -155,7 +155,7 @@ func look(t *testing.T, e *Engine, now mono.Time, v View) *Chore {
 func idleEngine(t *testing.T, cfg Config) *Engine {
 	t.Helper()
 	e := New(cfg)
-	e.Did(0, look(t, e, 0, cfg.View), Done{Written: true, Scanned: true})
+	e.Did(0, look(t, e, 0, cfg.View), Done{Shifted: true, Aged: true, Scanned: true})
 	return e
 }
 
@@ -183,7 +183,7 @@ func TestScans(t *testing.T) {
 		if c == nil || !c.Scan || c.After != after {
 			t.Fatalf("the chore is %+v, want a scan after %d", c, after)
 		}
-		d.Written = true
+		d.Shifted = true
 		e.Did(now, c, d)
 		wantEqual(t, "reads", e.Effects(now).Read, reads)
 		for _, chain := range reads {
@@ -197,17 +197,34 @@ func TestScans(t *testing.T) {
 	scan(4*second, 0, Done{Scanned: true, Chains: []string{"c", "b"}}, "b", "c", "d")
 }
 
-func TestExpiryContinuesAtOnceAfterAFullBatch(t *testing.T) {
-	for expired, next := range map[int]mono.Time{ExpireAtOnce: second, ExpireAtOnce - 1: 2 * second} {
-		e := idleEngine(t, Config{})
-		e.Did(second, look(t, e, second, View{Due: 1000}), Done{Written: true, Expired: expired})
-		wantEqual(t, "deadline", e.Next(), next)
+func TestFailingWritesBackOff(t *testing.T) {
+	e := sendingEngine(t)
+	e.Did(second, &Chore{Wall: epoch}, Done{Shifted: true})
+	e.Answered(1, nil, nil)
+	e.Effects(second)
+	e.Saved(second, 1, false, 0)
+	var saves, chores []int
+	for s := 2; s < 100; s++ {
+		now := mono.Time(s) * second
+		e.Looked(now, View{Wall: epoch + 3600_000 + millis(now)})
+		fx := e.Effects(now)
+		if len(fx.Save) > 0 {
+			saves = append(saves, s)
+			e.Saved(now, 1, false, 0)
+		}
+		if c := fx.Chore; c != nil {
+			chores = append(chores, s)
+			wantEqual(t, "jump", c.Jump, 3600_000)
+			e.Did(now, c, Done{Failed: true, Scanned: true})
+		}
 	}
+	wantEqual(t, "saves", saves, []int{2, 4, 8, 16, 32, 62, 92})
+	wantEqual(t, "chores", chores, []int{2, 3, 5, 9, 17, 33, 63, 93})
 }
 
 func TestAClockJumpShiftsOnlyPreviouslyKnownLetters(t *testing.T) {
 	e := idleEngine(t, Config{})
-	e.Did(second, look(t, e, second, View{Newest: 3, Wall: 60_000}), Done{Written: true, Newest: 4})
+	e.Did(second, look(t, e, second, View{Newest: 3, Wall: 60_000}), Done{Shifted: true, Newest: 4})
 	c := look(t, e, 2*second, View{Newest: 5, Wall: 150_000})
 	wantEqual(t, "jump and letters", [2]int64{c.Jump, c.Known}, [2]int64{90_000, 4})
 }
@@ -221,7 +238,7 @@ func TestSurplusLanesAreForgottenByTenths(t *testing.T) {
 	e.RolledBack(Receipt{Number: 1})
 	c := look(t, e, 0, View{})
 	wantEqual(t, "above the limit", c.ForgetLanes, 10)
-	e.Did(0, c, Done{Written: true})
+	e.Did(0, c, Done{Shifted: true, Lanes: 10})
 	wantEqual(t, "lanes", e.receipts.kept, 91)
 }
 
@@ -255,7 +272,7 @@ func TestANewEngineResumesFromTheFile(t *testing.T) {
 
 func TestASlowChoreIsNotAJumpOfTheClock(t *testing.T) {
 	e := New(Config{})
-	e.Did(30*second, look(t, e, 10*second, View{Newest: 7}), Done{Written: true, Scanned: true})
+	e.Did(30*second, look(t, e, 10*second, View{Newest: 7}), Done{Shifted: true, Aged: true, Scanned: true})
 	wantEqual(t, "chore", look(t, e, 30*second, View{Newest: 7}), nil)
 	wantEqual(t, "next look and next tidying", [2]mono.Time{e.Next(), e.upkeep.nextPurge}, [2]mono.Time{31 * second, 3630 * second})
 	wantEqual(t, "letters to move", look(t, e, 31*second, View{Newest: 9, Wall: 60_000}).Known, 7)

@@ -92,7 +92,7 @@ func (e *Engine) Handled(wall Millis, last Receipt, number int64, answer []byte)
 	return Receipt{Lane: last.Lane, Number: number, Answer: answer, Used: r.used}
 }
 
-// ReceiptFailed reports that a letter was handled, but its receipt could not be saved. Each poll
+// ReceiptFailed reports that a letter was handled, but its receipt could not be saved. A chore
 // retries the write.
 func (e *Engine) ReceiptFailed(r Receipt) { e.receipts.unsaved[r.Lane] = r }
 
@@ -121,9 +121,9 @@ func (r *receipts) surplus() int {
 	return max(r.kept-r.limit, r.limit/10)
 }
 
-func (r *receipts) written(c *Chore) {
-	r.kept -= c.ForgetLanes
-	for _, receipt := range c.Receipts {
+func (r *receipts) written(receipts []Receipt, forgotten int) {
+	r.kept -= forgotten
+	for _, receipt := range receipts {
 		delete(r.unsaved, receipt.Lane)
 	}
 }

@@ -348,7 +348,12 @@ func (s *script) chore(c *Chore) Done {
 	if c.Expire && !s.broken {
 		s.view.Due = math.MaxInt64
 	}
-	d := Done{Written: !s.broken, Scanned: c.Scan, Newest: s.view.Newest}
+	d := Done{Failed: s.broken && c.Writes(), Shifted: !s.broken || c.Jump == 0, Aged: !s.broken, Scanned: c.Scan, Newest: s.view.Newest}
+	if !s.broken {
+		d.Receipts = len(c.Receipts)
+		d.Names = len(c.Names)
+		d.Lanes = c.ForgetLanes
+	}
 	for _, r := range s.rows {
 		if r.Seq > c.After {
 			d.Chains = append(d.Chains, r.chain)

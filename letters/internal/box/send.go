@@ -237,7 +237,9 @@ func (e *Engine) Saved(now mono.Time, seq int64, ok bool, marked int64) {
 		e.again(now, f)
 	case !ok:
 		f.unsaved = true // The letter is not sent again, and the next one waits.
+		e.upkeep.saveRetry.fail(now)
 	default:
+		e.upkeep.saveRetry = backoff{}
 		e.Marked(f.chain.Name, marked)
 		e.Gone(seq)
 	}

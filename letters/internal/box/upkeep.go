@@ -18,11 +18,11 @@ const (
 	Promptly = time.Minute
 	// maxStep is the largest wall clock step that counts as elapsed time rather than a jump.
 	maxStep = 5 * time.Second
-	// maxOverdue is how long a letter may be overdue before the clock is assumed to be wrong. While
+	// MaxOverdue is how long a letter may be overdue before the clock is assumed to be wrong. While
 	// a box is closed, it cannot distinguish a clock jump from elapsed time.
-	maxOverdue = 180 * day
-	// ExpireAtOnce is the maximum number of letters that expire in one transaction.
-	ExpireAtOnce = 10_000
+	MaxOverdue = 180 * day
+	// maxWritePause limits the exponential backoff after failed writes.
+	maxWritePause = 30 * time.Second
 )
 
 // A View is what the driver reads on each poll. It must read the wall clock last.
@@ -34,10 +34,11 @@ type View struct {
 	Wall    Millis
 }
 
-// A Chore is one maintenance transaction. Its steps run in the order of the fields. The scan for chains
-// runs afterwards, even if the transaction fails.
+// A Chore is maintenance work, which the driver splits into transactions of bounded size. A part that
+// fails does not stop the others, except that letters age only once a jump is recorded.
 type Chore struct {
 	Wall     Millis
+	Newest   int64 // the highest sequence number at Wall
 	Receipts []Receipt
 	Names    []Name
 
@@ -59,6 +60,8 @@ type Chore struct {
 
 	Scan  bool  // find the chains with a pending letter whose sequence number is above After
 	After int64 // zero if letters may also have been settled without the engine's knowledge
+
+	postponesJump bool
 }
 
 // Writes reports whether the chore needs a transaction.
@@ -68,9 +71,13 @@ func (c *Chore) Writes() bool {
 
 // Done is the result of a chore.
 type Done struct {
-	Written bool  // the transaction is on disk, or there was none
-	Newest  int64 // the highest sequence number, if the transaction had a Jump
-	Expired int
+	Receipts, Names, Lanes int // how many of the chore's are written or deleted
+
+	Shifted bool  // the jump is recorded, or there was none
+	Newest  int64 // the highest sequence number, if the chore had a Jump
+	Failed  bool  // a write has failed
+	Aged    bool  // Expire and Tidy are complete
+
 	Scanned bool
 	Chains  []string // the chains that the scan found
 }
@@ -85,8 +92,26 @@ type upkeep struct {
 	seen      View   // the view at the last successful scan
 	scanAll   bool
 
+	choreRetry backoff
+	saveRetry  backoff
+	jumpFailed bool // the last attempt to record a jump has failed
+
 	view View      // the view of the chore in progress
 	at   mono.Time // when view was taken
+}
+
+// A backoff delays the repetition of a write that has failed.
+type backoff struct {
+	pause time.Duration
+	until mono.Time
+}
+
+// fail doubles the pause. Writes that fail during a pause do not extend it.
+func (b *backoff) fail(now mono.Time) {
+	if now >= b.until {
+		b.pause = min(max(2*b.pause, pollInterval), maxWritePause)
+		b.until = now.Add(b.pause)
+	}
 }
 
 func millis(t mono.Time) Millis { return time.Duration(t).Milliseconds() }
@@ -126,15 +151,20 @@ func (e *Engine) Looked(now mono.Time, v View) {
 	u.at = now
 	c := &Chore{
 		Wall:        v.Wall,
+		Newest:      v.Newest,
 		Receipts:    e.receipts.pending(),
 		Names:       e.pendingNames(now),
-		Misdated:    maxOverdue.Milliseconds(),
+		Misdated:    MaxOverdue.Milliseconds(),
 		Expire:      v.Due <= v.Wall,
 		Tidy:        now >= u.nextPurge,
 		Forget:      v.Wall - (retention + Promptly).Milliseconds(),
 		ForgetLanes: e.receipts.surplus(),
 	}
 	u.checkClock(now, c)
+	isNewJump := c.Jump != 0 && !u.jumpFailed
+	if now < u.choreRetry.until && !isNewJump {
+		c = &Chore{Wall: v.Wall, postponesJump: c.Jump != 0}
+	}
 	switch {
 	case u.scanAll || v.Cancels != u.seen.Cancels:
 		c.Scan = true
@@ -143,29 +173,36 @@ func (e *Engine) Looked(now mono.Time, v View) {
 		c.After = u.seen.Newest
 	}
 	u.scanAll = false
-	e.saveAgain()
+	if now >= u.saveRetry.until {
+		e.saveAgain()
+	}
 	if !c.Writes() && !c.Scan {
-		e.Did(now, c, Done{Written: true})
+		e.Did(now, c, Done{Shifted: true})
 		return
 	}
 	e.fx.Chore = c
 }
 
-// Did reports the result of a chore. Failed steps are retried in the next one.
+// Did reports the result of a chore. Failed parts are retried with exponential backoff.
 func (e *Engine) Did(now mono.Time, c *Chore, d Done) {
 	u := &e.upkeep
 	u.busy = false
-	if d.Written {
+	if !c.postponesJump {
+		u.jumpFailed = !d.Shifted
+	}
+	if !u.jumpFailed {
 		u.offset = c.Wall - millis(u.at)
 		u.known = max(u.view.Newest, d.Newest)
-		if c.Tidy {
-			u.nextPurge = now.Add(purgeInterval)
-		}
-		if d.Expired == ExpireAtOnce {
-			u.nextPoll = now
-		}
-		e.receipts.written(c)
-		e.names.written(c.Names)
+	}
+	if c.Tidy && d.Aged {
+		u.nextPurge = now.Add(purgeInterval)
+	}
+	e.receipts.written(c.Receipts[:d.Receipts], d.Lanes)
+	e.names.written(c.Names[:d.Names])
+	if d.Failed {
+		u.choreRetry.fail(u.at)
+	} else if c.Writes() {
+		u.choreRetry = backoff{}
 	}
 	if c.Scan {
 		e.scanned(c, d)

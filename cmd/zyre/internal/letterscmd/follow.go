@@ -90,10 +90,17 @@ func (p *poster) pending() (*boxfile.Status, error) {
 		return nil, nil
 	}
 	own, err := p.file.Status(p.key)
+	if errors.Is(err, boxfile.ErrUnknown) {
+		return nil, nil // A box on a full disk forgets settled letters.
+	}
 	if err != nil || !boxfile.Waits(own.State) {
 		return nil, err
 	}
-	return p.file.Head(own.Chain)
+	head, err := p.file.Head(own.Chain)
+	if head != nil {
+		head.Trouble = own.Trouble
+	}
+	return head, err
 }
 
 // idleTimeout returns how long follow waits without progress. longRunning is true if the program that

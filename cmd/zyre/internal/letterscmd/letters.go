@@ -146,7 +146,7 @@ func (l *listing) add(s *boxfile.Status) error {
 		Posted: time.UnixMilli(s.Posted), Expires: time.UnixMilli(s.Expires),
 	}
 	state := s.State
-	if boxfile.Waits(state) && !j.Expires.After(time.Now()) {
+	if boxfile.Waits(state) && !j.Expires.After(time.Now()) && s.Trouble == "" {
 		state = "overdue"
 		j.Reason = "the letter is past its expiry time: it is marked as expired when a program opens the box, unless it is more than 180 days overdue"
 	}

@@ -205,6 +205,9 @@ type result struct {
 // printOutcome prints the outcome of the letter. waiting is the text to print if it is still pending.
 func (p *poster) printOutcome(waiting string) error {
 	state, reason, answer, err := p.file.Outcome(p.key)
+	if errors.Is(err, boxfile.ErrUnknown) {
+		return fmt.Errorf("letter %s is no longer pending, but the disk is too full to keep its outcome: free some space", p.key)
+	}
 	if err != nil {
 		return err
 	}
@@ -234,7 +237,11 @@ func (p *poster) blockingFailure() string {
 	switch {
 	case err != nil:
 		return err.Error()
-	case head == nil || head.Error == "":
+	case head == nil:
+		return ""
+	case head.Trouble != "":
+		return head.Why()
+	case head.Error == "":
 		return ""
 	case head.Key != p.key:
 		return fmt.Sprintf("the earlier letter %s must be delivered first, and %s", head.Key, head.Why())

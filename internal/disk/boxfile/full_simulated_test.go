@@ -1,0 +1,174 @@
+//go:build linux && (amd64 || arm64)
+
+package boxfile_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// replying returns a handler that counts its letters.
+func replying(size int, handled *atomic.Int64) letters.Handler {
+	return func(context.Context, *letters.Delivery) ([]byte, error) {
+		handled.Add(1)
+		return make([]byte, size), nil
+	}
+}
+
+// Rows grow when their dates do. For some sizes, half as many then fit in a page.
+func TestAFullBacklogFrom1970Drains(t *testing.T) {
+	for size := 164; size < 180; size += long.Pick(20, 2) {
+		for _, restarts := range []bool{false, true} {
+			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+				sensor := newDevice(t, lan, "sensor", long.Pick[int64](160, 400)<<10, nil)
+				sensor.SetClock(time.Unix(1000, 0))
+				time.Sleep(2 * time.Second)
+				keys := sensor.post(untilFull, ofSize(size))
+				time.Sleep(2 * time.Second)
+				if restarts {
+					sensor.Stop()
+				}
+				sensor.SetClock(time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC))
+				if restarts {
+					sensor.start()
+				}
+				time.Sleep(2 * time.Second)
+				var handled atomic.Int64
+				newDevice(t, lan, "gateway", 1<<20, replying(200, &handled))
+				sensor.drain()
+				if got := int(handled.Load()); got != len(keys) || got == 0 {
+					t.Errorf("%d of %d letters of %d bytes have arrived", got, len(keys), size)
+				}
+			})
+		}
+	}
+}
+
+// Earlier releases created boxes with pages of 4 KiB, whose transactions are eight times as large.
+func TestAFullBoxWithLargePagesDrains(t *testing.T) {
+	long.Only(t)
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		sensor := newDevice(t, lan, "sensor", 500<<10, nil)
+		sensor.Stop()
+		db, err := sql.Open("sqlite", filepath.Join(sensor.disk.dir, "box.db"))
+		check(t, err)
+		_, err = db.Exec("PRAGMA journal_mode = DELETE; PRAGMA page_size = 4096; VACUUM; PRAGMA journal_mode = WAL")
+		check(t, errors.Join(err, db.Close()))
+		sensor.SetClock(time.Unix(1000, 0))
+		sensor.start()
+		keys := sensor.post(untilFull, ofSize(200))
+		sensor.SetClock(time.Now())
+		var handled atomic.Int64
+		newDevice(t, lan, "gateway", 1<<20, replying(3000, &handled))
+		sensor.drain()
+		if got := int(handled.Load()); got != len(keys) || got < 300 {
+			t.Errorf("%d of %d letters have arrived", got, len(keys))
+		}
+	})
+}
+
+// Marking a letter as sent copies it, which later letters must leave room for.
+func TestTheLargestLetterThatFitsIsSent(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		sensor := newDevice(t, lan, "sensor", 3<<20, nil)
+		var keys []string
+		for size := 3 << 20; size > 1000; size -= size / 10 {
+			keys = append(keys, sensor.post(untilFull, ofSize(size))...)
+		}
+		if first := sensor.pending()[0]; first.Size < 700<<10 {
+			t.Errorf("the largest letter has only %d bytes", first.Size)
+		}
+		var handled atomic.Int64
+		newDevice(t, lan, "gateway", 1<<20, replying(64<<10, &handled))
+		sensor.drain()
+		if got := int(handled.Load()); got != len(keys) {
+			t.Errorf("%d of %d letters have arrived", got, len(keys))
+		}
+	})
+}
+
+func TestAReplyThatDoesNotFitReachesItsCaller(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		sensor := newDevice(t, lan, "sensor", 140<<10, nil)
+		keys := sensor.post(3, ofSize(10))
+		newDevice(t, lan, "gateway", 1<<20, func(context.Context, *letters.Delivery) ([]byte, error) {
+			time.Sleep(time.Second)
+			return make([]byte, 64<<10), nil
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if reply, err := sensor.box.Load().Answer(ctx, keys[2]); len(reply) != 64<<10 {
+			t.Errorf("got %d bytes, %v", len(reply), err)
+		}
+	})
+}
+
+// Each lane needs a receipt. A receiver whose disk is full of them must keep them, and still send.
+func TestAFullReceiverDeclinesNewLanes(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		var handled atomic.Int64
+		gateway := newDevice(t, lan, "gateway", 200<<10, replying(2000, &handled))
+		sensor := newDevice(t, lan, "sensor", 3<<20, nil)
+		send := func(lane int) {
+			sensor.post(1, func() letters.Letter { return letters.Letter{Lane: fmt.Sprint(lane)} })
+			time.Sleep(100 * time.Millisecond)
+		}
+		const lanes = 60
+		for lane := range lanes {
+			send(lane)
+		}
+		send(0)
+		left := sensor.pending()
+		if got := int(handled.Load()); got+len(left) != lanes+1 || len(left) == 0 {
+			t.Fatalf("%d letters were handled, and %d are pending", got, len(left))
+		}
+		if why := left[0].Reason; !strings.Contains(why, "the receiver cannot use its box: the disk is") {
+			t.Errorf("the reason is %q", why)
+		}
+		if n := gateway.disk.refused.Load(); n > 0 {
+			t.Errorf("%d writes have failed", n)
+		}
+	})
+}
+
+func TestWritesBackOffWhileAnotherProgramFillsTheDisk(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		sensor := newDevice(t, lan, "sensor", 1<<20, nil)
+		sensor.post(3, ofSize(10))
+		sensor.Stop()
+		sensor.start() // The log is empty, so no write fits.
+		time.Sleep(time.Second)
+		filler := filepath.Join(sensor.disk.dir, "filler")
+		check(t, os.WriteFile(filler, make([]byte, sensor.disk.free()), 0o600))
+		sensor.SetClock(time.Now().Add(time.Hour))
+		var handled atomic.Int64
+		newDevice(t, lan, "gateway", 1<<20, replying(0, &handled))
+		time.Sleep(2 * time.Minute)
+		before := sensor.disk.refused.Load()
+		time.Sleep(2 * time.Minute)
+		if n := sensor.disk.refused.Load() - before; n > 30 {
+			t.Errorf("%d writes have failed in two minutes", n)
+		}
+		if why := sensor.pending()[0].Reason; !strings.Contains(why, "cannot write to its box") || !strings.Contains(why, "disk is full") {
+			t.Errorf("the reason is %q", why)
+		}
+		check(t, os.Remove(filler))
+		sensor.drain()
+		sensor.Stop()
+		if left, _ := filepath.Glob(filepath.Join(sensor.disk.dir, "*.error")); handled.Load() != 3 || len(left) > 0 {
+			t.Errorf("%d letters have arrived, and %v remains", handled.Load(), left)
+		}
+	})
+}

@@ -76,7 +76,7 @@ func newFleet(t *testing.T, lan *zyretest.LAN, seed uint64) *fleet {
 		}
 		f.connect()
 	}
-	// The script abandons a frozen gateway while that can still receive its request.
+	// The script abandons a frozen gateway before that resumes.
 	f.script = servicetest.AddHostWith(lan, "script", zyre.Config{Leaf: true, Expired: 8 * time.Second})
 	f.connect()
 	for _, r := range f.replicas() {
@@ -155,20 +155,33 @@ func (f *fleet) write(r *replica, key string) {
 	f.record(r, key, value, nil)
 }
 
-// startScript starts a write of the script. The result waits for it.
-func (f *fleet) startScript(key string) (wait func()) {
+// startScript starts a write of the script, and wait waits for it. again performs another attempt of the
+// same write.
+func (f *fleet) startScript(key string) (wait, again func()) {
 	value := f.nextValue(true)
 	request := "ZKV1 SET " + key + "\n\n" + value
 	if value == "" {
 		request = "ZKV1 DEL " + key + "\n\n"
 	}
+	r := keyReader(f.script, key)
 	result := make(chan error, 1)
-	go func() { result <- keyReader(f.script, key).Write(f.Context(), []byte(request)) }()
-	return func() { f.record(f.script, key, value, <-result) }
+	go func() { result <- r.write(f.Context(), []byte(request)) }()
+	wait = func() { f.record(f.script, key, value, <-result) }
+	again = func() {
+		if r.reserved != nil { // Otherwise, no attempt was sent.
+			f.Logf("a late attempt of %s=%q: %v", key, value, r.write(f.Context(), []byte(request)))
+		}
+	}
+	return wait, again
 }
 
-// freeze stops a gateway after it has offered to perform a write, and before it reads the request. It
-// resumes after the script has turned to the other gateway, and has written the key again.
+func (f *fleet) runScript(key string) {
+	wait, _ := f.startScript(key)
+	wait()
+}
+
+// freeze stops a gateway during a write. It resumes after the script has turned to the other gateway, and
+// has written the key again.
 func (f *fleet) freeze() {
 	key := pick(f, plainKeys)
 	sources := keyReader(f.script, key).members()
@@ -178,15 +191,17 @@ func (f *fleet) freeze() {
 	frozen := f.gateways[slices.IndexFunc(f.gateways, func(r *replica) bool { return r.ID() == sources[0].ID })].Host.Host
 	resumes := time.Now().Add(longestFreeze - time.Duration(f.rng.IntN(15))*time.Second)
 	f.lan.SetLink(frozen, f.script.Host, zyretest.Link{Delay: 10 * time.Millisecond})
-	wait := f.startScript(key)
+	wait, again := f.startScript(key)
 	time.Sleep(5 * time.Millisecond)
 	f.lan.Cut(f.script.Host, frozen)
 	time.Sleep(10 * time.Millisecond)
 	f.lan.Partition(frozen)
 	wait()
-	f.startScript(key)()
+	f.runScript(key)
 	time.Sleep(time.Until(resumes))
 	f.connect()
+	// A real host would still have the unread request in its socket buffer. A partition does not keep it.
+	again()
 }
 
 // reboot restarts a leaf offline, with another wrong clock.
@@ -209,7 +224,7 @@ func (f *fleet) step() {
 	case n < 7:
 		f.freeze()
 	case n < 9:
-		f.startScript(pick(f, plainKeys))()
+		f.runScript(pick(f, plainKeys))
 	case n < 11:
 		f.write(r, contestedKey)
 	case n < 13 && r.isWrong && slices.Contains(f.leaves, r):

@@ -121,7 +121,10 @@ func (r *Client) read(ctx context.Context) (snapshot, error) {
 // Write asks a member to perform a SET or DEL request. Another member gets the request if the first one
 // leaves. All attempts carry the stamp that the first member has reserved, so that one that is executed late
 // does not replace a newer value. Members up to release 0.4.0 neither reserve nor use such a stamp.
-func (r Client) Write(ctx context.Context, request []byte) error {
+func (r Client) Write(ctx context.Context, request []byte) error { return r.write(ctx, request) }
+
+// write is Write for a Client that serves only this one write, because it keeps the reserved stamp.
+func (r *Client) write(ctx context.Context, request []byte) error {
 	parsed, err := wire.Parse(engine.Magic, request)
 	if err != nil {
 		return err

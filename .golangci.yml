@@ -61,7 +61,7 @@ linters:
             - github.com/zyremesh/go-zyre/service$
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/bridge/engine$
-            - github.com/zyremesh/go-zyre/internal/app/chat/photo$
+            - github.com/zyremesh/go-zyre/internal/talk/photo$
             - github.com/zyremesh/go-zyre/internal/disk/diskfree$
             - github.com/zyremesh/go-zyre/internal/disk/durable$
             - github.com/zyremesh/go-zyre/internal/disk/filelock$
@@ -90,7 +90,7 @@ linters:
           deny: [{pkg: github.com/nats-io, desc: use package bridge}]
         mqtt:
           files: ["!**/internal/app/mqttbridge/*.go", "!$test"]
-          deny: [{pkg: github.com/eclipse/paho.golang, desc: use internal/app/mqttbridge}]
+          deny: [{pkg: github.com/eclipse/paho.golang, desc: use cmd/internal/mqttbridge}]
         metrics:
           files: ["!**/zyre/metrics/*.go", "!**/zrelog/page/*.go", "!$test"]
           deny: [{pkg: github.com/prometheus, desc: use zyre/metrics}]

@@ -80,7 +80,7 @@ bench-rest: ## measure the size, memory and wake-ups of idle nodes, and their co
 
 bench-wear: ## measure the disk writes of map keepers, with and without --flush (11 minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir" ./cmd/zyre && \
-		go test -count=1 -timeout 15m -v ./internal/suite/powercut -run Wear -program "$$dir/zyre" -wear 10m
+		go test -count=1 -timeout 15m -v ./cmd/internal/suite/powercut -run Wear -program "$$dir/zyre" -wear 10m
 
 # Needs iproute2, nftables and /dev/net/tun. ROWS="calls stream" selects two rows, and
 # ZYRE_TEST_ENCRYPT=1 enables encryption.
@@ -93,7 +93,7 @@ bench-paths: ## measure connection setup time and relay throughput (three minute
 
 bench-leaves: ## measure two gateways with 10, 100 and 1000 leaves, or LEAVES=50,500 (ten minutes; root, Linux)
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && CGO_ENABLED=0 go build -o "$$dir" ./cmd/zyre-device && \
-		go test -count=1 -timeout 40m -v ./internal/suite/networks -run CostOfLeaves -program "$$dir/zyre-device" \
+		go test -count=1 -timeout 40m -v ./cmd/internal/suite/networks -run CostOfLeaves -program "$$dir/zyre-device" \
 			-leaves $${LEAVES:-10,100,1000}
 
 bench-roster: ## time roster changes on eight hosts (root, Linux)
@@ -140,7 +140,7 @@ demo: ## run a narrated demo on loopback
 
 demo-svg: ## record the demo as docs/demo.svg, for the README
 	dir=$$(mktemp -d) && trap 'rm -r "$$dir"' EXIT && go build -o "$$dir/zyre-demo" ./cmd/zyre-demo && \
-		go run ./internal/cmd/record docs/demo.svg 'zyre-demo --pace 2.5s' "$$dir/zyre-demo" --pace 2.5s
+		go run ./docs/internal/record docs/demo.svg 'zyre-demo --pace 2.5s' "$$dir/zyre-demo" --pace 2.5s
 
 dist: ## build release archives, packages, checksums and SBOMs in dist/
 	packaging/build.sh

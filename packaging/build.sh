@@ -40,7 +40,7 @@ licenses() {
 		xargs -d '\n' cat <"$work/found"
 	done
 	[[ $1 == zyre ]] || return 0
-	for dir in zrelog/page internal/app/chat/web; do
+	for dir in zrelog/page cmd/internal/chat/web; do
 		printf '\n==== %s\n\n' "$dir"
 		cat "$dir/dist/licenses.md"
 	done

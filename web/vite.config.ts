@@ -3,7 +3,7 @@ import { defineConfig } from "vite";
 // Each page is built into the Go package that embeds it. Select the page with --mode.
 const outDirs: Record<string, string> = {
   log: "../../zrelog/page/dist",
-  chat: "../../internal/app/chat/web/dist",
+  chat: "../../cmd/internal/chat/web/dist",
 };
 
 export default defineConfig(({ mode }) => {

@@ -50,5 +50,5 @@ jobs:
       - run: >-
           go test ./zre ./node ./gossip ./gossip/relay ./filemq ./filemq/{engine,memstore,wire}
           ./{service,shared,letters,lease}/engine ./{shared,letters,lease}/internal/...
-      - run: go test -run Glob ./cmd/zyre/internal/menu
-      - run: go test -run Rotat ./cmd/zyre/internal/logcmd ./internal/app/collect
+      - run: go test -run Glob ./cmd/internal/menu
+      - run: go test -run Rotat ./cmd/internal/logcmd ./cmd/internal/collect

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/zyremesh/go-zyre/internal/app/console"
-	"github.com/zyremesh/go-zyre/internal/app/demo"
-	"github.com/zyremesh/go-zyre/internal/app/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/demo"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 const usage = `Run a few nodes on the loopback interface, and explain each step.

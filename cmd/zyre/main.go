@@ -8,7 +8,7 @@ package main
 import (
 	"os"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/menu"
+	"github.com/zyremesh/go-zyre/cmd/internal/menu"
 )
 
 func main() { os.Exit(menu.Main(newRoot())) }

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 )
 
 func TestMain(m *testing.M) {

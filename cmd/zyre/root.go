@@ -3,15 +3,15 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/benchcmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/bridgecmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/chatcmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/democmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/logcmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/menu"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/mqttcmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/testercmd"
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/topcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/benchcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/bridgecmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/chatcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/democmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/logcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/menu"
+	"github.com/zyremesh/go-zyre/cmd/internal/mqttcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/topcmd"
 )
 
 func newRoot() *cobra.Command {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/coder/websocket"
 
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/app/chat"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 )
 
 // The menu entry names no mesh, so the chat must find its passphrase in the record of the last run.

@@ -2,7 +2,7 @@
 package device
 
 import (
-	"github.com/zyremesh/go-zyre/cmd/zyre/internal/menu"
+	"github.com/zyremesh/go-zyre/cmd/internal/menu"
 )
 
 // Main runs the program.

@@ -63,14 +63,14 @@
 // All must end with the same complete history, and see each whisper once. TestChatOverEveryPath
 // does the same over reverse and relayed connections.
 //
-//	ZYRE_TEST_LONG=1 go test ./internal/app/chat/talk -run ADay -hours 24 -seeds 4 -timeout 1h
+//	ZYRE_TEST_LONG=1 go test ./internal/talk -run ADay -hours 24 -seeds 4 -timeout 1h
 //
 // To check that the terms of a lease never overlap, run this as root. It kills, freezes and
 // partitions holders in 102 takeovers:
 //
-//	ZYRE_TEST_LONG=1 go test ./cmd/zyre/internal/leasecmd -run NeverOverlap -takeovers 34
+//	ZYRE_TEST_LONG=1 go test ./cmd/internal/leasecmd -run NeverOverlap -takeovers 34
 //
-// TestSimulatedRollOuts, in internal/app/rollout/queue, runs 1,000 roll-outs from two hosts with
+// TestSimulatedRollOuts, in cmd/internal/rollout/queue, runs 1,000 roll-outs from two hosts with
 // random power cuts, clocks and lost state.
 //
 // This test shows the load on the publisher of a file when receivers send corrupt data, freeze or
@@ -78,6 +78,6 @@
 //
 //	go test ./content/swarm -run TestMisbehavingReceivers -v
 //
-// Package internal/suite/closing tests Close, and package internal/suite/releases tests a roster
+// Package internal/suite/closing tests Close, and package cmd/internal/suite/releases tests a roster
 // and a job farm on several hosts.
 package soak

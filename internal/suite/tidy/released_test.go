@@ -36,8 +36,8 @@ func TestReleased(t *testing.T) {
 
 func TestSurfaceHasVariablesOfChildrenAndOfC(t *testing.T) {
 	tree := treeOf(t, map[string]string{
-		"cmd/zyre/a.go":                  `package main; var a, b, c = "ZYRE_EPOCH=%d", "ZSYS_IPV6", "ZYRE_PORT is wrong"`,
-		"cmd/zyre/internal/clitest/b.go": `package clitest; var d = "ZYRE_TEST"`,
+		"cmd/zyre/a.go":             `package main; var a, b, c = "ZYRE_EPOCH=%d", "ZSYS_IPV6", "ZYRE_PORT is wrong"`,
+		"cmd/internal/clitest/b.go": `package clitest; var d = "ZYRE_TEST"`,
 	})
 	want := []string{"env ZSYS_IPV6", "env ZYRE_EPOCH="}
 	if got := Surface(tree); !slices.Equal(got, want) {

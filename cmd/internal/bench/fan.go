@@ -1,0 +1,47 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/process"
+)
+
+// fanGroup is the group that fan shouts to.
+const fanGroup = "FAN"
+
+// Fan measures the throughput of count shouts of size bytes to a group of nodes in this process.
+func Fan(ctx context.Context, out *console.Printer, progress io.Writer, nodes, count, size int) error {
+	all := nodes + 1 // with the sender, which is a member too
+	if err := process.EnoughFiles(all); err != nil {
+		return err
+	}
+	m, err := startMesh(ctx, all, fanGroup, false)
+	if err != nil {
+		return err
+	}
+	defer m.end()
+	if _, err := m.awaitAll(ctx, meshTime(all)); err != nil {
+		return err
+	}
+	_, _ = fmt.Fprintf(progress, "%d nodes connected; shouting %d messages of %d bytes\n", all, count, size)
+
+	sender := m.members[0].node
+	m.expectShouts(count)
+	frame := make([]byte, size)
+	began := time.Now()
+	for i := range count {
+		if err := sender.Shout(ctx, fanGroup, frame); err != nil {
+			return fmt.Errorf("after %d of %d shouts: %w", i, count, err)
+		}
+	}
+	last, err := m.awaitShouts(ctx, nodes)
+	if err != nil {
+		return err
+	}
+	printRate(out, "fan_rate", float64(nodes)*float64(count), last.Sub(began), "deliveries/s")
+	return nil
+}

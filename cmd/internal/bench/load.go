@@ -1,0 +1,195 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strconv"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// loadGroup is the group that load shouts to.
+const loadGroup = "LOAD"
+
+// Load measures whisper latency while a group is saturated with shouts. The first unhealthy member
+// never reads its events, and the process of the second is suspended. A rate of 0 shouts as fast as
+// possible. The names of the results start with name.
+func Load(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, unhealthy, rate int, length time.Duration) error {
+	port, err := process.FreePort()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, length+meshTime(healthy+unhealthy))
+	defer cancel()
+	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: port})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = lifecycle.Leave(node) }()
+	peers, err := startLoadPeers(ctx, port, healthy, unhealthy)
+	defer peers.end(cancel)
+	if err != nil {
+		return err
+	}
+	targets, err := awaitLoad(ctx, node, healthy, unhealthy)
+	if err != nil {
+		return err
+	}
+	if unhealthy > 1 {
+		if err := peers.last().Freeze(); err != nil {
+			return fmt.Errorf("suspending a member's process: %w", err)
+		}
+	}
+	_, _ = fmt.Fprintf(progress, "%d members, %d of them unhealthy, for %v\n", healthy+unhealthy, unhealthy, length)
+	working, stop := context.WithTimeout(ctx, length)
+	defer stop()
+	shouts := make(chan int, 1)
+	go func() { shouts <- shoutOn(working, node, rate) }()
+	latencies, err := whisperOn(working, node, targets)
+	stop()
+	shouted := <-shouts
+	if err != nil {
+		return err
+	}
+	printQuantile(out, name+"_p50", latencies, 50)
+	printQuantile(out, name+"_p99", latencies, 99)
+	printQuantile(out, name+"_p99.9", latencies, 99.9)
+	printRate(out, name+"_shouts", float64(shouted), length, "shouts/s")
+	return out.Flush()
+}
+
+// shoutOn shouts rate messages per second, or as fast as possible if rate is 0, until ctx is done.
+// It returns how many it sent.
+func shoutOn(ctx context.Context, node *zyre.Node, rate int) int {
+	frame := make([]byte, 64)
+	began := time.Now()
+	pace := time.NewTicker(time.Millisecond)
+	defer pace.Stop()
+	for n := 0; ; n++ {
+		for rate > 0 && n >= int(time.Since(began).Seconds()*float64(rate)) {
+			select {
+			case <-pace.C:
+			case <-ctx.Done():
+				return n
+			}
+		}
+		if node.Shout(ctx, loadGroup, frame) != nil {
+			return n
+		}
+	}
+}
+
+// whisperOn whispers to the targets in turn until ctx ends. It sends the next whisper
+// when the last one is answered.
+func whisperOn(ctx context.Context, node *zyre.Node, targets []zyre.ID) (*hdrhistogram.Histogram, error) {
+	latencies := newLatencies()
+	frame := make([]byte, 64)
+	for i := 0; ; i++ {
+		to := targets[i%len(targets)]
+		began := time.Now()
+		err := node.Whisper(ctx, to, frame)
+		if err == nil {
+			err = awaitAnswer(ctx, node, to)
+		}
+		if ctx.Err() != nil {
+			return latencies, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
+	}
+}
+
+// awaitLoad waits until all members are in the group, and returns the healthy
+// ones.
+func awaitLoad(ctx context.Context, node *zyre.Node, healthy, unhealthy int) (targets []zyre.ID, err error) {
+	joined := 0
+	for ev, err := range node.Events(ctx) {
+		if err != nil {
+			return nil, fmt.Errorf("only %d of %d members joined: %w", joined, healthy+unhealthy, err)
+		}
+		if ev.Kind != zyre.Join || ev.Group != loadGroup {
+			continue
+		}
+		if joined++; ev.Name == "healthy" {
+			targets = append(targets, ev.Peer)
+		}
+		if joined == healthy+unhealthy {
+			break
+		}
+	}
+	return targets, nil
+}
+
+// loadPeers are the processes of the members.
+type loadPeers []*process.Child
+
+// startLoadPeers starts the healthy members in one process, and each of the others in its
+// own. If it fails, it also returns the processes that it has started.
+func startLoadPeers(ctx context.Context, port, healthy, unhealthy int) (peers loadPeers, err error) {
+	start := func(nodes int, kind string) {
+		if err != nil {
+			return
+		}
+		var c *process.Child
+		if c, err = process.StartChild(ctx, "bench", "load-peers", kind, strconv.Itoa(nodes), strconv.Itoa(port)); err == nil {
+			peers = append(peers, c)
+		}
+	}
+	start(healthy, "healthy")
+	for range unhealthy {
+		start(1, "deaf")
+	}
+	return peers, err
+}
+
+func (p loadPeers) last() *process.Child { return p[len(p)-1] }
+
+// end shuts down the processes. stop kills any that are still running.
+func (p loadPeers) end(stop func()) {
+	for _, c := range p {
+		_ = c.In.Close()
+	}
+	stop()
+	for _, c := range p {
+		_ = c.Wait()
+	}
+}
+
+// LoadPeers is a child process of Load. It runs nodes until in is closed. They answer whispers if
+// kind is "healthy", and otherwise never read their events.
+func LoadPeers(ctx context.Context, in io.Reader, kind string, nodes, port int) error {
+	cfg := zyre.Config{Name: kind, Interface: "lo", BeaconPort: port, Groups: []string{loadGroup}}
+	for range nodes {
+		node, err := zyre.Start(ctx, cfg)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = lifecycle.Leave(node) }()
+		if cfg.Name == "healthy" {
+			go answerWhispers(ctx, node)
+		}
+	}
+	_, err := io.Copy(io.Discard, in)
+	return err
+}
+
+// answerWhispers sends every whisper back, and ignores shouts.
+func answerWhispers(ctx context.Context, node *zyre.Node) {
+	for ev, err := range node.Borrow(ctx) {
+		if err != nil {
+			return
+		}
+		if ev.Kind == zyre.Whisper {
+			_ = node.Whisper(ctx, ev.Peer, ev.Frames...) // a peer that has left needs no answer
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// warmUp is the number of unmeasured round trips at the start.
+const warmUp = 200
+
+// RoundTrips finds an Echo node and prints the latency of count round trips of size bytes.
+func RoundTrips(ctx context.Context, node *zyre.Node, out *console.Printer, progress io.Writer, count, size int) error {
+	to, err := awaitPartner(ctx, node, "echo")
+	if err != nil {
+		return err
+	}
+	_, _ = fmt.Fprintf(progress, "found %s; %d round trips of %d bytes\n", console.NameWithID(to.Name, to.ID), count, size)
+	frame := make([]byte, size)
+	latencies := newLatencies()
+	for i := range warmUp + count {
+		began := time.Now()
+		if err := node.Whisper(ctx, to.ID, frame); err != nil {
+			return err
+		}
+		if err := awaitAnswer(ctx, node, to.ID); err != nil {
+			return fmt.Errorf("after %d of %d round trips: %w", max(i-warmUp, 0), count, err)
+		}
+		if i >= warmUp {
+			_ = latencies.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
+		}
+	}
+	printLatencies(out, latencies)
+	return nil
+}
+
+// awaitAnswer waits for a whisper from a peer.
+func awaitAnswer(ctx context.Context, node *zyre.Node, from zyre.ID) error {
+	for {
+		ev, err := node.Recv(ctx)
+		if err != nil {
+			return err
+		}
+		switch {
+		case ev.Peer != from:
+		case ev.Kind == zyre.Whisper:
+			return nil
+		case ev.Kind == zyre.Exit:
+			return fmt.Errorf("echo disconnected (%s)", ev.Reason)
+		}
+	}
+}
+
+// Echo sends every whisper back to its sender until ctx is done.
+func Echo(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+	return console.Follow(ctx, node, out, func(ev *zyre.Event) error {
+		if ev.Kind == zyre.Whisper {
+			_ = node.Whisper(ctx, ev.Peer, ev.Frames...) // a peer that has left needs no answer
+		}
+		return nil
+	})
+}

@@ -1,0 +1,192 @@
+package bench
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/collector"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// stormSlice is the length of each logging phase and each quiet phase. They alternate, so that
+// other load on the machine affects both equally.
+const stormSlice = 500 * time.Millisecond
+
+// stormTick is the time between two bursts of log lines.
+const stormTick = time.Millisecond
+
+// Storm measures whisper latency with and without a given number of log lines per second.
+func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines int, length time.Duration) error {
+	port, err := process.FreePort()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, length+meshTime(3))
+	defer cancel()
+	node, err := zyre.Start(ctx, zyre.Config{Interface: "lo", BeaconPort: port})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = lifecycle.Leave(node) }()
+	report := zrelog.Attach(node, zrelog.Options{})
+	defer report.Close()
+	peers, err := startLoadPeers(ctx, port, 1, 0)
+	defer peers.end(cancel)
+	if err != nil {
+		return err
+	}
+	sink, err := process.StartChild(ctx, "bench", "storm-sink", strconv.Itoa(port))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = sink.Wait() }()
+	defer cancel() // runs first, so that Wait cannot block forever
+	targets, err := awaitLoad(ctx, node, 1, 0)
+	if err != nil {
+		return err
+	}
+	if err := reached(ctx, report, func(s zrelog.Stats) bool { return s.Connected == 1 }); err != nil {
+		return fmt.Errorf("the collector has not subscribed: %w", err)
+	}
+	_, _ = fmt.Fprintf(progress, "logging %d lines per second, every other %v, for %v\n", lines, stormSlice, length)
+	quiet, storm, logged, err := measureStorm(ctx, node, targets[0], report, lines, length)
+	if err != nil {
+		return err
+	}
+	printQuantile(out, "quiet_p50", quiet, 50)
+	printQuantile(out, "quiet_p99", quiet, 99)
+	printQuantile(out, "storm_p50", storm, 50)
+	printQuantile(out, "storm_p99", storm, 99)
+	printFigure(out, "storm_delay", fmt.Sprintf("%.2f", float64(storm.ValueAtQuantile(99))/float64(quiet.ValueAtQuantile(99))), "of quiet_p99")
+	printRate(out, "storm_lines", float64(logged), length/2, "lines/s")
+	if err := reached(ctx, report, func(s zrelog.Stats) bool { return s.Behind == 0 }); err != nil {
+		return fmt.Errorf("the collector did not catch up: %w", err)
+	}
+	return stormEnd(out, report, sink)
+}
+
+// reached waits until the reporter's statistics satisfy want.
+func reached(ctx context.Context, report *zrelog.Reporter, want func(zrelog.Stats) bool) error {
+	for !want(report.Stats()) {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(stormTick):
+		}
+	}
+	return nil
+}
+
+// measureStorm whispers during alternating quiet and logging phases. It returns the round-trip
+// times of each, and how many lines were logged.
+func measureStorm(ctx context.Context, node *zyre.Node, to zre.ID, report *zrelog.Reporter, lines int, length time.Duration) (
+	quiet, storm *hdrhistogram.Histogram, logged int, err error) {
+	quiet, storm = newLatencies(), newLatencies()
+	log := slog.New(report.Handler(nil))
+	for began := time.Now(); time.Since(began) < length && err == nil; {
+		for _, h := range []*hdrhistogram.Histogram{quiet, storm} {
+			slice, stop := context.WithTimeout(ctx, stormSlice)
+			count := make(chan int, 1)
+			go func() {
+				if h == storm {
+					count <- logOn(slice, log, lines)
+				} else {
+					count <- 0
+				}
+			}()
+			err = whisperFor(ctx, node, to, stormSlice, h)
+			stop()
+			if logged += <-count; err != nil {
+				return nil, nil, 0, err
+			}
+		}
+	}
+	return quiet, storm, logged, nil
+}
+
+// whisperFor whispers for the given duration, waits for the last answer, and adds the round-trip
+// times to took.
+func whisperFor(ctx context.Context, node *zyre.Node, to zre.ID, length time.Duration, took *hdrhistogram.Histogram) error {
+	frame := make([]byte, 64)
+	for start := time.Now(); time.Since(start) < length; {
+		began := time.Now()
+		if err := node.Whisper(ctx, to, frame); err != nil {
+			return err
+		}
+		if err := awaitAnswer(ctx, node, to); err != nil {
+			return err
+		}
+		_ = took.RecordValue(time.Since(began).Nanoseconds()) // fails only above a minute
+	}
+	return nil
+}
+
+// logOn logs the given number of lines per second until ctx is done, and returns how many it
+// logged.
+func logOn(ctx context.Context, log *slog.Logger, lines int) (n int) {
+	began := time.Now()
+	tick := time.NewTicker(stormTick)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return n
+		case <-tick.C:
+		}
+		for due := int(time.Since(began).Seconds() * float64(lines)); n < due; n++ {
+			log.Info("a line of a usual length, with some attributes", "count", n, "name", "value", "took", time.Millisecond)
+		}
+	}
+}
+
+// stormEnd closes the reporter, lets the collector read the records in flight, and prints what it
+// received.
+func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *process.Child) error {
+	report.Close()
+	_ = sink.In.Close()
+	var got collector.Stats
+	if err := json.NewDecoder(sink.Out).Decode(&got); err != nil {
+		return fmt.Errorf("the collector's process: %w", err)
+	}
+	st := report.Stats()
+	printFigure(out, "storm_reported", strconv.FormatUint(st.Reported, 10), "records")
+	printFigure(out, "storm_collected", strconv.FormatUint(got.Stored-got.Gaps, 10), "records")
+	printFigure(out, "storm_missing", strconv.FormatUint(got.Lost, 10), "records")
+	return nil
+}
+
+// StormSink is the collector process of Storm. It runs until in is closed, and then writes its
+// statistics to out.
+func StormSink(ctx context.Context, in io.Reader, out io.Writer, port int) error {
+	c, err := collector.Start(ctx, collector.Config{
+		Node: zyre.Config{Interface: "lo", BeaconPort: port}, Sink: new(countingSink), Report: zrelog.Options{Off: true},
+	})
+	if err != nil {
+		return err
+	}
+	_, _ = io.Copy(io.Discard, in)
+	err = lifecycle.CloseInTime(c)
+	return errors.Join(err, json.NewEncoder(out).Encode(c.Stats()))
+}
+
+// countingSink counts records and drops them.
+type countingSink struct{ n atomic.Int64 }
+
+func (s *countingSink) Append(_ context.Context, records []zrelog.Record) error {
+	s.n.Add(int64(len(records)))
+	return nil
+}

@@ -1,0 +1,180 @@
+// Package bridgecmd defines the command "bridge", which connects the meshes of several sites.
+package bridgecmd
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/bridge"
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/natshub"
+	"github.com/zyremesh/go-zyre/internal/text/natsurl"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// command holds the flags of "bridge".
+type command struct {
+	flags cli.MeshFlags
+	cfg   bridge.Config
+	hub   string
+	login login
+}
+
+// New returns the command "bridge".
+func New() *cobra.Command {
+	c := &command{}
+	cmd := &cobra.Command{
+		Use:   "bridge --site NAME --group G... --nats URL",
+		Short: "Connect the meshes of several sites through a NATS server",
+		Long: `Connect this mesh to the meshes of other sites through a NATS server. The bridge
+forwards shouts (group messages) for each --group, and calls to the services
+that you list with --export or --import. All other traffic stays local. For
+failover, run two bridges at each site: one is active and the other is a
+standby. If the NATS server is not up yet, the bridge waits for it.
+
+If you have no NATS server, use --hub to run one in this process. With an
+address, the server accepts any client without authentication. With a NATS
+configuration file, you can define a user for each site; SIGHUP reloads that
+file. If you omit --site, only the server runs.
+
+The --nats URL may include a user and password: tls://berlin:PASSWORD@hub:4222.
+To keep the password out of the process list, pass the URL in the NATS_URL
+environment variable.`,
+		Example: `  zyre bridge --hub :4222     # on a host that all sites can reach
+  zyre bridge --site berlin --group CHAT --nats nats://hub:4222
+  zyre bridge --site hamburg --group CHAT --import print --nats nats://hub:4222`,
+		Args: noArguments,
+		RunE: c.run,
+	}
+	fs := cmd.Flags()
+	fs.StringVar(&c.cfg.Site, "site", "", "`name` of this site; must be unique among the sites")
+	fs.StringVar(&c.cfg.Cluster, "site-cluster", "", "exchange shouts and calls only with sites "+
+		"whose --site-cluster has the same `name` (--cluster applies only to the local mesh)")
+	fs.StringArrayVar(&c.cfg.Export, "export", nil, "let other sites call this `service`; may be repeated")
+	fs.StringArrayVar(&c.cfg.Import, "import", nil, "call this `service` at other sites when no local node provides "+
+		"it; may be repeated")
+	fs.StringVar(&c.cfg.URL, "nats", "", "`URL` of the NATS server (default: $NATS_URL)")
+	cli.PathVar(fs, &c.hub, "hub", "run a NATS server on this `address` (host:port), or with this configuration file")
+	c.login.add(fs)
+	c.flags.Add(cmd)
+	return cmd
+}
+
+// noArguments rejects positional arguments without echoing them, because they may contain a URL or
+// part of a password.
+func noArguments(cmd *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return console.Usagef("%s takes no arguments: pass the URL with --nats, in quotes", cmd.CommandPath())
+	}
+	return nil
+}
+
+func (c *command) run(cmd *cobra.Command, _ []string) error {
+	c.cfg.URL = cmp.Or(c.cfg.URL, os.Getenv("NATS_URL"))
+	c.cfg.Groups = c.flags.Groups
+	if err := c.check(cmd); err != nil {
+		return err
+	}
+	if c.hub != "" {
+		h, err := natshub.Start(cmd.ErrOrStderr(), c.hub)
+		if err != nil {
+			return err
+		}
+		defer h.Close()
+		if c.cfg.Site == "" {
+			<-cmd.Context().Done()
+			return nil
+		}
+		c.cfg.Options = append(c.cfg.Options, h.InProcess())
+	} else {
+		defer surviveHangups(cmd)()
+	}
+	c.flags.Groups = nil // The bridge joins the groups once it is connected to the server.
+	c.flags.Limits.EventMsgs = maxWaiting
+	return c.flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) (err error) {
+		if c.cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), c.flags.LogLevel); err != nil {
+			return err
+		}
+		br, err := c.connect(ctx, cmd, node, out)
+		if ctx.Err() != nil && err != nil {
+			return nil // interrupted before the bridge started
+		}
+		if err != nil {
+			return err
+		}
+		return watch(ctx, br, out, c.cfg.Site)
+	})
+}
+
+// check validates the flags and reads the credential files.
+func (c *command) check(cmd *cobra.Command) error {
+	cfg := &c.cfg
+	switch {
+	case cfg.Site == "" && c.hub != "" && len(cfg.Groups)+len(cfg.Export)+len(cfg.Import) == 0:
+		if flag := c.login.anyFlag(); flag != "" {
+			return console.Usagef("--%s applies only to a bridge with --site: configure the hub's users and certificates in --hub FILE", flag)
+		}
+		return nil
+	case cfg.Site == "":
+		return console.Usagef("--site is required: pass a name for this site")
+	case cfg.URL == "" && c.hub == "":
+		return console.Usagef("--nats or --hub is required: pass the URL of a NATS server, or use --hub to run an embedded server")
+	}
+	if err := c.flags.RejectLeaf("a leaf cannot be a bridge, because it misses the shouts and bridges of other leaves"); err != nil {
+		return err
+	}
+	servers, err := natsurl.Parse(cfg.URL)
+	if err != nil {
+		return console.Usagef("--nats or NATS_URL: %w", err)
+	}
+	if err := cfg.Check(); err != nil {
+		return &console.UsageError{Err: err}
+	}
+	// The NATS client's own DNS lookup cannot be interrupted.
+	cfg.Options = []nats.Option{nats.SkipHostLookup()}
+	return c.login.load(cmd, servers.HasUser)
+}
+
+// maxWaiting limits how many shouts can be queued for the bridge. If one member sends more than the
+// link can carry, its backlog delays everyone else's shouts.
+const maxWaiting = 2048
+
+// watchTime is how often the command checks whether its bridge is active.
+const watchTime = 100 * time.Millisecond
+
+// watch reports changes between active and standby until ctx is done, then closes the bridge.
+func watch(ctx context.Context, br *bridge.Bridge, out *console.Printer, site string) error {
+	say(out, site, "STANDBY")
+	acting := false
+	for t := time.NewTicker(watchTime); ctx.Err() == nil; {
+		select {
+		case <-ctx.Done():
+			t.Stop()
+		case <-t.C:
+			if now := br.Acting(); now != acting {
+				acting = now
+				say(out, site, map[bool]string{true: "ACTING", false: "STANDBY"}[now])
+			}
+		}
+	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
+	defer cancel()
+	return br.Close(last)
+}
+
+func say(out *console.Printer, site, state string) {
+	words := map[string]string{"ACTING": "this bridge is active for site", "STANDBY": "this bridge is on standby for site"}
+	out.Linef("%s %s %s", out.Clock(), words[state], console.Escape(site))
+	out.Object(struct {
+		Type string `json:"type"`
+		Site string `json:"site"`
+	}{state, site})
+	_ = out.Flush() // The final Flush reports the error.
+}

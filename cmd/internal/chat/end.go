@@ -1,0 +1,121 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/talk"
+)
+
+const (
+	// quitTimeout limits the wait for undelivered whispers when an interactive user quits.
+	quitTimeout = 2 * time.Second
+	// pollInterval is how often the progress of transfers is checked.
+	pollInterval = 200 * time.Millisecond
+)
+
+// finish ends the session at the user's request. An interactive session exits promptly; a piped one waits
+// for its whispers, files and history.
+func (c *Session) finish(ctx context.Context) error {
+	defer c.markRead()
+	if !c.isPiped {
+		if c.jobs > 0 {
+			c.note("File transfers canceled because you are leaving: %d.", c.jobs)
+		}
+		c.awaitLastWhispers(ctx)
+		return nil
+	}
+	waiting := 0
+	c.inBackground(func() error {
+		waiting = c.talk.AwaitWhispers(ctx)
+		return nil
+	}, func(error) {})
+	for c.jobs > 0 || c.talk.IsFetchingHistory() {
+		if !c.poll(ctx) {
+			return errors.New("interrupted before all whispers, files and history were delivered")
+		}
+	}
+	if c.talk.Dir() == "" {
+		c.failedTransfers += waiting
+	}
+	err := c.awaitFiles(ctx)
+	if c.failedTransfers > 0 {
+		err = errors.Join(err, fmt.Errorf("undelivered whispers and files: %d", c.failedTransfers))
+	}
+	return err
+}
+
+// poll handles the next event, or waits for pollInterval. It returns false if ctx has ended.
+func (c *Session) poll(ctx context.Context) bool {
+	brief, cancel := context.WithTimeout(ctx, pollInterval)
+	defer cancel()
+	c.step(brief, nil)
+	return ctx.Err() == nil
+}
+
+// awaitLastWhispers briefly waits for whispers to online people to be delivered.
+func (c *Session) awaitLastWhispers(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), quitTimeout)
+	defer cancel()
+	waiting := c.talk.AwaitWhispers(ctx)
+	c.takeEvents()
+	switch {
+	case waiting == 0:
+	case c.talk.Dir() == "":
+		c.note("Undelivered whispers that will be lost, because this chat stores nothing: %d.", waiting)
+	default:
+		c.note("Undelivered whispers: %d. They will be sent when you and the receiver are both online.", waiting)
+	}
+}
+
+// inputEnded returns an error if a line of a script was not sent. An interactive user has already
+// seen the failure on the screen.
+func (c *Session) inputEnded() error {
+	if c.isPiped && c.unsentLines > 0 {
+		return fmt.Errorf("lines that were not sent: %d", c.unsentLines)
+	}
+	return nil
+}
+
+// awaitFiles keeps a piped session running until its files have been delivered. Receivers have
+// Options.Wait to request them.
+func (c *Session) awaitFiles(ctx context.Context) error {
+	if c.files.stats().Files == 0 && len(c.files.unfetched) == 0 && len(c.files.inboxOnly) == 0 && c.files.taken == 0 {
+		return nil
+	}
+	c.note("Waiting until the files are delivered.")
+	var last content.Stats
+	taken := c.files.taken
+	stall := c.opt.MTU.NewStall(c.node.Peers)
+	for changed := time.Now(); ; {
+		if !c.poll(ctx) {
+			return errors.New("interrupted before the files were delivered")
+		}
+		st := c.files.stats()
+		if hole := stall.Check(&st); hole != nil {
+			return hole
+		}
+		hasProgressed := st != last || taken != c.files.taken
+		if hasProgressed || st.Behind > 0 || c.talk.IsSendingFile() || c.files.isPublishing {
+			last = st
+			taken = c.files.taken
+			changed = time.Now()
+		}
+		quiet := time.Since(changed) - peerwait.ConnectTime(c.node) - lookup.QuietTime
+		isKept := c.talk.Dir() != "" && c.talk.History() == talk.Shared
+		switch {
+		case quiet >= 0 && c.files.missing() <= int(st.Had):
+			return nil
+		case quiet >= c.opt.Wait && isKept:
+			c.note("At least one of your files has not been downloaded yet. People can /get it whenever this chat is running.")
+			return nil
+		case quiet >= c.opt.Wait:
+			return errors.New("a file was not delivered to anyone: the receivers need to /get it within --wait, or run zyre chat --inbox DIR with enough free space")
+		}
+	}
+}

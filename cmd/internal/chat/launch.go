@@ -1,0 +1,97 @@
+package chat
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/desktop"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/talk"
+)
+
+// lastRunFile contains a LastRun. It is in the default state directory.
+const lastRunFile = "last-run.json"
+
+// A LastRun describes the chat that the user started last, for the menu entry.
+type LastRun struct {
+	Dir         string   `json:"dir"` // the absolute talk.Chat.Dir, or "" after --autostart
+	IsEncrypted bool     `json:"encrypted"`
+	Flags       []string `json:"flags"` // as --name=value
+}
+
+// ReadLastRun returns the zero value if no chat has run in root.
+func ReadLastRun(root string) (last LastRun, err error) {
+	if err := readSettings(root, lastRunFile, &last); err != nil || last.Dir != "" || last.IsEncrypted {
+		return last, err
+	}
+	if dirs := talk.MeshDirs(root); len(dirs) > 0 && filepath.Base(dirs[0]) != talk.OpenMeshDir {
+		return last, errors.New("it had security options or a cluster, which were not recorded")
+	}
+	return last, nil
+}
+
+// Save replaces the record in root.
+func (r LastRun) Save(root string) error {
+	if err := durable.MkdirAll(root, 0o700); err != nil {
+		return err
+	}
+	return writeSettings(root, lastRunFile, r)
+}
+
+// Autostart starts a chat at login. Each state directory has one login item.
+type Autostart struct {
+	State string   // the absolute state directory
+	Mesh  []string // the flags that select the mesh, as --name=value
+	Other []string // the remaining flags
+
+	MeshNames []string // the names of all flags that can select a mesh
+}
+
+func (a Autostart) item() desktop.LoginItem {
+	return desktop.LoginItem(fmt.Sprintf("zyre-chat-%.4x", sha256.Sum256([]byte(a.State))))
+}
+
+// IsOn reports whether a chat with this state directory and exactly these Mesh flags starts at login.
+func (a Autostart) IsOn() bool {
+	isOnlyInItem := func(name string) bool {
+		prefix := "--" + name + "="
+		isInMesh := slices.ContainsFunc(a.Mesh, func(flag string) bool { return strings.HasPrefix(flag, prefix) })
+		return !isInMesh && a.item().HasValue(prefix)
+	}
+	return a.State != "" && a.item().IsEnabled(a.Mesh...) && !slices.ContainsFunc(a.MeshNames, isOnlyInItem)
+}
+
+// Set creates, replaces or removes the login item.
+func (a Autostart) Set(on bool) error {
+	if a.State == "" {
+		return errors.New("a chat that stores nothing cannot start at login: choose a directory with --state")
+	}
+	if !on {
+		return a.item().Disable()
+	}
+	flags := slices.Concat(a.Mesh, a.Other)
+	for _, flag := range flags {
+		_, value, _ := strings.Cut(flag, "=")
+		isPipe := strings.HasPrefix(value, "/dev/fd/") || strings.HasPrefix(value, "/proc/") || value == "/dev/stdin"
+		if isPipe {
+			return fmt.Errorf("%s will not be available at login: use a regular file", flag)
+		}
+	}
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	return a.item().Enable(append([]string{program, "chat", "--background"}, flags...))
+}
+
+func (w *controls) Autostart() bool { return w.session.opt.Autostart.IsOn() }
+
+func (w *controls) SetAutostart(on bool) error {
+	defer w.session.seat.Refresh()
+	return w.session.opt.Autostart.Set(on)
+}

@@ -1,0 +1,44 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// newTestSession returns a session of ann that is not running, and its output. Ann has one guest, Mia.
+func newTestSession(t *testing.T) (*Session, *strings.Builder) {
+	t.Helper()
+	return newTestSessionWith(t, talk.Options{})
+}
+
+func newTestSessionWith(t *testing.T, opt talk.Options) (*Session, *strings.Builder) {
+	t.Helper()
+	core, err := talk.Start(t.Context(), zyre.Config{Name: "ann", Interface: "lo", BeaconPort: -1}, opt)
+	must(t, err)
+	t.Cleanup(func() {
+		must(t, errors.Join(core.Close(context.Background()), core.Node().Close(context.Background())))
+	})
+	_, err = core.Admit(strings.Repeat("a", 32), "Mia")
+	must(t, err)
+	out := &strings.Builder{}
+	screen, err := ui.OpenScreen(strings.NewReader(""), out, out, false)
+	must(t, err)
+	return NewSession(core, screen, Options{Stdout: out, Stderr: out}), out
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -1,0 +1,251 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/talk"
+)
+
+// The name of an incomplete file is hidden, and contains its digest, so that the next attempt finds it.
+const (
+	partPrefix = ".zyre-"
+	partSuffix = ".part"
+)
+
+// downloadDir returns where /get saves files.
+func downloadDir(inbox string) string {
+	if inbox != "" {
+		return inbox
+	}
+	if home, err := os.UserHomeDir(); err == nil {
+		if info, err := os.Stat(filepath.Join(home, "Downloads")); err == nil && info.IsDir() {
+			return filepath.Join(home, "Downloads")
+		}
+	}
+	return "."
+}
+
+// A saver writes attachments to a directory, for both /get and the inbox. It never overwrites a file, and
+// never follows a link. It is safe for concurrent use.
+type saver struct {
+	talk     *talk.Chat
+	dir      string
+	maxBytes int64 // of all files in dir; 0 for no limit
+
+	mu     sync.Mutex
+	active map[string]*activePart // by file name
+}
+
+// An activePart is a file that is being written.
+type activePart struct {
+	size int64
+	done chan struct{}
+}
+
+func newSaver(core *talk.Chat, inbox string) *saver {
+	s := &saver{talk: core, dir: downloadDir(inbox), active: map[string]*activePart{}}
+	if abs, err := filepath.Abs(s.dir); err == nil { // otherwise, notices show the relative path
+		s.dir = abs
+	}
+	if inbox != "" {
+		s.maxBytes = core.Limits().Inbox
+	}
+	return s
+}
+
+// save atomically saves an attachment as a new file, and returns its path. Once the content is complete, it
+// calls name for a safe, slash-separated path. downloaded is false if the store had the file.
+func (s *saver) save(ctx context.Context, m talk.Message, name func() (string, error)) (saved string, downloaded bool, err error) {
+	part := partPrefix + m.File.SHA256 + partSuffix
+	release, err := s.claim(ctx, part, m.File.Size)
+	if err != nil {
+		return "", false, err
+	}
+	defer release()
+	if err := s.checkSpace(0); err != nil {
+		return "", false, err
+	}
+	downloaded, err = s.talk.Export(ctx, m, filepath.Join(s.dir, part))
+	if s.talk.IsDeleted(m.Room, m.ID) {
+		_ = os.Remove(filepath.Join(s.dir, part)) // it may not exist
+		return "", false, errors.New("the message was deleted")
+	}
+	if err != nil {
+		return "", false, err
+	}
+	_ = os.Chtimes(filepath.Join(s.dir, part), time.Time{}, m.File.ModTime()) // some file systems cannot set it
+	target, err := name()
+	if err == nil {
+		saved, err = s.place(part, target)
+	}
+	if err != nil {
+		return "", false, errors.Join(err, os.Remove(filepath.Join(s.dir, part)))
+	}
+	return saved, downloaded, nil
+}
+
+// claim waits until nobody else writes a part, and counts its final size towards the limit.
+func (s *saver) claim(ctx context.Context, part string, size int64) (release func(), err error) {
+	own := &activePart{size: size, done: make(chan struct{})}
+	for {
+		s.mu.Lock()
+		other := s.active[part]
+		if other == nil {
+			s.active[part] = own
+		}
+		s.mu.Unlock()
+		if other == nil {
+			break
+		}
+		select {
+		case <-other.done:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.active, part)
+		close(own.done)
+	}, nil
+}
+
+// checkSpace returns an error if the directory, the files being written and extra bytes exceed the limit.
+func (s *saver) checkSpace(extra int64) error {
+	if s.maxBytes == 0 {
+		return nil
+	}
+	total := extra
+	isActive := map[string]bool{}
+	s.mu.Lock()
+	for name, part := range s.active {
+		isActive[name] = true
+		total += part.size
+	}
+	s.mu.Unlock()
+	// The callback skips what cannot be read, so the walk does not fail.
+	_ = fs.WalkDir(os.DirFS(s.dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		isBookkeeping := strings.HasPrefix(name, ".") && !strings.HasPrefix(name, partPrefix)
+		if err == nil && !isBookkeeping && !isActive[name] && entry.Type().IsRegular() {
+			if info, err := entry.Info(); err == nil {
+				total += info.Size()
+			}
+		}
+		return nil
+	})
+	if total > s.maxBytes {
+		return fmt.Errorf("%w: the inbox would grow to %s (--max-inbox)", talk.ErrNoSpace, console.SizeText(total))
+	}
+	return nil
+}
+
+// place renames a complete part to the first free name of "plan.txt", "plan (2).txt" and so on.
+func (s *saver) place(part, name string) (string, error) {
+	root, err := os.OpenRoot(s.dir)
+	if err != nil {
+		return "", err
+	}
+	defer root.Close()
+	elements := strings.Split(name, "/")
+	dir := "."
+	for _, element := range elements[:len(elements)-1] {
+		dir, err = firstFree(root, dir, element, func(name string) error {
+			err := root.Mkdir(name, 0o777)
+			if info, statErr := root.Lstat(name); err != nil && statErr == nil && info.IsDir() {
+				return nil
+			}
+			return err
+		})
+		if err != nil {
+			return "", err
+		}
+	}
+	// An empty file reserves the name, because Rename would replace a file that appears meanwhile.
+	name, err = firstFree(root, dir, path.Base(name), func(name string) error {
+		f, err := root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+		if err != nil {
+			return err
+		}
+		return f.Close()
+	})
+	if err != nil {
+		return "", err
+	}
+	if err := root.Rename(part, name); err != nil {
+		return "", errors.Join(err, root.Remove(name))
+	}
+	return filepath.Join(s.dir, name), flushParents(root, name)
+}
+
+// flushParents makes the name of a file, and of any new directories above it, survive a power
+// failure.
+func flushParents(root *os.Root, name string) error {
+	for name != "." {
+		name = path.Dir(name)
+		if err := durable.FlushDirIn(root, name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// newDirectory creates a directory with the first free name, and returns that name.
+func (s *saver) newDirectory(name string) (string, error) {
+	root, err := os.OpenRoot(s.dir)
+	if err != nil {
+		return "", err
+	}
+	defer root.Close()
+	return firstFree(root, ".", name, func(name string) error { return root.Mkdir(name, 0o777) })
+}
+
+// firstFree calls create with numbered names in dir until one is not taken, and returns its path.
+func firstFree(root *os.Root, dir, name string, create func(path string) error) (string, error) {
+	for n := 1; ; n++ {
+		candidate := path.Join(dir, talk.Numbered(name, n))
+		err := create(candidate)
+		if err == nil {
+			return candidate, nil
+		}
+		// Windows reports other errors than ErrExist for some names that are taken.
+		if _, statErr := root.Lstat(candidate); !errors.Is(err, fs.ErrExist) && statErr != nil {
+			return "", err
+		}
+	}
+}
+
+// find returns the path of a file with the content of an attachment, under name or a numbered form of it.
+func (s *saver) find(ctx context.Context, name string, want talk.File) (found string, ok bool) {
+	dir, base := path.Split(name)
+	for n := 1; ; n++ {
+		candidate := filepath.Join(s.dir, dir, talk.Numbered(base, n))
+		info, err := os.Lstat(candidate)
+		if err != nil {
+			return "", false
+		}
+		if info.Mode().IsRegular() && info.Size() == want.Size && hasContent(ctx, candidate, want) {
+			return candidate, true
+		}
+	}
+}
+
+func hasContent(ctx context.Context, path string, want talk.File) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close() // it is only read
+	return want.Matches(ctx, f)
+}

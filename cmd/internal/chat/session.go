@@ -1,0 +1,327 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/desktop"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// A Session connects the user's screen to a talk.Chat. All its methods run on one goroutine, the event
+// loop, which hands anything that may block to a background job.
+type Session struct {
+	opt            Options
+	talk           *talk.Chat
+	seat           *talk.Seat
+	node           *zyre.Node
+	screen         ui.Screen
+	display        ui.Display
+	style          *ui.Style
+	out            *console.Printer // for --json
+	linkWatch      linkWatch
+	server         *web.Server // nil while there is no page for guests
+	window         *web.Window // nil without --open and a state directory
+	controls       *controls
+	files          *transfers
+	levels         atomic.Pointer[map[string]talk.NotifyLevel] // by room; replaced, never changed
+	notifier       *desktop.Notifier
+	usesDesktop    bool      // messages cause desktop notifications
+	joinBurstStart time.Time // when peers last began to connect all at once
+	isPiped        bool      // input comes from a script, and the exit code reports whether it was sent
+
+	room            string // the current room, or "" if there is none
+	announced       map[zyre.ID]*announcedPeer
+	downloads       []*download
+	saved           map[string]bool // by message ID: /get has downloaded its file
+	undelivered     map[string]bool // by message ID: whispers of this run that are still waiting
+	lastBell        time.Time
+	warnedAlone     bool // the user was told that the current room is empty
+	explainedMark   bool // the user was told what ui.PassedOnMark means
+	unsentLines     int  // lines that were not sent
+	failedTransfers int  // whispers and downloads that failed after they had started
+
+	calls   chan func()   // functions for the event loop to run
+	ended   chan struct{} // closed when the event loop has exited
+	stop    func()        // makes the event loop exit
+	running sync.WaitGroup
+	jobs    int  // running background jobs
+	busy    bool // the next line has to wait for a job
+}
+
+// NewSession returns a session that shows core on screen. Call Run to start it.
+func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
+	c := &Session{
+		opt:            opt,
+		talk:           core,
+		seat:           core.Host(),
+		node:           core.Node(),
+		screen:         screen,
+		style:          ui.NewStyle(screen.Palette(), core.Host()),
+		out:            console.NewPrinter(opt.Stdout, opt.JSON),
+		files:          newTransfers(core, opt),
+		notifier:       desktop.NewNotifier(),
+		usesDesktop:    opt.Background,
+		isPiped:        ui.IsPiped(screen),
+		room:           core.Rooms()[0],
+		joinBurstStart: time.Now(),
+		announced:      map[zyre.ID]*announcedPeer{},
+		saved:          map[string]bool{},
+		undelivered:    map[string]bool{},
+		calls:          make(chan func()),
+		ended:          make(chan struct{}),
+	}
+	c.out.TrackKeys(c.node)
+	c.display = ui.NewDisplay(screen, c.style, c.out, opt.Stderr)
+	if opt.Open && opt.HasNoInput && !opt.JSON {
+		c.display = ui.NoticesOnly(c.display)
+	}
+	c.display = notifyingDisplay{c.display, c}
+	c.levels.Store(new(map[string]talk.NotifyLevel))
+	return c
+}
+
+// Run runs the session until the user quits, the input ends or ctx is canceled. It closes the talk.Chat;
+// the caller closes the node and the screen.
+func (c *Session) Run(ctx context.Context) error {
+	if err := c.begin(ctx); err != nil {
+		return errors.Join(err, c.close(ctx))
+	}
+	err := errors.Join(c.loop(ctx), c.close(ctx))
+	c.takeEvents() // senders were told that the last messages were delivered, so show them
+	return err
+}
+
+// Flush writes buffered JSON output, and returns the error of any write that has failed.
+func (c *Session) Flush() error { return c.out.Flush() }
+
+// begin starts the parts that can fail before it takes over the screen, so that errors stay readable.
+func (c *Session) begin(ctx context.Context) error {
+	if c.opt.Content.Inbox != "" {
+		if err := c.files.attach(); err != nil {
+			return err
+		}
+	}
+	var levels map[string]talk.NotifyLevel
+	levelsErr := readSettings(c.talk.Dir(), levelsFile, &levels)
+	c.levels.Store(&levels)
+	if err := c.startWindow(ctx); err != nil {
+		return err
+	}
+	if levelsErr != nil {
+		c.notify("All rooms now notify you of mentions: " + levelsErr.Error() + ".")
+	}
+	if err := c.startPage(ctx); err != nil {
+		return err
+	}
+	if c.out.JSON {
+		c.out.Ready(c.node)
+		_ = c.out.Flush() // a closed pipe ends the process by signal
+	}
+	c.setRoom(c.room)
+	c.welcome()
+	if c.server != nil {
+		c.showLink()
+	}
+	c.watchLink()
+	if c.opt.Open {
+		c.openWindow()
+	}
+	c.takeEvents()
+	c.usesDesktop = c.opt.Open || !c.isPiped // only now, because the user is about to see the stored history
+	c.screen.Start(c.talk, c.style, c.complete)
+	return nil
+}
+
+func (c *Session) welcome() {
+	self := c.seat.Self()
+	c.note("You are %s, in %s. /help lists the commands.", c.style.Name(console.NameWithID(self.Name, self.Node)), console.GroupList(c.talk.Rooms()))
+	switch {
+	case c.talk.History() == talk.Private:
+		c.note("No history (--no-history): you store no messages, and others do not store yours.")
+	case c.talk.History() == talk.Shared:
+		c.note("People who join later can read the history of a room: %d days, up to %d messages per person.", talk.Days, talk.PerPerson)
+	case c.server != nil:
+		c.note("This chat stores nothing: use --state DIR to keep history.")
+	}
+	if c.opt.Warning != "" {
+		c.note("%s", c.opt.Warning)
+	}
+	for _, text := range c.opt.Notices {
+		c.notify(text)
+	}
+}
+
+// loop is the event loop. It runs until the user quits, the input ends or ctx is canceled.
+func (c *Session) loop(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer c.running.Wait()
+	defer close(c.ended)
+	defer cancel()
+	c.stop = cancel
+	c.running.Go(func() { c.runNotifier(ctx) })
+	isService := c.opt.Open || c.server != nil
+
+	lines := make(chan ui.Input)
+	room := c.room
+	c.running.Go(func() {
+		if c.awaitListeners(ctx, room) == nil {
+			// Nothing interrupts a read of standard input: the reader ends with the next line, or with
+			// the process.
+			go readLines(ctx, c.screen, lines)
+		}
+	})
+	for ctx.Err() == nil {
+		in, ok := c.step(ctx, lines)
+		switch {
+		case !ok:
+		case in.Err != nil && isService && c.isPiped:
+			// A service has no input, and runs until it gets a signal.
+			if !errors.Is(in.Err, io.EOF) {
+				c.note("Stopped reading input: %s", console.Escape(in.Err.Error()))
+			}
+		case errors.Is(in.Err, io.EOF):
+			return errors.Join(c.finish(ctx), c.inputEnded())
+		case in.Err != nil:
+			return in.Err
+		case !c.runLine(ctx, in):
+			return c.finish(ctx)
+		}
+	}
+	select {
+	case <-c.talk.Cloned(): // any delay would let it receive more of the clone's whispers
+	default:
+		c.awaitLastWhispers(ctx)
+	}
+	return nil
+}
+
+// step waits for one event. It returns a line of input to the caller, and handles anything else.
+func (c *Session) step(ctx context.Context, lines <-chan ui.Input) (in ui.Input, ok bool) {
+	if c.busy {
+		lines = nil
+	}
+	select {
+	case <-ctx.Done():
+	case <-c.talk.Cloned():
+		c.stop()
+	case <-c.talk.Events().Ready():
+		c.takeEvents()
+	case ev := <-c.files.events:
+		c.takeEvents() // so that the offer of a file comes before its arrival
+		c.onTransfer(&ev)
+	case a := <-c.files.arrivals:
+		c.takeEvents()
+		c.onArrival(a)
+	case call := <-c.calls:
+		c.takeEvents() // so that what a job has caused comes before its result
+		call()
+	case in = <-lines:
+		return in, true
+	}
+	return ui.Input{}, false
+}
+
+// post runs f on the event loop, unless that has exited.
+func (c *Session) post(f func()) {
+	select {
+	case c.calls <- f:
+	case <-c.ended:
+	}
+}
+
+// after runs f on the event loop after d.
+func (c *Session) after(d time.Duration, f func()) { time.AfterFunc(d, func() { c.post(f) }) }
+
+// inBackground runs job on another goroutine, and then calls done with its error on the event loop.
+func (c *Session) inBackground(job func() error, done func(error)) {
+	c.jobs++
+	c.running.Go(func() {
+		err := job()
+		c.post(func() {
+			c.jobs--
+			done(err)
+		})
+	})
+}
+
+// beforeNextLine is like inBackground, but pauses input until the job is done, which keeps messages in
+// order.
+func (c *Session) beforeNextLine(job func() error, done func(error)) {
+	c.busy = true
+	c.inBackground(job, func(err error) {
+		c.busy = false
+		done(err)
+	})
+}
+
+// awaitListeners delays input until the newest roster has arrived. Piped input also waits for the first
+// member of the room, for other peers that may follow, and for their history. An interactive user can see
+// who is online, and need not wait.
+func (c *Session) awaitListeners(ctx context.Context, room string) error {
+	c.opt.AwaitRoster(ctx, c.node)
+	if !c.isPiped {
+		return ctx.Err()
+	}
+	isHere := func() bool { return len(c.node.PeersByGroup(room)) > 0 }
+	if err := lookup.AwaitFirst(ctx, c.node, c.opt.Wait, isHere); err != nil || !isHere() {
+		return errors.Join(err, ctx.Err())
+	}
+	lookup.AwaitOthers(ctx, c.node, c.opt.Wait)
+	err := lifecycle.Pause(ctx, min(c.opt.Wait, lookup.QuietTime))
+	for limit := time.Now().Add(c.opt.Wait); err == nil && c.talk.IsFetchingHistory() && time.Now().Before(limit); {
+		err = lifecycle.Pause(ctx, pollInterval)
+	}
+	return err
+}
+
+// readLines passes the user's lines to the chat, and then the error that ended them.
+func readLines(ctx context.Context, scr ui.Screen, lines chan<- ui.Input) {
+	for {
+		in := scr.ReadLine()
+		select {
+		case lines <- in:
+		case <-ctx.Done():
+			return
+		}
+		if in.Err != nil {
+			return
+		}
+	}
+}
+
+// close closes everything except the node.
+func (c *Session) close(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lifecycle.CloseTimeout)
+	defer cancel()
+	if c.window != nil {
+		err = c.window.Close(ctx)
+	}
+	if c.server != nil {
+		err = errors.Join(err, c.server.Close(ctx))
+	}
+	return errors.Join(err, c.files.close(ctx), c.talk.Close(ctx))
+}
+
+// note shows a notice. The caller must escape the arguments.
+func (c *Session) note(format string, args ...any) { c.display.Note(fmt.Sprintf(format, args...)) }
+
+// notSent tells the user that a line was not sent, and counts it.
+func (c *Session) notSent(format string, args ...any) {
+	c.unsentLines++
+	c.note(format, args...)
+}
+
+// refuse is like notSent for an error.
+func (c *Session) refuse(err error) { c.notSent("Not sent: %s", console.Escape(err.Error())) }

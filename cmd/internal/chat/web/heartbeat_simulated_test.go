@@ -1,0 +1,86 @@
+package web
+
+import (
+	"bufio"
+	"context"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"github.com/zyremesh/go-zyre/internal/talk"
+)
+
+// A pipeUpgrader performs a WebSocket handshake in memory, so that the connection works in virtual time.
+type pipeUpgrader struct {
+	*httptest.ResponseRecorder
+	near, far net.Conn
+	accepted  *websocket.Conn
+}
+
+func (u *pipeUpgrader) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	return u.near, bufio.NewReadWriter(bufio.NewReader(u.near), bufio.NewWriter(u.near)), nil
+}
+
+func (u *pipeUpgrader) RoundTrip(r *http.Request) (*http.Response, error) {
+	u.accepted = must(websocket.Accept(u, r, nil))
+	return &http.Response{StatusCode: u.Code, Header: u.Header(), Body: u.far}, nil
+}
+
+// pipeSocket returns a socket without events, and the page's end of its connection.
+func pipeSocket(t *testing.T) (*socket, *websocket.Conn) {
+	u := &pipeUpgrader{ResponseRecorder: httptest.NewRecorder()}
+	u.near, u.far = net.Pipe()
+	options := &websocket.DialOptions{HTTPClient: &http.Client{Transport: u}}
+	conn, _, err := websocket.Dial(t.Context(), "ws://127.0.0.1/", options) //nolint:bodyclose // conn owns the body
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		conn.CloseNow()
+		u.accepted.CloseNow()
+	})
+	return &socket{login: login{guest: new(guest)}, conn: u.accepted, events: new(talk.Watcher)}, conn
+}
+
+func TestHeartbeatsKeepAPageConnectedUntilTheyStop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, conn := pipeSocket(t)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		go func() {
+			for range 3 {
+				time.Sleep(24 * time.Second)
+				if err := conn.Write(ctx, websocket.MessageText, []byte("{}")); err != nil {
+					t.Error(err)
+				}
+			}
+		}()
+		began := time.Now()
+		c.readRequests(ctx)
+		wantEqual(t, "connected for", time.Since(began), (3*24+25)*time.Second)
+	})
+}
+
+func TestHeartbeatsAreSentUntilThePageStopsReading(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, conn := pipeSocket(t)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		began := time.Now()
+		go func() {
+			for i := range time.Duration(3) {
+				_, data, err := conn.Read(ctx)
+				wantEqual(t, "error", err, nil)
+				wantEqual(t, "heartbeat", string(data), "{}\n")
+				wantEqual(t, "sent after", time.Since(began), (i+1)*8*time.Second)
+			}
+		}()
+		c.pushEvents(ctx)
+		wantEqual(t, "connected for", time.Since(began), (4*8+30)*time.Second)
+	})
+}

@@ -1,0 +1,49 @@
+package childtest
+
+import (
+	"os/signal"
+	"syscall"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+)
+
+func TestALeaseJobCanUseTheTerminal(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) || signal.Ignored(syscall.SIGINT) {
+		t.Skip("zyre would think that it was started by nohup")
+	}
+	forEach(t, []user{hold}, func(r *trial) {
+		keys, tty := clitest.OpenPTY(r.t)
+		r.prepare(`trap 'echo INT >&8' INT; read line </dev/tty; test -t 0 || exit
+			setsid sh -c "echo $line >&8; exec sleep 600" # in another process group
+			until read line <&9; do :; done; exit 3`)
+		r.zyre.Stdin = tty
+		r.zyre.SysProcAttr.Setctty = true
+		r.launch()
+		keys.WriteString("typed\n")
+		if line := r.nextLine(); line != "typed" {
+			r.t.Fatalf("the job has read %q", line)
+		}
+		keys.WriteString("\x03")
+		r.wantPrinted(r.output, "waiting for the command")
+		r.scriptInput.WriteString("end\n")
+		if rest := r.wantNoneLeft(); rest != "INT\n" {
+			r.t.Errorf("one Ctrl-C has arrived as %q", rest)
+		}
+		r.wantExit(3)
+	})
+}
+
+func TestALeaseJobCanCallSetsid(t *testing.T) {
+	forEach(t, []user{hold}, func(r *trial) {
+		r.start(`exec setsid sh -c 'exit 3'`)
+		r.wantExit(3)
+	})
+}
+
+func TestAFilterFinishesTheOutput(t *testing.T) {
+	forEach(t, []user{serve, inbox}, func(r *trial) {
+		r.start(`printf 'fil%s' tered | (sleep 2; cat) &`)
+		r.wantPrinted(r.answer(), "filtered")
+	})
+}

@@ -1,0 +1,105 @@
+package cli
+
+import (
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/text/units"
+)
+
+// DurationVar is like fs.DurationVar, but accepts every format that units.Duration does.
+func DurationVar(fs *pflag.FlagSet, to *time.Duration, name string, value time.Duration, usage string) {
+	*to = value
+	fs.Var((*durationValue)(to), name, usage)
+	if value == 0 {
+		fs.Lookup(name).DefValue = "" // otherwise the help shows "default 0s"
+	}
+}
+
+type durationValue time.Duration
+
+func (d *durationValue) Set(text string) error {
+	v, err := units.Duration(text)
+	*d = durationValue(v)
+	return err
+}
+func (d *durationValue) Type() string   { return "duration" }
+func (d *durationValue) String() string { return time.Duration(*d).String() }
+
+// listValue is a flag that may be repeated. A flag from fs.StringArrayVar allocates 4 KiB when it is
+// registered, which comes to a megabyte for the mesh flags of all commands.
+type listValue []string
+
+func (l *listValue) Set(text string) error {
+	*l = append(*l, text)
+	return nil
+}
+func (l *listValue) Type() string   { return "stringArray" }
+func (l *listValue) String() string { return strings.Join(*l, ",") }
+
+// PathVar is like fs.StringVar for a path. It expands ~ to the home directory, because shells do not expand it
+// in --flag=~/path.
+func PathVar(fs *pflag.FlagSet, to *string, name, usage string) {
+	fs.Var((*pathValue)(to), name, usage)
+}
+
+type pathValue string
+
+func (p *pathValue) Set(text string) error { *p = pathValue(console.ExpandHome(text)); return nil }
+func (p *pathValue) Type() string          { return "string" }
+func (p *pathValue) String() string        { return string(*p) }
+
+// Paths is like Wants for path arguments. It expands ~, because Windows shells leave that to programs.
+func Paths(least, most int, form string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		for i := range args {
+			args[i] = console.ExpandHome(args[i])
+		}
+		return Wants(least, most, form)(cmd, args)
+	}
+}
+
+// CleanEndpoint normalizes an endpoint. Users may omit tcp://, write it in upper case, or add a trailing slash.
+func CleanEndpoint(s string) string {
+	s, key, keyed := strings.Cut(strings.TrimSpace(s), "|")
+	scheme, address, ok := strings.Cut(s, "://")
+	if !ok {
+		scheme, address = "tcp", s
+	}
+	if address = strings.TrimRight(address, "/"); strings.EqualFold(scheme, "tcp") && strings.Contains(address, ":") && !strings.Contains(address, "/") {
+		s = "tcp://" + address
+	}
+	if keyed {
+		s += "|" + key
+	}
+	return s
+}
+
+// CleanAddress returns host:port from an address that people write as an endpoint or a URL.
+func CleanAddress(s string) string {
+	s = strings.TrimSpace(s)
+	if scheme, rest, ok := strings.Cut(s, "://"); ok && (strings.EqualFold(scheme, "tcp") || strings.EqualFold(scheme, "http")) {
+		s = strings.TrimRight(rest, "/")
+	}
+	return s
+}
+
+func cleanEndpoints(list []string) []string {
+	clean := make([]string, len(list))
+	for i, s := range list {
+		clean[i] = CleanEndpoint(s)
+	}
+	if len(list) == 0 {
+		return nil
+	}
+	return clean
+}
+
+// DrainVar adds --drain, which limits how long running commands delay the shutdown.
+func DrainVar(fs *pflag.FlagSet, to *time.Duration) {
+	DurationVar(fs, to, "drain", 0, "on shutdown, wait this `time` for running commands to finish, then stop them (default: no limit)")
+}

@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+)
+
+func TestFlagsAcceptCommonFormats(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home) // Windows
+	t.Chdir(t.TempDir())
+	var wait, never time.Duration
+	var inbox string
+	fs := pflag.NewFlagSet("test", pflag.ContinueOnError)
+	DurationVar(fs, &wait, "wait", 3*time.Second, "a `time`")
+	DurationVar(fs, &never, "for", 0, "another `time`")
+	PathVar(fs, &inbox, "inbox", "a `folder`")
+	if help := fs.FlagUsages(); !strings.Contains(help, "--wait time") || !strings.Contains(help, "(default 3s)") || strings.Contains(help, "default 0s") {
+		t.Errorf("help:\n%s", help)
+	}
+	if err := fs.Parse([]string{"--wait=1m 30s", "--for", "10", "--inbox=~/in"}); err != nil {
+		t.Fatal(err)
+	}
+	if wait != 90*time.Second || never != 10*time.Second || inbox != home+"/in" {
+		t.Errorf("%v, %v, %q", wait, never, inbox)
+	}
+	if err := fs.Parse([]string{"--wait", "soon"}); err == nil || !strings.Contains(err.Error(), "--wait") || !strings.Contains(err.Error(), "such as 10s") {
+		t.Errorf("%v", err)
+	}
+	if err := os.Mkdir("~", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range []string{"~/in", "~bob/in", "a~", filepath.Join("x", "~")} {
+		if got := console.ExpandHome(path); got != path {
+			t.Errorf("%q became %q", path, got)
+		}
+	}
+}
+
+func TestCleanEndpoint(t *testing.T) {
+	for in, want := range map[string]string{
+		"tcp://host:1/": "tcp://host:1", "TCP://host:1": "tcp://host:1", " tcp://host:1 ": "tcp://host:1", "tcp://h:1/|K/E|Y": "tcp://h:1|K/E|Y",
+		"host:1": "tcp://host:1", "[::1]:1": "tcp://[::1]:1", "*:5670": "tcp://*:5670", "host": "host", "": "", "tcp://": "tcp://",
+		"ipc://x:1": "ipc://x:1", "http://h:1": "http://h:1", "tcp:/h:1": "tcp:/h:1",
+	} {
+		if got := CleanEndpoint(in); got != want {
+			t.Errorf("%q: %q, want %q", in, got, want)
+		}
+	}
+	for in, want := range map[string]string{
+		"tcp://host:1/": "host:1", "http://127.0.0.1:8080/": "127.0.0.1:8080", " :8080": ":8080", "41000-41010": "41000-41010", "udp://h:1": "udp://h:1",
+	} {
+		if got := CleanAddress(in); got != want {
+			t.Errorf("%q: %q, want %q", in, got, want)
+		}
+	}
+}

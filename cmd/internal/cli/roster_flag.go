@@ -1,0 +1,205 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"os/user"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// RosterUse describes how a command uses the roster directory.
+type RosterUse int
+
+// The uses of a roster's directory.
+const (
+	RosterIfAny RosterUse = iota // the roster secures the command, unless other flags override it
+	RosterOnly                   // the command operates on the roster, which must exist
+	RosterNew                    // the command creates or deletes the directory, and does not open it
+)
+
+// rosterSyncTimeout is the timeout of AwaitNewestRoster. On a LAN, a member responds in a tenth of that time.
+const rosterSyncTimeout = 500 * time.Millisecond
+
+// otherSecurity are the flags that take the place of a roster.
+var otherSecurity = []string{"cert", "allow", "secret-file"}
+
+// privateMeshCommands are the commands that create their own meshes, and ignore the default roster.
+var privateMeshCommands = []string{"demo", "bench", "tester"}
+
+// DefaultRoster returns the directory that applies without --roster, or "" if the user has no configuration
+// directory. Tests replace the function, so that they ignore the developer's roster.
+var DefaultRoster = func() string {
+	dir, err := os.UserConfigDir()
+	if err != nil {
+		dir = configWithoutHome()
+	}
+	if dir == "" {
+		return ""
+	}
+	return filepath.Join(dir, "zyre", "roster")
+}
+
+// configWithoutHome returns the configuration directory of a service that has no $HOME, or "".
+// Such a service must not leave the secure mesh of its user.
+func configWithoutHome() string {
+	me, err := user.Current()
+	switch {
+	case err != nil || me.HomeDir == "":
+		return ""
+	case runtime.GOOS == "darwin":
+		return filepath.Join(me.HomeDir, "Library", "Application Support")
+	case runtime.GOOS == "windows":
+		return filepath.Join(me.HomeDir, "AppData", "Roaming")
+	}
+	return filepath.Join(me.HomeDir, ".config")
+}
+
+func (f *SecurityFlags) addRoster(cmd *cobra.Command) {
+	usage := "secure this node with the roster (membership list) in this `directory`; --roster= uses none " +
+		"(default: zyre/roster in your configuration directory, if it exists)"
+	if f.Use != RosterIfAny {
+		usage = "`directory` that stores this member's key and roster (default: zyre/roster in your " +
+			"configuration directory)"
+	}
+	PathVar(cmd.Flags(), &f.roster, "roster", usage)
+	BindVariables(cmd, "roster")
+}
+
+// RosterDir returns the directory that a command about the roster works on.
+func (f *SecurityFlags) RosterDir() (string, error) {
+	switch {
+	case f.roster != "":
+		return f.roster, nil
+	case f.cmd.Flags().Changed("roster"):
+		return "", console.Usagef("--roster is empty: pass a directory")
+	case DefaultRoster() == "":
+		return "", console.Usagef("this user has no configuration directory: pass --roster or set ZYRE_ROSTER")
+	}
+	return DefaultRoster(), nil
+}
+
+// chooseRoster returns the directory whose roster secures the command, or "". If flags turn off the user's
+// roster, it reports that on standard error.
+func (f *SecurityFlags) chooseRoster() (string, error) {
+	if f.Use != RosterIfAny {
+		return f.RosterDir()
+	}
+	fs := f.cmd.Flags()
+	other := f.otherSecurity()
+	named := fs.Lookup("roster")
+	switch {
+	case f.roster == "":
+	case other == nil || named.Changed && !other.Changed:
+		return f.roster, nil // the command line wins over the environment
+	case named.Changed == other.Changed:
+		return "", console.Usagef("%s and %s cannot be used together: both control who may join", Source(fs, "roster"), Source(fs, other.Name))
+	}
+	dir := f.roster
+	if dir == "" && !f.usesPrivateMesh() && DefaultRoster() != "" && rosterfile.Dir(DefaultRoster()).IsMember() {
+		dir = DefaultRoster()
+	}
+	switch {
+	case dir == "":
+	case named.Changed:
+		f.cmd.PrintErrf("zyre: --roster= turns off the roster in %s\n", console.Escape(dir))
+	case other != nil:
+		f.cmd.PrintErrf("zyre: %s turns off the roster in %s\n", Source(fs, other.Name), console.Escape(dir))
+	default:
+		return dir, nil
+	}
+	return "", nil
+}
+
+// otherSecurity returns a flag that takes the place of a roster, or nil. It prefers one that was set on the command line.
+func (f *SecurityFlags) otherSecurity() *pflag.Flag {
+	var found *pflag.Flag
+	for _, name := range otherSecurity {
+		flag := f.cmd.Flags().Lookup(name)
+		if flag.Value.String() != "" && (found == nil || flag.Changed) {
+			found = flag
+		}
+	}
+	return found
+}
+
+func (f *SecurityFlags) usesPrivateMesh() bool {
+	top := f.cmd
+	for top.HasParent() && top.Parent().HasParent() {
+		top = top.Parent()
+	}
+	return slices.Contains(privateMeshCommands, top.Name())
+}
+
+// rosterSecurity returns the security of a member's node.
+func (f *SecurityFlags) rosterSecurity(dir string) (*zyre.Security, error) {
+	if f.Use == RosterNew {
+		return &zyre.Security{Allow: zyre.AllowAny}, nil // a placeholder that lets --peer include a key; no node uses it
+	}
+	s, err := roster.Security(dir)
+	if err != nil {
+		return nil, err
+	}
+	s.Known = f.known
+	f.usedRoster = dir
+	return s, nil
+}
+
+// AwaitNewestRoster gives a newly started node time to fetch the roster from online members, so that the first
+// command on a device that was offline follows the current rules.
+func AwaitNewestRoster(ctx context.Context, node *zyre.Node) {
+	guard := hooks.Guard(node)
+	if guard == nil {
+		return
+	}
+	select {
+	case <-guard.Settled():
+	case <-ctx.Done():
+	case <-time.After(rosterSyncTimeout):
+	}
+}
+
+// UsedRoster returns the directory that Security has opened, or "".
+func (f *SecurityFlags) UsedRoster() string { return f.usedRoster }
+
+// AddForRoster is like Add for a roster command, which has no other security flags.
+func (f *MeshFlags) AddForRoster(cmd *cobra.Command, use RosterUse) {
+	f.security.Use = use
+	f.Add(cmd)
+}
+
+// RosterDir returns the directory that a command about the roster works on.
+func (f *MeshFlags) RosterDir() (string, error) { return f.security.RosterDir() }
+
+// HideMeshFlags hides the mesh flags in the help of a command that ignores them. Scripts can still pass the
+// same flags to all commands.
+func HideMeshFlags(cmd *cobra.Command) {
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if _, isMeshFlag := flag.Annotations[meshAnnotation]; isMeshFlag {
+			delete(flag.Annotations, meshAnnotation)
+			flag.Hidden = flag.Name != "roster" && flag.Name != "json"
+		}
+	})
+}
+
+// OverridingVariable returns an environment variable that turns off the default roster, or "".
+func OverridingVariable() string {
+	for _, flag := range otherSecurity {
+		if os.Getenv(process.FlagVariables[flag]) != "" {
+			return process.FlagVariables[flag]
+		}
+	}
+	return ""
+}

@@ -1,0 +1,157 @@
+// Package cli contains what the commands of zyre share: common flags, help, completion, exit codes,
+// and starting a node from flags.
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+// The exit codes.
+const (
+	ExitOK      = 0
+	ExitFailure = 1
+	ExitUsage   = 2
+)
+
+// ExitError makes the program exit with the exit code of a child process.
+type ExitError struct{ Code int }
+
+func (e *ExitError) Error() string { return fmt.Sprintf("exit code %d", e.Code) }
+
+// Main runs the command line of the process under root and returns the exit code. SIGINT and SIGTERM let the
+// command leave the mesh first. A second signal terminates it immediately, unless the command has called
+// SecondSignal.
+func Main(root *cobra.Command) int {
+	ctx := lifecycle.UntilSignal()
+	code := Run(ctx, root, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	lifecycle.EndByInterrupt(ctx, code)
+	return code
+}
+
+// Run executes one command line under root, without the program's name, and
+// returns the exit code. When ctx is done, the command leaves the mesh and returns.
+func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	args = append([]string{}, args...) // nil would mean os.Args
+	root.SetArgs(escapeNumbers(root, escapeKeyArgs(args)))
+	root.SetIn(stdin)
+	root.SetOut(stdout)
+	root.SetErr(stderr)
+	strict(root)
+	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
+		completeArguments(root)
+	}
+
+	cmd, err := root.ExecuteContextC(ctx)
+	if err == nil {
+		return ExitOK
+	}
+	if exit := (*ExitError)(nil); errors.As(err, &exit) {
+		return exit.Code // the command has printed why
+	}
+	err = configError(cmd.Flags(), err)
+	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(console.Message(err))) // the error may quote untrusted text
+	if usage := (*console.UsageError)(nil); errors.As(err, &usage) {
+		_, _ = fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())
+		return ExitUsage
+	}
+	return ExitFailure
+}
+
+// strict makes every command return a UsageError for incorrect usage. Cobra's built-in commands would
+// otherwise print the general help and exit with code 0. Set their output before calling it.
+func strict(root *cobra.Command) {
+	root.SilenceErrors = true
+	root.SilenceUsage = true
+	root.Args = NoSuchCommand
+	if root.RunE == nil {
+		root.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+	}
+	root.SetUsageFunc(usage)
+	root.SetFlagErrorFunc(flagError)
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	for _, cmd := range root.Commands() {
+		switch cmd.Name() {
+		case "help":
+			cmd.Short = "Print the help for a command"
+			cmd.Long = "Print the help for a command, or list the flags that most commands share."
+			cmd.Example = "  zyre help map set\n  zyre help flags"
+			cmd.Args = func(_ *cobra.Command, args []string) error {
+				found, rest, err := root.Find(args)
+				if err != nil {
+					return err
+				}
+				return NoSuchCommand(found, rest)
+			}
+		case "completion":
+			adaptCompletion(cmd)
+		}
+	}
+}
+
+// NoSuchCommand rejects the arguments of a command that only has subcommands.
+func NoSuchCommand(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	hint := ""
+	cmd.SuggestionsMinimumDistance = 2
+	if s := slices.Compact(cmd.SuggestionsFor(args[0])); len(s) > 0 {
+		for i := range s {
+			s[i] = strconv.Quote(s[i])
+		}
+		hint = fmt.Sprintf("; did you mean %s?", strings.Join(s, " or "))
+	}
+	return console.Usagef("%s has no command %q%s", cmd.CommandPath(), args[0], hint)
+}
+
+// Wants checks the number of arguments; most < 0 means any number. form is the text of
+// the usage line.
+func Wants(least, most int, form string) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, args []string) error {
+		if len(args) >= least && (most < 0 || len(args) <= most) {
+			return nil
+		}
+		if form == "" {
+			return console.Usagef("%s takes no arguments, but got %q", cmd.CommandPath(), args)
+		}
+		return console.Usagef("%s expects %s, but got %s", cmd.CommandPath(), form, countArguments(len(args)))
+	}
+}
+
+func countArguments(n int) string {
+	switch n {
+	case 0:
+		return "no arguments"
+	case 1:
+		return "1 argument"
+	}
+	return fmt.Sprintf("%d arguments", n)
+}
+
+// escapeKeyArgs prevents a key argument of "keyring" from being parsed as a flag. One key in 85 begins with a dash.
+func escapeKeyArgs(args []string) []string {
+	if len(args) == 0 || args[0] != "keyring" || slices.Contains(args, "--") {
+		return args
+	}
+	for i, a := range args {
+		if _, err := curve.ParseKey(a); err == nil && a[0] == '-' {
+			return slices.Insert(args, i, "--")
+		}
+	}
+	return args
+}

@@ -1,0 +1,106 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxSecret limits a passphrase in bytes.
+const maxSecret = 4 << 10
+
+// SecurityFlags are the flags that make a node secure.
+type SecurityFlags struct {
+	Use RosterUse // set it before Add
+
+	cert       string
+	allow      string
+	known      string // path of the file
+	secret     string // path of the passphrase file
+	roster     string // path of the roster directory
+	usedRoster string
+	cmd        *cobra.Command
+	flags      *pflag.FlagSet
+}
+
+// Add registers the flags with cmd.
+func (f *SecurityFlags) Add(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	f.flags = fs
+	f.cmd = cmd
+	f.addRoster(cmd)
+	if f.Use != RosterIfAny {
+		return
+	}
+	PathVar(fs, &f.cert, "cert", "certificate `file` with this node's key pair, as created by zyre keygen")
+	PathVar(fs, &f.allow, "allow", "encrypt, and accept only peers whose public keys are in this `file` or directory; \"any\" accepts every key")
+	PathVar(fs, &f.known, "known", "encrypt, record each peer's key in this `file` on first "+
+		"contact, and require the same key afterwards (trust on first use)")
+	PathVar(fs, &f.secret, "secret-file", "encrypt, and accept only peers that know the\npassphrase in this `file`")
+	BindVariables(cmd, "cert", "allow", "secret-file")
+}
+
+// Security returns nil if there is no roster, and no flag asks for security.
+func (f *SecurityFlags) Security() (*zyre.Security, error) {
+	if f.cmd == nil {
+		return nil, nil
+	}
+	dir, err := f.chooseRoster()
+	if err != nil {
+		return nil, err
+	}
+	if dir != "" {
+		return f.rosterSecurity(dir)
+	}
+	s := &zyre.Security{Allow: f.allow, Known: f.known}
+	switch {
+	case f.cert == "" && f.allow == "" && f.secret == "" && f.known == "":
+		return nil, nil
+	case f.allow == "" && f.secret == "" && f.known == "":
+		return nil, console.Usagef("%s needs --allow, --secret-file or --known to specify who may join", Source(f.flags, "cert"))
+	}
+	if f.cert != "" {
+		if s.Cert, err = curve.Load(f.cert); err != nil {
+			return nil, console.Usagef("%s: %w", Source(f.flags, "cert"), err)
+		}
+		if !s.Cert.HasSecret() {
+			return nil, console.Usagef("%s %s: the certificate has no secret key", Source(f.flags, "cert"), f.cert)
+		}
+	}
+	if f.allow != "" && f.allow != zyre.AllowAny {
+		if _, err := curve.LoadKeys(f.allow); err != nil {
+			return nil, console.Usagef("%s: %w", Source(f.flags, "allow"), err)
+		}
+	}
+	if f.secret != "" {
+		if s.Secret, err = readSecret(f.secret); err != nil {
+			return nil, console.Usagef("%s: %w", Source(f.flags, "secret-file"), err)
+		}
+	}
+	return s, nil
+}
+
+// readSecret reads the passphrase in a file: all bytes except the line ending. Package zyre
+// normalizes them.
+func readSecret(path string) (string, error) {
+	text, err := textfile.Bytes(path, maxSecret, textfile.OwnerReads)
+	if err != nil {
+		return "", err
+	}
+	defer clear(text)
+	if textfile.HasZeroEnd(text) { // anybody could guess that passphrase
+		return "", fmt.Errorf("%s: %w", path, textfile.ErrZeros)
+	}
+	secret := strings.TrimRight(string(text), "\r\n")
+	if textfile.Passphrase(secret) == "" {
+		return "", fmt.Errorf("%s is empty", path)
+	}
+	return secret, nil
+}

@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// WithNode starts a node, calls work with it and the command's context, and then leaves the mesh.
+// Before it returns, it flushes the messages that work has sent.
+func (f *MeshFlags) WithNode(cmd *cobra.Command, work func(ctx context.Context, node *zyre.Node, out *console.Printer) error) error {
+	cfg, err := f.Config(cmd.ErrOrStderr())
+	if err != nil {
+		return err
+	}
+	usePublisherKey(cmd, cfg.Security)
+	f.logger = cfg.Logger
+	ctx := cmd.Context()
+	node, err := zyre.Start(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	if f.Delivery != nil {
+		f.Delivery.Attach(node)
+	}
+	f.reporter = zrelog.Attach(node, f.Reports())
+	defer f.reporter.Close()
+	out := console.NewPrinter(cmd.OutOrStdout(), f.JSON)
+	out.TrackKeys(node)
+	if f.JSON {
+		out.Ready(node)
+	}
+	explained := f.ReportMismatches(node, cmd.ErrOrStderr())
+	defer f.WatchMTU(node, cmd.ErrOrStderr()).Stop()
+	if err = out.Flush(); err == nil {
+		AwaitNewestRoster(ctx, node)
+		err = work(ctx, node, out)
+	}
+	if flushed := out.Flush(); !errors.Is(err, flushed) {
+		err = errors.Join(err, flushed)
+	}
+	explained()
+	if err != nil {
+		f.mtu.Finish(ctx)
+	}
+	if f.Delivery != nil {
+		return errors.Join(err, Deliver(cmd, f.Delivery, f.mtu))
+	}
+	return errors.Join(err, f.leaveAfter(ctx, node, err))
+}
+
+// Reporter returns the reporter of the node that WithNode has started.
+func (f *MeshFlags) Reporter() *zrelog.Reporter { return f.reporter }
+
+// AwaitConnections extends a wait for peers while the node is connecting to a discovered peer. It
+// does not wait for a dial that has failed, or that takes longer than a round-trip time of 1 s
+// would explain.
+func (f *MeshFlags) AwaitConnections(ctx context.Context, node *zyre.Node, wait time.Duration) {
+	lookup.AwaitConnections(ctx, node, wait, f.secure)
+}

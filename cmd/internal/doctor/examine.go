@@ -1,0 +1,98 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// recheckDelay is how long two nodes must stay disconnected before the doctor reports it.
+const recheckDelay = 3 * time.Second
+
+// Headers asks peers to report which peers they have. The doctor's node must announce them.
+var Headers = map[string]string{peerview.Header: peerview.Format}
+
+// Exam is one run of the doctor.
+type Exam struct{ ports *portListener }
+
+// Begin starts listening for beacons on the ports near port. Call it before the node starts, and
+// call Close afterwards.
+func Begin(port int, iface string) Exam { return Exam{listenAround(port, iface)} }
+
+// Close stops listening.
+func (e Exam) Close() { e.ports.close() }
+
+// Run observes the mesh for about wait, and then prints and returns the report. The node must
+// announce Headers. Run consumes its events.
+func (e Exam) Run(ctx context.Context, node *zyre.Node, wait time.Duration, out *console.Printer, colors console.Palette) (*zyre.Report, error) {
+	peerViews := views{}
+	report, err := diagnose(ctx, node, out, wait, peerViews)
+	if err != nil {
+		return nil, err
+	}
+	e.ports.conclude(report)
+	checkMTU(ctx, node, report)
+	if err := show(out, report, colors); err != nil {
+		return nil, err
+	}
+	if silent := len(connectedPeers(report)) - len(peerViews); silent > 0 {
+		out.Linef("")
+		out.Linef("Not checked: the peers of %s. Older releases and third-party implementations do not report their peers.", counted(silent, "node", "nodes"))
+		out.Linef("Neither do nodes with more than %d peers, or that already report to %d doctors.", peerview.MaxPeers, peerview.MaxDoctors)
+	}
+	return report, nil
+}
+
+// diagnose lets the node run for a while and returns its report. It collects the views of peers in
+// peerViews.
+func diagnose(ctx context.Context, node *zyre.Node, out *console.Printer, wait time.Duration, peerViews views) (*zyre.Report, error) {
+	var report zyre.Report
+	observe := func(d time.Duration) error {
+		round, cancel := context.WithTimeout(ctx, d)
+		defer cancel()
+		err := console.Follow(round, node, out, peerViews.handleEvent)
+		lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
+		report = node.Diagnose()
+		return err
+	}
+	if err := observe(wait); err != nil {
+		return nil, err
+	}
+	if len(peerViews) < len(connectedPeers(&report)) {
+		// The view of a peer that has just entered is still in flight.
+		if err := observe(min(wait, lookup.QuietTime+2*lookup.LongestRTT(&report))); err != nil {
+			return nil, err
+		}
+	}
+	if gaps := peerViews.gaps(&report); len(gaps) > 0 {
+		if err := observe(min(wait, recheckDelay)); err != nil {
+			return nil, err
+		}
+		peerViews.conclude(&report, gaps)
+	}
+	peerViews.detectOwnNAT(&report)
+	checkKeys(node, &report)
+	checkLeaves(node, &report)
+	return &report, nil
+}
+
+// checkLeaves warns if a peer has leaves that this node lacks. The views of peers do not list leaves.
+func checkLeaves(node *zyre.Node, r *zyre.Report) {
+	status := hooks.Of(node).Leaves()
+	if status.Connected >= status.Announced {
+		return
+	}
+	advice := "They may just have gone offline. Otherwise, run zyre doctor --leaf on one of them."
+	if !slices.ContainsFunc(r.Peers, func(p zyre.PeerReport) bool { return p.IsRelay }) {
+		advice += " If they receive no beacons from this host, start their gateway with --relay."
+	}
+	text := fmt.Sprintf("A peer has %s, but this node sees %d.", counted(status.Announced, "leaf", "leaves"), status.Connected)
+	addWarning(r, zyre.Finding{Severity: zyre.Warning, Code: "unseen-node", Text: text, Advice: advice})
+}

@@ -1,0 +1,154 @@
+package farm
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// teardownTimeout limits a teardown, because its caller may be gone and could not cancel it.
+const teardownTimeout = 10 * time.Minute
+
+var (
+	errSecondSetup     = errors.New("the run has no setup, or has run it already")
+	errTeardownTimeout = fmt.Errorf("the command was stopped after %v", teardownTimeout)
+	errTeardownDenied  = errors.New("it did not run, because the caller may no longer call this service")
+)
+
+// A hostedSetup is what a run's setup leaves for the end of the run.
+type hostedSetup struct {
+	options    Options
+	background *execute.Background // nil if it left no processes
+}
+
+// runSetup runs the setup command of a run, and keeps its files and background processes.
+func (w *Worker) runSetup(ctx context.Context, t *Task, run *hostedRun) (exitInfo, error) {
+	setup := &hostedSetup{options: t.Options}
+	if !run.hasSetup || !run.setup.CompareAndSwap(nil, setup) {
+		return exitInfo{Exit: noExit, NotStarted: true}, errSecondSetup
+	}
+	t.Adopt = func(b *execute.Background) { setup.background = b }
+	end, err := w.runTask(ctx, t)
+	if setup.background != nil && err == nil {
+		run.tasks.Go(func() { run.watchBackground(setup.background) })
+	}
+	return end, cmp.Or(run.keepSetupOutput(ctx, setup, err), err)
+}
+
+// watchBackground tells the caller about the servers of the setup. If they exit early, that would explain
+// failed jobs.
+func (run *hostedRun) watchBackground(b *execute.Background) {
+	const exited = "the background processes of --setup have exited before the end of the run"
+	select {
+	case <-b.Gone():
+		run.tell(exited + "; --live shows their output")
+		return
+	default:
+	}
+	run.tell("--setup left processes in the background; they run until the run ends, and their output is discarded")
+	select {
+	case <-b.Gone():
+		run.tell(exited)
+	case <-run.ending.Done():
+	}
+}
+
+// keepSetupOutput records what the setup command has added to the tree, so that the next run keeps
+// it. After a failure, that run starts from scratch, because the kept files may be the cause.
+func (run *hostedRun) keepSetupOutput(ctx context.Context, setup *hostedSetup, setupErr error) error {
+	if errors.As(setupErr, new(*execute.FailedError)) {
+		return run.checkout.Keep(nil)
+	}
+	if setupErr != nil {
+		return nil // It was interrupted, so the output of the previous setup is still the best.
+	}
+	added, err := run.manifest.Extras(context.WithoutCancel(ctx), run.checkout.Tree)
+	if err != nil {
+		return err
+	}
+	if setup.background != nil {
+		// Any new directory may belong to a database, which would be corrupt without its later files.
+		for _, name := range added {
+			if parent := path.Dir(name); parent == "." || run.manifest.Contains(parent) {
+				added = append(added, name+"/")
+			}
+		}
+	}
+	return run.checkout.Keep(added)
+}
+
+// answerEnd ends a run, whose call to treeEndpoint then reports on the teardown.
+func (w *Worker) answerEnd(_ context.Context, r *service.Request) ([]byte, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if run := w.runs[keyOf(r)]; run != nil {
+		run.end()
+	}
+	return nil, nil
+}
+
+// undoSetup waits for the jobs of a run that is ending, runs its teardown, and stops what its setup
+// left running. It continues if the caller is gone. ctx and r belong to the call to treeEndpoint.
+func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedRun) {
+	run.tasks.Wait()
+	setup := run.setup.Load()
+	if setup == nil {
+		return
+	}
+	var end exitInfo
+	if setup.options.Teardown != "" {
+		end = w.runTeardown(ctx, r, run, setup.options)
+	}
+	if setup.background != nil {
+		setup.background.Stop(func(warning string) { run.tell("--setup: " + warning) })
+	}
+	_ = r.Send(ctx, end.chunk()) // A caller that misses it warns the user.
+}
+
+func (w *Worker) runTeardown(ctx context.Context, r *service.Request, run *hostedRun, options Options) exitInfo {
+	endpoint := w.cfg.Service + jobEndpoint
+	if !servicerules.Allows(w.guard.Policy(), r.CallerKey, access.Call, endpoint, nil) {
+		w.cfg.Warn(fmt.Errorf("--teardown of %v: %w", r.Caller, errTeardownDenied))
+		return exitInfo{Exit: noExit, NotStarted: true, Error: errTeardownDenied.Error()}
+	}
+	ctx, cancel := context.WithTimeoutCause(context.WithoutCancel(ctx), teardownTimeout, errTeardownTimeout)
+	defer cancel()
+	output := func(mark byte) io.Writer {
+		toCaller := markedWriter(ctx, r, mark)
+		return execute.WriterFunc(func(text []byte) error {
+			_, _ = toCaller.Write(text) // An error would stop the command.
+			return nil
+		})
+	}
+	end, err := w.runTask(ctx, &Task{
+		Request: r, Hook: Teardown, Options: options, Dir: run.checkout.Tree, Env: run.checkout.Env(),
+		Stdout: output(stdoutMark), Stderr: output(stderrMark),
+	})
+	if err != nil {
+		end.Error = err.Error()
+	}
+	return end
+}
+
+// isUndoingSetup reports whether an earlier run from an origin is still ending. Its teardown or its
+// servers would collide with a new setup. An origin is only a claim, so a run counts for a limited time.
+func (w *Worker) isUndoingSetup(origin string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, run := range w.runs {
+		isEnding := !run.endingSince.IsZero() && time.Since(run.endingSince) < endTimeout
+		if run.hasSetup && run.origin == origin && isEnding {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,285 @@
+package farm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// A hookWorker runs its hooks like jobs, with perform, and records when each task begins and ends.
+type hookWorker struct {
+	*zyretest.Host
+	mu     sync.Mutex
+	events []string
+}
+
+func addHookWorker(t *testing.T, lan *zyretest.LAN) *hookWorker {
+	w := new(hookWorker)
+	dir := t.TempDir()
+	w.Host = addConfigured(lan, "w", func(ctx context.Context, _ string) WorkerConfig {
+		return WorkerConfig{Slots: 2, Run: w.perform, AllowSetup: true, Workspace: servicetest.Must(workspace.Open(ctx, dir, spaceLimit))}
+	})
+	return w
+}
+
+func (w *hookWorker) perform(ctx context.Context, t *Task) error {
+	name := "job"
+	if t.Hook != "" {
+		name = string(t.Hook)
+		t.Body = append(t.Body, t.Options.script(t.Hook)...)
+	}
+	w.record("<" + name)
+	err := perform(ctx, t)
+	if ctx.Err() != nil {
+		time.Sleep(2 * time.Second) // A process needs time to exit.
+		w.record("stopped")
+	}
+	w.record(name + ">")
+	return err
+}
+
+func (w *hookWorker) record(event string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.events = append(w.events, event)
+}
+
+func (w *hookWorker) want(t *testing.T, events string) {
+	t.Helper()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	wantText(t, strings.Join(w.events, " "), events)
+}
+
+func withHooks(t *testing.T, setup, teardown string) Config {
+	return Config{Tree: snapshot(t, "x"), Options: Options{Setup: setup, Teardown: teardown}}
+}
+
+func (r *run) wantNotice(t *testing.T, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if r.countNotices(part) != 1 {
+			t.Errorf("want %q once in %q", part, r.notices)
+		}
+	}
+}
+
+func TestARunWaitsForItsTeardown(t *testing.T) {
+	for _, setup := range []string{"sleep 1s", ""} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			w := addHookWorker(t, lan)
+			r := start(t.Context(), caller, withHooks(t, setup, "sleep 5m"), 1, "sleep 1s")
+			r.want(t, "", map[string]int{slept: 1})
+			w.want(t, "<setup setup> <job job> <teardown teardown>")
+			r.wantNotice(t, "waiting for the --teardown")
+			r.wantWithin(t, 6*time.Minute)
+		})
+	}
+}
+
+func TestAFailedTeardownFailsTheRun(t *testing.T) {
+	for teardown, notices := range map[string][]string{
+		"fail":     {"--teardown on w 770000: oh no", "--teardown failed on w 770000: the command ended with exit code 3"},
+		"sleep 1h": {"--teardown failed on w 770000: the command was stopped after 10m0s"},
+	} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			addHookWorker(t, lan)
+			r := start(t.Context(), caller, withHooks(t, "ok", teardown), 1, "sleep 1s")
+			r.want(t, "--teardown failed on 1 worker", map[string]int{slept: 1})
+			r.wantNotice(t, notices...)
+		})
+	}
+}
+
+func TestTheTeardownFollowsAFailedSetupWithoutFailingTheRun(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		w := addHookWorker(t, lan)
+		addCustom(t, lan, "good", 1, perform)
+		r := start(t.Context(), caller, withHooks(t, "fail", "fail"), 1, "sleep 1m")
+		time.Sleep(30 * time.Second)
+		w.want(t, "<setup setup> <teardown teardown>")
+		r.want(t, "", map[string]int{slept: 1})
+		r.wantNotice(t, "its --setup failed", "--teardown failed on w")
+	})
+}
+
+func TestAFailedSetupIsReportedEvenIfTheJobsEndBeforeItsTeardown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		addHookWorker(t, lan)
+		addCustom(t, lan, "good", 1, perform)
+		r := start(t.Context(), caller, withHooks(t, "fail", "sleep 5m"), 1, "sleep 10s")
+		r.want(t, "", map[string]int{slept: 1})
+		r.wantNotice(t, "its --setup failed")
+	})
+}
+
+func TestAWorkerCannotHoldOrFloodItsCaller(t *testing.T) {
+	for notices, want := range map[int]string{0: "there was no answer within 1m0s", 1000: "gets no jobs: it sends too many notices"} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			m := servicetest.AddHost(lan, "mock").Mesh
+			succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
+			metadata := map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", setupKey: "1", orderKey: "1", teardownKey: "1"}
+			servicetest.Must(m.Serve("test", succeed, service.Metadata(metadata), service.Also("zyre-job", "zyre-end")))
+			servicetest.Must(m.Serve("test"+treeEndpoint, func(ctx context.Context, r *service.Request) ([]byte, error) {
+				for range notices {
+					r.Send(ctx, []byte("nhello"))
+				}
+				r.Send(ctx, []byte{readyMark})
+				<-ctx.Done()
+				return nil, nil
+			}))
+			r := start(t.Context(), caller, withHooks(t, "ok", ""), 1, "job")
+			r.done.Wait()
+			r.wantNotice(t, want)
+			r.wantWithin(t, 2*time.Minute)
+			if r.countNotices("hello") > maxNotices {
+				t.Errorf("%d notices", len(r.notices))
+			}
+		})
+	}
+}
+
+func TestAnEndingRunDelaysTheNextForALimitedTime(t *testing.T) {
+	w := &Worker{runs: map[runKey]*hostedRun{
+		{runID: "1"}: {hasSetup: true, origin: "recent", endingSince: time.Now()},
+		{runID: "2"}: {hasSetup: true, origin: "stuck", endingSince: time.Now().Add(-endTimeout)},
+		{runID: "3"}: {hasSetup: true, origin: "running"},
+		{runID: "4"}: {origin: "no setup", endingSince: time.Now()},
+	}}
+	for _, run := range w.runs {
+		if got := w.isUndoingSetup(run.origin); got != (run.origin == "recent") {
+			t.Errorf("%s: got %t", run.origin, got)
+		}
+	}
+}
+
+func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
+	for setup, events := range map[string]string{
+		"ok":       "<setup setup> <job stopped job> <teardown teardown>",
+		"sleep 1h": "<setup stopped setup> <teardown teardown>",
+	} {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			w := addHookWorker(t, lan)
+			ctx, cancel := context.WithCancel(t.Context())
+			time.AfterFunc(time.Minute, cancel)
+			start(ctx, caller, withHooks(t, setup, "sleep 1m"), 1, "sleep 1h").done.Wait()
+			w.want(t, events)
+		})
+	}
+}
+
+func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		w := addHookWorker(t, lan)
+		ctx, cancel := context.WithCancel(t.Context())
+		time.AfterFunc(time.Minute, cancel)
+		r := start(ctx, caller, withHooks(t, "ok", "sleep 5m"), 1, "sleep 1s")
+		r.want(t, "--teardown may not have finished: the wait was interrupted", map[string]int{slept: 1})
+		r.wantWithin(t, time.Minute+time.Second)
+		time.Sleep(5 * time.Minute)
+		w.want(t, "<setup setup> <job job> <teardown teardown>")
+	})
+}
+
+func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		w := addHookWorker(t, lan)
+		cfg := withHooks(t, "ok", "sleep 5m")
+		lost := start(t.Context(), caller, cfg, 1, "sleep 1h")
+		time.Sleep(time.Minute)
+		lan.Partition(caller.Host)
+		lost.want(t, "", map[string]int{"in doubt: begun its worker was lost": 1})
+		lost.wantNotice(t, "w 770000 has not confirmed the --teardown: the connection was lost")
+		lan.Heal()
+		time.Sleep(time.Minute)
+		next := start(t.Context(), caller, cfg, 1, "sleep 1s")
+		next.want(t, "", map[string]int{slept: 1})
+		next.wantNotice(t, "for the teardown of an earlier run")
+		w.want(t, "<setup setup> <job stopped job> <teardown teardown> <setup setup> <job job> <teardown teardown>")
+	})
+}
+
+func TestAWorkerThatShutsDownFinishesItsJobsAndReportsTheTeardown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		hooks := new(hookWorker)
+		space := servicetest.Must(workspace.Open(t.Context(), t.TempDir(), spaceLimit))
+		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space})
+		r := start(t.Context(), caller, withHooks(t, "ok", "fail"), 2, "sleep 20s")
+		time.Sleep(10 * time.Second)
+		w.Close(t.Context())
+		hooks.want(t, "<setup setup> <job job> <teardown teardown>")
+		r.want(t, "all workers were lost", map[string]int{slept: 1})
+		r.wantNotice(t, "--teardown failed on w")
+	})
+}
+
+func TestATeardownNeedsAWorkerThatAllowsAndSupportsIt(t *testing.T) {
+	cfg := &Config{Options: Options{Teardown: "x"}}
+	released := capabilities{hasWorkspace: true, hasOptions: true, allowsSetup: true}
+	strict := capabilities{hasWorkspace: true, hasOptions: true, hasTeardown: true}
+	if released.check(cfg) != errNoTeardown || strict.check(cfg) != errSetupNotAllowed {
+		t.Errorf("got %v and %v", released.check(cfg), strict.check(cfg))
+	}
+}
+
+func TestATeardownNeedsThePermissionWhenItRuns(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		hooks := new(hookWorker)
+		var warning error
+		space := servicetest.Must(workspace.Open(t.Context(), t.TempDir(), spaceLimit))
+		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space, Warn: func(err error) { warning = err }})
+		defer w.Close(t.Context())
+		w.guard = access.NewGuard(zyre.ID{}, curve.Key{}, nil, nil)
+		r := start(t.Context(), caller, withHooks(t, "ok", "ok"), 1, "sleep 1m")
+		time.Sleep(30 * time.Second)
+		w.guard.SetPolicy(access.OfRoster(nil, nil, nil))
+		r.want(t, "--teardown failed", map[string]int{slept: 1})
+		hooks.want(t, "<setup setup> <job job>")
+		if !errors.Is(warning, errTeardownDenied) {
+			t.Errorf("the worker logged %v", warning)
+		}
+	})
+}
+
+// The names are spelled out, because callers of other releases depend on them.
+func TestTheWireFormatOfATeardown(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		w := addHookWorker(t, lan)
+		other := servicetest.AddHost(lan, "other")
+		time.Sleep(3 * time.Second)
+		const options = "sok\x00tfail\x00"
+		setUp := func(run string) string {
+			return exchange(t, caller, "test.zyre-job", options, "x-run", run, "x-options", fmt.Sprint(len(options)))
+		}
+		manifest := string(snapshot(t, "").Packed)
+		var trees sync.WaitGroup
+		trees.Go(func() {
+			wantText(t, exchange(t, caller, "test.zyre-tree", "\x00"+manifest, "x-run", "a", "x-setup", "1", "x-order", "1"),
+				"r|eoh no\n|"+`x{"exit":3,"ms":0,"error":"the command ended with exit code 3"}|`)
+		})
+		trees.Go(func() { wantText(t, exchange(t, caller, "test.zyre-tree", manifest, "x-run", "b"), "r|") })
+		time.Sleep(time.Second)
+		exchange(t, other, "test.zyre-end", "", "x-run", "a")
+		const refused = `x{"exit":-1,"ms":0,"not_started":true}|500`
+		wantText(t, setUp("a"), `x{"exit":0,"ms":0}`)
+		wantText(t, setUp("a"), refused)
+		wantText(t, setUp("b"), refused)
+		exchange(t, caller, "test.zyre-end", "", "x-run", "a")
+		exchange(t, caller, "test.zyre-end", "", "x-run", "b")
+		trees.Wait()
+		w.want(t, "<setup setup> <teardown teardown>")
+		wantText(t, exchange(t, caller, "test.zyre-tree", manifest, "x-run", "c", "x-order", "9999"), "500")
+	})
+}

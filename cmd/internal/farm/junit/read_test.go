@@ -1,0 +1,147 @@
+package junit
+
+import (
+	"encoding/xml"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding/unicode"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
+)
+
+func read(t testing.TB, secrets redact.Values, texts ...string) (*Report, error) {
+	var paths []string
+	dir := t.TempDir()
+	for i, text := range texts {
+		paths = append(paths, filepath.Join(dir, fmt.Sprint(i, ".xml")))
+		if err := os.WriteFile(paths[i], []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return Read(paths, secrets)
+}
+
+// outline lists each test with its suite, its class and the message of its problem.
+func outline(r *Report) string {
+	var lines []string
+	for suite, c := range r.Cases() {
+		line := suite.Name + "|" + c.Class + "|" + c.Name
+		if p := c.Problem(); p != nil {
+			line += "|" + p.Message
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestNestedSuitesAreFlattenedAndCounted(t *testing.T) {
+	r, err := read(t, nil, `<testsuites name="ignored" tests="99">
+		<testcase name="top" time="NaN"/>
+		<testsuite name="outer" failures="99"><testsuite name="inner"><testsuite>
+			<testcase name="a" classname="c" time="1.5"><failure message="bad"/></testcase>
+			<testcase name="todo"><skipped/><failure message="expected"/></testcase>
+			<testcase name="both"><skipped/><error message="in a fixture"/></testcase>
+		</testsuite></testsuite></testsuite></testsuites>`, `<testsuite name="second"><testcase name="b"/><error message="init"/></testsuite>`)
+	const want = "||top\nouter / inner|c|a|bad\nouter / inner||todo\nouter / inner||both|in a fixture\nsecond||b\nsecond||second|init"
+	if err != nil || outline(r) != want || r.Totals != (Totals{Tests: 6, Failures: 1, Errors: 2, Skipped: 1}) {
+		t.Fatalf("got %v, %+v\n%s", err, r.Totals, outline(r))
+	}
+	if top, a := r.Suites[0].Cases[0], r.Suites[1].Cases[0]; top.Seconds != "" || a.Seconds != "1.5" {
+		t.Errorf("times %q and %q", top.Seconds, a.Seconds)
+	}
+}
+
+func TestTheReportsOfRealRunners(t *testing.T) {
+	for runner, want := range map[string]struct {
+		Totals
+		line string
+	}{
+		"gotestsum": {Totals{Tests: 7, Failures: 3, Skipped: 1}, "example.com/shop/cart|example.com/shop/cart|TestStock/coffee|Failed"},
+		"node":      {Totals{Tests: 9, Failures: 4, Skipped: 2}, "stock / left|test|coffee|1 == 2"},
+		"pytest":    {Totals{Tests: 9, Failures: 1, Errors: 2, Skipped: 3}, "pytest|tests.test_cart|test_tax|assert 100 == 120"},
+	} {
+		r, err := Read([]string{"testdata/" + runner + ".xml"}, nil)
+		if err != nil || r.Totals != want.Totals || !strings.Contains(outline(r), want.line) {
+			t.Errorf("%s: %v, %+v\n%s", runner, err, r.Totals, outline(r))
+		}
+	}
+}
+
+func TestEncodingsMakeNoDifference(t *testing.T) {
+	const clean = "<testsuite\nname='s'><testcase name='café'/></testsuite>"
+	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(`<?xml version="1.0" encoding="UTF-16"?>` + clean)
+	for name, text := range map[string]string{
+		"Windows":   "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
+		"UTF-16":    utf16,
+		"Latin-1":   `<?xml version="1.0" encoding="ISO-8859-1"?>` + strings.ReplaceAll(clean, "é", "\xe9"),
+		"namespace": strings.ReplaceAll(clean, "name='s'", "name='s' xmlns='urn:x'"),
+	} {
+		if r, err := read(t, nil, text); err != nil || outline(r) != "s||café" {
+			t.Errorf("%s: got %q, %v", name, outline(r), err)
+		}
+	}
+}
+
+func TestTextsAreEscapedRedactedAndLimited(t *testing.T) {
+	secrets := redact.Env([]string{"NODE_ENV=test", "TOKEN=a<b&hunter"})
+	const secret = "a&lt;b&amp;hunter"
+	r, err := read(t, secrets, strings.ReplaceAll(`<testsuite name="@"><properties><property name="@" value="@"/></properties>
+		<testcase name="test_@" classname="@" file="@" line="@"><properties><property name="p" value="@"/></properties>
+		<failure message="@ `+"\x1b[31m\xff"+` &#27;&#x0;&#x9b;" type="@">`+strings.Repeat("x", MaxText/2-4)+"@"+strings.Repeat("x", MaxText)+`end</failure>
+		<error message="@"/><skipped message="@"/><flakyFailure message="@"><stackTrace>@</stackTrace></flakyFailure><rerunFailure type="@"/>
+		<system-out>@</system-out><system-err>@</system-err><script>@</script></testcase><system-out>@</system-out></testsuite>`, "@", secret))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := r.Suites[0].Cases[0]
+	if f := c.Failures[0]; c.Name != "test_***" || f.Message != `*** \x1b[31m\xff ��\u009b` || len(f.Text) > MaxText+50 || !strings.HasSuffix(f.Text, "end") {
+		t.Errorf("name %q, message %q, %d bytes", c.Name, f.Message, len(f.Text))
+	}
+	if text, _ := xml.Marshal(r.Suites[0]); strings.Contains(string(text), "hunter") || strings.Contains(string(text), "a<b") {
+		t.Errorf("the secret is in %.2000s", text)
+	}
+}
+
+func TestBadFilesAreRejectedAndTheOthersKept(t *testing.T) {
+	const good = `<testsuite><testcase name="kept"/></testsuite>`
+	for want, texts := range map[string][]string{
+		"is empty":           {""},
+		"not a JUnit report": {"plain text", "<coverage/>", good + good},
+		"syntax error": {
+			`<testsuite><testcase name="cut"/>`,
+			`<!DOCTYPE x [<!ENTITY e SYSTEM "0.xml">]><testsuite><testcase name="&e;"/></testsuite>`,
+			`<testsuite></hunter2>`,
+		},
+		"attributes":       {"<testsuite><a/><testcase" + strings.Repeat(` a='>"'`, maxAttributes+1) + "/></testsuite>"},
+		"nested more than": {strings.Repeat("<testsuite>", maxDepth+1)},
+		"exceed":           {"<testsuite>" + strings.Repeat("<a/>", maxElements-2), strings.Repeat(" ", maxBytes-len(good)+1)},
+	} {
+		for _, text := range texts {
+			r, err := read(t, redact.Env([]string{"A=hunter2"}), good, text)
+			message := fmt.Sprint(err)
+			if !strings.HasPrefix(message, "1.xml: ") || !strings.Contains(message, want) || strings.Contains(message, "hunter2") || outline(r) != "||kept" {
+				t.Errorf("%.60q: got %v and %q", text, err, outline(r))
+			}
+		}
+	}
+}
+
+func FuzzRead(f *testing.F) {
+	f.Add(`<testsuites><testsuite name="s"><testcase name="a"><failure>]]&gt;&#xffff;</failure></testcase></testsuite></testsuites>`)
+	f.Fuzz(func(t *testing.T, text string) {
+		first, _ := read(t, nil, text)
+		merged, err := xml.Marshal(first.Suites)
+		if err != nil {
+			t.Fatal(err)
+		}
+		merged = []byte("<testsuites>" + string(merged) + "</testsuites>")
+		second, err := read(t, nil, string(merged))
+		if err != nil || xml.Unmarshal(merged, new(nestedSuite)) != nil || second.Totals != first.Totals {
+			t.Errorf("%v: %+v became %+v in %s", err, first.Totals, second.Totals, merged)
+		}
+	})
+}

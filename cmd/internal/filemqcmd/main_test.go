@@ -1,0 +1,10 @@
+package filemqcmd
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/keycmd"
+)
+
+func TestMain(m *testing.M) { clitest.Main(m, clitest.Root(New, keycmd.NewKeygen, keycmd.NewKeyring)) }

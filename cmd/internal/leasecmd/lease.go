@@ -1,0 +1,37 @@
+// Package leasecmd defines the commands "lease hold" and "lease vote".
+package leasecmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/names/leasename"
+)
+
+// New returns the command "lease".
+func New() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "lease",
+		Short: "Run a job on only one node at a time",
+		Long: `Coordinate nodes with a lease, a distributed lock with an expiry. A lease has at
+most one holder, even during a network partition. Three or five nodes act as
+voters, and a quorum (a majority) of them must grant the lease. If you have only
+two machines, run the third voter on any other device.`,
+		Example: `  zyre lease vote backup                                  # on three devices
+  # Each voter prints its ID. With those IDs in $A, $B and $C:
+  zyre lease hold backup --voter $A --voter $B --voter $C -- ./backup.sh`,
+		Args: cli.NoSuchCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newHold(), newVote(), newGuard())
+	return cmd
+}
+
+// checkName returns a usage error if name is not a valid lease name.
+func checkName(name string) error {
+	if err := leasename.Check(name); err != nil {
+		return &console.UsageError{Err: err}
+	}
+	return nil
+}

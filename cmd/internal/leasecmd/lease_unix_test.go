@@ -1,0 +1,53 @@
+//go:build unix
+
+package leasecmd
+
+import (
+	"fmt"
+	"io"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/lease"
+)
+
+func TestHold(t *testing.T) {
+	t.Parallel()
+	port, dir := clitest.Port(t), t.TempDir()
+	args := []string{"lease", "hold", "job"}
+	for _, name := range []string{"a", "b", "c"} {
+		v := clitest.Start(t, nil, clitest.OnLoopback(port, "lease", "vote", "job", "--file", filepath.Join(dir, name))...)
+		v.Want("--voter ")
+		v.Want("\n")
+		args = append(args, "--voter", regexp.MustCompile("--voter ([0-9A-F]{32})").FindStringSubmatch(v.Stdout.String())[1])
+	}
+	h := clitest.Start(t, strings.NewReader("input, "), append(clitest.OnLoopback(port, args...), "--", "sh", "-c", "cat; echo epoch $ZYRE_LEASE_EPOCH; exit 4")...)
+	if code := h.Exit(); code != 4 || h.Stdout.String() != "input, epoch 1\n" || !strings.Contains(h.Stderr.String(), "this node holds job, epoch 1") {
+		t.Errorf("exit code %d, and the command's is 4; output %q; errors %q", code, h.Stdout, h.Stderr)
+	}
+
+	// A shell cannot trap a signal that was ignored when it started.
+	script := "trap 'echo tidied; exit' TERM; echo ready; while :; do sleep 1; done"
+	h = clitest.Start(t, nil, append(clitest.OnLoopback(port, args...), "--", "sh", "-c", script)...)
+	h.Want("ready")
+	h.Interrupt()
+	if !strings.Contains(h.Stdout.String(), "tidied") {
+		t.Error("the command has not got SIGTERM")
+	}
+}
+
+func TestTheGuardOfAReleasedHolderRunsItsJob(t *testing.T) {
+	untils, holder := io.Pipe()
+	defer holder.Close()
+	go fmt.Fprintln(holder, int64(lease.Clock()+time.Hour))
+	g := clitest.Start(t, untils, "lease", "guard", "--", "sh", "-c", "echo running; exec sleep 600")
+	g.Want("running")
+	holder.Close()
+	if code := g.Exit(); code != 137 {
+		t.Errorf("exit code %d after the holder has died: %s", code, g.Stderr)
+	}
+}

@@ -1,0 +1,225 @@
+package logcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/collect"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/zrelog/collector"
+	"github.com/zyremesh/go-zyre/zrelog/page"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// defaultSize is the default of --max-size.
+const defaultSize = "4GB"
+
+func newLogCollect() *cobra.Command {
+	var flags cli.MeshFlags
+	var to storeFlags
+	var c logCollect
+	cmd := &cobra.Command{
+		Use:   "collect",
+		Short: "Collect the mesh's log in a database",
+		Long: `Join the mesh as a collector and store the records that nodes report, until
+interrupted. The database is created if it does not exist. You can run several
+collectors, each with its own database. Under systemd, the default database is
+$STATE_DIRECTORY/mesh.db.
+
+Stored records survive a crash of the collector. When it restarts, nodes resend
+the records that they still have buffered. A GAP record marks each place where
+records are missing.`,
+		Example: `  zyre log collect --db mesh.db --keep 30d --max-size 20GB
+  zyre log collect --db mesh.db --http :8080   # open http://127.0.0.1:8080
+  ZYRE_LOG_DSN=postgres://zyre@db.example/log zyre log collect`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := c.check(); err != nil {
+				return err
+			}
+			return c.run(cmd, &flags, &to)
+		},
+	}
+	to.add(cmd)
+	fs := cmd.Flags()
+	fs.StringVar(&c.keep, "keep", "", "delete records older than this `duration`, such as 12h or 30d (default: keep all)")
+	fs.StringVar(&c.maxSize, "max-size", defaultSize, "delete the oldest records when the database reaches this "+
+		"`size`, such as 500M or 20GB; \"none\" disables the limit")
+	fs.BoolVar(&c.sync, "sync", false, "sync each batch to disk, so that stored records also survive a power failure (SQLite only)")
+	addLogListen(cmd, &c.listen)
+	c.page.add(cmd)
+	flags.Add(cmd)
+	return cmd
+}
+
+// logCollect is a collector with a store.
+type logCollect struct {
+	keep, maxSize string
+	sync          bool
+	listen        string
+	page          pageFlags
+
+	age   time.Duration // 0 means no limit
+	bytes int64         // 0 means no limit
+}
+
+func (c *logCollect) check() (err error) {
+	if c.keep != "" {
+		if c.age, err = units.Duration(c.keep); err != nil {
+			return console.Usagef("--keep: %w", err)
+		}
+		if c.age < time.Minute {
+			return console.Usagef("--keep %s: must be at least 1m", c.keep)
+		}
+	}
+	if c.maxSize != "" && c.maxSize != "none" {
+		if c.bytes, err = units.Size(c.maxSize); err != nil {
+			return console.Usagef("--max-size: %w", err)
+		}
+		if c.bytes < 1<<20 {
+			return console.Usagef("--max-size %s: must be at least 1M", c.maxSize)
+		}
+	}
+	if err := console.CheckValue("--log-listen", zyre.Config{Listen: c.listen}); err != nil {
+		return err
+	}
+	return nil
+}
+
+// run collects until the command's context ends.
+func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlags) (err error) {
+	addr, token, err := c.page.check()
+	if err != nil {
+		return err
+	}
+	cfg := collector.Config{Listen: c.listen, Report: flags.Reports()}
+	if cfg.Node, err = flags.Config(cmd.ErrOrStderr()); err != nil {
+		return err
+	}
+	if cfg.Logger = cfg.Node.Logger; cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	ctx := cmd.Context()
+	s, err := to.open(ctx, openMode{create: true, write: true, sync: c.sync, log: cfg.Logger})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.Close()) }()
+	if !cmd.Flags().Changed("max-size") { // The default must not prune an existing log that is larger.
+		st, err := s.Stats(ctx)
+		if err != nil {
+			return err
+		}
+		c.bytes = max(c.bytes, st.Bytes)
+	}
+	collect.MarkStart(ctx, s, time.Now(), cfg.Logger)
+	pruned := collect.NewPrunedStore(s, c.bytes, c.age)
+	cfg.Sink = pruned
+	web := ""
+	var offers collect.Offers
+	var shown *page.Page
+	if addr != "" {
+		var waiting waitingSince
+		p, err := servePage(ctx, addr, page.Options{
+			Store: s, Name: cmp.Or(flags.Name, "zyre"), Version: cli.Version(), Token: token, Hosts: c.page.hosts, Log: cfg.Logger,
+			Shared: offers.Ask, Waiting: waiting.get,
+		})
+		if err != nil {
+			return err
+		}
+		defer p.close()
+		shown = p.page
+		cfg.Sink = pageSink{pruned, shown, &waiting}
+		web = p.url
+	}
+	defer collect.WatchPauses(ctx, s, shown, cfg.Logger)()
+	col, err := collector.Start(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	defer flags.ReportMismatches(col.Node(), cmd.ErrOrStderr())()
+	if web != "" {
+		shown.SetCollector(col.Node().ID())
+		if err := offers.Attach(col.Node()); err != nil {
+			return err
+		}
+		defer offers.Close()
+	}
+	flags.WarnOpen(cmd.ErrOrStderr())
+	out, pal := console.NewPrinter(cmd.OutOrStdout(), flags.JSON), console.PaletteOf(cmd.OutOrStdout())
+	printCollecting(out, pal, col, web)
+	if err = out.Flush(); err == nil {
+		pruned.Run(ctx, cfg.Logger)
+	}
+	return errors.Join(err, closeCollector(out, pal, col))
+}
+
+// closeCollector closes the collector and prints how much it has stored. It waits for as long as the
+// database accepts records.
+func closeCollector(out *console.Printer, pal console.Palette, col *collector.Collector) error {
+	ctx, giveUp := context.WithCancel(context.Background())
+	defer giveUp()
+	go func() {
+		defer giveUp()
+		for {
+			stored := col.Stats().Stored
+			if lifecycle.Pause(ctx, lifecycle.CloseTimeout) != nil || col.Stats().Stored == stored {
+				return
+			}
+		}
+	}()
+	complete := col.Close(ctx) == nil
+	return printCollected(out, pal, col.Stats(), complete)
+}
+
+// printCollected prints the summary line. It returns an error if some received records may not have
+// been stored.
+func printCollected(out *console.Printer, pal console.Palette, st collector.Stats, complete bool) (err error) {
+	missing := fmt.Sprint(st.Lost)
+	if !complete {
+		// This is an upper bound: an unresponsive database may have stored some of them.
+		unstored := st.Received + st.Gaps - st.Duplicates - st.Stored
+		missing = fmt.Sprint("up to ", st.Lost+unstored)
+		err = fmt.Errorf("up to %d of the most recent records were not stored: the database did not accept them within %v", unstored, lifecycle.CloseTimeout)
+	}
+	out.Object(jsonCollected{"COLLECTED", st.Stored, st.Lost})
+	out.Linef("%s stored %d records; %s missing", pal.Faint(out.Clock()), st.Stored, missing)
+	return errors.Join(err, out.Flush())
+}
+
+// printCollecting prints where the collector listens, and the address of its page, if any.
+func printCollecting(out *console.Printer, pal console.Palette, col *collector.Collector, web string) {
+	if out.JSON {
+		out.Ready(col.Node())
+		if web != "" {
+			out.Object(jsonPage{"PAGE", web})
+		}
+	} else {
+		out.Linef("%s %s collects at %s", pal.Faint(out.Clock()), console.NameWithID(col.Node().Name(), col.Node().ID()), col.Endpoint())
+		if web != "" {
+			out.Linef("%s the live page is at %s", pal.Faint(out.Clock()), web)
+		}
+	}
+}
+
+// jsonCollected is the last line of --json.
+type jsonCollected struct {
+	Type   string `json:"type"`
+	Stored uint64 `json:"stored"`
+	Lost   uint64 `json:"lost"`
+}
+
+// jsonPage is the line of --json with the address of the live page.
+type jsonPage struct {
+	Type string `json:"type"`
+	URL  string `json:"url"`
+}

@@ -1,0 +1,30 @@
+// Package logcmd defines the command "log" and its subcommands, except for "log write".
+package logcmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/logwritecmd"
+)
+
+// New returns the command "log".
+func New() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "log",
+		Short: "Collect, search and write the mesh-wide log",
+		Long: `Collect and search the logs of all nodes in one place. A collector is a node
+that runs "zyre log collect" or "zyre log tail". Nodes send their events and
+their applications' log lines to every collector in the mesh. zyre commands
+report their events too, unless you pass --report=false.`,
+		Example: `  zyre log tail                   # print it live
+  zyre log collect --db mesh.db   # store it
+  zyre log query --db mesh.db --since 1h --level warning
+  zyre log write "pump started"   # add a line
+  zyre listen --report=false      # run a node that does not report`,
+		Args: cli.NoSuchCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(logwritecmd.New(), newLogTail(), newLogCollect(), newLogQuery(), newLogStats(), newLogTrace(), newLogExport(), newLogRotate())
+	return cmd
+}

@@ -1,0 +1,182 @@
+package logcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/netip"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/textfile"
+	"github.com/zyremesh/go-zyre/internal/transport/connlimit"
+	"github.com/zyremesh/go-zyre/internal/transport/netif"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/page"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// pageFlags holds the flags of the live page.
+type pageFlags struct {
+	addr      string
+	tokenFile string
+	hosts     []string
+}
+
+func (f *pageFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.addr, "http", "", "serve the live page (a web view of the log) and "+
+		"Prometheus metrics (/metrics) on this `address`: host:port, where the default host is 127.0.0.1")
+	cli.PathVar(cmd.Flags(), &f.tokenFile, "http-token-file", "require the token in this `file` to "+
+		"open the live page; mandatory unless --http is a loopback address")
+	cmd.Flags().StringSliceVar(&f.hosts, "http-host", nil, "when no token is required, also accept "+
+		"this host `name` in the live page's URL, for example behind a reverse proxy; may be repeated")
+}
+
+// minToken is the minimum token length in bytes. (16 random bytes give 32 hex digits.)
+const minToken = 16
+
+// check validates the flags and returns the listen address and the token.
+func (f *pageFlags) check() (addr, token string, err error) {
+	if f.addr == "" {
+		if f.tokenFile != "" {
+			return "", "", console.Usagef("--http-token-file requires --http")
+		}
+		return "", "", nil
+	}
+	host, port, err := net.SplitHostPort(cli.CleanAddress(f.addr))
+	if _, badPort := strconv.ParseUint(port, 10, 16); err != nil || badPort != nil {
+		return "", "", console.Usagef("--http %q: expected host:port, such as 127.0.0.1:8080 or :8080", f.addr)
+	}
+	if host == "" {
+		host = "127.0.0.1"
+	}
+	if f.tokenFile != "" {
+		if token, err = readToken(f.tokenFile); err != nil {
+			return "", "", err
+		}
+	}
+	ip, err := netip.ParseAddr(host)
+	if loopback := host == "localhost" || err == nil && ip.IsLoopback(); !loopback && token == "" {
+		return "", "", console.Usagef("--http %s is reachable from other hosts: require a token with --http-token-file "+
+			"FILE\nto create one, run: openssl rand -hex 16 >FILE", f.addr)
+	}
+	return net.JoinHostPort(host, port), token, nil
+}
+
+func readToken(file string) (string, error) {
+	text, err := textfile.Read(file, console.MaxLine, textfile.Anyone)
+	if err != nil {
+		return "", console.Usagef("--http-token-file: %w", err)
+	}
+	token := strings.TrimSpace(text)
+	if len(token) < minToken {
+		return "", console.Usagef("--http-token-file %s: the token is %d bytes long, but must be at least %d", file, len(token), minToken)
+	}
+	return token, nil
+}
+
+// pageLimits leave most of the usual 1024 file descriptors to the collector's peers and database.
+var pageLimits = connlimit.Limits{Anonymous: 128, Admitted: 256, PerAddress: 128}
+
+// pageServer is the HTTP server of the live page.
+type pageServer struct {
+	page   *page.Page
+	server *http.Server
+	done   chan struct{}
+	url    string
+}
+
+// pageURL returns the URL of the page. For a wildcard listen address, it uses one of this host's
+// addresses.
+func pageURL(at net.Addr) string {
+	if tcp, ok := at.(*net.TCPAddr); ok && tcp.IP.IsUnspecified() {
+		return "http://" + net.JoinHostPort(ownAddress(), strconv.Itoa(tcp.Port)) + "/"
+	}
+	return "http://" + at.String() + "/"
+}
+
+// ownAddress returns an address at which other hosts can reach this one, or else the loopback
+// address.
+func ownAddress() string {
+	ifaces, _ := netif.List()
+	for _, ifc := range ifaces {
+		for _, p := range ifc.Addrs {
+			if p.Addr().Is4() && p.Addr().IsGlobalUnicast() {
+				return p.Addr().String()
+			}
+		}
+	}
+	return "127.0.0.1"
+}
+
+// servePage starts serving the page on addr, as returned by check.
+func servePage(ctx context.Context, addr string, opt page.Options) (*pageServer, error) {
+	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", addr)
+	if err != nil {
+		return nil, fmt.Errorf("--http: %w", err)
+	}
+	p := page.New(opt)
+	s := &pageServer{
+		page: p, done: make(chan struct{}), url: pageURL(ln.Addr()),
+		server: &http.Server{
+			Handler: p, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
+			ErrorLog: slog.NewLogLogger(opt.Log.Handler(), slog.LevelDebug),
+		},
+	}
+	connlimit.Install(s.server, pageLimits)
+	go func() {
+		defer close(s.done)
+		if err := s.server.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
+			opt.Log.Error("the HTTP server of the live page failed", "err", err)
+		}
+	}()
+	return s, nil
+}
+
+func (s *pageServer) close() {
+	s.page.Close()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	if s.server.Shutdown(ctx) != nil {
+		_ = s.server.Close()
+	}
+	<-s.done
+}
+
+// waitingSince records when the pending write to the store began. It is safe for concurrent use.
+type waitingSince struct{ since atomic.Pointer[time.Time] }
+
+// get returns the zero time if no write is pending.
+func (w *waitingSince) get() time.Time {
+	if since := w.since.Load(); since != nil {
+		return *since
+	}
+	return time.Time{}
+}
+
+// pageSink is a store that passes new records on to the page.
+type pageSink struct {
+	store.Store
+	page    *page.Page
+	waiting *waitingSince
+}
+
+func (s pageSink) Append(ctx context.Context, records []zrelog.Record) error {
+	now := time.Now()
+	s.waiting.since.CompareAndSwap(nil, &now) // A retry keeps the time of the first attempt.
+	err := s.Store.Append(ctx, records)
+	if err == nil {
+		s.waiting.since.Store(nil)
+		s.page.Stored(records)
+	}
+	return err
+}

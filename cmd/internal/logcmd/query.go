@@ -1,0 +1,214 @@
+package logcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+func newLogQuery() *cobra.Command {
+	var from storeFlags
+	var which filterFlags
+	var form recordForm
+	var limit int
+	var first, fold bool
+	cmd := &cobra.Command{
+		Use:   "query",
+		Short: "Search a stored log",
+		Long: `Search a log that "zyre log collect" has stored, and print the records that
+match all filters, oldest first. If more than --limit records match, only the
+newest are printed; use --first for the oldest. If you repeat a filter, a record
+can match any of its values.`,
+		Example: `  zyre log query --db mesh.db --since 1h --level warning
+  zyre log query --db mesh.db --node alice --peer bob --event enter,exit
+  zyre log query --db mesh.db --since 1d --fold
+  zyre log query --db mesh.db --text 'connection refu*' --csv > refused.csv`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case limit < 1:
+				return console.Usagef("--limit %d: must be at least 1", limit)
+			case form.json && form.csv:
+				return console.Usagef("--json and --csv cannot be used together")
+			}
+			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
+				f, err := which.filter(ctx, s)
+				if err != nil {
+					return err
+				}
+				if fold && !form.json && !form.csv {
+					return foldLog(ctx, s, f, limit, first, cmd.OutOrStdout())
+				}
+				out := form.printer(cmd.OutOrStdout())
+				more, err := eachRecord(ctx, s, f, limit, first, func(e *store.Entry) { out.record(&e.Record) })
+				if err := errors.Join(err, out.flush()); err != nil {
+					return err
+				}
+				if more {
+					_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "Showing only the %s %d records; raise --limit to see more.\n",
+						map[bool]string{true: "first", false: "last"}[first], limit)
+				}
+				return nil
+			})
+		},
+	}
+	from.add(cmd)
+	which.add(cmd)
+	cmd.Flags().IntVar(&limit, "limit", store.DefaultLimit, "print at most `N` records")
+	cmd.Flags().BoolVar(&first, "first", false, "print the first matching records instead of the last")
+	addFold(cmd, &fold)
+	form.add(cmd)
+	return cmd
+}
+
+// eachRecord calls see for at most limit records, the first or the last ones by time, and
+// reports whether there are more.
+func eachRecord(ctx context.Context, s store.Store, f store.Filter, limit int, first bool, see func(*store.Entry)) (more bool, err error) {
+	if f.Oldest = first; !first {
+		var from store.Cursor
+		if from, more, err = cursorOfLast(ctx, s, f, limit); err != nil || from.IsZero() {
+			return false, err
+		}
+		f.Oldest = true
+		f.After = store.Cursor{At: from.At, Seq: from.Seq - 1}
+	}
+	n := 0
+	for e, err := range store.All(ctx, s, f) {
+		if err != nil {
+			return false, err
+		}
+		if n == limit {
+			return true, nil
+		}
+		see(&e)
+		n++
+	}
+	return more, nil
+}
+
+// cursorOfLast returns the cursor of the oldest of the last limit records, and whether older ones exist.
+// It keeps only one record in memory.
+func cursorOfLast(ctx context.Context, s store.Store, f store.Filter, limit int) (place store.Cursor, more bool, err error) {
+	f.Limit = limit + 1
+	n := 0
+	for e, err := range store.All(ctx, s, f) {
+		if err != nil {
+			return store.Cursor{}, false, err
+		}
+		if n == limit {
+			return place, true, nil
+		}
+		place = e.Place
+		n++
+	}
+	return place, false, nil
+}
+
+func newLogExport() *cobra.Command {
+	var from storeFlags
+	var which filterFlags
+	form := recordForm{json: true}
+	cmd := &cobra.Command{
+		Use:   "export [FILE]",
+		Short: "Export a stored log as JSON lines or CSV",
+		Long: `Write all records that match the filters, oldest first, to FILE or standard
+output, as one JSON object per line or as CSV. Records that arrive during the
+export are included. An existing FILE is replaced only when the export is
+complete.`,
+		Example: `  zyre log export --db mesh.db mesh.jsonl
+  zyre log export --db mesh.db --csv --since 7d week.csv
+  zyre log export --db mesh.db --event exit | jq -r .attrs.reason`,
+		Args: cli.Paths(0, 1, "at most one FILE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			form.json = !form.csv
+			return from.reading(cmd, func(ctx context.Context, s store.Store) error {
+				f, err := which.filter(ctx, s)
+				if err != nil {
+					return err
+				}
+				f.Oldest = true
+				write := func(w io.Writer) error {
+					out := form.printer(w)
+					for e, err := range store.All(ctx, s, f) {
+						if err != nil {
+							return errors.Join(err, out.flush())
+						}
+						out.record(&e.Record)
+					}
+					return out.flush()
+				}
+				if len(args) == 0 || args[0] == "-" {
+					return write(cmd.OutOrStdout())
+				}
+				return savefile.Write(args[0], 0o600, write)
+			})
+		},
+	}
+	from.add(cmd)
+	which.add(cmd)
+	cmd.Flags().BoolVar(&form.csv, "csv", false, "write CSV instead of JSON")
+	return cmd
+}
+
+// recordForm is the output format of records.
+type recordForm struct{ json, csv bool }
+
+func (f *recordForm) add(cmd *cobra.Command) {
+	cmd.Flags().BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	cmd.Flags().BoolVar(&f.csv, "csv", false, "print CSV")
+}
+
+func (f *recordForm) printer(w io.Writer) *recordPrinter {
+	p := &recordPrinter{out: console.NewPrinter(w, f.json), pal: console.PaletteOf(w)}
+	if f.csv {
+		p.table = newRecordTable(p.out.W)
+	}
+	return p
+}
+
+// recordPrinter prints records as text, JSON or CSV.
+type recordPrinter struct {
+	out   *console.Printer
+	pal   console.Palette
+	table *recordTable // nil if not CSV
+	day   string       // date of the previous record
+}
+
+func (p *recordPrinter) record(r *zrelog.Record) {
+	switch {
+	case p.table != nil:
+		p.table.record(r)
+	case p.out.JSON:
+		p.out.Object(jsonRecordOf(r))
+	default:
+		p.dayOf(collectedAt(r))
+		p.out.Linef("%s", recordLine(r, p.pal))
+	}
+}
+
+// dayOf prints the date when it changes, because record lines show only the time.
+func (p *recordPrinter) dayOf(t time.Time) {
+	if day := t.Local().Format(time.DateOnly); day != p.day {
+		p.day = day
+		p.out.Linef("%s", p.pal.Faint("-- "+day+" --"))
+	}
+}
+
+func (p *recordPrinter) flush() error {
+	if p.table != nil {
+		if err := p.table.flush(); err != nil {
+			return err
+		}
+	}
+	return p.out.Flush()
+}

@@ -1,0 +1,40 @@
+package logcmd
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/collect"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+)
+
+func newLogRotate() *cobra.Command {
+	var db string
+	cmd := &cobra.Command{
+		Use:   "rotate FILE",
+		Short: "Move a stored log to another file and start a new one",
+		Long: `Rename a log's SQLite file to FILE, which must not exist and must be on the same
+file system. A running collector closes the log briefly and continues in a new
+file with the original name. Nodes buffer their records in the meantime.
+
+When the command exits, FILE is complete and no program has it open.`,
+		Example: "  zyre log rotate --db mesh.db monday.db",
+		Args:    cli.Paths(1, 1, "FILE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if db == "" {
+				db = os.Getenv(envLogDB)
+			}
+			if db == "" {
+				return console.Usagef("no log specified: pass --db FILE or set $%s", envLogDB)
+			}
+			if args[0] == "" {
+				return console.Usagef("the file name is empty")
+			}
+			return collect.Rotate(cmd.Context(), db, args[0])
+		},
+	}
+	cli.PathVar(cmd.Flags(), &db, "db", "SQLite `file` that stores the log (default: $"+envLogDB+")")
+	return cmd
+}

@@ -1,0 +1,62 @@
+package logcmd
+
+import (
+	"context"
+	"sync"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/story"
+)
+
+// tailSink prints the records that it receives.
+type tailSink struct {
+	out   *console.Printer
+	pal   console.Palette
+	show  *recordFilter
+	stop  func() // stops the command
+	limit int    // record limit; 0 means none
+
+	facts    *foldPrinter // prints merged rows instead of records; nil without --fold
+	timeline *story.Story // guarded by hold
+
+	hold    sync.Mutex // serializes output
+	printed int        // records printed; guarded by hold
+	err     error      // first error from out; guarded by hold
+}
+
+// Append prints records. If printing fails, it stops the command but still returns nil, so that the
+// records are not resent.
+func (s *tailSink) Append(_ context.Context, records []zrelog.Record) error {
+	s.hold.Lock()
+	defer s.hold.Unlock()
+	for i := range records {
+		r := &records[i]
+		if s.err != nil || s.limit > 0 && s.printed == s.limit || !s.show.shows(r) {
+			continue
+		}
+		if s.facts != nil {
+			s.learn(r)
+			continue
+		}
+		if s.out.JSON {
+			s.out.Object(jsonRecordOf(r))
+		} else {
+			s.out.Linef("%s", recordLine(r, s.pal))
+		}
+		if s.printed++; s.printed == s.limit {
+			s.stop()
+		}
+	}
+	if err := s.out.Flush(); err != nil && s.err == nil {
+		s.err = err
+		s.stop()
+	}
+	return nil
+}
+
+func (s *tailSink) failure() error {
+	s.hold.Lock()
+	defer s.hold.Unlock()
+	return s.err
+}

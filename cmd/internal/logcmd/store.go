@@ -1,0 +1,87 @@
+package logcmd
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/collect"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
+)
+
+// These variables select the log if no flag does. A DSN may contain a password, which other local
+// users could read if it were on the command line.
+const (
+	envLogDB  = "ZYRE_LOG_DB"
+	envLogDSN = "ZYRE_LOG_DSN"
+)
+
+// envState is set by systemd to a service's state directories. A collector stores its log there by
+// default.
+const envState = "STATE_DIRECTORY"
+
+// storeFlags select the log.
+type storeFlags struct {
+	db, dsn, schema string
+}
+
+func (f *storeFlags) add(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	cli.PathVar(fs, &f.db, "db", "SQLite `file` that stores the log (default: $"+envLogDB+")")
+	fs.StringVar(&f.dsn, "dsn", "", "PostgreSQL database that stores the log, as a URL or key=value pairs (default: $"+envLogDSN+")")
+	fs.StringVar(&f.schema, "schema", postgres.DefaultSchema, "PostgreSQL `schema` of the log's tables (with --dsn)")
+}
+
+// openMode specifies how a log is opened.
+type openMode struct {
+	create, write, sync bool
+	log                 *slog.Logger
+}
+
+// open opens the log that the flags select.
+func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) {
+	db, dsn := f.db, f.dsn
+	if db == "" && dsn == "" {
+		db, dsn = os.Getenv(envLogDB), os.Getenv(envLogDSN)
+	}
+	if dirs := filepath.SplitList(os.Getenv(envState)); db == "" && dsn == "" && h.create && len(dirs) > 0 {
+		db = filepath.Join(dirs[0], "mesh.db")
+	}
+	switch {
+	case db != "" && dsn != "":
+		return nil, console.Usagef("--db ($%s) and --dsn ($%s) cannot be used together", envLogDB, envLogDSN)
+	case dsn != "":
+		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
+	case db != "" && h.create:
+		return collect.Create(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
+	case db != "":
+		return collect.Open(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
+	}
+	return nil, console.Usagef("no log specified: pass --db FILE (or set $%s) or --dsn DSN (or set $%s)", envLogDB, envLogDSN)
+}
+
+// reading opens the log read-only, calls work and closes the log.
+func (f *storeFlags) reading(cmd *cobra.Command, work func(ctx context.Context, s store.Store) error) error {
+	log, err := cli.NewLogger(cmd.ErrOrStderr(), "warn")
+	if err != nil {
+		return err
+	}
+	s, err := f.open(cmd.Context(), openMode{log: log})
+	if err != nil {
+		return err
+	}
+	err = work(cmd.Context(), s)
+	if errors.Is(err, store.ErrFilter) {
+		err = &console.UsageError{Err: err}
+	}
+	return errors.Join(err, s.Close())
+}

@@ -1,0 +1,196 @@
+package logcmd
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/collector"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/story"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func newLogTail() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
+	var tail logTail
+	cmd := &cobra.Command{
+		Use:   "tail",
+		Short: "Print the mesh's log in real time",
+		Long: `Join the mesh as a collector and print the records that nodes report, without
+storing them. With --history, also print earlier records that nodes still have
+buffered.`,
+		Example: `  zyre log tail
+  zyre log tail --level warning
+  zyre log tail --event exit --event evasive --node alice
+  zyre log tail --fold
+  zyre log tail --json | jq -r 'select(.level == "ERROR") | .text'`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if tail.end.time < 0 || tail.end.count < 0 {
+				return console.Usagef("--for and --count must not be negative")
+			}
+			return tail.run(cmd, &flags)
+		},
+	}
+	fs := cmd.Flags()
+	cli.DurationVar(fs, &tail.end.time, "for", 0, "stop after this `time` (default: never)")
+	fs.IntVar(&tail.end.count, "count", 0, "stop after `N` records (default: never)")
+	fs.StringVar(&tail.level, "level", "", "print only records at this `level` or a more severe "+
+		"one: error, warning, info or debug (default: all)")
+	fs.StringArrayVar(&tail.events, "event", nil, "print only this `event`: text (a log line), "+
+		"join, leave, enter, exit, send, recv, evasive, silent, heard (a silent peer is back), leader, "+
+		"gap (records were lost) or status; may be repeated")
+	fs.StringArrayVar(&tail.nodes, "node", nil, "print only records reported by this `node` (a name, ID or ID prefix); may be repeated")
+	fs.BoolVar(&tail.history, "history", false, "also print earlier records that nodes still have buffered")
+	addFold(cmd, &tail.fold)
+	addLogListen(cmd, &tail.listen)
+	flags.Add(cmd)
+	return cmd
+}
+
+// addLogListen adds the --log-listen flag, which all collecting commands share.
+func addLogListen(cmd *cobra.Command, listen *string) {
+	cmd.Flags().StringVar(listen, "log-listen", "", "`address` on which to receive records: host:port, a port, or a "+
+		"range such as 41000-41010 (default: any free port)")
+}
+
+// tailBatch is small, so that reporters see steady progress even if the output is read slowly.
+const tailBatch = 64
+
+// logTail is a collector without a store.
+type logTail struct {
+	end struct {
+		time  time.Duration
+		count int
+	} // the limits; 0 means none
+	level   string
+	events  []string
+	nodes   []string
+	history bool
+	fold    bool
+	listen  string
+}
+
+// run collects until a limit is reached.
+func (tail *logTail) run(cmd *cobra.Command, flags *cli.MeshFlags) error {
+	show, err := tail.filter()
+	if err != nil {
+		return err
+	}
+	if err := console.CheckValue("--log-listen", zyre.Config{Listen: tail.listen}); err != nil {
+		return err
+	}
+	cfg := collector.Config{Listen: tail.listen, Batch: tailBatch}
+	if cfg.Node, err = flags.Config(cmd.ErrOrStderr()); err != nil {
+		return err
+	}
+	cfg.Logger = cfg.Node.Logger
+	cfg.Level = show.level
+	cfg.Report = flags.Reports()
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), tail.end.time)
+	defer cancel()
+	sink := &tailSink{out: console.NewPrinter(cmd.OutOrStdout(), flags.JSON), show: show, stop: cancel, limit: tail.end.count}
+	sink.pal = console.PaletteOf(cmd.OutOrStdout())
+	if tail.fold && !flags.JSON {
+		sink.facts = newFoldPrinter(sink.out, sink.pal)
+		sink.timeline = story.New()
+	}
+	cfg.Sink = sink
+	sink.hold.Lock() // until READY is printed
+	c, err := collector.Start(ctx, cfg)
+	if err != nil {
+		sink.hold.Unlock()
+		if ctx.Err() != nil && cmd.Context().Err() == nil {
+			return nil // --for has expired
+		}
+		return err
+	}
+	show.guard = hooks.Guard(c.Node())
+	defer flags.ReportMismatches(c.Node(), cmd.ErrOrStderr())()
+	if flags.JSON {
+		sink.out.Ready(c.Node())
+	} else {
+		sink.out.Linef("%s %s collects at %s", sink.pal.Faint(sink.out.Clock()), console.NameWithID(c.Node().Name(), c.Node().ID()), c.Endpoint())
+	}
+	err = sink.out.Flush()
+	sink.hold.Unlock()
+	switch {
+	case err != nil:
+	case sink.facts != nil:
+		sink.fold(ctx)
+		<-ctx.Done()
+	default:
+		<-ctx.Done()
+	}
+	closed := c.Close(context.Background()) // A slow reader still gets the records that have arrived.
+	return errors.Join(err, sink.failure(), closed)
+}
+
+// filter reads the flags that select records.
+func (tail *logTail) filter() (*recordFilter, error) {
+	f := &recordFilter{nodes: tail.nodes}
+	if !tail.history {
+		f.since = time.Now().UnixNano()
+	}
+	var err error
+	if tail.level != "" {
+		if f.level, err = zrelog.ParseLevel(tail.level); err != nil {
+			return nil, console.Usagef("--level: %w", err)
+		}
+	}
+	for _, text := range tail.events {
+		e, err := zrelog.ParseEvent(text)
+		if err != nil {
+			return nil, console.Usagef("--event: %w", err)
+		}
+		f.events = append(f.events, e)
+	}
+	return f, nil
+}
+
+// recordFilter selects the records to print.
+type recordFilter struct {
+	level  zrelog.Level // 0 for all
+	events []zrelog.Event
+	nodes  []string
+	since  int64         // the earliest time of a record by its node's clock, in ns
+	guard  *access.Guard // nil without security
+}
+
+func (f *recordFilter) shows(r *zrelog.Record) bool {
+	return (!r.Replayed || r.Time >= f.since) &&
+		(f.level == 0 || r.Level <= f.level) &&
+		(len(f.events) == 0 || slices.Contains(f.events, r.Event)) &&
+		(len(f.nodes) == 0 || slices.ContainsFunc(f.nodes, func(who string) bool { return f.isFrom(r, who) }))
+}
+
+// isFrom reports whether who refers to the reporter of r. A member's name matches only that member.
+func (f *recordFilter) isFrom(r *zrelog.Record, who string) bool {
+	member := textOf(r, zrelog.AttrMember)
+	isMember := who != "" && who == member
+	if isMember || who == r.Name { // The collector replaces a name that belongs to another key.
+		return true
+	}
+	if policy := f.guard.Policy(); policy.IsReserved(who) {
+		return slices.ContainsFunc(policy.Owners(who), func(owner access.Member) bool { return owner.Name == member })
+	}
+	return store.SameWords(who, r.Name) || beginsID(r.Node, who)
+}
+
+// collectedAt returns the time to print for a record.
+func collectedAt(r *zrelog.Record) time.Time {
+	if r.Time == 0 {
+		return time.Unix(0, r.Received)
+	}
+	return r.When()
+}

@@ -1,0 +1,63 @@
+package lookup
+
+import (
+	"context"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestAwaitPeerSkipsADeadNamesake(t *testing.T) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		var node *zyre.Node
+		lan.Host("command", func(ctx context.Context, _ string) (err error) {
+			if node, err = zyre.Start(ctx, zyre.Config{}); err != nil {
+				return err
+			}
+			<-ctx.Done()
+			return node.Close(ctx)
+		})
+		first := servicetest.AddHost(lan, "kitchen")
+		second := servicetest.AddNamesake(lan, "second", first)
+		time.Sleep(time.Second)
+		out := console.NewPrinter(io.Discard, false)
+		if _, err := AwaitPeer(t.Context(), node, out, "kitchen", time.Second); err == nil || !strings.Contains(err.Error(), "matches 2 peers") {
+			t.Errorf("with two live nodes: %v", err)
+		}
+		time.Sleep(time.Second)
+		first.PowerOff()
+		if got, err := AwaitPeer(t.Context(), node, out, "kitchen", time.Second); got.ID != second.ID() {
+			t.Errorf("after a power cut: %v, %v", got.ID, err)
+		}
+	})
+}
+
+func TestAMembersNameStaysWithItsKeyAfterAPowerCut(t *testing.T) {
+	members := rostertest.New(t, "", "gw", "mal")
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
+		node := servicetest.AddHostWith(lan, rostertest.Owner, members.Config(rostertest.Owner)).Mesh.Node()
+		first := servicetest.AddHostWith(lan, "first", members.Config("gw"))
+		second := servicetest.AddHostWith(lan, "spare", members.Config("gw"))
+		servicetest.AddHostWith(lan, "GW", members.Unchecked("mal"))
+		zyretest.Wait(t, func() bool { return len(node.Peers()) == 3 }, "the nodes do not connect")
+		want := func(id zyre.ID) {
+			t.Helper()
+			if got, err := ResolveNode(t.Context(), node, node.Peers(), "GW"); got.ID != id {
+				t.Errorf("got %v, %v, want %v", got.ID, err, id)
+			}
+			time.Sleep(2 * time.Second)
+		}
+		want(first.ID())
+		first.PowerOff()
+		want(second.ID())
+		second.PowerOff()
+		want(second.ID()) // Both are silent, and the other key is still no candidate.
+	})
+}

@@ -1,0 +1,98 @@
+// Package menu assembles the command trees of zyre and zyre-device, and expands wildcards on
+// Windows.
+package menu
+
+import (
+	"cmp"
+	"runtime"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/callcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/doctorcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/filemqcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/gossipcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/keycmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/leasecmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/peerscmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/pipecmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/pubcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/publishcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/rostercmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/trackcmd"
+)
+
+// Large contains the commands that would make zyre-device too large. A nil command is replaced by one that
+// refers the user to the full program.
+type Large struct {
+	Chat, Top, Log, Bridge, MQTT, Demo, Bench, Tester, Man *cobra.Command
+}
+
+// New returns the root command of the program with that name.
+func New(name string, large Large) *cobra.Command {
+	root := &cobra.Command{Use: name, Short: "Communicate with Zyre nodes on your network"}
+	cli.AddVersionFlag(root)
+	post, inbox, letters := letterCommands()
+	group(root, "talk", "Send and receive messages",
+		cmp.Or(large.Chat, unavailableCommand("chat")),
+		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
+		suggest(peerscmd.NewShout(), "send", "broadcast"),
+		suggest(pubcmd.NewPub(), "send", "topic"), suggest(pubcmd.NewSub(), "subscribe", "topic"),
+		post, inbox, letters,
+		callcmd.NewServe(), callcmd.NewCall(),
+		suggest(pipecmd.New(), "rpc", "stdio"))
+	group(root, "share", "Share files and state",
+		suggest(publishcmd.NewPublish(), "send", "upload", "share"),
+		suggest(publishcmd.NewReceive(), "download"),
+		publishcmd.NewInventory(),
+		trackcmd.New(), filemqcmd.New(), mapcmd.New(),
+		suggest(leasecmd.New(), "lock"))
+	group(root, "look", "Inspect and connect the mesh",
+		suggest(peerscmd.NewPeers(), "members", "nodes", "who"),
+		suggest(cmp.Or(large.Top, unavailableCommand("top")), "status", "monitor"),
+		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
+		suggest(doctorcmd.New(), "status", "diagnose"),
+		cmp.Or(large.Log, writeOnlyLogCommand()), gossipcmd.New(),
+		suggest(cmp.Or(large.Bridge, unavailableCommand("bridge")), "join", "site", "nats"),
+		suggest(cmp.Or(large.MQTT, unavailableCommand("mqtt")), "broker", "mosquitto"))
+	group(root, "secure", "Secure a mesh",
+		suggest(rostercmd.New(), "invite", "join", "init"), keycmd.NewKeygen(), keycmd.NewKeyring())
+	group(root, "develop", "Develop and test",
+		cmp.Or(large.Demo, unavailableCommand("demo")),
+		cmp.Or(large.Bench, unavailableCommand("bench")),
+		suggest(cmp.Or(large.Tester, unavailableCommand("tester")), "test"))
+	root.AddCommand(cli.NewVersion(), cli.NewFlagsTopic(), cmp.Or(large.Man, unavailableCommand("man")))
+	cli.Feature(root, "demo", "peers", "pub", "sub", "serve", "call", "publish", "receive", "chat", "pipe", "roster", "doctor")
+	addConfusionHints(root)
+	return root
+}
+
+// Main runs the command line of the process under root, and returns the exit code.
+func Main(root *cobra.Command) int {
+	if runtime.GOOS == "windows" {
+		expandWildcards(root)
+	}
+	return cli.Main(root)
+}
+
+// group adds commands to root that its help lists under title. Hidden ones need no title.
+func group(root *cobra.Command, id, title string, commands ...*cobra.Command) {
+	for _, cmd := range commands {
+		if cmd.Hidden {
+			continue
+		}
+		cmd.GroupID = id
+		if !root.ContainsGroup(id) {
+			root.AddGroup(&cobra.Group{ID: id, Title: title})
+		}
+	}
+	root.AddCommand(commands...)
+}
+
+// suggest makes the program suggest cmd when a user types one of these words instead.
+func suggest(cmd *cobra.Command, words ...string) *cobra.Command {
+	cmd.SuggestFor = words
+	return cmd
+}

@@ -1,0 +1,92 @@
+package pipe
+
+import (
+	"context"
+	"io"
+	"os"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NodeLimits returns the limits for the node that a Conn serves. The event queue is small, so that
+// even a slow client drains it quickly and the node never stops reading from its peers for long.
+func NodeLimits() zyre.Limits { return zyre.Limits{EventMsgs: 256, EventBytes: minProgressBytes / 2} }
+
+// Headers returns the headers for the node that a Conn serves.
+func Headers() map[string]string { return map[string]string{rollout.Header: rollout.Undecided} }
+
+// Groups returns the hidden groups that this node must join at startup.
+func Groups() []string { return []string{rollout.OrdersGroup} }
+
+// A Conn is the connection to one client program. It outlives the node: the caller runs Serve,
+// closes the node, and then calls Close, so a slow client does not delay the node's goodbye.
+type Conn struct {
+	// HasStableID means that the node keeps its ID across restarts. UseBox sets it.
+	HasStableID bool
+	// Delivery records the peers that the client addresses. The caller attaches it to the node before
+	// Serve, and closes the node through it.
+	Delivery lifecycle.Delivery
+
+	in     io.Reader
+	out    *output
+	stderr *console.Printer
+
+	rawStderr io.Writer
+	box       string   // from UseBox
+	boxTurn   *os.File // from UseBox; see postbox.TakeTurn
+}
+
+// NewConn returns a connection that reads requests from in and writes responses and notifications
+// to out. Warnings that no response can carry go to stderr.
+func NewConn(in io.Reader, out, stderr io.Writer) *Conn {
+	return &Conn{in: in, out: newOutput(out), stderr: console.NewPrinter(stderr, false), rawStderr: stderr}
+}
+
+// UseBox makes Serve open the letter box at path when it starts, and returns the ID that the node
+// must have so that letters reach it after a restart. It creates the box if necessary.
+func (c *Conn) UseBox(ctx context.Context, path string) (id zyre.ID, err error) {
+	if !sqlitefile.Available {
+		return id, sqlitefile.ErrUnavailable
+	}
+	if c.boxTurn, err = postbox.AwaitTurn(ctx, path, c.rawStderr); err != nil {
+		return id, err
+	}
+	c.box = path
+	c.HasStableID = true
+	return letters.NodeID(path)
+}
+
+func (c *Conn) releaseBox() {
+	if c.boxTurn != nil {
+		_ = c.boxTurn.Close() // Nothing was written to it.
+		c.boxTurn = nil
+	}
+}
+
+// Serve handles requests until the input ends, ctx is canceled, or the output fails. It consumes
+// the node's events, and uses keys only to track the authenticated keys of peers.
+func (c *Conn) Serve(ctx context.Context, m *service.Mesh, reporter *zrelog.Reporter, keys *console.Printer) error {
+	s := newSession(m, reporter, c)
+	if c.box != "" {
+		if err := s.mail.open(m, c.box); err != nil {
+			return err
+		}
+		c.releaseBox()
+	}
+	return s.run(ctx, c.in, keys)
+}
+
+// Close flushes the remaining output for as long as the client keeps reading. It returns serveErr,
+// joined with another error if a write failed or responses were left unread.
+func (c *Conn) Close(ctx context.Context, serveErr error) error {
+	c.releaseBox()
+	return c.out.close(ctx, serveErr, c.stderr)
+}

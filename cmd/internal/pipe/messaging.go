@@ -1,0 +1,168 @@
+package pipe
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// defaultWait is how long a call waits for its service. Other requests wait for their peers only
+	// during the first defaultWait of the session, while discovery may be incomplete.
+	defaultWait = 3 * time.Second
+	// meshLane keeps joins, leaves, subscriptions and messages in order.
+	meshLane = "mesh"
+)
+
+// awaitPeers waits until isFound returns true or the wait expires, which is not an error. The first
+// time it succeeds, it also lets initial discovery finish, so that an early shout reaches every member
+// and not only the first one discovered.
+func (s *session) awaitPeers(ctx context.Context, wait *seconds, isFound func() bool) error {
+	limit := s.waitLimit(wait)
+	if limit <= 0 {
+		return nil
+	}
+	if err := lookup.AwaitFirst(ctx, s.node, limit, isFound); err != nil || !isFound() {
+		return errors.Join(err, ctx.Err())
+	}
+	return s.awaitDiscovery(ctx, limit)
+}
+
+// waitLimit returns how long a request with that "wait" parameter waits for its receiver.
+func (s *session) waitLimit(wait *seconds) time.Duration {
+	if wait != nil {
+		return time.Duration(*wait)
+	}
+	if hooks.Of(s.node).Leaves().IsIncomplete {
+		return max(defaultWait-time.Since(s.began), lookup.QuietTime) // which package lookup extends
+	}
+	return defaultWait - time.Since(s.began)
+}
+
+// awaitDiscovery waits for the initial discovery to finish, once per session.
+func (s *session) awaitDiscovery(ctx context.Context, limit time.Duration) error {
+	s.settled.Do(func() {
+		_ = lifecycle.Pause(ctx, lookup.QuietTime-time.Since(s.began)) // The error is returned below.
+		lookup.AwaitOthers(ctx, s.node, limit)
+	})
+	return ctx.Err()
+}
+
+type peersParams struct {
+	Group string `json:"group"`
+}
+
+func (s *session) peers(p peersParams) (task, error) {
+	find := s.node.Peers
+	if p.Group != "" {
+		find = func() []zyre.Peer { return s.node.PeersByGroup(p.Group) }
+	}
+	return task{lane: "peers", run: func(ctx context.Context) (any, error) {
+		err := s.awaitPeers(ctx, nil, func() bool { return len(find()) > 0 })
+		peers := []console.JSONPeer{}
+		for _, peer := range find() {
+			peers = append(peers, console.JSONPeerOf(peer, console.PeerIdentity(s.node, peer)))
+		}
+		return map[string]any{"peers": peers}, err
+	}}, nil
+}
+
+type groupParams struct {
+	Group string `json:"group" required:"true"`
+}
+
+func (s *session) join(p groupParams) (task, error) { return onGroup(p.Group, s.node.Join) }
+
+func (s *session) leave(p groupParams) (task, error) { return onGroup(p.Group, s.node.Leave) }
+
+func onGroup(group string, change func(string) error) (task, error) {
+	if strings.HasPrefix(group, naming.ServiceGroup) {
+		return task{}, errorf(codeParams, "groups that begin with %s are reserved for services and maps: choose another name", naming.ServiceGroup)
+	}
+	return task{lane: meshLane, run: func(context.Context) (any, error) { return emptyResult{}, change(group) }}, nil
+}
+
+type whisperParams struct {
+	Peer string `json:"peer" required:"true"`
+	body
+	Wait *seconds `json:"wait"`
+}
+
+func (s *session) whisper(p whisperParams) (task, error) {
+	content, err := p.bytes()
+	isFound := func() bool {
+		_, err := lookup.FindReaders(s.node, p.Peer)
+		return !errors.Is(err, lookup.ErrNoPeer) // An ambiguous name also ends the wait.
+	}
+	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
+		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
+			return nil, err
+		}
+		peers, err := lookup.ResolveReaders(ctx, s.node, p.Peer)
+		for _, peer := range peers {
+			whisper := func() error { return lookup.WhisperTo(ctx, s.node, peer, content) }
+			err = errors.Join(err, s.delivery.SendTo(peer, whisper))
+		}
+		return emptyResult{}, err
+	}}, err
+}
+
+type shoutParams struct {
+	Group string `json:"group" required:"true"`
+	body
+	Latest string   `json:"latest"`
+	Wait   *seconds `json:"wait"`
+}
+
+func (s *session) shout(p shoutParams) (task, error) {
+	if err := console.CheckValue("group", zyre.Config{Groups: []string{p.Group}}); err != nil {
+		return task{}, errorf(codeParams, "%s", console.Message(err))
+	}
+	content, err := p.bytes()
+	isFound := func() bool { return len(s.node.PeersByGroup(p.Group)) > 0 }
+	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
+		if err := s.awaitPeers(ctx, p.Wait, isFound); err != nil {
+			return nil, err
+		}
+		members := s.node.PeersByGroup(p.Group)
+		result := map[string]int{"members": len(members)}
+		if p.Latest == "" {
+			return result, s.delivery.Shout(ctx, p.Group, content)
+		}
+		for _, member := range members {
+			s.delivery.Add(member.ID, lifecycle.Always)
+		}
+		return result, s.node.ShoutLatest(p.Group, p.Latest, content)
+	}}, err
+}
+
+type flushParams struct {
+	Timeout seconds `json:"timeout"`
+}
+
+// flush covers the messages of all earlier lines. It waits outside the lane, so later ones neither wait for
+// it nor delay it.
+func (s *session) flush(p flushParams) (task, error) {
+	var await func(context.Context) error
+	begin := func(context.Context) (any, error) {
+		await = hooks.Of(s.node).BeginFlush()
+		return nil, nil
+	}
+	return task{lane: meshLane, run: begin, finish: func(ctx context.Context) (any, error) {
+		ctx, cancel := lifecycle.WithOptionalTimeout(ctx, time.Duration(p.Timeout))
+		defer cancel()
+		err := await(ctx)
+		if errors.Is(err, context.DeadlineExceeded) {
+			return nil, errorf(codeInDoubt, "some messages were not acknowledged within %v: flush again to keep waiting", time.Duration(p.Timeout))
+		}
+		return emptyResult{}, err
+	}}, nil
+}

@@ -1,0 +1,144 @@
+package pipe
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
+	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
+	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/letters"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// postLane keeps letters in order.
+	postLane = "post"
+	// inboxService is the service of letters that are addressed to a node.
+	inboxService = "inbox"
+)
+
+type postParams struct {
+	Peer    string `json:"peer"`
+	To      string `json:"to"` // a synonym of Peer, as in "call"
+	Service string `json:"service"`
+	body
+	Expires seconds  `json:"expires"`
+	Wait    *seconds `json:"wait"`
+	Box     string   `json:"box"`
+}
+
+// A receipt is the result of "post". It has a body if the receiver has responded.
+type receipt struct {
+	Key   string        `json:"key"`
+	State letters.State `json:"state"`
+	body
+}
+
+// letter returns the letter, and the name of its receiver if that still has to be resolved.
+func (p *postParams) letter() (l letters.Letter, name string, err error) {
+	to := cmp.Or(p.Peer, p.To)
+	switch {
+	case p.Peer != "" && p.To != "":
+		return l, "", errorf(codeParams, "peer and to are aliases: pass only one")
+	case to == "" && p.Service == "":
+		return l, "", errorf(codeParams, "peer is missing: pass a peer, a service, or both")
+	}
+	if name, err = postbox.Address(&l, cmp.Or(to, "@"+p.Service)); err != nil {
+		return l, "", invalidParams(err)
+	}
+	if l.Service != "" && p.Service != "" && l.Service != p.Service {
+		return l, "", errorf(codeParams, "%.80q and service %.80q name different services: pass only one", to, p.Service)
+	}
+	l.Service = cmp.Or(l.Service, p.Service, inboxService)
+	if err := boxfile.CheckService(l.Service); err != nil {
+		return l, "", invalidParams(err)
+	}
+	l.Body, err = p.bytes()
+	return l, name, err
+}
+
+// post responds once the letter is on disk, or with "wait" once the receiver has acknowledged it.
+func (s *session) post(p postParams) (task, error) {
+	if !sqlitefile.Available {
+		return task{}, sqlitefile.ErrUnavailable
+	}
+	l, name, err := p.letter()
+	result := receipt{State: letters.Waiting}
+	t := task{lane: postLane, run: func(ctx context.Context) (_ any, err error) {
+		if err := s.openBox(ctx, p.Box); err != nil {
+			return nil, err
+		}
+		if name != "" {
+			if err := s.resolveReceiver(ctx, &l, name, p.Wait); err != nil {
+				return nil, err
+			}
+		}
+		if p.Expires > 0 {
+			l.Expires = time.Now().Add(time.Duration(p.Expires))
+		}
+		if result.Key, err = s.mail.box.Post(ctx, l); err != nil {
+			return nil, err
+		}
+		s.mail.remember(result.Key, &l)
+		return result, nil
+	}}
+	if p.Wait != nil && *p.Wait > 0 {
+		t.finish = func(ctx context.Context) (any, error) { return s.awaitReceipt(ctx, result, time.Duration(*p.Wait)) }
+	}
+	return t, err
+}
+
+// awaitReceipt waits for the response to a letter. A letter that is still pending is not an error.
+func (s *session) awaitReceipt(ctx context.Context, pending receipt, wait time.Duration) (receipt, error) {
+	waiting, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	answer, err := s.mail.box.Answer(waiting, pending.Key)
+	if err != nil && errors.Is(err, waiting.Err()) {
+		return pending, nil
+	}
+	return receipt{pending.Key, letters.Done, newBody(answer)}, err
+}
+
+// resolveReceiver addresses l to the member with that name, to the node that the box knows under it, or
+// else to a connected node, for which it may wait.
+func (s *session) resolveReceiver(ctx context.Context, l *letters.Letter, name string, wait *seconds) error {
+	isMember := func() bool { return hooks.Guard(s.node).Policy().IsReserved(name) }
+	receivers := func() []zyre.Peer { return s.node.PeersByGroup(naming.ServiceGroup + l.Service) }
+	isFound := func() bool {
+		_, err := lookup.FindPeer(receivers(), name)
+		return isMember() || !errors.Is(err, lookup.ErrNoPeer)
+	}
+	if !isFound() {
+		var known boxfile.Name
+		err := boxfile.Use(ctx, s.mail.path, func(f *boxfile.File) (err error) {
+			known, err = f.Find(name)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if known.Rank >= boxfile.HasBox && !known.Peer.IsZero() {
+			l.To = known.Peer
+			return nil
+		}
+		if err := s.awaitPeers(ctx, wait, isFound); err != nil {
+			return err
+		}
+	}
+	if isMember() {
+		l.Member = name
+		return nil
+	}
+	peer, err := lookup.ResolveNode(ctx, s.node, receivers(), name)
+	if errors.Is(err, lookup.ErrNoPeer) {
+		return errorf(codeNoReceiver, "this box has never seen a node named %q that receives letters: use its ID, or a service", name)
+	}
+	l.To = peer.ID
+	return err
+}

@@ -1,0 +1,329 @@
+package pipe
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/text/linereader"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxLine limits an input line. It is large enough for the largest call, 16 MiB, in base64.
+	maxLine = 32 << 20
+	// maxPending limits the calls in flight, and separately all other requests in flight. maxCallBytes
+	// and maxOtherBytes limit the total size of their lines.
+	maxPending    = 1024
+	maxCallBytes  = 64 << 20
+	maxOtherBytes = 4 << 20
+	// shutdownNoticeDelay is how long the session waits for pending requests before it prints a
+	// notice.
+	shutdownNoticeDelay = 4 * time.Second
+	// brokenOutputGrace is how long requests continue after the output has failed. A client that exits
+	// closes both pipes, but its last messages may still be waiting for their receivers.
+	brokenOutputGrace = 5 * time.Second
+)
+
+var errOutputBroken = errors.New("stopped because nothing is reading standard output")
+
+// A task is a request whose parameters have been validated.
+type task struct {
+	// lane identifies what the request acts on. The tasks of one lane run in input order. It is empty
+	// for calls, which run concurrently.
+	lane string
+	run  func(ctx context.Context) (result any, err error)
+	// finish, if not nil, is called after a successful run, once the lane is free. It replaces the result.
+	finish func(ctx context.Context) (result any, err error)
+	// afterResponse, if not nil, is called after a successful response has been queued.
+	afterResponse func()
+}
+
+// emptyResult is the result of a request that returns no data.
+type emptyResult struct{}
+
+// A method validates the parameters of a request and returns its task. It must not block.
+type method func(*session, json.RawMessage) (task, error)
+
+// newMethod adapts a function that takes its parameters as a struct.
+func newMethod[P any](prepare func(*session, P) (task, error)) method {
+	return func(s *session, text json.RawMessage) (task, error) {
+		var params P
+		if err := decode(text, &params); err != nil {
+			return task{}, err
+		}
+		return prepare(s, params)
+	}
+}
+
+var methods = map[string]method{
+	"peers":       newMethod((*session).peers),
+	"join":        newMethod((*session).join),
+	"leave":       newMethod((*session).leave),
+	"whisper":     newMethod((*session).whisper),
+	"shout":       newMethod((*session).shout),
+	"flush":       newMethod((*session).flush),
+	"call":        newMethod((*session).call),
+	"serve":       newMethod((*session).serve),
+	"map.get":     newMethod((*session).mapGet),
+	"map.set":     newMethod((*session).mapSet),
+	"map.del":     newMethod((*session).mapDelete),
+	"map.watch":   newMethod((*session).mapWatch),
+	"map.keep":    newMethod((*session).mapKeep),
+	"publish":     newMethod((*session).publish),
+	"subscribe":   newMethod((*session).subscribe),
+	"unsubscribe": newMethod((*session).unsubscribe),
+	"post":        newMethod((*session).post),
+	"inbox":       newMethod((*session).inbox),
+	"receive":     newMethod((*session).receive),
+	"log":         newMethod((*session).log),
+}
+
+// A session serves one client, from the start of its input to the end.
+type session struct {
+	node        *zyre.Node
+	mesh        *service.Mesh
+	reporter    *zrelog.Reporter
+	out         *output
+	stderr      *console.Printer // for warnings
+	rawStderr   io.Writer        // for commands, and for packages that format their own warnings
+	hasStableID bool
+	began       time.Time
+	abort       context.CancelCauseFunc // ends the session with an error
+
+	// inputOpen is canceled when the input has ended and its requests have finished. That stops the
+	// goroutines that requests have started, which workers counts.
+	inputOpen context.Context
+	workers   sync.WaitGroup
+
+	finished atomic.Int64 // requests that have ended
+	dropped  atomic.Int64 // requests that were canceled without a response that the client could read
+
+	hasLogged atomic.Bool
+	delivery  *lifecycle.Delivery
+	settled   sync.Once // the wait for initial discovery; see awaitPeers
+
+	callBudget  *budget
+	otherBudget *budget
+	running     chan struct{} // semaphore for the calls that were passed to the mesh
+	tasks       sync.WaitGroup
+	served      server
+	maps        openMaps
+	topics      topics
+	mail        mailbox
+	files       fileReceiver
+	lanes       lanes
+}
+
+func newSession(m *service.Mesh, reporter *zrelog.Reporter, c *Conn) *session {
+	reporter.SetLevel(zrelog.Debug) // The client does its own filtering.
+	return &session{
+		node: m.Node(), mesh: m, reporter: reporter, out: c.out, stderr: c.stderr, rawStderr: c.rawStderr,
+		hasStableID: c.HasStableID, began: time.Now(),
+		delivery:    &c.Delivery,
+		callBudget:  newBudget(maxCallBytes),
+		otherBudget: newBudget(maxOtherBytes),
+		running:     make(chan struct{}, maxRunningCalls),
+		served:      server{ended: make(chan struct{}), waiting: map[uint64]chan reply{}, names: map[string]*offer{}},
+		maps:        openMaps{byName: map[string]*openMap{}},
+		lanes:       lanes{last: map[string]chan struct{}{}},
+	}
+}
+
+// run serves the client until the input ends, ctx is canceled, or the output fails.
+func (s *session) run(ctx context.Context, in io.Reader, keys *console.Printer) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	s.abort = stop
+	var stopWorkers func()
+	s.inputOpen, stopWorkers = context.WithCancel(ctx)
+	_ = s.out.notify(ctx, encodeRequest(nil, "event", console.JSONReady(s.node))) // This cannot block or fail: the queue is empty.
+	s.learnFilters(ctx)
+	var background sync.WaitGroup
+	background.Go(func() { s.forwardEvents(ctx, keys) })
+	background.Go(func() {
+		select {
+		case <-s.out.failed:
+			if s.awaitLastRequests(ctx) == nil {
+				stop(errOutputBroken)
+			}
+		case <-ctx.Done():
+		}
+	})
+
+	err := s.read(ctx, in)
+	s.out.markInputEnded()
+	s.served.end()
+	slow := time.AfterFunc(shutdownNoticeDelay, func() { warn(s.stderr, "the input has ended; waiting for its last requests") })
+	s.tasks.Wait()
+	slow.Stop()
+
+	s.flushLetters(ctx)
+	stopWorkers()
+	s.workers.Wait()
+	err = errors.Join(err, s.files.err, s.mail.close(), s.checkWrites(), s.closeMaps(ctx))
+	if ctx.Err() == nil {
+		s.flushLog(ctx)
+	}
+	if errors.Is(context.Cause(ctx), errOutputBroken) {
+		err = errors.Join(err, errOutputBroken)
+	}
+	if dropped := int(s.dropped.Load()); dropped > 0 {
+		err = errors.Join(err, fmt.Errorf("canceled %s without a response, and ignored any further input", console.Count(dropped, "pending request")))
+	}
+	stop(nil)
+	background.Wait()
+	s.maps.watches.Wait()
+	return err
+}
+
+// awaitLastRequests waits for brokenOutputGrace and, if the input has ended, for as long as its requests
+// make progress.
+func (s *session) awaitLastRequests(ctx context.Context) error {
+	for {
+		before := s.finished.Load()
+		if err := lifecycle.Pause(ctx, brokenOutputGrace); err != nil {
+			return err
+		}
+		if !s.served.hasEnded() || s.finished.Load() == before {
+			return nil
+		}
+	}
+}
+
+// forwardEvents sends the node's events to the client until ctx is canceled.
+func (s *session) forwardEvents(ctx context.Context, keys *console.Printer) {
+	_ = console.Follow(ctx, s.node, keys, func(ev *zyre.Event) error { // Follow fails only if this callback does.
+		line := encodeRequest(nil, "event", console.JSONEventOf(ev, keys.IdentityOf(ev.Peer)))
+		if s.out.sendEvent(ctx, line) {
+			s.reporter.Log(zrelog.Warning, "the client of zyre pipe is too slow: dropping events", nil)
+		}
+		return nil
+	})
+}
+
+// read handles lines until the input ends or ctx is canceled.
+func (s *session) read(ctx context.Context, in io.Reader) error {
+	type input struct {
+		line    []byte
+		isWhole bool
+	}
+	lines := make(chan input)
+	ended := make(chan error, 1)
+	go func() { // A blocked read cannot be interrupted, so this goroutine may outlive the session.
+		ended <- linereader.Each(in, maxLine, func(line []byte, isWhole bool) bool {
+			select {
+			case lines <- input{slices.Clone(line), isWhole}:
+			case <-ctx.Done():
+			}
+			return ctx.Err() == nil
+		})
+	}()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case err := <-ended:
+			if err != nil {
+				return fmt.Errorf("standard input: %w", err)
+			}
+			return nil
+		case next := <-lines:
+			s.handle(ctx, next.line, next.isWhole)
+		}
+	}
+}
+
+// handle processes one line. It blocks while too many requests are in flight.
+func (s *session) handle(ctx context.Context, line []byte, isWhole bool) {
+	m, err := parse(line, isWhole)
+	switch {
+	case m.isResponse():
+		err = s.served.deliver(&m, err)
+		m.ID = null // The ID is from our sequence, so the client would match an error to the wrong request.
+	case err == nil:
+		err = s.start(ctx, &m, len(line))
+	case m.ID == nil:
+		m.ID = null // An invalid line always gets a response, even if it looks like a notification.
+	}
+	if err != nil {
+		s.reply(ctx, &m, nil, err)
+	}
+}
+
+// start validates a request and runs it in the background.
+func (s *session) start(ctx context.Context, m *message, size int) error {
+	prepare, ok := methods[m.Method]
+	if !ok {
+		return errorf(codeMethod, "unknown method %.40q: expected %s", m.Method, strings.Join(slices.Sorted(maps.Keys(methods)), ", "))
+	}
+	t, err := prepare(s, m.Params)
+	if err != nil {
+		return err
+	}
+	m.Params = nil // The task has its own copy.
+	release, err := s.reserve(ctx, t, size)
+	if err != nil {
+		return err
+	}
+	awaitTurn, endTurn := s.lanes.enqueue(t.lane)
+	s.tasks.Go(func() {
+		defer release()
+		defer s.finished.Add(1)
+		awaitTurn()
+		endTurn := sync.OnceFunc(endTurn)
+		defer endTurn()
+		result, err := t.run(ctx)
+		if err == nil && t.finish != nil {
+			endTurn()
+			result, err = t.finish(ctx)
+		}
+		s.reply(ctx, m, result, err)
+		if err == nil && t.afterResponse != nil {
+			t.afterResponse()
+		}
+	})
+	return nil
+}
+
+// reserve acquires budget for a task whose line has the given size.
+func (s *session) reserve(ctx context.Context, t task, size int) (release func(), _ error) {
+	switch {
+	case t.lane != "":
+		return s.otherBudget.take(ctx, size)
+	case !s.served.isServing():
+		return s.callBudget.take(ctx, size)
+	}
+	// A client that serves calls must not be blocked: the calls in flight may depend on its responses,
+	// which are behind this line in the input. Reject the call instead of deadlocking.
+	if release, ok := s.callBudget.tryTake(size); ok {
+		return release, nil
+	}
+	return nil, errorf(codeBusy, "the limit of %d calls or %d MiB in flight is reached: wait for their responses", maxPending, maxCallBytes>>20)
+}
+
+// reply responds to a request. A notification gets no response, so its error goes to standard error.
+func (s *session) reply(ctx context.Context, m *message, result any, err error) {
+	isCanceled := err != nil && ctx.Err() != nil
+	if isCanceled && (m.ID == nil || errors.Is(context.Cause(ctx), errOutputBroken)) {
+		s.dropped.Add(1)
+	}
+	switch {
+	case m.ID != nil:
+		s.out.respond(ctx, encodeResponse(m.ID, result, err))
+	case err != nil && ctx.Err() == nil:
+		warn(s.stderr, "%.40s: %s", m.Method, toRPCError(err).Message)
+	}
+}

@@ -1,0 +1,138 @@
+package pipe
+
+import (
+	"context"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// topics contains the client's filters. They share one subscription, so that messages stay in order
+// and arrive once even if several filters match. Only the tasks of meshLane use it.
+type topics struct {
+	subscription *zyre.Subscription // nil until the first filter
+	filters      map[string]bool
+}
+
+type publishParams struct {
+	Topic string `json:"topic" required:"true"`
+	body
+	Retain bool     `json:"retain"`
+	Wait   *seconds `json:"wait"`
+}
+
+func (s *session) publish(p publishParams) (task, error) {
+	if err := topic.CheckTopic(p.Topic); err != nil {
+		return task{}, invalidParams(err)
+	}
+	payload, err := p.bytes()
+	return task{lane: meshLane, run: func(ctx context.Context) (any, error) {
+		if err := s.awaitSubscriber(ctx, &p); err != nil {
+			return nil, err
+		}
+		if p.Retain {
+			return emptyResult{}, s.node.PublishRetained(p.Topic, payload)
+		}
+		return emptyResult{}, s.node.Publish(ctx, p.Topic, payload)
+	}}, err
+}
+
+// learnFilters makes the node ask its peers for their filters now, instead of at the first publish.
+// If a peer had become silent by then, nothing would tell whether the message was meant for it, and
+// so whether the session must wait for it and fail without it.
+func (s *session) learnFilters(ctx context.Context) {
+	_ = s.node.WaitSubscribers(ctx, "any", 0) // It fails only if the node is closed.
+}
+
+// awaitSubscriber is like awaitPeers for a topic. If the client has asked to wait, it is an error that
+// no subscriber appears, as it is for "zyre pub".
+func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
+	limit := s.waitLimit(p.Wait)
+	if limit <= 0 {
+		return nil
+	}
+	if err := hooks.Guard(s.node).CheckOwnTopic(ctx, p.Topic); err != nil {
+		return err
+	}
+	if p.Retain && p.Wait == nil {
+		return nil // Subscribers that are discovered later get the value too.
+	}
+	appearsWithin := func(d time.Duration) bool {
+		waiting, cancel := context.WithTimeout(ctx, d)
+		defer cancel()
+		return s.node.WaitSubscribers(waiting, p.Topic, 1) == nil
+	}
+	isFound := func() bool { return appearsWithin(0) }
+	if !appearsWithin(limit) {
+		lookup.AwaitLeaves(ctx, s.node, isFound)
+	}
+	if isFound() {
+		return s.awaitDiscovery(ctx, limit)
+	}
+	// A peer that has only just connected needs another round trip to send its filters.
+	if p.Wait == nil || appearsWithin(peerwait.ConnectTime(s.node)) || ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return errorf(codeNoReceiver, "waited %v: no node is subscribed to %q%s", limit, p.Topic, lookup.LeafHint(s.node))
+}
+
+type filterParams struct {
+	Filter string `json:"filter" required:"true"`
+}
+
+// subscribe adds a filter. Adding it again has no effect.
+func (s *session) subscribe(p filterParams) (task, error) {
+	return task{lane: meshLane, run: func(context.Context) (any, error) {
+		console.WarnAboutFilter(s.rawStderr, p.Filter)
+		return emptyResult{}, s.addFilter(p.Filter)
+	}}, invalidParams(topic.CheckFilter(p.Filter))
+}
+
+func (s *session) addFilter(filter string) error {
+	t := &s.topics
+	switch {
+	case t.filters[filter]:
+		return nil
+	case t.subscription != nil:
+		if err := t.subscription.Add(filter); err != nil {
+			return err
+		}
+	default:
+		sub, err := s.node.Subscribe(filter)
+		if err != nil {
+			return err
+		}
+		t.subscription = sub
+		t.filters = map[string]bool{}
+		s.workers.Go(func() { s.forwardMessages(sub) })
+	}
+	t.filters[filter] = true
+	return nil
+}
+
+// unsubscribe removes a filter. Removing one that the client does not have is not an error.
+func (s *session) unsubscribe(p filterParams) (task, error) {
+	return task{lane: meshLane, run: func(context.Context) (any, error) {
+		if s.topics.filters[p.Filter] {
+			delete(s.topics.filters, p.Filter)
+			hooks.Of(s.topics.subscription).Remove(p.Filter)
+		}
+		return emptyResult{}, nil
+	}}, invalidParams(topic.CheckFilter(p.Filter))
+}
+
+// forwardMessages sends messages to the client until its input has ended. While the client is slow,
+// the subscription drops the oldest ones, and counts them in the next.
+func (s *session) forwardMessages(sub *zyre.Subscription) {
+	defer sub.Close()
+	for m, err := range sub.Messages(s.inputOpen) {
+		if err != nil || s.out.notify(s.inputOpen, encodeRequest(nil, "message", console.JSONMessageOf(s.node, &m))) != nil {
+			return
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package rollout
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// serveQuery is the handler of the service. It sends the results of all files, and then each change.
+func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byte, error) {
+	req, err := parseRequest(call.Body)
+	if err != nil {
+		return nil, service.Fail(codeMalformed, err.Error())
+	}
+	if req.Inventory {
+		return r.serveInventory(ctx, call)
+	}
+	updated := make(chan struct{}, 1)
+	q, err := r.openQuery(call, req, updated)
+	if err != nil {
+		return nil, service.Fail(codeMalformed, err.Error())
+	}
+	defer r.closeQuery(q)
+	for i := range req.Files {
+		var check *queue.Check
+		r.apply(func() { check = r.engine.Examine(q, i) })
+		if check != nil {
+			found := r.inspect(ctx, call.Caller, check.File) // hashes the file, so not under the lock
+			r.apply(func() { r.engine.Checked(check, found) })
+		}
+	}
+	for isClosing := false; ; {
+		updates, isComplete := r.takeUpdates(q)
+		r.persistOrWarn()
+		piece, err := json.Marshal(updates)
+		if err != nil || isComplete || isClosing {
+			return piece, err
+		}
+		if err := call.Send(ctx, piece); err != nil {
+			return nil, err
+		}
+		select {
+		case <-updated:
+		case <-r.closing:
+			isClosing = true
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// openQuery checks the caller's permission for each file, and registers the query. The service
+// itself is open to every peer, so this is its only access control.
+func (r *Receiver) openQuery(call *service.Request, req request, updated chan struct{}) (q *queue.Query, err error) {
+	asked := make([]queue.Asked, len(req.Files))
+	for i, file := range req.Files {
+		asked[i].File = file
+		if err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(file)); err != nil {
+			asked[i].Declined = console.WithoutPackages(err.Error())
+		} else if len(req.Offers) > 0 && r.inbox.MayReplace(call.Caller, hooks.File(file)) {
+			asked[i].Offer = req.Offers[i]
+		}
+	}
+	sender := queue.Sender{ID: call.Caller, Name: lookup.CallerName(r.node, call.Caller, call.CallerKey), Key: call.CallerKey}
+	sender.IsNumbered = len(req.Offers) > 0
+	r.apply(func() {
+		q, err = r.engine.Open(req.Run, sender, asked)
+		if err == nil {
+			q.OrderOnly = req.OrderOnly
+			r.updated[q] = updated
+		}
+	})
+	return q, err
+}
+
+// inspect looks for a file on the disk.
+func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file status.File) (found queue.Finding) {
+	var err error
+	found.Intact, err = r.inbox.Has(ctx, from, hooks.File(file))
+	if err != nil {
+		found.Problem = WithAdvice(console.WithoutPackages(err.Error()))
+	}
+	if !found.Intact && r.command != nil {
+		_, err := r.journal.Root().Lstat(r.relativePath(file))
+		found.Missing = errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+	}
+	return found
+}
+
+// relativePath returns the path of a file below the inbox, with the separators of this system.
+func (r *Receiver) relativePath(file status.File) string {
+	return filepath.FromSlash(r.inbox.Path(hooks.File(file)))
+}
+
+func (r *Receiver) takeUpdates(q *queue.Query) (updates []status.Update, isComplete bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	select {
+	case <-r.updated[q]: // a stale signal would cause an empty piece
+	default:
+	}
+	return q.TakeUpdates()
+}
+
+func (r *Receiver) closeQuery(q *queue.Query) {
+	var connected []zyre.ID
+	for _, p := range r.node.Peers() {
+		connected = append(connected, p.ID)
+	}
+	r.apply(func() {
+		r.engine.Close(q, connected)
+		delete(r.updated, q)
+	})
+}

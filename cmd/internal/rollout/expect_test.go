@@ -1,0 +1,86 @@
+package rollout
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func peerWith(name string, id zyre.ID, key curve.Key) *tally.Peer {
+	return &tally.Peer{Name: name, Identity: tally.Identity{ID: id, Key: key}}
+}
+
+func TestSplitExpected(t *testing.T) {
+	if got, err := SplitExpected([]string{"a, b c", "d"}); err != nil || !slices.Equal(got, []string{"a", "b c", "d"}) {
+		t.Errorf("got %q, %v", got, err)
+	}
+	if _, err := SplitExpected([]string{"a, "}); err == nil {
+		t.Error("an empty name is accepted")
+	}
+}
+
+func TestKeyringNameMatchesItsKeys(t *testing.T) {
+	policy := access.OfKeyring([]curve.Listed{{Key: curve.Key{1}, Name: "lamp"}, {Key: curve.Key{2}, Name: "lamp"}, {Key: curve.Key{3}}})
+	devices, err := resolve(policy, []string{"lamp", "lamp"}, "")
+	if err != nil || len(devices) != 1 {
+		t.Fatalf("got %v, %v", devices, err)
+	}
+	for key, want := range map[curve.Key]bool{{1}: true, {2}: true, {3}: false} {
+		for _, claim := range []string{"lamp", "kitchen"} {
+			if devices[0].Matches(peerWith(claim, zyre.ID{}, key)) != want {
+				t.Errorf("key %d with the name %s: want %v", key[0], claim, want)
+			}
+		}
+	}
+	if _, err := resolve(policy, []string{"door"}, ""); err == nil {
+		t.Error("a name without a key is accepted")
+	}
+}
+
+func TestAClaimIsANameOrAWholeID(t *testing.T) {
+	p := peerWith("other", zyre.ID{0x10, 0x04}, curve.Key{})
+	for name, want := range map[string]bool{"other": true, p.ID.String(): true, "1004": false, (zyre.ID{1}).String(): false} {
+		if deviceByClaim(name).Matches(p) != want {
+			t.Errorf("%s: want %v", name, want)
+		}
+	}
+	if deviceByClaim("lamp").Matches(peerWith("other", zyre.ID{}, curve.Key{})) {
+		t.Error("a name matches the zero ID")
+	}
+}
+
+func TestReportFormats(t *testing.T) {
+	reports := newReports([]tally.Report{
+		{Type: Missing, Device: "a\nb", Reason: "c\nd"},
+		{Type: Failed, Device: "lamp", Peer: &zyre.ID{0xab}, HasCommand: true, Earlier: 1, File: status.File{Group: "red", Name: "fw"}, More: 2, Exit: 3, Reason: "no"},
+	})
+	text, err := json.Marshal(reports)
+	check(t, err)
+	const want = `[{"type":"MISSING","device":"a\nb","reason":"c\nd"},{"type":"FAILED","device":"lamp","peer":"AB000000000000000000000000000000",` +
+		`"command":true,"earlier":1,"group":"red","file":"fw","more":2,"exit":3,"reason":"no"}]`
+	if string(text) != want {
+		t.Errorf("got %s", text)
+	}
+	if got := reports[0].Label + " " + reports[0].Why(); got != `a\nb c\nd` {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestTheWireFormOfAQuery(t *testing.T) {
+	got := queryBody("R", status.File{Name: "a", SHA256: "01"}, status.File{Group: "G", Name: "b", SHA256: "02"})
+	if got != `{"run":"R","files":[{"name":"a","sha256":"01"},{"group":"G","name":"b","sha256":"02"}]}` {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestOtherReasonsGetNoAdvice(t *testing.T) {
+	if got := WithAdvice("disk full"); got != "disk full" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -1,0 +1,75 @@
+package rollout
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/text/errtext"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// Prepare modifies opt so that the resulting Content stores only the files that its Receiver
+// admits. The Content stores no files until NewReceiver is called.
+func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
+
+// admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication.
+func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
+	file := status.File(a.File)
+	var isAdmitted bool
+	r.apply(func() { isAdmitted = r.engine.IsAdmitted(file) })
+	if !isAdmitted {
+		offer, err := r.fetchOffer(ctx, a)
+		if err != nil {
+			return err
+		}
+		from := queue.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
+		r.apply(func() { err = r.engine.Admit(file, from, offer) })
+		if err != nil {
+			return errtext.New(err.Error(), err, filemq.ErrDeclined)
+		}
+	}
+	if a.IsCommit {
+		return r.persist()
+	}
+	return nil
+}
+
+func (r *Receiver) isInstalled(f hooks.File) (isInstalled bool) {
+	r.apply(func() { isInstalled = r.engine.IsInstalled(status.File(f)) })
+	return isInstalled
+}
+
+// fetchOffer asks the publisher of a file for its publication. It returns nil if the publisher does
+// not number its publications.
+func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *order.Offer, err error) {
+	if !slices.Contains(a.Groups, NumbersGroup) {
+		return nil, nil
+	}
+	body, err := json.Marshal(status.File(a.File))
+	if err != nil {
+		return nil, err
+	}
+	body, err = r.mesh.Call(ctx, servicerules.Results, body, onlyTo(tally.Identity{ID: a.Peer, Key: a.Key})...)
+	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeForbidden {
+		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot get the publication's sequence number: %w", err)
+	}
+	if json.Unmarshal(body, &offer) != nil || offer == nil || !offer.IsValid() {
+		return nil, errtext.New("the publisher sent a malformed publication", filemq.ErrDeclined)
+	}
+	return offer, nil
+}

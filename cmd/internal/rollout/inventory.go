@@ -1,0 +1,95 @@
+package rollout
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxInventory is the number of files that are read from the inventory of one receiver.
+	maxInventory = 100_000
+	// maxListings limits the inventories that are being sent, because each has a copy of all receipts.
+	maxListings = 16
+)
+
+// Inventory lists files of a receiver. Each part of the streamed response has the same form.
+type Inventory struct {
+	Files  []status.Item `json:"files"`
+	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
+}
+
+// serveInventory lists the delivered files that the caller would be allowed to replace.
+func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([]byte, error) {
+	caller, _ := r.node.Peer(call.Caller) // If it has left, the call is canceled.
+	owner := fairshare.OwnerAt(call.CallerKey, caller.Endpoint)
+	if !r.beginListing(owner) {
+		return nil, service.ErrBusy
+	}
+	defer r.apply(func() { r.listings.Add(owner, -1) })
+	for receipts := range slices.Chunk(r.inbox.Receipts(), status.MaxFiles) {
+		var piece Inventory
+		for _, receipt := range receipts {
+			if !r.inbox.Shows(call.Caller, call.CallerKey, receipt.File) {
+				piece.Hidden++
+				continue
+			}
+			r.apply(func() { piece.Files = append(piece.Files, r.engine.Describe(status.File(receipt.File))) })
+		}
+		body, err := json.Marshal(piece)
+		if err != nil {
+			return nil, err
+		}
+		if err := call.Send(ctx, body); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// beginListing counts another inventory for an owner, and reports whether there was room.
+func (r *Receiver) beginListing(owner fairshare.Owner) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.listings.Allows(owner, 1, maxListings) {
+		return false
+	}
+	r.listings.Add(owner, 1)
+	return true
+}
+
+// FetchInventory asks a receiver for its files. The peer must satisfy KeepsOrder. progressed is
+// called for each part of the response.
+func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progressed func()) (all Inventory, err error) {
+	body, err := json.Marshal(request{Inventory: true})
+	if err != nil {
+		return all, err
+	}
+	for body, err := range m.Stream(ctx, servicerules.Results, body, onlyTo(identify(m.Node(), p))...) {
+		if err != nil {
+			return all, err
+		}
+		if len(body) == 0 {
+			continue
+		}
+		var piece Inventory
+		var lists struct{ Files shortList }
+		if err := unmarshalChecked(body, &lists, &piece); err != nil {
+			return all, fmt.Errorf("malformed response: %w", err)
+		}
+		if len(all.Files)+len(piece.Files) > maxInventory {
+			return all, fmt.Errorf("the receiver has more than %d files", maxInventory)
+		}
+		all.Files = append(all.Files, piece.Files...)
+		all.Hidden += piece.Hidden
+		progressed()
+	}
+	return all, nil
+}

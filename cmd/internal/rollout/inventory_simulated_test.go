@@ -1,0 +1,30 @@
+package rollout
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+func TestInventoryPartsAreCombined(t *testing.T) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
+		lamp := serve(lan, "lamp", Stores, servicerules.Results, func(ctx context.Context, call *service.Request) ([]byte, error) {
+			err := call.Send(ctx, []byte(`{"files":[{"name":"a"}],"hidden":2}`))
+			return []byte(`{"files":[{"name":"b"}],"hidden":3}`), err
+		})
+		desk := newProbe(lan)
+		peer, _ := desk.mesh.Node().Peer(lamp.mesh.Node().ID())
+		pieces := 0
+		got, err := FetchInventory(t.Context(), desk.mesh, &peer, func() { pieces++ })
+		check(t, err)
+		want := []status.Item{{File: status.File{Name: "a"}}, {File: status.File{Name: "b"}}}
+		if !slices.Equal(got.Files, want) || got.Hidden != 5 || pieces != 2 {
+			t.Errorf("got %+v in %d pieces", got, pieces)
+		}
+	})
+}

@@ -1,0 +1,143 @@
+package rollout
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+)
+
+// The files of a receiver in its inbox. The number is the version of the format. Peers cannot
+// overwrite them, because their names begin with a dot.
+const (
+	// JournalName stores the results of the command.
+	JournalName = ".results-1"
+	// RecordsName stores the publications that were accepted.
+	RecordsName = ".publications-1"
+)
+
+// restore opens the files of the receiver, and restores the engine from them.
+func (r *Receiver) restore() (err error) {
+	if r.records, err = jsonlog.Open[order.Record](r.inbox.Dir(), RecordsName, nil); err != nil {
+		return err
+	}
+	r.records.Damage().Report(r.log, "files published with --stay may report conflicts until they are published again")
+	var delivered []queue.Delivery
+	for _, receipt := range r.inbox.Receipts() {
+		sender := queue.Sender{Name: receipt.Peer, Key: receipt.Key}
+		delivered = append(delivered, queue.Delivery{File: status.File(receipt.File), Sender: sender})
+	}
+	r.apply(func() { r.engine.RestoreRecords(delivered, r.records.All()) })
+	if r.command == nil {
+		return nil
+	}
+	if r.journal, err = jsonlog.Open(r.command.Inbox, JournalName, withDigest); err != nil {
+		return err
+	}
+	r.flush = r.journal.Sync
+	damage := r.journal.Damage()
+	damage.Report(r.log, "if a file's result was lost, its command will not run until the file is published again")
+	for _, entry := range r.engine.Baseline(delivered, r.journal.All(), damage.Bytes > 0) {
+		// These errors are fatal: without a baseline, the command would run for every old file.
+		if entry.Path == queue.BaselinePath {
+			err = r.journal.Sync() // a power cut must not keep the marker and lose an entry
+		}
+		if err := cmp.Or(err, r.journal.Put(entry)); err != nil {
+			return fmt.Errorf("%s: %w", JournalName, err)
+		}
+	}
+	r.apply(func() { r.engine.Restore(delivered, r.journal.All()) })
+	return nil
+}
+
+// withDigest sets an all-zero digest on the baseline marker, which has none. Earlier releases do
+// that when they reopen the journal, and the stored bytes should not depend on the release.
+func withDigest(entry queue.Entry) queue.Entry {
+	entry.SHA256 = cmp.Or(entry.SHA256, filemq.SHA256{}.String())
+	return entry
+}
+
+// persist returns once everything that the engine has decided so far would survive a power cut.
+// What cannot be written is tried again by the next call.
+func (r *Receiver) persist() error {
+	r.writing.Lock()
+	defer r.writing.Unlock()
+	r.mu.Lock()
+	records, entries := r.unsavedRecords.take(), r.unsavedEntries.take()
+	r.mu.Unlock()
+	err := save(r.records, RecordsName, records, r.records.Sync)
+	if err == nil && r.journal != nil {
+		err = save(r.journal, JournalName, entries, r.flush)
+	}
+	if err != nil {
+		r.mu.Lock()
+		r.unsavedRecords.putBack(records)
+		r.unsavedEntries.putBack(entries)
+		r.mu.Unlock()
+	}
+	return err
+}
+
+func save[R jsonlog.Record](log *jsonlog.Log[R], name string, all []R, flush func() error) error {
+	for _, record := range all {
+		if err := log.Put(record); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	if err := flush(); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// persistOrWarn is like persist, but only logs an error. The receiver keeps answering publishers.
+func (r *Receiver) persistOrWarn() {
+	if err := r.persist(); err != nil {
+		r.log.Warn("cannot store a result, so the command may run again after a restart", "error", err)
+	}
+}
+
+func (r *Receiver) closeFiles() (err error) {
+	if r.records != nil {
+		err = r.records.Close()
+	}
+	if r.journal != nil {
+		err = errors.Join(err, r.journal.Close())
+	}
+	return err
+}
+
+// unsaved contains the last record of each key that has not been written, so it is no larger than
+// the table itself.
+type unsaved[R jsonlog.Record] struct {
+	records []R
+	index   map[string]int // of each key in records
+}
+
+func (u *unsaved[R]) add(records []R) {
+	for _, record := range records {
+		if i, isQueued := u.index[record.Key()]; isQueued {
+			u.records[i] = record
+			continue
+		}
+		if u.index == nil {
+			u.index = map[string]int{}
+		}
+		u.index[record.Key()] = len(u.records)
+		u.records = append(u.records, record)
+	}
+}
+
+func (u *unsaved[R]) take() []R {
+	records := u.records
+	*u = unsaved[R]{}
+	return records
+}
+
+// putBack undoes take. Records that were added in the meantime are newer, and win.
+func (u *unsaved[R]) putBack(records []R) { u.add(append(records, u.take()...)) }

@@ -1,0 +1,129 @@
+package rollout
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+)
+
+// LedgerName is the file, in the user's configuration directory, that stores the publication
+// counter. The number is the version of the format.
+const LedgerName = "publications-1.json"
+
+const (
+	// ledgerTimeout is how long a publisher waits for others to release the ledger.
+	ledgerTimeout = 30 * time.Second
+	// ledgerPoll is the interval at which it tries to lock the ledger.
+	ledgerPoll = 10 * time.Millisecond
+	// originLength is the number of base32 digits in the origin of a ledger.
+	originLength = 12
+)
+
+// ledgerFile is an order.Ledger that all publishers of a user share. If the file cannot be used, it
+// continues in memory. It is not safe for concurrent use.
+type ledgerFile struct {
+	dir      string // "" for the default
+	log      *slog.Logger
+	level    slog.Level    // log level for errors in accessing the file
+	inMemory *order.Ledger // nil while the file works
+	last     order.Ledger  // as this process last stored it
+}
+
+func newOrigin() string { return rand.Text()[:originLength] }
+
+// update applies a change to the ledger and stores it. change may be called twice.
+func (f *ledgerFile) update(ctx context.Context, change func(*order.Ledger)) {
+	if f.inMemory == nil {
+		err := f.updateFile(ctx, change)
+		if err == nil {
+			return
+		}
+		f.log.Log(ctx, f.level, "cannot store the publication counter, so a restarted publish --stay will need --force to replace other versions; "+
+			"set XDG_CONFIG_HOME or HOME to a writable directory", "error", err)
+		// Numbers that were not stored will be issued again, so they need an origin of their own.
+		f.inMemory = &order.Ledger{Origin: newOrigin(), Entries: f.last.Entries}
+	}
+	change(f.inMemory)
+}
+
+// configDir returns dir, or the default directory of the ledger if that is empty.
+func configDir(dir string) (string, error) {
+	if dir != "" {
+		return dir, nil
+	}
+	config, err := os.UserConfigDir()
+	return filepath.Join(config, "zyre"), err
+}
+
+func (f *ledgerFile) updateFile(ctx context.Context, change func(*order.Ledger)) error {
+	dir, err := configDir(f.dir)
+	if err != nil {
+		return err
+	}
+	if err := durable.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	path := filepath.Join(dir, LedgerName)
+	lock, err := lockLedger(ctx, path)
+	if err != nil {
+		return err
+	}
+	defer lock.Close() // it was not written
+	ledger, err := f.read(path)
+	if err != nil {
+		return err
+	}
+	change(&ledger)
+	text, err := json.Marshal(ledger)
+	if err != nil {
+		return err
+	}
+	if err := savefile.Bytes(path, 0o600, append(text, '\n')); err != nil {
+		return err
+	}
+	f.last = ledger
+	return nil
+}
+
+func lockLedger(ctx context.Context, path string) (*os.File, error) {
+	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
+	defer cancel()
+	for {
+		lock, err := filelock.Beside(path)
+		if !errors.Is(err, filelock.ErrInUse) || lifecycle.Pause(ctx, ledgerPoll) != nil {
+			return lock, err
+		}
+	}
+}
+
+// read returns the stored ledger, or a new one if the file is missing or damaged.
+func (f *ledgerFile) read(path string) (ledger order.Ledger, err error) {
+	text, err := os.ReadFile(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return ledger, err
+	case json.Unmarshal(text, &ledger) == nil && len(ledger.Origin) == originLength:
+		return ledger, nil
+	default:
+		if err := os.Rename(path, path+".damaged"); err != nil {
+			return ledger, fmt.Errorf("the file is damaged: %w", err)
+		}
+		f.log.Warn("the publication counter is damaged, so files published with --stay may need --force once", "moved to", path+".damaged")
+	}
+	// This process still knows its own publications.
+	return order.Ledger{Origin: newOrigin(), Entries: f.last.Entries}, nil
+}

@@ -1,0 +1,65 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// One waits for the command of a single receiver, which has already accepted offers of the files.
+type One struct{ client }
+
+// NewOne returns a One for one run of a publisher.
+func NewOne(m *service.Mesh, p *Publisher) One {
+	o := One{newClient(m)}
+	o.publisher = p
+	return o
+}
+
+// Await waits until the peer's command has ended for all published files. It returns the failures, or a
+// single confirmation if there are none. An error means that some results are unknown.
+func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
+	all, err := o.publisher.refresh(ctx)
+	if len(all) == 0 {
+		return nil, errors.Join(errors.New("the files are no longer published"), err)
+	}
+	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
+	var failures []Report
+	for files := range slices.Chunk(all, status.MaxFiles) {
+		results, err := o.collect(ctx, p, files)
+		for _, f := range files {
+			result, isKnown := results[f]
+			switch {
+			case !isKnown || result.State.IsPending():
+				return nil, errors.Join(errors.New("no result for "+console.Escape(f.Name)), err)
+			case result.State != status.OK:
+				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: result.Exit, Reason: result.Reason})
+			case result.Earlier:
+				confirmation.Earlier++
+			}
+		}
+	}
+	if len(failures) == 0 {
+		return []Report{confirmation}, nil
+	}
+	return failures, nil
+}
+
+// collect sends one query, and returns the last result of each file even if the query fails.
+func (o One) collect(ctx context.Context, p *zyre.Peer, files []status.File) (map[status.File]status.Result, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := map[status.File]status.Result{}
+	err := o.query(ctx, identify(o.mesh.Node(), p), request{Files: files}, func(f status.File, result status.Result) {
+		results[f] = result
+		if result.State == status.Absent {
+			cancel() // waiting is pointless, because only another offer would bring the file
+		}
+	})
+	return results, err
+}

@@ -1,0 +1,108 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// A receiver without a final result is queried again with exponential backoff between these limits.
+const (
+	minBackoff = 50 * time.Millisecond
+	maxBackoff = time.Minute
+)
+
+// poller is the goroutine that performs a tally.Poll.
+type poller struct {
+	tracker *Tracker
+	poll    *tally.Poll
+	wake    chan struct{} // signaled to cut the backoff short
+	cancel  context.CancelFunc
+}
+
+func (t *Tracker) startPoller(poll *tally.Poll) *poller {
+	ctx, cancel := context.WithCancel(t.ctx)
+	p := &poller{tracker: t, poll: poll, wake: make(chan struct{}, 1), cancel: cancel}
+	t.work.Go(func() { p.run(ctx) })
+	return p
+}
+
+// run queries the receiver until all its results are final, or ctx is done.
+func (p *poller) run(ctx context.Context) {
+	ask := p.query
+	if p.poll.ByOffers {
+		ask = p.offer
+	}
+	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
+		var unsettled []status.File
+		p.apply(ctx, func(e *tally.Engine) { unsettled = e.Unsettled(p.poll) })
+		if len(unsettled) == 0 {
+			return
+		}
+		for files := range slices.Chunk(unsettled, status.MaxFiles) {
+			if ask(ctx, files) != nil {
+				break // retried after the backoff; if it persists, the verdict reports the file
+			}
+		}
+		select {
+		case <-time.After(backoff):
+		case <-p.wake:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// apply passes an input to the engine, unless ctx is done. The verdict of an interrupted publisher
+// must describe the receivers as they were, not the cancellation of its own queries.
+func (p *poller) apply(ctx context.Context, input func(*tally.Engine)) {
+	p.tracker.apply(func() {
+		if ctx.Err() == nil {
+			input(p.tracker.engine)
+		}
+	})
+}
+
+func (p *poller) record(ctx context.Context, file status.File, result status.Result) {
+	p.apply(ctx, func(e *tally.Engine) { e.Answered(time.Now(), p.poll, file, result) })
+}
+
+// query sends one query, and records its results.
+func (p *poller) query(ctx context.Context, files []status.File) error {
+	p.apply(ctx, func(e *tally.Engine) { e.QuerySent(p.poll) })
+	req := request{Files: files, OrderOnly: p.poll.OrderOnly}
+	err := p.tracker.query(ctx, p.poll.Peer, req, func(file status.File, result status.Result) {
+		p.record(ctx, file, result)
+	})
+	p.apply(ctx, func(e *tally.Engine) { e.QueryEnded(time.Now(), p.poll, files) })
+	return err
+}
+
+// offer obtains the results of a receiver that answers no queries. It accepts an offer only once
+// it has stored the file, so that is as good as a confirmation.
+func (p *poller) offer(ctx context.Context, files []status.File) error {
+	t := p.tracker
+	for _, file := range files {
+		offer, err := t.content.Offer(ctx, file.Name)
+		if err == nil {
+			_, err = t.mesh.Call(ctx, content.OfferService, offer, onlyTo(p.poll.Peer)...)
+		}
+		failure, isRefused := errors.AsType[*service.Failure](err)
+		switch {
+		case err == nil:
+			p.record(ctx, file, status.Result{State: status.OK})
+		case isRefused:
+			p.record(ctx, file, status.Result{State: status.Refused, Reason: console.WithoutPackages(failure.Text)}.Sanitized())
+		default:
+			return err
+		}
+	}
+	return nil
+}

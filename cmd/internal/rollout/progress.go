@@ -1,0 +1,192 @@
+package rollout
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+)
+
+const (
+	// progressDir is next to the ledger, and contains a tally.Progress for each roll-out. The number
+	// is the version of the format.
+	progressDir = "rollouts-1"
+	// locksDir is next to it, and contains a lock file for each roll-out with batches.
+	locksDir = "rollout-locks"
+	// maxProgressFiles limits the files in each directory. The oldest are removed.
+	maxProgressFiles = 256
+)
+
+// progressFile stores the progress of the current files. The zero value stores nothing.
+type progressFile struct {
+	files     []status.File
+	path      string
+	batchPath string   // stores the unfinished turns for the next version; only for a standing offer with batches
+	hasTurns  bool     // it must be kept, in case these files return
+	hasFailed bool     // a warning has been logged
+	lock      *os.File // may be nil
+	err       error    // why no further device may start
+}
+
+// tag identifies the roll-out of files to some devices, in any order.
+func (p *Plan) tag(files []status.File, devices []string) string {
+	return order.Tag(fmt.Sprintf("%q %q %q", p.Role, files, slices.Sorted(slices.Values(devices))))
+}
+
+// progressName returns the name of a roll-out's file. A standing offer keeps it if --expect is edited.
+func (p *Plan) progressName(files []status.File) string {
+	if p.Stay {
+		return p.tag(files, nil) + ".json"
+	}
+	return p.tag(files, p.Expect) + "-once.json"
+}
+
+// batchName returns the name of the file that all versions of a standing offer share.
+func (p *Plan) batchName(files []status.File) string {
+	files = slices.Clone(files)
+	for i := range files {
+		files[i].SHA256 = ""
+	}
+	return p.tag(files, p.Expect) + "-batch.json"
+}
+
+// Err returns the reason why the roll-out cannot continue safely, or nil.
+func (t *Tracker) Err() error {
+	t.storing.Lock()
+	defer t.storing.Unlock()
+	return t.stored.err
+}
+
+// setFiles passes the files to the engine, with the stored progress of their roll-out.
+func (t *Tracker) setFiles(files []status.File) {
+	t.storing.Lock()
+	defer t.storing.Unlock()
+	if files != nil && slices.Equal(files, t.stored.files) {
+		return
+	}
+	if t.stored.path != "" && !t.stored.hasTurns {
+		_ = os.Remove(t.stored.path) // it may not exist
+	}
+	_ = t.stored.lock.Close() // it may be nil, and was not written
+	t.stored = progressFile{files: files, hasFailed: t.stored.hasFailed}
+	isNew := slices.ContainsFunc(t.publisher.offers(files), func(o *order.Offer) bool { return o != nil && o.Fresh })
+	var progress tally.Progress
+	if dir, err := configDir(t.publisher.Dir); err != nil {
+		t.cannotStore(err)
+	} else if t.plan.Stay || t.plan.Batch > 0 {
+		needsLock := t.plan.Batch > 0 && len(files) > 0
+		if needsLock && makeRoom(filepath.Join(dir, locksDir)) == nil { // saveProgress reports an unusable disk
+			t.stored.lock, err = filelock.Beside(filepath.Join(dir, locksDir, t.plan.tag(files, t.plan.Expect)))
+		}
+		if errors.Is(err, filelock.ErrInUse) {
+			t.stored.err = errors.New("another zyre publish is rolling out these files to these devices: stop it first")
+			return
+		}
+		t.stored.path = filepath.Join(dir, progressDir, t.plan.progressName(files))
+		if t.plan.Stay && t.plan.Batch > 0 && len(files) > 0 {
+			t.stored.batchPath = filepath.Join(dir, progressDir, t.plan.batchName(files))
+		}
+		if progress, err = readProgress(t.stored.path); err != nil {
+			t.publisher.ledger.log.Warn("the progress of the roll-out is damaged, so it may need --force", "file", t.stored.path, "error", err)
+			progress = tally.Progress{Stopped: t.plan.Batch > 0}
+		}
+	}
+	unfinished, _ := readProgress(t.stored.batchPath) // If it is damaged, one batch may be too large.
+	t.apply(func() {
+		t.engine.Resume(time.Now(), files, progress, isNew)
+		t.engine.Inherit(unfinished)
+	})
+	t.saveProgress(isNew)
+}
+
+// saveProgress stores the engine's progress. The caller must hold t.storing.
+func (t *Tracker) saveProgress(isNew bool) {
+	var text, unfinished []byte
+	var isStopped bool
+	t.apply(func() {
+		if p := t.engine.TakeProgress(); p != nil && t.stored.path != "" {
+			t.stored.hasTurns = p.Stopped || len(p.Turns) > 0
+			isStopped = p.Stopped
+			text, _ = json.Marshal(p) // cannot fail for this type
+			if t.stored.batchPath != "" {
+				unfinished, _ = json.Marshal(p.Unfinished())
+			}
+		}
+	})
+	if text != nil && !isNew && !isStopped {
+		if old, _ := readProgress(t.stored.path); old.Stopped {
+			text = nil // another offer of the same files has stopped, and must stay so
+		}
+	}
+	if err := cmp.Or(writeProgress(t.stored.path, text), writeProgress(t.stored.batchPath, unfinished)); err != nil {
+		t.cannotStore(err)
+	}
+	if t.stored.err == nil {
+		t.apply(t.engine.Saved)
+	}
+}
+
+// cannotStore ends a standing offer with batches, because each restart would update further devices.
+func (t *Tracker) cannotStore(err error) {
+	if t.plan.Stay && t.plan.Batch > 0 {
+		t.stored.err = fmt.Errorf("cannot store the progress of the roll-out: %w; free some space, or set XDG_CONFIG_HOME", err)
+	} else if t.stored.path != "" && !t.stored.hasFailed {
+		t.stored.hasFailed = true
+		t.publisher.ledger.log.Warn("cannot store the progress of the roll-out, so a restart would forget it", "error", err)
+	}
+}
+
+func readProgress(path string) (progress tally.Progress, err error) {
+	if _, err := os.Stat(path); err != nil {
+		return progress, nil // it is new, or writing will report why the directory is unusable
+	}
+	text, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(text, &progress)
+	}
+	return progress, err
+}
+
+// writeProgress replaces the file, unless text is nil. It creates none for a roll-out without progress.
+func writeProgress(path string, text []byte) error {
+	if text == nil {
+		return nil
+	}
+	if _, err := os.Stat(path); err != nil {
+		if string(text) == "{}" {
+			return nil
+		}
+		if err := makeRoom(filepath.Dir(path)); err != nil {
+			return err
+		}
+	}
+	return savefile.Bytes(path, 0o600, append(text, '\n'))
+}
+
+// makeRoom creates dir, and removes its oldest file if it is full.
+func makeRoom(dir string) error {
+	entries, _ := os.ReadDir(dir) // it may not exist yet
+	var files []fs.FileInfo
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil {
+			files = append(files, info)
+		}
+	}
+	if len(files) >= maxProgressFiles {
+		oldest := slices.MinFunc(files, func(a, b fs.FileInfo) int { return a.ModTime().Compare(b.ModTime()) })
+		_ = os.Remove(filepath.Join(dir, oldest.Name())) // another publisher may have removed it
+	}
+	return durable.MkdirAll(dir, 0o700)
+}

@@ -1,0 +1,155 @@
+package rollout
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Header is the name of the header that announces a node's role in roll-outs.
+const Header = "X-RESULTS"
+
+// The values of Header.
+const (
+	Stores       = "stores"   // a receiver without a command
+	Runs         = "runs"     // a receiver with a command
+	AsksAll      = "all"      // a publisher that may query every receiver
+	AsksCommands = "commands" // a publisher that queries only receivers with a command
+)
+
+// The codes of failed calls.
+const (
+	codeMalformed = 400
+	codeForbidden = 403
+	codeNotFound  = 404
+)
+
+// maxRunID is the length limit of a run ID, in bytes.
+const maxRunID = 64
+
+// request is the body of a query, which is a call of the service servicerules.Results. Each piece
+// of the streamed response is a JSON array of status.Update.
+type request struct {
+	Run   string        `json:"run"`
+	Files []status.File `json:"files"`
+
+	// The remaining fields are sent only to receivers that announce Orders.
+
+	Offers    []*order.Offer `json:"offers,omitempty"`     // parallel to Files
+	OrderOnly bool           `json:"order_only,omitempty"` // see queue.Query.OrderOnly
+	Inventory bool           `json:"inventory,omitempty"`  // list the inbox instead; the other fields are ignored
+}
+
+func parseRequest(body []byte) (req request, err error) {
+	var lists struct{ Files, Offers shortList }
+	if err := unmarshalChecked(body, &lists, &req); err != nil || req.Inventory {
+		return req, err
+	}
+	if req.Run == "" || len(req.Run) > maxRunID {
+		return req, fmt.Errorf("a query must have a run ID of 1 to %d bytes", maxRunID)
+	}
+	isMalformed := func(o *order.Offer) bool { return o != nil && !o.IsValid() }
+	hasWrongLength := len(req.Offers) > 0 && len(req.Offers) != len(req.Files)
+	if hasWrongLength || slices.ContainsFunc(req.Offers, isMalformed) {
+		return req, errors.New("a query must contain either no offers or a valid offer for each file")
+	}
+	return req, nil
+}
+
+// client sends the queries of one run of a publisher.
+type client struct {
+	mesh      *service.Mesh
+	runID     string
+	publisher *Publisher
+}
+
+func newClient(m *service.Mesh) client { return client{mesh: m, runID: rand.Text()} }
+
+// resultFunc receives the result of a file.
+type resultFunc func(status.File, status.Result)
+
+// query asks a peer about at most status.MaxFiles files, and passes each result to onResult. It
+// returns when no file is pending anymore, or when the receiver shuts down.
+func (c client) query(ctx context.Context, peer tally.Identity, req request, onResult resultFunc) error {
+	files := req.Files
+	req.Run = c.runID
+	if p, isConnected := c.mesh.Node().Peer(peer.ID); isConnected && KeepsOrder(&p) {
+		req.Offers = c.publisher.offers(files)
+	}
+	body, err := json.Marshal(req)
+	if err != nil {
+		return err
+	}
+	for piece, err := range c.mesh.Stream(ctx, servicerules.Results, body, onlyTo(peer)...) {
+		if err != nil {
+			return err
+		}
+		if len(piece) == 0 {
+			continue
+		}
+		var updates []status.Update
+		if err := unmarshalChecked(piece, new(shortList), &updates); err != nil {
+			return fmt.Errorf("malformed response: %w", err)
+		}
+		for _, u := range updates {
+			if u.Index < 0 || u.Index >= len(files) {
+				return fmt.Errorf("malformed response: file index %d is out of range", u.Index)
+			}
+			c.publisher.learn(files[u.Index], &u)
+			onResult(files[u.Index], u.Sanitized())
+		}
+	}
+	return nil
+}
+
+// identify returns the identity of a peer.
+func identify(node *zyre.Node, p *zyre.Peer) tally.Identity {
+	return tally.Identity{ID: p.ID, Key: console.KeyOf(node, p.Headers)}
+}
+
+// onlyTo returns the options of a call that no other peer and no other key can answer.
+func onlyTo(peer tally.Identity) []service.CallOption {
+	return []service.CallOption{service.To(peer.ID), service.ToKey(peer.Key), service.NoWait()}
+}
+
+// publishedFiles yields the files of c once they have been hashed, and again after each change.
+func publishedFiles(ctx context.Context, c *content.Content) iter.Seq[[]status.File] {
+	return func(yield func([]status.File) bool) {
+		for published := range hooks.Of(c).Published(ctx) {
+			var files []status.File
+			for _, f := range published {
+				files = append(files, status.File(f))
+			}
+			if !yield(files) {
+				return
+			}
+		}
+	}
+}
+
+// fileOf returns the file that an event is about.
+func fileOf(ev *content.Event) status.File {
+	return status.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
+}
+
+// signal wakes the goroutine that receives from c, which has a buffer of one. It never blocks.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,217 @@
+package rollout
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// freshTime is how long a new standing offer replaces versions that its publisher does not know, in
+// addition to the time that connecting takes. It covers the receivers that are online.
+const freshTime = 10 * time.Second
+
+// Publishing configures how a publisher's files are numbered, and who receives them.
+type Publishing struct {
+	Stay  bool   // the files are a standing offer
+	Force bool   // a standing offer is a new publication even if its content is unchanged
+	Role  string // if not empty, only the members with this role get the files
+	// Sources maps each name of a standing offer to the absolute path of its file.
+	Sources map[string]string
+	Dir     string       // contains the ledger; the default is in the user's configuration directory
+	Logger  *slog.Logger // may be nil
+}
+
+// Publisher assigns a publication number to each published file, and provides it to receivers. The
+// node must be in NumbersGroup. It is safe for concurrent use.
+type Publisher struct {
+	Publishing
+	node    *zyre.Node
+	content *content.Content
+	service *service.Service
+	stop    context.CancelFunc
+	work    sync.WaitGroup
+	learned chan struct{} // signaled when there is something to store
+
+	turn   chan struct{} // holds a value while the ledger is in use
+	ledger ledgerFile    // guarded by turn
+
+	mu           sync.Mutex
+	publications map[status.File]*publication // guarded by mu
+	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
+}
+
+type publication struct {
+	order.Entry
+	issued time.Time
+}
+
+// NewPublisher starts to answer receivers. Call it before c publishes a file, and call Close before
+// c is closed.
+func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publisher, err error) {
+	p = &Publisher{Publishing: how, node: m.Node(), content: c, turn: make(chan struct{}, 1), learned: make(chan struct{}, 1)}
+	p.ledger = ledgerFile{dir: how.Dir, log: cmp.Or(how.Logger, slog.New(slog.DiscardHandler)), level: slog.LevelInfo}
+	if how.Stay {
+		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
+	}
+	if p.service, err = m.Serve(servicerules.Results, p.serveOffer, service.Parallel(maxQueries)); err != nil {
+		return nil, err
+	}
+	var ctx context.Context
+	ctx, p.stop = context.WithCancel(context.Background())
+	p.work.Go(func() { p.storeLearned(ctx) })
+	return p, nil
+}
+
+// Close stops the service, and stores the histories that receivers have reported.
+func (p *Publisher) Close() {
+	p.stop()
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	_ = p.service.Close(ctx) // a receiver without an answer does not store the file
+	p.work.Wait()
+}
+
+// refresh assigns a publication to each new version of a file, and returns all files. It lists them
+// while holding p.turn, because an outdated list would republish an old version.
+func (p *Publisher) refresh(ctx context.Context) (files []status.File, err error) {
+	select {
+	case p.turn <- struct{}{}:
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	defer func() { <-p.turn }()
+	for files = range publishedFiles(ctx, p.content) {
+		p.issue(ctx, files)
+		return files, nil
+	}
+	return nil, cmp.Or(ctx.Err(), content.ErrClosed)
+}
+
+// issue replaces the publications with those for files. The caller must hold p.turn.
+func (p *Publisher) issue(ctx context.Context, files []status.File) {
+	next := map[status.File]*publication{}
+	var requests []order.Request
+	p.mu.Lock()
+	for _, f := range files {
+		if next[f] = p.publications[f]; next[f] == nil {
+			slot := order.Slot{Group: f.Group, Name: f.Name, Role: p.Role, Source: p.Sources[f.Name]}
+			requests = append(requests, order.Request{Slot: slot, SHA256: f.SHA256, IsExplicit: !p.Stay || p.Force})
+		}
+	}
+	p.mu.Unlock()
+	var entries []order.Entry
+	if len(requests) > 0 {
+		p.ledger.update(ctx, func(l *order.Ledger) { entries = l.Issue(requests) })
+	}
+	for _, e := range entries {
+		next[status.File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}] = &publication{e, time.Now()}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.publications = next
+}
+
+// offers returns the offer of each file, or nil for a version that is no longer published.
+func (p *Publisher) offers(files []status.File) []*order.Offer {
+	window := freshTime + peerwait.ConnectTime(p.node)
+	offers := make([]*order.Offer, len(files))
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for i, f := range files {
+		if pub := p.publications[f]; pub != nil {
+			if p.Stay && time.Since(pub.issued) > window {
+				pub.Fresh = false
+			}
+			offers[i] = new(pub.Offer)
+		}
+	}
+	return offers
+}
+
+// prolong restarts freshTime for the publications that are still fresh.
+func (p *Publisher) prolong() {
+	window := freshTime + peerwait.ConnectTime(p.node)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, pub := range p.publications {
+		if time.Since(pub.issued) <= window {
+			pub.issued = time.Now()
+		}
+	}
+}
+
+// serveOffer returns the offer for a file that a receiver is about to store.
+func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]byte, error) {
+	files := make([]status.File, 1)
+	if err := json.Unmarshal(call.Body, &files[0]); err != nil {
+		return nil, service.Fail(codeMalformed, err.Error())
+	}
+	if !hasRole(p.node, call.CallerKey, p.Role) {
+		return nil, service.Fail(codeForbidden, fmt.Sprintf("the file is only for the role %q", p.Role))
+	}
+	if p.offers(files)[0] == nil {
+		if _, err := p.refresh(ctx); err != nil {
+			return nil, err
+		}
+	}
+	offer := p.offers(files)[0]
+	if offer == nil {
+		return nil, service.Fail(codeNotFound, "this version is no longer published")
+	}
+	return json.Marshal(offer)
+}
+
+// learn records a receiver's answer about a file.
+func (p *Publisher) learn(file status.File, u *status.Update) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	pub := p.publications[file]
+	switch {
+	case pub == nil:
+	case pub.Learn(order.History(u.Seen)):
+		signal(p.learned)
+	case pub.Fresh && u.State == status.Conflict:
+		// The ledger may have been restored from a backup. A new origin lets the next attempt succeed.
+		p.isBehind = true
+		signal(p.learned)
+	}
+}
+
+// storeLearned updates the ledger after each call of learn, until ctx is done.
+func (p *Publisher) storeLearned(ctx context.Context) {
+	for ctx.Err() == nil || len(p.learned) > 0 {
+		select {
+		case <-p.learned:
+		case <-ctx.Done():
+			continue
+		}
+		p.turn <- struct{}{}
+		var entries []order.Entry
+		p.mu.Lock()
+		for _, pub := range p.publications {
+			entries = append(entries, pub.Entry)
+		}
+		isBehind := p.isBehind
+		p.isBehind = false
+		p.mu.Unlock()
+		p.ledger.update(context.WithoutCancel(ctx), func(l *order.Ledger) {
+			l.Learn(entries)
+			if isBehind {
+				l.Origin = newOrigin()
+			}
+		})
+		<-p.turn
+	}
+}

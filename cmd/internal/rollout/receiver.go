@@ -1,0 +1,217 @@
+package rollout
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+	"github.com/zyremesh/go-zyre/internal/fairshare"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// maxQueries is the number of queries that may be open. A publisher has one at a time.
+	maxQueries = 256
+	// lingerTime is how long Close waits for publishers, in addition to a few round trips.
+	lingerTime = time.Second
+	// lingerPoll is the interval at which Close checks on those publishers.
+	lingerPoll = 20 * time.Millisecond
+)
+
+// Receiver answers the queries of publishers about one inbox, and runs its command.
+type Receiver struct {
+	node    *zyre.Node
+	mesh    *service.Mesh
+	inbox   hooks.Inbox
+	log     *slog.Logger
+	service *service.Service
+	closing chan struct{} // closed when open queries must end
+	records *jsonlog.Log[order.Record]
+	writing sync.Mutex // held by persist while it writes; locked before mu
+
+	// These are nil without a command.
+	command *Command
+	execute func(context.Context, *execute.Command) error // command.Supervisor.Run, except in tests
+	journal *jsonlog.Log[queue.Entry]
+	flush   func() error  // journal.Sync, except in tests
+	queued  chan struct{} // signaled when the engine has a job for Run
+	runDone chan struct{} // closed when Run has returned
+
+	mu      sync.Mutex
+	engine  *queue.Engine                  // guarded by mu; see apply
+	updated map[*queue.Query]chan struct{} // guarded by mu; signaled when an open query has updates
+
+	listings fairshare.Ledger // guarded by mu; inventories that are being sent
+
+	unsavedRecords unsaved[order.Record] // guarded by mu
+	unsavedEntries unsaved[queue.Entry]  // guarded by mu
+}
+
+// NewReceiver serves the results of the inbox of c. command may be nil. The caller must call
+// Prepare on the options of c, pass all events of c to Note,
+// start Run, and call Close before it closes c.
+func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slog.Logger) (*Receiver, error) {
+	inbox := hooks.Of(c).Inbox
+	r := &Receiver{
+		node:    m.Node(),
+		mesh:    m,
+		inbox:   inbox,
+		log:     log,
+		closing: make(chan struct{}),
+		engine:  queue.New(engineInbox{inbox}, command != nil),
+		updated: map[*queue.Query]chan struct{}{},
+	}
+	if command != nil {
+		r.command = command
+		r.execute = command.Supervisor.Run
+		if command.Execute != nil {
+			r.execute = command.Execute
+		}
+		if diskfree.IsInMemory(command.Inbox) {
+			log.Warn("the inbox is in RAM (tmpfs), so the command runs again for the same files after a reboot, and "+
+				"a publisher can stop that loop only if this node has a fixed name (--name or a roster); "+
+				"use a directory that survives reboots and updates", "inbox", command.Inbox)
+		}
+		r.queued = make(chan struct{}, 1)
+		r.runDone = make(chan struct{})
+	}
+	err := r.restore()
+	if err == nil {
+		r.service, err = m.Serve(servicerules.Results, r.serveQuery, service.Parallel(maxQueries), service.Waiting(0))
+	}
+	if err != nil {
+		return nil, errors.Join(err, r.closeFiles())
+	}
+	inbox.SetGate(r.admit, r.isInstalled)
+	return r, nil
+}
+
+// engineInbox adapts an inbox to queue.Inbox.
+type engineInbox struct{ inbox hooks.Inbox }
+
+func (in engineInbox) Path(f status.File) string       { return in.inbox.Path(hooks.File(f)) }
+func (in engineInbox) CheckLatest(f status.File) error { return in.inbox.CheckLatest(hooks.File(f)) }
+func (engineInbox) Now() int64                         { return time.Now().Unix() }
+
+// apply calls input, which may use the engine, and performs the effects. It does not touch the
+// disk: whoever acts on a decision calls persist first.
+func (r *Receiver) apply(input func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	input()
+	effects := r.engine.TakeEffects()
+	r.unsavedRecords.add(effects.Records)
+	r.unsavedEntries.add(effects.Store)
+	for _, q := range effects.Updated {
+		signal(r.updated[q])
+	}
+	if effects.Queued {
+		signal(r.queued)
+	}
+}
+
+// Note records an event of the inbox.
+func (r *Receiver) Note(ev *content.Event) {
+	file := fileOf(ev)
+	var sender queue.Sender
+	switch ev.Kind {
+	case content.Delivered:
+		sender = r.senderOf(ev)
+	case content.Retracted:
+		defer r.persistOrWarn() // otherwise, the old result could be taken for that of a new delivery
+	default:
+	}
+	r.apply(func() {
+		switch {
+		case ev.Kind == content.Failed && !ev.File.Deleted:
+			r.engine.TransferFailed(file, ev.Peer, console.WithoutPackages(ev.Reason))
+		case ev.Kind == content.Delivered:
+			r.engine.Delivered(file, sender)
+		case ev.Kind == content.Retracted:
+			r.engine.Retracted(file)
+		default:
+			r.engine.Progressed(file)
+		}
+	})
+}
+
+// senderOf returns the publisher of a delivered file. Its receipt has the key even if it has left.
+func (r *Receiver) senderOf(ev *content.Event) queue.Sender {
+	p, isConnected := r.node.Peer(ev.Peer)
+	return queue.Sender{
+		ID: ev.Peer, Name: ev.Name, Key: r.inbox.Receipt(hooks.File(fileOf(ev))).Key,
+		IsNumbered: !isConnected || slices.Contains(p.Groups, NumbersGroup), // assumed if the peer has left, so that a failed command is not retried
+	}
+}
+
+// Queued returns the number of files for which the command has not started yet.
+func (r *Receiver) Queued() (n int) {
+	r.apply(func() { n = r.engine.Queued() })
+	return n
+}
+
+// WithAdvice appends a hint about --overwrite if reason says that a file was modified locally.
+func WithAdvice(reason string) string {
+	if !strings.Contains(reason, fileguard.ErrChanged.Error()) {
+		return reason
+	}
+	return reason + ", or use zyre receive --overwrite"
+}
+
+// Close waits for the running command, gives publishers time to fetch their results, and stops the
+// service. Run must have been started, and its context must be done.
+func (r *Receiver) Close(ctx context.Context) error {
+	if r.command != nil {
+		<-r.runDone
+	}
+	lingerCtx, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
+	defer cancel()
+	for r.expectsQuery() && lifecycle.Pause(lingerCtx, lingerPoll) == nil {
+		continue
+	}
+	close(r.closing)
+	closeCtx, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
+	defer cancel()
+	_ = r.service.Close(closeCtx) // a publisher that misses its answer reports that itself
+	r.persistOrWarn()
+	return r.closeFiles()
+}
+
+// expectsQuery reports whether a connected publisher has not fetched its results yet.
+func (r *Receiver) expectsQuery() bool {
+	peers := r.node.Peers()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, p := range peers {
+		if r.isQueriedBy(p.Headers[Header]) && !r.engine.IsServed(p.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+// isQueriedBy reports whether a peer with that value of Header may query this receiver.
+func (r *Receiver) isQueriedBy(role string) bool {
+	if role == AsksCommands {
+		return r.command != nil
+	}
+	return role == AsksAll
+}

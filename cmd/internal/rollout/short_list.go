@@ -1,0 +1,36 @@
+package rollout
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+)
+
+// shortList accepts a JSON array of at most status.MaxFiles elements, and stores nothing.
+type shortList struct{}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (*shortList) UnmarshalJSON(text []byte) error {
+	if bytes.Count(text, []byte(",")) < status.MaxFiles {
+		return nil
+	}
+	var first [status.MaxFiles + 1]json.RawMessage // Further elements are skipped.
+	if err := json.Unmarshal(text, &first); err != nil {
+		return err
+	}
+	if first[status.MaxFiles] != nil {
+		return fmt.Errorf("a message must list at most %d files", status.MaxFiles)
+	}
+	return nil
+}
+
+// unmarshalChecked decodes a peer's message into v. It first decodes it into lists, which has a
+// shortList for each array, because an element of three bytes can take a hundred in memory.
+func unmarshalChecked(text []byte, lists, v any) error {
+	if err := json.Unmarshal(text, lists); err != nil {
+		return err
+	}
+	return json.Unmarshal(text, v)
+}

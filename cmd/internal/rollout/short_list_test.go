@@ -1,0 +1,43 @@
+package rollout
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/internal/testing/heap"
+)
+
+func queryWith(field, element string, count int) []byte {
+	return []byte(`{"run":"r","` + field + `":[` + strings.Repeat(element+",", count-1) + element + "]}")
+}
+
+func TestALongListIsRefusedBeforeItIsDecoded(t *testing.T) {
+	if _, err := parseRequest(queryWith("files", `{"name":"a,b"}`, status.MaxFiles)); err != nil {
+		t.Errorf("the longest valid query: %v", err)
+	}
+	if _, err := parseRequest(queryWith("files", "null", status.MaxFiles+1)); err == nil {
+		t.Error("one file too many is accepted")
+	}
+	for _, field := range []string{"files", "FILES", "offers"} {
+		body := queryWith(field, "{}", 100_000)
+		limit := uint64(len(body))
+		var err error
+		if n := heap.Allocated(limit, func() { _, err = parseRequest(body) }); n > limit || err == nil {
+			t.Errorf("%s: %d bytes of input allocate %d, and the error is %v", field, limit, n, err)
+		}
+	}
+}
+
+func TestInventoriesAreLimitedPerKey(t *testing.T) {
+	r := new(Receiver)
+	begun := 0
+	for range maxListings {
+		if r.beginListing("guest") {
+			begun++
+		}
+	}
+	if begun != maxListings/4*3 || !r.beginListing("ann") {
+		t.Errorf("one key has %d inventories, and all have %d", begun, r.listings.Total())
+	}
+}

@@ -1,0 +1,311 @@
+package rollout
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// OffersGroup is the group of the nodes that accept files addressed to them alone.
+const OffersGroup = naming.ServiceGroup + content.OfferService
+
+// Plan specifies the devices that a publisher waits for.
+type Plan struct {
+	Expect []string      // names and roles
+	Wait   time.Duration // for a device that is offline
+	Stay   bool          // the publisher runs until it is interrupted
+	// Role, if not empty, restricts the roll-out to the members with that role, and expects them all.
+	Role   string
+	Logger *slog.Logger // may be nil
+
+	Batch, MaxFailures int // see tally.Config
+}
+
+// Tracker collects the results of the published files from the expected devices, and from all
+// receivers that have a command. Its methods must be called from a single goroutine.
+type Tracker struct {
+	client
+	plan    Plan
+	node    *zyre.Node
+	content *content.Content
+	ctx     context.Context // canceled by Stop
+	stop    context.CancelFunc
+	work    sync.WaitGroup
+	looked  chan struct{} // signaled when the engine may allow more transfers
+
+	policy *access.Policy // the one that the expected devices were resolved with
+	stats  content.Stats  // at the last Look
+
+	storing sync.Mutex   // locked before mu
+	stored  progressFile // guarded by storing
+
+	mu      sync.Mutex
+	engine  *tally.Engine           // guarded by mu; see apply
+	pollers map[*tally.Poll]*poller // guarded by mu
+	news    []Report                // guarded by mu; Look takes them
+}
+
+// NewTracker returns a tracker, or an error if the plan names a device that cannot exist.
+func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, error) {
+	t := &Tracker{client: newClient(m), plan: plan, node: m.Node(), pollers: map[*tally.Poll]*poller{}, looked: make(chan struct{}, 1)}
+	t.engine = tally.New(tally.Config{
+		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
+		QuietTime: lookup.QuietTime, MemberName: t.memberName,
+	})
+	err := t.resolveDevices()
+	isUnknown := err != nil || plan.Role != "" && !t.policy.IsRole(plan.Role)
+	if guard := hooks.Guard(t.node); isUnknown && guard.Policy().IsRoster() {
+		select { // a peer may have a newer roster
+		case <-guard.Settled():
+		case <-ctx.Done():
+		}
+		err = t.resolveDevices()
+	}
+	if err == nil && plan.Role != "" {
+		err = checkRole(t.policy, plan)
+	}
+	return t, err
+}
+
+func (t *Tracker) memberName(key curve.Key) string {
+	member, _ := t.policy.Member(key)
+	return member.Name
+}
+
+// resolveDevices applies the current roster or keyring. After an error, the devices are unchanged.
+func (t *Tracker) resolveDevices() error {
+	t.policy = hooks.Guard(t.node).Policy()
+	devices, err := resolve(t.policy, t.plan.Expect, t.plan.Role)
+	if err == nil {
+		t.apply(func() { t.engine.SetDevices(devices) })
+	}
+	return err
+}
+
+// apply calls input, which may use the engine, and performs the effects.
+func (t *Tracker) apply(input func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	input()
+	effects := t.engine.TakeEffects()
+	for _, poll := range effects.Start {
+		t.pollers[poll] = t.startPoller(poll)
+	}
+	for _, poll := range effects.Wake {
+		signal(t.pollers[poll].wake)
+	}
+	for _, poll := range effects.Stop {
+		t.pollers[poll].cancel()
+		delete(t.pollers, poll)
+	}
+	t.news = append(t.news, newReports(effects.Reports)...)
+}
+
+// Watch modifies opt so that the resulting Content reports its subscribers to t, and sends only what t
+// allows. If the plan has a role, the Content serves only the members with that role.
+func (t *Tracker) Watch(opt *content.Options) {
+	if t.plan.Role != "" {
+		hooks.Of(opt).ServeOnly = func(key curve.Key) bool { return hasRole(t.node, key, t.plan.Role) }
+	}
+	hooks.Of(opt).MaySend = func(peer zyre.ID, key curve.Key, f hooks.File) (maySend bool) {
+		t.apply(func() { maySend = t.engine.MaySend(tally.Identity{ID: peer, Key: key}, status.File(f)) })
+		return maySend
+	}
+	hooks.Of(opt).OnSubscription = func(s hooks.Subscription) {
+		if s.Ended {
+			t.apply(func() { t.engine.Unsubscribed(s.Peer, s.Key) })
+			return
+		}
+		var peer *tally.Peer
+		if p, isConnected := t.node.Peer(s.Peer); isConnected {
+			peer = new(t.describe(&p))
+		}
+		t.apply(func() { t.engine.Subscribed(time.Now(), tally.Identity{ID: s.Peer, Key: s.Key}, s.Group, peer) })
+	}
+}
+
+// Start begins to track the files of a publisher. The caller must call Stop.
+func (t *Tracker) Start(ctx context.Context, p *Publisher) {
+	t.publisher = p
+	t.content = p.content
+	t.ctx, t.stop = context.WithCancel(ctx)
+	t.apply(func() { t.engine.Begin(time.Now()) })
+	t.work.Go(func() {
+		for range publishedFiles(t.ctx, t.content) {
+			files, err := p.refresh(t.ctx)
+			if err != nil {
+				return // the publisher is shutting down
+			}
+			t.setFiles(files)
+			signal(t.looked)
+		}
+	})
+	// A server may report events while it resumes, so the goroutine that consumes them cannot do this.
+	t.work.Go(func() {
+		for {
+			select {
+			case <-t.looked:
+				hooks.Of(t.content).Resume()
+			case <-t.ctx.Done():
+				return
+			}
+		}
+	})
+}
+
+// Stop cancels all queries, and waits for them to end.
+func (t *Tracker) Stop() {
+	t.stop()
+	t.work.Wait()
+	_ = t.stored.lock.Close() // it may be nil, and was not written
+}
+
+// Note records the end of a transfer: an event of the kind Sent or Failed.
+func (t *Tracker) Note(ev *content.Event) {
+	peer := tally.Identity{ID: ev.Peer, Key: hooks.Guard(t.node).Key(ev.Peer)}
+	if !hasRole(t.node, peer.Key, t.plan.Role) {
+		// It subscribed before it lost the role. A query would give it the offer, and so admit the file.
+		return
+	}
+	t.apply(func() {
+		if ev.Kind == content.Failed {
+			t.engine.TransferFailed(time.Now(), peer, fileOf(ev), console.WithoutPackages(ev.Reason))
+		} else {
+			t.engine.Sent(time.Now(), peer, fileOf(ev))
+		}
+	})
+}
+
+// Look brings the tracker up to date, and returns the reports since the last call. The caller must call it
+// periodically, each time after passing all pending events to Note.
+func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
+	if t.hasStalePolicy() {
+		_ = t.resolveDevices() // a device that was removed from the list is reported as missing
+	}
+	t.stats.Clients = st.Clients // Unrelated nodes connect too, so that is not progress.
+	view := tally.View{
+		Peers:       t.peers(),
+		ConnectTime: peerwait.ConnectTime(t.node),
+		Served:      st.Files,
+		Behind:      st.Behind,
+		Progressed:  *st != t.stats,
+	}
+	t.stats = *st
+	t.storing.Lock()
+	defer t.storing.Unlock()
+	t.apply(func() { t.engine.Look(now, view) })
+	t.saveProgress(false)
+	if isUpdating, _ := t.Batch(); isUpdating {
+		t.publisher.prolong() // the next batch has not seen the offer yet
+	}
+	signal(t.looked)
+	return t.TakeNews()
+}
+
+// TakeNews returns the reports since the last call, or since Look.
+func (t *Tracker) TakeNews() (news []Report) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	news = t.news
+	t.news = nil
+	return news
+}
+
+func (t *Tracker) expectsDevices() bool { return len(t.plan.Expect) > 0 || t.plan.Role != "" }
+
+func (t *Tracker) hasStalePolicy() bool {
+	return t.expectsDevices() && hooks.Guard(t.node).Policy() != t.policy
+}
+
+// IsReady reports whether the tracker knows the files, and the members of the expected roles.
+func (t *Tracker) IsReady() (isReady bool) {
+	if guard := hooks.Guard(t.node); guard != nil && t.expectsDevices() {
+		select {
+		case <-guard.Settled():
+		default:
+			return false
+		}
+	}
+	t.apply(func() { isReady = t.engine.IsCurrent() })
+	return isReady && !t.hasStalePolicy()
+}
+
+// Waiting returns the names of the devices that have no final result, or nil once all of them have
+// timed out.
+func (t *Tracker) Waiting(now time.Time) (names []string) {
+	connectTime := peerwait.ConnectTime(t.node)
+	t.apply(func() { names = t.engine.Waiting(now, connectTime) })
+	return names
+}
+
+// Batch reports whether some device is taking its turn, and whether no further one will.
+func (t *Tracker) Batch() (isUpdating, isStopped bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.engine.Updating()) > 0, t.engine.IsStopped()
+}
+
+// HasConnected reports whether a peer has subscribed to files, or has been sent one.
+func (t *Tracker) HasConnected(p *zyre.Peer) (hasConnected bool) {
+	peer := identify(t.node, p)
+	t.apply(func() { hasConnected = t.engine.HasConnected(peer) })
+	return hasConnected
+}
+
+// Verdicts returns a report for each expected device, and for each other receiver with a command.
+func (t *Tracker) Verdicts() (all []Report) {
+	peers := t.peers()
+	t.apply(func() { all = newReports(t.engine.Verdicts(peers)) })
+	return all
+}
+
+// IsFor reports whether the files are meant for a peer.
+func (t *Tracker) IsFor(p *zyre.Peer) bool {
+	return hasRole(t.node, identify(t.node, p).Key, t.plan.Role)
+}
+
+func (t *Tracker) peers() (all []tally.Peer) {
+	for _, p := range t.node.Peers() {
+		if t.IsFor(&p) {
+			all = append(all, t.describe(&p))
+		}
+	}
+	return all
+}
+
+// describe returns what the engine needs to know about a peer.
+func (t *Tracker) describe(p *zyre.Peer) tally.Peer {
+	kind := tally.Other
+	switch PartOf(p) {
+	case "":
+		kind = tally.Legacy
+	case Stores:
+		kind = tally.Stores
+	case Runs:
+		kind = tally.Runs
+	}
+	return tally.Peer{
+		Identity:    identify(t.node, p),
+		Name:        p.Name,
+		Kind:        kind,
+		Groups:      p.Groups,
+		TakesOffers: slices.Contains(p.Groups, OffersGroup),
+		IsReady:     p.State == zyre.Ready,
+		KeepsOrder:  KeepsOrder(p),
+	}
+}

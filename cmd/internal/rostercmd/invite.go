@@ -1,0 +1,192 @@
+package rostercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
+	"github.com/zyremesh/go-zyre/roster"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// jsonInvite is an invitation as --json prints it.
+type jsonInvite struct {
+	Type  string   `json:"type"`
+	Code  string   `json:"code"`
+	Name  string   `json:"name"`
+	Peers []string `json:"peers"`
+}
+
+func newInvite() *cobra.Command {
+	var flags cli.MeshFlags
+	var roles []string
+	cmd := &cobra.Command{
+		Use:   "invite NAME",
+		Short: "Print a single-use code that lets a device join",
+		Long: `Print an invitation code, and wait until a device uses it to join as the member
+NAME. The code admits one device. It is valid while this command is running, for
+up to ten minutes. Anyone who knows the code can join, so share it privately.`,
+		Example: "  zyre roster invite gw --role gateway",
+		Args:    cli.Wants(1, 1, "a NAME for the new member"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return invite(cmd, &flags, args[0], splitRoles(roles))
+		},
+	}
+	addRoleFlag(cmd, &roles)
+	flags.Brief = true
+	flags.AddForRoster(cmd, cli.RosterOnly)
+	return cmd
+}
+
+func invite(cmd *cobra.Command, flags *cli.MeshFlags, name string, roles []string) error {
+	cfg, err := flags.Config(cmd.ErrOrStderr())
+	if err != nil {
+		return err
+	}
+	cfg.Security = nil // Invite opens the directory itself
+	dir, err := flags.RosterDir()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(cmd.Context())
+	defer cancel()
+	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+	have, err := roster.Invite(ctx, dir, cfg, name, roles, func(in roster.Invitation) {
+		out.Object(jsonInvite{"INVITE", in.Code, name, append([]string{}, in.Peers...)})
+		if in.Replaces {
+			cmd.PrintErrf("zyre: the new device will replace the existing member %s, which never confirmed its invitation\n", console.Escape(name))
+		}
+		printInvitation(out, in, flags.Port)
+		out.Linef("Waiting for %s, for up to %.0f minutes.", withRoles(name, roles), roster.InviteTime.Minutes())
+		if out.Flush() != nil {
+			cancel() // the code could not be printed
+		}
+	})
+	if err != nil {
+		return errors.Join(out.Flush(), withoutContext(err))
+	}
+	out.Linef("%s has joined.", console.Escape(name))
+	return printHolders(out, dir, have)
+}
+
+func printInvitation(out *console.Printer, in roster.Invitation, port int) {
+	const defaultPort = 5670
+	join := "  zyre roster join " + in.Code
+	if port > 0 {
+		portFlag := ""
+		if port != defaultPort {
+			portFlag = fmt.Sprintf(" --port %d", port)
+		}
+		out.Linef("On the new device, run:\n\n%s%s\n", join, portFlag)
+	}
+	if len(in.Peers) == 0 {
+		return
+	}
+	peers := peersToPrint(in.Peers)
+	command := "this"
+	if len(peers) > 1 {
+		command = "one of these (with an address that it can reach)"
+	}
+	if port > 0 {
+		out.Linef("If the device cannot discover this host by broadcast, run %s instead:\n", command)
+	} else {
+		out.Linef("On the new device, run %s:\n", command)
+	}
+	for _, peer := range peers {
+		out.Linef("%s --peer '%s'", join, peer)
+	}
+	out.Linef("")
+}
+
+// peersToPrint selects the useful entries of a nonempty Invitation.Peers. Link-local and loopback
+// addresses are the last resort. One address per IPv6 network is enough, because a host often has
+// several temporary ones.
+func peersToPrint(all []string) (peers []string) {
+	const ipv6NetworkBits = 64
+	seen := map[netip.Prefix]bool{}
+	for _, peer := range all {
+		text, _, _ := strings.Cut(peer, "|")
+		endpoint, _ := zre.ParseEndpoint(text) // the node has formatted it
+		addr, isLiteral := endpoint.Addr()
+		network := netip.PrefixFrom(addr, ipv6NetworkBits).Masked()
+		if isLiteral && !addr.IsGlobalUnicast() || addr.Is6() && seen[network] {
+			continue
+		}
+		seen[network] = true
+		peers = append(peers, peer)
+	}
+	if len(peers) == 0 {
+		return all[:1]
+	}
+	return peers
+}
+
+// withoutContext removes the suffix ": context canceled" from an error's text.
+func withoutContext(err error) error {
+	return errors.New(strings.TrimSuffix(err.Error(), ": "+context.Canceled.Error()))
+}
+
+func newJoin() *cobra.Command {
+	var flags cli.MeshFlags
+	cmd := &cobra.Command{
+		Use:   "join [CODE|-]",
+		Short: "Join a mesh with an invitation code",
+		Long: `Make this host a member of a mesh, using the code that "zyre roster invite"
+printed on the owner's host. Case, spaces and hyphens in the code are ignored.
+If CODE is omitted or is "-", the code is read from standard input, which keeps
+it out of the process list.`,
+		Example: "  zyre roster join 7GQ2-M4XD-9KWB-T1RE-5HZN-8CVA\n  zyre roster join - < code.txt",
+		Args:    cli.Wants(0, -1, "the CODE that zyre roster invite prints"),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			code := strings.Join(args, " ")
+			if len(args) == 0 || code == "-" {
+				if code, err = readCode(cmd); err != nil {
+					return err
+				}
+			}
+			return join(cmd, &flags, code)
+		},
+	}
+	flags.AddForRoster(cmd, cli.RosterNew)
+	return cmd
+}
+
+func join(cmd *cobra.Command, flags *cli.MeshFlags, code string) error {
+	const quietTime = 3 * time.Second
+	cfg, err := flags.Config(cmd.ErrOrStderr())
+	if err != nil {
+		return err
+	}
+	dir, err := flags.RosterDir()
+	if err != nil {
+		return err
+	}
+	notice := time.AfterFunc(quietTime, func() { cmd.PrintErrln("zyre: waiting for the host that printed the code") })
+	self, err := roster.Join(cmd.Context(), dir, code, cfg)
+	notice.Stop()
+	if err != nil && cmd.Context().Err() != nil {
+		return errors.New("the command was interrupted: run it again while the invitation is still open")
+	}
+	withoutBeacons := len(cfg.Peers) > 0 || flags.Port < 0
+	if errors.Is(err, roster.ErrNoInvitation) && withoutBeacons {
+		cmd.PrintErrf("zyre: if only the owner can dial this host, join with --listen PORT, and have the owner invite with --peer 'tcp://HOST:PORT|%s'\n",
+			rosterfile.Dir(dir).PreparedKey())
+	}
+	if err != nil {
+		return err
+	}
+	out := console.NewPrinter(cmd.OutOrStdout(), flags.JSON)
+	out.Linef("This host has joined as %s.", withRoles(self.Name, self.Roles))
+	if err := welcome(cmd, out, dir); err != nil {
+		return err
+	}
+	return out.Flush()
+}

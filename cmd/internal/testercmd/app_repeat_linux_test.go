@@ -1,0 +1,51 @@
+package testercmd
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/apptest"
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+)
+
+// fingerprint describes the files in dir, with their times and contents.
+func fingerprint(t *testing.T, dir string) string {
+	t.Helper()
+	out, err := exec.Command("find", dir, "-printf", "%p %m %T@\n", "-type", "f", "-exec", "cksum", "{}", "+").CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return string(out)
+}
+
+func TestTesterAppRepeatsFromTheSameFiles(t *testing.T) {
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(t.TempDir(), "my run")
+	log := writeAppFile(t, filepath.Join(dir, "host-1", "log"), "mine\n", 0o644)
+	writeAppFile(t, filepath.Join(dir, "host-1", "app.sh"), "echo run >>"+apptest.Quote(log)+"; echo $(cat log); rm app.sh; exit 3", 0o644)
+	code, first, stderr := testerApp(t, "--hosts", "1", "--dir", dir, "--html", filepath.Join(dir, "run.html"), "sh", "app.sh")
+	if code != cli.ExitFailure || !strings.Contains(first, "| mine run\n") {
+		t.Fatalf("exit code %d, stdout %s, stderr %s", code, first, stderr)
+	}
+	evidence := fingerprint(t, dir)
+	_, arguments, _ := strings.Cut(first, "To repeat it:\n  zyre")
+	for _, suffix := range []string{".2", ".3"} {
+		repeat := exec.CommandContext(clitest.Context(t), "sh", "-c", apptest.Quote(self)+arguments)
+		repeat.Env = append(os.Environ(), clitest.AsProgram+"=yes")
+		out, _ := repeat.CombinedOutput()
+		if !strings.Contains(string(out), "| mine run\n") || !strings.Contains(string(out), arguments) {
+			t.Errorf("the repeat differs, or prints another command:\n%s", out)
+		}
+		clitest.WantFile(t, filepath.Join(dir+suffix, "host-1", "log"), "mine\nrun\n")
+	}
+	if now := fingerprint(t, dir); now != evidence {
+		t.Errorf("the files of the first run were\n%s\nand are now\n%s", evidence, now)
+	}
+}

@@ -1,0 +1,225 @@
+package testercmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/tester/cluster"
+	"github.com/zyremesh/go-zyre/tester/netlab"
+	"github.com/zyremesh/go-zyre/tester/trace"
+)
+
+// clusterOptions are the flags of zyre tester cluster.
+type clusterOptions struct {
+	hosts     int
+	scenarios []string
+	quick     bool
+	parallel  int
+	seed      uint64
+	trace     string
+	json      bool
+}
+
+func newTesterCluster() *cobra.Command {
+	var o clusterOptions
+	var list bool
+	cmd := &cobra.Command{
+		Use:   "cluster",
+		Short: "Test nodes in network namespaces under network faults",
+		Long: `Run scenarios on a virtual network of several hosts. Each host is a network
+namespace on this machine, and runs one node in its own process. The scenarios
+cut links in one or both directions, drop packets, take interfaces down, change
+addresses, and suspend or kill processes. Each scenario has an expected result,
+and all events are checked against the library's guarantees, such as in-order
+delivery. The slow-* and wifi-* scenarios limit the bandwidth, and ignore
+--hosts.
+
+This command requires root on Linux, iproute2 and nftables. It changes nothing
+outside its namespaces, and removes them when it exits, even after Ctrl-C. If it
+is killed, the next run removes them.`,
+		Example: `  zyre tester cluster --list
+  zyre tester cluster --quick
+  zyre tester cluster --scenario cut-in-5s --scenario renumber --hosts 7`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			out := console.NewPrinter(cmd.OutOrStdout(), o.json)
+			if list {
+				return printScenarios(out, cluster.Scenarios())
+			}
+			play, err := o.chosen()
+			if err != nil {
+				return err
+			}
+			return errors.Join(stopped(cmd.Context(), o.run(cmd, out, play)), out.Flush())
+		},
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringArrayVar(&o.scenarios, "scenario", nil, "run the scenario with this `name`; may be repeated (default: all)")
+	fs.BoolVar(&list, "list", false, "list the scenarios")
+	fs.BoolVar(&o.quick, "quick", false, "run a subset that takes about a minute")
+	fs.IntVar(&o.hosts, "hosts", 5, "`number` of hosts")
+	fs.IntVar(&o.parallel, "parallel", 4, "`number` of scenarios to run concurrently")
+	fs.Uint64Var(&o.seed, "seed", 1, "random `seed`")
+	cli.PathVar(fs, &o.trace, "trace", "write SCENARIO.trace to this `directory`, for zyre tester show")
+	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+// chosen returns the scenarios to run. Its errors are usage errors.
+func (o *clusterOptions) chosen() ([]cluster.Scenario, error) {
+	switch {
+	case o.hosts < cluster.MinHosts || o.hosts > cluster.MaxHosts:
+		return nil, console.Usagef("--hosts %d: expected a number from %d to %d", o.hosts, cluster.MinHosts, cluster.MaxHosts)
+	case o.parallel < 1 || o.parallel > 32:
+		return nil, console.Usagef("--parallel %d: expected a number from 1 to 32", o.parallel)
+	case o.quick && len(o.scenarios) > 0:
+		return nil, console.Usagef("--quick and --scenario cannot be used together")
+	case len(o.scenarios) > 0:
+		found, unknown := cluster.Find(o.scenarios)
+		if len(unknown) > 0 {
+			return nil, console.Usagef("unknown scenario %s: use --list to see the names", strings.Join(unknown, ", "))
+		}
+		return found, nil
+	}
+	var all []cluster.Scenario
+	for _, s := range cluster.Scenarios() {
+		if s.Quick || !o.quick {
+			all = append(all, s)
+		}
+	}
+	return all, nil
+}
+
+// run runs scenarios concurrently, and prints each result as it becomes available.
+func (o *clusterOptions) run(cmd *cobra.Command, out *console.Printer, play []cluster.Scenario) error {
+	if err := netlab.Able(); err != nil {
+		return fmt.Errorf("zyre tester cluster %w", err)
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	cfg := cluster.Config{
+		Hosts: o.hosts, Seed: o.seed, Program: append([]string{self}, houseArgs...), Stderr: cmd.ErrOrStderr(),
+		Trace: o.traceOf,
+	}
+	ctx, cancel := context.WithCancel(cmd.Context())
+	defer cancel()
+	var (
+		mu     sync.Mutex // guards the fields below, and out
+		failed int
+		broken error // something other than a scenario failed
+		turns  = make(chan struct{}, o.parallel)
+		played sync.WaitGroup
+	)
+	for _, sc := range play {
+		turns <- struct{}{}
+		if ctx.Err() != nil {
+			break
+		}
+		played.Go(func() {
+			defer func() { <-turns }()
+			result, err := cluster.Play(ctx, sc, cfg)
+			mu.Lock()
+			defer mu.Unlock()
+			if err != nil {
+				broken = errors.Join(broken, fmt.Errorf("%s: %w", sc.Name, err))
+				cancel() // the others would fail too
+				return
+			}
+			if !result.OK() {
+				failed++
+			}
+			printScenario(out, &result)
+			broken = errors.Join(broken, out.Flush())
+		})
+	}
+	played.Wait()
+	if broken != nil {
+		return broken
+	}
+	out.Linef("%d of %d scenarios passed, on %d hosts", len(play)-failed, len(play), o.hosts)
+	if failed > 0 {
+		return fmt.Errorf("%d of %d scenarios failed", failed, len(play))
+	}
+	return nil
+}
+
+func (o *clusterOptions) traceOf(scenario string) (*trace.Writer, error) {
+	if o.trace == "" {
+		return nil, nil
+	}
+	return trace.Create(filepath.Join(o.trace, scenario+".trace"))
+}
+
+// printScenarios lists the scenarios.
+func printScenarios(p *console.Printer, all []cluster.Scenario) error {
+	for _, s := range all {
+		p.Object(struct {
+			Type  string  `json:"type"`
+			Name  string  `json:"name"`
+			Quick bool    `json:"quick"`
+			Takes float64 `json:"takes_s"`
+			About string  `json:"about"`
+		}{"SCENARIO", s.Name, s.Quick, s.Takes.Seconds(), s.About})
+	}
+	if !p.JSON {
+		var rows [][]string
+		for _, s := range all {
+			quick := ""
+			if s.Quick {
+				quick = "quick"
+			}
+			rows = append(rows, []string{s.Name, s.Takes.Round(time.Second).String(), quick, s.About})
+		}
+		_ = console.WriteTable(p.W, rows) // p retains the error
+	}
+	return p.Flush()
+}
+
+// printScenario prints the result of a scenario.
+func printScenario(p *console.Printer, o *cluster.Outcome) {
+	word, failed := "ok", ""
+	if !o.OK() {
+		word = "FAILED"
+	}
+	if o.Failed != nil {
+		failed = o.Failed.Error()
+	}
+	p.Object(struct {
+		Type       string         `json:"type"`
+		Scenario   string         `json:"scenario"`
+		OK         bool           `json:"ok"`
+		Failed     string         `json:"failed,omitempty"`
+		Notes      []cluster.Note `json:"notes"`
+		Took       float64        `json:"took_s"`
+		Violations []string       `json:"violations,omitempty"`
+		Delivered  int            `json:"delivered"`
+		Lost       int            `json:"lost"`
+	}{"SCENARIO", o.Scenario, o.OK(), failed, o.Notes, o.Took.Seconds(), o.Violations, o.Figures.Delivered, o.Figures.Lost})
+	messages := ""
+	if o.Figures.Starts > 0 { // scenarios on slow links record no history
+		messages = fmt.Sprintf(", %d messages delivered, %d reported lost", o.Figures.Delivered, o.Figures.Lost)
+	}
+	p.Linef("%-7s%-17s %s%s", word, o.Scenario, console.FormatDuration(o.Took), messages)
+	for _, n := range o.Notes {
+		p.Linef("         %s: %s", n.Name, n.Value)
+	}
+	if failed != "" {
+		p.Linef("         %s", strings.ReplaceAll(console.Escape(failed), `\n`, "\n         "))
+	}
+	for _, line := range o.Violations {
+		p.Linef("         VIOLATION %s", console.Escape(line))
+	}
+}

@@ -1,0 +1,39 @@
+package testercmd
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/apptest"
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+)
+
+func newTesterInject() *cobra.Command {
+	return &cobra.Command{
+		Use:   "inject DURATION FAULT...",
+		Short: "Inject a fault from the workload of a running test",
+		Long: `Start a fault from the --workload of "zyre tester app", for example to kill the
+current leader. FAULT has the syntax of a plan. The command returns once the
+fault is in effect. The fault ends after DURATION, or with the test.
+
+The exit code is 1 if the fault conflicts with one that is active or scheduled,
+such as a second kill of the same host. Run the test with --faults none to have
+only injected faults. If a script injects power or delay, also list them in the
+test's --inject flag.`,
+		Example: `  zyre tester app --faults none \
+    --workload 'zyre tester inject 2s kill host-2' -- ./myapp
+  zyre tester app --faults none --inject power \
+    --workload ./client.sh -- ./myapp`,
+		Args: cli.Wants(1, -1, "DURATION FAULT..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			err := apptest.Inject(cmd.Context(), strings.Join(args, " "))
+			if errors.Is(err, apptest.ErrInvalidInjection) {
+				return console.Usagef("%w", err)
+			}
+			return err
+		},
+	}
+}

@@ -1,0 +1,137 @@
+package testercmd
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/tester/tamper"
+)
+
+// mutateOptions are the flags of zyre tester mutate.
+type mutateOptions struct {
+	tamper.Config
+	json bool
+}
+
+func newTesterMutate() *cobra.Command {
+	var o mutateOptions
+	cmd := &cobra.Command{
+		Use:   "mutate",
+		Short: "Test nodes with corrupted connections and forged beacons",
+		Long: `Test how nodes handle corrupted traffic. The nodes run on loopback and exchange
+messages through proxies. The proxies forge discovery beacons, and flip, remove,
+repeat, reorder, truncate and insert bytes, at a rate that varies by connection.
+The corruption stops after --duration. All nodes must then reach each other
+again, and the process must not have leaked goroutines, open files or memory.
+
+With --secure, the nodes encrypt their traffic and share a passphrase. Every
+received message must then be authentic and arrive once and in order, and no
+message may go missing while its sender and receiver stay connected. Without
+--secure, nodes cannot detect modified messages, so modified messages are
+counted but do not fail the test. If a node crashes, the command exits.
+
+--seed reproduces the corruption of each connection, but not network timing.`,
+		Example: `  zyre tester mutate --secure
+  zyre tester mutate --nodes 10 --duration 5m --seed 7`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if o.Nodes < 2 || o.Nodes > tamper.MaxNodes {
+				return console.Usagef("--nodes %d: expected a number from 2 to %d", o.Nodes, tamper.MaxNodes)
+			}
+			if o.Duration < time.Second || o.Settle < time.Second {
+				return console.Usagef("--duration and --settle must be at least 1s")
+			}
+			if err := process.EnoughFiles(2 * o.Nodes); err != nil { // a proxied connection needs twice the sockets
+				return err
+			}
+			if !cmd.Flags().Changed("seed") {
+				o.Seed = rand.Uint64N(1_000_000)
+			}
+			return o.run(cmd)
+		},
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.IntVar(&o.Nodes, "nodes", 6, "`number` of nodes")
+	cli.DurationVar(fs, &o.Duration, "duration", 30*time.Second, "corrupt traffic for this `time`")
+	cli.DurationVar(fs, &o.Settle, "settle", 20*time.Second, "`time` allowed for all nodes to reconnect at the end")
+	fs.Uint64Var(&o.Seed, "seed", 0, "random `seed` (default: chosen at random)")
+	fs.BoolVar(&o.Secure, "secure", false, "encrypt all connections")
+	fs.BoolVarP(&o.json, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+func (o *mutateOptions) run(cmd *cobra.Command) error {
+	out := console.NewPrinter(cmd.OutOrStdout(), o.json)
+	out.Linef("%d nodes, %s, for %v, seed %d", o.Nodes, mechanism(o.Secure), o.Duration, o.Seed)
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	lines := make(chan string)
+	done := make(chan struct{})
+	go func() { // several members may report violations at the same time
+		defer close(done)
+		for line := range lines {
+			printViolation(out, line)
+		}
+	}()
+	o.Violated = func(line string) { lines <- line }
+	result, err := tamper.Run(cmd.Context(), o.Config)
+	close(lines)
+	<-done
+	printMutated(out, &result, o)
+	if err = stopped(cmd.Context(), err); err == nil {
+		err = violated(result.Count)
+	}
+	return errors.Join(err, out.Flush())
+}
+
+func mechanism(secure bool) string {
+	if secure {
+		return "CURVE"
+	}
+	return "NULL"
+}
+
+// printMutated prints the outcome.
+func printMutated(p *console.Printer, o *tamper.Outcome, opts *mutateOptions) {
+	p.Object(struct {
+		Type   string `json:"type"`
+		Seed   uint64 `json:"seed"`
+		Secure bool   `json:"secure"`
+		*tamper.Outcome
+	}{"MUTATE", opts.Seed, opts.Secure, o})
+	var changes []string
+	for _, c := range o.Changes {
+		changes = append(changes, fmt.Sprintf("%s %d (%d bytes)", c.Kind, c.Times, c.Bytes))
+	}
+	p.Linef("  %-12s %d, with %d bytes", "sessions", o.Sessions, o.Bytes)
+	p.Linef("  %-12s %s", "changed", strings.Join(changes, ", "))
+	p.Linef("  %-12s %d relayed, %d of them forged", "beacons", o.Beacons, o.Forged)
+	p.Linef("  %-12s %s", "refused", tallied(o.Refusals))
+	p.Linef("  %-12s %d ENTER; EXIT: %s", "events", o.Enters, tallied(o.Exits))
+	p.Linef("  %-12s %d sent, %d deliveries; %d forged, %d duplicated, missing or out of order",
+		"messages", o.Sent, o.Received, o.False, o.Odd)
+	p.Linef("  %-12s all reconnected after %s; %d goroutines, %d files, %d KiB of heap more than before; 0 crashes",
+		"at the end", console.FormatDuration(o.Met), o.More.Goroutines, o.More.Files, o.More.Heap>>10)
+	p.Linef("%d violations", o.Count)
+}
+
+func tallied(figures []tamper.Figure) string {
+	var list []string
+	for _, f := range figures {
+		list = append(list, fmt.Sprintf("%s %d", f.Name, f.Count))
+	}
+	if list == nil {
+		return "none"
+	}
+	return strings.Join(list, ", ")
+}

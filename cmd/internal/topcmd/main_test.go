@@ -1,0 +1,12 @@
+package topcmd
+
+import (
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/chatcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+)
+
+func TestMain(m *testing.M) {
+	clitest.Main(m, clitest.Root(New, chatcmd.New))
+}

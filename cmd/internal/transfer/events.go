@@ -1,0 +1,137 @@
+package transfer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// Queue passes events from the callbacks of a content.Content to the goroutine that prints them.
+type Queue struct {
+	Events chan content.Event
+	Ended  chan struct{}
+}
+
+// NewQueue returns an empty queue. Close Ended when nothing receives from Events anymore.
+func NewQueue() *Queue {
+	return &Queue{make(chan content.Event, 64), make(chan struct{})}
+}
+
+// Notify blocks until the event is queued or Ended is closed.
+func (t *Queue) Notify(ev content.Event) {
+	select {
+	case t.Events <- ev:
+	case <-t.Ended:
+	}
+}
+
+// WithContent attaches a content.Content to node while work runs, and passes its events to work. It
+// discards the events of the node itself.
+func WithContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
+	return withContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		defer lifecycle.DropEvents(node)()
+		return work(ctx, c, events)
+	})
+}
+
+// withContent is like WithContent, but leaves the events of the node to the caller.
+func withContent(ctx context.Context, node *zyre.Node, opt content.Options, work func(context.Context, *content.Content, <-chan content.Event) error) error {
+	t := NewQueue()
+	opt.Notify = t.Notify
+	c, err := content.Attach(node, opt)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	err = work(ctx, c, t.Events)
+	cancel()
+	close(t.Ended)
+	closeErr := lifecycle.CloseInTime(c)
+	if errors.Is(closeErr, context.DeadlineExceeded) {
+		closeErr = errors.New("stopped while files were being transferred; run the command again to resume")
+	}
+	return errors.Join(err, closeErr)
+}
+
+// JSONEvent is the form in which --json prints a transfer event.
+type JSONEvent struct {
+	Type   string `json:"type"`
+	Peer   string `json:"peer,omitempty"`
+	Name   string `json:"name,omitempty"`
+	Member string `json:"member,omitempty"` // the authenticated name
+	Remote string `json:"remote,omitempty"`
+	Group  string `json:"group,omitempty"`
+	File   string `json:"file"`
+	Path   string `json:"path,omitempty"`
+	Size   *int64 `json:"size,omitempty"`
+	SHA256 string `json:"sha256,omitempty"`
+	Offset int64  `json:"offset,omitempty"`
+	// Deleted means that the event reports the file's deletion.
+	Deleted bool   `json:"deleted,omitempty"`
+	Reason  string `json:"reason,omitempty"`
+}
+
+// JSONOf converts an event for --json.
+func JSONOf(ev *content.Event) JSONEvent {
+	j := JSONEvent{
+		Type: ev.Kind.String(), Name: ev.Name, Member: ev.Member,
+		Group: ev.Group, File: ev.File.Path, Path: ev.Path, Offset: ev.Offset, Reason: ev.Reason,
+	}
+	if !ev.Peer.IsZero() {
+		j.Peer = ev.Peer.String()
+	}
+	if ev.Remote.IsValid() {
+		j.Remote = ev.Remote.String()
+	}
+	j.Deleted = ev.Kind != content.Retracted && ev.File.Deleted
+	if ev.Kind != content.Retracted && ev.File.Size != filemq.Unknown && !ev.File.Deleted {
+		j.Size = &ev.File.Size
+	}
+	if !ev.File.SHA256.IsZero() {
+		j.SHA256 = ev.File.SHA256.String()
+	}
+	return j
+}
+
+// peerOf returns the peer of an event as text, with its authenticated name if it has one.
+func peerOf(ev *content.Event) string { return console.NameWithID(cmp.Or(ev.Member, ev.Name), ev.Peer) }
+
+// Describe returns an event as text that is safe to print on a terminal.
+func Describe(ev *content.Event) string {
+	words := []string{console.Escape(ev.File.Path)}
+	switch {
+	case ev.Kind == content.Sent && ev.File.Deleted:
+		words = append(words, "deleted")
+	case ev.Kind == content.Failed && ev.File.Deleted:
+		words = append(words, "deletion")
+	case ev.Kind == content.Delivered || ev.Kind == content.Sent:
+		words = append(words, console.SizeText(ev.File.Size))
+		if ev.Offset > 0 {
+			words = append(words, "("+console.SizeText(ev.File.Size-ev.Offset)+" transferred)")
+		}
+	}
+	preposition := "from"
+	if ev.Remote.IsValid() {
+		preposition = "to"
+	}
+	switch {
+	case !ev.Peer.IsZero():
+		words = append(words, preposition, peerOf(ev))
+	case ev.Remote.IsValid():
+		words = append(words, preposition, ev.Remote.String())
+	}
+	if ev.Group != "" {
+		words = append(words, "for group "+console.Escape(ev.Group))
+	}
+	if ev.Reason != "" {
+		words = append(words, "("+console.Escape(console.WithoutPackages(ev.Reason))+")")
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,77 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// Publishable returns the size of a file, or an error if it cannot be published.
+func Publishable(file string) (size int64, err error) {
+	info, err := os.Stat(file)
+	switch {
+	case file == "":
+		return 0, errors.New("the file name is empty")
+	case errors.Is(err, fs.ErrNotExist):
+		return 0, fmt.Errorf("%s: there is no such file", file)
+	case err != nil:
+		return 0, err
+	case info.IsDir():
+		return 0, fmt.Errorf("%s is a directory, not a file", file)
+	case !info.Mode().IsRegular():
+		return 0, fmt.Errorf("%s is not a regular file", file)
+	}
+	return info.Size(), nil
+}
+
+// SelectiveHeader marks a receiver with --from. It connects only to the publishers that it lists,
+// so other publishers must not report its absence as a network problem.
+const SelectiveHeader = "X-SELECTIVE"
+
+// AnswerTimeout is how long a receiver that exits may take to acknowledge files to their senders.
+const AnswerTimeout = time.Second
+
+// AcceptOffers accepts the files that peers send only to this node, as "zyre publish --to" does,
+// until end is called.
+func AcceptOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
+	offers, err := m.Serve(content.OfferService, func(ctx context.Context, r *service.Request) ([]byte, error) {
+		err := c.Take(ctx, r.Caller, r.Body)
+		refusal, isRefused := errors.AsType[*access.Refusal](err)
+		switch {
+		case isRefused:
+			return nil, service.Fail(403, refusal.Error())
+		case errors.Is(err, filemq.ErrDeclined):
+			return nil, service.Fail(409, "declined")
+		case errors.Is(err, content.ErrNotTaken):
+			return nil, service.Fail(409, rollout.WithAdvice(strings.TrimPrefix(err.Error(), content.ErrNotTaken.Error()+": ")))
+		}
+		return nil, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return func() {
+		last, cancel := context.WithTimeout(context.Background(), AnswerTimeout)
+		defer cancel()
+		_ = offers.Close(last) // a sender retries if it gets no response
+	}, nil
+}
+
+// MakeInbox creates the inbox directory if it does not exist.
+func MakeInbox(dir string) error {
+	if err := durable.MkdirAll(dir, 0o777); err != nil {
+		return fmt.Errorf("inbox: %w", err)
+	}
+	return nil
+}

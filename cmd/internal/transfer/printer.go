@@ -1,0 +1,130 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq"
+)
+
+// ProgressInterval is the shortest time between two progress reports.
+const ProgressInterval = 250 * time.Millisecond
+
+const barCells = 20
+
+// BarText returns the progress of a file as one line of at most width columns.
+func BarText(ev *filemq.Event, rate int64, width int) string {
+	state := console.SizeText(ev.Offset) + " " + console.SizeText(rate) + "/s"
+	if size := ev.Entry.Size; size > 0 {
+		at := min(ev.Offset, size)
+		done := int(at * barCells / size)
+		state = fmt.Sprintf("[%s%s] %d%% of %s %s/s", strings.Repeat("#", done), strings.Repeat(".", barCells-done),
+			at*100/size, console.SizeText(size), console.SizeText(rate))
+	}
+	return console.FitEnd(console.Escape(ev.Path), max(width-len(state)-2, 0)) + " " + state
+}
+
+// maxListed is how many names ShortList prints.
+const maxListed = 10
+
+// ShortList joins the first maxListed names, and counts the others.
+func ShortList(names []string) string {
+	if len(names) <= maxListed {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
+}
+
+// Printer prints transfer events. On a terminal, the last line is a progress bar, which is cleared
+// before anything else is printed. It is not safe for concurrent use.
+type Printer struct {
+	*console.Printer
+	bar          io.Writer // nil: no terminal
+	shown        bool      // the bar is on the terminal
+	lastProgress time.Time // when progress was last printed
+	file         string    // the file of that progress
+	began        time.Time // when its progress was first printed
+	from         int64     // its progress then, in bytes
+}
+
+// NewPrinter returns a printer that uses out, which writes to w.
+func NewPrinter(out *console.Printer, w io.Writer) *Printer {
+	p := &Printer{Printer: out}
+	if console.IsTerminal(w) && !out.JSON {
+		p.bar = w
+	}
+	return p
+}
+
+// Follow prints events until ctx is done or printing fails.
+func (p *Printer) Follow(ctx context.Context, events <-chan content.Event) error {
+	for {
+		select {
+		case ev := <-events:
+			if err := p.PrintEvent(&ev); err != nil {
+				return err
+			}
+		case <-ctx.Done():
+			p.Clear()
+			return nil
+		}
+	}
+}
+
+// PrintEvent prints an event.
+func (p *Printer) PrintEvent(ev *content.Event) error {
+	if ev.Kind == content.Progress {
+		return p.Progress(ev.File.Path, ev.Offset, ev.File.Size, JSONOf(ev))
+	}
+	p.Clear()
+	p.Object(JSONOf(ev))
+	p.Linef("%s %-9s %s", p.Clock(), ev.Kind, Describe(ev))
+	return p.Flush()
+}
+
+// Progress prints the progress of a file, at most once per ProgressInterval. at is the number of
+// bytes transferred, and size is the total. With --json, it prints asJSON instead of a bar.
+func (p *Printer) Progress(file string, at, size int64, asJSON any) error {
+	now := p.Now()
+	if file != p.file || at < p.from {
+		p.file, p.began, p.from = file, now, at
+	}
+	if now.Sub(p.lastProgress) < ProgressInterval {
+		return nil
+	}
+	p.lastProgress = now
+	p.Object(asJSON)
+	if p.bar != nil {
+		rate := float64(at-p.from) / max(now.Sub(p.began).Seconds(), 0.001)
+		is := filemq.Event{Path: file, Offset: at, Entry: filemq.Entry{Size: size}}
+		p.draw(BarText(&is, int64(rate), console.PageWidthOf(p.bar)))
+	}
+	return p.Flush()
+}
+
+// Status shows text in place of the progress bar. It does nothing without a terminal.
+func (p *Printer) Status(text string) error {
+	if now := p.Now(); p.bar != nil && now.Sub(p.lastProgress) >= ProgressInterval {
+		p.lastProgress = now
+		p.draw(console.Fit(text, console.PageWidthOf(p.bar)-1))
+	}
+	return p.Flush()
+}
+
+func (p *Printer) draw(text string) {
+	p.shown = true
+	_, _ = io.WriteString(p.W, "\r"+text+"\x1b[K") // w retains the error
+}
+
+// Clear erases the progress bar.
+func (p *Printer) Clear() {
+	if p.shown {
+		_, _ = io.WriteString(p.W, "\r\x1b[K") // w retains the error
+		p.shown = false
+	}
+}

@@ -1,0 +1,136 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// Receiver implements "zyre receive". Set the exported fields, and then call Run once.
+type Receiver struct {
+	Dir      string           // the inbox
+	Deadline Deadline         // when to stop
+	Count    int              // stop after this many files; 0 means no limit
+	Asker    *Asker           // if not nil, its open question is redrawn after each line of output
+	Command  *rollout.Command // runs for each file; may be nil
+	Drain    execute.Drain    // how long a running Command may take after Run is canceled
+	// Embedded, if not nil, is called whenever the inbox is ready. The caller then consumes the events
+	// of the node itself.
+	Embedded func()
+
+	results  *rollout.Receiver // of the open inbox
+	outcomes chan rollout.Outcome
+	seen     int // delivered files; with a Command, its completed runs
+	failures int // failed runs of the Command
+}
+
+// Run receives and prints files until a limit is reached or ctx is done. If the inbox is moved or
+// replaced, it continues in a directory of the same name. With Count, it returns an error if the
+// Command has failed for a file. It consumes the events of the node.
+func (r *Receiver) Run(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
+	err := r.receive(ctx, m, opt, out)
+	return errors.Join(err, r.failure())
+}
+
+// receive receives until a limit is reached, and reopens the inbox if it is moved or replaced.
+func (r *Receiver) receive(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
+	tick := hooks.Of(m.Node()).NewPulse()
+	for {
+		opened, err := os.Stat(r.Dir)
+		if err != nil {
+			return fmt.Errorf("inbox: %w", err)
+		}
+		here, moved := UntilMoved(ctx, tick, func() bool {
+			present, err := os.Stat(r.Dir)
+			return err != nil || !os.SameFile(opened, present)
+		})
+		err = r.receiveOnce(here, m, opt, out)
+		hasEnough := r.Count > 0 && r.seen >= r.Count
+		if !moved() || hasEnough {
+			return err
+		}
+		if opt.Logger != nil {
+			opt.Logger.Warn("the inbox was moved or replaced; reopening it", "folder", r.Dir)
+		}
+		if err != nil && opt.Logger != nil {
+			opt.Logger.Warn("the previous inbox was not closed cleanly", "error", err)
+		}
+		if err := MakeInbox(r.Dir); err != nil {
+			return err
+		}
+	}
+}
+
+// receiveOnce opens the inbox, and receives files into it.
+func (r *Receiver) receiveOnce(ctx context.Context, m *service.Mesh, opt content.Options, out *Printer) error {
+	rollout.Prepare(&opt)
+	attach := WithContent
+	if r.Embedded != nil {
+		attach = withContent
+	}
+	return attach(ctx, m.Node(), opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		end, err := AcceptOffers(m, c)
+		if err != nil {
+			return err
+		}
+		defer end()
+		return r.withResults(ctx, m, c, opt.Logger, events, out)
+	})
+}
+
+// run prints the events until one of the limits is reached.
+func (r *Receiver) run(ctx context.Context, events <-chan content.Event, out *Printer) error {
+	limited, cancel := lifecycle.WithOptionalTimeout(ctx, r.Deadline.Remaining())
+	defer cancel()
+	unfinished := Unfinished{}
+	for r.Count == 0 || r.seen < r.Count {
+		select {
+		case o := <-r.outcomes:
+			if err := r.outcome(o, out); err != nil {
+				return err
+			}
+		case ev := <-events:
+			ev.Reason = rollout.WithAdvice(ev.Reason)
+			r.results.Note(&ev)
+			unfinished.note(&ev)
+			r.Asker.hide()
+			if err := out.PrintEvent(&ev); err != nil {
+				return err
+			}
+			r.Asker.show()
+			if ev.Kind == content.Delivered && r.Command == nil {
+				r.seen++
+			}
+		case <-limited.Done():
+			out.Clear()
+			if ctx.Err() != nil {
+				return nil
+			}
+			for range len(events) { // The output may be slow.
+				ev := <-events
+				r.results.Note(&ev)
+				unfinished.note(&ev)
+				_ = out.PrintEvent(&ev) // Flush reports the error.
+			}
+			return errors.Join(out.Flush(), unfinished.Err(), r.checkQueue())
+		}
+	}
+	return nil
+}
+
+// checkQueue returns an error if files are still waiting for the Command.
+func (r *Receiver) checkQueue() error {
+	if n := r.results.Queued(); n > 0 {
+		return fmt.Errorf("stopped before the command had run for %s; it runs when zyre receive starts again", console.Count(n, "file"))
+	}
+	return nil
+}

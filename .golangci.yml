@@ -90,7 +90,7 @@ linters:
           deny: [{pkg: github.com/nats-io, desc: use package bridge}]
         mqtt:
           files: ["!**/internal/app/mqttbridge/*.go", "!$test"]
-          deny: [{pkg: github.com/eclipse/paho.golang, desc: use cmd/internal/mqttbridge}]
+          deny: [{pkg: github.com/eclipse/paho.golang, desc: use cmd/internal/mqtt}]
         metrics:
           files: ["!**/zyre/metrics/*.go", "!**/zrelog/page/*.go", "!$test"]
           deny: [{pkg: github.com/prometheus, desc: use zyre/metrics}]

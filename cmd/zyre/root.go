@@ -3,26 +3,26 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/benchcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/bench"
 	"github.com/zyremesh/go-zyre/cmd/internal/bridgecmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/chatcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/democmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat"
+	"github.com/zyremesh/go-zyre/cmd/internal/demo/democmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/logcmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/menu"
-	"github.com/zyremesh/go-zyre/cmd/internal/mqttcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/mqtt"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/topcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/top"
 )
 
 func newRoot() *cobra.Command {
 	root := menu.New("zyre", menu.Large{
-		Chat:   chatcmd.New(),
-		Top:    topcmd.New(),
+		Chat:   chat.NewCommand(),
+		Top:    top.NewCommand(),
 		Log:    logcmd.New(),
 		Bridge: bridgecmd.New(),
-		MQTT:   mqttcmd.New(),
+		MQTT:   mqtt.NewCommand(),
 		Demo:   democmd.New(),
-		Bench:  benchcmd.New(),
+		Bench:  bench.NewCommand(),
 		Tester: testercmd.New(),
 		Man:    newMan(),
 	})

@@ -15,8 +15,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 )
@@ -45,8 +44,8 @@ func wantLastRecord[R jsonlog.Record](s *sample, name string) {
 // The device accepts the next version only from the same key, and only if it knows the receipt of the last.
 func TestStoredRollOutContinues(t *testing.T) {
 	eachSample(t, func(s *sample) {
-		wantLastRecord[order.Record](s, "inbox/.publications-1")
-		wantLastRecord[queue.Entry](s, "inbox/.results-1")
+		wantLastRecord[engine.Record](s, "inbox/.publications-1")
+		wantLastRecord[engine.JournalEntry](s, "inbox/.results-1")
 		wantLastRecord[fileguard.Receipt](s, "inbox/.senders")
 
 		const ledger = ".config/zyre/publications-1.json"

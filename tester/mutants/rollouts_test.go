@@ -3,13 +3,13 @@ package mutants
 // rolloutMutants break the rules of roll-outs.
 var rolloutMutants = []scripted{
 	{
-		"rollout-replaced-job", "a replaced job neither records nor reports its result", "cmd/internal/rollout/queue/Engine.record",
-		`e.jobs[j.path] != j`, `false`, "cmd/internal/rollout/queue.TestScripts",
+		"rollout-replaced-job", "a replaced job neither records nor reports its result", "cmd/internal/rollout/engine/Queue.record",
+		`e.jobs[j.path] != j`, `false`, "cmd/internal/rollout/engine.TestScripts",
 	}, {
-		"rollout-reboot-loop", "a command that never finishes starts only ten times", "cmd/internal/rollout/queue/Engine.Start",
-		`j.starts >= maxStarts`, `false`, "cmd/internal/rollout/queue.TestScripts",
+		"rollout-reboot-loop", "a command that never finishes starts only ten times", "cmd/internal/rollout/engine/Queue.Start",
+		`j.starts >= maxStarts`, `false`, "cmd/internal/rollout/engine.TestScripts",
 	}, {
-		"rollout-hidden-failure", "a restart does not hide a failure", "cmd/internal/rollout/tally/receiver.isReplacedBy",
-		`r.isSettled() && !next.isSettled()`, `false`, "cmd/internal/rollout/tally.TestScripts",
+		"rollout-hidden-failure", "a restart does not hide a failure", "cmd/internal/rollout/engine/receiver.isReplacedBy",
+		`r.isSettled() && !next.isSettled()`, `false`, "cmd/internal/rollout/engine.TestScripts",
 	},
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // fanGroup is the group that fan shouts to.
@@ -16,7 +16,7 @@ const fanGroup = "FAN"
 // Fan measures the throughput of count shouts of size bytes to a group of nodes in this process.
 func Fan(ctx context.Context, out *console.Printer, progress io.Writer, nodes, count, size int) error {
 	all := nodes + 1 // with the sender, which is a member too
-	if err := process.EnoughFiles(all); err != nil {
+	if err := lifecycle.EnoughFiles(all); err != nil {
 		return err
 	}
 	m, err := startMesh(ctx, all, fanGroup, false)

@@ -11,7 +11,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // RoleHeader is the header in which a benchmark node announces its role, such as "sink" or "echo".
@@ -74,7 +74,7 @@ func printQuantile(p *console.Printer, name string, h *hdrhistogram.Histogram, a
 
 // eachFigure calls see for each result that a child process prints. If the process fails, the error
 // includes the last line of its standard error.
-func eachFigure(c *process.Child, see func(figure)) error {
+func eachFigure(c *lifecycle.Child, see func(figure)) error {
 	lines := bufio.NewScanner(c.Out)
 	for lines.Scan() {
 		var f figure

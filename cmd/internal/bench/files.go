@@ -12,14 +12,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/content"
 )
 
 // Files publishes a file of size bytes to n receivers in this process, and prints the throughput
 // and the number of copies that each node uploaded. It stores all copies in dir.
 func Files(ctx context.Context, out *console.Printer, progress io.Writer, dir string, n int, size int64) (err error) {
-	if err := process.EnoughFiles(n + 1); err != nil {
+	if err := lifecycle.EnoughFiles(n + 1); err != nil {
 		return err
 	}
 	path := filepath.Join(dir, "file")

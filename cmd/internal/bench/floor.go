@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // Floor measures the baseline: the same frames over a bare TCP connection to a child process that
@@ -23,7 +23,7 @@ func Floor(ctx context.Context, out *console.Printer, what string, count, size i
 	defer func() { _ = l.Close() }()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	other, err := process.StartChild(ctx, "bench", "floor-peer", what, l.Addr().String(), strconv.Itoa(count), strconv.Itoa(size),
+	other, err := lifecycle.StartChild(ctx, "bench", "floor-peer", what, l.Addr().String(), strconv.Itoa(count), strconv.Itoa(size),
 		"--tls="+strconv.FormatBool(overTLS))
 	if err != nil {
 		return err

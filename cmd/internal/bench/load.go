@@ -11,7 +11,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,7 +21,7 @@ const loadGroup = "LOAD"
 // never reads its events, and the process of the second is suspended. A rate of 0 shouts as fast as
 // possible. The names of the results start with name.
 func Load(ctx context.Context, out *console.Printer, progress io.Writer, name string, healthy, unhealthy, rate int, length time.Duration) error {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		return err
 	}
@@ -130,7 +129,7 @@ func awaitLoad(ctx context.Context, node *zyre.Node, healthy, unhealthy int) (ta
 }
 
 // loadPeers are the processes of the members.
-type loadPeers []*process.Child
+type loadPeers []*lifecycle.Child
 
 // startLoadPeers starts the healthy members in one process, and each of the others in its
 // own. If it fails, it also returns the processes that it has started.
@@ -139,8 +138,8 @@ func startLoadPeers(ctx context.Context, port, healthy, unhealthy int) (peers lo
 		if err != nil {
 			return
 		}
-		var c *process.Child
-		if c, err = process.StartChild(ctx, "bench", "load-peers", kind, strconv.Itoa(nodes), strconv.Itoa(port)); err == nil {
+		var c *lifecycle.Child
+		if c, err = lifecycle.StartChild(ctx, "bench", "load-peers", kind, strconv.Itoa(nodes), strconv.Itoa(port)); err == nil {
 			peers = append(peers, c)
 		}
 	}
@@ -151,7 +150,7 @@ func startLoadPeers(ctx context.Context, port, healthy, unhealthy int) (peers lo
 	return peers, err
 }
 
-func (p loadPeers) last() *process.Child { return p[len(p)-1] }
+func (p loadPeers) last() *lifecycle.Child { return p[len(p)-1] }
 
 // end shuts down the processes. stop kills any that are still running.
 func (p loadPeers) end(stop func()) {

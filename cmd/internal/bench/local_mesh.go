@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -36,7 +35,7 @@ type member struct {
 // startMesh starts n nodes. They join group unless it is empty, and each gets its own key if secure
 // is set.
 func startMesh(ctx context.Context, n int, group string, secure bool) (*localMesh, error) {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
 )
 
 // MeshPlan configures Mesh and MeshInProcesses.
@@ -22,7 +21,7 @@ type MeshPlan struct {
 
 // Mesh starts a mesh in this process, and prints its time to connect and its idle cost.
 func Mesh(ctx context.Context, out *console.Printer, progress io.Writer, plan MeshPlan) error {
-	if err := process.EnoughFiles(plan.Nodes); err != nil {
+	if err := lifecycle.EnoughFiles(plan.Nodes); err != nil {
 		return err
 	}
 	before := residentBytes()
@@ -59,12 +58,12 @@ type meshCost struct {
 
 // idle leaves the mesh alone for a while and measures what it costs.
 func (m *localMesh) idle(ctx context.Context, length time.Duration) (c meshCost, err error) {
-	began, before, heard := time.Now(), process.CPUTime(), m.beacons()
+	began, before, heard := time.Now(), lifecycle.CPUTime(), m.beacons()
 	if err := lifecycle.Pause(ctx, length); err != nil {
 		return c, err
 	}
 	return meshCost{
-		Idle: time.Since(began), CPU: process.CPUTime() - before, Beacons: m.beacons() - heard,
+		Idle: time.Since(began), CPU: lifecycle.CPUTime() - before, Beacons: m.beacons() - heard,
 		Resident: residentBytes(), Goroutines: runtime.NumGoroutine(), Files: openFiles(),
 	}, nil
 }

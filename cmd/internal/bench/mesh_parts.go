@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // MeshInProcesses is like Mesh, but divides the nodes among child processes that run MeshPart.
 func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writer, plan MeshPlan) error {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		return err
 	}
@@ -26,10 +26,10 @@ func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writ
 	defer cancel()
 	began := time.Now()
 	parts := make([]*json.Decoder, plan.Processes)
-	children := make([]*process.Child, plan.Processes)
+	children := make([]*lifecycle.Child, plan.Processes)
 	for i := range parts {
 		share := (plan.Nodes + i) / plan.Processes // The shares add up to plan.Nodes.
-		c, err := process.StartChild(ctx, "bench", "mesh-part", strconv.Itoa(share), strconv.Itoa(plan.Nodes), strconv.Itoa(port),
+		c, err := lifecycle.StartChild(ctx, "bench", "mesh-part", strconv.Itoa(share), strconv.Itoa(plan.Nodes), strconv.Itoa(port),
 			fmt.Sprintf("--secure=%t", plan.Secure))
 		if err != nil {
 			return err
@@ -60,7 +60,7 @@ func MeshInProcesses(ctx context.Context, out *console.Printer, progress io.Writ
 }
 
 // partCosts makes all processes idle concurrently, and adds up their costs.
-func partCosts(children []*process.Child, parts []*json.Decoder, idle time.Duration) (sum meshCost, err error) {
+func partCosts(children []*lifecycle.Child, parts []*json.Decoder, idle time.Duration) (sum meshCost, err error) {
 	for _, c := range children {
 		if _, err := fmt.Fprintln(c.In, idle); err != nil {
 			return sum, err

@@ -15,7 +15,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
@@ -31,7 +30,7 @@ const stormTick = time.Millisecond
 
 // Storm measures whisper latency with and without a given number of log lines per second.
 func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines int, length time.Duration) error {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		return err
 	}
@@ -49,7 +48,7 @@ func Storm(ctx context.Context, out *console.Printer, progress io.Writer, lines 
 	if err != nil {
 		return err
 	}
-	sink, err := process.StartChild(ctx, "bench", "storm-sink", strconv.Itoa(port))
+	sink, err := lifecycle.StartChild(ctx, "bench", "storm-sink", strconv.Itoa(port))
 	if err != nil {
 		return err
 	}
@@ -155,7 +154,7 @@ func logOn(ctx context.Context, log *slog.Logger, lines int) (n int) {
 
 // stormEnd closes the reporter, lets the collector read the records in flight, and prints what it
 // received.
-func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *process.Child) error {
+func stormEnd(out *console.Printer, report *zrelog.Reporter, sink *lifecycle.Child) error {
 	report.Close()
 	_ = sink.In.Close()
 	var got collector.Stats

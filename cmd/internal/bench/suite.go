@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // SuitePlan configures a Suite.
@@ -119,7 +119,7 @@ func (a *Suite) CompareWithFloor(ctx context.Context, suffix, name, what, count,
 // pair runs a two-process benchmark and returns the named result. The partner (flood or echo)
 // starts first. options are passed to flood, and flags to both processes.
 func (a *Suite) pair(ctx context.Context, name, what, count, size string, options []string, flags ...string) (float64, error) {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		return 0, err
 	}
@@ -130,7 +130,7 @@ func (a *Suite) pair(ctx context.Context, name, what, count, size string, option
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c, err := process.StartChild(ctx, append(partner, mesh...)...)
+	c, err := lifecycle.StartChild(ctx, append(partner, mesh...)...)
 	if err != nil {
 		return 0, err
 	}
@@ -141,7 +141,7 @@ func (a *Suite) pair(ctx context.Context, name, what, count, size string, option
 
 // runSelf runs this executable and returns the named result.
 func runSelf(ctx context.Context, name string, args ...string) (value float64, err error) {
-	c, err := process.StartChild(ctx, args...)
+	c, err := lifecycle.StartChild(ctx, args...)
 	if err != nil {
 		return 0, err
 	}
@@ -179,7 +179,7 @@ func runOther(ctx context.Context, program, name string, args ...string) (float6
 // their names.
 func (a *Suite) runAlone(ctx context.Context, suffix string, args ...string) error {
 	_, _ = fmt.Fprintln(a.progress, strings.Join(args, " "))
-	c, err := process.StartChild(ctx, append(args, "--json")...)
+	c, err := lifecycle.StartChild(ctx, append(args, "--json")...)
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // saved returns a file with the lines of an earlier run.
@@ -78,10 +78,10 @@ func TestResourcesAreMeasured(t *testing.T) {
 	if got := residentBytes(); got < 1<<20 {
 		t.Errorf("this process occupies %d bytes", got)
 	}
-	if got := process.CPUTime(); got <= 0 {
+	if got := lifecycle.CPUTime(); got <= 0 {
 		t.Errorf("this process has used %v", got)
 	}
-	if err := process.EnoughFiles(2); err != nil {
+	if err := lifecycle.EnoughFiles(2); err != nil {
 		t.Errorf("two nodes: %v", err)
 	}
 }

@@ -1,4 +1,3 @@
-// Package bridgecmd defines the command "bridge", which connects the meshes of several sites.
 package bridgecmd
 
 import (
@@ -14,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/natshub"
 	"github.com/zyremesh/go-zyre/internal/text/natsurl"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -83,7 +81,7 @@ func (c *command) run(cmd *cobra.Command, _ []string) error {
 		return err
 	}
 	if c.hub != "" {
-		h, err := natshub.Start(cmd.ErrOrStderr(), c.hub)
+		h, err := startHub(cmd.ErrOrStderr(), c.hub)
 		if err != nil {
 			return err
 		}

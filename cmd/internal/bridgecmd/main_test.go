@@ -7,12 +7,12 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/peerscmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMain(m *testing.M) {
-	if code, ran := clitest.Program(clitest.Root(New, peerscmd.NewListen, peerscmd.NewShout)); ran {
+	if code, ran := clitest.Program(clitest.Root(New, meshcmd.NewListen, meshcmd.NewShout)); ran {
 		os.Exit(code)
 	}
 	for _, variable := range []string{"NATS_URL", "NATS_CREDS", "NATS_NKEY", "NATS_CA", "NATS_CERT", "NATS_KEY"} {

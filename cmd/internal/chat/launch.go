@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/chat/desktop"
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
@@ -52,8 +51,8 @@ type Autostart struct {
 	MeshNames []string // the names of all flags that can select a mesh
 }
 
-func (a Autostart) item() desktop.LoginItem {
-	return desktop.LoginItem(fmt.Sprintf("zyre-chat-%.4x", sha256.Sum256([]byte(a.State))))
+func (a Autostart) item() LoginItem {
+	return LoginItem(fmt.Sprintf("zyre-chat-%.4x", sha256.Sum256([]byte(a.State))))
 }
 
 // IsOn reports whether a chat with this state directory and exactly these Mesh flags starts at login.

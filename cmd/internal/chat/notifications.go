@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/chat/desktop"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
@@ -49,7 +48,7 @@ func (d notifyingDisplay) Deleted(m talk.Message) {
 // runNotifier shows desktop notifications until ctx ends.
 func (c *Session) runNotifier(ctx context.Context) {
 	c.notifier.Run(ctx, func(err error) {
-		if !errors.Is(err, desktop.ErrNoDesktop) {
+		if !errors.Is(err, ErrNoDesktop) {
 			c.note("Cannot show desktop notifications: %s", console.Escape(err.Error()))
 		}
 	})
@@ -60,7 +59,7 @@ func (c *Session) showOnDesktop(m talk.Message) {
 	if isAnnounced || !c.usesDesktop {
 		return
 	}
-	note := desktop.Notification{Topic: topicOf(m), Subject: m.ID, Body: excerpt(m)}
+	note := Notification{Topic: topicOf(m), Subject: m.ID, Body: excerpt(m)}
 	place := " in " + m.Room
 	if m.Room == talk.Whispers {
 		place = " (private)"

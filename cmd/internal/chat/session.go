@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/chat/desktop"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
@@ -36,7 +35,7 @@ type Session struct {
 	controls       *controls
 	files          *transfers
 	levels         atomic.Pointer[map[string]talk.NotifyLevel] // by room; replaced, never changed
-	notifier       *desktop.Notifier
+	notifier       *Notifier
 	usesDesktop    bool      // messages cause desktop notifications
 	joinBurstStart time.Time // when peers last began to connect all at once
 	isPiped        bool      // input comes from a script, and the exit code reports whether it was sent
@@ -71,7 +70,7 @@ func NewSession(core *talk.Chat, screen ui.Screen, opt Options) *Session {
 		style:          ui.NewStyle(screen.Palette(), core.Host()),
 		out:            console.NewPrinter(opt.Stdout, opt.JSON),
 		files:          newTransfers(core, opt),
-		notifier:       desktop.NewNotifier(),
+		notifier:       NewNotifier(),
 		usesDesktop:    opt.Background,
 		isPiped:        ui.IsPiped(screen),
 		room:           core.Rooms()[0],

@@ -16,16 +16,16 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/callcmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm"
 	"github.com/zyremesh/go-zyre/cmd/internal/leasecmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/peerscmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 )
 
 func TestMain(m *testing.M) {
-	root := clitest.Root(callcmd.NewServe, callcmd.NewCall, letterscmd.NewInbox, letterscmd.NewPost, leasecmd.New, peerscmd.NewListen, peerscmd.NewWhisper)
+	root := clitest.Root(farm.NewServe, farm.NewCall, letterscmd.NewInbox, letterscmd.NewPost, leasecmd.New, meshcmd.NewListen, meshcmd.NewWhisper)
 	if code, ran := clitest.Program(root); ran {
 		syscall.Exit(code) // Under the race detector, os.Exit takes a second.
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/roster"
@@ -197,8 +197,8 @@ func HideMeshFlags(cmd *cobra.Command) {
 // OverridingVariable returns an environment variable that turns off the default roster, or "".
 func OverridingVariable() string {
 	for _, flag := range otherSecurity {
-		if os.Getenv(process.FlagVariables[flag]) != "" {
-			return process.FlagVariables[flag]
+		if os.Getenv(lifecycle.FlagVariables[flag]) != "" {
+			return lifecycle.FlagVariables[flag]
 		}
 	}
 	return ""

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 )
 
 // annotation marks the flags that readVariables sets. Other flags can have the same name.
@@ -18,8 +18,8 @@ const annotation = "variable"
 func BindVariables(cmd *cobra.Command, flags ...string) {
 	for _, name := range flags {
 		f := cmd.Flags().Lookup(name)
-		f.Annotations = map[string][]string{annotation: {process.FlagVariables[name]}}
-		f.Usage += " ($" + process.FlagVariables[name] + ")"
+		f.Annotations = map[string][]string{annotation: {lifecycle.FlagVariables[name]}}
+		f.Usage += " ($" + lifecycle.FlagVariables[name] + ")"
 	}
 	cmd.PreRunE = readVariables
 }
@@ -60,7 +60,7 @@ func Source(fs *pflag.FlagSet, name string) string {
 
 // UnsetVariables removes the variables that set flags from the environment.
 func UnsetVariables() {
-	for _, v := range process.FlagVariables {
+	for _, v := range lifecycle.FlagVariables {
 		_ = os.Unsetenv(v) // fails only for invalid names
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -79,7 +79,7 @@ func TestErrorsNameTheVariable(t *testing.T) {
 func TestHelpNamesTheVariables(t *testing.T) {
 	cmd := &cobra.Command{Use: "test"}
 	new(MeshFlags).Add(cmd)
-	for flag, variable := range process.FlagVariables {
+	for flag, variable := range lifecycle.FlagVariables {
 		if usage := cmd.Flags().Lookup(flag).Usage; !strings.Contains(usage, "$"+variable) {
 			t.Errorf("the help of --%s is %q, want $%s in it", flag, usage, variable)
 		}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -44,7 +43,7 @@ type demo struct {
 	opt   Options
 	port  int
 	nodes map[string]*zyre.Node
-	carol *process.Child
+	carol *lifecycle.Child
 
 	observed chan observation
 	stop     context.CancelFunc // stops the watchers
@@ -55,7 +54,7 @@ type demo struct {
 
 // newDemo prepares a mesh on an unused beacon port, so that it finds no other nodes.
 func newDemo(ctx context.Context, out io.Writer, opt Options) (*demo, error) {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +95,7 @@ func (d *demo) start(ctx context.Context, name string) error {
 // startCarol starts a child process that calls RunCarol, and watches its output.
 func (d *demo) startCarol(ctx context.Context) error {
 	args := append(slices.Clone(d.opt.Command), "--"+CarolFlag, strconv.Itoa(d.port))
-	c, err := process.StartChild(ctx, args...)
+	c, err := lifecycle.StartChild(ctx, args...)
 	if err != nil {
 		return fmt.Errorf("starting carol: %w", err)
 	}

@@ -3,7 +3,10 @@ package doctor
 import (
 	"testing"
 
-	"go.uber.org/goleak"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen), clitest.IgnoreProbe())
+}

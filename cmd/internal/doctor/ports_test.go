@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -74,7 +74,7 @@ func TestBeaconsToAnotherPort(t *testing.T) {
 }
 
 func TestPortListenerReceivesOnNearbyPorts(t *testing.T) {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/results"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -63,8 +62,8 @@ type attempt struct {
 	worker   *worker
 	caps     capabilities // of the worker when the attempt began
 	options  Options
-	download *results.Download // nil until the first chunk arrives, and without Options.Return
-	live     *lineSplitter     // nil without Config.Live
+	download *returnDownload // nil until the first chunk arrives, and without Options.Return
+	live     *lineSplitter   // nil without Config.Live
 
 	end       *exitInfo // nil until it arrives
 	rejection rejection
@@ -182,7 +181,7 @@ func (a *attempt) callWorker(ctx context.Context, m *service.Mesh, cfg *Config) 
 // workers can add some.
 func (a *attempt) handleChunk(mark byte, rest []byte) error {
 	switch mark {
-	case results.FileMark, results.DataMark:
+	case fileMark, dataMark:
 		if a.download != nil {
 			a.download.Add(mark, rest)
 		}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -32,7 +32,7 @@ type Command struct {
 // a nonzero code, the error contains the last line of its standard error, without the values of --env.
 func (c *Command) Run(ctx context.Context, t *Task, callerName string) error {
 	lastLine := &execute.LastLine{W: c.Stderr}
-	redacted := redact.Env(t.Options.Env).Writer(lastLine)
+	redacted := secrets.RedactEnv(t.Options.Env).Writer(lastLine)
 	command := c.describe(t, callerName)
 	command.Stderr = redacted
 	if t.Stderr != nil {

@@ -10,8 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/glob"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/results"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -33,9 +31,9 @@ type Config struct {
 	FailFast   bool           // abort the run when a job has finally failed
 	Remind     bool           // periodically send the Observer a notice of what is still running
 	Live       bool           // pass each line of output to the Observer as it arrives
-	Reports    glob.List      // the patterns of Options.Return that select JUnit files
+	Reports    tree.Patterns  // the patterns of Options.Return that select JUnit files
 	Estimate   Estimate       // if set, the slowest jobs start first
-	Results    *results.Dir   // receives the files of Options.Return
+	Results    *returnDir     // receives the files of Options.Return
 	Tree       *tree.Snapshot // if set, jobs run in a copy of it
 	Timeout    time.Duration  // for each job; zero for none
 	Wait       time.Duration  // how long jobs wait while there is no usable worker

@@ -22,4 +22,30 @@
 // returns standard error and the exit code, and can run jobs in a copy of the caller's directory
 // (hosted_run.go), between a setup and a teardown (hosted_setup.go). Package tree makes that copy,
 // package workspace manages the disk space, and package results returns the files that jobs write.
+//
+// Package results returns the files that jobs produce, such as coverage data, to their caller.
+//
+// On the worker, a [returnCollector] finds the matching files that a job has written, and sends them as
+// chunks of its response. On the caller, a [returnDownload] validates those chunks, and writes the files
+// into the job's subdirectory of a [returnDir].
+//
+// Package report presents the results of a farm run. A [runReport] prints each job as text or JSON
+// (print.go, live.go), draws a progress bar (bar.go), and writes JUnit XML (junit.go) and a job log
+// (joblog.go). The job log is also what lets a later run resume.
+//
+// Call openReport, Begin, farm.Run with the runReport as its observer, End, and Close, in that order.
+//
+// Package invoke makes the calls of "zyre call". It checks permissions, waits until a suitable
+// instance of the service has been discovered, and collects answers. Printing is left to the command.
+//
+// Package catalog lists the services in a mesh, with the call statistics that each instance reports.
+//
+// Package callcmd defines the flags, help and output of "zyre serve", "zyre call" and "zyre services".
+// Packages farm, invoke and catalog implement them.
+//
+// Package recipes runs the recipes of docs/guide/farm-recipes.md as printed, on two workers, and
+// compares their JUnit reports and merged coverage with those of a local run.
+//
+// The package contains only tests. They need git, gotestsum, Python with venv, setuptools, wheel,
+// pytest and coverage, Node with npm, and lcov. Run them with .ci/run recipes.
 package farm

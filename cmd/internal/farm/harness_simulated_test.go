@@ -15,7 +15,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/workspace"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/service"
@@ -59,7 +58,7 @@ func addWorker(lan *zyretest.LAN, name string, slots int, hasSpace bool) *zyrete
 	return addConfigured(lan, name, func(ctx context.Context, dir string) WorkerConfig {
 		wc := WorkerConfig{Slots: slots, Run: perform}
 		if hasSpace {
-			wc.Workspace = servicetest.Must(workspace.Open(ctx, dir, spaceLimit))
+			wc.Workspace = servicetest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))
 		}
 		return wc
 	})

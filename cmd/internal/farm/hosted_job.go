@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/results"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -88,7 +87,7 @@ func (w *Worker) runInSlot(ctx context.Context, t *Task, run *hostedRun) (exitIn
 	if len(t.Options.Return) == 0 {
 		return w.runTask(ctx, t)
 	}
-	files, err := results.Watch(ctx, t.Dir, results.Expand(t.Options.Return, t.Job, slot))
+	files, err := watchReturned(ctx, t.Dir, expandPatterns(t.Options.Return, t.Job, slot))
 	if err != nil {
 		return exitInfo{Exit: noExit, NotStarted: true}, withReturnError(nil, err)
 	}

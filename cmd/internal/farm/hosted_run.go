@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/workspace"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -30,7 +29,7 @@ const (
 // treeEndpoint and all of the run's jobs have ended, so a caller that disappears leaves nothing
 // locked.
 type hostedRun struct {
-	checkout  *workspace.Checkout
+	checkout  *tree.Checkout
 	manifest  *tree.Manifest
 	files     *io.PipeWriter  // receives the bodies of the calls to filesEndpoint
 	overQuota context.Context // canceled if the checkout outgrows the workspace
@@ -74,7 +73,7 @@ func (w *Worker) answerTree(ctx context.Context, r *service.Request) ([]byte, er
 		w.undoSetup(ctx, r, run)
 	}
 	switch {
-	case errors.Is(err, workspace.ErrFull):
+	case errors.Is(err, tree.ErrWorkspaceFull):
 		return nil, service.ErrBusy
 	case wasEnded:
 		return nil, nil

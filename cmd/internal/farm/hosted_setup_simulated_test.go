@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
@@ -29,7 +29,7 @@ func addHookWorker(t *testing.T, lan *zyretest.LAN) *hookWorker {
 	w := new(hookWorker)
 	dir := t.TempDir()
 	w.Host = addConfigured(lan, "w", func(ctx context.Context, _ string) WorkerConfig {
-		return WorkerConfig{Slots: 2, Run: w.perform, AllowSetup: true, Workspace: servicetest.Must(workspace.Open(ctx, dir, spaceLimit))}
+		return WorkerConfig{Slots: 2, Run: w.perform, AllowSetup: true, Workspace: servicetest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
 	})
 	return w
 }
@@ -214,7 +214,7 @@ func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
 func TestAWorkerThatShutsDownFinishesItsJobsAndReportsTheTeardown(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
 		hooks := new(hookWorker)
-		space := servicetest.Must(workspace.Open(t.Context(), t.TempDir(), spaceLimit))
+		space := servicetest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space})
 		r := start(t.Context(), caller, withHooks(t, "ok", "fail"), 2, "sleep 20s")
 		time.Sleep(10 * time.Second)
@@ -238,7 +238,7 @@ func TestATeardownNeedsThePermissionWhenItRuns(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
 		hooks := new(hookWorker)
 		var warning error
-		space := servicetest.Must(workspace.Open(t.Context(), t.TempDir(), spaceLimit))
+		space := servicetest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space, Warn: func(err error) { warning = err }})
 		defer w.Close(t.Context())
 		w.guard = access.NewGuard(zyre.ID{}, curve.Key{}, nil, nil)

@@ -9,7 +9,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/text/linereader"
 )
 
 // longLinePrefix is how many bytes of an overlong line are kept to identify it.
@@ -28,7 +27,7 @@ func readJobs(r io.Reader, add func(*Job) bool) error {
 	raw := &edgeReader{r: r}
 	number := 0
 	var encodingErr error
-	err := linereader.Each(raw, console.MaxLine, func(line []byte, isWhole bool) bool {
+	err := console.EachLine(raw, console.MaxLine, func(line []byte, isWhole bool) bool {
 		number++
 		job := &Job{Number: number, Input: string(line)}
 		switch {

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/glob"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 )
 
 // maxOptions limits the encoded options of a job.
@@ -25,10 +25,10 @@ const (
 
 // Options change how a Worker runs jobs. Workers advertise which of them they support.
 type Options struct {
-	Env      []string  // NAME=VALUE
-	Return   glob.List // the files to send back after each job; needs a tree
-	Setup    string    // a shell command line that each worker runs first; needs a tree
-	Teardown string    // a shell command line that each worker runs last, if it has started the setup
+	Env      []string      // NAME=VALUE
+	Return   tree.Patterns // the files to send back after each job; needs a tree
+	Setup    string        // a shell command line that each worker runs first; needs a tree
+	Teardown string        // a shell command line that each worker runs last, if it has started the setup
 }
 
 // A Hook is a command line that a worker runs once in a run. Its value is the name of its flag.
@@ -142,7 +142,7 @@ func splitRequest(body []byte, size string) (o Options, input []byte, _ error) {
 			return o, nil, err
 		}
 	}
-	o.Return, err = glob.Parse(patterns)
+	o.Return, err = tree.ParsePatterns(patterns)
 	return o, input, err
 }
 

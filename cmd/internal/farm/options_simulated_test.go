@@ -10,8 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/glob"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/results"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -60,8 +59,8 @@ func TestEachJobReturnsItsOwnFiles(t *testing.T) {
 				return perform(ctx, task)
 			})
 			dir := t.TempDir()
-			cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Options: Options{Return: glob.List{pattern, "typo-{job}"}}}
-			cfg.Results = servicetest.Must(results.Open(dir, cfg.Return, false))
+			cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Options: Options{Return: tree.Patterns{pattern, "typo-{job}"}}}
+			cfg.Results = servicetest.Must(openReturnDir(dir, cfg.Return, false))
 			defer cfg.Results.Close()
 			r := start(t.Context(), caller, cfg, 4, "sleep 1h")
 			r.want(t, "", map[string]int{"failed: begun the command was stopped after --timeout 1m0s": 4})

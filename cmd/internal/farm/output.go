@@ -9,8 +9,8 @@ import (
 	"io"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/scratch"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
 
 const (
@@ -33,8 +33,8 @@ const (
 //
 // Each chunk is stored as one byte for its stream, four bytes for its length, and its text.
 type Output struct {
-	spill     *scratch.File // the older chunks; nil until the buffer first overflows
-	spilled   int64         // valid bytes in spill; a failed write may leave more
+	spill     *tree.ScratchFile // the older chunks; nil until the buffer first overflows
+	spilled   int64             // valid bytes in spill; a failed write may leave more
 	buffer    []byte
 	textBytes int64 // total size without headers
 }
@@ -57,7 +57,7 @@ func (o *Output) Add(s Stream, text []byte) (err error) {
 		return nil
 	}
 	if o.spill == nil {
-		if o.spill, err = scratch.New(); err != nil {
+		if o.spill, err = tree.NewScratchFile(); err != nil {
 			return err
 		}
 	}
@@ -94,12 +94,12 @@ func (o *Output) Each(visit func(s Stream, text []byte) error) error {
 }
 
 // Excerpt returns one stream. If that is longer than limit bytes, a note replaces its middle. The
-// secrets are redacted first, so that a cut cannot expose part of one.
-func (o *Output) Excerpt(want Stream, limit int, secrets ...[]byte) ([]byte, error) {
+// hidden values are redacted first, so that a cut cannot expose part of one.
+func (o *Output) Excerpt(want Stream, limit int, hidden ...[]byte) ([]byte, error) {
 	half := limit / 2
 	var first, last []byte
 	var rest int64 // bytes after first
-	ends := redact.Values(secrets).Writer(execute.WriterFunc(func(text []byte) error {
+	ends := secrets.Redactor(hidden).Writer(execute.WriterFunc(func(text []byte) error {
 		fits := min(len(text), half-len(first))
 		first = append(first, text[:fits]...)
 		rest += int64(len(text) - fits)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/results"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -196,7 +195,7 @@ func (d *dispatcher) markReady(w *worker, caps capabilities) {
 	w.phase = ready
 	w.caps = caps
 	w.slots = max(caps.slots, 1)
-	if w.slots > 1 && results.AreAmbiguous(d.cfg.Return) {
+	if w.slots > 1 && areAmbiguous(d.cfg.Return) {
 		w.slots = 1
 		d.observer.Notice(fmt.Sprintf("%s runs one job at a time, so that returned files are not mixed up; "+
 			"to use its %d slots, put {job} or {slot} in every pattern of --return and --junit-from, not next to a *", w.label(), caps.slots))

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/glob"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
 
 // readReports parses the JUnit files that an attempt has returned. It runs on the dispatcher's goroutine,
@@ -17,7 +17,7 @@ func (d *dispatcher) readReports(a *attempt) {
 		return
 	}
 	var err error
-	a.Tests, err = junit.Read(d.cfg.Results.Select(a.Number, a.Files, d.cfg.Reports), redact.Env(d.cfg.Env))
+	a.Tests, err = junit.Read(d.cfg.Results.Select(a.Number, a.Files, d.cfg.Reports), secrets.RedactEnv(d.cfg.Env))
 	d.cfg.Results.Release(a.Number)
 	if err != nil {
 		a.failForFiles("--junit-from: " + err.Error())
@@ -31,6 +31,6 @@ func (d *dispatcher) warnUnmatched() {
 		if slices.Contains(d.cfg.Reports, pattern) {
 			flag = "--junit-from"
 		}
-		d.observer.Notice(fmt.Sprintf("%s %q matched no file that a job wrote; %s", flag, pattern, glob.Advice))
+		d.observer.Notice(fmt.Sprintf("%s %q matched no file that a job wrote; %s", flag, pattern, tree.PatternAdvice))
 	}
 }

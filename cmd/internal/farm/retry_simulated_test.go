@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -23,7 +23,7 @@ func addCustom(t *testing.T, lan *zyretest.LAN, name string, slots int, command 
 			tasks.Add(1)
 			return command(ctx, task)
 		}
-		return WorkerConfig{Slots: slots, Run: counted, AllowSetup: true, Workspace: servicetest.Must(workspace.Open(ctx, dir, spaceLimit))}
+		return WorkerConfig{Slots: slots, Run: counted, AllowSetup: true, Workspace: servicetest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
 	})
 	return tasks
 }

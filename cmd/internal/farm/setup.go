@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
 
 const (
@@ -69,7 +69,7 @@ func (s *preparation) showOutput(hook Hook, output *Output) {
 		return
 	}
 	for _, stream := range []Stream{Stdout, Stderr} {
-		text, _ := output.Excerpt(stream, maxHookOutput, redact.Env(s.cfg.Env)...) // The reason for the failure matters more.
+		text, _ := output.Excerpt(stream, maxHookOutput, secrets.RedactEnv(s.cfg.Env)...) // The reason for the failure matters more.
 		for line := range strings.Lines(string(text)) {
 			s.report(update{notice: fmt.Sprintf("--%s on %s: %s", hook, s.worker.label(), strings.TrimRight(line, "\r\n"))})
 		}

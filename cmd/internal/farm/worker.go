@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
@@ -33,9 +33,9 @@ type Task struct {
 // WorkerConfig is the configuration of a Worker.
 type WorkerConfig struct {
 	Service    string
-	Slots      int                  // limit on concurrent tasks
-	Workspace  *workspace.Workspace // if nil, the worker accepts no trees
-	AllowSetup bool                 // accept Options.Env and the hooks
+	Slots      int             // limit on concurrent tasks
+	Workspace  *tree.Workspace // if nil, the worker accepts no trees
+	AllowSetup bool            // accept Options.Env and the hooks
 	// Run performs a task. If ctx is canceled first, it must return context.Cause(ctx). It reports a
 	// nonzero exit code as an *execute.FailedError, and a failure to start as an *execute.StartError.
 	Run func(ctx context.Context, t *Task) error

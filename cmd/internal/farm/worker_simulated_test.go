@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/workspace"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -124,7 +124,7 @@ func TestAServiceWithAnEndpointGetsPlainCalls(t *testing.T) {
 func TestATreeBelongsToOneCallerAndRun(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
 		other := servicetest.AddHost(lan, "other")
-		space := servicetest.Must(workspace.Open(t.Context(), t.TempDir(), spaceLimit))
+		space := servicetest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		var last *Task
 		w := serve(lan, WorkerConfig{Service: "test", Workspace: space, Run: func(ctx context.Context, task *Task) error {
 			last = task

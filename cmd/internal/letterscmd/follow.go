@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 )
@@ -46,9 +45,9 @@ func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error)
 		if p.key != "" && head == nil {
 			return nil, p.printOutcome(unacknowledged)
 		}
-		turn, err := postbox.TakeTurn(p.path)
+		turn, err := TakeTurn(p.path)
 		longRunning = errors.Is(err, letters.ErrInUse)
-		if !longRunning && !errors.Is(err, postbox.ErrPosting) {
+		if !longRunning && !errors.Is(err, ErrPosting) {
 			return turn, err
 		}
 		// Another post may close the box at any time, so keep waiting while the letters make progress.
@@ -56,7 +55,7 @@ func (p *poster) follow(ctx context.Context, longRunning bool) (*os.File, error)
 			ahead = head.Seq
 			p.lastProgress = time.Now()
 		}
-		if time.Since(p.lastProgress) < p.idleTimeout(longRunning) && lifecycle.Pause(ctx, postbox.PollTime) == nil {
+		if time.Since(p.lastProgress) < p.idleTimeout(longRunning) && lifecycle.Pause(ctx, PollTime) == nil {
 			continue
 		}
 		if p.key == "" {

@@ -8,7 +8,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -79,11 +78,11 @@ func (in *inbox) run(cmd *cobra.Command, args []string) error {
 	if err := in.drain.Prepare(cmd.Context(), cmd.ErrOrStderr()); err != nil {
 		return err
 	}
-	path, err := postbox.Path(in.box)
+	path, err := BoxPath(in.box)
 	if err != nil {
 		return err
 	}
-	turn, err := postbox.AwaitTurn(cmd.Context(), path, cmd.ErrOrStderr())
+	turn, err := AwaitTurn(cmd.Context(), path, cmd.ErrOrStderr())
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -43,7 +42,7 @@ func onBox(cmd *cobra.Command, work func(f *boxfile.File, out *console.Printer, 
 	var box string
 	var asJSON bool
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		path, err := postbox.Path(box)
+		path, err := BoxPath(box)
 		if err != nil {
 			return err
 		}

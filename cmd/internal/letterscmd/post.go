@@ -1,5 +1,3 @@
-// Package letterscmd defines the commands for store-and-forward messages: "post", "inbox" and
-// "letters".
 package letterscmd
 
 import (
@@ -14,7 +12,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/letters"
@@ -58,13 +55,13 @@ If "zyre inbox" already has the box open, post queues the letter and exits. Pass
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			p.cmd = cmd
 			p.typed = args[0]
-			if p.name, err = postbox.Address(&p.letter, p.typed); err != nil {
+			if p.name, err = ReceiverAddress(&p.letter, p.typed); err != nil {
 				return err
 			}
 			if p.letter.Body, err = cli.Content(cmd, args[1:]); err != nil {
 				return err
 			}
-			if p.path, err = postbox.Path(box); err != nil {
+			if p.path, err = BoxPath(box); err != nil {
 				return err
 			}
 			return p.run(cmd.Context())
@@ -108,7 +105,7 @@ func (p *poster) run(ctx context.Context) error {
 	}
 	p.lastProgress = time.Now()
 	for {
-		turn, err := postbox.TakeTurn(p.path)
+		turn, err := TakeTurn(p.path)
 		if longRunning := errors.Is(err, letters.ErrInUse); err != nil {
 			err = boxfile.Use(ctx, p.path, func(f *boxfile.File) (err error) {
 				p.file = f

@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
@@ -33,7 +32,7 @@ type reader struct {
 	open     context.Context // canceled when no more commands may start
 
 	mu       sync.Mutex // one letter at a time
-	failures postbox.Failures
+	failures BoxFailures
 }
 
 // letter is a letter as --json prints it.

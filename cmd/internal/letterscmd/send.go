@@ -11,7 +11,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
@@ -49,7 +48,7 @@ func (s *sender) send(ctx context.Context, wait time.Duration) error {
 	}
 	_ = lookup.AwaitFirst(ctx, s.node, wait, func() bool { return s.isConnected() || s.hasPeerWithName() }) // On a timeout, the letter stays in the box.
 	for began := time.Now(); !s.isConnected() && s.hasPeerWithName() && time.Since(began) < reassignTimeout; {
-		if lifecycle.Pause(ctx, postbox.PollTime) != nil {
+		if lifecycle.Pause(ctx, PollTime) != nil {
 			break
 		}
 		if err := s.followName(ctx); err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/internal/collect"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/text/units"
@@ -121,11 +120,11 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		}
 		c.bytes = max(c.bytes, st.Bytes)
 	}
-	collect.MarkStart(ctx, s, time.Now(), cfg.Logger)
-	pruned := collect.NewPrunedStore(s, c.bytes, c.age)
+	markStart(ctx, s, time.Now(), cfg.Logger)
+	pruned := newPrunedStore(s, c.bytes, c.age)
 	cfg.Sink = pruned
 	web := ""
-	var offers collect.Offers
+	var offers collectOffers
 	var shown *page.Page
 	if addr != "" {
 		var waiting waitingSince
@@ -141,7 +140,7 @@ func (c *logCollect) run(cmd *cobra.Command, flags *cli.MeshFlags, to *storeFlag
 		cfg.Sink = pageSink{pruned, shown, &waiting}
 		web = p.url
 	}
-	defer collect.WatchPauses(ctx, s, shown, cfg.Logger)()
+	defer watchPauses(ctx, s, shown, cfg.Logger)()
 	col, err := collector.Start(ctx, cfg)
 	if err != nil {
 		return err

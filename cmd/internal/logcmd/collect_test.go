@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
@@ -113,7 +113,7 @@ func TestCollectorIsKilled(t *testing.T) {
 		}
 	}
 	for round := range 3 {
-		c, err := process.StartChild(clitest.Context(t), clitest.OnLoopback(port, "log", "collect", "--db", db, "--json")...)
+		c, err := lifecycle.StartChild(clitest.Context(t), clitest.OnLoopback(port, "log", "collect", "--db", db, "--json")...)
 		if err != nil {
 			t.Fatal(err)
 		}

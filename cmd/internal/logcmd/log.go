@@ -1,11 +1,10 @@
-// Package logcmd defines the command "log" and its subcommands, except for "log write".
 package logcmd
 
 import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/internal/logwritecmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logwrite"
 )
 
 // New returns the command "log".
@@ -25,6 +24,6 @@ report their events too, unless you pass --report=false.`,
 		Args: cli.NoSuchCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(logwritecmd.New(), newLogTail(), newLogCollect(), newLogQuery(), newLogStats(), newLogTrace(), newLogExport(), newLogRotate())
+	cmd.AddCommand(logwrite.NewCommand(), newLogTail(), newLogCollect(), newLogQuery(), newLogStats(), newLogTrace(), newLogExport(), newLogRotate())
 	return cmd
 }

@@ -3,11 +3,11 @@ package logcmd
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/chatcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/peerscmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(New, peerscmd.NewListen, chatcmd.New), clitest.IgnoreProbe())
+	clitest.Main(m, clitest.Root(New, meshcmd.NewListen, chat.NewCommand), clitest.IgnoreProbe())
 }

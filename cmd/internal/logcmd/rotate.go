@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/internal/collect"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 )
 
@@ -32,7 +31,7 @@ When the command exits, FILE is complete and no program has it open.`,
 			if args[0] == "" {
 				return console.Usagef("the file name is empty")
 			}
-			return collect.Rotate(cmd.Context(), db, args[0])
+			return rotateStore(cmd.Context(), db, args[0])
 		},
 	}
 	cli.PathVar(cmd.Flags(), &db, "db", "SQLite `file` that stores the log (default: $"+envLogDB+")")

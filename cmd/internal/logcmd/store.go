@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/internal/collect"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/postgres"
@@ -62,9 +61,9 @@ func (f *storeFlags) open(ctx context.Context, h openMode) (store.Store, error) 
 	case dsn != "":
 		return postgres.Open(ctx, dsn, postgres.Options{Schema: f.schema, Existing: !h.create, ReadOnly: !h.write, Logger: h.log})
 	case db != "" && h.create:
-		return collect.Create(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
+		return createLogFile(ctx, db, sqlite.Options{Sync: h.sync, Logger: h.log})
 	case db != "":
-		return collect.Open(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
+		return openLogFile(ctx, db, sqlite.Options{ReadOnly: !h.write, Sync: h.sync, Logger: h.log})
 	}
 	return nil, console.Usagef("no log specified: pass --db FILE (or set $%s) or --dsn DSN (or set $%s)", envLogDB, envLogDSN)
 }

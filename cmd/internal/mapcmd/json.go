@@ -6,7 +6,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/mapclient"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -20,7 +19,7 @@ type entry struct {
 	Time    *time.Time `json:"time,omitempty"`
 }
 
-func entryOf(rec mapclient.Record, kind string) entry {
+func entryOf(rec Record, kind string) entry {
 	j := entry{Type: kind, Key: rec.Key}
 	if text := string(rec.Value); utf8.ValidString(text) {
 		j.Value = &text

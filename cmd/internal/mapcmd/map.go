@@ -1,4 +1,3 @@
-// Package mapcmd defines the command "map" and its subcommands.
 package mapcmd
 
 import (
@@ -14,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/mapclient"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/service/wire"
@@ -47,10 +45,10 @@ stays online before you use the other commands.`,
 
 // withClient completes a command that accesses a map without becoming a member. The command's arguments
 // are the map and either a key (if exact is true) or a prefix.
-func withClient(c *cobra.Command, exact bool, work func(context.Context, *mapclient.Client, *console.Printer) error) *cobra.Command {
+func withClient(c *cobra.Command, exact bool, work func(context.Context, *Client, *console.Printer) error) *cobra.Command {
 	flags := &cli.MeshFlags{Discard: true, Brief: true, IsClient: true}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
-		r := &mapclient.Client{Name: args[0], Exact: exact, Notes: cmd.ErrOrStderr()}
+		r := &Client{Name: args[0], Exact: exact, Notes: cmd.ErrOrStderr()}
 		if len(args) > 1 {
 			r.Prefix = args[1]
 		}
@@ -95,7 +93,7 @@ both.`,
 		return nil
 	})
 	c.Flags().BoolVar(&raw, "raw", false, "print the exact bytes of the value")
-	return withClient(c, true, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+	return withClient(c, true, func(ctx context.Context, r *Client, out *console.Printer) error {
 		rec, err := r.Get(ctx)
 		if err != nil {
 			return err
@@ -131,7 +129,7 @@ at least one of them has saved the value.`,
 		return nil
 	})
 	cli.DurationVar(c.Flags(), &ttl, "ttl", 0, "let the entry expire after this `time` (default: never)")
-	return withClient(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
+	return withClient(c, true, func(ctx context.Context, r *Client, _ *console.Printer) error {
 		value, err := cli.Content(c, c.Flags().Args()[2:])
 		if err != nil {
 			return err
@@ -152,7 +150,7 @@ func newDelete() *cobra.Command {
 		Args:    cli.Wants(2, 2, "MAP KEY"),
 		Example: "  zyre map del lobby color",
 	}
-	return withClient(c, true, func(ctx context.Context, r *mapclient.Client, _ *console.Printer) error {
+	return withClient(c, true, func(ctx context.Context, r *Client, _ *console.Printer) error {
 		if err := r.CheckWrite(ctx); err != nil {
 			return err
 		}
@@ -171,7 +169,7 @@ func newList() *cobra.Command {
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map ls lobby\n  zyre map ls lobby sensor/",
 	}
-	return withClient(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
+	return withClient(c, false, func(ctx context.Context, r *Client, out *console.Printer) error {
 		entries, err := r.List(ctx)
 		for _, key := range slices.Sorted(maps.Keys(entries)) {
 			rec := entries[key]
@@ -192,12 +190,12 @@ replica is online, it waits for one.`,
 		Args:    cli.Wants(1, 2, "MAP [PREFIX]"),
 		Example: "  zyre map watch lobby",
 	}
-	return withClient(c, false, func(ctx context.Context, r *mapclient.Client, out *console.Printer) error {
-		return r.Follow(ctx, func(rec mapclient.Record) error { return printChange(out, rec) })
+	return withClient(c, false, func(ctx context.Context, r *Client, out *console.Printer) error {
+		return r.Follow(ctx, func(rec Record) error { return printChange(out, rec) })
 	})
 }
 
-func printChange(out *console.Printer, rec mapclient.Record) error {
+func printChange(out *console.Printer, rec Record) error {
 	switch {
 	case rec.Ready:
 		out.Object(entry{Type: "READY"})
@@ -242,7 +240,7 @@ write itself.`,
 			return err
 		}
 		return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
-			defer mapclient.WarnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
+			defer WarnUnlessKeeper(m.Node(), args[0], cmd.ErrOrStderr())()
 			return keep(ctx, m, args[0], opts, out)
 		})
 	}

@@ -8,20 +8,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/callcmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/cmd/internal/doctorcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/filemqcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/gossipcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/keycmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/doctor"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm"
+	"github.com/zyremesh/go-zyre/cmd/internal/files"
 	"github.com/zyremesh/go-zyre/cmd/internal/leasecmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/peerscmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/pipecmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/pubcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/publishcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/pipe"
 	"github.com/zyremesh/go-zyre/cmd/internal/rostercmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/trackcmd"
 )
 
 // Large contains the commands that would make zyre-device too large. A nil command is replaced by one that
@@ -37,28 +32,28 @@ func New(name string, large Large) *cobra.Command {
 	post, inbox, letters := letterCommands()
 	group(root, "talk", "Send and receive messages",
 		cmp.Or(large.Chat, unavailableCommand("chat")),
-		suggest(peerscmd.NewWhisper(), "send", "msg", "tell"),
-		suggest(peerscmd.NewShout(), "send", "broadcast"),
-		suggest(pubcmd.NewPub(), "send", "topic"), suggest(pubcmd.NewSub(), "subscribe", "topic"),
+		suggest(meshcmd.NewWhisper(), "send", "msg", "tell"),
+		suggest(meshcmd.NewShout(), "send", "broadcast"),
+		suggest(meshcmd.NewPub(), "send", "topic"), suggest(meshcmd.NewSub(), "subscribe", "topic"),
 		post, inbox, letters,
-		callcmd.NewServe(), callcmd.NewCall(),
-		suggest(pipecmd.New(), "rpc", "stdio"))
+		farm.NewServe(), farm.NewCall(),
+		suggest(pipe.NewCommand(), "rpc", "stdio"))
 	group(root, "share", "Share files and state",
-		suggest(publishcmd.NewPublish(), "send", "upload", "share"),
-		suggest(publishcmd.NewReceive(), "download"),
-		publishcmd.NewInventory(),
-		trackcmd.New(), filemqcmd.New(), mapcmd.New(),
+		suggest(files.NewPublish(), "send", "upload", "share"),
+		suggest(files.NewReceive(), "download"),
+		files.NewInventory(),
+		files.NewTrack(), files.NewFileMQ(), mapcmd.New(),
 		suggest(leasecmd.New(), "lock"))
 	group(root, "look", "Inspect and connect the mesh",
-		suggest(peerscmd.NewPeers(), "members", "nodes", "who"),
+		suggest(meshcmd.NewPeers(), "members", "nodes", "who"),
 		suggest(cmp.Or(large.Top, unavailableCommand("top")), "status", "monitor"),
-		peerscmd.NewListen(), peerscmd.NewPing(), callcmd.NewServices(),
-		suggest(doctorcmd.New(), "status", "diagnose"),
-		cmp.Or(large.Log, writeOnlyLogCommand()), gossipcmd.New(),
+		meshcmd.NewListen(), meshcmd.NewPing(), farm.NewServices(),
+		suggest(doctor.NewCommand(), "status", "diagnose"),
+		cmp.Or(large.Log, writeOnlyLogCommand()), meshcmd.NewGossip(),
 		suggest(cmp.Or(large.Bridge, unavailableCommand("bridge")), "join", "site", "nats"),
 		suggest(cmp.Or(large.MQTT, unavailableCommand("mqtt")), "broker", "mosquitto"))
 	group(root, "secure", "Secure a mesh",
-		suggest(rostercmd.New(), "invite", "join", "init"), keycmd.NewKeygen(), keycmd.NewKeyring())
+		suggest(rostercmd.New(), "invite", "join", "init"), rostercmd.NewKeygen(), rostercmd.NewKeyring())
 	group(root, "develop", "Develop and test",
 		cmp.Or(large.Demo, unavailableCommand("demo")),
 		cmp.Or(large.Bench, unavailableCommand("bench")),

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/logwritecmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logwrite"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
@@ -54,7 +54,7 @@ func writeOnlyLogCommand() *cobra.Command {
 		Args:    cli.NoSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	cmd.AddCommand(logwritecmd.New())
+	cmd.AddCommand(logwrite.NewCommand())
 	for _, name := range []string{"tail", "collect", "query", "stats", "trace", "export", "rotate"} {
 		cmd.AddCommand(unavailableCommand(name))
 	}

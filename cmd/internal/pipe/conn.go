@@ -6,8 +6,8 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
@@ -41,7 +41,7 @@ type Conn struct {
 
 	rawStderr io.Writer
 	box       string   // from UseBox
-	boxTurn   *os.File // from UseBox; see postbox.TakeTurn
+	boxTurn   *os.File // from UseBox; see letterscmd.TakeTurn
 }
 
 // NewConn returns a connection that reads requests from in and writes responses and notifications
@@ -56,7 +56,7 @@ func (c *Conn) UseBox(ctx context.Context, path string) (id zyre.ID, err error) 
 	if !sqlitefile.Available {
 		return id, sqlitefile.ErrUnavailable
 	}
-	if c.boxTurn, err = postbox.AwaitTurn(ctx, path, c.rawStderr); err != nil {
+	if c.boxTurn, err = letterscmd.AwaitTurn(ctx, path, c.rawStderr); err != nil {
 		return id, err
 	}
 	c.box = path

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -37,7 +37,7 @@ func (s *session) inbox(p inboxParams) (task, error) {
 		return task{}, errorf(codeParams, "tries %d: pass 1 or more, or 0 for no limit", p.Tries)
 	}
 	s.served.markServing()
-	r := &letterReader{session: s, service: name, failures: postbox.Failures{Limit: p.Tries}}
+	r := &letterReader{session: s, service: name, failures: letterscmd.BoxFailures{Limit: p.Tries}}
 	return task{lane: serveLane, run: func(ctx context.Context) (any, error) {
 		if err := s.openBox(ctx, p.Box); err != nil {
 			return nil, err
@@ -71,7 +71,7 @@ type letterReader struct {
 	service string
 
 	mu       sync.Mutex
-	failures postbox.Failures
+	failures letterscmd.BoxFailures
 }
 
 // forward is a letters.Handler. It returns, and so acknowledges the letter, only when the client has

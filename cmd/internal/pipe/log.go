@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/logline"
+	"github.com/zyremesh/go-zyre/cmd/internal/logcmd/logwrite"
 )
 
 type logParams struct {
@@ -19,7 +19,7 @@ type logParams struct {
 
 // log never blocks: the reporter buffers the newest records for collectors that connect later.
 func (s *session) log(p logParams) (task, error) {
-	level, err := logline.ParseLevel(cmp.Or(p.Level, "info"))
+	level, err := logwrite.ParseLevel(cmp.Or(p.Level, "info"))
 	if err != nil {
 		return task{}, errorf(codeParams, "level %v", err)
 	}
@@ -39,7 +39,7 @@ func (s *session) flushLog(ctx context.Context) {
 	if !s.hasLogged.Load() {
 		return
 	}
-	if err := logline.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logline.ErrNoCollector) {
+	if err := logwrite.Flush(ctx, s.node, s.reporter, defaultWait-time.Since(s.began)); errors.Is(err, logwrite.ErrNoCollector) {
 		warn(s.stderr, "no collector was found, so the last log lines may be lost")
 	} else if err != nil {
 		warn(s.stderr, "cannot deliver the last log lines: %s", console.Message(err))

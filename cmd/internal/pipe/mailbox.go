@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
@@ -82,11 +82,11 @@ func (s *session) openBox(ctx context.Context, path string) error {
 		}
 		return nil
 	}
-	path, err := postbox.Path(path)
+	path, err := letterscmd.BoxPath(path)
 	if err != nil {
 		return err
 	}
-	turn, err := postbox.AwaitTurn(ctx, path, s.rawStderr)
+	turn, err := letterscmd.AwaitTurn(ctx, path, s.rawStderr)
 	if errors.Is(err, letters.ErrInUse) {
 		return errorf(codeFailed, "%s: give zyre pipe its own box with --box FILE", console.Message(err))
 	}

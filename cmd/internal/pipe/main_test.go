@@ -3,7 +3,14 @@ package pipe
 import (
 	"testing"
 
-	"go.uber.org/goleak"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm"
+	"github.com/zyremesh/go-zyre/cmd/internal/files"
+	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/rostercmd"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	clitest.Main(m, clitest.Root(NewCommand, meshcmd.NewListen, farm.NewCall, farm.NewServe, files.NewPublish, mapcmd.New, rostercmd.New))
+}

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/mapclient"
+	"github.com/zyremesh/go-zyre/cmd/internal/mapcmd"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -136,7 +136,7 @@ func (s *session) mapGet(p keyParams) (task, error) {
 			return nil, errorf(codeNoReceiver, "this node has no key %q, and no other replica of the map is online", p.Key)
 		}
 		// Under rules, the other replicas may all lack the permission to pass on this key.
-		reader := mapclient.Client{Mesh: s.mesh, Name: p.Map, Prefix: p.Key, Exact: true}
+		reader := mapcmd.Client{Mesh: s.mesh, Name: p.Map, Prefix: p.Key, Exact: true}
 		if err := reader.CheckSource(); err != nil {
 			return nil, errorf(codeNoReceiver, "%s", err)
 		}
@@ -233,7 +233,7 @@ func (s *session) mapKeep(p keepParams) (task, error) {
 		if !m.isKept {
 			m.isKept = true
 			s.workers.Go(func() {
-				defer mapclient.WarnUnlessKeeper(s.node, p.Map, s.rawStderr)()
+				defer mapcmd.WarnUnlessKeeper(s.node, p.Map, s.rawStderr)()
 				<-s.inputOpen.Done()
 			})
 		}
@@ -258,7 +258,7 @@ func (s *session) mapWatch(p watchParams) (task, error) {
 		}
 		m.watched[p.Prefix] = true
 		if !m.isKept {
-			reader := mapclient.Client{Mesh: s.mesh, Name: p.Map, Prefix: p.Prefix, Notes: s.rawStderr}
+			reader := mapcmd.Client{Mesh: s.mesh, Name: p.Map, Prefix: p.Prefix, Notes: s.rawStderr}
 			reader.WarnWithoutKeeper()
 		}
 		begin = func() { s.watch(ctx, m, p) }

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/postbox"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -49,7 +49,7 @@ func (p *postParams) letter() (l letters.Letter, name string, err error) {
 	case to == "" && p.Service == "":
 		return l, "", errorf(codeParams, "peer is missing: pass a peer, a service, or both")
 	}
-	if name, err = postbox.Address(&l, cmp.Or(to, "@"+p.Service)); err != nil {
+	if name, err = letterscmd.ReceiverAddress(&l, cmp.Or(to, "@"+p.Service)); err != nil {
 		return l, "", invalidParams(err)
 	}
 	if l.Service != "" && p.Service != "" && l.Service != p.Service {

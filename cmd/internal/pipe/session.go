@@ -15,7 +15,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/text/linereader"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -223,7 +222,7 @@ func (s *session) read(ctx context.Context, in io.Reader) error {
 	lines := make(chan input)
 	ended := make(chan error, 1)
 	go func() { // A blocked read cannot be interrupted, so this goroutine may outlive the session.
-		ended <- linereader.Each(in, maxLine, func(line []byte, isWhole bool) bool {
+		ended <- console.EachLine(in, maxLine, func(line []byte, isWhole bool) bool {
 			select {
 			case lines <- input{slices.Clone(line), isWhole}:
 			case <-ctx.Done():

@@ -10,8 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -33,7 +32,7 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 	}
 	defer r.closeQuery(q)
 	for i := range req.Files {
-		var check *queue.Check
+		var check *engine.Check
 		r.apply(func() { check = r.engine.Examine(q, i) })
 		if check != nil {
 			found := r.inspect(ctx, call.Caller, check.File) // hashes the file, so not under the lock
@@ -62,8 +61,8 @@ func (r *Receiver) serveQuery(ctx context.Context, call *service.Request) ([]byt
 
 // openQuery checks the caller's permission for each file, and registers the query. The service
 // itself is open to every peer, so this is its only access control.
-func (r *Receiver) openQuery(call *service.Request, req request, updated chan struct{}) (q *queue.Query, err error) {
-	asked := make([]queue.Asked, len(req.Files))
+func (r *Receiver) openQuery(call *service.Request, req request, updated chan struct{}) (q *engine.Query, err error) {
+	asked := make([]engine.Asked, len(req.Files))
 	for i, file := range req.Files {
 		asked[i].File = file
 		if err := r.inbox.Expects(call.Caller, call.CallerKey, hooks.File(file)); err != nil {
@@ -72,7 +71,7 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 			asked[i].Offer = req.Offers[i]
 		}
 	}
-	sender := queue.Sender{ID: call.Caller, Name: lookup.CallerName(r.node, call.Caller, call.CallerKey), Key: call.CallerKey}
+	sender := engine.Sender{ID: call.Caller, Name: lookup.CallerName(r.node, call.Caller, call.CallerKey), Key: call.CallerKey}
 	sender.IsNumbered = len(req.Offers) > 0
 	r.apply(func() {
 		q, err = r.engine.Open(req.Run, sender, asked)
@@ -85,7 +84,7 @@ func (r *Receiver) openQuery(call *service.Request, req request, updated chan st
 }
 
 // inspect looks for a file on the disk.
-func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file status.File) (found queue.Finding) {
+func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file engine.File) (found engine.Finding) {
 	var err error
 	found.Intact, err = r.inbox.Has(ctx, from, hooks.File(file))
 	if err != nil {
@@ -99,11 +98,11 @@ func (r *Receiver) inspect(ctx context.Context, from zyre.ID, file status.File) 
 }
 
 // relativePath returns the path of a file below the inbox, with the separators of this system.
-func (r *Receiver) relativePath(file status.File) string {
+func (r *Receiver) relativePath(file engine.File) string {
 	return filepath.FromSlash(r.inbox.Path(hooks.File(file)))
 }
 
-func (r *Receiver) takeUpdates(q *queue.Query) (updates []status.Update, isComplete bool) {
+func (r *Receiver) takeUpdates(q *engine.Query) (updates []engine.Update, isComplete bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	select {
@@ -113,7 +112,7 @@ func (r *Receiver) takeUpdates(q *queue.Query) (updates []status.Update, isCompl
 	return q.TakeUpdates()
 }
 
-func (r *Receiver) closeQuery(q *queue.Query) {
+func (r *Receiver) closeQuery(q *engine.Query) {
 	var connected []zyre.ID
 	for _, p := range r.node.Peers() {
 		connected = append(connected, p.ID)

@@ -11,8 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
@@ -45,12 +44,12 @@ func ask(ctx context.Context, from *host, to *device, body string) (string, erro
 	return strings.Join(pieces, "\n"), nil
 }
 
-func queryBody(run string, files ...status.File) string {
+func queryBody(run string, files ...engine.File) string {
 	body, _ := json.Marshal(request{Run: run, Files: files})
 	return string(body)
 }
 
-func expectAnswer(t *testing.T, from *host, to *device, want string, files ...status.File) {
+func expectAnswer(t *testing.T, from *host, to *device, want string, files ...engine.File) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -63,9 +62,9 @@ func TestQueryLimits(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := new(device).start(lan)
 		probe := newProbe(lan)
-		declined := make([]status.File, 257)
+		declined := make([]engine.File, 257)
 		for i := range declined {
-			declined[i] = status.File{Group: "red", Name: strconv.Itoa(i)}
+			declined[i] = engine.File{Group: "red", Name: strconv.Itoa(i)}
 		}
 		for name, tc := range map[string]struct {
 			body    string
@@ -105,7 +104,7 @@ func TestAnswers(t *testing.T) {
 		gw.Stop()
 		probe := newProbe(lan)
 		expectAnswer(t, probe, lamp, `[{"index":0,"state":"declined","reason":"it is not in the group \"red\""},{"index":1,"state":"ok","earlier":true}]`,
-			status.File{Group: "red", Name: "fw"}, fileWith("fw", "v1"))
+			engine.File{Group: "red", Name: "fw"}, fileWith("fw", "v1"))
 
 		check(t, os.WriteFile(filepath.Join(lamp.dir, "fw"), []byte("edited"), 0o600))
 		got, err := ask(t.Context(), probe, lamp, queryBody("run", fileWith("fw", "v1")))
@@ -165,7 +164,7 @@ func TestCloseLingersForPublishersThatHaveNotAsked(t *testing.T) {
 				if took := time.Since(start); took >= time.Second != tc.lingers || took >= 2*time.Second {
 					t.Errorf("stopping took %v", took)
 				}
-				if tc.hasCommand && lamp.receiver.journal.Put(queue.Entry{Path: "x", Stage: queue.Due}) == nil {
+				if tc.hasCommand && lamp.receiver.journal.Put(engine.JournalEntry{Path: "x", Stage: engine.Due}) == nil {
 					t.Error("the journal is still open")
 				}
 			})

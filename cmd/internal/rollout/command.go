@@ -17,8 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -43,7 +42,7 @@ type Command struct {
 
 // Outcome describes how a command ended.
 type Outcome struct {
-	File   status.File
+	File   engine.File
 	Exit   int    // the exit code, if there is one
 	Reason string // empty after a success
 }
@@ -59,7 +58,7 @@ func (r *Receiver) Run(ctx context.Context, report func(Outcome) bool) {
 	defer r.persistOrWarn()
 	r.awaitRoster(ctx)
 	for ctx.Err() == nil {
-		var job *queue.Job
+		var job *engine.Job
 		r.apply(func() { job = r.engine.Next() })
 		if job == nil {
 			r.persistOrWarn()
@@ -90,9 +89,9 @@ func (r *Receiver) awaitRoster(ctx context.Context) {
 
 // start counts an attempt and flushes it, because the command may cut the power. It then checks the
 // permissions, as the last step before the command. After errNotStarted, the job needs no outcome.
-func (r *Receiver) start(job *queue.Job) (attempt int, err error) {
+func (r *Receiver) start(job *engine.Job) (attempt int, err error) {
 	r.apply(func() { attempt, err = r.engine.Start(job) })
-	if errors.Is(err, queue.ErrReplaced) {
+	if errors.Is(err, engine.ErrJobReplaced) {
 		return 0, errNotStarted
 	}
 	if err != nil {
@@ -110,17 +109,17 @@ func (r *Receiver) start(job *queue.Job) (attempt int, err error) {
 	return 0, errNotStarted
 }
 
-func receiptOf(job *queue.Job) hooks.Receipt {
+func receiptOf(job *engine.Job) hooks.Receipt {
 	return hooks.Receipt{File: hooks.File(job.File), Key: job.Sender.Key, Peer: job.Sender.Name}
 }
 
-func (r *Receiver) warnUnusable(job *queue.Job, reason error) {
+func (r *Receiver) warnUnusable(job *engine.Job, reason error) {
 	r.log.Warn("the command will not run until the file is published again", "file", job.File.Name, "reason", reason)
 }
 
 // attempt runs the command for a job, and records its outcome. ok is false if there is none,
 // because the command cannot start or the receiver is shutting down.
-func (r *Receiver) attempt(ctx context.Context, job *queue.Job) (outcome Outcome, ok bool) {
+func (r *Receiver) attempt(ctx context.Context, job *engine.Job) (outcome Outcome, ok bool) {
 	file, err := r.openVerified(job.File)
 	if errors.Is(err, errFileRemoved) && r.isInstalled(hooks.File(job.File)) {
 		// An interrupted attempt has deleted the image. Reads must fail, so that this one cannot install an empty file.
@@ -174,7 +173,7 @@ func wasInterrupted(ctx context.Context, err error) bool {
 
 // openVerified opens a file of the inbox if it still has the content that was delivered. The open
 // file keeps that content even if another version replaces it.
-func (r *Receiver) openVerified(f status.File) (*os.File, error) {
+func (r *Receiver) openVerified(f engine.File) (*os.File, error) {
 	name := r.relativePath(f)
 	info, err := r.journal.Root().Lstat(name)
 	switch {
@@ -202,7 +201,7 @@ func (r *Receiver) openVerified(f status.File) (*os.File, error) {
 }
 
 // environment returns the variables that describe a job to its command.
-func (r *Receiver) environment(job *queue.Job, attempt int) []string {
+func (r *Receiver) environment(job *engine.Job, attempt int) []string {
 	id := ""
 	if !job.IsRestored && !job.Sender.ID.IsZero() {
 		id = job.Sender.ID.String()

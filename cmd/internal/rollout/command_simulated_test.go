@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -22,8 +22,8 @@ import (
 )
 
 // fileWith returns the version of a file that contains one line.
-func fileWith(name, line string) status.File {
-	return status.File{Name: name, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(line+"\n")))}
+func fileWith(name, line string) engine.File {
+	return engine.File{Name: name, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(line+"\n")))}
 }
 
 // slowly returns a command that ends with err after a while, unless it is canceled.

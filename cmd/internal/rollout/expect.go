@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -29,9 +29,9 @@ func SplitExpected(values []string) (words []string, err error) {
 
 // resolve returns the devices that names and roles stand for under a policy, without duplicates.
 // role, unless it is empty, adds its members, of which there may be none yet.
-func resolve(policy *access.Policy, words []string, role string) (devices []tally.Device, err error) {
-	add := func(d tally.Device) {
-		if !slices.ContainsFunc(devices, func(other tally.Device) bool { return other.Name == d.Name }) {
+func resolve(policy *access.Policy, words []string, role string) (devices []engine.Device, err error) {
+	add := func(d engine.Device) {
+		if !slices.ContainsFunc(devices, func(other engine.Device) bool { return other.Name == d.Name }) {
 			devices = append(devices, d)
 		}
 	}
@@ -83,15 +83,15 @@ func hasRole(node *zyre.Node, key curve.Key, role string) bool {
 }
 
 // deviceByKey returns a device whose nodes authenticate with one of the keys.
-func deviceByKey(name string, keys ...curve.Key) tally.Device {
-	return tally.Device{Name: name, Matches: func(p *tally.Peer) bool { return slices.Contains(keys, p.Key) }}
+func deviceByKey(name string, keys ...curve.Key) engine.Device {
+	return engine.Device{Name: name, Matches: func(p *engine.Peer) bool { return slices.Contains(keys, p.Key) }}
 }
 
 // deviceByClaim returns a device whose nodes claim that name or ID. A prefix of an ID does not
 // match, because a name such as 1004 could be the prefix of an unrelated node.
-func deviceByClaim(name string) tally.Device {
+func deviceByClaim(name string) engine.Device {
 	id, err := zyre.ParseID(name)
-	return tally.Device{Name: name, Matches: func(p *tally.Peer) bool {
+	return engine.Device{Name: name, Matches: func(p *engine.Peer) bool {
 		hasID := err == nil && p.ID == id
 		return hasID || lookup.SameName(p.Name, name)
 	}}

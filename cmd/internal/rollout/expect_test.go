@@ -5,15 +5,14 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func peerWith(name string, id zyre.ID, key curve.Key) *tally.Peer {
-	return &tally.Peer{Name: name, Identity: tally.Identity{ID: id, Key: key}}
+func peerWith(name string, id zyre.ID, key curve.Key) *engine.Peer {
+	return &engine.Peer{Name: name, Identity: engine.Identity{ID: id, Key: key}}
 }
 
 func TestSplitExpected(t *testing.T) {
@@ -56,9 +55,9 @@ func TestAClaimIsANameOrAWholeID(t *testing.T) {
 }
 
 func TestReportFormats(t *testing.T) {
-	reports := newReports([]tally.Report{
+	reports := newReports([]engine.Report{
 		{Type: Missing, Device: "a\nb", Reason: "c\nd"},
-		{Type: Failed, Device: "lamp", Peer: &zyre.ID{0xab}, HasCommand: true, Earlier: 1, File: status.File{Group: "red", Name: "fw"}, More: 2, Exit: 3, Reason: "no"},
+		{Type: Failed, Device: "lamp", Peer: &zyre.ID{0xab}, HasCommand: true, Earlier: 1, File: engine.File{Group: "red", Name: "fw"}, More: 2, Exit: 3, Reason: "no"},
 	})
 	text, err := json.Marshal(reports)
 	check(t, err)
@@ -73,7 +72,7 @@ func TestReportFormats(t *testing.T) {
 }
 
 func TestTheWireFormOfAQuery(t *testing.T) {
-	got := queryBody("R", status.File{Name: "a", SHA256: "01"}, status.File{Group: "G", Name: "b", SHA256: "02"})
+	got := queryBody("R", engine.File{Name: "a", SHA256: "01"}, engine.File{Group: "G", Name: "b", SHA256: "02"})
 	if got != `{"run":"R","files":[{"name":"a","sha256":"01"},{"group":"G","name":"b","sha256":"02"}]}` {
 		t.Errorf("got %s", got)
 	}

@@ -7,10 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -26,7 +23,7 @@ func Prepare(opt *content.Options) { hooks.Of(opt).HasGate = true }
 
 // admit is the hooks.Gate of the inbox. It lets a file pass if it is the newest publication.
 func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
-	file := status.File(a.File)
+	file := engine.File(a.File)
 	var isAdmitted bool
 	r.apply(func() { isAdmitted = r.engine.IsAdmitted(file) })
 	if !isAdmitted {
@@ -34,7 +31,7 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 		if err != nil {
 			return err
 		}
-		from := queue.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
+		from := engine.Sender{ID: a.Peer, Name: a.PeerName, Key: a.Key}
 		r.apply(func() { err = r.engine.Admit(file, from, offer) })
 		if err != nil {
 			return errtext.New(err.Error(), err, filemq.ErrDeclined)
@@ -47,21 +44,21 @@ func (r *Receiver) admit(ctx context.Context, a *hooks.Arrival) error {
 }
 
 func (r *Receiver) isInstalled(f hooks.File) (isInstalled bool) {
-	r.apply(func() { isInstalled = r.engine.IsInstalled(status.File(f)) })
+	r.apply(func() { isInstalled = r.engine.IsInstalled(engine.File(f)) })
 	return isInstalled
 }
 
 // fetchOffer asks the publisher of a file for its publication. It returns nil if the publisher does
 // not number its publications.
-func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *order.Offer, err error) {
+func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *engine.Offer, err error) {
 	if !slices.Contains(a.Groups, NumbersGroup) {
 		return nil, nil
 	}
-	body, err := json.Marshal(status.File(a.File))
+	body, err := json.Marshal(engine.File(a.File))
 	if err != nil {
 		return nil, err
 	}
-	body, err = r.mesh.Call(ctx, servicerules.Results, body, onlyTo(tally.Identity{ID: a.Peer, Key: a.Key})...)
+	body, err = r.mesh.Call(ctx, servicerules.Results, body, onlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
 	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeForbidden {
 		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)
 	}

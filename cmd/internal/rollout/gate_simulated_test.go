@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
@@ -28,7 +28,7 @@ func (d *device) expectStored(t *testing.T, line, recorded string) {
 	root, err := os.OpenRoot(d.dir)
 	check(t, err)
 	defer root.Close()
-	records, err := jsonlog.Read[order.Record](root, RecordsName)
+	records, err := jsonlog.Read[engine.Record](root, RecordsName)
 	if err != nil || len(records) != 1 || records[0].SHA256 != fileWith("fw", recorded).SHA256 {
 		t.Errorf("the records are %+v, %v, want one for %q", records, err, recorded)
 	}
@@ -46,7 +46,7 @@ func TestAFileIsNotReplacedUntilItsPublicationIsStored(t *testing.T) {
 		gw.run(5 * time.Second)
 		lamp.expectStored(t, "v1", "v1")
 
-		repaired, err := jsonlog.Open[order.Record](lamp.dir, RecordsName, nil)
+		repaired, err := jsonlog.Open[engine.Record](lamp.dir, RecordsName, nil)
 		check(t, err)
 		lamp.receiver.writing.Lock()
 		lamp.receiver.records = repaired
@@ -58,12 +58,12 @@ func TestAFileIsNotReplacedUntilItsPublicationIsStored(t *testing.T) {
 }
 
 func TestARecordFromAFailedWriteDoesNotOverwriteANewerOne(t *testing.T) {
-	var u unsaved[order.Record]
-	u.add([]order.Record{{Path: "a", SHA256: "1"}, {Path: "b", SHA256: "1"}})
+	var u unsaved[engine.Record]
+	u.add([]engine.Record{{Path: "a", SHA256: "1"}, {Path: "b", SHA256: "1"}})
 	failed := u.take()
-	u.add([]order.Record{{Path: "a", SHA256: "2"}})
+	u.add([]engine.Record{{Path: "a", SHA256: "2"}})
 	u.putBack(failed)
-	want := []order.Record{{Path: "a", SHA256: "2"}, {Path: "b", SHA256: "1"}}
+	want := []engine.Record{{Path: "a", SHA256: "2"}, {Path: "b", SHA256: "1"}}
 	if got := u.take(); !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -111,7 +111,7 @@ func TestALedgerThatIsFarBehindCostsOnlyOneConflict(t *testing.T) {
 		}
 		gw.Stop()
 		check(t, os.WriteFile(path, backup, 0o600))
-		for _, want := range []string{"FAILED lamp fw: " + order.ErrSuperseded.Error(), "CONFIRMED lamp"} {
+		for _, want := range []string{"FAILED lamp fw: " + engine.ErrSuperseded.Error(), "CONFIRMED lamp"} {
 			gw.Start()
 			time.Sleep(2 * time.Second)
 			gw.publish(t, "fw", "v4")

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
@@ -22,7 +22,7 @@ const (
 
 // Inventory lists files of a receiver. Each part of the streamed response has the same form.
 type Inventory struct {
-	Files  []status.Item `json:"files"`
+	Files  []engine.Item `json:"files"`
 	Hidden int           `json:"hidden,omitempty"` // number of files that the caller may not publish there
 }
 
@@ -34,14 +34,14 @@ func (r *Receiver) serveInventory(ctx context.Context, call *service.Request) ([
 		return nil, service.ErrBusy
 	}
 	defer r.apply(func() { r.listings.Add(owner, -1) })
-	for receipts := range slices.Chunk(r.inbox.Receipts(), status.MaxFiles) {
+	for receipts := range slices.Chunk(r.inbox.Receipts(), engine.MaxFiles) {
 		var piece Inventory
 		for _, receipt := range receipts {
 			if !r.inbox.Shows(call.Caller, call.CallerKey, receipt.File) {
 				piece.Hidden++
 				continue
 			}
-			r.apply(func() { piece.Files = append(piece.Files, r.engine.Describe(status.File(receipt.File))) })
+			r.apply(func() { piece.Files = append(piece.Files, r.engine.Describe(engine.File(receipt.File))) })
 		}
 		body, err := json.Marshal(piece)
 		if err != nil {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -22,7 +22,7 @@ func TestInventoryPartsAreCombined(t *testing.T) {
 		pieces := 0
 		got, err := FetchInventory(t.Context(), desk.mesh, &peer, func() { pieces++ })
 		check(t, err)
-		want := []status.Item{{File: status.File{Name: "a"}}, {File: status.File{Name: "b"}}}
+		want := []engine.Item{{File: engine.File{Name: "a"}}, {File: engine.File{Name: "b"}}}
 		if !slices.Equal(got.Files, want) || got.Hidden != 5 || pieces != 2 {
 			t.Errorf("got %+v in %d pieces", got, pieces)
 		}

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 )
@@ -23,14 +21,14 @@ const (
 
 // restore opens the files of the receiver, and restores the engine from them.
 func (r *Receiver) restore() (err error) {
-	if r.records, err = jsonlog.Open[order.Record](r.inbox.Dir(), RecordsName, nil); err != nil {
+	if r.records, err = jsonlog.Open[engine.Record](r.inbox.Dir(), RecordsName, nil); err != nil {
 		return err
 	}
 	r.records.Damage().Report(r.log, "files published with --stay may report conflicts until they are published again")
-	var delivered []queue.Delivery
+	var delivered []engine.Delivery
 	for _, receipt := range r.inbox.Receipts() {
-		sender := queue.Sender{Name: receipt.Peer, Key: receipt.Key}
-		delivered = append(delivered, queue.Delivery{File: status.File(receipt.File), Sender: sender})
+		sender := engine.Sender{Name: receipt.Peer, Key: receipt.Key}
+		delivered = append(delivered, engine.Delivery{File: engine.File(receipt.File), Sender: sender})
 	}
 	r.apply(func() { r.engine.RestoreRecords(delivered, r.records.All()) })
 	if r.command == nil {
@@ -44,7 +42,7 @@ func (r *Receiver) restore() (err error) {
 	damage.Report(r.log, "if a file's result was lost, its command will not run until the file is published again")
 	for _, entry := range r.engine.Baseline(delivered, r.journal.All(), damage.Bytes > 0) {
 		// These errors are fatal: without a baseline, the command would run for every old file.
-		if entry.Path == queue.BaselinePath {
+		if entry.Path == engine.BaselinePath {
 			err = r.journal.Sync() // a power cut must not keep the marker and lose an entry
 		}
 		if err := cmp.Or(err, r.journal.Put(entry)); err != nil {
@@ -57,7 +55,7 @@ func (r *Receiver) restore() (err error) {
 
 // withDigest sets an all-zero digest on the baseline marker, which has none. Earlier releases do
 // that when they reopen the journal, and the stored bytes should not depend on the release.
-func withDigest(entry queue.Entry) queue.Entry {
+func withDigest(entry engine.JournalEntry) engine.JournalEntry {
 	entry.SHA256 = cmp.Or(entry.SHA256, filemq.SHA256{}.String())
 	return entry
 }

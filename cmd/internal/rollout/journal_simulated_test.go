@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -35,7 +35,7 @@ func released(t *testing.T, journal string) string {
 	t.Helper()
 	table := map[string]string{}
 	for line := range strings.Lines(journal) {
-		var entry queue.Entry
+		var entry engine.JournalEntry
 		check(t, json.Unmarshal([]byte(line), &entry))
 		table[entry.Path] = fmt.Sprintln(entry.Path, entry.Stage, withDigest(entry).SHA256, entry.Starts)
 	}
@@ -90,7 +90,7 @@ func TestACrashAfterTheRepairOfTheJournalDoesNotRepeatACommand(t *testing.T) {
 		lamp.Stop()
 		damaged := `{"file":".","state":"held"}` + "\n" + strings.Repeat("\x00", 300)
 		check(t, os.WriteFile(filepath.Join(lamp.dir, JournalName), []byte(damaged), 0o600))
-		repaired, err := jsonlog.Open[queue.Entry](lamp.dir, JournalName, nil)
+		repaired, err := jsonlog.Open[engine.JournalEntry](lamp.dir, JournalName, nil)
 		check(t, err)
 		check(t, repaired.Close())
 		lamp.Start()

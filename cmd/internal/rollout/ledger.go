@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
@@ -32,20 +32,20 @@ const (
 	originLength = 12
 )
 
-// ledgerFile is an order.Ledger that all publishers of a user share. If the file cannot be used, it
+// ledgerFile is an engine.Ledger that all publishers of a user share. If the file cannot be used, it
 // continues in memory. It is not safe for concurrent use.
 type ledgerFile struct {
 	dir      string // "" for the default
 	log      *slog.Logger
-	level    slog.Level    // log level for errors in accessing the file
-	inMemory *order.Ledger // nil while the file works
-	last     order.Ledger  // as this process last stored it
+	level    slog.Level     // log level for errors in accessing the file
+	inMemory *engine.Ledger // nil while the file works
+	last     engine.Ledger  // as this process last stored it
 }
 
 func newOrigin() string { return rand.Text()[:originLength] }
 
 // update applies a change to the ledger and stores it. change may be called twice.
-func (f *ledgerFile) update(ctx context.Context, change func(*order.Ledger)) {
+func (f *ledgerFile) update(ctx context.Context, change func(*engine.Ledger)) {
 	if f.inMemory == nil {
 		err := f.updateFile(ctx, change)
 		if err == nil {
@@ -54,7 +54,7 @@ func (f *ledgerFile) update(ctx context.Context, change func(*order.Ledger)) {
 		f.log.Log(ctx, f.level, "cannot store the publication counter, so a restarted publish --stay will need --force to replace other versions; "+
 			"set XDG_CONFIG_HOME or HOME to a writable directory", "error", err)
 		// Numbers that were not stored will be issued again, so they need an origin of their own.
-		f.inMemory = &order.Ledger{Origin: newOrigin(), Entries: f.last.Entries}
+		f.inMemory = &engine.Ledger{Origin: newOrigin(), Entries: f.last.Entries}
 	}
 	change(f.inMemory)
 }
@@ -68,7 +68,7 @@ func configDir(dir string) (string, error) {
 	return filepath.Join(config, "zyre"), err
 }
 
-func (f *ledgerFile) updateFile(ctx context.Context, change func(*order.Ledger)) error {
+func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)) error {
 	dir, err := configDir(f.dir)
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func lockLedger(ctx context.Context, path string) (*os.File, error) {
 }
 
 // read returns the stored ledger, or a new one if the file is missing or damaged.
-func (f *ledgerFile) read(path string) (ledger order.Ledger, err error) {
+func (f *ledgerFile) read(path string) (ledger engine.Ledger, err error) {
 	text, err := os.ReadFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -125,5 +125,5 @@ func (f *ledgerFile) read(path string) (ledger order.Ledger, err error) {
 		f.log.Warn("the publication counter is damaged, so files published with --stay may need --force once", "moved to", path+".damaged")
 	}
 	// This process still knows its own publications.
-	return order.Ledger{Origin: newOrigin(), Entries: f.last.Entries}, nil
+	return engine.Ledger{Origin: newOrigin(), Entries: f.last.Entries}, nil
 }

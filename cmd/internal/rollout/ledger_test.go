@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 )
 
@@ -17,9 +17,9 @@ func newLedgerFile(dir string) *ledgerFile {
 }
 
 // issueStanding returns the publication of a standing offer, and the origin of the ledger.
-func issueStanding(t *testing.T, f *ledgerFile, digest string) (offer order.Offer, origin string) {
-	f.update(t.Context(), func(l *order.Ledger) {
-		offer = l.Issue([]order.Request{{Slot: order.Slot{Name: "fw", Source: "/fw"}, SHA256: digest}})[0].Offer
+func issueStanding(t *testing.T, f *ledgerFile, digest string) (offer engine.Offer, origin string) {
+	f.update(t.Context(), func(l *engine.Ledger) {
+		offer = l.Issue([]engine.OrderRequest{{Slot: engine.Slot{Name: "fw", Source: "/fw"}, SHA256: digest}})[0].Offer
 		origin = l.Origin
 	})
 	return offer, origin
@@ -44,7 +44,7 @@ func TestARunningPublisherRemembersItsPublicationsIfTheLedgerIsLost(t *testing.T
 			if origin == oldOrigin || len(origin) != originLength {
 				t.Errorf("the origin is %q after %q, although the counter has restarted", origin, oldOrigin)
 			}
-			want := order.Offer{Stamp: order.Stamp(origin + ":1"), After: order.History(first.Stamp), Fresh: true}
+			want := engine.Offer{Stamp: engine.Stamp(origin + ":1"), After: engine.History(first.Stamp), Fresh: true}
 			if second != want {
 				t.Errorf("got %+v, want %+v", second, want)
 			}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -30,14 +30,14 @@ func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
 	}
 	confirmation := Report{Type: Confirmed, Command: true, Files: len(all)}
 	var failures []Report
-	for files := range slices.Chunk(all, status.MaxFiles) {
+	for files := range slices.Chunk(all, engine.MaxFiles) {
 		results, err := o.collect(ctx, p, files)
 		for _, f := range files {
 			result, isKnown := results[f]
 			switch {
 			case !isKnown || result.State.IsPending():
 				return nil, errors.Join(errors.New("no result for "+console.Escape(f.Name)), err)
-			case result.State != status.OK:
+			case result.State != engine.OK:
 				failures = append(failures, Report{Type: Failed, Command: true, File: f.Name, Exit: result.Exit, Reason: result.Reason})
 			case result.Earlier:
 				confirmation.Earlier++
@@ -51,13 +51,13 @@ func (o One) Await(ctx context.Context, p *zyre.Peer) ([]Report, error) {
 }
 
 // collect sends one query, and returns the last result of each file even if the query fails.
-func (o One) collect(ctx context.Context, p *zyre.Peer, files []status.File) (map[status.File]status.Result, error) {
+func (o One) collect(ctx context.Context, p *zyre.Peer, files []engine.File) (map[engine.File]engine.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	results := map[status.File]status.Result{}
-	err := o.query(ctx, identify(o.mesh.Node(), p), request{Files: files}, func(f status.File, result status.Result) {
+	results := map[engine.File]engine.Result{}
+	err := o.query(ctx, identify(o.mesh.Node(), p), request{Files: files}, func(f engine.File, result engine.Result) {
 		results[f] = result
-		if result.State == status.Absent {
+		if result.State == engine.Absent {
 			cancel() // waiting is pointless, because only another offer would bring the file
 		}
 	})

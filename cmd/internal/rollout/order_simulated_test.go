@@ -11,8 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
@@ -46,7 +45,7 @@ func TestAnOlderStandingOfferDoesNotDowngrade(t *testing.T) {
 				gw.reboot()
 				gw.publish(t, "fw", "v1"+padding)
 				time.Sleep(5 * time.Second) // the transfer comes before any query
-				gw.expectVerdicts(t, "FAILED lamp fw: "+order.ErrSuperseded.Error())
+				gw.expectVerdicts(t, "FAILED lamp fw: "+engine.ErrSuperseded.Error())
 				lamp.expectRuns(t, "v1 v2")
 
 				gw.how.Force = true
@@ -85,7 +84,7 @@ func TestAStandingOfferReplacesWhatItLearnedOfWhileItWasFresh(t *testing.T) {
 		gw.run(15 * time.Second)
 		gate.Start()
 		gw.run(5 * time.Second)
-		gw.expectVerdicts(t, "FAILED gate fw: "+order.ErrUnordered.Error())
+		gw.expectVerdicts(t, "FAILED gate fw: "+engine.ErrUnordered.Error())
 
 		gw.Stop()
 		gw.how.Force = false
@@ -135,7 +134,7 @@ func TestARestoredLedgerCostsOneConflict(t *testing.T) {
 		gw.publish(t, "fw", "v2")
 		gw.expectVerdicts(t, "CONFIRMED lamp")
 		check(t, os.WriteFile(path, backup, 0o600))
-		for _, want := range []string{"FAILED lamp fw: " + order.ErrSuperseded.Error(), "CONFIRMED lamp"} {
+		for _, want := range []string{"FAILED lamp fw: " + engine.ErrSuperseded.Error(), "CONFIRMED lamp"} {
 			gw.Stop()
 			gw.Start()
 			time.Sleep(2 * time.Second)
@@ -159,7 +158,7 @@ func TestAnUnusableLedger(t *testing.T) {
 			f := ledgerFile{dir: filepath.Join(home, "zyre"), log: slog.New(slog.NewTextHandler(&logged, nil))}
 			var counter uint64
 			for range 2 {
-				f.update(t.Context(), func(l *order.Ledger) {
+				f.update(t.Context(), func(l *engine.Ledger) {
 					l.Issue(nil)
 					counter = l.Counter
 				})
@@ -297,7 +296,7 @@ func TestTheInventoryListsWhatTheCallerMayPublish(t *testing.T) {
 		peer, _ := desk.mesh.Node().Peer(lamp.mesh.Node().ID())
 		got, err := FetchInventory(t.Context(), desk.mesh, &peer, func() {})
 		check(t, err)
-		want := status.Item{File: fileWith("fw", "v1"), State: status.Failed, Exit: 3, Reason: "the command ended with exit code 3"}
+		want := engine.Item{File: fileWith("fw", "v1"), State: engine.Failed, Exit: 3, Reason: "the command ended with exit code 3"}
 		if len(got.Files) != 1 || got.Hidden != 1 || time.Since(time.Unix(got.Files[0].Time, 0)).Abs() > time.Minute {
 			t.Fatalf("got %+v", got)
 		}

@@ -7,8 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -19,15 +18,15 @@ const (
 	maxBackoff = time.Minute
 )
 
-// poller is the goroutine that performs a tally.Poll.
+// poller is the goroutine that performs a engine.Poll.
 type poller struct {
 	tracker *Tracker
-	poll    *tally.Poll
+	poll    *engine.Poll
 	wake    chan struct{} // signaled to cut the backoff short
 	cancel  context.CancelFunc
 }
 
-func (t *Tracker) startPoller(poll *tally.Poll) *poller {
+func (t *Tracker) startPoller(poll *engine.Poll) *poller {
 	ctx, cancel := context.WithCancel(t.ctx)
 	p := &poller{tracker: t, poll: poll, wake: make(chan struct{}, 1), cancel: cancel}
 	t.work.Go(func() { p.run(ctx) })
@@ -41,12 +40,12 @@ func (p *poller) run(ctx context.Context) {
 		ask = p.offer
 	}
 	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
-		var unsettled []status.File
-		p.apply(ctx, func(e *tally.Engine) { unsettled = e.Unsettled(p.poll) })
+		var unsettled []engine.File
+		p.apply(ctx, func(e *engine.Tally) { unsettled = e.Unsettled(p.poll) })
 		if len(unsettled) == 0 {
 			return
 		}
-		for files := range slices.Chunk(unsettled, status.MaxFiles) {
+		for files := range slices.Chunk(unsettled, engine.MaxFiles) {
 			if ask(ctx, files) != nil {
 				break // retried after the backoff; if it persists, the verdict reports the file
 			}
@@ -62,7 +61,7 @@ func (p *poller) run(ctx context.Context) {
 
 // apply passes an input to the engine, unless ctx is done. The verdict of an interrupted publisher
 // must describe the receivers as they were, not the cancellation of its own queries.
-func (p *poller) apply(ctx context.Context, input func(*tally.Engine)) {
+func (p *poller) apply(ctx context.Context, input func(*engine.Tally)) {
 	p.tracker.apply(func() {
 		if ctx.Err() == nil {
 			input(p.tracker.engine)
@@ -70,24 +69,24 @@ func (p *poller) apply(ctx context.Context, input func(*tally.Engine)) {
 	})
 }
 
-func (p *poller) record(ctx context.Context, file status.File, result status.Result) {
-	p.apply(ctx, func(e *tally.Engine) { e.Answered(time.Now(), p.poll, file, result) })
+func (p *poller) record(ctx context.Context, file engine.File, result engine.Result) {
+	p.apply(ctx, func(e *engine.Tally) { e.Answered(time.Now(), p.poll, file, result) })
 }
 
 // query sends one query, and records its results.
-func (p *poller) query(ctx context.Context, files []status.File) error {
-	p.apply(ctx, func(e *tally.Engine) { e.QuerySent(p.poll) })
+func (p *poller) query(ctx context.Context, files []engine.File) error {
+	p.apply(ctx, func(e *engine.Tally) { e.QuerySent(p.poll) })
 	req := request{Files: files, OrderOnly: p.poll.OrderOnly}
-	err := p.tracker.query(ctx, p.poll.Peer, req, func(file status.File, result status.Result) {
+	err := p.tracker.query(ctx, p.poll.Peer, req, func(file engine.File, result engine.Result) {
 		p.record(ctx, file, result)
 	})
-	p.apply(ctx, func(e *tally.Engine) { e.QueryEnded(time.Now(), p.poll, files) })
+	p.apply(ctx, func(e *engine.Tally) { e.QueryEnded(time.Now(), p.poll, files) })
 	return err
 }
 
 // offer obtains the results of a receiver that answers no queries. It accepts an offer only once
 // it has stored the file, so that is as good as a confirmation.
-func (p *poller) offer(ctx context.Context, files []status.File) error {
+func (p *poller) offer(ctx context.Context, files []engine.File) error {
 	t := p.tracker
 	for _, file := range files {
 		offer, err := t.content.Offer(ctx, file.Name)
@@ -97,9 +96,9 @@ func (p *poller) offer(ctx context.Context, files []status.File) error {
 		failure, isRefused := errors.AsType[*service.Failure](err)
 		switch {
 		case err == nil:
-			p.record(ctx, file, status.Result{State: status.OK})
+			p.record(ctx, file, engine.Result{State: engine.OK})
 		case isRefused:
-			p.record(ctx, file, status.Result{State: status.Refused, Reason: console.WithoutPackages(failure.Text)}.Sanitized())
+			p.record(ctx, file, engine.Result{State: engine.Refused, Reason: console.WithoutPackages(failure.Text)}.Sanitized())
 		default:
 			return err
 		}

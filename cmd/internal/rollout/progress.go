@@ -11,16 +11,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/durable"
 	"github.com/zyremesh/go-zyre/internal/disk/filelock"
 	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 )
 
 const (
-	// progressDir is next to the ledger, and contains a tally.Progress for each roll-out. The number
+	// progressDir is next to the ledger, and contains a engine.Progress for each roll-out. The number
 	// is the version of the format.
 	progressDir = "rollouts-1"
 	// locksDir is next to it, and contains a lock file for each roll-out with batches.
@@ -31,7 +29,7 @@ const (
 
 // progressFile stores the progress of the current files. The zero value stores nothing.
 type progressFile struct {
-	files     []status.File
+	files     []engine.File
 	path      string
 	batchPath string   // stores the unfinished turns for the next version; only for a standing offer with batches
 	hasTurns  bool     // it must be kept, in case these files return
@@ -41,12 +39,12 @@ type progressFile struct {
 }
 
 // tag identifies the roll-out of files to some devices, in any order.
-func (p *Plan) tag(files []status.File, devices []string) string {
-	return order.Tag(fmt.Sprintf("%q %q %q", p.Role, files, slices.Sorted(slices.Values(devices))))
+func (p *Plan) tag(files []engine.File, devices []string) string {
+	return engine.Tag(fmt.Sprintf("%q %q %q", p.Role, files, slices.Sorted(slices.Values(devices))))
 }
 
 // progressName returns the name of a roll-out's file. A standing offer keeps it if --expect is edited.
-func (p *Plan) progressName(files []status.File) string {
+func (p *Plan) progressName(files []engine.File) string {
 	if p.Stay {
 		return p.tag(files, nil) + ".json"
 	}
@@ -54,7 +52,7 @@ func (p *Plan) progressName(files []status.File) string {
 }
 
 // batchName returns the name of the file that all versions of a standing offer share.
-func (p *Plan) batchName(files []status.File) string {
+func (p *Plan) batchName(files []engine.File) string {
 	files = slices.Clone(files)
 	for i := range files {
 		files[i].SHA256 = ""
@@ -70,7 +68,7 @@ func (t *Tracker) Err() error {
 }
 
 // setFiles passes the files to the engine, with the stored progress of their roll-out.
-func (t *Tracker) setFiles(files []status.File) {
+func (t *Tracker) setFiles(files []engine.File) {
 	t.storing.Lock()
 	defer t.storing.Unlock()
 	if files != nil && slices.Equal(files, t.stored.files) {
@@ -81,8 +79,8 @@ func (t *Tracker) setFiles(files []status.File) {
 	}
 	_ = t.stored.lock.Close() // it may be nil, and was not written
 	t.stored = progressFile{files: files, hasFailed: t.stored.hasFailed}
-	isNew := slices.ContainsFunc(t.publisher.offers(files), func(o *order.Offer) bool { return o != nil && o.Fresh })
-	var progress tally.Progress
+	isNew := slices.ContainsFunc(t.publisher.offers(files), func(o *engine.Offer) bool { return o != nil && o.Fresh })
+	var progress engine.Progress
 	if dir, err := configDir(t.publisher.Dir); err != nil {
 		t.cannotStore(err)
 	} else if t.plan.Stay || t.plan.Batch > 0 {
@@ -100,7 +98,7 @@ func (t *Tracker) setFiles(files []status.File) {
 		}
 		if progress, err = readProgress(t.stored.path); err != nil {
 			t.publisher.ledger.log.Warn("the progress of the roll-out is damaged, so it may need --force", "file", t.stored.path, "error", err)
-			progress = tally.Progress{Stopped: t.plan.Batch > 0}
+			progress = engine.Progress{Stopped: t.plan.Batch > 0}
 		}
 	}
 	unfinished, _ := readProgress(t.stored.batchPath) // If it is damaged, one batch may be too large.
@@ -148,7 +146,7 @@ func (t *Tracker) cannotStore(err error) {
 	}
 }
 
-func readProgress(path string) (progress tally.Progress, err error) {
+func readProgress(path string) (progress engine.Progress, err error) {
 	if _, err := os.Stat(path); err != nil {
 		return progress, nil // it is new, or writing will report why the directory is unusable
 	}

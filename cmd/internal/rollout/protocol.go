@@ -10,9 +10,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
@@ -42,16 +40,16 @@ const (
 const maxRunID = 64
 
 // request is the body of a query, which is a call of the service servicerules.Results. Each piece
-// of the streamed response is a JSON array of status.Update.
+// of the streamed response is a JSON array of engine.Update.
 type request struct {
 	Run   string        `json:"run"`
-	Files []status.File `json:"files"`
+	Files []engine.File `json:"files"`
 
 	// The remaining fields are sent only to receivers that announce Orders.
 
-	Offers    []*order.Offer `json:"offers,omitempty"`     // parallel to Files
-	OrderOnly bool           `json:"order_only,omitempty"` // see queue.Query.OrderOnly
-	Inventory bool           `json:"inventory,omitempty"`  // list the inbox instead; the other fields are ignored
+	Offers    []*engine.Offer `json:"offers,omitempty"`     // parallel to Files
+	OrderOnly bool            `json:"order_only,omitempty"` // see engine.Query.OrderOnly
+	Inventory bool            `json:"inventory,omitempty"`  // list the inbox instead; the other fields are ignored
 }
 
 func parseRequest(body []byte) (req request, err error) {
@@ -62,7 +60,7 @@ func parseRequest(body []byte) (req request, err error) {
 	if req.Run == "" || len(req.Run) > maxRunID {
 		return req, fmt.Errorf("a query must have a run ID of 1 to %d bytes", maxRunID)
 	}
-	isMalformed := func(o *order.Offer) bool { return o != nil && !o.IsValid() }
+	isMalformed := func(o *engine.Offer) bool { return o != nil && !o.IsValid() }
 	hasWrongLength := len(req.Offers) > 0 && len(req.Offers) != len(req.Files)
 	if hasWrongLength || slices.ContainsFunc(req.Offers, isMalformed) {
 		return req, errors.New("a query must contain either no offers or a valid offer for each file")
@@ -80,11 +78,11 @@ type client struct {
 func newClient(m *service.Mesh) client { return client{mesh: m, runID: rand.Text()} }
 
 // resultFunc receives the result of a file.
-type resultFunc func(status.File, status.Result)
+type resultFunc func(engine.File, engine.Result)
 
-// query asks a peer about at most status.MaxFiles files, and passes each result to onResult. It
+// query asks a peer about at most engine.MaxFiles files, and passes each result to onResult. It
 // returns when no file is pending anymore, or when the receiver shuts down.
-func (c client) query(ctx context.Context, peer tally.Identity, req request, onResult resultFunc) error {
+func (c client) query(ctx context.Context, peer engine.Identity, req request, onResult resultFunc) error {
 	files := req.Files
 	req.Run = c.runID
 	if p, isConnected := c.mesh.Node().Peer(peer.ID); isConnected && KeepsOrder(&p) {
@@ -101,7 +99,7 @@ func (c client) query(ctx context.Context, peer tally.Identity, req request, onR
 		if len(piece) == 0 {
 			continue
 		}
-		var updates []status.Update
+		var updates []engine.Update
 		if err := unmarshalChecked(piece, new(shortList), &updates); err != nil {
 			return fmt.Errorf("malformed response: %w", err)
 		}
@@ -117,22 +115,22 @@ func (c client) query(ctx context.Context, peer tally.Identity, req request, onR
 }
 
 // identify returns the identity of a peer.
-func identify(node *zyre.Node, p *zyre.Peer) tally.Identity {
-	return tally.Identity{ID: p.ID, Key: console.KeyOf(node, p.Headers)}
+func identify(node *zyre.Node, p *zyre.Peer) engine.Identity {
+	return engine.Identity{ID: p.ID, Key: console.KeyOf(node, p.Headers)}
 }
 
 // onlyTo returns the options of a call that no other peer and no other key can answer.
-func onlyTo(peer tally.Identity) []service.CallOption {
+func onlyTo(peer engine.Identity) []service.CallOption {
 	return []service.CallOption{service.To(peer.ID), service.ToKey(peer.Key), service.NoWait()}
 }
 
 // publishedFiles yields the files of c once they have been hashed, and again after each change.
-func publishedFiles(ctx context.Context, c *content.Content) iter.Seq[[]status.File] {
-	return func(yield func([]status.File) bool) {
+func publishedFiles(ctx context.Context, c *content.Content) iter.Seq[[]engine.File] {
+	return func(yield func([]engine.File) bool) {
 		for published := range hooks.Of(c).Published(ctx) {
-			var files []status.File
+			var files []engine.File
 			for _, f := range published {
-				files = append(files, status.File(f))
+				files = append(files, engine.File(f))
 			}
 			if !yield(files) {
 				return
@@ -142,8 +140,8 @@ func publishedFiles(ctx context.Context, c *content.Content) iter.Seq[[]status.F
 }
 
 // fileOf returns the file that an event is about.
-func fileOf(ev *content.Event) status.File {
-	return status.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
+func fileOf(ev *content.Event) engine.File {
+	return engine.File{Group: ev.Group, Name: ev.File.Path, SHA256: ev.File.SHA256.String()}
 }
 
 // signal wakes the goroutine that receives from c, which has a buffer of one. It never blocks.

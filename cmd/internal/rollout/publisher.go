@@ -9,8 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/servicerules"
@@ -48,12 +47,12 @@ type Publisher struct {
 	ledger ledgerFile    // guarded by turn
 
 	mu           sync.Mutex
-	publications map[status.File]*publication // guarded by mu
+	publications map[engine.File]*publication // guarded by mu
 	isBehind     bool                         // guarded by mu; a receiver has seen a fresh number before
 }
 
 type publication struct {
-	order.Entry
+	engine.LedgerEntry
 	issued time.Time
 }
 
@@ -85,7 +84,7 @@ func (p *Publisher) Close() {
 
 // refresh assigns a publication to each new version of a file, and returns all files. It lists them
 // while holding p.turn, because an outdated list would republish an old version.
-func (p *Publisher) refresh(ctx context.Context) (files []status.File, err error) {
+func (p *Publisher) refresh(ctx context.Context) (files []engine.File, err error) {
 	select {
 	case p.turn <- struct{}{}:
 	case <-ctx.Done():
@@ -100,23 +99,23 @@ func (p *Publisher) refresh(ctx context.Context) (files []status.File, err error
 }
 
 // issue replaces the publications with those for files. The caller must hold p.turn.
-func (p *Publisher) issue(ctx context.Context, files []status.File) {
-	next := map[status.File]*publication{}
-	var requests []order.Request
+func (p *Publisher) issue(ctx context.Context, files []engine.File) {
+	next := map[engine.File]*publication{}
+	var requests []engine.OrderRequest
 	p.mu.Lock()
 	for _, f := range files {
 		if next[f] = p.publications[f]; next[f] == nil {
-			slot := order.Slot{Group: f.Group, Name: f.Name, Role: p.Role, Source: p.Sources[f.Name]}
-			requests = append(requests, order.Request{Slot: slot, SHA256: f.SHA256, IsExplicit: !p.Stay || p.Force})
+			slot := engine.Slot{Group: f.Group, Name: f.Name, Role: p.Role, Source: p.Sources[f.Name]}
+			requests = append(requests, engine.OrderRequest{Slot: slot, SHA256: f.SHA256, IsExplicit: !p.Stay || p.Force})
 		}
 	}
 	p.mu.Unlock()
-	var entries []order.Entry
+	var entries []engine.LedgerEntry
 	if len(requests) > 0 {
-		p.ledger.update(ctx, func(l *order.Ledger) { entries = l.Issue(requests) })
+		p.ledger.update(ctx, func(l *engine.Ledger) { entries = l.Issue(requests) })
 	}
 	for _, e := range entries {
-		next[status.File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}] = &publication{e, time.Now()}
+		next[engine.File{Group: e.Group, Name: e.Name, SHA256: e.SHA256}] = &publication{e, time.Now()}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -124,9 +123,9 @@ func (p *Publisher) issue(ctx context.Context, files []status.File) {
 }
 
 // offers returns the offer of each file, or nil for a version that is no longer published.
-func (p *Publisher) offers(files []status.File) []*order.Offer {
+func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 	window := freshTime + peerwait.ConnectTime(p.node)
-	offers := make([]*order.Offer, len(files))
+	offers := make([]*engine.Offer, len(files))
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, f := range files {
@@ -154,7 +153,7 @@ func (p *Publisher) prolong() {
 
 // serveOffer returns the offer for a file that a receiver is about to store.
 func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]byte, error) {
-	files := make([]status.File, 1)
+	files := make([]engine.File, 1)
 	if err := json.Unmarshal(call.Body, &files[0]); err != nil {
 		return nil, service.Fail(codeMalformed, err.Error())
 	}
@@ -174,15 +173,15 @@ func (p *Publisher) serveOffer(ctx context.Context, call *service.Request) ([]by
 }
 
 // learn records a receiver's answer about a file.
-func (p *Publisher) learn(file status.File, u *status.Update) {
+func (p *Publisher) learn(file engine.File, u *engine.Update) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	pub := p.publications[file]
 	switch {
 	case pub == nil:
-	case pub.Learn(order.History(u.Seen)):
+	case pub.Learn(engine.History(u.Seen)):
 		signal(p.learned)
-	case pub.Fresh && u.State == status.Conflict:
+	case pub.Fresh && u.State == engine.Conflict:
 		// The ledger may have been restored from a backup. A new origin lets the next attempt succeed.
 		p.isBehind = true
 		signal(p.learned)
@@ -198,15 +197,15 @@ func (p *Publisher) storeLearned(ctx context.Context) {
 			continue
 		}
 		p.turn <- struct{}{}
-		var entries []order.Entry
+		var entries []engine.LedgerEntry
 		p.mu.Lock()
 		for _, pub := range p.publications {
-			entries = append(entries, pub.Entry)
+			entries = append(entries, pub.LedgerEntry)
 		}
 		isBehind := p.isBehind
 		p.isBehind = false
 		p.mu.Unlock()
-		p.ledger.update(context.WithoutCancel(ctx), func(l *order.Ledger) {
+		p.ledger.update(context.WithoutCancel(ctx), func(l *engine.Ledger) {
 			l.Learn(entries)
 			if isBehind {
 				l.Origin = newOrigin()

@@ -12,9 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/order"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/queue"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
@@ -44,25 +42,25 @@ type Receiver struct {
 	log     *slog.Logger
 	service *service.Service
 	closing chan struct{} // closed when open queries must end
-	records *jsonlog.Log[order.Record]
+	records *jsonlog.Log[engine.Record]
 	writing sync.Mutex // held by persist while it writes; locked before mu
 
 	// These are nil without a command.
 	command *Command
 	execute func(context.Context, *execute.Command) error // command.Supervisor.Run, except in tests
-	journal *jsonlog.Log[queue.Entry]
+	journal *jsonlog.Log[engine.JournalEntry]
 	flush   func() error  // journal.Sync, except in tests
 	queued  chan struct{} // signaled when the engine has a job for Run
 	runDone chan struct{} // closed when Run has returned
 
 	mu      sync.Mutex
-	engine  *queue.Engine                  // guarded by mu; see apply
-	updated map[*queue.Query]chan struct{} // guarded by mu; signaled when an open query has updates
+	engine  *engine.Queue                   // guarded by mu; see apply
+	updated map[*engine.Query]chan struct{} // guarded by mu; signaled when an open query has updates
 
 	listings fairshare.Ledger // guarded by mu; inventories that are being sent
 
-	unsavedRecords unsaved[order.Record] // guarded by mu
-	unsavedEntries unsaved[queue.Entry]  // guarded by mu
+	unsavedRecords unsaved[engine.Record]       // guarded by mu
+	unsavedEntries unsaved[engine.JournalEntry] // guarded by mu
 }
 
 // NewReceiver serves the results of the inbox of c. command may be nil. The caller must call
@@ -76,8 +74,8 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		inbox:   inbox,
 		log:     log,
 		closing: make(chan struct{}),
-		engine:  queue.New(engineInbox{inbox}, command != nil),
-		updated: map[*queue.Query]chan struct{}{},
+		engine:  engine.NewQueue(engineInbox{inbox}, command != nil),
+		updated: map[*engine.Query]chan struct{}{},
 	}
 	if command != nil {
 		r.command = command
@@ -104,11 +102,11 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	return r, nil
 }
 
-// engineInbox adapts an inbox to queue.Inbox.
+// engineInbox adapts an inbox to engine.Inbox.
 type engineInbox struct{ inbox hooks.Inbox }
 
-func (in engineInbox) Path(f status.File) string       { return in.inbox.Path(hooks.File(f)) }
-func (in engineInbox) CheckLatest(f status.File) error { return in.inbox.CheckLatest(hooks.File(f)) }
+func (in engineInbox) Path(f engine.File) string       { return in.inbox.Path(hooks.File(f)) }
+func (in engineInbox) CheckLatest(f engine.File) error { return in.inbox.CheckLatest(hooks.File(f)) }
 func (engineInbox) Now() int64                         { return time.Now().Unix() }
 
 // apply calls input, which may use the engine, and performs the effects. It does not touch the
@@ -131,7 +129,7 @@ func (r *Receiver) apply(input func()) {
 // Note records an event of the inbox.
 func (r *Receiver) Note(ev *content.Event) {
 	file := fileOf(ev)
-	var sender queue.Sender
+	var sender engine.Sender
 	switch ev.Kind {
 	case content.Delivered:
 		sender = r.senderOf(ev)
@@ -154,9 +152,9 @@ func (r *Receiver) Note(ev *content.Event) {
 }
 
 // senderOf returns the publisher of a delivered file. Its receipt has the key even if it has left.
-func (r *Receiver) senderOf(ev *content.Event) queue.Sender {
+func (r *Receiver) senderOf(ev *content.Event) engine.Sender {
 	p, isConnected := r.node.Peer(ev.Peer)
-	return queue.Sender{
+	return engine.Sender{
 		ID: ev.Peer, Name: ev.Name, Key: r.inbox.Receipt(hooks.File(fileOf(ev))).Key,
 		IsNumbered: !isConnected || slices.Contains(p.Groups, NumbersGroup), // assumed if the peer has left, so that a failed command is not retried
 	}

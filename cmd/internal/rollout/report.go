@@ -4,15 +4,15 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 )
 
 // The types of reports.
 const (
-	Confirmed = tally.Confirmed
-	Failed    = tally.Failed
-	Missing   = tally.Missing
-	Untouched = tally.Untouched
+	Confirmed = engine.VerdictConfirmed
+	Failed    = engine.VerdictFailed
+	Missing   = engine.VerdictMissing
+	Untouched = engine.VerdictUntouched
 )
 
 // Report is an update about a receiver, or the verdict on a device, in the form that --json prints.
@@ -32,7 +32,7 @@ type Report struct {
 	Files int    `json:"-"` // number of files that a confirmation covers
 }
 
-func newReports(reports []tally.Report) (all []Report) {
+func newReports(reports []engine.Report) (all []Report) {
 	for _, r := range reports {
 		report := Report{
 			Type: r.Type, Device: r.Device, Label: console.Escape(r.Device), Command: r.HasCommand,

@@ -5,23 +5,23 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 )
 
-// shortList accepts a JSON array of at most status.MaxFiles elements, and stores nothing.
+// shortList accepts a JSON array of at most engine.MaxFiles elements, and stores nothing.
 type shortList struct{}
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (*shortList) UnmarshalJSON(text []byte) error {
-	if bytes.Count(text, []byte(",")) < status.MaxFiles {
+	if bytes.Count(text, []byte(",")) < engine.MaxFiles {
 		return nil
 	}
-	var first [status.MaxFiles + 1]json.RawMessage // Further elements are skipped.
+	var first [engine.MaxFiles + 1]json.RawMessage // Further elements are skipped.
 	if err := json.Unmarshal(text, &first); err != nil {
 		return err
 	}
-	if first[status.MaxFiles] != nil {
-		return fmt.Errorf("a message must list at most %d files", status.MaxFiles)
+	if first[engine.MaxFiles] != nil {
+		return fmt.Errorf("a message must list at most %d files", engine.MaxFiles)
 	}
 	return nil
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/testing/heap"
 )
 
@@ -13,10 +13,10 @@ func queryWith(field, element string, count int) []byte {
 }
 
 func TestALongListIsRefusedBeforeItIsDecoded(t *testing.T) {
-	if _, err := parseRequest(queryWith("files", `{"name":"a,b"}`, status.MaxFiles)); err != nil {
+	if _, err := parseRequest(queryWith("files", `{"name":"a,b"}`, engine.MaxFiles)); err != nil {
 		t.Errorf("the longest valid query: %v", err)
 	}
-	if _, err := parseRequest(queryWith("files", "null", status.MaxFiles+1)); err == nil {
+	if _, err := parseRequest(queryWith("files", "null", engine.MaxFiles+1)); err == nil {
 		t.Error("one file too many is accepted")
 	}
 	for _, field := range []string{"files", "FILES", "offers"} {

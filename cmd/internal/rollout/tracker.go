@@ -9,8 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/status"
-	"github.com/zyremesh/go-zyre/cmd/internal/rollout/tally"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
@@ -33,7 +32,7 @@ type Plan struct {
 	Role   string
 	Logger *slog.Logger // may be nil
 
-	Batch, MaxFailures int // see tally.Config
+	Batch, MaxFailures int // see engine.TallyConfig
 }
 
 // Tracker collects the results of the published files from the expected devices, and from all
@@ -55,15 +54,15 @@ type Tracker struct {
 	stored  progressFile // guarded by storing
 
 	mu      sync.Mutex
-	engine  *tally.Engine           // guarded by mu; see apply
-	pollers map[*tally.Poll]*poller // guarded by mu
-	news    []Report                // guarded by mu; Look takes them
+	engine  *engine.Tally            // guarded by mu; see apply
+	pollers map[*engine.Poll]*poller // guarded by mu
+	news    []Report                 // guarded by mu; Look takes them
 }
 
 // NewTracker returns a tracker, or an error if the plan names a device that cannot exist.
 func NewTracker(ctx context.Context, m *service.Mesh, plan Plan) (*Tracker, error) {
-	t := &Tracker{client: newClient(m), plan: plan, node: m.Node(), pollers: map[*tally.Poll]*poller{}, looked: make(chan struct{}, 1)}
-	t.engine = tally.New(tally.Config{
+	t := &Tracker{client: newClient(m), plan: plan, node: m.Node(), pollers: map[*engine.Poll]*poller{}, looked: make(chan struct{}, 1)}
+	t.engine = engine.NewTally(engine.TallyConfig{
 		Wait: plan.Wait, Stay: plan.Stay, Batch: plan.Batch, MaxFailures: plan.MaxFailures,
 		QuietTime: lookup.QuietTime, MemberName: t.memberName,
 	})
@@ -123,7 +122,7 @@ func (t *Tracker) Watch(opt *content.Options) {
 		hooks.Of(opt).ServeOnly = func(key curve.Key) bool { return hasRole(t.node, key, t.plan.Role) }
 	}
 	hooks.Of(opt).MaySend = func(peer zyre.ID, key curve.Key, f hooks.File) (maySend bool) {
-		t.apply(func() { maySend = t.engine.MaySend(tally.Identity{ID: peer, Key: key}, status.File(f)) })
+		t.apply(func() { maySend = t.engine.MaySend(engine.Identity{ID: peer, Key: key}, engine.File(f)) })
 		return maySend
 	}
 	hooks.Of(opt).OnSubscription = func(s hooks.Subscription) {
@@ -131,11 +130,11 @@ func (t *Tracker) Watch(opt *content.Options) {
 			t.apply(func() { t.engine.Unsubscribed(s.Peer, s.Key) })
 			return
 		}
-		var peer *tally.Peer
+		var peer *engine.Peer
 		if p, isConnected := t.node.Peer(s.Peer); isConnected {
 			peer = new(t.describe(&p))
 		}
-		t.apply(func() { t.engine.Subscribed(time.Now(), tally.Identity{ID: s.Peer, Key: s.Key}, s.Group, peer) })
+		t.apply(func() { t.engine.Subscribed(time.Now(), engine.Identity{ID: s.Peer, Key: s.Key}, s.Group, peer) })
 	}
 }
 
@@ -177,7 +176,7 @@ func (t *Tracker) Stop() {
 
 // Note records the end of a transfer: an event of the kind Sent or Failed.
 func (t *Tracker) Note(ev *content.Event) {
-	peer := tally.Identity{ID: ev.Peer, Key: hooks.Guard(t.node).Key(ev.Peer)}
+	peer := engine.Identity{ID: ev.Peer, Key: hooks.Guard(t.node).Key(ev.Peer)}
 	if !hasRole(t.node, peer.Key, t.plan.Role) {
 		// It subscribed before it lost the role. A query would give it the offer, and so admit the file.
 		return
@@ -198,7 +197,7 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 		_ = t.resolveDevices() // a device that was removed from the list is reported as missing
 	}
 	t.stats.Clients = st.Clients // Unrelated nodes connect too, so that is not progress.
-	view := tally.View{
+	view := engine.View{
 		Peers:       t.peers(),
 		ConnectTime: peerwait.ConnectTime(t.node),
 		Served:      st.Files,
@@ -279,7 +278,7 @@ func (t *Tracker) IsFor(p *zyre.Peer) bool {
 	return hasRole(t.node, identify(t.node, p).Key, t.plan.Role)
 }
 
-func (t *Tracker) peers() (all []tally.Peer) {
+func (t *Tracker) peers() (all []engine.Peer) {
 	for _, p := range t.node.Peers() {
 		if t.IsFor(&p) {
 			all = append(all, t.describe(&p))
@@ -289,17 +288,17 @@ func (t *Tracker) peers() (all []tally.Peer) {
 }
 
 // describe returns what the engine needs to know about a peer.
-func (t *Tracker) describe(p *zyre.Peer) tally.Peer {
-	kind := tally.Other
+func (t *Tracker) describe(p *zyre.Peer) engine.Peer {
+	kind := engine.OtherKind
 	switch PartOf(p) {
 	case "":
-		kind = tally.Legacy
+		kind = engine.Legacy
 	case Stores:
-		kind = tally.Stores
+		kind = engine.Stores
 	case Runs:
-		kind = tally.Runs
+		kind = engine.Runs
 	}
-	return tally.Peer{
+	return engine.Peer{
 		Identity:    identify(t.node, p),
 		Name:        p.Name,
 		Kind:        kind,

@@ -1,4 +1,3 @@
-// Package rostercmd defines the command "roster" and its subcommands.
 package rostercmd
 
 import (

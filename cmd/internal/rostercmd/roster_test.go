@@ -10,8 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/cmd/internal/gossipcmd"
-	"github.com/zyremesh/go-zyre/cmd/internal/peerscmd"
+	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
 	"github.com/zyremesh/go-zyre/roster"
@@ -19,7 +18,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	clitest.Main(m, clitest.Root(New, peerscmd.NewListen, gossipcmd.New))
+	clitest.Main(m, clitest.Root(New, meshcmd.NewListen, meshcmd.NewGossip))
 }
 
 // A network runs commands on a port of its own.

@@ -1,5 +1,3 @@
-// Package secrets recognizes everything secret that the program stores or is given, so that commands
-// that send files can leave it out.
 package secrets
 
 import (

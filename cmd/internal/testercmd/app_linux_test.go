@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 )
 
 // killTesterApp starts a long test, and kills it when its program has started.

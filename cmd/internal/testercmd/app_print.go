@@ -3,8 +3,8 @@ package testercmd
 import (
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )

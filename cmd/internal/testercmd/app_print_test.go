@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 )
 
 func TestTesterAppSuggestsALongerDurationIfTheFaultsRanLate(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/apptest"
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
 )
 
 // fingerprint describes the files in dir, with their times and contents.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/tester/tamper"
 )
 
@@ -49,7 +49,7 @@ counted but do not fail the test. If a node crashes, the command exits.
 			if o.Duration < time.Second || o.Settle < time.Second {
 				return console.Usagef("--duration and --settle must be at least 1s")
 			}
-			if err := process.EnoughFiles(2 * o.Nodes); err != nil { // a proxied connection needs twice the sockets
+			if err := lifecycle.EnoughFiles(2 * o.Nodes); err != nil { // a proxied connection needs twice the sockets
 				return err
 			}
 			if !cmd.Flags().Changed("seed") {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/cmd/internal/process"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/tester/swarm"
 	"github.com/zyremesh/go-zyre/tester/tally"
 	"github.com/zyremesh/go-zyre/tester/trace"
@@ -77,7 +77,7 @@ must connect to each other.
 }
 
 func (o *swarmOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Writer) error {
-	port, err := process.FreePort()
+	port, err := lifecycle.FreePort()
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (o *swarmOptions) run(cmd *cobra.Command, out *console.Printer, w *trace.Wr
 	}
 	result, err := swarm.Run(cmd.Context(), swarm.Config{
 		Nodes: o.nodes, Duration: o.duration, Settle: o.settle, Seed: o.seed, Port: port,
-		Process: startHouse, Files: process.FileLimit(), Trace: w, Violated: func(line string) { printViolation(out, line) },
+		Process: startHouse, Files: lifecycle.FileLimit(), Trace: w, Violated: func(line string) { printViolation(out, line) },
 		Progress: func(at time.Duration, m tally.Moment) { progressLine(cmd.ErrOrStderr(), at, m) },
 	})
 	printSwarm(out, &result, o.seed)

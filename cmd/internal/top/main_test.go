@@ -3,7 +3,10 @@ package top
 import (
 	"testing"
 
-	"go.uber.org/goleak"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	clitest.Main(m, clitest.Root(NewCommand, chat.NewCommand))
+}

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/catalog"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm"
 	"github.com/zyremesh/go-zyre/internal/text/searchtext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -24,8 +24,8 @@ type meter struct {
 	hint *Hint // may be nil
 
 	mu       sync.Mutex
-	received map[zyre.ID]traffic          // since they entered
-	services map[string][]catalog.Offered // by the ID of the node
+	received map[zyre.ID]traffic              // since they entered
+	services map[string][]farm.OfferedService // by the ID of the node
 	last     sample
 }
 
@@ -39,8 +39,8 @@ const (
 // askServices queries peers for their services until ctx is done.
 func (t *meter) askServices(ctx context.Context, m *service.Mesh) {
 	for tick := time.NewTicker(serviceQueryInterval); ; {
-		services := map[string][]catalog.Offered{}
-		instances := catalog.Collect(ctx, m)
+		services := map[string][]farm.OfferedService{}
+		instances := farm.CollectServices(ctx, m)
 		tick.Reset(max(serviceQueryInterval, intervalPerInstance*time.Duration(len(instances))))
 		for _, o := range instances {
 			services[o.Peer] = append(services[o.Peer], o)
@@ -136,7 +136,7 @@ type peerRow struct {
 	silence  time.Duration // since it last sent anything
 	messages float64       // per second, to this node
 	bytes    float64
-	services []catalog.Offered
+	services []farm.OfferedService
 }
 
 // measure returns a snapshot with the rates since the last sample.
@@ -223,7 +223,7 @@ func (l *snapshot) print(out *console.Printer) error {
 				Messages float64 `json:"messages_per_s"`
 				Bytes    float64 `json:"bytes_per_s"`
 
-				Services []catalog.Offered `json:"services,omitempty"`
+				Services []farm.OfferedService `json:"services,omitempty"`
 			}{console.JSONPeerOf(rows[i].Peer, rows[i].identity), rows[i].silence.Milliseconds(), rows[i].Queued, rows[i].messages, rows[i].bytes, rows[i].services})
 		}
 		return nil

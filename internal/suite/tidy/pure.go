@@ -18,10 +18,10 @@ var pure = map[string][]string{
 	"curve":                       {"system.go"}, // makes and loads keys in one line
 	"gossip":                      nil,
 	"internal/access/denial":      nil,
-	"cmd/internal/rollout/order":  nil,
-	"cmd/internal/rollout/queue":  nil,
-	"cmd/internal/rollout/status": nil,
-	"cmd/internal/rollout/tally":  nil,
+	"cmd/internal/rollout/engine": nil,
+	"cmd/internal/rollout/engine": nil,
+	"cmd/internal/rollout/engine": nil,
+	"cmd/internal/rollout/engine": nil,
 	"internal/backlog":            {"pool.go"}, // recycles memory, which has no visible effect
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect

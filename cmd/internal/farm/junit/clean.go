@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
@@ -24,9 +24,9 @@ const (
 )
 
 // A cleaner makes the texts of a report safe to pass on.
-type cleaner struct{ secrets, secretsInNames redact.Values }
+type cleaner struct{ secrets, secretsInNames secrets.Redactor }
 
-func newCleaner(secrets redact.Values) cleaner {
+func newCleaner(secrets secrets.Redactor) cleaner {
 	isShort := func(value []byte) bool { return len(value) < minSecretInName }
 	return cleaner{secrets: secrets, secretsInNames: slices.DeleteFunc(slices.Clone(secrets), isShort)}
 }
@@ -36,7 +36,7 @@ func (c cleaner) label(s string) string           { return clean(s, c.secrets, m
 func (c cleaner) text(s string) string            { return clean(s, c.secrets, MaxText) }
 
 // clean redacts before it truncates, so that a cut cannot expose part of a secret.
-func clean(s string, secrets redact.Values, limit int) string {
+func clean(s string, secrets secrets.Redactor, limit int) string {
 	s = secrets.String(s)
 	if len(s) > limit {
 		first := strings.ToValidUTF8(s[:limit/2], "")

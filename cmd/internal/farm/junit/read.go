@@ -17,7 +17,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/text/safetext"
 )
 
@@ -97,7 +97,7 @@ type reader struct {
 // Read combines the files of one job, which are untrusted. It redacts secrets, escapes control
 // characters, and truncates long texts. It returns nil if there are no files. After an error, the
 // report still contains the tests of the other files.
-func Read(paths []string, secrets redact.Values) (_ *Report, firstErr error) {
+func Read(paths []string, secrets secrets.Redactor) (_ *Report, firstErr error) {
 	if len(paths) == 0 {
 		return nil, nil
 	}

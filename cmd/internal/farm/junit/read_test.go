@@ -10,10 +10,10 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/redact"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
 
-func read(t testing.TB, secrets redact.Values, texts ...string) (*Report, error) {
+func read(t testing.TB, secrets secrets.Redactor, texts ...string) (*Report, error) {
 	var paths []string
 	dir := t.TempDir()
 	for i, text := range texts {
@@ -87,7 +87,7 @@ func TestEncodingsMakeNoDifference(t *testing.T) {
 }
 
 func TestTextsAreEscapedRedactedAndLimited(t *testing.T) {
-	secrets := redact.Env([]string{"NODE_ENV=test", "TOKEN=a<b&hunter"})
+	secrets := secrets.RedactEnv([]string{"NODE_ENV=test", "TOKEN=a<b&hunter"})
 	const secret = "a&lt;b&amp;hunter"
 	r, err := read(t, secrets, strings.ReplaceAll(`<testsuite name="@"><properties><property name="@" value="@"/></properties>
 		<testcase name="test_@" classname="@" file="@" line="@"><properties><property name="p" value="@"/></properties>
@@ -121,7 +121,7 @@ func TestBadFilesAreRejectedAndTheOthersKept(t *testing.T) {
 		"exceed":           {"<testsuite>" + strings.Repeat("<a/>", maxElements-2), strings.Repeat(" ", maxBytes-len(good)+1)},
 	} {
 		for _, text := range texts {
-			r, err := read(t, redact.Env([]string{"A=hunter2"}), good, text)
+			r, err := read(t, secrets.RedactEnv([]string{"A=hunter2"}), good, text)
 			message := fmt.Sprint(err)
 			if !strings.HasPrefix(message, "1.xml: ") || !strings.Contains(message, want) || strings.Contains(message, "hunter2") || outline(r) != "||kept" {
 				t.Errorf("%.60q: got %v and %q", text, err, outline(r))

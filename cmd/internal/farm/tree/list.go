@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/glob"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
 
@@ -165,8 +164,8 @@ func (l *lister) add(ctx context.Context, name string, info fs.FileInfo, s scope
 // warnUnmatched reports the patterns of Filter.Include that selected nothing.
 func (l *lister) warnUnmatched() {
 	for _, pattern := range l.Include {
-		if !slices.ContainsFunc(l.entries, func(e entry) bool { return glob.List{pattern}.Matches(e.path) }) {
-			l.warn("--include %q matches nothing that can be sent; %s", pattern, glob.Advice)
+		if !slices.ContainsFunc(l.entries, func(e entry) bool { return Patterns{pattern}.Matches(e.path) }) {
+			l.warn("--include %q matches nothing that can be sent; %s", pattern, PatternAdvice)
 		}
 	}
 }

@@ -1,13 +1,3 @@
-// Package tree makes an exact copy of a source directory on another host, and transfers only the files
-// that differ.
-//
-// The sender takes a [Snapshot] and sends its packed manifest. The receiver validates that with
-// [Unpack]. [Manifest.Restore] then brings a local directory as close to the manifest as it can, and
-// returns the files that are still [Wanted]. [Snapshot.Send] and [Manifest.Receive] transfer those.
-// Finally, [Manifest.ApplyOrder] gives the files the same order of modification as the sender's.
-//
-// A manifest is untrusted input. Unpack rejects paths and links that could escape the tree, and all
-// writes go through an [os.Root].
 package tree
 
 import (

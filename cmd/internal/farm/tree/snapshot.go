@@ -13,8 +13,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/glob"
-	"github.com/zyremesh/go-zyre/cmd/internal/farm/scratch"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 )
 
@@ -32,8 +30,8 @@ type Snapshot struct {
 	Withheld []string // secrets that were left out, in the same form
 
 	manifest Manifest
-	content  *scratch.File // all file contents, concatenated in manifest order
-	size     int64         // of content
+	content  *ScratchFile // all file contents, concatenated in manifest order
+	size     int64        // of content
 }
 
 // A Filter changes which files a snapshot contains.
@@ -44,7 +42,7 @@ type Filter struct {
 	// must not contain files that would otherwise be sent.
 	Results string
 	// Include selects ignored paths to send anyway. It selects a stored secret only by its exact path.
-	Include glob.List
+	Include Patterns
 }
 
 // Take copies dir to a temporary file. By default, it excludes .git, whatever git ignores, and secrets.
@@ -71,7 +69,7 @@ func Take(ctx context.Context, dir string, f Filter) (*Snapshot, error) {
 	depth := func(name string) int { return strings.Count(path.Clean(name), "/") }
 	slices.SortStableFunc(l.leftOut, func(a, b string) int { return depth(a) - depth(b) })
 	s := &Snapshot{Dir: top, Warnings: l.warnings, Ignored: l.leftOut, Withheld: l.withheld}
-	if s.content, err = scratch.New(); err != nil {
+	if s.content, err = NewScratchFile(); err != nil {
 		return nil, err
 	}
 	if err := s.fill(ctx, l.entries); err != nil {

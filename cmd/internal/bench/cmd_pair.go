@@ -1,0 +1,137 @@
+package bench
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// The default and maximum number of messages that flood sends per call.
+const (
+	defaultBatch = 1000
+	maxBatch     = 1 << 16
+)
+
+func newBenchSink() *cobra.Command {
+	var flags cli.MeshFlags
+	cmd := &cobra.Command{
+		Use:   "sink COUNT",
+		Short: "Receive whispers from flood and print the throughput",
+		Long: `Receive COUNT whispers (direct messages) from "zyre bench flood", and print the
+throughput between the first and the last. Run flood in another terminal.`,
+		Example: "  zyre bench sink 1000000 --interface lo",
+		Args:    cli.Wants(1, 1, "COUNT"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			count, err := number("COUNT", args[0], 2, maxCount)
+			if err != nil {
+				return err
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "sink"}
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				return Sink(ctx, node, out, count)
+			})
+		},
+	}
+	flags.Add(cmd)
+	return cmd
+}
+
+func newBenchFlood() *cobra.Command {
+	var flags cli.MeshFlags
+	var batch int
+	cmd := &cobra.Command{
+		Use:   "flood COUNT SIZE",
+		Short: "Send whispers to the sink as fast as it accepts them",
+		Long: `Send COUNT whispers (direct messages) of SIZE bytes to "zyre bench sink", which
+prints the throughput. Start the sink in another terminal; flood waits up to 10
+seconds for it. Messages are sent in batches with Node.WhisperBatch. With
+--batch 1, each is sent with its own call to Node.Whisper.`,
+		Example: "  zyre bench flood 1000000 64 --interface lo",
+		Args:    cli.Wants(2, 2, "COUNT SIZE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			count, size, err := countAndSize(args)
+			if err != nil {
+				return err
+			}
+			if batch < 1 || batch > maxBatch {
+				return console.Usagef("--batch %d: expected a number from 1 to %d", batch, maxBatch)
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "flood"}
+			progress := cmd.ErrOrStderr()
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
+				return Flood(ctx, node, progress, count, size, batch)
+			})
+		},
+	}
+	flags.Add(cmd)
+	cmd.Flags().IntVar(&batch, "batch", defaultBatch, "send messages in batches of `N`")
+	return cmd
+}
+
+func countAndSize(args []string) (count, size int, err error) {
+	if count, err = number("COUNT", args[0], 1, maxCount); err != nil {
+		return 0, 0, err
+	}
+	size, err = number("SIZE", args[1], 0, maxSize)
+	return count, size, err
+}
+
+func newBenchEcho() *cobra.Command {
+	var flags cli.MeshFlags
+	var end time.Duration
+	cmd := &cobra.Command{
+		Use:   "echo",
+		Short: "Send every whisper back to its sender",
+		Long: `Send every whisper (direct message) back to its sender, until interrupted. Run
+"zyre bench rtt" in another terminal to measure the latency.`,
+		Example: "  zyre bench echo --interface lo",
+		Args:    cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if end < 0 {
+				return console.Usagef("--for %v: must not be negative", end)
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "echo"}
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				ctx, cancel := lifecycle.WithOptionalTimeout(ctx, end)
+				defer cancel()
+				return Echo(ctx, node, out)
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &end, "for", 0, "stop after this `time` (default: never)")
+	flags.Add(cmd)
+	return cmd
+}
+
+func newBenchRTT() *cobra.Command {
+	var flags cli.MeshFlags
+	cmd := &cobra.Command{
+		Use:   "rtt COUNT SIZE",
+		Short: "Measure the round-trip latency to a running echo",
+		Long: `Send COUNT whispers (direct messages) of SIZE bytes to "zyre bench echo",
+waiting for each reply before sending the next. Print the median and the 99th
+percentile of the round-trip latency. Start echo in another terminal; rtt waits
+up to 10 seconds for it.`,
+		Example: "  zyre bench rtt 10000 64 --interface lo",
+		Args:    cli.Wants(2, 2, "COUNT SIZE"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			count, size, err := countAndSize(args)
+			if err != nil {
+				return err
+			}
+			flags.ExtraHeaders = map[string]string{RoleHeader: "rtt"}
+			progress := cmd.ErrOrStderr()
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				return RoundTrips(ctx, node, out, progress, count, size)
+			})
+		},
+	}
+	flags.Add(cmd)
+	return cmd
+}

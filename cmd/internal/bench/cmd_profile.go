@@ -1,0 +1,34 @@
+package bench
+
+import (
+	"fmt"
+	"os"
+	"runtime/pprof"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+)
+
+// profiled adds the --cpu-profile flag to cmd and its subcommands.
+func profiled(cmd *cobra.Command) {
+	var path string
+	var file *os.File
+	cli.PathVar(cmd.PersistentFlags(), &path, "cpu-profile", "write a CPU profile for 'go tool pprof' to this `file`")
+	cmd.PersistentPreRunE = func(*cobra.Command, []string) (err error) {
+		if path == "" {
+			return nil
+		}
+		if file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666); err != nil {
+			return fmt.Errorf("--cpu-profile: %w", err)
+		}
+		return pprof.StartCPUProfile(file)
+	}
+	cmd.PersistentPostRunE = func(*cobra.Command, []string) error {
+		if file == nil {
+			return nil
+		}
+		pprof.StopCPUProfile()
+		return file.Close()
+	}
+}

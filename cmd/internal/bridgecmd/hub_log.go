@@ -1,0 +1,105 @@
+package bridgecmd
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/nats-io/nats-server/v2/logger"
+	"github.com/nats-io/nats-server/v2/server"
+	"golang.org/x/term"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+)
+
+// setLogger configures logging as the file specifies. Without a file, only warnings and errors are
+// logged.
+func (h *natsHub) setLogger(opts *server.Options) error {
+	var log server.Logger = &errorLog{stderr: h.stderr}
+	if h.file != "" {
+		var err error
+		if log, err = openLog(opts); err != nil {
+			return err
+		}
+	}
+	h.server.SetLoggerV2(filteredLog{log}, opts.Debug, opts.Trace, opts.TraceVerbose)
+	return nil
+}
+
+func openLog(opts *server.Options) (server.Logger, error) {
+	utc := logger.LogUTC(opts.LogtimeUTC)
+	switch {
+	case opts.LogFile != "":
+		// The logger would exit the program if it could not open the file.
+		file, err := os.OpenFile(opts.LogFile, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o640)
+		if err != nil {
+			return nil, fmt.Errorf("log_file: %w", err)
+		}
+		_ = file.Close() // Nothing was written.
+		log := logger.NewFileLogger(opts.LogFile, opts.Logtime, opts.Debug, opts.Trace, true, utc)
+		if opts.LogSizeLimit > 0 {
+			err = log.SetSizeLimit(opts.LogSizeLimit)
+		}
+		if opts.LogMaxFiles > 0 && err == nil {
+			err = log.SetMaxNumFiles(int(min(opts.LogMaxFiles, math.MaxInt32)))
+		}
+		return log, err
+	case opts.RemoteSyslog != "":
+		return logger.NewRemoteSysLogger(opts.RemoteSyslog, opts.Debug, opts.Trace), nil
+	case opts.Syslog:
+		return logger.NewSysLogger(opts.Debug, opts.Trace), nil
+	}
+	colors := term.IsTerminal(int(os.Stderr.Fd()))
+	return logger.NewStdLogger(opts.Logtime, opts.Debug, opts.Trace, colors, true, utc), nil
+}
+
+// loginLine matches a client's CONNECT message in a trace. The server's own redaction stops at the
+// first comma, quote or brace in a password.
+var loginLine = regexp.MustCompile(`(?is)\[CONNECT\s.*`)
+
+// filteredLog removes passwords and a spurious error from a log.
+type filteredLog struct{ server.Logger }
+
+// Tracef logs a protocol message, with credentials removed.
+func (l filteredLog) Tracef(format string, args ...any) {
+	l.Logger.Tracef("%s", loginLine.ReplaceAllString(fmt.Sprintf(format, args...), "[CONNECT]"))
+}
+
+// Errorf logs an error, except the harmless one that the host can only advertise its loopback
+// address.
+func (l filteredLog) Errorf(format string, args ...any) {
+	if !strings.HasSuffix(format, "can not be resolved properly") {
+		l.Logger.Errorf(format, args...)
+	}
+}
+
+// Close closes the log file, if any. The server calls it when its logger is replaced.
+func (l filteredLog) Close() error {
+	if file, ok := l.Logger.(io.Closer); ok {
+		return file.Close()
+	}
+	return nil
+}
+
+// errorLog prints the server's errors.
+type errorLog struct{ stderr io.Writer }
+
+func (l *errorLog) Noticef(string, ...any) {}
+func (l *errorLog) Debugf(string, ...any)  {}
+func (l *errorLog) Tracef(string, ...any)  {}
+
+// Warnf prints a warning.
+func (l *errorLog) Warnf(format string, args ...any) { l.print(format, args) }
+
+// Errorf prints an error.
+func (l *errorLog) Errorf(format string, args ...any) { l.print(format, args) }
+
+// Fatalf prints a fatal server error. It does not exit the program.
+func (l *errorLog) Fatalf(format string, args ...any) { l.print(format, args) }
+
+func (l *errorLog) print(format string, args []any) {
+	fmt.Fprintln(l.stderr, "zyre: NATS server: "+console.Escape(fmt.Sprintf(format, args...)))
+}

@@ -1,0 +1,285 @@
+package chat
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/user"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/beacon"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/web"
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/files"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/talk"
+	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const longHelp = `Chat with everybody on the mesh. What you type is sent to the current room,
+which is initially CHAT or the first --group. Lines that start with a slash are
+commands; /help lists them. Press Ctrl-C or enter /quit to leave.
+
+Rooms keep history for %d days, up to %d messages per person. You receive
+what was said while you were offline, and a whisper (private message) is queued
+until its recipient reconnects.
+
+/file offers files or directories to the room, and /send offers them to one
+person; both accept wildcards. Each offer has a number, which you pass to /get
+to download it: /get 3, /get 3-7 or /get all. With --inbox DIR, files are
+saved automatically; those sent to a room go to DIR/@ROOM. --reserve, --max-file
+and --max-inbox also apply to /get and to uploads from guests.
+
+Marks show whether you can trust a name:
+
+  ✓ann   authenticated by a roster or keyring
+  ~ann   not authenticated
+  » ann  history that was forwarded by someone other than its author
+
+--open also shows the chat in your browser, and needs no terminal. If the chat
+is already running, --open opens another browser window for that chat. With
+--json, zyre prints the window's one-time URL instead of starting a browser.
+Unless you pass security options, --open, --background and --autostart reuse the
+options of your last encrypted chat. While no window is open, whispers and
+mentions appear as desktop notifications.
+
+--web prints a link and a QR code with which guests can join from a browser,
+without installing zyre.
+
+If standard input is not a terminal, the chat waits up to --wait for a peer and
+then handles each line as if it were typed. It exits at the end of the input,
+once its whispers and files are delivered; with --web or --open it keeps
+running. The exit code is 1 if a line or a file was not sent. With piped input
+or --json, the chat neither stores nor shows history unless you pass --state or
+--open.`
+
+// settings are the flags of the command.
+type settings struct {
+	mesh       cli.MeshFlags
+	wait       time.Duration
+	lines      bool
+	open       bool
+	background bool
+	autostart  string
+	state      string
+	noHistory  bool
+	maxUpload  string
+	limits     talk.Limits
+	web        web.Options
+	content    content.Options
+	limitFlags files.InboxFlags
+
+	notices []string // for chat.Options
+}
+
+// NewCommand returns the command "chat".
+func NewCommand() *cobra.Command {
+	var s settings
+	cmd := &cobra.Command{
+		Use:   "chat",
+		Short: "Chat in the terminal or the browser",
+		Long:  fmt.Sprintf(longHelp, talk.Days, talk.PerPerson),
+		Example: `  zyre chat
+  zyre chat --open                    # in your browser
+  zyre chat --web :8080               # with guests on phones
+  zyre chat --interface lo            # between terminals on this machine
+  zyre chat --group TEA --group WORK  # /join WORK makes it the current one`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := s.check(cmd); err != nil {
+				return err
+			}
+			if cmd.Flags().Changed("autostart") {
+				return s.setAutostart(cmd)
+			}
+			return s.launch(cmd)
+		},
+	}
+	fs := cmd.Flags()
+	cli.PathVar(fs, &s.state, "state", "store your ID, history and queued whispers in this "+
+		"`directory`; --state= stores nothing (default on a terminal or with --open: zyre/chat in your "+
+		"configuration directory)")
+	fs.BoolVar(&s.noHistory, "no-history", false, "store no history, and ask other chats not to store\nyour messages")
+	fs.BoolVar(&s.open, "open", false, "open the chat in your browser ($BROWSER); if a chat is\nalready running, open that one")
+	fs.BoolVar(&s.background, "background", false, "like --open, but open no window and read no input")
+	fs.StringVar(&s.autostart, "autostart", "", "turn starting this chat at login `on|off`, and exit")
+	fs.StringVar(&s.web.Address, "web", "", "serve a page for guests at this `address`: host:port,\nor :port for all interfaces")
+	cli.PathVar(fs, &s.web.CertFile, "web-cert", "serve the page over HTTPS, with the certificate in this\nPEM `file`")
+	cli.PathVar(fs, &s.web.KeyFile, "web-key", "PEM `file` with the key of --web-cert")
+	fs.StringArrayVar(&s.web.Hosts, "web-host", nil, "host `name` by which guests reach the page; may be\nrepeated")
+	fs.StringVar(&s.maxUpload, "max-upload", "4GiB", "reject files from guests that exceed this `size`")
+	fs.BoolVar(&s.lines, "lines", false, "use a line-based prompt instead of the full-screen\ninterface")
+	cli.PathVar(fs, &s.content.Inbox, "inbox", "save incoming files automatically in this `directory`,\ncreating it if needed (default: save files only with /get)")
+	cli.DurationVar(fs, &s.wait, "wait", 3*time.Second, "`time` to wait for a peer before sending piped input")
+	s.limitFlags.Add(fs)
+	s.mesh.Add(cmd)
+	return cmd
+}
+
+// check validates the flags, and completes the options for file transfers.
+func (s *settings) check(cmd *cobra.Command) error {
+	hasWebFlags := s.web.CertFile != "" || s.web.KeyFile != "" || len(s.web.Hosts) > 0
+	switch {
+	case s.wait < 0:
+		return console.Usagef("--wait %v: must not be negative", s.wait)
+	case cmd.Flags().Changed("web") && s.web.Address == "":
+		return console.Usagef("--web is empty: pass an address, such as :8080")
+	case hasWebFlags && s.web.Address == "":
+		return console.Usagef("--web-cert, --web-key and --web-host require --web ADDRESS")
+	}
+	s.content.Quiet = -1
+	hooks.Of(&s.content).AcceptAttachments = true
+	return s.applyLimits()
+}
+
+// applyLimits parses the limits on files, which apply to both the inbox and the store of attachments.
+func (s *settings) applyLimits() error {
+	if err := s.limitFlags.Apply(&s.content); err != nil {
+		return err
+	}
+	upload, err := units.Size(s.maxUpload)
+	switch {
+	case err != nil:
+		return console.Usagef("--max-upload: %w", err)
+	case upload == 0:
+		return console.Usagef("--max-upload %s: the size must be greater than 0", s.maxUpload)
+	}
+	room := s.content.Room
+	s.limits = talk.Limits{Reserve: room.Reserve, File: room.File, Inbox: room.Folder, Upload: upload}
+	return nil
+}
+
+// isPerson reports whether a person uses the chat, as opposed to a script.
+func (s *settings) isPerson(cmd *cobra.Command) bool {
+	isTyping := ui.IsKeyboard(cmd.InOrStdin()) && !s.mesh.JSON
+	return isTyping || s.open
+}
+
+// talkOptions decides what the chat stores. A script stores nothing unless it passes --state.
+func (s *settings) talkOptions(cmd *cobra.Command, security *zyre.Security) (opt talk.Options, err error) {
+	isPerson := s.isPerson(cmd)
+	opt.Dir = s.state
+	opt.Files = s.limits
+	opt.AlwaysSign = isPerson || s.web.Address != ""
+	if isPerson {
+		opt.Dir = s.stateRoot(cmd)
+	}
+	remembers := isPerson || opt.Dir != ""
+	switch {
+	case s.noHistory:
+		opt.History = talk.Private
+	case !remembers:
+		opt.History = talk.Live
+	}
+	if remembers {
+		opt.DefaultName = s.mesh.NameOfKey(security, loginName())
+	}
+	if opt.Dir != "" {
+		opt.Mesh, err = s.mesh.MeshID(security)
+	}
+	return opt, err
+}
+
+// loginName returns the user's name without the Windows domain, or "".
+func loginName() string {
+	name := cmp.Or(os.Getenv("USER"), os.Getenv("USERNAME"))
+	if me, err := user.Current(); name == "" && err == nil {
+		name = me.Username
+	}
+	return name[strings.LastIndexByte(name, '\\')+1:]
+}
+
+// run starts the node and the session, and closes them when the session ends.
+func (s *settings) run(cmd *cobra.Command) error {
+	ctx := cmd.Context()
+	scr, err := ui.OpenScreen(cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr(), s.lines || s.mesh.JSON)
+	if err != nil {
+		return err
+	}
+	defer scr.Close()
+	cfg, err := s.mesh.Config(scr.Logs())
+	if err != nil {
+		return err
+	}
+	opt, err := s.talkOptions(cmd, cfg.Security)
+	if err != nil {
+		return err
+	}
+	delivery := new(lifecycle.Delivery)
+	opt.OnSend = recordIn(delivery, ui.IsPiped(scr))
+	var core *talk.Chat
+	var links web.Links
+	if s.open {
+		core, links, err = StartOrReopen(ctx, cfg, opt)
+	} else {
+		core, err = talk.Start(ctx, cfg, opt)
+	}
+	if err != nil {
+		return err
+	}
+	if core == nil {
+		scr.Close()
+		return ShowWindow(links, s.sessionOptions(cmd))
+	}
+	s.recordRun(cmd, core.Dir(), cfg.Security != nil)
+	delivery.Attach(core.Node())
+	report := zrelog.Attach(core.Node(), s.mesh.Reports())
+	defer report.Close()
+	s.content.Logger = cfg.Logger
+	explained := s.mesh.ReportMismatches(core.Node(), scr.Logs())
+	mtu := s.mesh.WatchMTU(core.Node(), scr.Logs())
+	defer mtu.Stop()
+	session := NewSession(core, scr, s.sessionOptions(cmd))
+	err = session.Run(ctx)
+	explained()
+	scr.Close() // Deliver may block, and Ctrl-C must be able to interrupt it
+	return errors.Join(err, session.Flush(), cli.Deliver(cmd, delivery, mtu))
+}
+
+// recordIn returns the function for talk.Options.OnSend. Only a script fails because of a peer that
+// exited earlier: an interactive user has seen it leave.
+func recordIn(delivery *lifecycle.Delivery, isPiped bool) func(zyre.ID, bool) {
+	return func(to zyre.ID, canCatchUp bool) {
+		need := lifecycle.AtClose
+		if isPiped && !canCatchUp {
+			need = lifecycle.Always
+		}
+		delivery.Add(to, need)
+	}
+}
+
+func (s *settings) sessionOptions(cmd *cobra.Command) Options {
+	opt := Options{
+		Stdout:      cmd.OutOrStdout(),
+		Stderr:      cmd.ErrOrStderr(),
+		JSON:        s.mesh.JSON,
+		Wait:        s.wait,
+		Web:         s.web,
+		Open:        s.open,
+		HasNoInput:  s.hasNoInput(cmd),
+		Background:  s.background,
+		Autostart:   s.loginItem(cmd, profileFlags...),
+		Notices:     s.notices,
+		Content:     s.content,
+		Secrets:     s.mesh.Secrets,
+		MTU:         s.mesh.MTU(),
+		AwaitRoster: cli.AwaitNewestRoster,
+	}
+	if cmp.Or(s.mesh.Interface, beacon.DefaultSelector()) == "lo" {
+		opt.GuestHost = "127.0.0.1"
+	}
+	if s.mesh.IsOpen() {
+		opt.Warning = cli.OpenMesh
+	}
+	return opt
+}

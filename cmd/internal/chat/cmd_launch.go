@@ -1,0 +1,205 @@
+package chat
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/talk"
+)
+
+var (
+	// meshFlags select the mesh, and with it the subdirectory of the state directory.
+	meshFlags = []string{"roster", "secret-file", "cert", "allow", "known", "cluster"}
+	// modeFlags apply to one run only.
+	modeFlags = []string{"open", "background", "autostart", "json", "lines", "wait"}
+	// profileFlags are stored by a running chat, where the user can change them.
+	profileFlags = []string{"name", "group"}
+	// guestFlags let other people in, so the menu entry does not repeat them.
+	guestFlags = []string{"web", "web-cert", "web-key", "web-host"}
+)
+
+const meshAdvice = "pass that chat's options to zyre chat, or --secret-file= for an unencrypted chat"
+
+// launch runs the command. Without a terminal, it also reports a failure on the desktop.
+func (s *settings) launch(cmd *cobra.Command) error {
+	if s.background {
+		s.open = true
+		cmd.SetIn(strings.NewReader(""))
+		if CloseConsole() {
+			cmd.Root().SetOut(io.Discard)
+			cmd.Root().SetErr(io.Discard)
+		}
+	}
+	err := s.reopenOrRun(cmd)
+	if !s.open || !s.hasNoInput(cmd) || s.mesh.JSON {
+		return err
+	}
+	if errors.Is(err, talk.ErrCloned) {
+		s.notices = append(s.notices, "You have a new ID, because a copy of this machine or its state directory was using the same one.")
+		err = s.run(cmd)
+	}
+	if err != nil {
+		_ = Alert(cmd.Context(), "Zyre Chat has stopped", console.Escape(err.Error())) // err is printed too
+	}
+	return err
+}
+
+func (s *settings) hasNoInput(cmd *cobra.Command) bool {
+	return s.background || ui.IsNullDevice(cmd.InOrStdin())
+}
+
+// stateRoot returns the state directory of a chat that a person uses.
+func (s *settings) stateRoot(cmd *cobra.Command) string {
+	if cmd.Flags().Changed("state") {
+		return s.state
+	}
+	return cli.DefaultChatState()
+}
+
+// reopenOrRun returns to the user's chat if the command line has --open and selects no mesh, like the menu entry.
+func (s *settings) reopenOrRun(cmd *cobra.Command) error {
+	if !s.open || selectsMesh(cmd) {
+		return s.run(cmd)
+	}
+	if s.background {
+		return s.runLikeLast(cmd)
+	}
+	root := s.stateRoot(cmd)
+	dirs := talk.MeshDirs(root)
+	if last, _ := ReadLastRun(root); last.Dir != "" { // keepEncryption reports the error
+		dirs = slices.Insert(dirs, 0, last.Dir)
+	}
+	if isRunning, err := ShowRunning(cmd.Context(), dirs, s.sessionOptions(cmd)); isRunning {
+		return err
+	}
+	return s.runLikeLast(cmd)
+}
+
+func (s *settings) runLikeLast(cmd *cobra.Command) error {
+	if err := s.keepEncryption(cmd); err != nil {
+		return err
+	}
+	return s.run(cmd)
+}
+
+func selectsMesh(cmd *cobra.Command) bool { return slices.ContainsFunc(meshFlags, cmd.Flags().Changed) }
+
+// keepEncryption applies the flags of the last chat if that was encrypted, and this one would not be.
+func (s *settings) keepEncryption(cmd *cobra.Command) error {
+	if selectsMesh(cmd) || cmd.Flags().Changed("state") {
+		return nil
+	}
+	cfg, err := s.mesh.Config(io.Discard)
+	if err != nil || cfg.Security != nil {
+		return err
+	}
+	last, err := ReadLastRun(cli.DefaultChatState())
+	if err != nil {
+		return fmt.Errorf("cannot tell whether your last chat was encrypted: %w; %s", err, meshAdvice)
+	}
+	if !last.IsEncrypted {
+		return nil
+	}
+	flags := slices.DeleteFunc(last.Flags, func(flag string) bool {
+		name, _, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+		return cmd.Flags().Changed(name)
+	})
+	if err = cmd.Flags().Parse(flags); err == nil {
+		cfg, err = s.mesh.Config(io.Discard)
+	}
+	if err == nil && cfg.Security == nil {
+		err = errors.New("the record of its options is incomplete")
+	}
+	if err != nil {
+		return fmt.Errorf("cannot start your last chat, which was encrypted: %w; %s", err, meshAdvice)
+	}
+	cmd.PrintErrln("zyre: using the options of your last chat, which was encrypted:", console.Escape(strings.Join(flags, " ")))
+	return s.check(cmd)
+}
+
+// recordRun makes the chat in dir the one that the menu entry returns to. An unencrypted chat with its own
+// --state is a second chat, unless it starts at login. Only --secret-file= makes the entry forget encryption.
+func (s *settings) recordRun(cmd *cobra.Command, dir string, isEncrypted bool) {
+	root := cli.DefaultChatState()
+	isSecond := cmd.Flags().Changed("state") && !isEncrypted && !s.background
+	if !s.isPerson(cmd) || isSecond || dir == "" || root == "" {
+		return
+	}
+	run := LastRun{Dir: cli.Absolute(dir), IsEncrypted: isEncrypted, Flags: s.flagsExcept(profileFlags, guestFlags)}
+	last, _ := ReadLastRun(root) // a damaged record is replaced
+	if last.IsEncrypted && !isEncrypted && !cmd.Flags().Changed("secret-file") {
+		run.IsEncrypted, run.Flags = true, last.Flags
+		s.notices = append(s.notices, "This chat is not encrypted. To return to your encrypted chat, quit and run zyre chat --open.")
+	}
+	if err := run.Save(root); err != nil {
+		s.notices = append(s.notices, "The menu entry will not remember this chat's options: "+err.Error()+".")
+	}
+}
+
+// flagsExcept returns the flags in effect, without modeFlags and the omitted ones.
+func (s *settings) flagsExcept(omitted ...[]string) []string {
+	names := append(slices.Concat(omitted...), modeFlags...)
+	return s.mesh.Repeat(func(name string) bool { return !slices.Contains(names, name) })
+}
+
+func (s *settings) loginItem(cmd *cobra.Command, omitted ...string) Autostart {
+	return Autostart{
+		State: cli.Absolute(s.stateRoot(cmd)),
+		Mesh:  s.mesh.Repeat(func(name string) bool { return slices.Contains(meshFlags, name) }),
+		Other: s.flagsExcept(meshFlags, omitted),
+
+		MeshNames: meshFlags,
+	}
+}
+
+// setAutostart implements --autostart.
+func (s *settings) setAutostart(cmd *cobra.Command) error {
+	item := Autostart{State: cli.Absolute(s.stateRoot(cmd))}
+	result := "This chat no longer starts at login."
+	var isEncrypted bool
+	switch {
+	case s.autostart == "on":
+		var err error
+		if isEncrypted, err = s.configureLogin(cmd); err != nil {
+			return err
+		}
+		item = s.loginItem(cmd)
+		result = "This chat now starts at login, without a window. To open it, run zyre chat --open."
+	case s.autostart != "off":
+		return console.Usagef("--autostart %q: expected on or off", s.autostart)
+	case !item.IsOn():
+		result = "This chat was not set to start at login. For another chat, pass its --state."
+	}
+	if err := item.Set(s.autostart == "on"); err != nil {
+		return fmt.Errorf("--autostart: %w", err)
+	}
+	if root := cli.DefaultChatState(); isEncrypted && root != "" {
+		run := LastRun{IsEncrypted: true, Flags: s.flagsExcept(profileFlags, guestFlags)}
+		if err := run.Save(root); err != nil {
+			return fmt.Errorf("this chat starts at login, but --open cannot remember its options: %w", err)
+		}
+	}
+	cmd.PrintErrln(result)
+	return nil
+}
+
+// configureLogin validates the flags now, because nobody can correct them at login.
+func (s *settings) configureLogin(cmd *cobra.Command) (isEncrypted bool, _ error) {
+	if err := s.keepEncryption(cmd); err != nil {
+		return false, err
+	}
+	cfg, err := s.mesh.Config(cmd.ErrOrStderr())
+	if err != nil {
+		return false, err
+	}
+	s.mesh.WarnOpen(cmd.ErrOrStderr())
+	return cfg.Security != nil, nil
+}

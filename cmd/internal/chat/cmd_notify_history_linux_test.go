@@ -1,0 +1,51 @@
+package chat
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+)
+
+func TestReadHistoryDoesNotNotifyAtLogin(t *testing.T) {
+	_, calls := startDesktop(t)
+	port := clitest.Port(t)
+	state := t.TempDir()
+	ann := clitest.StartChat(t, port, "ann", "--state", state)
+	bob := clitest.StartChat(t, port, "bob", "--state", t.TempDir())
+	bob.Want("ann is here")
+	bob.Type("@ann already read")
+	ann.Want("already read")
+	ann.Type("/quit")
+	ann.Exit()
+
+	clitest.Start(t, nil, clitest.OnLoopback(port, "chat", "--background", "--name", "ann", "--state", state)...)
+	bob.Type("/w ann still unread")
+	// Notifications are shown in order, so one for the stored history would come first.
+	if !calls.Await("still unread") || strings.Contains(calls.String(), "already read") {
+		t.Errorf("want a notification only for the unread message, got:\n%s", calls)
+	}
+}
+
+func TestUnreadWhispersOfEachSenderNotifyAtLogin(t *testing.T) {
+	port := clitest.Port(t)
+	state := t.TempDir()
+	t.Setenv("BROWSER", "true")
+	startDesktop(t)
+	ann := clitest.StartChat(t, port, "ann", "--state", state, "--open")
+	for _, name := range []string{"bob", "cy"} {
+		sender := clitest.StartChat(t, port, name)
+		sender.Want("ann is here")
+		sender.Type("/w ann hello from " + name)
+		ann.Want("hello from " + name)
+	}
+	ann.Type("/note piped input marks nothing as read")
+	ann.Want("to self")
+	ann.Interrupt()
+
+	_, calls := startDesktop(t)
+	clitest.Start(t, nil, clitest.OnLoopback(port, "chat", "--background", "--state", state)...)
+	if !calls.Await("hello from bob") || !calls.Await("hello from cy") {
+		t.Errorf("want a notification for each sender, got:\n%s", calls)
+	}
+}

@@ -1,0 +1,30 @@
+package chat
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func TestAChatDoesNotSendItsOwnState(t *testing.T) {
+	port := clitest.Port(t)
+	office := filepath.Join(t.TempDir(), "office")
+	testfiles.Write(t, filepath.Join(office, "notes.txt"), "hello")
+	ann := clitest.StartChat(t, port, "ann", "--state", office, "--web", "127.0.0.1:0")
+	ann.Want("?token=")
+	bob := clitest.StartChat(t, port, "bob")
+	ann.Want("bob is here")
+	state := filepath.Join(office, "open")
+	twin := filepath.Join(office, "twin")
+	if err := os.Link(filepath.Join(state, "web-token"), twin); err != nil {
+		t.Fatal(err)
+	}
+	ann.Type("/file " + office)
+	ann.Want("chat state are not sent: " + state + ", " + twin + "\n")
+	bob.Want("ann offers office/notes.txt (5 bytes): /get 1\n")
+	ann.Type("/send bob " + filepath.Join(state, "identity"))
+	ann.Want("put it in an archive")
+}

@@ -1,0 +1,52 @@
+package chat
+
+import (
+	"fmt"
+	"unicode/utf16"
+
+	"golang.org/x/sys/windows"
+	"golang.org/x/sys/windows/registry"
+)
+
+const (
+	runKey = `Software\Microsoft\Windows\CurrentVersion\Run`
+	// maxCommand is the length of the longest command that Windows runs from runKey.
+	maxCommand = 260
+)
+
+func quote(word string) string { return windows.EscapeArg(word) }
+
+func withRunKey(use func(registry.Key) error) error {
+	key, _, err := registry.CreateKey(registry.CURRENT_USER, runKey, registry.QUERY_VALUE|registry.SET_VALUE)
+	if err != nil {
+		return err
+	}
+	defer key.Close()
+	return use(key)
+}
+
+func (item LoginItem) write(command string) error {
+	if length := len(utf16.Encode([]rune(command))); length > maxCommand {
+		return fmt.Errorf("the command has %d characters, but Windows allows %d at login: use shorter paths or fewer options", length, maxCommand)
+	}
+	return withRunKey(func(key registry.Key) error { return key.SetStringValue(string(item), command) })
+}
+
+func (item LoginItem) read() (command string, err error) {
+	err = withRunKey(func(key registry.Key) (err error) {
+		command, _, err = key.GetStringValue(string(item))
+		return err
+	})
+	return command, err
+}
+
+func (item LoginItem) remove() error {
+	return withRunKey(func(key registry.Key) error { return key.DeleteValue(string(item)) })
+}
+
+// CloseConsole closes the console window that Windows opens for a login item. If it returns true, the
+// process must no longer write to standard output or standard error.
+func CloseConsole() bool {
+	closed, _, _ := windows.NewLazySystemDLL("kernel32.dll").NewProc("FreeConsole").Call()
+	return closed != 0
+}

@@ -1,0 +1,161 @@
+package chat
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	appName = "Zyre Chat"
+	// maxWaiting limits the topics that wait to be shown. The oldest is dropped first.
+	maxWaiting = 16
+	// maxShown limits the notifications that respond to a click.
+	maxShown = 256
+	// showInterval is the minimum interval between two notifications.
+	showInterval = time.Second
+	// showTimeout limits the wait for the system.
+	showTimeout = 10 * time.Second
+)
+
+// ErrNoDesktop means that the process does not run in a desktop session.
+var ErrNoDesktop = errors.New("there is no desktop session")
+
+// A Notification is plain text in UTF-8, without control characters.
+type Notification struct {
+	Topic       string // it replaces an earlier one with the same topic, where the system supports that
+	Subject     string // identifies it for Withdraw
+	Title, Body string
+	OnClick     func() // must not block; not supported on macOS
+
+	id          uint32 // set once it is shown
+	isWithdrawn bool
+	isObsolete  bool // it must be removed even if its waiting replacement is withdrawn too
+}
+
+// A Notifier shows notifications in the background. Its methods may be called concurrently.
+type Notifier struct {
+	due chan struct{}
+
+	mu             sync.Mutex
+	waiting, shown []Notification // oldest first
+}
+
+// NewNotifier returns a notifier, which shows nothing until Run is called.
+func NewNotifier() *Notifier { return &Notifier{due: make(chan struct{}, maxWaiting)} }
+
+// Show queues a notification. It never blocks.
+func (n *Notifier) Show(note Notification) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.queue(note)
+}
+
+// Withdraw cancels a waiting notification. On D-Bus, it also removes one that is shown.
+func (n *Notifier) Withdraw(subject string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.waiting = slices.DeleteFunc(n.waiting, func(note Notification) bool { return note.Subject == subject })
+	for i := range n.shown {
+		note := &n.shown[i]
+		note.isObsolete = note.isObsolete || note.Subject == subject
+		if note.isObsolete && !slices.ContainsFunc(n.waiting, note.hasSameTopic) {
+			n.queue(Notification{Topic: note.Topic, isWithdrawn: true})
+		}
+	}
+}
+
+// queue wakes Run for a notification. The caller must hold mu.
+func (n *Notifier) queue(note Notification) {
+	n.waiting = put(n.waiting, note, maxWaiting)
+	select {
+	case n.due <- struct{}{}:
+	default:
+	}
+}
+
+// put replaces the notification with the same topic, or appends note and enforces the limit.
+func put(notes []Notification, note Notification, limit int) []Notification {
+	if i := slices.IndexFunc(notes, note.hasSameTopic); i >= 0 {
+		notes[i] = note
+		return notes
+	}
+	return append(notes[max(0, len(notes)+1-limit):], note)
+}
+
+func (note Notification) hasSameTopic(other Notification) bool { return note.Topic == other.Topic }
+
+// Run shows notifications until ctx ends. It reports the first of each series of failures.
+func (n *Notifier) Run(ctx context.Context, report func(error)) {
+	sys := system{onClick: n.click}
+	defer sys.close()
+	isFailing := false
+	for {
+		select {
+		case <-n.due:
+		case <-ctx.Done():
+			return
+		}
+		note, ok := n.next()
+		if !ok {
+			continue
+		}
+		if note.isWithdrawn {
+			sys.hide(note.id)
+			continue
+		}
+		err := sys.show(ctx, &note)
+		if err != nil && !isFailing && ctx.Err() == nil {
+			report(err)
+		}
+		isFailing = err != nil
+		n.remember(note)
+		select {
+		case <-time.After(showInterval):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// next takes the oldest waiting notification, and gives it the id of the one that it replaces.
+func (n *Notifier) next() (Notification, bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if len(n.waiting) == 0 {
+		return Notification{}, false
+	}
+	note := n.waiting[0]
+	n.waiting = n.waiting[1:]
+	if i := slices.IndexFunc(n.shown, note.hasSameTopic); i >= 0 {
+		note.id = n.shown[i].id
+	}
+	n.shown = put(n.shown, note, maxShown) // Withdraw must find it while it is being shown
+	return note, true
+}
+
+func (n *Notifier) remember(note Notification) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	// A notification server reuses IDs after a restart.
+	n.shown = slices.DeleteFunc(n.shown, func(old Notification) bool { return old.id == note.id })
+	n.shown = put(n.shown, note, maxShown)
+}
+
+func (n *Notifier) click(id uint32) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, note := range n.shown {
+		if note.id == id && note.OnClick != nil {
+			note.OnClick()
+		}
+	}
+}
+
+// Alert shows one notification and waits for the system, for a process that is about to exit.
+func Alert(ctx context.Context, title, body string) error {
+	sys := system{onClick: func(uint32) {}}
+	defer sys.close()
+	return sys.show(ctx, &Notification{Title: title, Body: body})
+}

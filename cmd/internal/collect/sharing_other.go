@@ -1,6 +1,0 @@
-//go:build !windows
-
-package collect
-
-// isSharingViolation returns false: only Windows refuses to rename an open file.
-func isSharingViolation(error) bool { return false }

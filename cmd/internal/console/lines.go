@@ -1,0 +1,78 @@
+package console
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+)
+
+// maxKeptBuffer is the size of the largest buffer that is reused for the next line.
+const maxKeptBuffer = 2 << 20
+
+const byteOrderMark = "\ufeff"
+
+// EachLine calls see for each non-blank line until see returns false. It accepts any line endings, a
+// byte-order mark and UTF-16. A line longer than limit bytes is truncated, with isWhole set to
+// false. see must not retain the slice.
+func EachLine(r io.Reader, limit int, see func(line []byte, isWhole bool) bool) error {
+	text := bufio.NewReader(decoded(bufio.NewReader(r)))
+	var line []byte
+	for {
+		var err error
+		line, err = readLine(text, line[:0], limit+1)
+		if err != nil && !errors.Is(err, io.EOF) {
+			return err
+		}
+		isBlank := len(bytes.TrimSpace(line)) == 0
+		wantsMore := isBlank || see(line, len(line) <= limit)
+		if !wantsMore || err != nil {
+			return nil
+		}
+		if cap(line) > maxKeptBuffer {
+			line = nil // Release the memory of an unusually long line.
+		}
+	}
+}
+
+// readLine consumes one line of text, and appends at most keep bytes of it to line. It never waits
+// for input beyond the CR or LF, because the writer may be waiting for a reply.
+func readLine(text *bufio.Reader, line []byte, keep int) ([]byte, error) {
+	for {
+		if _, err := text.Peek(1); err != nil {
+			return line, err
+		}
+		buffered, _ := text.Peek(text.Buffered()) // Neither Peek nor Discard can fail on buffered bytes.
+		end := bytes.IndexAny(buffered, "\r\n")
+		if end < 0 {
+			line = appendText(line, buffered, keep)
+			_, _ = text.Discard(len(buffered))
+			continue
+		}
+		line = appendText(line, buffered[:end], keep)
+		_, _ = text.Discard(end + 1)
+		return line, nil
+	}
+}
+
+// appendText appends text to line, up to a length of keep bytes. It drops the byte-order marks that
+// concatenated files leave at the start of a line.
+func appendText(line, text []byte, keep int) []byte {
+	line = append(line, text...)
+	for bytes.HasPrefix(line, []byte(byteOrderMark)) {
+		line = line[len(byteOrderMark):]
+	}
+	return line[:min(len(line), keep)]
+}
+
+// decoded decodes r according to its byte-order mark. The decoder blocks until it has three bytes,
+// so it is used only if the first byte could start a mark.
+func decoded(r *bufio.Reader) io.Reader {
+	if first, _ := r.Peek(1); len(first) == 0 || first[0] < 0xef {
+		return r
+	}
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
+}

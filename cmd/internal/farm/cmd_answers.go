@@ -1,0 +1,74 @@
+package farm
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// callAll calls all instances of a service concurrently, and prints their answers as they arrive.
+func callAll(ctx context.Context, req *callRequest, out *console.Printer, opts []service.CallOption) error {
+	began := time.Now()
+	answers, err := req.GatherAll(ctx, opts)
+	if err != nil {
+		return err
+	}
+	var failed error
+	for r := range answers {
+		who := console.NameWithID(r.Peer.Name, r.Peer.ID)
+		if r.Err == nil || len(r.Body) > 0 {
+			out.Linef("%s: %s", who, console.Escape(strings.TrimSuffix(string(r.Body), "\n")))
+		}
+		if r.Err != nil {
+			out.Linef("%s: %s", who, console.Escape(r.Err.Error()))
+			failed = errors.New("not all nodes answered successfully")
+		}
+		out.Object(answerOf(r.Peer.ID, r.Peer.Name, r.Body, r.Err, time.Since(began)))
+		if err := out.Flush(); err != nil {
+			return err
+		}
+	}
+	return failed
+}
+
+// answer is an answer as --json prints it.
+type answer struct {
+	Type   string `json:"type"`
+	Peer   string `json:"peer,omitempty"`
+	Name   string `json:"name,omitempty"`
+	Text   string `json:"text"`
+	Body64 []byte `json:"body64,omitempty"`
+	Error  string `json:"error,omitempty"`
+	Code   int    `json:"code,omitempty"`
+	Millis int64  `json:"ms"`
+}
+
+func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Duration) answer {
+	a := answer{Type: "ANSWER", Name: name, Millis: took.Milliseconds()}
+	if peer != (zyre.ID{}) {
+		a.Peer = peer.String()
+	}
+	if a.Text = string(body); !utf8.Valid(body) {
+		a.Text = ""
+		a.Body64 = body
+	}
+	if err != nil {
+		a.Type = "FAILED"
+		a.Error = err.Error()
+		var failure *service.Failure
+		if errors.As(err, &failure) {
+			a.Code = failure.Code
+		} else if errors.Is(err, access.ErrDenied) {
+			a.Code = servicerules.Code
+		}
+	}
+	return a
+}

@@ -1,0 +1,110 @@
+package farm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+// callEach makes a call for each line of standard input.
+func (f *callFlags) callEach(cmd *cobra.Command, flags *cli.MeshFlags, name string) (err error) {
+	e := &f.each
+	keptResults := ""
+	if e.keepsResults {
+		keptResults = e.results
+	}
+	output, err := openReport(reportConfig{
+		Service: name, Raw: f.raw, JUnit: e.junit, Log: e.joblog, Resume: e.resume, Idempotent: f.idempotent,
+		Secrets: secrets.RedactEnv(e.options.Env), Results: keptResults, Reports: e.reports, Live: e.live,
+		Palette: console.PaletteOf(cmd.OutOrStdout()), Stderr: cmd.ErrOrStderr(),
+	})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, output.Close()) }()
+	cfg := Config{
+		Service: name, Options: e.options, Jobs: e.jobs, Timeout: f.timeout, Wait: f.wait,
+		Idempotent: f.idempotent, Retries: e.retries, FailFast: e.failFast, Live: e.live, Reports: e.reports,
+		Estimate: output.Estimate(), Remind: !console.IsTerminal(cmd.ErrOrStderr()),
+	}
+	treeID := ""
+	if e.with != "" {
+		if cfg.Tree, err = e.snapshot(cmd, flags, output); err != nil {
+			return err
+		}
+		defer cfg.Tree.Close()
+		treeID = cfg.Tree.ID()
+	}
+	if len(cfg.Return) > 0 {
+		if cfg.Results, err = e.openResults(); err != nil {
+			return err
+		}
+		defer cfg.Results.Close()
+		output.Track(cfg.Results)
+	}
+	flags.Discard = true
+	return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+		req := f.request(m, name, nil)
+		cfg.Peers = req.Candidates
+		cfg.Discover = func(ctx context.Context) error {
+			if err := req.CheckAllowed(ctx); err != nil {
+				return err
+			}
+			return req.AwaitInstances(ctx, out)
+		}
+		if len(cfg.Env) > 0 && m.Node().Curve() == nil {
+			output.Notice("this mesh is not encrypted, so anyone on the network can read the values of --env")
+		}
+		if err := output.Begin(out, treeID); err != nil {
+			return err
+		}
+		return output.End(flags.MTU().Guard(ctx, cfg.Peers, func(ctx context.Context) error {
+			return Run(ctx, m, cfg, cmd.InOrStdin(), output)
+		}))
+	})
+}
+
+func (e *eachFlags) openResults() (*returnDir, error) {
+	if !e.keepsResults {
+		return openTemporaryReturnDir(e.options.Return)
+	}
+	dir, err := openReturnDir(e.results, e.options.Return, e.resume)
+	if err != nil {
+		return nil, fmt.Errorf("--results %s: %w", e.results, err)
+	}
+	return dir, nil
+}
+
+// snapshot copies the directory of --with, and reports what it leaves out.
+func (e *eachFlags) snapshot(cmd *cobra.Command, flags *cli.MeshFlags, output *runReport) (*tree.Snapshot, error) {
+	log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+	if err != nil {
+		return nil, err
+	}
+	filter := tree.Filter{
+		Skip:    []string{e.junit, e.joblog, filepath.Join(e.with, defaultResults)},
+		Secrets: flags.Secrets(),
+		Include: e.include,
+	}
+	if e.keepsResults {
+		filter.Results = e.results
+	}
+	s, err := tree.Take(cmd.Context(), e.with, filter)
+	if cmd.Context().Err() != nil && err != nil {
+		return nil, ErrInterrupted
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--with %s: %w", e.with, err)
+	}
+	output.Snapshot(s, log)
+	return s, nil
+}

@@ -1,0 +1,280 @@
+package farm
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+	"slices"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/text/safetext"
+)
+
+// logHeader is the first line of a job log, version 1. The result is the last column, so a line that
+// was truncated by a crash has no valid result and is ignored.
+const logHeader = "job\tservice\tinput\tworker\tbegan\tseconds\texit\ttree\twhy\tresult"
+
+// The columns that a later run reads, and the total number of columns.
+const (
+	numberColumn  = 0
+	serviceColumn = 1
+	inputColumn   = 2
+	secondsColumn = 5
+	exitColumn    = 6
+	treeColumn    = 7
+	whyColumn     = 8
+	resultColumn  = 9
+	columns       = 10
+)
+
+// flakyPrefix begins the reason of a flaky job. Its result is "ok", which all releases understand.
+const flakyPrefix = "flaky: "
+
+// maxLogLine limits a line of a job log. Escaping expands one input byte to at most four.
+const maxLogLine = 5 * console.MaxLine
+
+// finalVerdicts lists the verdicts that a resumed run accepts as finished, best first.
+var finalVerdicts = []Verdict{OK, Failed, InDoubt}
+
+// A jobLog is a tab-separated file with one line for each finished job.
+type jobLog struct {
+	file       *os.File
+	flusher    *flusher // nil for a pipe or a device
+	hasZeros   bool     // a power cut has damaged some lines
+	service    string
+	startsOver bool       // begin truncates the file instead of appending
+	earlier    []logEntry // sorted by key and rank
+}
+
+// A logEntry is a job from an earlier run. It takes only 28 bytes, because there may be millions.
+type logEntry struct {
+	key       [11]byte // digest of the service and the input
+	rank      uint8    // index in finalVerdicts
+	isClaimed bool     // a job of this run was matched to it
+	isFlaky   bool
+	exit      uint8 // at most 255; zero if unknown
+	number    int32
+	seconds   float32
+	tree      uint32 // see treeKey
+}
+
+func (e *logEntry) verdict() Verdict { return finalVerdicts[e.rank] }
+
+func parseEntry(fields []string, rank int) logEntry {
+	// A spreadsheet may have written a decimal comma. A bad number only affects the order of jobs.
+	seconds, _ := strconv.ParseFloat(strings.Replace(fields[secondsColumn], ",", ".", 1), 32)
+	number, _ := strconv.ParseInt(fields[numberColumn], 10, 32) // A bad one counts as changed.
+	exit, _ := strconv.ParseUint(fields[exitColumn], 10, 8)
+	return logEntry{
+		exit:    uint8(exit),
+		number:  int32(number),
+		key:     lineKey(fields[serviceColumn], fields[inputColumn]),
+		rank:    uint8(rank),
+		isFlaky: finalVerdicts[rank] == OK && strings.HasPrefix(fields[whyColumn], flakyPrefix),
+		seconds: float32(seconds),
+		tree:    treeKey(fields[treeColumn]),
+	}
+}
+
+func (l *jobLog) keyOf(input string) [11]byte {
+	return lineKey(unquote(encodeCell(l.service)), unquote(encodeCell(input)))
+}
+
+func lineKey(service, input string) [11]byte {
+	sum := sha256.Sum256([]byte(service + "\t" + input))
+	return [11]byte(sum[:])
+}
+
+func treeKey(id string) uint32 { return crc32.ChecksumIEEE([]byte(id)) }
+
+// encodeCell escapes text for one column, so that a spreadsheet does not interpret it as a formula or
+// as quoted.
+func encodeCell(text string) string {
+	text = safetext.Cell(safetext.Line(text))
+	if strings.Contains(text, `"`) {
+		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
+	}
+	return text
+}
+
+// unquote removes the quotes that encodeCell or a spreadsheet added.
+func unquote(text string) string {
+	if len(text) < 2 || text[0] != '"' || text[len(text)-1] != '"' {
+		return text
+	}
+	return strings.ReplaceAll(text[1:len(text)-1], `""`, `"`)
+}
+
+func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		if resume {
+			return nil, fmt.Errorf("%s is not a regular file, so --resume cannot read it", path)
+		}
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0)
+		return &jobLog{file: file, service: service, startsOver: true}, err
+	}
+	if err := setAsideIfZeroed(path, notes); err != nil {
+		return nil, err
+	}
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
+	if err != nil {
+		return nil, err
+	}
+	l := &jobLog{file: file, flusher: newFlusher(file), service: service, startsOver: true}
+	if err = filelock.Lock(file); !errors.Is(err, filelock.ErrInUse) { // Some file systems have no locks.
+		err = l.read(resume)
+	}
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), file.Close())
+	}
+	if l.hasZeros && resume {
+		fmt.Fprintf(notes, "zyre: %s contains zeros, as after a power cut: the jobs whose lines were lost will run again\n", path)
+	}
+	return l, nil
+}
+
+func (l *jobLog) close() error { return errors.Join(l.flusher.finish(), l.file.Close()) }
+
+// read checks that the file is empty or a job log, so that no other file is overwritten, and loads
+// its entries.
+func (l *jobLog) read(resume bool) error {
+	isFirst := true
+	isOtherFile := false
+	err := console.EachLine(l.file, maxLogLine, func(line []byte, _ bool) bool {
+		if lastZero := bytes.LastIndexByte(line, 0); lastZero >= 0 && !isFirst {
+			l.hasZeros = true
+			line = line[lastZero+1:] // what precedes the zeros is a part of another line
+		}
+		fields := strings.Split(string(line), "\t")
+		for i := range fields {
+			fields[i] = unquote(fields[i])
+		}
+		if isFirst {
+			isFirst = false
+			isOtherFile = !strings.HasPrefix(strings.Join(fields, "\t"), logHeader)
+			l.startsOver = !resume
+			return !isOtherFile
+		}
+		if len(fields) < columns {
+			return true
+		}
+		if rank := slices.Index(finalVerdicts, Verdict(strings.TrimSpace(fields[resultColumn]))); rank >= 0 {
+			l.earlier = append(l.earlier, parseEntry(fields, rank))
+		}
+		return true
+	})
+	if isOtherFile {
+		return errors.New("the file is not a zyre job log: choose another file, or remove it")
+	}
+	slices.SortFunc(l.earlier, func(a, b logEntry) int {
+		return cmp.Or(bytes.Compare(a.key[:], b.key[:]), cmp.Compare(a.rank, b.rank), cmp.Compare(a.number, b.number))
+	})
+	return cmp.Or(err, l.checkEncoding(resume))
+}
+
+// checkEncoding refuses to append UTF-8 to a file that starts with a UTF-16 byte order mark.
+func (l *jobLog) checkEncoding(resume bool) error {
+	var first [1]byte
+	if _, err := l.file.ReadAt(first[:], 0); err == nil && resume && first[0] >= 0xfe {
+		return errors.New("the job log was saved as UTF-16: save it as UTF-8")
+	}
+	return nil
+}
+
+// begin writes the header of a new log, or prepares an existing one for appending.
+func (l *jobLog) begin() error {
+	info, err := l.file.Stat()
+	if err != nil {
+		return err
+	}
+	if !l.startsOver {
+		return l.terminateLastLine()
+	}
+	if info.Mode().IsRegular() { // A pipe or a terminal cannot be truncated.
+		if err := l.file.Truncate(0); err != nil {
+			return err
+		}
+		if _, err := l.file.Seek(0, io.SeekStart); err != nil {
+			return err
+		}
+	}
+	return l.write(logHeader)
+}
+
+// terminateLastLine moves to the end of the file, and adds the newline that a crash may have lost.
+func (l *jobLog) terminateLastLine() error {
+	if _, err := l.file.Seek(-1, io.SeekEnd); err != nil {
+		return err
+	}
+	var last [1]byte
+	if _, err := l.file.Read(last[:]); err != nil || last[0] == '\n' {
+		return err
+	}
+	return l.write("")
+}
+
+// claim returns the best unclaimed entry for an input, or nil. Each entry matches one job, so
+// duplicate input lines are counted correctly and the order of the input does not matter.
+func (l *jobLog) claim(input string) *logEntry {
+	if len(l.earlier) == 0 {
+		return nil
+	}
+	key := l.keyOf(input)
+	i := sort.Search(len(l.earlier), func(i int) bool {
+		if order := bytes.Compare(l.earlier[i].key[:], key[:]); order != 0 {
+			return order > 0
+		}
+		return !l.earlier[i].isClaimed // Entries with the same key are claimed from the front.
+	})
+	if i == len(l.earlier) || l.earlier[i].key != key {
+		return nil
+	}
+	l.earlier[i].isClaimed = true
+	return &l.earlier[i]
+}
+
+// estimate is a farm.Estimate. It runs concurrently with claim, so it must not read isClaimed.
+func (l *jobLog) estimate(input string) (time.Duration, bool) {
+	key := l.keyOf(input)
+	i, isKnown := sort.Find(len(l.earlier), func(i int) int { return bytes.Compare(key[:], l.earlier[i].key[:]) })
+	if !isKnown {
+		return 0, false
+	}
+	return time.Duration(float64(l.earlier[i].seconds) * float64(time.Second)).Round(time.Millisecond), true
+}
+
+func (l *jobLog) add(result *Result, tree string) error {
+	var began, exit string
+	if !result.Began.IsZero() {
+		began = result.Began.Format(time.RFC3339)
+	}
+	if result.Exit >= 0 {
+		exit = strconv.Itoa(result.Exit)
+	}
+	why := result.Reason
+	if result.IsFlaky {
+		why = flakyPrefix + why
+	}
+	return l.write(strings.Join([]string{
+		strconv.Itoa(result.Number), encodeCell(l.service), encodeCell(result.Input), encodeCell(workerOf(result)), began,
+		seconds(result.Took), exit, tree, encodeCell(why), string(result.Verdict),
+	}, "\t"))
+}
+
+func (l *jobLog) write(line string) error {
+	_, err := l.file.WriteString(line + "\n")
+	if err := cmp.Or(err, l.flusher.schedule()); err != nil {
+		return fmt.Errorf("--joblog: %w", err)
+	}
+	return nil
+}

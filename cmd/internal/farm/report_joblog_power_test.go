@@ -1,0 +1,76 @@
+package farm
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func TestAJobLogWithZeros(t *testing.T) {
+	line := func(input string) string { return "1\tjob\t" + input + "\tw\t\t1\t0\t\t\tok\n" }
+	zeros := strings.Repeat("\x00", 600)
+	head := logHeader + "\n"
+	for name, c := range map[string]struct{ text, done, note string }{
+		"intact":     {head + line("a"), "a", ""},
+		"only zeros": {zeros, "", "was renamed"},
+		"zero tail":  {head + line("a") + zeros, "a", "contains zeros"},
+		// The halves of two lines must not combine into a result for b.
+		"spliced": {head + line("b")[:8] + zeros + line("c")[8:] + zeros + line("a"), "a", "contains zeros"},
+	} {
+		path := filepath.Join(t.TempDir(), "jobs")
+		testfiles.Write(t, path, c.text)
+		var notes strings.Builder
+		l, err := openLog(path, "job", true, &notes)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		done := ""
+		for _, input := range []string{"a", "b", "c"} {
+			if l.claim(input) != nil {
+				done += input
+			}
+		}
+		if done != c.done || !strings.Contains(notes.String(), c.note) || (notes.Len() == 0) != (c.note == "") {
+			t.Errorf("%s: the jobs %q are done, with the note %q", name, done, &notes)
+		}
+		if err := errors.Join(l.begin(), l.close()); err != nil {
+			t.Error(err)
+		}
+		if aside, _ := os.ReadFile(path + ".damaged"); (string(aside) == c.text) != (c.text == zeros) {
+			t.Errorf("%s: %d bytes were set aside", name, len(aside))
+		}
+	}
+}
+
+func TestTheJobLogIsFlushedOnceASecondAndAtTheEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var flushes atomic.Int32
+		errDisk := errors.New("disk error")
+		f := &flusher{flush: func() error { flushes.Add(1); return errDisk }}
+		expect := func(after time.Duration, want int32) {
+			t.Helper()
+			<-time.After(after)
+			synctest.Wait()
+			if flushes.Load() != want {
+				t.Fatalf("%d flushes, want %d", flushes.Load(), want)
+			}
+		}
+		if err := errors.Join(f.schedule(), f.schedule()); err != nil {
+			t.Fatal(err)
+		}
+		expect(time.Second-1, 0)
+		expect(1, 1)
+		expect(time.Hour, 1)
+		if !errors.Is(f.schedule(), errDisk) || !errors.Is(f.finish(), errDisk) {
+			t.Error("the error of a flush was dropped")
+		}
+		expect(0, 2)
+	})
+}

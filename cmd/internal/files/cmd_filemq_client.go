@@ -1,0 +1,158 @@
+package files
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// filemqClient holds the flags of "zyre filemq client".
+type filemqClient struct {
+	connect   string
+	subscribe []string
+	inbox     []string
+	keys      filemqKeys
+	limit     time.Duration
+	idle      time.Duration
+	json      bool
+	logLevel  string
+}
+
+func newFilemqClient() *cobra.Command {
+	var f filemqClient
+	cmd := &cobra.Command{
+		Use:   "client",
+		Short: "Mirror directories from a FILEMQ server",
+		Long: `Connect to a FILEMQ server and mirror the files under a path into a local
+directory, including later changes and deletions. Files that are already in the
+directory are not sent again, and interrupted transfers resume. The command runs
+until interrupted, and reconnects automatically. With --for or --idle, it exits
+with code 1 if a file has failed or is incomplete at the end.`,
+		Example: `  zyre filemq client --connect tcp://server:5670 --subscribe / --inbox in
+  zyre filemq client --connect tcp://server:5670 --subscribe /photos \
+    --inbox photos --idle 2s                          # fetch, then exit
+  zyre filemq client --connect 'tcp://server:5670|<key>' --subscribe / \
+    --inbox in --cert me                              # encrypted`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: f.run,
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringVar(&f.connect, "connect", "", "the server's `endpoint`: tcp://host:port; to encrypt, append | and the server's public key")
+	fs.StringArrayVar(&f.subscribe, "subscribe", nil, "receive the files under this `path`; may be repeated, with one --inbox each")
+	fs.StringArrayVar(&f.inbox, "inbox", nil, "`directory` in which to store the files from --subscribe")
+	f.keys.addCert(fs, "encrypt with the key pair in this certificate `file`, as created by zyre keygen (default: a new key pair)")
+	cli.DurationVar(fs, &f.idle, "idle", 0, "exit when nothing has arrived for this `time`")
+	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
+	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
+	cli.BindVariables(cmd, "cert")
+	return cmd
+}
+
+// config validates the flags and converts them to a client configuration.
+func (f *filemqClient) config(cmd *cobra.Command) (filemq.ClientConfig, error) {
+	var cfg filemq.ClientConfig
+	at, key, _ := strings.Cut(f.connect, "|")
+	if err := console.CheckValue("--connect", zyre.Config{Peers: []string{at}}); err != nil {
+		return cfg, err
+	}
+	switch {
+	case len(f.subscribe) == 0:
+		return cfg, console.Usagef("--subscribe PATH and --inbox DIR are required")
+	case len(f.subscribe) != len(f.inbox):
+		return cfg, console.Usagef("got %d --subscribe and %d --inbox flags: each path needs its own --inbox", len(f.subscribe), len(f.inbox))
+	case f.limit < 0:
+		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
+	case f.idle < 0:
+		return cfg, console.Usagef("--idle %v: must not be negative", f.idle)
+	}
+	var err error
+	cfg.Endpoint = at
+	if cfg.Curve, cfg.PeerKey, err = f.keys.client(key); err != nil {
+		return cfg, err
+	}
+	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	return cfg, err
+}
+
+func (f *filemqClient) run(cmd *cobra.Command, _ []string) error {
+	cfg, err := f.config(cmd)
+	if err != nil {
+		return err
+	}
+	feed := newFileFeed()
+	cfg.Notify = feed.notify
+	c, err := filemq.Connect(cfg)
+	if err != nil {
+		return err
+	}
+	feed.client = c
+	open := storeSet{log: cfg.Logger}
+	err = f.subscribeAll(c, &open)
+	if err == nil {
+		err = f.follow(cmd, feed)
+	} else {
+		feed.end()
+	}
+	return errors.Join(err, lifecycle.CloseInTime(c), open.close())
+}
+
+func (f *filemqClient) subscribeAll(c *filemq.Client, open *storeSet) error {
+	for i, path := range f.subscribe {
+		inbox, err := open.inbox(console.ExpandHome(f.inbox[i]))
+		if err != nil {
+			return fmt.Errorf("--inbox %s: %w", f.inbox[i], err)
+		}
+		if err := c.Subscribe(path, inbox); err != nil {
+			return console.Usagef("--subscribe %q: %w", path, err)
+		}
+	}
+	return nil
+}
+
+// follow prints the events. Unless it is interrupted, it fails if the server was never reached, or a file
+// is incomplete.
+func (f *filemqClient) follow(cmd *cobra.Command, feed *fileFeed) error {
+	out := newFilePrinter(cmd.OutOrStdout(), f.json, false)
+	if err := out.started(f.connect, "filemq client of "+f.connect); err != nil {
+		feed.end()
+		return err
+	}
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
+	defer cancel()
+	subscribed, why := false, ""
+	unfinished := transfer.Unfinished{}
+	err := feed.follow(ctx, f.idle, func(ev *filemq.Event) error {
+		switch ev.Kind {
+		case filemq.Subscribed:
+			subscribed = true
+		case filemq.Disconnected, filemq.Refused:
+			why = ev.Reason
+		case filemq.Progress, filemq.Failed:
+			unfinished.Add(ev.Path)
+		case filemq.Delivered, filemq.Deleted:
+			unfinished.Remove(ev.Path)
+		}
+		return out.file(ev)
+	})
+	out.clear()
+	err = errors.Join(err, out.Flush())
+	if err != nil || cmd.Context().Err() != nil {
+		return err
+	}
+	if !subscribed {
+		return fmt.Errorf("could not subscribe at %s: %s", f.connect, why)
+	}
+	return unfinished.Err()
+}

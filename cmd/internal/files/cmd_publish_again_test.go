@@ -1,0 +1,45 @@
+package files
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/long"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
+	long.Only(t)
+	ownConfig(t)
+	port := clitest.Port(t)
+	in := t.TempDir()
+	secret := filepath.Join(t.TempDir(), "secret")
+	if code, _, stderr := clitest.Execute(t, "", "keygen", "--passphrase", secret); code != cli.ExitOK {
+		t.Fatal(stderr)
+	}
+	receiver(t, port, in, "bob", "--secret-file", secret)
+	publish := func(text string, args ...string) *clitest.Command {
+		args = append([]string{"publish", clitest.WriteFile(t, "fw", text), "--secret-file", secret, "--name", "gw"}, args...)
+		return clitest.Start(t, nil, clitest.OnLoopback(port, args...)...)
+	}
+	first := publish("1", "--stay")
+	testfiles.Await(t, filepath.Join(in, "fw"), "1")
+	first.Interrupt()
+	if second := publish("2", "--to", "bob"); second.Exit() != cli.ExitOK {
+		t.Errorf("the second version: %s", second.Stderr)
+	}
+
+	// Another user has no directory for a key.
+	for _, name := range []string{"XDG_CONFIG_HOME", "HOME", "AppData"} {
+		t.Setenv(name, secret)
+	}
+	other := publish("3", "--stay")
+	other.Want("did not store the file")
+	if !strings.Contains(other.Stderr.String(), "using a temporary key") {
+		t.Errorf("standard error has:\n%s", other.Stderr)
+	}
+	clitest.WantFile(t, filepath.Join(in, "fw"), "2")
+}

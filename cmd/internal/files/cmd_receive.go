@@ -1,0 +1,151 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/execute"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
+)
+
+const receiveHelp = `Receive the files that peers publish into the directory DIR, which is created if
+missing. A file appears under its name when it is complete and verified. If you
+join a group with --group, files sent to that group are stored in DIR/@GROUP. If
+a publisher retracts a file, for example by deleting it while "zyre publish
+--stay" is running, the copy in DIR is deleted too.
+
+Only the peer that first published a file can replace or delete it. With a
+roster, so can any member that is allowed to publish that file name. Files that
+you put in DIR yourself are never replaced or deleted. Received files that you
+have modified are protected too, unless you pass --overwrite, which is useful on
+unattended devices.
+
+A new file gets the default permissions, and an update keeps those of the file
+that it replaces. With --preserve, files and directories get the publisher's
+permission bits instead, limited by the umask, and empty directories are
+created.
+
+To resume an interrupted transfer, run zyre receive again. If DIR is moved,
+removed or replaced while zyre is running, new files still go to the path DIR.
+
+COMMAND runs for each verified file, one file at a time, with the file's content
+on standard input. In its environment, ZYRE_FILE contains the file's path, and
+ZYRE_FILE_NAME, ZYRE_FILE_GROUP and ZYRE_FILE_SHA256 contain its name, group and
+digest. ZYRE_PEER and ZYRE_PEER_NAME contain the publisher's ID and name.
+ZYRE_PEER_KEY, ZYRE_PEER_MEMBER and ZYRE_PEER_ROLES contain the publisher's
+authenticated identity. After a restart, ZYRE_PEER is empty. If a new version
+arrives while COMMAND runs, only standard input still provides the old one.
+
+The publisher waits for COMMAND, and receives its exit code and the last line of
+its standard error. If COMMAND fails, it is retried only when the file is
+published again. If COMMAND succeeds, it does not run again for the unchanged
+file. If COMMAND is interrupted, for example by a reboot, it runs again when
+zyre receive next starts. ZYRE_ATTEMPT numbers these attempts, starting at 1.
+
+On Ctrl-C or SIGTERM, zyre waits for a running COMMAND to finish. With --count,
+zyre exits with code 1 if COMMAND failed. With --for, it does so if a file has
+failed, is incomplete, or is still waiting for COMMAND when the time is over.`
+
+// NewReceive returns the command "receive".
+func NewReceive() *cobra.Command {
+	var flags cli.MeshFlags
+	var r transfer.Receiver
+	var bounds InboxFlags
+	var ask, overwrite, preserve bool
+	cmd := &cobra.Command{
+		Use:   "receive DIR [-- COMMAND...]",
+		Short: "Receive the files that peers publish",
+		Long:  receiveHelp,
+		Example: `  zyre receive inbox
+  zyre receive inbox --group DEPLOY --count 1   # wait for one file
+  zyre receive inbox --ask                      # decide about each file
+  zyre receive inbox -- sh -c './install "$ZYRE_FILE"'`,
+		Args: checkReceiveArgs,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if r.Deadline.Limit < 0 || r.Count < 0 {
+				return console.Usagef("--for and --count must not be negative")
+			}
+			log, err := cli.NewLogger(cmd.ErrOrStderr(), flags.LogLevel)
+			if err != nil {
+				return err
+			}
+			r.Dir = args[0]
+			part, err := prepareCommand(cmd, &r, args[1:], flags.JSON)
+			if err != nil {
+				return err
+			}
+			flags.ExtraHeaders = map[string]string{rollout.Header: part}
+			flags.ExtraGroups = []string{rollout.OrdersGroup}
+			if len(bounds.from) > 0 {
+				flags.ExtraHeaders[transfer.SelectiveHeader] = "1"
+			}
+			opt := content.Options{Inbox: r.Dir, Overwrite: overwrite, Logger: log}
+			hooks.Of(&opt).Preserve = preserve
+			if err := bounds.Apply(&opt); err != nil {
+				return err
+			}
+			if ask {
+				if r.Asker, err = transfer.NewAsker(cmd.InOrStdin(), cmd.ErrOrStderr(), cmd.Context().Done()); err != nil {
+					return err
+				}
+				opt.Ask = r.Asker.Ask
+			}
+			if err := transfer.MakeInbox(r.Dir); err != nil {
+				return err
+			}
+			return flags.WithServices(cmd, func(ctx context.Context, m *service.Mesh, out *console.Printer) error {
+				flags.WarnOpen(cmd.ErrOrStderr())
+				if r.Command != nil {
+					cli.WarnOpenCommand(cmd, m.Node(), args[1])
+				}
+				return r.Run(ctx, m, opt, transfer.NewPrinter(out, cmd.OutOrStdout()))
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &r.Deadline.Limit, "for", 0, "stop after this `time` (default: never)")
+	cmd.Flags().IntVar(&r.Count, "count", 0, "stop after `N` files (default: never)")
+	cmd.Flags().BoolVar(&ask, "ask", false, "ask about each file before it is received")
+	cmd.Flags().BoolVar(&overwrite, "overwrite", false, "let publishers replace and delete received files that\nwere modified locally")
+	cmd.Flags().BoolVar(&preserve, "preserve", false, "apply the publisher's permission bits, limited by the\numask, and create empty directories")
+	cli.DrainVar(cmd.Flags(), &r.Drain.Limit)
+	bounds.Add(cmd.Flags())
+	flags.Add(cmd)
+	return cmd
+}
+
+// checkReceiveArgs checks the arguments DIR [-- COMMAND...].
+func checkReceiveArgs(cmd *cobra.Command, args []string) error {
+	dash := cmd.ArgsLenAtDash()
+	if dash < 1 { // "receive -- DIR" names a directory that begins with a dash
+		return cli.Paths(1, 1, "DIR, or DIR -- COMMAND...")(cmd, args)
+	}
+	if err := cli.Paths(1, 1, "one DIR before --")(cmd, args[:dash]); err != nil {
+		return err
+	}
+	return execute.Check(args[dash:])
+}
+
+// prepareCommand handles the arguments after DIR, and returns the node's role in roll-outs.
+func prepareCommand(cmd *cobra.Command, r *transfer.Receiver, args []string, asJSON bool) (part string, err error) {
+	if len(args) == 0 {
+		if cmd.Flags().Changed("drain") {
+			return "", console.Usagef("--drain needs a command after --")
+		}
+		return rollout.Stores, nil
+	}
+	r.Command = &rollout.Command{Args: args, Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
+	if asJSON {
+		r.Command.Stdout = r.Command.Stderr
+	}
+	r.Command.Inbox, err = filepath.Abs(r.Dir)
+	return rollout.Runs, cmp.Or(err, r.Drain.Prepare(cmd.Context(), cmd.ErrOrStderr()))
+}

@@ -1,0 +1,68 @@
+package files
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+)
+
+// NewTrack returns the command "track".
+func NewTrack() *cobra.Command {
+	var t Mirror
+	var asJSON bool
+	var logLevel string
+	cmd := &cobra.Command{
+		Use:   "track SRC DST",
+		Short: "Keep a copy of a directory up to date",
+		Long: `Mirror the directory SRC to DST, which is created if necessary, and then copy
+every change and deletion as it happens, until interrupted. Hidden files are
+included. Symbolic links, devices and pipes are skipped with a warning. A file
+appears in DST only when it is complete and verified. A file that changes
+constantly, such as a log, is copied in periodic snapshots.
+
+Empty directories and permission bits are copied too, except for the setuid,
+setgid and sticky bits. You can always read and write your copies. If DST
+exists, it loses the permissions that SRC lacks, but gains none.
+
+Other files in DST are left alone. Your own edits in DST are never lost: if you
+modify a copy and its source file then changes, your version is renamed to
+NAME.changed-1. A copy that you delete is restored when its source changes or
+the command restarts.
+
+After a restart, the command catches up on changes and deletions, and resumes
+interrupted transfers. To do so, it keeps a journal in a .filemq subdirectory of
+both SRC and DST. With --read-only, only DST has a journal.
+
+If SRC or DST is moved, replaced or mounted over, the command continues with the
+directory that is now at that path. Replacing SRC does not delete the copies of
+files that existed only in the old SRC.
+
+With --for, exit code 0 means that DST has every file. If files are missing or
+outdated when the time is over, copying continues for up to 5 seconds. The
+command then lists the remaining files, and exits with code 1.
+
+Internally, the command copies the files with the FILEMQ protocol, over a
+private, encrypted loopback connection.`,
+		Example: `  zyre track photos /mnt/backup/photos
+  zyre track --read-only /srv/reports reports --for 1h`,
+		Args: cli.Paths(2, 2, "SRC DST"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			t.Source = args[0]
+			t.Dest = args[1]
+			log, err := cli.NewLogger(cmd.ErrOrStderr(), logLevel)
+			if err != nil {
+				return err
+			}
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
+			return t.Run(cmd.Context(), transfer.NewPrinter(out, cmd.OutOrStdout()), log)
+		},
+	}
+	fs := cmd.Flags()
+	fs.BoolVar(&t.ReadOnly, "read-only", false, "do not write to SRC; files deleted while the command is not running remain in DST")
+	cli.DurationVar(fs, &t.Limit, "for", 0, "stop after this `time` (default: never)")
+	fs.StringVar(&logLevel, "log-level", "warn", "log `level` for standard error: debug, info, warn, error or off")
+	fs.BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	return cmd
+}

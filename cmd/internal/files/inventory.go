@@ -1,0 +1,203 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// idleTimeout is how long a receiver may send nothing, in addition to a few round trips. It
+	// allows for a piece of the response on a slow link.
+	idleTimeout = 30 * time.Second
+	// maxParallel is the number of receivers that are queried concurrently.
+	maxParallel = 16
+)
+
+var errIdle = errors.New("it stopped responding")
+
+// device is the inventory of one receiver, in the form that --json prints.
+type device struct {
+	Type    string `json:"type"`
+	Device  string `json:"device"` // the authenticated name, if there is one
+	Peer    string `json:"peer,omitempty"`
+	Command bool   `json:"command"`
+	Files   []file `json:"files"`
+	Hidden  int    `json:"hidden,omitempty"`
+	// Unsupported means that the receiver cannot list its files.
+	Unsupported bool   `json:"unsupported,omitempty"`
+	Error       string `json:"error,omitempty"`   // why Files is empty or incomplete
+	Missing     bool   `json:"missing,omitempty"` // it is a member without a connected receiver
+
+	label string
+}
+
+type file struct {
+	Group  string       `json:"group,omitempty"`
+	File   string       `json:"file"`
+	SHA256 string       `json:"sha256"`
+	Time   time.Time    `json:"time,omitzero"`
+	Result engine.State `json:"result"`
+	Exit   int          `json:"exit,omitempty"`
+	Reason string       `json:"reason,omitempty"`
+}
+
+// runInventory waits for receivers to connect, and prints the files of each. The node must discard its
+// events. With all, it also lists the other members of the roster. Run returns an error if there is
+// no receiver, or if one that supports inventories does not answer.
+func runInventory(ctx context.Context, m *service.Mesh, wait time.Duration, all bool, out *console.Printer) error {
+	node := m.Node()
+	if all && !hooks.Guard(node).Policy().IsRoster() {
+		return console.Usagef("--all needs a roster, which lists the members: pass --roster")
+	}
+	if err := lifecycle.Pause(ctx, wait); err != nil {
+		return err
+	}
+	lookup.AwaitConnections(ctx, node, wait, node.Curve() != nil)
+	receivers := lookup.FilterPeers(node.Peers(), isReceiver)
+	var missing []device
+	if all {
+		missing = missingMembers(node, receivers)
+	}
+	if len(receivers) == 0 {
+		err := fmt.Errorf("waited %v: no receiver found; start zyre receive on the devices, or raise --wait%s", wait, lookup.LeafHint(node))
+		return errors.Join(report(out, missing), err)
+	}
+	devices := make([]device, len(receivers))
+	var work sync.WaitGroup
+	slots := make(chan struct{}, maxParallel)
+	for i := range receivers {
+		slots <- struct{}{}
+		work.Go(func() {
+			devices[i] = fetch(ctx, m, &receivers[i])
+			<-slots
+		})
+	}
+	work.Wait()
+	return report(out, append(devices, missing...))
+}
+
+// missingMembers returns the other members of the roster that run none of the receivers.
+func missingMembers(node *zyre.Node, receivers []zyre.Peer) (missing []device) {
+	reasons := map[curve.Key]string{}
+	for _, p := range node.Peers() {
+		reasons[console.KeyOf(node, p.Headers)] = "it is online, but does not run zyre receive"
+	}
+	isListed := map[curve.Key]bool{node.Curve().Cert.PublicKey(): true}
+	for _, p := range receivers {
+		isListed[console.KeyOf(node, p.Headers)] = true
+	}
+	for _, member := range hooks.Guard(node).Policy().Members() {
+		if !isListed[member.Key] {
+			missing = append(missing, device{
+				Type: "INVENTORY", Device: member.Name, Files: []file{}, Missing: true, label: console.Escape(member.Name),
+				Error: "did not answer: " + cmp.Or(reasons[member.Key], "it is offline or unreachable"),
+			})
+		}
+	}
+	return missing
+}
+
+func isReceiver(p zyre.Peer) bool {
+	part := rollout.PartOf(&p)
+	takesOffers := part == "" && slices.Contains(p.Groups, rollout.OffersGroup)
+	return part == rollout.Stores || part == rollout.Runs || takesOffers
+}
+
+func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer) device {
+	member, _ := hooks.Guard(m.Node()).Policy().Member(console.KeyOf(m.Node(), p.Headers))
+	d := device{
+		Type: "INVENTORY", Device: cmp.Or(member.Name, p.Name), Peer: p.ID.String(),
+		Command: rollout.PartOf(p) == rollout.Runs, Files: []file{},
+	}
+	d.label = console.NameWithID(d.Device, p.ID)
+	if !rollout.KeepsOrder(p) {
+		d.Unsupported = true
+		d.Error = "cannot list its files: it is an older release of zyre, or another program"
+		return d
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timeout := idleTimeout + peerwait.ConnectTime(m.Node())
+	idle := time.AfterFunc(timeout, func() { cancel(errIdle) })
+	defer idle.Stop()
+	inventory, err := rollout.FetchInventory(ctx, m, p, func() { idle.Reset(timeout) })
+	if err != nil {
+		d.Error = "cannot list its files: " + console.WithoutPackages(cmp.Or(context.Cause(ctx), err).Error())
+	}
+	d.Hidden = inventory.Hidden
+	for _, item := range inventory.Files {
+		d.Files = append(d.Files, fileOf(&item))
+	}
+	return d
+}
+
+func fileOf(item *engine.Item) file {
+	f := file{Group: item.Group, File: item.Name, SHA256: item.SHA256, Result: item.State, Exit: item.Exit, Reason: item.Reason}
+	// JSON cannot represent the years that a broken clock may report.
+	if t := time.Unix(item.Time, 0).UTC(); item.Time > 0 && t.Year() >= 1970 && t.Year() <= 9999 {
+		f.Time = t
+	}
+	return f
+}
+
+// report prints the devices by name, and returns an error if some did not answer.
+func report(out *console.Printer, devices []device) error {
+	slices.SortFunc(devices, func(a, b device) int { return cmp.Compare(a.label, b.label) })
+	failures := 0
+	for i := range devices {
+		d := &devices[i]
+		out.Object(d)
+		out.Linef("%s", d.label)
+		for _, f := range d.Files {
+			out.Linef("  %s", console.Escape(f.String()))
+		}
+		switch {
+		case d.Error != "":
+			out.Linef("  %s", console.Escape(d.Error))
+		case d.Hidden == 1:
+			out.Linef("  1 file hidden: you are not allowed to publish it to this receiver")
+		case d.Hidden > 1:
+			out.Linef("  %d files hidden: you are not allowed to publish them to this receiver", d.Hidden)
+		case len(d.Files) == 0:
+			out.Linef("  no files")
+		}
+		if d.Error != "" && !d.Unsupported && !d.Missing {
+			failures++
+		}
+	}
+	if err := out.Flush(); err != nil || failures == 0 {
+		return err
+	}
+	return fmt.Errorf("%s did not answer", console.Count(failures, "receiver"))
+}
+
+func (f file) String() string {
+	when := "-"
+	if !f.Time.IsZero() {
+		when = f.Time.Format(time.RFC3339)
+	}
+	name := f.File
+	if f.Group != "" {
+		name = "@" + f.Group + "/" + name
+	}
+	if f.Reason != "" {
+		name += ": " + f.Reason
+	}
+	return fmt.Sprintf("%-12.12s  %-20s  %-7s  %s", f.SHA256, when, f.Result, name)
+}

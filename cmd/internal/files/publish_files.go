@@ -1,0 +1,217 @@
+package files
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/filemq/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// maxPublished limits the number of files in a job.
+const maxPublished = 100_000
+
+// publishedFile is a file, and the name under which receivers store it.
+type publishedFile struct {
+	path string
+	name string
+	size int64 // when the command started
+	// inDir means that the file was found in a directory, not passed as an argument. Such a file is
+	// skipped if it cannot be published.
+	inDir bool
+}
+
+// collectFiles checks the arguments and lists the files, before anything is announced to peers.
+func (p *publishJob) collectFiles(args []string) error {
+	if p.Wait < 0 {
+		return console.Usagef("--wait %v: must not be negative", p.Wait)
+	}
+	name := p.As
+	switch {
+	case name != "" && len(args) > 1:
+		return console.Usagef("--as %q names one file or directory, but %d were given", name, len(args))
+	case len(args) == 2:
+		info, err := os.Stat(console.ExpandHome(args[1]))
+		switch {
+		case err != nil && !strings.HasSuffix(args[1], "/"):
+			name, args = args[1], args[:1]
+		case err == nil && info.IsDir() && !strings.HasSuffix(args[1], "/"):
+			return console.Usagef("%q is a directory: write %[1]s/ to publish it too, or --as %[1]s to use it as the name", args[1])
+		}
+	}
+	if strings.HasPrefix(name, "/") {
+		return console.Usagef("publish as %q: the name is relative to each receiver's inbox, and must not begin with a slash", name)
+	}
+	for _, arg := range args {
+		if err := p.add(console.ExpandHome(arg), name); err != nil {
+			return err
+		}
+	}
+	if len(p.files) == 0 {
+		return secrets.ErrWithheld
+	}
+	if p.ignoreFile != "" {
+		fmt.Fprintf(p.Stderr, "zyre: the rules in %s are not applied: publish also sends files that git ignores\n", console.Escape(p.ignoreFile))
+	}
+	paths := map[string]string{}
+	for _, f := range p.files {
+		if other, taken := paths[f.name]; taken {
+			return console.Usagef("%s and %s would both be named %q on the receivers: publish one of them with --as", other, f.path, f.name)
+		}
+		paths[f.name] = f.path
+	}
+	return nil
+}
+
+// add adds a file, or the files in a directory, under name or its own name.
+func (p *publishJob) add(source, name string) error {
+	if p.Secrets.IsSecret(source) { // A shell wildcard may have matched it unintentionally.
+		p.left.add(secretArgument, source, nil)
+		return nil
+	}
+	if name == "" {
+		whole, err := filepath.Abs(source) // "." has a name too
+		if err != nil {
+			return err
+		}
+		name = filepath.Base(whole)
+	}
+	if info, err := os.Stat(source); source == "" || err != nil || !info.IsDir() {
+		size, err := transfer.Publishable(source)
+		p.files = append(p.files, publishedFile{path: source, name: name, size: size})
+		return err
+	}
+	name = path.Clean(name)
+	if engine.CheckName(name) != nil || strings.Contains("/"+name, "/.") {
+		return console.Usagef("publish as %q: receivers do not accept this directory name: choose another with --as", name)
+	}
+	entries, err := os.ReadDir(source)
+	if err != nil {
+		return err
+	}
+	before := len(p.files)
+	err = p.addDir(source, name, entries)
+	if err == nil && len(p.files) == before {
+		err = fmt.Errorf("%s has no files to publish", source)
+	}
+	return err
+}
+
+// publish adds the files to c, and reports the omitted ones to w. log may be nil.
+func (p *publishJob) publish(c *content.Content, w io.Writer, log *slog.Logger) error {
+	defer p.left.report(w, log)
+	hooks.Of(c).PublishDirs(p.Groups, p.modes.dirs)
+	var kept []publishedFile
+	for _, f := range p.files {
+		err := p.publishFile(c, f)
+		isFileError := errors.Is(err, engine.ErrName) || errors.As(err, new(*fs.PathError)) || errors.Is(err, access.ErrDenied)
+		switch {
+		case err == nil:
+			kept = append(kept, f)
+			p.size += f.size
+		case f.inDir && isFileError:
+			p.left.addError(f.path, err)
+		case errors.Is(err, engine.ErrName):
+			return console.Usagef("publish as %q: %w", f.name, err)
+		default:
+			return err
+		}
+	}
+	p.files = kept
+	if len(kept) == 0 {
+		return errors.Join(errors.New("nothing to publish: every file was skipped"), p.left.refusal())
+	}
+	return nil
+}
+
+// publishFile publishes a file to all groups.
+func (p *publishJob) publishFile(c *content.Content, f publishedFile) error {
+	for _, group := range p.Groups {
+		if err := c.PublishTo(group, f.path, f.name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// explain adds a note to a run's error if the roster no longer allows one of the files.
+func (p *publishJob) explain(node *zyre.Node, err error) error {
+	if err == nil || errors.Is(err, access.ErrDenied) {
+		return err
+	}
+	for _, f := range p.files {
+		if refusal := hooks.Guard(node).OwnRefusal(access.Publish, f.name); refusal != nil {
+			return errors.Join(err, refusal)
+		}
+	}
+	return err
+}
+
+// refusalOfAll returns the denial if the roster no longer allows any of the files.
+func (p *publishJob) refusalOfAll(node *zyre.Node) (refusal error) {
+	for _, f := range p.files {
+		refusal = hooks.Guard(node).OwnRefusal(access.Publish, f.name)
+		if refusal == nil {
+			break
+		}
+	}
+	return refusal
+}
+
+// checkRules is like refusalOfAll. With --stay, it only checks once the roster is up to date,
+// because later rules may change again.
+func (p *publishJob) checkRules(node *zyre.Node, s *publicationState) error {
+	guard := hooks.Guard(node)
+	if guard == nil || p.Stay && s.settled {
+		return nil
+	}
+	select {
+	case <-guard.Settled():
+		s.settled = true
+		return p.refusalOfAll(node)
+	default:
+		return nil
+	}
+}
+
+// filesPerCheck is how many files one call of checkPresent examines.
+const filesPerCheck = 20
+
+var errRemoved = errors.New("was removed while it was being published")
+
+// checkPresent returns errRemoved if a file has been removed. Successive calls examine all files in
+// turn.
+func (p *publishJob) checkPresent(s *publicationState) error {
+	for range min(len(p.files), filesPerCheck) {
+		f := p.files[s.checked%len(p.files)]
+		s.checked++
+		if _, err := os.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%s %w", console.Escape(f.path), errRemoved)
+		}
+	}
+	return nil
+}
+
+// count returns how many files are published: each file counts once for each group.
+func (p *publishJob) count() int { return len(p.files) * len(p.Groups) }
+
+// title returns the file's name, or the number of files if there are several.
+func (p *publishJob) title() string {
+	if len(p.files) == 1 {
+		return p.files[0].name
+	}
+	return fmt.Sprintf("%d files", len(p.files))
+}

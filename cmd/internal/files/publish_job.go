@@ -1,0 +1,303 @@
+package files
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// publishOptions configures a publishJob.
+type publishOptions struct {
+	As        string        // name of the file or directory at the receivers; empty keeps the name
+	Groups    []string      // groups to publish to; empty means all peers
+	Stay      bool          // keep publishing changes until the context is done
+	Force     bool          // with Stay, make a new publication even if the content is unchanged
+	Role      string        // if not empty, publish only to the members with this role, and expect them all
+	Wait      time.Duration // how long to wait for the first receiver, and for expected ones
+	Expect    []string      // names and roles of the devices that must confirm the files
+	To        string        // name or ID of the receiver of RunTo
+	ToTimeout time.Duration // how long RunTo waits for that receiver; may be forever
+	Secrets   secrets.Set   // never published, like all stored secrets
+	Stderr    io.Writer     // receives warnings and the list of omitted files
+	Logger    *slog.Logger  // may be nil
+
+	Batch       int // how many expected devices are updated at a time; 0 means no limit
+	MaxFailures int // with Batch, how many may fail before the roll-out stops
+}
+
+// publishJob is one run of "zyre publish". It is not safe for concurrent use.
+type publishJob struct {
+	publishOptions
+	files      []publishedFile
+	size       int64 // of all published files
+	left       omissions
+	added      newNames
+	modes      dirModes
+	ignoreFile string           // the first .gitignore in a published directory
+	tracker    *rollout.Tracker // nil in RunTo
+	awaited    awaited
+	hasStopped bool // see reportStop
+	stall      *pathmtu.Stall
+}
+
+// newPublishJob collects the files and directories that args name. If there are two arguments and the
+// second is not an existing file, the first is published under that name.
+func newPublishJob(args []string, opt publishOptions) (*publishJob, error) {
+	p := &publishJob{publishOptions: opt, added: newNames{to: opt.Stderr}}
+	if len(p.Groups) == 0 {
+		p.Groups = []string{""}
+	}
+	if err := p.collectFiles(args); err != nil {
+		p.left.report(p.Stderr, p.Logger)
+		return nil, err
+	}
+	return p, nil
+}
+
+// Omitted returns an error if files were skipped that the user expects to be sent, such as
+// unreadable ones. Call it after Run or RunTo.
+func (p *publishJob) Omitted() error { return p.left.failure() }
+
+// Run publishes the files on m, and returns when all receivers have them. With Options.Stay, it
+// runs until ctx is done. It consumes the events of the node.
+func (p *publishJob) Run(ctx context.Context, m *service.Mesh, mtu *pathmtu.Watch, out *transfer.Printer) (err error) {
+	node := m.Node()
+	p.tracker, err = rollout.NewTracker(ctx, m, rollout.Plan{
+		Expect: p.Expect, Role: p.Role, Wait: p.Wait, Stay: p.Stay, Logger: p.Logger, Batch: p.Batch, MaxFailures: p.MaxFailures,
+	})
+	if err != nil {
+		return err
+	}
+	opt := p.contentOptions()
+	p.tracker.Watch(&opt)
+	return transfer.WithContent(ctx, node, opt, func(ctx context.Context, c *content.Content, events <-chan content.Event) error {
+		publisher, err := p.newPublisher(m, c)
+		if err != nil {
+			return err
+		}
+		defer publisher.Close()
+		if err := p.publish(c, p.Stderr, p.Logger); err != nil {
+			return err
+		}
+		p.tracker.Start(ctx, publisher)
+		defer p.tracker.Stop()
+		err = p.guard(ctx, mtu, node, func(ctx context.Context) error { return p.run(ctx, node, c, events, out) })
+		if !p.Stay {
+			err = p.reportUnreached(node, err)
+		}
+		return p.explain(node, err)
+	})
+}
+
+// newPublisher returns the publisher that numbers the files of c.
+func (p *publishJob) newPublisher(m *service.Mesh, c *content.Content) (*rollout.Publisher, error) {
+	how := rollout.Publishing{Stay: p.Stay, Force: p.Force, Role: p.Role, Logger: p.Logger}
+	if p.Stay {
+		how.Sources = map[string]string{}
+		for _, f := range p.files {
+			source, err := filepath.Abs(f.path)
+			if err != nil {
+				return nil, err
+			}
+			how.Sources[f.name] = source
+		}
+	}
+	return rollout.NewPublisher(m, c, how)
+}
+
+// The intervals between progress checks: during transfers, and while idle.
+const (
+	publishCheckInterval = 50 * time.Millisecond
+	idleCheckInterval    = time.Second
+)
+
+// checkIntervalOf returns the time until the next progress check.
+func checkIntervalOf(isIdle bool) time.Duration {
+	if isIdle {
+		return idleCheckInterval
+	}
+	return publishCheckInterval
+}
+
+// run waits until all receivers have the files.
+func (p *publishJob) run(ctx context.Context, node *zyre.Node, c *content.Content, events <-chan content.Event, out *transfer.Printer) error {
+	discovery, discovered := context.WithCancel(ctx)
+	defer discovered()
+	go func() {
+		defer discovered()
+		_ = lookup.AwaitFirst(discovery, node, p.Wait, func() bool { return len(node.Peers()) > 0 }) // checkDone reports the error if no peer connects
+		lookup.AwaitIntroduced(discovery, node, p.Wait)
+	}()
+	tick := time.NewTicker(publishCheckInterval)
+	defer tick.Stop()
+	state := publicationState{began: time.Now(), since: time.Now(), has: map[string]map[netip.AddrPort]bool{}}
+	for {
+		select {
+		case ev := <-events:
+			if ev.Kind == content.Sent || ev.Kind == content.Failed {
+				p.tracker.Note(&ev)
+				if !p.Stay {
+					state.note(&ev)
+				}
+			}
+			if err := out.PrintEvent(&ev); err != nil {
+				return err
+			}
+		case <-tick.C:
+			if err := p.checkRules(node, &state); err != nil {
+				out.Clear()
+				return err
+			}
+			st := c.Stats()
+			isUpdating, _ := p.tracker.Batch()
+			tick.Reset(checkIntervalOf(p.Stay && !isUpdating && st == state.last && st.Behind == 0))
+			p.notePeers(&state, node)
+			state.connecting = discovery.Err() == nil
+			if err := p.progress(out, &st); err != nil {
+				return err
+			}
+			p.warnWhileStaying(node, &state, out)
+			p.added.check(time.Now(), out)
+			p.modes.check(time.Now(), c, p.Groups)
+			if len(events) > 0 {
+				continue // the result depends on them
+			}
+			if err := p.checkStall(&st, out); err != nil {
+				return err
+			}
+			if err := p.checkAll(&state, &st, out); errors.Is(err, console.ErrStop) {
+				return p.ended(out, events, &st)
+			} else if err != nil {
+				out.Clear()
+				return err
+			}
+		case <-ctx.Done():
+			return p.interrupted(&state, c.Stats(), out)
+		}
+	}
+}
+
+// publicationState is the state that checkDone keeps between calls.
+type publicationState struct {
+	began       time.Time     // when the files were published
+	since       time.Time     // the last change, or the start while there are no receivers
+	last        content.Stats // the statistics at that time
+	lastWait    time.Time     // when results were last outstanding
+	connectTime time.Duration // how long the most distant peer may take to subscribe
+	connecting  bool          // the first peers are still connecting
+	warned      bool          // see warnWhileStaying
+	settled     bool          // the node has compared its roster with those of its peers
+	mostPeers   int           // the largest number of peers so far
+	mostMeant   int           // the same for the peers that the files are meant for
+	checked     int           // how many files checkPresent has examined
+	mostClients int           // the largest number of receivers so far
+	caughtUp    bool          // some receiver has been offered all files
+	sentEvents  uint64        // how many files note has seen sent
+	// has records, for each file and receiver, whether the transfer succeeded.
+	has map[string]map[netip.AddrPort]bool
+}
+
+// notePeers gives new peers, and those with high latency, time to subscribe.
+func (p *publishJob) notePeers(s *publicationState, node *zyre.Node) {
+	s.connectTime = peerwait.ConnectTime(node)
+	peers := node.Peers()
+	meant := lookup.FilterPeers(peers, func(peer zyre.Peer) bool { return p.isAudience(peer.Groups) && p.tracker.IsFor(&peer) })
+	mayBeReceiver := len(peers) > s.mostPeers && p.isDiscovering(s, time.Now())
+	if mayBeReceiver || len(meant) > s.mostMeant {
+		s.since = time.Now()
+	}
+	s.mostPeers = max(s.mostPeers, len(peers))
+	s.mostMeant = max(s.mostMeant, len(meant))
+}
+
+// isDiscovering reports whether any new peer or client still restarts the wait. Later, only receivers
+// and transfers do, so that unrelated nodes cannot keep the command running.
+func (p *publishJob) isDiscovering(s *publicationState, now time.Time) bool {
+	return now.Sub(s.began) < lookup.Overtime(p.Wait)
+}
+
+// note records the end of a transfer. A small file can fail after it was sent.
+func (s *publicationState) note(ev *content.Event) {
+	if s.has[ev.File.Path] == nil {
+		s.has[ev.File.Path] = map[netip.AddrPort]bool{}
+	}
+	s.has[ev.File.Path][ev.Remote] = ev.Kind == content.Sent
+	if ev.Kind == content.Sent && !ev.File.Deleted {
+		s.sentEvents++
+	}
+}
+
+// failed returns the files whose transfers have all failed.
+func (s *publicationState) failed() (names []string) {
+	for name, has := range s.has {
+		if !slices.Contains(slices.Collect(maps.Values(has)), true) {
+			names = append(names, console.Escape(name))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// sent reports whether any receiver has a file.
+func (s *publicationState) sent(st *content.Stats) bool { return st.Sent+st.Had > 0 }
+
+// checkDone returns console.ErrStop if all receivers have the files, another error if nobody will
+// get them, and nil to keep waiting.
+func (p *publishJob) checkDone(s *publicationState, st content.Stats, now time.Time) error {
+	if !p.Stay {
+		if err := p.checkPresent(s); err != nil {
+			return err
+		}
+	}
+	s.mostClients = max(s.mostClients, st.Clients)
+	s.caughtUp = s.caughtUp || st.Files >= p.count() && st.Clients > st.Behind
+	if !p.isDiscovering(s, now) {
+		s.last.Clients = st.Clients
+	}
+	if st != s.last || st.Behind > 0 || st.Files < p.count() { // files are still being read or sent
+		s.last, s.since = st, now
+		return nil
+	}
+	if p.Stay || s.connecting {
+		return nil
+	}
+	quiet := now.Sub(s.since) - s.connectTime
+	missing := p.missing(s, &st)
+	switch failed := s.failed(); {
+	case missing != nil && quiet >= p.Wait:
+		return missing
+	case failed != nil && quiet >= p.Wait:
+		return fmt.Errorf("no peer could receive %s: see the output of zyre receive for the reason", transfer.ShortList(failed))
+	case missing != nil, failed != nil: // the receiver may ask again
+	case s.sent(&st) && quiet >= lookup.QuietTime:
+		return console.ErrStop
+	case !s.sent(&st) && quiet >= p.Wait:
+		return fmt.Errorf("waited %v: %w %s; check that zyre receive is running", p.Wait, errNobody, p.audience())
+	}
+	return nil
+}
+
+func (p *publishJob) audience() string {
+	if p.Groups[0] == "" {
+		return "files on this mesh"
+	}
+	return "files for " + console.GroupList(p.Groups)
+}

@@ -1,0 +1,78 @@
+package files
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
+	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// errNobody means that no receiver has subscribed to the files.
+var errNobody = errors.New("nobody is receiving")
+
+// isAudience reports whether the files are meant for a node that is in these groups.
+func (p *publishJob) isAudience(groups []string) bool {
+	isTarget := func(group string) bool { return group == "" || slices.Contains(groups, group) }
+	return slices.Contains(groups, rollout.OffersGroup) && slices.ContainsFunc(p.Groups, isTarget)
+}
+
+// unreached returns a sentence for each kind of receiver that the files cannot reach: nodes that
+// have not entered, and peers that have not opened a file connection.
+func (p *publishJob) unreached(node *zyre.Node) (sentences []string) {
+	report := node.Diagnose()
+	if text := lookup.FindUnreachable(&report, p.isAudience).Describe("a receiver"); text != "" {
+		sentences = append(sentences, text)
+	}
+	var absent []string
+	for _, peer := range node.Peers() {
+		part := rollout.PartOf(&peer)
+		takesAll := (part == rollout.Stores || part == rollout.Runs) && peer.Headers[transfer.SelectiveHeader] == ""
+		isMeant := p.isAudience(peer.Groups) && p.tracker.IsFor(&peer)
+		if takesAll && isMeant && !p.tracker.HasConnected(&peer) {
+			absent = append(absent, console.NameWithID(peer.Name, peer.ID))
+		}
+	}
+	if len(absent) > 0 {
+		sentences = append(sentences, fmt.Sprintf("%s (running zyre receive) did not connect to fetch the files; %s. "+
+			"Receivers that run an older release need all TCP ports on this host to be open", lookup.ListNodes(absent), lookup.RunDoctor))
+	}
+	return sentences
+}
+
+// reportUnreached warns about the receivers that the files cannot reach, and returns the result
+// of the command. If nobody has subscribed, these receivers are the error.
+func (p *publishJob) reportUnreached(node *zyre.Node, result error) error {
+	sentences := p.unreached(node)
+	if last := len(sentences) - 1; last >= 0 && errors.Is(result, errNobody) {
+		result = fmt.Errorf("waited %v: %s", p.Wait, sentences[last])
+		sentences = sentences[:last]
+	}
+	for _, text := range sentences {
+		lookup.Warn(p.Stderr, text)
+	}
+	lacksDevices := result != nil && p.expectsDevices()
+	if lacksDevices || errors.Is(result, errNobody) {
+		result = fmt.Errorf("%w%s", result, lookup.LeafHint(node))
+	}
+	return result
+}
+
+// warnWhileStaying prints the warnings of reportUnreached once during a run with --stay, because
+// such a run does not finish by itself.
+func (p *publishJob) warnWhileStaying(node *zyre.Node, s *publicationState, out *transfer.Printer) {
+	hasSettled := !s.connecting && time.Since(s.since) >= p.Wait+s.connectTime
+	if !p.Stay || s.warned || !hasSettled {
+		return
+	}
+	s.warned = true
+	for _, text := range p.unreached(node) {
+		out.Clear()
+		lookup.Warn(p.Stderr, text)
+	}
+}

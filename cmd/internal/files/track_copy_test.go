@@ -1,0 +1,36 @@
+package files
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
+	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+)
+
+// "zyre track" wrote the sample. It copied same, edited and gone with the content "first", and
+// then deleted gone. Never rewrite it.
+func TestVersion1OfTheReceiptsOpens(t *testing.T) {
+	dst := t.TempDir()
+	receipts, err := os.ReadFile("testdata/v1.receipts")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{receiptsName: string(receipts), "same": "first", "edited": "mine!", "gone": "mine!"} {
+		testfiles.Write(t, filepath.Join(dst, name), text)
+	}
+	c, err := openCopy(dst, t.TempDir(), slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	for name, want := range map[string]error{"same": nil, "edited": fileguard.ErrChanged, "gone": nil} {
+		if _, err := c.check(t.Context(), name, filemq.SHA256{}); !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", name, err, want)
+		}
+	}
+}

@@ -1,0 +1,166 @@
+package files
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/dirstore"
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+)
+
+// FILEMQ carries the mode of each file. Directories are mirrored directly, when the source's store
+// scans them.
+
+// makeDest creates the destination with the permissions of the source, unless it exists.
+func makeDest(dest string, source fs.FileMode) error {
+	if _, err := os.Lstat(dest); !errors.Is(err, fs.ErrNotExist) {
+		return durable.MkdirAll(dest, 0o777) // fails unless it is a directory
+	}
+	mode := source.Perm() | 0o700
+	if err := durable.MkdirAll(filepath.Dir(filepath.Clean(dest)), 0o777); err != nil {
+		return err
+	}
+	if err := durable.MkdirAll(dest, mode); err != nil {
+		return err
+	}
+	_ = os.Chmod(dest, mode) // only adds what the umask has removed, and FAT has no modes
+	return nil
+}
+
+// checkRoots follows the mode of the source, unless either directory was moved, which it reports.
+func (c *trackedCopy) checkRoots(src *dirstore.Store) (isMoved bool) {
+	if src.Moved() != nil || c.Moved() != nil {
+		return true
+	}
+	c.restrictRoot()
+	return false
+}
+
+// restrictRoot removes the permissions that the source lacks from the destination. It adds none, and
+// leaves a sticky directory such as /tmp alone, because the destination may contain other files.
+func (c *trackedCopy) restrictRoot() {
+	root := c.receipts.Root()
+	source, sourceErr := os.Stat(c.source)
+	dest, destErr := root.Stat(".")
+	if sourceErr != nil || destErr != nil || dest.Mode()&fs.ModeSticky != 0 {
+		return
+	}
+	if extra := dest.Mode().Perm() &^ source.Mode().Perm() &^ 0o700; extra != 0 {
+		c.warnOnce("cannot set the permissions of a directory", root.Name(), root.Chmod(".", dest.Mode()&^extra))
+	}
+}
+
+// warnOnce logs the first error for a name. err may be nil.
+func (c *trackedCopy) warnOnce(what, name string, err error) {
+	if err == nil {
+		return
+	}
+	if _, hasWarned := c.warned.Swap(name, true); !hasWarned {
+		c.log.Warn(what, "file", name, "error", err)
+	}
+}
+
+// sourceDirMode returns the mode of a directory in the source.
+func (c *trackedCopy) sourceDirMode(name string) (_ fs.FileMode, isDir bool) {
+	info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
+	if err != nil {
+		return 0, false
+	}
+	return info.Mode(), info.IsDir()
+}
+
+// keepsDir reports whether the source has a directory, or might have it.
+func (c *trackedCopy) keepsDir(name string) bool {
+	info, err := os.Lstat(filepath.Join(c.source, filepath.FromSlash(name)))
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR)
+	}
+	return info.IsDir()
+}
+
+// withParents adds the current modes of the source's directories to those of a file. If a directory
+// has just disappeared, the copy of it is private.
+func (c *trackedCopy) withParents(e filemq.Entry) filemq.Entry {
+	e.Modes = filemodes.WithParents(e.Path, e.Modes, func(dir string) (fs.FileMode, bool) {
+		if mode, isDir := c.sourceDirMode(dir); isDir {
+			return mode, true
+		}
+		return 0o700, true
+	})
+	return e
+}
+
+// PreservesModes makes the FILEMQ client request modes.
+func (c *trackedCopy) PreservesModes() bool { return true }
+
+// SetModes changes the mode of a copy, unless the user has modified it.
+func (c *trackedCopy) SetModes(ctx context.Context, e filemq.Entry) error {
+	return hooks.Of(c.Store).SetModes(ctx, e)
+}
+
+// mirrorDir copies a directory of the source with its mode, but without its entries. For the source
+// itself, it removes the empty copies of the directories that are gone.
+func (c *trackedCopy) mirrorDir(name string) {
+	if name == "." {
+		hooks.Of(c.Store).PruneDirs()
+		return
+	}
+	mode, isDir := c.sourceDirMode(name)
+	have, err := c.receipts.Root().Lstat(filepath.FromSlash(name))
+	switch {
+	case !isDir:
+		return
+	case err == nil && have.IsDir() && have.Mode().Perm() == mode.Perm()|0o700:
+		return
+	case c.isBehindCopy(name):
+		return // Delete tries again
+	}
+	e := c.withParents(filemq.Entry{Path: name, Modes: filemodes.OfDir(mode)})
+	c.warnOnce("cannot copy a directory", name, c.SetModes(context.Background(), e))
+}
+
+// isBehindCopy reports whether a copied file still has the name of a directory, or of one of its parents.
+func (c *trackedCopy) isBehindCopy(name string) bool {
+	for ; name != "."; name = path.Dir(name) {
+		if c.receipts.Get(name).IsTombstone() {
+			continue
+		}
+		if info, err := c.receipts.Root().Lstat(filepath.FromSlash(name)); err == nil && !info.IsDir() {
+			return true
+		}
+	}
+	return false
+}
+
+// mirrorTree copies a directory of the source and those below it, without their files. It returns the
+// empty ones that could not be copied.
+func (c *trackedCopy) mirrorTree(top string) (missing []string) {
+	source := os.DirFS(c.source)
+	// The source's store reports the directories that cannot be read.
+	_ = fs.WalkDir(source, top, func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() {
+			return nil
+		}
+		if strings.EqualFold(entry.Name(), path.Dir(receiptsName)) {
+			return fs.SkipDir
+		}
+		c.mirrorDir(name)
+		if info, err := c.receipts.Root().Lstat(filepath.FromSlash(name)); err == nil && info.IsDir() {
+			return nil
+		}
+		if entries, err := fs.ReadDir(source, name); err == nil && len(entries) == 0 {
+			missing = append(missing, name+"/")
+		}
+		return nil
+	})
+	return missing
+}

@@ -1,0 +1,83 @@
+package logcmd
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/pause"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/page"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+const (
+	// clockCheckInterval is how often watchPauses reads the clock.
+	clockCheckInterval = time.Second
+	// shortestPause is the shortest gap that is recorded. During shorter ones, reports are buffered in
+	// their connections.
+	shortestPause = 20 * time.Second
+)
+
+// markStart records the gap between the end of the log and now. It does nothing if the log is
+// empty.
+func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logger) {
+	newest, err := s.Query(ctx, store.Filter{})
+	if err != nil {
+		log.Warn("cannot record the collector's start", "err", err)
+		return
+	}
+	var last int64
+	for i := range newest.Entries {
+		last = max(last, newest.Entries[i].Received)
+	}
+	if last == 0 {
+		return
+	}
+	p := pause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
+	if err := s.Append(ctx, []zrelog.Record{p.Record()}); err != nil {
+		log.Warn("cannot record the collector's start", "err", err)
+	}
+}
+
+// watchPauses records a pause whenever the process was frozen or the machine was suspended, until
+// stop is called. shown may be nil.
+func watchPauses(ctx context.Context, s store.Store, shown *page.Page, log *slog.Logger) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		tick := time.NewTicker(clockCheckInterval)
+		defer tick.Stop()
+		for {
+			before := time.Now()
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick.C:
+			}
+			if err := markSleep(ctx, s, shown, before, time.Now()); err != nil && ctx.Err() == nil {
+				log.Warn("cannot record a pause of the collector", "err", err)
+			}
+		}
+	}()
+	return func() {
+		cancel()
+		<-done
+	}
+}
+
+// markSleep records a pause if two clock readings are far apart. It compares wall clocks, because
+// the monotonic clock stops while a machine is suspended.
+func markSleep(ctx context.Context, s store.Store, shown *page.Page, before, now time.Time) error {
+	p := pause.Pause{From: before.UnixNano(), To: now.UnixNano()}
+	if p.To-p.From < int64(shortestPause) {
+		return nil
+	}
+	records := []zrelog.Record{p.Record()}
+	err := s.Append(ctx, records)
+	if err == nil && shown != nil {
+		shown.Stored(records)
+	}
+	return err
+}

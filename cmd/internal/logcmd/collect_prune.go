@@ -1,0 +1,77 @@
+package logcmd
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+)
+
+// pruneInterval is the longest time between pruning runs.
+const pruneInterval = time.Minute
+
+// prunedStore keeps a store within a size and an age limit. Append must not be called concurrently.
+type prunedStore struct {
+	store.Store
+	bytes int64         // 0: no limit
+	age   time.Duration // 0: no limit
+
+	grown   chan struct{} // wakes Run
+	added   int64         // bytes since it was last woken
+	encoder zrelog.Encoder
+	frame   []byte
+}
+
+// newPrunedStore returns a store with these limits, where 0 means no limit. Call Run to enforce
+// them.
+func newPrunedStore(s store.Store, bytes int64, age time.Duration) *prunedStore {
+	return &prunedStore{Store: s, bytes: bytes, age: age, grown: make(chan struct{}, 1)}
+}
+
+// Append stores records. It wakes Run after each tenth of the size limit, because a busy node can
+// report many times the limit within pruneInterval.
+func (s *prunedStore) Append(ctx context.Context, records []zrelog.Record) error {
+	if err := s.Store.Append(ctx, records); err != nil || s.bytes == 0 {
+		return err
+	}
+	for i := range records {
+		s.frame = s.encoder.Append(s.frame[:0], &records[i])
+		s.added += int64(len(s.frame))
+	}
+	if s.added >= s.bytes/10 {
+		s.added = 0
+		select {
+		case s.grown <- struct{}{}:
+		default:
+		}
+	}
+	return nil
+}
+
+// Run removes old records until ctx is done. It logs failures and retries, because the collector
+// must keep storing records.
+func (s *prunedStore) Run(ctx context.Context, log *slog.Logger) {
+	if s.age == 0 && s.bytes == 0 {
+		<-ctx.Done()
+		return
+	}
+	every := time.NewTicker(pruneInterval)
+	defer every.Stop()
+	for {
+		n, err := s.Prune(ctx, store.Retention{Bytes: s.bytes, Keep: s.age, Now: time.Now()})
+		switch {
+		case err != nil && ctx.Err() == nil:
+			log.Warn("cannot delete old records", "err", err)
+		case n > 0:
+			log.Info("removed old records", "records", n)
+		}
+		select {
+		case <-every.C:
+		case <-s.grown:
+		case <-ctx.Done():
+			return
+		}
+	}
+}

@@ -1,0 +1,115 @@
+package logcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
+)
+
+// Windows cannot rename an open file, so "log rotate" creates a request file next to the log. The
+// collector keeps the log closed while that file exists, and then reopens or recreates it.
+const (
+	// requestSuffix is appended to the log's path to name the request file.
+	requestSuffix = "-rotate"
+	// rotateTimeout is how long rotateStore waits for other programs to close the log.
+	rotateTimeout = 20 * time.Second
+	// rotateRetry is how often the files are checked during a rotation.
+	rotateRetry = 100 * time.Millisecond
+)
+
+var errLogOpen = errors.New("another program has the log open")
+
+// rotateStore renames the log db to a new name as soon as no program has it open. A running collector is
+// asked to close it. Rotate gives up after rotateTimeout, or when ctx is done.
+func rotateStore(ctx context.Context, db, to string) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, rotateTimeout)
+	defer cancel()
+	if _, err := os.Stat(db); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s: %w", db, store.ErrMissing)
+	}
+	db, err = savefile.Store(db) // Keep a symlink in place, so that it points to the new log.
+	if err != nil {
+		return err
+	}
+	if err := checkNewName(db, to); err != nil {
+		return err
+	}
+	requestFlush(ctx, db)
+	request := db + requestSuffix
+	if err := os.WriteFile(request, nil, 0o600); err != nil {
+		return err
+	}
+	defer func() {
+		if failed := os.Remove(request); !errors.Is(failed, fs.ErrNotExist) {
+			err = errors.Join(err, failed)
+		}
+	}()
+	retry := time.NewTicker(rotateRetry)
+	defer retry.Stop()
+	for {
+		err := moveClosedLog(context.WithoutCancel(ctx), db, to)
+		inUse := errors.Is(err, errLogOpen) || errors.Is(err, store.ErrBusy) || isSharingViolation(err)
+		if !inUse {
+			return err
+		}
+		select {
+		case <-retry.C:
+		case <-ctx.Done():
+			return fmt.Errorf("%s was not moved: %w: close the programs that are reading it, and try again", db, errLogOpen)
+		}
+	}
+}
+
+// checkNewName returns an error if moving the log to this name would overwrite data, or get it
+// overwritten.
+func checkNewName(db, to string) error {
+	if _, err := os.Lstat(to); err == nil {
+		return fmt.Errorf("%s exists: choose a new name for the log", to)
+	}
+	if wal, err := os.Stat(to + "-wal"); err == nil && wal.Size() > 0 {
+		return fmt.Errorf("%s-wal contains records of another log: choose another name", to)
+	}
+	whole, err := savefile.Store(to)
+	if err != nil {
+		return err
+	}
+	for _, suffix := range []string{requestSuffix, "-wal", "-shm", "-journal"} {
+		if strings.EqualFold(whole, db+suffix) {
+			return fmt.Errorf("%s is reserved for one of the log's temporary files: choose another name", to)
+		}
+	}
+	return nil
+}
+
+// moveClosedLog renames a log, unless another program has it open.
+func moveClosedLog(ctx context.Context, db, to string) error {
+	// The last program to close a log checkpoints the -wal file and removes it. This also recovers
+	// the log of a collector that was killed.
+	s, err := sqlite.Open(ctx, db, sqlite.Options{Existing: true})
+	if err != nil {
+		return err
+	}
+	if err := s.Close(); err != nil {
+		return err
+	}
+	if _, err := os.Stat(db + "-wal"); err == nil {
+		return errLogOpen
+	}
+	if err := checkNewName(db, to); err != nil { // a file may have appeared during the wait
+		return err
+	}
+	if err := os.Rename(db, to); err != nil {
+		return err
+	}
+	return errors.Join(durable.FlushDir(filepath.Dir(to)), durable.FlushDir(filepath.Dir(db)))
+}

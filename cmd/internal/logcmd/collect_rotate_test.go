@@ -1,0 +1,31 @@
+package logcmd
+
+import (
+	"context"
+	"errors"
+	"os"
+	"testing"
+
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
+)
+
+func TestRotateLeavesAnOpenLogAlone(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s, err := sqlite.Open(t.Context(), "mesh.db", sqlite.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := rotateStore(canceled, "mesh.db", "old.db"); !errors.Is(err, errLogOpen) {
+		t.Errorf("got %v, want %v", err, errLogOpen)
+	}
+	if _, err := os.Stat("mesh.db" + requestSuffix); err == nil {
+		t.Error("the request was left behind")
+	}
+	s.Close()
+	if err := rotateStore(canceled, "mesh.db", "old.db"); err != nil {
+		t.Errorf("a closed log was not moved: %v", err)
+	}
+}

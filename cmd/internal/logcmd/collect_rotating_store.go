@@ -1,0 +1,176 @@
+package logcmd
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/zre"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zrelog/store"
+	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
+)
+
+// requestPollInterval is how often the collector checks for a request from rotateStore.
+const requestPollInterval = 500 * time.Millisecond
+
+// rotatingStore is a SQLite log that closes its file while rotateStore requests it. Calls block
+// meanwhile.
+type rotatingStore struct {
+	path    string
+	options sqlite.Options
+	log     *slog.Logger
+	stop    context.CancelFunc
+	done    sync.WaitGroup
+
+	mu   sync.RWMutex  // read-locked by each call, and locked during a rotation
+	file *sqlite.Store // guarded by mu
+}
+
+// openRotating opens or creates a log, and serves rotation requests until it is closed.
+func openRotating(ctx context.Context, path string, options sqlite.Options) (store.Store, error) {
+	file, err := sqlite.Open(ctx, path, options)
+	if err != nil {
+		return nil, err
+	}
+	s := &rotatingStore{path: path, options: options, log: options.Logger, file: file}
+	if s.log == nil {
+		s.log = slog.New(slog.DiscardHandler)
+	}
+	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
+	s.done.Go(func() { s.watch(ctx) })
+	return s, nil
+}
+
+// requested returns the time of the request, or the zero time if there is none.
+func (s *rotatingStore) requested() time.Time {
+	path, err := savefile.Store(s.path)
+	if err != nil {
+		return time.Time{}
+	}
+	info, err := os.Stat(path + requestSuffix)
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
+}
+
+// watch answers each request once, because a killed "log rotate" leaves its request behind.
+func (s *rotatingStore) watch(ctx context.Context) {
+	check := time.NewTicker(requestPollInterval)
+	defer check.Stop()
+	var answered time.Time
+	closed := false
+	for {
+		select {
+		case <-check.C:
+		case <-ctx.Done():
+			return
+		}
+		request := s.requested()
+		isNew := !request.IsZero() && !request.Equal(answered)
+		if !isNew && !closed {
+			continue
+		}
+		answered = request
+		err := s.reopen(ctx, isNew)
+		if err != nil && !closed {
+			s.log.Error("cannot reopen the log after rotation; retrying", "err", err)
+		}
+		closed = err != nil
+	}
+}
+
+// reopen closes the log, waits for the rotation to finish if one was requested, and opens the log
+// again.
+func (s *rotatingStore) reopen(ctx context.Context, requested bool) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.file.Close(); err != nil {
+		s.log.Warn("cannot close the log cleanly for rotation", "err", err)
+	}
+	if requested {
+		s.awaitRotation(ctx)
+	}
+	file, err := sqlite.Open(context.WithoutCancel(ctx), s.path, s.options)
+	if err != nil {
+		return err
+	}
+	s.file = file
+	return nil
+}
+
+// awaitRotation waits until the request is gone, but no longer than "log rotate" would.
+func (s *rotatingStore) awaitRotation(ctx context.Context) {
+	timeout := time.NewTimer(rotateTimeout)
+	defer timeout.Stop()
+	retry := time.NewTicker(rotateRetry)
+	defer retry.Stop()
+	for !s.requested().IsZero() {
+		select {
+		case <-retry.C:
+		case <-timeout.C:
+			s.log.Warn("zyre log rotate did not finish; resuming collection", "request", s.path+requestSuffix)
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (s *rotatingStore) Close() error {
+	s.stop()
+	s.done.Wait()
+	return s.file.Close()
+}
+
+func (s *rotatingStore) Append(ctx context.Context, records []zrelog.Record) error {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Append(ctx, records)
+}
+
+func (s *rotatingStore) Last(ctx context.Context, node zre.ID, run int64) (uint64, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Last(ctx, node, run)
+}
+
+func (s *rotatingStore) Query(ctx context.Context, f store.Filter) (store.Page, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Query(ctx, f)
+}
+
+func (s *rotatingStore) Nodes(ctx context.Context) ([]store.Node, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Nodes(ctx)
+}
+
+func (s *rotatingStore) Stats(ctx context.Context) (store.Stats, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Stats(ctx)
+}
+
+func (s *rotatingStore) Snapshot(ctx context.Context, at time.Time) (store.Snapshot, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Snapshot(ctx, at)
+}
+
+func (s *rotatingStore) Counts(ctx context.Context, since, until time.Time, steps int) ([]store.Bin, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Counts(ctx, since, until, steps)
+}
+
+func (s *rotatingStore) Prune(ctx context.Context, r store.Retention) (int64, error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.file.Prune(ctx, r)
+}

@@ -1,0 +1,79 @@
+package logwrite
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// writeFlags holds the flags of "log write".
+type writeFlags struct {
+	mesh  cli.MeshFlags
+	level string
+	attrs []string
+	wait  time.Duration
+}
+
+// NewCommand returns the command "write".
+func NewCommand() *cobra.Command {
+	f := writeFlags{mesh: cli.MeshFlags{Brief: true, IsClient: true, Discard: true}}
+	cmd := &cobra.Command{
+		Use:   "write TEXT...|-",
+		Short: "Send a log line to the collectors",
+		Long: `Send a log line to the mesh's collectors and exit. The words of TEXT are joined
+by spaces. With "-", each line of standard input is sent as it arrives. Lines
+are truncated to 24 KiB.
+
+If no collector is connected, the command waits for one. It exits with code 1 if
+none appears within --wait. A slow collector slows down the reading of standard
+input. The command gives up only if a collector accepts nothing for a minute, or
+for 10 seconds if it is unreachable, and then reports how many lines it sent.`,
+		Example: `  zyre log write "pump started"
+  zyre log write --level error --attr bar=7.2 "pressure too high"
+  journalctl -f -o cat | zyre log write --wait 1d -`,
+		Args: cli.Wants(1, -1, "TEXT...|-"),
+		RunE: f.run,
+	}
+	fs := cmd.Flags()
+	fs.StringVar(&f.level, "level", "info", "severity `level` of the line: error, warning, info or debug")
+	fs.StringArrayVar(&f.attrs, "attr", nil, "attach this `key=value` attribute to the line; may be repeated")
+	cli.DurationVar(fs, &f.wait, "wait", 3*time.Second, "`time` to wait for a collector")
+	f.mesh.Add(cmd)
+	return cmd
+}
+
+func (f *writeFlags) run(cmd *cobra.Command, args []string) error {
+	level, err := ParseLevel(f.level)
+	switch {
+	case err != nil:
+		return console.Usagef("--level %w", err)
+	case f.wait < 0:
+		return console.Usagef("--wait %v: must not be negative", f.wait)
+	case f.mesh.Reports().Off:
+		return console.Usagef("--report=false cannot be used here: the line would not reach the collectors")
+	}
+	attrs := map[string]any{}
+	for _, attr := range f.attrs {
+		key, value, ok := strings.Cut(attr, "=")
+		if !ok || key == "" {
+			return console.Usagef("--attr %q: expected key=value", attr)
+		}
+		attrs[key] = value
+	}
+	return f.mesh.WithNode(cmd, func(ctx context.Context, node *zyre.Node, _ *console.Printer) error {
+		w := &writer{node: node, reporter: f.mesh.Reporter(), level: level, attrs: attrs, wait: f.wait}
+		w.reporter.SetLevel(zrelog.Debug)
+		if len(args) == 1 && args[0] == "-" {
+			return w.copy(ctx, cmd.InOrStdin())
+		}
+		w.write(strings.Join(args, " "))
+		return w.flush(ctx)
+	})
+}

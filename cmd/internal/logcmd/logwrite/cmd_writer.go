@@ -1,0 +1,101 @@
+package logwrite
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// A writer waits for the collectors to catch up after this many lines or bytes, so that the
+	// reporter's buffer never overflows.
+	aheadLines = zrelog.DefaultRecords / 4
+	aheadBytes = zrelog.DefaultBytes / 4
+)
+
+// A writer passes lines to a reporter, with backpressure from the collectors.
+type writer struct {
+	node     *zyre.Node
+	reporter *zrelog.Reporter
+	level    zrelog.Level
+	attrs    map[string]any
+	wait     time.Duration // timeout for finding a collector
+
+	lines, bytes int // written since the last flush
+	delivered    int // lines that were flushed successfully
+	total        int // lines that were written
+}
+
+// copy writes the lines of r until EOF or until ctx is done.
+// An error says how many lines were sent.
+func (w *writer) copy(ctx context.Context, r io.Reader) error {
+	if err := w.copyLines(ctx, r); err != nil {
+		return fmt.Errorf("%w\nsent %s; %d more may be lost, and any further input was not sent",
+			err, console.Count(w.delivered, "line"), w.total-w.delivered)
+	}
+	return nil
+}
+
+func (w *writer) copyLines(ctx context.Context, r io.Reader) error {
+	lines := make(chan string)
+	ended := make(chan error, 1)
+	go func() { // The read may block until the program exits.
+		ended <- console.EachLine(r, zrelog.MaxText, func(line []byte, _ bool) bool {
+			select {
+			case lines <- string(line):
+			case <-ctx.Done():
+			}
+			return ctx.Err() == nil
+		})
+	}()
+	for {
+		select {
+		case <-ctx.Done():
+			return w.flush(ctx)
+		case err := <-ended:
+			if err != nil {
+				return errors.Join(fmt.Errorf("standard input: %w", err), w.flush(ctx))
+			}
+			return w.flush(ctx)
+		case line := <-lines:
+			w.write(line)
+		}
+		if w.lines >= aheadLines || w.bytes >= aheadBytes || w.reporter.Stats().Connected == 0 {
+			if err := w.flush(ctx); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+func (w *writer) write(text string) {
+	w.reporter.Log(w.level, text, w.attrs)
+	w.lines++
+	w.total++
+	w.bytes += len(text)
+	for key, value := range w.attrs {
+		w.bytes += len(key) + len(value.(string))
+	}
+}
+
+func (w *writer) flush(ctx context.Context) error {
+	if w.lines == 0 {
+		return nil
+	}
+	w.lines = 0
+	w.bytes = 0
+	err := Flush(ctx, w.node, w.reporter, w.wait)
+	if err == nil {
+		w.delivered = w.total
+	}
+	if errors.Is(err, ErrNoCollector) {
+		return fmt.Errorf("waited %v: %w: start \"zyre log collect\", or increase --wait", w.wait, err)
+	}
+	return err
+}

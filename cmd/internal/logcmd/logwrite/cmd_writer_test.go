@@ -1,0 +1,59 @@
+package logwrite
+
+import (
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/zyremesh/go-zyre/zrelog"
+	"github.com/zyremesh/go-zyre/zyre"
+	"github.com/zyremesh/go-zyre/zyretest"
+)
+
+// writerWithoutCollector returns a writer whose node has no collector.
+func writerWithoutCollector(t *testing.T) *writer {
+	node := zyretest.Start(t, zyre.Config{})
+	reporter := zrelog.Attach(node, zrelog.Options{})
+	t.Cleanup(func() { reporter.Close() })
+	return &writer{node: node, reporter: reporter, level: zrelog.Error, attrs: map[string]any{"key": "value"}}
+}
+
+func TestWriterCountsWhatItHasNotFlushed(t *testing.T) {
+	w := writerWithoutCollector(t)
+	if err := w.flush(t.Context()); err != nil {
+		t.Errorf("nothing to flush: %v", err)
+	}
+	w.write("ab")
+	w.write("cde")
+	if want := len("ab" + "cde" + "keyvalue" + "keyvalue"); w.lines != 2 || w.bytes != want {
+		t.Errorf("%d lines and %d bytes, want 2 and %d", w.lines, w.bytes, want)
+	}
+	if err := w.flush(t.Context()); !errors.Is(err, ErrNoCollector) || w.lines != 0 || w.bytes != 0 {
+		t.Errorf("after a flush: %d lines and %d bytes, %v", w.lines, w.bytes, err)
+	}
+}
+
+func TestCopyStopConditions(t *testing.T) {
+	w := writerWithoutCollector(t)
+	if err := w.copy(t.Context(), strings.NewReader(" \n\n")); err != nil {
+		t.Errorf("blank input needs no collector: %v", err)
+	}
+	if err := w.copy(t.Context(), iotest.ErrReader(io.ErrNoProgress)); !errors.Is(err, io.ErrNoProgress) {
+		t.Errorf("failing input: %v", err)
+	}
+	open, more := io.Pipe()
+	defer more.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	if err := w.copy(ctx, io.MultiReader(strings.NewReader("line\n"), open)); !errors.Is(err, ErrNoCollector) {
+		t.Errorf("the first line must fail while the input is still open: %v", err)
+	}
+	cancel()
+	w.write("pending")
+	if err := w.copy(ctx, open); err == nil || !strings.Contains(err.Error(), "sent 0 lines; 2 more may be lost") {
+		t.Errorf("an interruption must report the lines that were not sent: %v", err)
+	}
+}

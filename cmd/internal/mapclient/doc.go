@@ -1,3 +1,0 @@
-// Package mapclient reads, writes and watches a shared map through the services of its members,
-// without replicating it. It implements "zyre map".
-package mapclient

@@ -1,0 +1,162 @@
+package meshcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// hubFlags holds the flags of "zyre gossip serve".
+type hubFlags struct {
+	bind     []string
+	connect  []string
+	iface    string
+	security cli.SecurityFlags
+	paths    cli.PathFlags
+	logLevel string
+	limit    time.Duration
+	json     bool
+}
+
+func newGossipServe() *cobra.Command {
+	var f hubFlags
+	cmd := &cobra.Command{
+		Use:   "serve",
+		Short: "Run a standalone gossip hub",
+		Long: `Run a gossip hub: a discovery server that tells the nodes that connect to it
+(with --gossip-connect) about each other. The hub does not join the mesh itself
+unless it has a roster. It prints nodes as they appear and leave, and runs until
+interrupted.
+
+--advertise, --relay and --no-reverse work only if the hub has a roster.`,
+		Example: `  zyre gossip serve
+  zyre gossip serve --bind tcp://10.0.0.5:9999
+  zyre gossip serve --connect tcp://other.example:5670   # two hubs, one mesh`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: f.serve,
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringArrayVar(&f.bind, "bind", []string{"tcp://*:5670"}, "listen on this `endpoint`; may be repeated")
+	fs.StringArrayVar(&f.connect, "connect", nil, "share the list of known nodes with the hub at this `endpoint`; may be repeated")
+	fs.StringVarP(&f.iface, "interface", "i", "", "listen only on these `interfaces`: names, addresses, subnets or globs")
+	cli.DurationVar(fs, &f.limit, "for", 0, "stop after this `time`")
+	f.security.Add(cmd)
+	f.paths.Add(cmd)
+	fs.StringVar(&f.logLevel, "log-level", "info", "log `level` for standard error: debug, info, warn, error or off")
+	fs.BoolVarP(&f.json, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+// config validates the flags and converts them to a hub configuration.
+func (f *hubFlags) config(cmd *cobra.Command) (zyre.Config, error) {
+	for _, list := range [][]string{f.bind, f.connect} {
+		for i := range list {
+			list[i] = cli.CleanEndpoint(list[i])
+		}
+	}
+	cfg := zyre.Config{Interface: f.iface, GossipBind: f.bind, GossipConnect: f.connect}
+	var err error
+	if cfg.Security, err = f.security.Security(); err != nil {
+		return cfg, err
+	}
+	err = cmp.Or(
+		console.CheckValue("--bind", zyre.Config{GossipBind: f.bind}),
+		console.CheckValue("--connect", zyre.Config{GossipConnect: f.connect, Security: cfg.Security}),
+		console.CheckValue("--interface", zyre.Config{Interface: f.iface}))
+	if err != nil {
+		return cfg, err
+	}
+	for _, name := range cli.PathFlagNames {
+		if cmd.Flags().Changed(name) && f.security.UsedRoster() == "" {
+			return cfg, console.Usagef("--%s applies only to nodes, and a hub without a roster does not run a node: use zyre "+
+				"listen --gossip-bind ENDPOINT --%[1]s", name)
+		}
+	}
+	if err := f.paths.Apply(&cfg); err != nil {
+		return cfg, err
+	}
+	if f.limit < 0 {
+		return cfg, console.Usagef("--for %v: must not be negative", f.limit)
+	}
+	cfg.Logger, err = cli.NewLogger(cmd.ErrOrStderr(), f.logLevel)
+	return cfg, err
+}
+
+func (f *hubFlags) start(ctx context.Context, cfg zyre.Config, found func(zyre.GossipFind)) (server, error) {
+	if f.security.UsedRoster() != "" {
+		return serveAsMember(ctx, cfg, found)
+	}
+	return zyre.ServeGossip(ctx, cfg, found)
+}
+
+func (f *hubFlags) serve(cmd *cobra.Command, _ []string) error {
+	cfg, err := f.config(cmd)
+	if err != nil {
+		return err
+	}
+	finds := make(chan zyre.GossipFind, 64)
+	ended := make(chan struct{})
+	hub, err := f.start(cmd.Context(), cfg, func(find zyre.GossipFind) {
+		select {
+		case finds <- find:
+		case <-ended:
+		}
+	})
+	if err != nil {
+		return err
+	}
+	out := console.NewPrinter(cmd.OutOrStdout(), f.json)
+	for _, at := range hub.Endpoints() {
+		out.Object(jsonFind{Type: "READY", Endpoint: at})
+		out.Linef("%s %-7s gossip hub at %s", out.Clock(), "READY", at)
+	}
+	ctx, cancel := lifecycle.WithOptionalTimeout(cmd.Context(), f.limit)
+	defer cancel()
+	printed := make(chan error, 1)
+	go func() { printed <- printFinds(ctx, out, finds) }()
+	err = waitPrinted(ctx, printed)
+	close(ended)
+	return errors.Join(err, lifecycle.CloseInTime(hub))
+}
+
+// printTimeout limits how long a blocked standard output can delay the command's exit.
+const printTimeout = 1 * time.Second
+
+// waitPrinted waits until everything is printed, but at most printTimeout after ctx is done.
+func waitPrinted(ctx context.Context, printed <-chan error) error {
+	select {
+	case err := <-printed:
+		return err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-printed:
+		return err
+	case <-time.After(printTimeout):
+		return nil
+	}
+}
+
+// printFinds prints until ctx ends.
+func printFinds(ctx context.Context, out *console.Printer, finds <-chan zyre.GossipFind) error {
+	for {
+		if err := out.Flush(); err != nil {
+			return err
+		}
+		select {
+		case find := <-finds:
+			printFind(out, &find)
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}

@@ -1,0 +1,151 @@
+package meshcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// showQuiet is how long a hub must be silent before its list is considered complete. It must be
+	// shorter than the interval between replies to our PINGs.
+	showQuiet = 300 * time.Millisecond
+	showPoll  = 20 * time.Millisecond
+)
+
+func newGossipShow() *cobra.Command {
+	var wait time.Duration
+	var asJSON bool
+	var secure cli.SecurityFlags
+	cmd := &cobra.Command{
+		Use:   "show ENDPOINT...",
+		Short: "List the nodes that gossip hubs know about",
+		Long: `Connect to the gossip hub at each ENDPOINT and list the nodes that it knows
+about. The list might include nodes that have since stopped. This command does
+not register itself with the hub.`,
+		Example: `  zyre gossip show tcp://server.example:5670
+  zyre gossip show tcp://127.0.0.1:5670 --json | jq -r .value`,
+		Args: cli.Wants(1, -1, "ENDPOINT..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if wait <= 0 {
+				return console.Usagef("--wait %v: must be positive", wait)
+			}
+			security, err := secure.Security()
+			if err != nil {
+				return err
+			}
+			for i := range args {
+				args[i] = cli.CleanEndpoint(args[i])
+			}
+			if err := console.CheckValue("ENDPOINT", zyre.Config{GossipConnect: args, Security: security}); err != nil {
+				return err
+			}
+			cli.WarnIfWeak(cmd.ErrOrStderr(), security)
+			out := console.NewPrinter(cmd.OutOrStdout(), asJSON)
+			ctx, cancel := context.WithTimeout(cmd.Context(), wait)
+			defer cancel()
+			return showGossip(ctx, out, args, security)
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for a hub")
+	secure.Add(cmd)
+	cmd.Flags().BoolVarP(&asJSON, "json", "j", false, "print one JSON object per line")
+	return cmd
+}
+
+// shownTuple is a printed line.
+type shownTuple struct {
+	Type  string `json:"type"`
+	Hub   string `json:"hub"`
+	Key   string `json:"key"`
+	Value string `json:"value"`
+}
+
+// showGossip queries the hubs one at a time. If it connected to several at once, it would forward
+// tuples between them.
+func showGossip(ctx context.Context, out *console.Printer, hubs []string, security *zyre.Security) error {
+	var all []shownTuple
+	var failed []string
+	for _, hub := range hubs {
+		tuples, why, err := tuplesOf(ctx, hub, security)
+		if err != nil {
+			return err
+		}
+		if why != "" {
+			failed = append(failed, why)
+		}
+		for _, t := range tuples {
+			all = append(all, shownTuple{"TUPLE", hub, t.Key, t.Value})
+		}
+	}
+	for i := range all {
+		out.Object(all[i])
+	}
+	if !out.JSON {
+		if err := writeTuples(out.W, all, len(hubs) > 1); err != nil {
+			return err
+		}
+	}
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	if len(failed) > 0 {
+		return fmt.Errorf("%s", strings.Join(failed, "; "))
+	}
+	return nil
+}
+
+// tuplesOf reads a hub's tuples until the hub goes silent or ctx is done. If the hub was
+// unreachable, why gives the reason.
+func tuplesOf(ctx context.Context, hub string, security *zyre.Security) (tuples []zyre.GossipTuple, why string, err error) {
+	last := &lastLogRecord{}
+	client, err := zyre.ServeGossip(ctx, zyre.Config{GossipConnect: []string{hub}, Security: security, Logger: slog.New(last)}, nil)
+	if err != nil {
+		return nil, "", err
+	}
+	defer func() { _ = client.Close(context.Background()) }()
+	poll := time.NewTicker(showPoll)
+	defer poll.Stop()
+	reached, received, since := false, uint64(0), time.Now()
+	for {
+		s := client.Stats()
+		reached = reached || s.Hubs > 0
+		if s.Received != received || !reached {
+			received = s.Received
+			since = time.Now()
+		}
+		if reached && time.Since(since) >= showQuiet {
+			return client.Tuples(), "", nil
+		}
+		select {
+		case <-poll.C:
+		case <-ctx.Done():
+			if !reached {
+				return nil, "cannot reach " + hub + last.reasonSuffix(), nil
+			}
+			return client.Tuples(), "", nil
+		}
+	}
+}
+
+func writeTuples(w io.Writer, all []shownTuple, several bool) error {
+	rows := [][]string{{"HUB", "KEY", "VALUE"}}
+	for _, s := range all {
+		rows = append(rows, []string{s.Hub, console.Escape(s.Key), console.Cell(console.Escape(s.Value))})
+	}
+	if !several {
+		for i := range rows {
+			rows[i] = rows[i][1:]
+		}
+	}
+	return console.WriteTable(w, rows)
+}

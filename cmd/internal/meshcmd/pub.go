@@ -1,0 +1,143 @@
+package meshcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// publisher contains the arguments of "pub".
+type publisher struct {
+	topic   string
+	payload []byte
+	wait    time.Duration
+	stay    bool
+	stderr  io.Writer
+}
+
+// NewPub returns the command "pub".
+func NewPub() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true}
+	var p publisher
+	cmd := &cobra.Command{
+		Use:   "pub TOPIC [TEXT...|-]",
+		Short: "Publish one message to a topic",
+		Long: `Wait for a subscriber, send one message to all subscribers of TOPIC, and exit.
+The command fails if no subscriber appears within --wait. The words of TEXT are
+joined by spaces; "-" sends standard input unchanged. Without TEXT, the message
+is empty. To distribute files, use "zyre publish".
+
+With --stay, the command does not wait for a subscriber. It runs until you stop
+it, and retains the message: subscribers that start later also receive it.`,
+		Example: `  zyre pub home/kitchen/temperature 21.5
+  zyre pub home/door/camera - < snapshot.jpg
+  zyre pub home/mode away --stay`,
+		Args: cli.Wants(1, -1, "TOPIC [TEXT...|-]"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := p.parse(cmd, args); err != nil {
+				return err
+			}
+			if p.stay {
+				flags.Discard = true
+				flags.IsClient = true
+				return flags.WithNode(cmd, p.retain)
+			}
+			flags.Delivery = new(lifecycle.Delivery)
+			if err := flags.WithNode(cmd, p.publish); err != nil {
+				return err
+			}
+			if flags.Delivery.IsUnused() {
+				return fmt.Errorf("no subscriber of %q received the message: they have left, or do not accept one this large", p.topic)
+			}
+			return nil
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &p.wait, "wait", 3*time.Second, "`time` to wait for the first subscriber")
+	cmd.Flags().BoolVar(&p.stay, "stay", false, "keep running, and retain the message for later subscribers")
+	flags.Add(cmd)
+	return cmd
+}
+
+func (p *publisher) parse(cmd *cobra.Command, args []string) (err error) {
+	p.topic = args[0]
+	p.stderr = cmd.ErrOrStderr()
+	if err := topic.CheckTopic(p.topic); err != nil {
+		return &console.UsageError{Err: err}
+	}
+	if p.wait < 0 {
+		return console.Usagef("--wait %v: must not be negative", p.wait)
+	}
+	if p.payload, err = cli.Content(cmd, args[1:]); err != nil {
+		return err
+	}
+	if len(args) == 1 && isPiped(cmd.InOrStdin()) {
+		cmd.PrintErrln(`zyre: sending an empty message; pass "-" as TEXT to send standard input`)
+	}
+	if p.stay && len(p.payload) == 0 {
+		cmd.PrintErrln("zyre: an empty message is not retained, so subscribers that start later receive nothing")
+	}
+	return nil
+}
+
+// publish sends the message to the current subscribers.
+func (p *publisher) publish(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+	if err := lookup.AwaitSubscribers(ctx, node, out, p.topic, p.wait); err != nil {
+		return err
+	}
+	lookup.Warn(p.stderr, lookup.UnreachableMembers(node, naming.TopicGroup))
+	if err := node.Publish(ctx, p.topic, p.payload); err != nil {
+		return err
+	}
+	out.Object(jsonPublished{Type: "SENT", Topic: p.topic})
+	return nil
+}
+
+// retain offers the message to all subscribers until ctx is done.
+func (p *publisher) retain(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+	// Unlike PublishRetained, this waits for newer rules if the node has just started with old ones.
+	if err := hooks.Guard(node).CheckOwnTopic(ctx, p.topic); err != nil {
+		return err
+	}
+	if err := node.PublishRetained(p.topic, p.payload); err != nil {
+		return err
+	}
+	if !out.JSON {
+		out.Ready(node)
+	}
+	out.Object(jsonPublished{Type: "SENT", Topic: p.topic, Retained: true})
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// isPiped reports whether stdin is a pipe or a file, rather than a terminal or the null device.
+func isPiped(stdin io.Reader) bool {
+	file, ok := stdin.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	return err == nil && info.Mode()&os.ModeCharDevice == 0
+}
+
+// jsonPublished is the line of --json for the published message.
+type jsonPublished struct {
+	Type     string `json:"type"`
+	Topic    string `json:"topic"`
+	Retained bool   `json:"retained,omitempty"`
+}

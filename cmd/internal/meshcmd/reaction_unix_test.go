@@ -1,0 +1,58 @@
+//go:build unix
+
+package meshcmd
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+func TestACommandGetsTheIdentityOfADepartedPeer(t *testing.T) {
+	members := rostertest.New(t, "", "s1 sensor indoor")
+	port := clitest.Port(t)
+	args := clitest.OnLoopback(port, "listen", "--roster", members.Dir(rostertest.Owner), "--on", "exit")
+	listen := clitest.Start(t, nil, append(args, "--", "sh", "-c", `echo "$ZYRE_PEER_NAME is $ZYRE_PEER_MEMBER $ZYRE_PEER_ROLES $ZYRE_PEER_KEY"`)...)
+	sensor, _ := clitest.StartListen(t, port, "cellar", "--roster", members.Dir("s1"))
+	listen.Want("ENTER")
+	sensor.Interrupt()
+	listen.Want("cellar is s1 sensor,indoor " + members.Config("s1").Security.Cert.PublicKey().String())
+}
+
+func TestEventsAreProcessedAfterTheTimeLimitUnlessTheCommandIsStuck(t *testing.T) {
+	over, end := context.WithCancel(t.Context())
+	end()
+	for _, c := range []struct {
+		script       string
+		lastRun      time.Duration
+		output, want string
+	}{
+		{"printf x", time.Minute, "xxx", "<nil>"},
+		{"exec sleep 600", time.Millisecond, "", "sh: events left unprocessed: 3"},
+	} {
+		cmd := new(cobra.Command)
+		cmd.SetContext(t.Context())
+		stdout := clitest.NewOutput()
+		cmd.SetOut(stdout)
+		r, err := newReaction(cmd, []string{"shout"}, []string{"sh", "-c", c.script})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.lastRun = c.lastRun
+		for range 3 {
+			if err := r.run(over, &zyre.Event{Kind: zyre.Shout}, func() []string { return nil }); err != nil {
+				t.Error(err)
+			}
+		}
+		if err := r.close(); fmt.Sprint(err) != c.want || stdout.String() != c.output {
+			t.Errorf("%s: got the output %q and the error %v", c.script, stdout, err)
+		}
+	}
+}

@@ -1,0 +1,131 @@
+package meshcmd
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NewWhisper returns the command "whisper".
+func NewWhisper() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true, Delivery: new(lifecycle.Delivery)}
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:   "whisper PEER TEXT...",
+		Short: "Send one message to one peer",
+		Long: `Wait for a peer, send it one message, and exit. PEER is the peer's name, its ID,
+or the first digits of its ID. If several peers share the name, the command
+fails and lists their IDs. The words of TEXT are joined by spaces; "-" sends
+standard input unchanged.
+
+If PEER is a name in the roster or keyring, the message goes to the nodes that
+have that member's key, whatever they call themselves. Nodes that do not display
+messages, such as "zyre peers" and "zyre top", are skipped. A few others, such
+as "zyre serve", accept the message but discard it.`,
+		Example: `  zyre whisper bob "the door is open"
+  zyre whisper 3F2A1B9C hello --wait 10s
+  date | zyre whisper bob -`,
+		Args: cli.Wants(2, -1, "PEER TEXT..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			text, err := content(cmd, args[1:], wait)
+			if err != nil {
+				return err
+			}
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				peers, err := lookup.AwaitReaders(ctx, node, out, args[0], wait)
+				if err != nil {
+					return err
+				}
+				var failures []error
+				for _, peer := range peers {
+					out.Linef("to %s", console.NameWithID(peer.Name, peer.ID))
+					if err := flags.Delivery.SendTo(peer, func() error { return lookup.WhisperTo(ctx, node, peer, text) }); err != nil {
+						failures = append(failures, err)
+						continue
+					}
+					out.Object(jsonSent{"SENT", peer.ID.String(), peer.Name, "", console.PeerIdentity(node, peer)})
+				}
+				return errors.Join(failures...)
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for the peer")
+	flags.Add(cmd)
+	flags.CompleteFirst(cmd, cli.PeerNames)
+	return cmd
+}
+
+// NewShout returns the command "shout".
+func NewShout() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true, Delivery: new(lifecycle.Delivery)}
+	var wait time.Duration
+	cmd := &cobra.Command{
+		Use:   "shout GROUP TEXT...",
+		Short: "Send one message to a group",
+		Long: `Wait for members of a group, send one message to all of them, and exit. The
+command does not join the group. The words of TEXT are joined by spaces; "-"
+sends standard input unchanged.
+
+If the command discovers a node that it cannot connect to and that might be in
+the group, it prints a warning and still sends the message to the other members.`,
+		Example: `  zyre shout CHAT "lunch is ready"
+  zyre shout SENSORS - < reading.json`,
+		Args: cli.Wants(2, -1, "GROUP TEXT..."),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			group := args[0]
+			if err := console.CheckValue("GROUP", zyre.Config{Groups: []string{group}}); err != nil {
+				return err
+			}
+			text, err := content(cmd, args[1:], wait)
+			if err != nil {
+				return err
+			}
+			return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+				group, members, err := lookup.AwaitMembers(ctx, node, out, group, wait)
+				if err != nil {
+					return err
+				}
+				lookup.Warn(cmd.ErrOrStderr(), lookup.UnreachableMembers(node, group))
+				for _, m := range members {
+					out.Linef("to %s", console.NameWithID(m.Name, m.ID))
+				}
+				if err := flags.Delivery.Shout(ctx, group, text); err != nil {
+					return err
+				}
+				for _, m := range members {
+					out.Object(jsonSent{"SENT", m.ID.String(), m.Name, group, console.PeerIdentity(node, m)})
+				}
+				return nil
+			})
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &wait, "wait", 3*time.Second, "`time` to wait for the first member")
+	flags.Add(cmd)
+	flags.CompleteFirst(cmd, cli.GroupNames)
+	return cmd
+}
+
+// jsonSent is the --json output for each recipient.
+type jsonSent struct {
+	Type  string `json:"type"`
+	Peer  string `json:"peer"`
+	Name  string `json:"name"`
+	Group string `json:"group,omitempty"`
+	console.Identity
+}
+
+// content validates --wait and returns the message to send.
+func content(cmd *cobra.Command, words []string, wait time.Duration) ([]byte, error) {
+	if wait < 0 {
+		return nil, console.Usagef("--wait %v: must not be negative", wait)
+	}
+	return cli.Content(cmd, words)
+}

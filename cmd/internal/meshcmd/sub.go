@@ -1,0 +1,133 @@
+package meshcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/topic"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// subscriber contains the arguments of "sub".
+type subscriber struct {
+	filters  []string
+	duration time.Duration // zero for no limit
+	count    int           // zero for no limit
+	stderr   io.Writer
+	printed  int
+}
+
+// NewSub returns the command "sub".
+func NewSub() *cobra.Command {
+	flags := cli.MeshFlags{Discard: true, IsClient: true}
+	var s subscriber
+	cmd := &cobra.Command{
+		Use:   "sub FILTER...",
+		Short: "Subscribe to topics and print their messages",
+		Long: `Subscribe to topics, and print each message once, even if several filters match.
+A topic consists of levels separated by slashes. In a filter, + matches one
+level, and a final # matches any number of levels. Put # in quotes, because
+shells treat it as the start of a comment. Long messages are abbreviated; --json
+prints them in full, as "text" or, for binary data, as "body64".
+
+You also get the values that publishers retain ("zyre pub --stay"). If messages
+may be missing, a warning goes to standard error. Instead of that, --json sets
+"after_gap" or "dropped"; it marks retained values with "retained".`,
+		Example: `  zyre sub 'home/+/temperature' 'alarm/#'
+  zyre sub '#' --for 10s --json
+  zyre sub build/done --count 1   # wait for one message`,
+		Args: cli.Wants(1, -1, "FILTER..., such as '#' in quotes for all topics"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s.filters = args
+			s.stderr = cmd.ErrOrStderr()
+			if err := s.check(); err != nil {
+				return err
+			}
+			return flags.WithNode(cmd, s.run)
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &s.duration, "for", 0, "stop after this `time` (default: never)")
+	cmd.Flags().IntVar(&s.count, "count", 0, "stop after `N` messages (default: never)")
+	flags.Add(cmd)
+	return cmd
+}
+
+func (s *subscriber) check() error {
+	if s.duration < 0 || s.count < 0 {
+		return console.Usagef("--for and --count must not be negative")
+	}
+	for _, filter := range s.filters {
+		if err := topic.CheckFilter(filter); err != nil {
+			return &console.UsageError{Err: err}
+		}
+		console.WarnAboutFilter(s.stderr, filter)
+	}
+	return nil
+}
+
+func (s *subscriber) run(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+	sub, err := node.Subscribe(s.filters[0])
+	if err != nil {
+		return err
+	}
+	defer sub.Close()
+	for _, filter := range s.filters[1:] {
+		if err := sub.Add(filter); err != nil {
+			return err
+		}
+	}
+	if !out.JSON {
+		out.Ready(node)
+	}
+	if err := out.Flush(); err != nil {
+		return err
+	}
+	ctx, cancel := lifecycle.WithOptionalTimeout(ctx, s.duration)
+	defer cancel()
+	if isDone, err := s.follow(ctx, node, sub, out); isDone {
+		return err
+	}
+	// --for has expired, or the user has interrupted the command. Print the messages that have arrived.
+	left := lifecycle.Quit(node)
+	_, err = s.follow(context.Background(), node, sub, out)
+	return errors.Join(left, err)
+}
+
+// follow prints messages until ctx or the subscription ends. isDone means that it has stopped earlier,
+// because of --count or an error.
+func (s *subscriber) follow(ctx context.Context, node *zyre.Node, sub *zyre.Subscription, out *console.Printer) (isDone bool, err error) {
+	for m, err := range sub.Messages(ctx) {
+		if err != nil {
+			break
+		}
+		s.print(node, out, &m)
+		s.printed++
+		if err := out.Flush(); err != nil || s.printed == s.count {
+			return true, err
+		}
+	}
+	return false, nil
+}
+
+func (s *subscriber) print(node *zyre.Node, out *console.Printer, m *zyre.Publication) {
+	if out.JSON {
+		out.Object(console.JSONMessageOf(node, m))
+		return
+	}
+	if m.Dropped > 0 {
+		fmt.Fprintf(s.stderr, "zyre: dropped %s, because the output is too slow\n", console.Count(m.Dropped, "message"))
+	}
+	publisher := console.NameWithID(m.Name, m.Peer)
+	if m.AfterGap {
+		fmt.Fprintf(s.stderr, "zyre: messages from %s may be missing, because the connection to it was lost\n", publisher)
+	}
+	out.Linef("%s MESSAGE %s %s %s", out.Clock(), publisher, console.Escape(m.Topic), console.Quoted(m.Payload))
+}

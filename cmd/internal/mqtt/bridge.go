@@ -1,0 +1,239 @@
+package mqtt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const (
+	// The pause between attempts to connect doubles from minBackoff to maxBackoff.
+	minBackoff = 100 * time.Millisecond
+	maxBackoff = 5 * time.Second
+	// tickInterval is how often the engine is told the time.
+	tickInterval = 250 * time.Millisecond
+	// drainTimeout is how long a stopping bridge waits for its buffers without making progress.
+	drainTimeout = 3 * time.Second
+	// drainInterval is how often it checks them.
+	drainInterval = 10 * time.Millisecond
+)
+
+// bridge drives the engine.
+type bridge struct {
+	reporter
+	cfg   Config
+	mesh  *service.Mesh
+	node  *zyre.Node
+	id    string
+	epoch time.Time
+
+	interrupted int // imports that were being published when the bridge stopped; set by publishImports
+
+	exportReady chan struct{} // signaled when NextExport may return a message
+	importReady chan struct{} // signaled when NextImport may return a message
+
+	// These belong to the goroutine that connects.
+	wasConnected bool
+	takeovers    takeovers
+
+	mu     sync.Mutex // is taken under the node's mutex, so its holder must not call the node
+	engine *engine.Engine
+}
+
+// Run forwards messages until ctx is done, and then drains the buffers for as long as that makes
+// progress. It waits for a broker that is unreachable, and returns an error if the broker refuses the
+// first connection, or if messages remain in the buffers.
+//
+// cfg must have passed Check, and the node must have Header. delivery must be attached to the node. Status
+// changes are written to out, and warnings to notes.
+func Run(ctx context.Context, mesh *service.Mesh, delivery *lifecycle.Delivery, cfg Config, out *console.Printer, notes io.Writer) error {
+	b := newBridge(mesh, cfg, out, notes)
+	// An observer learns of a bridge before any of its messages can arrive.
+	defer b.node.Observe(zyre.Observer{Present: true, Event: b.observe})()
+	sub, err := b.subscribe()
+	if err != nil {
+		return err
+	}
+	intake, stopIntake := context.WithCancelCause(ctx)
+	defer stopIntake(nil)
+	output, stopOutput := context.WithCancel(context.WithoutCancel(ctx))
+	defer stopOutput()
+
+	var sources, sinks sync.WaitGroup
+	if sub != nil {
+		defer sub.Close()
+		sources.Go(func() { stopIntake(b.readTopics(intake, sub)) })
+	}
+	for _, name := range cfg.Maps {
+		sources.Go(func() { stopIntake(b.readMap(intake, name)) })
+	}
+	sinks.Go(func() { stopIntake(b.stayConnected(output)) })
+	sinks.Go(func() { b.publishImports(output) })
+	sinks.Go(func() { b.tick(output, delivery) })
+
+	<-intake.Done()
+	sources.Wait()
+	b.drain()
+	stopOutput()
+	sinks.Wait()
+	err = b.finish()
+	if ctx.Err() != nil {
+		return err
+	}
+	return context.Cause(intake)
+}
+
+// finish reports the last drops, and returns an error if stopping has caused any.
+func (b *bridge) finish() error {
+	count := b.interrupted
+	var drops []engine.Drop
+	b.update(func(e *engine.Engine) {
+		count += e.Stop()
+		drops = e.TakeDrops(b.now())
+	})
+	b.reportDrops(drops)
+	if count > 0 {
+		return fmt.Errorf("the bridge has stopped before it could forward %s", console.Count(count, "message"))
+	}
+	return nil
+}
+
+func newBridge(mesh *service.Mesh, cfg Config, out *console.Printer, notes io.Writer) *bridge {
+	node := mesh.Node()
+	id := node.ID().String()
+	return &bridge{
+		reporter:    reporter{out: out, notes: notes, broker: cfg.Broker.address()},
+		cfg:         cfg,
+		mesh:        mesh,
+		node:        node,
+		id:          id,
+		epoch:       time.Now(),
+		exportReady: make(chan struct{}, 1),
+		importReady: make(chan struct{}, 1),
+		engine: engine.New(engine.Config{
+			Profile: cfg.Profile, ID: id, Name: node.Name(), Prefix: cfg.Prefix,
+			MaxMessages: cfg.MaxMessages, MaxBytes: cfg.MaxBytes,
+		}),
+	}
+}
+
+func (b *bridge) now() mono.Time { return mono.Time(time.Since(b.epoch)) }
+
+// update calls the engine, and wakes the goroutines that take messages from it.
+func (b *bridge) update(input func(*engine.Engine)) {
+	b.mu.Lock()
+	b.engine.Running(b.now())
+	input(b.engine)
+	exports, imports := b.engine.Backlog()
+	b.mu.Unlock()
+	if exports > 0 {
+		alarm.Wake(b.exportReady)
+	}
+	if imports > 0 {
+		alarm.Wake(b.importReady)
+	}
+}
+
+// next waits until take returns a message. It returns false once ctx is done.
+func (b *bridge) next(ctx context.Context, ready <-chan struct{}, take func(*engine.Engine) (engine.Message, bool)) (engine.Message, bool) {
+	for ctx.Err() == nil {
+		b.mu.Lock()
+		m, ok := take(b.engine)
+		b.mu.Unlock()
+		if ok {
+			return m, true
+		}
+		select {
+		case <-ready:
+		case <-ctx.Done():
+		}
+	}
+	return engine.Message{}, false
+}
+
+// stayConnected keeps reconnecting to the broker until ctx is done.
+func (b *bridge) stayConnected(ctx context.Context) error {
+	backoff := minBackoff
+	for {
+		s, err := b.connect(ctx)
+		switch {
+		case err == nil:
+			b.wasConnected = true
+			b.reportConnected()
+			began := time.Now()
+			if err := s.run(ctx); err != nil {
+				b.reportDisconnected(err)
+				b.checkClientID(err, s.wasRetrying)
+			}
+			// A broker that accepts connections and closes them must not be flooded.
+			if time.Since(began) > maxBackoff {
+				backoff = minBackoff
+			}
+		case ctx.Err() != nil:
+		case !b.wasConnected && errors.As(err, new(refusal)):
+			return err
+		default:
+			b.reportWaiting(err)
+		}
+		if lifecycle.Pause(ctx, backoff-rand.N(backoff/4)) != nil {
+			return nil
+		}
+		backoff = min(2*backoff, maxBackoff)
+	}
+}
+
+// tick drives the engine's timers and prints its reports, until ctx is done.
+func (b *bridge) tick(ctx context.Context, delivery *lifecycle.Delivery) {
+	for lifecycle.Pause(ctx, tickInterval) == nil {
+		var (
+			drops     []engine.Drop
+			isStarted bool
+			senior    string
+		)
+		lost := delivery.TakeLost()
+		b.update(func(e *engine.Engine) {
+			if lost > 0 {
+				e.Drop(engine.Import, "", "a subscriber left the mesh without acknowledging them, so it may have missed them", lost)
+			}
+			e.Tick(b.now())
+			drops = e.TakeDrops(b.now())
+			isStarted = e.IsStarted()
+			senior = e.Senior()
+		})
+		b.reportDrops(drops)
+		if isStarted {
+			b.reportRole(senior)
+		}
+	}
+}
+
+// drain waits until the buffers are empty, or have not shrunk for drainTimeout.
+func (b *bridge) drain() {
+	lowest := math.MaxInt
+	var deadline time.Time
+	for {
+		var backlog int
+		b.update(func(e *engine.Engine) { backlog = e.Deliverable() })
+		if backlog < lowest {
+			lowest = backlog
+			deadline = time.Now().Add(drainTimeout)
+		}
+		if backlog == 0 || time.Now().After(deadline) {
+			return
+		}
+		time.Sleep(drainInterval)
+	}
+}

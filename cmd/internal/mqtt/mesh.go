@@ -1,0 +1,226 @@
+package mqtt
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/shared"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// mapSyncTime is how long a map that opened without a complete source is given to synchronize with
+// the first one that appears.
+const mapSyncTime = 2 * time.Second
+
+// restTimeout is how long a stopping bridge waits for a message before it considers its subscription empty.
+const restTimeout = 100 * time.Millisecond
+
+// observe runs under the node's mutex.
+func (b *bridge) observe(ev *zyre.Event) {
+	switch ev.Kind {
+	case zyre.Enter:
+		key := hooks.Guard(b.node).Key(ev.Peer).String()
+		b.update(func(e *engine.Engine) { e.Entered(ev.Peer.String(), key, ev.Name, ev.Headers[Header]) })
+	case zyre.Exit:
+		b.update(func(e *engine.Engine) { e.Exited(ev.Peer.String(), ev.Name) })
+	}
+}
+
+// subscribe returns one subscription for all export filters, so that a message arrives once even if
+// several match. It returns nil if there are none.
+func (b *bridge) subscribe() (*zyre.Subscription, error) {
+	if len(b.cfg.Export) == 0 {
+		return nil, nil
+	}
+	sub, err := b.node.Subscribe(b.cfg.Export[0])
+	if err != nil {
+		return nil, err
+	}
+	for _, filter := range b.cfg.Export[1:] {
+		if err := sub.Add(filter); err != nil {
+			return nil, errors.Join(err, sub.Close())
+		}
+	}
+	return sub, nil
+}
+
+// readTopics passes the messages of the mesh to the engine, until ctx is done or the node closes. That
+// includes those which the node has acknowledged by then.
+func (b *bridge) readTopics(ctx context.Context, sub *zyre.Subscription) error {
+	for p, err := range sub.Messages(ctx) {
+		if err != nil {
+			b.readRest(ctx, sub)
+			return err
+		}
+		b.export(p)
+	}
+	return nil
+}
+
+// readRest unsubscribes, and reads the messages that are still queued.
+func (b *bridge) readRest(ctx context.Context, sub *zyre.Subscription) {
+	for _, filter := range b.cfg.Export {
+		hooks.Of(sub).Remove(filter)
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	idle := time.AfterFunc(restTimeout, cancel)
+	defer idle.Stop()
+	for p, err := range sub.Messages(ctx) {
+		if err == nil {
+			idle.Stop()
+			b.export(p)
+			idle.Reset(restTimeout)
+		}
+	}
+}
+
+func (b *bridge) export(p zyre.Publication) {
+	if p.AfterGap {
+		b.warn("messages from " + console.NameWithID(p.Name, p.Peer) + " may not have been exported, because its session with the bridge was interrupted")
+	}
+	// The payload shares memory with others, which the buffer's limit would not count.
+	m := engine.Message{Topic: p.Topic, Payload: bytes.Clone(p.Payload), Retain: p.Retained}
+	b.update(func(e *engine.Engine) {
+		if p.Dropped > 0 {
+			e.Drop(engine.Export, "", "messages are published in the mesh faster than the bridge can read them", p.Dropped)
+		}
+		e.FromMesh(p.Peer.String(), m)
+	})
+}
+
+// publishImports publishes the broker's messages as this node, and so with its permissions.
+func (b *bridge) publishImports(ctx context.Context) {
+	for {
+		m, ok := b.next(ctx, b.importReady, (*engine.Engine).NextImport)
+		if !ok {
+			return
+		}
+		var failure string
+		switch {
+		case m.IsWithdrawal:
+			hooks.Of(b.node).Withdraw(m.Topic)
+		case m.IsValue:
+			failure = b.retain(m)
+		default:
+			failure = b.publish(ctx, m)
+		}
+		if failure == engine.ReasonStopped {
+			b.interrupted++
+		}
+		if failure != "" {
+			b.update(func(e *engine.Engine) { e.Drop(engine.Import, m.Topic, failure, 1) })
+		}
+	}
+}
+
+// retain returns the reason why the node does not retain a value, or "".
+func (b *bridge) retain(m engine.Message) string {
+	err := b.node.PublishRetained(m.Topic, m.Payload)
+	if err == nil {
+		return ""
+	}
+	// A later subscriber must not take an earlier value for the current one.
+	hooks.Of(b.node).Withdraw(m.Topic)
+	if errors.Is(err, zyre.ErrTooLarge) {
+		return "it exceeds the node's limits on the number and size of retained values"
+	}
+	return importFailure(err)
+}
+
+// publish returns the reason why an ordinary message has reached no receiver, or "".
+func (b *bridge) publish(ctx context.Context, m engine.Message) string {
+	// This comes first, because a subscriber may leave as soon as it has the message.
+	hasReceiver := b.hasReceiver(ctx, m.Topic)
+	if err := b.node.Publish(ctx, m.Topic, m.Payload); err != nil {
+		return importFailure(err)
+	}
+	if !hasReceiver {
+		return "there is no subscriber for it on the mesh"
+	}
+	return ""
+}
+
+// hasReceiver reports whether a node other than a bridge subscribes to topic. It does not wait.
+func (b *bridge) hasReceiver(ctx context.Context, topic string) bool {
+	b.mu.Lock()
+	bridges := b.engine.SubscribedBridges(topic)
+	b.mu.Unlock()
+	ctx, cancel := context.WithCancel(ctx)
+	cancel()
+	return b.node.WaitSubscribers(ctx, topic, bridges+1) == nil
+}
+
+// importFailure returns the reason for an error of Publish, without the topic that its text contains.
+func importFailure(err error) string {
+	switch {
+	case errors.Is(err, access.ErrDenied):
+		return `the roster's rules do not allow the bridge to publish it; add a "write topic:" rule`
+	case errors.Is(err, zyre.ErrInvalidTopic):
+		return "a mesh topic is limited to 1024 bytes and 32 levels, and cannot contain control characters"
+	case errors.Is(err, zyre.ErrTooLarge):
+		return "the message is larger than the bridge's message limit"
+	}
+	return engine.ReasonStopped
+}
+
+// readMap joins a map, and passes its content to the engine until ctx is done or the node closes.
+func (b *bridge) readMap(ctx context.Context, name string) (err error) {
+	m, err := shared.Open(ctx, b.mesh, name, shared.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, lifecycle.CloseInTime(m)) }()
+	isSynchronized := b.hasSource(name)
+	ctx, cancel := context.WithCancel(ctx)
+	var waiter sync.WaitGroup
+	defer waiter.Wait()
+	defer cancel()
+	for change, err := range m.Watch(ctx, "") {
+		switch {
+		case err != nil:
+			return err
+		case change.Ready:
+			waiter.Go(func() { b.completeMap(ctx, name, isSynchronized) })
+		case change.New == nil:
+			b.update(func(e *engine.Engine) { e.DeleteKey(name, change.Key) })
+		default:
+			b.update(func(e *engine.Engine) { e.SetKey(name, change.Key, change.New.Value) })
+		}
+	}
+	return nil
+}
+
+// completeMap tells the engine once it has all keys of a map. A bridge that starts before the map's
+// keeper has an empty replica, and must not clear the broker's topics because of that.
+func (b *bridge) completeMap(ctx context.Context, name string, isSynchronized bool) {
+	for !isSynchronized {
+		hadSource := b.hasSource(name)
+		if lifecycle.Pause(ctx, mapSyncTime) != nil {
+			return
+		}
+		isSynchronized = hadSource && b.hasSource(name)
+	}
+	b.update(func(e *engine.Engine) { e.MapComplete(name) })
+}
+
+// hasSource reports whether a peer that may supply all keys of a map is a member of it. Other bridges
+// do not count, because their replicas may be just as empty.
+func (b *bridge) hasSource(name string) bool {
+	guard := hooks.Guard(b.node)
+	for _, p := range b.node.PeersByGroup(naming.MapGroup + name) {
+		if p.Headers[Header] == "" && guard.Policy().OnMap(guard.Key(p.ID), name).Keeps() {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,264 @@
+package mqtt
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"io"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/eclipse/paho.golang/packets"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
+	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/service"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+const online = "zyre/bridges/gw online"
+
+func wantError(t *testing.T, err error, text string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), text) {
+		t.Errorf("got error %v, want one with %q", err, text)
+	}
+}
+
+func TestSession(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	m := newMesh(t)
+	d := m.device(zyre.Config{Name: "d"}, "in/#")
+	cfg := configFor("ann@"+broker.url(), engine.Profile{Export: []string{"none", "out"}, Import: []string{"in/#"}})
+	cfg.Broker.Password = "secret"
+	bridge := m.bridge("gw", cfg)
+	awaitSubscribers(t, d.Node, "out", 1)
+	awaitSubscribers(t, bridge.node, "in", 1)
+	id := bridge.node.ID().String()
+
+	broker.accept(packets.Connack{ReasonCode: packets.ConnackServerBusy})
+	bridge.want("WAITING", "the broker refused the connection: server busy")
+	c, request := broker.accept(packets.Connack{})
+	equal(t, []string{request.ClientID, request.Username, string(request.Password), request.WillTopic, string(request.WillMessage)},
+		"zyre"+id[:19], "ann", "secret", "zyre/bridges/gw", "offline")
+	equal(t, []bool{request.WillRetain, request.CleanStart}, true, false)
+	equal(t, c.suback(1, 0),
+		packets.SubOptions{Topic: "in/#", QoS: 1, RetainHandling: 2, NoLocal: true, RetainAsPublished: true},
+		packets.SubOptions{Topic: "zyre/#", NoLocal: true, RetainAsPublished: true})
+	marks := []packets.User{{Key: "zyre-bridge", Value: id}, {Key: "zyre-state", Value: "zyre"}}
+	equal(t, c.answer(online, 0).Properties.User, marks...)
+	equal(t, request.WillProperties.User, marks...)
+	c.ack("zyre/nodes/d online")
+
+	c.send(&packets.Publish{Topic: "in/copy"})
+	c.send(&packets.Publish{Topic: "in/a", Payload: []byte("1"), Properties: &packets.Properties{SubscriptionIdentifier: new(1)}})
+	c.send(&packets.Publish{Topic: "in/a", Payload: []byte("2"), QoS: 1, PacketID: 1})
+	expect[*packets.Puback](c)
+	d.want(t, "in/a 2")
+	equal(t, d.all(), "in/a 1", "in/a 2")
+
+	d.publish("out", "refused")
+	equal(t, c.answer("out refused", packets.PubackUnspecifiedError).Properties.User, marks[0])
+	bridge.want("DROPPED", "the broker refused it: unspecified error")
+	d.publish("out", "again")
+	expect[*packets.Publish](c)
+	c.send(&packets.Disconnect{ReasonCode: packets.DisconnectServerShuttingDown, Properties: &packets.Properties{}})
+	bridge.want("DISCONNECTED", "the broker disconnected: server shutting down")
+
+	// A refusal no longer terminates the bridge.
+	broker.accept(packets.Connack{ReasonCode: packets.ConnackNotAuthorized})
+	bridge.want("WAITING", "not authorized; check --user")
+	c, _ = broker.accept(packets.Connack{SessionPresent: true})
+	c.suback(1, packets.SubackNotauthorized)
+	c.ack("out again", online)
+	go bridge.stop() // It must wait for the last acknowledgment.
+	c.ack("zyre/nodes/d online")
+	goodbye := expect[*packets.Disconnect](c)
+	equal(t, []uint32{uint32(goodbye.ReasonCode), *goodbye.Properties.SessionExpiryInterval}, packets.DisconnectDisconnectWithWillMessage, 0)
+	must(t, bridge.wait())
+	equal(t, bridge.ofType("WARNING"), bridge.want("WARNING", "refused the subscription to zyre/#: not authorized; without it"))
+	equal(t, []int{len(bridge.ofType("ACTING")), len(bridge.ofType("CONNECTED"))}, 1, 2)
+}
+
+func TestFirstRefusalTerminatesTheBridge(t *testing.T) {
+	t.Parallel()
+	for want, answer := range map[string]packets.Connack{
+		"bad user name or password; check --user":          {ReasonCode: packets.ConnackBadUsernameOrPassword},
+		"refused the connection: banned":                   {ReasonCode: packets.ConnackBanned},
+		"must support QoS 1":                               {Properties: &packets.Properties{MaximumQOS: new(byte(0))}},
+		"and retained messages":                            {Properties: &packets.Properties{RetainAvailable: new(byte(0))}},
+		"does not support wildcards":                       {Properties: &packets.Properties{WildcardSubAvailable: new(byte(0))}},
+		"refused the subscription to in/#: not authorized": {},
+	} {
+		broker := newFakeBroker(t)
+		bridge := newMesh(t).bridge("gw", configFor(broker.url(), engine.Profile{Import: []string{"in/#"}}))
+		if c, _ := broker.accept(answer); answer == (packets.Connack{}) {
+			c.suback(packets.SubackNotauthorized)
+		}
+		wantError(t, bridge.wait(), want)
+	}
+}
+
+func TestBrokerWithoutMQTT5(t *testing.T) {
+	t.Parallel()
+	for connack, want := range map[string]string{
+		"\x20\x02\x00\x01":     "does not support MQTT 5",
+		"\x20\x03\x00\x84\x00": "does not support MQTT 5",
+		"\x20\x02\x00\x87":     "not authorized",
+	} {
+		broker := newFakeBroker(t)
+		bridge := newMesh(t).bridge("gw", configFor(broker.url(), engine.Profile{}))
+		c := broker.conns.await(t, 1, func(*fakeConn) bool { return true })
+		expect[*packets.Connect](c)
+		_, err := io.WriteString(c.conn, connack)
+		must(t, err)
+		wantError(t, bridge.wait(), want)
+	}
+}
+
+func TestARefusedMergedFilterIsSplit(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	bridge := newMesh(t).bridge("gw", configFor(broker.url(), engine.Profile{Import: []string{"a/+", "+/b"}}))
+	c, _ := broker.accept(packets.Connack{Properties: &packets.Properties{SubIDAvailable: new(byte(0))}})
+	var filters []string
+	for _, options := range c.suback(packets.SubackNotauthorized, 1, 1, 0) {
+		filters = append(filters, options.Topic)
+	}
+	equal(t, filters, "+/+", "a/+", "+/b", "zyre/#")
+	c.ack(online)
+	bridge.want("WARNING", "may be imported twice")
+}
+
+func TestLeftoverSessionAndLimitedBroker(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	m := newMesh(t)
+	d := m.device(zyre.Config{Name: "d"}, "#")
+	cfg := configFor(broker.url(), engine.Profile{Import: []string{"#"}})
+	cfg.Broker.ClientID = "fixed"
+	bridge := m.bridge("gw", cfg)
+	awaitSubscribers(t, bridge.node, "a", 1)
+	c, request := broker.accept(packets.Connack{SessionPresent: true})
+	(&packets.Publish{Topic: "outdated", Properties: &packets.Properties{SubscriptionIdentifier: new(1)}}).WriteTo(c.conn)
+	expect[*packets.Disconnect](c)
+	equal(t, []string{request.ClientID}, "fixed")
+
+	c, _ = broker.accept(packets.Connack{Properties: &packets.Properties{SubIDAvailable: new(byte(0)), ServerKeepAlive: new(uint16(2))}})
+	c.suback(1, 0)
+	c.send(&packets.Publish{Topic: "zyre/stored", Retain: true})
+	c.send(&packets.Publish{Topic: "live", Retain: true})
+	d.want(t, "live ")
+	equal(t, d.all(), "live ")
+	c.await(t, 1, func(p *packets.ControlPacket) bool { return p.Type == packets.PINGREQ })
+	broker.listener.Close()
+	c.conn.Close()
+	bridge.want("DISCONNECTED", "the broker closed the connection")
+}
+
+func TestStaleKeysWaitForAMemberOfTheMap(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	m := newMesh(t)
+	bridge := m.bridge("gw", configFor(broker.url(), engine.Profile{Maps: []string{"cfg"}}))
+	c, _ := broker.accept(packets.Connack{})
+	c.suback(0, 0)
+	marks := &packets.Properties{User: []packets.User{{Key: "zyre-bridge", Value: "EARLIER"}, {Key: "zyre-state", Value: "zyre"}}}
+	c.send(&packets.Publish{Topic: "cfg/stale", Payload: []byte("1"), Retain: true, Properties: marks})
+	c.ack(online)
+	bridge.want("ACTING", "")
+	settings := openMap(t, m.start(zyre.Config{Name: "keeper"}), "cfg")
+	c.ack("zyre/nodes/keeper online", "cfg/stale ")
+	must(t, settings.Set(t.Context(), "k", []byte("1")))
+	c.ack("cfg/k 1")
+	must(t, settings.Delete(t.Context(), "k"))
+	c.ack("cfg/k ")
+}
+
+func TestOnlyKeepersAreSourcesOfAMap(t *testing.T) {
+	t.Parallel()
+	members := rostertest.New(t, "keeper keep cfg\nother keep cfg\nsensor write cfg/*\n", "gw", "keeper", "other", "sensor")
+	m := newMesh(t)
+	b := &bridge{node: m.start(members.Config("gw"))}
+	for i, name := range []string{"sensor", "other", "keeper"} {
+		cfg := members.Config(name)
+		if name == "other" {
+			cfg.Headers = map[string]string{Header: engine.Profile{}.Header()}
+		}
+		must(t, m.start(cfg).Join(naming.MapGroup+"cfg"))
+		_, err := b.node.WaitGroup(t.Context(), naming.MapGroup+"cfg", i+1)
+		must(t, err)
+		equal(t, []bool{b.hasSource("cfg")}, name == "keeper")
+	}
+}
+
+func TestErrorsAreExplained(t *testing.T) {
+	for want, err := range map[string]error{
+		"use a name from":  x509.HostnameError{Certificate: &x509.Certificate{}},
+		"does not use TLS": tls.RecordHeaderError{},
+		"with --tlsca":     x509.UnknownAuthorityError{},
+		"accepts --tlscer": &net.OpError{Op: "remote error", Err: io.ErrClosedPipe},
+	} {
+		explained, _ := errors.AsType[refusal](connectError(err))
+		wantError(t, explained.error, want)
+	}
+	if errors.As(connectError(x509.CertificateInvalidError{Reason: x509.Expired}), new(refusal)) {
+		t.Error("a wrong clock terminates the bridge")
+	}
+	wantError(t, connectError(io.EOF), "supports MQTT 5")
+	wantError(t, dialError(io.EOF), "uses TLS on this port")
+	wantError(t, dialError(x509.UnknownAuthorityError{}), "--tlsca")
+	equal(t, []string{pubackReason(0xFE), importFailure(zyre.ErrTooLarge), importFailure(zyre.ErrClosed)},
+		"reason code 0xFE", "the message is larger than the bridge's message limit", "the bridge has stopped")
+}
+
+func TestStoppingBuffersWhatTheNodeHasAcknowledged(t *testing.T) {
+	t.Parallel()
+	m := newMesh(t)
+	services, err := service.Of(m.start(zyre.Config{}))
+	must(t, err)
+	b := newBridge(services, configFor("", engine.Profile{Export: []string{"out"}}), nil, io.Discard)
+	sub, err := b.subscribe()
+	must(t, err)
+	d := m.start(zyre.Config{})
+	awaitSubscribers(t, d, "out", 1)
+	for range 3 {
+		must(t, d.Publish(t.Context(), "out", nil))
+	}
+	must(t, d.Close(t.Context()))
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	wantError(t, b.readTopics(stopped, sub), "canceled")
+	equal(t, []int{b.engine.Stop()}, 3)
+}
+
+func TestAGapInAPublishersMessagesIsReported(t *testing.T) {
+	r := &running{t: t}
+	b := &bridge{reporter: reporter{out: console.NewPrinter(r, true), notes: io.Discard}, engine: engine.New(engine.Config{})}
+	b.exportReady = make(chan struct{}, 1)
+	b.export(zyre.Publication{Topic: "out", Name: "sensor"})
+	b.export(zyre.Publication{Topic: "out", Name: "sensor", AfterGap: true})
+	equal(t, r.all(), r.want("WARNING", "messages from sensor"))
+}
+
+func TestStoppingReportsWhatIsStillBuffered(t *testing.T) {
+	t.Parallel()
+	broker := newFakeBroker(t)
+	m := newMesh(t)
+	d := m.start(zyre.Config{Name: "d"})
+	bridge := m.bridge("gw", configFor(broker.url(), engine.Profile{Export: []string{"out"}}))
+	awaitSubscribers(t, d, "out", 1)
+	c, _ := broker.accept(packets.Connack{})
+	c.suback(0)
+	c.ack(online, "zyre/nodes/d online")
+	must(t, d.Publish(t.Context(), "out", nil))
+	expect[*packets.Publish](c)
+	wantError(t, bridge.stop(), "stopped before it could forward 1 message")
+	equal(t, bridge.ofType("DROPPED"),
+		jsonReport{Type: "DROPPED", Broker: broker.url(), Direction: engine.Export, Count: 1, Topic: "out", Reason: "the bridge has stopped"})
+}

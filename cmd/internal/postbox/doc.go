@@ -1,3 +1,0 @@
-// Package postbox contains what "zyre post", "zyre inbox" and "zyre pipe" have in common: finding and
-// locking the file of a letters.Box, parsing receivers, and counting failed attempts.
-package postbox

@@ -1,0 +1,158 @@
+package engine
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// The reasons why a receiver keeps its version. Publishers print them.
+var (
+	ErrSuperseded = errors.New("conflict: the receiver keeps its copy, which comes from a newer publication; " +
+		"to replace it, publish again without --stay, or with --force")
+	ErrUnordered = errors.New("conflict: the receiver keeps its copy, because that version may be newer; " +
+		"to replace it, publish again without --stay, or with --force")
+	ErrReplaced = errors.New("conflict: the receiver keeps its copy, which has already replaced this version; " +
+		"to roll back, upgrade zyre on the publisher and publish again")
+)
+
+// A Source identifies who offers a file. Publishers that do not number their publications, such as
+// older releases, are ordered by it.
+type Source struct {
+	Sender  string `json:"sender,omitempty"`  // Tag of the key, or of the name without security
+	Process string `json:"process,omitempty"` // Tag of the node ID
+}
+
+// Tag returns a short hash of an identifier, which contains only hex digits.
+func Tag(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return hex.EncodeToString(sum[:6])
+}
+
+// A Record is what a receiver knows about the publications of one path. It describes the newest one
+// that was accepted, whose content may not have arrived yet.
+type Record struct {
+	Path   string `json:"file"`
+	SHA256 string `json:"sha256,omitempty"` // empty if there has been no publication
+	// Stamp is the last numbered publication, or empty if there has been none.
+	Stamp Stamp   `json:"publication,omitempty"`
+	Seen  History `json:"seen,omitempty"` // Stamp, and all that it has replaced
+	// Unnumbered means that the content came after Stamp, from a publisher without a ledger.
+	Unnumbered bool `json:"unnumbered,omitempty"`
+	Source
+	// Past lists the replaced versions as DIGEST/SENDER/PROCESS, separated by spaces, oldest first.
+	Past string `json:"past,omitempty"`
+	Time int64  `json:"time,omitempty"` // when the content was accepted, in Unix seconds; only for display
+}
+
+// Key returns the path, which identifies the records that replace each other.
+func (r Record) Key() string { return r.Path }
+
+// IsTombstone reports whether the record only deletes earlier ones.
+func (r Record) IsTombstone() bool { return r.SHA256 == "" }
+
+// Accept returns the updated record for an offer of the content with the given digest, or an error
+// if the receiver must keep its current version. An offer of the current content is never an error,
+// but changes the record only if it is a newer publication.
+//
+// offer is nil if the publisher does not number its publications. Any content is then accepted,
+// except a rollback to a replaced version. A rollback is accepted only from the process that sent
+// the current version, or if all of these are true:
+//
+//   - The current version was not numbered either.
+//   - The rollback does not come from the process that originally sent the old version.
+//   - It does not come from the old version's sender (identified by key, or else by name), unless
+//     that sender also sent the current version.
+func (r Record) Accept(digest string, offer *Offer, from Source) (Record, error) {
+	isSame := digest == r.SHA256
+	var err error
+	if offer != nil {
+		err = r.checkNumbered(digest, offer)
+	} else {
+		err = r.checkUnnumbered(digest, from)
+	}
+	switch {
+	case isSame && (err != nil || offer == nil):
+		return r, nil
+	case err != nil:
+		return r, err
+	case !isSame:
+		r = r.replaced(digest, from)
+	}
+	r.Unnumbered = offer == nil
+	if offer != nil {
+		r.Stamp = offer.Stamp
+		r.Seen = r.Seen.Merge(offer.After).With(offer.Stamp)
+	}
+	return r, nil
+}
+
+// checkNumbered returns nil if the offer is a newer publication than that of the record.
+func (r Record) checkNumbered(digest string, offer *Offer) error {
+	_, wasReplaced := r.pastSource(digest)
+	hasHadContent := wasReplaced || digest == r.SHA256
+	switch {
+	case r.Seen.Covers(offer.Stamp):
+		return ErrSuperseded
+	case offer.Presumed && hasHadContent:
+		return ErrUnordered
+	case offer.Fresh, r.Stamp == "":
+		return nil
+	case !offer.Unordered && offer.After.With(offer.Stamp).Covers(r.Stamp):
+		return nil
+	}
+	return ErrUnordered
+}
+
+// checkUnnumbered returns an error if an offer without a number appears to be a standing offer of a
+// replaced version, rather than a rollback.
+func (r Record) checkUnnumbered(digest string, from Source) error {
+	past, wasReplaced := r.pastSource(digest)
+	if !wasReplaced || from.Process == r.Process {
+		return nil
+	}
+	isStillRunning := from.Process == past.Process
+	wasOverruled := from.Sender == past.Sender && from.Sender != r.Sender
+	if !r.Unnumbered || isStillRunning || wasOverruled {
+		return ErrReplaced
+	}
+	return nil
+}
+
+// pastSource returns who offered a version that has been replaced.
+func (r Record) pastSource(digest string) (from Source, wasReplaced bool) {
+	for word := range strings.FieldsSeq(r.Past) {
+		if rest, ok := strings.CutPrefix(word, short(digest)+"/"); ok {
+			from.Sender, from.Process, _ = strings.Cut(rest, "/")
+			return from, true
+		}
+	}
+	return from, false
+}
+
+// replaced returns the record with new content, and its current content in Past.
+func (r Record) replaced(digest string, from Source) Record {
+	past := slices.DeleteFunc(strings.Fields(r.Past), func(word string) bool { return strings.HasPrefix(word, short(digest)+"/") })
+	if r.SHA256 != "" {
+		past = append(past, short(r.SHA256)+"/"+r.Sender+"/"+r.Process)
+	}
+	r.Past = joinLast(past, maxPast)
+	r.SHA256 = digest
+	r.Source = from
+	return r
+}
+
+// Reconcile returns the record for a path at which the inbox contains digest. If the record does not
+// explain that content, because it was lost or an older release received the file, its publication
+// is UnknownStamp, and only a fresh one can replace it.
+func (r Record) Reconcile(digest string, from Source) Record {
+	if _, isBeingReplaced := r.pastSource(digest); isBeingReplaced || digest == r.SHA256 {
+		return r
+	}
+	r = r.replaced(digest, from)
+	r.Stamp = UnknownStamp
+	r.Time = 0
+	return r
+}

@@ -1,0 +1,111 @@
+package engine
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const (
+	// maxOrigins is the number of publishers that a History remembers. Forgetting one can only make
+	// its standing offer a conflict.
+	maxOrigins = 32
+	// maxStamp is the length limit of a Stamp, in bytes.
+	maxStamp = 48
+	// maxPast is the number of replaced versions of a file that are remembered.
+	maxPast = 16
+	// shortDigest is the number of hex digits by which a replaced version is recognized.
+	shortDigest = 16
+)
+
+// A Stamp identifies a publication as "ORIGIN:NUMBER". ORIGIN is the random ID of a Ledger, and
+// NUMBER the value of its counter.
+type Stamp string
+
+// UnknownStamp is the stamp of a file whose publication was never recorded, or was lost. No History
+// covers it.
+const UnknownStamp Stamp = "unknown"
+
+// parse returns the parts of a stamp. The number is zero if the stamp is malformed.
+func (s Stamp) parse() (origin string, number uint64) {
+	origin, digits, _ := strings.Cut(string(s), ":")
+	number, err := strconv.ParseUint(digits, 10, 64)
+	isWord := !strings.ContainsFunc(origin, func(r rune) bool { return r <= ' ' || r > '~' })
+	if err != nil || !isWord || len(s) > maxStamp {
+		return "", 0
+	}
+	return origin, number
+}
+
+// A History is a version vector: the latest stamp of each origin, separated by spaces, with the
+// most recently added last. It is a string so that records are comparable.
+type History string
+
+// Covers reports whether h contains s, or a later stamp of the same origin.
+func (h History) Covers(s Stamp) bool {
+	origin, number := s.parse()
+	for word := range strings.FieldsSeq(string(h)) {
+		if o, n := Stamp(word).parse(); o == origin && number > 0 {
+			return n >= number
+		}
+	}
+	return false
+}
+
+// hasLater reports whether h contains a stamp of the same origin as s, with a higher number.
+func (h History) hasLater(s Stamp) bool {
+	origin, number := s.parse()
+	for word := range strings.FieldsSeq(string(h)) {
+		if o, n := Stamp(word).parse(); o == origin && n > number {
+			return true
+		}
+	}
+	return false
+}
+
+// With returns a history that also covers s, unless s is malformed.
+func (h History) With(s Stamp) History {
+	origin, number := s.parse()
+	if number == 0 || h.Covers(s) {
+		return h
+	}
+	words := slices.DeleteFunc(strings.Fields(string(h)), func(word string) bool { return strings.HasPrefix(word, origin+":") })
+	return History(joinLast(append(words, string(s)), maxOrigins))
+}
+
+// Merge returns a history that also covers other.
+func (h History) Merge(other History) History {
+	for word := range strings.FieldsSeq(string(other)) {
+		h = h.With(Stamp(word))
+	}
+	return h
+}
+
+// IsValid reports whether a history from a peer is within the size limit.
+func (h History) IsValid() bool { return len(h) <= maxOrigins*(maxStamp+1) }
+
+// joinLast joins the last n words with spaces.
+func joinLast(words []string, n int) string { return strings.Join(words[max(0, len(words)-n):], " ") }
+
+func short(digest string) string { return digest[:min(len(digest), shortDigest)] }
+
+// An Offer describes the publication of one file to a receiver.
+type Offer struct {
+	Stamp Stamp   `json:"publication"`
+	After History `json:"after,omitempty"` // the publications that it is known to replace
+	// Fresh means that it is being published explicitly right now. It then also replaces
+	// publications that the publisher does not know.
+	Fresh bool `json:"fresh,omitempty"`
+	// Unordered marks the first standing offer of a publisher that has no record of the name. It may
+	// be an old offer whose ledger was lost.
+	Unordered bool `json:"unordered,omitempty"`
+	// Presumed marks a standing offer that counts as new only because the publisher has no record of
+	// its content. A receiver that has already had that content rejects the offer.
+	Presumed bool `json:"presumed,omitempty"`
+}
+
+// IsValid reports whether an offer from a peer is well-formed.
+func (o *Offer) IsValid() bool {
+	_, number := o.Stamp.parse()
+	return number > 0 && o.After.IsValid()
+}

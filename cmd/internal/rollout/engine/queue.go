@@ -1,0 +1,80 @@
+package engine
+
+import (
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// Inbox answers the engine's questions about the inbox. Its methods must not block.
+type Inbox interface {
+	// Path returns the path of a file in the inbox. All versions of a file have the same path.
+	Path(f File) string
+	// CheckLatest returns an error if another version has replaced f or is being received.
+	CheckLatest(f File) error
+	// Now returns the Unix time, which is only displayed and may be wrong.
+	Now() int64
+}
+
+// Sender is the publisher of a file.
+type Sender struct {
+	ID   zre.ID
+	Name string
+	Key  curve.Key
+	// IsNumbered means that the sender numbers its publications. Older releases do not.
+	IsNumbered bool
+}
+
+// QueueEffects are what the driver must do after an input.
+type QueueEffects struct {
+	// Records lists the publications to store. The driver must flush them before it writes Store, so
+	// that no job survives a crash without its publication.
+	Records []Record
+	// Store lists the entries to append to the journal, in order. The driver must flush them before it sends
+	// updates, so that no publisher receives a result that a crash could lose.
+	Store []JournalEntry
+	// Updated lists the queries that have new updates. It may contain duplicates.
+	Updated []*Query
+	// Queued means that Next has a job to return.
+	Queued bool
+}
+
+// Queue is the state of one receiver. It is not safe for concurrent use.
+type Queue struct {
+	inbox      Inbox
+	hasCommand bool
+	effects    QueueEffects
+
+	records map[string]Record // by path; one for each file of the inbox, and each path in absent
+	absent  map[string]bool   // paths with a record but no file; at most maxAbsent
+
+	// There is one job for each file of the inbox, and the queue contains each path at most once,
+	// so the limits of the inbox also apply to these three.
+	jobs     map[string]*Job // by path
+	queue    []string        // paths, oldest first
+	isQueued map[string]bool // the paths in queue
+
+	queries  []*Query           // the open ones; the driver limits their number
+	refusals map[string]refusal // by path; at most maxRefusals
+	isServed map[zre.ID]bool    // connected publishers that are not expected to query again
+}
+
+// NewQueue returns the engine of a receiver. Without a command, a file is OK as soon as it is stored.
+func NewQueue(inbox Inbox, hasCommand bool) *Queue {
+	return &Queue{
+		inbox:      inbox,
+		hasCommand: hasCommand,
+		records:    map[string]Record{},
+		absent:     map[string]bool{},
+		jobs:       map[string]*Job{},
+		isQueued:   map[string]bool{},
+		refusals:   map[string]refusal{},
+		isServed:   map[zre.ID]bool{},
+	}
+}
+
+// TakeEffects returns the effects of the inputs since the last call.
+func (e *Queue) TakeEffects() QueueEffects {
+	effects := e.effects
+	e.effects = QueueEffects{}
+	return effects
+}

@@ -1,0 +1,78 @@
+package engine
+
+import (
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// maxRefusals is the number of failed transfers that are remembered for later queries.
+const maxRefusals = 4096
+
+// refusal is the reason why the last transfer to a path failed. Only its sender is told.
+type refusal struct {
+	sender zre.ID
+	reason string
+}
+
+// Progressed records any activity on a file that the other methods do not cover. It makes the
+// failure of an earlier transfer obsolete.
+func (e *Queue) Progressed(f File) { delete(e.refusals, e.inbox.Path(f)) }
+
+// Delivered records that a file has arrived. It queues the command, unless that is pending, has
+// succeeded for this version, or has failed for this publication.
+func (e *Queue) Delivered(f File, from Sender) {
+	e.Progressed(f)
+	delete(e.absent, e.inbox.Path(f))
+	if !e.hasCommand {
+		e.broadcast(f, Result{State: OK})
+		return
+	}
+	j := e.jobs[e.inbox.Path(f)]
+	switch {
+	case !j.isFor(f), j.result.State == Refused:
+		e.replace(e.newJob(f, from))
+	case j.result.State == OK:
+		e.broadcast(f, Result{State: OK, Earlier: !j.owners.hasProcess(from)})
+	case j.result.State == Waiting:
+		j.owners = j.owners.withProcess(from)
+		e.broadcast(f, j.result)
+	case e.isRedelivered(j, from):
+		e.replace(e.newJob(f, from))
+	}
+}
+
+// isRedelivered reports whether another delivery of the file of j is a new publication. A standing
+// offer delivers it after each restart if the command has moved it.
+func (e *Queue) isRedelivered(j *Job, from Sender) bool {
+	for _, q := range e.queries {
+		i, isAsked := q.index[j.path]
+		if isAsked && q.asked[i].File == j.File && q.results[i].State == Absent && e.isRepublished(j, q, i) {
+			return true
+		}
+	}
+	return !from.IsNumbered && !j.owners.hasProcess(from)
+}
+
+// Retracted records that a publisher has deleted a file from the inbox.
+func (e *Queue) Retracted(f File) {
+	e.Progressed(f)
+	e.dropRecord(f)
+	if e.hasCommand {
+		e.forget(e.inbox.Path(f))
+	}
+}
+
+// TransferFailed records why a file could not be stored, and notifies its sender.
+func (e *Queue) TransferFailed(f File, from zre.ID, reason string) {
+	e.Progressed(f)
+	if len(e.refusals) >= maxRefusals {
+		clear(e.refusals) // a transfer that is retried and fails again restores its reason
+	}
+	path := e.inbox.Path(f)
+	e.refusals[path] = refusal{from, reason}
+	for _, q := range e.queries {
+		i, isAsked := q.index[path]
+		if isAsked && q.sender.ID == from && q.results[i].State == Absent {
+			e.set(q, i, Result{State: Refused, Reason: reason})
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package engine
+
+// maxAbsent is the number of records that are kept for files that have not arrived, or that their
+// publisher has deleted. Forgetting one cannot downgrade a file, because the inbox has none there.
+const maxAbsent = 100_000
+
+// source returns the identity by which publications without a number are ordered.
+func (s Sender) source() Source {
+	from := Source{Sender: Tag(s.Name), Process: Tag(s.ID.String())}
+	if !s.Key.IsZero() {
+		from.Sender = Tag(s.Key.String())
+	}
+	return from
+}
+
+// RestoreRecords loads the stored publications. The driver calls it first after a restart.
+func (e *Queue) RestoreRecords(inbox []Delivery, records []Record) {
+	for _, r := range records {
+		e.records[r.Path] = r
+		e.absent[r.Path] = true
+	}
+	for _, d := range inbox {
+		delete(e.absent, e.inbox.Path(d.File))
+		e.setRecord(e.recordOf(d.File).Reconcile(d.File.SHA256, d.Sender.source()))
+	}
+}
+
+func (e *Queue) recordOf(f File) Record {
+	path := e.inbox.Path(f)
+	r := e.records[path]
+	r.Path = path
+	return r
+}
+
+func (e *Queue) setRecord(r Record) {
+	if r != e.records[r.Path] {
+		e.records[r.Path] = r
+		e.effects.Records = append(e.effects.Records, r)
+	}
+}
+
+// IsAdmitted reports whether f is the content of the newest accepted publication.
+func (e *Queue) IsAdmitted(f File) bool { return e.recordOf(f).SHA256 == f.SHA256 }
+
+// Admit accepts a publication, or returns the reason why its file must not be received. offer is nil
+// if the sender does not number its publications. The driver must flush the records before the file
+// replaces another version.
+func (e *Queue) Admit(f File, from Sender, offer *Offer) error {
+	old := e.recordOf(f)
+	next, err := old.Accept(f.SHA256, offer, from.source())
+	if err != nil {
+		return err
+	}
+	if old.IsTombstone() {
+		e.markAbsent(next.Path)
+	}
+	if next.SHA256 != old.SHA256 {
+		next.Time = e.inbox.Now()
+		e.supersede(next.Path, old.SHA256)
+	}
+	e.setRecord(next)
+	return nil
+}
+
+// supersede ends the wait of the queries for a version that will no longer be received. Their
+// publishers ask again, and are then told whether it had arrived.
+func (e *Queue) supersede(path, digest string) {
+	for _, q := range e.queries {
+		i, isAsked := q.index[path]
+		if isAsked && q.asked[i].File.SHA256 == digest && q.results[i].State == Absent {
+			e.set(q, i, Result{State: Refused, Reason: "another version is replacing it"})
+		}
+	}
+}
+
+// judge returns the reason why the file of a query would not be received, or nil. A numbered
+// publication is accepted here, because it needs no transfer if the inbox has its content.
+func (e *Queue) judge(from Sender, asked *Asked) error {
+	switch {
+	case asked.Offer != nil:
+		return e.Admit(asked.File, from, asked.Offer)
+	case from.IsNumbered:
+		return nil // the name belongs to another sender, which the check of the disk reports
+	}
+	_, err := e.recordOf(asked.File).Accept(asked.File.SHA256, nil, from.source())
+	return err
+}
+
+// isNewest reports whether the file of a query belongs to the newest accepted publication.
+func (e *Queue) isNewest(asked *Asked) bool {
+	return asked.Offer != nil && e.IsAdmitted(asked.File) && asked.Offer.Stamp == e.recordOf(asked.File).Stamp
+}
+
+// dropRecord forgets the publications of a deleted file, unless a standing offer could return.
+func (e *Queue) dropRecord(f File) {
+	switch r := e.recordOf(f); {
+	case r.IsTombstone():
+	case r.Seen == "":
+		e.deleteRecord(r.Path)
+	default:
+		e.markAbsent(r.Path)
+	}
+}
+
+// markAbsent notes that the inbox has no file for a record. At the limit, it first deletes the
+// other such records. A transfer that loses its record is admitted again before it is stored.
+func (e *Queue) markAbsent(path string) {
+	if len(e.absent) >= maxAbsent && !e.absent[path] {
+		for other := range e.absent { // in any order
+			e.deleteRecord(other)
+		}
+	}
+	e.absent[path] = true
+}
+
+func (e *Queue) deleteRecord(path string) {
+	delete(e.records, path)
+	delete(e.absent, path)
+	e.effects.Records = append(e.effects.Records, Record{Path: path})
+}
+
+// Describe returns the inventory item of a delivered file.
+func (e *Queue) Describe(f File) Item {
+	item := Item{File: f, State: Stored}
+	if r := e.recordOf(f); r.SHA256 == f.SHA256 {
+		item.Time = r.Time
+	}
+	if j := e.jobs[e.inbox.Path(f)]; j.isFor(f) {
+		item.State = j.result.State
+		item.Exit = j.result.Exit
+		item.Reason = j.result.Reason
+		if j.isHeld() {
+			item.State = Stored
+		}
+		if j.time != 0 {
+			item.Time = j.time
+		}
+	}
+	return item
+}

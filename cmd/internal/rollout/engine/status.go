@@ -1,0 +1,77 @@
+package engine
+
+const (
+	// MaxFiles is the number of files that one query may ask about.
+	MaxFiles = 256
+	// MaxReason is the length, in bytes, at which the reason of a result is truncated.
+	MaxReason = 1200
+)
+
+// File identifies one version of a published file.
+type File struct {
+	Group  string `json:"group,omitempty"` // empty if the file is for all peers
+	Name   string `json:"name"`
+	SHA256 string `json:"sha256"` // in hex
+}
+
+// State is the progress of one version of a file at one receiver.
+type State string
+
+// The states, as they appear on the wire.
+const (
+	Absent   State = "absent"   // the file has not arrived
+	Declined State = "declined" // the receiver does not accept this file from this publisher
+	Refused  State = "refused"  // the file could not be stored or used; a retry may succeed
+	Waiting  State = "waiting"  // the command is queued or running
+	Failed   State = "failed"   // the command failed
+	Conflict State = "conflict" // the receiver keeps a version that is newer, or may be
+	OK       State = "ok"       // the file is stored, and the command, if any, succeeded
+)
+
+// Stored is the state, in an inventory, of a file for which no command has run.
+const Stored State = "stored"
+
+// IsFinal reports whether a publisher stops asking about the file.
+func (s State) IsFinal() bool { return s == OK || s == Failed || s == Conflict }
+
+// IsPending reports whether the receiver expects the state to change, and so keeps a query open.
+func (s State) IsPending() bool { return s == Absent || s == Waiting }
+
+// Result is a state with its details.
+type Result struct {
+	State  State  `json:"state"`
+	Exit   int    `json:"exit,omitempty"` // the exit code of a failed command
+	Reason string `json:"reason,omitempty"`
+	// Earlier means that the command had already succeeded before this run of the publisher.
+	Earlier bool `json:"earlier,omitempty"`
+}
+
+// Sanitized returns r with a reason of at most MaxReason bytes. An unknown state, which a later
+// release may send, becomes Refused: that is neither a success nor final.
+func (r Result) Sanitized() Result {
+	switch r.State {
+	case Absent, Declined, Refused, Waiting, Failed, Conflict, OK:
+	default:
+		r.State = Refused
+	}
+	r.Reason = r.Reason[:min(len(r.Reason), MaxReason)]
+	return r
+}
+
+// Update is the result of one file of a query.
+type Update struct {
+	Index int `json:"index"` // of the file in the query
+	Result
+	// Seen is the receiver's History of the file, if it has accepted a fresh publication.
+	Seen string `json:"seen,omitempty"`
+}
+
+// Item is a file in the inventory of a receiver.
+type Item struct {
+	File
+	// Time is when the state last changed, in Unix seconds by the receiver's clock, or 0 if unknown.
+	Time   int64  `json:"time,omitempty"`
+	State  State  `json:"state"`
+	Exit   int    `json:"exit,omitempty"`
+	Reason string `json:"reason,omitempty"`
+}

@@ -1,0 +1,258 @@
+package engine
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/testing/golden"
+)
+
+// TestTallyScripts runs the scripts in testdata, whose README.md lists the commands.
+func TestTallyScripts(t *testing.T) {
+	golden.Run(t, "testdata/tally/*.txt", func(t *testing.T) func(string) string {
+		s := new(tallyScript)
+		return func(command string) string {
+			s.out.Reset()
+			s.do(golden.Read(t, command))
+			s.printEffects()
+			return s.out.String()
+		}
+	})
+}
+
+var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// tallyScript plays the driver of an engine, and its mesh.
+type tallyScript struct {
+	engine *Tally
+	now    time.Time
+	view   View
+	polls  []*Poll // poll1 is the first
+	disk   Progress
+	out    strings.Builder
+}
+
+func (s *tallyScript) printf(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
+
+// tallyParseFile parses [GROUP/]NAME@VERSION.
+func tallyParseFile(word string) (f File) {
+	if group, rest, hasGroup := strings.Cut(word, "/"); hasGroup {
+		f.Group = group
+		word = rest
+	}
+	f.Name, f.SHA256, _ = strings.Cut(word, "@")
+	return f
+}
+
+func tallyFormatFile(f File) string {
+	return strings.TrimPrefix(f.Group+"/"+f.Name+"@"+f.SHA256, "/")
+}
+
+func readFiles(l *golden.Line) (files []File) {
+	for l.More() {
+		files = append(files, tallyParseFile(l.Word()))
+	}
+	return files
+}
+
+// readIdentity reads ID or ID:MEMBER. A key is the name of its member.
+func readIdentity(l *golden.Line) Identity {
+	id, member, _ := strings.Cut(l.Word(), ":")
+	return Identity{ID: golden.ID(id), Key: keyOf(member)}
+}
+
+func keyOf(member string) (key curve.Key) {
+	copy(key[:], member)
+	return key
+}
+
+func memberName(key curve.Key) string { return strings.TrimRight(string(key[:]), "\x00") }
+
+func (s *tallyScript) do(l *golden.Line) {
+	switch verb := l.Word(); verb {
+	case "publisher":
+		*s = tallyScript{now: epoch, disk: s.disk}
+		cfg := TallyConfig{Wait: l.After("wait").Duration(), Stay: l.Accept("stay"), QuietTime: time.Second, MemberName: memberName}
+		if l.Accept("batch") {
+			cfg.Batch = l.Number()
+			cfg.MaxFailures = l.After("failures").Number()
+		}
+		s.engine = NewTally(cfg)
+		s.engine.Begin(s.now)
+	case "expect":
+		var devices []Device
+		for _, name := range strings.Fields(l.Rest()) {
+			devices = append(devices, Device{name, func(p *Peer) bool { return p.Name == name }})
+		}
+		s.engine.SetDevices(devices)
+	case "files":
+		s.engine.SetFiles(readFiles(l))
+		s.view.Served = len(s.engine.files)
+	case "at":
+		s.now = epoch.Add(l.Duration())
+		if l.More() {
+			s.do(l)
+		}
+	case "peer":
+		s.addPeer(l)
+	case "exit":
+		s.removePeer(readIdentity(l))
+	case "latency":
+		s.view.ConnectTime = l.Duration()
+	case "served":
+		s.view.Served = l.Number()
+	case "behind":
+		s.view.Behind = l.Number()
+	case "look":
+		s.view.Progressed = l.Accept("progress")
+		view := s.view
+		view.Peers = slices.Clone(view.Peers)
+		s.engine.Look(s.now, view)
+	default:
+		s.input(verb, l)
+	}
+}
+
+func (s *tallyScript) input(verb string, l *golden.Line) {
+	switch verb {
+	case "subscribed":
+		id := readIdentity(l)
+		var peer *Peer
+		if i := slices.IndexFunc(s.view.Peers, func(p Peer) bool { return p.ID == id.ID }); i >= 0 {
+			peer = new(s.view.Peers[i])
+		}
+		s.engine.Subscribed(s.now, id, l.Word(), peer)
+	case "unsubscribed":
+		id := readIdentity(l)
+		s.engine.Unsubscribed(id.ID, id.Key)
+	case "sent":
+		s.engine.Sent(s.now, readIdentity(l), tallyParseFile(l.Word()))
+	case "transfer-failed":
+		s.engine.TransferFailed(s.now, readIdentity(l), tallyParseFile(l.Word()), l.Text())
+	case "resume":
+		isNew := l.Accept("new")
+		s.engine.Resume(s.now, readFiles(l), s.disk, isNew)
+	case "save":
+		if p := s.engine.TakeProgress(); p != nil {
+			s.disk = Progress{p.Stopped, maps.Clone(p.Turns), maps.Clone(p.Installs)}
+		}
+		s.engine.Saved()
+	case "query":
+		s.engine.QuerySent(s.poll(l))
+	case "answer":
+		poll := s.poll(l)
+		file := tallyParseFile(l.Word())
+		result := Result{State: State(l.Word()), Earlier: l.Accept("earlier")}
+		if l.Accept("exit") {
+			result.Exit = l.Number()
+		}
+		result.Reason = l.Text()
+		s.engine.Answered(s.now, poll, file, result)
+	case "end":
+		s.engine.QueryEnded(s.now, s.poll(l), readFiles(l))
+	default:
+		s.show(verb, l)
+	}
+}
+
+func (s *tallyScript) show(verb string, l *golden.Line) {
+	var words []string
+	switch verb {
+	case "verdicts":
+		for _, report := range s.engine.Verdicts(s.view.Peers) {
+			s.printReport(report)
+		}
+		return
+	case "waiting":
+		words = s.engine.Waiting(s.now, s.view.ConnectTime)
+	case "unsettled":
+		for _, f := range s.engine.Unsettled(s.poll(l)) {
+			words = append(words, tallyFormatFile(f))
+		}
+	case "tracked":
+		for _, r := range s.engine.receivers {
+			words = append(words, golden.Name(r.peer.ID))
+		}
+	case "allowed":
+		file := tallyParseFile(l.Word())
+		for _, p := range s.view.Peers {
+			if s.engine.MaySend(p.Identity, file) {
+				words = append(words, golden.Name(p.ID))
+			}
+		}
+	case "current":
+		words = []string{fmt.Sprint(s.engine.IsCurrent())}
+	case "connected":
+		words = []string{fmt.Sprint(s.engine.HasConnected(readIdentity(l)))}
+	default:
+		l.Fail("unknown command %q", verb)
+	}
+	s.printf("%s", cmp.Or(strings.Join(words, " "), "none"))
+}
+
+func (s *tallyScript) poll(l *golden.Line) *Poll { return s.polls[l.Numbered()-1] }
+
+func (s *tallyScript) addPeer(l *golden.Line) {
+	p := Peer{Identity: readIdentity(l)}
+	p.Name = strings.TrimRight(golden.Name(p.ID), "0123456789")
+	p.Kind = map[string]Kind{"legacy": Legacy, "stores": Stores, "runs": Runs, "other": OtherKind}[l.Word()]
+	p.TakesOffers = l.Accept("offers")
+	p.KeepsOrder = l.Accept("orders")
+	p.IsReady = !l.Accept("silent")
+	if l.More() {
+		p.Groups = strings.Fields(l.After("in").Rest())
+	}
+	s.removePeer(p.Identity)
+	s.view.Peers = append(s.view.Peers, p)
+}
+
+func (s *tallyScript) removePeer(id Identity) {
+	s.view.Peers = slices.DeleteFunc(s.view.Peers, func(p Peer) bool { return p.ID == id.ID })
+}
+
+func (s *tallyScript) printEffects() {
+	effects := s.engine.TakeEffects()
+	for _, poll := range effects.Start {
+		s.polls = append(s.polls, poll)
+		how := map[bool]string{false: "queries", true: "offers"}[poll.ByOffers]
+		if poll.OrderOnly {
+			how = "order-only queries"
+		}
+		s.printf("start poll%d: %s to %s", len(s.polls), how, golden.Name(poll.Peer.ID))
+	}
+	for _, poll := range effects.Wake {
+		s.printf("wake poll%d", slices.Index(s.polls, poll)+1)
+	}
+	for _, poll := range effects.Stop {
+		s.printf("stop poll%d", slices.Index(s.polls, poll)+1)
+	}
+	for _, report := range effects.Reports {
+		s.printReport(report)
+	}
+}
+
+func (s *tallyScript) printReport(r Report) {
+	text := r.Type + " " + r.Device
+	add := func(isSet bool, format string, value any) {
+		if isSet {
+			text += " " + fmt.Sprintf(format, value)
+		}
+	}
+	if r.Peer != nil {
+		text += " (" + golden.Name(*r.Peer) + ")"
+	}
+	add(r.HasCommand, "%s", "command")
+	add(r.Files != 0, "files=%d", r.Files)
+	add(r.Earlier != 0, "earlier=%d", r.Earlier)
+	add(r.File.Name != "", "%s", tallyFormatFile(r.File))
+	add(r.More != 0, "more=%d", r.More)
+	add(r.Exit != 0, "exit=%d", r.Exit)
+	add(r.Reason != "", "%q", r.Reason)
+	s.printf("%s", text)
+}

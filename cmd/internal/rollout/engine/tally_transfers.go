@@ -1,0 +1,137 @@
+package engine
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/zre"
+)
+
+// clientRetention is how long the record of a client is kept while it is not a connected peer. A
+// client can subscribe to files before its node has entered the mesh.
+const clientRetention = 10 * time.Second
+
+// client is what the publisher's file servers have seen of a peer. For a Legacy receiver, this may
+// be the only evidence there is.
+type client struct {
+	lastSeen  time.Time
+	peer      *Peer               // as it was when it subscribed; nil if it had not entered yet
+	groups    map[string]bool     // the subscriptions of its open connection
+	failures  map[fileName]string // why the last transfer of a file failed
+	uncounted *File               // the first file that it was sent before it was tracked
+}
+
+// fileName identifies a file in any version.
+type fileName struct{ group, name string }
+
+func nameOf(f File) fileName { return fileName{f.Group, f.Name} }
+
+// isSubscribed reports whether the client is subscribed to any files. c may be nil.
+func (c *client) isSubscribed() bool { return c != nil && len(c.groups) > 0 }
+
+// touch returns the record of a client, which it creates if necessary, and marks it as active.
+func (e *Tally) touch(now time.Time, id Identity) *client {
+	if e.clients[id] == nil {
+		e.clients[id] = &client{groups: map[string]bool{}, failures: map[fileName]string{}}
+	}
+	e.clients[id].lastSeen = now
+	return e.clients[id]
+}
+
+func (e *Tally) pruneClients(now time.Time, connected map[Identity]*Peer) {
+	for id, c := range e.clients { // in any order
+		if connected[id] == nil && now.Sub(c.lastSeen) > clientRetention {
+			delete(e.clients, id)
+		}
+	}
+}
+
+// HasConnected reports whether a peer has subscribed to files, or has been sent one.
+func (e *Tally) HasConnected(id Identity) bool { return e.clients[id] != nil }
+
+// Subscribed records that a client has subscribed to the files of a group, or to those for all
+// peers if group is empty. p is the connected peer with the client's ID, or nil.
+func (e *Tally) Subscribed(now time.Time, id Identity, group string, p *Peer) {
+	c := e.touch(now, id)
+	c.groups[group] = true
+	if p != nil && p.Key == id.Key {
+		c.peer = p
+	}
+}
+
+// Unsubscribed records that a client has disconnected. key is zero if it is no longer known.
+func (e *Tally) Unsubscribed(peer zre.ID, key curve.Key) {
+	for id, c := range e.clients { // in any order
+		if id.ID == peer {
+			clear(c.groups)
+			if r := e.online[id]; r != nil && id.Key == key {
+				r.hasCopy = false // it may restart before the next Look
+			}
+		}
+	}
+}
+
+// TransferFailed records why a client could not store a file.
+func (e *Tally) TransferFailed(now time.Time, id Identity, file File, reason string) {
+	e.touch(now, id).failures[nameOf(file)] = reason
+	for _, r := range e.receivers {
+		if r.peer.Identity == id && r.isCounted && r.results[file].State != Waiting {
+			e.checkInstall(r, file, Result{State: Refused})
+		}
+	}
+}
+
+// Sent records that a client has downloaded a file.
+func (e *Tally) Sent(now time.Time, id Identity, file File) {
+	c := e.touch(now, id)
+	delete(c.failures, nameOf(file))
+	if c.peer != nil {
+		e.discover(now, c.peer) // its command may shut it down before the next Look
+	}
+	c.uncounted = cmp.Or(c.uncounted, &file)
+	for _, r := range e.receivers {
+		if r.peer.Identity != id {
+			continue
+		}
+		c.uncounted = nil
+		e.countInstall(now, r, file)
+		r.isInvolved = true
+		if r.poll != nil {
+			e.effects.Wake = append(e.effects.Wake, r.poll)
+		}
+	}
+}
+
+// updateLegacy obtains the results of a receiver that answers no queries.
+func (e *Tally) updateLegacy(now time.Time, r *receiver) {
+	idle := min(now.Sub(e.lastProgress), now.Sub(r.discovered))
+	if e.view.Behind > 0 || idle < e.cfg.QuietTime+e.view.ConnectTime {
+		return // an offer would compete with the transfer, whose failure may also be in flight
+	}
+	// An offer cannot refer to a file of a group.
+	if r.peer.TakesOffers && r.files[0].Group == "" {
+		e.startPoll(r)
+	} else {
+		e.inferFromTransfers(now, r)
+	}
+}
+
+// inferFromTransfers assumes that a receiver has stored the files that it subscribed to, unless
+// it reported a failure. Transfers must be idle.
+func (e *Tally) inferFromTransfers(now time.Time, r *receiver) {
+	c := e.clients[r.peer.Identity]
+	allFilesAreServed := e.view.Served >= len(e.files)
+	if c == nil || !allFilesAreServed || now.Sub(c.lastSeen) < e.cfg.QuietTime {
+		return
+	}
+	for _, file := range r.files {
+		reason, hasFailed := c.failures[nameOf(file)]
+		switch {
+		case hasFailed:
+			e.set(now, r, file, Result{State: Refused, Reason: reason})
+		case c.groups[file.Group]:
+			e.set(now, r, file, Result{State: OK})
+		}
+	}
+}

@@ -1,0 +1,78 @@
+package top
+
+import (
+	"context"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/zyremesh/go-zyre/cmd/internal/cli"
+	"github.com/zyremesh/go-zyre/cmd/internal/console"
+	"github.com/zyremesh/go-zyre/zyre"
+)
+
+// NewCommand returns the command "top".
+func NewCommand() *cobra.Command {
+	flags := cli.MeshFlags{Brief: true, IsClient: true}
+	var every time.Duration
+	var count int
+	cmd := &cobra.Command{
+		Use:   "top",
+		Short: "Monitor peers: state, latency, throughput and queues",
+		Long: `Join the mesh and show a live table of its peers: each peer's state, round-trip
+time and path, the messages queued for it, and the traffic that it sends to this
+node (whispers, and shouts in each --group).
+
+Keys:
+  Up, Down   select a peer
+  Enter      show or hide its details
+  s, r       change or reverse the sort order
+  /          filter by name, member, role, ID, endpoint, path, group or header
+  Space      pause or resume
+  q          quit
+
+If standard output is not a terminal, top prints a new table at the interval set
+by --every, and exits after --count tables. With --json, it prints one object
+per peer instead.`,
+		Example: `  zyre top
+  zyre top --group CHAT --every 500ms
+  zyre top --json --count 1 | jq -r 'select(.rtt_us > 9000).name'`,
+		Args: cli.Wants(0, 0, ""),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch {
+			case every < minTopInterval:
+				return console.Usagef("--every %v: must be at least %v", every, minTopInterval)
+			case count < 0:
+				return console.Usagef("--count %d: must not be negative", count)
+			}
+			in, inOK := cmd.InOrStdin().(*os.File)
+			onTerminal := inOK && term.IsTerminal(int(in.Fd())) && console.IsTerminal(cmd.OutOrStdout()) && !flags.JSON
+			if onTerminal && !cmd.Flags().Changed("log-level") {
+				flags.LogLevel = "off" // Log lines would corrupt the screen.
+			}
+			return runTop(cmd, &flags, onTerminal && count == 0, every, count)
+		},
+	}
+	cli.DurationVar(cmd.Flags(), &every, "every", time.Second, "`time` between updates")
+	cmd.Flags().IntVar(&count, "count", 0, "exit after printing this `number` of tables (default: never)")
+	flags.Add(cmd)
+	return cmd
+}
+
+// runTop joins the mesh, and shows the live screen or prints tables.
+func runTop(cmd *cobra.Command, flags *cli.MeshFlags, hasScreen bool, every time.Duration, count int) error {
+	opt := Options{Every: every, Count: count}
+	if hasScreen { // The screen shows the hint, and standard error gets it afterwards.
+		opt.Screen = &Screen{In: cmd.InOrStdin(), Out: cmd.OutOrStdout()}
+		flags.ShowHint = opt.Screen.Hint.Set
+		defer func() { cli.WriteHint(cmd.ErrOrStderr(), opt.Screen.Hint.Get()) }()
+	}
+	return flags.WithNode(cmd, func(ctx context.Context, node *zyre.Node, out *console.Printer) error {
+		return Run(ctx, node, out, opt)
+	})
+}
+
+// minTopInterval is the shortest time between two samples.
+const minTopInterval = 100 * time.Millisecond

@@ -1,4 +1,0 @@
-// Package track implements "zyre track", which keeps a copy of a directory up to date. It runs an
-// encrypted FILEMQ server and client on loopback, and never discards a copy that the user has
-// modified.
-package track

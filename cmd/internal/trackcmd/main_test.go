@@ -1,9 +1,0 @@
-package trackcmd
-
-import (
-	"testing"
-
-	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-)
-
-func TestMain(m *testing.M) { clitest.Main(m, clitest.Root(New)) }

@@ -62,13 +62,13 @@ linters:
             - github.com/zyremesh/go-zyre/letters$
             - github.com/zyremesh/go-zyre/bridge/engine$
             - github.com/zyremesh/go-zyre/internal/talk/photo$
-            - github.com/zyremesh/go-zyre/internal/disk/diskfree$
-            - github.com/zyremesh/go-zyre/internal/disk/durable$
-            - github.com/zyremesh/go-zyre/internal/disk/filelock$
-            - github.com/zyremesh/go-zyre/internal/names/naming$
-            - github.com/zyremesh/go-zyre/internal/disk/savefile$
+            - github.com/zyremesh/go-zyre/internal/disk$
+            - github.com/zyremesh/go-zyre/internal/disk$
+            - github.com/zyremesh/go-zyre/internal/disk$
+            - github.com/zyremesh/go-zyre/internal/naming$
+            - github.com/zyremesh/go-zyre/internal/disk$
             - github.com/zyremesh/go-zyre/internal/disk/sqlitefile$
-            - github.com/zyremesh/go-zyre/internal/text/searchtext$
+            - github.com/zyremesh/go-zyre/internal/text/usertext$
         # Each of these modules may be used in one place only, so that other programs don't include it.
         programs:
           files: ["!**/cmd/**", "!$test"]

@@ -12,8 +12,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -76,7 +75,7 @@ type Bridge struct {
 	mu        sync.Mutex // lock order: the node's lock, then mu
 	stepped   sync.Cond  // signaled after each call of the engine
 	engine    *calls.Engine
-	alarm     *alarm.Alarm
+	alarm     *clock.Alarm
 	limiter   loglimit.Limiter[string]
 	retries   loglimit.Limiter[string] // limits the warnings of this outage
 	client    *nats.Conn               // the latest client
@@ -146,8 +145,8 @@ func (b *Bridge) start(nc *nats.Conn) error {
 	meshErr := b.borrowMesh() // Close needs the engine and the queues even after an error.
 	b.mu.Lock()
 	b.client = nc
-	b.alarm = alarm.New(b.tick, &b.tasks)
-	b.engine = calls.New(bootclock.Mono(), calls.Config{
+	b.alarm = clock.NewAlarm(b.tick, &b.tasks)
+	b.engine = calls.New(clock.MonoSinceBoot(), calls.Config{
 		ID:       b.node.ID(),
 		Site:     b.cfg.Site,
 		Cluster:  b.cfg.Cluster,
@@ -186,7 +185,7 @@ func (b *Bridge) do(f func(now mono.Time)) {
 	if b.stopped || b.engine == nil {
 		return
 	}
-	now := bootclock.Mono()
+	now := clock.MonoSinceBoot()
 	b.engine.Behind(now, len(b.fromServer) > maxBehind)
 	f(now)
 	b.perform(b.engine.Effects())
@@ -220,7 +219,7 @@ func (b *Bridge) tick() {
 			b.engine.Carrying(now, loaded)
 		}
 		if b.session != nil && b.session.failed() != nil {
-			alarm.Wake(b.changed)
+			clock.Wake(b.changed)
 		}
 	})
 }

@@ -18,7 +18,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -316,7 +316,7 @@ func TestConnectRefuses(t *testing.T) {
 
 func TestALeafCannotBeABridge(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		leaf := servicetest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true}).Mesh.Node()
+		leaf := meshtest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true}).Mesh.Node()
 		_, err := bridge.Connect(t.Context(), leaf, bridge.Config{URL: "nats://leaf", Site: "paris", Groups: []string{"CHAT"}})
 		if err == nil || !strings.Contains(err.Error(), "a leaf cannot be a bridge") {
 			t.Errorf("got %v", err)

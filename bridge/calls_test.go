@@ -17,7 +17,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -51,16 +51,16 @@ func (o *office) awaitLog(t *testing.T, text string) {
 // startOffice starts an office, which offers the service "print" if it has a handler.
 func startOffice(t *testing.T, cfg bridge.Config, h service.Handler) *office {
 	t.Helper()
-	o := &office{Mesh: servicetest.Attach(t, zyretest.Start(t, zyre.Config{Discard: true}))}
+	o := &office{Mesh: meshtest.Attach(t, zyretest.Start(t, zyre.Config{Discard: true}))}
 	if h != nil {
-		servicetest.Must(o.Serve("print", h))
+		meshtest.Must(o.Serve("print", h))
 		cfg.Export = []string{"print"}
 	} else {
 		cfg.Import = []string{"print"}
 	}
 	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
 	o.node = zyretest.Start(t, zyre.Config{}, o.Node())
-	o.bridge = servicetest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	o.bridge = meshtest.Must(bridge.Connect(t.Context(), o.node, cfg))
 	t.Cleanup(func() { _ = o.bridge.Close(t.Context()) })
 	return o
 }
@@ -93,7 +93,7 @@ func TestClustersKeepServicesApart(t *testing.T) {
 	startOffice(t, bridge.Config{URL: url, Cluster: "production", Site: "a"}, says("production"))
 	staging := startOffice(t, bridge.Config{URL: url, Cluster: "staging", Site: "b"}, nil)
 	staging.awaitLog(t, "only other clusters export it")
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	if answer, err := staging.Call(ctx, "print", nil, service.NoWait()); !errors.Is(err, service.ErrNoInstance) {
 		t.Fatalf("got %q, %v, want no instance", answer, err)
 	}
@@ -119,15 +119,15 @@ func TestIdempotencyKeysWorkAcrossSites(t *testing.T) {
 		})
 	}
 	const keys = 20
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	for _, site := range []string{"c", "d"} {
 		caller := startOffice(t, bridge.Config{URL: url, Site: site}, nil)
 		answers := map[string]bool{}
 		for len(answers) < 2 {
-			answers[string(servicetest.Must(caller.Call(ctx, "print", nil)))] = true
+			answers[string(meshtest.Must(caller.Call(ctx, "print", nil)))] = true
 		}
 		for i := range keys {
-			servicetest.Must(caller.Call(ctx, "print", nil, service.Key(fmt.Sprintf("%016d", i))))
+			meshtest.Must(caller.Call(ctx, "print", nil, service.Key(fmt.Sprintf("%016d", i))))
 		}
 	}
 	if runs.Load() != keys {
@@ -213,7 +213,7 @@ func TestStuckCallersDoNotBlockOthers(t *testing.T) {
 		}
 		return make([]byte, 3<<20), nil
 	})
-	ctx, cancel := context.WithCancel(servicetest.Context(t))
+	ctx, cancel := context.WithCancel(meshtest.Context(t))
 	var callers sync.WaitGroup
 	defer callers.Wait()
 	defer cancel()
@@ -242,7 +242,7 @@ func TestAPieceDoesNotWaitForTheNext(t *testing.T) {
 		<-ctx.Done()
 		return nil, err
 	})
-	for piece, err := range importer.Stream(servicetest.Context(t), "print", nil) {
+	for piece, err := range importer.Stream(meshtest.Context(t), "print", nil) {
 		if string(piece) != "first" {
 			t.Errorf("got %q, %v", piece, err)
 		}

@@ -14,10 +14,10 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge/engine"
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/text/natsurl"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -53,7 +53,7 @@ func (b *Bridge) newClient() (*nats.Conn, error) {
 		nats.MaxReconnects(-1), nats.ReconnectWait(redialDelay), nats.ReconnectBufSize(-1), nats.IgnoreAuthErrorAbort(),
 		nats.PingInterval(keepAliveInterval), nats.MaxPingsOutstanding(math.MaxInt),
 	}
-	servers, err := natsurl.Parse(b.cfg.URL)
+	servers, err := usertext.ParseNATSURLs(b.cfg.URL)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	for _, handler := range []*nats.ConnHandler{&o.ConnectedCB, &o.ReconnectedCB, &o.ClosedCB} {
 		own := *handler
 		*handler = func(nc *nats.Conn) {
-			alarm.Wake(b.changed)
+			clock.Wake(b.changed)
 			if own != nil {
 				own(nc)
 			}
@@ -78,7 +78,7 @@ func (b *Bridge) installHandlers(o *nats.Options) error {
 	}
 	disconnected := o.DisconnectedErrCB
 	o.DisconnectedErrCB = func(nc *nats.Conn, err error) {
-		alarm.Wake(b.changed)
+		clock.Wake(b.changed)
 		if disconnected != nil {
 			disconnected(nc, err)
 		}

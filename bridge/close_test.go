@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/bridge"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -39,7 +39,7 @@ func TestCloseLosesNoAnswer(t *testing.T) {
 				<-release
 				return make([]byte, size), nil
 			})
-			ctx := servicetest.Context(t)
+			ctx := meshtest.Context(t)
 			var all sync.WaitGroup
 			for range calls {
 				all.Go(func() {
@@ -88,11 +88,11 @@ func TestCloseIsSafeAtAnyMoment(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{})
 	log := &closer{Handler: slog.DiscardHandler}
 	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}, Export: []string{"print"}, Import: []string{"scan"}, Logger: slog.New(log)}
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 
 	// Each bridge needs the node's services, so the one before it must have freed them.
 	for _, closing := range []context.Context{ctx, endedContext(), ctx} {
-		br := servicetest.Must(bridge.Connect(ctx, node, cfg))
+		br := meshtest.Must(bridge.Connect(ctx, node, cfg))
 		var all sync.WaitGroup
 		for range 4 {
 			all.Go(func() {
@@ -107,7 +107,7 @@ func TestCloseIsSafeAtAnyMoment(t *testing.T) {
 		}
 	}
 
-	log.bridge.Store(servicetest.Must(bridge.Connect(ctx, node, cfg)))
+	log.bridge.Store(meshtest.Must(bridge.Connect(ctx, node, cfg)))
 	hub.Shutdown()
 	zyretest.Wait(t, log.returned.Load, "Close does not return in a log handler")
 }
@@ -115,7 +115,7 @@ func TestCloseIsSafeAtAnyMoment(t *testing.T) {
 func TestCloseAfterItsNode(t *testing.T) {
 	t.Parallel()
 	exporter, importer := startOffices(t, startServer(t, 0), says("done"))
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	if err := exporter.node.Close(ctx); err != nil {
 		t.Fatal(err)
 	}
@@ -134,8 +134,8 @@ func TestConnectCleansUpAfterAnError(t *testing.T) {
 	if _, err := bridge.Connect(endedContext(), node, cfg); !errors.Is(err, context.Canceled) {
 		t.Errorf("with an ended context: got %v", err)
 	}
-	servicetest.Must(0, servicetest.Must(bridge.Connect(t.Context(), node, cfg)).Close(t.Context()))
-	servicetest.Must(0, node.Close(t.Context()))
+	meshtest.Must(0, meshtest.Must(bridge.Connect(t.Context(), node, cfg)).Close(t.Context()))
+	meshtest.Must(0, node.Close(t.Context()))
 	if _, err := bridge.Connect(t.Context(), node, cfg); !errors.Is(err, zyre.ErrClosed) {
 		t.Errorf("with a closed node: got %v", err)
 	}
@@ -144,16 +144,16 @@ func TestConnectCleansUpAfterAnError(t *testing.T) {
 	if _, err := bridge.Connect(t.Context(), deaf, cfg); err == nil || !strings.Contains(err.Error(), "Discard") {
 		t.Errorf("with Config.Discard: got %v", err)
 	}
-	servicetest.Attach(t, deaf)
+	meshtest.Attach(t, deaf)
 }
 
 func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 	t.Parallel()
 	const shouts = 5000
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	hub := startServer(t, 0)
 	nc := connectNATS(t, hub.ClientURL())
-	forwarded := servicetest.Must(nc.SubscribeSync("zyre.*.shout.>"))
+	forwarded := meshtest.Must(nc.SubscribeSync("zyre.*.shout.>"))
 	member := zyretest.Start(t, zyre.Config{Discard: true})
 	node := zyretest.Start(t, zyre.Config{}, member)
 	var received atomic.Int32
@@ -162,13 +162,13 @@ func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 			received.Add(1)
 		}
 	}})
-	br := servicetest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
+	br := meshtest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
 	zyretest.Wait(t, br.Acting, "the bridge does not act")
 	for i := range shouts {
-		servicetest.Must(0, member.Shout(ctx, "CHAT", fmt.Appendf(nil, "%2000d", i)))
+		meshtest.Must(0, member.Shout(ctx, "CHAT", fmt.Appendf(nil, "%2000d", i)))
 	}
 	zyretest.Wait(t, func() bool { return received.Load() == shouts }, "the shouts do not arrive")
-	servicetest.Must(0, errors.Join(br.Close(ctx), nc.Flush()))
+	meshtest.Must(0, errors.Join(br.Close(ctx), nc.Flush()))
 	if n, _, err := forwarded.Pending(); n < shouts {
 		t.Errorf("Close succeeded, but the server has %d of %d shouts: %v", n, shouts, err)
 	}
@@ -176,17 +176,17 @@ func TestCloseForwardsTheShoutsThatItsNodeHasReceived(t *testing.T) {
 
 func TestCloseReportsShoutsThatHaveNotReachedTheServer(t *testing.T) {
 	t.Parallel()
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	hub := startServer(t, 0)
 	member := zyretest.Start(t, zyre.Config{Discard: true})
 	node := zyretest.Start(t, zyre.Config{}, member)
 	var received atomic.Bool
 	node.Observe(zyre.Observer{Message: func(m zyre.Message) { received.CompareAndSwap(false, m.Group == "CHAT") }})
-	br := servicetest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
+	br := meshtest.Must(bridge.Connect(ctx, node, bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}))
 	zyretest.Wait(t, br.Acting, "the bridge does not act")
 	hub.Shutdown()
 	hub.WaitForShutdown()
-	servicetest.Must(0, member.Shout(ctx, "CHAT", []byte("too late")))
+	meshtest.Must(0, member.Shout(ctx, "CHAT", []byte("too late")))
 	zyretest.Wait(t, received.Load, "the shout does not arrive")
 	if err := br.Close(ctx); !errors.Is(err, zyre.ErrUnconfirmed) {
 		t.Errorf("got %v, want ErrUnconfirmed", err)

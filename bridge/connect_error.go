@@ -8,11 +8,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/internal/text/natsurl"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // connectError explains why a client could not connect, without revealing any part of a password.
-func connectError(servers natsurl.Servers, err error) error {
+func connectError(servers usertext.NATSServers, err error) error {
 	server := "the NATS server"
 	if servers.Hosts != "" {
 		server += " at " + servers.Hosts

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // perform queues the effects of the engine. The caller must hold mu, so that they stay in order.
@@ -28,7 +28,7 @@ func (b *Bridge) perform(fx calls.Effects) {
 		r.Ref.(*waiter).cancel()
 	}
 	for _, ref := range fx.Wake {
-		alarm.Wake(ref.(*waiter).wake)
+		clock.Wake(ref.(*waiter).wake)
 	}
 	for _, n := range fx.Notices {
 		b.queueNotice(n)

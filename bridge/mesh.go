@@ -12,10 +12,9 @@ import (
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -94,7 +93,7 @@ func mayServe(g *access.Guard) func(zyre.ID, string) bool {
 	if g == nil {
 		return nil
 	}
-	checker := servicerules.NewChecker(g)
+	checker := access.NewServiceChecker(g)
 	return func(peer zyre.ID, name string) bool {
 		return !g.Policy().HasRules() || checker.Allows(g.Key(peer), access.Serve, name+".$info", nil)
 	}
@@ -166,7 +165,7 @@ func (b *Bridge) readBacklog(buf []zyre.Event) {
 // where messages are dropped.
 func (b *Bridge) readWhenReady(ctx context.Context, buf []zyre.Event) (int, error) {
 	b.toServer.awaitRoom()
-	if err := b.await(ctx, func() bool { return !b.engine.Congested(bootclock.Mono()) }); err != nil {
+	if err := b.await(ctx, func() bool { return !b.engine.Congested(clock.MonoSinceBoot()) }); err != nil {
 		return 0, err
 	}
 	return b.readEvents(ctx, buf)

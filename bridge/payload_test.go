@@ -16,7 +16,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -46,7 +46,7 @@ func TestCallsWithinMaxPayload(t *testing.T) {
 			t.Parallel()
 			hub := startServerWith(t, serverOptions(server.RANDOM_PORT, int32(limit)))
 			_, importer := startOffices(t, hub, sized)
-			ctx := servicetest.Context(t)
+			ctx := meshtest.Context(t)
 			for _, size := range []int{0, limit - 100, limit, limit + 1, 150_000, 300_000 + limit} {
 				if answer, err := importer.Call(ctx, "print", []byte(strconv.Itoa(size))); !bytes.Equal(answer, numbered(size)) || err != nil {
 					t.Errorf("got %d of %d bytes, %v", len(answer), size, err)
@@ -60,7 +60,7 @@ func TestCallsWithinMaxPayload(t *testing.T) {
 			}
 			nc := connectNATS(t, hub.ClientURL())
 			for size, code := range map[int]string{limit: "", limit + 1: "413"} {
-				m := servicetest.Must(nc.RequestWithContext(ctx, "zyre.-.call.print", []byte(strconv.Itoa(size))))
+				m := meshtest.Must(nc.RequestWithContext(ctx, "zyre.-.call.print", []byte(strconv.Itoa(size))))
 				if got := m.Header.Get("Nats-Service-Error-Code"); got != code || code == "" && len(m.Data) != size {
 					t.Errorf("a NATS program got %d of %d bytes and the code %q, want %q", len(m.Data), size, got, code)
 				}
@@ -84,7 +84,7 @@ func TestCallsOutlastALoweredMaxPayload(t *testing.T) {
 	hub := startServer(t, 0)
 	_, importer := startOffices(t, hub, sized)
 	lowerMaxPayload(t, hub)
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	if answer, err := importer.Call(ctx, "print", []byte("150000")); codeOf(err) != 502 {
 		t.Errorf("got %d bytes, %v, want a doubt", len(answer), err)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/bridge"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -21,7 +21,7 @@ func TestAMemberWithALowLimitMissesOnlyItsOwnShouts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer servicetest.Close(t, br)
+	defer meshtest.Close(t, br)
 	paris := &site{member: member, bridges: []*bridge.Bridge{br}}
 	paris.listen(t)
 	zyretest.Wait(t, func() bool { return berlin.acts() && paris.acts() }, "no bridge acts")

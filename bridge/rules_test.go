@@ -9,8 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,14 +17,14 @@ import (
 )
 
 // startRuledOffice starts an office with the owner's node, and a bridge of the member "link".
-func startRuledOffice(t *testing.T, r *rostertest.Mesh, cfg bridge.Config) *office {
+func startRuledOffice(t *testing.T, r *meshtest.Roster, cfg bridge.Config) *office {
 	t.Helper()
-	own := r.Config(rostertest.Owner)
+	own := r.Config(meshtest.Owner)
 	own.Discard = true
-	o := &office{Mesh: servicetest.Attach(t, zyretest.Start(t, own))}
+	o := &office{Mesh: meshtest.Attach(t, zyretest.Start(t, own))}
 	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
 	o.node = zyretest.Start(t, r.Config("link"), o.Node())
-	o.bridge = servicetest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	o.bridge = meshtest.Must(bridge.Connect(t.Context(), o.node, cfg))
 	t.Cleanup(func() { _ = o.bridge.Close(t.Context()) })
 	return o
 }
@@ -41,21 +40,21 @@ func TestBridgeHasTheRightsOfItsMember(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	hub := startServer(t, -1)
-	near := rostertest.New(t, "owner call *", "link", "s1")
-	far := rostertest.New(t, "owner serve *", "link")
+	near := meshtest.NewRoster(t, "owner call *", "link", "s1")
+	far := meshtest.NewRoster(t, "owner serve *", "link")
 	exporter := startRuledOffice(t, far, bridge.Config{URL: hub.ClientURL(), Site: "a", Export: []string{"print"}})
-	servicetest.Must(exporter.Serve("print", answerWithCaller(exporter.Node())))
+	meshtest.Must(exporter.Serve("print", answerWithCaller(exporter.Node())))
 	importer := startRuledOffice(t, near, bridge.Config{URL: hub.ClientURL(), Site: "b", Import: []string{"print"}})
 	importer.awaitLog(t, `link may not serve \"print\"`)
 
 	// A node that may not serve does not keep the bridge from importing.
-	poser := servicetest.Attach(t, zyretest.Start(t, near.Unchecked("s1"), importer.node))
-	servicetest.Must(poser.Serve("print", answerWithCaller(poser.Node())))
+	poser := meshtest.Attach(t, zyretest.Start(t, near.Unchecked("s1"), importer.node))
+	meshtest.Must(poser.Serve("print", answerWithCaller(poser.Node())))
 	zyretest.Wait(t, func() bool { return len(importer.node.PeersByGroup("@print")) == 1 }, "the poser")
 	near.SetRules("owner call *\nlink serve print")
 	zyretest.Wait(t, func() bool { return len(importer.Instances("print")) > 0 }, "the service is not imported")
 
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	_, err := importer.Call(ctx, "print", nil)
 	if !errors.Is(err, roster.ErrDenied) || !strings.Contains(err.Error(), `link may not call "print"`) {
 		t.Errorf("got %v, want the refusal of the far bridge", err)
@@ -76,7 +75,7 @@ func TestAMemberCannotStopABridge(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	members := rostertest.New(t, "link serve print", "link", "standby", "guest")
+	members := meshtest.NewRoster(t, "link serve print", "link", "standby", "guest")
 	cfg := bridge.Config{URL: hub.ClientURL(), Site: "a", Groups: []string{"CHAT"}}
 	o := startRuledOffice(t, members, cfg)
 	zyretest.Wait(t, o.bridge.Acting, "the bridge is not active")
@@ -89,13 +88,13 @@ func TestAMemberCannotStopABridge(t *testing.T) {
 	if err := guest.Shout(t.Context(), "CHAT", []byte("hello")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := far.NextMsgWithContext(servicetest.Context(t)); err != nil {
+	if _, err := far.NextMsgWithContext(meshtest.Context(t)); err != nil {
 		t.Fatalf("the shout did not reach the server: %v", err)
 	}
 
 	// A real bridge is believed, which shows that both sides encode its key alike.
 	cfg.Site = "b"
-	rival := servicetest.Must(bridge.Connect(t.Context(), zyretest.Start(t, members.Config("standby"), o.node), cfg))
+	rival := meshtest.Must(bridge.Connect(t.Context(), zyretest.Start(t, members.Config("standby"), o.node), cfg))
 	t.Cleanup(func() { _ = rival.Close(context.Background()) })
 	o.awaitLog(t, "two different site names")
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -123,7 +123,7 @@ func newServerConn(inner net.Conn, u *uplink) *serverConn {
 func (c *serverConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if n > 0 {
-		c.uplink.read(bootclock.Mono(), n)
+		c.uplink.read(clock.MonoSinceBoot(), n)
 	}
 	if err != nil {
 		err = c.fail(err)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,26 +20,26 @@ import (
 func startSharedNode(t *testing.T, cfg bridge.Config) *office {
 	t.Helper()
 	o := &office{node: zyretest.Start(t, zyre.Config{})}
-	o.Mesh = servicetest.Attach(t, o.node)
+	o.Mesh = meshtest.Attach(t, o.node)
 	cfg.Logger = slog.New(slog.NewTextHandler(o, nil))
-	o.bridge = servicetest.Must(bridge.Connect(t.Context(), o.node, cfg))
-	servicetest.Close(t, o.bridge)
+	o.bridge = meshtest.Must(bridge.Connect(t.Context(), o.node, cfg))
+	meshtest.Close(t, o.bridge)
 	return o
 }
 
 func TestServicesOfTheBridgesOwnNodeCross(t *testing.T) {
 	t.Parallel()
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	url := startServer(t, 0).ClientURL()
 	both := []string{"print"}
 	exporter := startSharedNode(t, bridge.Config{URL: url, Site: "a", Export: both, Import: both})
-	servicetest.Must(exporter.Serve("print", says("printed")))
+	meshtest.Must(exporter.Serve("print", says("printed")))
 	importer := startSharedNode(t, bridge.Config{URL: url, Site: "b", Export: both, Import: both})
 	if answer, err := importer.Call(ctx, "print", nil); string(answer) != "printed" {
 		t.Fatalf("got %q, %v", answer, err)
 	}
 
-	servicetest.Must(0, errors.Join(importer.bridge.Close(ctx), exporter.bridge.Close(ctx)))
+	meshtest.Must(0, errors.Join(importer.bridge.Close(ctx), exporter.bridge.Close(ctx)))
 	if _, err := importer.Call(ctx, "print", nil, service.NoWait()); !errors.Is(err, service.ErrNoInstance) {
 		t.Errorf("a call of the closed bridge's import returned %v, want ErrNoInstance", err)
 	}
@@ -50,7 +50,7 @@ func TestServicesOfTheBridgesOwnNodeCross(t *testing.T) {
 
 func TestAbortedBridgeFailsItsCallsOnASharedMesh(t *testing.T) {
 	t.Parallel()
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	url := startServer(t, 0).ClientURL()
 	started := make(chan struct{})
 	startOffice(t, bridge.Config{URL: url, Site: "a"}, func(ctx context.Context, _ *service.Request) ([]byte, error) {
@@ -75,7 +75,7 @@ func TestAbortedBridgeFailsItsCallsOnASharedMesh(t *testing.T) {
 
 func TestBridgeWithdrawsItsExportsWhenTheMeshCloses(t *testing.T) {
 	t.Parallel()
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	url := startServer(t, 0).ClientURL()
 	exporter := startOffice(t, bridge.Config{URL: url, Site: "a"}, says("printed"))
 	nc := connectNATS(t, url)
@@ -84,7 +84,7 @@ func TestBridgeWithdrawsItsExportsWhenTheMeshCloses(t *testing.T) {
 		return err == nil
 	}
 	zyretest.Wait(t, isExported, "the service is not exported")
-	servicetest.Must(0, servicetest.Must(service.Of(exporter.node)).Close(ctx))
+	meshtest.Must(0, meshtest.Must(service.Of(exporter.node)).Close(ctx))
 	exporter.awaitLog(t, "no longer forwards calls")
 	zyretest.Wait(t, func() bool { return !isExported() }, "the service is still exported")
 }
@@ -93,9 +93,9 @@ func TestAttachAfterABridgeSetsTheOptions(t *testing.T) {
 	t.Parallel()
 	node := zyretest.Start(t, zyre.Config{})
 	cfg := bridge.Config{URL: startServer(t, 0).ClientURL(), Site: "a", Import: []string{"print"}}
-	servicetest.Close(t, servicetest.Must(bridge.Connect(t.Context(), node, cfg)))
-	m := servicetest.Must(service.Attach(node, service.Options{Limits: service.Limits{Message: 10}}))
-	servicetest.Close(t, m)
+	meshtest.Close(t, meshtest.Must(bridge.Connect(t.Context(), node, cfg)))
+	m := meshtest.Must(service.Attach(node, service.Options{Limits: service.Limits{Message: 10}}))
+	meshtest.Close(t, m)
 	if _, err := m.Call(t.Context(), "print", make([]byte, 11), service.NoWait()); codeOf(err) != 413 {
 		t.Errorf("a request over the limit returned %v, want code 413", err)
 	}
@@ -109,11 +109,11 @@ func TestClosedBridgeLeavesItsNodeAsItWas(t *testing.T) {
 	node := zyretest.Start(t, zyre.Config{Groups: []string{"MINE"}})
 	cfg := bridge.Config{URL: startServer(t, 0).ClientURL(), Site: "a", Groups: []string{"MINE", "CHAT"}, Import: []string{"print"}}
 	for range 2 {
-		br := servicetest.Must(bridge.Connect(t.Context(), node, cfg))
+		br := meshtest.Must(bridge.Connect(t.Context(), node, cfg))
 		if _, err := bridge.Connect(t.Context(), node, cfg); err == nil || !strings.Contains(err.Error(), "already has a bridge") {
 			t.Errorf("a second bridge on the node: %v", err)
 		}
-		servicetest.Must(0, br.Close(t.Context()))
+		meshtest.Must(0, br.Close(t.Context()))
 		if groups := node.Groups(); !slices.Equal(groups, []string{"MINE"}) {
 			t.Errorf("the node is in %q", groups)
 		}

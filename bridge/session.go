@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/zyremesh/go-zyre/bridge/internal/calls"
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -107,10 +107,10 @@ func (b *Bridge) pingOnce() {
 	if s == nil || !s.isAlive() {
 		return
 	}
-	sent := bootclock.Mono()
+	sent := clock.MonoSinceBoot()
 	b.uplink.beginPing(sent)
 	err := s.ping(b.ctx)
-	b.uplink.endPing(bootclock.Mono(), err == nil)
+	b.uplink.endPing(clock.MonoSinceBoot(), err == nil)
 	if err != nil {
 		return
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
@@ -74,7 +74,7 @@ func (u *uplink) current() *serverConn {
 }
 
 // requestPing requests a PING as soon as the previous one is answered.
-func (u *uplink) requestPing() { alarm.Wake(u.wake) }
+func (u *uplink) requestPing() { clock.Wake(u.wake) }
 
 // abort closes the connection, which unblocks any writers.
 func (u *uplink) abort() {

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -69,7 +69,7 @@ func (d *publishedDirs) set(groups []string, dirs []hooks.Dir) {
 
 // withParents adds the modes of the published directories to those of name.
 func (l *dirList) withParents(name, modes string) string {
-	return filemodes.WithParents(name, modes, func(dir string) (fs.FileMode, bool) {
+	return disk.WithParentModes(name, modes, func(dir string) (fs.FileMode, bool) {
 		mode, isKnown := l.modes[dir]
 		return mode, isKnown
 	})
@@ -78,7 +78,7 @@ func (l *dirList) withParents(name, modes string) string {
 // emptyEntries returns an entry for each empty directory.
 func (l *dirList) emptyEntries() (entries []filemq.Entry) {
 	for _, name := range l.empty {
-		entries = append(entries, filemq.Entry{Path: name, Modes: l.withParents(name, filemodes.OfDir(l.modes[name]))})
+		entries = append(entries, filemq.Entry{Path: name, Modes: l.withParents(name, disk.DirModes(l.modes[name]))})
 	}
 	return entries
 }
@@ -131,7 +131,7 @@ func (b *inbox) SetModes(ctx context.Context, e filemq.Entry) error {
 	}
 	e.Path = name
 	e.Modes = clipModes(name, e.Modes)
-	if !filemodes.IsDir(e.Modes) {
+	if !disk.AreDirModes(e.Modes) {
 		if !b.owns(name) || !b.senders.Get(name).Covers(e.SHA256) || b.rights.check(name) != nil {
 			return nil // the transfer reports why the file is missing
 		}
@@ -159,7 +159,7 @@ func (b *inbox) asOwner(ctx context.Context) context.Context {
 	if !b.senders.secure {
 		return ctx
 	}
-	return filemodes.WithOwner(ctx, b.sender)
+	return disk.WithOwnerMode(ctx, b.sender)
 }
 
 // clipModes drops the modes of directories that are not part of the published name, such as that of a group.

@@ -12,16 +12,15 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestEmptyDirectoriesObeyTheRulesAndFrom(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	opt := content.Options{}
 	hooks.Of(&opt).Preserve = true
-	owner := m.member(r.Config(rostertest.Owner), opt)
+	owner := m.member(r.Config(meshtest.Owner), opt)
 	opt.From = []string{"gw2"}
 	selective := m.member(r.Config("gw"), opt)
 	s1 := m.member(r.Unchecked("s1"), content.Options{})
@@ -33,7 +32,7 @@ func TestEmptyDirectoriesObeyTheRulesAndFrom(t *testing.T) {
 	owner.wantRefusal("firmware/empty", `s1 may not publish "firmware/empty"`)
 	owner.until(content.Delivered, "logs/s1/a")
 	owner.lacks("firmware")
-	testfiles.AwaitMode(t, filepath.Join(owner.inbox, "logs", "s1", "empty"), "drwx------")
+	hosttest.AwaitMode(t, filepath.Join(owner.inbox, "logs", "s1", "empty"), "drwx------")
 	selective.lacks("logs")
 
 	// The sender can replace its empty directory with a file.
@@ -43,7 +42,7 @@ func TestEmptyDirectoriesObeyTheRulesAndFrom(t *testing.T) {
 
 func TestAnOfferWithManyEmptyDirectoriesStaysWithinItsLimit(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
-	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	owner := m.member(r.Config(meshtest.Owner), content.Options{})
 	gw := m.member(r.Config("gw"), content.Options{Unlisted: true})
 	var dirs []hooks.Dir
 	for i := range 5000 {
@@ -54,7 +53,7 @@ func TestAnOfferWithManyEmptyDirectoriesStaysWithinItsLimit(t *testing.T) {
 	offer, err := hooks.Of(gw.Content).OfferWithDirs(t.Context(), "firmware/a")
 	gw.must(err)
 	guard := hooks.Guard(gw.node)
-	isAllowed := servicerules.Allows(guard.Policy(), guard.Self().Key, access.Call, content.OfferService, offer)
+	isAllowed := access.AllowsService(guard.Policy(), guard.Self().Key, access.Call, content.OfferService, offer)
 	if !isAllowed || !strings.Contains(string(offer), `"firmware/1000"`) {
 		t.Errorf("the offer has %d bytes; allowed by the rules: %v", len(offer), isAllowed)
 	}

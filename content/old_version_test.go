@@ -4,12 +4,12 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestOldVersionIsReusedOnlyForItsSender(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
-	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	owner := m.member(r.Config(meshtest.Owner), content.Options{})
 	data := noise(1, 200_000)
 	publish := func(from *station) (had int64) {
 		data = withInsertion(data, 100)

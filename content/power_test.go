@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // Earlier releases flushed the results of a roll-out, but not the receipts.
@@ -29,7 +29,7 @@ func TestAnInboxThatLostItsReceiptsInAPowerCut(t *testing.T) {
 			inbox := t.TempDir()
 			results := fmt.Sprintf(`{"file":"firmware","state":"ok","sha256":"%x"}`+"\n", sha256.Sum256([]byte("v1")))
 			for name, text := range map[string]string{"firmware": "v1", "mine": "v1", ".senders": c.receipts, ".results-1": results} {
-				testfiles.Write(t, filepath.Join(inbox, name), text)
+				hosttest.WriteFile(t, filepath.Join(inbox, name), text)
 			}
 			m := &mesh{t: t, secret: c.secret}
 			lamp := m.attach(m.node("lamp"), content.Options{Inbox: inbox, Overwrite: c.overwrite})

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -21,9 +21,9 @@ import (
 
 const firmwareRules = "gateway publish firmware/*\nsensor publish logs/{name}/*\n"
 
-func newRoster(t *testing.T, rules string) (*mesh, *rostertest.Mesh) {
+func newRoster(t *testing.T, rules string) (*mesh, *meshtest.Roster) {
 	t.Parallel()
-	return &mesh{t: t}, rostertest.New(t, rules, "gw gateway", "gw2 gateway", "s1 sensor")
+	return &mesh{t: t}, meshtest.NewRoster(t, rules, "gw gateway", "gw2 gateway", "s1 sensor")
 }
 
 // member attaches to a node with that configuration.
@@ -33,7 +33,7 @@ func (m *mesh) member(cfg zyre.Config, opt content.Options) *station {
 }
 
 // setRules changes the rules, and waits until a station applies them.
-func (s *station) setRules(r *rostertest.Mesh, rules string) {
+func (s *station) setRules(r *meshtest.Roster, rules string) {
 	guard := hooks.Guard(s.node)
 	old := guard.Policy()
 	changed := make(chan struct{})
@@ -58,7 +58,7 @@ func TestAReceiverRefusesWhatTheRulesDoNotAllow(t *testing.T) {
 	for size, text := range map[string]string{"small": "bad", "in pieces": strings.Repeat("x", 4<<20)} {
 		t.Run(size, func(t *testing.T) {
 			m, r := newRoster(t, firmwareRules)
-			owner := m.member(r.Config(rostertest.Owner), content.Options{})
+			owner := m.member(r.Config(meshtest.Owner), content.Options{})
 			s1 := m.member(r.Unchecked("s1"), content.Options{})
 			s1.must(s1.Publish(file(t, text), "firmware/a"))
 			owner.wantRefusal("firmware/a", `s1 may not publish "firmware/a"`)
@@ -97,7 +97,7 @@ func TestRulesAreRecheckedBeforeTheTransfer(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
 	asked := make(chan struct{})
 	answer := make(chan bool)
-	owner := m.member(r.Config(rostertest.Owner), content.Options{Ask: func(context.Context, content.Event) bool {
+	owner := m.member(r.Config(meshtest.Owner), content.Options{Ask: func(context.Context, content.Event) bool {
 		close(asked)
 		return <-answer
 	}})
@@ -112,7 +112,7 @@ func TestRulesAreRecheckedBeforeTheTransfer(t *testing.T) {
 
 func TestRulesAreRecheckedBeforeDelivery(t *testing.T) {
 	m, r := newRoster(t, firmwareRules)
-	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	owner := m.member(r.Config(meshtest.Owner), content.Options{})
 	gw := zyre.Peer{Headers: map[string]string{zre.KeyHeader: r.Config("gw").Security.Cert.PublicKey().String()}}
 	is := filemq.Entry{Path: "firmware/a", Size: 1}
 	part, err := content.InboxOf(owner.Content, gw).Create(t.Context(), is)
@@ -129,7 +129,7 @@ func TestRulesAreRecheckedBeforeDelivery(t *testing.T) {
 
 func TestPublishPermissionAllowsReplaceAndRetract(t *testing.T) {
 	m, r := newRoster(t, "gateway publish *")
-	owner := m.member(r.Config(rostertest.Owner), content.Options{})
+	owner := m.member(r.Config(meshtest.Owner), content.Options{})
 	owner.must(os.WriteFile(filepath.Join(owner.inbox, "own"), []byte("mine"), 0o666))
 	gw := m.member(r.Config("gw"), content.Options{})
 	for _, name := range []string{"a", "b"} {
@@ -184,7 +184,7 @@ func TestOnlyChatsAcceptAttachmentsWithoutARule(t *testing.T) {
 	chat.until(content.Delivered, "photo")
 	other.wantRefusal("photo", "s1 may not publish")
 
-	owner := m.member(r.Unchecked(rostertest.Owner), content.Options{})
+	owner := m.member(r.Unchecked(meshtest.Owner), content.Options{})
 	owner.must(owner.PublishTo("G", file(t, "dog"), "photo"))
 	chat.wantRefusal("photo", "did not come from this sender")
 	owner.must(owner.Publish(file(t, "x"), "plain"))
@@ -197,7 +197,7 @@ func TestFromMatchesKeysInARoster(t *testing.T) {
 	cfg := r.Unchecked("s1")
 	cfg.Name = "porch"
 	cfg.ID = zyre.ID{0xab, 0xcd}
-	owner := m.member(r.Config(rostertest.Owner), content.Options{From: []string{"gateway", "porch", "abcd", cfg.ID.String()}})
+	owner := m.member(r.Config(meshtest.Owner), content.Options{From: []string{"gateway", "porch", "abcd", cfg.ID.String()}})
 	s1 := m.member(cfg, content.Options{Unlisted: true})
 	if err := s1.offerTo(owner, "a"); !errors.Is(err, content.ErrNotTaken) {
 		t.Errorf("Take: %v", err)
@@ -223,7 +223,7 @@ func TestFilesAreServedOnlyToTheirReceiver(t *testing.T) {
 		}
 		return key == wanted
 	}
-	owner := m.member(r.Config(rostertest.Owner), opt)
+	owner := m.member(r.Config(meshtest.Owner), opt)
 	s1 := m.member(r.Config("s1"), content.Options{})
 	gw := m.member(r.Config("gw"), content.Options{})
 	owner.must(owner.Publish(file(t, "x"), "a"))

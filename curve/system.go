@@ -12,7 +12,7 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
@@ -93,7 +93,7 @@ func (c *Cert) SavePublic(path string) error { return writeNew(path, c.AppendPub
 
 // writeNew creates a file that must not exist yet. On error, it leaves no file behind.
 func writeNew(path string, text []byte, mode fs.FileMode) error {
-	if err := savefile.Create(path, mode, text); err != nil {
+	if err := disk.Create(path, mode, text); err != nil {
 		return fmt.Errorf("curve: %w", err)
 	}
 	return nil

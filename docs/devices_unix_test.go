@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // need skips a test that needs a missing program, unless CI is set.
@@ -39,7 +39,7 @@ func runTour(t *testing.T, dir, script string) string {
 	const end = "trap 'code=$?; trap \"\" TERM; kill 0; exit $code' EXIT\n"
 	cmd := exec.CommandContext(ctx, "sh", "-e", "-c", end+script)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=lo", fmt.Sprint("ZYRE_PORT=", testport.Free(t)),
+	cmd.Env = append(os.Environ(), "ZYRE_INTERFACE=lo", fmt.Sprint("ZYRE_PORT=", hosttest.FreePort(t)),
 		"XDG_CONFIG_HOME="+dir, "HOME="+dir, "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

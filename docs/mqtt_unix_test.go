@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // TestMQTTExampleRuns runs the first example of the guide against a broker of its own. Each
@@ -26,7 +26,7 @@ func TestMQTTExampleRuns(t *testing.T) {
 		}
 	}
 	example := blocksOf(t, "docs/guide/mqtt.md")[0]
-	port := testport.Free(t)
+	port := hosttest.FreePort(t)
 	script := strings.ReplaceAll(scriptOf(t, example.text), "localhost", fmt.Sprint("127.0.0.1:", port))
 	script = strings.ReplaceAll(script, "mosquitto_sub ", "mosquitto_sub -W 90 ")
 	script = regexp.MustCompile(`(?m)& *$`).ReplaceAllLiteralString(script, `& subscribers="$subscribers $!"`)

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // userPages lists the pages whose sh blocks run as printed. Blocks on other pages, and blocks
@@ -109,12 +109,12 @@ func run(t *testing.T, bin string, b *block, script string) {
 // the commands go and make, except that the built program stands for go run ./cmd/zyre and ./cmd/zyre-demo.
 func scriptOf(t *testing.T, text string) string {
 	t.Helper()
-	beacons := fmt.Sprintf("--port %d ", testport.Free(t))
+	beacons := fmt.Sprintf("--port %d ", hosttest.FreePort(t))
 	ports := map[string]string{}
 	text = fixedPort.ReplaceAllStringFunc(text, func(match string) string {
 		m := fixedPort.FindStringSubmatch(match)
 		if ports[m[2]] == "" {
-			ports[m[2]] = fmt.Sprint(testport.Free(t))
+			ports[m[2]] = fmt.Sprint(hosttest.FreePort(t))
 		}
 		return m[1] + ports[m[2]]
 	})

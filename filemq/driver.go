@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -34,7 +34,7 @@ type driver struct {
 	callbacks     goroutine.Callbacks // tracks the calls of notify
 	log           *slog.Logger
 	codec         packing.Codec
-	clock         alarm.Clock
+	clock         clock.Clock
 	ctx           context.Context // ends with Close
 	cancel        context.CancelFunc
 
@@ -48,7 +48,7 @@ type driver struct {
 	mu        sync.Mutex
 	stopped   bool
 	fx        engine.Effects // empty between calls
-	alarm     *alarm.Alarm
+	alarm     *clock.Alarm
 	frame     []byte // scratch
 	flush     []*link.Conn
 	events    []Event
@@ -61,12 +61,12 @@ type driver struct {
 func (c *driver) init(e stateMachine, notify func(Event), log *slog.Logger) {
 	c.engine, c.notify, c.log = e, notify, log
 	c.log = cmp.Or(c.log, slog.New(slog.DiscardHandler))
-	c.clock = alarm.StartClock()
+	c.clock = clock.Start()
 	c.done = make(chan struct{})
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.room = sync.NewCond(&c.mu)
 	c.logLimit.Window = logInterval
-	c.alarm = alarm.New(c.onAlarm, &c.work)
+	c.alarm = clock.NewAlarm(c.onAlarm, &c.work)
 }
 
 // step gives the engine an input and performs the effects. The caller must hold mu.

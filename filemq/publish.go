@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // sourceRetry is the delay before a Source is queried again after an error.
@@ -50,7 +50,7 @@ func (s *Server) publish(mount int, st *State, all bool) {
 	in := &engine.Changed{Mount: mount, All: all, Entries: make([]Entry, 0, len(st.Entries))}
 	for _, e := range st.Entries {
 		e.Path = engine.Join(m.Path, e.Path)
-		lacksDigest := e.SHA256.IsZero() && !e.Deleted && !filemodes.IsDir(e.Modes)
+		lacksDigest := e.SHA256.IsZero() && !e.Deleted && !disk.AreDirModes(e.Modes)
 		if err := engine.CheckPath(e.Path); err != nil || lacksDigest {
 			s.log.Warn("file not published", slog.String("path", e.Path), slog.Any("error", err))
 			continue

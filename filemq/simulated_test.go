@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -21,9 +21,9 @@ func storeWith(prefix string, files, size int) filemq.Store {
 	rand.NewChaCha8([32]byte{}).Read(data) // so that it is not compressed
 	for i := range files {
 		entry := filemq.Entry{Path: fmt.Sprintf("%s%0200d", prefix, i), Size: int64(size)}
-		part := servicetest.Must(store.Create(ctx, entry))
-		servicetest.Must(part.WriteAt(data, 0))
-		servicetest.Must(part.Commit(ctx, entry))
+		part := meshtest.Must(store.Create(ctx, entry))
+		meshtest.Must(part.WriteAt(data, 0))
+		meshtest.Must(part.Commit(ctx, entry))
 	}
 	return store
 }
@@ -31,17 +31,17 @@ func storeWith(prefix string, files, size int) filemq.Store {
 // At 64 kbit/s, the client's list of files takes 90 s, and one chunk 30 s.
 func TestLongMessagesDoNotTimeOut(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann, bob := servicetest.AddHost(lan, "ann"), servicetest.AddHost(lan, "bob")
+		ann, bob := meshtest.AddHost(lan, "ann"), meshtest.AddHost(lan, "bob")
 		lan.SetLink(ann.Host, bob.Host, zyretest.Link{Rate: 8000})
 		lan.SetLink(bob.Host, ann.Host, zyretest.Link{Rate: 8000})
-		server := servicetest.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
+		server := meshtest.Must(filemq.Serve(t.Context(), filemq.ServerConfig{
 			Listen: ":7000", Network: ann.Mesh.Node().Network(),
 			Mounts: []filemq.Mount{{Path: "/", Source: storeWith("new", 1, 500_000)}},
 		}))
 		defer server.Close(t.Context())
 		cfg := filemq.ClientConfig{Endpoint: "tcp://ann:7000", Network: bob.Mesh.Node().Network()}
 		cfg.Limits.Window = 1 << 20
-		client := servicetest.Must(filemq.Connect(cfg))
+		client := meshtest.Must(filemq.Connect(cfg))
 		defer client.Close(t.Context())
 		if err := client.Subscribe("/", storeWith("old", 3000, 1)); err != nil {
 			t.Fatal(err)

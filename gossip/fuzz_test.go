@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -18,7 +18,7 @@ func FuzzParse(f *testing.F) {
 		var m Msg
 		var err error
 		bound := 2*uint64(len(frame)) + 1024
-		if n := heap.Allocated(bound, func() { m, err = Parse(frame) }); n > bound {
+		if n := hosttest.Allocated(bound, func() { m, err = Parse(frame) }); n > bound {
 			t.Fatalf("%d bytes cost %d bytes of memory, want at most %d", len(frame), n, bound)
 		}
 		if err != nil {

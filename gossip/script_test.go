@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // TestScripts plays testdata/*.txt against the engine. Besides the inputs and
@@ -28,9 +28,9 @@ import (
 // first 8 hex digits; the others are zero. In a message, A0000000 is a key and
 // a value needs no quotes.
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{cfg: Config{Seed: 1}}
-		return func(command string) string { return s.do(golden.Read(t, command)) }
+		return func(command string) string { return s.do(enginetest.Read(t, command)) }
 	})
 }
 
@@ -45,7 +45,7 @@ type script struct {
 	manual bool // the network accepts data only with Wrote
 }
 
-func (s *script) do(l *golden.Line) string {
+func (s *script) do(l *enginetest.Line) string {
 	switch {
 	case l.Accept("config"):
 		s.config(l)
@@ -83,7 +83,7 @@ func (s *script) do(l *golden.Line) string {
 }
 
 // act plays one input or command.
-func (s *script) act(l *golden.Line) string {
+func (s *script) act(l *enginetest.Line) string {
 	text := l.Rest()
 	if c := parseCommand(l.Part(text)); c != nil {
 		if c.String() != text {
@@ -141,7 +141,7 @@ func shorten(line string) string {
 
 func shortKey(key string) string { return strings.TrimSuffix(key, strings.Repeat("0", 24)) }
 
-func (s *script) config(l *golden.Line) {
+func (s *script) config(l *enginetest.Line) {
 	switch l.Word() {
 	case "id":
 		s.cfg.ID = l.HexID()
@@ -161,7 +161,7 @@ func (s *script) config(l *golden.Line) {
 }
 
 // parseCommand reads the text of Command.String. It returns nil for other texts.
-func parseCommand(l *golden.Line) Command {
+func parseCommand(l *enginetest.Line) Command {
 	switch l.Word() {
 	case "publish":
 		if l.Accept("nothing") {
@@ -179,7 +179,7 @@ func parseCommand(l *golden.Line) Command {
 }
 
 // parseInput reads the text of Input.String, or a flood.
-func parseInput(l *golden.Line) Input {
+func parseInput(l *enginetest.Line) Input {
 	verb := l.Word()
 	link := Link(l.Numbered())
 	switch verb {
@@ -218,7 +218,7 @@ func parseInput(l *golden.Line) Input {
 	return nil
 }
 
-func parseMsg(l *golden.Line) Msg {
+func parseMsg(l *enginetest.Line) Msg {
 	var m Msg
 	kind := l.Word()
 	for k := KindHello; k <= KindInvalid; k++ {

@@ -12,11 +12,10 @@ import (
 	"sync"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/names/leasename"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/lease/internal/machine"
@@ -36,7 +35,7 @@ type candidate struct {
 
 	mu      sync.Mutex // guards the fields below, and those of Lease and Term that say so
 	engine  *machine.Candidate
-	alarm   *alarm.Alarm
+	alarm   *clock.Alarm
 	leases  []*Lease
 	tickets machine.Ticket
 	waits   map[machine.Ticket]*wait
@@ -93,7 +92,7 @@ func newCandidate(key candidateKey, voters []zyre.ID) *candidate {
 		waits:        map[machine.Ticket]*wait{},
 	}
 	c.ctx, c.end = context.WithCancel(context.Background())
-	c.alarm = alarm.New(c.onAlarm, &c.work)
+	c.alarm = clock.NewAlarm(c.onAlarm, &c.work)
 	c.unlink = context.AfterFunc(hooks.Of(key.mesh).Ended, c.meshEnded)
 	return c
 }
@@ -109,7 +108,7 @@ func (c *candidate) meshEnded() {
 	for _, ticket := range tickets {
 		c.endWait(ticket, nil)
 	}
-	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), nil)
+	c.perform(c.engine.GiveUp(clock.MonoSinceBoot(), tickets...), nil)
 }
 
 // leave ends the waits and the term of a Lease. The last Lease also stops the candidate.
@@ -128,7 +127,7 @@ func (c *candidate) leave(l *Lease) {
 			c.endWait(ticket, nil)
 		}
 	}
-	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), &l.frees)
+	c.perform(c.engine.GiveUp(clock.MonoSinceBoot(), tickets...), &l.frees)
 	l.held = c.term != nil && c.term.lease == l
 	if l.held {
 		c.release()
@@ -148,7 +147,7 @@ func (c *candidate) onAlarm() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.applyRules()
-	c.perform(c.engine.Tick(bootclock.Mono()), nil)
+	c.perform(c.engine.Tick(clock.MonoSinceBoot()), nil)
 }
 
 // perform carries out the engine's effects. If frees is not nil, it counts the release requests. The
@@ -171,7 +170,7 @@ func (c *candidate) perform(fx machine.CandidateEffects, frees *sync.WaitGroup) 
 		logs := c.loggers()
 		c.work.Go(func() { c.report(logs, fx) })
 	}
-	c.alarm.Set(bootclock.Mono(), c.engine.Next())
+	c.alarm.Set(clock.MonoSinceBoot(), c.engine.Next())
 }
 
 // endWait lets a call of Hold return. The caller must hold mu.
@@ -185,7 +184,7 @@ func (c *candidate) release() {
 	t := c.term
 	t.until = c.engine.Until()
 	t.end(nil)
-	c.perform(c.engine.Release(bootclock.Mono()), &t.frees)
+	c.perform(c.engine.Release(clock.MonoSinceBoot()), &t.frees)
 	c.term = nil
 	t.lease.frees.Go(t.frees.Wait)
 }
@@ -245,8 +244,8 @@ func (c *candidate) ask(parent context.Context, a machine.Ask) {
 		c.term.end(errDetached) // a Mesh refuses calls for a while before it has ended
 	}
 	result = c.count(a.Voter, key, result)
-	c.perform(c.engine.Answered(bootclock.Mono(), a, result), nil)
-	c.perform(c.engine.Voting(bootclock.Mono(), voting), nil)
+	c.perform(c.engine.Answered(clock.MonoSinceBoot(), a, result), nil)
+	c.perform(c.engine.Voting(clock.MonoSinceBoot(), voting), nil)
 }
 
 // resultOf converts the outcome of a call into an engine result.
@@ -318,7 +317,7 @@ func (c *candidate) describe(reason machine.Reason) string {
 	if !connected {
 		return reason.Text
 	}
-	return fmt.Sprintf("%s (%s)", reason.Text, safetext.Line(p.Name))
+	return fmt.Sprintf("%s (%s)", reason.Text, usertext.Line(p.Name))
 }
 
 // await waits for a group of goroutines, or until ctx ends.

@@ -9,26 +9,26 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // addVoters adds hosts that vote on the lease "job".
-func addVoters(t *testing.T, lan *zyretest.LAN, names ...string) (hosts []*servicetest.Host, opts lease.Options) {
+func addVoters(t *testing.T, lan *zyretest.LAN, names ...string) (hosts []*meshtest.Host, opts lease.Options) {
 	for _, name := range names {
-		h := servicetest.AddHost(lan, name)
-		servicetest.Close(t, servicetest.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
+		h := meshtest.AddHost(lan, name)
+		meshtest.Close(t, meshtest.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
 		hosts = append(hosts, h)
 		opts.Voters = append(opts.Voters, h.ID())
 	}
 	return hosts, opts
 }
 
-func openJob(t *testing.T, h *servicetest.Host, opts lease.Options) *lease.Lease {
-	l := servicetest.Must(lease.Open(h.Mesh, "job", opts))
-	servicetest.Close(t, l)
+func openJob(t *testing.T, h *meshtest.Host, opts lease.Options) *lease.Lease {
+	l := meshtest.Must(lease.Open(h.Mesh, "job", opts))
+	meshtest.Close(t, l)
 	return l
 }
 
@@ -48,11 +48,11 @@ func ended() context.Context {
 func TestOneNodeHasOneTermAtATime(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		_, opts := addVoters(t, lan, "ann", "bob", "cyd")
-		dan := servicetest.AddHost(lan, "dan")
+		dan := meshtest.AddHost(lan, "dan")
 		var holders atomic.Int32
 		var last atomic.Uint64
 		work := func(l *lease.Lease) {
-			term := servicetest.Must(l.Hold(within(t, 10*time.Minute)))
+			term := meshtest.Must(l.Hold(within(t, 10*time.Minute)))
 			defer term.Close(t.Context())
 			defer holders.Add(-1)
 			if holders.Add(1) > 1 || last.Swap(term.Epoch()) >= term.Epoch() {
@@ -78,7 +78,7 @@ func TestCloseLeavesOtherTermsAlone(t *testing.T) {
 		hosts, opts := addVoters(t, lan, "ann", "bob", "cyd")
 		first := openJob(t, hosts[0], opts)
 		second := openJob(t, hosts[0], opts)
-		old := servicetest.Must(first.Hold(t.Context()))
+		old := meshtest.Must(first.Hold(t.Context()))
 		var waiting sync.WaitGroup
 		waiting.Go(func() {
 			if _, err := first.Hold(t.Context()); !errors.Is(err, zyre.ErrClosed) {
@@ -91,7 +91,7 @@ func TestCloseLeavesOtherTermsAlone(t *testing.T) {
 		}
 		waiting.Wait()
 
-		next := servicetest.Must(second.Hold(t.Context()))
+		next := meshtest.Must(second.Hold(t.Context()))
 		until := old.Until()
 		if err := errors.Join(old.Close(t.Context()), first.Close(t.Context())); err != nil {
 			t.Error(err)
@@ -128,17 +128,17 @@ func TestCloseAtAnyMoment(t *testing.T) {
 			}
 			// The next node does not have to wait until a promise runs out.
 			successor := openJob(t, hosts[1], opts)
-			servicetest.Must(successor.Hold(within(t, 4*time.Second)))
-			servicetest.Must(successor, successor.Close(t.Context()))
+			meshtest.Must(successor.Hold(within(t, 4*time.Second)))
+			meshtest.Must(successor, successor.Close(t.Context()))
 		}
 	})
 }
 
 func TestHoldEndsWithItsMeshOrNode(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := servicetest.AddHost(lan, "ann")
-		bob := servicetest.AddHost(lan, "bob")
-		for h, end := range map[*servicetest.Host]func(context.Context) error{ann: ann.Mesh.Close, bob: bob.Mesh.Node().Close} {
+		ann := meshtest.AddHost(lan, "ann")
+		bob := meshtest.AddHost(lan, "bob")
+		for h, end := range map[*meshtest.Host]func(context.Context) error{ann: ann.Mesh.Close, bob: bob.Mesh.Node().Close} {
 			l := openJob(t, h, lease.Options{Voters: []zyre.ID{{1}}})
 			time.AfterFunc(5*time.Second, func() { _ = end(t.Context()) })
 			if _, err := l.Hold(within(t, time.Minute)); !errors.Is(err, zyre.ErrClosed) {
@@ -150,11 +150,11 @@ func TestHoldEndsWithItsMeshOrNode(t *testing.T) {
 
 func TestSecondCloseLeavesTheNextVoterAlone(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := servicetest.AddHost(lan, "ann")
+		ann := meshtest.AddHost(lan, "ann")
 		file := filepath.Join(ann.Dir, "votes")
-		old := servicetest.Must(lease.Vote(ann.Mesh, "job", file))
+		old := meshtest.Must(lease.Vote(ann.Mesh, "job", file))
 		_ = old.Close(ended())
-		servicetest.Close(t, servicetest.Must(lease.Vote(ann.Mesh, "job", file)))
+		meshtest.Close(t, meshtest.Must(lease.Vote(ann.Mesh, "job", file)))
 		if err := old.Close(t.Context()); err != nil {
 			t.Error(err)
 		}
@@ -167,9 +167,9 @@ func TestSecondCloseLeavesTheNextVoterAlone(t *testing.T) {
 func TestTermEndsWithItsMesh(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		_, opts := addVoters(t, lan, "ann")
-		bob := servicetest.AddHost(lan, "bob")
+		bob := meshtest.AddHost(lan, "bob")
 		l := openJob(t, bob, opts)
-		term := servicetest.Must(l.Hold(within(t, time.Minute)))
+		term := meshtest.Must(l.Hold(within(t, time.Minute)))
 		time.AfterFunc(5*time.Second, func() { _ = bob.Mesh.Close(t.Context()) })
 		began := time.Now()
 		_, err := l.Hold(within(t, time.Minute)) // waits behind the term

@@ -10,22 +10,22 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // votingCandidates makes each host a voter and a candidate.
-func votingCandidates(t *testing.T, hosts []*servicetest.Host) (leases []*lease.Lease) {
+func votingCandidates(t *testing.T, hosts []*meshtest.Host) (leases []*lease.Lease) {
 	var opts lease.Options
 	for _, h := range hosts {
-		servicetest.Close(t, servicetest.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
+		meshtest.Close(t, meshtest.Must(lease.Vote(h.Mesh, "job", filepath.Join(h.Dir, "votes"))))
 		opts.Voters = append(opts.Voters, h.ID())
 	}
 	for _, h := range hosts {
-		l := servicetest.Must(lease.Open(h.Mesh, "job", opts))
-		servicetest.Close(t, l)
+		l := meshtest.Must(lease.Open(h.Mesh, "job", opts))
+		meshtest.Close(t, l)
 		leases = append(leases, l)
 	}
 	return leases
@@ -35,7 +35,7 @@ func votingCandidates(t *testing.T, hosts []*servicetest.Host) (leases []*lease.
 func TestHighLatencyCandidatesTakeTurns(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		link := zyretest.Link{Delay: 500 * time.Millisecond, Jitter: 50 * time.Millisecond}
-		hosts := servicetest.AddLinked(lan, link, "ann", "bob", "cyd", "dan", "eve")
+		hosts := meshtest.AddLinked(lan, link, "ann", "bob", "cyd", "dan", "eve")
 		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 		defer cancel()
 		var holders atomic.Int32
@@ -66,7 +66,7 @@ func TestHighLatencyCandidatesTakeTurns(t *testing.T) {
 
 func TestHoldReportsHighLatency(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		hosts := servicetest.AddLinked(lan, zyretest.Link{Delay: time.Second}, "ann", "bob", "cyd")
+		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: time.Second}, "ann", "bob", "cyd")
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 		defer cancel()
 		_, err := votingCandidates(t, hosts)[0].Hold(ctx)
@@ -78,13 +78,13 @@ func TestHoldReportsHighLatency(t *testing.T) {
 
 func TestLeaseOutlastsLargeCallsOnTheWorstLink(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		hosts := servicetest.AddLinked(lan, zyretest.Link{Delay: 500 * time.Millisecond, Rate: 8000}, "ann", "bob")
+		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: 500 * time.Millisecond, Rate: 8000}, "ann", "bob")
 		store := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
-		servicetest.Must(hosts[1].Mesh.Serve("store", store))
-		term := servicetest.Must(votingCandidates(t, hosts)[0].Hold(servicetest.Context(t)))
+		meshtest.Must(hosts[1].Mesh.Serve("store", store))
+		term := meshtest.Must(votingCandidates(t, hosts)[0].Hold(meshtest.Context(t)))
 		var all sync.WaitGroup
 		for i := range 3 {
-			all.Go(func() { servicetest.Must(hosts[0].Mesh.Call(t.Context(), "store", make([]byte, 100_000<<i))) })
+			all.Go(func() { meshtest.Must(hosts[0].Mesh.Call(t.Context(), "store", make([]byte, 100_000<<i))) })
 		}
 		all.Wait()
 		if term.Context().Err() != nil {

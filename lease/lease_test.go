@@ -12,7 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 func voters(t *testing.T, nodes []*zyre.Node) (ids []zyre.ID, all []*service.Mesh) {
 	t.Helper()
 	for i, node := range nodes {
-		m := servicetest.Attach(t, node)
+		m := meshtest.Attach(t, node)
 		if all = append(all, m); i >= 3 {
 			continue
 		}
@@ -36,7 +36,7 @@ func voters(t *testing.T, nodes []*zyre.Node) (ids []zyre.ID, all []*service.Mes
 		if err != nil {
 			t.Fatal(err)
 		}
-		servicetest.Close(t, v)
+		meshtest.Close(t, v)
 		ids = append(ids, node.ID())
 	}
 	return ids, all
@@ -48,7 +48,7 @@ func open(t *testing.T, m *service.Mesh, ids []zyre.ID) *lease.Lease {
 	if err != nil {
 		t.Fatal(err)
 	}
-	servicetest.Close(t, l)
+	meshtest.Close(t, l)
 	return l
 }
 
@@ -57,29 +57,29 @@ func TestHoldersTakeTurns(t *testing.T) {
 	t.Parallel()
 	ids, m := voters(t, zyretest.Mesh(t, 4))
 	first, second := open(t, m[0], ids), open(t, m[3], ids)
-	term, err := first.Hold(servicetest.Context(t))
+	term, err := first.Hold(meshtest.Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	short, cancel := context.WithTimeout(servicetest.Context(t), 2*time.Second)
+	short, cancel := context.WithTimeout(meshtest.Context(t), 2*time.Second)
 	defer cancel()
 	if _, err := second.Hold(short); !errors.Is(err, context.DeadlineExceeded) {
 		t.Fatalf("a second holder: %v", err)
 	}
-	if err := errors.Join(term.Context().Err(), term.Close(servicetest.Context(t))); err != nil {
+	if err := errors.Join(term.Context().Err(), term.Close(meshtest.Context(t))); err != nil {
 		t.Fatal(err)
 	}
 	if term.Context().Err() == nil {
 		t.Error("the context of a closed term is not canceled")
 	}
-	next, err := second.Hold(servicetest.Context(t))
+	next, err := second.Hold(meshtest.Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if next.Epoch() <= term.Epoch() {
 		t.Errorf("epoch %d follows %d", next.Epoch(), term.Epoch())
 	}
-	if err := next.Close(servicetest.Context(t)); err != nil {
+	if err := next.Close(meshtest.Context(t)); err != nil {
 		t.Error(err)
 	}
 }
@@ -89,11 +89,11 @@ func TestLostQuorumEndsTheTerm(t *testing.T) {
 	t.Parallel()
 	nodes := zyretest.Mesh(t, 4)
 	ids, m := voters(t, nodes)
-	term, err := open(t, m[3], ids).Hold(servicetest.Context(t))
+	term, err := open(t, m[3], ids).Hold(meshtest.Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(nodes[0].Close(servicetest.Context(t)), nodes[1].Close(servicetest.Context(t))); err != nil {
+	if err := errors.Join(nodes[0].Close(meshtest.Context(t)), nodes[1].Close(meshtest.Context(t))); err != nil {
 		t.Fatal(err)
 	}
 	select {
@@ -101,17 +101,17 @@ func TestLostQuorumEndsTheTerm(t *testing.T) {
 		if cause := context.Cause(term.Context()); !errors.Is(cause, lease.ErrLost) {
 			t.Errorf("the term has ended: %v", cause)
 		}
-	case <-servicetest.Context(t).Done():
+	case <-meshtest.Context(t).Done():
 		t.Error("the term continues without a majority")
 	}
-	if err := term.Close(servicetest.Context(t)); err != nil {
+	if err := term.Close(meshtest.Context(t)); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestVoterFiles(t *testing.T) {
 	t.Parallel()
-	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}))
+	m := meshtest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	path := filepath.Join(t.TempDir(), "x.lease")
 	if err := os.WriteFile(path, []byte("7 seven\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func TestVoterFiles(t *testing.T) {
 	if _, err := lease.Vote(m, "y", path); err == nil || !strings.Contains(err.Error(), "only one instance of a voter") {
 		t.Errorf("a file in use: %v", err)
 	}
-	if err := v.Close(servicetest.Context(t)); err != nil {
+	if err := v.Close(meshtest.Context(t)); err != nil {
 		t.Error(err)
 	}
 }
@@ -138,7 +138,7 @@ func TestVoterFiles(t *testing.T) {
 // TestVoterKeepsItsEpochAfterARestart restarts a voter. It must remember the epoch that it has granted.
 func TestVoterKeepsItsEpochAfterARestart(t *testing.T) {
 	t.Parallel()
-	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}))
+	m := meshtest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	path := filepath.Join(t.TempDir(), "x.lease")
 	for _, want := range []string{"7 7 ", "7 7 "} {
 		v, err := lease.Vote(m, "x", path)
@@ -146,10 +146,10 @@ func TestVoterKeepsItsEpochAfterARestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		zyretest.Wait(t, func() bool {
-			state, err := m.Call(servicetest.Context(t), "lease/x.take", []byte("7"))
+			state, err := m.Call(meshtest.Context(t), "lease/x.take", []byte("7"))
 			return err == nil && strings.HasPrefix(string(state), want)
 		}, "the voter does not answer %q", want)
-		if err := v.Close(servicetest.Context(t)); err != nil {
+		if err := v.Close(meshtest.Context(t)); err != nil {
 			t.Error(err)
 		}
 	}
@@ -160,7 +160,7 @@ func TestVoterKeepsItsEpochAfterARestart(t *testing.T) {
 
 func TestOpenRequiresDistinctVoters(t *testing.T) {
 	t.Parallel()
-	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}))
+	m := meshtest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	for _, ids := range [][]zyre.ID{nil, {{1}, {1}, {2}}} {
 		if _, err := lease.Open(m, "x", lease.Options{Voters: ids}); err == nil {
 			t.Errorf("voters %v are taken", ids)

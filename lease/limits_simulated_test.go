@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
-func setRoundTrip(lan *zyretest.LAN, from *servicetest.Host, to []*servicetest.Host, trip time.Duration) {
+func setRoundTrip(lan *zyretest.LAN, from *meshtest.Host, to []*meshtest.Host, trip time.Duration) {
 	for _, h := range to {
 		lan.SetLink(from.Host, h.Host, zyretest.Link{Delay: trip / 2})
 		lan.SetLink(h.Host, from.Host, zyretest.Link{Delay: trip / 2})
@@ -22,10 +22,10 @@ func setRoundTrip(lan *zyretest.LAN, from *servicetest.Host, to []*servicetest.H
 func TestLongestRoundTrips(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		voters, opts := addVoters(t, lan, "ann", "bob", "cyd", "dan", "eve")
-		far := servicetest.AddHost(lan, "far")
+		far := meshtest.AddHost(lan, "far")
 		time.Sleep(6 * time.Second)
 		setRoundTrip(lan, far, voters, 1790*time.Millisecond)
-		term := servicetest.Must(openJob(t, far, opts).Hold(within(t, time.Minute)))
+		term := meshtest.Must(openJob(t, far, opts).Hold(within(t, time.Minute)))
 		time.Sleep(10 * time.Second)
 		setRoundTrip(lan, far, voters, 2980*time.Millisecond)
 		time.Sleep(5 * time.Minute)
@@ -38,13 +38,13 @@ func TestLongestRoundTrips(t *testing.T) {
 func TestFailover(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		voters, opts := addVoters(t, lan, "ann", "bob", "cyd")
-		term := servicetest.Must(openJob(t, voters[0], opts).Hold(t.Context()))
+		term := meshtest.Must(openJob(t, voters[0], opts).Hold(t.Context()))
 		time.Sleep(10*time.Second + 10*time.Millisecond) // a renewal has just been answered
 		lan.Partition(voters[0].Host)
 		cut := time.Now()
 		lost := make(chan time.Duration, 1)
 		context.AfterFunc(term.Context(), func() { lost <- time.Since(cut) })
-		servicetest.Must(openJob(t, voters[1], opts).Hold(t.Context()))
+		meshtest.Must(openJob(t, voters[1], opts).Hold(t.Context()))
 		if began := time.Since(cut); began < 4900*time.Millisecond || began > 6*time.Second {
 			t.Errorf("the next term begins after %v", began)
 		}
@@ -58,8 +58,8 @@ func TestFailover(t *testing.T) {
 func TestStuckNodesDoNotBlockOthers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		voters, opts := addVoters(t, lan, "ann", "bob", "cyd")
-		stuck := servicetest.AddHost(lan, "stuck")
-		dan := servicetest.AddHost(lan, "dan")
+		stuck := meshtest.AddHost(lan, "stuck")
+		dan := meshtest.AddHost(lan, "dan")
 		time.Sleep(6 * time.Second)
 		for _, h := range voters {
 			lan.SetLink(h.Host, stuck.Host, zyretest.Link{Rate: 1})
@@ -68,7 +68,7 @@ func TestStuckNodesDoNotBlockOthers(t *testing.T) {
 		go openJob(t, stuck, opts).Hold(t.Context())
 		l := openJob(t, dan, opts)
 		for range 10 {
-			term := servicetest.Must(l.Hold(within(t, 3*time.Second)))
+			term := meshtest.Must(l.Hold(within(t, 3*time.Second)))
 			time.Sleep(5 * time.Second)
 			if err := errors.Join(term.Context().Err(), term.Close(within(t, 2*time.Second))); err != nil {
 				t.Fatal(err)
@@ -81,22 +81,22 @@ func TestStuckNodesDoNotBlockOthers(t *testing.T) {
 func TestWallClocksDoNotMatter(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts, opts := addVoters(t, lan, "ann", "bob")
-		cyd := servicetest.AddHost(lan, "cyd")
+		cyd := meshtest.AddHost(lan, "cyd")
 		file := filepath.Join(cyd.Dir, "votes")
-		voter := servicetest.Must(lease.Vote(cyd.Mesh, "job", file))
+		voter := meshtest.Must(lease.Vote(cyd.Mesh, "job", file))
 		opts.Voters = append(opts.Voters, cyd.ID())
-		term := servicetest.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
+		term := meshtest.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
 		rival := openJob(t, hosts[1], opts)
 		for _, year := range []int{1970, 2199, 1900} {
-			for i, h := range []*servicetest.Host{hosts[0], hosts[1], cyd} {
+			for i, h := range []*meshtest.Host{hosts[0], hosts[1], cyd} {
 				h.SetClock(time.Date(year, time.Month(1+i), 1, 0, 0, 0, 0, time.UTC))
 			}
-			servicetest.Must(voter, voter.Close(t.Context()))
-			voter = servicetest.Must(lease.Vote(cyd.Mesh, "job", file))
+			meshtest.Must(voter, voter.Close(t.Context()))
+			voter = meshtest.Must(lease.Vote(cyd.Mesh, "job", file))
 			if _, err := rival.Hold(within(t, 20*time.Second)); err == nil || term.Context().Err() != nil {
 				t.Errorf("in %d, the rival gets %v, and the term has %v", year, err, term.Context().Err())
 			}
 		}
-		servicetest.Close(t, voter)
+		meshtest.Close(t, voter)
 	})
 }

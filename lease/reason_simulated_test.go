@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -38,10 +38,10 @@ func (l *logText) String() string {
 }
 
 // wantReason checks that the error of Hold and one line of its log have a text.
-func wantReason(t *testing.T, h *servicetest.Host, name string, voters []zyre.ID, want string) {
+func wantReason(t *testing.T, h *meshtest.Host, name string, voters []zyre.ID, want string) {
 	t.Helper()
 	var log logText
-	l := servicetest.Must(lease.Open(h.Mesh, name, lease.Options{Voters: voters, Logger: log.logger()}))
+	l := meshtest.Must(lease.Open(h.Mesh, name, lease.Options{Voters: voters, Logger: log.logger()}))
 	defer l.Close(t.Context())
 	_, err := l.Hold(within(t, time.Minute))
 	if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), want) {
@@ -55,20 +55,20 @@ func wantReason(t *testing.T, h *servicetest.Host, name string, voters []zyre.ID
 func TestHoldReportsWhyItWaits(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		hosts, opts := addVoters(t, lan, "ann", "bob", "cyd")
-		dan := servicetest.AddHost(lan, "dan")
+		dan := meshtest.AddHost(lan, "dan")
 		wantReason(t, dan, "job", []zyre.ID{{1}, {2}, {3}}, "3 of 3 voters are not connected")
 		wantReason(t, dan, "job", []zyre.ID{hosts[0].ID(), {2}, {3}}, "it needs a quorum of 2 voters, but 2 of 3 voters are not connected")
 		wantReason(t, dan, "jbo", opts.Voters, "3 of 3 voters vote on a different lease name: job")
 		wantReason(t, dan, "job", []zyre.ID{dan.ID()}, "is connected but does not vote")
 
-		term := servicetest.Must(openJob(t, hosts[1], opts).Hold(t.Context()))
+		term := meshtest.Must(openJob(t, hosts[1], opts).Hold(t.Context()))
 		wantReason(t, dan, "job", opts.Voters, "it is held by "+hosts[1].ID().String()+" (bob)")
 		wantReason(t, hosts[1], "job", opts.Voters, "this node has not closed its previous term")
-		servicetest.Must(term, term.Close(t.Context()))
+		meshtest.Must(term, term.Close(t.Context()))
 
 		for _, h := range hosts[:2] {
 			file := filepath.Join(h.Dir, "votes")
-			servicetest.Must(file, errors.Join(os.Remove(file), os.Mkdir(file, 0o700)))
+			meshtest.Must(file, errors.Join(os.Remove(file), os.Mkdir(file, 0o700)))
 		}
 		wantReason(t, dan, "job", opts.Voters, "1 of 3 voters fails: the promise cannot be saved: "+filepath.Join(hosts[0].Dir, "votes"))
 	})
@@ -79,7 +79,7 @@ func TestVotersThatAreNotOnTheListAreLogged(t *testing.T) {
 		hosts, opts := addVoters(t, lan, "ann", "bob")
 		var log logText
 		opts = lease.Options{Voters: opts.Voters[:1], Logger: log.logger()}
-		servicetest.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
+		meshtest.Must(openJob(t, hosts[0], opts).Hold(t.Context()))
 		time.Sleep(time.Minute)
 		if strings.Count(log.String(), "is not in the voter list") != 1 || !strings.Contains(log.String(), "name=bob") {
 			t.Errorf("the log has:\n%s", &log)
@@ -89,7 +89,7 @@ func TestVotersThatAreNotOnTheListAreLogged(t *testing.T) {
 
 func TestNames(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := servicetest.AddHost(lan, "ann")
+		ann := meshtest.AddHost(lan, "ann")
 		opts := lease.Options{Voters: []zyre.ID{ann.ID()}}
 		dir := t.TempDir()
 		longest := strings.Repeat("x", 64)
@@ -100,12 +100,12 @@ func TestNames(t *testing.T) {
 				t.Errorf("%q: Open returns %v, and Vote %v", name, opening, voting)
 			}
 		}
-		if files := servicetest.Must(os.ReadDir(dir)); len(files) > 0 {
+		if files := meshtest.Must(os.ReadDir(dir)); len(files) > 0 {
 			t.Errorf("Vote has left %v", files)
 		}
-		servicetest.Close(t, servicetest.Must(lease.Vote(ann.Mesh, longest, filepath.Join(dir, "votes"))))
-		l := servicetest.Must(lease.Open(ann.Mesh, longest, opts))
-		servicetest.Close(t, l)
-		servicetest.Must(l.Hold(within(t, time.Minute)))
+		meshtest.Close(t, meshtest.Must(lease.Vote(ann.Mesh, longest, filepath.Join(dir, "votes"))))
+		l := meshtest.Must(lease.Open(ann.Mesh, longest, opts))
+		meshtest.Close(t, l)
+		meshtest.Must(l.Hold(within(t, time.Minute)))
 	})
 }

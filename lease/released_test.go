@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -20,13 +20,13 @@ func TestReleasedVoter(t *testing.T) {
 		t.Fatal(err)
 	}
 	node := zyretest.Start(t, zyre.Config{ID: zyre.ID{1}})
-	v, err := lease.Vote(servicetest.Attach(t, node), "primary", filepath.Join(dir, "v1.lease"))
+	v, err := lease.Vote(meshtest.Attach(t, node), "primary", filepath.Join(dir, "v1.lease"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	servicetest.Close(t, v)
-	candidate := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}, node))
-	answer, err := candidate.Call(servicetest.Context(t), "lease/primary.show", nil)
+	meshtest.Close(t, v)
+	candidate := meshtest.Attach(t, zyretest.Start(t, zyre.Config{}, node))
+	answer, err := candidate.Call(meshtest.Context(t), "lease/primary.show", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,11 +34,11 @@ func TestReleasedVoter(t *testing.T) {
 	if state, err := engine.ParseState(string(answer)); err != nil || state.Kept != want {
 		t.Errorf("the voter shows %q, want %v: %v", answer, want, err)
 	}
-	term, err := open(t, candidate, []zyre.ID{node.ID()}).Hold(servicetest.Context(t))
+	term, err := open(t, candidate, []zyre.ID{node.ID()}).Hold(meshtest.Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	servicetest.Close(t, term)
+	meshtest.Close(t, term)
 	if term.Epoch() <= want.Highest {
 		t.Errorf("epoch %d follows %d", term.Epoch(), want.Highest)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/lease/internal/machine"
@@ -30,7 +30,7 @@ func (c *candidate) applyRules() {
 		c.waits[ticket].refusal = refusal
 		c.endWait(ticket, nil)
 	}
-	c.perform(c.engine.GiveUp(bootclock.Mono(), tickets...), nil)
+	c.perform(c.engine.GiveUp(clock.MonoSinceBoot(), tickets...), nil)
 }
 
 // count adjusts a voter's result according to the roster's rules. asked is the key that the voter's ID
@@ -52,7 +52,7 @@ func (c *candidate) count(voter zyre.ID, asked curve.Key, result machine.Result)
 		return result
 	}
 	limit := c.seatsPerMember(policy)
-	if !c.seats.Take(bootclock.Mono(), machine.Key(key), voter, limit) {
+	if !c.seats.Take(clock.MonoSinceBoot(), machine.Key(key), voter, limit) {
 		m, _ := policy.Member(key)
 		text := fmt.Sprintf("%s counts as only %d of the voters: run each voter as a different member, or let fewer members vote", m, limit)
 		return machine.Result{Outcome: machine.Uncounted, Text: text}

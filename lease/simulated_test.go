@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -16,24 +16,24 @@ import (
 func TestLateAnswersDoNotLengthenATerm(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ctx := t.Context()
-		voter := servicetest.AddHost(lan, "voter")
-		ann := servicetest.AddHost(lan, "ann")
-		bob := servicetest.AddHost(lan, "bob")
-		defer servicetest.Must(lease.Vote(voter.Mesh, "job", filepath.Join(voter.Dir, "votes"))).Close(ctx)
+		voter := meshtest.AddHost(lan, "voter")
+		ann := meshtest.AddHost(lan, "ann")
+		bob := meshtest.AddHost(lan, "bob")
+		defer meshtest.Must(lease.Vote(voter.Mesh, "job", filepath.Join(voter.Dir, "votes"))).Close(ctx)
 		opts := lease.Options{Voters: []zyre.ID{voter.ID()}}
-		first := servicetest.Must(lease.Open(ann.Mesh, "job", opts))
+		first := meshtest.Must(lease.Open(ann.Mesh, "job", opts))
 		defer first.Close(ctx)
-		second := servicetest.Must(lease.Open(bob.Mesh, "job", opts))
+		second := meshtest.Must(lease.Open(bob.Mesh, "job", opts))
 		defer second.Close(ctx)
 
-		term := servicetest.Must(first.Hold(ctx))
+		term := meshtest.Must(first.Hold(ctx))
 		lan.SetLink(voter.Host, ann.Host, zyretest.Link{Delay: 2500 * time.Millisecond})
 		time.Sleep(10 * time.Second)
 		if term.Context().Err() != nil {
 			t.Fatal("the term has ended though the answers come in time")
 		}
 		lan.SetLink(ann.Host, voter.Host, zyretest.Link{Delay: time.Minute})
-		servicetest.Must(second.Hold(ctx))
+		meshtest.Must(second.Hold(ctx))
 		if term.Context().Err() == nil {
 			t.Error("two nodes hold the lease")
 		}

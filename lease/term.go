@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -74,7 +74,7 @@ func (ctx termContext) Err() error {
 	defer c.mu.Unlock()
 	if c.term == ctx.term {
 		c.applyRules()
-		c.perform(c.engine.Tick(bootclock.Mono()), nil)
+		c.perform(c.engine.Tick(clock.MonoSinceBoot()), nil)
 	}
 	return ctx.Context.Err()
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -18,16 +18,16 @@ import (
 
 // A diskWorld has one voter whose disk the test controls, and one candidate.
 type diskWorld struct {
-	ann, bob *servicetest.Host
+	ann, bob *meshtest.Host
 	voter    *lease.Voter
 	lease    *lease.Lease
 	log      logText // of the voter
 }
 
 func newDiskWorld(t *testing.T, lan *zyretest.LAN, disk func() error) *diskWorld {
-	w := &diskWorld{ann: servicetest.AddHost(lan, "ann"), bob: servicetest.AddHost(lan, "bob")}
-	w.voter = servicetest.Must(lease.VoteOnDisk(w.ann.Mesh, "job", filepath.Join(w.ann.Dir, "votes"), w.log.logger(), disk))
-	servicetest.Close(t, w.voter)
+	w := &diskWorld{ann: meshtest.AddHost(lan, "ann"), bob: meshtest.AddHost(lan, "bob")}
+	w.voter = meshtest.Must(lease.VoteOnDisk(w.ann.Mesh, "job", filepath.Join(w.ann.Dir, "votes"), w.log.logger(), disk))
+	meshtest.Close(t, w.voter)
 	w.lease = openJob(t, w.bob, lease.Options{Voters: []zyre.ID{w.ann.ID()}})
 	return w
 }
@@ -54,7 +54,7 @@ func TestVoterOnAFullDisk(t *testing.T) {
 		})
 		w.wantTrouble(t, "no space left")
 		room.Store(true)
-		servicetest.Must(w.lease.Hold(within(t, time.Minute)))
+		meshtest.Must(w.lease.Hold(within(t, time.Minute)))
 		if !strings.Contains(w.log.String(), "can save its state again") {
 			t.Errorf("the log of the voter has:\n%s", &w.log)
 		}
@@ -67,7 +67,7 @@ func TestVoterOnASlowDisk(t *testing.T) {
 			time.Sleep(1700 * time.Millisecond)
 			return nil
 		})
-		term := servicetest.Must(w.lease.Hold(within(t, time.Minute)))
+		term := meshtest.Must(w.lease.Hold(within(t, time.Minute)))
 		time.Sleep(time.Minute)
 		if term.Context().Err() != nil {
 			t.Error("the term was lost")
@@ -82,10 +82,10 @@ func TestVoterOnAStuckDisk(t *testing.T) {
 			<-moves
 			return nil
 		})
-		servicetest.Must(w.ann.Mesh.Serve("other", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+		meshtest.Must(w.ann.Mesh.Serve("other", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 		w.wantTrouble(t, "writing to the disk takes longer than 2s")
 		for _, name := range []string{"other", "lease/job.show"} {
-			servicetest.Must(w.bob.Mesh.Call(within(t, time.Second), name, nil))
+			meshtest.Must(w.bob.Mesh.Call(within(t, time.Second), name, nil))
 		}
 
 		// The late write must not replace the promises of the next voter.
@@ -97,7 +97,7 @@ func TestVoterOnAStuckDisk(t *testing.T) {
 			t.Fatal("a second voter starts while the first one writes")
 		}
 		close(moves)
-		servicetest.Must(w, w.voter.Close(t.Context()))
-		servicetest.Close(t, servicetest.Must(lease.Vote(w.ann.Mesh, "job", file)))
+		meshtest.Must(w, w.voter.Close(t.Context()))
+		meshtest.Close(t, meshtest.Must(lease.Vote(w.ann.Mesh, "job", file)))
 	})
 }

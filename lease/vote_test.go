@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -19,17 +19,17 @@ func TestAVoterWritesAMovedFileAgain(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	node, file := zyretest.Start(t, zyre.Config{}), filepath.Join(t.TempDir(), "primary.lease")
-	m := servicetest.Attach(t, node)
+	m := meshtest.Attach(t, node)
 	v, err := lease.Vote(m, "primary", file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	servicetest.Close(t, v)
-	term, err := open(t, m, []zyre.ID{node.ID()}).Hold(servicetest.Context(t))
+	meshtest.Close(t, v)
+	term, err := open(t, m, []zyre.ID{node.ID()}).Hold(meshtest.Context(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	servicetest.Close(t, term)
+	meshtest.Close(t, term)
 	if err := os.Rename(file, file+".old"); err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func TestAVoterWritesAMovedFileAgain(t *testing.T) {
 
 func TestALeafCannotVote(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		h := servicetest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true})
+		h := meshtest.AddHostWith(lan, "leaf", zyre.Config{Leaf: true})
 		_, err := lease.Vote(h.Mesh, "primary", filepath.Join(h.Dir, "primary.lease"))
 		if err == nil || !strings.Contains(err.Error(), "a leaf cannot vote") {
 			t.Errorf("got %v", err)

@@ -8,8 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/lease/engine"
 )
@@ -29,7 +28,7 @@ type voterFile struct {
 
 // openVoterFile locks and reads a file. It creates a missing one.
 func openVoterFile(path string) (*voterFile, error) {
-	path, err := savefile.Store(path)
+	path, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, err
 	}
@@ -55,12 +54,12 @@ func openVoterFile(path string) (*voterFile, error) {
 func (f *voterFile) takeLock() error {
 	if f.lock != nil {
 		info, err := f.lock.Stat()
-		if err == nil && !savefile.Moved(f.lock.Name(), info) {
+		if err == nil && !disk.StoreMoved(f.lock.Name(), info) {
 			return nil
 		}
 	}
-	lock, err := filelock.Beside(f.path)
-	if errors.Is(err, filelock.ErrInUse) {
+	lock, err := disk.LockBeside(f.path)
+	if errors.Is(err, disk.ErrInUse) {
 		return fmt.Errorf("%w: only one instance of a voter may run at a time", err)
 	}
 	if err != nil {
@@ -72,7 +71,7 @@ func (f *voterFile) takeLock() error {
 }
 
 func (f *voterFile) read() (engine.Kept, error) {
-	if _, err := savefile.Store(f.path); err != nil {
+	if _, err := disk.PrepareStore(f.path); err != nil {
 		return engine.Kept{}, err // opening a named pipe would block
 	}
 	file, err := os.Open(f.path)
@@ -103,7 +102,7 @@ func (f *voterFile) damaged(cause error) error {
 }
 
 func (f *voterFile) write(kept engine.Kept) error {
-	err := savefile.Bytes(f.path, 0o600, fmt.Appendf(nil, "%d %d %s\n", kept.Highest, kept.Epoch, kept.Holder))
+	err := disk.SaveBytes(f.path, 0o600, fmt.Appendf(nil, "%d %d %s\n", kept.Highest, kept.Epoch, kept.Holder))
 	if err == nil {
 		f.last = kept
 	}

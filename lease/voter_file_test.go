@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease/engine"
 )
 
@@ -28,7 +28,7 @@ func TestALargeOtherFileIsNotRead(t *testing.T) {
 	if used := after.TotalAlloc - before.TotalAlloc; used > size/2 {
 		t.Errorf("opening allocates %d bytes", used)
 	}
-	if files := servicetest.Must(os.ReadDir(filepath.Dir(path))); len(files) != 1 {
+	if files := meshtest.Must(os.ReadDir(filepath.Dir(path))); len(files) != 1 {
 		t.Errorf("the folder has %v", files)
 	}
 }
@@ -64,12 +64,12 @@ func TestAFileThatIsChangedWhileItsVoterRuns(t *testing.T) {
 		"other kind":  {write("my notes"), "not a voter state file"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := servicetest.Must(openVoterFile(filepath.Join(t.TempDir(), "votes")))
+			f := meshtest.Must(openVoterFile(filepath.Join(t.TempDir(), "votes")))
 			defer f.close()
-			if servicetest.Must(f.save(kept)) {
+			if meshtest.Must(f.save(kept)) {
 				t.Error("an unchanged file counts as restored")
 			}
-			servicetest.Must(f, c.change(f.path))
+			meshtest.Must(f, c.change(f.path))
 			restored, err := f.save(kept)
 			found, _ := f.read()
 			if c.refusal == "" && (err != nil || !restored || found != kept) {
@@ -87,13 +87,13 @@ func TestAVoterDoesNotWriteTheFileOfAnother(t *testing.T) {
 		t.Skip("an open lock cannot be removed")
 	}
 	path := filepath.Join(t.TempDir(), "votes")
-	first := servicetest.Must(openVoterFile(path))
+	first := meshtest.Must(openVoterFile(path))
 	defer first.close()
-	servicetest.Must(path, os.Remove(path+".lock"))
-	second := servicetest.Must(openVoterFile(path))
+	meshtest.Must(path, os.Remove(path+".lock"))
+	second := meshtest.Must(openVoterFile(path))
 	if _, err := first.save(engine.Kept{Highest: 1}); err == nil || !strings.Contains(err.Error(), "only one instance of a voter") {
 		t.Errorf("save returns %v", err)
 	}
-	servicetest.Must(path, second.close())
-	servicetest.Must(first.save(engine.Kept{Highest: 1}))
+	meshtest.Must(path, second.close())
+	meshtest.Must(first.save(engine.Kept{Highest: 1}))
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -91,11 +91,11 @@ func BenchmarkPost(b *testing.B) {
 
 func benchBox(b *testing.B, path string) *letters.Box {
 	b.Helper()
-	box, err := letters.Open(servicetest.Attach(b, zyretest.Start(b, zyre.Config{})), path, letters.Options{Letters: 1 << 30, Bytes: 1 << 50})
+	box, err := letters.Open(meshtest.Attach(b, zyretest.Start(b, zyre.Config{})), path, letters.Options{Letters: 1 << 30, Bytes: 1 << 50})
 	if err != nil {
 		b.Fatal(err)
 	}
-	servicetest.Close(b, box)
+	meshtest.Close(b, box)
 	return box
 }
 
@@ -103,14 +103,14 @@ func benchBox(b *testing.B, path string) *letters.Box {
 // write_bytes of /proc/self/io. The receiver has no box, so it writes nothing. TMPDIR must be on a disk.
 func BenchmarkDiskWrites(b *testing.B) {
 	sender := zyretest.Start(b, zyre.Config{})
-	receiver := servicetest.Attach(b, zyretest.Start(b, zyre.Config{}, sender))
-	servicetest.Must(receiver.Serve("history", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
-	box := servicetest.Must(letters.Open(servicetest.Attach(b, sender), filepath.Join(b.TempDir(), "box.db"), letters.Options{}))
-	servicetest.Close(b, box)
+	receiver := meshtest.Attach(b, zyretest.Start(b, zyre.Config{}, sender))
+	meshtest.Must(receiver.Serve("history", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+	box := meshtest.Must(letters.Open(meshtest.Attach(b, sender), filepath.Join(b.TempDir(), "box.db"), letters.Options{}))
+	meshtest.Close(b, box)
 	before := bytesWritten(b)
 	for b.Loop() {
-		key := servicetest.Must(box.Post(b.Context(), letters.Letter{Service: "history", Body: make([]byte, 17)}))
-		servicetest.Must(box.Answer(b.Context(), key))
+		key := meshtest.Must(box.Post(b.Context(), letters.Letter{Service: "history", Body: make([]byte, 17)}))
+		meshtest.Must(box.Answer(b.Context(), key))
 	}
 	b.ReportMetric((bytesWritten(b)-before)/1000/float64(b.N), "KB/letter")
 }

@@ -17,9 +17,8 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,7 +28,7 @@ import (
 var kills = flag.Int("kills", 6, "how often TestKilledAtAnyMoment kills each side")
 
 func TestMain(m *testing.M) {
-	if proctest.Play("side", play) {
+	if hosttest.Play("side", play) {
 		return
 	}
 	long.Overlap()
@@ -94,24 +93,24 @@ func TestKilledAtAnyMoment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports := [2]string{strconv.Itoa(testport.Free(t)), strconv.Itoa(testport.Free(t))}
+	ports := [2]string{strconv.Itoa(hosttest.FreePort(t)), strconv.Itoa(hosttest.FreePort(t))}
 	receiverArgs := []string{"receiver", paths[1], "", ports[1], ports[0]}
 	senderArgs := []string{"sender", paths[0], id.String(), ports[0], ports[1]}
-	receiver := proctest.StartRole(t, "side", receiverArgs...)
-	var sender *proctest.Process
+	receiver := hosttest.StartRole(t, "side", receiverArgs...)
+	var sender *hosttest.Process
 	var killer sync.WaitGroup
 	defer killer.Wait() // also after a failure
 	killer.Go(func() {
 		for range *kills {
 			<-time.After(time.Duration(rand.IntN(200)) * time.Millisecond)
 			receiver.Kill()
-			receiver = proctest.StartRole(t, "side", receiverArgs...)
+			receiver = hosttest.StartRole(t, "side", receiverArgs...)
 		}
 	})
 	confirmed := map[int]bool{}
 	n := 0
 	for k := range *kills + 1 {
-		sender = proctest.StartRole(t, "side", senderArgs...)
+		sender = hosttest.StartRole(t, "side", senderArgs...)
 		until := n + 1 + rand.IntN(60)
 		last := k == *kills
 		for ; n < until; n++ {

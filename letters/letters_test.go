@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -63,7 +63,7 @@ func (p *person) goes() {
 
 func (p *person) posts(l letters.Letter) string {
 	p.t.Helper()
-	key, err := p.box.Post(servicetest.Context(p.t), l)
+	key, err := p.box.Post(meshtest.Context(p.t), l)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -106,14 +106,14 @@ func TestALetterWaits(t *testing.T) {
 	if err := bob.box.Receive("inbox", got.take); err != nil {
 		t.Fatal(err)
 	}
-	answer, err := ann.box.Answer(servicetest.Context(t), key)
+	answer, err := ann.box.Answer(meshtest.Context(t), key)
 	if string(answer) != "got last" || err != nil {
 		t.Errorf("%q, %v", answer, err)
 	}
 	if want = append(want, "last"); !slices.Equal(got.list(), want) {
 		t.Errorf("arrived: %q", got.list())
 	}
-	for s, err := range ann.box.Letters(servicetest.Context(t)) {
+	for s, err := range ann.box.Letters(meshtest.Context(t)) {
 		if err != nil || s.State != letters.Done {
 			t.Errorf("%+v, %v", s, err)
 		}
@@ -134,14 +134,14 @@ func TestConcurrentPosts(t *testing.T) {
 	for g := range 16 {
 		posting.Go(func() {
 			for n := range 40 {
-				if _, err := ann.box.Post(servicetest.Context(t), letters.Letter{To: bob.id, Body: fmt.Appendf(nil, "%d %d", g, n)}); err != nil {
+				if _, err := ann.box.Post(meshtest.Context(t), letters.Letter{To: bob.id, Body: fmt.Appendf(nil, "%d %d", g, n)}); err != nil {
 					t.Error(err)
 				}
 			}
 		})
 	}
 	posting.Wait()
-	if _, err := ann.box.Answer(servicetest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: []byte("0 40")})); err != nil {
+	if _, err := ann.box.Answer(meshtest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: []byte("0 40")})); err != nil {
 		t.Fatal(err)
 	}
 	next := map[int]int{}
@@ -169,7 +169,7 @@ func TestABackupIsRestored(t *testing.T) {
 	}
 	sends := func(text string) {
 		t.Helper()
-		if answer, err := ann.box.Answer(servicetest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: []byte(text)})); err != nil || string(answer) != "got "+text {
+		if answer, err := ann.box.Answer(meshtest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: []byte(text)})); err != nil || string(answer) != "got "+text {
 			t.Errorf("%s: %q, %v", text, answer, err)
 		}
 	}
@@ -218,7 +218,7 @@ func TestAHandlerOutlivesTheSender(t *testing.T) {
 	zyretest.Wait(t, func() bool { return len(bob.node.Peers()) == 0 }, "ann is still there")
 	ann.comes(bob.node)
 	close(finish)
-	if answer, err := ann.box.Answer(servicetest.Context(t), key); err != nil || string(answer) != "done" {
+	if answer, err := ann.box.Answer(meshtest.Context(t), key); err != nil || string(answer) != "done" {
 		t.Errorf("answer %q, %v", answer, err)
 	}
 	if len(began) > 0 {
@@ -237,24 +237,24 @@ func TestRefusedCanceledExpired(t *testing.T) {
 		t.Fatal(err)
 	}
 	var failure *service.Failure
-	if _, err := ann.box.Answer(servicetest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: []byte("Eve")})); !errors.As(err, &failure) || failure.Code != 404 || failure.Text != "nobody here called Eve" {
+	if _, err := ann.box.Answer(meshtest.Context(t), ann.posts(letters.Letter{To: bob.id, Body: []byte("Eve")})); !errors.As(err, &failure) || failure.Code != 404 || failure.Text != "nobody here called Eve" {
 		t.Errorf("refused: %v", err)
 	}
 	key := ann.posts(letters.Letter{To: zyre.ID{1}, Body: []byte("x")})
-	if err := ann.box.Cancel(servicetest.Context(t), key); err != nil {
+	if err := ann.box.Cancel(meshtest.Context(t), key); err != nil {
 		t.Error(err)
 	}
-	if err := ann.box.Cancel(servicetest.Context(t), key); !errors.Is(err, letters.ErrSettled) {
+	if err := ann.box.Cancel(meshtest.Context(t), key); !errors.Is(err, letters.ErrSettled) {
 		t.Errorf("canceled twice: %v", err)
 	}
-	if _, err := ann.box.Answer(servicetest.Context(t), key); !errors.Is(err, letters.ErrCanceled) {
+	if _, err := ann.box.Answer(meshtest.Context(t), key); !errors.Is(err, letters.ErrCanceled) {
 		t.Errorf("canceled: %v", err)
 	}
 	key = ann.posts(letters.Letter{To: zyre.ID{1}, Expires: time.Now().Add(50 * time.Millisecond)})
-	if _, err := ann.box.Answer(servicetest.Context(t), key); !errors.Is(err, letters.ErrExpired) {
+	if _, err := ann.box.Answer(meshtest.Context(t), key); !errors.Is(err, letters.ErrExpired) {
 		t.Errorf("expired: %v", err)
 	}
-	if _, err := ann.box.Answer(servicetest.Context(t), "none"); !errors.Is(err, letters.ErrUnknown) {
+	if _, err := ann.box.Answer(meshtest.Context(t), "none"); !errors.Is(err, letters.ErrUnknown) {
 		t.Errorf("an unknown key: %v", err)
 	}
 }
@@ -279,7 +279,7 @@ func TestEffectAndReceiptAreAtomic(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 3 {
-		if _, err := ann.box.Answer(servicetest.Context(t), ann.posts(letters.Letter{Service: "pay", Body: []byte("10")})); err != nil {
+		if _, err := ann.box.Answer(meshtest.Context(t), ann.posts(letters.Letter{Service: "pay", Body: []byte("10")})); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -311,7 +311,7 @@ func TestBoxInUse(t *testing.T) {
 		id, ok, err := letters.Find(ann.path, "bob")
 		return ok && err == nil && id == bob.id
 	}, "bob's name is not known")
-	if _, err := letters.Add(servicetest.Context(t), ann.path, letters.Letter{To: bob.id, Body: []byte("from outside")}); err != nil {
+	if _, err := letters.Add(meshtest.Context(t), ann.path, letters.Letter{To: bob.id, Body: []byte("from outside")}); err != nil {
 		t.Fatal(err)
 	}
 	zyretest.Wait(t, func() bool { return slices.Equal(got.list(), []string{"from outside"}) }, "a letter of another program is not sent")

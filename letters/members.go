@@ -7,7 +7,6 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -16,7 +15,7 @@ import (
 // members implements box.Members. The box's mu guards it.
 type members struct {
 	guard   *access.Guard
-	checker *servicerules.Checker
+	checker *access.ServiceChecker
 }
 
 // membersOf returns nil without security.
@@ -24,7 +23,7 @@ func membersOf(g *access.Guard) box.Members {
 	if g == nil {
 		return nil
 	}
-	return members{g, servicerules.NewChecker(g)}
+	return members{g, access.NewServiceChecker(g)}
 }
 
 func (m members) NameOf(key curve.Key) string {
@@ -38,7 +37,7 @@ func (m members) IsReserved(name string) bool { return m.guard.Policy().IsReserv
 
 // MayServe defers the check of reserved services to the call, because it depends on the letter's body.
 func (m members) MayServe(key curve.Key, name string) bool {
-	return servicerules.IsReserved(name) || m.checker.Allows(key, access.Serve, name, nil)
+	return access.IsReservedService(name) || m.checker.Allows(key, access.Serve, name, nil)
 }
 
 // loadOwners returns the member that owns each ID. If a name was stored before it became an
@@ -67,7 +66,7 @@ func (b *Box) loadOwners(names []boxfile.Name) (map[zyre.ID]string, error) {
 
 // checkPost returns an error if this node may not post the letter, or if its Member is unknown.
 func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
-	if err := servicerules.CheckOwn(ctx, b.guard, access.Call, name, l.Body); err != nil {
+	if err := access.CheckOwnService(ctx, b.guard, access.Call, name, l.Body); err != nil {
 		return refused(err)
 	}
 	isKnown := func() bool { return l.Member == "" || b.guard.Policy().IsCurrent(l.Member) }
@@ -85,14 +84,14 @@ func (b *Box) checkPost(ctx context.Context, l *Letter, name string) error {
 }
 
 // refused converts a permission error into the form that it has in a response.
-func refused(refusal error) error { return service.Fail(servicerules.Code, refusal.Error()) }
+func refused(refusal error) error { return service.Fail(access.RefusalCode, refusal.Error()) }
 
 // denialReason explains why a peer that offers a letter's service may not receive the letter.
 func (b *Box) denialReason(r box.Report) string {
 	policy := b.guard.Policy()
 	key := b.guard.Key(r.Peer)
 	if !policy.Allows(key, access.Serve, r.Service) {
-		return servicerules.Refusal(policy, key, access.Serve, r.Service).Error()
+		return access.ServiceRefusal(policy, key, access.Serve, r.Service).Error()
 	}
 	member, _ := policy.Member(key)
 	return fmt.Sprintf("the node with the receiver's ID belongs to %s, who is not the intended receiver", member)

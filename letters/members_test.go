@@ -8,8 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
@@ -25,7 +24,7 @@ func newMember(t *testing.T, cfg zyre.Config, path string, peers ...*person) *pe
 	}
 	p := &person{t: t, path: path, id: cfg.ID}
 	if p.id.IsZero() {
-		p.id = servicetest.Must(letters.NodeID(path))
+		p.id = meshtest.Must(letters.NodeID(path))
 	}
 	cfg.ID = p.id
 	cfg.Discard = true
@@ -34,8 +33,8 @@ func newMember(t *testing.T, cfg zyre.Config, path string, peers ...*person) *pe
 		nodes = append(nodes, peer.node)
 	}
 	p.node = zyretest.Start(t, cfg, nodes...)
-	p.mesh = servicetest.Must(service.Attach(p.node, service.Options{}))
-	p.box = servicetest.Must(letters.Open(p.mesh, path, letters.Options{}))
+	p.mesh = meshtest.Must(service.Attach(p.node, service.Options{}))
+	p.box = meshtest.Must(letters.Open(p.mesh, path, letters.Options{}))
 	t.Cleanup(p.goes)
 	return p
 }
@@ -61,7 +60,7 @@ func (p *person) echoes(name string) <-chan string {
 
 func (p *person) wantsAnswer(key, want string) {
 	p.t.Helper()
-	if got, err := p.box.Answer(servicetest.Context(p.t), key); err != nil || string(got) != want {
+	if got, err := p.box.Answer(meshtest.Context(p.t), key); err != nil || string(got) != want {
 		p.t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
@@ -72,16 +71,16 @@ func (p *person) sees(group string, count int) {
 }
 
 func TestLetterWithoutARuleIsRefusedPermanently(t *testing.T) {
-	r := rostertest.New(t, "gw serve print\nowner call print", "gw", "s1")
+	r := meshtest.NewRoster(t, "gw serve print\nowner call print", "gw", "s1")
 	gw := newMember(t, r.Config("gw"), "")
 	handled := gw.echoes("print")
 	unchecked := newMember(t, r.Unchecked("s1"), "", gw)
 	s1 := newMember(t, r.Config("s1"), "", gw)
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	letter := letters.Letter{Service: "print", Body: []byte("page")}
 	_, answered := unchecked.box.Answer(ctx, unchecked.posts(letter))
 	_, posted := s1.box.Post(ctx, letter)
-	_, added := s1.box.Answer(ctx, servicetest.Must(letters.Add(ctx, s1.path, letter)))
+	_, added := s1.box.Answer(ctx, meshtest.Must(letters.Add(ctx, s1.path, letter)))
 	for _, err := range []error{answered, posted, added} {
 		if !errors.Is(err, roster.ErrDenied) || !strings.Contains(err.Error(), `s1 may not call "print"`) {
 			t.Errorf("got %v, want a refusal", err)
@@ -95,7 +94,7 @@ func TestLetterWithoutARuleIsRefusedPermanently(t *testing.T) {
 
 func TestLetterWaitsForAnInboxThatMayServe(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "* call *\ngw serve print", "gw", "s1")
+	r := meshtest.NewRoster(t, "* call *\ngw serve print", "gw", "s1")
 	owner := newMember(t, r.Config("owner"), "")
 	poser := newMember(t, r.Unchecked("s1"), "", owner)
 	posed := poser.echoes("print")
@@ -113,7 +112,7 @@ func TestLetterWaitsForAnInboxThatMayServe(t *testing.T) {
 
 func TestLetterForAMemberGoesOnlyToItsKey(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "", "gw", "s1")
+	r := meshtest.NewRoster(t, "", "gw", "s1")
 	owner := newMember(t, r.Config("owner"), "")
 	gw := newMember(t, r.Config("gw"), "", owner)
 	gw.echoes("inbox")
@@ -150,7 +149,7 @@ func TestLetterForAMemberGoesOnlyToItsKey(t *testing.T) {
 }
 
 func TestMemberCannotUseUpTheKeysOfAnother(t *testing.T) {
-	r := rostertest.New(t, "", "gw", "s1")
+	r := meshtest.NewRoster(t, "", "gw", "s1")
 	owner := newMember(t, r.Config("owner"), "")
 	key := owner.posts(letters.Letter{Member: "gw", Body: []byte("true")})
 	owner.goes()
@@ -160,7 +159,7 @@ func TestMemberCannotUseUpTheKeysOfAnother(t *testing.T) {
 	claim.ID = owner.id
 	forger := newMember(t, claim, "", gw)
 	for _, forged := range []string{key, key + "000"} {
-		answer, err := forger.mesh.Call(servicetest.Context(t), "inbox", []byte("false"), service.Key(forged))
+		answer, err := forger.mesh.Call(meshtest.Context(t), "inbox", []byte("false"), service.Key(forged))
 		if err != nil || string(answer) != "gw has s1's false" {
 			t.Errorf("got %q, %v", answer, err)
 		}
@@ -175,7 +174,7 @@ func TestReceiptFromBeforeTheRosterCounts(t *testing.T) {
 	key := ann.posts(letters.Letter{Service: "print", Body: []byte("page")})
 	ann.goes()
 	backup := filepath.Join(t.TempDir(), "backup.db")
-	if err := os.WriteFile(backup, servicetest.Must(os.ReadFile(ann.path)), 0o600); err != nil {
+	if err := os.WriteFile(backup, meshtest.Must(os.ReadFile(ann.path)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	bob := newMember(t, zyre.Config{Name: "bob"}, "")
@@ -185,7 +184,7 @@ func TestReceiptFromBeforeTheRosterCounts(t *testing.T) {
 	ann.goes()
 	bob.goes()
 
-	r := rostertest.New(t, "", "gw")
+	r := meshtest.NewRoster(t, "", "gw")
 	bob = newMember(t, r.Config("gw"), bob.path)
 	bob.echoes("print")
 	newMember(t, r.Config("owner"), backup, bob).wantsAnswer(key, "bob has 's page")

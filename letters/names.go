@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/namesake"
@@ -44,12 +43,12 @@ func nodeID(path string, open func(context.Context, string, func(error)) (*boxfi
 
 // lockBox locks a box. Closing the returned file releases the lock.
 func lockBox(path string) (*os.File, error) {
-	path, err := savefile.Store(path)
+	path, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, err
 	}
-	f, err := filelock.Beside(path)
-	if errors.Is(err, filelock.ErrInUse) {
+	f, err := disk.LockBeside(path)
+	if errors.Is(err, disk.ErrInUse) {
 		err = fmt.Errorf("%s: %w", path, ErrInUse)
 	}
 	return f, err

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -14,7 +14,7 @@ import (
 // holderAfterNamesake starts a second inbox with bob's name, and returns the ID that ann's box has for
 // the name three seconds later, and that of the new node.
 func holderAfterNamesake(t *testing.T, lan *zyretest.LAN, ann, bob *office) (holder, namesake zyre.ID) {
-	twin := servicetest.AddNamesake(lan, "twin", bob.Host)
+	twin := meshtest.AddNamesake(lan, "twin", bob.Host)
 	boxOn(t, twin, new(atomic.Int32))
 	time.Sleep(3 * time.Second)
 	holder, _, err := letters.Find(ann.path(), "bob")

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -20,7 +20,7 @@ const day = 24 * time.Hour
 
 // An office is a simulated host with a box and its log.
 type office struct {
-	*servicetest.Host
+	*meshtest.Host
 	*letters.Box
 	t    *testing.T
 	opts letters.Options
@@ -40,7 +40,7 @@ func simulate(t *testing.T, test func(t *testing.T, lan *zyretest.LAN, ann, bob 
 }
 
 func newOffice(t *testing.T, lan *zyretest.LAN, name string) *office {
-	o := &office{Host: servicetest.AddHost(lan, name), t: t}
+	o := &office{Host: meshtest.AddHost(lan, name), t: t}
 	o.opts.Logger = slog.New(slog.NewTextHandler(o, nil))
 	o.open()
 	t.Cleanup(o.abort)
@@ -49,7 +49,7 @@ func newOffice(t *testing.T, lan *zyretest.LAN, name string) *office {
 
 func (o *office) path() string { return filepath.Join(o.Dir, "box.db") }
 
-func (o *office) open() { o.Box = servicetest.Must(letters.Open(o.Mesh, o.path(), o.opts)) }
+func (o *office) open() { o.Box = meshtest.Must(letters.Open(o.Mesh, o.path(), o.opts)) }
 
 // abort closes the box without waiting for handlers.
 func (o *office) abort() {
@@ -98,7 +98,7 @@ func (o *office) handles(service string, h letters.Handler) {
 }
 
 func (o *office) posts(l letters.Letter) string {
-	return servicetest.Must(o.Post(o.t.Context(), l))
+	return meshtest.Must(o.Post(o.t.Context(), l))
 }
 
 func (o *office) writes(to *office, text string) string {
@@ -108,7 +108,7 @@ func (o *office) writes(to *office, text string) string {
 // status returns a letter. One that the box lacks has no state.
 func (o *office) status(key string) letters.Status {
 	for s, err := range o.Letters(o.t.Context()) {
-		if servicetest.Must(s, err).Key == key {
+		if meshtest.Must(s, err).Key == key {
 			return s
 		}
 	}
@@ -126,7 +126,7 @@ func (o *office) wantState(after time.Duration, key string, want letters.State) 
 
 // connect opens the file of the box as another program would.
 func (o *office) connect() *sql.DB {
-	db := servicetest.Must(sql.Open("sqlite", o.path()+"?_pragma=busy_timeout(10000)"))
+	db := meshtest.Must(sql.Open("sqlite", o.path()+"?_pragma=busy_timeout(10000)"))
 	db.SetMaxOpenConns(1)
 	return db
 }
@@ -134,7 +134,7 @@ func (o *office) connect() *sql.DB {
 func (o *office) edit(statement string, args ...any) {
 	db := o.connect()
 	defer db.Close()
-	servicetest.Must(db.Exec(statement, args...))
+	meshtest.Must(db.Exec(statement, args...))
 }
 
 // age closes the box for a time.

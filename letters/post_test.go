@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,14 +20,14 @@ import (
 var limits = flag.Bool("limits", false, "fill boxes to their default limits, which takes minutes and 5 GB of disk")
 
 func openBox(t *testing.T, m *person, path string, opts letters.Options) *letters.Box {
-	box := servicetest.Must(letters.Open(m.mesh, path, opts))
-	servicetest.Close(t, box)
+	box := meshtest.Must(letters.Open(m.mesh, path, opts))
+	meshtest.Close(t, box)
 	return box
 }
 
 func TestPostAndAddShareTheLimits(t *testing.T) {
 	t.Parallel()
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	path := filepath.Join(t.TempDir(), "box.db")
 	box := openBox(t, newPerson(t, "ann"), path, letters.Options{Letters: 3, Bytes: 10, Life: time.Hour})
 	add := func(ctx context.Context, l letters.Letter) (string, error) { return letters.Add(ctx, path, l) }
@@ -40,19 +40,19 @@ func TestPostAndAddShareTheLimits(t *testing.T) {
 			t.Errorf("%d bytes: Add returns %v, and Post %v", size, addErr, postErr)
 		}
 	}
-	posted := servicetest.Must(box.Post(ctx, letter(4)))
-	added := servicetest.Must(add(ctx, letter(4)))
+	posted := meshtest.Must(box.Post(ctx, letter(4)))
+	added := meshtest.Must(add(ctx, letter(4)))
 	wantFull(3)
-	servicetest.Must(add(ctx, letter(2)))
+	meshtest.Must(add(ctx, letter(2)))
 	wantFull(0)
 	box.Cancel(ctx, added)
-	servicetest.Must(add(ctx, letter(4)))
+	meshtest.Must(add(ctx, letter(4)))
 	wantFull(0)
 	boxfile.Use(ctx, path, func(f *boxfile.File) error {
 		_, err := f.Cancel(ctx, posted, time.Now().UnixMilli())
 		return err
 	})
-	servicetest.Must(box.Post(ctx, letter(4)))
+	meshtest.Must(box.Post(ctx, letter(4)))
 	wantFull(0)
 	for s := range box.Letters(ctx) {
 		if life := s.Expires.Sub(s.Posted); life != time.Hour {
@@ -70,7 +70,7 @@ func TestConcurrentAdds(t *testing.T) {
 	var all sync.WaitGroup
 	for range 40 {
 		all.Go(func() {
-			if _, err := letters.Add(servicetest.Context(t), ann.path, letters.Letter{To: bob.id}); err != nil {
+			if _, err := letters.Add(meshtest.Context(t), ann.path, letters.Letter{To: bob.id}); err != nil {
 				t.Error(err)
 			}
 		})
@@ -106,7 +106,7 @@ func TestDefaultLimits(t *testing.T) {
 			for poster := range full.posters {
 				all.Go(func() {
 					for i := 1 + poster; i < full.count; i += full.posters {
-						servicetest.Must(ann.box.Post(t.Context(), l))
+						meshtest.Must(ann.box.Post(t.Context(), l))
 					}
 				})
 			}
@@ -120,8 +120,8 @@ func TestDefaultLimits(t *testing.T) {
 				t.Errorf("Post returns %v, and Add %v", postErr, addErr)
 			}
 			bob.box.Receive("inbox", func(context.Context, *letters.Delivery) ([]byte, error) { return nil, nil })
-			servicetest.Must(ann.box.Answer(t.Context(), first))
-			servicetest.Must(ann.box.Post(t.Context(), l))
+			meshtest.Must(ann.box.Answer(t.Context(), first))
+			meshtest.Must(ann.box.Post(t.Context(), l))
 			var stats runtime.MemStats
 			runtime.GC()
 			runtime.ReadMemStats(&stats)

@@ -7,11 +7,11 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/letters/internal/box"
 	"github.com/zyremesh/go-zyre/service"
@@ -160,7 +160,7 @@ func (b *Box) deliver(ctx context.Context, r *service.Request, h Handler) ([]byt
 	ctx, cancel := context.WithTimeout(ctx, box.AnswerTime)
 	defer cancel()
 	defer context.AfterFunc(b.handling, cancel)()
-	scope := servicerules.Scope(b.guard.Policy(), r.CallerKey)
+	scope := access.ServiceScope(b.guard.Policy(), r.CallerKey)
 	done, err := b.lockLane(ctx, lane+scope)
 	if err != nil {
 		return nil, err
@@ -218,7 +218,7 @@ func (b *Box) recheckPermission(r *service.Request) error {
 	if b.guard.Key(r.Caller) != r.CallerKey {
 		return service.ErrBusy // The sender has left, and the handler could mistake another peer for it.
 	}
-	if err := servicerules.Admit(b.guard, r.CallerKey, r.Name, r.Body); err != nil {
+	if err := access.AdmitService(b.guard, r.CallerKey, r.Name, r.Body); err != nil {
 		return refused(err)
 	}
 	return nil

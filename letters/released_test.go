@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -73,7 +73,7 @@ func (p *person) statuses() (all []letters.Status) {
 
 // outcomes waits until all letters of p's box are settled, and returns their answers or errors.
 func (p *person) outcomes() (all []string) {
-	ctx := servicetest.Context(p.t)
+	ctx := meshtest.Context(p.t)
 	for _, s := range p.statuses() {
 		answer, err := p.box.Answer(ctx, s.Key)
 		var refusal *service.Failure
@@ -170,7 +170,7 @@ func TestReleasedBoxKeepsTablesOfHandlers(t *testing.T) {
 		t.Fatal(err)
 	}
 	key := bob.posts(letters.Letter{Service: "diary"})
-	if rows, err := bob.box.Answer(servicetest.Context(t), key); err != nil || string(rows) != "done,handled" {
+	if rows, err := bob.box.Answer(meshtest.Context(t), key); err != nil || string(rows) != "done,handled" {
 		t.Errorf("the diary has %q: %v", rows, err)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -21,7 +21,7 @@ func TestDamagedBox(t *testing.T) {
 	for w := range 10 {
 		go func() {
 			for i := range all / 10 {
-				_, err := ann.box.Post(servicetest.Context(t), letters.Letter{To: zyre.ID{1}, Body: fmt.Appendf(nil, "letter %d %d %s", w, i, strings.Repeat(".", 200))})
+				_, err := ann.box.Post(meshtest.Context(t), letters.Letter{To: zyre.ID{1}, Body: fmt.Appendf(nil, "letter %d %d %s", w, i, strings.Repeat(".", 200))})
 				if err != nil {
 					t.Error(err)
 				}
@@ -49,7 +49,7 @@ func TestDamagedBox(t *testing.T) {
 	}
 	ann.comes()
 	n := 0
-	for s, err := range ann.box.Letters(servicetest.Context(t)) {
+	for s, err := range ann.box.Letters(meshtest.Context(t)) {
 		if err != nil || s.State != letters.Waiting {
 			t.Fatalf("%+v, %v", s, err)
 		}

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // boxOn opens the box of a host, whose handler counts its letters and answers "thanks".
-func boxOn(t *testing.T, h *servicetest.Host, handled *atomic.Int32) *letters.Box {
-	box := servicetest.Must(letters.Open(h.Mesh, filepath.Join(h.Dir, "box.db"), letters.Options{}))
+func boxOn(t *testing.T, h *meshtest.Host, handled *atomic.Int32) *letters.Box {
+	box := meshtest.Must(letters.Open(h.Mesh, filepath.Join(h.Dir, "box.db"), letters.Options{}))
 	t.Cleanup(func() { box.Close(context.Background()) })
 	box.Receive("inbox", func(context.Context, *letters.Delivery) ([]byte, error) {
 		handled.Add(1)
@@ -27,10 +27,10 @@ func boxOn(t *testing.T, h *servicetest.Host, handled *atomic.Int32) *letters.Bo
 
 func TestSettledLettersStayThirtyDays(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		ann := servicetest.AddHost(lan, "ann")
+		ann := meshtest.AddHost(lan, "ann")
 		box := boxOn(t, ann, new(atomic.Int32))
-		key := servicetest.Must(box.Post(t.Context(), letters.Letter{To: ann.ID()}))
-		servicetest.Must(box.Answer(t.Context(), key))
+		key := meshtest.Must(box.Post(t.Context(), letters.Letter{To: ann.ID()}))
+		meshtest.Must(box.Answer(t.Context(), key))
 		answerAfter := func(days int) ([]byte, error) {
 			box.Close(t.Context())
 			ann.SetClock(time.Now().AddDate(0, 0, days))
@@ -50,13 +50,13 @@ func TestSettledLettersStayThirtyDays(t *testing.T) {
 func TestLostResponseDoesNotRerunTheHandler(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var handled atomic.Int32
-		ann := servicetest.AddHost(lan, "ann")
-		bob := servicetest.AddHost(lan, "bob")
+		ann := meshtest.AddHost(lan, "ann")
+		bob := meshtest.AddHost(lan, "bob")
 		box := boxOn(t, ann, &handled)
 		boxOn(t, bob, &handled)
 		time.Sleep(time.Second)
 		lan.Cut(bob.Host, ann.Host)
-		key := servicetest.Must(box.Post(t.Context(), letters.Letter{To: bob.ID()}))
+		key := meshtest.Must(box.Post(t.Context(), letters.Letter{To: bob.ID()}))
 		zyretest.Wait(t, func() bool { return handled.Load() == 1 }, "the letter does not arrive")
 		bob.PowerOff()
 		lan.Heal()
@@ -75,12 +75,12 @@ func TestLargestLetterIsSentOnceOnASlowLink(t *testing.T) {
 		const size = 16 << 20
 		const rate = 4000
 		var handled atomic.Int32
-		hosts := servicetest.AddLinked(lan, zyretest.Link{Rate: rate, Delay: 50 * time.Millisecond}, "ann", "bob")
+		hosts := meshtest.AddLinked(lan, zyretest.Link{Rate: rate, Delay: 50 * time.Millisecond}, "ann", "bob")
 		box := boxOn(t, hosts[0], &handled)
 		boxOn(t, hosts[1], &handled)
 		ctx, cancel := context.WithTimeout(t.Context(), size/rate*1100*time.Millisecond)
 		defer cancel()
-		key := servicetest.Must(box.Post(ctx, letters.Letter{To: hosts[1].ID(), Body: make([]byte, size)}))
+		key := meshtest.Must(box.Post(ctx, letters.Letter{To: hosts[1].ID(), Body: make([]byte, size)}))
 		if _, err := box.Answer(ctx, key); err != nil || handled.Load() != 1 {
 			t.Errorf("the letter was handled %d times: %v", handled.Load(), err)
 		}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -17,7 +17,7 @@ func newScript() *script {
 func (s *script) play(t *testing.T, lines string) {
 	t.Helper()
 	for line := range strings.Lines(lines) {
-		s.do(golden.Read(t, strings.TrimSpace(line)))
+		s.do(enginetest.Read(t, strings.TrimSpace(line)))
 	}
 }
 

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 func TestLeafDeparturesAreBatchedUntilTheCountHalves(t *testing.T) {
 	s := &script{cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: 1}}
-	do := func(format string, args ...any) string { return s.do(golden.Read(t, fmt.Sprintf(format, args...))) }
+	do := func(format string, args ...any) string { return s.do(enginetest.Read(t, fmt.Sprintf(format, args...))) }
 	do("config evasive 25s")
 	do("start")
 	connected := 40

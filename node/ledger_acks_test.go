@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -13,7 +13,7 @@ var losslessPeer = zre.ID{0xA0}
 // outputOf runs commands of TestScripts, and returns their output.
 func (s *script) outputOf(t *testing.T, commands ...string) (output string) {
 	for _, command := range commands {
-		output += s.do(golden.Read(t, command))
+		output += s.do(enginetest.Read(t, command))
 	}
 	return output
 }

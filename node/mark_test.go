@@ -1,11 +1,11 @@
 package node
 
 import (
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // confirm plays "confirm [unacknowledged BYTES]", which calls Confirm for the undecided marks.
-func (s *script) confirm(l *golden.Line) (out string) {
+func (s *script) confirm(l *enginetest.Line) (out string) {
 	var unconfirmed func(Link) int
 	if l.Accept("unacknowledged") {
 		bytes := l.Number()

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -38,9 +38,9 @@ import (
 // "meet-paths" also preambles. And "flood in2 from 2 count 1000" is that number of whispers, read at once.
 // "check A0000000 since 1s" calls CheckAlive, "mark" calls Marks, and "confirm" calls Confirm.
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{ids: map[zre.ID]zre.ID{}, cfg: Config{ID: zre.ID{0xFF}, Port: 40000, Beacon: true, Seed: 1}}
-		return func(command string) string { return s.do(golden.Read(t, command)) }
+		return func(command string) string { return s.do(enginetest.Read(t, command)) }
 	})
 }
 
@@ -63,7 +63,7 @@ type script struct {
 	manualWrites bool
 }
 
-func (s *script) do(l *golden.Line) string {
+func (s *script) do(l *enginetest.Line) string {
 	switch {
 	case l.Accept("config"):
 		s.config(l)
@@ -101,7 +101,7 @@ func (s *script) do(l *golden.Line) string {
 }
 
 // timed lets time pass, and plays the input or command that follows the time.
-func (s *script) timed(l *golden.Line) (out string) {
+func (s *script) timed(l *enginetest.Line) (out string) {
 	if s.asleep {
 		s.now = l.Time(s.now)
 		s.asleep = false
@@ -117,7 +117,7 @@ func (s *script) timed(l *golden.Line) (out string) {
 }
 
 // act plays one input or command.
-func (s *script) act(l *golden.Line) string {
+func (s *script) act(l *enginetest.Line) string {
 	switch {
 	case l.Accept("meet"):
 		return s.meet(l, "")
@@ -156,7 +156,7 @@ func (s *script) act(l *golden.Line) string {
 }
 
 // meet plays how a healthy peer and this node find each other. ready is what the peer announces.
-func (s *script) meet(l *golden.Line, ready string) string {
+func (s *script) meet(l *enginetest.Line, ready string) string {
 	id, in := l.Word(), l.Word()
 	hello := "HELLO seq 1 " + l.Rest()
 	at := addrOf(l.After("endpoint").Endpoint())
@@ -217,7 +217,7 @@ func (s *script) leaders() string {
 }
 
 // uuid sets the bits that show which implementation made an ID.
-func (s *script) uuid(l *golden.Line) {
+func (s *script) uuid(l *enginetest.Line) {
 	name := l.HexID()
 	id := name
 	id[8] = 0x80
@@ -233,7 +233,7 @@ func (s *script) uuid(l *golden.Line) {
 }
 
 // fastForward sets a sequence number, so that a script about its wrap needs few lines.
-func (s *script) fastForward(l *golden.Line) {
+func (s *script) fastForward(l *enginetest.Line) {
 	who := l.Part(l.Word())
 	seq := uint16(l.After("seq").Number())
 	if strings.HasPrefix(who.Rest(), "out") {
@@ -243,7 +243,7 @@ func (s *script) fastForward(l *golden.Line) {
 	s.e.peers.get(s.parseID(who)).recv.lastSeq = seq
 }
 
-func (s *script) config(l *golden.Line) {
+func (s *script) config(l *enginetest.Line) {
 	switch l.Word() {
 	case "id":
 		s.cfg.ID = s.parseID(l)

@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
-func (s *script) parseID(l *golden.Line) zre.ID {
+func (s *script) parseID(l *enginetest.Line) zre.ID {
 	id := l.HexID()
 	if whole, ok := s.ids[id]; ok {
 		return whole
@@ -17,19 +17,19 @@ func (s *script) parseID(l *golden.Line) zre.ID {
 	return id
 }
 
-func parseLink(l *golden.Line) Link { return Link(l.Numbered()) }
+func parseLink(l *enginetest.Line) Link { return Link(l.Numbered()) }
 
-func parseKey(l *golden.Line) curve.Key { return curve.Key(l.Hex(len(curve.Key{}))) }
+func parseKey(l *enginetest.Line) curve.Key { return curve.Key(l.Hex(len(curve.Key{}))) }
 
 // optionalKey reads "key" and the first 8 hex digits of a key, unless the line has ended.
-func optionalKey(l *golden.Line) curve.Key {
+func optionalKey(l *enginetest.Line) curve.Key {
 	if !l.More() {
 		return curve.Key{}
 	}
 	return parseKey(l.After("key"))
 }
 
-func parseFrames(l *golden.Line) [][]byte {
+func parseFrames(l *enginetest.Line) [][]byte {
 	var frames [][]byte
 	for l.More() {
 		word := l.Text()
@@ -42,7 +42,7 @@ func parseFrames(l *golden.Line) [][]byte {
 }
 
 // parseInput reads the text of Input.String.
-func (s *script) parseInput(l *golden.Line) Input {
+func (s *script) parseInput(l *enginetest.Line) Input {
 	switch word := l.Word(); word {
 	case "heard":
 		h := &Heard{Beacon: zre.Beacon{ID: s.parseID(l), Port: uint16(l.After("port").Number())}}
@@ -103,7 +103,7 @@ func (s *script) parseInput(l *golden.Line) Input {
 	return nil
 }
 
-func parseCredit(l *golden.Line) *Credit {
+func parseCredit(l *enginetest.Line) *Credit {
 	c := &Credit{Link: parseLink(l), Unlimited: l.Accept("unlimited")}
 	if !c.Unlimited {
 		c.Msgs = l.After("msgs").Number()
@@ -112,7 +112,7 @@ func parseCredit(l *golden.Line) *Credit {
 	return c
 }
 
-func parseResolved(l *golden.Line) *Resolved {
+func parseResolved(l *enginetest.Line) *Resolved {
 	r := &Resolved{Host: l.Text()}
 	for l.More() {
 		r.Addrs = append(r.Addrs, netip.MustParseAddr(l.Text()))
@@ -120,7 +120,7 @@ func parseResolved(l *golden.Line) *Resolved {
 	return r
 }
 
-func parseAddrs(l *golden.Line) *Addrs {
+func parseAddrs(l *enginetest.Line) *Addrs {
 	a := &Addrs{}
 	for l.More() {
 		a.Own = append(a.Own, netip.MustParsePrefix(l.Text()))
@@ -128,7 +128,7 @@ func parseAddrs(l *golden.Line) *Addrs {
 	return a
 }
 
-func (s *script) parseUp(l *golden.Line) *Up {
+func (s *script) parseUp(l *enginetest.Line) *Up {
 	u := &Up{Link: parseLink(l), Local: l.After("local").AddrPort(), Remote: l.After("remote").AddrPort()}
 	if l.Accept("peer") {
 		u.Peer = s.parseID(l)
@@ -145,7 +145,7 @@ func (s *script) parseUp(l *golden.Line) *Up {
 	return u
 }
 
-func (s *script) parseAccepted(l *golden.Line) *Accepted {
+func (s *script) parseAccepted(l *enginetest.Line) *Accepted {
 	in := &Accepted{Link: parseLink(l), Peer: s.parseID(l.After("peer")), Remote: l.After("remote").AddrPort()}
 	switch {
 	case l.Accept("reverse"):
@@ -158,7 +158,7 @@ func (s *script) parseAccepted(l *golden.Line) *Accepted {
 	return in
 }
 
-func (s *script) parsePathInput(word string, l *golden.Line) Input {
+func (s *script) parsePathInput(word string, l *enginetest.Line) Input {
 	switch word {
 	case "reversed":
 		return &Reversed{Peer: s.parseID(l), Remote: l.After("remote").AddrPort(), Replaces: Link(l.After("replaces").Number())}
@@ -169,7 +169,7 @@ func (s *script) parsePathInput(word string, l *golden.Line) Input {
 }
 
 // parseMsg reads the text of msgString.
-func parseMsg(l *golden.Line) zre.Msg {
+func parseMsg(l *enginetest.Line) zre.Msg {
 	kind := l.Until(" seq ")
 	m := zre.Msg{Seq: uint16(l.Number())}
 	for k := range 256 {
@@ -198,7 +198,7 @@ func parseMsg(l *golden.Line) zre.Msg {
 }
 
 // parseFlood reads "in2 from 2 count 1000".
-func parseFlood(l *golden.Line) *Read {
+func parseFlood(l *enginetest.Line) *Read {
 	r := &Read{Link: parseLink(l)}
 	seq := l.After("from").Number()
 	for i := range l.After("count").Number() {
@@ -207,7 +207,7 @@ func parseFlood(l *golden.Line) *Read {
 	return r
 }
 
-func parseHello(m *zre.Msg, l *golden.Line) *zre.Hello {
+func parseHello(m *zre.Msg, l *enginetest.Line) *zre.Hello {
 	h := &zre.Hello{}
 	h.Endpoint = l.After("endpoint").Text()
 	h.Groups = strings.Fields(strings.TrimPrefix(l.After("groups").Until("]"), "["))
@@ -221,7 +221,7 @@ func parseHello(m *zre.Msg, l *golden.Line) *zre.Hello {
 }
 
 // parseCommand reads the text of Command.String. It returns nil for other texts.
-func (s *script) parseCommand(l *golden.Line) Command {
+func (s *script) parseCommand(l *enginetest.Line) Command {
 	switch l.Word() {
 	case "join":
 		return &JoinGroup{Group: l.Text()}

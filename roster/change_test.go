@@ -8,13 +8,13 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 )
 
 func TestChangesAreStoredInTheOwnersDirectory(t *testing.T) {
 	t.Parallel()
-	mesh := rostertest.New(t, "", "gw gateway")
+	mesh := meshtest.NewRoster(t, "", "gw gateway")
 	owner := mesh.Dir("owner")
 	before := serialOf(t, owner)
 	must(t, roster.SetRoles(owner, "gw", "a", "b"))
@@ -36,7 +36,7 @@ func TestChangesAreStoredInTheOwnersDirectory(t *testing.T) {
 
 func TestARefusedAddChangesNothing(t *testing.T) {
 	t.Parallel()
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	owner := mesh.Dir("owner")
 	before := serialOf(t, owner)
 	if err := roster.Add(owner, mesh.Dir("gw"), "s1"); !errors.Is(err, fs.ErrExist) {
@@ -52,7 +52,7 @@ func TestARefusedAddChangesNothing(t *testing.T) {
 
 func TestAnInterruptedAddCanBeRepeated(t *testing.T) {
 	t.Parallel()
-	mesh := rostertest.New(t, "")
+	mesh := meshtest.NewRoster(t, "")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Add from completing the directory
 	must(t, os.MkdirAll(obstacle, 0o700))
 	if roster.Add(mesh.Dir("owner"), mesh.Dir("s1"), "s1") == nil {

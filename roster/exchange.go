@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/loglimit"
@@ -26,7 +26,7 @@ type exchanger struct {
 	node      *zyre.Node
 	guard     *access.Guard
 	log       *slog.Logger
-	clock     alarm.Clock
+	clock     clock.Clock
 	wake      chan struct{}
 	dirChecks chan chan<- error // Sync asks run to check the directory, and receives the save error
 	ctx       context.Context   // ends with the node
@@ -60,7 +60,7 @@ func (x *exchanger) Attach(ref hooks.Ref[zyre.Node], guard *access.Guard) (func(
 	x.node = node
 	x.guard = guard
 	x.log = node.Logger()
-	x.clock = alarm.StartClock()
+	x.clock = clock.Start()
 	x.wake = make(chan struct{}, 1)
 	x.dirChecks = make(chan chan<- error)
 	x.current = x.newest
@@ -146,7 +146,7 @@ func (x *exchanger) perform(fx exchange.Effects) {
 	}
 	close(x.changed)
 	x.changed = make(chan struct{})
-	alarm.Wake(x.wake)
+	clock.Wake(x.wake)
 }
 
 // run does all slow work until stop is closed: it verifies signatures, applies and saves rosters, and

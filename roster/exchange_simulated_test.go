@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/roster/internal/exchange"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -71,7 +71,7 @@ func serialOf(t *testing.T, dir string) uint64 {
 }
 
 func TestAnOfflineDeviceUpdatesFromAnyMember(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw", "lamp", "lost")
+	mesh := meshtest.NewRoster(t, "", "gw", "lamp", "lost")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
@@ -104,11 +104,11 @@ func TestAnOfflineDeviceUpdatesFromAnyMember(t *testing.T) {
 }
 
 func TestANodeRepairsItsDirectory(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	file := filepath.Join(mesh.Dir("gw"), "roster")
 	older, err := os.ReadFile(file)
 	must(t, err)
-	foreign, err := os.ReadFile(filepath.Join(rostertest.New(t, "", "a", "b", "c").Dir("a"), "roster"))
+	foreign, err := os.ReadFile(filepath.Join(meshtest.NewRoster(t, "", "a", "b", "c").Dir("a"), "roster"))
 	must(t, err)
 	mesh.SetRules("gw call x")
 	want := serialOf(t, mesh.Dir("gw"))
@@ -126,7 +126,7 @@ func TestANodeRepairsItsDirectory(t *testing.T) {
 }
 
 func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw", "lost")
+	mesh := meshtest.NewRoster(t, "", "gw", "lost")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
@@ -137,7 +137,7 @@ func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
 			}
 		}
 		lost := addDevice(lan, "lost", mesh.Config("lost"))
-		lock, err := filelock.Beside(filepath.Join(mesh.Dir("gw"), "roster"))
+		lock, err := disk.LockBeside(filepath.Join(mesh.Dir("gw"), "roster"))
 		must(t, err)
 		must(t, roster.Remove(mesh.Dir("owner"), "lost"))
 		time.Sleep(3 * time.Second)
@@ -156,7 +156,7 @@ func TestARosterThatCannotBeSavedIsUsed(t *testing.T) {
 }
 
 func TestTwoRostersWithOneNumber(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	backup := t.TempDir()
 	must(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
 	for _, secret := range []string{"key_secret", "signing.key", "owner"} {
@@ -181,10 +181,10 @@ func TestTwoRostersWithOneNumber(t *testing.T) {
 }
 
 func TestAMemberCannotForgeARoster(t *testing.T) {
-	mesh := rostertest.New(t, "gw call x", "gw", "s1")
+	mesh := meshtest.NewRoster(t, "gw call x", "gw", "s1")
 	genuine, err := rosterfile.Dir(mesh.Dir("s1")).Load()
 	must(t, err)
-	foreign, err := rosterfile.Dir(rostertest.New(t, "", "a", "b", "c", "d").Dir("a")).Load()
+	foreign, err := rosterfile.Dir(meshtest.NewRoster(t, "", "a", "b", "c", "d").Dir("a")).Load()
 	must(t, err)
 	edited := strings.NewReplacer("gw call x", "s1 * *", "serial ", "serial 9").Replace(string(genuine.Text))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -205,7 +205,7 @@ func TestAMemberCannotForgeARoster(t *testing.T) {
 }
 
 func TestAConnectedMemberCannotBeReplaced(t *testing.T) {
-	mesh := rostertest.New(t, "")
+	mesh := meshtest.NewRoster(t, "")
 	owner, device := rosterfile.Dir(mesh.Dir("owner")), rosterfile.Dir(mesh.Dir("s1"))
 	cert, err := device.Prepare()
 	must(t, err)
@@ -226,7 +226,7 @@ func TestAConnectedMemberCannotBeReplaced(t *testing.T) {
 }
 
 func TestANodeLosesANameAssignedToAnotherMember(t *testing.T) {
-	mesh := rostertest.New(t, "", "s1")
+	mesh := meshtest.NewRoster(t, "", "s1")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		owner := addDevice(lan, "owner", mesh.Config("owner"))
 		cfg := mesh.Unchecked("s1")

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -26,7 +26,7 @@ type invitation struct {
 	done    chan error
 }
 
-func invite(lan *zyretest.LAN, mesh *rostertest.Mesh, host string, cfg zyre.Config) *invitation {
+func invite(lan *zyretest.LAN, mesh *meshtest.Roster, host string, cfg zyre.Config) *invitation {
 	in := &invitation{done: make(chan error, 1)}
 	shown := make(chan roster.Invitation, 1)
 	in.Host = lan.Host(host, func(ctx context.Context, _ string) (err error) {
@@ -40,7 +40,7 @@ func invite(lan *zyretest.LAN, mesh *rostertest.Mesh, host string, cfg zyre.Conf
 }
 
 // join adds a host that joins with a directory of mesh.
-func join(lan *zyretest.LAN, mesh *rostertest.Mesh, host, dir, code string, cfg zyre.Config) <-chan error {
+func join(lan *zyretest.LAN, mesh *meshtest.Roster, host, dir, code string, cfg zyre.Config) <-chan error {
 	done := make(chan error, 1)
 	lan.Host(host, func(ctx context.Context, _ string) error {
 		_, err := roster.Join(ctx, mesh.Dir(dir), code, cfg)
@@ -51,7 +51,7 @@ func join(lan *zyretest.LAN, mesh *rostertest.Mesh, host, dir, code string, cfg 
 }
 
 func TestOneCodeAdmitsOneDevice(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		addDevice(lan, "gw", mesh.Config("gw"))
 		in := invite(lan, mesh, "owner", zyre.Config{})
@@ -82,7 +82,7 @@ func TestOneCodeAdmitsOneDevice(t *testing.T) {
 }
 
 func TestACodeExpiresAfterTenMinutes(t *testing.T) {
-	mesh := rostertest.New(t, "")
+	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		began := time.Now()
 		err := <-invite(lan, mesh, "owner", zyre.Config{}).done
@@ -93,7 +93,7 @@ func TestACodeExpiresAfterTenMinutes(t *testing.T) {
 }
 
 func TestJoinWithoutBeaconsOnASlowLink(t *testing.T) {
-	mesh := rostertest.New(t, "")
+	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		in := invite(lan, mesh, "owner", zyre.Config{BeaconPort: -1, Listen: "5000"})
 		done := make(chan error, 1)
@@ -112,7 +112,7 @@ func TestJoinWithoutBeaconsOnASlowLink(t *testing.T) {
 
 func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 	for _, sameCode := range []bool{true, false} {
-		mesh := rostertest.New(t, "")
+		mesh := meshtest.NewRoster(t, "")
 		obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // keeps Join from clearing the directory
 		must(t, os.MkdirAll(obstacle, 0o700))
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -141,7 +141,7 @@ func TestADeviceThatCannotSaveJoinsLater(t *testing.T) {
 
 func TestTheOwnerDialsTheDevice(t *testing.T) {
 	for _, listed := range []bool{false, true} {
-		mesh := rostertest.New(t, "")
+		mesh := meshtest.NewRoster(t, "")
 		cert, err := rosterfile.Dir(mesh.Dir("s1")).Prepare()
 		must(t, err)
 		if listed { // as after a join that has failed halfway

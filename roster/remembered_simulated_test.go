@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // withoutBeacons returns the configuration of a member that dials only the given devices.
-func withoutBeacons(mesh *rostertest.Mesh, name, listen string, peers ...*device) zyre.Config {
+func withoutBeacons(mesh *meshtest.Roster, name, listen string, peers ...*device) zyre.Config {
 	cfg := mesh.Config(name)
 	cfg.BeaconPort = -1
 	cfg.Listen = listen
@@ -41,7 +41,7 @@ func wantRemembered(t *testing.T, dir string, count int) {
 }
 
 func TestPeersAreNeededOnce(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw", "laptop")
+	mesh := meshtest.NewRoster(t, "", "gw", "laptop")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))
 		command := addDevice(lan, "command", withoutBeacons(mesh, "gw", ""))
@@ -69,7 +69,7 @@ func TestPeersAreNeededOnce(t *testing.T) {
 }
 
 func TestRemovedMembersAreForgotten(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))
 		addDevice(lan, "owner", withoutBeacons(mesh, "owner", "", gw))
@@ -82,7 +82,7 @@ func TestRemovedMembersAreForgotten(t *testing.T) {
 }
 
 func TestABrokenAddressFileDoesNotStopTheNode(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw", "laptop")
+	mesh := meshtest.NewRoster(t, "", "gw", "laptop")
 	file := filepath.Join(mesh.Dir("laptop"), ".addresses")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", withoutBeacons(mesh, "gw", "41000"))

@@ -10,7 +10,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -27,7 +27,7 @@ func must(t testing.TB, err error) {
 
 func TestAChangeReachesRunningNodes(t *testing.T) {
 	t.Parallel()
-	mesh := rostertest.New(t, "", "gw gateway", "s1 sensor")
+	mesh := meshtest.NewRoster(t, "", "gw gateway", "s1 sensor")
 	owner := zyretest.Start(t, mesh.Config("owner"))
 	gw := zyretest.Start(t, mesh.Config("gw"), owner)
 	s1 := zyretest.Start(t, mesh.Config("s1"), owner, gw)
@@ -59,7 +59,7 @@ func TestStartErrors(t *testing.T) {
 	if _, err := roster.Start(t.Context(), t.TempDir(), zyre.Config{}); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("an empty folder: %v", err)
 	}
-	dir := rostertest.New(t, "").Dir("owner")
+	dir := meshtest.NewRoster(t, "").Dir("owner")
 	for _, own := range []*zyre.Security{{Allow: zyre.AllowAny}, {Secret: "a long enough passphrase"}, {Cert: new(curve.Cert)}} {
 		_, err := roster.Start(t.Context(), dir, zyre.Config{Interface: "lo", BeaconPort: -1, Security: own})
 		if err == nil || !strings.Contains(err.Error(), "the roster replaces") {

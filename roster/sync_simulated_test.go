@@ -12,14 +12,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestSyncErrors(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		if _, err := roster.Sync(t.Context(), addDevice(lan, "plain", zyre.Config{BeaconPort: -1}).node); err == nil {
 			t.Error("a node without a roster has synchronized one")
@@ -43,7 +43,7 @@ func TestSyncErrors(t *testing.T) {
 }
 
 func TestDangerousChangesAreLogged(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw", "lost")
+	mesh := meshtest.NewRoster(t, "", "gw", "lost")
 	backup := t.TempDir()
 	must(t, os.CopyFS(backup, os.DirFS(mesh.Dir("owner"))))
 	for _, secret := range []string{"key_secret", "signing.key", "owner"} {
@@ -64,7 +64,7 @@ func TestDangerousChangesAreLogged(t *testing.T) {
 }
 
 func TestStartKeepsTheApplicationsAuthorize(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		gw := addDevice(lan, "gw", mesh.Config("gw"))
 		lan.Host("owner", func(ctx context.Context, _ string) error {
@@ -85,7 +85,7 @@ func TestStartKeepsTheApplicationsAuthorize(t *testing.T) {
 }
 
 func TestInvitationErrors(t *testing.T) {
-	mesh := rostertest.New(t, "")
+	mesh := meshtest.NewRoster(t, "")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		malformed := zyre.Config{Peers: []string{"no endpoint"}}
 		if err := <-invite(lan, mesh, "typo", malformed).done; err == nil {
@@ -114,7 +114,7 @@ func TestInvitationErrors(t *testing.T) {
 }
 
 func TestALoneNodeWaitsTwoSecondsForANewerRoster(t *testing.T) {
-	for want, mesh := range map[time.Duration]*rostertest.Mesh{0: rostertest.New(t, ""), 2 * time.Second: rostertest.New(t, "", "gw")} {
+	for want, mesh := range map[time.Duration]*meshtest.Roster{0: meshtest.NewRoster(t, ""), 2 * time.Second: meshtest.NewRoster(t, "", "gw")} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			start := time.Now()
 			<-hooks.Guard(addDevice(lan, "owner", mesh.Config("owner")).node).Settled()
@@ -127,7 +127,7 @@ func TestALoneNodeWaitsTwoSecondsForANewerRoster(t *testing.T) {
 
 // A device that was killed before it confirmed its invitation does so by joining the mesh.
 func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
-	mesh := rostertest.New(t, "")
+	mesh := meshtest.NewRoster(t, "")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
 	must(t, os.MkdirAll(obstacle, 0o700))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
@@ -145,7 +145,7 @@ func TestEnteringTheMeshConfirmsAnInvitation(t *testing.T) {
 }
 
 func TestAnotherMemberDoesNotConfirmAnInvitation(t *testing.T) {
-	mesh := rostertest.New(t, "", "gw")
+	mesh := meshtest.NewRoster(t, "", "gw")
 	obstacle := filepath.Join(mesh.Dir("s1"), "unconfirmed", "file") // makes Join fail before it confirms
 	must(t, os.MkdirAll(obstacle, 0o700))
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -13,7 +13,7 @@ import (
 func TestSlipsAreAcceptedAndReported(t *testing.T) {
 	t.Parallel()
 	const rules = "owner call port:80,443\ngw write topic:a\n"
-	mesh := rostertest.New(t, rules, "gw")
+	mesh := meshtest.NewRoster(t, rules, "gw")
 	must(t, roster.Remove(mesh.Dir("owner"), "gw"))
 	list, err := roster.Read(mesh.Dir("owner"))
 	must(t, err)
@@ -52,7 +52,7 @@ func (l logLines) await(text string) {
 
 func TestNodesLogSlipsAtTheStartAndAfterAChange(t *testing.T) {
 	t.Parallel()
-	mesh := rostertest.New(t, "owner call port:80,443\n")
+	mesh := meshtest.NewRoster(t, "owner call port:80,443\n")
 	lines := make(logLines, 100)
 	cfg := mesh.Config("owner")
 	cfg.Logger = slog.New(slog.NewTextHandler(lines, nil))

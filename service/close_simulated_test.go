@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -19,7 +19,7 @@ import (
 
 func TestAGracefulStopLosesNoAnswer(t *testing.T) {
 	for _, size := range []int{2, 1000, 300_000} {
-		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 			serve(t, bob.Mesh, "job", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 				time.Sleep(2 * time.Second)
 				_, err := bob.Mesh.Call(ctx, "store", nil)
@@ -49,7 +49,7 @@ func TestCallsInFlightDuringShutdownFailOver(t *testing.T) {
 }
 
 func crossAStop(t *testing.T, after time.Duration) {
-	simulate(t, zyretest.Link{Delay: 500 * ms}, func(t *testing.T, ann, bob, cat *servicetest.Host) {
+	simulate(t, zyretest.Link{Delay: 500 * ms}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
 		serve(t, bob.Mesh, "job", reverse)
 		serve(t, cat.Mesh, "job", reverse)
 		time.Sleep(after + 500*ms)
@@ -69,7 +69,7 @@ func crossAStop(t *testing.T, after time.Duration) {
 }
 
 func TestForcedCloseNotifiesBothSides(t *testing.T) {
-	simulate(t, zyretest.Link{Rate: 125_000}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{Rate: 125_000}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "job", hang)
 		serve(t, bob.Mesh, "large", func(context.Context, *service.Request) ([]byte, error) { return make([]byte, 4<<20), nil })
 		canceled := make(chan struct{})
@@ -101,7 +101,7 @@ func TestForcedCloseNotifiesBothSides(t *testing.T) {
 }
 
 func TestCloseFailsCallsThatAwaitAnInstance(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, _, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, _, _ *meshtest.Host) {
 		time.AfterFunc(time.Second, func() { ann.Mesh.Close(context.Background()) })
 		if _, err := ann.Mesh.Call(within(t, time.Minute), "nobody", nil); !errors.Is(err, zyre.ErrClosed) || !errors.Is(err, service.ErrNoInstance) {
 			t.Error(err)
@@ -110,7 +110,7 @@ func TestCloseFailsCallsThatAwaitAnInstance(t *testing.T) {
 }
 
 func TestAHandlerDoesNotWaitForItsOwnNodeThatCloses(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "inner", reverse)
 		serve(t, bob.Mesh, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 			go bob.Mesh.Close(context.Background())
@@ -120,12 +120,12 @@ func TestAHandlerDoesNotWaitForItsOwnNodeThatCloses(t *testing.T) {
 			}
 			return nil, nil
 		})
-		servicetest.Must(ann.Mesh.Call(within(t, 2*time.Second), "outer", nil))
+		meshtest.Must(ann.Mesh.Call(within(t, 2*time.Second), "outer", nil))
 	})
 }
 
 func TestAHandlerClosesItsService(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		svc := make(chan *service.Service, 1)
 		svc <- serve(t, bob.Mesh, "quit", func(context.Context, *service.Request) ([]byte, error) {
 			return []byte("bye"), errors.Join((<-svc).Close(context.Background()), bob.Mesh.Close(context.Background()))
@@ -144,7 +144,7 @@ func TestAHandlerClosesItsService(t *testing.T) {
 }
 
 func TestAServiceIsOfferedAgainWhileTheOldOneEnds(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		old := serve(t, bob.Mesh, "job", hang)
 		go ann.Mesh.Call(t.Context(), "job", nil)
 		time.Sleep(time.Second)
@@ -162,7 +162,7 @@ func TestAServiceIsOfferedAgainWhileTheOldOneEnds(t *testing.T) {
 }
 
 func TestHandlerCallsGoexit(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "job", func(context.Context, *service.Request) ([]byte, error) {
 			runtime.Goexit()
 			return nil, nil
@@ -179,11 +179,11 @@ func TestHandlerCallsGoexit(t *testing.T) {
 func TestOnlyAPatientMeshWaitsForALongHandler(t *testing.T) {
 	for _, patient := range []bool{false, true} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			ann := servicetest.AddHost(lan, "ann")
+			ann := meshtest.AddHost(lan, "ann")
 			lan.Host("bob", func(ctx context.Context, _ string) error {
-				node := servicetest.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
+				node := meshtest.Must(zyre.Start(ctx, zyre.Config{Discard: true}))
 				defer node.Close(ctx)
-				m := servicetest.Must(service.Attach(node, service.Options{Patient: patient}))
+				m := meshtest.Must(service.Attach(node, service.Options{Patient: patient}))
 				begun := make(chan struct{})
 				serve(t, m, "job", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 					close(begun)
@@ -207,7 +207,7 @@ func TestOnlyAPatientMeshWaitsForALongHandler(t *testing.T) {
 
 // A handler may use whatever was opened before its service, even though the Mesh was created first.
 func TestShutdownDrainsAServiceBeforeOlderLayers(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		node := bob.Mesh.Node()
 		var isStoreClosed atomic.Bool
 		node.OnShutdown("store", func(context.Context) error {
@@ -215,7 +215,7 @@ func TestShutdownDrainsAServiceBeforeOlderLayers(t *testing.T) {
 			return nil
 		})
 		newest := hooks.LayersOf(node).Top()
-		servicetest.Must(bob.Mesh.Serve("closed", reverse)).Close(t.Context())
+		meshtest.Must(bob.Mesh.Serve("closed", reverse)).Close(t.Context())
 		if top := hooks.LayersOf(node).Top(); top != newest {
 			t.Errorf("%s is still registered", top.Name)
 		}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -62,16 +62,16 @@ func obey(ctx context.Context, r *service.Request) ([]byte, error) {
 }
 
 // A scenario makes calls to the service "job" of the instance.
-type scenario func(ctx context.Context, m *service.Mesh, instance *servicetest.Host)
+type scenario func(ctx context.Context, m *service.Mesh, instance *meshtest.Host)
 
 func calling(name, body string, opts ...service.CallOption) scenario {
-	return func(ctx context.Context, m *service.Mesh, _ *servicetest.Host) {
+	return func(ctx context.Context, m *service.Mesh, _ *meshtest.Host) {
 		_, _ = m.Call(ctx, name, []byte(body), opts...)
 	}
 }
 
 func streaming(name, body string) scenario {
-	return func(ctx context.Context, m *service.Mesh, _ *servicetest.Host) {
+	return func(ctx context.Context, m *service.Mesh, _ *meshtest.Host) {
 		for chunk := range m.Stream(ctx, name, []byte(body)) {
 			if string(chunk) == "first" {
 				break
@@ -81,7 +81,7 @@ func streaming(name, body string) scenario {
 }
 
 func callingAll(name string) scenario {
-	return func(ctx context.Context, m *service.Mesh, _ *servicetest.Host) {
+	return func(ctx context.Context, m *service.Mesh, _ *meshtest.Host) {
 		for range m.CallAll(ctx, name, nil) {
 			continue
 		}
@@ -91,8 +91,8 @@ func callingAll(name string) scenario {
 // count runs a scenario, and returns the calls that each side has counted.
 func count(t *testing.T, run scenario) (caller, server []hooks.Call) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		hosts := servicetest.AddLinked(lan, zyretest.Link{Delay: 50 * ms}, "ann", "bob")
-		servicetest.Must(hosts[1].Mesh.Serve("job", obey))
+		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: 50 * ms}, "ann", "bob")
+		meshtest.Must(hosts[1].Mesh.Serve("job", obey))
 		time.Sleep(time.Second)
 		made := observeCalls(t, hosts[0].Mesh)
 		served := observeCalls(t, hosts[1].Mesh)
@@ -143,7 +143,7 @@ func TestEachCallIsCountedOnceOnBothSides(t *testing.T) {
 }
 
 func TestACallToACrashedInstanceIsCountedAsInDoubt(t *testing.T) {
-	caller, _ := count(t, func(ctx context.Context, m *service.Mesh, instance *servicetest.Host) {
+	caller, _ := count(t, func(ctx context.Context, m *service.Mesh, instance *meshtest.Host) {
 		time.AfterFunc(time.Second, instance.Kill)
 		calling("job", "hang")(ctx, m, instance)
 	})

@@ -12,15 +12,15 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // simulate runs a test with connected hosts.
-func simulate(t *testing.T, link zyretest.Link, test func(t *testing.T, ann, bob, cat *servicetest.Host)) {
+func simulate(t *testing.T, link zyretest.Link, test func(t *testing.T, ann, bob, cat *meshtest.Host)) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		hosts := servicetest.AddLinked(lan, link, "ann", "bob", "cat")
+		hosts := meshtest.AddLinked(lan, link, "ann", "bob", "cat")
 		test(t, hosts[0], hosts[1], hosts[2])
 	})
 }
@@ -37,7 +37,7 @@ func hang(ctx context.Context, _ *service.Request) ([]byte, error) {
 }
 
 func TestANestedErrorIsAFailure(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		var ran atomic.Int32
 		serve(t, bob.Mesh, "full", func(context.Context, *service.Request) ([]byte, error) {
 			return nil, fmt.Errorf("the queue is full: %w", service.ErrBusy)
@@ -63,9 +63,9 @@ func TestANestedErrorIsAFailure(t *testing.T) {
 
 func TestAKeyRunsOnceAfterATimeout(t *testing.T) {
 	for _, pause := range []time.Duration{0, time.Second} {
-		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *servicetest.Host) {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
 			var ran atomic.Int32
-			for _, h := range []*servicetest.Host{bob, cat} {
+			for _, h := range []*meshtest.Host{bob, cat} {
 				serve(t, h.Mesh, "pay", func(context.Context, *service.Request) ([]byte, error) {
 					ran.Add(1)
 					time.Sleep(1500 * ms)
@@ -86,11 +86,11 @@ func TestAKeyRunsOnceAfterATimeout(t *testing.T) {
 }
 
 func TestATimeoutIsInDoubt(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "slow", hang)
 		time.Sleep(time.Second)
 		failures := 0
-		for _, caller := range []*servicetest.Host{ann, bob} {
+		for _, caller := range []*meshtest.Host{ann, bob} {
 			// The instance counts whole milliseconds, so it may time out first.
 			for _, limit := range []time.Duration{30 * ms, 30*ms + 990*time.Microsecond} {
 				_, err := caller.Mesh.Call(within(t, limit), "slow", nil)
@@ -109,7 +109,7 @@ func TestATimeoutIsInDoubt(t *testing.T) {
 }
 
 func TestAnEndedContextSendsNothing(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "fire", func(context.Context, *service.Request) ([]byte, error) {
 			t.Error("the call has run")
 			return nil, nil
@@ -137,7 +137,7 @@ func TestAnEndedContextSendsNothing(t *testing.T) {
 }
 
 func TestAStreamEndsWithItsContext(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "tail", func(ctx context.Context, r *service.Request) ([]byte, error) {
 			for r.Send(ctx, make([]byte, 1000)) == nil {
 				time.Sleep(ms)
@@ -159,7 +159,7 @@ func TestAStreamEndsWithItsContext(t *testing.T) {
 
 func TestAnIdempotentStreamIsRepeated(t *testing.T) {
 	for _, same := range []bool{true, false} {
-		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *servicetest.Host) {
+		simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, cat *meshtest.Host) {
 			whole := strings.Repeat("0123456789", 100_000)
 			serve(t, bob.Mesh, "test", func(ctx context.Context, r *service.Request) ([]byte, error) {
 				r.Send(ctx, []byte(whole[:700_001]))
@@ -188,7 +188,7 @@ func TestAnIdempotentStreamIsRepeated(t *testing.T) {
 }
 
 func TestStuckCallsDoNotBlockOthers(t *testing.T) {
-	simulate(t, zyretest.Link{Delay: 5 * ms}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{Delay: 5 * ms}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "idle", hang)
 		serve(t, bob.Mesh, "photo", func(context.Context, *service.Request) ([]byte, error) { return make([]byte, 2<<20), nil })
 		for range 20 {
@@ -207,7 +207,7 @@ func TestStuckCallsDoNotBlockOthers(t *testing.T) {
 }
 
 func TestABurstOfCallsLosesNone(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		serve(t, bob.Mesh, "job", reverse)
 		var calls sync.WaitGroup
 		var failed atomic.Int32
@@ -226,10 +226,10 @@ func TestABurstOfCallsLosesNone(t *testing.T) {
 }
 
 func TestWaitingCallLogsTheReason(t *testing.T) {
-	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *servicetest.Host) {
+	simulate(t, zyretest.Link{}, func(t *testing.T, ann, bob, _ *meshtest.Host) {
 		var log strings.Builder
 		ann.Mesh.Close(t.Context())
-		m := servicetest.Must(service.Attach(ann.Mesh.Node(), service.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}))
+		m := meshtest.Must(service.Attach(ann.Mesh.Node(), service.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))}))
 		defer m.Close(t.Context())
 		serve(t, bob.Mesh, "slow", hang)
 		serve(t, bob.Mesh, "full", func(context.Context, *service.Request) ([]byte, error) { return nil, service.ErrBusy })

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -21,7 +21,7 @@ import (
 func withPair(t *testing.T, test func(t *testing.T, caller, instance *service.Mesh)) {
 	t.Helper()
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		hosts := servicetest.AddLinked(lan, zyretest.Link{Delay: 5 * ms}, "ann", "bob")
+		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: 5 * ms}, "ann", "bob")
 		test(t, hosts[0].Mesh, hosts[1].Mesh)
 	})
 }
@@ -58,7 +58,7 @@ func TestHandlerBugsFailOnlyTheCall(t *testing.T) {
 			_, err := caller.Call(t.Context(), "broken", []byte(want))
 			wantFailure(t, err, 500, want)
 		}
-		stats := string(servicetest.Must(caller.Call(t.Context(), "broken.$stats", nil)))
+		stats := string(meshtest.Must(caller.Call(t.Context(), "broken.$stats", nil)))
 		if want := `"num_requests":7,"num_errors":7`; !strings.Contains(stats, want) {
 			t.Errorf("$stats is %s, want %s", stats, want)
 		}
@@ -81,7 +81,7 @@ func (l logLines) Write(line []byte) (int, error) {
 func TestMeshLogsToItsNode(t *testing.T) {
 	lines := make(logLines, 8)
 	log := slog.New(slog.NewTextHandler(lines, &slog.HandlerOptions{Level: slog.LevelError}))
-	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{Logger: log}))
+	m := meshtest.Attach(t, zyretest.Start(t, zyre.Config{Logger: log}))
 	serve(t, m, "broken", func(context.Context, *service.Request) ([]byte, error) { panic("oh") })
 	_, err := m.Call(t.Context(), "broken", nil)
 	wantFailure(t, err, 500, "oh")
@@ -173,7 +173,7 @@ func TestCallsFindTheirEndpoint(t *testing.T) {
 		serve(t, bob, "users.get", reverse)
 		time.AfterFunc(300*ms, func() { serve(t, bob, "users.put", reverse) })
 		for range 20 {
-			servicetest.Must(ann.Call(t.Context(), "users.put", nil))
+			meshtest.Must(ann.Call(t.Context(), "users.put", nil))
 		}
 		for want, opts := range map[time.Duration][]service.CallOption{600 * ms: nil, 0: {service.To(bob.Node().ID())}} {
 			began := time.Now()

@@ -14,9 +14,9 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -25,7 +25,7 @@ import (
 var kills = flag.Int("kills", 10, "how many workers TestKilledWorkers kills")
 
 func TestMain(m *testing.M) {
-	if proctest.Play("worker", work) {
+	if hosttest.Play("worker", work) {
 		return
 	}
 	long.Overlap()
@@ -68,9 +68,9 @@ type begun struct {
 	done  sync.WaitGroup
 }
 
-func (b *begun) start(t *testing.T, endpoint string) *proctest.Process {
+func (b *begun) start(t *testing.T, endpoint string) *hosttest.Process {
 	t.Helper()
-	worker := proctest.StartRole(t, "worker", endpoint)
+	worker := hosttest.StartRole(t, "worker", endpoint)
 	b.done.Go(func() {
 		for worker.Lines.Scan() {
 			b.mu.Lock()
@@ -84,9 +84,9 @@ func (b *begun) start(t *testing.T, endpoint string) *proctest.Process {
 // TestKilledWorkers kills workers at random moments under constant load. Every idempotent call
 // must be answered, and no other request may reach two handlers.
 func TestKilledWorkers(t *testing.T) {
-	m := servicetest.Attach(t, zyretest.Start(t, zyre.Config{}))
+	m := meshtest.Attach(t, zyretest.Start(t, zyre.Config{}))
 	b := &begun{times: map[string]int{}}
-	workers := make([]*proctest.Process, 3)
+	workers := make([]*hosttest.Process, 3)
 	for i := range workers {
 		workers[i] = b.start(t, m.Node().Endpoints()[0])
 	}
@@ -100,7 +100,7 @@ func TestKilledWorkers(t *testing.T) {
 				if caller%2 == 0 {
 					token, opts = fmt.Sprintf("often-%d-%d", caller, n), []service.CallOption{service.Idempotent()}
 				}
-				answer, err := m.Call(servicetest.Context(t), "job", []byte(token), opts...)
+				answer, err := m.Call(meshtest.Context(t), "job", []byte(token), opts...)
 				switch {
 				case err == nil && string(answer) == token:
 					answered.Add(1)

@@ -5,24 +5,24 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestCallsAvoidTheInstanceThatARestartLeftBehind(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		serve := func(h *servicetest.Host) {
-			servicetest.Must(h.Mesh.Serve("lights", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+		serve := func(h *meshtest.Host) {
+			meshtest.Must(h.Mesh.Serve("lights", func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 		}
-		caller := servicetest.AddHost(lan, "caller")
-		before := servicetest.AddHost(lan, "kitchen")
+		caller := meshtest.AddHost(lan, "caller")
+		before := meshtest.AddHost(lan, "kitchen")
 		serve(before)
 		time.Sleep(time.Minute)
-		servicetest.Must(caller.Mesh.Call(t.Context(), "lights", nil))
+		meshtest.Must(caller.Mesh.Call(t.Context(), "lights", nil))
 		time.Sleep(200 * ms) // The call is acknowledged, so the next regular PING is five seconds away.
 		before.PowerOff()
-		serve(servicetest.AddNamesake(lan, "after", before))
+		serve(meshtest.AddNamesake(lan, "after", before))
 		time.Sleep(1500 * ms)
 		began := time.Now()
 		for range 20 {

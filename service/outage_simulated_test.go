@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -22,7 +22,7 @@ func TestACallSurvivesWhatItsSessionSurvives(t *testing.T) {
 	for name, fault := range faults {
 		t.Run(name, func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-				hosts := servicetest.AddLinked(lan, zyretest.Link{Delay: time.Second / 10}, "ann", "bob")
+				hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: time.Second / 10}, "ann", "bob")
 				ann, bob := hosts[0], hosts[1]
 				var runs atomic.Int32
 				serve(t, bob.Mesh, "job", func(context.Context, *service.Request) ([]byte, error) {

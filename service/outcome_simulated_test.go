@@ -8,23 +8,23 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // shortQueues starts three connected hosts. The send queues of bob are short.
-func shortQueues(lan *zyretest.LAN) (ann, bob, cat *servicetest.Host) {
-	ann = servicetest.AddHost(lan, "ann")
-	bob = servicetest.AddHostWith(lan, "bob", zyre.Config{Limits: zyre.Limits{QueueMsgs: 8}})
-	cat = servicetest.AddHost(lan, "cat")
+func shortQueues(lan *zyretest.LAN) (ann, bob, cat *meshtest.Host) {
+	ann = meshtest.AddHost(lan, "ann")
+	bob = meshtest.AddHostWith(lan, "bob", zyre.Config{Limits: zyre.Limits{QueueMsgs: 8}})
+	cat = meshtest.AddHost(lan, "cat")
 	time.Sleep(2 * time.Second)
 	return ann, bob, cat
 }
 
 // fillQueue disconnects the cable of to, and fills the queue that from has for it.
-func fillQueue(t *testing.T, lan *zyretest.LAN, from, to *servicetest.Host) {
+func fillQueue(t *testing.T, lan *zyretest.LAN, from, to *meshtest.Host) {
 	lan.Partition(to.Host)
 	for range 1000 {
 		if from.Mesh.Node().Whisper(within(t, time.Second), to.ID(), make([]byte, 10_000)) != nil {
@@ -35,8 +35,8 @@ func fillQueue(t *testing.T, lan *zyretest.LAN, from, to *servicetest.Host) {
 }
 
 // serveUntil offers the service "job", whose handlers answer when release is closed.
-func serveUntil(h *servicetest.Host, release <-chan struct{}) *service.Service {
-	return servicetest.Must(h.Mesh.Serve("job", func(context.Context, *service.Request) ([]byte, error) {
+func serveUntil(h *meshtest.Host, release <-chan struct{}) *service.Service {
+	return meshtest.Must(h.Mesh.Serve("job", func(context.Context, *service.Request) ([]byte, error) {
 		<-release
 		return []byte("done"), nil
 	}))
@@ -48,8 +48,8 @@ func TestServiceCloseIgnoresABlockedPeerThatNeverCalledIt(t *testing.T) {
 		release := make(chan struct{})
 		serveUntil(bob, release)
 		go cat.Mesh.Call(t.Context(), "job", nil)
-		offer := servicetest.Must(bob.Mesh.Serve("print", answerNothing))
-		servicetest.Must(ann.Mesh.Call(t.Context(), "print", nil))
+		offer := meshtest.Must(bob.Mesh.Serve("print", answerNothing))
+		meshtest.Must(ann.Mesh.Call(t.Context(), "print", nil))
 		time.Sleep(time.Second)
 		fillQueue(t, lan, bob, cat)
 		close(release)
@@ -98,8 +98,8 @@ func TestABlockedCallerDoesNotDelayAnotherWithTheSameKey(t *testing.T) {
 func TestCallsAvoidASilentInstanceUntilItRecovers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann, bob, cat := shortQueues(lan)
-		servicetest.Must(bob.Mesh.Serve("job", answerNothing))
-		servicetest.Must(cat.Mesh.Serve("job", answerNothing))
+		meshtest.Must(bob.Mesh.Serve("job", answerNothing))
+		meshtest.Must(cat.Mesh.Serve("job", answerNothing))
 		answeredByCat := func() (n int) {
 			for range 40 {
 				var by zyre.ID
@@ -165,8 +165,8 @@ func TestAnInterruptedStreamIsCompleteOrFails(t *testing.T) {
 func TestAResponseOverTheCallersMessageLimitEndsTheCall(t *testing.T) {
 	for _, size := range []int{1500, 10_000, 300_000} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			ann := servicetest.AddHostWith(lan, "ann", zyre.Config{Limits: zyre.Limits{Message: 1000}})
-			servicetest.Must(servicetest.AddHost(lan, "bob").Mesh.Serve("get", func(context.Context, *service.Request) ([]byte, error) {
+			ann := meshtest.AddHostWith(lan, "ann", zyre.Config{Limits: zyre.Limits{Message: 1000}})
+			meshtest.Must(meshtest.AddHost(lan, "bob").Mesh.Serve("get", func(context.Context, *service.Request) ([]byte, error) {
 				return make([]byte, size), nil
 			}))
 			_, err := ann.Mesh.Call(within(t, time.Minute), "get", nil)

@@ -8,8 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,10 +19,10 @@ func answerNothing(context.Context, *service.Request) ([]byte, error) { return n
 func TestAnInstanceWithALowLimitIsSkipped(t *testing.T) {
 	for _, limit := range []int{8, 32, 500} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			caller := servicetest.AddHost(lan, "caller")
-			tiny := servicetest.AddHostWith(lan, "tiny", zyre.Config{Limits: zyre.Limits{Message: limit}})
-			for _, h := range []*servicetest.Host{tiny, servicetest.AddHost(lan, "normal")} {
-				servicetest.Must(h.Mesh.Serve("store", answerNothing))
+			caller := meshtest.AddHost(lan, "caller")
+			tiny := meshtest.AddHostWith(lan, "tiny", zyre.Config{Limits: zyre.Limits{Message: limit}})
+			for _, h := range []*meshtest.Host{tiny, meshtest.AddHost(lan, "normal")} {
+				meshtest.Must(h.Mesh.Serve("store", answerNothing))
 			}
 			time.Sleep(2 * time.Second)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -44,22 +43,22 @@ func TestAnInstanceWithALowLimitIsSkipped(t *testing.T) {
 }
 
 func TestAMemberWithManyNodesCannotBlockAnUnguardedService(t *testing.T) {
-	members := rostertest.New(t, "ann call print\n", "keeper", "ann", "guest")
+	members := meshtest.NewRoster(t, "ann call print\n", "keeper", "ann", "guest")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		const name = "map/m.read"
-		keeper := servicetest.AddHostWith(lan, "keeper", members.Config("keeper"))
-		ann := servicetest.AddHostWith(lan, "ann", members.Config("ann"))
+		keeper := meshtest.AddHostWith(lan, "keeper", members.Config("keeper"))
+		ann := meshtest.AddHostWith(lan, "ann", members.Config("ann"))
 		follow := func(ctx context.Context, r *service.Request) ([]byte, error) {
 			if string(r.Body) == "follow" {
 				<-ctx.Done()
 			}
 			return nil, nil
 		}
-		servicetest.Must(keeper.Mesh.Serve(name, follow, service.Parallel(4), service.Waiting(4)))
+		meshtest.Must(keeper.Mesh.Serve(name, follow, service.Parallel(4), service.Waiting(4)))
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		for i := range 4 {
-			guest := servicetest.AddHostWith(lan, fmt.Sprint("guest", i), members.Unchecked("guest"))
+			guest := meshtest.AddHostWith(lan, fmt.Sprint("guest", i), members.Unchecked("guest"))
 			for range 2 {
 				go guest.Mesh.Call(ctx, name, []byte("follow"))
 			}
@@ -73,11 +72,11 @@ func TestAMemberWithManyNodesCannotBlockAnUnguardedService(t *testing.T) {
 
 func TestADescriptionIsLimited(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		hosts := servicetest.AddLinked(lan, zyretest.Link{}, "ann", "bob")
+		hosts := meshtest.AddLinked(lan, zyretest.Link{}, "ann", "bob")
 		for name, size := range map[string]int{"short": 100_000, "long": 1 << 20} {
-			servicetest.Must(hosts[1].Mesh.Serve(name, answerNothing, service.Version(strings.Repeat("1", size))))
+			meshtest.Must(hosts[1].Mesh.Serve(name, answerNothing, service.Version(strings.Repeat("1", size))))
 		}
-		servicetest.Must(hosts[0].Mesh.Call(t.Context(), "short.$stats", nil))
+		meshtest.Must(hosts[0].Mesh.Call(t.Context(), "short.$stats", nil))
 		_, err := hosts[0].Mesh.Call(t.Context(), "long.$stats", nil)
 		if f, ok := errors.AsType[*service.Failure](err); !ok || f.Code != 413 {
 			t.Errorf("got %v, want code 413", err)

@@ -8,7 +8,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
@@ -17,22 +16,22 @@ func rulesOf(g *access.Guard) engine.Rules {
 	if g == nil {
 		return nil
 	}
-	return checker{servicerules.NewChecker(g)}
+	return checker{access.NewServiceChecker(g)}
 }
 
 // checker implements engine.Rules.
-type checker struct{ *servicerules.Checker }
+type checker struct{ *access.ServiceChecker }
 
 func (c checker) Allows(key curve.Key, verb, name string, body []byte) bool {
-	return c.Checker.Allows(key, access.Verb(verb), name, body)
+	return c.ServiceChecker.Allows(key, access.Verb(verb), name, body)
 }
 
 func (c checker) Check(key curve.Key, verb, name string, body []byte) error {
-	return c.Checker.Check(key, access.Verb(verb), name, body)
+	return c.ServiceChecker.Check(key, access.Verb(verb), name, body)
 }
 
 // denied converts a local permission error to the Failure that an instance would send.
-func denied(refusal error) *Failure { return &Failure{Code: servicerules.Code, Text: refusal.Error()} }
+func denied(refusal error) *Failure { return &Failure{Code: access.RefusalCode, Text: refusal.Error()} }
 
 // checkCall returns an error unless this node may make a call. The caller must hold mu, which
 // checkCall unlocks while a new node catches up with the roster of its peers.
@@ -45,7 +44,7 @@ func (m *Mesh) checkCall(ctx context.Context, name string, body []byte) error {
 	}
 	m.mu.Unlock()
 	defer m.mu.Lock()
-	if err := servicerules.CheckOwn(ctx, m.guard, access.Call, name, body); err != nil {
+	if err := access.CheckOwnService(ctx, m.guard, access.Call, name, body); err != nil {
 		return &callError{name, denied(err)}
 	}
 	return nil
@@ -54,7 +53,7 @@ func (m *Mesh) checkCall(ctx context.Context, name string, body []byte) error {
 // checkServe returns an error unless this node may offer a service under all its names.
 func (m *Mesh) checkServe(s *Service) error {
 	for _, name := range s.guardedNames() {
-		if err := servicerules.CheckOwn(m.ctx, m.guard, access.Serve, name, nil); err != nil {
+		if err := access.CheckOwnService(m.ctx, m.guard, access.Serve, name, nil); err != nil {
 			return err
 		}
 	}
@@ -68,7 +67,7 @@ func (s *Service) guardedNames() []string {
 	for _, endpoint := range s.also {
 		names = append(names, service+"."+endpoint)
 	}
-	return slices.DeleteFunc(names, servicerules.IsReserved)
+	return slices.DeleteFunc(names, access.IsReservedService)
 }
 
 // rulesChanged applies a new roster, and logs which offers of this node it refuses.
@@ -90,9 +89,9 @@ func (m *Mesh) permitted(all []Instance, name string, body []byte) (_ []Instance
 	policy := m.guard.Policy()
 	kept := slices.DeleteFunc(all, func(in Instance) bool {
 		key := m.guard.Key(in.Peer)
-		allowed := servicerules.Allows(policy, key, access.Serve, name, body)
+		allowed := access.AllowsService(policy, key, access.Serve, name, body)
 		if !allowed && refusal == nil {
-			refusal = denied(servicerules.Refusal(policy, key, access.Serve, name))
+			refusal = denied(access.ServiceRefusal(policy, key, access.Serve, name))
 		}
 		return !allowed
 	})

@@ -11,8 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -30,7 +29,7 @@ func ruled(t testing.TB, configs ...zyre.Config) []*service.Mesh {
 		cfg.Discard = true
 		node := zyretest.Start(t, cfg, nodes...)
 		nodes = append(nodes, node)
-		all = append(all, servicetest.Attach(t, node))
+		all = append(all, meshtest.Attach(t, node))
 	}
 	return all
 }
@@ -79,15 +78,15 @@ func wantRefusal(t *testing.T, err error, text string) {
 
 func wantAnswer(t *testing.T, m *service.Mesh, name, want string, opts ...service.CallOption) {
 	t.Helper()
-	if got, err := m.Call(servicetest.Context(t), name, nil, opts...); err != nil || string(got) != want {
+	if got, err := m.Call(meshtest.Context(t), name, nil, opts...); err != nil || string(got) != want {
 		t.Errorf("%s answers %q, %v; want %q", name, got, err, want)
 	}
 }
 
 func TestInstanceRefusesACallerWithoutARule(t *testing.T) {
-	r := rostertest.New(t, "gw serve *\ngw call reboot\ns1 call door.open", "gw", "s1")
+	r := meshtest.NewRoster(t, "gw serve *\ngw call reboot\ns1 call door.open", "gw", "s1")
 	all := ruled(t, r.Config("gw"), r.Unchecked("s1"), r.Config("s1"))
-	gw, ctx := all[0], servicetest.Context(t)
+	gw, ctx := all[0], meshtest.Context(t)
 	names := []string{"reboot", "reboot.now", "door", "door.lock", "files", "files.list", "map/tiles", "lease/car.rent"}
 	var counts []*atomic.Int32
 	for _, name := range names {
@@ -127,9 +126,9 @@ func TestInstanceRefusesACallerWithoutARule(t *testing.T) {
 func TestCallerAvoidsAnInstanceWithoutARule(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	r := rostertest.New(t, "* call *\ngw serve time\ns1 serve door.open", "gw", "s1")
+	r := meshtest.NewRoster(t, "* call *\ngw serve time\ns1 serve door.open", "gw", "s1")
 	all := ruled(t, r.Config("owner"), r.Config("gw"), r.Unchecked("s1"), r.Config("s1"))
-	caller, poser, ctx := all[0], all[2], servicetest.Context(t)
+	caller, poser, ctx := all[0], all[2], meshtest.Context(t)
 	for name, also := range map[string][]string{"time": nil, "door.open": {"lock"}} {
 		if _, err := all[3].Serve(name, nil, service.Also(also...)); !errors.Is(err, roster.ErrDenied) {
 			t.Errorf("Serve(%q) returned %v", name, err)
@@ -159,9 +158,9 @@ func TestCallerAvoidsAnInstanceWithoutARule(t *testing.T) {
 
 func TestRuleChangesApplyToCallsInProgress(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "* * *", "gw", "s1")
+	r := meshtest.NewRoster(t, "* * *", "gw", "s1")
 	all := ruled(t, r.Config("gw"), r.Unchecked("s1"), r.Config("s1"), r.Config("owner"))
-	gw, ctx := all[0], servicetest.Context(t)
+	gw, ctx := all[0], meshtest.Context(t)
 	var runs atomic.Int32
 	block := func(ctx context.Context, _ *service.Request) ([]byte, error) {
 		runs.Add(1)
@@ -203,12 +202,12 @@ func TestRuleChangesApplyToCallsInProgress(t *testing.T) {
 }
 
 func TestOnlyARefusalOfThisCallMatchesErrDenied(t *testing.T) {
-	r := rostertest.New(t, "* serve *\n* call outer, own")
+	r := meshtest.NewRoster(t, "* serve *\n* call outer, own")
 	m := ruled(t, r.Config("owner"))[0]
 	offer(t, m, "own", func(context.Context, *service.Request) ([]byte, error) { return nil, service.Fail(403, "wrong PIN") }, nil)
 	offer(t, m, "outer", func(ctx context.Context, _ *service.Request) ([]byte, error) { return m.Call(ctx, "inner", nil) }, nil)
 	for name, code := range map[string]int{"own": 403, "outer": 500} {
-		_, err := m.Call(servicetest.Context(t), name, nil)
+		_, err := m.Call(meshtest.Context(t), name, nil)
 		if f, ok := errors.AsType[*service.Failure](err); !ok || f.Code != code || errors.Is(err, roster.ErrDenied) {
 			t.Errorf("%s: got %v, want a plain failure with code %d", name, err, code)
 		}
@@ -226,7 +225,7 @@ func BenchmarkCallUnderRules(b *testing.B) {
 	rules.WriteString("* * e*o\n")
 	var callers [2]*service.Mesh
 	for i, text := range []string{"", rules.String()} {
-		r := rostertest.New(b, text, "gw gateway", "s1 sensor")
+		r := meshtest.NewRoster(b, text, "gw gateway", "s1 sensor")
 		all := ruled(b, r.Config("gw"), r.Config("s1"))
 		offer(b, all[0], "echo", func(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }, all[1:])
 		callers[i] = all[1]

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -192,7 +192,7 @@ func (m *Mesh) offer(g *group, s *Service) bool {
 	}
 	s.offer.Ref = s
 	_, endpoint, _ := engine.Split(s.name)
-	s.offer.Unguarded = servicerules.IsReserved(s.name) || strings.HasPrefix(endpoint, "$")
+	s.offer.Unguarded = access.IsReservedService(s.name) || strings.HasPrefix(endpoint, "$")
 	s.offer.KeysPerMember = hooks.Of(s).KeysPerMember
 	for _, endpoint := range s.also {
 		m.engine.Also(s.offer, g.name+"."+endpoint)

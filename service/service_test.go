@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -19,7 +19,7 @@ import (
 func meshes(t *testing.T, n int) (all []*service.Mesh) {
 	t.Helper()
 	for _, node := range zyretest.Mesh(t, n) {
-		all = append(all, servicetest.Attach(t, node))
+		all = append(all, meshtest.Attach(t, node))
 	}
 	return all
 }
@@ -46,7 +46,7 @@ func TestCall(t *testing.T) {
 		want := []byte(body)
 		slices.Reverse(want)
 		for _, caller := range m { // the second one calls itself
-			got, err := caller.Call(servicetest.Context(t), "reverse", []byte(body))
+			got, err := caller.Call(meshtest.Context(t), "reverse", []byte(body))
 			if err != nil || !bytes.Equal(got, want) {
 				t.Fatalf("%.20q of %d bytes: %.20q, %v", body, len(body), got, err)
 			}
@@ -59,7 +59,7 @@ func TestCallErrors(t *testing.T) {
 	serve(t, m[1], "bad", func(context.Context, *service.Request) ([]byte, error) { panic("oh") })
 	serve(t, m[1], "none", func(context.Context, *service.Request) ([]byte, error) { return nil, service.Fail(404, "no such job") })
 	serve(t, m[1], "busy", func(context.Context, *service.Request) ([]byte, error) { return nil, service.ErrBusy })
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	var failure *service.Failure
 	if _, err := m[0].Call(ctx, "bad", nil); !errors.As(err, &failure) || failure.Code != 500 {
 		t.Errorf("a handler that panics: %v", err)
@@ -87,7 +87,7 @@ func TestCallWaitsForAnInstance(t *testing.T) {
 	m := meshes(t, 2)
 	answered := make(chan error, 1)
 	go func() {
-		_, err := m[0].Call(servicetest.Context(t), "late", nil)
+		_, err := m[0].Call(meshtest.Context(t), "late", nil)
 		answered <- err
 	}()
 	serve(t, m[1], "late", reverse)
@@ -109,13 +109,13 @@ func TestStreamUnderCredit(t *testing.T) {
 		return []byte("end"), nil
 	})
 	n := 0
-	for part, err := range m[0].Stream(servicetest.Context(t), "tail", nil) {
+	for part, err := range m[0].Stream(meshtest.Context(t), "tail", nil) {
 		if err != nil {
 			t.Fatal(err)
 		}
 		if n == 0 { // the sender stops when it has used its credit
 			zyretest.Wait(t, func() bool { return len(sent) >= 20 }, "nothing is sent ahead")
-			if _, err := m[0].Call(servicetest.Context(t), "tail.$ping", nil); err != nil || len(sent) > 40 {
+			if _, err := m[0].Call(meshtest.Context(t), "tail.$ping", nil); err != nil || len(sent) > 40 {
 				t.Errorf("%d parts of 10 KB are sent ahead", len(sent))
 			}
 		}
@@ -138,7 +138,7 @@ func TestStopReachesTheHandler(t *testing.T) {
 		close(ended)
 		return nil, ctx.Err()
 	})
-	ctx, cancel := context.WithCancel(servicetest.Context(t))
+	ctx, cancel := context.WithCancel(meshtest.Context(t))
 	go func() {
 		<-began
 		cancel()
@@ -156,7 +156,7 @@ func TestCallAll(t *testing.T) {
 	}
 	zyretest.Wait(t, func() bool { return len(m[0].Instances("status")) == 3 }, "three instances")
 	var got []string
-	for a, err := range m[0].CallAll(servicetest.Context(t), "status", nil) {
+	for a, err := range m[0].CallAll(meshtest.Context(t), "status", nil) {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -185,11 +185,11 @@ type pair struct{ A, B int }
 func TestTyped(t *testing.T) {
 	m := meshes(t, 2)
 	serve(t, m[1], "add", service.Func(func(_ context.Context, p pair) (int, error) { return p.A + p.B, nil }))
-	if sum, err := service.Do[int](servicetest.Context(t), m[0], "add", pair{1, 2}); sum != 3 || err != nil {
+	if sum, err := service.Do[int](meshtest.Context(t), m[0], "add", pair{1, 2}); sum != 3 || err != nil {
 		t.Error(sum, err)
 	}
 	var failure *service.Failure
-	if _, err := m[0].Call(servicetest.Context(t), "add", []byte("{")); !errors.As(err, &failure) || failure.Code != 400 {
+	if _, err := m[0].Call(meshtest.Context(t), "add", []byte("{")); !errors.As(err, &failure) || failure.Code != 400 {
 		t.Error(err)
 	}
 }
@@ -204,12 +204,12 @@ func TestCloseDrains(t *testing.T) {
 	})
 	answered := make(chan error, 1)
 	go func() {
-		_, err := m[0].Call(servicetest.Context(t), "job", nil)
+		_, err := m[0].Call(meshtest.Context(t), "job", nil)
 		answered <- err
 	}()
 	<-began
 	closed := make(chan error, 1)
-	go func() { closed <- s.Close(servicetest.Context(t)) }()
+	go func() { closed <- s.Close(meshtest.Context(t)) }()
 	zyretest.Wait(t, func() bool { return len(m[0].Instances("job")) == 0 }, "the service is still offered")
 	close(proceed)
 	if err := errors.Join(<-answered, <-closed); err != nil {
@@ -232,16 +232,16 @@ func TestExitOfAnInstance(t *testing.T) {
 	}
 	failed := make(chan error, 1)
 	go func() {
-		_, err := m[0].Call(servicetest.Context(t), "job", nil)
+		_, err := m[0].Call(meshtest.Context(t), "job", nil)
 		failed <- err
 	}()
-	if err := (<-began).Node().Close(servicetest.Context(t)); err != nil {
+	if err := (<-began).Node().Close(meshtest.Context(t)); err != nil {
 		t.Fatal(err)
 	}
 	if err := <-failed; !errors.Is(err, service.ErrInDoubt) {
 		t.Errorf("the instance has gone: %v", err)
 	}
-	if _, err := m[0].Call(servicetest.Context(t), "job", []byte("quick"), service.Idempotent()); err != nil {
+	if _, err := m[0].Call(meshtest.Context(t), "job", []byte("quick"), service.Idempotent()); err != nil {
 		t.Errorf("another instance: %v", err)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -21,16 +21,16 @@ var slowLink = zyretest.Link{Rate: 125_000, Delay: 5 * ms}
 
 // linked is a caller and an instance, whose service "data" transfers data in several ways.
 type linked struct {
-	caller, instance *servicetest.Host
+	caller, instance *meshtest.Host
 	svc              *service.Service
 	data             []byte
 }
 
 func link(lan *zyretest.LAN, quality zyretest.Link, size int) *linked {
-	hosts := servicetest.AddLinked(lan, quality, "ann", "bob")
+	hosts := meshtest.AddLinked(lan, quality, "ann", "bob")
 	l := &linked{caller: hosts[0], instance: hosts[1], data: make([]byte, size)}
 	rand.NewChaCha8([32]byte{}).Read(l.data)
-	l.svc = servicetest.Must(l.instance.Mesh.Serve("data", l.handle, service.Also("put", "get", "piece", "lines", "hang", "retry")))
+	l.svc = meshtest.Must(l.instance.Mesh.Serve("data", l.handle, service.Also("put", "get", "piece", "lines", "hang", "retry")))
 	time.Sleep(time.Second)
 	return l
 }
@@ -97,7 +97,7 @@ func TestSmallCallsOvertakeLargeOnes(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 				l := link(lan, c.link, c.size)
-				servicetest.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
+				meshtest.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
 				began := time.Now()
 				var done atomic.Int32
 				for _, endpoint := range c.calls {
@@ -112,7 +112,7 @@ func TestSmallCallsOvertakeLargeOnes(t *testing.T) {
 				for int(done.Load()) < len(c.calls) {
 					time.Sleep(c.median)
 					sent := time.Now()
-					servicetest.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
+					meshtest.Must(l.caller.Mesh.Call(t.Context(), "data", nil))
 					trips = append(trips, time.Since(sent))
 				}
 				slices.Sort(trips)
@@ -133,7 +133,7 @@ func TestALargePieceArrivesAsOne(t *testing.T) {
 		for _, name := range []string{"data.piece", "data.retry"} {
 			var pieces [][]byte
 			for piece, err := range l.caller.Mesh.Stream(t.Context(), name, nil, service.Patience(time.Second)) {
-				pieces = append(pieces, servicetest.Must(piece, err))
+				pieces = append(pieces, meshtest.Must(piece, err))
 				time.Sleep(10 * time.Second) // This does not count as idle time.
 			}
 			if len(pieces) != 2 || !bytes.Equal(pieces[0], l.data) {
@@ -192,7 +192,7 @@ func TestAnUnfinishedRequestGoesToAnotherInstance(t *testing.T) {
 		}()
 		time.Sleep(2 * time.Second)
 		l.instance.Kill()
-		servicetest.Must(servicetest.AddHost(lan, "cyd").Mesh.Serve("data.put", l.handle))
+		meshtest.Must(meshtest.AddHost(lan, "cyd").Mesh.Serve("data.put", l.handle))
 		if err := <-result; err != nil {
 			t.Error(err)
 		}

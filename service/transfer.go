@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/service/internal/pacer"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -85,7 +85,7 @@ func (m *Mesh) whisper(ctx context.Context, to zyre.ID, whispers [][]byte) (int,
 func (m *Mesh) awaitTurn(ctx context.Context, t *pacer.Transfer, limit time.Duration) error {
 	wake := make(chan struct{}, 1)
 	t.Ref = wake
-	timer := time.AfterFunc(limit, func() { alarm.Wake(wake) })
+	timer := time.AfterFunc(limit, func() { clock.Wake(wake) })
 	defer timer.Stop()
 	m.mu.Unlock()
 	defer m.mu.Lock()
@@ -112,5 +112,5 @@ func (m *Mesh) performPacer() {
 // signal wakes the goroutine that waits on ref, if ref is a channel.
 func signal(ref any) {
 	wake, _ := ref.(chan struct{})
-	alarm.Wake(wake)
+	clock.Wake(wake)
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -17,11 +17,11 @@ func TestAMemberAdoptsTheMajorityTime(t *testing.T) {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 			members := map[string]*Map{}
 			for _, name := range []string{"ann", "bob", "wrong"} {
-				h := servicetest.AddHost(lan, name)
+				h := meshtest.AddHost(lan, name)
 				if name == "wrong" {
 					h.SetClock(time.Now().Add(skew))
 				}
-				members[name] = servicetest.Must(Open(t.Context(), h.Mesh, "m", Options{}))
+				members[name] = meshtest.Must(Open(t.Context(), h.Mesh, "m", Options{}))
 				defer members[name].Close(t.Context())
 			}
 			time.Sleep(time.Minute)
@@ -102,7 +102,7 @@ func TestOtherClocksChangeNoTTL(t *testing.T) {
 			s.set(m, "k", "v", TTL(5*time.Minute))
 			time.Sleep(time.Minute)
 			says := strconv.FormatInt(time.Now().Add(skew).UnixMilli(), 10)
-			servicetest.Must(s.host("reader", 0).Mesh.Call(s.Context(), "map/m.sync", nil, service.Line("clock", says)))
+			meshtest.Must(s.host("reader", 0).Mesh.Call(s.Context(), "map/m.sync", nil, service.Line("clock", says)))
 			bob := s.open(s.host("bob", skew))
 			cat := s.open(s.host("cat", skew))
 			s.wantEnd(end, m, bob, cat)
@@ -171,7 +171,7 @@ func TestProxiedWriteRecordsItsCaller(t *testing.T) {
 		m := s.open(s.host("ann", 0))
 		for i, skew := range skews {
 			h := s.host(fmt.Sprint("sensor", i), skew)
-			servicetest.Must(h.Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nv")))
+			meshtest.Must(h.Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nv")))
 			if e, _ := m.Get("k"); e.By != h.ID() || time.Since(e.Time).Abs() > time.Second {
 				s.Errorf("skew %v: written by %s at %v", skew, e.By, e.Time)
 			}
@@ -267,7 +267,7 @@ func TestAProxiedWriteAtBootReplacesAnOlderValue(t *testing.T) {
 		s.set(m, "k", "old")
 		s.lan.Partition(away.Host)
 		proxy := s.open(s.host("proxy", in1970))
-		servicetest.Must(s.host("script", 0).Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nnew")))
+		meshtest.Must(s.host("script", 0).Mesh.Call(s.Context(), "map/m.write", []byte("ZKV1 SET k\n\nnew")))
 		s.lan.Heal()
 		time.Sleep(time.Minute)
 		s.want("k", "new", m, proxy)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -151,7 +151,7 @@ func TestStuckWatchDoesNotRetainDeletedKeys(t *testing.T) {
 func (s *scene) overflow(entries int) (writer, reader *Map) {
 	h := s.host("reader", 0)
 	reader = s.open(h)
-	writer = s.open(servicetest.AddHostWith(s.lan, "writer", zyre.Config{Limits: zyre.Limits{QueueMsgs: 100}}))
+	writer = s.open(meshtest.AddHostWith(s.lan, "writer", zyre.Config{Limits: zyre.Limits{QueueMsgs: 100}}))
 	time.Sleep(time.Second)
 	s.lan.Partition(h.Host)
 	for i := range entries {

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -30,7 +30,7 @@ func (sm *Map) readWall(now mono.Time) {
 // trackSuspend updates suspended, so that TTLs keep running while the host is suspended. The caller
 // must hold mu.
 func (sm *Map) trackSuspend() {
-	slept := bootclock.Now() - sm.booted - time.Duration(sm.clock.Now())
+	slept := clock.SinceBoot() - sm.booted - time.Duration(sm.clock.Now())
 	if slept > sm.suspended+time.Second {
 		sm.suspended = slept
 	}

@@ -12,9 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
 )
@@ -63,12 +62,12 @@ type file struct {
 
 // openFile locks a file and reads it. It writes nothing, so it works on a full disk.
 func openFile(path, name string) (*file, member.File, error) {
-	path, err := savefile.Store(path)
+	path, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, member.File{}, err
 	}
 	s := &file{path: path, head: []byte(fileForm + name + "\n")}
-	s.lock, err = filelock.Beside(path)
+	s.lock, err = disk.LockBeside(path)
 	if err != nil {
 		return nil, member.File{}, err
 	}
@@ -143,13 +142,13 @@ func (s *file) isZeroedHead(data []byte) bool {
 func (s *file) parse(data []byte) member.File {
 	stored := member.File{Size: int64(len(data))}
 	for at := len(s.head); at < len(data); {
-		if message, ok := crcframe.Parse(data[at:]); ok && len(message) > 0 { // Zeros look like an empty frame.
+		if message, ok := appendfile.ParseFrame(data[at:]); ok && len(message) > 0 { // Zeros look like an empty frame.
 			stored.Messages = append(stored.Messages, message)
-			at += crcframe.HeadSize + len(message)
+			at += appendfile.FrameHeadSize + len(message)
 			continue
 		}
 		stored.Damaged = true
-		next := bytes.Index(data[min(at+crcframe.HeadSize+1, len(data)):], []byte(recordStart))
+		next := bytes.Index(data[min(at+appendfile.FrameHeadSize+1, len(data)):], []byte(recordStart))
 		if next < 0 {
 			break
 		}
@@ -172,7 +171,7 @@ func (s *file) formatError(data []byte) error {
 }
 
 func appendRecord(b, message []byte) []byte {
-	return crcframe.Append(b, func(b []byte) []byte { return append(b, message...) })
+	return appendfile.AppendFrame(b, func(b []byte) []byte { return append(b, message...) })
 }
 
 // keepDamaged makes a backup of a damaged file, unless one was already made.
@@ -185,7 +184,7 @@ func (s *file) keepDamaged() error {
 		return err
 	}
 	defer f.Close()
-	err = savefile.Write(s.path+damagedSuffix, 0o600, func(w io.Writer) error {
+	err = disk.Save(s.path+damagedSuffix, 0o600, func(w io.Writer) error {
 		_, err := io.Copy(w, f)
 		return err
 	})
@@ -245,7 +244,7 @@ func (s *file) append(w *member.Write) error {
 func (s *file) rewrite(w *member.Write) error {
 	info, err := os.Stat(s.path)
 	exists := err == nil
-	isOtherFormat := exists && (savefile.Moved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
+	isOtherFormat := exists && (disk.StoreMoved(s.path, s.info) || info.Size() > 0 && s.seal.isBroken(s.f))
 	if isOtherFormat {
 		return fmt.Errorf("%s was replaced by another file, which is left unchanged: remove it, or reopen the map to read it", s.path)
 	}
@@ -256,7 +255,7 @@ func (s *file) rewrite(w *member.Write) error {
 	}
 	_ = s.f.Close() // The error does not matter: w contains every entry.
 	var fresh seal
-	err = savefile.Write(s.path, 0o600, func(to io.Writer) error { return s.encode(io.MultiWriter(to, &fresh), w) })
+	err = disk.Save(s.path, 0o600, func(to io.Writer) error { return s.encode(io.MultiWriter(to, &fresh), w) })
 	if _, failed := s.open(0); failed != nil {
 		return cmp.Or(err, failed)
 	}
@@ -291,7 +290,7 @@ func (s *file) flush() (moved bool, err error) {
 		moved = s.seal.isBroken(s.f)
 		s.appending.Unlock()
 	}
-	return moved || savefile.Moved(s.path, s.info), err
+	return moved || disk.StoreMoved(s.path, s.info), err
 }
 
 // flushName flushes the directory once, because the file may be new.
@@ -299,7 +298,7 @@ func (s *file) flushName() error {
 	if s.isNameFlushed {
 		return nil
 	}
-	err := savefile.FlushName(s.path)
+	err := disk.FlushName(s.path)
 	s.isNameFlushed = err == nil
 	return err
 }

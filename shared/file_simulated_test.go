@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -51,7 +51,7 @@ func injectDiskFault(m *Map, f *faulty) *faulty {
 	return f
 }
 
-func writeFor(h, at *servicetest.Host, key string) error {
+func writeFor(h, at *meshtest.Host, key string) error {
 	_, err := h.Mesh.Call(context.Background(), "map/m.write", []byte("ZKV1 SET "+key+"\n\nv"), service.To(at.ID()))
 	return err
 }
@@ -105,7 +105,7 @@ func TestAFailedWriteLeavesNoDamage(t *testing.T) {
 func TestProxiedWriteReportsSaveFailure(t *testing.T) {
 	for _, through := range []string{"keeper", "member"} {
 		simulate(t, func(s *scene) {
-			hosts := map[string]*servicetest.Host{"keeper": s.host("keeper", 0), "member": s.host("member", 0)}
+			hosts := map[string]*meshtest.Host{"keeper": s.host("keeper", 0), "member": s.host("member", 0)}
 			m := s.keep(hosts["keeper"])
 			s.open(hosts["member"])
 			script := s.host("script", 0)
@@ -171,7 +171,7 @@ func TestSlowDiskDoesNotBlockTheNode(t *testing.T) {
 			s.Errorf("after %v, Set returns %v and Close %v", time.Since(began), set, closed)
 		}
 		s.must(keeper.Close(s.Context()))
-		s.want("key", string(servicetest.Must(bob.Mesh.Call(s.Context(), "map/m.get", []byte("key")))), s.keep(ann))
+		s.want("key", string(meshtest.Must(bob.Mesh.Call(s.Context(), "map/m.get", []byte("key")))), s.keep(ann))
 	})
 }
 
@@ -228,7 +228,7 @@ func TestAFileThatIsOverwrittenStays(t *testing.T) {
 			path := fileOf(h)
 			m := s.keep(h)
 			s.set(m, "first", "v")
-			backup := strings.Repeat("x", int(servicetest.Must(os.Stat(path)).Size()-missing))
+			backup := strings.Repeat("x", int(meshtest.Must(os.Stat(path)).Size()-missing))
 			s.must(errors.Join(os.WriteFile(path, []byte(backup), 0o600), os.Chtimes(path, time.Now(), time.Now())))
 			if err := m.Set(s.Context(), "second", nil); !errors.Is(err, ErrNotSaved) {
 				s.Errorf("Set returns %v", err)
@@ -268,7 +268,7 @@ func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 		s.set(m, "whole", "v")
 		s.set(m, "cut", "v")
 		s.must(m.Close(s.Context()))
-		size := servicetest.Must(os.Stat(fileOf(h))).Size()
+		size := meshtest.Must(os.Stat(fileOf(h))).Size()
 		s.must(errors.Join(os.Truncate(fileOf(h), size-3), os.Mkdir(fileOf(h)+damagedSuffix, 0o700)))
 		m = s.keep(h)
 		s.wantLog("cannot back up")
@@ -278,7 +278,7 @@ func TestAKeeperStartsIfItCannotCopyADamagedFile(t *testing.T) {
 		m = s.keep(h)
 		s.want("whole", "v", m)
 		s.want("later", "v", m)
-		if !servicetest.Must(os.Stat(fileOf(h) + damagedSuffix)).Mode().IsRegular() {
+		if !meshtest.Must(os.Stat(fileOf(h) + damagedSuffix)).Mode().IsRegular() {
 			s.Error("there is no copy")
 		}
 	})

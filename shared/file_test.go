@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/testing/heap"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
 )
 
@@ -36,7 +36,7 @@ func TestALargeFileOfAnotherKindIsNotRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	var err error
-	allocated := heap.Allocated(1<<20, func() { _, _, err = openFile(path, "x") })
+	allocated := hosttest.Allocated(1<<20, func() { _, _, err = openFile(path, "x") })
 	if err == nil || allocated > 1<<20 {
 		t.Errorf("%d bytes were allocated; error: %v", allocated, err)
 	}
@@ -55,7 +55,7 @@ func TestAFileHasOneUser(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.close()
-	if _, _, err := openFile(path, "x"); !errors.Is(err, filelock.ErrInUse) {
+	if _, _, err := openFile(path, "x"); !errors.Is(err, disk.ErrInUse) {
 		t.Errorf("got %v, want ErrInUse", err)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -54,13 +54,13 @@ func (s *scene) wantLog(text string) {
 }
 
 // host adds a host whose clock is ahead by skew.
-func (s *scene) host(name string, skew time.Duration) *servicetest.Host {
-	h := servicetest.AddHost(s.lan, name)
+func (s *scene) host(name string, skew time.Duration) *meshtest.Host {
+	h := meshtest.AddHost(s.lan, name)
 	h.SetClock(time.Now().Add(skew))
 	return h
 }
 
-func (s *scene) tryOpen(h *servicetest.Host, opts Options) (*Map, error) {
+func (s *scene) tryOpen(h *meshtest.Host, opts Options) (*Map, error) {
 	ctx, cancel := context.WithTimeout(s.Context(), 10*time.Minute)
 	defer cancel()
 	opts.Logger = slog.New(slog.NewTextHandler(s, nil))
@@ -73,17 +73,17 @@ func (s *scene) tryOpen(h *servicetest.Host, opts Options) (*Map, error) {
 	return m, err
 }
 
-func (s *scene) open(h *servicetest.Host) *Map { return servicetest.Must(s.tryOpen(h, Options{})) }
+func (s *scene) open(h *meshtest.Host) *Map { return meshtest.Must(s.tryOpen(h, Options{})) }
 
-func fileOf(h *servicetest.Host) string { return filepath.Join(h.Dir, "m.map") }
+func fileOf(h *meshtest.Host) string { return filepath.Join(h.Dir, "m.map") }
 
 // keep opens the map with a file.
-func (s *scene) keep(h *servicetest.Host) *Map {
-	return servicetest.Must(s.tryOpen(h, Options{File: fileOf(h)}))
+func (s *scene) keep(h *meshtest.Host) *Map {
+	return meshtest.Must(s.tryOpen(h, Options{File: fileOf(h)}))
 }
 
 // restart kills a keeper, and starts it with a clock that is ahead by skew.
-func (s *scene) restart(h *servicetest.Host, skew time.Duration) *Map {
+func (s *scene) restart(h *meshtest.Host, skew time.Duration) *Map {
 	h.Kill()
 	time.Sleep(time.Second)
 	h.SetClock(time.Now().Add(skew))

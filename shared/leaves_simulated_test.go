@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
-func (s *scene) leaf(name string) *servicetest.Host {
-	return servicetest.AddHostWith(s.lan, name, zyre.Config{Leaf: true})
+func (s *scene) leaf(name string) *meshtest.Host {
+	return meshtest.AddHostWith(s.lan, name, zyre.Config{Leaf: true})
 }
 
 func TestAGatewayPassesWritesBetweenLeaves(t *testing.T) {
@@ -99,16 +99,16 @@ func TestBoundEntriesDoNotReachOtherLeaves(t *testing.T) {
 }
 
 // site adds a gateway that dials its peers, and leaves that connect only to that gateway.
-func (s *scene) site(name string, leaves int, peers ...string) (hosts []*servicetest.Host) {
-	s.open(servicetest.AddHostWith(s.lan, name, zyre.Config{BeaconPort: -1, Listen: ":5000", Peers: peers}))
+func (s *scene) site(name string, leaves int, peers ...string) (hosts []*meshtest.Host) {
+	s.open(meshtest.AddHostWith(s.lan, name, zyre.Config{BeaconPort: -1, Listen: ":5000", Peers: peers}))
 	for i := range leaves {
 		cfg := zyre.Config{BeaconPort: -1, Leaf: true, Peers: []string{"tcp://" + name + ":5000"}}
-		hosts = append(hosts, servicetest.AddHostWith(s.lan, fmt.Sprint(name, i), cfg))
+		hosts = append(hosts, meshtest.AddHostWith(s.lan, fmt.Sprint(name, i), cfg))
 	}
 	return hosts
 }
 
-func (s *scene) openAll(hosts []*servicetest.Host) (maps []*Map) {
+func (s *scene) openAll(hosts []*meshtest.Host) (maps []*Map) {
 	for _, h := range hosts {
 		maps = append(maps, s.open(h))
 	}
@@ -158,7 +158,7 @@ func TestStuckGatewaysDoNotBlockTheSyncWithALeaf(t *testing.T) {
 				}
 				return nil, service.Fail(500, "stuck")
 			}
-			servicetest.Must(s.host(fmt.Sprint("stuck", i), 0).Mesh.Serve(gateway.endpoint("sync"), stuck))
+			meshtest.Must(s.host(fmt.Sprint("stuck", i), 0).Mesh.Serve(gateway.endpoint("sync"), stuck))
 		}
 		s.lan.Partition(host.Host)
 		time.Sleep(40 * time.Second)

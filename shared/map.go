@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
@@ -79,7 +79,7 @@ type Map struct {
 	name     string
 	group    string
 	log      *slog.Logger
-	clock    alarm.Clock
+	clock    clock.Clock
 	booted   time.Duration   // the boot clock at the epoch of clock
 	ctx      context.Context // ends with the map, its Mesh or its node
 	end      context.CancelFunc
@@ -104,7 +104,7 @@ type Map struct {
 	machine     *member.Machine
 	policy      *access.Policy // the policy last given to the machine
 	phase       member.Phase
-	alarm       *alarm.Alarm
+	alarm       *clock.Alarm
 	readers     readers
 	suspended   time.Duration // time spent suspended, which Go's monotonic clock omits
 	shouts      []*engine.Entry

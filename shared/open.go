@@ -7,11 +7,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/internal/member"
@@ -63,8 +62,8 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 		name:      name,
 		group:     naming.MapGroup + name,
 		log:       cmp.Or(opts.Logger, m.Node().Logger()),
-		clock:     alarm.StartClock(),
-		booted:    bootclock.Now(),
+		clock:     clock.Start(),
+		booted:    clock.SinceBoot(),
 		watchers:  map[*watcher]bool{},
 		calls:     map[*member.Call]context.CancelFunc{},
 		questions: map[*member.Question]chan struct{}{},
@@ -77,7 +76,7 @@ func newMap(m *service.Mesh, name string, opts Options) *Map {
 	}
 	sm.ctx, sm.end = context.WithCancel(hooks.Of(m).Ended)
 	sm.open, sm.endOpen = context.WithCancel(sm.ctx)
-	sm.alarm = alarm.New(sm.onAlarm, &sm.done)
+	sm.alarm = clock.NewAlarm(sm.onAlarm, &sm.done)
 	sm.guard = hooks.Guard(sm.node)
 	sm.hasRoster = sm.guard.Policy().IsRoster()
 	sm.key = sm.guard.Self().Key

@@ -10,14 +10,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // openAtOnce has new hosts open the map at one instant, and returns how many keys each had then.
-func (s *scene) openAtOnce(hosts int, prepare func(h *servicetest.Host)) []int {
-	var all []*servicetest.Host
+func (s *scene) openAtOnce(hosts int, prepare func(h *meshtest.Host)) []int {
+	var all []*meshtest.Host
 	for i := range hosts {
 		all = append(all, s.host(fmt.Sprint("new", i), 0))
 		prepare(all[i])
@@ -42,7 +42,7 @@ func TestNewMembersDoNotTrustEachOthersEmptyMaps(t *testing.T) {
 			s.set(m, fmt.Sprint("key", i), string(picture[:4000]))
 		}
 		hosts := 0
-		keys := s.openAtOnce(12, func(h *servicetest.Host) {
+		keys := s.openAtOnce(12, func(h *meshtest.Host) {
 			s.lan.SetLink(ann.Host, h.Host, megabit)
 			hosts++
 			if hosts%2 == 0 {
@@ -60,7 +60,7 @@ func TestNewMembersDoNotTrustEachOthersEmptyMaps(t *testing.T) {
 func TestOnlyNewcomersOpen(t *testing.T) {
 	simulate(t, func(s *scene) {
 		began := time.Now()
-		s.openAtOnce(12, func(*servicetest.Host) {})
+		s.openAtOnce(12, func(*meshtest.Host) {})
 		if took := time.Since(began); took > 4*time.Second {
 			s.Errorf("Open takes %v", took)
 		}
@@ -79,7 +79,7 @@ func TestNewcomersWaitForOneWithAFile(t *testing.T) {
 			time.Sleep(1500 * time.Millisecond)
 			s.keep(ann)
 		})
-		for i, n := range s.openAtOnce(3, func(*servicetest.Host) {}) {
+		for i, n := range s.openAtOnce(3, func(*meshtest.Host) {}) {
 			if n != 1 {
 				s.Errorf("newcomer %d has %d keys", i, n)
 			}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestAFileWithZerosIsDamagedOrForeign(t *testing.T) {
@@ -27,7 +27,7 @@ func TestAFileWithZerosIsDamagedOrForeign(t *testing.T) {
 		"another map":         {"zyre map 1 y\n" + zeros + record, 0, "choose another file"},
 	} {
 		path := filepath.Join(t.TempDir(), "x.map")
-		testfiles.Write(t, path, c.text)
+		hosttest.WriteFile(t, path, c.text)
 		f, stored, err := openFile(path, "x")
 		if err != nil || c.err != "" {
 			if c.err == "" || err == nil || !strings.Contains(err.Error(), c.err) {
@@ -44,7 +44,7 @@ func TestAFileWithZerosIsDamagedOrForeign(t *testing.T) {
 
 func TestTheSizeOfAZeroedFileIsLimited(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "x.map")
-	testfiles.Write(t, path, "")
+	hosttest.WriteFile(t, path, "")
 	for _, size := range []int64{32 << 20, 32<<20 + 1} {
 		if err := os.Truncate(path, size); err != nil {
 			t.Fatal(err)

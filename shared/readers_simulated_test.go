@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -18,7 +18,7 @@ func TestAListenerWithALowLimitMissesOnlyItsOwnEntries(t *testing.T) {
 		simulate(t, func(s *scene) {
 			writer := s.open(s.host("writer", 0))
 			reader := s.open(s.host("reader", 0))
-			guest := servicetest.AddHostWith(s.lan, "guest", zyre.Config{Limits: zyre.Limits{Message: limit}})
+			guest := meshtest.AddHostWith(s.lan, "guest", zyre.Config{Limits: zyre.Limits{Message: limit}})
 			s.must(guest.Mesh.Node().Join(writer.group))
 			for _, size := range []int{1 << 20, 100_000, 20_000, 1} {
 				time.Sleep(10 * time.Second)
@@ -36,7 +36,7 @@ func TestAListenerWithALowLimitMissesOnlyItsOwnEntries(t *testing.T) {
 func TestAListenerWithALowLimitDoesNotFailALoneWriter(t *testing.T) {
 	simulate(t, func(s *scene) {
 		writer := s.open(s.host("writer", 0))
-		guest := servicetest.AddHostWith(s.lan, "guest", zyre.Config{Limits: zyre.Limits{Message: 64 << 10}})
+		guest := meshtest.AddHostWith(s.lan, "guest", zyre.Config{Limits: zyre.Limits{Message: 64 << 10}})
 		s.must(guest.Mesh.Node().Join(writer.group))
 		time.Sleep(10 * time.Second)
 		s.set(writer, "k", strings.Repeat("v", 100_000))
@@ -51,7 +51,7 @@ func (s *scene) setMany(m *Map, keys int) {
 }
 
 // readSlowly starts a call that reads one piece, and the rest after a pause. The result is its error.
-func readSlowly(ctx context.Context, h *servicetest.Host, endpoint string, opts ...service.CallOption) <-chan error {
+func readSlowly(ctx context.Context, h *meshtest.Host, endpoint string, opts ...service.CallOption) <-chan error {
 	result := make(chan error, 1)
 	go func() {
 		pause := 20 * time.Second

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -29,10 +29,10 @@ func releasedMap(t *testing.T) string {
 
 func TestReleasedMap(t *testing.T) {
 	t.Parallel()
-	ctx, path := servicetest.Context(t), releasedMap(t)
+	ctx, path := meshtest.Context(t), releasedMap(t)
 	want := map[string]string{"color": "blue", "empty": "", "größe": "\x00\xff\n\r\n", "guest": "bob"}
 	for range 2 { // the second time with a new record
-		sm, err := Open(ctx, servicetest.Attach(t, zyretest.Start(t, zyre.Config{})), "lobby", Options{File: path})
+		sm, err := Open(ctx, meshtest.Attach(t, zyretest.Start(t, zyre.Config{})), "lobby", Options{File: path})
 		if err != nil {
 			t.Fatal(err)
 		}

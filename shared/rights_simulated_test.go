@@ -11,8 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -27,24 +26,24 @@ const (
 // ruledScene is a scene with the members gw, s1, s2 and reader.
 type ruledScene struct {
 	*scene
-	roster *rostertest.Mesh
+	roster *meshtest.Roster
 }
 
 func simulateRules(t *testing.T, rules string, test func(s *ruledScene)) {
 	simulate(t, func(s *scene) {
-		test(&ruledScene{s, rostertest.New(s.T, rules, "gw", "s1 sensor", "s2 sensor", "reader")})
+		test(&ruledScene{s, meshtest.NewRoster(s.T, rules, "gw", "s1 sensor", "s2 sensor", "reader")})
 	})
 }
 
 // member adds the host of a member. Its node logs to the scene.
-func (s *ruledScene) member(name string) *servicetest.Host {
+func (s *ruledScene) member(name string) *meshtest.Host {
 	cfg := s.roster.Config(name)
 	cfg.Logger = slog.New(slog.NewTextHandler(s.scene, nil))
-	return servicetest.AddHostWith(s.lan, name, cfg)
+	return meshtest.AddHostWith(s.lan, name, cfg)
 }
 
-func (s *ruledScene) unchecked(name string) *servicetest.Host {
-	return servicetest.AddHostWith(s.lan, name, s.roster.Unchecked(name))
+func (s *ruledScene) unchecked(name string) *meshtest.Host {
+	return meshtest.AddHostWith(s.lan, name, s.roster.Unchecked(name))
 }
 
 func (s *ruledScene) setRules(rules string) {
@@ -63,7 +62,7 @@ func (s *ruledScene) wantNoRefusal() {
 }
 
 // traffic returns the bytes of whispers and shouts that a host sends and receives within d.
-func traffic(h *servicetest.Host, d time.Duration) int64 {
+func traffic(h *meshtest.Host, d time.Duration) int64 {
 	var bytes atomic.Int64
 	defer h.Mesh.Node().Observe(zyre.Observer{Message: func(m zyre.Message) { bytes.Add(int64(m.Bytes)) }})()
 	time.Sleep(d)
@@ -160,7 +159,7 @@ func TestMembersThatDifferPermanentlyStayQuiet(t *testing.T) {
 			s.set(m, fmt.Sprint(prefix, i), strings.Repeat("x", 500))
 		}
 	}
-	wantQuiet := func(s *ruledScene, h *servicetest.Host) {
+	wantQuiet := func(s *ruledScene, h *meshtest.Host) {
 		time.Sleep(90 * time.Second)
 		bytes := traffic(h, minutes*time.Minute) / minutes
 		s.Logf("%d bytes a minute", bytes)

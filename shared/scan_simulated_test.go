@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestListingsWaitOnlyForTheBudgetOfTheirCaller(t *testing.T) {
@@ -19,7 +19,7 @@ func TestListingsWaitOnlyForTheBudgetOfTheirCaller(t *testing.T) {
 			greedy := s.host("greedy", 0)
 			other := s.host("other", 0)
 			time.Sleep(5 * time.Second)
-			list := func(h *servicetest.Host) time.Duration {
+			list := func(h *meshtest.Host) time.Duration {
 				began := time.Now()
 				for _, err := range h.Mesh.Stream(s.Context(), m.endpoint(endpoint), nil) {
 					s.must(err)

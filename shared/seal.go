@@ -7,11 +7,11 @@ import (
 	"io/fs"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // markSize is the number of bytes that identify a write: the length and checksum of its first record.
-const markSize = crcframe.HeadSize
+const markSize = appendfile.FrameHeadSize
 
 // A seal detects whether another program has written to an open file.
 type seal struct {
@@ -28,7 +28,7 @@ func (s *seal) Write(data []byte) (int, error) {
 	s.mark = append(s.mark[:0], data[:min(len(data), markSize)]...)
 	s.markAt = s.summed
 	s.summed += int64(len(data))
-	s.sum = crc32.Update(s.sum, crcframe.Table, data)
+	s.sum = crc32.Update(s.sum, appendfile.CRCTable, data)
 	return len(data), nil
 }
 
@@ -50,7 +50,7 @@ func (s *seal) isBroken(f handle) bool {
 	case info.ModTime().Equal(s.modified):
 		return false
 	}
-	sum := crc32.New(crcframe.Table)
+	sum := crc32.New(appendfile.CRCTable)
 	if _, err := io.Copy(sum, io.NewSectionReader(f, 0, s.summed)); err != nil {
 		return false
 	}

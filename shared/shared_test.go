@@ -15,7 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -29,11 +29,11 @@ func TestMain(m *testing.M) {
 
 func open(t testing.TB, node *zyre.Node, name string, opts shared.Options) *shared.Map {
 	t.Helper()
-	sm, err := shared.Open(servicetest.Context(t), servicetest.Attach(t, node), name, opts)
+	sm, err := shared.Open(meshtest.Context(t), meshtest.Attach(t, node), name, opts)
 	if err != nil {
 		t.Fatal(err)
 	}
-	servicetest.Close(t, sm)
+	meshtest.Close(t, sm)
 	return sm
 }
 
@@ -64,7 +64,7 @@ func TestWriteAndRead(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	m := maps(t, 3)
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	err := errors.Join(m[0].Set(ctx, "a1", []byte("red")), m[1].Set(ctx, "b", []byte("blue")), m[2].Set(ctx, "a2", nil))
 	if err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestOpenIsComplete(t *testing.T) {
 	nodes := zyretest.Mesh(t, 1)
 	first := open(t, nodes[0], "big", shared.Options{})
 	for i := range 5000 {
-		if err := first.Set(servicetest.Context(t), fmt.Sprintf("key%04d", i), []byte("x")); err != nil {
+		if err := first.Set(meshtest.Context(t), fmt.Sprintf("key%04d", i), []byte("x")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -100,11 +100,11 @@ func TestBoundEntriesEndWithTheirNode(t *testing.T) {
 	sm := open(t, nodes[0], "lobby", shared.Options{})
 	guest := zyretest.Start(t, zyre.Config{}, nodes...)
 	there := open(t, guest, "lobby", shared.Options{})
-	if err := there.Set(servicetest.Context(t), "guest", []byte("here"), shared.Bound()); err != nil {
+	if err := there.Set(meshtest.Context(t), "guest", []byte("here"), shared.Bound()); err != nil {
 		t.Fatal(err)
 	}
 	reads(t, "guest=here ", sm)
-	if err := guest.Close(servicetest.Context(t)); err != nil {
+	if err := guest.Close(meshtest.Context(t)); err != nil {
 		t.Fatal(err)
 	}
 	reads(t, "", sm)
@@ -113,7 +113,7 @@ func TestBoundEntriesEndWithTheirNode(t *testing.T) {
 func TestTTL(t *testing.T) {
 	t.Parallel()
 	m := maps(t, 2)
-	if err := m[0].Set(servicetest.Context(t), "soon", []byte("gone"), shared.TTL(200*time.Millisecond)); err != nil {
+	if err := m[0].Set(meshtest.Context(t), "soon", []byte("gone"), shared.TTL(200*time.Millisecond)); err != nil {
 		t.Fatal(err)
 	}
 	reads(t, "", m...)
@@ -122,7 +122,7 @@ func TestTTL(t *testing.T) {
 func TestWatch(t *testing.T) {
 	t.Parallel()
 	m := maps(t, 2)
-	ctx, cancel := context.WithCancel(servicetest.Context(t))
+	ctx, cancel := context.WithCancel(meshtest.Context(t))
 	defer cancel()
 	if err := m[0].Set(ctx, "old", []byte("1")); err != nil {
 		t.Fatal(err)
@@ -164,7 +164,7 @@ func TestManyWritersAgree(t *testing.T) {
 	for i, sm := range m {
 		wait.Go(func() {
 			for n := range 2000 {
-				if err := sm.Set(servicetest.Context(t), fmt.Sprint("k", n%50), fmt.Append(nil, i, n)); err != nil {
+				if err := sm.Set(meshtest.Context(t), fmt.Sprint("k", n%50), fmt.Append(nil, i, n)); err != nil {
 					t.Error(err)
 				}
 			}
@@ -181,16 +181,16 @@ func TestFileOutlivesTheMap(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lobby.map")
 	write := func(name string, do func(*shared.Map)) error {
 		node := zyretest.Start(t, zyre.Config{})
-		sm, err := shared.Open(servicetest.Context(t), servicetest.Attach(t, node), name, shared.Options{File: path})
+		sm, err := shared.Open(meshtest.Context(t), meshtest.Attach(t, node), name, shared.Options{File: path})
 		if err != nil {
 			return err
 		}
 		do(sm)
-		return sm.Close(servicetest.Context(t))
+		return sm.Close(meshtest.Context(t))
 	}
 	err := write("lobby", func(sm *shared.Map) {
-		err := errors.Join(sm.Set(servicetest.Context(t), "a", []byte("1")), sm.Set(servicetest.Context(t), "b", []byte("2")), sm.Delete(servicetest.Context(t), "a"),
-			sm.Set(servicetest.Context(t), "me", nil, shared.Bound()))
+		err := errors.Join(sm.Set(meshtest.Context(t), "a", []byte("1")), sm.Set(meshtest.Context(t), "b", []byte("2")), sm.Delete(meshtest.Context(t), "a"),
+			sm.Set(meshtest.Context(t), "me", nil, shared.Bound()))
 		if err != nil {
 			t.Error(err)
 		}
@@ -219,7 +219,7 @@ func TestFileOutlivesTheMap(t *testing.T) {
 func TestLimits(t *testing.T) {
 	t.Parallel()
 	sm := open(t, zyretest.Start(t, zyre.Config{}), "small", shared.Options{Limits: engine.Limits{Entries: 2}})
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	if err := sm.Set(ctx, "big", make([]byte, 2<<20)); !errors.Is(err, shared.ErrTooLarge) {
 		t.Errorf("a value of 2 MiB: %v", err)
 	}
@@ -240,7 +240,7 @@ func TestTyped(t *testing.T) {
 	t.Parallel()
 	m := maps(t, 2)
 	cells := shared.Of[cell](m[0])
-	if err := errors.Join(cells.Set(servicetest.Context(t), "c", cell{1, 2}), m[0].Set(servicetest.Context(t), "d", []byte("no JSON"))); err != nil {
+	if err := errors.Join(cells.Set(meshtest.Context(t), "c", cell{1, 2}), m[0].Set(meshtest.Context(t), "d", []byte("no JSON"))); err != nil {
 		t.Fatal(err)
 	}
 	if e, ok := cells.Get("c"); !ok || e.Value != (cell{1, 2}) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -26,13 +26,13 @@ var (
 type pair struct {
 	*testing.T
 	lan      *zyretest.LAN
-	ann, bob *servicetest.Host
+	ann, bob *meshtest.Host
 	maps     []*Map
 }
 
 func simulatePair(t *testing.T, link zyretest.Link, test func(p *pair)) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		p := &pair{T: t, lan: lan, ann: servicetest.AddHost(lan, "ann"), bob: servicetest.AddHost(lan, "bob")}
+		p := &pair{T: t, lan: lan, ann: meshtest.AddHost(lan, "ann"), bob: meshtest.AddHost(lan, "bob")}
 		defer func() {
 			for _, m := range p.maps {
 				m.Close(context.Background())
@@ -45,10 +45,10 @@ func simulatePair(t *testing.T, link zyretest.Link, test func(p *pair)) {
 	})
 }
 
-func (p *pair) open(h *servicetest.Host) *Map {
+func (p *pair) open(h *meshtest.Host) *Map {
 	ctx, cancel := context.WithTimeout(p.Context(), 2*time.Minute)
 	defer cancel()
-	m := servicetest.Must(Open(ctx, h.Mesh, "m", Options{}))
+	m := meshtest.Must(Open(ctx, h.Mesh, "m", Options{}))
 	p.maps = append(p.maps, m)
 	return m
 }
@@ -81,7 +81,7 @@ func TestAMemberWithoutPut(t *testing.T) {
 	simulatePair(t, megabit, func(p *pair) {
 		old := engine.NewMap(p.ann.ID(), Limits{})
 		old.Set(time.Now().UnixMilli(), "key", []byte("value"), 0, false)
-		servicetest.Must(p.ann.Mesh.Serve("map/m.sync", func(ctx context.Context, r *service.Request) ([]byte, error) {
+		meshtest.Must(p.ann.Mesh.Serve("map/m.sync", func(ctx context.Context, r *service.Request) ([]byte, error) {
 			p.ann.Mesh.Call(ctx, "map/m.sync", nil, service.To(r.Caller))
 			time.Sleep(30 * time.Second)
 			return old.Get("key").Message(), nil
@@ -93,9 +93,9 @@ func TestAMemberWithoutPut(t *testing.T) {
 }
 
 // wantShout checks that a host hears a large value as one shout.
-func (p *pair) wantShout(writer *Map, at *servicetest.Host) {
+func (p *pair) wantShout(writer *Map, at *meshtest.Host) {
 	heard := make(chan bool, 8)
-	servicetest.Must(at.Mesh.HandleMap("@map/m", func(_ zyre.ID, message []byte) { heard <- bytes.HasSuffix(message, picture) }))
+	meshtest.Must(at.Mesh.HandleMap("@map/m", func(_ zyre.ID, message []byte) { heard <- bytes.HasSuffix(message, picture) }))
 	writer.Set(p.Context(), "picture", picture)
 	time.Sleep(15 * time.Second)
 	if len(heard) != 1 || !<-heard {
@@ -116,7 +116,7 @@ func TestASilentMemberLosesItsTurn(t *testing.T) {
 	simulatePair(t, megabit, func(p *pair) {
 		p.open(p.ann)
 		p.open(p.bob).Set(p.Context(), "key", []byte("value"))
-		cat := servicetest.AddHost(p.lan, "cat")
+		cat := meshtest.AddHost(p.lan, "cat")
 		time.Sleep(time.Second)
 		p.lan.Partition(p.ann.Host)
 		began := time.Now()

@@ -7,7 +7,7 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/shared/engine"
 )
 
@@ -136,7 +136,7 @@ func (w *watcher) add(c engine.Change) {
 	place := w.pending[c.Key]
 	if place == nil && !w.remote.reserve() {
 		w.overflowed = true
-		alarm.Wake(w.wake)
+		clock.Wake(w.wake)
 		return
 	}
 	if place == nil {
@@ -149,7 +149,7 @@ func (w *watcher) add(c engine.Change) {
 	if p.Old == nil && p.New == nil && !p.Overruled {
 		w.remove(place)
 	}
-	alarm.Wake(w.wake)
+	clock.Wake(w.wake)
 }
 
 func (w *watcher) remove(place *list.Element) engine.Change {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 var allTables = flag.Bool("tables", false, "make every row of the tables in testdata, not only those that take no time")
@@ -140,7 +140,7 @@ func compareTable(t *testing.T, file string, rows []row) {
 		}
 		b.WriteString(made[i] + "\n")
 	}
-	golden.File(t, file, b.String())
+	enginetest.File(t, file, b.String())
 }
 
 // tableHead begins the line with the names of the columns.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/internal/names/namecache"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 const (
@@ -177,5 +177,5 @@ func (d *Decoder) groupName(c *cursor, name []byte) string {
 		c.fail("group", errEmptyGroup)
 		return ""
 	}
-	return namecache.Text(d.groups[:], name)
+	return naming.Intern(d.groups[:], name)
 }

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // allocationBound returns how much memory decoding n bytes may take. A header of 5 bytes on the
@@ -34,7 +34,7 @@ func FuzzDecode(f *testing.F) {
 		var m Msg
 		var err error
 		bound := allocationBound(len(head))
-		if n := heap.Allocated(bound, func() { m, err = Parse(frames) }); n > bound {
+		if n := hosttest.Allocated(bound, func() { m, err = Parse(frames) }); n > bound {
 			t.Fatalf("%d bytes cost %d bytes of memory, want at most %d", len(head), n, bound)
 		}
 		if err != nil {
@@ -71,7 +71,7 @@ func FuzzHeaders(f *testing.F) {
 		var rest []byte
 		var err error
 		bound := allocationBound(len(packed))
-		if n := heap.Allocated(bound, func() { h, rest, err = ParseHeaders(packed, Limits{}) }); n > bound {
+		if n := hosttest.Allocated(bound, func() { h, rest, err = ParseHeaders(packed, Limits{}) }); n > bound {
 			t.Fatalf("%d bytes cost %d bytes of memory, want at most %d", len(packed), n, bound)
 		}
 		if err != nil {

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // A value of one byte can become an entry of a map, which needs more memory, so their
@@ -30,7 +30,7 @@ func FuzzParse(f *testing.F) {
 		var r Record
 		var err error
 		bound := allocationBound(len(frame))
-		if n := heap.Allocated(bound, func() { d = Decoder{}; err = d.Parse(frame, &r) }); n > bound {
+		if n := hosttest.Allocated(bound, func() { d = Decoder{}; err = d.Parse(frame, &r) }); n > bound {
 			t.Fatalf("%d bytes cost %d bytes of memory, want at most %d", len(frame), n, bound)
 		}
 		if err != nil {

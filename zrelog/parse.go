@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/zyremesh/go-zyre/internal/names/namecache"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -126,11 +126,11 @@ func (c *cursor) record(r *Record) {
 		case "event":
 			r.Event = Event(c.small())
 		case "group":
-			r.Group = namecache.Text(c.names, c.textBytes())
+			r.Group = naming.Intern(c.names, c.textBytes())
 		case "level":
 			r.Level = Level(c.small())
 		case "name":
-			r.Name = namecache.Text(c.names, c.textBytes())
+			r.Name = naming.Intern(c.names, c.textBytes())
 		case "node":
 			r.Node = c.id()
 		case "peer":
@@ -274,7 +274,7 @@ func (c *cursor) group(b byte, depth int) map[string]any {
 	}
 	attrs := make(map[string]any, n)
 	for range n {
-		key := namecache.Text(c.names, c.textBytes())
+		key := naming.Intern(c.names, c.textBytes())
 		attrs[key] = c.value(depth)
 	}
 	return attrs

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/dropqueue"
+	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -52,7 +52,7 @@ func TestStoppedLogger(t *testing.T) {
 		roundTrip(t, alice, bob)
 		began := time.Now()
 		send(t, alice.Close(context.Background()))
-		if took := time.Since(began); took > dropqueue.DrainTimeout+time.Second {
+		if took := time.Since(began); took > eventqueue.DrainTimeout+time.Second {
 			t.Errorf("closed after %v", took)
 		}
 		close(terminal.goOn)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -22,7 +21,7 @@ type authorizer struct {
 	list     access.Source         // a keyring or a roster; nil: not used
 	allowAny bool                  // Security.Allow is AllowAny
 	guard    *access.Guard         // has the current content of list
-	known    *knownpeers.Table     // nil: not used
+	known    *access.KnownPeers    // nil: not used
 	callback func(Candidate) error // nil: not used
 	refuse   func(node.Note)       // logs; set before the first connection
 	conns    link.Conns            // the connections of all protocols that use config
@@ -77,7 +76,7 @@ func (g *authorizer) authorize(c link.Candidate) error {
 	}
 	if err != nil {
 		text := "peer refused: not authorized"
-		if errors.Is(err, knownpeers.ErrOtherKey) {
+		if errors.Is(err, access.ErrOtherKey) {
 			text = "peer refused: its ID is known with a different key" // its own text, so that other refusals don't suppress it
 		}
 		g.refuse(node.Note{

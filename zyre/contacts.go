@@ -1,13 +1,13 @@
 package zyre
 
-import "github.com/zyremesh/go-zyre/internal/transport/diallimit"
+import "github.com/zyremesh/go-zyre/internal/transport/budget"
 
 // contact is the driver's state for another node before their session begins. A dial is urgent if
-// its peer has connected to this node: see diallimit.Limiter.
+// its peer has connected to this node: see budget.Dials.
 type contact struct {
-	inbound int                // connections to our inbox
-	dial    *diallimit.Request // this node's dial, if it waits or has just begun
-	cipher  string             // what encrypts the latest connection to our inbox; empty without one
+	inbound int                 // connections to our inbox
+	dial    *budget.DialRequest // this node's dial, if it waits or has just begun
+	cipher  string              // what encrypts the latest connection to our inbox; empty without one
 }
 
 // contacts has a contact for each ID that another node announces, and no empty ones. All
@@ -16,7 +16,7 @@ type contacts map[ID]contact
 
 // connected records a connection from id, and returns this node's dial of id, for which
 // that node waits.
-func (m contacts) connected(id ID, cipher string) *diallimit.Request {
+func (m contacts) connected(id ID, cipher string) *budget.DialRequest {
 	it := m[id]
 	it.inbound++
 	it.cipher = cipher
@@ -36,7 +36,7 @@ func (m contacts) disconnected(id ID) {
 
 // dialing records that k dials id, or with nil that the dial has begun. It reports
 // whether id has connected to this node.
-func (m contacts) dialing(id ID, k *diallimit.Request) (called bool) {
+func (m contacts) dialing(id ID, k *budget.DialRequest) (called bool) {
 	it := m[id]
 	it.dial = k
 	m.set(id, it)

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 )
 
 // A dial of a peer that has connected to this node goes before earlier dials, whether it
@@ -16,9 +16,9 @@ func TestDialsToConnectedPeersGoFirst(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				l := newLAN()
 				host := l.host()
-				host.turns = diallimit.New(1)
-				first := host.turns.Submit(func(*diallimit.Request) {})
-				host.turns.Submit(func(*diallimit.Request) {}) // and keeps its slot, if it gets one
+				host.turns = budget.NewDials(1)
+				first := host.turns.Submit(func(*budget.DialRequest) {})
+				host.turns.Submit(func(*budget.DialRequest) {}) // and keeps its slot, if it gets one
 				alice, err := start(t.Context(), Config{Name: "alice", BeaconPort: port}, host)
 				send(t, err)
 				defer alice.Close(t.Context())
@@ -39,7 +39,7 @@ func TestDialsThatWaitEndWithTheNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLAN()
 		host := l.host()
-		host.turns = diallimit.New(0)
+		host.turns = budget.NewDials(0)
 		alice, err := start(t.Context(), Config{Name: "alice", Peers: []string{"tcp://10.0.0.99:1"}}, host)
 		send(t, err)
 		l.start(t, Config{Name: "bob"})

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -38,8 +38,8 @@ func TestBurstArrivesBeforeThePeerIsDialed(t *testing.T) {
 		const count = 50_000
 		l := newLAN()
 		host := l.host()
-		host.turns = diallimit.New(1)
-		blocker := host.turns.Submit(func(*diallimit.Request) {})
+		host.turns = budget.NewDials(1)
+		blocker := host.turns.Submit(func(*budget.DialRequest) {})
 		bob, err := start(t.Context(), Config{Name: "bob"}, host)
 		send(t, err)
 		defer bob.Close(t.Context())

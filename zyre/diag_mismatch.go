@@ -5,8 +5,8 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
@@ -15,12 +15,12 @@ import (
 const noteOtherMechanism = "the peer uses a different security mechanism"
 
 // setup describes the security of the node.
-func (n *Node) setup() mismatch.Setup {
-	return mismatch.SetupOf(n.auth.guardOrNil(), n.auth != nil && n.auth.secret != nil)
+func (n *Node) setup() diagnosis.Setup {
+	return diagnosis.SetupOf(n.auth.guardOrNil(), n.auth != nil && n.auth.secret != nil)
 }
 
 // noteMismatch records for Diagnose that a security mismatch blocks a peer. The caller must hold mu.
-func (n *Node) noteMismatch(peer ID, kind mismatch.Kind, address string) {
+func (n *Node) noteMismatch(peer ID, kind diagnosis.Mismatch, address string) {
 	n.mu.diag.noted(n.clock.now(), []node.Note{{Peer: peer, Text: string(kind), Info: address}})
 }
 
@@ -28,22 +28,22 @@ func (n *Node) noteMismatch(peer ID, kind mismatch.Kind, address string) {
 func (n *Node) noteHandshake(c *link.Candidate, peer ID, err error) {
 	_, hasProof := c.Property(proofProperty)
 	hasSecret := n.auth.secret != nil
-	var kind mismatch.Kind
+	var kind diagnosis.Mismatch
 	switch {
-	case errors.Is(err, knownpeers.ErrOtherKey):
-		kind = mismatch.OtherKey
+	case errors.Is(err, access.ErrOtherKey):
+		kind = diagnosis.OtherKey
 	case hasProof && n.setup().Roster: // The key of a device that is joining may be listed already.
-		kind = mismatch.TheirPassphrase
+		kind = diagnosis.TheirPassphrase
 	case !errors.Is(err, errUnlisted) && !errors.Is(err, errNoProof):
 		return // The peer is admitted, or Security.Authorize has its own reasons.
 	case hasProof && hasSecret:
-		kind = mismatch.OtherPassphrase
+		kind = diagnosis.OtherPassphrase
 	case hasProof:
-		kind = mismatch.TheirPassphrase
+		kind = diagnosis.TheirPassphrase
 	case n.auth.list == nil:
-		kind = mismatch.OurPassphrase
+		kind = diagnosis.OurPassphrase
 	default:
-		kind = mismatch.Unlisted
+		kind = diagnosis.Unlisted
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -53,7 +53,7 @@ func (n *Node) noteHandshake(c *link.Candidate, peer ID, err error) {
 // noteUnlisted records a beacon whose key this node would refuse. The caller must hold mu.
 func (n *Node) noteUnlisted(b *zre.Beacon, from netip.Addr) {
 	if b.Secure && b.Port != 0 && n.auth.refusesKey(b.Key) != nil {
-		n.noteMismatch(b.ID, mismatch.Unlisted, netip.AddrPortFrom(from.Unmap(), b.Port).String())
+		n.noteMismatch(b.ID, diagnosis.Unlisted, netip.AddrPortFrom(from.Unmap(), b.Port).String())
 	}
 }
 
@@ -62,13 +62,13 @@ func (n *Node) noteFailedDial(peer ID, eps []zre.Endpoint, err error) {
 	kind := n.setup().OfDial(err.Error())
 	// Dialing an unlisted key fails locally, even long after the peer has gone, so only the first
 	// failure shows that the peer is online.
-	isNoted := func(t noteRecord) bool { return t.note.Peer == peer && t.note.Text == string(mismatch.Unlisted) }
+	isNoted := func(t noteRecord) bool { return t.note.Peer == peer && t.note.Text == string(diagnosis.Unlisted) }
 	if errors.Is(err, errUnlisted) && !slices.ContainsFunc(n.mu.diag.notes, isNoted) {
-		kind = mismatch.Unlisted
+		kind = diagnosis.Unlisted
 	}
 	switch {
 	case kind == "" || len(eps) == 0:
-	case kind == mismatch.Secure || kind == mismatch.Plain: // Their messages refer to beacons.
+	case kind == diagnosis.OnlyPeerSecure || kind == diagnosis.OnlyPeerPlain: // Their messages refer to beacons.
 		n.noteMismatch(peer, noteOtherMechanism, eps[0].Local()+": "+err.Error())
 	default:
 		n.noteMismatch(peer, kind, eps[0].Local())

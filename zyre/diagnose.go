@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/node"
@@ -163,7 +163,7 @@ func (n *Node) peerReport(now mono.Time, k *node.Known) PeerReport {
 		member, _ := n.auth.guardOrNil().Policy().Member(authenticatedKey(k.Headers))
 		p.Member = member.Name
 	} else {
-		p.State = rules.StateOf(now, k)
+		p.State = diagnosis.StateOf(now, k)
 	}
 	return p
 }

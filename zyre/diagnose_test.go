@@ -11,8 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/node"
@@ -38,7 +37,7 @@ func TestDiagnose(t *testing.T) {
 		<-time.After(4 * time.Second)
 		r := alice.Diagnose()
 		i := slices.IndexFunc(r.Peers, func(p PeerReport) bool { return p.ID == carol.ID() })
-		if i < 0 || r.Peers[i].State != rules.StateRefused || r.Peers[i].Cluster != "red" || r.Peers[i].Name != "carol" || len(r.Peers[i].Heard) != 1 {
+		if i < 0 || r.Peers[i].State != diagnosis.StateRefused || r.Peers[i].Cluster != "red" || r.Peers[i].Name != "carol" || len(r.Peers[i].Heard) != 1 {
 			t.Fatalf("carol is not told as refused: %+v", r.Peers)
 		}
 		i = slices.IndexFunc(r.Peers, func(p PeerReport) bool { return p.ID == bob.ID() })
@@ -71,7 +70,7 @@ func TestDiagnoseStrangers(t *testing.T) {
 			<-time.After(time.Second)
 		}
 		r := n.Diagnose()
-		if got := codes(n); !slices.Contains(got, reach.Refused) || !slices.Contains(got, "secure-beacon") || !slices.Contains(got, "foreign-datagrams") {
+		if got := codes(n); !slices.Contains(got, diagnosis.Refused) || !slices.Contains(got, "secure-beacon") || !slices.Contains(got, "foreign-datagrams") {
 			t.Errorf("found %v\n%+v", got, r.Peers)
 		}
 		if f := r.Beacon.Foreign; len(f) != 1 || f[0].Count != 5 || f[0].LastFrom != from.String() {
@@ -151,7 +150,7 @@ func (r *Report) has(code string) bool {
 // The rules cannot name the errors of this package, so the evidence must classify them.
 func TestEvidenceClassifiesLocalRefusals(t *testing.T) {
 	for cause, advice := range map[error]string{errUnlisted: "keyring allow", errRestricted: "--interface"} {
-		failed := PeerReport{State: rules.StateUnreachable, DialReport: DialReport{Error: cause.Error()}}
+		failed := PeerReport{State: diagnosis.StateUnreachable, DialReport: DialReport{Error: cause.Error()}}
 		r := Report{Beacon: BeaconReport{Port: -1}, Peers: []PeerReport{failed}}
 		known := []node.Known{{Attempt: node.Attempt{Err: fmt.Errorf("dial: %w", cause)}}}
 		first := findings(new(Node).evidence(&r, known, nil))[0]

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -21,7 +21,7 @@ type doctor struct {
 // noticeDoctor starts to send views to a peer that has entered, if its headers ask for
 // them. The caller must hold mu.
 func (n *Node) noticeDoctor(enter *Event) {
-	if enter.Headers[peerview.Header] != peerview.Format {
+	if enter.Headers[diagnosis.ViewHeader] != diagnosis.ViewFormat {
 		return
 	}
 	for _, d := range n.mu.diag.doctors {
@@ -30,7 +30,7 @@ func (n *Node) noticeDoctor(enter *Event) {
 			return
 		}
 	}
-	if len(n.mu.diag.doctors) == peerview.MaxDoctors {
+	if len(n.mu.diag.doctors) == diagnosis.MaxDoctors {
 		return
 	}
 	d := &doctor{id: enter.Peer}
@@ -57,7 +57,7 @@ func (n *Node) sendView(d *doctor) bool {
 	n.mu.Lock()
 	defer n.unlock()
 	info, here := n.mu.engine.Peer(d.id)
-	if !here || info.Headers[peerview.Header] != peerview.Format {
+	if !here || info.Headers[diagnosis.ViewHeader] != diagnosis.ViewFormat {
 		n.mu.diag.doctors = slices.DeleteFunc(n.mu.diag.doctors, func(other *doctor) bool { return other == d })
 		return false
 	}
@@ -66,17 +66,17 @@ func (n *Node) sendView(d *doctor) bool {
 	if info.Leaf {
 		listed++
 	}
-	if isBacklogged || listed > peerview.MaxPeers {
+	if isBacklogged || listed > diagnosis.MaxViewPeers {
 		return true
 	}
-	var peers []peerview.Peer
+	var peers []diagnosis.ViewPeer
 	for _, p := range n.mu.engine.Peers() {
 		if p.Leaf && p.ID != d.id {
 			continue
 		}
-		peers = append(peers, peerview.Peer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: p.Endpoint})
+		peers = append(peers, diagnosis.ViewPeer{ID: p.ID, Ready: p.State == Ready, Name: p.Name, Endpoint: p.Endpoint})
 	}
-	view := peerview.Encode(peers)
+	view := diagnosis.EncodeView(peers)
 	if !bytes.Equal(view, d.sent) && n.request(&node.WhisperTo{Peer: d.id, Content: [][]byte{view}}) == nil {
 		d.sent = view
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/gossip/relay"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/transport/netif"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"

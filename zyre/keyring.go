@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/node"
 )
@@ -24,7 +24,7 @@ func watchList[Tick any](g *authorizer, stop <-chan struct{}, tick <-chan Tick, 
 		}
 		policy, err := g.list.Reload()
 		if err != nil {
-			warn(rules.NoteStaleAllow, err)
+			warn(diagnosis.NoteStaleAllow, err)
 		}
 		if policy != nil {
 			g.guard.SetPolicy(policy)
@@ -71,7 +71,7 @@ func (n *Node) keepKnown() {
 		case <-tick:
 		}
 		if err := errors.Join(k.Reload(), k.Save()); err != nil {
-			n.warnStale(rules.NoteStaleKnown, err)
+			n.warnStale(diagnosis.NoteStaleKnown, err)
 		}
 	}
 }

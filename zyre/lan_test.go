@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -103,7 +103,7 @@ type memHost struct {
 	last uint16 // port
 	dead bool   // its process was killed; guarded by lan.mu
 
-	turns *diallimit.Limiter // nil: no limit
+	turns *budget.Dials // nil: no limit
 }
 
 func (h *memHost) tcp(port uint16) *net.TCPAddr {
@@ -147,7 +147,7 @@ func (h *memHost) dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config)
 	return nil, failed
 }
 
-func (h *memHost) queue() *diallimit.Limiter { return h.turns }
+func (h *memHost) queue() *budget.Dials { return h.turns }
 
 // connect returns nil if no node listens at ep.
 func (h *memHost) connect(ep zre.Endpoint) net.Conn {

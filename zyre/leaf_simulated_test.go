@@ -12,8 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/leaves"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -21,7 +20,7 @@ import (
 func addLeaves(lan *zyretest.LAN, count int, cfg zyre.Config) (nodes []*zyre.Node) {
 	cfg.Leaf = true
 	for i := range count {
-		nodes = append(nodes, servicetest.AddHostWith(lan, fmt.Sprint("leaf", i), cfg).Mesh.Node())
+		nodes = append(nodes, meshtest.AddHostWith(lan, fmt.Sprint("leaf", i), cfg).Mesh.Node())
 	}
 	return nodes
 }
@@ -52,7 +51,7 @@ func wantSpreadArrivals(t *testing.T, node *zyre.Node, count int) {
 func TestLeavesSpreadTheirDials(t *testing.T) {
 	const count = 100
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		gateway := servicetest.AddHost(lan, "gateway")
+		gateway := meshtest.AddHost(lan, "gateway")
 		nodes := addLeaves(lan, count, zyre.Config{})
 		time.Sleep(5 * time.Second)
 		for _, crash := range []func(){gateway.Kill, gateway.PowerOff, gateway.Stop} {
@@ -60,7 +59,7 @@ func TestLeavesSpreadTheirDials(t *testing.T) {
 			gateway.Start()
 			wantSpreadArrivals(t, gateway.Mesh.Node(), count)
 		}
-		wantSpreadArrivals(t, servicetest.AddHost(lan, "laptop").Mesh.Node(), count)
+		wantSpreadArrivals(t, meshtest.AddHost(lan, "laptop").Mesh.Node(), count)
 		for _, node := range nodes {
 			peers := node.Peers()
 			if len(peers) != 2 || slices.ContainsFunc(peers, func(p zyre.Peer) bool { return p.Leaf }) {
@@ -72,7 +71,7 @@ func TestLeavesSpreadTheirDials(t *testing.T) {
 
 func TestIdleLeavesAreSparedPings(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		gateway := servicetest.AddHost(lan, "gateway").Mesh.Node()
+		gateway := meshtest.AddHost(lan, "gateway").Mesh.Node()
 		leaf := addLeaves(lan, 80, zyre.Config{})[0]
 		time.Sleep(20 * time.Second)
 		heard := map[int64]bool{}
@@ -88,17 +87,17 @@ func TestIdleLeavesAreSparedPings(t *testing.T) {
 }
 
 func TestALeafsAddressIsNotPassedOn(t *testing.T) {
-	members := rostertest.New(t, "", "sensor")
+	members := meshtest.NewRoster(t, "", "sensor")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		cfg := members.Config(rostertest.Owner)
+		cfg := members.Config(meshtest.Owner)
 		cfg.BeaconPort = -1
 		cfg.GossipBind = []string{"tcp://*:5669"}
-		hub := servicetest.AddHostWith(lan, "hub", cfg).Mesh.Node()
+		hub := meshtest.AddHostWith(lan, "hub", cfg).Mesh.Node()
 		cfg = members.Config("sensor")
 		cfg.Listen = "41000"
 		cfg.GossipConnect = []string{"tcp://hub:5669|" + hooks.Guard(hub).Self().Key.String()}
 		leaf := addLeaves(lan, 1, cfg)[0]
-		servicetest.AddHostWith(lan, "laptop", cfg)
+		meshtest.AddHostWith(lan, "laptop", cfg)
 		time.Sleep(20 * time.Second)
 		peer, _ := hub.Peer(leaf.ID())
 		if !peer.Leaf || peer.Headers[access.FixedPortHeader] != "" {
@@ -154,11 +153,11 @@ func TestLeavesWithoutAGatewayAssumeTheSizeOfTheRoster(t *testing.T) {
 	for i := range 2 * leaves.Few {
 		names = append(names, fmt.Sprint("sensor", i))
 	}
-	members := rostertest.New(t, "", names...)
+	members := meshtest.NewRoster(t, "", names...)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		addLeaves(lan, len(names), members.Config(names[0]))
 		time.Sleep(time.Minute)
-		gateway := servicetest.AddHostWith(lan, "gateway", members.Config(rostertest.Owner))
+		gateway := meshtest.AddHostWith(lan, "gateway", members.Config(meshtest.Owner))
 		wantSpreadArrivals(t, gateway.Mesh.Node(), len(names))
 	})
 }

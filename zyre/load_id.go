@@ -6,7 +6,7 @@ import (
 	"io/fs"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 )
@@ -35,7 +35,7 @@ func LoadID(file string) (ID, error) {
 		return id, err
 	}
 	id = virtual.UUID(virtual.Owner(file))
-	if err := savefile.Create(file, 0o600, []byte(id.String()+"\n")); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := disk.Create(file, 0o600, []byte(id.String()+"\n")); err != nil && !errors.Is(err, fs.ErrExist) {
 		return ID{}, fmt.Errorf("zyre: cannot create the ID file: %w", err)
 	}
 	return readID(file) // another process may have created it first

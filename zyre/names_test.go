@@ -9,14 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/fakedns"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/node"
 )
 
 // A host name is resolved with each dial, as it may be missing at first and change later. Diagnose
 // reports why no peer is connected there.
 func TestNamesAreResolvedAgain(t *testing.T) {
-	names := fakedns.Start(t)
+	names := hosttest.StartDNS(t)
 	far := startReal(t, Config{Name: "far", Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0", GossipBind: []string{"tcp://127.0.0.1:*"}})
 	for what, dials := range map[string]func(cfg *Config){
 		"peer.example": func(cfg *Config) {
@@ -43,7 +43,7 @@ func TestEveryAddressOfANameIsDialed(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs several loopback addresses")
 	}
-	names := fakedns.Start(t)
+	names := hosttest.StartDNS(t)
 	one := startReal(t, Config{Interface: "lo", BeaconPort: -1, Listen: "127.0.0.1:0"})
 	port := strconv.Itoa(int(one.inbox.Addr().Port()))
 	two := startReal(t, Config{Interface: "lo", BeaconPort: -1, Listen: "127.0.0.2:" + port})

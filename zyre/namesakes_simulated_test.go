@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -134,7 +134,7 @@ func TestAnOutageOfOurOwnDecidesNoName(t *testing.T) {
 
 func TestAClaimDoesNotReplaceAnAuthenticatedName(t *testing.T) {
 	simulateLookups(t, func(t *testing.T, lan *zyretest.LAN, look lookFunc) {
-		mesh := rostertest.New(t, "", "client", "kitchen", "mal")
+		mesh := meshtest.NewRoster(t, "", "client", "kitchen", "mal")
 		client := addStation(lan, "client", mesh.Config("client"))
 		kitchen := addKitchen(lan, "first", mesh.Config("kitchen"))
 		impostor := addKitchen(lan, "mal", mesh.Unchecked("mal"))

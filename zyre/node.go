@@ -8,14 +8,13 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/zyremesh/go-zyre/internal/asynclog"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
-	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/tunnel"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -39,22 +38,22 @@ type Node struct {
 	id          ID
 	name        string
 	cluster     string
-	clock       clock              // the engine's time
-	selective   bool               // the inbox accepts connections only on the chosen interfaces
-	isLeaf      bool               // Config.Leaf
-	isRelay     bool               // the node forwards connections between its peers
-	limits      Limits             // Config.Limits, with defaults
-	codec       zre.Limits         // the part of limits that the decoder enforces
-	transport   transport          // opens sockets
-	network     Network            // nil for the operating system
-	unfinished  *link.Budget       // for partly received messages
-	dialLimiter *diallimit.Limiter // orders the dials; may be shared with other nodes
-	auth        *authorizer        // nil without security
-	curve       *link.Curve        // security of every connection; nil without security
-	logLimiter  *logLimiter        // limits the rate of each log message
-	asyncLog    *asynclog.Buffer   // buffers lines for Config.Logger
-	events      *eventqueue.Queue  // the events that the application has not received
-	inbox       listener           // accepts the connections of peers
+	clock       engineClock           // the engine's time
+	selective   bool                  // the inbox accepts connections only on the chosen interfaces
+	isLeaf      bool                  // Config.Leaf
+	isRelay     bool                  // the node forwards connections between its peers
+	limits      Limits                // Config.Limits, with defaults
+	codec       zre.Limits            // the part of limits that the decoder enforces
+	transport   transport             // opens sockets
+	network     Network               // nil for the operating system
+	unfinished  *link.Budget          // for partly received messages
+	dialLimiter *budget.Dials         // orders the dials; may be shared with other nodes
+	auth        *authorizer           // nil without security
+	curve       *link.Curve           // security of every connection; nil without security
+	logLimiter  *logLimiter           // limits the rate of each log message
+	asyncLog    *eventqueue.LogBuffer // buffers lines for Config.Logger
+	events      *eventqueue.Queue     // the events that the application has not received
+	inbox       listener              // accepts the connections of peers
 	dials       dialer
 	gossip      *gossipState              // nil without gossip
 	layers      atomic.Pointer[layerList] // the functions of Handle; replaced, never changed in place
@@ -81,7 +80,7 @@ type Node struct {
 		engine   *node.Engine
 		fx       node.Effects  // the output of the current engine call; empty between calls
 		deferred *deferredWork // what unlock does after it has released the mutex; never nil
-		alarm    *alarm.Alarm  // fires at the engine's next deadline
+		alarm    *clock.Alarm  // fires at the engine's next deadline
 		sleep    sleepWatch
 		pulses   pulses
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/internal/transport/preamble"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/node"
@@ -23,15 +23,15 @@ type peerConn struct {
 	link node.Link
 
 	// Guarded by n.mu.
-	peer        ID                 // the peer at the other end; zero if unknown
-	dialReq     *diallimit.Request // the request of a dial; nil for an accepted connection
-	conn        *link.Conn         // nil while dialing
-	cancel      context.CancelFunc // cancels the dial; nil if it has not begun or has ended
-	done        chan struct{}      // closed with the link; nil until ended is called
-	closed      bool               // the engine no longer needs the link
-	flushQueued bool               // it is in mu.deferred.flush
-	limited     bool               // its sender needs credit, and it is in mu.credit.limitedConns
-	inFlusher   bool               // it is in mu.flusher.unflushed
+	peer        ID                  // the peer at the other end; zero if unknown
+	dialReq     *budget.DialRequest // the request of a dial; nil for an accepted connection
+	conn        *link.Conn          // nil while dialing
+	cancel      context.CancelFunc  // cancels the dial; nil if it has not begun or has ended
+	done        chan struct{}       // closed with the link; nil until ended is called
+	closed      bool                // the engine no longer needs the link
+	flushQueued bool                // it is in mu.deferred.flush
+	limited     bool                // its sender needs credit, and it is in mu.credit.limitedConns
+	inFlusher   bool                // it is in mu.flusher.unflushed
 
 	// Used only by the goroutine that reads, which may be a receiver: see eventqueue.Source.
 	dec      *zre.Decoder // nil until something is read
@@ -88,14 +88,14 @@ func (n *Node) startDial(d *node.Dial) {
 		limiter = nil // the connection is open already
 	}
 	n.life.work.Add(1)
-	w.dialReq = limiter.Submit(func(k *diallimit.Request) { n.dial(w, k, dial) })
+	w.dialReq = limiter.Submit(func(k *budget.DialRequest) { n.dial(w, k, dial) })
 	if limiter != nil && n.mu.links.contacts.dialing(d.Peer, w.dialReq) {
 		n.dialLimiter.Prioritize(w.dialReq)
 	}
 }
 
 // dial waits for a connection and reports the result to the engine.
-func (n *Node) dial(w *peerConn, k *diallimit.Request, d *mailboxDial) {
+func (n *Node) dial(w *peerConn, k *budget.DialRequest, d *mailboxDial) {
 	defer n.life.work.Done()
 	defer n.dialLimiter.Done(k)
 	cfg := n.linkConfig(link.Dealer)

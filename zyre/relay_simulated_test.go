@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -148,7 +148,7 @@ func TestARelayDeliversTheLastDataToASlowReader(t *testing.T) {
 
 func TestAMemberWithManyNodesCannotFillARelay(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		mesh := rostertest.New(t, "", "relay", "ann", "bob", "eve")
+		mesh := meshtest.NewRoster(t, "", "relay", "ann", "bob", "eve")
 		cfg := mesh.Config("relay")
 		cfg.Relay = true
 		cfg.Limits = zyre.Limits{Relayed: 100, RelayedPerPeer: 40}

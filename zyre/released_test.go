@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -42,7 +42,7 @@ func TestReleasedIdentity(t *testing.T) {
 	if keys, err := curve.LoadKeys(releasedFile(t, "keyring")); err != nil || !slices.Equal(keys, want) {
 		t.Errorf("the keyring has %v: %v", keys, err)
 	}
-	known, err := knownpeers.Open(releasedFile(t, "known"))
+	known, err := access.OpenKnownPeers(releasedFile(t, "known"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -60,10 +60,10 @@ func meshPort(beaconPort int) uint16 {
 // Call it before the node has peers.
 func (n *Node) withAddressBook(book access.AddressBook, run func(stop <-chan struct{})) func(stop <-chan struct{}) {
 	changed := make(chan struct{}, 1)
-	n.auth.guard.OnChange(func() { alarm.Wake(changed) })
+	n.auth.guard.OnChange(func() { clock.Wake(changed) })
 	n.Observe(Observer{Event: func(ev *Event) {
 		if ev.Kind == Enter && ev.Headers[access.FixedPortHeader] != "" {
-			alarm.Wake(changed)
+			clock.Wake(changed)
 		}
 	}})
 	return func(stop <-chan struct{}) {

@@ -7,8 +7,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/access/keyring"
-	"github.com/zyremesh/go-zyre/internal/access/knownpeers"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -135,7 +133,7 @@ func (s *settings) secure(cfg *Config) (err error) {
 		return err
 	}
 	if sec.Known != "" {
-		if g.known, err = knownpeers.Open(sec.Known); err != nil {
+		if g.known, err = access.OpenKnownPeers(sec.Known); err != nil {
 			return &ConfigError{"Security.Known", fmt.Errorf("must be a known-peers file, or a path where one can be created: %w", err)}
 		}
 	}
@@ -165,7 +163,7 @@ func (s *settings) openList(g *authorizer, cfg *Config) (err error) {
 	case sec.Allow == AllowAny:
 		g.allowAny = true
 	case sec.Allow != "":
-		g.list = keyring.At(sec.Allow)
+		g.list = access.KeyringAt(sec.Allow)
 		if policy, err = g.list.Reload(); err != nil {
 			return &ConfigError{"Security.Allow", fmt.Errorf("must be %q, or a file or directory of public keys: %w", AllowAny, err)}
 		}

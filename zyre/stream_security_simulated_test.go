@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -20,7 +20,7 @@ const portRules = "web serve port:*\nstaff call port:*\n"
 
 func TestStreamsObeyRules(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		mesh := rostertest.New(t, "web serve port:80\nstaff call port:80, port:81\n", "web", "ann staff", "eve", "mal")
+		mesh := meshtest.NewRoster(t, "web serve port:80\nstaff call port:80, port:81\n", "web", "ann staff", "eve", "mal")
 		web := addStation(lan, "web", mesh.Config("web"))
 		ann := addStation(lan, "ann", mesh.Config("ann"))
 		eve := addStation(lan, "eve", mesh.Config("eve"))
@@ -63,7 +63,7 @@ func TestStreamsObeyRules(t *testing.T) {
 // Commands such as zyre peers run as further nodes of a member, under its name.
 func TestDialFindsTheNodeOfAMemberThatListens(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		mesh := rostertest.New(t, "", "web", "ann")
+		mesh := meshtest.NewRoster(t, "", "web", "ann")
 		web := []*station{addStation(lan, "web", mesh.Config("web")), addStation(lan, "web2", mesh.Config("web"))}
 		ann := addStation(lan, "ann", mesh.Config("ann"))
 		time.Sleep(time.Second)
@@ -86,7 +86,7 @@ func TestStreamsCloseWhenAPermissionIsLost(t *testing.T) {
 		// The node that knows no rules shows that the other end enforces them alone.
 		for _, unchecked := range []string{"ann", "web"} {
 			zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-				mesh := rostertest.New(t, portRules, "web", "ann staff")
+				mesh := meshtest.NewRoster(t, portRules, "web", "ann staff")
 				configs := map[string]zyre.Config{"ann": mesh.Config("ann"), "web": mesh.Config("web")}
 				configs[unchecked] = mesh.Unchecked(unchecked)
 				ann, web := addStation(lan, "ann", configs["ann"]), addStation(lan, "web", configs["web"])
@@ -111,11 +111,11 @@ func TestStreamsCloseWhenAPermissionIsLost(t *testing.T) {
 
 func TestStreamsOfARemovedMemberClose(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		mesh := rostertest.New(t, "", "web", "ann")
+		mesh := meshtest.NewRoster(t, "", "web", "ann")
 		ann, web := addStation(lan, "ann", mesh.Unchecked("ann")), addStation(lan, "web", mesh.Config("web"))
 		dialed, accepted := dialPair(t, ann.Node, web.Node)
 		dialed.Write([]byte("unread"))
-		if err := roster.Remove(mesh.Dir(rostertest.Owner), "ann"); err != nil {
+		if err := roster.Remove(mesh.Dir(meshtest.Owner), "ann"); err != nil {
 			t.Fatal(err)
 		}
 		mesh.Distribute()

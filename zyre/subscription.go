@@ -13,10 +13,10 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/eventqueue"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/internal/topic"
 )
@@ -121,7 +121,7 @@ func (n *Node) Subscribe(filter string) (*Subscription, error) {
 		ended:  make(chan struct{}),
 		queue:  topic.Queue[*origin]{MaxMsgs: n.limits.SubscriptionMsgs, MaxBytes: n.limits.SubscriptionBytes},
 	}
-	s.handoff.Init(&s.mu, func() bool { return s.queue.Len() == 0 }, func() { alarm.Wake(s.ready) })
+	s.handoff.Init(&s.mu, func() bool { return s.queue.Len() == 0 }, func() { clock.Wake(s.ready) })
 	hooks.Of(s).Remove = s.removeFilter
 	if err := t.add(s, filter); err != nil {
 		return nil, err
@@ -326,7 +326,7 @@ func (s *Subscription) wakeReader() {
 	switch {
 	case s.queue.Len() == 0:
 	case s.readers > 0:
-		alarm.Wake(s.ready)
+		clock.Wake(s.ready)
 	default:
 		s.handoff.Interrupt()
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -137,7 +137,7 @@ func TestConcurrentReadersShareMessages(t *testing.T) {
 
 func TestTopicRules(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		mesh := rostertest.New(t, "s1 write topic:home/{name}\nrogue write topic:open", "s1", "rogue", "gw")
+		mesh := meshtest.NewRoster(t, "s1 write topic:home/{name}\nrogue write topic:open", "s1", "rogue", "gw")
 		s1 := addTopicHost(lan, "s1", mesh.Config("s1"))
 		gw := addTopicHost(lan, "gw", mesh.Config("gw"))
 		rogue := addTopicHost(lan, "rogue", mesh.Unchecked("rogue"))

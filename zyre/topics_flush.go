@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/node"
@@ -46,7 +46,7 @@ func (t *topicDriver) wakeFlusher() {
 	t.isKicked = true
 	switch {
 	case t.isFlushing:
-		alarm.Wake(t.kick)
+		clock.Wake(t.kick)
 	case !t.isStopped:
 		t.isFlushing = true
 		t.n.life.work.Go(t.runFlusher)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/beacon"
-	"github.com/zyremesh/go-zyre/internal/transport/diallimit"
+	"github.com/zyremesh/go-zyre/internal/transport/budget"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -18,7 +18,7 @@ type transport interface {
 	// dial fails when ctx is done, or when a step takes longer than Limits.Handshake.
 	dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*link.Conn, error)
 	// queue returns the limiter for dials of peers; nil means no limit.
-	queue() *diallimit.Limiter
+	queue() *budget.Dials
 	broadcast(cfg beacon.Config, h beacon.Handler) (broadcaster, error)
 }
 
@@ -54,7 +54,7 @@ func (system) dial(ctx context.Context, eps []zre.Endpoint, cfg link.Config) (*l
 	return link.Dial(ctx, eps, cfg)
 }
 
-func (system) queue() *diallimit.Limiter { return processDials }
+func (system) queue() *budget.Dials { return processDials }
 
 func (system) broadcast(cfg beacon.Config, h beacon.Handler) (broadcaster, error) {
 	b, err := beacon.Open(cfg, h)
@@ -75,4 +75,4 @@ const (
 )
 
 // processDials limits the dials of this process.
-var processDials = diallimit.New(maxDials)
+var processDials = budget.NewDials(maxDials)

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/diagnosis/rules"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/node"
 )
 
@@ -55,7 +55,7 @@ func (n *Node) noteStuck(peer ID) {
 		return
 	}
 	events, _ := n.events.Size()
-	note := node.Note{Peer: peer, Text: rules.NoteStuck, Info: fmt.Sprintf("%d events are waiting to be received", events)}
+	note := node.Note{Peer: peer, Text: diagnosis.NoteStuck, Info: fmt.Sprintf("%d events are waiting to be received", events)}
 	n.mu.Lock()
 	n.mu.deferred.notes = append(n.mu.deferred.notes, note)
 	n.mu.diag.noted(n.clock.now(), []node.Note{note})

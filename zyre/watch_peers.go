@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // maxWatchedEvents is the length from which the queue of WatchPeers drops pairs of Enter and Exit.
@@ -62,7 +62,7 @@ func (w *peerWatch) add(ev *Event) {
 		return
 	}
 	w.events = append(w.events, *ev)
-	alarm.Wake(w.ready)
+	clock.Wake(w.ready)
 }
 
 // cancelEnter removes the queued Enter event of a peer's current session, and reports whether there

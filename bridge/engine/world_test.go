@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/agenda"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // world simulates sites in virtual time. Each site has two bridges and a member that sends and
 // receives. All sites share one server.
 type world struct {
-	agenda.Agenda
+	enginetest.Agenda
 	rng   *rand.Rand
 	lines map[string]mono.Time // arrival time of the last message on each connection
 	sites []*place

@@ -16,18 +16,18 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 )
 
 // wantLastRecord checks that a journal's last line, which is the final record of a file, is read without losing a field.
-func wantLastRecord[R jsonlog.Record](s *sample, name string) {
+func wantLastRecord[R appendfile.Record](s *sample, name string) {
 	s.Helper()
 	lines := s.objects(s.read(name), "")
 	root, err := os.OpenRoot(s.dir)
 	s.check(err)
 	defer root.Close()
-	records, err := jsonlog.Read[R](root, name)
+	records, err := appendfile.Read[R](root, name)
 	s.check(err)
 	last := lines[len(lines)-1]
 	var found []object

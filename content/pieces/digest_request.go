@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/link"
@@ -20,7 +19,7 @@ type digestRequest struct {
 	answer      chan error
 	wantsChunks bool   // the chunks are requested too
 	sums        []byte // written before answer, like chunks
-	chunks      []delta.Chunk
+	chunks      []deltaChunk
 
 	answered bool // used only by the callbacks
 }
@@ -43,7 +42,7 @@ func (g *Get) fetchDigests(ctx context.Context, who swarm.Holder) ([]byte, error
 }
 
 // fetchChunks asks a publisher for the digests and the chunks.
-func (g *Get) fetchChunks(ctx context.Context, who swarm.Holder) ([]byte, []delta.Chunk, error) {
+func (g *Get) fetchChunks(ctx context.Context, who swarm.Holder) ([]byte, []deltaChunk, error) {
 	q := &digestRequest{g: g, wantsChunks: true}
 	if err := q.run(ctx, who); err != nil {
 		return nil, nil, err
@@ -93,7 +92,7 @@ func (q *digestRequest) handle(m *swarm.Msg) (err error) {
 		q.sums = bytes.Clone(m.Sums)
 		err = q.g.checkDigests(q.sums)
 	case m.Kind == swarm.Chunks && q.wantsChunks:
-		q.chunks, err = delta.ParseChunks(m.Data, q.g.layout.Size)
+		q.chunks, err = parseChunks(m.Data, q.g.layout.Size)
 	case m.Kind != swarm.Peers:
 		err = fmt.Errorf("%w: %q", errNoFile, m.Reason)
 	}

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/link"
@@ -237,7 +236,7 @@ func (f *file) requesters() []swarm.Holder {
 func (f *file) pieceArrived(piece int) {
 	f.mu.Lock()
 	var to []*uploader
-	var ranges [][]delta.Range
+	var ranges [][]deltaRange
 	for _, number := range f.share.Got(piece) {
 		if g := f.uploaders[number]; g != nil {
 			to = append(to, g)

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/mono"
@@ -93,25 +92,25 @@ type Get struct {
 	reused       map[int]int64 // guarded by writeMu; bytes already present in incomplete pieces
 
 	mu              sync.Mutex
-	fetch           *swarm.Fetch          // guarded by mu; nil before a publisher has answered
-	sources         map[int]*source       // guarded by mu; by number in fetch
-	queue           []*link.Conn          // guarded by mu; connections to flush
-	noPublisher     bool                  // guarded by mu; the last result of fetch.Alone
-	ended           bool                  // guarded by mu; no new connections or requests
-	id              filemq.SHA256         // guarded by mu; identifies the file in requests: its SHA-256, or the early id
-	early           bool                  // guarded by mu; id is an early id
-	sums            []byte                // guarded by mu; digests of all pieces; nil while the publisher is the only source
-	fetchingDigests bool                  // guarded by mu; requestDigests is running
-	pendingHolders  []*source             // guarded by mu; holders to connect to when sums is known
-	partialBytes    map[int]int64         // guarded by mu; bytes received of each incomplete piece
-	gaps            map[int][]delta.Range // guarded by mu; ranges initially missing from partly present pieces
+	fetch           *swarm.Fetch         // guarded by mu; nil before a publisher has answered
+	sources         map[int]*source      // guarded by mu; by number in fetch
+	queue           []*link.Conn         // guarded by mu; connections to flush
+	noPublisher     bool                 // guarded by mu; the last result of fetch.Alone
+	ended           bool                 // guarded by mu; no new connections or requests
+	id              filemq.SHA256        // guarded by mu; identifies the file in requests: its SHA-256, or the early id
+	early           bool                 // guarded by mu; id is an early id
+	sums            []byte               // guarded by mu; digests of all pieces; nil while the publisher is the only source
+	fetchingDigests bool                 // guarded by mu; requestDigests is running
+	pendingHolders  []*source            // guarded by mu; holders to connect to when sums is known
+	partialBytes    map[int]int64        // guarded by mu; bytes received of each incomplete piece
+	gaps            map[int][]deltaRange // guarded by mu; ranges initially missing from partly present pieces
 }
 
 // Get prepares the download of a file of 1 to swarm.MaxSize bytes.
 func (h *Host) Get(job Job) *Get {
 	g := &Get{h: h, job: job, id: job.Want.SHA256, early: job.Digest != nil, layout: swarm.LayoutOf(job.Want.Size), start: time.Now(), sources: map[int]*source{}, inFlight: map[int]int{}, partialBytes: map[int]int64{}}
 	g.reused = map[int]int64{}
-	g.gaps = map[int][]delta.Range{}
+	g.gaps = map[int][]deltaRange{}
 	g.ctx, g.stop = context.WithCancelCause(h.ctx)
 	return g
 }
@@ -262,7 +261,7 @@ func (g *Get) send(to int, m *swarm.Msg) {
 // begin handles the start of a piece from s. It returns the digests, if they are known,
 // and the offset from which the piece was requested, or its ranges. asked is false if it
 // was not requested.
-func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []delta.Range, asked bool) {
+func (g *Get) begin(s *source, piece int) (sums []byte, rest int64, gaps []deltaRange, asked bool) {
 	g.mu.Lock()
 	asked, sums, rest = g.fetch.Asked(s.number, piece), g.sums, s.resumeOffsets[piece]
 	gaps = s.gaps[piece]

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 )
@@ -14,26 +13,26 @@ import (
 
 // gapsOf returns the ranges within the n bytes at off that have does not cover. If there are too
 // many, the last range extends over all remaining ones.
-func gapsOf(have []filemq.Span, off, n int64) (gaps []delta.Range) {
+func gapsOf(have []filemq.Span, off, n int64) (gaps []deltaRange) {
 	first, _ := slices.BinarySearchFunc(have, off+1, func(s filemq.Span, at int64) int { return cmp.Compare(s.End, at) })
 	var at int64
 	for _, s := range have[first:] {
-		if s.Start >= off+n || len(gaps) == delta.MaxRanges-1 {
+		if s.Start >= off+n || len(gaps) == maxDeltaRanges-1 {
 			break
 		}
 		if s.Start > off+at {
-			gaps = append(gaps, delta.Range{Start: at, End: s.Start - off})
+			gaps = append(gaps, deltaRange{Start: at, End: s.Start - off})
 		}
 		at = s.End - off
 	}
 	if at < n {
-		gaps = append(gaps, delta.Range{Start: at, End: n})
+		gaps = append(gaps, deltaRange{Start: at, End: n})
 	}
 	return gaps
 }
 
 // bytesIn returns the size of all ranges.
-func bytesIn(ranges []delta.Range) (n int64) {
+func bytesIn(ranges []deltaRange) (n int64) {
 	for _, r := range ranges {
 		n += r.End - r.Start
 	}
@@ -41,10 +40,10 @@ func bytesIn(ranges []delta.Range) (n int64) {
 }
 
 // rangesFrom returns the parts of ranges at or after an offset, without modifying ranges.
-func rangesFrom(ranges []delta.Range, from int64) (left []delta.Range) {
+func rangesFrom(ranges []deltaRange, from int64) (left []deltaRange) {
 	for _, r := range ranges {
 		if r.End > from {
-			left = append(left, delta.Range{Start: max(r.Start, from), End: r.End})
+			left = append(left, deltaRange{Start: max(r.Start, from), End: r.End})
 		}
 	}
 	return left
@@ -65,11 +64,11 @@ func (g *Get) request(r swarm.Request) *swarm.Msg {
 		return m
 	}
 	if s.gaps == nil {
-		s.gaps = map[int][]delta.Range{}
+		s.gaps = map[int][]deltaRange{}
 	}
 	s.gaps[r.Piece] = gaps
 	m.Kind = swarm.Ranges
-	m.Data = delta.AppendRanges(nil, gaps)
+	m.Data = appendRanges(nil, gaps)
 	return m
 }
 
@@ -104,6 +103,6 @@ func (s *source) receiveRange(m *swarm.Msg) error {
 
 // handleRanges handles the request for parts of a piece.
 func (g *uploader) handleRanges(m *swarm.Msg) bool {
-	ranges, err := delta.ParseRanges(m.Data)
+	ranges, err := parseRanges(m.Data)
 	return err == nil && g.handleAsk(pieceRange{piece: int(m.Piece), only: ranges}, m.Need)
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/link"
@@ -38,11 +37,11 @@ func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) 
 	defer old.Close() // opened read-only
 	cutting, stopCutting := context.WithCancel(ctx)
 	defer stopCutting()
-	var older []delta.Chunk
+	var older []deltaChunk
 	var work sync.WaitGroup
 	work.Go(func() {
 		// An old version that cannot be read has no chunks.
-		older, _ = delta.Cut(cutting, io.NewSectionReader(old, 0, old.Entry().Size), g.layout.Size)
+		older, _ = cutChunks(cutting, io.NewSectionReader(old, 0, old.Entry().Size), g.layout.Size)
 	})
 	sums, newer, err := g.fetchChunks(ctx, s.holder)
 	if err != nil {
@@ -53,11 +52,11 @@ func (g *Get) reuseOld(ctx context.Context, s *source) (sums []byte, err error) 
 		g.h.cfg.Logger.Debug("cannot use the old version for a delta update", "file", g.job.Name, "error", err)
 		return nil, context.Cause(ctx)
 	}
-	return sums, g.copyMatches(ctx, old, delta.Matches(newer, older))
+	return sums, g.copyMatches(ctx, old, findMatches(newer, older))
 }
 
 // copyMatches copies the ranges that the part lacks, until the old version cannot be read.
-func (g *Get) copyMatches(ctx context.Context, old io.ReaderAt, matches []delta.Match) error {
+func (g *Get) copyMatches(ctx context.Context, old io.ReaderAt, matches []deltaMatch) error {
 	buf := buffers.Get().(*buffer)
 	defer buffers.Put(buf)
 	have := g.job.Part.Have()
@@ -91,11 +90,11 @@ func (f *file) cut(ctx context.Context) ([]byte, error) {
 	case !publishes:
 		return nil, errNotPublisher
 	}
-	chunks, err := delta.Cut(ctx, io.NewSectionReader(f, 0, size), size)
+	chunks, err := cutChunks(ctx, io.NewSectionReader(f, 0, size), size)
 	if err != nil {
 		return nil, err
 	}
-	list = delta.AppendChunks(nil, chunks)
+	list = appendChunks(nil, chunks)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.chunks = list

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/filemq"
 )
 
@@ -62,10 +61,10 @@ func TestABadOldVersionOnlyCostsBytes(t *testing.T) {
 
 // A digest collision has the same effect as a wrong chunk list.
 func TestAWrongListOfChunksOnlyCostsBytes(t *testing.T) {
-	for name, spoil := range map[string]func([]delta.Chunk) []delta.Chunk{
-		"of the old version": func(chunks []delta.Chunk) []delta.Chunk { return chunks },
-		"too short":          func(chunks []delta.Chunk) []delta.Chunk { return chunks[1:] },
-		"with a gap": func(chunks []delta.Chunk) []delta.Chunk {
+	for name, spoil := range map[string]func([]deltaChunk) []deltaChunk{
+		"of the old version": func(chunks []deltaChunk) []deltaChunk { return chunks },
+		"too short":          func(chunks []deltaChunk) []deltaChunk { return chunks[1:] },
+		"with a gap": func(chunks []deltaChunk) []deltaChunk {
 			chunks[1].Digest++
 			return chunks
 		},
@@ -75,13 +74,13 @@ func TestAWrongListOfChunksOnlyCostsBytes(t *testing.T) {
 			data, e := alice.publish(4)
 			old := bytes.Clone(data)
 			old[100_000]++
-			chunks, err := delta.Cut(t.Context(), bytes.NewReader(old), e.Size)
+			chunks, err := cutChunks(t.Context(), bytes.NewReader(old), e.Size)
 			if err != nil {
 				t.Fatal(err)
 			}
 			f := alice.file(fileID{e.Path, e.SHA256})
 			f.mu.Lock()
-			f.chunks = delta.AppendChunks(nil, spoil(chunks))
+			f.chunks = appendChunks(nil, spoil(chunks))
 			f.mu.Unlock()
 			g := bob.update(e, old, nil)
 			g.run(t.Context(), alice)
@@ -114,7 +113,7 @@ func TestTheChunkListOutlivesItsConnections(t *testing.T) {
 
 func TestGapsOfAPiece(t *testing.T) {
 	have := []filemq.Span{{Start: 0, End: 110}, {Start: 120, End: 130}, {Start: 190, End: 250}}
-	for off, want := range map[int64][]delta.Range{
+	for off, want := range map[int64][]deltaRange{
 		0: nil, 100: {{Start: 10, End: 20}, {Start: 30, End: 90}}, 200: {{Start: 50, End: 100}}, 250: {{Start: 0, End: 100}},
 	} {
 		if got := gapsOf(have, off, 100); !slices.Equal(got, want) {
@@ -125,7 +124,7 @@ func TestGapsOfAPiece(t *testing.T) {
 	for at := int64(1); at < 1000; at += 2 {
 		have = append(have, filemq.Span{Start: at, End: at + 1})
 	}
-	if gaps := gapsOf(have, 0, 1000); len(gaps) != delta.MaxRanges || gaps[len(gaps)-1].End != 1000 {
+	if gaps := gapsOf(have, 0, 1000); len(gaps) != maxDeltaRanges || gaps[len(gaps)-1].End != 1000 {
 		t.Errorf("%d gaps, and the last is %v", len(gaps), gaps[len(gaps)-1])
 	}
 }

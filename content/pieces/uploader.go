@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/content/internal/delta"
 	"github.com/zyremesh/go-zyre/content/swarm"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/transport/packing"
@@ -55,7 +54,7 @@ type uploader struct {
 	packer    *packing.Packer
 	packed    []byte // memory for a PACKED
 
-	waiting map[int][]delta.Range // guarded by file.mu; requested ranges of pieces that have not arrived
+	waiting map[int][]deltaRange // guarded by file.mu; requested ranges of pieces that have not arrived
 
 	backlog int64 // guarded by h.mu; its part of h.backlogs
 
@@ -70,7 +69,7 @@ type uploader struct {
 type pieceRange struct {
 	piece int
 	from  int64
-	only  []delta.Range // if set, it replaces from
+	only  []deltaRange // if set, it replaces from
 }
 
 // Receive handles requests.
@@ -232,7 +231,7 @@ func (g *uploader) piece(p pieceRange, buf *buffer) error {
 	f.mu.Unlock()
 	ranges := p.only
 	if ranges == nil {
-		ranges = []delta.Range{{Start: p.from, End: size}}
+		ranges = []deltaRange{{Start: p.from, End: size}}
 	}
 	if p.from >= size || ranges[len(ranges)-1].End > size {
 		return errOffset

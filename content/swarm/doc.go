@@ -71,7 +71,7 @@
 // RANGES, CUT, CHUNKS and PACKED are sent only to a peer whose ZMTP identity is "updates". RANGES
 // is an ASK for up to 256 ascending ranges of a piece, and the PIECE replies contain exactly those.
 // A publisher answers CUT with CHUNKS, which lists the chunks of the whole file as computed by
-// package content/internal/delta. PACKED is a PIECE or CHUNKS frame of up to 257 KiB, compressed
+// package content/pieces. PACKED is a PIECE or CHUNKS frame of up to 257 KiB, compressed
 // with zstd.
 //
 // The piece size is the smallest power of two from 256 KiB to 4 MiB that divides the file into at

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/agenda"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // world is a network of peers in virtual time. Each peer sends one piece after the other,
 // and messages have a delay.
 type world struct {
-	agenda.Agenda
+	enginetest.Agenda
 	t     *testing.T
 	rng   *rand.Rand
 	peers []*peer

@@ -14,7 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
@@ -27,7 +27,7 @@ func (s *Store) commitFile(ctx context.Context, p *partial, entry *filemq.Entry)
 			return err
 		}
 	}
-	if err := durable.Flush(p.file); err != nil {
+	if err := disk.Flush(p.file); err != nil {
 		return err
 	}
 	recheck, err := s.askGuard(ctx, entry.Path, entry.SHA256)

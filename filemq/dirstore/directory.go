@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // directory provides access to the files under a root directory. No access can escape the root, even
@@ -146,7 +146,7 @@ func (f directory) prune(name string, keep func(string) bool) (removed []string)
 
 // sync flushes a directory, so that its names survive a power cut.
 func (f directory) sync(name string) error {
-	return durable.FlushDirIn(f.root, filepath.FromSlash(name))
+	return disk.FlushDirIn(f.root, filepath.FromSlash(name))
 }
 
 // errSpelling means that the file system treats a name as equal to a different, existing name.

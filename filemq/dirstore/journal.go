@@ -13,8 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // The store's own directory and its files.
@@ -88,7 +88,7 @@ func (j *journal) replay(r *bufio.Reader, each func(*record)) {
 	}
 	j.size = int64(len(magic))
 	for {
-		j.buf, err = crcframe.Read(r, j.buf, maxFrame)
+		j.buf, err = appendfile.ReadFrame(r, j.buf, maxFrame)
 		if err != nil {
 			return
 		}
@@ -96,7 +96,7 @@ func (j *journal) replay(r *bufio.Reader, each func(*record)) {
 		if !ok {
 			return
 		}
-		j.size += crcframe.HeadSize + int64(len(j.buf))
+		j.size += appendfile.FrameHeadSize + int64(len(j.buf))
 		j.frames++
 		each(rec)
 	}
@@ -119,7 +119,7 @@ func (j *journal) append(r *record, all map[string]*record) {
 			return
 		}
 	}
-	j.buf = crcframe.Append(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
+	j.buf = appendfile.AppendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
 	if _, err := j.file.WriteAt(j.buf, j.size); err != nil {
 		j.missed = 1 // the incomplete record will be ignored
 		j.log.Warn("cannot write the journal: a restart would lose recent digests and deletions", "error", err)
@@ -141,11 +141,11 @@ func (j *journal) rewrite(all map[string]*record) error {
 	_, err = w.Write(journalMagic)
 	size := int64(len(journalMagic))
 	for _, r := range slices.SortedFunc(maps.Values(all), func(a, b *record) int { return cmp.Compare(a.rev, b.rev) }) {
-		j.buf = crcframe.Append(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
+		j.buf = appendfile.AppendFrame(j.buf[:0], func(b []byte) []byte { return appendRecord(b, r) })
 		_, err = w.Write(j.buf)
 		size += int64(len(j.buf))
 	}
-	if err = errors.Join(err, w.Flush(), durable.Flush(file), file.Close()); err != nil {
+	if err = errors.Join(err, w.Flush(), disk.Flush(file), file.Close()); err != nil {
 		return errors.Join(err, j.in.root.Remove(filepath.FromSlash(journalTemp)))
 	}
 	_ = j.file.Close() // the new file has all its records
@@ -167,5 +167,5 @@ func (j *journal) close(all map[string]*record) error {
 	if j.missed > 0 {
 		err = j.rewrite(all)
 	}
-	return errors.Join(err, durable.Flush(j.file), j.file.Close())
+	return errors.Join(err, disk.Flush(j.file), j.file.Close())
 }

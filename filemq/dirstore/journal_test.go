@@ -14,7 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // sample returns records of every kind.
@@ -48,7 +48,7 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 
 func FuzzRecord(f *testing.F) {
 	for _, r := range sample() {
-		f.Add(crcframe.Append(nil, func(b []byte) []byte { return appendRecord(b, r) }))
+		f.Add(appendfile.AppendFrame(nil, func(b []byte) []byte { return appendRecord(b, r) }))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if r, ok := parseRecord(b); ok {
@@ -59,7 +59,7 @@ func FuzzRecord(f *testing.F) {
 		}
 		r := bufio.NewReader(bytes.NewReader(b))
 		for {
-			body, err := crcframe.Read(r, nil, maxFrame)
+			body, err := appendfile.ReadFrame(r, nil, maxFrame)
 			if err != nil {
 				break
 			}
@@ -97,7 +97,7 @@ func TestJournalIsTruncatedAtDamage(t *testing.T) {
 	whole := bytes.Clone(journalMagic)
 	ends := []int{len(whole)}
 	for _, r := range sample() {
-		whole = crcframe.Append(whole, func(b []byte) []byte { return appendRecord(b, r) })
+		whole = appendfile.AppendFrame(whole, func(b []byte) []byte { return appendRecord(b, r) })
 		ends = append(ends, len(whole))
 	}
 	try := func(name string, content []byte, good int) {
@@ -172,11 +172,11 @@ func TestJournalIsCompacted(t *testing.T) {
 func TestFramesWithInvalidLengths(t *testing.T) {
 	huge := []byte{0xff, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 	allocated := testing.AllocsPerRun(10, func() {
-		if _, err := crcframe.Read(bufio.NewReaderSize(bytes.NewReader(huge), 16), nil, maxFrame); err != crcframe.ErrDamaged {
+		if _, err := appendfile.ReadFrame(bufio.NewReaderSize(bytes.NewReader(huge), 16), nil, maxFrame); err != appendfile.ErrDamagedFrame {
 			t.Errorf("%v", err)
 		}
 	})
-	if _, err := crcframe.Read(bufio.NewReader(bytes.NewReader(nil)), nil, maxFrame); err != io.EOF {
+	if _, err := appendfile.ReadFrame(bufio.NewReader(bytes.NewReader(nil)), nil, maxFrame); err != io.EOF {
 		t.Errorf("at the end: %v", err)
 	}
 	if allocated > 5 {

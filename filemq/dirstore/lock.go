@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // lockFile keeps other stores, in this process or another, from opening the directory until
@@ -15,8 +15,8 @@ func lockFile(f directory) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := filelock.Lock(file); err != nil {
-		if errors.Is(err, filelock.ErrInUse) {
+	if err := disk.Lock(file); err != nil {
+		if errors.Is(err, disk.ErrInUse) {
 			err = errInUse
 		}
 		return nil, errors.Join(err, file.Close())

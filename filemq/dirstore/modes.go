@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -24,7 +24,7 @@ func (s *Store) announcedModes(info fs.FileInfo) string {
 	if !hooks.Of(&s.cfg).AnnouncesModes {
 		return ""
 	}
-	return filemodes.OfFile(info.Mode())
+	return disk.FileModes(info.Mode())
 }
 
 // loadModes adds the modes to the records from the journal, which does not store them.
@@ -43,13 +43,13 @@ func (s *Store) loadModes() {
 	}
 }
 
-// parseModes returns the modes of an entry in the order of filemodes.Parse, or nil if the store does
+// parseModes returns the modes of an entry in the order of disk.ParseModes, or nil if the store does
 // not preserve them.
 func (s *Store) parseModes(modes string) []fs.FileMode {
 	if hooks.Of(&s.cfg).Preserve == hooks.NoModes {
 		return nil
 	}
-	return filemodes.Parse(modes)
+	return disk.ParseModes(modes)
 }
 
 // defaultBits returns the permission bits that the umask, or a default ACL, allows for new files. It
@@ -96,7 +96,7 @@ func (s *Store) finalMode(name string, modes []fs.FileMode) (fs.FileMode, error)
 // commitModes sets the modes of a file that is about to be renamed to name, and of its directories,
 // of which the innermost newDirs were just created. The caller must hold names.
 func (s *Store) commitModes(ctx context.Context, p *partial, name string, newDirs int) error {
-	if !filemodes.Supported {
+	if !disk.HasModes {
 		return nil
 	}
 	modes := s.parseModes(p.modes)
@@ -127,7 +127,7 @@ func (s *Store) warnOfChmod(name string, err error) {
 
 // chmod changes the mode of a file or directory, unless it has that mode. The caller must hold names.
 func (s *Store) chmod(name string, info fs.FileInfo, mode fs.FileMode) {
-	if filemodes.Supported && info.Mode().Perm() != mode.Perm() {
+	if disk.HasModes && info.Mode().Perm() != mode.Perm() {
 		s.warnOfChmod(name, s.files.root.Chmod(filepath.FromSlash(name), mode))
 	}
 }
@@ -143,7 +143,7 @@ func (s *Store) setModes(ctx context.Context, e filemq.Entry) error {
 	if err := s.checkOpen(); err != nil {
 		return err
 	}
-	if filemodes.IsDir(e.Modes) {
+	if disk.AreDirModes(e.Modes) {
 		return wrap(e.Path, s.makeEmptyDir(ctx, e.Path, modes))
 	}
 	r := s.index.get(e.Path)

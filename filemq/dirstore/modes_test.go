@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // withUmask sets the umask, so the test must not be parallel.
@@ -35,7 +35,7 @@ func deliverAs(t *testing.T, s *Store, owner, name, modes string) {
 	want.Modes = modes
 	p, err := s.Create(t.Context(), want)
 	if err == nil {
-		_, err = p.Commit(filemodes.WithOwner(t.Context(), owner), want)
+		_, err = p.Commit(disk.WithOwnerMode(t.Context(), owner), want)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -48,11 +48,11 @@ func TestAnUpdateKeepsThePermissions(t *testing.T) {
 	s := open(t, quick(dir))
 	for name, mode := range map[string]fs.FileMode{"private": 0o600, "setuid": fs.ModeSetuid | 0o755, "read-only": 0o444} {
 		write(t, dir, name, "old")
-		testfiles.Chmod(t, filepath.Join(dir, name), mode)
+		hosttest.Chmod(t, filepath.Join(dir, name), mode)
 		deliverAs(t, s, "ann", name, "666")
 	}
 	deliverAs(t, s, "ann", "new", "600")
-	testfiles.WantModes(t, dir, map[string]string{
+	hosttest.WantModes(t, dir, map[string]string{
 		"private": "-rw-------", "setuid": "-rwxr-xr-x", "read-only": "-rw-r--r--", "new": "-rw-r-----",
 	})
 }
@@ -64,18 +64,18 @@ func TestAPartialFileIsPrivate(t *testing.T) {
 		t.Fatal(err)
 	}
 	data, _ := partNames("file")
-	testfiles.WantModes(t, dir, map[string]string{ownDir: "drwx------", partDirName + "/" + data: "-rw-------"})
+	hosttest.WantModes(t, dir, map[string]string{ownDir: "drwx------", partDirName + "/" + data: "-rw-------"})
 }
 
 func TestAnnouncedModesAreLimited(t *testing.T) {
 	withUmask(t, 0o027)
 	dir := t.TempDir()
-	root := testfiles.Mode(dir)
+	root := hosttest.Mode(dir)
 	s := open(t, preserving(dir))
 	deliverAs(t, s, "ann", "all/file", "777/7777/7777")
 	deliverAs(t, s, "ann", "none/file", "0/0")
 	deliverAs(t, s, "ann", "invalid", "rw")
-	testfiles.WantModes(t, dir, map[string]string{
+	hosttest.WantModes(t, dir, map[string]string{
 		".": root, "all": "drwxr-x---", "all/file": "-rwxr-x---",
 		"none": "drwx------", "none/file": "-rw-------", "invalid": "-rw-r-----",
 	})
@@ -89,39 +89,39 @@ func TestAChangeOfModeAloneIsLimited(t *testing.T) {
 		deliverAs(t, s, "ann", name, "640")
 		changed := announced(name, nil)
 		changed.Modes = modes
-		if err := s.setModes(filemodes.WithOwner(t.Context(), "ann"), changed); err != nil {
+		if err := s.setModes(disk.WithOwnerMode(t.Context(), "ann"), changed); err != nil {
 			t.Fatal(err)
 		}
 	}
-	testfiles.WantModes(t, dir, map[string]string{"all": "-rwxr-x---", "none": "-rw-------"})
+	hosttest.WantModes(t, dir, map[string]string{"all": "-rwxr-x---", "none": "-rw-------"})
 }
 
 func TestOnlyItsOwnerMakesADirectoryMoreAccessible(t *testing.T) {
 	withUmask(t, 0o022)
 	dir := t.TempDir()
-	testfiles.Mkdir(t, filepath.Join(dir, "local"), 0o750)
+	hosttest.Mkdir(t, filepath.Join(dir, "local"), 0o750)
 	s := open(t, preserving(dir))
 	deliverAs(t, s, "ann", "anns/a", "700/644")
 	deliverAs(t, s, "bob", "anns/b", "755/644")
 	deliverAs(t, s, "bob", "local/b", "715/644")
-	testfiles.WantModes(t, dir, map[string]string{"anns": "drwx------", "local": "drwx--x---"})
+	hosttest.WantModes(t, dir, map[string]string{"anns": "drwx------", "local": "drwx--x---"})
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
 	deliverAs(t, open(t, preserving(dir)), "ann", "anns/c", "755/644")
-	testfiles.WantModes(t, dir, map[string]string{"anns": "drwxr-xr-x"})
+	hosttest.WantModes(t, dir, map[string]string{"anns": "drwxr-xr-x"})
 }
 
 func TestAReadOnlyDirectoryOfTheUserStaysReadOnly(t *testing.T) {
 	withUmask(t, 0o022)
 	dir := t.TempDir()
 	locked := filepath.Join(dir, "locked")
-	testfiles.Mkdir(t, locked, 0o755)
-	testfiles.Mkdir(t, filepath.Join(locked, "drop"), 0o755)
-	testfiles.Chmod(t, locked, 0o555)
-	defer testfiles.Chmod(t, locked, 0o755)
+	hosttest.Mkdir(t, locked, 0o755)
+	hosttest.Mkdir(t, filepath.Join(locked, "drop"), 0o755)
+	hosttest.Chmod(t, locked, 0o555)
+	defer hosttest.Chmod(t, locked, 0o755)
 	deliverAs(t, open(t, preserving(dir)), "ann", "locked/drop/a", "755/0/644")
-	testfiles.WantModes(t, dir, map[string]string{"locked": "dr-xr-xr-x", "locked/drop": "drwx------"})
+	hosttest.WantModes(t, dir, map[string]string{"locked": "dr-xr-xr-x", "locked/drop": "drwx------"})
 }
 
 func TestModesDoNotFollowLinksOrChangeOtherContent(t *testing.T) {
@@ -132,7 +132,7 @@ func TestModesDoNotFollowLinksOrChangeOtherContent(t *testing.T) {
 	if err := os.Symlink("real", filepath.Join(dir, "link")); err != nil {
 		t.Fatal(err)
 	}
-	ctx := filemodes.WithOwner(t.Context(), "ann")
+	ctx := disk.WithOwnerMode(t.Context(), "ann")
 	for _, name := range []string{"link", "link/inner", "real/file", "../out", ".filemq/inner"} {
 		if err := s.setModes(ctx, filemq.Entry{Path: name, Modes: "755/755/"}); err == nil {
 			t.Errorf("%s was accepted as a directory", name)
@@ -143,7 +143,7 @@ func TestModesDoNotFollowLinksOrChangeOtherContent(t *testing.T) {
 	if err := s.setModes(ctx, other); err != nil {
 		t.Error(err)
 	}
-	testfiles.WantModes(t, dir, map[string]string{"real": "drwx------", "real/file": "-rw-------", "real/inner": testfiles.Gone})
+	hosttest.WantModes(t, dir, map[string]string{"real": "drwx------", "real/file": "-rw-------", "real/inner": hosttest.Gone})
 }
 
 func TestEmptyDirectoriesAreLimited(t *testing.T) {

@@ -9,10 +9,9 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -32,7 +31,7 @@ func (s *Store) loadOwnedDirs() (err error) {
 	if hooks.Of(&s.cfg).Preserve == hooks.NoModes {
 		return nil
 	}
-	s.ownedDirs, err = jsonlog.Open[fileguard.Receipt](s.cfg.Dir, filepath.FromSlash(ownedDirsName), nil)
+	s.ownedDirs, err = appendfile.Open[fileguard.Receipt](s.cfg.Dir, filepath.FromSlash(ownedDirsName), nil)
 	if err == nil {
 		s.pruneDirs()
 	}
@@ -62,7 +61,7 @@ func (s *Store) forgetDir(dir string) {
 // A directory of the local user or another sender can only lose group and other permissions, so that a
 // sender can protect its own files, but cannot unlock the directory. The caller must hold names.
 func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode, newDirs int) error {
-	owner := filemodes.Owner(ctx)
+	owner := disk.OwnerMode(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
 	for i := 0; i < len(modes) && dir != "."; i++ {
 		info, err := s.files.lstat(dir)
@@ -94,7 +93,7 @@ func (s *Store) setDirModes(ctx context.Context, dir string, modes []fs.FileMode
 
 // makeEmptyDir creates a directory with its parents, and applies modes. The caller must hold names.
 func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []fs.FileMode) error {
-	owner := filemodes.Owner(ctx)
+	owner := disk.OwnerMode(ctx)
 	isMirror := hooks.Of(&s.cfg).Preserve == hooks.ExactModes
 	if s.files.isDirectory(dir) && !s.files.pathBlocked(dir) {
 		if !isMirror && s.ownerOf(dir) != owner {
@@ -130,7 +129,7 @@ func (s *Store) makeEmptyDir(ctx context.Context, dir string, modes []fs.FileMod
 // checkDirRoom returns an error if a limit does not allow dir and its missing parents. The caller
 // must hold names.
 func (s *Store) checkDirRoom(dir string) error {
-	if free, ok := diskfree.Bytes(s.files.root); ok && free < s.cfg.Room.Reserve {
+	if free, ok := disk.FreeBytes(s.files.root); ok && free < s.cfg.Room.Reserve {
 		return fmt.Errorf("%w: the free disk space is below the reserve", filemq.ErrFull)
 	}
 	needed := 0
@@ -147,7 +146,7 @@ func (s *Store) checkDirRoom(dir string) error {
 func (s *Store) releaseDir(ctx context.Context, dir string) {
 	s.names.Lock()
 	defer s.names.Unlock()
-	if s.ownedDirs != nil && s.ownerOf(dir) == filemodes.Owner(ctx) {
+	if s.ownedDirs != nil && s.ownerOf(dir) == disk.OwnerMode(ctx) {
 		s.removeDir(dir)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/crcframe"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // partMeta persists the received ranges of a partial file, so that a later Store can resume it. The
@@ -83,13 +83,13 @@ func (p *partial) saveMeta() error {
 	p.exists = true
 	var b []byte
 	if !p.hasEntry {
-		b = crcframe.Append(b, func(b []byte) []byte { return appendRecord(b, &record{entry: p.part.want}) })
+		b = appendfile.AppendFrame(b, func(b []byte) []byte { return appendRecord(b, &record{entry: p.part.want}) })
 	}
 	if p.sequential {
 		p.unsaved = []filemq.Span{sequentialMark}
 	}
 	for _, s := range p.unsaved {
-		b = crcframe.Append(b, func(b []byte) []byte { return appendSpan(b, s) })
+		b = appendfile.AppendFrame(b, func(b []byte) []byte { return appendSpan(b, s) })
 	}
 	_, err = file.Write(b)
 	if err == nil && !p.hasEntry {
@@ -111,7 +111,7 @@ func (f directory) readMeta(name string) *part {
 	}
 	defer file.Close() // opened read-only
 	r := bufio.NewReader(file)
-	buf, err := crcframe.Read(r, nil, maxFrame)
+	buf, err := appendfile.ReadFrame(r, nil, maxFrame)
 	if err != nil {
 		return nil
 	}
@@ -121,7 +121,7 @@ func (f directory) readMeta(name string) *part {
 	}
 	p := &part{want: rec.entry}
 	for {
-		if buf, err = crcframe.Read(r, buf, maxFrame); err != nil {
+		if buf, err = appendfile.ReadFrame(r, buf, maxFrame); err != nil {
 			return p
 		}
 		span, ok := parseSpan(buf, p.want.Size)

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // openLogged opens a store, passes it to use, closes it, and returns its log.
@@ -31,14 +31,14 @@ func openLogged(t *testing.T, cfg Config, use func(*Store)) string {
 }
 
 func TestAReserveThatCannotBeMetIsReportedByOpen(t *testing.T) {
-	for _, reserve := range []int64{diskfree.AutoReserve, 0, 1, 1 << 60} {
+	for _, reserve := range []int64{disk.AutoReserve, 0, 1, 1 << 60} {
 		var free, want int64
 		var isKnown bool
 		log := openLogged(t, Config{Dir: t.TempDir(), Room: Room{Reserve: reserve}}, func(s *Store) {
-			free, isKnown = diskfree.Bytes(s.files.root)
+			free, isKnown = disk.FreeBytes(s.files.root)
 			want = reserve
 			if reserve < 0 {
-				want = diskfree.DefaultReserve(s.files.root)
+				want = disk.DefaultReserve(s.files.root)
 			}
 			if s.cfg.Room.Reserve != want {
 				t.Errorf("the reserve is %d, want %d", s.cfg.Room.Reserve, want)
@@ -54,8 +54,8 @@ func TestAJournalAndPartsOfZerosAreDropped(t *testing.T) {
 	zeros := strings.Repeat("\x00", 4096)
 	for _, journal := range []string{zeros, string(journalMagic) + zeros} {
 		dir := t.TempDir()
-		testfiles.Write(t, filepath.Join(dir, journalName), journal)
-		testfiles.Write(t, filepath.Join(dir, partDirName, "lost"), zeros)
+		hosttest.WriteFile(t, filepath.Join(dir, journalName), journal)
+		hosttest.WriteFile(t, filepath.Join(dir, partDirName, "lost"), zeros)
 		log := openLogged(t, Config{Dir: dir}, func(s *Store) {
 			if begun, err := s.Partials(t.Context()); len(begun) > 0 || err != nil {
 				t.Errorf("the partial files are %v, %v", begun, err)

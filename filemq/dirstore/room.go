@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // Room limits the disk space that received files may use. Sizes are in bytes. A zero field means no
@@ -24,9 +24,9 @@ type Room struct {
 func (s *Store) applyReserve() {
 	room := &s.cfg.Room
 	if room.Reserve < 0 {
-		room.Reserve = diskfree.DefaultReserve(s.files.root)
+		room.Reserve = disk.DefaultReserve(s.files.root)
 	}
-	free, ok := diskfree.Bytes(s.files.root)
+	free, ok := disk.FreeBytes(s.files.root)
 	if ok && room.Reserve > 0 && free <= room.Reserve {
 		s.log.Warn("no file can be received, because the free disk space is below the reserve: free some space, or lower the reserve",
 			"free", free, "reserve", room.Reserve)
@@ -59,7 +59,7 @@ func (s *Store) checkSpace(want *filemq.Entry, have []filemq.Span) error {
 	if size <= minSpaceCheck && room.Reserve == 0 {
 		return nil
 	}
-	free, ok := diskfree.Bytes(s.files.root)
+	free, ok := disk.FreeBytes(s.files.root)
 	if !ok {
 		return nil
 	}

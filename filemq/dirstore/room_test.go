@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 func TestRoomLimitsDeliveries(t *testing.T) {
@@ -45,7 +45,7 @@ func TestRoomKeepsAReserve(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, ok := diskfree.Bytes(s.files.root); !ok {
+	if _, ok := disk.FreeBytes(s.files.root); !ok {
 		t.Skip("the system does not say how much is free")
 	}
 	if _, err := s.Create(t.Context(), filemq.Entry{Path: "small", Size: 1}); !errors.Is(err, filemq.ErrFull) || !strings.Contains(err.Error(), "are reserved") {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -47,10 +47,10 @@ type Store struct {
 	names     sync.Mutex
 	caseExact map[string]bool // guarded by names; directories that exist with exactly this spelling
 
-	ownedDirs        *jsonlog.Log[fileguard.Receipt] // nil unless modes are preserved; changed with names held
-	emptyDirs        int                             // guarded by names; records in ownedDirs with emptyMark
-	allowedBits      fs.FileMode                     // guarded by names; 0 until defaultBits has found them
-	hasWarnedOfChmod bool                            // guarded by names
+	ownedDirs        *appendfile.Log[fileguard.Receipt] // nil unless modes are preserved; changed with names held
+	emptyDirs        int                                // guarded by names; records in ownedDirs with emptyMark
+	allowedBits      fs.FileMode                        // guarded by names; 0 until defaultBits has found them
+	hasWarnedOfChmod bool                               // guarded by names
 
 	mu        sync.Mutex
 	parts     map[string]*part  // guarded by mu; by path

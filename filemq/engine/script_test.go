@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // TestScripts plays testdata/*.txt against a server or a client. A script says
@@ -50,9 +50,9 @@ import (
 //	CHEEZBURGER PATH OFFSET BYTES [end] [abort] [SIZE@DIGEST [pieces]]
 //	DELETE PATH
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := new(script)
-		return func(command string) string { return s.do(golden.Read(t, command)) }
+		return func(command string) string { return s.do(enginetest.Read(t, command)) }
 	})
 }
 
@@ -72,7 +72,7 @@ type script struct {
 	keeps  bool // no Keep is performed by itself
 }
 
-func (s *script) do(l *golden.Line) string {
+func (s *script) do(l *enginetest.Line) string {
 	switch {
 	case l.Accept("server"):
 		s.m = NewServer(serverConfig(l))
@@ -104,7 +104,7 @@ func (s *script) do(l *golden.Line) string {
 	return ""
 }
 
-func (s *script) act(l *golden.Line) string {
+func (s *script) act(l *enginetest.Line) string {
 	switch {
 	case l.Accept("stop"):
 		s.m.Stop(&s.fx)

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/filemq/wire"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
-func parseLink(l *golden.Line) Link { return Link(l.Numbered()) }
+func parseLink(l *enginetest.Line) Link { return Link(l.Numbered()) }
 
-func serverConfig(l *golden.Line) (c ServerConfig) {
+func serverConfig(l *enginetest.Line) (c ServerConfig) {
 	for l.More() {
 		setting := l.Part(l.Word())
 		switch key := setting.Until("="); key {
@@ -41,7 +41,7 @@ func serverConfig(l *golden.Line) (c ServerConfig) {
 	return c
 }
 
-func clientConfig(l *golden.Line) (c ClientConfig) {
+func clientConfig(l *enginetest.Line) (c ClientConfig) {
 	c.Seed = 1
 	for l.More() {
 		setting := l.Part(l.Word())
@@ -67,7 +67,7 @@ func clientConfig(l *golden.Line) (c ClientConfig) {
 	return c
 }
 
-func parseInput(whole *golden.Line) Input {
+func parseInput(whole *enginetest.Line) Input {
 	l := whole.Part(whole.Until(" error "))
 	failure := whole.Rest()
 	switch word := l.Word(); word {
@@ -125,7 +125,7 @@ func parseInput(whole *golden.Line) Input {
 	return nil
 }
 
-func parsePrepared(l *golden.Line, failure string) *Prepared {
+func parsePrepared(l *enginetest.Line, failure string) *Prepared {
 	in := &Prepared{Sub: l.Numbered(), Serial: uint64(l.Numbered()), Err: failure}
 	for l.More() {
 		if early := l.Accept("early"); early || l.Accept("pieces") {
@@ -146,7 +146,7 @@ func parsePrepared(l *golden.Line, failure string) *Prepared {
 }
 
 // parseLoaded reads a number of bytes, or sha1-DIGEST.
-func parseLoaded(l *golden.Line) []byte {
+func parseLoaded(l *enginetest.Line) []byte {
 	if digest, ok := strings.CutPrefix(l.Rest(), "sha1-"); ok {
 		sum := SHA1{byte(l.Part(digest).Number())}
 		return sum[:]
@@ -155,14 +155,14 @@ func parseLoaded(l *golden.Line) []byte {
 }
 
 // parseFile reads PATH=SIZE@DIGEST:HELD. Without HELD, held is -1.
-func parseFile(l *golden.Line) (e Entry, held int64) {
+func parseFile(l *enginetest.Line) (e Entry, held int64) {
 	path := l.Until("=")
 	e, held = parseContent(l)
 	e.Path = path
 	return e, held
 }
 
-func parseContent(l *golden.Line) (e Entry, held int64) {
+func parseContent(l *enginetest.Line) (e Entry, held int64) {
 	if l.Accept("deleted") {
 		return Entry{Deleted: true}, -1
 	}
@@ -185,7 +185,7 @@ func parseContent(l *golden.Line) (e Entry, held int64) {
 	return e, held
 }
 
-func parseMessage(l *golden.Line) wire.Msg {
+func parseMessage(l *enginetest.Line) wire.Msg {
 	for _, k := range []wire.Kind{wire.OHAIOK, wire.ICANHAZOK, wire.HUGZ, wire.HUGZOK, wire.KTHXBAI} {
 		if l.Accept(k.String()) {
 			return wire.Msg{Kind: k}
@@ -254,7 +254,7 @@ func parseMessage(l *golden.Line) wire.Msg {
 	return m
 }
 
-func parseBurger(l *golden.Line) wire.Msg {
+func parseBurger(l *enginetest.Line) wire.Msg {
 	m := wire.Msg{Kind: wire.CHEEZBURGER, Op: wire.Create, Name: strings.ReplaceAll(l.Word(), "%20", " ")}
 	m.Offset = l.Uint64()
 	m.Chunk = make([]byte, l.Number())
@@ -280,7 +280,7 @@ func parseBurger(l *golden.Line) wire.Msg {
 	return m
 }
 
-func parseICANHAZ(l *golden.Line) wire.Msg {
+func parseICANHAZ(l *enginetest.Line) wire.Msg {
 	m := wire.Msg{Kind: wire.ICANHAZ, Path: l.Word()}
 	m.Options.Add(optionResync, "1")
 	for l.More() {
@@ -294,7 +294,7 @@ func parseICANHAZ(l *golden.Line) wire.Msg {
 }
 
 // parseHeldFiles reads the rest of the line, and returns the value of the option that lists it.
-func parseHeldFiles(l *golden.Line) string {
+func parseHeldFiles(l *enginetest.Line) string {
 	var held []byte
 	for l.More() {
 		e, bytes := parseFile(l)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // FuzzParse checks that a parsed message can be written and parsed again, and that
@@ -19,7 +19,7 @@ func FuzzParse(f *testing.F) {
 		var m Msg
 		var err error
 		bound := uint64(min(len(frame), MaxPath) + 1024)
-		if n := heap.Allocated(bound, func() { m, err = Parse(frame) }); n > bound {
+		if n := hosttest.Allocated(bound, func() { m, err = Parse(frame) }); n > bound {
 			t.Fatalf("%d bytes cost %d bytes of memory, want at most %d", len(frame), n, bound)
 		}
 		if err != nil {

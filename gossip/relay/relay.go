@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -20,7 +20,7 @@ type Relay struct {
 	cfg       Config
 	self      zre.ID // ID of the hub: Config.ID, or a random one
 	transport Transport
-	clock     alarm.Clock
+	clock     clock.Clock
 	dials     context.Context
 	cancel    context.CancelFunc
 	inboxes   []Listener
@@ -36,7 +36,7 @@ type Relay struct {
 	engine    *gossip.Engine
 	stopped   bool
 	fx        gossip.Effects // empty between calls
-	alarm     *alarm.Alarm
+	alarm     *clock.Alarm
 	conns     map[gossip.Link]*relayConn
 	nextIn    gossip.Link
 	frame     []byte // scratch
@@ -51,7 +51,7 @@ type Relay struct {
 // left open.
 func Open(ctx context.Context, cfg Config) (*Relay, error) {
 	r := &Relay{
-		cfg: cfg, self: cfg.ID, transport: cfg.Transport, clock: alarm.StartClock(),
+		cfg: cfg, self: cfg.ID, transport: cfg.Transport, clock: clock.Start(),
 		done: make(chan struct{}), nextIn: 2,
 		conns: map[gossip.Link]*relayConn{},
 	}
@@ -67,7 +67,7 @@ func Open(ctx context.Context, cfg Config) (*Relay, error) {
 		r.cfg.Seed = binary.NativeEndian.Uint64(b[:])
 	}
 	r.dials, r.cancel = context.WithCancel(context.Background())
-	r.alarm = alarm.New(r.onAlarm, &r.work)
+	r.alarm = clock.NewAlarm(r.onAlarm, &r.work)
 	r.engine = gossip.New(gossip.Config{
 		ID: cfg.ID, Hubs: cfg.Hubs, Secure: cfg.Secure, LowPower: cfg.LowPower, Limits: cfg.Limits, Seed: r.cfg.Seed,
 	})

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
-	"github.com/zyremesh/go-zyre/internal/testing/fakedns"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -41,7 +41,7 @@ func mute(t *testing.T) string {
 // then another one.
 func TestSeedNamesAreResolvedAgain(t *testing.T) {
 	long.Only(t)
-	names := fakedns.Start(t)
+	names := hosttest.StartDNS(t)
 	member := start(t, zyre.Config{}, zyre.SwimConfig{})
 	_, port, err := net.SplitHostPort(member.SwimAddr())
 	if err != nil {
@@ -76,7 +76,7 @@ func finding(n *zyre.Node, code string) zyre.Finding {
 
 // An unresponsive seed delays neither the others nor Close.
 func TestUnresponsiveSeeds(t *testing.T) {
-	names := fakedns.Start(t)
+	names := hosttest.StartDNS(t)
 	names.Mute()
 	member := start(t, zyre.Config{}, zyre.SwimConfig{})
 	began := time.Now()

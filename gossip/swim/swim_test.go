@@ -14,8 +14,8 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/gossip/swim"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -131,7 +131,7 @@ func TestDiscoveryMethodsCombine(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = hub.Close(context.Background()) }()
-	port := testport.Free(t)
+	port := hosttest.FreePort(t)
 	one := start(t, zyre.Config{BeaconPort: port, GossipConnect: hub.Endpoints()}, zyre.SwimConfig{})
 	two := start(t, zyre.Config{BeaconPort: port, GossipConnect: hub.Endpoints(), Peers: one.Endpoints()[:1]},
 		zyre.SwimConfig{Seeds: []string{one.SwimAddr()}})

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access/denial"
+	"github.com/zyremesh/go-zyre/internal/servicecall"
 )
 
 // ErrDenied is matched by every Refusal.
-var ErrDenied = denial.ErrDenied
+var ErrDenied = servicecall.ErrDenied
 
 // maxShown is the maximum length of an object in a log line or error, in bytes.
 const maxShown = 200

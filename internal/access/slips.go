@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 const (

@@ -24,7 +24,7 @@ type Store[Entry, Digest any] struct {
 	DropPart func(name string) bool
 
 	// The following functions are for a store with StoreConfig.Preserve. ctx may contain the owner of
-	// directories: see filemodes.WithOwner.
+	// directories: see disk.WithOwnerMode.
 
 	// SetModes applies the modes of an entry to the file, if it has that content, and to its
 	// directories. If the entry is an empty directory, SetModes creates it.

@@ -1,5 +1,3 @@
-// Package mono defines the monotonic time type of the pure packages. It never reads a clock: the
-// driver supplies all times.
 package mono
 
 import (

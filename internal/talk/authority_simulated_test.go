@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -44,7 +44,7 @@ func addListener(lan *zyretest.LAN, cfg zyre.Config) (received func() string) {
 }
 
 func TestOnlyTheHostReachesProgramsOnAnEncryptedMesh(t *testing.T) {
-	members := rostertest.New(t, "", "ann", "bob", "door")
+	members := meshtest.NewRoster(t, "", "ann", "bob", "door")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann", func(d *desk) { d.cfg = members.Config("ann") })
 		bob := addDesk(t, lan, "bob", func(d *desk) { d.cfg = members.Config("bob") })

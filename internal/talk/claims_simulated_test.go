@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -37,7 +37,7 @@ func TestAWhisperCannotNameAnotherSender(t *testing.T) {
 }
 
 func TestAMemberCannotClaimAnotherMembersName(t *testing.T) {
-	members := rostertest.New(t, "", "ann", "bob", "carol")
+	members := meshtest.NewRoster(t, "", "ann", "bob", "carol")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann", func(d *desk) { d.cfg = members.Config("ann") })
 		carol := addDesk(t, lan, "carol", func(d *desk) { d.cfg = members.Config("carol") })
@@ -124,7 +124,7 @@ func TestEndlessResponsesAreCutOff(t *testing.T) {
 }
 
 func TestARetriedWhisperWaitsForTheRightKey(t *testing.T) {
-	members := rostertest.New(t, "", "ann", "carol")
+	members := meshtest.NewRoster(t, "", "ann", "carol")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		ann := addDesk(t, lan, "ann", func(d *desk) { d.cfg = members.Config("ann") })
 		carol := addDesk(t, lan, "carol", func(d *desk) { d.cfg = members.Config("carol") })

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -150,7 +150,7 @@ func (s *fileStore) commit(from string, file File) error {
 		return os.Remove(from)
 	}
 	info, err := os.Stat(path)
-	if err := errors.Join(err, savefile.FlushName(path)); err != nil {
+	if err := errors.Join(err, disk.FlushName(path)); err != nil {
 		return err
 	}
 	s.mu.Lock()

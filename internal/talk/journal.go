@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -201,7 +201,7 @@ func (c *Chat) save() error {
 	profileText, lines, whole := c.takeChanges()
 	var profileErr error
 	if profileText != nil {
-		profileErr = savefile.Bytes(filepath.Join(st.dir, profileFile), 0o600, profileText)
+		profileErr = disk.SaveBytes(filepath.Join(st.dir, profileFile), 0o600, profileText)
 	}
 	historyErr := writeHistory(filepath.Join(st.dir, historyFile), lines, whole)
 
@@ -282,7 +282,7 @@ func writeHistory(path string, lines []journalRecord, whole bool) error {
 		return buffered.Flush()
 	}
 	if whole {
-		return savefile.Write(path, 0o600, write)
+		return disk.Save(path, 0o600, write)
 	}
 	if len(lines) == 0 {
 		return nil

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -15,7 +15,7 @@ import (
 // bob, and the guest Mia.
 func newPartyFixture(t *testing.T) (_ *fixture, carolKey curve.Key) {
 	f := newFixture(t)
-	cfg := rostertest.New(t, "", "ann", "carol").Config("ann")
+	cfg := meshtest.NewRoster(t, "", "ann", "carol").Config("ann")
 	cfg.ID = f.node.ID()
 	cfg.Interface = "lo"
 	cfg.BeaconPort = -1

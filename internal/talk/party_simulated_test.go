@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -68,7 +68,7 @@ func TestAPrivateConversationWithGuests(t *testing.T) {
 }
 
 func TestAReplyWaitsForTheKeyOfAStranger(t *testing.T) {
-	members := rostertest.New(t, "owner call reboot", "ann", "bob", "carol", "eve")
+	members := meshtest.NewRoster(t, "owner call reboot", "ann", "bob", "carol", "eve")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		add := func(name string) *desk {
 			return addDesk(t, lan, name, func(d *desk) { d.cfg = members.Config(name) })

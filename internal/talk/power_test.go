@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestFilesOfZerosAreSetAside(t *testing.T) {
@@ -16,7 +16,7 @@ func TestFilesOfZerosAreSetAside(t *testing.T) {
 		st := &state{dir: t.TempDir()}
 		files := []string{historyFile, profileFile, identityFile}
 		for _, name := range files {
-			testfiles.Write(t, filepath.Join(st.dir, name), text)
+			hosttest.WriteFile(t, filepath.Join(st.dir, name), text)
 		}
 		_, profileErr := f.readProfile(filepath.Join(st.dir, profileFile))
 		_, identityErr := f.readIdentity(filepath.Join(st.dir, identityFile))
@@ -24,7 +24,7 @@ func TestFilesOfZerosAreSetAside(t *testing.T) {
 			t.Errorf("%q: rewrite is %v; error %v", text, st.rewrite, err)
 		}
 		for _, name := range files {
-			testfiles.Await(t, filepath.Join(st.dir, name+".damaged"), text)
+			hosttest.AwaitFile(t, filepath.Join(st.dir, name+".damaged"), text)
 		}
 	}
 }

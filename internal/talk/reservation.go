@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // recheckBytes is how much is written between checks of the free space, which other programs use too.
@@ -180,8 +180,8 @@ func diskFree(dir string) (free, defaultReserve int64, isKnown bool) {
 		return 0, 0, false
 	}
 	defer root.Close()
-	free, isKnown = diskfree.Bytes(root)
-	return free, diskfree.DefaultReserve(root), isKnown
+	free, isKnown = disk.FreeBytes(root)
+	return free, disk.DefaultReserve(root), isKnown
 }
 
 // A reservedWriter writes a file within its reservation, and keeps a running hash of it.

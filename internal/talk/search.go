@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/text/searchtext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // Search returns the last n messages in the seat's rooms and whispers that contain all the words in their
@@ -66,11 +66,11 @@ type query struct{ words []string }
 
 func newQuery(words string) *query {
 	// A query of nothing but accents must not match every message.
-	folded := cmp.Or(strings.TrimSpace(searchtext.Fold(words)), words)
+	folded := cmp.Or(strings.TrimSpace(usertext.Fold(words)), words)
 	return &query{words: strings.Fields(folded)}
 }
 
 func (q *query) matches(r *record) bool {
-	text := searchtext.Fold(r.Name + " " + r.File.Name + " " + r.Text)
+	text := usertext.Fold(r.Name + " " + r.File.Name + " " + r.Text)
 	return !slices.ContainsFunc(q.words, func(word string) bool { return !strings.Contains(text, word) })
 }

@@ -21,9 +21,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -92,7 +90,7 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 	}
 	_ = st.close() // there is only a lock to release, if anything
 	clear(c.rooms)
-	isInUse := errors.Is(err, filelock.ErrInUse)
+	isInUse := errors.Is(err, disk.ErrInUse)
 	switch {
 	case isInUse && opt.Exclusive:
 		return &InUseError{Dir: st.dir}
@@ -106,10 +104,10 @@ func (c *Chat) openState(cfg *zyre.Config, opt Options) error {
 }
 
 func (c *Chat) loadState(st *state, cfg *zyre.Config) (err error) {
-	if err := durable.MkdirAll(st.dir, 0o700); err != nil {
+	if err := disk.MkdirAll(st.dir, 0o700); err != nil {
 		return err
 	}
-	if st.lock, err = filelock.Beside(filepath.Join(st.dir, identityFile)); err != nil {
+	if st.lock, err = disk.LockBeside(filepath.Join(st.dir, identityFile)); err != nil {
 		return err
 	}
 	_ = st.removeCopies(tempPrefix) // the first save reports a directory that is not writable
@@ -144,12 +142,12 @@ func (c *Chat) readIdentity(path string) ([]byte, error) {
 	}
 	secret := make([]byte, sha256.Size)
 	_, _ = rand.Read(secret) // never fails
-	return secret, savefile.Bytes(path, 0o600, []byte(hex.EncodeToString(secret)+"\n"))
+	return secret, disk.SaveBytes(path, 0o600, []byte(hex.EncodeToString(secret)+"\n"))
 }
 
 // keepDamaged saves a copy of a damaged file, and returns a sentence that reports the result.
 func keepDamaged(path string, content []byte) string {
-	if err := savefile.Bytes(path+".damaged", 0o600, content); err != nil {
+	if err := disk.SaveBytes(path+".damaged", 0o600, content); err != nil {
 		return "No copy could be made: " + err.Error() + "."
 	}
 	return "The file is kept as " + filepath.Base(path) + ".damaged."
@@ -270,7 +268,7 @@ func (c *Chat) forgetAbsent() {
 func (st *state) hasFreeSpace() bool {
 	path := filepath.Join(st.dir, "probe")
 	defer os.Remove(path)
-	return savefile.Bytes(path, 0o600, make([]byte, 1<<20)) == nil
+	return disk.SaveBytes(path, 0o600, make([]byte, 1<<20)) == nil
 }
 
 // close releases the lock. st may be nil.

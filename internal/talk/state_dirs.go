@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // OpenMeshDir is the subdirectory of Options.Dir for an unencrypted mesh without a cluster.
@@ -30,9 +30,9 @@ func MeshDirs(root string) (dirs []string) {
 
 // IsRunning reports whether dir is the Dir of a running chat.
 func IsRunning(dir string) bool {
-	lock, err := filelock.Beside(filepath.Join(dir, identityFile))
+	lock, err := disk.LockBeside(filepath.Join(dir, identityFile))
 	if err == nil {
 		_ = lock.Close() // nothing was written
 	}
-	return errors.Is(err, filelock.ErrInUse)
+	return errors.Is(err, disk.ErrInUse)
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -172,7 +172,7 @@ func TestGuestCountIsLimited(t *testing.T) {
 }
 
 func TestOnlyTheAuthorCanAuthenticateAName(t *testing.T) {
-	members := rostertest.New(t, "owner call reboot", "ann", "bob", "carol")
+	members := meshtest.NewRoster(t, "owner call reboot", "ann", "bob", "carol")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		add := func(name string) *desk {
 			return addDesk(t, lan, name, func(d *desk) { d.cfg = members.Config(name) })

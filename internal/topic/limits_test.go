@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/node"
 )
 
-var ann, bob = golden.ID("ann"), golden.ID("bob")
+var ann, bob = enginetest.ID("ann"), enginetest.ID("bob")
 
 func member(name string) Member { return Member{Name: name, MaxMessage: 1 << 20} }
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/node"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -35,11 +35,11 @@ type script struct {
 }
 
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{blocked: map[string]bool{}, limits: map[string]int{}, windows: map[string]int{}}
 		return func(command string) string {
 			s.out.Reset()
-			s.run(golden.Read(t, command))
+			s.run(enginetest.Read(t, command))
 			s.flush()
 			return s.out.String()
 		}
@@ -48,7 +48,7 @@ func TestScripts(t *testing.T) {
 
 func (s *script) printf(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
 
-func (s *script) run(line *golden.Line) {
+func (s *script) run(line *enginetest.Line) {
 	e := &s.engine
 	switch verb := line.Word(); verb {
 	case "subscribe":
@@ -74,7 +74,7 @@ func (s *script) run(line *golden.Line) {
 		s.printf("%d", route.Nodes)
 	case "join":
 		id := line.Node()
-		m := member(golden.Name(id))
+		m := member(enginetest.Name(id))
 		if line.More() {
 			m.MaxMessage = line.Number()
 		}
@@ -110,7 +110,7 @@ func (s *script) run(line *golden.Line) {
 	}
 }
 
-func readMessage(line *golden.Line) Message {
+func readMessage(line *enginetest.Line) Message {
 	m := Message{Topic: line.Word()}
 	if line.More() {
 		m.Payload = []byte(line.Word())
@@ -122,7 +122,7 @@ func readMessage(line *golden.Line) Message {
 	return m
 }
 
-func (s *script) retain(line *golden.Line) {
+func (s *script) retain(line *enginetest.Line) {
 	m := readMessage(line)
 	m.Retained = true
 	m.Encode()
@@ -134,16 +134,16 @@ func (s *script) retain(line *golden.Line) {
 }
 
 func (s *script) window(id zre.ID, sent int) int {
-	room, isLimited := s.windows[golden.Name(id)]
+	room, isLimited := s.windows[enginetest.Name(id)]
 	if !isLimited {
 		return 1 << 20
 	}
 	room = max(0, room-sent)
-	s.windows[golden.Name(id)] = room
+	s.windows[enginetest.Name(id)] = room
 	return room
 }
 
-func (s *script) publish(line *golden.Line) {
+func (s *script) publish(line *enginetest.Line) {
 	m := readMessage(line)
 	count := 1
 	if line.More() {
@@ -173,22 +173,22 @@ func (s *script) flush() {
 		madeProgress = false
 		s.engine.Tick(s.now)
 		for _, w := range s.engine.Outgoing(nil) {
-			if s.blocked[golden.Name(w.To)] {
+			if s.blocked[enginetest.Name(w.To)] {
 				s.engine.Blocked(&w)
 				continue
 			}
 			madeProgress = true
-			if limit, ok := s.limits[golden.Name(w.To)]; ok && len(w.Kind)+len(w.Body) > limit {
+			if limit, ok := s.limits[enginetest.Name(w.To)]; ok && len(w.Kind)+len(w.Body) > limit {
 				s.engine.Refused(s.now, &w, "too large")
 				continue
 			}
-			s.printf("to %s: %s%s", golden.Name(w.To), strings.TrimPrefix(w.Kind, Prefix), describeBody(&w))
+			s.printf("to %s: %s%s", enginetest.Name(w.To), strings.TrimPrefix(w.Kind, Prefix), describeBody(&w))
 			s.engine.Sent(s.now, &w)
 		}
 		madeProgress = s.engine.Pace(s.window) || madeProgress
 	}
 	for _, n := range s.engine.TakeNotes() {
-		s.printf("note %s: %s: %s", golden.Name(n.Peer), n.Text, n.Info)
+		s.printf("note %s: %s: %s", enginetest.Name(n.Peer), n.Text, n.Info)
 	}
 }
 

@@ -13,8 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 var programs = flag.String("programs", "", "absolute path of a `directory` with zyre, zyre.exe and job.exe")
@@ -49,7 +48,7 @@ func newMesh(t *testing.T) *mesh {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), processTimeout)
 	t.Cleanup(cancel)
-	flags := []string{"--json", fmt.Sprint("--port=", testport.Free(t))}
+	flags := []string{"--json", fmt.Sprint("--port=", hosttest.FreePort(t))}
 	return &mesh{T: t, ctx: ctx, dir: t.TempDir(), flags: flags}
 }
 
@@ -97,11 +96,11 @@ func (m *mesh) await(what string, holds func() bool) {
 }
 
 // fields is a line of JSON output, or a part of one.
-type fields = proctest.Fields
+type fields = hosttest.Fields
 
 // A process is a running command. Wine turns its signal SIGINT into Ctrl-C.
 type process struct {
-	*proctest.Process
+	*hosttest.Process
 	m *mesh
 }
 
@@ -161,7 +160,7 @@ func (m *mesh) start(on system, args ...string) *process {
 		end = len(args)
 	}
 	cmd := m.command(on, slices.Concat(args[:end], m.flags, args[end:])...)
-	p := proctest.Start(m.T, cmd)
+	p := hosttest.Start(m.T, cmd)
 	context.AfterFunc(m.ctx, p.CloseOutput)
 	return &process{p, m}
 }

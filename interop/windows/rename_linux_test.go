@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // renameCase changes the case of a file and of a directory in "src", and expects the same in "dst". The
@@ -41,7 +41,7 @@ func renameCase(m *mesh, mirror func()) {
 func TestRenameOfCaseWithFilemq(t *testing.T) {
 	bothWays(t, func(m *mesh, a, b system) {
 		renameCase(m, func() {
-			endpoint := fmt.Sprint("tcp://127.0.0.1:", testport.Free(m))
+			endpoint := fmt.Sprint("tcp://127.0.0.1:", hosttest.FreePort(m))
 			m.start(a, "filemq", "server", "--bind", endpoint, "--publish=src:/")
 			m.start(b, "filemq", "client", "--connect", endpoint, "--subscribe=/", "--inbox=dst")
 		})

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/agenda"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -15,7 +15,7 @@ import (
 // world simulates machines with voters and candidates for one lease. now is the true time; the
 // clocks of the machines are inaccurate.
 type world struct {
-	agenda.Agenda
+	enginetest.Agenda
 	t      *testing.T
 	seed   uint64
 	rng    *rand.Rand

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 func TestCreditFollowsTheLink(t *testing.T) {
@@ -21,13 +21,13 @@ func TestCreditFollowsTheLink(t *testing.T) {
 		{"set by the application", Limits{Credit: 200_000}, 0, 200_000, 200_000},
 	} {
 		e := New(Config{Limits: c.limits})
-		e.Joined(golden.ID("BOB"), "log")
+		e.Joined(enginetest.ID("BOB"), "log")
 		call, _ := e.Call(Request{Name: "log", Stream: true})
 		e.Pull(0, call)
 		now := mono.Time(50 * time.Millisecond)
 		part := encode("PART", make([]byte, partSize), call.id)
 		for range 500 {
-			e.Receive(now, golden.ID("BOB"), part)
+			e.Receive(now, enginetest.ID("BOB"), part)
 			call.Piece()
 			e.Pull(now, call)
 			now = now.Add(c.partTime)
@@ -35,7 +35,7 @@ func TestCreditFollowsTheLink(t *testing.T) {
 		if call.window < c.from || call.window > c.to {
 			t.Errorf("%s: the credit is %d, want %d to %d", c.name, call.window, c.from, c.to)
 		}
-		e.Receive(now, golden.ID("BOB"), encode("DONE", nil, call.id))
+		e.Receive(now, enginetest.ID("BOB"), encode("DONE", nil, call.id))
 		if !e.Idle() {
 			t.Errorf("%s: credit is left after the call", c.name)
 		}

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/access/denial"
 	"github.com/zyremesh/go-zyre/internal/mono"
+	"github.com/zyremesh/go-zyre/internal/servicecall"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -118,7 +118,7 @@ func (e *Engine) forgetService(s *service) {
 
 // choose sends a call to an instance, or lets it wait for one.
 func (e *Engine) choose(now mono.Time, c *Call) (Message, bool) {
-	if f := e.refusal(e.key, denial.Call, c.req.Name, c.req.Body); f != nil {
+	if f := e.refusal(e.key, servicecall.CallVerb, c.req.Name, c.req.Body); f != nil {
 		e.end(c, f)
 		return Message{}, false
 	}

@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{t: t, calls: map[string]*Call{}, runs: map[string]*Run{}, offers: map[string]*Offer{}}
-		s.e = New(Config{ID: golden.ID("SELF"), Run: 0x9f3c1b7ad204e6f8, Seed: 1})
+		s.e = New(Config{ID: enginetest.ID("SELF"), Run: 0x9f3c1b7ad204e6f8, Seed: 1})
 		return s.do
 	})
 }
@@ -49,7 +49,7 @@ func show(b []byte) string {
 
 func (s *script) do(line string) string {
 	s.out.Reset()
-	a := golden.Read(s.t, line)
+	a := enginetest.Read(s.t, line)
 	verb := a.Word()
 	if !s.presence(verb, a) && !s.instance(verb, a) && !s.caller(verb, a) {
 		s.t.Fatalf("unknown command: %s", line)
@@ -59,7 +59,7 @@ func (s *script) do(line string) string {
 }
 
 // presence runs commands about time, peers and groups.
-func (s *script) presence(verb string, a *golden.Line) bool {
+func (s *script) presence(verb string, a *enginetest.Line) bool {
 	switch verb {
 	case "wait":
 		a.Pass(&s.now, s.now.Add(a.Duration()), s.e.Next, func() {
@@ -85,7 +85,7 @@ func (s *script) presence(verb string, a *golden.Line) bool {
 }
 
 // instance runs commands of a node that offers services.
-func (s *script) instance(verb string, a *golden.Line) bool {
+func (s *script) instance(verb string, a *enginetest.Line) bool {
 	switch verb {
 	case "serve": // NAME PARALLEL WAITING
 		name := a.Word()
@@ -133,7 +133,7 @@ func (s *script) instance(verb string, a *golden.Line) bool {
 }
 
 // caller runs commands of a node that calls services.
-func (s *script) caller(verb string, a *golden.Line) bool {
+func (s *script) caller(verb string, a *enginetest.Line) bool {
 	switch verb {
 	case "call": // CALL NAME [idempotent|nowait|stream|to=PEER|key=KEY|timeout=D]… TEXT
 		name, req := a.Word(), Request{Name: a.Word()}
@@ -173,7 +173,7 @@ func (s *script) caller(verb string, a *golden.Line) bool {
 		stop, send, why := s.e.GiveUp(s.calls[a.Word()], a.Word() == "late")
 		s.note("why", why)
 		if send {
-			s.line("to %s: %s", golden.Name(stop.Peer), show(stop.Data))
+			s.line("to %s: %s", enginetest.Name(stop.Peer), show(stop.Data))
 		}
 	default:
 		return false
@@ -181,7 +181,7 @@ func (s *script) caller(verb string, a *golden.Line) bool {
 	return true
 }
 
-func options(req *Request, a *golden.Line) {
+func options(req *Request, a *enginetest.Line) {
 	for ; ; a.Word() {
 		word, _, _ := strings.Cut(a.Rest(), " ")
 		name, value, _ := strings.Cut(word, "=")
@@ -193,7 +193,7 @@ func options(req *Request, a *golden.Line) {
 		case "stream":
 			req.Stream = true
 		case "to":
-			req.To = golden.ID(value)
+			req.To = enginetest.ID(value)
 		case "key":
 			req.Key = value
 		case "timeout":
@@ -229,13 +229,13 @@ func (s *script) settle() {
 		for _, r := range fx.Begin {
 			name := fmt.Sprintf("run%d", len(s.runs)+1)
 			r.Ref, s.runs[name] = name, r
-			s.line("%s begins: %s from %s: %s", name, r.Offer.Name, golden.Name(r.Caller), show(r.Body))
+			s.line("%s begins: %s from %s: %s", name, r.Offer.Name, enginetest.Name(r.Caller), show(r.Body))
 		}
 		for _, r := range fx.Cancel {
 			s.line("%v is canceled", r.Ref)
 		}
 		for _, m := range fx.Replies {
-			s.line("to %s: %s", golden.Name(m.Peer), show(m.Data))
+			s.line("to %s: %s", enginetest.Name(m.Peer), show(m.Data))
 		}
 		for _, a := range fx.Answers {
 			s.pull(a)
@@ -260,7 +260,7 @@ func (s *script) pull(a *Answer) {
 		if msg == nil || over {
 			return
 		}
-		s.line("to %s: %s", golden.Name(a.Peer()), show(msg))
+		s.line("to %s: %s", enginetest.Name(a.Peer()), show(msg))
 		if last {
 			s.e.Sent(a)
 			return
@@ -274,7 +274,7 @@ func (s *script) advance(c *Call) {
 		if !ok {
 			break
 		}
-		s.line("to %s: %s", golden.Name(m.Peer), show(m.Data))
+		s.line("to %s: %s", enginetest.Name(m.Peer), show(m.Data))
 	}
 	if answer, err, ended := c.Result(); ended && c.Ref != nil {
 		if err != nil {

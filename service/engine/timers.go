@@ -1,14 +1,13 @@
 package engine
 
 import (
-	"github.com/zyremesh/go-zyre/internal/indexheap"
 	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // timer is the one deadline of a call, an answer, a run or an offer.
 type timer struct {
 	at    mono.Time
-	place indexheap.Place
+	place mono.HeapPlace
 	owner interface {
 		expired(e *Engine, now mono.Time)
 	}
@@ -17,11 +16,11 @@ type timer struct {
 func (t *timer) isSet() bool { return t.place.Queued() }
 
 // timers has the timers that are set, the earliest first.
-type timers struct{ *indexheap.Heap[timer] }
+type timers struct{ *mono.Heap[timer] }
 
 func newTimers() timers {
 	earlier := func(a, b *timer) bool { return a.at < b.at }
-	return timers{indexheap.New(earlier, func(t *timer) *indexheap.Place { return &t.place })}
+	return timers{mono.NewHeap(earlier, func(t *timer) *mono.HeapPlace { return &t.place })}
 }
 
 // set moves a timer to at; Never stops it.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/indexheap"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -72,9 +72,9 @@ type Entry struct {
 	mapTime       int64  // the same moment by the map's time; it does not affect the order
 	message       []byte // the encoded entry; Value is its suffix
 	seen          []Stamp
-	expiresAt     int64           // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
-	counted       uint64          // its contribution to its bucket's digest; 0 if not yet counted
-	place         indexheap.Place // its position in Map.expiry, or in Map.tombstones if it is deleted
+	expiresAt     int64          // expiry, or 0; based on the stamp until the entry is merged, then on the local clock
+	counted       uint64         // its contribution to its bucket's digest; 0 if not yet counted
+	place         mono.HeapPlace // its position in Map.expiry, or in Map.tombstones if it is deleted
 }
 
 // Deleted reports whether the entry is a tombstone or nil.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -15,7 +15,7 @@ func TestATombstoneRetainsNoBody(t *testing.T) {
 	var e *Entry
 	var err error
 	const limit = 64 << 10
-	if n := heap.Allocated(limit, func() { e, err = parse(message) }); n > limit || err != nil {
+	if n := hosttest.Allocated(limit, func() { e, err = parse(message) }); n > limit || err != nil {
 		t.Fatalf("allocated %d bytes, %v", n, err)
 	}
 	if want := string(head) + "\n"; string(e.Message()) != want || len(e.Value) > 0 {

@@ -1,11 +1,11 @@
 package engine
 
-import "github.com/zyremesh/go-zyre/internal/indexheap"
+import "github.com/zyremesh/go-zyre/internal/mono"
 
 // newExpiries returns a heap of the entries that have a TTL, ordered by expiry.
-func newExpiries() *indexheap.Heap[Entry] {
+func newExpiries() *mono.Heap[Entry] {
 	earlier := func(a, b *Entry) bool { return a.expiresAt < b.expiresAt }
-	return indexheap.New(earlier, func(e *Entry) *indexheap.Place { return &e.place })
+	return mono.NewHeap(earlier, func(e *Entry) *mono.HeapPlace { return &e.place })
 }
 
 // Next returns when Tick must be called, on this member's clock. ok is false if nothing will expire.
@@ -42,6 +42,6 @@ func (e *Entry) expire() {
 	rest := e.message[len(Magic+" SET") : len(e.message)-len(e.Value)]
 	e.deleted = true
 	e.counted = 0
-	e.place = indexheap.Place{}
+	e.place = mono.HeapPlace{}
 	e.setMessage(append([]byte(Magic+" DEL"), rest...), 0)
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/indexheap"
+	"github.com/zyremesh/go-zyre/internal/mono"
 )
 
 // Limits restrict the size of a map. A zero field selects its default.
@@ -86,9 +86,9 @@ func (m *Map) fits(e *Entry, times int) bool {
 }
 
 // newTombstones returns a heap of entries in the order of sortByStamp.
-func newTombstones() *indexheap.Heap[Entry] {
+func newTombstones() *mono.Heap[Entry] {
 	older := func(a, b *Entry) bool { return cmp.Or(a.Stamp.Compare(b.Stamp), strings.Compare(a.Key, b.Key)) < 0 }
-	return indexheap.New(older, func(e *Entry) *indexheap.Place { return &e.place })
+	return mono.NewHeap(older, func(e *Entry) *mono.HeapPlace { return &e.place })
 }
 
 // forgetDeleted evicts tombstones of the same kind as e (bound or shared) once there are too many. It

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/indexheap"
+	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -22,12 +22,12 @@ type Map struct {
 	ahead   int64            // milliseconds by which the map's time is ahead of our clock
 	offset  uint16           // added to the stamps of writes on behalf of other peers
 	owners  map[zre.ID]*owner
-	expiry  *indexheap.Heap[Entry]
+	expiry  *mono.Heap[Entry]
 
 	lastMillis int64  // the time of the last stamp that this member made
 	counter    uint64 // how many it has made for that time
 
-	tombstones *indexheap.Heap[Entry] // the shared ones, oldest first
+	tombstones *mono.Heap[Entry] // the shared ones, oldest first
 
 	count, deleted int
 	bytes          int64

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -21,7 +21,7 @@ import (
 // life (by default 1), mesh, impl and reason. Three more lines are possible: "real" for a
 // history that is not Sync, "quiet" and "end".
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{t: t, suite: New(Config{Sync: true})}
 		return s.do
 	})

@@ -3,8 +3,8 @@ package mutants
 // fileMutants break the rules of file transfers.
 var fileMutants = []scripted{
 	{
-		"delta-merges-across-removal", "matches merge only if they are adjacent in both versions", "content/internal/delta/Match.continuesAt",
+		"delta-merges-across-removal", "matches merge only if they are adjacent in both versions", "content/pieces/deltaMatch.continuesAt",
 		`m.New+m.Size == newer && m.Old+m.Size == older`, `m.New+m.Size == newer && m.Old+m.Size <= older`,
-		"content/internal/delta.TestMatchesMergeOnlyIfBothVersionsAreContiguous",
+		"content/pieces.TestMatchesMergeOnlyIfBothVersionsAreContiguous",
 	},
 }

@@ -12,7 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // maxValues limits the keys and values of a plan. The YAML decoder takes seconds for more.
@@ -103,13 +103,13 @@ func (r *rewriter) scalar(path, key string, n *yaml.Node) error {
 	old, value := n.Value, n.Value
 	switch {
 	case slices.Contains(durations, key):
-		d, err := units.Duration(n.Value)
+		d, err := usertext.ParseDuration(n.Value)
 		if err != nil {
 			return planError(path, "%w", err)
 		}
 		value = d.String()
 	case key == "size":
-		size, err := units.Size(n.Value)
+		size, err := usertext.ParseSize(n.Value)
 		if err != nil {
 			return planError(path, "%w", err)
 		}

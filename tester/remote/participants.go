@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -42,7 +42,7 @@ func (c *participants) admits(r *history.Record) bool {
 		return true
 	}
 	if r.Kind == history.Enter && c.outsiders != nil && len(c.outsiders) < maxOutsiders {
-		c.outsiders[r.Peer] = safetext.Line(r.Name) + " (" + history.Short(r.Peer) + ")"
+		c.outsiders[r.Peer] = usertext.Line(r.Name) + " (" + history.Short(r.Peer) + ")"
 	}
 	return false
 }

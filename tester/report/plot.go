@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/tally"
 )
 
@@ -55,7 +55,7 @@ func (r *Report) plot(lines ...series) template.HTML {
 			class = "over"
 		}
 		fmt.Fprintf(&b, `<path class="%s" d="M%.1f %dV%.1f"><title>%s</title></path>`, class, x(f.At.Seconds()), plotTop, y(0),
-			safetext.XML(fmt.Sprintf("%v: %s", f.At.Round(10*time.Millisecond), f.Text)))
+			usertext.XML(fmt.Sprintf("%v: %s", f.At.Round(10*time.Millisecond), f.Text)))
 	}
 	for _, l := range lines {
 		var points strings.Builder

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/tally"
 )
@@ -111,16 +111,16 @@ func (r *Report) JSON(w io.Writer) error {
 	if err := enc.Encode(r); err != nil {
 		return err
 	}
-	_, err := w.Write(safetext.JSON(b.Bytes()))
+	_, err := w.Write(usertext.JSON(b.Bytes()))
 	return err
 }
 
 // Text writes the report for a terminal.
 func (r *Report) Text(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %s\n\n", safetext.Line(r.title()), r.verdict())
+	fmt.Fprintf(&b, "%s: %s\n\n", usertext.Line(r.title()), r.verdict())
 	for _, a := range r.Agents {
-		fmt.Fprintf(&b, "  agent %-14s %d nodes, clock off by %v (to within %v)\n", safetext.Line(a.Name), a.Nodes, tally.Round(a.Skew), tally.Round(a.Error))
+		fmt.Fprintf(&b, "  agent %-14s %d nodes, clock off by %v (to within %v)\n", usertext.Line(a.Name), a.Nodes, tally.Round(a.Skew), tally.Round(a.Error))
 		if a.Lost != "" {
 			fmt.Fprintf(&b, "  %-20s %s\n", "", a.Lost)
 		}
@@ -137,9 +137,9 @@ func (r *Report) Text(w io.Writer) error {
 		fmt.Fprintf(&b, "\nIncomplete: %s\n", r.Failed)
 	}
 	for _, v := range r.Violations {
-		fmt.Fprintf(&b, "VIOLATION %s\n", safetext.Line(v))
+		fmt.Fprintf(&b, "VIOLATION %s\n", usertext.Line(v))
 	}
-	_, err := io.WriteString(w, safetext.Lines(b.String()))
+	_, err := io.WriteString(w, usertext.Lines(b.String()))
 	return err
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/tally"
 )
@@ -61,7 +61,7 @@ func interrupted() *Report {
 // without empty lines.
 func TestPages(t *testing.T) {
 	reports := map[string]func() *Report{"sample": sample, "clean": clean, "interrupted": interrupted}
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		return func(command string) string {
 			name, form, _ := strings.Cut(command, " ")
 			r := reports[name]()

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -161,13 +161,13 @@ func (d *Diagram) SVG() string {
 	b.WriteString(`<defs><marker id="a" markerWidth="8" markerHeight="8" refX="7" refY="3" orient="auto"><path d="M0,0 L7,3 L0,6 z"/></marker></defs>` + "\n")
 	x := [2]int{left, right}
 	for i, name := range d.names {
-		fmt.Fprintf(&b, `<text x="%d" y="20" text-anchor="middle" font-weight="bold">%s</text>`+"\n", x[i], safetext.XML(name))
+		fmt.Fprintf(&b, `<text x="%d" y="20" text-anchor="middle" font-weight="bold">%s</text>`+"\n", x[i], usertext.XML(name))
 		fmt.Fprintf(&b, `<line x1="%d" y1="28" x2="%d" y2="%d" stroke="#888"/>`+"\n", x[i], x[i], height-10)
 	}
 	for i, r := range d.rows {
 		y := 45 + step*i
 		fmt.Fprintf(&b, `<text x="4" y="%d" fill="#666">%s</text>`+"\n", y, r.at)
-		text := safetext.XML(r.text)
+		text := usertext.XML(r.text)
 		switch {
 		case r.arrow:
 			from, to, color, mark := x[r.who], x[1-r.who], "#000", ` marker-end="url(#a)"`

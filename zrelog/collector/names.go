@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -92,7 +92,7 @@ func memberName(policy *access.Policy, key curve.Key) string {
 // storable sanitizes and truncates a name for a record, leaving room for unverifiedSuffix. This is
 // needed because a keyring allows any name.
 func storable(name string) string {
-	name = safetext.Line(name)
+	name = usertext.Line(name)
 	return strings.ToValidUTF8(name[:min(len(name), zrelog.MaxName-len(unverifiedSuffix))], "")
 }
 

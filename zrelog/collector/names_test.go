@@ -3,7 +3,7 @@ package collector
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
@@ -12,7 +12,7 @@ import (
 
 func TestAReporterCannotUseTheNameOfAnotherKey(t *testing.T) {
 	t.Parallel()
-	members := rostertest.New(t, "", "gw", "s1")
+	members := meshtest.NewRoster(t, "", "gw", "s1")
 	network := mesh(t)
 	with := func(member zyre.Config) zyre.Config {
 		cfg := network
@@ -20,7 +20,7 @@ func TestAReporterCannotUseTheNameOfAnotherKey(t *testing.T) {
 		return cfg
 	}
 	var sink memory
-	c := collect(t, with(members.Config(rostertest.Owner)), Config{Sink: &sink})
+	c := collect(t, with(members.Config(meshtest.Owner)), Config{Sink: &sink})
 	kitchen, honest := node(t, with(members.Config("gw")), "kitchen", zrelog.Options{})
 	liar, _ := node(t, with(members.Unchecked("s1")), "gw", zrelog.Options{Off: true})
 	eventually(t, "both enter", func() bool { return len(c.Node().Peers()) == 2 })
@@ -30,7 +30,7 @@ func TestAReporterCannotUseTheNameOfAnotherKey(t *testing.T) {
 		t.Errorf("the line of a member with a free name is %+v", r)
 	}
 	own := sink.find(t, "the collector's own report", func(r *zrelog.Record) bool { return r.Node == c.Node().ID() && r.Peer == kitchen.ID() })
-	if own.Attrs[zrelog.AttrMember] != rostertest.Owner || own.Attrs[zrelog.AttrPeerMember] != "gw" {
+	if own.Attrs[zrelog.AttrMember] != meshtest.Owner || own.Attrs[zrelog.AttrPeerMember] != "gw" {
 		t.Errorf("the collector's own report is %+v", own)
 	}
 
@@ -44,7 +44,7 @@ func TestAReporterCannotUseTheNameOfAnotherKey(t *testing.T) {
 		{zrelog.Status, zre.ID{}, "s1", nil},
 		{zrelog.Enter, liar.ID(), "s1", "s1"},
 		{zrelog.Enter, kitchen.ID(), "gw", "gw"},
-		{zrelog.Exit, c.Node().ID(), rostertest.Owner, nil},
+		{zrelog.Exit, c.Node().ID(), meshtest.Owner, nil},
 		{zrelog.Enter, zre.ID{1}, "gw?", nil},
 	} {
 		seq := uint64(i + 1)

@@ -11,8 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
-	"github.com/zyremesh/go-zyre/internal/text/searchtext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -52,7 +51,7 @@ func (p *Page) answer(w http.ResponseWriter, r *http.Request, ask func(context.C
 		w.Header().Set("Content-Type", "application/json")
 		b, err := json.Marshal(v)
 		if err == nil {
-			_, err = w.Write(append(safetext.JSON(b), '\n')) // It may be printed in a terminal.
+			_, err = w.Write(append(usertext.JSON(b), '\n')) // It may be printed in a terminal.
 		}
 		if err != nil {
 			p.opt.Log.Debug("page: cannot send response", "path", r.URL.Path, "error", err)
@@ -141,7 +140,7 @@ func entryOf(e *store.Entry) entry {
 		Group: e.Group, Text: e.Text, Attrs: e.Attrs, Replayed: e.Replayed, Cut: e.Cut,
 	}
 	if e.Event == zrelog.Text {
-		out.Text = searchtext.WithoutEscapes(e.Text)
+		out.Text = usertext.WithoutEscapes(e.Text)
 		out.Attrs = withPlainReason(e.Attrs)
 	}
 	if !e.Peer.IsZero() {
@@ -154,7 +153,7 @@ func entryOf(e *store.Entry) entry {
 func withPlainReason(attrs map[string]any) map[string]any {
 	if reason, ok := attrs[zrelog.AttrReason].(string); ok {
 		attrs = maps.Clone(attrs)
-		attrs[zrelog.AttrReason] = searchtext.WithoutEscapes(reason)
+		attrs[zrelog.AttrReason] = usertext.WithoutEscapes(reason)
 	}
 	return attrs
 }

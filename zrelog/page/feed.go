@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -318,5 +318,5 @@ func message(event string, v any) []byte {
 	if err != nil {
 		b = []byte("null")
 	}
-	return fmt.Appendf(nil, "event: %s\ndata: %s\n\n", event, safetext.JSON(b))
+	return fmt.Appendf(nil, "event: %s\ndata: %s\n\n", event, usertext.JSON(b))
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/searchtext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/story"
@@ -76,7 +76,7 @@ func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 		if err != nil {
 			return nil, err
 		}
-		only, text := r.FormValue("only"), searchtext.Fold(strings.TrimSpace(r.FormValue("text")))
+		only, text := r.FormValue("only"), usertext.Fold(strings.TrimSpace(r.FormValue("text")))
 		out := struct {
 			Happenings []happening `json:"happenings"`
 			More       bool        `json:"more"`
@@ -87,7 +87,7 @@ func (p *Page) happenings(w http.ResponseWriter, r *http.Request) {
 				if at < from.UnixMilli() || at > to.UnixMilli() || only == "problems" && !row.Problem() || only == "log" && row.Kind != story.Line {
 					continue
 				}
-				if text != "" && !strings.Contains(searchtext.Fold(row.Who()+row.What()+" "+strings.Join(row.Names, " ")), text) {
+				if text != "" && !strings.Contains(usertext.Fold(row.Who()+row.What()+" "+strings.Join(row.Names, " ")), text) {
 					continue
 				}
 				if out.More = len(out.Happenings) == maxHappenings; out.More {

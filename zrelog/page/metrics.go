@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
@@ -158,7 +158,7 @@ func largest(members map[string]int) []string {
 }
 
 // label converts a name that a node has chosen to valid UTF-8 without control characters.
-func label(name string) string { return safetext.Line(safetext.UTF8(name)) }
+func label(name string) string { return usertext.Line(usertext.UTF8(name)) }
 
 // has reports whether a node is in the view.
 func (p *meshView) has(id zre.ID) bool {

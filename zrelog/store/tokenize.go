@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/zyremesh/go-zyre/internal/text/searchtext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 )
 
@@ -31,8 +31,8 @@ type Term struct {
 // all other visible characters are separators, as in records.
 func Terms(text string) []Term {
 	var terms []Term
-	isSeparator := func(r rune) bool { return !isWordPart(r) && !searchtext.IsInvisible(r) }
-	text = normalize(searchtext.WithoutEscapes(text))
+	isSeparator := func(r rune) bool { return !isWordPart(r) && !usertext.IsInvisible(r) }
+	text = normalize(usertext.WithoutEscapes(text))
 	for text != "" {
 		text = strings.TrimLeftFunc(text, isSeparator)
 		end := strings.IndexFunc(text, isSeparator)
@@ -41,7 +41,7 @@ func Terms(text string) []Term {
 		}
 		typed := strings.ToLower(text[:end])
 		text = text[end:]
-		word, _ := nextWord(nil, searchtext.Fold(typed))
+		word, _ := nextWord(nil, usertext.Fold(typed))
 		term := Term{Word: truncated(string(word)), Prefix: strings.HasPrefix(text, "*")}
 		if typed = truncated(typed); typed != term.Word {
 			term.typed = typed
@@ -138,7 +138,7 @@ func SameWords(a, b string) bool {
 // databases tokenize the result identically. It omits accents and terminal escape sequences.
 // Scripts without spaces between words are split into bigrams.
 func AppendWords(dst []byte, text string) []byte {
-	return appendWords(dst, searchtext.Fold(searchtext.WithoutEscapes(text)))
+	return appendWords(dst, usertext.Fold(usertext.WithoutEscapes(text)))
 }
 
 // appendWords is like AppendWords for text that is already normalized.

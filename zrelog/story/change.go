@@ -3,8 +3,8 @@ package story
 import (
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/text/searchtext"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -78,7 +78,7 @@ func ChangeOf(r *zrelog.Record) (c Change, ok bool) {
 		c.Messages = whole(r.Attrs[zrelog.AttrSent]) + whole(r.Attrs[zrelog.AttrReceived])
 	}
 	if r.Event == zrelog.Text {
-		c.Text = searchtext.WithoutEscapes(c.Text)
+		c.Text = usertext.WithoutEscapes(c.Text)
 	} else {
 		c.Text = shortened(c.Text)
 	}

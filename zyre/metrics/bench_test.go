@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -19,12 +19,12 @@ func BenchmarkCall(b *testing.B) {
 					b.Cleanup(metrics.New(node, metrics.Options{}).Close)
 				}
 			}
-			caller := servicetest.Attach(b, nodes[0])
-			servicetest.Must(servicetest.Attach(b, nodes[1]).Serve("echo", echo))
+			caller := meshtest.Attach(b, nodes[0])
+			meshtest.Must(meshtest.Attach(b, nodes[1]).Serve("echo", echo))
 			body := make([]byte, 64)
 			b.ReportAllocs()
 			for b.Loop() {
-				servicetest.Must(caller.Call(b.Context(), "echo", body))
+				meshtest.Must(caller.Call(b.Context(), "echo", body))
 			}
 		})
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -27,19 +27,19 @@ func awaitSeries(t *testing.T, r *prometheus.Registry, lines ...string) {
 
 func TestCallsOnBothSides(t *testing.T) {
 	a, b, m, r := pair(t, metrics.Options{})
-	ctx := servicetest.Context(t)
-	own := servicetest.Attach(t, a)
-	other := servicetest.Attach(t, b)
-	servicetest.Must(own.Serve("users.get", echo))
-	servicetest.Must(other.Serve("echo", echo))
+	ctx := meshtest.Context(t)
+	own := meshtest.Attach(t, a)
+	other := meshtest.Attach(t, b)
+	meshtest.Must(own.Serve("users.get", echo))
+	meshtest.Must(other.Serve("echo", echo))
 	// A second collector starts after the Mesh, and outlasts the first.
 	late := metrics.New(a, metrics.Options{})
 	defer late.Close()
 	lateRegistry := prometheus.NewPedanticRegistry()
 	lateRegistry.MustRegister(late)
 
-	servicetest.Must(own.Call(ctx, "echo", nil))
-	servicetest.Must(other.Call(ctx, "users.get", nil))
+	meshtest.Must(own.Call(ctx, "echo", nil))
+	meshtest.Must(other.Call(ctx, "users.get", nil))
 	_, _ = other.Call(ctx, "users.put", nil, service.NoWait())
 	awaitSeries(t, r,
 		`zyre_calls_total{outcome="ok",service="echo",side="caller"} 1`,
@@ -53,15 +53,15 @@ func TestCallsOnBothSides(t *testing.T) {
 	}
 
 	m.Close()
-	servicetest.Must(own.Call(ctx, "echo", nil))
+	meshtest.Must(own.Call(ctx, "echo", nil))
 	awaitSeries(t, r, `zyre_calls_total{outcome="ok",service="echo",side="caller"} 1`)
 	awaitSeries(t, lateRegistry, `zyre_calls_total{outcome="ok",service="echo",side="caller"} 2`)
 }
 
 func TestUnknownServicesShareOneSeries(t *testing.T) {
 	a, b, m, r := pair(t, metrics.Options{})
-	ctx := servicetest.Context(t)
-	servicetest.Attach(t, a)
+	ctx := meshtest.Context(t)
+	meshtest.Attach(t, a)
 	for i := range 150 {
 		for _, name := range []string{fmt.Sprint("unknown-", i), fmt.Sprint("not/a/name/", i)} {
 			if err := b.Whisper(ctx, a.ID(), fmt.Appendf(nil, "ZSV1 CALL c%d %s\n\n", i, name)); err != nil {
@@ -79,7 +79,7 @@ func TestUnknownServicesShareOneSeries(t *testing.T) {
 
 func TestTheNumberOfCalledServicesIsLimited(t *testing.T) {
 	a, _, m, r := pair(t, metrics.Options{})
-	mesh := servicetest.Attach(t, a)
+	mesh := meshtest.Attach(t, a)
 	for i := range 2 * 150 {
 		_, _ = mesh.Call(t.Context(), fmt.Sprint("service-", i%150), nil, service.NoWait())
 	}
@@ -93,18 +93,18 @@ func TestTheNumberOfCalledServicesIsLimited(t *testing.T) {
 
 func TestStreams(t *testing.T) {
 	a, b, _, r := pair(t, metrics.Options{})
-	ctx := servicetest.Context(t)
-	own := servicetest.Must(a.Listen("tcp", ":80"))
+	ctx := meshtest.Context(t)
+	own := meshtest.Must(a.Listen("tcp", ":80"))
 	defer own.Close()
-	other := servicetest.Must(b.Listen("tcp", ":80"))
+	other := meshtest.Must(b.Listen("tcp", ":80"))
 	defer other.Close()
 	for range 2 {
-		defer servicetest.Must(a.Dial(ctx, "tcp", "b:80")).Close()
-		defer servicetest.Must(other.Accept()).Close()
+		defer meshtest.Must(a.Dial(ctx, "tcp", "b:80")).Close()
+		defer meshtest.Must(other.Accept()).Close()
 	}
-	incoming := servicetest.Must(b.Dial(ctx, "tcp", "a:80"))
+	incoming := meshtest.Must(b.Dial(ctx, "tcp", "a:80"))
 	defer incoming.Close()
-	accepted := servicetest.Must(own.Accept())
+	accepted := meshtest.Must(own.Accept())
 	for range 4 {
 		_, _ = a.Dial(ctx, "tcp", "b:81")
 	}

@@ -22,7 +22,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -218,7 +218,7 @@ func (m *Metrics) peers(to chan<- prometheus.Metric, peers []zyre.Peer, now time
 // escapes their control characters, most of which the text format would pass on.
 func fit(labels []string) []string {
 	for i := range labels {
-		labels[i] = safetext.Line(safetext.UTF8(labels[i]))
+		labels[i] = usertext.Line(usertext.UTF8(labels[i]))
 	}
 	return labels
 }

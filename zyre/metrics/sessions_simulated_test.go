@@ -7,14 +7,14 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre/metrics"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestResumedSessionsAndLostMessages(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		hosts := servicetest.AddLinked(lan, zyretest.Link{Delay: 50 * time.Millisecond}, "ann", "bob")
+		hosts := meshtest.AddLinked(lan, zyretest.Link{Delay: 50 * time.Millisecond}, "ann", "bob")
 		ann := hosts[0].Mesh.Node()
 		m := metrics.New(ann, metrics.Options{})
 		defer m.Close()
@@ -24,7 +24,7 @@ func TestResumedSessionsAndLostMessages(t *testing.T) {
 			time.Sleep(10 * time.Second)
 			lan.Partition(hosts[0].Host)
 			for range n {
-				servicetest.Must(n, ann.Whisper(t.Context(), hosts[1].ID(), []byte("hello")))
+				meshtest.Must(n, ann.Whisper(t.Context(), hosts[1].ID(), []byte("hello")))
 			}
 			time.Sleep(100 * time.Millisecond)
 		}

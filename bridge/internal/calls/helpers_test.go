@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // These helpers serve the tests of limits and boundaries, which call an engine directly.
@@ -19,7 +19,7 @@ const (
 	aKey   = "0123456789abcdef"
 )
 
-var ann, zoe = golden.ID("ann"), golden.ID("zoe")
+var ann, zoe = enginetest.ID("ann"), enginetest.ID("zoe")
 
 func wantEqual[T any](t *testing.T, what string, got, want T) {
 	t.Helper()
@@ -30,7 +30,7 @@ func wantEqual[T any](t *testing.T, what string, got, want T) {
 
 // linked returns the bridge "me" of the site "here", connected to a server that accepts 1000 bytes.
 func linked(cfg Config) *Engine {
-	cfg.ID = golden.ID("me")
+	cfg.ID = enginetest.ID("me")
 	cfg.Site = "here"
 	cfg.Inbox = "IN"
 	cfg.Codec = jsonCodec{}

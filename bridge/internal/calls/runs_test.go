@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // A site or a service whose calls never end takes half of the slots, and leaves the rest to others.
@@ -13,7 +13,7 @@ func TestRunsAreBounded(t *testing.T) {
 	e := New(0, Config{Site: "here", Export: names})
 	e.LinkUp(0, 1000)
 	for _, name := range names {
-		e.Offers(golden.ID("ann"), "@"+name, true)
+		e.Offers(enginetest.ID("ann"), "@"+name, true)
 		e.Inspected(name, nil)
 	}
 	count := 0

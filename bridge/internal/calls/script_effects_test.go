@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // printf prints a line of output, with the time since its command if any has passed.
@@ -100,7 +100,7 @@ func (s *script) printMesh(fx *Effects) {
 		s.printf("deliver %s of %s to %s: %q", d.ID(), d.Site, d.Group, d.Frames)
 	}
 	for _, w := range fx.Whisper {
-		s.printf("whisper %s %s", golden.Name(w.To), show(w.Data))
+		s.printf("whisper %s %s", enginetest.Name(w.To), show(w.Data))
 	}
 	if fx.Busy && s.verbose {
 		s.printf("say BUSY")
@@ -122,7 +122,7 @@ func (s *script) printCalls(fx *Effects) {
 		r.Ref = r
 		text := fmt.Sprintf("begin run %d: %s %q from %s within %v", len(s.runs), r.Name, r.Body, r.Site, r.Timeout)
 		if r.Key != "" {
-			text += " with its key at " + golden.Name(r.To)
+			text += " with its key at " + enginetest.Name(r.To)
 		}
 		s.printf("%s", text)
 	}

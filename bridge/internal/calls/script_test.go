@@ -10,17 +10,17 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/service/engine"
 )
 
 // TestScripts runs the scripts in testdata, whose README explains the commands.
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*/*.txt", func(t *testing.T) func(string) string {
-		s := &script{t: t, cfg: Config{ID: golden.ID("me"), Site: "here", Inbox: "IN", Codec: jsonCodec{}}}
+	enginetest.Run(t, "testdata/*/*.txt", func(t *testing.T) func(string) string {
+		s := &script{t: t, cfg: Config{ID: enginetest.ID("me"), Site: "here", Inbox: "IN", Codec: jsonCodec{}}}
 		s.alias("<me>", s.cfg.ID.String())
 		for _, name := range []string{"ann", "zoe"} {
-			s.alias("<"+name+">", golden.ID(name).String())
+			s.alias("<"+name+">", enginetest.ID(name).String())
 		}
 		for _, letter := range []string{"a", "b", "c"} {
 			s.alias("<"+letter+">", strings.Repeat(letter, 16))
@@ -69,7 +69,7 @@ func (s *script) alias(short, long string) { s.aliases = append(s.aliases, short
 func (s *script) run(command string) string {
 	s.out.Reset()
 	s.began = s.now
-	line := golden.Read(s.t, strings.NewReplacer(s.aliases...).Replace(command))
+	line := enginetest.Read(s.t, strings.NewReplacer(s.aliases...).Replace(command))
 	verb := line.Word()
 	if !s.ofBridge(verb, line) && !s.ofMesh(verb, line) && !s.ofCalls(verb, line) {
 		s.t.Fatalf("unknown command %q", command)
@@ -84,7 +84,7 @@ func (s *script) run(command string) string {
 	return text
 }
 
-func (s *script) ofBridge(verb string, line *golden.Line) bool {
+func (s *script) ofBridge(verb string, line *enginetest.Line) bool {
 	switch verb {
 	case "config":
 		s.configure(line)
@@ -115,7 +115,7 @@ func (s *script) ofBridge(verb string, line *golden.Line) bool {
 	return true
 }
 
-func (s *script) configure(line *golden.Line) {
+func (s *script) configure(line *enginetest.Line) {
 	switch key := line.Word(); key {
 	case "cluster":
 		s.cfg.Cluster = line.Word()
@@ -152,7 +152,7 @@ func (s *script) ping() {
 }
 
 // receive reads "SUBJECT [REPLY] | name: value | ... | = data".
-func (s *script) receive(line *golden.Line) {
+func (s *script) receive(line *enginetest.Line) {
 	parts := strings.Split(line.Rest(), " | ")
 	subject, reply, _ := strings.Cut(parts[0], " ")
 	m := newMessage(subject)
@@ -177,7 +177,7 @@ func bytesOf(text string) []byte {
 	return []byte(strings.ReplaceAll(text, `\n`, "\n"))
 }
 
-func (s *script) ofMesh(verb string, line *golden.Line) bool {
+func (s *script) ofMesh(verb string, line *enginetest.Line) bool {
 	switch verb {
 	case "enter":
 		s.e.Entered(s.now, line.Node(), line.Word())
@@ -193,7 +193,7 @@ func (s *script) ofMesh(verb string, line *golden.Line) bool {
 		s.e.Gone(s.now, peer)
 	case "shout":
 		peer := line.Node()
-		s.e.Heard(s.now, shout{Peer: peer, Name: golden.Name(peer), Group: line.Word(), Frames: [][]byte{bytesOf(line.Rest())}})
+		s.e.Heard(s.now, shout{Peer: peer, Name: enginetest.Name(peer), Group: line.Word(), Frames: [][]byte{bytesOf(line.Rest())}})
 	case "mark":
 		heard := shout{Peer: line.Node(), Group: line.Word()}
 		marked := shout{Site: line.Word(), Run: line.Word(), Number: uint64(line.Number())}
@@ -209,7 +209,7 @@ func (s *script) ofMesh(verb string, line *golden.Line) bool {
 	return true
 }
 
-func (s *script) ofCalls(verb string, line *golden.Line) bool {
+func (s *script) ofCalls(verb string, line *enginetest.Line) bool {
 	switch verb {
 	case "endpoints":
 		s.endpoints = strings.Fields(line.Rest())
@@ -241,7 +241,7 @@ func (s *script) ofCalls(verb string, line *golden.Line) bool {
 }
 
 // addRemote reads "KIND ID SITE SUBJECT".
-func (s *script) addRemote(line *golden.Line) {
+func (s *script) addRemote(line *enginetest.Line) {
 	kind := line.Word()
 	d := Description{ID: line.Word(), Site: strings.Trim(line.Word(), "-")}
 	d.Endpoints = []Endpoint{{Name: defaultEndpoint, Subject: line.Word()}}
@@ -251,7 +251,7 @@ func (s *script) addRemote(line *golden.Line) {
 	s.remotes = append(s.remotes, d)
 }
 
-func errorOf(line *golden.Line) error {
+func errorOf(line *enginetest.Line) error {
 	switch word := line.Word(); word {
 	case "":
 		return nil

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/text/natsurl"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -128,7 +128,7 @@ func (c *command) check(cmd *cobra.Command) error {
 	if err := c.flags.RejectLeaf("a leaf cannot be a bridge, because it misses the shouts and bridges of other leaves"); err != nil {
 		return err
 	}
-	servers, err := natsurl.Parse(cfg.URL)
+	servers, err := usertext.ParseNATSURLs(cfg.URL)
 	if err != nil {
 		return console.Usagef("--nats or NATS_URL: %w", err)
 	}

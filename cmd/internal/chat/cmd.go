@@ -21,7 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -147,7 +147,7 @@ func (s *settings) applyLimits() error {
 	if err := s.limitFlags.Apply(&s.content); err != nil {
 		return err
 	}
-	upload, err := units.Size(s.maxUpload)
+	upload, err := usertext.ParseSize(s.maxUpload)
 	switch {
 	case err != nil:
 		return console.Usagef("--max-upload: %w", err)

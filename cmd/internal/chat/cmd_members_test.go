@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestAChatShowsTheNameOfAKey(t *testing.T) {
@@ -36,7 +36,7 @@ func TestAChatShowsTheNameOfAKey(t *testing.T) {
 }
 
 func TestAChatUsesItsMemberName(t *testing.T) {
-	members := rostertest.New(t, "", "ann", "bob")
+	members := meshtest.NewRoster(t, "", "ann", "bob")
 	port := clitest.Port(t)
 	in, keys := io.Pipe()
 	t.Cleanup(func() { _ = keys.Close() })

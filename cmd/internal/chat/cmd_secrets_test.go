@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestAChatDoesNotSendItsOwnState(t *testing.T) {
 	port := clitest.Port(t)
 	office := filepath.Join(t.TempDir(), "office")
-	testfiles.Write(t, filepath.Join(office, "notes.txt"), "hello")
+	hosttest.WriteFile(t, filepath.Join(office, "notes.txt"), "hello")
 	ann := clitest.StartChat(t, port, "ann", "--state", office, "--web", "127.0.0.1:0")
 	ann.Want("?token=")
 	bob := clitest.StartChat(t, port, "bob")

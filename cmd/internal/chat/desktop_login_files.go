@@ -9,9 +9,8 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const isMac = runtime.GOOS == "darwin"
@@ -35,7 +34,7 @@ const launchAgent = `<?xml version="1.0" encoding="UTF-8"?>
 // quote encodes one word of a command. A desktop entry is unescaped twice: as a string, and as a command.
 func quote(word string) string {
 	if isMac {
-		return "<string>" + safetext.XML(word) + "</string>"
+		return "<string>" + usertext.XML(word) + "</string>"
 	}
 	word = strings.ReplaceAll(word, "%", "%%")
 	if !strings.ContainsAny(word, " \"'\\><~|&;$*?#()`") {
@@ -58,13 +57,13 @@ func (item LoginItem) write(command string) error {
 	if err != nil {
 		return err
 	}
-	if err := durable.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := disk.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
 	if isMac {
-		return savefile.Bytes(path, 0o600, fmt.Appendf(nil, launchAgent, item, command))
+		return disk.SaveBytes(path, 0o600, fmt.Appendf(nil, launchAgent, item, command))
 	}
-	return savefile.Bytes(path, 0o600, fmt.Appendf(nil, desktopEntry, command))
+	return disk.SaveBytes(path, 0o600, fmt.Appendf(nil, desktopEntry, command))
 }
 
 func (item LoginItem) read() (string, error) {

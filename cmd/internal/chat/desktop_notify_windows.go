@@ -8,7 +8,7 @@ import (
 
 	"git.sr.ht/~jackmordaunt/go-toast/wintoast"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -38,7 +38,7 @@ func (s *system) show(_ context.Context, note *Notification) error {
 	if note.id == 0 {
 		note.id = rand.Uint32() // notifications outlive the process
 	}
-	return wintoast.Push(fmt.Sprintf(toast, note.id, safetext.XML(note.Title), safetext.XML(note.Body)))
+	return wintoast.Push(fmt.Sprintf(toast, note.id, usertext.XML(note.Title), usertext.XML(note.Body)))
 }
 
 // hide does nothing, because this interface cannot remove a notification.

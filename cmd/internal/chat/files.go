@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/talk"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -89,7 +89,7 @@ func (f *transfers) attach() error {
 	}
 	hasInbox := f.options.Inbox != ""
 	if hasInbox {
-		if err := durable.MkdirAll(f.options.Inbox, 0o777); err != nil {
+		if err := disk.MkdirAll(f.options.Inbox, 0o777); err != nil {
 			return fmt.Errorf("inbox: %w", err)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -98,7 +98,7 @@ func (r *receipts) add(line string) error {
 	if len(order) >= 2*maxReceipts {
 		order = order[len(order)-maxReceipts:]
 		r.set(order)
-		return savefile.Bytes(r.path, 0o600, []byte(strings.Join(order, "\n")))
+		return disk.SaveBytes(r.path, 0o600, []byte(strings.Join(order, "\n")))
 	}
 	f, err := os.OpenFile(r.path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {

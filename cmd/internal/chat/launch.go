@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -36,7 +36,7 @@ func ReadLastRun(root string) (last LastRun, err error) {
 
 // Save replaces the record in root.
 func (r LastRun) Save(root string) error {
-	if err := durable.MkdirAll(root, 0o700); err != nil {
+	if err := disk.MkdirAll(root, 0o700); err != nil {
 		return err
 	}
 	return writeSettings(root, lastRunFile, r)

@@ -5,15 +5,15 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestLocatedFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
-	testfiles.Write(t, "trip/a.mp4", "\x00\x00\x00\x0cftypisom\x00\x00\x00\x12loci48.85 2.29")
-	testfiles.Write(t, "trip/b.mp4", "\x00\x00\x00\x0cftypisom")
-	testfiles.Write(t, "trip/c.webm", "\x1a\x45\xdf\xa3")
-	testfiles.Write(t, "trip/notes.txt", "longitude 2.29")
+	hosttest.WriteFile(t, "trip/a.mp4", "\x00\x00\x00\x0cftypisom\x00\x00\x00\x12loci48.85 2.29")
+	hosttest.WriteFile(t, "trip/b.mp4", "\x00\x00\x00\x0cftypisom")
+	hosttest.WriteFile(t, "trip/c.webm", "\x1a\x45\xdf\xa3")
+	hosttest.WriteFile(t, "trip/notes.txt", "longitude 2.29")
 	var files []localFile
 	for _, name := range []string{"a.mp4", "b.mp4", "c.webm", "notes.txt"} {
 		info, err := os.Stat("trip/" + name)

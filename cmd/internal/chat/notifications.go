@@ -9,7 +9,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/chat/ui"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // maxExcerpt limits the text of a notification, in characters.
@@ -64,7 +64,7 @@ func (c *Session) showOnDesktop(m talk.Message) {
 	if m.Room == talk.Whispers {
 		place = " (private)"
 	}
-	note.Title = safetext.Line(m.From.String() + place)
+	note.Title = usertext.Line(m.From.String() + place)
 	if c.window != nil {
 		note.OnClick = func() { go c.post(func() { c.browse(c.window.LinksTo(m)) }) }
 	}
@@ -84,5 +84,5 @@ func excerpt(m talk.Message) string {
 	if len(text) > maxExcerpt {
 		text = append(text[:maxExcerpt], '…')
 	}
-	return safetext.Line(string(text))
+	return usertext.Line(string(text))
 }

@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -74,5 +74,5 @@ func writeSettings(dir, name string, v any) error {
 	if err != nil || dir == "" {
 		return err
 	}
-	return savefile.Bytes(filepath.Join(dir, name), 0o600, append(text, '\n'))
+	return disk.SaveBytes(filepath.Join(dir, name), 0o600, append(text, '\n'))
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestTypedPath(t *testing.T) {
@@ -139,7 +139,7 @@ func TestCompleteFiles(t *testing.T) {
 func TestSecretsAreNotOffered(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"notes", "pass", "mesh/roster", "mesh/key_secret"} {
-		testfiles.Write(t, name, "text")
+		hosttest.WriteFile(t, name, "text")
 	}
 	for _, argument := range []string{".", "*"} {
 		s, err := selectFiles(argument, secrets.InUse("pass"))

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -194,7 +194,7 @@ func (s *saver) place(part, name string) (string, error) {
 func flushParents(root *os.Root, name string) error {
 	for name != "." {
 		name = path.Dir(name)
-		if err := durable.FlushDirIn(root, name); err != nil {
+		if err := disk.FlushDirIn(root, name); err != nil {
 			return err
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,7 +21,7 @@ func (f *MeshFlags) AwaitServeRule(ctx context.Context, cmd *cobra.Command, node
 		return err
 	}
 	guard := hooks.Guard(node)
-	refusal := servicerules.CheckOwn(ctx, guard, access.Serve, name, nil)
+	refusal := access.CheckOwnService(ctx, guard, access.Serve, name, nil)
 	if refusal == nil || len(node.Peers()) > 0 {
 		return refusal
 	}

@@ -8,10 +8,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
-// DurationVar is like fs.DurationVar, but accepts every format that units.Duration does.
+// DurationVar is like fs.DurationVar, but accepts every format that usertext.ParseDuration does.
 func DurationVar(fs *pflag.FlagSet, to *time.Duration, name string, value time.Duration, usage string) {
 	*to = value
 	fs.Var((*durationValue)(to), name, usage)
@@ -23,7 +23,7 @@ func DurationVar(fs *pflag.FlagSet, to *time.Duration, name string, value time.D
 type durationValue time.Duration
 
 func (d *durationValue) Set(text string) error {
-	v, err := units.Duration(text)
+	v, err := usertext.ParseDuration(text)
 	*d = durationValue(v)
 	return err
 }

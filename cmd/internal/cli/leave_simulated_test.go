@@ -10,16 +10,16 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestOnlyDeliverFailsForAVanishedPeer(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		daemon := servicetest.AddHost(lan, "daemon").Mesh.Node()
-		sender := servicetest.AddHost(lan, "sender").Mesh.Node()
-		gone := servicetest.AddHost(lan, "gone")
+		daemon := meshtest.AddHost(lan, "daemon").Mesh.Node()
+		sender := meshtest.AddHost(lan, "sender").Mesh.Node()
+		gone := meshtest.AddHost(lan, "gone")
 		time.Sleep(time.Second)
 		gone.PowerOff()
 		daemon.Whisper(t.Context(), gone.ID())

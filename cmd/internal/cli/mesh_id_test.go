@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -22,8 +22,8 @@ func TestMeshIDDistinguishesMeshes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	office := rostertest.New(t, "", "ann", "bob")
-	club := rostertest.New(t, "", "ann")
+	office := meshtest.NewRoster(t, "", "ann", "bob")
+	club := meshtest.NewRoster(t, "", "ann")
 	seen := map[string]bool{"": true} // that of an open mesh
 	for i, id := range []string{
 		idOf(office.Dir("ann"), &zyre.Security{}), idOf(club.Dir("ann"), &zyre.Security{}),

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/mismatch"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -75,16 +75,16 @@ func (c *peerTracker) awaitNoPeers(ctx context.Context) {
 }
 
 // state returns the kinds of mismatch that should currently be reported, and the time of the last exit.
-func (c *peerTracker) state() (reportable []mismatch.Kind, lastExit time.Time) {
+func (c *peerTracker) state() (reportable []diagnosis.Mismatch, lastExit time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case c.others > 0:
 		return nil, c.lastExit
 	case len(c.siblings) > 0: // The mesh may be working but have no other member yet.
-		return []mismatch.Kind{mismatch.Refused}, c.lastExit
+		return []diagnosis.Mismatch{diagnosis.RefusedKey}, c.lastExit
 	}
-	return mismatch.Kinds, c.lastExit
+	return diagnosis.Mismatches, c.lastExit
 }
 
 // ReportMismatches prints a hint, once, if node has no peers because its security settings do not
@@ -103,7 +103,7 @@ func (f *MeshFlags) ReportMismatches(node *zyre.Node, w io.Writer) (stop func())
 			counted := time.Since(since) - exitGracePeriod
 			report.Troubles = slices.DeleteFunc(report.Troubles, func(t zyre.Trouble) bool { return report.Time.Sub(t.Last) > counted })
 		}
-		return mismatchHint(report.Troubles, reportable, mismatch.SetupOf(hooks.Guard(node), f.security.secret != ""))
+		return mismatchHint(report.Troubles, reportable, diagnosis.SetupOf(hooks.Guard(node), f.security.secret != ""))
 	}
 	show := f.ShowHint
 	if show == nil {
@@ -153,9 +153,9 @@ func (c *peerTracker) awaitHint(ctx context.Context, hint func() []string) []str
 
 // mismatchHint returns a line for each kind of mismatch in reportable that prevents nodes from connecting,
 // or nil.
-func mismatchHint(troubles []zyre.Trouble, reportable []mismatch.Kind, setup mismatch.Setup) (lines []string) {
+func mismatchHint(troubles []zyre.Trouble, reportable []diagnosis.Mismatch, setup diagnosis.Setup) (lines []string) {
 	explained := map[zyre.ID]bool{}
-	for _, kind := range mismatch.Kinds {
+	for _, kind := range diagnosis.Mismatches {
 		addresses := map[string]bool{}
 		for _, t := range troubles {
 			if explained[t.Peer] || setup.OfTrouble(t.Text, t.Info) != kind {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -76,9 +76,9 @@ func withKeyring(t *testing.T, cfg zyre.Config) zyre.Config {
 }
 
 func TestACommandWithoutPeersReportsWhy(t *testing.T) {
-	ours := rostertest.New(t, "", "gw")
-	member := ours.Config(rostertest.Owner)
-	stranger := rostertest.New(t, "").Config(rostertest.Owner)
+	ours := meshtest.NewRoster(t, "", "gw")
+	member := ours.Config(meshtest.Owner)
+	stranger := meshtest.NewRoster(t, "").Config(meshtest.Owner)
 	for name, tt := range map[string]struct {
 		self, other zyre.Config
 		want        string
@@ -106,7 +106,7 @@ func TestACommandWithoutPeersReportsWhy(t *testing.T) {
 }
 
 func TestNoHintWithoutAReason(t *testing.T) {
-	ours := rostertest.New(t, "", "gw")
+	ours := meshtest.NewRoster(t, "", "gw")
 	const second = time.Second
 	joining := withSecret("code")
 	joining.Security.Cert = ours.Config("gw").Security.Cert
@@ -114,11 +114,11 @@ func TestNoHintWithoutAReason(t *testing.T) {
 		"nobody is there":           nil,
 		"the peer leaves":           {runNodeBetween(ours.Config("gw"), 0, 5*second)},
 		"strangers beside a peer":   {runNodeBetween(ours.Config("gw"), 0, 50*second), runNodeBetween(zyre.Config{}, 0, 50*second), runNodeBetween(withSecret("code"), 0, 50*second)},
-		"a listed device joins":     {runNodeBetween(ours.Config(rostertest.Owner), 2*second, 20*second), runNodeBetween(joining, 5*second, 10*second)},
+		"a listed device joins":     {runNodeBetween(ours.Config(meshtest.Owner), 2*second, 20*second), runNodeBetween(joining, 5*second, 10*second)},
 		"an invitation comes, goes": {runNodeBetween(ours.Config("gw"), 5*second, 10*second), runNodeBetween(withSecret("code"), 4900*time.Millisecond, 10100*time.Millisecond)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if during, atEnd := hintsAmong(t, ours.Config(rostertest.Owner), 40*second, others...); during+atEnd != "" {
+			if during, atEnd := hintsAmong(t, ours.Config(meshtest.Owner), 40*second, others...); during+atEnd != "" {
 				t.Errorf("the command says %q", during+atEnd)
 			}
 		})
@@ -126,18 +126,18 @@ func TestNoHintWithoutAReason(t *testing.T) {
 }
 
 func TestACommandReportsWhyItLostItsPeers(t *testing.T) {
-	ours := rostertest.New(t, "", "gw")
+	ours := meshtest.NewRoster(t, "", "gw")
 	gw := ours.Config("gw")
 	before := runNodeBetween(gw, 0, 5*time.Second)
 	after := runNodeBetween(withKeyring(t, gw), 6*time.Second, 40*time.Second)
-	if during, _ := hintsAmong(t, ours.Config(rostertest.Owner), 30*time.Second, before, after); !strings.Contains(during, "was removed") {
+	if during, _ := hintsAmong(t, ours.Config(meshtest.Owner), 30*time.Second, before, after); !strings.Contains(during, "was removed") {
 		t.Errorf("the command says %q", during)
 	}
 }
 
 func TestNodesOfTheSameMemberDoNotHideARefusal(t *testing.T) {
-	ours := rostertest.New(t, "", "gw")
-	self := ours.Config(rostertest.Owner)
+	ours := meshtest.NewRoster(t, "", "gw")
+	self := ours.Config(meshtest.Owner)
 	refusing := runNodeBetween(withKeyring(t, ours.Config("gw")), 0, 9*time.Second)
 	_, atEnd := hintsAmong(t, self, 2*time.Second, refusing, runNodeBetween(self, 0, 9*time.Second), runNodeBetween(zyre.Config{}, 0, 9*time.Second))
 	if !strings.HasPrefix(atEnd, "found a node at 10.") || !strings.Contains(atEnd, "was removed") || strings.Count(atEnd, "\n") != 1 {

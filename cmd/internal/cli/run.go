@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // The exit codes.
@@ -63,7 +63,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdin io.Reade
 		return exit.Code // the command has printed why
 	}
 	err = configError(cmd.Flags(), err)
-	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", safetext.Lines(console.Message(err))) // the error may quote untrusted text
+	_, _ = fmt.Fprintf(stderr, "zyre: %s\n", usertext.Lines(console.Message(err))) // the error may quote untrusted text
 	if usage := (*console.UsageError)(nil); errors.As(err, &usage) {
 		_, _ = fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())
 		return ExitUsage

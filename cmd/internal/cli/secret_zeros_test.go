@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestZerosAreNotAPassphrase(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "secret")
 	for _, intact := range []string{"", "corr"} {
-		testfiles.Write(t, path, intact+strings.Repeat("\x00", 24))
+		hosttest.WriteFile(t, path, intact+strings.Repeat("\x00", 24))
 		if _, err := readSecret(path); !errors.Is(err, textfile.ErrZeros) {
 			t.Errorf("%q and zeros: %v", intact, err)
 		}

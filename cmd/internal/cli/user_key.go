@@ -9,8 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -56,7 +55,7 @@ func publisherKey() (*curve.Cert, error) {
 // createKey writes a new key pair. The error matches fs.ErrExist if another run created the key
 // first.
 func createKey(path string) error {
-	if err := durable.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := disk.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
 	cert, err := curve.Generate()
@@ -68,5 +67,5 @@ func createKey(path string) error {
 		return err
 	}
 	defer clear(text)
-	return savefile.Create(path, 0o600, text)
+	return disk.Create(path, 0o600, text)
 }

@@ -15,8 +15,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
 )
 
 // AsProgram is an environment variable that makes the test binary behave as zyre itself,
@@ -96,7 +96,7 @@ func Context(t *testing.T) context.Context {
 // Port returns a value for --port that nobody else uses.
 func Port(t testing.TB) string {
 	t.Helper()
-	return strconv.Itoa(testport.Free(t))
+	return strconv.Itoa(hosttest.FreePort(t))
 }
 
 // OnLoopback appends the flags of a private mesh.

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -19,7 +19,7 @@ func JSONLine(v any) []byte {
 	if err := enc.Encode(v); err != nil {
 		panic("invariant: cli: a line of JSON can be encoded: " + err.Error())
 	}
-	return safetext.JSON(line.Bytes())
+	return usertext.JSON(line.Bytes())
 }
 
 // JSONTime clamps a time received from a peer to the latest one that encoding/json can marshal.

@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -17,7 +17,7 @@ import (
 const MaxLine = 1 << 20
 
 // Escape makes text from a peer safe to print on one line of a terminal.
-func Escape(s string) string { return safetext.Line(s) }
+func Escape(s string) string { return usertext.Line(s) }
 
 // ShortID returns the first 6 digits of an ID, which are also a node's default name.
 func ShortID(id zyre.ID) string { return id.String()[:6] }

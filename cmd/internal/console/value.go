@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // Value prints text or binary data from a peer, which may arrive in pieces. A file or pipe receives
@@ -57,7 +57,7 @@ func (v *Value) End() error {
 func (v *Value) read(text []byte) {
 	if v.out.terminal {
 		lines := strings.ReplaceAll(string(text), "\r\n", "\n")
-		_, _ = io.WriteString(v.out, safetext.Lines(lines)) // Flush reports the error.
+		_, _ = io.WriteString(v.out, usertext.Lines(lines)) // Flush reports the error.
 		return
 	}
 	v.binary = v.binary || !IsText(text)

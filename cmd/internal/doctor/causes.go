@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -17,7 +17,7 @@ func (v views) detectOwnNAT(r *zyre.Report) {
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		at := slices.IndexFunc(r.Peers, func(p zyre.PeerReport) bool { return p.ID == f.Peer })
-		cannotDialUs := f.Code == reach.Unanswered || f.Code == reach.OwnNAT
+		cannotDialUs := f.Code == diagnosis.Unanswered || f.Code == diagnosis.OwnNAT
 		if !cannotDialUs || at < 0 || r.Peers[at].Path != "reverse" {
 			continue
 		}
@@ -27,11 +27,11 @@ func (v views) detectOwnNAT(r *zyre.Report) {
 		if err != nil || !outside.Is4() || slices.ContainsFunc(prefixes(r, false), isOwn) {
 			continue
 		}
-		f.Code = reach.OwnNAT
+		f.Code = diagnosis.OwnNAT
 		f.Text = fmt.Sprintf("%s is connected over a reverse connection, because this node is behind NAT: the peer sees it at %s, which is not an address of this host.",
 			console.NameWithID(r.Peers[at].Name, f.Peer), outside)
 		isAdvertised := slices.Contains(addressesOf(r.Endpoints...), outside)
-		f.Advice = reach.Optional + reach.OwnNATAdvice(outside.String(), r.Inbox.FixedPorts, isAdvertised)
+		f.Advice = diagnosis.Optional + diagnosis.OwnNATAdvice(outside.String(), r.Inbox.FixedPorts, isAdvertised)
 	}
 }
 
@@ -69,7 +69,7 @@ func lanOf(r *zyre.Report, endpoint string) netip.Prefix {
 // The advice for nodes that are not connected: within one subnet, and across subnets.
 const (
 	isolatedAdvice = "They are in the same subnet, so the Wi-Fi access point or switch probably isolates its clients, unless a firewall or NAT is in the way. " +
-		"Nodes that are not connected miss each other's messages. Run %s with --relay, or " + reach.IsolationAdvice +
+		"Nodes that are not connected miss each other's messages. Run %s with --relay, or " + diagnosis.IsolationAdvice +
 		" To rule out firewalls, run zyre doctor on both hosts." + relayLimit
 	routedAdvice = "Beacons do not cross subnets, NAT or strict firewalls, and one of these probably separates them. " +
 		"Nodes that are not connected miss each other's messages. " +
@@ -81,7 +81,7 @@ const (
 // sides of each gap.
 func gapAdvice(r *zyre.Report, inLAN bool, relay string) string {
 	if slices.ContainsFunc(r.Peers, func(p zyre.PeerReport) bool { return p.IsRelay }) {
-		return "Nodes that are not connected miss each other's messages. Run zyre doctor on both hosts, and " + reach.RelayLimits + "."
+		return "Nodes that are not connected miss each other's messages. Run zyre doctor on both hosts, and " + diagnosis.RelayLimits + "."
 	}
 	if inLAN {
 		return fmt.Sprintf(isolatedAdvice, relay)

@@ -9,8 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -99,16 +98,16 @@ func (s obstacleScene) check(t *testing.T, r *zyre.Report) {
 
 func TestViewRevealsOwnNAT(t *testing.T) {
 	self, bob := zyre.ID{1}, zyre.ID{2}
-	for seen, want := range map[string]string{"tcp://10.9.0.1:41000": reach.OwnNAT, "tcp://192.168.7.2:41000": reach.Unanswered, "": reach.Unanswered} {
+	for seen, want := range map[string]string{"tcp://10.9.0.1:41000": diagnosis.OwnNAT, "tcp://192.168.7.2:41000": diagnosis.Unanswered, "": diagnosis.Unanswered} {
 		r := zyre.Report{
 			ID:         self,
 			Interfaces: []zyre.InterfaceReport{{Addresses: []zyre.AddressReport{{Address: "192.168.7.2/24"}}}},
 			Peers:      []zyre.PeerReport{{ID: bob, Path: "reverse"}},
-			Findings:   []zyre.Finding{{Code: reach.Unanswered, Severity: zyre.Remark, Peer: bob}},
+			Findings:   []zyre.Finding{{Code: diagnosis.Unanswered, Severity: zyre.Remark, Peer: bob}},
 		}
-		views{bob: map[zyre.ID]peerview.Peer{self: {Endpoint: seen}}}.detectOwnNAT(&r)
+		views{bob: map[zyre.ID]diagnosis.ViewPeer{self: {Endpoint: seen}}}.detectOwnNAT(&r)
 		f := r.Findings[0]
-		if f.Code != want || want == reach.OwnNAT && !strings.Contains(f.Advice, "--advertise 10.9.0.1") {
+		if f.Code != want || want == diagnosis.OwnNAT && !strings.Contains(f.Advice, "--advertise 10.9.0.1") {
 			t.Errorf("seen at %q: got %+v, want %s", seen, f, want)
 		}
 	}

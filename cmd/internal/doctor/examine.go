@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -17,7 +17,7 @@ import (
 const recheckDelay = 3 * time.Second
 
 // Headers asks peers to report which peers they have. The doctor's node must announce them.
-var Headers = map[string]string{peerview.Header: peerview.Format}
+var Headers = map[string]string{diagnosis.ViewHeader: diagnosis.ViewFormat}
 
 // Exam is one run of the doctor.
 type Exam struct{ ports *portListener }
@@ -45,7 +45,7 @@ func (e Exam) Run(ctx context.Context, node *zyre.Node, wait time.Duration, out 
 	if silent := len(connectedPeers(report)) - len(peerViews); silent > 0 {
 		out.Linef("")
 		out.Linef("Not checked: the peers of %s. Older releases and third-party implementations do not report their peers.", counted(silent, "node", "nodes"))
-		out.Linef("Neither do nodes with more than %d peers, or that already report to %d doctors.", peerview.MaxPeers, peerview.MaxDoctors)
+		out.Linef("Neither do nodes with more than %d peers, or that already report to %d doctors.", diagnosis.MaxViewPeers, diagnosis.MaxDoctors)
 	}
 	return report, nil
 }

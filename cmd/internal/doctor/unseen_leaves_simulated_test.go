@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -13,10 +13,10 @@ import (
 func TestALeafWithoutBeaconsIsReportedUnlessARelayIntroducesIt(t *testing.T) {
 	for _, isRelay := range []bool{false, true} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			servicetest.AddHostWith(lan, "gateway", zyre.Config{Listen: "41000", Relay: isRelay})
-			servicetest.AddHostWith(lan, "sensor", zyre.Config{Leaf: true, BeaconPort: -1, Peers: []string{"tcp://gateway:41000"}})
+			meshtest.AddHostWith(lan, "gateway", zyre.Config{Listen: "41000", Relay: isRelay})
+			meshtest.AddHostWith(lan, "sensor", zyre.Config{Leaf: true, BeaconPort: -1, Peers: []string{"tcp://gateway:41000"}})
 			time.Sleep(time.Second)
-			node := servicetest.AddHost(lan, "doctor").Mesh.Node()
+			node := meshtest.AddHost(lan, "doctor").Mesh.Node()
 			time.Sleep(4 * time.Second)
 			var r zyre.Report
 			checkLeaves(node, &r)

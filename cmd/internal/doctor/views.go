@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/peerview"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -15,7 +15,7 @@ import (
 const maxNamed = 6
 
 // views contains the list of peers that each peer has reported.
-type views map[zyre.ID]map[zyre.ID]peerview.Peer
+type views map[zyre.ID]map[zyre.ID]diagnosis.ViewPeer
 
 // handleEvent keeps the latest view of each connected peer.
 func (v views) handleEvent(ev *zyre.Event) error {
@@ -25,8 +25,8 @@ func (v views) handleEvent(ev *zyre.Event) error {
 	if ev.Kind != zyre.Whisper || len(ev.Frames) != 1 {
 		return nil
 	}
-	if peers, ok := peerview.Decode(ev.Frames[0]); ok {
-		v[ev.Peer] = map[zyre.ID]peerview.Peer{}
+	if peers, ok := diagnosis.DecodeView(ev.Frames[0]); ok {
+		v[ev.Peer] = map[zyre.ID]diagnosis.ViewPeer{}
 		for _, p := range peers {
 			v[ev.Peer][p.ID] = p
 		}

@@ -3,7 +3,7 @@ package execute
 import (
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // Both zyre and the guard watch the deadline of a command that runs under a lease. Either one stops it
@@ -51,17 +51,17 @@ type deadline struct {
 }
 
 func newDeadline(until time.Duration) deadline {
-	return deadline{until: until, renewedAt: bootclock.Now()}
+	return deadline{until: until, renewedAt: clock.SinceBoot()}
 }
 
 // mustKill reports whether it is time for SIGKILL.
 func (d deadline) mustKill() bool {
-	return d.until != 0 && d.until-bootclock.Now() < killBefore
+	return d.until != 0 && d.until-clock.SinceBoot() < killBefore
 }
 
 // mustTerminate reports whether it is time for SIGTERM, and zyre seems too frozen to send it.
 func (d deadline) mustTerminate() bool {
-	now := bootclock.Now()
+	now := clock.SinceBoot()
 	frozen := now-d.renewedAt > 2*renewInterval
 	return d.until != 0 && d.until-now < termBefore && frozen
 }

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 func TestLastLine(t *testing.T) {
@@ -66,10 +66,10 @@ func TestDeadline(t *testing.T) {
 		{left: 350 * ms, kill: true},
 	} {
 		for { // The boot clock is real, so repeat a measurement that the scheduler interrupted.
-			now := bootclock.Now()
+			now := clock.SinceBoot()
 			d := deadline{until: now + c.left, renewedAt: now - c.silence}
 			terminate, kill := d.mustTerminate(), d.mustKill()
-			if bootclock.Now()-now > 50*ms {
+			if clock.SinceBoot()-now > 50*ms {
 				continue
 			}
 			if terminate != c.terminate || kill != c.kill {

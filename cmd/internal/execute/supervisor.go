@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // gracePeriod is the time between SIGTERM and SIGKILL.
@@ -164,7 +164,7 @@ func emptyWithin(ctx context.Context, t *tree, c *Command, d time.Duration) bool
 func stop(t *tree, c *Command) {
 	grace := gracePeriod
 	if c.Until != nil {
-		grace = min(grace, c.Until()-killBefore-bootclock.Now())
+		grace = min(grace, c.Until()-killBefore-clock.SinceBoot())
 	}
 	t.terminate()
 	if !emptyWithin(context.Background(), t, c, grace) {

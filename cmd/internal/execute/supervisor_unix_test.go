@@ -21,7 +21,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zyremesh/go-zyre/internal/clock/bootclock"
+	"github.com/zyremesh/go-zyre/internal/clock"
 )
 
 // A script is a shell command that runs in the background. All its processes inherit one output
@@ -179,7 +179,7 @@ func TestADaemonRunsUntilClose(t *testing.T) {
 
 func TestALeaseLeavesNoProcesses(t *testing.T) {
 	s := newSupervisor(t)
-	until := func() time.Duration { return bootclock.Now() + time.Hour }
+	until := func() time.Duration { return clock.SinceBoot() + time.Hour }
 	r := startScript(t.Context(), t, s, Command{Until: until}, `sleep 600 & echo $!`)
 	pid, _ := strconv.Atoi(r.line())
 	if err := <-r.result; err != nil || syscall.Kill(pid, 0) == nil {
@@ -191,12 +191,12 @@ func TestTheGuardEnforcesTheDeadline(t *testing.T) {
 	s := newSupervisor(t)
 	var until atomic.Int64
 	c := Command{Until: func() time.Duration { return time.Duration(until.Load()) }}
-	until.Store(int64(bootclock.Now()))
+	until.Store(int64(clock.SinceBoot()))
 	startScript(t.Context(), t, s, c, `echo started`).wantEnd("", ErrOverdue)
-	until.Store(int64(bootclock.Now() + time.Hour))
+	until.Store(int64(clock.SinceBoot() + time.Hour))
 	r := startScript(t.Context(), t, s, c, `trap '' TERM; echo started; sleep 600`)
 	r.line()
-	until.Store(int64(bootclock.Now()))
+	until.Store(int64(clock.SinceBoot()))
 	r.wantEnd("", ErrOverdue)
 	startScript(t.Context(), t, s, Command{}, `echo next`).wantEnd("next\n", nil)
 }
@@ -263,7 +263,7 @@ func TestAFilterMayFinishItsInput(t *testing.T) {
 
 func TestOnlyACommandUnderALeaseDoesNotLeadItsGroup(t *testing.T) {
 	s := newSupervisor(t)
-	for _, until := range []func() time.Duration{nil, func() time.Duration { return bootclock.Now() + time.Hour }} {
+	for _, until := range []func() time.Duration{nil, func() time.Duration { return clock.SinceBoot() + time.Hour }} {
 		r := startScript(t.Context(), t, s, Command{Until: until}, `echo $$; read line`)
 		pid, _ := strconv.Atoi(r.line())
 		if group, err := unix.Getpgid(pid); err != nil || (group == pid) != (until == nil) {
@@ -292,7 +292,7 @@ func TestSIGTERMIsSentExactlyOnce(t *testing.T) {
 
 func TestTheGuardStopsACommandThatIsNotRenewed(t *testing.T) {
 	s := newSupervisor(t)
-	deadline := bootclock.Now() + 2*time.Second
+	deadline := clock.SinceBoot() + 2*time.Second
 	var calls atomic.Int32
 	until := func() time.Duration {
 		if calls.Add(1) == 2 { // The first renewal hangs, as if zyre were frozen.

@@ -11,8 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -39,7 +38,7 @@ func (r *callRequest) group() string { return naming.ServiceGroup + r.baseName()
 
 // CheckAllowed returns an error if the roster does not allow this node to make the call.
 func (r *callRequest) CheckAllowed(ctx context.Context) error {
-	return servicerules.CheckOwn(ctx, hooks.Guard(r.Mesh.Node()), access.Call, r.Service, r.Body)
+	return access.CheckOwnService(ctx, hooks.Guard(r.Mesh.Node()), access.Call, r.Service, r.Body)
 }
 
 // Prepare checks permissions, waits for the receivers, and returns the options for the call.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -67,7 +66,7 @@ func answerOf(peer zyre.ID, name string, body []byte, err error, took time.Durat
 		if errors.As(err, &failure) {
 			a.Code = failure.Code
 		} else if errors.Is(err, access.ErrDenied) {
-			a.Code = servicerules.Code
+			a.Code = access.RefusalCode
 		}
 	}
 	return a

@@ -13,7 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // newJUnitProject returns a project in which the job "sh run A !B" reports a passed test A and a failed test B.
@@ -25,8 +25,8 @@ func newJUnitProject(t *testing.T) *project {
 // newSerialJUnitProject is newJUnitProject for a test that cannot run in parallel.
 func newSerialJUnitProject(t *testing.T) *project {
 	p := newProject(t, t.TempDir())
-	testfiles.Write(t, p.path("r.xml"), `<testsuite><testcase name="stale"/></testsuite>`)
-	testfiles.Write(t, p.path("run"), `exec > r.xml; echo '<testsuite name="s">'
+	hosttest.WriteFile(t, p.path("r.xml"), `<testsuite><testcase name="stale"/></testsuite>`)
+	hosttest.WriteFile(t, p.path("run"), `exec > r.xml; echo '<testsuite name="s">'
 		for name; do case $name in
 			!*) code=1; echo "<testcase name='${name#?}' classname='c'><failure message='wrong'/></testcase>" ;;
 			*) echo "<testcase name='$name' classname='c'/>" ;;

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // newServerProject returns a project in which "sh start" leaves a server in the background. It logs all
@@ -19,9 +19,9 @@ import (
 func newServerProject(t *testing.T) *project {
 	t.Parallel()
 	p := newProject(t, t.TempDir())
-	testfiles.Write(t, p.path("server"), `trap 'sleep 0.5; echo stopping; rmdir port; exit' TERM
+	hosttest.WriteFile(t, p.path("server"), `trap 'sleep 0.5; echo stopping; rmdir port; exit' TERM
 		echo $$ > pid; while :; do echo log >&2; date > logged; sleep 0.1; done`)
-	testfiles.Write(t, p.path("start"), `mkdir port && rm -f logged || exit 1
+	hosttest.WriteFile(t, p.path("start"), `mkdir port && rm -f logged || exit 1
 		"$@" sh server &
 		until test -e logged; do sleep 0.1; done`)
 	return p
@@ -70,7 +70,7 @@ func TestARunEndsOnlyAfterTheDaemonsOfItsTeardownHaveExited(t *testing.T) {
 func TestTheDirectoryOfAServerIsKeptWholeInsideASourceDirectory(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, t.TempDir())
-	testfiles.Write(t, p.path("var/source"), "")
+	hosttest.WriteFile(t, p.path("var/source"), "")
 	hooks := []string{"--setup=mkdir -p var/db; sleep 600 & echo $! > pid", "--teardown=kill $(cat pid)"}
 	p.wantOutput("", "touch var/db/new var/junk", hooks...)
 	p.wantOutput("var/db/new var/source", "find var -type f | sort", hooks...)
@@ -88,7 +88,7 @@ func TestTheDirectoriesOfAServerAreKeptWhole(t *testing.T) {
 func TestFilesKeepTheirOrderOnTheWorker(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, t.TempDir())
-	testfiles.Write(t, p.path("generated"), "code")
+	hosttest.WriteFile(t, p.path("generated"), "code")
 	os.Chtimes(p.path("source"), time.Time{}, time.Now().Add(-time.Hour))
 	p.wantOutput("generated source", "ls -t")
 	os.Chtimes(p.path("source"), time.Time{}, time.Now().Add(time.Hour))

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // A project is a directory, and a worker that runs each of its jobs as a shell script.
@@ -26,7 +26,7 @@ type project struct {
 
 func newProject(t *testing.T, workspace string) *project {
 	p := &project{T: t, dir: filepath.Join(t.TempDir(), "my app"), port: clitest.Port(t)}
-	testfiles.Write(t, p.path("source"), "")
+	hosttest.WriteFile(t, p.path("source"), "")
 	p.worker = clitest.Start(t, nil, append(clitest.OnLoopback(p.port, "serve", "test", "--workspace", workspace, "--allow-setup"), "--", "sh")...)
 	p.worker.Want("offers test")
 	return p
@@ -147,7 +147,7 @@ func TestResumeNoticesDeletedResults(t *testing.T) {
 func TestResultsInASourceDirectoryAreRejected(t *testing.T) {
 	t.Parallel()
 	p := newProject(t, t.TempDir())
-	testfiles.Write(t, p.path("src/main.c"), "")
+	hosttest.WriteFile(t, p.path("src/main.c"), "")
 	if code, _, errs := p.call("true", "--return=out", "--results", p.path("src")); code != cli.ExitFailure || !strings.Contains(errs, "src/main.c") {
 		t.Errorf("exit code %d, %s", code, errs)
 	}

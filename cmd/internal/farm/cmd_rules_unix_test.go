@@ -11,15 +11,14 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestCommandsObeyTheRules(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "gw serve who\nsensor call who", "gw", "s1 sensor cellar")
+	r := meshtest.NewRoster(t, "gw serve who\nsensor call who", "gw", "s1 sensor cellar")
 	port := clitest.Port(t)
 	start := func(member, line string, command ...string) *clitest.Command {
 		args := clitest.OnLoopback(port, append(strings.Fields(line), "--roster", r.Dir(member))...)
@@ -56,7 +55,7 @@ func TestCommandsObeyTheRules(t *testing.T) {
 
 func TestAFarmNeedsOnlyTheRulesOfItsService(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "gw serve test\ns1 call test", "gw", "s1")
+	r := meshtest.NewRoster(t, "gw serve test\ns1 call test", "gw", "s1")
 	port := clitest.Port(t)
 	as := func(member string, args ...string) []string {
 		return clitest.OnLoopback(port, append(args, "--roster", r.Dir(member))...)
@@ -73,11 +72,11 @@ func TestAFarmNeedsOnlyTheRulesOfItsService(t *testing.T) {
 }
 
 func TestPoserIsNeitherListedNorCalled(t *testing.T) {
-	r := rostertest.New(t, "* call *\n* serve *-{name}", "s1")
-	own := servicetest.Attach(t, zyretest.Start(t, r.Config("owner")))
-	poser := servicetest.Attach(t, zyretest.Start(t, r.Unchecked("s1"), own.Node()))
+	r := meshtest.NewRoster(t, "* call *\n* serve *-{name}", "s1")
+	own := meshtest.Attach(t, zyretest.Start(t, r.Config("owner")))
+	poser := meshtest.Attach(t, zyretest.Start(t, r.Unchecked("s1"), own.Node()))
 	for _, name := range []string{"time", "time-s1"} {
-		servicetest.Must(poser.Serve(name, func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
+		meshtest.Must(poser.Serve(name, func(context.Context, *service.Request) ([]byte, error) { return nil, nil }))
 	}
 	zyretest.Wait(t, func() bool { return len(own.Node().PeersByGroup("@time-s1")) == 1 }, "the offers")
 	if all := CollectServices(t.Context(), own); len(all) != 1 || all[0].Service != "time-s1" {

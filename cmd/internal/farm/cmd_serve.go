@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -85,7 +85,7 @@ func (f *serveFlags) checkArgs(cmd *cobra.Command, args []string) error {
 
 // openWorkspace returns nil without --workspace.
 func (f *serveFlags) openWorkspace(cmd *cobra.Command, name string) (*tree.Workspace, error) {
-	size, err := units.Size(f.size)
+	size, err := usertext.ParseSize(f.size)
 	isRequested := cmd.Flags().Changed("workspace") || cmd.Flags().Changed("workspace-size")
 	switch {
 	case f.workspace == "" && isRequested:

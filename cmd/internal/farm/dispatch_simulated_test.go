@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -14,7 +14,7 @@ import (
 const slept = "ok: begun ended"
 
 func TestAllSlotsStayBusyAlsoOfLateWorkers(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "early", 8, false)
 		r := start(t.Context(), caller, Config{}, 5*8+4*10, "sleep 10s")
 		time.Sleep(10 * time.Second)
@@ -25,7 +25,7 @@ func TestAllSlotsStayBusyAlsoOfLateWorkers(t *testing.T) {
 }
 
 func TestJobsBoundsWhatRunsAtOnce(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 8, false)
 		r := start(t.Context(), caller, Config{Jobs: 2}, 6, "sleep 10s")
 		r.want(t, "", map[string]int{slept: 6})
@@ -36,7 +36,7 @@ func TestJobsBoundsWhatRunsAtOnce(t *testing.T) {
 }
 
 func TestFailuresHaveTheirOutputAndReason(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 1, false)
 		r := start(t.Context(), caller, Config{Timeout: 5 * time.Second, Idempotent: true}, 1, "fail\nsleep 1h\nsleep 4s")
 		r.want(t, "", map[string]int{
@@ -52,7 +52,7 @@ func TestTheJobsOfALostWorker(t *testing.T) {
 			false: {slept: 10, "in doubt: begun its worker was lost": 2},
 		} {
 			t.Run(name, func(t *testing.T) {
-				simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+				simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 					addWorker(lan, "stays", 2, false)
 					lost := addWorker(lan, "lost", 2, false)
 					r := start(t.Context(), caller, Config{Idempotent: idempotent}, 12, "sleep 10s")
@@ -66,7 +66,7 @@ func TestTheJobsOfALostWorker(t *testing.T) {
 }
 
 func TestAWorkerThatEndsFinishesItsJobs(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "stays", 1, true)
 		ends := addWorker(lan, "ends", 2, true)
 		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x")}, 8, "sleep 3s")
@@ -80,7 +80,7 @@ func TestAWorkerThatEndsFinishesItsJobs(t *testing.T) {
 }
 
 func TestARunEndsWithoutWorkers(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		start(t.Context(), caller, Config{}, 0, "").want(t, "", nil)
 		start(t.Context(), caller, Config{}, 1, "x").want(t, "no node accepts jobs", nil)
 		w := addWorker(lan, "w", 1, false)
@@ -93,7 +93,7 @@ func TestARunEndsWithoutWorkers(t *testing.T) {
 }
 
 func TestAJobLosesABoundedNumberOfWorkers(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addWorker(lan, "w", 1, false)
 		r := start(t.Context(), caller, Config{Idempotent: true}, 1, "sleep 1m")
 		for range maxLosses {
@@ -106,7 +106,7 @@ func TestAJobLosesABoundedNumberOfWorkers(t *testing.T) {
 }
 
 func TestAnInterruptStopsTheJobs(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 2, false)
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(5*time.Second, cancel)
@@ -118,9 +118,9 @@ func TestAnInterruptStopsTheJobs(t *testing.T) {
 }
 
 func TestCallersTakeTurns(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 1, false)
-		other := servicetest.AddHost(lan, "other")
+		other := meshtest.AddHost(lan, "other")
 		long := start(t.Context(), caller, Config{}, 100, "sleep 530ms")
 		time.Sleep(5 * time.Second)
 		short := start(t.Context(), other, Config{}, 5, "sleep 530ms")
@@ -135,9 +135,9 @@ func TestCallersTakeTurns(t *testing.T) {
 }
 
 func TestAnyInstanceTakesJobs(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		var calls atomic.Int32
-		servicetest.Must(servicetest.AddHost(lan, "plain").Mesh.Serve("test", func(_ context.Context, r *service.Request) ([]byte, error) {
+		meshtest.Must(meshtest.AddHost(lan, "plain").Mesh.Serve("test", func(_ context.Context, r *service.Request) ([]byte, error) {
 			calls.Add(1)
 			time.Sleep(10 * time.Second)
 			return r.Body, nil

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -58,7 +58,7 @@ func addWorker(lan *zyretest.LAN, name string, slots int, hasSpace bool) *zyrete
 	return addConfigured(lan, name, func(ctx context.Context, dir string) WorkerConfig {
 		wc := WorkerConfig{Slots: slots, Run: perform}
 		if hasSpace {
-			wc.Workspace = servicetest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))
+			wc.Workspace = meshtest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))
 		}
 		return wc
 	})
@@ -68,15 +68,15 @@ func addConfigured(lan *zyretest.LAN, name string, configure func(ctx context.Co
 	return lan.Host(name, func(ctx context.Context, dir string) error {
 		cfg := zyre.Config{Name: name, Discard: true}
 		copy(cfg.ID[:], name)
-		node := servicetest.Must(zyre.Start(ctx, cfg))
+		node := meshtest.Must(zyre.Start(ctx, cfg))
 		last := context.WithoutCancel(ctx)
 		defer node.Close(last)
-		m := servicetest.Must(service.Attach(node, service.Options{Patient: true}))
+		m := meshtest.Must(service.Attach(node, service.Options{Patient: true}))
 		defer m.Close(last)
 		wc := configure(ctx, dir)
 		wc.Service = "test"
 		wc.Warn = func(error) {}
-		w := servicetest.Must(Serve(m, wc))
+		w := meshtest.Must(Serve(m, wc))
 		<-ctx.Done()
 		return w.Close(last)
 	})
@@ -129,11 +129,11 @@ func (r *run) Finished(result *Result) error {
 }
 
 // start runs a job n times in the background.
-func start(ctx context.Context, caller *servicetest.Host, cfg Config, n int, job string) *run {
+func start(ctx context.Context, caller *meshtest.Host, cfg Config, n int, job string) *run {
 	return new(run).start(ctx, caller, cfg, strings.NewReader(strings.Repeat(job+"\n", n)))
 }
 
-func (r *run) start(ctx context.Context, caller *servicetest.Host, cfg Config, input io.Reader) *run {
+func (r *run) start(ctx context.Context, caller *meshtest.Host, cfg Config, input io.Reader) *run {
 	m := caller.Mesh
 	cfg.Service = cmp.Or(cfg.Service, "test")
 	cfg.Wait = cmp.Or(cfg.Wait, 3*time.Second)
@@ -188,12 +188,12 @@ func (r *run) countNotices(part string) (n int) {
 func snapshot(t *testing.T, text string) *tree.Snapshot {
 	dir := t.TempDir()
 	os.WriteFile(filepath.Join(dir, "f"), []byte(text), 0o644)
-	s := servicetest.Must(tree.Take(t.Context(), dir, tree.Filter{}))
+	s := meshtest.Must(tree.Take(t.Context(), dir, tree.Filter{}))
 	t.Cleanup(func() { s.Close() })
 	return s
 }
 
 // simulate gives a test a caller.
-func simulate(t *testing.T, test func(*testing.T, *zyretest.LAN, *servicetest.Host)) {
-	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { test(t, lan, servicetest.AddHost(lan, "caller")) })
+func simulate(t *testing.T, test func(*testing.T, *zyretest.LAN, *meshtest.Host)) {
+	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) { test(t, lan, meshtest.AddHost(lan, "caller")) })
 }

@@ -6,18 +6,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestEachCallerHasItsOwnTree(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "with", 2, true)
 		addWorker(lan, "without", 2, false)
 		ours, hers := snapshot(t, "ours"), snapshot(t, "hers")
 		hers.Dir = ours.Dir // Two runs from one folder, with an edit between them.
 		first := start(t.Context(), caller, Config{Tree: ours}, 10, "cat f")
-		second := start(t.Context(), servicetest.AddHost(lan, "other"), Config{Tree: hers}, 10, "cat f")
+		second := start(t.Context(), meshtest.AddHost(lan, "other"), Config{Tree: hers}, 10, "cat f")
 		first.want(t, "", map[string]int{"ok: ours": 10})
 		second.want(t, "", map[string]int{"ok: hers": 10})
 		again := start(t.Context(), caller, Config{Tree: ours}, 1, "cat f")
@@ -29,7 +29,7 @@ func TestEachCallerHasItsOwnTree(t *testing.T) {
 }
 
 func TestARestartedWorkerGetsTheTreeAgain(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addWorker(lan, "w", 2, true)
 		r := start(t.Context(), caller, Config{Tree: snapshot(t, "ours"), Idempotent: true}, 20, "cat f")
 		time.Sleep(4500 * time.Millisecond)
@@ -40,7 +40,7 @@ func TestARestartedWorkerGetsTheTreeAgain(t *testing.T) {
 }
 
 func TestATreeCrossesASlowLink(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addWorker(lan, "w", 1, true)
 		link := zyretest.Link{Rate: 8000, Delay: 500 * time.Millisecond}
 		lan.SetLink(caller.Host, w, link)
@@ -56,7 +56,7 @@ func TestATreeCrossesASlowLink(t *testing.T) {
 }
 
 func TestAWorkspaceIsBounded(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 1, true)
 		large := snapshot(t, strings.Repeat("x", spaceLimit+1))
 		start(t.Context(), caller, Config{Tree: large}, 1, "cat f").want(t, "raise --workspace-size", nil)

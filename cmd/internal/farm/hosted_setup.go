@@ -11,7 +11,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -116,7 +115,7 @@ func (w *Worker) undoSetup(ctx context.Context, r *service.Request, run *hostedR
 
 func (w *Worker) runTeardown(ctx context.Context, r *service.Request, run *hostedRun, options Options) exitInfo {
 	endpoint := w.cfg.Service + jobEndpoint
-	if !servicerules.Allows(w.guard.Policy(), r.CallerKey, access.Call, endpoint, nil) {
+	if !access.AllowsService(w.guard.Policy(), r.CallerKey, access.Call, endpoint, nil) {
 		w.cfg.Warn(fmt.Errorf("--teardown of %v: %w", r.Caller, errTeardownDenied))
 		return exitInfo{Exit: noExit, NotStarted: true, Error: errTeardownDenied.Error()}
 	}

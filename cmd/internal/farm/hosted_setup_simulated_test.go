@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -29,7 +29,7 @@ func addHookWorker(t *testing.T, lan *zyretest.LAN) *hookWorker {
 	w := new(hookWorker)
 	dir := t.TempDir()
 	w.Host = addConfigured(lan, "w", func(ctx context.Context, _ string) WorkerConfig {
-		return WorkerConfig{Slots: 2, Run: w.perform, AllowSetup: true, Workspace: servicetest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
+		return WorkerConfig{Slots: 2, Run: w.perform, AllowSetup: true, Workspace: meshtest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
 	})
 	return w
 }
@@ -78,7 +78,7 @@ func (r *run) wantNotice(t *testing.T, parts ...string) {
 
 func TestARunWaitsForItsTeardown(t *testing.T) {
 	for _, setup := range []string{"sleep 1s", ""} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			w := addHookWorker(t, lan)
 			r := start(t.Context(), caller, withHooks(t, setup, "sleep 5m"), 1, "sleep 1s")
 			r.want(t, "", map[string]int{slept: 1})
@@ -94,7 +94,7 @@ func TestAFailedTeardownFailsTheRun(t *testing.T) {
 		"fail":     {"--teardown on w 770000: oh no", "--teardown failed on w 770000: the command ended with exit code 3"},
 		"sleep 1h": {"--teardown failed on w 770000: the command was stopped after 10m0s"},
 	} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			addHookWorker(t, lan)
 			r := start(t.Context(), caller, withHooks(t, "ok", teardown), 1, "sleep 1s")
 			r.want(t, "--teardown failed on 1 worker", map[string]int{slept: 1})
@@ -104,7 +104,7 @@ func TestAFailedTeardownFailsTheRun(t *testing.T) {
 }
 
 func TestTheTeardownFollowsAFailedSetupWithoutFailingTheRun(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		addCustom(t, lan, "good", 1, perform)
 		r := start(t.Context(), caller, withHooks(t, "fail", "fail"), 1, "sleep 1m")
@@ -116,7 +116,7 @@ func TestTheTeardownFollowsAFailedSetupWithoutFailingTheRun(t *testing.T) {
 }
 
 func TestAFailedSetupIsReportedEvenIfTheJobsEndBeforeItsTeardown(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addHookWorker(t, lan)
 		addCustom(t, lan, "good", 1, perform)
 		r := start(t.Context(), caller, withHooks(t, "fail", "sleep 5m"), 1, "sleep 10s")
@@ -127,12 +127,12 @@ func TestAFailedSetupIsReportedEvenIfTheJobsEndBeforeItsTeardown(t *testing.T) {
 
 func TestAWorkerCannotHoldOrFloodItsCaller(t *testing.T) {
 	for notices, want := range map[int]string{0: "there was no answer within 1m0s", 1000: "gets no jobs: it sends too many notices"} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
-			m := servicetest.AddHost(lan, "mock").Mesh
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+			m := meshtest.AddHost(lan, "mock").Mesh
 			succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
 			metadata := map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", setupKey: "1", orderKey: "1", teardownKey: "1"}
-			servicetest.Must(m.Serve("test", succeed, service.Metadata(metadata), service.Also("zyre-job", "zyre-end")))
-			servicetest.Must(m.Serve("test"+treeEndpoint, func(ctx context.Context, r *service.Request) ([]byte, error) {
+			meshtest.Must(m.Serve("test", succeed, service.Metadata(metadata), service.Also("zyre-job", "zyre-end")))
+			meshtest.Must(m.Serve("test"+treeEndpoint, func(ctx context.Context, r *service.Request) ([]byte, error) {
 				for range notices {
 					r.Send(ctx, []byte("nhello"))
 				}
@@ -170,7 +170,7 @@ func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
 		"ok":       "<setup setup> <job stopped job> <teardown teardown>",
 		"sleep 1h": "<setup stopped setup> <teardown teardown>",
 	} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			w := addHookWorker(t, lan)
 			ctx, cancel := context.WithCancel(t.Context())
 			time.AfterFunc(time.Minute, cancel)
@@ -181,7 +181,7 @@ func TestTheTeardownFollowsAnInterrupt(t *testing.T) {
 }
 
 func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		ctx, cancel := context.WithCancel(t.Context())
 		time.AfterFunc(time.Minute, cancel)
@@ -194,7 +194,7 @@ func TestAnInterruptEndsTheWaitForATeardown(t *testing.T) {
 }
 
 func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
 		cfg := withHooks(t, "ok", "sleep 5m")
 		lost := start(t.Context(), caller, cfg, 1, "sleep 1h")
@@ -212,9 +212,9 @@ func TestTheTeardownRunsWithoutItsCallerAndBeforeTheNextSetup(t *testing.T) {
 }
 
 func TestAWorkerThatShutsDownFinishesItsJobsAndReportsTheTeardown(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		hooks := new(hookWorker)
-		space := servicetest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
+		space := meshtest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space})
 		r := start(t.Context(), caller, withHooks(t, "ok", "fail"), 2, "sleep 20s")
 		time.Sleep(10 * time.Second)
@@ -235,10 +235,10 @@ func TestATeardownNeedsAWorkerThatAllowsAndSupportsIt(t *testing.T) {
 }
 
 func TestATeardownNeedsThePermissionWhenItRuns(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		hooks := new(hookWorker)
 		var warning error
-		space := servicetest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
+		space := meshtest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		w := serve(lan, WorkerConfig{Service: "test", Run: hooks.perform, AllowSetup: true, Workspace: space, Warn: func(err error) { warning = err }})
 		defer w.Close(t.Context())
 		w.guard = access.NewGuard(zyre.ID{}, curve.Key{}, nil, nil)
@@ -255,9 +255,9 @@ func TestATeardownNeedsThePermissionWhenItRuns(t *testing.T) {
 
 // The names are spelled out, because callers of other releases depend on them.
 func TestTheWireFormatOfATeardown(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addHookWorker(t, lan)
-		other := servicetest.AddHost(lan, "other")
+		other := meshtest.AddHost(lan, "other")
 		time.Sleep(3 * time.Second)
 		const options = "sok\x00tfail\x00"
 		setUp := func(run string) string {

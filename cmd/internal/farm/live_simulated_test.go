@@ -8,12 +8,12 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestLiveOutputArrivesWhileCommandsRun(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addHookWorker(t, lan)
 		cfg := withHooks(t, "sleep 1m", "fail")
 		cfg.Live = true
@@ -31,7 +31,7 @@ func TestLiveOutputArrivesWhileCommandsRun(t *testing.T) {
 }
 
 func TestLiveOutputOfAPlainServiceEndsWithItsLastPartialLine(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		defer serve(lan, WorkerConfig{Service: "test.plain", Run: perform}).Close(t.Context())
 		r := start(t.Context(), caller, Config{Service: "test.plain", Live: true}, 1, "env")
 		r.want(t, "", map[string]int{"ok: 0 []": 1})
@@ -40,7 +40,7 @@ func TestLiveOutputOfAPlainServiceEndsWithItsLastPartialLine(t *testing.T) {
 }
 
 func TestAnErrorWhilePrintingLiveOutputAbortsTheRun(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 1, false)
 		r := &run{outputErr: errors.New("broken pipe")}
 		r.start(t.Context(), caller, Config{Live: true}, strings.NewReader("sleep 1h\n"))

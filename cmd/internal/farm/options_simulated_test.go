@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestWorkersThatCannotSetUpGetNoJobs(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		good := addCustom(t, lan, "good", 1, slowSetup(2*time.Minute))
 		failing := addCustom(t, lan, "failing", 1, exitWith(1, "bad token hunter2"))
 		addWorker(lan, "strict", 1, true)
@@ -36,7 +36,7 @@ func TestWorkersThatCannotSetUpGetNoJobs(t *testing.T) {
 
 func TestAWorkerValidatesOptionsItself(t *testing.T) {
 	for _, allow := range []bool{false, true} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			defer serve(lan, WorkerConfig{Service: "test", Run: perform, AllowSetup: allow}).Close(t.Context())
 			job := func(options string, size int) string {
 				return exchange(t, caller, "test.zyre-job", options+"fail", "x-job", "1", "x-options", fmt.Sprint(size))
@@ -52,7 +52,7 @@ func TestAWorkerValidatesOptionsItself(t *testing.T) {
 
 func TestEachJobReturnsItsOwnFiles(t *testing.T) {
 	for pattern, took := range map[string]time.Duration{"out-*": 4 * time.Minute, "out-{slot}": 2 * time.Minute} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			addCustom(t, lan, "w", 2, func(ctx context.Context, task *Task) error {
 				slot := strings.TrimPrefix(task.Env[len(task.Env)-1], "ZYRE_JOB_SLOT=")
 				os.WriteFile(filepath.Join(task.Dir, "out-"+slot), fmt.Append(nil, task.Job), 0o600)
@@ -60,7 +60,7 @@ func TestEachJobReturnsItsOwnFiles(t *testing.T) {
 			})
 			dir := t.TempDir()
 			cfg := Config{Tree: snapshot(t, "x"), Timeout: time.Minute, Options: Options{Return: tree.Patterns{pattern, "typo-{job}"}}}
-			cfg.Results = servicetest.Must(openReturnDir(dir, cfg.Return, false))
+			cfg.Results = meshtest.Must(openReturnDir(dir, cfg.Return, false))
 			defer cfg.Results.Close()
 			r := start(t.Context(), caller, cfg, 4, "sleep 1h")
 			r.want(t, "", map[string]int{"failed: begun the command was stopped after --timeout 1m0s": 4})
@@ -69,7 +69,7 @@ func TestEachJobReturnsItsOwnFiles(t *testing.T) {
 				if len(files) != 1 || !slices.Equal(files, result.Files) {
 					t.Fatalf("job %d returned %q", job, result.Files)
 				}
-				wantText(t, string(servicetest.Must(os.ReadFile(files[0]))), fmt.Sprint(job))
+				wantText(t, string(meshtest.Must(os.ReadFile(files[0]))), fmt.Sprint(job))
 			}
 			if r.took.Truncate(time.Minute) != took || r.countNotices("matched no file") != 1 {
 				t.Errorf("%s: took %v; notices %q", pattern, r.took, r.notices)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -23,7 +23,7 @@ func slowSetup(d time.Duration) func(context.Context, *Task) error {
 }
 
 func TestAFewJobsAreSpreadOverAllWorkers(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "first", 8, slowSetup(0))
 		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x"), Options: Options{Setup: "x"}}, 6, "sleep 1m")
 		time.Sleep(400 * time.Millisecond)
@@ -35,7 +35,7 @@ func TestAFewJobsAreSpreadOverAllWorkers(t *testing.T) {
 }
 
 func TestAHangingSetupDelaysNoJobForLong(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "a", 8, slowSetup(0))
 		addCustom(t, lan, "b", 8, slowSetup(time.Hour))
 		r := start(t.Context(), caller, Config{Tree: snapshot(t, "x"), Options: Options{Setup: "x"}, Remind: true}, 2, "sleep 70s")
@@ -49,7 +49,7 @@ func TestAHangingSetupDelaysNoJobForLong(t *testing.T) {
 }
 
 func TestTheSlowestJobsStartFirst(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 1, false)
 		cfg := Config{Estimate: func(input string) (time.Duration, bool) {
 			took, err := time.ParseDuration(input)

@@ -15,9 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 var program = flag.String("program", "", "absolute path of the zyre `program`")
@@ -91,7 +89,7 @@ func TestRecipes(t *testing.T) {
 			for range 2 {
 				worker := sh.command("exec " + strings.Replace(serve, " -- ", " --json -- ", 1))
 				worker.Dir = t.TempDir()
-				proctest.Start(t, worker).AwaitReady()
+				hosttest.Start(t, worker).AwaitReady()
 			}
 			farm, _ := sh.command(call, project.env).CombinedOutput()
 			t.Logf("farm run:\n%s", farm)
@@ -133,7 +131,7 @@ func TestFailedListingStopsRecipe(t *testing.T) {
 		t.Run(c.file, func(t *testing.T) {
 			t.Parallel()
 			sh := newShell(t)
-			testfiles.Write(t, filepath.Join(sh.dir, c.file), c.content)
+			hosttest.WriteFile(t, filepath.Join(sh.dir, c.file), c.content)
 			_, call := recipe(t, c.section)
 			out, err := sh.command("set -e\n" + call).CombinedOutput()
 			if err == nil || !bytes.Contains(out, []byte(c.message)) || bytes.Contains(out, []byte("zyre:")) {
@@ -150,7 +148,7 @@ func recipe(t *testing.T, section string) (serve, call string) {
 	if blocks == nil {
 		t.Fatalf("no recipe for %s: %v", section, err)
 	}
-	port := fmt.Sprintf("--port %d ", testport.Free(t))
+	port := fmt.Sprintf("--port %d ", hosttest.FreePort(t))
 	private := strings.NewReplacer("zyre serve ", "zyre serve "+port, "zyre call ", "zyre call --wait 1m "+port)
 	return private.Replace(blocks[1]), private.Replace(blocks[2])
 }
@@ -163,7 +161,7 @@ func unpack(t *testing.T, archive, dir string) {
 	}
 	for _, file := range strings.Split("\n"+string(text), "\n-- ")[1:] {
 		name, content, _ := strings.Cut(file, " --\n")
-		testfiles.Write(t, filepath.Join(dir, name), content+"\n")
+		hosttest.WriteFile(t, filepath.Join(dir, name), content+"\n")
 	}
 }
 

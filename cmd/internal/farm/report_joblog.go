@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // logHeader is the first line of a job log, version 1. The result is the last column, so a line that
@@ -100,7 +100,7 @@ func treeKey(id string) uint32 { return crc32.ChecksumIEEE([]byte(id)) }
 // encodeCell escapes text for one column, so that a spreadsheet does not interpret it as a formula or
 // as quoted.
 func encodeCell(text string) string {
-	text = safetext.Cell(safetext.Line(text))
+	text = usertext.Cell(usertext.Line(text))
 	if strings.Contains(text, `"`) {
 		return `"` + strings.ReplaceAll(text, `"`, `""`) + `"`
 	}
@@ -131,7 +131,7 @@ func openLog(path, service string, resume bool, notes io.Writer) (*jobLog, error
 		return nil, err
 	}
 	l := &jobLog{file: file, flusher: newFlusher(file), service: service, startsOver: true}
-	if err = filelock.Lock(file); !errors.Is(err, filelock.ErrInUse) { // Some file systems have no locks.
+	if err = disk.Lock(file); !errors.Is(err, disk.ErrInUse) { // Some file systems have no locks.
 		err = l.read(resume)
 	}
 	if err != nil {

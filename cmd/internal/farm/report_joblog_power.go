@@ -8,8 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // flushDelay is how long a line of the job log may stay unflushed. A flush for every line would
@@ -28,8 +27,8 @@ type flusher struct {
 
 // newFlusher returns a flusher for a regular file, which may be new.
 func newFlusher(file *os.File) *flusher {
-	flushName := sync.OnceValue(func() error { return savefile.FlushName(file.Name()) })
-	return &flusher{flush: func() error { return cmp.Or(durable.Flush(file), flushName()) }}
+	flushName := sync.OnceValue(func() error { return disk.FlushName(file.Name()) })
+	return &flusher{flush: func() error { return cmp.Or(disk.Flush(file), flushName()) }}
 }
 
 // schedule arranges a flush, and returns the error of an earlier one. f may be nil.
@@ -74,14 +73,14 @@ func (f *flusher) finish() error {
 
 // setAsideIfZeroed renames a job log whose beginning was lost in a power cut, and reports that.
 func setAsideIfZeroed(path string, notes io.Writer) error {
-	if !durable.StartsWithZeros(path) {
+	if !disk.StartsWithZeros(path) {
 		return nil
 	}
-	path, err := savefile.Store(path)
+	path, err := disk.PrepareStore(path)
 	if err != nil {
 		return err
 	}
-	aside, err := durable.AsideName(path)
+	aside, err := disk.AsideName(path)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestAJobLogWithZeros(t *testing.T) {
@@ -25,7 +25,7 @@ func TestAJobLogWithZeros(t *testing.T) {
 		"spliced": {head + line("b")[:8] + zeros + line("c")[8:] + zeros + line("a"), "a", "contains zeros"},
 	} {
 		path := filepath.Join(t.TempDir(), "jobs")
-		testfiles.Write(t, path, c.text)
+		hosttest.WriteFile(t, path, c.text)
 		var notes strings.Builder
 		l, err := openLog(path, "job", true, &notes)
 		if err != nil {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A junitFile writes the file of --junit. It has one suite with the test cases that stand for whole
@@ -34,7 +34,7 @@ var errUnfinished = errors.New("the run is still in progress, or was killed")
 // openJUnit overwrites an existing file with an "unfinished" report. Otherwise, if this run is killed,
 // CI would show the results of the previous one.
 func openJUnit(path, service string) (*junitFile, error) {
-	if savefile.Replaces(path) {
+	if disk.SaveReplaces(path) {
 		j, err := newJUnit(path, service)
 		if err != nil {
 			return nil, err
@@ -47,7 +47,7 @@ func openJUnit(path, service string) (*junitFile, error) {
 }
 
 func newJUnit(path, service string) (*junitFile, error) {
-	if err := savefile.Check(path); err != nil {
+	if err := disk.CheckSavable(path); err != nil {
 		return nil, fmt.Errorf("--junit: %w", err)
 	}
 	j := &junitFile{path: path, service: service}
@@ -112,11 +112,11 @@ func (j *junitFile) write(began time.Time, runErr error) error {
 	parts := []io.Reader{strings.NewReader(fmt.Sprintf("%s<testsuites %s>\n", xml.Header, attributes(all, took)))}
 	if j.jobs.Tests > 0 || j.suites.Tests == 0 {
 		head := fmt.Sprintf("<testsuite name=\"%s\" %s timestamp=\"%s\">\n",
-			safetext.XML(j.service), attributes(j.jobs.Totals, took), began.UTC().Format("2006-01-02T15:04:05"))
+			usertext.XML(j.service), attributes(j.jobs.Totals, took), began.UTC().Format("2006-01-02T15:04:05"))
 		parts = append(parts, strings.NewReader(head), j.jobs.file, strings.NewReader("</testsuite>\n"))
 	}
 	parts = append(parts, j.suites.file, strings.NewReader("</testsuites>\n"))
-	err = savefile.Write(j.path, 0o666, func(w io.Writer) error {
+	err = disk.Save(j.path, 0o666, func(w io.Writer) error {
 		_, err := io.Copy(w, io.MultiReader(parts...))
 		return err
 	})
@@ -128,7 +128,7 @@ func (j *junitFile) write(began time.Time, runErr error) error {
 
 func caseOfRun(runErr error) *junit.Case {
 	name := "all jobs have run"
-	problem := junit.Problem{Message: safetext.Line(runErr.Error()), Type: "unfinished"}
+	problem := junit.Problem{Message: usertext.Line(runErr.Error()), Type: "unfinished"}
 	if errors.Is(runErr, ErrTeardown) {
 		name = "--teardown"
 		problem.Type = string(Failed)

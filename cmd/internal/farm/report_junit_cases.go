@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/junit"
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // firstSignalCode is the lowest exit code with which a shell reports a signal.
@@ -97,7 +97,7 @@ func caseOfJob(result *Result, secrets secrets.Redactor) (*junit.Case, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &junit.Case{Name: safetext.Line(result.Input), Seconds: seconds(result.Took)}
+	c := &junit.Case{Name: usertext.Line(result.Input), Seconds: seconds(result.Took)}
 	if worker := workerOf(result); worker != "" {
 		c.Properties = &junit.Properties{List: []junit.Property{{Name: "worker", Value: worker}}}
 	}
@@ -126,7 +126,7 @@ func caseOfJob(result *Result, secrets secrets.Redactor) (*junit.Case, error) {
 
 // problemOf repeats the output of a job, because many viewers show only the text of a failure.
 func problemOf(result *Result, output string) junit.Problem {
-	return junit.Problem{Message: safetext.Line(result.Reason), Type: string(result.Verdict), Text: output}
+	return junit.Problem{Message: usertext.Line(result.Reason), Type: string(result.Verdict), Text: output}
 }
 
 // excerpts returns both output streams, with characters that XML forbids escaped.
@@ -134,7 +134,7 @@ func excerpts(result *Result, secrets secrets.Redactor) (stdout, stderr string, 
 	excerpt := func(s Stream) string {
 		b, readErr := result.Output.Excerpt(s, junit.MaxText, secrets...)
 		err = cmp.Or(err, readErr)
-		return safetext.Lines(strings.ReplaceAll(string(b), "\r\n", "\n"))
+		return usertext.Lines(strings.ReplaceAll(string(b), "\r\n", "\n"))
 	}
 	stdout = excerpt(Stdout)
 	stderr = excerpt(Stderr)

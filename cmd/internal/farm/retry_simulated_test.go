@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -23,7 +23,7 @@ func addCustom(t *testing.T, lan *zyretest.LAN, name string, slots int, command 
 			tasks.Add(1)
 			return command(ctx, task)
 		}
-		return WorkerConfig{Slots: slots, Run: counted, AllowSetup: true, Workspace: servicetest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
+		return WorkerConfig{Slots: slots, Run: counted, AllowSetup: true, Workspace: meshtest.Must(tree.OpenWorkspace(ctx, dir, spaceLimit))}
 	})
 	return tasks
 }
@@ -60,7 +60,7 @@ func TestOneBrokenWorker(t *testing.T) {
 		"retries, after output": {exitWith(127, "x"), Config{Retries: 1}, 3, map[string]int{slept: 17, flaky: 3}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 				addWorker(lan, "good", 1, false)
 				tasks := addCustom(t, lan, "bad", 1, c.command)
 				r := start(t.Context(), caller, c.cfg, 20, "sleep 1s")
@@ -74,7 +74,7 @@ func TestOneBrokenWorker(t *testing.T) {
 }
 
 func TestRealFailuresDoNotExcludeAWorker(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "good", 1, false)
 		addCustom(t, lan, "strict", 1, func(ctx context.Context, task *Task) error {
 			time.Sleep(time.Second)
@@ -89,7 +89,7 @@ func TestRealFailuresDoNotExcludeAWorker(t *testing.T) {
 }
 
 func TestACommandThatStartsNowhereFailsEveryJob(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "a", 1, cannotStart)
 		addCustom(t, lan, "b", 1, cannotStart)
 		r := start(t.Context(), caller, Config{Wait: time.Hour}, 9, "x")
@@ -99,7 +99,7 @@ func TestACommandThatStartsNowhereFailsEveryJob(t *testing.T) {
 }
 
 func TestABrokenWorkerDoesNotInheritTheJobsOfALostOne(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		good := addWorker(lan, "good", 1, false)
 		addCustom(t, lan, "bad", 1, cannotStart)
 		r := start(t.Context(), caller, Config{}, 9, "sleep 10s")
@@ -110,7 +110,7 @@ func TestABrokenWorkerDoesNotInheritTheJobsOfALostOne(t *testing.T) {
 }
 
 func TestRetries(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		a := addCustom(t, lan, "a", 1, exitWith(1, ""))
 		r := start(t.Context(), caller, Config{Retries: 2}, 1, "x")
 		r.want(t, "", map[string]int{"failed: the command ended with exit code 1": 1})
@@ -129,7 +129,7 @@ func TestRetries(t *testing.T) {
 }
 
 func TestAFailureSurvivesAnInterruptedRetry(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addCustom(t, lan, "a", 1, exitWith(1, "why"))
 		addWorker(lan, "b", 1, false)
 		time.Sleep(2 * time.Second)
@@ -142,7 +142,7 @@ func TestAFailureSurvivesAnInterruptedRetry(t *testing.T) {
 }
 
 func TestFailFast(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 2, false)
 		start(t.Context(), caller, Config{FailFast: true}, 1, "sleep 1h\nfail\nsleep 1s").want(t, "job 2 did not pass", map[string]int{
 			"failed: oh no the command ended with exit code 3": 1, "stopped: begun it was still running when the run ended": 1,
@@ -152,7 +152,7 @@ func TestFailFast(t *testing.T) {
 
 func TestABrokenWorkerDoesNotUseUpARetry(t *testing.T) {
 	for _, broken := range []func(context.Context, *Task) error{cannotStart, exitWith(127, "")} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			good := addCustom(t, lan, "good", 1, exitWith(1, ""))
 			time.Sleep(2 * time.Second)
 			r := start(t.Context(), caller, Config{Retries: 1}, 1, "x")

@@ -14,7 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -83,7 +83,7 @@ func openTemporaryReturnDir(patterns tree.Patterns) (*returnDir, error) {
 }
 
 func (d *returnDir) load(resume bool) error {
-	if errors.Is(filelock.Lock(d.index), filelock.ErrInUse) { // Some file systems have no locks.
+	if errors.Is(disk.Lock(d.index), disk.ErrInUse) { // Some file systems have no locks.
 		return errors.New("another run is using the directory: choose a different one")
 	}
 	err := console.EachLine(d.index, console.MaxLine, func(line []byte, _ bool) bool {

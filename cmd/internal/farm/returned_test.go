@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func open(t *testing.T, path string, resume bool, patterns ...string) *returnDir {
@@ -47,7 +47,7 @@ func download(d *returnDir, job int, chunks ...string) error {
 func TestOnlyTheJobsOwnFilesAreReturned(t *testing.T) {
 	from := t.TempDir()
 	to := t.TempDir()
-	write := func(name, text string) { testfiles.Write(t, filepath.Join(from, name), text) }
+	write := func(name, text string) { hosttest.WriteFile(t, filepath.Join(from, name), text) }
 	write("out/source", "1")
 	write("out/edited", "1")
 	c, _ := watchReturned(t.Context(), from, tree.Patterns{"out"})
@@ -72,7 +72,7 @@ func TestOnlyTheJobsOwnFilesAreReturned(t *testing.T) {
 	}
 	wantFiles(t, to, "7/out/edited 7/out/empty 7/out/sub/long")
 	wantFiles(t, from, "other out/edited out/source")
-	testfiles.Await(t, filepath.Join(to, "7/out/sub/long"), long)
+	hosttest.AwaitFile(t, filepath.Join(to, "7/out/sub/long"), long)
 }
 
 func TestBadChunksLeaveNoFiles(t *testing.T) {
@@ -94,7 +94,7 @@ func TestBadChunksLeaveNoFiles(t *testing.T) {
 
 func TestARunRemovesOnlyEarlierResults(t *testing.T) {
 	dir := t.TempDir()
-	testfiles.Write(t, filepath.Join(dir, "2/mine"), "")
+	hosttest.WriteFile(t, filepath.Join(dir, "2/mine"), "")
 	d := open(t, dir, false, "*")
 	download(d, 1, "f\x00first")
 	download(d, 2, "f\x00x")
@@ -114,9 +114,9 @@ func TestARunRemovesOnlyEarlierResults(t *testing.T) {
 func TestVersion1OfTheIndex(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"1/a", "12/a", "3/a", "retried/1-1/a", "src/a"} {
-		testfiles.Write(t, filepath.Join(dir, name), "")
+		hosttest.WriteFile(t, filepath.Join(dir, name), "")
 	}
-	testfiles.Write(t, filepath.Join(dir, ".zyre-results"), "1\njob 1 ca978112ca1bbdca 1 0 true\nretried\n1\n12\nsrc\n")
+	hosttest.WriteFile(t, filepath.Join(dir, ".zyre-results"), "1\njob 1 ca978112ca1bbdca 1 0 true\nretried\n1\n12\nsrc\n")
 	d := open(t, dir, true)
 	if !d.HasPassed(1, "a") {
 		t.Error("the receipt was not read")
@@ -211,11 +211,11 @@ func TestResumeNoticesATruncatedFile(t *testing.T) {
 
 func TestTheUsersFilesAreNotOverwritten(t *testing.T) {
 	dir := t.TempDir()
-	testfiles.Write(t, filepath.Join(dir, "1/a"), "mine")
+	hosttest.WriteFile(t, filepath.Join(dir, "1/a"), "mine")
 	if err := download(open(t, dir, false, "*"), 1, "f\x02a", "dxy"); !strings.Contains(fmt.Sprint(err), "already exists") {
 		t.Errorf("got the error %v", err)
 	}
-	testfiles.Await(t, filepath.Join(dir, "1/a"), "mine")
+	hosttest.AwaitFile(t, filepath.Join(dir, "1/a"), "mine")
 }
 
 func TestAmbiguousPatterns(t *testing.T) {

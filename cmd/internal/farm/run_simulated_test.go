@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestResultsDescribeTheirJobs(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 1, false)
 		r := &run{skip: "skipped"}
 		input := "sleep 2s\nskipped\nfail\n" + strings.Repeat("x", console.MaxLine+1)
@@ -39,7 +39,7 @@ func TestResultsDescribeTheirJobs(t *testing.T) {
 }
 
 func TestErrorsThatAbortARun(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "w", 2, false)
 		broken := errors.New("broken")
 		undiscovered := Config{Discover: func(context.Context) error { return broken }}
@@ -63,8 +63,8 @@ func TestErrorsThatAbortARun(t *testing.T) {
 }
 
 func TestAPlainCallTimesOutAsAFailure(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
-		servicetest.Must(servicetest.AddHost(lan, "plain").Mesh.Serve("test", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		meshtest.Must(meshtest.AddHost(lan, "plain").Mesh.Serve("test", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}))
@@ -78,11 +78,11 @@ func TestAPlainCallTimesOutAsAFailure(t *testing.T) {
 
 // addMock adds a node that advertises a workspace, and handles trees as given.
 func addMock(lan *zyretest.LAN, handleTree service.Handler) *service.Mesh {
-	m := servicetest.AddHost(lan, "mock").Mesh
+	m := meshtest.AddHost(lan, "mock").Mesh
 	succeed := func(context.Context, *service.Request) ([]byte, error) { return nil, nil }
-	servicetest.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", orderKey: "1"})))
-	servicetest.Must(m.Serve("test"+jobEndpoint, succeed))
-	servicetest.Must(m.Serve("test"+treeEndpoint, handleTree))
+	meshtest.Must(m.Serve("test", succeed, service.Metadata(map[string]string{slotsKey: "1", workspaceKey: "1", optionsKey: "1", orderKey: "1"})))
+	meshtest.Must(m.Serve("test"+jobEndpoint, succeed))
+	meshtest.Must(m.Serve("test"+treeEndpoint, handleTree))
 	return m
 }
 
@@ -99,7 +99,7 @@ func TestAFailedPreparationIsRetried(t *testing.T) {
 		"full":          {[]error{service.ErrBusy, service.ErrBusy}, 2 * time.Second, []string{"waiting for space"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+			simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 				calls := 0
 				addMock(lan, func(ctx context.Context, r *service.Request) ([]byte, error) {
 					if calls++; calls <= len(c.failures) {
@@ -122,13 +122,13 @@ func TestAFailedPreparationIsRetried(t *testing.T) {
 
 func TestTheReasonForAFailedUpload(t *testing.T) {
 	for code, want := range map[int]string{codeNoRun: "from the tree call", codeFailed: "from the upload"} {
-		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+		simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 			m := addMock(lan, func(ctx context.Context, r *service.Request) ([]byte, error) {
 				r.Send(ctx, []byte{wantedMark, 1})
 				time.Sleep(2 * time.Second)
 				return nil, errors.New("from the tree call")
 			})
-			servicetest.Must(m.Serve("test"+filesEndpoint, func(context.Context, *service.Request) ([]byte, error) {
+			meshtest.Must(m.Serve("test"+filesEndpoint, func(context.Context, *service.Request) ([]byte, error) {
 				time.Sleep(time.Second)
 				return nil, service.Fail(code, "from the upload")
 			}))
@@ -143,7 +143,7 @@ func TestTheReasonForAFailedUpload(t *testing.T) {
 }
 
 func TestAnUnresponsiveWorkerGetsNoJobs(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		addWorker(lan, "healthy", 2, false)
 		silent := addWorker(lan, "silent", 2, false)
 		input, lines := io.Pipe()
@@ -159,7 +159,7 @@ func TestAnUnresponsiveWorkerGetsNoJobs(t *testing.T) {
 }
 
 func TestAClosingWorkerReleasesItsCheckouts(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addWorker(lan, "w", 1, true)
 		input, lines := io.Pipe()
 		r := new(run).start(t.Context(), caller, Config{Tree: snapshot(t, "x")}, input)
@@ -175,7 +175,7 @@ func TestAClosingWorkerReleasesItsCheckouts(t *testing.T) {
 }
 
 func TestANodeThatDoesNotAnswerPingGetsNoTree(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := addWorker(lan, "w", 1, true)
 		time.Sleep(2 * time.Second)
 		w.PowerOff()

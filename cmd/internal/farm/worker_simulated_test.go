@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm/tree"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -20,14 +20,14 @@ import (
 // serve starts a Worker with one slot on a new host, and waits until it has been discovered.
 func serve(lan *zyretest.LAN, cfg WorkerConfig) *Worker {
 	cfg.Slots = 1
-	w := servicetest.Must(Serve(servicetest.AddHost(lan, "w").Mesh, cfg))
+	w := meshtest.Must(Serve(meshtest.AddHost(lan, "w").Mesh, cfg))
 	time.Sleep(2 * time.Second)
 	return w
 }
 
 // exchange makes a raw call, and returns its chunks and its failure code separated by bars.
 // headers holds pairs of names and values.
-func exchange(t *testing.T, from *servicetest.Host, name, body string, headers ...string) string {
+func exchange(t *testing.T, from *meshtest.Host, name, body string, headers ...string) string {
 	opts := []service.CallOption{service.NoWait()}
 	for i := 0; i < len(headers); i += 2 {
 		opts = append(opts, service.Line(headers[i], headers[i+1]))
@@ -57,7 +57,7 @@ func wantText(t *testing.T, got, want string) {
 
 // The names and numbers are spelled out, because callers of other releases depend on them.
 func TestTheWireFormatOfJobs(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		defer serve(lan, WorkerConfig{Service: "test", Run: perform}).Close(t.Context())
 		job := func(body string, headers ...string) string {
 			return exchange(t, caller, "test.zyre-job", body, headers...)
@@ -78,7 +78,7 @@ func TestTheWireFormatOfJobs(t *testing.T) {
 }
 
 func TestAFullWorkerRejectsCallsAfterASecond(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := serve(lan, WorkerConfig{Service: "test", Run: perform})
 		go exchange(t, caller, "test.zyre-job", "sleep 10s", jobHeader, "1")
 		time.Sleep(time.Second)
@@ -100,7 +100,7 @@ func TestAFullWorkerRejectsCallsAfterASecond(t *testing.T) {
 }
 
 func TestOnlyAShutdownPutsASignaledJobInDoubt(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		w := serve(lan, WorkerConfig{Service: "test", Run: func(_ context.Context, task *Task) error {
 			if len(task.Body) == 0 {
 				return execute.ErrStopped
@@ -115,26 +115,26 @@ func TestOnlyAShutdownPutsASignaledJobInDoubt(t *testing.T) {
 }
 
 func TestAServiceWithAnEndpointGetsPlainCalls(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
 		defer serve(lan, WorkerConfig{Service: "test.unit", Run: perform}).Close(t.Context())
 		start(t.Context(), caller, Config{Service: "test.unit"}, 2, "env").want(t, "", map[string]int{"ok: 0 []": 2})
 	})
 }
 
 func TestATreeBelongsToOneCallerAndRun(t *testing.T) {
-	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *servicetest.Host) {
-		other := servicetest.AddHost(lan, "other")
-		space := servicetest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
+	simulate(t, func(t *testing.T, lan *zyretest.LAN, caller *meshtest.Host) {
+		other := meshtest.AddHost(lan, "other")
+		space := meshtest.Must(tree.OpenWorkspace(t.Context(), t.TempDir(), spaceLimit))
 		var last *Task
 		w := serve(lan, WorkerConfig{Service: "test", Workspace: space, Run: func(ctx context.Context, task *Task) error {
 			last = task
 			return perform(ctx, task)
 		}})
 		defer w.Close(t.Context())
-		job := func(from *servicetest.Host, runID string) string {
+		job := func(from *meshtest.Host, runID string) string {
 			return exchange(t, from, "test.zyre-job", "cat f", jobHeader, "1", runHeader, runID)
 		}
-		files := func(from *servicetest.Host, body string) string {
+		files := func(from *meshtest.Host, body string) string {
 			return exchange(t, from, "test.zyre-files", body, runHeader, "a")
 		}
 		source := snapshot(t, "text")

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestBatchFlagsAreChecked(t *testing.T) {
@@ -26,7 +26,7 @@ func TestBatchFlagsAreChecked(t *testing.T) {
 
 func TestAStoppedRollOutAndItsInventory(t *testing.T) {
 	ownConfig(t)
-	r := rostertest.New(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "eve")
+	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "eve")
 	port := clitest.Port(t)
 	installer(t, port, t.TempDir(), "s1", "exit 3", "--roster", r.Dir("s1"))
 	impostor := installer(t, port, t.TempDir(), "s2", "echo ran", "--roster", r.Dir("eve"))
@@ -66,7 +66,7 @@ func TestAnInboxInRAMCausesAWarning(t *testing.T) {
 
 func TestAStandingOfferToARoleStops(t *testing.T) {
 	ownConfig(t)
-	r := rostertest.New(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor")
+	r := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor")
 	port := clitest.Port(t)
 	installer(t, port, t.TempDir(), "s1", "exit 3", "--roster", r.Dir("s1"))
 	image := clitest.WriteFile(t, "fw", "v1")

@@ -7,38 +7,38 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestTrackPreservesModifiedCopies(t *testing.T) {
 	t.Parallel()
 	src := t.TempDir()
 	dst := t.TempDir()
-	testfiles.Write(t, filepath.Join(dst, "seeded"), "first") // it is never copied
+	hosttest.WriteFile(t, filepath.Join(dst, "seeded"), "first") // it is never copied
 	names := []string{"seeded", "sub/deleted", "replaced"}
 	for _, name := range names {
-		testfiles.Write(t, filepath.Join(src, name), "first")
+		hosttest.WriteFile(t, filepath.Join(src, name), "first")
 	}
 	r := clitest.Start(t, nil, "track", src, dst)
 	r.Want("DELIVERED sub/deleted")
 	r.Want("DELIVERED replaced")
 	for _, name := range names {
-		testfiles.Write(t, filepath.Join(dst, name), "mine!")
+		hosttest.WriteFile(t, filepath.Join(dst, name), "mine!")
 	}
-	testfiles.Write(t, filepath.Join(src, "seeded"), "second")
-	testfiles.Write(t, filepath.Join(src, "replaced"), "second")
+	hosttest.WriteFile(t, filepath.Join(src, "seeded"), "second")
+	hosttest.WriteFile(t, filepath.Join(src, "replaced"), "second")
 	if err := os.RemoveAll(filepath.Join(src, "sub")); err != nil {
 		t.Fatal(err)
 	}
 	r.Want("FAILED    sub/deleted deletion (the file was changed here, so it stays)")
-	testfiles.Await(t, filepath.Join(dst, "seeded"), "second")
-	testfiles.Await(t, filepath.Join(dst, "replaced"), "second")
+	hosttest.AwaitFile(t, filepath.Join(dst, "seeded"), "second")
+	hosttest.AwaitFile(t, filepath.Join(dst, "replaced"), "second")
 	if !r.Stderr.Await("to=replaced.changed-1") {
 		t.Errorf("standard error has:\n%s", r.Stderr)
 	}
 	r.Interrupt()
 
-	testfiles.Write(t, filepath.Join(dst, "replaced"), "mine again")
+	hosttest.WriteFile(t, filepath.Join(dst, "replaced"), "mine again")
 	r = clitest.Start(t, nil, "track", src, dst)
 	r.Want("FAILED    sub/deleted")
 	r.Want("DELIVERED replaced")
@@ -54,13 +54,13 @@ func TestTrackProtectsCopiesWithoutReceipts(t *testing.T) {
 	t.Parallel()
 	src := t.TempDir()
 	dst := t.TempDir()
-	testfiles.Write(t, filepath.Join(src, "edited"), "first")
-	testfiles.Write(t, filepath.Join(src, "same"), "first")
+	hosttest.WriteFile(t, filepath.Join(src, "edited"), "first")
+	hosttest.WriteFile(t, filepath.Join(src, "same"), "first")
 	r := clitest.Start(t, nil, "track", src, dst)
 	r.Want("DELIVERED edited")
 	r.Want("DELIVERED same")
 	r.Interrupt()
-	testfiles.Write(t, filepath.Join(dst, "edited"), "mine!")
+	hosttest.WriteFile(t, filepath.Join(dst, "edited"), "mine!")
 	err := errors.Join(os.Remove(filepath.Join(dst, ".filemq", "receipts")), os.Remove(filepath.Join(src, "edited")), os.Remove(filepath.Join(src, "same")))
 	if err != nil {
 		t.Fatal(err)

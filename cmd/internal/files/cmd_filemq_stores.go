@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // splitPublish parses DIR:/ALIAS, or DIR alone, which is published as /. The slash may be omitted
@@ -56,7 +56,7 @@ func (f *storeSet) published(dir string, cfg dirstore.Config) (*dirstore.Store, 
 
 // inbox opens a destination directory, creating it if necessary.
 func (f *storeSet) inbox(dir string) (*dirstore.Store, error) {
-	if err := durable.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := disk.MkdirAll(dir, 0o777); err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, err
 	}
 	// Only this program writes there, so there is no need to wait for files to settle.

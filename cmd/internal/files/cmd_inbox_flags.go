@@ -5,8 +5,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // InboxFlags are the flags that limit which files a command accepts.
@@ -29,7 +29,7 @@ func (f *InboxFlags) Add(fs *pflag.FlagSet) {
 
 // Apply sets the limits in opt.
 func (f *InboxFlags) Apply(opt *content.Options) error {
-	opt.Room.Reserve = diskfree.AutoReserve
+	opt.Room.Reserve = disk.AutoReserve
 	for _, size := range []struct {
 		flag, text string
 		to         *int64
@@ -37,7 +37,7 @@ func (f *InboxFlags) Apply(opt *content.Options) error {
 		if size.text == "" {
 			continue
 		}
-		n, err := units.Size(size.text)
+		n, err := usertext.ParseSize(size.text)
 		if err != nil {
 			return console.Usagef("--%s: %w", size.flag, err)
 		}

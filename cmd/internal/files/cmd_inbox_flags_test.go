@@ -9,8 +9,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestReceiveEnforcesSizeLimits(t *testing.T) {
@@ -31,7 +31,7 @@ func TestReceiveEnforcesSizeLimits(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Errorf("alice: exit code %d, stderr %q", code, stderr)
 	}
-	testfiles.Await(t, filepath.Join(in, "small"), "x")
+	hosttest.AwaitFile(t, filepath.Join(in, "small"), "x")
 	if _, err := os.Stat(filepath.Join(in, "large")); err == nil {
 		t.Error("the large file is there")
 	}
@@ -53,7 +53,7 @@ func TestTildeIsExpanded(t *testing.T) {
 }
 
 func TestTheReserveScalesUnlessItIsGiven(t *testing.T) {
-	for text, want := range map[string]int64{"": diskfree.AutoReserve, "0": 0, "2k": 2048} {
+	for text, want := range map[string]int64{"": disk.AutoReserve, "0": 0, "2k": 2048} {
 		var opt content.Options
 		flags := InboxFlags{reserve: text}
 		if err := flags.Apply(&opt); err != nil || opt.Room.Reserve != want {

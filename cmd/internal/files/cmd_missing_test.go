@@ -8,13 +8,13 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestTrackWithATimeLimitFailsIfAFileCannotBeCopied(t *testing.T) {
 	t.Parallel()
 	src := t.TempDir()
-	testfiles.Write(t, filepath.Join(src, "good"), "text")
+	hosttest.WriteFile(t, filepath.Join(src, "good"), "text")
 	dst := t.TempDir()
 	args := []string{"track", src, dst, "--for", "1ms", "--log-level", "off"}
 	if code, _, stderr := clitest.Execute(t, "", args...); code != cli.ExitOK {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // privateTree returns a directory, and the modes that its copy should have. It sets the umask, so the
@@ -21,11 +21,11 @@ func privateTree(t *testing.T) (dir string, want map[string]string) {
 	old := syscall.Umask(0o022)
 	t.Cleanup(func() { syscall.Umask(old) })
 	dir = filepath.Join(t.TempDir(), "tree")
-	testfiles.Write(t, filepath.Join(dir, "keys", "large"), strings.Repeat("x", 4<<20))
-	testfiles.Write(t, filepath.Join(dir, "run"), "x")
-	testfiles.Chmod(t, filepath.Join(dir, "run"), fs.ModeSetuid|0o577)
-	testfiles.Mkdir(t, filepath.Join(dir, "spool", "empty"), 0o770)
-	testfiles.Chmod(t, dir, 0o750)
+	hosttest.WriteFile(t, filepath.Join(dir, "keys", "large"), strings.Repeat("x", 4<<20))
+	hosttest.WriteFile(t, filepath.Join(dir, "run"), "x")
+	hosttest.Chmod(t, filepath.Join(dir, "run"), fs.ModeSetuid|0o577)
+	hosttest.Mkdir(t, filepath.Join(dir, "spool", "empty"), 0o770)
+	hosttest.Chmod(t, dir, 0o750)
 	return dir, map[string]string{
 		"tree": "drwxr-x---", "tree/keys": "drwx------", "tree/keys/large": "-rw-------", "tree/run": "-rwxr-xr-x",
 		"tree/spool": "drwx------", "tree/spool/empty": "drwxr-x---",
@@ -42,15 +42,15 @@ func TestReceivePreservesModesOnlyWithTheFlag(t *testing.T) {
 	p.Want("CONFIRMED a")
 	p.Want("CONFIRMED b")
 	preserving = filepath.Join(preserving, "@G")
-	testfiles.WantModes(t, preserving, want)
-	testfiles.WantModes(t, filepath.Join(plain, "@G"), map[string]string{
-		"tree": "drwxr-xr-x", "tree/run": "-rw-r--r--", "tree/keys/large": "-rw-r--r--", "tree/spool": testfiles.Gone,
+	hosttest.WantModes(t, preserving, want)
+	hosttest.WantModes(t, filepath.Join(plain, "@G"), map[string]string{
+		"tree": "drwxr-xr-x", "tree/run": "-rw-r--r--", "tree/keys/large": "-rw-r--r--", "tree/spool": hosttest.Gone,
 	})
 
-	testfiles.Chmod(t, filepath.Join(src, "run"), 0o700)
-	testfiles.Chmod(t, filepath.Join(src, "keys"), 0o750)
-	testfiles.AwaitMode(t, filepath.Join(preserving, "tree", "run"), "-rwx------")
-	testfiles.AwaitMode(t, filepath.Join(preserving, "tree", "keys"), "drwxr-x---")
+	hosttest.Chmod(t, filepath.Join(src, "run"), 0o700)
+	hosttest.Chmod(t, filepath.Join(src, "keys"), 0o750)
+	hosttest.AwaitMode(t, filepath.Join(preserving, "tree", "run"), "-rwx------")
+	hosttest.AwaitMode(t, filepath.Join(preserving, "tree", "keys"), "drwxr-x---")
 	r.Interrupt()
 	for _, kind := range []string{`"DELIVERED"`, `"COMMAND"`} {
 		if n := strings.Count(r.Stdout.String(), kind); n != 2 {
@@ -67,8 +67,8 @@ func TestPublishToSendsModes(t *testing.T) {
 		if code, _, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", src, "--to", "bob", "--name", "ann")...); code != cli.ExitOK {
 			t.Fatalf("exit code %d, stderr %q", code, stderr)
 		}
-		testfiles.WantModes(t, in, want)
-		testfiles.Chmod(t, filepath.Join(src, "run"), 0o600)
+		hosttest.WantModes(t, in, want)
+		hosttest.Chmod(t, filepath.Join(src, "run"), 0o600)
 		want["tree/run"] = "-rw-------"
 	}
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
@@ -26,7 +26,7 @@ func TestOnlyTheSameUserPublishesANewVersionWithAPassphrase(t *testing.T) {
 		return clitest.Start(t, nil, clitest.OnLoopback(port, args...)...)
 	}
 	first := publish("1", "--stay")
-	testfiles.Await(t, filepath.Join(in, "fw"), "1")
+	hosttest.AwaitFile(t, filepath.Join(in, "fw"), "1")
 	first.Interrupt()
 	if second := publish("2", "--to", "bob"); second.Exit() != cli.ExitOK {
 		t.Errorf("the second version: %s", second.Stderr)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // pictures returns a directory with pictures, and with other files that programs have left there.
@@ -37,6 +37,6 @@ func TestPublishSeveralFiles(t *testing.T) {
 		t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 	}
 	for _, name := range []string{"a.jpg", "b.jpg", "2026/c.jpg"} {
-		testfiles.Await(t, filepath.Join(in, name), name)
+		hosttest.AwaitFile(t, filepath.Join(in, name), name)
 	}
 }

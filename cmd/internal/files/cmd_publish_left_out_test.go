@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestPublishListsSkippedFiles(t *testing.T) {
@@ -16,7 +16,7 @@ func TestPublishListsSkippedFiles(t *testing.T) {
 	port, in := clitest.Port(t), t.TempDir()
 	receiver(t, port, in, "bob")
 	dir := pictures(t)
-	testfiles.Write(t, filepath.Join(dir, "short.ln"), "no receiver takes this name")
+	hosttest.WriteFile(t, filepath.Join(dir, "short.ln"), "no receiver takes this name")
 	code, stdout, stderr := clitest.Execute(t, "", clitest.OnLoopback(port, "publish", dir, "--json", "--wait", "1m")...)
 	if code != cli.ExitFailure || !strings.Contains(stdout, `"left_out":4}`) {
 		t.Errorf("exit code %d, stdout %q", code, stdout)
@@ -29,7 +29,7 @@ func TestPublishListsSkippedFiles(t *testing.T) {
 			t.Errorf("no %q in %q", want, stderr)
 		}
 	}
-	testfiles.Await(t, filepath.Join(in, "pictures", "2026", "c.jpg"), "2026/c.jpg")
+	hosttest.AwaitFile(t, filepath.Join(in, "pictures", "2026", "c.jpg"), "2026/c.jpg")
 }
 
 func TestPublishSkipsSecrets(t *testing.T) {
@@ -38,7 +38,7 @@ func TestPublishSkipsSecrets(t *testing.T) {
 	in := t.TempDir()
 	dir := filepath.Join(t.TempDir(), "site")
 	for _, name := range []string{"page", "pass", ".gitignore", "mesh/roster", "mesh/signing.key"} {
-		testfiles.Write(t, filepath.Join(dir, name), "the content of "+name)
+		hosttest.WriteFile(t, filepath.Join(dir, name), "the content of "+name)
 	}
 	os.Symlink("mesh/signing.key", filepath.Join(dir, "link"))
 	pass := filepath.Join(dir, "pass")
@@ -53,7 +53,7 @@ func TestPublishSkipsSecrets(t *testing.T) {
 	publish(cli.ExitOK, ".gitignore are not applied", dir)
 	publish(cli.ExitFailure, "put it in an archive", pass)
 	publish(cli.ExitFailure, "put it in an archive", filepath.Join(dir, "mesh"), filepath.Join(dir, "page"))
-	testfiles.Await(t, filepath.Join(in, "page"), "the content of page")
+	hosttest.AwaitFile(t, filepath.Join(in, "page"), "the content of page")
 	if got, _ := filepath.Glob(filepath.Join(in, "[a-z]*", "*")); len(got) != 1 || filepath.Base(got[0]) != "page" {
 		t.Errorf("received %q", got)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestPublishWarnsThatNewFilesAreSkipped(t *testing.T) {
@@ -14,7 +14,7 @@ func TestPublishWarnsThatNewFilesAreSkipped(t *testing.T) {
 	if !p.Stderr.Await("left out (hidden)") {
 		t.Fatalf("standard error has:\n%s", p.Stderr)
 	}
-	testfiles.Write(t, filepath.Join(dir, "2026", "new.jpg"), "new")
+	hosttest.WriteFile(t, filepath.Join(dir, "2026", "new.jpg"), "new")
 	if !p.Stderr.Await("new.jpg is new and will not be sent") {
 		t.Errorf("standard error has:\n%s", p.Stderr)
 	}

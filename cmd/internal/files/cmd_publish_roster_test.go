@@ -9,12 +9,12 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
 	ownConfig(t)
-	r := rostertest.New(t, "s1 publish logs/{name}*", "cafe", "s1", "eve")
+	r := meshtest.NewRoster(t, "s1 publish logs/{name}*", "cafe", "s1", "eve")
 	port := clitest.Port(t)
 	in := t.TempDir()
 	id := clitest.WriteFile(t, "id", "CAFE2D3C4B5A69788796A5B4C3D2E1F0")
@@ -43,8 +43,8 @@ func TestPublishToAMemberSendsWhatTheRulesAllow(t *testing.T) {
 func TestAWaitingPublisherExitsWhenItLosesPermission(t *testing.T) {
 	long.Only(t)
 	ownConfig(t)
-	r := rostertest.New(t, "", "away")
-	args := []string{"publish", clitest.WriteFile(t, "fw", "x"), "--roster", r.Dir(rostertest.Owner), "--json"}
+	r := meshtest.NewRoster(t, "", "away")
+	args := []string{"publish", clitest.WriteFile(t, "fw", "x"), "--roster", r.Dir(meshtest.Owner), "--json"}
 	toAll := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), append(args, "--wait", "1h")...)...)
 	toOne := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), append(args, "--to", "away")...)...)
 	toAll.Want("READY")

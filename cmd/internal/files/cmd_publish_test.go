@@ -8,8 +8,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 // receiver starts "receive --json" and waits until it is ready.
@@ -59,7 +59,7 @@ func TestRepublishingAJustRemovedFile(t *testing.T) {
 		if code != cli.ExitOK || !strings.Contains(stdout, "plan: sent once, nobody had it already") {
 			t.Fatalf("exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 		}
-		testfiles.Await(t, filepath.Join(in, "plan"), "north")
+		hosttest.AwaitFile(t, filepath.Join(in, "plan"), "north")
 		if err := os.Remove(filepath.Join(in, "plan")); err != nil {
 			t.Fatal(err)
 		}
@@ -192,7 +192,7 @@ func TestPublishNeedsNoTemporaryDirectory(t *testing.T) {
 	if code != cli.ExitOK {
 		t.Fatalf("exit code %d, stderr %q", code, stderr)
 	}
-	testfiles.Await(t, filepath.Join(in, "plan"), "north")
+	hosttest.AwaitFile(t, filepath.Join(in, "plan"), "north")
 }
 
 func TestReceiveRejectsBadArguments(t *testing.T) {

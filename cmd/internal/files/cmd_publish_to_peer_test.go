@@ -11,15 +11,15 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 // startNonReceiver starts a node called ann that accepts no files.
 func startNonReceiver(t *testing.T, port string) *zyre.Node {
-	cfg := zyre.Config{Name: "ann", Interface: "lo", BeaconPort: servicetest.Must(strconv.Atoi(port)), Discard: true}
-	node := servicetest.Must(zyre.Start(t.Context(), cfg))
+	cfg := zyre.Config{Name: "ann", Interface: "lo", BeaconPort: meshtest.Must(strconv.Atoi(port)), Discard: true}
+	node := meshtest.Must(zyre.Start(t.Context(), cfg))
 	t.Cleanup(func() { _ = node.Close(context.Background()) })
 	return node
 }
@@ -51,7 +51,7 @@ func TestPublishToReportsAChangedID(t *testing.T) {
 	port := clitest.Port(t)
 	first := startNonReceiver(t, port)
 	offered := make(chan struct{}, 1)
-	servicetest.Must(servicetest.Attach(t, first).Serve(content.OfferService, func(ctx context.Context, _ *service.Request) ([]byte, error) {
+	meshtest.Must(meshtest.Attach(t, first).Serve(content.OfferService, func(ctx context.Context, _ *service.Request) ([]byte, error) {
 		offered <- struct{}{}
 		<-ctx.Done()
 		return nil, ctx.Err()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
@@ -23,7 +23,7 @@ func TestReceiveOpensAMovedInboxAgain(t *testing.T) {
 	send := func(name string) *clitest.Command {
 		args := clitest.OnLoopback(port, "publish", clitest.WriteFile(t, name, name), "--to", "bob")
 		p := clitest.Start(t, nil, args...)
-		testfiles.Await(t, filepath.Join(in, name), name)
+		hosttest.AwaitFile(t, filepath.Join(in, name), name)
 		return p
 	}
 	if code := send("first").Exit(); code != cli.ExitOK { // so that it sends nothing to the next inbox

@@ -21,7 +21,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -98,7 +98,7 @@ func TestACommandRunsAgainOnlyAfterAFailure(t *testing.T) {
 
 func TestExpectListsTheMembersOfARoleThatLackTheFile(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "gw publish fw*", "gw", "s1 sensor", "s2 sensor", "s3 sensor", "s4 sensor", "eve")
+	r := meshtest.NewRoster(t, "gw publish fw*", "gw", "s1 sensor", "s2 sensor", "s3 sensor", "s4 sensor", "eve")
 	port := clitest.Port(t)
 	installer(t, port, t.TempDir(), "kitchen", `[ "$ZYRE_PEER_MEMBER" = gw ]`, "--roster", r.Dir("s1"))
 	receiver(t, port, t.TempDir(), "s2", "--roster", r.Dir("s2"))
@@ -223,7 +223,7 @@ func TestTheResultsOfVersion1StillOpen(t *testing.T) {
 
 func TestARestartedStandingOfferReportsAConflict(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "gw publish *", "gw", "s1 sensor", "eve")
+	r := meshtest.NewRoster(t, "gw publish *", "gw", "s1 sensor", "eve")
 	port := clitest.Port(t)
 	s1 := installer(t, port, t.TempDir(), "s1", "echo ran", "--roster", r.Dir("s1"))
 	eve := installer(t, port, t.TempDir(), "eve", "echo ran", "--roster", r.Dir("eve"))

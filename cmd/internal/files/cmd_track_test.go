@@ -10,29 +10,29 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
 )
 
 func TestTrackCopiesChanges(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), filepath.Join(t.TempDir(), "made")
-	testfiles.Write(t, filepath.Join(src, "a", "one"), "first")
-	testfiles.Write(t, filepath.Join(src, "two"), "second")
-	testfiles.Write(t, filepath.Join(src, "empty"), "")
+	hosttest.WriteFile(t, filepath.Join(src, "a", "one"), "first")
+	hosttest.WriteFile(t, filepath.Join(src, "two"), "second")
+	hosttest.WriteFile(t, filepath.Join(src, "empty"), "")
 	r := clitest.Start(t, nil, "track", src, dst)
 	r.Want(" READY     " + dst + " mirrors " + src + "\n")
-	testfiles.Await(t, filepath.Join(dst, "a", "one"), "first")
-	testfiles.Await(t, filepath.Join(dst, "two"), "second")
-	testfiles.Await(t, filepath.Join(dst, "empty"), "")
+	hosttest.AwaitFile(t, filepath.Join(dst, "a", "one"), "first")
+	hosttest.AwaitFile(t, filepath.Join(dst, "two"), "second")
+	hosttest.AwaitFile(t, filepath.Join(dst, "empty"), "")
 	r.Want(" DELIVERED a/one 5 bytes\n")
-	testfiles.Write(t, filepath.Join(src, "a", "one"), "1")
-	testfiles.Write(t, filepath.Join(dst, "own"), "stays")
+	hosttest.WriteFile(t, filepath.Join(src, "a", "one"), "1")
+	hosttest.WriteFile(t, filepath.Join(dst, "own"), "stays")
 	if err := os.Remove(filepath.Join(src, "two")); err != nil {
 		t.Fatal(err)
 	}
-	testfiles.Await(t, filepath.Join(dst, "a", "one"), "1")
-	testfiles.Await(t, filepath.Join(dst, "two"), testfiles.Gone)
+	hosttest.AwaitFile(t, filepath.Join(dst, "a", "one"), "1")
+	hosttest.AwaitFile(t, filepath.Join(dst, "two"), hosttest.Gone)
 	r.Want(" RETRACTED two\n")
 	if code := r.Interrupt(); code != cli.ExitOK {
 		t.Fatalf("interrupted: exit code %d, stderr %q", code, r.Stderr)
@@ -42,11 +42,11 @@ func TestTrackCopiesChanges(t *testing.T) {
 	if err := os.Remove(filepath.Join(src, "a", "one")); err != nil {
 		t.Fatal(err)
 	}
-	testfiles.Write(t, filepath.Join(src, "three"), "third")
+	hosttest.WriteFile(t, filepath.Join(src, "three"), "third")
 	r = clitest.Start(t, nil, "track", src, dst, "--json")
 	r.Want(`"type":"READY"`)
-	testfiles.Await(t, filepath.Join(dst, "a", "one"), testfiles.Gone)
-	testfiles.Await(t, filepath.Join(dst, "three"), "third")
+	hosttest.AwaitFile(t, filepath.Join(dst, "a", "one"), hosttest.Gone)
+	hosttest.AwaitFile(t, filepath.Join(dst, "three"), "third")
 	r.Want(`"file":"three","path":"` + filepath.Join(dst, "three") + `","size":5,`)
 	if code := r.Interrupt(); code != cli.ExitOK {
 		t.Errorf("interrupted: exit code %d, stderr %q", code, r.Stderr)
@@ -54,25 +54,25 @@ func TestTrackCopiesChanges(t *testing.T) {
 	if strings.Contains(r.Stdout.String(), `"file":"empty"`) {
 		t.Errorf("what was there came again:\n%s", r.Stdout)
 	}
-	testfiles.Await(t, filepath.Join(dst, "own"), "stays")
+	hosttest.AwaitFile(t, filepath.Join(dst, "own"), "stays")
 }
 
 func TestTrackRestoresAJustRemovedCopy(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
-	testfiles.Write(t, filepath.Join(src, "removed"), "1")
-	testfiles.Write(t, filepath.Join(src, "changed"), "2")
+	hosttest.WriteFile(t, filepath.Join(src, "removed"), "1")
+	hosttest.WriteFile(t, filepath.Join(src, "changed"), "2")
 	r := clitest.Start(t, nil, "track", src, dst)
-	testfiles.Await(t, filepath.Join(dst, "removed"), "1")
-	testfiles.Await(t, filepath.Join(dst, "changed"), "2")
+	hosttest.AwaitFile(t, filepath.Join(dst, "removed"), "1")
+	hosttest.AwaitFile(t, filepath.Join(dst, "changed"), "2")
 	r.Interrupt()
 	if err := os.Remove(filepath.Join(dst, "removed")); err != nil {
 		t.Fatal(err)
 	}
-	testfiles.Write(t, filepath.Join(dst, "changed"), "other")
+	hosttest.WriteFile(t, filepath.Join(dst, "changed"), "other")
 	r = clitest.Start(t, nil, "track", src, dst)
-	testfiles.Await(t, filepath.Join(dst, "removed"), "1")
-	testfiles.Await(t, filepath.Join(dst, "changed"), "2")
+	hosttest.AwaitFile(t, filepath.Join(dst, "removed"), "1")
+	hosttest.AwaitFile(t, filepath.Join(dst, "changed"), "2")
 	r.Interrupt()
 }
 
@@ -80,11 +80,11 @@ func TestTrackRestoresAJustRemovedCopy(t *testing.T) {
 func TestTrackCopiesHiddenFiles(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
-	testfiles.Write(t, filepath.Join(src, ".env"), "secret")
-	testfiles.Write(t, filepath.Join(src, "x.ln"), "text")
+	hosttest.WriteFile(t, filepath.Join(src, ".env"), "secret")
+	hosttest.WriteFile(t, filepath.Join(src, "x.ln"), "text")
 	clitest.Start(t, nil, "track", src, dst)
-	testfiles.Await(t, filepath.Join(dst, ".env"), "secret")
-	testfiles.Await(t, filepath.Join(dst, "x.ln"), "text")
+	hosttest.AwaitFile(t, filepath.Join(dst, ".env"), "secret")
+	hosttest.AwaitFile(t, filepath.Join(dst, "x.ln"), "text")
 }
 
 // track follows the directories that are now at SRC and DST, even if they replace others.
@@ -96,16 +96,16 @@ func TestTrackNoticesReplacedDirectories(t *testing.T) {
 	}
 	dir := t.TempDir()
 	src, dst := filepath.Join(dir, "src"), filepath.Join(dir, "dst")
-	testfiles.Write(t, filepath.Join(src, "one"), "1")
+	hosttest.WriteFile(t, filepath.Join(src, "one"), "1")
 	r := clitest.Start(t, nil, "track", src, dst)
 	r.Want("DELIVERED one")
 
-	testfiles.Write(t, filepath.Join(dir, "new", "two"), "2")
+	hosttest.WriteFile(t, filepath.Join(dir, "new", "two"), "2")
 	if err := errors.Join(os.Rename(src, src+".old"), os.Rename(filepath.Join(dir, "new"), src)); err != nil {
 		t.Fatal(err)
 	}
-	testfiles.Await(t, filepath.Join(dst, "two"), "2")
-	testfiles.Await(t, filepath.Join(dst, "one"), "1") // track doesn't restart, so it deletes nothing
+	hosttest.AwaitFile(t, filepath.Join(dst, "two"), "2")
+	hosttest.AwaitFile(t, filepath.Join(dst, "one"), "1") // track doesn't restart, so it deletes nothing
 	if !r.Stderr.Await(`no record of their deletion" files=one`) {
 		t.Errorf("standard error has:\n%s", r.Stderr)
 	}
@@ -113,16 +113,16 @@ func TestTrackNoticesReplacedDirectories(t *testing.T) {
 	if err := os.Rename(dst, dst+".old"); err != nil {
 		t.Fatal(err)
 	}
-	testfiles.Await(t, filepath.Join(dst, "two"), "2")
+	hosttest.AwaitFile(t, filepath.Join(dst, "two"), "2")
 	r.Interrupt()
 }
 
 func TestTrackLeavesItsSourceAlone(t *testing.T) {
 	t.Parallel()
 	src, dst := t.TempDir(), t.TempDir()
-	testfiles.Write(t, filepath.Join(src, "f"), "x")
+	hosttest.WriteFile(t, filepath.Join(src, "f"), "x")
 	r := clitest.Start(t, nil, "track", "--read-only", src, dst)
-	testfiles.Await(t, filepath.Join(dst, "f"), "x")
+	hosttest.AwaitFile(t, filepath.Join(dst, "f"), "x")
 	r.Interrupt()
 	if left, err := os.ReadDir(src); err != nil || len(left) != 1 {
 		t.Errorf("%v, %v", left, err)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -34,7 +34,7 @@ func start(lan *zyretest.LAN, name string, cfg zyre.Config, answer string) (m *s
 		if err != nil {
 			return err
 		}
-		_, err = m.Serve(servicerules.Results, func(ctx context.Context, _ *service.Request) ([]byte, error) {
+		_, err = m.Serve(access.ResultsService, func(ctx context.Context, _ *service.Request) ([]byte, error) {
 			if answer == "" {
 				<-ctx.Done()
 			}

@@ -14,12 +14,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestPublishAcceptsALinkedDirectory(t *testing.T) {
 	dir := t.TempDir()
-	testfiles.Write(t, filepath.Join(dir, "v12", "a"), "text")
+	hosttest.WriteFile(t, filepath.Join(dir, "v12", "a"), "text")
 	for name, target := range map[string]string{"latest": "v12", "v12/file": "a", "v12/loop": ".", "v12/broken": "nothing"} {
 		if err := os.Symlink(target, filepath.Join(dir, name)); err != nil {
 			t.Skipf("no symbolic links: %v", err)
@@ -63,8 +63,8 @@ func TestSkippedFileListIsTruncatedAndEscaped(t *testing.T) {
 
 func TestNewNamesAreReportedOnce(t *testing.T) {
 	dir := t.TempDir()
-	testfiles.Write(t, filepath.Join(dir, "a.jpg"), "old")
-	testfiles.Write(t, filepath.Join(dir, "2026", "c.jpg"), "old")
+	hosttest.WriteFile(t, filepath.Join(dir, "a.jpg"), "old")
+	hosttest.WriteFile(t, filepath.Join(dir, "2026", "c.jpg"), "old")
 	var said strings.Builder
 	p := publishJob{publishOptions: publishOptions{Stay: true}, added: newNames{to: &said}}
 	if err := p.collectFiles([]string{dir}); err != nil {
@@ -76,7 +76,7 @@ func TestNewNamesAreReportedOnce(t *testing.T) {
 		name  string
 		lines int
 	}{{"a.jpg", 0}, {".swap", 0}, {"b.jpg~", 0}, {"2027/d.jpg", 1}, {"e.jpg", 1}} {
-		testfiles.Write(t, filepath.Join(dir, step.name), "new")
+		hosttest.WriteFile(t, filepath.Join(dir, step.name), "new")
 		p.added.last = time.Time{}
 		for i := range p.added.dirs {
 			p.added.dirs[i].checked = time.Time{} // the clock of the file system may not have moved
@@ -91,7 +91,7 @@ func TestNewNamesAreReportedOnce(t *testing.T) {
 func TestPublishNames(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "pictures")
 	for _, name := range []string{"a.jpg", "b.jpg", "2026/c.jpg", ".hidden/d.jpg", "a.jpg~", "Thumbs.db"} {
-		testfiles.Write(t, filepath.Join(dir, name), name)
+		hosttest.WriteFile(t, filepath.Join(dir, name), name)
 	}
 	t.Chdir(dir)
 	for _, c := range []struct {

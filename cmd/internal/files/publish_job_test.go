@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestPublishWaitsForDistantPeers(t *testing.T) {
@@ -83,7 +83,7 @@ func TestPublishFailsIfItsReceiversLeaveHalfway(t *testing.T) {
 
 func TestPublicationProgressChecks(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
-	testfiles.Write(t, path, "x")
+	hosttest.WriteFile(t, path, "x")
 	p := publishJob{files: []publishedFile{{path: path, name: "f"}}, publishOptions: publishOptions{Groups: []string{""}, Wait: 3 * time.Second}}
 	s := publicationState{}
 	at := time.Unix(0, 0)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestOnlyAStandingOfferWaitsForAStableFile(t *testing.T) {
@@ -32,8 +32,8 @@ func TestOnlyAStandingOfferWaitsForAStableFile(t *testing.T) {
 
 func TestWritersAreFoundAndReportedOnce(t *testing.T) {
 	path, namesake, link := filepath.Join(t.TempDir(), "fw.bin"), filepath.Join(t.TempDir(), "fw.bin"), filepath.Join(t.TempDir(), "latest")
-	testfiles.Write(t, path, "half")
-	testfiles.Write(t, namesake, "whole")
+	hosttest.WriteFile(t, path, "half")
+	hosttest.WriteFile(t, namesake, "whole")
 	if err := os.Symlink(path, link); err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // "zyre track" wrote the sample. It copied same, edited and gone with the content "first", and
@@ -21,7 +21,7 @@ func TestVersion1OfTheReceiptsOpens(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, text := range map[string]string{receiptsName: string(receipts), "same": "first", "edited": "mine!", "gone": "mine!"} {
-		testfiles.Write(t, filepath.Join(dst, name), text)
+		hosttest.WriteFile(t, filepath.Join(dst, name), text)
 	}
 	c, err := openCopy(dst, t.TempDir(), slog.New(slog.DiscardHandler))
 	if err != nil {

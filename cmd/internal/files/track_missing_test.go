@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // openStalled opens both directories without a transfer between them, as if copying were very slow.
@@ -39,10 +39,10 @@ func openStalled(t *testing.T, m *Mirror) (*dirstore.Store, *trackedCopy) {
 func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
 	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
 	for _, name := range []string{"sub/on its way", "copied", "outdated", ".hidden"} {
-		testfiles.Write(t, filepath.Join(m.Source, name), "new")
+		hosttest.WriteFile(t, filepath.Join(m.Source, name), "new")
 	}
-	testfiles.Write(t, filepath.Join(m.Dest, "copied"), "new")
-	testfiles.Write(t, filepath.Join(m.Dest, "outdated"), "old")
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "copied"), "new")
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "outdated"), "old")
 	src, dst := openStalled(t, m)
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
 	err := m.finish(t.Context(), 0, src, dst, nil, out)
@@ -53,12 +53,12 @@ func TestFinishListsMissingAndOutdatedFiles(t *testing.T) {
 
 func TestFinishCompletesModesAndListsMissingDirectories(t *testing.T) {
 	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
-	testfiles.Mkdir(t, filepath.Join(m.Source, "empty"), 0o700)
-	testfiles.Mkdir(t, filepath.Join(m.Source, "blocked"), 0o700)
-	testfiles.Write(t, filepath.Join(m.Source, "key"), "x")
-	testfiles.Write(t, filepath.Join(m.Dest, "key"), "x")
-	testfiles.Chmod(t, filepath.Join(m.Dest, "key"), 0o644)
-	testfiles.Write(t, filepath.Join(m.Dest, "blocked"), "mine")
+	hosttest.Mkdir(t, filepath.Join(m.Source, "empty"), 0o700)
+	hosttest.Mkdir(t, filepath.Join(m.Source, "blocked"), 0o700)
+	hosttest.WriteFile(t, filepath.Join(m.Source, "key"), "x")
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "key"), "x")
+	hosttest.Chmod(t, filepath.Join(m.Dest, "key"), 0o644)
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "blocked"), "mine")
 	src, dst := openStalled(t, m)
 	out := transfer.NewPrinter(console.NewPrinter(io.Discard, false), io.Discard)
 	err := m.finish(t.Context(), 0, src, dst, nil, out)
@@ -66,23 +66,23 @@ func TestFinishCompletesModesAndListsMissingDirectories(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	for _, name := range []string{"empty", "key"} {
-		testfiles.WantModes(t, m.Dest, map[string]string{name: testfiles.Mode(filepath.Join(m.Source, name))})
+		hosttest.WantModes(t, m.Dest, map[string]string{name: hosttest.Mode(filepath.Join(m.Source, name))})
 	}
 }
 
 func TestChangesAfterTheLimitAreNotAwaited(t *testing.T) {
 	m := &Mirror{Source: t.TempDir(), Dest: t.TempDir()}
 	for _, name := range []string{"log", "log without a copy", "removed"} {
-		testfiles.Write(t, filepath.Join(m.Source, name), "one two")
+		hosttest.WriteFile(t, filepath.Join(m.Source, name), "one two")
 	}
-	testfiles.Write(t, filepath.Join(m.Dest, "log"), "one")
+	hosttest.WriteFile(t, filepath.Join(m.Dest, "log"), "one")
 	src, dst := openStalled(t, m)
 	pending, _, err := m.listSource(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"log", "log without a copy", "new"} {
-		testfiles.Write(t, filepath.Join(m.Source, name), "one two three")
+		hosttest.WriteFile(t, filepath.Join(m.Source, name), "one two three")
 	}
 	if err := os.Remove(filepath.Join(m.Source, "removed")); err != nil {
 		t.Fatal(err)

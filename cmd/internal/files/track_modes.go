@@ -12,8 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/filemodes"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 )
 
@@ -23,13 +22,13 @@ import (
 // makeDest creates the destination with the permissions of the source, unless it exists.
 func makeDest(dest string, source fs.FileMode) error {
 	if _, err := os.Lstat(dest); !errors.Is(err, fs.ErrNotExist) {
-		return durable.MkdirAll(dest, 0o777) // fails unless it is a directory
+		return disk.MkdirAll(dest, 0o777) // fails unless it is a directory
 	}
 	mode := source.Perm() | 0o700
-	if err := durable.MkdirAll(filepath.Dir(filepath.Clean(dest)), 0o777); err != nil {
+	if err := disk.MkdirAll(filepath.Dir(filepath.Clean(dest)), 0o777); err != nil {
 		return err
 	}
-	if err := durable.MkdirAll(dest, mode); err != nil {
+	if err := disk.MkdirAll(dest, mode); err != nil {
 		return err
 	}
 	_ = os.Chmod(dest, mode) // only adds what the umask has removed, and FAT has no modes
@@ -90,7 +89,7 @@ func (c *trackedCopy) keepsDir(name string) bool {
 // withParents adds the current modes of the source's directories to those of a file. If a directory
 // has just disappeared, the copy of it is private.
 func (c *trackedCopy) withParents(e filemq.Entry) filemq.Entry {
-	e.Modes = filemodes.WithParents(e.Path, e.Modes, func(dir string) (fs.FileMode, bool) {
+	e.Modes = disk.WithParentModes(e.Path, e.Modes, func(dir string) (fs.FileMode, bool) {
 		if mode, isDir := c.sourceDirMode(dir); isDir {
 			return mode, true
 		}
@@ -124,7 +123,7 @@ func (c *trackedCopy) mirrorDir(name string) {
 	case c.isBehindCopy(name):
 		return // Delete tries again
 	}
-	e := c.withParents(filemq.Entry{Path: name, Modes: filemodes.OfDir(mode)})
+	e := c.withParents(filemq.Entry{Path: name, Modes: disk.DirModes(mode)})
 	c.warnOnce("cannot copy a directory", name, c.SetModes(context.Background(), e))
 }
 

@@ -7,11 +7,11 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestCommandsFailWithoutARule(t *testing.T) {
-	dir := rostertest.New(t, "owner hold other").Dir(rostertest.Owner)
+	dir := meshtest.NewRoster(t, "owner hold other").Dir(meshtest.Owner)
 	port := clitest.Port(t)
 	for verb, args := range map[string][]string{
 		"hold": holdArgs(t, port, "job", "--voter", nobody, "--roster", dir),

@@ -11,9 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/letters"
 )
 
@@ -34,7 +32,7 @@ func BoxPath(path string) (string, error) {
 		return "", console.Usagef("--box FILE is required: %w", err)
 	}
 	dir = filepath.Join(dir, "zyre")
-	return filepath.Join(dir, "letters.db"), durable.MkdirAll(dir, 0o700)
+	return filepath.Join(dir, "letters.db"), disk.MkdirAll(dir, 0o700)
 }
 
 // TakeTurn acquires the lock that keeps two nodes from using a box's ID concurrently. A post holds the
@@ -42,12 +40,12 @@ func BoxPath(path string) (string, error) {
 // box is busy, the error is ErrPosting, or it matches letters.ErrInUse if a long-running program has
 // the box open.
 func TakeTurn(path string) (*os.File, error) {
-	target, err := savefile.Store(path)
+	target, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, err
 	}
-	turn, err := filelock.Beside(target + ".post")
-	if errors.Is(err, filelock.ErrInUse) {
+	turn, err := disk.LockBeside(target + ".post")
+	if errors.Is(err, disk.ErrInUse) {
 		return nil, ErrPosting
 	}
 	if err != nil {

@@ -8,8 +8,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -31,8 +30,8 @@ func (p *poster) applyPolicy() error {
 		return err
 	}
 	p.addressMember(policy)
-	if !servicerules.Allows(policy, own, access.Call, p.service(), p.letter.Body) {
-		return servicerules.Refusal(policy, own, access.Call, p.service())
+	if !access.AllowsService(policy, own, access.Call, p.service(), p.letter.Body) {
+		return access.ServiceRefusal(policy, own, access.Call, p.service())
 	}
 	if p.letter.Member != "" && !policy.IsCurrent(p.letter.Member) {
 		return fmt.Errorf("%q is no longer a member: see \"zyre roster list\"", p.letter.Member)

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestPostToAMemberWhoseNodeHasAnotherName(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "sensor call inbox\n* serve inbox", "gw", "s1 sensor")
+	r := meshtest.NewRoster(t, "sensor call inbox\n* serve inbox", "gw", "s1 sensor")
 	m := newMesh(t)
 	m.want(cli.ExitOK, "stays in the box", "post", "s1", "--roster", r.Dir("s1"), "--wait", "1ms", "gw", "first")
 	if l := m.awaitListed("s1", func(listed) bool { return true }); l.Member != "gw" || l.Peer != "" {

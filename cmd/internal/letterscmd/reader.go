@@ -14,8 +14,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -49,8 +49,8 @@ func (r *reader) handle(ctx context.Context, d *letters.Delivery) ([]byte, error
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	// The rules may have changed while the letter waited for the lock.
-	if err := servicerules.Admit(hooks.Guard(r.node), d.FromKey, r.service, d.Body); err != nil {
-		return nil, service.Fail(servicerules.Code, err.Error())
+	if err := access.AdmitService(hooks.Guard(r.node), d.FromKey, r.service, d.Body); err != nil {
+		return nil, service.Fail(access.RefusalCode, err.Error())
 	}
 	from := lookup.CallerName(r.node, d.From, d.FromKey)
 	var answer []byte
@@ -84,7 +84,7 @@ var (
 
 // run passes a letter to the command, and returns the command's output.
 func (r *reader) run(ctx context.Context, d *letters.Delivery, sender string) ([]byte, error) {
-	counted := d.Key + servicerules.Scope(hooks.Guard(r.node).Policy(), d.FromKey)
+	counted := d.Key + access.ServiceScope(hooks.Guard(r.node).Policy(), d.FromKey)
 	if refusal := r.failures.Refusal(counted); refusal != nil {
 		return nil, refusal // The sender missed the earlier rejection.
 	}

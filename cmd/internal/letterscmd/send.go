@@ -15,8 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -33,7 +32,7 @@ type sender struct {
 // send posts the letter if it is not in the box yet, and waits for the response. wait is the timeout
 // for the receiver to connect.
 func (s *sender) send(ctx context.Context, wait time.Duration) error {
-	if err := servicerules.CheckOwn(ctx, hooks.Guard(s.node), access.Call, s.service(), s.letter.Body); err != nil && s.key == "" {
+	if err := access.CheckOwnService(ctx, hooks.Guard(s.node), access.Call, s.service(), s.letter.Body); err != nil && s.key == "" {
 		return err
 	}
 	if !s.addressed() {

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog/collector"
 	"github.com/zyremesh/go-zyre/zrelog/page"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -73,7 +73,7 @@ type logCollect struct {
 
 func (c *logCollect) check() (err error) {
 	if c.keep != "" {
-		if c.age, err = units.Duration(c.keep); err != nil {
+		if c.age, err = usertext.ParseDuration(c.keep); err != nil {
 			return console.Usagef("--keep: %w", err)
 		}
 		if c.age < time.Minute {
@@ -81,7 +81,7 @@ func (c *logCollect) check() (err error) {
 		}
 	}
 	if c.maxSize != "" && c.maxSize != "none" {
-		if c.bytes, err = units.Size(c.maxSize); err != nil {
+		if c.bytes, err = usertext.ParseSize(c.maxSize); err != nil {
 			return console.Usagef("--max-size: %w", err)
 		}
 		if c.bytes < 1<<20 {

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -32,7 +32,7 @@ const (
 
 // holderName returns the name of the socket and the file for a log, or "" if there is none.
 func holderName(db string) string {
-	path, err := savefile.Store(db)
+	path, err := disk.PrepareStore(db)
 	if err != nil || runtime.GOOS != "linux" {
 		return ""
 	}

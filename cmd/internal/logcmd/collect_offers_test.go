@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zrelog/page"
@@ -39,8 +39,8 @@ func playOffers(t *testing.T, lan *zyretest.LAN) {
 		t.Fatal(err)
 	}
 	defer o.Close()
-	owner := servicetest.AddHost(lan, "owner").Mesh
-	other := servicetest.AddHost(lan, "other").Mesh
+	owner := meshtest.AddHost(lan, "owner").Mesh
+	other := meshtest.AddHost(lan, "other").Mesh
 	if _, err := owner.Serve("echo", func(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }); err != nil {
 		t.Fatal(err)
 	}

@@ -10,8 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 )
@@ -37,7 +36,7 @@ func rotateStore(ctx context.Context, db, to string) (err error) {
 	if _, err := os.Stat(db); errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s: %w", db, store.ErrMissing)
 	}
-	db, err = savefile.Store(db) // Keep a symlink in place, so that it points to the new log.
+	db, err = disk.PrepareStore(db) // Keep a symlink in place, so that it points to the new log.
 	if err != nil {
 		return err
 	}
@@ -79,7 +78,7 @@ func checkNewName(db, to string) error {
 	if wal, err := os.Stat(to + "-wal"); err == nil && wal.Size() > 0 {
 		return fmt.Errorf("%s-wal contains records of another log: choose another name", to)
 	}
-	whole, err := savefile.Store(to)
+	whole, err := disk.PrepareStore(to)
 	if err != nil {
 		return err
 	}
@@ -111,5 +110,5 @@ func moveClosedLog(ctx context.Context, db, to string) error {
 	if err := os.Rename(db, to); err != nil {
 		return err
 	}
-	return errors.Join(durable.FlushDir(filepath.Dir(to)), durable.FlushDir(filepath.Dir(db)))
+	return errors.Join(disk.FlushDir(filepath.Dir(to)), disk.FlushDir(filepath.Dir(db)))
 }

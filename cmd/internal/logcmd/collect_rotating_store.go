@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -47,7 +47,7 @@ func openRotating(ctx context.Context, path string, options sqlite.Options) (sto
 
 // requested returns the time of the request, or the zero time if there is none.
 func (s *rotatingStore) requested() time.Time {
-	path, err := savefile.Store(s.path)
+	path, err := disk.PrepareStore(s.path)
 	if err != nil {
 		return time.Time{}
 	}

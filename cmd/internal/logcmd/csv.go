@@ -5,7 +5,7 @@ import (
 	"io"
 	"strconv"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -37,7 +37,7 @@ func (t *recordTable) record(r *zrelog.Record) {
 	_ = t.w.Write(t.row) // flush reports the error.
 }
 
-func cell(s string) string { return safetext.Cell(safetext.Lines(s)) }
+func cell(s string) string { return usertext.Cell(usertext.Lines(s)) }
 
 func (t *recordTable) begin() {
 	if !t.head {

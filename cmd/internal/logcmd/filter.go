@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -127,7 +127,7 @@ func parseWhen(s string, now time.Time) (time.Time, error) {
 		return time.Time{}, nil
 	}
 	span := strings.TrimPrefix(s, "-")
-	if d, err := units.Duration(span); err == nil && d >= 0 && strings.ContainsFunc(span, unicode.IsLetter) { // a bare number is not a duration
+	if d, err := usertext.ParseDuration(span); err == nil && d >= 0 && strings.ContainsFunc(span, unicode.IsLetter) { // a bare number is not a duration
 		return now.Add(-d), nil
 	}
 	for _, form := range timeForms {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -150,7 +150,7 @@ complete.`,
 				if len(args) == 0 || args[0] == "-" {
 					return write(cmd.OutOrStdout())
 				}
-				return savefile.Write(args[0], 0o600, write)
+				return disk.Save(args[0], 0o600, write)
 			})
 		},
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -79,7 +79,7 @@ func TestLongestTripIgnoresLoopback(t *testing.T) {
 
 func TestHowLongCommandsWait(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		node := servicetest.AddHost(lan, "me").Mesh.Node()
+		node := meshtest.AddHost(lan, "me").Mesh.Node()
 		ctx := t.Context()
 		always := func(*zyre.Report) bool { return true }
 		for name, c := range map[string]struct {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -20,7 +19,7 @@ func AwaitServeRule(ctx context.Context, node *zyre.Node, name string) error {
 		}
 	})
 	defer stop()
-	for !servicerules.Allows(guard.Policy(), guard.Self().Key, access.Serve, name, nil) {
+	for !access.AllowsService(guard.Policy(), guard.Self().Key, access.Serve, name, nil) {
 		select {
 		case <-changed:
 		case <-ctx.Done():

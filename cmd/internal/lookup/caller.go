@@ -5,7 +5,6 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -21,7 +20,7 @@ func CallerName(node *zyre.Node, id zyre.ID, key curve.Key) string {
 
 // CheckOwnService rejects reserved service names, which the roster's rules would not protect.
 func CheckOwnService(node *zyre.Node, name string) error {
-	if hooks.Guard(node).Policy().IsRoster() && servicerules.IsReserved(name) {
+	if hooks.Guard(node).Policy().IsRoster() && access.IsReservedService(name) {
 		return console.Usagef("the service name %q is reserved by zyre, so the roster's rules would not protect it: "+
 			"choose another name", name)
 	}
@@ -34,9 +33,9 @@ func Servers(node *zyre.Node, peers []zyre.Peer, name string, body []byte) (_ []
 	policy := hooks.Guard(node).Policy()
 	servers := FilterPeers(peers, func(p zyre.Peer) bool {
 		key := console.KeyOf(node, p.Headers)
-		allowed := servicerules.Allows(policy, key, access.Serve, name, body)
+		allowed := access.AllowsService(policy, key, access.Serve, name, body)
 		if !allowed && refusal == nil {
-			refusal = servicerules.Refusal(policy, key, access.Serve, name)
+			refusal = access.ServiceRefusal(policy, key, access.Serve, name)
 		}
 		return allowed
 	})

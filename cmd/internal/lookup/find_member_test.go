@@ -7,21 +7,21 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zre"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 // keyHeaders returns the headers of a node of a member.
-func keyHeaders(members *rostertest.Mesh, member string) map[string]string {
+func keyHeaders(members *meshtest.Roster, member string) map[string]string {
 	return map[string]string{zre.KeyHeader: members.Config(member).Security.Cert.PublicKey().String()}
 }
 
 func TestTheNameOfAMemberMeansOnlyItsKey(t *testing.T) {
 	likeID := zyre.ID{0xAB, 0xCD}
-	members := rostertest.New(t, "", "gw", "s1", "cafe", likeID.String())
-	node := zyretest.Start(t, members.Config(rostertest.Owner))
+	members := meshtest.NewRoster(t, "", "gw", "s1", "cafe", likeID.String())
+	node := zyretest.Start(t, members.Config(meshtest.Owner))
 	brief := keyHeaders(members, "gw")
 	brief[BriefHeader] = "top"
 	peers := []zyre.Peer{
@@ -47,9 +47,9 @@ func TestTheNameOfAMemberMeansOnlyItsKey(t *testing.T) {
 
 // The node may be ahead of the events that a command handles.
 func TestKeysFollowTheOrderOfEvents(t *testing.T) {
-	members := rostertest.New(t, "", "gw gateway", "s1")
+	members := meshtest.NewRoster(t, "", "gw gateway", "s1")
 	out := console.NewPrinter(io.Discard, true)
-	out.TrackKeys(zyretest.Start(t, members.Config(rostertest.Owner)))
+	out.TrackKeys(zyretest.Start(t, members.Config(meshtest.Owner)))
 	for i, step := range []struct {
 		kind   zyre.EventKind
 		member string
@@ -71,7 +71,7 @@ func TestKeysFollowTheOrderOfEvents(t *testing.T) {
 }
 
 func TestAHeaderProvesNothingInAnOpenMesh(t *testing.T) {
-	peer := zyre.Peer{Headers: keyHeaders(rostertest.New(t, ""), rostertest.Owner)}
+	peer := zyre.Peer{Headers: keyHeaders(meshtest.NewRoster(t, ""), meshtest.Owner)}
 	if got := console.PeerIdentity(zyretest.Start(t, zyre.Config{}), peer); got.Key != "" {
 		t.Errorf("the peer has proved %+v", got)
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/leaves"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -14,12 +14,12 @@ import (
 func TestLeavesAnnouncedDuringOvertimeAreAwaited(t *testing.T) {
 	const count = leaves.Few + 8
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		servicetest.AddHost(lan, "gateway")
+		meshtest.AddHost(lan, "gateway")
 		for i := range count {
-			servicetest.AddHostWith(lan, fmt.Sprint("leaf", i), zyre.Config{Leaf: true})
+			meshtest.AddHostWith(lan, fmt.Sprint("leaf", i), zyre.Config{Leaf: true})
 		}
 		time.Sleep(5 * time.Second)
-		node := servicetest.AddHost(lan, "laptop").Mesh.Node()
+		node := meshtest.AddHost(lan, "laptop").Mesh.Node()
 		isAlone := func(*zyre.Report) bool { return len(node.Peers()) == 0 }
 		if !isAlone(nil) {
 			t.Fatal("a peer has connected before the wait")

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -15,13 +15,13 @@ func TestAShortWaitFindsAllLeaves(t *testing.T) {
 	const wait = 20 * time.Millisecond
 	for count, longest := range map[int]time.Duration{3: 200 * time.Millisecond, 80: 2 * time.Second} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			servicetest.AddHost(lan, "gateway")
+			meshtest.AddHost(lan, "gateway")
 			for i := range count {
-				servicetest.AddHostWith(lan, fmt.Sprint("leaf", i), zyre.Config{Leaf: true})
+				meshtest.AddHostWith(lan, fmt.Sprint("leaf", i), zyre.Config{Leaf: true})
 			}
 			time.Sleep(5 * time.Second)
 			began := time.Now()
-			node := servicetest.AddHost(lan, "laptop").Mesh.Node()
+			node := meshtest.AddHost(lan, "laptop").Mesh.Node()
 			time.Sleep(wait)
 			AwaitOthers(t.Context(), node, wait)
 			if got := len(node.Peers()); got != count+1 || time.Since(began) > longest {
@@ -34,10 +34,10 @@ func TestAShortWaitFindsAllLeaves(t *testing.T) {
 func TestALeafListensForAWholeBeaconInterval(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		for i := range 8 {
-			servicetest.AddHostWith(lan, fmt.Sprint("gateway", i), zyre.Config{LowPower: true})
+			meshtest.AddHostWith(lan, fmt.Sprint("gateway", i), zyre.Config{LowPower: true})
 		}
 		time.Sleep(10 * time.Minute) // their beacons drift apart
-		node := servicetest.AddHostWith(lan, "command", zyre.Config{Leaf: true}).Mesh.Node()
+		node := meshtest.AddHostWith(lan, "command", zyre.Config{Leaf: true}).Mesh.Node()
 		AwaitOthers(t.Context(), node, time.Millisecond)
 		if got := len(node.Peers()); got != 8 {
 			t.Errorf("the leaf has found %d gateways", got)

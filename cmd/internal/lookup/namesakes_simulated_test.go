@@ -8,8 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -24,8 +23,8 @@ func TestAwaitPeerSkipsADeadNamesake(t *testing.T) {
 			<-ctx.Done()
 			return node.Close(ctx)
 		})
-		first := servicetest.AddHost(lan, "kitchen")
-		second := servicetest.AddNamesake(lan, "second", first)
+		first := meshtest.AddHost(lan, "kitchen")
+		second := meshtest.AddNamesake(lan, "second", first)
 		time.Sleep(time.Second)
 		out := console.NewPrinter(io.Discard, false)
 		if _, err := AwaitPeer(t.Context(), node, out, "kitchen", time.Second); err == nil || !strings.Contains(err.Error(), "matches 2 peers") {
@@ -40,12 +39,12 @@ func TestAwaitPeerSkipsADeadNamesake(t *testing.T) {
 }
 
 func TestAMembersNameStaysWithItsKeyAfterAPowerCut(t *testing.T) {
-	members := rostertest.New(t, "", "gw", "mal")
+	members := meshtest.NewRoster(t, "", "gw", "mal")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		node := servicetest.AddHostWith(lan, rostertest.Owner, members.Config(rostertest.Owner)).Mesh.Node()
-		first := servicetest.AddHostWith(lan, "first", members.Config("gw"))
-		second := servicetest.AddHostWith(lan, "spare", members.Config("gw"))
-		servicetest.AddHostWith(lan, "GW", members.Unchecked("mal"))
+		node := meshtest.AddHostWith(lan, meshtest.Owner, members.Config(meshtest.Owner)).Mesh.Node()
+		first := meshtest.AddHostWith(lan, "first", members.Config("gw"))
+		second := meshtest.AddHostWith(lan, "spare", members.Config("gw"))
+		meshtest.AddHostWith(lan, "GW", members.Unchecked("mal"))
 		zyretest.Wait(t, func() bool { return len(node.Peers()) == 3 }, "the nodes do not connect")
 		want := func(id zyre.ID) {
 			t.Helper()

@@ -10,8 +10,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -38,8 +38,8 @@ func TestListsOfNodesAreShort(t *testing.T) {
 }
 
 func TestFindNodePrefersLongRunningThenResponsiveNodes(t *testing.T) {
-	members := rostertest.New(t, "", "gw")
-	node := zyretest.Start(t, members.Config(rostertest.Owner))
+	members := meshtest.NewRoster(t, "", "gw")
+	node := zyretest.Start(t, members.Config(meshtest.Owner))
 	stays, brief := keyHeaders(members, "gw"), keyHeaders(members, "gw")
 	brief[BriefHeader] = "top"
 	worstFirst := []zyre.Peer{
@@ -57,8 +57,8 @@ func TestFindNodePrefersLongRunningThenResponsiveNodes(t *testing.T) {
 }
 
 func TestIdentitiesComeFromKeys(t *testing.T) {
-	members := rostertest.New(t, "", "gw gateway", "s1")
-	node := zyretest.Start(t, members.Config(rostertest.Owner))
+	members := meshtest.NewRoster(t, "", "gw gateway", "s1")
+	node := zyretest.Start(t, members.Config(meshtest.Owner))
 	cfg := members.Config("gw")
 	cfg.Name = "kitchen"
 	gw := zyretest.Start(t, cfg, node)
@@ -90,8 +90,8 @@ func TestIdentitiesComeFromKeys(t *testing.T) {
 }
 
 func TestServersNeedThePermission(t *testing.T) {
-	members := rostertest.New(t, "gateway serve print\n", "gw gateway", "s1")
-	node := zyretest.Start(t, members.Config(rostertest.Owner))
+	members := meshtest.NewRoster(t, "gateway serve print\n", "gw gateway", "s1")
+	node := zyretest.Start(t, members.Config(meshtest.Owner))
 	peers := []zyre.Peer{{Name: "s1", Headers: keyHeaders(members, "s1")}, {Name: "gw", Headers: keyHeaders(members, "gw")}}
 	if got, refusal := Servers(node, peers, "print", nil); len(got) != 1 || got[0].Name != "gw" || refusal == nil {
 		t.Errorf("got %v, %v", got, refusal)
@@ -102,8 +102,8 @@ func TestServersNeedThePermission(t *testing.T) {
 }
 
 func TestWhispersToAMemberSkipCommandsThatShowNothing(t *testing.T) {
-	members := rostertest.New(t, "", "gw")
-	node := zyretest.Start(t, members.Config(rostertest.Owner))
+	members := meshtest.NewRoster(t, "", "gw")
+	node := zyretest.Start(t, members.Config(meshtest.Owner))
 	for _, step := range []struct {
 		command string
 		readers int

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/diagnosis/reach"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
+	"github.com/zyremesh/go-zyre/internal/diagnosis"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -31,11 +31,11 @@ func FindUnreachable(r *zyre.Report, isMember func(groups []string) bool) Unreac
 	var u Unreachable
 	for _, f := range r.Findings {
 		i := slices.IndexFunc(r.Peers, func(p zyre.PeerReport) bool { return p.ID == f.Peer })
-		if i < 0 || f.Severity != zyre.Problem || !slices.Contains(reach.Codes, f.Code) {
+		if i < 0 || f.Severity != zyre.Problem || !slices.Contains(diagnosis.UnreachableCodes, f.Code) {
 			continue
 		}
 		p := &r.Peers[i]
-		hasExited := f.Code == reach.Refused && len(p.Heard) == 0 // a gossip entry outlives a killed node
+		hasExited := f.Code == diagnosis.Refused && len(p.Heard) == 0 // a gossip entry outlives a killed node
 		switch {
 		case p.ReachesUs && isMember(p.Groups):
 			u.Members = append(u.Members, console.NameWithID(p.Name, p.ID))

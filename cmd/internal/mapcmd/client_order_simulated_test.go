@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -39,7 +39,7 @@ const (
 
 // A replica is a member of the map in a fleet.
 type replica struct {
-	*servicetest.Host
+	*meshtest.Host
 	m       *shared.Map
 	isWrong bool // its clock
 	hasFile bool
@@ -53,7 +53,7 @@ type fleet struct {
 	rng      *rand.Rand
 	gateways []*replica
 	leaves   []*replica
-	script   *servicetest.Host
+	script   *meshtest.Host
 	writes   int
 	// allowed is the oracle, which knows only the real order of the writes. It holds the value of the last
 	// successful write of each key, and those of later writes that failed. "" stands for a deletion.
@@ -68,16 +68,16 @@ func newFleet(t *testing.T, lan *zyretest.LAN, seed uint64) *fleet {
 		isLeaf := i >= 2
 		r := &replica{isWrong: f.rng.IntN(5) < 2, hasFile: f.rng.IntN(3) == 0}
 		if isLeaf {
-			r.Host = servicetest.AddHostWith(lan, fmt.Sprint("leaf", i-2), zyre.Config{Leaf: true})
+			r.Host = meshtest.AddHostWith(lan, fmt.Sprint("leaf", i-2), zyre.Config{Leaf: true})
 			f.leaves = append(f.leaves, r)
 		} else {
-			r.Host = servicetest.AddHost(lan, fmt.Sprint("gateway", i))
+			r.Host = meshtest.AddHost(lan, fmt.Sprint("gateway", i))
 			f.gateways = append(f.gateways, r)
 		}
 		f.connect()
 	}
 	// The script abandons a frozen gateway before that resumes.
-	f.script = servicetest.AddHostWith(lan, "script", zyre.Config{Leaf: true, Expired: 8 * time.Second})
+	f.script = meshtest.AddHostWith(lan, "script", zyre.Config{Leaf: true, Expired: 8 * time.Second})
 	f.connect()
 	for _, r := range f.replicas() {
 		r.SetClock(time.Now().Add(48 * time.Hour))
@@ -101,7 +101,7 @@ func (f *fleet) open(r *replica) {
 	if r.hasFile {
 		opts.File = filepath.Join(r.Dir, "m.map")
 	}
-	m := servicetest.Must(shared.Open(f.Context(), r.Mesh, "m", opts))
+	m := meshtest.Must(shared.Open(f.Context(), r.Mesh, "m", opts))
 	f.Cleanup(func() { m.Close(context.Background()) })
 	r.m = m
 }
@@ -293,15 +293,15 @@ func TestARetriedWriteDoesNotReturnAfterAFreeze(t *testing.T) {
 
 func TestAScriptWithAnyClockReplacesTheValue(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		m := member(t, servicetest.AddHost(lan, "replica"))
+		m := member(t, meshtest.AddHost(lan, "replica"))
 		for i, skew := range slices.Concat(wrongClocks, wrongClocks) {
-			h := servicetest.AddHost(lan, fmt.Sprint("script", i))
+			h := meshtest.AddHost(lan, fmt.Sprint("script", i))
 			h.SetClock(time.Now().Add(skew))
 			r := keyReader(h, "k")
 			if err := r.Write(t.Context(), []byte("ZKV1 SET k\n\n"+h.String())); err != nil {
 				t.Fatal(err)
 			}
-			rec := servicetest.Must(r.Get(t.Context()))
+			rec := meshtest.Must(r.Get(t.Context()))
 			if string(rec.Value) != h.String() || time.Since(rec.Time).Abs() > time.Second {
 				t.Errorf("skew %v: the value is %q, from %v", skew, rec.Value, rec.Time)
 			}

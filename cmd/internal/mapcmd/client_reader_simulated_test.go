@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -20,22 +20,22 @@ import (
 )
 
 // member opens the map "m" on a host, until the test ends.
-func member(t *testing.T, h *servicetest.Host) *shared.Map {
-	m := servicetest.Must(shared.Open(t.Context(), h.Mesh, "m", shared.Options{}))
+func member(t *testing.T, h *meshtest.Host) *shared.Map {
+	m := meshtest.Must(shared.Open(t.Context(), h.Mesh, "m", shared.Options{}))
 	t.Cleanup(func() { m.Close(context.Background()) })
 	return m
 }
 
 // oldMember has a host answer like a member without the endpoint read.
-func oldMember(h *servicetest.Host, key, value string, bound bool) {
+func oldMember(h *meshtest.Host, key, value string, bound bool) {
 	content := engine.NewMap(h.ID(), engine.Limits{})
 	content.Set(time.Now().UnixMilli(), key, []byte(value), 0, bound)
-	servicetest.Must(h.Mesh.Serve("map/m.sync", func(context.Context, *service.Request) ([]byte, error) {
+	meshtest.Must(h.Mesh.Serve("map/m.sync", func(context.Context, *service.Request) ([]byte, error) {
 		return content.Get(key).Message(), nil
 	}))
 }
 
-func readerOn(h *servicetest.Host) *Client {
+func readerOn(h *meshtest.Host) *Client {
 	return &Client{Mesh: h.Mesh, Name: "m", Notes: io.Discard}
 }
 
@@ -43,12 +43,12 @@ func TestReadersSeeAllBoundEntriesWithAnyClock(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var m *shared.Map
 		for i := range 4 {
-			m = member(t, servicetest.AddHost(lan, fmt.Sprint("device", i)))
+			m = member(t, meshtest.AddHost(lan, fmt.Sprint("device", i)))
 			m.Set(t.Context(), fmt.Sprint("d", i), []byte("21.5"), shared.Bound(), shared.TTL(time.Hour))
 		}
 		var wait sync.WaitGroup
 		for i, clock := range []time.Time{time.Now(), time.Unix(0, 0), time.Now().Add(2 * time.Hour)} {
-			h := servicetest.AddHost(lan, fmt.Sprint("reader", i))
+			h := meshtest.AddHost(lan, fmt.Sprint("reader", i))
 			h.SetClock(clock)
 			wait.Go(func() {
 				if s, err := readerOn(h).first(t.Context()); err != nil || len(s.entries) != 4 || s.merged {
@@ -65,11 +65,11 @@ func TestReadersSeeAllBoundEntriesWithAnyClock(t *testing.T) {
 
 func TestAReaderAsksAllOlderMembers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		oldMember(servicetest.AddHost(lan, "ann"), "color", "red", false)
+		oldMember(meshtest.AddHost(lan, "ann"), "color", "red", false)
 		time.Sleep(time.Second)
-		oldMember(servicetest.AddHost(lan, "bob"), "color", "blue", false)
-		oldMember(servicetest.AddHost(lan, "cat"), "cat", "here", true)
-		s, err := readerOn(servicetest.AddHost(lan, "reader")).first(t.Context())
+		oldMember(meshtest.AddHost(lan, "bob"), "color", "blue", false)
+		oldMember(meshtest.AddHost(lan, "cat"), "cat", "here", true)
+		s, err := readerOn(meshtest.AddHost(lan, "reader")).first(t.Context())
 		if err != nil || len(s.entries) != 2 || string(s.entries["color"].Value) != "blue" {
 			t.Errorf("got %v, %v", s.entries, err)
 		}
@@ -79,10 +79,10 @@ func TestAReaderAsksAllOlderMembers(t *testing.T) {
 func TestReaderNeverReturnsAPartialMap(t *testing.T) {
 	for _, members := range []int{1, 2} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			h := servicetest.AddHost(lan, "reader")
-			var hosts []*servicetest.Host
+			h := meshtest.AddHost(lan, "reader")
+			var hosts []*meshtest.Host
 			for i := range members {
-				hosts = append(hosts, servicetest.AddHost(lan, fmt.Sprint("member", i)))
+				hosts = append(hosts, meshtest.AddHost(lan, fmt.Sprint("member", i)))
 				m := member(t, hosts[i])
 				for n := range 1000 {
 					m.Set(t.Context(), fmt.Sprint(n), make([]byte, 1000))
@@ -111,14 +111,14 @@ func TestReaderNeverReturnsAPartialMap(t *testing.T) {
 
 func TestPeersWithoutAMapDoNotBlockCommands(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		r := readerOn(servicetest.AddHost(lan, "reader"))
-		servicetest.AddHost(lan, "listener").Mesh.Node().Join("@map/m")
+		r := readerOn(meshtest.AddHost(lan, "reader"))
+		meshtest.AddHost(lan, "listener").Mesh.Node().Join("@map/m")
 		if _, err := r.first(t.Context()); !errors.Is(err, errNoMember) {
 			t.Errorf("with a listener: %v", err)
 		}
-		frozen := servicetest.AddHost(lan, "frozen")
+		frozen := meshtest.AddHost(lan, "frozen")
 		member(t, frozen)
-		far := servicetest.AddHost(lan, "far")
+		far := meshtest.AddHost(lan, "far")
 		lan.SetLink(far.Host, frozen.Host, zyretest.Link{Delay: time.Millisecond})
 		m := member(t, far)
 		lan.Partition(frozen.Host)
@@ -134,7 +134,7 @@ func TestPeersWithoutAMapDoNotBlockCommands(t *testing.T) {
 func TestAFollowerOutlivesMembers(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		var emitted []string
-		f := &follower{Client: *readerOn(servicetest.AddHost(lan, "watcher")), emit: func(rec Record) error {
+		f := &follower{Client: *readerOn(meshtest.AddHost(lan, "watcher")), emit: func(rec Record) error {
 			emitted = append(emitted, rec.Key+"="+string(rec.Value))
 			return nil
 		}}
@@ -142,18 +142,18 @@ func TestAFollowerOutlivesMembers(t *testing.T) {
 		var wait sync.WaitGroup
 		wait.Go(func() { f.run(ctx) })
 		time.Sleep(10 * time.Second)
-		ann := member(t, servicetest.AddHost(lan, "ann"))
+		ann := member(t, meshtest.AddHost(lan, "ann"))
 		steps := []func(){
 			func() { ann.Set(ctx, "color", []byte("blue")) },
 			func() { ann.Set(ctx, "ann", []byte("here"), shared.Bound()) },
 			func() {
-				bob := member(t, servicetest.AddHost(lan, "bob"))
+				bob := member(t, meshtest.AddHost(lan, "bob"))
 				ann.Close(ctx)
 				ann = bob
 			},
 			func() { ann.Set(ctx, "bob", []byte("here"), shared.Bound()) },
 			func() { ann.Close(ctx) },
-			func() { oldMember(servicetest.AddHost(lan, "old"), "color", "red", false) },
+			func() { oldMember(meshtest.AddHost(lan, "old"), "color", "red", false) },
 			cancel,
 		}
 		for _, step := range steps {
@@ -169,14 +169,14 @@ func TestAFollowerOutlivesMembers(t *testing.T) {
 
 func TestReadersAmongLeavesAskTheGateway(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		gateway := servicetest.AddHost(lan, "gateway")
+		gateway := meshtest.AddHost(lan, "gateway")
 		member(t, gateway).Set(t.Context(), "shared", []byte("1"))
 		for _, name := range []string{"ann", "bob"} {
-			leaf := servicetest.AddHostWith(lan, name, zyre.Config{Leaf: true})
+			leaf := meshtest.AddHostWith(lan, name, zyre.Config{Leaf: true})
 			member(t, leaf).Set(t.Context(), name, []byte("1"), shared.Bound())
 		}
 		for isLeaf, want := range map[bool]int{false: 3, true: 1} {
-			h := servicetest.AddHostWith(lan, fmt.Sprint("reader", want), zyre.Config{Leaf: isLeaf})
+			h := meshtest.AddHostWith(lan, fmt.Sprint("reader", want), zyre.Config{Leaf: isLeaf})
 			lan.SetLink(gateway.Host, h.Host, zyretest.Link{Delay: 10 * time.Millisecond})
 			if entries, err := readerOn(h).List(t.Context()); err != nil || len(entries) != want {
 				t.Errorf("%v has %d entries, %v", h, len(entries), err)
@@ -188,16 +188,16 @@ func TestReadersAmongLeavesAskTheGateway(t *testing.T) {
 func TestAWriteWaitsForASlowReplicaButNotForAStuckOne(t *testing.T) {
 	for delay, want := range map[time.Duration]error{longTimeout - time.Second: nil, time.Hour: context.DeadlineExceeded} {
 		zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-			h := servicetest.AddHost(lan, "replica")
+			h := meshtest.AddHost(lan, "replica")
 			oldMember(h, "k", "old", false)
-			servicetest.Must(h.Mesh.Serve("map/m.write", func(ctx context.Context, _ *service.Request) ([]byte, error) {
+			meshtest.Must(h.Mesh.Serve("map/m.write", func(ctx context.Context, _ *service.Request) ([]byte, error) {
 				return nil, lifecycle.Pause(ctx, delay)
 			}))
 			if err := h.Mesh.Node().Join("@map/m"); err != nil {
 				t.Fatal(err)
 			}
 			began := time.Now()
-			err := readerOn(servicetest.AddHost(lan, "writer")).Write(t.Context(), []byte("ZKV1 SET k\n\nnew"))
+			err := readerOn(meshtest.AddHost(lan, "writer")).Write(t.Context(), []byte("ZKV1 SET k\n\nnew"))
 			if took := time.Since(began); !errors.Is(err, want) || took > longTimeout+5*time.Second {
 				t.Errorf("with a delay of %v: got %v after %v, want %v", delay, err, took, want)
 			}

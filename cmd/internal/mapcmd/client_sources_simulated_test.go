@@ -10,8 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -23,26 +22,26 @@ const usualRules = "sensor write m/{name}/*\ngw keep m\n"
 // ruledLAN has the members gw, s1, s2, s3 and viewer.
 type ruledLAN struct {
 	*zyretest.LAN
-	*rostertest.Mesh
+	*meshtest.Roster
 }
 
 func simulateRules(t *testing.T, test func(t *testing.T, lan ruledLAN)) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		test(t, ruledLAN{lan, rostertest.New(t, usualRules, "gw", "s1 sensor", "s2 sensor", "s3 sensor", "viewer")})
+		test(t, ruledLAN{lan, meshtest.NewRoster(t, usualRules, "gw", "s1 sensor", "s2 sensor", "s3 sensor", "viewer")})
 	})
 }
 
-func (lan ruledLAN) host(name string) *servicetest.Host {
-	return servicetest.AddHostWith(lan.LAN, name, lan.Config(name))
+func (lan ruledLAN) host(name string) *meshtest.Host {
+	return meshtest.AddHostWith(lan.LAN, name, lan.Config(name))
 }
 
 // forger opens the map with the key of s3, and writes s1/temp.
 func (lan ruledLAN) forger(t *testing.T) {
-	m := member(t, servicetest.AddHostWith(lan.LAN, "s3", lan.Unchecked("s3")))
+	m := member(t, meshtest.AddHostWith(lan.LAN, "s3", lan.Unchecked("s3")))
 	m.Set(t.Context(), "s1/temp", []byte("99"))
 }
 
-func keyReader(h *servicetest.Host, key string) *Client {
+func keyReader(h *meshtest.Host, key string) *Client {
 	r := readerOn(h)
 	r.Prefix = key
 	r.Exact = true
@@ -155,16 +154,16 @@ func TestKeepWarnsWithoutPermission(t *testing.T) {
 
 func TestAFollowerReturnsFromALeafToTheGateway(t *testing.T) {
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
-		gateway := servicetest.AddHost(lan, "gateway")
+		gateway := meshtest.AddHost(lan, "gateway")
 		member(t, gateway)
 		var leaves []*shared.Map
 		for _, name := range []string{"ann", "bob"} {
-			leaves = append(leaves, member(t, servicetest.AddHostWith(lan, name, zyre.Config{Leaf: true})))
+			leaves = append(leaves, member(t, meshtest.AddHostWith(lan, name, zyre.Config{Leaf: true})))
 		}
 		var mu sync.Mutex
 		seen := map[string]bool{}
 		ctx, cancel := context.WithCancel(t.Context())
-		reader := readerOn(servicetest.AddHost(lan, "reader"))
+		reader := readerOn(meshtest.AddHost(lan, "reader"))
 		var wait sync.WaitGroup
 		defer wait.Wait()
 		defer cancel()

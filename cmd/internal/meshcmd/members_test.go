@@ -7,12 +7,12 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 func TestCommandsShowMembersAndWhisperToAllTheirNodes(t *testing.T) {
 	t.Parallel()
-	members := rostertest.New(t, "", "gw gateway", "s1 sensor")
+	members := meshtest.NewRoster(t, "", "gw gateway", "s1 sensor")
 	port := clitest.Port(t)
 	as := func(member string, args ...string) []string {
 		return clitest.OnLoopback(port, append(args, "--roster", members.Dir(member))...)
@@ -28,7 +28,7 @@ func TestCommandsShowMembersAndWhisperToAllTheirNodes(t *testing.T) {
 	// On a busy machine, a command may exit before it has connected to all nodes.
 	until := func(isComplete func(out string) bool, args ...string) string {
 		for ctx := clitest.Context(t); ; {
-			_, out, errs := clitest.Execute(t, "", as(rostertest.Owner, args...)...)
+			_, out, errs := clitest.Execute(t, "", as(meshtest.Owner, args...)...)
 			if isComplete(out) {
 				return out
 			}

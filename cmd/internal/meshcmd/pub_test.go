@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -94,7 +94,7 @@ func TestPubStayServesLateSubscribers(t *testing.T) {
 
 func TestPubFailsIfNoSubscriberAcceptsTheMessage(t *testing.T) {
 	t.Parallel()
-	port := testport.Free(t)
+	port := hosttest.FreePort(t)
 	small, err := zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: port, Discard: true, Limits: zyre.Limits{Message: 1 << 20}})
 	if err != nil {
 		t.Fatal(err)

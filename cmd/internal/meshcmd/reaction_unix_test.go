@@ -11,14 +11,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
 func TestACommandGetsTheIdentityOfADepartedPeer(t *testing.T) {
-	members := rostertest.New(t, "", "s1 sensor indoor")
+	members := meshtest.NewRoster(t, "", "s1 sensor indoor")
 	port := clitest.Port(t)
-	args := clitest.OnLoopback(port, "listen", "--roster", members.Dir(rostertest.Owner), "--on", "exit")
+	args := clitest.OnLoopback(port, "listen", "--roster", members.Dir(meshtest.Owner), "--on", "exit")
 	listen := clitest.Start(t, nil, append(args, "--", "sh", "-c", `echo "$ZYRE_PEER_NAME is $ZYRE_PEER_MEMBER $ZYRE_PEER_ROLES $ZYRE_PEER_KEY"`)...)
 	sensor, _ := clitest.StartListen(t, port, "cellar", "--roster", members.Dir("s1"))
 	listen.Want("ENTER")

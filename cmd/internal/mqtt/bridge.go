@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -140,10 +140,10 @@ func (b *bridge) update(input func(*engine.Engine)) {
 	exports, imports := b.engine.Backlog()
 	b.mu.Unlock()
 	if exports > 0 {
-		alarm.Wake(b.exportReady)
+		clock.Wake(b.exportReady)
 	}
 	if imports > 0 {
-		alarm.Wake(b.importReady)
+		clock.Wake(b.importReady)
 	}
 }
 

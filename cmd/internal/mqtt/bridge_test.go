@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -166,7 +166,7 @@ func TestPartlyOverlappingImportsAndMissingSubscribers(t *testing.T) {
 func TestImportsHaveTheBridgesPermissions(t *testing.T) {
 	t.Parallel()
 	broker := newMosquitto(t).start()
-	members := rostertest.New(t, "gateway write topic:cmd\n", "gateway", "lamp")
+	members := meshtest.NewRoster(t, "gateway write topic:cmd\n", "gateway", "lamp")
 	m := newMesh(t)
 	lamp := m.device(members.Config("lamp"), "#")
 	bridge := m.bridgeAs(members.Config("gateway"), configFor(broker.url(), engine.Profile{Import: []string{"#"}}))

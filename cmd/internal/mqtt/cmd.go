@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -111,7 +111,7 @@ func (c *command) check() error {
 	if err := c.flags.RejectLeaf("a leaf cannot be a bridge, because it misses the topics and bridges of other leaves"); err != nil {
 		return err
 	}
-	size, err := units.Size(c.bufferSize)
+	size, err := usertext.ParseSize(c.bufferSize)
 	if err != nil {
 		return console.Usagef("--buffer-size: %w", err)
 	}

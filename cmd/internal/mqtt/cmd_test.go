@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestMain(m *testing.M) {
@@ -43,7 +43,7 @@ func TestUsageErrors(t *testing.T) {
 
 func TestWaitsForTheBrokerAndAnnouncesItself(t *testing.T) {
 	port := clitest.Port(t)
-	broker := fmt.Sprintf("127.0.0.1:%d", testport.Free(t))
+	broker := fmt.Sprintf("127.0.0.1:%d", hosttest.FreePort(t))
 	listener, _ := clitest.StartListen(t, port, "listener")
 	bridge := clitest.Start(t, nil, clitest.OnLoopback(port, "mqtt", "--broker", broker, "--export", "a,b", "--import", "c", "--map", "d", "--json")...)
 	bridge.Want(`{"type":"WAITING","broker":"` + broker + `","reason":`)
@@ -55,7 +55,7 @@ func TestWaitsForTheBrokerAndAnnouncesItself(t *testing.T) {
 }
 
 func TestWarnsAboutForeignWildcards(t *testing.T) {
-	broker := fmt.Sprintf("127.0.0.1:%d", testport.Free(t))
+	broker := fmt.Sprintf("127.0.0.1:%d", hosttest.FreePort(t))
 	args := []string{"mqtt", "--broker", broker, "--export", "a/*", "--import", "b.>", "--import-retained", "c/*", "--json"}
 	bridge := clitest.Start(t, nil, clitest.OnLoopback(clitest.Port(t), args...)...)
 	bridge.Want(`"WAITING"`)

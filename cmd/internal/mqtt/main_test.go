@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -109,7 +109,7 @@ type mesh struct {
 	port int
 }
 
-func newMesh(t testing.TB) mesh { return mesh{t, testport.Free(t)} }
+func newMesh(t testing.TB) mesh { return mesh{t, hosttest.FreePort(t)} }
 
 func (m mesh) start(cfg zyre.Config) *zyre.Node {
 	m.t.Helper()

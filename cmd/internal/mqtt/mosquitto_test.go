@@ -20,7 +20,7 @@ import (
 	"github.com/eclipse/paho.golang/paho"
 	"github.com/eclipse/paho.golang/paho/session/state"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // mosquitto is a broker on loopback.
@@ -43,7 +43,7 @@ func newMosquitto(t testing.TB, settings ...string) *mosquitto {
 	}
 	self, err := user.Current()
 	must(t, err)
-	port := testport.Free(t)
+	port := hosttest.FreePort(t)
 	m := &mosquitto{t: t, program: program, dir: t.TempDir(), address: fmt.Sprintf("127.0.0.1:%d", port), stop: func() {}}
 	common := fmt.Sprintf("user %s\npersistence_location %s/\nlistener %d 127.0.0.1\nallow_anonymous true\n", self.Username, m.dir, port)
 	writeFile(t, filepath.Join(m.dir, "mosquitto.conf"), common+strings.Join(settings, "\n")+"\n")
@@ -165,7 +165,7 @@ func number(i int) string { return fmt.Sprintf("%08d", i) }
 // retained returns the retained messages that match a filter.
 func (m *mosquitto) retained(filter string) []string {
 	m.t.Helper()
-	c := m.client(fmt.Sprint("reader", testport.Free(m.t)), filter)
+	c := m.client(fmt.Sprint("reader", hosttest.FreePort(m.t)), filter)
 	end := strings.Replace(filter, "#", "end", 1)
 	c.publish(end, "")
 	c.want(m.t, end+" ")

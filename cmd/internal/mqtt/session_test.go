@@ -14,8 +14,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/mqtt/engine"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/naming"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -182,7 +182,7 @@ func TestStaleKeysWaitForAMemberOfTheMap(t *testing.T) {
 
 func TestOnlyKeepersAreSourcesOfAMap(t *testing.T) {
 	t.Parallel()
-	members := rostertest.New(t, "keeper keep cfg\nother keep cfg\nsensor write cfg/*\n", "gw", "keeper", "other", "sensor")
+	members := meshtest.NewRoster(t, "keeper keep cfg\nother keep cfg\nsensor write cfg/*\n", "gw", "keeper", "other", "sensor")
 	m := newMesh(t)
 	b := &bridge{node: m.start(members.Config("gw"))}
 	for i, name := range []string{"sensor", "other", "keeper"} {

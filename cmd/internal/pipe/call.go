@@ -11,8 +11,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/naming"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -65,7 +64,7 @@ func (s *session) call(p callParams) (task, error) {
 // findServer checks permissions, waits for a node that may serve the call, and returns the call
 // options.
 func (s *session) findServer(ctx context.Context, p *callParams, request []byte) ([]service.CallOption, error) {
-	if err := servicerules.CheckOwn(ctx, hooks.Guard(s.node), access.Call, p.Service, request); err != nil {
+	if err := access.CheckOwnService(ctx, hooks.Guard(s.node), access.Call, p.Service, request); err != nil {
 		return nil, err
 	}
 	var options []service.CallOption

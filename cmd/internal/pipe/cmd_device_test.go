@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/letters"
 )
 
@@ -41,7 +41,7 @@ func wantExit(t *testing.T, c *clitest.Command, want int, text string) {
 
 func TestTheProgramConfirmsARollOutAcrossARestart(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "gw publish *", "gw gateway", "s1")
+	r := meshtest.NewRoster(t, "gw publish *", "gw gateway", "s1")
 	port, dir := clitest.Port(t), t.TempDir()
 	as := func(member string, args ...string) []string {
 		return clitest.OnLoopback(port, append(args, "--roster", r.Dir(member))...)
@@ -111,7 +111,7 @@ func TestReceiveRunsACommand(t *testing.T) {
 
 func TestServeWaitsForNewerRulesWhileItIsAlone(t *testing.T) {
 	t.Parallel()
-	r := rostertest.New(t, "owner call led", "s1")
+	r := meshtest.NewRoster(t, "owner call led", "s1")
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -193,7 +193,7 @@ func TestLettersWaitForAnOfflineGateway(t *testing.T) {
 
 func TestADeviceStartsWhenNewerRulesAllowIt(t *testing.T) {
 	t.Parallel()
-	roster := rostertest.New(t, "gw call *", "gw gateway", "s1")
+	roster := meshtest.NewRoster(t, "gw call *", "gw gateway", "s1")
 	gatewayBox, sensorBox := pathParam(t, "box"), pathParam(t, "box")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		sensor := startClient(t, lan, "s1", roster.Config("s1"))
@@ -224,7 +224,7 @@ func TestADeviceStartsWhenNewerRulesAllowIt(t *testing.T) {
 
 func TestAMissingKeyIsNullOnlyIfAMemberMayProvideIt(t *testing.T) {
 	t.Parallel()
-	roster := rostertest.New(t, "gw keep m\ns2 write m/s2", "gw", "s1", "s2")
+	roster := meshtest.NewRoster(t, "gw keep m\ns2 write m/s2", "gw", "s1", "s2")
 	path := filepath.Join(t.TempDir(), "file")
 	file := fmt.Sprintf(`"file":%q`, path)
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {

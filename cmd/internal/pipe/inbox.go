@@ -9,10 +9,10 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -79,7 +79,7 @@ type letterReader struct {
 func (r *letterReader) forward(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 	s := r.session
 	defer s.awaitResponse(d.From)
-	counted := d.Key + servicerules.Scope(hooks.Guard(s.node).Policy(), d.FromKey)
+	counted := d.Key + access.ServiceScope(hooks.Guard(s.node).Policy(), d.FromKey)
 	r.mu.Lock()
 	refusal := r.failures.Refusal(counted)
 	r.mu.Unlock()

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -136,7 +136,7 @@ func TestAClientThatServesNothingGetsBackpressure(t *testing.T) {
 }
 
 func TestARosterLimitsTheClient(t *testing.T) {
-	roster := rostertest.New(t, "ann call s\nbob serve t", "ann", "bob")
+	roster := meshtest.NewRoster(t, "ann call s\nbob serve t", "ann", "bob")
 	zyretest.Simulate(t, 1, func(t *testing.T, lan *zyretest.LAN) {
 		ann := startClient(t, lan, "ann", roster.Config("ann"))
 		defer ann.end()

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // maxSeconds limits the durations in requests to ten years, well within the range of time.Duration.
@@ -73,7 +73,7 @@ func (b *byteSize) UnmarshalJSON(text []byte) (err error) {
 	if string(text) == "null" {
 		return nil
 	}
-	if b.bytes, err = units.Size(strings.Trim(string(text), `"`)); err != nil {
+	if b.bytes, err = usertext.ParseSize(strings.Trim(string(text), `"`)); err != nil {
 		return fmt.Errorf(`%.40s is not a size: pass a number of bytes, or a string such as "500M"`, text)
 	}
 	b.isSet = true

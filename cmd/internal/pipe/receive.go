@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -62,7 +62,7 @@ func (p *receiveParams) options() content.Options {
 	opt := content.Options{Inbox: p.Dir, Overwrite: p.Overwrite, From: p.From}
 	opt.Room.File = p.MaxFile.bytes
 	opt.Room.Folder = p.MaxInbox.bytes
-	opt.Room.Reserve = diskfree.AutoReserve
+	opt.Room.Reserve = disk.AutoReserve
 	if p.Reserve.isSet {
 		opt.Room.Reserve = p.Reserve.bytes
 	}

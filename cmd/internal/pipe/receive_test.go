@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 func TestReceiveOptions(t *testing.T) {
@@ -16,7 +16,7 @@ func TestReceiveOptions(t *testing.T) {
 	limited.Room.File = 5
 	limited.Room.Folder = 2 << 20
 	plain := content.Options{Inbox: "a", From: []string{"b", "c"}}
-	plain.Room.Reserve = diskfree.AutoReserve
+	plain.Room.Reserve = disk.AutoReserve
 	for text, want := range map[string]content.Options{
 		`{"dir":"a","overwrite":true,"from":"gw","max_file":5,"max_inbox":"2M","reserve":0}`: limited,
 		`{"dir":"a","from":["b","c"],"reserve":null}`:                                        plain,

@@ -14,7 +14,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -35,7 +35,7 @@ func newProbeAs(lan *zyretest.LAN, role string) *host {
 // ask sends a raw query, and returns the pieces of the answer on separate lines.
 func ask(ctx context.Context, from *host, to *device, body string) (string, error) {
 	var pieces []string
-	for piece, err := range from.mesh.Stream(ctx, servicerules.Results, []byte(body), service.To(to.mesh.Node().ID())) {
+	for piece, err := range from.mesh.Stream(ctx, access.ResultsService, []byte(body), service.To(to.mesh.Node().ID())) {
 		if err != nil {
 			return "", err
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -35,7 +35,7 @@ func slowly(d time.Duration, err error) func(context.Context, *execute.Command) 
 }
 
 func TestCommandEnvironmentDescribesFileAndSender(t *testing.T) {
-	roster := rostertest.New(t, "gw publish *", "gw admin", "lamp")
+	roster := meshtest.NewRoster(t, "gw publish *", "gw admin", "lamp")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		cfg := roster.Config("lamp")
 		cfg.Groups = []string{"red"}
@@ -221,7 +221,7 @@ func TestShutdownDuringACommand(t *testing.T) {
 }
 
 func TestACommandThatRebootsTheDeviceStartsTenTimes(t *testing.T) {
-	roster := rostertest.New(t, "gw publish *", "gw", "lamp")
+	roster := meshtest.NewRoster(t, "gw publish *", "gw", "lamp")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := (&device{cfg: roster.Config("lamp"), command: slowly(0, execute.ErrStopped)}).start(lan)
 		gw := startPublisher(lan, roster.Config("gw"), Plan{})

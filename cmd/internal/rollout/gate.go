@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -58,7 +57,7 @@ func (r *Receiver) fetchOffer(ctx context.Context, a *hooks.Arrival) (offer *eng
 	if err != nil {
 		return nil, err
 	}
-	body, err = r.mesh.Call(ctx, servicerules.Results, body, onlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
+	body, err = r.mesh.Call(ctx, access.ResultsService, body, onlyTo(engine.Identity{ID: a.Peer, Key: a.Key})...)
 	if failure, ok := errors.AsType[*service.Failure](err); ok && failure.Code == codeForbidden {
 		return nil, errtext.New(failure.Text, filemq.ErrDeclined, access.ErrDenied)
 	}

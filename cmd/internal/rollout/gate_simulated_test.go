@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -28,7 +28,7 @@ func (d *device) expectStored(t *testing.T, line, recorded string) {
 	root, err := os.OpenRoot(d.dir)
 	check(t, err)
 	defer root.Close()
-	records, err := jsonlog.Read[engine.Record](root, RecordsName)
+	records, err := appendfile.Read[engine.Record](root, RecordsName)
 	if err != nil || len(records) != 1 || records[0].SHA256 != fileWith("fw", recorded).SHA256 {
 		t.Errorf("the records are %+v, %v, want one for %q", records, err, recorded)
 	}
@@ -46,7 +46,7 @@ func TestAFileIsNotReplacedUntilItsPublicationIsStored(t *testing.T) {
 		gw.run(5 * time.Second)
 		lamp.expectStored(t, "v1", "v1")
 
-		repaired, err := jsonlog.Open[engine.Record](lamp.dir, RecordsName, nil)
+		repaired, err := appendfile.Open[engine.Record](lamp.dir, RecordsName, nil)
 		check(t, err)
 		lamp.receiver.writing.Lock()
 		lamp.receiver.records = repaired
@@ -134,7 +134,7 @@ func TestAFileWithAMalformedPublicationIsDeclined(t *testing.T) {
 				gw := &host{order: NumbersGroup}
 				gw.start(lan, zyre.Config{Name: "gw"}, AsksCommands, func(ctx context.Context) error {
 					answer := func(context.Context, *service.Request) ([]byte, error) { return []byte(offer), nil }
-					if _, err := gw.mesh.Serve(servicerules.Results, answer); err != nil {
+					if _, err := gw.mesh.Serve(access.ResultsService, answer); err != nil {
 						return err
 					}
 					c, err := content.Attach(gw.mesh.Node(), content.Options{})

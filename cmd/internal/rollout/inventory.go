@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -72,7 +72,7 @@ func FetchInventory(ctx context.Context, m *service.Mesh, p *zyre.Peer, progress
 	if err != nil {
 		return all, err
 	}
-	for body, err := range m.Stream(ctx, servicerules.Results, body, onlyTo(identify(m.Node(), p))...) {
+	for body, err := range m.Stream(ctx, access.ResultsService, body, onlyTo(identify(m.Node(), p))...) {
 		if err != nil {
 			return all, err
 		}

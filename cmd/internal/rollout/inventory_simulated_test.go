@@ -6,14 +6,14 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
 func TestInventoryPartsAreCombined(t *testing.T) {
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
-		lamp := serve(lan, "lamp", Stores, servicerules.Results, func(ctx context.Context, call *service.Request) ([]byte, error) {
+		lamp := serve(lan, "lamp", Stores, access.ResultsService, func(ctx context.Context, call *service.Request) ([]byte, error) {
 			err := call.Send(ctx, []byte(`{"files":[{"name":"a"}],"hidden":2}`))
 			return []byte(`{"files":[{"name":"b"}],"hidden":3}`), err
 		})

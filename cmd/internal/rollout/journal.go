@@ -7,7 +7,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // The files of a receiver in its inbox. The number is the version of the format. Peers cannot
@@ -21,7 +21,7 @@ const (
 
 // restore opens the files of the receiver, and restores the engine from them.
 func (r *Receiver) restore() (err error) {
-	if r.records, err = jsonlog.Open[engine.Record](r.inbox.Dir(), RecordsName, nil); err != nil {
+	if r.records, err = appendfile.Open[engine.Record](r.inbox.Dir(), RecordsName, nil); err != nil {
 		return err
 	}
 	r.records.Damage().Report(r.log, "files published with --stay may report conflicts until they are published again")
@@ -34,7 +34,7 @@ func (r *Receiver) restore() (err error) {
 	if r.command == nil {
 		return nil
 	}
-	if r.journal, err = jsonlog.Open(r.command.Inbox, JournalName, withDigest); err != nil {
+	if r.journal, err = appendfile.Open(r.command.Inbox, JournalName, withDigest); err != nil {
 		return err
 	}
 	r.flush = r.journal.Sync
@@ -81,7 +81,7 @@ func (r *Receiver) persist() error {
 	return err
 }
 
-func save[R jsonlog.Record](log *jsonlog.Log[R], name string, all []R, flush func() error) error {
+func save[R appendfile.Record](log *appendfile.Log[R], name string, all []R, flush func() error) error {
 	for _, record := range all {
 		if err := log.Put(record); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
@@ -112,7 +112,7 @@ func (r *Receiver) closeFiles() (err error) {
 
 // unsaved contains the last record of each key that has not been written, so it is no larger than
 // the table itself.
-type unsaved[R jsonlog.Record] struct {
+type unsaved[R appendfile.Record] struct {
 	records []R
 	index   map[string]int // of each key in records
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -90,7 +90,7 @@ func TestACrashAfterTheRepairOfTheJournalDoesNotRepeatACommand(t *testing.T) {
 		lamp.Stop()
 		damaged := `{"file":".","state":"held"}` + "\n" + strings.Repeat("\x00", 300)
 		check(t, os.WriteFile(filepath.Join(lamp.dir, JournalName), []byte(damaged), 0o600))
-		repaired, err := jsonlog.Open[engine.JournalEntry](lamp.dir, JournalName, nil)
+		repaired, err := appendfile.Open[engine.JournalEntry](lamp.dir, JournalName, nil)
 		check(t, err)
 		check(t, repaired.Close())
 		lamp.Start()

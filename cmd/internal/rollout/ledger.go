@@ -14,9 +14,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // LedgerName is the file, in the user's configuration directory, that stores the publication
@@ -73,7 +71,7 @@ func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)
 	if err != nil {
 		return err
 	}
-	if err := durable.MkdirAll(dir, 0o700); err != nil {
+	if err := disk.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	path := filepath.Join(dir, LedgerName)
@@ -91,7 +89,7 @@ func (f *ledgerFile) updateFile(ctx context.Context, change func(*engine.Ledger)
 	if err != nil {
 		return err
 	}
-	if err := savefile.Bytes(path, 0o600, append(text, '\n')); err != nil {
+	if err := disk.SaveBytes(path, 0o600, append(text, '\n')); err != nil {
 		return err
 	}
 	f.last = ledger
@@ -102,8 +100,8 @@ func lockLedger(ctx context.Context, path string) (*os.File, error) {
 	ctx, cancel := context.WithTimeout(ctx, ledgerTimeout)
 	defer cancel()
 	for {
-		lock, err := filelock.Beside(path)
-		if !errors.Is(err, filelock.ErrInUse) || lifecycle.Pause(ctx, ledgerPoll) != nil {
+		lock, err := disk.LockBeside(path)
+		if !errors.Is(err, disk.ErrInUse) || lifecycle.Pause(ctx, ledgerPoll) != nil {
 			return lock, err
 		}
 	}

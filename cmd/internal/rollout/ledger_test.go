@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 func newLedgerFile(dir string) *ledgerFile {
@@ -57,7 +57,7 @@ func TestAPublisherWaitsForALockedLedger(t *testing.T) {
 		dir := t.TempDir()
 		synctest.Test(t, func(t *testing.T) {
 			_, stored := issueStanding(t, newLedgerFile(dir), "v1")
-			lock, err := filelock.Beside(filepath.Join(dir, LedgerName))
+			lock, err := disk.LockBeside(filepath.Join(dir, LedgerName))
 			check(t, err)
 			defer lock.Close()
 			defer time.AfterFunc(held, func() { lock.Close() }).Stop()

@@ -15,7 +15,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -30,7 +30,7 @@ func TestAnOlderStandingOfferDoesNotDowngrade(t *testing.T) {
 	// A file of this size is announced and fetched, instead of being sent.
 	for name, padding := range map[string]string{"small": "", "delta": strings.Repeat(" ", 200<<10)} {
 		t.Run(name, func(t *testing.T) {
-			roster := rostertest.New(t, "gw publish *\ndesk publish *", "gw", "desk", "lamp")
+			roster := meshtest.NewRoster(t, "gw publish *\ndesk publish *", "gw", "desk", "lamp")
 			simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 				lamp := (&device{cfg: roster.Config("lamp"), command: succeed}).start(lan)
 				gw := startPublisher(lan, roster.Config("gw"), Plan{Stay: true})
@@ -204,7 +204,7 @@ func withMembers(h *host, change func([]access.Member) []access.Member, keys ...
 }
 
 func TestPermissionsAreCheckedBeforeTheCommand(t *testing.T) {
-	roster := rostertest.New(t, "gw publish *", "gw", "lamp")
+	roster := meshtest.NewRoster(t, "gw publish *", "gw", "lamp")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := (&device{cfg: roster.Config("lamp"), command: slowly(20*time.Second, nil)}).start(lan)
 		gw := startPublisher(lan, roster.Config("gw"), Plan{})
@@ -223,7 +223,7 @@ func TestPermissionsAreCheckedBeforeTheCommand(t *testing.T) {
 }
 
 func TestARoleGetsTheFileEvenIfItComesLater(t *testing.T) {
-	roster := rostertest.New(t, "gw publish *", "gw", "lamp light", "spot light", "door")
+	roster := meshtest.NewRoster(t, "gw publish *", "gw", "lamp light", "spot light", "door")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := (&device{cfg: roster.Config("lamp"), command: succeed}).start(lan)
 		door := (&device{cfg: roster.Config("door"), command: succeed}).start(lan)
@@ -250,7 +250,7 @@ func TestARoleGetsTheFileEvenIfItComesLater(t *testing.T) {
 }
 
 func TestADeviceLosesItsRoleAndRegainsIt(t *testing.T) {
-	roster := rostertest.New(t, "gw publish *", "gw", "lamp light", "spot light")
+	roster := meshtest.NewRoster(t, "gw publish *", "gw", "lamp light", "spot light")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := (&device{cfg: roster.Config("lamp"), command: succeed}).start(lan)
 		spot := (&device{cfg: roster.Config("spot"), command: succeed}).start(lan)
@@ -285,7 +285,7 @@ func TestADeviceLosesItsRoleAndRegainsIt(t *testing.T) {
 }
 
 func TestTheInventoryListsWhatTheCallerMayPublish(t *testing.T) {
-	roster := rostertest.New(t, "gw publish *\ndesk publish fw", "gw", "desk", "lamp")
+	roster := meshtest.NewRoster(t, "gw publish *\ndesk publish fw", "gw", "desk", "lamp")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := (&device{cfg: roster.Config("lamp"), command: slowly(0, &execute.FailedError{Code: 3})}).start(lan)
 		gw := startPublisher(lan, roster.Config("gw"), Plan{})

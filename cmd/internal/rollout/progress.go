@@ -12,9 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -86,9 +84,9 @@ func (t *Tracker) setFiles(files []engine.File) {
 	} else if t.plan.Stay || t.plan.Batch > 0 {
 		needsLock := t.plan.Batch > 0 && len(files) > 0
 		if needsLock && makeRoom(filepath.Join(dir, locksDir)) == nil { // saveProgress reports an unusable disk
-			t.stored.lock, err = filelock.Beside(filepath.Join(dir, locksDir, t.plan.tag(files, t.plan.Expect)))
+			t.stored.lock, err = disk.LockBeside(filepath.Join(dir, locksDir, t.plan.tag(files, t.plan.Expect)))
 		}
-		if errors.Is(err, filelock.ErrInUse) {
+		if errors.Is(err, disk.ErrInUse) {
 			t.stored.err = errors.New("another zyre publish is rolling out these files to these devices: stop it first")
 			return
 		}
@@ -170,7 +168,7 @@ func writeProgress(path string, text []byte) error {
 			return err
 		}
 	}
-	return savefile.Bytes(path, 0o600, append(text, '\n'))
+	return disk.SaveBytes(path, 0o600, append(text, '\n'))
 }
 
 // makeRoom creates dir, and removes its oldest file if it is full.
@@ -186,5 +184,5 @@ func makeRoom(dir string) error {
 		oldest := slices.MinFunc(files, func(a, b fs.FileInfo) int { return a.ModTime().Compare(b.ModTime()) })
 		_ = os.Remove(filepath.Join(dir, oldest.Name())) // another publisher may have removed it
 	}
-	return durable.MkdirAll(dir, 0o700)
+	return disk.MkdirAll(dir, 0o700)
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -39,7 +39,7 @@ const (
 // maxRunID is the length limit of a run ID, in bytes.
 const maxRunID = 64
 
-// request is the body of a query, which is a call of the service servicerules.Results. Each piece
+// request is the body of a query, which is a call of the service access.ResultsService. Each piece
 // of the streamed response is a JSON array of engine.Update.
 type request struct {
 	Run   string        `json:"run"`
@@ -92,7 +92,7 @@ func (c client) query(ctx context.Context, peer engine.Identity, req request, on
 	if err != nil {
 		return err
 	}
-	for piece, err := range c.mesh.Stream(ctx, servicerules.Results, body, onlyTo(peer)...) {
+	for piece, err := range c.mesh.Stream(ctx, access.ResultsService, body, onlyTo(peer)...) {
 		if err != nil {
 			return err
 		}

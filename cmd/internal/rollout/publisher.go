@@ -11,8 +11,8 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -64,7 +64,7 @@ func NewPublisher(m *service.Mesh, c *content.Content, how Publishing) (p *Publi
 	if how.Stay {
 		p.ledger.level = slog.LevelWarn // a one-off publication works without the counter
 	}
-	if p.service, err = m.Serve(servicerules.Results, p.serveOffer, service.Parallel(maxQueries)); err != nil {
+	if p.service, err = m.Serve(access.ResultsService, p.serveOffer, service.Parallel(maxQueries)); err != nil {
 		return nil, err
 	}
 	var ctx context.Context

@@ -14,13 +14,13 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
+	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -42,13 +42,13 @@ type Receiver struct {
 	log     *slog.Logger
 	service *service.Service
 	closing chan struct{} // closed when open queries must end
-	records *jsonlog.Log[engine.Record]
+	records *appendfile.Log[engine.Record]
 	writing sync.Mutex // held by persist while it writes; locked before mu
 
 	// These are nil without a command.
 	command *Command
 	execute func(context.Context, *execute.Command) error // command.Supervisor.Run, except in tests
-	journal *jsonlog.Log[engine.JournalEntry]
+	journal *appendfile.Log[engine.JournalEntry]
 	flush   func() error  // journal.Sync, except in tests
 	queued  chan struct{} // signaled when the engine has a job for Run
 	runDone chan struct{} // closed when Run has returned
@@ -83,7 +83,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 		if command.Execute != nil {
 			r.execute = command.Execute
 		}
-		if diskfree.IsInMemory(command.Inbox) {
+		if disk.IsInMemory(command.Inbox) {
 			log.Warn("the inbox is in RAM (tmpfs), so the command runs again for the same files after a reboot, and "+
 				"a publisher can stop that loop only if this node has a fixed name (--name or a roster); "+
 				"use a directory that survives reboots and updates", "inbox", command.Inbox)
@@ -93,7 +93,7 @@ func NewReceiver(m *service.Mesh, c *content.Content, command *Command, log *slo
 	}
 	err := r.restore()
 	if err == nil {
-		r.service, err = m.Serve(servicerules.Results, r.serveQuery, service.Parallel(maxQueries), service.Waiting(0))
+		r.service, err = m.Serve(access.ResultsService, r.serveQuery, service.Parallel(maxQueries), service.Waiting(0))
 	}
 	if err != nil {
 		return nil, errors.Join(err, r.closeFiles())

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -42,7 +42,7 @@ func TestAFailedCommandDoesNotRunAgainIfItsResultIsZeroed(t *testing.T) {
 
 // The publisher may have been removed from the roster while the device was off.
 func TestAnInterruptedCommandWaitsForTheCurrentRoster(t *testing.T) {
-	roster := rostertest.New(t, "gw publish *", "gw", "lamp")
+	roster := meshtest.NewRoster(t, "gw publish *", "gw", "lamp")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		lamp := &device{cfg: roster.Config("lamp")}
 		var wasSettled []bool

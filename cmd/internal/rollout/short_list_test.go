@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
-	"github.com/zyremesh/go-zyre/internal/testing/heap"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func queryWith(field, element string, count int) []byte {
@@ -23,7 +23,7 @@ func TestALongListIsRefusedBeforeItIsDecoded(t *testing.T) {
 		body := queryWith(field, "{}", 100_000)
 		limit := uint64(len(body))
 		var err error
-		if n := heap.Allocated(limit, func() { _, err = parseRequest(body) }); n > limit || err == nil {
+		if n := hosttest.Allocated(limit, func() { _, err = parseRequest(body) }); n > limit || err == nil {
 			t.Errorf("%s: %d bytes of input allocate %d, and the error is %v", field, limit, n, err)
 		}
 	}

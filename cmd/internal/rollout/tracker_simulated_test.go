@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/servicerules"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/access"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -22,7 +22,7 @@ import (
 
 // fake starts a receiver called lamp whose answers come from the test.
 func fake(lan *zyretest.LAN, answer func(request) (string, error)) *host {
-	return serve(lan, "lamp", Runs, servicerules.Results, func(_ context.Context, call *service.Request) ([]byte, error) {
+	return serve(lan, "lamp", Runs, access.ResultsService, func(_ context.Context, call *service.Request) ([]byte, error) {
 		req, err := parseRequest(call.Body)
 		if err != nil {
 			return nil, err
@@ -48,7 +48,7 @@ func startLegacy(lan *zyretest.LAN, name string, opt content.Options) *host {
 }
 
 func TestEveryMemberOfARoleGetsAVerdict(t *testing.T) {
-	roster := rostertest.New(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor", "s4 sensor", "other")
+	roster := meshtest.NewRoster(t, "gw publish fw", "gw", "s1 sensor", "s2 sensor", "s3 sensor", "s4 sensor", "other")
 	simulate(t, func(t *testing.T, lan *zyretest.LAN) {
 		claimsAnotherName := roster.Config("s1")
 		claimsAnotherName.Name = "s3"

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // NewKeygen returns the command "keygen".
@@ -88,5 +88,5 @@ func writePassphrase(w io.Writer, files []string) error {
 		_, err := w.Write(text)
 		return err
 	}
-	return savefile.Create(files[0], 0o600, text)
+	return disk.Create(files[0], 0o600, text)
 }

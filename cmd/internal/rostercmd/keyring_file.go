@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
@@ -146,5 +146,5 @@ func writeLines(path string, lines []string) error {
 	if len(lines) > 0 {
 		text = strings.Join(lines, "\n") + "\n"
 	}
-	return savefile.Bytes(path, 0o600, []byte(text))
+	return disk.SaveBytes(path, 0o600, []byte(text))
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/clitest"
 	"github.com/zyremesh/go-zyre/cmd/internal/meshcmd"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -71,7 +71,7 @@ func TestMemberLifecycle(t *testing.T) {
 func TestRulesRoundTrip(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
-	office := rostertest.New(t, "").Dir("owner")
+	office := meshtest.NewRoster(t, "").Dir("owner")
 	file := filepath.Join(t.TempDir(), "rules.txt")
 	for _, c := range []struct {
 		text, pattern string
@@ -98,7 +98,7 @@ func TestBadRulesFilesChangeNothing(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
 	const released = "owner write \"a/*\"\n" // Earlier releases accepted this line.
-	office := rostertest.New(t, released).Dir("owner")
+	office := meshtest.NewRoster(t, released).Dir("owner")
 	for text, pattern := range map[string]string{
 		"":                               "rules is empty",
 		"\ufeff \r\n":                    "rules is empty",
@@ -116,7 +116,7 @@ func TestJoinReadsItsCodeFromStandardInput(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
 	gw := t.TempDir()
-	inviter := clitest.Start(t, nil, n.args(rostertest.New(t, "").Dir("owner"), "invite", "gw", "--json")...)
+	inviter := clitest.Start(t, nil, n.args(meshtest.NewRoster(t, "").Dir("owner"), "invite", "gw", "--json")...)
 	inviter.Want("}\n")
 	var in jsonInvite
 	if err := json.Unmarshal([]byte(inviter.Stdout.String()), &in); err != nil {
@@ -131,7 +131,7 @@ func TestJoinReadsItsCodeFromStandardInput(t *testing.T) {
 func TestAnOwnerFromABackupSignsTheNewestRoster(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
-	m := rostertest.New(t, "", "gw")
+	m := meshtest.NewRoster(t, "", "gw")
 	file := filepath.Join(m.Dir("owner"), "roster")
 	backup, err := os.ReadFile(file)
 	if err != nil {
@@ -150,7 +150,7 @@ func TestAnOwnerFromABackupSignsTheNewestRoster(t *testing.T) {
 
 func TestAGossipHubLearnsOfNewMembers(t *testing.T) {
 	t.Parallel()
-	m := rostertest.New(t, "", "hub")
+	m := meshtest.NewRoster(t, "", "hub")
 	port := clitest.Port(t)
 	server := clitest.Start(t, nil, "gossip", "serve", "--bind", "tcp://*:"+port, "--interface", "lo", "--roster", m.Dir("hub"), "--json")
 	server.Want("}\n")
@@ -170,7 +170,7 @@ func TestAGossipHubLearnsOfNewMembers(t *testing.T) {
 
 func TestSecurityPrecedence(t *testing.T) {
 	long.Only(t)
-	m := rostertest.New(t, "", "gw")
+	m := meshtest.NewRoster(t, "", "gw")
 	secret := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(secret, []byte("five random words and more\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -210,7 +210,7 @@ func TestSecurityPrecedence(t *testing.T) {
 func TestWarningsAboutRulesAreLimited(t *testing.T) {
 	t.Parallel()
 	n := network{t, clitest.Port(t)}
-	office := rostertest.New(t, "").Dir("owner")
+	office := meshtest.NewRoster(t, "").Dir("owner")
 	for count, wantRest := range map[int]string{5: "", 6: "zyre: and 1 more such rules\n"} {
 		rules := strings.Repeat("owner keep a/b\n", count)
 		code, _, stderr := clitest.Execute(t, rules, n.args(office, "rules", "-", "--wait", "50ms")...)

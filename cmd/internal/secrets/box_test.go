@@ -7,7 +7,7 @@ import (
 	_ "modernc.org/sqlite" // registers the driver
 
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestLetterBoxesAreRecognizedAnywhere(t *testing.T) {
@@ -28,10 +28,10 @@ func TestLetterBoxesAreRecognizedAnywhere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testfiles.Write(t, "copy-wal", string(data))
+	hosttest.WriteFile(t, "copy-wal", string(data))
 	wantSecret(t, Set{}, true, "copy-wal")
 	copy(data[idOffset:], "ZLOG")
-	testfiles.Write(t, "log.db", string(data))
+	hosttest.WriteFile(t, "log.db", string(data))
 	writeAll(t, "log.db-wal", "letters.db", "sea-wal")
 	wantSecret(t, Set{}, false, "log.db", "log.db-wal", "letters.db", "sea-wal")
 }

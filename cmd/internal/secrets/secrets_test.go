@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func writeAll(t *testing.T, names ...string) {
@@ -18,7 +18,7 @@ func writeAll(t *testing.T, names ...string) {
 		if strings.HasSuffix(name, "open/identity") {
 			content = strings.Repeat("5a", 32) + "\n" // as a chat writes it
 		}
-		testfiles.Write(t, name, content)
+		hosttest.WriteFile(t, name, content)
 	}
 }
 
@@ -91,8 +91,8 @@ func TestStoredSecretsAreRecognizedAnywhere(t *testing.T) {
 func TestACopyOfTheSigningKeyIsRecognized(t *testing.T) {
 	t.Chdir(t.TempDir())
 	seed := strings.Repeat("5a", 32) + "\n"
-	testfiles.Write(t, "backup/signing.key", seed)
-	testfiles.Write(t, "backup/digest", seed)
+	hosttest.WriteFile(t, "backup/signing.key", seed)
+	hosttest.WriteFile(t, "backup/digest", seed)
 	writeAll(t, "slides/signing.key")
 	wantSecret(t, Set{}, true, "backup/signing.key")
 	wantSecret(t, Set{}, false, "backup", "backup/digest", "slides/signing.key")

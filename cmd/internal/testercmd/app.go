@@ -15,8 +15,8 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
 	"github.com/zyremesh/go-zyre/cmd/internal/testercmd/apptest"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // randomSeeds limits random seeds, so that they are easy to type.
@@ -217,7 +217,7 @@ func (o *appOptions) prepareFiles() error {
 		}
 	}
 	if o.html != "" {
-		if err := savefile.Check(o.html); err != nil {
+		if err := disk.CheckSavable(o.html); err != nil {
 			return fmt.Errorf("--html: %w", err)
 		}
 	}
@@ -242,11 +242,11 @@ func (o *appOptions) run(cmd *cobra.Command) error {
 	}
 	planPath, saveErr := r.SavePlan()
 	if saveErr != nil {
-		cmd.PrintErrln("zyre: warning: cannot save the plan; pass a writable --dir:", safetext.Line(saveErr.Error()))
+		cmd.PrintErrln("zyre: warning: cannot save the plan; pass a writable --dir:", usertext.Line(saveErr.Error()))
 	}
 	out.report(r, planPath)
 	if o.html != "" {
-		err = errors.Join(err, savefile.Write(o.html, 0o644, r.HTML))
+		err = errors.Join(err, disk.Save(o.html, 0o644, r.HTML))
 	}
 	switch {
 	case r.Incomplete != "":

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/tester/plan"
 	"github.com/zyremesh/go-zyre/tester/remote"
 	"github.com/zyremesh/go-zyre/tester/report"
@@ -58,7 +58,7 @@ format of plans.`,
 				return err
 			}
 			if o.html != "" {
-				if err := savefile.Check(o.html); err != nil {
+				if err := disk.CheckSavable(o.html); err != nil {
 					return fmt.Errorf("--html: %w", err)
 				}
 			}
@@ -129,7 +129,7 @@ func (o *runOptions) write(out *console.Printer, r *report.Report) error {
 		err = r.Text(out.W)
 	}
 	if o.html != "" {
-		err = errors.Join(err, savefile.Write(o.html, 0o644, r.HTML))
+		err = errors.Join(err, disk.Save(o.html, 0o644, r.HTML))
 	}
 	return errors.Join(err, out.Flush())
 }

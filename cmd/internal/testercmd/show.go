@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/tester/check"
 	"github.com/zyremesh/go-zyre/tester/history"
 	"github.com/zyremesh/go-zyre/tester/sequence"
@@ -142,7 +142,7 @@ func (o *showOptions) draw(file string, out *console.Printer) error {
 		return err
 	}
 	if o.svg != "" {
-		return savefile.Bytes(o.svg, 0o644, []byte(d.SVG()))
+		return disk.SaveBytes(o.svg, 0o644, []byte(d.SVG()))
 	}
 	for line := range strings.Lines(d.Text()) {
 		out.Linef("%s", console.Escape(strings.TrimRight(line, "\n")))

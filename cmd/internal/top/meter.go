@@ -13,7 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
-	"github.com/zyremesh/go-zyre/internal/text/searchtext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -184,7 +184,7 @@ var sortOrders = []sortOrder{
 
 // arrange returns the sorted rows that contain filter.
 func (l *snapshot) arrange(order sortOrder, reverse bool, filter string) []peerRow {
-	rows := slices.DeleteFunc(slices.Clone(l.peers), func(p peerRow) bool { return !p.has(searchtext.Fold(filter)) })
+	rows := slices.DeleteFunc(slices.Clone(l.peers), func(p peerRow) bool { return !p.has(usertext.Fold(filter)) })
 	slices.SortStableFunc(rows, func(a, b peerRow) int {
 		c := order.compare(&a, &b)
 		if reverse {
@@ -196,7 +196,7 @@ func (l *snapshot) arrange(order sortOrder, reverse bool, filter string) []peerR
 }
 
 func (p *peerRow) has(text string) bool {
-	in := func(s string) bool { return strings.Contains(searchtext.Fold(s), text) }
+	in := func(s string) bool { return strings.Contains(usertext.Fold(s), text) }
 	if in(p.path) || in(console.KindLabel(p.Leaf)) || in(p.identity.Member) || slices.ContainsFunc(p.identity.Roles, in) {
 		return true
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/service"
 )
 
@@ -70,7 +70,7 @@ func AcceptOffers(m *service.Mesh, c *content.Content) (end func(), err error) {
 
 // MakeInbox creates the inbox directory if it does not exist.
 func MakeInbox(dir string) error {
-	if err := durable.MkdirAll(dir, 0o777); err != nil {
+	if err := disk.MkdirAll(dir, 0o777); err != nil {
 		return fmt.Errorf("inbox: %w", err)
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/alarm"
+	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
@@ -43,7 +43,7 @@ type Tx struct {
 
 	isHeld bool // the transaction belongs to a handler, so it cannot be repeated
 
-	disk    disk
+	disk    diskSpace
 	logged  int64 // about the bytes that the changes write to the log
 	squeeze int   // how often the change has failed on a full disk; see lastSqueeze
 	forgot  bool  // letters have been forgotten early
@@ -70,7 +70,7 @@ func (f *File) Commit(ctx context.Context, do func(*Tx) error) error {
 	first := len(f.queue) == 1
 	f.mu.Unlock()
 	if first {
-		alarm.Wake(f.wake)
+		clock.Wake(f.wake)
 	}
 	select {
 	case err := <-c.done:

@@ -14,8 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -97,7 +96,7 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 	if err := f.open(ctx, path); err != nil {
 		f.end(ErrClosed)
 		isNoDatabase := errors.Is(err, errNotBox) || sqlitefile.Code(err) == sqlitefile.NotDatabase
-		if isNoDatabase && durable.StartsWithZeros(f.path) {
+		if isNoDatabase && disk.StartsWithZeros(f.path) {
 			err = errZeroed
 		}
 		if sqlitefile.Code(err) == sqlitefile.IOFailure {
@@ -117,13 +116,13 @@ func openAs(ctx context.Context, path string, watch func(error), as role) (*File
 
 // find sets the file's path and identity, creating the file if necessary.
 func (f *File) find(path string) (err error) {
-	if f.path, err = savefile.Store(path); err != nil {
+	if f.path, err = disk.PrepareStore(path); err != nil {
 		return err
 	}
 	if f.info, err = checkPlace(f.path, f.role); err != nil || f.info != nil {
 		return err
 	}
-	if _, err = savefile.Database(f.path); err != nil {
+	if _, err = disk.PrepareDatabase(f.path); err != nil {
 		return err
 	}
 	f.info, err = os.Stat(f.path)
@@ -192,7 +191,7 @@ func (f *File) Close() error {
 		f.watch(err)
 	}
 	err := f.closeDatabases()
-	if f.role == owner && !savefile.Moved(f.path, f.info) {
+	if f.role == owner && !disk.StoreMoved(f.path, f.info) {
 		noteInode(f.path, "")
 	}
 	return err

@@ -11,8 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
@@ -27,7 +26,7 @@ const placeTries = 10
 // CheckPlace returns an error if opening or creating a database at path would damage a box that was
 // moved, removed or replaced.
 func CheckPlace(path string) error {
-	path, err := savefile.Store(path)
+	path, err := disk.PrepareStore(path)
 	if err == nil {
 		_, err = checkPlace(path, guest)
 	}
@@ -63,11 +62,11 @@ func checkPlace(path string, as role) (os.FileInfo, error) {
 }
 
 func isLocked(path string) bool {
-	lock, err := filelock.Beside(path)
+	lock, err := disk.LockBeside(path)
 	if err == nil {
 		_ = lock.Close() // Nothing was written.
 	}
-	return errors.Is(err, filelock.ErrInUse)
+	return errors.Is(err, disk.ErrInUse)
 }
 
 // noteInode records for other programs which file the owner has open. The empty string means none.
@@ -85,7 +84,7 @@ type connector struct {
 func (c connector) Driver() driver.Driver { return c.driver }
 
 func (c connector) Connect(context.Context) (driver.Conn, error) {
-	if savefile.Moved(c.file.path, c.file.info) {
+	if disk.StoreMoved(c.file.path, c.file.info) {
 		return nil, c.file.errMoved()
 	}
 	return c.driver.Open(c.source)
@@ -102,7 +101,7 @@ func (f *File) pool(source string) (*sql.DB, error) {
 
 // CheckPath returns an error while the path does not refer to the open file.
 func (f *File) CheckPath() error {
-	moved := savefile.Moved(f.path, f.info)
+	moved := disk.StoreMoved(f.path, f.info)
 	if !moved && !f.triedSpare.Load() {
 		return nil
 	}
@@ -182,7 +181,7 @@ func useLog(path string) error {
 // checkTurn is like CheckPath, for a caller that holds the write connection. It removes the spare once
 // the file has been moved back.
 func (f *File) checkTurn() error {
-	if savefile.Moved(f.path, f.info) {
+	if disk.StoreMoved(f.path, f.info) {
 		return f.completeMoved()
 	}
 	if f.spare.path != "" {

@@ -8,21 +8,21 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/disk"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 )
 
 // own opens a new box as its owner, and posts the letter "first".
 func own(t *testing.T, path string) (stop func()) {
-	lock := servicetest.Must(filelock.Beside(path))
-	f := servicetest.Must(OpenWhole(t.Context(), path, nil))
+	lock := meshtest.Must(disk.LockBeside(path))
+	f := meshtest.Must(OpenWhole(t.Context(), path, nil))
 	stop = sync.OnceFunc(func() {
 		if err := errors.Join(f.Close(), lock.Close()); err != nil {
 			t.Error(err)
 		}
 	})
 	t.Cleanup(stop)
-	servicetest.Must(f, f.Commit(t.Context(), func(tx *Tx) error { return tx.Insert(&Letter{Key: "first"}) }))
+	meshtest.Must(f, f.Commit(t.Context(), func(tx *Tx) error { return tx.Insert(&Letter{Key: "first"}) }))
 	return stop
 }
 
@@ -48,7 +48,7 @@ func TestPathOfAMovedBoxCannotBeOpened(t *testing.T) {
 			t.Errorf("the file is %s: %v", state, err)
 		}
 		if state == "missing" {
-			servicetest.Must(os.OpenFile(path, os.O_CREATE|os.O_EXCL, 0o600)).Close()
+			meshtest.Must(os.OpenFile(path, os.O_CREATE|os.O_EXCL, 0o600)).Close()
 		}
 	}
 	move(t, path+".away", path)
@@ -86,7 +86,7 @@ func TestALogWithoutItsFileIsKept(t *testing.T) {
 
 func TestABoxOpensWhileItsOwnerStarts(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
-	lock := servicetest.Must(filelock.Beside(path))
+	lock := meshtest.Must(disk.LockBeside(path))
 	defer lock.Close()
 	if err := findFirst(t, path); !errors.Is(err, ErrUnknown) {
 		t.Error(err)
@@ -95,7 +95,7 @@ func TestABoxOpensWhileItsOwnerStarts(t *testing.T) {
 
 func TestCopyIsRemovedWhenTheFileIsMovedBack(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box.db")
-	f := servicetest.Must(OpenWhole(t.Context(), path, nil))
+	f := meshtest.Must(OpenWhole(t.Context(), path, nil))
 	defer f.Close()
 	wantCopies := func(want int) {
 		t.Helper()

@@ -5,17 +5,17 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestABoxOfZerosIsSetAside(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "box")
 	zeros := strings.Repeat("\x00", 8192)
-	testfiles.Write(t, path, "text"+zeros)
+	hosttest.WriteFile(t, path, "text"+zeros)
 	if _, err := OpenWhole(t.Context(), path, nil); err == nil || Damaged(err) {
 		t.Errorf("a file of another program: %v", err)
 	}
-	testfiles.Write(t, path, zeros)
+	hosttest.WriteFile(t, path, zeros)
 	if _, err := Open(t.Context(), path, nil); !Damaged(err) {
 		t.Errorf("without the lock: %v", err)
 	}
@@ -27,5 +27,5 @@ func TestABoxOfZerosIsSetAside(t *testing.T) {
 	if lost, rescued, err := f.TakeLost(t.Context()); lost == 0 || !rescued || err != nil {
 		t.Errorf("got %d, %v, %v", lost, rescued, err)
 	}
-	testfiles.Await(t, path+".damaged", zeros)
+	hosttest.AwaitFile(t, path+".damaged", zeros)
 }

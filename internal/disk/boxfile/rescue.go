@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
@@ -33,7 +33,7 @@ const readAll = "SELECT (SELECT count(size) FROM letters NOT INDEXED)" +
 // tables and indexes. If the file is damaged, it copies the intact letters to a new file, and moves the
 // damaged one aside.
 func OpenWhole(ctx context.Context, path string, watch func(error)) (*File, error) {
-	path, err := savefile.Store(path)
+	path, err := disk.PrepareStore(path)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func rescueFile(ctx context.Context, path string) error {
 	if err := os.Rename(fresh, path); err != nil {
 		return err
 	}
-	return savefile.FlushName(path)
+	return disk.FlushName(path)
 }
 
 // chunk is the number of letters that are copied together. If one of them is unreadable, they are

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 )
 
@@ -51,27 +51,27 @@ var (
 // Full reports whether an error means that the disk has no room for a transaction.
 func Full(err error) bool { return errors.Is(err, errFull) || sqlitefile.Code(err) == sqlitefile.Full }
 
-// A disk holds the free bytes, and the sizes of a box's files, at the start of a transaction.
-type disk struct{ free, file, log int64 }
+// A diskSpace holds the free bytes, and the sizes of a box's files, at the start of a transaction.
+type diskSpace struct{ free, file, log int64 }
 
-func (d disk) total() int64   { return d.free + d.file + d.log }
-func (d disk) reserve() int64 { return min(max(d.total()/3, minReserve), maxReserve) }
+func (d diskSpace) total() int64   { return d.free + d.file + d.log }
+func (d diskSpace) reserve() int64 { return min(max(d.total()/3, minReserve), maxReserve) }
 
 // withOverhead returns the space that size bytes occupy in pages, or in the log and its index.
 func withOverhead(size int64) int64 { return size + size/8 }
 
-func (f *File) measure() disk {
+func (f *File) measure() diskSpace {
 	size := func(path string) int64 {
 		if info, err := os.Stat(path); err == nil {
 			return info.Size()
 		}
 		return 0
 	}
-	return disk{free: freeSpace(f.path), file: size(f.path), log: size(f.path + "-wal")}
+	return diskSpace{free: freeSpace(f.path), file: size(f.path), log: size(f.path + "-wal")}
 }
 
 // isRoomy reports whether size more bytes certainly fit, so that the database need not be examined.
-func (d disk) isRoomy(size int64) bool {
+func (d diskSpace) isRoomy(size int64) bool {
 	largestLetter := min(d.file+d.log, maxBody)
 	return d.free >= 2*lowSpace+4*(size+largestLetter)
 }
@@ -234,7 +234,7 @@ func (t *Tx) requireRoom(size int) error {
 var freeSpace = func(path string) int64 {
 	if dir, err := os.OpenRoot(filepath.Dir(path)); err == nil {
 		defer func() { _ = dir.Close() }() // nothing was written
-		if free, ok := diskfree.Bytes(dir); ok {
+		if free, ok := disk.FreeBytes(dir); ok {
 			return free
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 var errTest = errors.New("injected failure")
@@ -21,7 +21,7 @@ func openWith(t *testing.T, files map[string]string, receipts ...Receipt) *Recei
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range files {
-		testfiles.Write(t, filepath.Join(dir, name), text)
+		hosttest.WriteFile(t, filepath.Join(dir, name), text)
 	}
 	s, err := Open(dir, ".receipts", nil)
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // A Receipt records what was delivered under a name. It is stored as one line of JSON. The first
@@ -21,7 +21,7 @@ type Receipt struct {
 	Before string `json:"before,omitempty"`
 }
 
-// Key implements jsonlog.Record.
+// Key implements appendfile.Record.
 func (r Receipt) Key() string { return r.Name }
 
 // IsTombstone reports whether the name is free: nothing was delivered, or it was deleted since.
@@ -43,7 +43,7 @@ func (r Receipt) Digest() (digest filemq.SHA256) {
 // Receipts record who delivered each file of a directory, and with which content. They are safe
 // for concurrent use.
 type Receipts struct {
-	log  *jsonlog.Log[Receipt]
+	log  *appendfile.Log[Receipt]
 	root *os.Root // the directory; log owns it
 }
 
@@ -53,7 +53,7 @@ type Receipts struct {
 // each file in the store's journal is assumed to be the delivered one. This misses an edit that
 // replaced the file or restored its timestamp, if the journal was compacted afterwards.
 func Open(dir, name string, first map[string]filemq.SHA256) (*Receipts, error) {
-	log, err := jsonlog.Open(dir, name, func(r Receipt) Receipt {
+	log, err := appendfile.Open(dir, name, func(r Receipt) Receipt {
 		if r.SHA256 == "" {
 			r.SHA256 = first[r.Name].String()
 		}
@@ -93,7 +93,7 @@ func (s *Receipts) Put(receipts ...Receipt) error {
 }
 
 // Damage returns the damage that Open found and repaired.
-func (s *Receipts) Damage() jsonlog.Damage { return s.log.Damage() }
+func (s *Receipts) Damage() appendfile.Damage { return s.log.Damage() }
 
 // Close closes the file and the directory.
 func (s *Receipts) Close() error { return s.log.Close() }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/disk/jsonlog"
+	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
 // UnknownSender is the sender in a receipt that Recover has rebuilt. It is neither a key nor a name.
@@ -25,7 +25,7 @@ func (d delivery) IsTombstone() bool { return d.SHA256 == "" }
 // receipts. Only a file that still has the recorded content gets a receipt, so a file that the
 // local user has created or modified stays protected.
 func (s *Receipts) Recover(ctx context.Context, results string) (names []string, err error) {
-	deliveries, err := jsonlog.Read[delivery](s.root, results)
+	deliveries, err := appendfile.Read[delivery](s.root, results)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", results, err)
 	}

@@ -11,18 +11,18 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/filemq"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // TestReleasedBytes replays scripts whose output was recorded with the code of release 0.2.0.
 // The output of a command is what it did to the file. Never run this test with -rewrite.
 func TestReleasedBytes(t *testing.T) {
-	golden.Run(t, "testdata/released-*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/released-*.txt", func(t *testing.T) func(string) string {
 		p := &player{path: filepath.Join(t.TempDir(), "receipts")}
 		t.Cleanup(func() { p.receipts.Close() })
 		return func(command string) string {
 			before, _ := os.ReadFile(p.path)
-			p.do(golden.Read(t, command))
+			p.do(enginetest.Read(t, command))
 			after, _ := os.ReadFile(p.path)
 			return describeChange(string(before), string(after))
 		}
@@ -34,7 +34,7 @@ type player struct {
 	receipts *Receipts
 }
 
-func (p *player) do(l *golden.Line) {
+func (p *player) do(l *enginetest.Line) {
 	var err error
 	switch verb := l.Word(); verb {
 	case "open":

@@ -11,7 +11,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -73,7 +73,7 @@ func (d Dir) Remember(reached []access.Address, policy *access.Policy) error {
 		if err != nil || !changed {
 			return err
 		}
-		return savefile.Bytes(d.path(addressFile), 0o600, formatAddresses(merged))
+		return disk.SaveBytes(d.path(addressFile), 0o600, formatAddresses(merged))
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -60,7 +60,7 @@ func TestAddressesAreWrittenOnlyOnChange(t *testing.T) {
 	d := initialized(t)
 	both := []access.Address{address(0, 1), address(1, 2)}
 	must(t, d.Remember(both, listing(2)))
-	lock, err := filelock.Beside(d.path(rosterFile)) // makes every write fail
+	lock, err := disk.LockBeside(d.path(rosterFile)) // makes every write fail
 	must(t, err)
 	must(t, d.Remember(both[1:], listing(2)))
 	must(t, d.Remember(nil, listing(2)))
@@ -97,8 +97,8 @@ func TestConcurrentWritersKeepAllAddresses(t *testing.T) {
 	var all sync.WaitGroup
 	for member := range writers {
 		all.Go(func() {
-			err := filelock.ErrInUse
-			for errors.Is(err, filelock.ErrInUse) { // a slow disk can exceed the timeout of a node
+			err := disk.ErrInUse
+			for errors.Is(err, disk.ErrInUse) { // a slow disk can exceed the timeout of a node
 				err = d.Remember([]access.Address{address(member, uint16(1+member))}, listing(writers))
 			}
 			if err != nil {

@@ -10,8 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
@@ -143,18 +142,18 @@ func (d Dir) readKey(file string, access textfile.Access) ([]byte, error) {
 }
 
 func (d Dir) writeKey(file string, key []byte) error {
-	return savefile.Bytes(d.path(file), 0o600, fmt.Appendf(nil, "%x\n", key))
+	return disk.SaveBytes(d.path(file), 0o600, fmt.Appendf(nil, "%x\n", key))
 }
 
 // locked calls work with the directory's write lock held.
 func (d Dir) locked(timeout time.Duration, work func() error) error {
 	for end := time.Now().Add(timeout); ; time.Sleep(lockPoll) {
-		lock, err := filelock.Beside(d.path(rosterFile))
+		lock, err := disk.LockBeside(d.path(rosterFile))
 		if err == nil {
 			defer lock.Close()
 			return work()
 		}
-		if !errors.Is(err, filelock.ErrInUse) || time.Now().After(end) {
+		if !errors.Is(err, disk.ErrInUse) || time.Now().After(end) {
 			return err
 		}
 	}
@@ -178,6 +177,6 @@ func (d Dir) Save(r *Roster) error {
 		if !r.Owner.Equal(ed25519.PublicKey(owner)) {
 			return fmt.Errorf("%s no longer belongs to this mesh", d)
 		}
-		return savefile.Bytes(d.path(rosterFile), 0o600, r.Text)
+		return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
 	})
 }

@@ -9,8 +9,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
@@ -50,7 +49,7 @@ func (d Dir) Prepare() (cert *curve.Cert, err error) {
 	if err := d.CheckVacant(); err != nil {
 		return nil, err
 	}
-	if err := durable.MkdirAll(string(d), 0o700); err != nil {
+	if err := disk.MkdirAll(string(d), 0o700); err != nil {
 		return nil, err
 	}
 	_ = os.Chmod(string(d), 0o700) // some file systems have no modes; the secret files are checked separately
@@ -84,7 +83,7 @@ func (d Dir) enter(r *Roster, signing ed25519.PrivateKey) error {
 				return err
 			}
 		}
-		if err := savefile.Bytes(d.path(rosterFile), 0o600, r.Text); err != nil {
+		if err := disk.SaveBytes(d.path(rosterFile), 0o600, r.Text); err != nil {
 			return err
 		}
 		if err := d.writeKey(ownerFile, r.Owner); err != nil {
@@ -143,7 +142,7 @@ func (d Dir) remove(files ...string) error {
 			return err
 		}
 	}
-	return durable.FlushDir(string(d))
+	return disk.FlushDir(string(d))
 }
 
 // PreparedKey returns the key that an earlier Prepare generated, or the zero key.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // joined returns the directory of a new member of the owner's mesh.
@@ -150,7 +150,7 @@ func TestWritersWaitForTheLock(t *testing.T) {
 	d := initialized(t)
 	r, err := d.Try(noChange)
 	must(t, err)
-	lock, err := filelock.Beside(d.path(rosterFile))
+	lock, err := disk.LockBeside(d.path(rosterFile))
 	must(t, err)
 	defer lock.Close()
 	synctest.Test(t, func(t *testing.T) {
@@ -159,7 +159,7 @@ func TestWritersWaitForTheLock(t *testing.T) {
 			30 * time.Second:       d.Leave,
 		} {
 			start := time.Now()
-			if err := write(); !errors.Is(err, filelock.ErrInUse) || time.Since(start) != want+lockPoll {
+			if err := write(); !errors.Is(err, disk.ErrInUse) || time.Since(start) != want+lockPoll {
 				t.Errorf("got %v after %v, want a timeout after %v", err, time.Since(start), want)
 			}
 		}

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
 )
 
@@ -51,7 +51,7 @@ func (d Dir) Change(edit Edit) (r *Roster, err error) {
 		if r, err = d.Try(edit); err != nil {
 			return err
 		}
-		return savefile.Bytes(d.path(rosterFile), 0o600, r.Text)
+		return disk.SaveBytes(d.path(rosterFile), 0o600, r.Text)
 	})
 	return r, err
 }
@@ -135,5 +135,5 @@ func (d Dir) setUnconfirmed(key curve.Key, is bool) error {
 	for _, k := range keys {
 		text = append(text, k.String()+"\n"...)
 	}
-	return savefile.Bytes(d.path(unconfirmedFile), 0o600, text)
+	return disk.SaveBytes(d.path(unconfirmedFile), 0o600, text)
 }

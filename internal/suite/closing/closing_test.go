@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -185,7 +185,7 @@ func within(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-func must[T any](v T, err error) T { return servicetest.Must(v, err) }
+func must[T any](v T, err error) T { return meshtest.Must(v, err) }
 
 // methods returns the names of all methods but Close and Shutdown.
 func (tr *trial) methods() (names []string) {

@@ -11,8 +11,8 @@ import (
 	"github.com/zyremesh/go-zyre/beacon"
 	"github.com/zyremesh/go-zyre/gossip"
 	"github.com/zyremesh/go-zyre/gossip/relay"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/tester/actor"
 	"github.com/zyremesh/go-zyre/tester/history"
@@ -54,7 +54,7 @@ func openHub(t *testing.T, hook func()) instance {
 	hub := must(zyre.ServeGossip(t.Context(), cfg, func(zyre.GossipFind) { hook() }))
 	return instance{value: hub, provoke: func() {
 		node := must(zyre.Start(t.Context(), zyre.Config{Interface: "lo", BeaconPort: -1, GossipConnect: hub.Endpoints()}))
-		servicetest.Close(t, node)
+		meshtest.Close(t, node)
 	}}
 }
 
@@ -79,7 +79,7 @@ func (nopHandler) Wrote(*link.Conn, int, int)            {}
 func (nopHandler) Closed(*link.Conn, error)              {}
 
 func openBeacon(t *testing.T, _ func()) instance {
-	b := must(beacon.Open(beacon.Config{Interface: "lo", Port: testport.Free(t)}, nopHandler{}))
+	b := must(beacon.Open(beacon.Config{Interface: "lo", Port: hosttest.FreePort(t)}, nopHandler{}))
 	return instance{value: b, args: map[string]func() []any{"Send": fixed([]byte("hello"))}}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/filemq"
 	"github.com/zyremesh/go-zyre/filemq/dirstore"
 	"github.com/zyremesh/go-zyre/filemq/memstore"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -25,7 +25,7 @@ func openContent(t *testing.T, hook func()) instance {
 	nodes := zyretest.Mesh(t, 2)
 	path := writeFile(t)
 	other := must(content.Attach(nodes[1], content.Options{}))
-	servicetest.Close(t, other)
+	meshtest.Close(t, other)
 	c := must(content.Attach(nodes[0], content.Options{Inbox: t.TempDir(), Notify: func(content.Event) { hook() }}))
 	provoke := func() { must(0, other.Publish(path, "new.txt")) }
 	return instance{value: c, node: nodes[0], layer: "content", provoke: provoke, args: map[string]func() []any{
@@ -46,9 +46,9 @@ func connect(t *testing.T, serverHook, clientHook func()) (s *filemq.Server, c *
 		Listen: "127.0.0.1:0", Mounts: []filemq.Mount{{Path: "/", Source: source}},
 		Notify: func(filemq.Event) { serverHook() },
 	}))
-	servicetest.Close(t, s)
+	meshtest.Close(t, s)
 	c = must(filemq.Connect(filemq.ClientConfig{Endpoint: "tcp://" + s.Addr().String(), Notify: func(filemq.Event) { clientHook() }}))
-	servicetest.Close(t, c)
+	meshtest.Close(t, c)
 	must(0, c.Subscribe("/", memstore.New(memstore.Options{})))
 	return s, c, func() { must(0, source.Put("plan.txt", []byte("draft"), time.Now())) }
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/zyremesh/go-zyre/bridge"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -20,7 +20,7 @@ import (
 // pair returns the services of two nodes that have connected.
 func pair(t *testing.T) (own, other *service.Mesh) {
 	nodes := zyretest.Mesh(t, 2)
-	return servicetest.Attach(t, nodes[0]), servicetest.Attach(t, nodes[1])
+	return meshtest.Attach(t, nodes[0]), meshtest.Attach(t, nodes[1])
 }
 
 func echo(_ context.Context, r *service.Request) ([]byte, error) { return r.Body, nil }
@@ -71,7 +71,7 @@ func openService(t *testing.T, hook func()) instance {
 
 func openMap(t *testing.T, hook func()) instance {
 	own, other := pair(t)
-	servicetest.Close(t, must(shared.Open(t.Context(), other, "m", shared.Options{})))
+	meshtest.Close(t, must(shared.Open(t.Context(), other, "m", shared.Options{})))
 	m := must(shared.Open(t.Context(), own, "m", shared.Options{File: filepath.Join(t.TempDir(), "m.map")}))
 	provoke := func() {
 		m.Set(t.Context(), "key", nil)
@@ -92,7 +92,7 @@ func openBox(t *testing.T, hook func()) instance {
 		return must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
 	}
 	box, sender := open(own), open(other)
-	servicetest.Close(t, sender)
+	meshtest.Close(t, sender)
 	must(0, box.Receive("inbox", func(ctx context.Context, d *letters.Delivery) ([]byte, error) {
 		_, err := d.Begin(ctx)
 		hook()
@@ -119,12 +119,12 @@ func vote(t *testing.T) (*lease.Lease, *lease.Voter, []*zyre.Node) {
 	var voter *lease.Voter
 	var ids []zyre.ID
 	for _, node := range nodes[1:] {
-		voter = must(lease.Vote(servicetest.Attach(t, node), "job", filepath.Join(t.TempDir(), "job.lease")))
-		servicetest.Close(t, voter)
+		voter = must(lease.Vote(meshtest.Attach(t, node), "job", filepath.Join(t.TempDir(), "job.lease")))
+		meshtest.Close(t, voter)
 		ids = append(ids, node.ID())
 	}
-	l := must(lease.Open(servicetest.Attach(t, nodes[0]), "job", lease.Options{Voters: ids}))
-	servicetest.Close(t, l)
+	l := must(lease.Open(meshtest.Attach(t, nodes[0]), "job", lease.Options{Voters: ids}))
+	meshtest.Close(t, l)
 	return l, voter, nodes
 }
 

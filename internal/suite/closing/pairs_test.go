@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/bridge"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -77,7 +77,7 @@ func TestLayersCombineInAnyOrder(t *testing.T) {
 
 func combine(t *testing.T, first, second string, closed int) {
 	nodes := zyretest.Mesh(t, 2)
-	s := &stage{T: t, ctx: servicetest.Context(t), node: nodes[0], peer: nodes[1]}
+	s := &stage{T: t, ctx: meshtest.Context(t), node: nodes[0], peer: nodes[1]}
 	open := []part{parts[first](s), parts[second](s)}
 	defer func() { s.check(errors.Join(s.node.Shutdown(s.ctx), s.peer.Shutdown(s.ctx))) }()
 	open[0].use("one")
@@ -198,7 +198,7 @@ func (s textSink) Append(_ context.Context, records []zrelog.Record) error {
 func (s *stage) log() part {
 	lines, _ := newLog()
 	cfg := zyre.Config{Interface: "lo", BeaconPort: -1, Peers: s.node.Endpoints()}
-	servicetest.Close(s, must(collector.Start(s.ctx, collector.Config{Node: cfg, Sink: textSink{lines}})))
+	meshtest.Close(s, must(collector.Start(s.ctx, collector.Config{Node: cfg, Sink: textSink{lines}})))
 	reporter := zrelog.Attach(s.node, zrelog.Options{})
 	return part{
 		close: func(context.Context) error {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/lease"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -51,7 +51,7 @@ func (tr *trial) checkErrClosed() {
 func TestLayersCloseWithTheirMesh(t *testing.T) {
 	m := must(service.Of(zyretest.Start(t, zyre.Config{})))
 	defer m.Node().Shutdown(t.Context())
-	ctx := servicetest.Context(t)
+	ctx := meshtest.Context(t)
 	box := must(letters.Open(m, filepath.Join(t.TempDir(), "box.db"), letters.Options{}))
 	key := must(box.Post(ctx, letters.Letter{Service: "print"}))
 	l := must(lease.Open(m, "job", lease.Options{Voters: []zyre.ID{{1}}}))
@@ -114,7 +114,7 @@ func newLog() (logLines, *slog.Logger) {
 // await waits for a line that contains text.
 func (l logLines) await(t *testing.T, text string) {
 	t.Helper()
-	for ctx := servicetest.Context(t); ; {
+	for ctx := meshtest.Context(t); ; {
 		select {
 		case line := <-l:
 			if strings.Contains(line, text) {
@@ -171,7 +171,7 @@ func TestContentSurvivesItsCallbacks(t *testing.T) {
 			lines, log := newLog()
 			receiver := zyretest.Start(t, zyre.Config{Logger: log})
 			publisher := must(content.Attach(zyretest.Start(t, zyre.Config{}, receiver), content.Options{}))
-			servicetest.Close(t, publisher)
+			meshtest.Close(t, publisher)
 			opt.Inbox = t.TempDir()
 			must(content.Attach(receiver, opt))
 			must(0, publisher.Publish(writeFile(t), "a.txt"))

@@ -17,7 +17,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/link"
 	"github.com/zyremesh/go-zyre/roster"
@@ -52,7 +52,7 @@ var attackedLayers = []string{
 // A siege is a world with a roster, and one more host whose member has no permissions.
 type siege struct {
 	*world
-	images  *rostertest.Mesh
+	images  *meshtest.Roster
 	certs   []*curve.Cert // by host
 	corpus  *corpus
 	logPort atomic.Uint32 // of the collector; zero until it is known
@@ -80,7 +80,7 @@ func TestHostileMember(t *testing.T) {
 func newSiege(t *testing.T, lan *zyretest.LAN, seed uint64) *siege {
 	s := &siege{
 		world:     &world{t: t, lan: lan, seed: seed, began: time.Now(), pace: 500 * time.Millisecond},
-		images:    rostertest.New(t, honestRules, "h0 honest", "h1 honest", "h2 honest", hostileName),
+		images:    meshtest.NewRoster(t, honestRules, "h0 honest", "h1 honest", "h2 honest", hostileName),
 		corpus:    newCorpus(),
 		mutations: map[string]int{},
 	}
@@ -170,7 +170,7 @@ func (s *siege) findCollector() {
 
 // changeRoster makes the members exchange a roster, so that the corpus contains those messages.
 func (s *siege) changeRoster() {
-	owner := rosterfile.Dir(s.images.Dir(rostertest.Owner))
+	owner := rosterfile.Dir(s.images.Dir(meshtest.Owner))
 	err := roster.SetRules(string(owner), honestRules+"honest call twice\n")
 	if err == nil {
 		err = rosterfile.Dir(s.images.Dir("h0")).Save(must(owner.Load()))

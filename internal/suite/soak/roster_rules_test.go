@@ -12,7 +12,7 @@ import (
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -49,7 +49,7 @@ func (c *club) newRules(rng *rand.Rand, almighty []string) string {
 	for _, right := range rights {
 		grantees := slices.Clone(almighty)
 		for range rng.IntN(3) {
-			grantees = append(grantees, pick(rng, "*", "gateway", "gateway", "sensor", "s1", rostertest.Owner))
+			grantees = append(grantees, pick(rng, "*", "gateway", "gateway", "sensor", "s1", meshtest.Owner))
 		}
 		for _, who := range grantees {
 			rules = append(rules, grant{who, right.verb, right.object})
@@ -110,7 +110,7 @@ func (d *device) keepChangingRoster() {
 		switch {
 		case hasEnded:
 		case isFinal:
-			err = roster.SetRules(string(d.rosterDir), c.newRules(rng, []string{rostertest.Owner, "gw"}))
+			err = roster.SetRules(string(d.rosterDir), c.newRules(rng, []string{meshtest.Owner, "gw"}))
 			d.note(func() { c.hasEnded = true })
 		default:
 			err = d.change(rng)

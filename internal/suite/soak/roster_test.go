@@ -18,7 +18,7 @@ import (
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/testing/long"
-	"github.com/zyremesh/go-zyre/internal/testing/rostertest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/roster"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -37,12 +37,12 @@ const (
 	founders
 )
 
-var founderNames = [founders]string{rostertest.Owner, "gw", "x1", "s1", "s2"}
+var founderNames = [founders]string{meshtest.Owner, "gw", "x1", "s1", "s2"}
 
 // club is a world whose members have a roster. world.mu guards its fields.
 type club struct {
 	*world
-	images     *rostertest.Mesh // contains the initial directories of the founding members
+	images     *meshtest.Roster // contains the initial directories of the founding members
 	layer      clubLayer
 	invitation *invitation // nil if nobody is invited
 
@@ -95,7 +95,7 @@ func playClub(t *testing.T, lan *zyretest.LAN, seed uint64) {
 		authors: map[string]author{},
 		done:    map[operation]struct{}{},
 	}
-	c.images = rostertest.New(t, c.newRules(rng, nil), "gw gateway", "x1 sensor", "s1 sensor", "s2 sensor")
+	c.images = meshtest.NewRoster(t, c.newRules(rng, nil), "gw gateway", "x1 sensor", "s1 sensor", "s2 sensor")
 	// To save CPU time, each seed runs calls and one other layer, and only a few include an invitation.
 	c.layer = clubLayers[seed%uint64(len(clubLayers))]
 	if seed%7 == 3 {

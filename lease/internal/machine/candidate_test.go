@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -24,9 +24,9 @@ func TestUnlistedVotersAreBounded(t *testing.T) {
 
 // Timers do not run while the machine is suspended, so a holder must check the clock often.
 func TestAHolderChecksTheClockEvery100ms(t *testing.T) {
-	s := &candidateScript{c: NewCandidate(golden.ID("SELF"), []zre.ID{golden.ID("A")}, 1)}
+	s := &candidateScript{c: NewCandidate(enginetest.ID("SELF"), []zre.ID{enginetest.ID("A")}, 1)}
 	for _, command := range []string{"wait 1", "next", "A show 0 0 - 0s", "A take 1 1 SELF 5s", "A keep 1 1 SELF 5s"} {
-		s.do(golden.Read(t, command))
+		s.do(enginetest.Read(t, command))
 	}
 	if got := s.c.Next().Sub(s.now); got != 100*time.Millisecond {
 		t.Errorf("the next tick is in %v", got)

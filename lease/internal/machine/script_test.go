@@ -8,23 +8,23 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/lease/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 func TestCandidateScripts(t *testing.T) {
-	golden.Run(t, "testdata/candidate-*.txt", func(t *testing.T) func(string) string {
-		voters := []zre.ID{golden.ID("A"), golden.ID("B"), golden.ID("C")}
-		s := &candidateScript{c: NewCandidate(golden.ID("SELF"), voters, 1)}
-		return func(command string) string { return s.run(golden.Read(t, command), s.do) }
+	enginetest.Run(t, "testdata/candidate-*.txt", func(t *testing.T) func(string) string {
+		voters := []zre.ID{enginetest.ID("A"), enginetest.ID("B"), enginetest.ID("C")}
+		s := &candidateScript{c: NewCandidate(enginetest.ID("SELF"), voters, 1)}
+		return func(command string) string { return s.run(enginetest.Read(t, command), s.do) }
 	})
 }
 
 func TestVoterScripts(t *testing.T) {
-	golden.Run(t, "testdata/voter-*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/voter-*.txt", func(t *testing.T) func(string) string {
 		s := &voterScript{v: NewVoter(0, engine.Kept{})}
-		return func(command string) string { return s.run(golden.Read(t, command), s.do) }
+		return func(command string) string { return s.run(enginetest.Read(t, command), s.do) }
 	})
 }
 
@@ -38,12 +38,12 @@ type script struct {
 var names = func() *strings.Replacer {
 	pairs := []string{zre.ID{}.String(), "-"}
 	for _, name := range []string{"SELF", "A", "B", "C", "ann", "bob"} {
-		pairs = append(pairs, golden.ID(name).String(), name)
+		pairs = append(pairs, enginetest.ID(name).String(), name)
 	}
 	return strings.NewReplacer(pairs...)
 }()
 
-func (s *script) run(l *golden.Line, do func(*golden.Line)) string {
+func (s *script) run(l *enginetest.Line, do func(*enginetest.Line)) string {
 	s.out.Reset()
 	do(l)
 	return names.Replace(s.out.String())
@@ -70,7 +70,7 @@ type candidateScript struct {
 	asked []Ask
 }
 
-func (s *candidateScript) do(l *golden.Line) {
+func (s *candidateScript) do(l *enginetest.Line) {
 	switch word := l.Word(); word {
 	case "wait":
 		s.show(s.c.Wait(s.now, Ticket(l.Number())))
@@ -105,11 +105,11 @@ func (s *candidateScript) do(l *golden.Line) {
 	}
 }
 
-func (s *candidateScript) answer(l *golden.Line, voters []string) {
+func (s *candidateScript) answer(l *enginetest.Line, voters []string) {
 	verb := engine.Verb(l.Word())
 	result := readResult(l)
 	for _, voter := range voters {
-		i := slices.IndexFunc(s.asked, func(a Ask) bool { return a.Voter == golden.ID(voter) && a.Verb == verb })
+		i := slices.IndexFunc(s.asked, func(a Ask) bool { return a.Voter == enginetest.ID(voter) && a.Verb == verb })
 		if i < 0 {
 			l.Check(errors.New("there is no such command or request"))
 		}
@@ -117,7 +117,7 @@ func (s *candidateScript) answer(l *golden.Line, voters []string) {
 	}
 }
 
-func readResult(l *golden.Line) Result {
+func readResult(l *enginetest.Line) Result {
 	outcomes := map[string]Outcome{
 		"says": Replied, "absent": Absent, "notvoting": NotVoting, "timedout": TimedOut, "failed": Failed, "detached": Detached,
 		"uncounted": Uncounted,
@@ -127,7 +127,7 @@ func readResult(l *golden.Line) Result {
 		return Result{outcome, l.Rest()}
 	}
 	epoch := l.Number()
-	holder := golden.ID(strings.TrimPrefix(l.Word(), "-"))
+	holder := enginetest.ID(strings.TrimPrefix(l.Word(), "-"))
 	return Result{Replied, fmt.Sprintf("%s %d %s %d", word, epoch, holder, l.Duration().Milliseconds())}
 }
 
@@ -145,7 +145,7 @@ func (s *candidateScript) show(fx CandidateEffects) bool {
 	var to []string
 	for i, a := range fx.Asks {
 		s.asked = slices.Insert(s.asked, 0, a)
-		to = append(to, golden.Name(a.Voter))
+		to = append(to, enginetest.Name(a.Voter))
 		if i == len(fx.Asks)-1 || fx.Asks[i+1].Verb != a.Verb {
 			s.print("%s %d to %s within %v", a.Verb, a.Epoch, strings.Join(to, ","), a.Timeout)
 			to = nil
@@ -155,7 +155,7 @@ func (s *candidateScript) show(fx CandidateEffects) bool {
 		s.print("%s: %s", map[bool]string{true: "trouble", false: "waiting"}[fx.Waiting.Trouble], fx.Waiting.Text)
 	}
 	for _, id := range fx.Strangers {
-		s.print("stranger %s", golden.Name(id))
+		s.print("stranger %s", enginetest.Name(id))
 	}
 	return len(fx.Asks) > 0
 }
@@ -173,7 +173,7 @@ type voterScript struct {
 	tickets Ticket
 }
 
-func (s *voterScript) do(l *golden.Line) {
+func (s *voterScript) do(l *enginetest.Line) {
 	switch word := l.Word(); word {
 	case "cancel":
 		s.show(s.v.Cancel(s.now, Ticket(l.Number())))
@@ -195,7 +195,7 @@ func (s *voterScript) do(l *golden.Line) {
 		// A caller is ID or ID/KEY, and ends in ! if the rules refuse it.
 		caller, isRefused := strings.CutSuffix(word, "!")
 		id, key, _ := strings.Cut(caller, "/")
-		r.Caller = golden.ID(id)
+		r.Caller = enginetest.ID(id)
 		copy(r.Key[:], key)
 		if isRefused {
 			r.Refusal = "not allowed"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -77,7 +77,7 @@ func TestLetterReceiverAuthorization(t *testing.T) {
 			wantEqual(t, name, send.PeerKey, keyOf(c.key))
 		}
 		for _, r := range fx.Reports {
-			got += map[ReportKind]string{Barred: "barred ", NoReceiver: "no receiver "}[r.Kind] + golden.Name(r.Peer)
+			got += map[ReportKind]string{Barred: "barred ", NoReceiver: "no receiver "}[r.Kind] + enginetest.Name(r.Peer)
 		}
 		wantEqual(t, name, got, c.want)
 	}

@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // The file must name the instance that gets the letter, because only that one may have handled it.
@@ -15,9 +15,9 @@ func TestTheNextReceiverOfAnAddressedLetterIsItsAddressee(t *testing.T) {
 		s.do(command)
 	}
 	for _, name := range []string{"ANN", "BOB"} {
-		to := golden.ID(name)
+		to := enginetest.ID(name)
 		if got := s.e.NextReceiver("a", Letter{To: to, Service: "print"}); got != to {
-			t.Errorf("a letter to %s is marked as sent to %s", name, golden.Name(got))
+			t.Errorf("a letter to %s is marked as sent to %s", name, enginetest.Name(got))
 		}
 	}
 }

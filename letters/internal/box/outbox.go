@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/indexheap"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -49,7 +48,7 @@ type Chain struct {
 	failed []zre.ID // instances that have failed since the last backoff
 
 	at      mono.Time // when a queued chain is due
-	inQueue indexheap.Place
+	inQueue mono.HeapPlace
 
 	route route         // the route for which a parked chain waits
 	place *list.Element // place of a parked chain in the list of its route
@@ -94,7 +93,7 @@ type Outbox struct {
 	largeBytes int
 
 	chains map[string]*Chain
-	queue  *indexheap.Heap[Chain]
+	queue  *mono.Heap[Chain]
 	busy   map[route]int // letters in flight, or the bytes of large ones
 	parked map[route]*list.List
 	freed  []route // routes that may have room for parked chains
@@ -327,7 +326,7 @@ func (o *Outbox) dequeue(c *Chain) {
 }
 
 // newQueue returns a heap of chains, ordered by when they are due.
-func newQueue() *indexheap.Heap[Chain] {
+func newQueue() *mono.Heap[Chain] {
 	sooner := func(a, b *Chain) bool { return a.at < b.at || a.at == b.at && a.Letter.Seq < b.Letter.Seq }
-	return indexheap.New(sooner, func(c *Chain) *indexheap.Place { return &c.inQueue })
+	return mono.NewHeap(sooner, func(c *Chain) *mono.HeapPlace { return &c.inQueue })
 }

@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 const second = mono.Time(time.Second)
 
-var ann, bob, cat = golden.ID("ann"), golden.ID("bob"), golden.ID("cat")
+var ann, bob, cat = enginetest.ID("ann"), enginetest.ID("bob"), enginetest.ID("cat")
 
 // printOutbox returns an outbox whose peers offer the service print.
 func printOutbox(seed uint64, peers ...zre.ID) *Outbox {
@@ -34,7 +34,7 @@ func wantReady(t *testing.T, o *Outbox, now mono.Time, want string) {
 	t.Helper()
 	var got []string
 	for c := o.Ready(now); c != nil; c = o.Ready(now) {
-		got = append(got, fmt.Sprintf("%d:%s", c.Letter.Seq, golden.Name(c.Peer)))
+		got = append(got, fmt.Sprintf("%d:%s", c.Letter.Seq, enginetest.Name(c.Peer)))
 	}
 	wantEqual(t, "sent at "+now.String(), fmt.Sprint(got), want)
 }
@@ -115,7 +115,7 @@ func TestGraceBeginsAgainAfterAnOutage(t *testing.T) {
 func TestChoiceOfAnInstance(t *testing.T) {
 	for seed := range uint64(8) {
 		o := printOutbox(seed, ann, bob, cat)
-		o.nameOf = golden.Name
+		o.nameOf = enginetest.Name
 		post(o, 0, Letter{Seq: 1, Prefer: ann, Size: largeThreshold + 1})
 		post(o, 0, Letter{Seq: 2, Prefer: ann, Size: largeThreshold}) // not a large letter
 		post(o, 0, Letter{Seq: 3, Prefer: ann, Member: "bob"})

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/service/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -19,7 +19,7 @@ import (
 const epoch Millis = 1_800_000_000_000
 
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{t: t, view: View{Wall: epoch, Due: math.MaxInt64}, lanes: map[string]Receipt{}}
 		s.e = New(Config{Seed: 1, Grace: 5 * time.Second, Lanes: 3, View: s.view})
 		s.settle()
@@ -58,7 +58,7 @@ func (s *script) printf(format string, args ...any) { fmt.Fprintf(&s.out, format
 
 func (s *script) do(command string) string {
 	s.out.Reset()
-	l := golden.Read(s.t, command)
+	l := enginetest.Read(s.t, command)
 	verb := l.Word()
 	if !s.world(verb, l) && !s.sender(verb, l) && !s.receiver(verb, l) && !s.poster(verb, l) {
 		s.t.Fatalf("unknown command: %s", command)
@@ -68,7 +68,7 @@ func (s *script) do(command string) string {
 }
 
 // world runs the commands about time, peers and the disk.
-func (s *script) world(verb string, l *golden.Line) bool {
+func (s *script) world(verb string, l *enginetest.Line) bool {
 	switch verb {
 	case "wait":
 		l.Pass(&s.now, s.now.Add(l.Duration()), s.e.Next, s.settle)
@@ -102,7 +102,7 @@ func (s *script) world(verb string, l *golden.Line) bool {
 }
 
 // sender runs the commands about letters in the file.
-func (s *script) sender(verb string, l *golden.Line) bool {
+func (s *script) sender(verb string, l *enginetest.Line) bool {
 	switch verb {
 	case "post": // CHAIN RECEIVER SERVICE [large | largest | last PEER]
 		s.e.Posted(s.insert(l.Word(), l))
@@ -119,7 +119,7 @@ func (s *script) sender(verb string, l *golden.Line) bool {
 		s.view.Added = s.view.Newest
 	case "fill": // RECEIVER SERVICE; a letter each in as many chains as may be in flight
 		for i := range Parallel {
-			s.e.Posted(s.insert(fmt.Sprint(l.Rest(), i), golden.Read(s.t, l.Rest())))
+			s.e.Posted(s.insert(fmt.Sprint(l.Rest(), i), enginetest.Read(s.t, l.Rest())))
 		}
 		s.settle()
 		sent := strings.Count(s.out.String(), "send ")
@@ -140,7 +140,7 @@ func (s *script) sender(verb string, l *golden.Line) bool {
 	return true
 }
 
-func answerOf(l *golden.Line) error {
+func answerOf(l *enginetest.Line) error {
 	switch l.Word() {
 	case "done":
 		return nil
@@ -153,7 +153,7 @@ func answerOf(l *golden.Line) error {
 }
 
 // receiver runs the command "letter PEER LANE NUMBER", whose handler succeeds.
-func (s *script) receiver(verb string, l *golden.Line) bool {
+func (s *script) receiver(verb string, l *enginetest.Line) bool {
 	if verb != "letter" {
 		return false
 	}
@@ -183,7 +183,7 @@ func (s *script) receiver(verb string, l *golden.Line) bool {
 }
 
 // poster runs the commands about new letters.
-func (s *script) poster(verb string, l *golden.Line) bool {
+func (s *script) poster(verb string, l *enginetest.Line) bool {
 	limits := Limits{}.WithDefaults()
 	switch verb {
 	case "number": // RECEIVER SERVICE LANE
@@ -207,9 +207,9 @@ func (s *script) poster(verb string, l *golden.Line) bool {
 	return true
 }
 
-func receiverOf(l *golden.Line) zre.ID {
+func receiverOf(l *enginetest.Line) zre.ID {
 	if word := l.Word(); word != "any" {
-		return golden.ID(word)
+		return enginetest.ID(word)
 	}
 	return zre.ID{}
 }
@@ -218,7 +218,7 @@ func (s *script) wall() Millis { return s.view.Wall + millis(s.now) }
 
 func offset(wall Millis) time.Duration { return time.Duration(wall-epoch) * time.Millisecond }
 
-func (s *script) insert(chain string, l *golden.Line) string {
+func (s *script) insert(chain string, l *enginetest.Line) string {
 	s.view.Newest++
 	r := &row{chain: chain, Letter: Letter{Seq: s.view.Newest, Key: fmt.Sprint(s.view.Newest), To: receiverOf(l), Service: l.Word()}}
 	switch l.Word() {
@@ -259,7 +259,7 @@ func (s *script) settle() {
 			s.report(r)
 		}
 		for _, send := range fx.Send {
-			s.printf("%v: send %d to %s", s.now, send.Seq, golden.Name(send.Peer))
+			s.printf("%v: send %d to %s", s.now, send.Seq, enginetest.Name(send.Peer))
 		}
 		for _, seq := range fx.Crowded {
 			s.printf("%d waits for other large letters", seq)
@@ -286,7 +286,7 @@ func (s *script) settle() {
 
 func (s *script) report(r Report) {
 	kinds := []string{"no receiver", "held", "try failed", "refused", "new ID", "namesake", "answer lost"}
-	words := fmt.Sprintln(r.Key, golden.Name(r.Peer), golden.Name(r.Former), r.Text)
+	words := fmt.Sprintln(r.Key, enginetest.Name(r.Peer), enginetest.Name(r.Former), r.Text)
 	s.printf("report %s: %s", kinds[r.Kind], strings.Join(strings.Fields(words), " "))
 }
 
@@ -305,7 +305,7 @@ func (s *script) read(chain string) {
 func (s *script) save(r Result) {
 	text := []string{"delivered", "rejected", "postponed"}[r.Outcome]
 	for _, id := range r.Doubts {
-		text += ", in doubt at " + golden.Name(id)
+		text += ", in doubt at " + enginetest.Name(id)
 	}
 	s.printf("save %d: %s%s", r.Seq, text, s.trouble())
 	var marked int64
@@ -338,7 +338,7 @@ func (s *script) chore(c *Chore) Done {
 		}
 	}
 	for _, n := range c.Names {
-		step(true, "%s is %s, of rank %d", n.Name, golden.Name(n.Peer), n.Rank)
+		step(true, "%s is %s, of rank %d", n.Name, enginetest.Name(n.Peer), n.Rank)
 	}
 	margin := offset(epoch + c.Misdated)
 	step(c.Jump != 0, "move the letters up to %d by %v", c.Known, offset(epoch+c.Jump))
@@ -364,12 +364,12 @@ func (s *script) chore(c *Chore) Done {
 
 // The names of nodes that accept letters are not evicted by any number of short-lived nodes.
 func TestNamesAreBounded(t *testing.T) {
-	e := New(Config{Names: []Name{{Name: "ann", Peer: golden.ID("ANN"), Rank: TakesLetters}}})
+	e := New(Config{Names: []Name{{Name: "ann", Peer: enginetest.ID("ANN"), Rank: TakesLetters}}})
 	stored := map[string]bool{"ann": true}
 	for i := range 2 * maxNames {
 		name := fmt.Sprint("guest", i)
-		e.Entered(golden.ID(name), name)
-		e.Exited(0, golden.ID(name))
+		e.Entered(enginetest.ID(name), name)
+		e.Exited(0, enginetest.ID(name))
 		if i%1000 != 999 {
 			continue
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -28,11 +28,11 @@ type script struct {
 }
 
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		s := &script{e: New(0, readVersion("1a"), 0)}
 		return func(command string) string {
 			s.out.Reset()
-			s.do(golden.Read(t, command))
+			s.do(enginetest.Read(t, command))
 			return s.out.String()
 		}
 	})
@@ -42,7 +42,7 @@ func readVersion(word string) Version {
 	return Version{Serial: uint64(word[0] - '0'), Hash: [32]byte{word[1]}}
 }
 
-func (s *script) do(l *golden.Line) {
+func (s *script) do(l *enginetest.Line) {
 	switch word := l.Word(); word {
 	case "enter":
 		id := l.Node()
@@ -94,7 +94,7 @@ func (s *script) print(format string, args ...any) {
 func (s *script) show(fx Effects) {
 	for i, ids := range [][]zre.ID{fx.Conflict, fx.Tell, fx.Ask, fx.Give} {
 		for _, id := range ids {
-			s.print("%s %s", []string{"conflict with", "tell", "ask", "give"}[i], golden.Name(id))
+			s.print("%s %s", []string{"conflict with", "tell", "ask", "give"}[i], enginetest.Name(id))
 		}
 	}
 	if fx.Settled {

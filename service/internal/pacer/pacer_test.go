@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/internal/fairshare"
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
@@ -26,7 +26,7 @@ type script struct {
 }
 
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(*testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(*testing.T) func(string) string {
 		s := &script{pacer: New(1, 100_000)}
 		s.pacer.Entered(bob, "")
 		return s.do

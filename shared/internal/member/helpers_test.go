@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -17,7 +17,7 @@ import (
 
 const second = mono.Time(time.Second)
 
-var self, ann, bob = golden.ID("SELF"), golden.ID("ANN"), golden.ID("BOB")
+var self, ann, bob = enginetest.ID("SELF"), enginetest.ID("ANN"), enginetest.ID("BOB")
 
 func wantEqual[T any](t *testing.T, what string, got, want T) {
 	t.Helper()

@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/service/wire"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
@@ -14,7 +14,7 @@ import (
 
 // keyOfNode returns the key of a node in a script. ANN, ANN2 and ANN3 are nodes of one member.
 func keyOfNode(id zre.ID) (key curve.Key) {
-	copy(key[:], strings.TrimRight(golden.Name(id), "0123456789"))
+	copy(key[:], strings.TrimRight(enginetest.Name(id), "0123456789"))
 	return key
 }
 
@@ -28,13 +28,13 @@ func (s *script) policy(text string) *access.Policy {
 	}
 	var members []access.Member
 	for _, name := range []string{"SELF", "ANN", "BOB", "CAT", "GW", "HUB"} {
-		members = append(members, access.Member{Key: keyOfNode(golden.ID(name)), Name: name})
+		members = append(members, access.Member{Key: keyOfNode(enginetest.ID(name)), Name: name})
 	}
 	return access.OfRoster(members, nil, rules)
 }
 
 // roster performs the commands of scripts about rules.
-func (s *script) roster(verb string, l *golden.Line) bool {
+func (s *script) roster(verb string, l *enginetest.Line) bool {
 	switch verb {
 	case "rules": // RULES
 		policy := s.policy(l.Rest())

@@ -4,15 +4,15 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
-func (s *script) disk(verb string, l *golden.Line) bool {
+func (s *script) disk(verb string, l *enginetest.Line) bool {
 	switch verb {
 	case "file": // ENTRY...
 		var f File
 		for entry := range strings.FieldsSeq(l.Rest()) {
-			f.Messages = append(f.Messages, s.message(golden.ID("SELF"), entry))
+			f.Messages = append(f.Messages, s.message(enginetest.ID("SELF"), entry))
 		}
 		s.m.Load(s.now, f)
 		s.flushes = true

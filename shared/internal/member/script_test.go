@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/mono"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/shared/engine"
 	"github.com/zyremesh/go-zyre/zre"
 )
@@ -21,7 +21,7 @@ import (
 const epoch = 1_800_000_000_000
 
 func TestScripts(t *testing.T) {
-	golden.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/*.txt", func(t *testing.T) func(string) string {
 		return newScript(t).do
 	})
 }
@@ -56,14 +56,14 @@ var (
 func (s *script) say(format string, args ...any) {
 	line := hexID.ReplaceAllStringFunc(fmt.Sprintf(format, args...), func(text string) string {
 		id, _ := zre.ParseID(text)
-		return golden.Name(id)
+		return enginetest.Name(id)
 	})
 	fmt.Fprintf(&s.out, "%v %s\n", s.now, line)
 }
 
 func (s *script) do(command string) string {
 	s.out.Reset()
-	l := golden.Read(s.t, command)
+	l := enginetest.Read(s.t, command)
 	verb := l.Word()
 	if !s.setting(verb, l) && !s.roster(verb, l) && !s.peer(verb, l) && !s.application(verb, l) && !s.disk(verb, l) {
 		s.t.Fatalf("unknown command: %s", command)
@@ -72,7 +72,7 @@ func (s *script) do(command string) string {
 	return s.out.String()
 }
 
-func (s *script) setting(verb string, l *golden.Line) bool {
+func (s *script) setting(verb string, l *enginetest.Line) bool {
 	switch verb {
 	case "start":
 		s.m.Start(s.now)
@@ -113,7 +113,7 @@ func (s *script) wait(end mono.Time) {
 	s.now = end
 }
 
-func (s *script) peer(verb string, l *golden.Line) bool {
+func (s *script) peer(verb string, l *enginetest.Line) bool {
 	switch verb {
 	case "joins":
 		s.m.Joined(s.now, sender(l.Node()))
@@ -132,7 +132,7 @@ func (s *script) peer(verb string, l *golden.Line) bool {
 		c := s.call("sync", l.Word())
 		remaining := state{word: l.Word(), clock: s.wall()}
 		for owner := range strings.FieldsSeq(l.Rest()) {
-			remaining.owners = append(remaining.owners, golden.ID(owner))
+			remaining.owners = append(remaining.owners, enginetest.ID(owner))
 		}
 		s.m.Piece(s.now, c, remaining.encode())
 	case "tells-clock": // PEER SKEW: it is complete, and has a clock of its own
@@ -195,7 +195,7 @@ func (s *script) answer(q *Question) {
 	}
 }
 
-func (s *script) application(verb string, l *golden.Line) bool {
+func (s *script) application(verb string, l *enginetest.Line) bool {
 	var err error
 	switch verb {
 	case "set", "bind": // KEY VALUE TTL
@@ -246,7 +246,7 @@ func (s *script) message(writer zre.ID, text string) []byte {
 	for _, word := range words[1:] {
 		switch name, arg, _ := strings.Cut(word, "="); name {
 		case "by":
-			writer = golden.ID(arg)
+			writer = enginetest.ID(arg)
 		case "bound":
 			lines += "bound: yes\n"
 		case "time":
@@ -341,7 +341,7 @@ func (s *script) printCalls(fx Effects) {
 		s.say("cancel %s %s", verbs[c.Verb], c.To)
 	}
 	for _, c := range fx.Calls {
-		name := verbs[c.Verb] + " " + golden.Name(c.To)
+		name := verbs[c.Verb] + " " + enginetest.Name(c.To)
 		s.calls[name] = c
 		if c.Verb == Put {
 			name += ": " + s.show(c.Entries...)

@@ -8,7 +8,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
@@ -51,7 +51,7 @@ func newWriter(ctx context.Context, path string, o Options) (w *writer, err erro
 	w = &writer{path: path, stmt: map[string]*sql.Stmt{}, next: map[int64]int64{}}
 	w.ids = tables.NewNumbers(w)
 	if !o.Existing {
-		if _, err := savefile.Database(path); err != nil {
+		if _, err := disk.PrepareDatabase(path); err != nil {
 			return nil, err
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
@@ -83,7 +83,7 @@ func TestKillLosesNothing(t *testing.T) {
 // returns the last number that it printed.
 func killed(t *testing.T, path string) (acknowledged uint64) {
 	t.Helper()
-	process := proctest.StartRole(t, "victim", path)
+	process := hosttest.StartRole(t, "victim", path)
 	lines := process.Lines
 	batches := 1 + rand.IntN(40)
 	for range batches {

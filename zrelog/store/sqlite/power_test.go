@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
@@ -16,7 +16,7 @@ func TestOnlyTheCollectorSetsALogOfZerosAside(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "log.db")
 	zeros := strings.Repeat("\x00", 8192)
 	for _, aside := range []string{".damaged", ".damaged-2"} {
-		testfiles.Write(t, path, zeros)
+		hosttest.WriteFile(t, path, zeros)
 		for _, o := range []Options{{ReadOnly: true}, {Existing: true}} {
 			if _, err := Open(t.Context(), path, o); !errors.Is(err, store.ErrForeign) {
 				t.Errorf("with %+v: %v", o, err)
@@ -30,7 +30,7 @@ func TestOnlyTheCollectorSetsALogOfZerosAside(t *testing.T) {
 		if err := s.Close(); err != nil || !strings.Contains(log.String(), "log.db"+aside) {
 			t.Errorf("the log contains %q; error %v", &log, err)
 		}
-		testfiles.Await(t, path+aside, zeros)
+		hosttest.AwaitFile(t, path+aside, zeros)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestALogWithAZeroTailIsSetAside(t *testing.T) {
 		t.Fatal(err)
 	}
 	clear(data[512:])
-	testfiles.Write(t, path, string(data))
+	hosttest.WriteFile(t, path, string(data))
 	openAndClose()
-	testfiles.Await(t, path+".damaged", string(data))
+	hosttest.AwaitFile(t, path+".damaged", string(data))
 }

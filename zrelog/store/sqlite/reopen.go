@@ -9,15 +9,14 @@ import (
 	"os"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/durable"
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
 
 // moved reports whether the path no longer names the open file, because a user has moved
 // the log to start a new one, or has mounted another disk.
-func (w *writer) moved() bool { return savefile.Moved(w.path, w.file) }
+func (w *writer) moved() bool { return disk.StoreMoved(w.path, w.file) }
 
 // reopenMoved checkpoints the file that was moved, and continues in the file at the original path,
 // creating it if necessary. The caller must hold mu.
@@ -62,7 +61,7 @@ func setAside(path string, log *slog.Logger) error {
 	if !gone || !pending(path) {
 		return nil
 	}
-	if path, err = savefile.Store(path); err != nil {
+	if path, err = disk.PrepareStore(path); err != nil {
 		return err
 	}
 	aside := path + time.Now().UTC().Format("-20060102T150405.000-wal")
@@ -82,8 +81,8 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 	if sqlitefile.NeedsRollbackJournal(path, err) && sqlitefile.UseRollbackJournal(path) == nil {
 		w, err = newWriter(ctx, path, o)
 	}
-	hasZeroHead := sqlitefile.Code(err) == sqlitefile.NotDatabase && durable.StartsWithZeros(path)
-	hasZeroTail := sqlitefile.Code(err) == sqlitefile.Corrupt && durable.EndsWithZeros(path)
+	hasZeroHead := sqlitefile.Code(err) == sqlitefile.NotDatabase && disk.StartsWithZeros(path)
+	hasZeroTail := sqlitefile.Code(err) == sqlitefile.Corrupt && disk.EndsWithZeros(path)
 	isZeroed := hasZeroHead || hasZeroTail
 	if !isZeroed || o.Existing {
 		return w, err
@@ -100,11 +99,11 @@ func newWriterAfterCrash(ctx context.Context, path string, o Options) (*writer, 
 
 // renameDamaged moves a database and the files next to it to an unused name, which it returns.
 func renameDamaged(path string) (string, error) {
-	path, err := savefile.Store(path)
+	path, err := disk.PrepareStore(path)
 	if err != nil {
 		return "", err
 	}
-	aside, err := durable.AsideName(path)
+	aside, err := disk.AsideName(path)
 	if err != nil {
 		return "", err
 	}
@@ -113,5 +112,5 @@ func renameDamaged(path string) (string, error) {
 			return "", err
 		}
 	}
-	return aside, savefile.FlushName(path)
+	return aside, disk.FlushName(path)
 }

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 )
@@ -117,7 +117,7 @@ func (s *Store) openReaders(source string) (err error) {
 
 // pending reports whether the WAL file contains commits. Readers leave an empty one behind.
 func pending(path string) bool {
-	path, err := savefile.Store(path) // SQLite follows symbolic links too
+	path, err := disk.PrepareStore(path) // SQLite follows symbolic links too
 	if err != nil {
 		return false
 	}

@@ -7,14 +7,14 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zrelog/store"
 	"github.com/zyremesh/go-zyre/zrelog/store/sqlite"
 	"github.com/zyremesh/go-zyre/zrelog/store/storetest"
 )
 
 func TestMain(m *testing.M) {
-	if proctest.Play("victim", victim) {
+	if hosttest.Play("victim", victim) {
 		return
 	}
 	goleak.VerifyTestMain(m)

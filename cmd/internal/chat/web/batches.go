@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // batchSearchRange is how far from each other the files of a batch are searched, in messages. Other
@@ -66,7 +66,7 @@ func (s *Server) serveBatch(w http.ResponseWriter, r *http.Request, g *guest) er
 	}
 	views := []memberView{}
 	for _, m := range members {
-		views = append(views, memberView{ID: m.ID, Name: fileName(m.File), Path: safetext.Line(talk.SafePath(m.File.Name)), Size: m.File.Size})
+		views = append(views, memberView{ID: m.ID, Name: fileName(m.File), Path: usertext.Line(talk.SafePath(m.File.Name)), Size: m.File.Size})
 	}
 	writeJSON(w, views)
 	return nil

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // deviceParameter carries the code of a device link.
@@ -91,7 +91,7 @@ func (l login) viewDevices() (views []deviceView) {
 		return nil
 	}
 	for _, d := range l.seat.Devices() {
-		v := deviceView{ID: d.ID, Label: cmp.Or(safetext.Line(d.Label), "Browser"), Current: d.ID == l.device}
+		v := deviceView{ID: d.ID, Label: cmp.Or(usertext.Line(d.Label), "Browser"), Current: d.ID == l.device}
 		if !d.Added.IsZero() {
 			v.Added = d.Added.UnixMilli()
 		}

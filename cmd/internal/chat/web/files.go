@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -181,4 +181,4 @@ func baseName(name string) string {
 }
 
 // fileName returns the name under which a file is shown.
-func fileName(f talk.File) string { return safetext.Line(baseName(f.Name)) }
+func fileName(f talk.File) string { return usertext.Line(baseName(f.Name)) }

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -59,13 +59,13 @@ func newGuest(seat *talk.Seat) *guest {
 func (s *Server) serveSeat(w http.ResponseWriter, r *http.Request) {
 	p := s.passOf(r)
 	l, isSeated := s.loginOf(r)
-	v := seatView{Guest: p.deviceID(), Host: safetext.Line(s.chat.Host().Self().Name)}
+	v := seatView{Guest: p.deviceID(), Host: usertext.Line(s.chat.Host().Self().Name)}
 	if isSeated {
 		v = s.viewSeat(l.guest)
 	}
 	if link, ok := s.tickets.find(openedBy(p)); ok {
 		if !isSeated || link.seat != l.watched {
-			v.Offer = safetext.Line(link.seat.Self().Name)
+			v.Offer = usertext.Line(link.seat.Self().Name)
 		}
 	}
 	writeJSON(w, v)
@@ -73,7 +73,7 @@ func (s *Server) serveSeat(w http.ResponseWriter, r *http.Request) {
 
 func (s *Server) viewSeat(g *guest) seatView {
 	self := g.seat.Self()
-	return seatView{Guest: self.ID(), Seated: true, Role: g.role, Host: safetext.Line(s.chat.Host().Self().Name)}
+	return seatView{Guest: self.ID(), Seated: true, Role: g.role, Host: usertext.Line(s.chat.Host().Self().Name)}
 }
 
 func writeJSON(w http.ResponseWriter, v any) {

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"github.com/zyremesh/go-zyre/internal/talk/photo"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A locationPolicy specifies what happens to the location data in uploads. With any value other
@@ -43,7 +43,7 @@ func (t *transfer) removeLocations(ctx context.Context, policy locationPolicy) (
 		}
 		t.cleaned++
 		if result == photo.LocationMayRemain {
-			t.located = append(t.located, safetext.Line(u.Path()))
+			t.located = append(t.located, usertext.Line(u.Path()))
 		}
 	}
 	return sentView{Located: t.located}, nil

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 var errOwnerOnly = refusal{http.StatusForbidden, "only the host can do that, in their own window"}
@@ -136,7 +136,7 @@ type linkView struct {
 func (s *Server) viewLink(urls []string) *linkView {
 	v := &linkView{URLs: urls, Code: viewCode(urls[0])}
 	for _, warning := range s.Warnings() {
-		v.Warnings = append(v.Warnings, safetext.Line(warning))
+		v.Warnings = append(v.Warnings, usertext.Line(warning))
 	}
 	return v
 }

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A refusal is an error with its HTTP status.
@@ -53,7 +53,7 @@ func (s *Server) explain(err error) refusal {
 	case errors.Is(err, talk.ErrNoSpace):
 		status = http.StatusInsufficientStorage
 	}
-	return refusal{status, safetext.Line(sentence(err))}
+	return refusal{status, usertext.Line(sentence(err))}
 }
 
 func (s *Server) refuse(w http.ResponseWriter, err error) {

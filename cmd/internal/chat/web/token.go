@@ -14,7 +14,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -55,7 +55,7 @@ func (s *Server) RenewLink() error {
 	}
 	path := filepath.Join(s.chat.Dir(), tokenFile)
 	os.Remove(path) // so that the old link stays invalid on a full disk
-	if err := savefile.Bytes(path, 0o600, []byte(s.token+"\n")); err != nil {
+	if err := disk.SaveBytes(path, 0o600, []byte(s.token+"\n")); err != nil {
 		return fmt.Errorf("cannot save the link for guests, so it works only until this chat exits: %w", err)
 	}
 	return nil

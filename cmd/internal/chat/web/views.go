@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/internal/talk"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // These types are sent to the page, and web/chat/src/api.ts mirrors them. Control characters and
@@ -33,10 +33,10 @@ type whoView struct {
 func viewWho(who talk.Who) whoView {
 	note := strings.TrimSpace(who.Note() + " " + who.Tag)
 	v := whoView{
-		Conversation: conversationWith(who), ID: who.ID(), Name: safetext.Line(talk.QuoteName(who.Name)), Note: safetext.Line(note),
+		Conversation: conversationWith(who), ID: who.ID(), Name: usertext.Line(talk.QuoteName(who.Name)), Note: usertext.Line(note),
 		Authenticated: who.IsAuthenticated(), Doubtful: who.Doubtful,
 	}
-	if name := safetext.Line(who.Name); name != v.Name {
+	if name := usertext.Line(who.Name); name != v.Name {
 		v.Unquoted = name
 	}
 	return v
@@ -74,7 +74,7 @@ type roomView struct {
 }
 
 func viewRoom(name string) roomView {
-	return roomView{Conversation: inRoom(name), Name: safetext.Line(name)}
+	return roomView{Conversation: inRoom(name), Name: usertext.Line(name)}
 }
 
 type presenceView struct {
@@ -98,7 +98,7 @@ type presenceView struct {
 
 func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	v := &presenceView{
-		Self: viewWho(seat.Self()), Host: safetext.Line(chat.Host().Self().Name),
+		Self: viewWho(seat.Self()), Host: usertext.Line(chat.Host().Self().Name),
 		Rooms: []roomView{}, People: []personView{}, MaxText: talk.MaxText, MaxFile: seat.MaxUpload(),
 		SecretNames: secrets.Set{}.Names(), MaxRecipients: talk.MaxRecipients,
 		Encrypted: chat.IsEncrypted(), DeletionCaveat: talk.DeletionCaveat,
@@ -106,7 +106,7 @@ func viewPresence(chat *talk.Chat, seat *talk.Seat) *presenceView {
 	if chat.IsUnsaved() {
 		v.Warning = talk.UnsavedWarning
 	}
-	v.Self.Name = safetext.Line(seat.Self().Name) // without quotes, because the page edits it and looks for mentions of it
+	v.Self.Name = usertext.Line(seat.Self().Name) // without quotes, because the page edits it and looks for mentions of it
 	if chat.History() == talk.Shared {
 		v.Days = talk.Days
 	}
@@ -146,7 +146,7 @@ type messageView struct {
 func viewMessage(m talk.Message) messageView {
 	v := messageView{
 		ID: m.ID, Conversation: conversationOf(m), Order: m.Order, Time: m.Time.UnixMilli(), From: viewWho(m.From),
-		Text: safetext.Lines(m.Text), Own: m.Own, PassedOn: m.PassedOn, State: m.State, Reason: safetext.Line(m.Reason),
+		Text: usertext.Lines(m.Text), Own: m.Own, PassedOn: m.PassedOn, State: m.State, Reason: usertext.Line(m.Reason),
 		CanDelete: m.CanDelete,
 	}
 	if m.Room == "" && m.Party == nil {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // maxNotices limits the notices that wait in the host's window. The terminal or standard output has
@@ -53,13 +53,13 @@ func (l *noticeLog) remove(text string) {
 
 // Notify shows a notice in the window until the host dismisses it.
 func (w *Window) Notify(text string) {
-	w.notices.add(safetext.Line(text))
+	w.notices.add(usertext.Line(text))
 	w.Refresh()
 }
 
 // NotifyRoutine is like Notify, but replaces the previous routine notice, and no other.
 func (w *Window) NotifyRoutine(text string) {
-	w.notices.setRoutine(safetext.Line(text))
+	w.notices.setRoutine(usertext.Line(text))
 	w.Refresh()
 }
 

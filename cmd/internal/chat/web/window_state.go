@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -56,7 +56,7 @@ func (w *Window) store(change func(*windowState)) {
 		return
 	}
 	text, _ := json.Marshal(w.stored) // cannot fail for this type
-	if err := savefile.Bytes(filepath.Join(dir, windowFile), 0o600, append(text, '\n')); err != nil {
+	if err := disk.SaveBytes(filepath.Join(dir, windowFile), 0o600, append(text, '\n')); err != nil {
 		w.server.notice("Cannot save the window's settings, so zyre chat --open might not find this chat: %v.", err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -43,7 +43,7 @@ func clean(s string, secrets secrets.Redactor, limit int) string {
 		last := strings.ToValidUTF8(s[len(s)-limit/2:], "")
 		s = fmt.Sprintf("%s[%d bytes are left out]%s", first, len(s)-limit, last)
 	}
-	return safetext.Lines(s)
+	return usertext.Lines(s)
 }
 
 func (c cleaner) cleanCase(test *Case) {

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 const (
@@ -258,5 +258,5 @@ func repair(raw []byte) string {
 	raw = bytes.ReplaceAll(raw, []byte("\r\n"), []byte("\n"))
 	raw = bytes.ReplaceAll(raw, []byte("\r"), []byte("\n"))
 	raw = controlReference.ReplaceAllLiteral(raw, []byte(string(utf8.RuneError)))
-	return safetext.Lines(string(raw))
+	return usertext.Lines(string(raw))
 }

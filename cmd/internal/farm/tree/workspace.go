@@ -12,8 +12,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/disk/diskfree"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -65,11 +64,11 @@ func (w *Workspace) withLock(ctx context.Context, work func() error) error {
 		return err
 	}
 	for {
-		lock, err := filelock.Beside(filepath.Join(w.dir, strings.TrimSuffix(WorkspaceLockFile, ".lock")))
+		lock, err := disk.LockBeside(filepath.Join(w.dir, strings.TrimSuffix(WorkspaceLockFile, ".lock")))
 		if err == nil {
 			return errors.Join(work(), lock.Close())
 		}
-		if !errors.Is(err, filelock.ErrInUse) {
+		if !errors.Is(err, disk.ErrInUse) {
 			return err
 		}
 		if err := lifecycle.Pause(ctx, lockRetryInterval); err != nil {
@@ -163,13 +162,13 @@ func diskHasFree(dir string, bytes int64) bool {
 		return true
 	}
 	defer root.Close()
-	free, isKnown := diskfree.Bytes(root)
+	free, isKnown := disk.FreeBytes(root)
 	return !isKnown || free >= bytes
 }
 
 func (w *Workspace) removeIfIdle(name string) (removed bool, _ error) {
-	lock, err := filelock.Beside(filepath.Join(w.dir, name, sizeFile))
-	if errors.Is(err, filelock.ErrInUse) {
+	lock, err := disk.LockBeside(filepath.Join(w.dir, name, sizeFile))
+	if errors.Is(err, disk.ErrInUse) {
 		return false, nil
 	}
 	if err == nil {

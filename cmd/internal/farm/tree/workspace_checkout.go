@@ -13,7 +13,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/disk/filelock"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -60,12 +60,12 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) 
 		var c *Checkout
 		err := w.withLock(ctx, func() (err error) {
 			c, err = w.tryAcquire(preferred, copyName(origin), treeSize)
-			for number := 2; errors.Is(err, filelock.ErrInUse) && time.Since(began) >= handoverWait; number++ {
+			for number := 2; errors.Is(err, disk.ErrInUse) && time.Since(began) >= handoverWait; number++ {
 				c, err = w.tryAcquire(fmt.Sprintf("%s-%d", preferred, number), copyName(origin), treeSize)
 			}
 			return err
 		})
-		if !errors.Is(err, filelock.ErrInUse) {
+		if !errors.Is(err, disk.ErrInUse) {
 			return c, err
 		}
 		if err := lifecycle.Pause(ctx, lockRetryInterval); err != nil {
@@ -74,7 +74,7 @@ func (w *Workspace) Acquire(ctx context.Context, origin string, treeSize int64) 
 	}
 }
 
-// tryAcquire locks the named checkout and reserves space for it. It returns filelock.ErrInUse if a run
+// tryAcquire locks the named checkout and reserves space for it. It returns disk.ErrInUse if a run
 // is using it. The caller must hold the workspace lock.
 func (w *Workspace) tryAcquire(name, dirName string, treeSize int64) (*Checkout, error) {
 	dir := filepath.Join(w.dir, name)
@@ -86,7 +86,7 @@ func (w *Workspace) tryAcquire(name, dirName string, treeSize int64) (*Checkout,
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	lock, err := filelock.Beside(filepath.Join(dir, sizeFile))
+	lock, err := disk.LockBeside(filepath.Join(dir, sizeFile))
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 // Kept returns the paths that were passed to Keep. They are only a cache, so an unreadable list
@@ -22,5 +22,5 @@ func (c *Checkout) Keep(paths []string) error {
 	if len(paths) == 0 {
 		return c.removePart(keptFile) // This works on a full disk too.
 	}
-	return savefile.Bytes(c.path(keptFile), 0o600, []byte(strings.Join(paths, "\x00")))
+	return disk.SaveBytes(c.path(keptFile), 0o600, []byte(strings.Join(paths, "\x00")))
 }

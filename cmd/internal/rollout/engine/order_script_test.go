@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // TestOrderScripts runs the scripts in testdata, whose README.md lists the commands.
 func TestOrderScripts(t *testing.T) {
-	golden.Run(t, "testdata/order/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/order/*.txt", func(t *testing.T) func(string) string {
 		s := orderScript{ledgers: map[string]*Ledger{}, offers: map[string]*LedgerEntry{}, devices: map[string]Record{}}
-		return func(command string) string { return s.do(golden.Read(t, command)) }
+		return func(command string) string { return s.do(enginetest.Read(t, command)) }
 	})
 }
 
@@ -23,7 +23,7 @@ type orderScript struct {
 	devices map[string]Record
 }
 
-func (s *orderScript) do(l *golden.Line) string {
+func (s *orderScript) do(l *enginetest.Line) string {
 	verb, name := l.Word(), l.Word()
 	switch verb {
 	case "publish":
@@ -45,7 +45,7 @@ func (s *orderScript) do(l *golden.Line) string {
 	return ""
 }
 
-func (s *orderScript) publish(name string, l *golden.Line) string {
+func (s *orderScript) publish(name string, l *enginetest.Line) string {
 	r := OrderRequest{Slot: Slot{Name: "fw"}, SHA256: l.Word(), IsExplicit: true}
 	host := l.After("on").Word()
 	if l.Accept("stay") {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // The receipt of a file has the key that delivered it. If another publisher has started the command
@@ -12,7 +12,7 @@ import (
 func TestARestoredJobKeepsThePublisherThatStartedIt(t *testing.T) {
 	file := parseFile("fw@1")
 	deliverer := Sender{Key: curve.Key{1}}
-	starter := Sender{ID: golden.ID("DESK"), Key: curve.Key{2}}
+	starter := Sender{ID: enginetest.ID("DESK"), Key: curve.Key{2}}
 	before := NewQueue(new(script), true)
 	before.Delivered(file, starter)
 

@@ -9,18 +9,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 	"github.com/zyremesh/go-zyre/zre"
 )
 
 // TestQueueScripts runs the scripts in testdata, whose README.md lists the commands.
 func TestQueueScripts(t *testing.T) {
-	golden.Run(t, "testdata/queue/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/queue/*.txt", func(t *testing.T) func(string) string {
 		s := &script{journal: map[string]JournalEntry{}, records: map[string]Record{}, outdated: map[File]bool{}}
 		s.reset(true)
 		return func(command string) string {
 			s.out.Reset()
-			s.do(golden.Read(t, command))
+			s.do(enginetest.Read(t, command))
 			s.printEffects()
 			return s.out.String()
 		}
@@ -66,20 +66,20 @@ func parseFile(word string) File {
 
 func formatFile(f File) string { return f.Name + "@" + f.SHA256 }
 
-func readSender(l *golden.Line) Sender {
+func readSender(l *enginetest.Line) Sender {
 	name := l.After("from").Word()
-	return Sender{ID: golden.ID(name), Name: name, IsNumbered: l.Accept("numbered")}
+	return Sender{ID: enginetest.ID(name), Name: name, IsNumbered: l.Accept("numbered")}
 }
 
 // readOffer reads "as STAMP [fresh]", or returns nil.
-func readOffer(l *golden.Line) *Offer {
+func readOffer(l *enginetest.Line) *Offer {
 	if !l.Accept("as") {
 		return nil
 	}
 	return &Offer{Stamp: Stamp(l.Word()), Fresh: l.Accept("fresh")}
 }
 
-func (s *script) do(l *golden.Line) {
+func (s *script) do(l *enginetest.Line) {
 	switch verb := l.Word(); verb {
 	case "without-command":
 		s.reset(false)
@@ -125,7 +125,7 @@ func (s *script) do(l *golden.Line) {
 	}
 }
 
-func (s *script) runCommand(verb string, l *golden.Line) {
+func (s *script) runCommand(verb string, l *enginetest.Line) {
 	switch verb {
 	case "next":
 		if s.job = s.engine.Next(); s.job == nil {
@@ -153,7 +153,7 @@ func (s *script) runCommand(verb string, l *golden.Line) {
 	}
 }
 
-func (s *script) restart(l *golden.Line) {
+func (s *script) restart(l *enginetest.Line) {
 	s.reset(true)
 	isDamaged := l.Accept("damaged")
 	var inbox []Delivery
@@ -167,7 +167,7 @@ func (s *script) restart(l *golden.Line) {
 	s.engine.Restore(inbox, s.entries())
 }
 
-func (s *script) query(l *golden.Line) {
+func (s *script) query(l *enginetest.Line) {
 	name := l.Word()
 	from := readSender(l)
 	run := l.After("run").Word()
@@ -195,7 +195,7 @@ func (s *script) query(l *golden.Line) {
 	}
 }
 
-func (s *script) close(l *golden.Line) {
+func (s *script) close(l *enginetest.Line) {
 	q := s.queries[l.Word()]
 	var connected []zre.ID
 	for l.Accept("connected"); l.More(); {

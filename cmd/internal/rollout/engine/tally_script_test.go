@@ -10,16 +10,16 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/golden"
+	"github.com/zyremesh/go-zyre/internal/testing/enginetest"
 )
 
 // TestTallyScripts runs the scripts in testdata, whose README.md lists the commands.
 func TestTallyScripts(t *testing.T) {
-	golden.Run(t, "testdata/tally/*.txt", func(t *testing.T) func(string) string {
+	enginetest.Run(t, "testdata/tally/*.txt", func(t *testing.T) func(string) string {
 		s := new(tallyScript)
 		return func(command string) string {
 			s.out.Reset()
-			s.do(golden.Read(t, command))
+			s.do(enginetest.Read(t, command))
 			s.printEffects()
 			return s.out.String()
 		}
@@ -54,7 +54,7 @@ func tallyFormatFile(f File) string {
 	return strings.TrimPrefix(f.Group+"/"+f.Name+"@"+f.SHA256, "/")
 }
 
-func readFiles(l *golden.Line) (files []File) {
+func readFiles(l *enginetest.Line) (files []File) {
 	for l.More() {
 		files = append(files, tallyParseFile(l.Word()))
 	}
@@ -62,9 +62,9 @@ func readFiles(l *golden.Line) (files []File) {
 }
 
 // readIdentity reads ID or ID:MEMBER. A key is the name of its member.
-func readIdentity(l *golden.Line) Identity {
+func readIdentity(l *enginetest.Line) Identity {
 	id, member, _ := strings.Cut(l.Word(), ":")
-	return Identity{ID: golden.ID(id), Key: keyOf(member)}
+	return Identity{ID: enginetest.ID(id), Key: keyOf(member)}
 }
 
 func keyOf(member string) (key curve.Key) {
@@ -74,7 +74,7 @@ func keyOf(member string) (key curve.Key) {
 
 func memberName(key curve.Key) string { return strings.TrimRight(string(key[:]), "\x00") }
 
-func (s *tallyScript) do(l *golden.Line) {
+func (s *tallyScript) do(l *enginetest.Line) {
 	switch verb := l.Word(); verb {
 	case "publisher":
 		*s = tallyScript{now: epoch, disk: s.disk}
@@ -119,7 +119,7 @@ func (s *tallyScript) do(l *golden.Line) {
 	}
 }
 
-func (s *tallyScript) input(verb string, l *golden.Line) {
+func (s *tallyScript) input(verb string, l *enginetest.Line) {
 	switch verb {
 	case "subscribed":
 		id := readIdentity(l)
@@ -161,7 +161,7 @@ func (s *tallyScript) input(verb string, l *golden.Line) {
 	}
 }
 
-func (s *tallyScript) show(verb string, l *golden.Line) {
+func (s *tallyScript) show(verb string, l *enginetest.Line) {
 	var words []string
 	switch verb {
 	case "verdicts":
@@ -177,13 +177,13 @@ func (s *tallyScript) show(verb string, l *golden.Line) {
 		}
 	case "tracked":
 		for _, r := range s.engine.receivers {
-			words = append(words, golden.Name(r.peer.ID))
+			words = append(words, enginetest.Name(r.peer.ID))
 		}
 	case "allowed":
 		file := tallyParseFile(l.Word())
 		for _, p := range s.view.Peers {
 			if s.engine.MaySend(p.Identity, file) {
-				words = append(words, golden.Name(p.ID))
+				words = append(words, enginetest.Name(p.ID))
 			}
 		}
 	case "current":
@@ -196,11 +196,11 @@ func (s *tallyScript) show(verb string, l *golden.Line) {
 	s.printf("%s", cmp.Or(strings.Join(words, " "), "none"))
 }
 
-func (s *tallyScript) poll(l *golden.Line) *Poll { return s.polls[l.Numbered()-1] }
+func (s *tallyScript) poll(l *enginetest.Line) *Poll { return s.polls[l.Numbered()-1] }
 
-func (s *tallyScript) addPeer(l *golden.Line) {
+func (s *tallyScript) addPeer(l *enginetest.Line) {
 	p := Peer{Identity: readIdentity(l)}
-	p.Name = strings.TrimRight(golden.Name(p.ID), "0123456789")
+	p.Name = strings.TrimRight(enginetest.Name(p.ID), "0123456789")
 	p.Kind = map[string]Kind{"legacy": Legacy, "stores": Stores, "runs": Runs, "other": OtherKind}[l.Word()]
 	p.TakesOffers = l.Accept("offers")
 	p.KeepsOrder = l.Accept("orders")
@@ -224,7 +224,7 @@ func (s *tallyScript) printEffects() {
 		if poll.OrderOnly {
 			how = "order-only queries"
 		}
-		s.printf("start poll%d: %s to %s", len(s.polls), how, golden.Name(poll.Peer.ID))
+		s.printf("start poll%d: %s to %s", len(s.polls), how, enginetest.Name(poll.Peer.ID))
 	}
 	for _, poll := range effects.Wake {
 		s.printf("wake poll%d", slices.Index(s.polls, poll)+1)
@@ -245,7 +245,7 @@ func (s *tallyScript) printReport(r Report) {
 		}
 	}
 	if r.Peer != nil {
-		text += " (" + golden.Name(*r.Peer) + ")"
+		text += " (" + enginetest.Name(*r.Peer) + ")"
 	}
 	add(r.HasCommand, "%s", "command")
 	add(r.Files != 0, "files=%d", r.Files)

@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // fileSize is above the 4 MiB from which receivers fetch a file in pieces.
@@ -80,7 +80,7 @@ func (p pair) checkPath(from, to *pipeNode, want string) {
 }
 
 // startBoth starts one command on each host, and returns them in the order of the arguments.
-func (p pair) startBoth(from *host, fromArgs []string, to *host, toArgs []string) (sender, receiver *proctest.Process) {
+func (p pair) startBoth(from *host, fromArgs []string, to *host, toArgs []string) (sender, receiver *hosttest.Process) {
 	if from == p.b {
 		sender = from.startReady(fromArgs...)
 		return sender, to.startReady(toArgs...)
@@ -91,7 +91,7 @@ func (p pair) startBoth(from *host, fromArgs []string, to *host, toArgs []string
 
 // A transfer is a file transfer in progress.
 type transfer struct {
-	publisher, receiver *proctest.Process
+	publisher, receiver *hosttest.Process
 	data                []byte
 	target              string // the path at the receiver
 }

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 )
 
@@ -197,21 +197,21 @@ func (h *host) publishPort(port string) {
 }
 
 // fields is a line of JSON output, or a part of one.
-type fields = proctest.Fields
+type fields = hosttest.Fields
 
 // start starts a command of zyre with the flags of the host. The end of the test kills it.
-func (h *host) start(args ...string) *proctest.Process {
+func (h *host) start(args ...string) *hosttest.Process {
 	h.lab.Helper()
 	ctx, cancel := context.WithTimeout(h.lab.Context(), processTimeout)
 	h.lab.Cleanup(cancel)
 	if !slices.Contains(args, "--name") {
 		args = append(args, "--name", h.name)
 	}
-	return proctest.StartWithInput(h.lab.T, h.zyre(ctx, append(args, "--json")))
+	return hosttest.StartWithInput(h.lab.T, h.zyre(ctx, append(args, "--json")))
 }
 
 // startReady is like start, but waits until the node listens.
-func (h *host) startReady(args ...string) *proctest.Process {
+func (h *host) startReady(args ...string) *hosttest.Process {
 	h.lab.Helper()
 	p := h.start(args...)
 	p.AwaitReady()
@@ -219,7 +219,7 @@ func (h *host) startReady(args ...string) *proctest.Process {
 }
 
 // stop interrupts commands and waits until they have exited, so that their ports are free.
-func stop(processes ...*proctest.Process) {
+func stop(processes ...*hosttest.Process) {
 	for _, p := range processes {
 		p.Signal(os.Interrupt)
 	}

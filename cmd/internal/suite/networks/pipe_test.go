@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // A pipeNode is a node that the test controls through zyre pipe.
 type pipeNode struct {
-	*proctest.Process
+	*hosttest.Process
 	lab    *lab
 	name   string
 	lastID int

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // TestRestrictedNodeStaysOut runs a restricted node beside an unrestricted one, on a host that
@@ -42,7 +42,7 @@ func TestRestrictedNodeStaysOut(t *testing.T) {
 			l.expectNoEnter(newcomer, "restricted")
 
 			stop(control)
-			for _, p := range []*proctest.Process{restricted, relay, outsider} {
+			for _, p := range []*hosttest.Process{restricted, relay, outsider} {
 				p.Signal(os.Interrupt)
 			}
 			l.expectNoEnter(restricted, "relay", "b", "newcomer")
@@ -53,7 +53,7 @@ func TestRestrictedNodeStaysOut(t *testing.T) {
 }
 
 // nextEnter returns the name of the next peer that enters, or false if the command has exited.
-func (l *lab) nextEnter(p *proctest.Process) (name string, ok bool) {
+func (l *lab) nextEnter(p *hosttest.Process) (name string, ok bool) {
 	for p.Lines.Scan() {
 		var event struct{ Type, Name string }
 		l.must(json.Unmarshal(p.Lines.Bytes(), &event))
@@ -65,7 +65,7 @@ func (l *lab) nextEnter(p *proctest.Process) (name string, ok bool) {
 }
 
 // expectEnter reads events until the wanted peer enters. The forbidden one must not come first.
-func (l *lab) expectEnter(p *proctest.Process, wanted, forbidden string) {
+func (l *lab) expectEnter(p *hosttest.Process, wanted, forbidden string) {
 	l.Helper()
 	for {
 		name, ok := l.nextEnter(p)
@@ -81,7 +81,7 @@ func (l *lab) expectEnter(p *proctest.Process, wanted, forbidden string) {
 }
 
 // expectNoEnter reads events until the command exits. None of the forbidden peers may enter.
-func (l *lab) expectNoEnter(p *proctest.Process, forbidden ...string) {
+func (l *lab) expectNoEnter(p *hosttest.Process, forbidden ...string) {
 	l.Helper()
 	for name, ok := l.nextEnter(p); ok; name, ok = l.nextEnter(p) {
 		if slices.Contains(forbidden, name) {

@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 var program = flag.String("program", "", "absolute `path` of the zyre program")
@@ -121,14 +121,14 @@ func (l *lab) expect(line, want string) {
 }
 
 // start starts a command, and waits for a line of output that contains ready.
-func (l *lab) start(line, ready string) *proctest.Process {
+func (l *lab) start(line, ready string) *hosttest.Process {
 	l.Helper()
-	p := proctest.Start(l.T, l.command(line))
+	p := hosttest.Start(l.T, l.command(line))
 	l.await(p, ready)
 	return p
 }
 
-func (l *lab) await(p *proctest.Process, text string) {
+func (l *lab) await(p *hosttest.Process, text string) {
 	l.Helper()
 	for p.Lines.Scan() {
 		if strings.Contains(p.Lines.Text(), text) {
@@ -157,7 +157,7 @@ func (l *lab) card(name, options string) *card {
 func (c *card) mount() { c.run(fmt.Sprintf("mount -o %s %s.img %[2]s", c.options, c.name)) }
 
 // cutPower kills the processes, and replaces the card with what had reached its block device.
-func (c *card) cutPower(running ...*proctest.Process) {
+func (c *card) cutPower(running ...*hosttest.Process) {
 	c.Helper()
 	for _, p := range running {
 		p.Kill()

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 var wearTime = flag.Duration("wear", 0, "measure the writes of map keepers for this `time`, a multiple of 5m")
@@ -21,14 +21,14 @@ const (
 	maxDailyMB = 50
 )
 
-func (l *lab) startSensor(name string) *proctest.Process {
-	p := proctest.StartWithInput(l.T, l.command("zyre pipe --name "+name))
+func (l *lab) startSensor(name string) *hosttest.Process {
+	p := hosttest.StartWithInput(l.T, l.command("zyre pipe --name "+name))
 	l.await(p, "READY")
 	return p
 }
 
 // report sets a reading, and waits for the response.
-func (l *lab) report(sensor *proctest.Process, name, value string) {
+func (l *lab) report(sensor *hosttest.Process, name, value string) {
 	const request = `{"jsonrpc":"2.0","id":1,"method":"map.set","params":{"map":"readings","key":"%s/load","text":%q}}` + "\n"
 	_, err := fmt.Fprintf(sensor.In, request, name, value)
 	l.must(err)
@@ -47,7 +47,7 @@ func TestWear(t *testing.T) {
 		cards = append(cards, l.card(interval, "loop"))
 		l.start(fmt.Sprintf("zyre map keep readings --file %s/map --flush %[1]s", interval), "keeps")
 	}
-	var running []*proctest.Process
+	var running []*hosttest.Process
 	for i := range sensors {
 		running = append(running, l.startSensor(fmt.Sprint("s", i)))
 	}
@@ -75,7 +75,7 @@ func TestWear(t *testing.T) {
 
 // reportInTurn spreads the readings evenly over time, and returns their number. It runs a little
 // longer than wearTime, so that the last batch is counted.
-func (l *lab) reportInTurn(running []*proctest.Process) (readings int) {
+func (l *lab) reportInTurn(running []*hosttest.Process) (readings int) {
 	ticker := time.NewTicker(readingInterval / sensors)
 	defer ticker.Stop()
 	for end := time.Now().Add(*wearTime + readingInterval); time.Now().Before(end); readings++ {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/disk/rosterfile"
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyre"
 )
 
@@ -32,8 +32,8 @@ func TestDamagedCredentialsFailClosed(t *testing.T) {
 	check(t, cert.Save(path("key")))
 	_, err = zyre.LoadID(path("id"))
 	check(t, err)
-	testfiles.Write(t, path("keyring"), cert.PublicKey().String()+" ann\n")
-	testfiles.Write(t, path("known"), strings.Repeat("A", 32)+" "+cert.PublicKey().String()+" ann\n")
+	hosttest.WriteFile(t, path("keyring"), cert.PublicKey().String()+" ann\n")
+	hosttest.WriteFile(t, path("known"), strings.Repeat("A", 32)+" "+cert.PublicKey().String()+" ann\n")
 
 	openMember := func() error { _, _, err := memberDir.Open(); return err }
 	for _, c := range []struct {
@@ -61,16 +61,16 @@ func TestDamagedCredentialsFailClosed(t *testing.T) {
 			if damaged == nil && c.mayBeEmpty {
 				continue
 			}
-			testfiles.Write(t, path(c.file), string(damaged))
+			hosttest.WriteFile(t, path(c.file), string(damaged))
 			for range 2 {
 				err := c.open()
 				if err == nil || damaged != nil && !strings.Contains(err.Error(), c.advice) {
 					t.Errorf("%s with %.20q: got %v, want an error with %q", c.file, damaged, err, c.advice)
 				}
 			}
-			testfiles.Await(t, path(c.file), string(damaged))
+			hosttest.AwaitFile(t, path(c.file), string(damaged))
 		}
-		testfiles.Write(t, path(c.file), string(intact))
+		hosttest.WriteFile(t, path(c.file), string(intact))
 		check(t, c.open())
 	}
 }

@@ -11,8 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // lostInFlight is far more than the 128 KiB that a session without acknowledgments can send again.
@@ -24,7 +23,7 @@ func TestAcknowledgmentsBetweenReleases(t *testing.T) {
 	const count = 200
 	text := func(i int) string { return fmt.Sprintf("%d %s", i, strings.Repeat("x", 16<<10)) }
 	send := func(m *mesh, a, b string) {
-		inbox := fmt.Sprint("127.0.0.1:", testport.Free(m))
+		inbox := fmt.Sprint("127.0.0.1:", hosttest.FreePort(m))
 		proxy, wasReset := m.startLossyProxy(inbox)
 		m.flags = append(m.flags, "--no-reverse")
 		receiver := m.join(b, "listen", "--name=receiver", "--listen="+inbox, "--advertise=tcp://"+proxy)
@@ -61,13 +60,13 @@ func TestAcknowledgmentsBetweenReleases(t *testing.T) {
 }
 
 // startPipe starts zyre pipe, whose node connects to all nodes that have joined.
-func (m *mesh) startPipe(program string) *proctest.Process {
+func (m *mesh) startPipe(program string) *hosttest.Process {
 	m.Helper()
-	return proctest.StartWithInput(m.T, m.command(program, append([]string{"pipe", "--port=-1"}, m.flags...)...))
+	return hosttest.StartWithInput(m.T, m.command(program, append([]string{"pipe", "--port=-1"}, m.flags...)...))
 }
 
 // request sends a request to zyre pipe. It has no ID, so a failure is printed on standard error.
-func request(pipe *proctest.Process, method string, params fields) {
+func request(pipe *hosttest.Process, method string, params fields) {
 	_ = json.NewEncoder(pipe.In).Encode(fields{"jsonrpc": "2.0", "method": method, "params": params}) // the test misses its effect
 }
 

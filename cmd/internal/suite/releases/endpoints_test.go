@@ -5,7 +5,7 @@ package releases
 import (
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/servicetest"
+	"github.com/zyremesh/go-zyre/internal/testing/meshtest"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -17,11 +17,11 @@ func TestCallsSkipAReleaseWithoutTheEndpoint(t *testing.T) {
 		released := m.join(old, "serve", "users.get", "--", "cat")
 		upgraded := m.join(current, "serve", "users.put", "--", "cat")
 		node := zyretest.Start(m.T, zyre.Config{Discard: true, Peers: []string{released.Endpoint, upgraded.Endpoint}})
-		caller := servicetest.Attach(m.T, node)
+		caller := meshtest.Attach(m.T, node)
 		zyretest.Wait(m.T, func() bool { return len(caller.Instances("users")) == 2 }, "want two instances")
 		for range 20 { // Each call has a 50% chance of trying the released instance, until one of them does.
 			var by zyre.ID
-			answer, err := caller.Call(servicetest.Context(m.T), "users.put", []byte("ann"), service.AnsweredBy(&by))
+			answer, err := caller.Call(meshtest.Context(m.T), "users.put", []byte("ann"), service.AnsweredBy(&by))
 			if string(answer) != "ann" || by.String() != upgraded.ID {
 				m.Fatalf("%s answered %q: %v", by, answer, err)
 			}

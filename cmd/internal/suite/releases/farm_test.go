@@ -15,12 +15,12 @@ import (
 	"time"
 )
 
-var farmPackages = flag.String("farm", "./zre ./internal/text/units ./internal/text/safetext ./internal/disk/textfile ./service/wire ./filemq/wire",
-	"`packages` that TestFarmOnFiveHosts tests; they must include ./internal/text/units")
+var farmPackages = flag.String("farm", "./zre ./internal/text/usertext ./internal/text/usertext ./internal/disk/textfile ./service/wire ./filemq/wire",
+	"`packages` that TestFarmOnFiveHosts tests; they must include ./internal/text/usertext")
 
 // brokenTest is a file that the test adds to the package brokenPackage.
 const (
-	brokenPackage = "github.com/zyremesh/go-zyre/internal/text/units"
+	brokenPackage = "github.com/zyremesh/go-zyre/internal/text/usertext"
 	brokenTest    = "package units\n\nimport \"testing\"\n\nfunc TestBroken(t *testing.T) { t.Fatal(\"broken a second ago\") }\n"
 )
 
@@ -59,7 +59,7 @@ func TestFarmOnFiveHosts(t *testing.T) {
 	if old := filepath.Join(*programs, lastWithoutRoster); exists(old) {
 		hosts["old"].keep(old, "serve", "test", "--json", "--", "touch", "ran")
 	}
-	check(t, os.WriteFile(filepath.Join(src, "internal/text/units/broken_test.go"), []byte(brokenTest), 0o600))
+	check(t, os.WriteFile(filepath.Join(src, "internal/text/usertext/broken_test.go"), []byte(brokenTest), 0o600))
 
 	call := desk.withGo(current, "call", "test", "--each", "--with", src, "--include", sampleRoster, "--idempotent", "--json", wait)
 	call.Stdin = strings.NewReader(packages)

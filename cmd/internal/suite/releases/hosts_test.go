@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
@@ -112,13 +112,13 @@ func (h *host) fails(text, program string, args ...string) {
 }
 
 // start starts a command, which is killed at the end of the test.
-func (h *host) start(program string, args ...string) *proctest.Process {
+func (h *host) start(program string, args ...string) *hosttest.Process {
 	h.t.Helper()
-	return proctest.Start(h.t, h.command(program, args...))
+	return hosttest.Start(h.t, h.command(program, args...))
 }
 
 // keep is like start, but waits until the node is ready. The command must have --json.
-func (h *host) keep(program string, args ...string) *proctest.Process {
+func (h *host) keep(program string, args ...string) *hosttest.Process {
 	h.t.Helper()
 	p := h.start(program, args...)
 	p.AwaitReady()

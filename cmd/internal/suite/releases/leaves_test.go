@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // A release connects to leaves like to any node. If it is a relay, it also introduces them to each other.
@@ -34,7 +34,7 @@ func TestLeavesBetweenReleases(t *testing.T) {
 		toGateway := slices.Clone(m.flags)
 		first := m.join(b, "listen", "--name=first", "--leaf")
 		second := m.keep(a, "listen", "--name=second", "--leaf") // it also dials the first
-		leaves := map[string]*proctest.Process{"first": first, "second": second}
+		leaves := map[string]*hosttest.Process{"first": first, "second": second}
 		for _, leaf := range leaves {
 			m.expectEnter(leaf, "gateway")
 		}
@@ -61,7 +61,7 @@ func TestLeavesBetweenReleases(t *testing.T) {
 }
 
 // expectEnter checks the name in the next ENTER that a node prints.
-func (m *mesh) expectEnter(p *proctest.Process, name string) {
+func (m *mesh) expectEnter(p *hosttest.Process, name string) {
 	m.Helper()
 	if got := p.Expect(fields{"type": "ENTER"}); got["name"] != name {
 		m.Errorf("got %v, want the ENTER of %s", got, name)

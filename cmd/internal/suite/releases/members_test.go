@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -18,7 +18,7 @@ import (
 func TestRosterBetweenReleases(t *testing.T) {
 	bothWays(t, "roster", func(m *mesh, a, b string) {
 		m.useBeacons()
-		proctest.Start(m.T, m.command(a, "roster", "init", "office", "--roster=office")).Finish()
+		hosttest.Start(m.T, m.command(a, "roster", "init", "office", "--roster=office")).Finish()
 		invite := m.start(a, "roster", "invite", "lamp", "--role=actor", "--roster=office")
 		code := fmt.Sprint(invite.Expect(fields{"type": "INVITE"})["code"])
 		m.start(b, "roster", "join", code, "--roster=lamp").Finish(fields{"type": "MEMBER", "name": "lamp", "self": true})

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/internal/transport/record"
 	"github.com/zyremesh/go-zyre/zyre"
 	"github.com/zyremesh/go-zyre/zyretest"
@@ -23,7 +23,7 @@ type protection struct {
 }
 
 // A layout starts the ends ann and bob, and returns what each must report about its path to the other.
-type layout func(m *pathMesh, a, b string) (ann, bob *proctest.Process, path fields)
+type layout func(m *pathMesh, a, b string) (ann, bob *hosttest.Process, path fields)
 
 // A pathMesh is a mesh of testdata/peer.
 type pathMesh struct {
@@ -41,8 +41,8 @@ func TestPathsBetweenReleases(t *testing.T) {
 	layouts := map[string]layout{
 		"direct":                   direct,
 		"reverse":                  reverse,
-		"relay between the others": func(m *pathMesh, a, b string) (_, _ *proctest.Process, _ fields) { return relayed(m, a, b, b) },
-		"relay between mixed ends": func(m *pathMesh, a, b string) (_, _ *proctest.Process, _ fields) { return relayed(m, a, a, b) },
+		"relay between the others": func(m *pathMesh, a, b string) (_, _ *hosttest.Process, _ fields) { return relayed(m, a, b, b) },
+		"relay between mixed ends": func(m *pathMesh, a, b string) (_, _ *hosttest.Process, _ fields) { return relayed(m, a, a, b) },
 	}
 	t.Parallel()
 	for name, start := range layouts {
@@ -59,19 +59,19 @@ func TestPathsBetweenReleases(t *testing.T) {
 	}
 }
 
-func direct(m *pathMesh, a, b string) (ann, bob *proctest.Process, path fields) {
+func direct(m *pathMesh, a, b string) (ann, bob *hosttest.Process, path fields) {
 	ann = m.startPeer(a, "ann", "-no-reverse")
 	bob = m.startPeer(b, "bob", "-no-reverse", "-peer="+ann.Endpoint)
 	return ann, bob, fields{"path": "direct"}
 }
 
-func reverse(m *pathMesh, a, b string) (ann, bob *proctest.Process, path fields) {
+func reverse(m *pathMesh, a, b string) (ann, bob *hosttest.Process, path fields) {
 	ann = m.startPeer(a, "ann", "-firewall")
 	bob = m.startPeer(b, "bob", "-peer="+ann.Endpoint)
 	return ann, bob, fields{"path": "reverse"}
 }
 
-func relayed(m *pathMesh, relayProgram, annProgram, bobProgram string) (ann, bob *proctest.Process, path fields) {
+func relayed(m *pathMesh, relayProgram, annProgram, bobProgram string) (ann, bob *hosttest.Process, path fields) {
 	relay := m.startPeer(relayProgram, "relay", "-relay")
 	ann = m.startPeer(annProgram, "ann", "-firewall", "-peer="+relay.Endpoint)
 	bob = m.startPeer(bobProgram, "bob", "-firewall", "-peer="+relay.Endpoint)
@@ -79,7 +79,7 @@ func relayed(m *pathMesh, relayProgram, annProgram, bobProgram string) (ann, bob
 }
 
 // startPeer starts the test peer that belongs to a program, and waits until its node is ready.
-func (m *pathMesh) startPeer(program, name string, args ...string) *proctest.Process {
+func (m *pathMesh) startPeer(program, name string, args ...string) *hosttest.Process {
 	m.Helper()
 	args = append(args, "-name="+name)
 	if m.protection.cipher != "" {
@@ -89,13 +89,13 @@ func (m *pathMesh) startPeer(program, name string, args ...string) *proctest.Pro
 	if name == "bob" && m.protection.bobEnv != "" {
 		cmd.Env = append(cmd.Env, m.protection.bobEnv)
 	}
-	p := proctest.StartWithInput(m.T, cmd)
+	p := hosttest.StartWithInput(m.T, cmd)
 	p.AwaitReady()
 	return p
 }
 
 // probe has a test peer check topics and streams with another, and compares what it reports.
-func (m *mesh) probe(from *proctest.Process, to string, want fields) {
+func (m *mesh) probe(from *hosttest.Process, to string, want fields) {
 	m.Helper()
 	fmt.Fprintln(from.In, to)
 	if got := from.Expect(fields{"type": "PROBED"}); !got.Has(want) {

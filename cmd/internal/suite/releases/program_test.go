@@ -16,8 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 var programs = flag.String("programs", "", "absolute path of a `directory` with the program of each release")
@@ -87,11 +86,11 @@ func (m *mesh) encrypt() {
 
 // useBeacons makes all further nodes discover each other by beacons on loopback.
 func (m *mesh) useBeacons() {
-	m.flags = append(m.flags, fmt.Sprint("--port=", testport.Free(m)))
+	m.flags = append(m.flags, fmt.Sprint("--port=", hosttest.FreePort(m)))
 }
 
 // fields is a line of JSON output, or a part of one.
-type fields = proctest.Fields
+type fields = hosttest.Fields
 
 // command prepares a process that stays on loopback and in the directory of the mesh.
 func (m *mesh) command(program string, args ...string) *exec.Cmd {
@@ -105,7 +104,7 @@ func (m *mesh) command(program string, args ...string) *exec.Cmd {
 }
 
 // start starts a command whose node connects to all nodes that have joined.
-func (m *mesh) start(program string, args ...string) *proctest.Process {
+func (m *mesh) start(program string, args ...string) *hosttest.Process {
 	m.Helper()
 	end := slices.Index(args, "--")
 	if end < 0 {
@@ -114,13 +113,13 @@ func (m *mesh) start(program string, args ...string) *proctest.Process {
 	args = slices.Concat(args[:end], []string{"--json", "--port=-1"}, m.flags, args[end:])
 	cmd := m.command(program, args...)
 	if args[0] == "chat" || slices.Contains(args, "--each") {
-		return proctest.StartWithInput(m.T, cmd)
+		return hosttest.StartWithInput(m.T, cmd)
 	}
-	return proctest.Start(m.T, cmd)
+	return hosttest.Start(m.T, cmd)
 }
 
 // keep is like start, but waits until the node is ready.
-func (m *mesh) keep(program string, args ...string) *proctest.Process {
+func (m *mesh) keep(program string, args ...string) *hosttest.Process {
 	m.Helper()
 	p := m.start(program, args...)
 	p.AwaitReady()
@@ -128,7 +127,7 @@ func (m *mesh) keep(program string, args ...string) *proctest.Process {
 }
 
 // join is like start, but waits until the node is ready. Later nodes connect to it.
-func (m *mesh) join(program string, args ...string) *proctest.Process {
+func (m *mesh) join(program string, args ...string) *hosttest.Process {
 	m.Helper()
 	key := ""
 	if m.secure {
@@ -146,13 +145,13 @@ func (m *mesh) join(program string, args ...string) *proctest.Process {
 }
 
 // closeInput closes the standard input of a chat, or of a call with --each.
-func (m *mesh) closeInput(p *proctest.Process) {
+func (m *mesh) closeInput(p *hosttest.Process) {
 	m.Helper()
 	check(m.T, p.In.(io.Closer).Close())
 }
 
 // endInput is like closeInput, but also expects the lines and exit code 0.
-func (m *mesh) endInput(p *proctest.Process, lines ...fields) {
+func (m *mesh) endInput(p *hosttest.Process, lines ...fields) {
 	m.Helper()
 	m.closeInput(p)
 	p.Finish(lines...)

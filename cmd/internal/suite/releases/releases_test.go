@@ -12,8 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
-	"github.com/zyremesh/go-zyre/internal/testing/testport"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // wait gives a command enough time to find its peer on a busy machine.
@@ -41,7 +40,7 @@ func TestMessagesBetweenReleases(t *testing.T) {
 
 func TestGossipBetweenReleases(t *testing.T) {
 	bothWays(t, "gossip", func(m *mesh, a, b string) {
-		hub := fmt.Sprint("tcp://127.0.0.1:", testport.Free(m))
+		hub := fmt.Sprint("tcp://127.0.0.1:", hosttest.FreePort(m))
 		host := m.keep(a, "listen", "--gossip-bind="+hub)
 		m.flags = append(m.flags, "--gossip-connect="+hub)
 		ann := m.keep(b, "listen", "--name=ann")
@@ -143,7 +142,7 @@ func TestFilesBetweenReleases(t *testing.T) { bothWays(t, "publish", sendFiles) 
 
 // sendFiles publishes files with a, to one receiver of each program.
 func sendFiles(m *mesh, a, b string) {
-	inboxes := map[string]*proctest.Process{
+	inboxes := map[string]*hosttest.Process{
 		"one": m.join(a, "receive", "one"),
 		"two": m.join(b, "receive", "two"),
 	}

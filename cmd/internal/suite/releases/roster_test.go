@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 	"github.com/zyremesh/go-zyre/zyretest"
 )
 
@@ -27,7 +27,7 @@ const slowest = 25 * time.Second
 type office struct {
 	*testing.T
 	hosts     map[string]*host
-	listeners map[string]*proctest.Process // one on each host
+	listeners map[string]*hosttest.Process // one on each host
 	old       string                       // the path of a program that checks nothing
 }
 
@@ -41,7 +41,7 @@ func TestRosterOnEightHosts(t *testing.T) {
 	if *programs == "" {
 		t.Skip("needs the released programs: run make releases")
 	}
-	o := &office{T: t, listeners: map[string]*proctest.Process{}, old: filepath.Join(*programs, lastWithoutRoster)}
+	o := &office{T: t, listeners: map[string]*hosttest.Process{}, old: filepath.Join(*programs, lastWithoutRoster)}
 	if _, err := os.Stat(o.old); err != nil {
 		t.Skip(err)
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/proctest"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 // TestTopicsBetweenReleases has a subscriber that runs a, and publishers that run b.
@@ -47,7 +47,7 @@ func TestRetainedValuesBetweenReleases(t *testing.T) {
 		late := m.keep(b, "sub", "home/#")
 		m.expectMessage(late, fields{"topic": "home/lamp", "text": "off", "retained": true})
 		request(publisher, "publish", fields{"topic": "home/lamp", "text": "flickers"})
-		for _, subscriber := range []*proctest.Process{early, late} {
+		for _, subscriber := range []*hosttest.Process{early, late} {
 			m.expectMessage(subscriber, fields{"topic": "home/lamp", "text": "flickers", "retained": nil})
 		}
 	})
@@ -61,7 +61,7 @@ func TestReleasesWithoutRetainedValuesReceiveThem(t *testing.T) {
 }
 
 // expectMessage checks the next message that zyre sub prints.
-func (m *mesh) expectMessage(subscriber *proctest.Process, want fields) {
+func (m *mesh) expectMessage(subscriber *hosttest.Process, want fields) {
 	m.Helper()
 	if got := subscriber.Expect(fields{"type": "MESSAGE"}); !got.Has(want) {
 		m.Errorf("got %v, want %v", got, want)

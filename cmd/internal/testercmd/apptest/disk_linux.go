@@ -18,9 +18,9 @@ const (
 	diskOptions = "commit=300,noauto_da_alloc,noinit_itable"
 )
 
-// A disk is an ext4 image that replaces a host's directory in a test with power faults. It is mounted
+// A hostDisk is an ext4 image that replaces a host's directory in a test with power faults. It is mounted
 // only in the sandbox, so the kernel releases it when the sandbox exits.
-type disk struct {
+type hostDisk struct {
 	dir        string // the host's directory
 	mountPoint string // a second path of the file system, which leaves dir accessible for copying
 	image      *image
@@ -65,8 +65,8 @@ func explainPermission(err error) error {
 }
 
 // newDisk replaces dir with a disk that contains the same files.
-func newDisk(ctx context.Context, dir string) (d *disk, err error) {
-	d = &disk{dir: dir, mountPoint: filepath.Join(overlayDir, filepath.Base(dir))}
+func newDisk(ctx context.Context, dir string) (d *hostDisk, err error) {
+	d = &hostDisk{dir: dir, mountPoint: filepath.Join(overlayDir, filepath.Base(dir))}
 	if d.hidden, err = openHidden(dir); err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func newDisk(ctx context.Context, dir string) (d *disk, err error) {
 }
 
 // attach makes the disk appear as the host's directory.
-func (d *disk) attach() error {
+func (d *hostDisk) attach() error {
 	return os.NewSyscallError("mount "+d.dir, unix.Mount(d.mountPoint, d.dir, "", unix.MS_BIND, ""))
 }
 
@@ -111,7 +111,7 @@ func unmount(path string) error {
 
 // cutPower discards everything that has not reached the image. It continues with a copy of the image,
 // because the old file system stays mounted for as long as the workload has one of its files open.
-func (d *disk) cutPower() error {
+func (d *hostDisk) cutPower() error {
 	old := d.image
 	d.isCut = true
 	if err := old.shutDown(d.mountPoint); err != nil {

@@ -41,8 +41,8 @@ type host struct {
 	env          []string
 	unprivileged bool
 	output       *throttle
-	disk         *disk    // nil unless the test may use power faults
-	current      *process // the most recently started process, or nil
+	disk         *hostDisk // nil unless the test may use power faults
+	current      *process  // the most recently started process, or nil
 }
 
 // newHost adds a host to a network.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func wantEntries(t *testing.T, dir, want string) {
@@ -23,12 +23,12 @@ func wantEntries(t *testing.T, dir, want string) {
 func TestOnlyTheInitialFilesOfTheRealDirectoryAreReplaced(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"host/old", "disk/new/file", "other/old"} {
-		testfiles.Write(t, name, "")
+		hosttest.WriteFile(t, name, "")
 	}
 	hidden, err := openHidden("host")
 	must(t, err)
 	defer hidden.root.Close()
-	testfiles.Write(t, "host/added", "")
+	hosttest.WriteFile(t, "host/added", "")
 	must(t, os.Rename("host", "moved"))
 	must(t, os.Symlink("other", "host"))
 
@@ -36,7 +36,7 @@ func TestOnlyTheInitialFilesOfTheRealDirectoryAreReplaced(t *testing.T) {
 		t.Error("a failed copy was not reported")
 	}
 	wantEntries(t, "moved", "added old")
-	l := &lab{hosts: []*host{{name: "host-1", disk: &disk{hidden: hidden, mountPoint: t.TempDir(), isCut: true}}}, messages: gob.NewEncoder(io.Discard)}
+	l := &lab{hosts: []*host{{name: "host-1", disk: &hostDisk{hidden: hidden, mountPoint: t.TempDir(), isCut: true}}}, messages: gob.NewEncoder(io.Discard)}
 	if err := l.keepFiles(t.Context()); err == nil || !strings.Contains(err.Error(), "host-1 could not be kept") {
 		t.Errorf("after a failed power cut: %v", err)
 	}

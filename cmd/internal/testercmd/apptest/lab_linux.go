@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/netlab"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
@@ -83,7 +83,7 @@ func runAsLab(requests io.Reader, messages io.Writer) error {
 	signal.Notify(make(chan os.Signal, 1), unix.SIGPIPE)
 	result := l.test(ctx)
 	if err := l.keepFiles(context.WithoutCancel(ctx)); err != nil {
-		result.Incomplete = strings.TrimPrefix(result.Incomplete+"; "+safetext.Line(err.Error()), "; ")
+		result.Incomplete = strings.TrimPrefix(result.Incomplete+"; "+usertext.Line(err.Error()), "; ")
 	}
 	return l.send(message{Outcome: result})
 }
@@ -211,7 +211,7 @@ func (l *lab) test(interrupted context.Context) *outcome {
 	case interrupted.Err() != nil:
 		result.Incomplete = "interrupted"
 	default:
-		result.Incomplete = safetext.Line(err.Error())
+		result.Incomplete = usertext.Line(err.Error())
 	}
 	return result
 }

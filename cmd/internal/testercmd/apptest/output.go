@@ -12,7 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // The limits on a host's output. For rate limiting, a line counts once more for every lineUnit bytes.
@@ -46,7 +46,7 @@ func readLines(r io.Reader, onLine func(line []byte)) {
 
 // lineText returns a line of readLines as text that is safe to show.
 func lineText(line []byte) string {
-	text := safetext.Lines(string(console.Truncate(line, maxLine)))
+	text := usertext.Lines(string(console.Truncate(line, maxLine)))
 	if len(line) > maxLine {
 		text += "… (line truncated)"
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/text/reportpage"
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 //go:embed page.html
@@ -57,8 +57,8 @@ func (r *Report) HTML(w io.Writer) error {
 		Events        []Event
 	}{
 		Report: r,
-		Title:  safetext.Line(Quote(r.Config.Command...)),
-		Repeat: safetext.Lines(r.Config.CommandLine()),
+		Title:  usertext.Line(Quote(r.Config.Command...)),
+		Repeat: usertext.Lines(r.Config.CommandLine()),
 		Chart:  newChart(&r.Config, events),
 		Events: events,
 	})

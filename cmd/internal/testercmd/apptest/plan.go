@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/disk/savefile"
+	"github.com/zyremesh/go-zyre/internal/disk"
 )
 
 const (
@@ -117,7 +117,7 @@ func (c *Config) savePlan(plan *Plan) (string, error) {
 			return path, nil
 		}
 	}
-	if err := savefile.Bytes(path, 0o644, content); err != nil {
+	if err := disk.SaveBytes(path, 0o644, content); err != nil {
 		return "", err
 	}
 	return path, nil

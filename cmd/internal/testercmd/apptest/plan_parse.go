@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/disk/textfile"
-	"github.com/zyremesh/go-zyre/internal/text/units"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // The limits of a plan. The schedule of any seed fits within them.
@@ -281,7 +281,7 @@ func parseNumber(what, text, unit string, low, high int) (int, error) {
 }
 
 func parseTime(what, text string, low, high time.Duration) (time.Duration, error) {
-	d, err := units.Duration(text)
+	d, err := usertext.ParseDuration(text)
 	if err != nil || d < low || d > high {
 		return 0, fmt.Errorf("invalid %s %q: must be from %s to %s", what, text, shortDuration(low), shortDuration(high))
 	}

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // A process is one run of the program, the workload or the check, including its descendants.
@@ -138,7 +138,7 @@ func (e exit) isFailure() bool {
 func (e exit) String() string {
 	text := "ended with " + describeStatus(e.Status)
 	if e.Orphan {
-		return "background process " + safetext.Line(e.Name) + " " + text
+		return "background process " + usertext.Line(e.Name) + " " + text
 	}
 	return text
 }

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 )
 
 // FromEmpty is the value of Config.From for a test that starts without any files.
@@ -41,7 +41,7 @@ func (c *Config) PrepareDir(ctx context.Context) (err error) {
 	}
 	if c.snapshot, err = saveSnapshot(ctx, c.Dir); err != nil {
 		c.snapshot = c.Dir + "/." // The suffix keeps it from being FromEmpty.
-		c.warning = safetext.Line(fmt.Sprintf("cannot save the initial files, so a repeat starts with those that this run leaves: %v", err))
+		c.warning = usertext.Line(fmt.Sprintf("cannot save the initial files, so a repeat starts with those that this run leaves: %v", err))
 	}
 	return ctx.Err()
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/zyremesh/go-zyre/internal/testing/testfiles"
+	"github.com/zyremesh/go-zyre/internal/testing/hosttest"
 )
 
 func TestSnapshotsAreLimitedAndPrivate(t *testing.T) {
@@ -52,9 +52,9 @@ func TestSnapshotsSpareOtherFilesAndWarnAboutLinkedHosts(t *testing.T) {
 	useNewCache(t)
 	snapshots, err := cacheDir("snapshots")
 	must(t, err)
-	testfiles.Write(t, filepath.Join(snapshots, "mine"), "")
+	hosttest.WriteFile(t, filepath.Join(snapshots, "mine"), "")
 	cfg := Config{Dir: t.TempDir()}
-	testfiles.Write(t, filepath.Join(cfg.Dir, "file"), "")
+	hosttest.WriteFile(t, filepath.Join(cfg.Dir, "file"), "")
 	for range maxSnapshots + 1 {
 		must(t, cfg.PrepareDir(t.Context()))
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -107,7 +107,7 @@ func (r *Report) Verdict() string {
 // Origin describes where the faults come from, such as "seed 7".
 func (c *Config) Origin() string {
 	if c.Plan != nil {
-		return "plan " + safetext.Line(c.Plan.Path)
+		return "plan " + usertext.Line(c.Plan.Path)
 	}
 	return "seed " + strconv.FormatUint(c.Seed, 10)
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/text/safetext"
+	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/tester/report"
 )
 
@@ -120,11 +120,11 @@ func prepare(cfg Config, dir string) (*labRequest, error) {
 		}
 	}
 	if len(used) > 0 {
-		request.StaleFiles = safetext.Line(fmt.Sprintf("%s already had files in %s, which may affect the result", cmp.Or(cfg.From, dir), hostNames(used)))
+		request.StaleFiles = usertext.Line(fmt.Sprintf("%s already had files in %s, which may affect the result", cmp.Or(cfg.From, dir), hostNames(used)))
 		request.Notes = append(request.Notes, request.StaleFiles)
 	}
 	for i, note := range request.Notes {
-		request.Notes[i] = safetext.Line(note)
+		request.Notes[i] = usertext.Line(note)
 	}
 	return request, nil
 }

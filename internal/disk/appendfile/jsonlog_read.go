@@ -1,0 +1,109 @@
+package appendfile
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/zyremesh/go-zyre/internal/disk"
+)
+
+// damagedSuffix is appended to the name of the copy of a damaged file. Only the latest is kept.
+const damagedSuffix = ".damaged"
+
+// Damage describes the part of a file that Open could not read.
+type Damage struct {
+	Path  string // of the file
+	Bytes int64  // how many bytes were skipped; zero if the file was intact
+	Copy  string // path of a copy of the damaged file, or "" if none could be written
+}
+
+// Report logs a warning if there is any damage. consequence explains what it means to the user.
+func (d Damage) Report(log *slog.Logger, consequence string) {
+	if d.Bytes > 0 {
+		log.Warn("skipped the damaged part of a file: "+consequence, "file", d.Path, "bytes", d.Bytes, "copy", d.Copy)
+	}
+}
+
+// Damage returns the damage that Open found. Open repairs the file, so the next one finds none.
+func (l *Log[R]) Damage() Damage { return l.damage }
+
+// Read returns the live records of the file with the given name in root, sorted by key. It skips
+// damage, and writes nothing. A missing file has no records.
+func Read[R Record](root *os.Root, name string) ([]R, error) {
+	l := &Log[R]{root: root, name: name, records: map[string]R{}}
+	err := l.read(func(*os.File, int64) {})
+	return l.sorted(), err
+}
+
+// read applies all intact lines of the file, including a last one without a newline.
+func (l *Log[R]) read(onDamage func(file *os.File, skipped int64)) error {
+	info, err := l.root.Lstat(l.name)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	case !info.Mode().IsRegular():
+		return fmt.Errorf("the path exists, but is not a regular file: %w", fs.ErrExist)
+	}
+	file, err := l.root.Open(l.name)
+	if err != nil {
+		return err
+	}
+	defer file.Close() // it was only read
+	lines := bufio.NewReader(file)
+	var skipped int64
+	for err == nil {
+		var line []byte
+		line, err = lines.ReadBytes('\n')
+		skipped += int64(l.readLine(line))
+	}
+	if !errors.Is(err, io.EOF) {
+		return err
+	}
+	if skipped > 0 {
+		onDamage(file, skipped)
+	}
+	return nil
+}
+
+// readLine applies the records in a line, and returns how many bytes it skipped. Zeros separate
+// records too, because a block that was lost in a power cut takes its newlines with it.
+func (l *Log[R]) readLine(line []byte) (skipped int) {
+	skipped = len(line)
+	for text := range bytes.FieldsFuncSeq(line, func(c rune) bool { return c == 0 }) {
+		var r R
+		if json.Unmarshal(text, &r) == nil {
+			l.apply(r)
+		} else if len(bytes.TrimSpace(text)) > 0 {
+			continue
+		}
+		skipped -= len(text)
+	}
+	return skipped
+}
+
+// noteDamage records the damage, and copies the file before compaction replaces it. A program must
+// start on a full disk, so a failed copy is reported only through Damage.Copy.
+func (l *Log[R]) noteDamage(file *os.File, skipped int64) {
+	l.damage = Damage{Path: filepath.Join(l.root.Name(), l.name), Bytes: skipped}
+	aside, err := l.root.Create(l.name + damagedSuffix)
+	if err != nil {
+		return
+	}
+	_, seekErr := file.Seek(0, io.SeekStart)
+	_, err = io.Copy(aside, file)
+	if errors.Join(seekErr, err, disk.Flush(aside), aside.Close()) != nil {
+		_ = l.root.Remove(l.name + damagedSuffix) // frees the space
+		return
+	}
+	l.damage.Copy = l.damage.Path + damagedSuffix
+}

@@ -1,8 +1,0 @@
-// Package filelock makes sure that only one program uses a file.
-package filelock
-
-import "errors"
-
-// ErrInUse is returned by Lock if another open file has the lock, in this process or in
-// another one.
-var ErrInUse = errors.New("another program is using it")

@@ -1,8 +1,0 @@
-//go:build !windows && (!unix || aix || solaris)
-
-package filelock
-
-import "os"
-
-// Lock does nothing where there are no such locks.
-func Lock(*os.File) error { return nil }

@@ -1,0 +1,48 @@
+package disk
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// PrepareStore returns the absolute path of a program's state file, with symbolic links followed, so that
+// related files such as a lock can be placed next to it. The file need not exist, but if it does, it
+// must be a regular file.
+func PrepareStore(path string) (string, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return "", fmt.Errorf("%s is not a regular file: expected an existing file or the name of a new one", path)
+	}
+	path, err := filepath.Abs(path) // the program may change its working directory
+	if err != nil {
+		return "", err
+	}
+	return follow(path)
+}
+
+// PrepareDatabase is like PrepareStore, and creates a missing file that only its owner can read. SQLite gives
+// its other files the same mode. An existing file is not opened, because closing it would
+// release the locks that SQLite holds in this process.
+func PrepareDatabase(path string) (string, error) {
+	path, err := PrepareStore(path)
+	if err != nil {
+		return "", err
+	}
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+	if errors.Is(err, fs.ErrExist) {
+		return path, nil
+	}
+	if err != nil {
+		return "", err
+	}
+	return path, f.Close()
+}
+
+// StoreMoved reports whether path no longer refers to an open file, because the file was moved, removed or
+// replaced, or another disk was mounted.
+func StoreMoved(path string, open fs.FileInfo) bool {
+	now, err := os.Stat(path)
+	return errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(now, open)
+}

@@ -1,0 +1,12 @@
+// Package eventqueue passes the events of a node to the application, and tells the node when to
+// apply backpressure.
+//
+// The node adds events with Put, and streams of messages with PutRun. The application takes them
+// with Recv or Borrow. While the queue is full, the reader of a connection waits in WaitRoom, unless
+// its Throttle or the reserve (UseReserve) admits its messages. A receiver that would otherwise
+// sleep may read a connection itself: see Source.
+//
+// Package dropqueue passes values to a function of the application without ever blocking the sender.
+//
+// Package asynclog decouples a program from a log handler that may block.
+package eventqueue

@@ -1,0 +1,46 @@
+package naming
+
+// The service of a layer is one of these prefixes and a name.
+const (
+	MapService   = "map/"
+	LeaseService = "lease/"
+	ChatService  = "zyre-chat/"
+)
+
+// The nodes that offer a service join the group named ServiceGroup plus the service's name.
+const (
+	ServiceGroup = "@"
+	MapGroup     = ServiceGroup + MapService
+	LeaseGroup   = ServiceGroup + LeaseService
+	ChatGroup    = ServiceGroup + ChatService
+)
+
+// The groups of bridges look like those of services, but nobody can call them.
+const (
+	BridgeGroup = ServiceGroup + "bridge/"      // and the name of a site
+	BusyBridges = ServiceGroup + "bridges/busy" // a whole name
+)
+
+// TopicGroup is the group of the nodes that subscribe to topics. Released programs hide groups that
+// begin with ServiceGroup, and do not mistake this one for a service, because it is not a valid
+// service name.
+const TopicGroup = ServiceGroup + "topics/#"
+
+// LeafHeader is the header with which a leaf identifies itself in HELLO. Its value is "1".
+const LeafHeader = "X-ZYRE-LEAF"
+
+// IsLayerMessage reports whether a message with this first frame belongs to the protocol of services,
+// maps, bridges, topics or rosters. It is called for every message that is sent.
+func IsLayerMessage(frame []byte) bool {
+	return len(frame) > 6 && frame[0] == 'Z' && hasLayerPrefix(frame)
+}
+
+func hasLayerPrefix(frame []byte) bool {
+	switch string(frame[:5]) {
+	case "ZSV1 ", "ZKV1 ", "ZBR1 ":
+		return true
+	case "ZTOP1", "ZRST1":
+		return frame[5] == ' '
+	}
+	return false
+}

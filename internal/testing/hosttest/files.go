@@ -1,0 +1,101 @@
+package hosttest
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+// Gone is the content to pass to AwaitFile for a file that must not exist.
+const Gone = "-"
+
+const (
+	timeout      = 2 * time.Minute
+	pollInterval = 10 * time.Millisecond
+)
+
+// WriteFile writes a file, and creates its directory if necessary.
+func WriteFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Chmod sets the mode of a file or directory.
+func Chmod(t *testing.T, path string, mode fs.FileMode) {
+	t.Helper()
+	if err := os.Chmod(path, mode); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// AwaitMode waits until a file or directory has the mode want, as ls prints it, or is Gone.
+func AwaitMode(t *testing.T, path, want string) {
+	t.Helper()
+	late := time.After(timeout)
+	tick := time.NewTicker(pollInterval)
+	defer tick.Stop()
+	for Mode(path) != want {
+		select {
+		case <-tick.C:
+		case <-late:
+			t.Fatalf("%s has the mode %s, want %s", path, Mode(path), want)
+		}
+	}
+}
+
+// Mode returns the mode of a file or directory as ls prints it, or Gone.
+func Mode(path string) string {
+	info, err := os.Lstat(path)
+	if err != nil {
+		return Gone
+	}
+	return info.Mode().String()
+}
+
+// WantModes checks the modes of the given names in dir.
+func WantModes(t *testing.T, dir string, want map[string]string) {
+	t.Helper()
+	for name, mode := range want {
+		if got := Mode(filepath.Join(dir, name)); got != mode {
+			t.Errorf("%s has the mode %s, want %s", name, got, mode)
+		}
+	}
+}
+
+// Mkdir creates a directory with the given mode, regardless of the umask, and its parents.
+func Mkdir(t *testing.T, path string, mode fs.FileMode) {
+	t.Helper()
+	if err := os.MkdirAll(path, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	Chmod(t, path, mode)
+}
+
+// AwaitFile waits until a file has the content want, and fails the test after a timeout.
+func AwaitFile(t *testing.T, path, want string) {
+	t.Helper()
+	late := time.After(timeout)
+	tick := time.NewTicker(pollInterval)
+	defer tick.Stop()
+	for {
+		got, err := os.ReadFile(path)
+		isGone := want == Gone && errors.Is(err, fs.ErrNotExist)
+		hasContent := err == nil && string(got) == want
+		if isGone || hasContent {
+			return
+		}
+		select {
+		case <-tick.C:
+		case <-late:
+			t.Fatalf("%s contains %.40q, want %.40q: %v", path, got, want, err)
+		}
+	}
+}

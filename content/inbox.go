@@ -183,7 +183,7 @@ func (b *inbox) Delete(ctx context.Context, path string, at time.Time) error {
 	}
 	err = b.Store.Delete(fileguard.With(ctx, guard), name, at)
 	if errors.Is(err, fileguard.ErrChanged) {
-		err = fileguard.ErrNotDeleted
+		err = fileguard.NotDeleted(filemq.ErrDeclined)
 	} else if err != nil {
 		return err
 	}

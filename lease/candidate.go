@@ -14,7 +14,6 @@ import (
 	"github.com/zyremesh/go-zyre/internal/access"
 	"github.com/zyremesh/go-zyre/internal/clock"
 	"github.com/zyremesh/go-zyre/internal/hooks"
-	"github.com/zyremesh/go-zyre/internal/names/leasename"
 	"github.com/zyremesh/go-zyre/internal/text/usertext"
 	"github.com/zyremesh/go-zyre/internal/virtual"
 	"github.com/zyremesh/go-zyre/lease/engine"
@@ -231,10 +230,10 @@ func (c *candidate) ask(parent context.Context, a machine.Ask) {
 		body = strconv.AppendUint(nil, a.Epoch, 10)
 	}
 	key := c.guard.Key(a.Voter)
-	answer, err := c.mesh.Call(ctx, leasename.Endpoint(c.name, string(a.Verb)), body, service.To(a.Voter), service.NoWait())
+	answer, err := c.mesh.Call(ctx, voterEndpoint(c.name, string(a.Verb)), body, service.To(a.Voter), service.NoWait())
 	result := c.resultOf(a.Voter, answer, err)
 	var voting []zyre.ID
-	for _, p := range c.mesh.Node().PeersByGroup(leasename.Group(c.name)) {
+	for _, p := range c.mesh.Node().PeersByGroup(voterGroup(c.name)) {
 		voting = append(voting, p.ID)
 	}
 	c.mu.Lock()
@@ -262,7 +261,7 @@ func (c *candidate) resultOf(voter zyre.ID, answer []byte, err error) machine.Re
 		return machine.Result{Outcome: machine.Failed, Text: failure.Text}
 	}
 	groups, connected := c.groupsOf(voter)
-	leases := leasename.InGroups(groups)
+	leases := leasesOfGroups(groups)
 	switch {
 	case !connected:
 		return machine.Result{Outcome: machine.Absent}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/goroutine"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/service/engine"
@@ -203,7 +202,11 @@ func (m *Mesh) shutDown() {
 //
 // Callers with a recent go-zyre release acknowledge the change. All others are given a few round trips.
 func (m *Mesh) linger() {
-	trips := minLinger + lingerRoundTrips*peerwait.LongestRTT(m.node)
+	var longest time.Duration
+	for _, p := range m.node.Peers() {
+		longest = max(longest, p.RTT)
+	}
+	trips := minLinger + lingerRoundTrips*longest
 	m.mu.Lock()
 	left := m.leftAt
 	m.mu.Unlock()

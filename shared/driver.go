@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/internal/clock"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/mono"
 	"github.com/zyremesh/go-zyre/internal/naming"
@@ -168,7 +167,7 @@ func (sm *Map) event(ev *zyre.Event) {
 func (sm *Map) reportView(l *member.Look) {
 	var v member.View
 	if l.Discovery {
-		v.Meeting = peerwait.IsConnecting(sm.node)
+		v.Meeting = hooks.Of(sm.node).IsConnecting()
 		v.AwaitsBeacons = hooks.Of(sm.node).IsLeaf && hooks.Of(sm.node).Leaves().IsIncomplete
 		v.DialsHub = slices.ContainsFunc(sm.node.Diagnose().Hubs, func(h zyre.HubReport) bool {
 			return !h.Own && !h.Connected && h.Error == ""

@@ -4,7 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/link"
 )
 
@@ -29,7 +30,7 @@ func (r *Reporter) awaitDelivery() {
 		if searching {
 			searchedAt = time.Now()
 		}
-		if time.Since(searchedAt) >= connectTime+peerwait.ConnectTime(r.node) {
+		if time.Since(searchedAt) >= connectTime+r.farthestConnectTime() {
 			return
 		}
 		select {
@@ -46,7 +47,7 @@ func (r *Reporter) awaitDelivery() {
 // searching reports whether the node started so recently that it may still discover a collector.
 func (r *Reporter) searching() bool {
 	age := time.Since(r.attached)
-	return age < discoveryTime || age < peerwait.StartupTime && peerwait.IsConnecting(r.node)
+	return age < discoveryTime || age < peerwait.StartupTime && hooks.Of(r.node).IsConnecting()
 }
 
 // isLastLinePending reports whether the last application line is unsent but could still be sent. searching is
@@ -95,4 +96,13 @@ func (r *Reporter) markQueued() (remaining func() (bytes int64, isLost bool)) {
 		}
 		return bytes, bytes == 0 && !hasArrived
 	}
+}
+
+// farthestConnectTime returns how long a new connection to the most distant peer may take.
+func (r *Reporter) farthestConnectTime() time.Duration {
+	var longest time.Duration
+	for _, p := range r.node.Peers() {
+		longest = max(longest, peerwait.ConnectTime(p.RTT))
+	}
+	return longest
 }

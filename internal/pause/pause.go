@@ -4,7 +4,7 @@
 // The record is a STATUS without a node, so it counts as neither an application's log line nor a report about the mesh.
 package pause
 
-import "github.com/zyremesh/go-zyre/zrelog"
+import "github.com/zyremesh/go-zyre/zre"
 
 // The texts of the records. Both contain Word, so a store can be searched for it.
 const (
@@ -24,26 +24,22 @@ type Pause struct {
 	Started bool
 }
 
-// Record returns the log record that describes p.
-func (p Pause) Record() zrelog.Record {
-	text := resumedText
+// Text returns the text of the record that describes p. The record was received at p.To.
+func (p Pause) Text() string {
 	if p.Started {
-		text = StartedText
+		return StartedText
 	}
-	return zrelog.Record{
-		Time: p.To, Received: p.To, Name: "collector", Level: zrelog.Info, Event: zrelog.Status, Text: text,
-		Attrs: map[string]any{attrFrom: p.From},
-	}
+	return resumedText
 }
 
-// Of returns the Pause that r describes, if any.
-func Of(r *zrelog.Record) (Pause, bool) {
-	if r.Event != zrelog.Status || !r.Node.IsZero() {
+// Attrs returns the attributes of the record that describes p.
+func (p Pause) Attrs() map[string]any { return map[string]any{attrFrom: p.From} }
+
+// Parse returns the Pause that a STATUS record with these fields describes, if any.
+func Parse(node zre.ID, received int64, text string, attrs map[string]any) (Pause, bool) {
+	from, _ := attrs[attrFrom].(int64)
+	if !node.IsZero() || from <= 0 || from > received {
 		return Pause{}, false
 	}
-	from, _ := r.Attrs[attrFrom].(int64)
-	if from <= 0 || from > r.Received {
-		return Pause{}, false
-	}
-	return Pause{From: from, To: r.Received, Started: r.Text == StartedText}, true
+	return Pause{From: from, To: received, Started: text == StartedText}, true
 }

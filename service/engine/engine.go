@@ -202,26 +202,11 @@ func Group(service string) string { return naming.ServiceGroup + service }
 // ServiceOf returns the service that members of group offer; false for other groups.
 func ServiceOf(group string) (string, bool) {
 	s, ok := strings.CutPrefix(group, naming.ServiceGroup)
-	return s, ok && validService(s)
+	return s, ok && naming.IsService(s)
 }
 
 // Split separates a full name into service and endpoint, and reports whether the name is valid.
-func Split(name string) (service, endpoint string, ok bool) {
-	service, endpoint, dotted := strings.Cut(name, ".")
-	return service, endpoint, validService(service) && (!dotted || validPart(strings.TrimPrefix(endpoint, "$")))
-}
-
-// validService also accepts names with one slash, which the map/… and lease/… layers use.
-func validService(s string) bool {
-	layer, name, slash := strings.Cut(s, "/")
-	return validPart(layer) && (!slash || validPart(name))
-}
-
-func validPart(s string) bool {
-	return len(s) >= 1 && len(s) <= 64 && strings.IndexFunc(s, func(r rune) bool {
-		return (r < '0' || r > '9') && (r < 'A' || r > 'Z') && (r < 'a' || r > 'z') && r != '-' && r != '_'
-	}) < 0
-}
+func Split(name string) (service, endpoint string, ok bool) { return naming.Split(name) }
 
 func (e *Engine) peer(id zre.ID) *peer {
 	p := e.peers[id]

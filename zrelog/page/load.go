@@ -108,7 +108,8 @@ func dropUnconfirmed(ctx context.Context, s store.Store, snap *store.Snapshot) e
 	}
 	var started int64
 	for i := range starts.Entries {
-		p, _ := pause.Of(&starts.Entries[i].Record)
+		e := &starts.Entries[i]
+		p, _ := pause.Parse(e.Node, e.Received, e.Text, e.Attrs)
 		started = max(started, p.To)
 	}
 	if started == 0 {

@@ -27,7 +27,8 @@ func (s *site) addRecord(r zrelog.Record) {
 
 // restart adds a time in which the collector was down.
 func (s *site) restart(from, to time.Duration) {
-	s.addRecord(pause.Pause{From: now.Add(-from).UnixNano(), To: now.Add(-to).UnixNano(), Started: true}.Record())
+	p := pause.Pause{From: now.Add(-from).UnixNano(), To: now.Add(-to).UnixNano(), Started: true}
+	s.addRecord(zrelog.Record{Time: p.To, Received: p.To, Name: "collector", Level: zrelog.Info, Event: zrelog.Status, Text: p.Text(), Attrs: p.Attrs()})
 }
 
 func milliAgo(d time.Duration) int64 { return now.Add(-d).UnixMilli() }

@@ -10,7 +10,10 @@ import (
 
 // pauseOf returns the change for a record about a pause of the collector.
 func pauseOf(r *zrelog.Record) (Change, bool) {
-	p, ok := pause.Of(r)
+	if r.Event != zrelog.Status {
+		return Change{}, false
+	}
+	p, ok := pause.Parse(r.Node, r.Received, r.Text, r.Attrs)
 	return Change{At: p.To, Event: zrelog.Status, Paused: p.From, Started: p.Started}, ok
 }
 

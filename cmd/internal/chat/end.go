@@ -8,7 +8,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/talk"
 )
 
@@ -106,7 +105,7 @@ func (c *Session) awaitFiles(ctx context.Context) error {
 			taken = c.files.taken
 			changed = time.Now()
 		}
-		quiet := time.Since(changed) - peerwait.ConnectTime(c.node) - lookup.QuietTime
+		quiet := time.Since(changed) - lookup.ConnectTime(c.node) - lookup.QuietTime
 		isKept := c.talk.Dir() != "" && c.talk.History() == talk.Shared
 		switch {
 		case quiet >= 0 && c.files.missing() <= int(st.Had):

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 )
@@ -51,7 +51,7 @@ const (
 // CollectServices asks every instance for its statistics, and returns them sorted by service and node. It
 // omits instances that the roster does not allow, and the internal services of bridges and chats.
 func CollectServices(ctx context.Context, m *service.Mesh) []OfferedService {
-	ctx, cancel := context.WithTimeout(ctx, statsTimeout+statsRoundTrips*peerwait.LongestRTT(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, statsTimeout+statsRoundTrips*lookup.LongestPeerRTT(m.Node()))
 	defer cancel()
 	var all []OfferedService
 	var mu sync.Mutex

@@ -15,7 +15,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/curve"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -133,7 +132,7 @@ func fetch(ctx context.Context, m *service.Mesh, p *zyre.Peer) device {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	timeout := idleTimeout + peerwait.ConnectTime(m.Node())
+	timeout := idleTimeout + lookup.ConnectTime(m.Node())
 	idle := time.AfterFunc(timeout, func() { cancel(errIdle) })
 	defer idle.Stop()
 	inventory, err := rollout.FetchInventory(ctx, m, p, func() { idle.Reset(timeout) })

@@ -19,7 +19,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/secrets"
 	"github.com/zyremesh/go-zyre/cmd/internal/transfer"
 	"github.com/zyremesh/go-zyre/content"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -217,7 +216,7 @@ type publicationState struct {
 
 // notePeers gives new peers, and those with high latency, time to subscribe.
 func (p *publishJob) notePeers(s *publicationState, node *zyre.Node) {
-	s.connectTime = peerwait.ConnectTime(node)
+	s.connectTime = lookup.ConnectTime(node)
 	peers := node.Peers()
 	meant := lookup.FilterPeers(peers, func(peer zyre.Peer) bool { return p.isAudience(peer.Groups) && p.tracker.IsFor(&peer) })
 	mayBeReceiver := len(peers) > s.mostPeers && p.isDiscovering(s, time.Now())

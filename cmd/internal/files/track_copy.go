@@ -129,7 +129,7 @@ func (c *trackedCopy) Delete(ctx context.Context, name string, at time.Time) err
 	}
 	err := c.Store.Delete(fileguard.With(ctx, guard), name, at)
 	if errors.Is(err, fileguard.ErrChanged) {
-		return fileguard.ErrNotDeleted
+		return fileguard.NotDeleted(filemq.ErrDeclined)
 	}
 	if err != nil {
 		return err

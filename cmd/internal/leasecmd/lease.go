@@ -6,7 +6,7 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/cli"
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/names/leasename"
+	"github.com/zyremesh/go-zyre/internal/naming"
 )
 
 // New returns the command "lease".
@@ -30,7 +30,7 @@ two machines, run the third voter on any other device.`,
 
 // checkName returns a usage error if name is not a valid lease name.
 func checkName(name string) error {
-	if err := leasename.Check(name); err != nil {
+	if err := naming.CheckLease(name); err != nil {
 		return &console.UsageError{Err: err}
 	}
 	return nil

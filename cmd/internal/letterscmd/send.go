@@ -12,7 +12,6 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/pathmtu"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk/boxfile"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
@@ -87,7 +86,7 @@ func (s *sender) awaitAnswer(ctx context.Context) error {
 			return err
 		}
 		ahead = head.Seq
-		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+peerwait.ConnectTime(s.node)+s.reconnectWait(head))
+		short, cancel := whileSending(ctx, s.node, head.Size, s.wait+lookup.ConnectTime(s.node)+s.reconnectWait(head))
 		_, _ = s.open.Answer(short, s.key) // The next round reads the outcome.
 		cancel()
 	}

@@ -63,7 +63,8 @@ func TestAPauseBeginsWithTheLastHeldRecord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p, _ := pause.Of(&page.Entries[0].Record); p.From < began.Add(-time.Second).UnixNano() {
+	e := &page.Entries[0]
+	if p, _ := pause.Parse(e.Node, e.Received, e.Text, e.Attrs); p.From < began.Add(-time.Second).UnixNano() {
 		t.Errorf("the pause begins at %v, want about %v", time.Unix(0, p.From), began)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/farm"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/shared/engine"
@@ -93,7 +93,7 @@ func (o *collectOffers) Ask(ctx context.Context) page.Shared {
 
 // look fetches the map's changes, and checks which members have the latest one.
 func (w *watchedMap) look(ctx context.Context, m *service.Mesh, name string) page.SharedMap {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout+peerwait.ConnectTime(m.Node()))
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout+lookup.ConnectTime(m.Node()))
 	defer cancel()
 	now := time.Now().UnixMilli()
 	var members []zyre.ID

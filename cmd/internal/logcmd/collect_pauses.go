@@ -35,7 +35,7 @@ func markStart(ctx context.Context, s store.Store, now time.Time, log *slog.Logg
 		return
 	}
 	p := pause.Pause{From: min(collectedUntil(s, last), now.UnixNano()), To: now.UnixNano(), Started: true}
-	if err := s.Append(ctx, []zrelog.Record{p.Record()}); err != nil {
+	if err := s.Append(ctx, []zrelog.Record{pauseRecord(p)}); err != nil {
 		log.Warn("cannot record the collector's start", "err", err)
 	}
 }
@@ -74,10 +74,18 @@ func markSleep(ctx context.Context, s store.Store, shown *page.Page, before, now
 	if p.To-p.From < int64(shortestPause) {
 		return nil
 	}
-	records := []zrelog.Record{p.Record()}
+	records := []zrelog.Record{pauseRecord(p)}
 	err := s.Append(ctx, records)
 	if err == nil && shown != nil {
 		shown.Stored(records)
 	}
 	return err
+}
+
+// pauseRecord returns the log record that describes p.
+func pauseRecord(p pause.Pause) zrelog.Record {
+	return zrelog.Record{
+		Time: p.To, Received: p.To, Name: "collector", Level: zrelog.Info, Event: zrelog.Status,
+		Text: p.Text(), Attrs: p.Attrs(),
+	}
 }

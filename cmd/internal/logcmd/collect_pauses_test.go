@@ -35,7 +35,8 @@ func TestPausesAreStored(t *testing.T) {
 	}
 	var got []pause.Pause
 	for i := range stored.Entries {
-		p, _ := pause.Of(&stored.Entries[i].Record)
+		e := &stored.Entries[i]
+		p, _ := pause.Parse(e.Node, e.Received, e.Text, e.Attrs)
 		got = append(got, p)
 	}
 	want := []pause.Pause{{From: start.UnixNano(), To: woken.UnixNano()}, {From: woken.UnixNano(), To: again.UnixNano(), Started: true}}

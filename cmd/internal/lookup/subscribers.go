@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -28,7 +27,7 @@ func AwaitSubscribers(ctx context.Context, node *zyre.Node, out *console.Printer
 	}
 	// A peer that has only just connected needs another round trip to send its filters.
 	report := node.Diagnose()
-	if appearsWithin(min(peerwait.ConnectTime(node), discoveryLeft(&report, wait))) {
+	if appearsWithin(min(ConnectTime(node), discoveryLeft(&report, wait))) {
 		return nil
 	}
 	if text := UnreachableMembers(node, naming.TopicGroup); text != "" {

@@ -10,7 +10,7 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/letterscmd"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/disk/sqlitefile"
 	"github.com/zyremesh/go-zyre/letters"
 	"github.com/zyremesh/go-zyre/service"
@@ -115,7 +115,7 @@ func (s *session) flushLetters(ctx context.Context) {
 			continue
 		}
 		// The minimum leaves time to read the state of a letter that was settled long ago.
-		timeout := max(defaultWait+peerwait.ConnectTime(s.node)-time.Since(lastProgress), time.Second)
+		timeout := max(defaultWait+lookup.ConnectTime(s.node)-time.Since(lastProgress), time.Second)
 		waiting, cancel := context.WithTimeout(ctx, timeout)
 		_, err := s.mail.box.Answer(waiting, l.key) // The box logs a letter that has failed.
 		cancel()

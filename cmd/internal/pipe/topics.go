@@ -6,7 +6,6 @@ import (
 
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/topic"
 	"github.com/zyremesh/go-zyre/zyre"
@@ -75,7 +74,7 @@ func (s *session) awaitSubscriber(ctx context.Context, p *publishParams) error {
 		return s.awaitDiscovery(ctx, limit)
 	}
 	// A peer that has only just connected needs another round trip to send its filters.
-	if p.Wait == nil || appearsWithin(peerwait.ConnectTime(s.node)) || ctx.Err() != nil {
+	if p.Wait == nil || appearsWithin(lookup.ConnectTime(s.node)) || ctx.Err() != nil {
 		return ctx.Err()
 	}
 	return errorf(codeNoReceiver, "waited %v: no node is subscribed to %q%s", limit, p.Topic, lookup.LeafHint(s.node))

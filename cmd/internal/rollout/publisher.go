@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/service"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -124,7 +124,7 @@ func (p *Publisher) issue(ctx context.Context, files []engine.File) {
 
 // offers returns the offer of each file, or nil for a version that is no longer published.
 func (p *Publisher) offers(files []engine.File) []*engine.Offer {
-	window := freshTime + peerwait.ConnectTime(p.node)
+	window := freshTime + lookup.ConnectTime(p.node)
 	offers := make([]*engine.Offer, len(files))
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -141,7 +141,7 @@ func (p *Publisher) offers(files []engine.File) []*engine.Offer {
 
 // prolong restarts freshTime for the publications that are still fresh.
 func (p *Publisher) prolong() {
-	window := freshTime + peerwait.ConnectTime(p.node)
+	window := freshTime + lookup.ConnectTime(p.node)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, pub := range p.publications {

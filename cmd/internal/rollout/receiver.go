@@ -12,10 +12,10 @@ import (
 	"github.com/zyremesh/go-zyre/cmd/internal/console"
 	"github.com/zyremesh/go-zyre/cmd/internal/execute"
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/cmd/internal/rollout/engine"
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/disk"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 	"github.com/zyremesh/go-zyre/internal/disk/fileguard"
@@ -180,13 +180,13 @@ func (r *Receiver) Close(ctx context.Context) error {
 	if r.command != nil {
 		<-r.runDone
 	}
-	lingerCtx, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
+	lingerCtx, cancel := context.WithTimeout(ctx, lingerTime+lookup.ConnectTime(r.node))
 	defer cancel()
 	for r.expectsQuery() && lifecycle.Pause(lingerCtx, lingerPoll) == nil {
 		continue
 	}
 	close(r.closing)
-	closeCtx, cancel := context.WithTimeout(ctx, lingerTime+peerwait.ConnectTime(r.node))
+	closeCtx, cancel := context.WithTimeout(ctx, lingerTime+lookup.ConnectTime(r.node))
 	defer cancel()
 	_ = r.service.Close(closeCtx) // a publisher that misses its answer reports that itself
 	r.persistOrWarn()

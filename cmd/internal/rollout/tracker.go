@@ -13,7 +13,6 @@ import (
 	"github.com/zyremesh/go-zyre/content"
 	"github.com/zyremesh/go-zyre/curve"
 	"github.com/zyremesh/go-zyre/internal/access"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
 	"github.com/zyremesh/go-zyre/internal/hooks"
 	"github.com/zyremesh/go-zyre/internal/naming"
 	"github.com/zyremesh/go-zyre/service"
@@ -199,7 +198,7 @@ func (t *Tracker) Look(now time.Time, st *content.Stats) (news []Report) {
 	t.stats.Clients = st.Clients // Unrelated nodes connect too, so that is not progress.
 	view := engine.View{
 		Peers:       t.peers(),
-		ConnectTime: peerwait.ConnectTime(t.node),
+		ConnectTime: lookup.ConnectTime(t.node),
 		Served:      st.Files,
 		Behind:      st.Behind,
 		Progressed:  *st != t.stats,
@@ -247,7 +246,7 @@ func (t *Tracker) IsReady() (isReady bool) {
 // Waiting returns the names of the devices that have no final result, or nil once all of them have
 // timed out.
 func (t *Tracker) Waiting(now time.Time) (names []string) {
-	connectTime := peerwait.ConnectTime(t.node)
+	connectTime := lookup.ConnectTime(t.node)
 	t.apply(func() { names = t.engine.Waiting(now, connectTime) })
 	return names
 }

@@ -14,24 +14,25 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/text/errtext"
 )
 
-var (
-	// ErrChanged means that a file differs from what was delivered. Nodes match its text in failure reasons.
-	ErrChanged = errors.New("the file was changed here")
-	// ErrNotDeleted means that a modified file was not deleted, and that the deletion should not be
-	// retried.
-	ErrNotDeleted = errtext.New("the file was changed here, so it stays", ErrChanged, filemq.ErrDeclined)
-)
+// ErrChanged means that a file differs from what was delivered. Nodes match its text in failure reasons.
+var ErrChanged = errors.New("the file was changed here")
+
+// NotDeleted returns the error for a modified file that was not deleted. It matches ErrChanged and
+// declined, with which a store says that the deletion should not be retried.
+func NotDeleted(declined error) error {
+	return errtext.New("the file was changed here, so it stays", ErrChanged, declined)
+}
 
 // A Guard returns an error if a file must stay as it is. next is the SHA-256 of the verified
 // content that would get its name, or zero for a deletion.
 //
 // The store calls a Guard without a lock, so it may read the whole file. If the file changes
 // meanwhile, the store leaves it alone and returns an error.
-type Guard func(next filemq.SHA256) error
+type Guard func(next engine.SHA256) error
 
 type key struct{}
 
@@ -47,7 +48,7 @@ func From(ctx context.Context) Guard {
 }
 
 // A Digester returns the SHA-256 of a regular file in the directory.
-type Digester func(ctx context.Context, name string) (filemq.SHA256, error)
+type Digester func(ctx context.Context, name string) (engine.SHA256, error)
 
 // Missing reports whether the directory has no entry with that name.
 func (s *Receipts) Missing(name string) bool {
@@ -61,7 +62,7 @@ func isMissing(err error) bool {
 
 // Check returns the digest of a file, or zero if there is none. The error is ErrChanged if the
 // content is neither the delivered version nor next, because replacing the file would then lose it.
-func (s *Receipts) Check(ctx context.Context, name string, next filemq.SHA256, digest Digester) (present filemq.SHA256, err error) {
+func (s *Receipts) Check(ctx context.Context, name string, next engine.SHA256, digest Digester) (present engine.SHA256, err error) {
 	info, err := s.root.Lstat(filepath.FromSlash(name))
 	switch {
 	case isMissing(err):
@@ -82,25 +83,30 @@ func (s *Receipts) Check(ctx context.Context, name string, next filemq.SHA256, d
 }
 
 // ReadDigest is a Digester that reads the file.
-func (s *Receipts) ReadDigest(ctx context.Context, name string) (filemq.SHA256, error) {
+func (s *Receipts) ReadDigest(ctx context.Context, name string) (engine.SHA256, error) {
 	f, err := s.root.Open(filepath.FromSlash(name))
 	if err != nil {
-		return filemq.SHA256{}, err
+		return engine.SHA256{}, err
 	}
 	defer f.Close() // it was only read
 	defer context.AfterFunc(ctx, func() { _ = f.Close() })()
 	sum := sha256.New()
 	_, err = io.Copy(sum, f)
-	return filemq.SHA256(sum.Sum(nil)), cmp.Or(ctx.Err(), err)
+	return engine.SHA256(sum.Sum(nil)), cmp.Or(ctx.Err(), err)
+}
+
+// A Partial is a file that has arrived completely, but does not have its name yet.
+type Partial interface {
+	Commit(ctx context.Context, is engine.Entry) (engine.Entry, error)
 }
 
 // Commit commits a file that has arrived from a sender, and stores a receipt for it. is.Path is its
 // name in the directory. check is a Guard that also returns the digest of the file to replace.
-func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry, sender string,
-	check func(next filemq.SHA256) (present filemq.SHA256, err error),
-) (filemq.Entry, error) {
+func (s *Receipts) Commit(ctx context.Context, p Partial, is engine.Entry, sender string,
+	check func(next engine.SHA256) (present engine.SHA256, err error),
+) (engine.Entry, error) {
 	var before, after Receipt // both remain zero if check rejects the file
-	guard := func(next filemq.SHA256) error {
+	guard := func(next engine.SHA256) error {
 		present, err := check(next)
 		if err != nil {
 			return err
@@ -117,7 +123,7 @@ func (s *Receipts) Commit(ctx context.Context, p filemq.Partial, is filemq.Entry
 	}
 	got, err := p.Commit(With(ctx, guard), is)
 	if err != nil && got.Path == "" {
-		return filemq.Entry{}, errors.Join(err, s.Put(before))
+		return engine.Entry{}, errors.Join(err, s.Put(before))
 	}
 	_ = s.log.Put(after) // needs no flush: the receipt that the guard stored covers the file too
 	return got, err

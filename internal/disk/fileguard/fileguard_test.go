@@ -61,8 +61,8 @@ func TestCheckProtectsOnlyContentThatWouldBeLost(t *testing.T) {
 			t.Errorf("%+v: got %v, %v, missing %t", c, present, err, s.Missing(c.name))
 		}
 	}
-	if !errors.Is(ErrNotDeleted, ErrChanged) || !errors.Is(ErrNotDeleted, filemq.ErrDeclined) {
-		t.Error("ErrNotDeleted is not a final refusal of a modified file")
+	if err := NotDeleted(filemq.ErrDeclined); !errors.Is(err, ErrChanged) || !errors.Is(err, filemq.ErrDeclined) {
+		t.Error("NotDeleted does not return a final refusal of a modified file")
 	}
 }
 

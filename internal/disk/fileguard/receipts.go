@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
@@ -28,13 +28,13 @@ func (r Receipt) Key() string { return r.Name }
 func (r Receipt) IsTombstone() bool { return r.Sender == "" && r.SHA256 == "" }
 
 // Covers reports whether a file with that digest is as it was delivered.
-func (r Receipt) Covers(digest filemq.SHA256) bool {
+func (r Receipt) Covers(digest engine.SHA256) bool {
 	text := digest.String()
 	return text == r.SHA256 || text == r.Before
 }
 
 // Digest returns the SHA-256 of what was delivered, or zero if it is unknown.
-func (r Receipt) Digest() (digest filemq.SHA256) {
+func (r Receipt) Digest() (digest engine.SHA256) {
 	decoded, _ := hex.DecodeString(r.SHA256) // a damaged digest matches no file
 	copy(digest[:], decoded)
 	return digest
@@ -52,7 +52,7 @@ type Receipts struct {
 // Receipts written by version 0.1.0 have no digests, so first supplies them: the oldest version of
 // each file in the store's journal is assumed to be the delivered one. This misses an edit that
 // replaced the file or restored its timestamp, if the journal was compacted afterwards.
-func Open(dir, name string, first map[string]filemq.SHA256) (*Receipts, error) {
+func Open(dir, name string, first map[string]engine.SHA256) (*Receipts, error) {
 	log, err := appendfile.Open(dir, name, func(r Receipt) Receipt {
 		if r.SHA256 == "" {
 			r.SHA256 = first[r.Name].String()

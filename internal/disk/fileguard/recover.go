@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/zyremesh/go-zyre/filemq"
+	"github.com/zyremesh/go-zyre/filemq/engine"
 	"github.com/zyremesh/go-zyre/internal/disk/appendfile"
 )
 
@@ -45,7 +45,7 @@ func (s *Receipts) Recover(ctx context.Context, results string) (names []string,
 	return names, s.Put(rebuilt...)
 }
 
-func (s *Receipts) hasContent(ctx context.Context, name string, digest filemq.SHA256) bool {
+func (s *Receipts) hasContent(ctx context.Context, name string, digest engine.SHA256) bool {
 	present, err := s.Check(ctx, name, digest, s.ReadDigest)
 	return err == nil && present == digest
 }

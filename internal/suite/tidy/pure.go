@@ -22,7 +22,7 @@ var pure = map[string][]string{
 	"internal/disk/textfile":      {"read.go"},
 	"internal/fairshare":          {"charged.go"}, // counts for tests, which has no visible effect
 	"internal/mono":               nil,
-	"internal/leaves":             nil,
+	"internal/peerwait":           nil,
 	"internal/sendgate":           nil,
 	"internal/naming":             nil,
 	"internal/preset":             nil,

@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/zyremesh/go-zyre/cmd/internal/lifecycle"
-	"github.com/zyremesh/go-zyre/internal/clock/peerwait"
+	"github.com/zyremesh/go-zyre/cmd/internal/lookup"
 	"github.com/zyremesh/go-zyre/internal/hooks"
+	"github.com/zyremesh/go-zyre/internal/peerwait"
 	"github.com/zyremesh/go-zyre/zrelog"
 	"github.com/zyremesh/go-zyre/zyre"
 )
@@ -58,7 +59,7 @@ func Flush(ctx context.Context, node *zyre.Node, reporter *zrelog.Reporter, wait
 			}
 		}
 		idle := time.Since(lastProgress)
-		isStillConnecting := idle < wait+peerwait.StartupTime && peerwait.IsConnecting(node)
+		isStillConnecting := idle < wait+peerwait.StartupTime && lookup.IsConnecting(node)
 		mayAppear := idle <= wait || isStillConnecting
 		switch {
 		case stats.Collectors > 0 && idle > max(wait, timeoutOf(node, &stats)):
@@ -87,5 +88,5 @@ func timeoutOf(node *zyre.Node, stats *zrelog.Stats) time.Duration {
 	if areResponsive {
 		return busyTimeout
 	}
-	return idleTimeout + peerwait.ConnectTime(node)
+	return idleTimeout + lookup.ConnectTime(node)
 }
